@@ -125,3 +125,12 @@ def test_a_sweep_deletes_a_platform_whose_group_and_policy_its_previews_use(app,
     assert "blocked by" not in str(planned), planned
     assert outcome(app.sweep(request | {"confirm": "previews"})) == DELETED
     assert [stack.survivors() for stack in everything] == [[], [], []]
+
+
+def test_the_plan_of_two_stacks_does_not_count_on_the_later_one(ebb: Command, platform: seed.StackBuilder, name: Callable[[str], str]) -> None:
+    platform.write()
+    stack = preview(platform, name("Preview"))
+    stack.client("ec2").authorize_security_group_ingress(**rule(platform, stack, 22))
+    assert ebb("plan", platform.name, stack.name).code == 2
+    stack.client("ec2").revoke_security_group_ingress(**rule(platform, stack, 22))
+    assert ebb("plan", platform.name, stack.name).code == 0

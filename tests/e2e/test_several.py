@@ -134,7 +134,7 @@ def test_unrelated_stacks_are_planned_once_and_run_together(fast_app, ebb, stack
             delete.release()
             terminal.shows(f"{stack.name}: Deleted")
         ran = terminal.end()
-    assert ran.code == 0 and not any(stack.survivors() for stack in three) and len(executions(fast_app, *three)) == 6
+    assert ran.code == 0 and not any(stack.survivors() for stack in three) and len(executions(fast_app, *three)) == 9
     in_json = [json.loads(line[line.index('{"'):])["stack"] for line in ran.out.splitlines() if '{"' in line]
     assert in_json == [stack.name for stack in three] and table(ran.out) == [[stack.name, "deleted"] for stack in three]
 

@@ -3,7 +3,7 @@
 //! Take `ebb destroy Data Api Docs`, where a function of `Api` uses a table of `Data`:
 //!
 //! 1. A dry run of each stack, with the others in `goesWith`, shows that `Api` needs `Data` ([`order`]).
-//! 2. Those of `Api` and `Docs` are their plans already. `Data` gets another one, which assumes the plan of `Api` ([`plans`]).
+//! 2. Each stack is planned alone meanwhile. `Data` then gets another plan, which assumes that of `Api` ([`plans`]).
 //! 3. The command shows the three plans, and asks three questions.
 //! 4. `Api` and `Docs` start together, and `Data` starts when `Api` is deleted ([`teardowns`]).
 

@@ -5,7 +5,7 @@ use std::cell::{Cell, RefCell};
 use ebb_core::base::json::items;
 use ebb_core::sweep::named::{self, NamedStack};
 use ebb_core::sweep::order::{self, Edge};
-use ebb_core::{RunOutput, RunResult, WarningKind};
+use ebb_core::{RunOutput, RunResult};
 use futures::stream::{self, FuturesUnordered, StreamExt, TryStreamExt};
 use serde_json::Value;
 
@@ -19,12 +19,25 @@ struct FirstPlan<'a> {
     request: &'a Value,
     planned: Planned,
     output: RunOutput,
+    /// The dry run without them. The other one is no plan to show, because it has counted on later stacks, too.
+    alone: Option<Planned>,
 }
 
 /// Empty if there is nothing to put in order.
 pub(in crate::teardown) struct FirstPlans<'a>(Vec<FirstPlan<'a>>);
 
-impl FirstPlan<'_> {
+impl<'a> FirstPlan<'a> {
+    async fn make(steps: &Steps<'_>, request: &'a Value, requests: &[Value]) -> Result<FirstPlan<'a>> {
+        let others = requests.iter().map(stack_of).filter(|other| *other != stack_of(request));
+        let asked = going_with(request, others.map(str::to_owned));
+        // Most stacks come after no other, so their plans need not wait for the order. But each dry run by event sends a mail.
+        let alone =
+            async { if steps.is_blind() || steps.route.is_by_event() { Ok(None) } else { steps.plan(request).await.map(Some) } };
+        let (plan, alone) = futures::future::try_join(steps.plan(&asked), alone).await?;
+        let alone = alone.map(|plan| Planned { asked: request.clone(), plan });
+        Ok(FirstPlan { request, output: plan.ended.read(), planned: Planned { asked, plan }, alone })
+    }
+
     fn named(&self) -> NamedStack {
         let RunOutput { region, needed_by, .. } = self.output.clone();
         NamedStack { stack: stack_of(self.request).to_owned(), region: region.unwrap_or_default(), needed_by }
@@ -44,11 +57,12 @@ impl FirstPlan<'_> {
         self.output.shares_with.iter().flatten().any(|one| *one == name)
     }
 
-    /// Whether it is the plan of the stack alone, too. It has counted on the teardowns of all others.
-    fn is_final(&self, are_all_deleted: bool) -> bool {
-        let RunOutput { result, needed_by, warning_kinds, .. } = &self.output;
-        let is_tied = !needed_by.is_empty() || warning_kinds.contains_key(&WarningKind::RetainedNeedsOther);
-        !self.has_ties() || *result == RunResult::DryRun && are_all_deleted && !is_tied
+    /// The plan of the stack, if no other stack comes before it.
+    fn into_plan(self) -> Option<Planned> {
+        if !self.has_ties() {
+            return Some(self.planned);
+        }
+        if self.output.needed_by.is_empty() { self.alone } else { None }
     }
 }
 
@@ -58,12 +72,7 @@ impl<'a> FirstPlans<'a> {
         if requests.len() < 2 || requests.iter().any(is_of_leftovers) {
             return Ok(FirstPlans(Vec::new()));
         }
-        let first = |request: &'a Value| async move {
-            let others = requests.iter().map(stack_of).filter(|other| *other != stack_of(request));
-            let asked = going_with(request, others.map(str::to_owned));
-            let plan = steps.plan(&asked).await;
-            plan.map(|plan| FirstPlan { request, output: plan.ended.read(), planned: Planned { asked, plan } })
-        };
+        let first = |request: &'a Value| FirstPlan::make(steps, request, requests);
         stream::iter(requests).map(first).buffered(AT_ONCE).try_collect().await.map(FirstPlans)
     }
 
@@ -93,18 +102,13 @@ impl<'a> FirstPlans<'a> {
         all.sort_by_key(|first| group.stacks.iter().position(|row| row.stack == stack_of(first.request)).unwrap_or(usize::MAX));
         let edges = group.stacks.iter().flat_map(|row| row.after.iter().chain(&row.goes_with).map(|other| (*other, row.n)));
         let follows = order::of_sharers(&edges.collect::<Vec<Edge>>(), &pairs(&all[..group.stacks.len()], steps.is_blind()));
-        // A stack that another one imports from is refused only for now.
-        let are_all_deleted = all.iter().all(|first| {
-            let is_imported = first.output.needed_by.iter().any(|other| other.imports);
-            is_imported || first.is_gone() || steps.would_delete(&first.planned.plan, first.request)
-        });
         let stack = |(n, first): (usize, FirstPlan<'a>)| Stack {
             request: first.request,
             named: first.named(),
             follows: follows.iter().filter(|(_, later)| *later == n).map(|(earlier, _)| *earlier).collect(),
             agreed: RefCell::default(),
             stays: Cell::new(n >= group.stacks.len()),
-            planned: RefCell::new((plans_ahead && !steps.is_blind() && first.is_final(are_all_deleted)).then_some(first.planned)),
+            planned: RefCell::new(first.into_plan().filter(|_| plans_ahead && !steps.is_blind())),
         };
         let stacks = all.into_iter().enumerate().map(stack).collect();
         Some(Several { steps, stacks, group, plans_ahead })
