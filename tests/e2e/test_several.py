@@ -13,7 +13,7 @@ from urllib.parse import urlsplit
 
 import pytest
 
-from app import ARTIFACTS, REGION, App
+from app import ARTIFACTS, REGION, STATE_BUCKET, App
 from emulator import seed
 from emulator.command import Command
 from test_roles import action
@@ -265,3 +265,42 @@ def test_the_second_teardown_in_a_cycle_spares_a_new_deployment(fast_app: App, e
         ran = terminal.end()
     assert ran.code == 1 and is_whole(fast_app, keys) and store.survivors() == []
     assert ebb.shell(ran.command("To tear it down as it is now") + " --yes").code == 0 and keys.survivors() == []
+
+
+def lock(app: App, stack: seed.StackBuilder) -> Callable[[], object]:
+    """Locks the stack as a deployment does. Returns the function that releases the lock."""
+    path = f"cdkd/{stack.name}/{REGION}/lock.json"
+    app.put(path, {"owner": "maria@build-7:1", "operation": "deploy", "timestamp": 1, "expiresAt": 32503680000000})
+    return lambda: app.emulator.direct_client("s3").delete_object(Bucket=STATE_BUCKET, Key=path)
+
+
+def test_order_and_existence_are_found_when_the_locks_are_free(fast_app: App, ebb: Command, stacks: Stacks, name: Callable[[str], str]) -> None:
+    data, api = stacks("Data", "Api")
+    seed.key(data, "Key")
+    write(data)
+    web = seed.StackBuilder(fast_app.emulator, name("Web"))
+    release = lock(fast_app, api)
+    with ebb.on_terminal("destroy", web.name, api.name, data.name, "--yes", "--if-exists", "--lock-wait", "30min") as terminal:
+        terminal.shows(f"Waiting for the lock of {api.name}")
+        encrypted_table(api, data.arn("Key"), deletionPolicy="Retain")
+        seed.parameter(web, "Setting")
+        write(api, web, hours_old=0)
+        release()
+        assert terminal.end().code == 0
+    assert (data.survivors(), api.survivors(), web.survivors()) == (["Key"], ["Orders"], [])
+
+
+def test_when_the_wait_runs_out_only_a_stack_without_a_store_goes(fast_app: App, ebb: Command, stacks: Stacks) -> None:
+    data, api, docs = stacks("Data", "Api", "Docs")
+    seed.key(data, "Key")
+    write(data)
+    release = lock(fast_app, api)
+    command = ["destroy", data.name, api.name, docs.name, "--yes", "--if-exists", "--lock-wait", "1"]
+    ran = ebb(*command, "--json")
+    of_data, of_api, of_docs = lines(ran)
+    assert (ran.code, of_data["result"], of_api["result"], of_docs["result"]) == (1, "LockHeld", "LockHeld", "Deleted")
+    assert is_whole(fast_app, data) and is_whole(fast_app, api) and api.name in of_docs["warnings"][-1]
+    assert "nextCommands" not in of_data, "alone, it would not wait for the other stack"
+    release()
+    ran = ebb(*command)
+    assert ran.code == 0 and data.survivors() == api.survivors() == []

@@ -27,7 +27,7 @@ pub(crate) async fn forecast(bucket: &dyn Bucket, record: &RunRecord) -> Option<
 }
 
 /// The warning for a lock that would refuse the teardown now. A lock that cannot be read gives none: the teardown reads it again.
-pub(crate) async fn lock_warning(bucket: &dyn Bucket, clock: &dyn Clock, run: &Run) -> Option<String> {
+pub async fn lock_warning(bucket: &dyn Bucket, clock: &dyn Clock, run: &Run) -> Option<String> {
     if let Ok(Some((_, of_parent))) = locked_parent(bucket, clock, run).await {
         return of_parent.info?.warning(clock.now(), None);
     }

@@ -29,6 +29,8 @@ use ebb_store::history::delete_old;
 #[doc(hidden)]
 pub use finish::finish_dry_run;
 pub use finish::{finish, finish_planned, mark_removed};
+#[doc(hidden)]
+pub use forecast::lock_warning;
 use serde_json::Value;
 use verdict::ReportedError;
 

@@ -130,7 +130,9 @@ impl Ways<'_> {
             (_, RunResult::Interrupted) => again("To continue, once the lock is released"),
             _ => None,
         };
-        [wait.filter(|_| output.result == RunResult::LockHeld), of_cause]
+        // Alone, a stack that stays for the lock of another one would not wait for it.
+        let is_own_lock = root_of(locked_stack) == root_of(self.stack());
+        [wait.filter(|_| output.result == RunResult::LockHeld && is_own_lock), of_cause]
     }
 
     /// By the stack's name, `watch` would show the refusal itself once the holder has ended. An older app names no holder.

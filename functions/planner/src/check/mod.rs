@@ -8,6 +8,7 @@
 mod if_exists;
 mod no_leftovers;
 
+use ebb_core::base::warning::{WarningKind, WarningKinds};
 use ebb_core::cdkd::owner::owner_of;
 use ebb_core::request::refuse_name_of_dry_run;
 use ebb_core::teardown::plan;
@@ -18,6 +19,7 @@ use ebb_runtime::runs::{parse_arn, requested_run, started, with_region};
 use ebb_runtime::{Failure, answers};
 use ebb_store::not_found;
 use ebb_store::resource_names::with_exact_ids;
+use serde_json::json;
 
 use crate::buckets::read_once::ReadOnce;
 use crate::first_record::earlier_runs::{EarlierRuns, Life};
@@ -75,9 +77,26 @@ pub(crate) async fn check(execution: &str, deps: &Deps) -> Result<CheckAnswer, F
         // So that the sender can tell a long teardown from an event that never arrived.
         answers::send(&deps.services, &sender, &run.run_id, &Answer::accepted(&run)).await;
     }
-    let mut answer = judged.unwrap_or_else(|run_error| refuse(&run_error, Some(&run), run.dry_run));
+    let mut answer = match judged {
+        Ok(answer) => answer,
+        Err(run_error) => Box::pin(with_lock_warning(refuse(&run_error, Some(&run), run.dry_run), &run, deps)).await,
+    };
     let added = needed_by::add(answer.output.as_mut(), needed_by::ties(&run, deps)).await;
     Ok(added.map_or_else(|run_error| refuse(&run_error, Some(&run), run.dry_run), |()| answer))
+}
+
+/// A refused dry run with `lockWait` warns of a lock as a plan does. The command orders stacks only when none of them is locked.
+async fn with_lock_warning(mut refusal: CheckAnswer, run: &Run, deps: &Deps) -> CheckAnswer {
+    if run.options.lock_wait > 0
+        && let Some(output) = &mut refusal.output
+        && let Ok(bucket) = deps.services.accounts.bucket(run).await
+        && let Some(warning) = ebb_finalizer::lock_warning(&*bucket, &*deps.services.clock, run).await
+    {
+        output["warnings"] = json!([warning]);
+        output["kindsOfWarnings"] = json!([WarningKind::Locked]);
+        output["warningKinds"] = json!(WarningKinds::from([(WarningKind::Locked, warning)]));
+    }
+    refusal
 }
 
 /// The state machines carry the run from here on, so nothing that renews or releases its lock depends on a name.

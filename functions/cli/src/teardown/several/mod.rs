@@ -8,6 +8,7 @@
 //! 4. `Api` and `Docs` start together, and `Data` starts when `Api` is deleted ([`teardowns`]).
 
 mod cycle;
+mod locks;
 mod order;
 mod plans;
 mod teardowns;
@@ -42,6 +43,8 @@ struct Stack<'a> {
     agreed: RefCell<Option<Agreed>>,
     /// First by its plan, and then by its teardown.
     stays: Cell<bool>,
+    /// Its end, if it may not start because the wait for a lock has run out.
+    lock_refusal: Option<Ended>,
 }
 
 struct Planned {
@@ -63,6 +66,8 @@ pub(super) struct Several<'a> {
     stacks: Vec<Stack<'a>>,
     /// Before any stack has started.
     group: Group,
+    /// Set if the wait for a lock has run out.
+    lock_warning: Option<String>,
     /// Whether the installation has named every tie, and can plan a stack before the earlier ones are deleted.
     pub(super) plans_ahead: bool,
 }
@@ -83,10 +88,12 @@ impl<'a> Several<'a> {
         self.consumers(n).iter().chain(&self.stacks[n].follows).copied()
     }
 
-    /// Whether these stacks, which start together, stay whole because another one stays.
+    /// Whether these stacks, which start together, stay whole because of a lock, or because another one stays.
     fn are_blocked(&self, members: &[usize]) -> bool {
         let stays = |other: &usize| !members.contains(other) && self.stacks[*other].stays.get();
-        members.iter().any(|&n| n >= self.group.stacks.len() || self.consumers(n).iter().any(stays))
+        members.iter().any(|&n| {
+            n >= self.group.stacks.len() || self.stacks[n].lock_refusal.is_some() || self.consumers(n).iter().any(stays)
+        })
     }
 
     fn request_with<'r>(&self, n: usize, others: impl IntoIterator<Item = &'r Row>) -> Value {

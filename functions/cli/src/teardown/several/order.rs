@@ -9,7 +9,8 @@ use ebb_core::{RunOutput, RunResult};
 use futures::stream::{self, FuturesUnordered, StreamExt, TryStreamExt};
 use serde_json::Value;
 
-use super::{AT_ONCE, Planned, Several, Stack, going_with, result_of};
+use super::{AT_ONCE, Planned, Several, Stack, going_with, locks, result_of};
+use crate::clock;
 use crate::error::Result;
 use crate::teardown::steps::Steps;
 use crate::teardown::{is_of_leftovers, stack_of};
@@ -23,13 +24,24 @@ struct FirstPlan<'a> {
     alone: Option<Planned>,
 }
 
-/// Empty if there is nothing to put in order.
-pub(in crate::teardown) struct FirstPlans<'a>(Vec<FirstPlan<'a>>);
+#[derive(Default)]
+pub(in crate::teardown) struct FirstPlans<'a> {
+    /// Empty if there is nothing to put in order.
+    all: Vec<FirstPlan<'a>>,
+    /// Whether the command has waited for a lock.
+    has_waited: bool,
+    /// The stacks that were still locked when the wait ran out.
+    locked: Vec<&'a str>,
+}
 
 impl<'a> FirstPlan<'a> {
     async fn make(steps: &Steps<'_>, request: &'a Value, requests: &[Value]) -> Result<FirstPlan<'a>> {
         let others = requests.iter().map(stack_of).filter(|other| *other != stack_of(request));
-        let asked = going_with(request, others.map(str::to_owned));
+        let mut asked = going_with(request, others.map(str::to_owned));
+        if steps.is_blind() && locks::deadline(steps, request).is_some() {
+            // Only then does a dry run look for the lock of a stack that has nothing else in the bucket yet.
+            asked["ifExists"] = true.into();
+        }
         // Most stacks come after no other, so their plans need not wait for the order. But each dry run by event sends a mail.
         let alone =
             async { if steps.is_blind() || steps.route.is_by_event() { Ok(None) } else { steps.plan(request).await.map(Some) } };
@@ -70,55 +82,81 @@ impl<'a> FirstPlans<'a> {
     pub(in crate::teardown) async fn make(steps: &Steps<'_>, requests: &'a [Value]) -> Result<FirstPlans<'a>> {
         // Leftovers import nothing from each other.
         if requests.len() < 2 || requests.iter().any(is_of_leftovers) {
-            return Ok(FirstPlans(Vec::new()));
+            return Ok(FirstPlans::default());
         }
-        let first = |request: &'a Value| FirstPlan::make(steps, request, requests);
-        stream::iter(requests).map(first).buffered(AT_ONCE).try_collect().await.map(FirstPlans)
+        let deadline = locks::deadline(steps, &requests[0]);
+        let mut plans = FirstPlans::default();
+        // The holder of a lock can change every tie, and go on to another stack. So all dry runs are made again after a wait.
+        loop {
+            let dry_runs = stream::iter(requests).map(|request: &'a Value| FirstPlan::make(steps, request, requests));
+            plans.all = dry_runs.buffered(AT_ONCE).try_collect().await?;
+            let Some(deadline) = deadline else { return Ok(plans) };
+            let earlier = std::mem::take(&mut plans.locked);
+            let mut awaited = None;
+            for (n, first) in plans.all.iter().enumerate() {
+                let stack = stack_of(first.request);
+                if locks::is_locked(&first.output, earlier.contains(&stack)) {
+                    plans.locked.push(stack);
+                    awaited = Some(n);
+                }
+            }
+            match awaited {
+                Some(n) if clock::now() < deadline => locks::wait(steps, &plans.all[n].planned, deadline).await?,
+                _ => return Ok(plans),
+            }
+            plans.has_waited = true;
+        }
     }
 
     /// Whether the installation has found nothing wrong with the fields of the request.
     pub(in crate::teardown) fn accept(&self, request: &Value) -> bool {
-        self.0.iter().any(|first| first.request == request && first.output.result != RunResult::InvalidRequest)
+        self.all.iter().any(|first| first.request == request && first.output.result != RunResult::InvalidRequest)
     }
 
     /// An older installation does not say which stacks share a resource, and the oldest refuse `goesWith`.
     fn show_every_tie(&self) -> bool {
         let names_all = |first: &FirstPlan<'_>| {
-            items(&first.planned.asked["goesWith"]).len() + 1 == items(&first.request["goesWith"]).len() + self.0.len()
+            items(&first.planned.asked["goesWith"]).len() + 1 == items(&first.request["goesWith"]).len() + self.all.len()
         };
         let is_answered = |first: &FirstPlan<'_>| !first.has_ties() || first.output.shares_with.is_some();
-        let is_understood = self.0.iter().any(|first| first.output.result != RunResult::InvalidRequest);
-        is_understood && self.0.iter().all(|first| names_all(first) && is_answered(first))
+        let is_understood = self.all.iter().any(|first| first.output.result != RunResult::InvalidRequest);
+        is_understood && self.all.iter().all(|first| names_all(first) && is_answered(first))
     }
 
     /// `None` if they show neither an order nor that there is none.
     pub(in crate::teardown) fn in_order(self, steps: &'a Steps<'a>) -> Option<Several<'a>> {
-        let (plans_ahead, FirstPlans(mut all)) = (self.show_every_tie(), self);
+        let plans_ahead = self.show_every_tie();
+        let FirstPlans { mut all, has_waited, locked } = self;
         let named: Vec<NamedStack> = all.iter().map(FirstPlan::named).collect();
-        if !plans_ahead && !named::are_tied(&named) {
+        if !plans_ahead && !named::are_tied(&named) && !has_waited && locked.is_empty() {
             return None;
         }
         let group = named::in_order(&named);
         all.sort_by_key(|first| group.stacks.iter().position(|row| row.stack == stack_of(first.request)).unwrap_or(usize::MAX));
         let edges = group.stacks.iter().flat_map(|row| row.after.iter().chain(&row.goes_with).map(|other| (*other, row.n)));
-        let follows = order::of_sharers(&edges.collect::<Vec<Edge>>(), &pairs(&all[..group.stacks.len()], steps.is_blind()));
-        let stack = |(n, first): (usize, FirstPlan<'a>)| Stack {
-            request: first.request,
-            named: first.named(),
-            follows: follows.iter().filter(|(_, later)| *later == n).map(|(earlier, _)| *earlier).collect(),
-            agreed: RefCell::default(),
-            stays: Cell::new(n >= group.stacks.len()),
-            planned: RefCell::new(first.into_plan().filter(|_| plans_ahead && !steps.is_blind())),
-        };
-        let stacks = all.into_iter().enumerate().map(stack).collect();
-        Some(Several { steps, stacks, group, plans_ahead })
+        let follows =
+            order::of_sharers(&edges.collect::<Vec<Edge>>(), &pairs(&all[..group.stacks.len()], steps.is_blind(), has_waited));
+        let mut stacks = Vec::new();
+        for (n, first) in all.into_iter().enumerate() {
+            let lock_refusal = locks::refusal(stack_of(first.request), &first.planned.plan, &locked);
+            stacks.push(Stack {
+                request: first.request,
+                named: first.named(),
+                follows: follows.iter().filter(|(_, later)| *later == n).map(|(earlier, _)| *earlier).collect(),
+                agreed: RefCell::default(),
+                stays: Cell::new(n >= group.stacks.len() || lock_refusal.is_some()),
+                lock_refusal,
+                planned: RefCell::new(first.into_plan().filter(|_| plans_ahead && !steps.is_blind())),
+            });
+        }
+        Some(Several { steps, stacks, group, lock_warning: locks::warning(&locked), plans_ahead })
     }
 }
 
 /// The stacks that do not run at the same time. Without a plan, a teardown also starts after a refused dry run. Any other stack may
-/// need that one, so it comes last.
-fn pairs(all: &[FirstPlan<'_>], is_blind: bool) -> Vec<Vec<usize>> {
-    let is_unknown = |first: &FirstPlan<'_>| is_blind && !first.has_ties() && !first.is_gone();
+/// need that one, so it comes last. After a wait, so does a stack that is missing: the same deployment may be about to create it.
+fn pairs(all: &[FirstPlan<'_>], is_blind: bool, has_waited: bool) -> Vec<Vec<usize>> {
+    let is_unknown = |first: &FirstPlan<'_>| is_blind && !first.has_ties() && (has_waited || !first.is_gone());
     let mut pairs = Vec::new();
     for (later, one) in all.iter().enumerate() {
         for (earlier, other) in all[..later].iter().enumerate() {

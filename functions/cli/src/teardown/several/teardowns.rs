@@ -1,5 +1,7 @@
 //! Tears the stacks down in their order. A stack to which no one has agreed ahead gets its plan and its question when its turn comes.
 
+use ebb_core::base::json::items;
+
 use super::cycle::Cycle;
 use super::{Several, result_of};
 use crate::ended::Ended;
@@ -12,6 +14,9 @@ impl Several<'_> {
     /// `ebb destroy`.
     pub(in crate::teardown) async fn tear_down(&self) -> Result<ExitCode> {
         let ends = self.ends();
+        if let Some(warning) = &self.lock_warning {
+            self.steps.screen.warn(warning);
+        }
         if self.plans_ahead && !self.steps.is_blind() {
             self.agree_to_all(&ends).await?;
         }
@@ -51,7 +56,13 @@ impl Several<'_> {
         Ok(())
     }
 
-    pub(super) fn end(&self, n: usize, ended: Ended, ends: &Ends<'_>) {
+    pub(super) fn end(&self, n: usize, mut ended: Ended, ends: &Ends<'_>) {
+        if let Some(warning) = &self.lock_warning {
+            // It comes last, so that the others keep their kinds.
+            let mut warnings = items(&ended.json["warnings"]).to_vec();
+            warnings.push(warning.as_str().into());
+            ended.json["warnings"] = warnings.into();
+        }
         self.stacks[n].stays.set(!result_of(&ended).is_gone());
         ends.end(n, ended);
     }

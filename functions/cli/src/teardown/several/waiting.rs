@@ -23,6 +23,9 @@ impl Several<'_> {
     }
 
     async fn why_it_waits(&self, n: usize, staying: &[usize]) -> Result<Ended> {
+        if let Some(refusal) = &self.stacks[n].lock_refusal {
+            return Ok(refusal.clone());
+        }
         let (Stack { request, named, .. }, row) = (&self.stacks[n], self.group.stacks.get(n));
         let tied = |imports: bool| {
             let is_tied =

@@ -598,3 +598,18 @@ async fn no_run_counts_on_a_nested_stack_that_outlasts_its_parent() {
         assert_eq!(fixture.check(with(asked, "retainResources", json!(["Topic"]))).await.fail.error, None, "{case}");
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_refused_dry_run_with_lock_wait_says_whether_its_stack_is_locked() {
+    for is_locked in [true, false] {
+        let fixture = bucket(&[], &[("Data", data()), ("Api", api(Tied::Imports))]);
+        if is_locked {
+            let lock = json!({"owner": "maria@build-7:1", "operation": "deploy", "timestamp": T, "expiresAt": T + 1_800_000});
+            fixture.put("cdkd/Data/us-east-1/lock.json", &lock.to_string());
+        }
+        let asked = json!({"stack": "Data", "dryRun": true, "goesWith": ["Api"], "lockWait": 60});
+        let output: RunOutput = serde_json::from_value(fixture.check(asked).await.output.unwrap()).unwrap();
+        assert_eq!(output.result, RunResult::ActiveImports);
+        assert_eq!(output.warning_kinds.contains_key(&ebb_core::WarningKind::Locked), is_locked);
+    }
+}

@@ -1,0 +1,112 @@
+//! With `--lock-wait`, the command waits for the locks of all named stacks before it puts them in order.
+//!
+//! For example, a deployment of `Api` is adding a table with the key of `Data`. No state shows that yet, so a teardown of `Data`
+//! would delete the key. The command learns of a lock from a dry run, because its caller may have no right to read the bucket.
+
+use ebb_core::base::refusal::Locked;
+use ebb_core::{Millis, RunOutput, RunResult, WarningKind, is_store};
+use serde_json::{Value, json};
+
+use super::{Planned, result_of};
+use crate::clock;
+use crate::ended::Ended;
+use crate::error::Result;
+use crate::teardown::route::Plan;
+use crate::teardown::stack_of;
+use crate::teardown::steps::{Mode, Steps};
+
+const AGAIN: &str = "when the lock is free, name all these stacks in one command again";
+
+/// When the wait ends. `None` if the command does not wait.
+pub(super) fn deadline(steps: &Steps<'_>, request: &Value) -> Option<Millis> {
+    let seconds = request["lockWait"].as_u64().filter(|seconds| *seconds > 0 && steps.mode != Mode::OnlyPlan)?;
+    Some(clock::now().saturating_add(seconds.saturating_mul(1000)))
+}
+
+/// A dry run that has failed does not show that an earlier lock is gone.
+pub(super) fn is_locked(dry_run: &RunOutput, was_locked: bool) -> bool {
+    let has_failed = !dry_run.result.succeeds_in(true);
+    dry_run.result == RunResult::LockHeld || dry_run.warning_kinds.contains_key(&WarningKind::Locked) || was_locked && has_failed
+}
+
+/// Repeats the dry run of a locked stack until it finds no lock, or until the `deadline`.
+pub(super) async fn wait(steps: &Steps<'_>, locked: &Planned, deadline: Millis) -> Result<()> {
+    let waiting = format!("Waiting for the lock of {}, at most until {}", stack_of(&locked.asked), clock::when(deadline));
+    steps.screen.text("", format!("{waiting}. No teardown starts meanwhile."));
+    let _busy = steps.screen.busy(waiting);
+    let began = clock::now();
+    loop {
+        let waited = clock::since(began);
+        // Each dry run by event sends a mail.
+        let pause = if steps.route.is_by_event() { waited.max(60_000) } else { (waited / 4).clamp(1_000, 120_000) };
+        let left = deadline.saturating_sub(clock::now());
+        clock::sleep(pause.min(left)).await;
+        if left <= pause || !is_locked(&steps.plan(&locked.asked).await?.ended.read::<RunOutput>(), true) {
+            return Ok(());
+        }
+    }
+}
+
+/// The end of a stack that may not start, because the stacks in `locked` are still locked. `plan` is its first dry run.
+pub(super) fn refusal(stack: &str, plan: &Plan, locked: &[&str]) -> Option<Ended> {
+    let other = *locked.first()?;
+    if result_of(&plan.ended).is_gone() {
+        return None;
+    }
+    let RunOutput { result, region, account, mut warning_kinds, plan: summary, .. } = plan.ended.read();
+    if ![RunResult::DryRun, RunResult::ActiveImports].contains(&result) {
+        return Some(plan.ended.clone());
+    }
+    let is_listed = summary.is_some_and(|summary| summary.resources <= plan.resources.len());
+    let may_have_store = !is_listed || plan.resources.iter().any(|resource| is_store(&resource.resource_type));
+    let (holder, why) = match warning_kinds.remove(&WarningKind::Locked) {
+        Some(warning) => (stack, format!("the wait has run out, and {warning}")),
+        None if may_have_store => {
+            (other, format!("{other} is still locked, and its deployment may need a key or data of this stack"))
+        }
+        None => return None,
+    };
+    let output = RunOutput {
+        region,
+        account,
+        locked: Some(Box::new(Locked { stack: holder.to_owned(), teardown: None })),
+        next_step: Some(AGAIN.to_owned()),
+        ..RunOutput::new(RunResult::LockHeld, why)
+    };
+    Some(Ended::new(json!(output), plan.ended.json["execution"].as_str().unwrap_or_default()))
+}
+
+/// For the stacks that start all the same.
+pub(super) fn warning(locked: &[&str]) -> Option<String> {
+    let names = locked.join(" and ");
+    (!locked.is_empty()).then(|| format!("the wait for the lock of {names} has run out, so Ebb does not know what a running deployment needs of the other stacks"))
+}
+
+#[cfg(test)]
+mod tests {
+    use ebb_core::tell::client::ResourceProgress;
+
+    use super::*;
+
+    /// The dry run of a stack with one resource, and the types that the command could list.
+    fn plan(types: &[&str]) -> Plan {
+        let resource = |name: &&str| ResourceProgress { resource_type: (*name).to_owned(), ..ResourceProgress::default() };
+        let ended = Ended { json: json!({"result": "DryRun", "plan": {"resources": 1}}) };
+        Plan { ended, resources: types.iter().map(resource).collect(), effects: Vec::new() }
+    }
+
+    #[test]
+    fn beside_a_locked_stack_only_one_that_surely_has_no_store_starts() {
+        for plan in [plan(&["AWS::KMS::Key"]), plan(&["AWS::DynamoDB::Table"]), plan(&[])] {
+            assert!(refusal("Data", &plan, &["Api"]).unwrap().is(RunResult::LockHeld));
+            assert!(refusal("Data", &plan, &[]).is_none());
+        }
+        assert!(refusal("Docs", &plan(&["AWS::IAM::Role"]), &["Api"]).is_none());
+    }
+
+    #[test]
+    fn a_failed_dry_run_does_not_end_the_wait() {
+        assert!(is_locked(&RunOutput::new(RunResult::Error, ""), true));
+        assert!(!is_locked(&RunOutput::new(RunResult::DryRun, ""), true));
+    }
+}
