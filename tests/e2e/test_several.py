@@ -5,7 +5,6 @@ from __future__ import annotations
 import http.client
 import json
 import threading
-import time
 from collections.abc import Callable
 from dataclasses import replace
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
@@ -16,6 +15,7 @@ import pytest
 from app import ARTIFACTS, REGION, STATE_BUCKET, App
 from emulator import seed
 from emulator.command import Command
+from emulator.until import until
 from test_roles import action
 from test_stacks_wait import asked, encrypted_table, is_whole, keys_and_store, link, write
 
@@ -255,10 +255,7 @@ def test_the_second_teardown_in_a_cycle_spares_a_new_deployment(fast_app: App, e
     with fast_app.emulator.hold(service="dynamodb", action="DeleteTable", match=store.name) as delete, \
             ebb.on_terminal("destroy", keys.name, store.name, "--yes") as terminal:
         terminal.shows(f"Started the teardown of {keys.name}")
-        deadline = time.monotonic() + 60
-        while keys.survivors() != ["Key"] or fast_app.lock(keys.name):
-            assert time.monotonic() < deadline
-            time.sleep(0.1)
+        until(lambda: keys.survivors() == ["Key"] and not fast_app.lock(keys.name))
         del keys.rows["Setting"], keys.rows["Alerts"]
         write(keys, hours_old=0)
         delete.release()
