@@ -9,7 +9,7 @@ pub(super) enum HandlerAnswer {
     Failed {
         /// The handler's own text: untrusted.
         reason: String,
-        /// The handler says that its permissions are not effective yet.
+        /// The reason can pass by itself.
         transient: bool,
     },
     /// The handler's function ended with an error.
@@ -60,10 +60,14 @@ impl HandlerAnswer {
     }
 }
 
-/// Whether the reason is that permissions are not effective yet.
+/// Permissions may not be effective yet.
+const DENIED: [&str; 5] = ["accessdenied", "access denied", "not authorized", "cannot assume", "cannot be assumed"];
+/// The handler has invoked an idle function, which Lambda has to prepare again. `aws-errors.json` has the sources.
+const WAKING: [&str; 2] = ["lambda is initializing your function", "currently in the following state: pending"];
+
 fn is_transient(reason: &str) -> bool {
     let reason = reason.to_lowercase();
-    ["accessdenied", "access denied", "not authorized", "cannot assume", "cannot be assumed"].iter().any(|t| reason.contains(t))
+    DENIED.iter().chain(&WAKING).any(|words| reason.contains(words))
 }
 
 #[cfg(test)]
@@ -111,11 +115,12 @@ mod tests {
     }
 
     #[test]
-    fn only_missing_permissions_are_transient() {
+    fn only_missing_permissions_and_waking_functions_are_transient() {
+        assert!(is_transient("The function is currently in the following state: Pending"));
         for reason in ["AccessDenied: x", "User is not authorized to perform y", "Access Denied", "The role cannot be assumed"] {
             assert!(is_transient(reason), "{reason}");
         }
-        for reason in ["", "bucket not empty", "Timeout"] {
+        for reason in ["", "bucket not empty", "Timeout", "error initializing the database"] {
             assert!(!is_transient(reason), "{reason}");
         }
     }

@@ -231,7 +231,8 @@ fn conclude(r: &Resource, cx: &Cx<'_>, state: HandlerState, answer: HandlerAnswe
             if transient && delivery < DELIVERIES {
                 let state = HandlerState { delivery, ..HandlerState::default() };
                 let wait = Duration::from_secs(10 * u64::from(delivery));
-                let asked = state.in_progress(wait, "the handler's permissions were not effective yet: Ebb invokes it again");
+                let asked =
+                    state.in_progress(wait, "the handler's permissions or functions were not ready yet: Ebb invokes it again");
                 return asked.map(|progress| progress.after_error(Code::HandlerFailed, cx.clock.now()));
             }
             Err(ProviderError::Skip { reason: Code::HandlerFailed, message: HANDLER_FAILED.into() })

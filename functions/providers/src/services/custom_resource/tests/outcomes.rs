@@ -137,6 +137,16 @@ async fn a_response_object_without_a_known_status_is_not_an_answer() {
     }
 }
 
+/// https://github.com/aws/aws-cdk/issues/35931
+#[tokio::test]
+async fn a_handler_whose_function_is_waking_is_called_again() {
+    let failed =
+        r#"{"Status":"FAILED","Reason":"ERROR: Lambda is initializing your function. It will be ready to invoke shortly."}"#;
+    let mut custom = with_function();
+    assert_eq!(in_progress(custom.delete(&returns(failed)).await).as_secs(), 10);
+    assert_eq!(custom.delete(&returns(r#"{"Status":"SUCCESS"}"#)).await, Ok(Progress::DELETED));
+}
+
 /// Each retry has a new request id and a new response object.
 #[tokio::test]
 async fn missing_permissions_are_retried_twice() {
