@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 
 use ebb_core::stays::leftovers;
 use ebb_core::stays::marks::graph_with_holders;
+use ebb_core::stays::rule::graph_with_handler_needs;
 use ebb_core::teardown::plan::disposition;
 use ebb_core::{Graph, Node, Result, Run, RunRecord, StateDoc};
 use ebb_store::reconcile::Files;
@@ -20,6 +21,11 @@ pub(crate) fn states(files: &Files) -> BTreeMap<&str, &StateDoc> {
     files.all().map(|file| (file.key.stack.as_str(), &file.doc)).collect()
 }
 
+/// Adds what data needs by a mark, and then what handlers work with, which gives way to every other order.
+pub(crate) fn with_all_needs(graph: Graph, record: &RunRecord) -> Result<Graph> {
+    Ok(graph_with_handler_needs(graph_with_holders(graph, record)?, &record.run.region))
+}
+
 impl Scope {
     pub(crate) fn of(run: &Run) -> Scope {
         if run.options.only_leftovers.is_some() { Scope::Leftovers } else { Scope::States }
@@ -32,7 +38,7 @@ impl Scope {
             Scope::States => {
                 let mut nodes = Node::all(states(files));
                 disposition::restore(&mut nodes, record);
-                graph_with_holders(Graph::build(nodes)?, record)
+                with_all_needs(Graph::build(nodes)?, record)
             }
         }
     }

@@ -7,6 +7,7 @@ mod depends_on;
 mod execution_roles;
 pub mod fate;
 pub mod final_snapshot;
+mod handler_needs;
 mod log_order;
 pub(crate) mod log_writers;
 mod references;
@@ -81,6 +82,8 @@ pub struct Graph {
     in_order: Vec<usize>,
     /// Edges that Ebb adds, whether a state records them or not. Sorted.
     rules: Vec<Edge>,
+    /// The edges of [`Graph::add_handler_needs`].
+    handler_needs: BTreeSet<Edge>,
     pub warnings: Vec<String>,
 }
 
@@ -126,7 +129,18 @@ impl Graph {
         rules.sort_unstable();
         rules.dedup();
         let (awaits, awaited_by) = (vec![Vec::new(); nodes.len()], vec![Vec::new(); nodes.len()]);
-        let mut graph = Graph { needs, needed_by, awaits, awaited_by, in_order: Vec::new(), rules, warnings, by_id, nodes };
+        let mut graph = Graph {
+            needs,
+            needed_by,
+            awaits,
+            awaited_by,
+            in_order: Vec::new(),
+            rules,
+            handler_needs: BTreeSet::new(),
+            warnings,
+            by_id,
+            nodes,
+        };
         graph.add_implicit(type_rules, &mut known, &mut order);
         graph.add_implicit(computed, &mut known, &mut order);
         graph.add_implicit(receivers, &mut known, &mut order);

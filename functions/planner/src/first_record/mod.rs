@@ -18,7 +18,7 @@ use ebb_core::cdkd::state::warn_of_unknown_fields;
 use ebb_core::record::leftovers::NamedLogs;
 use ebb_core::record::mark::Gone;
 use ebb_core::stays::leftovers::Choice;
-use ebb_core::stays::marks::{MarkedNeed, graph_with_holders};
+use ebb_core::stays::marks::MarkedNeed;
 use ebb_core::stays::rule::orphan_key_holders;
 use ebb_core::teardown::plan;
 use ebb_core::{Code, CriticalPath, Graph, Result, RunError, RunRecord, RunResult, Status, WarningKind};
@@ -95,7 +95,7 @@ pub(crate) async fn make(
     let of_orphans = orphan_key_holders(at.run, run_scope::states(files).into_iter());
     let keys = kms_keys::keep(at.bucket, &mut record, &graph, &gone, of_orphans.clone(), findings.for_data);
     let (bucket_key, marked_keys) = tokio::try_join!(BucketKey::read(at.bucket, &graph), keys)?;
-    let graph = if Scope::of(at.run) == Scope::States { graph_with_holders(graph, &record)? } else { graph };
+    let graph = if Scope::of(at.run) == Scope::States { run_scope::with_all_needs(graph, &record)? } else { graph };
 
     // 6. All that stays for a mark is known now, so the first wave can ask whether the data behind those marks still exists. A run
     //    that begins again has its answer, and continues to count where it was.

@@ -6,6 +6,7 @@ mod bound;
 mod check;
 mod crashes;
 mod effects;
+mod handlers;
 mod histories;
 mod if_exists;
 mod in_progress;

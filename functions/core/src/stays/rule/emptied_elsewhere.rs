@@ -50,7 +50,7 @@ pub fn emptied_elsewhere<'a>(nodes: &'a [Node], region: &str) -> Vec<EmptiedElse
     elsewhere.map(|(store, handlers)| EmptiedElsewhere { store: Node::new("", store.row()), handlers }).collect()
 }
 
-fn is_of_cdk(row: &Row) -> bool {
+pub(super) fn is_of_cdk(row: &Row) -> bool {
     is_cdk_helper(&row.resource_type) || helpers::target(&row.resource_type).is_some()
 }
 

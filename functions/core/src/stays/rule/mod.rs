@@ -13,6 +13,7 @@
 pub(crate) mod between;
 mod emptied_elsewhere;
 mod emptiers;
+mod handlers;
 mod keys;
 mod links;
 mod network;
@@ -28,6 +29,8 @@ mod tests;
 #[doc(hidden)]
 pub use emptied_elsewhere::{EmptiedElsewhere, emptied_elsewhere};
 pub(crate) use emptiers::emptiers;
+#[doc(hidden)]
+pub use handlers::graph_with_handler_needs;
 #[doc(hidden)]
 pub use keys::{aliases, keys_of_deleted_databases, orphan_key_holders};
 pub use keys::{data_holders, key_holders, needed_keys, own_keys};

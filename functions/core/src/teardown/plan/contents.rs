@@ -57,7 +57,7 @@ pub(super) fn is_needed_by_custom_resource(graph: &Graph, node: usize) -> bool {
             if ebb_types::is_custom_resource(&graph.nodes()[n].row.resource_type) && !graph.nodes()[n].fate.is_retained() {
                 return true;
             }
-            next.extend(graph.needed_by(n));
+            next.extend(graph.needed_by(n).iter().filter(|&&by| !graph.is_only_handler_need(by, n)));
         }
     }
     false
