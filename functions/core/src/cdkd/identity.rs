@@ -129,6 +129,12 @@ pub fn emptied_bucket(row: &Row) -> Option<Identity> {
 }
 
 impl Identity {
+    /// One that no record has, and that only [`Identity::is_in`] finds. Empty words do not count.
+    pub(super) fn of_words(resource_type: &str, words: &[&str]) -> Identity {
+        let names = words.iter().filter(|word| !word.is_empty()).map(|word| (*word).to_owned()).collect();
+        Identity { resource_type: resource_type.to_owned(), region: String::new(), names }
+    }
+
     pub fn hash(&self) -> Hash {
         let names = self.names.iter().map(String::as_str);
         hash([self.resource_type.as_str(), &self.region].into_iter().chain(names))

@@ -1,5 +1,6 @@
 //! cdkd's formats: the keys of its bucket, its states and what lies beside them, and what a recorded resource means in AWS.
 
+pub(crate) mod bucket_folder;
 pub mod deployment;
 pub mod encoding;
 #[doc(hidden)]

@@ -326,10 +326,10 @@ impl Selection {
         self.warnings.push(message);
     }
 
-    /// Each of the `sharers` has the stacks that record one resource. One of them gets to follow the others, so that a plan knows
-    /// which teardown deletes it. A sweep without a plan needs no such order.
+    /// Each of the `sharers` has the stacks that record one resource or fill one folder. The last one that can gets to follow the
+    /// others, and its teardown deletes what they share.
     #[doc(hidden)]
-    pub fn order_sharers(&mut self, sharers: &BTreeSet<BTreeSet<StackRef>>) {
+    pub fn order_sharers(&mut self, sharers: &[Vec<StackRef>]) {
         let number = |of: &StackRef| self.chosen.iter().position(|one| one.stack == of.stack && one.region == of.region);
         // A resource that another stack records stays in any order.
         let sets: Vec<Vec<usize>> = sharers.iter().filter_map(|set| set.iter().map(number).collect()).collect();

@@ -80,8 +80,8 @@ pub struct RunOutput {
     /// or grant access to it. Tear them down first.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub needed_by: Vec<NeededBy>,
-    /// For a dry run with `goesWith`: those of these stacks, as `region/Stack`, that record a resource of the stack, too. Every
-    /// installation that knows `afterPlans` has this list, even if it is empty.
+    /// For a dry run with `goesWith`: those of these stacks, as `region/Stack`, that record a resource of the stack, too, or
+    /// deploy into a folder that it would empty. Every installation that knows `afterPlans` has this list, even if it is empty.
     pub shares_with: Option<Vec<String>>,
     /// How many entries `left` and `warnings` lack. The report has them all.
     #[serde(default, skip_serializing_if = "More::is_empty")]

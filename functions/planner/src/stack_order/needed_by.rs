@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use ebb_core::request::split_id;
-use ebb_core::stays::neighbours::sharers;
+use ebb_core::stays::neighbours::{fillers, sharers};
 use ebb_core::teardown::output::NeededBy;
 use ebb_core::{Result, Run, RunResult};
 use ebb_store::state_file::of_journal;
@@ -52,7 +52,7 @@ async fn find(run: &Run, deps: &Deps) -> Result<Ties> {
     all.states.retain(|(prefix, state)| *prefix == run.prefix && is_named(&state.listed.stack));
     all.journals.retain(|path| of_journal::stack_at(path).is_some_and(|key| key.prefix == run.prefix && is_named(&key.stack)));
     let seen = see_states(at, &survey, &all).await?;
-    let sharing: BTreeSet<_> = sharers(run, &seen).into_iter().flatten().collect();
+    let sharing: BTreeSet<_> = sharers(run, &seen).into_iter().chain(fillers(run, &seen)).flatten().collect();
     Ok(Ties {
         needed_by: ordering(run, &survey, &seen).into_iter().map(NeededBy::from).collect(),
         shares_with: sharing.iter().map(|other| format!("{}/{}", other.region, other.stack)).collect(),

@@ -14,7 +14,7 @@ use ebb_store::if_unchanged::{self, ChangeError};
 use ebb_store::index::listed_state_accepting;
 use ebb_store::{Content, IndexedState, listed_under};
 
-use super::claims::{Candidates, Compared};
+use super::claims::{Candidates, Compared, Inside};
 use super::patience::{FIRST_CALLS, within};
 use super::problems::Problems;
 use super::{earlier, location_of, open, read};
@@ -122,9 +122,7 @@ pub(super) async fn examine(
     for warning in warnings {
         selection.warn(WarningKind::NotDeleted, warning);
     }
-    if sweep.dry_run || earlier.plan.is_some() {
-        selection.order_sharers(&insides.values().flat_map(|inside| inside.sharers.iter().cloned()).collect());
-    }
+    selection.order_sharers(&turns(&insides, sweep.dry_run || earlier.plan.is_some()));
     for chosen in &mut selection.chosen {
         let inside = insides.remove(&(chosen.stack.clone(), chosen.region.clone())).unwrap_or_default();
         chosen.lost_data = inside.lost_data;
@@ -135,6 +133,29 @@ pub(super) async fn examine(
     }
     Problems { sweep, prefix: &location.prefix, bucket, deps }.drop_held(&mut selection.excluded, &trees).await;
     Ok(Examined { selection, leftovers: BTreeMap::new() })
+}
+
+/// The sets of stacks of which the last one should follow the others. Teardowns at the same time would all leave a shared folder.
+/// They do settle a resource that all record, so only a plan needs an order for that.
+fn turns(insides: &BTreeMap<(String, String), Inside>, has_plan: bool) -> Vec<Vec<StackRef>> {
+    let mut known: BTreeSet<BTreeSet<StackRef>> = BTreeSet::new();
+    let mut turns: Vec<Vec<StackRef>> = Vec::new();
+    for ((stack, region), inside) in insides {
+        for others in &inside.fillers {
+            let mut turn: Vec<StackRef> = others.iter().cloned().collect();
+            turn.push(StackRef { stack: stack.clone(), region: region.clone() });
+            if known.insert(turn.iter().cloned().collect()) {
+                turns.push(turn);
+            }
+        }
+    }
+    if has_plan {
+        let sharers: BTreeSet<&BTreeSet<StackRef>> = insides.values().flat_map(|inside| &inside.sharers).collect();
+        for set in sharers {
+            turns.push(set.iter().cloned().collect());
+        }
+    }
+    turns
 }
 
 /// What lies under the prefix of a location.

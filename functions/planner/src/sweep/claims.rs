@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ebb_core::stays::neighbours::{Tie, sharers};
+use ebb_core::stays::neighbours::{Tie, fillers, sharers};
 use ebb_core::sweep::select::Forecast;
 use ebb_core::sweep::waiting::{Claim, Prospect, is_picked_in_time};
 use ebb_core::sweep::{BucketLocation, Location, Sweep, Tree, lost_data};
@@ -45,6 +45,8 @@ pub(super) struct Inside {
     pub(super) strays: Vec<String>,
     /// For each resource that other stacks record, too: all stacks that do.
     pub(super) sharers: Vec<BTreeSet<StackRef>>,
+    /// For each folder that it would empty: the other stacks that deploy into it.
+    pub(super) fillers: BTreeSet<BTreeSet<StackRef>>,
 }
 
 struct Checked {
@@ -96,7 +98,12 @@ impl Candidates<'_> {
             seconds: usual_seconds(&survey.graph, &run, self.deps).await,
         };
         let lost_data = lost_data(&run.stack, &effects::of_graph(&run, &survey.graph));
-        let inside = Inside { lost_data, sharers, strays: survey.remains.stray_stacks.iter().cloned().collect() };
+        let inside = Inside {
+            lost_data,
+            sharers,
+            fillers: fillers(&run, &seen),
+            strays: survey.remains.stray_stacks.iter().cloned().collect(),
+        };
         Ok(Checked { forecast, ties, inside })
     }
 

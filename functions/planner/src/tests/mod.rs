@@ -22,6 +22,7 @@ mod protected;
 mod real_apps;
 mod records;
 mod scene;
+mod shared_folders;
 mod shown_needs;
 mod stays_whole;
 mod sweep;

@@ -8,6 +8,7 @@ mod night;
 mod plan;
 mod problems;
 mod reads;
+mod shared_folders;
 mod turns;
 mod waiting;
 

@@ -5,6 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
 use super::needs::{How, Needable, Uses};
+use crate::cdkd::bucket_folder::Folder;
 use crate::cdkd::identity::{Hash, Identity, emptied_bucket, identities};
 use crate::cdkd::state::Journal;
 use crate::record::Exports;
@@ -19,6 +20,8 @@ pub struct Claims {
     /// The physical IDs of the exported resources that the request does not retain, by `stack/LogicalId`.
     exported: BTreeMap<String, String>,
     hashes: HashSet<Hash>,
+    /// The folders of buckets that the run would empty, by `stack/LogicalId`.
+    folders: BTreeMap<String, Folder>,
     pub needable: Needable,
 }
 
@@ -36,6 +39,9 @@ pub struct Overlap {
     pub reads_outputs: bool,
     /// The resources of the stack that it lists under `orphans`. Its next deployment may adopt them.
     pub orphans: BTreeSet<String>,
+    /// The resources of the stack whose deletes would remove files that the neighbour has deployed, each with its logical id.
+    #[doc(hidden)]
+    pub filled: BTreeMap<String, String>,
 }
 
 impl Claims {
@@ -47,11 +53,16 @@ impl Claims {
             for identity in identities(row, region).into_iter().chain(emptied_bucket(row)) {
                 claims.resources.entry(identity).or_default().push(id.clone());
             }
+            if let Some(folder) = Folder::emptied_by(row).filter(|_| fate.is_deleted()) {
+                claims.resources.entry(folder.in_text()).or_default().push(id.clone());
+                claims.folders.insert(id.clone(), folder);
+            }
             if exported.contains(id) && !fate.is_retained_by_request() {
                 claims.exported.insert(id.clone(), row.physical_id.clone().unwrap_or_default());
             }
         }
         claims.hashes = claims.resources.keys().map(Identity::hash).collect();
+        claims.hashes.extend(claims.folders.values().flat_map(Folder::emptied_hashes));
         claims
     }
 
@@ -75,14 +86,19 @@ impl Claims {
             || self.needable.is_read_by(&neighbour.output_reads)
     }
 
-    /// Whether the neighbour may record one of the resources, too.
+    /// Whether the neighbour may record one of the resources, too, or fill one of the folders.
     pub fn may_share(&self, neighbour: &StateSummary) -> bool {
         neighbour.identities.iter().any(|hash| self.hashes.contains(hash))
     }
 
     pub fn overlap(&self, neighbour: &StateDoc, region: &str) -> Overlap {
         let mut shared = BTreeMap::new();
+        let mut filled = BTreeMap::new();
         for row in neighbour.rows() {
+            if let Some(theirs) = Folder::filled_by(&row) {
+                let around = self.folders.iter().filter(|(_, folder)| folder.may_contain(&theirs));
+                filled.extend(around.map(|(id, _)| (id.clone(), row.logical_id.clone())));
+            }
             for rows in identities(&row, region).iter().filter_map(|identity| self.resources.get(identity)) {
                 shared.extend(rows.iter().map(|id| (id.clone(), row.logical_id.clone())));
             }
@@ -91,7 +107,7 @@ impl Claims {
         let orphans = [neighbour.orphan_rows(), neighbour.recorded_orphans()].concat();
         let orphans = orphans.iter().flat_map(|row| identities(row, region)).filter_map(|identity| self.resources.get(&identity));
         let orphans = orphans.flatten().cloned().collect();
-        Overlap { reads_outputs, orphans, ..self.with_exports(shared, self.needable.used_by(neighbour, region)) }
+        Overlap { reads_outputs, orphans, filled, ..self.with_exports(shared, self.needable.used_by(neighbour, region)) }
     }
 
     /// Compares what only a rollback journal records. It shares nothing: a journal is no proof that a resource is still its own, so

@@ -30,9 +30,9 @@ pub use of_leftovers::judge_leftovers;
 pub use outside::Outside;
 pub use refusal::{refusal_of_cycle, refusal_of_stuck_cycle};
 pub use search::Search;
-#[doc(hidden)]
-pub use ties::sharers;
 pub use ties::{Tie, TieKind, ties};
+#[doc(hidden)]
+pub use ties::{fillers, sharers};
 #[doc(hidden)]
 pub use users::Users;
 pub use verdict::{Need, Neighbour, Seen, Verdict, judge, shown_prefix};

@@ -72,12 +72,23 @@ pub fn ties(run: &Run, exports: &Exports, seen: &[Seen]) -> Vec<Tie> {
 /// For each resource that other stacks under the run's prefix record, too: those stacks. What a teardown does with it depends on
 /// whether it is the last one. The same is true for the notifications of a bucket.
 pub fn sharers(run: &Run, seen: &[Seen]) -> BTreeSet<BTreeSet<StackRef>> {
+    stacks_by_resource(run, seen, |other| {
+        let notifications = other.overlap.needs.iter().filter(|(_, found)| found.how == How::Notifications);
+        other.overlap.shared.keys().chain(notifications.map(|(id, _)| id)).collect()
+    })
+}
+
+/// For each folder that the run would empty: the stacks under its prefix that deploy into it. It is emptied only after them.
+pub fn fillers(run: &Run, seen: &[Seen]) -> BTreeSet<BTreeSet<StackRef>> {
+    stacks_by_resource(run, seen, |other| other.overlap.filled.keys().collect())
+}
+
+fn stacks_by_resource(run: &Run, seen: &[Seen], resources: fn(&Seen) -> Vec<&String>) -> BTreeSet<BTreeSet<StackRef>> {
     let mut by_resource: BTreeMap<&str, BTreeSet<StackRef>> = BTreeMap::new();
     for other in seen.iter().filter(|other| !other.is_inside && other.prefix == run.prefix) {
         let region = other.region.as_ref().unwrap_or(&run.region);
         let stack = StackRef { stack: root_of(&other.stack).to_owned(), region: region.clone() };
-        let notifications = other.overlap.needs.iter().filter(|(_, found)| found.how == How::Notifications);
-        for id in other.overlap.shared.keys().chain(notifications.map(|(id, _)| id)) {
+        for id in resources(other) {
             by_resource.entry(id).or_default().insert(stack.clone());
         }
     }

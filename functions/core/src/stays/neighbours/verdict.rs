@@ -50,7 +50,7 @@ pub struct Seen {
 
 #[derive(Debug, Default)]
 pub struct Verdict {
-    /// The resources (`stack/LogicalId`) that a neighbour records, too.
+    /// The resources (`stack/LogicalId`) that a neighbour records, too, or whose folder it fills.
     pub shared: BTreeMap<String, Neighbour>,
     /// The resources that a neighbour needs.
     pub needed: BTreeMap<String, Need>,
@@ -71,7 +71,7 @@ pub fn judge(run: &Run, nodes: &[Node], exports: &Exports, seen: &[Seen]) -> Res
     judge.refuse_twins(nodes)?;
     let mut verdict = Verdict::default();
     for neighbour in seen {
-        for (id, row) in &neighbour.overlap.shared {
+        for (id, row) in neighbour.overlap.shared.iter().chain(&neighbour.overlap.filled) {
             // A neighbour whose state was parsed replaces one whose text was only searched.
             if neighbour.is_parsed || !verdict.shared.contains_key(id) {
                 verdict

@@ -6,6 +6,7 @@ use super::{Affected, EffectGroup, EffectKind, interfaces};
 use crate::base::fit::fit;
 use crate::base::page::{count, duration};
 use crate::base::text;
+use crate::cdkd::bucket_folder::DEPLOYMENT;
 use crate::ports::blockers::{Action, Finding};
 use crate::record::foreseen::{Effect, Offer};
 use crate::record::leftovers::{Kind, LogFate, LogGroup, Update, waiting_period};
@@ -141,6 +142,10 @@ fn of_delete(record: &RunRecord, id: &str, effect: &Effect) -> Entry {
             let emptied = short_id(&record.run.stack, container);
             let why = format!("Ebb calls the handler of {handler}. To prevent that, name {emptied} in retainResources");
             return (EffectKind::MayBeEmptied, because(affected(record, container), &why));
+        }
+        Effect::Emptied if record.resources.get(id).is_some_and(|row| row.resource_type == DEPLOYMENT) => {
+            let why = "its handler deletes every file in its destination folder, in a bucket outside this stack";
+            return (EffectKind::Emptied, because(affected(record, id), why));
         }
         Effect::DataLost => EffectKind::DataLost,
         Effect::Emptied => EffectKind::Emptied,

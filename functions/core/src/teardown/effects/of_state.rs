@@ -8,6 +8,7 @@ use serde_json::{Value, json};
 
 use super::of_aws::has_mask;
 use crate::base::text;
+use crate::cdkd::bucket_folder::Folder;
 use crate::cdkd::id_case::folded;
 use crate::cdkd::identity::identities;
 use crate::cdkd::resource::is_true;
@@ -28,6 +29,9 @@ pub fn note(record: &mut RunRecord, graph: &Graph, states: &BTreeMap<&str, &Stat
             let life = lives.get(node.stack.as_str()).and_then(Option::as_ref);
             row.foreseen.identity = identity(node, &record.run.region, life);
             row.foreseen.effects = effects(node, &record.run);
+            if empties_folder_elsewhere(node, graph) {
+                row.foreseen.effects.insert(Effect::Emptied);
+            }
             row.foreseen.has_mask = has_mask(&node.row.resource_type, &node.row.properties);
         }
     }
@@ -39,6 +43,15 @@ pub fn note(record: &mut RunRecord, graph: &Graph, states: &BTreeMap<&str, &Stat
     let protected = states.iter().filter(|(_, state)| state.has_termination_protection());
     record.foresight =
         Some(Foresight { protected_stacks: protected.map(|(stack, _)| (*stack).to_owned()).collect(), binding: None });
+}
+
+/// A bucket of the run has effects of its own, which say what becomes of its files.
+fn empties_folder_elsewhere(node: &Node, graph: &Graph) -> bool {
+    let Some(folder) = Folder::emptied_by(&node.row) else { return false };
+    let is_bucket = |other: &Node| {
+        other.row.resource_type == "AWS::S3::Bucket" && other.row.physical_id.as_deref() == Some(folder.bucket.as_str())
+    };
+    node.fate.is_deleted() && !graph.nodes().iter().any(is_bucket)
 }
 
 /// Only addresses are part of it, because the digest of a weak secret would give the secret away. `life` is the ID that cdkd

@@ -14,6 +14,7 @@ use super::blocking::BlockingState;
 use super::critical_path::CriticalPath;
 use super::plan_state::PlanState;
 use crate::base::text;
+use crate::cdkd::bucket_folder::DEPLOYMENT;
 use crate::record::{Shared, SharedStage};
 use crate::stays::neighbours::Neighbour;
 use crate::stays::rule::{Cause, Effect, Ending, Kept, Links, Survivor, keep_with, walk};
@@ -87,6 +88,8 @@ fn update(state: &mut PlanState<'_>, node: usize, neighbour: Option<&Neighbour>)
     let Some(Neighbour { name, is_certain }) = neighbour.filter(|_| !resource.preflight) else { return };
     if !is_certain {
         state.settle(node, Status::Blocked, Code::Shared, format!("{name} may record it, too"));
+    } else if state.graph.nodes()[node].row.resource_type == DEPLOYMENT {
+        leave(state, node, format!("its files stay, because {name} deploys into its folder, too"));
     } else if ebb_types::is_custom_resource(&state.graph.nodes()[node].row.resource_type) {
         // Its handler would empty the neighbour's bucket.
         leave(state, node, format!("its handler is not called, because {name} records the bucket, too"));
