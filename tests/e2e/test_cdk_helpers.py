@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from pathlib import Path
 
 import pytest
 
-from app import App, error, outcome
+from app import ARTIFACTS, App, error, outcome
 from emulator import seed
+from emulator.command import Command
 
 Name = Callable[[str], str]
 HELPERS = {
@@ -67,3 +69,17 @@ def test_a_bucket_that_skip_guarded_keeps_is_not_emptied_by_the_stacks_cleaner(a
 
     assert outcome(app.tear_down(stack.name, deleteData=True)) == ("SUCCEEDED", "Deleted")
     assert stack.survivors() == []
+
+
+def test_the_command_takes_the_stack_with_the_inner_folder_first(fast_app: App, name: Name, tmp_path: Path) -> None:
+    """In the given order, the handler of the outer folder would not be called, and its custom resource would survive."""
+    site, outer, inner = (seed.StackBuilder(fast_app.emulator, name(title)) for title in ("Site", "Outer", "Inner"))
+    bucket = site.physical(seed.bucket(site, "Site"))
+    for stack, folder in ((outer, "web/"), (inner, "web/pr-1/")):
+        seed.handler(stack)
+        seed.custom_resource(stack, "Files", "Handler", "put", "Custom::CDKBucketDeployment", [],
+                             DestinationBucketName=bucket, DestinationBucketKeyPrefix=folder, RetainOnDelete=False)
+        stack.write()
+    ebb = Command(ARTIFACTS / "ebb", fast_app.emulator.endpoint, tmp_path)
+    assert ebb("destroy", outer.name, inner.name, "--yes").code == 0
+    assert outer.survivors() == inner.survivors() == []

@@ -122,7 +122,11 @@ pub(super) async fn examine(
     for warning in warnings {
         selection.warn(WarningKind::NotDeleted, warning);
     }
-    selection.order_sharers(&turns(&insides, sweep.dry_run || earlier.plan.is_some()));
+    let has_plan = sweep.dry_run || earlier.plan.is_some();
+    let turns = turns(&insides, has_plan);
+    if has_plan || !turns.is_empty() {
+        selection.order_sharers(&turns);
+    }
     for chosen in &mut selection.chosen {
         let inside = insides.remove(&(chosen.stack.clone(), chosen.region.clone())).unwrap_or_default();
         chosen.lost_data = inside.lost_data;
