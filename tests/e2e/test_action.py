@@ -3,9 +3,12 @@
 from __future__ import annotations
 
 import hashlib
+import html
+import json
 import os
 import platform
 import re
+import runpy
 import subprocess
 import sys
 import threading
@@ -102,6 +105,22 @@ def test_a_download_that_is_not_verified_never_runs(runner: Runner, fault: str) 
         (runner.home / "bin/gh").unlink()
     log = runner.download(EBB_REF="2b" * 20 if fault == "of another commit" else COMMIT)
     assert log.startswith("::warning::The released ebb is not used") and runner.has_nothing()
+
+
+@pytest.mark.parametrize("release", ["1f67e34", "2b5cde8", "dc5b215", "5835f0a"])
+def test_the_summary_reads_what_the_ebb_of_a_release_prints(release: str) -> None:
+    summary = runpy.run_path(str(ACTION / "teardown.py"))["summary"]
+    recorded = json.loads((ROOT / "tests/released" / release / "command/outputs.json").read_text()).values()
+    outputs = [line for command in recorded if command["arguments"][0] in ("plan", "destroy") for line in command["lines"]]
+    assert outputs
+    for output in outputs:
+        shown = html.unescape(summary(output))
+        if "view" in output:
+            assert f"{output['view']['headline']}</h3>" in shown
+            continue
+        left = [*output.get("left", []), *output.get("plan", {}).get("guarded", [])]
+        facts = [f"{output['result']}</h3>", *output.get("warnings", []), *(one[key] for one in left for key in ("id", "reason"))]
+        assert [fact for fact in facts if fact not in shown] == []
 
 
 def documented_workflows() -> list[dict]:

@@ -89,8 +89,7 @@ def run(command: list[str], external_id: str) -> tuple[int, list[Json]]:
 
 def summary(output: Json) -> str:
     """HTML for one teardown. GitHub reads no Markdown inside of HTML that has no empty line."""
-    # An error before the first execution has no view.
-    view = output.get("view") or {"headline": "failed", "message": output.get("message", ""), "commands": output.get("nextCommands", [])}
+    view = output.get("view") or plain_view(output)
     title = ": ".join(filter(None, (output.get("stack"), view["headline"])))
     lines = [f"<h3>{text(title)}</h3>", f"<p>{text(view['message'])}</p>"]
     for group in view.get("problems", []):
@@ -103,6 +102,21 @@ def summary(output: Json) -> str:
     if (url := (output.get("report") or {}).get("url", "")).startswith("https://"):
         lines.append(f'<p><a href="{text(url)}">Report</a></p>')
     return "\n".join(lines) + "\n\n"
+
+
+def plain_view(output: Json) -> Json:
+    """An ebb before 0.4.0 prints no view, and neither does an error before the first execution."""
+    plan = output.get("plan") or {}
+    left = [*output.get("left", []), *plan.get("guarded", []), *plan.get("left", [])]
+    entries = [{"stacks": "", "text": f"{one.get('id', '')}: {one.get('code', '')}", "details": [one.get("reason", "")]} for one in left]
+    return {
+        "headline": output["result"],
+        "message": output.get("message", ""),
+        "problems": [{"title": "Not deleted", "entries": entries}] if entries else [],
+        "warnings": output.get("warnings", []),
+        "nextStep": output.get("nextStep"),
+        "commands": output.get("nextCommands", []),
+    }
 
 
 def text(value: str) -> str:
