@@ -41,6 +41,7 @@ def test_a_leftover_has_its_date_and_a_name_that_flags_take(app, ebb):
     (left,) = ebb("leftovers", "--json").json["leftovers"]
     assert left["next"]["at"] // 1000 == (added.json["nextStart"] + 10 * DAY) // 1000
     assert "Api/Jobs  delete starts " in ebb("leftovers").out
+    assert "at the earliest" in ebb("leftovers", "Shop").out and "isEarliest" not in left["next"]
     assert all("Did you mean Shop?" in ebb("leftovers", word).out for word in ("sh", "Shopp"))
     assert "ebb leftovers delete Shop" in ebb("leftovers").out
     assert ebb("keep", "Shop", "--for", "2d", "--why", "audit").code == 0

@@ -3,8 +3,8 @@
 use ebb_core::base::page::sentence;
 use ebb_core::base::text;
 use ebb_core::tell::client::{
-    KeepRequest, Keeping, LeftoverFilter, Leftovers, MAX_KEEP, NO_REASON, Place, Question, ReleaseRequest, Released, Stacks,
-    end_of_keep,
+    Dates, KeepRequest, Keeping, LeftoverFilter, Leftovers, MAX_KEEP, NO_REASON, Place, Question, ReleaseRequest, Released,
+    Stacks, end_of_keep,
 };
 use ebb_core::tell::payload::KeeperRequest;
 use ebb_core::{Millis, StackRef};
@@ -118,11 +118,18 @@ pub(crate) async fn keep(KeepArgs { named, ms, until, why, who }: &KeepArgs, app
 
 /// A sweep looks for a keep when its notice ends. What it still has announced is not saved.
 async fn warn_of_notices(kept: &[&StackRef], place: &Place, app: &App, screen: &Screen) -> Result<()> {
-    let of_stacks = Question::Stacks { place: place.clone() };
-    let stack = if let [only] = kept { Some(only.stack.clone()) } else { None };
-    let of_leftovers = Question::Leftovers { place: place.clone(), stack, region: None, filter: LeftoverFilter::default() };
-    let (stacks, left) = tokio::try_join!(app.ask::<Stacks>(&of_stacks), app.ask::<Leftovers>(&of_leftovers))?;
+    let names = kept.iter().map(|one| one.stack.clone()).collect();
+    let of_stacks = Question::Stacks { place: place.clone(), dates_for: Some(names) };
+    let stacks: Stacks = app.ask(&of_stacks).await?;
     for stack in kept {
+        let of_leftovers = Question::Leftovers {
+            place: place.clone(),
+            stack: Some(stack.stack.clone()),
+            region: None,
+            filter: LeftoverFilter::default(),
+            dates: Dates::Earliest,
+        };
+        let left: Leftovers = app.ask(&of_leftovers).await?;
         let rows = stacks.stacks.iter().filter(|row| row.stack == stack.stack && row.region == stack.region);
         let entries = left.leftovers.iter().filter(|left| left.stack == **stack);
         let of_entries = entries.map(|left| (&left.next, format!("leftovers of {}", stack.stack)));

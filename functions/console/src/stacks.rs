@@ -14,7 +14,7 @@ use crate::{stop, view};
 const MAX_ROWS: usize = 300;
 
 pub(crate) async fn stacks(show: Show, context: &Context, widget: &Widget<'_>, deps: &Deps) -> Result<Markup> {
-    let Stacks { stacks: mut all, notes, .. } = view::stacks(deps.location().await?, deps).await?;
+    let Stacks { stacks: mut all, notes, .. } = view::stacks(deps.location().await?, None, deps).await?;
     all.sort_by_cached_key(ListedStack::urgency);
     let find = context.field("find").to_lowercase();
     let is_found = |row: &ListedStack| {

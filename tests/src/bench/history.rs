@@ -5,9 +5,11 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use async_trait::async_trait;
-use ebb_console::{Listed, Machine, Machines, Settings};
+use ebb_console::{Found, Listed, Machine, Machines, Scheduler, Settings, Stored};
 use ebb_core::sweep::payload::{AuthorizeAnswer, Selected, SweepAnswer, SweepNext};
-use ebb_core::tell::client::Installation;
+use ebb_core::tell::client::{Dates, DismissRequest, Installation, Leftover, Leftovers, Next, Place};
+use ebb_core::tell::payload::KeeperRequest;
+use ebb_core::tell::schedule::Definition;
 use ebb_core::{RunError, RunResult};
 use ebb_runtime::Failure;
 use serde::Serialize;
@@ -21,6 +23,8 @@ use super::scale::{App, ask};
 const DEFAULTS: &str = include_str!("../../states/real/own-defaults/OwnDefaults.json");
 const MODEL: &str = "Preview-0";
 const MAX_STACKS: &str = "20";
+/// For a command about the leftovers of one stack.
+const MOST_REQUESTS: usize = 30;
 
 #[derive(Clone, Debug, Serialize)]
 pub struct History {
@@ -32,8 +36,11 @@ pub struct Requests {
     pub dead_previews: usize,
     /// A teardown that retains CDK's default table, without its workers.
     pub teardown: usize,
-    /// `ebb leftovers STACK`.
+    /// `ebb leftovers STACK` with the guide's schedule, while no list is due and when all are.
     pub leftovers_of_one: usize,
+    pub leftovers_of_one_due: usize,
+    /// `ebb leftovers dismiss STACK` with that schedule: its question and its change.
+    pub dismiss: usize,
     /// The choice of a sweep of leftovers while all lists are too young.
     pub tidy_with_nothing_due: usize,
     /// The same when all are due: of a dry run with `limit` 1, and of a sweep that `MaxStacks` refuses.
@@ -43,14 +50,18 @@ pub struct Requests {
     pub tidy_refused_seconds: u64,
 }
 
-/// Fails if a teardown or `ebb leftovers STACK` costs more with more previews.
+/// Fails if a teardown or a command about one stack costs more with more previews, or if such a command costs too much.
 pub fn measure(sizes: &[usize]) -> Result<History, Box<dyn Error>> {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_time().start_paused(true).build()?;
     let mut requests = Vec::new();
     for &previews in sizes {
         requests.push(runtime.block_on(count(previews)).map_err(|failure| format!("{failure:?}"))?);
     }
-    let of_one_stack = |found: &Requests| (found.teardown, found.leftovers_of_one);
+    let of_commands = |found: &Requests| [found.leftovers_of_one, found.leftovers_of_one_due, found.dismiss];
+    if requests.iter().flat_map(of_commands).any(|count| count > MOST_REQUESTS) {
+        return Err(format!("a command about one stack makes more than {MOST_REQUESTS} requests: {requests:?}").into());
+    }
+    let of_one_stack = |found: &Requests| (found.teardown, of_commands(found));
     if requests.windows(2).any(|pair| of_one_stack(&pair[0]) != of_one_stack(&pair[1])) {
         return Err(format!("the requests for one stack grow with the others: {requests:?}").into());
     }
@@ -73,7 +84,7 @@ async fn count(dead_previews: usize) -> Result<Requests, Failure> {
     requests();
     deploy_and_tear_down(&app, "Shop").await?;
     let teardown = requests();
-    list_leftovers(&app, MODEL).await?;
+    list_leftovers(&app, MODEL, Dates::Earliest).await?;
     let leftovers_of_one = requests();
     tidy(&app, None, SweepNext::Sweep).await?;
     let tidy_with_nothing_due = requests();
@@ -83,10 +94,16 @@ async fn count(dead_previews: usize) -> Result<Requests, Failure> {
     let (tidy_with_limit_1, began) = (requests(), app.services.clock.now());
     tidy(&app, None, SweepNext::Refuse).await?;
     let (tidy_refused, tidy_refused_seconds) = (requests(), (app.services.clock.now() - began).div_ceil(1000));
+    list_leftovers(&app, MODEL, Dates::Earliest).await?;
+    let leftovers_of_one_due = requests();
+    dismiss_leftovers(&app, MODEL).await?;
+    let dismiss = requests();
     Ok(Requests {
         dead_previews,
         teardown,
         leftovers_of_one,
+        leftovers_of_one_due,
+        dismiss,
         tidy_with_nothing_due,
         tidy_with_limit_1,
         tidy_refused,
@@ -107,23 +124,56 @@ async fn deploy_and_tear_down(app: &App, stack: &str) -> Result<(), Failure> {
     app.tear_down(&json!({"stack": stack, "region": "us-east-1", "confirm": stack})).await
 }
 
-async fn list_leftovers(app: &App, stack: &str) -> Result<(), Failure> {
-    let settings = Settings::from_vars(|_| Some("arn:aws:lambda:us-east-1:123456789012:function:ebb-query".to_owned()))?;
-    let deps = ebb_console::Deps::new(app.services.clone(), app.guardrails.clone(), Arc::new(NoMachines), settings);
-    let question = json!({"question": "leftovers", "place": {}, "stack": stack});
-    let reply = ebb_console::query::handle(question, &Installation::default(), &deps).await;
-    match reply["answer"]["leftovers"].as_array().map(Vec::len) {
-        Some(2) => Ok(()),
-        _ => Err(failure(&format!("the table and the log group are not listed: {reply}"))),
+async fn list_leftovers(app: &App, stack: &str, dates: Dates) -> Result<Vec<Leftover>, Failure> {
+    let mut settings = Settings::from_vars(|_| Some("arn:aws:lambda:us-east-1:123456789012:function:ebb-query".to_owned()))?;
+    settings.sweep_machine = "arn:aws:states:us-east-1:123456789012:stateMachine:ebb-sweep".to_owned();
+    let deps = ebb_console::Deps::new(app.services.clone(), app.guardrails.clone(), Arc::new(NoMachines), settings)
+        .with_scheduler(Arc::new(Tidy));
+    let question = json!({"question": "leftovers", "place": {}, "stack": stack, "dates": dates});
+    let reply = Box::pin(ebb_console::query::handle(question, &Installation::default(), &deps)).await;
+    let answer: Leftovers = serde_json::from_value(reply["answer"].clone()).map_err(|_| failure(&reply.to_string()))?;
+    let dated = answer.leftovers.iter().filter(|left| matches!(left.next, Some(Next::Scheduled { .. }))).count();
+    let expected = if dates == Dates::Omitted { 0 } else { 2 };
+    if answer.leftovers.len() != 2 || dated != expected {
+        return Err(failure(&format!("the table and the log group are not listed with {expected} dates: {reply}")));
+    }
+    Ok(answer.leftovers)
+}
+
+async fn dismiss_leftovers(app: &App, stack: &str) -> Result<(), Failure> {
+    let leftovers = list_leftovers(app, stack, Dates::Omitted).await?;
+    let entries = leftovers.iter().map(|left| left.entry.key()).collect();
+    let request = DismissRequest { place: Place::default(), stack: leftovers[0].stack.clone(), entries };
+    let keeper = ebb_lock_keeper::Deps { services: app.services.clone(), guardrails: app.guardrails.clone(), home_region: None };
+    let answer = ebb_lock_keeper::handle(KeeperRequest::Dismiss(request), &keeper).await?;
+    if answer["dismissed"] == 2 { Ok(()) } else { Err(failure(&format!("the leftovers are not dismissed: {answer}"))) }
+}
+
+/// The guide's schedule.
+struct Tidy;
+
+impl Tidy {
+    fn input() -> Value {
+        json!({
+            "name": "tidy", "confirm": "tidy", "select": {"names": ["Preview-*"], "olderThan": "14d"},
+            "onlyLeftovers": true, "deleteRetained": true, "deleteData": true,
+        })
+    }
+}
+
+#[async_trait]
+impl Scheduler for Tidy {
+    async fn find(&self) -> Result<Found, RunError> {
+        let definition =
+            Definition { expression: "cron(0 4 * * ? *)".into(), input: Tidy::input().to_string(), ..Definition::default() };
+        let tidy = Stored { name: "tidy".into(), group: "ebb".into(), definition, enabled: true, ..Stored::default() };
+        Ok(Found { schedules: vec![tidy], is_incomplete: false })
     }
 }
 
 /// Chooses the lists as the guide's schedule does. With a limit, it is a dry run.
 async fn tidy(app: &App, limit: Option<usize>, expected: SweepNext) -> Result<(), Failure> {
-    let mut input = json!({
-        "name": "tidy", "confirm": "tidy", "select": {"names": ["Preview-*"], "olderThan": "14d"},
-        "onlyLeftovers": true, "deleteRetained": true, "deleteData": true,
-    });
+    let mut input = Tidy::input();
     if let Some(limit) = limit {
         (input["dryRun"], input["select"]["limit"]) = (true.into(), limit.into());
     }
@@ -136,7 +186,7 @@ async fn tidy(app: &App, limit: Option<usize>, expected: SweepNext) -> Result<()
     if is_as_expected { Ok(()) } else { Err(failure(&format!("the sweep has chosen otherwise: {selected:?}"))) }
 }
 
-/// A question about leftovers asks no state machine.
+/// No sweep runs, and a question starts nothing.
 struct NoMachines;
 
 fn not_asked<T>() -> Result<T, RunError> {
@@ -146,7 +196,7 @@ fn not_asked<T>() -> Result<T, RunError> {
 #[async_trait]
 impl Machines for NoMachines {
     async fn list(&self, _: Machine, _: bool, _: i32) -> Result<Vec<Listed>, RunError> {
-        not_asked()
+        Ok(Vec::new())
     }
 
     async fn start_teardown(&self, _: &str, _: &Value) -> Result<String, RunError> {

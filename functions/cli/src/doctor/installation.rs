@@ -72,7 +72,7 @@ fn failures(BucketCheck { bucket, failed, .. }: &BucketCheck) -> Option<String> 
 }
 
 async fn states(app: &App, place: &Place, findings: &mut Findings<'_>) {
-    let listed: Stacks = match app.ask(&Question::Stacks { place: place.clone() }).await {
+    let listed: Stacks = match app.ask(&Question::Stacks { place: place.clone(), dates_for: Some(Vec::new()) }).await {
         Ok(listed) => listed,
         Err(error) => return findings.add("states", Failed, error.message),
     };

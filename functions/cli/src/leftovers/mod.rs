@@ -12,12 +12,13 @@ use ebb_core::record::leftovers::Kind;
 use ebb_core::request::OnlyLeftovers;
 use ebb_core::sweep::stuck::{StuckLeftover, need_attention};
 use ebb_core::tell::client::{
-    DismissRequest, Dismissed, FoundStack, Leftover, LeftoverFilter, Leftovers, Place, Question, StackSearch,
+    Dates, DismissRequest, Dismissed, FoundStack, Leftover, LeftoverFilter, Leftovers, Next, Place, Question, StackSearch,
 };
 use ebb_core::tell::payload::KeeperRequest;
 use ebb_core::{Millis, StackRef};
 use serde_json::json;
 
+use self::table::Purpose;
 use crate::accounts::{self, Answers, OfPlace};
 use crate::app::{App, INSTALLER};
 use crate::args::{Global, OneStack, StackFlags, several_accounts};
@@ -129,14 +130,13 @@ pub(crate) async fn leftovers(args: &Args, global: &Global, screen: &Screen) -> 
         }
         Some(Command::Dismiss { stack, name, yes, filter }) => {
             let app = App::find(global).await?;
-            let answers = find(Some(stack), name, filter, &app).await?;
+            let answers = find(Some(stack), name, filter, Dates::Omitted, &app).await?;
             if let Some(unknown) = name.iter().find(|name| !entries(&answers).any(|left| left.has_name(name))) {
                 answers.tell_refusals(screen);
                 tell_what_is_missing(&answers, screen);
                 return Err(Error::invalid(format!("nothing was changed: no entry has the name {}", text::display(unknown))));
             }
-            // Two entries can differ only by their names in AWS.
-            let code = show(&answers, Some(stack), true, screen);
+            let code = show(&answers, Some(stack), Purpose::Dismissal, screen);
             let all = entries(&answers).count();
             if entries(&answers).any(|left| left.entry.is_begun_create() && !left.entry.facts.needs.is_empty()) {
                 screen.warn("after this, a sweep can delete the key of data whose name is unknown. If you keep that data, dismiss its key, too");
@@ -153,7 +153,7 @@ fn entries(answers: &Answers<Leftovers>) -> impl Iterator<Item = &Leftover> {
     answers.found.iter().flat_map(|of| &of.answer.leftovers)
 }
 
-async fn find(pattern: Option<&String>, names: &[String], flags: &Filter, app: &App) -> Result<Answers<Leftovers>> {
+async fn find(pattern: Option<&String>, names: &[String], flags: &Filter, dates: Dates, app: &App) -> Result<Answers<Leftovers>> {
     let filter = LeftoverFilter {
         stacks: pattern.cloned(),
         left_until: flags.older_than.map(|age| clock::now().saturating_sub(age)),
@@ -163,7 +163,8 @@ async fn find(pattern: Option<&String>, names: &[String], flags: &Filter, app: &
     filter.stack_pattern().map_err(|error| Error::invalid(error.message))?;
     let (stack, region) = (pattern.filter(|pattern| !pattern.contains(['*', '?'])), &flags.at.stack_region);
     let ask = async |place: Place| -> Result<Leftovers> {
-        let question = Question::Leftovers { place, stack: stack.cloned(), region: region.clone(), filter: filter.clone() };
+        let question =
+            Question::Leftovers { place, stack: stack.cloned(), region: region.clone(), filter: filter.clone(), dates };
         let mut answer: Leftovers = app.ask(&question).await?;
         // An older installation ignores the filter.
         filter.apply(&mut answer).map_err(|error| Error::invalid(error.message))?;
@@ -177,20 +178,31 @@ pub(crate) async fn only_list(OneStack { stack, at }: &OneStack, app: &App) -> O
     let (place, region) = (at.place.place(app.home()).ok()?, at.stack_region.clone());
     let states = Question::Stack { place: place.clone(), stack: stack.clone(), region: region.clone() };
     app.ask::<Vec<FoundStack>>(&states).await.ok().filter(Vec::is_empty)?;
-    let question = Question::Leftovers { place, stack: Some(stack.clone()), region, filter: LeftoverFilter::default() };
+    let question = Question::Leftovers {
+        place,
+        stack: Some(stack.clone()),
+        region,
+        filter: LeftoverFilter::default(),
+        dates: Dates::Omitted,
+    };
     let found: Leftovers = app.ask(&question).await.ok()?;
     let first = &found.leftovers.first()?.stack;
     found.leftovers.iter().all(|left| left.stack == *first).then(|| first.clone())
 }
 
 async fn list(Args { stack, filter, .. }: &Args, app: &App, screen: &Screen) -> Result<ExitCode> {
-    let answers = find(stack.as_ref(), &[], filter, app).await?;
+    let dates = if stack.is_some() { Dates::Earliest } else { Dates::Exact };
+    let answers = find(stack.as_ref(), &[], filter, dates, app).await?;
     for OfPlace { account, answer, .. } in &answers.found {
         let mut json = json!(answer);
         account.iter().for_each(|account| json["account"] = account.as_str().into());
         screen.json(&json);
     }
-    let code = show(&answers, stack.as_ref(), screen.is_verbose, screen);
+    let code = show(&answers, stack.as_ref(), Purpose::List, screen);
+    if !screen.is_json && entries(&answers).any(|left| matches!(left.next, Some(Next::Scheduled { is_earliest: true, .. }))) {
+        let hint = "The leftovers of other stacks can put a delete off. `ebb leftovers` without a name allows for them.";
+        screen.text("", screen.paint(Tone::Soft, hint));
+    }
     let has_none = answers.found.iter().all(|of| of.answer.leftovers.is_empty() && of.answer.hidden == 0);
     if let Some(word) = stack.as_ref().filter(|_| has_none && code == 0 && !screen.is_json)
         && let Some(names) = similar_stacks(word, filter, app).await
@@ -226,7 +238,7 @@ async fn list(Args { stack, filter, .. }: &Args, app: &App, screen: &Screen) -> 
 /// The stacks with leftovers that have a similar name, or that `ebb list` would find by this word. The list itself is exact,
 /// because `dismiss` takes the same word.
 async fn similar_stacks(word: &str, filter: &Filter, app: &App) -> Option<String> {
-    let (search, all) = (StackSearch::parse(word).ok()?, find(None, &[], filter, app).await.ok()?);
+    let (search, all) = (StackSearch::parse(word).ok()?, find(None, &[], filter, Dates::Omitted, app).await.ok()?);
     let near = nearest(word, entries(&all).map(|left| left.stack.stack.as_str()).collect::<BTreeSet<_>>());
     let found = entries(&all)
         .filter(|left| near.contains(&&*left.stack.stack) || search.finds(&left.stack.stack, left.entry.owner.as_deref()));
@@ -293,7 +305,7 @@ fn by_stack(list: &Leftovers) -> Vec<(&StackRef, Vec<&Leftover>)> {
 }
 
 /// The exit code is 1 if an entry, a list or an account is missing, because the answer is then not complete.
-fn show(answers: &Answers<Leftovers>, pattern: Option<&String>, with_details: bool, screen: &Screen) -> ExitCode {
+fn show(answers: &Answers<Leftovers>, pattern: Option<&String>, purpose: Purpose, screen: &Screen) -> ExitCode {
     let mut rows = Vec::new();
     for OfPlace { account, answer, .. } in answers.found.iter().filter(|_| !screen.is_json) {
         for (_, mut leftovers) in by_stack(answer) {
@@ -306,7 +318,7 @@ fn show(answers: &Answers<Leftovers>, pattern: Option<&String>, with_details: bo
         }
     }
     if !rows.is_empty() {
-        table::show(&rows, with_details, screen);
+        table::show(&rows, purpose, screen);
     }
     let hidden: usize = answers.found.iter().map(|of| of.answer.hidden).sum();
     if hidden > 0 {

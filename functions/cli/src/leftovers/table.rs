@@ -20,8 +20,17 @@ pub(super) struct Row<'a> {
     pub(super) account: Option<&'a str>,
 }
 
-/// `with_details` adds lines that do not depend on the width of the terminal, such as the name in AWS.
-pub(super) fn show(rows: &[Row<'_>], with_details: bool, screen: &Screen) {
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Purpose {
+    List,
+    /// Its entries have no forecast.
+    Dismissal,
+}
+
+pub(super) fn show(rows: &[Row<'_>], purpose: Purpose, screen: &Screen) {
+    // Two entries can differ only by their names in AWS, which the details show at any width of the terminal.
+    let with_details = screen.is_verbose || purpose == Purpose::Dismissal;
+    let head = if purpose == Purpose::Dismissal { "ONCE DISMISSED" } else { "WHAT HAPPENS NEXT" };
     let has_several_lives = rows.iter().any(|row| row.left.entry.run_id != row.newest.run_id);
     Table::new(rows)
         .sections(|row| heading(row, screen))
@@ -30,7 +39,7 @@ pub(super) fn show(rows: &[Row<'_>], with_details: bool, screen: &Screen) {
         .column(table::Kind::Fact, "TYPE", |row| Some(kind(&row.left.entry).to_owned()))
         .column(table::Kind::Extra, "LEFT", |row| has_several_lives.then(|| clock::ago(row.left.entry.left_at)))
         .column(table::Kind::Extra, "NAME IN AWS", |row| (!with_details).then(|| row.left.entry.physical_id.clone()))
-        .print(&count(rows.len(), "leftover"), "WHAT HAPPENS NEXT", |row| status(row.left, screen), screen);
+        .print(&count(rows.len(), "leftover"), head, |row| status(row.left, purpose, screen), screen);
     for of_stack in rows.chunk_by(|one, next| (&one.left.stack, one.account) == (&next.left.stack, next.account)) {
         if let Some(why) = &of_stack[0].left.refusal {
             screen.text("", screen.paint(Tone::Note, said(why)));
@@ -63,7 +72,10 @@ fn kind(entry: &Entry) -> &str {
     }
 }
 
-fn status(left: &Leftover, screen: &Screen) -> Status {
+fn status(left: &Leftover, purpose: Purpose, screen: &Screen) -> Status {
+    if purpose == Purpose::Dismissal && left.entry.kind != Kind::PendingDeletion {
+        return Status::new("stays in AWS");
+    }
     let outlook = left.outlook(&clock::when);
     Status { short: painted(&outlook, screen), reason: outlook.why }
 }
@@ -111,7 +123,9 @@ mod tests {
             left(1, "logGroup", "AWS::Logs::LogGroup", "Custom::S3AutoDeleteObjectsCustomResourceProvider/Handler", &at(248)),
         ];
         let rows: Vec<_> = all.iter().map(|left| Row { left, newest: &left.entry, account: None }).collect();
-        insta::assert_snapshot!(on_terminals(|screen| show(&rows, false, screen)));
+        insta::assert_snapshot!(on_terminals(|screen| show(&rows, Purpose::List, screen)));
+        let dismissal = Screen::record(120, |screen| show(&rows, Purpose::Dismissal, screen));
+        assert_eq!(["stays in AWS", "AWS deletes it", "starts"].map(|words| dismissal.matches(words).count()), [6, 1, 0]);
         for left in &all {
             assert!(left.has_name(&name(left)) && left.has_name(&left.entry.physical_id) && !left.has_name("Handler"));
         }

@@ -42,7 +42,8 @@ pub(crate) async fn list(args: &Args, app: &App, screen: &Screen) -> Result<Exit
     let searches = args.patterns.iter().map(|word| StackSearch::parse(word)).collect::<Result<Vec<_>, _>>()?;
     let finds = |search: &StackSearch, stack: &ListedStack| search.finds(&stack.stack, stack.owner.as_deref());
     let busy = screen.busy("Reading the states");
-    let ask = async |place: Place| app.ask::<Stacks>(&Question::Stacks { place }).await;
+    let dates_for = (!args.patterns.is_empty()).then_some(&args.patterns);
+    let ask = async |place: Place| app.ask::<Stacks>(&Question::Stacks { place, dates_for: dates_for.cloned() }).await;
     let mut answers = accounts::ask(&args.place, app, ask).await?;
     drop(busy);
     let has_stacks = answers.found.iter().any(|of| !of.answer.stacks.is_empty());

@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 
 use ebb_core::base::text;
-use ebb_core::tell::client::{Leftover, LeftoverFilter, Leftovers};
+use ebb_core::tell::client::{Dates, Leftover, LeftoverFilter, Leftovers};
 use ebb_core::{Result, StackRef};
 
 use crate::Deps;
@@ -18,6 +18,7 @@ pub(super) async fn of(
     stack: Option<&str>,
     region: Option<&str>,
     filter: &LeftoverFilter,
+    dates: Dates,
     deps: &Deps,
 ) -> Result<Leftovers> {
     let (mut answer, stacks) = (Leftovers::default(), filter.stack_pattern()?);
@@ -30,7 +31,7 @@ pub(super) async fn of(
     let left = deps.still_left(&*site.bucket, &site.prefix).among(&lists, deps.services.clock.now()).await?;
     answer.leftovers.extend(left.into_iter().map(|(stack, entry)| Leftover { stack, entry, next: None, refusal: None }));
     filter.apply(&mut answer)?;
-    answer.notes = forecast_leftovers(&mut answer.leftovers, site, deps).await?;
+    answer.notes = forecast_leftovers(&mut answer.leftovers, dates, site, deps).await?;
     // What needs attention is old, and must not be cut off.
     answer.leftovers.sort_by_cached_key(|left| (left.entry.stuck().is_none(), Reverse(left.entry.run_id.clone())));
     answer.more = answer.leftovers.len().saturating_sub(MAX_LEFTOVERS);

@@ -57,13 +57,13 @@ pub async fn handle(payload: Value, installation: &Installation, deps: &Deps) ->
 async fn answer(question: Question, installation: &Installation, deps: &Deps) -> Result<Value> {
     Ok(match question {
         Question::Installation => json!(installation),
-        Question::Stacks { place } => json!(stacks::all(&place, deps).await?),
+        Question::Stacks { place, dates_for } => json!(stacks::all(&place, dates_for.as_deref(), deps).await?),
         Question::Stack { place, stack, region } => json!(stacks::one(&place, &stack, region.as_deref(), deps).await?),
         Question::Progress { execution } => json!(progress::of_teardown(&execution, deps).await?),
         Question::Plan { place, stack, run_id } => json!(progress::of_dry_run(&place, &stack, &run_id, deps).await?),
-        Question::Leftovers { place, stack, region, filter } => {
+        Question::Leftovers { place, stack, region, filter, dates } => {
             let site = Site::of(&place, open(&place, region.as_deref(), deps).await?, deps);
-            json!(leftovers::of(&site, stack.as_deref(), region.as_deref(), &filter, deps).await?)
+            json!(leftovers::of(&site, stack.as_deref(), region.as_deref(), &filter, dates, deps).await?)
         }
         Question::SweepPlan { input, sweep_id } => json!(sweep_plan::stacks(&input, &sweep_id, deps).await?),
         Question::SweepChoice { execution } => json!(sweep_choice::of(&execution, deps).await?),

@@ -11,8 +11,8 @@ use super::open;
 use crate::site::Site;
 use crate::{Deps, view};
 
-pub(super) async fn all(place: &Place, deps: &Deps) -> Result<Stacks> {
-    view::stacks(&Site::open(place, deps).await?, deps).await
+pub(super) async fn all(place: &Place, dates_for: Option<&[String]>, deps: &Deps) -> Result<Stacks> {
+    view::stacks(&Site::open(place, deps).await?, dates_for, deps).await
 }
 
 pub(super) async fn one(place: &Place, stack: &str, region: Option<&str>, deps: &Deps) -> Result<Vec<FoundStack>> {

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use ebb_core::Millis;
 use ebb_core::base::page::sentence;
 use ebb_core::sweep::select::Problem;
 use ebb_core::tell::client::Next;
@@ -40,6 +41,10 @@ impl Fates {
     pub(crate) fn doubt(&mut self, why: String) {
         self.notes.push(why);
         self.is_uncertain = true;
+    }
+
+    pub(super) fn is_deleted_by(&self, subject: &Subject, time: Millis) -> bool {
+        self.deletions.get(subject).and_then(Next::deletes_at).is_some_and(|at| at <= time)
     }
 
     pub(super) fn deletes(&mut self, subject: Subject, deletion: Next) {

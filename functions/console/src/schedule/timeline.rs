@@ -57,11 +57,11 @@ struct Track<'a> {
 }
 
 impl<'a> Timeline<'a> {
-    /// `objects` are all objects under the site's prefix.
-    pub(crate) fn new(objects: &[ListedObject], site: &'a Site, deps: &'a Deps) -> Self {
+    /// `objects` are all objects under the site's prefix. With `only`, no other stack seems to have leftovers.
+    pub(crate) fn new(objects: &[ListedObject], only: Option<&BTreeSet<StackRef>>, site: &'a Site, deps: &'a Deps) -> Self {
         let forecaster = Forecaster { services: &deps.services, guardrails: &deps.guardrails, index: &deps.index };
         Timeline {
-            rehearsal: Rehearsal::new(&forecaster, &*site.bucket, &site.prefix, objects),
+            rehearsal: Rehearsal::new(&forecaster, &*site.bucket, &site.prefix, objects, only),
             fates: Fates::default(),
             leaving: Vec::new(),
             teardowns: BTreeSet::new(),
@@ -88,7 +88,8 @@ impl<'a> Timeline<'a> {
         Ok(())
     }
 
-    pub(crate) async fn follow(mut self, schedules: &Result<Found>, subjects: Subjects) -> Fates {
+    /// Fills [`Self::fates`]. With `wanted`, it ends as soon as these have theirs, and the others are not reliable.
+    pub(crate) async fn follow(&mut self, schedules: &Result<Found>, subjects: Subjects, wanted: Option<&BTreeSet<Subject>>) {
         let mut tracks = Vec::new();
         match schedules {
             Ok(found) => {
@@ -106,9 +107,12 @@ impl<'a> Timeline<'a> {
         }
         let deadline = self.deps.services.clock.now() + MAX_TIME;
         while let Some((at, n)) = self.earliest(&tracks) {
+            if wanted.is_some_and(|wanted| self.are_settled(wanted, at, &tracks)) {
+                break;
+            }
             if self.deps.services.clock.now() > deadline {
                 self.fates.doubt(format!("Ebb had no time to find out what the schedules delete from {} on", in_utc(at)));
-                return self.fates;
+                return;
             }
             if let Err(error) = self.rehearse(at, n, &mut tracks).await {
                 self.cannot_tell(tracks.remove(n).stored, &error);
@@ -120,7 +124,14 @@ impl<'a> Timeline<'a> {
                 self.fates.leaves(due.subject.clone(), &track.name, Next::Stays { why, is_problem: false });
             }
         }
-        self.fates
+    }
+
+    /// Whether no start from `at` on can change the fate of a `wanted` subject.
+    fn are_settled(&self, wanted: &BTreeSet<Subject>, at: Millis, tracks: &[Track<'_>]) -> bool {
+        let open: BTreeSet<&Subject> = wanted.iter().filter(|subject| !self.fates.is_deleted_by(subject, at)).collect();
+        // Only its first start tells what a schedule may choose.
+        let may_choose = |track: &Track<'_>| track.last.is_none() || track.dues.iter().any(|due| open.contains(&due.subject));
+        open.is_empty() || !tracks.iter().any(may_choose)
     }
 
     /// `None` for a schedule that deletes none of the `subjects` here.
@@ -227,7 +238,12 @@ impl<'a> Timeline<'a> {
             let reason = match (verdict, refusal) {
                 (Verdict::Chosen, None) => {
                     let (teardown, announced_at) = (at + start.notice, (start.notice > 0).then_some(at));
-                    self.delete(subject, teardown, Next::Scheduled { schedule: name.clone(), at: teardown, announced_at });
+                    let is_earliest = self.rehearsal.hides_lists();
+                    self.delete(
+                        subject,
+                        teardown,
+                        Next::Scheduled { schedule: name.clone(), at: teardown, announced_at, is_earliest },
+                    );
                     continue;
                 }
                 (Verdict::Chosen, Some(why)) => Next::Stays { why: why.clone(), is_problem: true },

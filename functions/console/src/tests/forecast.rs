@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use ebb_core::cdkd::keys::retained_mark;
 use ebb_core::ports::Services;
 use ebb_core::stays::kept::Kept;
 use ebb_core::sweep::payload::{SelectRequest, SelectedSweep};
@@ -64,7 +65,19 @@ fn tidy(select: Value) -> Value {
 
 /// By the names of the stacks, or of the leftovers.
 async fn forecast(fixture: &Fixture, of: &str) -> BTreeMap<String, Next> {
-    let question = json!({"question": of, "place": {}});
+    ask(fixture, of, json!({"question": of, "place": {}})).await
+}
+
+/// As `ebb list STACK` and `ebb leftovers STACK` ask.
+async fn forecast_of_one(fixture: &Fixture, of: &str, stack: &str) -> BTreeMap<String, Next> {
+    let question = match of {
+        "stacks" => json!({"question": of, "place": {}, "datesFor": [stack]}),
+        _ => json!({"question": of, "place": {}, "stack": stack, "dates": "earliest"}),
+    };
+    ask(fixture, of, question).await
+}
+
+async fn ask(fixture: &Fixture, of: &str, question: Value) -> BTreeMap<String, Next> {
     let answer = Box::pin(query::handle(question, &Installation::default(), &fixture.deps)).await["answer"].take();
     if of == "stacks" {
         return serde_json::from_value::<Stacks>(answer)
@@ -190,6 +203,17 @@ async fn compare(of: &str, request: fn(Value) -> Value) {
         fixture.schedule(schedules.iter().map(|one| one.stored.clone()));
         let before = fixture.bucket.memory.snapshot();
         let said = forecast(&fixture, of).await;
+        let named = ["A1", "B1", "A2", "B2"][rng.usize(..4)];
+        for (name, next) in forecast_of_one(&fixture, of, named).await {
+            let exact = said[&name].deletes_at();
+            if of_leftovers {
+                assert!(next.deletes_at().unwrap_or(Millis::MAX) <= exact.unwrap_or(Millis::MAX), "{name} with seed {seed}");
+            } else if name == named {
+                assert_eq!(next.deletes_at(), exact, "{name} with seed {seed}");
+            } else {
+                assert_eq!(next, Next::Unknown);
+            }
+        }
         assert!(fixture.bucket.memory.snapshot() == before, "the forecast has changed the bucket: seed {seed}");
         let real = live(&fixture, &schedules, of_leftovers).await;
         for (name, next) in said {
@@ -293,4 +317,52 @@ async fn the_leftovers_of_a_kept_stack_need_no_attention() {
     assert!(needs_attention().await);
     keep(&fixture, "Shop", T + DAY);
     assert!(!needs_attention().await);
+}
+
+/// A schedule takes one list a night, and that of `Older` first.
+fn two_lists() -> Fixture {
+    let fixture = Fixture::new();
+    leave(&fixture, "Older", &[table("Older", "carts", T - 30 * DAY)]);
+    leave(&fixture, "Shop", &[table("Shop", "orders", T - 20 * DAY)]);
+    fixture.schedule([nightly(&tidy(json!({"olderThan": "14d", "limit": 1})))]);
+    fixture
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_named_stack_gets_the_earliest_date_without_the_other_lists() {
+    let fixture = two_lists();
+    let scheduled = |at, is_earliest| Next::Scheduled { schedule: "nightly".into(), at, announced_at: None, is_earliest };
+    assert_eq!(forecast_of_one(&fixture, "leftovers", "Shop").await["orders"], scheduled(TONIGHT, true));
+    let requests = fixture.requests();
+    assert!(!requests.iter().any(|request| request.contains("Older")), "{requests:?}");
+    // The command of 0.4.0 cannot say "at the earliest".
+    let released = json!({"question": "leftovers", "place": {}, "stack": "Shop"});
+    assert_eq!(ask(&fixture, "leftovers", released).await["orders"], scheduled(TONIGHT + DAY, false));
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_other_lists_are_read_if_they_can_show_that_a_use_has_ended() {
+    for (found_as, is_read) in [("inUse", true), ("unsaid", false)] {
+        let fixture = two_lists();
+        let holder = json!({"kind": "dependent", "id": "Older/Table", "region": "us-east-1", "type": "AWS::DynamoDB::Table",
+            "physicalId": "carts", "foundAs": found_as});
+        fixture.put(&retained_mark("us-east-1", "AWS::DynamoDB\norders"), &json!({"markVersion": 4, "holders": [holder]}));
+        forecast_of_one(&fixture, "leftovers", "Shop").await;
+        assert_eq!(fixture.requests().iter().any(|request| request.ends_with(&list_key("Older"))), is_read, "{found_as}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_forecast_ends_when_the_named_stack_has_its_date() {
+    let mut fixture = Fixture::new();
+    fixture.deps.guardrails.max_stacks = 1;
+    for (stack, days) in [("Old", 9), ("Young-1", 1), ("Young-2", 1)] {
+        deploy(&fixture, stack, T - days * DAY, &json!({}));
+    }
+    fixture.schedule([nightly(&sweep(json!({"olderThan": "3d"})))]);
+    for (word, reaches_the_refused_start) in [("old", false), ("young-1", true)] {
+        let question = json!({"question": "stacks", "place": {}, "datesFor": [word]});
+        let reply = Box::pin(query::handle(question, &Installation::default(), &fixture.deps)).await;
+        assert_eq!(reply["answer"]["notes"].to_string().contains("MaxStacks"), reaches_the_refused_start, "{reply}");
+    }
 }

@@ -141,7 +141,7 @@ async fn the_command_gets_the_forecast_of_the_place_that_it_names() {
     let tonight = T + 8 * 3_600_000 + 29 * 60_000;
     assert_eq!(
         listed(&fixture).await.next,
-        Some(Next::Scheduled { schedule: "nightly".into(), at: tonight, announced_at: None })
+        Some(Next::Scheduled { schedule: "nightly".into(), at: tonight, announced_at: None, is_earliest: false })
     );
     let question = json!({"question": "stacks", "place": {"prefix": "team"}});
     let reply = query::handle(question, &Installation::default(), &fixture.deps).await;

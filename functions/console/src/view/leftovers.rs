@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_core::sweep::Sweep;
-use ebb_core::tell::client::Leftover;
+use ebb_core::tell::client::{Dates, Leftover};
 use ebb_planner::forecast::Subject;
 use ebb_store::{at_once, listed_under};
 
@@ -17,21 +17,30 @@ use crate::site::Site;
 const MAX_REFUSAL: usize = 250;
 
 /// Sets `next` and `refusal` of each leftover. Returns notes about the schedules.
-pub(crate) async fn forecast_leftovers(leftovers: &mut [Leftover], site: &Site, deps: &Deps) -> Result<Vec<String>> {
-    if leftovers.is_empty() {
+pub(crate) async fn forecast_leftovers(
+    leftovers: &mut [Leftover],
+    dates: Dates,
+    site: &Site,
+    deps: &Deps,
+) -> Result<Vec<String>> {
+    if leftovers.is_empty() || dates == Dates::Omitted {
         return Ok(Vec::new());
     }
     let folder = format!("{}/", site.prefix);
     let (objects, schedules, running) = tokio::join!(listed_under(&*site.bucket, &folder), schedule::find(deps), sweeps(deps));
-    let mut timeline = Timeline::new(&objects?, site, deps);
     let stacks: BTreeSet<StackRef> = leftovers.iter().map(|left| left.stack.clone()).collect();
+    let mut timeline = Timeline::new(&objects?, (dates == Dates::Earliest).then_some(&stacks), site, deps);
     let checks: Vec<_> = stacks.iter().map(|stack| timeline.rehearsal.why_held(stack)).collect();
     let refusals = at_once(checks).await;
     let held: BTreeMap<&StackRef, String> = stacks.iter().zip(refusals).filter_map(|(stack, why)| Some((stack, why?))).collect();
     if let Err(error) = announce(running, &mut timeline, site, deps).await {
         timeline.fates.doubt(not_announced(&error));
     }
-    let fates = Box::pin(timeline.follow(&schedules, Subjects::Leftovers)).await;
+    Box::pin(timeline.follow(&schedules, Subjects::Leftovers, None)).await;
+    if timeline.rehearsal.needs_hidden_lists() {
+        return Box::pin(forecast_leftovers(leftovers, Dates::Exact, site, deps)).await;
+    }
+    let fates = timeline.fates;
     for left in leftovers {
         let next = fates.of(&Subject { stack: left.stack.clone(), entry: Some(left.entry.key()) });
         if let Some(why) = held.get(&left.stack) {

@@ -6,12 +6,12 @@ mod leftovers;
 mod stored;
 mod today;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_core::stays::guardrails::Protection;
 use ebb_core::stays::kept::refuse_kept;
 use ebb_core::sweep::{Chosen, Sweep, SweepRequest, Tree};
-use ebb_core::tell::client::{HistoryRun, ListedStack, Next, Stacks, Standing};
+use ebb_core::tell::client::{HistoryRun, ListedStack, Next, StackSearch, Stacks, Standing};
 use ebb_planner::Announcement;
 use ebb_planner::forecast::Subject;
 pub(crate) use leftovers::forecast_leftovers;
@@ -26,8 +26,8 @@ use crate::progress::{Teardown, teardowns};
 use crate::schedule::{self, Fates, Found, Subjects, Timeline};
 use crate::site::Site;
 
-/// All stacks, by name and region.
-pub(crate) async fn stacks(site: &Site, deps: &Deps) -> Result<Stacks> {
+/// All stacks, by name and region. With `dates_for`, only those that one of these words finds get a forecast.
+pub(crate) async fn stacks(site: &Site, dates_for: Option<&[String]>, deps: &Deps) -> Result<Stacks> {
     let (today, running, announced, schedules, latest) = tokio::join!(
         Today::read(site, deps),
         teardowns(site, deps),
@@ -41,7 +41,9 @@ pub(crate) async fn stacks(site: &Site, deps: &Deps) -> Result<Stacks> {
         let failures = async { latest?.failures(&names, deps).await }.await;
         (today.open_failures(failures.as_deref().unwrap_or_default()).await, failures)
     };
-    let future = Box::pin(fates(&today.stored, announced.as_deref().unwrap_or_default(), &schedules, site, deps));
+    let wanted = dates_for.map(|words| found_by(words, &today.stored.trees)).transpose()?;
+    let future =
+        Box::pin(fates(&today.stored, wanted.as_ref(), announced.as_deref().unwrap_or_default(), &schedules, site, deps));
     let (mut fates, (lasts, failures)) = tokio::join!(future, past);
     let stored = &today.stored;
     let sweeps = without_forecast(failures.as_deref().unwrap_or_default(), &schedules, deps.services.clock.now());
@@ -63,7 +65,9 @@ pub(crate) async fn stacks(site: &Site, deps: &Deps) -> Result<Stacks> {
     let mut stacks = Vec::new();
     for (tree, last_teardown) in stored.trees.iter().zip(lasts) {
         let (stack, facts) = (stack_of(tree), tree.facts.as_ref().ok());
-        let next = match fates.of(&Subject { stack: stack.clone(), entry: None }) {
+        let subject = Subject { stack: stack.clone(), entry: None };
+        let next = match fates.of(&subject) {
+            _ if wanted.as_ref().is_some_and(|wanted| !wanted.contains(&subject)) => Next::Unknown,
             quiet @ Next::Stays { is_problem: false, .. } => today.left_by(&sweeps, tree).unwrap_or(quiet),
             next => next,
         };
@@ -83,6 +87,23 @@ pub(crate) async fn stacks(site: &Site, deps: &Deps) -> Result<Stacks> {
     }
     let (account, bucket, prefix) = (site.account.clone(), site.bucket.name().to_owned(), site.prefix.clone());
     Ok(Stacks { account, bucket, prefix, stacks, warnings: stored.warnings.clone(), notes: fates.notes })
+}
+
+/// The stacks that `ebb list` may show for these words.
+fn found_by(words: &[String], trees: &[Tree]) -> Result<BTreeSet<Subject>> {
+    let mut found = BTreeSet::new();
+    for word in words {
+        let search = StackSearch::parse(word)?;
+        for tree in trees {
+            let owner = tree.owner();
+            // The row then shows the owner that its last teardown knew.
+            let may_have_lost_owner = owner.is_none() && tree.facts.as_ref().ok().is_none_or(|facts| facts.is_trimmed);
+            if may_have_lost_owner || search.finds(&shown(&tree.stack), owner.as_deref()) {
+                found.insert(Subject { stack: stack_of(tree), entry: None });
+            }
+        }
+    }
+    Ok(found)
 }
 
 /// The sweeps of stacks among the `runs` that no schedule repeats. For the others, the forecast knows today's problems.
@@ -112,15 +133,23 @@ fn status(tree: &Tree, stored: &Stored) -> Vec<Standing> {
     all.into_iter().flatten().collect()
 }
 
-async fn fates(stored: &Stored, announced: &[Announcement], schedules: &Result<Found>, site: &Site, deps: &Deps) -> Fates {
-    let mut timeline = Timeline::new(&stored.objects, site, deps);
+async fn fates(
+    stored: &Stored,
+    wanted: Option<&BTreeSet<Subject>>,
+    announced: &[Announcement],
+    schedules: &Result<Found>,
+    site: &Site,
+    deps: &Deps,
+) -> Fates {
+    let mut timeline = Timeline::new(&stored.objects, None, site, deps);
     for tree in &stored.trees {
         let stack = stack_of(tree);
         if let Some(sweep) = announced.iter().find(|sweep| sweep.deletes(tree) && !is_spared(&stack, stored, sweep.until)) {
             timeline.announce(Subject { stack, entry: None }, sweep);
         }
     }
-    timeline.follow(schedules, Subjects::Stacks).await
+    timeline.follow(schedules, Subjects::Stacks, wanted).await;
+    timeline.fates
 }
 
 fn not_announced(error: &RunError) -> String {

@@ -4,6 +4,7 @@
 mod moments;
 mod rehearsal;
 mod snapshot;
+mod some_lists;
 mod users;
 
 use std::sync::Arc;

@@ -27,6 +27,8 @@ pub use outlook::Statement;
 #[doc(hidden)]
 pub use progress::{Awaited, ResourceWait};
 pub use progress::{ResourceProgress, RunProgress};
+#[doc(hidden)]
+pub use question::Dates;
 pub use question::{
     BucketCheck, Concurrency, FailedCheck, Installation, Leftover, Leftovers, Page, Place, PlannedStacks, Question, Reply,
     ReportOf,

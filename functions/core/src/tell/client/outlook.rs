@@ -155,9 +155,13 @@ impl Next {
         let starts = |at: &Millis, why: String| Statement::new(Some(Tone::Note), format!("{starts} {}", when(*at)), why);
         match self {
             Next::Announced { sweep, at } => starts(at, format!("announced by the sweep {sweep}")),
-            Next::Scheduled { schedule, at, announced_at } => {
+            Next::Scheduled { schedule, at, announced_at, is_earliest } => {
                 let notice = announced_at.map_or_else(String::new, |at| format!(", which announces it {}", when(at)));
-                starts(at, format!("by the schedule {schedule}{notice}"))
+                let mut statement = starts(at, format!("by the schedule {schedule}{notice}"));
+                if *is_earliest {
+                    statement.what += " at the earliest";
+                }
+                statement
             }
             Next::Needed { schedule, why } => Statement::new(
                 None,

@@ -18,7 +18,12 @@ pub enum Question {
     /// [`Installation`].
     Installation,
     /// [`super::Stacks`].
-    Stacks { place: Place },
+    Stacks {
+        place: Place,
+        /// The words of a search. With them, the answer still has all stacks, but `next` is `unknown` for those that no word finds.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        dates_for: Option<Vec<String>>,
+    },
     /// A [`super::FoundStack`] for each region in which the stack has a state or a lock.
     Stack { place: Place, stack: String, region: Option<String> },
     /// The [`super::RunProgress`] of a teardown. `null` until it has made its first plan.
@@ -38,6 +43,8 @@ pub enum Question {
         region: Option<String>,
         #[serde(default, skip_serializing_if = "is_default")]
         filter: super::LeftoverFilter,
+        #[serde(default, skip_serializing_if = "is_default")]
+        dates: Dates,
     },
     /// A page of the [`super::History`]: the first, or the one after a position.
     History { filter: super::HistoryFilter, after: Option<super::Position> },
@@ -51,6 +58,19 @@ pub enum Question {
     CheckSchedule(Definition),
     /// [`crate::tell::schedule::Preview`].
     PreviewSchedule(Definition),
+}
+
+/// Which forecast a question about leftovers needs. An installation of 0.4.0 always makes the exact one.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum Dates {
+    /// The answer has neither `next` nor `refusal`.
+    Omitted,
+    /// As if no other stack had leftovers, so that their lists are not read.
+    Earliest,
+    #[default]
+    #[serde(other)]
+    Exact,
 }
 
 /// The answer to a question, or why there is none.

@@ -51,7 +51,14 @@ pub enum Next {
     /// A sweep has named it in its notice, and deletes it unless it is kept or changed before.
     Announced { sweep: String, at: Millis },
     /// The first start of a schedule that chooses it, if nothing changes until then.
-    Scheduled { schedule: String, at: Millis, announced_at: Option<Millis> },
+    Scheduled {
+        schedule: String,
+        at: Millis,
+        announced_at: Option<Millis>,
+        /// Whether the forecast has left out the leftovers of other stacks, which can put the start off.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        is_earliest: bool,
+    },
     /// Only for a leftover: the schedule deletes it when nothing needs it any more, and Ebb cannot tell when that is.
     Needed { schedule: String, why: String },
     /// No schedule will choose it. `is_problem` if a sweep leaves it although nobody has decided that.

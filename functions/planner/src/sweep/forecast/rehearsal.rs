@@ -17,6 +17,7 @@ use serde_json::json;
 
 use super::Forecaster;
 use super::snapshot::Snapshot;
+use super::some_lists::SomeLists;
 use crate::Deps;
 use crate::buckets::overlay::Overlay;
 use crate::sweep::authorize::check_sweep;
@@ -74,14 +75,32 @@ pub struct Rehearsal<'a> {
     pub(super) prefix: &'a str,
     /// The leftovers whose deletes leave a snapshot or backups.
     with_copies: BTreeSet<Subject>,
+    lists: Option<Arc<SomeLists>>,
 }
 
 impl<'a> Rehearsal<'a> {
-    /// `objects` are the keys and ETags of all objects under `prefix`.
-    pub fn new(forecaster: &Forecaster<'a>, bucket: &'a dyn Bucket, prefix: &'a str, objects: &[ListedObject]) -> Self {
+    /// `objects` are the keys and ETags of all objects under `prefix`. With `only`, no other stack seems to have leftovers.
+    pub fn new(
+        forecaster: &Forecaster<'a>,
+        bucket: &'a dyn Bucket,
+        prefix: &'a str,
+        objects: &[ListedObject],
+        only: Option<&BTreeSet<StackRef>>,
+    ) -> Self {
         let Forecaster { services, guardrails, index } = *forecaster;
-        let bucket = Overlay::new(Arc::new(Snapshot::of(bucket, index, prefix, objects)));
-        Rehearsal { services, guardrails, index: index.clone(), bucket, prefix, with_copies: BTreeSet::new() }
+        let key_of_list = |of: &StackRef| StackKey::new(prefix, &of.stack, &of.region).leftovers();
+        let lists = only.map(|stacks| Arc::new(SomeLists::with_keys(stacks.iter().map(key_of_list).collect())));
+        let bucket = Overlay::new(Arc::new(Snapshot::of(bucket, index, prefix, objects, lists.clone())));
+        Rehearsal { services, guardrails, index: index.clone(), bucket, prefix, with_copies: BTreeSet::new(), lists }
+    }
+
+    pub fn hides_lists(&self) -> bool {
+        self.lists.is_some()
+    }
+
+    /// Whether a hidden list may let a leftover go that has stayed in this rehearsal.
+    pub fn needs_hidden_lists(&self) -> bool {
+        self.lists.as_ref().is_some_and(|lists| lists.has_met_a_use())
     }
 
     /// Fails if a guardrail refuses every start of the sweep.

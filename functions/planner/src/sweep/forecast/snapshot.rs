@@ -1,12 +1,14 @@
 //! The bucket as a forecast first saw it, so that many starts cost the requests of one. It refuses every change.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 use std::time::Duration;
 
 use async_trait::async_trait;
 use ebb_core::{Bucket, BucketError, BucketErrorKind, ListedObject, Listing, Object, Put, Version, When};
 use ebb_store::StateIndex;
 
+use super::some_lists::{self, SomeLists};
 use crate::buckets::read_once::ReadOnce;
 
 pub(super) struct Snapshot<'a> {
@@ -15,13 +17,21 @@ pub(super) struct Snapshot<'a> {
     /// The folder of the states. Its one listing answers all others, and tells which objects are not worth a request.
     folder: String,
     objects: BTreeMap<String, ListedObject>,
+    /// `None` shows all lists of leftovers.
+    lists: Option<Arc<SomeLists>>,
 }
 
 impl<'a> Snapshot<'a> {
     /// `objects` are all objects under `prefix`.
-    pub(super) fn of(bucket: &'a dyn Bucket, index: &'a StateIndex, prefix: &str, objects: &[ListedObject]) -> Self {
+    pub(super) fn of(
+        bucket: &'a dyn Bucket,
+        index: &'a StateIndex,
+        prefix: &str,
+        objects: &[ListedObject],
+        lists: Option<Arc<SomeLists>>,
+    ) -> Self {
         let objects = objects.iter().map(|object| (object.key.clone(), object.clone())).collect();
-        Snapshot { real: ReadOnce::of(bucket), index, folder: format!("{prefix}/"), objects }
+        Snapshot { real: ReadOnce::of(bucket), index, folder: format!("{prefix}/"), objects, lists }
     }
 }
 
@@ -39,7 +49,13 @@ impl Bucket for Snapshot<'_> {
         match self.objects.get(key).map(|object| &object.etag) {
             Some(etag) => self.index.listed_object(&self.real, key, etag).await,
             None if key.starts_with(&self.folder) => Ok(None),
-            None => self.real.get(key).await,
+            None => {
+                let object = self.real.get(key).await?;
+                if let (Some(lists), Some(object)) = (&self.lists, &object) {
+                    lists.notice(key, object);
+                }
+                Ok(object)
+            }
         }
     }
 
@@ -48,6 +64,11 @@ impl Bucket for Snapshot<'_> {
     }
 
     async fn list(&self, prefix: &str, next: Option<&str>, limit: usize) -> Result<Listing, BucketError> {
+        if let Some(lists) = &self.lists
+            && prefix.starts_with(some_lists::FOLDER)
+        {
+            return lists.list(&self.real, prefix, next, limit).await;
+        }
         if !prefix.starts_with(&self.folder) {
             return self.real.list(prefix, next, limit).await;
         }
