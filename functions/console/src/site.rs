@@ -12,6 +12,8 @@ pub(crate) struct Site {
     pub(crate) account: String,
     pub(crate) bucket: Arc<dyn Bucket>,
     pub(crate) prefix: String,
+    /// The ARN of the role through which Ebb reaches it.
+    pub(crate) role: Option<String>,
     /// Whether it is cdkd's default bucket. With a role, Ebb uses that one, and not the bucket of the parameter `StateBucket`.
     is_default: bool,
     /// Whether it is in the installation's account.
@@ -42,6 +44,7 @@ impl Site {
             is_default: named.is_none_or(|name| name.starts_with(&format!("cdkd-state-{account}"))),
             is_home: account == deps.settings.account,
             apps_bucket: deps.guardrails.bucket(None, None).map(str::to_owned),
+            role: place.target.as_ref().map(|target| target.role_arn.clone()),
             account,
             bucket,
             prefix,

@@ -33,3 +33,31 @@ async fn the_plan_does_not_offer_a_denied_option() {
     assert_eq!(fixture.machines.calls.lock().unwrap().len(), 1, "only the dry run has started");
     assert!(fixture.call(teardown.clone(), json!({"confirm": "Shop", "guarded": "keep"})).await.contains("has started"));
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_stack_with_a_resource_that_ebb_needs_is_protected() {
+    let arn = "arn:aws:sns:us-east-1:123456789012:team-results";
+    let fixture = configured("EBB_RESULT_TOPIC_ARN", arn);
+    let topic = |arn: &str| json!({"resourceType": "AWS::SNS::Topic", "physicalId": arn, "properties": {}});
+    let policy = |role: &str| json!({"resourceType": "AWS::IAM::Policy", "physicalId": "more", "properties": {"Roles": [role]}});
+    let nested = |policy: &str| json!({"resourceType": "AWS::CloudFormation::Stack", "physicalId": policy, "properties": {}, "deletionPolicy": policy});
+    for (stack, row) in [
+        ("Alerts", topic(arn)),
+        ("News", topic("arn:aws:sns:us-east-1:123456789012:team-news")),
+        ("Rights", policy("ebb-us-east-1-worker")),
+        ("Shop", policy("shop-worker")),
+        ("Parent", nested("Delete")),
+        ("Parent~It", topic(arn)),
+        ("Retaining", nested("Retain")),
+        ("Retaining~It", topic(arn)),
+    ] {
+        let state = json!({"version": 9, "stackName": stack, "region": "us-east-1", "resources": {"It": row}});
+        fixture.put(&format!("cdkd/{stack}/us-east-1/state.json"), &state);
+    }
+    let site = fixture.deps.location().await.unwrap();
+    let listed = Box::pin(crate::view::stacks(site, None, &fixture.deps)).await.unwrap().stacks;
+    let protected: Vec<&str> = listed.iter().filter(|row| row.is_protected()).map(|row| row.stack.as_str()).collect();
+    assert_eq!(protected, ["Alerts", "Parent", "Rights"]);
+    let page = fixture.call(json!({"action": "stacks"}), json!({})).await;
+    assert!(page.contains("By its resource It, which Ebb needs to run"), "{page}");
+}

@@ -3,6 +3,7 @@
 
 mod last_teardown;
 mod leftovers;
+mod own_resources;
 mod stored;
 mod today;
 

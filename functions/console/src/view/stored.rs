@@ -12,6 +12,7 @@ use ebb_core::{ListedObject, Object, StateSummary, root_of};
 use ebb_store::index::listed_states_accepting;
 use ebb_store::{Content, IndexedState, keys_under, listed_under};
 
+use super::own_resources;
 use crate::prelude::*;
 use crate::site::Site;
 
@@ -42,10 +43,17 @@ impl Stored {
         let states = deps.index.stacks_among(objects.clone(), bucket, &site.prefix);
         let (states, locks, keeps) = tokio::join!(states, read_all(site, locks), read_all(site, keeps));
         let (locks, keeps) = (locks?, keeps?);
+        let mut protections = protections(&states, deps);
+        for (stack, own) in Box::pin(own_resources::among(&states, site, deps)).await {
+            // `removeProtection` would not help such a stack.
+            if protections.get(&stack).is_none_or(|known| *known == Protection::TerminationProtection) {
+                protections.insert(stack, own);
+            }
+        }
         let mut stored = Stored {
             warnings: deps.guardrails.warnings(&Vec::from_iter(states.iter().map(|state| state.listed.stack.as_str()))),
             without_state: states.iter().filter_map(without_state).collect(),
-            protections: protections(&states, deps),
+            protections,
             trees: trees(listed_states_accepting(states, None, deps.guardrails.schemas)),
             locks: BTreeMap::new(),
             keeps: BTreeMap::new(),

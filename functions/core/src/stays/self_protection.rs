@@ -2,9 +2,12 @@
 //! the role that Ebb assumes. A run that deleted one of them would stop in the middle and never release its lock. Without its
 //! topics, no one would hear of a failure.
 
+mod name_starts;
 mod names;
 mod old_names;
 
+#[doc(hidden)]
+pub use name_starts::NameStarts;
 use names::Names;
 use serde_json::Value;
 
@@ -33,6 +36,13 @@ impl SelfProtection<'_> {
     /// Why this run must not delete `row`, if it needs it. Only names are compared, so a resource with the same name in
     /// another account is refused, too.
     pub fn reason(&self, row: &Row) -> Option<&'static str> {
+        let (yes, reason) = self.compare(row)?;
+        debug_assert!(!yes || self.may_be_among(&NameStarts::of(row)), "the list of stacks would miss that {reason}");
+        yes.then_some(reason)
+    }
+
+    /// Whether the run needs `row`, and what the reason would be. `None` for a type of which it needs nothing.
+    fn compare(&self, row: &Row) -> Option<(bool, &'static str)> {
         let property = |name: &str| row.properties.get(name).and_then(Value::as_str);
         let (physical_id, own) = (row.physical_id.as_deref(), Names { app: self.app });
         let any = |name: &str, test: &dyn Fn(&str) -> bool| [physical_id, property(name)].into_iter().flatten().any(test);
@@ -94,17 +104,15 @@ impl SelfProtection<'_> {
             ),
             _ => return None,
         };
-        yes.then_some(reason)
+        Some((yes, reason))
     }
 
     fn is_state_key(&self, key: &str) -> bool {
         self.state_key.is_some_and(|state_key| last(state_key) == last(key))
     }
 
-    /// A name, an ARN, or either with a qualifier.
     fn is_function(&self, name: &str) -> bool {
-        let name = name.split_once(":function:").map_or(name, |(_, rest)| rest);
-        let name = name.split(':').next().unwrap_or_default();
+        let name = function_name(name);
         name.strip_prefix(self.app).and_then(|rest| rest.strip_prefix('-')).is_some_and(|part| PARTS.contains(&part))
     }
 
@@ -133,6 +141,12 @@ impl SelfProtection<'_> {
         }
         name.strip_prefix("/aws/vendedlogs/states/").is_some_and(|name| Names { app: self.app }.is_machine_log(name))
     }
+}
+
+/// Takes a name, an ARN, or either with a qualifier.
+fn function_name(name: &str) -> &str {
+    let name = name.split_once(":function:").map_or(name, |(_, rest)| rest);
+    name.split(':').next().unwrap_or_default()
 }
 
 fn last(name: &str) -> &str {

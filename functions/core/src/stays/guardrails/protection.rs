@@ -26,6 +26,9 @@ pub enum Protection {
     DenyTypes(String),
     #[display("MaxResources")]
     MaxResources,
+    /// The logical ID of a resource for which [`Guardrails::self_protection`] has a reason. Only the whole state tells that.
+    #[display("its resource {_0}, which Ebb needs to run")]
+    OwnResource(String),
 }
 
 /// What the guardrails look at in one state.
