@@ -8,7 +8,7 @@ use ebb_core::record::leftovers::{Entry, Kind, is_console_link};
 use ebb_core::request::{OnlyLeftovers, label};
 use ebb_core::teardown::effects;
 use ebb_core::teardown::output::Plan;
-use ebb_core::tell::client::{Leftover, Statement};
+use ebb_core::tell::client::{Dates, Leftover, Statement};
 use ebb_core::{Options, is_region, is_stack_name};
 use ebb_store::leftovers;
 use serde::{Deserialize, Serialize};

@@ -37,7 +37,9 @@ impl SelfProtection<'_> {
     /// another account is refused, too.
     pub fn reason(&self, row: &Row) -> Option<&'static str> {
         let (yes, reason) = self.compare(row)?;
-        debug_assert!(!yes || self.may_be_among(&NameStarts::of(row)), "the list of stacks would miss that {reason}");
+        // So each test of a rule also checks that the index can find its resource.
+        #[cfg(test)]
+        assert!(!yes || self.may_be_among(&NameStarts::of(row)), "the list of stacks would miss that {reason}");
         yes.then_some(reason)
     }
 
