@@ -157,7 +157,7 @@ impl<'a> FirstPlans<'a> {
 /// need that one, so it comes last. After a wait, so does a stack that is missing: the same deployment may be about to create it.
 fn pairs(all: &[FirstPlan<'_>], is_blind: bool, has_waited: bool) -> Vec<Vec<usize>> {
     let is_unknown = |first: &FirstPlan<'_>| is_blind && !first.has_ties() && (has_waited || !first.is_gone());
-    let mut pairs = Vec::new();
+    let mut pairs = inner_first(all);
     for (later, one) in all.iter().enumerate() {
         for (earlier, other) in all[..later].iter().enumerate() {
             if is_unknown(one) || !is_unknown(other) && (one.shares_with(other) || other.shares_with(one)) {
@@ -168,6 +168,20 @@ fn pairs(all: &[FirstPlan<'_>], is_blind: bool, has_waited: bool) -> Vec<Vec<usi
         }
     }
     pairs
+}
+
+/// A stack names those that deploy inside its folder, and they do not name it. It empties the folder only after them, so these
+/// pairs win over the others, which can run in either order.
+fn inner_first(all: &[FirstPlan<'_>]) -> Vec<Vec<usize>> {
+    let mut turns = Vec::new();
+    for (later, outer) in all.iter().enumerate() {
+        for (earlier, inner) in all.iter().enumerate() {
+            if inner.has_ties() && outer.shares_with(inner) && !inner.shares_with(outer) {
+                turns.push(vec![earlier, later]);
+            }
+        }
+    }
+    turns
 }
 
 /// A stack, or the members of a cycle.

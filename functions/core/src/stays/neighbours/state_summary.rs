@@ -11,6 +11,7 @@ use super::exports::exported_words;
 use super::notifications::Entries;
 use crate::base::json::is_default;
 use crate::base::text;
+use crate::cdkd::bucket_folder::Folder;
 use crate::cdkd::deployment::Deployment;
 use crate::cdkd::identity::{Hash, hash, identities};
 use crate::cdkd::owner::{only_owner, owners_of};
@@ -20,6 +21,7 @@ use crate::cdkd::unfinished;
 use crate::record::leftovers::{log_hashes, log_ties};
 use crate::stays::guardrails::ProtectTags;
 use crate::stays::rule::references::{IdentifierIndex, words_in};
+use crate::stays::self_protection::NameStarts;
 use crate::{Millis, Row, StateDoc};
 
 /// How many of the resources that lack a tag are named.
@@ -51,6 +53,9 @@ pub struct StateSummary {
     pub resources: usize,
     /// The types of its resources.
     pub types: BTreeSet<String>,
+    /// They tell whether it may record one of Ebb's own resources.
+    #[doc(hidden)]
+    pub name_starts: NameStarts,
     /// Hashes of the names of its resources that its outputs export.
     pub exported: BTreeSet<Hash>,
     /// Hashes of the names of its keys and data stores.
@@ -67,7 +72,7 @@ pub struct StateSummary {
     pub tags: BTreeMap<String, TagSummary>,
     /// The value of the tag `owner`, if all resources with that tag have the same.
     pub owner: Option<String>,
-    /// Which resources it records, also as orphans; see [`crate::cdkd::identity::Identity`].
+    /// Which resources it records, also as orphans, and which folders it fills; see [`crate::cdkd::identity::Identity`].
     pub identities: Vec<Hash>,
     /// Hashes of the words by which it may name resources of other stacks. Sorted.
     pub uses: Vec<Hash>,
@@ -100,8 +105,11 @@ impl StateSummary {
         let (mut owners, mut log_groups) = (BTreeSet::new(), Vec::new());
         let (mut types, mut stores) = (BTreeSet::new(), Vec::new());
         let mut ties_to_logs = BTreeSet::new();
+        let mut name_starts = NameStarts::default();
         let tags = StateSummary::read_tags(doc, |row| {
+            name_starts.add(row);
             recorded.extend(identities(row, region).iter().map(|identity| identity.hash()));
+            recorded.extend(Folder::filled_by(row).iter().flat_map(Folder::filled_hashes));
             let target = identifiers.add(row, region);
             stores.extend(ebb_types::parts::is_store(&row.resource_type).then_some(target));
             entries.extend(Entries::of(row).map(|entries| entries.hash()));
@@ -119,6 +127,7 @@ impl StateSummary {
             has_outputs: !doc.output_names().is_empty(),
             resources: doc.resource_count(),
             types,
+            name_starts,
             imports: doc.imports(),
             output_reads: doc.output_reads(),
             ..tags
@@ -146,6 +155,7 @@ impl StateSummary {
     pub fn encrypted_with(mut self, key: Option<&str>) -> StateSummary {
         self.uses.extend(key.into_iter().flat_map(|key| words_in(&key.into())));
         self.uses.sort_unstable();
+        self.name_starts.add_state_key(key);
         self
     }
 
