@@ -37,9 +37,6 @@ impl SelfProtection<'_> {
     /// another account is refused, too.
     pub fn reason(&self, row: &Row) -> Option<&'static str> {
         let (yes, reason) = self.compare(row)?;
-        // So each test of a rule also checks that the index can find its resource.
-        #[cfg(test)]
-        assert!(!yes || self.may_be_among(&NameStarts::of(row)), "the list of stacks would miss that {reason}");
         yes.then_some(reason)
     }
 
@@ -173,7 +170,14 @@ mod tests {
         };
         let row = json!({"resourceType": resource_type, "physicalId": physical_id, "properties": properties});
         let state = json!({"resources": {"Row": row}}).to_string();
-        own.reason(&StateDoc::parse(state.as_bytes(), Layout::Regional).unwrap().row("Row").unwrap())
+        checked_reason(&own, &StateDoc::parse(state.as_bytes(), Layout::Regional).unwrap().row("Row").unwrap())
+    }
+
+    /// So each test of a rule also checks that the index can find its resource.
+    fn checked_reason(own: &SelfProtection<'_>, row: &Row) -> Option<&'static str> {
+        let reason = own.reason(row)?;
+        assert!(own.may_be_among(&NameStarts::of(row)), "the list of stacks would miss that {reason}");
+        Some(reason)
     }
 
     #[test]
@@ -284,7 +288,11 @@ mod tests {
             assert!(include_str!("../../../../infra/parts.yaml").contains(&format!("{variable}: !Ref {parameter}")));
             for (value, is_refused) in [(TOPIC, true), ("arn:aws:sns:us-east-1:210987654321:team", false), ("", false)] {
                 let guardrails = crate::Guardrails::from_parameters("ebb", &[(parameter.into(), value.into())].into()).unwrap();
-                assert_eq!(guardrails.self_protection("state", None).reason(&topic).is_some(), is_refused, "{parameter}={value}");
+                assert_eq!(
+                    checked_reason(&guardrails.self_protection("state", None), &topic).is_some(),
+                    is_refused,
+                    "{parameter}={value}"
+                );
             }
         }
     }
