@@ -192,7 +192,8 @@ fn retained(record: &RunRecord, id: &str, row: &ResourceRecord) -> Affected {
         Some(Offer::NotAllowed) => {
             ("; Ebb's administrator can let teardowns delete it, with the parameter AllowDeleteRetained", None)
         }
-        Some(Offer::Spared) => ("; no option deletes it", None),
+        // It may still go as a leftover, like the log role of API Gateway once that has another one.
+        Some(Offer::Spared) => ("; no option deletes it with the stack", None),
         None => ("", None),
     };
     let in_cdk = match row.resource_type.as_str() {
