@@ -12,10 +12,12 @@ use super::identity::{Hash, Identity, hash};
 use crate::{Row, is_masked};
 
 pub(crate) const DEPLOYMENT: &str = "Custom::CDKBucketDeployment";
+/// Stands for the name of a bucket that the state hides.
+const HIDDEN_BUCKET: &str = "";
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Folder {
-    pub(crate) bucket: String,
+    bucket: String,
     /// It ends with a slash, or is empty for the whole bucket. `None` if the state hides it.
     prefix: Option<String>,
 }
@@ -25,7 +27,8 @@ impl Folder {
         if row.resource_type != DEPLOYMENT {
             return None;
         }
-        let bucket = row.properties.get("DestinationBucketName")?.as_str().filter(|name| !is_masked(name))?;
+        let bucket =
+            row.properties.get("DestinationBucketName")?.as_str().filter(|name| !is_masked(name)).unwrap_or(HIDDEN_BUCKET);
         let prefix = match row.properties.get("DestinationBucketKeyPrefix").map(Value::as_str) {
             None | Some(Some("" | "/")) => Some(String::new()),
             Some(Some(text)) if !is_masked(text) => Some(format!("{}/", text.strip_suffix('/').unwrap_or(text))),
@@ -36,7 +39,16 @@ impl Folder {
 
     pub(crate) fn emptied_by(row: &Row) -> Option<Folder> {
         helpers::emptied_target(&row.resource_type, &row.properties)?;
-        Folder::filled_by(row)
+        Folder::filled_by(row).filter(|folder| folder.bucket != HIDDEN_BUCKET)
+    }
+
+    /// This folder as a state has it that hides the name of the bucket.
+    pub(crate) fn in_hidden_bucket(&self) -> Folder {
+        Folder { bucket: HIDDEN_BUCKET.to_owned(), prefix: self.prefix.clone() }
+    }
+
+    pub(crate) fn is_in(&self, bucket: &Row) -> bool {
+        bucket.resource_type == "AWS::S3::Bucket" && bucket.physical_id.as_deref() == Some(self.bucket.as_str())
     }
 
     /// Whether `other` may be this folder, or one inside it.

@@ -58,7 +58,7 @@ impl Neighbourhood<'_> {
         let Some((key, journal)) = of_journal::stack_at(stored.path).zip(journal) else { return Ok(None) };
         let state = self.state_beside(&key, &journal).await?;
         let overlap = claims.overlap_of_journal(&journal, state.as_ref(), &key.region);
-        if overlap.needs.is_empty() {
+        if overlap.needs.is_empty() && overlap.filled.is_empty() {
             return Ok(None);
         }
         let whole = state.map(|state| state.with_journal(&journal));

@@ -5,7 +5,7 @@ use ebb_core::{Code, Run, Status};
 use serde_json::{Value, json};
 
 use super::bound::{World, dry_run};
-use super::scene::{deleted, deploy, row, run_of, state, tear_down};
+use super::scene::{deleted, deploy, fail_to_deploy, row, run_of, state, tear_down};
 use crate::testing::Fixture;
 
 /// The resources of a stack that deploys into this folder of the bucket `site`.
@@ -37,6 +37,8 @@ async fn a_folder_is_emptied_unless_another_stack_fills_it_and_the_plan_says_whi
         ("assets/", deploying("***"), true),
         ("assets/", changed("RetainOnDelete", json!(true)), true),
         ("assets/", changed("DestinationBucketName", json!("other")), false),
+        ("assets/", changed("DestinationBucketName", json!("***")), true),
+        ("pr-1", changed("DestinationBucketName", json!("***")), false),
         ("pr-1", deploying("pr-10"), false),
         ("pr-1", deploying(""), false),
     ] {
@@ -85,4 +87,27 @@ async fn the_last_stack_empties_the_folder() {
     deploy(&fixture, "Last", deploying("assets"));
     assert!(deleted(&tear_down(&fixture, run_of("First"), &[]).await).is_empty());
     assert_eq!(deleted(&tear_down(&fixture, run_of("Last"), &[]).await), ["Files"]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_hidden_bucket_name_does_not_block_a_stack_that_deletes_its_own_bucket() {
+    let fixture = Fixture::new();
+    let mut own = deploying("");
+    own["Bucket"] = row("AWS::S3::Bucket", "site", json!({}), &[]);
+    deploy(&fixture, "S", own);
+    let mut other = deploying("");
+    other["Files"]["properties"]["DestinationBucketName"] = "***".into();
+    deploy(&fixture, "Other", other);
+    assert_eq!(deleted(&tear_down(&fixture, run_of("S"), &[]).await), ["Bucket", "Files"]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_deployment_that_only_a_journal_records_fills_its_folder() {
+    for (folder, status) in [("assets/img", Status::Retained), ("other", Status::Deleted)] {
+        let fixture = Fixture::new();
+        deploy(&fixture, "S", deploying("assets"));
+        let properties = deploying(folder)["Files"]["properties"].clone();
+        fail_to_deploy(&fixture, "cdkd/Other", "Custom::CDKBucketDeployment", "failed", properties);
+        assert_eq!(tear_down(&fixture, run_of("S"), &[]).await.resources["S/Files"].status, status, "{folder}");
+    }
 }

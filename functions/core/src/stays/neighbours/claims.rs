@@ -10,7 +10,7 @@ use crate::cdkd::identity::{Hash, Identity, emptied_bucket, identities};
 use crate::cdkd::state::Journal;
 use crate::record::Exports;
 use crate::stays::neighbours::read::Read;
-use crate::{Node, StateDoc, StateSummary};
+use crate::{Node, Row, StateDoc, StateSummary};
 
 /// What a stack and its nested stacks have and a neighbour could have, too.
 #[derive(Debug, Default)]
@@ -20,8 +20,8 @@ pub struct Claims {
     /// The physical IDs of the exported resources that the request does not retain, by `stack/LogicalId`.
     exported: BTreeMap<String, String>,
     hashes: HashSet<Hash>,
-    /// The folders of buckets that the run would empty, by `stack/LogicalId`.
-    folders: BTreeMap<String, Folder>,
+    /// The folders of buckets that the run would empty, each with its `stack/LogicalId`.
+    folders: Vec<(String, Folder)>,
     pub needable: Needable,
 }
 
@@ -55,14 +55,18 @@ impl Claims {
             }
             if let Some(folder) = Folder::emptied_by(row).filter(|_| fate.is_deleted()) {
                 claims.resources.entry(folder.in_text()).or_default().push(id.clone());
-                claims.folders.insert(id.clone(), folder);
+                // Files that stay would block the delete of their bucket, for a neighbour that may have nothing to do with it.
+                if !nodes.iter().any(|other| other.fate.is_deleted() && folder.is_in(&other.row)) {
+                    claims.folders.push((id.clone(), folder.in_hidden_bucket()));
+                }
+                claims.folders.push((id.clone(), folder));
             }
             if exported.contains(id) && !fate.is_retained_by_request() {
                 claims.exported.insert(id.clone(), row.physical_id.clone().unwrap_or_default());
             }
         }
         claims.hashes = claims.resources.keys().map(Identity::hash).collect();
-        claims.hashes.extend(claims.folders.values().flat_map(Folder::emptied_hashes));
+        claims.hashes.extend(claims.folders.iter().flat_map(|(_, folder)| folder.emptied_hashes()));
         claims
     }
 
@@ -95,10 +99,7 @@ impl Claims {
         let mut shared = BTreeMap::new();
         let mut filled = BTreeMap::new();
         for row in neighbour.rows() {
-            if let Some(theirs) = Folder::filled_by(&row) {
-                let around = self.folders.iter().filter(|(_, folder)| folder.may_contain(&theirs));
-                filled.extend(around.map(|(id, _)| (id.clone(), row.logical_id.clone())));
-            }
+            filled.extend(self.filled_by(&row));
             for rows in identities(&row, region).iter().filter_map(|identity| self.resources.get(identity)) {
                 shared.extend(rows.iter().map(|id| (id.clone(), row.logical_id.clone())));
             }
@@ -114,7 +115,15 @@ impl Claims {
     /// its stack could not take one over.
     #[doc(hidden)]
     pub fn overlap_of_journal(&self, journal: &Journal, state: Option<&StateDoc>, region: &str) -> Overlap {
-        self.with_exports(BTreeMap::new(), self.needable.used_by_journal(journal, state, region))
+        let filled = journal.created_besides(&[]).iter().flat_map(|row| self.filled_by(row)).collect();
+        Overlap { filled, ..self.with_exports(BTreeMap::new(), self.needable.used_by_journal(journal, state, region)) }
+    }
+
+    /// The entries of [`Overlap::filled`] for one resource of a neighbour.
+    fn filled_by(&self, row: &Row) -> Vec<(String, String)> {
+        let Some(theirs) = Folder::filled_by(row) else { return Vec::new() };
+        let around = self.folders.iter().filter(|(_, folder)| folder.may_contain(&theirs));
+        around.map(|(id, _)| (id.clone(), row.logical_id.clone())).collect()
     }
 
     /// Searches the text of a state that cannot be parsed. The neighbour's logical ids are then unknown.

@@ -48,10 +48,7 @@ pub fn note(record: &mut RunRecord, graph: &Graph, states: &BTreeMap<&str, &Stat
 /// A bucket of the run has effects of its own, which say what becomes of its files.
 fn empties_folder_elsewhere(node: &Node, graph: &Graph) -> bool {
     let Some(folder) = Folder::emptied_by(&node.row) else { return false };
-    let is_bucket = |other: &Node| {
-        other.row.resource_type == "AWS::S3::Bucket" && other.row.physical_id.as_deref() == Some(folder.bucket.as_str())
-    };
-    node.fate.is_deleted() && !graph.nodes().iter().any(is_bucket)
+    node.fate.is_deleted() && !graph.nodes().iter().any(|other| folder.is_in(&other.row))
 }
 
 /// Only addresses are part of it, because the digest of a weak secret would give the secret away. `life` is the ID that cdkd
