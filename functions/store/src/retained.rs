@@ -123,6 +123,16 @@ pub struct Spared {
     pub marked: BTreeSet<String>,
 }
 
+/// What the marks say about the log groups of a run's writers.
+#[doc(hidden)]
+#[derive(Debug, Default)]
+pub struct MarkedLogs {
+    /// Those that someone has dismissed, or has named in `retainResources`.
+    pub chosen: BTreeSet<String>,
+    /// The stacks whose lists may have one of them as retained.
+    pub lists: Vec<StackKey>,
+}
+
 /// The first marks of the bucket. In most buckets these are all, so that a run reads only the marks that exist.
 #[derive(Debug, Default)]
 pub struct Listed {
@@ -167,14 +177,20 @@ impl Listed {
         !path.starts_with(FOLDER) || self.paths.contains(path) || !self.has_passed(path)
     }
 
-    /// Those of the log groups `names` that someone has dismissed, or has named in `retainResources`.
+    /// Reads the marks of the log groups `names`.
     #[doc(hidden)]
-    pub async fn chosen_log_groups(&self, bucket: &dyn Bucket, run: &Run, names: Vec<&str>) -> Result<BTreeSet<String>> {
+    pub async fn log_groups(&self, bucket: &dyn Bucket, run: &Run, names: Vec<&str>) -> Result<MarkedLogs> {
         let paths = names.into_iter().map(|name| (name, retained_mark(&run.region, &format!("AWS::Logs\n{name}"))));
         let paths: Vec<(&str, String)> = paths.filter(|(_, path)| self.may_have(path)).collect();
         let found = try_at_once(Vec::from_iter(paths.iter().map(|(_, path)| marks::holders(bucket, path)))).await?;
-        let is_chosen = |holders: &[Holder]| holders.iter().any(|holder| holder.kind.is_choice() || holder.is_unread());
-        Ok(paths.iter().zip(found).filter(|(_, holders)| is_chosen(holders)).map(|((name, _), _)| (*name).to_owned()).collect())
+        let mut marked = MarkedLogs::default();
+        for ((name, _), holders) in paths.into_iter().zip(found) {
+            if holders.iter().any(|holder| holder.kind.is_choice() || holder.is_unread()) {
+                marked.chosen.insert(name.to_owned());
+            }
+            marked.lists.extend(holders.iter().filter(|holder| holder.is_of_retained_logs()).filter_map(Holder::stack));
+        }
+        Ok(marked)
     }
 
     /// The handlers among `nodes` that would empty a resource of no node, which someone has dismissed or has named in

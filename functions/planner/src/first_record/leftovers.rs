@@ -1,11 +1,11 @@
 //! Notes in the first record of a run what it may leave, and which log groups `deleteLogs` must not delete.
 
-use ebb_core::record::leftovers::{Keep, LOG_GROUP, NamedLogs, Traces};
+use ebb_core::record::leftovers::{Keep, LOG_GROUP, List, NamedLogs, Traces, stacks_in_log_name};
 use ebb_core::stays::leftovers::note_facts;
-use ebb_core::{Graph, Guardrails, Result, RunError, RunRecord, RunResult, StackRef};
+use ebb_core::{Graph, Guardrails, Result, RunError, RunRecord, RunResult, StackKey, StackRef};
 use ebb_store::leftovers::{self, LeftoversError};
 use ebb_store::reconcile::Files;
-use ebb_store::{Content, retained};
+use ebb_store::{Content, at_once, retained};
 
 use crate::neighbours::Neighbourhood;
 use crate::neighbours::log_groups::named_logs;
@@ -30,24 +30,28 @@ pub(crate) async fn note(
         let key = at.run.key();
         let list = leftovers::read(at.bucket, &key);
         let names = traces.log_groups.keys().map(String::as_str).collect();
-        let marked = async { retained::Listed::read(at.bucket).await?.chosen_log_groups(at.bucket, at.run, names).await };
+        let marked = async { retained::Listed::read(at.bucket).await?.log_groups(at.bucket, at.run, names).await };
         let (unread, list, marked) = tokio::join!(at.index.states(at.bucket, &at.run.prefix, is_read), list, marked);
         let mut unread = unread?;
         // The legacy state of a stack of the run is one of its own.
         unread.retain(|state| !(state.listed.legacy && states.contains_key(state.listed.stack.as_str())));
         traces.keep_logs_of_others(&named_logs(&unread), &at.run.region);
-        match list {
-            Ok(list) => traces.keep_earlier_logs(&list),
-            Err(LeftoversError::Bucket(error)) if RunError::from(error.clone()).run_result == RunResult::Error => {
-                return Err(error.into());
+        let marked = marked?;
+        let mut lists = Box::pin(other_lists(at, &traces, marked.lists)).await;
+        lists.insert(0, list);
+        for list in lists {
+            match list {
+                Ok(list) => traces.keep_earlier_logs(&list),
+                Err(LeftoversError::Bucket(error)) if RunError::from(error.clone()).run_result == RunResult::Error => {
+                    return Err(error.into());
+                }
+                Err(_) => traces.keep_logs(&Keep::Unknown, |_| true),
             }
-            Err(_) => traces.keep_logs(&Keep::Unknown, |_| true),
         }
         if unread.iter().any(|state| matches!(state.content, Content::Withheld(_))) {
             traces.keep_logs(&Keep::Unknown, |_| true);
         }
-        let marked = marked?;
-        traces.keep_logs(&Keep::Marked, |name| marked.contains(name));
+        traces.keep_logs(&Keep::Marked, |name| marked.chosen.contains(name));
         if guardrails.denies_type(LOG_GROUP) {
             traces.keep_logs(&Keep::DenyTypes, |_| true);
         }
@@ -60,4 +64,19 @@ pub(crate) async fn note(
         note_facts(record, graph);
     }
     Ok(())
+}
+
+/// The lists in which another stack may have retained one of the groups. `keys` are those that the marks name.
+async fn other_lists(at: Neighbourhood<'_>, traces: &Traces, mut keys: Vec<StackKey>) -> Vec<Result<List, LeftoversError>> {
+    let own = at.run.key();
+    if at.run.options.delete_logs {
+        for name in traces.log_groups.keys() {
+            keys.extend(stacks_in_log_name(name).into_iter().map(|stack| own.sibling(stack)));
+        }
+    }
+    keys.retain(|key| *key != own);
+    keys.sort_by_key(StackKey::leftovers);
+    keys.dedup();
+    let reads: Vec<_> = keys.iter().map(|key| leftovers::read(at.bucket, key)).collect();
+    at_once(reads).await
 }

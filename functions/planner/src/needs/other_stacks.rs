@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ebb_core::record::leftovers::{Entry, List, Lives};
+use ebb_core::record::leftovers::{Entry, List, Lives, retained_logs_to_mark};
 use ebb_core::record::mark::Holder;
 use ebb_core::stays::marks::needs_inside;
 use ebb_core::stays::neighbours::Outside;
@@ -80,6 +80,10 @@ pub(crate) async fn find(at: Neighbourhood<'_>, record: &RunRecord, graph: &Grap
     }
     for (node, holder) in needs_inside(record, graph) {
         needs.extend(mark(at, record, &at.run.key(), node, vec![holder]));
+    }
+    for group in retained_logs_to_mark(record, graph) {
+        let holder = Holder::of_retained_logs(at.run, &group).as_listed(&record.traces.listed);
+        needs.push(MarkEntry { path: retained::key_of(at.run, &group), holder, id: group.id });
     }
     // The delete of a zone takes validation records with it.
     needs.retain(|need| !record.traces.listed.entries.get(&need.id).is_some_and(Entry::is_validation_record));

@@ -17,6 +17,7 @@ mod log_groups;
 mod named_logs;
 mod notes;
 mod outcome;
+mod retained_logs;
 mod row;
 pub mod snapshot_note;
 mod traces;
@@ -45,6 +46,8 @@ pub(crate) use named_logs::log_ties;
 pub use named_logs::{NamedLogs, log_hashes};
 #[doc(hidden)]
 pub use notes::{KeptByAws, Notes, Stuck};
+#[doc(hidden)]
+pub use retained_logs::{retained_logs_to_mark, stacks_in_log_name};
 pub use row::Bar;
 pub(crate) use row::ONLY_IF_CONFIRMED;
 pub(crate) use row::waiting_period;

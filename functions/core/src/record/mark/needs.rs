@@ -14,11 +14,12 @@ use super::{Holder, HolderKind, Mark};
 use crate::base::execution::{is_run_id, run_id};
 use crate::cdkd::id_case::is_same_id;
 use crate::cdkd::identity::identity_hashes;
-use crate::record::leftovers::{Entry, Kind, Lives};
+use crate::record::leftovers::{Entry, Kind, LOG_GROUP, Lives};
 use crate::record::same::{Known, Sameness, main_type};
 use crate::{Current, Millis, Node, Row, Run, StackKey, root_of};
 
 const UNREAD_STACK: &str = "Ebb::Unread";
+const RETAINED_LOGS: &str = "Ebb::RetainedLogs";
 
 /// What the run that wrote an entry saw, if its kind does not tell.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -130,6 +131,18 @@ impl Holder {
         self.marked_type.as_deref() == Some(UNREAD_STACK)
     }
 
+    /// The entry for the mark of a retained log group. It is no need: it only says whose list has the group.
+    #[doc(hidden)]
+    pub fn of_retained_logs(run: &Run, group: &Node) -> Holder {
+        let holder = Holder::of(HolderKind::Dependent, run, group, "a deployment has retained it");
+        Holder { marked_type: Some(RETAINED_LOGS.to_owned()), ..holder }
+    }
+
+    #[doc(hidden)]
+    pub fn is_of_retained_logs(&self) -> bool {
+        self.marked_type.as_deref() == Some(RETAINED_LOGS)
+    }
+
     /// Whether the last run that has written it began before `run`. The ID of a run begins with its start.
     #[doc(hidden)]
     pub fn is_older_than(&self, run: &Run) -> bool {
@@ -173,6 +186,9 @@ impl Holder {
     /// Whether it ends when a resource of this type is deleted, in whose mark it is. The policy of a secret has the ID of the secret.
     #[doc(hidden)]
     pub fn ends_with_marked(&self, resource_type: &str) -> bool {
+        if self.is_of_retained_logs() {
+            return resource_type == LOG_GROUP;
+        }
         let is_whole =
             self.marked_type.is_some() || self.kind == HolderKind::Dependent || ebb_types::parts::is_store(resource_type);
         !self.kind.is_choice() && self.may_need_type(resource_type) && is_whole

@@ -185,7 +185,8 @@ impl Choice {
                     bars.push((id.clone(), Bar::new(Code::RetainedByRequest, why)));
                 } else if entry.left_state_at() < other.left_state_at() && !(is_from_events && entry.row_name().is_some()) {
                     bars.push((id.clone(), Bar::new(Code::StillNeeded, format!("{place} has left it again later"))));
-                } else if entry.cause == Some(LeftBy::MadeByAws)
+                } else if (entry.cause == Some(LeftBy::MadeByAws)
+                    || entry.facts.is_only_retained && !other.facts.is_only_retained)
                     && other.retains_log_group()
                     && !lifts_retention(run, entry, other)
                 {

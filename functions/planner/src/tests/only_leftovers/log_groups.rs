@@ -103,3 +103,35 @@ async fn a_group_that_another_stack_has_retained_still_needs_delete_retained() {
     assert!(tidy(&fixture, no_options()).await.waves.is_empty());
     assert_eq!(tidy(&fixture, all()).await.deleted(), [OWN]);
 }
+
+#[tokio::test(start_paused = true)]
+async fn delete_logs_leaves_a_group_that_a_deleted_stack_has_retained() {
+    let token = "arn:aws:lambda:us-east-1:123456789012:function:handler";
+    let retention = row("Custom::LogRetention", "days", json!({"ServiceToken": token, "LogGroupName": OWN}), &[]);
+    for (old, stays) in [
+        (json!({"Logs": retained(group(OWN))}), true),
+        (json!({"Fn": function("api", OWN), "Days": retention}), true),
+        (json!({"Fn": function("api", OWN)}), false),
+    ] {
+        let fixture = fixture();
+        deploy(&fixture, "Old", old.clone());
+        tear_down(&fixture, run("Old", REGION, json!({})), &[]).await;
+        assert_eq!(deletes_logs(&fixture).await, !stays, "{old}");
+        if stays {
+            assert_eq!(tidy(&fixture, all()).await.deleted(), [OWN]);
+        }
+        assert!(marks(&fixture).is_empty(), "{old}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_retained_group_with_the_name_of_its_stack_is_found_without_a_mark() {
+    const NAMED: &str = "/aws/lambda/Old-1-Fn";
+    let fixture = fixture();
+    deploy(&fixture, "Old-1", json!({"Logs": retained(group(NAMED))}));
+    tear_down(&fixture, run("Old-1", REGION, json!({})), &[]).await;
+    assert!(marks(&fixture).is_empty());
+    deploy(&fixture, "S", json!({"Fn": function("Old-1-Fn", NAMED), "Api": function("api", OWN)}));
+    let record = tear_down(&fixture, run("S", REGION, json!({"deleteLogs": true})), &[]).await;
+    assert_eq!(Vec::from_iter(record.traces.log_deletes.into_keys()), [format!("S/logs:{OWN}")]);
+}
