@@ -84,6 +84,7 @@ async fn delete_retained_is_offered_only_where_it_is_allowed_and_helps() {
         let record = planned(&fixture, json!({"retainResources": ["Named"]})).await;
         assert_eq!(listed(&record), json!({"retained": expected}), "{allowed} {denied}");
         assert_eq!(why(&record, "S/Orders").contains("AllowDeleteRetained"), allowed != "S");
+        assert_eq!(why(&record, "S/Role").contains("no option deletes it with the stack"), denied.is_empty());
         assert!(
             !why(&record, "S/Role").contains("AllowDeleteRetained")
                 && why(&record, "S/Account").contains("cloudWatchRole: false")
