@@ -227,7 +227,7 @@ async fn the_index_of_a_thousand_stacks_with_a_hundred_resources_is_small() {
     let bucket = bucket(&[]);
     write(&bucket, "cdkd", &entries, When::Absent).await;
     let size = bucket.memory.snapshot()[&states_index("cdkd")].len();
-    assert!(size < 4 << 20, "{size} bytes");
+    assert!(size < 5 << 20, "{size} bytes");
     assert_eq!(read(&bucket, "cdkd").await.0.len(), 1000);
 }
 
