@@ -110,7 +110,7 @@ def plain_view(output: Json) -> Json:
     left = [*output.get("left", []), *plan.get("guarded", []), *plan.get("left", [])]
     entries = [{"stacks": "", "text": f"{one.get('id', '')}: {one.get('code', '')}", "details": [one.get("reason", "")]} for one in left]
     return {
-        "headline": output["result"],
+        "headline": output.get("result", "failed"),
         "message": output.get("message", ""),
         "problems": [{"title": "Not deleted", "entries": entries}] if entries else [],
         "warnings": output.get("warnings", []),

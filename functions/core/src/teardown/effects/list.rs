@@ -80,7 +80,7 @@ fn what(kind: EffectKind, run: &Run) -> String {
         EffectKind::Backups => "AWS retains backups of these",
         EffectKind::Retained => "These stay in AWS",
         EffectKind::LogGroupStays => "These log groups stay, if AWS made them",
-        EffectKind::Gone => "These do not exist any more, and are taken off the list",
+        EffectKind::Gone => "These need no delete, and are taken off the list",
         EffectKind::Other => "",
     };
     words.to_owned()
@@ -102,7 +102,11 @@ fn planned(record: &RunRecord) -> Vec<Entry> {
         } else if row.is_retained() {
             entries.push((EffectKind::Retained, retained(record, id, row)));
         } else if record.has_found_gone(row) {
-            entries.push((EffectKind::Gone, affected(record, id)));
+            let mut ended = affected(record, id);
+            if record.traces.listed.entries.get(id).is_some_and(crate::record::leftovers::Entry::is_validation_record) {
+                ended = because(ended, "this validation record stays in its zone, because other certificates may need it");
+            }
+            entries.push((EffectKind::Gone, ended));
         }
     }
     entries.extend(orphans(record));

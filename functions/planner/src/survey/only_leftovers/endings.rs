@@ -18,6 +18,10 @@ pub(super) fn note(run: &Run, choice: &mut Choice, found: &mut NeighbourFindings
             && is_life_over(run, entry, states)
         {
             found.verdict.needed.entry(id.clone()).or_insert_with(|| Need::Retain(why.to_owned()));
+            // Its usual reason advises a confirmation, for which the entry would be missing.
+            if let Some(bar) = choice.bars.get_mut(id) {
+                why.clone_into(&mut bar.why);
+            }
             choice.listed.adopted.insert(id.clone());
         }
         if entry.nested_stack().is_some_and(|stack| !is_deployed(run, &stack, states)) {

@@ -65,7 +65,9 @@ async fn a_deployed_writer_ends_an_entry_unless_that_would_forget_something() {
         deploy(&fixture, "Prod", json!({"Fn": function("prod", written)}));
         live_once(&fixture, json!({"Fn": function("api", SHARED)})).await;
         edit_list(&fixture, SHARED, change.clone());
-        assert!(tidy(&fixture, no_options()).await.waves.is_empty());
+        let ended = tidy(&fixture, no_options()).await;
+        assert!(ended.waves.is_empty());
+        assert_eq!(ended.why(SHARED).contains("its teardown will list it"), entries == 0, "{}", ended.why(SHARED));
         assert_eq!(listed(&fixture).len(), entries, "{written} {change}");
     }
 }
@@ -134,4 +136,22 @@ async fn a_retained_group_with_the_name_of_its_stack_is_found_without_a_mark() {
     deploy(&fixture, "S", json!({"Fn": function("Old-1-Fn", NAMED), "Api": function("api", OWN)}));
     let record = tear_down(&fixture, run("S", REGION, json!({"deleteLogs": true})), &[]).await;
     assert_eq!(Vec::from_iter(record.traces.log_deletes.into_keys()), [format!("S/logs:{OWN}")]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_retention_does_not_loosen_the_released_entry_of_another_list() {
+    const OF_OLD: &str = "ebb/leftovers/cdkd/Old/us-east-1.json";
+    let token = "arn:aws:lambda:us-east-1:123456789012:function:handler";
+    let retention = row("Custom::LogRetention", "days", json!({"ServiceToken": token, "LogGroupName": OWN}), &[]);
+    let resources = json!({"Fn": function("api", OWN), "Days": retention});
+    for is_released in [true, false] {
+        let fixture = fixture();
+        deploy(&fixture, "Old", resources.clone());
+        tear_down(&fixture, run("Old", REGION, json!({})), &[]).await;
+        let mut list: Value = serde_json::from_str(&fixture.object(OF_OLD).unwrap()).unwrap();
+        list["entries"][0]["isOnlyRetained"] = json!(!is_released);
+        fixture.put(OF_OLD, &list.to_string());
+        live_once(&fixture, resources.clone()).await;
+        assert_eq!(tidy(&fixture, all()).await.waves.is_empty(), is_released);
+    }
 }
