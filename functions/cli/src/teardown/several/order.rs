@@ -46,7 +46,11 @@ impl<'a> FirstPlan<'a> {
         let alone =
             async { if steps.is_blind() || steps.route.is_by_event() { Ok(None) } else { steps.plan(request).await.map(Some) } };
         let (plan, alone) = futures::future::try_join(steps.plan(&asked), alone).await?;
-        let alone = alone.map(|plan| Planned { asked: request.clone(), plan });
+        let mut alone = alone.map(|plan| Planned { asked: request.clone(), plan });
+        // Programs read this field in the plans of several stacks.
+        if let Some((alone, shares_with)) = alone.as_mut().zip(plan.ended.json.get("sharesWith")) {
+            alone.plan.ended.json["sharesWith"] = shares_with.clone();
+        }
         Ok(FirstPlan { request, output: plan.ended.read(), planned: Planned { asked, plan }, alone })
     }
 
