@@ -110,6 +110,10 @@ impl Ways<'_> {
         };
         let locked = output.locked.as_deref();
         let locked_stack = locked.map_or(self.stack(), |locked| locked.stack.as_str());
+        // Alone, a stack that stays for the lock of another one would not wait for it. That stack's result has the commands.
+        if root_of(locked_stack) != root_of(self.stack()) {
+            return [None, None];
+        }
         let seconds = self.request["lockWait"].as_u64().unwrap_or(0).max(LOCK_WAIT);
         let effect = if output.refusal.is_some() { "To wait for the lock" } else { "To start again, and wait if it is locked" };
         let wait = self.destroy(effect, &self.with("lockWait", seconds));
@@ -130,9 +134,7 @@ impl Ways<'_> {
             (_, RunResult::Interrupted) => again("To continue, once the lock is released"),
             _ => None,
         };
-        // Alone, a stack that stays for the lock of another one would not wait for it.
-        let is_own_lock = root_of(locked_stack) == root_of(self.stack());
-        [wait.filter(|_| output.result == RunResult::LockHeld && is_own_lock), of_cause]
+        [wait.filter(|_| output.result == RunResult::LockHeld), of_cause]
     }
 
     /// By the stack's name, `watch` would show the refusal itself once the holder has ended. An older app names no holder.
