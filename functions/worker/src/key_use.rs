@@ -60,7 +60,8 @@ async fn judged(data: &EncryptedData, ctx: &Context<'_>, bucket: &dyn Bucket) ->
             Ok(read) => list = read,
             Err(error) if error.can_pass() => return Err(error.into()),
             Err(_) => {
-                return Ok(KeyUse { why: Some("may encrypt data in a list that Ebb cannot read".into()), ..KeyUse::default() });
+                let why = "may encrypt data in a list that Ebb cannot read".to_owned();
+                return Ok(KeyUse { why: Some(why), needs_aliases: true, ..KeyUse::default() });
             }
         }
     }

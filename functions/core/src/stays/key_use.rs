@@ -41,15 +41,12 @@ pub fn judge(data: &EncryptedData, known: &Knowledge<'_>) -> KeyUse {
     }
     let silent = data.gaps.iter().map(|(service, _)| *service);
     let unanswered = silent.filter(|service| known.names_data_of(service)).map(str::to_owned).collect();
+    // A list that Ebb has not read may report the key by an alias. Without that alias, a later run would not find such data.
+    let has_unread_list = data.gaps.iter().any(|(service, gap)| *gap != Gap::Withheld || known.names_data_of(service));
+    let needs_aliases = data.has_alias || has_unread_list;
     if !lasting.is_empty() {
         let why = format!("encrypts {}", text::first(&Vec::from_iter(lasting), 2, ", "));
-        return KeyUse {
-            why: Some(why),
-            data_in: verdict.data_in,
-            needs_aliases: data.has_alias,
-            unanswered,
-            ..KeyUse::default()
-        };
+        return KeyUse { why: Some(why), data_in: verdict.data_in, needs_aliases, unanswered, ..KeyUse::default() };
     }
     for (service, gap) in &data.gaps {
         let cause = match gap {
@@ -63,7 +60,8 @@ pub fn judge(data: &EncryptedData, known: &Knowledge<'_>) -> KeyUse {
             }
             Gap::Unfinished => "Ebb could not list all of that, so a later run asks again".to_owned(),
         };
-        return KeyUse { why: Some(format!("may encrypt data of {service}. {cause}")), unanswered, ..KeyUse::default() };
+        let why = format!("may encrypt data of {service}. {cause}");
+        return KeyUse { why: Some(why), needs_aliases, unanswered, ..KeyUse::default() };
     }
     verdict
 }

@@ -113,7 +113,7 @@ fn keep_aliases(state: &mut PlanState<'_>, key: usize, code: Code) {
     for (n, alias) in nodes.iter().enumerate() {
         let is_its_alias = alias_and_key(&alias.row).is_some_and(|(_, id)| Some(id) == key_name(&nodes[key].row));
         if is_its_alias && state.status(n) == Some(Status::Waiting) {
-            state.settle(n, Status::Retained, code, format!("stays with {}, whose data names it by an alias", nodes[key].id));
+            state.settle(n, Status::Retained, code, format!("stays with {}, whose data may name it by an alias", nodes[key].id));
         }
     }
 }

@@ -5,12 +5,11 @@ use serde_json::{Value, json};
 use super::{Bench, CLEAR, QUEUE, run};
 use crate::graph::testing::rows_in;
 use crate::ports::blockers::Identity;
-use crate::ports::encrypted::{Encrypted, EncryptedData};
-use crate::record::key_use::KeyUse;
+use crate::ports::encrypted::{Encrypted, EncryptedData, Gap};
 use crate::record::leftovers::List;
 use crate::stays::key_use::{Knowledge, judge};
 use crate::teardown::plan::order_keys;
-use crate::{Code, Graph, Status, TaskOutcome};
+use crate::{Code, Graph, Reason, Status, TaskOutcome};
 
 /// A run after its checks. AWS has listed the resource `Data` with the key.
 fn checked(resource_type: &'static str, others: &[Value]) -> Bench {
@@ -73,15 +72,25 @@ fn data_whose_delete_fails_blocks_its_key_in_a_nested_stack_however_it_depends_o
 }
 
 #[test]
-fn an_alias_stays_with_its_key_only_if_data_reports_it() {
+fn an_alias_stays_with_its_key_only_if_data_reports_it_or_may_do_so() {
     const ID: &str = "11111111-1111-4111-8111-111111111111";
-    for needs_aliases in [true, false] {
+    let snapshot = Encrypted { service: "RDS", name: "saved".into(), deleted_with: Vec::new() };
+    let of_snapshot = EncryptedData { found: vec![snapshot], ..EncryptedData::default() };
+    let throttle = Gap::Passing(Reason::aws("Throttling"));
+    for (data, alias_stays) in [
+        (of_snapshot.clone(), false),
+        (EncryptedData { gaps: vec![("Redshift", Gap::Withheld)], ..of_snapshot.clone() }, false),
+        (EncryptedData { has_alias: true, ..of_snapshot.clone() }, true),
+        (EncryptedData { gaps: vec![("Redshift", Gap::Unfinished)], ..of_snapshot }, true),
+        (EncryptedData { gaps: vec![("Redshift", throttle)], ..EncryptedData::default() }, true),
+    ] {
         let alias = json!(["Alias", "AWS::KMS::Alias", "alias/data", {"TargetKeyId": ID}, ["Key"]]);
         let mut bench = Bench::new(json!([alias, ["Key", "AWS::KMS::Key", ID]]));
         bench.plan(&[]);
+        let found = judge(&data, &Knowledge { record: &bench.record, assumed: &[], list: &List::default() });
         let mut result = bench.result("Key", CLEAR);
-        result.key_use = Some(Box::new(KeyUse { why: Some("encrypts data".into()), needs_aliases, ..KeyUse::default() }));
+        result.key_use = Some(Box::new(found));
         bench.plan(&[result]);
-        assert_eq!((bench.status("Key"), bench.row("Alias").is_retained()), (Status::Retained, needs_aliases));
+        assert_eq!((bench.status("Key"), bench.row("Alias").is_retained()), (Status::Retained, alias_stays), "{data:?}");
     }
 }
