@@ -58,7 +58,7 @@ MEMBERS = {
     "sweep": {"sweep", "location", "locations", "next", "error", "cause", "selected", "authorized", "at", "wave", "results", "item", "ended", "end", "crash", "wording", "report"},
     "notify": {"execution", "topic", "notification", "crash"},
 }
-INTRINSICS = {"States.Format", "States.MathAdd", "States.JsonToString"}
+INTRINSICS = {"States.Array", "States.ArrayGetItem", "States.Format", "States.MathAdd", "States.JsonToString"}
 # The longest values in a policy. The names of roles leave 46 characters for app and region together.
 LONGEST = {"AWS::Partition": 10, "AWS::AccountId": 12, "AWS::StackName": 33, "AWS::Region": 13, "Bucket": 63, "ArtifactBucket": 63, "Name": 54,
            "OwnTag": len(protect_tag.compact(protect_tag.is_protected_by("x" * 128)))}

@@ -6,7 +6,7 @@ import botocore.session
 from ministack import app
 from ministack.core import router
 
-from . import ministack_connections, ministack_copies, ministack_fixes, ministack_races, ministack_refusals, ministack_sharing
+from . import ministack_connections, ministack_context, ministack_copies, ministack_fixes, ministack_races, ministack_refusals, ministack_sharing
 
 # To name a service that it does not have, MiniStack would read the models of all services, which takes seconds.
 router._KNOWN_AWS_SERVICE_NAMES = frozenset(botocore.session.get_session().get_available_services())
@@ -15,6 +15,7 @@ botocore.session.get_session = functools.cache(botocore.session.get_session)
 
 ministack_fixes.apply()
 ministack_refusals.apply()
+ministack_context.apply()
 ministack_copies.apply()
 ministack_sharing.apply()
 ministack_races.apply()

@@ -106,6 +106,11 @@ fn evaluate(expression: &str, input: &Value, context: &Value) -> Result<Value, R
             merged.extend(b.clone());
             Ok(Value::Object(merged))
         }
+        ("States.Array", items) => Ok(items.into()),
+        ("States.ArrayGetItem", [Value::Array(items), index]) => {
+            let index = index.as_u64().and_then(|index| usize::try_from(index).ok()).ok_or_else(broken)?;
+            items.get(index).cloned().ok_or_else(|| format!("{expression}: the array has no item {index}"))
+        }
         ("States.JsonToString", [value]) => Ok(value.to_string().into()),
         _ => Err(format!("{expression}: the simulation does not support this function or these arguments")),
     }
@@ -155,5 +160,18 @@ mod tests {
         for broken in ["$.nowhere", "States.Nothing($.run)", "States.Format('{}')", "$.a[0]", "x"] {
             assert!(fill(&json!({"x.$": broken}), &input, &context).is_err(), "{broken}");
         }
+    }
+
+    #[test]
+    fn a_sweep_that_is_redriven_in_the_start_of_a_teardown_has_no_input_for_it() {
+        let definition = include_str!("../../../infra/sweep.asl.json").replace("${SweepConcurrency}", "1");
+        let machine: Value = serde_json::from_str(&definition).unwrap();
+        let start = machine
+            .pointer("/States/Tear the groups down/ItemProcessor/States/Tear a wave down/ItemProcessor/States/Tear a stack down")
+            .unwrap();
+        let input = json!({"item": {"name": "first", "request": {"stack": "Shop"}}});
+        let after = |redrives: u32| fill(&start["Parameters"], &input, &json!({"Execution": {"RedriveCount": redrives}}));
+        assert_eq!(after(0).unwrap()["Input"], json!({"stack": "Shop"}));
+        assert!(after(1).unwrap_err().ends_with("the array has no item 1"));
     }
 }
