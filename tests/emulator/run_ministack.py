@@ -6,7 +6,16 @@ import botocore.session
 from ministack import app
 from ministack.core import router
 
-from . import ministack_connections, ministack_context, ministack_copies, ministack_fixes, ministack_races, ministack_refusals, ministack_sharing
+from . import (
+    ministack_connections,
+    ministack_context,
+    ministack_copies,
+    ministack_fixes,
+    ministack_races,
+    ministack_refusals,
+    ministack_sharing,
+    ministack_speed,
+)
 
 # To name a service that it does not have, MiniStack would read the models of all services, which takes seconds.
 router._KNOWN_AWS_SERVICE_NAMES = frozenset(botocore.session.get_session().get_available_services())
@@ -18,6 +27,7 @@ ministack_refusals.apply()
 ministack_context.apply()
 ministack_copies.apply()
 ministack_sharing.apply()
+ministack_speed.apply()
 ministack_races.apply()
 ministack_connections.apply()
 

@@ -54,6 +54,7 @@ def main() -> None:
     url = f"http://127.0.0.1:{port}"
     os.environ["MOTO_PORT"] = str(port)
     os.environ["MOTO_ACCOUNT_ID"] = ACCOUNT
+    os.environ["MOTO_EC2_LOAD_DEFAULT_AMIS"] = "false"  # Redshift starts moto's EC2, which answers no call here
     _send_tasks_to(tasks_url, url, wait_scale)
     _run_executions()
     _restore_casing()
@@ -277,6 +278,20 @@ def _parse_definitions_once() -> None:
 
     AmazonStateLanguageParser.parse = staticmethod(program)
     RuleContext.getText = functools.cache(RuleContext.getText)
+    # Executions can share these parts of a state, which store nothing in themselves. A Map does, so whole states are built again.
+    for part in ("Catch", "Choices", "Parameters", "Result_selector", "Retry"):
+        setattr(Preprocessor, f"visit{part}_decl", _once_for_each_node(getattr(Preprocessor, f"visit{part}_decl")))
+
+
+def _once_for_each_node(visit: Any) -> Any:
+    built: dict[Any, Any] = {}
+
+    def visit_once(self: Any, node: Any) -> Any:
+        if node not in built:
+            built[node] = visit(self, node)
+        return built[node]
+
+    return visit_once
 
 
 def _remember_paths_and_services() -> None:
