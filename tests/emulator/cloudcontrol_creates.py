@@ -39,8 +39,13 @@ def _attachment(client: Any, properties: Properties) -> str:
     return secret["ARN"]
 
 
+def _rest_api(client: Any, properties: Properties) -> str:
+    return client.create_rest_api(name=properties["Name"])["id"]
+
+
 # By type: creates a resource with the client of its service, and returns its identifier.
 CREATES: dict[str, Callable[[Any, Properties], str]] = {
+    "AWS::ApiGateway::RestApi": _rest_api,
     "AWS::Lambda::Alias": _alias,
     "AWS::Lambda::Version": _version,
     "AWS::RDS::DBInstance": _database,
