@@ -1,12 +1,19 @@
 //! What people read in place of the ID of a resource. They know it by its place in their CDK app.
 //! A request takes every name that this module prints.
 
+use std::collections::{BTreeMap, BTreeSet};
+
+use serde::{Deserialize, Serialize};
+
+use super::resource_ids::is_name;
 use super::short_id;
 use crate::base::text;
 use crate::root_of;
 
 /// Follows the logical ID of a leftover in a run, as in `Orders@left-1a2b3c4d5e6f`.
 const LEFTOVER: &str = "@left-";
+/// The length of the hash with which CDK ends a logical ID.
+const HASH: usize = 8;
 
 pub fn is_leftover(id: &str) -> bool {
     id.contains(LEFTOVER)
@@ -22,6 +29,13 @@ pub fn logical_id<'a>(stack: &'a str, id: &'a str) -> &'a str {
     without_digits(short_id(stack, id))
 }
 
+/// `Jobs` for `JobsDF1CC2D4`.
+fn without_hash(id: &str) -> &str {
+    let Some((name, hash)) = id.split_at_checked(id.len().saturating_sub(HASH)) else { return id };
+    let is_hash = hash.bytes().all(|c| matches!(c, b'0'..=b'9' | b'A'..=b'F'));
+    if is_hash && !name.is_empty() && !name.ends_with('/') { name } else { id }
+}
+
 /// A construct path without what all paths of the stack have in common: `Api/Jobs` for `Shop/Api/Jobs/Resource`.
 pub fn short_path<'a>(stack: &str, path: &'a str) -> &'a str {
     let path = path.strip_prefix(stack).and_then(|rest| rest.strip_prefix('/')).unwrap_or(path);
@@ -34,7 +48,8 @@ pub fn short_type(resource_type: &str) -> &str {
     ["AWS::", "Ebb::"].iter().find_map(|vendor| resource_type.strip_prefix(vendor)).unwrap_or(resource_type)
 }
 
-/// `Api/Jobs (ApiJobs4F2A)`, or only the logical ID if the path says nothing else. It is safe to display.
+/// The long name, for `--verbose`: `Api/Jobs (ApiJobs4F2A)`, or only the logical ID if the path says nothing else. It is safe to
+/// display.
 pub fn resource(stack: &str, id: &str, construct_path: Option<&str>) -> String {
     let id = logical_id(stack, id);
     text::display(&match construct_path.map(|path| short_path(stack, path)) {
@@ -53,8 +68,13 @@ pub struct Named<'a> {
     pub name_in_aws: Option<&'a str>,
 }
 
-impl Named<'_> {
-    /// The one name for a list. It is safe to display.
+impl<'a> Named<'a> {
+    /// A resource of a stack.
+    pub fn new(id: &'a str, construct_path: Option<&'a str>) -> Self {
+        Self { id, construct_path, name_in_aws: None }
+    }
+
+    /// Its path, or its whole logical ID: only [`ShortNames`] knows whether the hash can go. It is safe to display.
     pub fn name(&self, stack: &str) -> String {
         let path = self.construct_path.map(|path| short_path(stack, path));
         text::display(path.unwrap_or_else(|| logical_id(stack, self.id)))
@@ -62,14 +82,84 @@ impl Named<'_> {
 
     /// Whether `typed` is one of the names under which Ebb shows it. Several resources can answer to the same one.
     pub fn answers_to(&self, stack: &str, typed: &str) -> bool {
+        self.has_name(stack, typed) || is_among(typed, &self.aliases(stack))
+    }
+
+    /// The same without the aliases. An alias counts only if no resource has that name.
+    pub fn has_name(&self, stack: &str, typed: &str) -> bool {
+        is_among(typed, &self.names(stack))
+    }
+
+    fn names(&self, stack: &str) -> Vec<String> {
         let id = without_digits(self.id);
-        let ids = [self.id, id, short_id(stack, self.id), short_id(stack, id)];
+        let mut names = vec![self.id, id, short_id(stack, self.id), short_id(stack, id)];
         // A message has `Child/Role` for `Shop~Child/Role`.
-        let nested = id.strip_prefix(stack).and_then(|rest| rest.strip_prefix('~'));
-        let paths =
-            self.construct_path.into_iter().flat_map(|path| [path, short_path(stack, path), short_path(root_of(stack), path)]);
-        let mut names = ids.into_iter().chain(nested).chain(paths).chain(self.name_in_aws);
-        !typed.is_empty() && names.any(|name| name == typed || text::display(name) == typed)
+        names.extend(id.strip_prefix(stack).and_then(|rest| rest.strip_prefix('~')));
+        if let Some(path) = self.construct_path {
+            names.extend([path, short_path(stack, path), short_path(root_of(stack), path)]);
+        }
+        names.extend(self.name_in_aws);
+        names.into_iter().map(str::to_owned).collect()
+    }
+
+    /// The ID without its hash, the long name, and the path of the construct in the app.
+    fn aliases(&self, stack: &str) -> Vec<String> {
+        let mut aliases =
+            vec![without_hash(logical_id(stack, self.id)).to_owned(), resource(stack, self.id, self.construct_path)];
+        aliases.extend(self.construct_path.and_then(|path| path.strip_suffix("/Resource")).map(str::to_owned));
+        aliases
+    }
+}
+
+fn is_among(typed: &str, names: &[String]) -> bool {
+    !typed.is_empty() && names.iter().any(|name| name == typed || text::display(name) == typed)
+}
+
+/// The one short name of resources, by their logical IDs: the construct path, or else the ID without CDK's hash. A resource has
+/// none if another one answers to it, too.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(transparent)]
+pub struct ShortNames(BTreeMap<String, String>);
+
+impl ShortNames {
+    /// `all` must be all resources of the stack, or all its leftovers: among fewer, a name could be that of another one. Who has
+    /// only the output of a run takes `RunOutput::short_names`.
+    pub fn among<'a>(stack: &str, all: impl IntoIterator<Item = Named<'a>>) -> Self {
+        let mut short = BTreeMap::new();
+        let mut bearers: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
+        for named in all {
+            let id = logical_id(stack, named.id);
+            for name in named.names(stack).into_iter().chain(named.aliases(stack)) {
+                bearers.entry(text::display(&name)).or_default().insert(id.to_owned());
+            }
+            if named.construct_path.is_some() {
+                short.insert(id.to_owned(), named.name(stack));
+            } else {
+                short.entry(id.to_owned()).or_insert_with(|| text::display(without_hash(id)));
+            }
+        }
+        short.retain(|id, name| id.as_str() != name.as_str() && bearers.get(name.as_str()).is_some_and(|ids| ids.len() == 1));
+        Self(short)
+    }
+
+    /// What people read for `id`, with or without its stack: the short name, or else the logical ID. It is safe to display.
+    pub fn of(&self, stack: &str, id: &str) -> String {
+        let id = logical_id(stack, id);
+        text::display(self.0.get(id).map_or(id, String::as_str))
+    }
+
+    /// What a printed command has for an item of `retainResources` or `confirmResources`. The item stays as it is if a flag would
+    /// misread the name, and for a leftover, because one resource can leave several.
+    pub fn in_flag(&self, stack: &str, item: &str) -> String {
+        match self.0.get(short_id(stack, item)) {
+            Some(name) if is_name(name) && !name.contains(',') && !name.starts_with('-') => name.clone(),
+            _ => item.to_owned(),
+        }
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.0.is_empty()
     }
 }
 

@@ -31,7 +31,7 @@ pub fn is_resource_id(id: &str) -> bool {
 }
 
 /// The name of a construct can have spaces, and that of a log group begins with a slash.
-fn is_name(name: &str) -> bool {
+pub(super) fn is_name(name: &str) -> bool {
     is_resource_id(name) || !name.is_empty() && text::display(name) == name && !name.contains(['"', '\\'])
 }
 
