@@ -124,7 +124,8 @@ def test_a_preview_goes_beside_its_platform_and_the_other_preview_keeps_its_noti
         app.put(f"cdkd/{stack}/{REGION}/state.json", state)
 
     found = app.tear_down("PrA")
-    assert outcome(found) == DELETED and "of PrB in" in warnings(found)
+    assert outcome(found) == DELETED and "of PrB in" not in str(found["output"])
+    assert b"its handler was not called" in app.read(found["output"]["report"]["json"].removeprefix(f"s3://{STATE_BUCKET}/"))
     assert [entry["Id"] for entry in s3.get_bucket_notification_configuration(Bucket=bucket)["LambdaFunctionConfigurations"]] == ["PrB"]
     assert [url.split("/")[-1] for url in sqs.list_queues(QueueNamePrefix="Pr")["QueueUrls"]] == ["PrB-Q63C6E3AB"]
     assert app.state("Platform") == states["Platform"]

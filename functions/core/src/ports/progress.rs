@@ -272,7 +272,7 @@ pub enum ErrorKind {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
-#[error("{reason}: {message}")]
+#[error("{}", self.reason.with_message(&self.message))]
 pub struct DeleteError {
     pub reason: Reason,
     pub kind: ErrorKind,

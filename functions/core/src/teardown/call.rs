@@ -283,7 +283,7 @@ fn after_error(error: DeleteError) -> Preflight {
 
 /// The refusal of a resource about which AWS gives no answer.
 pub(super) fn not_checked(reason: &Reason, message: &str) -> Preflight {
-    Preflight::Refuses { reason: Code::NotChecked, message: format!("it could not be checked: {reason}: {message}") }
+    Preflight::Refuses { reason: Code::NotChecked, message: format!("it could not be checked: {}", reason.with_message(message)) }
 }
 
 /// Only the cause: the advice of its code has the fix.

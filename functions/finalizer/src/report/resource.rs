@@ -54,6 +54,9 @@ fn one(record: &RunRecord, id: &str, row: &ResourceRecord) -> ResourceReport {
     let planned = record.run.dry_run && row.status == Status::Waiting;
     let (code, message) = reason(row);
     let message = message.map(text::display).or_else(|| match row.status {
+        _ if planned && row.own_entries_only => {
+            Some("Ebb does not call its handler, and removes only this stack's entries from the bucket's notifications".into())
+        }
         _ if planned => None,
         Status::Waiting => Some("its delete had not started when the run ended".into()),
         Status::InFlight | Status::InProgress => {

@@ -53,12 +53,16 @@ impl FailedRuns {
             was_tried && row.resource_type == planned.resource_type && row.physical_id == planned.physical_id
         };
         let (record, row) = self.0.iter().find_map(|record| Some((record, record.resources.get(id).filter(has_failed)?)))?;
-        let cause: Vec<&str> = row.reason.iter().map(|reason| reason.name()).chain(row.message.as_deref()).collect();
+        let cause = match (&row.reason, &row.message) {
+            (Some(reason), Some(message)) => reason.with_message(message),
+            (Some(reason), None) => reason.name().to_owned(),
+            (None, message) => message.clone().unwrap_or_default(),
+        };
         Some(text::display(&format!(
             "the teardown of {} failed at {}, and this one may fail there, too: {}",
             page::in_utc(row.ended_at),
             text::brief(&label::resource(&record.run.stack, id, planned.construct_path.as_deref()), 100),
-            text::shorten(&cause.join(": "), LONGEST_CAUSE),
+            text::shorten(&cause, LONGEST_CAUSE),
         )))
     }
 }

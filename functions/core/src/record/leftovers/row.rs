@@ -226,7 +226,7 @@ impl Entry {
                 "the parameter AllowDeleteRetained does not name the stack, or DenyOptions forbids deleting what is retained",
             ),
             Some("deleteData") => stays("deleteData deletes it, once nothing that stays needs it"),
-            Some(_) => stays("deleteRetained with deleteData deletes it, if the parameter AllowDeleteRetained names the stack"),
+            Some(_) => stays("deleteRetained with deleteData deletes it"),
             None => None,
         })
     }

@@ -18,6 +18,7 @@ pub const DEFAULT_APP: &str = "ebb";
 /// The name that `infra/target-role.yaml` gives the role.
 #[doc(hidden)]
 pub const DEFAULT_ROLE: &str = "ebb-target";
+const ONLY_LEFTOVERS: &str = "--only-leftovers";
 /// A command ends up in mails and logs, so the shell puts the external ID in.
 const EXTERNAL_ID: [&str; 2] = ["--external-id", "\"$EBB_EXTERNAL_ID\""];
 
@@ -123,8 +124,19 @@ impl Ebb {
         let stack = request["stack"].as_str().filter(|stack| is_stack_name(stack))?;
         let place = ["region", "bucket", "prefix"].into_iter().filter_map(|field| request[field].as_str());
         let is_printable = place.chain(more.iter().map(String::as_str)).all(|word| text::display(word) == word);
-        let command = self.about([verb.to_owned(), stack.to_owned()].into_iter().chain(more), request);
+        let command = self.about(self.words(verb, stack, more), request);
         is_printable.then(|| NextCommand { effect: with_flags(effect), command })
+    }
+
+    /// In the terminal, leftovers have the command that the manual teaches. Its flag is needed only for a time.
+    fn words(&self, verb: &str, stack: &str, mut more: Vec<String>) -> Vec<String> {
+        let is_of_leftovers = more.iter().any(|word| word.starts_with(ONLY_LEFTOVERS));
+        let mut first = vec![verb, stack];
+        if verb == "destroy" && is_of_leftovers && self.in_terminal.is_some() {
+            first = vec!["leftovers", "delete", stack];
+            more.retain(|word| word != ONLY_LEFTOVERS);
+        }
+        first.into_iter().map(str::to_owned).chain(more).collect()
     }
 
     /// The flags for the bucket, the prefix and the role of a request, unless the app takes the same without them.

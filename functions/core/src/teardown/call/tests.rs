@@ -277,7 +277,7 @@ fn the_failure_is_reported_after_the_protection_is_restored() {
     bench.delete(Err(busy("Busy"))).unwrap();
     *bench.provider.refuses.lock().unwrap() = [error("AccessDenied", ErrorKind::Denied)].into();
     let error = bench.delete(failed()).unwrap_err();
-    assert_eq!(error.message, "no (its deletion protection could not be switched on again: Denied: AccessDenied: no)");
+    assert_eq!(error.message, "no (its deletion protection could not be switched on again: AccessDenied: no)");
     assert!(bench.context.is_unprotected(), "the report says so");
 }
 

@@ -24,10 +24,9 @@ pub fn keep_for_others(record: &mut RunRecord, graph: &Graph, needed: &BTreeMap<
         let Some((need, row)) = needed.get(id).zip(record.resources.get_mut(id)) else { continue };
         let is_open = row.is_open() && row.shared.is_none();
         let (cause, ending, why, warning) = match need {
-            Need::OwnEntriesOnly(why) => {
-                if is_open && !std::mem::replace(&mut row.own_entries_only, true) {
-                    warnings.push(format!("Ebb does not call the handler of {id} and removes only its own entries: {why}"));
-                }
+            // No one has to act on this, so only the report says it.
+            Need::OwnEntriesOnly(_) => {
+                row.own_entries_only |= is_open;
                 continue;
             }
             Need::Hold(why) if is_open => (Cause::Occupied, Ending::OCCUPIED, why, format!("{id} stays: {why}")),
