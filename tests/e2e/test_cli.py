@@ -319,7 +319,7 @@ def test_wrong_arguments_exit_with_1_and_start_nothing(app, ebb):
     for arguments, said in (
         (["destroy", "Shop", "--delete-dta"], "--delete-dta"),
         (["destroy", "Shop", "Preview-*", "--yes"], "ebb sweep 'Preview-*'"),
-        (["destroy", "Shop_1", "--yes"], "STACK is not a stack's name"),
+        (["destroy", "Shop_1", "--yes"], "\"Shop_1\" is not a stack's name"),
         (["destroy", "Shop", "--yes", "--role-arn", "admin"], "--role-arn is not a role's ARN"),
         (["keep", "Shop", "--for", "3m"], "minutes or months"),
         (["sweep", "--yes"], "say which stacks"),

@@ -13,6 +13,7 @@ use serde_json::{Value, json};
 use crate::app::App;
 use crate::args::{OneStack, StackFlags};
 use crate::error::{Error, ExitCode, Result, worse};
+use crate::request::quoting_stack;
 use crate::screen::{Screen, Tone};
 use crate::{advice, aws, clock, times};
 
@@ -61,7 +62,7 @@ impl NamedStacks {
             let stack = match app.one_stack(&one).await {
                 Ok((stack, _)) => Ok(stack),
                 // A keep also protects the leftovers of a stack.
-                Err(error) => crate::leftovers::only_list(&one, app).await.ok_or(error),
+                Err(error) => crate::leftovers::only_list(&one, app).await.ok_or_else(|| quoting_stack(error, stack)),
             };
             match stack {
                 Ok(stack) if !found.contains(&stack) => found.push(stack),

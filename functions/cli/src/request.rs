@@ -1,10 +1,12 @@
 //! The flags that become the options of a request. A flag is the field's name in kebab case.
 
 use ebb_core::Options;
+use ebb_core::base::text;
 use ebb_core::request::OnlyLeftovers;
 use ebb_core::tell::client::Place;
 use serde_json::{Value, json};
 
+use crate::error::Error;
 use crate::times;
 
 pub(crate) const ALLOWS: &str = "What Ebb may do";
@@ -86,6 +88,13 @@ pub(crate) fn set_place(request: &mut Value, place: &Place) {
     set(request, "bucket", &place.bucket);
     set(request, "prefix", &place.prefix);
     set(request, "target", &place.target);
+}
+
+/// A command takes several stacks, so the error for a wrong name says which `word` it means. Any other error stays as it is.
+pub(crate) fn quoting_stack(error: Error, word: &str) -> Error {
+    let Some(rule) = error.message.strip_prefix("STACK is not a stack's name") else { return error };
+    let fix = if word.contains(',') { ". Separate stacks by spaces, without commas" } else { "" };
+    Error::invalid(format!("\"{}\" is not a stack's name{rule}{fix}", text::escaped(word)))
 }
 
 /// The place that a request names.

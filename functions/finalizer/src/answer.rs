@@ -2,6 +2,7 @@
 
 use ebb_core::base::fit::{List, fit, limit, shorten_longest};
 use ebb_core::base::text;
+use ebb_core::request::label::{Named, ShortNames, is_leftover};
 use ebb_core::teardown::effects;
 use ebb_core::teardown::output::{LeftResource, Plan};
 use ebb_core::tell::payload::FinishAnswer;
@@ -29,7 +30,18 @@ pub(crate) fn of_record(record: &RunRecord, report: ReportFiles, forecast: Optio
     effects::shorten(&mut output.effects, if output.plan.is_some() { MAX_PLANNED_EFFECTS } else { MAX_EFFECTS });
     limit("left", &mut output.left, MAX_LEFT, &mut output.more);
     limit("warnings", &mut output.warnings, MAX_WARNINGS, &mut output.more);
+    let names = std::mem::take(&mut output.short_names);
+    output.short_names = names.for_output(&json!(output).to_string());
     answer(&record.run, &output)
+}
+
+fn short_names(record: &RunRecord) -> ShortNames {
+    let all = record.resources.iter().map(|(id, row)| Named {
+        id,
+        construct_path: row.construct_path.as_deref(),
+        name_in_aws: is_leftover(id).then_some(row.physical_id.as_str()),
+    });
+    ShortNames::among(&record.run.stack, all)
 }
 
 /// The output before its lists are cut. The report shows the same one, with warnings of up to `longest_warning` bytes.
@@ -61,6 +73,7 @@ pub(crate) fn whole_output(record: &RunRecord, forecast: Option<&Forecast>, long
         kinds_of_warnings: warnings.kinds.into_iter().take(MAX_WARNINGS).collect(),
         plan: is_dry_run.then(|| plan(record, forecast)),
         effects: effects::of(record),
+        short_names: short_names(record),
         ..output
     }
 }

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use ebb_core::record::leftovers::{Entry, Kind, Lives};
 use ebb_core::request::resource_names::{Candidate, LeftoverNames, are_known, resolve};
+use ebb_core::request::split_id;
 use ebb_core::{Bucket, Result, Run, RunRecord};
 
 use crate::state_file::tree;
@@ -32,7 +33,8 @@ pub async fn record_keys(bucket: &dyn Bucket, run: &Run) -> Result<Vec<String>> 
     Ok(keys.into_iter().rev().take(MAX_RECORDS).collect())
 }
 
-async fn of_states(bucket: &dyn Bucket, run: &Run) -> Result<Vec<Candidate>> {
+/// The resources of the stack and its nested stacks.
+pub async fn of_states(bucket: &dyn Bucket, run: &Run) -> Result<Vec<Candidate>> {
     let mut candidates = Vec::new();
     // One after the other, because nothing has checked yet that all states fit into memory.
     for key in lock::tree(bucket, run).await? {
@@ -42,6 +44,7 @@ async fn of_states(bucket: &dyn Bucket, run: &Run) -> Result<Vec<Candidate>> {
                 resource_type: row.resource_type,
                 construct_path: row.construct_path,
                 leftover: None,
+                is_settled: false,
             }));
         }
     }
@@ -51,6 +54,7 @@ async fn of_states(bucket: &dyn Bucket, run: &Run) -> Result<Vec<Candidate>> {
 /// The same request can be started again after a run that has taken some of its resources out of the state.
 async fn add_settled(bucket: &dyn Bucket, run: &Run, candidates: &mut Vec<Candidate>) -> Result<()> {
     let mut known: BTreeSet<String> = candidates.iter().map(|one| one.id.clone()).collect();
+    let mut accepted = BTreeSet::new();
     for key in record_keys(bucket, run).await? {
         let record = bucket.get(&key).await?.and_then(|object| RunRecord::parse(&object.body).ok());
         let Some(record) = record.filter(|record| !record.run.dry_run && record.run.options.only_leftovers.is_none()) else {
@@ -60,6 +64,10 @@ async fn add_settled(bucket: &dyn Bucket, run: &Run, candidates: &mut Vec<Candid
         if record.stacks.get(&run.stack).is_some_and(|state| state.removed) {
             break;
         }
+        for id in record.run.retain_resources.iter().chain(&record.run.confirm_resources) {
+            let (stack, logical_id) = split_id(&run.stack, id);
+            accepted.insert(format!("{stack}/{logical_id}"));
+        }
         for (id, row) in record.resources {
             if row.status.is_settled() && known.insert(id.clone()) {
                 candidates.push(Candidate {
@@ -67,12 +75,17 @@ async fn add_settled(bucket: &dyn Bucket, run: &Run, candidates: &mut Vec<Candid
                     resource_type: row.resource_type,
                     construct_path: row.construct_path,
                     leftover: None,
+                    is_settled: true,
                 });
             }
         }
         if are_known(run, candidates) {
-            break;
+            return Ok(());
         }
+    }
+    // The record of the run that settled one of these may be old and deleted. Its ID must not become the alias of another resource.
+    for id in accepted.difference(&known).cloned() {
+        candidates.push(Candidate { id, resource_type: String::new(), construct_path: None, leftover: None, is_settled: true });
     }
     Ok(())
 }
@@ -88,6 +101,7 @@ async fn of_leftovers(bucket: &dyn Bucket, run: &Run) -> Result<Vec<Candidate>> 
             resource_type: row.resource_type,
             construct_path: entry.facts.construct_path.clone().or(row.construct_path),
             leftover: Some(LeftoverNames { origin: entry.id.clone(), in_aws: entry.physical_id.clone() }),
+            is_settled: false,
         }
     };
     Ok(list.entries.iter().filter(|entry| entry.kind != Kind::PendingDeletion).map(candidate).collect())

@@ -31,11 +31,11 @@ async fn an_unknown_id_names_the_nearest_and_changes_nothing() {
     let app = shop();
     let before = app.bucket.snapshot();
     for (field, id, hint) in [
-        ("retainResources", "Orders", "did you mean Orders1A2B3C4D?"),
+        ("retainResources", "Order", "did you mean Orders?"),
         ("retainResources", "Carts", "did you mean S~Child/Carts?"),
         ("confirmResources", "S~Child/Cart", "did you mean S~Child/Carts?"),
         ("confirmResources", "S~Chlid/Carts", "did you mean S~Child/Carts?"),
-        ("retainResources", "Warehouse", "it has Orders1A2B3C4D, Jobs, Child, S~Child/Carts, S~Child/Mails"),
+        ("retainResources", "Warehouse", "it has Orders, Jobs, Child, S~Child/Carts, S~Child/Mails"),
     ] {
         let output = app.tear_down(json!({field: [id]})).await;
         assert_eq!(output.result, RunResult::InvalidRequest);

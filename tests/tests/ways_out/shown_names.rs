@@ -1,6 +1,6 @@
 //! A request takes the names that a plan or a list shows.
 
-use ebb_core::{Code, RunResult};
+use ebb_core::{Code, Refusal, RunResult};
 use serde_json::{Value, json};
 
 use crate::app::{App, QUEUE, STACK, TABLE, request, row, state_key};
@@ -26,6 +26,8 @@ async fn a_retained_name_is_not_deleted() {
         ("Orders", "Orders1A2B3C4D"),
         ("S/Orders/Resource", "Orders1A2B3C4D"),
         ("Api/Slow jobs", "ApiJobs4F2A"),
+        ("Api/Slow jobs (ApiJobs4F2A)", "ApiJobs4F2A"),
+        ("S/Api/Slow jobs", "ApiJobs4F2A"),
         ("Db/Carts", "Carts9E8D"),
         ("Child/Carts9E8D", "Carts9E8D"),
         ("Db.NestedStack/Db.NestedStackResource", "Carts9E8D"),
@@ -87,6 +89,8 @@ async fn a_leftover_has_its_path_its_logical_id_and_its_name_in_aws() {
         app.tear_down(json!({"retainResources": ["Orders"]})).await;
         app.deploy("S", table("second"));
         app.tear_down(json!({"retainResources": ["Orders"]})).await;
+        let retaining = app.tear_down(json!({"onlyLeftovers": true, "dryRun": true, "retainResources": [name]})).await;
+        assert_eq!(retaining.refusal, None, "{}", retaining.message);
         let message = app.tear_down(confirming(name)).await.message;
         assert!(message.contains("(DynamoDB::Table first)") && message.contains("(DynamoDB::Table second)"), "{message}");
         let output = app.tear_down(confirming("first")).await;
@@ -116,4 +120,51 @@ async fn a_stopped_run_releases_its_lock_and_remembers_the_name() {
     assert_eq!((stopped.result, app.keys("cdkd/S/us-east-1/lock.json")), (RunResult::Interrupted, vec![]));
     assert_eq!(app.tear_down(json!({})).await.result, RunResult::Deleted);
     assert_eq!(app.existing(), ["Orders1A2B3C4D"]);
+}
+
+fn tables(ids: &[&str]) -> App {
+    App::with(Value::Object(ids.iter().map(|id| ((*id).to_owned(), row(TABLE, json!({})))).collect()))
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_id_needs_its_hash_only_if_another_resource_has_the_same_name() {
+    let app = tables(&["OrdersA9B65338", "JobsDF1CC2D4", "Jobs79114B6B"]);
+    let plan = app.tear_down(json!({"dryRun": true})).await;
+    assert_eq!(json!(plan.short_names), json!({"OrdersA9B65338": "Orders"}));
+    for field in ["retainResources", "confirmResources"] {
+        assert_eq!(app.tear_down(json!({field: ["Jobs"]})).await.refusal, Some(Refusal::AmbiguousName));
+    }
+    assert_eq!(app.tear_down(json!({"retainResources": ["Orders", "JobsDF1CC2D4"]})).await.result, RunResult::Deleted);
+    assert_eq!(app.existing(), ["JobsDF1CC2D4", "OrdersA9B65338"]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_path_wins_over_an_id_without_its_hash() {
+    let app = App::with(json!({"Moved": at(TABLE, "S/Jobs/Resource"), "JobsDF1CC2D4": row(QUEUE, json!({}))}));
+    assert_eq!(app.tear_down(json!({"retainResources": ["Jobs"]})).await.result, RunResult::Deleted);
+    assert_eq!(app.existing(), ["Moved"]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_name_of_a_deleted_resource_costs_no_other_one() {
+    let app = tables(&["Jobs", "JobsDF1CC2D4"]);
+    app.trouble("JobsDF1CC2D4", Trouble::Fails(Code::Denied.into()));
+    for _ in 0..2 {
+        let output = app.tear_down(json!({"confirmResources": ["Jobs"]})).await;
+        assert_eq!(app.record(&output).run.confirm_resources, ["Jobs"]);
+    }
+    app.repair();
+    assert_eq!(app.tear_down(json!({"retainResources": ["Jobs"]})).await.refusal, Some(Refusal::AmbiguousName));
+    assert_eq!(app.tear_down(json!({"retainResources": ["JobsDF1CC2D4"]})).await.result, RunResult::Deleted);
+    assert_eq!(app.existing(), ["JobsDF1CC2D4"]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_name_that_a_flag_has_split_at_its_comma_is_one_unless_each_part_is_a_name() {
+    for (other, stays) in [("Carts", vec!["Both"]), ("Users", vec!["Orders", "Users"])] {
+        let plain = row(TABLE, json!({}));
+        let app = App::with(json!({"Both": at(TABLE, "S/Orders,Users/Resource"), "Orders": plain, other: plain}));
+        assert_eq!(app.tear_down(json!({"retainResources": ["Orders", "Users"]})).await.result, RunResult::Deleted);
+        assert_eq!(app.existing(), stays);
+    }
 }

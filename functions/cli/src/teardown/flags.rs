@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use crate::advice;
 use crate::args::{Global, PlaceFlags, StackFlags};
 use crate::error::{Error, Result};
-use crate::request::{ALLOWS, OptionFlags, set, set_place};
+use crate::request::{ALLOWS, OptionFlags, quoting_stack, set, set_place};
 use crate::times;
 
 #[derive(clap::Args)]
@@ -71,23 +71,63 @@ impl TeardownFlags {
         self.options.add_to(&mut request);
         set(&mut request, "ifExists", self.if_exists);
         set(&mut request, "allowNestedChild", self.allow_nested_child);
-        set(&mut request, "retainResources", &self.retain_resource);
-        set(&mut request, "confirmResources", &self.confirm_resource);
-        set(&mut request, "goesWith", &self.goes_with);
+        set(&mut request, "retainResources", trimmed(&self.retain_resource));
+        set(&mut request, "confirmResources", trimmed(&self.confirm_resource));
+        set(&mut request, "goesWith", trimmed(&self.goes_with));
         if stack.contains(['*', '?']) {
             return Err(refuse_pattern(stack, &request, &self.at.place, global));
         }
-        Request::parse(&request.to_string())?;
+        Request::parse(&request.to_string()).map_err(|error| quoting_stack(error.into(), stack))?;
         Ok(request)
     }
+}
+
+/// A plan lists names with a space after each comma.
+fn trimmed(items: &[String]) -> Vec<&str> {
+    items.iter().map(|item| item.trim()).collect()
 }
 
 /// The advice repeats all that narrows the request: without `--only-leftovers`, the sweep would tear down stacks that are in use.
 fn refuse_pattern(pattern: &str, request: &Value, at: &PlaceFlags, global: &Global) -> Error {
     let narrowing = option_flags(&json!({"onlyLeftovers": request["onlyLeftovers"]}));
     let of = if narrowing.is_empty() { "" } else { "the leftovers of " };
-    let words = ["sweep".to_owned(), pattern.to_owned()].into_iter().chain(narrowing);
+    let words = ["sweep".to_owned(), pattern.to_owned()].into_iter().chain(narrowing).chain(["--dry-run".to_owned()]);
     let words = words.chain(flag("--account", at.accounts().first())).chain(flag("--role-name", at.role_name.as_ref()));
     let sweep = advice::ebb(global).about(words, request);
-    Error::invalid(format!("STACK is one name, not a pattern: `{sweep}` chooses {of}several stacks"))
+    Error::invalid(format!("STACK is one name, not a pattern: `{sweep}` shows the plan for {of}several stacks"))
+}
+
+#[cfg(test)]
+mod tests {
+    use clap::{CommandFactory, FromArgMatches};
+
+    use super::*;
+    use crate::commands::Args;
+    use crate::lists::with_commas;
+
+    fn request(words: &[&str]) -> Result<Value> {
+        let line = ["ebb", "plan"].into_iter().chain(words.iter().copied());
+        let matches = with_commas(Args::command()).try_get_matches_from(line).unwrap();
+        let plan = PlanArgs::from_arg_matches(matches.subcommand().unwrap().1).unwrap();
+        plan.flags.request(&plan.stacks[0], &Global::from_arg_matches(&matches).unwrap())
+    }
+
+    #[test]
+    fn a_flag_takes_a_list_as_a_plan_prints_it() {
+        let request = request(&["Shop", "--retain-resource", "Api/Jobs, Uploads", "--goes-with", "Api, Web"]).unwrap();
+        assert_eq!(request["retainResources"], json!(["Api/Jobs", "Uploads"]));
+        assert_eq!(request["goesWith"], json!(["Api", "Web"]));
+    }
+
+    #[test]
+    fn the_word_that_is_no_stack_is_quoted() {
+        let message = request(&["Shop,", "Web"]).unwrap_err().message;
+        assert!(message.starts_with("\"Shop,\" is not a stack's name") && message.ends_with("without commas"), "{message}");
+    }
+
+    #[test]
+    fn the_advice_for_a_pattern_is_a_dry_run() {
+        let message = request(&["Preview-*"]).unwrap_err().message;
+        assert!(message.contains("`ebb sweep 'Preview-*' --dry-run"), "{message}");
+    }
 }

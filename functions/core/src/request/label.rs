@@ -14,6 +14,10 @@ use crate::root_of;
 const LEFTOVER: &str = "@left-";
 /// The length of the hash with which CDK ends a logical ID.
 const HASH: usize = 8;
+/// The most bytes of short names in an output.
+const ROOM_OF_NAMES: usize = 4 * 1024;
+/// The names do not make an output larger than this, because a Cause has at most 32 KiB.
+const ROOM_OF_OUTPUT: usize = 28 * 1024;
 
 pub fn is_leftover(id: &str) -> bool {
     id.contains(LEFTOVER)
@@ -133,7 +137,8 @@ impl ShortNames {
             for name in named.names(stack).into_iter().chain(named.aliases(stack)) {
                 bearers.entry(text::display(&name)).or_default().insert(id.to_owned());
             }
-            if named.construct_path.is_some() {
+            // A flag would read a name with a comma as two, which can be those of other resources.
+            if named.construct_path.is_some_and(|path| !path.contains(',')) {
                 short.insert(id.to_owned(), named.name(stack));
             } else {
                 short.entry(id.to_owned()).or_insert_with(|| text::display(without_hash(id)));
@@ -158,6 +163,40 @@ impl ShortNames {
         }
     }
 
+    /// A message or a warning of an output, with short names in place of IDs.
+    pub fn in_text(&self, stack: &str, message: &str) -> String {
+        let mut message = message.to_owned();
+        for (id, name) in &self.0 {
+            message = message.replace(&format!("{name} ({id})"), &text::display(name));
+        }
+        let mut words = Vec::new();
+        for word in message.split(' ') {
+            let id = word.trim_matches(['.', ',', ';', ':', '(', ')']);
+            // Without a stack or a hash, an ID can be an ordinary word.
+            let is_id = id.contains('/') || without_hash(id) != id;
+            match self.0.get(short_id(stack, id)) {
+                Some(name) if is_id => words.push(word.replace(id, &text::display(name))),
+                _ => words.push(word.to_owned()),
+            }
+        }
+        words.join(" ")
+    }
+
+    /// Those whose IDs are in the JSON of an output, as far as it has room for them.
+    #[must_use]
+    pub fn for_output(self, json: &str) -> Self {
+        let mut room = ROOM_OF_OUTPUT.saturating_sub(json.len()).min(ROOM_OF_NAMES);
+        let mut names = BTreeMap::new();
+        for (id, name) in self.0 {
+            let bytes = id.len() + name.len() + r#""":"","#.len();
+            if bytes <= room && json.contains(id.as_str()) {
+                room -= bytes;
+                names.insert(id, name);
+            }
+        }
+        Self(names)
+    }
+
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
@@ -171,6 +210,46 @@ mod tests {
     fn a_short_type_names_neither_aws_nor_ebb() {
         let types = ["AWS::SQS::Queue", "Ebb::RDS::DBSnapshot", "Custom::Seed"];
         assert_eq!(types.map(short_type), ["SQS::Queue", "RDS::DBSnapshot", "Custom::Seed"]);
+    }
+
+    const RESOURCES: [(&str, Option<&str>, &str); 9] = [
+        ("Shop/ApiJobs4F2A", Some("Shop/Api/Jobs/Resource"), "Api/Jobs"),
+        ("Shop/ZoneA5DE4B68", None, "Zone"),
+        ("Shop~Db/ZoneA5DE4B68", None, "Shop~Db/Zone"),
+        ("Shop/OrdersUsers0A0EEA89", Some("Shop/Orders,Users/Resource"), "OrdersUsers"),
+        ("Shop/Data", None, "Data"),
+        ("Shop/Data666C94C7", Some("Shop/Data/Resource"), "Data666C94C7"),
+        ("Shop/Task79114B6B", None, "Task79114B6B"),
+        ("Shop/TaskDF1CC2D4", None, "TaskDF1CC2D4"),
+        ("Shop/DEADBEEF", None, "DEADBEEF"),
+    ];
+
+    fn names() -> ShortNames {
+        ShortNames::among("Shop", RESOURCES.map(|(id, path, _)| Named::new(id, path)))
+    }
+
+    #[test]
+    fn a_short_name_is_never_that_of_another_resource() {
+        for (id, path, expected) in RESOURCES {
+            assert_eq!(names().of("Shop", id), expected);
+            assert_eq!(names().in_flag("Shop", short_id("Shop", id)), expected);
+            assert!(Named::new(id, path).answers_to("Shop", expected), "{id}");
+        }
+    }
+
+    #[test]
+    fn a_message_gets_short_names_only_for_whole_ids_of_its_stack() {
+        let message = "Shop/ZoneA5DE4B68 stays: Api/Jobs (ApiJobs4F2A) needs ZoneA5DE4B68.";
+        assert_eq!(names().in_text("Shop", message), "Zone stays: Api/Jobs needs Zone.");
+        let others = "Web/ZoneA5DE4B68, Shop-ZoneA5DE4B68 and Task79114B6B";
+        assert_eq!(names().in_text("Shop", others), others);
+    }
+
+    #[test]
+    fn an_output_gets_the_names_of_its_ids_if_it_has_room() {
+        let json = r#"{"left":[{"id":"Shop/ZoneA5DE4B68"}]}"#;
+        assert_eq!(serde_json::json!(names().for_output(json)), serde_json::json!({"ZoneA5DE4B68": "Zone"}));
+        assert!(names().for_output(&json.repeat(1000)).is_empty());
     }
 
     #[test]

@@ -2,7 +2,7 @@
 //! the bucket `Uploads`, a request retains `Uploads`, and its run has `Uploads0F311359`.
 
 use super::input::invalid;
-use super::label::{Named, short_type};
+use super::label::{Named, ShortNames, short_type};
 use super::{resource_ids, short_id, split_id};
 use crate::base::text;
 use crate::{Refusal, Result, Run, RunError};
@@ -18,6 +18,8 @@ pub struct Candidate {
     pub resource_type: String,
     pub construct_path: Option<String>,
     pub leftover: Option<LeftoverNames>,
+    /// Whether an earlier run has taken it out of the state.
+    pub is_settled: bool,
 }
 
 #[derive(Clone, Debug)]
@@ -46,10 +48,18 @@ impl Candidate {
         ids.any(|id| split_id(stack, id) == split_id(stack, typed))
     }
 
-    fn answers_to(&self, stack: &str, typed: &str) -> bool {
+    fn named(&self) -> Vec<Named<'_>> {
         let name_in_aws = self.leftover.as_ref().map(|names| names.in_aws.as_str());
-        let mut ids = self.origin().into_iter().chain([self.id.as_str()]);
-        ids.any(|id| Named { id, construct_path: self.construct_path.as_deref(), name_in_aws }.answers_to(stack, typed))
+        let ids = self.origin().into_iter().chain([self.id.as_str()]);
+        ids.map(|id| Named { id, construct_path: self.construct_path.as_deref(), name_in_aws }).collect()
+    }
+
+    fn has_name(&self, stack: &str, typed: &str) -> bool {
+        self.named().iter().any(|named| named.has_name(stack, typed))
+    }
+
+    fn answers_to(&self, stack: &str, typed: &str) -> bool {
+        self.named().iter().any(|named| named.answers_to(stack, typed))
     }
 
     fn describe(&self, stack: &str) -> String {
@@ -58,15 +68,17 @@ impl Candidate {
     }
 }
 
-/// Whether each name of the run means at least one of the candidates.
+/// Whether each name of the run means at least one of the candidates. An alias does not count: it can be the name of a resource
+/// that an earlier run has deleted, and the same request must not confirm another one now.
 pub fn are_known(run: &Run, candidates: &[Candidate]) -> bool {
-    let is_known = |typed: &String| candidates.iter().any(|one| one.answers_to(&run.stack, typed));
+    let is_known = |typed: &String| candidates.iter().any(|one| one.has_name(&run.stack, typed));
     run.retain_resources.iter().chain(&run.confirm_resources).all(is_known)
 }
 
 /// The run with exact IDs. A name that means no candidate stays as it is: the planner refuses it like any other unknown ID.
 pub fn resolve(run: &Run, candidates: &[Candidate]) -> Result<Run> {
     let ids = |field, names: &[String]| -> Result<Vec<String>> {
+        let names = rejoined(&run.stack, names, candidates);
         names.iter().map(|typed| exact_id(&run.stack, field, typed, candidates)).collect()
     };
     let retain_resources = ids(Field::Retain, &run.retain_resources)?;
@@ -77,11 +89,80 @@ pub fn resolve(run: &Run, candidates: &[Candidate]) -> Result<Run> {
     Ok(Run { retain_resources, confirm_resources, ..run.clone() })
 }
 
+/// A flag splits its value at commas. Items are one name again if a candidate has that name, unless each is a name by itself.
+fn rejoined(stack: &str, items: &[String], candidates: &[Candidate]) -> Vec<String> {
+    let has_comma = |one: &&Candidate| one.construct_path.as_deref().is_some_and(|path| path.contains(','));
+    let with_comma: Vec<&Candidate> = candidates.iter().filter(has_comma).collect();
+    let is_name = |item: &String| candidates.iter().any(|one| one.answers_to(stack, item));
+    let mut names = Vec::new();
+    let mut rest = items;
+    while let Some(first) = rest.first() {
+        let mut name = first.clone();
+        let mut taken = 1;
+        for count in 2..=rest.len() {
+            let parts = &rest[..count];
+            for whole in [parts.join(","), parts.join(", ")] {
+                if with_comma.iter().any(|one| one.answers_to(stack, &whole)) && !parts.iter().all(is_name) {
+                    name = whole;
+                    taken = count;
+                }
+            }
+        }
+        names.push(name);
+        rest = &rest[taken..];
+    }
+    names
+}
+
+/// The candidates that have the name. Without any, those that have it as an alias: those of the state, or else the settled ones.
+fn meant_by<'a>(stack: &str, typed: &str, candidates: &'a [Candidate]) -> Vec<&'a Candidate> {
+    let mut meant: Vec<&Candidate> = candidates.iter().filter(|one| one.answers_to(stack, typed)).collect();
+    if meant.iter().any(|one| one.has_name(stack, typed)) {
+        meant.retain(|one| one.has_name(stack, typed));
+    } else if meant.iter().any(|one| !one.is_settled) {
+        meant.retain(|one| !one.is_settled);
+    }
+    meant
+}
+
+/// The short names that a plan shows for the candidates.
+pub fn short_names(stack: &str, candidates: &[Candidate]) -> ShortNames {
+    ShortNames::among(stack, candidates.iter().filter(|one| !one.is_settled).flat_map(Candidate::named))
+}
+
+/// Once `Jobs` is deleted, a plan shows `JobsDF1CC2D4` as `Jobs`. To retain the deleted one would delete what a person means to save.
+fn refuse_inherited_name(stack: &str, typed: &str, candidates: &[Candidate]) -> Result<()> {
+    if !meant_by(stack, typed, candidates).iter().any(|one| one.is_settled) {
+        return Ok(());
+    }
+    let names = short_names(stack, candidates);
+    let is_heir = |one: &&Candidate| !one.is_settled && !one.has_name(stack, typed) && names.of(stack, &one.id) == typed;
+    let Some(heir) = candidates.iter().find(is_heir) else { return Ok(()) };
+    let run_error = invalid(format!(
+        "`retainResources` names {}, which an earlier teardown has taken out of the stack. Remove the name, or write the ID if you \
+         mean {}",
+        text::brief(typed, 200),
+        heir.describe(stack)
+    ));
+    Err(RunError { refusal: Some(Refusal::AmbiguousName), ..run_error })
+}
+
 fn exact_id(stack: &str, field: Field, typed: &str, candidates: &[Candidate]) -> Result<String> {
+    if field == Field::Retain {
+        refuse_inherited_name(stack, typed, candidates)?;
+    }
     if candidates.iter().any(|one| one.has_id(stack, field, typed)) {
         return Ok(typed.to_owned());
     }
-    let meant: Vec<&Candidate> = candidates.iter().filter(|one| one.answers_to(stack, typed)).collect();
+    let meant = meant_by(stack, typed, candidates);
+    if let [first, _, ..] = meant[..]
+        && let Some(origin) = first.origin()
+        && field == Field::Retain
+        && meant.iter().all(|one| one.origin() == Some(origin))
+    {
+        // Like its logical ID, the name of a resource retains all that it has left.
+        return Ok(short_id(stack, origin).to_owned());
+    }
     match meant[..] {
         [] => Ok(typed.to_owned()),
         [only] => Ok(short_id(stack, &only.id).to_owned()),

@@ -7,6 +7,7 @@ use crate::base::fit::More;
 use crate::base::refusal::{Choice, Locked, UsedBy};
 use crate::base::warning::{WarningKind, WarningKinds};
 use crate::record::Counts;
+use crate::request::label::ShortNames;
 use crate::stays::neighbours::{Tie, TieKind};
 use crate::teardown::effects::EffectGroup;
 use crate::{Refusal, RunError, RunResult};
@@ -83,6 +84,9 @@ pub struct RunOutput {
     /// For a dry run with `goesWith`: those of these stacks, as `region/Stack`, that record a resource of the stack, too, or
     /// deploy into a folder that it would empty. Every installation that knows `afterPlans` has this list, even if it is empty.
     pub shares_with: Option<Vec<String>>,
+    /// What people read in place of the logical IDs in this output. A request takes these names, too.
+    #[serde(default, skip_serializing_if = "ShortNames::is_empty")]
+    pub short_names: ShortNames,
     /// How many entries `left` and `warnings` lack. The report has them all.
     #[serde(default, skip_serializing_if = "More::is_empty")]
     pub more: More,

@@ -7,6 +7,7 @@
 
 mod if_exists;
 mod no_leftovers;
+mod short_names;
 
 use ebb_core::base::warning::{WarningKind, WarningKinds};
 use ebb_core::cdkd::owner::owner_of;
@@ -79,7 +80,11 @@ pub(crate) async fn check(execution: &str, deps: &Deps) -> Result<CheckAnswer, F
     }
     let mut answer = match judged {
         Ok(answer) => answer,
-        Err(run_error) => Box::pin(with_lock_warning(refuse(&run_error, Some(&run), run.dry_run), &run, deps)).await,
+        Err(run_error) => {
+            let mut refusal = refuse(&run_error, Some(&run), run.dry_run);
+            Box::pin(short_names::add(&mut refusal, &run_error, &run, deps)).await;
+            Box::pin(with_lock_warning(refusal, &run, deps)).await
+        }
     };
     let added = needed_by::add(answer.output.as_mut(), needed_by::ties(&run, deps)).await;
     Ok(added.map_or_else(|run_error| refuse(&run_error, Some(&run), run.dry_run), |()| answer))

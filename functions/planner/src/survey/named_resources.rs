@@ -86,6 +86,9 @@ fn has_settled(earlier: &RunRecord, named: &RequestedId<'_>) -> bool {
 
 fn not_found(named: &RequestedId<'_>, run: &Run, nodes: &[Node]) -> RunError {
     let shown = |id: &str| text::brief(short_id(&run.stack, id), 200);
+    let all = nodes.iter().map(|node| label::Named::new(&node.id, node.row.construct_path.as_deref()));
+    let names = label::ShortNames::among(&run.stack, all);
+    let name_of = |node: &Node| text::brief(&names.in_flag(&run.stack, short_id(&run.stack, &node.id)), 200);
     // CDK adds a hash to the name of a construct, which people leave out.
     let logical_ids: BTreeSet<&str> = nodes.iter().map(|node| node.row.logical_id.as_str()).collect();
     // `Subnet10` is another resource than `Subnet1`, with or without a hash.
@@ -96,14 +99,13 @@ fn not_found(named: &RequestedId<'_>, run: &Run, nodes: &[Node]) -> RunError {
     let begins = logical_ids.iter().copied().filter(is_meant);
     let near = begins.chain(nearest(named.logical_id, logical_ids.iter().copied())).next();
     let of_that_name = nodes.iter().filter(|node| Some(node.row.logical_id.as_str()) == near);
-    let paths =
-        nodes.iter().filter_map(|node| node.row.construct_path.as_deref()).map(|path| label::short_path(&run.stack, path));
-    let near_path = nearest(&shown(&named.id()), paths).first().map(|path| text::display(path));
-    let near_id = of_that_name.min_by_key(|node| node.stack != named.stack).map(|node| shown(&node.id));
-    let hint = match near_path.or(near_id) {
+    let short: Vec<String> = nodes.iter().map(|node| names.of(&run.stack, &node.id)).collect();
+    let near_name = nearest(&shown(&named.id()), short.iter().map(String::as_str)).first().map(|name| text::display(name));
+    let near_id = of_that_name.min_by_key(|node| node.stack != named.stack).map(name_of);
+    let hint = match near_name.or(near_id) {
         Some(name) => format!("did you mean {name}?"),
         None if nodes.is_empty() => "it has no resources".to_owned(),
-        None => format!("it has {}", text::first(&Vec::from_iter(nodes.iter().map(|node| shown(&node.id))), NAMED, ", ")),
+        None => format!("it has {}", text::first(&Vec::from_iter(nodes.iter().map(name_of)), NAMED, ", ")),
     };
     let (field, id) = (named.field, shown(&named.id()));
     RunResult::InvalidRequest.because(format!("`{field}` names {id}, which is not a resource of the stack; {hint}"))
