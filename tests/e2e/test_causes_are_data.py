@@ -13,8 +13,8 @@ COMPARED = re.compile(SENTENCE + r'\s*[=!]=\s*(?:"[^"]* [^"]*"|[\w:]+\.next_step
 WITHOUT_CAUSE = re.compile(r"RunResult::(?:Refused|LockHeld)\s*\.because\(")
 # AWS and serde have no other way to tell their causes.
 READS_OTHERS = ("providers/", "runtime/src/lambda.rs", "store/src/s3/errors.rs")
-# These only choose how a sentence is printed: with a capital letter and a full stop, or with flags in place of JSON.
-ONLY_PRINTS = ("core/src/request/command/flags.rs", "cli/src/keep.rs", "core/src/base/page.rs")
+# These only choose how a sentence is printed: with a capital letter and a full stop, with flags in place of JSON, or only once.
+ONLY_PRINTS = ("core/src/request/command/flags.rs", "cli/src/keep.rs", "core/src/base/page.rs", "core/src/tell/view/repeats.rs")
 
 
 def sources():

@@ -11,11 +11,16 @@ pub(crate) fn length(screen: &Screen) -> Length {
     if screen.is_verbose { Length::Whole } else { Length::Terminal }
 }
 
-/// The manual explains a failure under its `code`, so that follows on a line of its own.
+/// The manual explains a failure under its `code`, so that follows on a line of its own. A refusal with a list of its causes
+/// needs no explanation.
 pub(crate) fn headline(name: &str, view: &ResultView, code: &str, screen: &Screen) {
     let headline = screen.paint(view.outcome.tone().into(), format!("{name}: {}.", view.title()));
     screen.text("", format!("{headline} {}", view.message));
-    if matches!(view.outcome, Outcome::Refused | Outcome::Failed) && !view.is_plan && code != RunResult::Refused.name() {
+    let needs_code = match view.outcome {
+        Outcome::Refused => screen.is_verbose || view.problems.is_empty(),
+        outcome => outcome == Outcome::Failed,
+    };
+    if needs_code && !view.is_plan && code != RunResult::Refused.name() {
         screen.line(screen.paint(Tone::Soft, format!("Result code: {code}")));
     }
 }
@@ -30,7 +35,13 @@ pub(crate) fn print_groups(groups: &[ProblemGroup], screen: &Screen) {
     for group in groups {
         screen.heading(group.tone.map_or(Tone::Strong, Tone::from), &group.title);
         for entry in &group.entries {
-            screen.text("  ", screen.paint(Tone::Strong, &entry.stacks) + &entry.text);
+            let stacks = screen.paint(Tone::Strong, &entry.stacks);
+            // A padded name is a column, and its text wraps beside it.
+            if entry.stacks.ends_with(' ') {
+                screen.text(&format!("  {stacks}"), &entry.text);
+            } else {
+                screen.text("  ", stacks + &entry.text);
+            }
             for line in &entry.details {
                 screen.text("    ", line);
             }

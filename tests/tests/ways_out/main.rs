@@ -13,6 +13,7 @@ mod denied_options;
 mod last_failure;
 mod leftovers;
 mod named_resources;
+mod refusals;
 mod remnants;
 mod shared;
 mod shown_names;

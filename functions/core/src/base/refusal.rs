@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
-use crate::base::fit::{List, More, fit, shorten_longest};
+use crate::base::fit::{More, fit, shorten_longest};
 use crate::base::text;
 
 macro_rules! refusals {
@@ -178,6 +178,12 @@ pub struct UsedBy {
     pub together: Vec<User>,
     /// Who uses what, for people.
     pub uses: Vec<String>,
+    /// The same as data, with one entry for each stack and what it uses.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub used: Vec<Used>,
+    /// What the message says besides the uses and the ways out, such as why one of the stacks cannot be torn down.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub notes: Vec<String>,
     /// How many entries the lists lack.
     #[serde(skip_serializing_if = "More::is_empty")]
     pub more: More,
@@ -190,11 +196,37 @@ impl UsedBy {
     pub(crate) fn fit(&mut self) {
         fit(self, Self::ROOM, |used_by, _| {
             // The stacks are what a person needs most.
-            let list: (&str, &mut dyn List) =
-                if used_by.uses.is_empty() { ("stacks", &mut used_by.stacks) } else { ("uses", &mut used_by.uses) };
-            shorten_longest(&mut [list], &mut used_by.more)
+            shorten_longest(&mut [("used", &mut used_by.used), ("uses", &mut used_by.uses)], &mut used_by.more)
+                || shorten_longest(&mut [("stacks", &mut used_by.stacks)], &mut used_by.more)
         });
     }
+
+    /// Adds one of the `notes`, unless it is there.
+    #[doc(hidden)]
+    pub fn note(&mut self, note: &str) {
+        let note = text::display(note);
+        if !self.notes.contains(&note) {
+            self.notes.push(note);
+            self.fit();
+        }
+    }
+}
+
+/// A resource or an export that another stack uses.
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase", default)]
+pub struct Used {
+    /// The other stack, with its region and its prefix if it is not beside the refused one.
+    pub by: String,
+    /// The logical ID of the resource, or the name of the export.
+    pub id: String,
+    /// It is an export, which the other stack imports.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_export: bool,
+    /// If only a name that a person chose shows the use: the property or the variable that has this name.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub named_in: Option<String>,
 }
 
 /// A stack that uses another one.

@@ -5,9 +5,12 @@ use std::collections::BTreeSet;
 use serde_json::{Value, json};
 
 use crate::base::json::items;
-use crate::base::refusal::{Locked, UsedBy, User};
+use crate::base::refusal::{Choice, Locked, UsedBy, User};
+use crate::base::text;
 use crate::base::warning::WarningKind;
 use crate::request::command::{Ebb, NextCommand, option_flags};
+use crate::request::label::ShortNames;
+use crate::teardown::output::NextInput;
 use crate::{Refusal, Run, RunOutput, RunResult, is_stack_name, root_of};
 
 /// As long as cdkd's lock lasts without a renewal, in seconds.
@@ -33,13 +36,8 @@ pub fn request_of(run: &Run) -> Value {
 
 /// What can follow a teardown or a dry run that had this `request`, the most likely first.
 pub fn after(ebb: &Ebb, request: &Value, output: &RunOutput) -> Vec<NextCommand> {
-    if !request.is_object() {
-        return Vec::new();
-    }
-    let mut request = request.clone();
-    output.region.iter().for_each(|region| request["region"] = region.as_str().into());
-    let ways = Ways { ebb, request };
-    let mut commands = ways.of_next_inputs(output);
+    let Some(ways) = Ways::new(ebb, request, output) else { return Vec::new() };
+    let mut commands = ways.of_next_inputs(output.next_inputs.iter().collect(), output);
     commands.extend(ways.of_cause(output).into_iter().flatten());
     let mut for_users = Vec::from_iter(output.used_by.iter().flat_map(|used_by| ways.for_users(used_by)));
     // A stack that only has an equal name may have nothing to do with this one, so its teardown comes last.
@@ -47,12 +45,29 @@ pub fn after(ebb: &Ebb, request: &Value, output: &RunOutput) -> Vec<NextCommand>
     if !output.used_by.as_deref().is_some_and(is_unsure) {
         commands.splice(0..0, std::mem::take(&mut for_users));
     }
-    for choice in &output.choices {
-        let mut changed = ways.request.clone();
-        choice.set.iter().for_each(|(field, value)| changed[field] = value.clone());
-        commands.extend(ways.destroy(&choice.effect, &changed));
-    }
+    commands.extend(output.choices.iter().filter_map(|choice| ways.of_choice(choice)));
     commands.append(&mut for_users);
+    commands
+}
+
+/// The commands below a refusal: the usual one first, and those that leave something in AWS for good last.
+pub(crate) fn after_refusal(ebb: &Ebb, request: &Value, output: &RunOutput) -> Vec<NextCommand> {
+    let Some(ways) = Ways::new(ebb, request, output) else { return Vec::new() };
+    let mut commands = Vec::new();
+    if let Some(used_by) = output.used_by.as_deref() {
+        commands = ways.for_all_at_once(used_by).map_or_else(|| ways.for_users(used_by), |all| vec![all]);
+        // These stacks may all be strangers. Then no way is the usual one, and the first must not harm them.
+        if used_by.together.is_empty() && used_by.stacks.iter().all(|user| user.by_name) {
+            return output.choices.iter().filter_map(|choice| ways.of_choice(choice)).chain(commands).collect();
+        }
+    }
+    commands.extend(ways.of_cause(output).into_iter().flatten());
+    for is_for_good in [false, true] {
+        let inputs = output.next_inputs.iter().filter(|next| ways.retains_more(&next.input) == is_for_good);
+        commands.extend(ways.of_next_inputs(inputs.collect(), output));
+        let choices = output.choices.iter().filter(|choice| ways.retains_more(&json!(choice.set)) == is_for_good);
+        commands.extend(choices.filter_map(|choice| ways.of_choice(choice)));
+    }
     commands
 }
 
@@ -67,9 +82,16 @@ struct Ways<'a> {
     ebb: &'a Ebb,
     /// An object, with the stack's region if that is known.
     request: Value,
+    names: &'a ShortNames,
 }
 
-impl Ways<'_> {
+impl<'a> Ways<'a> {
+    fn new(ebb: &'a Ebb, request: &Value, output: &'a RunOutput) -> Option<Self> {
+        let mut request = Value::Object(request.as_object()?.clone());
+        output.region.iter().for_each(|region| request["region"] = region.as_str().into());
+        Some(Ways { ebb, request, names: &output.short_names })
+    }
+
     fn stack(&self) -> &str {
         self.request["stack"].as_str().unwrap_or_default()
     }
@@ -81,22 +103,46 @@ impl Ways<'_> {
     }
 
     fn destroy(&self, effect: &str, request: &Value) -> Option<NextCommand> {
-        self.ebb.next(effect, "destroy", option_flags(request), request)
+        self.ebb.next(effect, "destroy", self.flags(request), request)
+    }
+
+    /// The terminal lists resources by their short names. Other commands are run later, when a name can mean another resource.
+    fn flags(&self, input: &Value) -> Vec<String> {
+        let mut input = input.clone();
+        for field in ["retainResources", "confirmResources"] {
+            let ids = items(&input[field]).iter().filter_map(Value::as_str);
+            let names: Vec<String> = ids.map(|id| self.names.in_flag(self.stack(), id)).collect();
+            let list = names.join(",");
+            if self.ebb.in_terminal.is_some() && !names.is_empty() {
+                // A word that is too long to display would cost the whole command.
+                input[field] = if text::display(&list) == list { json!(list) } else { json!(names) };
+            }
+        }
+        option_flags(&input)
+    }
+
+    fn retains_more(&self, input: &Value) -> bool {
+        items(&input["retainResources"]).len() > items(&self.request["retainResources"]).len()
+    }
+
+    fn of_choice(&self, choice: &Choice) -> Option<NextCommand> {
+        let mut changed = self.request.clone();
+        choice.set.iter().for_each(|(field, value)| changed[field] = value.clone());
+        self.destroy(&choice.effect, &changed)
     }
 
     /// The place is the request's: a next input names bucket and prefix also if they are the app's defaults.
-    fn of_next_inputs(&self, output: &RunOutput) -> Vec<NextCommand> {
+    fn of_next_inputs(&self, mut inputs: Vec<&NextInput>, output: &RunOutput) -> Vec<NextCommand> {
         // The app never offers these two. After a plan, the command repeats them for the person who typed them.
         let typed = json!({"confirmResources": self.request["confirmResources"], "goesWith": self.request["goesWith"]});
         let typed = if output.result == RunResult::DryRun { option_flags(&typed) } else { Vec::new() };
-        let mut inputs = Vec::from_iter(&output.next_inputs);
         inputs.sort_by_key(|next| what_lasts(&next.input));
         let commands = inputs.into_iter().filter_map(|next| {
             // Without it, the lock would refuse the command.
             let waits =
                 output.warning_kinds.contains_key(&WarningKind::Locked) && next.input["lockWait"].as_u64().unwrap_or(0) == 0;
             let wait = if waits { option_flags(&json!({"lockWait": LOCK_WAIT})) } else { Vec::new() };
-            let flags = [option_flags(&next.input), typed.clone(), wait].concat();
+            let flags = [self.flags(&next.input), typed.clone(), wait].concat();
             self.ebb.next(&next.effect, "destroy", flags, &self.with("stack", next.input["stack"].clone()))
         });
         commands.collect()
@@ -150,6 +196,17 @@ impl Ways<'_> {
             return self.for_held_users(used_by);
         }
         if used_by.is_stuck { Vec::new() } else { self.for_free_users(used_by) }
+    }
+
+    /// One command for the stack and its users, if that makes those of [`Self::for_users`] needless.
+    fn for_all_at_once(&self, used_by: &UsedBy) -> Option<NextCommand> {
+        let is_cycle = used_by.is_stuck || !used_by.together.is_empty();
+        let is_held = used_by.stacks.iter().any(|user| user.is_held);
+        if is_cycle || is_held || used_by.more.contains_key("stacks") || !self.own_flags().is_empty() {
+            return None;
+        }
+        let doubt = if used_by.stacks.iter().any(|user| user.by_name) { ", if the name means that resource" } else { "" };
+        self.destroy_all(&format!("To tear all of them down{doubt}"), &self.and_own(&used_by.stacks), Vec::new())
     }
 
     /// While one of them stays, the teardown of the others would not free this stack.

@@ -4,8 +4,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::needs::Word;
-use super::verdict::{Judge, JudgedUse};
-use crate::base::refusal::{UsedBy, User};
+use super::verdict::{Judge, JudgedUse, Seen};
+use crate::base::refusal::{Used, UsedBy, User};
 use crate::base::text;
 use crate::request::short_id;
 use crate::stays::rule::between::{Consequence, Relation};
@@ -14,15 +14,21 @@ use crate::{Result, Run, RunError, RunResult};
 /// A message has 1 KiB, and the ways out are at its end.
 const ROOM_OF_A_LIST: usize = 110;
 const ROOM_OF_THE_USES: usize = 340;
+const CYCLE: &str = "It is in a cycle of stacks that need each other, so none can be deleted first";
+const HELD_IN_GOES_WITH: &str = "goesWith has no effect for a stack that is kept or protected";
 
 pub(super) fn refuse_consumers(judge: &Judge<'_>, answers: &[JudgedUse<'_>]) -> Result<()> {
     let (mut uses, mut first, mut has_import) = (BTreeSet::new(), BTreeMap::new(), false);
     let (mut needed, mut unexported) = (BTreeSet::new(), BTreeSet::new());
+    let mut used_by = UsedBy::default();
     for other in judge.seen {
         let name = || judge.name(other);
         let mut own: Vec<String> =
             judge.imports(other).map(|import| format!("{} imports {}", name(), text::display(&import.name))).collect();
         has_import |= !own.is_empty();
+        for import in judge.imports(other) {
+            used_by.used.push(Used { is_export: true, ..use_of(judge, other, &import.name) });
+        }
         let used = |what: &str, by: &str| {
             let by = if by.is_empty() { String::new() } else { format!(" in {}", text::display(by)) };
             format!("{} uses {}{by}", name(), text::display(what))
@@ -38,6 +44,8 @@ pub(super) fn refuse_consumers(judge: &Judge<'_>, answers: &[JudgedUse<'_>]) -> 
                     .map(|Word { name, key }| format!(" (by the name {} in {})", text::display(name), text::display(key)));
                 by_name += usize::from(word.is_some());
                 own.push(used(short_id(&judge.run.stack, found.id), &found.found.by) + &word.unwrap_or_default());
+                let named_in = found.found.word.as_ref().map(|word| text::display(&word.key));
+                used_by.used.push(Used { named_in, ..use_of(judge, other, short_id(&judge.run.stack, found.id)) });
                 needed.insert(found.id);
                 unexported.extend((found.answer == Consequence::Refuse).then_some(found.id));
             }
@@ -45,6 +53,7 @@ pub(super) fn refuse_consumers(judge: &Judge<'_>, answers: &[JudgedUse<'_>]) -> 
         // A caller may have found the use of an export by itself.
         let unexplained = other.overlap.used.as_ref().filter(|_| own.is_empty() && judge.relation(other) == Relation::None);
         own.extend(unexplained.map(|(id, by)| used(id, by)));
+        used_by.used.extend(unexplained.map(|(id, _)| use_of(judge, other, id)));
         if !own.is_empty() {
             let user = judge.user(other);
             // Its nested stacks count, too.
@@ -75,7 +84,7 @@ pub(super) fn refuse_consumers(judge: &Judge<'_>, answers: &[JudgedUse<'_>]) -> 
     if !has_import && !needed.is_empty() {
         let verb = if sure.is_some() { "Or leave" } else { "Leave" };
         message += &format!(". {verb} {} in AWS with retainResources", ids(&needed));
-        choices.extend(judge.run.choice_to_retain("To leave in AWS what they use", needed.iter().copied()));
+        choices.extend(judge.run.choice_to_retain("To leave what they use in AWS for good", needed.iter().copied()));
         // One that is exported would refuse the same request again.
         let confirming = judge.run.choice_to_confirm("To delete what they use, which can break them", unexported.iter().copied());
         choices.extend(confirming.filter(|_| unexported == needed));
@@ -83,7 +92,8 @@ pub(super) fn refuse_consumers(judge: &Judge<'_>, answers: &[JudgedUse<'_>]) -> 
             message += &format!(", or delete {} anyway with confirmResources", ids(&unexported));
         }
         if !judge.run.goes_with.is_empty() {
-            message += ". goesWith has no effect for a stack that is kept or protected";
+            message += &format!(". {HELD_IN_GOES_WITH}");
+            used_by.notes.push(HELD_IN_GOES_WITH.to_owned());
         } else if judge.run.may_offer("goesWith") {
             message += ". Name stacks that you tear down right after this one in goesWith";
         }
@@ -91,7 +101,18 @@ pub(super) fn refuse_consumers(judge: &Judge<'_>, answers: &[JudgedUse<'_>]) -> 
     if let Some(stacks) = unsure {
         message += &format!(". A name can mean something else: check that before you tear down {stacks}");
     }
-    Err(RunError { used_by: Some(Box::new(used_by(first, uses))), choices, ..RunResult::ActiveImports.because(message) })
+    used_by.stacks = Vec::from_iter(first);
+    used_by.uses = Vec::from_iter(uses);
+    used_by.used.sort();
+    used_by.used.dedup();
+    used_by.fit();
+    Err(RunError { used_by: Some(Box::new(used_by)), choices, ..RunResult::ActiveImports.because(message) })
+}
+
+fn use_of(judge: &Judge<'_>, other: &Seen, id: &str) -> Used {
+    let is_beside = judge.is_here(other) && other.region.as_deref() == Some(judge.run.region.as_str());
+    let by = if is_beside { text::display(&other.stack) } else { judge.name(other) };
+    Used { by, id: text::display(id), ..Used::default() }
 }
 
 /// The `refusal` of a stack in a cycle. It advises one teardown of the stack and the `others`, because none can be torn down
@@ -101,10 +122,8 @@ pub fn refusal_of_cycle(mut refusal: RunError, run: &Run, others: Vec<User>) -> 
     let Some(used_by) = &mut refusal.used_by else { return refusal };
     let uses = uses_in_words(run, used_by);
     let names = list(&others.iter().map(|other| text::display(&other.stack)).collect(), ROOM_OF_A_LIST, ", ");
-    refusal.message = format!(
-        "{uses}. It is in a cycle of stacks that need each other, so none can be deleted first. Tear it \
-         down together with {names}, in one sweep or one `ebb destroy`"
-    );
+    refusal.message = format!("{uses}. {CYCLE}. Tear it down together with {names}, in one sweep or one `ebb destroy`");
+    used_by.note(CYCLE);
     used_by.together = others;
     refusal
 }
@@ -113,7 +132,9 @@ pub fn refusal_of_cycle(mut refusal: RunError, run: &Run, others: Vec<User>) -> 
 #[doc(hidden)]
 pub fn refusal_of_stuck_cycle(mut refusal: RunError, run: &Run, why: &str) -> RunError {
     let Some(used_by) = &mut refusal.used_by else { return refusal };
-    refusal.message = format!("{}. No order deletes these stacks, because {why}", uses_in_words(run, used_by));
+    let note = format!("No order deletes these stacks, because {why}");
+    refusal.message = format!("{}. {note}", uses_in_words(run, used_by));
+    used_by.note(&note);
     used_by.is_stuck = true;
     refusal
 }
@@ -121,12 +142,6 @@ pub fn refusal_of_stuck_cycle(mut refusal: RunError, run: &Run, why: &str) -> Ru
 fn uses_in_words(run: &Run, used_by: &UsedBy) -> String {
     let uses = list(&used_by.uses.iter().cloned().collect(), ROOM_OF_THE_USES, "; ");
     format!("other stacks use values of {}: {uses}", text::display(&run.stack))
-}
-
-fn used_by(stacks: BTreeSet<User>, uses: BTreeSet<String>) -> UsedBy {
-    let mut used_by = UsedBy { stacks: Vec::from_iter(stacks), uses: Vec::from_iter(uses), ..UsedBy::default() };
-    used_by.fit();
-    used_by
 }
 
 /// As many as fit into `room` bytes, and at least one.

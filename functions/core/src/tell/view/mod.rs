@@ -4,6 +4,8 @@
 mod outcome;
 mod page;
 mod problems;
+mod refusal;
+mod repeats;
 mod sweep;
 mod teardown;
 #[cfg(test)]
@@ -11,6 +13,7 @@ mod tests;
 
 pub use outcome::Outcome;
 pub use problems::{Entry, Length, Places, Problem, ProblemGroup, Way, group};
+pub use refusal::causes_above_commands;
 use serde::Serialize;
 pub use sweep::StackLine;
 pub use teardown::{causes, why_left};

@@ -7,14 +7,26 @@ use super::{Entry, Outcome, ProblemGroup, ResultView, are_left, is_of_leftovers,
 use crate::base::page::{Tone, count};
 use crate::base::text;
 use crate::request::command::{Ebb, NextCommand, with_flags};
-use crate::request::label;
+use crate::request::label::{self, Named, ShortNames};
 use crate::teardown::commands::after;
 use crate::teardown::output::LeftResource;
 use crate::{Code, Refusal, RunOutput, RunResult};
 
+/// How a view names resources.
+#[derive(Clone, Copy)]
+pub(super) enum Names<'a> {
+    /// The construct path and the logical ID.
+    Long,
+    Short(&'a ShortNames),
+}
+
 impl ResultView {
-    /// It has no commands if `request` is null.
+    /// The whole view, for JSON and `--verbose`. It has no commands if `request` is null.
     pub fn of_teardown(output: &RunOutput, request: &Value, execution: &str, ebb: &Ebb) -> ResultView {
+        ResultView::with_names(output, request, execution, ebb, Names::Long)
+    }
+
+    pub(super) fn with_names(output: &RunOutput, request: &Value, execution: &str, ebb: &Ebb, names: Names<'_>) -> ResultView {
         let name = text::display(output.stack.as_deref().or(request["stack"].as_str()).unwrap_or_default());
         let outcome = Outcome::of_teardown(output, request, execution);
         let is_plan = output.result == RunResult::DryRun;
@@ -38,27 +50,27 @@ impl ResultView {
             commands,
             name,
         };
-        view.add_problems(output, request);
+        view.add_problems(output, request, names);
         view
     }
 
-    fn add_problems(&mut self, output: &RunOutput, request: &Value) {
+    fn add_problems(&mut self, output: &RunOutput, request: &Value, names: Names<'_>) {
         // The message has room for only a few uses.
         if let Some(used_by) = output.used_by.as_ref().filter(|used_by| used_by.uses.len() > 1) {
             let more = used_by.more.get("uses").map(|more| format!("and {more} more"));
             let uses = used_by.uses.iter().map(|one| text::display(one)).chain(more);
             self.problems.push(ProblemGroup::list("Used by other stacks", Tone::Note, uses.map(Entry::plain).collect()));
         }
-        self.add_resources("Not deleted", &output.left, output.more.get("left"));
+        self.add_resources("Not deleted", &output.left, output.more.get("left"), names);
         let Some(plan) = &output.plan else { return };
         let more = plan.more.get("guarded");
         match plan.guarded.first().filter(|_| self.outcome == Outcome::Refused) {
-            None => self.add_resources("These stay in the stack, with everything that they need", &plan.guarded, more),
+            None => self.add_resources("These stay in the stack, with everything that they need", &plan.guarded, more, names),
             Some(first) => {
                 let cause = match plan.guarded.len() + more.unwrap_or(&0) {
-                    1 => [why_left(first, &self.name), said(first.next_step.as_deref().unwrap_or_default())].join(" "),
+                    1 => [why_left_as(first, &self.name, names), said(first.next_step.as_deref().unwrap_or_default())].join(" "),
                     all => {
-                        self.add_resources("These stop the teardown", &plan.guarded, more);
+                        self.add_resources("These stop the teardown", &plan.guarded, more, names);
                         format!("{all} resources.")
                     }
                 };
@@ -66,18 +78,18 @@ impl ResultView {
                 self.message = format!("Ebb refuses to tear down {of}{} because of {}", self.name, cause.trim_end());
             }
         }
-        self.add_resources("These cannot be deleted, and stay in the stack", &plan.left, plan.more.get("left"));
+        self.add_resources("These cannot be deleted, and stay in the stack", &plan.left, plan.more.get("left"), names);
     }
 
     /// Resources with the same fix stand together, and the fix follows the last of them.
-    fn add_resources(&mut self, title: &str, resources: &[LeftResource], more: Option<&usize>) {
+    fn add_resources(&mut self, title: &str, resources: &[LeftResource], more: Option<&usize>, names: Names<'_>) {
         let mut resources: Vec<&LeftResource> = resources.iter().collect();
         resources.sort_by_key(|resource| (resource.next_step.is_none(), &resource.next_step));
         let mut entries = Vec::new();
         for (n, resource) in resources.iter().enumerate() {
             let is_last = resources.get(n + 1).is_none_or(|next| next.next_step != resource.next_step);
             let details = resource.next_step.iter().filter(|_| is_last).map(|step| said(step)).collect();
-            entries.push(Entry { details, ..Entry::plain(why_left(resource, &self.name)) });
+            entries.push(Entry { details, ..Entry::plain(why_left_as(resource, &self.name, names)) });
         }
         entries.extend(more.map(|more| Entry::plain(format!("and {more} more, which the report lists"))));
         if !entries.is_empty() {
@@ -115,10 +127,23 @@ pub fn causes(stack: &str, left: &[LeftResource], message: &str) -> Vec<String> 
     if left.is_empty() { vec![said(message)] } else { left.iter().map(|resource| why_left(resource, stack)).collect() }
 }
 
-/// A resource that was not deleted, and why: `Api/Jobs (Jobs4F2A): the role may not delete it (AccessDenied).`
+/// A resource that was not deleted, and why: `Api/Jobs: the role may not delete it (AccessDenied).`
 pub fn why_left(resource: &LeftResource, stack: &str) -> String {
-    let name = label::resource(stack, &resource.id, resource.construct_path.as_deref());
-    let reason = resource.reason.as_deref().map(with_flags);
+    why_left_as(resource, stack, Names::Short(&ShortNames::default()))
+}
+
+pub(super) fn why_left_as(resource: &LeftResource, stack: &str, names: Names<'_>) -> String {
+    let path = resource.construct_path.as_deref();
+    let name = match names {
+        Names::Long => label::resource(stack, &resource.id, path),
+        // An older installation has no short names.
+        Names::Short(short) if short.is_empty() => Named::new(&resource.id, path).name(stack),
+        Names::Short(short) => short.of(stack, &resource.id),
+    };
+    let mut reason = resource.reason.as_deref().map(with_flags);
+    if let Names::Short(short) = names {
+        reason = reason.map(|words| short.in_text(stack, &words));
+    }
     // People search for the code. The reason of a guarded resource has a finer one.
     let is_new = |code: &&str| reason.iter().all(|words| !words.contains(code) && *code != Code::Guarded.name());
     match (&reason, resource.code.as_deref().filter(is_new).map(text::display)) {

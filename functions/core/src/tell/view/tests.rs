@@ -57,3 +57,43 @@ fn the_headline_of_a_sweep_counts_no_objection_as_left_and_calls_nothing_deleted
         assert_eq!(view.headline, headline);
     }
 }
+
+fn in_brief(output: Value, request: &Value) -> ResultView {
+    ResultView::in_brief(
+        &serde_json::from_value(output).unwrap(),
+        request,
+        BY_HAND,
+        &Ebb { name: "ebb".into(), ..Ebb::default() },
+    )
+}
+
+#[test]
+fn the_teardown_of_all_comes_first_unless_all_may_be_strangers() {
+    for (is_api_by_name, expected) in [(false, "ebb destroy Web Api S"), (true, "ebb destroy S --retain-resource Jobs")] {
+        let stacks = json!([{"stack": "Web", "byName": true}, {"stack": "Api", "byName": is_api_by_name}]);
+        let used = json!([{"by": "Api", "id": "Jobs"}, {"by": "Web", "id": "Jobs", "namedIn": "QUEUE"}]);
+        let choices = json!([{"effect": "To leave it", "set": {"retainResources": ["Jobs"]}}]);
+        let output = json!({"result": "ActiveImports", "usedBy": {"stacks": stacks, "used": used}, "choices": choices});
+        let view = in_brief(output, &json!({"stack": "S"}));
+        assert_eq!((view.commands[0].command.as_str(), view.commands.len()), (expected, 2));
+        assert_eq!(view.problems[0].entries[1].text, "Jobs (only by its name, in QUEUE)");
+    }
+}
+
+#[test]
+fn the_refusal_of_an_older_installation_keeps_its_message() {
+    let output = json!({"result": "ActiveImports", "message": "Api uses Jobs", "usedBy": {"stacks": [{"stack": "Api"}]}});
+    assert_eq!(in_brief(output, &json!({"stack": "S"})).message, "Api uses Jobs.");
+}
+
+#[test]
+fn a_refusal_loses_only_the_sentences_that_a_command_repeats() {
+    let output = json!({
+        "result": "Refused", "refusal": "Guarded", "message": "It is full. Set skipGuarded",
+        "nextStep": format!("{}; no request can delete it", crate::Refusal::Guarded.next_step()),
+        "nextInputs": [{"effect": "To skip it", "input": {"stack": "S", "skipGuarded": true}}],
+    });
+    let view = in_brief(output.clone(), &json!({"stack": "S"}));
+    assert_eq!((view.message.as_str(), view.next_step.as_deref()), ("It is full.", Some("No request can delete it.")));
+    assert_eq!(in_brief(output, &Value::Null).message, "It is full. Set --skip-guarded.");
+}

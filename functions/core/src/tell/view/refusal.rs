@@ -1,0 +1,113 @@
+//! A refusal in brief: its cause once, and then the commands.
+
+use serde_json::Value;
+
+use super::teardown::{Names, why_left_as};
+use super::{Entry, Outcome, ProblemGroup, ResultView, repeats, said};
+use crate::RunOutput;
+use crate::base::page::{Tone, count};
+use crate::base::refusal::{Used, UsedBy};
+use crate::base::text;
+use crate::request::command::Ebb;
+use crate::teardown::commands::after_refusal;
+
+const MAX_STACKS: usize = 20;
+const MAX_IN_A_LIST: usize = 3;
+const MAX_RESOURCES: usize = 6;
+/// CDK's name for an export fills a line.
+const MAX_EXPORTS: usize = 1;
+
+impl ResultView {
+    /// [`ResultView::of_teardown`] with the short names of resources, and without what a refusal would say twice.
+    #[doc(hidden)]
+    pub fn in_brief(output: &RunOutput, request: &Value, execution: &str, ebb: &Ebb) -> ResultView {
+        let mut view = ResultView::with_names(output, request, execution, ebb, Names::Short(&output.short_names));
+        if view.outcome == Outcome::Refused {
+            view.commands = after_refusal(ebb, request, output);
+            view.tell_once(output);
+        }
+        for words in view.warnings.iter_mut().chain(view.next_step.as_mut()).chain([&mut view.message]) {
+            *words = output.short_names.in_text(&view.name, words);
+        }
+        view
+    }
+
+    fn tell_once(&mut self, output: &RunOutput) {
+        // Without a command, only the sentences have the ways out.
+        if !self.commands.is_empty() {
+            if self.next_step.is_some() {
+                self.next_step = repeats::rest_of_step(output).as_deref().map(said);
+            }
+            if !self.is_plan && output.refusal.is_some() && !output.message.is_empty() {
+                self.message = said(repeats::cause(output));
+            }
+        }
+        if let Some(used_by) = users(output) {
+            self.tell_users(used_by, output);
+        }
+    }
+
+    fn tell_users(&mut self, used_by: &UsedBy, output: &RunOutput) {
+        let mut rows = rows(used_by, &self.name, output);
+        let is_cut = used_by.more.contains_key("used");
+        let at_least = if is_cut { "At least " } else { "" };
+        let (verb, title) = if rows.len() == 1 { ("uses", "What it uses") } else { ("use", "What they use") };
+        let mut sentences = vec![format!("{at_least}{} {verb} it. Nothing was deleted.", count(rows.len(), "stack"))];
+        sentences.extend(used_by.notes.iter().map(|note| said(note)));
+        self.message = sentences.join(" ");
+
+        let has_more = is_cut || rows.len() > MAX_STACKS;
+        rows.truncate(MAX_STACKS);
+        let width = rows.iter().map(|row| row.stacks.chars().count()).max().unwrap_or(0);
+        for row in &mut rows {
+            row.stacks = format!("{:width$}  ", row.stacks);
+        }
+        rows.extend(has_more.then(|| Entry::plain("and more".to_owned())));
+        self.problems = vec![ProblemGroup::list(title, Tone::Note, rows)];
+
+        // No command deploys a stack that cannot be torn down.
+        if !self.commands.is_empty() && !used_by.stacks.iter().any(|user| user.is_held) {
+            self.next_step = None;
+        }
+    }
+}
+
+/// [`causes`](super::causes) in brief, for a list that prints the commands of the teardown, too.
+#[doc(hidden)]
+pub fn causes_above_commands(stack: &str, output: &RunOutput) -> Vec<String> {
+    if !output.left.is_empty() {
+        return output.left.iter().map(|resource| why_left_as(resource, stack, Names::Short(&output.short_names))).collect();
+    }
+    let Some(used_by) = users(output) else { return vec![output.short_names.in_text(stack, &said(repeats::cause(output)))] };
+    let uses = Vec::from_iter(rows(used_by, stack, output).iter().map(|row| format!("{} uses {}", row.stacks, row.text)));
+    let mut lines = vec![format!("{}.", text::first(&uses, MAX_IN_A_LIST, "; "))];
+    lines.extend(used_by.notes.iter().map(|note| said(note)));
+    lines
+}
+
+/// An older installation has the uses only as sentences.
+fn users(output: &RunOutput) -> Option<&UsedBy> {
+    output.used_by.as_deref().filter(|used_by| !used_by.used.is_empty())
+}
+
+/// One for each stack that uses `stack`.
+fn rows(used_by: &UsedBy, stack: &str, output: &RunOutput) -> Vec<Entry> {
+    let mut rows = Vec::new();
+    for uses in used_by.used.chunk_by(|one, other| one.by == other.by) {
+        let names = Vec::from_iter(uses.iter().map(|used| name(used, stack, output)));
+        let most = if uses[0].is_export { MAX_EXPORTS } else { MAX_RESOURCES };
+        rows.push(Entry { stacks: text::display(&uses[0].by), ..Entry::plain(text::first(&names, most, ", ")) });
+    }
+    rows
+}
+
+fn name(used: &Used, stack: &str, output: &RunOutput) -> String {
+    if used.is_export {
+        return format!("the export {}", text::display(&used.id));
+    }
+    let name = output.short_names.of(stack, &used.id);
+    match &used.named_in {
+        Some(property) => format!("{name} (only by its name, in {})", text::display(property)),
+        None => name,
+    }
+}

@@ -1,0 +1,34 @@
+//! Takes out of the sentences of a refusal what its commands say, too. The output has them whole, because a reader of JSON gets no
+//! commands. A sentence that is not known here is shown as it is.
+
+use crate::base::refusal::with_choices;
+use crate::{Refusal, RunOutput, RunResult};
+
+/// The message without the options at its end.
+pub(super) fn cause(output: &RunOutput) -> &str {
+    let start = match output.refusal {
+        Some(Refusal::Guarded) => ". Set ",
+        Some(Refusal::ExtendedRights) => ". To leave the resource in AWS ",
+        _ => return &output.message,
+    };
+    match output.message.rsplit_once(start) {
+        // A second cause can follow.
+        Some((cause, options)) if !options.contains(". ") => cause,
+        _ => &output.message,
+    }
+}
+
+/// What the next step adds to the cause and the commands.
+pub(super) fn rest_of_step(output: &RunOutput) -> Option<String> {
+    let step = output.next_step.as_deref().unwrap_or(output.result.next_step());
+    let step = step.replace(&with_choices("", &output.choices), "");
+    let repeated = [
+        Refusal::DenyOptions.next_step(),
+        Refusal::ExtendedRights.next_step(),
+        Refusal::Guarded.next_step(),
+        Refusal::TerminationProtection.next_step(),
+        RunResult::NestedChild.next_step(),
+    ];
+    let rest = Vec::from_iter(step.split("; ").filter(|part| !repeated.contains(part)));
+    (!rest.is_empty()).then(|| rest.join("; "))
+}
