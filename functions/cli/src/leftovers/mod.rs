@@ -1,5 +1,6 @@
 //! `ebb leftovers`: lists, deletes and dismisses what teardowns have left.
 
+mod overview;
 mod table;
 
 use std::cmp::Reverse;
@@ -308,13 +309,8 @@ fn by_stack(list: &Leftovers) -> Vec<(&StackRef, Vec<&Leftover>)> {
 fn show(answers: &Answers<Leftovers>, pattern: Option<&String>, purpose: Purpose, screen: &Screen) -> ExitCode {
     let mut rows = Vec::new();
     for OfPlace { account, answer, .. } in answers.found.iter().filter(|_| !screen.is_json) {
-        for (_, mut leftovers) in by_stack(answer) {
-            leftovers.sort_by_key(|left| (Reverse(&left.entry.run_id), left.entry.kind));
-            rows.extend(leftovers.iter().map(|left| table::Row {
-                left,
-                newest: &leftovers[0].entry,
-                account: account.as_deref(),
-            }));
+        for (_, leftovers) in by_stack(answer) {
+            rows.extend(table::Row::of_stack(leftovers, account.as_deref()));
         }
     }
     if !rows.is_empty() {

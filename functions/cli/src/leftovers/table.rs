@@ -1,12 +1,16 @@
-//! The table of `ebb leftovers`: a heading for each stack, and a row for each of its entries.
+//! The table of `ebb leftovers`: a heading for each stack, and a row for each of its entries. Several stacks get an overview,
+//! unless someone asks for details.
+
+use std::cmp::Reverse;
 
 use ebb_core::base::page::{count, sentence};
 use ebb_core::base::text;
 use ebb_core::record::leftovers::{Entry, Kind};
-use ebb_core::request::label;
+use ebb_core::request::label::{self, ShortNames};
 use ebb_core::tell::client::Leftover;
 use ebb_core::tell::view::said;
 
+use super::overview;
 use crate::list::painted;
 use crate::screen::{Screen, Tone};
 use crate::table::{self, Status, Table};
@@ -14,10 +18,30 @@ use crate::{advice, clock};
 
 pub(super) struct Row<'a> {
     pub(super) left: &'a Leftover,
+    pub(super) name: String,
     /// The newest entry of its stack, which the heading describes.
     pub(super) newest: &'a Entry,
     /// `None` without `--account`.
     pub(super) account: Option<&'a str>,
+}
+
+impl<'a> Row<'a> {
+    /// The rows of one stack, with its data first and its log groups last.
+    pub(super) fn of_stack(mut leftovers: Vec<&'a Leftover>, account: Option<&'a str>) -> Vec<Row<'a>> {
+        leftovers.sort_by_key(|left| (Reverse(&left.entry.run_id), left.entry.kind));
+        let Some(&newest) = leftovers.first() else { return Vec::new() };
+        leftovers.sort_by_key(|left| left.entry.sort());
+        let stack = &newest.stack.stack;
+        let names = ShortNames::among(stack, leftovers.iter().map(|left| left.entry.named()));
+        leftovers
+            .into_iter()
+            .map(|left| Row { left, name: names.of(stack, &left.entry.id), newest: &newest.entry, account })
+            .collect()
+    }
+
+    pub(super) fn has_same_stack(&self, other: &Self) -> bool {
+        self.left.stack == other.left.stack && self.account == other.account
+    }
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -30,17 +54,12 @@ pub(super) enum Purpose {
 pub(super) fn show(rows: &[Row<'_>], purpose: Purpose, screen: &Screen) {
     // Two entries can differ only by their names in AWS, which the details show at any width of the terminal.
     let with_details = screen.is_verbose || purpose == Purpose::Dismissal;
-    let head = if purpose == Purpose::Dismissal { "ONCE DISMISSED" } else { "WHAT HAPPENS NEXT" };
-    let has_several_lives = rows.iter().any(|row| row.left.entry.run_id != row.newest.run_id);
-    Table::new(rows)
-        .sections(|row| heading(row, screen))
-        .details(|row| if with_details { details(&row.left.entry, screen) } else { Vec::new() })
-        .column(table::Kind::Name, "LEFTOVER", |row| Some(name(row.left)))
-        .column(table::Kind::Fact, "TYPE", |row| Some(kind(&row.left.entry).to_owned()))
-        .column(table::Kind::Extra, "LEFT", |row| has_several_lives.then(|| clock::ago(row.left.entry.left_at)))
-        .column(table::Kind::Extra, "NAME IN AWS", |row| (!with_details).then(|| row.left.entry.physical_id.clone()))
-        .print(&count(rows.len(), "leftover"), head, |row| status(row.left, purpose, screen), screen);
-    for of_stack in rows.chunk_by(|one, next| (&one.left.stack, one.account) == (&next.left.stack, next.account)) {
+    if with_details || rows.iter().all(|row| row.has_same_stack(&rows[0])) {
+        each_entry(rows, purpose, with_details, screen);
+    } else {
+        overview::show(rows, screen);
+    }
+    for of_stack in rows.chunk_by(Row::has_same_stack) {
         if let Some(why) = &of_stack[0].left.refusal {
             screen.text("", screen.paint(Tone::Note, said(why)));
         }
@@ -53,15 +72,24 @@ pub(super) fn show(rows: &[Row<'_>], purpose: Purpose, screen: &Screen) {
     }
 }
 
-fn heading(Row { left, newest, account }: &Row<'_>, screen: &Screen) -> String {
+fn each_entry(rows: &[Row<'_>], purpose: Purpose, with_details: bool, screen: &Screen) {
+    let head = if purpose == Purpose::Dismissal { "ONCE DISMISSED" } else { "WHAT HAPPENS NEXT" };
+    let has_several_lives = rows.iter().any(|row| row.left.entry.run_id != row.newest.run_id);
+    Table::new(rows)
+        .sections(|row| heading(row, screen))
+        .details(|row| if with_details { details(&row.left.entry, screen) } else { Vec::new() })
+        .column(table::Kind::Name, "LEFTOVER", |row| Some(row.name.clone()))
+        .column(table::Kind::Fact, "TYPE", |row| Some(kind(&row.left.entry).to_owned()))
+        .column(table::Kind::Extra, "LEFT", |row| has_several_lives.then(|| clock::ago(row.left.entry.left_at)))
+        .column(table::Kind::Extra, "NAME IN AWS", |row| (!with_details).then(|| row.left.entry.physical_id.clone()))
+        .print(&count(rows.len(), "leftover"), head, |row| status(row.left, purpose, screen), screen);
+}
+
+fn heading(Row { left, newest, account, .. }: &Row<'_>, screen: &Screen) -> String {
     let account = account.map_or_else(String::new, |account| format!(", account {account}"));
     let owner = newest.owner.as_ref().map_or_else(String::new, |owner| format!(", {owner}"));
     let facts = text::display(&format!("({}{account}{owner}, left {})", left.stack.region, clock::ago(newest.left_at)));
     format!("{} {}", screen.paint(Tone::Strong, text::display(&left.stack.stack)), screen.paint(Tone::Soft, facts))
-}
-
-fn name(left: &Leftover) -> String {
-    left.entry.named().name(&left.stack.stack)
 }
 
 fn kind(entry: &Entry) -> &str {
@@ -108,6 +136,29 @@ mod tests {
         serde_json::from_value(entry).unwrap()
     }
 
+    fn rows_of(all: &[Leftover]) -> Vec<Row<'_>> {
+        all.chunk_by(|one, next| one.stack == next.stack).flat_map(|of| Row::of_stack(of.iter().collect(), None)).collect()
+    }
+
+    #[test]
+    fn several_stacks_have_a_row_each_one_stack_has_its_entries_and_data_is_first() {
+        let next = json!({"is": "scheduled", "schedule": "tidy", "at": NOW + 8 * HOUR + 29 * 60_000});
+        let all = [
+            left(0, "logGroup", "AWS::Logs::LogGroup", "Worker", &next),
+            left(1, "retained", "AWS::Logs::LogGroup", "Audit", &next),
+            left(1, "logGroup", "AWS::Logs::LogGroup", "Outbox", &next),
+            left(1, "retained", "AWS::DynamoDB::Table", "Orders", &next),
+        ];
+        let several = Screen::record(80, |screen| show(&rows_of(&all), Purpose::List, screen));
+        let expected = "4 leftovers of 2 stacks (region us-east-1, owner ana@example.com)\n\
+                        STACK                         LEFTOVERS                   DELETE STARTS\n\
+                        Preview-PR-1203-new-checkout  table Orders, 2 log groups  today at 22:00 UTC\n\
+                        Preview-PR-1202-fix-login     1 log group                 today at 22:00 UTC\n";
+        assert!(several.starts_with(expected), "{several}");
+        let one = Screen::record(80, |screen| show(&rows_of(&all[1..]), Purpose::List, screen));
+        assert!(["\nOrders ", "\nAudit ", "\nOutbox "].map(|row| one.find(row).unwrap()).is_sorted(), "{one}");
+    }
+
     #[test]
     fn seven_leftovers_of_two_stacks() {
         let at = |hours: u64| json!({"is": "scheduled", "schedule": "tidy", "at": NOW + hours * HOUR + 29 * 60_000});
@@ -122,12 +173,12 @@ mod tests {
             left(1, "orphan", "AWS::SQS::Queue", "Jobs", &stays),
             left(1, "logGroup", "AWS::Logs::LogGroup", "Custom::S3AutoDeleteObjectsCustomResourceProvider/Handler", &at(248)),
         ];
-        let rows: Vec<_> = all.iter().map(|left| Row { left, newest: &left.entry, account: None }).collect();
+        let rows = rows_of(&all);
         insta::assert_snapshot!(on_terminals(|screen| show(&rows, Purpose::List, screen)));
         let dismissal = Screen::record(120, |screen| show(&rows, Purpose::Dismissal, screen));
         assert_eq!(["stays in AWS", "AWS deletes it", "starts"].map(|words| dismissal.matches(words).count()), [6, 1, 0]);
-        for left in &all {
-            assert!(left.has_name(&name(left)) && left.has_name(&left.entry.physical_id) && !left.has_name("Handler"));
+        for Row { left, name, .. } in &rows {
+            assert!(left.has_name(name) && left.has_name(&left.entry.physical_id) && !left.has_name("Handler"));
         }
     }
 }

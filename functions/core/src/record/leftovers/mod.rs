@@ -20,6 +20,7 @@ mod outcome;
 mod retained_logs;
 mod row;
 pub mod snapshot_note;
+mod tally;
 mod traces;
 mod update;
 
@@ -53,6 +54,8 @@ pub(crate) use row::ONLY_IF_CONFIRMED;
 pub(crate) use row::waiting_period;
 #[doc(hidden)]
 pub use row::why_key_waits;
+#[doc(hidden)]
+pub use tally::{Sort, Tally, noun};
 pub use traces::{Address, Behind, Traces};
 pub use update::Update;
 
