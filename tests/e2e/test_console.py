@@ -113,7 +113,8 @@ def test_a_sweep_deletes_only_announced_stacks_that_were_not_kept_or_deployed_ag
 
     notified = [emulator.describe(e["executionArn"]) for e in emulator.executions(notice_app.outputs["NotifyStateMachineArn"])]
     [mail] = [emulator.wait(one["executionArn"])["output"] for one in notified if "notification" in one["input"]]
-    assert mail["subject"].startswith("ebb: 3 stacks will be deleted on ") and f"Gone in {REGION} of account {ACCOUNT}: 2 resources" in mail["text"]
+    assert mail["subject"].startswith("ebb: 3 stacks will be deleted on ")
+    assert "Gone --for " in mail["text"].split(f"\nIn {REGION}, account {ACCOUNT}:\n")[1]
     assert "3 stacks will be deleted to" in operator.show("Running").text, "today or tomorrow"
     assert operator.show("Stacks").text.count("by the sweep due") == 3
     assert not [key for key in notice_app.keys("cdkd/") if key.endswith("lock.json")], "no lock is held"

@@ -221,6 +221,39 @@ def test_a_notice_and_the_end_of_its_sweep_have_a_command_for_each_stack(scene, 
     assert kept.survivors() == ["Jobs", "First"]
 
 
+def test_one_keep_saves_stacks_that_use_each_other_and_what_a_kept_stack_needs_stays_with_it(scene, reader):
+    app = scene.app
+    web, data, other = (scene.stack(f"Pair-{name}") for name in ("web", "data", "other"))
+    seed.table(data, "Orders0F311359", constructPath="Pair-data/Orders/Resource")
+    data.write(prefix=PREFIX, outputs={"Url": "x"}, exportNames=["Url"])
+    web.write(prefix=PREFIX, imports=[{"sourceStack": data.name, "sourceRegion": REGION, "exportName": "Url"}])
+    seed.table(other, "Carts", deletionPolicy="Retain")
+    other.write(prefix=PREFIX)
+    there = ("--state-prefix", PREFIX, "--region", REGION, "--app-name", "team-ebb")
+    request = {"name": "pair", "confirm": "pair", "prefix": PREFIX, "select": {"names": ["Pair-*"]}}
+    with app.emulator.hold_wait("Wait for the end of the notice") as notice:
+        execution = app.emulator.start(app.outputs["SweepStateMachineArn"], {"noticeHours": 24, "request": request})
+        announced = scene.mail("will be deleted")
+        assert "\nPair-web, Pair-data (ana)\n  Lost for good: table Orders\n" in announced and "Carts" not in announced
+        assert reader.shell(of_stack(announced, "keep", web)).code == 0
+        assert [bool(app.read(f"ebb/kept/{PREFIX}/{stack.name}/{REGION}.json")) for stack in (web, data, other)] == [True, True, False]
+        assert reader("release", data.name, *there).code == 0
+        listed = reader("list", data.name, *there).out
+        assert "stays with Pair-web" in listed and "teardown starts" not in listed
+        history = reader("history", "Pair-*", *there).out
+        assert "but stays with Pair-web" in history and "The sweep pair has announced Pair-other" in history
+        notice.wait()
+        notice.release()
+        assert app.emulator.wait(execution)["status"] == "SUCCEEDED"
+    assert [len(stack.survivors()) for stack in (web, data, other)] == [2, 3, 1]
+    mail = scene.mail("sweep pair: deleted 1 of 3 stacks")
+    assert mail.startswith("The sweep pair deleted 1 stack, and 2 are kept. You have nothing to do.\n") and commands(mail) == {}
+    assert "  Still in AWS: 1 table\n" in mail and "It needs Pair-data, which stays with it." in mail
+    assert mail.splitlines().index("Reports:") <= 12
+    history = reader("history", "pair", *there).out
+    assert f"It stays with Pair-web in {REGION}, which needs it." in history and "ebb destroy" not in history
+
+
 def test_a_notice_has_the_command_that_stops_its_sweep(scene, reader):
     app, stack = scene.app, scene.stack("Spared")
     request = {"name": "spared", "confirm": "spared", "prefix": PREFIX, "select": {"stacks": [stack.name]}}

@@ -116,5 +116,5 @@ def test_a_sweep_sends_one_mail_and_each_mail_has_its_owners(app, topic_app):
     attributes = {subject: mail.get("MessageAttributes", {}).get("owner", {}).get("Value") for subject, mail in mails.items()}
     assert json.loads(attributes.pop(swept)) == ["jo", "maria"]
     assert attributes == {single: "maria", f"ebb: Locked in {REGION}: not deleted (LockHeld)": "jo", f"ebb: Nobody in {REGION}: deleted": None}
-    assert "(owner maria): deleted" in mails[swept]["Message"] and "\nOwner: maria\n" in mails[single]["Message"]
+    assert "\n  Hers (maria)\n" in mails[swept]["Message"] and "\nOwner: maria\n" in mails[single]["Message"]
     assert set(maria.take()) == {swept, single}

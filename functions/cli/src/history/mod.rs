@@ -1,5 +1,6 @@
 //! `ebb history`.
 
+mod announced;
 mod show;
 #[cfg(test)]
 mod tests;
@@ -54,7 +55,15 @@ pub(crate) async fn history(args: &Args, app: &App, screen: &Screen) -> Result<E
     drop(busy);
     let defaults = history.usual.prefix.clone().map(|prefix| Defaults { bucket: history.usual.bucket.clone(), prefix });
     let ebb = Ebb { home: app.installation.account.clone(), defaults, ..advice::ebb(&app.global) };
+    // Other accounts need a role, which the history does not ask for.
+    let is_at_home = filter.accounts.iter().all(|account| *account == app.installation.account);
+    let tells_of_notice = is_at_home && !screen.is_json && !filter.failed && history.runs.iter().any(announced::has_notice);
     show::history(&history.shown(&filter), &filter, &ebb, screen);
+    if let Some(name) = filter.name.as_deref().filter(|_| tells_of_notice)
+        && let Err(error) = announced::show(name, &args.at, app, screen).await
+    {
+        screen.warn(format!("Ebb cannot tell what the running sweeps have announced: {}", error.message));
+    }
     Ok(0)
 }
 

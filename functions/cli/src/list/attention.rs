@@ -24,7 +24,23 @@ pub(super) fn show(rows: &[Row<'_>], ebb: &Ebb, screen: &Screen) {
         1 => screen.heading(Tone::Bad, "1 stack needs attention."),
         many => screen.heading(Tone::Bad, format!("{many} stacks need attention.")),
     }
-    problems::print(&Vec::from_iter(rows.iter().flat_map(|row| problems_of(row, places, ebb))), screen);
+    let mut all = Vec::from_iter(rows.iter().flat_map(|row| problems_of(row, places, ebb)));
+    while let Some(title) = all.first().map(|first| first.title.clone()) {
+        let alike: Vec<Problem> = all.extract_if(.., |problem| problem.title == title).collect();
+        print_under_one_heading(&title, &alike, screen);
+    }
+}
+
+/// Stacks whose problems have one title can still differ in their causes and their ways out.
+fn print_under_one_heading(title: &str, alike: &[Problem], screen: &Screen) {
+    let mut groups = view::group(alike, problems::length(screen));
+    if groups.len() > 1 {
+        for group in &mut groups {
+            group.title.clear();
+        }
+        groups[0].title = format!("{}: {}", sentence(title).trim_end_matches('.'), page::count(alike.len(), "stack"));
+    }
+    problems::print_groups(&groups, screen);
 }
 
 /// A stack can have several problems, and share each with other stacks. The first one has its commands, and what happens next.

@@ -81,3 +81,11 @@ fn a_state_that_cannot_be_read_has_a_next_command() {
     let shown = shown(&[stack(0, json!({"stack": "Keys", "status": [{"is": "unreadable", "error": error}]}))]);
     assert!(shown.contains("To see what stops it, and the ways out:\n  ebb plan Keys"), "{shown}");
 }
+
+#[test]
+fn problems_with_one_title_and_two_causes_have_one_heading() {
+    let left = |n: usize, why: &str| stack(n, json!({"next": {"is": "stays", "isProblem": true, "why": why}}));
+    let text = shown(&[left(0, "too many"), left(1, "no date"), left(2, "too many")]);
+    let both = format!("Cannot be swept: 3 stacks\n  {}, {}\n  Too many.\n\n  {} (", preview(0), preview(2), preview(1));
+    assert!(text.contains(&both), "{text}");
+}

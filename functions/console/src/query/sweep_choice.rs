@@ -43,7 +43,7 @@ pub(super) async fn of(execution: &str, deps: &Deps) -> Result<SweepChoice> {
             region: text::display(&chosen.region),
             account: sweep.account(location),
             earlier: earlier.iter().find(|other| other.deletes_chosen(&chosen)).map(|other| other.until),
-            spared: spared.get(&StackRef { stack: chosen.stack, region: chosen.region }).map(|words| (*words).to_owned()),
+            spared: spared.get(&StackRef { stack: chosen.stack, region: chosen.region }).cloned(),
             owner: chosen.owner,
             location,
         }));
@@ -56,7 +56,7 @@ struct LocationChoice {
     selection: Selection,
     /// What other sweeps have announced in its location.
     earlier: Vec<Announcement>,
-    spared: BTreeMap<StackRef, &'static str>,
+    spared: BTreeMap<StackRef, String>,
 }
 
 /// `None` if it is not written yet, or cannot be read. The end of the sweep says why.

@@ -169,6 +169,33 @@ async fn an_announced_stack_is_due_now_while_it_waits_for_its_turn_after_the_not
 }
 
 #[tokio::test(start_paused = true)]
+async fn an_announced_stack_stays_with_one_that_needs_it_and_is_kept_or_deployed_again() {
+    let deployed = T - 3 * DAY;
+    for (kept_until, web_when_chosen, stays) in
+        [(T + 2 * DAY, deployed, true), (T + DAY / 2, deployed, false), (T - DAY, deployed - 1, true)]
+    {
+        let fixture = shop();
+        fixture.stack("Web", &json!([]));
+        fixture.put("ebb/kept/cdkd/Web/us-east-1.json", &json!(Kept::new(kept_until, "Ana", "demo", deployed)));
+        let input = json!({"noticeHours": 24, "request": {"name": "all", "confirm": "all", "select": {"names": ["*"]}}});
+        let arn = fixture.machines.add("sweep", "tonight", &input, None);
+        fixture.machines.executions.lock().unwrap().get_mut(&arn).unwrap().started_at = T;
+        let sweep = Sweep::begin(SweepRequest::parse(&input.to_string()).unwrap(), &arn, T, "cdkd").unwrap();
+        let row = |stack: &str, after: &[usize], written: u64| {
+            json!({"stack": stack, "region": "us-east-1", "group": 0, "level": after.len(), "after": after,
+                "written": {stack: written}, "forecast": {"resources": 1, "waves": 1, "seconds": 1}})
+        };
+        let chosen = [row("Web", &[], web_when_chosen), row("Shop", &[0], deployed)];
+        let selection =
+            json!({"recordVersion": RECORD_VERSION, "execution": arn, "chosen": chosen, "excluded": [], "warnings": []});
+        fixture.put(&sweep.selection_key(0), &selection);
+        let shop = listed(&fixture).await;
+        assert_eq!((shop.stays_with.as_deref(), shop.goes_at().is_none()), (stays.then_some("Web"), stays));
+        assert_eq!(fixture.call(json!({"action": "stacks"}), json!({})).await.contains("Stays with Web"), stays);
+    }
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_keep_under_another_name_is_shown_and_its_release_does_not_claim_success() {
     let fixture = shop();
     fixture.put("ebb/kept/cdkd/shop.json", &json!(Kept::new(T + DAY, "Ana", "demo", T)));

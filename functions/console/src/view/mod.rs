@@ -3,6 +3,7 @@
 
 mod last_teardown;
 mod leftovers;
+mod notice;
 mod own_resources;
 mod stored;
 mod today;
@@ -16,6 +17,7 @@ use ebb_core::tell::client::{HistoryRun, ListedStack, Next, StackSearch, Stacks,
 use ebb_planner::Announcement;
 use ebb_planner::forecast::Subject;
 pub(crate) use leftovers::forecast_leftovers;
+use notice::{needed_by_spared, still_going};
 pub(crate) use stored::root;
 use stored::{Stored, stack_of};
 pub(crate) use today::Today;
@@ -63,6 +65,10 @@ pub(crate) async fn stacks(site: &Site, dates_for: Option<&[String]>, deps: &Dep
         .notes
         .extend(running.as_ref().err().map(|error| format!("Ebb cannot tell how far the teardowns are: {}", error.message)));
     let running = running.unwrap_or_default();
+    let mut needed = BTreeMap::new();
+    for sweep in announced.as_deref().unwrap_or_default() {
+        needed.extend(needed_by_spared(&sweep.stacks, sweep.until, stored));
+    }
     let mut stacks = Vec::new();
     for (tree, last_teardown) in stored.trees.iter().zip(lasts) {
         let (stack, facts) = (stack_of(tree), tree.facts.as_ref().ok());
@@ -81,6 +87,8 @@ pub(crate) async fn stacks(site: &Site, dates_for: Option<&[String]>, deps: &Dep
             last_modified: facts.and_then(|facts| facts.last_modified),
             status: status(tree, stored),
             is_without_state: stored.without_state.contains(&stack),
+            // The notice of another sweep can outlast the keep.
+            stays_with: needed.remove(&stack).filter(|_| !matches!(next, Next::Announced { .. })),
             next: Some(next),
             deleting: running.iter().find(|teardown| teardown.is_of(&stack)).map(Teardown::deleting),
             last_teardown,
@@ -143,10 +151,12 @@ async fn fates(
     deps: &Deps,
 ) -> Fates {
     let mut timeline = Timeline::new(&stored.objects, None, site, deps);
-    for tree in &stored.trees {
-        let stack = stack_of(tree);
-        if let Some(sweep) = announced.iter().find(|sweep| sweep.deletes(tree) && !is_spared(&stack, stored, sweep.until)) {
-            timeline.announce(Subject { stack, entry: None }, sweep);
+    let mut taken = BTreeSet::new();
+    for sweep in announced {
+        for stack in still_going(sweep, stored) {
+            if taken.insert(stack.clone()) {
+                timeline.announce(Subject { stack, entry: None }, sweep);
+            }
         }
     }
     timeline.follow(schedules, Subjects::Stacks, wanted).await;
@@ -170,12 +180,17 @@ pub(crate) async fn spared_since(
     chosen: &[Chosen],
     site: &Site,
     deps: &Deps,
-) -> Result<BTreeMap<StackRef, &'static str>> {
+) -> Result<BTreeMap<StackRef, String>> {
     let mut spared = BTreeMap::new();
     let Some(until) = sweep.notice_until.filter(|until| *until > deps.services.clock.now() && !sweep.dry_run) else {
         return Ok(spared);
     };
     let stored = Stored::read(site, deps).await?;
+    if !sweep.is_of_leftovers() {
+        for (stack, other) in needed_by_spared(chosen, until, &stored) {
+            spared.insert(stack, format!("stays with {other}"));
+        }
+    }
     for one in chosen {
         let stack = StackRef { stack: one.stack.clone(), region: one.region.clone() };
         let words = match stored.trees.iter().find(|tree| stack_of(tree) == stack) {
@@ -193,12 +208,13 @@ pub(crate) async fn spared_since(
                 (tree.written != one.written && !sweep.is_of_leftovers()).then_some("stays on purpose (deployed again)")
             }
         };
-        spared.extend(words.map(|words| (stack, words)));
+        spared.extend(words.map(|words| (stack, words.to_owned())));
     }
     Ok(spared)
 }
 
-/// The sweeps that wait, without the stacks that were kept, protected, changed or deleted since their announcement.
+/// The sweeps that wait, without the stacks that were kept, protected, changed or deleted since their announcement, and
+/// without those that stay with them.
 pub(crate) async fn still_announced(site: &Site, deps: &Deps) -> Result<Vec<Announcement>> {
     let mut sweeps = announced(site, deps).await?;
     sweeps.retain(|sweep| sweep.until > deps.services.clock.now());
@@ -207,8 +223,7 @@ pub(crate) async fn still_announced(site: &Site, deps: &Deps) -> Result<Vec<Anno
     }
     let stored = Stored::read(site, deps).await?;
     for sweep in &mut sweeps {
-        let going = stored.trees.iter().filter(|tree| sweep.deletes(tree)).map(stack_of);
-        let going = Vec::from_iter(going.filter(|stack| !is_spared(stack, &stored, sweep.until)));
+        let going = still_going(sweep, &stored);
         sweep.stacks.retain(|row| going.iter().any(|stack| stack.stack == row.stack && stack.region == row.region));
     }
     Ok(sweeps)

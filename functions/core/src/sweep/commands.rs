@@ -9,7 +9,7 @@ use super::{Sweep, SweepRequest};
 use crate::base::duration::DAY;
 use crate::request::command::{Ebb, NextCommand, flag, option_flags};
 use crate::teardown::commands::{after, for_others};
-use crate::{Millis, Refusal, RunOutput, RunResult};
+use crate::{Millis, Refusal, RunOutput, RunResult, is_stack_name};
 
 /// Stands for the installation's default prefix where that is not known. No request can name a prefix in this folder.
 const UNNAMED: &str = "ebb/";
@@ -43,12 +43,13 @@ impl Commands {
         Some(Commands { ebb, sweep })
     }
 
-    /// None for a stack that is done, or that the next sweep tries without anyone's help.
+    /// None for a stack that is done, that stays with another, or that the next sweep tries without anyone's help.
     pub fn for_stack(&self, stack: &StackReport) -> Vec<NextCommand> {
         let which = Which { stack: &stack.stack, region: &stack.region, account: &stack.account, location: stack.location };
         let Some(request) = self.request(which).filter(|_| !stack.is_done()) else { return Vec::new() };
         let with_options = |effect, verb| self.ebb.next(effect, verb, option_flags(&request), &request);
         let commands = match stack.result {
+            _ if stack.stays_with.is_some() => [None, None],
             StackEnd::NoResult(NoResult::NotStarted) => [None, None],
             StackEnd::NoResult(NoResult::Blocked) => {
                 [with_options("To tear it down after the stack that blocks it", "destroy"), None]
@@ -84,8 +85,18 @@ impl Commands {
 
     /// The keep outlasts the notice, which ends at `until`.
     pub fn keep(&self, which: Which<'_>, until: Millis) -> Option<String> {
+        self.keep_with(which, &[], until)
+    }
+
+    /// One keep for the stack and for `others` in the same place.
+    pub(crate) fn keep_with(&self, which: Which<'_>, others: &[&str], until: Millis) -> Option<String> {
+        if !others.iter().copied().all(is_stack_name) {
+            return None;
+        }
         let days = until.saturating_sub(self.sweep.timestamp).div_ceil(DAY) + KEEP_DAYS;
-        Some(self.ebb.next("", "keep", flag("--for", Some(format!("{days}d"))), &self.request(which)?)?.command)
+        let mut words: Vec<String> = others.iter().map(|stack| (*stack).to_owned()).collect();
+        words.extend(flag("--for", Some(format!("{days}d"))));
+        Some(self.ebb.next("", "keep", words, &self.request(which)?)?.command)
     }
 
     /// The request for a teardown of the stack, with the sweep's options.
@@ -142,6 +153,7 @@ mod tests {
                 &["ebb destroy S --delete-data --lock-wait 1800 --stack-region r", "ebb unlock S --stack-region r"],
             ),
             (json!({"result": "Blocked"}), &[destroy]),
+            (json!({"result": "Blocked", "staysWith": "Web in r"}), &[]),
             (json!({"result": "NotStarted"}), &[]),
             (json!({"result": "Deleted"}), &[]),
         ] {

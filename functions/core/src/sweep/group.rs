@@ -5,6 +5,7 @@
 //! stacks are deleted, the next step starts that of `Network`. If the teardown of `Api` fails, `Network` is blocked, and the
 //! sweep does not touch it.
 
+mod spared;
 mod wave;
 
 use std::collections::BTreeMap;
@@ -12,6 +13,8 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
+#[doc(hidden)]
+pub use self::spared::staying_with;
 #[doc(hidden)]
 pub use self::wave::Turn;
 use super::payload::StackResult;

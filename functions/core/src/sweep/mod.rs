@@ -12,6 +12,7 @@ pub mod group;
 mod last_deployment;
 pub mod leftovers;
 mod locations;
+mod losses;
 mod lost_data;
 pub mod lost_tags;
 #[doc(hidden)]
@@ -38,6 +39,8 @@ mod testing;
 use std::collections::{BTreeMap, BTreeSet};
 
 pub use group::Group;
+#[doc(hidden)]
+pub use losses::losses;
 pub use lost_data::{Safeguards, lost_data};
 pub use request::SweepRequest;
 pub use select::{Chosen, Selection};

@@ -12,6 +12,7 @@ use crate::base::refusal::Locked;
 use crate::base::text;
 use crate::base::warning::{SortedWarnings, WarningKind, with_kinds};
 use crate::record::Counts;
+use crate::record::leftovers::Tally;
 use crate::{FailState, Refusal, RunError, RunOutput, RunResult};
 
 /// The longest message of a location, and of a result that is too large, in bytes. One payload has all results of a wave.
@@ -241,6 +242,10 @@ pub struct StackResult {
     /// The protections and final snapshots that a dry run has found.
     #[serde(default, skip_serializing_if = "crate::base::json::is_default")]
     pub safeguards: Safeguards,
+    /// What its teardown has left in AWS.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "Tally::is_empty")]
+    pub still_in_aws: Tally,
     /// The first warnings of its teardown.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub warnings: Vec<String>,
@@ -355,6 +360,7 @@ impl StackResult {
             is_locked,
             lost_data,
             safeguards: safeguards.unwrap_or_default(),
+            still_in_aws: output.still_in_aws,
             warnings: warnings.texts,
             kinds_of_warnings: warnings.kinds,
             more_warnings,

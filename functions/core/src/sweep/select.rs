@@ -125,6 +125,10 @@ pub struct Chosen {
     /// The resources whose data is deleted with them, as far as its states tell.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub lost_data: Vec<String>,
+    /// For a sweep with a notice: all of them in words, such as `bucket Uploads`.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub losses: Vec<String>,
     /// What the sweep's `plan` allows for it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub plan: Option<Binding>,
@@ -307,6 +311,7 @@ pub(super) fn settle_links(
             owner: trees[n].owner(),
             deployed_at: trees[n].deployed_at(),
             lost_data: Vec::new(),
+            losses: Vec::new(),
             plan: bindings.get(&n).cloned(),
         }
     });

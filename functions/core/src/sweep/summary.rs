@@ -11,6 +11,7 @@ use super::select::Excluded;
 use super::stuck::StuckLeftover;
 use crate::RunResult;
 use crate::base::fit::{More, fit, limit, shorten_longest};
+use crate::record::leftovers::Tally;
 
 mod location;
 mod outlook;
@@ -102,6 +103,10 @@ pub struct SweepOutput {
     /// The due leftovers that stay although no one has chosen that. They need attention, and do not change the result.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub stuck: Vec<StuckLeftover>,
+    /// What the deleted stacks have left in AWS.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "Tally::is_empty")]
+    pub still_in_aws: Tally,
     /// The most important warnings: what of `select` matches no stack, and those of the teardowns.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub warnings: Vec<String>,
@@ -225,6 +230,7 @@ impl SweepOutput {
             over_max_stacks: sweep.over_max_stacks,
             next_step: Some(words::next_step(sweep, &counts, result, unreadable, plans, &excluded)),
             estimate: sweep.dry_run.then(|| Estimate::of(locations)),
+            still_in_aws: still_in_aws(locations),
             older_than: sweep.age_in_words(),
             accounts_without_bucket,
             unreadable_accounts,
@@ -374,6 +380,8 @@ struct Plans {
     idle: usize,
     /// Of the stacks that count as failed, those whose teardown has refused.
     refusals: usize,
+    /// Of the blocked stacks, those that stay with one that stays on purpose.
+    with_spared: usize,
 }
 
 impl Plans {
@@ -386,7 +394,15 @@ impl Plans {
             matches!(stack.result, StackEnd::Teardown(result) if result.is_refusal()) && !stack.is_done() && !stack.is_spared()
         };
         let refusals = stacks.iter().filter(has_refused).count();
-        Plans { refused: count(Outlook::Refused), partly: count(Outlook::Partly), waiting: count(Outlook::Waits), idle, refusals }
+        let with_spared = stacks.iter().filter(|stack| stack.stays_with.is_some()).count();
+        Plans {
+            refused: count(Outlook::Refused),
+            partly: count(Outlook::Partly),
+            waiting: count(Outlook::Waits),
+            idle,
+            refusals,
+            with_spared,
+        }
     }
 }
 
@@ -432,6 +448,17 @@ fn stuck(sweep: &Sweep, locations: &[LocationOutcome]) -> Vec<StuckLeftover> {
         list.extend(location.read.iter().flat_map(|(selection, _)| &selection.stuck).map(with_account));
     }
     list
+}
+
+fn still_in_aws(locations: &[LocationOutcome]) -> Tally {
+    let mut all = Tally::default();
+    for (_, groups) in locations.iter().filter_map(|location| location.read.as_ref()) {
+        let results = groups.iter().flat_map(|group| &group.stacks).filter_map(|row| row.result.as_ref());
+        for result in results.filter(|result| result.is_gone()) {
+            all.include(&result.still_in_aws);
+        }
+    }
+    all
 }
 
 fn accounts(sweep: &Sweep, locations: &[&LocationOutcome]) -> Vec<String> {

@@ -12,10 +12,12 @@ use crate::teardown::output::NextInput;
 use crate::tell::view::{Outcome, ResultView};
 use crate::{Execution, ExecutionArn, Millis, RunOutput, RunResult, compat};
 
+mod announced_stacks;
 mod announcement;
 mod mail;
 mod one_mail;
 mod owners;
+mod quiet_sweep;
 mod sweep;
 mod teardown;
 

@@ -69,7 +69,7 @@ impl Announcement {
             if sweep.account(n) == account {
                 let selection = bucket.get(&sweep.selection_key(n)).await?.and_then(|object| compat::selection(&object.body));
                 let list = if location.prefix == prefix { &mut stacks } else { &mut unlisted };
-                list.extend(selection.into_iter().flat_map(|selection| selection.chosen));
+                append(list, selection.map(|selection| selection.chosen).unwrap_or_default());
             }
         }
         Ok(Some(Announcement { execution: sweep.execution.clone(), name: sweep.name.clone(), until, stacks, unlisted }))
@@ -87,5 +87,16 @@ impl Announcement {
 
     fn names(&self, stack: &str, region: &str, written: &BTreeMap<String, Option<Millis>>) -> bool {
         self.stacks.iter().any(|row| row.stack == stack && row.region == region && row.written == *written)
+    }
+}
+
+/// Stacks refer to each other by their places in the list, which move when those of another location come before them.
+fn append(list: &mut Vec<Chosen>, chosen: Vec<Chosen>) {
+    let before = list.len();
+    for mut one in chosen {
+        for n in one.after.iter_mut().chain(&mut one.goes_with).chain(&mut one.needed_by).chain(&mut one.follows) {
+            *n += before;
+        }
+        list.push(one);
     }
 }

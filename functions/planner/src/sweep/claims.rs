@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use ebb_core::stays::neighbours::{Tie, fillers, sharers};
 use ebb_core::sweep::select::Forecast;
 use ebb_core::sweep::waiting::{Claim, Prospect, is_picked_in_time};
-use ebb_core::sweep::{BucketLocation, Location, Sweep, Tree, lost_data};
+use ebb_core::sweep::{BucketLocation, Location, Sweep, Tree, losses, lost_data};
 use ebb_core::teardown::effects;
 use ebb_core::{Bucket, Result, Run, RunError, RunResult, StackKey, StackRef, root_of};
 use ebb_store::prefixes::{AllStates, Prefixes};
@@ -41,6 +41,7 @@ pub(super) struct Compared {
 #[derive(Default)]
 pub(super) struct Inside {
     pub(super) lost_data: Vec<String>,
+    pub(super) losses: Vec<String>,
     /// The nested stacks that no parent lists, and that would stay.
     pub(super) strays: Vec<String>,
     /// For each resource that other stacks record, too: all stacks that do.
@@ -97,9 +98,10 @@ impl Candidates<'_> {
             waves: survey.graph.waves(|_| true).len(),
             seconds: usual_seconds(&survey.graph, &run, self.deps).await,
         };
-        let lost_data = lost_data(&run.stack, &effects::of_graph(&run, &survey.graph));
+        let effects = effects::of_graph(&run, &survey.graph);
         let inside = Inside {
-            lost_data,
+            lost_data: lost_data(&run.stack, &effects),
+            losses: if self.sweep.notice_until.is_some() { losses(&run.stack, &survey.graph, &effects) } else { Vec::new() },
             sharers,
             fillers: fillers(&run, &seen),
             strays: survey.remains.stray_stacks.iter().cloned().collect(),

@@ -477,10 +477,7 @@ async fn a_sweep_with_notice_announces_the_chosen_stacks_first() {
     let notice = answer.notice.unwrap();
     assert_eq!((answer.next, notice.until.as_str(), answer.groups.len()), (SweepNext::Announce, "2025-12-07T05:46:40.000Z", 1));
     let text = notice.notification["text"].as_str().unwrap();
-    assert!(
-        text.contains(&format!("  {exporter} in us-east-1")) && text.contains(&format!("  {importer} in us-east-1")),
-        "{text}"
-    );
+    assert!(text.contains(&format!("\n  ebb keep {importer} {exporter} --for ")), "{text}");
 
     // An empty sweep sends no mail.
     let (fixture, ..) = pair(&[]);

@@ -1,5 +1,7 @@
 //! How a chosen stack of a sweep ended.
 
+use std::collections::BTreeSet;
+
 use serde::{Deserialize, Serialize};
 
 use super::location::LocationOutcome;
@@ -7,9 +9,10 @@ use super::outlook::{self, Outlook};
 use crate::base::fit::List;
 use crate::base::refusal::Locked;
 use crate::base::{links, text};
+use crate::record::Counts;
 use crate::sweep::excluded::is_meant_to_stay;
 use crate::sweep::failures::was_in_vain;
-use crate::sweep::group::{Row, Status, place};
+use crate::sweep::group::{Row, Status, place, staying_with};
 use crate::sweep::payload::StackResult;
 use crate::sweep::select::Forecast;
 use crate::sweep::{Chosen, Safeguards, Selection, Sweep};
@@ -55,6 +58,8 @@ pub struct StackReport {
     pub message: Option<String>,
     /// The cause of a refusal.
     pub refusal: Option<Refusal>,
+    /// For `Blocked`: the stack that stays on purpose and needs it, as `Stack in region`. No one has to act then.
+    pub stays_with: Option<String>,
     /// For `LockHeld`: which lock.
     pub locked: Option<Box<Locked>>,
     /// Its run.
@@ -66,6 +71,9 @@ pub struct StackReport {
     /// Whether the result is `LeftoversDeleted`, although each of its leftovers stays.
     #[serde(default, skip_serializing_if = "crate::base::json::is_default")]
     pub is_unchanged: bool,
+    /// Whether its run for leftovers has only removed entries that needed no delete.
+    #[serde(default, skip_serializing_if = "crate::base::json::is_default")]
+    pub has_only_ended_entries: bool,
     /// How many more stacks have ended in the same way, for which the output has no room.
     #[serde(default, skip_serializing_if = "crate::base::json::is_default")]
     pub more_alike: usize,
@@ -155,10 +163,27 @@ impl StackReport {
         self.refusal.is_some_and(is_meant_to_stay)
     }
 
+    pub(crate) fn place(&self) -> String {
+        place(&self.stack, &self.region)
+    }
+
+    /// Whether it stays only because `other` stays on purpose.
+    pub(crate) fn is_staying_with(&self, other: &StackReport) -> bool {
+        self.location == other.location && self.stays_with.as_ref().is_some_and(|with| *with == other.place())
+    }
+
+    /// Why it is not deleted, for people.
+    pub(crate) fn why_left(&self) -> Option<String> {
+        match &self.stays_with {
+            Some(other) => Some(format!("it stays with {other}, which needs it")),
+            None => self.message.clone(),
+        }
+    }
+
     /// The place counts, too, because one command may stand for both.
     fn has_ended_like(&self, other: &StackReport) -> bool {
-        (self.result, self.plan.outlook, &self.message, &self.region, self.location)
-            == (other.result, other.plan.outlook, &other.message, &other.region, other.location)
+        (self.result, self.plan.outlook, &self.message, &self.stays_with, &self.region, self.location)
+            == (other.result, other.plan.outlook, &other.message, &other.stays_with, &other.region, other.location)
     }
 
     pub(crate) fn all(sweep: &Sweep, location: &LocationOutcome) -> Vec<Self> {
@@ -190,17 +215,26 @@ impl StackReport {
         };
         let mut stacks: Vec<StackReport> = selection.chosen.iter().enumerate().map(one).collect();
         outlook::pass_on(&selection.chosen, &mut stacks);
+        let spared: BTreeSet<usize> = (0..stacks.len()).filter(|n| stacks[*n].is_spared()).collect();
+        for (n, by) in staying_with(&selection.chosen, &spared) {
+            if stacks[n].result == StackEnd::NoResult(NoResult::Blocked) {
+                stacks[n].stays_with = Some(stacks[by].place());
+            }
+        }
         stacks
     }
 
     fn of(chosen: &Chosen, row: Option<&Row>, selection: &Selection) -> Self {
         let after = chosen.after.iter().filter_map(|n| selection.chosen.get(*n)).map(|importer| text::display(&importer.stack));
+        let is_unchanged = row.is_some_and(was_in_vain);
+        let ended = row.and_then(|row| row.result.as_ref());
         let stack = StackReport {
             stack: text::display(&chosen.stack),
             region: text::display(&chosen.region),
             account: String::new(),
             location: None,
             refusal: None,
+            stays_with: None,
             locked: None,
             owner: chosen.owner.clone(),
             deployed_at: chosen.deployed_at,
@@ -214,7 +248,8 @@ impl StackReport {
             run_id: None,
             report: None,
             url: None,
-            is_unchanged: row.is_some_and(was_in_vain),
+            is_unchanged,
+            has_only_ended_entries: is_unchanged && ended.is_some_and(|ended| ended.counts == Some(Counts::default())),
             more_alike: 0,
         };
         let without =

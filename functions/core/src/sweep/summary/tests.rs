@@ -382,3 +382,27 @@ fn hostile_names_are_escaped() {
     let json: Value = serde_json::to_value(&report).unwrap();
     assert_eq!(json["recordVersion"], json!(crate::sweep::RECORD_VERSION));
 }
+
+#[test]
+fn what_a_spared_stack_needs_stays_with_it_and_what_a_failed_one_needs_is_blocked() {
+    use crate::Refusal::{DenyStacks, DeployedAgain, Guarded, Kept};
+    let stacks = [stack("Data"), stack("Api").imports(&["Data"]), stack("Web").imports(&["Api"])];
+    for (refusal, is_spared) in [(Kept, true), (DeployedAgain, true), (DenyStacks, true), (Guarded, false)] {
+        let ends = |_: &str| StackResult { refusal: Some(refusal), ..StackResult::of(0, 0, RunResult::Refused, "no") };
+        let output = SweepOutput::of(&sweep(everything(), false), &[swept_by(&stacks, &everything(), ends, false)]);
+        let with = is_spared.then_some("Web in us-east-1");
+        assert_eq!(Vec::from_iter(output.stacks.iter().map(|one| one.stays_with.as_deref())), [None, with, with]);
+        assert_eq!((output.counts.blocked, output.message == "3 stacks: 3 stay on purpose"), (2, is_spared));
+        let view = ResultView::of_sweep(&output, &json!({}), None, Length::Terminal);
+        assert_eq!(view.problems.iter().all(|group| group.title == "Stays on purpose"), is_spared);
+    }
+}
+
+#[test]
+fn a_run_that_has_only_ended_entries_had_nothing_to_delete() {
+    let counts = Some(crate::record::Counts::default());
+    let ends = |_: &str| StackResult { counts, ..StackResult::of(0, 0, RunResult::LeftoversDeleted, "1 already gone") };
+    let output = SweepOutput::of(&sweep(everything(), false), &[swept_by(&[stack("Logs")], &everything(), ends, false)]);
+    let view = ResultView::of_sweep(&output, &json!({"onlyLeftovers": true}), None, Length::Terminal);
+    assert_eq!((view.stacks[0].words, view.problems.len()), ("nothing to delete", 0));
+}

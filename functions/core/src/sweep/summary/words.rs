@@ -55,7 +55,8 @@ fn about_chosen(counts: &Counts, result: RunResult, plans: Plans, unreadable: &[
     let all = count(counts.chosen + counts.excluded, "stack");
     let locations =
         (unreadable.len(), if unreadable.len() == 1 { "location could not be read" } else { "locations could not be read" });
-    let spared = (counts.spared, if counts.spared == 1 { "stays on purpose" } else { "stay on purpose" });
+    let on_purpose = counts.spared + plans.with_spared;
+    let spared = (on_purpose, if on_purpose == 1 { "stays on purpose" } else { "stay on purpose" });
     let is_whole = counts.spared + counts.unchanged == 0;
     let parts = match result {
         RunResult::Deleted if counts.excluded > 0 && is_whole => {
@@ -81,7 +82,7 @@ fn about_chosen(counts: &Counts, result: RunResult, plans: Plans, unreadable: &[
             (plans.refusals, "refused"),
             (counts.failed.saturating_sub(plans.refusals), "failed"),
             spared,
-            (counts.blocked, "blocked by a stack that is not deleted"),
+            (counts.blocked.saturating_sub(plans.with_spared), "blocked by a stack that is not deleted"),
             (counts.waiting, "not started, or without a known result"),
             locations,
         ],

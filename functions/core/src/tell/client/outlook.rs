@@ -49,6 +49,9 @@ impl ListedStack {
             all.push(Statement::new(Some(Tone::Note), "deployment not finished", why));
         }
         all.extend(self.last_teardown.as_ref().filter(|_| !self.is_deleted_in_part()).map(|last| last.statement(when)));
+        if let Some(other) = &self.stays_with {
+            all.push(Statement::new(Some(Tone::Good), format!("stays with {}", text::display(other)), "that stack needs it"));
+        }
         all.extend(self.next.as_ref().and_then(|next| self.of_next(next, when)));
         all
     }
@@ -114,6 +117,9 @@ impl ListedStack {
     fn of_next(&self, next: &Next, when: When<'_>) -> Option<Statement> {
         let says_why = |standing: &Standing| !matches!(standing, Standing::Locked { .. } | Standing::DeletedInPart);
         if matches!(next, Next::Stays { .. }) && self.status.iter().any(says_why) {
+            return None;
+        }
+        if matches!(next, Next::Stays { is_problem: false, .. }) && self.stays_with.is_some() {
             return None;
         }
         // What has failed can fail again. A stop says nothing about the next try.

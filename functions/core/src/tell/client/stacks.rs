@@ -39,6 +39,8 @@ pub struct ListedStack {
     pub is_without_state: bool,
     /// What sweeps and schedules do with it. An app of 0.1.0 does not say.
     pub next: Option<Next>,
+    /// A sweep has announced it, but spares it with this stack, which needs it and stays on purpose.
+    pub stays_with: Option<String>,
     /// The teardown that runs now.
     pub deleting: Option<Deleting>,
     /// The teardown that has failed, as long as that needs a person.

@@ -4,11 +4,12 @@ use std::collections::BTreeSet;
 
 use serde_json::{Value, json};
 
+use super::announced_stacks::{self, Room};
 use super::{DETAIL_VERSION, MAX_SUBJECT, owners};
 use crate::base::page::{count, day_and_time};
 use crate::base::{links, text};
 use crate::request::command::Ebb;
-use crate::sweep::commands::{Commands, Which};
+use crate::sweep::commands::Commands;
 use crate::sweep::leftovers::{self, choice_in_words};
 use crate::sweep::{Chosen, Sweep};
 use crate::{ExecutionArn, Millis};
@@ -38,37 +39,31 @@ pub struct Announced {
     pub chosen: Chosen,
 }
 
-/// How many stacks an announcement names, and how many of these have their command.
-#[derive(Clone, Copy)]
-struct Room {
-    names: usize,
-    commands: usize,
-}
-
-/// The announcement in at most `bytes` of JSON. It leaves out commands first, down to one as an example, and then names.
+/// The announcement in at most `bytes` of JSON. It leaves out commands first, down to one as an example, then lost data, and then
+/// names.
 pub fn announce(bytes: usize, sweep: &Sweep, ebb: &Ebb, until: Millis, stacks: &[Announced]) -> Value {
-    let commands = Commands::new(ebb.clone(), sweep);
-    let keep = |Announced { account, location, chosen, .. }: &Announced| {
-        commands.keep(Which { stack: &chosen.stack, region: &chosen.region, account, location: *location }, until)
-    };
-    let keeps = Vec::from_iter(stacks.iter().map(keep));
-    let mut room = Room { names: stacks.len(), commands: stacks.len() };
+    let mut room = Room { names: stacks.len(), losses: stacks.len(), commands: stacks.len() };
     loop {
-        let announcement = naming(room.names, &keeps[..room.commands], sweep, ebb, until, stacks);
+        let announcement = naming(room, sweep, ebb, until, stacks);
         if room.names == 0 || announcement.to_string().len() <= bytes.min(MAX_BYTES) {
             return announcement;
         }
-        let count = if room.commands > 1 { &mut room.commands } else { &mut room.names };
+        let count = if room.commands > 1 {
+            &mut room.commands
+        } else if room.losses > 0 {
+            &mut room.losses
+        } else {
+            &mut room.names
+        };
         *count -= count.div_ceil(16);
     }
 }
 
-fn naming(first: usize, keeps: &[Option<String>], sweep: &Sweep, ebb: &Ebb, until: Millis, stacks: &[Announced]) -> Value {
+fn naming(room: Room, sweep: &Sweep, ebb: &Ebb, until: Millis, stacks: &[Announced]) -> Value {
     let app = ebb.name.as_str();
     let (when, stacks_in_words) = (day_and_time(until), [leftovers::of(&sweep.options), &count(stacks.len(), "stack")].concat());
     let (execution, dashboard) = (links::execution(&sweep.execution), links::dashboard(&sweep.execution, app));
-    let named = stacks.iter().take(first);
-    let more = stacks.len().saturating_sub(first);
+    let named = stacks.iter().take(room.names);
     let link = |link: &Option<String>| link.clone().unwrap_or_else(|| sweep.execution.clone());
     let age = sweep.age_in_words().map(|age| format!(" (older than {age})")).unwrap_or_default();
     let to_keep = match sweep.is_of_leftovers() {
@@ -87,25 +82,14 @@ fn naming(first: usize, keeps: &[Option<String>], sweep: &Sweep, ebb: &Ebb, unti
         let (some, first) = (count(earlier.count(), "stack"), day_and_time(first));
         format!("Another sweep has announced {some} of this list already, and deletes from {first} UTC. Keep those before their own time.\n\n")
     });
-    let mut mail = format!(
-        "The sweep {} will delete {stacks_in_words}{age} on {when} UTC.\n\n{warning}{to_keep}\n\nDashboard: {}\n\nThe stacks:\n",
-        sweep.name,
-        link(&dashboard)
-    );
-    for (n, Announced { account, chosen, earlier, .. }) in named.clone().enumerate() {
-        let (stack, region) = (text::display(&chosen.stack), text::display(&chosen.region));
-        let owner = owners::in_brackets(chosen.owner.as_ref());
-        let earlier = earlier.map_or_else(String::new, |at| format!("; another sweep deletes it from {} UTC", day_and_time(at)));
-        let resources = count(chosen.forecast.resources, "resource");
-        mail += &format!("  {stack} in {region} of account {account}{owner}: {resources}{earlier}\n");
-        mail.extend(keeps.get(n).into_iter().flatten().map(|keep| format!("    {keep}\n")));
+    let mut mail = format!("The sweep {} will delete {stacks_in_words}{age} on {when} UTC. ", sweep.name);
+    mail += &format!("Act only if something has to stay.\n\n{warning}{to_keep}\n");
+    mail += &announced_stacks::list(stacks, room, &Commands::new(ebb.clone(), sweep), until);
+    mail += "\n";
+    if !sweep.is_of_leftovers() {
+        mail += "\nThis mail names the lost data that the states show. `ebb plan` also asks AWS.\n";
     }
-    if more > 0 {
-        mail += &format!("  and {more} more\n");
-    }
-    if keeps.len() < stacks.len() {
-        mail += "\nThis mail has no room for every command. `ebb list` shows the stacks, and `ebb keep` takes each of them as above.\n";
-    }
+    mail += &format!("\nDashboard: {}\n", link(&dashboard));
     mail += &format!("\nIt chooses {}.\n", choice_in_words(&sweep.options, &sweep.locations));
     mail += &format!(
         "\n{}, stop the execution: {}\n",

@@ -3,20 +3,23 @@
 
 use super::Detail;
 use crate::RunResult;
-use crate::base::page::sentence;
-use crate::tell::view::ProblemGroup;
+use crate::base::page::{Tone, sentence};
+use crate::record::leftovers::Tally;
+use crate::tell::view::{ProblemGroup, ResultView};
 
 /// How many entries of a list a mail has. The report has all of them.
 const MAX_ENTRIES: usize = 20;
 /// How many bytes its problems can take. A mail has to fit twice into the payload of a state machine.
 const MAX_PROBLEMS: usize = 40 * 1024;
+/// The width of a list. A mail program would break its lines without their indentation.
+const WIDTH: usize = 78;
 
 pub(super) struct Mail {
     lines: Vec<String>,
 }
 
 impl Mail {
-    /// Begins with what happened and what to do, and continues with the problems, the warnings and the commands.
+    /// Begins with what happened and whether anyone has to act, and continues with the problems, the warnings and the commands.
     pub(super) fn new(what: &str, detail: &Detail) -> Self {
         let view = &detail.view;
         // To correct a request, a person needs the names of its fields.
@@ -26,13 +29,9 @@ impl Mail {
             }
             _ => (view.message.clone(), view.next_step.clone()),
         };
-        let mut mail = Mail { lines: vec![format!("{what}: {}. {message}", view.title())] };
-        match step {
-            Some(step) => mail.lines.push(format!("\nWhat to do: {step}")),
-            None if !view.commands.is_empty() => {}
-            None if view.warnings.is_empty() => mail.lines.push("\nYou have nothing to do.".to_owned()),
-            None => mail.lines.push("\nNothing has failed, but read the warnings below.".to_owned()),
-        }
+        let verdict = if view.is_plan { String::new() } else { format!("{}\n", verdict(view)) };
+        let mut mail = Mail::beginning(format!("{what}: {}. {verdict}{message}", view.title()));
+        mail.lines.extend(step.map(|step| format!("\nWhat to do: {step}")));
         let mut bytes = 0;
         for line in view.problems.iter().flat_map(lines) {
             bytes += line.len();
@@ -42,11 +41,29 @@ impl Mail {
             }
             mail.lines.push(line);
         }
-        if !view.warnings.is_empty() {
-            mail.lines.push(format!("\nWarnings:\n  {}", view.warnings.join("\n  ")));
-        }
+        mail.warnings(view);
         mail.lines.extend(view.commands.iter().map(|next| format!("\n{}:\n  {}", next.effect, next.command)));
         mail
+    }
+
+    pub(super) fn beginning(line: String) -> Self {
+        Mail { lines: vec![line] }
+    }
+
+    pub(super) fn line(&mut self, line: String) {
+        self.lines.push(line);
+    }
+
+    pub(super) fn warnings(&mut self, view: &ResultView) {
+        if !view.warnings.is_empty() {
+            self.lines.push(format!("\nWarnings:\n  {}", view.warnings.join("\n  ")));
+        }
+    }
+
+    pub(super) fn still_in_aws(&mut self, indent: &str, left: &Tally) {
+        if !left.is_empty() {
+            self.lines.push(filled(indent, &format!("Still in AWS: {}", left.in_aws())));
+        }
     }
 
     /// Adds a title and a line for each entry, but nothing for an empty list. `all` is the number of entries before any were cut.
@@ -92,6 +109,31 @@ impl Mail {
     pub(super) fn end(self) -> String {
         self.lines.join("\n")
     }
+}
+
+/// Whether anyone has to act.
+pub(super) fn verdict(view: &ResultView) -> &'static str {
+    let has_failed = view.outcome.tone() == Tone::Bad || view.problems.iter().any(|group| group.tone == Some(Tone::Bad));
+    let can_continue = view.outcome.tone() != Tone::Good && !view.commands.is_empty();
+    if has_failed || can_continue || view.next_step.is_some() {
+        "Someone has to act."
+    } else if view.warnings.is_empty() {
+        "You have nothing to do."
+    } else {
+        "Nothing has failed, but read the warnings below."
+    }
+}
+
+/// Breaks `text` into lines between its words, never inside one.
+pub(super) fn filled(indent: &str, text: &str) -> String {
+    let mut lines: Vec<String> = Vec::new();
+    for word in text.split_whitespace() {
+        match lines.last_mut() {
+            Some(line) if line.chars().count() + word.chars().count() < WIDTH => line.extend([" ", word]),
+            _ => lines.push(format!("{indent}{word}")),
+        }
+    }
+    lines.join("\n")
 }
 
 /// A command has a line of its own, so that a person can copy it.

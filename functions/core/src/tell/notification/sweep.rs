@@ -4,13 +4,14 @@ use serde::Serialize;
 use serde_json::Value;
 
 use super::mail::Mail;
-use super::{Detail, Finished, Known, Notification, Subject, interrupted, output, owners, request, subject};
+use super::{Detail, Finished, Known, Notification, Subject, interrupted, output, owners, quiet_sweep, request, subject};
+use crate::base::page::count;
 use crate::base::text;
 use crate::request::command::Ebb;
 use crate::sweep::commands::Commands;
 use crate::sweep::summary::{Counts, LocationReport, SweepOutput};
 use crate::tell::view::{Length, ResultView, StackLine};
-use crate::{RunOutput, RunResult, run_id};
+use crate::{RunOutput, RunResult, WarningKind, run_id};
 
 /// The next step after a sweep that did not finish.
 const START_AGAIN: &str = "wait until its teardowns have ended, then start the sweep again with the same input";
@@ -76,7 +77,9 @@ pub(super) fn notification(finished: &Finished, ebb: &Ebb, input: &Value, known:
     let detail = SweepDetail { sweep_id, name, counts, locations, owners, accounts_without_bucket, unreadable_accounts };
     let end = RunOutput { next_step, crash, ..RunOutput::new(result, message) };
     let commands = Commands::of_input(ebb.clone(), &finished.input, &finished.execution, finished.started_at);
-    let view = ResultView::of_sweep(&output, request(input), commands.as_ref(), Length::Mail);
+    drop_notes(&mut output);
+    let mut view = ResultView::of_sweep(&output, request(input), commands.as_ref(), Length::Mail);
+    count_once(&mut view, counts.chosen);
     let detail = Detail::new(finished, &ebb.name, end, only_report, Subject::Sweep(detail), view);
     Notification {
         detail_type: "Ebb Sweep Ended",
@@ -88,12 +91,36 @@ pub(super) fn notification(finished: &Finished, ebb: &Ebb, input: &Value, known:
     }
 }
 
+/// Retained names matter to whoever decides about a plan. After the sweep, only its report has them.
+fn drop_notes(output: &mut SweepOutput) {
+    if output.dry_run || output.warning_groups.is_empty() {
+        return;
+    }
+    output.warning_groups.retain(|group| group.kind != WarningKind::RetainedNames);
+    // Without any group, the view would show the same warnings ungrouped.
+    output.warnings.clear();
+    output.more.remove("warnings");
+}
+
+/// Takes the number of chosen stacks out of the message if the headline has it.
+fn count_once(view: &mut ResultView, chosen: usize) {
+    let chosen = count(chosen, "stack");
+    if view.headline.contains(&format!(" of {chosen}")) {
+        view.message =
+            view.message.replacen(&format!("The leftovers of {chosen}: "), "", 1).replacen(&format!("{chosen}: "), "", 1);
+    }
+}
+
 fn mail(what: &str, detail: &Detail, output: &SweepOutput) -> String {
     let more = |name: &str| output.more.get(name).copied().unwrap_or(0);
     let (unread, read): (Vec<&LocationReport>, Vec<&LocationReport>) =
         output.locations.iter().partition(|location| location.error.is_some());
-    let mut mail = Mail::new(what, detail);
-    mail.list("Stacks", &detail.view.stacks, output.stacks.len() + more("stacks"), stack_line);
+    let is_quiet = quiet_sweep::is_quiet(&detail.view);
+    let mut mail = if is_quiet { quiet_sweep::mail(what, &detail.view, output) } else { Mail::new(what, detail) };
+    if !is_quiet {
+        mail.list("Stacks", &detail.view.stacks, output.stacks.len() + more("stacks"), stack_line);
+        mail.still_in_aws("", &output.still_in_aws);
+    }
     mail.all("Nothing to do, because they have no state bucket of cdkd", &output.accounts_without_bucket);
     let unread_more = output.unreadable.saturating_sub(unread.len());
     let reports: Vec<&LocationReport> = read.into_iter().filter(|location| location.report.is_some()).collect();
@@ -106,6 +133,9 @@ fn mail(what: &str, detail: &Detail, output: &SweepOutput) -> String {
     mail.gap();
     mail.links(detail);
     mail.fact("Sweep", output.sweep_id.as_ref());
+    if is_quiet && let Some(age) = &output.older_than {
+        mail.line(format!("It takes only what is older than {age}."));
+    }
     mail.end()
 }
 

@@ -7,6 +7,7 @@ use super::mail::Mail;
 use super::{Detail, Finished, Known, Notification, Subject, interrupted, output, owners, request, subject};
 use crate::base::fit::More;
 use crate::record::Counts;
+use crate::record::leftovers::Tally;
 use crate::request::command::Ebb;
 use crate::teardown::commands::for_others;
 use crate::teardown::output::LeftResource;
@@ -65,11 +66,12 @@ pub(super) fn notification(finished: &Finished, ebb: &Ebb, input: &Value, known:
     };
     let report = output.report.as_ref().and_then(|report| report.url.clone());
     let attributes = owners::attributes(&output.owner);
+    let left = output.still_in_aws.clone();
     let detail = Detail::new(finished, &ebb.name, output, report, Subject::Teardown(detail), view);
     Notification {
         detail_type: "Ebb Teardown Ended",
         subject: subject(&what, &detail),
-        text: mail(&what, &detail, known),
+        text: mail(&what, &detail, &left, known),
         detail,
         attributes,
         skips_mail: false,
@@ -91,10 +93,11 @@ fn repeatable(finished: &Finished, ebb: &Ebb, input: &Value, output: &RunOutput)
     }
 }
 
-fn mail(what: &str, detail: &Detail, known: &Known) -> String {
+fn mail(what: &str, detail: &Detail, left: &Tally, known: &Known) -> String {
     let mut mail = Mail::new(what, detail);
     if let Subject::Teardown(teardown) = &detail.subject {
         mail.gap();
+        mail.still_in_aws("", left);
         mail.fact("Report", detail.links.report.as_ref().or(teardown.report.as_ref().and_then(|report| report.html.as_ref())));
         mail.fact("Report, in a few minutes", known.coming_report.as_ref());
         mail.links(detail);

@@ -35,10 +35,11 @@ fn detail(finished: &Finished) -> Value {
 }
 
 #[test]
-fn the_mail_of_a_teardown_has_its_warnings() {
-    let output = json!({"result": "Deleted", "warnings": ["the next deployment will fail"]}).to_string();
+fn the_mail_of_a_teardown_has_its_warnings_and_what_is_still_in_aws() {
+    let output =
+        json!({"result": "Deleted", "warnings": ["the next deployment will fail"], "stillInAws": {"table": 1}}).to_string();
     let mail = notify(&Finished { output: Some(output), ..finished("teardown", "SUCCEEDED", request()) }).text;
-    assert!(mail.contains("\nWarnings:\n  The next deployment will fail.\n"), "{mail}");
+    assert!(mail.contains("\nWarnings:\n  The next deployment will fail.\n\nStill in AWS: 1 table\n"), "{mail}");
 }
 
 /// Other programs rely on these members. A change here needs a new version of the detail.
@@ -65,7 +66,7 @@ fn a_clean_teardown_is_reported_with_its_counts_and_links() {
     assert_eq!(
         notification.text,
         format!(
-            "OrdersApi in us-west-2: Deleted. 4 resources deleted.\n\nYou have nothing to do.\n\nReport: https://page\nDashboard: {DASHBOARD}\n\
+            "OrdersApi in us-west-2: Deleted. You have nothing to do.\n4 resources deleted.\n\nReport: https://page\nDashboard: {DASHBOARD}\n\
              Execution: {CONSOLE}/states/home?region=us-east-1#/v2/executions/details/{TEARDOWN}\nAccount: 210987654321\nRun: r-1"
         )
     );
@@ -83,7 +84,7 @@ fn a_partial_teardown_names_what_is_left() {
     let Notification { subject, text, .. } = notify(&ended);
     assert_eq!(subject, "ebb: OrdersApi in us-west-2: 7 of 9 resources are left");
     assert!(
-        text.starts_with("OrdersApi in us-west-2: 7 of 9 resources are left. 2 of 9 resources deleted; ")
+        text.starts_with("OrdersApi in us-west-2: 7 of 9 resources are left. Someone has to act.\n2 of 9 resources deleted; ")
             && text.contains(".\n\nWhat to do: Fix it.\n"),
         "{text}"
     );
@@ -247,7 +248,7 @@ fn a_mail_about_a_sweep_begins_with_the_problems() {
     assert_eq!(
         notification.text,
         format!(
-            "sweep old: 2 of 3 stacks are left. 3 stacks: 1 deleted, 2 failed.\n\nWhat to do: Fix it.\n\n\
+            "sweep old: 2 of 3 stacks are left. Someone has to act.\n1 deleted, 2 failed.\n\nWhat to do: Fix it.\n\n\
              Could not be read\n  account 210987654321, regions eu-west-1 us-east-1, bucket theirs\n    sts:AssumeRole (AccessDenied).\n\n\
              Refused\n  Web of account 123456789012\n    Held by jo.\n\n\
              Not started\n  Late of account 123456789012\n    Start it again.\n\n\
@@ -328,11 +329,12 @@ fn an_announcement_names_the_stacks_and_says_how_to_keep_them() {
     assert_eq!(
         one["text"],
         format!(
-            "The sweep old will delete 1 stack on Fri, 18 Dec 2026 at 13:31 UTC.\n\n\
+            "The sweep old will delete 1 stack on Fri, 18 Dec 2026 at 13:31 UTC. Act only if something has to stay.\n\n\
              To keep a stack, run its command below or press Keep in the dashboard before Fri, 18 Dec 2026 at 13:31 UTC, or deploy a \
              change of it. A deployment that changes nothing does not count.\n\n\
+             In us-east-1, account 123456789012:\n\nWeb\n\n\
+             This mail names the lost data that the states show. `ebb plan` also asks AWS.\n\n\
              Dashboard: {DASHBOARD}\n\n\
-             The stacks:\n  Web in us-east-1 of account 123456789012: 1 resource\n\n\
              It chooses all stacks.\n\n\
              To cancel the sweep, stop the execution: {CONSOLE}/states/home?region=us-east-1#/v2/executions/details/{execution}\n  \
              ebb stop x --region us-east-1\n"
@@ -341,7 +343,7 @@ fn an_announcement_names_the_stacks_and_says_how_to_keep_them() {
     let (_, theirs) = chosen("Web".into());
     let other = announcement(&sweep, "ebb", until, &[chosen("Web".into()), ("210987654321".to_owned(), theirs)]);
     let hint = " The dashboard lists only the stacks of account 123456789012.\n";
-    let keep = "1 resource\n    ebb keep Web --for 8d --stack-region us-east-1 --state-prefix cdkd --region us-east-1\n";
+    let keep = "\nWeb\n  ebb keep Web --for 8d --stack-region us-east-1 --state-prefix cdkd --region us-east-1\n";
     assert!(other["text"].as_str().unwrap().contains(keep), "{other}");
     assert!(other["text"].as_str().unwrap().contains(hint), "{other}");
     let detail = &one["detail"];
@@ -350,9 +352,9 @@ fn an_announcement_names_the_stacks_and_says_how_to_keep_them() {
     assert_eq!(announcement(&sweep, "ebb", until, &many)["detail"]["stacks"][499]["stack"], "S499");
     let cut = announcement_within(20_000, &sweep, "ebb", until, &many);
     let named = cut["detail"]["stacks"].as_array().unwrap().len();
-    assert!(cut["text"].as_str().unwrap().contains(&format!("  and {} more\n", 500 - named)));
+    assert!(cut["text"].as_str().unwrap().contains(&format!("\nand {} more\n", 500 - named)));
     let text = cut["text"].as_str().unwrap();
-    let keeps = Vec::from_iter(text.lines().filter(|line| line.starts_with("    ebb keep")));
+    let keeps = Vec::from_iter(text.lines().filter(|line| line.starts_with("  ebb keep")));
     assert!(
         keeps.len() == 1 && keeps[0].ends_with(" --region us-east-1") && text.contains("no room for every command"),
         "{text}"
@@ -387,4 +389,78 @@ fn the_mail_of_a_sweep_has_the_commands_for_a_leftover_that_needs_attention() {
     ] {
         assert!(mail.text.contains(line), "{line}: {}", mail.text);
     }
+}
+
+#[test]
+fn a_notice_has_the_lost_data_and_one_keep_for_the_stacks_of_a_region_that_use_each_other() {
+    let request = json!({"noticeHours": 24, "request": {"name": "old", "confirm": "old", "select": {"names": ["*"]}}});
+    let execution = "arn:aws:states:us-east-1:123456789012:execution:ebb-sweep:x";
+    let sweep = Sweep::begin(SweepRequest::parse(&request.to_string()).unwrap(), execution, 1_797_514_260_000, "cdkd").unwrap();
+    let chosen = |stack: &str, region: &str, after: &[usize], losses: &[&str]| {
+        let row = json!({"stack": stack, "region": region, "group": 0, "level": 0, "after": after, "written": {}, "owner": "jo",
+            "losses": losses, "forecast": {"resources": 1, "waves": 1, "seconds": 1}});
+        ("123456789012".to_owned(), serde_json::from_value(row).unwrap())
+    };
+    let stacks = [
+        chosen("Web", "us-east-1", &[], &["bucket Site"]),
+        chosen("Alone", "us-east-1", &[], &[]),
+        chosen("Data", "us-east-1", &[0], &["secret Session"]),
+        chosen("Cert", "us-west-2", &[0], &[]),
+    ];
+    let sent = announcement(&sweep, "ebb", sweep.notice_until.unwrap(), &stacks);
+    for block in [
+        "\nWeb, Data (jo)\n  Lost for good: bucket Site, secret Session\n  ebb keep Web Data --for 8d --stack-region us-east-1 ",
+        "\nAlone (jo)\n  ebb keep Alone --for 8d ",
+        "\nIn us-west-2, account 123456789012:\n\nCert (jo)\n  ebb keep Cert --for 8d --stack-region us-west-2 ",
+    ] {
+        assert!(sent["text"].as_str().unwrap().contains(block), "{block}: {sent}");
+    }
+}
+
+/// A sweep has deleted one preview. Someone has kept the first stack of another.
+fn night_with_a_keep(warning: &str) -> Value {
+    let row = |stack: &str, owner: &str, result: &str| json!({"stack": stack, "region": "us-east-1", "account": "123456789012", "owner": owner, "result": result});
+    let mut kept = row("Preview-103-Web", "checkout", "Refused");
+    kept["refusal"] = "Kept".into();
+    kept["message"] = "Kept: Preview-103-Web is kept until Tue, 5 Jan 2027 at 03:42 UTC. root gave the reason: demo".into();
+    let mut stacks = vec![kept];
+    for name in ["Preview-103-Api", "Preview-103-Data"] {
+        let mut needed = row(name, "checkout", "Blocked");
+        needed["staysWith"] = "Preview-103-Web in us-east-1".into();
+        stacks.push(needed);
+    }
+    stacks.extend(["Preview-102-Web", "Preview-102-Api", "Preview-102-Data"].map(|name| row(name, "search", "Deleted")));
+    json!({"result": "Deleted", "counts": {"chosen": 6, "deleted": 3, "spared": 1, "blocked": 2}, "stacks": stacks,
+        "stillInAws": {"table": 1, "bucket": 1, "log group": 6},
+        "warnings": ["beware"], "warningGroups": [{"kind": warning, "text": "beware", "stacks": [], "count": 0}]})
+}
+
+#[test]
+fn a_night_without_a_problem_has_a_short_mail_without_commands_or_notes() {
+    let sent = of_sweep(&night_with_a_keep("RetainedNames"));
+    let expected = [
+        "The sweep old deleted 3 stacks, and 3 are kept. You have nothing to do.",
+        "",
+        "Deleted (us-east-1, account 123456789012)",
+        "  Preview-102-Web, Preview-102-Api, Preview-102-Data (search)",
+        "  Still in AWS: 1 bucket, 1 table, up to 6 log groups",
+        "",
+        "Stays on purpose",
+        "  Preview-103-Web (checkout)",
+        "    Kept: Preview-103-Web is kept until Tue, 5 Jan 2027 at 03:42 UTC. root",
+        "    gave the reason: demo.",
+        "    It needs Preview-103-Api and Preview-103-Data, which stay with it.",
+    ];
+    assert_eq!(sent.text.split_once("\n\nDashboard: ").unwrap().0, expected.join("\n"));
+    assert_eq!(sent.subject, "ebb: sweep old: deleted 3 of 6 stacks");
+}
+
+#[test]
+fn another_warning_or_a_stack_that_something_else_blocks_is_in_the_first_line() {
+    let warned = of_sweep(&night_with_a_keep("LostData")).text;
+    assert!(warned.contains("kept. Nothing has failed, but read the warnings below.\n\nWarnings:\n  Beware.\n"), "{warned}");
+    let mut night = night_with_a_keep("RetainedNames");
+    night["stacks"][2]["staysWith"] = Value::Null;
+    let blocked = of_sweep(&night).text;
+    assert!(blocked.starts_with("sweep old: Deleted 3 of 6 stacks. Someone has to act.\n"), "{blocked}");
 }

@@ -25,7 +25,8 @@ impl ResultView {
         let (outcome, is_plan) = (Outcome::of_sweep(output, request), output.result == RunResult::DryRun);
         let line = |stack: &StackReport| {
             let outcome = Outcome::of_stack(stack, request);
-            StackLine { outcome, words: outcome.words(is_plan), stack: stack.clone() }
+            let words = if stack.stays_with.is_some() { "stays with a stack that needs it" } else { outcome.words(is_plan) };
+            StackLine { outcome, words, stack: stack.clone() }
         };
         let stacks: Vec<StackLine> = output.stacks.iter().map(line).collect();
         let is_done = output.result.succeeds() && !is_plan && output.counts.stuck == 0;
@@ -129,7 +130,12 @@ impl Problems<'_> {
         problems.extend(output.stuck.iter().map(|left| self.stuck(left)));
         let has_cause =
             |line: &&StackLine| line.outcome.tone() != Tone::Good && (!line.stack.is_done() || line.stack.message.is_some());
-        problems.extend(stacks.iter().filter(has_cause).map(|line| self.not_deleted(line)));
+        for line in stacks.iter().filter(has_cause) {
+            // The stack with which it stays tells of it.
+            if !output.stacks.iter().any(|other| line.stack.is_staying_with(other)) {
+                problems.push(self.not_deleted(line));
+            }
+        }
         problems.sort_by_key(|problem| (problem.tone != Some(Tone::Bad), problem.tone.is_none()));
 
         let mut groups = group(&effects.concat(), Length::Whole);
@@ -158,11 +164,29 @@ impl Problems<'_> {
     fn not_deleted(&self, StackLine { outcome, words, stack }: &StackLine) -> Problem {
         let commands = self.commands.filter(|_| *outcome != Outcome::StaysOnPurpose);
         Problem {
-            details: stack.message.iter().map(|message| said(message)).collect(),
+            details: stack.why_left().iter().map(|why| said(why)).chain(self.needed_by(stack)).collect(),
             commands: commands.map(|commands| commands.for_stack(stack)).unwrap_or_default(),
             more_alike: stack.more_alike,
             ..self.about(stack, words, Some(outcome.tone()))
         }
+    }
+
+    /// Names the stacks that stay with `spared`.
+    fn needed_by(&self, spared: &StackReport) -> Option<String> {
+        let mut names = Vec::new();
+        let mut unnamed = 0;
+        for stack in self.output.stacks.iter().filter(|stack| stack.is_staying_with(spared)) {
+            names.push(format!("{}{}", stack.stack, self.places.of(&stack.region, "")));
+            unnamed += stack.more_alike;
+        }
+        if unnamed > 0 {
+            names.push(format!("{unnamed} more"));
+        }
+        let last = names.pop()?;
+        if names.is_empty() {
+            return Some(format!("It needs {last}, which stays with it."));
+        }
+        Some(format!("It needs {} and {last}, which stay with it.", names.join(", ")))
     }
 
     fn excluded(&self, stack: &Excluded) -> Problem {

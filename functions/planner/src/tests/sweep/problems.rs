@@ -116,7 +116,7 @@ fn assert_green(night: &Night, result: &str) {
     assert_eq!(night.event["counts"]["problems"], 0);
     let has_warnings = night.mail.contains("\nWarnings:");
     let step = if has_warnings { "Nothing has failed, but read the warnings below." } else { "You have nothing to do." };
-    assert!(night.mail.lines().nth(2) == Some(step) && !night.mail.contains("attention"), "{}", night.mail);
+    assert!(night.mail.lines().next().unwrap().ends_with(step) && !night.mail.contains("attention"), "{}", night.mail);
 }
 
 #[tokio::test(start_paused = true)]

@@ -6,7 +6,6 @@ use super::{Attention, HistoryRun, LeftStack, RunKind, StackAt, StartedBy, Sweep
 use crate::base::page::count;
 use crate::base::text;
 use crate::request::{DASHBOARD_PREFIX, NameInSweep, PLAN_PREFIX, is_name_of_command};
-use crate::sweep::excluded::is_meant_to_stay;
 use crate::sweep::select::Excluded;
 use crate::sweep::summary::{StackReport, SweepOutput};
 use crate::sweep::{Location, Sweep, SweepRequest};
@@ -166,9 +165,9 @@ impl HistoryRun {
         };
         let chosen = |stack: &StackReport| LeftStack {
             owner: stack.owner.clone(),
-            message: stack.message.clone(),
+            message: stack.why_left(),
             run_id: stack.run_id.clone(),
-            attention: if stack.refusal.is_some_and(is_meant_to_stay) { Attention::Spared } else { Attention::Open },
+            attention: if stack.is_spared() || stack.stays_with.is_some() { Attention::Spared } else { Attention::Open },
             entry: Some(SweepEntry::Chosen(Box::new(stack.clone()))),
             ..left(&stack.stack, &stack.region, Some(&stack.account), stack.location, stack.result.to_string())
         };

@@ -1,0 +1,99 @@
+//! The mail of a sweep after which no one has to act, down to its links.
+
+use std::collections::BTreeMap;
+
+use super::mail::{Mail, filled, verdict};
+use crate::Refusal;
+use crate::base::page::{Tone, count};
+use crate::base::text;
+use crate::sweep::select::Excluded;
+use crate::sweep::summary::SweepOutput;
+use crate::tell::view::{Outcome, ResultView};
+
+/// How many of the stacks that were not chosen are named.
+const MAX_NAMES: usize = 3;
+
+pub(super) fn is_quiet(view: &ResultView) -> bool {
+    !view.is_plan && view.next_step.is_none() && view.problems.iter().all(|group| group.tone != Some(Tone::Bad))
+}
+
+pub(super) fn mail(what: &str, view: &ResultView, output: &SweepOutput) -> Mail {
+    let mut mail = Mail::beginning(format!("The {what} {}. {}", deeds(view, output), verdict(view)));
+    mail.warnings(view);
+    deleted(&mut mail, view, output);
+    // The groups without a tone are about stacks that were not chosen, and would be the same every night.
+    for group in view.problems.iter().filter(|group| group.tone.is_some()) {
+        mail.gap();
+        mail.line(group.title.clone());
+        for entry in &group.entries {
+            mail.line(filled("  ", &format!("{}{}", entry.stacks, entry.text)));
+            for detail in &entry.details {
+                mail.line(filled("    ", detail));
+            }
+        }
+    }
+    let spared = output.excluded.iter().filter(|one| one.is_notable() && !one.waits());
+    not_chosen(&mut mail, "Not chosen, on purpose", spared);
+    not_chosen(&mut mail, "Staying with a stack that needs them", output.excluded.iter().filter(|one| one.waits()));
+    mail
+}
+
+/// `deleted 3 stacks, and 3 are kept`.
+fn deeds(view: &ResultView, output: &SweepOutput) -> String {
+    let counts = &output.counts;
+    let deleted = match counts.deleted {
+        0 => "deleted nothing".to_owned(),
+        n if view.outcome == Outcome::LeftoversDeleted => format!("deleted leftovers of {}", count(n, "stack")),
+        n => format!("deleted {}", count(n, "stack")),
+    };
+    let staying = counts.spared + counts.blocked;
+    let kept = output.stacks.iter().filter(|stack| stack.refusal == Some(Refusal::Kept)).count();
+    let stay = match (staying, kept == counts.spared) {
+        (0, _) => return deleted,
+        (1, true) => "is kept",
+        (_, true) => "are kept",
+        (1, false) => "stays on purpose",
+        (_, false) => "stay on purpose",
+    };
+    let staying = if counts.deleted == 0 { count(staying, "stack") } else { staying.to_string() };
+    format!("{deleted}, and {staying} {stay}")
+}
+
+/// The stacks of one owner share a line.
+fn deleted(mail: &mut Mail, view: &ResultView, output: &SweepOutput) {
+    type ByOwner<'a> = BTreeMap<Option<&'a str>, Vec<&'a str>>;
+    let mut lists: BTreeMap<String, ByOwner<'_>> = BTreeMap::new();
+    for line in &view.stacks {
+        let title = match line.outcome {
+            Outcome::Deleted => "Deleted",
+            Outcome::LeftoversDeleted => "Leftovers deleted",
+            Outcome::NothingToDelete => "Nothing to delete",
+            _ => continue,
+        };
+        let stack = &line.stack;
+        let heading = format!("{title} ({}, account {})", stack.region, stack.account);
+        lists.entry(heading).or_default().entry(stack.owner.as_deref()).or_default().push(&stack.stack);
+    }
+    for (heading, by_owner) in &lists {
+        mail.gap();
+        mail.line(heading.clone());
+        for (owner, stacks) in by_owner {
+            let owner = owner.map(|owner| format!(" ({owner})")).unwrap_or_default();
+            mail.line(filled("  ", &format!("{}{owner}", stacks.join(", "))));
+        }
+    }
+    // What follows is about all places together.
+    let indent = if lists.len() == 1 { "  " } else { "" };
+    if let Some(more) = output.more.get("stacks") {
+        mail.line(format!("{indent}The report lists {}.", count(*more, "more stack")));
+    }
+    mail.still_in_aws(indent, &output.still_in_aws);
+}
+
+fn not_chosen<'a>(mail: &mut Mail, title: &str, stacks: impl Iterator<Item = &'a Excluded>) {
+    let names: Vec<String> = stacks.map(|one| one.stack.clone()).collect();
+    if !names.is_empty() {
+        mail.gap();
+        mail.line(filled("", &format!("{title}: {}", text::first(&names, MAX_NAMES, ", "))));
+    }
+}
