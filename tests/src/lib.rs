@@ -3,3 +3,4 @@
 pub mod bench;
 pub mod model;
 pub mod sim;
+pub mod team;

@@ -1,8 +1,8 @@
 //! Sweeps many accounts with the real state machines and functions, in virtual time, and compares what that takes with the limits
 //! of AWS. No due stack reads from another: each is then a group of its own, which takes the most events.
 
-mod app;
-mod organization;
+pub(crate) mod app;
+pub(crate) mod organization;
 
 use std::error::Error;
 

@@ -24,14 +24,15 @@ use crate::sim::machine::{Fault, Host, Runner, START, START_AND_WAIT};
 
 const TOPIC: &str = "arn:aws:sns:us-east-1:123456789012:ebb-results";
 
-pub(super) struct App {
+pub(crate) struct App {
     pub(super) organization: Arc<Organization>,
-    guardrails: Guardrails,
+    pub(crate) guardrails: Guardrails,
     /// These two send mails, which the simulation's machines do not.
     sweep: Machine,
     notify: Machine,
     executions: Mutex<HashMap<String, Counted>>,
     most: Mutex<Swept>,
+    mails: Mutex<Vec<String>>,
 }
 
 struct Counted {
@@ -40,7 +41,7 @@ struct Counted {
 }
 
 impl App {
-    pub(super) fn new(organization: Arc<Organization>) -> Result<Arc<App>, Box<dyn Error>> {
+    pub(crate) fn new(organization: Arc<Organization>) -> Result<Arc<App>, Box<dyn Error>> {
         let machine = |definition: &str| {
             let values = [("${ResultTopicArn}", TOPIC), ("${EventBusName}", "ebb"), ("${SweepMails}", "one")];
             asl::read(&values.into_iter().fold(definition.to_owned(), |text, (name, value)| text.replace(name, value)))
@@ -55,11 +56,12 @@ impl App {
             notify: machine(include_str!("../../../../infra/notify.asl.json"))?,
             executions: Mutex::default(),
             most: Mutex::default(),
+            mails: Mutex::default(),
         }))
     }
 
     /// Runs a sweep, and waits for the keepers and notifications that outlast it.
-    pub(super) async fn sweep(self: &Arc<Self>, input: Value) -> Swept {
+    pub(crate) async fn sweep(self: &Arc<Self>, input: Value) -> Swept {
         let (_, ended) = self.start("sweep", Some("nightly"), input);
         let result = match ended.await {
             Ok(Ok(output)) => output["result"].as_str().unwrap_or_default().to_owned(),
@@ -78,7 +80,12 @@ impl App {
         Swept { result, history_events, requests: self.organization.requests(), ..held(&self.most).clone() }
     }
 
-    fn start(self: &Arc<Self>, machine: &str, name: Option<&str>, input: Value) -> (String, JoinHandle<Result<Value, Fault>>) {
+    pub(crate) fn start(
+        self: &Arc<Self>,
+        machine: &str,
+        name: Option<&str>,
+        input: Value,
+    ) -> (String, JoinHandle<Result<Value, Fault>>) {
         let mut executions = held(&self.executions);
         let name = name.map_or_else(|| executions.len().to_string(), str::to_owned);
         let arn = format!("arn:aws:states:us-east-1:123456789012:execution:ebb-{machine}:{name}");
@@ -124,10 +131,27 @@ impl App {
         *figure = value.max(*figure);
     }
 
-    async fn function(self: &Arc<Self>, name: &str, payload: Value) -> Result<Value, Failure> {
-        let (clock, compatibility) = (self.organization.clock.clone(), Compatibility::Current);
+    /// The texts of the mails since the last call of this function.
+    pub(crate) fn mails(&self) -> Vec<String> {
+        std::mem::take(&mut *held(&self.mails))
+    }
+
+    /// What a new container has.
+    pub(crate) fn services(self: &Arc<Self>) -> Services {
+        let clock = self.organization.clock.clone();
         let accounts = Arc::new(Sessions::new(self.organization.clone()));
-        let services = Services { clock: clock.clone(), executions: self.clone(), accounts, compatibility, defaults: None };
+        Services {
+            clock,
+            executions: self.clone(),
+            accounts,
+            compatibility: Compatibility::Current,
+            defaults: self.organization.defaults.clone(),
+        }
+    }
+
+    async fn function(self: &Arc<Self>, name: &str, payload: Value) -> Result<Value, Failure> {
+        let services = self.services();
+        let (clock, compatibility) = (self.organization.clock.clone(), services.compatibility);
         let (guardrails, began) = (self.guardrails.clone(), clock.now());
         let answer = match name {
             "planner" => ebb_planner::handle(read(payload)?, &ebb_planner::Deps::new(services, guardrails)).await,
@@ -211,6 +235,7 @@ impl Host for Running {
             }
             "arn:aws:states:::sns:publish" => {
                 app.note(|most| &mut most.mail_bytes, parameters.to_string().len());
+                held(&app.mails).extend(parameters["Message"].as_str().map(str::to_owned));
                 Ok(json!({}))
             }
             function => app.function(function, parameters).await.map_err(|failure| Fault::error(&failure.name, failure.message)),

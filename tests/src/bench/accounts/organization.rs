@@ -6,8 +6,9 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use async_trait::async_trait;
+use ebb_core::request::command::Defaults;
 use ebb_core::{Accounts, Bucket, Caller, Clock, Millis, Result, RunResult, StateBucket, Target, account_of_role};
-use ebb_testing::{FaultyBucket, MemoryBucket, VirtualClock};
+use ebb_testing::{ACCOUNT, FaultyBucket, MemoryBucket, VirtualClock};
 use serde_json::{Value, json};
 
 use crate::bench::latency::{CALL, S3_REQUEST};
@@ -24,10 +25,12 @@ pub(super) enum Roles {
     Refuse,
 }
 
-pub(super) struct Organization {
+pub(crate) struct Organization {
     pub(super) clock: Arc<VirtualClock>,
     buckets: BTreeMap<String, Arc<FaultyBucket<RequestCounter>>>,
     roles: Roles,
+    /// Without them, the commands in mails have their greatest length.
+    pub(super) defaults: Option<Defaults>,
     /// The requests that no bucket counts.
     calls: AtomicUsize,
 }
@@ -45,7 +48,15 @@ impl Organization {
             (id, Arc::new(FaultyBucket { memory, rules: RequestCounter::taking(S3_REQUEST) }))
         };
         let buckets = (0..accounts).map(account).collect();
-        Arc::new(Organization { clock, buckets, roles, calls: AtomicUsize::new(0) })
+        Arc::new(Organization { clock, buckets, roles, defaults: None, calls: AtomicUsize::new(0) })
+    }
+
+    /// Only the account of the installation, with this bucket.
+    pub(crate) fn at_home(memory: MemoryBucket, clock: Arc<VirtualClock>) -> Arc<Organization> {
+        let bucket = Arc::new(FaultyBucket { memory, rules: RequestCounter::taking(S3_REQUEST) });
+        let buckets = BTreeMap::from([(ACCOUNT.to_owned(), bucket)]);
+        let defaults = Some(Defaults { bucket: None, prefix: "cdkd".to_owned() });
+        Arc::new(Organization { clock, buckets, roles: Roles::Work, defaults, calls: AtomicUsize::new(0) })
     }
 
     pub(super) fn ids(&self) -> Vec<&String> {
@@ -81,6 +92,10 @@ fn state(account: &str, name: &str, n: usize) -> Value {
     json!({"version": 11, "stackName": name, "region": "us-east-1", "lastModified": T - 4 * DAY, "resources": resources})
 }
 
+fn account_of(target: Option<&Target>) -> &str {
+    target.map_or(ACCOUNT, |target| account_of_role(&target.role_arn))
+}
+
 /// The accounts as a new container meets them. It makes the calls of `ebb_runtime`'s `AwsAccounts`.
 pub(super) struct Sessions {
     organization: Arc<Organization>,
@@ -98,7 +113,7 @@ impl Sessions {
         if is_new {
             self.organization.call(CALL).await;
         }
-        let bucket = self.organization.buckets.get(account_of_role(role)).filter(|_| self.organization.roles == Roles::Work);
+        let bucket = self.organization.buckets.get(account_of(target)).filter(|_| self.organization.roles == Roles::Work);
         let why = "its trust policy must name this installation's functions and the external id";
         bucket.ok_or_else(|| RunResult::AccessDenied.because(format!("sts:AssumeRole of {role} is denied: {why}")))
     }
@@ -109,7 +124,7 @@ impl Accounts for Sessions {
     async fn account(&self, target: Option<&Target>, _: &str) -> Result<String> {
         self.assume(target).await?;
         self.organization.call(CALL).await;
-        Ok(target.map_or("", |target| account_of_role(&target.role_arn)).to_owned())
+        Ok(account_of(target).to_owned())
     }
 
     /// Two `HeadBucket` for the default names, and `GetBucketLocation`.
