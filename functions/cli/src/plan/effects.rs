@@ -1,0 +1,222 @@
+//! Prints the effects of teardowns: those that their plans foresee, or the final snapshots that one has left.
+
+use std::collections::BTreeMap;
+
+use ebb_core::base::page::count;
+use ebb_core::base::text;
+use ebb_core::request::{label, short_id};
+use ebb_core::teardown::effects::{Affected, EffectGroup, EffectKind};
+use ebb_core::tell::view::said;
+
+use super::StackPlan;
+use crate::screen::{Screen, Tone};
+use crate::table::{self, Line};
+
+/// How many resources with the same harmless effect are named without `--verbose`.
+const MAX_NAMES: usize = 8;
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Detail {
+    OneStack,
+    /// One stack with `--verbose`.
+    All,
+    /// Each line names its stack, and only harmful effects are explained.
+    Overview,
+    /// A sweep with `--verbose`.
+    WholeOverview,
+}
+
+impl Detail {
+    fn is_whole(self) -> bool {
+        matches!(self, Detail::All | Detail::WholeOverview)
+    }
+}
+
+/// Where a plan has an effect.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Part {
+    Other,
+    Stays,
+    Lost,
+}
+
+impl Part {
+    fn of(kind: EffectKind) -> Part {
+        match kind {
+            EffectKind::Retained | EffectKind::Orphan | EffectKind::LogGroupStays => Part::Stays,
+            EffectKind::LogGroupDeleted => Part::Lost,
+            _ if kind.loses_data() => Part::Lost,
+            _ => Part::Other,
+        }
+    }
+}
+
+/// An effect of the teardown of one stack.
+#[derive(Clone, Copy)]
+struct Effect<'a> {
+    plan: &'a StackPlan,
+    group: &'a EffectGroup,
+}
+
+pub(crate) fn print_others(plans: &[StackPlan], detail: Detail, screen: &Screen) {
+    print_by_kind(&effects(plans, Part::Other), detail, screen);
+}
+
+pub(super) fn print_what_stays(plans: &[StackPlan], detail: Detail, screen: &Screen) {
+    print_part("Stays in AWS", &effects(plans, Part::Stays), detail, screen);
+}
+
+pub(super) fn print_what_is_lost(plans: &[StackPlan], detail: Detail, screen: &Screen) {
+    print_part("Lost for good", &effects(plans, Part::Lost), detail, screen);
+}
+
+/// Whether the effect is about the log group that AWS makes when the resource first writes. It may not exist.
+fn is_of_implicit_log_group(kind: EffectKind) -> bool {
+    matches!(kind, EffectKind::LogGroupStays | EffectKind::LogGroupDeleted)
+}
+
+fn is_log_group(kind: EffectKind, affected: &Affected) -> bool {
+    is_of_implicit_log_group(kind) || affected.resource_type.as_deref() == Some("AWS::Logs::LogGroup")
+}
+
+fn effects(plans: &[StackPlan], part: Part) -> Vec<Effect<'_>> {
+    let mut effects = Vec::new();
+    for plan in plans {
+        for group in plan.effects.iter().filter(|group| group.count > 0 && Part::of(group.kind) == part) {
+            effects.push(Effect { plan, group });
+        }
+    }
+    effects
+}
+
+fn print_part(heading: &str, effects: &[Effect<'_>], detail: Detail, screen: &Screen) {
+    if detail.is_whole() {
+        print_by_kind(effects, detail, screen);
+    } else if !effects.is_empty() {
+        print_section(heading, effects, detail, screen);
+    }
+}
+
+fn print_by_kind(effects: &[Effect<'_>], detail: Detail, screen: &Screen) {
+    let mut kinds: BTreeMap<(EffectKind, &str), Vec<Effect<'_>>> = BTreeMap::new();
+    for effect in effects {
+        kinds.entry((effect.group.kind, effect.group.what.as_str())).or_default().push(*effect);
+    }
+    for ((_, what), same) in kinds {
+        print_section(&text::display(what), &same, detail, screen);
+    }
+}
+
+fn print_section(heading: &str, effects: &[Effect<'_>], detail: Detail, screen: &Screen) {
+    let is_harmful = effects.iter().any(|effect| effect.group.kind.is_harmful());
+    let mut explained: Vec<(Option<String>, Vec<Line>)> = Vec::new();
+    let mut log_groups: Vec<&Affected> = Vec::new();
+    for effect in effects {
+        for affected in &effect.group.resources {
+            if effect.only_counts(affected, detail) {
+                log_groups.push(affected);
+                continue;
+            }
+            let why = effect.explanation(affected, detail);
+            let line = effect.line(affected, detail, screen);
+            match explained.iter_mut().find(|(other, _)| *other == why) {
+                Some((_, same)) => same.push(line),
+                None => explained.push((why, vec![line])),
+            }
+        }
+    }
+    let lines = with_explanations(explained, if is_harmful || detail.is_whole() { usize::MAX } else { MAX_NAMES });
+    screen.gap();
+    screen.text("", screen.paint(if is_harmful { Tone::Note } else { Tone::Strong }, heading));
+    table::print_lines("  ", &lines, screen);
+    if !log_groups.is_empty() {
+        let and = if lines.is_empty() { "" } else { "and " };
+        let up_to = if effects.iter().any(|effect| is_of_implicit_log_group(effect.group.kind)) { "up to " } else { "" };
+        let offered = log_groups.iter().filter(|one| one.option.as_deref() == Some("deleteLogs")).count();
+        let offer = if offered > 0 { format!(" (--delete-logs would delete {offered})") } else { String::new() };
+        screen.text("  ", format!("{and}{up_to}{}{offer}", count(log_groups.len(), "log group")));
+    }
+    let unlisted: usize = effects.iter().map(|effect| effect.group.count.saturating_sub(effect.group.resources.len())).sum();
+    if unlisted > 0 {
+        screen.line(format!("  and {unlisted} more, which the report lists"));
+    }
+}
+
+/// An explanation follows the last of its resources. Those without one are last, so that none seems to have that of the next ones.
+fn with_explanations(mut explained: Vec<(Option<String>, Vec<Line>)>, most: usize) -> Vec<Line> {
+    explained.sort_by_key(|(why, _)| why.is_none());
+    let mut all = Vec::new();
+    for (why, mut lines) in explained {
+        if lines.len() > most {
+            let more = format!("and {} more, which --verbose lists", lines.len() - most);
+            lines.truncate(most);
+            lines.push(Line { cells: Vec::new(), words: vec![more], below: Vec::new() });
+        }
+        if let Some(last) = lines.last_mut() {
+            last.below.extend(why);
+        }
+        all.extend(lines);
+    }
+    all
+}
+
+impl Effect<'_> {
+    /// Log groups would hide the data. But they are often all that a run for leftovers is about.
+    fn only_counts(self, affected: &Affected, detail: Detail) -> bool {
+        let kind = self.group.kind;
+        let is_asked_for = detail.is_whole() || detail == Detail::OneStack && self.plan.is_of_leftovers;
+        !is_asked_for && Part::of(kind) != Part::Other && is_log_group(kind, affected)
+    }
+
+    fn explanation(self, affected: &Affected, detail: Detail) -> Option<String> {
+        match self.group.kind {
+            kind if !kind.is_harmful() && detail == Detail::Overview => None,
+            // Only the installation knows the waiting period.
+            EffectKind::KeyDeleted if !detail.is_whole() => Some(said(&self.group.what)),
+            _ => affected.explanation().map(|why| said(&why)),
+        }
+    }
+
+    fn line(self, affected: &Affected, detail: Detail, screen: &Screen) -> Line {
+        let stack = self.plan.stack.as_str();
+        let mut cells = Vec::new();
+        if matches!(detail, Detail::Overview | Detail::WholeOverview) {
+            cells.push(self.plan.label.clone());
+        }
+        let mut what = text::display(label::short_type(affected.resource_type.as_deref().unwrap_or_default()));
+        if detail.is_whole() {
+            cells.push(label::resource(stack, &affected.id, affected.construct_path.as_deref()));
+        } else {
+            cells.push(self.plan.names.of(stack, &affected.id));
+            if !what.is_empty() {
+                what += in_short(self.group.kind);
+            }
+        }
+        let name_in_aws = affected.name.as_deref().filter(|name| !name.is_empty());
+        if name_in_aws.is_some() && !what.is_empty() {
+            what.push(':');
+        }
+        let mut words: Vec<String> = what.split_whitespace().map(str::to_owned).collect();
+        // The name of a blocker can be a phrase.
+        let name_in_aws = text::display(name_in_aws.unwrap_or_default());
+        words.extend(name_in_aws.split_whitespace().map(|word| screen.paint(Tone::Soft, word)));
+        // `--confirm-resource` takes the whole ID of a leftover.
+        if detail.is_whole() && label::is_leftover(&affected.id) {
+            words.push(format!("(ID {})", text::display(short_id(stack, &affected.id))));
+        }
+        Line { cells, words, below: Vec::new() }
+    }
+}
+
+/// What follows the type, under a heading that several kinds share.
+fn in_short(kind: EffectKind) -> &'static str {
+    match kind {
+        EffectKind::DataLost => ", with its contents",
+        // It need not be deleted itself: a deployment empties a folder of another stack.
+        EffectKind::Emptied => ", which is emptied",
+        EffectKind::MayBeEmptied => ", if a custom resource empties it",
+        EffectKind::BlockerDataLost => ", with the data of what blocks it",
+        EffectKind::Orphan => ", of an earlier deployment",
+        _ => "",
+    }
+}

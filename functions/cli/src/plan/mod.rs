@@ -1,0 +1,130 @@
+//! The one layout of plans: of a stack, of several stacks and of a sweep. What matters most comes last, above the question.
+
+mod constructs;
+pub(crate) mod effects;
+mod stack;
+#[cfg(test)]
+mod tests;
+mod types;
+
+use ebb_core::base::page::{count, roughly};
+use ebb_core::base::text;
+use ebb_core::base::warning::WarningKind;
+use effects::Detail;
+use stack::together;
+pub(crate) use stack::{StackPlan, known_as, short_names};
+
+use crate::problems;
+use crate::screen::{Screen, Tone};
+use crate::table;
+
+pub(crate) fn print_one(plan: &StackPlan, screen: &Screen) {
+    let of = if plan.is_of_leftovers { "the leftovers of " } else { "" };
+    let plans = std::slice::from_ref(plan);
+    let detail = if screen.is_verbose { Detail::All } else { Detail::OneStack };
+    screen.title(&format!("Plan for {of}{}", plan.label), &place(plans));
+    types::print(plan, screen);
+    effects::print_others(plans, detail, screen);
+    problems::print_groups(&plan.view.problems, screen);
+    screen.gap();
+    if plan.resources.is_empty() {
+        screen.text("", &plan.view.message);
+    }
+    for warning in &plan.view.warnings {
+        screen.warn(warning);
+    }
+    print_ending(plans, detail, plan.seconds, screen);
+}
+
+/// `seconds` is the usual time of all teardowns. The command has named the stacks `left_out`, too.
+pub(crate) fn print_several(plans: &[StackPlan], left_out: &[String], seconds: Option<u64>, screen: &Screen) {
+    let plans = together(plans);
+    screen.gap();
+    screen.title(&format!("Plan for {}", count(plans.len(), "stack")), &place(&plans));
+    screen.gap();
+    print_rows(&plans, screen);
+    if !left_out.is_empty() {
+        screen.text("", format!("Not in this plan: {}.", text::display(&left_out.join(", "))));
+    }
+    effects::print_others(&plans, Detail::Overview, screen);
+    screen.gap();
+    print_warnings(&plans, screen);
+    print_ending(&plans, Detail::Overview, seconds, screen);
+}
+
+/// What follows the table and the warnings of a sweep. Its table has the times.
+pub(crate) fn print_of_sweep(plans: &[StackPlan], screen: &Screen) {
+    if plans.is_empty() {
+        return;
+    }
+    let plans = together(plans);
+    let detail = if screen.is_verbose { Detail::WholeOverview } else { Detail::Overview };
+    effects::print_others(&plans, detail, screen);
+    print_ending(&plans, detail, None, screen);
+}
+
+/// The region and the account, as far as all stacks have the same.
+fn place(plans: &[StackPlan]) -> Vec<String> {
+    let Some(first) = plans.first() else { return Vec::new() };
+    let mut facts = Vec::new();
+    if plans.iter().all(|plan| plan.region == first.region) {
+        facts.push(text::display(&first.region));
+    }
+    if plans.iter().all(|plan| plan.account == first.account) {
+        facts.push(format!("account {}", text::display(&first.account)));
+    }
+    facts
+}
+
+fn print_rows(plans: &[StackPlan], screen: &Screen) {
+    let heads = ["STACK", "DELETE", "RETAIN", "CONSTRUCTS"];
+    let names = plans.iter().map(|plan| plan.label.len()).fold(heads[0].len(), usize::max);
+    let room = screen.width().saturating_sub(names + "  DELETE  RETAIN  ".len());
+    let mut rows = vec![heads.map(|head| screen.paint(Tone::Soft, head)).to_vec()];
+    for plan in plans {
+        let deleted = plan.deletes().map_or("?".to_owned(), |deletes| deletes.to_string());
+        let retained = plan.retains();
+        rows.push(vec![plan.label.clone(), format!("{deleted:>6}"), format!("{retained:>6}"), constructs::within(room, plan)]);
+    }
+    table::aligned("", &rows, screen);
+}
+
+/// Each warning once, with the stacks that have it.
+fn print_warnings(plans: &[StackPlan], screen: &Screen) {
+    let mut warnings: Vec<(&str, Vec<&str>)> = Vec::new();
+    for plan in plans {
+        for whole in &plan.view.warnings {
+            let warning = match plan.kinds_of_warnings.get(whole) {
+                Some(WarningKind::RetainedNames) => {
+                    "The next deployment will fail if it asks for the name of a retained resource."
+                }
+                _ => whole.as_str(),
+            };
+            match warnings.iter_mut().find(|(other, _)| *other == warning) {
+                Some((_, stacks)) => stacks.push(plan.label.as_str()),
+                None => warnings.push((warning, vec![plan.label.as_str()])),
+            }
+        }
+    }
+    for (warning, stacks) in warnings {
+        screen.warn(format!("For {}: {warning}", stacks.join(", ")));
+    }
+}
+
+/// What stays, what is lost, and the totals.
+fn print_ending(plans: &[StackPlan], detail: Detail, seconds: Option<u64>, screen: &Screen) {
+    effects::print_what_stays(plans, detail, screen);
+    effects::print_what_is_lost(plans, detail, screen);
+    let deletes: usize = plans.iter().map(|plan| plan.deletes().unwrap_or(plan.most_deletes)).sum();
+    let retains: usize = plans.iter().map(StackPlan::retains).sum();
+    let is_exact = plans.iter().all(|plan| plan.deletes().is_some());
+    let mut totals =
+        if is_exact { format!("{deletes} to delete, {retains} to retain") } else { format!("Up to {deletes} to delete") };
+    if let Some(seconds) = seconds.filter(|_| deletes > 0) {
+        let about = if seconds < 10 { "" } else { "about " };
+        totals += &format!(", {about}{}", roughly(seconds * 1000));
+    }
+    let hint = if screen.is_verbose { "Nothing was changed so far." } else { "--verbose lists all." };
+    screen.gap();
+    screen.text("", format!("{}. {}", screen.paint(Tone::Strong, totals), screen.paint(Tone::Soft, hint)));
+}

@@ -1,0 +1,144 @@
+//! What the command knows of the plan of one stack.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use ebb_core::base::text;
+use ebb_core::base::warning::WarningKind;
+use ebb_core::request::label::{self, Named, ShortNames};
+use ebb_core::teardown::effects::{Affected, EffectGroup, EffectKind};
+use ebb_core::tell::client::ResourceProgress;
+use ebb_core::tell::view::{Places, ResultView};
+use ebb_core::{RunOutput, Status};
+
+#[derive(Clone, Default)]
+pub(crate) struct StackPlan {
+    pub(crate) stack: String,
+    /// The stack's name for people, with as much of its place as tells it from the others.
+    pub(crate) label: String,
+    pub(crate) region: String,
+    pub(crate) account: String,
+    pub(crate) is_of_leftovers: bool,
+    /// Empty if the command could not read the record of the dry run.
+    pub(crate) resources: Vec<ResourceProgress>,
+    /// The limit of the deletes, for a plan without `resources`.
+    pub(crate) most_deletes: usize,
+    pub(crate) effects: Vec<EffectGroup>,
+    pub(crate) names: ShortNames,
+    pub(crate) seconds: Option<u64>,
+    pub(crate) view: ResultView,
+    /// By the warnings of the view.
+    pub(crate) kinds_of_warnings: BTreeMap<String, WarningKind>,
+}
+
+impl StackPlan {
+    /// What the output alone tells. It has only the first resources of each effect.
+    pub(crate) fn of_output(output: &RunOutput, view: ResultView) -> StackPlan {
+        let found = output.plan.clone().unwrap_or_default();
+        let gone = count_of(&output.effects, EffectKind::Gone);
+        let mut effects = output.effects.clone();
+        if found.id.is_none() {
+            // An older installation does not list the effects.
+            for (kind, what, ids, list) in [
+                (
+                    EffectKind::DataLost,
+                    "These are deleted with their contents",
+                    &found.deleted_with_contents,
+                    "deletedWithContents",
+                ),
+                (EffectKind::Retained, "These stay in AWS", &found.retained, "retained"),
+            ] {
+                let resources: Vec<Affected> = ids.iter().map(|id| Affected { id: id.clone(), ..Affected::default() }).collect();
+                let count = ids.len() + found.more.get(list).copied().unwrap_or(0);
+                effects.push(EffectGroup { kind, what: what.to_owned(), count, resources });
+            }
+        }
+        // The view has the warnings of the output, in the same order.
+        let warnings = view.warnings.iter().take(output.warnings.len()).cloned();
+        let kinds_of_warnings = warnings.zip(output.kinds_of_warnings.iter().copied()).collect();
+        StackPlan {
+            stack: view.name.clone(),
+            label: view.name.clone(),
+            region: output.region.clone().unwrap_or_default(),
+            account: output.account.clone().unwrap_or_default(),
+            most_deletes: found.resources.saturating_sub(gone + count_of(&effects, EffectKind::Retained)),
+            effects,
+            names: output.short_names.clone(),
+            seconds: found.longest_path_seconds,
+            kinds_of_warnings,
+            view,
+            ..StackPlan::default()
+        }
+    }
+
+    /// Adds what the record of the dry run has.
+    pub(crate) fn with_record(mut self, resources: &[ResourceProgress], effects: &[EffectGroup]) -> StackPlan {
+        if !resources.is_empty() {
+            self.resources = resources.to_vec();
+            self.names = short_names(&self.stack, resources);
+        }
+        if !effects.is_empty() {
+            self.effects = effects.to_vec();
+        }
+        self
+    }
+
+    pub(super) fn deleted(&self) -> impl Iterator<Item = &ResourceProgress> {
+        self.resources.iter().filter(|one| one.status == Status::Waiting && !one.is_guarded)
+    }
+
+    /// `None` if the resources are not known.
+    pub(super) fn deletes(&self) -> Option<usize> {
+        (!self.resources.is_empty() || self.most_deletes == 0).then(|| self.deleted().count())
+    }
+
+    pub(crate) fn retains(&self) -> usize {
+        count_of(&self.effects, EffectKind::Retained)
+    }
+
+    /// What is equal in all stacks that record the resource.
+    fn identity<'a>(&'a self, resource: &'a ResourceProgress) -> Option<[&'a str; 4]> {
+        let physical_id = resource.physical_id.as_deref().filter(|id| !id.is_empty())?;
+        Some([self.account.as_str(), self.region.as_str(), resource.resource_type.as_str(), physical_id])
+    }
+}
+
+fn count_of(effects: &[EffectGroup], kind: EffectKind) -> usize {
+    effects.iter().filter(|group| group.kind == kind).map(|group| group.count).sum()
+}
+
+/// The plans as parts of one. Of two stacks that record a resource, the first retains it and the last deletes it, so it does not stay.
+pub(super) fn together(plans: &[StackPlan]) -> Vec<StackPlan> {
+    let places = Places::among(plans.iter().map(|plan| [plan.region.as_str(), plan.account.as_str()]));
+    let mut deleted = BTreeSet::new();
+    for plan in plans {
+        deleted.extend(plan.deleted().filter_map(|one| plan.identity(one)));
+    }
+    let mut parts = Vec::new();
+    for plan in plans {
+        let going = plan.resources.iter().filter(|one| plan.identity(one).is_some_and(|identity| deleted.contains(&identity)));
+        let going: BTreeSet<&str> = going.map(|one| one.id.as_str()).collect();
+        let mut part = plan.clone();
+        part.label = text::display(&format!("{}{}", plan.stack, places.of(&plan.region, &plan.account)));
+        for group in part.effects.iter_mut().filter(|group| group.kind == EffectKind::Retained) {
+            let unlisted = group.count.saturating_sub(group.resources.len());
+            group.resources.retain(|one| !going.contains(one.id.as_str()));
+            group.count = group.resources.len() + unlisted;
+        }
+        parts.push(part);
+    }
+    parts
+}
+
+/// `resources` are all of a run.
+pub(crate) fn short_names(stack: &str, resources: &[ResourceProgress]) -> ShortNames {
+    ShortNames::among(stack, resources.iter().map(|one| Named::new(&one.id, one.construct_path.as_deref())))
+}
+
+/// Two lives of a stack leave resources with the same path, so the plan of leftovers adds their names in AWS.
+pub(crate) fn known_as(resource: &ResourceProgress, stack: &str, names: &ShortNames) -> String {
+    let name = names.of(stack, &resource.id);
+    match resource.physical_id.as_deref() {
+        Some(in_aws) if !in_aws.is_empty() && label::is_leftover(&resource.id) => format!("{name} ({})", text::display(in_aws)),
+        _ => name,
+    }
+}
