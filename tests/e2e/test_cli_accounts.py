@@ -161,7 +161,7 @@ def test_another_account_asks_by_event_and_gets_the_answer(app, tmp_path):
         seed.parameter(theirs, "Later")
         theirs.deploy()
         terminal.type("Sent\n")
-        assert terminal.end().code == 1 and "Leave 1 retained resource in AWS" in terminal.text
+        assert terminal.end().code == 1 and "Stays in AWS\n  Retained  " in terminal.text
     assert theirs.parameters() == ["Later", "Retained", "Setting"]
     first = sender("destroy", theirs.name, "--yes", "--if-exists", "--json")
     assert (first.code, first.json["result"], theirs.parameters(), ours.survivors()) == (0, "Deleted", ["Retained"], ["Home"])

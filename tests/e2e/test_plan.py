@@ -53,12 +53,15 @@ def test_the_terminal_shows_what_each_dangerous_flag_does(app, ebb):
     shown = ebb("plan", stack.name, "--delete-data", "--remove-protection")
     assert shown.code == 0 and is_whole(stack)
     assert "Gallery/Photos" in section(shown.out, "Delete 4 resources")
-    assert section(shown.out, "These are deleted with their contents") == "Cache Ledger"
-    assert section(shown.out, "These are emptied") == "Gallery/Photos (Photos4F2A)"
-    assert section(shown.out, "The protection of these is switched off") == "Ledger"
-    assert section(shown.out, "cannot be restored") == "Token"
-    assert section(shown.out, "Leave 1 retained resource in AWS") == (
-        "Archive Retained by its DeletionPolicy; --delete-retained with --delete-data would delete it.")
+    assert section(shown.out, "Lost for good") == (
+        "Cache DynamoDB::Table, with its contents Ledger DynamoDB::Table, with its contents "
+        "Gallery/Photos S3::Bucket, which is emptied Token SecretsManager::Secret")
+    assert section(shown.out, "The protection of these is switched off") == "Ledger DynamoDB::Table"
+    assert section(shown.out, "Stays in AWS") == (
+        "Archive DynamoDB::Table Retained by its DeletionPolicy; --delete-retained with --delete-data would delete it.")
+    whole = ebb("plan", stack.name, "--delete-data", "--remove-protection", "--verbose").out
+    assert section(whole, "These are emptied") == "Gallery/Photos (Photos4F2A) S3::Bucket"
+    assert section(whole, "cannot be restored") == "Token SecretsManager::Secret"
 
     output = ebb("plan", stack.name, "--delete-data", "--remove-protection", "--json").json
     kinds = {group["kind"]: [one["id"].split("/")[1] for one in group["resources"]] for group in output["effects"]}
@@ -68,7 +71,7 @@ def test_the_terminal_shows_what_each_dangerous_flag_does(app, ebb):
     assert "Emptied, and what is in them is lost" in page and "Preview-1/Gallery/Photos/Resource" in page
 
     kept = ebb("plan", stack.name, "--skip-guarded")
-    assert section(kept.out, "These are deleted with their contents") == "Cache" and "Delete 2 resources" in kept.out
+    assert section(kept.out, "Lost for good") == "Cache DynamoDB::Table, with its contents" and "Delete 2 resources" in kept.out
     assert ebb("destroy", stack.name, "--delete-data", "--remove-protection", "--delete-retained", "--yes").code == 0
     assert stack.survivors() == []
 
@@ -78,9 +81,9 @@ def test_plan_and_result_name_the_final_snapshot(app, ebb):
     database = defaults.database_instance(stack)
     stack.write()
     skipping = ebb("plan", stack.name, "--skip-final-snapshot").out
-    assert database in section(skipping, "These are deleted with their contents") and "Without a final snapshot" in skipping
+    assert database in section(skipping, "Lost for good") and "Without a final snapshot" in skipping
     done = ebb("destroy", stack.name, "--yes")
-    assert done.code == 0 and "with their contents" not in done.out
+    assert done.code == 0 and "with its contents" not in done.out
     assert database in section(done.out, "These are deleted after a final snapshot")
     [snapshot] = defaults.final_snapshots(stack)
     assert snapshot in section(done.out, "These final snapshots stay in AWS")
@@ -110,7 +113,7 @@ def test_a_neighbour_that_goes_during_the_question_does_not_free_the_table(app, 
     neighbour.write()
     with ebb.on_terminal("destroy", stack.name) as terminal:
         terminal.shows("type Asks: ")
-        assert "Leave 1 retained resource in AWS" in terminal.text
+        assert "Stays in AWS\n  Orders  DynamoDB::Table\n" in terminal.text
         assert outcome(app.tear_down(neighbour.name)) == DELETED
         terminal.type("Asks\n")
         ended = terminal.end()

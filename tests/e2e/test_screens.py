@@ -212,7 +212,10 @@ def test_every_screen_says_the_same(installed: App, tmp_path: Path, case: Case) 
     assert (ran.json["view"]["outcome"], ran.json["view"]["headline"]) == (case.outcome, case.headline)
     mail = app.notification(execution)
     assert mail["subject"].endswith(f": {case.subject or case.headline}") and f": {title}. " in mail["text"].splitlines()[0]
-    assert (f"Ebb refuses to tear down {name}" if is_plan else f"{name}: {title}. ") in ran.err
+    if case.run is absent:
+        assert f"{title}: no state of {name} " in ran.err and ran.err.count(title) == 1
+    else:
+        assert (f"Ebb refuses to tear down {name}" if is_plan else f"{name}: {title}. ") in ran.err
     screens = {"terminal": ran.err, "mail": mail["text"]}
     if case.has_report:
         files = (ran.json["locations"][0] if is_sweep else ran.json)["report"]

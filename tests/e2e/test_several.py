@@ -132,27 +132,44 @@ def test_unrelated_stacks_are_planned_once_and_run_together(fast_app, ebb, stack
     with ebb.on_terminal("destroy", *(stack.name for stack in three), "--yes", "--json") as terminal:
         for stack, delete in reversed(list(zip(three, deletes, strict=True))):
             delete.release()
-            terminal.shows(f"{stack.name}: Deleted")
+            terminal.shows(f"Deleted {stack.name} ")
         ran = terminal.end()
     assert ran.code == 0 and not any(stack.survivors() for stack in three) and len(executions(fast_app, *three)) == 9
     in_json = [json.loads(line[line.index('{"'):])["stack"] for line in ran.out.splitlines() if '{"' in line]
-    assert in_json == [stack.name for stack in three] and table(ran.out) == [[stack.name, "deleted"] for stack in three]
+    assert in_json == [stack.name for stack in three] and "RESULT" not in ran.out and "Still in AWS" not in ran.out
 
 
 def test_the_plan_offers_one_command_for_all_stacks(ebb, stacks):
     data, api = stacks("Data", "Api")
     imports(data, api)
     plan = ebb("plan", data.name, api.name, "--delete-data")
-    assert table(plan.out) == [[api.name, "would be deleted"], [data.name, "would be deleted"]] and plan.out.count("ebb destroy") == 1
+    rows = [line.split() for line in plan.out.partition("CONSTRUCTS\n")[2].partition("\n\n")[0].splitlines()]
+    assert rows == [[api.name, "1", "0", "Setting"], [data.name, "1", "0", "Setting"]] and plan.out.count("ebb destroy") == 1
     assert plan.command("To tear all of them down") == f"ebb destroy {api.name} {data.name} --delete-data"
+
+
+@pytest.mark.parametrize("by_names", [False, True])
+def test_one_answer_or_all_names_delete_the_stacks_and_the_end_says_what_stays(ebb: Command, stacks: Stacks, by_names: bool) -> None:
+    data, api = stacks("Shop-Data", "Shop-Api")
+    for stack in (data, api):
+        seed.table(stack, "Orders", deletionPolicy="Retain")
+    write(data, api)
+    with ebb.on_terminal("destroy", data.name, api.name) as terminal:
+        terminal.shows("To tear down 2 stacks, type 2 stacks: ")
+        terminal.type(f"{data.name}\n{api.name}\n" if by_names else "2 stacks\n")
+        ran = terminal.end()
+    assert ran.code == 0 and data.survivors() == api.survivors() == ["Orders"]
+    assert " ".join(ran.out.split()).count("next deployment") == 1
+    listed = ebb.shell(ran.command("Still in AWS: 2 tables.") + " --json").json["leftovers"]
+    assert {data.physical("Orders"), api.physical("Orders")} <= {one["physicalId"] for one in listed}
 
 
 def test_a_wrong_answer_to_the_last_question_deletes_nothing(fast_app, ebb, stacks):
     data, api = stacks("Data", "Api")
     variable(data, api)
     with ebb.on_terminal("destroy", data.name, api.name) as terminal:
-        terminal.shows(f"type {api.name}:")
-        assert f"Plan for {data.name}" in terminal.text
+        terminal.shows("type 2 stacks:")
+        assert f"Lost for good\n  {data.name}  Orders  DynamoDB::Table" in terminal.text
         terminal.type(f"{api.name}\n")
         terminal.shows(f"type {data.name}:")
         terminal.type("yes\n")
@@ -165,7 +182,7 @@ def test_after_ctrl_c_it_says_what_runs_and_what_was_never_started(fast_app, ebb
     data, api, docs = stacks("Data", "Api", "Docs")
     imports(data, api)
     with fast_app.hold_delete(api, "Setting") as delete, ebb.on_terminal("destroy", data.name, api.name, docs.name, "--yes") as terminal:
-        terminal.shows(f"{docs.name}: Deleted")
+        terminal.shows(f"Deleted {docs.name} ")
         delete.wait()
         terminal.type("\x03")
         ran = terminal.end()
@@ -197,7 +214,8 @@ def test_without_plans_a_stack_whose_dry_run_fails_comes_last(fast_app, ebb, sta
     data, api = stacks("Data", "Api")
     variable(data, api)
     assert ebb("keep", data.name, "--for", "1d").code == 0
-    with fast_app.hold_delete(api, "Setting") as delete, ebb.on_terminal("destroy", data.name, api.name, "--yes", "--lock-wait", "60") as terminal:
+    with fast_app.hold_delete(api, "Setting") as delete, \
+            ebb.on_terminal("destroy", data.name, api.name, "--yes", "--lock-wait", "60", "--verbose") as terminal:
         terminal.shows(f"Started the teardown of {api.name}")
         assert ebb("release", data.name).code == 0
         delete.release()
@@ -253,7 +271,7 @@ def test_the_second_teardown_in_a_cycle_spares_a_new_deployment(fast_app: App, e
     """`test_the_key_of_a_cycle_goes_only_after_its_data` is the same without the deployment."""
     keys, store = keys_and_store(stacks, is_cycle=True)
     with fast_app.emulator.hold(service="dynamodb", action="DeleteTable", match=store.name) as delete, \
-            ebb.on_terminal("destroy", keys.name, store.name, "--yes") as terminal:
+            ebb.on_terminal("destroy", keys.name, store.name, "--yes", "--verbose") as terminal:
         terminal.shows(f"Started the teardown of {keys.name}")
         until(lambda: keys.survivors() == ["Key"] and not fast_app.lock(keys.name))
         del keys.rows["Setting"], keys.rows["Alerts"]

@@ -224,8 +224,8 @@ def test_a_cycle_stays_whole_if_one_stack_is_deployed_while_the_command_asks(app
     link(api, "Orders", data.arn(seed.table(data, "Orders")))
     link(data, "Jobs", api.arn(seed.queue(api, "Jobs")))
     write(data, api)
-    with ebb.on_terminal("destroy", data.name, api.name) as terminal:
-        terminal.shows(f"type {data.name}:")
+    with ebb.on_terminal("destroy", data.name, api.name, "--verbose") as terminal:
+        terminal.shows("type 2 stacks:")
         terminal.type(f"{data.name}\n")
         terminal.shows(f"type {api.name}:")
         write(api, hours_old=0)

@@ -58,7 +58,7 @@ def test_the_question_says_what_is_lost_and_counts_only_what_goes(app, ebb):
         ended = terminal.end()
     said = " ".join(ended.out.split())
     for words in ("more than 3 minutes ago", "The exclusion Aks-Demo matches no stack", "deployed 4 days ago", "Ask-Data ana ",
-                  "Data that is lost Ask-Data (ana) Resources: Orders", "ebb plan Ask-Locked"):
+                  "Lost for good Ask-Data Orders DynamoDB::Table, with its contents", "ebb plan Ask-Locked"):
         assert words in said, said
     assert ended.code == 2 and fleet.deleted([data, web, locked, odd]) == [data.name, web.name]
 
@@ -77,7 +77,7 @@ def test_a_yes_ends_as_the_flag_does_and_each_stack_that_stays_has_a_command(app
     # Nothing goes, so nothing is asked.
     assert [ebb("sweep", "Flag-*", *flags).code for flags in ((), ("--yes",))] == [2, 2]
     shown = ebb("sweep", "Flag-*", "--remove-protection", "--dry-run")
-    assert "Deletion protection that is switched off\n  Flag-Guarded\n    Resources: Orders\n" in shown.out, shown
+    assert "The protection of these is switched off\n  Flag-Guarded  Orders  DynamoDB::Table\n" in shown.out, shown
 
 
 def test_a_failed_sweep_has_commands_for_the_stacks_for_which_its_output_has_no_room(app, ebb):

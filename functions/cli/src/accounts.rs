@@ -23,7 +23,7 @@ pub(crate) struct OfPlace<T> {
 pub(crate) struct Answers<T> {
     /// In the order of the flag.
     pub(crate) found: Vec<OfPlace<T>>,
-    refused: Vec<OfPlace<Error>>,
+    pub(crate) refused: Vec<OfPlace<Error>>,
 }
 
 /// Asks each account of `at`. Without `--account` it asks the one place, whose error is then that of the command.

@@ -22,6 +22,7 @@ mod leftovers;
 mod list;
 mod lists;
 mod pace;
+mod plan;
 mod problems;
 mod report;
 mod request;
@@ -33,6 +34,8 @@ mod table;
 mod teardown;
 #[cfg(test)]
 mod testing;
+#[cfg(test)]
+mod tests;
 mod times;
 mod unlock;
 mod usage;

@@ -43,6 +43,8 @@ pub(crate) struct Screen {
     /// By the number of its [`Live`], the oldest first.
     waiting: RefCell<BTreeMap<usize, Waiting>>,
     spoke_at: Cell<Millis>,
+    /// Whether the last line was not empty.
+    follows_text: Cell<bool>,
     warned: RefCell<HashSet<String>>,
     #[cfg(test)]
     recording: Option<Recording>,
@@ -83,6 +85,7 @@ impl Screen {
             never_started: RefCell::default(),
             waiting: RefCell::default(),
             spoke_at: Cell::new(clock::now()),
+            follows_text: Cell::new(false),
             warned: RefCell::default(),
             #[cfg(test)]
             recording: None,
@@ -104,12 +107,20 @@ impl Screen {
 
     /// A reader that has gone, such as `head`, must not end a teardown's watch with a panic.
     pub(crate) fn line(&self, line: impl AsRef<str>) {
+        self.follows_text.set(!line.as_ref().is_empty());
         #[cfg(test)]
         if let Some(recording) = &self.recording {
             return recording.text.borrow_mut().extend([line.as_ref(), "\n"]);
         }
         self.above_live(|| drop(self.lines.write_line(line.as_ref())));
         self.spoke_at.set(clock::now());
+    }
+
+    /// An empty line, unless the output begins here or has just had one.
+    pub(crate) fn gap(&self) {
+        if self.follows_text.get() {
+            self.line("");
+        }
     }
 
     fn above_live(&self, print: impl FnOnce()) {
@@ -121,15 +132,24 @@ impl Screen {
 
     /// `text` after `lead`. On a terminal, it is wrapped and stays right of `lead`.
     pub(crate) fn text(&self, lead: &str, text: impl AsRef<str>) {
+        self.words(lead, text.as_ref().split(' '));
+    }
+
+    /// The same for words that may have spaces in them, such as construct paths. The terminal would break a word that passes its
+    /// edge, so a long one begins further left.
+    pub(crate) fn words<'a>(&self, lead: &str, words: impl IntoIterator<Item = &'a str>) {
         let (indent, width) = (measure_text_width(lead), self.width());
         // Beside a long lead, a few words would fill each line.
         let hanging = if indent * 2 > width && indent + 24 > width { 6 } else { indent };
         let (mut line, mut used) = (lead.to_owned(), indent);
-        for (n, word) in text.as_ref().split(' ').enumerate() {
+        for (n, word) in words.into_iter().enumerate() {
             let length = measure_text_width(word);
-            if n > 0 && used + 1 + length > width {
-                self.line(std::mem::replace(&mut line, " ".repeat(hanging)));
-                used = hanging;
+            if length > 0 && used + usize::from(n > 0) + length > width {
+                if !line.trim().is_empty() {
+                    self.line(line.trim_end());
+                }
+                used = hanging.min(width.saturating_sub(length));
+                line = " ".repeat(used);
             } else if n > 0 {
                 line.push(' ');
                 used += 1;
@@ -138,6 +158,18 @@ impl Screen {
             used += length;
         }
         self.line(line.trim_end());
+    }
+
+    /// A heading with facts in parentheses. A line ends only between two facts.
+    pub(crate) fn title(&self, title: &str, facts: &[String]) {
+        let title = self.paint(Tone::Strong, title);
+        let mut words: Vec<String> = title.split(' ').map(str::to_owned).collect();
+        for (n, fact) in facts.iter().enumerate() {
+            let before = if n == 0 { "(" } else { "" };
+            let after = if n + 1 == facts.len() { ")" } else { "," };
+            words.push(self.paint(Tone::Soft, format!("{before}{fact}{after}")));
+        }
+        self.words("", words.iter().map(String::as_str));
     }
 
     /// The columns that a line may fill.
@@ -257,18 +289,29 @@ impl Screen {
 
     /// The same, with a refusal that begins with `nothing` and "was changed".
     pub(crate) async fn confirm_or_change(&self, nothing: &str, purpose: &str, name: &str) -> Result<()> {
+        self.ask(nothing, purpose, name, &[]).await.map(drop)
+    }
+
+    /// Asks for `name`, and also takes one of the `others`. Returns the answer.
+    pub(crate) async fn ask(&self, nothing: &str, purpose: &str, name: &str, others: &[&str]) -> Result<String> {
         let refused = |why: String| Err(Error::of(RunResult::Refused, format!("{nothing} was changed: {why}")));
         if !self.can_ask() {
             return refused(format!("to {purpose} without a terminal, add --yes"));
         }
         self.line("");
-        self.lines.write_str(&format!("To {purpose}, type {}: ", self.paint(Tone::Strong, name))).ok();
+        self.lines.write_str(&self.question(purpose, name)).ok();
         let typed = tokio::task::spawn_blocking(|| std::io::stdin().lines().next()?.ok()).await;
+        self.follows_text.set(true);
         match typed.ok().flatten().as_deref().map(str::trim) {
-            Some(typed) if typed == name => Ok(()),
+            Some(typed) if typed == name || others.contains(&typed) => Ok(typed.to_owned()),
             Some("") | None => refused(format!("you did not type {name}")),
             Some(typed) => refused(format!("you typed {}, not {name}", ebb_core::base::text::escaped(typed))),
         }
+    }
+
+    pub(crate) fn question(&self, purpose: &str, name: &str) -> String {
+        let halves = [format!("To {purpose},"), format!("type {}: ", self.paint(Tone::Strong, name))];
+        halves.join(if measure_text_width(&halves.join(" ")) > self.width() { "\n" } else { " " })
     }
 
     /// Sets what the command says if it ends before an execution does.

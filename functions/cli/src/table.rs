@@ -126,11 +126,7 @@ impl<'a, T> Table<'a, T> {
             self.columns.into_iter().partition(|column| column.only_value().is_some());
         let fact =
             |column: &Column| Some(format!("{} {}", column.head.to_lowercase().replace("aws", "AWS"), column.only_value()?));
-        let facts = Status {
-            short: screen.paint(Tone::Strong, heading),
-            reason: Vec::from_iter(equal.iter().filter_map(fact)).join(", "),
-        };
-        screen.text("", facts.with_reason(screen));
+        screen.title(heading, &Vec::from_iter(equal.iter().filter_map(fact)));
 
         let statuses = Vec::from_iter(self.rows.iter().map(status));
         let status_width = statuses.iter().map(|status| measure_text_width(&status.short)).fold(head.len(), usize::max);
@@ -230,10 +226,43 @@ fn lead(cells: impl Iterator<Item = String>, widths: &[usize]) -> String {
 
 /// The same alignment for what is no list of stacks or runs, such as the settings of a schedule. The last cell is wrapped.
 pub(crate) fn aligned(indent: &str, rows: &[Vec<String>], screen: &Screen) {
-    let width = |column: usize| rows.iter().filter_map(|row| row.get(column)).map(|cell| measure_text_width(cell)).max();
-    let widths: Vec<usize> = (0..).map_while(width).collect();
+    let mut lines = Vec::new();
     for (last, cells) in rows.iter().filter_map(|row| row.split_last()) {
-        screen.text(&format!("{indent}{}", lead(cells.iter().cloned(), &widths)), last);
+        lines.push(Line { cells: cells.to_vec(), words: last.split(' ').map(str::to_owned).collect(), below: Vec::new() });
+    }
+    print_lines(indent, &lines, screen);
+}
+
+/// A row without a table's heading. Neither a cell nor a word is ever broken.
+pub(crate) struct Line {
+    pub(crate) cells: Vec<String>,
+    /// They follow the cells, and are wrapped.
+    pub(crate) words: Vec<String>,
+    /// Sentences on lines of their own.
+    pub(crate) below: Vec<String>,
+}
+
+/// A cell that takes more than half of the terminal makes only its own line longer.
+pub(crate) fn print_lines(indent: &str, lines: &[Line], screen: &Screen) {
+    let mut widths: Vec<usize> = vec![0; lines.iter().map(|line| line.cells.len()).max().unwrap_or(0)];
+    for line in lines {
+        for (widest, cell) in widths.iter_mut().zip(&line.cells) {
+            let width = measure_text_width(cell);
+            if width > *widest && width <= screen.width() / 2 {
+                *widest = width;
+            }
+        }
+    }
+    for line in lines {
+        let cells = format!("{indent}{}", lead(line.cells.iter().cloned(), &widths));
+        if measure_text_width(cells.trim_end()) <= screen.width() {
+            screen.words(&cells, line.words.iter().map(String::as_str));
+        } else {
+            screen.words(indent, line.cells.iter().chain(&line.words).map(String::as_str));
+        }
+        for sentence in &line.below {
+            screen.text(&format!("{indent}  "), sentence);
+        }
     }
 }
 
@@ -258,6 +287,12 @@ mod tests {
             table,
             "Stacks (region eu-west-1)\nSTACK  OWNER  NEXT\nA      ana    stays (it is young)\nB      -      stays\n"
         );
+    }
+
+    #[test]
+    fn a_heading_wraps_only_between_its_facts() {
+        let table = printed(40, &[["A", "eu-west-1", "ana@example.com", ""]]);
+        assert!(table.starts_with("Stacks (region eu-west-1,\nowner ana@example.com)\n"), "{table}");
     }
 
     #[test]

@@ -4,6 +4,7 @@ mod choice;
 mod confirm;
 pub(crate) mod doubts;
 mod notice;
+mod plans;
 mod progress;
 pub(crate) mod show;
 #[cfg(test)]
@@ -25,6 +26,7 @@ use crate::clock;
 use crate::ended::Ended;
 use crate::error::{ExitCode, Result};
 use crate::executions::Execution;
+use crate::plan::StackPlan;
 use crate::request::dry_run;
 use crate::screen::Screen;
 use crate::teardown::route::{Wait, start};
@@ -63,13 +65,14 @@ pub(crate) async fn sweep(args: &Args, global: &Global, screen: &Screen) -> Resu
         let mut ended = plan(&input.request, app, screen).await?;
         let mut output: SweepOutput = ended.read();
         confirm::complete(&mut output, &input.request, app).await?;
+        let plans = plans::read(&output, &input.request, app, screen).await;
         let can_continue = !only_plans && output.result == RunResult::DryRun && output.over_max_stacks.is_none();
         let to_delete = if can_continue { confirm::to_delete(&output)? } else { 0 };
         if to_delete == 0 {
             if output.result == RunResult::DryRun {
                 ended.json["exitCode"] = Outcome::of_sweep(&output, &input.request).exit_code().into();
             }
-            return Ok(show::end_with(&output, &ended, &input.request, global, screen));
+            return Ok(show::end(SweepEnd { ended, output, plans }, &input.request, global, screen));
         }
         show::stacks(&show::view(&output, &ended, &input.request, global, screen), &output, &input.request, screen);
         if !confirm::bind(&mut input.request, &output, planned_at) {
@@ -78,6 +81,7 @@ pub(crate) async fn sweep(args: &Args, global: &Global, screen: &Screen) -> Resu
             // The request now names the chosen stacks, so the sweep of an older installation no longer sees the others.
             unseen_problems = output.counts.problems;
         }
+        crate::plan::print_of_sweep(&plans, screen);
         let stacks = count(to_delete, "stack");
         let of = ebb_core::sweep::leftovers::of(&show::options(&input.request));
         screen.confirm(&format!("tear down {of}{stacks}"), &stacks).await?;
@@ -114,6 +118,8 @@ pub(crate) struct SweepEnd {
     ended: Ended,
     /// It can have more stacks than the execution's output.
     output: SweepOutput,
+    /// Only a dry run has some.
+    plans: Vec<StackPlan>,
 }
 
 /// Shows the progress of a sweep until it ends.
@@ -125,5 +131,6 @@ pub(crate) async fn follow(execution: &Execution, app: &App, screen: &Screen) ->
     let mut output: SweepOutput = ended.read();
     // Without them, the end still says how many stacks only the report lists.
     confirm::complete(&mut output, &execution.request, app).await.ok();
-    Ok(SweepEnd { ended, output })
+    let plans = plans::read(&output, &execution.request, app, screen).await;
+    Ok(SweepEnd { ended, output, plans })
 }

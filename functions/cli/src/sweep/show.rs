@@ -1,6 +1,5 @@
 //! Prints the plan and the end of a sweep.
 
-use ebb_core::StackRef;
 use ebb_core::base::page::{count, roughly};
 use ebb_core::base::text;
 use ebb_core::request::command::Ebb;
@@ -8,8 +7,9 @@ use ebb_core::sweep::commands::Commands;
 use ebb_core::sweep::leftovers::choice_in_words;
 use ebb_core::sweep::select::Excluded;
 use ebb_core::sweep::summary::SweepOutput;
-use ebb_core::sweep::{Location, SweepRequest};
+use ebb_core::sweep::{Location, Safeguards, SweepRequest};
 use ebb_core::tell::view::{Length, Outcome, ResultView, StackLine};
+use ebb_core::{RunResult, StackRef};
 use serde_json::{Value, json};
 
 use super::SweepEnd;
@@ -21,9 +21,10 @@ use crate::error::ExitCode;
 use crate::problems::{self, Places, Problem};
 use crate::screen::Screen;
 use crate::table::{Kind, Status, Table};
+use crate::teardown::deleted;
 
 /// cdkd's prefix. The installation can have another one.
-const USUAL_PREFIX: &str = "cdkd";
+pub(super) const USUAL_PREFIX: &str = "cdkd";
 
 /// Says in words what the request chooses.
 pub(super) fn selection(request: &Value, screen: &Screen) {
@@ -39,18 +40,16 @@ fn locations(request: &Value) -> Vec<Location> {
 }
 
 /// Prints how a sweep or its dry run ended. Returns the exit code.
-pub(crate) fn end(SweepEnd { ended, output }: SweepEnd, request: &Value, global: &Global, screen: &Screen) -> ExitCode {
-    end_with(&output, &ended, request, global, screen)
-}
-
-/// The same with an `output` that has more than the execution's.
-pub(super) fn end_with(output: &SweepOutput, ended: &Ended, request: &Value, global: &Global, screen: &Screen) -> ExitCode {
+pub(crate) fn end(end: SweepEnd, request: &Value, global: &Global, screen: &Screen) -> ExitCode {
+    let SweepEnd { ended, output, plans } = &end;
     let (code, view) = (ended.exit_code(), view(output, ended, request, global, screen));
     problems::headline(&format!("Sweep {}", view.name), &view, &ended.result(), screen);
     if !output.stacks.is_empty() {
         screen.line("");
     }
     stacks(&view, output, request, screen);
+    crate::plan::print_of_sweep(plans, screen);
+    deleted::print_tally(&output.still_in_aws, screen);
     let step = view.next_step.as_ref().filter(|_| code != 0);
     let has_report = output.locations.iter().any(|location| location.report.as_ref().is_some_and(|files| files.html.is_some()));
     let report = output.sweep_id.as_deref().filter(|_| has_report);
@@ -67,7 +66,13 @@ pub(super) fn end_with(output: &SweepOutput, ended: &Ended, request: &Value, glo
 
 pub(super) fn view(output: &SweepOutput, ended: &Ended, request: &Value, global: &Global, screen: &Screen) -> ResultView {
     let ebb = advice::brief(global, ended.home(), in_one_region(output, request));
-    view_for(ebb, problems::length(screen), output, ended, request)
+    let mut output = output.clone();
+    // The terminal has the effects at the end of the plan, and in full.
+    for stack in output.stacks.iter_mut().filter(|_| ended.is(RunResult::DryRun)) {
+        stack.lost_data.clear();
+        stack.safeguards = Safeguards::default();
+    }
+    view_for(ebb, problems::length(screen), &output, ended, request)
 }
 
 fn view_for(ebb: Ebb, length: Length, output: &SweepOutput, ended: &Ended, request: &Value) -> ResultView {
@@ -85,7 +90,7 @@ fn in_one_region(output: &SweepOutput, request: &Value) -> Vec<StackRef> {
     advice::in_one_region(chosen.chain(output.excluded.iter().map(|one| (&one.stack, &one.region))))
 }
 
-/// The chosen stacks, what their teardowns would do to data, and why stacks stay.
+/// The chosen stacks, and why stacks stay.
 pub(super) fn stacks(view: &ResultView, output: &SweepOutput, request: &Value, screen: &Screen) {
     let more = |list: &str| {
         if let Some(more) = output.more.get(list) {

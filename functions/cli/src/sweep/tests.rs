@@ -22,5 +22,7 @@ fn the_plan_that_people_approve() {
     let request = json!({"name": "manual", "confirm": "manual", "select": {"names": ["Preview-*"], "olderThan": "3d"}});
     let ended = Ended::new(output.clone(), &format!("arn:aws:states:{REGION}:{ACCOUNT}:execution:ebb-sweep:manual"));
     let output: SweepOutput = serde_json::from_value(output).unwrap();
-    insta::assert_snapshot!(on_terminals(|screen| assert_eq!(show::end_with(&output, &ended, &request, &global(), screen), 2)));
+    let plans: Vec<StackPlan> = plans::torn_down(&output).into_iter().map(plans::of_report).collect();
+    let end = || SweepEnd { ended: ended.clone(), output: output.clone(), plans: plans.clone() };
+    insta::assert_snapshot!(on_terminals(|screen| assert_eq!(show::end(end(), &request, &global(), screen), 2)));
 }

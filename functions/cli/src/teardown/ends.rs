@@ -1,16 +1,19 @@
-//! How each named stack has ended. A person reads that at once, and again in the closing table. A program gets the lines of JSON in
-//! an order that does not depend on which teardown was faster.
+//! How each named stack has ended. A person reads that at once, and again in a closing table unless all went well. A program gets
+//! the lines of JSON in an order that does not depend on which teardown was faster.
 
 use std::cell::{Cell, RefCell};
 
+use ebb_core::Millis;
 use ebb_core::base::page::count;
 use ebb_core::tell::view::Outcome;
 use serde_json::Value;
 
+use super::deleted::{self, Deleted};
 use super::progress::Voice;
 use super::route::{Followed, Wait};
 use super::steps::{Mode, Ready, Steps};
 use super::{show, stack_of};
+use crate::clock;
 use crate::ended::Ended;
 use crate::error::{ExitCode, Result, worse};
 use crate::screen::Tone;
@@ -30,12 +33,16 @@ struct Entry<'a> {
     consumers: Vec<usize>,
     stage: RefCell<Stage>,
     is_printed: Cell<bool>,
+    /// How long its teardowns have taken.
+    took: Cell<Millis>,
 }
 
-/// It prints the closing table when it is dropped, so also after an error and after Ctrl-C.
+/// It prints the closing table and what is still in AWS when it is dropped, so also after an error and after Ctrl-C.
 pub(super) struct Ends<'a> {
     steps: &'a Steps<'a>,
     entries: Vec<Entry<'a>>,
+    /// For `ebb plan`: how many stacks need no more than their rows in the plan that follows.
+    pub(super) rows_in_overview: Cell<usize>,
 }
 
 impl Entry<'_> {
@@ -55,9 +62,14 @@ impl<'a> Ends<'a> {
 
     /// Each request has the numbers of its stack's consumers.
     pub(super) fn in_order(steps: &'a Steps<'a>, stacks: impl Iterator<Item = (&'a Value, Vec<usize>)>) -> Self {
-        let entry =
-            |(request, consumers)| Entry { request, consumers, stage: Stage::NotStarted.into(), is_printed: false.into() };
-        Ends { steps, entries: stacks.map(entry).collect() }
+        let entry = |(request, consumers)| Entry {
+            request,
+            consumers,
+            stage: Stage::NotStarted.into(),
+            is_printed: false.into(),
+            took: Cell::new(0),
+        };
+        Ends { steps, entries: stacks.map(entry).collect(), rows_in_overview: Cell::new(0) }
     }
 
     /// Runs a teardown of the stack `n`. `None` if the command does not wait for it.
@@ -70,7 +82,10 @@ impl<'a> Ends<'a> {
         };
         has_started.set(true);
         let before = self.set(n, Stage::Started);
-        match route.run(&ready.request, wait, voice, screen).await {
+        let began = clock::now();
+        let followed = route.run(&ready.request, wait, voice, screen).await;
+        self.entries[n].took.update(|took| took + clock::since(began));
+        match followed {
             Ok(Followed::Ended(ended)) => Ok(Some(ended)),
             Ok(Followed::Running(json)) => {
                 self.set(n, Stage::LeftRunning(json));
@@ -99,11 +114,24 @@ impl<'a> Ends<'a> {
 
     fn tell(&self, n: usize, ended: Ended) -> Ended {
         let Steps { global, screen, .. } = self.steps;
-        let ended = show::end_in_words(ended, self.entries[n].request, global, screen);
-        if self.entries.len() > 1 {
-            screen.line("");
+        let entry = &self.entries[n];
+        if self.entries.len() == 1 {
+            return show::end_in_words(ended, entry.request, global, screen);
         }
+        if let Some(deleted) = self.deleted(entry, &ended).filter(|deleted| deleted.is_row_enough(screen)) {
+            let width = self.entries.iter().map(|other| stack_of(other.request).len()).max().unwrap_or(0);
+            deleted.print_row(width, entry.took.get(), screen);
+            return show::for_programs(ended, entry.request, global);
+        }
+        screen.gap();
+        let ended = show::end_in_words(ended, entry.request, global, screen);
+        screen.gap();
         ended
+    }
+
+    fn deleted(&self, entry: &Entry<'_>, ended: &Ended) -> Option<Deleted> {
+        let shown = self.steps.shown.borrow();
+        Deleted::of(ended, entry.request, shown.get(stack_of(entry.request)), self.steps.global)
     }
 
     pub(super) fn has_ended(&self, n: usize) -> bool {
@@ -170,12 +198,22 @@ impl<'a> Ends<'a> {
 impl Drop for Ends<'_> {
     fn drop(&mut self) {
         self.flush();
-        if self.entries.len() > 1 && !self.entries.iter().all(Entry::is_untouched) {
+        let Steps { global, screen, .. } = self.steps;
+        let mut all_deleted = Vec::new();
+        for entry in &self.entries {
+            if let Stage::Ended(ended) = &*entry.stage.borrow() {
+                all_deleted.extend(self.deleted(entry, ended));
+            }
+        }
+        let rows = self.rows_in_overview.get() + all_deleted.iter().filter(|deleted| deleted.is_row_enough(screen)).count();
+        if self.entries.len() > rows.max(1) && !self.entries.iter().all(Entry::is_untouched) {
             // The terminal may have echoed ^C.
             if !(0..self.entries.len()).all(|n| self.has_ended(n)) {
-                self.steps.screen.line("");
+                screen.line("");
             }
+            screen.gap();
             self.print_table();
         }
+        deleted::print_what_stays(&all_deleted, global, screen);
     }
 }

@@ -1,6 +1,6 @@
 //! `ebb plan` and `ebb destroy`.
 
-mod effects;
+pub(crate) mod deleted;
 mod ends;
 mod flags;
 pub(crate) mod progress;
@@ -13,6 +13,7 @@ mod steps;
 #[cfg(test)]
 mod tests;
 
+use std::cell::RefCell;
 use std::collections::VecDeque;
 
 use ebb_core::RunResult;
@@ -21,7 +22,7 @@ pub(crate) use flags::{DestroyArgs, PlanArgs, TeardownFlags};
 use route::{Route, Wait};
 use serde_json::Value;
 use several::{FirstPlans, Several};
-use steps::{Mode, Prepared, Steps};
+use steps::{Layout, Mode, Prepared, Steps};
 
 use crate::args::Global;
 use crate::error::{ExitCode, Result};
@@ -32,7 +33,15 @@ const PLANNED_ALONE: &str = "Ebb has planned each stack alone. A teardown of all
 /// Shows what [`destroy`] would do, and exits as that would.
 pub(crate) async fn plan(stacks: &[String], flags: &TeardownFlags, global: &Global, screen: &Screen) -> Result<ExitCode> {
     let (route, requests) = requests(stacks, flags, global).await?;
-    let steps = Steps { route, mode: Mode::OnlyPlan, wait: Wait::UntilEnded, global, screen, has_started: false.into() };
+    let steps = Steps {
+        route,
+        mode: Mode::OnlyPlan,
+        wait: Wait::UntilEnded,
+        global,
+        screen,
+        has_started: false.into(),
+        shown: RefCell::default(),
+    };
     if let Some(several) = in_order(&steps, &requests).await?.filter(|several| several.plans_ahead) {
         return several.show_plans().await;
     }
@@ -42,7 +51,7 @@ pub(crate) async fn plan(stacks: &[String], flags: &TeardownFlags, global: &Glob
         if requests.len() > 1 {
             plan.warn(PLANNED_ALONE);
         }
-        ends.end(n, steps.show(plan, request));
+        ends.end(n, steps.show(plan, request, Layout::Alone));
     }
     Ok(ends.exit_code())
 }
@@ -57,7 +66,7 @@ pub(crate) async fn destroy(args: &DestroyArgs, global: &Global, screen: &Screen
         true => Mode::Yes,
     };
     let wait = if args.no_wait { Wait::UntilStarted } else { Wait::UntilEnded };
-    let steps = Steps { route, mode, wait, global, screen, has_started: false.into() };
+    let steps = Steps { route, mode, wait, global, screen, has_started: false.into(), shown: RefCell::default() };
     if requests.len() > 1 {
         steps.note_unstarted(requests.iter());
     }

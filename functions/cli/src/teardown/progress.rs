@@ -6,13 +6,14 @@ use std::collections::HashMap;
 use ebb_core::base::page::{duration, roughly, sentence};
 use ebb_core::base::text;
 use ebb_core::record::Counts;
+use ebb_core::request::label::{self, ShortNames};
 use ebb_core::tell::client::{Question, ResourceProgress, RunProgress};
 use ebb_core::{Millis, RunOutput, Status};
 use serde_json::Value;
 
-use super::show::{known_as, short_type};
 use crate::app::App;
 use crate::error::Result;
+use crate::plan::{known_as, short_names};
 use crate::screen::{Live, Screen, Tone};
 use crate::{clock, waits};
 
@@ -32,6 +33,7 @@ pub(super) enum Voice {
 
 pub(crate) struct Progress<'a> {
     stack: String,
+    names: ShortNames,
     voice: Voice,
     /// When a request with `lockWait` gives up.
     lock_until: Option<Millis>,
@@ -52,6 +54,7 @@ impl<'a> Progress<'a> {
         let lock_wait = request["lockWait"].as_u64().filter(|seconds| *seconds > 0);
         Progress {
             stack: text::display(request["stack"].as_str().unwrap_or_default()),
+            names: ShortNames::default(),
             voice: Voice::Alone,
             lock_until: lock_wait.map(|seconds| started_at.saturating_add(seconds.saturating_mul(1000))),
             screen,
@@ -124,10 +127,11 @@ impl<'a> Progress<'a> {
 
     fn show(&mut self, RunProgress { resources, left_ms, .. }: &RunProgress) {
         let screen = self.screen;
+        self.names = short_names(&self.stack, resources);
         for resource in resources.iter().filter(|resource| resource.status.is_settled()) {
             let is_shown = self.lists_all() || resource.status == Status::Failed;
             if self.settled.insert(resource.id.clone(), resource.status) != Some(resource.status) && is_shown {
-                screen.line(self.line(resource));
+                self.print(resource);
             }
         }
         for wait in self.printed_waits.news(&self.stack, resources) {
@@ -145,18 +149,21 @@ impl<'a> Progress<'a> {
         let (summary, filled) = (format!("{deleted} of {all} deleted{left}"), BAR * deleted / all.max(1));
         let bar = screen.paint(Tone::Good, "█".repeat(filled)) + &screen.paint(Tone::Soft, "░".repeat(BAR - filled));
         let mut lines = vec![format!("{bar}  {summary}")];
-        lines.extend(active.iter().take(MAX_ACTIVE).map(|resource| format!("  {}{}", self.what(resource), why(resource))));
+        lines.extend(
+            active.iter().take(MAX_ACTIVE).map(|resource| format!("  {}{}", self.what(resource).join(" "), why(resource))),
+        );
         if active.len() > MAX_ACTIVE {
             lines.push(screen.paint(Tone::Soft, format!("  and {} more at the same time", active.len() - MAX_ACTIVE)));
         }
-        let names: Vec<String> = active.iter().map(|resource| known_as(resource, &self.stack) + &why(resource)).collect();
+        let names: Vec<String> =
+            active.iter().map(|resource| known_as(resource, &self.stack, &self.names) + &why(resource)).collect();
         let deleting =
             if names.is_empty() { String::new() } else { format!("; deleting {}", text::first(&names, MAX_ACTIVE, ", ")) };
         self.live.says(summary + &deleting);
         self.live.show(&lines);
     }
 
-    fn line(&self, resource: &ResourceProgress) -> String {
+    fn print(&self, resource: &ResourceProgress) {
         let (tone, word) = match resource.status {
             Status::Deleted => (Tone::Good, "deleted "),
             Status::Retained => (Tone::Soft, "retained"),
@@ -164,13 +171,16 @@ impl<'a> Progress<'a> {
             Status::Skipped => (Tone::Note, "skipped "),
             _ => (Tone::Note, "blocked "),
         };
-        format!("  {}  {}{}", self.screen.paint(tone, word), self.lead(), self.what(resource))
+        let lead = format!("  {}  {}", self.screen.paint(tone, word), self.lead());
+        self.screen.words(&lead, self.what(resource).iter().map(String::as_str));
     }
 
-    fn what(&self, resource: &ResourceProgress) -> String {
+    /// Its name, and its type and time.
+    fn what(&self, resource: &ResourceProgress) -> [String; 2] {
         let time = resource.ms.map_or_else(String::new, |ms| format!(", {}", duration(ms)));
-        let facts = self.screen.paint(Tone::Soft, format!("({}{time})", short_type(&resource.resource_type)));
-        format!("{} {facts}", known_as(resource, &self.stack))
+        let facts =
+            self.screen.paint(Tone::Soft, format!("({}{time})", text::display(label::short_type(&resource.resource_type))));
+        [known_as(resource, &self.stack, &self.names), facts]
     }
 }
 

@@ -40,8 +40,8 @@ pub(super) enum Followed {
 /// A dry run that has ended.
 pub(crate) struct Plan {
     pub(crate) ended: Ended,
-    pub(super) resources: Vec<ResourceProgress>,
-    pub(super) effects: Vec<EffectGroup>,
+    pub(crate) resources: Vec<ResourceProgress>,
+    pub(crate) effects: Vec<EffectGroup>,
 }
 
 impl Route {
@@ -120,7 +120,9 @@ impl Route {
         };
         let execution = Execution::new(app, Machine::Teardown, request);
         begin(&execution, app, screen).await?;
-        if voice != Voice::Silent {
+        // The live lines show which of several teardowns run.
+        let is_seen = voice == Voice::AmongOthers && wait == Wait::UntilEnded && screen.is_live() && !screen.is_verbose;
+        if voice != Voice::Silent && !is_seen {
             say_started(&execution, wait, app, screen);
         }
         Ok(match wait {

@@ -1,7 +1,9 @@
 //! The steps before the teardown of one stack: its plan is made and shown, and a person agrees to it.
 
-use std::cell::Cell;
+use std::cell::{Cell, RefCell};
+use std::collections::BTreeMap;
 
+use ebb_core::base::page::count;
 use ebb_core::base::warning::WarningKind;
 use ebb_core::tell::client::PLAN_OF_TEARDOWN;
 use ebb_core::tell::view::Outcome;
@@ -13,6 +15,7 @@ use super::{is_of_leftovers, show, stack_of};
 use crate::args::Global;
 use crate::ended::Ended;
 use crate::error::{Error, ExitCode, Result};
+use crate::plan::StackPlan;
 use crate::screen::Screen;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -26,6 +29,13 @@ pub(super) enum Mode {
     Blind,
 }
 
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Layout {
+    Alone,
+    /// One plan for all stacks follows.
+    InOverview,
+}
+
 pub(super) struct Steps<'a> {
     pub(super) route: Route,
     pub(super) mode: Mode,
@@ -34,6 +44,8 @@ pub(super) struct Steps<'a> {
     pub(super) screen: &'a Screen,
     /// Whether the command has started a teardown.
     pub(super) has_started: Cell<bool>,
+    /// By stack, the plans after which a teardown would delete something.
+    pub(super) shown: RefCell<BTreeMap<String, StackPlan>>,
 }
 
 pub(super) enum Prepared {
@@ -61,9 +73,24 @@ impl Steps<'_> {
         self.route.plan(&request, self.screen).await
     }
 
+    /// Whether the overview of several stacks says enough of this plan.
+    pub(super) fn is_row_enough(&self, plan: &StackPlan) -> bool {
+        plan.view.outcome == Outcome::Deleted && !self.screen.is_verbose
+    }
+
+    fn print(&self, plan: &Plan, request: &Value, layout: Layout) {
+        let Some(known) = show::stack_plan(plan, request, self.global) else { return };
+        if layout == Layout::Alone || !self.is_row_enough(&known) {
+            show::plan(plan, request, self.global, self.screen);
+        }
+        if known.view.outcome != Outcome::Refused {
+            self.shown.borrow_mut().insert(stack_of(request).to_owned(), known);
+        }
+    }
+
     /// Shows a plan that no teardown follows. Its end has the exit code that the teardown would have.
-    pub(super) fn show(&self, plan: Plan, request: &Value) -> Ended {
-        show::plan(&plan, request, self.global, self.screen);
+    pub(super) fn show(&self, plan: Plan, request: &Value, layout: Layout) -> Ended {
+        self.print(&plan, request, layout);
         let mut ended = plan.ended;
         // A program may follow the first of `nextInputs` whatever the plan says.
         if !self.screen.is_json && is_of_leftovers(request) && deletes_nothing(&ended) {
@@ -77,8 +104,8 @@ impl Steps<'_> {
     pub(super) async fn prepare(&self, request: &Value, plan: Option<Plan>) -> Result<Prepared> {
         let prepared = match plan {
             _ if self.is_blind() => Prepared::Ready(Ready { request: request.clone(), is_silent: false }),
-            Some(plan) => self.review(request, plan)?,
-            None => self.review(request, self.plan(request).await?)?,
+            Some(plan) => self.review(request, plan, Layout::Alone)?,
+            None => self.review(request, self.plan(request).await?, Layout::Alone)?,
         };
         if matches!(&prepared, Prepared::Ready(ready) if !ready.is_silent) {
             self.confirm(request).await?;
@@ -88,7 +115,7 @@ impl Steps<'_> {
     }
 
     /// Shows the plan, and says whether a teardown can follow.
-    pub(super) fn review(&self, request: &Value, plan: Plan) -> Result<Prepared> {
+    pub(super) fn review(&self, request: &Value, plan: Plan, layout: Layout) -> Result<Prepared> {
         if let Some(refusal) = self.lock_refusal(&plan, request) {
             return Ok(Prepared::Ended(refusal));
         }
@@ -100,7 +127,7 @@ impl Steps<'_> {
         let has_id = plan.ended.read::<RunOutput>().plan.is_some_and(|plan| plan.id.is_some());
         let is_silent = is_refused && has_id && !asks && self.wait == Wait::UntilEnded;
         if !is_silent {
-            show::plan(&plan, request, self.global, self.screen);
+            self.print(&plan, request, layout);
         }
         if asks && is_refused {
             return Ok(Prepared::Ended(refused(plan.ended)));
@@ -131,6 +158,21 @@ impl Steps<'_> {
         let purpose = if is_of_leftovers(request) { "delete these leftovers of" } else { "tear down" };
         let unchanged = if self.has_started.get() { "nothing more" } else { "nothing" };
         self.screen.confirm_or_change(unchanged, &format!("{purpose} {stack}"), stack).await
+    }
+
+    /// Asks one question for all. Whoever answers with the name of one stack is asked for each of the others.
+    pub(super) async fn confirm_all(&self, requests: &[&Value]) -> Result<()> {
+        let mut open = requests.to_vec();
+        if self.mode == Mode::Ask && requests.len() > 1 {
+            let all = count(requests.len(), "stack");
+            let names: Vec<&str> = requests.iter().copied().map(stack_of).collect();
+            let typed = self.screen.ask("nothing", &format!("tear down {all}"), &all, &names).await?;
+            open.retain(|request| typed != all && typed != stack_of(request));
+        }
+        for request in open {
+            self.confirm(request).await?;
+        }
+        Ok(())
     }
 
     /// Lets an early end of `ebb destroy` name the stacks of these requests.

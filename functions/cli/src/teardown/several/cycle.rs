@@ -15,7 +15,7 @@ use crate::error::Result;
 use crate::request::set;
 use crate::teardown::ends::Ends;
 use crate::teardown::route::Wait;
-use crate::teardown::steps::{Prepared, Ready};
+use crate::teardown::steps::{Layout, Prepared, Ready};
 
 pub(super) struct Cycle<'a> {
     several: &'a Several<'a>,
@@ -116,7 +116,7 @@ impl<'a> Cycle<'a> {
         let Several { stacks, steps, .. } = self.several;
         for n in self.with_status(Status::Waiting) {
             let Some(Planned { asked, plan }) = stacks[n].planned.take() else { continue };
-            match self.several.review(n, plan)? {
+            match self.several.review(n, plan, Layout::Alone)? {
                 Prepared::Ready(ready) => {
                     steps.confirm(&asked).await?;
                     stacks[n].agreed.replace(Some(Agreed { asked, ready }));

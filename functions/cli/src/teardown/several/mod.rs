@@ -4,7 +4,7 @@
 //!
 //! 1. A dry run of each stack, with the others in `goesWith`, shows that `Api` needs `Data` ([`order`]).
 //! 2. Each stack is planned alone meanwhile. `Data` then gets another plan, which assumes that of `Api` ([`plans`]).
-//! 3. The command shows the three plans, and asks three questions.
+//! 3. The command shows the three plans as one, and asks one question.
 //! 4. `Api` and `Docs` start together, and `Data` starts when `Api` is deleted ([`teardowns`]).
 
 mod cycle;

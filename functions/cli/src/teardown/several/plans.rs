@@ -15,8 +15,8 @@ use crate::error::{ExitCode, Result};
 use crate::request::set;
 use crate::teardown::ends::Ends;
 use crate::teardown::route::Plan;
-use crate::teardown::show;
-use crate::teardown::steps::Prepared;
+use crate::teardown::steps::{Layout, Prepared};
+use crate::teardown::{show, stack_of};
 
 const NOT_CLEAN: &str = "it can only be deleted together with stacks that need it, and its plan is not clean";
 
@@ -28,7 +28,11 @@ impl Several<'_> {
         let is_one_command_enough = !self.steps.screen.is_json && self.stacks.iter().all(|stack| !stack.stays.get());
         for (n, Planned { plan, .. }) in plans {
             let request = self.stacks[n].request;
-            let ended = if self.stops_its_cycle(n, &plan) { self.not_clean(n, plan) } else { self.steps.show(plan, request) };
+            let ended = if self.stops_its_cycle(n, &plan) {
+                self.not_clean(n, plan)
+            } else {
+                self.steps.show(plan, request, Layout::InOverview)
+            };
             let is_tied = self.before(n).next().is_some() || self.is_in_cycle(n);
             // The command for one such stack would not do what this plan shows.
             if ended.exit_code() == 0 && (is_tied || is_one_command_enough) {
@@ -38,48 +42,80 @@ impl Several<'_> {
             }
         }
         let code = ends.exit_code();
+        ends.rows_in_overview.set(self.steps.shown.borrow().values().filter(|plan| self.steps.is_row_enough(plan)).count());
         drop(ends);
+        self.print_overview();
         if code == 0 {
             self.offer_teardown();
         }
         Ok(code)
     }
 
+    /// One plan for the stacks that would be torn down.
+    fn print_overview(&self) {
+        let screen = self.steps.screen;
+        let shown = self.steps.shown.borrow();
+        let mut plans = Vec::new();
+        let mut left_out = Vec::new();
+        let mut seconds = Vec::new();
+        for stack in &self.stacks {
+            let name = stack_of(stack.request);
+            seconds.push(shown.get(name).map_or(Some(0), |plan| plan.seconds));
+            match shown.get(name) {
+                Some(plan) => plans.push(plan.clone()),
+                None => left_out.push(name.to_owned()),
+            }
+        }
+        if !plans.is_empty() {
+            let seconds: Option<Vec<u64>> = seconds.into_iter().collect();
+            screen.forget_warnings();
+            crate::plan::print_several(&plans, &left_out, seconds.map(|each| self.longest_chain(each)), screen);
+        }
+    }
+
+    /// When the last teardown ends, if each takes these `seconds`. A stack comes after those that it waits for.
+    fn longest_chain(&self, mut seconds: Vec<u64>) -> u64 {
+        for n in 0..seconds.len() {
+            let start = self.before(n).map(|other| seconds[other]).max().unwrap_or(0);
+            seconds[n] += start;
+        }
+        seconds.into_iter().max().unwrap_or(0)
+    }
+
     fn offer_teardown(&self) {
         let Some((first, others)) = self.stacks.split_first() else { return };
         let words = others.iter().map(|other| other.named.stack.clone()).chain(option_flags(first.request)).collect();
         if let Some(next) = advice::ebb(self.steps.global).next("To tear all of them down", "destroy", words, first.request) {
-            self.steps.screen.line("");
+            self.steps.screen.gap();
             self.steps.screen.command(&next.effect, &next.command);
         }
     }
 
-    /// Shows all plans, and then asks for each stack that would start.
+    /// Shows all plans, and then asks for the stacks that would start.
     pub(super) async fn agree_to_all(&self, ends: &Ends<'_>) -> Result<()> {
         for (n, Planned { asked, plan }) in self.plan_all().await? {
-            match self.review(n, plan)? {
+            match self.review(n, plan, Layout::InOverview)? {
                 Prepared::Ready(ready) => {
-                    if !ready.is_silent {
-                        self.steps.screen.line("");
-                    }
                     self.stacks[n].agreed.replace(Some(Agreed { asked, ready }));
                 }
                 Prepared::Ended(ended) => ends.end(n, ended),
             }
         }
-        for stack in self.stacks.iter().filter(|stack| stack.agreed.borrow().is_some()) {
-            self.steps.confirm(stack.request).await?;
-        }
+        self.print_overview();
+        let starting: Vec<&Value> =
+            self.stacks.iter().filter(|stack| stack.agreed.borrow().is_some()).map(|stack| stack.request).collect();
+        self.steps.confirm_all(&starting).await?;
+        self.steps.screen.gap();
         self.steps.screen.forget_warnings();
         Ok(())
     }
 
     /// Shows the plan, and says whether a teardown can follow.
-    pub(super) fn review(&self, n: usize, plan: Plan) -> Result<Prepared> {
+    pub(super) fn review(&self, n: usize, plan: Plan, layout: Layout) -> Result<Prepared> {
         if self.stops_its_cycle(n, &plan) {
             return Ok(Prepared::Ended(self.not_clean(n, plan)));
         }
-        self.steps.review(self.stacks[n].request, plan)
+        self.steps.review(self.stacks[n].request, plan, layout)
     }
 
     /// A stack that would not start has its refusal in place of a plan.

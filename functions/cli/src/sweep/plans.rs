@@ -1,0 +1,100 @@
+//! Reads the plans of the stacks that a sweep would tear down. Its output names only the first resources that lose data.
+
+use ebb_core::base::json::items;
+use ebb_core::request::label;
+use ebb_core::sweep::summary::{Outlook, StackReport, SweepOutput};
+use ebb_core::sweep::{Location, SweepRequest};
+use ebb_core::teardown::effects::{Affected, EffectGroup, EffectKind};
+use ebb_core::tell::client::{Place, Question, RunProgress};
+use ebb_core::{RunResult, StackRef};
+use futures::StreamExt;
+use serde_json::Value;
+
+use crate::app::App;
+use crate::plan::StackPlan;
+use crate::screen::Screen;
+
+/// Each question starts a function, and a new account may run only ten of them.
+const AT_ONCE: usize = 4;
+
+/// Empty unless `output` is that of a dry run.
+pub(super) async fn read(output: &SweepOutput, request: &Value, app: &App, screen: &Screen) -> Vec<StackPlan> {
+    let _busy = screen.busy("Reading the plans of the stacks");
+    let locations = locations(request, app);
+    let mut reads = Vec::new();
+    for stack in torn_down(output) {
+        reads.push(of_record(stack, question(stack, request, &locations), app));
+    }
+    futures::stream::iter(reads).buffered(AT_ONCE).collect().await
+}
+
+pub(super) fn torn_down(output: &SweepOutput) -> Vec<&StackReport> {
+    let is_plan = output.result == RunResult::DryRun;
+    output.stacks.iter().filter(|stack| is_plan && stack.plan.outlook.is_some_and(Outlook::is_torn_down)).collect()
+}
+
+/// With the roles that the installation has assumed.
+fn locations(request: &Value, app: &App) -> Vec<Location> {
+    let Ok(mut sweep) = SweepRequest::parse(&request.to_string()) else { return Vec::new() };
+    sweep.partition = Some(app.installation.partition.clone());
+    let mut locations = sweep.locations(super::show::USUAL_PREFIX).unwrap_or_default();
+    // In `accountIds`, the installation's own account needs no role.
+    for (location, id) in locations.iter_mut().skip(items(&request["accounts"]).len()).zip(items(&request["accountIds"])) {
+        if *id == app.installation.account {
+            location.target = None;
+        }
+    }
+    locations
+}
+
+async fn of_record(stack: &StackReport, question: Option<Question>, app: &App) -> StackPlan {
+    let Some(question) = question else { return of_report(stack) };
+    // Without the record, the plan still counts all that loses data, and its totals say "up to".
+    let record = app.ask::<Option<RunProgress>>(&question).await.ok().flatten().unwrap_or_default();
+    of_report(stack).with_record(&record.resources, &record.effects)
+}
+
+/// `None` if no dry run has made a plan for the stack.
+fn question(stack: &StackReport, request: &Value, locations: &[Location]) -> Option<Question> {
+    let run_id = stack.run_id.clone().filter(|_| stack.plan.guarded.is_some())?;
+    let n = stack.location.unwrap_or(0);
+    let location = locations.get(n)?;
+    let entry = &request["accounts"][n];
+    let place = Place {
+        bucket: location.bucket.clone(),
+        // Only the installation knows its default.
+        prefix: entry["prefix"].as_str().or(request["prefix"].as_str()).map(str::to_owned),
+        target: location.target.clone(),
+    };
+    Some(Question::Plan { place, stack: StackRef { stack: stack.stack.clone(), region: stack.region.clone() }, run_id })
+}
+
+/// What the output of the sweep alone tells.
+pub(super) fn of_report(stack: &StackReport) -> StackPlan {
+    let mut effects = Vec::new();
+    for (kind, what, names) in [
+        (EffectKind::DataLost, "The data of these is lost", &stack.lost_data),
+        (EffectKind::Unprotected, "The protection of these is switched off", &stack.safeguards.unprotected),
+        (
+            EffectKind::FinalSnapshot,
+            "These are deleted after a final snapshot, which stays in AWS",
+            &stack.safeguards.final_snapshots,
+        ),
+    ] {
+        let affected = |name: &String| Affected { id: label::short_path(&stack.stack, name).to_owned(), ..Affected::default() };
+        effects.push(EffectGroup {
+            kind,
+            what: what.to_owned(),
+            count: names.len(),
+            resources: names.iter().map(affected).collect(),
+        });
+    }
+    StackPlan {
+        stack: stack.stack.clone(),
+        region: stack.region.clone(),
+        account: stack.account.clone(),
+        most_deletes: stack.plan.forecast.resources,
+        effects,
+        ..StackPlan::default()
+    }
+}

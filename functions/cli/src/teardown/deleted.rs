@@ -1,0 +1,107 @@
+//! The end of stacks that are deleted: a line for each of several, and what is still in AWS.
+
+use ebb_core::base::page::{count, duration};
+use ebb_core::record::leftovers::Tally;
+use ebb_core::request::command::Ebb;
+use ebb_core::tell::view::{Outcome, ResultView};
+use ebb_core::{Millis, RunOutput};
+use serde_json::Value;
+
+use super::show;
+use crate::args::Global;
+use crate::ended::Ended;
+use crate::plan::StackPlan;
+use crate::screen::{Screen, Tone};
+
+pub(crate) struct Deleted {
+    request: Value,
+    output: RunOutput,
+    /// Without the warnings that the plan has shown.
+    view: ResultView,
+    ebb: Ebb,
+}
+
+impl Deleted {
+    /// `None` for any other end.
+    pub(crate) fn of(ended: &Ended, request: &Value, plan: Option<&StackPlan>, global: &Global) -> Option<Deleted> {
+        let mut view = show::view(ended, request, global);
+        if view.is_plan || view.outcome != Outcome::Deleted {
+            return None;
+        }
+        if let Some(plan) = plan {
+            view.warnings.retain(|one| !plan.view.warnings.contains(one));
+        }
+        let output: RunOutput = ended.read();
+        let ebb = show::in_terminal(ended, &output, request, global);
+        Some(Deleted { request: request.clone(), output, view, ebb })
+    }
+
+    /// Whether [`Deleted::print_row`] and [`print_what_stays`] say all that matters. An older installation has what stays only in
+    /// its message.
+    pub(crate) fn is_row_enough(&self, screen: &Screen) -> bool {
+        let has_tally = self.output.counts.unwrap_or_default().retained == 0 || !self.output.still_in_aws.is_empty();
+        has_tally && !screen.is_verbose && self.view.commands.is_empty() && self.view.problems.is_empty()
+    }
+
+    /// `width` is that of the longest name.
+    pub(crate) fn print_row(&self, width: usize, took: Millis, screen: &Screen) {
+        let name = &self.view.name;
+        let resources = count(self.output.counts.unwrap_or_default().deleted, "resource");
+        let lead = format!("{} {name:width$}  ", screen.paint(Tone::Good, "Deleted"));
+        let facts = format!("{resources}  {}", screen.paint(Tone::Soft, duration(took)));
+        screen.words(&lead, [facts.as_str()]);
+        for warning in &self.view.warnings {
+            screen.warn(warning);
+        }
+        screen.forget_warnings();
+        if !self.output.effects.is_empty() {
+            show::copies(&self.output, &self.view, screen);
+            screen.gap();
+        }
+    }
+}
+
+pub(crate) fn print_what_stays(all: &[Deleted], global: &Global, screen: &Screen) {
+    let leaving: Vec<&Deleted> = all.iter().filter(|one| !one.output.still_in_aws.is_empty()).collect();
+    let Some(first) = leaving.first() else { return };
+    let mut tally = Tally::default();
+    for one in &leaving {
+        tally.include(&one.output.still_in_aws);
+    }
+    let names: Vec<&str> = leaving.iter().map(|one| one.view.name.as_str()).collect();
+    let command = first.ebb.about(["leftovers".to_owned(), pattern(&names)], &first.request);
+    print_tally(&tally, screen);
+    // From another account, there is no list of leftovers.
+    if global.app_account.is_none() {
+        screen.line(format!("  {}", screen.paint(Tone::Strong, command)));
+    }
+}
+
+pub(crate) fn print_tally(tally: &Tally, screen: &Screen) {
+    if !tally.is_empty() {
+        screen.gap();
+        screen.text("", format!("Still in AWS: {}.", tally.in_aws()));
+    }
+}
+
+/// `ebb leftovers` takes one name or pattern. It only lists, so the pattern may match other stacks, too.
+fn pattern(names: &[&str]) -> String {
+    let mut start = names.first().copied().unwrap_or_default().to_owned();
+    while !names.iter().all(|name| name.starts_with(start.as_str())) {
+        start.pop();
+    }
+    if names.len() > 1 { start + "*" } else { start }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::pattern;
+
+    #[test]
+    fn the_pattern_matches_every_stack() {
+        assert_eq!(pattern(&["Pr-1-Web", "Pr-1-Api"]), "Pr-1-*");
+        assert_eq!(pattern(&["Shop", "Shop-Db"]), "Shop*");
+        assert_eq!(pattern(&["Shop", "Docs"]), "*");
+        assert_eq!(pattern(&["Shop"]), "Shop");
+    }
+}
