@@ -1,9 +1,9 @@
 //! The flags that become the options of a request. A flag is the field's name in kebab case.
 
-use ebb_core::Options;
 use ebb_core::base::text;
 use ebb_core::request::OnlyLeftovers;
 use ebb_core::tell::client::Place;
+use ebb_core::{Options, is_stack_name};
 use serde_json::{Value, json};
 
 use crate::error::Error;
@@ -90,11 +90,14 @@ pub(crate) fn set_place(request: &mut Value, place: &Place) {
     set(request, "target", &place.target);
 }
 
-/// A command takes several stacks, so the error for a wrong name says which `word` it means. Any other error stays as it is.
+/// A command takes several stacks, so the error for a wrong name says which `word` it means.
 pub(crate) fn quoting_stack(error: Error, word: &str) -> Error {
-    let Some(rule) = error.message.strip_prefix("STACK is not a stack's name") else { return error };
+    if is_stack_name(word) {
+        return error;
+    }
+    let quoted = format!("\"{}\"", text::escaped(word));
     let fix = if word.contains(',') { ". Separate stacks by spaces, without commas" } else { "" };
-    Error::invalid(format!("\"{}\" is not a stack's name{rule}{fix}", text::escaped(word)))
+    Error { message: error.message.replacen("STACK", &quoted, 1) + fix, ..error }
 }
 
 /// The place that a request names.

@@ -282,8 +282,7 @@ impl Reason {
     /// `Code: message`, with one code: the message of a denial begins with that of AWS, which says the same.
     #[doc(hidden)]
     pub fn with_message(&self, message: &str) -> String {
-        let has_code = message.split_once(": ").is_some_and(|(first, _)| first.chars().all(|c| c.is_ascii_alphanumeric()));
-        if *self == Code::Denied && has_code { message.to_owned() } else { format!("{self}: {message}") }
+        if *self == Code::Denied { message.to_owned() } else { format!("{self}: {message}") }
     }
 
     /// What a person does about the resource before the next teardown.
