@@ -132,7 +132,8 @@ def test_the_advice_for_a_pattern_of_leftovers_deletes_only_leftovers(app, ebb):
     logs.create_log_group(logGroupName="/aws/lambda/Pr-1-Api")
     assert app.tear_down(gone.name)["status"] == "SUCCEEDED"
     advice = re.search(r"`(ebb sweep .*)`", " ".join(ebb("leftovers", "delete", "Pr-*").err.split()))[1]
-    assert ebb.shell(f"{advice} --yes").code == 0
+    assert ebb.shell(advice).code == 0 and logs.describe_log_groups(logGroupNamePrefix="/aws/lambda/Pr-1")["logGroups"]
+    assert ebb.shell(advice.replace("--dry-run", "--yes")).code == 0
     assert (live.survivors(), logs.describe_log_groups(logGroupNamePrefix="/aws/lambda/Pr-1")["logGroups"]) == (["Setting"], [])
 
 

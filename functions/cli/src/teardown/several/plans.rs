@@ -85,7 +85,8 @@ impl Several<'_> {
     fn offer_teardown(&self) {
         let Some((first, others)) = self.stacks.split_first() else { return };
         let words = others.iter().map(|other| other.named.stack.clone()).chain(option_flags(first.request)).collect();
-        if let Some(next) = advice::ebb(self.steps.global).next("To tear all of them down", "destroy", words, first.request) {
+        let ebb = advice::brief(self.steps.global, "", []);
+        if let Some(next) = ebb.next("To tear all of them down", "destroy", words, first.request) {
             self.steps.screen.gap();
             self.steps.screen.command(&next.effect, &next.command);
         }

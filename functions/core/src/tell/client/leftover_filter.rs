@@ -50,8 +50,16 @@ impl LeftoverFilter {
     /// Removes from the answer what the filter does not mean, and counts what only its age or its kind hides.
     pub fn apply(&self, answer: &mut Leftovers) -> Result<()> {
         let stacks = self.stack_pattern()?;
-        let is_named = |left: &Leftover| self.names.is_empty() || self.names.iter().any(|name| left.has_name(name));
-        answer.leftovers.retain(|left| stacks.has(&left.stack.stack) && is_named(left));
+        answer.leftovers.retain(|left| stacks.has(&left.stack.stack));
+        // A word is an alias, such as an ID without its hash, only if it is the name of no entry.
+        let is_called = |left: &Leftover, name: &str| left.entry.named().has_name(&left.stack.stack, name.trim());
+        let (names, aliases): (Vec<&String>, Vec<&String>) =
+            self.names.iter().partition(|name| answer.leftovers.iter().any(|left| is_called(left, name.as_str())));
+        if !self.names.is_empty() {
+            answer.leftovers.retain(|left| {
+                names.iter().any(|name| is_called(left, name.as_str())) || aliases.iter().any(|alias| left.has_name(alias))
+            });
+        }
         let all = answer.leftovers.len();
         answer.leftovers.retain(|Leftover { entry, .. }| {
             self.left_until.is_none_or(|time| entry.left_at <= time)
@@ -70,6 +78,6 @@ impl Leftover {
     /// Whether `name` is its name in AWS, its construct path or its logical ID.
     #[doc(hidden)]
     pub fn has_name(&self, name: &str) -> bool {
-        self.entry.named().answers_to(&self.stack.stack, name)
+        self.entry.named().answers_to(&self.stack.stack, name.trim())
     }
 }
