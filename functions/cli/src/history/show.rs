@@ -7,7 +7,7 @@ use ebb_core::request::command::{Ebb, InTerminal, NextCommand, flag, hiding_exte
 use ebb_core::sweep::commands::Commands;
 use ebb_core::teardown::commands::for_others;
 use ebb_core::tell::client::{Attention, HistoryFilter, HistoryRun, LeftStack, RunKind, Shown, StackAt, SweepEntry};
-use ebb_core::tell::view::{Outcome, ResultView, causes, said};
+use ebb_core::tell::view::{Outcome, ResultView, causes, causes_above_commands, said};
 use ebb_core::{Millis, RunResult};
 use serde_json::{Value, json};
 
@@ -172,7 +172,10 @@ fn problems_of(run: &HistoryRun, runs: &[HistoryRun], places: Places, has_comman
         ..about(left, places)
     };
     let ways = ways_out(run, ebb);
-    let mut details = causes(&name(run), &run.left, run.message.as_deref().unwrap_or_default());
+    let mut details = match run.output.as_deref().filter(|output| output.result.is_refusal() || !output.left.is_empty()) {
+        Some(output) => causes_above_commands(&name(run), output),
+        None => causes(&name(run), &run.left, run.message.as_deref().unwrap_or_default()),
+    };
     details.extend((run.more > 0).then(|| format!("The report lists {} more.", run.more)));
     let step = view(run, ebb).map_or(run.next_step.as_deref().map(said), |view| view.next_step);
     // The step of a teardown introduces its commands.
@@ -218,7 +221,8 @@ fn commands(run: &HistoryRun, runs: &[HistoryRun], ebb: &Ebb) -> Vec<NextCommand
 
 /// `None` unless it is a teardown that has failed.
 fn view(run: &HistoryRun, ebb: &Ebb) -> Option<ResultView> {
-    Some(ResultView::of_teardown(run.output.as_deref()?, &for_others(&run.request), &run.execution, ebb))
+    let make = if ebb.in_terminal.is_some() { ResultView::in_brief } else { ResultView::of_teardown };
+    Some(make(run.output.as_deref()?, &for_others(&run.request), &run.execution, ebb))
 }
 
 /// None for a failure that a later run has overtaken, because they may not fit the stack any more.

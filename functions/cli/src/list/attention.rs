@@ -70,7 +70,7 @@ fn problems_of(Row { stack, account, place }: &Row<'_>, places: Places, ebb: &Eb
 fn causes(statement: &Statement, stack: &ListedStack) -> Vec<String> {
     match stack.last_teardown.as_ref().filter(|_| statement.is_of_last_teardown).map(|last| &last.output) {
         // Without the time of the teardown, stacks with the same cause have the same words.
-        Some(last) if !last.left.is_empty() || last.result.is_refusal() => view::causes(&stack.stack, &last.left, &last.message),
+        Some(last) if !last.left.is_empty() || last.result.is_refusal() => view::causes_above_commands(&stack.stack, last),
         _ => vec![sentence(&statement.why)],
     }
 }
@@ -119,5 +119,6 @@ fn ways_on(stack: &ListedStack) -> RunOutput {
     next_inputs.retain(|next| !stack.is_protected() || next.input["removeProtection"] == true);
     let is_locked = stack.lock().is_some_and(|lock| !lock.never_expires());
     let warning_kinds = is_locked.then(|| (WarningKind::Locked, String::new())).into_iter().collect();
-    RunOutput { next_inputs, warning_kinds, ..RunOutput::default() }
+    let short_names = last.map(|last| last.short_names.clone()).unwrap_or_default();
+    RunOutput { next_inputs, warning_kinds, short_names, ..RunOutput::default() }
 }

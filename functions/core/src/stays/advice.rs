@@ -63,8 +63,10 @@ pub fn with_answers(mut refusal: RunError, run: &Run, asked: &[Asked]) -> RunErr
         let uses = text::cut(&text::first(&used_by.uses, NAMED, "; "), 340);
         let first = format!("{held} would have to be deleted first, but Ebb refuses that, too");
         refusal.message = format!("other stacks use values of {}: {uses}. {first}: {}", run.stack, why.message);
+        used_by.notes.push(text::display(&format!("{first}: {}", why.message)));
     } else if !indirect.is_empty() {
         refusal.message += &format!(". What uses it is used in turn, so begin with {}", text::first(&indirect, NAMED, ", "));
+        used_by.notes.push(text::display(&format!("What uses it is used in turn by {}", text::first(&indirect, NAMED, ", "))));
     }
     refusal.message = text::display(&refusal.message);
     used_by.stacks = in_order(run, asked);

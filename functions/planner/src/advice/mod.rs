@@ -79,7 +79,11 @@ async fn try_choice(at: Neighbourhood<'_>, choice: Choice, refusal: &mut RunErro
     if (second.run_result, second.refusal) == (refusal.run_result, refusal.refusal) {
         return;
     }
-    refusal.message = text::display(&format!("{}. There is a second cause: {}", refusal.message, second.message));
+    let note = format!("There is a second cause: {}", second.message);
+    refusal.message = text::display(&format!("{}. {note}", refusal.message));
+    if let Some(used_by) = &mut refusal.used_by {
+        used_by.note(&note);
+    }
     if second.used_by.is_some() {
         // The stacks that use it may be in a cycle with it. Only a request with this choice finds that out.
         refusal.choices.push(Choice { effect: format!("{}, once no other stack uses it", choice.effect), ..choice });

@@ -49,7 +49,7 @@ pub struct TeardownDetail {
 pub(super) fn notification(finished: &Finished, ebb: &Ebb, input: &Value, known: &Known) -> Notification {
     let mut output = teardown_output(finished);
     output.owner = output.owner.or_else(|| known.owner.clone());
-    let view = ResultView::of_teardown(&output, &repeatable(finished, ebb, input, &output), &finished.execution, ebb);
+    let view = ResultView::in_brief(&output, &repeatable(finished, ebb, input, &output), &finished.execution, ebb);
     let detail = TeardownDetail {
         run_id: output.run_id.clone(),
         counts: output.counts,
