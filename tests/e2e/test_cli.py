@@ -108,7 +108,7 @@ def test_a_stack_that_is_left_in_part_exits_with_2(app, ebb):
     assert ebb.shell(f"{retaining} --yes").code == 0 and (stack.survivors(), app.state(stack.name)) == (["Jobs"], None)
     (leftover,) = ebb("leftovers", "Stuck", "--json").json["leftovers"]
     assert (leftover["stack"], leftover["physicalId"]) == ("Stuck", stack.physical("Jobs"))
-    assert stack.physical("Jobs") in ebb("leftovers").out
+    assert stack.physical("Jobs") in ebb("leftovers", "--verbose").out
 
 
 def test_several_stacks_go_in_the_order_of_their_imports_and_a_guardrail_holds(app, ebb):

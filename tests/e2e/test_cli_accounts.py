@@ -81,7 +81,7 @@ def test_every_command_reaches_another_account_through_the_target_role(app, tmp_
     assert operator.shell(refused.command("To release it")).code == 0
     deleted = pipeline("destroy", theirs.name, "--yes", *there)
     assert (deleted.code, theirs.parameters(), ours.survivors()) == (0, ["Retained"], ["Home"]) and "  deleted   Setting" in deleted.out
-    assert "/Reached/Retained" in pipeline("leftovers", *there).out
+    assert "/Reached/Retained" in pipeline("leftovers", "--verbose", *there).out
     assert pipeline.shell(deleted.command("To save the report") + " --json").json["object"].startswith(f"s3://{STATE}/ebb/runs/")
     checks = pipeline("doctor", "--json").json["checks"]
     assert [check["status"] for check in checks if check["check"] in ("conditional writes", "target roles")] == ["ok", "ok"]

@@ -149,6 +149,8 @@ class Case:
     has_report: bool = True
     # What follows the headline in the history.
     in_history: str = ""
+    # The mail of a sweep without a problem has a sentence in place of the headline.
+    in_mail: str = ""
 
 
 def ways(stack, *flags):
@@ -170,12 +172,13 @@ CASES = [
          subject="not deleted (LockHeld)", has_report=False),
     Case(reopened, "noLeftoverDeleted", "no leftover could be deleted", ["only with --delete-retained and --delete-data"]),
     Case(tidied, "leftoversDeleted", "leftovers deleted", ["1 resource deleted"]),
-    Case(objected, "deleted", "deleted 1 of 3 stacks", ["3 stacks: 1 deleted, 2 stay on purpose", *OBJECTIONS],
+    Case(objected, "deleted", "deleted 1 of 3 stacks", ["2 stay on purpose", *OBJECTIONS],
+         in_mail="deleted 1 stack, and 2 stay on purpose. You have nothing to do.",
          in_history=" (stays on purpose: Objected-a, Objected-b)"),
     Case(mixed, "partial", "2 of 4 stacks are left",
-         ["4 stacks: 2 refused, 2 stay on purpose", "Refused: 2 stacks", "bucket is not empty", *OBJECTIONS],
+         ["2 refused, 2 stay on purpose", "Refused: 2 stacks", "bucket is not empty", *OBJECTIONS],
          ("ebb plan Mixed-c", "ebb plan Mixed-d")),
-    Case(young, "nothingToDelete", "nothing to delete", ["only what is older than 3 days"]),
+    Case(young, "nothingToDelete", "nothing to delete", ["only what is older than 3 days"], in_mail="deleted nothing. You have nothing to do."),
     Case(many, "partial", "56 stacks need attention", ["Needs attention: 56 stacks", "(UnreadableDate)"], ("ebb plan Many-10",),
          in_report=tuple(f"ebb plan Many-{n}" for n in range(10, 66))),
 ]
@@ -211,7 +214,8 @@ def test_every_screen_says_the_same(installed: App, tmp_path: Path, case: Case) 
     ran = ebb("plan", name, "--json") if is_plan else ebb("watch", execution, "--json")
     assert (ran.json["view"]["outcome"], ran.json["view"]["headline"]) == (case.outcome, case.headline)
     mail = app.notification(execution)
-    assert mail["subject"].endswith(f": {case.subject or case.headline}") and f": {title}. " in mail["text"].splitlines()[0]
+    assert mail["subject"].endswith(f": {case.subject or case.headline}")
+    assert (case.in_mail or f": {title}. ") in mail["text"].splitlines()[0]
     if case.run is absent:
         assert f"{title}: no state of {name} " in ran.err and ran.err.count(title) == 1
     else:

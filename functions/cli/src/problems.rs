@@ -33,7 +33,12 @@ pub(crate) fn print(problems: &[Problem], screen: &Screen) {
 /// Begins each group with an empty line.
 pub(crate) fn print_groups(groups: &[ProblemGroup], screen: &Screen) {
     for group in groups {
-        screen.heading(group.tone.map_or(Tone::Strong, Tone::from), &group.title);
+        // A group without a title continues the one before it.
+        if group.title.is_empty() {
+            screen.line("");
+        } else {
+            screen.heading(group.tone.map_or(Tone::Strong, Tone::from), &group.title);
+        }
         for entry in &group.entries {
             let stacks = screen.paint(Tone::Strong, &entry.stacks);
             // A padded name is a column, and its text wraps beside it.

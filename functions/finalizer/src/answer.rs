@@ -2,6 +2,7 @@
 
 use ebb_core::base::fit::{List, fit, limit, shorten_longest};
 use ebb_core::base::text;
+use ebb_core::record::leftovers::Tally;
 use ebb_core::request::label::{Named, ShortNames, is_leftover};
 use ebb_core::teardown::effects;
 use ebb_core::teardown::output::{LeftResource, Plan};
@@ -73,6 +74,7 @@ pub(crate) fn whole_output(record: &RunRecord, forecast: Option<&Forecast>, long
         kinds_of_warnings: warnings.kinds.into_iter().take(MAX_WARNINGS).collect(),
         plan: is_dry_run.then(|| plan(record, forecast)),
         effects: effects::of(record),
+        still_in_aws: Tally::left_by(record),
         short_names: short_names(record),
         ..output
     }

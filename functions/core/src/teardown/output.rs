@@ -7,6 +7,7 @@ use crate::base::fit::More;
 use crate::base::refusal::{Choice, Locked, UsedBy};
 use crate::base::warning::{WarningKind, WarningKinds};
 use crate::record::Counts;
+use crate::record::leftovers::Tally;
 use crate::request::label::ShortNames;
 use crate::stays::neighbours::{Tie, TieKind};
 use crate::teardown::effects::EffectGroup;
@@ -87,6 +88,10 @@ pub struct RunOutput {
     /// What people read in place of the logical IDs in this output. A request takes these names, too.
     #[serde(default, skip_serializing_if = "ShortNames::is_empty")]
     pub short_names: ShortNames,
+    /// What the teardown of a stack has left in AWS.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "Tally::is_empty")]
+    pub still_in_aws: Tally,
     /// How many entries `left` and `warnings` lack. The report has them all.
     #[serde(default, skip_serializing_if = "More::is_empty")]
     pub more: More,

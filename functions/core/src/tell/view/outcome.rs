@@ -85,6 +85,8 @@ impl Outcome {
 
     pub(super) fn of_stack(stack: &StackReport, request: &Value) -> Outcome {
         match (stack.result, stack.plan.outlook) {
+            _ if stack.stays_with.is_some() => Outcome::StaysOnPurpose,
+            _ if stack.has_only_ended_entries => Outcome::NothingToDelete,
             (_, Some(Outlook::Waits)) | (StackEnd::NoResult(NoResult::Blocked), _) => Outcome::Blocked,
             (StackEnd::NoResult(NoResult::NotStarted), _) | (_, Some(Outlook::Unchecked)) => Outcome::NotStarted,
             (StackEnd::NoResult(NoResult::ResultUnknown), _) => Outcome::Unknown,
