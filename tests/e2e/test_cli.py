@@ -55,8 +55,8 @@ def foreign_lock(app, stack):
 
 def test_the_plan_names_what_goes_with_its_contents(app, ebb, small):
     stack = small(app)
-    assert "These are deleted with their contents\n  Carts\n" in ebb("plan", stack.name).out
-    assert "with their contents" not in ebb("plan", stack.name, "--retain-resource", "Carts").out
+    assert "Lost for good\n  Carts  DynamoDB::Table, with its contents\n" in ebb("plan", stack.name).out
+    assert "with its contents" not in ebb("plan", stack.name, "--retain-resource", "Carts").out
 
 
 def test_a_pipeline_closes_twice(app, ebb):

@@ -335,6 +335,13 @@ fn show(answers: &Answers<Leftovers>, pattern: Option<&String>, purpose: Purpose
     answers.tell_refusals(screen).max((!is_complete(answers)).into())
 }
 
+/// The list as one account has answered it.
+#[cfg(test)]
+pub(crate) fn print_list(answer: Leftovers, screen: &Screen) {
+    let found = vec![OfPlace { account: None, place: Place::default(), answer }];
+    show(&Answers { found, refused: Vec::new() }, None, Purpose::List, screen);
+}
+
 /// Whether the accounts that have answered have left nothing out.
 fn is_complete(answers: &Answers<Leftovers>) -> bool {
     answers.found.iter().all(|of| of.answer.more == 0 && of.answer.errors.is_empty())
