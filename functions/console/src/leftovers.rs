@@ -79,8 +79,7 @@ pub(crate) async fn leftovers(show: Tab, context: &Context, widget: &Widget<'_>,
     let location = deps.location().await?;
     let lists = deps.index.leftovers.all(&*location.bucket, &location.prefix).await?;
     let all = deps.still_left(&*location.bucket, &location.prefix).among(&lists, widget.now).await?;
-    let mut all: Vec<Leftover> =
-        all.into_iter().map(|(stack, entry)| Leftover { stack, entry, next: None, refusal: None }).collect();
+    let mut all = Leftover::all(all);
     let notes = forecast_leftovers(&mut all, Dates::Exact, location, deps).await?;
     let mut teardowns = teardowns(&all, show, &context.field("find").to_lowercase());
     let hidden = shorten(&mut teardowns);

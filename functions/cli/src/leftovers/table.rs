@@ -6,7 +6,7 @@ use std::cmp::Reverse;
 use ebb_core::base::page::{count, sentence};
 use ebb_core::base::text;
 use ebb_core::record::leftovers::{Entry, Kind};
-use ebb_core::request::label::{self, ShortNames};
+use ebb_core::request::label;
 use ebb_core::tell::client::Leftover;
 use ebb_core::tell::view::said;
 
@@ -31,12 +31,7 @@ impl<'a> Row<'a> {
         leftovers.sort_by_key(|left| (Reverse(&left.entry.run_id), left.entry.kind));
         let Some(&newest) = leftovers.first() else { return Vec::new() };
         leftovers.sort_by_key(|left| left.entry.sort());
-        let stack = &newest.stack.stack;
-        let names = ShortNames::among(stack, leftovers.iter().map(|left| left.entry.named()));
-        leftovers
-            .into_iter()
-            .map(|left| Row { left, name: names.of(stack, &left.entry.id), newest: &newest.entry, account })
-            .collect()
+        leftovers.into_iter().map(|left| Row { left, name: left.name(), newest: &newest.entry, account }).collect()
     }
 
     pub(super) fn has_same_stack(&self, other: &Self) -> bool {

@@ -29,7 +29,7 @@ pub(super) async fn of(
     let lists = deps.index.leftovers.among(&*site.bucket, &site.prefix, &start, is_meant).await?;
     answer.errors.extend(lists.iter().filter_map(|of| of.list.as_ref().err()).map(|error| text::display(&error.to_string())));
     let left = deps.still_left(&*site.bucket, &site.prefix).among(&lists, deps.services.clock.now()).await?;
-    answer.leftovers.extend(left.into_iter().map(|(stack, entry)| Leftover { stack, entry, next: None, refusal: None }));
+    answer.leftovers = Leftover::all(left);
     filter.apply(&mut answer)?;
     answer.notes = forecast_leftovers(&mut answer.leftovers, dates, site, deps).await?;
     // What needs attention is old, and must not be cut off.
@@ -42,7 +42,7 @@ pub(super) async fn of(
 
 #[cfg(test)]
 mod tests {
-    use ebb_core::tell::client::Installation;
+    use ebb_core::tell::client::{Installation, Leftover, Leftovers};
     use serde_json::{Value, json};
 
     use crate::query::handle;
@@ -94,6 +94,30 @@ mod tests {
             let requests = fixture.requests();
             assert!(requests.iter().any(|request| request.contains("Demo-1/us-east-1.json")), "{requests:?}");
             assert!(!requests.iter().any(|request| request.contains("Preview-1")), "{requests:?}");
+        }
+    }
+
+    /// `S` has left a table for each ID. The first is `table-0` in AWS.
+    fn with_tables(ids: &[&str]) -> Fixture {
+        let mut entries = Vec::new();
+        for (n, id) in ids.iter().enumerate() {
+            entries.push(json!({"kind": "retained", "id": format!("S/{id}"), "type": "AWS::DynamoDB::Table",
+                "physicalId": format!("table-{n}"), "why": "", "leftAt": T - DAY, "runId": "1"}));
+        }
+        let fixture = Fixture::new();
+        fixture.put("ebb/leftovers/cdkd/S/us-east-1.json", &json!({"version": 3, "entries": entries}));
+        fixture
+    }
+
+    async fn names_found_by(name: &str, fixture: &Fixture) -> Vec<String> {
+        let answer: Leftovers = serde_json::from_value(ask(fixture, json!({"filter": {"names": [name]}})).await).unwrap();
+        answer.leftovers.iter().map(Leftover::name).collect()
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_short_name_is_not_that_of_a_hidden_entry() {
+        for (hidden, expected) in [("Jobs", "JobsDF1CC2D4"), ("Jobs79114B6B", "JobsDF1CC2D4"), ("Orders", "Jobs")] {
+            assert_eq!(names_found_by("table-0", &with_tables(&["JobsDF1CC2D4", hidden])).await, [expected]);
         }
     }
 }

@@ -8,6 +8,7 @@ mod dismiss;
 mod history;
 mod keep;
 mod leftover_filter;
+mod leftover_names;
 mod outlook;
 mod progress;
 mod question;

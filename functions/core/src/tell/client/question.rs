@@ -179,6 +179,10 @@ pub struct Leftover {
     /// The message with which a keep or a guardrail refuses its delete today.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub refusal: Option<String>,
+    /// Its name among all leftovers of its stack, if the entry alone would have another one.
+    #[doc(hidden)]
+    #[serde(default, rename = "shortName", skip_serializing_if = "Option::is_none")]
+    pub short_name: Option<String>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
