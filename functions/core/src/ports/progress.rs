@@ -34,6 +34,11 @@ pub enum Progress {
 }
 
 impl Progress {
+    /// The only note of a delete with `own_entries_only` on which no one has to act. Any other becomes a warning.
+    #[doc(hidden)]
+    pub const OWN_ENTRIES_REMOVED: &'static str =
+        "its handler was not called: Ebb removed only this stack's entries from the bucket's notifications";
+
     pub const DELETED: Progress = Progress::Deleted { note: None, final_snapshot: None };
 
     /// Deleted by this call, or `already` before it.

@@ -8,7 +8,7 @@ use super::polling::{poll_delay, spread};
 use super::{DRAIN, bound, helpers, last_call, remnants, stale_uses};
 use crate::base::text;
 use crate::teardown::call::not_checked;
-use crate::{Code, Millis, Preflight, Reason, RunRecord, Status, TaskOutcome, TaskResult, WarningKind};
+use crate::{Code, Millis, Preflight, Progress, Reason, RunRecord, Status, TaskOutcome, TaskResult, WarningKind};
 
 /// How often the worker of a resource may crash. After one more crash, the resource has failed.
 const MAX_CRASHES: u32 = 3;
@@ -87,6 +87,12 @@ fn apply_one(state: &mut PlanState<'_>, node: usize, result: &TaskResult) -> Opt
             state.row_mut(node)?.already = result.already;
             let unlisted = state.row(node)?.blockers.warning_of_unlisted(state.id(node));
             state.record.warn_all(WarningKind::NotDeleted, unlisted);
+            if state.row(node)?.own_entries_only
+                && let Some(note) = result.message.as_deref().filter(|note| *note != Progress::OWN_ENTRIES_REMOVED)
+            {
+                let warning = format!("{}: {note}", state.id(node));
+                state.record.warn(WarningKind::NotDeleted, &warning);
+            }
             state.set(node, Status::Deleted);
         }
         TaskOutcome::Skipped => state.set(node, Status::Skipped),

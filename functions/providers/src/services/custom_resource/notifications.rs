@@ -8,7 +8,7 @@ use ebb_core::base::json;
 
 use crate::prelude::*;
 
-const REMOVED: &str = "its handler was not called: Ebb removed only this stack's entries from the bucket's notifications";
+const REMOVED: &str = Progress::OWN_ENTRIES_REMOVED;
 const DENIED: &str = "its handler was not called, and its entries stay in the bucket's notifications: remove them by hand. To do \
                       that itself, Ebb needs s3:GetBucketNotification and s3:PutBucketNotification";
 

@@ -6,7 +6,7 @@ use super::defaults::{DATABASE, retaining, sample, succeeds};
 use super::{Bench, QUEUE, T, TOKEN};
 use crate::graph::testing::{rows, rows_in};
 use crate::tell::payload::PlanNext;
-use crate::{Code, Node, Preflight, Reason, Status, Task, TaskOutcome, TaskResult};
+use crate::{Code, Node, Preflight, Progress, Reason, Status, Task, TaskOutcome, TaskResult};
 
 const BUCKET: &str = "AWS::S3::Bucket";
 const EMPTIER: &str = "Custom::S3AutoDeleteObjects";
@@ -165,5 +165,17 @@ fn a_helper_gets_a_check_if_it_empties_a_bucket_that_gets_none() {
         wave.sort();
         assert!(bench.tasks().iter().all(crate::Task::is_preflight));
         assert_eq!(wave, checked, "{bucket} {keeps_files}");
+    }
+}
+
+#[test]
+fn only_notifications_that_stay_in_a_shared_bucket_get_a_warning() {
+    for (note, expected) in [("remove them by hand", 1), (Progress::OWN_ENTRIES_REMOVED, 0)] {
+        let nodes = stack("Custom::S3BucketNotifications", BUCKET, json!({"BucketName": "shared"}));
+        let mut bench = Bench::of_nodes(nodes, json!({}));
+        bench.record.resources.get_mut(&super::full("Helper")).unwrap().own_entries_only = true;
+        let bench = bench.finished(|task: &Task| TaskResult { message: Some(note.to_owned()), ..succeeds(task) });
+        assert_eq!(bench.status("Helper"), Status::Deleted);
+        assert_eq!(bench.record.warnings.iter().filter(|warning| warning.ends_with(note)).count(), expected);
     }
 }
