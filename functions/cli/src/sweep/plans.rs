@@ -1,9 +1,10 @@
 //! Reads the plans of the stacks that a sweep would tear down. Its output names only the first resources that lose data.
 
 use ebb_core::base::json::items;
+use ebb_core::base::text;
 use ebb_core::request::label;
 use ebb_core::sweep::summary::{Outlook, StackReport, SweepOutput};
-use ebb_core::sweep::{Location, SweepRequest};
+use ebb_core::sweep::{Location, SweepRequest, is_cut};
 use ebb_core::teardown::effects::{Affected, EffectGroup, EffectKind};
 use ebb_core::tell::client::{Place, Question, RunProgress};
 use ebb_core::{RunResult, StackRef};
@@ -25,7 +26,20 @@ pub(super) async fn read(output: &SweepOutput, request: &Value, app: &App, scree
     for stack in torn_down(output) {
         reads.push(of_record(stack, question(stack, request, &locations), app));
     }
-    futures::stream::iter(reads).buffered(AT_ONCE).collect().await
+    let plans: Vec<StackPlan> = futures::stream::iter(reads).buffered(AT_ONCE).collect().await;
+    for (stack, plan) in torn_down(output).into_iter().zip(&plans) {
+        if lacks_lost_data(stack, plan) {
+            let name = text::display(&format!("{} in {}", stack.stack, stack.region));
+            screen.warn(format!(
+                "Ebb cannot read the plan of {name}, which loses more data than is named below. Its report has all"
+            ));
+        }
+    }
+    plans
+}
+
+pub(super) fn lacks_lost_data(stack: &StackReport, plan: &StackPlan) -> bool {
+    plan.resources.is_empty() && stack.losses.is_empty() && is_cut(&stack.lost_data)
 }
 
 pub(super) fn torn_down(output: &SweepOutput) -> Vec<&StackReport> {
@@ -71,9 +85,10 @@ fn question(stack: &StackReport, request: &Value, locations: &[Location]) -> Opt
 
 /// What the output of the sweep alone tells.
 pub(super) fn of_report(stack: &StackReport) -> StackPlan {
+    let lost = if stack.losses.is_empty() { &stack.lost_data } else { &stack.losses };
     let mut effects = Vec::new();
     for (kind, what, names) in [
-        (EffectKind::DataLost, "The data of these is lost", &stack.lost_data),
+        (EffectKind::DataLost, "The data of these is lost", lost),
         (EffectKind::Unprotected, "The protection of these is switched off", &stack.safeguards.unprotected),
         (
             EffectKind::FinalSnapshot,

@@ -26,3 +26,15 @@ fn the_plan_that_people_approve() {
     let end = || SweepEnd { ended: ended.clone(), output: output.clone(), plans: plans.clone() };
     insta::assert_snapshot!(on_terminals(|screen| assert_eq!(show::end(end(), &request, &global(), screen), 2)));
 }
+
+#[test]
+fn a_stack_without_a_plan_of_its_own_names_all_its_lost_data() {
+    let row = json!({"stack": "S", "region": REGION, "result": "DryRun", "lostData": ["T0", "T1", "T2", "T3", "T4", "2 more"]});
+    let mut stack: ebb_core::sweep::summary::StackReport = serde_json::from_value(row).unwrap();
+    assert!(plans::lacks_lost_data(&stack, &plans::of_report(&stack)));
+    stack.losses = (0..7).map(|n| format!("table T{n}")).collect();
+    let plan = plans::of_report(&stack);
+    assert!(!plans::lacks_lost_data(&stack, &plan));
+    let text = Screen::record(80, |screen| crate::plan::print_of_sweep(&[plan], screen));
+    assert!(stack.losses.iter().all(|loss| text.contains(loss)) && !text.contains("more"), "{text}");
+}

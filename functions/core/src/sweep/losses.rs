@@ -1,7 +1,8 @@
 //! The data that a notice names, as far as the states show it.
 
 use crate::Graph;
-use crate::record::leftovers::{LOG_GROUP, noun};
+use crate::base::page::count;
+use crate::record::leftovers::{Entry, LOG_GROUP, Sort, noun};
 use crate::request::label::{Named, ShortNames};
 use crate::teardown::effects::{EffectGroup, EffectKind};
 
@@ -23,4 +24,37 @@ pub fn losses(stack: &str, graph: &Graph, effects: &[EffectGroup]) -> Vec<String
         }
     }
     [data, logs].concat()
+}
+
+/// The same for the leftovers that are `going`, among `all` of their list. Log groups are counted.
+pub fn losses_of_leftovers(stack: &str, all: &[Entry], going: &[Entry]) -> Vec<String> {
+    let names = ShortNames::among(stack, all.iter().map(Entry::named));
+    let mut losses = Vec::new();
+    for entry in going.iter().filter(|entry| entry.sort() == Sort::Data) {
+        losses.push(format!("{} {}", entry.noun(), names.of(stack, &entry.id)));
+    }
+    let logs = going.iter().filter(|entry| entry.sort() == Sort::Logs).count();
+    if logs > 0 {
+        losses.push(format!("up to {}", count(logs, "log group")));
+    }
+    losses
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn every_leftover_with_data_is_named_and_none_like_one_that_stays() {
+        let table = |id: &str| -> Entry {
+            let entry = json!({"kind": "retained", "id": format!("S/{id}"), "type": "AWS::DynamoDB::Table",
+                "physicalId": format!("S-{id}"), "why": "", "leftAt": 1, "runId": "1"});
+            serde_json::from_value(entry).unwrap()
+        };
+        let all = ["Jobs", "JobsDF1CC2D4", "A", "B", "C", "D", "OrdersA9B65338"].map(table);
+        let expected = ["table JobsDF1CC2D4", "table A", "table B", "table C", "table D", "table Orders"];
+        assert_eq!(losses_of_leftovers("S", &all, &all[1..]), expected);
+    }
 }

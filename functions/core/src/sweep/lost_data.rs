@@ -36,6 +36,11 @@ pub fn lost_data(stack: &str, effects: &[EffectGroup]) -> Vec<String> {
     names(stack, effects, EffectKind::loses_data, NAMED)
 }
 
+/// Whether a list of [`lost_data`] ends with a number in place of names.
+pub fn is_cut(names: &[String]) -> bool {
+    names.last().and_then(|last| last.strip_suffix(" more")).is_some_and(|more| more.parse::<usize>().is_ok())
+}
+
 /// The first resources by their construct paths, and how many more there are.
 fn names(stack: &str, effects: &[EffectGroup], is_meant: impl Fn(EffectKind) -> bool, most: usize) -> Vec<String> {
     let groups = || effects.iter().filter(|group| is_meant(group.kind));

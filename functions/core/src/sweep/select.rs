@@ -125,7 +125,7 @@ pub struct Chosen {
     /// The resources whose data is deleted with them, as far as its states tell.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub lost_data: Vec<String>,
-    /// For a sweep with a notice: all of them in words, such as `bucket Uploads`.
+    /// For a sweep with a notice, or if `lost_data` is cut: all of them in words, such as `bucket Uploads`.
     #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub losses: Vec<String>,

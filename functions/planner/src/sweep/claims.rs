@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use ebb_core::stays::neighbours::{Tie, fillers, sharers};
 use ebb_core::sweep::select::Forecast;
 use ebb_core::sweep::waiting::{Claim, Prospect, is_picked_in_time};
-use ebb_core::sweep::{BucketLocation, Location, Sweep, Tree, losses, lost_data};
+use ebb_core::sweep::{BucketLocation, Location, Sweep, Tree, is_cut, losses, lost_data};
 use ebb_core::teardown::effects;
 use ebb_core::{Bucket, Result, Run, RunError, RunResult, StackKey, StackRef, root_of};
 use ebb_store::prefixes::{AllStates, Prefixes};
@@ -99,9 +99,11 @@ impl Candidates<'_> {
             seconds: usual_seconds(&survey.graph, &run, self.deps).await,
         };
         let effects = effects::of_graph(&run, &survey.graph);
+        let lost_data = lost_data(&run.stack, &effects);
+        let names_all = self.sweep.notice_until.is_some() || is_cut(&lost_data);
         let inside = Inside {
-            lost_data: lost_data(&run.stack, &effects),
-            losses: if self.sweep.notice_until.is_some() { losses(&run.stack, &survey.graph, &effects) } else { Vec::new() },
+            lost_data,
+            losses: if names_all { losses(&run.stack, &survey.graph, &effects) } else { Vec::new() },
             sharers,
             fillers: fillers(&run, &seen),
             strays: survey.remains.stray_stacks.iter().cloned().collect(),

@@ -40,6 +40,9 @@ pub struct StackReport {
     /// For a dry run: the first resources whose data would be lost.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub lost_data: Vec<String>,
+    /// If that list is cut, and the stack has no plan of its own: all of them in words, as far as its states tell.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub losses: Vec<String>,
     /// For a dry run: the protections that would be switched off, and the final snapshots.
     #[serde(default, skip_serializing_if = "crate::base::json::is_default")]
     pub safeguards: Safeguards,
@@ -202,6 +205,9 @@ impl StackReport {
                     stack.message = Some("it was checked as if the stacks that import from it were deleted".to_owned());
                 }
                 stack.lost_data = result.and_then(|result| result.lost_data.clone()).unwrap_or_else(|| chosen.lost_data.clone());
+                if stack.plan.guarded.is_none() && crate::sweep::is_cut(&stack.lost_data) {
+                    stack.losses.clone_from(&chosen.losses);
+                }
                 stack.safeguards = result.map(|result| result.safeguards.clone()).unwrap_or_default();
             }
             let stack = match stack.result {
@@ -239,6 +245,7 @@ impl StackReport {
             owner: chosen.owner.clone(),
             deployed_at: chosen.deployed_at,
             lost_data: Vec::new(),
+            losses: Vec::new(),
             safeguards: Safeguards::default(),
             level: chosen.level,
             after: after.collect(),

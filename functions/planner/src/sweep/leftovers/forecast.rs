@@ -5,10 +5,10 @@ use std::collections::BTreeMap;
 use ebb_core::record::leftovers::{Entry, List};
 use ebb_core::record::mark::Gone;
 use ebb_core::stays::leftovers::Choice;
-use ebb_core::sweep::Tree;
 use ebb_core::sweep::leftovers::{all_needed, is_time_to_ask, kept_by_aws, nothing_due, with_data};
 use ebb_core::sweep::room::Room;
 use ebb_core::sweep::select::{Earlier, Excluded, Forecast};
+use ebb_core::sweep::{Tree, losses_of_leftovers};
 use ebb_core::teardown::plan::{LeftoverFate, LeftoverFates, expect_last_answers, leftover_fates, leftovers_that_may_go};
 use ebb_core::{Graph, Result, RunRecord, StackRef};
 use ebb_store::at_once;
@@ -25,6 +25,7 @@ pub(super) struct Forecasts {
     pub(super) verdicts: Vec<(usize, Result<Forecast>)>,
     pub(super) excluded: Vec<Excluded>,
     pub(super) lost_data: BTreeMap<StackRef, Vec<String>>,
+    pub(super) losses: BTreeMap<StackRef, Vec<String>>,
     pub(super) fates: BTreeMap<StackRef, LeftoverFates>,
 }
 
@@ -32,6 +33,8 @@ pub(super) struct Forecasts {
 pub(super) struct Going {
     /// If AWS lets it delete everything.
     at_most: Vec<Entry>,
+    /// Their data in words.
+    losses: Vec<String>,
     /// How many of them, if AWS answers the checks as it did last time.
     expected: usize,
     /// With those answers.
@@ -47,7 +50,9 @@ impl Going {
         fates.retain(|key, _| listed.still_left.contains(key));
         let expected =
             fates.values().filter(|fate| matches!(fate, LeftoverFate::Deleted { .. } | LeftoverFate::Deferred)).count();
-        Going { at_most, expected, fates }
+        let all = listed.list.as_ref().map(|list| list.entries.as_slice()).unwrap_or_default();
+        let losses = losses_of_leftovers(&listed.stack.stack, all, &at_most);
+        Going { at_most, losses, expected, fates }
     }
 
     pub(super) fn prospect(&self) -> Prospect {
@@ -162,6 +167,7 @@ impl Examination<'_> {
         }
         // A run that only asks can find that AWS lets the data go by now.
         self.found.lost_data.insert(self.all[at].stack.clone(), with_data(going.at_most.iter()));
+        self.found.losses.insert(self.all[at].stack.clone(), going.losses);
         self.found.verdicts.push((at, Ok(forecast)));
         (forecast.resources > 0 || entries == 0) && self.earlier.allows(&self.trees[at])
     }
