@@ -95,7 +95,12 @@ impl Screen {
     /// What `print` shows on a terminal of this width, without colours.
     #[cfg(test)]
     pub(crate) fn record(width: usize, print: impl FnOnce(&Screen)) -> String {
-        let screen = Screen { recording: Some(Recording { width, text: RefCell::default() }), ..Screen::new(false, false) };
+        Screen::new(false, false).recorded(width, print)
+    }
+
+    #[cfg(test)]
+    pub(crate) fn recorded(self, width: usize, print: impl FnOnce(&Screen)) -> String {
+        let screen = Screen { recording: Some(Recording { width, text: RefCell::default() }), ..self };
         print(&screen);
         console::strip_ansi_codes(&screen.recording.unwrap().text.into_inner()).into_owned()
     }

@@ -7,7 +7,7 @@ use ebb_core::request::command::{Ebb, InTerminal, NextCommand, flag, hiding_exte
 use ebb_core::sweep::commands::Commands;
 use ebb_core::teardown::commands::for_others;
 use ebb_core::tell::client::{Attention, HistoryFilter, HistoryRun, LeftStack, RunKind, Shown, StackAt, SweepEntry};
-use ebb_core::tell::view::{Outcome, ResultView, causes, causes_above_commands, said};
+use ebb_core::tell::view::{Length, Outcome, ResultView, causes, causes_above_commands, said, whole_causes};
 use ebb_core::{Millis, RunResult};
 use serde_json::{Value, json};
 
@@ -124,7 +124,7 @@ fn failures(runs: &[HistoryRun], filter: &HistoryFilter, ebb: &Ebb, screen: &Scr
     let stacks = runs.iter().flat_map(|run| run.stack.iter().chain(run.stacks.iter().map(|left| &left.stack)));
     let places = Places::among(stacks.map(place));
     let has_commands = filter.name.is_some() || filter.run_id.is_some() || screen.is_verbose;
-    let mut all = Vec::from_iter(told.iter().flat_map(|run| problems_of(run, runs, places, has_commands, ebb)));
+    let mut all = Vec::from_iter(told.iter().flat_map(|run| problems_of(run, runs, places, has_commands, ebb, screen)));
     all.iter_mut().filter(|_| !has_commands).for_each(|problem| problem.commands.clear());
     let objection = |left| Problem { title: Outcome::StaysOnPurpose.words(false).to_owned(), ..about(left, places) };
     all.extend(runs.iter().filter(|run| has_commands && run.attention.is_none()).flat_map(spared).map(objection));
@@ -162,7 +162,14 @@ fn about(left: &LeftStack, places: Places) -> Problem {
 }
 
 /// What is the matter with a run. A sweep also has the stacks that it has left without a teardown of their own.
-fn problems_of(run: &HistoryRun, runs: &[HistoryRun], places: Places, has_commands: bool, ebb: &Ebb) -> Vec<Problem> {
+fn problems_of(
+    run: &HistoryRun,
+    runs: &[HistoryRun],
+    places: Places,
+    has_commands: bool,
+    ebb: &Ebb,
+    screen: &Screen,
+) -> Vec<Problem> {
     let found = advice::found_region(&run.request, run.stack.as_ref().and_then(|stack| stack.region.as_deref()));
     let ebb = &Ebb { in_terminal: Some(InTerminal { in_one_region: found.into_iter().collect() }), ..ebb.clone() };
     let of_stack = |left: &LeftStack| Problem {
@@ -171,13 +178,16 @@ fn problems_of(run: &HistoryRun, runs: &[HistoryRun], places: Places, has_comman
         commands: commands_for_stack(left, run, ebb),
         ..about(left, places)
     };
-    let ways = ways_out(run, ebb);
+    let length = problems::length(screen);
+    let ways = ways_out(run, ebb, length);
+    let message = run.message.as_deref().unwrap_or_default();
     let mut details = match run.output.as_deref().filter(|output| output.result.is_refusal() || !output.left.is_empty()) {
+        _ if screen.is_verbose => whole_causes(&name(run), &run.left, message),
         Some(output) => causes_above_commands(&name(run), output),
-        None => causes(&name(run), &run.left, run.message.as_deref().unwrap_or_default()),
+        None => causes(&name(run), &run.left, message),
     };
     details.extend((run.more > 0).then(|| format!("The report lists {} more.", run.more)));
-    let step = view(run, ebb).map_or(run.next_step.as_deref().map(said), |view| view.next_step);
+    let step = view(run, ebb, length).map_or(run.next_step.as_deref().map(said), |view| view.next_step);
     // The step of a teardown introduces its commands.
     details.extend(step.filter(|_| run.is_open() && (has_commands || run.kind == RunKind::Sweep)));
     let title = match run.outcome() {
@@ -210,7 +220,7 @@ fn untold<'a>(sweep: &'a HistoryRun, runs: &[HistoryRun]) -> Vec<&'a LeftStack> 
 
 /// All commands of a run, for its JSON.
 fn commands(run: &HistoryRun, runs: &[HistoryRun], ebb: &Ebb) -> Vec<NextCommand> {
-    let mut commands = ways_out(run, ebb);
+    let mut commands = ways_out(run, ebb, Length::Whole);
     for left in untold(run, runs) {
         let named =
             |next: NextCommand| NextCommand { effect: format!("{} ({})", next.effect, text::display(&left.stack.stack)), ..next };
@@ -220,14 +230,14 @@ fn commands(run: &HistoryRun, runs: &[HistoryRun], ebb: &Ebb) -> Vec<NextCommand
 }
 
 /// `None` unless it is a teardown that has failed.
-fn view(run: &HistoryRun, ebb: &Ebb) -> Option<ResultView> {
-    let make = if ebb.in_terminal.is_some() { ResultView::in_brief } else { ResultView::of_teardown };
+fn view(run: &HistoryRun, ebb: &Ebb, length: Length) -> Option<ResultView> {
+    let make = if matches!(length, Length::Whole) { ResultView::of_teardown } else { ResultView::in_brief };
     Some(make(run.output.as_deref()?, &for_others(&run.request), &run.execution, ebb))
 }
 
 /// None for a failure that a later run has overtaken, because they may not fit the stack any more.
-fn ways_out(run: &HistoryRun, ebb: &Ebb) -> Vec<NextCommand> {
-    let Some(view) = view(run, ebb).filter(|_| run.is_open() && run.request.is_object()) else { return Vec::new() };
+fn ways_out(run: &HistoryRun, ebb: &Ebb, length: Length) -> Vec<NextCommand> {
+    let Some(view) = view(run, ebb, length).filter(|_| run.is_open() && run.request.is_object()) else { return Vec::new() };
     let request = for_others(&run.request);
     let mut commands = view.commands;
     if commands.is_empty() {

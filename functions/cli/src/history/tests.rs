@@ -55,3 +55,16 @@ fn a_sweep_says_when_its_notice_ends_and_which_stack_stays_on_purpose() {
     let named = shown(vec![ended], Some("Demo".into()));
     assert!(named.contains("Stays on purpose\n  Demo\n    Demo is kept.\n") && !named.contains("ebb "), "{named}");
 }
+
+#[test]
+fn verbose_has_the_long_name_of_a_resource() {
+    let mut run = denied(1);
+    run.left[0].construct_path = Some("Api/Queue".into());
+    let shown = Shown { runs: vec![run], more_until: None };
+    let ebb = advice::ebb(&global());
+    for is_verbose in [false, true] {
+        let text =
+            Screen::new(false, is_verbose).recorded(200, |screen| show::history(&shown, &HistoryFilter::default(), &ebb, screen));
+        assert_eq!(text.contains("Api/Queue (Jobs): "), is_verbose, "{text}");
+    }
+}

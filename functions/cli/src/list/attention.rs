@@ -24,7 +24,7 @@ pub(super) fn show(rows: &[Row<'_>], ebb: &Ebb, screen: &Screen) {
         1 => screen.heading(Tone::Bad, "1 stack needs attention."),
         many => screen.heading(Tone::Bad, format!("{many} stacks need attention.")),
     }
-    let mut all = Vec::from_iter(rows.iter().flat_map(|row| problems_of(row, places, ebb)));
+    let mut all = Vec::from_iter(rows.iter().flat_map(|row| problems_of(row, places, ebb, screen)));
     while let Some(title) = all.first().map(|first| first.title.clone()) {
         let alike: Vec<Problem> = all.extract_if(.., |problem| problem.title == title).collect();
         print_under_one_heading(&title, &alike, screen);
@@ -44,7 +44,7 @@ fn print_under_one_heading(title: &str, alike: &[Problem], screen: &Screen) {
 }
 
 /// A stack can have several problems, and share each with other stacks. The first one has its commands, and what happens next.
-fn problems_of(Row { stack, account, place }: &Row<'_>, places: Places, ebb: &Ebb) -> Vec<Problem> {
+fn problems_of(Row { stack, account, place }: &Row<'_>, places: Places, ebb: &Ebb, screen: &Screen) -> Vec<Problem> {
     let (bad, others): (Vec<Statement>, Vec<Statement>) =
         stack.outlook(&clock::when).into_iter().partition(Statement::needs_attention);
     let problem = |statement: &Statement| Problem {
@@ -53,7 +53,7 @@ fn problems_of(Row { stack, account, place }: &Row<'_>, places: Places, ebb: &Eb
         name: stack.stack.clone(),
         place: places.of(&stack.region, account.unwrap_or_default()),
         owner: stack.owner.clone(),
-        details: causes(statement, stack),
+        details: causes(statement, stack, screen),
         ..Problem::default()
     };
     let mut all = Vec::from_iter(bad.iter().map(problem));
@@ -67,10 +67,16 @@ fn problems_of(Row { stack, account, place }: &Row<'_>, places: Places, ebb: &Eb
     all
 }
 
-fn causes(statement: &Statement, stack: &ListedStack) -> Vec<String> {
+fn causes(statement: &Statement, stack: &ListedStack, screen: &Screen) -> Vec<String> {
     match stack.last_teardown.as_ref().filter(|_| statement.is_of_last_teardown).map(|last| &last.output) {
         // Without the time of the teardown, stacks with the same cause have the same words.
-        Some(last) if !last.left.is_empty() || last.result.is_refusal() => view::causes_above_commands(&stack.stack, last),
+        Some(last) if !last.left.is_empty() || last.result.is_refusal() => {
+            if screen.is_verbose {
+                view::whole_causes(&stack.stack, &last.left, &last.message)
+            } else {
+                view::causes_above_commands(&stack.stack, last)
+            }
+        }
         _ => vec![sentence(&statement.why)],
     }
 }

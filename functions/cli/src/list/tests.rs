@@ -89,3 +89,15 @@ fn problems_with_one_title_and_two_causes_have_one_heading() {
     let both = format!("Cannot be swept: 3 stacks\n  {}, {}\n  Too many.\n\n  {} (", preview(0), preview(2), preview(1));
     assert!(text.contains(&both), "{text}");
 }
+
+#[test]
+fn verbose_has_the_whole_message_of_a_refusal() {
+    let mut stack = refused(0);
+    stack.last_teardown.as_mut().unwrap().output.message = "It is full. Set skipGuarded".into();
+    let place = Place::default();
+    let rows = [Row { stack: &stack, account: None, place: &place }];
+    for is_verbose in [false, true] {
+        let text = Screen::new(false, is_verbose).recorded(200, |screen| attention::show(&rows, &advice::ebb(&global()), screen));
+        assert_eq!(text.contains("It is full. Set --skip-guarded."), is_verbose, "{text}");
+    }
+}

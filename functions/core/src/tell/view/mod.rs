@@ -16,7 +16,7 @@ pub use problems::{Entry, Length, Places, Problem, ProblemGroup, Way, group};
 pub use refusal::causes_above_commands;
 use serde::Serialize;
 pub use sweep::StackLine;
-pub use teardown::{causes, why_left};
+pub use teardown::{causes, whole_causes, why_left};
 
 use crate::RunResult;
 use crate::base::crash::Crash;

@@ -127,6 +127,12 @@ pub fn causes(stack: &str, left: &[LeftResource], message: &str) -> Vec<String> 
     if left.is_empty() { vec![said(message)] } else { left.iter().map(|resource| why_left(resource, stack)).collect() }
 }
 
+/// [`causes`] with the long names of resources, for `--verbose`.
+#[doc(hidden)]
+pub fn whole_causes(stack: &str, left: &[LeftResource], message: &str) -> Vec<String> {
+    if left.is_empty() { vec![said(message)] } else { left.iter().map(|one| why_left_as(one, stack, Names::Long)).collect() }
+}
+
 /// A resource that was not deleted, and why: `Api/Jobs: the role may not delete it (AccessDenied).`
 pub fn why_left(resource: &LeftResource, stack: &str) -> String {
     why_left_as(resource, stack, Names::Short(&ShortNames::default()))
