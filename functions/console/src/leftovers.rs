@@ -144,7 +144,7 @@ fn teardowns<'a>(all: &'a [Leftover], show: Tab, find: &str) -> Vec<Teardown<'a>
         let Entry { id, resource_type, physical_id, owner, .. } = entry;
         let words = format!(
             "{id} {} {} {resource_type} {physical_id} {}",
-            origin(entry, stack),
+            entry.named().name(&stack.stack),
             stack.region,
             owner.as_deref().unwrap_or_default()
         );
@@ -221,7 +221,7 @@ fn card(teardown: &Teardown<'_>, show: Tab, widget: &Widget<'_>, deps: &Deps) ->
             @for left in found {
                 @let entry = &left.entry;
                 div.entry {
-                    div { (name(entry, stack)) div.small.soft { (kind(entry)) " · " (origin(entry, stack)) } }
+                    div { (name(entry, stack)) div.small.soft { (kind(entry)) " · " (left.name()) } }
                     div.why { (outlook(left, widget)) }
                     div.links { (dismiss("Dismiss", Some(entry), shown_name(entry))) }
                 }
@@ -265,9 +265,4 @@ fn kind(entry: &Entry) -> String {
         Kind::Backups => format!("Backups, {short_type}"),
         _ => short_type,
     }
-}
-
-/// Its construct path, or else its logical ID.
-fn origin(entry: &Entry, stack: &StackRef) -> String {
-    entry.named().name(&stack.stack)
 }

@@ -115,9 +115,13 @@ fn left(stack: &str, last: &LastTeardown, why: &str, widget: &Widget<'_>) -> Mar
     let output = &last.output;
     // For these, `why` says how much is left. For the others, it is the whole message.
     let has_counts = matches!(output.result, RunResult::Partial | RunResult::Interrupted);
+    let mut lines = causes(stack, &output.left, &output.message);
+    for line in &mut lines {
+        *line = output.short_names.in_text(stack, line);
+    }
     html! {
         @if has_counts { div.small.soft { (sentence(why)) } }
-        @if !has_counts || !output.left.is_empty() { (cause(&causes(stack, &output.left, &output.message))) }
+        @if !has_counts || !output.left.is_empty() { (cause(&lines)) }
         div.small { @if !has_counts { span.soft { (widget.ago(last.ended_at)) " · " } } (widget.link("Report", "", &Action::ShowReport { execution: last.execution.clone() }, Display::Popup)) }
     }
 }

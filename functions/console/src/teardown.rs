@@ -98,6 +98,7 @@ async fn read(name: &str, deps: &Deps) -> Result<Option<DryRun>> {
     let answer = end.output.or(end.cause).and_then(|answer| serde_json::from_str::<RunOutput>(&answer).ok());
     let output = answer.ok_or_else(|| RunResult::Error.because("the plan could not be made. Try again"))?;
     let view = ResultView::of_teardown(&output, &serde_json::from_str(&execution.input).unwrap_or_default(), "", &ebb);
+    let view = view.with_short_names(&output);
     Ok(Some(DryRun { request, started_at: execution.started_at, output, view }))
 }
 

@@ -120,4 +120,10 @@ mod tests {
             assert_eq!(names_found_by("table-0", &with_tables(&["JobsDF1CC2D4", hidden])).await, [expected]);
         }
     }
+
+    #[tokio::test(start_paused = true)]
+    async fn the_dashboard_has_the_same_short_name() {
+        let page = with_tables(&["JobsDF1CC2D4"]).call(json!({"action": "leftovers"}), json!({})).await;
+        assert!(page.contains("DynamoDB::Table · Jobs<"), "{page}");
+    }
 }

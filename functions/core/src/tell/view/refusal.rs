@@ -26,10 +26,17 @@ impl ResultView {
             view.commands = after_refusal(ebb, request, output);
             view.tell_once(output);
         }
-        for words in view.warnings.iter_mut().chain(view.next_step.as_mut()).chain([&mut view.message]) {
-            *words = output.short_names.in_text(&view.name, words);
+        view.with_short_names(output)
+    }
+
+    /// Puts the short names of resources into the message, the warnings and the next step.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_short_names(mut self, output: &RunOutput) -> ResultView {
+        for words in self.warnings.iter_mut().chain(self.next_step.as_mut()).chain([&mut self.message]) {
+            *words = output.short_names.in_text(&self.name, words);
         }
-        view
+        self
     }
 
     fn tell_once(&mut self, output: &RunOutput) {
