@@ -11,9 +11,9 @@ use ebb_core::{Millis, StackRef};
 use serde_json::{Value, json};
 
 use crate::app::App;
-use crate::args::{OneStack, StackFlags};
+use crate::args::{Global, OneStack, StackFlags};
 use crate::error::{Error, ExitCode, Result, worse};
-use crate::request::quoting_stack;
+use crate::request::{quoting_stack, set_place};
 use crate::screen::{Screen, Tone};
 use crate::{advice, aws, clock, times};
 
@@ -53,11 +53,22 @@ fn keep_date(text: &str) -> Result<Millis, String> {
     end_of_keep(text, clock::now())
 }
 
+fn refuse_pattern(pattern: &str, place: &Place, global: &Global) -> Error {
+    let mut request = json!({});
+    set_place(&mut request, place);
+    let list = advice::ebb(global).about(["list", pattern], &request);
+    Error::invalid(format!("name each stack, without a pattern. To see the names, run `{list}`"))
+}
+
 impl NamedStacks {
     /// Every stack once. One wrong name stops the command before it has changed anything, and the error names all of them.
     async fn find(&self, app: &App) -> Result<Vec<StackRef>> {
         let (mut found, mut errors): (Vec<StackRef>, Vec<Error>) = (Vec::new(), Vec::new());
         for stack in &self.stacks {
+            if stack.contains(['*', '?']) {
+                errors.push(refuse_pattern(stack, &self.at.place.place(app.home())?, &app.global));
+                continue;
+            }
             let one = OneStack { stack: stack.clone(), at: self.at.clone() };
             let stack = match app.one_stack(&one).await {
                 Ok((stack, _)) => Ok(stack),
@@ -220,5 +231,12 @@ mod tests {
         for wrong in ["3m", "120m", "3M", "0d", "7", "53w", "9999999999999w"] {
             assert!(keep_time(wrong).is_err(), "{wrong}");
         }
+    }
+
+    #[test]
+    fn a_pattern_gets_the_command_that_lists_its_stacks_in_the_same_place() {
+        let place = Place { prefix: Some("team".into()), ..Place::default() };
+        let error = refuse_pattern("Preview-*", &place, &crate::testing::global());
+        assert!(error.message.contains("`ebb list 'Preview-*' --state-prefix team"), "{error}");
     }
 }

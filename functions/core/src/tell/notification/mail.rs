@@ -27,7 +27,7 @@ impl Mail {
             RunResult::InvalidRequest if view.commands.is_empty() => {
                 (sentence(&detail.message), Some(sentence(&detail.next_step)))
             }
-            _ => (view.message.clone(), view.next_step.clone()),
+            _ => (without_title(view), view.next_step.clone()),
         };
         let verdict = if view.is_plan { String::new() } else { format!("{}\n", verdict(view)) };
         let mut mail = Mail::beginning(format!("{what}: {}. {verdict}{message}", view.title()));
@@ -108,6 +108,16 @@ impl Mail {
 
     pub(super) fn end(self) -> String {
         self.lines.join("\n")
+    }
+}
+
+/// The message without a beginning such as `Nothing to delete: `, which the first line has.
+fn without_title(view: &ResultView) -> String {
+    match view.message.strip_prefix(&format!("{}: ", view.title())) {
+        // The name of a stack keeps its small letter.
+        Some(rest) if rest.starts_with(&view.name) => rest.to_owned(),
+        Some(rest) => sentence(rest),
+        None => view.message.clone(),
     }
 }
 

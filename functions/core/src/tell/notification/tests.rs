@@ -464,3 +464,13 @@ fn another_warning_or_a_stack_that_something_else_blocks_is_in_the_first_line() 
     let blocked = of_sweep(&night).text;
     assert!(blocked.starts_with("sweep old: Deleted 3 of 6 stacks. Someone has to act.\n"), "{blocked}");
 }
+
+#[test]
+fn a_mail_says_once_that_there_is_nothing_to_delete() {
+    let message = "nothing to delete: OrdersApi has no leftovers that Ebb could delete";
+    let output = json!({"result": "NothingToDo", "message": message}).to_string();
+    let sent = notify(&Finished { output: Some(output), ..finished("teardown", "SUCCEEDED", request()) });
+    assert_eq!(sent.text.matches("Nothing to delete").count(), 1, "{}", sent.text);
+    assert!(sent.text.contains("\nOrdersApi has no leftovers"), "{}", sent.text);
+    assert_eq!(sent.detail.message, message);
+}

@@ -48,6 +48,10 @@ impl ResultView {
             if !self.is_plan && output.refusal.is_some() && !output.message.is_empty() {
                 self.message = said(repeats::cause(output));
             }
+            let details = self.problems.iter_mut().flat_map(|group| &mut group.entries).flat_map(|entry| &mut entry.details);
+            for advice in details.chain([&mut self.message]) {
+                *advice = repeats::without_flags_of(&self.commands, advice);
+            }
         }
         if let Some(used_by) = users(output) {
             self.tell_users(used_by, output);

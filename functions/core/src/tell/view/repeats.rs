@@ -2,6 +2,7 @@
 //! commands. A sentence that is not known here is shown as it is.
 
 use crate::base::refusal::with_choices;
+use crate::request::command::NextCommand;
 use crate::{Refusal, RunOutput, RunResult};
 
 /// The message without the options at its end.
@@ -31,4 +32,11 @@ pub(super) fn rest_of_step(output: &RunOutput) -> Option<String> {
     ];
     let rest = Vec::from_iter(step.split("; ").filter(|part| !repeated.contains(part)));
     (!rest.is_empty()).then(|| rest.join("; "))
+}
+
+/// The advice for a resource without a closing `, or set --delete-data`, if a command has that flag.
+pub(super) fn without_flags_of(commands: &[NextCommand], advice: &str) -> String {
+    let Some((rest, flag)) = advice.trim_end_matches('.').rsplit_once(", or set ") else { return advice.to_owned() };
+    let is_repeated = commands.iter().any(|next| next.command.split(' ').any(|word| word == flag));
+    if is_repeated { format!("{rest}.") } else { advice.to_owned() }
 }

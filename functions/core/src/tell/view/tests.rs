@@ -97,3 +97,17 @@ fn a_refusal_loses_only_the_sentences_that_a_command_repeats() {
     assert_eq!((view.message.as_str(), view.next_step.as_deref()), ("It is full.", Some("No request can delete it.")));
     assert_eq!(in_brief(output, &Value::Null).message, "It is full. Set --skip-guarded.");
 }
+
+#[test]
+fn a_refused_plan_names_a_flag_only_if_no_command_has_it() {
+    for (option, end) in [("deleteData", "Then empty it."), ("skipGuarded", "Then empty it, or set --delete-data.")] {
+        let guarded =
+            json!({"id": "S/Photos", "code": "DataGuard", "nextStep": "Save its data. Then empty it, or set deleteData"});
+        let output = json!({
+            "result": "DryRun", "plan": {"id": "p", "resources": 1, "guarded": [guarded]},
+            "nextInputs": [{"effect": "To continue", "input": {"stack": "S", option: true}}],
+        });
+        let message = in_brief(output, &json!({"stack": "S"})).message;
+        assert!(message.ends_with(end), "{message}");
+    }
+}
