@@ -1,5 +1,6 @@
 //! The everyday screens, for a preview that the real cdkd has deployed. `INSTA_UPDATE=always` renews the snapshots.
 
+use ebb_core::sweep::summary::SweepOutput;
 use ebb_core::tell::client::{Leftovers, RunProgress};
 use ebb_tests::team::{Paths, Team};
 use serde_json::{Value, json};
@@ -8,6 +9,7 @@ use crate::ended::Ended;
 use crate::plan::{self, StackPlan};
 use crate::request::dry_run;
 use crate::screen::Screen;
+use crate::sweep::{self, SweepEnd};
 use crate::teardown::deleted::{self, Deleted};
 use crate::teardown::route::Plan;
 use crate::teardown::show;
@@ -128,6 +130,27 @@ async fn by_hand(paths: Paths) -> Screens {
     screens
 }
 
+async fn plan_of_a_sweep(paths: Paths) -> Screens {
+    let team = Team::deployed(paths);
+    let request = json!({"name": "previews", "dryRun": true, "select": {"names": ["Preview-*"], "olderThan": "3d"}});
+    let ended = Ended { json: team.sweep(request.clone()).await };
+    let output: SweepOutput = ended.read();
+    let mut plans = Vec::new();
+    for one in sweep::plans::torn_down(&output) {
+        let stack = json!({"stack": one.stack, "region": REGION});
+        let record: RunProgress = team.ask(json!({"question": "plan", "place": {}, "stack": stack, "runId": one.run_id})).await;
+        plans.push(sweep::plans::of_report(one).with_record(&record.resources, &record.effects));
+    }
+    assert_eq!(plans.len(), 2 * PREVIEW.len(), "{ended:?}");
+    clock::FROZEN.set(Some(team.now()));
+    let mut screens = Screens::default();
+    screens.terminal("the plan of a sweep", ANY_LENGTH, |screen| {
+        let end = SweepEnd { ended: ended.clone(), output: output.clone(), plans: plans.clone() };
+        assert_eq!(sweep::show::end(end, &request, &global(), screen), 0);
+    });
+    screens
+}
+
 async fn at_night(paths: Paths) -> Screens {
     let request = json!({"name": "previews", "confirm": "previews", "select": {"names": ["Preview-*"], "olderThan": "3d"}});
     let mails = Team::deployed(paths).night(request, "Preview-7-Web").await;
@@ -156,4 +179,14 @@ async fn real_mails_with_construct_paths() {
 #[tokio::test(start_paused = true)]
 async fn real_mails_without_construct_paths() {
     at_night(Paths::Missing).await.check("mails_without_paths");
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_real_sweep_with_construct_paths() {
+    plan_of_a_sweep(Paths::Recorded).await.check("sweep_with_paths");
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_real_sweep_without_construct_paths() {
+    plan_of_a_sweep(Paths::Missing).await.check("sweep_without_paths");
 }

@@ -55,7 +55,16 @@ impl Team {
 
     /// The output or the Cause of a teardown, with `execution`.
     pub async fn run(&self, request: Value) -> Value {
-        let (execution, ended) = self.app.start("teardown", None, request);
+        self.execute("teardown", request).await
+    }
+
+    /// The same for a sweep.
+    pub async fn sweep(&self, request: Value) -> Value {
+        self.execute("sweep", request).await
+    }
+
+    async fn execute(&self, machine: &str, request: Value) -> Value {
+        let (execution, ended) = self.app.start(machine, None, request);
         let mut output: Value = match ended.await.unwrap() {
             Ok(output) => output,
             Err(Fault::Error { cause, .. }) => serde_json::from_str(&cause).unwrap(),

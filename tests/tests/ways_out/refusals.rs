@@ -29,6 +29,8 @@ async fn run(app: &App, command: &str) {
             "--skip-guarded" => request["skipGuarded"] = true.into(),
             "--allow-nested-child" => request["allowNestedChild"] = true.into(),
             "--delete-data" => request["deleteData"] = true.into(),
+            "--trust-region" => request["trustRegion"] = true.into(),
+            "--stack-region" => request["region"] = words.next().unwrap().into(),
             stack => stacks.push(stack),
         }
     }
@@ -169,5 +171,41 @@ async fn no_sentence_repeats_the_only_command() {
     ];
     for view in views {
         assert!(!view.message.contains("--") && view.next_step.is_none(), "{view:?}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_command_of_a_pause_works_after_it() {
+    let app = App::with(json!({"It": row(QUEUE, json!({}))})).configured(&[("EBB_PAUSED", "true")]);
+    let view = refusal(&app, json!({"stack": "S"})).await;
+    assert_eq!(commands(&view), ["ebb destroy S"]);
+    assert_eq!(app.existing(), ["It"]);
+    let app = app.configured(&[]);
+    run(&app, commands(&view)[0]).await;
+    assert_eq!(app.existing(), [""; 0]);
+}
+
+fn without_region() -> App {
+    let app = App::with(json!({"Orders": row(TABLE, json!({}))}));
+    let state = json!({"version": 1, "stackName": "S", "resources": app.state("S").unwrap()["resources"]});
+    app.bucket.raw_delete(&state_key("S"));
+    app.bucket.raw_put("cdkd/S/state.json", state.to_string());
+    app
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_region_that_nothing_proves() {
+    let ways = [("ebb destroy S --trust-region --stack-region us-east-1", vec![])];
+    assert_ways(without_region, json!({"stack": "S", "region": "us-east-1"}), &ways).await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_refusal_by_the_check_has_short_names_beside_its_ids() {
+    for dry_run in [false, true] {
+        let app = used();
+        let output = app.tear_down(json!({"dryRun": dry_run})).await;
+        assert_eq!((output.result, app.keys("ebb/runs/").len()), (RunResult::ActiveImports, 0));
+        assert_eq!(json!(output.short_names), json!({"Alerts91F83244": "Alerts", "News0A1B2C3D": "News"}));
+        assert!(output.message.contains("Alerts91F83244"), "{}", output.message);
     }
 }

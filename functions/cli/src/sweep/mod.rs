@@ -4,7 +4,7 @@ mod choice;
 mod confirm;
 pub(crate) mod doubts;
 mod notice;
-mod plans;
+pub(crate) mod plans;
 mod progress;
 pub(crate) mod show;
 #[cfg(test)]
@@ -115,11 +115,11 @@ async fn plan(request: &Value, app: &App, screen: &Screen) -> Result<Ended> {
 
 /// How a sweep ended.
 pub(crate) struct SweepEnd {
-    ended: Ended,
+    pub(crate) ended: Ended,
     /// It can have more stacks than the execution's output.
-    output: SweepOutput,
+    pub(crate) output: SweepOutput,
     /// Only a dry run has some.
-    plans: Vec<StackPlan>,
+    pub(crate) plans: Vec<StackPlan>,
 }
 
 /// Shows the progress of a sweep until it ends.

@@ -42,7 +42,7 @@ pub(super) fn lacks_lost_data(stack: &StackReport, plan: &StackPlan) -> bool {
     plan.resources.is_empty() && stack.losses.is_empty() && is_cut(&stack.lost_data)
 }
 
-pub(super) fn torn_down(output: &SweepOutput) -> Vec<&StackReport> {
+pub(crate) fn torn_down(output: &SweepOutput) -> Vec<&StackReport> {
     let is_plan = output.result == RunResult::DryRun;
     output.stacks.iter().filter(|stack| is_plan && stack.plan.outlook.is_some_and(Outlook::is_torn_down)).collect()
 }
@@ -84,7 +84,7 @@ fn question(stack: &StackReport, request: &Value, locations: &[Location]) -> Opt
 }
 
 /// What the output of the sweep alone tells.
-pub(super) fn of_report(stack: &StackReport) -> StackPlan {
+pub(crate) fn of_report(stack: &StackReport) -> StackPlan {
     let lost = if stack.losses.is_empty() { &stack.lost_data } else { &stack.losses };
     let mut effects = Vec::new();
     for (kind, what, names) in [

@@ -126,4 +126,13 @@ mod tests {
         let page = with_tables(&["JobsDF1CC2D4"]).call(json!({"action": "leftovers"}), json!({})).await;
         assert!(page.contains("DynamoDB::Table · Jobs<"), "{page}");
     }
+
+    /// `ebb leftovers dismiss --name` dismisses what this filter finds.
+    #[tokio::test(start_paused = true)]
+    async fn a_name_wins_over_an_id_without_its_hash() {
+        for (other, expected) in [("Jobs", "table-1"), ("Orders", "table-0")] {
+            let answer = ask(&with_tables(&["JobsDF1CC2D4", other]), json!({"filter": {"names": ["Jobs"]}})).await;
+            assert_eq!(json!([answer["leftovers"][0]["physicalId"], answer["leftovers"][1]]), json!([expected, null]));
+        }
+    }
 }
