@@ -474,3 +474,18 @@ fn a_mail_says_once_that_there_is_nothing_to_delete() {
     assert!(sent.text.contains("\nOrdersApi has no leftovers"), "{}", sent.text);
     assert_eq!(sent.detail.message, message);
 }
+
+#[test]
+fn an_event_keeps_the_words_that_its_mail_shortens() {
+    let message = "PhotosA9B65338 is full. Set skipGuarded";
+    let cause =
+        json!({"result": "Refused", "refusal": "Guarded", "message": message, "shortNames": {"PhotosA9B65338": "Photos"}});
+    let sent = notify(&Finished { cause: Some(cause.to_string()), ..finished("teardown", "FAILED", request()) });
+    assert!(sent.text.contains("\nPhotos is full."), "{}", sent.text);
+    assert_eq!(json!(sent.detail)["message"], message);
+
+    let message = "3 stacks: 1 deleted, 2 failed";
+    let sent = of_sweep(&json!({"result": "Partial", "message": message, "counts": {"chosen": 3, "deleted": 1, "failed": 2}}));
+    assert!(sent.text.contains("\n1 deleted, 2 failed."), "{}", sent.text);
+    assert_eq!(json!(sent.detail)["message"], message);
+}
