@@ -33,8 +33,6 @@ pub(super) struct Forecasts {
 pub(super) struct Going {
     /// If AWS lets it delete everything.
     at_most: Vec<Entry>,
-    /// Their data in words.
-    losses: Vec<String>,
     /// How many of them, if AWS answers the checks as it did last time.
     expected: usize,
     /// With those answers.
@@ -50,9 +48,7 @@ impl Going {
         fates.retain(|key, _| listed.still_left.contains(key));
         let expected =
             fates.values().filter(|fate| matches!(fate, LeftoverFate::Deleted { .. } | LeftoverFate::Deferred)).count();
-        let all = listed.list.as_ref().map(|list| list.entries.as_slice()).unwrap_or_default();
-        let losses = losses_of_leftovers(&listed.stack.stack, all, &at_most);
-        Going { at_most, losses, expected, fates }
+        Going { at_most, expected, fates }
     }
 
     pub(super) fn prospect(&self) -> Prospect {
@@ -167,7 +163,9 @@ impl Examination<'_> {
         }
         // A run that only asks can find that AWS lets the data go by now.
         self.found.lost_data.insert(self.all[at].stack.clone(), with_data(going.at_most.iter()));
-        self.found.losses.insert(self.all[at].stack.clone(), going.losses);
+        if let Listed { stack, list: Ok(list), .. } = &self.all[at] {
+            self.found.losses.insert(stack.clone(), losses_of_leftovers(&stack.stack, &list.entries, &going.at_most));
+        }
         self.found.verdicts.push((at, Ok(forecast)));
         (forecast.resources > 0 || entries == 0) && self.earlier.allows(&self.trees[at])
     }
