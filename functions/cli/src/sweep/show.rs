@@ -59,7 +59,7 @@ pub(crate) fn end(end: SweepEnd, request: &Value, global: &Global, screen: &Scre
     step.into_iter().for_each(|step| screen.text("", step));
     report.into_iter().for_each(|id| screen.command("To save the report", &advice::command(global, ["report", id])));
     let mut json = ended.json.clone();
-    json["view"] = json!(view_for(advice::ebb(global), Length::Whole, output, ended, request));
+    json["view"] = json!(for_programs(output, ended, request, global));
     screen.json(&json);
     code
 }
@@ -73,6 +73,16 @@ pub(super) fn view(output: &SweepOutput, ended: &Ended, request: &Value, global:
         stack.safeguards = Safeguards::default();
     }
     view_for(ebb, problems::length(screen), &output, ended, request)
+}
+
+/// The `problems` in JSON keep their released values, also for a stack of which people read that it is no problem.
+pub(super) fn for_programs(output: &SweepOutput, ended: &Ended, request: &Value, global: &Global) -> ResultView {
+    let mut output = output.clone();
+    for stack in &mut output.stacks {
+        stack.stays_with = None;
+        stack.has_only_ended_entries = false;
+    }
+    view_for(advice::ebb(global), Length::Whole, &output, ended, request)
 }
 
 fn view_for(ebb: Ebb, length: Length, output: &SweepOutput, ended: &Ended, request: &Value) -> ResultView {
