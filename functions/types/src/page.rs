@@ -1,4 +1,4 @@
-//! `docs/reference/supported-types.md`, made from the entries and the registry.
+//! `docs/reference/supported-types.md` and the file of names beside it, made from the entries and the registry.
 
 use std::collections::BTreeMap;
 use std::fmt::Write;
@@ -7,6 +7,7 @@ use crate::delete_options::{self, Effect};
 use crate::{Guard, Type, all, cannot_delete, extended_rights, find, registry, rights};
 
 pub const FILE: &str = "docs/reference/supported-types.md";
+pub const NAMES_FILE: &str = "docs/reference/supported-types.txt";
 
 /// How many types of AWS can be deleted with the rights that the delete roles have, and how many cannot be deleted at all.
 pub fn count() -> (usize, usize) {
@@ -21,7 +22,6 @@ pub fn text() -> String {
     special.sort_by_key(|entry| entry.name);
     let rows: String = special.into_iter().map(row).collect();
     let options: String = delete_options::ALL.iter().map(option_row).collect();
-    let others = registry::names().filter(|name| cannot_delete(name).is_none() && !is_special(find(name)));
     let without = registry::names().filter(|name| cannot_delete(name).is_some());
     format!(
         "\
@@ -30,7 +30,7 @@ pub fn text() -> String {
 <!-- `make types` writes this page. Do not edit it. -->
 
 Ebb has a way to delete **{deletable} resource types** of AWS, and every custom resource. A type counts if Ebb has its own delete for
-it, or if its CloudFormation schema has a delete handler whose rights Ebb's roles have. The tests delete
+it, or if its CloudFormation schema has a delete handler whose permissions Ebb's roles have. The tests delete
 [some of them](../../README.md#limits). AWS offers no way to delete {refused} other types.
 
 ## Types with special rules
@@ -52,18 +52,19 @@ deletes its cluster.
 {options}
 ## All other types
 
-Types in *italics* can have deletion protection, which Ebb checks first.
+[supported-types.txt](supported-types.txt) has one line for each type that Ebb has a way to delete, so you can search it for a name
+such as `AWS::SQS::Queue`. After a name, `(special rules)` refers to the first table above. `(deletion protection)` means that the
+type can have deletion protection, which Ebb checks first.
 
-{}
-Cloud Control also deletes types of third parties, with the rights in `ExtraDeletePolicyArn`. The same holds for a type of AWS
+Cloud Control also deletes types of third parties, with the permissions in `ExtraDeletePolicyArn`. The same holds for a type of AWS
 that is too new for this page, if cdkd has created the resource through Cloud Control. Ebb checks neither kind for data or deletion
 protection. Without that parameter, it refuses the stack.
 
 ## Types that need extended rights
 
-Their deletes cannot work without rights that govern an account. With the parameter
-[`ExtendedRights=false`](security.md#extended-rights), Ebb refuses to delete them. Some other types need such rights only for an optional
-feature, such as a login through Identity Center: Ebb tries their deletes.
+Their deletes cannot work without permissions that govern an account. With the parameter
+[`ExtendedRights=false`](security.md#extended-rights), Ebb refuses to delete them. Some other types need such permissions only for an optional
+feature, such as a login through Identity Center: Ebb tries their deletes. Types in *italics* can have deletion protection.
 
 {}
 ## Types that AWS cannot delete
@@ -71,10 +72,23 @@ feature, such as a login through Identity Center: Ebb tries their deletes.
 Ebb refuses a stack with such a resource. Delete it yourself, then name it in `retainResources`.
 
 {}",
-        by_service(others),
         by_service(registry::names().filter(|name| extended_rights::needed_by(name).is_some())),
         by_service(without),
     )
+}
+
+/// One line for each type that Ebb has a way to delete.
+pub fn names() -> String {
+    let mut text = String::new();
+    for name in registry::names().filter(|name| cannot_delete(name).is_none()) {
+        let note = match (is_special(find(name)), registry::can_be_protected(name)) {
+            (true, _) => " (special rules)",
+            (false, true) => " (deletion protection)",
+            (false, false) => "",
+        };
+        let _ = writeln!(text, "{name}{note}");
+    }
+    text
 }
 
 /// Whether the page has more to say about a type than that Ebb can delete it.
@@ -135,7 +149,9 @@ mod tests {
 
     #[test]
     fn the_committed_page_is_up_to_date() {
-        let committed = std::fs::read_to_string(format!("{}/../../{FILE}", env!("CARGO_MANIFEST_DIR"))).unwrap();
-        assert!(committed == text(), "{FILE} is out of date: run `make types`");
+        for (file, generated) in [(FILE, text()), (NAMES_FILE, names())] {
+            let committed = std::fs::read_to_string(format!("{}/../../{file}", env!("CARGO_MANIFEST_DIR"))).unwrap();
+            assert!(committed == generated, "{file} is out of date: run `make types`");
+        }
     }
 }

@@ -24,5 +24,6 @@ fn write(root: &Path) -> std::io::Result<()> {
     if fs::read_to_string(&file)? != policies {
         fs::write(file, policies)?;
     }
+    fs::write(root.join(page::NAMES_FILE), page::names())?;
     fs::write(root.join(page::FILE), page::text())
 }
