@@ -147,7 +147,7 @@ x-console: &console
     Properties:
       <<: *console-function
       FunctionName: !Sub "${AWS::StackName}-query"
-      Description: Answers the questions of the command ebb, also about other accounts
+      Description: Answers the queries of the command ebb, also about other accounts
       Environment:
         Variables:
           <<: *console-variables

@@ -15,15 +15,15 @@ x-parameters:
   - &ExtraDeletePolicyArn
     Type: String
     Description: >-
-      The ARN of a managed policy that gives more rights to every role that deletes resources, for example for third-party resource types. Leave it
+      The ARN of a managed policy that gives more permissions to every role that deletes resources, for example for third-party resource types. Leave it
       empty if you need none.
     Default: ""
     AllowedPattern: ^$|^arn:[a-z-]+:iam::[0-9a-z]+:policy/.+$
   - &ExtendedRights
     Type: String
     Description: >-
-      Whether Ebb's roles get the rights that govern an account, such as closing it or deleting its trails, and wide rights that only rare types
-      need. Ordinary stacks need none of them. With false, Ebb refuses to delete the types that docs/reference/supported-types.md
+      Whether Ebb's roles get the permissions that govern an account, such as closing it or deleting its trails, and broad permissions that
+      only rare types need. Ordinary stacks need none of them. With false, Ebb refuses to delete the types that docs/reference/supported-types.md
       lists for this parameter. A first installation with infra/deploy or make deploy sets it to false.
     Default: "true"
     AllowedValues: ["true", "false"]

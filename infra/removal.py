@@ -44,7 +44,7 @@ def refuse_obstacles(stack: Json, region: str) -> list[Attachment]:
         boundaries = attachments(sorted({one.policy for one in attached}), roles, "--policy-usage-filter", "PermissionsBoundary")
         found = [*protection(stack, region), *foreign_rules(resources, region), *fixed_attachments(attached, boundaries)]
     except AwsError as error:
-        stop(f"It is unknown whether {app} can be removed. Nothing was removed. Get the right for this call, or try again:\n{error}")
+        stop(f"It is unknown whether {app} can be removed. Nothing was removed. Get permission for this call, or try again:\n{error}")
     if found:
         stop("\n".join([f"CloudFormation could not remove all of {app}, so nothing was removed. Do this first:", *found]))
     return attached

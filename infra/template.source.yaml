@@ -22,7 +22,7 @@ Metadata:
         Parameters: [ResultTopicArn, SweepMails, AlarmTopicArn]
       - Label: {default: Operation}
         Parameters: [MaxConcurrency, SweepConcurrency, WorkerReservedConcurrency, HistoryDays, LogRetentionDays]
-      - Label: {default: Rights}
+      - Label: {default: Permissions}
         Parameters: [ExtendedRights, PermissionsBoundaryArn, ExtraDeletePolicyArn]
       - Label: {default: Upgrades - filled in by make deploy}
         Parameters: [CompatibleWith, BusLogicalId]
@@ -50,6 +50,7 @@ Parameters:
     Type: String
     Description: >-
       Set this to true to stop all deletes. Ebb then refuses new teardowns. Running teardowns wait, and still have the locks of their stacks.
+      A teardown times out 48 hours after its start, even while it waits.
     Default: "false"
     AllowedValues: ["true", "false"]
   AllowStacks:
@@ -266,8 +267,8 @@ Parameters:
   CompatibleWith:
     Type: String
     Description: >-
-      Set this to an older version to continue using its role names, result values and mail subjects. docs/upgrading.md lists them. Change it only
-      while no execution of Ebb is running. A new installation leaves it empty.
+      Set this to an older version to continue using its role names, result values and mail subjects. For these, see
+      docs/reference/older-versions.md. Change it only while no execution of Ebb is running. A new installation leaves it empty.
     Default: ""
     AllowedValues: ["", cfb42a1]
   BusLogicalId:

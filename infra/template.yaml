@@ -57,7 +57,7 @@ Metadata:
       - HistoryDays
       - LogRetentionDays
     - Label:
-        default: Rights
+        default: Permissions
       Parameters:
       - ExtendedRights
       - PermissionsBoundaryArn
@@ -95,7 +95,8 @@ Parameters:
     ConstraintDescription: prefixes without brackets, braces and backslashes
   Paused:
     Type: String
-    Description: Set this to true to stop all deletes. Ebb then refuses new teardowns. Running teardowns wait, and still have the locks of their stacks.
+    Description: Set this to true to stop all deletes. Ebb then refuses new teardowns. Running teardowns wait, and still have the locks of their stacks. A teardown
+      times out 48 hours after its start, even while it waits.
     Default: 'false'
     AllowedValues:
     - 'true'
@@ -181,17 +182,17 @@ Parameters:
     ConstraintDescription: account IDs of 12 digits
   ExtendedRights:
     Type: String
-    Description: Whether Ebb's roles get the rights that govern an account, such as closing it or deleting its trails, and wide rights that only rare types need.
-      Ordinary stacks need none of them. With false, Ebb refuses to delete the types that docs/reference/supported-types.md lists for this parameter. A first installation
-      with infra/deploy or make deploy sets it to false.
+    Description: Whether Ebb's roles get the permissions that govern an account, such as closing it or deleting its trails, and broad permissions that only rare types
+      need. Ordinary stacks need none of them. With false, Ebb refuses to delete the types that docs/reference/supported-types.md lists for this parameter. A first
+      installation with infra/deploy or make deploy sets it to false.
     Default: 'true'
     AllowedValues:
     - 'true'
     - 'false'
   ExtraDeletePolicyArn:
     Type: String
-    Description: The ARN of a managed policy that gives more rights to every role that deletes resources, for example for third-party resource types. Leave it empty
-      if you need none.
+    Description: The ARN of a managed policy that gives more permissions to every role that deletes resources, for example for third-party resource types. Leave it
+      empty if you need none.
     Default: ''
     AllowedPattern: ^$|^arn:[a-z-]+:iam::[0-9a-z]+:policy/.+$
   PermissionsBoundaryArn:
@@ -329,8 +330,8 @@ Parameters:
     ConstraintDescription: the ARN of a standard SNS topic, not a FIFO topic, such as arn:aws:sns:us-east-1:123456789012:ebb
   CompatibleWith:
     Type: String
-    Description: Set this to an older version to continue using its role names, result values and mail subjects. docs/upgrading.md lists them. Change it only while
-      no execution of Ebb is running. A new installation leaves it empty.
+    Description: Set this to an older version to continue using its role names, result values and mail subjects. For these, see docs/reference/older-versions.md.
+      Change it only while no execution of Ebb is running. A new installation leaves it empty.
     Default: ''
     AllowedValues:
     - ''
@@ -1163,7 +1164,7 @@ Resources:
       MemorySize: 1024
       FunctionName:
         Fn::Sub: ${AWS::StackName}-query
-      Description: Answers the questions of the command ebb, also about other accounts
+      Description: Answers the queries of the command ebb, also about other accounts
       Role:
         Fn::GetAtt:
         - LockKeeperRole

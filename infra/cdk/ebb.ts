@@ -71,7 +71,7 @@ export interface EbbProps {
   readonly schedule?: Schedule;
   /** More schedules. An input that names a `stack` starts a teardown, and any other a sweep. */
   readonly schedules?: NamedSchedule[];
-  /** Whether the roles get the rights that govern an account, and wide rights that only rare types need. Default: true. */
+  /** Whether the roles get the permissions that govern an account, and broad permissions that only rare types need. Default: true. */
   readonly extendedRights?: boolean;
   /** Other parameters of the template, by name, such as `ResultTopicArn`. A reference counts as a value that is not empty. */
   readonly parameters?: Record<string, string | number | string[]>;

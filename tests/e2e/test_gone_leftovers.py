@@ -21,5 +21,5 @@ def test_the_log_group_of_a_function_that_never_ran_leaves_the_list(tmp_path):
             terminal.type("Quiet\n")
             ended = terminal.end()
         said = " ".join(ended.out.split())
-        assert ended.code == 0 and "are taken off the list" in said and "1 already gone" in said and "retained" not in said, ended
+        assert ended.code == 0 and "are taken off the list of leftovers" in said and "1 already gone" in said and "retained" not in said, ended
         assert ebb("leftovers", "--json").json["leftovers"] == []

@@ -215,6 +215,6 @@ impl App {
 
 fn refuse_other_account(caller: &Caller, global: &Global) -> Result<()> {
     let Some(account) = global.app_account.as_ref().filter(|account| **account != caller.account) else { return Ok(()) };
-    let only = "from another account than Ebb's, only plan, destroy and doctor work";
+    let only = "from another account than Ebb's, only plan, destroy, leftovers delete and doctor work";
     Err(Error::invalid(format!("{only}: sign in to account {account}, and name your stacks' account with --account")))
 }

@@ -32,7 +32,7 @@ pub(crate) enum Command {
     Watch(watch::WatchArgs),
     /// Stop a teardown or a sweep
     Stop(stop::Args),
-    /// Keep stacks until a date, so that nothing deletes them
+    /// Keep stacks until a date, so that Ebb does not delete them
     Keep(keep::KeepArgs),
     /// Release kept stacks before their date
     Release(keep::NamedStacks),

@@ -84,7 +84,7 @@ pub(crate) async fn leftovers(show: Tab, context: &Context, widget: &Widget<'_>,
     let mut teardowns = teardowns(&all, show, &context.field("find").to_lowercase());
     let hidden = shorten(&mut teardowns);
     Ok(html! {
-        @for error in lists.iter().filter_map(|of| of.list.as_ref().err()) { (widget.message(Tone::Bad, &text::display(&format!("a list is missing here: {error}")))) }
+        @for error in lists.iter().filter_map(|of| of.list.as_ref().err()) { (widget.message(Tone::Bad, &text::display(&format!("some leftovers may be missing here: {error}")))) }
         @for note in &notes { (widget.message(Tone::Note, &said(note))) }
         (tabs(show, &all, context.field("find"), widget))
         @if all.is_empty() { p.soft { "Nothing is listed. Retained resources, final snapshots, keys and log groups appear here after a teardown." } }

@@ -148,7 +148,9 @@ pub async fn note(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey, seen: 
         Ok(()) if update.may_end_entries() => {}
         Ok(()) => return Ok(Vec::new()),
         Err(error) if error.can_pass() => return Err(error.into()),
-        Err(error) => return Ok(vec![text::display(&format!("the list does not show what the sweep has seen: {error}"))]),
+        Err(error) => {
+            return Ok(vec![text::display(&format!("the list of leftovers does not show what the sweep has seen: {error}"))]);
+        }
     }
     let patient = Patient::with(bucket, clock);
     // A run that is not over may have saved rows that it has not listed yet.

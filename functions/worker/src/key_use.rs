@@ -60,7 +60,7 @@ async fn judged(data: &EncryptedData, ctx: &Context<'_>, bucket: &dyn Bucket) ->
             Ok(read) => list = read,
             Err(error) if error.can_pass() => return Err(error.into()),
             Err(_) => {
-                let why = "may encrypt data in a list that Ebb cannot read".to_owned();
+                let why = "may encrypt data in a list of leftovers that Ebb cannot read".to_owned();
                 return Ok(KeyUse { why: Some(why), needs_aliases: true, ..KeyUse::default() });
             }
         }

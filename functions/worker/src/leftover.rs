@@ -48,7 +48,7 @@ pub(crate) async fn read(
     let is_of_stack = task.id.split_once('/').is_some_and(|(stack, _)| stack == run.stack);
     let may_change = !matches!(task.mode, TaskMode::CheckExists | TaskMode::CheckRetained) && task.callback_context.is_empty();
     let bar = match found.filter(|_| is_of_stack) {
-        None => Bar::new(Code::RetainedByRequest, "someone has removed it from the list"),
+        None => Bar::new(Code::RetainedByRequest, "someone has removed it from the list of leftovers"),
         // Without the properties in its row, a provider could take a resource for gone.
         Some(Leftover { entry, .. }) if !may_change && !entry.can_be_asked() => {
             Bar::new(Code::MissingAddress, "its row cannot be read")

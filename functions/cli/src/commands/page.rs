@@ -38,7 +38,13 @@ impl Reference {
     fn add(&mut self, command: &Command, name: &str) {
         for arg in command.get_arguments().filter(|arg| !arg.is_positional() && !arg.is_hide_set()) {
             let (written, meaning) = (written(arg), meaning(arg));
-            let of = if arg.is_global_set() { "all commands" } else { name }.to_owned();
+            let of = match arg.get_long() {
+                // The other commands take the flag, but refuse a caller from another account.
+                Some("app-account") => "plan, destroy, leftovers delete, doctor",
+                _ if arg.is_global_set() => "all commands",
+                _ => name,
+            }
+            .to_owned();
             match self.flags.iter_mut().find(|flag| flag.written == written && flag.meaning == meaning) {
                 Some(flag) => flag.commands.push(of),
                 None => {

@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use crate::aws::failed;
 use crate::error::{Error, Result};
 
-pub(super) const GRANT: &str = "--teardown makes its stack with your rights, so allow that, or use another profile";
+pub(super) const GRANT: &str = "--teardown makes its stack with your permissions, so allow that, or use another profile";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Sample {

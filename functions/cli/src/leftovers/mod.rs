@@ -44,7 +44,7 @@ pub(crate) struct Args {
 enum Command {
     /// Show the plan, ask, and delete the leftovers of stacks
     Delete(Box<DeleteArgs>),
-    /// Take entries off the list, so that they stay in AWS for good
+    /// Stop tracking leftovers, so that they stay in AWS for good
     Dismiss {
         /// The stack's name, or a pattern with * and ?
         stack: String,
@@ -353,6 +353,6 @@ fn tell_what_is_missing(answers: &Answers<Leftovers>, screen: &Screen) {
         screen.warn(format!("{} missing here: name a stack to see its own", count(more, "older leftover")));
     }
     for error in answers.found.iter().flat_map(|of| &of.answer.errors) {
-        screen.warn(text::display(&format!("a list is missing here: {error}")));
+        screen.warn(text::display(&format!("some leftovers may be missing here: {error}")));
     }
 }

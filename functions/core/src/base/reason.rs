@@ -76,7 +76,7 @@ codes! {
     DataGuard => "Save its data. Then empty it, or set deleteData" if ["deleteData"] else "Save its data, then empty it. To leave it in AWS, name it in retainResources",
     /// A property of the resource tells CloudFormation to preserve something during the delete, and Ebb cannot pass that on.
     DeleteOptionUnsupported => "Delete it by hand with the option that the reason names, then name it in retainResources",
-    /// Ebb's role has no right to delete the resource.
+    /// Ebb's role has no permission to delete the resource.
     Denied => "AWS does not say which policy denies the call. Look for the protect tag on the resource, and at the policies of the resource and the organization. Or allow the action with the parameter ExtraDeletePolicyArn, or name the resource in retainResources",
     /// Ebb did not call AWS, because the run has lost the stack's lock, was stopped, or its lock is about to expire.
     FenceClosed,
@@ -88,7 +88,8 @@ codes! {
     FinalSnapshotUnsupported => "Copy its data by hand, then set skipFinalSnapshot" if ["skipFinalSnapshot"] else "Copy its data by hand, then deploy it with the DeletionPolicy Delete. To leave it in AWS, name it in retainResources",
     /// A guardrail forbids the delete, because Ebb's administrator has changed a parameter since the run began.
     Guardrail => "Ask Ebb's administrator about the parameter that the reason names, then start again",
-    /// The resource is protected or contains data, and the request has `skipGuarded`.
+    /// Ebb skipped a resource that is protected or contains data, because the request has `skipGuarded` or deletes had already begun.
+    /// Or the resource would empty something that has the protect tag in AWS.
     Guarded => "Remove the cause that the reason names, then start again. To leave it in AWS, name it in retainResources",
     /// The custom resource's handler did not answer.
     HandlerDidNotComplete => "Read the log of its handler. If the handler cannot answer any more, name the resource in retainResources",
@@ -154,7 +155,8 @@ codes! {
     Unavailable,
     /// Ebb does not know the `DeletionPolicy` of the resource.
     UnknownDeletionPolicy => "Deploy the stack with a DeletionPolicy that Ebb knows, or name it in retainResources",
-    /// A failed deployment or a replacement left a resource of this name, but nothing proves that the one in AWS is still the same.
+    /// Nothing proves that the resource with this name in AWS is still the recorded one. This can happen to a leftover, to an
+    /// imported inline policy, and to what a failed deployment or a replacement has left.
     Unproven => "Look at it in AWS. If the stack's deployment created it, or if it is gone, name it in confirmResources. If not, name it in retainResources" if ["confirmResources"] else "Look at it in AWS. If it belongs to the stack, delete it by hand. If not, name it in retainResources",
     /// Ebb's worker function crashed during the delete.
     WorkerCrashed => "Read the log of the worker function",

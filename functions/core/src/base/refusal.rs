@@ -53,7 +53,7 @@ refusals! {
     DenyTypes => "deploy the stack without that resource, or let Ebb's administrator take its type out of the parameter DenyTypes",
     /// The stack has changed since it was planned or chosen.
     DeployedAgain => "look at the stack as it is now, then start again",
-    /// A delete needs rights that only the parameter `ExtendedRights` grants.
+    /// A delete needs permissions that only the parameter `ExtendedRights` grants.
     ExtendedRights => "let the administrator of the role's account set the parameter ExtendedRights, then start again",
     /// The stack has no state yet, but someone holds its lock.
     FirstDeployment => "wait until the deployment has ended, then start again",

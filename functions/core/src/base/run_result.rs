@@ -66,7 +66,7 @@ results! {
     StackNotFound, 1, "refused", "there is no state of this stack in this bucket, prefix and region", "check stack, region, bucket and prefix";
     BucketNotFound, 1, "refused", "the state bucket does not exist", "name the bucket, or run `cdkd bootstrap`";
     AccessDenied, 1, "refused", "a call that the check needs was denied", "grant the action that the message names";
-    MalformedState, 1, "refused", "the state cannot be read as cdkd writes it", "restore the last version of the state that cdkd wrote; nothing was changed";
+    MalformedState, 1, "refused", "the state is damaged or too large, or stacks are nested more than five levels deep", "restore the last version that cdkd wrote if the state is damaged, or else destroy the stack with cdkd; nothing was changed";
     UnsupportedVersion, 1, "refused", "the state has a schema version this version of Ebb does not know", "update Ebb, pin cdkd, or read what cdkd has changed and let Ebb's administrator accept it with the parameter AcceptSchemaUpTo";
     RegionMismatch, 1, "refused", "the state names another region than its key", "restore the last version that cdkd wrote under this key; deleting elsewhere would lose resources";
     CircularDependency, 1, "refused", "the recorded dependencies form a cycle", "remove a dependency that the message names and deploy, or name one of these resources in retainResources";
@@ -75,7 +75,7 @@ results! {
     LockHeld, 1, "refused", "someone else holds the stack's lock", "wait for the lock's holder, or do what the message says if the holder does not run any more";
     LockError, 1, "failed", "the lock could not be read or written", "fix what the message names, then start again";
     // The result of a newer release reads as this one.
-    #[default] #[serde(other)] Error, 1, "failed", "Internal error. See the message and the function's log.", "read the message, then start again: the keeper settles the run";
+    #[default] #[serde(other)] Error, 1, "failed", "Internal error. See the message and the function's log.", "read the message, then start again: Ebb releases its lock by itself";
 }
 
 impl RunResult {

@@ -15,8 +15,8 @@ pub const MAX_LOCK_WAIT: u64 = 86_400;
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase", default)]
 pub struct Options {
-    /// Switch deletion protection off right before the delete. If the delete fails, Ebb switches it on again. Also delete a stack
-    /// with `terminationProtection`.
+    /// Switch deletion protection off right before the delete. If the delete fails, Ebb switches it on again, except for the
+    /// instances of an Auto Scaling group. Also delete a stack with `terminationProtection`.
     pub remove_protection: bool,
     /// Delete what is in a resource, too: objects in a bucket, images in a repository, other records in a hosted zone.
     /// Without this option, Ebb only empties what the stack itself allows to be emptied, such as a bucket with `autoDeleteObjects`.

@@ -108,7 +108,7 @@ async fn write_mark(read: &dyn Bucket, bucket: &dyn Bucket, path: &str, seen: &[
             let warning = |need: &MarkEntry| {
                 let (holder, why) = (&need.holder.id, &denied.message);
                 text::display(&format!(
-                    "Ebb could not write the mark {path} for {holder}, so it keeps what records that need: {why}"
+                    "Ebb could not write the mark {path} for {holder}, so it keeps what records that dependency: {why}"
                 ))
             };
             Ok(seen.iter().map(|need| (need.id.clone(), warning(need))).collect())

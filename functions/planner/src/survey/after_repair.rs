@@ -42,7 +42,7 @@ fn with_way_out(error: RunError, mark: &str) -> RunError {
     if error.run_result != RunResult::AccessDenied {
         return error;
     }
-    let way_out = format!("Let Ebb read that list. If they need nothing of this stack, delete the object {mark} instead");
+    let way_out = format!("Let Ebb read their file. If they need nothing of this stack, delete the object {mark} instead");
     error.run_result.because(format!("{}. These leftovers may need a resource of this stack. {way_out}", error.message))
 }
 

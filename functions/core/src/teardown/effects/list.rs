@@ -80,7 +80,7 @@ fn what(kind: EffectKind, run: &Run) -> String {
         EffectKind::Backups => "AWS retains backups of these",
         EffectKind::Retained => "These stay in AWS",
         EffectKind::LogGroupStays => "These log groups stay, if AWS made them",
-        EffectKind::Gone => "These need no delete, and are taken off the list",
+        EffectKind::Gone => "These need no delete, and are taken off the list of leftovers",
         EffectKind::Other => "",
     };
     words.to_owned()

@@ -43,7 +43,7 @@ pub struct EffectGroup {
 pub enum EffectKind {
     /// A table, a database or a file system is deleted with its contents, without a final snapshot.
     DataLost,
-    /// A bucket, a repository or another container is emptied and deleted, or a `BucketDeployment` empties its folder.
+    /// A resource such as a bucket or a repository is emptied and deleted, or a `BucketDeployment` empties its folder.
     Emptied,
     /// It is retained, but the handler of a custom resource could empty it.
     MayBeEmptied,

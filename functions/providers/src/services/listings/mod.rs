@@ -83,7 +83,7 @@ impl Listing {
 }
 
 pub(super) fn too_long() -> ProviderError {
-    ProviderError::refuse(Code::NotChecked, "the list is longer than Ebb reads")
+    ProviderError::refuse(Code::NotChecked, "AWS returns more pages of results than Ebb reads")
 }
 
 #[cfg(feature = "all-services")]
