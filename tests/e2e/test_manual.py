@@ -89,8 +89,8 @@ def test_a_transcript_allows_other_times_but_no_other_words():
         assert not step.agrees_with(other)
 
 
-def test_the_list_at_the_top_of_the_readme_is_that_of_the_guide():
-    """`tests/trial` compares the guide's with a real run."""
-    readme, guide = (next(step for step in steps_in((ROOT / page).read_text()) if step.command == "ebb list 'Preview-*'")
-                     for page in ("README.md", "docs/guide/team.md"))
-    assert readme.shown and readme.agrees_with(guide.shown)
+def test_the_plan_at_the_top_of_the_readme_is_that_of_a_later_command():
+    """`tests/trial` runs the later commands, and compares the plan with what they print."""
+    top, later = map(steps_in, (ROOT / "README.md").read_text().split("\n## Install\n"))
+    (plan,) = (step for step in top if step.shown)
+    assert [step.shown for step in later if step.command == plan.command] == [""]
