@@ -37,6 +37,17 @@ jobs:
       - run: ulimit -Sn 256 && make demo
       - run: ulimit -Sn 256 && make test
 
+  # The functions that the README's `make deploy` installs: cross-compiled for arm64, with trimmed AWS clients.
+  arm64:
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@11d5960a326750d5838078e36cf38b85af677262 # v4.4.0
+        with:
+          persist-credentials: false
+      - run: rustup toolchain install --no-self-update --profile minimal "$RUSTUP_TOOLCHAIN"
+      - run: make build
+
   dependencies:
     runs-on: ubuntu-latest
     timeout-minutes: 30
