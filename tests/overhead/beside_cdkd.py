@@ -1,4 +1,4 @@
-"""Times `cdkd destroy` and a teardown of equal stacks on one emulator, in turns. docs/development/performance.md has the method.
+"""Times `cdkd destroy` and a teardown of equal stacks on one emulator, in turns. README.md has the method.
 
     CDKD=<command> python tests/overhead/beside_cdkd.py <folder of the binaries> [rounds]
 

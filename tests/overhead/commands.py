@@ -2,7 +2,7 @@
 
     [CDKD=<command>] python tests/overhead/commands.py <folder of the binaries> [rounds]
 
-Prints the medians, and writes bench/commands.json in the target directory. docs/development/performance.md has the method.
+Prints the medians, and writes bench/commands.json in the target directory. README.md has the method.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""A night: one sweep tears down the previews of an account that has many custom domains. docs/development/performance.md has the method.
+"""A night: one sweep tears down the previews of an account that has many custom domains. README.md has the method.
 
 The night runs without AWS's rate limits and with them, each time on a new emulator. It fails unless AWS has the same resources
 after both, and Ebb has given the same results. With CDKD=<command>, a loop of `cdkd destroy` then takes the same stacks.
