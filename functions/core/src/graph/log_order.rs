@@ -1,5 +1,8 @@
 //! A resource is deleted before the log groups to which it writes. In the other order it would create a group again, and no state
 //! would record that one.
+//!
+//! That also applies if the group's name refers to the writer, and to a `Custom::LogRetention` that destroys the group. Only if
+//! this would make a cycle does Ebb follow the recorded order, with a warning.
 
 use foldhash::{HashMap, HashSet};
 

@@ -4,6 +4,10 @@
 //! For example, a stack has a key, a database and an instance. The lists show the database, the instance's root volume, and a
 //! snapshot that someone has copied. The first two end with resources of the run, so the key would only wait for their deletes. But
 //! nothing deletes the snapshot, so the key is retained. It needs no mark, because every later run asks again.
+//!
+//! A listing is incomplete if it fails, stays throttled for five minutes, has more than 50 pages, or takes more than 20 seconds
+//! in each try. The key then stays. After a denied listing, it stays only if the stack, its leftovers or a mark name data of that
+//! service.
 
 use std::collections::BTreeSet;
 

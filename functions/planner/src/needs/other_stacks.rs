@@ -1,5 +1,8 @@
 //! Marks what the resources that a run retains need in other stacks, and among the leftovers of all stacks. [`Outside`] decides,
 //! and has an example.
+//!
+//! A stack whose state or list cannot be read is marked as a whole. After the repair, each run for that stack first works out
+//! what the leftovers need of it. That dependency ends when its leftover leaves the list.
 
 use std::collections::{BTreeMap, BTreeSet};
 

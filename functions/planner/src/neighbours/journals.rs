@@ -3,6 +3,9 @@
 //!
 //! For example, the first deployment of a preview creates a table with the key of `Platform`, and fails. A teardown of `Platform`
 //! then retains the key.
+//!
+//! A `BucketDeployment` in a journal protects its folder. A journal that names a resource of another stack does not make it
+//! shared.
 
 use ebb_core::base::text;
 use ebb_core::cdkd::state::Journal;

@@ -4,6 +4,9 @@
 //! For example, `Data` is torn down among 200 other stacks. Their summaries in the index show that only `Api` may name one of its
 //! resources, so only that state is fetched. A function of `Api` has the name of a table in its environment. The findings then
 //! say that the table is retained for `Api`.
+//!
+//! If a folder cannot be listed, the states under the prefix in cdkd's registry marker are still read, so that a copy of the
+//! stack there is found. While the bucket does not answer, the run tries again and deletes nothing.
 
 use std::collections::BTreeMap;
 

@@ -3,6 +3,10 @@
 //!
 //! The sweep first takes a [`look`] at every list that it names, and notes what it sees. The [`forecast`] of a teardown costs more,
 //! so it stops at the sweep's limits.
+//!
+//! A list is *idle* if nothing in it can be deleted, or if only a check in AWS stopped the deletes last time. An error of AWS
+//! never makes it idle. Idle lists get a run about once a week, in the room that the limits leave. The one that has waited
+//! longest is first.
 
 mod forecast;
 mod look;

@@ -2,6 +2,9 @@
 //!
 //! Take a function with the new field `"eventSources": ["arn:aws:sqs:…:jobs"]`. Ebb does not know what that field means, so it treats
 //! the field as one more property of the function, and finds that the function needs the queue.
+//!
+//! If the structure has changed, each object with a `resourceType` and a `physicalId` counts as a resource, and the rest as
+//! unknown fields. A resource whose name is elsewhere in the text stays, too. A state without such an object is unreadable.
 
 use serde_json::{Map, Value, json};
 

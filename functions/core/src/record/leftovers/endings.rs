@@ -2,6 +2,9 @@
 //!
 //! For example, a preview has written to the log group `/team/all`, and `Prod` still does. The teardown of `Prod` will list that
 //! group, so the preview's list need not.
+//!
+//! A retained nested stack is gone when its state is. API Gateway's account setting is gone when its role is, or when API Gateway
+//! uses another role.
 
 use super::named_logs::LogTie;
 use super::{Entry, Kind, LeftBy, NamedLogs};

@@ -2,6 +2,8 @@
 //!
 //! For example, `Staging` uses a table that a preview left 90 days ago, and the nightly sweep notes that. Someone tears `Staging`
 //! down. The next sweep notes that the use has ended, and its `olderThan` of 14 days counts from then.
+//!
+//! While Ebb cannot read the state that used a leftover, the use continues.
 
 use std::collections::BTreeSet;
 

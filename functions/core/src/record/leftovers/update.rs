@@ -1,4 +1,8 @@
 //! What a run changes in the list of its stack. It depends only on the run record, so every call makes the same update.
+//!
+//! Retained resources are listed right before the state is deleted, orphans then or at the end of the run, and all else at the
+//! end. A key's `pendingDeletion` entry replaces its `retained` one. The daily cleaning or a sweep drops it after 30 days, and
+//! deletes an empty list.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -3,6 +3,10 @@
 //! For example, a teardown retains a table, and marks its key. The entry stands for the table, in whichever state or list that is
 //! later. It ends when AWS says that the table is gone. The entry of a database also stands for the snapshots that someone may have
 //! taken of it, so AWS has to say that there are none.
+//!
+//! An entry stays while AWS does not answer, and while the run that wrote it is not over. A `Table` that a later stack records as
+//! a `GlobalTable` is the same resource. The final snapshots of two deployments are not, so each key stays only for its own. If
+//! Ebb cannot tell whether an entry means a resource, the marked one stays. A run that deletes both deletes the marked one last.
 
 use std::borrow::Cow;
 use std::collections::BTreeSet;

@@ -4,6 +4,8 @@
 //!
 //! For example, a list has a table, a bucket that someone has dismissed, and the key of both. The choice bars the bucket. The
 //! plan then retains the key for it, and deletes only the table.
+//!
+//! A reason advises a flag only if the bucket shows no second reason for the entry to stay.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,6 +1,9 @@
 //! Compares a stack and its nested stacks with its neighbours, the other states that the installation can list: which resources
 //! do both record, and which values does a neighbour still use? The index finds the neighbours that matter, and Ebb reads their
 //! states.
+//!
+//! If a neighbour's state hides the bucket of a `BucketDeployment`, only the folders are compared, unless the run deletes the
+//! bucket.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 

@@ -2,6 +2,9 @@
 //!
 //! For example, a person takes a snapshot of a preview's database. The teardown deletes the database, and retains its key until
 //! AWS says that the snapshot is gone.
+//!
+//! The check also asks about data that is already gone. A copy of an earlier resource with the same name and another key does not
+//! count.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -2,6 +2,10 @@
 //! <https://docs.aws.amazon.com/systems-manager/latest/userguide/sysman-paramstore-hierarchies.html>
 //!
 //! The word of a folder begins with a slash and does not end with one. No other word does, so `/shop` never means the table `shop`.
+//!
+//! A policy for `parameter/shop/*` is access to the parameters in that folder. A top folder means only its direct parameters, and
+//! a folder in which a stack has its own parameters means only those. Otherwise the previews of one CDK app would need each
+//! other.
 
 use super::mentions::{Form, Mention};
 use super::nouns::{PARAMETER, is_about_settings, means};
