@@ -1,4 +1,6 @@
 //! The commands that the command prints. They find the installation with the flags that the person has typed.
+//!
+//! Those of a sweep's notice and history also have `--stack-region`, because a stack of that name may exist in another region.
 
 use std::collections::BTreeSet;
 

@@ -1,4 +1,7 @@
 //! Says for what, for whom and until when a teardown waits.
+//!
+//! It names a resource that is in use at once, another error after 10 seconds, and a slow delete after a minute. A sweep asks
+//! five of its teardowns every 15 seconds.
 
 use std::collections::HashSet;
 

@@ -1,6 +1,8 @@
 //! Asks a type what blocks the delete of a resource, and does what the table in `ebb_core::ports::blockers` says. The check and
 //! the delete ask the same function. That function only reads: a blocker carries the call that removes it, and only the delete
 //! makes that call.
+//!
+//! A blocker can disappear after AWS has listed it. That is no error: Ebb lists the blockers again, for up to a minute.
 
 pub(crate) mod holders;
 pub(crate) mod shared_reads;

@@ -1,5 +1,8 @@
 //! Whether the case of an ID counts. A state has the spelling of its template, so two records of one resource can differ in it.
 //! Every comparison of IDs goes through these functions.
+//!
+//! As cdkd does, Ebb ignores case for IAM, RDS, DocumentDB, Neptune, ElastiCache, MemoryDB, DAX, DMS, Redshift, Glue databases
+//! and tables, and DNS records.
 
 use std::borrow::Cow;
 

@@ -3,6 +3,9 @@
 //!
 //! For example, `Api` uses `Data`, and `Web` uses `Api`. The refusal of `Data` names `Api`. The survey of `Api` is refused because
 //! of `Web`, so the advice is to tear down `Web` and `Api`. If someone keeps `Web`, the refusal says that, and advises neither.
+//!
+//! If a flag would only uncover a second cause, the advice has the flags for both, or no command. A request with flags gets the
+//! neighbours' command and then its own. A cycle gets one command, with `--goes-with` if the request names resources.
 
 mod cycle;
 

@@ -1,5 +1,8 @@
 //! Lets a dry run say where the last teardown has failed. For many types, such as those of Cloud Control, only the delete finds out
 //! that something holds the resource. Without this warning the next plan would be clean again.
+//!
+//! It finds the failures through the stack's deployment events, in the last three teardowns that failed. The command and the
+//! dashboard offer to retain such a resource.
 
 use ebb_core::base::{page, text};
 use ebb_core::cdkd::state::events::failed_teardowns;

@@ -1,4 +1,8 @@
 //! Tells whether the holder of an expired lock still works: by cdkd's deployment events, and by the files that it writes.
+//!
+//! A holder still works if the state or the rollback journal was written in the last five minutes. It also does if an unfinished
+//! run of cdkd has written a deployment event in that time, or waits for a resource that it started less than an hour ago. Nested
+//! stacks count, too.
 
 use std::collections::HashMap;
 

@@ -2,6 +2,8 @@
 //!
 //! For example, a deployment of `Api` is adding a table with the key of `Data`. No state shows that yet, so a teardown of `Data`
 //! would delete the key. The command learns of a lock from a dry run, because its caller may have no right to read the bucket.
+//!
+//! A deployment can also create another of the named stacks, so the command finds out only afterwards which of them exist.
 
 use ebb_core::base::refusal::Locked;
 use ebb_core::{Millis, RunOutput, RunResult, WarningKind, is_store};

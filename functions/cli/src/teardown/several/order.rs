@@ -1,4 +1,6 @@
 //! Learns the order of the stacks from a first dry run of each, and takes them in that order.
+//!
+//! Where `--yes` skips the plans, the dry runs only find the order. A stack whose dry run is refused starts as late as it can.
 
 use std::cell::{Cell, RefCell};
 

@@ -1,4 +1,7 @@
 //! Makes the plan of each stack before any is deleted. Each assumes the plans of the stacks before it.
+//!
+//! For example, if `Api` retains a table that a key of `Data` encrypts, the plan of `Data` retains that key. The real teardown
+//! assumes nothing: it checks everything, and deletes no more than its plan.
 
 use std::collections::BTreeSet;
 

@@ -1,5 +1,8 @@
 //! Writes the state during a teardown, without the deleted resources and without values that other stacks must not use any
 //! more. The same resources and the same time always give the same bytes.
+//!
+//! Until the whole state is deleted, it records every resource that may still exist, also the retained ones, unless another stack
+//! records that resource, too.
 
 use std::borrow::Cow;
 use std::collections::BTreeSet;

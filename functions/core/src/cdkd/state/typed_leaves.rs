@@ -1,5 +1,7 @@
 //! `typedPayloadLeaves`: the properties of a custom resource that its handler got as numbers or booleans. CloudFormation turns the
 //! others into texts. Only the template tells them apart, so cdkd records their positions.
+//!
+//! If the record lacks that field, values inside lists keep their types, as older versions of cdkd sent them.
 
 use serde_json::Value;
 

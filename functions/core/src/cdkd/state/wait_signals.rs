@@ -1,5 +1,8 @@
 //! The signals of an `AWS::CloudFormation::WaitConditionHandle`. Its physical id is a presigned URL for one key of the state bucket,
 //! and each signal is a version of that object.
+//!
+//! As cdkd does, Ebb deletes all these versions, and only warns if that fails. It shows the URL without its query, which has the
+//! signature.
 
 pub const HANDLE: &str = "AWS::CloudFormation::WaitConditionHandle";
 const FOLDER: &str = "wait-condition-signals/";

@@ -2,6 +2,11 @@
 //!
 //! For example, a custom resource names its function and a database cluster. Both have to continue working, as for a neighbour, so
 //! the cluster's instances wait. So does the rule that lets the function's security group into that of the database.
+//!
+//! These wait: the handler's functions with the policies on their roles, what they and the custom resource name or need, and the
+//! rules that name a security group of any of these. In a VPC, the stack's routes, gateways and endpoints wait, too. Ebb does not
+//! know the role or the groups of a handler in another stack, so every policy and rule then waits that names a role or a group
+//! outside the stack. A resource that depends on the custom resource is always deleted first.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -3,6 +3,11 @@
 //!
 //! A plan does not bind what is in a resource, or what blocks it. The options say what may happen to these, so a run must not
 //! have one that deletes more.
+//!
+//! A run is beyond its plan if it would delete a new or replaced resource, also in a nested stack, or one that stayed in the
+//! plan. It also is if it would newly empty a bucket, skip a final snapshot or switch off a protection. That includes the
+//! protection of an Auto Scaling group's instances, and AppConfig's check of recent use. A new resource that is retained does not
+//! count.
 
 use crate::base::text;
 use crate::record::foreseen::{Beyond, Binding, Effect};

@@ -2,6 +2,8 @@
 //!
 //! A throttle says nothing about a resource. In a sweep, it usually means that other teardowns use the same quota of the account,
 //! so Ebb waits for it much longer than for a service that does not answer.
+//!
+//! A listing that takes many calls continues where it was interrupted, and the time starts again whenever it advances.
 
 use serde_json::Value;
 

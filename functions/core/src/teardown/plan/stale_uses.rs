@@ -2,6 +2,8 @@
 //!
 //! For example, a sweep deletes a preview whose role has the platform's policy, and checks the platform right away. IAM can still
 //! list the role. EC2 lags, too: <https://docs.aws.amazon.com/ec2/latest/devguide/eventual-consistency.html>
+//!
+//! A dry run asks again, too. With `skipGuarded`, the first answer counts.
 
 use super::plan_state::PlanState;
 use crate::{Code, Millis, Preflight, ResourceRecord};

@@ -1,4 +1,7 @@
 //! The Delete event in CloudFormation's form.
+//!
+//! Its request ID is `cdkd-{start of the run}-{hash}`, so that cdkd's lifecycle rule and `cdkd gc` remove an answer that comes
+//! late.
 
 use ebb_core::cdkd::state::{Step, TypedLeaves};
 use ebb_core::{ExecutionArn, Run};

@@ -1,4 +1,7 @@
 //! The bucket or repository of one of CDK's helpers. Without it, the helper's handler fails on every run.
+//!
+//! As in cdkd, `autoDeleteObjects` counts as deleted if its handler fails and the bucket has no tags. The handler would not have
+//! emptied such a bucket anyway.
 
 use ebb_types::helpers;
 
