@@ -3,6 +3,8 @@
 //!
 //! For example, an ECS cluster's capacity provider is in use for longer than Ebb retries, because a service drains slowly. When
 //! the run has deleted the service, the capacity provider gets its last call.
+//!
+//! A delete gets no last call if `resourceTimeout` has shortened its time.
 
 use super::plan_state::PlanState;
 use crate::record::LastCall;
