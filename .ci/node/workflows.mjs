@@ -1,4 +1,4 @@
-// Checks the GitHub workflows, and the examples in docs/guide/pipelines.md, with actionlint.
+// Checks the GitHub workflows, and the examples in the docs, with actionlint.
 import { readdirSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 
@@ -9,7 +9,9 @@ const folder = new URL("../../.github/workflows/", import.meta.url);
 const NEWER = /^(label "(ubuntu-24\.04(-arm)?|macos-15)" is unknown|unknown permission scope "attestations"|undefined variable "vars")/;
 const found = readdirSync(folder).flatMap((name) => lint(readFileSync(new URL(name, folder), "utf8"), `.github/workflows/${name}`));
 const problems = found.filter(({ message }) => !NEWER.test(message));
-const page = readFileSync(new URL("../../docs/guide/pipelines.md", import.meta.url), "utf8");
-for (const [, example] of page.matchAll(/```yaml\n(.*?)```/gs)) problems.push(...lint(example, "docs/guide/pipelines.md"));
+for (const name of ["docs/guide/pipelines.md", ".github/actions/teardown/README.md"]) {
+  const page = readFileSync(new URL(`../../${name}`, import.meta.url), "utf8");
+  for (const [, example] of page.matchAll(/```yaml\n(.*?)```/gs)) problems.push(...lint(example, name));
+}
 for (const { file, line, column, message } of problems) console.error(`${file}:${line}:${column}: ${message}`);
 process.exit(problems.length ? 1 : 0);
