@@ -1,5 +1,8 @@
 //! The order of stacks: consumers are torn down before their producers. If `Api` imports the VPC of `Network`, the edge is `(Api,
 //! Network)`, and `Api` is torn down first.
+//!
+//! If two stacks record the same resource, a dry run and the sweep that is bound to it put one after the other, and the later one
+//! deletes the resource. A sweep without a plan needs no such order, except for a shared folder.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,5 +1,8 @@
 //! Asks again whether the stacks that a sweep is about to start wait for a neighbour. One may have been deployed since the choice,
 //! above all during a notice. The question is that of the choice.
+//!
+//! The needed stack is reported as `Blocked`. It is `ActiveImports` if the new neighbour needs it without an import, and no later
+//! sweep would choose that neighbour.
 
 use ebb_core::sweep::group::Row;
 use ebb_core::sweep::select::Excluded;

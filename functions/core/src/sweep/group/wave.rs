@@ -5,6 +5,8 @@
 //! of five places, and only the base waits for it.
 //!
 //! The members of a cycle are never queued, because they have to start together.
+//!
+//! A cycle that does not fit into the first five places waits for the next wave, and so does the second teardown of a member.
 
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};

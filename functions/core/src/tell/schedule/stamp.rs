@@ -1,6 +1,8 @@
 //! An execution does not say which schedule has started it. So `ebb schedule add` ends the input's `Comment`, which installations
 //! accept and ignore, with two keywords that Scheduler replaces at each start.
 //! <https://docs.aws.amazon.com/scheduler/latest/UserGuide/managing-schedule-context-attributes.html>
+//!
+//! The CDK construct adds them, too, and `ebb schedule show` hides them. CloudFormation cannot add them to `ScheduleInput`.
 
 use serde_json::Value;
 
