@@ -1,5 +1,8 @@
 //! The worker's part of a teardown with `onlyLeftovers`: it takes its resource from the list and the saved rows, and asks AWS who
 //! else has it.
+//!
+//! CloudFormation has the resource if a stack has one with this ID and type, or if a deleted stack has retained it since Ebb
+//! listed it. If the answer is not certain, as during an import, the leftover stays in its list.
 
 use std::sync::Arc;
 

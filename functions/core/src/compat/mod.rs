@@ -1,5 +1,5 @@
 //! Everything that Ebb knows of the forms of earlier releases. The rest of the code uses today's names only, and calls this
-//! module where a value enters or leaves a function. `docs/upgrading.md` has the table of old names.
+//! module where a value enters or leaves a function. `docs/reference/older-versions.md` has the table of old names.
 //!
 //! Old field names are always written beside today's. A field cannot have two values, so [`Compatibility`] chooses the value.
 

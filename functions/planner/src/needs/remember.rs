@@ -3,6 +3,9 @@
 //!
 //! For example, a sweep finds that the leftover key of a preview encrypts a bucket of `Staging`. It marks the key for the bucket,
 //! so that the key still stays after the bucket has got a new one.
+//!
+//! Marks are also written when another stack takes data over, as after a rename, and for the leftovers that stayed with one that
+//! a stack has adopted. A dependency between two other deployed stacks gets no mark.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,4 +1,4 @@
-//! When a delete in progress is polled again, and how long a worker waits for it. `docs/development/performance.md` has the whole rule.
+//! When a delete in progress is polled again, and how long a worker waits for it. `tests/overhead/README.md` has the whole rule.
 
 use std::hash::{DefaultHasher, Hash, Hasher};
 
