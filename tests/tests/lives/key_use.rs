@@ -183,3 +183,24 @@ fn the_old_key_stays_after_the_alias_of_another_stack_has_moved_and_the_new_one_
         story.stores_nothing();
     }
 }
+
+#[test]
+fn after_a_throttled_list_an_alias_stays_until_its_key_is_judged_or_someone_confirms_it() {
+    for is_confirmed in [false, true] {
+        let (mut story, key) = (Story::default(), key("Key"));
+        let alias = alias("Alias", &key);
+        story.deploy("Preview1", &[&key, &alias]);
+        story.deny(Some(|operation, _| operation == "throttle of RDS"));
+        story.tear_down("Preview1", json!({}));
+        story.deny(None);
+        let without_key = and(data(), "retainResources", json!(["Key"]));
+        story.delete_leftovers("Preview1", without_key.clone());
+        story.stays(&[&key, &alias]);
+        if is_confirmed {
+            story.delete_leftovers("Preview1", and(without_key, "confirmResources", json!(["Alias"])));
+            story.is_gone(&[&alias]);
+        }
+        story.delete_leftovers("Preview1", data());
+        story.is_gone(&[&key, &alias]);
+    }
+}

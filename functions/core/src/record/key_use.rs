@@ -15,7 +15,7 @@ pub struct KeyUse {
     pub why: Option<String>,
     /// The services that have the data for which it stays. Empty if it stays only for lack of an answer.
     pub data_in: BTreeSet<String>,
-    /// Whether its aliases stay with it, because a later run may find its data only by them.
+    /// Whether its aliases stay if it does, because a later run may find its data only by them.
     pub needs_aliases: bool,
     /// The resources whose deletes end its data, by their positions in the run record. Their names would not fit into a result.
     pub after: BTreeSet<usize>,

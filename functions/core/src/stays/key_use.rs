@@ -67,7 +67,7 @@ pub fn judge(data: &EncryptedData, known: &Knowledge<'_>) -> KeyUse {
         let why = format!("may encrypt data of {service}. {cause}");
         return KeyUse { why: Some(why), needs_aliases, unanswered, ..KeyUse::default() };
     }
-    verdict
+    KeyUse { needs_aliases, ..verdict }
 }
 
 /// `None` unless the run is going to delete it. Its check can be in flight.

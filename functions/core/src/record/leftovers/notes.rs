@@ -32,6 +32,9 @@ pub struct Notes {
     /// For a key: the services that have, or may have, data that it encrypts. A later run needs their answers.
     #[doc(hidden)]
     pub data_in: BTreeSet<String>,
+    /// For a key: whether a later run may find its data only by its aliases.
+    #[doc(hidden)]
+    pub needs_aliases: bool,
 }
 
 /// A check has refused the delete, for example for deletion protection. An error is not such an answer.

@@ -18,6 +18,7 @@ pub(super) struct Outcome {
     kept_by_aws: Option<KeptByAws>,
     stuck: Option<Stuck>,
     data_in: BTreeSet<String>,
+    needs_aliases: bool,
 }
 
 impl Outcome {
@@ -31,17 +32,24 @@ impl Outcome {
             return None;
         }
         let data_in = record.traces.key_uses.get(id).map(|of| &of.services() - &entry.notes.data_in).unwrap_or_default();
+        let needs_aliases = !entry.notes.needs_aliases && record.traces.key_uses.get(id).is_some_and(|of| of.needs_aliases);
         let outcome = match row.is_retained() {
-            true => Outcome { kept_by_aws: kept_by_aws(record, row, entry), stuck: stuck(record, id, row, entry), data_in },
+            true => Outcome {
+                kept_by_aws: kept_by_aws(record, row, entry),
+                stuck: stuck(record, id, row, entry),
+                data_in,
+                needs_aliases,
+            },
             false => Outcome::default(),
         };
         let is_known = (&outcome.kept_by_aws, &outcome.stuck) == (&entry.notes.kept_by_aws, &entry.notes.stuck);
-        (!is_known || !outcome.data_in.is_empty()).then_some(outcome)
+        (!is_known || !outcome.data_in.is_empty() || outcome.needs_aliases).then_some(outcome)
     }
 
     pub(super) fn apply(&self, notes: &mut Notes) {
         (notes.kept_by_aws, notes.stuck) = (self.kept_by_aws.clone(), self.stuck.clone());
         notes.data_in.extend(self.data_in.iter().cloned());
+        notes.needs_aliases |= self.needs_aliases;
     }
 }
 

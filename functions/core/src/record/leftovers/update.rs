@@ -196,7 +196,11 @@ fn entry(record: &RunRecord, kind: Kind, id: &str, resource_type: &str, physical
         run_id: record.run.run_id.clone(),
         dismissed: false,
         has_dismissal_mark: false,
-        notes: Notes { data_in: record.traces.key_uses.get(id).map(KeyUse::services).unwrap_or_default(), ..Notes::default() },
+        notes: Notes {
+            data_in: record.traces.key_uses.get(id).map(KeyUse::services).unwrap_or_default(),
+            needs_aliases: record.traces.key_uses.get(id).is_some_and(|of| of.needs_aliases),
+            ..Notes::default()
+        },
         saved_row: matches!(kind, Kind::Retained | Kind::FinalSnapshot | Kind::Backups).then(|| saved_row(record, id)).flatten(),
     }
 }

@@ -27,17 +27,27 @@ pub(super) fn apply(state: &mut PlanState<'_>, asked: u64, results: &[TaskResult
     for result in results.iter().filter(|result| result.step == asked) {
         if let Some((found, key)) = result.key_use.as_deref().zip(position(state, &result.id)) {
             let outliving = if found.after.is_empty() { None } else { outliving_data(state, key) };
-            let found = outliving.unwrap_or_else(|| KeyUse { after: BTreeSet::new(), ..found.clone() });
+            let found = match outliving {
+                Some(outliving) => KeyUse { needs_aliases: found.needs_aliases, ..outliving },
+                None => KeyUse { after: BTreeSet::new(), ..found.clone() },
+            };
             state.record.traces.key_uses.insert(result.id.clone(), found);
         }
     }
     let mut has_retained = false;
     for (id, found) in state.record.traces.key_uses.clone() {
         // The answer for a shared key counts once the other stack has given it up.
-        if let Some(key) =
-            position(state, &id).filter(|&key| state.status(key) == Some(Status::Waiting) && !is_shared(state, key))
-        {
+        let Some(key) = position(state, &id).filter(|&key| !is_shared(state, key)) else { continue };
+        if state.status(key) == Some(Status::Waiting) {
             has_retained |= keep(state, key, &found);
+        }
+        // Among leftovers, the rule for survivors does this.
+        if state.status(key) == Some(Status::Retained) && state.record.run.options.only_leftovers.is_none() {
+            for alias in needed_aliases(state, key) {
+                let why = format!("stays with {id}, whose data may name it by an alias");
+                state.settle(alias, Status::Retained, Code::HoldsRetained, why);
+                has_retained = true;
+            }
         }
     }
     has_retained
@@ -102,18 +112,26 @@ fn keep(state: &mut PlanState<'_>, key: usize, found: &KeyUse) -> bool {
         row.preflight_result = Some(Preflight::Refuses { reason: code, message: message.clone() });
     }
     state.settle(key, Status::Retained, code, message);
-    if found.needs_aliases {
-        keep_aliases(state, key, if is_leftover { Code::StillNeeded } else { code });
-    }
     true
 }
 
-fn keep_aliases(state: &mut PlanState<'_>, key: usize, code: Code) {
+/// The aliases that have to stay if `key` does. A run that has not asked about the key goes by what an earlier one has noted.
+pub(super) fn needed_aliases(state: &PlanState<'_>, key: usize) -> Vec<usize> {
+    let traces = &state.record.traces;
+    let are_needed = match traces.key_uses.get(state.id(key)) {
+        Some(found) => found.needs_aliases,
+        None => traces.listed.entries.get(state.id(key)).is_some_and(|entry| entry.notes.needs_aliases),
+    };
+    if !are_needed {
+        return Vec::new();
+    }
     let nodes = state.graph.nodes();
+    let mut aliases = Vec::new();
     for (n, alias) in nodes.iter().enumerate() {
         let is_its_alias = alias_and_key(&alias.row).is_some_and(|(_, id)| Some(id) == key_name(&nodes[key].row));
-        if is_its_alias && state.status(n) == Some(Status::Waiting) {
-            state.settle(n, Status::Retained, code, format!("stays with {}, whose data may name it by an alias", nodes[key].id));
+        if is_its_alias && state.status(n) == Some(Status::Waiting) && !state.record.overrides_needs_of(alias) {
+            aliases.push(n);
         }
     }
+    aliases
 }

@@ -215,6 +215,7 @@ pub(super) fn kept_by(state: &PlanState<'_>, survivor: Survivor, by_id: &HashMap
     let Some(row) = state.row(node).filter(|row| row.status.is_settled() && row.status != Status::Deleted) else { return kept };
     // A cluster without instances serves no one, whatever it stays for.
     kept.extend(state.links.from(node, Link::Member).into_iter().map(|member| (member, None)));
+    kept.extend(super::key_uses::needed_aliases(state, node).into_iter().map(|alias| (alias, None)));
     // A part without a row, which Ebb cannot delete by itself, goes with its whole.
     let (id, listed) = (state.id(node), &state.record.traces.listed);
     let goes_with_whole = row.has_reason(Code::MissingAddress) || row.has_reason(Code::Unproven);
