@@ -216,6 +216,13 @@ pub struct StackList {
     pub list: Result<Arc<List>, LeftoversError>,
 }
 
+impl StackList {
+    #[doc(hidden)]
+    pub fn if_read(&self) -> Option<(&StackRef, &List)> {
+        Some((&self.stack, self.list.as_deref().ok()?))
+    }
+}
+
 /// Reads the lists of all stacks. It remembers them, and reads a list again only if the listing shows another ETag.
 #[derive(Default)]
 pub struct Lists {

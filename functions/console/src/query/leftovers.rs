@@ -29,7 +29,7 @@ pub(super) async fn of(
     let lists = deps.index.leftovers.among(&*site.bucket, &site.prefix, &start, is_meant).await?;
     answer.errors.extend(lists.iter().filter_map(|of| of.list.as_ref().err()).map(|error| text::display(&error.to_string())));
     let left = deps.still_left(&*site.bucket, &site.prefix).among(&lists, deps.services.clock.now()).await?;
-    answer.leftovers = Leftover::all(left);
+    answer.leftovers = Leftover::all(left, lists.iter().filter_map(ebb_store::leftovers::StackList::if_read));
     filter.apply(&mut answer)?;
     answer.notes = forecast_leftovers(&mut answer.leftovers, dates, site, deps).await?;
     // What needs attention is old, and must not be cut off.
@@ -102,7 +102,7 @@ mod tests {
         let mut entries = Vec::new();
         for (n, id) in ids.iter().enumerate() {
             entries.push(json!({"kind": "retained", "id": format!("S/{id}"), "type": "AWS::DynamoDB::Table",
-                "physicalId": format!("table-{n}"), "why": "", "leftAt": T - DAY, "runId": "1"}));
+                "physicalId": format!("table-{n}"), "why": "", "leftAt": T - DAY, "runId": "1", "dismissed": *id == "Dismissed"}));
         }
         let fixture = Fixture::new();
         fixture.put("ebb/leftovers/cdkd/S/us-east-1.json", &json!({"version": 3, "entries": entries}));
@@ -119,6 +119,11 @@ mod tests {
         for (hidden, expected) in [("Jobs", "JobsDF1CC2D4"), ("Jobs79114B6B", "JobsDF1CC2D4"), ("Orders", "Jobs")] {
             assert_eq!(names_found_by("table-0", &with_tables(&["JobsDF1CC2D4", hidden])).await, [expected]);
         }
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_short_name_is_not_that_of_a_dismissed_entry() {
+        assert_eq!(names_found_by("table-0", &with_tables(&["DismissedDF1CC2D4", "Dismissed"])).await, ["DismissedDF1CC2D4"]);
     }
 
     #[tokio::test(start_paused = true)]

@@ -108,7 +108,8 @@ fn rejoined(stack: &str, items: &[String], candidates: &[Candidate]) -> Vec<Stri
                 }
             }
         }
-        names.push(name);
+        // The lock-keeper expects one ID for each item of the request.
+        names.extend(std::iter::repeat_n(name, taken));
         rest = &rest[taken..];
     }
     names

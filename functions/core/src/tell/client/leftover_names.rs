@@ -5,24 +5,20 @@ use std::collections::BTreeMap;
 use super::Leftover;
 use crate::StackRef;
 use crate::base::text;
-use crate::record::leftovers::Entry;
-use crate::request::label::{Named, ShortNames};
+use crate::record::leftovers::{Entry, List};
+use crate::request::label::ShortNames;
 
 impl Leftover {
-    /// `entries` must not be filtered yet: a name could then mean a hidden entry in a flag.
+    /// A flag looks for a name in the whole of the `lists`, so a name must not be that of a dismissed or filtered entry either.
     #[doc(hidden)]
-    pub fn all(entries: Vec<(StackRef, Entry)>) -> Vec<Leftover> {
-        let mut by_stack: BTreeMap<&StackRef, Vec<Named<'_>>> = BTreeMap::new();
-        for (stack, entry) in &entries {
-            by_stack.entry(stack).or_default().push(entry.named());
-        }
+    pub fn all<'a>(entries: Vec<(StackRef, Entry)>, lists: impl Iterator<Item = (&'a StackRef, &'a List)>) -> Vec<Leftover> {
         let mut names = BTreeMap::new();
-        for (stack, named) in by_stack {
-            names.insert(stack.clone(), ShortNames::among(&stack.stack, named));
+        for (stack, list) in lists {
+            names.insert(stack.clone(), ShortNames::among(&stack.stack, list.entries.iter().map(Entry::named)));
         }
         let mut all = Vec::new();
         for (stack, entry) in entries {
-            let name = names[&stack].of(&stack.stack, &entry.id);
+            let name = names.entry(stack.clone()).or_default().of(&stack.stack, &entry.id);
             // An entry of another deployment can have the same ID and another path.
             let is_own = entry.named().answers_to(&stack.stack, &name);
             let short_name = (is_own && name != entry.named().name(&stack.stack)).then_some(name);
