@@ -192,13 +192,18 @@ pub struct UsedBy {
 impl UsedBy {
     /// In bytes of JSON. The Cause of an execution has 32 KiB.
     const ROOM: usize = 12 * 1024;
+    const ROOM_OF_USED: usize = 4 * 1024;
 
     pub(crate) fn fit(&mut self) {
+        // This list has a room of its own, because an older command prints only the others.
+        let mut used = std::mem::take(&mut self.used);
+        fit(&mut used, Self::ROOM_OF_USED, |used, _| shorten_longest(&mut [("used", used)], &mut self.more));
         fit(self, Self::ROOM, |used_by, _| {
             // The stacks are what a person needs most.
-            shorten_longest(&mut [("used", &mut used_by.used), ("uses", &mut used_by.uses)], &mut used_by.more)
+            shorten_longest(&mut [("uses", &mut used_by.uses)], &mut used_by.more)
                 || shorten_longest(&mut [("stacks", &mut used_by.stacks)], &mut used_by.more)
         });
+        self.used = used;
     }
 
     /// Adds one of the `notes`, unless it is there.
