@@ -160,7 +160,7 @@ def test_an_announced_sweep_is_named_with_its_time_until_the_printed_command_sto
         second = emulator.fire_schedule("previews", "ebb")
         told = announcement(app, second)
         assert {one["stack"]: one.get("until") for one in told["detail"]["stacks"]} == {old.name: deadline, new.name: None}
-        assert told["text"].splitlines()[2].startswith("Another sweep has announced 1 stack of this list already")
+        assert told["text"].split("\n\n")[1].startswith("Another sweep has announced 1 stack of this list already")
 
         assert {one["execution"] for one in ebb("schedule", "disable", "previews", "--json").json["sweeps"]} == {first, second}
         assert "deletes nothing" not in ebb("list").err and "still deletes what it has announced" in ebb("schedule", "list").out

@@ -54,7 +54,7 @@ impl Screens {
 
     /// A mail is the same at every width.
     fn mail(&mut self, title: &str, most_lines: usize, text: &str) {
-        let above_the_links = Vec::from_iter(text.lines().take_while(|line| !line.contains("https://")));
+        let above_the_links = Vec::from_iter(text.lines().take_while(|line| *line != "Reports:" && !line.contains("https://")));
         self.add(title, 80, most_lines, above_the_links.join("\n").trim_end());
     }
 

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use serde_json::{Value, json};
 
 use super::announced_stacks::{self, Room};
+use super::mail::filled;
 use super::{DETAIL_VERSION, MAX_SUBJECT, owners};
 use crate::base::page::{count, day_and_time};
 use crate::base::{links, text};
@@ -80,12 +81,18 @@ fn naming(room: Room, sweep: &Sweep, ebb: &Ebb, until: Millis, stacks: &[Announc
     let earlier = stacks.iter().filter_map(|one| one.earlier);
     let warning = earlier.clone().min().map_or_else(String::new, |first| {
         let (some, first) = (count(earlier.count(), "stack"), day_and_time(first));
-        format!("Another sweep has announced {some} of this list already, and deletes from {first} UTC. Keep those before their own time.\n\n")
+        format!("Another sweep has announced {some} of this list already, and deletes from {first} UTC. Keep those before their own time.")
     });
-    let mut mail = format!("The sweep {} will delete {stacks_in_words}{age} on {when} UTC. ", sweep.name);
-    mail += &format!("Act only if something has to stay.\n\n{warning}{to_keep}\n");
+    let lead =
+        format!("The sweep {} will delete {stacks_in_words}{age} on {when} UTC. Act only if something has to stay.", sweep.name);
+    let paragraphs: Vec<String> =
+        [&lead, &warning, &to_keep].iter().filter(|one| !one.is_empty()).map(|one| filled("", one)).collect();
+    let mut mail = paragraphs.join("\n\n") + "\n";
     mail += &announced_stacks::list(stacks, room, &Commands::new(ebb.clone(), sweep), until);
     mail += "\n";
+    if sweep.options.delete_logs {
+        mail += "\nThe log groups that AWS has made for these stacks are lost, too.\n";
+    }
     if !sweep.is_of_leftovers() {
         mail += "\nThis mail names the lost data that the states show. `ebb plan` also asks AWS.\n";
     }

@@ -329,9 +329,11 @@ fn an_announcement_names_the_stacks_and_says_how_to_keep_them() {
     assert_eq!(
         one["text"],
         format!(
-            "The sweep old will delete 1 stack on Fri, 18 Dec 2026 at 13:31 UTC. Act only if something has to stay.\n\n\
-             To keep a stack, run its command below or press Keep in the dashboard before Fri, 18 Dec 2026 at 13:31 UTC, or deploy a \
-             change of it. A deployment that changes nothing does not count.\n\n\
+            "The sweep old will delete 1 stack on Fri, 18 Dec 2026 at 13:31 UTC. Act only\n\
+             if something has to stay.\n\n\
+             To keep a stack, run its command below or press Keep in the dashboard before\n\
+             Fri, 18 Dec 2026 at 13:31 UTC, or deploy a change of it. A deployment that\n\
+             changes nothing does not count.\n\n\
              In us-east-1, account 123456789012:\n\nWeb\n\n\
              This mail names the lost data that the states show. `ebb plan` also asks AWS.\n\n\
              Dashboard: {DASHBOARD}\n\n\
@@ -342,10 +344,10 @@ fn an_announcement_names_the_stacks_and_says_how_to_keep_them() {
     );
     let (_, theirs) = chosen("Web".into());
     let other = announcement(&sweep, "ebb", until, &[chosen("Web".into()), ("210987654321".to_owned(), theirs)]);
-    let hint = " The dashboard lists only the stacks of account 123456789012.\n";
+    let hint = " The dashboard lists only the stacks of account 123456789012. ";
     let keep = "\nWeb\n  ebb keep Web --for 8d --stack-region us-east-1 --state-prefix cdkd --region us-east-1\n";
     assert!(other["text"].as_str().unwrap().contains(keep), "{other}");
-    assert!(other["text"].as_str().unwrap().contains(hint), "{other}");
+    assert!(other["text"].as_str().unwrap().replace('\n', " ").contains(hint), "{other}");
     let detail = &one["detail"];
     assert_eq!((&detail["until"], &detail["stacks"][0]["stack"]), (&json!("2026-12-18T13:31:00.000Z"), &json!("Web")));
     let many: Vec<_> = (0..500).map(|n| chosen(format!("S{n}"))).collect();
@@ -393,7 +395,8 @@ fn the_mail_of_a_sweep_has_the_commands_for_a_leftover_that_needs_attention() {
 
 #[test]
 fn a_notice_has_the_lost_data_and_one_keep_for_the_stacks_of_a_region_that_use_each_other() {
-    let request = json!({"noticeHours": 24, "request": {"name": "old", "confirm": "old", "select": {"names": ["*"]}}});
+    let request =
+        json!({"noticeHours": 24, "request": {"name": "old", "confirm": "old", "select": {"names": ["*"]}, "deleteLogs": true}});
     let execution = "arn:aws:states:us-east-1:123456789012:execution:ebb-sweep:x";
     let sweep = Sweep::begin(SweepRequest::parse(&request.to_string()).unwrap(), execution, 1_797_514_260_000, "cdkd").unwrap();
     let chosen = |stack: &str, region: &str, after: &[usize], losses: &[&str]| {
@@ -410,6 +413,7 @@ fn a_notice_has_the_lost_data_and_one_keep_for_the_stacks_of_a_region_that_use_e
     let sent = announcement(&sweep, "ebb", sweep.notice_until.unwrap(), &stacks);
     for block in [
         "\nWeb, Data (jo)\n  Lost for good: bucket Site, secret Session\n  ebb keep Web Data --for 8d --stack-region us-east-1 ",
+        "\nThe log groups that AWS has made for these stacks are lost, too.\n",
         "\nAlone (jo)\n  ebb keep Alone --for 8d ",
         "\nIn us-west-2, account 123456789012:\n\nCert (jo)\n  ebb keep Cert --for 8d --stack-region us-west-2 ",
     ] {
