@@ -16,6 +16,9 @@ use serde_json::json;
 use crate::clock;
 use crate::error::{Error, ExitCode, Result};
 
+/// Where a line continues that has no room beside its lead.
+const SHORT_INDENT: usize = 6;
+
 /// A pipe gets a line at least once a minute, because CI systems end a job that is silent.
 const LONGEST_SILENCE: Millis = 50_000;
 const TICK: Millis = 5_000;
@@ -145,7 +148,7 @@ impl Screen {
     pub(crate) fn words<'a>(&self, lead: &str, words: impl IntoIterator<Item = &'a str>) {
         let (indent, width) = (measure_text_width(lead), self.width());
         // Beside a long lead, a few words would fill each line.
-        let hanging = if indent * 2 > width && indent + 24 > width { 6 } else { indent };
+        let hanging = if indent * 2 > width && indent + 24 > width { SHORT_INDENT } else { indent };
         let (mut line, mut used) = (lead.to_owned(), indent);
         for (n, word) in words.into_iter().enumerate() {
             let length = measure_text_width(word);
@@ -153,7 +156,7 @@ impl Screen {
                 if !line.trim().is_empty() {
                     self.line(line.trim_end());
                 }
-                used = hanging.min(width.saturating_sub(length));
+                used = if hanging + length <= width { hanging } else { width.saturating_sub(length).min(SHORT_INDENT) };
                 line = " ".repeat(used);
             } else if n > 0 {
                 line.push(' ');

@@ -10,6 +10,7 @@ mod types;
 use ebb_core::base::page::{count, roughly};
 use ebb_core::base::text;
 use ebb_core::base::warning::WarningKind;
+use ebb_core::tell::view::Outcome;
 use effects::Detail;
 use stack::together;
 pub(crate) use stack::{StackPlan, known_as, short_names};
@@ -49,6 +50,9 @@ pub(crate) fn print_several(plans: &[StackPlan], left_out: &[String], seconds: O
     effects::print_others(&plans, Detail::Overview, screen);
     screen.gap();
     print_warnings(&plans, screen);
+    for plan in plans.iter().filter(|plan| plan.view.outcome == Outcome::Partial) {
+        screen.warn(format!("{} would be deleted only in part. Its own plan above says what stays in the stack.", plan.label));
+    }
     print_ending(&plans, Detail::Overview, seconds, screen);
 }
 

@@ -46,3 +46,12 @@ fn a_name_with_spaces_stays_on_one_line() {
     let shown = Screen::record(80, |screen| print_one(&plan, screen));
     assert!(shown.matches(path).count() == 2 && shown.lines().all(|line| line.len() <= 80), "{shown}");
 }
+
+#[test]
+fn the_overview_says_that_a_stack_stays_in_part() {
+    for (outcome, is_said) in [(Outcome::Partial, true), (Outcome::Deleted, false)] {
+        let mut plan = with_tables("A", &["Orders".to_owned()], Status::Waiting);
+        plan.view.outcome = outcome;
+        assert_eq!(printed(&[plan]).contains("A would be deleted only in part"), is_said);
+    }
+}

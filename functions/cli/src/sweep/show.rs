@@ -18,6 +18,7 @@ use crate::args::Global;
 use crate::clock;
 use crate::ended::Ended;
 use crate::error::ExitCode;
+use crate::plan::StackPlan;
 use crate::problems::{self, Places, Problem};
 use crate::screen::Screen;
 use crate::table::{Kind, Status, Table};
@@ -42,7 +43,7 @@ fn locations(request: &Value) -> Vec<Location> {
 /// Prints how a sweep or its dry run ended. Returns the exit code.
 pub(crate) fn end(end: SweepEnd, request: &Value, global: &Global, screen: &Screen) -> ExitCode {
     let SweepEnd { ended, output, plans } = &end;
-    let (code, view) = (ended.exit_code(), view(output, ended, request, global, screen));
+    let (code, view) = (ended.exit_code(), with_short_names(view(output, ended, request, global, screen), plans));
     problems::headline(&format!("Sweep {}", view.name), &view, &ended.result(), screen);
     if !output.stacks.is_empty() {
         screen.line("");
@@ -73,6 +74,16 @@ pub(super) fn view(output: &SweepOutput, ended: &Ended, request: &Value, global:
         stack.safeguards = Safeguards::default();
     }
     view_for(ebb, problems::length(screen), &output, ended, request)
+}
+
+/// A sweep's output has only logical IDs, but the plans of its stacks know their names.
+pub(super) fn with_short_names(mut view: ResultView, plans: &[StackPlan]) -> ResultView {
+    for warning in &mut view.warnings {
+        for plan in plans {
+            *warning = plan.names.in_text(&plan.stack, warning);
+        }
+    }
+    view
 }
 
 /// The `problems` in JSON keep their released values, also for a stack of which people read that it is no problem.
