@@ -152,7 +152,7 @@ impl Group {
             }
             let is_repeated = is_needed_in_cycle && !row.is_repeated && result.is_held();
             row.is_repeated |= is_repeated;
-            result.keep_warnings_of(row.result.take());
+            result.include_first(row.result.take());
             row.status = if is_repeated { Status::Waiting } else { Status::Ended };
             row.result = Some(result);
         }

@@ -368,13 +368,14 @@ impl StackResult {
         .fitted()
     }
 
-    /// Adds the warnings of the stack's first teardown to those of its second.
-    pub(super) fn keep_warnings_of(&mut self, first: Option<StackResult>) {
+    /// Adds the warnings and the leftovers of the stack's first teardown to those of its second.
+    pub(super) fn include_first(&mut self, first: Option<StackResult>) {
         let Some(first) = first else { return };
         let new = with_kinds(&first.warnings, &first.kinds_of_warnings).filter(|(_, warning)| !self.warnings.contains(warning));
         let all: SortedWarnings = with_kinds(&self.warnings, &self.kinds_of_warnings).chain(new).collect();
         (self.warnings, self.kinds_of_warnings) = (all.texts, all.kinds);
         self.more_warnings += first.more_warnings;
+        self.still_in_aws.include(&first.still_in_aws);
     }
 
     /// Whether its teardown deleted nothing because someone has decided that since the choice.

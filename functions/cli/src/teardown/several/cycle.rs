@@ -103,7 +103,13 @@ impl<'a> Cycle<'a> {
         let ends = try_join_all(starts.iter().map(|(n, ready)| self.ends.run(*n, ready, Wait::UntilEnded))).await?;
         let mut results = Vec::new();
         for (&n, ended) in turn.iter().zip(ends) {
-            let Some(ended) = ended else { continue };
+            let Some(mut ended) = ended else { continue };
+            if let Some(first) = self.last.get(&n) {
+                // A second teardown does not know what the first one has retained.
+                let mut left = ended.read::<RunOutput>().still_in_aws;
+                left.include(&first.read::<RunOutput>().still_in_aws);
+                set(&mut ended.json, "stillInAws", left);
+            }
             results.push(self.result(n, &ended));
             self.last.insert(n, ended);
         }
