@@ -26,7 +26,7 @@ inputs:
     description: Switch deletion protection off.
     default: "false"
   lock-wait:
-    description: How many seconds to wait for a deployment that has the stack's lock.
+    description: How long to wait for a deployment that has the stack's lock, in seconds or as a time such as 30min.
   state-bucket:
     description: The state bucket, if it is not the default.
   state-prefix:

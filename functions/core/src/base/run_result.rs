@@ -25,7 +25,7 @@ macro_rules! results {
                 [$( stringify!($name)),*][self as usize]
             }
 
-            /// 0 success, 1 refused or failed before the first delete, 2 something is left, 130 interrupted (cdkd's exit codes).
+            /// 0 success, 1 refused or failed, 2 something is left, 130 interrupted (cdkd's exit codes).
             pub fn exit_code(self) -> u8 {
                 [$( $exit_code),*][self as usize]
             }
