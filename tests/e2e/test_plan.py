@@ -71,7 +71,8 @@ def test_the_terminal_shows_what_each_dangerous_flag_does(app, ebb):
     assert "Emptied, and what is in them is lost" in page and "Preview-1/Gallery/Photos/Resource" in page
 
     kept = ebb("plan", stack.name, "--skip-guarded")
-    assert section(kept.out, "Lost for good") == "Cache DynamoDB::Table, with its contents" and "Delete 2 resources" in kept.out
+    assert section(kept.out, "Lost for good") == "Cache DynamoDB::Table, with its contents Token SecretsManager::Secret"
+    assert "Delete 2 resources" in kept.out
     assert ebb("destroy", stack.name, "--delete-data", "--remove-protection", "--delete-retained", "--yes").code == 0
     assert stack.survivors() == []
 

@@ -118,7 +118,7 @@ async fn by_hand(paths: Paths) -> Screens {
             assert!(one.is_row_enough(screen));
             one.print_row(PREVIEW[2].len(), 55_000, screen);
         }
-        deleted::print_what_stays(&all, &global(), screen);
+        deleted::print_what_stays(&all, PREVIEW.len(), &global(), screen);
     });
 
     clock::FROZEN.set(Some(team.now() + 2 * crate::testing::HOUR));

@@ -92,6 +92,13 @@ fn contents(rows: &[&Row<'_>], room: usize) -> String {
             return words;
         }
     }
+    // The data is first among the parts.
     let with_data = rows.iter().filter(|row| row.left.entry.sort() == Sort::Data).count();
+    for shown in (1..=with_data).rev() {
+        let words = format!("{} and {} more", parts[..shown].join(", "), rows.len() - shown);
+        if measure_text_width(&words) <= room {
+            return words;
+        }
+    }
     format!("{}, {with_data} with data", count(rows.len(), "leftover"))
 }

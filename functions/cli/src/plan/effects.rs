@@ -173,7 +173,7 @@ impl Effect<'_> {
             kind if !kind.is_harmful() && detail == Detail::Overview => None,
             // Only the installation knows the waiting period.
             EffectKind::KeyDeleted if !detail.is_whole() => Some(said(&self.group.what)),
-            _ => affected.explanation().map(|why| said(&why)),
+            _ => affected.explanation().map(|why| self.plan.names.in_text(&self.plan.stack, &said(&why))),
         }
     }
 

@@ -50,7 +50,7 @@ pub(crate) fn end(end: SweepEnd, request: &Value, global: &Global, screen: &Scre
     }
     stacks(&view, output, request, screen);
     crate::plan::print_of_sweep(plans, screen);
-    deleted::print_tally(&output.still_in_aws, screen);
+    deleted::print_tally(&output.still_in_aws, output.counts.deleted == output.counts.chosen, screen);
     let step = view.next_step.as_ref().filter(|_| code != 0);
     let has_report = output.locations.iter().any(|location| location.report.as_ref().is_some_and(|files| files.html.is_some()));
     let report = output.sweep_id.as_deref().filter(|_| has_report);

@@ -61,7 +61,8 @@ impl Deleted {
     }
 }
 
-pub(crate) fn print_what_stays(all: &[Deleted], global: &Global, screen: &Screen) {
+/// `named` is the number of all stacks of the command.
+pub(crate) fn print_what_stays(all: &[Deleted], named: usize, global: &Global, screen: &Screen) {
     let leaving: Vec<&Deleted> = all.iter().filter(|one| !one.output.still_in_aws.is_empty()).collect();
     let Some(first) = leaving.first() else { return };
     let mut tally = Tally::default();
@@ -70,17 +71,18 @@ pub(crate) fn print_what_stays(all: &[Deleted], global: &Global, screen: &Screen
     }
     let names: Vec<&str> = leaving.iter().map(|one| one.view.name.as_str()).collect();
     let command = first.ebb.about(["leftovers".to_owned(), pattern(&names)], &first.request);
-    print_tally(&tally, screen);
+    print_tally(&tally, all.len() == named, screen);
     // From another account, there is no list of leftovers.
     if global.app_account.is_none() {
         screen.line(format!("  {}", screen.paint(Tone::Strong, command)));
     }
 }
 
-pub(crate) fn print_tally(tally: &Tally, screen: &Screen) {
+pub(crate) fn print_tally(tally: &Tally, are_all_deleted: bool, screen: &Screen) {
     if !tally.is_empty() {
         screen.gap();
-        screen.text("", format!("Still in AWS: {}.", tally.in_aws()));
+        let of = if are_all_deleted { "" } else { " from the deleted stacks" };
+        screen.text("", format!("Still in AWS{of}: {}.", tally.in_aws()));
     }
 }
 

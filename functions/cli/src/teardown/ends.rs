@@ -214,6 +214,6 @@ impl Drop for Ends<'_> {
             screen.gap();
             self.print_table();
         }
-        deleted::print_what_stays(&all_deleted, global, screen);
+        deleted::print_what_stays(&all_deleted, self.entries.len(), global, screen);
     }
 }

@@ -83,7 +83,7 @@ fn warnings(view: &ResultView, screen: &Screen) {
 /// Prints how a teardown or a dry run ended, and what can follow. Returns the exit code.
 pub(crate) fn end(ended: Ended, request: &Value, global: &Global, screen: &Screen) -> ExitCode {
     let ended = end_in_words(ended, request, global, screen);
-    deleted::print_what_stays(Deleted::of(&ended, request, None, global).as_slice(), global, screen);
+    deleted::print_what_stays(Deleted::of(&ended, request, None, global).as_slice(), 1, global, screen);
     screen.json(&ended.json);
     ended.exit_code()
 }

@@ -205,7 +205,7 @@ impl<'a> Ways<'a> {
         if is_cycle || is_held || used_by.more.contains_key("stacks") || !self.own_flags().is_empty() {
             return None;
         }
-        let doubt = if used_by.stacks.iter().any(|user| user.by_name) { ", if the name means that resource" } else { "" };
+        let doubt = if used_by.stacks.iter().any(|user| user.by_name) { ", once you have checked the use by name" } else { "" };
         self.destroy_all(&format!("To tear all of them down{doubt}"), &self.and_own(&used_by.stacks), Vec::new())
     }
 
