@@ -103,7 +103,8 @@ fn a_denied_list_holds_a_key_only_if_the_stack_has_data_of_that_service() {
 fn a_throttled_list_retains_the_key_until_a_later_run_and_refuses_nothing() {
     for is_bound in [false, true] {
         let (mut story, key, signing) = (Story::default(), key("Key"), key("Signing").with("KeySpec", "RSA_2048"));
-        story.deploy("Preview1", &[&key, &signing]);
+        let alias = alias("Alias", &key);
+        story.deploy("Preview1", &[&key, &alias, &signing]);
         story.deny(Some(|operation, _| operation == "throttle of RDS"));
         let mut request = json!({});
         if is_bound {
@@ -112,11 +113,11 @@ fn a_throttled_list_retains_the_key_until_a_later_run_and_refuses_nothing() {
         }
         let output = story.tear_down("Preview1", request);
         story.check(output["result"] == "Deleted" && story.lists("Preview1", &key), "the stack ends, and lists its key");
-        story.stays(&[&key]);
+        story.stays(&[&key, &alias]);
         story.is_gone(&[&signing]);
         story.deny(None);
         story.delete_leftovers("Preview1", data());
-        story.is_gone(&[&key]);
+        story.is_gone(&[&key, &alias]);
     }
 }
 
@@ -200,7 +201,7 @@ fn after_a_throttled_list_an_alias_stays_until_its_key_is_judged_or_someone_conf
             story.delete_leftovers("Preview1", and(without_key, "confirmResources", json!(["Alias"])));
             story.is_gone(&[&alias]);
         }
-        story.delete_leftovers("Preview1", data());
+        story.delete_leftovers("Preview1", and(data(), "confirmResources", json!(["Key"])));
         story.is_gone(&[&key, &alias]);
     }
 }
