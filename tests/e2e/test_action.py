@@ -124,7 +124,7 @@ def test_the_summary_reads_what_the_ebb_of_a_release_prints(release: str) -> Non
 
 
 def documented_workflows() -> list[dict]:
-    pages = "".join(page.read_text() for page in [ROOT / "README.md", *ROOT.glob("docs/**/*.md")])
+    pages = "".join(page.read_text() for page in [ROOT / "README.md", ROOT / ".github/actions/teardown/README.md", *ROOT.glob("docs/**/*.md")])
     return [yaml.load(text, yaml.BaseLoader) for text in re.findall(r"^```yaml\n(.*?)^```", pages, re.M | re.S) if "actions/teardown" in text]
 
 
