@@ -5,7 +5,7 @@ use super::Detail;
 use crate::RunResult;
 use crate::base::page::{Tone, sentence};
 use crate::record::leftovers::Tally;
-use crate::tell::view::{ProblemGroup, ResultView};
+use crate::tell::view::{ProblemGroup, ResultView, without_title};
 
 /// How many entries of a list a mail has. The report has all of them.
 const MAX_ENTRIES: usize = 20;
@@ -108,16 +108,6 @@ impl Mail {
 
     pub(super) fn end(self) -> String {
         self.lines.join("\n")
-    }
-}
-
-/// The message without a beginning such as `Nothing to delete: `, which the first line has.
-fn without_title(view: &ResultView) -> String {
-    match view.message.strip_prefix(&format!("{}: ", view.title())) {
-        // The name of a stack keeps its small letter.
-        Some(rest) if rest.starts_with(&view.name) => rest.to_owned(),
-        Some(rest) => sentence(rest),
-        None => view.message.clone(),
     }
 }
 

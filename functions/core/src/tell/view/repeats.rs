@@ -1,6 +1,8 @@
-//! Takes out of the sentences of a refusal what its commands say, too. The output has them whole, because a reader of JSON gets no
+//! Takes out of the sentences of a result what its title or its commands say. The output has them whole, because a reader of JSON gets no
 //! commands. A sentence that is not known here is shown as it is.
 
+use super::ResultView;
+use crate::base::page::sentence;
 use crate::base::refusal::with_choices;
 use crate::request::command::NextCommand;
 use crate::{Refusal, RunOutput, RunResult};
@@ -39,4 +41,14 @@ pub(super) fn without_flags_of(commands: &[NextCommand], advice: &str) -> String
     let Some((rest, flag)) = advice.trim_end_matches('.').rsplit_once(", or set ") else { return advice.to_owned() };
     let is_repeated = commands.iter().any(|next| next.command.split(' ').any(|word| word == flag));
     if is_repeated { format!("{rest}.") } else { advice.to_owned() }
+}
+
+/// The message without a beginning such as `Nothing to delete: `, which the title says.
+pub(crate) fn without_title(view: &ResultView) -> String {
+    match view.message.strip_prefix(&format!("{}: ", view.title())) {
+        // The name of a stack keeps its small letter.
+        Some(rest) if rest.starts_with(&view.name) => rest.to_owned(),
+        Some(rest) => sentence(rest),
+        None => view.message.clone(),
+    }
 }
