@@ -123,7 +123,9 @@ impl StuckLeftover {
         }
         let name = flag("--name", Some(&self.name));
         match self.deleted_with.is_empty() {
-            true => vec![command("Delete it by hand. Or, to leave it in AWS for good", "dismiss", name)],
+            true => {
+                vec![command("If it is still the stack's, delete it by hand. Or, to leave it in AWS for good", "dismiss", name)]
+            }
             false => vec![
                 command("To delete it, with the other leftovers that the plan shows", "delete", option_flags(&fields)),
                 command("To leave it in AWS for good", "dismiss", name),
