@@ -134,7 +134,7 @@ def test_a_stack_waits_for_a_younger_one_and_the_mail_says_so(app, stacks):
     write(api, hours_old=1)
     found = app.sweep(asked(data, api, olderThan="72h"))
     assert outcome(found) == ("SUCCEEDED", "NothingToDo") and is_whole(app, data)
-    assert f"{api.name} in {REGION} uses Orders in Orders" in json.dumps(app.notification(found["executionArn"]))
+    assert f"{api.name} in {REGION} uses Orders in Orders" in " ".join(app.notification(found["executionArn"])["text"].split())
 
     found = app.sweep(asked(data))
     assert error(found) == ("FAILED", "Partial") and found["output"]["excluded"][0]["problem"] == "StillNeeded"

@@ -8,7 +8,7 @@ use crate::base::page::{Tone, count};
 use crate::base::text;
 use crate::sweep::select::Excluded;
 use crate::sweep::summary::SweepOutput;
-use crate::tell::view::{Outcome, ResultView};
+use crate::tell::view::{Outcome, ResultView, said};
 
 /// How many of the stacks that were not chosen are named.
 const MAX_NAMES: usize = 3;
@@ -35,6 +35,10 @@ pub(super) fn mail(what: &str, view: &ResultView, output: &SweepOutput) -> Mail 
     let spared = output.excluded.iter().filter(|one| one.is_notable() && !one.waits());
     not_chosen(&mut mail, "Not chosen, on purpose", spared);
     not_chosen(&mut mail, "Staying with a stack that needs them", output.excluded.iter().filter(|one| one.waits()));
+    // A stack can wait for many nights, and its owner has to learn what for.
+    for one in output.excluded.iter().filter(|one| one.waits()).take(MAX_NAMES) {
+        mail.line(filled("  ", &format!("{}: {}", one.stack, said(&one.reason))));
+    }
     mail
 }
 
