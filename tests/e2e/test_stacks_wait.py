@@ -158,7 +158,8 @@ def test_a_refusal_names_flags_and_goes_with_is_a_way_out(app, ebb, stacks):
     write(data, api)
     ran = ebb("destroy", data.name, "--yes")
     assert ran.code == 2 and is_whole(app, data)
-    assert all(flag in ran.out + ran.err for flag in ("--retain-resource", "--confirm-resource", "--goes-with"))
+    assert all(flag in ran.out for flag in ("--retain-resource", "--confirm-resource"))
+    assert "--goes-with" in ebb("destroy", data.name, "--yes", "--verbose").out
     assert ebb("destroy", data.name, "--yes", "--goes-with", api.name).code == 0 and data.survivors() == []
 
 
