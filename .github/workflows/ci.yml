@@ -31,7 +31,7 @@ jobs:
           path: ~/.cache/ebb
           key: ebb-${{ env.RUSTUP_TOOLCHAIN }}-${{ hashFiles('Cargo.lock', '**/requirements.txt') }}
       - run: rustup toolchain install --no-self-update --profile minimal --component clippy,rustfmt "$RUSTUP_TOOLCHAIN"
-      - run: .ci/run lint build node demo chaos
+      - run: .ci/run lint build demo node chaos
 
   test:
     strategy:

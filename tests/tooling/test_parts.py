@@ -14,8 +14,8 @@ from scripts import ROOT, run, script
 
 WORKFLOWS = {path.stem: yaml.safe_load(path.read_text()) for path in (ROOT / ".github/workflows").glob("*.yml")}
 CARGO_TEST = "cargo test --workspace --no-fail-fast --quiet"
-BEFORE_THE_TESTS = ["lint", "compiled", "cdk machines workflows rights", "demo NOT_OPTIMISED=", "demo NOT_OPTIMISED= SCENARIO=stuck",
-                    "demo NOT_OPTIMISED= SCENARIO=held", "chaos ROUNDS=1 SEED=1"]
+BEFORE_THE_TESTS = ["lint", "compiled", "demo NOT_OPTIMISED=", "demo NOT_OPTIMISED= SCENARIO=stuck",
+                    "demo NOT_OPTIMISED= SCENARIO=held", "cdk machines workflows rights", "chaos ROUNDS=1 SEED=1"]
 
 
 def make_test(folder: Path, *arguments: str, cargo_ends: int = 0, pytest_ends: int = 0) -> tuple[int, list[str]]:
@@ -28,7 +28,7 @@ def make_test(folder: Path, *arguments: str, cargo_ends: int = 0, pytest_ends: i
     return done.returncode, sorted([*re.findall(r"^cargo .*", done.stdout, re.M), *files])
 
 
-def ci_run(folder: Path, *stages: str, make_ends: int = 0) -> tuple[int, list[str]]:
+def ci_run(folder: Path, *stages: str, make_ends: int | str = 0) -> tuple[int, list[str]]:
     """The exit code, and the arguments of each call of make."""
     script(folder / "make", f'echo "make $*"; exit {make_ends}')
     script(folder / "venv/bin/python", "echo stuck held")
@@ -98,3 +98,10 @@ def test_the_number_of_processes_follows_the_cores(request: pytest.FixtureReques
                                                    processes: int) -> None:
     monkeypatch.setattr(os, "sched_getaffinity", lambda _: set(range(cores)), raising=False)
     assert request.config.hook.pytest_xdist_auto_num_workers(config=request.config) == processes
+
+
+@pytest.mark.parametrize("word", ["stuck", "cdk", "chaos"])
+@pytest.mark.parametrize("stages", [[], ["build", "demo", "node", "chaos"]])
+def test_a_check_that_fails_beside_others_fails_the_run(tmp_path, stages, word):
+    code, calls = ci_run(tmp_path, *stages, make_ends=f'$(echo "$*" | grep -c {word})')
+    assert code == 1 and any(word in call for call in calls) and "test PART=" not in calls
