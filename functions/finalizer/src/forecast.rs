@@ -2,10 +2,8 @@
 //! there is no forecast.
 
 use ebb_core::base::text;
-use ebb_core::lock::Reading;
 use ebb_core::{Bucket, Clock, CriticalPath, Graph, ResourceRecord, Run, RunRecord};
-use ebb_store::lock::locked_parent;
-use ebb_store::state_file;
+use ebb_store::{lock, state_file};
 use serde::Serialize;
 
 /// The order of a teardown and how long it may take.
@@ -26,14 +24,13 @@ pub(crate) async fn forecast(bucket: &dyn Bucket, record: &RunRecord) -> Option<
     })
 }
 
-/// The warning for a lock that would refuse the teardown now. A lock that cannot be read gives none: the teardown reads it again.
+/// The warning for a lock that would refuse the teardown now. Several stacks start only if none is locked, so a lock that Ebb cannot
+/// read counts, too.
 pub async fn lock_warning(bucket: &dyn Bucket, clock: &dyn Clock, run: &Run) -> Option<String> {
-    if let Ok(Some((_, of_parent))) = locked_parent(bucket, clock, run).await {
-        return of_parent.info?.warning(clock.now(), None);
+    match lock::in_the_way(bucket, clock, run).await {
+        Ok(found) => found.map(|(key, contention)| contention.warning(&key)),
+        Err(error) => Some(text::display(&format!("the stack may be locked, because Ebb could not read its locks: {error}"))),
     }
-    let object = bucket.get(&run.key().lock()).await.ok()??;
-    let Reading::Lock(lock) = Reading::of(&object.body) else { return None };
-    lock.warning(clock.now(), object.date)
 }
 
 fn levels(graph: &Graph, record: &RunRecord) -> Vec<Vec<String>> {

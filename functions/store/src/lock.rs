@@ -3,7 +3,7 @@
 
 mod activity;
 mod drive;
-mod parents;
+mod foreign;
 mod tree;
 
 use drive::drive;
@@ -14,7 +14,8 @@ use ebb_core::lock::{
 };
 use ebb_core::{Bucket, BucketError, Clock, Millis, Result, Run, RunError, RunResult, StackKey};
 #[doc(hidden)]
-pub use parents::locked_parent;
+pub use foreign::in_the_way;
+use foreign::locked_parent;
 pub(crate) use tree::with_journals;
 pub use tree::{locks, tree};
 

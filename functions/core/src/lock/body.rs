@@ -102,9 +102,12 @@ impl Reading {
 impl LockInfo {
     /// The warning of a dry run. `None` if the lock has expired.
     pub fn warning(&self, now: Millis, date: Option<Millis>) -> Option<String> {
+        (!self.expired(now, date)).then(|| self.warning_of_holder())
+    }
+
+    pub(super) fn warning_of_holder(&self) -> String {
         let owner = if self.named { verbatim(&text::brief(&self.owner, 150)) } else { "another process".to_owned() };
-        (!self.expired(now, date))
-            .then(|| format!("{LOCKED} {owner}. A teardown that starts now ends LockHeld, unless it has lockWait"))
+        format!("{LOCKED} {owner}. A teardown that starts now ends LockHeld, unless it has lockWait")
     }
 
     /// Whether `identity` holds the lock: the displayed `owner` and the timestamp are the same.

@@ -2,6 +2,7 @@
 
 use serde::Serialize;
 
+use super::body::LOCKED;
 use super::{CLOSED, LockInfo};
 use crate::base::refusal::Locked;
 use crate::base::{page, text};
@@ -39,6 +40,17 @@ impl Contention {
             Some(info) if self.reason == ContentionReason::Held && info.operation == CLOSED => Refusal::LockClosing,
             Some(info) if info.is_held_by_ebb() => Refusal::LockedByTeardown,
             _ => Refusal::LockedByOther,
+        }
+    }
+
+    /// The warning of a dry run that has found the lock of `key`.
+    #[doc(hidden)]
+    pub fn warning(&self, key: &StackKey) -> String {
+        match &self.info {
+            Some(info) => info.warning_of_holder(),
+            None => {
+                format!("{LOCKED} {}, which is no lock of cdkd or Ebb. Read it, and remove it", text::brief(&key.lock(), 300))
+            }
         }
     }
 

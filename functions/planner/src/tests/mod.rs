@@ -11,6 +11,7 @@ mod histories;
 mod if_exists;
 mod in_progress;
 mod leftovers;
+mod locks;
 mod marks;
 mod needed;
 mod neighbours;

@@ -1,0 +1,59 @@
+//! A dry run warns of every lock that would stop its teardown. `ebb destroy A B --lock-wait` starts nothing while one of them does.
+
+use ebb_core::{BucketErrorKind, RunOutput, WarningKind};
+use serde_json::json;
+
+use super::scene::{REGION, deploy, row};
+use crate::testing::{Fixture, Segment, T, run};
+
+const ROOT: &str = "cdkd/Shop/us-east-1/lock.json";
+const NESTED: &str = "cdkd/Shop~Data/us-east-1/lock.json";
+
+fn shop() -> Fixture {
+    let fixture = Fixture::new();
+    let nested =
+        row("AWS::CloudFormation::Stack", "arn:cdkd-local:us-east-1:123456789012:nested-stack/Shop/Data", json!({}), &[]);
+    deploy(&fixture, "Shop", json!({"Data": nested}));
+    deploy(&fixture, "Shop~Data", json!({}));
+    fixture
+}
+
+fn lock_until(expires_at: u64) -> String {
+    json!({"owner": "maria@build-7:1", "operation": "deploy", "timestamp": expires_at - 1_800_000, "expiresAt": expires_at})
+        .to_string()
+}
+
+async fn warning(fixture: &Fixture) -> Option<String> {
+    let answer = Segment::of(fixture, run("Shop", REGION, json!({"dryRun": true}))).plan_after_checks().await;
+    let mut output: RunOutput = serde_json::from_value(answer.output.unwrap()).unwrap();
+    output.warning_kinds.remove(&WarningKind::Locked)
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_lock_of_the_stack_or_of_a_nested_one_counts_in_any_form() {
+    assert_eq!(warning(&shop()).await, None);
+    for path in [ROOT, NESTED] {
+        for (body, named) in [(lock_until(T + 60_000), "maria@build-7:1"), ("[]".to_owned(), path), ("{".to_owned(), path)] {
+            let fixture = shop();
+            fixture.put(path, &body);
+            assert!(warning(&fixture).await.unwrap().contains(named), "{path} {body}");
+        }
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_expired_lock_counts_only_while_its_holder_works() {
+    for (minutes_later, is_locked) in [(1, true), (10, false)] {
+        let fixture = shop();
+        fixture.put(ROOT, &lock_until(T - 60_000));
+        fixture.wait(minutes_later * 60_000).await;
+        assert_eq!(warning(&fixture).await.is_some(), is_locked, "{minutes_later}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_lock_that_cannot_be_read_counts() {
+    let fixture = shop();
+    fixture.fail(format!("GET {ROOT}"), 99, BucketErrorKind::Unavailable);
+    assert!(warning(&fixture).await.unwrap().contains("could not read its locks"));
+}

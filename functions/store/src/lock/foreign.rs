@@ -1,0 +1,70 @@
+//! Reads the locks of others without taking one.
+//!
+//! A nested stack belongs to the deployment of its parent before cdkd has reached it and locked it. That deployment may be about to
+//! adopt the nested stack's leftovers, or to use its resources.
+
+use ebb_core::lock::{Contention, ContentionReason, LockInfo, Reading};
+use ebb_core::{Bucket, BucketError, Clock, Run, StackKey};
+
+use super::activity::is_active;
+use super::tree::tree;
+use crate::try_at_once;
+
+/// The lock that would refuse the run now: that of a stack around it, its own, or that of a nested stack.
+#[doc(hidden)]
+pub async fn in_the_way(
+    bucket: &dyn Bucket,
+    clock: &dyn Clock,
+    run: &Run,
+) -> Result<Option<(StackKey, Contention)>, BucketError> {
+    let root = run.key();
+    let (of_parent, of_root, mut nested) =
+        tokio::try_join!(locked_parent(bucket, clock, run), contention(bucket, clock, &root, any), tree(bucket, run))?;
+    if of_parent.is_some() || of_root.is_some() {
+        return Ok(of_parent.or(of_root));
+    }
+    nested.retain(|key| *key != root);
+    let reads: Vec<_> = nested.iter().map(|key| contention(bucket, clock, key, any)).collect();
+    Ok(try_at_once(reads).await?.into_iter().flatten().next())
+}
+
+/// The stack around the run's of which someone other than Ebb has the lock. Ebb's own locks do not count: a teardown adopts nothing,
+/// and a sweep deletes the leftovers of a parent and of its nested stacks at the same time.
+pub(super) async fn locked_parent(
+    bucket: &dyn Bucket,
+    clock: &dyn Clock,
+    run: &Run,
+) -> Result<Option<(StackKey, Contention)>, BucketError> {
+    for (end, _) in run.stack.match_indices('~') {
+        let parent = run.key().sibling(&run.stack[..end]);
+        if let Some(found) = contention(bucket, clock, &parent, |holder| !holder.is_held_by_ebb()).await? {
+            return Ok(Some(found));
+        }
+    }
+    Ok(None)
+}
+
+fn any(_: &LockInfo) -> bool {
+    true
+}
+
+/// `counts` chooses the holders that matter.
+async fn contention(
+    bucket: &dyn Bucket,
+    clock: &dyn Clock,
+    key: &StackKey,
+    counts: fn(&LockInfo) -> bool,
+) -> Result<Option<(StackKey, Contention)>, BucketError> {
+    let path = key.lock();
+    let Some(object) = bucket.get(&path).await? else { return Ok(None) };
+    let Reading::Lock(info) = Reading::of(&object.body) else {
+        return Ok(Some((key.clone(), Contention { reason: ContentionReason::NotAnObject, info: None })));
+    };
+    let reason = match info.expired(clock.now(), object.date) {
+        _ if !counts(&info) => return Ok(None),
+        false => ContentionReason::Held,
+        true if is_active(bucket, clock, path.trim_end_matches("lock.json")).await? => ContentionReason::StillWorking,
+        true => return Ok(None),
+    };
+    Ok(Some((key.clone(), Contention { reason, info: Some(info) })))
+}
