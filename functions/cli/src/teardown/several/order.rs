@@ -140,8 +140,9 @@ impl<'a> FirstPlans<'a> {
         let group = named::in_order(&named);
         all.sort_by_key(|first| group.stacks.iter().position(|row| row.stack == stack_of(first.request)).unwrap_or(usize::MAX));
         let edges = group.stacks.iter().flat_map(|row| row.after.iter().chain(&row.goes_with).map(|other| (*other, row.n)));
-        let follows =
-            order::of_sharers(&edges.collect::<Vec<Edge>>(), &pairs(&all[..group.stacks.len()], steps.is_blind(), has_waited));
+        let waits_for_locks = all.first().is_some_and(|first| locks::deadline(steps, first.request).is_some());
+        let turns = pairs(&all[..group.stacks.len()], steps.is_blind(), waits_for_locks);
+        let follows = order::of_sharers(&edges.collect::<Vec<Edge>>(), &turns);
         let mut stacks = Vec::new();
         for (n, first) in all.into_iter().enumerate() {
             let lock_refusal = locks::refusal(stack_of(first.request), &first.planned.plan, &locked);
@@ -160,9 +161,10 @@ impl<'a> FirstPlans<'a> {
 }
 
 /// The stacks that do not run at the same time. Without a plan, a teardown also starts after a refused dry run. Any other stack may
-/// need that one, so it comes last. After a wait, so does a stack that is missing: the same deployment may be about to create it.
-fn pairs(all: &[FirstPlan<'_>], is_blind: bool, has_waited: bool) -> Vec<Vec<usize>> {
-    let is_unknown = |first: &FirstPlan<'_>| is_blind && !first.has_ties() && (has_waited || !first.is_gone());
+/// need that one, so it comes last. With `--lock-wait`, so does a stack that is missing: a deployment for which another teardown
+/// waits may be about to create it.
+fn pairs(all: &[FirstPlan<'_>], is_blind: bool, waits_for_locks: bool) -> Vec<Vec<usize>> {
+    let is_unknown = |first: &FirstPlan<'_>| is_blind && !first.has_ties() && (waits_for_locks || !first.is_gone());
     let mut pairs = inner_first(all);
     for (later, one) in all.iter().enumerate() {
         for (earlier, other) in all[..later].iter().enumerate() {
