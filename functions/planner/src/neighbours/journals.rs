@@ -4,8 +4,8 @@
 //! For example, the first deployment of a preview creates a table with the key of `Platform`, and fails. A teardown of `Platform`
 //! then retains the key.
 //!
-//! A `BucketDeployment` in a journal protects its folder. A journal that names a resource of another stack does not make it
-//! shared.
+//! What the deployment had finished protects only its key and its password, because a rollback may have deleted it. Every
+//! `BucketDeployment` in a journal protects its folder. A journal that names a resource of another stack does not make it shared.
 
 use ebb_core::base::text;
 use ebb_core::cdkd::state::Journal;

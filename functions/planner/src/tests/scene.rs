@@ -33,6 +33,15 @@ pub(super) fn fail_to_deploy(fixture: &Fixture, folder: &str, resource_type: &st
     fixture.put(&format!("{folder}/{REGION}/rollback-journal.json"), &journal.to_string());
 }
 
+/// Writes the journal of a deployment that had finished the create of `Finished` when it failed, as in `tests/histories/not-rolled-back.jsonl`.
+pub(super) fn fail_after_creating(fixture: &Fixture, stack: &str, resource_type: &str, id: &str, properties: Value) {
+    let create = json!({
+        "logicalId": "Finished", "changeType": "CREATE", "resourceType": resource_type, "physicalId": id, "properties": properties,
+    });
+    let journal = json!({"journalVersion": 1, "segments": [{"timestamp": T, "operations": [create]}]});
+    fixture.put(&format!("cdkd/{stack}/{REGION}/rollback-journal.json"), &journal.to_string());
+}
+
 pub(super) fn run_of(stack: &str) -> Run {
     run(stack, REGION, json!({"deleteData": true, "removeProtection": true}))
 }

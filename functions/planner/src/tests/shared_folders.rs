@@ -5,7 +5,7 @@ use ebb_core::{Code, Run, Status};
 use serde_json::{Value, json};
 
 use super::bound::{World, dry_run};
-use super::scene::{deleted, deploy, fail_to_deploy, row, run_of, state, tear_down};
+use super::scene::{deleted, deploy, fail_after_creating, fail_to_deploy, row, run_of, state, tear_down};
 use crate::testing::Fixture;
 
 /// The resources of a stack that deploys into this folder of the bucket `site`.
@@ -107,7 +107,11 @@ async fn a_deployment_that_only_a_journal_records_fills_its_folder() {
         let fixture = Fixture::new();
         deploy(&fixture, "S", deploying("assets"));
         let properties = deploying(folder)["Files"]["properties"].clone();
-        fail_to_deploy(&fixture, "cdkd/Other", "Custom::CDKBucketDeployment", "failed", properties);
+        fail_to_deploy(&fixture, "cdkd/Other", "Custom::CDKBucketDeployment", "failed", properties.clone());
+        assert_eq!(tear_down(&fixture, run_of("S"), &[]).await.resources["S/Files"].status, status, "{folder}");
+
+        deploy(&fixture, "S", deploying("assets"));
+        fail_after_creating(&fixture, "Other", "Custom::CDKBucketDeployment", "finished", properties);
         assert_eq!(tear_down(&fixture, run_of("S"), &[]).await.resources["S/Files"].status, status, "{folder}");
     }
 }

@@ -5,7 +5,7 @@ use ebb_store::leftovers;
 use serde_json::{Value, json};
 
 use super::needed::{KEY, refusal};
-use super::scene::{REGION, TABLE, deleted, deploy, fail_to_deploy, row, run_of, tear_down};
+use super::scene::{REGION, TABLE, deleted, deploy, fail_after_creating, fail_to_deploy, row, run_of, tear_down};
 use crate::testing::{Fixture, run};
 
 const OTHER_KEY: &str = "22222222-2222-2222-2222-222222222222";
@@ -183,6 +183,16 @@ async fn a_resource_of_a_journal_protects_what_it_would_in_a_state() {
         let record = tear_down(&fixture, Run { confirm_resources: vec!["News".into()], ..run_of("Base") }, &[]).await;
         assert_eq!(deleted(&record), if has_own_table { vec!["Carts", "News", "Orders"] } else { vec!["Carts", "News"] });
     }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_table_that_a_failed_deployment_had_finished_protects_its_key() {
+    let fixture = fixture();
+    deploy(&fixture, "Keys", json!({"Key": key(KEY), "Control": key(OTHER_KEY)}));
+    fail_after_creating(&fixture, "First", TABLE, "orders", encrypted(KEY));
+    let record = tear_down(&fixture, run_of("Keys"), &[]).await;
+    assert_eq!((result(&record), deleted(&record)), (RunResult::Deleted, vec!["Control"]));
+    assert_eq!(delete_leftovers(&fixture, "Keys").await, [""; 0]);
 }
 
 #[tokio::test(start_paused = true)]

@@ -118,7 +118,8 @@ impl Claims {
     /// its stack could not take one over.
     #[doc(hidden)]
     pub fn overlap_of_journal(&self, journal: &Journal, state: Option<&StateDoc>, region: &str) -> Overlap {
-        let filled = journal.created_besides(&[]).iter().flat_map(|row| self.filled_by(row)).collect();
+        let made = [journal.created_besides(&[]), journal.finished_besides(&[])].concat();
+        let filled = made.iter().flat_map(|row| self.filled_by(row)).collect();
         Overlap { filled, ..self.with_exports(BTreeMap::new(), self.needable.used_by_journal(journal, state, region)) }
     }
 

@@ -234,11 +234,16 @@ impl Needable {
     pub(super) fn used_by_journal(&self, journal: &Journal, state: Option<&StateDoc>, region: &str) -> Uses {
         let mut rows: Vec<Row> = state.into_iter().flat_map(StateDoc::rows).collect();
         let recorded = rows.len();
+        // A rollback may have deleted these, so they need only what orphans need.
+        let mut uses = self.used_by_data(&journal.finished_besides(&rows), region);
         rows.extend(journal.created_besides(&rows));
         let output_reads = state.map(StateDoc::output_reads).unwrap_or_default();
         let mut namings = self.named_by(&Vec::from_iter(&rows), region, &output_reads);
         namings.retain(|naming| naming.by >= recorded);
-        self.uses_of(namings, &rows)
+        for (id, found) in self.uses_of(namings, &rows) {
+            add(&mut uses, &id, found);
+        }
+        uses
     }
 
     fn uses_of(&self, mut namings: Vec<Naming>, rows: &[Row]) -> Uses {

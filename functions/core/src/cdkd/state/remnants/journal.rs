@@ -106,10 +106,16 @@ impl Journal {
         finished
     }
 
-    /// Whether a failed create has made a resource or still may, also if a newer cdkd has recorded that.
+    /// What [`Journal::finished`] has, unless it is among the `recorded` resources. cdkd writes the journal before the state.
+    pub(crate) fn finished_besides(&self, recorded: &[Row]) -> Vec<Row> {
+        let finished = self.finished().into_iter().map(|(_, row)| row);
+        finished.filter(|row| !recorded.iter().any(|other| other.is_same_resource(row))).collect()
+    }
+
+    /// Whether a failed deployment has made a resource or still may, also if a newer cdkd has recorded that.
     #[doc(hidden)]
     pub fn names_resources(&self) -> bool {
-        !self.creates().is_empty()
+        !self.creates().is_empty() || !self.finished().is_empty()
     }
 
     /// The state of a stack that has only this journal: no resources, and the time of its last failed deployment. `None` if the
