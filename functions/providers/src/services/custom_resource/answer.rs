@@ -9,11 +9,17 @@ pub(super) enum HandlerAnswer {
     Failed {
         /// The handler's own text: untrusted.
         reason: String,
-        /// The reason can pass by itself.
-        transient: bool,
+        passing: Option<Passing>,
     },
     /// The handler's function ended with an error.
     Incomplete,
+}
+
+/// A cause of a failure that passes by itself.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Passing {
+    NewPermissions,
+    WakingFunction,
 }
 
 #[derive(Clone, PartialEq, Eq)]
@@ -53,7 +59,7 @@ impl HandlerAnswer {
             "SUCCESS" => Some(HandlerAnswer::Success),
             "FAILED" => {
                 let reason = object.get("Reason").and_then(Value::as_str).unwrap_or_default();
-                Some(HandlerAnswer::Failed { transient: is_transient(reason), reason: reason.to_owned() })
+                Some(HandlerAnswer::Failed { passing: Passing::of(reason), reason: reason.to_owned() })
             }
             _ => None,
         }
@@ -65,16 +71,31 @@ const DENIED: [&str; 5] = ["accessdenied", "access denied", "not authorized", "c
 /// The handler has invoked an idle function, which Lambda has to prepare again. `aws-errors.json` has the sources.
 const WAKING: [&str; 2] = ["lambda is initializing your function", "currently in the following state: pending"];
 
-fn is_transient(reason: &str) -> bool {
-    let reason = reason.to_lowercase();
-    DENIED.iter().chain(&WAKING).any(|words| reason.contains(words))
+impl Passing {
+    fn of(reason: &str) -> Option<Passing> {
+        let reason = reason.to_lowercase();
+        if WAKING.iter().any(|words| reason.contains(words)) {
+            return Some(Passing::WakingFunction);
+        }
+        DENIED.iter().any(|words| reason.contains(words)).then_some(Passing::NewPermissions)
+    }
+
+    /// How long Ebb waits after so many `failures`. Lambda first creates the resources of an idle function again, such as its interfaces:
+    /// <https://docs.aws.amazon.com/lambda/latest/dg/functions-states.html>
+    pub(super) fn wait(self, failures: u32) -> Duration {
+        match self {
+            Passing::NewPermissions => Duration::from_secs(10 * u64::from(failures)),
+            Passing::WakingFunction if failures == 1 => Duration::from_secs(30),
+            Passing::WakingFunction => Duration::from_secs(240),
+        }
+    }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    const FAILED: HandlerAnswer = HandlerAnswer::Failed { reason: String::new(), transient: false };
+    const FAILED: HandlerAnswer = HandlerAnswer::Failed { reason: String::new(), passing: None };
 
     #[test]
     fn a_payload_is_read_as_in_cdkd() {
@@ -116,12 +137,12 @@ mod tests {
 
     #[test]
     fn only_missing_permissions_and_waking_functions_are_transient() {
-        assert!(is_transient("The function is currently in the following state: Pending"));
+        assert_eq!(Passing::of("The function is currently in the following state: Pending"), Some(Passing::WakingFunction));
         for reason in ["AccessDenied: x", "User is not authorized to perform y", "Access Denied", "The role cannot be assumed"] {
-            assert!(is_transient(reason), "{reason}");
+            assert_eq!(Passing::of(reason), Some(Passing::NewPermissions), "{reason}");
         }
         for reason in ["", "bucket not empty", "Timeout", "error initializing the database"] {
-            assert!(!is_transient(reason), "{reason}");
+            assert_eq!(Passing::of(reason), None, "{reason}");
         }
     }
 }

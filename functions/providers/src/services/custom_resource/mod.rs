@@ -224,13 +224,13 @@ fn conclude(r: &Resource, cx: &Cx<'_>, state: HandlerState, answer: HandlerAnswe
     match answer {
         HandlerAnswer::Success => Ok(Progress::DELETED),
         HandlerAnswer::Incomplete => Err(did_not_complete(None)),
-        HandlerAnswer::Failed { reason, transient } => {
+        HandlerAnswer::Failed { reason, passing } => {
             let reason = text::display(&reason);
             tracing::warn!(stack = %r.stack, run = %cx.run.run_id, resource = %r.logical_id, reason, "the handler reported FAILED");
             let delivery = state.delivery + 1;
-            if transient && delivery < DELIVERIES {
+            if let Some(cause) = passing.filter(|_| delivery < DELIVERIES) {
                 let state = HandlerState { delivery, ..HandlerState::default() };
-                let wait = Duration::from_secs(10 * u64::from(delivery));
+                let wait = cause.wait(delivery);
                 let asked =
                     state.in_progress(wait, "the handler's permissions or functions were not ready yet: Ebb invokes it again");
                 return asked.map(|progress| progress.after_error(Code::HandlerFailed, cx.clock.now()));

@@ -6,7 +6,7 @@ use std::hash::{BuildHasher, Hasher, RandomState};
 
 use ebb_core::{Bucket, BucketError, BucketErrorKind, Object, Put, When};
 
-use super::answer::HandlerAnswer;
+use super::answer::{HandlerAnswer, Passing};
 use crate::prelude::*;
 
 const INVOCATION: &str = "ebb-invocation";
@@ -47,8 +47,9 @@ impl From<Object> for ResponseObject {
     fn from(object: Object) -> Self {
         let answer = HandlerAnswer::of_response(&object.body).or_else(|| match object.metadata.get(VERDICT)?.as_str() {
             "success" => Some(HandlerAnswer::Success),
-            "failed" => Some(HandlerAnswer::Failed { reason: String::new(), transient: false }),
-            "transient" => Some(HandlerAnswer::Failed { reason: String::new(), transient: true }),
+            "failed" => Some(HandlerAnswer::Failed { reason: String::new(), passing: None }),
+            "transient" => Some(HandlerAnswer::Failed { reason: String::new(), passing: Some(Passing::NewPermissions) }),
+            "waking" => Some(HandlerAnswer::Failed { reason: String::new(), passing: Some(Passing::WakingFunction) }),
             "incomplete" => Some(HandlerAnswer::Incomplete),
             _ => None,
         });
@@ -103,8 +104,9 @@ pub(super) async fn put_answer(
 ) -> Option<HandlerAnswer> {
     let verdict = match &answer {
         HandlerAnswer::Success => "success",
-        HandlerAnswer::Failed { transient: false, .. } => "failed",
-        HandlerAnswer::Failed { transient: true, .. } => "transient",
+        HandlerAnswer::Failed { passing: None, .. } => "failed",
+        HandlerAnswer::Failed { passing: Some(Passing::NewPermissions), .. } => "transient",
+        HandlerAnswer::Failed { passing: Some(Passing::WakingFunction), .. } => "waking",
         HandlerAnswer::Incomplete => "incomplete",
     };
     let mut metadata = mark.metadata();

@@ -143,7 +143,9 @@ async fn a_handler_whose_function_is_waking_is_called_again() {
     let failed =
         r#"{"Status":"FAILED","Reason":"ERROR: Lambda is initializing your function. It will be ready to invoke shortly."}"#;
     let mut custom = with_function();
-    assert_eq!(in_progress(custom.delete(&returns(failed)).await).as_secs(), 10);
+    for wait in [30, 240] {
+        assert_eq!(in_progress(custom.delete(&returns(failed)).await).as_secs(), wait);
+    }
     assert_eq!(custom.delete(&returns(r#"{"Status":"SUCCESS"}"#)).await, Ok(Progress::DELETED));
 }
 
