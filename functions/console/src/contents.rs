@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 use ebb_core::cdkd::state::Journal;
 use ebb_core::request::label;
 use ebb_core::stays::neighbours::Tie;
+use ebb_core::stays::rule::graph_with_handler_needs;
 use ebb_core::sweep::{Tree, trees};
 use ebb_core::teardown::effects::functions_with_interfaces;
 use ebb_core::{CriticalPath, Graph, Node, Run, StateDoc};
@@ -89,7 +90,7 @@ impl Contents {
             with_data: deleted.into_iter().filter(can_have_data).map(named).collect(),
             retained: retained.into_iter().map(named).collect(),
             too_new: docs.iter().find_map(|(_, doc)| deps.guardrails.schemas.why_not("its state", doc.newer_schema())),
-            time: Graph::build(nodes).map(|graph| usual_time(&graph, deps)),
+            time: Graph::build(nodes).map(|graph| usual_time(&graph_with_handler_needs(graph, &stack.region), deps)),
             docs,
         })
     }

@@ -145,7 +145,8 @@ pub async fn graph(bucket: &dyn Bucket, record: &RunRecord) -> Option<Graph> {
         nodes.extend(Node::all([(stack.as_str(), &doc)]));
     }
     ebb_core::teardown::plan::disposition::restore(&mut nodes, record);
-    Graph::build(nodes).ok()
+    let graph = Graph::build(nodes).ok()?;
+    Some(ebb_core::stays::rule::graph_with_handler_needs(graph, &record.run.region))
 }
 
 /// Reads the part of a state that `span` describes. `None` if the state was changed or deleted.

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_core::stays::neighbours::{Tie, fillers, sharers};
+use ebb_core::stays::rule::graph_with_handler_needs;
 use ebb_core::sweep::select::Forecast;
 use ebb_core::sweep::waiting::{Claim, Prospect, is_picked_in_time};
 use ebb_core::sweep::{BucketLocation, Location, Sweep, Tree, is_cut, losses, lost_data};
@@ -93,11 +94,6 @@ impl Candidates<'_> {
         let ties = ordering(&run, &survey, &seen);
         let own = BTreeSet::from([run.key().stack_ref()]);
         let sharers = sharers(&run, &seen).iter().map(|others| others | &own).collect();
-        let forecast = Forecast {
-            resources: survey.files.values().map(|file| file.doc.resource_count()).sum(),
-            waves: survey.graph.waves(|_| true).len(),
-            seconds: usual_seconds(&survey.graph, &run, self.deps).await,
-        };
         let effects = effects::of_graph(&run, &survey.graph);
         let lost_data = lost_data(&run.stack, &effects);
         let names_all = self.sweep.notice_until.is_some() || is_cut(&lost_data);
@@ -108,6 +104,10 @@ impl Candidates<'_> {
             fillers: fillers(&run, &seen),
             strays: survey.remains.stray_stacks.iter().cloned().collect(),
         };
+        let resources = survey.files.values().map(|file| file.doc.resource_count()).sum();
+        let graph = graph_with_handler_needs(survey.graph, &run.region);
+        let forecast =
+            Forecast { resources, waves: graph.waves(|_| true).len(), seconds: usual_seconds(&graph, &run, self.deps).await };
         Ok(Checked { forecast, ties, inside })
     }
 
