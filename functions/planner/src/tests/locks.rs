@@ -43,11 +43,11 @@ async fn a_lock_of_the_stack_or_of_a_nested_one_counts_in_any_form() {
 
 #[tokio::test(start_paused = true)]
 async fn an_expired_lock_counts_only_while_its_holder_works() {
-    for (minutes_later, is_locked) in [(1, true), (10, false)] {
+    for (written_minutes_ago, is_locked) in [(1, true), (10, false)] {
         let fixture = shop();
         fixture.put(ROOT, &lock_until(T - 60_000));
-        fixture.wait(minutes_later * 60_000).await;
-        assert_eq!(warning(&fixture).await.is_some(), is_locked, "{minutes_later}");
+        fixture.bucket.memory.written_at(T - written_minutes_ago * 60_000);
+        assert_eq!(warning(&fixture).await.is_some(), is_locked, "{written_minutes_ago}");
     }
 }
 
