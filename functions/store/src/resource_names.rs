@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use ebb_core::record::leftovers::{Entry, Kind, Lives};
-use ebb_core::request::resource_names::{Candidate, LeftoverNames, are_known, resolve};
+use ebb_core::request::resource_names::{Candidate, LeftoverNames, are_known, refuse_inherited_confirmation, resolve};
 use ebb_core::request::split_id;
 use ebb_core::{Bucket, Result, Run, RunRecord};
 
@@ -16,7 +16,11 @@ const MAX_RECORDS: usize = 50;
 /// The run with exact IDs in place of names.
 pub async fn with_exact_ids(bucket: &dyn Bucket, run: &Run) -> Result<Run> {
     if run.options.only_leftovers.is_some() {
-        return resolve(run, &of_leftovers(bucket, run).await?);
+        let candidates = of_leftovers(bucket, run).await?;
+        if !are_known(run, &candidates) {
+            refuse_inherited_confirmation(run, &candidates, &confirmed_earlier(bucket, run).await?)?;
+        }
+        return resolve(run, &candidates);
     }
     let mut candidates = of_states(bucket, run).await?;
     if !candidates.is_empty() && !are_known(run, &candidates) {
@@ -105,4 +109,25 @@ async fn of_leftovers(bucket: &dyn Bucket, run: &Run) -> Result<Vec<Candidate>> 
         }
     };
     Ok(list.entries.iter().filter(|entry| entry.kind != Kind::PendingDeletion).map(candidate).collect())
+}
+
+/// The leftovers that earlier runs for this stack have confirmed.
+async fn confirmed_earlier(bucket: &dyn Bucket, run: &Run) -> Result<Vec<Candidate>> {
+    let mut confirmed = Vec::new();
+    for key in record_keys(bucket, run).await? {
+        let record = bucket.get(&key).await?.and_then(|object| RunRecord::parse(&object.body).ok());
+        let Some(record) = record.filter(|record| !record.run.dry_run) else { continue };
+        for (id, entry) in record.traces.listed.entries {
+            if entry.is_confirmed_by(&record.run) {
+                confirmed.push(Candidate {
+                    id,
+                    resource_type: entry.resource_type,
+                    construct_path: entry.facts.construct_path,
+                    leftover: Some(LeftoverNames { origin: entry.id, in_aws: entry.physical_id }),
+                    is_settled: true,
+                });
+            }
+        }
+    }
+    Ok(confirmed)
 }

@@ -1,4 +1,4 @@
-//! The end of stacks that are deleted: a line for each of several, and what is still in AWS.
+//! The end of stacks or leftovers that are deleted: a line for each of several, and what is still in AWS.
 
 use ebb_core::base::page::{count, duration};
 use ebb_core::record::leftovers::Tally;
@@ -25,7 +25,7 @@ impl Deleted {
     /// `None` for any other end.
     pub(crate) fn of(ended: &Ended, request: &Value, plan: Option<&StackPlan>, global: &Global) -> Option<Deleted> {
         let mut view = show::view(ended, request, global);
-        if view.is_plan || view.outcome != Outcome::Deleted {
+        if view.is_plan || ![Outcome::Deleted, Outcome::LeftoversDeleted, Outcome::NoLeftoverDeleted].contains(&view.outcome) {
             return None;
         }
         if let Some(plan) = plan {
@@ -40,7 +40,8 @@ impl Deleted {
     /// its message.
     pub(crate) fn is_row_enough(&self, screen: &Screen) -> bool {
         let has_tally = self.output.counts.unwrap_or_default().retained == 0 || !self.output.still_in_aws.is_empty();
-        has_tally && !screen.is_verbose && self.view.commands.is_empty() && self.view.problems.is_empty()
+        let is_plain = self.view.outcome == Outcome::Deleted && self.view.commands.is_empty() && self.view.problems.is_empty();
+        has_tally && is_plain && !screen.is_verbose
     }
 
     /// `width` is that of the longest name.

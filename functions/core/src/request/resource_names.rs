@@ -148,6 +148,24 @@ fn refuse_inherited_name(stack: &str, typed: &str, candidates: &[Candidate]) -> 
     Err(RunError { refusal: Some(Refusal::AmbiguousName), ..run_error })
 }
 
+/// Once the leftover `Jobs` is deleted, `JobsDF1CC2D4` answers to `Jobs`. The same request must not confirm that one now. `earlier`
+/// are the leftovers that earlier runs have confirmed.
+pub fn refuse_inherited_confirmation(run: &Run, candidates: &[Candidate], earlier: &[Candidate]) -> Result<()> {
+    let stack = run.stack.as_str();
+    for typed in &run.confirm_resources {
+        let was_name = earlier.iter().any(|one| one.has_name(stack, typed));
+        if was_name && let Some(heir) = meant_by(stack, typed, candidates).first().filter(|one| !one.has_name(stack, typed)) {
+            let run_error = invalid(format!(
+                "`confirmResources` names {}, which is no leftover any more. Remove the name, or write the ID if you mean {}",
+                text::brief(typed, 200),
+                heir.describe(stack)
+            ));
+            return Err(RunError { refusal: Some(Refusal::AmbiguousName), ..run_error });
+        }
+    }
+    Ok(())
+}
+
 fn exact_id(stack: &str, field: Field, typed: &str, candidates: &[Candidate]) -> Result<String> {
     if field == Field::Retain {
         refuse_inherited_name(stack, typed, candidates)?;

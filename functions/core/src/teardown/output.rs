@@ -88,7 +88,7 @@ pub struct RunOutput {
     /// What people read in place of the logical IDs in this output. A request takes these names, too.
     #[serde(default, skip_serializing_if = "ShortNames::is_empty")]
     pub short_names: ShortNames,
-    /// What the teardown of a stack has left in AWS.
+    /// What the teardown has left in AWS.
     #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Tally::is_empty")]
     pub still_in_aws: Tally,

@@ -10,6 +10,7 @@ use crate::testing::{Fixture, Segment, run};
 
 mod endings;
 mod log_groups;
+mod names;
 
 const LIST: &str = "ebb/leftovers/cdkd/S/us-east-1.json";
 const RETAINED: &str = "cdkd/S/us-east-1/retained.json";

@@ -157,7 +157,8 @@ impl Entry {
     }
 
     /// Whether `confirmResources` names it. That lifts a dismissal and an earlier `retainResources`.
-    pub(crate) fn is_confirmed_by(&self, run: &Run) -> bool {
+    #[doc(hidden)]
+    pub fn is_confirmed_by(&self, run: &Run) -> bool {
         run.confirms_id(&run.stack, &self.name_in_run())
     }
 

@@ -71,12 +71,16 @@ impl Tally {
         tally
     }
 
-    /// What the teardown of a stack adds to its list, without what AWS deletes by itself.
+    /// What a run adds to its list or leaves in it, without what AWS deletes by itself and what someone has dismissed.
     pub fn left_by(record: &RunRecord) -> Tally {
-        if record.run.options.only_leftovers.is_some() {
-            return Tally::default();
+        let listed = &record.traces.listed;
+        let mut left = Update::of(record).left;
+        for (id, entry) in &listed.entries {
+            if !(record.run.dry_run || entry.dismissed || record.is_leftover_gone(id) || listed.adopted.contains(id)) {
+                left.push(entry.clone());
+            }
         }
-        Tally::of(Update::of(record).left.iter().filter(|entry| entry.kind != Kind::PendingDeletion))
+        Tally::of(left.iter().filter(|entry| entry.kind != Kind::PendingDeletion))
     }
 
     pub fn include(&mut self, other: &Tally) {
