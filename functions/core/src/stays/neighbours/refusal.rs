@@ -34,7 +34,13 @@ pub(super) fn refuse_consumers(judge: &Judge<'_>, answers: &[JudgedUse<'_>]) -> 
             format!("{} uses {}{by}", name(), text::display(what))
         };
         let mut by_name = 0;
-        if own.is_empty() {
+        if !own.is_empty() {
+            // These would still refuse the stack after a deployment without the import.
+            for found in answers.iter().filter(|found| std::ptr::eq(found.other, other) && found.answer == Consequence::Refuse) {
+                let named_in = found.found.word.as_ref().map(|word| text::display(&word.key));
+                used_by.used.push(Used { named_in, ..use_of(judge, other, short_id(&judge.run.stack, found.id)) });
+            }
+        } else {
             let is_refused = |found: &&JudgedUse<'_>| matches!(found.answer, Consequence::Refuse | Consequence::RefuseExported);
             for found in answers.iter().filter(|found| std::ptr::eq(found.other, other)).filter(is_refused) {
                 let word = found

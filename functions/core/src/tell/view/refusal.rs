@@ -105,9 +105,15 @@ fn users(output: &RunOutput) -> Option<&UsedBy> {
 fn rows(used_by: &UsedBy, stack: &str, output: &RunOutput) -> Vec<Entry> {
     let mut rows = Vec::new();
     for uses in used_by.used.chunk_by(|one, other| one.by == other.by) {
-        let names = Vec::from_iter(uses.iter().map(|used| name(used, stack, output)));
-        let most = if uses[0].is_export { MAX_EXPORTS } else { MAX_RESOURCES };
-        rows.push(Entry { stacks: text::display(&uses[0].by), ..Entry::plain(text::first(&names, most, ", ")) });
+        let mut parts = Vec::new();
+        for (is_export, most) in [(true, MAX_EXPORTS), (false, MAX_RESOURCES)] {
+            let of_sort = uses.iter().filter(|used| used.is_export == is_export);
+            let names: Vec<String> = of_sort.map(|used| name(used, stack, output)).collect();
+            if !names.is_empty() {
+                parts.push(text::first(&names, most, ", "));
+            }
+        }
+        rows.push(Entry { stacks: text::display(&uses[0].by), ..Entry::plain(parts.join(", ")) });
     }
     rows
 }

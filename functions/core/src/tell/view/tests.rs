@@ -81,6 +81,14 @@ fn the_teardown_of_all_comes_first_unless_all_may_be_strangers() {
 }
 
 #[test]
+fn an_import_hides_no_other_use() {
+    let export = |name: &str| json!({"by": "Api", "id": name, "isExport": true});
+    let used = json!([export("A"), export("B"), {"by": "Api", "id": "Jobs"}]);
+    let output = json!({"result": "ActiveImports", "usedBy": {"stacks": [{"stack": "Api"}], "used": used}});
+    assert_eq!(in_brief(output, &json!({"stack": "S"})).problems[0].entries[0].text, "the export A and 1 more, Jobs");
+}
+
+#[test]
 fn the_refusal_of_an_older_installation_keeps_its_message() {
     let output = json!({"result": "ActiveImports", "message": "Api uses Jobs", "usedBy": {"stacks": [{"stack": "Api"}]}});
     assert_eq!(in_brief(output, &json!({"stack": "S"})).message, "Api uses Jobs.");
