@@ -84,7 +84,9 @@ impl NamedStacks {
         let Some(first) = errors.first() else { return Ok(found) };
         let all: Vec<String> = errors.iter().map(|error| error.message.clone()).collect();
         let lead = if self.stacks.len() > 1 { "nothing was changed: " } else { "" };
-        Err(Error::of(first.result, format!("{lead}{}", all.join("; "))))
+        let others: Vec<&str> = found.iter().map(|one| one.stack.as_str()).collect();
+        let fix = if others.is_empty() { String::new() } else { format!(". To continue, name only {}", others.join(" ")) };
+        Err(Error::of(first.result, format!("{lead}{}{fix}", all.join("; "))))
     }
 
     /// With several stacks, one that fails does not stop the others.
