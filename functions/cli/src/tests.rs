@@ -151,6 +151,19 @@ async fn plan_of_a_sweep(paths: Paths) -> Screens {
     screens
 }
 
+/// `Preview-1-Data` waits for the two stacks that use it.
+#[tokio::test(start_paused = true)]
+async fn a_sweep_gives_its_reasons_with_short_names_and_its_json_with_ids() {
+    let team = Team::deployed(Paths::Missing);
+    let request = json!({"name": "previews", "dryRun": true, "select": {"names": [PREVIEW[2]]}});
+    let ended = Ended { json: team.sweep(request.clone()).await };
+    assert!(ended.json["excluded"].to_string().contains("uses JobsDF1CC2D4 in"), "{ended:?}");
+    let screen = Screen::record(200, |screen| {
+        sweep::show::end(SweepEnd { ended: ended.clone(), output: ended.read(), plans: Vec::new() }, &request, &global(), screen);
+    });
+    assert!(screen.contains("uses Jobs in"), "{screen}");
+}
+
 async fn at_night(paths: Paths) -> Screens {
     let request = json!({"name": "previews", "confirm": "previews", "select": {"names": ["Preview-*"], "olderThan": "3d"}});
     let mails = Team::deployed(paths).night(request, "Preview-7-Web").await;

@@ -74,7 +74,7 @@ pub(crate) async fn sweep(args: &Args, global: &Global, screen: &Screen) -> Resu
             }
             return Ok(show::end(SweepEnd { ended, output, plans }, &input.request, global, screen));
         }
-        let view = show::with_short_names(show::view(&output, &ended, &input.request, global, screen), &plans);
+        let view = show::view(&output, &ended, &input.request, global, screen);
         show::stacks(&view, &output, &input.request, screen);
         if !confirm::bind(&mut input.request, &output, planned_at) {
             screen.warn("the sweep chooses again when it starts, so it also deletes a stack that meets the conditions by then");

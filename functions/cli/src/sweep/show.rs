@@ -18,7 +18,6 @@ use crate::args::Global;
 use crate::clock;
 use crate::ended::Ended;
 use crate::error::ExitCode;
-use crate::plan::StackPlan;
 use crate::problems::{self, Places, Problem};
 use crate::screen::Screen;
 use crate::table::{Kind, Status, Table};
@@ -43,7 +42,7 @@ fn locations(request: &Value) -> Vec<Location> {
 /// Prints how a sweep or its dry run ended. Returns the exit code.
 pub(crate) fn end(end: SweepEnd, request: &Value, global: &Global, screen: &Screen) -> ExitCode {
     let SweepEnd { ended, output, plans } = &end;
-    let (code, view) = (ended.exit_code(), with_short_names(view(output, ended, request, global, screen), plans));
+    let (code, view) = (ended.exit_code(), view(output, ended, request, global, screen));
     problems::headline(&format!("Sweep {}", view.name), &view, &ended.result(), screen);
     if !output.stacks.is_empty() {
         screen.line("");
@@ -67,23 +66,13 @@ pub(crate) fn end(end: SweepEnd, request: &Value, global: &Global, screen: &Scre
 
 pub(super) fn view(output: &SweepOutput, ended: &Ended, request: &Value, global: &Global, screen: &Screen) -> ResultView {
     let ebb = advice::brief(global, ended.home(), in_one_region(output, request));
-    let mut output = output.clone();
+    let mut output = if screen.is_verbose { output.clone() } else { output.clone().with_short_names() };
     // The terminal has the effects at the end of the plan, and in full.
     for stack in output.stacks.iter_mut().filter(|_| ended.is(RunResult::DryRun)) {
         stack.lost_data.clear();
         stack.safeguards = Safeguards::default();
     }
     view_for(ebb, problems::length(screen), &output, ended, request)
-}
-
-/// A sweep's output has only logical IDs, but the plans of its stacks know their names.
-pub(super) fn with_short_names(mut view: ResultView, plans: &[StackPlan]) -> ResultView {
-    for warning in &mut view.warnings {
-        for plan in plans {
-            *warning = plan.names.in_text(&plan.stack, warning);
-        }
-    }
-    view
 }
 
 /// The `problems` in JSON keep their released values, also for a stack of which people read that it is no problem.

@@ -13,6 +13,7 @@ use crate::base::text;
 use crate::base::warning::{SortedWarnings, WarningKind, with_kinds};
 use crate::record::Counts;
 use crate::record::leftovers::Tally;
+use crate::request::label::ShortNames;
 use crate::{FailState, Refusal, RunError, RunOutput, RunResult};
 
 /// The longest message of a location, and of a result that is too large, in bytes. One payload has all results of a wave.
@@ -246,6 +247,10 @@ pub struct StackResult {
     #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Tally::is_empty")]
     pub still_in_aws: Tally,
+    /// For the IDs in its message and its warnings.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "ShortNames::is_empty")]
+    pub short_names: ShortNames,
     /// The first warnings of its teardown.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub warnings: Vec<String>,
@@ -273,6 +278,9 @@ impl StackResult {
     fn fitted(mut self) -> Self {
         self.message = self.message.map(|message| text::shorten(&message, text::MAX_TEXT));
         fit(&mut self, MOST_RESULT, |result, _| {
+            if !std::mem::take(&mut result.short_names).is_empty() {
+                return true;
+            }
             if result.warnings.pop().is_some() {
                 result.kinds_of_warnings.truncate(result.warnings.len());
                 result.more_warnings += 1;
@@ -345,6 +353,7 @@ impl StackResult {
             .filter(|(_, warning)| Some(warning) != message.as_ref())
             .collect();
         let more_warnings = output.more.get("warnings").copied().unwrap_or(0);
+        let short_names = output.short_names.for_output(&serde_json::json!([message, warnings.texts]).to_string());
         StackResult {
             n,
             step,
@@ -361,6 +370,7 @@ impl StackResult {
             lost_data,
             safeguards: safeguards.unwrap_or_default(),
             still_in_aws: output.still_in_aws,
+            short_names,
             warnings: warnings.texts,
             kinds_of_warnings: warnings.kinds,
             more_warnings,

@@ -22,6 +22,7 @@ use super::tree::Tree;
 use super::waiting::{self, Claim, Hold, Link};
 use super::{RECORD_VERSION, Select, Sweep, cycles, together};
 use crate::base::{glob, text};
+use crate::request::label::ShortNames;
 use crate::stays::neighbours::importers;
 use crate::{Millis, Result, RunError, RunResult, StackRef, WarningKind, is_region, is_stack_name, root_of};
 
@@ -60,6 +61,10 @@ pub struct Selection {
     /// The leftovers that needed attention when the sweep began.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub stuck: Vec<StuckLeftover>,
+    /// By stack, for the IDs in the reasons of `excluded`.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub short_names: BTreeMap<String, ShortNames>,
 }
 
 /// What earlier sweeps have stored for a location.

@@ -1,6 +1,6 @@
 //! The summary of a sweep: one output for the execution, and a report for each location.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 
@@ -12,9 +12,11 @@ use super::stuck::StuckLeftover;
 use crate::RunResult;
 use crate::base::fit::{More, fit, limit, shorten_longest};
 use crate::record::leftovers::Tally;
+use crate::request::label::ShortNames;
 
 mod location;
 mod outlook;
+mod short_names;
 mod stack;
 mod warnings;
 mod words;
@@ -113,6 +115,9 @@ pub struct SweepOutput {
     /// The warnings, each once for all stacks that have it. Those about other stacks and about data come first.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub warning_groups: Vec<WarningGroup>,
+    /// By stack, what people read in place of the logical IDs in this output.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub short_names: BTreeMap<String, ShortNames>,
     /// For a sweep that was refused: where the lists of chosen stacks are.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub selections: Vec<String>,
@@ -255,6 +260,7 @@ impl SweepOutput {
             ];
             shorten_longest(lists, &mut o.more)
         });
+        output.add_short_names(locations);
         output
     }
 
@@ -454,7 +460,8 @@ fn still_in_aws(locations: &[LocationOutcome]) -> Tally {
     let mut all = Tally::default();
     for (_, groups) in locations.iter().filter_map(|location| location.read.as_ref()) {
         let results = groups.iter().flat_map(|group| &group.stacks).filter_map(|row| row.result.as_ref());
-        for result in results.filter(|result| result.is_gone()) {
+        // A sweep of leftovers starts no run for most lists, so a sum of its runs would say too little.
+        for result in results.filter(|result| result.is_gone() && result.result != RunResult::LeftoversDeleted) {
             all.include(&result.still_in_aws);
         }
     }

@@ -2,13 +2,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use ebb_core::request::label::{Named, ShortNames};
 use ebb_core::stays::neighbours::{Tie, fillers, sharers};
 use ebb_core::stays::rule::graph_with_handler_needs;
 use ebb_core::sweep::select::Forecast;
 use ebb_core::sweep::waiting::{Claim, Prospect, is_picked_in_time};
 use ebb_core::sweep::{BucketLocation, Location, Sweep, Tree, is_cut, losses, lost_data};
 use ebb_core::teardown::effects;
-use ebb_core::{Bucket, Result, Run, RunError, RunResult, StackKey, StackRef, root_of};
+use ebb_core::{Bucket, Graph, Result, Run, RunError, RunResult, StackKey, StackRef, root_of};
 use ebb_store::prefixes::{AllStates, Prefixes};
 use ebb_store::{Content, at_once};
 
@@ -43,6 +44,8 @@ pub(super) struct Compared {
 pub(super) struct Inside {
     pub(super) lost_data: Vec<String>,
     pub(super) losses: Vec<String>,
+    /// For the IDs in the words of its ties.
+    pub(super) short_names: ShortNames,
     /// The nested stacks that no parent lists, and that would stay.
     pub(super) strays: Vec<String>,
     /// For each resource that other stacks record, too: all stacks that do.
@@ -100,6 +103,7 @@ impl Candidates<'_> {
         let inside = Inside {
             lost_data,
             losses: if names_all { losses(&run.stack, &survey.graph, &effects) } else { Vec::new() },
+            short_names: names_in(&ties, &run, &survey.graph),
             sharers,
             fillers: fillers(&run, &seen),
             strays: survey.remains.stray_stacks.iter().cloned().collect(),
@@ -165,4 +169,13 @@ pub(super) async fn all_states(bucket: &dyn Bucket, key: &StackKey, is_reported:
         busy.map_or(Ok(all), Err)
     };
     retry_transient(&*deps.services.clock, read).await
+}
+
+fn names_in(ties: &[Tie], run: &Run, graph: &Graph) -> ShortNames {
+    if ties.is_empty() {
+        return ShortNames::default();
+    }
+    let words: Vec<&str> = ties.iter().map(|tie| tie.words.as_str()).collect();
+    let all = graph.nodes().iter().map(|node| Named::new(&node.id, node.row.construct_path.as_deref()));
+    ShortNames::among(&run.stack, all).for_output(&words.join(" "))
 }

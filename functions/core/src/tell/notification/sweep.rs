@@ -78,6 +78,7 @@ pub(super) fn notification(finished: &Finished, ebb: &Ebb, input: &Value, known:
     let end = RunOutput { next_step, crash, ..RunOutput::new(result, message) };
     let commands = Commands::of_input(ebb.clone(), &finished.input, &finished.execution, finished.started_at);
     drop_notes(&mut output);
+    let output = output.with_short_names();
     let mut view = ResultView::of_sweep(&output, request(input), commands.as_ref(), Length::Mail);
     count_once(&mut view, counts.chosen);
     let detail = Detail::new(finished, &ebb.name, end, only_report, Subject::Sweep(detail), view);
