@@ -130,7 +130,7 @@ struct Settled {
 /// What a dry run expects of a teardown that starts now.
 struct Prospect {
     forecast: Option<forecast::Forecast>,
-    lock_warning: Option<String>,
+    lock_warning: Option<forecast::LockWarning>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -367,12 +367,16 @@ impl<'a> Finisher<'a> {
     }
 
     async fn publish_dry_run(&self, mut record: RunRecord, prospect: Prospect, repeated: bool) -> FinishAnswer {
-        if let Some(warning) = prospect.lock_warning {
-            record.warn(WarningKind::Locked, &warning);
+        if let Some(warning) = &prospect.lock_warning {
+            record.warn(WarningKind::Locked, &warning.text);
         }
         let files = report::write(self.bucket, &record, prospect.forecast.as_ref(), self.settings).await;
         log_end(&record, repeated);
-        answer::of_record(&record, files, prospect.forecast.as_ref())
+        let mut answer = answer::of_record(&record, files, prospect.forecast.as_ref());
+        if let Some(locked) = prospect.lock_warning.and_then(|warning| warning.of_other) {
+            answer.output["locked"] = serde_json::json!(locked);
+        }
+        answer
     }
 
     /// Releases the locks and writes the report. The report is written again if it has to name a lock that is left.

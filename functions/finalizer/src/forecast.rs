@@ -1,8 +1,10 @@
 //! The forecast of a dry run: the order of the deletes, and the typical time of the longest chain. If a state cannot be read,
 //! there is no forecast.
 
+use ebb_core::base::refusal::Locked;
 use ebb_core::base::text;
-use ebb_core::{Bucket, Clock, CriticalPath, Graph, ResourceRecord, Run, RunRecord};
+use ebb_core::lock::LockError;
+use ebb_core::{Bucket, BucketErrorKind, Clock, CriticalPath, Graph, ResourceRecord, Run, RunRecord};
 use ebb_store::{lock, state_file};
 use serde::Serialize;
 
@@ -24,12 +26,26 @@ pub(crate) async fn forecast(bucket: &dyn Bucket, record: &RunRecord) -> Option<
     })
 }
 
-/// The warning for a lock that would refuse the teardown now. Several stacks start only if none is locked, so a lock that Ebb cannot
-/// read counts, too.
-pub async fn lock_warning(bucket: &dyn Bucket, clock: &dyn Clock, run: &Run) -> Option<String> {
+/// What a dry run says of a lock that would refuse the teardown now.
+pub struct LockWarning {
+    pub text: String,
+    /// Set if it is the lock of a nested stack or of a parent.
+    pub of_other: Option<Locked>,
+}
+
+/// Several stacks start only if none is locked, so a lock that Ebb cannot read counts, too.
+pub async fn lock_warning(bucket: &dyn Bucket, clock: &dyn Clock, run: &Run) -> Option<LockWarning> {
     match lock::in_the_way(bucket, clock, run).await {
-        Ok(found) => found.map(|(key, contention)| contention.warning(&key)),
-        Err(error) => Some(text::display(&format!("the stack may be locked, because Ebb could not read its locks: {error}"))),
+        Ok(None) => None,
+        Ok(Some((key, contention))) => {
+            let of_other = (key.stack != run.stack).then(|| Locked { stack: text::brief(&key.stack, 255), teardown: None });
+            Some(LockWarning { text: contention.warning(run, &key), of_other })
+        }
+        Err(error) => {
+            let why = if error.kind == BucketErrorKind::Denied { LockError::Denied.to_string() } else { error.to_string() };
+            let text = text::display(&format!("the stack may be locked, because Ebb could not read its locks: {why}"));
+            Some(LockWarning { text, of_other: None })
+        }
     }
 }
 

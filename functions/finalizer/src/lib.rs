@@ -30,7 +30,7 @@ use ebb_store::history::delete_old;
 pub use finish::finish_dry_run;
 pub use finish::{finish, finish_planned, mark_removed};
 #[doc(hidden)]
-pub use forecast::lock_warning;
+pub use forecast::{LockWarning, lock_warning};
 use serde_json::Value;
 use verdict::ReportedError;
 

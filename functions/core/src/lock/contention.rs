@@ -45,9 +45,10 @@ impl Contention {
 
     /// The warning of a dry run that has found the lock of `key`.
     #[doc(hidden)]
-    pub fn warning(&self, key: &StackKey) -> String {
+    pub fn warning(&self, run: &Run, key: &StackKey) -> String {
         match &self.info {
-            Some(info) => info.warning_of_holder(),
+            Some(info) if key.stack == run.stack => info.warning_of_holder(),
+            Some(info) => format!("{}. It is the lock of {}", info.warning_of_holder(), text::brief(&key.stack, 255)),
             None => {
                 format!("{LOCKED} {}, which is no lock of cdkd or Ebb. Read it, and remove it", text::brief(&key.lock(), 300))
             }

@@ -97,9 +97,12 @@ async fn with_lock_warning(mut refusal: CheckAnswer, run: &Run, deps: &Deps) -> 
         && let Ok(bucket) = deps.services.accounts.bucket(run).await
         && let Some(warning) = ebb_finalizer::lock_warning(&*bucket, &*deps.services.clock, run).await
     {
-        output["warnings"] = json!([warning]);
+        if let Some(locked) = warning.of_other {
+            output["locked"] = json!(locked);
+        }
+        output["warnings"] = json!([warning.text]);
         output["kindsOfWarnings"] = json!([WarningKind::Locked]);
-        output["warningKinds"] = json!(WarningKinds::from([(WarningKind::Locked, warning)]));
+        output["warningKinds"] = json!(WarningKinds::from([(WarningKind::Locked, warning.text)]));
     }
     refusal
 }

@@ -23,10 +23,21 @@ fn lock_until(expires_at: u64) -> String {
         .to_string()
 }
 
-async fn warning(fixture: &Fixture) -> Option<String> {
+async fn dry_run(fixture: &Fixture) -> RunOutput {
     let answer = Segment::of(fixture, run("Shop", REGION, json!({"dryRun": true}))).plan_after_checks().await;
-    let mut output: RunOutput = serde_json::from_value(answer.output.unwrap()).unwrap();
-    output.warning_kinds.remove(&WarningKind::Locked)
+    serde_json::from_value(answer.output.unwrap()).unwrap()
+}
+
+async fn warning(fixture: &Fixture) -> Option<String> {
+    dry_run(fixture).await.warning_kinds.remove(&WarningKind::Locked)
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_dry_run_says_which_nested_stack_to_unlock() {
+    let fixture = shop();
+    fixture.put(NESTED, &lock_until(T + 60_000));
+    assert_eq!(dry_run(&fixture).await.locked.unwrap().stack, "Shop~Data");
+    assert!(warning(&fixture).await.unwrap().ends_with("the lock of Shop~Data"));
 }
 
 #[tokio::test(start_paused = true)]
@@ -53,7 +64,11 @@ async fn an_expired_lock_counts_only_while_its_holder_works() {
 
 #[tokio::test(start_paused = true)]
 async fn a_lock_that_cannot_be_read_counts() {
-    let fixture = shop();
-    fixture.fail(format!("GET {ROOT}"), 99, BucketErrorKind::Unavailable);
-    assert!(warning(&fixture).await.unwrap().contains("could not read its locks"));
+    for (kind, words) in
+        [(BucketErrorKind::Unavailable, "could not read its locks"), (BucketErrorKind::Denied, "grant s3:GetObject")]
+    {
+        let fixture = shop();
+        fixture.fail(format!("GET {ROOT}"), 99, kind);
+        assert!(warning(&fixture).await.unwrap().contains(words));
+    }
 }

@@ -55,14 +55,16 @@ pub(super) fn refusal(stack: &str, plan: &Plan, locked: &[&str]) -> Option<Ended
     if result_of(&plan.ended).is_gone() {
         return None;
     }
-    let RunOutput { result, region, account, mut warning_kinds, plan: summary, .. } = plan.ended.read();
+    let RunOutput { result, region, account, mut warning_kinds, plan: summary, locked: of_nested, .. } = plan.ended.read();
     if ![RunResult::DryRun, RunResult::ActiveImports].contains(&result) {
         return Some(plan.ended.clone());
     }
     let is_listed = summary.is_some_and(|summary| summary.resources <= plan.resources.len());
     let may_have_store = !is_listed || plan.resources.iter().any(|resource| is_store(&resource.resource_type));
     let (holder, why) = match warning_kinds.remove(&WarningKind::Locked) {
-        Some(warning) => (stack, format!("the wait has run out, and {warning}")),
+        Some(warning) => {
+            (of_nested.as_ref().map_or(stack, |lock| lock.stack.as_str()), format!("the wait has run out, and {warning}"))
+        }
         None if may_have_store => {
             (other, format!("{other} is still locked, and its deployment may need a key or data of this stack"))
         }
