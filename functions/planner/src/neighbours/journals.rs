@@ -11,7 +11,7 @@ use ebb_core::base::text;
 use ebb_core::cdkd::state::Journal;
 use ebb_core::record::Exports;
 use ebb_core::stays::neighbours::{Claims, Need, Seen, Verdict};
-use ebb_core::{BucketErrorKind, Layout, Object, Result, RunError, RunResult, StackKey, StateDoc, StateSummary};
+use ebb_core::{BucketErrorKind, Layout, Object, Result, RunError, RunResult, StackKey, StateDoc, StateSummary, root_of};
 use ebb_store::state_file::of_journal;
 use ebb_store::{at_once, try_at_once};
 
@@ -57,8 +57,11 @@ impl Neighbourhood<'_> {
     }
 
     async fn see_journal(self, claims: &Claims, stored: &StoredJournal<'_>) -> Result<Option<Seen>> {
-        let journal = Journal::parse(&stored.object.body).filter(Journal::names_resources);
+        let journal = Journal::parse(&stored.object.body);
         let Some((key, journal)) = of_journal::stack_at(stored.path).zip(journal) else { return Ok(None) };
+        if !journal.names_resources() && (!journal.has_finished_creates() || self.is_listed_by_root(&key).await?) {
+            return Ok(None);
+        }
         let state = self.state_beside(&key, &journal).await?;
         let overlap = claims.overlap_of_journal(&journal, state.as_ref(), &key.region);
         if overlap.needs.is_empty() && overlap.filled.is_empty() {
@@ -80,6 +83,26 @@ impl Neighbourhood<'_> {
             region: Some(key.region),
             ..Seen::default()
         }))
+    }
+
+    /// The teardown of the outermost stack lists what a nested one had finished, and marks what that needs. The journal outlasts
+    /// it and no run could delete it, so it must not count from then on.
+    async fn is_listed_by_root(self, key: &StackKey) -> Result<bool> {
+        let root = key.sibling(root_of(&key.stack));
+        if root == *key {
+            return Ok(false);
+        }
+        if root == self.run.key() && self.run.options.only_leftovers.is_none() {
+            return Ok(true);
+        }
+        for path in [root.state(), root.rollback_journal()] {
+            match self.bucket.get(&path).await.map_err(RunError::from) {
+                Ok(None) => {}
+                Err(passing) if passing.run_result == RunResult::Error => return Err(passing),
+                Ok(Some(_)) | Err(_) => return Ok(false),
+            }
+        }
+        Ok(true)
     }
 
     /// A state that Ebb cannot read gets its own answer, and counts as empty here.

@@ -196,6 +196,19 @@ async fn a_table_that_a_failed_deployment_had_finished_protects_its_key() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn what_a_nested_stack_had_finished_counts_only_while_its_outermost_stack_exists() {
+    for has_root in [true, false] {
+        let fixture = fixture();
+        deploy(&fixture, "Keys", json!({"Key": key(KEY)}));
+        if has_root {
+            deploy(&fixture, "First", json!({}));
+        }
+        fail_after_creating(&fixture, "First~Data", TABLE, "orders", encrypted(KEY));
+        assert_eq!(deleted(&tear_down(&fixture, run_of("Keys"), &[]).await).is_empty(), has_root);
+    }
+}
+
+#[tokio::test(start_paused = true)]
 async fn the_journal_of_the_stack_itself_retains_no_key() {
     let fixture = fixture();
     deploy(&fixture, "Shop", json!({"Key": key(KEY)}));

@@ -112,10 +112,15 @@ impl Journal {
         finished.filter(|row| !recorded.iter().any(|other| other.is_same_resource(row))).collect()
     }
 
-    /// Whether a failed deployment has made a resource or still may, also if a newer cdkd has recorded that.
+    #[doc(hidden)]
+    pub fn has_finished_creates(&self) -> bool {
+        !self.finished().is_empty()
+    }
+
+    /// Whether a failed create has made a resource or still may, also if a newer cdkd has recorded that.
     #[doc(hidden)]
     pub fn names_resources(&self) -> bool {
-        !self.creates().is_empty() || !self.finished().is_empty()
+        !self.creates().is_empty()
     }
 
     /// The state of a stack that has only this journal: no resources, and the time of its last failed deployment. `None` if the
