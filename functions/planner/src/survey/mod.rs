@@ -155,7 +155,7 @@ async fn tree_without(at: Neighbourhood<'_>, guardrails: &Guardrails, region_giv
     let spared = Box::pin(left_on_purpose(at, &root)).await;
     let mut files = BTreeMap::from([(run.stack.clone(), root)]);
     let broken = nested(at, &mut files, &mut journals).await;
-    if may_be_second && files.values().any(|file| is_deployed_after(file, run.expected_last_modified)) {
+    if may_be_second && is_deployed_since_plan(at, &files).await? {
         run.refuse_fresh(last_modified)?;
     }
     // A protected stack says so first: the advice for any other problem could lead a person to delete it.
@@ -227,9 +227,20 @@ async fn tree_without(at: Neighbourhood<'_>, guardrails: &Guardrails, region_giv
 }
 
 /// A trimmed state remembers its deployment, and every write of cdkd removes that.
-fn is_deployed_after(file: &StateFile, expected: Option<ebb_core::Millis>) -> bool {
-    let remembered = file.before_teardown.as_ref().map(|deployment| deployment.at);
-    remembered.or(file.doc.last_modified()) > expected
+async fn is_deployed_since_plan(at: Neighbourhood<'_>, files: &BTreeMap<String, StateFile>) -> Result<bool> {
+    let mut newest = None;
+    for file in files.values() {
+        let remembered = file.before_teardown.as_ref().map(|deployment| deployment.at);
+        newest = newest.max(remembered.or(file.doc.last_modified()));
+    }
+    if newest <= at.run.expected_last_modified {
+        return Ok(false);
+    }
+    // That time is the outermost state's. After a cancelled deployment a nested state is newer, which only the plan has noted.
+    let Some(id) = &at.run.plan else { return Ok(true) };
+    let object = at.bucket.get(&at.run.key().run_record(id)).await?;
+    let plan = object.and_then(|object| ebb_core::RunRecord::parse(&object.body).ok());
+    Ok(newest > plan.and_then(|plan| plan.deployment).map(|deployment| deployment.at))
 }
 
 /// The `refusal` advises the teardown of the parent. That deletes a nested stack only if the parent still lists it.

@@ -577,6 +577,27 @@ async fn the_second_teardown_of_a_member_accepts_only_the_deployment_of_its_plan
 }
 
 #[tokio::test(start_paused = true)]
+async fn the_second_teardown_of_a_member_accepts_a_nested_state_that_was_newer_at_its_plan() {
+    for (trimmed_from, is_accepted) in [(OLD + 1, true), (OLD + 2, false)] {
+        let child = with(naming("Child", "x"), "lastModified", (OLD + 1).into());
+        let fixture = bucket(&[], &[("A", parent("Delete")), ("A~Child", child)]);
+        let plan = run("A", "us-east-1", json!({"dryRun": true}));
+        Segment::of(&fixture, plan.clone()).plan_after_checks().await;
+
+        let metadata = Deployment { at: trimmed_from, ..Deployment::default() }.metadata();
+        let root = Put { metadata, ..Put::json(with(parent("Delete"), "lastModified", T.into()).to_string()) };
+        fixture.bucket.put(&key("A"), root, When::Always).await.unwrap();
+        let mut run = run("A", "us-east-1", json!({}));
+        run.goes_with = vec!["B".into()];
+        run.expected_last_modified = Some(OLD);
+        run.plan = Some(plan.run_id);
+        let survey =
+            crate::survey::tree(fixture.deps.neighbourhood(&*fixture.bucket, &run), &fixture.deps.guardrails, true).await;
+        assert_eq!(survey.is_ok(), is_accepted, "{trimmed_from}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
 async fn no_run_counts_on_a_nested_stack_that_outlasts_its_parent() {
     for (case, ping, child, is_counted_on) in [
         ("deleted", parent("Delete"), parent("Delete"), true),
