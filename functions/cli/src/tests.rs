@@ -161,7 +161,19 @@ async fn a_sweep_gives_its_reasons_with_short_names_and_its_json_with_ids() {
     let screen = Screen::record(200, |screen| {
         sweep::show::end(SweepEnd { ended: ended.clone(), output: ended.read(), plans: Vec::new() }, &request, &global(), screen);
     });
-    assert!(screen.contains("uses Jobs in"), "{screen}");
+    assert!(screen.contains("uses Jobs in Task, and"), "{screen}");
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_resource_of_another_stack_has_its_short_name_too() {
+    let team = Team::deployed(Paths::Missing);
+    let mut asked = dry_run(&request(PREVIEW[2]));
+    asked["retainResources"] = json!(["Jobs", "Orders", "Session", "TableName", "Uploads"]);
+    asked["goesWith"] = json!([PREVIEW[0]]);
+    let ended = Ended { json: team.run(asked.clone()).await };
+    let plan = show::stack_plan(&Plan { ended, resources: Vec::new(), effects: Vec::new() }, &asked, &global()).unwrap();
+    let screen = Screen::record(200, |screen| plan::print_one(&plan, screen));
+    assert!(screen.contains("Task of Preview-1-Api"), "{screen}");
 }
 
 async fn at_night(paths: Paths) -> Screens {

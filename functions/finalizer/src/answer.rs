@@ -42,7 +42,9 @@ fn short_names(record: &RunRecord) -> ShortNames {
         construct_path: row.construct_path.as_deref(),
         name_in_aws: is_leftover(id).then_some(row.physical_id.as_str()),
     });
-    ShortNames::among(&record.run.stack, all)
+    let mut names = ShortNames::among(&record.run.stack, all);
+    names.include(&record.traces.names_of_others);
+    names
 }
 
 /// The output before its lists are cut. The report shows the same one, with warnings of up to `longest_warning` bytes.

@@ -156,7 +156,7 @@ fn about(left: &LeftStack, places: Places) -> Problem {
         name: left.stack.stack.clone(),
         place: place_of(&left.stack, places),
         owner: left.owner.clone(),
-        details: vec![said(left.message.as_deref().unwrap_or(&left.code))],
+        details: vec![left.short_names.in_text(&left.stack.stack, &said(left.message.as_deref().unwrap_or(&left.code)))],
         ..Problem::default()
     }
 }

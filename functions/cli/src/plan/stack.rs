@@ -74,7 +74,9 @@ impl StackPlan {
     pub(crate) fn with_record(mut self, resources: &[ResourceProgress], effects: &[EffectGroup]) -> StackPlan {
         if !resources.is_empty() {
             self.resources = resources.to_vec();
-            self.names = short_names(&self.stack, resources);
+            // The output has only some names of this stack, but also those of other stacks' resources.
+            self.names.retain(|id, _| !resources.iter().any(|one| label::logical_id(&self.stack, &one.id) == id));
+            self.names.include(&short_names(&self.stack, resources));
         }
         if !effects.is_empty() {
             self.effects = effects.to_vec();

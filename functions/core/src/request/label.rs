@@ -197,6 +197,21 @@ impl ShortNames {
         Self(names)
     }
 
+    /// Takes the logical ID and the name of each.
+    pub fn retain(&mut self, is_kept: impl Fn(&str, &str) -> bool) {
+        self.0.retain(|id, name| is_kept(id, name));
+    }
+
+    /// Adds the names of another stack's resources. An ID that has two names is shown as it is.
+    pub fn include(&mut self, others: &ShortNames) {
+        for (id, name) in &others.0 {
+            let known = self.0.entry(id.clone()).or_insert_with(|| name.clone());
+            if known != name {
+                known.clone_from(id);
+            }
+        }
+    }
+
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }

@@ -85,7 +85,7 @@ pub struct RunOutput {
     /// For a dry run with `goesWith`: those of these stacks, as `region/Stack`, that record a resource of the stack, too, or
     /// deploy into a folder that it would empty. Every installation that knows `afterPlans` has this list, even if it is empty.
     pub shares_with: Option<Vec<String>>,
-    /// What people read in place of the logical IDs in this output. A request takes these names, too.
+    /// What people read in place of the logical IDs in this output. A request takes those of its own stack, too.
     #[serde(default, skip_serializing_if = "ShortNames::is_empty")]
     pub short_names: ShortNames,
     /// What the teardown has left in AWS.

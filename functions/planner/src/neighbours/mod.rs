@@ -15,6 +15,7 @@ use ebb_core::cdkd::state::Import;
 use ebb_core::lock::Reading;
 use ebb_core::record::Exports;
 use ebb_core::record::leftovers::NamedLogs;
+use ebb_core::request::label::ShortNames;
 use ebb_core::stays::marks::keep_for_holders;
 use ebb_core::stays::neighbours::importers::{imports_in_text, imports_of_unparsed, not_known};
 use ebb_core::stays::neighbours::{self, Claims, DataKeys, How, NeighbourData, Overlap, Seen, Use, Verdict, shown_prefix};
@@ -41,6 +42,7 @@ pub(crate) type Inside = BTreeMap<String, StateDoc>;
 pub(crate) struct NeighbourFindings {
     pub(crate) verdict: Verdict,
     pub(crate) log_groups: NamedLogs,
+    names_of_others: ShortNames,
     /// Empty in a dry run.
     pub(crate) data_keys: DataKeys,
 }
@@ -71,6 +73,7 @@ impl NeighbourFindings {
         for warning in &self.verdict.warnings {
             record.warn(WarningKind::OtherStack, warning);
         }
+        record.traces.names_of_others.include(&self.names_of_others);
         if record.run.options.only_leftovers.is_some() {
             return plan::keep_leftovers(record, &self.verdict);
         }
@@ -145,11 +148,12 @@ impl Neighbourhood<'_> {
             }
         };
         verdict.warnings.extend(warnings);
+        let names_of_others = neighbours::names_of_others(nodes, &seen);
         let mut data_keys = DataKeys::default();
         for neighbour in seen {
             data_keys.add(nodes, neighbour.data);
         }
-        Ok(NeighbourFindings { verdict, log_groups, data_keys })
+        Ok(NeighbourFindings { verdict, log_groups, names_of_others, data_keys })
     }
 
     /// Only a run that may write marks needs it.

@@ -136,9 +136,11 @@ pub(super) async fn examine(
             trees.push(tree);
         }
     }
-    // What is left are the stacks that were not chosen.
+    // What is left are the stacks that were not chosen. A stack in another region can have the same name, and other resources.
     for ((stack, _), inside) in insides.into_iter().filter(|(_, inside)| !inside.short_names.is_empty()) {
-        selection.short_names.insert(stack, inside.short_names);
+        if selection.excluded.iter().filter(|one| one.stack == stack).count() == 1 {
+            selection.short_names.insert(stack, inside.short_names);
+        }
     }
     Problems { sweep, prefix: &location.prefix, bucket, deps }.drop_held(&mut selection.excluded, &trees).await;
     Ok(Examined { selection, leftovers: BTreeMap::new() })

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_core::request::label::{Named, ShortNames};
-use ebb_core::stays::neighbours::{Tie, fillers, sharers};
+use ebb_core::stays::neighbours::{Seen, Tie, fillers, names_of_others, sharers};
 use ebb_core::stays::rule::graph_with_handler_needs;
 use ebb_core::sweep::select::Forecast;
 use ebb_core::sweep::waiting::{Claim, Prospect, is_picked_in_time};
@@ -103,7 +103,7 @@ impl Candidates<'_> {
         let inside = Inside {
             lost_data,
             losses: if names_all { losses(&run.stack, &survey.graph, &effects) } else { Vec::new() },
-            short_names: names_in(&ties, &run, &survey.graph),
+            short_names: names_in(&ties, &run, &survey.graph, &seen),
             sharers,
             fillers: fillers(&run, &seen),
             strays: survey.remains.stray_stacks.iter().cloned().collect(),
@@ -171,11 +171,13 @@ pub(super) async fn all_states(bucket: &dyn Bucket, key: &StackKey, is_reported:
     retry_transient(&*deps.services.clock, read).await
 }
 
-fn names_in(ties: &[Tie], run: &Run, graph: &Graph) -> ShortNames {
+fn names_in(ties: &[Tie], run: &Run, graph: &Graph, seen: &[Seen]) -> ShortNames {
     if ties.is_empty() {
         return ShortNames::default();
     }
     let words: Vec<&str> = ties.iter().map(|tie| tie.words.as_str()).collect();
     let all = graph.nodes().iter().map(|node| Named::new(&node.id, node.row.construct_path.as_deref()));
-    ShortNames::among(&run.stack, all).for_output(&words.join(" "))
+    let mut names = ShortNames::among(&run.stack, all);
+    names.include(&names_of_others(graph.nodes(), seen));
+    names.for_output(&words.join(" "))
 }

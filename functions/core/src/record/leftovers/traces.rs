@@ -15,6 +15,7 @@ use crate::cdkd::state::events::Dropped;
 use crate::graph::final_snapshot;
 use crate::record::key_use::KeyUse;
 use crate::record::mark::OtherCopies;
+use crate::request::label::ShortNames;
 use crate::{Arn, Code, Node, ResourceRecord, Row, RunRecord, StateDoc, Status, is_custom_resource, is_masked};
 
 #[serde_with::apply(_ => #[serde(skip_serializing_if = "is_default")])]
@@ -58,6 +59,9 @@ pub struct Traces {
     pub saved_rows: BTreeMap<String, bool>,
     /// The keys of the marks that say which resources of other stacks each resource needs.
     pub marks: BTreeMap<String, BTreeSet<String>>,
+    /// For the resources of other stacks that reasons and warnings name.
+    #[doc(hidden)]
+    pub names_of_others: ShortNames,
     /// The resources that had a mark when the run began.
     pub marked: BTreeSet<String>,
     /// Only in a record of an earlier release: the groups that `deleteLogs` spares, each with its writer. Now `log_groups` has them.

@@ -12,6 +12,7 @@ use crate::cdkd::bucket_folder::Folder;
 use crate::cdkd::identity::{Hash, Identity, emptied_bucket, identities};
 use crate::cdkd::state::Journal;
 use crate::record::Exports;
+use crate::request::label::{Named, ShortNames};
 use crate::stays::neighbours::read::Read;
 use crate::{Node, Row, StateDoc, StateSummary};
 
@@ -45,6 +46,25 @@ pub struct Overlap {
     /// The resources of the stack whose deletes would remove files that the neighbour has deployed, each with its logical id.
     #[doc(hidden)]
     pub filled: BTreeMap<String, String>,
+    /// For the neighbour's logical ids above.
+    #[doc(hidden)]
+    pub short_names: ShortNames,
+}
+
+impl Overlap {
+    fn with_names_in(mut self, neighbour: &StateDoc) -> Overlap {
+        let users = self.needs.values().map(|found| &found.by);
+        let ids: BTreeSet<&str> = users.chain(self.shared.values()).chain(self.filled.values()).map(String::as_str).collect();
+        if !ids.is_empty() {
+            let stack = neighbour.stack_name().unwrap_or_default();
+            let rows: Vec<Row> = neighbour.rows().collect();
+            let mut names =
+                ShortNames::among(&stack, rows.iter().map(|row| Named::new(&row.logical_id, row.construct_path.as_deref())));
+            names.retain(|id, _| ids.contains(id));
+            self.short_names = names;
+        }
+        self
+    }
 }
 
 impl Claims {
@@ -111,7 +131,8 @@ impl Claims {
         let orphans = [neighbour.orphan_rows(), neighbour.recorded_orphans()].concat();
         let orphans = orphans.iter().flat_map(|row| identities(row, region)).filter_map(|identity| self.resources.get(&identity));
         let orphans = orphans.flatten().cloned().collect();
-        Overlap { reads_outputs, orphans, filled, ..self.with_exports(shared, self.needable.used_by(neighbour, region)) }
+        let overlap = self.with_exports(shared, self.needable.used_by(neighbour, region));
+        Overlap { reads_outputs, orphans, filled, ..overlap }.with_names_in(neighbour)
     }
 
     /// Compares what only a rollback journal records. It shares nothing: a journal is no proof that a resource is still its own, so

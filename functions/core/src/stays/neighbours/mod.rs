@@ -35,4 +35,6 @@ pub use ties::{Tie, TieKind, ties};
 pub use ties::{fillers, sharers};
 #[doc(hidden)]
 pub use users::Users;
+#[doc(hidden)]
+pub use verdict::names_of_others;
 pub use verdict::{Need, Neighbour, Seen, Verdict, judge, shown_prefix};

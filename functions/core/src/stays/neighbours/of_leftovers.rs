@@ -5,6 +5,8 @@ use super::verdict::Judge;
 use super::{How, Need, Neighbour, Seen, Verdict};
 use crate::base::text;
 use crate::record::Exports;
+use crate::request::label::without_digits;
+use crate::request::short_id;
 use crate::stays::rule::between::Consequence;
 use crate::{Node, Run};
 
@@ -47,8 +49,10 @@ pub fn judge_leftovers(run: &Run, nodes: &[Node], seen: &[Seen]) -> Verdict {
             verdict.needed.entry(found.id.to_owned()).or_insert(Need::Retain(why));
         }
     }
-    let only_named = answers.iter().filter(|found| !verdict.needed.contains_key(found.id)).take(NAMED).map(|found| {
-        let (by, id) = (judge.row_of(found.other, &found.found.by), text::display(found.id));
+    let is_retained = |id: &str| [id, without_digits(id)].iter().any(|id| run.retains(&run.stack, short_id(&run.stack, id)));
+    let going = answers.iter().filter(|found| !verdict.needed.contains_key(found.id) && !is_retained(found.id));
+    let only_named = going.take(NAMED).map(|found| {
+        let (by, id) = (judge.row_of(found.other, &found.found.by), text::display(without_digits(found.id)));
         format!("{by} watches {id}, or has access to it. That does not stop its delete: to retain it, name it in retainResources")
     });
     verdict.warnings = only_named.collect();

@@ -34,27 +34,24 @@ pub(super) fn refuse_consumers(judge: &Judge<'_>, answers: &[JudgedUse<'_>]) -> 
             format!("{} uses {}{by}", name(), text::display(what))
         };
         let mut by_name = 0;
-        if !own.is_empty() {
-            // These would still refuse the stack after a deployment without the import.
-            for found in answers.iter().filter(|found| std::ptr::eq(found.other, other) && found.answer == Consequence::Refuse) {
-                let named_in = found.found.word.as_ref().map(|word| text::display(&word.key));
-                used_by.used.push(Used { named_in, ..use_of(judge, other, short_id(&judge.run.stack, found.id)) });
+        // An import alone refuses the stack. People still read the other uses, which a deployment without the import leaves.
+        let imports = !own.is_empty();
+        let is_refused = |found: &&JudgedUse<'_>| matches!(found.answer, Consequence::Refuse | Consequence::RefuseExported);
+        for found in answers.iter().filter(|found| std::ptr::eq(found.other, other)).filter(is_refused) {
+            let named_in = found.found.word.as_ref().map(|word| text::display(&word.key));
+            used_by.used.push(Used { named_in, ..use_of(judge, other, short_id(&judge.run.stack, found.id)) });
+            if imports {
+                continue;
             }
-        } else {
-            let is_refused = |found: &&JudgedUse<'_>| matches!(found.answer, Consequence::Refuse | Consequence::RefuseExported);
-            for found in answers.iter().filter(|found| std::ptr::eq(found.other, other)).filter(is_refused) {
-                let word = found
-                    .found
-                    .word
-                    .as_ref()
-                    .map(|Word { name, key }| format!(" (by the name {} in {})", text::display(name), text::display(key)));
-                by_name += usize::from(word.is_some());
-                own.push(used(short_id(&judge.run.stack, found.id), &found.found.by) + &word.unwrap_or_default());
-                let named_in = found.found.word.as_ref().map(|word| text::display(&word.key));
-                used_by.used.push(Used { named_in, ..use_of(judge, other, short_id(&judge.run.stack, found.id)) });
-                needed.insert(found.id);
-                unexported.extend((found.answer == Consequence::Refuse).then_some(found.id));
-            }
+            let word = found
+                .found
+                .word
+                .as_ref()
+                .map(|Word { name, key }| format!(" (by the name {} in {})", text::display(name), text::display(key)));
+            by_name += usize::from(word.is_some());
+            own.push(used(short_id(&judge.run.stack, found.id), &found.found.by) + &word.unwrap_or_default());
+            needed.insert(found.id);
+            unexported.extend((found.answer == Consequence::Refuse).then_some(found.id));
         }
         // A caller may have found the use of an export by itself.
         let unexplained = other.overlap.used.as_ref().filter(|_| own.is_empty() && judge.relation(other) == Relation::None);

@@ -11,6 +11,7 @@ use crate::base::refusal::User;
 use crate::base::text;
 use crate::cdkd::state::{Import, producer, tree};
 use crate::record::Exports;
+use crate::request::label::{self, ShortNames};
 use crate::stays::rule::Links;
 use crate::stays::rule::between::{Consequence, NamedResource, Other, Relation, answer};
 use crate::{Node, Refusal, Result, Run, root_of};
@@ -106,6 +107,20 @@ pub fn judge(run: &Run, nodes: &[Node], exports: &Exports, seen: &[Seen]) -> Res
         verdict.warnings.push(format!("other stacks name {} more resources that this teardown deletes", warned.len() - NAMED));
     }
     Ok(verdict)
+}
+
+/// The short names of the neighbours' resources that a reason or a warning can name. An ID that one of the `nodes` has, too, means
+/// that one.
+pub fn names_of_others(nodes: &[Node], seen: &[Seen]) -> ShortNames {
+    let mut names = ShortNames::default();
+    for other in seen {
+        names.include(&other.overlap.short_names);
+    }
+    if !names.is_empty() {
+        let own: BTreeSet<&str> = nodes.iter().map(|node| label::without_digits(&node.row.logical_id)).collect();
+        names.retain(|id, name| id != name && !own.contains(id));
+    }
+    names
 }
 
 /// What the table says about one resource that one neighbour names.

@@ -19,6 +19,7 @@ use serde_json::Value;
 use super::Place;
 use crate::base::json::{is_default, or_default};
 use crate::record::Counts;
+use crate::request::label::ShortNames;
 use crate::sweep::select::Excluded;
 use crate::sweep::summary::StackReport;
 use crate::teardown::output::LeftResource;
@@ -180,6 +181,10 @@ pub struct LeftStack {
     /// The result of its teardown, why it has none, or its problem.
     pub code: String,
     pub message: Option<String>,
+    /// For the logical IDs in the message.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "ShortNames::is_empty")]
+    pub short_names: ShortNames,
     /// Its teardown.
     pub run_id: Option<String>,
     pub attention: Attention,

@@ -161,7 +161,18 @@ impl HistoryRun {
                 prefix: Some(location.prefix.clone()),
                 target: location.target.clone(),
             });
-            LeftStack { stack, owner: None, code, message: None, run_id: None, attention: Attention::Open, place, entry: None }
+            let short_names = output.short_names.get(&stack.stack).cloned().unwrap_or_default();
+            LeftStack {
+                stack,
+                owner: None,
+                code,
+                message: None,
+                short_names,
+                run_id: None,
+                attention: Attention::Open,
+                place,
+                entry: None,
+            }
         };
         let chosen = |stack: &StackReport| LeftStack {
             owner: stack.owner.clone(),
