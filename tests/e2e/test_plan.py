@@ -55,7 +55,7 @@ def test_the_terminal_shows_what_each_dangerous_flag_does(app, ebb):
     assert "Gallery/Photos" in section(shown.out, "Delete 4 resources")
     assert section(shown.out, "Lost for good") == (
         "Cache DynamoDB::Table, with its contents Ledger DynamoDB::Table, with its contents "
-        "Gallery/Photos S3::Bucket, which is emptied Token SecretsManager::Secret")
+        "Gallery/Photos S3::Bucket, with its objects Token SecretsManager::Secret")
     assert section(shown.out, "The protection of these is switched off") == "Ledger DynamoDB::Table"
     assert section(shown.out, "Stays in AWS") == (
         "Archive DynamoDB::Table Retained by its DeletionPolicy; --delete-retained with --delete-data would delete it.")

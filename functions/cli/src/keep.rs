@@ -85,7 +85,9 @@ impl NamedStacks {
         let all: Vec<String> = errors.iter().map(|error| error.message.clone()).collect();
         let lead = if self.stacks.len() > 1 { "nothing was changed: " } else { "" };
         let others: Vec<&str> = found.iter().map(|one| one.stack.as_str()).collect();
-        let fix = if others.is_empty() { String::new() } else { format!(". To continue, name only {}", others.join(" ")) };
+        let may_be_gone = !others.is_empty() && errors.iter().all(|error| error.result == ebb_core::RunResult::StackNotFound);
+        let fix =
+            if may_be_gone { format!(". If that is no misspelling, name only {}", others.join(" ")) } else { String::new() };
         Err(Error::of(first.result, format!("{lead}{}{fix}", all.join("; "))))
     }
 

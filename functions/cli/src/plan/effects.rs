@@ -189,7 +189,7 @@ impl Effect<'_> {
         } else {
             cells.push(self.plan.names.of(stack, &affected.id));
             if !what.is_empty() {
-                what += in_short(self.group.kind);
+                what += in_short(self.group.kind, &what);
             }
         }
         let name_in_aws = affected.name.as_deref().filter(|name| !name.is_empty());
@@ -209,11 +209,11 @@ impl Effect<'_> {
 }
 
 /// What follows the type, under a heading that several kinds share.
-fn in_short(kind: EffectKind) -> &'static str {
+fn in_short(kind: EffectKind, short_type: &str) -> &'static str {
     match kind {
-        EffectKind::DataLost => ", with its contents",
-        // It need not be deleted itself: a deployment empties a folder of another stack.
-        EffectKind::Emptied => ", which is emptied",
+        EffectKind::Emptied if short_type == "Custom::CDKBucketDeployment" => ", with every file in its folder",
+        EffectKind::Emptied if short_type == "S3::Bucket" => ", with its objects",
+        EffectKind::DataLost | EffectKind::Emptied => ", with its contents",
         EffectKind::MayBeEmptied => ", if a custom resource empties it",
         EffectKind::BlockerDataLost => ", with the data of what blocks it",
         EffectKind::Orphan => ", of an earlier deployment",

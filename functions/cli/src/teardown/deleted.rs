@@ -72,7 +72,7 @@ pub(crate) fn print_what_stays(all: &[Deleted], named: usize, global: &Global, s
     }
     let names: Vec<&str> = leaving.iter().map(|one| one.view.name.as_str()).collect();
     let command = first.ebb.about(["leftovers".to_owned(), pattern(&names)], &first.request);
-    print_tally(&tally, all.len() == named, screen);
+    print_tally(&tally, all.len() == named || super::is_of_leftovers(&first.request), screen);
     // From another account, there is no list of leftovers.
     if global.app_account.is_none() {
         screen.line(format!("  {}", screen.paint(Tone::Strong, command)));

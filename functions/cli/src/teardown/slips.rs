@@ -28,7 +28,7 @@ impl Steps<'_> {
             if ended.is(RunResult::InvalidRequest) {
                 let (stack, why) = (stack_of(request), advice::with_flags(&ended.read::<RunOutput>().message));
                 return Err(Error::invalid(format!(
-                    "nothing was changed: flags apply to every stack, so tear {stack} down with a command of its own: {why}"
+                    "nothing was changed: flags apply to every stack, so give the stack that needs them a command of its own. For {stack}: {why}"
                 )));
             }
         }

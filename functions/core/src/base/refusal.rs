@@ -42,7 +42,7 @@ refusals! {
     /// The parameter `AllowedTargetRoles` does not match the request's role.
     AllowedTargetRoles => "check the role's ARN, or let Ebb's administrator add it to the parameter AllowedTargetRoles",
     /// Several resources have a name that `retainResources` or `confirmResources` contains.
-    AmbiguousName => "replace the name by one or more of the IDs in the message, then start again",
+    AmbiguousName => "remove the name, or replace it by the IDs that you mean, then start again",
     /// The teardown would delete more than the dry run in its field `plan` shows.
     BeyondPlan => "make a new dry run with the same options and read it, then start again with its plan.id",
     /// The request sets an option that the parameter `DenyOptions` forbids.

@@ -210,6 +210,19 @@ impl Several<'_> {
     /// Shows a plan with which a cycle cannot be deleted, and returns the end of its stack.
     pub(super) fn not_clean(&self, n: usize, plan: Plan) -> Ended {
         show::plan(&plan, self.stacks[n].request, self.steps.global, self.steps.screen);
-        if plan.ended.is(RunResult::DryRun) { self.not_started(n, RunResult::Refused, NOT_CLEAN) } else { plan.ended }
+        if !plan.ended.is(RunResult::DryRun) {
+            return plan.ended;
+        }
+        let mut ended = self.not_started(n, RunResult::Refused, NOT_CLEAN);
+        // The plan's own commands are for this stack alone, and would be refused.
+        let inputs = plan.ended.read::<RunOutput>().next_inputs;
+        let mut options = vec!["deleteData", "removeProtection"];
+        options.retain(|option| self.stacks[n].request[option] != true && inputs.iter().any(|next| next.input[option] == true));
+        if !options.is_empty() {
+            let flags = options.join(" and ");
+            ended.json["nextStep"] =
+                format!("remove the cause or set {flags}, and name all stacks of the cycle in one command again").into();
+        }
+        ended
     }
 }

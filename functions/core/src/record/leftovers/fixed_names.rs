@@ -43,11 +43,11 @@ pub fn name_warning(record: &RunRecord) -> Option<String> {
     let short = |id: &String| text::brief(id.split_once('/').map_or(id.as_str(), |(_, name)| name), 40);
     let names: Vec<String> = record.traces.fixed_names.iter().filter(is_left).map(short).collect();
     let mut left = record.traces.fixed_names.iter().filter(is_left).filter_map(|id| record.resources.get(id));
-    // No option deletes what `retainResources` has named.
-    let how = if left.any(|row| row.has_reason(Code::RetainedByRequest)) {
-        " by hand"
-    } else {
-        ", for example with `ebb leftovers delete`"
+    // Only a confirmation deletes what `retainResources` has named.
+    let how = match left.any(|row| row.has_reason(Code::RetainedByRequest)) {
+        true if record.run.may_offer("confirmResources") => ", for example with `ebb leftovers delete --confirm-resource`",
+        true => " by hand",
+        false => ", for example with `ebb leftovers delete`",
     };
     let fix = format!("Before you deploy again, delete them{how}, or import them with `cdkd import`");
     let why = "the next deployment of the stack will fail if it asks for the names that retained resources still have";

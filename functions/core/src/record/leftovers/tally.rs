@@ -71,12 +71,12 @@ impl Tally {
         tally
     }
 
-    /// What a run adds to its list or leaves in it, without what AWS deletes by itself and what someone has dismissed.
+    /// What a run adds to its list or leaves in it, without what AWS deletes by itself.
     pub fn left_by(record: &RunRecord) -> Tally {
         let listed = &record.traces.listed;
         let mut left = Update::of(record).left;
         for (id, entry) in &listed.entries {
-            if !(record.run.dry_run || entry.dismissed || record.is_leftover_gone(id) || listed.adopted.contains(id)) {
+            if !(record.run.dry_run || record.is_leftover_gone(id) || listed.adopted.contains(id)) {
                 left.push(entry.clone());
             }
         }

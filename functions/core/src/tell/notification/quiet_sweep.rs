@@ -8,7 +8,7 @@ use crate::base::page::{Tone, count};
 use crate::base::text;
 use crate::sweep::select::Excluded;
 use crate::sweep::summary::SweepOutput;
-use crate::tell::view::{Outcome, ResultView, said};
+use crate::tell::view::{Outcome, ResultView, said, without_kept};
 
 /// How many of the stacks that were not chosen are named.
 const MAX_NAMES: usize = 3;
@@ -28,18 +28,30 @@ pub(super) fn mail(what: &str, view: &ResultView, output: &SweepOutput) -> Mail 
         for entry in &group.entries {
             mail.line(filled("  ", &format!("{}{}", entry.stacks, entry.text)));
             for detail in &entry.details {
-                mail.line(filled("    ", detail));
+                mail.line(filled("    ", without_kept(detail)));
             }
         }
     }
     let spared = output.excluded.iter().filter(|one| one.is_notable() && !one.waits());
     not_chosen(&mut mail, "Not chosen, on purpose", spared);
-    not_chosen(&mut mail, "Staying with a stack that needs them", output.excluded.iter().filter(|one| one.waits()));
-    // A stack can wait for many nights, and its owner has to learn what for.
-    for one in output.excluded.iter().filter(|one| one.waits()).take(MAX_NAMES) {
+    waiting(&mut mail, output);
+    mail
+}
+
+/// A stack can wait for many nights, and its owner has to learn what for.
+fn waiting(mail: &mut Mail, output: &SweepOutput) {
+    let all: Vec<&Excluded> = output.excluded.iter().filter(|one| one.waits()).collect();
+    if all.is_empty() {
+        return;
+    }
+    mail.gap();
+    mail.line("Waiting for another stack".to_owned());
+    for one in all.iter().take(MAX_NAMES) {
         mail.line(filled("  ", &format!("{}: {}", one.stack, said(&one.reason))));
     }
-    mail
+    if all.len() > MAX_NAMES {
+        mail.line(format!("  and {} more", all.len() - MAX_NAMES));
+    }
 }
 
 /// `deleted 3 stacks, and 3 are kept`.

@@ -451,8 +451,8 @@ fn a_night_without_a_problem_has_a_short_mail_without_commands_or_notes() {
         "",
         "Stays on purpose",
         "  Preview-103-Web (checkout)",
-        "    Kept: Preview-103-Web is kept until Tue, 5 Jan 2027 at 03:42 UTC. root",
-        "    gave the reason: demo.",
+        "    Preview-103-Web is kept until Tue, 5 Jan 2027 at 03:42 UTC. root gave the",
+        "    reason: demo.",
         "    It needs Preview-103-Api and Preview-103-Data, which stay with it.",
     ];
     assert_eq!(sent.text.split_once("\n\nDashboard: ").unwrap().0, expected.join("\n"));

@@ -14,7 +14,7 @@ mod tests;
 pub use outcome::Outcome;
 pub use problems::{Entry, Length, Places, Problem, ProblemGroup, Way, group};
 pub use refusal::causes_above_commands;
-pub(crate) use repeats::without_title;
+pub(crate) use repeats::{without_kept, without_title};
 use serde::Serialize;
 pub use sweep::StackLine;
 pub use teardown::{causes, whole_causes, why_left};

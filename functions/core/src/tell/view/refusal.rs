@@ -106,7 +106,7 @@ fn rows(used_by: &UsedBy, stack: &str, output: &RunOutput) -> Vec<Entry> {
     let mut rows = Vec::new();
     for uses in used_by.used.chunk_by(|one, other| one.by == other.by) {
         let mut parts = Vec::new();
-        for (is_export, most) in [(true, MAX_EXPORTS), (false, MAX_RESOURCES)] {
+        for (is_export, most) in [(false, MAX_RESOURCES), (true, MAX_EXPORTS)] {
             let of_sort = uses.iter().filter(|used| used.is_export == is_export);
             let names: Vec<String> = of_sort.map(|used| name(used, stack, output)).collect();
             if !names.is_empty() {

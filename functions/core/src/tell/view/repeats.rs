@@ -52,3 +52,8 @@ pub(crate) fn without_title(view: &ResultView) -> String {
         None => view.message.clone(),
     }
 }
+
+/// `Web is kept until …` for `Kept: Web is kept until …`.
+pub(crate) fn without_kept(cause: &str) -> &str {
+    cause.strip_prefix("Kept: ").unwrap_or(cause)
+}

@@ -85,7 +85,7 @@ fn an_import_hides_no_other_use() {
     let export = |name: &str| json!({"by": "Api", "id": name, "isExport": true});
     let used = json!([export("A"), export("B"), {"by": "Api", "id": "Jobs"}]);
     let output = json!({"result": "ActiveImports", "usedBy": {"stacks": [{"stack": "Api"}], "used": used}});
-    assert_eq!(in_brief(output, &json!({"stack": "S"})).problems[0].entries[0].text, "the export A and 1 more, Jobs");
+    assert_eq!(in_brief(output, &json!({"stack": "S"})).problems[0].entries[0].text, "Jobs, the export A and 1 more");
 }
 
 #[test]
