@@ -13,8 +13,15 @@ COMPARED = re.compile(SENTENCE + r'\s*[=!]=\s*(?:"[^"]* [^"]*"|[\w:]+\.next_step
 WITHOUT_CAUSE = re.compile(r"RunResult::(?:Refused|LockHeld)\s*\.because\(")
 # AWS and serde have no other way to tell their causes.
 READS_OTHERS = ("providers/", "runtime/src/lambda.rs", "store/src/s3/errors.rs")
-# These only choose how a sentence is printed: with a capital letter and a full stop, with flags in place of JSON, or only once.
-ONLY_PRINTS = ("core/src/request/command/flags.rs", "cli/src/keep.rs", "core/src/base/page.rs", "core/src/tell/view/repeats.rs")
+# These only choose how a sentence is printed: with a capital letter and a full stop, with flags in place of JSON, only once, or
+# with short names in place of IDs.
+ONLY_PRINTS = (
+    "core/src/request/command/flags.rs",
+    "cli/src/keep.rs",
+    "core/src/base/page.rs",
+    "core/src/tell/view/repeats.rs",
+    "core/src/sweep/summary/short_names.rs",
+)
 
 
 def sources():
