@@ -14,8 +14,7 @@ use ebb_core::lock::{
 };
 use ebb_core::{Bucket, BucketError, Clock, Millis, Result, Run, RunError, RunResult, StackKey};
 #[doc(hidden)]
-pub use foreign::in_the_way;
-use foreign::locked_parent;
+pub use foreign::{in_the_way, locked_parent};
 pub(crate) use tree::with_journals;
 pub use tree::{locks, tree};
 

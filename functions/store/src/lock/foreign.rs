@@ -30,7 +30,8 @@ pub async fn in_the_way(
 
 /// The stack around the run's of which someone other than Ebb has the lock. Ebb's own locks do not count: a teardown adopts nothing,
 /// and a sweep deletes the leftovers of a parent and of its nested stacks at the same time.
-pub(super) async fn locked_parent(
+#[doc(hidden)]
+pub async fn locked_parent(
     bucket: &dyn Bucket,
     clock: &dyn Clock,
     run: &Run,
