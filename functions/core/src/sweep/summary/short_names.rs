@@ -4,17 +4,17 @@ use super::{LocationOutcome, MAX_OUTPUT, SweepOutput};
 use crate::request::label::ShortNames;
 
 /// What a sweep says about one stack.
-struct Told<'a> {
+struct StackTexts<'a> {
     stack: &'a str,
     names: ShortNames,
     reason: &'a str,
     warnings: &'a [String],
 }
 
-impl Told<'_> {
+impl StackTexts<'_> {
     /// Whether its texts would get a wrong name if `id` were called `name` in those of `stack`. Stacks in two regions can have the
     /// same name, and equal warnings are shown as one.
-    fn disputes(&self, stack: &str, id: &str, name: &str) -> bool {
+    fn conflicts_with(&self, stack: &str, id: &str, name: &str) -> bool {
         let has_id = self.stack == stack && self.reason.contains(id) || self.warnings.iter().any(|warning| warning.contains(id));
         has_id && self.names.of(self.stack, id) != name
     }
@@ -22,16 +22,16 @@ impl Told<'_> {
 
 impl SweepOutput {
     pub(super) fn add_short_names(&mut self, locations: &[LocationOutcome]) {
-        self.add_undisputed(&told_in(locations));
+        self.add_unambiguous(&texts_by_stack(locations));
     }
 
     /// The names get only the room that the lists leave.
-    fn add_undisputed(&mut self, all: &[Told<'_>]) {
+    fn add_unambiguous(&mut self, all: &[StackTexts<'_>]) {
         let json = serde_json::json!(self).to_string();
         let mut room = MAX_OUTPUT.saturating_sub(json.len() + r#","shortNames":{}"#.len());
-        for Told { stack, names, .. } in all {
+        for StackTexts { stack, names, .. } in all {
             let mut names = names.clone().for_output(&json);
-            names.retain(|id, name| !all.iter().any(|other| other.disputes(stack, id, name)));
+            names.retain(|id, name| !all.iter().any(|other| other.conflicts_with(stack, id, name)));
             let bytes = serde_json::json!({*stack: names}).to_string().len();
             if !names.is_empty() && bytes <= room {
                 room -= bytes;
@@ -57,17 +57,17 @@ impl SweepOutput {
     }
 }
 
-fn told_in(locations: &[LocationOutcome]) -> Vec<Told<'_>> {
+fn texts_by_stack(locations: &[LocationOutcome]) -> Vec<StackTexts<'_>> {
     let mut all = Vec::new();
     for (selection, groups) in locations.iter().filter_map(|location| location.read.as_ref()) {
         for row in groups.iter().flat_map(|group| &group.stacks) {
             let Some(result) = &row.result else { continue };
             let reason = result.message.as_deref().unwrap_or_default();
-            all.push(Told { stack: &row.stack, names: result.short_names.clone(), reason, warnings: &result.warnings });
+            all.push(StackTexts { stack: &row.stack, names: result.short_names.clone(), reason, warnings: &result.warnings });
         }
         for one in &selection.excluded {
             let names = selection.short_names.get(&one.stack).cloned().unwrap_or_default();
-            all.push(Told { stack: &one.stack, names, reason: &one.reason, warnings: &[] });
+            all.push(StackTexts { stack: &one.stack, names, reason: &one.reason, warnings: &[] });
         }
     }
     all
@@ -91,9 +91,9 @@ mod tests {
             ("Blue", "", &[], true),
         ] {
             let names = serde_json::from_value(json!({"JobsDF1CC2D4": "Jobs"})).unwrap();
-            let first = Told { stack: "Blue", names, reason: text, warnings: &[] };
+            let first = StackTexts { stack: "Blue", names, reason: text, warnings: &[] };
             let mut output = SweepOutput::new(crate::RunResult::DryRun, text);
-            output.add_undisputed(&[first, Told { stack: other, names: ShortNames::default(), reason, warnings }]);
+            output.add_unambiguous(&[first, StackTexts { stack: other, names: ShortNames::default(), reason, warnings }]);
             assert_eq!(output.short_names.contains_key("Blue"), is_named, "{other} {reason} {warnings:?}");
         }
     }
