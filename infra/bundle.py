@@ -17,8 +17,8 @@ HERE = Path(__file__).resolve().parent
 # What only a build needs.
 NOT_INSTALLER = ("__pycache__", "*.asl.json", "*.txt", "build", "bundle.py", "cdk", "check.py", "dependencies.py", "package.py", "policies",
                  "protect_tag.py", "README.md", "render.py", "templates.py")
-# The messages of the installer and of the command name pages of the docs.
-DOCUMENTS = ("README.md", "CHANGELOG.md", "SECURITY.md", "LICENSE")
+# The messages of the installer and of the command name pages of the docs, and the guide leaves the Action's inputs to its README.
+DOCUMENTS = ("README.md", "CHANGELOG.md", "SECURITY.md", "LICENSE", ".github/actions/teardown/README.md")
 # SHA256SUMS names what infra/deploy downloads and uploads, so the other files cannot be in it.
 ALL_SUMS = "SHA256SUMS-all"
 LINK = re.compile(r"!?\[([^\]]*)\]\((?![a-z]+:)([^)#\s]+)[^)\s]*\)")
@@ -48,7 +48,8 @@ def main(folder: Path, commands: list[Path]) -> None:
     # docs/upgrading.md links to it.
     shutil.copy(HERE / "upgrade_notices.txt", folder / "infra")
     for name in DOCUMENTS:
-        shutil.copy(HERE.parent / name, folder)
+        (folder / name).parent.mkdir(parents=True, exist_ok=True)
+        shutil.copy(HERE.parent / name, folder / name)
     (folder / "bin").mkdir()
     for command in commands:
         system, architecture = built_for(command.name, command.read_bytes())

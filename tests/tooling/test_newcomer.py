@@ -39,6 +39,13 @@ def test_the_programs_of_a_mac_are_packed_for_the_emulator(tmp_path: Path) -> No
     assert (tmp_path / "packed/worker-arm64.zip").exists() and (tmp_path / "packed/bin/ebb-macos-arm64").read_bytes() == MACH_O
 
 
+def test_the_packed_guide_still_links_to_the_inputs_of_the_action(tmp_path: Path) -> None:
+    pack_on_a_mac(tmp_path, "dev")
+    readme = ".github/actions/teardown/README.md"
+    assert f"](../../{readme}#inputs-and-outputs)" in (tmp_path / "packed/docs/guide/pipelines.md").read_text()
+    assert "## Inputs and outputs" in (tmp_path / "packed" / readme).read_text()
+
+
 def test_the_programs_of_a_mac_are_not_packed_for_lambda(tmp_path: Path) -> None:
     assert "planner is not a Linux executable" in pack_on_a_mac(tmp_path, "release").stderr
     assert list((tmp_path / "packed").iterdir()) == []
