@@ -341,9 +341,8 @@ mod tests {
         }
         expect(vec![Precondition, ours(0), Precondition, ours(5), Written], "create get put get put", held.clone());
         expect(vec![Precondition, ours(0), Unknown, ours(T + TTL)], "create get put get", held);
-        let changing = [ours(0), Precondition].into_iter().cycle().take(9);
-        let (_, verdict) = acquire([Precondition].into_iter().chain(changing).collect());
-        assert_eq!(verdict, Failed(LockError::KeepsChanging));
+        let changing = [Precondition, ours(0)].into_iter().cycle().take(10).collect();
+        expect(changing, "create get put get put get put get put get", Failed(LockError::KeepsChanging));
     }
 
     #[test]

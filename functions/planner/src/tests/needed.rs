@@ -82,6 +82,21 @@ pub(super) async fn refusal(fixture: &Fixture, stack: &str, more: Value) -> Opti
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_refusal_says_where_a_neighbour_is_unless_it_is_beside_the_stack() {
+    for (path, by) in [
+        ("cdkd/App/us-east-1", "App"),
+        ("cdkd/App/eu-west-1", "App in eu-west-1"),
+        ("team-b/App/us-east-1", "App in us-east-1 under team-b/"),
+    ] {
+        let fixture = Fixture::new();
+        put(&fixture, "cdkd/Data", data());
+        fixture.put(&format!("{path}/state.json"), &naming(&topic("news")).to_string());
+        let cause: Value = serde_json::from_str(&refusal(&fixture, "Data", json!({})).await.unwrap()).unwrap();
+        assert_eq!(cause["usedBy"]["used"][0]["by"], by);
+    }
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_table_that_a_neighbour_names_is_retained_with_its_key_under_every_prefix() {
     for (prefix, under) in
         [("cdkd", ""), ("team-b", " under team-b/"), ("a/b", " under a/b/"), ("cdkd/dev", " under cdkd/dev/"), ("", " under /")]

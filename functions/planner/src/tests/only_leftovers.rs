@@ -257,6 +257,27 @@ async fn what_aws_claims_or_refuses_stays_with_its_key_and_gets_back_into_retain
 }
 
 #[tokio::test(start_paused = true)]
+async fn what_cdkd_has_retained_again_is_as_young_as_that_destroy() {
+    const YEAR_2100: u64 = 4_102_444_800_000;
+    for (left_before, is_deleted) in [("2099-01-01T00:00:00Z", false), ("2101-01-01T00:00:00Z", true)] {
+        let fixture = fixture();
+        live_once(&fixture, life(KEYS[0])).await;
+        let mut file: Value = serde_json::from_str(&fixture.object(RETAINED).unwrap()).unwrap();
+        for entry in file["resources"].as_array_mut().unwrap().iter_mut().filter(|entry| entry["physicalId"] == BUCKET) {
+            entry["keptAt"] = YEAR_2100.into();
+        }
+        fixture.put(RETAINED, &file.to_string());
+        let mut options = all();
+        options["onlyLeftovers"] = left_before.into();
+        let deleted = tidy(&fixture, options).await.deleted();
+        assert!(deleted.contains(&"S-OrdersA9B65338".to_owned()), "{deleted:?}");
+        for name in [BUCKET, KEYS[0]] {
+            assert_eq!(deleted.contains(&name.to_owned()), is_deleted, "{name} before {left_before}");
+        }
+    }
+}
+
+#[tokio::test(start_paused = true)]
 async fn nothing_is_deleted_while_retained_json_cannot_be_read_or_changed() {
     let fixture = fixture();
     live_once(&fixture, life(KEYS[0])).await;

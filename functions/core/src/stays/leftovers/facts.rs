@@ -124,3 +124,19 @@ fn unique_id(row: &Row) -> Option<UniqueId> {
     };
     Some(UniqueId { attribute: attribute.to_owned(), value: text::display(value) })
 }
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn an_entry_stores_only_the_attributes_by_which_a_stack_can_name_its_resource() {
+        let host = "shop.cluster-abcdefgh.us-east-1.rds.amazonaws.com";
+        let mut cluster = bare_row("Db", "AWS::RDS::DBCluster", "shop");
+        cluster.attributes = json!({"Endpoint.Address": host, "Endpoint.Port": "5432"}).as_object().unwrap().clone();
+        let addresses = identifier(&cluster, "us-east-1", 0).unwrap().addresses;
+        assert_eq!(addresses, BTreeMap::from([("Endpoint.Address".to_owned(), host.to_owned())]));
+    }
+}

@@ -70,3 +70,55 @@ fn only_serves(links: &Links<'_>, part: Survivor, whole: usize, link: Link) -> b
     let is = |kind| links.from(whole, kind).contains(&part.node);
     part.cause != Cause::Request && (is(Link::Setting) || is(Link::SecretPart) || link == Link::Uses && is(Link::Configures))
 }
+
+#[cfg(test)]
+mod tests {
+    use serde_json::{Value, json};
+
+    use super::*;
+    use crate::Run;
+    use crate::graph::testing::rows;
+    use crate::teardown::plan::begin;
+
+    const KEY: &str = "0a1b2c3d-0a1b-0a1b-0a1b-0a1b2c3d4e5f";
+
+    /// A teardown of a stack whose resources all have the policy `Retain`.
+    fn retaining(resources: Value) -> (RunRecord, Graph) {
+        let mut nodes = rows(resources);
+        for node in &mut nodes {
+            node.set_policy("Retain");
+        }
+        let graph = Graph::build(nodes).unwrap();
+        let run = Run { stack: "S".into(), region: "us-east-1".into(), ..Run::default() };
+        (begin(run, &graph, BTreeMap::new(), Vec::new(), 1), graph)
+    }
+
+    /// The marked resource, the one that needs it, and whether that counts only after a dismissal.
+    fn marks(record: &RunRecord, graph: &Graph) -> Vec<(String, String, bool)> {
+        let needs = needs_inside(record, graph).into_iter();
+        needs.map(|(marked, holder)| (marked.row.logical_id.clone(), holder.id.clone(), holder.awaits_dismissal())).collect()
+    }
+
+    #[test]
+    fn a_function_that_a_neighbour_calls_marks_its_table_unless_a_stack_has_adopted_the_function() {
+        let (mut record, graph) = retaining(json!([
+            ["Key", "AWS::KMS::Key", KEY],
+            ["Orders", "AWS::DynamoDB::Table", "orders", {"SSESpecification": {"KMSMasterKeyId": KEY}}, ["Key"]],
+            ["Api", "AWS::Lambda::Function", "api", {"Environment": {"Variables": {"TABLE_NAME": "orders"}}}, ["Orders"]],
+        ]));
+        assert_eq!(marks(&record, &graph), [], "a key has a mark of its own");
+        record.resources.get_mut("S/Api").unwrap().needs_outside = true;
+        assert_eq!(marks(&record, &graph), [("Orders".into(), "S/Api".into(), false)]);
+        record.traces.listed.adopted.insert("S/Api".into());
+        assert_eq!(marks(&record, &graph), []);
+    }
+
+    #[test]
+    fn a_retained_stage_needs_its_api_once_someone_dismisses_the_stage() {
+        let (record, graph) = retaining(json!([
+            ["Api", "AWS::ApiGateway::RestApi", "abcdefghij"],
+            ["Stage", "AWS::ApiGateway::Stage", "prod", {"RestApiId": "abcdefghij", "StageName": "prod"}, ["Api"]],
+        ]));
+        assert_eq!(marks(&record, &graph), [("Api".into(), "S/Stage".into(), true)]);
+    }
+}

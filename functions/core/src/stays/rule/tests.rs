@@ -1,6 +1,7 @@
 //! Tests of the rule, apart from a run.
 
 mod cut;
+mod records;
 mod shown_needs;
 mod tables;
 mod words;

@@ -143,6 +143,22 @@ async fn the_key_is_deleted_only_if_aws_says_that_the_table_is_gone_without_a_ba
     }
 }
 
+/// The deployments of `control` have removed four tables with the policy `Delete`, and cdkd's files prove that for three. Ebb cannot
+/// ask AWS about a table of Timestream.
+#[tokio::test(start_paused = true)]
+async fn a_proven_delete_is_believed_only_for_a_type_about_which_ebb_cannot_ask() {
+    for (resource_type, entries) in [(TABLE, 4), ("AWS::Timestream::Table", 1)] {
+        let mut history = RecordedHistory::read("control").unwrap();
+        for version in &mut history.versions {
+            version.body = version.body.as_ref().map(|body| body.replace(TABLE, resource_type));
+        }
+        let mut preview = Preview { answers: false, ..Preview::of(history).await };
+        preview.tear_down(json!({})).await;
+        let listed = preview.list().await.iter().filter(|entry| entry.resource_type == resource_type).count();
+        assert_eq!(listed, entries, "{resource_type}");
+    }
+}
+
 #[tokio::test(start_paused = true)]
 async fn what_a_partial_teardown_has_deleted_is_no_candidate_of_the_next() {
     let mut preview = Preview { failing: KEY, answers: false, ..Preview::after("imported").await };

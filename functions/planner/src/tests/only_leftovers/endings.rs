@@ -38,3 +38,16 @@ async fn a_validation_record_marks_no_zone_and_leaves_the_list_unless_it_is_dism
         assert_eq!((listed(&fixture).len(), has_need), (entries, is_marked), "{name} {dismissed}");
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_stage_leaves_the_list_when_its_api_is_gone() {
+    const API: &str = "abcdefghij";
+    for (gone, entries) in [(&[API][..], 0), (&[], 2)] {
+        let fixture = fixture();
+        let api = retained(row("AWS::ApiGateway::RestApi", API, json!({}), &[]));
+        let stage = retained(row("AWS::ApiGateway::Stage", "prod", json!({"RestApiId": API, "StageName": "prod"}), &["Api"]));
+        live_once(&fixture, json!({"Api": api, "Stage": stage})).await;
+        let ended = tidy_with(&fixture, "S", json!({"onlyLeftovers": true}), Aws { gone, ..Aws::default() }, |_| {}).await;
+        assert_eq!((ended.deleted(), listed(&fixture).len()), (vec![], entries), "{gone:?}");
+    }
+}

@@ -66,11 +66,21 @@ mod tests {
     use serde_json::json;
 
     use super::*;
+    use crate::cdkd::state::bare_row;
 
     fn ids(text: &str) -> Vec<String> {
         let mut found = BTreeSet::new();
         Id::all(&json!({"Any": [text]}), "us-east-1", &mut found);
         found.iter().map(|id| id.text().to_owned()).collect()
+    }
+
+    #[test]
+    fn a_resource_has_the_id_of_its_arn_but_a_custom_resource_has_none() {
+        let arn = "arn:aws:sns:us-east-1:123456789012:orders";
+        for (resource_type, expected) in [("AWS::SNS::Topic", &["sns:us-east-1:123456789012:orders"][..]), ("Custom::AWS", &[])] {
+            let ids = Id::of_row(&bare_row("It", resource_type, arn), "us-east-1");
+            assert_eq!(Vec::from_iter(ids.iter().map(Id::text)), expected, "{resource_type}");
+        }
     }
 
     #[test]
