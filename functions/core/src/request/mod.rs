@@ -67,7 +67,8 @@ pub struct Request {
     #[cfg_attr(test, schemars(!skip, flatten))]
     pub options: Options,
     /// Resources that stay in AWS, as if their `DeletionPolicy` were `Retain`: logical IDs, or `Stack~Child/LogicalId` in a nested
-    /// stack. The name that a plan shows works as well, if only one resource has it. Later runs retain them, too.
+    /// stack. The name that a plan shows works as well, if only one resource has it. Later runs retain them, too, unless
+    /// this stack is deployed again and records them with a `DeletionPolicy` that does not retain them.
     #[serde(default)]
     #[cfg_attr(test, schemars(length(min = 1, max = MAX_IDS)))]
     pub retain_resources: Vec<String>,

@@ -1,4 +1,4 @@
-//! The requests and answers between the sweep's state machine and the planner. `docs/development/architecture.md` describes them.
+//! The requests and answers between the sweep's state machine and the planner.
 
 use serde::de::Error;
 use serde::{Deserialize, Deserializer, Serialize};

@@ -1,6 +1,6 @@
 //! Writes and reads marks. While two stacks are deployed, their states show what one needs of the other. A teardown deletes the
 //! state, so it first writes a *mark* for each resource that its leftovers still need. Later runs read the marks of what they
-//! would delete.
+//! would delete. Teardowns, `ebb leftovers delete` and sweeps of leftovers write marks, and dry runs do not.
 //!
 //! For example, `Preview` retains a table that a key of `Platform` encrypts. Its teardown adds the table to the mark of that key
 //! ([`what_stays`]). A month later, the teardown of `Platform` reads the mark and retains the key ([`kms_keys`]). If someone has
