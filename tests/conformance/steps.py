@@ -110,7 +110,7 @@ class Steps:
     def _install(self) -> None:
         self.cdkd(self.account.variables, "bootstrap", "--yes")
         bootstrap_key.record(self.account, self.ledger)
-        say("          infra/deploy builds the functions, which takes about a quarter of an hour the first time")
+        say("          infra/deploy builds the functions, which takes about ten minutes the first time")
         try:
             installation.infra(self.account, "deploy")
         finally:
