@@ -42,6 +42,12 @@ def test_the_notices_of_0_4_0_have_the_words_that_it_has_uploaded() -> None:
     assert hashlib.sha256("\n".join(released).encode()).hexdigest() == "bae9e1354641ec7ac65f8f84ee6fce315624458ff0db074d48f856b23ac8dc0e"
 
 
+def test_the_notices_of_0_5_0_have_the_words_that_it_has_uploaded() -> None:
+    """The hash is that of the list "Since 0.4.0" at f4f3730."""
+    released = entries(NOTICES.read_text().partition("### Since 0.5.0")[0], "0.4.0")
+    assert hashlib.sha256("\n".join(released).encode()).hexdigest() == "f4d8bc6d4af2d05f395d6b20cfecd8c283cc5da8072e9afb4405ad65c4f46988"
+
+
 def test_a_printed_notice_names_only_pages_that_exist() -> None:
     pages = re.findall(r"[\w/-]+\.md", " ".join(map(readable, entries(NOTICES.read_text(), "cfb42a1"))))
     assert pages and [page for page in pages if not (ROOT / page).exists()] == []
