@@ -1,4 +1,4 @@
-//! Today's functions finish a run that a release began. `tests/released/*/unfinished` has the bucket in the middle of the third
+//! Today's functions finish a run that a release began. `tests/released/*/unfinished` has the bucket in the middle of a
 //! wave, and what the state machine had sent by then. An execution keeps the definition with which it started.
 
 #![allow(clippy::unwrap_used, clippy::panic, reason = "a test fails by panicking")]
@@ -56,7 +56,23 @@ async fn the_table_whose_row_5835f0a_has_saved_is_listed_with_that_row() {
     assert_lists_the_saved_row("5835f0a", "20261229T172052822Z-f5bab62a").await;
 }
 
+#[tokio::test(start_paused = true)]
+async fn the_orphan_that_f4f3730_has_found_is_listed_with_its_saved_row() {
+    let list = finish_with_saved_rows("f4f3730", "20261231T015201933Z-f5bab62a").await;
+    let [_, orphan] = &list.entries[..] else { panic!("{list:?}") };
+    assert_eq!(orphan.saved_row, Some(SavedRow::Under("OldUnfinished/OrdersA9B65338@seen-420651d8336e".into())));
+    let orphan = json!(orphan);
+    assert_eq!([&orphan["kind"], &orphan["physicalId"]], ["orphan", "OldUnfinished-OrdersA9B65338"]);
+    assert_eq!([&orphan["wasCandidate"], &orphan["confirmable"]], [true, true]);
+}
+
 async fn assert_lists_the_saved_row(release: &str, run_id: &str) {
+    let list = finish_with_saved_rows(release, run_id).await;
+    assert_eq!(list.entries.len(), 1, "{list:?}");
+}
+
+/// Returns the list of leftovers, which has to begin with the retained table.
+async fn finish_with_saved_rows(release: &str, run_id: &str) -> List {
     let app = Upgraded::new(release).await;
     let rows = format!("ebb/rows/cdkd/OldUnfinished/us-east-1/{run_id}.json");
     let saved = app.object(&rows).unwrap();
@@ -70,10 +86,11 @@ async fn assert_lists_the_saved_row(release: &str, run_id: &str) {
     assert_eq!(app.record()["recordVersion"], RECORD_VERSION);
 
     let list = List::parse(app.object(LIST).unwrap().to_string().as_bytes()).unwrap();
-    let [entry] = &list.entries[..] else { panic!("{list:?}") };
+    let [entry, ..] = &list.entries[..] else { panic!("{list:?}") };
     assert_eq!((&*entry.physical_id, &*entry.run_id), ("OldUnfinished-Archive", run_id));
     assert_eq!(entry.saved_row, Some(SavedRow::Under("OldUnfinished/Archive".into())));
     assert_eq!(app.object(&rows).unwrap()["resources"], saved["resources"]);
+    list
 }
 
 #[tokio::test(start_paused = true)]
@@ -84,6 +101,11 @@ async fn the_keeper_settles_the_run_of_dc5b215_and_the_state_still_has_the_table
 #[tokio::test(start_paused = true)]
 async fn the_keeper_settles_the_run_of_5835f0a_and_the_state_still_has_the_table() {
     assert_settles_with_the_table("5835f0a").await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_keeper_settles_the_run_of_f4f3730_and_the_state_still_has_the_table() {
+    assert_settles_with_the_table("f4f3730").await;
 }
 
 async fn assert_settles_with_the_table(release: &str) {
