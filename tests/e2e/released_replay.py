@@ -4,13 +4,14 @@ from __future__ import annotations
 
 import json
 import re
+from contextlib import contextmanager
 
 from test_released import RELEASED, UNIQUE, differences, ending, load, report_of
 from test_released_command import steady
 from test_roles import action
 
 # Parts of names that come from chance or from the clock.
-RANDOM = re.compile(r"(?<=emulator-)[0-9a-f]{12}|(?<=@left-)[0-9a-f]{12}|(?<=-final-)\d{8}-\d{6}|\d{4}-\d\d-\d\dT[\d:.]+Z")
+RANDOM = re.compile(r"(?<=emulator-)[0-9a-f]{12}|(?<=@left-)[0-9a-f]{12}|(?<=-final-)\d{8}-\d{6}|\d{4}-\d\d-\d\dT[\d:.]+Z|(?<=localhost%3A)\d+")
 TIMES = {"createdBefore", "endedAt", "expectedLastModified", "unusedSince"}
 
 
@@ -20,6 +21,8 @@ def is_sentence(parent, key):
 
 def comparable(value, name=""):
     if isinstance(value, dict):
+        if value.get("type") in ("AWS::KMS::Key", "AWS::SQS::Queue") and "identities" in value:
+            value = value | {"identities": [type(one).__name__ for one in value["identities"]]}  # They are hashes of a random ID or port.
         return {key: bool(member) if is_sentence(name, key) else comparable(member, key) for key, member in value.items()}
     if isinstance(value, list):
         items = [comparable(item) for item in value]
@@ -68,13 +71,28 @@ class Replay:
 
     def executions(self, *names):
         for name in names:
-            then = self.recorded.executions[name]
-            machine = "SweepStateMachineArn" if ":ebb-sweep:" in then["executionArn"] else "TeardownStateMachineArn"
-            now = self.app.emulator.wait(self.app.emulator.start(self.app.outputs[machine], self.todays(then["input"]), name))
-            self.found[f"execution {name}"] = now
-            self.ids |= {then["output"][key]: now["output"][key] for key in ("runId", "sweepId") if key in then.get("output", {})}
-            if name in self.recorded.notifications:
-                self.found[f"notification {name}"] = self.app.notification(now["executionArn"])
+            self._wait(name, self._start(name))
+
+    @contextmanager
+    def running(self, name, held_at):
+        """Repeats an execution, which stays in the Wait state `held_at` during the block."""
+        with self.app.emulator.hold_wait(held_at) as held:
+            execution = self._start(name)
+            held.wait()
+            yield
+        self._wait(name, execution)
+
+    def _start(self, name):
+        then = self.recorded.executions[name]
+        machine = "SweepStateMachineArn" if ":ebb-sweep:" in then["executionArn"] else "TeardownStateMachineArn"
+        return self.app.emulator.start(self.app.outputs[machine], self.todays(then["input"]), name)
+
+    def _wait(self, name, execution):
+        then, now = self.recorded.executions[name], self.app.emulator.wait(execution)
+        self.found[f"execution {name}"] = now
+        self.ids |= {then["output"][key]: now["output"][key] for key in ("runId", "sweepId") if key in then.get("output", {})}
+        if name in self.recorded.notifications:
+            self.found[f"notification {name}"] = self.app.notification(now["executionArn"])
 
     def commands(self, *names, **variables):
         for name in names:

@@ -149,7 +149,8 @@ def report_of(execution):
 
 def test_every_release_and_execution_is_replayed():
     found = {folder.parent.name: {file.stem for file in folder.iterdir()} for folder in RELEASED.glob("*/executions")}
-    del found["2b5cde8"], found["dc5b215"], found["5835f0a"]  # Each has a file of tests, because commands run between its executions.
+    # Each of these has a file of tests, because commands run between its executions.
+    del found["2b5cde8"], found["dc5b215"], found["5835f0a"], found["f4f3730"]
     assert found == {release: set(names) for release, names in EXECUTIONS.items()}
 
 

@@ -108,13 +108,16 @@ def test_the_reports_have_what_they_had(replay):
         assert replay.missed_in_report(then, now) == [], then
 
 
-def test_the_answer_to_another_account_has_what_it_had(replay):
-    s3 = replay.app.emulator.client("s3", account=OTHER)
+def missed_in_answer(app, then):
+    s3 = app.emulator.client("s3", account=OTHER)
     (answer,) = s3.list_objects_v2(Bucket=STATE, Prefix="ebb/answers/")["Contents"]
     now = json.load(s3.get_object(Bucket=STATE, Key=answer["Key"])["Body"])
-    then = load(RELEASE, "bucket/ebb/answers/20261229T171951207Z-59eab854.json")
     assert now.pop("formVersion") >= then.pop("formVersion")
-    assert missed(then, now) == []
+    return missed(then, now)
+
+
+def test_the_answer_to_another_account_has_what_it_had(replay):
+    assert missed_in_answer(replay.app, load(RELEASE, "bucket/ebb/answers/20261229T171951207Z-59eab854.json")) == []
 
 
 def test_the_comparison_notices_the_loss_of_any_field():

@@ -15,7 +15,6 @@ from test_released import RELEASED, load
 from test_released_command import create_schedule
 from test_released_dc5b215_stored import ALL, DELETED, delete_leftovers
 
-BUCKET = RELEASED / RELEASE / "bucket"
 RECORDED_KEY = "63bbf8cd-5562-4e0a-ad2f-88d40abb2909"
 DAY = 86_400_000
 
@@ -27,32 +26,35 @@ def app():
         yield App.deployed(emulator, HistoryDays="0", **SETTINGS)
 
 
-def stored(*patterns):
-    return {path.relative_to(BUCKET).as_posix(): path.read_text() for pattern in patterns for path in BUCKET.glob(pattern)}
+def stored(*patterns, release=RELEASE):
+    bucket = RELEASED / release / "bucket"
+    return {path.relative_to(bucket).as_posix(): path.read_text() for pattern in patterns for path in bucket.glob(pattern)}
 
 
-def left_by(name):
+def left_by(name, release=RELEASE):
     """The list of a stack's leftovers, their saved rows, and the marks of which they are holders."""
-    marks = stored("ebb/retained/*/*") | load(RELEASE, "text-objects.json")
+    marks = stored("ebb/retained/*/*", release=release) | load(release, "text-objects.json")
     own_marks = {key: text for key, text in marks.items() if f'"list":"{name}"' in text}
-    return stored(f"ebb/leftovers/cdkd/{name}/*", f"ebb/rows/cdkd/{name}/*/*") | own_marks
+    return stored(f"ebb/leftovers/cdkd/{name}/*", f"ebb/rows/cdkd/{name}/*/*", release=release) | own_marks
 
 
-def put(app, objects, kms_key=RECORDED_KEY, **days_ago):
-    """Gives the objects the ID of today's KMS key, and times that fit resources which have just been made."""
+def put(app, objects, ids=None, **days_ago):
+    """Gives the objects today's ID for each recorded one in `ids`, and times that fit resources which have just been made."""
     now = int(time.time() * 1000)
 
     def moved(found):
         return f'"{found[1]}":{now - days_ago.get(found[1], 0) * DAY}'
 
     for key, text in objects.items():
-        todays = re.sub(r'"(createdBefore|deployedAt|leftAt|unusedSince|since)":\d+', moved, text)
-        app.put(key.replace(RECORDED_KEY, kms_key), todays.replace(RECORDED_KEY, kms_key).encode())
+        todays = re.sub(r'"(createdBefore|deployedAt|leftAt|unusedSince|since|until)":\d+', moved, text)
+        for old, new in (ids or {}).items():
+            key, todays = key.replace(old, new), todays.replace(old, new)
+        app.put(key, todays.encode())
 
 
 def test_a_marked_key_stays_until_its_table_is_deleted(app):
     data, api = data_and_api(app.emulator)
-    put(app, left_by("OldData") | left_by("OldApi"), data.physical("Key"))
+    put(app, left_by("OldData") | left_by("OldApi"), {RECORDED_KEY: data.physical("Key")})
     delete_leftovers(app, data, ALL)
     assert "Key" in data.survivors()
     delete_leftovers(app, api, ALL)
