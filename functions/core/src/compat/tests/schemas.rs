@@ -64,8 +64,11 @@ fn the_schemas_name_every_field_that_a_release_wrote() {
             .into_iter()
             .filter(|(path, _)| !path.iter().any(|name| ["input", "set", "warningKinds"].contains(&name.as_str())))
         {
-            let field: String =
-                path.iter().filter(|name| name.parse::<usize>().is_err()).map(|name| format!(".{name}")).collect();
+            let mut field = String::new();
+            for name in path.iter().filter(|name| name.parse::<usize>().is_err()) {
+                let in_a_map = format!("{field}.*");
+                field = if offered.contains(&in_a_map) { in_a_map } else { format!("{field}.{name}") };
+            }
             assert!(offered.contains(&field), "{schema} lacks {field} of {file}");
         }
     }
