@@ -1,4 +1,4 @@
-"""Leaves idle connections to MiniStack open.
+"""Serves MiniStack with uvicorn, which takes much less processor time than its own hypercorn, and leaves idle connections open.
 
 MiniStack closes a connection after 75 seconds without a request. A client that uses the connection at that moment gets no answer. AWS's
 clients would try again, but those of the tests send each call once, so that they do not hide an injected fault. So only clients close
@@ -8,13 +8,22 @@ connections.
 from __future__ import annotations
 
 import hypercorn.asyncio
-from hypercorn.asyncio import serve
+import uvicorn
+
+_A_WEEK = 7 * 24 * 3600
 
 
 def apply() -> None:
-    hypercorn.asyncio.serve = serve_without_idle_limit
+    hypercorn.asyncio.serve = _serve
 
 
-async def serve_without_idle_limit(app, config, **options) -> None:
-    config.keep_alive_timeout = None
-    await serve(app, config, **options)
+def server(app, host: str, port: int) -> uvicorn.Server:
+    # MiniStack keeps the account of a request in context variables, and writes the date itself.
+    return uvicorn.Server(uvicorn.Config(
+        app, host, port, timeout_keep_alive=_A_WEEK, reset_contextvars=True, date_header=False, server_header=False, proxy_headers=False,
+        ws="none", access_log=False, log_level="warning"))
+
+
+async def _serve(app, config) -> None:
+    host, _, port = config.bind[0].rpartition(":")
+    await server(app, host, int(port)).serve()
