@@ -66,7 +66,7 @@ def _deliver(event: dict[str, Any], bus_url: str, own_url: str) -> None:
         bus = _client("events", bus_url, region=event["region"], agent="ebb-strict")
         for rule in bus.list_rules()["Rules"]:
             pattern = rule.get("EventPattern", "")
-            if rule["State"] != "ENABLED" or "aws.states" not in pattern:
+            if rule["State"] != "ENABLED" or "aws.states" not in pattern or _names_other_values(json.loads(pattern), event):
                 continue
             if not bus.test_event_pattern(EventPattern=pattern, Event=json.dumps(event))["Result"]:
                 continue
@@ -76,6 +76,14 @@ def _deliver(event: dict[str, Any], bus_url: str, own_url: str) -> None:
                     engine.start_execution(stateMachineArn=target["Arn"], name=event["id"], input=target_input(target, event))
     except Exception as error:  # an error here must not end the engine
         print(f"an event was not delivered: {error}", file=sys.stderr, flush=True)
+
+
+def _names_other_values(pattern: dict[str, Any], event: dict[str, Any]) -> bool:
+    """Most ends are of another machine or status than a rule lists. To see that here saves a call."""
+    for field, values in pattern.get("detail", {}).items():
+        if isinstance(values, list) and all(isinstance(value, str) for value in values) and event["detail"].get(field) not in values:
+            return True
+    return False
 
 
 def target_input(target: dict[str, Any], event: dict[str, Any]) -> str:
