@@ -1,4 +1,4 @@
-"""Fixtures for all Python tests: one emulator for the session, which is empty at the start of each test that uses it."""
+"""Fixtures for all Python tests. Each `with Emulator()` gets an empty emulator, whose processes an earlier test may have started."""
 
 from __future__ import annotations
 
@@ -8,6 +8,7 @@ from collections.abc import Iterator
 import pytest
 
 from emulator import Emulator, open_files
+from emulator.reuse.spares import SPARES
 
 # Each process has emulators of its own, which need memory. With more of them, a run would only wait for its longest file.
 MOST_PROCESSES = 16
@@ -28,15 +29,14 @@ def pytest_xdist_auto_num_workers() -> int:
     return min(2 * cores + 1, MOST_PROCESSES)
 
 
-@pytest.fixture(scope="session")
-def shared_emulator() -> Iterator[Emulator]:
-    """An emulator for the whole session. Tests that deploy or that read the whole account use `emulator` instead."""
-    with Emulator() as emulator:
-        yield emulator
+@pytest.fixture(scope="session", autouse=True)
+def _reuse_emulators() -> Iterator[None]:
+    with SPARES.kept():
+        yield
 
 
 @pytest.fixture
-def emulator(shared_emulator: Emulator) -> Emulator:
-    """The shared emulator, empty."""
-    shared_emulator.reset()
-    return shared_emulator
+def emulator() -> Iterator[Emulator]:
+    """An empty emulator."""
+    with Emulator() as emulator:
+        yield emulator

@@ -1,4 +1,4 @@
-"""Fixtures of the end-to-end tests. The app is deployed once for the session, with its real template."""
+"""Fixtures of the end-to-end tests. The app is deployed once for each file, with its real template."""
 
 from __future__ import annotations
 
@@ -14,10 +14,11 @@ from app import App
 from no_cargo import NoCargo
 
 
-# The files that take longest. They run first, so that the processes of `make test` end at about the same time.
+# The files that take longest. They run first, so that the processes of a tier end at about the same time.
 LONGEST = (
-    "test_commands.py", "test_cli.py", "test_released_command.py", "test_sweep.py", "test_identity.py", "test_types.py", "test_release.py",
-    "test_failed_deployments.py", "test_schedules.py", "test_upgrade.py", "test_lock.py", "test_stop.py",
+    "test_several.py", "test_release.py", "test_commands.py", "test_stacks_wait.py", "test_only_leftovers.py", "test_types.py", "test_sweep.py",
+    "test_cli.py", "test_holders_of_services.py", "test_update.py", "test_released_command.py", "test_released_2b5cde8.py", "test_sweep_plan.py",
+    "test_released.py", "test_state_size.py", "test_schedules.py", "test_undeploy.py", "test_sweep_turns.py", "test_upgrade.py", "test_stop.py",
 )
 
 
@@ -44,21 +45,21 @@ def _fail_after_cargo(_no_cargo: NoCargo) -> Iterator[None]:
     assert _no_cargo.take_refused() == [], "a test must use the programs that were built before pytest started"
 
 
-@pytest.fixture(scope="session")
+@pytest.fixture(scope="module")
 def app() -> Iterator[App]:
     """The app on the strict engine, with real wait times. Tests share it, so each gets the name of its stack from `name`."""
     with Emulator() as emulator:
         yield App.deployed(emulator)
 
 
-@pytest.fixture(scope="session")
+@pytest.fixture(scope="module")
 def fast_app() -> Iterator[App]:
     """The app with a fiftieth of the wait times, for tests that wait for a keeper and do not check times."""
     with Emulator(wait_scale=0.02) as emulator:
         yield App.deployed(emulator)
 
 
-@pytest.fixture(scope="session")
+@pytest.fixture(scope="module")
 def first_app() -> Iterator[App]:
     """Ebb with the rights of a first installation, on an emulator that evaluates policies and whose Cloud Control takes no time."""
     with Emulator(iam=True) as emulator:

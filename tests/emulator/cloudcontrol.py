@@ -80,11 +80,6 @@ class CloudControl:
             return self._get(kind, call)
         return self._begin(kind, call)
 
-    def clear(self) -> None:
-        with self._lock:
-            self._requests.clear()
-            self._by_token.clear()
-
     def _client(self, kind: Kind, call: Call, through_door: bool = False) -> Any:
         endpoint = self.proxy if through_door else ""
         return self.clients.get(kind.service, call.access_key, call.region, endpoint, "ebb-cloudcontrol")

@@ -77,7 +77,7 @@ def upload(emulator: Emulator, artifacts: Path, definitions: Path) -> str:
 
 def function_zip(emulator: Emulator, program: Path) -> bytes:
     """A new zip whose `bootstrap` starts a copy of the program. The program is not in the zip: MiniStack would hash its 100 MB for each
-    container. The tests of `infra/deploy` use whole zips."""
+    container. The test of `make release` uses whole zips."""
     copy = Path(tempfile.mkdtemp(dir=emulator.directory)) / "bootstrap"
     try:
         os.link(program, copy)

@@ -10,30 +10,27 @@
 from __future__ import annotations
 
 import json
-import os
-import signal
-import subprocess
-import sys
 import urllib.parse
-import urllib.request
 import uuid
 from collections.abc import Iterator
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
-from . import open_files, running, schedules
+from . import schedules
 from .clients import ON_STRICT, make_client
 from .concurrency import DEFAULT_LIMIT
+from .control import ask as _http
 from .deploy import deploy
 from .holds import Hold
 from .mirror import mirror
+from .reuse.processes import Processes
+from .reuse.spares import SPARES
 from .until import until
 from .waits import WAIT_STATE
 
 ACCOUNT = "000000000000"
 REGION = "us-east-1"
-_TESTS = Path(__file__).resolve().parent.parent
 _OVER = ("SUCCEEDED", "FAILED", "TIMED_OUT", "ABORTED")
 
 
@@ -47,63 +44,42 @@ class Emulator:
         self.endpoint = self.ministack = ""
         self.strict_endpoint: str | None = None
         self.directory = Path()
-        self._process: subprocess.Popen[str] | None = None
+        self._processes: Processes | None = None
         self._clients: dict[tuple[str, str, str], Any] = {}
         self._concurrency = {"limit": DEFAULT_LIMIT, "taken": 0}
 
     # ---- up and down
 
     def __enter__(self) -> Emulator:
-        self.up()
+        self._use(SPARES.take(self.strict, self.iam, self.wait_scale))
         return self
 
     def __exit__(self, *_: object) -> None:
-        self.down()
+        if processes := self._let_go():
+            SPARES.give(processes)
 
     def up(self) -> None:
-        """Start the emulator; returns once every part answers."""
-        open_files.raise_limit()
-        command = [sys.executable, "-P", "-m", "emulator.supervisor", *(["--strict"] * self.strict), *(["--iam"] * self.iam),
-                   "--wait-scale", str(self.wait_scale)]
-        self._process = subprocess.Popen(
-            command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, start_new_session=True,
-            env={**os.environ, "PYTHONPATH": str(_TESTS), "PYTHONDONTWRITEBYTECODE": "1"},
-        )
-        try:
-            line = self._process.stdout.readline() if self._process.stdout else ""
-            if not line:
-                raise RuntimeError("the emulator did not start (see above)")
-        except BaseException:
-            self.down()
-            raise
-        parts = json.loads(line)
-        self.endpoint, self.ministack, self.strict_endpoint = parts["endpoint"], parts["ministack"], parts["strict"]
-        self.directory = Path(parts["directory"])
+        """Start new processes; returns once every part answers."""
+        self._use(Processes(self.strict, self.iam, self.wait_scale))
 
     def down(self) -> None:
         """Stop everything; safe to call twice."""
-        process, self._process = self._process, None
-        if process is None:
-            return
-        if process.stdin:
-            process.stdin.close()
-        try:
-            process.wait(30)
-        except subprocess.TimeoutExpired:
-            process.kill()
-            process.wait()
-        # Only on Linux does the supervisor find the processes of the functions. They are in its group.
-        if sys.platform != "linux":
-            with suppress(ProcessLookupError, PermissionError):
-                os.killpg(process.pid, signal.SIGKILL)
+        if processes := self._let_go():
+            processes.end()
 
     def reset(self) -> None:
-        """Delete everything: the account's resources with the deployed app, the executions, the journal and the injected faults."""
-        _http("POST", f"{self.ministack}/_ministack/reset")
-        if self.strict_endpoint:
-            running.stop_all(self.direct_client("stepfunctions"))
-            _http("POST", f"{self.strict_endpoint}/moto-api/reset")
-        _http("POST", f"{self.endpoint}/_emulator/reset")
+        """Make the emulator as it was after its start (see `reuse`). Ask for new clients afterwards: it may have other endpoints."""
+        if not self._processes.empty_or_end(self.wait_scale):
+            self.up()
+
+    def _use(self, processes: Processes) -> None:
+        self._processes, self._clients, parts = processes, processes.clients, processes.parts
+        self.endpoint, self.ministack, self.strict_endpoint = parts["endpoint"], parts["ministack"], parts["strict"]
+        self.directory = Path(parts["directory"])
+
+    def _let_go(self) -> Processes | None:
+        processes, self._processes = self._processes, None
+        return processes
 
     # ---- clients and deployments
 
@@ -170,7 +146,14 @@ class Emulator:
 
     def wait(self, execution_arn: str) -> dict[str, Any]:
         """Wait for the end of an execution; returns its description, `output` and `cause` parsed when they are JSON."""
-        return until(lambda: (found := self.describe(execution_arn))["status"] in _OVER and found)
+        def ended() -> dict[str, Any] | None:
+            # To wait in the engine takes less processor time than to ask it again and again.
+            if self.strict_endpoint:
+                _http("GET", f"{self.strict_endpoint}/_emulator/end?execution={urllib.parse.quote(execution_arn)}")
+            found = self.describe(execution_arn)
+            return found if found["status"] in _OVER else None
+
+        return until(ended)
 
     def describe(self, execution_arn: str) -> dict[str, Any]:
         found = self.client("stepfunctions").describe_execution(executionArn=execution_arn)
@@ -274,16 +257,6 @@ class Emulator:
     def cloudcontrol_seconds(self, seconds: float) -> None:
         """How long a Cloud Control request stays in progress."""
         _http("POST", f"{self.endpoint}/_emulator/config", {"cloudcontrol_seconds": seconds})
-
-
-_opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
-
-
-def _http(method: str, url: str, body: Any = None) -> Any:
-    request = urllib.request.Request(url, json.dumps(body).encode() if body is not None else None, method=method)
-    with _opener.open(request, timeout=30) as answer:
-        text = answer.read()
-    return json.loads(text) if text[:1] in (b"{", b"[") else text.decode()
 
 
 def _parsed(text: str) -> Any:

@@ -143,8 +143,3 @@ class Faults:
             for id, gate in self._gates.items():
                 if ids is None or id in ids:
                     gate.open()
-
-    def clear(self) -> None:
-        self.remove_faults()
-        with self._lock:
-            self._fired.clear()

@@ -48,10 +48,6 @@ class Journal:
         with self._lock:
             return self._entries[since:]
 
-    def clear(self) -> None:
-        with self._lock:
-            self._entries.clear()
-
 
 def key_parameters(call: Call) -> dict[str, Any]:
     """The short parameters of a call, which show its resource."""

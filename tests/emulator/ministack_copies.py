@@ -53,6 +53,7 @@ def _rename_db_instances() -> None:
 def _report_the_keys_of_ebs() -> None:
     """A snapshot has the key of its volume: https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_Snapshot.html"""
     create, of_volume, of_snapshot = ec2._ACTION_MAP["CreateVolume"], ec2._volume_inner_xml, ec2._snapshot_inner_xml
+    # By random IDs, so a reset need not clear it.
     keys: dict[str, str] = {}
 
     def create_volume(p: dict[str, Any]) -> Answer:

@@ -7,7 +7,7 @@ calls that change something (journal) and the times of calls of traced functions
     GET /_emulator/journal[?since=N]     POST /_emulator/faults [rules]    DELETE /_emulator/faults [ids]    GET /_emulator/fired
     GET /_emulator/timings               GET /_emulator/mark               GET, DELETE /_emulator/held?id=N
     POST /_emulator/wait (see waits)     DELETE /_emulator/wait?execution=ARN
-    POST /_emulator/reset                POST /_emulator/config {"cloudcontrol_seconds": 0.4}    GET /_emulator/health
+    POST /_emulator/reset?wait-scale=1   POST /_emulator/config {"cloudcontrol_seconds": 0.4}    GET /_emulator/health
     POST /_emulator/concurrency {"limit": 10, "taken": 0}                  POST, DELETE /_emulator/kept-interfaces
     POST, DELETE /_emulator/runtime-errors (see strict_paths)             POST, GET, DELETE /_emulator/rate-limits
 """
@@ -35,6 +35,8 @@ from .faults import Faults
 from .journal import Journal, key_parameters
 from .rate_limits import RateLimits
 from .response_fixes import fix
+from .reuse.door import Door
+from .reuse.reset import reset
 from .rules.lambda_interfaces import KEEPS
 from .timings import Timings
 from .protocol import Call, Reply, error_reply, json_reply
@@ -53,22 +55,13 @@ class Proxy:
     """The proxy's server and its data."""
 
     def __init__(self) -> None:
-        self.journal = Journal()
-        self.timings = Timings()
-        self.trail = Trail()
-        self.faults = Faults()
-        self.waits = Waits(self.faults)
-        self.concurrency = Concurrency()
-        self.rate_limits = RateLimits()
         self.clients = Clients()
-        self.cloudcontrol = CloudControl(self.clients)
-        self.memory: dict[str, Any] = {}
-        self.runtime_errors: list[dict[str, Any]] = []
+        self.door = Door()
         self._connections = threading.local()
         handler = type("Handler", (_Handler,), {"proxy": self})
         self._server = _Server(("127.0.0.1", 0), handler)
         self.url = f"http://127.0.0.1:{self._server.server_port}"
-        self.cloudcontrol.proxy = self.url
+        self.forget()
 
     def open(self, ministack: str, strict: str | None = None) -> None:
         """Set the endpoints to which requests are forwarded. Before that, the proxy answers with 503."""
@@ -81,17 +74,20 @@ class Proxy:
         self._server.shutdown()
         self._server.server_close()
 
-    def reset(self) -> None:
-        self.journal.clear()
-        self.timings.clear()
-        self.trail.clear()
-        self.faults.clear()
-        self.cloudcontrol.clear()
-        self.concurrency.set()
-        self.rate_limits.switch(False)
+    def forget(self) -> None:
+        """All that tests change is made here, so that a reset cannot miss any of it."""
+        self.journal = Journal()
+        self.timings = Timings()
+        self.trail = Trail()
+        self.faults = Faults()
+        self.waits = Waits(self.faults)
+        self.concurrency = Concurrency()
+        self.rate_limits = RateLimits()
+        self.cloudcontrol = CloudControl(self.clients)
+        self.cloudcontrol.proxy = self.url
+        self.memory: dict[str, Any] = {}
+        self.runtime_errors: list[dict[str, Any]] = []
         self.clients.forget()
-        self.memory.clear()
-        self.runtime_errors.clear()
 
     def answer(self, call: Call, has_given_up: Callable[[], bool]) -> Reply:
         """Answer one request."""
@@ -99,6 +95,9 @@ class Proxy:
             return self._own_page(call)
         if not self.clients.ministack:
             return Reply(503, [("Content-Type", "text/plain")], b"the emulator is starting")
+        return self.door.admit(call, lambda: self._answer_and_record(call, has_given_up))
+
+    def _answer_and_record(self, call: Call, has_given_up: Callable[[], bool]) -> Reply:
         began = time.time()
         try:
             reply = self._answer(call, began, has_given_up)
@@ -111,7 +110,7 @@ class Proxy:
         fault = self.faults.take(call)
         if fault and fault.hold:
             self.faults.gate(fault.id).stop(call, key_parameters(call))
-            if has_given_up():
+            if has_given_up() or self.door.is_closed:
                 raise Cut
         if fault and fault.delay_ms:
             time.sleep(fault.delay_ms / 1000)
@@ -216,8 +215,7 @@ class Proxy:
             self.waits.end(call.query["execution"])
             return json_reply({})
         if page == ("POST", "reset"):
-            self.reset()
-            return json_reply({})
+            return json_reply(reset(self, float(call.query["wait-scale"])))
         if page == ("POST", "concurrency"):
             self.concurrency.set(**json.loads(call.body))
             return json_reply({})

@@ -14,8 +14,10 @@ from . import (
     ministack_races,
     ministack_refusals,
     ministack_sharing,
-    ministack_speed,
 )
+from .reuse import in_ministack as reuse
+from .speed import in_ministack as speed
+from .status import in_ministack as status
 
 # To name a service that it does not have, MiniStack would read the models of all services, which takes seconds.
 router._KNOWN_AWS_SERVICE_NAMES = frozenset(botocore.session.get_session().get_available_services())
@@ -27,8 +29,10 @@ ministack_refusals.apply()
 ministack_context.apply()
 ministack_copies.apply()
 ministack_sharing.apply()
-ministack_speed.apply()
+speed.apply()
 ministack_races.apply()
 ministack_connections.apply()
+reuse.apply()
+status.apply()
 
 app.main()

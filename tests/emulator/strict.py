@@ -15,6 +15,7 @@ These changes are made at run time; the installed package stays as it is:
   * WAIT_SCALE is a factor for the duration of Wait states, and for the time that a worker waits for a delete (`task.maxWaitMs`)
   * the time of a Wait state passes in the proxy, where a test can hold it or end it (see `waits`)
   * the end of an execution is an event, for which EventBridge rules can start state machines (see `strict_events`)
+  * the status of an execution changes together with its result (see `status`)
   * CodeCommit lists its repositories, because AWS's delete handler finds a repository by its id
 """
 
@@ -26,7 +27,6 @@ import json
 import os
 import socket
 import sys
-import time
 import urllib.request
 import uuid
 from concurrent import futures
@@ -35,7 +35,10 @@ from types import SimpleNamespace
 from typing import Any
 
 from . import strict_events, strict_paths, strict_redrives
-from .wait_scale import scaled
+from .speed import in_strict as speed
+from .status import in_strict as status
+from .strict_pages import with_pages
+from .wait_scale import Scale
 
 ACCOUNT = "000000000000"
 # Milliseconds: a worker polls again after a second.
@@ -45,7 +48,7 @@ _TWO_POLLS = 1500
 def main() -> None:
     # The interpreter imports only this enum of moto's AWS Batch, which would import EC2 and double the time of the start.
     sys.modules["moto.batch.utils"] = SimpleNamespace(JobStatus=Enum("JobStatus", ["SUCCEEDED", "FAILED"]))
-    tasks_url, wait_scale = sys.argv[1], float(sys.argv[2])
+    tasks_url, wait_scale = sys.argv[1], Scale(float(sys.argv[2]))
     listener = socket.socket()
     listener.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
     listener.bind(("127.0.0.1", 0))
@@ -54,7 +57,7 @@ def main() -> None:
     url = f"http://127.0.0.1:{port}"
     os.environ["MOTO_PORT"] = str(port)
     os.environ["MOTO_ACCOUNT_ID"] = ACCOUNT
-    os.environ["MOTO_EC2_LOAD_DEFAULT_AMIS"] = "false"  # Redshift starts moto's EC2, which answers no call here
+    os.environ["MOTO_EC2_LOAD_DEFAULT_AMIS"] = "false"  # Application Auto Scaling loads moto's EC2, which answers no call here
     _send_tasks_to(tasks_url, url, wait_scale)
     _run_executions()
     _restore_casing()
@@ -64,13 +67,15 @@ def main() -> None:
     _abort_what_is_stopped()
     strict_paths.apply(tasks_url)
     strict_redrives.apply()
+    status.apply()
     _pass_errors_of_states_on()
     _wait_in_the_proxy(tasks_url, wait_scale)
     _parse_definitions_once()
     _remember_paths_and_services()
     strict_events.publish_ends(tasks_url, url)
     _list_repositories()
-    _serve(listener, port, url)
+    speed.apply()
+    _serve(listener, port, url, wait_scale)
 
 
 def _list_repositories() -> None:
@@ -82,7 +87,7 @@ def _list_repositories() -> None:
     CodeCommitResponse.list_repositories = list_repositories
 
 
-def _send_tasks_to(tasks_url: str, own_url: str, wait_scale: float) -> None:
+def _send_tasks_to(tasks_url: str, own_url: str, wait_scale: Scale) -> None:
     """Give our clients to the interpreter. Call this before the import of the modules that use the function."""
     from moto.stepfunctions.parser.asl.utils import boto_client
 
@@ -95,8 +100,7 @@ def _send_tasks_to(tasks_url: str, own_url: str, wait_scale: float) -> None:
             service, endpoint, region=region, agent="ebb-strict", parameter_validation=False, inject_host_prefix=False,
             connect_timeout=60, read_timeout=3600,
         )
-        if wait_scale != 1:
-            client.meta.events.register("before-parameter-build.lambda.Invoke", functools.partial(_scale_max_wait, wait_scale))
+        client.meta.events.register("before-parameter-build.lambda.Invoke", functools.partial(_scale_max_wait, wait_scale))
         return client
 
     def client_for(region: str, service: str, state_credentials: Any = None) -> Any:
@@ -232,13 +236,11 @@ def _pass_errors_of_states_on() -> None:
     CustomErrorName.__init__ = ErrorName.__init__
 
 
-def _wait_in_the_proxy(proxy_url: str, scale: float) -> None:
+def _wait_in_the_proxy(proxy_url: str, scale: Scale) -> None:
     """Replace moto's wait, which counts whole seconds and would never end for a fraction."""
     from moto.stepfunctions.parser.asl.component.state.wait.wait_function.wait_function import WaitFunction
 
     opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
-    threads = futures.ThreadPoolExecutor(max_workers=10_000)
-    first_entered: dict[tuple[str, str], float] = {}
 
     def wake(event: Any) -> None:
         event.set()
@@ -247,11 +249,13 @@ def _wait_in_the_proxy(proxy_url: str, scale: float) -> None:
     def wait(self: Any, env: Any, wait_seconds: int) -> None:
         context = env.states.context_object.context_object_data
         name, execution = context["State"]["Name"], context["Execution"]
-        looping = time.monotonic() - first_entered.setdefault((execution["Id"], name), time.monotonic())
-        state = {"state": name, "seconds": scaled(wait_seconds, scale, looping), "execution": execution["Id"], "input": execution.get("Input")}
+        seconds = scale.duration(execution["Id"], name, wait_seconds)
+        state = {"state": name, "seconds": seconds, "execution": execution["Id"], "input": execution.get("Input")}
         request = urllib.request.Request(f"{proxy_url}/_emulator/wait", json.dumps(state).encode(), {"Content-Type": "application/json"})
         # In a thread of its own, because a stop must end the state.
-        over = threads.submit(lambda: opener.open(request).close())
+        thread = futures.ThreadPoolExecutor(max_workers=1)
+        over = thread.submit(lambda: opener.open(request).close())
+        thread.shutdown(wait=False)
         over.add_done_callback(lambda _: wake(env.program_state_event))
         while env.is_running() and not over.done():
             env.program_state_event.wait(0.25)  # not for ever: it may have been woken just before
@@ -306,22 +310,24 @@ def _remember_paths_and_services() -> None:
     backends.list_of_moto_modules = lambda: services
 
 
-def _scale_max_wait(scale: float, params: dict[str, Any], **_: Any) -> None:
+def _scale_max_wait(scale: Scale, params: dict[str, Any], **_: Any) -> None:
     """Shorten the time for which a worker waits for a delete, but let it poll twice. After two polls every delete on MiniStack has ended.
     Otherwise the planner would wait in real time, because its clock does not change."""
+    if scale.factor == 1:
+        return
     payload = json.loads(params.get("Payload") or b"null")
     task = payload.get("task") if isinstance(payload, dict) else None
     if isinstance(task, dict) and "maxWaitMs" in task:
-        task["maxWaitMs"] = max(round(task["maxWaitMs"] * scale), _TWO_POLLS)
+        task["maxWaitMs"] = max(round(task["maxWaitMs"] * scale.factor), _TWO_POLLS)
         params["Payload"] = json.dumps(payload).encode()
 
 
-def _serve(listener: socket.socket, port: int, url: str) -> None:
+def _serve(listener: socket.socket, port: int, url: str, wait_scale: Scale) -> None:
     from moto.moto_server.werkzeug_app import DomainDispatcherApplication, create_backend_app
     from moto.server import MotoRequestHandler
     from werkzeug.serving import make_server
 
-    app = DomainDispatcherApplication(create_backend_app)
+    app = with_pages(DomainDispatcherApplication(create_backend_app), wait_scale)
     handler = type("Handler", (MotoRequestHandler,), {"log_request": lambda *_: None, "protocol_version": "HTTP/1.1"})
     server = make_server("127.0.0.1", port, app, threaded=True, request_handler=handler, fd=listener.fileno())
     server.daemon_threads = True

@@ -23,6 +23,11 @@ def apply() -> None:
     _answer_calls()
 
 
+def forget() -> None:
+    _waiting.clear()
+    _redrives.clear()
+
+
 def _execution(env: Any) -> Any:
     return env.states.context_object.context_object_data["Execution"]
 

@@ -34,7 +34,3 @@ class Timings:
     def read(self) -> list[dict[str, Any]]:
         with self._lock:
             return list(self._calls)
-
-    def clear(self) -> None:
-        with self._lock:
-            self._calls.clear()

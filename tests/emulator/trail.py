@@ -57,10 +57,6 @@ class Trail:
             record |= {"errorCode": code, "errorMessage": _message(reply)}
         self._events.append(_Event(now, call.access_key, record))
 
-    def clear(self) -> None:
-        self._events.clear()
-        self._identities.clear()
-
     def look_up(self, call: Call, ministack: str) -> dict[str, Any]:
         """The answer to `LookupEvents`, newest first. Of the attributes, it knows `EventName`."""
         asked = call.parameters

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
-# Seconds for which a loop runs at the full speed of the scale.
-_HASTE = 20
+import time
+
+# Seconds. The planner waits in whole seconds, so after a shorter wait it would only ask for the same wait again.
+_SHORTEST = 1
 
 
 def scaled(seconds: float, scale: float, looping: float) -> float:
@@ -12,4 +14,19 @@ def scaled(seconds: float, scale: float, looping: float) -> float:
     A loop that lasts waits for the clock, which no scale changes, so it slows down. Otherwise the keeper of each refused request would
     invoke its function 35 times in five minutes, and take more processor time than two teardowns.
     """
-    return max(seconds * scale, min(seconds, (looping - _HASTE) / 2))
+    return min(seconds, max(seconds * scale, looping / 2, _SHORTEST))
+
+
+class Scale:
+    """The strict engine's factor, and when each execution first entered each Wait state."""
+
+    def __init__(self, factor: float) -> None:
+        self.start_again(factor)
+
+    def start_again(self, factor: float) -> None:
+        self.factor = factor
+        self._first_entered: dict[tuple[str, str], float] = {}
+
+    def duration(self, execution: str, state: str, seconds: float) -> float:
+        now = time.monotonic()
+        return scaled(seconds, self.factor, now - self._first_entered.setdefault((execution, state), now))

@@ -18,6 +18,7 @@ class Waits:
     def __init__(self, faults: Faults) -> None:
         self._faults = faults
         self._ends: dict[threading.Event, str] = {}
+        self._are_over = False
         self._lock = threading.Lock()
 
     def wait(self, call: Call) -> None:
@@ -29,10 +30,19 @@ class Waits:
             return
         end = threading.Event()
         with self._lock:
+            if self._are_over:
+                return
             self._ends[end] = execution
         end.wait(state["seconds"])
         with self._lock:
             del self._ends[end]
+
+    def end_all(self) -> None:
+        """End all Wait states, also later ones."""
+        with self._lock:
+            self._are_over = True
+            for end in self._ends:
+                end.set()
 
     def end(self, execution: str) -> None:
         """End the Wait states in which the execution is now, except those that a rule holds."""

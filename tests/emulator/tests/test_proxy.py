@@ -82,7 +82,7 @@ def test_services_that_ministack_does_not_have_are_available(emulator: Emulator)
     assert emulator.direct_client("s3vectors").get_vector_bucket(vectorBucketName="words")
     assert [e["action"] for e in emulator.journal(service="s3vectors")] == ["CreateVectorBucket"]
     emulator.reset()
-    assert vectors.list_vector_buckets()["vectorBuckets"] == []
+    assert emulator.client("s3vectors").list_vector_buckets()["vectorBuckets"] == []
 
 
 def test_calls_are_refused_in_every_protocol(emulator: Emulator) -> None:

@@ -18,9 +18,9 @@ _numbers = itertools.count()
 
 
 @pytest.fixture(scope="module")
-def account(shared_emulator: Emulator) -> Emulator:
-    shared_emulator.reset()
-    return shared_emulator
+def account() -> Iterator[Emulator]:
+    with Emulator() as emulator:
+        yield emulator
 
 
 @pytest.fixture(scope="module")

@@ -11,6 +11,7 @@ from pathlib import Path
 import pytest
 
 from emulator import Emulator, until
+from emulator.reuse.spares import Spares
 
 pytestmark = pytest.mark.skipif(sys.platform != "linux", reason="reads /proc")
 
@@ -27,6 +28,12 @@ emulator.invoke("Left-Warm")
 print(emulator.directory, flush=True)
 time.sleep(60)
 """
+
+
+@pytest.fixture(autouse=True)
+def without_spares(monkeypatch: pytest.MonkeyPatch) -> None:
+    """As outside the tests, where a `with` starts and ends processes."""
+    monkeypatch.setattr("emulator.emulator.SPARES", Spares())
 
 
 def processes_of(directory: Path) -> list[int]:
@@ -70,8 +77,7 @@ def test_all_processes_end_with_the_program_that_started_the_emulator(end: signa
 def test_the_engines_end_when_the_supervisor_is_killed() -> None:
     emulator = Emulator(strict=False)
     emulator.up()
-    assert emulator._process
-    emulator._process.kill()
+    emulator._processes.supervisor.kill()
     emulator.down()
     until(lambda: not processes_of(emulator.directory))
     subprocess.run(["rm", "-rf", str(emulator.directory)], check=True)

@@ -1,0 +1,48 @@
+"""Adds the page `/_emulator/reset` to MiniStack. Its own reset forgets the data, but lets threads run on, such as those of executions."""
+
+from __future__ import annotations
+
+import asyncio
+import json
+import re
+import threading
+from typing import Any
+
+from ministack import app
+from ministack.services import stepfunctions
+
+from .threads import still_working
+
+# The pool for requests, and the loops that look for work in the data.
+_PERMANENT = re.compile("^ministack-worker|^asyncio_|reaper$|scheduler|_poll_loop")
+_is_resetting = threading.Event()
+
+
+def apply() -> None:
+    own_page = app._handle_admin_reset
+
+    async def page(path: str, method: str, query: dict[str, list[str]]) -> Any:
+        if path != "/_emulator/reset":
+            return await own_page(path, method, query)
+        left = await asyncio.to_thread(_reset, float(query["wait-scale"][0]))
+        return 200, {"Content-Type": "application/json"}, json.dumps(left).encode()
+
+    app._handle_admin_reset = page
+    stepfunctions._scaled_sleep = _sleep_or_end
+
+
+def _sleep_or_end(seconds: float) -> None:
+    """A Wait state or the pause before a retry, on MiniStack's own engine. A reset ends the execution's thread."""
+    if _is_resetting.wait(seconds * stepfunctions._SFN_WAIT_SCALE):
+        raise SystemExit
+
+
+def _reset(wait_scale: float) -> list[str]:
+    _is_resetting.set()
+    # A call that was on its way may have started another function.
+    app._reset_all_state()
+    left = still_working(_PERMANENT)
+    app._reset_all_state()
+    _is_resetting.clear()
+    stepfunctions._SFN_WAIT_SCALE = wait_scale
+    return left
