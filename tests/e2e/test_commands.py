@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import hashlib
 import json
 import os
 import re
@@ -20,7 +19,7 @@ import pytest
 
 from emulator import Emulator, seed, until
 from emulator.command import Command
-from emulator.deploy import zipped
+from emulator.deploy import FUNCTIONS
 
 from app import ACCOUNT, ARTIFACTS, REGION, ROOT, STATE_BUCKET, error, message, outcome
 from aws_cli import aws_cli
@@ -51,32 +50,30 @@ def stand_in(folder: Path, answers: dict[str, str]) -> str:
     return f"{folder}:{os.environ['PATH']}"
 
 
-@pytest.fixture(scope="session")
+@pytest.fixture(scope="module", autouse=True)
+def small_functions(tmp_path_factory: pytest.TempPathFactory) -> Iterator[None]:
+    """A build packs scripts that only start the functions. To pack, upload and unpack the whole ones takes longer than most tests, and
+    `test_release.py` does it."""
+    programs = tmp_path_factory.mktemp("target") / "debug"
+    programs.mkdir()
+    for name in FUNCTIONS:
+        (programs / name).write_text(f"#!/bin/sh\nexec {shlex.quote(str(ARTIFACTS / name))}\n")
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setenv("CARGO_TARGET_DIR", str(programs.parent))
+        yield
+
+
+@pytest.fixture(scope="module")
 def release() -> Path:
     """The folder that `make build` makes, with the functions of the other tests."""
     done = subprocess.run(["make", "build"], cwd=ROOT, env={**os.environ, "EBB_PROFILE": "dev"}, capture_output=True, text=True)
     return Path(re.findall(r"^packed in (.+)$", succeeded(done), re.M)[0])
 
 
-@pytest.fixture(scope="session")
-def light_release(release: Path, tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """The same with small zips that only start the functions. To upload and unpack the whole ones takes longer than most tests."""
-    folder = tmp_path_factory.mktemp("light")
-    for path in release.iterdir():
-        if path.suffix == ".zip":
-            program = shlex.quote(str(ARTIFACTS / path.stem.rpartition("-")[0]))
-            (folder / path.name).write_bytes(zipped({"bootstrap": f"#!/bin/sh\nexec {program}\n".encode()}))
-        elif path.name != "SHA256SUMS":
-            shutil.copy(path, folder)
-    sums = [f"{hashlib.sha256(path.read_bytes()).hexdigest()}  {path.name}\n" for path in sorted(folder.iterdir())]
-    (folder / "SHA256SUMS").write_text("".join(sums))
-    return folder
-
-
 @pytest.fixture
-def deploy(light_release: Path) -> Callable[..., subprocess.CompletedProcess[str]]:
+def deploy(release: Path) -> Callable[..., subprocess.CompletedProcess[str]]:
     """Makes a function that installs this folder."""
-    return lambda run, *arguments, **environment: run("infra/deploy", "--release", str(light_release), *arguments, **environment)
+    return lambda run, *arguments, **environment: run("infra/deploy", "--release", str(release), *arguments, **environment)
 
 
 def test_install_run_a_teardown_and_remove(tmp_path: Path) -> None:
@@ -195,7 +192,7 @@ def test_ebb_can_be_installed_in_a_second_region_with_another_bucket_for_the_cod
     assert described(emulator)["status"] == "CREATE_COMPLETE" and len(emulator.client("lambda").list_functions()["Functions"]) == functions
 
 
-def test_the_error_for_a_user_who_may_not_create_roles_says_what_to_do(emulator: Emulator, light_release: Path, tmp_path: Path) -> None:
+def test_the_error_for_a_user_who_may_not_create_roles_says_what_to_do(emulator: Emulator, release: Path, tmp_path: Path) -> None:
     """The emulator's CloudFormation has all permissions, so a fake AWS CLI returns the error."""
     event = {"LogicalResourceId": "WorkerRole", "ResourceStatus": "CREATE_FAILED",
              "ResourceStatusReason": "User: arn:aws:iam::000000000000:user/dev is not authorized to perform: iam:CreateRole"}
@@ -206,7 +203,7 @@ def test_the_error_for_a_user_who_may_not_create_roles_says_what_to_do(emulator:
             f"if [ -e {tmp_path}/failed ]; then echo '{json.dumps({'Stacks': [{'StackStatus': 'ROLLBACK_COMPLETE'}]})}'; else echo does not exist >&2; exit 255; fi",
         "cloudformation describe-stack-events --stack-name ebb *": f"echo '{json.dumps({'StackEvents': [event]})}'",
     })
-    why = refused(on(emulator)("infra/deploy", "--release", str(light_release), PATH=path))
+    why = refused(on(emulator)("infra/deploy", "--release", str(release), PATH=path))
     assert "You may not create roles in this account" in why and "PermissionsBoundaryArn" in why and "WorkerRole" in why
 
 
@@ -235,8 +232,8 @@ def test_a_release_is_installed_without_rust_if_its_checksums_are_correct(emulat
     assert described(emulator)["status"] == "CREATE_COMPLETE"
 
 
-def test_a_missing_architecture_is_named_and_cannot_be_configured(emulator: Emulator, light_release: Path, deploy: Run) -> None:
-    (packed,) = (path.stem.removeprefix("planner-") for path in light_release.glob("planner-*.zip"))
+def test_a_missing_architecture_is_named_and_cannot_be_configured(emulator: Emulator, release: Path, deploy: Run) -> None:
+    (packed,) = (path.stem.removeprefix("planner-") for path in release.glob("planner-*.zip"))
     other, run = {"arm64": "x86_64", "x86_64": "arm64"}[packed], on(emulator)
     assert f"no functions for {other} in this folder, so Ebb gets those for {packed}" in succeeded(deploy(run, f"Architecture={other}"))
     before = described(emulator)
@@ -246,7 +243,7 @@ def test_a_missing_architecture_is_named_and_cannot_be_configured(emulator: Emul
     succeeded(run("infra/configure", f"Architecture={packed}", "MaxStacks=9"))
 
     s3, bucket, prefix = emulator.client("s3"), before["ArtifactBucket"], before["ArtifactPrefix"]
-    for path in light_release.glob(f"*-{packed}.zip"):
+    for path in release.glob(f"*-{packed}.zip"):
         s3.put_object(Bucket=bucket, Key=prefix + path.name.replace(packed, other), Body=path.read_bytes())
     succeeded(run("infra/configure", f"Architecture={other}"))
     assert described(emulator)["Architecture"] == other
