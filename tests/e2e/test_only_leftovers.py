@@ -159,12 +159,12 @@ def test_a_stop_in_the_middle_loses_no_entry(app):
             app.emulator.stop(execution, "Interrupted", "stopped by hand")
             drain.wait()
         app.wait_for_segments(execution)
-    record = until(lambda: (found := app.record("Shop-Stop", execution)).get("ended") and found, seconds=40)
+    record = until(lambda: (found := app.record("Shop-Stop", execution)).get("ended") and found)
     left = in_aws(app) - before
     assert record["ended"]["result"] == "Interrupted"
     assert {life.id("Key")} <= left <= {entry["physicalId"] for entry in life.entries()}
     assert adoptable & left <= life.adoptable(), record.get("warnings")
-    until(lambda: app.lock("Shop-Stop") is None, seconds=40)
+    until(lambda: app.lock("Shop-Stop") is None)
     assert outcome(app.tear_down("Shop-Stop", **ALL)) == DONE and in_aws(app) == before
 
 

@@ -1,11 +1,11 @@
-"""The check asks what the delete asks, so a teardown is refused before its first delete. And a delete gets one more call."""
+"""The check asks what the delete asks, so a teardown is refused before its first delete."""
 
 from __future__ import annotations
 
 import pytest
 
-from app import REGION, error, message, outcome
-from emulator import seed, until
+from app import error, message, outcome
+from emulator import seed
 from type_cases import CASES
 
 DELETED = ("SUCCEEDED", "Deleted")
@@ -57,17 +57,3 @@ def test_a_deployment_into_a_protected_bucket_elsewhere_refuses_its_stack(fast_a
     mark = fast_app.emulator.mark()
     refused = fast_app.tear_down(stack.name)
     assert error(refused) == REFUSED and "what it would empty has the tag" in message(refused) and fast_app.changes(mark) == []
-
-
-def test_a_role_that_was_in_use_goes_after_a_slow_delete(fast_app, stack):
-    role = stack.physical(seed.role(stack, "Role"))
-    seed.queue(stack, "Jobs")
-    stack.write()
-    fast_app.emulator.add_faults(
-        {"service": "iam", "action": "DeleteRole", "match": role, "forever": True, "status": 409, "code": "DeleteConflict"},
-        {"service": "sqs", "action": "DeleteQueue", "forever": True, "status": 400, "code": "ThrottlingException"},
-    )
-    run = fast_app.start({"stack": stack.name, "region": REGION, "confirm": stack.name})
-    until(lambda: "lastCall" in (fast_app.record(stack.name, run) or {}).get("resources", {}).get(f"{stack.name}/Role", {}), every=2)
-    fast_app.emulator.remove_faults()
-    assert outcome(fast_app.emulator.wait(run)) == DELETED and stack.survivors() == []

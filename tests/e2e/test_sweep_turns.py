@@ -30,7 +30,7 @@ def test_a_slow_preview_holds_up_no_other_and_a_queued_one_is_checked_at_its_tur
             turn.wait()
             app.put(f"cdkd/{again.name}/{REGION}/state.json", app.state(again.name) | {"lastModified": 5})
         delete.wait()
-        until(lambda: not any(one.survivors() for one in others), seconds=120, every=1)
+        until(lambda: not any(one.survivors() for one in others), every=1)
         assert "First" in slow.survivors()
     found = app.emulator.wait(sweep)
     assert fleet.results(found) == {one.name: "Deleted" for one in (slow, *others)} | {again.name: "Refused", base.name: "Blocked"}
