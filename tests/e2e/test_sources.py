@@ -19,3 +19,9 @@ def test_every_rust_file_is_part_of_its_crate() -> None:
     modules = [file for file in files if file.stem not in ("lib", "main") and "bin" not in file.relative_to(ROOT).parts]
     assert modules
     assert [file for file in modules if not is_declared(file)] == []
+
+
+def test_no_program_has_tests_of_its_own() -> None:
+    """The programs have `test = false`, which saves the time to link them again. Put the code with its tests into the library."""
+    programs = [file for pattern in ("functions/*/src/main.rs", "functions/*/src/bin/*.rs", "tests/src/bin/*.rs") for file in ROOT.glob(pattern)]
+    assert programs and [file for file in programs if re.search(r"#\[.*\btest\b|^mod \w+;", file.read_text(), re.MULTILINE)] == []
