@@ -60,10 +60,28 @@ def test_the_variable_python_chooses_the_python_of_a_new_environment(tmp_path: P
     assert f"{venv}/bin/python -B infra/render.py" in run("make", "--dry-run", "templates", *arguments, EBB_VENV=str(venv), **variables).stdout
 
 
+def setup_with_system_pythons(folder: Path, *names: str, **variables: str) -> tuple[str, str]:
+    """Runs a copy of .ci/setup, whose /usr/bin has only these Pythons. Returns which one made the environment, and the warnings."""
+    (folder / ".ci").mkdir()
+    for name in ("Cargo.toml", "infra", ".ci/folder"):
+        (folder / name).symlink_to(ROOT / name)
+    (folder / ".ci/setup").write_text((ROOT / ".ci/setup").read_text().replace("/usr/bin/python", f"{folder}/usr/bin/python"))
+    for name in ("pyenv/python3.11", *(f"usr/bin/{name}" for name in names)):
+        script(folder / name, PYTHON)
+    variables |= {"EBB_VENV": str(folder / "venv"), "PATH": f"{folder}/pyenv:{os.environ['PATH']}"}
+    done = run("bash", folder / ".ci/setup", "infra/requirements.txt", **variables)
+    assert done.returncode == 0, done.stderr
+    return (folder / "venv/made-by").read_text().strip().removeprefix(f"{folder}/"), done.stderr
+
+
+@pytest.mark.parametrize("name", ["python3.11", "python3.13"])
+def test_the_python_of_the_distribution_comes_before_that_of_the_path(tmp_path: Path, name: str) -> None:
+    assert setup_with_system_pythons(tmp_path, name) == (f"usr/bin/{name}", "")
+
+
 def test_a_chosen_python_that_does_not_work_is_named(tmp_path: Path) -> None:
-    script(tmp_path / "python3.11", PYTHON)
-    done = run("make", "setup", EBB_VENV=str(tmp_path / "venv"), PYTHON="python2.1", PATH=f"{tmp_path}:{os.environ['PATH']}")
-    assert (done.returncode, done.stderr) == (0, "warning: PYTHON=python2.1 is not Python 3.11 or newer with venv, so python3.11 is used\n")
+    warning = "warning: PYTHON=python2.1 is not Python 3.11 or newer with venv, so python3.11 is used\n"
+    assert setup_with_system_pythons(tmp_path, PYTHON="python2.1") == ("pyenv/python3.11", warning)
 
 
 @pytest.mark.parametrize(("version", "is_too_old"), [("1.9.0", True), ("1.94.1", True), ("1.100.0", False), ("1.101.0-nightly", False)])
