@@ -14,18 +14,22 @@ export RUSTC_WRAPPER ?= $(CURDIR)/.ci/rustc
 # Not PYTHON, with which a user chooses the Python that .ci/setup makes the environment from.
 PY := $(EBB_VENV)/bin/python -B
 # The limit ends a test that hangs. It is long, because a busy machine can need ten times as long.
-PYTEST := $(PY) -m pytest -p no:cacheprovider --timeout 900
+PYTEST := $(PY) -m pytest -p no:cacheprovider --rootdir . --timeout 900
 # Most tests of a file share an emulator, so a file runs in one process. tests/conftest.py says how many there are.
 SIDE_BY_SIDE := -n auto --dist loadfile --no-loadscope-reorder
 FUNCTIONS := planner worker lock-keeper finalizer console
-# Options with which Ebb's own crates compile faster and run slower.
-NOT_OPTIMISED := $(foreach crate,core finalizer planner store testing types worker,--config=profile.dev.package.ebb-$(crate).opt-level=0)
+# The commands with a long run have an optimised build. All others share one that compiles faster.
+OPTIMISED := --config=.ci/optimised.toml
+# Cargo's options for those others. .ci/run gives them the optimised build, because it needs that one anyway.
+EBB_BUILD ?=
+CARGO_TEST := --workspace --no-fail-fast
 # The packages are installed while Rust compiles: .ci/setup FILE… -- COMMAND…
 EMULATOR := infra/requirements.txt tests/emulator/requirements.txt
 REQUIREMENTS := $(EMULATOR) tests/requirements.txt
 CHECKERS := .ci/requirements.txt
 UNTAGGABLE := (cd infra/cdk && JSII_DEPRECATED=quiet node --require ts-node/register/transpile-only untaggable.ts)
 COMPILE := $(PY) .ci/compile.py
+COMPILE_ALL := .ci/setup $(REQUIREMENTS) -- $(COMPILE) --workspace --bins --tests
 
 SCENARIO ?=
 FLAGS ?=
@@ -59,7 +63,7 @@ demo: wrapper ## watch the command ebb tear a stack down on an emulated AWS; SCE
 	@# Without default features, the worker has only the services of the demo's stack. That halves the time of a first build.
 	@# The scenario defaults has a database, so it gets the whole worker. With ebb-providers, that is the very one that the tests use.
 	@# With ebb-testing, the tests use the other crates that this compiles.
-	@.ci/setup $(EMULATOR) -- $(COMPILE) $(addprefix --package=ebb-,$(FUNCTIONS) cli testing) --bins $(if $(filter defaults,$(SCENARIO)),--package=ebb-providers,--no-default-features) $(NOT_OPTIMISED)
+	@.ci/setup $(EMULATOR) -- $(COMPILE) $(addprefix --package=ebb-,$(FUNCTIONS) cli testing) --bins $(if $(filter defaults,$(SCENARIO)),--package=ebb-providers,--no-default-features) $(EBB_BUILD)
 	@$(PY) tests/demo $(SCENARIO)
 
 .PHONY: console
@@ -71,22 +75,28 @@ nights: binaries ## two nights of 50 stacks on an emulated AWS, then ebb history
 	@$(PY) tests/nights $(FLAGS)
 
 .PHONY: check
-check: lint compiled ## the linters and the Rust tests, without the tests on the emulator
-	@# The options of .ci/test.py, so that this command and make test share their builds.
-	cargo test --workspace --no-fail-fast --quiet
+check: lint compiled ## the linters and the Rust tests of make test
+	cargo test $(CARGO_TEST) $(EBB_BUILD) --quiet
 
 PART ?=
+# Its arguments are the tier and more options for cargo. Some tests run make, which must not inherit the variables of this command line.
+tier = unset MAKEFLAGS MAKELEVEL; $(PY) .ci/suite $1 "$(PART)" "$(CARGO_TEST) $2" $(PYTEST) --no-header --durations=10 $(SIDE_BY_SIDE)
+
 .PHONY: test
-test: compiled ## all tests that a change must pass: cargo test, the emulator's tests, end-to-end tests; PART=2/3 runs the second third
-	@# Some tests run make, which must not inherit the variables of this command line.
-	@unset MAKEFLAGS MAKELEVEL; $(PY) .ci/test.py "$(PART)" $(PYTEST) -q --durations=10 $(SIDE_BY_SIDE)
+test: compiled ## the quick tests: Rust with a short simulation, and those of tests/quick.txt; PART=2/3 runs the second third
+	@$(call tier,quick,$(EBB_BUILD))
+
+.PHONY: test-slow
+test-slow: wrapper ## all other tests that a change must pass, with an optimised build; PART=2/3 runs the second third
+	@$(COMPILE_ALL) $(OPTIMISED)
+	@$(call tier,slow,$(OPTIMISED))
 
 CRATE ?= core
 TEST ?=
 .PHONY: unit
 unit: wrapper setup ## the unit tests of one crate, or some of them: CRATE=core TEST=plan::
 	@$(PY) .ci/aws_client.py
-	cargo test $(NOT_OPTIMISED) --package ebb-$(CRATE) --lib -- $(TEST)
+	cargo test $(EBB_BUILD) --package ebb-$(CRATE) --lib -- $(TEST)
 
 .PHONY: e2e
 e2e: binaries ## end-to-end tests only; SUITE=stop runs tests/e2e/test_stop.py
@@ -112,7 +122,7 @@ replay: wrapper setup ## name where Ebb's rules for errors and the emulator's re
 	@test -f "$(EVIDENCE)" || { echo "make replay EVIDENCE=<an evidence.json of make conformance>" >&2; exit 2; }
 	@$(PY) .ci/aws_client.py
 	@export EVIDENCE="$$(realpath "$(EVIDENCE)")"; \
-		cargo test --quiet $(NOT_OPTIMISED) --package ebb-providers --lib -- --nocapture the_rules_agree_with_the_evidence; rules=$$?; \
+		cargo test --quiet $(EBB_BUILD) --package ebb-providers --lib -- --nocapture the_rules_agree_with_the_evidence; rules=$$?; \
 		$(PYTEST) -q tests/e2e/test_conformance_replay.py -k the_emulator_agrees && exit $$rules
 
 tests/interop/node_modules: tests/interop/package.json tests/interop/package-lock.json
@@ -126,18 +136,18 @@ screenshots: binaries ## make the pictures for the README, docs/images/*.png; ne
 SEEDS ?= 20000
 .PHONY: soak
 soak: wrapper ## simulate many teardowns, and many lives of stacks, with random faults of AWS, S3 and Lambda: SEEDS=20000
-	@cargo run --bin soak -- --seeds $(SEEDS)
-	@cargo run --bin soak -- --lives --seeds $$(($(SEEDS) / 20 + 2))
+	@cargo run $(OPTIMISED) --bin soak -- --seeds $(SEEDS)
+	@cargo run $(OPTIMISED) --bin soak -- --lives --seeds $$(($(SEEDS) / 20 + 2))
 
 .PHONY: model
 model: wrapper ## model-check the lock: every order of what two runs, a keeper, cdkd and an operator do
-	@cargo run --quiet --bin model
+	@cargo run $(OPTIMISED) --quiet --bin model
 
 PROFILE ?= dev
 BUILT = $(CARGO_TARGET_DIR)/$(if $(filter dev,$(PROFILE)),debug,$(PROFILE))
 .PHONY: bench
 bench: wrapper setup ## measure duration of teardowns, planner time, S3 requests, start of the functions, overhead; writes bench/*.json to the target directory; PROFILE=release; CDKD=<command> also times cdkd; ONLY=<makespan, planner, lock, scale, accounts, history, commands, keys or night>
-	@cargo build --quiet --profile $(PROFILE) $(addprefix --bin ,$(FUNCTIONS) ebb bench bare)
+	@cargo build $(OPTIMISED) --quiet --profile $(PROFILE) $(addprefix --bin ,$(FUNCTIONS) ebb bench bare)
 	@$(if $(filter-out commands keys night,$(or $(ONLY),all)),"$(BUILT)/bench" $(filter-out commands keys night,$(ONLY)))
 	@$(if $(ONLY),,$(PY) tests/start "$(BUILT)")
 	@$(if $(ONLY),,$(PY) tests/overhead "$(BUILT)")
@@ -179,11 +189,11 @@ wrapper: # each command that compiles AWS clients depends on this warning
 
 .PHONY: compiled
 compiled: wrapper # all programs and Rust tests
-	@.ci/setup $(REQUIREMENTS) -- $(COMPILE) --workspace --all-targets
+	@$(COMPILE_ALL) $(EBB_BUILD)
 
 .PHONY: binaries
 binaries: wrapper # the functions and the command for the demo and the tests, in the profile of the unit tests
-	@.ci/setup $(REQUIREMENTS) -- $(COMPILE) $(addprefix --bin ,$(FUNCTIONS) ebb selftest)
+	@.ci/setup $(REQUIREMENTS) -- $(COMPILE) $(addprefix --bin ,$(FUNCTIONS) ebb selftest) $(EBB_BUILD)
 
 .PHONY: clean
 clean: ## remove the build results and the Python environment, if Ebb or Cargo has made their folders

@@ -52,4 +52,4 @@ jobs:
           path: ~/.cache/ebb
           key: ebb-${{ env.RUSTUP_TOOLCHAIN }}-${{ hashFiles('Cargo.lock', '**/requirements.txt') }}
       - run: rustup toolchain install --no-self-update --profile minimal "$RUSTUP_TOOLCHAIN"
-      - run: .ci/run "test=$PART"
+      - run: .ci/run "test=$PART" "test-slow=$PART"

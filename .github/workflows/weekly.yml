@@ -36,6 +36,7 @@ jobs:
       - run: rustup toolchain install --no-self-update --profile minimal "$RUSTUP_TOOLCHAIN"
       - run: ulimit -Sn 256 && make demo
       - run: ulimit -Sn 256 && make test
+      - run: ulimit -Sn 256 && make test-slow
 
   # The functions that the README's `make deploy` installs: cross-compiled for arm64, with trimmed AWS clients.
   arm64:

@@ -12,8 +12,8 @@ from features import PACKAGE
 # A timeout counts as a failed test.
 TEST_SECONDS = 240
 BUILD_SECONDS = 3600
-# Without optimisation, because each mutant is compiled once and its tests run once. A soak uses the profile of the checkout.
-QUICK = [f"--config=profile.dev.package.ebb-{name}.opt-level=0" for name in ("core", "finalizer", "planner", "store", "testing", "tests", "types", "worker")]
+# Only for a soak, because each mutant is compiled once and its tests run once.
+OPTIMISED = "--config=.ci/optimised.toml"
 
 
 class Broken(Exception):
@@ -62,7 +62,7 @@ class Bench:
             raise Broken("it does not compile: " + " ".join((errors or [output[-300:]])[0].split()))
 
     def _cargo(self, arguments: list[str], seconds: int) -> tuple[bool, str]:
-        command = ["cargo", *([*QUICK, "test", "-p", PACKAGE, *arguments[1:]] if arguments[0] == "test" else arguments)]
+        command = ["cargo", *(["test", "-p", PACKAGE, *arguments[1:]] if arguments[0] == "test" else [OPTIMISED, *arguments])]
         with subprocess.Popen(
             command, cwd=self.tree, env=self.environment, text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
             start_new_session=True,

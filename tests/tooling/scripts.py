@@ -7,6 +7,7 @@ import subprocess
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
+OF_MAKE = ("PART", "PYTHON", "EBB_BUILD")
 
 
 def script(path: Path, text: str) -> Path:
@@ -18,5 +19,5 @@ def script(path: Path, text: str) -> Path:
 
 def run(*command: str | Path, **variables: str) -> subprocess.CompletedProcess[str]:
     """The command gets nothing of what the user has told `make test`."""
-    inherited = {name: value for name, value in os.environ.items() if not name.startswith(("MAKE", "PYTEST_")) and name not in ("PART", "PYTHON")}
+    inherited = {name: value for name, value in os.environ.items() if not name.startswith(("MAKE", "PYTEST_")) and name not in OF_MAKE}
     return subprocess.run(command, cwd=ROOT, env=inherited | variables, capture_output=True, text=True, check=False)

@@ -1,7 +1,7 @@
 """What the commands that compile run and say. Cargo and Python are stand-ins."""
 
 import os
-import sys
+import re
 
 import pytest
 from scripts import run, script
@@ -40,14 +40,23 @@ def test_a_build_with_ebbs_wrapper_announces_trimmed_clients(user, command):
     assert "this build trims the AWS clients" in done.stdout and done.stderr == ""
 
 
-def test_check_runs_the_linters_and_the_build_and_rust_tests_of_make_test(user, tmp_path):
+def test_check_runs_the_linters_and_the_build_and_rust_tests_of_make_test(user):
     def ran(done):
         assert done.returncode == 0, done.stderr
         return [line for line in done.stdout.splitlines() if line.startswith("ran ") and "-m pip" not in line]
 
-    *lint_and_build, _ = ran(user("make lint test"))
-    rust_tests = ran(run(sys.executable, "-B", ".ci/test.py", "", "true", CARGO=str(tmp_path / "bin/cargo")))
-    assert rust_tests and ran(user("make check")) == lint_and_build + rust_tests
+    *lint_and_build, tier = ran(user("make lint test"))
+    options = re.search(r"suite quick +(.+?) +\S+/python ", tier)[1]
+    assert ran(user("make check")) == [*lint_and_build, f"ran cargo test {options} --quiet"]
+
+
+def test_the_demo_and_the_quick_tests_share_a_build_and_the_slow_tests_have_an_optimised_one(user):
+    def options(command):
+        return set(re.findall(r"--config=[\w./]+", user(f"make --dry-run {command}").stdout))
+
+    for command in ("demo", "test", "e2e", "unit", "chaos"):
+        assert (options(command), options(f"{command} EBB_BUILD=--config=ci")) == (set(), {"--config=ci"})
+    assert options("test-slow") == options("soak") == {"--config=.ci/optimised.toml"}
 
 
 @pytest.mark.parametrize("verb", ["clippy", "test"])

@@ -1,10 +1,9 @@
-"""The stages of `.ci/run` and the parts of `make test` together are the whole, and GitHub's workflow runs them all."""
+"""The stages of `.ci/run` together are the whole, and GitHub's workflow runs them all."""
 
 from __future__ import annotations
 
 import os
 import re
-import sys
 import tomllib
 from pathlib import Path
 
@@ -13,19 +12,7 @@ import yaml
 from scripts import ROOT, run, script
 
 WORKFLOWS = {path.stem: yaml.safe_load(path.read_text()) for path in (ROOT / ".github/workflows").glob("*.yml")}
-CARGO_TEST = "cargo test --workspace --no-fail-fast --quiet"
-BEFORE_THE_TESTS = ["lint", "compiled", "demo NOT_OPTIMISED=", "demo NOT_OPTIMISED= SCENARIO=stuck",
-                    "demo NOT_OPTIMISED= SCENARIO=held", "cdk machines workflows rights", "chaos ROUNDS=1 SEED=1"]
-
-
-def make_test(folder: Path, *arguments: str, cargo_ends: int = 0, pytest_ends: int = 0) -> tuple[int, list[str]]:
-    """The exit code, and what it runs: `cargo test`, and the files of Python tests."""
-    cargo = script(folder / "cargo", f'echo "cargo $*"; exit {cargo_ends}')
-    tests = script(folder / "pytest", f"for word; do echo \"$word\"; done; exit {pytest_ends}")
-    done = run("make", "--old-file=compiled", "test", f"PYTEST={tests}", *arguments, CARGO=str(cargo), EBB_VENV=sys.prefix)
-    paths = [ROOT / line for line in done.stdout.splitlines() if line.startswith("tests/")]
-    files = [str(file.relative_to(ROOT)) for path in paths for file in (path.rglob("test_*.py") if path.is_dir() else [path])]
-    return done.returncode, sorted([*re.findall(r"^cargo .*", done.stdout, re.M), *files])
+BEFORE_THE_TESTS = ["lint", "compiled", "demo", "demo SCENARIO=stuck", "demo SCENARIO=held", "cdk machines workflows rights", "chaos ROUNDS=1 SEED=1"]
 
 
 def ci_run(folder: Path, *stages: str, make_ends: int | str = 0) -> tuple[int, list[str]]:
@@ -36,28 +23,18 @@ def ci_run(folder: Path, *stages: str, make_ends: int | str = 0) -> tuple[int, l
     return done.returncode, re.findall(r"^make (.*)", done.stdout, re.M)
 
 
-@pytest.mark.parametrize("count", [0, 1, 2, 3, 7])
-def test_the_parts_run_every_test_of_the_repository_once(tmp_path: Path, count: int) -> None:
-    listed = run("git", "ls-files", "--cached", "--others", "--exclude-standard", "*/test_*.py", "*_test.py").stdout.split()
-    arguments = [[f"PART={number + 1}/{count}"] for number in range(count)] or [[]]
-    parts = [make_test(tmp_path, *one) for one in arguments]
-    assert {code for code, _ in parts} == {0}
-    assert sorted(test for _, tests in parts for test in tests) == sorted([CARGO_TEST, *listed])
-
-
-@pytest.mark.parametrize("failure", [{"cargo_ends": 1}, {"pytest_ends": 1}])
-def test_a_part_fails_with_its_tests(tmp_path: Path, failure: dict[str, int]) -> None:
-    assert make_test(tmp_path, "PART=1/3", **failure)[0] != 0
-
-
-@pytest.mark.parametrize("part", ["0/3", "4/3", "2", "1/0", "e2e", "999/999"])
-def test_a_part_that_does_not_exist_is_refused(part: str) -> None:
-    done = run(sys.executable, "-B", ".ci/test.py", part, "echo", CARGO="false")
-    assert (done.returncode, done.stdout) == (1, "") and done.stderr.startswith(f"PART={part}")
-
-
 def test_without_arguments_all_stages_run(tmp_path: Path) -> None:
-    assert ci_run(tmp_path) == (0, [*BEFORE_THE_TESTS, "test PART="])
+    assert ci_run(tmp_path) == (0, [*BEFORE_THE_TESTS, "test PART=", "test-slow PART="])
+
+
+def test_all_stages_use_the_optimised_build(tmp_path: Path) -> None:
+    assert ci_run(tmp_path, make_ends='$([ "$EBB_BUILD" = --config=.ci/optimised.toml ]; echo $?)')[0] == 0
+
+
+def test_a_workflow_that_runs_one_tier_runs_the_other() -> None:
+    jobs = [job for workflow in WORKFLOWS.values() for job in workflow["jobs"].values()]
+    tiers = {tuple(tier for step in job["steps"] for tier in re.findall(r"make (test\S*)", step.get("run", ""))) for job in jobs}
+    assert tiers == {(), ("test", "test-slow")}
 
 
 def test_a_failed_stage_ends_the_run_and_a_misspelt_one_prevents_it(tmp_path: Path) -> None:
@@ -71,8 +48,9 @@ def test_the_jobs_of_the_workflow_run_all_stages_and_all_parts(tmp_path: Path) -
         (command,) = (step["run"] for step in job["steps"] if step.get("run", "").startswith(".ci/run"))
         for part in job["strategy"]["matrix"]["part"] if "strategy" in job else [""]:
             calls += ci_run(tmp_path, *command.replace('"', "").replace("$PART", part).split()[1:])[1]
-    count = len(calls) - len(BEFORE_THE_TESTS)
-    assert count > 1 and calls == [*BEFORE_THE_TESTS, *(f"test PART={number + 1}/{count}" for number in range(count))]
+    count = (len(calls) - len(BEFORE_THE_TESTS)) // 2
+    parts = [f"{tier} PART={number + 1}/{count}" for number in range(count) for tier in ("test", "test-slow")]
+    assert count > 1 and calls == [*BEFORE_THE_TESTS, *parts]
 
 
 def test_only_the_weekly_workflow_takes_the_newest_rust_and_no_cache_outlives_a_rust() -> None:
