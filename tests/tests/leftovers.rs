@@ -27,11 +27,19 @@ fn assert_all_happened(done: &BTreeMap<String, u64>) {
 }
 
 #[test]
+fn the_first_seeds_delete_leftovers_and_break_no_invariant() {
+    let done = simulate(5, true);
+    assert!(done.contains_key("leftovers deleted"), "{done:?}");
+}
+
+#[test]
+#[ignore = "make test-slow runs it"]
 fn leftovers_end_and_what_is_adopted_stays() {
     assert_all_happened(&simulate(30, false));
 }
 
 #[test]
+#[ignore = "make test-slow runs it"]
 fn the_same_holds_with_random_faults() {
     assert_all_happened(&simulate(40, true));
 }

@@ -9,12 +9,21 @@ use ebb_tests::sim::{seed, shapes, soak};
 use serde_json::json;
 
 const SEEDS: u64 = 2_000;
+const QUICK_SEEDS: u64 = 60;
 /// Rare cases that the first seeds lack: a retained distribution holds other resources, and a stack is deployed again after a request
 /// has retained a role with its inline policy.
 const RARE_SEEDS: [u64; 2] = [2_213, 2_223];
 
+#[test]
+fn the_first_seeds_check_every_invariant_and_break_none() {
+    let summary = soak::run_all(&Vec::from_iter(1..=QUICK_SEEDS), 2, |_| {});
+    assert!(summary.failed.is_empty(), "{summary}");
+    assert_eq!(summary.checks.keys().copied().collect::<Vec<_>>(), CHECKED);
+}
+
 /// All invariants hold, and after a repair each stack can be deleted.
 #[test]
+#[ignore = "make test-slow runs it"]
 fn teardowns_survive_random_faults_without_lost_resources_or_stuck_locks() {
     let seeds: Vec<u64> = (1..=SEEDS).chain(RARE_SEEDS).collect();
     let summary = soak::run_all(&seeds, 2, |_| {});
@@ -93,6 +102,7 @@ const CHECKED: &[&str] = &[
 
 /// The same events happen at the same times.
 #[test]
+#[ignore = "make test-slow runs it"]
 fn the_same_seed_gives_the_same_run() {
     for one in 1..=16 {
         let (first, again) = (seed::run(one, Trace::Digest), seed::run(one, Trace::Digest));
@@ -102,6 +112,7 @@ fn the_same_seed_gives_the_same_run() {
 
 /// The history of one execution can have 25,000 events, so a large stack needs several segments.
 #[test]
+#[ignore = "make test-slow runs it"]
 fn the_largest_stack_is_torn_down_in_several_segments() {
     let shape = shapes::huge(270);
     let request = json!({"stack": shape.stack, "region": shape.region, "confirm": shape.stack, "deleteData": true, "removeProtection": true});
@@ -123,6 +134,7 @@ fn the_largest_stack_is_torn_down_in_several_segments() {
 
 /// Each sabotage breaks one rule on purpose. The simulation has to notice it.
 #[test]
+#[ignore = "make test-slow runs it"]
 fn the_simulation_notices_a_sabotaged_worker() {
     for (sabotage, broken) in [
         (Sabotage::SlowStart, Invariant::Fence),
@@ -144,6 +156,7 @@ fn the_simulation_notices_a_sabotaged_worker() {
 /// Teardowns of real stacks come close to their critical path, and they are cheap. The limits are a little above the results of
 /// `make bench`; docs/development/performance.md explains them.
 #[test]
+#[ignore = "make test-slow runs it"]
 fn teardowns_are_nearly_as_fast_as_their_critical_path() {
     let measured = corpus::measure(&graphs::constructs().unwrap(), 2).unwrap();
     assert_eq!(measured.teardowns, 506);
@@ -158,6 +171,7 @@ fn teardowns_are_nearly_as_fast_as_their_critical_path() {
 
 /// The numbers of docs/development/performance.md that are the same on every machine.
 #[test]
+#[ignore = "make test-slow runs it"]
 fn the_numbers_of_the_performance_page_are_right() {
     let lock = lock::measure().unwrap();
     assert_eq!((lock.acquire, lock.renew, lock.finish, lock.wave_warm, lock.wave_cold), (4, 3, 26, 4, 5), "{lock:#?}");

@@ -10,9 +10,21 @@ fn assert_no_violation(outcome: &Outcome) {
     assert!(violations.is_empty(), "seed {}: {violations:#?}", outcome.seed);
 }
 
+#[test]
+fn small_sweeps_survive_random_faults_with_and_without_a_plan() {
+    let mut outcomes = Vec::new();
+    for seed in 1..=3 {
+        outcomes.push(run(scenario(seed, 8, true), Trace::Off));
+        outcomes.push(run_bound(scenario(seed, 8, true), Trace::Off));
+    }
+    outcomes.iter().for_each(assert_no_violation);
+    assert!(total(&outcomes, "teardowns") > 10 && total(&outcomes, "stacks torn down by a plan") > 0);
+}
+
 /// The stacks have imports, failures and held locks. The sweep deletes no producer before its consumers, its report is true, and
 /// its history and payloads stay within the limits of Step Functions.
 #[test]
+#[ignore = "make test-slow runs it"]
 fn a_sweep_of_two_hundred_stacks_deletes_consumers_first() {
     let outcome = run(scenario(2, 200, false), Trace::Off);
     assert_no_violation(&outcome);
@@ -31,6 +43,7 @@ fn a_sweep_of_two_hundred_stacks_deletes_consumers_first() {
 
 /// The same holds with lost replies, repeated deliveries and killed functions.
 #[test]
+#[ignore = "make test-slow runs it"]
 fn sweeps_survive_random_faults() {
     let mut begun = 0;
     for seed in 1..=24 {
@@ -43,6 +56,7 @@ fn sweeps_survive_random_faults() {
 
 /// Most large fleets have a stack that fails, so only small ones end green.
 #[test]
+#[ignore = "make test-slow runs it"]
 fn a_due_stack_that_stays_is_explained_or_the_sweep_is_partial() {
     let outcomes: Vec<Outcome> = (1..=30).map(|seed| run(scenario(seed, 6, false), Trace::Off)).collect();
     outcomes.iter().for_each(assert_no_violation);
@@ -52,6 +66,7 @@ fn a_due_stack_that_stays_is_explained_or_the_sweep_is_partial() {
 }
 
 #[test]
+#[ignore = "make test-slow runs it"]
 fn a_bound_sweep_deletes_a_subset_of_its_plan() {
     let outcomes: Vec<Outcome> = (1..=12).map(|seed| run_bound(scenario(seed, 12, seed % 2 == 0), Trace::Off)).collect();
     outcomes.iter().for_each(assert_no_violation);

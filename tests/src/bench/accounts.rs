@@ -105,6 +105,7 @@ mod tests {
 
     /// The whole benchmark takes too long for a test. The history grows by the same number of events for each two accounts.
     #[test]
+    #[ignore = "make test-slow runs it"]
     fn the_history_has_room_for_two_hundred_accounts() {
         let [two, four] = [2, 4].map(|accounts| sweep(accounts, Roles::Work).unwrap());
         assert_eq!((two.deleted, four.deleted), (5, 10));
@@ -113,6 +114,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "make test-slow runs it"]
     fn the_errors_of_two_hundred_accounts_fit_everywhere() {
         let swept = sweep(200, Roles::Refuse).unwrap();
         assert!(swept.mail_bytes > 200 * "123456789012".len() && swept.cause_bytes > 0, "{swept:?}");

@@ -216,6 +216,7 @@ impl Machines for NoMachines {
 mod tests {
     /// A sweep reads the list and the saved rows of each.
     #[test]
+    #[ignore = "make test-slow runs it"]
     fn another_dead_preview_costs_a_sweep_two_requests() {
         let found = super::measure(&[25, 35]).unwrap().requests;
         let of_sweeps = |n: usize| [found[n].tidy_with_nothing_due, found[n].tidy_with_limit_1, found[n].tidy_refused];

@@ -229,6 +229,7 @@ mod tests {
 
     /// With an index, Ebb reads only the states that changed.
     #[test]
+    #[ignore = "make test-slow runs it"]
     fn the_index_saves_reads_of_a_thousand_stacks() {
         let expected = Scale {
             reads_one_of_1000: 26,

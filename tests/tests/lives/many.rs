@@ -5,18 +5,32 @@ use std::collections::BTreeMap;
 use ebb_tests::sim::lives::generator::{Told, run};
 
 const SEEDS: u64 = 60;
+const QUICK_SEEDS: u64 = 4;
 /// Rare cases that the first seeds lack: S3 fails while saved rows are purged, a stop follows the delete of a marked bucket, and
 /// `cdkd destroy` leaves a snapshot or an orphan.
 const RARE_SEEDS: [u64; 4] = [294, 446, 592, 826];
 
-#[test]
-fn nothing_is_deleted_that_must_stay_and_all_else_goes() {
+/// Returns what happened, and how often.
+fn simulate(seeds: impl Iterator<Item = u64>) -> BTreeMap<&'static str, u64> {
     let mut done: BTreeMap<&str, u64> = BTreeMap::new();
-    for seed in (1..=SEEDS).chain(RARE_SEEDS) {
+    for seed in seeds {
         let Told { alarms, story, done: more } = run(seed);
         assert!(alarms.is_empty(), "{story}\nseed {seed}: {alarms:#?}");
         more.iter().for_each(|(what, count)| *done.entry(what).or_default() += count);
     }
+    done
+}
+
+#[test]
+fn the_first_stories_delete_leftovers_and_break_no_rule() {
+    let done = simulate(1..=QUICK_SEEDS);
+    assert!(done.contains_key("leftovers deleted"), "{done:?}");
+}
+
+#[test]
+#[ignore = "make test-slow runs it"]
+fn nothing_is_deleted_that_must_stay_and_all_else_goes() {
+    let done = simulate((1..=SEEDS).chain(RARE_SEEDS));
     for what in [
         "accounts emptied",
         "buckets emptied",

@@ -141,11 +141,13 @@ fn the_same_is_left(options: &Value) {
 }
 
 #[test]
+#[ignore = "make test-slow runs it"]
 fn with_delete_data() {
     the_same_is_left(&data());
 }
 
 #[test]
+#[ignore = "make test-slow runs it"]
 fn with_delete_retained() {
     the_same_is_left(&all());
 }
