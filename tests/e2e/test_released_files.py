@@ -12,7 +12,7 @@ DIGESTS = {
     "2b5cde8": "78cc19a70603799365c4923353d45a22",
     "dc5b215": "dcca61e77a82bf35d8134798a56e53fc",
     "5835f0a": "c08aad02028d1e72cbf6dd01bb02a406",
-    "f4f3730": "3a118749fbd829bbe1f3c0f8f6d97142",
+    "f4f3730": "cbc6cfad586be2ed0a7a4ef890d14d81",
 }
 
 

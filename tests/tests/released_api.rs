@@ -24,6 +24,11 @@ mod release_5835f0a {
     include!("../released/5835f0a/api.rs.in");
 }
 
+#[allow(warnings, clippy::all, reason = "generated")]
+mod release_f4f3730 {
+    include!("../released/f4f3730/api.rs.in");
+}
+
 #[test]
 fn the_api_of_every_release_is_included() -> std::io::Result<()> {
     let mut recorded = 0;
