@@ -61,7 +61,7 @@ def stage(screen: Screen, wait_scale: float, make: Callable[[Emulator], seed.Sta
     with Emulator(wait_scale=wait_scale) as emulator:
         screen.line(f"  {emulator.endpoint}   no account, no Docker, no network   {time.monotonic() - began:.1f} s")
         if wait_scale != 1:
-            screen.line(f"  deletes are fast here, so all waits are shortened to {wait_scale:.0%}")
+            screen.line(f"  deletes are fast here, so waits are shortened, to as little as {wait_scale:.0%}")
         screen.headline("Deploying Ebb with CloudFormation: infra/template.yaml, unchanged")
         began = time.monotonic()
         seed.state_bucket(emulator)

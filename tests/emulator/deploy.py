@@ -20,6 +20,7 @@ from botocore.exceptions import ClientError
 sys.path.append(str(Path(__file__).resolve().parents[2] / "infra"))
 from render import render  # noqa: E402
 
+from .reuse.processes import PROGRAMS  # noqa: E402
 from .until import until  # noqa: E402
 
 if TYPE_CHECKING:
@@ -78,7 +79,8 @@ def upload(emulator: Emulator, artifacts: Path, definitions: Path) -> str:
 def function_zip(emulator: Emulator, program: Path) -> bytes:
     """A new zip whose `bootstrap` starts a copy of the program. The program is not in the zip: MiniStack would hash its 100 MB for each
     container. The test of `make release` uses whole zips."""
-    copy = Path(tempfile.mkdtemp(dir=emulator.directory)) / "bootstrap"
+    (emulator.directory / PROGRAMS).mkdir(exist_ok=True)
+    copy = Path(tempfile.mkdtemp(dir=emulator.directory / PROGRAMS)) / "bootstrap"
     try:
         os.link(program, copy)
     except OSError:  # another file system

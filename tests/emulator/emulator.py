@@ -41,11 +41,8 @@ class Emulator:
 
     def __init__(self, strict: bool = True, iam: bool = False, wait_scale: float = 1) -> None:
         self.strict, self.iam, self.wait_scale = strict, iam, wait_scale
-        self.endpoint = self.ministack = ""
-        self.strict_endpoint: str | None = None
         self.directory = Path()
         self._processes: Processes | None = None
-        self._clients: dict[tuple[str, str, str], Any] = {}
         self._concurrency = {"limit": DEFAULT_LIMIT, "taken": 0}
 
     # ---- up and down
@@ -69,13 +66,29 @@ class Emulator:
 
     def reset(self) -> None:
         """Make the emulator as it was after its start (see `reuse`). Ask for new clients afterwards: it may have other endpoints."""
-        if not self._processes.empty_or_end(self.wait_scale):
+        if not self._running.empty_or_end(self.wait_scale):
             self.up()
 
     def _use(self, processes: Processes) -> None:
-        self._processes, self._clients, parts = processes, processes.clients, processes.parts
-        self.endpoint, self.ministack, self.strict_endpoint = parts["endpoint"], parts["ministack"], parts["strict"]
-        self.directory = Path(parts["directory"])
+        self._processes, self.directory = processes, Path(processes.parts["directory"])
+
+    @property
+    def _running(self) -> Processes:
+        if not self._processes:
+            raise RuntimeError("use an emulator only within its `with`: afterwards, another test may have its processes")
+        return self._processes
+
+    @property
+    def endpoint(self) -> str:
+        return self._running.parts["endpoint"]
+
+    @property
+    def ministack(self) -> str:
+        return self._running.parts["ministack"]
+
+    @property
+    def strict_endpoint(self) -> str | None:
+        return self._running.parts["strict"]
 
     def _let_go(self) -> Processes | None:
         processes, self._processes = self._processes, None
@@ -96,17 +109,17 @@ class Emulator:
     def client(self, service: str, region: str = REGION, account: str = "") -> Any:
         """A boto3 client without retries, which uses the proxy. `account`: the id of another account."""
         key = (service, region, account)
-        if key not in self._clients:
-            self._clients[key] = make_client(service, self.endpoint, key=account or "test", region=region, read_timeout=900)
-        return self._clients[key]
+        if key not in self._running.clients:
+            self._running.clients[key] = make_client(service, self.endpoint, key=account or "test", region=region, read_timeout=900)
+        return self._running.clients[key]
 
     def direct_client(self, service: str, region: str = REGION) -> Any:
         """A client that does not use the proxy, so injected faults do not affect it."""
         endpoint = self.strict_endpoint if service in ON_STRICT and self.strict_endpoint else self.ministack
         key = (service, region, endpoint)
-        if key not in self._clients:
-            self._clients[key] = make_client(service, endpoint, region=region)
-        return self._clients[key]
+        if key not in self._running.clients:
+            self._running.clients[key] = make_client(service, endpoint, region=region)
+        return self._running.clients[key]
 
     def deploy(self, template: str | Path, parameters: dict[str, str] | None = None, artifacts_dir: str | Path | None = None,
                stack: str = "ebb") -> dict[str, str]:

@@ -26,6 +26,8 @@ def apply() -> None:
     _name_the_session_of_a_key()
     _put_load_balancers_into_their_vpc()
     tagging._COLLECTORS["ec2"] = _tags_of_networks
+    # Otherwise a test with a nightly schedule would fail if it ran at that time of the night.
+    eventbridge._cron_next_fire = lambda *_: None
 
 
 def _split_texts_in_conditions() -> None:

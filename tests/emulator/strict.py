@@ -35,6 +35,7 @@ from types import SimpleNamespace
 from typing import Any
 
 from . import strict_events, strict_paths, strict_redrives
+from .reuse import in_strict as reuse
 from .speed import in_strict as speed
 from .status import in_strict as status
 from .strict_pages import with_pages
@@ -68,6 +69,7 @@ def main() -> None:
     strict_paths.apply(tasks_url)
     strict_redrives.apply()
     status.apply()
+    reuse.apply()
     _pass_errors_of_states_on()
     _wait_in_the_proxy(tasks_url, wait_scale)
     _parse_definitions_once()

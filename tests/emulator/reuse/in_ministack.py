@@ -9,7 +9,7 @@ import threading
 from typing import Any
 
 from ministack import app
-from ministack.services import stepfunctions
+from ministack.services import scheduler, stepfunctions
 
 from .threads import still_working
 
@@ -43,6 +43,7 @@ def _reset(wait_scale: float) -> list[str]:
     app._reset_all_state()
     left = still_working(_PERMANENT)
     app._reset_all_state()
+    scheduler._schedule_last_fired.clear()
     _is_resetting.clear()
     stepfunctions._SFN_WAIT_SCALE = wait_scale
     return left

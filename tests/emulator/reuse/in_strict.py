@@ -3,19 +3,31 @@
 from __future__ import annotations
 
 import re
+import threading
 from datetime import UTC, datetime
+from types import SimpleNamespace
 
 from .. import strict_redrives
 from ..wait_scale import Scale
 from .threads import still_working
 
 _PERMANENT = re.compile("process_request_thread")
+_is_resetting = threading.Event()
+
+
+def apply() -> None:
+    """Lets a reset end the pause before a retry, which a stop does not."""
+    from moto.stepfunctions.parser.asl.component.common.retry import retrier_decl
+
+    retrier_decl.time = SimpleNamespace(sleep=_is_resetting.wait)
 
 
 def reset(scale: Scale, factor: float) -> list[str]:
     """Returns what still runs."""
     stop_executions()
+    _is_resetting.set()
     left = still_working(_PERMANENT)
+    _is_resetting.clear()
     _forget()
     scale.start_again(factor)
     return left

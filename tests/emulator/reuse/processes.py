@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import os
+import shutil
 import signal
 import subprocess
 import sys
@@ -14,6 +15,8 @@ from typing import Any
 from .. import open_files
 from ..control import ask
 
+# The folder in an emulator's directory for the copies of the functions, which are hundreds of megabytes for each deployment.
+PROGRAMS = "programs"
 _TESTS = Path(__file__).resolve().parents[2]
 
 
@@ -48,6 +51,7 @@ class Processes:
         if left:
             print(f"The emulator is not used again, because a reset did not end this: {', '.join(left)}", file=sys.stderr)
             self.end()
+        shutil.rmtree(Path(self.parts["directory"], PROGRAMS), ignore_errors=True)
         return not left
 
     def end(self) -> None:

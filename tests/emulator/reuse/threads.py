@@ -6,8 +6,8 @@ import re
 import threading
 import time
 
-# To wait longer would cost more than a new start.
-SECONDS = 5
+# Work normally ends at once. This leaves room for a busy machine.
+SECONDS = 20
 
 
 def still_working(permanent: re.Pattern[str]) -> list[str]:

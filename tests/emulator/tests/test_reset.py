@@ -5,7 +5,7 @@ import time
 
 import pytest
 
-from emulator import Emulator, seed
+from emulator import Emulator, seed, until
 
 ROLE = "arn:aws:iam::000000000000:role/any"
 
@@ -73,6 +73,23 @@ def test_the_next_test_has_its_own_wait_scale(strict):
     with Emulator(strict=strict, wait_scale=0.0001) as second:
         assert second.directory == first.directory
         assert second.wait(second.start(waiting_machine(second, 3600), name="same"))["status"] == "SUCCEEDED"
+
+
+def test_the_pause_before_a_retry_ends(emulator):
+    retry = [{"ErrorEquals": ["States.ALL"], "IntervalSeconds": 3600}]
+    task = {"Type": "Task", "Resource": "arn:aws:lambda:us-east-1:000000000000:function:missing", "Retry": retry, "End": True}
+    definition = json.dumps({"StartAt": "Call", "States": {"Call": task}})
+    machine = emulator.client("stepfunctions").create_state_machine(name="retries", definition=definition, roleArn=ROLE)
+    execution = emulator.start(machine["stateMachineArn"])
+    until(lambda: any(event["type"] == "LambdaFunctionFailed" for event in emulator.history(execution)))
+    reset_in_place(emulator)
+
+
+def test_an_emulator_cannot_be_used_after_its_with():
+    with Emulator() as emulator:
+        emulator.client("sqs")
+    with pytest.raises(RuntimeError, match="only within its `with`"):
+        emulator.client("sqs")
 
 
 def test_work_that_a_reset_cannot_end_ends_with_its_processes(emulator):
