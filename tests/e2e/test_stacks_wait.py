@@ -5,13 +5,14 @@ from __future__ import annotations
 import json
 import time
 from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
 
 import fleet
 from app import ARTIFACTS, REGION, App, error, outcome
-from emulator import Emulator, seed
+from emulator import Emulator, seed, until
 from emulator.command import Command
 
 BOTH_WAYS = pytest.mark.parametrize("way", ["sweep", "destroy"])
@@ -80,6 +81,15 @@ def keys_and_store(stacks, *, is_cycle, **fields):
     return keys, store
 
 
+def with_the_table_last(app, keys, store, tear_down):
+    """The table's delete lasts until the first teardown of the key's stack has ended."""
+    with ThreadPoolExecutor() as thread, app.emulator.hold(service="dynamodb", action="DeleteTable", match=store.name):
+        ended = thread.submit(tear_down)
+        until(lambda: ended.done() or ("Alerts" not in keys.survivors() and not app.lock(keys.name)), every=0.5)
+        assert keys.survivors() == ["Key"]
+    return ended.result()
+
+
 @BOTH_WAYS
 @pytest.mark.parametrize("is_cycle", [False, True])
 def test_the_key_of_retained_data_stays(app, stacks, goes, way, is_cycle):
@@ -93,12 +103,12 @@ def test_the_key_of_retained_data_stays(app, stacks, goes, way, is_cycle):
 @pytest.mark.parametrize("fails", [False, True])
 def test_the_key_of_a_cycle_goes_only_after_its_data(app, stacks, goes, way, fails):
     keys, store = keys_and_store(stacks, is_cycle=True)
-    fault = {"code": "AccessDeniedException", "status": 400} if fails else {"delay_ms": 3000}
-    app.emulator.add_faults({"service": "dynamodb", "action": "DeleteTable", "match": store.name, "forever": True, **fault})
-    try:
-        assert goes(way, keys, store) != fails
-    finally:
-        app.emulator.remove_faults()
+    if fails:
+        denied = {"code": "AccessDeniedException", "status": 400}
+        app.emulator.add_faults({"service": "dynamodb", "action": "DeleteTable", "match": store.name, "forever": True, **denied})
+        assert not goes(way, keys, store)
+    else:
+        assert with_the_table_last(app, keys, store, lambda: goes(way, keys, store))
     assert (keys.survivors(), store.survivors()) == ((["Key"], ["Orders"]) if fails else ([], []))
     assert list((app.state(keys.name) or {"resources": []})["resources"]) == keys.survivors()
 
@@ -254,10 +264,6 @@ def test_a_cycle_waits_if_what_one_stack_retains_needs_the_other_and_the_advice_
 
 def test_a_sweep_says_nothing_bad_of_what_its_second_teardown_has_deleted(app, ebb, stacks):
     keys, store = keys_and_store(stacks, is_cycle=True)
-    app.emulator.add_faults({"service": "dynamodb", "action": "DeleteTable", "match": store.name, "forever": True, "delay_ms": 3000})
-    try:
-        ran = ebb("sweep", keys.name, store.name, "--yes")
-    finally:
-        app.emulator.remove_faults()
+    ran = with_the_table_last(app, keys, store, lambda: ebb("sweep", keys.name, store.name, "--yes"))
     assert ran.code == 0 and keys.survivors() == store.survivors() == []
     assert f"waits   {keys.name}" in ran.out and "failed" not in ran.out and "Key stays" not in ran.out, ran.out
