@@ -29,6 +29,7 @@ fn peak_memory() -> Option<usize> {
 
 /// Ebb reads, trims and plans it with a small multiple of its size as memory.
 #[test]
+#[ignore = "make test-slow runs it"]
 fn a_state_of_fifty_megabytes() {
     const SIZE: usize = 50_000_000;
     let before = peak_memory();
@@ -120,6 +121,7 @@ fn results(record: &RunRecord, graph: &Graph, critical_path: &CriticalPath) -> V
 
 /// Several segments are necessary. Each wave and its results fit into a payload.
 #[test]
+#[ignore = "make test-slow runs it"]
 fn ten_thousand_resources_are_deleted() {
     let graph = ten_thousand("Large", |n| format!("Queue{n:05}"), "AWS::SQS::Queue");
     let critical_path = CriticalPath::of(&graph);

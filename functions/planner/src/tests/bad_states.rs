@@ -57,6 +57,7 @@ async fn its_imports_count_for_a_teardown_and_a_sweep() {
 }
 
 #[tokio::test(start_paused = true)]
+#[ignore = "make test-slow runs it"]
 async fn a_large_state_is_searched_for_names_that_lie_far_apart() {
     let fixture = Fixture::new();
     let stage = |api: &str| row("AWS::ApiGateway::Stage", "prod", json!({"RestApiId": api}), &[]);

@@ -161,6 +161,7 @@ async fn the_orphans_of_a_state_without_resources_are_in_the_run_record() {
 }
 
 #[tokio::test(start_paused = true)]
+#[ignore = "make test-slow runs it"]
 async fn a_stack_of_ten_thousand_resources_can_be_planned() {
     let rows: serde_json::Map<String, Value> = (0..10_000)
         .map(|n| {

@@ -206,6 +206,7 @@ async fn after_an_upgrade_every_state_is_read_again() {
 }
 
 #[tokio::test(start_paused = true)]
+#[ignore = "make test-slow runs it"]
 async fn the_index_of_a_thousand_stacks_with_a_hundred_resources_is_small() {
     let resource = |stack: usize, n: usize| {
         let name = format!("Stack{stack}-Handler{n}-0a1b2c3d{n}");
