@@ -29,7 +29,7 @@ REQUIREMENTS := $(EMULATOR) tests/requirements.txt
 CHECKERS := .ci/requirements.txt
 UNTAGGABLE := (cd infra/cdk && JSII_DEPRECATED=quiet node --require ts-node/register/transpile-only untaggable.ts)
 COMPILE := $(PY) .ci/compile.py
-COMPILE_ALL := .ci/setup $(REQUIREMENTS) -- $(COMPILE) --workspace --bins --tests
+COMPILE_ALL := .ci/setup $(REQUIREMENTS) -- $(COMPILE) --workspace --bins --tests --examples
 
 SCENARIO ?=
 FLAGS ?=

@@ -31,7 +31,7 @@ def packages(arguments: list[str]) -> dict[str, tuple[str, int]]:
     for id in {unit["pkg_id"] for unit in graph["units"]}:
         source, _, name = id.replace("@", "-").rpartition("#")
         if source.startswith("path+file://"):
-            # Not compressed, but optimised, which takes longer.
+            # Not compressed, but these crates take longer for their size.
             size = 8 * sum(file.stat().st_size for file in Path(source.removeprefix("path+file://")).glob("src/**/*.rs"))
         else:
             size = archives.get(name, 0) // (2 if name.startswith("aws-sdk-") else 1)

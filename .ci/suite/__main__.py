@@ -26,13 +26,8 @@ def main(tier_name: str, part_name: str, cargo_options: str, *pytest: str) -> in
     runs = [Run(PYTEST, [*pytest, "--verbose", *(argument for file in part.paths for argument in tier.files[file])])]
     if part.has_cargo_test:
         runs.append(Run(CARGO, [os.environ.get("CARGO", "cargo"), "test", *cargo_options.split(), *tier.cargo_arguments]))
-    try:
-        follow(runs, began)
-    except KeyboardInterrupt:
-        # The terminal has interrupted the runners, too. Pytest then reports the failures so far.
-        print_reports(runs)
+    if not follow(runs, began):
         return 130
-    print_reports(runs)
 
     counts: Counter[str] = sum((run.counts for run in runs), Counter())
     # By the exit codes, because a crash counts no test as failed.
@@ -44,26 +39,31 @@ def main(tier_name: str, part_name: str, cargo_options: str, *pytest: str) -> in
     return 1 if failed else 0
 
 
-def follow(runs: list[Run], began: float) -> None:
-    """Shows the progress, and the name of each failed test, until all runs have ended."""
-    printed = began
-    while any(run.process.poll() is None for run in runs):
-        time.sleep(0.1)
-        for run in runs:
-            while run.failures:
-                print(f"{ERASE}failed: {run.failures.pop(0)}", flush=True)
-        if time.monotonic() - printed >= PRINT_EVERY:
-            printed = time.monotonic()
-            print(f"{ERASE}testing: {since(began)}, {', '.join(run.progress() for run in runs)}", end="" if ERASE else "\n", flush=True)
+def follow(runs: list[Run], began: float) -> bool:
+    """Shows the progress, and the report of each run when it ends. Returns false after Ctrl-C."""
+    running, printed = list(runs), began
+    try:
+        while running:
+            time.sleep(0.1)
+            for run in list(running):
+                while run.news:
+                    say(run.news.pop(0))
+                if run.process.poll() is not None:
+                    say(run.report())
+                    running.remove(run)
+            if running and time.monotonic() - printed >= PRINT_EVERY:
+                printed = time.monotonic()
+                print(f"{ERASE}testing: {since(began)}, {', '.join(run.progress() for run in runs)}", end="" if ERASE else "\n", flush=True)
+    except KeyboardInterrupt:
+        # The terminal has interrupted the runners, too. Pytest then reports the failures so far.
+        for run in running:
+            say(run.report())
+        return False
+    return True
 
 
-def print_reports(runs: list[Run]) -> None:
-    print(ERASE, end="")
-    for run in runs:
-        # Not for ever: a process that a test has left behind may still hold the pipe.
-        run.reader.join(30)
-        if report := run.report():
-            print(f"{report}\n")
+def say(text: str) -> None:
+    print(ERASE + text, end="\n" if text else "", flush=True)
 
 
 def since(began: float) -> str:

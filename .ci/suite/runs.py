@@ -24,7 +24,7 @@ class Runner:
 CARGO = Runner(
     "Rust",
     re.compile(r"test (?P<test>.+) \.\.\. (?P<outcome>ok|FAILED)$"),
-    re.compile(r"test .+ \.\.\. ignored|test result: ok|test .+ has been running|running \d+ test| +(Running|Doc-tests|Finished) |all doctests ran"),
+    re.compile(r"test .+ \.\.\. ignored|test result: ok|running \d+ test| +(Running|Doc-tests|Finished) |all doctests ran"),
 )
 # With --verbose, and with several processes.
 PYTEST = Runner(
@@ -38,13 +38,14 @@ class Run:
     def __init__(self, runner: Runner, command: list[str]) -> None:
         self.runner = runner
         self.counts: Counter[str] = Counter()
-        self.failures: list[str] = []
+        # Lines that should not wait for the report.
+        self.news: list[str] = []
         self._percent: str | None = None
         self._report: list[str] = []
         plain = {**os.environ, "PYTHONUNBUFFERED": "1", "PY_COLORS": "0", "CARGO_TERM_COLOR": "never", "CARGO_TERM_QUIET": "false"}
         self.process = subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, errors="replace", env=plain)
-        self.reader = threading.Thread(target=self._read, daemon=True)
-        self.reader.start()
+        self._reader = threading.Thread(target=self._read, daemon=True)
+        self._reader.start()
 
     def _read(self) -> None:
         for line in self.process.stdout or ():
@@ -53,7 +54,10 @@ class Run:
                 self.counts[outcome] += 1
                 self._percent = result.groupdict().get("percent")
                 if outcome == "failed":
-                    self.failures.append(result["test"].strip())
+                    self.news.append(f"failed: {result['test'].strip()}")
+            elif " has been running for over " in line:
+                # Rust tests have no time limit, so only this names one that hangs.
+                self.news.append(line.strip())
             elif not self.runner.noise.match(line):
                 self._report.append(line)
 
@@ -65,4 +69,6 @@ class Run:
 
     def report(self) -> str:
         """What the runner has said besides the results, such as the details of failures."""
+        # Not for ever: a process that a test has left behind may still hold the pipe.
+        self._reader.join(30)
         return re.sub(r"\n{3,}", "\n\n", "".join(self._report)).strip()

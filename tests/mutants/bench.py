@@ -13,7 +13,7 @@ from features import PACKAGE
 TEST_SECONDS = 240
 BUILD_SECONDS = 3600
 # Only for a soak, because each mutant is compiled once and its tests run once.
-OPTIMISED = "--config=.ci/optimised.toml"
+OPTIMISED = f"--config={Path(__file__).resolve().parents[2]}/.ci/optimised.toml"
 
 
 class Broken(Exception):

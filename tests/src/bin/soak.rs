@@ -1,6 +1,6 @@
 //! Runs many seeds of the simulation and prints a summary: `cargo run -p ebb-tests --bin soak -- --seeds 20000 [--from N]
 //! [--threads N] [--shape NAME]`. Or runs one seed and prints all its events: `cargo run -p ebb-tests --bin soak -- --seed N`.
-//! With `--lives`, the seeds are stories of many lives.
+//! With `--lives`, the seeds are stories of many lives. `make soak` uses an optimised build, which is about five times as fast.
 
 use std::ops::Range;
 use std::process::ExitCode;
