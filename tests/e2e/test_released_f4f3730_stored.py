@@ -70,6 +70,8 @@ def test_a_key_stays_until_the_begun_create_is_dismissed(app, ebb):
 
 def test_a_key_stays_until_the_snapshot_of_an_orphan_is_gone(app):
     stack = copied(app.emulator)
+    # The database is gone. In a run with `type_cases`, its check would demand the snapshot that this test deletes.
+    del stack.rows["Db"]
     put_leftovers(app, stack)
     assert survivors_of_a_delete(app, stack) == ["Key"]
     stack.client("rds").delete_db_snapshot(DBSnapshotIdentifier="saved")
