@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use serde::{Deserialize, Serialize};
 
 use crate::base::json::is_default;
-use crate::{ResourceRecord, RunRecord, Status};
+use crate::{ResourceRecord, Result, RunRecord, RunResult, Status};
 
 /// What is noted about one resource.
 #[serde_with::apply(_ => #[serde(skip_serializing_if = "is_default")])]
@@ -118,11 +118,11 @@ impl RunRecord {
 
     /// Gives the resources of a dry run the statuses that they have when every delete has succeeded.
     #[doc(hidden)]
-    pub fn delete_as_planned(&mut self) {
-        for row in self.resources.values_mut().filter(|row| row.would_be_deleted()) {
-            // It waits, so both changes are legal.
-            _ = row.change(Status::InFlight, self.at).and_then(|()| row.change(Status::Deleted, self.at));
+    pub fn delete_as_planned(&mut self) -> Result<()> {
+        for (id, row) in self.resources.iter_mut().filter(|(_, row)| row.would_be_deleted()) {
+            row.change(Status::Deleted, self.at).map_err(|illegal| RunResult::Error.because(format!("{id}: {illegal}")))?;
         }
+        Ok(())
     }
 
     pub fn binding(&self) -> Option<&Binding> {

@@ -10,6 +10,7 @@ pub mod mark;
 mod remains;
 #[doc(hidden)]
 pub mod same;
+mod settle;
 pub mod status;
 pub mod wave;
 
@@ -342,17 +343,6 @@ impl ResourceRecord {
         Ok(())
     }
 
-    /// The result of a preflight check that is in flight does not count any more.
-    pub(crate) fn forget_check(&mut self) {
-        if std::mem::take(&mut self.preflight) {
-            // A check is always in flight, so this change is legal.
-            _ = self.change(Status::Waiting, 0);
-        }
-        self.goes_with_target = false;
-        self.started_at = 0;
-        self.wave = 0;
-    }
-
     pub fn is_in_wave(&self) -> bool {
         self.status == Status::InFlight || self.existence == Some(Existence::Asked)
     }
@@ -423,12 +413,12 @@ impl RunRecord {
         if let Some(resource) = self.resources.get_mut(&result.id).filter(|resource| resource.is_being_deleted()) {
             // The question whether it still exists was a task like any other, so a delete in progress was in flight for it.
             let ended_at = result.ended_at.max(resource.started_at);
-            _ = resource.change(Status::InFlight, ended_at);
-            if resource.change(Status::Deleted, ended_at).is_ok() {
-                (resource.reason, resource.already) = (result.reason.clone(), result.already);
-                resource.message = result.message.as_deref().map(text::display);
-                resource.final_snapshot.clone_from(&result.final_snapshot);
-            }
+            let asked = if resource.status == Status::InProgress { resource.change(Status::InFlight, ended_at) } else { Ok(()) };
+            let changed = asked.and_then(|()| resource.change(Status::Deleted, ended_at));
+            (resource.reason, resource.already) = (result.reason.clone(), result.already);
+            resource.message = result.message.as_deref().map(text::display);
+            resource.final_snapshot.clone_from(&result.final_snapshot);
+            self.stop_if_illegal(&result.id, changed);
         }
     }
 

@@ -12,7 +12,6 @@ mod leftovers;
 
 use std::collections::BTreeMap;
 
-use ebb_core::base::text;
 use ebb_core::cdkd::deployment::Deployment;
 use ebb_core::cdkd::state::warn_of_unknown_fields;
 use ebb_core::record::leftovers::NamedLogs;
@@ -190,11 +189,8 @@ fn without_resources(at: Neighbourhood<'_>, refusal: Option<RunError>) -> Result
 
 fn fail_broken(record: &mut RunRecord, broken: Broken) {
     for (id, run_error) in broken {
-        if let Some(row) = record.resources.get_mut(&id).filter(|row| row.status == Status::Waiting)
-            && row.change(Status::Failed, record.at).is_ok()
-        {
-            row.message = Some(text::display(&run_error.to_string()));
-            row.reason = Some(Code::Unavailable.into());
+        if record.resources.get(&id).is_some_and(|row| row.status == Status::Waiting) {
+            record.settle(&id, Status::Failed, Code::Unavailable, &run_error.to_string());
         }
     }
 }

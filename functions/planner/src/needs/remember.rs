@@ -14,7 +14,7 @@ use ebb_core::cdkd::keys::needed_key;
 use ebb_core::stays::marks::key_name;
 use ebb_core::stays::neighbours::DataKeys;
 use ebb_core::teardown::plan::{adopted_needs, with_all_survivors};
-use ebb_core::{Bucket, Code, Graph, ResourceRecord, Result, RunRecord, RunResult, Status, WarningKind};
+use ebb_core::{Bucket, Code, Graph, Result, RunRecord, RunResult, Status, WarningKind};
 use ebb_store::{marks, retained, try_at_once};
 
 use crate::needs::other_stacks::{self, MarkEntry};
@@ -133,11 +133,8 @@ fn keep_listed(record: &mut RunRecord, unmarked: &Unmarked) {
 
 /// The key stays in its state instead of becoming a leftover, so that a later teardown writes its mark.
 fn keep_in_state(record: &mut RunRecord, id: &str, why: &str) {
-    let Some(row) = record.resources.get_mut(id).filter(|row| row.status == Status::Retained) else { return };
-    let (resource_type, physical_id) = (row.resource_type.clone(), row.physical_id.clone());
-    let (construct_path, is_remnant) = (row.construct_path.take(), row.is_remnant);
-    *row = ResourceRecord { resource_type, physical_id, construct_path, is_remnant, ..ResourceRecord::default() };
-    // A new record waits, so the change is legal.
-    _ = row.change(Status::Blocked, record.at);
-    (row.reason, row.message) = (Some(Code::Shared.into()), Some(why.to_owned()));
+    if record.resources.get(id).is_some_and(|row| row.status == Status::Retained) {
+        record.reopen(id);
+        record.settle(id, Status::Blocked, Code::Shared, why);
+    }
 }

@@ -47,7 +47,7 @@ async fn carry_out(mut record: RunRecord, overlay: &Overlay, deps: &Deps) -> Res
     record.run.dry_run = false;
     let (run, graph) = (record.run.clone(), Scope::States.graph(&record, &files)?);
     what_stays::write(deps.neighbourhood(overlay, &run), &mut record, &graph, &files, true).await?;
-    record.delete_as_planned();
+    record.delete_as_planned()?;
     retained::end_requests(overlay, &record, &graph).await?;
     let states: Vec<&StateFile> = files.all().collect();
     for file in states {

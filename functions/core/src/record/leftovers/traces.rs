@@ -178,13 +178,12 @@ impl RunRecord {
     /// For a run that may not write the list: each `Custom::LogRetention` that retains a group stays in the state until the state
     /// is deleted, so that a later run sees it. Its handler would not have deleted anything.
     pub fn retain_log_retentions(&mut self) {
-        for group in self.traces.log_groups.values() {
-            let Some(Keep::LogRetention(id)) = &group.kept else { continue };
-            if let Some(row) = self.resources.get_mut(id).filter(|row| row.status == Status::Waiting)
-                && row.change(Status::Retained, self.at).is_ok()
+        for group in self.traces.log_groups.clone().values() {
+            if let Some(Keep::LogRetention(id)) = &group.kept
+                && self.resources.get(id).is_some_and(|row| row.status == Status::Waiting)
             {
-                row.reason = Some(Code::Retained.into());
-                row.message = Some("left in the state, because Ebb may not note elsewhere that it retains its log group".into());
+                let why = "left in the state, because Ebb may not note elsewhere that it retains its log group";
+                self.settle(id, Status::Retained, Code::Retained, why);
             }
         }
     }

@@ -20,7 +20,7 @@ use crate::record::same::{Known, Sameness};
 use crate::stays::marks::Marked;
 use crate::stays::rule::{key_id, keys_named_by};
 use crate::stays::self_protection::SelfProtection;
-use crate::{Code, Guardrails, ResourceRecord, Run, RunRecord, StackRef, Status};
+use crate::{Code, Guardrails, Run, RunRecord, StackRef, Status};
 
 /// cdkd notes `keptAt` a moment after Ebb has noted the time of an entry.
 const SAME_TEARDOWN: crate::Millis = 10 * 60_000;
@@ -215,13 +215,10 @@ impl Choice {
     /// Writes it into the first record. The first wave asks AWS whether what stays still exists.
     pub fn apply(self, record: &mut RunRecord) {
         for (id, bar) in self.bars {
+            // What `begin` has found about its delete does not count, such as a missing ID.
+            record.reopen(&id);
+            record.settle(&id, Status::Retained, bar.code, &bar.why);
             let (Some(row), Some(entry)) = (record.resources.get_mut(&id), self.listed.entries.get(&id)) else { continue };
-            // What `begin` has found about its delete does not count, such as a missing ID. A new record waits, so the change is legal.
-            let (resource_type, physical_id) = (row.resource_type.clone(), row.physical_id.clone());
-            let construct_path = row.construct_path.take();
-            *row = ResourceRecord { resource_type, physical_id, construct_path, is_remnant: true, ..ResourceRecord::default() };
-            _ = row.change(Status::Retained, record.at);
-            (row.reason, row.message) = (Some(bar.code.into()), Some(bar.why));
             row.existence = (entry.can_be_asked() || entry.probe().is_some()).then_some(Existence::NotAsked);
             if bar.code == Code::RecordGone {
                 row.existence = Some(Existence::Gone);

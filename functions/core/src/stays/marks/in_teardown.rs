@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::record::mark::{Holder, HolderKind};
 use crate::record::same::{Known, Sameness};
-use crate::stays::rule::{Cause, Effect, Links, Survivor, keep_key, walk, why_copy_stays};
+use crate::stays::rule::{Cause, Effect, Ending, Links, Survivor, walk, why_copy_stays};
 use crate::{Graph, Node, Result, RunRecord};
 
 /// That the mark `path` of the resource `stack/LogicalId` has an entry that counts.
@@ -117,10 +117,10 @@ pub(crate) fn keep(record: &mut RunRecord, graph: &Graph, node: usize, why: &str
         return;
     }
     let with_it = walk(&links, &[Survivor { node, cause: Cause::Policy }], Effect::Retained, can_stay);
-    keep_key(&mut record.resources, &nodes[node].id, why, record.at);
+    Ending::FOR_DATA.give(record, &nodes[node].id, why);
     for stay in with_it {
         let why = format!("stays with {}, which is retained", nodes[stay.with].id);
-        keep_key(&mut record.resources, &nodes[stay.node].id, &why, record.at);
+        Ending::FOR_DATA.give(record, &nodes[stay.node].id, &why);
     }
 }
 

@@ -4,8 +4,7 @@ use std::collections::BTreeMap;
 
 use super::keys::why_copy_stays;
 use super::{Cause, Effect, Link, Links, Stay, Survivor, walk};
-use crate::base::text;
-use crate::{Code, Graph, Millis, ResourceRecord, Run, Status};
+use crate::{Code, Graph, Millis, ResourceRecord, Run, RunRecord, Status};
 
 type Resources = BTreeMap<String, ResourceRecord>;
 
@@ -18,20 +17,15 @@ pub(crate) struct Ending {
 
 impl Ending {
     /// The state gets `Retain` for it, because a later run may not see the data that needs it.
-    const FOR_DATA: Ending = Ending { status: Status::Retained, code: Code::HoldsRetained };
+    pub(crate) const FOR_DATA: Ending = Ending { status: Status::Retained, code: Code::HoldsRetained };
     /// Nothing is written into the state for these two: the next run asks the neighbours again.
     pub(crate) const NEEDED: Ending = Ending { status: Status::Retained, code: Code::StillNeeded };
     pub(crate) const OCCUPIED: Ending = Ending { status: Status::Blocked, code: Code::Shared };
 
     /// Does nothing to a resource whose delete has begun, or that another stack records.
-    pub(crate) fn give(self, resources: &mut Resources, id: &str, why: &str, now: Millis) {
-        let Some(row) = resources.get_mut(id).filter(|row| row.is_open() && (row.shared.is_none() || self == Ending::FOR_DATA))
-        else {
-            return;
-        };
-        row.forget_check();
-        if row.change(self.status, now).is_ok() {
-            (row.reason, row.message) = (Some(self.code.into()), Some(text::display(why)));
+    pub(crate) fn give(self, record: &mut RunRecord, id: &str, why: &str) {
+        if record.resources.get(id).is_some_and(|row| row.is_open() && (row.shared.is_none() || self == Ending::FOR_DATA)) {
+            record.settle(id, self.status, self.code, why);
         }
     }
 }
@@ -45,15 +39,20 @@ pub(crate) struct Kept<'a> {
 
 /// Retains the key or the secret `stack/LogicalId` for data that stays, unless it is settled already.
 pub fn keep_key(resources: &mut BTreeMap<String, ResourceRecord>, id: &str, why: &str, now: Millis) {
-    Ending::FOR_DATA.give(resources, id, why, now);
+    let mut record = RunRecord { resources: std::mem::take(resources), at: now, ..RunRecord::default() };
+    Ending::FOR_DATA.give(&mut record, id, why);
+    *resources = record.resources;
 }
 
 /// Retains what stays with retained resources, with final snapshots and with automated backups. Repeating it is harmless.
 pub fn keep_needed(run: &Run, graph: &Graph, resources: &mut BTreeMap<String, ResourceRecord>, now: Millis) {
-    retain_with_survivors(run, &Links::of(graph, &run.region), resources, now);
+    let mut record = RunRecord { run: run.clone(), resources: std::mem::take(resources), at: now, ..RunRecord::default() };
+    retain_with_survivors(&mut record, &Links::of(graph, &run.region));
+    *resources = record.resources;
 }
 
-pub(crate) fn retain_with_survivors(run: &Run, links: &Links<'_>, resources: &mut Resources, now: Millis) {
+pub(crate) fn retain_with_survivors(record: &mut RunRecord, links: &Links<'_>) {
+    let RunRecord { run, resources, .. } = &*record;
     let nodes = links.nodes();
     let retained = |node: usize| Some(Survivor { node, cause: Cause::of_retained(resources.get(&nodes[node].id)?)? });
     let copied = |node: usize| why_copy_stays(run, &nodes[node]).map(|_| Survivor { node, cause: Cause::Copy });
@@ -61,14 +60,14 @@ pub(crate) fn retain_with_survivors(run: &Run, links: &Links<'_>, resources: &mu
     survivors.sort_by_key(|survivor| &nodes[survivor.node].id);
     let copies: Vec<Survivor> = (0..nodes.len()).filter_map(copied).collect();
     for survivors in [survivors, copies] {
-        for Stay { node, survivor, with, link } in staying(links, &survivors, Effect::Retained, resources) {
+        for Stay { node, survivor, with, link } in staying(links, &survivors, Effect::Retained, &record.resources) {
             let why = match (survivor.cause, link) {
-                (Cause::Copy, Link::Key) => why_copy_stays(run, &nodes[with]).unwrap_or_default(),
+                (Cause::Copy, Link::Key) => why_copy_stays(&record.run, &nodes[with]).unwrap_or_default(),
                 (Cause::Copy, _) => format!("the final snapshot or the backups of {} need it", nodes[with].id),
                 (_, Link::Key | Link::Alias | Link::Password) => format!("is used by {}, which is retained", nodes[with].id),
                 _ => format!("stays with {}, which is retained", nodes[with].id),
             };
-            keep_key(resources, &nodes[node].id, &why, now);
+            Ending::FOR_DATA.give(record, &nodes[node].id, &why);
         }
     }
 }
@@ -76,20 +75,19 @@ pub(crate) fn retain_with_survivors(run: &Run, links: &Links<'_>, resources: &mu
 /// Gives the `ending` to what stays with a survivor for another stack, and returns these nodes.
 pub(crate) fn keep_with(
     links: &Links<'_>,
-    resources: &mut Resources,
+    record: &mut RunRecord,
     Kept { survivor, why }: Kept<'_>,
     ending: Ending,
-    now: Millis,
 ) -> Vec<usize> {
     let (nodes, effect) = (links.nodes(), if ending == Ending::OCCUPIED { Effect::Held } else { Effect::Retained });
     let whole = &nodes[survivor.node].id;
-    let stays = staying(links, &[survivor], effect, resources);
+    let stays = staying(links, &[survivor], effect, &record.resources);
     for stay in &stays {
         let why = match stay.link.is_part() && stay.with == survivor.node {
             true => format!("it belongs to {whole}, which stays: {why}"),
             false => format!("{whole} needs it and stays: {why}"),
         };
-        ending.give(resources, &nodes[stay.node].id, &why, now);
+        ending.give(record, &nodes[stay.node].id, &why);
     }
     stays.iter().map(|stay| stay.node).collect()
 }

@@ -45,14 +45,7 @@ fn known_problem(row: &Resource) -> Option<Preflight> {
 /// The record before the first plan. `digests` are those of the state files, read while the run holds the lock.
 pub fn begin(run: Run, graph: &Graph, digests: BTreeMap<String, String>, orphans: Vec<String>, now: Millis) -> RunRecord {
     let links = Links::of(graph, &run.region);
-    let first = |&n: &usize| (graph.nodes()[n].id.clone(), first_record(&run, graph, &links, n, now));
-    let mut resources = graph.by_id().iter().map(first).collect();
     let unchanged = |digest: String| StateDigests { before: digest.clone(), after: digest, removed: false };
-    // Among leftovers, the first wave has to tell which survivors still exist.
-    if run.options.only_leftovers.is_none() {
-        retain_with_survivors(&run, &links, &mut resources, now);
-    }
-    existence::mark(graph, &links, &mut resources);
     let unmatched = run.options.resource_timeout.unmatched(graph.nodes().iter().map(|node| node.row.resource_type.as_str()));
     let snapshots: Vec<String> = remnants::snapshot_warnings(&run, graph).collect();
     let mut record = RunRecord {
@@ -61,10 +54,17 @@ pub fn begin(run: Run, graph: &Graph, digests: BTreeMap<String, String>, orphans
         at: now,
         started_at: now,
         stacks: digests.into_iter().map(|(stack, digest)| (stack, unchanged(digest))).collect(),
-        resources,
         orphans,
         ..RunRecord::default()
     };
+    for &node in graph.by_id() {
+        add_resource(&mut record, graph, &links, node);
+    }
+    // Among leftovers, the first wave has to tell which survivors still exist.
+    if record.run.options.only_leftovers.is_none() {
+        retain_with_survivors(&mut record, &links);
+    }
+    existence::mark(graph, &links, &mut record.resources);
     record.warn_all(WarningKind::General, unmatched);
     record.warn_all(WarningKind::General, graph.warnings.clone());
     record.warn_all(WarningKind::MayFail, graph.nodes().iter().filter_map(lost_option));
@@ -78,7 +78,7 @@ fn lost_option(Node { id, row, fate, .. }: &Node) -> Option<String> {
     Some(text::display(&format!("Ebb cannot pass {property} of {id} on: AWS may refuse the delete, or leave what belongs to it")))
 }
 
-fn first_record(run: &Run, graph: &Graph, links: &Links<'_>, n: usize, now: Millis) -> ResourceRecord {
+fn add_resource(record: &mut RunRecord, graph: &Graph, links: &Links<'_>, n: usize) {
     let node = &graph.nodes()[n];
     let physical_id = node.row.physical_id.as_deref().map(text::display).unwrap_or_default();
     let waiting = ResourceRecord {
@@ -88,14 +88,15 @@ fn first_record(run: &Run, graph: &Graph, links: &Links<'_>, n: usize, now: Mill
         is_remnant: node.row.remnant.is_some(),
         ..ResourceRecord::default()
     };
-    match check(run, node) {
-        Ok(preflight_result) => ResourceRecord { preflight_result, ..waiting },
+    let row = record.resources.entry(node.id.clone()).or_insert(waiting);
+    match check(&record.run, node) {
+        Ok(preflight_result) => row.preflight_result = preflight_result,
         Err((_, code, why)) if helpers::waits_from_the_start(graph, links, n, code) => {
-            ResourceRecord { goes_with_target: true, reason: Some(code.into()), message: Some(why), ..waiting }
+            row.goes_with_target = true;
+            row.reason = Some(code.into());
+            row.message = Some(why);
         }
-        Err((status, code, why)) => {
-            ResourceRecord { status, reason: Some(code.into()), message: Some(why), ended_at: now, ..waiting }
-        }
+        Err((status, code, why)) => record.settle(&node.id, status, code, &why),
     }
 }
 

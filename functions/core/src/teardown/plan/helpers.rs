@@ -95,7 +95,8 @@ pub(super) fn settle(state: &mut PlanState<'_>) -> bool {
                     (row.reason, row.message) = (None, Some(note));
                 }
             }
-            _ => state.set(helper, if is_helper { Status::Skipped } else { Status::Retained }),
+            _ if is_helper => state.set(helper, Status::Skipped),
+            _ => state.retain_as_noted(helper),
         }
         has_settled = true;
     }

@@ -72,15 +72,13 @@ pub(super) fn adopt(state: &mut PlanState<'_>, asked: u64, results: &[TaskResult
 /// A leftover that stays anyway has its reason already. This one replaces it only if it `outweighs` it.
 fn keep_for_state(record: &mut RunRecord, id: &str, why: &str, outweighs: bool) {
     let Some(row) = record.resources.get_mut(id).filter(|row| row.is_open() || row.is_retained()) else { return };
-    if row.is_open() || outweighs {
-        (row.reason, row.message) = (Some(Code::StillNeeded.into()), Some(text::display(why)));
-    }
-    if row.is_open() {
-        row.forget_check();
-        // It is waiting, so this change is legal.
-        _ = row.change(Status::Retained, record.at);
-    }
     row.needs_outside = true;
+    if row.is_open() {
+        record.settle(id, Status::Retained, Code::StillNeeded, why);
+    } else if outweighs {
+        row.reason = Some(Code::StillNeeded.into());
+        row.message = Some(text::display(why));
+    }
 }
 
 pub(super) fn settle(state: &mut PlanState<'_>) {

@@ -39,7 +39,7 @@ pub fn keep_for_others(record: &mut RunRecord, graph: &Graph, needed: &BTreeMap<
         let run = &record.run;
         let is_repeated = cause == Cause::Occupied && run.is_in_sweep() && !run.dry_run && !run.goes_with.is_empty();
         warnings.extend((is_open && !is_repeated).then_some(warning));
-        ending.give(&mut record.resources, id, why, record.at);
+        ending.give(record, id, why);
         kept.push((Kept { survivor: Survivor { node, cause }, why }, ending));
     }
     // A record in the state is better than a leftover, so what stays in the state comes first.
@@ -49,7 +49,7 @@ pub fn keep_for_others(record: &mut RunRecord, graph: &Graph, needed: &BTreeMap<
     let mut retained = BTreeSet::new();
     for (kept, ending) in kept {
         let survivor = kept.survivor.node;
-        let with = keep_with(&links, &mut record.resources, kept, ending, record.at);
+        let with = keep_with(&links, record, kept, ending);
         retained.extend(with.into_iter().chain([survivor]).filter(|_| ending == Ending::NEEDED));
     }
     for node in retained.into_iter().filter(|&node| !links.all_needed(node).is_empty() || !links.needed_outside(node).is_empty())

@@ -3,10 +3,9 @@
 use std::collections::BTreeMap;
 
 use super::critical_path::CriticalPath;
-use crate::base::text;
 use crate::ports::blockers::LONGEST_WAIT;
 use crate::stays::rule::Links;
-use crate::{Graph, Reason, ResourceRecord, RunRecord, RunResult, Status};
+use crate::{Code, Graph, Reason, ResourceRecord, RunRecord, Status};
 
 pub(super) struct PlanState<'a> {
     /// The record. Its resources are in `rows`.
@@ -78,9 +77,8 @@ impl<'a> PlanState<'a> {
     pub(super) fn set(&mut self, node: usize, to: Status) {
         let (at, id) = (self.record.at, self.id(node));
         let Some(row) = self.row_mut(node) else { return };
-        if let Err(illegal) = row.change(to, at) {
-            self.record.run_error.get_or_insert(RunResult::Error.because(format!("{id}: {illegal}")));
-        }
+        let changed = row.change(to, at);
+        self.record.stop_if_illegal(id, changed);
     }
 
     /// The last resource whose end the delete of `node` had to wait for.
@@ -99,10 +97,14 @@ impl<'a> PlanState<'a> {
     }
 
     pub(super) fn settle(&mut self, node: usize, to: Status, reason: impl Into<Reason>, message: impl AsRef<str>) {
-        self.set(node, to);
-        if let Some(row) = self.row_mut(node) {
-            row.reason = Some(reason.into());
-            row.message = Some(text::display(message.as_ref())).filter(|message| !message.is_empty());
-        }
+        let Some(row) = self.rows[node].as_deref_mut() else { return };
+        let changed = row.settle(to, reason.into(), message.as_ref(), self.record.at);
+        self.record.stop_if_illegal(&self.graph.nodes()[node].id, changed);
+    }
+
+    /// Retains a resource whose record has the reason already.
+    pub(super) fn retain_as_noted(&mut self, node: usize) {
+        let Some(ResourceRecord { reason, message, .. }) = self.row(node).cloned() else { return };
+        self.settle(node, Status::Retained, reason.unwrap_or(Code::Retained.into()), message.unwrap_or_default());
     }
 }

@@ -14,7 +14,7 @@ pub(super) fn leave(state: &mut PlanState<'_>, node: usize, result: &TaskResult)
         return false;
     }
     state.set(node, Status::Waiting);
-    state.set(node, Status::Retained);
+    state.retain_as_noted(node);
     let warning = format!("{} stays: {}", state.id(node), result.message.as_deref().unwrap_or_default());
     state.record.warn(WarningKind::NotDeleted, &warning);
     true

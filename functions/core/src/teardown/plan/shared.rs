@@ -47,7 +47,7 @@ pub fn share(record: &mut RunRecord, graph: &Graph, critical_path: &CriticalPath
             true => (cause, Ending::NEEDED, format!("{name} records it, too")),
             false => (Cause::Occupied, Ending::OCCUPIED, format!("{name} may record it, too")),
         };
-        keep_with(&links, &mut record.resources, Kept { survivor: Survivor { node, cause }, why: &why }, ending, record.at);
+        keep_with(&links, record, Kept { survivor: Survivor { node, cause }, why: &why }, ending);
     }
 }
 
