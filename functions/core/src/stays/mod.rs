@@ -1,10 +1,11 @@
 //! Decides what a teardown does not delete: whole stacks that a guardrail or a keep protects, and single resources that something
-//! else needs. [`rule`] is the place to begin.
+//! else needs. [`causes`] is the place to begin.
 
 #[doc(hidden)]
 pub mod advice;
 #[doc(hidden)]
 pub mod candidates;
+pub mod causes;
 pub mod guardrails;
 pub mod kept;
 #[doc(hidden)]

@@ -5,17 +5,16 @@ use std::collections::BTreeMap;
 
 use ebb_core::record::foreseen::{Effect, Offer};
 use ebb_core::record::mark::Gone;
+use ebb_core::stays::causes::Causes;
 use ebb_core::stays::rule::orphan_key_holders;
 use ebb_core::teardown::effects::{self, binding};
 use ebb_core::teardown::plan;
-use ebb_core::{
-    Bucket, BucketError, Code, CriticalPath, Graph, Options, ResourceRecord, Result, Run, RunError, RunRecord, RunResult, Status,
-};
+use ebb_core::{Bucket, BucketError, Code, Graph, Options, ResourceRecord, Result, Run, RunError, RunRecord, RunResult, Status};
 use ebb_store::last_deletion::DeletionTraces;
 use ebb_store::reconcile::Files;
 
-use crate::needs::bucket_key::BucketKey;
-use crate::needs::{in_cycle, kms_keys};
+use super::causes;
+use crate::needs::in_cycle;
 use crate::neighbours::Neighbourhood;
 use crate::survey::survey_without;
 
@@ -120,10 +119,8 @@ async fn first_record(at: Neighbourhood<'_>, options: Options, gone: &Gone) -> R
     };
     let graph = &survey.graph;
     let mut record = plan::begin(run, graph, BTreeMap::new(), Vec::new(), at.clock.now());
-    survey.found.apply(&mut record, graph, &CriticalPath::of(graph));
-    let of_orphans = orphan_key_holders(&record.run, survey.files.iter().map(|(stack, file)| (stack.as_str(), &file.doc)));
-    let keys = kms_keys::keep(at.bucket, &mut record, graph, gone, of_orphans, survey.marks.for_data);
-    let (bucket_key, _) = tokio::try_join!(BucketKey::read(at.bucket, graph), keys)?;
-    bucket_key.keep(&mut record, graph);
+    let unwritten = orphan_key_holders(&record.run, survey.files.iter().map(|(stack, file)| (stack.as_str(), &file.doc)));
+    let surveyed = Causes { marked: &survey.marks.for_data, ..Causes::of_neighbours(&survey.found.verdict) };
+    causes::apply(at.bucket, &mut record, graph, surveyed, gone, unwritten).await?;
     Ok(record)
 }

@@ -5,6 +5,7 @@
 //! shows this record, and a teardown plans its first wave from it.
 
 mod candidates;
+mod causes;
 pub(crate) mod earlier_runs;
 pub(crate) mod foresee;
 mod last_failure;
@@ -14,18 +15,17 @@ use std::collections::BTreeMap;
 
 use ebb_core::cdkd::deployment::Deployment;
 use ebb_core::cdkd::state::warn_of_unknown_fields;
-use ebb_core::record::leftovers::NamedLogs;
 use ebb_core::record::mark::Gone;
+use ebb_core::stays::causes::Causes;
 use ebb_core::stays::leftovers::Choice;
 use ebb_core::stays::marks::MarkedNeed;
 use ebb_core::stays::rule::orphan_key_holders;
 use ebb_core::teardown::plan;
-use ebb_core::{Code, CriticalPath, Graph, Result, RunError, RunRecord, RunResult, Status, WarningKind};
+use ebb_core::{Code, Graph, Result, RunError, RunRecord, RunResult, Status, WarningKind};
 use ebb_store::reconcile::Files;
 
 use self::earlier_runs::{EarlierRuns, Life};
 use crate::advice::before_containers;
-use crate::needs::bucket_key::BucketKey;
 use crate::needs::{kms_keys, remember, stale_marks};
 use crate::neighbours::{NeighbourFindings, Neighbourhood};
 use crate::run_scope::Scope;
@@ -44,8 +44,7 @@ pub(crate) struct Again<'a> {
 #[derive(Default)]
 struct Findings {
     choice: Option<Choice>,
-    /// `None` without a survey.
-    neighbours: Option<NeighbourFindings>,
+    neighbours: NeighbourFindings,
     broken: Broken,
     /// The resources (`stack/LogicalId`) that stay because a mark says that a leftover needs them.
     marked: Vec<String>,
@@ -54,8 +53,7 @@ struct Findings {
     for_candidates: candidates::Surveyed,
 }
 
-/// The steps are in this order because a resource has one status and one reason: most steps leave a resource alone that an earlier
-/// step has settled. So the steps that let resources stay come first, and the steps that describe the deletes come last.
+/// [`ebb_core::stays::causes`] decides what stays. The steps before it read what it needs, and those after it describe the deletes.
 pub(crate) async fn make(
     at: Neighbourhood<'_>,
     deps: &Deps,
@@ -71,62 +69,51 @@ pub(crate) async fn make(
         nothing => without_resources(at, nothing.err())?,
     };
 
-    // 2. With `onlyLeftovers`, the choice replaces the rows of the entries that stay. It would erase what a later step writes.
-    if let Some(choice) = findings.choice {
-        choice.apply(&mut record);
-    }
+    // 2. The history names what the stack has had and no state records.
+    let life = if files.all().next().is_some() { earlier_runs.life? } else { Life::default() };
+    let found = Box::pin(candidates::find(at, deps, files, findings.for_candidates, life.events, life.versions)).await?;
 
-    // 3. What other stacks record or need stays. Only then is it clear what the next deployment of this stack may adopt.
-    let mut logs_of_others = NamedLogs::default();
-    if let Some(neighbours) = findings.neighbours {
-        neighbours.apply(&mut record, &graph, &CriticalPath::of(&graph));
-        record.note_adoptable(graph.nodes(), |id| neighbours.verdict.shared.contains_key(id));
-        remember::of_neighbours(at, &mut record, &graph, &neighbours.data_keys).await?;
-        record.remains.occupants = Box::pin(before_containers(at, &neighbours.verdict.occupants)).await;
-        logs_of_others = neighbours.log_groups;
-    }
-
-    // 4. A nested stack whose state cannot be used fails, unless a step above lets it stay anyway.
-    fail_broken(&mut record, findings.broken);
-
-    // 5. A key or a password is retained if a mark says that data needs it. If the run deletes that data, it only waits for that.
+    // 3. What stays for other stacks and for marks.
+    let neighbours = findings.neighbours;
+    neighbours.note(&mut record);
     let gone = again.map(|again| again.gone.clone()).unwrap_or_default();
-    let of_orphans = orphan_key_holders(at.run, run_scope::states(files).into_iter());
-    let keys = kms_keys::keep(at.bucket, &mut record, &graph, &gone, of_orphans.clone(), findings.for_data);
-    let (bucket_key, marked_keys) = tokio::try_join!(BucketKey::read(at.bucket, &graph), keys)?;
+    let unwritten = orphan_key_holders(at.run, run_scope::states(files).into_iter());
+    let surveyed = Causes { choice: findings.choice, marked: &findings.for_data, ..Causes::of_neighbours(&neighbours.verdict) };
+    let marked_keys = causes::apply(at.bucket, &mut record, &graph, surveyed, &gone, unwritten.clone()).await?;
     let graph = if Scope::of(at.run) == Scope::States { run_scope::with_all_needs(graph, &record)? } else { graph };
 
-    // 6. All that stays for a mark is known now, so the first wave can ask whether the data behind those marks still exists. A run
-    //    that begins again has its answer, and continues to count where it was.
+    // 4. Only now is it clear what the next deployment of this stack may adopt, and which keys stay for the data of neighbours.
+    record.note_adoptable(graph.nodes(), |id| neighbours.verdict.shared.contains_key(id));
+    remember::of_neighbours(at, &mut record, &graph, &neighbours.data_keys).await?;
+    record.remains.occupants = Box::pin(before_containers(at, &neighbours.verdict.occupants)).await;
+
+    // 5. A nested stack whose state cannot be used fails, unless it stays anyway.
+    fail_broken(&mut record, findings.broken);
+
+    // 6. The first wave asks AWS whether the marks still apply, and about what the history names. A run that begins again has its
+    //    answer about the marks, and continues to count where it was.
     match again {
         None => stale_marks::ask(at.bucket, &mut record, &graph, &[marked_keys, findings.marked].concat()).await?,
         Some(Again { earlier: &RunRecord { step, wave, segment, events, started_at, .. }, .. }) => {
             record = RunRecord { step, wave, segment, events, started_at, ..record };
         }
     }
-
-    // 7. The default key of the state bucket is retained. No answer of AWS could change that, so step 6 does not ask for its sake.
-    bucket_key.keep(&mut record, &graph);
-
-    // 8. The history names what the stack has had and no state records. What that needs stays once the first wave has asked AWS.
-    let life = if files.all().next().is_some() { earlier_runs.life? } else { Life::default() };
-    let found = Box::pin(candidates::find(at, deps, files, findings.for_candidates, life.events, life.versions)).await?;
     found.note(&mut record, &graph);
 
-    // 9. Every other fate is known, so the record can say what the run may leave, and which log groups `deleteLogs` must not delete.
-    leftovers::note(at, &deps.guardrails, &mut record, &graph, files, &logs_of_others).await?;
+    // 7. The record says what the run may leave, and which log groups `deleteLogs` must not delete.
+    leftovers::note(at, &deps.guardrails, &mut record, &graph, files, &neighbours.log_groups).await?;
 
-    // 10. A dry run shows what each delete does, also to those log groups. A bound run compares that with its plan.
+    // 8. A dry run shows what each delete does, also to those log groups. A bound run compares that with its plan.
     foresee::note(at, &mut record, &graph, files, &gone, earlier_runs.plan).await?;
 
-    // 11. Of the functions that are still to be deleted, the record names those that Ebb may not take out of their VPC.
+    // 9. Of the functions that are still to be deleted, the record names those that Ebb may not take out of their VPC.
     extended_rights::foresee(&mut record, &graph, deps).await?;
 
-    // 12. A dry run warns of the deletes that have failed before.
+    // 10. A dry run warns of the deletes that have failed before.
     life.failed_runs.warn(&mut record);
 
-    // 13. Every run warns of what still needs a resource that it deletes only because `confirmResources` names it.
-    kms_keys::warn_of_confirmed(at.bucket, &mut record, &graph, &gone, &of_orphans).await?;
+    // 11. Every run warns of what still needs a resource that it deletes only because `confirmResources` names it.
+    kms_keys::warn_of_confirmed(at.bucket, &mut record, &graph, &gone, &unwritten).await?;
     Ok((record, graph))
 }
 
@@ -168,14 +155,8 @@ fn of_survey(at: Neighbourhood<'_>, survey: Survey, files: &mut Files) -> Begun 
     let marked = survey.marks.needed.keys().chain(survey.marks.occupied.keys()).cloned().collect();
     let for_data = survey.marks.for_data;
     let for_candidates = candidates::Surveyed { inside: survey.inside, unreadable: survey.unreadable, journals: survey.journals };
-    let findings = Findings {
-        for_data,
-        for_candidates,
-        choice: survey.choice,
-        neighbours: Some(survey.found),
-        broken: survey.broken,
-        marked,
-    };
+    let findings =
+        Findings { for_data, for_candidates, choice: survey.choice, neighbours: survey.found, broken: survey.broken, marked };
     Begun { record, graph: survey.graph, findings }
 }
 

@@ -1,9 +1,6 @@
-//! Retains the default KMS key of the state bucket. Without it, cdkd and Ebb could write nothing there, and read nothing that was
-//! written with it.
+//! Reads the default KMS key of the state bucket, which no run deletes.
 
 use ebb_core::base::text;
-use ebb_core::stays::neighbours::{Need, Needable};
-use ebb_core::teardown::plan;
 use ebb_core::{Bucket, BucketErrorKind, Graph, Result, RunRecord, WarningKind};
 
 pub(crate) enum BucketKey {
@@ -28,23 +25,18 @@ impl BucketKey {
         }
     }
 
-    pub(crate) fn keep(self, record: &mut RunRecord, graph: &Graph) {
-        let run = &record.run;
-        let bucket = text::display(&run.bucket);
-        match self {
-            BucketKey::None => {}
-            BucketKey::Is(key) => {
-                let need = Need::Retain(format!("it is the default key of the state bucket {bucket}"));
-                let keys = Needable::of(graph.nodes(), &run.region).keys(&key, &run.bucket_region);
-                plan::keep_for_others(record, graph, &keys.into_iter().map(|id| (id, need.clone())).collect());
-            }
-            BucketKey::Denied => record.warn(
-                WarningKind::LostData,
-                &format!(
-                    "Ebb does not know whether a key of this stack is the default key of the state bucket {bucket}: allow \
-                     s3:GetEncryptionConfiguration on the bucket, or deploy the current template of the target role"
-                ),
-            ),
+    pub(crate) fn known(&self) -> Option<&str> {
+        if let BucketKey::Is(key) = self { Some(key) } else { None }
+    }
+
+    pub(crate) fn warn_if_denied(&self, record: &mut RunRecord) {
+        if matches!(self, BucketKey::Denied) {
+            let warning = format!(
+                "Ebb does not know whether a key of this stack is the default key of the state bucket {}: allow \
+                 s3:GetEncryptionConfiguration on the bucket, or deploy the current template of the target role",
+                text::display(&record.run.bucket)
+            );
+            record.warn(WarningKind::LostData, &warning);
         }
     }
 }

@@ -8,16 +8,16 @@ use std::collections::BTreeMap;
 
 use ebb_core::cdkd::keys::needed_key;
 use ebb_core::record::mark::{Gone, Holder, Mark};
-use ebb_core::stays::marks::{Marked, MarkedNeed, keep_for_marks, key_marks, key_of, warn_of_overridden};
+use ebb_core::stays::marks::{Marked, MarkedNeed, key_marks, key_of, warn_of_overridden};
 use ebb_core::stays::rule;
-use ebb_core::{Bucket, Graph, Node, Result, Row, RunRecord};
+use ebb_core::{Bucket, Graph, Node, Result, Row, Run, RunRecord};
 use ebb_store::{marks, retained, try_at_once};
 
 use crate::needs::{foreign_aliases, observed_keys};
 use crate::neighbours::Neighbourhood;
 
 /// By the ID or an alias of the key.
-type KeyHolders = BTreeMap<String, Vec<Holder>>;
+pub(crate) type KeyHolders = BTreeMap<String, Vec<Holder>>;
 
 /// Writes which keys the run's data needs, and which key an alias means: the run may delete the alias, and a new key can get it.
 pub(crate) async fn write(at: Neighbourhood<'_>, next: &RunRecord, graph: &Graph) -> Result<()> {
@@ -87,18 +87,16 @@ async fn bind(bucket: &dyn Bucket, alias: &str, key_id: &str, region: &str) -> R
     marks::change(bucket, &needed_key(alias), edit).await
 }
 
-/// Retains the run's keys and aliases that the data of earlier teardowns needs, or an orphan of this one, and what the `other`
-/// marks say. Returns those resources (`stack/LogicalId`) whose marks list something that Ebb can ask AWS about.
-pub(crate) async fn keep(
+/// What the marks of the run's keys and aliases say that data needs, with the entries that the run has not written yet.
+pub(crate) async fn needs(
     bucket: &dyn Bucket,
-    record: &mut RunRecord,
+    run: &Run,
     graph: &Graph,
     gone: &Gone,
-    of_orphans: KeyHolders,
-    other: Vec<MarkedNeed>,
-) -> Result<Vec<String>> {
+    unwritten: KeyHolders,
+) -> Result<Vec<MarkedNeed>> {
     // The choice of leftovers has read their marks.
-    if record.run.options.only_leftovers.is_some() {
+    if run.options.only_leftovers.is_some() {
         return Ok(Vec::new());
     }
     let mut marked: BTreeMap<String, Vec<&Node>> = BTreeMap::new();
@@ -109,26 +107,25 @@ pub(crate) async fn keep(
     }
     let reads: Vec<_> = marked.keys().map(|path| marks::holders(bucket, path)).collect();
     let found = try_at_once(reads).await?;
-    let mut of_orphans: KeyHolders = of_orphans.into_iter().map(|(name, holders)| (needed_key(&name), holders)).collect();
+    let mut unwritten: KeyHolders = unwritten.into_iter().map(|(name, holders)| (needed_key(&name), holders)).collect();
     let mut needs = Vec::new();
     for ((path, nodes), mut holders) in marked.iter().zip(found) {
-        holders.extend(of_orphans.remove(path).unwrap_or_default());
+        holders.extend(unwritten.remove(path).unwrap_or_default());
         for node in nodes {
             let need = |holder: &Holder| MarkedNeed { id: node.id.clone(), path: path.clone(), holder: holder.clone() };
-            needs.extend(Marked::of_node(&record.run, node).needs(&holders, gone).into_iter().map(need));
+            needs.extend(Marked::of_node(run, node).needs(&holders, gone).into_iter().map(need));
         }
     }
-    needs.extend(other);
-    Ok(keep_for_marks(record, graph, &needs))
+    Ok(needs)
 }
 
-/// Warns of the marks that `confirmResources` overrides. The run has not written those of its own orphans yet.
+/// Warns of the marks that `confirmResources` overrides. That includes the entries that the run has not written yet.
 pub(crate) async fn warn_of_confirmed(
     bucket: &dyn Bucket,
     record: &mut RunRecord,
     graph: &Graph,
     gone: &Gone,
-    of_orphans: &KeyHolders,
+    unwritten: &KeyHolders,
 ) -> Result<()> {
     let goes = |node: &Node| record.resources.get(&node.id).is_some_and(|row| row.would_be_deleted() && row.shared.is_none());
     let is_meant = |node: &&Node| record.overrides_needs_of(node) && goes(node);
@@ -137,7 +134,7 @@ pub(crate) async fn warn_of_confirmed(
         let paths = [key_marks(graph, node), retained::keys_of(&record.run, node)].concat();
         let reads: Vec<_> = paths.iter().map(|path| marks::holders(bucket, path)).collect();
         let mut holders = try_at_once(reads).await?.concat();
-        holders.extend(of_orphans.iter().filter(|(key, _)| paths.contains(&needed_key(key))).flat_map(|(_, of)| of.clone()));
+        holders.extend(unwritten.iter().filter(|(key, _)| paths.contains(&needed_key(key))).flat_map(|(_, of)| of.clone()));
         warn_of_overridden(record, graph, node, &holders, gone);
     }
     Ok(())

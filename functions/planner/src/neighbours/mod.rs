@@ -16,13 +16,11 @@ use ebb_core::lock::Reading;
 use ebb_core::record::Exports;
 use ebb_core::record::leftovers::NamedLogs;
 use ebb_core::request::label::ShortNames;
-use ebb_core::stays::marks::keep_for_holders;
 use ebb_core::stays::neighbours::importers::{imports_in_text, imports_of_unparsed, not_known};
 use ebb_core::stays::neighbours::{self, Claims, DataKeys, How, NeighbourData, Overlap, Seen, Use, Verdict, shown_prefix};
-use ebb_core::teardown::plan;
 use ebb_core::{
-    Bucket, BucketErrorKind, Clock, CriticalPath, Graph, Guardrails, Layout, Node, Result, Run, RunError, RunRecord, RunResult,
-    StackKey, StackRef, StateDoc, StateSummary, WarningKind, root_of,
+    Bucket, BucketErrorKind, Clock, Guardrails, Layout, Node, Result, Run, RunError, RunRecord, RunResult, StackKey, StackRef,
+    StateDoc, StateSummary, WarningKind, root_of,
 };
 use ebb_store::kept_file::check_kept;
 use ebb_store::prefixes::{AllStates, Prefixes};
@@ -68,18 +66,12 @@ struct Comparison {
 }
 
 impl NeighbourFindings {
-    /// Writes into the record which resources stay for the neighbours.
-    pub(crate) fn apply(&self, record: &mut RunRecord, graph: &Graph, critical_path: &CriticalPath) {
+    /// Writes into the record the warnings, and the names that they and the reasons use.
+    pub(crate) fn note(&self, record: &mut RunRecord) {
         for warning in &self.verdict.warnings {
             record.warn(WarningKind::OtherStack, warning);
         }
         record.traces.names_of_others.include(&self.names_of_others);
-        if record.run.options.only_leftovers.is_some() {
-            return plan::keep_leftovers(record, &self.verdict);
-        }
-        plan::share(record, graph, critical_path, &self.verdict.shared);
-        plan::keep_for_others(record, graph, &self.verdict.needed);
-        keep_for_holders(record, graph);
     }
 }
 

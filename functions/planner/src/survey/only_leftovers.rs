@@ -12,6 +12,7 @@ use ebb_core::cdkd::keys::needed_key;
 use ebb_core::record::leftovers::{Entry, Kind, List, Lives};
 use ebb_core::record::mark::Gone;
 use ebb_core::request::split_id;
+use ebb_core::stays::causes::Causes;
 use ebb_core::stays::leftovers::{Choice, graph};
 use ebb_core::stays::self_protection::SelfProtection;
 use ebb_core::teardown::plan::{self, LeftoverFate};
@@ -154,8 +155,7 @@ async fn judged(at: Neighbourhood<'_>, mut choice: Choice, lives: Lives, states:
 /// The first record of a run with this survey, before AWS is asked.
 pub(crate) fn first_record(run: &Run, survey: Survey, now: Millis) -> (RunRecord, Graph) {
     let mut record = plan::begin(run.clone(), &survey.graph, BTreeMap::new(), Vec::new(), now);
-    survey.choice.into_iter().for_each(|choice| choice.apply(&mut record));
-    plan::keep_leftovers(&mut record, &survey.found.verdict);
+    Causes { choice: survey.choice, ..Causes::of_neighbours(&survey.found.verdict) }.apply(&mut record, &survey.graph);
     (record, survey.graph)
 }
 

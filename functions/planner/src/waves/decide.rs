@@ -1,5 +1,6 @@
 //! Decides the next step of a run from the results of its last wave, and from what has changed around the stack since.
 
+use ebb_core::stays::causes::Causes;
 use ebb_core::stays::leftovers::note_facts;
 use ebb_core::teardown::plan::{self, PlanContext};
 use ebb_core::tell::payload::PlanRequest;
@@ -52,7 +53,7 @@ impl Planner<'_> {
         if was_paused(&record, &next) {
             self.judge_kept(&mut record).await?;
         }
-        self.judge_neighbours(&mut record, graph, &critical_path).await?;
+        self.judge_neighbours(&mut record, graph).await?;
         Ok(plan::advance(record, graph, &critical_path, &results, context))
     }
 
@@ -86,12 +87,13 @@ impl Planner<'_> {
         Ok(())
     }
 
-    async fn judge_neighbours(&self, record: &mut RunRecord, graph: &Graph, critical_path: &CriticalPath) -> Result<()> {
+    async fn judge_neighbours(&self, record: &mut RunRecord, graph: &Graph) -> Result<()> {
         let neighbourhood = self.deps.neighbourhood(self.bucket, self.run);
         // The run has the locks of the nested stacks that stay, so the first plan has seen all that they need.
         match neighbourhood.judge(neighbourhood.states().await?, graph.nodes(), &record.exports, &Inside::new()).await {
             Ok(found) => {
-                found.apply(record, graph, critical_path);
+                found.note(record);
+                Causes::of_neighbours(&found.verdict).apply(record, graph);
                 record.note_adoptable(graph.nodes(), |id| found.verdict.shared.contains_key(id));
                 record.traces.keep_logs_of_others(&found.log_groups, &self.run.region);
                 Box::pin(remember::of_neighbours(neighbourhood, record, graph, &found.data_keys)).await?;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::{existence, helpers, remnants};
+use super::{helpers, remnants};
 use crate::base::text;
 use crate::cdkd::resource::holds_mask;
 use crate::cdkd::service_token;
@@ -10,6 +10,7 @@ use crate::cdkd::state::NoAddress;
 use crate::cdkd::state::Origin;
 use crate::graph::final_snapshot;
 use crate::record::{RECORD_VERSION, StateDigests};
+use crate::stays::causes::blocking_survivors;
 use crate::stays::rule::{Links, retain_with_survivors};
 use crate::{
     Code, Fate, Graph, Millis, Node, Preflight, ProvisionedBy, Resource, ResourceRecord, Row, Run, RunRecord, Status,
@@ -64,7 +65,7 @@ pub fn begin(run: Run, graph: &Graph, digests: BTreeMap<String, String>, orphans
     if record.run.options.only_leftovers.is_none() {
         retain_with_survivors(&mut record, &links);
     }
-    existence::mark(graph, &links, &mut record.resources);
+    blocking_survivors::mark(graph, &links, &mut record.resources);
     record.warn_all(WarningKind::General, unmatched);
     record.warn_all(WarningKind::General, graph.warnings.clone());
     record.warn_all(WarningKind::MayFail, graph.nodes().iter().filter_map(lost_option));

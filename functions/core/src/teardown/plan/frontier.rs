@@ -76,7 +76,7 @@ pub(super) fn choose(state: &mut PlanState<'_>, context: PlanContext) -> Answer 
         if is_last && last_call::decide(state) {
             return choose(state, context);
         }
-        if is_last && shared::give_up(state, &blocking_states) {
+        if is_last && super::giving_up::give_up(state, &blocking_states) {
             return wait_until(state.record, state.record.at + 1);
         }
     }

@@ -10,11 +10,10 @@
 
 use std::collections::BTreeMap;
 
-use super::blocking::BlockingState;
-use super::critical_path::CriticalPath;
 use super::plan_state::PlanState;
 use crate::base::text;
 use crate::cdkd::bucket_folder::DEPLOYMENT;
+use crate::record::critical_path::CriticalPath;
 use crate::record::{Shared, SharedStage};
 use crate::stays::neighbours::Neighbour;
 use crate::stays::rule::{Cause, Effect, Ending, Kept, Links, Survivor, keep_with, walk};
@@ -51,22 +50,8 @@ pub fn share(record: &mut RunRecord, graph: &Graph, critical_path: &CriticalPath
     }
 }
 
-/// Gives up every shared resource that nothing else has to be deleted before. Returns whether there was one: then the
-/// neighbours must be read again after the state is written.
-pub(super) fn give_up(state: &mut PlanState<'_>, blocking_states: &[BlockingState]) -> bool {
-    let is_free = |&node: &usize| state.graph.needed_by(node).iter().all(|&by| blocking_states[by] != BlockingState::Open);
-    let waiting = state.with_status(Status::Waiting).map(|(node, _)| node);
-    let given_up: Vec<usize> = waiting.filter(|&node| is_shared(state, node)).filter(is_free).collect();
-    for &node in &given_up {
-        if let Some(shared) = state.row_mut(node).and_then(|resource| resource.shared.as_mut()) {
-            shared.stage = SharedStage::GivenUp;
-        }
-    }
-    !given_up.is_empty()
-}
-
 /// Settles the shared resources as the end of the run would, if the neighbours stay as they are.
-pub(super) fn foresee(state: &mut PlanState<'_>) {
+pub(crate) fn foresee(state: &mut PlanState<'_>) {
     for &node in state.graph.by_id() {
         let Some(shared) = state.row(node).and_then(|row| row.shared.as_ref()) else { continue };
         update(state, node, Some(&Neighbour { name: shared.with.clone(), is_certain: true }));
@@ -74,7 +59,7 @@ pub(super) fn foresee(state: &mut PlanState<'_>) {
 }
 
 /// Whether a neighbour records the resource, as far as is known.
-pub(super) fn is_shared(state: &PlanState<'_>, node: usize) -> bool {
+pub(crate) fn is_shared(state: &PlanState<'_>, node: usize) -> bool {
     state.row(node).is_some_and(|resource| resource.shared.is_some())
 }
 

@@ -8,12 +8,12 @@ use ebb_types::{Times, Type};
 use crate::{Graph, Millis, Node, ResourceRecord, RunRecord, Status};
 
 /// A run is short if it typically takes fewer seconds than this.
-pub(super) const SHORT_RUN: f64 = 30.0;
+pub(crate) const SHORT_RUN: f64 = 30.0;
 
 /// For each node, the typical seconds from its start until the last resource that waits for it is deleted.
 #[derive(Debug)]
 pub struct CriticalPath {
-    pub(super) entries: Vec<&'static Type>,
+    pub(crate) entries: Vec<&'static Type>,
     times: Vec<Times>,
     remaining_path: Vec<f64>,
     /// The place of each node in that order.
@@ -94,17 +94,17 @@ impl CriticalPath {
     }
 
     /// Longest remaining path first.
-    pub(super) fn sort(&self, nodes: &mut [usize]) {
+    pub(crate) fn sort(&self, nodes: &mut [usize]) {
         nodes.sort_unstable_by_key(|&node| self.position[node]);
     }
 
     /// The node with the longest remaining path.
-    pub(super) fn first(&self, nodes: impl Iterator<Item = usize>) -> Option<usize> {
+    pub(crate) fn first(&self, nodes: impl Iterator<Item = usize>) -> Option<usize> {
         nodes.min_by_key(|&node| self.position[node])
     }
 
     /// The timeout of its type, which a request can change.
-    pub(super) fn timeout(&self, node: usize) -> Millis {
+    pub(crate) fn timeout(&self, node: usize) -> Millis {
         Millis::from(self.times[node].timeout) * 1000
     }
 }

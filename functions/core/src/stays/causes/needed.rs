@@ -6,7 +6,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::existence;
+use super::blocking_survivors;
 use crate::stays::neighbours::Need;
 use crate::stays::rule::{Cause, Ending, Kept, Links, Survivor, keep_with};
 use crate::{Graph, RunRecord, WarningKind};
@@ -57,7 +57,7 @@ pub fn keep_for_others(record: &mut RunRecord, graph: &Graph, needed: &BTreeMap<
         record.resources.entry(graph.nodes()[node].id.clone()).and_modify(|row| row.needs_outside = true);
     }
     if asks {
-        existence::mark(graph, &links, &mut record.resources);
+        blocking_survivors::mark(graph, &links, &mut record.resources);
     }
     for warning in warnings.iter().take(WARNED) {
         record.warn(WarningKind::StaysForOther, warning);

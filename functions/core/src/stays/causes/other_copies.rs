@@ -9,7 +9,7 @@ use crate::stays::rule::keys_of_copies;
 use crate::{Code, Node, Status, TaskResult, WarningKind};
 
 /// Records the answers of the wave `asked`. Returns whether it has retained a key.
-pub(super) fn apply(state: &mut PlanState<'_>, asked: u64, results: &[TaskResult]) -> bool {
+pub(crate) fn apply(state: &mut PlanState<'_>, asked: u64, results: &[TaskResult]) -> bool {
     let answers = results.iter().filter(|result| result.step == asked);
     state.record.traces.other_copies.extend(answers.filter_map(|result| Some((result.id.clone(), result.other_copies?))));
     let mut has_retained = false;

@@ -2,27 +2,27 @@
 
 use std::collections::BTreeMap;
 
-use super::critical_path::CriticalPath;
 use crate::ports::blockers::LONGEST_WAIT;
+use crate::record::critical_path::CriticalPath;
 use crate::stays::rule::Links;
 use crate::{Code, Graph, Reason, ResourceRecord, RunRecord, Status};
 
-pub(super) struct PlanState<'a> {
+pub(crate) struct PlanState<'a> {
     /// The record. Its resources are in `rows`.
-    pub(super) record: &'a mut RunRecord,
-    pub(super) graph: &'a Graph,
-    pub(super) links: Links<'a>,
-    pub(super) critical_path: &'a CriticalPath,
+    pub(crate) record: &'a mut RunRecord,
+    pub(crate) graph: &'a Graph,
+    pub(crate) links: Links<'a>,
+    pub(crate) critical_path: &'a CriticalPath,
     /// Whether an earlier plan recorded a deleted resource. The state does not have it any more, so the graph does not, either.
-    pub(super) has_deleted: bool,
+    pub(crate) has_deleted: bool,
     /// When the last of these was deleted.
-    pub(super) last_deleted_at: crate::Millis,
+    pub(crate) last_deleted_at: crate::Millis,
     rows: Vec<Option<&'a mut ResourceRecord>>,
 }
 
 impl<'a> PlanState<'a> {
     /// `resources` have been taken out of `record`.
-    pub(super) fn of(
+    pub(crate) fn of(
         record: &'a mut RunRecord,
         resources: &'a mut BTreeMap<String, ResourceRecord>,
         graph: &'a Graph,
@@ -36,21 +36,21 @@ impl<'a> PlanState<'a> {
     }
 
     /// `stack/LogicalId` of a node.
-    pub(super) fn id(&self, node: usize) -> &'a str {
+    pub(crate) fn id(&self, node: usize) -> &'a str {
         &self.graph.nodes()[node].id
     }
 
     /// The record of a node. `None` if the resource does not belong to this run.
-    pub(super) fn row(&self, node: usize) -> Option<&ResourceRecord> {
+    pub(crate) fn row(&self, node: usize) -> Option<&ResourceRecord> {
         self.rows[node].as_deref()
     }
 
-    pub(super) fn row_mut(&mut self, node: usize) -> Option<&mut ResourceRecord> {
+    pub(crate) fn row_mut(&mut self, node: usize) -> Option<&mut ResourceRecord> {
         self.rows[node].as_deref_mut()
     }
 
     /// A delete that takes longer has failed.
-    pub(super) fn timeout(&self, node: usize) -> crate::Millis {
+    pub(crate) fn timeout(&self, node: usize) -> crate::Millis {
         let resource_type = &self.graph.nodes()[node].row.resource_type;
         let given = &self.record.run.options.resource_timeout;
         let is_in_use = self.row(node).and_then(|row| row.callback_context.error.as_ref()).is_some_and(|error| error.in_use);
@@ -61,20 +61,20 @@ impl<'a> PlanState<'a> {
         if has_waited { own + timeout(LONGEST_WAIT) } else { own }
     }
 
-    pub(super) fn status(&self, node: usize) -> Option<Status> {
+    pub(crate) fn status(&self, node: usize) -> Option<Status> {
         self.row(node).map(|row| row.status)
     }
 
-    pub(super) fn rows(&self) -> impl Iterator<Item = (usize, &ResourceRecord)> {
+    pub(crate) fn rows(&self) -> impl Iterator<Item = (usize, &ResourceRecord)> {
         self.rows.iter().enumerate().filter_map(|(node, row)| Some((node, row.as_deref()?)))
     }
 
-    pub(super) fn with_status(&self, status: Status) -> impl Iterator<Item = (usize, &ResourceRecord)> {
+    pub(crate) fn with_status(&self, status: Status) -> impl Iterator<Item = (usize, &ResourceRecord)> {
         self.rows().filter(move |(_, row)| row.status == status)
     }
 
     /// Gives a resource a new status. An illegal change is a bug in Ebb and stops the run.
-    pub(super) fn set(&mut self, node: usize, to: Status) {
+    pub(crate) fn set(&mut self, node: usize, to: Status) {
         let (at, id) = (self.record.at, self.id(node));
         let Some(row) = self.row_mut(node) else { return };
         let changed = row.change(to, at);
@@ -82,28 +82,28 @@ impl<'a> PlanState<'a> {
     }
 
     /// The last resource whose end the delete of `node` had to wait for.
-    pub(super) fn last_before(&self, node: usize) -> Option<usize> {
+    pub(crate) fn last_before(&self, node: usize) -> Option<usize> {
         // A nested stack has no delete, but it waited for its resources.
         let was_worked_on = |row: &ResourceRecord| row.started_at > 0 || row.waited_for.is_some();
         let ended = |by: usize| Some((self.row(by).filter(|row| was_worked_on(row))?.ended_at, by));
         self.graph.earlier(node).filter_map(ended).max().map(|(_, by)| by)
     }
 
-    pub(super) fn waited_for(&mut self, node: usize, by: Option<usize>) {
+    pub(crate) fn waited_for(&mut self, node: usize, by: Option<usize>) {
         let by = by.map(|by| self.id(by).to_owned());
         if let Some(row) = self.row_mut(node) {
             row.waited_for = by;
         }
     }
 
-    pub(super) fn settle(&mut self, node: usize, to: Status, reason: impl Into<Reason>, message: impl AsRef<str>) {
+    pub(crate) fn settle(&mut self, node: usize, to: Status, reason: impl Into<Reason>, message: impl AsRef<str>) {
         let Some(row) = self.rows[node].as_deref_mut() else { return };
         let changed = row.settle(to, reason.into(), message.as_ref(), self.record.at);
         self.record.stop_if_illegal(&self.graph.nodes()[node].id, changed);
     }
 
     /// Retains a resource whose record has the reason already.
-    pub(super) fn retain_as_noted(&mut self, node: usize) {
+    pub(crate) fn retain_as_noted(&mut self, node: usize) {
         let Some(ResourceRecord { reason, message, .. }) = self.row(node).cloned() else { return };
         self.settle(node, Status::Retained, reason.unwrap_or(Code::Retained.into()), message.unwrap_or_default());
     }

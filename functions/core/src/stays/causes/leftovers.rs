@@ -9,6 +9,7 @@ use std::collections::{BTreeSet, HashMap};
 use super::plan_state::PlanState;
 use crate::base::text;
 use crate::record::Existence;
+use crate::record::critical_path::CriticalPath;
 use crate::record::leftovers::Entry;
 use crate::stays::neighbours::{Need, Verdict};
 use crate::stays::rule::{Cause, Link, Survivor, follows, steps, why_copy_stays};
@@ -52,7 +53,7 @@ fn note_users(record: &mut RunRecord, verdict: &Verdict) {
 }
 
 /// Ends the entries of which CloudFormation has told a worker of the wave `asked` that it has them, as if a state recorded them.
-pub(super) fn adopt(state: &mut PlanState<'_>, asked: u64, results: &[TaskResult]) {
+pub(crate) fn adopt(state: &mut PlanState<'_>, asked: u64, results: &[TaskResult]) {
     for result in results.iter().filter(|result| result.step == asked && result.is_adopted) {
         settle_guarded(state);
         let parts: BTreeSet<String> = state.record.traces.listed.with_parts(&result.id).into_iter().map(str::to_owned).collect();
@@ -81,7 +82,7 @@ fn keep_for_state(record: &mut RunRecord, id: &str, why: &str, outweighs: bool) 
     }
 }
 
-pub(super) fn settle(state: &mut PlanState<'_>) {
+pub(crate) fn settle(state: &mut PlanState<'_>) {
     if state.record.run.options.only_leftovers.is_some() {
         settle_guarded(state);
         keep_with_survivors(state);
@@ -89,7 +90,7 @@ pub(super) fn settle(state: &mut PlanState<'_>) {
     }
 }
 
-pub(super) fn settle_guarded(state: &mut PlanState<'_>) {
+pub(crate) fn settle_guarded(state: &mut PlanState<'_>) {
     for node in 0..state.graph.nodes().len() {
         let Some((code, why)) = state.row(node).and_then(ResourceRecord::guard) else { continue };
         // It stays in both cases. But if Ebb could not ask, the run must not look complete.
@@ -196,7 +197,7 @@ fn causes_of(code: Code) -> &'static [Cause] {
 }
 
 /// What stays directly with a survivor, each with the cause that it gets from it.
-pub(super) fn kept_by(state: &PlanState<'_>, survivor: Survivor, by_id: &HashMap<&str, usize>) -> Vec<(usize, Option<Cause>)> {
+pub(crate) fn kept_by(state: &PlanState<'_>, survivor: Survivor, by_id: &HashMap<&str, usize>) -> Vec<(usize, Option<Cause>)> {
     let Survivor { node, cause } = survivor;
     let needs_delete_retained = |other: usize| entry(state, other).is_some_and(|entry| entry.option() == Some("deleteRetained"));
     let steps = steps(&state.links, survivor, |_| true).into_iter();
@@ -222,7 +223,7 @@ pub(super) fn kept_by(state: &PlanState<'_>, survivor: Survivor, by_id: &HashMap
     kept
 }
 
-pub(super) fn keep_with_survivors(state: &mut PlanState<'_>) {
+pub(crate) fn keep_with_survivors(state: &mut PlanState<'_>) {
     let all = 0..state.graph.nodes().len();
     let by_id: HashMap<&str, usize> = all.clone().map(|node| (state.id(node), node)).collect();
     let survivors = |state: &PlanState<'_>, node| causes(state, node).into_iter().map(move |cause| Survivor { node, cause });
@@ -280,7 +281,7 @@ fn defer_the_rest(state: &mut PlanState<'_>) {
 
 /// The leftovers that the run with this first record would delete, as far as the bucket tells. AWS can keep more.
 pub fn leftovers_that_may_go(mut record: RunRecord, graph: &crate::Graph) -> Vec<Entry> {
-    let (mut resources, critical_path) = (std::mem::take(&mut record.resources), super::CriticalPath::of(graph));
+    let (mut resources, critical_path) = (std::mem::take(&mut record.resources), CriticalPath::of(graph));
     let mut state = PlanState::of(&mut record, &mut resources, graph, &critical_path);
     settle_guarded(&mut state);
     keep_with_survivors(&mut state);

@@ -23,7 +23,7 @@ pub fn order_keys(record: &mut RunRecord, results: &[TaskResult]) {
 }
 
 /// Records the answers of the wave `asked`. Returns whether it has retained a key.
-pub(super) fn apply(state: &mut PlanState<'_>, asked: u64, results: &[TaskResult]) -> bool {
+pub(crate) fn apply(state: &mut PlanState<'_>, asked: u64, results: &[TaskResult]) -> bool {
     for result in results.iter().filter(|result| result.step == asked) {
         if let Some((found, key)) = result.key_use.as_deref().zip(position(state, &result.id)) {
             let outliving = if found.after.is_empty() { None } else { outliving_data(state, key) };
@@ -116,7 +116,7 @@ fn keep(state: &mut PlanState<'_>, key: usize, found: &KeyUse) -> bool {
 }
 
 /// The aliases that have to stay if `key` does. A run that has not asked about the key goes by what an earlier one has noted.
-pub(super) fn needed_aliases(state: &PlanState<'_>, key: usize) -> Vec<usize> {
+pub(crate) fn needed_aliases(state: &PlanState<'_>, key: usize) -> Vec<usize> {
     let traces = &state.record.traces;
     let are_needed = match traces.key_uses.get(state.id(key)) {
         Some(found) => found.needs_aliases,

@@ -1,0 +1,93 @@
+//! Answers "does it stay, and why?" for each resource of a run. Ebb deletes what the template says to delete, with three exceptions:
+//!
+//! 1. Data that a person has named in `retainResources`, or has dismissed, stays until a person confirms its delete.
+//! 2. Data stays while another stack needs it, or is granted access to it.
+//! 3. Data that stays keeps its keys.
+//!
+//! A resource has one status and one reason, so the first cause that fits wins. They come in this order:
+//!
+//! | when | cause | where |
+//! | --- | --- | --- |
+//! | before the first record | the request, an earlier choice, the `DeletionPolicy` | [`disposition`] |
+//! | with the first record | what these, and final snapshots, need in their own stack | [`super::rule`] |
+//! | [`Causes::apply`] | for a leftover: its entry, its marks and other lists | [`Choice`] |
+//! | | another stack records it | [`shared`] |
+//! | | another stack needs it, or has access to it | [`needed`] |
+//! | | a mark or an old record says that data needs it | [`super::marks`] |
+//! | | it encrypts the state bucket | [`needed`] |
+//! | when AWS has answered | what an earlier deployment has left needs it | [`super::candidates`] |
+//! | [`apply_answers`] | CloudFormation has it, or it encrypts a copy or other data | [`other_copies`], [`key_uses`] |
+//!
+//! For example, a table has the policy `Retain`, and another stack uses it. Its reason is the policy. With `deleteRetained` that
+//! cause does not fit, so its reason is the other stack. `docs/rules/will-it-be-deleted.md` has the same order for users.
+
+pub(crate) mod blocking_survivors;
+pub mod disposition;
+pub(crate) mod key_uses;
+pub(crate) mod leftovers;
+pub(crate) mod needed;
+mod other_copies;
+pub(crate) mod plan_state;
+pub(crate) mod shared;
+
+use plan_state::PlanState;
+
+use super::leftovers::Choice;
+use super::marks::{MarkedNeed, keep_for_holders, keep_for_marks};
+use super::neighbours::{Need, Needable, Verdict};
+use crate::base::text;
+use crate::record::critical_path::CriticalPath;
+use crate::{Graph, RunRecord, TaskResult};
+
+/// What the state bucket says about the resources of a run, apart from their own records.
+#[doc(hidden)]
+pub struct Causes<'a> {
+    /// For a run with `onlyLeftovers`.
+    pub choice: Option<Choice>,
+    pub neighbours: &'a Verdict,
+    pub marked: &'a [MarkedNeed],
+    /// The default key of the state bucket: an ARN, an ID or an alias.
+    pub bucket_key: Option<&'a str>,
+}
+
+impl<'a> Causes<'a> {
+    /// Only the neighbours can change while a run has its lock.
+    pub fn of_neighbours(neighbours: &'a Verdict) -> Causes<'a> {
+        Causes { choice: None, neighbours, marked: &[], bucket_key: None }
+    }
+
+    /// Writes into the record what stays. Returns the retained resources whose marks may end if AWS is asked.
+    pub fn apply(self, record: &mut RunRecord, graph: &Graph) -> Vec<String> {
+        if let Some(choice) = self.choice {
+            choice.apply(record);
+        }
+        if record.run.options.only_leftovers.is_some() {
+            leftovers::keep_leftovers(record, self.neighbours);
+        } else {
+            shared::share(record, graph, &CriticalPath::of(graph), &self.neighbours.shared);
+            needed::keep_for_others(record, graph, &self.neighbours.needed);
+            keep_for_holders(record, graph);
+        }
+        let askable = keep_for_marks(record, graph, self.marked);
+        if let Some(key) = self.bucket_key {
+            keep_bucket_key(record, graph, key);
+        }
+        askable
+    }
+}
+
+/// Without that key, cdkd and Ebb could write nothing into the state bucket, and read nothing that was written with it.
+fn keep_bucket_key(record: &mut RunRecord, graph: &Graph, key: &str) {
+    let run = &record.run;
+    let need = Need::Retain(format!("it is the default key of the state bucket {}", text::display(&run.bucket)));
+    let keys = Needable::of(graph.nodes(), &run.region).keys(key, &run.bucket_region);
+    needed::keep_for_others(record, graph, &keys.into_iter().map(|id| (id, need.clone())).collect());
+}
+
+/// Applies what the checks of the wave `asked` have found. Returns whether it has retained a key.
+pub(crate) fn apply_answers(state: &mut PlanState<'_>, asked: u64, results: &[TaskResult]) -> bool {
+    leftovers::adopt(state, asked, results);
+    let for_copies = other_copies::apply(state, asked, results);
+    let for_other_data = key_uses::apply(state, asked, results);
+    for_copies || for_other_data
+}

@@ -1,0 +1,25 @@
+//! Reads what [`Causes`] needs besides the survey, and applies it to a first record.
+
+use ebb_core::record::mark::Gone;
+use ebb_core::stays::causes::Causes;
+use ebb_core::{Bucket, Graph, Result, RunRecord};
+
+use crate::needs::bucket_key::BucketKey;
+use crate::needs::kms_keys::{self, KeyHolders};
+
+/// Returns the retained resources whose marks may end if AWS is asked.
+pub(super) async fn apply(
+    bucket: &dyn Bucket,
+    record: &mut RunRecord,
+    graph: &Graph,
+    surveyed: Causes<'_>,
+    gone: &Gone,
+    unwritten: KeyHolders,
+) -> Result<Vec<String>> {
+    let of_keys = kms_keys::needs(bucket, &record.run, graph, gone, unwritten);
+    let (bucket_key, mut marked) = tokio::try_join!(BucketKey::read(bucket, graph), of_keys)?;
+    marked.extend_from_slice(surveyed.marked);
+    let askable = Causes { marked: &marked, bucket_key: bucket_key.known(), ..surveyed }.apply(record, graph);
+    bucket_key.warn_if_denied(record);
+    Ok(askable)
+}
