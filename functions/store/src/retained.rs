@@ -1,21 +1,19 @@
 //! Marks under `ebb/retained/`: one object for each resource that a teardown retained although its template does not say so. A
 //! state does not remember that: the next deployment writes the template's policy again, and a complete teardown deletes the
-//! state. `deleteRetained` does not delete a marked resource, no other stack deletes one that a request has named, and no teardown
-//! deletes one that something still needs. Only `confirmResources` overrides a mark.
+//! state. This file reads and writes them, and [`ebb_core::stays::marks`] judges them.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ebb_core::base::text;
 use ebb_core::cdkd::id_case::folded;
 use ebb_core::cdkd::keys::{needed_key, retained_mark};
 use ebb_core::record::leftovers::{Entry, Kind};
-use ebb_core::record::mark::{Gone, Holder, HolderKind, Mark};
-use ebb_core::stays::marks::{self as rule, Marked, MarkedNeed, OwnHolders, key_marks, own_key_mark};
+use ebb_core::record::mark::{Gone, Holder};
+use ebb_core::stays::causes::disposition::{Marks, released};
+#[doc(inline)]
+pub use ebb_core::stays::marks::Spared;
+use ebb_core::stays::marks::{self as rule, FoundMark, MarkedLogs, choices, key_marks, own_key_mark};
 use ebb_core::stays::rule::{data_holders, emptied_elsewhere, keys_of_deleted_databases};
-use ebb_core::teardown::plan::disposition::{Marks, released};
-use ebb_core::{
-    Bucket, BucketErrorKind, Code, Fate, Graph, Node, ResourceRecord, Result, Run, RunRecord, StackKey, Status, root_of,
-};
+use ebb_core::{Bucket, BucketErrorKind, Code, Graph, Node, ResourceRecord, Result, Run, RunRecord, StackKey, Status, root_of};
 
 use crate::stacks::PAGE;
 use crate::{marks, try_at_once};
@@ -33,18 +31,8 @@ pub async fn write(bucket: &dyn Bucket, record: &RunRecord, graph: &Graph) -> Re
     let writes = retained.filter(|(_, row)| row.is_retained()).map(|(node, row)| async move {
         let path = key_of(run, node);
         if row.has_reason(Code::RetainedByRequest) {
-            let request = Holder::request(run, node);
-            let is_known = |holder: &Holder| holder.kind == HolderKind::Request && holder.is(&node.row, &run.region);
-            // A stack that only spares it for another one adds no entry to its mark.
-            let is_own = run.retains(&node.stack, &node.row.logical_id);
-            let add = |mark: &mut Mark| {
-                if is_own || !mark.holders.iter().any(is_known) {
-                    mark.add(&request);
-                }
-            };
-            marks::change(bucket, &path, add).await?;
+            marks::change(bucket, &path, |mark| choices::note_request(mark, run, node)).await?;
         }
-        // A request does not count against a later template of its own stack, but the need of the data does.
         let Some(mut holders) = for_data.get(&node.id).cloned() else { return Ok(()) };
         // The aliases of a key may be deleted before the next run, and the way to their marks with them.
         let of_key = rule::key_of(&node.row).filter(|_| ebb_types::is_kms_key(&node.row.resource_type));
@@ -102,37 +90,6 @@ pub async fn read(bucket: &dyn Bucket, run: &Run, nodes: &[Node]) -> Result<Mark
     Ok(read_among(bucket, run, nodes, released.iter().copied(), &Gone::default(), &Unwritten::new()).await?.released)
 }
 
-/// What the marks say about the resources of a run.
-#[derive(Debug, Default)]
-pub struct Spared {
-    /// Those that `deleteRetained` would delete.
-    pub released: Marks,
-    /// Those that the request of another stack has retained.
-    pub requested: Marks,
-    /// Those that a retained resource of another stack needs.
-    pub needed: Marks,
-    /// Those that are the network or the container of such a resource. They stay in the state.
-    pub occupied: Marks,
-    /// What other data needs, or a resource that the run records itself. The first record decides about these.
-    #[doc(hidden)]
-    pub for_data: Vec<MarkedNeed>,
-    /// Those that someone has dismissed, or has named in `retainResources`, in any stack and life.
-    #[doc(hidden)]
-    pub chosen: Marks,
-    /// All that have a mark.
-    pub marked: BTreeSet<String>,
-}
-
-/// What the marks say about the log groups of a run's writers.
-#[doc(hidden)]
-#[derive(Debug, Default)]
-pub struct MarkedLogs {
-    /// Those that someone has dismissed, or has named in `retainResources`.
-    pub chosen: BTreeSet<String>,
-    /// The stacks whose lists may have one of them as retained.
-    pub lists: Vec<StackKey>,
-}
-
 /// The first marks of the bucket. In most buckets these are all, so that a run reads only the marks that exist.
 #[derive(Debug, Default)]
 pub struct Listed {
@@ -185,10 +142,7 @@ impl Listed {
         let found = try_at_once(Vec::from_iter(paths.iter().map(|(_, path)| marks::holders(bucket, path)))).await?;
         let mut marked = MarkedLogs::default();
         for ((name, _), holders) in paths.into_iter().zip(found) {
-            if holders.iter().any(|holder| holder.kind.is_choice() || holder.is_unread()) {
-                marked.chosen.insert(name.to_owned());
-            }
-            marked.lists.extend(holders.iter().filter(|holder| holder.is_of_retained_logs()).filter_map(Holder::stack));
+            marked.add(name, &holders);
         }
         Ok(marked)
     }
@@ -201,13 +155,7 @@ impl Listed {
         emptied.retain(|one| keys_of(run, &one.store).iter().any(|path| self.may_have(path)));
         let stores: Vec<Node> = emptied.iter().map(|one| one.store.clone()).collect();
         let chosen = read_among(bucket, run, &stores, 0..stores.len(), &Gone::default(), &self.unwritten).await?.chosen;
-        let mut spared = Marks::new();
-        for one in emptied {
-            let Some(why) = chosen.get(&one.store.id) else { continue };
-            let handlers = one.handlers.iter().filter(|handler| !run.confirms_id(&handler.stack, &handler.row.logical_id));
-            spared.extend(handlers.map(|handler| (handler.id.clone(), why.clone())));
-        }
-        Ok(spared)
+        Ok(choices::handlers_of(run, &emptied, &chosen))
     }
 
     /// What is `gone` does not count in a mark.
@@ -236,52 +184,11 @@ async fn read_among(
         among.into_iter().flat_map(|n| keys_of(run, &nodes[n]).into_iter().map(move |path| (n, path))).collect();
     let reads: Vec<_> = paths.iter().map(|(_, path)| marks::holders(bucket, path)).collect();
     let found = try_at_once(reads).await?;
-    let released = released(nodes, run);
-    let own = OwnHolders::among(nodes, &run.region);
-    // If the run retains such a resource after all, the first record retains what it needs.
-    let goes = |holder: &Holder| own.find(holder).is_some_and(|n| Fate::of(run, &nodes[n].stack, &nodes[n].row).is_deleted());
-    let mut spared = Spared::default();
-    for ((n, path), mut holders) in paths.into_iter().zip(found) {
-        let Node { id, stack, row, .. } = &nodes[n];
-        spared.marked.extend((!holders.is_empty()).then(|| id.clone()));
-        holders.extend(unwritten.get(&path).into_iter().flatten().cloned());
-        // A mark that cannot be read may be that of a request.
-        let is_requested = |holder: &&Holder| match holder.kind {
-            HolderKind::Request => !holder.is_of_stack(run) && holder.is(row, &run.region),
-            HolderKind::Lasting => holder.is_unread(),
-            HolderKind::Dismissal | HolderKind::Resource | HolderKind::Dependent => false,
-        };
-        holders.retain(|holder| !holder.is_about_another(row, &run.region));
-        holders.retain(|holder| !holder.is_left_with_it() || own.find(holder).is_none());
-        if run.confirms_id(stack, &row.logical_id) {
-            holders.retain(|holder| holder.is_unread() && released.contains(&n));
-        } else if let Some(holder) = holders.iter().find(is_requested) {
-            let stack = if holder.id.is_empty() { "another stack".to_owned() } else { text::brief(&holder.id, 200) };
-            spared.requested.insert(id.clone(), format!("{stack}: {}", holder.reason(&path, run)));
-        }
-        if let Some(holder) = holders.iter().find(|holder| holder.kind.is_choice()) {
-            spared.chosen.insert(id.clone(), holder.reason(&path, run));
-        }
-        let offer = run.offer("confirmResources", ". With confirmResources, a teardown deletes it");
-        let with_way_out = |holder: &Holder| holder.reason(&path, run) + if holder.is_unread() { "" } else { offer };
-        let needs = Marked::of_node(run, &nodes[n]).needs(&holders, gone);
-        for &holder in needs.iter().filter(|holder| !holder.is_unread()) {
-            let why = with_way_out(holder);
-            match (holder.kind == HolderKind::Dependent, own.find(holder)) {
-                // Its row in this run tells where it is now.
-                (true, Some(_)) if holder.is_inside => {}
-                (true, None) if holder.is_inside => _ = spared.occupied.entry(id.clone()).or_insert(why),
-                (true, None) => _ = spared.needed.entry(id.clone()).or_insert(why),
-                _ => spared.for_data.push(MarkedNeed { id: id.clone(), path: path.clone(), holder: holder.clone() }),
-            }
-        }
-        let mut sparing =
-            holders.iter().filter(|holder| holder.kind.is_choice()).chain(needs.into_iter().filter(|holder| !goes(holder)));
-        if let Some(holder) = sparing.next().filter(|_| released.contains(&n)) {
-            spared.released.insert(id.clone(), with_way_out(holder));
-        }
+    let mut marks = Vec::new();
+    for ((node, path), stored) in paths.into_iter().zip(found) {
+        marks.push(FoundMark { node, unwritten: unwritten.get(&path).cloned().unwrap_or_default(), path, stored });
     }
-    Ok(spared)
+    Ok(Spared::of(run, nodes, marks, gone))
 }
 
 /// Ends the choices and needs for the resources that the run has deleted in spite of their marks, and what its deleted data
@@ -294,11 +201,7 @@ pub async fn end_requests(bucket: &dyn Bucket, record: &RunRecord, graph: &Graph
         has_waited || record.traces.marked.contains(&node.id) || run.confirms_id(&node.stack, &node.row.logical_id)
     };
     let ends = graph.nodes().iter().filter(|_| !run.dry_run).filter(may_be_marked).filter(is_deleted).map(|node| async move {
-        let is_name_free = record.resources.get(&node.id).is_some_and(|row| !row.already);
-        let is_meant =
-            |holder: &Holder| holder.is(&node.row, &run.region) || is_name_free && holder.has_name_of(&node.row, &run.region);
-        let is_over =
-            |holder: &Holder| holder.ends_with_marked(&node.row.resource_type) || holder.kind.is_choice() && is_meant(holder);
+        let is_over = |holder: &Holder| choices::ends_with_delete(holder, record, node);
         for path in keys_of(run, node).into_iter().chain(own_key_mark(&node.row)) {
             marks::change(bucket, &path, |mark| mark.holders.retain(|holder| !is_over(holder))).await?;
         }

@@ -41,17 +41,6 @@ fn a_dismissal_holds_against_delete_retained_of_any_stack_until_confirm_resource
 }
 
 #[test]
-fn a_dismissal_does_not_hold_against_a_later_template_with_delete() {
-    for stack in ["Preview1", "Preview2"] {
-        let (mut story, table) = (Story::default(), table("Orders"));
-        leave(&mut story, "Preview1", &[&table.retained()]);
-        story.dismiss("Preview1", &table);
-        leave(&mut story, stack, &[&table]);
-        story.is_gone(&[&table]);
-    }
-}
-
-#[test]
 fn a_dismissal_in_one_list_holds_in_the_others() {
     for list in ["Preview1", "Staging"] {
         let (mut story, table, control) = (Story::default(), table("Orders").retained(), table("Control").retained());

@@ -1,6 +1,8 @@
 //! Whether a teardown deletes a resource or retains it, as far as its record and the request tell. Nothing else reads a
 //! resource's `DeletionPolicy` for that. The planner puts the answer into [`Node::fate`], and the worker asks again.
 
+use ebb_types::parts::is_store;
+
 use crate::{Code, Node, Policy, Row, Run};
 
 /// What a teardown does with a resource.
@@ -26,7 +28,7 @@ pub enum Retention {
     Emptier(String),
     /// This resource (`stack/LogicalId`), which a request retains, is its newer copy, or would be deleted with it.
     With(String),
-    /// The teardown of another stack that recorded it has named it in `retainResources`. The text says which.
+    /// An earlier run has named it in `retainResources`, or someone has dismissed it. The text says which.
     Marked(String),
     /// By its `DeletionPolicy`, although the request has `deleteRetained`. The text says why.
     Spared(String),
@@ -50,6 +52,13 @@ impl Fate {
             _ if run.retains(stack, &row.logical_id) => Fate::Retain(Retention::Request),
             Fate::Retain(Retention::Policy) if run.options.delete_retained => {
                 spared_by_type(row).map_or(Fate::Delete, Fate::Retain)
+            }
+            // An unfinished teardown has replaced the template's policy with `Retain`, so the confirmation needs that option, too.
+            Fate::Retain(Retention::Request)
+                if run.options.delete_retained && run.confirms_id(stack, &row.logical_id) && is_store(&row.resource_type) =>
+            {
+                let deleted = if row.owes_snapshot() { Fate::Snapshot } else { Fate::Delete };
+                spared_by_type(row).map_or(deleted, Fate::Retain)
             }
             recorded => recorded,
         }
@@ -90,6 +99,13 @@ impl Retention {
 }
 
 impl Node {
+    /// Whether it is data that a deployment has recorded, and that stays for a choice from before that deployment.
+    pub(crate) fn is_adopted_after_choice(&self) -> bool {
+        matches!(self.fate, Fate::Retain(Retention::Marked(_)))
+            && is_store(&self.row.resource_type)
+            && !self.row.retained_by_request
+    }
+
     /// Whether it is retained and goes on using what its properties name, such as a key or a network. A custom resource does not:
     /// no one calls its handler again.
     pub fn holds(&self) -> bool {

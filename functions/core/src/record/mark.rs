@@ -24,7 +24,7 @@ use crate::cdkd::identity::{Hash, identity_hashes as hashes, unique_id};
 use crate::cdkd::state::bare_row;
 use crate::graph::final_snapshot;
 use crate::record::leftovers::{Entry, Listed};
-use crate::record::same::{Known, Sameness};
+use crate::record::same::{Known, Sameness, main_type};
 use crate::{CallbackContext, Node, ProvisionedBy, Row, Run, StackKey, TaskResult, root_of};
 
 pub const MARK_VERSION: u64 = 4;
@@ -269,6 +269,12 @@ impl Holder {
     /// Whether a record in `region` means the same resource.
     pub fn is(&self, row: &Row, region: &str) -> bool {
         self.has_name_of(row, region) && !self.is_about_another(row, region)
+    }
+
+    /// The same, or it has that type and does not tell which resource it means.
+    pub(crate) fn may_be(&self, row: &Row, region: &str) -> bool {
+        let is_unknown = self.identities.is_empty() && main_type(&self.resource_type) == main_type(&row.resource_type);
+        self.is(row, region) || is_unknown && !self.has_other_unique_id(row)
     }
 
     /// The same, or one with the same name. Only one of them can exist, so both are gone once Ebb has deleted that name.

@@ -40,7 +40,9 @@ impl RunRecord {
                 .get(&node.id)
                 .is_some_and(|row| row.status == Status::Retained || ebb_types::is_kms_key(&row.resource_type))
         };
-        let is_own = |node: &&Node| !node.fate.is_retained_by_request() && !is_shared(&node.id);
+        // A deployment has taken such data over since the choice, so the next one may. Only the first look has that fate.
+        let is_adopted = |node: &Node| node.is_adopted_after_choice() || self.remains.adoptable.contains(&node.id);
+        let is_own = |node: &&Node| (!node.fate.is_retained_by_request() || is_adopted(node)) && !is_shared(&node.id);
         let adoptable = nodes.iter().filter(may_stay).filter(is_own).filter(|node| node.row.belongs_in_retained_file());
         self.remains.adoptable = adoptable.map(|node| node.id.clone()).collect();
     }

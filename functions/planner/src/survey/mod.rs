@@ -127,9 +127,7 @@ async fn give_fates(at: Neighbourhood<'_>, nodes: &mut [Node], marks: retained::
     let marks = marks.with_unwritten(unwritten);
     let chosen_elsewhere = Box::pin(marks.chosen_elsewhere(bucket, run, nodes)).await?;
     let (marks, ()) = tokio::try_join!(marks.spared(bucket, run, nodes, gone), named_resources::check(bucket, run, nodes))?;
-    disposition::decide_with_requests(nodes, run, &marks.released, &marks.requested);
-    disposition::spare_contents(nodes, run, &marks.chosen);
-    disposition::spare_contents_elsewhere(nodes, &chosen_elsewhere);
+    disposition::decide_with_marks(nodes, run, &marks, &chosen_elsewhere);
     Ok(marks)
 }
 

@@ -208,8 +208,16 @@ impl Row {
             locations: self.locations.clone(),
             observed_secrets: self.observed_secrets.clone(),
             remnant: self.remnant.clone(),
-            snapshot: !skip_final_snapshot && self.policy() == Policy::Snapshot,
+            snapshot: !skip_final_snapshot && self.owes_snapshot(),
         })
+    }
+
+    /// Whether its policy asks for a final snapshot, or may have done so before a teardown replaced it with `Retain`.
+    pub(crate) fn owes_snapshot(&self) -> bool {
+        match self.policy() {
+            Policy::Retain => self.retained_by_request && ebb_types::find(&self.resource_type).snapshot.is_some(),
+            policy => policy == Policy::Snapshot,
+        }
     }
 
     pub fn is_nested_stack(&self) -> bool {

@@ -98,10 +98,8 @@ impl Entry {
             row.properties.extend(saved.properties);
             return Row { dependencies: saved.dependencies, observed_keys: saved.observed_keys, ..row };
         }
-        // Ebb's own `Retain` has replaced the policy of the template, which may have asked for a snapshot.
-        let is_policy_lost = saved.retained_by_request && ebb_types::find(&saved.resource_type).snapshot.is_some();
         if saved.policy() == Policy::Retain {
-            saved.deletion_policy = Some(json!(if is_policy_lost { "Snapshot" } else { "Delete" }));
+            saved.deletion_policy = Some(json!(if saved.owes_snapshot() { "Snapshot" } else { "Delete" }));
         }
         if is_kms_key(&self.resource_type) {
             saved.properties.insert(WAITING_PERIOD.to_owned(), json!(LONGEST_WAITING_PERIOD));
@@ -177,7 +175,7 @@ impl Entry {
         match self.cause {
             _ if self.dismissed && self.is_begun_create() => never(Code::RetainedByRequest, "someone has dismissed it"),
             _ if self.dismissed => requested("someone has dismissed it"),
-            Some(LeftBy::RetainResources) => requested("retainResources has named it"),
+            Some(LeftBy::RetainResources) => requested("retainResources has named it, or someone has dismissed it"),
             Some(LeftBy::SparedLogs) if self.facts.is_only_retained => None,
             Some(LeftBy::SparedLogs) if self.facts.confirmable => {
                 Some(Bar::new(Code::Retained, format!("{ONLY_IF_CONFIRMED}: deleteLogs spares it")))

@@ -7,6 +7,7 @@
 use std::collections::BTreeMap;
 
 use crate::graph::fate::{Fate, Retention, spared_by_type};
+use crate::stays::marks::Spared;
 use crate::stays::rule::{Cause, Effect, Link, Links, Stay, Survivor, walk};
 use crate::{Code, Node, Run, RunRecord, Status};
 
@@ -18,11 +19,19 @@ pub fn decide(nodes: &mut [Node], run: &Run, marks: &Marks) {
     decide_with_requests(nodes, run, marks, &Marks::new());
 }
 
-/// Like [`decide`]. `requested` has what the requests of other stacks have retained.
+/// Like [`decide`]. `requested` has what earlier choices retain.
 pub fn decide_with_requests(nodes: &mut [Node], run: &Run, marks: &Marks, requested: &Marks) {
+    let marks = Spared { released: marks.clone(), requested: requested.clone(), ..Spared::default() };
+    decide_with_marks(nodes, run, &marks, &Marks::new());
+}
+
+/// Like [`decide`], with all that the marks say. `emptiers` are the handlers that could empty a chosen resource outside the run.
+#[doc(hidden)]
+pub fn decide_with_marks(nodes: &mut [Node], run: &Run, marks: &Spared, emptiers: &Marks) {
+    let Spared { released: marks, requested, chosen, .. } = marks;
     for node in nodes.iter_mut() {
         node.fate = Fate::of(run, &node.stack, &node.row);
-        if let Some(why) = requested.get(&node.id).filter(|_| !node.fate.is_retained_by_request()) {
+        if let Some(why) = requested.get(&node.id).filter(|_| !run.retains(&node.stack, &node.row.logical_id)) {
             node.fate = Fate::Retain(Retention::Marked(why.clone()));
         }
     }
@@ -34,17 +43,18 @@ pub fn decide_with_requests(nodes: &mut [Node], run: &Run, marks: &Marks, reques
         nodes[n].fate = Fate::Retain(spared);
         false
     });
-    for (node, why) in staying(nodes, run, &released) {
+    for (node, why) in staying(nodes, run, &released, chosen) {
         if nodes[node].fate.is_deleted() || why.code() == Code::RetainedByRequest && !nodes[node].fate.is_retained_by_request() {
             nodes[node].fate = Fate::Retain(why);
         }
     }
+    spare_contents(nodes, run, chosen);
+    spare_contents_elsewhere(nodes, emptiers);
 }
 
-/// After [`decide`]: retains the custom resources whose handlers could empty a retained resource that a person has `chosen` to
+/// Retains the custom resources whose handlers could empty a retained resource that a person has `chosen` to
 /// leave in AWS, by a dismissal or by an earlier `retainResources`.
-#[doc(hidden)]
-pub fn spare_contents(nodes: &mut [Node], run: &Run, chosen: &Marks) {
+fn spare_contents(nodes: &mut [Node], run: &Run, chosen: &Marks) {
     for (handler, why) in emptiers_of(nodes, run, chosen) {
         let Node { stack, row, fate, .. } = &mut nodes[handler];
         if !fate.is_retained() && !run.confirms_id(stack, &row.logical_id) {
@@ -54,8 +64,7 @@ pub fn spare_contents(nodes: &mut [Node], run: &Run, chosen: &Marks) {
 }
 
 /// Like [`spare_contents`]. `chosen` has the handlers that could empty such a resource outside the run.
-#[doc(hidden)]
-pub fn spare_contents_elsewhere(nodes: &mut [Node], chosen: &Marks) {
+fn spare_contents_elsewhere(nodes: &mut [Node], chosen: &Marks) {
     for node in nodes.iter_mut().filter(|node| !node.fate.is_retained()) {
         if let Some(why) = chosen.get(&node.id) {
             node.fate =
@@ -104,7 +113,7 @@ pub fn released(nodes: &[Node], run: &Run) -> Vec<usize> {
 
 /// What stays with the resources that the request names, and which of the `released` nodes a retained resource needs, such as the
 /// role of `AWS::ApiGateway::Account`.
-fn staying(nodes: &[Node], run: &Run, released: &[usize]) -> Vec<(usize, Retention)> {
+fn staying(nodes: &[Node], run: &Run, released: &[usize], chosen: &Marks) -> Vec<(usize, Retention)> {
     let (links, all) = (Links::among(nodes, &run.region), || 0..nodes.len());
     let named: Vec<&Node> = nodes.iter().filter(|node| node.fate.is_retained_by_request()).collect();
     let is_named = |&n: &usize| named.iter().any(|named| named.id == nodes[n].id || named.encloses(&nodes[n].stack));
@@ -113,7 +122,11 @@ fn staying(nodes: &[Node], run: &Run, released: &[usize]) -> Vec<(usize, Retenti
         Link::MayEmpty => (stay.node, Retention::Emptier(nodes[stay.with].id.clone())),
         _ => (stay.node, Retention::With(nodes[stay.with].id.clone())),
     };
-    let mut staying: Vec<(usize, Retention)> = walk(&links, &survivors, Effect::Fate, |_| true).into_iter().map(with).collect();
+    let mut stays = walk(&links, &survivors, Effect::Fate, |_| true);
+    // `spare_contents` decides about the handlers of what an earlier choice retains, because a confirmation can let one run.
+    let is_chosen = |node: &Node| matches!(node.fate, Fate::Retain(Retention::Marked(_))) && chosen.contains_key(&node.id);
+    stays.retain(|stay| stay.link != Link::MayEmpty || !is_chosen(&nodes[stay.with]));
+    let mut staying: Vec<(usize, Retention)> = stays.into_iter().map(with).collect();
     if !released.is_empty() {
         let holds = |&n: &usize| nodes[n].holds() || staying.iter().any(|(node, _)| *node == n);
         let survivors: Vec<Survivor> = all().filter(holds).map(|node| Survivor { node, cause: Cause::Spared }).collect();

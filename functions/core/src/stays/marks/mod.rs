@@ -5,9 +5,11 @@
 //! `Delete`. The mark of the password names the database, so the teardown of that stack retains the password, too. If that stack
 //! also records the database and deletes it, the password is deleted after it.
 
+pub mod choices;
 mod in_teardown;
 mod inside;
 mod overridden;
+mod spared;
 
 pub use in_teardown::{MarkedNeed, OwnHolders, graph_with_holders, keep_for_holders, keep_for_marks};
 pub(crate) use in_teardown::{keep, reaches};
@@ -15,6 +17,7 @@ pub(crate) use in_teardown::{keep, reaches};
 pub use inside::needs_inside;
 #[doc(hidden)]
 pub use overridden::warn_of_overridden;
+pub use spared::{FoundMark, MarkedLogs, Spared};
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -10,6 +10,7 @@ use ebb_types::{helpers, is_cdk_helper, is_custom_resource};
 use super::Links;
 use super::references::{IdentifierIndex, Sense, names_in};
 use crate::cdkd::state::bare_row;
+use crate::graph::log_writers::{LOG_GROUP, deleted_with};
 use crate::{Node, Row};
 
 /// The stores that a handler can empty with nothing but their names.
@@ -55,6 +56,9 @@ pub(super) fn is_of_cdk(row: &Row) -> bool {
 }
 
 fn emptied_by_cdk(row: &Row) -> Option<Store<'_>> {
+    if let Some(name) = deleted_with(row) {
+        return Some(Store { resource_type: LOG_GROUP, name });
+    }
     let target = helpers::emptied_target(&row.resource_type, &row.properties)?;
     Some(Store { resource_type: target.resource_type, name: row.properties.get(target.property)?.as_str()? })
 }

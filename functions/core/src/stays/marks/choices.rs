@@ -1,0 +1,70 @@
+//! A *choice* is an entry of a mark which says that a person wants the resource to stay: `retainResources` has named it, or someone
+//! has dismissed it. For a data store or a key, it binds every later run until `confirmResources` names the resource.
+//!
+//! For example, someone saves the bucket of a preview, and the pull request is reopened. cdkd takes the bucket over, with the policy
+//! `Delete`. The next teardown still retains it.
+
+use ebb_types::parts::is_store;
+
+use crate::base::text;
+use crate::record::mark::{Holder, HolderKind, Mark};
+use crate::stays::causes::disposition::Marks;
+use crate::stays::rule::EmptiedElsewhere;
+use crate::{Node, Row, Run, RunRecord};
+
+/// Whether this entry of its mark retains the resource, whatever its policy says.
+pub(super) fn binds(holder: &Holder, run: &Run, row: &Row) -> bool {
+    let is_data = is_store(&row.resource_type);
+    match holder.kind {
+        // A request is also the way past a role or a subnet that cannot be deleted. The stack's next deployment decides about those again.
+        HolderKind::Request => (is_data || !holder.is_of_stack(run)) && holder.is(row, &run.region),
+        HolderKind::Dismissal => is_data && holder.may_be(row, &run.region),
+        // A mark that cannot be read may be that of a request.
+        HolderKind::Lasting => holder.is_unread(),
+        HolderKind::Resource | HolderKind::Dependent => false,
+    }
+}
+
+/// What the resource is retained for, for people.
+pub(super) fn describe(holder: &Holder, path: &str, run: &Run) -> String {
+    let why = holder.reason(path, run);
+    match holder.id.split_once('/') {
+        Some((stack, _)) if holder.kind == HolderKind::Request => {
+            format!("an earlier choice in {}: {why}", text::brief(stack, 200))
+        }
+        Some(_) => format!("an earlier choice: {why}"),
+        None => format!("another stack: {why}"),
+    }
+}
+
+/// The handlers that would empty one of the `chosen` stores. A handler that `confirmResources` names is not among them.
+pub fn handlers_of(run: &Run, emptied: &[EmptiedElsewhere<'_>], chosen: &Marks) -> Marks {
+    let mut spared = Marks::new();
+    for one in emptied {
+        let Some(why) = chosen.get(&one.store.id) else { continue };
+        for handler in one.handlers.iter().filter(|handler| !run.confirms_id(&handler.stack, &handler.row.logical_id)) {
+            spared.insert(handler.id.clone(), why.clone());
+        }
+    }
+    spared
+}
+
+/// Adds that the run retains the resource by request, unless it only follows a choice that the mark has.
+pub fn note_request(mark: &mut Mark, run: &Run, node: &Node) {
+    let is_known = |holder: &Holder| match holder.kind {
+        HolderKind::Request => holder.is(&node.row, &run.region),
+        _ => binds(holder, run, &node.row),
+    };
+    if run.retains(&node.stack, &node.row.logical_id) || !mark.holders.iter().any(is_known) {
+        mark.add(&Holder::request(run, node));
+    }
+}
+
+/// Whether this entry of its mark ends, now that the run has deleted the resource.
+pub fn ends_with_delete(holder: &Holder, record: &RunRecord, node: &Node) -> bool {
+    if !holder.kind.is_choice() {
+        return holder.ends_with_marked(&node.row.resource_type);
+    }
+    let is_name_free = record.resources.get(&node.id).is_some_and(|row| !row.already);
+    holder.is(&node.row, &record.run.region) || is_name_free && holder.has_name_of(&node.row, &record.run.region)
+}
