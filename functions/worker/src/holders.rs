@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use ebb_core::lock::Reading;
 use ebb_core::record::leftovers::{List, Lives};
-use ebb_core::record::mark::{Gone, Holder, HolderKind, Question};
+use ebb_core::record::mark::{Gone, Holder, HolderKind, Mark, Question};
 use ebb_core::{Bucket, BucketErrorKind, Context, Provider, Resource, Row, StackKey};
 use ebb_providers::with_fence;
 use ebb_store::{leftovers, marks, saved_rows};
@@ -34,6 +34,31 @@ impl Holders<'_> {
             }
         }
         gone
+    }
+
+    /// Adds the choices in these marks that are older than the resource which has the name of `row` now.
+    pub(crate) async fn add_older_choices(&self, gone: &mut Gone, paths: &[String], row: &Row) {
+        let Some(row) = row.to_date().filter(|_| self.ctx.run.options.only_leftovers.is_none()) else { return };
+        for path in paths {
+            for choice in self.older_choices(path, &row).await.unwrap_or_default() {
+                if !gone.is_full() {
+                    gone.add(&choice);
+                }
+            }
+        }
+    }
+
+    /// `None` if the bucket or AWS does not tell.
+    async fn older_choices(&self, path: &str, row: &Row) -> Option<Vec<Holder>> {
+        let region = &self.ctx.run.region;
+        let object = self.bucket.get(path).await.ok()??;
+        let marked_at = object.last_modified?;
+        let mut holders = Mark::parse(path, &object.body).ok()?.holders;
+        let choice = holders.iter().find(|holder| holder.kind.is_choice())?;
+        let (provider, resource) = self.provider_of(choice, region, row).await?;
+        let current = with_fence(Arc::new(ReadOnly), provider.current(&resource, self.ctx)).await.ok()?;
+        holders.retain(|holder| holder.is_choice_before(row, region, &current, marked_at));
+        Some(holders)
     }
 
     async fn is_gone(&self, holder: &Holder) -> Option<bool> {

@@ -53,7 +53,8 @@ pub(crate) async fn check(retained: Retained<'_>, bucket: Arc<dyn Bucket>, deps:
         soft_deadline,
     };
     let holders = Holders { bucket: &bucket, deps, ctx: &ctx };
-    let gone = holders.gone_in(&task.marks).await;
+    let mut gone = holders.gone_in(&task.marks).await;
+    holders.add_older_choices(&mut gone, &task.marks, row).await;
     let blank = TaskResult { callback_context: gone.to_context(), ..blank };
     match with_fence(Arc::new(ReadOnly), exists(&*provider, &resource, task, &ctx)).await {
         Ok(exists) => {

@@ -205,6 +205,10 @@ impl Bucket for SimBucket {
                 let mut object = self.sim.bucket.get(key).await;
                 if let (Some(account), Ok(Some(object))) = (self.sim.account.get(), &mut object) {
                     object.last_modified = account.written_at(key);
+                    if key.starts_with("ebb/retained/") {
+                        let versions = self.sim.bucket.versions_under(key).await?;
+                        object.last_modified = versions.first().map(|newest| newest.written_at / 1000 * 1000);
+                    }
                 }
                 let served = self.sim.now();
                 self.answered().await;

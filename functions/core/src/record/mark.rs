@@ -6,6 +6,7 @@
 //! resource or a snapshot that needs the marked resource, or a person's choice to retain it. Ebb removes an entry when its
 //! resource is gone, and deletes the mark with its last entry.
 
+mod namesakes;
 mod needs;
 mod other_copies;
 
@@ -207,6 +208,8 @@ impl Holder {
             id: entry.id.clone(),
             prefix: Some(key.prefix.clone()),
             region: key.region.clone(),
+            // So the dismissal of a later entry writes the mark again, which dates the choice.
+            run_id: entry.run_id.clone(),
             resource_type: entry.resource_type.clone(),
             identities: if is_identified { entry.identities(&key.region) } else { BTreeSet::new() },
             unique_id: unique_id(&entry.row()).map(str::to_owned),
@@ -302,7 +305,7 @@ impl Holder {
     }
 
     /// Whether it is a choice that has nothing to do with this resource, although both have the same mark: the resource has another
-    /// parent, or AWS has given the name to a new one. An age never shows that.
+    /// parent, or AWS has given the name to a new one. Only a worker can tell that [by its age](namesakes).
     #[doc(hidden)]
     pub fn is_about_another(&self, row: &Row, region: &str) -> bool {
         let others = hashes(row, region);
@@ -363,6 +366,7 @@ impl Holder {
             self.id,
             self.region,
             self.physical_id,
+            self.identities,
             self.unique_id
         ]);
         text::digest(which.to_string().as_bytes())[..16].to_owned()
@@ -397,7 +401,7 @@ impl Gone {
     }
 
     pub fn contains(&self, holder: &Holder) -> bool {
-        let can_end = !self.gone_holders.is_empty() && !holder.kind.is_choice() && holder.prefix.is_some();
+        let can_end = !self.gone_holders.is_empty() && (holder.kind.is_choice() || holder.prefix.is_some());
         can_end && self.gone_holders.contains(&holder.fingerprint())
     }
 

@@ -3,7 +3,7 @@
 //!
 //! For example, a key stays because its mark lists a retained table, and someone has since deleted the table by hand. The first
 //! wave finds the table gone. The planner removes it from the mark, and the run begins again, which is safe because nothing is
-//! deleted yet. This time it deletes the key.
+//! deleted yet. This time it deletes the key. A choice ends in the same way, if AWS dates the resource after it.
 
 use std::collections::BTreeSet;
 
@@ -50,7 +50,9 @@ pub(crate) async fn ask(bucket: &dyn Bucket, record: &mut RunRecord, graph: &Gra
             due.push(node);
         }
     }
-    for node in some_to_ask(due, MOST_RESOURCES, run, |node| &node.id) {
+    // All of these are asked about, so that a teardown retains the same ones as its plan.
+    let chosen = graph.nodes().iter().filter(|node| node.may_be_newer_than_choice());
+    for node in some_to_ask(due, MOST_RESOURCES, run, |node| &node.id).into_iter().chain(chosen) {
         record.resources.entry(node.id.clone()).and_modify(|row| row.existence = Some(Existence::NotAsked));
     }
     Ok(())
@@ -65,8 +67,10 @@ pub(crate) fn add_marks(tasks: &mut [Task], record: &RunRecord, graph: &Graph) {
 }
 
 fn add_marks_of_states(tasks: &mut [Task], record: &RunRecord, graph: &Graph) {
-    for task in tasks.iter_mut().filter(|task| task.mode == TaskMode::CheckRetained) {
-        let may_be_marked = |node: &Node| is_asked_for(node) || node.fate.is_deleted();
+    // A dry run removes nothing from a mark. If it asked again after beginning again, it would never end.
+    for task in tasks.iter_mut().filter(|task| record.wave == 1 && task.mode == TaskMode::CheckRetained) {
+        let is_chosen = |node: &Node| node.fate.is_retained_by_request() && record.traces.marked.contains(&node.id);
+        let may_be_marked = |node: &Node| is_asked_for(node) || node.fate.is_deleted() || is_chosen(node);
         if let Some(node) = graph.nodes().iter().find(|node| node.id == task.id && may_be_marked(node)) {
             task.marks = paths(record, graph, node).into_iter().take(MOST_MARKS).collect();
         }

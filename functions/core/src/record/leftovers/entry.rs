@@ -136,6 +136,9 @@ impl Entry {
         new.facts.aliases.extend(self.facts.aliases.iter().cloned());
         new.facts.marks.extend(self.facts.marks.iter().cloned());
         new.notes.used_by.clone_from(&self.notes.used_by);
+        if self.has_lost_choice_to(&new) {
+            return new;
+        }
         (new.dismissed, new.has_dismissal_mark) = (self.dismissed, self.has_dismissal_mark);
         let is_stricter = match self.cause {
             Some(LeftBy::RetainResources) => true,
@@ -149,6 +152,12 @@ impl Entry {
             new.note_request();
         }
         if is_stricter { Entry { cause: self.cause, why: self.why.clone(), ..new } } else { new }
+    }
+
+    /// Whether a later teardown has read the mark of this data, and has not retained it for a choice. So it is a newer resource.
+    fn has_lost_choice_to(&self, new: &Entry) -> bool {
+        let is_judged = new.kind == Kind::Retained && !new.facts.was_candidate && ebb_types::parts::is_store(&new.resource_type);
+        is_judged && new.run_id > self.run_id && new.cause != Some(LeftBy::RetainResources) && !self.has_choice_without_mark()
     }
 
     /// Whether it is a log group that a deployment has retained, or may have. A later writer does not change that.

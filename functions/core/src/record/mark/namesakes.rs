@@ -1,0 +1,46 @@
+//! Tells the resource that a person has chosen to retain from a later one with its name, if no unique ID does.
+//!
+//! For example, someone deletes a table by hand, dismisses its entry, and deploys again. AWS dates the new table after the last
+//! write of the mark, so the dismissal was not about this table.
+
+use super::Holder;
+use crate::cdkd::state::{Proof, Remnant};
+use crate::{Current, Millis, Node, Row};
+
+/// S3 dates an object in whole seconds.
+const S3_ROUNDING: Millis = 1_000;
+
+impl Row {
+    /// The record with which a provider tells its date of creation. `None` if that date could end no choice.
+    #[doc(hidden)]
+    pub fn to_date(&self) -> Option<Row> {
+        let name = self.resource_type.as_str();
+        // The date of a bucket moves, for example with its policy: https://docs.aws.amazon.com/AmazonS3/latest/API/API_Bucket.html
+        let can_be_dated = ebb_types::is_compared(name) && name != "AWS::S3::Bucket";
+        if !can_be_dated || !ebb_types::parts::is_store(name) || Remnant::has_unique_id(name) {
+            return None;
+        }
+        // Only for a leftover does the provider read the date of a log group with one of AWS's names.
+        Some(Row { remnant: Some(Remnant::leftover(&self.logical_id, 0, Proof::NotNeeded)), ..self.clone() })
+    }
+}
+
+impl Node {
+    /// Whether it stays for a choice that AWS may show to be older than the resource.
+    #[doc(hidden)]
+    pub fn may_be_newer_than_choice(&self) -> bool {
+        self.is_adopted_after_choice() && self.row.to_date().is_some()
+    }
+}
+
+impl Holder {
+    /// Whether it is a choice that was made before AWS created the `current` resource of `row`. `marked_at` is the last write of
+    /// its mark, which no choice in it can be later than.
+    #[doc(hidden)]
+    pub fn is_choice_before(&self, row: &Row, region: &str, current: &Current, marked_at: Millis) -> bool {
+        let has_its_id = current.unique_id.as_ref().is_some_and(|(_, id)| Some(id) == self.unique_id.as_ref());
+        let margin = S3_ROUNDING + 1000 * Millis::from(ebb_types::find(&row.resource_type).dated_late);
+        let is_newer = current.created_at.is_some_and(|at| at > marked_at + margin);
+        self.kind.is_choice() && self.may_be(row, region) && !has_its_id && is_newer
+    }
+}
