@@ -64,6 +64,10 @@ pub enum Offer {
     NotAllowed,
     /// It stays also with `deleteRetained`.
     Spared,
+    /// It stays for an earlier choice, which `confirmResources` ends.
+    Confirm,
+    /// The same, but its policy retains it, so its delete needs `deleteRetained`, too.
+    ConfirmRetained,
 }
 
 /// Why a plan does not allow a delete.

@@ -4,6 +4,7 @@
 use ebb_core::base::reason::WayOut;
 use ebb_core::base::refusal::{Choice, UsedBy};
 use ebb_core::base::{page, text};
+use ebb_core::record::foreseen::Offer;
 use ebb_core::request::short_id;
 use ebb_core::teardown::output::NextInput;
 use ebb_core::{Code, Options, Refusal, Remedy, ResourceRecord, Run, RunError, RunRecord, RunResult, Status, is_custom_resource};
@@ -57,6 +58,7 @@ impl Advice {
         if !advice.inputs.is_empty() {
             advice.choices.extend(confirming(record, &obstacles).map(|choice| past_other_guards(choice, record, &obstacles)));
             advice.choices.extend(retaining_failed(record, &same, &obstacles));
+            advice.choices.extend(ending_choices(record).filter(|_| !is_guarded));
             advice.steps.extend(what_to_confirm(record, &obstacles));
             advice.steps.extend(what_to_repeat(record));
             advice.steps.extend(what_is_denied(record, &obstacles));
@@ -199,6 +201,25 @@ fn confirming(record: &RunRecord, obstacles: &[Obstacle<'_>]) -> Option<Choice> 
     // The request may name the vault already.
     let only_data = || (!record.run.options.delete_data).then(|| Choice::new(effect, "deleteData", true));
     choice.map(|choice| choice.and("deleteData", true)).or_else(only_data)
+}
+
+/// After a plan: the way to delete the data that someone has dismissed, or has named in an earlier `retainResources`.
+fn ending_choices(record: &RunRecord) -> Option<Choice> {
+    let mut ids = Vec::new();
+    let mut is_any_retained = false;
+    for (id, row) in record.resources.iter().filter(|(_, row)| row.is_retained()) {
+        if let Some(offer @ (Offer::Confirm | Offer::ConfirmRetained)) = &row.foreseen.offer {
+            ids.push(id.as_str());
+            is_any_retained |= *offer == Offer::ConfirmRetained;
+        }
+    }
+    let more = if is_any_retained { ", and all that a DeletionPolicy retains" } else { "" };
+    let mut choice =
+        record.run.choice_to_confirm(&format!("To also delete the data that an earlier choice retains{more}"), ids)?;
+    if record.run.may_offer("deleteData") {
+        choice = choice.and("deleteData", true);
+    }
+    Some(if is_any_retained { choice.and("deleteRetained", true) } else { choice })
 }
 
 /// A guard that the `choice` does not lift would refuse it.

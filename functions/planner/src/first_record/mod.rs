@@ -18,7 +18,7 @@ use ebb_core::cdkd::state::warn_of_unknown_fields;
 use ebb_core::record::mark::Gone;
 use ebb_core::stays::causes::Causes;
 use ebb_core::stays::leftovers::Choice;
-use ebb_core::stays::marks::MarkedNeed;
+use ebb_core::stays::marks::{MarkedNeed, choices};
 use ebb_core::stays::rule::orphan_key_holders;
 use ebb_core::teardown::plan;
 use ebb_core::{Code, Graph, Result, RunError, RunRecord, RunResult, Status, WarningKind};
@@ -105,6 +105,11 @@ pub(crate) async fn make(
 
     // 8. A dry run shows what each delete does, also to those log groups. A bound run compares that with its plan.
     foresee::note(at, &mut record, &graph, files, &gone, earlier_runs.plan).await?;
+    if at.run.dry_run {
+        let is_needed =
+            |id: &str| neighbours.verdict.needed.contains_key(id) || findings.for_data.iter().any(|need| need.id == id);
+        choices::offer_confirmations(&mut record, &graph, is_needed);
+    }
 
     // 9. Of the functions that are still to be deleted, the record names those that Ebb may not take out of their VPC.
     extended_rights::foresee(&mut record, &graph, deps).await?;

@@ -7,10 +7,11 @@
 use ebb_types::parts::is_store;
 
 use crate::base::text;
+use crate::record::foreseen::Offer;
 use crate::record::mark::{Holder, HolderKind, Mark};
 use crate::stays::causes::disposition::Marks;
 use crate::stays::rule::EmptiedElsewhere;
-use crate::{Node, Row, Run, RunRecord};
+use crate::{Fate, Graph, Node, Retention, Row, Run, RunRecord};
 
 /// Whether this entry of its mark retains the resource, whatever its policy says.
 pub(super) fn binds(holder: &Holder, run: &Run, row: &Row) -> bool {
@@ -34,6 +35,32 @@ pub(super) fn describe(holder: &Holder, path: &str, run: &Run) -> String {
         }
         Some(_) => format!("an earlier choice: {why}"),
         None => format!("another stack: {why}"),
+    }
+}
+
+/// The sentence that follows that reason.
+pub(crate) fn way_out(run: &Run, row: &Row) -> &'static str {
+    let sentence = if !Fate::recorded(row).is_retained() {
+        ". With confirmResources, a teardown deletes it"
+    } else if run.may_offer("deleteRetained") && (is_store(&row.resource_type) || !row.retained_by_request) {
+        ". With confirmResources, deleteRetained and deleteData, a teardown deletes it"
+    } else {
+        ". Its DeletionPolicy retains it, too"
+    };
+    run.offer("confirmResources", sentence)
+}
+
+/// Notes in a plan the choices that a printed command may end. A confirmation also overrides what needs the resource, so that
+/// command names nothing that `is_needed`, and no key: Ebb has not asked AWS what a retained key encrypts.
+pub fn offer_confirmations(record: &mut RunRecord, graph: &Graph, is_needed: impl Fn(&str) -> bool) {
+    for Node { id, row, fate, .. } in graph.nodes() {
+        let is_chosen = matches!(fate, Fate::Retain(Retention::Marked(_))) && row.has_data() && !is_needed(id);
+        let Some(resource) = record.resources.get_mut(id).filter(|_| is_chosen) else { continue };
+        if !Fate::recorded(row).is_retained() {
+            resource.foreseen.offer = Some(Offer::Confirm);
+        } else if record.run.may_offer("deleteRetained") {
+            resource.foreseen.offer = Some(Offer::ConfirmRetained);
+        }
     }
 }
 

@@ -198,7 +198,7 @@ fn retained(record: &RunRecord, id: &str, row: &ResourceRecord) -> Affected {
         }
         // It may still go as a leftover, like the log role of API Gateway once that has another one.
         Some(Offer::Spared) => ("; no option deletes it with the stack", None),
-        None => ("", None),
+        Some(Offer::Confirm | Offer::ConfirmRetained) | None => ("", None),
     };
     let in_cdk = match row.resource_type.as_str() {
         "AWS::ApiGateway::Account" => {

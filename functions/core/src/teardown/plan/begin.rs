@@ -11,6 +11,7 @@ use crate::cdkd::state::Origin;
 use crate::graph::final_snapshot;
 use crate::record::{RECORD_VERSION, StateDigests};
 use crate::stays::causes::blocking_survivors;
+use crate::stays::marks::choices;
 use crate::stays::rule::{Links, retain_with_survivors};
 use crate::{
     Code, Fate, Graph, Millis, Node, Preflight, ProvisionedBy, Resource, ResourceRecord, Row, Run, RunRecord, Status,
@@ -109,8 +110,7 @@ fn check(run: &Run, Node { stack, row, fate, .. }: &Node) -> Result<Option<Prefl
     match fate {
         Fate::Retain(why @ crate::Retention::Policy) => Err((Status::Retained, why.code(), format!("retained by its {policy}"))),
         Fate::Retain(why) => {
-            let offer = run.offer("confirmResources", ". With confirmResources, a teardown deletes it");
-            let offer = if matches!(why, crate::Retention::Marked(_)) { offer } else { "" };
+            let offer = if matches!(why, crate::Retention::Marked(_)) { choices::way_out(run, row) } else { "" };
             Err((Status::Retained, why.code(), text::display(&(why.message() + offer))))
         }
         Fate::Unknown(name) => Err((Status::Failed, Code::UnknownDeletionPolicy, format!("the {policy} {name} is not known"))),
