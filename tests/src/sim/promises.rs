@@ -75,7 +75,7 @@ impl Tie {
     pub fn cause(&self) -> Option<Cause> {
         match self.how {
             How::Needs => Some(Cause::Neighbour),
-            How::Grants if self.is_protected && self.is_store => Some(Cause::Neighbour),
+            How::Grants if self.is_store => Some(Cause::Neighbour),
             How::Records => Some(Cause::Shared),
             How::Grants | How::Watches => None,
         }

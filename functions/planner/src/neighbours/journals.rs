@@ -73,7 +73,6 @@ impl Neighbourhood<'_> {
         Ok(Some(Seen {
             is_parsed: true,
             protection: self.guardrails.protection(&key.stack, &summary).map(|protection| protection.to_string()),
-            is_kept: self.is_kept_with_access(&key, &overlap).await?,
             is_inside: is_nested && self.run.options.only_leftovers.is_none(),
             goes_too: self.goes_too(&key).await?,
             data: whole.map(|doc| self.data_of(claims, &key, &doc)).unwrap_or_default(),

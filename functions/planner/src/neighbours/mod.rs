@@ -133,7 +133,7 @@ impl Neighbourhood<'_> {
             Scope::States => neighbours::judge(run, nodes, exports, &seen)?,
             Scope::Leftovers => {
                 let mut verdict = neighbours::judge_leftovers(run, nodes, &seen);
-                verdict.users = Some(neighbours::Users::among(&seen, &run.prefix, has_all_states));
+                verdict.users = Some(neighbours::Users::among(&seen, &verdict, &run.prefix, has_all_states));
                 keep_named_logs(&mut verdict, nodes, &log_groups, &run.region);
                 journals::keep_leftovers(&mut verdict, claims, &journals);
                 verdict
@@ -171,11 +171,9 @@ impl Neighbourhood<'_> {
         let (answer, goes_too) = tokio::try_join!(self.check_state(claims, &key, state), self.goes_too(&key))?;
         let protection = self.guardrails.protection(&listed.stack, state.summary().unwrap_or(&StateSummary::default()));
         let Comparison { overlap, imports, is_parsed, recorded_name, warning, deployed_at, data } = answer;
-        let is_kept = self.is_kept_with_access(&key, &overlap).await?;
         let (StackKey { prefix, stack, .. }, region) = (key, listed.region.clone());
         let protection = protection.map(|protection| protection.to_string());
         let is_prefix_of_app = prefix == self.guardrails.default_prefix;
-        let is_inside = false;
         Ok((
             Seen {
                 prefix,
@@ -187,11 +185,10 @@ impl Neighbourhood<'_> {
                 overlap,
                 is_parsed,
                 protection,
-                is_kept,
-                is_inside,
                 goes_too,
                 deployed_at,
                 data,
+                ..Seen::default()
             },
             warning,
         ))
@@ -202,11 +199,6 @@ impl Neighbourhood<'_> {
         let is_allowed = || self.guardrails.check_stack(&key.stack).and(self.guardrails.check_region(&key.region)).is_ok();
         let is_named = self.run.goes_with(key) && is_allowed() && !self.is_kept(key).await?;
         Ok(is_named && Box::pin(state_file::tree::goes_with_root(self.bucket, self.run, key)).await?)
-    }
-
-    /// A keep matters only for a stack whose IAM policies name a resource of the run.
-    async fn is_kept_with_access(self, key: &StackKey, overlap: &Overlap) -> Result<bool> {
-        Ok(overlap.needs.values().any(|found| found.how == How::Policy) && self.is_kept(key).await?)
     }
 
     pub(crate) async fn is_kept(self, key: &StackKey) -> Result<bool> {

@@ -45,7 +45,8 @@ pub fn judge_leftovers(run: &Run, nodes: &[Node], seen: &[Seen]) -> Verdict {
             How::Property | How::DataKey | How::Notifications | How::Contents | How::StateKey => true,
         };
         if is_needed {
-            let why = format!("{} uses it", judge.row_of(found.other, &found.found.by));
+            let verb = if found.found.how == How::Policy { "grants access to" } else { "uses" };
+            let why = format!("{} {verb} it", judge.row_of(found.other, &found.found.by));
             verdict.needed.entry(found.id.to_owned()).or_insert(Need::Retain(why));
         }
     }

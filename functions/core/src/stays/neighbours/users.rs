@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::{How, Seen};
+use super::{How, Seen, Verdict};
 use crate::base::text;
 
 /// Each state is `prefix/stack/region`.
@@ -18,12 +18,17 @@ pub struct Users {
 
 impl Users {
     /// `has_all` says whether `seen` has the states under all prefixes.
-    pub fn among(seen: &[Seen], prefix: &str, has_all: bool) -> Users {
+    pub fn among(seen: &[Seen], verdict: &Verdict, prefix: &str, has_all: bool) -> Users {
         let mut users = Users { only_whole_prefix: (!has_all).then(|| text::display(prefix)), ..Users::default() };
         for other in seen {
             let name =
                 text::display(&format!("{}/{}/{}", other.prefix, other.stack, other.region.as_deref().unwrap_or_default()));
-            let needed = other.overlap.needs.iter().filter(|(_, found)| is_use(found.how)).map(|(id, _)| id);
+            let needed = other
+                .overlap
+                .needs
+                .iter()
+                .filter(|(id, found)| is_use(found.how, verdict.needed.contains_key(*id)))
+                .map(|(id, _)| id);
             for id in needed.chain(other.overlap.shared.keys()) {
                 users.using.entry(id.clone()).or_default().insert(name.clone());
             }
@@ -45,9 +50,9 @@ impl Users {
     }
 }
 
-/// To watch a leftover, or to have access to it, is no use.
-fn is_use(how: How) -> bool {
-    !matches!(how, How::Watches | How::Policy)
+/// To watch a leftover is no use. Access is one if the leftover stays for it, as data does.
+fn is_use(how: How, stays: bool) -> bool {
+    how > How::Policy || how == How::Policy && stays
 }
 
 #[cfg(test)]
@@ -65,7 +70,8 @@ mod tests {
     #[test]
     fn access_is_no_use() {
         for (how, is_used) in [(How::Property, true), (How::DataKey, true), (How::Policy, false), (How::Watches, false)] {
-            let users = Users::among(&[state("cdkd", true, Some(how))], "cdkd", true).of("S/Table", &BTreeSet::new());
+            let users = Users::among(&[state("cdkd", true, Some(how))], &Verdict::default(), "cdkd", true)
+                .of("S/Table", &BTreeSet::new());
             assert_eq!(Vec::from_iter(users), Vec::from_iter(is_used.then_some("cdkd/Staging/r")), "{how:?}");
         }
     }
@@ -82,7 +88,11 @@ mod tests {
             ("team", vec![state("team", true, None)], false, true),
         ] {
             let earlier = BTreeSet::from([format!("{prefix}/Staging/r")]);
-            assert_eq!(Users::among(&seen, "cdkd", has_all).of("S/Table", &earlier).is_empty(), has_ended, "{prefix} {seen:?}");
+            assert_eq!(
+                Users::among(&seen, &Verdict::default(), "cdkd", has_all).of("S/Table", &earlier).is_empty(),
+                has_ended,
+                "{prefix} {seen:?}"
+            );
         }
     }
 }

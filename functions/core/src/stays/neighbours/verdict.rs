@@ -36,7 +36,7 @@ pub struct Seen {
     pub is_parsed: bool,
     /// What protects this state, in words.
     pub protection: Option<String>,
-    /// A person keeps it. Ebb asks that only of a stack whose IAM policies name a resource of the run.
+    /// Has no effect: the grants of a stack count whether or not a person keeps it.
     pub is_kept: bool,
     /// It is nested in the run's stack, and stays.
     pub is_inside: bool,
@@ -190,11 +190,11 @@ impl<'a> Judge<'a> {
         let by_id = LazyCell::new(|| nodes.iter().enumerate().map(|(n, node)| (node.id.as_str(), n)).collect::<HashMap<_, _>>());
         let mut answers = Vec::new();
         for seen in self.seen.iter().filter(|seen| !seen.overlap.needs.is_empty()) {
-            let (relation, is_protected) = (self.relation(seen), seen.is_kept || self.protection(seen).is_some());
+            let relation = self.relation(seen);
             for (id, found) in &seen.overlap.needs {
                 let Some(&node) = by_id.get(id.as_str()) else { continue };
                 let named = NamedResource::of(&links, node, self.run, seen.overlap.exported.contains(id));
-                let other = Other { relation, is_protected, retains_user: found.retained.is_with(&self.run.options) };
+                let other = Other { relation, retains_user: found.retained.is_with(&self.run.options) };
                 answers.push(JudgedUse { other: seen, id, found, answer: answer(found.how, named, other, self.run) });
             }
         }
@@ -225,9 +225,8 @@ impl<'a> Judge<'a> {
             How::Notifications => format!("{by} has notifications on the same bucket"),
             How::Contents => format!("{by} is in it"),
             How::Policy => {
-                let protection = self.protection(other).map_or_else(|| "kept".to_owned(), |why| format!("protected ({why})"));
                 let offer = self.run.offer("confirmResources", ". With confirmResources, a teardown deletes it");
-                format!("an IAM policy in {by} names it, and that stack is {protection}{offer}")
+                format!("an IAM policy in {by} names it{offer}")
             }
             How::Watches | How::Property | How::DataKey if is_confirmed => {
                 format!("{by} uses it. confirmResources does not delete a key or a data store that another stack needs")

@@ -6,6 +6,7 @@
 //! - An alarm of `Api` watches a queue of `Data`. The queue is deleted, with a warning.
 //! - A function of `Api` has the URL of that queue in a variable. The teardown is refused until `Api` is deleted.
 //! - That function has the name of a table of `Data`. The table is retained, and the rest of `Data` is deleted.
+//! - Only an IAM policy of `Api` names that table. It is retained, too, because a program can have the name in its code.
 //! - `Api` has a record in a hosted zone of `Data`. The zone stays in the state of `Data` until that record is deleted.
 
 use ebb_types::parts::is_store;
@@ -18,8 +19,6 @@ use crate::{Node, Run};
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Other {
     pub(crate) relation: Relation,
-    /// A guardrail protects it, or a person keeps it.
-    pub(crate) is_protected: bool,
     /// Its own teardown would retain the resource that has the name.
     pub(crate) retains_user: bool,
 }
@@ -88,7 +87,7 @@ pub(crate) fn answer(how: How, named: NamedResource, other: Other, run: &Run) ->
         },
         How::Property | How::DataKey | How::Contents if goes_too && run.dry_run && !named.is_retained => Consequence::Warn,
         _ if goes_too => Consequence::Delete,
-        How::Policy if other.is_protected && named.is_store && !named.is_confirmed => Consequence::Retain,
+        How::Policy if named.is_store && !named.is_confirmed => Consequence::Retain,
         How::Watches | How::Policy if named.is_retained => Consequence::Delete,
         How::Watches | How::Policy => Consequence::Warn,
         How::Property | How::DataKey | How::Contents => needed(how, named, other.relation),

@@ -3,7 +3,7 @@
 //! - A resource that stays must still be usable, so what it needs stays, too. A retained table retains its KMS key.
 //! - A stack that another stack needs is not torn down. If a function of `Api` has the URL of a queue of `Jobs`, then `Jobs`
 //!   waits.
-//! - A resource that only watches another one, or only allows it access, does not need it. An alarm on that queue blocks nothing.
+//! - A resource that only watches another one, or only admits it, does not need it. An alarm on that queue blocks nothing.
 //!
 //! A *survivor* is a resource that stays for a [`Cause`] of its own, such as its `DeletionPolicy`. [`references`] finds which
 //! resource names which, in one stack or in two. Inside a stack, [`Links`] says what each reference means, [`table`] says which

@@ -125,7 +125,7 @@ fn between_stacks_the_property_decides() {
         |of| NamedResource { is_confirmed: true, ..of },
         |of| NamedResource { is_retained: true, is_in_retain_resources: true, ..of },
     );
-    let (protected, with) = (Other { is_protected: true, ..anyone }, |relation| Other { relation, ..anyone });
+    let with = |relation| Other { relation, ..anyone };
     for (how, named, other, expected) in [
         (How::Property, exported, anyone, Consequence::RefuseExported),
         (How::Property, NamedResource { is_exported: true, ..store }, anyone, Consequence::RefuseExported),
@@ -145,15 +145,16 @@ fn between_stacks_the_property_decides() {
         (How::Notifications, plain, anyone, Consequence::OwnEntriesOnly),
         (How::Property, plain, anyone, Consequence::Refuse),
         (How::Contents, plain, anyone, Consequence::Refuse),
-        (How::Property, confirmed(plain), protected, Consequence::Warn),
+        (How::Property, confirmed(plain), anyone, Consequence::Warn),
         (How::Property, named(plain), anyone, Consequence::Retain),
         (How::Property, NamedResource { is_retained: true, ..plain }, anyone, Consequence::Retain),
         (How::Property, plain, with(Relation::Inside), Consequence::Retain),
-        (How::Policy, store, anyone, Consequence::Warn),
-        (How::Policy, exported, protected, Consequence::Warn),
-        (How::Policy, store, protected, Consequence::Retain),
-        (How::Policy, confirmed(store), protected, Consequence::Warn),
-        (How::Watches, store, protected, Consequence::Warn),
+        (How::Policy, store, with(Relation::GoesToo), Consequence::Delete),
+        (How::Policy, store, with(Relation::GoesLater), Consequence::Retain),
+        (How::Policy, exported, anyone, Consequence::Warn),
+        (How::Policy, store, anyone, Consequence::Retain),
+        (How::Policy, confirmed(store), anyone, Consequence::Warn),
+        (How::Watches, store, anyone, Consequence::Warn),
         (How::Watches, exported, anyone, Consequence::Warn),
     ] {
         assert_eq!(answer(how, named, other, &Run::default()), expected, "{how:?} {named:?} {other:?}");
