@@ -67,6 +67,10 @@ pub struct Row {
     #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub follows: Vec<usize>,
+    /// The stacks from which it imports, and that have access to it, as `region/Stack`. They are deleted after it.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub granted_to: Vec<String>,
     /// Its first teardown left what others of its cycle still had in use. `result` is that one's until the second has ended.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_repeated: bool,
@@ -101,7 +105,7 @@ impl Group {
     pub fn begin(selection: &Selection, group: usize) -> Group {
         let members = selection.chosen.iter().enumerate().filter(|(_, chosen)| chosen.group == group);
         let row = |(n, chosen): (usize, &Chosen)| {
-            let Chosen { stack, region, after, goes_with, needed_by, follows, written, plan, .. } = chosen.clone();
+            let Chosen { stack, region, after, goes_with, needed_by, follows, granted_to, written, plan, .. } = chosen.clone();
             Row {
                 n,
                 stack,
@@ -110,6 +114,7 @@ impl Group {
                 goes_with,
                 needed_by,
                 follows,
+                granted_to,
                 is_repeated: false,
                 check: None,
                 turn: None,
@@ -321,6 +326,14 @@ impl Row {
         }
         sweep.options_in(location).given().for_each(|(name, value)| request[name] = value);
         request
+    }
+
+    /// The stacks of `granted_to` that the `group` is still going to delete. Its teardown names them in `goesWith`.
+    #[doc(hidden)]
+    pub fn producers_with_access<'a>(&'a self, group: &'a [Row]) -> impl Iterator<Item = &'a Row> {
+        let is_named =
+            |other: &Row| self.granted_to.iter().any(|name| name.split_once('/') == Some((&other.region, &other.stack)));
+        group.iter().filter(move |other| is_named(other) && !other.stays() && !self.goes_with.contains(&other.n))
     }
 
     /// Whether it could start: its consumers in `group` are deleted.

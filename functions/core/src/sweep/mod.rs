@@ -55,7 +55,7 @@ pub use crate::old_paths::of_sweep::*;
 use crate::{ExecutionArn, Millis, Options, Result, RunError, RunResult, Target, account_of_role, run_id};
 
 /// The format of a sweep's objects in the bucket. A newer one is refused.
-pub const RECORD_VERSION: u64 = 6;
+pub const RECORD_VERSION: u64 = 7;
 
 /// One sweep. The planner makes it from the execution, and the state machine passes it on.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -55,7 +55,8 @@ fn selection(stacks: &[NamedStack]) -> Selection {
             imports.push(Link { by: Some(by), on, hold: Hold::Import });
         } else {
             let NeededBy { stack, region, .. } = other.clone();
-            let tie = Tie { prefix: String::new(), stack, region, kind: TieKind::Needs, words: String::new() };
+            let kind = if other.only_access { TieKind::Grants } else { TieKind::Needs };
+            let tie = Tie { prefix: String::new(), stack, region, kind, words: String::new() };
             claims.push(Claim { on, by: Some(by), tie, prospect: Prospect::Chosen });
         }
     }

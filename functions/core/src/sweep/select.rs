@@ -118,6 +118,10 @@ pub struct Chosen {
     #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub follows: Vec<usize>,
+    /// The stacks from which it imports, and that have access to it, as `region/Stack`. They are deleted after it.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub granted_to: Vec<String>,
     /// When each of its states was last written, by stack. If a state is written later, the stack is not torn down.
     pub written: BTreeMap<String, Option<Millis>>,
     pub forecast: Forecast,
@@ -277,7 +281,7 @@ pub(super) fn settle_links(
     leave(&mut forecasts, left);
 
     // Every link sets the order. In a cycle, only imports do.
-    let reads = edges(|_| true);
+    let reads = edges(|hold| *hold != Hold::AccessOfProducer);
     let all = among(&reads, &forecasts);
     let cycles = order::cycles(&all);
     let unordered = "these need one another, so only imports order them";
@@ -299,9 +303,11 @@ pub(super) fn settle_links(
     let after: Vec<Vec<usize>> = in_order.iter().map(|n| after(*n)).collect();
     let companions = together::companions(&reads, &cycles, &position);
     let needs = BTreeSet::from_iter(needs);
+    let grants = edges(|hold| *hold == Hold::AccessOfProducer);
     let chosen = in_order.iter().zip(after).zip(companions).map(|((&n, after), goes_with)| {
         let before = after.iter().filter(|at| !strong.contains(&(in_order[**at], n)));
         let needed_by = before.chain(goes_with.iter().filter(|at| needs.contains(&(in_order[**at], n)))).copied().collect();
+        let granted_to = grants.iter().filter(|(_, on)| *on == n).map(|(by, _)| &trees[*by]);
         Chosen {
             stack: trees[n].stack.clone(),
             region: trees[n].region.clone(),
@@ -311,6 +317,7 @@ pub(super) fn settle_links(
             goes_with,
             needed_by,
             follows: Vec::new(),
+            granted_to: granted_to.map(|other| format!("{}/{}", other.region, other.stack)).collect(),
             written: trees[n].written.clone(),
             forecast: forecasts.get(&n).copied().unwrap_or_default(),
             owner: trees[n].owner(),

@@ -126,7 +126,8 @@ pub(super) fn going_with<'a>(row: &'a Row, group: &'a [Row], dry_run: bool) -> V
 
 /// Their names, or none if a request has no room for all.
 pub(super) fn goes_with(row: &Row, group: &[Row], dry_run: bool) -> Vec<String> {
-    let others = going_with(row, group, dry_run);
+    let mut others = going_with(row, group, dry_run);
+    others.extend(row.producers_with_access(group));
     let name = |other: &&Row| match other.region == row.region {
         true => other.stack.clone(),
         false => format!("{}/{}", other.region, other.stack),

@@ -55,6 +55,8 @@ pub(super) enum Hold {
     /// Only the order, if both are chosen.
     None,
     Import,
+    /// The stack imports from one that has access to it. Neither waits for that, but the grant does not count if both are deleted.
+    AccessOfProducer,
     Need {
         words: String,
         is_for_good: bool,
@@ -68,7 +70,7 @@ impl Link {
 
     /// Whether its stack waits. `goes` says whether the sweep deletes the other stack's tree.
     fn holds(&self, goes: impl Fn(usize) -> bool) -> bool {
-        self.hold != Hold::None && self.by.is_none_or(|by| !goes(by))
+        matches!(self.hold, Hold::Import | Hold::Need { .. }) && self.by.is_none_or(|by| !goes(by))
     }
 }
 
@@ -108,6 +110,8 @@ pub(super) fn with_claims(mut links: Vec<Link>, claims: Vec<Claim>) -> Vec<Link>
         if holds && !is_settled {
             let is_for_good = prospect == Prospect::Never && tie.kind != TieKind::Imports;
             links.push(Link { by, on, hold: Hold::Need { words: tie.words, is_for_good } });
+        } else if tie.kind == TieKind::Grants && by.is_some_and(|by| producers.leads(on, by)) {
+            links.push(Link { by, on, hold: Hold::AccessOfProducer });
         }
     }
     links

@@ -132,11 +132,14 @@ pub struct NeededBy {
     pub region: String,
     /// Whether it imports a value. `goesWith` has no effect on that.
     pub imports: bool,
+    /// Whether it needs no resource of the stack, and only has access to one.
+    #[serde(rename = "onlyAccess", default, skip_serializing_if = "std::ops::Not::not")]
+    pub only_access: bool,
 }
 
 impl From<Tie> for NeededBy {
     fn from(Tie { stack, region, kind, .. }: Tie) -> Self {
-        NeededBy { stack, region, imports: kind == TieKind::Imports }
+        NeededBy { stack, region, imports: kind == TieKind::Imports, only_access: kind == TieKind::Grants }
     }
 }
 

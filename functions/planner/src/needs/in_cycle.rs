@@ -5,6 +5,7 @@
 use std::collections::BTreeSet;
 
 use ebb_core::base::text;
+use ebb_core::cdkd::state::tree;
 use ebb_core::stays::neighbours::Outside;
 use ebb_core::stays::rule::{key_holders, own_keys};
 use ebb_core::{Graph, Node, Result, RunRecord, WarningKind, root_of};
@@ -35,6 +36,10 @@ async fn first_need(at: Neighbourhood<'_>, record: &RunRecord, graph: &Graph) ->
         let key = ebb_core::StackKey::new(prefix, stack, region);
         // The teardown of an unreadable stack is refused, so it deletes nothing.
         if state.summary().is_none() || !at.run.goes_with(&key) {
+            continue;
+        }
+        // A stack from which this one imports starts only afterwards, and reads the marks.
+        if record.exports.producers.contains(&tree(stack, region)) {
             continue;
         }
         let Some(doc) = state_file::tree::read(at.bucket, &[key]).await?.remove(stack) else { continue };

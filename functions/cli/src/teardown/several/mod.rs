@@ -96,12 +96,17 @@ impl<'a> Several<'a> {
         })
     }
 
-    fn request_with<'r>(&self, n: usize, others: impl IntoIterator<Item = &'r Row>) -> Value {
+    /// The request of the stack `n`, with these members of its cycle in `goesWith`. So is a stack that has access to it, and can only
+    /// be deleted after it.
+    fn request_with<'r>(&'r self, n: usize, others: impl IntoIterator<Item = &'r Row>) -> Value {
         let name = |other: &Row| match other.region.as_str() {
             "" => other.stack.clone(),
             region => format!("{region}/{}", other.stack),
         };
-        going_with(self.stacks[n].request, others.into_iter().map(name))
+        let rows = &self.group.stacks;
+        let producers = rows.get(n).into_iter().flat_map(|row| row.producers_with_access(rows));
+        let going = producers.filter(|other| !self.stacks[other.n].stays.get());
+        going_with(self.stacks[n].request, others.into_iter().chain(going).map(name))
     }
 }
 

@@ -119,7 +119,7 @@ impl Several<'_> {
         if self.stops_its_cycle(n, &plan) {
             return Ok(Prepared::Ended(self.not_clean(n, plan)));
         }
-        self.steps.review(self.stacks[n].request, plan, layout)
+        self.steps.review(&self.request_with(n, []), plan, layout)
     }
 
     /// A stack that would not start has its refusal in place of a plan.
@@ -135,7 +135,7 @@ impl Several<'_> {
 
     async fn plan_stack(&self, n: usize) -> Result<()> {
         let stack = &self.stacks[n];
-        let asked = self.assuming(stack.request.clone(), self.before(n));
+        let asked = self.assuming(self.request_with(n, []), self.before(n));
         let planned = match stack.planned.take().filter(|_| asked == *stack.request) {
             Some(first) => first,
             None => Planned { plan: self.steps.plan(&asked).await?, asked },

@@ -276,6 +276,7 @@ pub(crate) fn producer(import: &Import) -> String {
 }
 
 /// `region/Stack` of the outermost stack around `stack`.
-pub(crate) fn tree(stack: &str, region: &str) -> String {
+#[doc(hidden)]
+pub fn tree(stack: &str, region: &str) -> String {
     format!("{}/{}", region.trim().to_lowercase(), crate::root_of(stack))
 }
