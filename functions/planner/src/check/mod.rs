@@ -90,9 +90,9 @@ pub(crate) async fn check(execution: &str, deps: &Deps) -> Result<CheckAnswer, F
     Ok(added.map_or_else(|run_error| refuse(&run_error, Some(&run), run.dry_run), |()| answer))
 }
 
-/// A refused dry run with `lockWait` warns of a lock as a plan does. The command orders stacks only when none of them is locked.
+/// A refused dry run with `lockWait` or `goesWith` warns of a lock as a plan does. The command orders stacks only when none of them is locked.
 async fn with_lock_warning(mut refusal: CheckAnswer, run: &Run, deps: &Deps) -> CheckAnswer {
-    if run.options.lock_wait > 0
+    if (run.options.lock_wait > 0 || !run.goes_with.is_empty())
         && let Some(output) = &mut refusal.output
         && let Ok(bucket) = deps.services.accounts.bucket(run).await
         && let Some(warning) = ebb_finalizer::lock_warning(&*bucket, &*deps.services.clock, run).await

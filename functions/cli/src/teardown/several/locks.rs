@@ -1,4 +1,4 @@
-//! With `--lock-wait`, the command waits for the locks of all named stacks before it puts them in order.
+//! The command waits for the locks of all named stacks before it puts them in order. Without `--lock-wait`, that wait runs out at once.
 //!
 //! For example, a deployment of `Api` is adding a table with the key of `Data`. No state shows that yet, so a teardown of `Data`
 //! would delete the key. The command learns of a lock from a dry run, because its caller may have no right to read the bucket.
@@ -15,7 +15,7 @@ use crate::ended::Ended;
 use crate::error::Result;
 use crate::teardown::route::Plan;
 use crate::teardown::stack_of;
-use crate::teardown::steps::{Mode, Steps};
+use crate::teardown::steps::{Mode, Ready, Steps};
 
 const AGAIN: &str = "when the lock is free, name all these stacks in one command again";
 
@@ -62,12 +62,8 @@ pub(super) fn refusal(stack: &str, plan: &Plan, locked: &[&str]) -> Option<Ended
     let is_listed = summary.is_some_and(|summary| summary.resources <= plan.resources.len());
     let may_have_store = !is_listed || plan.resources.iter().any(|resource| is_store(&resource.resource_type));
     let (holder, why) = match warning_kinds.remove(&WarningKind::Locked) {
-        Some(warning) => {
-            (of_nested.as_ref().map_or(stack, |lock| lock.stack.as_str()), format!("the wait has run out, and {warning}"))
-        }
-        None if may_have_store => {
-            (other, format!("{other} is still locked, and its deployment may need a key or data of this stack"))
-        }
+        Some(warning) => (of_nested.as_ref().map_or(stack, |lock| lock.stack.as_str()), warning),
+        None if may_have_store => (other, format!("{other} is locked, and its deployment may need a key or data of this stack")),
         None => return None,
     };
     let output = RunOutput {
@@ -80,10 +76,24 @@ pub(super) fn refusal(stack: &str, plan: &Plan, locked: &[&str]) -> Option<Ended
     Some(Ended::new(json!(output), plan.ended.json["execution"].as_str().unwrap_or_default()))
 }
 
+/// With `--yes` and no wait, the teardown of a locked stack starts and is refused, so that Ebb's administrator hears of it. It is
+/// bound to the plan of that stack `alone`, in case the lock is released just then. A refused plan is in the history already.
+pub(super) fn to_refuse(steps: &Steps<'_>, request: &Value, alone: Option<&Planned>) -> Option<Ready> {
+    if steps.mode == Mode::Ask || deadline(steps, request).is_some() {
+        return None;
+    }
+    let mut request = request.clone();
+    if !steps.is_blind() {
+        alone?.plan.bind(&mut request).ok()?;
+    }
+    Some(Ready { request, is_silent: true })
+}
+
 /// For the stacks that start all the same.
 pub(super) fn warning(locked: &[&str]) -> Option<String> {
     let names = locked.join(" and ");
-    (!locked.is_empty()).then(|| format!("the wait for the lock of {names} has run out, so Ebb does not know what a running deployment needs of the other stacks"))
+    (!locked.is_empty())
+        .then(|| format!("the lock of {names} is held, so Ebb does not know what a running deployment needs of the other stacks"))
 }
 
 #[cfg(test)]

@@ -45,6 +45,8 @@ struct Stack<'a> {
     stays: Cell<bool>,
     /// Its end, if it may not start because the wait for a lock has run out.
     lock_refusal: Option<Ended>,
+    /// The teardown that its own lock is to refuse.
+    to_refuse: Option<Ready>,
 }
 
 struct Planned {

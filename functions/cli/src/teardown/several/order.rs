@@ -14,7 +14,7 @@ use serde_json::Value;
 use super::{AT_ONCE, Planned, Several, Stack, going_with, locks, result_of};
 use crate::clock;
 use crate::error::Result;
-use crate::teardown::steps::Steps;
+use crate::teardown::steps::{Mode, Steps};
 use crate::teardown::{is_of_leftovers, stack_of};
 
 /// The dry run of a stack with all the others in `goesWith`.
@@ -40,14 +40,20 @@ impl<'a> FirstPlan<'a> {
     async fn make(steps: &Steps<'_>, request: &'a Value, requests: &[Value]) -> Result<FirstPlan<'a>> {
         let others = requests.iter().map(stack_of).filter(|other| *other != stack_of(request));
         let mut asked = going_with(request, others.map(str::to_owned));
-        if steps.is_blind() && locks::deadline(steps, request).is_some() {
+        // Most stacks come after no other, so their plans need not wait for the order. But each dry run by event sends a mail.
+        let plans_alone = !steps.is_blind() && !steps.route.is_by_event();
+        if steps.mode != Mode::OnlyPlan && (plans_alone || steps.is_blind()) {
             // Only then does a dry run look for the lock of a stack that has nothing else in the bucket yet.
             asked["ifExists"] = true.into();
         }
-        // Most stacks come after no other, so their plans need not wait for the order. But each dry run by event sends a mail.
-        let alone =
-            async { if steps.is_blind() || steps.route.is_by_event() { Ok(None) } else { steps.plan(request).await.map(Some) } };
-        let (plan, alone) = futures::future::try_join(steps.plan(&asked), alone).await?;
+        let alone = async { if plans_alone { steps.plan(request).await.map(Some) } else { Ok(None) } };
+        let (mut plan, mut alone) = futures::future::try_join(steps.plan(&asked), alone).await?;
+        // For a missing stack, the result is that of the request as it was typed.
+        if let Some(missing) =
+            alone.take_if(|alone| alone.ended.is(RunResult::StackNotFound) && !plan.ended.is(RunResult::LockHeld))
+        {
+            plan = missing;
+        }
         let mut alone = alone.map(|plan| Planned { asked: request.clone(), plan });
         // Programs read this field in the plans of several stacks.
         if let Some((alone, shares_with)) = alone.as_mut().zip(plan.ended.json.get("sharesWith")) {
@@ -90,13 +96,15 @@ impl<'a> FirstPlans<'a> {
         if requests.len() < 2 || requests.iter().any(is_of_leftovers) {
             return Ok(FirstPlans::default());
         }
-        let deadline = locks::deadline(steps, &requests[0]);
+        let deadline = locks::deadline(steps, &requests[0]).unwrap_or(0);
         let mut plans = FirstPlans::default();
         // The holder of a lock can change every tie, and go on to another stack. So all dry runs are made again after a wait.
         loop {
             let dry_runs = stream::iter(requests).map(|request: &'a Value| FirstPlan::make(steps, request, requests));
             plans.all = dry_runs.buffered(AT_ONCE).try_collect().await?;
-            let Some(deadline) = deadline else { return Ok(plans) };
+            if steps.mode == Mode::OnlyPlan {
+                return Ok(plans);
+            }
             let earlier = std::mem::take(&mut plans.locked);
             let mut awaited = None;
             for (n, first) in plans.all.iter().enumerate() {
@@ -146,7 +154,9 @@ impl<'a> FirstPlans<'a> {
         let mut stacks = Vec::new();
         for (n, first) in all.into_iter().enumerate() {
             let lock_refusal = locks::refusal(stack_of(first.request), &first.planned.plan, &locked);
+            let is_locked = locked.contains(&stack_of(first.request));
             stacks.push(Stack {
+                to_refuse: locks::to_refuse(steps, first.request, first.alone.as_ref()).filter(|_| is_locked),
                 request: first.request,
                 named: first.named(),
                 follows: follows.iter().filter(|(_, later)| *later == n).map(|(earlier, _)| *earlier).collect(),

@@ -98,6 +98,9 @@ impl Several<'_> {
     /// Shows all plans, and then asks for the stacks that would start.
     pub(super) async fn agree_to_all(&self, ends: &Ends<'_>) -> Result<()> {
         for (n, Planned { asked, plan }) in self.plan_all().await? {
+            if ends.has_ended(n) {
+                continue;
+            }
             match self.review(n, plan, Layout::InOverview)? {
                 Prepared::Ready(ready) => {
                     self.stacks[n].agreed.replace(Some(Agreed { asked, ready }));

@@ -17,6 +17,13 @@ impl Several<'_> {
         if let Some(warning) = &self.lock_warning {
             self.steps.screen.warn(warning);
         }
+        for (n, stack) in self.stacks.iter().enumerate() {
+            if let Some(ready) = &stack.to_refuse
+                && let Some(ended) = ends.run(n, ready, Wait::UntilEnded).await?
+            {
+                ends.end(n, ended);
+            }
+        }
         if self.plans_ahead && !self.steps.is_blind() {
             self.agree_to_all(&ends).await?;
         }
