@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use ebb_core::cdkd::history::{History, PastRun, Unrecorded};
+use ebb_core::cdkd::history::{EarlierKeys, History, PastRun, Unrecorded};
 use ebb_core::cdkd::identity::identities;
 use ebb_core::cdkd::state::Journal;
 use ebb_core::stays::candidates::{describe, is_settled_in_list, is_settled_in_run};
@@ -30,6 +30,7 @@ pub(super) struct Surveyed {
 
 pub(super) struct Found {
     candidates: Vec<Unrecorded>,
+    pub(super) earlier_keys: EarlierKeys,
     /// Why there may be more.
     gaps: Vec<String>,
 }
@@ -49,6 +50,7 @@ pub(super) async fn find(
     for (stack, journal) in &surveyed.journals {
         history.add_journal(stack, journal);
     }
+    let earlier_keys = history.earlier_keys();
     let mut candidates = history.candidates();
     let nested = format!("{}~", at.run.stack);
     candidates.retain(|seen| {
@@ -60,7 +62,7 @@ pub(super) async fn find(
         gaps.push(format!("Ebb looks at only {MOST_CANDIDATES} of the {} resources that have left the state", candidates.len()));
         candidates.truncate(MOST_CANDIDATES);
     }
-    Ok(Found { candidates, gaps })
+    Ok(Found { candidates, earlier_keys, gaps })
 }
 
 impl Found {

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use ebb_core::record::foreseen::{Effect, Offer};
 use ebb_core::record::mark::Gone;
 use ebb_core::stays::causes::Causes;
-use ebb_core::stays::rule::orphan_key_holders;
+use ebb_core::stays::rule::unwritten_key_holders;
 use ebb_core::teardown::effects::{self, binding};
 use ebb_core::teardown::plan;
 use ebb_core::{Bucket, BucketError, Code, Graph, Options, ResourceRecord, Result, Run, RunError, RunRecord, RunResult, Status};
@@ -84,7 +84,7 @@ async fn offer(at: Neighbourhood<'_>, record: &mut RunRecord, gone: &Gone) -> Re
         let with = Options { delete_retained: true, delete_data: true, ..options.clone() };
         let is_allowed = at.guardrails.check_options(&run.stack, &with).is_ok();
         let helps = if is_allowed { Offer::Option(DELETE_RETAINED.to_owned()) } else { Offer::NotAllowed };
-        let other = first_record(at, with, gone).await?;
+        let other = first_record(at, record, with, gone).await?;
         for (row, there) in retained(record, &other) {
             let spared = (there.has_reason(Code::Retained) && row.has_reason(Code::Retained)).then_some(Offer::Spared);
             row.foreseen.offer = if there.would_be_deleted() && there.shared.is_none() { Some(helps.clone()) } else { spared };
@@ -92,7 +92,7 @@ async fn offer(at: Neighbourhood<'_>, record: &mut RunRecord, gone: &Gone) -> Re
     }
     let has_snapshot = record.resources.values().any(|row| row.foreseen.effects.contains(&Effect::FinalSnapshot));
     if has_snapshot && run.may_offer(SKIP_SNAPSHOT) && retains(record, Code::HoldsRetained) {
-        let other = first_record(at, Options { skip_final_snapshot: true, ..options.clone() }, gone).await?;
+        let other = first_record(at, record, Options { skip_final_snapshot: true, ..options.clone() }, gone).await?;
         for (row, _) in retained(record, &other).filter(|(_, there)| there.would_be_deleted() && there.shared.is_none()) {
             row.foreseen.offer = Some(Offer::Option(SKIP_SNAPSHOT.to_owned()));
         }
@@ -110,7 +110,7 @@ fn retained<'a>(
 }
 
 /// The first record of the same dry run with other `options`. It is empty if that run would be refused.
-async fn first_record(at: Neighbourhood<'_>, options: Options, gone: &Gone) -> Result<RunRecord> {
+async fn first_record(at: Neighbourhood<'_>, asked: &RunRecord, options: Options, gone: &Gone) -> Result<RunRecord> {
     let (run, guardrails) = (Run { options, ..at.run.clone() }, at.guardrails.allowing_delete_retained());
     let survey = match survey_without(Neighbourhood { run: &run, ..at }, &guardrails, true, gone).await {
         Ok(Some(survey)) => survey,
@@ -119,7 +119,8 @@ async fn first_record(at: Neighbourhood<'_>, options: Options, gone: &Gone) -> R
     };
     let graph = &survey.graph;
     let mut record = plan::begin(run, graph, BTreeMap::new(), Vec::new(), at.clock.now());
-    let unwritten = orphan_key_holders(&record.run, survey.files.iter().map(|(stack, file)| (stack.as_str(), &file.doc)));
+    record.traces.earlier_keys.clone_from(&asked.traces.earlier_keys);
+    let unwritten = unwritten_key_holders(&record, graph, survey.files.iter().map(|(stack, file)| (stack.as_str(), &file.doc)));
     let surveyed = Causes { marked: &survey.marks.for_data, ..Causes::of_neighbours(&survey.found.verdict) };
     causes::apply(at.bucket, &mut record, graph, surveyed, gone, unwritten).await?;
     Ok(record)

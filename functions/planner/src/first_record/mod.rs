@@ -19,7 +19,7 @@ use ebb_core::record::mark::Gone;
 use ebb_core::stays::causes::Causes;
 use ebb_core::stays::leftovers::Choice;
 use ebb_core::stays::marks::{MarkedNeed, choices};
-use ebb_core::stays::rule::orphan_key_holders;
+use ebb_core::stays::rule::unwritten_key_holders;
 use ebb_core::teardown::plan;
 use ebb_core::{Code, Graph, Result, RunError, RunRecord, RunResult, Status, WarningKind};
 use ebb_store::reconcile::Files;
@@ -69,15 +69,16 @@ pub(crate) async fn make(
         nothing => without_resources(at, nothing.err())?,
     };
 
-    // 2. The history names what the stack has had and no state records.
+    // 2. The history names what the stack has had and no state records, and the earlier keys of its data.
     let life = if files.all().next().is_some() { earlier_runs.life? } else { Life::default() };
     let found = Box::pin(candidates::find(at, deps, files, findings.for_candidates, life.events, life.versions)).await?;
+    record.traces.earlier_keys.clone_from(&found.earlier_keys);
 
     // 3. What stays for other stacks and for marks.
     let neighbours = findings.neighbours;
     neighbours.note(&mut record);
     let gone = again.map(|again| again.gone.clone()).unwrap_or_default();
-    let unwritten = orphan_key_holders(at.run, run_scope::states(files).into_iter());
+    let unwritten = unwritten_key_holders(&record, &graph, run_scope::states(files).into_iter());
     let surveyed = Causes { choice: findings.choice, marked: &findings.for_data, ..Causes::of_neighbours(&neighbours.verdict) };
     let marked_keys = causes::apply(at.bucket, &mut record, &graph, surveyed, &gone, unwritten.clone()).await?;
     let graph = if Scope::of(at.run) == Scope::States { run_scope::with_all_needs(graph, &record)? } else { graph };

@@ -83,7 +83,7 @@ async fn mark_for_orphans(
         nodes.extend(records.get(&candidate.name()).map(|row| candidate.node(Some(row))));
     }
     let orphans = orphaned_data(&states, listed);
-    kms_keys::add(at, graph, &orphans, orphan_key_holders(at.run, states.into_iter())).await?;
+    kms_keys::add(at, graph, &orphans, orphan_key_holders(record, states.into_iter())).await?;
     let holders = candidates::key_holders(record, records);
     if !holders.is_empty() {
         // A candidate without a record can have the key of the resource that has replaced it.

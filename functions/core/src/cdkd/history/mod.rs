@@ -11,6 +11,7 @@
 //! | old versions of the states | whole records, with their policies and keys |
 //! | the finished operations in a rollback journal | IDs and properties |
 
+mod earlier_keys;
 mod of_events;
 mod of_records;
 mod runs;
@@ -18,6 +19,7 @@ mod sample;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+pub use earlier_keys::EarlierKeys;
 use ebb_types::parts::is_store;
 use of_events::Ending;
 pub use of_records::{OldVersion, records_in_journal, records_in_version};
@@ -157,6 +159,10 @@ pub struct History {
     seen: BTreeMap<Name, Unrecorded>,
     begun: BTreeMap<Place, Unrecorded>,
     endings: Vec<Ending>,
+    /// The data stores of today's states.
+    recorded_data: Vec<Row>,
+    /// All keys that old records of these have named.
+    named_keys: EarlierKeys,
 }
 
 impl History {
@@ -169,6 +175,9 @@ impl History {
                 history.recorded.extend(Name::of(&row));
                 history.recorded_identities.extend(identities(&row, ""));
                 places.insert(((*stack).to_owned(), row.template_id().to_owned()));
+                if row.has_data() {
+                    history.recorded_data.push(row);
+                }
             }
         }
         history.add_runs(of_events::of_this_life(runs, places.clone()));
@@ -181,6 +190,10 @@ impl History {
         // cdkd writes its events every two seconds, so the state can know more.
         history.begun.retain(|place, _| !places.contains(place));
         history
+    }
+
+    pub fn earlier_keys(&self) -> EarlierKeys {
+        self.named_keys.besides(&self.recorded_data)
     }
 
     /// The candidates, with data and keys first.

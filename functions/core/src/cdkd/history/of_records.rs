@@ -23,7 +23,14 @@ impl History {
         let aliases = aliases_among(&rows);
         for row in &rows {
             self.end_begun(stack, row, version.at);
-            let Some(name) = self.unrecorded_name(row) else { continue };
+            let Some(name) = self.unrecorded_name(row) else {
+                if row.has_data() {
+                    // What is stored has the key itself, so the alias need not stay.
+                    self.named_keys
+                        .add(row, keys_of(row, &aliases).into_iter().filter(|key| !aliases.contains_key(key.as_str())));
+                }
+                continue;
+            };
             let mut seen = self.seen.remove(&name).unwrap_or_else(|| Unrecorded::new(stack, row.clone()));
             seen.is_retained = row.policy() == Policy::Retain
                 || state.policy_of(&row.logical_id, "updateReplacePolicy").as_deref() == Some("Retain");
@@ -103,7 +110,7 @@ fn keys_depended_on(data: &Row, state: &StateDoc, rows: &[Row]) -> BTreeSet<Stri
     keys
 }
 
-fn keys_of(row: &Row, aliases: &BTreeMap<&str, &str>) -> BTreeSet<String> {
+pub(super) fn keys_of(row: &Row, aliases: &BTreeMap<&str, &str>) -> BTreeSet<String> {
     let mut keys = BTreeSet::new();
     if row.has_data() {
         let named = row.properties.iter().flat_map(|(name, value)| key_texts(name, value));

@@ -90,7 +90,7 @@ fn stuck(record: &RunRecord, id: &str, row: &ResourceRecord, entry: &Entry) -> O
             Some((entry.facts.confirmable && row.existence == Some(Existence::Exists)).then_some(CONFIRM)?)
         }
         // No command would delete it before the data that needs it is gone.
-        (None, _) if entry.facts.was_candidate && listed.stay_anyway.contains(id) => return None,
+        (None, _) if entry.facts.was_candidate && (listed.stay_anyway.contains(id) || is_held(record, id)) => return None,
         (None, _) if entry.facts.was_candidate && entry.cause == Some(LeftBy::Orphan) => {
             entry.facts.confirmable.then_some(CONFIRM)
         }
@@ -101,6 +101,13 @@ fn stuck(record: &RunRecord, id: &str, row: &ResourceRecord, entry: &Entry) -> O
     };
     let why = text::brief(row.message.as_deref().unwrap_or_default(), 400);
     Some(Stuck { why, way_out: way_out.filter(|field| record.run.may_offer(field)).map(str::to_owned) })
+}
+
+/// Whether another entry that stays needs it. An orphan does not count unless it is dismissed, because one command confirms both.
+fn is_held(record: &RunRecord, id: &str) -> bool {
+    let listed = &record.traces.listed;
+    let holding = listed.holds.iter().filter(|(by, held)| held.contains(id) && !record.is_leftover_gone(by));
+    holding.filter_map(|(by, _)| listed.entries.get(by)).any(|by| by.dismissed || by.cause != Some(LeftBy::Orphan))
 }
 
 #[cfg(test)]

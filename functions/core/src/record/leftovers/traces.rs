@@ -10,6 +10,7 @@ use super::named_logs::LogTie;
 use super::{Candidate, Facts, Keep, LOG_GROUP, List, Listed, LogGroup, NamedLogs};
 use crate::base::json::is_default;
 use crate::base::text;
+use crate::cdkd::history::EarlierKeys;
 use crate::cdkd::owner::{only_owner, owners_of};
 use crate::cdkd::state::events::Dropped;
 use crate::graph::final_snapshot;
@@ -48,6 +49,9 @@ pub struct Traces {
     /// What the stack has had, and no state records.
     #[doc(hidden)]
     pub candidates: Vec<Candidate>,
+    /// The keys that only old versions of the states name for the recorded data.
+    #[doc(hidden)]
+    pub earlier_keys: EarlierKeys,
     /// Whether the stack's first deployment has written no state.
     #[doc(hidden)]
     pub is_without_state: bool,

@@ -37,7 +37,7 @@ pub fn note_facts(record: &mut RunRecord, graph: &Graph) {
         let needed = staying.into_iter().map(|stay| stay.node).filter(|other| whole_of(*other) != Some(n));
         let needed = needed.filter_map(|other| plain_id(&nodes[other].row));
         let has_data = !row.resource_type.starts_with("AWS::IAM::") && !ebb_types::is_custom_resource(&row.resource_type);
-        let keys = keys_named_by(row, &key_aliases).into_iter().filter(|_| has_data);
+        let keys = keys_named_by(row, &key_aliases).into_iter().filter(|_| has_data).chain(record.traces.earlier_keys.of(row));
         let aliases = if is_kms_key(&row.resource_type) { own_keys(graph) } else { Vec::new() };
         let aliases = aliases.into_iter().filter(|(key, name)| key.id == *id && name.starts_with("alias/"));
         let facts = Facts {

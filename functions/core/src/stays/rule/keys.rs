@@ -41,6 +41,7 @@ pub fn key_holders(record: &RunRecord, graph: &Graph) -> BTreeMap<String, Vec<Ho
         let causes = [stays.then_some(Cause::Policy), may_go.then_some(Cause::Copy)].into_iter().flatten();
         for holder in causes.filter_map(|cause| holder(&record.run, node, cause)).filter(|_| !stays_in_state(node)) {
             add_to_keys(&mut needed, &holder, &node.row, &aliases);
+            add_to_earlier_keys(&mut needed, &holder, &node.row, record);
         }
     }
     // A key that this run retains counts, because another stack may record it, too.
@@ -77,6 +78,27 @@ fn add_to_keys(needed: &mut BTreeMap<String, Vec<Holder>>, holder: &Holder, row:
     }
 }
 
+fn add_to_earlier_keys(needed: &mut BTreeMap<String, Vec<Holder>>, holder: &Holder, row: &Row, record: &RunRecord) {
+    for key in record.traces.earlier_keys.of(row) {
+        needed.entry(key.to_owned()).or_default().push(holder.clone());
+    }
+}
+
+/// The needs for keys that neither the run's resources nor a mark show yet: those of the orphans of these states, and those that only
+/// old versions of the states show.
+pub fn unwritten_key_holders<'a>(
+    record: &RunRecord,
+    graph: &Graph,
+    states: impl Iterator<Item = (&'a str, &'a StateDoc)>,
+) -> BTreeMap<String, Vec<Holder>> {
+    let mut needed = orphan_key_holders(record, states);
+    for node in graph.nodes().iter().filter(|node| record.traces.earlier_keys.of(&node.row).next().is_some()) {
+        let holder = Holder::of(HolderKind::Resource, &record.run, node, &format!("has encrypted the data of {}", node.id));
+        add_to_earlier_keys(&mut needed, &holder, &node.row, record);
+    }
+    needed
+}
+
 /// The data stores that the run has deleted, each with the ID or an alias of a key that it named. A database counts only if the run
 /// itself has deleted it. If someone else deleted it before, they may have taken a snapshot that needs the key.
 #[doc(hidden)]
@@ -90,12 +112,16 @@ pub fn keys_of_deleted_databases<'a>(record: &RunRecord, graph: &'a Graph) -> Ve
 }
 
 /// The keys that the orphans of these states name, by ID or alias. An orphan stays in AWS whatever the request says.
-pub fn orphan_key_holders<'a>(run: &Run, states: impl Iterator<Item = (&'a str, &'a StateDoc)>) -> BTreeMap<String, Vec<Holder>> {
+pub fn orphan_key_holders<'a>(
+    record: &RunRecord,
+    states: impl Iterator<Item = (&'a str, &'a StateDoc)>,
+) -> BTreeMap<String, Vec<Holder>> {
     let mut needed: BTreeMap<String, Vec<Holder>> = BTreeMap::new();
     let orphans = states.flat_map(|(stack, state)| state.orphaned_data().into_iter().map(move |row| Node::new(stack, row)));
     for orphan in orphans {
-        let holder = Holder::of(HolderKind::Resource, run, &orphan, &format!("is used by the orphan {}", orphan.id));
+        let holder = Holder::of(HolderKind::Resource, &record.run, &orphan, &format!("is used by the orphan {}", orphan.id));
         add_to_keys(&mut needed, &holder, &orphan.row, &BTreeMap::new());
+        add_to_earlier_keys(&mut needed, &holder, &orphan.row, record);
     }
     needed
 }
