@@ -9,7 +9,7 @@ use ebb_core::{Bucket, BucketError, Layout, StackKey, StateDoc, Version};
 use futures::future::join;
 
 use super::Gaps;
-use crate::at_once;
+use crate::{at_once, keys_under, try_at_once};
 
 /// Ten pages of a listing.
 const MOST_LISTED: usize = 10_000;
@@ -39,14 +39,16 @@ struct Old<'a> {
 impl Versions {
     pub async fn list(bucket: &dyn Bucket, key: &StackKey) -> Result<Versions, BucketError> {
         let mut versions = Versions::default();
-        let nested = format!("{}/{}~", key.prefix, key.stack);
+        let start = format!("{}/{}~", key.prefix, key.stack);
         let (own, nested) =
-            join(bucket.first_versions(&key.state(), MOST_LISTED), bucket.first_versions(&nested, MOST_LISTED)).await;
+            join(bucket.first_versions(&key.state(), MOST_LISTED), bucket.first_versions(&start, MOST_LISTED)).await;
         let own = versions.gaps.unless_withheld(own, NOT_LISTED)?;
-        let nested = versions.gaps.unless_withheld(nested, NOT_LISTED)?;
+        let mut nested = versions.gaps.unless_withheld(nested, NOT_LISTED)?;
         versions.has_older = own.len() >= MOST_LISTED;
         if nested.len() >= MOST_LISTED {
             versions.gaps.add(TOO_MANY);
+            let later = of_later_states(bucket, key, &start, &mut nested).await;
+            versions.gaps.unless_withheld(later, NOT_LISTED)?;
         }
         for version in own.into_iter().chain(nested).rev() {
             if let Some(StateKey::Regional(of)) = parse_state_key(&key.prefix, &version.key)
@@ -110,6 +112,19 @@ impl Versions {
     }
 }
 
+/// S3 lists by name, so a listing under `start` that is cut lacks the last nested stacks. This adds those that still have a state.
+async fn of_later_states(bucket: &dyn Bucket, key: &StackKey, start: &str, listed: &mut Vec<Version>) -> Result<(), BucketError> {
+    let last = listed.iter().map(|version| &version.key).max().cloned().unwrap_or_default();
+    let end = format!("/{}/state.json", key.region);
+    let mut states = keys_under(bucket, start).await?;
+    states.retain(|state| *state >= last && state.ends_with(&end));
+    let listings: Vec<_> = states.iter().map(|state| bucket.first_versions(state, MOST_LISTED)).collect();
+    let later = try_at_once(listings).await?;
+    listed.retain(|version| !states.contains(&version.key));
+    listed.extend(later.into_iter().flatten());
+    Ok(())
+}
+
 impl Old<'_> {
     fn version(&self) -> &Version {
         &self.all[self.position]
@@ -121,14 +136,15 @@ impl Old<'_> {
         Sizes { before, own: self.version().size, after }
     }
 
-    /// With the next version of which Ebb knows the resources, if it reads the `chosen` ones.
+    /// With the next version of which Ebb knows the resources, if it reads the `chosen` ones, which are sorted.
     fn among(&self, chosen: &[&Old<'_>]) -> OldVersion {
         let at = self.version().written_at;
         let mut found = OldVersion { id: self.version().id.clone(), at, next_at: at, is_last: false };
         for (position, next) in self.all.iter().enumerate().skip(self.position + 1) {
             found.next_at = next.written_at;
             found.is_last = position == self.position + 1;
-            if next.deleted_at.is_some() || chosen.iter().any(|old| old.stack == self.stack && old.position == position) {
+            let is_read = chosen.binary_search_by_key(&(self.stack, position), |old| (old.stack, old.position)).is_ok();
+            if next.deleted_at.is_some() || is_read {
                 break;
             }
         }

@@ -3,12 +3,15 @@
 //!
 //! A state shrinks when it loses a resource. For example, of versions with 3, 4, 5, 4 and 6 kB, the third is a *peak*: it has what
 //! the fourth has lost. A replacement need not change the size, so other versions are read too while there is room.
+//!
+//! Nearly every push makes a peak: cdkd saves an updated resource without its `observedProperties`, and adds them in its last save.
 
 /// Up to so many versions, Ebb also reads those that are no peaks.
 const USUAL: usize = 24;
-/// It reads no more than so many versions and bytes, for a stack with all its nested stacks.
-const MOST: usize = 100;
-const MOST_BYTES: u64 = 64 << 20;
+/// It reads no more than so many bytes, for a stack with all its nested stacks.
+const MOST_BYTES: u64 = 256 << 20;
+/// A request takes its time even for a tiny version, and a plan has a minute.
+const LEAST_BYTES: u64 = 32 << 10;
 
 /// An old version of a state.
 #[derive(Clone, Copy, Debug)]
@@ -28,7 +31,7 @@ pub struct Sample {
     pub is_cut: bool,
 }
 
-/// `versions` are the oldest first. If there are too many, the oldest are read, because cdkd's events still cover the newest.
+/// `versions` are the oldest first. Those of one state follow each other.
 pub fn sample(versions: &[Sizes]) -> Sample {
     let mut peaks = Vec::new();
     let mut others = Vec::new();
@@ -43,16 +46,32 @@ pub fn sample(versions: &[Sizes]) -> Sample {
     let spread = (1..=room).map(|n| others[n * others.len() / room - 1]);
     let mut sample = Sample::default();
     let mut bytes = 0;
-    for position in peaks.iter().copied().chain(spread) {
-        bytes += versions[position].own;
-        if sample.chosen.len() == MOST || bytes > MOST_BYTES {
-            break;
+    for (n, position) in in_turns(&peaks, versions).into_iter().chain(spread).enumerate() {
+        let cost = versions[position].own.max(LEAST_BYTES);
+        if bytes + cost <= MOST_BYTES {
+            bytes += cost;
+            sample.chosen.push(position);
+        } else if n < peaks.len() {
+            sample.is_cut = true;
         }
-        sample.chosen.push(position);
     }
-    sample.is_cut = sample.chosen.len() < peaks.len();
     sample.chosen.sort_unstable();
     sample
+}
+
+/// The peaks in an order whose every beginning is spread over all states, and over the whole life of each. The states take turns,
+/// and eight peaks of one come in the order 0, 4, 2, 6, 1, 5, 3, 7.
+fn in_turns(peaks: &[usize], versions: &[Sizes]) -> Vec<usize> {
+    let mut turns = Vec::new();
+    for of_state in peaks.chunk_by(|_, next| versions[*next].before > 0) {
+        let mut numbers: Vec<usize> = (0..of_state.len()).collect();
+        numbers.sort_by_key(|number| number.reverse_bits());
+        for (turn, number) in numbers.into_iter().enumerate() {
+            turns.push((turn, of_state[number]));
+        }
+    }
+    turns.sort_unstable();
+    turns.into_iter().map(|(_, position)| position).collect()
 }
 
 #[cfg(test)]
@@ -76,11 +95,25 @@ mod tests {
         assert_eq!((sample.chosen.len(), sample.is_cut), (24, false));
     }
 
+    /// cdkd 0.284.40 wrote these sizes for a push that changed the code of three functions.
+    fn pushes(count: usize) -> Vec<Sizes> {
+        let sizes = [vec![0, 282_739], [281_728, 280_717, 279_706, 282_739].repeat(count)].concat();
+        sizes.windows(3).map(|at| Sizes { before: at[0], own: at[1], after: at[2] }).collect()
+    }
+
     #[test]
-    fn too_many_or_too_large_peaks_cut_the_sample() {
-        for (size, read) in [(100, 100), (7 << 20, 9)] {
-            let sample = of((0..1000).map(|n| size + n % 2));
-            assert_eq!((sample.chosen.len(), sample.is_cut), (read, true));
+    fn every_push_is_read_up_to_256_mib() {
+        for (count, read, is_cut) in [(250, 250, false), (949, 949, false), (950, 949, true)] {
+            let sample = sample(&pushes(count));
+            assert_eq!((sample.chosen.len(), sample.is_cut), (read, is_cut));
         }
+    }
+
+    #[test]
+    fn beyond_that_the_choice_is_spread_over_all_pushes_of_all_states() {
+        let versions = [pushes(1000), pushes(1000), pushes(1000), pushes(3)].concat();
+        let read: Vec<usize> = sample(&versions).chosen.iter().map(|position| position / 4).collect();
+        assert_eq!(read.windows(2).map(|pair| pair[1] - pair[0]).max(), Some(4));
+        assert!(read.starts_with(&[0]) && read.ends_with(&[3000, 3001, 3002]), "{read:?}");
     }
 }
