@@ -114,7 +114,9 @@ fn print_section(heading: &str, effects: &[Effect<'_>], detail: Detail, screen: 
     for effect in effects {
         for affected in &effect.group.resources {
             if effect.only_counts(affected, detail) {
-                log_groups.push(affected);
+                if affected.name.is_none() || log_groups.iter().all(|counted| counted.name != affected.name) {
+                    log_groups.push(affected);
+                }
                 continue;
             }
             let why = effect.explanation(affected, detail);

@@ -166,6 +166,17 @@ impl Entry {
             && matches!(self.cause, None | Some(LeftBy::DeletionPolicy | LeftBy::SparedLogs | LeftBy::Orphan | LeftBy::Unknown))
     }
 
+    /// Whether it is a log group that its stack has only written to.
+    pub(crate) fn is_of_writer(&self) -> bool {
+        self.kind == Kind::LogGroup && matches!(self.cause, Some(LeftBy::MadeByAws | LeftBy::SparedLogs))
+    }
+
+    /// Whether it is a log group that a state of its stack has recorded.
+    pub(crate) fn is_recorded_log_group(&self) -> bool {
+        let is_recorded = self.kind == Kind::Retained || self.saved_row.is_some() || self.cause == Some(LeftBy::DeletionPolicy);
+        self.resource_type == LOG_GROUP && is_recorded
+    }
+
     /// Whether it is an orphan with data and without a row. Nothing tells which key encrypts it, so it needs all keys of its life.
     pub(crate) fn may_need_any_key(&self) -> bool {
         let has_data = ebb_types::parts::is_store(&self.resource_type) && !self.resource_type.starts_with("AWS::KMS::");

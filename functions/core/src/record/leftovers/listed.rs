@@ -35,7 +35,7 @@ pub struct Listed {
     pub users: BTreeMap<String, BTreeSet<String>>,
     /// Entries that a mark lets stay for data about which Ebb cannot ask AWS.
     pub unasked: BTreeSet<String>,
-    /// Entries that stay only because a later entry of their resource decides.
+    /// Entries that stay only because another entry of their resource decides.
     pub left_again: BTreeSet<String>,
     /// Entries that lack an option, and would stay with it, too.
     pub stay_anyway: BTreeSet<String>,

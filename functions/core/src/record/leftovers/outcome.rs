@@ -70,7 +70,7 @@ fn stuck(record: &RunRecord, id: &str, row: &ResourceRecord, entry: &Entry) -> O
     let listed = &record.traces.listed;
     // A part stays with its whole, which needs attention in its place.
     let has_whole = listed.wholes.get(id).is_some_and(|whole| !record.is_leftover_gone(&whole.id));
-    if row.needs_outside || has_whole || entry.dismissed || entry.is_routine() {
+    if row.needs_outside || has_whole || listed.left_again.contains(id) || entry.dismissed || entry.is_routine() {
         return None;
     }
     let way_out = match (refusal(row), row.reason.as_ref()?.code()?) {

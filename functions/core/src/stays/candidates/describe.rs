@@ -8,10 +8,11 @@ use super::unknown_keys;
 use crate::base::text;
 use crate::cdkd::history::{LastSeen, Unrecorded};
 use crate::cdkd::identity::identity_hashes;
+use crate::graph::log_writers::{LogContents, written_by};
 use crate::record::Existence;
 use crate::record::leftovers::{Candidate, Facts, Identifier, LOG_GROUP, List, is_whole_address};
 use crate::stays::leftovers::identifier;
-use crate::stays::rule::{Cause, Effect, EmptiedElsewhere, Links, Survivor, emptied_elsewhere, walk};
+use crate::stays::rule::{Cause, Effect, EmptiedElsewhere, Link, Links, Survivor, emptied_elsewhere, walk};
 use crate::{Graph, Node, Policy, Row, RunRecord, Status};
 
 /// Writes the candidates into the first record.
@@ -28,6 +29,9 @@ pub fn describe(record: &mut RunRecord, graph: &Graph, found: &[Unrecorded]) {
     for (n, seen) in found.iter().enumerate() {
         let node = Node::new(&seen.stack, seen.row.clone());
         let mut candidate = candidate_of(seen, &node, &region);
+        if candidate.is_retained_log_group && is_still_named(own, &links, own.len() + n, &candidate.physical_id) {
+            candidate.is_retained_log_group = false;
+        }
         candidate.holds = emptiers_of(seen, &emptied);
         if seen.record_at.is_none() || seen.keys.is_empty() && unknown_keys::is_unreadable_in(&seen.row.properties) {
             candidate.facts.needs.extend(unknown_keys::of(&node, graph, &all));
@@ -72,6 +76,18 @@ fn candidate_of(seen: &Unrecorded, Node { id, row, .. }: &Node, region: &str) ->
         is_retained_log_group: row.resource_type == LOG_GROUP && seen.is_removal_proven,
         ..Candidate::default()
     }
+}
+
+/// Whether the stack still names a log group that it has dropped, as after a change from `new LogGroup` to `fromLogGroupName`. It
+/// has then given the group to others.
+fn is_still_named(own: &[Node], links: &Links<'_>, group: usize, name: &str) -> bool {
+    for (n, node) in own.iter().enumerate() {
+        let writes_to_it = written_by(&node.row).iter().any(|log| log.name == name && log.contents == LogContents::Shared);
+        if writes_to_it || links.all_needed(n).contains(&group) || links.from(n, Link::Grants).contains(&group) {
+            return true;
+        }
+    }
+    false
 }
 
 /// A setting or a part ends with what it belongs to, so it needs no question and no entry of its own.

@@ -169,9 +169,11 @@ impl Choice {
         }
     }
 
-    /// Applies the list of a stack that may have adopted a resource and left it again. The later entry decides.
+    /// Applies the list of a stack that may have adopted a resource and left it again. The later entry decides. But about
+    /// a log group, the stack that has recorded it decides, and not one that has only written to it.
     pub fn add_list(&mut self, run: &Run, of: &StackRef, list: &List) {
         let mut bars = Vec::new();
+        let mut of_writers = Vec::new();
         let own = Vec::from_iter(self.listed.entries.iter().map(|(id, entry)| (id, entry, Known::of_entry(entry, &run.region))));
         for other in list.entries.iter().filter(|other| !other.is_copy() && other.kind != Kind::PendingDeletion) {
             // A history says only that the stack had it at some time.
@@ -185,6 +187,14 @@ impl Choice {
                 if other.has_choice_without_mark() && !entry.has_other_unique_id(other) && !entry.is_confirmed_by(run) {
                     let why = format!("{ONLY_IF_CONFIRMED}: someone has chosen to retain it among the leftovers of {place}");
                     bars.push((id.clone(), Bar::new(Code::RetainedByRequest, why)));
+                } else if entry.is_of_writer() && other.is_recorded_log_group() {
+                    let why = format!("{place} has recorded it, so Ebb deletes it only as a leftover of that stack");
+                    of_writers.push((id.clone(), Bar::new(Code::StillNeeded, why)));
+                } else if entry.is_recorded_log_group() && other.is_of_writer() {
+                    // The time to undo counts from the last writer.
+                    if let Some(why) = other.too_young(run) {
+                        bars.push((id.clone(), Bar::new(Code::Retained, format!("{place} has written to it, so {why}"))));
+                    }
                 } else if entry.left_state_at() < other.left_state_at() && !(is_from_events && entry.row_name().is_some()) {
                     bars.push((id.clone(), Bar::new(Code::StillNeeded, format!("{place} has left it again later"))));
                 } else if (entry.cause == Some(LeftBy::MadeByAws)
@@ -198,6 +208,13 @@ impl Choice {
                     ));
                 }
             }
+        }
+        for (id, bar) in of_writers {
+            // A reason that advises a flag or a confirmation would mislead.
+            if self.bars.get(&id).is_some_and(|known| known.code == Code::Retained) {
+                self.bars.remove(&id);
+            }
+            bars.push((id, bar));
         }
         for (id, bar) in bars {
             if bar.code == Code::StillNeeded && !self.bars.contains_key(&id) {

@@ -9,7 +9,7 @@ use crate::base::text;
 use crate::cdkd::bucket_folder::DEPLOYMENT;
 use crate::ports::blockers::{Action, Finding};
 use crate::record::foreseen::{Effect, Offer};
-use crate::record::leftovers::{Kind, LogFate, LogGroup, Update, waiting_period};
+use crate::record::leftovers::{Kind, LOG_GROUP, LogFate, LogGroup, Update, waiting_period};
 use crate::request::short_id;
 use crate::teardown::plan;
 use crate::{Graph, ResourceRecord, Run, RunRecord};
@@ -206,7 +206,12 @@ fn retained(record: &RunRecord, id: &str, row: &ResourceRecord) -> Affected {
         }
         _ => "",
     };
-    Affected { option, ..because(affected(record, id), &[why, more, in_cdk].concat()) }
+    let mut retained = because(affected(record, id), &[why, more, in_cdk].concat());
+    // The plan of a stack that writes to the group has it, too. Only the name shows that both mean the same one.
+    if row.resource_type == LOG_GROUP {
+        retained.name = Some(row.physical_id.clone());
+    }
+    Affected { option, ..retained }
 }
 
 fn log_group(record: &RunRecord, name: &str, group: &LogGroup) -> Option<Entry> {
