@@ -4,6 +4,9 @@
 //! it did not need before. But what a run could see still counts when no state shows it any more. For example, a sweep spares a key
 //! for the bucket of a living stack, and then the bucket gets a new key. The old key has to stay as long as the bucket exists.
 //!
+//! The three principles are among its rules: saved or dismissed data stays, a grant counts like a use, and data keeps each key that
+//! the states of its stack have named.
+//!
 //! A run that a fault or a stop has disturbed may or may not have seen something. The oracle then assumes whichever allows more.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -69,6 +72,8 @@ pub(super) struct Asked {
 pub(super) struct Oracle {
     pub(super) lives: BTreeMap<String, Life>,
     pub(super) known: BTreeMap<Id, Known>,
+    /// For the last life of each stack: the data that its states have recorded, each with a key that they have named for it.
+    keys_in_life: BTreeMap<String, BTreeSet<(Id, Id)>>,
     /// What deleted resources have named. Ebb may take a namesake for such a holder, and keep that for it.
     named_before: BTreeMap<Id, BTreeSet<Id>>,
     /// What someone else has deleted while no list had it.
@@ -92,6 +97,11 @@ fn keys_among(ids: &BTreeSet<Id>) -> BTreeSet<Id> {
 
 impl Oracle {
     pub(super) fn deployed(&mut self, stack: &str, life: Life) {
+        let keys = self.keys_in_life.entry(stack.to_owned()).or_default();
+        if !self.lives.contains_key(stack) {
+            keys.clear();
+        }
+        keys.extend(life.parts.iter().filter_map(|part| Some((part.id(), part.key()?.clone()))));
         for part in life.parts.iter().chain(&life.orphans) {
             let before = self.named_before.get(&part.id()).cloned().unwrap_or_default();
             self.known.entry(part.id()).or_default().named.extend(needs_of(part).into_iter().chain(before));
@@ -114,6 +124,18 @@ impl Oracle {
             self.known.entry(orphan.id()).or_default().is_orphan = true;
         }
         self.lives.insert(stack.to_owned(), life);
+    }
+
+    /// A teardown of this stack begins, and can read the old versions of its state. Its data needs all keys that these name.
+    pub(super) fn reads_history_of(&mut self, stack: &str) {
+        let Life { parts, orphans, .. } = &self.lives[stack];
+        for (data, key) in &self.keys_in_life[stack] {
+            if parts.iter().chain(orphans).any(|part| part.id() == *data)
+                && let Some(known) = self.known.get_mut(data)
+            {
+                known.needs.insert(key.clone());
+            }
+        }
     }
 
     pub(super) fn deleted_by_hand(&mut self, id: &Id) {
@@ -285,7 +307,7 @@ impl Oracle {
             (!users.is_empty(), format!("{users:?} need it")),
             (record.is_some() && !is_own, "a state records it".to_owned()),
             (known.is_orphan, "it is an orphan".to_owned()),
-            (known.is_spared && (!is_own || policy == "Retain"), "it is dismissed, or retainResources has named it".to_owned()),
+            (known.is_spared, "it is dismissed, or retainResources has named it".to_owned()),
             (record.is_none() && !is_due && !id.is(LOG_GROUP), format!("it is not due: its entries are {:?}", known.entries)),
             (record.is_none() && !had_time_to_undo, "olderThan has not passed since a run found it unused".to_owned()),
             (policy == "Retain" && !asked.delete_retained, "the request lacks deleteRetained".to_owned()),

@@ -1,5 +1,7 @@
 //! Draws the next step of a random story, and takes those of cdkd and people.
 
+use serde_json::json;
+
 use super::{Generator, STACKS};
 use crate::sim::lives::account::{Id, KEY, TABLE};
 use crate::sim::lives::oracle::Life;
@@ -22,16 +24,18 @@ impl Generator {
                 _ => self.clean_up(stack),
             };
         };
-        match self.rng.below(if life.is_ending { 5 } else { 24 }) {
+        match self.rng.below(if life.is_ending { 5 } else { 29 }) {
             0..=3 | 18..=20 => self.tear_down_at_random(stack, &life),
             4 | 5 => self.clean_up(stack),
             6 => self.rename(stack, life),
             7 | 8 => self.import(stack),
             9 | 10 => self.move_or_let_go(stack, life),
             11..=13 => self.use_for_a_while(stack),
-            14 => self.give_new_key(stack, &life),
+            14 | 25 => self.give_new_key(stack, &life),
             15 | 16 => self.restore(stack),
             17 => self.destroy_with_cdkd(stack, &life),
+            21 | 22 => self.grant_for_a_while(stack),
+            23 | 24 => self.save_and_deploy_again(stack, &life),
             _ => self.use_a_key_for_a_while(stack, &life),
         }
     }
@@ -169,6 +173,48 @@ impl Generator {
         }
     }
 
+    /// A role of the stack gets access to data of another stack, or to a leftover. A run for that stack follows.
+    fn grant_for_a_while(&mut self, stack: &str) {
+        let is_of_other = |id: &Id| self.oracle.record_of(id).is_none_or(|(owner, _)| owner != stack) && !self.is_ending(id);
+        let Some(data) = self.any(|id| (id.is(TABLE) || id.is(BUCKET)) && is_of_other(id)) else { return };
+        let role = parts::role(&self.name("Reader"));
+        let grant = parts::grant(&role, &data);
+        let before = self.oracle.lives[stack].clone();
+        let mut life = before.clone();
+        life.parts.extend([role.clone(), grant.clone()]);
+        self.deploy(stack, life);
+        self.story.sim.count("grants");
+        if let Some(owner) = self.oracle.record_of(&data.id()).map(|(owner, _)| owner.to_owned()) {
+            self.tear_down_at_random(&owner, &self.oracle.lives[&owner].clone());
+        } else if let Some(list) = self.oracle.known[&data.id()].entries.keys().next_back().cloned() {
+            self.clean_up(&list);
+        }
+        if self.rng.chance(500) && self.alarms.is_empty() {
+            self.deploy(stack, before);
+            for removed in [grant, role] {
+                self.story.delete_by_hand(&removed);
+                self.oracle.deleted_by_hand(&removed.id());
+            }
+        }
+    }
+
+    /// Someone saves data of a preview, and its pull request is reopened.
+    fn save_and_deploy_again(&mut self, stack: &str, life: &Life) {
+        let Some(data) = self.data_of(life) else { return };
+        let is_dismissed = data.deletion_policy() == "Retain";
+        self.tear_down_retaining(stack, json!({"deleteData": true}), (!is_dismissed).then_some(&data));
+        if self.story.has_state(stack) || !self.alarms.is_empty() {
+            return;
+        }
+        if is_dismissed {
+            self.dismiss_in(stack, &data.id());
+        }
+        self.deploy_anew(stack);
+        if self.oracle.record_of(&data.id()).is_some() {
+            self.story.sim.count("deployments that adopt saved data");
+        }
+    }
+
     pub(super) fn data_of(&self, life: &Life) -> Option<Part> {
         self.any(|id| (id.is(TABLE) || id.is(BUCKET)) && life.parts.iter().any(|part| part.id() == *id))
     }
@@ -234,11 +280,22 @@ impl Generator {
         let has_left_it =
             |stack: &&&str| self.oracle.known[id].entries.contains_key(**stack) || id.physical_id.starts_with("/aws/");
         let stacks: Vec<&&str> = STACKS.iter().cycle().skip(first).take(STACKS.len()).filter(has_left_it).collect();
-        if stacks.into_iter().any(|stack| self.story.try_dismiss(stack, id)) {
+        for stack in stacks {
+            if self.dismiss_in(stack, id) {
+                break;
+            }
+        }
+    }
+
+    /// Returns whether the list had it.
+    fn dismiss_in(&mut self, stack: &str, id: &Id) -> bool {
+        let is_listed = self.story.try_dismiss(stack, id);
+        if is_listed {
             self.story.sim.count("dismissals");
             let known = self.oracle.known.entry(id.clone()).or_default();
             (known.is_spared, known.is_chosen) = (true, true);
         }
+        is_listed
     }
 
     /// A table or a snapshot: for a later bucket with the same name, nothing could tell Ebb that it is another one.

@@ -8,6 +8,7 @@ use serde_json::{Value, json};
 
 use super::{Generator, LONGEST_STORY, STACKS};
 use crate::sim::leftovers::has_settled;
+use crate::sim::lives::Part;
 use crate::sim::lives::account::Id;
 use crate::sim::lives::oracle::{Asked, Life};
 use crate::sim::lives::story::{DAY, Story, TWO_WEEKS, key_of};
@@ -25,9 +26,13 @@ fn marks_of(id: &Id) -> [String; 3] {
 
 impl Generator {
     pub(super) fn tear_down_at_random(&mut self, stack: &str, life: &Life) {
-        let mut options = json!({"deleteData": true, "deleteRetained": self.rng.chance(250), "deleteLogs": self.rng.chance(300)});
+        let options = json!({"deleteData": true, "deleteRetained": self.rng.chance(250), "deleteLogs": self.rng.chance(300)});
         let named = self.data_of(life).filter(|_| self.rng.chance(100));
-        if let Some(part) = &named {
+        self.tear_down_retaining(stack, options, named.as_ref());
+    }
+
+    pub(super) fn tear_down_retaining(&mut self, stack: &str, mut options: Value, named: Option<&Part>) {
+        if let Some(part) = named {
             options["retainResources"] = json!([part.logical_id]);
             let known = self.oracle.known.entry(part.id()).or_default();
             (known.may_stay, known.is_chosen) = (true, true);
@@ -41,6 +46,10 @@ impl Generator {
     fn tear_down(&mut self, stack: &str, options: Value) {
         let (began, delete_retained) = (self.story.now(), options["deleteRetained"] == true);
         self.oracle.lives.entry(stack.to_owned()).and_modify(|life| life.is_ending = true);
+        // A fault can hide the old versions of the state, and the run then only warns.
+        if self.story.sim.scenario.versioned && !self.has_faults {
+            self.oracle.reads_history_of(stack);
+        }
         let is_calm = self.judge(|story| story.tear_down(stack, options));
         if self.story.has_state(stack) {
             let of_unread = STACKS.map(|other| mark_of_unread(&key_of(other)));
