@@ -169,6 +169,7 @@ mod tests {
             goes_with: vec![1, 2],
             needed_by: Vec::new(),
             follows: Vec::new(),
+            granted_to: Vec::new(),
             is_repeated: false,
             check: Some(Check::Passed),
             turn: None,

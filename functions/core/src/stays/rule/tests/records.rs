@@ -11,7 +11,7 @@ use crate::stays::rule::keep_key;
 use crate::stays::rule::keys::key_holders;
 use crate::stays::rule::retain::Ending;
 use crate::teardown::plan::begin;
-use crate::{ResourceRecord, Run, Status};
+use crate::{ResourceRecord, Run, RunRecord, Status};
 
 const KEY: &str = "0a1b2c3d-0a1b-0a1b-0a1b-0a1b2c3d4e5f";
 
@@ -53,9 +53,10 @@ fn a_delete_that_has_begun_is_not_called_retained() {
 
 #[test]
 fn a_shared_resource_is_retained_for_data_but_not_for_a_neighbour() {
-    let mut resources = BTreeMap::from([("S/Key".to_owned(), ResourceRecord { shared: shared(), ..Default::default() })]);
-    Ending::NEEDED.give(&mut resources, "S/Key", "a neighbour needs it", 1);
-    assert_eq!(resources["S/Key"].status, Status::Waiting);
-    keep_key(&mut resources, "S/Key", "a table needs it", 1);
-    assert_eq!(resources["S/Key"].status, Status::Retained);
+    let mut record = RunRecord::default();
+    record.resources.insert("S/Key".to_owned(), ResourceRecord { shared: shared(), ..Default::default() });
+    Ending::NEEDED.give(&mut record, "S/Key", "a neighbour needs it");
+    assert_eq!(record.resources["S/Key"].status, Status::Waiting);
+    Ending::FOR_DATA.give(&mut record, "S/Key", "a table needs it");
+    assert_eq!(record.resources["S/Key"].status, Status::Retained);
 }
