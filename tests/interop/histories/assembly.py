@@ -39,6 +39,8 @@ class Construct:
     # With 0, cdkd chooses its name. Another number is a part of its name, so a new number replaces it.
     generation: int = 0
     is_nested: bool = False
+    # That of a parameter. A new value updates it in place.
+    value: str = "on"
 
     @property
     def logical_id(self) -> str:
@@ -113,7 +115,7 @@ def _usual(construct: Construct) -> dict[str, Any]:
         return {"Bucket": {"Ref": bucket}, "PolicyDocument": {"Version": "2012-10-17", "Statement": [statement]}}
     return {
         LOG_GROUP: {"RetentionInDays": 731},
-        PARAMETER: {"Type": "String", "Value": "on"},
+        PARAMETER: {"Type": "String", "Value": construct.value},
         TABLE: dict(TABLE_SCHEMA),
         VPC: {"CidrBlock": "10.0.0.0/16"},
     }.get(construct.type, {})

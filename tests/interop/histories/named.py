@@ -22,6 +22,9 @@ orders_v2 = replace(orders, generation=2)
 purchases = replace(orders, path="Purchases")
 legacy = Construct(TABLE, "Legacy", "Retain", generation=1)
 uploads = Construct(BUCKET, "Uploads", "Retain", key="Key")
+new_key = replace(key, path="NewKey")
+uploads_with_new_key = replace(uploads, key="NewKey")
+plain_uploads = replace(uploads, key="")
 uploads_policy = Construct(BUCKET_POLICY, "Uploads/Policy")
 shared = Construct(BUCKET, "Shared", "Retain", generation=1)
 logs = Construct(LOG_GROUP, "Logs", "Retain")
@@ -46,6 +49,8 @@ _CHANGED = [
     History("log-group-removed", [Push([flag, logs]), Push([flag])], loses_log_groups=True),
     History("log-group-replaced", [Push([logs]), Push([replace(logs, generation=2)])], loses_log_groups=True),
     History("bucket-removed", [Push([key, uploads, uploads_policy]), Push([key])]),
+    History("bucket-key-renamed", [Push([key, uploads]), Push([new_key, uploads_with_new_key])]),
+    History("updated", [Push([disposable(key), replace(flag, value=value)]) for value in ("v1", "v2")], leaves_nothing=True),
     History("renamed", [Push([key, orders]), Push([key, purchases])]),
     History("replaced", [Push([key, orders]), Push([key, orders_v2])]),
     History("nested-removed", [Push([key, nested(orders)]), Push([key])]),
@@ -56,6 +61,7 @@ _CHANGED = [
 ]
 _WITH_DISPOSABLE_KEY = [
     History("delete-key-removed", [Push([disposable(key), orders]), Push([disposable(key)])], flags=()),
+    History("bucket-new-key", [Push([disposable(key), uploads]), Push([disposable(key), disposable(new_key), uploads_with_new_key])], flags=()),
     History("delete-key-renamed", [Push([disposable(key), orders]), Push([disposable(key), purchases])]),
     History("delete-key-replaced", [Push([disposable(key), orders]), Push([disposable(key), orders_v2])]),
 ]
@@ -65,6 +71,7 @@ _OTHER_COMMANDS = [
     History("imported", [Push([key]), Import([key], legacy), Push([key, legacy, flag])]),
     History("half-destroyed", [Push([key, orders, jobs, flag]), Destroy(fails=True)]),
     History("second-life", [Push([key, orders, jobs]), Destroy(), Push([key, uploads, jobs]), Push([key, jobs])]),
+    History("bucket-taken-over", [Push([plain_uploads, jobs]), Destroy(), Push([disposable(plain_uploads), jobs])]),
     History("second-life-after-ebb", [Push([key, orders]), Push([key]), TearDown(), Push([key, uploads]), Push([key])]),
 ]
 _FAILED = [
