@@ -333,7 +333,8 @@ impl Row {
     pub fn producers_with_access<'a>(&'a self, group: &'a [Row]) -> impl Iterator<Item = &'a Row> {
         let is_named =
             |other: &Row| self.granted_to.iter().any(|name| name.split_once('/') == Some((&other.region, &other.stack)));
-        group.iter().filter(move |other| is_named(other) && !other.stays() && !self.goes_with.contains(&other.n))
+        let going = group.iter().filter(|other| !other.stays() && other.check_plan().is_ok());
+        going.filter(move |other| is_named(other) && !self.goes_with.contains(&other.n))
     }
 
     /// Whether it could start: its consumers in `group` are deleted.

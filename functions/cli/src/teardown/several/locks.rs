@@ -76,8 +76,8 @@ pub(super) fn refusal(stack: &str, plan: &Plan, locked: &[&str]) -> Option<Ended
     Some(Ended::new(json!(output), plan.ended.json["execution"].as_str().unwrap_or_default()))
 }
 
-/// With `--yes` and no wait, the teardown of a locked stack starts and is refused, so that Ebb's administrator hears of it. It is
-/// bound to the plan of that stack `alone`, in case the lock is released just then. A refused plan is in the history already.
+/// With `--yes` and no wait, the teardown of a locked stack starts and is refused, so that Ebb's administrator hears of it. Where
+/// teardowns have plans, it is bound to that of its stack `alone`, in case the lock is released just then. No teardown follows a refused plan.
 pub(super) fn to_refuse(steps: &Steps<'_>, request: &Value, alone: Option<&Planned>) -> Option<Ready> {
     if steps.mode == Mode::Ask || deadline(steps, request).is_some() {
         return None;

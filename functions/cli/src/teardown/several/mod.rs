@@ -43,6 +43,8 @@ struct Stack<'a> {
     agreed: RefCell<Option<Agreed>>,
     /// First by its plan, and then by its teardown.
     stays: Cell<bool>,
+    /// A plan has shown that it would stay, so its grants count for the stacks that import from it.
+    grants_count: Cell<bool>,
     /// Its end, if it may not start because the wait for a lock has run out.
     lock_refusal: Option<Ended>,
     /// The teardown that its own lock is to refuse.
@@ -107,7 +109,7 @@ impl<'a> Several<'a> {
         };
         let rows = &self.group.stacks;
         let producers = rows.get(n).into_iter().flat_map(|row| row.producers_with_access(rows));
-        let going = producers.filter(|other| !self.stacks[other.n].stays.get());
+        let going = producers.filter(|other| !self.stacks[other.n].stays.get() && !self.stacks[other.n].grants_count.get());
         going_with(self.stacks[n].request, others.into_iter().chain(going).map(name))
     }
 }

@@ -42,7 +42,7 @@ impl<'a> FirstPlan<'a> {
         let mut asked = going_with(request, others.map(str::to_owned));
         // Most stacks come after no other, so their plans need not wait for the order. But each dry run by event sends a mail.
         let plans_alone = !steps.is_blind() && !steps.route.is_by_event();
-        if steps.mode != Mode::OnlyPlan && (plans_alone || steps.is_blind()) {
+        if steps.mode != Mode::OnlyPlan {
             // Only then does a dry run look for the lock of a stack that has nothing else in the bucket yet.
             asked["ifExists"] = true.into();
         }
@@ -53,6 +53,8 @@ impl<'a> FirstPlan<'a> {
             alone.take_if(|alone| alone.ended.is(RunResult::StackNotFound) && !plan.ended.is(RunResult::LockHeld))
         {
             plan = missing;
+        } else if !plans_alone && !steps.is_blind() && request["ifExists"] != true && plan.ended.is(RunResult::NothingToDo) {
+            plan = steps.plan(request).await?;
         }
         let mut alone = alone.map(|plan| Planned { asked: request.clone(), plan });
         // Programs read this field in the plans of several stacks.
@@ -162,6 +164,7 @@ impl<'a> FirstPlans<'a> {
                 follows: follows.iter().filter(|(_, later)| *later == n).map(|(earlier, _)| *earlier).collect(),
                 agreed: RefCell::default(),
                 stays: Cell::new(n >= group.stacks.len() || lock_refusal.is_some()),
+                grants_count: Cell::new(false),
                 lock_refusal,
                 planned: RefCell::new(first.into_plan().filter(|_| plans_ahead && !steps.is_blind())),
             });

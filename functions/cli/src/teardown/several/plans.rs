@@ -27,6 +27,7 @@ impl Several<'_> {
     /// `ebb plan`.
     pub(in crate::teardown) async fn show_plans(&self) -> Result<ExitCode> {
         let ends = self.ends();
+        self.check_producers().await?;
         let plans = self.plan_all().await?;
         let is_one_command_enough = !self.steps.screen.is_json && self.stacks.iter().all(|stack| !stack.stays.get());
         for (n, Planned { plan, .. }) in plans {
@@ -123,6 +124,20 @@ impl Several<'_> {
             return Ok(Prepared::Ended(self.not_clean(n, plan)));
         }
         self.steps.review(&self.request_with(n, []), plan, layout)
+    }
+
+    /// A stack can have access to the data of its own importer, which is deleted first. That grant may only be ignored if the stack
+    /// would then be deleted, too. A round of plans finds that out, also where the teardowns have no plans.
+    pub(super) async fn check_producers(&self) -> Result<()> {
+        if self.group.stacks.iter().all(|row| row.granted_to.is_empty()) {
+            return Ok(());
+        }
+        let stayed: Vec<bool> = self.stacks.iter().map(|stack| stack.stays.get()).collect();
+        self.plan_all().await?;
+        for (stack, stayed) in self.stacks.iter().zip(stayed) {
+            stack.grants_count.set(stack.stays.replace(stayed));
+        }
+        Ok(())
     }
 
     /// A stack that would not start has its refusal in place of a plan.

@@ -24,6 +24,7 @@ impl Several<'_> {
                 ends.end(n, ended);
             }
         }
+        self.check_producers().await?;
         if self.plans_ahead && !self.steps.is_blind() {
             self.agree_to_all(&ends).await?;
         }
