@@ -98,12 +98,17 @@ impl Retention {
     }
 }
 
+impl Row {
+    /// Whether a choice to retain it outlasts the next deployment. People also save data by naming the nested stack that has it.
+    pub(crate) fn is_data_for_choices(&self) -> bool {
+        is_store(&self.resource_type) || self.is_nested_stack()
+    }
+}
+
 impl Node {
     /// Whether it is data that a deployment has recorded, and that stays for a choice from before that deployment.
     pub(crate) fn is_adopted_after_choice(&self) -> bool {
-        matches!(self.fate, Fate::Retain(Retention::Marked(_)))
-            && is_store(&self.row.resource_type)
-            && !self.row.retained_by_request
+        matches!(self.fate, Fate::Retain(Retention::Marked(_))) && self.row.is_data_for_choices() && !self.row.retained_by_request
     }
 
     /// Whether it is retained and goes on using what its properties name, such as a key or a network. A custom resource does not:

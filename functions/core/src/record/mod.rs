@@ -232,6 +232,9 @@ pub struct ResourceRecord {
     pub own_entries_only: bool,
     /// A state needs it, so it must continue to work, also with what it needs outside the run.
     pub needs_outside: bool,
+    /// It is retained for a choice from before its deployment. The mark has that choice, so the state keeps the template's policy.
+    #[doc(hidden)]
+    pub is_chosen_earlier: bool,
     /// For a retained resource that blocks the deletes of others: whether it still exists.
     pub existence: Option<Existence>,
     /// It gets no call, blocks nothing, and ends with the delete of another resource: a helper of CDK whose handler has failed, or
@@ -465,10 +468,10 @@ impl RunRecord {
         kept.filter(move |id| !self.traces.is_key_judged_again(&format!("{stack}/{id}")))
     }
 
-    /// Logical ids of a stack's resources that a request retains.
+    /// Logical ids of a stack's resources that a request retains, and that get the policy `Retain` for it.
     pub fn retained_by_request_in<'a>(&'a self, stack: &'a str) -> impl Iterator<Item = &'a str> {
         let is_named = |row: &ResourceRecord| row.status == Status::Retained && row.has_reason(Code::RetainedByRequest);
-        self.in_stack(stack).filter(move |(_, row)| is_named(row)).map(|(id, _)| id)
+        self.in_stack(stack).filter(move |(_, row)| is_named(row) && !row.is_chosen_earlier).map(|(id, _)| id)
     }
 
     pub fn in_stack<'a>(&'a self, stack: &'a str) -> impl Iterator<Item = (&'a str, &'a ResourceRecord)> {

@@ -160,7 +160,10 @@ impl RunRecord {
         let shows_it = |(id, entry): (&String, &Entry)| {
             // An entry is also gone if a later resource has its name. Only a delete shows that the name is free.
             let is_name_free = self.resources.get(id).is_some_and(|row| row.status == Status::Deleted && !row.already);
-            holder.is_entry(entry, region) && self.is_leftover_gone(id) || holder.has_name_of_entry(entry, region) && is_name_free
+            // A date can show that a candidate is gone, while the choice is about the later resource and has no unique ID.
+            let is_its_choice =
+                holder.is_entry(entry, region) && (entry.probe().is_none() || [id, &entry.id].contains(&&holder.id));
+            is_its_choice && self.is_leftover_gone(id) || holder.has_name_of_entry(entry, region) && is_name_free
         };
         holder.kind.is_choice() && self.traces.listed.entries.iter().any(shows_it)
     }

@@ -19,7 +19,7 @@
 //! | [`apply_answers`] | CloudFormation has it, or it encrypts a copy or other data | [`other_copies`], [`key_uses`] |
 //!
 //! For example, a table has the policy `Retain`, and another stack uses it. Its reason is the policy. With `deleteRetained` that
-//! cause does not fit, so its reason is the other stack. `docs/rules/will-it-be-deleted.md` has the same order for users.
+//! cause does not fit, so its reason is the other stack. `docs/rules/will-it-be-deleted.md` tells users the results.
 
 pub(crate) mod blocking_survivors;
 pub mod disposition;

@@ -15,15 +15,20 @@ use crate::{Fate, Graph, Node, Retention, Row, Run, RunRecord};
 
 /// Whether this entry of its mark retains the resource, whatever its policy says.
 pub(super) fn binds(holder: &Holder, run: &Run, row: &Row) -> bool {
-    let is_data = is_store(&row.resource_type);
+    let is_data = row.is_data_for_choices();
     match holder.kind {
         // A request is also the way past a role or a subnet that cannot be deleted. The stack's next deployment decides about those again.
-        HolderKind::Request => (is_data || !holder.is_of_stack(run)) && holder.is(row, &run.region),
+        HolderKind::Request => (is_data || !holder.is_of_stack(run)) && is_about(holder, row, &run.region),
         HolderKind::Dismissal => is_data && holder.may_be(row, &run.region),
         // A mark that cannot be read may be that of a request.
         HolderKind::Lasting => holder.is_unread(),
         HolderKind::Resource | HolderKind::Dependent => false,
     }
+}
+
+/// A nested stack has no identity in AWS, so only the place of its mark tells.
+fn is_about(holder: &Holder, row: &Row, region: &str) -> bool {
+    if row.is_nested_stack() { holder.may_be(row, region) } else { holder.is(row, region) }
 }
 
 /// What the resource is retained for, for people.
@@ -79,7 +84,7 @@ pub fn handlers_of(run: &Run, emptied: &[EmptiedElsewhere<'_>], chosen: &Marks) 
 /// Adds that the run retains the resource by request, unless it only follows a choice that the mark has.
 pub fn note_request(mark: &mut Mark, run: &Run, node: &Node) {
     let is_known = |holder: &Holder| match holder.kind {
-        HolderKind::Request => holder.is(&node.row, &run.region),
+        HolderKind::Request => is_about(holder, &node.row, &run.region),
         _ => binds(holder, run, &node.row),
     };
     if run.retains(&node.stack, &node.row.logical_id) || !mark.holders.iter().any(is_known) {
@@ -93,5 +98,5 @@ pub fn ends_with_delete(holder: &Holder, record: &RunRecord, node: &Node) -> boo
         return holder.ends_with_marked(&node.row.resource_type);
     }
     let is_name_free = record.resources.get(&node.id).is_some_and(|row| !row.already);
-    holder.is(&node.row, &record.run.region) || is_name_free && holder.has_name_of(&node.row, &record.run.region)
+    is_about(holder, &node.row, &record.run.region) || is_name_free && holder.has_name_of(&node.row, &record.run.region)
 }

@@ -68,7 +68,7 @@ mod tests {
     }
 
     #[test]
-    fn access_is_no_use() {
+    fn access_is_no_use_of_what_does_not_stay_for_it() {
         for (how, is_used) in [(How::Property, true), (How::DataKey, true), (How::Policy, false), (How::Watches, false)] {
             let users = Users::among(&[state("cdkd", true, Some(how))], &Verdict::default(), "cdkd", true)
                 .of("S/Table", &BTreeSet::new());

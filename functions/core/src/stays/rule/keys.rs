@@ -93,7 +93,9 @@ pub fn unwritten_key_holders<'a>(
 ) -> BTreeMap<String, Vec<Holder>> {
     let mut needed = orphan_key_holders(record, states);
     for node in graph.nodes().iter().filter(|node| record.traces.earlier_keys.of(&node.row).next().is_some()) {
-        let holder = Holder::of(HolderKind::Resource, &record.run, node, &format!("has encrypted the data of {}", node.id));
+        let mut holder = Holder::of(HolderKind::Resource, &record.run, node, &format!("has encrypted the data of {}", node.id));
+        // If this run deletes a table, it deletes its replicas, too.
+        holder.kind = HolderKind::Resource;
         add_to_earlier_keys(&mut needed, &holder, &node.row, record);
     }
     needed

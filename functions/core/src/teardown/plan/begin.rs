@@ -88,6 +88,7 @@ fn add_resource(record: &mut RunRecord, graph: &Graph, links: &Links<'_>, n: usi
         construct_path: node.row.construct_path.clone(),
         physical_id,
         is_remnant: node.row.remnant.is_some(),
+        is_chosen_earlier: node.is_adopted_after_choice(),
         ..ResourceRecord::default()
     };
     let row = record.resources.entry(node.id.clone()).or_insert(waiting);

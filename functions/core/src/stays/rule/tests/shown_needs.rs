@@ -209,7 +209,7 @@ fn who_reads_the_secret_of_another_stack_needs_the_database_that_it_is_attached_
         strangers.plant(stack, "Planted", resource_type, "planted", properties);
         assert_eq!(strangers.named_by_planted("Db"), expected.as_slice(), "{stack} {resource_type}");
         let is_retained = strangers.judge("Db").unwrap().needed.contains_key("Db/Db5D02A0A9");
-        assert_eq!(is_retained, expected == Some("Property Db5D02A0A9"), "{stack} {resource_type}");
+        assert_eq!(is_retained, expected.is_some(), "{stack} {resource_type}");
     }
     assert_eq!(with_secret_in_prod().named("Db"), [""; 0], "to own the secret is not to use it");
 }
