@@ -131,13 +131,13 @@ async fn a_mark_holds_for_every_spelling_that_aws_accepts() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_new_deployment_of_the_same_stack_decides_again_about_what_a_request_has_retained() {
-    for (stack, expected) in [("A", &["Orders"][..]), ("B", &NOTHING)] {
+async fn no_new_deployment_decides_again_about_data_that_a_request_has_retained() {
+    for stack in ["A", "B"] {
         let (fixture, resources) = (Fixture::new(), json!({"Orders": row(TABLE, "orders", json!({}), &[])}));
         deploy(&fixture, "A", resources.clone());
         tear_down(&fixture, Run { retain_resources: vec!["Orders".into()], ..run_of("A") }, &[]).await;
         deploy(&fixture, stack, resources);
-        assert_eq!(deleted(&tear_down(&fixture, run_of(stack), &[]).await), expected, "{stack}");
+        assert_eq!(deleted(&tear_down(&fixture, run_of(stack), &[]).await), NOTHING, "{stack}");
     }
 }
 

@@ -142,7 +142,7 @@ async fn a_bucket_that_a_neighbour_begins_to_use_during_its_preflight_check_is_n
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_policy_retains_a_table_only_for_a_protected_stack() {
+async fn a_policy_retains_a_table_whether_or_not_its_stack_is_protected() {
     let tagged = state(json!({"T": row("AWS::SNS::Topic", &topic("t"), json!({"Tags": {"ebb:protect": "true"}}), &[])}));
     for (protection, is_confirmed) in [("", false), ("name", false), ("tag", false), ("termination", false), ("name", true)] {
         let fixture = Fixture::with(&[("EBB_DENY_STACKS", if protection == "name" { "app" } else { "" })]);
@@ -155,7 +155,7 @@ async fn a_policy_retains_a_table_only_for_a_protected_stack() {
         }
         let confirm_resources = Vec::from_iter(is_confirmed.then(|| "Table".to_owned()));
         let record = tear_down(&fixture, Run { confirm_resources, ..run_of("Data") }).await;
-        let stays = !protection.is_empty() && !is_confirmed;
+        let stays = !is_confirmed;
         assert_eq!(record.resources["Data/Table"].status, if stays { Status::Retained } else { Status::Deleted }, "{protection}");
         assert!(record.warnings[0].contains("an IAM policy in Grant of App in us-east-1 names"), "{:?}", record.warnings);
     }

@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::Path;
 
-use ebb_core::{Run, RunResult};
+use ebb_core::{Code, Run, RunResult};
 use serde_json::Value;
 
 use super::scene::{REGION, run_of, tear_down};
@@ -31,8 +31,14 @@ async fn each_stack_goes_in_one_pass_among_all_the_others() {
     let mut stacks = deploy_all(&fixture);
     stacks.sort_by_key(|stack| last.contains(&stack.as_str()));
     let mut left = Vec::new();
+    let mut beyond_policy = Vec::new();
     for stack in stacks {
         let record = tear_down(&fixture, Run { account: "000000000000".into(), ..run_of(&stack) }, &[]).await;
+        for (id, row) in &record.resources {
+            if row.is_retained() && row.reason != Some(Code::Retained.into()) {
+                beyond_policy.push(id.clone());
+            }
+        }
         let result = record.ended.as_ref().unwrap().result;
         if result != RunResult::Deleted {
             left.push(format!("{stack}: {result}"));
@@ -40,4 +46,9 @@ async fn each_stack_goes_in_one_pass_among_all_the_others() {
     }
     // These retain a database and a domain of OpenSearch, which hold their networks.
     assert_eq!(left, ["Pretaindb: Partial", "Psearch: Partial"]);
+    // The keys and the password of data that stays. No grant among these stacks retains anything.
+    assert_eq!(
+        beyond_policy,
+        ["OwnKeylogs/K485CC42E", "OwnRds/K485CC42E", "Pretaindb/DbSecretAttachment7AED447C", "Pretaindb/DbSecretCF6D79B0"]
+    );
 }

@@ -325,7 +325,8 @@ async fn no_handler_empties_a_retained_resource_that_a_person_has_chosen_in_an_e
         (Choice::Named, "Retain", None, &[]),
         (Choice::None, "Retain", None, &["Emptier"]),
         (Choice::Dismissed, "Retain", Some("Emptier"), &["Emptier"]),
-        (Choice::Dismissed, "Delete", None, &["Emptier", "Files"]),
+        (Choice::Dismissed, "Delete", None, &[]),
+        (Choice::Dismissed, "Delete", Some("Files"), &["Emptier", "Files"]),
     ];
     for (container, handler, property) in kinds {
         for (choice, policy, confirmed, expected) in cases {

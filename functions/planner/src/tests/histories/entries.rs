@@ -1,5 +1,6 @@
 //! What deletes the entry of a candidate, and what ends it.
 
+use ebb_core::record::mark::Holder;
 use ebb_core::sweep::stuck::StuckLeftover;
 
 use super::*;
@@ -62,6 +63,38 @@ async fn a_log_group_is_like_a_retained_one_only_if_the_events_prove_that_a_depl
         preview.delete_leftovers(all_options(), &[]).await;
         assert_eq!(preview.has(LOG_GROUP), stays, "{name} {has_events}");
     }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_dropped_log_group_that_the_stack_still_writes_to_needs_a_confirmation() {
+    let history = RecordedHistory::read("log-group-removed").unwrap();
+    let group = history.aws.iter().find(|resource| resource["type"] == LOG_GROUP).unwrap()["id"].clone();
+    let mut state = states_of(&history).pop().unwrap();
+    let properties = json!({"LoggingConfig": {"LogGroup": group}});
+    state["resources"]["Api"] = crate::tests::scene::row("AWS::Lambda::Function", "api", properties, &[]);
+    let mut preview = Preview::of(history).await;
+    preview.fixture.put(&preview.key().state(), &state.to_string());
+    preview.tear_down(all_options()).await;
+    preview.delete_leftovers(all_options(), &[]).await;
+    assert!(preview.has(LOG_GROUP));
+    let entry = preview.list().await.into_iter().find(|entry| group == *entry.physical_id).unwrap();
+    preview.delete_leftovers(all_options(), &[&entry]).await;
+    assert!(!preview.has(LOG_GROUP));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_candidate_that_is_gone_ends_only_its_own_dismissal() {
+    let mut history = RecordedHistory::read("log-group-removed").unwrap();
+    let state = history.versions.iter().rfind(|version| version.key.ends_with("/state.json")).unwrap().clone();
+    history.versions.retain(|version| version.key != state.key || version.body == state.body);
+    let mut preview = Preview::of(history).await;
+    preview.tear_down(all_options()).await;
+    let own = preview.entry(LOG_GROUP).await;
+    let namesake = Entry { id: "Staging/Logs".into(), ..own.clone() };
+    preview.aws.clear();
+    let record = preview.delete_leftovers(all_options(), &[]).await;
+    assert!(record.has_outlived(&Holder::dismissal(&preview.key(), &own)));
+    assert!(!record.has_outlived(&Holder::dismissal(&preview.key().sibling("Staging"), &namesake)));
 }
 
 #[tokio::test(start_paused = true)]

@@ -1,7 +1,9 @@
 //! Teardowns after the histories that the real cdkd has made. A stand-in for the worker answers by what existed in AWS then.
 
 mod entries;
+mod many_pushes;
 mod rule;
+mod saved_buckets;
 mod without_state;
 
 use ebb_core::base::execution::run_id;
@@ -35,6 +37,12 @@ fn all_options() -> Value {
     json!({"deleteData": true, "deleteRetained": true})
 }
 
+/// The versions of its states, the oldest first.
+fn states_of(history: &RecordedHistory) -> Vec<Value> {
+    let versions = history.versions.iter().filter(|version| version.key.ends_with("/state.json"));
+    versions.filter_map(|version| serde_json::from_str(version.body.as_ref()?).ok()).collect()
+}
+
 impl Preview {
     async fn after(name: &str) -> Preview {
         Preview::of(RecordedHistory::read(name).unwrap()).await
@@ -65,6 +73,12 @@ impl Preview {
 
     async fn entry(&self, resource_type: &str) -> Entry {
         self.list().await.into_iter().find(|entry| entry.resource_type == resource_type).unwrap()
+    }
+
+    async fn dismiss(&self, resource_type: &str) {
+        let Fixture { bucket, deps, .. } = &self.fixture;
+        let is_chosen = |entry: &Entry| entry.resource_type == resource_type;
+        leftovers::dismiss(&bucket.memory, &*deps.services.clock, &self.key(), is_chosen).await.unwrap();
     }
 
     async fn tear_down(&mut self, options: Value) -> RunRecord {
@@ -131,7 +145,10 @@ impl Preview {
         let mut gone = Gone::default();
         for path in paths {
             for holder in marks::holders(&self.fixture.bucket.memory, path).await.unwrap() {
-                if self.copies.is_none() && !self.exists(&holder.source().physical_id.unwrap_or_default()) {
+                if !holder.kind.is_choice()
+                    && self.copies.is_none()
+                    && !self.exists(&holder.source().physical_id.unwrap_or_default())
+                {
                     gone.add(&holder);
                 }
             }

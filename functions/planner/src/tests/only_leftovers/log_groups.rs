@@ -97,13 +97,13 @@ async fn delete_logs_leaves_a_group_that_an_earlier_life_has_retained() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_group_that_another_stack_has_retained_still_needs_delete_retained() {
+async fn a_group_that_another_stack_has_retained_is_deleted_only_as_its_leftover() {
     let fixture = fixture();
     deploy(&fixture, "Old", json!({"Logs": retained(group(OWN))}));
     tear_down(&fixture, run("Old", REGION, json!({})), &[]).await;
     live_once(&fixture, json!({"Fn": function("api", OWN)})).await;
-    assert!(tidy(&fixture, no_options()).await.waves.is_empty());
-    assert_eq!(tidy(&fixture, all()).await.deleted(), [OWN]);
+    assert!(tidy(&fixture, all()).await.waves.is_empty());
+    assert_eq!(tidy_with(&fixture, "Old", all(), Aws::default(), |_| {}).await.deleted(), [OWN]);
 }
 
 #[tokio::test(start_paused = true)]
@@ -120,7 +120,8 @@ async fn delete_logs_leaves_a_group_that_a_deleted_stack_has_retained() {
         tear_down(&fixture, run("Old", REGION, json!({})), &[]).await;
         assert_eq!(deletes_logs(&fixture).await, !stays, "{old}");
         if stays {
-            assert_eq!(tidy(&fixture, all()).await.deleted(), [OWN]);
+            let deciding = if old["Logs"].is_object() { "Old" } else { "S" };
+            assert_eq!(tidy_with(&fixture, deciding, all(), Aws::default(), |_| {}).await.deleted(), [OWN]);
         }
         assert!(marks(&fixture).is_empty(), "{old}");
     }
