@@ -4,10 +4,13 @@
 #![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
 
 mod adoption;
+mod choices;
 mod dismissals;
 mod endings;
+mod grants;
 mod journals;
 mod key_use;
+mod log_groups;
 mod many;
 mod needs;
 mod older;
@@ -20,6 +23,7 @@ mod rows;
 mod survivors;
 mod tidying;
 mod unread;
+mod will_it_be_deleted;
 
 use ebb_tests::sim::lives::{Part, Story};
 use serde_json::{Value, json};

@@ -251,13 +251,16 @@ fn what_cloudformation_has_owned_is_no_leftover_any_more_and_holds_its_key() {
 }
 
 #[test]
-fn a_password_that_a_request_has_retained_also_stays_for_its_database() {
+fn who_confirms_a_saved_password_is_warned_of_its_database() {
     let (mut story, password, control) = (Story::default(), secret("Password"), secret("Control"));
     story.deploy("Preview1", &[&password, &control, &database("Db").password(&password).retained()]);
     story.tear_down("Preview1", json!({"retainResources": [password.logical_id, control.logical_id]}));
-    leave(&mut story, "Preview1", &[&password, &control]);
-    story.stays(&[&password]);
-    story.is_gone(&[&control]);
+    story.deploy("Preview1", &[&password, &control]);
+    for (secret, is_needed) in [(&password, true), (&control, false)] {
+        let plan = story.tear_down("Preview1", json!({"dryRun": true, "confirmResources": [secret.logical_id]}));
+        let names_database = story.report(&plan)["warnings"].to_string().contains(&database("Db").logical_id);
+        story.check(names_database == is_needed, "only the plan for the password names the database");
+    }
 }
 
 #[test]

@@ -84,6 +84,8 @@ pub struct Thing {
     /// Those of its last deployment.
     pub properties: Map<String, Value>,
     pub is_protected: bool,
+    /// Something that no state records uses it.
+    pub is_blocked: bool,
     /// The key that AWS reports for it.
     pub key: Option<Id>,
     /// For a snapshot: its database.

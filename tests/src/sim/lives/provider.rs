@@ -44,7 +44,7 @@ impl AccountProvider {
         if thing.is_protected {
             return Err(error(ErrorKind::Protected, "OperationNotPermitted"));
         }
-        if !contents.inside(id, Inside::Blocker).is_empty() {
+        if thing.is_blocked || !contents.inside(id, Inside::Blocker).is_empty() {
             let (after, give_up) = (Duration::from_secs(30), Some(Duration::from_secs(120)));
             return Err(error(ErrorKind::InUse { after, give_up, by: Vec::new() }, "DependencyViolation"));
         }
@@ -168,7 +168,11 @@ impl Provider for AccountProvider {
         })
     }
 
-    async fn preflight(&self, _: &Resource, _: &Context<'_>) -> Result<Preflight, DeleteError> {
+    async fn preflight(&self, resource: &Resource, _: &Context<'_>) -> Result<Preflight, DeleteError> {
+        let id = Id::plain(&resource.resource_type, &resource.physical_id);
+        if self.account().contents().things.get(&id).is_some_and(|thing| thing.is_blocked) {
+            return Ok(Preflight::Refuses { reason: Code::Blocked, message: "something outside the stack uses it".to_owned() });
+        }
         Ok(Preflight::Clear)
     }
 

@@ -1,6 +1,8 @@
 //! What a team does between Ebb's runs over months. Ebb sees none of these steps, only the state that the last of them has left.
 
-use serde_json::Value;
+use std::time::Duration;
+
+use serde_json::{Value, json};
 
 use super::account::{FUNCTION, Id, Thing};
 use super::story::{Story, key_of};
@@ -52,6 +54,26 @@ impl Story {
         self.deploy_changed(stack, &changed);
     }
 
+    /// The stack exports the ARN of `part` under its logical ID, until its next deployment.
+    pub fn export(&mut self, stack: &str, part: &Part) {
+        let mut state = self.state(stack);
+        state["outputs"][&part.logical_id] = part.arn().into();
+        state["exportNames"] = json!([part.logical_id]);
+        self.deploy_state(&state);
+    }
+
+    /// `consumer` imports `part` from `producer`, until the next deployment of one of them.
+    pub fn import_value(&mut self, consumer: &str, producer: &str, part: &Part) {
+        self.export(producer, part);
+        let mut state = self.state(consumer);
+        state["imports"] = json!([{"sourceStack": producer, "sourceRegion": state["region"], "exportName": part.logical_id}]);
+        self.deploy_state(&state);
+    }
+
+    fn state(&self, stack: &str) -> Value {
+        serde_json::from_slice(&self.sim.bucket.snapshot()[&key_of(stack).state()]).expect("a state")
+    }
+
     /// `cdkd import` of a resource that exists.
     pub fn import(&mut self, stack: &str, part: &Part) {
         assert!(self.exists(part), "{:?} does not exist\n{self}", part.id());
@@ -72,8 +94,8 @@ impl Story {
     /// `cdkd destroy` follows each `DeletionPolicy`. It knows neither marks nor neighbours, and lists no leftovers.
     pub fn destroy_with_cdkd(&mut self, stack: &str) {
         self.tell(format!("cdkd destroys {stack}"));
-        let (key, now) = (key_of(stack).state(), self.now());
-        let state: Value = serde_json::from_slice(&self.sim.bucket.snapshot()[&key]).expect("a state");
+        let now = self.now();
+        let state = self.state(stack);
         for part in state["resources"].as_object().expect("resources").values().map(|row| Part::recorded("", row)) {
             if part.deletion_policy() == "Retain" || !self.exists(&part) {
                 continue;
@@ -84,7 +106,8 @@ impl Story {
             }
             contents.remove(&part.id());
         }
-        self.sim.bucket.raw_delete(&key);
+        self.write_state(&key_of(stack), None);
+        self.wait(Duration::from_secs(60));
     }
 
     pub fn take_snapshot(&mut self, database: &Part) -> Id {

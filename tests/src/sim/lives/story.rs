@@ -129,9 +129,18 @@ impl Story {
             }
         }
         state["lastModified"] = now.into();
-        self.sim.bucket.raw_put(&key.state(), state.to_string());
+        self.write_state(key, Some(&state));
         account.note_write(&key.state(), now);
         self.wait(Duration::from_secs(600));
+    }
+
+    /// Only inside the runtime does the bucket date a version with the story's time.
+    pub(super) fn write_state(&self, key: &StackKey, state: Option<&Value>) {
+        let _inside = self.runtime.enter();
+        match state {
+            Some(state) => _ = self.sim.bucket.raw_put(&key.state(), state.to_string()),
+            None => _ = self.sim.bucket.raw_delete(&key.state()),
+        }
     }
 
     pub fn delete_by_hand(&mut self, part: &Part) {
@@ -142,6 +151,11 @@ impl Story {
     pub fn protect(&mut self, part: &Part) {
         self.tell(format!("someone protects {:?}", part.id()));
         self.account().contents().things.get_mut(&part.id()).expect("it exists").is_protected = true;
+    }
+
+    pub fn block(&mut self, part: &Part) {
+        self.tell(format!("something outside cdkd blocks {:?}", part.id()));
+        self.account().contents().things.get_mut(&part.id()).expect("it exists").is_blocked = true;
     }
 
     /// A line of the function reaches CloudWatch Logs.
@@ -211,7 +225,7 @@ impl Story {
         true
     }
 
-    fn wait(&self, time: Duration) {
+    pub(super) fn wait(&self, time: Duration) {
         self.runtime.block_on(self.sim.sleep(time));
     }
 }
