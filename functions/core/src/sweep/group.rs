@@ -5,6 +5,7 @@
 //! stacks are deleted, the next step starts that of `Network`. If the teardown of `Api` fails, `Network` is blocked, and the
 //! sweep does not touch it.
 
+mod producers;
 mod spared;
 mod wave;
 
@@ -76,6 +77,9 @@ pub struct Row {
     pub is_repeated: bool,
     /// Its dry run. A stack of a cycle has one before the first of them is torn down.
     pub check: Option<Check>,
+    /// The ID of that dry run, if it was clean.
+    #[doc(hidden)]
+    pub check_id: Option<String>,
     /// Set if it has entered a wave behind the stacks that start at once.
     #[doc(hidden)]
     pub turn: Option<Turn>,
@@ -117,6 +121,7 @@ impl Group {
                 granted_to,
                 is_repeated: false,
                 check: None,
+                check_id: None,
                 turn: None,
                 written,
                 status: Status::Waiting,
@@ -141,6 +146,7 @@ impl Group {
             let is_needed_in_cycle = row.needed_by.iter().any(|n| !row.after.contains(n));
             if row.is_being_checked() {
                 row.check = Some(Check::of(reported.as_ref()));
+                row.check_id = reported.as_ref().filter(|result| result.is_clean_plan()).and_then(|result| result.run_id.clone());
                 if row.check == Some(Check::Failed) && is_needed_in_cycle {
                     let gone = reported.clone().filter(StackResult::is_gone);
                     row.result = Some(gone.unwrap_or_else(|| together::failed_check(row, asked, reported.as_ref())));
@@ -187,8 +193,11 @@ impl Group {
     }
 
     fn all_free(&self, dry_run: bool) -> impl Iterator<Item = &Row> {
+        let is_planning_ahead = self.is_planning_ahead();
+        let to_plan = self.to_plan_ahead();
         let free = move |row: &&Row| match dry_run {
             true => row.status == Status::Waiting && row.before(&self.stacks).all(Row::is_over),
+            false if is_planning_ahead => to_plan.contains(&row.n),
             false => {
                 row.is_ready(&self.stacks)
                     && !together::waits_for_checks(row, &self.stacks)
@@ -207,7 +216,7 @@ impl Group {
         checks.sort_by_key(|(_, check)| check.is_ok());
         for (n, check) in checks {
             let Some(at) = self.stacks.iter().position(|row| row.n == n && row.status == Status::Waiting) else { continue };
-            let needs_check = !dry_run && together::needs_check(&self.stacks[at], &self.stacks);
+            let needs_check = !dry_run && (self.needs_check(&self.stacks[at]) || self.starts_ahead(&self.stacks[at]));
             let row = &mut self.stacks[at];
             match check {
                 Ok(()) if needs_check => row.check = Some(Check::Running),
@@ -316,8 +325,9 @@ impl Row {
                 request["target"] = json!(target);
             }
         }
-        let after_plans: Vec<String> = self.before(group).filter_map(Row::plan_name).collect();
-        if sweep.dry_run && !after_plans.is_empty() && PlanName::fit(&after_plans) {
+        let after_plans: Vec<String> = self.before(group).filter_map(|other| other.plan_name(sweep.dry_run)).collect();
+        let assumes_plans = sweep.dry_run || self.is_being_checked() && self.goes_with.is_empty();
+        if assumes_plans && !after_plans.is_empty() && PlanName::fit(&after_plans) {
             request["afterPlans"] = after_plans.into();
         }
         let goes_with = together::goes_with(self, group, sweep.dry_run);
@@ -326,15 +336,6 @@ impl Row {
         }
         sweep.options_in(location).given().for_each(|(name, value)| request[name] = value);
         request
-    }
-
-    /// The stacks of `granted_to` that the `group` is still going to delete. Its teardown names them in `goesWith`.
-    #[doc(hidden)]
-    pub fn producers_with_access<'a>(&'a self, group: &'a [Row]) -> impl Iterator<Item = &'a Row> {
-        let is_named =
-            |other: &Row| self.granted_to.iter().any(|name| name.split_once('/') == Some((&other.region, &other.stack)));
-        let going = group.iter().filter(|other| !other.stays() && other.check_plan().is_ok());
-        going.filter(move |other| is_named(other) && !self.goes_with.contains(&other.n))
     }
 
     /// Whether it could start: its consumers in `group` are deleted.
@@ -354,8 +355,12 @@ impl Row {
     }
 
     /// For `afterPlans`, if its dry run has made a plan.
-    fn plan_name(&self) -> Option<String> {
-        let id = self.result.as_ref().filter(|result| result.guarded.is_some())?.run_id.as_deref()?;
+    fn plan_name(&self, dry_run: bool) -> Option<String> {
+        let id = if dry_run {
+            self.result.as_ref().filter(|result| result.guarded.is_some())?.run_id.as_deref()?
+        } else {
+            self.check_id.as_deref().filter(|_| !self.is_over())?
+        };
         Some(PlanName { region: &self.region, stack: &self.stack, id }.to_string())
     }
 

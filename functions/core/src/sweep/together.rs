@@ -127,7 +127,7 @@ pub(super) fn going_with<'a>(row: &'a Row, group: &'a [Row], dry_run: bool) -> V
 /// Their names, or none if a request has no room for all.
 pub(super) fn goes_with(row: &Row, group: &[Row], dry_run: bool) -> Vec<String> {
     let mut others = going_with(row, group, dry_run);
-    others.extend(row.producers_with_access(group));
+    others.extend(row.producers_with_access(group).filter(|other| dry_run || row.is_being_checked() || goes(other)));
     let name = |other: &&Row| match other.region == row.region {
         true => other.stack.clone(),
         false => format!("{}/{}", other.region, other.stack),
@@ -170,6 +170,7 @@ mod tests {
             needed_by: Vec::new(),
             follows: Vec::new(),
             granted_to: Vec::new(),
+            check_id: None,
             is_repeated: false,
             check: Some(Check::Passed),
             turn: None,

@@ -77,6 +77,9 @@ impl Group {
     /// Queues the free stacks behind those that have started, as many as the payload has room for with their results.
     #[doc(hidden)]
     pub fn queue_rest(&mut self, sweep: &Sweep, location: usize) {
+        if !sweep.dry_run && self.is_planning_ahead() {
+            return;
+        }
         let used = json!([sweep, self.items(sweep, location)]).to_string().len() + MOST_ITEMS * MOST_RESULT;
         let room = PAYLOAD.saturating_sub(used) / (QUEUED_ITEM + MOST_RESULT);
         let rest = self.free_beside(&[], sweep.dry_run).into_iter().filter(|row| row.turn.is_none());
