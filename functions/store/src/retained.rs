@@ -208,6 +208,9 @@ pub async fn end_requests(bucket: &dyn Bucket, record: &RunRecord, graph: &Graph
         Ok::<(), ebb_core::RunError>(())
     });
     try_at_once(ends).await?;
+    if let Some(id) = choices::ended_nested_stack(record) {
+        marks::change(bucket, &key_by_id(run, &id), |mark| mark.holders.retain(|holder| !holder.kind.is_choice())).await?;
+    }
     // An earlier run may have retained the database. Its final snapshot has an entry of its own in the mark.
     let mut deleted: BTreeMap<String, Vec<&Node>> = BTreeMap::new();
     for (node, key) in keys_of_deleted_databases(record, graph).into_iter().filter(|_| !run.dry_run) {
@@ -244,8 +247,12 @@ fn key_with(run: &Run, Node { id, row, .. }: &Node, spelling: impl Fn(&str) -> S
             retained_mark("global", &format!("{service}\n{physical_id}"))
         }
         Some(physical_id) => retained_mark(&run.region, &format!("{service}\n{physical_id}")),
-        None => retained_mark(&run.region, &format!("{}\n{id}", run.prefix)),
+        None => key_by_id(run, id),
     }
+}
+
+fn key_by_id(run: &Run, id: &str) -> String {
+    retained_mark(&run.region, &format!("{}\n{id}", run.prefix))
 }
 
 /// The mark of the KMS key with this ID, as [`key_of`] names it.

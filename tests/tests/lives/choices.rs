@@ -186,3 +186,19 @@ fn a_saved_nested_stack_stays_in_the_next_life_until_it_is_confirmed() {
         story.is_gone(&[&role("Control")]);
     }
 }
+
+#[test]
+fn the_teardown_of_a_saved_nested_stack_itself_ends_the_choice_and_its_plan_does_not() {
+    for dry_run in [true, false] {
+        let mut story = Story::default();
+        let orders = table("Orders");
+        let store = nested_stack("Preview1", "Store");
+        story.deploy("Preview1~Store", &[&orders]);
+        story.deploy("Preview1", &[&store]);
+        story.tear_down("Preview1", json!({"retainResources": ["Store"]}));
+        story.tear_down("Preview1~Store", json!({"allowNestedChild": true, "dryRun": dry_run}));
+        story.deploy("Preview1~Store", &[&orders]);
+        leave(&mut story, "Preview1", &[&store]);
+        story.check(story.exists(&orders) == dry_run, "only the saved table stays");
+    }
+}

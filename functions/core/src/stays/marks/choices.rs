@@ -11,7 +11,7 @@ use crate::record::foreseen::Offer;
 use crate::record::mark::{Holder, HolderKind, Mark};
 use crate::stays::causes::disposition::Marks;
 use crate::stays::rule::EmptiedElsewhere;
-use crate::{Fate, Graph, Node, Retention, Row, Run, RunRecord};
+use crate::{Fate, Graph, Node, Retention, Row, Run, RunRecord, Status};
 
 /// Whether this entry of its mark retains the resource, whatever its policy says.
 pub(super) fn binds(holder: &Holder, run: &Run, row: &Row) -> bool {
@@ -45,7 +45,9 @@ pub(super) fn describe(holder: &Holder, path: &str, run: &Run) -> String {
 
 /// The sentence that follows that reason.
 pub(crate) fn way_out(run: &Run, row: &Row) -> &'static str {
-    let sentence = if !Fate::recorded(row).is_retained() {
+    let sentence = if !Fate::recorded(row).is_retained() && crate::is_custom_resource(&row.resource_type) {
+        ". With confirmResources, a teardown calls the handler all the same"
+    } else if !Fate::recorded(row).is_retained() {
         ". With confirmResources, a teardown deletes it"
     } else if run.may_offer("deleteRetained") && (is_store(&row.resource_type) || !row.retained_by_request) {
         ". With confirmResources, deleteRetained and deleteData, a teardown deletes it"
@@ -59,7 +61,8 @@ pub(crate) fn way_out(run: &Run, row: &Row) -> &'static str {
 /// command names nothing that `is_needed`, and no key: Ebb has not asked AWS what a retained key encrypts.
 pub fn offer_confirmations(record: &mut RunRecord, graph: &Graph, is_needed: impl Fn(&str) -> bool) {
     for Node { id, row, fate, .. } in graph.nodes() {
-        let is_chosen = matches!(fate, Fate::Retain(Retention::Marked(_))) && row.has_data() && !is_needed(id);
+        let is_chosen =
+            matches!(fate, Fate::Retain(Retention::Marked(_))) && (row.has_data() || row.is_nested_stack()) && !is_needed(id);
         let Some(resource) = record.resources.get_mut(id).filter(|_| is_chosen) else { continue };
         if !Fate::recorded(row).is_retained() {
             resource.foreseen.offer = Some(Offer::Confirm);
@@ -99,4 +102,13 @@ pub fn ends_with_delete(holder: &Holder, record: &RunRecord, node: &Node) -> boo
     }
     let is_name_free = record.resources.get(&node.id).is_some_and(|row| !row.already);
     is_about(holder, &node.row, &record.run.region) || is_name_free && holder.has_name_of(&node.row, &record.run.region)
+}
+
+/// The ID that the run's stack has in its parent, if it is a nested stack and the run has left nothing in it. A person has then named
+/// that very stack, so a choice about it ends.
+pub fn ended_nested_stack(record: &RunRecord) -> Option<String> {
+    let (parent, logical_id) = record.run.stack.rsplit_once('~')?;
+    let is_empty = record.resources.values().all(|row| row.status == Status::Deleted || row.is_retained());
+    let is_teardown = record.takes_effect() && record.run.options.only_leftovers.is_none();
+    (is_empty && is_teardown).then(|| format!("{parent}/{logical_id}"))
 }
