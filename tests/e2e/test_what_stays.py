@@ -108,3 +108,16 @@ def test_without_a_wait_a_lock_spares_the_stacks_with_data(fast_app, ebb, stack,
     write(api)
     release()
     assert ebb("destroy", api.name, data.name, "--yes").code == 0 and data.survivors() == api.survivors() == []
+
+
+def test_plan_and_refusal_print_one_command_that_waits_for_the_lock(fast_app, ebb, stack):
+    data, api = stack("Data"), stack("Api")
+    seed.table(data, "Orders")
+    write(data, api)
+    release = lock(fast_app, api)
+    plan = ebb("plan", data.name, api.name)
+    assert "also refuses" in plan.out + plan.err
+    command = ebb("destroy", data.name, api.name, "--yes").command("To tear them down together when the lock is free")
+    assert command == plan.command("To tear all of them down") and "--lock-wait" in command
+    release()
+    assert ebb.shell(f"{command} --yes").code == 0 and data.survivors() == api.survivors() == []

@@ -11,7 +11,7 @@ use ebb_core::{RunOutput, RunResult};
 use futures::future::try_join_all;
 use serde_json::Value;
 
-use super::{Agreed, Planned, Several, result_of};
+use super::{Agreed, Planned, Several, Stack, locks, result_of};
 use crate::advice;
 use crate::ended::Ended;
 use crate::error::{ExitCode, Result};
@@ -29,6 +29,7 @@ impl Several<'_> {
         let ends = self.ends();
         self.check_producers().await?;
         let plans = self.plan_all().await?;
+        let is_any_locked = plans.iter().any(|(_, planned)| locks::is_locked(&planned.plan.ended.read(), false));
         let is_one_command_enough = !self.steps.screen.is_json && self.stacks.iter().all(|stack| !stack.stays.get());
         for (n, Planned { plan, .. }) in plans {
             let request = self.stacks[n].request;
@@ -49,8 +50,15 @@ impl Several<'_> {
         ends.rows_in_overview.set(self.steps.shown.borrow().values().filter(|plan| self.steps.is_row_enough(plan)).count());
         drop(ends);
         self.print_overview();
+        if is_any_locked {
+            self.steps.screen.warn(locks::IN_PLAN);
+        }
         if code == 0 {
-            self.offer_teardown();
+            self.offer_teardown(
+                "To tear all of them down",
+                &Vec::from_iter(&self.stacks),
+                is_any_locked.then_some(locks::OFFERED_WAIT),
+            );
         }
         Ok(code)
     }
@@ -86,11 +94,16 @@ impl Several<'_> {
         seconds.into_iter().max().unwrap_or(0)
     }
 
-    fn offer_teardown(&self) {
-        let Some((first, others)) = self.stacks.split_first() else { return };
-        let words = others.iter().map(|other| other.named.stack.clone()).chain(option_flags(first.request)).collect();
+    /// Prints one command for these stacks.
+    pub(super) fn offer_teardown(&self, effect: &str, stacks: &[&Stack<'_>], lock_wait: Option<u64>) {
+        let Some((first, others)) = stacks.split_first() else { return };
+        let mut request = first.request.clone();
+        if let Some(seconds) = lock_wait {
+            request["lockWait"] = seconds.into();
+        }
+        let words = others.iter().map(|other| other.named.stack.clone()).chain(option_flags(&request)).collect();
         let ebb = advice::brief(self.steps.global, "", []);
-        if let Some(next) = ebb.next("To tear all of them down", "destroy", words, first.request) {
+        if let Some(next) = ebb.next(effect, "destroy", words, &request) {
             self.steps.screen.gap();
             self.steps.screen.command(&next.effect, &next.command);
         }

@@ -3,7 +3,7 @@
 use ebb_core::base::json::items;
 
 use super::cycle::Cycle;
-use super::{Several, result_of};
+use super::{Several, locks, result_of};
 use crate::ended::Ended;
 use crate::error::{ExitCode, Result};
 use crate::teardown::ends::Ends;
@@ -38,7 +38,13 @@ impl Several<'_> {
             }
         };
         self.for_each_free(tear_down).await?;
-        Ok(ends.exit_code())
+        let code = ends.exit_code();
+        drop(ends);
+        let staying: Vec<_> = self.stacks.iter().filter(|stack| stack.stays.get()).collect();
+        if self.lock_warning.is_some() && staying.len() > 1 {
+            self.offer_teardown("To tear them down together when the lock is free", &staying, Some(locks::OFFERED_WAIT));
+        }
+        Ok(code)
     }
 
     async fn tear_down_stack(&self, n: usize, ends: &Ends<'_>) -> Result<()> {
