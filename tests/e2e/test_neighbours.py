@@ -65,7 +65,7 @@ def test_keys_and_data_that_a_neighbour_names_without_an_export_stay(app, stacks
     assert leftovers(app, data)["Orders"] == f"Orders of {far.name} in {REGION} under teams/b/ uses it"
 
 
-def test_a_policy_keeps_a_table_only_for_a_protected_stack(app, stacks):
+def test_a_policy_of_any_stack_retains_a_table_unless_it_is_confirmed(app, stacks):
     data, dev, prod = stacks("Data", "Dev", "Prod")
     for table, stack in (("OfDev", dev), ("OfProd", prod), ("Confirmed", prod)):
         seed.table(data, table)
@@ -73,7 +73,7 @@ def test_a_policy_keeps_a_table_only_for_a_protected_stack(app, stacks):
     for stack in (data, dev, prod):
         stack.write()
     found = app.tear_down(data.name, confirmResources=["Confirmed"])
-    assert outcome(found) == DELETED and data.survivors() == ["OfProd"]
+    assert outcome(found) == DELETED and data.survivors() == ["OfDev", "OfProd"]
     assert f"OfDev of {dev.name}" in warnings(found) and f"OfProd of {prod.name}" in warnings(found)
 
 

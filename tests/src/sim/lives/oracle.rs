@@ -76,6 +76,8 @@ pub(super) struct Oracle {
     keys_in_life: BTreeMap<String, BTreeSet<(Id, Id)>>,
     /// What deleted resources have named. Ebb may take a namesake for such a holder, and keep that for it.
     named_before: BTreeMap<Id, BTreeSet<Id>>,
+    /// The names of saved or dismissed resources that someone else has deleted.
+    chosen_before: BTreeSet<Id>,
     /// What someone else has deleted while no list had it.
     deleted_unseen: BTreeSet<Id>,
     /// What can have a mark that no list leads to: for a resource that was deleted as no leftover, or for a person's choice.
@@ -141,10 +143,13 @@ impl Oracle {
     pub(super) fn deleted_by_hand(&mut self, id: &Id) {
         let is_listed = self.is_listed(id);
         let known = self.forget(id);
-        if !is_listed {
+        // Its entry may have replaced that of a chosen namesake before a run saw that one gone. No list leads to that choice any more.
+        let hides_choice = self.chosen_before.contains(id);
+        if !is_listed || hides_choice {
             self.deleted_unseen.insert(id.clone());
-            self.marked_without_list.extend(known.is_chosen.then(|| id.clone()));
+            self.marked_without_list.extend((known.is_chosen || hides_choice).then(|| id.clone()));
         }
+        self.chosen_before.extend(known.is_chosen.then(|| id.clone()));
     }
 
     /// Whether a list is certain to have it.
