@@ -28,8 +28,8 @@ def calls(installed):
                 yield key, installed.value(target["RoleArn"]), installed.value(target["Arn"])
 
 
-def may_call(identity, arn):
-    action = ACTIONS[arn.split(":")[2]]
+def may_call(identity, arn, action=None):
+    action = action or ACTIONS[arn.split(":")[2]]
     statements = [one for policy in identity["policies"] for one in policy["Statement"] if action in listed(one.get("Action"))]
     effects = {one["Effect"] for one in statements if any(fnmatchcase(arn, pattern) for pattern in listed(one["Resource"]))}
     return effects == {"Allow"}
@@ -49,3 +49,22 @@ def test_each_caller_may_call_the_functions_and_machines_that_it_names(given, tr
     found = list(calls(installed))
     assert {"TeardownStateMachine", "KeeperStateMachine", trigger} <= {caller for caller, _, _ in found}
     assert [(caller, arn) for caller, role, arn in found if not may_call(identities[role.split("/")[-1]], arn)] == []
+
+
+@pytest.mark.parametrize(("caller", "actions", "machine"), [
+    ("PlannerFunction", ["DescribeExecution"], "teardown"),
+    ("PlannerFunction", ["ListExecutions"], "sweep"),
+    ("LockKeeperFunction", ["DescribeExecution", "ListExecutions"], "teardown"),
+    ("FinalizerFunction", ["DescribeExecution"], "teardown"),
+    ("TeardownStateMachine", ["DescribeExecution", "StopExecution"], "segment"),
+    ("SweepStateMachine", ["DescribeExecution", "StopExecution"], "teardown"),
+])
+def test_who_follows_an_execution_may_do_so(caller, actions, machine):
+    template = render("template.yaml")
+    installed = Installed(template, "ebb", APP, CODE)
+    properties = template["Resources"][caller]["Properties"]
+    role = installed.value(properties.get("Role") or properties["RoleArn"])
+    identity = dict(installed.identities())[role.split("/")[-1]]
+    arn = installed.value({"Ref": f"{machine.title()}StateMachine"})
+    execution = arn.replace(":stateMachine:", ":execution:") + ":run"
+    assert [one for one in actions if not may_call(identity, arn if one == "ListExecutions" else execution, f"states:{one}")] == []
