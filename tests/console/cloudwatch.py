@@ -58,7 +58,9 @@ class Dashboard:
 
     def press(self, answer: Answer, label: str, stack: str = "", **fields: str) -> Answer:
         """Press a button after filling in the fields beside it."""
-        return self.call(answer.button(label, stack), fields, self.widgets[0]["params"])
+        answer = self.call(answer.button(label, stack), fields, self.widgets[0]["params"])
+        # On a busy machine, a plan takes longer than the function waits.
+        return self.press(answer, "Show the plan") if "still making the plan" in answer.text else answer
 
     def call(self, event: dict[str, Any], fields: dict[str, str], params: dict[str, Any]) -> Answer:
         context = {"theme": "light", "forms": {"all": fields}, "params": params}

@@ -19,7 +19,7 @@ import fleet
 from app import ACCOUNT, REGION, ROOT, App, error, message, outcome
 
 sys.path.append(str(ROOT / "tests/console"))
-from cloudwatch import Dashboard  # noqa: E402
+from cloudwatch import Answer, Dashboard  # noqa: E402
 
 DUE = {"teardown-after": "2020-01-01"}
 
@@ -176,4 +176,6 @@ def test_a_viewer_can_only_look() -> None:
         assert "is kept until" in invoke(operator, "operator", keep) and len(app.keys("ebb/kept/")) == 1
         invoke(operator, "operator", {"action": "release", **shop})
         plan = invoke(operator, "operator", {"action": "askTeardown", **shop})
+        while "still making the plan" in plan:
+            plan = invoke(operator, "operator", Answer(plan).button("Show the plan"))
         assert "it usually takes" in plan, plan

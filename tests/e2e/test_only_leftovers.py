@@ -108,8 +108,6 @@ def test_what_someone_else_has_in_aws_stays_until_they_let_it_go():
         client("lambda").delete_function(FunctionName=life.id("Api"))
         dashboard = Dashboard(emulator, app.outputs["DashboardName"])
         plan = dashboard.press(dashboard.show("Leftovers"), "Delete")
-        while "still making the plan" in plan.text:
-            plan = dashboard.press(plan, "Show the plan")
         assert "Delete the leftovers of Shop-1?" in plan.text and snapshot in plan.text
         assert "has started" in dashboard.press(plan, "Delete leftovers", confirm="Shop-1").text
         executions = client("stepfunctions").list_executions(stateMachineArn=app.outputs["TeardownStateMachineArn"])["executions"]
