@@ -27,7 +27,7 @@ pub enum Invariant {
     /// and `deleteRetained` deletes only what a policy retains.
     Retained,
     /// Every survivor has all that [`super::promises`] lists: Ebb makes no call for any of it, and none at all in a stack that
-    /// another one needs. A sweep leaves such a stack as it is. What is only watched or granted goes.
+    /// another one needs. A sweep leaves such a stack as it is. What is only watched goes.
     Whole,
     /// Without faults, a teardown deletes exactly what its dry run shows, with the same final snapshots. Whatever happens, a run
     /// that names a plan deletes, empties and unprotects only what the plan shows.

@@ -139,7 +139,7 @@ impl Story {
         let _inside = self.runtime.enter();
         match state {
             Some(state) => _ = self.sim.bucket.raw_put(&key.state(), state.to_string()),
-            None => _ = self.sim.bucket.raw_delete(&key.state()),
+            None => self.sim.bucket.raw_delete(&key.state()),
         }
     }
 

@@ -119,6 +119,10 @@ pub fn fleet(rng: &Rng, stacks: usize) -> Shape {
     let mut shape = Shape::new("fleet", "us-east-1", "Fleet", files);
     (shape.fleet, shape.promises.ties) = (fleet, tied.ties);
     shape.other_objects.extend(tied.outsiders);
+    // A sweep does not wait for the grant of a stack outside the fleet, so it retains that table.
+    for row in &mut shape.rows {
+        row.retained |= shape.promises.ties.iter().any(|tie| tie.id == row.id && tie.how == How::Grants && tie.is_store);
+    }
     for (importer, producer) in imports.iter().flat_map(|(importer, of)| of.iter().map(move |producer| (importer, producer))) {
         let (by, id) = (importer.split('~').next().unwrap_or_default().to_owned(), format!("{producer}/Row0"));
         shape.promises.ties.push(Tie { by, how: How::Needs, id, is_store: false, is_exported: true, is_protected: false });
