@@ -61,6 +61,7 @@ fn the_leftover_of_a_later_life_can_be_confirmed_and_that_ends_the_choice() {
         let uploads = bucket("Uploads");
         let mut story = saved(&uploads, choice);
         leave(&mut story, "Preview1", &[&uploads]);
+        story.stays(&[&uploads]);
         story.delete_leftovers("Preview1", confirming(all(), &uploads));
         story.is_gone(&[&uploads]);
         leave(&mut story, "Preview1", &[&uploads]);
