@@ -9,6 +9,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+ALIAS = "AWS::KMS::Alias"
 BUCKET = "AWS::S3::Bucket"
 BUCKET_POLICY = "AWS::S3::BucketPolicy"
 KEY = "AWS::KMS::Key"
@@ -34,7 +35,7 @@ class Construct:
     path: str
     # Its `DeletionPolicy` and its `UpdateReplacePolicy`.
     policy: str = ""
-    # The path of the key that encrypts it, in the root stack.
+    # The path of its key or of an alias, in the root stack.
     key: str = ""
     # With 0, cdkd chooses its name. Another number is a part of its name, so a new number replaces it.
     generation: int = 0
@@ -70,7 +71,9 @@ def write(folder: Path, preview: str, stack: str, constructs: Sequence[Construct
     arns = {key.path: {"Fn::GetAtt": [key.logical_id, "Arn"]} for key in keys}
     needed = {one.key for one in constructs if one.is_nested}
     passed = {key.path: f"referenceto{stack}{key.logical_id}Arn" for key in keys if key.path in needed}
-    root, nested = resources(False, arns), resources(True, {path: {"Ref": name} for path, name in passed.items()})
+    # CDK makes the ARN of an alias from its name, so a nested stack needs no parameter for it.
+    aliases = {one.path: f"arn:aws:kms:us-east-1:000000000000:alias/{one.name(preview)}" for one in constructs if one.type == ALIAS}
+    root, nested = resources(False, arns | aliases), resources(True, {path: {"Ref": name} for path, name in passed.items()} | aliases)
     files: dict[str, Any] = {"root.template.json": {"Resources": root}}
     if nested:
         files["nested.template.json"] = {"Parameters": {name: {"Type": "String"} for name in passed.values()}, "Resources": nested}
@@ -102,7 +105,9 @@ def _resource(construct: Construct, preview: str, scope: str, key: Any) -> dict[
     properties = _usual(construct)
     if construct.generation:
         properties[DATA[construct.type]] = construct.name(preview)
-    if construct.key:
+    if construct.type == ALIAS:
+        properties = {"AliasName": f"alias/{construct.name(preview)}", "TargetKeyId": key}
+    elif construct.key:
         properties |= _encryption(construct.type, key)
     policies = {"DeletionPolicy": construct.policy, "UpdateReplacePolicy": construct.policy} if construct.policy else {}
     return {"Type": construct.type, "Properties": properties, **policies, "Metadata": {"aws:cdk:path": f"{scope}/{construct.path}/Resource"}}

@@ -9,10 +9,11 @@ import jmespath
 from botocore.exceptions import ClientError
 
 from ..account import Account
-from .assembly import BUCKET, BUCKET_POLICY, KEY, LOG_GROUP, PARAMETER, QUEUE, TABLE, VPC
+from .assembly import ALIAS, BUCKET, BUCKET_POLICY, KEY, LOG_GROUP, PARAMETER, QUEUE, TABLE, VPC
 
 # By type: the service, the operation and the path of the IDs.
 _LISTS = {
+    ALIAS: ("kms", "list_aliases", "Aliases[?!starts_with(AliasName, 'alias/aws/')].AliasName"),
     BUCKET: ("s3", "list_buckets", "Buckets[].Name"),
     KEY: ("kms", "list_keys", "Keys[].KeyId"),
     # The histories have no functions, so such groups are those of Ebb's installation.

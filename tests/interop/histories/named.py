@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from .assembly import BUCKET, BUCKET_POLICY, KEY, LOG_GROUP, PARAMETER, QUEUE, TABLE, VPC, Construct
+from .assembly import ALIAS, BUCKET, BUCKET_POLICY, KEY, LOG_GROUP, PARAMETER, QUEUE, TABLE, VPC, Construct
 from .steps import Cancel, Destroy, Fail, History, Import, Orphan, Push, Rollback, TearDown
 
 
@@ -24,6 +24,8 @@ legacy = Construct(TABLE, "Legacy", "Retain", generation=1)
 uploads = Construct(BUCKET, "Uploads", "Retain", key="Key")
 new_key = replace(key, path="NewKey")
 uploads_with_new_key = replace(uploads, key="NewKey")
+alias = Construct(ALIAS, "Alias", key="Key")
+uploads_by_alias = nested(replace(uploads, key="Alias"))
 plain_uploads = replace(uploads, key="")
 uploads_policy = Construct(BUCKET_POLICY, "Uploads/Policy")
 shared = Construct(BUCKET, "Shared", "Retain", generation=1)
@@ -59,7 +61,12 @@ _CHANGED = [
     History("added-again", [Push([flag, key, uploads]), Push([flag]), Push([flag, key, uploads], may_fail=True)]),
     History("delete-set-first", [Push([key, orders]), Push([key, disposable(orders)]), Push([key])], leaves_nothing=True),
 ]
+_BY_ALIAS = Push([disposable(key), alias, uploads_by_alias])
+_BOTH_KEYS = [disposable(key), disposable(new_key)]
 _WITH_DISPOSABLE_KEY = [
+    History("nested-alias-moved", [_BY_ALIAS, Push([*_BOTH_KEYS, replace(alias, key="NewKey"), uploads_by_alias])], flags=()),
+    History("nested-alias-dropped", [_BY_ALIAS, Push([*_BOTH_KEYS, nested(uploads_with_new_key)])], flags=()),
+    History("nested-alias-removed", [_BY_ALIAS, Push([disposable(key)])], flags=()),
     History("delete-key-removed", [Push([disposable(key), orders]), Push([disposable(key)])], flags=()),
     History("bucket-new-key", [Push([disposable(key), uploads]), Push([disposable(key), disposable(new_key), uploads_with_new_key])], flags=()),
     History("delete-key-renamed", [Push([disposable(key), orders]), Push([disposable(key), purchases])]),

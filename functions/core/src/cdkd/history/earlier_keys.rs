@@ -9,6 +9,33 @@ use serde::{Deserialize, Serialize};
 use super::Name;
 use super::of_records::keys_of;
 use crate::Row;
+use crate::cdkd::kms::alias_and_key;
+
+/// The IDs of the keys that each alias has meant, in a stack or any of its nested stacks. The record of a bucket does not change
+/// when its alias gets a new key.
+#[derive(Default)]
+pub(super) struct Aliases(BTreeMap<String, BTreeSet<String>>);
+
+impl Aliases {
+    pub(super) fn add(&mut self, row: &Row) {
+        if let Some((alias, key)) = alias_and_key(row) {
+            self.0.entry(alias.to_owned()).or_default().insert(key.to_owned());
+        }
+    }
+
+    /// The `names` with the keys in place of each known alias.
+    pub(super) fn resolve(&self, names: &BTreeSet<String>) -> BTreeSet<String> {
+        let mut keys = BTreeSet::new();
+        for name in names {
+            if let Some(meant) = self.0.get(name) {
+                keys.extend(meant.iter().cloned());
+            } else {
+                keys.insert(name.clone());
+            }
+        }
+        keys
+    }
+}
 
 /// The IDs and aliases of keys, by the type and the ID of the data.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -22,12 +49,15 @@ impl EarlierKeys {
         }
     }
 
-    /// Without the keys that today's records name, and without the data that has no such record.
-    pub(super) fn besides(&self, recorded: &[Row]) -> EarlierKeys {
+    /// Without the keys that today's records show, and without the data that has no such record.
+    pub(super) fn besides(&self, recorded: &[Row], today: &Aliases, ever: &Aliases) -> EarlierKeys {
         let mut earlier = EarlierKeys::default();
         for data in recorded {
-            let named = keys_of(data, &BTreeMap::new());
-            earlier.add(data, self.of(data).filter(|key| !named.contains(*key)).map(str::to_owned));
+            let mut named = keys_of(data);
+            let shown = &named | &today.resolve(&named);
+            named.extend(self.of(data).map(str::to_owned));
+            // What is stored has the key itself, so an earlier alias need not stay.
+            earlier.add(data, &ever.resolve(&named) - &shown);
         }
         earlier.0.retain(|_, keys| !keys.is_empty());
         earlier

@@ -19,6 +19,7 @@ mod sample;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use earlier_keys::Aliases;
 pub use earlier_keys::EarlierKeys;
 use ebb_types::parts::is_store;
 use of_events::Ending;
@@ -163,6 +164,9 @@ pub struct History {
     recorded_data: Vec<Row>,
     /// All keys that old records of these have named.
     named_keys: EarlierKeys,
+    recorded_aliases: Aliases,
+    /// Those of today and of all old records.
+    aliases: Aliases,
 }
 
 impl History {
@@ -173,6 +177,8 @@ impl History {
         for (stack, state) in states {
             for row in state.rows().chain(state.orphan_rows()).chain(state.doubtful().map(|doubtful| doubtful.row.clone())) {
                 history.recorded.extend(Name::of(&row));
+                history.recorded_aliases.add(&row);
+                history.aliases.add(&row);
                 history.recorded_identities.extend(identities(&row, ""));
                 places.insert(((*stack).to_owned(), row.template_id().to_owned()));
                 if row.has_data() {
@@ -193,7 +199,7 @@ impl History {
     }
 
     pub fn earlier_keys(&self) -> EarlierKeys {
-        self.named_keys.besides(&self.recorded_data)
+        self.named_keys.besides(&self.recorded_data, &self.recorded_aliases, &self.aliases)
     }
 
     /// The candidates, with data and keys first.
@@ -202,6 +208,7 @@ impl History {
         for (name, mut seen) in self.seen {
             if seen.is_candidate() {
                 seen.note_ending(&name, &self.endings);
+                seen.keys.extend(self.aliases.resolve(&seen.keys));
                 candidates.push(seen);
             }
         }

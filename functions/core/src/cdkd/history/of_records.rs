@@ -1,6 +1,6 @@
 //! What old versions of a state and rollback journals add to a history: the whole records.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use super::{CLOCKS_DIFFER, History, RecordAt, Unrecorded};
 use crate::cdkd::kms::{alias_and_key, key_id, key_texts};
@@ -20,21 +20,19 @@ pub struct OldVersion {
 impl History {
     pub fn add_version(&mut self, stack: &str, version: &OldVersion, state: &StateDoc) {
         let rows = records_in_version(state);
-        let aliases = aliases_among(&rows);
         for row in &rows {
+            self.aliases.add(row);
             self.end_begun(stack, row, version.at);
             let Some(name) = self.unrecorded_name(row) else {
                 if row.has_data() {
-                    // What is stored has the key itself, so the alias need not stay.
-                    self.named_keys
-                        .add(row, keys_of(row, &aliases).into_iter().filter(|key| !aliases.contains_key(key.as_str())));
+                    self.named_keys.add(row, keys_of(row));
                 }
                 continue;
             };
             let mut seen = self.seen.remove(&name).unwrap_or_else(|| Unrecorded::new(stack, row.clone()));
             seen.is_retained = row.policy() == Policy::Retain
                 || state.policy_of(&row.logical_id, "updateReplacePolicy").as_deref() == Some("Retain");
-            let named = keys_of(row, &aliases);
+            let named = keys_of(row);
             if named.is_empty() && row.has_data() {
                 seen.keys.extend(keys_depended_on(row, state, &rows));
             }
@@ -54,11 +52,12 @@ impl History {
 
     pub fn add_journal(&mut self, stack: &str, journal: &Journal) {
         for (at, row) in journal.finished() {
+            self.aliases.add(&row);
             self.end_begun(stack, &row, at);
             let Some(name) = self.unrecorded_name(&row) else { continue };
             let seen = self.seen.entry(name).or_insert_with(|| Unrecorded::new(stack, row.clone()));
             seen.is_of_unfinished_run = true;
-            seen.keys.extend(keys_of(&row, &BTreeMap::new()));
+            seen.keys.extend(keys_of(&row));
             if seen.version.is_none() && !row.properties.is_empty() && seen.seen_at <= at + CLOCKS_DIFFER {
                 seen.take_record(stack, &row, RecordAt::Journal, at);
             }
@@ -94,11 +93,6 @@ pub fn records_in_version(state: &StateDoc) -> Vec<Row> {
     rows
 }
 
-/// The key that each alias meant then. The alias may be gone, or mean another key today.
-fn aliases_among(rows: &[Row]) -> BTreeMap<&str, &str> {
-    rows.iter().filter_map(alias_and_key).collect()
-}
-
 /// For data whose key may be masked or unresolved in its record. `rows` are those of `state`.
 fn keys_depended_on(data: &Row, state: &StateDoc, rows: &[Row]) -> BTreeSet<String> {
     let dependencies = state.row(&data.logical_id).map(|row| row.dependencies).unwrap_or_default();
@@ -110,14 +104,11 @@ fn keys_depended_on(data: &Row, state: &StateDoc, rows: &[Row]) -> BTreeSet<Stri
     keys
 }
 
-pub(super) fn keys_of(row: &Row, aliases: &BTreeMap<&str, &str>) -> BTreeSet<String> {
-    let mut keys = BTreeSet::new();
-    if row.has_data() {
-        let named = row.properties.iter().flat_map(|(name, value)| key_texts(name, value));
-        for key in named.chain(row.observed_keys.iter().map(String::as_str)).filter_map(key_id) {
-            keys.insert(key.to_owned());
-            keys.extend(aliases.get(key).map(|key| (*key).to_owned()));
-        }
+/// The IDs and aliases of the keys that data names.
+pub(super) fn keys_of(row: &Row) -> BTreeSet<String> {
+    if !row.has_data() {
+        return BTreeSet::new();
     }
-    keys
+    let named = row.properties.iter().flat_map(|(name, value)| key_texts(name, value));
+    named.chain(row.observed_keys.iter().map(String::as_str)).filter_map(key_id).map(str::to_owned).collect()
 }

@@ -76,3 +76,17 @@ async fn no_confirmation_deletes_the_renamed_key_of_a_dismissed_bucket() {
         assert_eq!(keys_in(&preview), keys, "{is_dismissed}");
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_bucket_of_a_nested_stack_holds_each_key_that_the_alias_of_its_parent_has_meant() {
+    for name in ["nested-alias-moved", "nested-alias-dropped", "nested-alias-removed"] {
+        let mut preview = Preview::after(name).await;
+        let keys = keys_in(&preview);
+        preview.tear_down(json!({})).await;
+        preview.delete_leftovers(json!({"deleteData": true}), &[]).await;
+        assert_eq!(keys_in(&preview), keys, "{name}");
+        let bucket = preview.entry(BUCKET).await;
+        preview.delete_leftovers(all_options(), &[&bucket]).await;
+        assert!(preview.aws.is_empty(), "{name}: {:?}", preview.aws);
+    }
+}
