@@ -90,8 +90,10 @@ impl Retention {
         match self {
             Retention::Policy => "retained by its DeletionPolicy".to_owned(),
             Retention::Request => "retained by retainResources".to_owned(),
-            Retention::Emptier(id) => format!("retained, because its handler could empty {id}, which retainResources names"),
-            Retention::With(id) => format!("retained with {id}, which retainResources names"),
+            Retention::Emptier(id) => {
+                format!("retained, because its handler could empty {id}, which someone has chosen to retain")
+            }
+            Retention::With(id) => format!("retained with {id}, which someone has chosen to retain"),
             Retention::Marked(why) => format!("retained for {why}"),
             Retention::Spared(why) => format!("retained in spite of deleteRetained: {why}"),
         }
