@@ -60,12 +60,24 @@ pub(crate) async fn check(retained: Retained<'_>, bucket: Arc<dyn Bucket>, deps:
         Ok(exists) => {
             let blockers = if exists && task.probe.is_none() { staying(&*provider, &resource, &ctx).await } else { None };
             let is_adopted = exists && crate::leftover::is_in_cloudformation(&*provider, &resource, &ctx).await;
-            let result =
-                TaskResult { already: !exists, is_adopted, blockers, ..of_preflight(blank, &resource, Preflight::Clear) };
+            let created_at =
+                if exists { with_fence(Arc::new(ReadOnly), date(&*provider, &resource, task, &ctx)).await } else { None };
+            let result = TaskResult {
+                already: !exists,
+                is_adopted,
+                created_at,
+                blockers,
+                ..of_preflight(blank, &resource, Preflight::Clear)
+            };
             holders.add_other_copies(result, task, &key.stack, row).await
         }
         Err(error) => of_preflight(blank, &resource, Preflight::Unknown { reason: error.reason, message: error.message }),
     }
+}
+
+async fn date(provider: &dyn Provider, resource: &Resource, task: &Task, ctx: &Context<'_>) -> Option<Millis> {
+    let resource = task.probe.as_ref()?.to_date(resource)?;
+    provider.current(&resource, ctx).await.ok()?.created_at
 }
 
 /// A candidate may have left its state long ago, so a resource with its name can be another one.

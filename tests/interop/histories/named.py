@@ -82,6 +82,7 @@ _OTHER_COMMANDS = [
     History("second-life-after-ebb", [Push([key, orders]), Push([key]), TearDown(), Push([key, uploads]), Push([key])]),
 ]
 _FAILED = [
+    History("failed-twice", [Fail([key, logs]), Fail([key, logs]), Push([flag])], loses_log_groups=True),
     History("rolled-back", [Push([key]), Fail([key, orders, jobs])]),
     History("not-rolled-back", [Push([key]), Fail([key, orders, jobs], rolls_back=False)]),
     History("first-rolled-back-pushed", [Fail([key, orders, jobs]), Push([key, purchases, jobs])]),

@@ -14,7 +14,7 @@ from emulator.command import Command
 
 from ..cdkd import FailedError
 from . import recording
-from .assembly import LOG_GROUP
+from .assembly import KEY, LOG_GROUP
 from .census import Resource
 from .files import Files
 from .named import NAMED
@@ -85,8 +85,9 @@ class Play:
             if any(entry["kind"] != "pendingDeletion" for entry in self._entries_of(stack)):
                 self._ebb("leftovers delete", stack, "--yes", *EVERYTHING)
                 self.app.wait_for_keepers()
-        log_groups = {one for one in self.preview.dropped if one.type == LOG_GROUP}
-        self._note("leftovers delete", oracle.problems(self._entries(), self._torn_down | log_groups))
+        log_groups = {one for one in self.preview.dropped | self.preview.rolled_back if one.type == LOG_GROUP}
+        keys = {one for one in self.preview.rolled_back if one.type == KEY}
+        self._note("leftovers delete", oracle.problems(self._entries(), self._torn_down | log_groups | keys))
         if history.loses_log_groups:
             self._note("leftovers delete", [f"{one} is not deleted" for one in sorted(log_groups & self.preview.existing())])
 

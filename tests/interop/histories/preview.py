@@ -34,6 +34,8 @@ class Preview:
         self.files = Files(account, history.stacks)
         # What deployments have removed from a state, or have replaced.
         self.dropped: set[Resource] = set()
+        # What failed deployments have made, and their own rollbacks have retained.
+        self.rolled_back: set[Resource] = set()
         # What a successful `cdkd destroy` has retained.
         self.of_earlier_lives: set[Resource] = set()
         # The `stack/LogicalId` of each table for which a cancelled deployment was waiting.
@@ -60,8 +62,10 @@ class Preview:
                 with contextlib.suppress(FailedError) if step.may_fail else contextlib.nullcontext():
                     self._run(*self._deployment(self.history.other_stack if step.to_other else stack, step.constructs))
             case Fail():
+                before = self.existing()
                 with self._failing_at("PutParameter", _REFUSED.logical_id):
                     self._run(*self._deployment(stack, step.constructs, _REFUSED), *([] if step.rolls_back else ["--no-rollback"]))
+                self.rolled_back |= self.existing() - before - self.files.recorded()
             case Rollback():
                 self._run("rollback", stack, "--yes")
             case Cancel():

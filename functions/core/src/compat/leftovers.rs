@@ -1,6 +1,6 @@
 //! Reads a list of leftovers of any release. An entry of version 1 has no cause. Only for snapshots and log groups does it
 //! tell enough to get one. An entry of version 2 has no row, so it gets the few properties that follow from its `needs`.
-//! Version 4 has only added to version 3.
+//! Later versions have only added to version 3.
 
 use std::collections::{BTreeMap, BTreeSet};
 

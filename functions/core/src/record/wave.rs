@@ -123,6 +123,9 @@ pub struct TaskResult {
     /// For a leftover: whether CloudFormation says that one of its stacks has it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_adopted: bool,
+    /// When AWS has created a candidate, if its probe asks for that.
+    #[doc(hidden)]
+    pub created_at: Option<Millis>,
     /// The answer to [`Task::asks_for_copies`].
     #[doc(hidden)]
     pub other_copies: Option<OtherCopies>,

@@ -12,6 +12,7 @@
 //! | the finished operations in a rollback journal | IDs and properties |
 
 mod earlier_keys;
+mod last_seen;
 mod of_events;
 mod of_records;
 mod runs;
@@ -22,9 +23,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use earlier_keys::Aliases;
 pub use earlier_keys::EarlierKeys;
 use ebb_types::parts::is_store;
-use of_events::Ending;
+pub use last_seen::LastSeen;
+use of_events::{Ending, Maker};
 pub use of_records::{OldVersion, records_in_journal, records_in_version};
-pub use runs::{PastRun, StateNow, empty_state, end_of_last_life};
+pub use runs::{PastRun, Period, StateNow, empty_state, end_of_last_life};
 pub use sample::{Sample, Sizes, sample};
 use serde::{Deserialize, Serialize};
 
@@ -45,35 +47,6 @@ pub enum RecordAt {
     Journal,
 }
 
-/// What the events say has happened to a candidate. None of it proves that the resource is gone.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum LastSeen {
-    /// Nothing: someone may have taken it out of the state, or the events are deleted.
-    InState,
-    InUnfinishedRun,
-    /// Its create has no closing event, so it has no ID.
-    Begun,
-    Removed,
-    Replaced,
-    RolledBack,
-    InUnfinishedDestroy,
-}
-
-impl LastSeen {
-    /// For people.
-    pub(crate) fn why(self) -> &'static str {
-        match self {
-            LastSeen::InState => "the stack once had it, and no state records it now",
-            LastSeen::InUnfinishedRun => "a deployment that did not finish made it, and no state records it",
-            LastSeen::Begun => "a deployment began to create it and did not finish, so its name in AWS is unknown",
-            LastSeen::Removed => "a deployment removed it from the stack, and retained it",
-            LastSeen::Replaced => "a deployment replaced it, and retained it",
-            LastSeen::RolledBack => "a failed deployment created it, and its rollback retained it",
-            LastSeen::InUnfinishedDestroy => "a destroy that did not finish took it out of the state",
-        }
-    }
-}
-
 /// A resource that the history names and the states do not.
 #[derive(Clone, Debug)]
 pub struct Unrecorded {
@@ -92,6 +65,9 @@ pub struct Unrecorded {
     pub(crate) is_retained: bool,
     /// Whether events and versions agree that a deployment has removed or replaced this very resource.
     pub(crate) is_removal_proven: bool,
+    /// When the deployment ran, if the events prove that it has created the resource, has failed, and has rolled that back itself.
+    pub(crate) rolled_back_in: Option<Period>,
+    maker: Maker,
     is_of_unfinished_run: bool,
     /// The version that `record_at` names.
     version: Option<OldVersion>,
@@ -111,6 +87,8 @@ impl Unrecorded {
             left_at: 0,
             is_retained: false,
             is_removal_proven: false,
+            rolled_back_in: None,
+            maker: Maker::Other,
             is_of_unfinished_run: false,
             version: None,
             endings_before: 0,

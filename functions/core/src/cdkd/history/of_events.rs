@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::runs::Line;
-use super::{CLOCKS_DIFFER, History, LastSeen, Name, PastRun, Place, StateNow, Unrecorded, is_in_aws};
+use super::{CLOCKS_DIFFER, History, LastSeen, Name, PastRun, Period, Place, StateNow, Unrecorded, is_in_aws};
 use crate::cdkd::state::bare_row;
 use crate::{Millis, ProvisionedBy, Row};
 
@@ -14,6 +14,19 @@ pub(super) struct Ending {
     at: Millis,
     /// What the last event before it has named there. `None` if cdkd has deleted that event.
     before: Option<Name>,
+    /// Whether a deployment has rolled back a create of its own. With `cdkd rollback`, a person can choose what stays.
+    undoes_own_create: bool,
+}
+
+/// Which deployment has made a resource. cdkd's create also takes over a bucket or a log group that exists.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Maker {
+    /// One that ran then, and has not succeeded.
+    Unsuccessful(Period),
+    /// One that has not rolled it back either, so that the next one found it in AWS.
+    Cancelled,
+    /// One that has succeeded, or is not known.
+    Other,
 }
 
 impl Line {
@@ -47,7 +60,9 @@ impl History {
         // A teardown has listed what it has left, and its events name nothing else.
         for run in runs.iter().filter(|run| !run.is_of_ebb()) {
             let is_destroy = run.is_destroy();
+            let is_deployment = run.is_deployment();
             let is_unfinished = !is_destroy && !run.has_succeeded();
+            let maker = if is_unfinished { Maker::Unsuccessful(run.period()) } else { Maker::Other };
             for line in run.lines.iter().filter(|line| !line.logical_id.is_empty()) {
                 let name = Name::of(&line.row());
                 let before = current.get(&line.place()).cloned();
@@ -60,10 +75,17 @@ impl History {
                 };
                 if let Some(how) = how {
                     current.remove(&line.place());
-                    self.endings.push(Ending { place: line.place(), how, at: line.at(), before: before.clone() });
+                    let undoes_own_create = is_deployment && line.operation == "CREATE";
+                    self.endings.push(Ending {
+                        place: line.place(),
+                        how,
+                        at: line.at(),
+                        before: before.clone(),
+                        undoes_own_create,
+                    });
                 }
                 // A delete that cdkd has skipped leaves its resource, like a run that does not finish.
-                self.add_event(line, is_unfinished && name != before || line.event_type == "RESOURCE_SKIPPED");
+                self.add_event(line, maker, is_unfinished && name != before || line.event_type == "RESOURCE_SKIPPED");
                 if line.event_type == "RESOURCE_SUCCEEDED" && line.operation != "DELETE" {
                     current.extend(name.map(|name| (line.place(), name)));
                 }
@@ -72,10 +94,13 @@ impl History {
         }
     }
 
-    fn add_event(&mut self, line: &Line, is_of_unfinished_run: bool) {
+    fn add_event(&mut self, line: &Line, maker: Maker, is_of_unfinished_run: bool) {
         let Some(name) = self.unrecorded_name(&line.row()) else { return };
-        let seen = self.seen.entry(name).or_insert_with(|| Unrecorded::new(&line.stack_name, line.row()));
+        let seen = self.seen.entry(name.clone()).or_insert_with(|| Unrecorded::new(&line.stack_name, line.row()));
         seen.is_of_unfinished_run |= is_of_unfinished_run;
+        if line.event_type == "RESOURCE_SUCCEEDED" {
+            seen.note_maker(if line.operation == "CREATE" { maker } else { Maker::Other }, &name, &self.endings);
+        }
         // The event of a delete is no sign of life.
         if line.operation != "DELETE" || seen.seen_at == 0 {
             seen.stack.clone_from(&line.stack_name);
@@ -110,9 +135,26 @@ impl History {
 }
 
 impl Unrecorded {
+    /// If several attempts fail, the first one has made it.
+    fn note_maker(&mut self, new: Maker, name: &Name, endings: &[Ending]) {
+        if new == Maker::Other || self.maker == Maker::Other {
+            self.maker = new;
+            return;
+        }
+        match self.ending(name, endings) {
+            None => self.maker = Maker::Cancelled,
+            Some(ending) if ending.undoes_own_create => {}
+            Some(_) => self.maker = new,
+        }
+    }
+
+    fn ending<'a>(&self, name: &Name, endings: &'a [Ending]) -> Option<&'a Ending> {
+        endings[self.endings_before..].iter().find(|ending| self.ends_with(name, ending))
+    }
+
     /// Notes what the events say about how and when it left its state.
     pub(super) fn note_ending(&mut self, name: &Name, endings: &[Ending]) {
-        let Some(ending) = endings[self.endings_before..].iter().find(|ending| self.ends_with(name, ending)) else {
+        let Some(ending) = self.ending(name, endings) else {
             if self.is_of_unfinished_run && self.version.is_none() {
                 self.last_seen = LastSeen::InUnfinishedRun;
                 self.left_at = self.left_at.max(self.seen_at);
@@ -121,6 +163,13 @@ impl Unrecorded {
         };
         self.last_seen = ending.how;
         self.left_at = ending.at;
+        if ending.undoes_own_create {
+            match self.maker {
+                Maker::Unsuccessful(period) => self.rolled_back_in = Some(period),
+                Maker::Cancelled => self.last_seen = LastSeen::InUnfinishedRun,
+                Maker::Other => {}
+            }
+        }
         if let Some(version) = &self.version {
             let is_about_it = version.is_last || ending.before.as_ref() == Some(name);
             self.is_removal_proven = is_about_it && matches!(ending.how, LastSeen::Removed | LastSeen::Replaced);

@@ -1,11 +1,12 @@
 //! One run of cdkd or Ebb, as its file of events tells it. The events are in
 //! <https://github.com/go-to-k/cdkd/blob/00811d75/src/types/deployment-events.ts>
 
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use time::OffsetDateTime;
 use time::format_description::well_known::Rfc3339;
 
+use super::CLOCKS_DIFFER;
 use crate::base::json;
 use crate::{Millis, StackKey};
 
@@ -38,6 +39,21 @@ impl Line {
     }
 }
 
+/// The times of the first and the last event of a run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct Period {
+    from: Millis,
+    to: Millis,
+}
+
+impl Period {
+    /// `time` is by a clock of AWS.
+    pub(crate) fn has(self, time: Millis) -> bool {
+        self.from > 0 && self.from <= time + CLOCKS_DIFFER && time <= self.to + CLOCKS_DIFFER
+    }
+}
+
 #[derive(Clone, Debug)]
 pub struct PastRun {
     pub id: String,
@@ -55,6 +71,14 @@ impl PastRun {
 
     pub(super) fn is_destroy(&self) -> bool {
         self.lines.iter().any(|line| line.command == "destroy")
+    }
+
+    pub(super) fn is_deployment(&self) -> bool {
+        self.lines.iter().any(|line| line.command == "deploy")
+    }
+
+    pub(super) fn period(&self) -> Period {
+        Period { from: self.lines.first().map_or(0, Line::at), to: self.last_event_at() }
     }
 
     /// Whether it is a teardown, which also has a run record.

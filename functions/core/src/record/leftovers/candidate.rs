@@ -7,12 +7,12 @@ use serde::{Deserialize, Serialize};
 use super::{Behind, Entry, Facts, Kind, UniqueId};
 use crate::base::json::is_default;
 use crate::base::text;
-use crate::cdkd::history::RecordAt;
-use crate::cdkd::state::bare_row;
+use crate::cdkd::history::{LastSeen, Period, RecordAt};
+use crate::cdkd::state::{Proof, Remnant, bare_row};
 use crate::record::Existence;
 use crate::record::mark::OtherCopies;
 use crate::request::split_id;
-use crate::{Fate, Millis, Node, ProvisionedBy, Retention, Row, Run, RunRecord};
+use crate::{Fate, Millis, Node, ProvisionedBy, Resource, Retention, Row, Run, RunRecord};
 
 #[serde_with::apply(_ => #[serde(skip_serializing_if = "is_default")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -39,8 +39,12 @@ pub struct Candidate {
     pub copies: Option<OtherCopies>,
     /// Whether cdkd has probably deleted it, and it has no data. Then only a yes of AWS lists it.
     pub needs_a_yes: bool,
-    /// Whether it is a log group that a deployment has removed or replaced. No one rescues data that way.
-    pub is_retained_log_group: bool,
+    /// Whether no one can have meant to rescue it: a log group that a deployment has removed or replaced, or a key or a log group
+    /// that a failed deployment has created and rolled back.
+    #[serde(rename = "isRetainedLogGroup")]
+    pub is_like_retained: bool,
+    /// For a log group that a deployment has rolled back. It has created the group only if AWS dates that within this time.
+    pub rolled_back_in: Option<Period>,
 }
 
 /// What a run does about a candidate.
@@ -66,6 +70,7 @@ pub struct Probe {
     pub created_before: Millis,
     /// The last characters of the IDs of its keys. Whole IDs of many keys would not fit into a wave.
     key_endings: BTreeSet<String>,
+    asks_for_date: bool,
 }
 
 fn ending(key: &str) -> &str {
@@ -81,7 +86,14 @@ impl Probe {
             unique_id: known.unique_id,
             created_before: known.created_before,
             key_endings: facts.needs.iter().map(|key| ending(key).to_owned()).collect(),
+            asks_for_date: false,
         }
+    }
+
+    /// What to ask for its date, if the planner needs that. A provider dates a log group with one of AWS's names only as a leftover.
+    pub fn to_date(&self, resource: &Resource) -> Option<Resource> {
+        let remnant = Remnant::leftover(&resource.logical_id, self.created_before, Proof::NotNeeded);
+        self.asks_for_date.then(|| Resource { remnant: Some(remnant), ..resource.clone() })
     }
 
     /// Whether the key with this ARN may have encrypted it.
@@ -126,12 +138,13 @@ impl Candidate {
     pub(crate) fn reason(&self) -> &str {
         match self.treatment() {
             Treatment::CopiesListed => "the stack once had it. It is deleted, but AWS has snapshots or backups of it",
-            _ => &self.why,
+            _ if self.existence == Some(Existence::Exists) => &self.why,
+            _ => self.facts.last_seen.and_then(LastSeen::why_unverified).unwrap_or(&self.why),
         }
     }
 
     pub(crate) fn probe(&self) -> Probe {
-        Probe::of(&self.physical_id, &self.facts)
+        Probe { asks_for_date: self.rolled_back_in.is_some(), ..Probe::of(&self.physical_id, &self.facts) }
     }
 
     /// As a resource that stays, with its whole record if the caller has that.
@@ -156,10 +169,15 @@ impl Entry {
         self.facts.was_candidate && self.physical_id.is_empty()
     }
 
-    /// Whether the request deletes it although data may need it. Every delete of an orphan takes `confirmResources`, so there that
-    /// field does not say so.
+    /// Whether the request deletes it although data may need it.
     pub(crate) fn are_needs_overridden(&self, run: &Run) -> bool {
-        self.is_confirmed_by(run) && self.kind != Kind::Orphan
+        self.is_confirmed_by(run) && self.can_override_needs()
+    }
+
+    /// People confirm an orphan to say that no one has rescued it, and not that its data may be lost. They do the same with a key of a
+    /// failed deployment.
+    pub(crate) fn can_override_needs(&self) -> bool {
+        self.kind != Kind::Orphan && !(self.facts.was_candidate && ebb_types::is_kms_key(&self.resource_type))
     }
 
     /// When its stack has stopped recording it. A candidate is listed long after that, and another stack may have had it in between.

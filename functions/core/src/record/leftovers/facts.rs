@@ -6,6 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::Millis;
 use crate::base::json::is_default;
+use crate::cdkd::history::LastSeen;
 use crate::cdkd::identity::Hash;
 
 /// Why something is left. It decides which options delete it.
@@ -72,6 +73,9 @@ pub struct Facts {
     /// Whether no state recorded it at its teardown, which has found it in the stack's history.
     #[doc(hidden)]
     pub was_candidate: bool,
+    /// For such an entry: how it has left its state. Lists before version 6 do not have this.
+    #[doc(hidden)]
+    pub last_seen: Option<LastSeen>,
     /// For an entry of an earlier release: the properties that follow from its `needs`. They have only IDs.
     pub inferred: BTreeMap<String, serde_json::Value>,
 }

@@ -83,7 +83,7 @@ fn stuck(record: &RunRecord, id: &str, row: &ResourceRecord, entry: &Entry) -> O
         (Some(Code::MissingAddress), _) => Some(CONFIRM),
         (Some(code), _) if code.way_out() == Some(WayOut::Confirm) => Some(CONFIRM),
         (Some(code), _) => code.option(),
-        (None, Code::StillNeeded) if listed.unasked.contains(id) => Some(CONFIRM),
+        (None, Code::StillNeeded) if listed.unasked.contains(id) => entry.can_override_needs().then_some(CONFIRM),
         (None, Code::NotChecked) => None,
         // No sweep deletes such a log group, so it would stay for ever. Many that Ebb lists have never existed.
         (None, _) if entry.cause == Some(LeftBy::SparedLogs) && !entry.facts.is_only_retained => {

@@ -239,7 +239,7 @@ fn of_candidate(record: &RunRecord, candidate: &Candidate) -> Entry {
     left.unverified = candidate.existence != Some(Existence::Exists);
     left.saved_row = saved_row(record, &candidate.name());
     let can_be_deleted = left.row_name().is_some() && left.facts.identifier.is_some();
-    if can_be_deleted && candidate.is_retained_log_group {
+    if can_be_deleted && candidate.is_like_retained {
         return Entry { kind: Kind::Retained, cause: Some(LeftBy::DeletionPolicy), ..left };
     }
     left.facts.confirmable = can_be_deleted;

@@ -29,8 +29,12 @@ pub fn describe(record: &mut RunRecord, graph: &Graph, found: &[Unrecorded]) {
     for (n, seen) in found.iter().enumerate() {
         let node = Node::new(&seen.stack, seen.row.clone());
         let mut candidate = candidate_of(seen, &node, &region);
-        if candidate.is_retained_log_group && is_still_named(own, &links, own.len() + n, &candidate.physical_id) {
-            candidate.is_retained_log_group = false;
+        let rolled_back_in = seen.rolled_back_in.filter(|_| seen.record_at.is_some() && seen.row.policy() == Policy::Retain);
+        if ebb_types::is_kms_key(&seen.row.resource_type) {
+            candidate.is_like_retained = rolled_back_in.is_some();
+        } else if seen.row.resource_type == LOG_GROUP && !is_still_named(own, &links, own.len() + n, &candidate.physical_id) {
+            candidate.is_like_retained = seen.is_removal_proven;
+            candidate.rolled_back_in = rolled_back_in;
         }
         candidate.holds = emptiers_of(seen, &emptied);
         if seen.record_at.is_none() || seen.keys.is_empty() && unknown_keys::is_unreadable_in(&seen.row.properties) {
@@ -53,7 +57,7 @@ fn candidate_of(seen: &Unrecorded, Node { id, row, .. }: &Node, region: &str) ->
     let needs_a_yes = if is_store(&row.resource_type) {
         !is_asked && seen.is_removal_proven && !seen.is_retained && row.policy() == Policy::Delete
     } else {
-        !seen.is_retained && !matches!(seen.last_seen, LastSeen::InUnfinishedRun | LastSeen::Begun)
+        !seen.is_retained && !seen.last_seen.is_cancelled()
     };
     Candidate {
         id: text::display(id),
@@ -69,11 +73,11 @@ fn candidate_of(seen: &Unrecorded, Node { id, row, .. }: &Node, region: &str) ->
             identifier: identifier.map(|identifier| Identifier { created_before: seen.left_at, ..identifier }),
             identities: identity_hashes(row, region),
             needs: seen.keys.clone(),
+            last_seen: Some(seen.last_seen),
             ..Facts::default()
         },
         existence: is_asked.then_some(Existence::NotAsked),
         needs_a_yes,
-        is_retained_log_group: row.resource_type == LOG_GROUP && seen.is_removal_proven,
         ..Candidate::default()
     }
 }

@@ -6,6 +6,7 @@ use super::plan_state::PlanState;
 use super::shared::is_shared;
 use crate::cdkd::kms::alias_and_key;
 use crate::record::key_use::KeyUse;
+use crate::record::leftovers::Entry;
 use crate::stays::marks::{key_name, reaches};
 use crate::stays::rule::why_copy_stays;
 use crate::{Code, Node, Preflight, RunRecord, Status, TaskResult, WarningKind};
@@ -98,7 +99,10 @@ fn keep(state: &mut PlanState<'_>, key: usize, found: &KeyUse) -> bool {
         state.record.warn(WarningKind::LostData, &format!("confirmResources deletes {id}, although it {why}"));
         return false;
     }
-    let message = format!("{why}{}", state.record.run.offer("confirmResources", ". With confirmResources, Ebb deletes the key"));
+    let mut message = why.clone();
+    if state.record.traces.listed.entries.get(id).is_none_or(Entry::can_override_needs) {
+        message += state.record.run.offer("confirmResources", ". With confirmResources, Ebb deletes the key");
+    }
     let is_leftover = state.record.run.options.only_leftovers.is_some();
     let mut code = Code::HoldsRetained;
     if found.is_unanswered() {

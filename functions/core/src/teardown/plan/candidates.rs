@@ -53,6 +53,9 @@ pub(super) fn apply(record: &mut RunRecord, graph: &Graph, asked: u64, results: 
             let result = results.iter().find(|result| result.step == asked && result.id == name);
             candidate.existence = Some(answer_of(result));
             candidate.copies = result.and_then(|result| result.other_copies);
+            if let Some(period) = candidate.rolled_back_in {
+                candidate.is_like_retained = result.and_then(|result| result.created_at).is_some_and(|at| period.has(at));
+            }
         }
         let is_open = candidate.existence == Some(Existence::NotAsked);
         if !is_open && !has_begun {

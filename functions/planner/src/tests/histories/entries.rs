@@ -5,8 +5,6 @@ use ebb_core::sweep::stuck::StuckLeftover;
 
 use super::*;
 
-const LOG_GROUP: &str = "AWS::Logs::LogGroup";
-
 #[tokio::test(start_paused = true)]
 async fn a_table_is_deleted_only_with_a_confirmation_and_the_options_for_retained_data() {
     for name in ["renamed", "orphaned-with-delete", "nested-removed", "replaced-early"] {

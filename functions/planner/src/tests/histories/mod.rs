@@ -1,6 +1,7 @@
 //! Teardowns after the histories that the real cdkd has made. A stand-in for the worker answers by what existed in AWS then.
 
 mod entries;
+mod failed_deployments;
 mod many_pushes;
 mod rule;
 mod saved_buckets;
@@ -19,6 +20,7 @@ use super::scene::{REGION, TABLE};
 use crate::testing::{ARN, Fixture, Segment, T, run};
 
 const KEY: &str = "AWS::KMS::Key";
+const LOG_GROUP: &str = "AWS::Logs::LogGroup";
 const HOUR: u64 = 3_600_000;
 
 struct Preview {
@@ -31,6 +33,8 @@ struct Preview {
     answers: bool,
     /// The delete of this type fails.
     failing: &'static str,
+    /// The date that AWS gives for a candidate.
+    created_at: Option<u64>,
 }
 
 fn all_options() -> Value {
@@ -52,7 +56,7 @@ impl Preview {
         let fixture = Fixture::with(&[("EBB_ALLOW_DELETE_RETAINED", "*")]);
         history.write_to(&fixture.bucket.memory);
         fixture.wait(history.ended_at() + 10_000 - T).await;
-        Preview { fixture, stack: history.stack, aws: history.aws, copies: None, answers: true, failing: "" }
+        Preview { fixture, stack: history.stack, aws: history.aws, copies: None, answers: true, failing: "", created_at: None }
     }
 
     fn key(&self) -> StackKey {
@@ -130,6 +134,7 @@ impl Preview {
             result.outcome = TaskOutcome::Checked(Preflight::Unknown { reason: Code::Denied.into(), message: String::new() });
         } else if task.mode == TaskMode::CheckRetained {
             result.already = !self.exists(&id);
+            result.created_at = self.created_at;
             result.other_copies = if result.already && task.asks_for_copies { self.copies } else { None };
             result.callback_context = self.gone_in(&task.marks).await.to_context();
         } else if !task.is_preflight() && task.resource_type == self.failing {
