@@ -149,6 +149,7 @@ fn logs_warning(record: &RunRecord) -> Option<String> {
         (Some(delete), _) if delete.status.is_settled() => Some(delete.message.clone().unwrap_or_default()),
         (_, LogFate::Delete) => Some("the run ended first".to_owned()),
         (_, LogFate::Stays(why)) if matches!(group.kept, Some(Keep::DenyTypes | Keep::Unknown)) => Some(why),
+        (_, LogFate::Stays(why)) if group.is_of_earlier_deployment && group.kept.is_none() => Some(why),
         _ => None,
     };
     let left = record.traces.log_groups.iter().filter_map(|(name, group)| Some(format!("{name} ({})", why(name, group)?)));

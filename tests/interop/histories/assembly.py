@@ -12,6 +12,7 @@ from typing import Any
 ALIAS = "AWS::KMS::Alias"
 BUCKET = "AWS::S3::Bucket"
 BUCKET_POLICY = "AWS::S3::BucketPolicy"
+FUNCTION = "AWS::Lambda::Function"
 KEY = "AWS::KMS::Key"
 LOG_GROUP = "AWS::Logs::LogGroup"
 PARAMETER = "AWS::SSM::Parameter"
@@ -119,6 +120,8 @@ def _usual(construct: Construct) -> dict[str, Any]:
         statement = {"Effect": "Deny", "Principal": {"AWS": "*"}, "Action": "s3:PutBucketAcl", "Resource": {"Fn::GetAtt": [bucket, "Arn"]}}
         return {"Bucket": {"Ref": bucket}, "PolicyDocument": {"Version": "2012-10-17", "Statement": [statement]}}
     return {
+        FUNCTION: {"Code": {"ZipFile": "def handler(event, context): pass"}, "Handler": "index.handler", "Runtime": "python3.12",
+                   "Role": "arn:aws:iam::000000000000:role/functions"},
         LOG_GROUP: {"RetentionInDays": 731},
         PARAMETER: {"Type": "String", "Value": construct.value},
         TABLE: dict(TABLE_SCHEMA),

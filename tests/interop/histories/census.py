@@ -9,14 +9,15 @@ import jmespath
 from botocore.exceptions import ClientError
 
 from ..account import Account
-from .assembly import ALIAS, BUCKET, BUCKET_POLICY, KEY, LOG_GROUP, PARAMETER, QUEUE, TABLE, VPC
+from .assembly import ALIAS, BUCKET, BUCKET_POLICY, FUNCTION, KEY, LOG_GROUP, PARAMETER, QUEUE, TABLE, VPC
 
 # By type: the service, the operation and the path of the IDs.
 _LISTS = {
     ALIAS: ("kms", "list_aliases", "Aliases[?!starts_with(AliasName, 'alias/aws/')].AliasName"),
     BUCKET: ("s3", "list_buckets", "Buckets[].Name"),
+    FUNCTION: ("lambda", "list_functions", "Functions[].FunctionName"),
     KEY: ("kms", "list_keys", "Keys[].KeyId"),
-    # The histories have no functions, so such groups are those of Ebb's installation.
+    # The histories call no function, so such groups are those of Ebb's installation.
     LOG_GROUP: ("logs", "describe_log_groups", "logGroups[?!starts_with(logGroupName, '/aws/lambda/')].logGroupName"),
     PARAMETER: ("ssm", "describe_parameters", "Parameters[].Name"),
     QUEUE: ("sqs", "list_queues", "QueueUrls"),

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from .assembly import ALIAS, BUCKET, BUCKET_POLICY, KEY, LOG_GROUP, PARAMETER, QUEUE, TABLE, VPC, Construct
+from .assembly import ALIAS, BUCKET, BUCKET_POLICY, FUNCTION, KEY, LOG_GROUP, PARAMETER, QUEUE, TABLE, VPC, Construct
 from .steps import Cancel, Destroy, Fail, History, Import, Orphan, Push, Rollback, TearDown
 
 
@@ -30,6 +30,7 @@ plain_uploads = replace(uploads, key="")
 uploads_policy = Construct(BUCKET_POLICY, "Uploads/Policy")
 shared = Construct(BUCKET, "Shared", "Retain", generation=1)
 logs = Construct(LOG_GROUP, "Logs", "Retain")
+api = Construct(FUNCTION, "Api")
 jobs = Construct(QUEUE, "Jobs", "Delete")
 flag = Construct(PARAMETER, "Flag")
 vpc = Construct(VPC, "Vpc")
@@ -48,6 +49,7 @@ def _nothing_is_retained() -> list[Push]:
 
 
 _CHANGED = [
+    History("function-renamed", [Push([api, nested(replace(api, path="Worker"))]), Push([replace(api, path="Backend")])]),
     History("log-group-removed", [Push([flag, logs]), Push([flag])], loses_log_groups=True),
     History("log-group-replaced", [Push([logs]), Push([replace(logs, generation=2)])], loses_log_groups=True),
     History("bucket-removed", [Push([key, uploads, uploads_policy]), Push([key])]),

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use ebb_core::cdkd::history::{EarlierKeys, History, PastRun, Unrecorded};
 use ebb_core::cdkd::identity::identities;
 use ebb_core::cdkd::state::Journal;
+use ebb_core::record::leftovers::{earlier_log_groups, log_groups_of};
 use ebb_core::stays::candidates::{describe, is_settled_in_list, is_settled_in_run};
 use ebb_core::{Graph, Result, RunRecord, WarningKind, root_of};
 use ebb_store::reconcile::Files;
@@ -30,6 +31,7 @@ pub(super) struct Surveyed {
 
 pub(super) struct Found {
     candidates: Vec<Unrecorded>,
+    log_rows: Vec<Unrecorded>,
     pub(super) earlier_keys: EarlierKeys,
     /// Why there may be more.
     gaps: Vec<String>,
@@ -45,7 +47,7 @@ pub(super) async fn find(
 ) -> Result<Found> {
     let mut states = run_scope::states(files);
     states.extend(surveyed.inside.iter().map(|(stack, state)| (stack.as_str(), state)));
-    let mut history = History::of(&states, &events.runs);
+    let mut history = History::of(&states, &events.runs, Some(log_groups_of));
     let mut gaps = [events.gaps.0, versions.add_to(&mut history, at.bucket).await?.0].concat();
     for (stack, journal) in &surveyed.journals {
         history.add_journal(stack, journal);
@@ -57,12 +59,13 @@ pub(super) async fn find(
         (seen.stack == at.run.stack || seen.stack.starts_with(&nested)) && !surveyed.unreadable.contains(&seen.stack)
     });
     drop_settled(at, &events.runs, &mut candidates).await?;
+    let log_rows = candidates.extract_if(.., |seen| seen.is_only_for_logs).collect();
     drop_recorded_elsewhere(at, deps, &mut candidates).await?;
     if candidates.len() > MOST_CANDIDATES {
         gaps.push(format!("Ebb looks at only {MOST_CANDIDATES} of the {} resources that have left the state", candidates.len()));
         candidates.truncate(MOST_CANDIDATES);
     }
-    Ok(Found { candidates, earlier_keys, gaps })
+    Ok(Found { candidates, log_rows, earlier_keys, gaps })
 }
 
 impl Found {
@@ -70,6 +73,7 @@ impl Found {
         if !self.candidates.is_empty() {
             describe(record, graph, &self.candidates);
         }
+        record.traces.log_groups = earlier_log_groups(self.log_rows);
         let deletes_a_key =
             record.resources.values().any(|row| row.would_be_deleted() && ebb_types::is_kms_key(&row.resource_type));
         for gap in self.gaps {

@@ -13,6 +13,7 @@
 
 mod earlier_keys;
 mod last_seen;
+mod log_rows;
 mod of_events;
 mod of_records;
 mod runs;
@@ -24,6 +25,8 @@ use earlier_keys::Aliases;
 pub use earlier_keys::EarlierKeys;
 use ebb_types::parts::is_store;
 pub use last_seen::LastSeen;
+pub use log_rows::LogGroupsOf;
+use log_rows::LogRows;
 use of_events::{Ending, Maker};
 pub use of_records::{OldVersion, records_in_journal, records_in_version};
 pub use runs::{PastRun, Period, StateNow, empty_state, end_of_last_life};
@@ -53,6 +56,8 @@ pub struct Unrecorded {
     pub stack: String,
     /// It has only a type and IDs unless there is a `record_at`.
     pub row: Row,
+    /// Whether it is no candidate, and only tells of a log group.
+    pub is_only_for_logs: bool,
     pub(crate) record_at: Option<RecordAt>,
     /// The IDs and aliases of all keys that its records have named.
     pub(crate) keys: BTreeSet<String>,
@@ -80,6 +85,7 @@ impl Unrecorded {
         Unrecorded {
             stack: stack.to_owned(),
             row,
+            is_only_for_logs: false,
             record_at: None,
             keys: BTreeSet::new(),
             last_seen: LastSeen::InState,
@@ -145,18 +151,20 @@ pub struct History {
     recorded_aliases: Aliases,
     /// Those of today and of all old records.
     aliases: Aliases,
+    log_rows: LogRows,
 }
 
 impl History {
     /// `states` are those of today, by stack. `runs` are the oldest first.
-    pub fn of(states: &BTreeMap<&str, &StateDoc>, runs: &[PastRun]) -> History {
-        let mut history = History::default();
+    pub fn of(states: &BTreeMap<&str, &StateDoc>, runs: &[PastRun], log_groups_of: Option<LogGroupsOf>) -> History {
+        let mut history = History { log_rows: LogRows::new(log_groups_of), ..History::default() };
         let mut places = BTreeSet::new();
         for (stack, state) in states {
             for row in state.rows().chain(state.orphan_rows()).chain(state.doubtful().map(|doubtful| doubtful.row.clone())) {
                 history.recorded.extend(Name::of(&row));
                 history.recorded_aliases.add(&row);
                 history.aliases.add(&row);
+                history.log_rows.add_recorded(&row);
                 history.recorded_identities.extend(identities(&row, ""));
                 places.insert(((*stack).to_owned(), row.template_id().to_owned()));
                 if row.has_data() {
@@ -180,10 +188,13 @@ impl History {
         self.named_keys.besides(&self.recorded_data, &self.recorded_aliases, &self.aliases)
     }
 
-    /// The candidates, with data and keys first.
-    pub fn candidates(self) -> Vec<Unrecorded> {
+    /// The candidates, with data and keys first, and then what only tells of a log group.
+    pub fn candidates(mut self) -> Vec<Unrecorded> {
         let mut candidates = Vec::new();
         for (name, mut seen) in self.seen {
+            if seen.version.is_none() {
+                self.log_rows.add(&seen.stack, &seen.row, seen.seen_at);
+            }
             if seen.is_candidate() {
                 seen.note_ending(&name, &self.endings);
                 seen.keys.extend(self.aliases.resolve(&seen.keys));
@@ -192,6 +203,7 @@ impl History {
         }
         candidates.extend(self.begun.into_values());
         candidates.sort_by_key(|seen| !is_store(&seen.row.resource_type));
+        candidates.extend(self.log_rows.into_rows());
         candidates
     }
 

@@ -95,6 +95,9 @@ impl History {
     }
 
     fn add_event(&mut self, line: &Line, maker: Maker, is_of_unfinished_run: bool) {
+        if ebb_types::is_custom_resource(&line.resource_type) {
+            self.log_rows.add(&line.stack_name, &line.row(), line.at());
+        }
         let Some(name) = self.unrecorded_name(&line.row()) else { return };
         let seen = self.seen.entry(name.clone()).or_insert_with(|| Unrecorded::new(&line.stack_name, line.row()));
         seen.is_of_unfinished_run |= is_of_unfinished_run;

@@ -22,6 +22,7 @@ impl History {
         let rows = records_in_version(state);
         for row in &rows {
             self.aliases.add(row);
+            self.log_rows.add(stack, row, version.at);
             self.end_begun(stack, row, version.at);
             let Some(name) = self.unrecorded_name(row) else {
                 if row.has_data() {

@@ -30,6 +30,9 @@ pub struct LogGroup {
     pub contents: LogContents,
     /// The resource of the run whose delete deletes it: the recorded group, or a `Custom::LogRetention` that destroys it.
     pub deleted_with: Option<String>,
+    /// Whether only the stack's history has the resource that wrote to it.
+    #[doc(hidden)]
+    pub is_of_earlier_deployment: bool,
 }
 
 /// Why `deleteLogs` leaves a group.
@@ -70,8 +73,8 @@ pub enum LogFate {
 }
 
 impl LogGroup {
-    /// The groups of these resources by name. `orphans` are those that the states list.
-    pub(super) fn all(nodes: &[Node], orphans: &[Node]) -> BTreeMap<String, LogGroup> {
+    /// The groups of these resources by name. `orphans` are those that the states list, and `earlier` the groups of the history.
+    pub(super) fn all(nodes: &[Node], orphans: &[Node], earlier: BTreeMap<String, LogGroup>) -> BTreeMap<String, LogGroup> {
         let mut groups: BTreeMap<String, LogGroup> = BTreeMap::new();
         for node in nodes {
             // `deleteLogs` also looks for a group that the recorded settings do not use. Any other such group does not matter.
@@ -84,6 +87,9 @@ impl LogGroup {
                 }
                 group.expected |= new.expected;
             }
+        }
+        for (name, group) in earlier {
+            groups.entry(name).or_insert(group).expected = true;
         }
         if groups.is_empty() {
             return groups;
@@ -129,7 +135,8 @@ impl LogGroup {
         let stays = |why: &str| LogFate::Stays(text::display(why));
         let is_asked_for = record.run.options.delete_logs && self.contents == LogContents::Own;
         let goes_anyway = self.deleted_with.as_ref().is_some_and(goes) && !is_asked_for;
-        if !goes(&self.of) || goes_anyway {
+        let is_left = if self.is_of_earlier_deployment { record.run.dry_run || record.takes_effect() } else { goes(&self.of) };
+        if !is_left || goes_anyway {
             return LogFate::None;
         }
         match (&self.kept, self.used_by.iter().find(|id| !goes(id))) {
@@ -145,6 +152,9 @@ impl LogGroup {
             (Some(Keep::Marked), _) => stays("someone has dismissed it, or has named it in retainResources"),
             (Some(Keep::Unknown), _) => stays("Ebb could not read whether another resource retains it"),
             (None, Some(by)) => stays(&format!("{by} stays and uses it")),
+            (None, None) if self.is_of_earlier_deployment => {
+                stays("its resource has left the stack earlier, so Ebb deletes it only as a leftover")
+            }
             (None, None) if is_asked_for => LogFate::Delete,
             (None, None) => stays("AWS does not delete it with its resource, and the request did not set deleteLogs"),
         }
@@ -152,7 +162,8 @@ impl LogGroup {
 
     /// Whether nothing retains it, so that `deleteLogs` deletes it with its resource.
     pub(crate) fn is_only_left(&self, record: &RunRecord) -> bool {
-        self.contents == LogContents::Own && self.kept.is_none() && self.used_by.iter().all(|id| goes(record, id))
+        let is_free = self.contents == LogContents::Own && self.kept.is_none() && !self.is_of_earlier_deployment;
+        is_free && self.used_by.iter().all(|id| goes(record, id))
     }
 
     /// Whether `deleteLogs` leaves it for good.

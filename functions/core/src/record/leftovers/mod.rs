@@ -4,6 +4,7 @@
 
 mod blockers;
 mod candidate;
+mod earlier_logs;
 mod endings;
 mod entry;
 mod facts;
@@ -29,6 +30,8 @@ mod tests;
 
 #[doc(hidden)]
 pub use candidate::{Candidate, Probe, Treatment};
+#[doc(hidden)]
+pub use earlier_logs::{earlier_log_groups, log_groups_of};
 #[doc(hidden)]
 pub use entry::is_whole_address;
 pub use entry::{Entry, Kind};

@@ -119,12 +119,14 @@ impl Traces {
             final_snapshot::keeps_backups(&node.row.properties)
                 || final_snapshot::is_taken_anyway(node) && !record.run.options.skip_final_snapshot
         };
+        let mut earlier_logs = record.traces.log_groups.clone();
+        earlier_logs.retain(|_, group| group.is_of_earlier_deployment);
         Traces {
             owner: only_owner(nodes.iter().flat_map(|node| owners_of(&node.row)).collect()).or(record.traces.owner.clone()),
             arns: retained().filter_map(|node| Some((node.id.clone(), own_arn(&node.row)?))).collect(),
             fixed_names: retained().filter(blocks).map(|node| node.id.clone()).collect(),
             backups: nodes.iter().filter(leaves_backups).map(|node| node.id.clone()).collect(),
-            log_groups: LogGroup::all(nodes, &orphans),
+            log_groups: LogGroup::all(nodes, &orphans, earlier_logs),
             orphans: orphans.iter().map(Address::of).collect(),
             ..record.traces.clone()
         }

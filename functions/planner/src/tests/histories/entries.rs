@@ -139,3 +139,25 @@ async fn the_confirmation_of_an_orphaned_key_does_not_override_the_backups_that_
     preview.delete_leftovers(all_options(), &[&key]).await;
     assert!(!preview.exists(&key.physical_id));
 }
+
+#[tokio::test(start_paused = true)]
+async fn the_log_groups_of_renamed_and_removed_functions_are_leftovers_that_need_no_flag() {
+    for lost in ["nothing", "/deployments/", "/state.json"] {
+        let mut history = RecordedHistory::read("function-renamed").unwrap();
+        for state in states_of(&history) {
+            for row in state["resources"].as_object().unwrap().values() {
+                let group = json!({"type": LOG_GROUP, "id": format!("/aws/lambda/{}", row["physicalId"].as_str().unwrap())});
+                if row["resourceType"] == "AWS::Lambda::Function" && !history.aws.contains(&group) {
+                    history.aws.push(group);
+                }
+            }
+        }
+        let state = history.versions.iter().rfind(|version| version.key.ends_with("/state.json")).unwrap().clone();
+        history.versions.retain(|version| !version.key.contains(lost) || version.body == state.body);
+        let mut preview = Preview::of(history).await;
+        preview.tear_down(json!({"deleteLogs": true})).await;
+        assert_eq!((preview.aws.len(), preview.list().await.len()), (2, 3), "{lost}");
+        preview.delete_leftovers(json!({}), &[]).await;
+        assert!(preview.aws.is_empty(), "{lost}: {:?}", preview.aws);
+    }
+}

@@ -127,7 +127,7 @@ impl Preview {
     async fn work(&mut self, task: &Task, record: &RunRecord) -> TaskResult {
         let id = match &task.probe {
             Some(probe) => probe.row("", &task.resource_type).physical_id.unwrap(),
-            None => record.resources[&task.id].physical_id.clone(),
+            None => record.resources.get(&task.id).unwrap_or_else(|| &record.traces.log_deletes[&task.id]).physical_id.clone(),
         };
         let mut result = TaskResult::new(&task.id, task.step, TaskOutcome::Checked(Preflight::Clear));
         if task.probe.is_some() && !self.answers {

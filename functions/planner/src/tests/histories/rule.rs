@@ -23,7 +23,9 @@ async fn assert_nothing_is_lost(preview: &Preview) {
         );
         assert!(resource["key"].as_str().is_none_or(|key| preview.exists(key)), "{}: {resource}", preview.stack);
     }
-    for entry in list.iter().filter(|entry| entry.kind != Kind::PendingDeletion && !entry.is_begun_create()) {
+    for entry in
+        list.iter().filter(|entry| !matches!(entry.kind, Kind::PendingDeletion | Kind::LogGroup) && !entry.is_begun_create())
+    {
         assert!(preview.exists(&entry.physical_id) && entry.resource_type != "AWS::S3::BucketPolicy", "{entry:?}");
     }
 }

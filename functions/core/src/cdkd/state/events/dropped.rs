@@ -30,7 +30,7 @@ pub fn runs_that_may_drop(index: &[u8]) -> Vec<String> {
 /// The candidates that the streams of these runs name by their IDs. Only AWS can tell which of them exist.
 pub fn dropped<'a>(streams: impl IntoIterator<Item = &'a [u8]>, states: &BTreeMap<&str, &StateDoc>) -> Vec<Dropped> {
     let runs: Vec<PastRun> = streams.into_iter().map(|stream| PastRun::parse("", 0, stream)).collect();
-    let named = History::of(states, &runs).candidates().into_iter().filter(|seen| seen.row.physical_id.is_some());
+    let named = History::of(states, &runs, None).candidates().into_iter().filter(|seen| seen.row.physical_id.is_some());
     named.map(|seen| Dropped { why: seen.last_seen.why(), stack: seen.stack, row: seen.row }).collect()
 }
 
