@@ -185,8 +185,10 @@ impl Check<'_> {
             let why = "a CloudFormation stack has had it since, and has retained it";
             return Some(Stop { preflight: stays(Bar::new(Code::Shared, why)), is_adopted: true });
         }
-        let tag = self.guardrails.protect_tags.in_aws(&standing.tags)?;
-        Some(stays(Bar::new(Code::Guardrail, format!("it has the tag {tag} in AWS, which protects it"))).into())
+        if let Some(tag) = self.guardrails.protect_tags.in_aws(&standing.tags) {
+            return Some(stays(Bar::new(Code::Guardrail, format!("it has the tag {tag} in AWS, which protects it"))).into());
+        }
+        Some(stays(Bar::new(Code::NotEmpty, standing.unlisted_copies?)).into())
     }
 }
 

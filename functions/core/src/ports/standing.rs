@@ -14,6 +14,9 @@ pub struct Standing {
     /// When a CloudFormation stack last retained this very resource and let go of it, if CloudFormation still tells.
     #[doc(hidden)]
     pub let_go_at: Option<crate::Millis>,
+    /// What its delete would leave in AWS without an entry, for people.
+    #[doc(hidden)]
+    pub unlisted_copies: Option<String>,
     /// Its tags in AWS. With a claim, they may be missing.
     #[debug(skip)]
     pub tags: Tags,

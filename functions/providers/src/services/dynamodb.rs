@@ -37,6 +37,14 @@ pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     Ok(Current { key: found.sse_description.and_then(|sse| sse.kms_master_key_arn), ..current })
 }
 
+/// For people. CDK's custom resource leaves the replicas of a retained table, and so would the delete of that table.
+pub(super) async fn replicas(r: &Resource, cx: &Cx<'_>) -> Result<Option<String>> {
+    let found = describe(name(r, cx)?, cx.aws).await?;
+    let mut regions: Vec<&str> = found.replicas().iter().filter_map(|replica| replica.region_name()).collect();
+    regions.retain(|region| *region != cx.aws.region());
+    Ok((!regions.is_empty()).then(|| format!("it has replicas in {}, which you have to delete first", regions.join(", "))))
+}
+
 pub(crate) async fn protection(r: &Resource, cx: &Cx<'_>) -> Result<Option<String>> {
     Ok(on(is_protected(&describe(name(r, cx)?, cx.aws).await?)))
 }

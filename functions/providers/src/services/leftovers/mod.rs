@@ -42,7 +42,9 @@ pub(crate) async fn standing(r: &Resource, cx: &Cx<'_>) -> Result<Standing> {
         _ => shared_with(&sharing::other_accounts(r, cx).await?),
     };
     let tags = if claim.is_some() { Tags::new() } else { tags::of(r, cx).await? };
-    Ok(Standing { claim, tags, ..of_stack })
+    let is_free_table = claim.is_none() && r.resource_type == "AWS::DynamoDB::Table";
+    let unlisted_copies = if is_free_table { super::dynamodb::replicas(r, cx).await? } else { None };
+    Ok(Standing { claim, unlisted_copies, tags, ..of_stack })
 }
 
 fn shared_with(accounts: &[String]) -> Option<String> {
