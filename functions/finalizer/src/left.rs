@@ -3,7 +3,8 @@
 use std::time::Duration;
 
 use ebb_core::base::text;
-use ebb_core::record::leftovers::{Keep, LogFate, LogGroup, Treatment, Update, name_warning};
+use ebb_core::record::leftovers::{Keep, LogFate, LogGroup, Treatment, Update, name_warning, noun};
+use ebb_core::request::label;
 use ebb_core::{Bucket, Clock, Code, RunRecord, Status, WarningKind};
 use ebb_store::{adoptable, leftovers, retained, saved_rows, state_file};
 
@@ -131,12 +132,31 @@ pub(crate) fn warn(record: &mut RunRecord) {
         );
         record.warn(WarningKind::NotDeleted, &warning);
     }
+    if let Some(warning) = cancelled_warning(record).filter(|_| record.run.dry_run || record.takes_effect()) {
+        record.warn(WarningKind::NotDeleted, &warning);
+    }
     if let Some(names) = name_warning(record).filter(|_| record.run.dry_run || ends_stack(record)) {
         record.warn(WarningKind::RetainedNames, &names);
     }
     if let Some(logs) = logs_warning(record).filter(|_| record.run.options.delete_logs) {
         record.warn(WarningKind::General, &logs);
     }
+}
+
+/// Begun creates come first, because no later run can ask AWS about them.
+fn cancelled_warning(record: &RunRecord) -> Option<String> {
+    let mut left =
+        Vec::from_iter(record.traces.candidates.iter().filter(|it| it.facts.is_of_cancelled_deployment() && it.has_entry()));
+    left.sort_by_key(|candidate| !candidate.physical_id.is_empty());
+    let mut names = Vec::new();
+    for candidate in &left {
+        names.push(format!("{} {}", noun(&candidate.resource_type), label::logical_id(&record.run.stack, &candidate.id)));
+    }
+    let has = if left.last()?.physical_id.is_empty() { "may have" } else { "has" };
+    let names = text::first(&names, MAX_NAMED, ", ");
+    Some(format!(
+        "a cancelled deployment {has} left {names} in AWS. After the teardown, `ebb leftovers` says what you have to do"
+    ))
 }
 
 /// Names the log groups that `deleteLogs` asks for and does not get, unless the stack's own settings retain them.

@@ -68,9 +68,9 @@ impl StuckLeftover {
         })
     }
 
-    /// Those of these entries of the run's list that are old enough for it.
+    /// Those of these entries of the run's list that are old enough for it, or need no age.
     pub fn among<'a>(entries: impl IntoIterator<Item = &'a Entry>, run: &Run) -> Vec<StuckLeftover> {
-        let (stack, due) = (run.key().stack_ref(), entries.into_iter().filter(|entry| entry.too_young(run).is_none()));
+        let (stack, due) = (run.key().stack_ref(), entries.into_iter().filter(|entry| entry.calls_in(run)));
         StuckLeftover::of_stack(&stack, due)
     }
 

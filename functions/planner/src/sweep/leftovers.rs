@@ -16,6 +16,7 @@ use std::sync::Arc;
 
 use ebb_core::record::leftovers::{Entry, Kind, List};
 use ebb_core::sweep::leftovers::{pick_lists, tree};
+use ebb_core::sweep::payload::StackResult;
 use ebb_core::sweep::select::{Earlier, Judged, settle_claims};
 use ebb_core::sweep::stuck::StuckLeftover;
 use ebb_core::sweep::summary::LocationOutcome;
@@ -113,7 +114,8 @@ pub(super) async fn renew_stuck(sweep: &Sweep, outcome: &mut LocationOutcome, bu
     let (Some((selection, groups)), Some(found)) = (&mut outcome.read, &outcome.selected.bucket_location) else { return Ok(()) };
     let location = location_of(sweep, n)?;
     let rows = groups.iter().flat_map(|group| &group.stacks);
-    let has_run = rows.filter(|row| row.result.as_ref().is_some_and(|result| !result.is_spared()));
+    let has_list = |result: &StackResult| sweep.is_of_leftovers() || !result.still_in_aws.is_empty();
+    let has_run = rows.filter(|row| row.result.as_ref().is_some_and(|result| !result.is_spared() && has_list(result)));
     let runs: Vec<Run> = has_run
         .map(|row| Run { options: sweep.options_in(n), ..run_of(sweep, location, found, &row.stack, &row.region) })
         .collect();

@@ -41,7 +41,7 @@ async fn outcome(sweep: &Sweep, selected: &Selected, deps: &Deps) -> Result<Loca
     // `totalLimit` may have cut the selection.
     (outcome.selected.chosen, outcome.selected.excluded) = (selection.chosen.len(), selection.excluded.len());
     outcome.read = Some((selection, groups));
-    if sweep.is_of_leftovers() && !sweep.dry_run {
+    if !sweep.dry_run {
         super::leftovers::renew_stuck(sweep, &mut outcome, bucket).await?;
     }
     // Without its plan, a later sweep that names this one deletes nothing here. Without the failures, it has another order.

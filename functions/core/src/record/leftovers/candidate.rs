@@ -125,6 +125,8 @@ impl Candidate {
             Some(Existence::Gone) if self.copies == Some(OtherCopies::Exist) => Treatment::CopiesListed,
             Some(Existence::Gone) => Treatment::Forgotten,
             _ if self.needs_a_yes => Treatment::Forgotten,
+            // A job is most often cancelled during its slowest create, such as that of a load balancer.
+            None if self.physical_id.is_empty() && !ebb_types::parts::is_part(&self.resource_type) => Treatment::Listed,
             None if !ebb_types::parts::is_store(&self.resource_type) => Treatment::Reported,
             None | Some(Existence::NotAsked | Existence::Asked | Existence::Unknown) => Treatment::Listed,
         }

@@ -103,6 +103,13 @@ pub struct UniqueId {
 }
 
 impl Facts {
+    /// Whether a cancelled deployment has left it. That needs attention at once: no template has retained it, and it may cost money
+    /// by the hour.
+    #[doc(hidden)]
+    pub fn is_of_cancelled_deployment(&self) -> bool {
+        self.last_seen.is_some_and(LastSeen::is_cancelled)
+    }
+
     pub(crate) fn unique_id(&self) -> Option<&UniqueId> {
         self.identifier.as_ref()?.unique_id.as_ref()
     }

@@ -118,6 +118,12 @@ impl Entry {
         self.notes.kept_by_aws.as_ref().filter(|kept| kept.options == KeptByAws::digest_of(&run.options))
     }
 
+    /// Whether a sweep with this request calls a person for it.
+    #[doc(hidden)]
+    pub fn calls_in(&self, run: &Run) -> bool {
+        self.stuck().is_some() && (self.too_young(run).is_none() || self.facts.is_of_cancelled_deployment())
+    }
+
     /// Why it needs attention. A choice or a use that came after the note ends that.
     #[doc(hidden)]
     pub fn stuck(&self) -> Option<&Stuck> {

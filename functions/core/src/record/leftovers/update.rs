@@ -243,8 +243,7 @@ fn of_candidate(record: &RunRecord, candidate: &Candidate) -> Entry {
         return Entry { kind: Kind::Retained, cause: Some(LeftBy::DeletionPolicy), ..left };
     }
     left.facts.confirmable = can_be_deleted;
-    // The whole preview is still in AWS, and may cost money by the hour.
-    if record.traces.is_without_state {
+    if record.traces.is_without_state || left.facts.is_of_cancelled_deployment() {
         left.notes.stuck = Some(Stuck { why: left.why.clone(), way_out: left.way_out_of_orphan(&record.run) });
     }
     left

@@ -1,0 +1,36 @@
+//! What a cancelled deployment has left calls a person at once.
+
+use ebb_core::sweep::stuck::StuckLeftover;
+
+use super::*;
+
+#[tokio::test(start_paused = true)]
+async fn it_calls_at_once_also_after_another_push_and_a_renamed_table_does_not() {
+    for name in ["first-cancelled", "first-cancelled-pushed", "later-cancelled-retried", "nested-cancelled", "renamed"] {
+        let mut preview = Preview::after(name).await;
+        let record = preview.tear_down(all_options()).await;
+        let calls = StuckLeftover::among(&preview.list().await, &record.run);
+        let warnings = record.warnings.iter().filter(|warning| warning.starts_with("a cancelled deployment"));
+        assert_eq!([calls.len(), warnings.count()], [usize::from(name != "renamed"); 2], "{name}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_begun_create_is_listed_until_its_dismissal_unless_it_is_a_part() {
+    for (resource_type, is_listed) in [("AWS::EC2::VPC", true), ("AWS::SQS::Queue", true), ("AWS::S3::BucketPolicy", false)] {
+        // The job is cancelled earlier: the events end when this create begins.
+        let mut history = RecordedHistory::read("first-cancelled").unwrap();
+        let events = history.versions.iter_mut().find(|version| version.key.ends_with(".jsonl")).unwrap().body.as_mut().unwrap();
+        let begun = events.find(resource_type).unwrap();
+        events.truncate(begun + events[begun..].find('\n').unwrap());
+        let mut preview = Preview::of(history).await;
+        let plan = preview.tear_down(json!({"dryRun": true})).await;
+        assert_eq!(json!(ebb_core::teardown::effects::of(&plan)).to_string().contains(resource_type), is_listed);
+        let record = preview.tear_down(all_options()).await;
+        let calls = |entry: &Entry| entry.resource_type == resource_type && entry.calls_in(&record.run);
+        preview.delete_leftovers(all_options(), &[]).await;
+        assert_eq!(preview.list().await.iter().any(calls), is_listed, "{resource_type}");
+        preview.dismiss(resource_type).await;
+        assert!(!preview.list().await.iter().any(calls));
+    }
+}
