@@ -6,7 +6,7 @@
 //!
 //! A list is *idle* if nothing in it can be deleted, or if only a check in AWS stopped the deletes last time. An error of AWS
 //! never makes it idle. Idle lists get a run about once a week, in the room that the limits leave. The one that has waited
-//! longest is first.
+//! longest is first. A list that calls a person does not wait for that week, because someone may have done the work.
 
 mod forecast;
 mod look;
@@ -38,6 +38,9 @@ use crate::Deps;
 use crate::buckets::read_once::ReadOnce;
 use crate::retry::retry_transient;
 use crate::survey::only_leftovers::Around;
+
+/// Before it calls a person, a sweep asks AWS about at most so many lists. Each costs a run.
+const MOST_CHECKED: usize = 10;
 
 /// The lists of one location.
 struct Lists<'a> {
@@ -82,7 +85,18 @@ pub(super) async fn select(
 
     let trees: Vec<Tree> = all.iter().map(Listed::tree).collect();
     let (picked, mut excluded) = pick_lists(&trees, &location.select, sweep.timestamp);
-    let mut forecasts = Box::pin(lists.forecast(&all, &trees, &picked, earlier)).await;
+    let problems = Problems { sweep, prefix: &location.prefix, bucket: lists.bucket, deps };
+    let stuck: Vec<_> = picked.iter().map(|&at| lists.stuck(&all[at], &trees[at], &problems)).collect();
+    let stuck = at_once(stuck).await;
+    let mut to_check = Vec::new();
+    for (&at, calls) in picked.iter().zip(&stuck) {
+        if !calls.is_empty() && all[at].has_call_that_aws_can_end() {
+            to_check.push(at);
+        }
+    }
+    to_check.sort_by_cached_key(|&at| earlier.rank(&trees[at]));
+    to_check.truncate(MOST_CHECKED);
+    let mut forecasts = Box::pin(lists.forecast(&all, &trees, &picked, &to_check, earlier)).await;
     excluded.append(&mut forecasts.excluded);
     let judged = Judged { verdicts: forecasts.verdicts, excluded };
     let mut selection = settle_claims(sweep, &location.select, &trees, judged, Vec::new(), earlier);
@@ -97,10 +111,8 @@ pub(super) async fn select(
             chosen.losses = forecasts.losses.remove(&stack).unwrap_or_default();
         }
     }
-    let problems = Problems { sweep, prefix: &location.prefix, bucket: lists.bucket, deps };
     problems.drop_held(&mut selection.excluded, &trees).await;
-    let stuck: Vec<_> = picked.iter().map(|&at| lists.stuck(&all[at], &trees[at], &problems)).collect();
-    selection.stuck = at_once(stuck).await.concat();
+    selection.stuck = stuck.concat();
     let looked = all.into_iter().filter_map(|listed| Some((listed.stack, listed.fates?)));
     let mut leftovers: BTreeMap<StackRef, LeftoverFates> = looked.collect();
     leftovers.extend(forecasts.fates);
@@ -138,6 +150,11 @@ impl Listed {
     /// What a dismissed entry needs stays until AWS says that the entry's resource is gone.
     fn worth_asking(&self) -> impl Iterator<Item = &Entry> {
         self.entries().filter(|entry| entry.dismissed || self.still_left.contains(&entry.key()))
+    }
+
+    /// AWS knows nothing of a create that has only begun.
+    fn has_call_that_aws_can_end(&self) -> bool {
+        self.worth_asking().any(|entry| entry.stuck().is_some() && !entry.is_begun_create())
     }
 
     fn tree(&self) -> Tree {

@@ -80,9 +80,18 @@ struct Examination<'a> {
 }
 
 impl Lists<'_> {
-    pub(super) async fn forecast(&self, all: &[Listed], trees: &[Tree], picked: &[usize], earlier: &Earlier) -> Forecasts {
+    /// The lists `to_check` get a run even if nothing of them can be deleted.
+    pub(super) async fn forecast(
+        &self,
+        all: &[Listed],
+        trees: &[Tree],
+        picked: &[usize],
+        to_check: &[usize],
+        earlier: &Earlier,
+    ) -> Forecasts {
         let mut examination = Examination { lists: self, all, trees, earlier, found: Forecasts::default() };
-        let mut candidates: Vec<Candidate> = picked.iter().filter_map(|&at| examination.candidate(at)).collect();
+        let mut candidates: Vec<Candidate> =
+            picked.iter().filter_map(|&at| examination.candidate(at, to_check.contains(&at))).collect();
         candidates.sort_by_cached_key(|candidate| (earlier.rank(&trees[candidate.at]), candidate.at));
         let (working, idle): (Vec<_>, Vec<_>) = candidates.into_iter().partition(|candidate| candidate.entries > 0);
         let room = Room::of(self.sweep, &self.location.select, self.deps.guardrails.max_stacks);
@@ -113,12 +122,12 @@ impl Lists<'_> {
 
 impl Examination<'_> {
     /// `None` if the list is excluded without a forecast.
-    fn candidate(&mut self, at: usize) -> Option<Candidate> {
+    fn candidate(&mut self, at: usize, is_checked: bool) -> Option<Candidate> {
         let (listed, tree, guardrails) = (&self.all[at], &self.trees[at], &self.lists.deps.guardrails);
         let (mut list, run) = (List::clone(listed.list.as_ref().ok()?), self.lists.run(&listed.stack));
         list.entries = listed.worth_asking().cloned().collect();
         let choice = Choice::of(&list, &run, guardrails, &guardrails.self_protection(&run.bucket, None));
-        let asks = is_time_to_ask(&run, tree, &choice, &self.earlier.failures);
+        let asks = is_checked || is_time_to_ask(&run, tree, &choice, &self.earlier.failures);
         let Some(why) = nothing_due(tree, &choice).or_else(|| why_idle(listed.prospect, tree)) else {
             let entries = if let Prospect::Deletes(entries) = listed.prospect { entries } else { list.entries.len() };
             return Some(Candidate { at, asks, entries });
