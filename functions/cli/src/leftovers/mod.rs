@@ -1,5 +1,6 @@
 //! `ebb leftovers`: lists, deletes and dismisses what teardowns have left.
 
+pub(crate) mod calls;
 mod overview;
 mod table;
 
@@ -10,8 +11,7 @@ use ebb_core::base::nearest::nearest;
 use ebb_core::base::page::{count, sentence};
 use ebb_core::base::text;
 use ebb_core::record::leftovers::Kind;
-use ebb_core::request::OnlyLeftovers;
-use ebb_core::sweep::stuck::{StuckLeftover, need_attention};
+use ebb_core::request::{OnlyLeftovers, label};
 use ebb_core::tell::client::{
     Dates, DismissRequest, Dismissed, FoundStack, Leftover, LeftoverFilter, Leftovers, Next, Place, Question, StackSearch,
 };
@@ -164,8 +164,12 @@ async fn find(pattern: Option<&String>, names: &[String], flags: &Filter, dates:
     filter.stack_pattern().map_err(|error| Error::invalid(error.message))?;
     let (stack, region) = (pattern.filter(|pattern| !pattern.contains(['*', '?'])), &flags.at.stack_region);
     let ask = async |place: Place| -> Result<Leftovers> {
-        let question =
-            Question::Leftovers { place, stack: stack.cloned(), region: region.clone(), filter: filter.clone(), dates };
+        let mut sent = filter.clone();
+        // An installation before 0.6.0 finds no entry by its whole ID.
+        if names.iter().any(|name| label::is_leftover(name)) {
+            sent.names.clear();
+        }
+        let question = Question::Leftovers { place, stack: stack.cloned(), region: region.clone(), filter: sent, dates };
         let mut answer: Leftovers = app.ask(&question).await?;
         // An older installation ignores the filter.
         filter.apply(&mut answer).map_err(|error| Error::invalid(error.message))?;
@@ -231,7 +235,7 @@ async fn list(Args { stack, filter, .. }: &Args, app: &App, screen: &Screen) -> 
         screen.command("To see what can be deleted of one stack, and to delete it", &command);
     }
     if !screen.is_json {
-        show_stuck(&answers, app, screen);
+        calls::of_answers(&answers, &advice::brief(&app.global, &app.installation.account, None), screen);
     }
     Ok(code)
 }
@@ -245,33 +249,6 @@ async fn similar_stacks(word: &str, filter: &Filter, app: &App) -> Option<String
         .filter(|left| near.contains(&&*left.stack.stack) || search.finds(&left.stack.stack, left.entry.owner.as_deref()));
     let names: BTreeSet<String> = found.map(|left| text::display(&left.stack.stack)).collect();
     (!names.is_empty()).then(|| text::first(&names.into_iter().collect::<Vec<_>>(), 3, " or "))
-}
-
-/// The due leftovers that stay although no one has chosen that, each with its commands. They come last, where a person sees them.
-fn show_stuck(answers: &Answers<Leftovers>, app: &App, screen: &Screen) {
-    let mut stuck = Vec::new();
-    for of in &answers.found {
-        for (stack, leftovers) in by_stack(&of.answer) {
-            for left in StuckLeftover::of_stack(stack, leftovers.iter().map(|left| &left.entry)) {
-                stuck.push((left, &of.place));
-            }
-        }
-    }
-    if stuck.is_empty() {
-        return;
-    }
-    screen.line("");
-    screen.line(screen.paint(Tone::Strong, sentence(&need_attention(stuck.len()))));
-    let ebb = advice::brief(&app.global, &app.installation.account, None);
-    for (left, place) in stuck {
-        let mut request = json!({"stack": left.stack, "region": left.region});
-        set_place(&mut request, place);
-        screen.line("");
-        screen.text("", format!("{} of {} stays: {}", left.name, left.stack, advice::with_flags(&left.reason)));
-        for next in left.commands(&ebb, &request) {
-            screen.command(&next.effect, &next.command);
-        }
-    }
 }
 
 async fn dismiss(answers: &Answers<Leftovers>, code: ExitCode, app: &App, screen: &Screen) -> Result<ExitCode> {

@@ -75,6 +75,11 @@ pub fn sentence(message: &str) -> String {
     first.into_iter().chain(chars).chain(end.chars()).collect()
 }
 
+#[doc(hidden)]
+pub fn it_or_them(n: usize) -> &'static str {
+    if n == 1 { "it" } else { "them" }
+}
+
 /// A time span: `1.1 s`, `48 s`, `6 min 55 s`, `2 h 1 min`.
 pub fn duration(ms: Millis) -> String {
     let seconds = ms / 1000;

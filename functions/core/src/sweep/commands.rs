@@ -6,7 +6,7 @@
 use serde_json::{Value, json};
 
 use super::select::Excluded;
-use super::stuck::StuckLeftover;
+use super::stuck::{Call, StuckLeftover};
 use super::summary::{NoResult, Outlook, StackEnd, StackReport};
 use super::{Sweep, SweepRequest};
 use crate::base::duration::DAY;
@@ -81,9 +81,10 @@ impl Commands {
         Vec::from_iter(self.ebb.next("To see what its teardown would do", "plan", leftovers, &request))
     }
 
-    pub(crate) fn for_stuck(&self, left: &StuckLeftover) -> Vec<NextCommand> {
+    #[doc(hidden)]
+    pub fn for_stuck(&self, left: &StuckLeftover) -> Call {
         let which = Which { stack: &left.stack, region: &left.region, account: &left.account, location: left.location };
-        self.request(which).map(|request| left.commands(&self.ebb, &request)).unwrap_or_default()
+        self.request(which).map(|request| left.call(&self.ebb, &request)).unwrap_or_default()
     }
 
     /// The keep outlasts the notice, which ends at `until`.

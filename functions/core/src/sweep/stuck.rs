@@ -1,14 +1,23 @@
 //! A due leftover that stays although no one has chosen to keep it, as a sweep and `ebb leftovers` show it.
 
-use serde::{Deserialize, Serialize};
-use serde_json::{Value, json};
+mod call;
+mod words;
 
+#[doc(hidden)]
+pub use call::Call;
+use serde::{Deserialize, Serialize};
+#[doc(hidden)]
+pub use words::in_few_words;
+
+use crate::base::json::is_default;
 use crate::base::page::count;
 use crate::base::text;
 use crate::record::leftovers::{Entry, Kind};
-use crate::request::command::{Ebb, NextCommand, flag, option_flags};
-use crate::request::label;
-use crate::{Run, StackRef, is_stack_name};
+use crate::request::label::{self, ShortNames};
+use crate::{Run, StackRef};
+
+/// The output of a sweep has room for so many IDs of one call. `ebb leftovers` has all.
+const MOST_IDS: usize = 20;
 
 /// A leftover that needs attention.
 #[serde_with::skip_serializing_none]
@@ -39,6 +48,47 @@ pub struct StuckLeftover {
     /// How many more it stands for. All that the deployments of one stack have left outside its state needs attention once.
     #[serde(default, skip_serializing_if = "crate::base::json::is_default")]
     pub more: usize,
+    /// All that it stands for, in a few words.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub what: String,
+    /// If it stands for orphans: their IDs. The lists are empty if there is no room for them.
+    #[doc(hidden)]
+    pub orphans: Option<Orphans>,
+}
+
+/// The IDs of orphans, by what ends their call.
+#[doc(hidden)]
+#[serde_with::apply(_ => #[serde(skip_serializing_if = "is_default")])]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase", default)]
+pub struct Orphans {
+    /// Ebb deletes these if `confirmResources` names them.
+    to_confirm: Vec<String>,
+    /// Only a person can delete these.
+    by_hand: Vec<String>,
+    /// Their creates have only begun, so Ebb cannot see that they are gone.
+    to_dismiss: Vec<String>,
+    /// Whether that dismissal lets Ebb delete a key.
+    holds_keys: bool,
+}
+
+impl Orphans {
+    fn of(entries: &[&Entry]) -> Orphans {
+        let mut orphans = Orphans::default();
+        for entry in entries {
+            if entry.is_begun_create() {
+                orphans.to_dismiss.push(entry.name_in_run());
+                orphans.holds_keys |= !entry.facts.needs.is_empty();
+            } else if entry.kind == Kind::Orphan && entry.stuck().is_some_and(|stuck| stuck.way_out.is_some()) {
+                orphans.to_confirm.push(entry.name_in_run());
+            } else {
+                orphans.by_hand.push(entry.name_in_run());
+            }
+        }
+        orphans
+    }
 }
 
 impl StuckLeftover {
@@ -46,6 +96,7 @@ impl StuckLeftover {
     pub fn of(StackRef { stack, region }: &StackRef, entry: &Entry) -> Option<StuckLeftover> {
         let stuck = entry.stuck()?;
         let usual: &[&str] = match entry.option() {
+            _ if entry.kind == Kind::Orphan && entry.facts.confirmable => &["deleteData", "deleteRetained", "confirmResources"],
             _ if entry.facts.was_candidate => &["deleteData", "deleteRetained"],
             Some("deleteRetained") => &["deleteData", "deleteRetained"],
             Some(_) => &["deleteData"],
@@ -65,72 +116,55 @@ impl StuckLeftover {
             reason: stuck.why.clone(),
             deleted_with: stuck.way_out.as_deref().map(with_usual).unwrap_or_default(),
             more: 0,
+            what: String::new(),
+            orphans: None,
         })
     }
 
     /// Those of these entries of the run's list that are old enough for it, or need no age.
     pub fn among<'a>(entries: impl IntoIterator<Item = &'a Entry>, run: &Run) -> Vec<StuckLeftover> {
-        let (stack, due) = (run.key().stack_ref(), entries.into_iter().filter(|entry| entry.calls_in(run)));
-        StuckLeftover::of_stack(&stack, due)
+        let mut all = StuckLeftover::of_stack(&run.key().stack_ref(), entries.into_iter().filter(|entry| entry.calls_in(run)));
+        for call in all.iter_mut().filter(|call| call.more >= MOST_IDS) {
+            call.orphans = Some(Orphans::default());
+        }
+        all
     }
 
     /// Those of the entries of one list that need attention.
     #[doc(hidden)]
     pub fn of_stack<'a>(stack: &StackRef, entries: impl IntoIterator<Item = &'a Entry>) -> Vec<StuckLeftover> {
+        let entries: Vec<&Entry> = entries.into_iter().collect();
+        let names = ShortNames::among(&stack.stack, entries.iter().map(|entry| entry.named()));
         let mut stuck = Vec::new();
         let mut orphans = Vec::new();
-        let mut holds_keys = false;
         for entry in entries {
-            holds_keys |= entry.is_begun_create() && !entry.dismissed && !entry.facts.needs.is_empty();
-            let list = if entry.facts.was_candidate && entry.kind != Kind::Retained { &mut orphans } else { &mut stuck };
-            list.extend(StuckLeftover::of(stack, entry));
-        }
-        let more = orphans.len().saturating_sub(1);
-        if let Some(mut first) = orphans.into_iter().next() {
-            first.more = more;
-            if more > 0 {
-                first.reason += &format!(". Its deployments have left {} in AWS", count(more, "more orphan"));
+            let Some(mut own) = StuckLeftover::of(stack, entry) else { continue };
+            // If a check in AWS has refused its delete, a person has to read why.
+            if entry.facts.was_candidate && entry.kind != Kind::Retained && entry.notes.kept_by_aws.is_none() {
+                orphans.push(entry);
+            } else {
+                own.what = entry.with_noun(&names.of(&stack.stack, &entry.id));
+                stuck.push(own);
             }
-            if holds_keys {
-                first.reason +=
-                    ". If you keep data whose name is unknown, dismiss its key, too: otherwise a sweep can delete that";
-            }
-            stuck.push(first);
         }
+        stuck.extend(StuckLeftover::of_orphans(stack, &orphans, &names));
         stuck
     }
 
-    /// The commands that delete it and that dismiss it. `request` says where its stack is.
-    pub fn commands(&self, ebb: &Ebb, request: &Value) -> Vec<NextCommand> {
-        let command = |effect: &str, verb: &str, flags: Vec<String>| {
-            let words = ["leftovers", verb, &self.stack].map(str::to_owned).into_iter().chain(flags);
-            NextCommand { effect: effect.to_owned(), command: ebb.about(words, request) }
-        };
-        if !is_stack_name(&self.stack) {
-            return Vec::new();
+    fn of_orphans(stack: &StackRef, entries: &[&Entry], names: &ShortNames) -> Option<StuckLeftover> {
+        let first = entries.first()?;
+        let orphans = Orphans::of(entries);
+        let mut all = StuckLeftover::of(stack, first)?;
+        all.more = entries.len() - 1;
+        if all.more > 0 {
+            all.reason += &format!(". Its deployments have left {} in AWS", count(all.more, "more orphan"));
         }
-        if self.more > 0 {
-            let kinds = [flag("--kind", Some("orphan")), flag("--kind", Some("backups"))].concat();
-            let show = ["leftovers", &self.stack].map(str::to_owned).into_iter().chain(kinds.clone());
-            return vec![
-                NextCommand { effect: "To see them all".to_owned(), command: ebb.about(show, request) },
-                command("To leave them all in AWS for good", "dismiss", kinds),
-            ];
+        if orphans.holds_keys {
+            all.reason += &format!(". {}", call::KEY_OF_UNKNOWN_DATA);
         }
-        let mut fields = json!({});
-        for field in &self.deleted_with {
-            fields[field] = if field == "confirmResources" { json!([self.id]) } else { true.into() };
-        }
-        let name = flag("--name", Some(&self.name));
-        match self.deleted_with.is_empty() {
-            true => {
-                vec![command("If it is still the stack's, delete it by hand. Or, to leave it in AWS for good", "dismiss", name)]
-            }
-            false => vec![
-                command("To delete it, with the other leftovers that the plan shows", "delete", option_flags(&fields)),
-                command("To leave it in AWS for good", "dismiss", name),
-            ],
-        }
+        all.what = in_few_words(entries, &names.of(&stack.stack, &first.id));
+        all.orphans = Some(orphans);
+        Some(all)
     }
 }
 

@@ -34,6 +34,7 @@ async fn a_leftover_goes_only_if_aws_says_that_no_one_else_has_it() {
     for (standing, dismissed, code) in [
         (Ok(claimed), false, Code::Shared),
         (Ok(tagged), false, Code::Guardrail),
+        (Ok(Standing { unlisted_copies: Some("it has replicas".into()), ..Standing::default() }), false, Code::NotEmpty),
         (Err(DeleteError::fatal(Code::NoProvider, "no answer")), false, Code::NotChecked),
         (Ok(Standing::default()), true, Code::RetainedByRequest),
     ] {

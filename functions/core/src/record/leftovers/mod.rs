@@ -57,6 +57,7 @@ pub(crate) use row::ONLY_IF_CONFIRMED;
 pub(crate) use row::waiting_period;
 #[doc(hidden)]
 pub use row::why_key_waits;
+pub(crate) use tally::counted;
 #[doc(hidden)]
 pub use tally::{Sort, Tally, noun};
 pub use traces::{Address, Behind, Traces};

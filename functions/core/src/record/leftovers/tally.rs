@@ -45,6 +45,17 @@ impl Entry {
         }
     }
 
+    /// `table Orders`, or `snapshot of Db`.
+    #[doc(hidden)]
+    pub fn with_noun(&self, name: &str) -> String {
+        match self.kind {
+            Kind::FinalSnapshot => format!("snapshot of {name}"),
+            Kind::Backups => format!("backups of {name}"),
+            Kind::LogGroup => format!("log group of {name}"),
+            _ => format!("{} {name}", self.noun()),
+        }
+    }
+
     #[doc(hidden)]
     pub fn noun(&self) -> String {
         match self.kind {
@@ -116,7 +127,7 @@ impl Tally {
     }
 }
 
-fn counted(n: usize, noun: &str) -> String {
+pub(crate) fn counted(n: usize, noun: &str) -> String {
     match noun.strip_suffix("ry") {
         _ if n == 1 => format!("1 {noun}"),
         Some(stem) => format!("{n} {stem}ries"),

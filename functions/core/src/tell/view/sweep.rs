@@ -201,8 +201,8 @@ impl Problems<'_> {
             name: left.stack.clone(),
             place: self.places.of(&left.region, &left.account),
             owner: left.owner.clone(),
-            details: vec![text::display(&format!("Leftover: {}", left.name)), said(&left.reason)],
-            commands: self.commands.map(|commands| commands.for_stuck(left)).unwrap_or_default(),
+            details: vec![text::display(&format!("Leftover: {}", left.in_words()))],
+            commands: self.commands.map(|commands| commands.for_stuck(left).all()).unwrap_or_default(),
             more_alike: 0,
         }
     }

@@ -34,3 +34,27 @@ async fn a_begun_create_is_listed_until_its_dismissal_unless_it_is_a_part() {
         assert!(!preview.list().await.iter().any(calls));
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_call_confirms_only_its_orphans_and_dismisses_only_what_aws_cannot_tell_of() {
+    for (name, verb, ids) in
+        [("rollback-command-pushed", "delete", 2), ("renamed", "delete", 1), ("first-cancelled", "dismiss", 1)]
+    {
+        let mut preview = Preview::after(name).await;
+        preview.tear_down(all_options()).await;
+        let record = preview.delete_leftovers(all_options(), &[]).await;
+        let list = preview.list().await;
+        let [call] = &StuckLeftover::among(&list, &record.run)[..] else { panic!("{name}") };
+        let [ending] = &call.call(&Default::default(), &json!({})).ending[..] else { panic!("{name}") };
+        let named: Vec<&Entry> = list.iter().filter(|entry| ending.command.contains(&entry.name_in_run())).collect();
+        assert_eq!((ending.command.split(' ').nth(2), named.len()), (Some(verb), ids), "{name}");
+        if verb == "delete" {
+            preview.delete_leftovers(all_options(), &named).await;
+        } else {
+            preview.aws.clear();
+            preview.dismiss(&named[0].resource_type).await;
+            preview.delete_leftovers(all_options(), &[]).await;
+        }
+        assert!(preview.aws.is_empty() && StuckLeftover::among(&preview.list().await, &record.run).is_empty(), "{name}");
+    }
+}

@@ -1,0 +1,57 @@
+//! The leftovers that need attention, each with the commands that end its call. They come last, where a person sees them.
+
+use std::collections::BTreeSet;
+
+use ebb_core::base::page::count;
+use ebb_core::base::text;
+use ebb_core::request::command::Ebb;
+use ebb_core::sweep::stuck::{Call, StuckLeftover};
+use ebb_core::tell::client::{Leftovers, Place};
+use serde_json::json;
+
+use super::by_stack;
+use crate::accounts::Answers;
+use crate::request::set_place;
+use crate::screen::{Screen, Tone};
+
+pub(super) fn of_answers(answers: &Answers<Leftovers>, ebb: &Ebb, screen: &Screen) {
+    let mut calls = Vec::new();
+    for of in &answers.found {
+        for (stack, leftovers) in by_stack(&of.answer) {
+            for left in StuckLeftover::of_stack(stack, leftovers.iter().map(|left| &left.entry)) {
+                let mut call = in_place(&left, &of.place, ebb);
+                // The table above has them.
+                call.details.take_if(|_| screen.is_verbose);
+                calls.push((left, call));
+            }
+        }
+    }
+    show(calls, screen);
+}
+
+pub(crate) fn in_place(left: &StuckLeftover, place: &Place, ebb: &Ebb) -> Call {
+    let mut request = json!({"stack": left.stack, "region": left.region});
+    set_place(&mut request, place);
+    left.call(ebb, &request)
+}
+
+pub(crate) fn show(mut calls: Vec<(StuckLeftover, Call)>, screen: &Screen) {
+    let stacks = BTreeSet::from_iter(calls.iter().map(|(left, _)| (&left.stack, &left.region, &left.account))).len();
+    if stacks == 0 {
+        return;
+    }
+    let is_whole = stacks == 1 || screen.is_verbose;
+    screen.heading(Tone::Bad, format!("Leftovers of {} need attention.", count(stacks, "stack")));
+    calls.sort_by(|(one, _), (other, _)| one.stack.cmp(&other.stack));
+    for (left, call) in calls {
+        screen.gap();
+        screen.text("", text::display(&format!("{}: {}", left.stack, left.in_words())));
+        for next in if is_whole { call.all() } else { call.shortest() } {
+            screen.command(&next.effect, &next.command);
+        }
+    }
+    if !is_whole {
+        screen.gap();
+        screen.text("", screen.paint(Tone::Soft, "`ebb leftovers STACK` prints the command that leaves them in AWS for good."));
+    }
+}

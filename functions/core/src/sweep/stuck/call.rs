@@ -1,0 +1,143 @@
+//! What a person reads of leftovers that need attention, and the commands that end the call.
+//!
+//! The commands name each entry by its whole ID. Several entries can share any other name, and a mail is read later.
+
+use serde_json::{Value, json};
+
+use super::{Orphans, StuckLeftover};
+use crate::base::page::{it_or_them, sentence};
+use crate::is_stack_name;
+use crate::request::command::{Ebb, NextCommand, flag, option_flags, with_flags};
+use crate::request::resource_ids::{MAX_ID_BYTES, MAX_IDS};
+
+pub(super) const KEY_OF_UNKNOWN_DATA: &str =
+    "If you keep data whose name is unknown, dismiss its key, too: otherwise a sweep can delete that";
+
+/// The commands of one call, in the order in which a person needs them.
+#[derive(Default)]
+pub struct Call {
+    /// It only shows more.
+    pub details: Option<NextCommand>,
+    /// These end the call, after any deletes by hand.
+    pub ending: Vec<NextCommand>,
+    /// It ends the call, too, and leaves all in AWS.
+    pub dismissal: Option<NextCommand>,
+}
+
+impl Call {
+    pub fn all(self) -> Vec<NextCommand> {
+        self.details.into_iter().chain(self.ending).chain(self.dismissal).collect()
+    }
+
+    /// For a screen with many calls.
+    pub fn shortest(self) -> Vec<NextCommand> {
+        let has_other = self.details.is_some() || !self.ending.is_empty();
+        Call { dismissal: self.dismissal.filter(|_| !has_other), ..self }.all()
+    }
+}
+
+struct Writer<'a> {
+    ebb: &'a Ebb,
+    stack: &'a str,
+    request: &'a Value,
+}
+
+impl StuckLeftover {
+    /// What stays, why, and what a person has to do in AWS.
+    #[doc(hidden)]
+    pub fn in_words(&self) -> String {
+        let Some(orphans) = &self.orphans else {
+            let what = if self.what.is_empty() { self.name.clone() } else { format!("{} ({})", self.what, self.name) };
+            let advice = " No command helps: remove that cause, or delete it by hand if it is still the stack's.";
+            return format!(
+                "{what}. {}{}",
+                sentence(&with_flags(&self.reason)),
+                if self.deleted_with.is_empty() { advice } else { "" }
+            );
+        };
+        let mut words = format!("{}.", self.what);
+        match orphans.by_hand.len() + orphans.to_dismiss.len() {
+            0 => {}
+            some if !orphans.to_confirm.is_empty() => words += &format!(" You have to delete {some} of them by hand."),
+            all => words += &format!(" You have to delete {} by hand.", it_or_them(all)),
+        }
+        if orphans.holds_keys {
+            words += &format!(" {KEY_OF_UNKNOWN_DATA}.");
+        }
+        words
+    }
+
+    /// The commands that delete it and that dismiss it. `request` says where its stack is.
+    pub fn commands(&self, ebb: &Ebb, request: &Value) -> Vec<NextCommand> {
+        self.call(ebb, request).all()
+    }
+
+    #[doc(hidden)]
+    pub fn call(&self, ebb: &Ebb, request: &Value) -> Call {
+        if !is_stack_name(&self.stack) {
+            return Call::default();
+        }
+        let writer = Writer { ebb, stack: &self.stack, request };
+        match &self.orphans {
+            Some(orphans) if *orphans != Orphans::default() => writer.for_orphans(orphans),
+            _ if self.more > 0 => Call {
+                details: Some(writer.command("To see them, with their commands", &[&self.stack], Vec::new())),
+                ..Call::default()
+            },
+            _ => {
+                let ids = std::slice::from_ref(&self.id);
+                let delete = (!self.deleted_with.is_empty()).then(|| writer.delete("To delete it", &self.deleted_with, ids));
+                Call { details: None, ending: Vec::from_iter(delete), dismissal: Some(writer.leave(ids)) }
+            }
+        }
+    }
+}
+
+impl Writer<'_> {
+    fn for_orphans(&self, Orphans { to_confirm, by_hand, to_dismiss, .. }: &Orphans) -> Call {
+        let all = [&to_confirm[..], by_hand, to_dismiss].concat();
+        let mut call = Call::default();
+        if all.len() > to_confirm.len() {
+            call.details = Some(self.command("To see what to look for in AWS", &[self.stack, "--verbose"], Vec::new()));
+        }
+        if !to_dismiss.is_empty() {
+            call.ending.push(self.dismiss("Then dismiss what has no name, because Ebb cannot see that it is gone", to_dismiss));
+        }
+        let fields = ["deleteData", "deleteRetained", "confirmResources"].map(str::to_owned);
+        let which = if call.details.is_some() { "the rest" } else { it_or_them(all.len()) };
+        // A request has limited room. JSON adds a few bytes to each ID.
+        let longest = to_confirm.iter().map(String::len).max().unwrap_or(0) + 4;
+        for ids in to_confirm.chunks((MAX_ID_BYTES / longest).clamp(1, MAX_IDS)) {
+            call.ending.push(self.delete(&format!("To delete {which}"), &fields, ids));
+        }
+        if all.len() > to_dismiss.len() {
+            call.dismissal = Some(self.leave(&all));
+        }
+        call
+    }
+
+    fn delete(&self, effect: &str, fields: &[String], ids: &[String]) -> NextCommand {
+        let mut options = json!({});
+        for field in fields {
+            options[field] = if field == "confirmResources" { json!(ids) } else { true.into() };
+        }
+        self.command(
+            &format!("{effect}, with the other leftovers that the plan shows"),
+            &["delete", self.stack],
+            option_flags(&options),
+        )
+    }
+
+    fn leave(&self, ids: &[String]) -> NextCommand {
+        self.dismiss(&format!("To leave {} in AWS for good", it_or_them(ids.len())), ids)
+    }
+
+    fn dismiss(&self, effect: &str, ids: &[String]) -> NextCommand {
+        self.command(effect, &["dismiss", self.stack], ids.iter().flat_map(|id| flag("--name", Some(id))).collect())
+    }
+
+    fn command(&self, effect: &str, words: &[&str], flags: Vec<String>) -> NextCommand {
+        let words = ["leftovers"].iter().chain(words).map(|word| (*word).to_owned()).chain(flags);
+        NextCommand { effect: effect.to_owned(), command: self.ebb.about(words, self.request) }
+    }
+}
