@@ -39,7 +39,7 @@ pub(super) async fn read(output: &SweepOutput, request: &Value, app: &App, scree
 }
 
 pub(super) fn lacks_lost_data(stack: &StackReport, plan: &StackPlan) -> bool {
-    plan.resources.is_empty() && stack.losses.is_empty() && is_cut(&stack.lost_data)
+    plan.resources.is_empty() && stack.losses.is_empty() && (stack.lacks_lost_data || is_cut(&stack.lost_data))
 }
 
 pub(crate) fn torn_down(output: &SweepOutput) -> Vec<&StackReport> {

@@ -3,8 +3,9 @@
 
 use super::excluded::{Excluded, ExclusionReason};
 use super::failures::Failures;
+use super::lost_data::NAMED;
 use super::select::pick;
-use super::terms::selection_in_words;
+use super::terms::chosen_in_words;
 use super::tree::Facts;
 use super::{Location, Select, Selection, Sweep, Tree};
 use crate::base::page::count;
@@ -15,8 +16,6 @@ use crate::request::input::require;
 use crate::stays::leftovers::Choice;
 use crate::{Millis, Options, Result, Run, StackRef};
 
-/// How many resources with data a line of the plan names.
-const NAMED: usize = 5;
 /// A little less than a week, so that a weekly schedule does not miss it by seconds.
 const ASK_AGAIN: Millis = 156 * 3_600_000;
 
@@ -154,12 +153,5 @@ pub fn of(options: &Options) -> &'static str {
 
 /// What a sweep with these options chooses, for people.
 pub fn choice_in_words(options: &Options, locations: &[Location]) -> String {
-    let words = selection_in_words(locations);
-    match options.only_leftovers {
-        None => words,
-        Some(_) => format!(
-            "the leftovers of {}",
-            words.replace(" that were last deployed ", ", if they were left ").replace("last deployed", "left")
-        ),
-    }
+    [of(options), &chosen_in_words(locations, options.only_leftovers.is_some())].concat()
 }

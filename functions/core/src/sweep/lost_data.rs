@@ -7,7 +7,7 @@ use crate::request::label;
 use crate::teardown::effects::{Affected, EffectGroup, EffectKind};
 
 /// How many resources are named. The report of the stack's dry run has all.
-const NAMED: usize = 5;
+pub(super) const NAMED: usize = 5;
 const MAX_NAME: usize = 80;
 /// The result of a stack has 2 KiB, and its lost data matters more.
 const NAMED_SAFEGUARDS: usize = 2;
@@ -36,9 +36,14 @@ pub fn lost_data(stack: &str, effects: &[EffectGroup]) -> Vec<String> {
     names(stack, effects, EffectKind::loses_data, NAMED)
 }
 
-/// Whether a list of [`lost_data`] ends with a number in place of names.
+/// Whether a list of [`lost_data`] has more resources than it may name, and so ends with a number.
 pub fn is_cut(names: &[String]) -> bool {
-    names.last().and_then(|last| last.strip_suffix(" more")).is_some_and(|more| more.parse::<usize>().is_ok())
+    names.len() > NAMED
+}
+
+/// Whether an output has had no room for some of the resources that lose their data. Even a short list then ends with a number.
+pub(super) fn lacks_names(effects: &[EffectGroup]) -> bool {
+    effects.iter().any(|group| group.kind.loses_data() && group.resources.len() < group.count)
 }
 
 /// The first resources by their construct paths, and how many more there are.

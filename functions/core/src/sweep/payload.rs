@@ -240,6 +240,10 @@ pub struct StackResult {
     pub is_locked: bool,
     /// The resources whose data would be lost, according to a dry run.
     pub lost_data: Option<Vec<String>>,
+    /// Whether the output of its dry run has had no room for all of these.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub lacks_lost_data: bool,
     /// The protections and final snapshots that a dry run has found.
     #[serde(default, skip_serializing_if = "crate::base::json::is_default")]
     pub safeguards: Safeguards,
@@ -368,6 +372,7 @@ impl StackResult {
             locked: output.locked,
             is_locked,
             lost_data,
+            lacks_lost_data: lost_data::lacks_names(&output.effects),
             safeguards: safeguards.unwrap_or_default(),
             still_in_aws: output.still_in_aws,
             short_names,

@@ -25,6 +25,8 @@ pub use location::{LocationOutcome, LocationReport};
 pub use outlook::Outlook;
 pub use stack::{NoResult, StackEnd, StackPlan, StackReport};
 pub use warnings::WarningGroup;
+#[doc(hidden)]
+pub use words::MessageParts;
 pub(crate) use words::need_attention;
 
 /// The largest output in bytes of JSON. A Cause has at most 32 KiB, and the reports have everything.
@@ -87,6 +89,9 @@ pub struct SweepOutput {
     /// What happened.
     #[serde(default)]
     pub message: String,
+    /// The same in parts, for screens.
+    #[doc(hidden)]
+    pub message_parts: Option<MessageParts>,
     /// What to do next.
     #[serde(default)]
     #[serialize_always]
@@ -196,6 +201,8 @@ pub struct SweepReport {
     pub warning_groups: Vec<WarningGroup>,
     #[serde(skip)]
     pub(crate) sweep: Sweep,
+    #[serde(skip)]
+    message_parts: MessageParts,
 }
 
 impl SweepOutput {
@@ -242,10 +249,13 @@ impl SweepOutput {
             owners: owners(&stacks, &excluded, &stuck),
             excluded,
             stuck,
-            ..SweepOutput::new(named(sweep, result), words::message(sweep, &counts, result, plans, &reports[..unreadable]))
+            ..SweepOutput::new(named(sweep, result), "")
         };
-        output.message += &words::waiting(output.waiting_for_others);
-        output.message += &words::without_bucket(output.accounts_without_bucket.len());
+        let mut parts = MessageParts::of(sweep, &counts, result, plans, &reports[..unreadable]);
+        parts.notes.extend(words::waiting(output.waiting_for_others));
+        parts.notes.extend(words::without_bucket(output.accounts_without_bucket.len()));
+        output.message = parts.message(&counts, sweep.over_max_stacks);
+        output.message_parts = Some(parts);
         fit(&mut output.owners, MAX_OWNERS, |owners, _| shorten_longest(&mut [("owners", owners)], &mut output.more));
         limit("warnings", &mut output.warnings, MAX_WARNINGS, &mut output.more);
         output.warning_groups = warnings::cut(warnings::joined(warnings), &mut output.more);
@@ -283,6 +293,7 @@ impl SweepReport {
         let result = result(sweep.dry_run, &counts, 0);
         let excluded = excluded(sweep, std::slice::from_ref(location));
         let warnings = warnings::each(sweep, std::slice::from_ref(location));
+        let message_parts = MessageParts::of(sweep, &counts, result, plans, &[]);
         Some(SweepReport {
             record_version: super::RECORD_VERSION,
             sweep_id: sweep.sweep_id.clone(),
@@ -290,7 +301,8 @@ impl SweepReport {
             execution: sweep.execution.clone(),
             dry_run: sweep.dry_run,
             result: named(sweep, result),
-            message: words::message(sweep, &counts, result, plans, &[]),
+            message: message_parts.message(&counts, sweep.over_max_stacks),
+            message_parts,
             next_step: words::next_step(sweep, &counts, result, 0, plans, &excluded),
             account: location.account(sweep),
             counts,
@@ -309,6 +321,7 @@ impl SweepReport {
         let SweepReport { result, message, next_step, counts, stacks, excluded, stuck, warning_groups, sweep, .. } = self.clone();
         let output = SweepOutput {
             next_step: Some(next_step),
+            message_parts: Some(self.message_parts.clone()),
             over_max_stacks: sweep.over_max_stacks,
             ..SweepOutput::new(result, message)
         };

@@ -65,8 +65,12 @@ pub fn unmatched_everywhere(locations: &[(&Select, &[Term])]) -> Vec<String> {
 
 /// What the locations choose, such as `all stacks that were last deployed more than 3 minutes ago`.
 pub fn selection_in_words(locations: &[Location]) -> String {
+    chosen_in_words(locations, false)
+}
+
+pub(super) fn chosen_in_words(locations: &[Location], is_of_leftovers: bool) -> String {
     let mut selections: Vec<String> = Vec::new();
-    for words in locations.iter().map(|location| location.select.in_words()) {
+    for words in locations.iter().map(|location| location.select.in_words(is_of_leftovers)) {
         if !selections.contains(&words) {
             selections.push(words);
         }
@@ -87,7 +91,8 @@ impl Select {
         self.exclude.iter().cloned().map(Term::Exclusion).chain(names).chain(tags)
     }
 
-    fn in_words(&self) -> String {
+    fn in_words(&self, is_of_leftovers: bool) -> String {
+        let (that, dated) = if is_of_leftovers { (", if they", "left") } else { (" that", "last deployed") };
         let names = [&self.stacks[..], &self.names].concat();
         let mut words = match names.is_empty() || names.iter().any(|name| name == "*") {
             true => "all stacks".to_owned(),
@@ -98,12 +103,12 @@ impl Select {
         }
         let mut conditions: Vec<String> =
             self.tags.iter().map(|(key, value)| format!("have the tag {}", tag(key, value))).collect();
-        conditions.extend(self.older_than.map(|age| format!("were last deployed more than {} ago", in_words(age))));
-        conditions.extend(self.deployed_before.map(|at| format!("were last deployed before {} UTC", day_and_time(at))));
+        conditions.extend(self.older_than.map(|age| format!("were {dated} more than {} ago", in_words(age))));
+        conditions.extend(self.deployed_before.map(|at| format!("were {dated} before {} UTC", day_and_time(at))));
         conditions.extend(self.due_tag.iter().map(|key| format!("are past the date in their tag {key}")));
         conditions.extend(self.lifetime_tag.iter().map(|key| format!("are past the lifetime in their tag {key}")));
         if !conditions.is_empty() {
-            words += &format!(" that {}", conditions.join(" and "));
+            words += &format!("{that} {}", conditions.join(" and "));
         }
         if !self.exclude.is_empty() {
             words += &format!(", except {}", text::first(&self.exclude, NAMED, " and "));

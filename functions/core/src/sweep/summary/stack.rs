@@ -40,6 +40,10 @@ pub struct StackReport {
     /// For a dry run: the first resources whose data would be lost.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub lost_data: Vec<String>,
+    /// Whether the output of its dry run has had no room for all of these.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub lacks_lost_data: bool,
     /// If that list is cut, and the stack has no plan of its own: all of them in words, as far as its states tell.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub losses: Vec<String>,
@@ -245,6 +249,7 @@ impl StackReport {
             owner: chosen.owner.clone(),
             deployed_at: chosen.deployed_at,
             lost_data: Vec::new(),
+            lacks_lost_data: ended.is_some_and(|ended| ended.lacks_lost_data),
             losses: Vec::new(),
             safeguards: Safeguards::default(),
             level: chosen.level,

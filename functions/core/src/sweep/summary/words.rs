@@ -2,6 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use serde::{Deserialize, Serialize};
+
 use super::{Counts, Excluded, LocationReport, Plans};
 use crate::RunResult;
 use crate::base::page::count;
@@ -11,34 +13,61 @@ use crate::sweep::{Sweep, leftovers, stuck};
 
 const REST: &str = "a leftover that is needed, adopted or not allowed stays in its list";
 
-/// What happened. `unreadable` are the locations that could not be read.
-pub(super) fn message(sweep: &Sweep, counts: &Counts, result: RunResult, plans: Plans, unreadable: &[LocationReport]) -> String {
-    let problems = (counts.problems > 0).then(|| need_attention(counts.problems));
-    let too_many =
-        sweep.over_max_stacks.map(|max| format!("the sweep would be refused, because MaxStacks allows {}", count(max, "stack")));
-    let chosen = about_chosen(counts, without_problems(counts, result, unreadable.len()), plans, unreadable);
-    let chosen = if counts.chosen > 0 { [leftovers::of(&sweep.options), &chosen].concat() } else { chosen };
-    let age = sweep.age_in_words().map(|age| format!("the sweep takes only what is older than {age}"));
-    let rest = (sweep.is_of_leftovers() && counts.chosen > 0).then(|| REST.to_owned());
-    let stuck = (counts.stuck > 0).then(|| stuck::need_attention(counts.stuck));
-    problems.into_iter().chain(too_many).chain([chosen]).chain(stuck).chain(rest).chain(age).collect::<Vec<_>>().join("; ")
+/// The parts of a sweep's message that do not follow from its counts. A screen leaves out what its headline says.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(default)]
+pub struct MessageParts {
+    /// What the results are about, such as `3 stacks`. Empty if they say that themselves.
+    pub(crate) subject: String,
+    /// Such as `2 deleted, 1 failed`.
+    results: String,
+    /// What follows them.
+    pub(super) notes: Vec<String>,
 }
 
-/// Continues the message if some stacks wait.
-pub(super) fn waiting(stacks: usize) -> String {
-    match stacks {
-        0 => String::new(),
-        1 => "; 1 stack waits for another one".to_owned(),
-        _ => format!("; {stacks} stacks wait for others"),
+impl MessageParts {
+    /// `unreadable` are the locations that could not be read.
+    pub(super) fn of(sweep: &Sweep, counts: &Counts, result: RunResult, plans: Plans, unreadable: &[LocationReport]) -> Self {
+        let mut parts = about_chosen(counts, without_problems(counts, result, unreadable.len()), plans, unreadable);
+        if counts.chosen > 0 && sweep.is_of_leftovers() {
+            let first = if parts.subject.is_empty() { &mut parts.results } else { &mut parts.subject };
+            first.insert_str(0, leftovers::of(&sweep.options));
+            parts.notes.push(REST.to_owned());
+        }
+        parts.notes.extend(sweep.age_in_words().map(|age| format!("the sweep takes only what is older than {age}")));
+        parts
+    }
+
+    fn plain(results: String) -> Self {
+        MessageParts { results, ..MessageParts::default() }
+    }
+
+    pub(crate) fn message(&self, counts: &Counts, over_max_stacks: Option<usize>) -> String {
+        let mut all = Vec::from_iter((counts.problems > 0).then(|| need_attention(counts.problems)));
+        all.extend(
+            over_max_stacks.map(|max| format!("the sweep would be refused, because MaxStacks allows {}", count(max, "stack"))),
+        );
+        all.push(if self.subject.is_empty() { self.results.clone() } else { format!("{}: {}", self.subject, self.results) });
+        all.extend((counts.stuck > 0).then(|| stuck::need_attention(counts.stuck)));
+        all.extend(self.notes.iter().cloned());
+        all.join("; ")
     }
 }
 
-/// Continues the message if some accounts have no state bucket.
-pub(super) fn without_bucket(accounts: usize) -> String {
+pub(super) fn waiting(stacks: usize) -> Option<String> {
+    match stacks {
+        0 => None,
+        1 => Some("1 stack waits for another one".to_owned()),
+        _ => Some(format!("{stacks} stacks wait for others")),
+    }
+}
+
+pub(super) fn without_bucket(accounts: usize) -> Option<String> {
     match accounts {
-        0 => String::new(),
-        1 => "; 1 account has no state bucket of cdkd".to_owned(),
-        _ => format!("; {accounts} accounts have no state bucket of cdkd"),
+        0 => None,
+        1 => Some("1 account has no state bucket of cdkd".to_owned()),
+        _ => Some(format!("{accounts} accounts have no state bucket of cdkd")),
     }
 }
 
@@ -51,7 +80,7 @@ fn without_problems(counts: &Counts, result: RunResult, unreadable: usize) -> Ru
     if result == RunResult::Partial { super::result(false, &Counts { problems: 0, ..*counts }, unreadable) } else { result }
 }
 
-fn about_chosen(counts: &Counts, result: RunResult, plans: Plans, unreadable: &[LocationReport]) -> String {
+fn about_chosen(counts: &Counts, result: RunResult, plans: Plans, unreadable: &[LocationReport]) -> MessageParts {
     let all = count(counts.chosen + counts.excluded, "stack");
     let locations =
         (unreadable.len(), if unreadable.len() == 1 { "location could not be read" } else { "locations could not be read" });
@@ -60,10 +89,10 @@ fn about_chosen(counts: &Counts, result: RunResult, plans: Plans, unreadable: &[
     let is_whole = counts.spared + counts.unchanged == 0;
     let parts = match result {
         RunResult::Deleted if counts.excluded > 0 && is_whole => {
-            return format!("{} deleted, {} not chosen", count(counts.chosen, "stack"), counts.excluded);
+            return MessageParts::plain(format!("{} deleted, {} not chosen", count(counts.chosen, "stack"), counts.excluded));
         }
-        RunResult::Deleted if is_whole => return format!("{} deleted", count(counts.chosen, "stack")),
-        RunResult::NothingToDo if is_whole => return format!("none of {all} was chosen"),
+        RunResult::Deleted if is_whole => return MessageParts::plain(format!("{} deleted", count(counts.chosen, "stack"))),
+        RunResult::NothingToDo if is_whole => return MessageParts::plain(format!("none of {all} was chosen")),
         RunResult::DryRun => vec![
             (counts.planned.saturating_sub(plans.refused + plans.partly + plans.waiting + plans.idle), "would be deleted"),
             (plans.idle, "would be checked, with nothing to delete"),
@@ -86,15 +115,15 @@ fn about_chosen(counts: &Counts, result: RunResult, plans: Plans, unreadable: &[
             (counts.waiting, "not started, or without a known result"),
             locations,
         ],
-        _ => return nothing_read(unreadable),
+        _ => return MessageParts::plain(nothing_read(unreadable)),
     };
     let parts: Vec<String> = parts.iter().filter(|(n, _)| *n > 0).map(|(n, what)| format!("{n} {what}")).collect();
-    let parts = if parts.is_empty() { String::new() } else { format!(": {}", parts.join(", ")) };
+    let subject = if counts.chosen == 0 { format!("none of {all} was chosen") } else { count(counts.chosen, "stack") };
     let unchanged = if result == RunResult::DryRun { "; nothing was changed" } else { "" };
-    match counts.chosen {
-        0 => format!("none of {all} was chosen{parts}{unchanged}"),
-        chosen => format!("{}{parts}{unchanged}", count(chosen, "stack")),
+    if parts.is_empty() {
+        return MessageParts::plain(subject + unchanged);
     }
+    MessageParts { subject, results: parts.join(", ") + unchanged, notes: Vec::new() }
 }
 
 pub(super) fn next_step(

@@ -5,7 +5,6 @@ use serde_json::Value;
 
 use super::mail::Mail;
 use super::{Detail, Finished, Known, Notification, Subject, interrupted, output, owners, quiet_sweep, request, subject};
-use crate::base::page::count;
 use crate::base::text;
 use crate::request::command::Ebb;
 use crate::sweep::commands::Commands;
@@ -79,8 +78,7 @@ pub(super) fn notification(finished: &Finished, ebb: &Ebb, input: &Value, known:
     let commands = Commands::of_input(ebb.clone(), &finished.input, &finished.execution, finished.started_at);
     drop_notes(&mut output);
     let output = output.with_short_names();
-    let mut view = ResultView::of_sweep(&output, request(input), commands.as_ref(), Length::Mail);
-    count_once(&mut view, counts.chosen);
+    let view = ResultView::of_sweep(&output, request(input), commands.as_ref(), Length::Mail);
     let detail = Detail::new(finished, &ebb.name, end, only_report, Subject::Sweep(detail), view);
     Notification {
         detail_type: "Ebb Sweep Ended",
@@ -101,15 +99,6 @@ fn drop_notes(output: &mut SweepOutput) {
     // Without any group, the view would show the same warnings ungrouped.
     output.warnings.clear();
     output.more.remove("warnings");
-}
-
-/// Takes the number of chosen stacks out of the message if the headline has it.
-fn count_once(view: &mut ResultView, chosen: usize) {
-    let chosen = count(chosen, "stack");
-    if view.headline.contains(&format!(" of {chosen}")) {
-        view.message =
-            view.message.replacen(&format!("The leftovers of {chosen}: "), "", 1).replacen(&format!("{chosen}: "), "", 1);
-    }
 }
 
 fn mail(what: &str, detail: &Detail, output: &SweepOutput) -> String {
