@@ -7,19 +7,20 @@ import pytest
 from test_rooms import ROOT
 
 FUNCTIONS = ROOT / "functions"
-SENTENCE = r"\b(?:\w*_)?(?:message|warning|reason|why|note|step|effect)"
-SEARCHED = re.compile(SENTENCE + r"(?:\.\w+\(\))*\s*\.(?:contains|starts_with|ends_with|strip_prefix|strip_suffix|split_once)\(")
+SENTENCE = r"\b(?:\w*_)?(?:message|warning|reason|why|note|step|effect|advice|gist|headline)"
+CUTS = r"contains|starts_with|ends_with|strip_prefix|strip_suffix|r?split(?:_once)?|replacen?"
+SEARCHED = re.compile(SENTENCE + rf"(?:\.\w+\(\))*\s*\.(?:{CUTS})\(")
 COMPARED = re.compile(SENTENCE + r'\s*[=!]=\s*(?:"[^"]* [^"]*"|[\w:]+\.next_step\(\))')
 WITHOUT_CAUSE = re.compile(r"RunResult::(?:Refused|LockHeld)\s*\.because\(")
 # AWS and serde have no other way to tell their causes.
 READS_OTHERS = ("providers/", "runtime/src/lambda.rs", "store/src/s3/errors.rs")
-# These only choose how a sentence is printed: with a capital letter and a full stop, with flags in place of JSON, only once, or
+# These only choose how a sentence is printed: with a capital letter and a full stop, with flags in place of JSON, or
 # with short names in place of IDs.
 ONLY_PRINTS = (
     "core/src/request/command/flags.rs",
     "cli/src/keep.rs",
     "core/src/base/page.rs",
-    "core/src/tell/view/repeats.rs",
+    "core/src/request/label.rs",
     "core/src/sweep/summary/short_names.rs",
 )
 
@@ -54,7 +55,7 @@ def test_no_state_machine_searches_a_text():
 @pytest.mark.parametrize(
     "line",
     ['output.message.starts_with("Kept: ")', "warning.starts_with(LOCKED)", 'stack.reason\n  .contains("x")',
-     "step == RunResult::Partial.next_step()"],
+     "step == RunResult::Partial.next_step()", 'output.message.split("; ")', 'advice.rsplit_once(", or set ")', "message.replacen(a, b, 1)"],
 )
 def test_the_search_finds_a_decision_by_words(line):
     assert SEARCHED.search(line) or COMPARED.search(line)

@@ -64,6 +64,7 @@ pub(crate) fn whole_output(record: &RunRecord, forecast: Option<&Forecast>, long
         owner: record.traces.owner.clone(),
         counts: Some(record.counts()),
         next_step: (!advice.steps.is_empty()).then(|| advice.steps.join("; ")),
+        rest_of_step: advice.rest_of_steps(),
         next_inputs: advice.inputs,
         choices: advice.choices,
         used_by: advice.used_by,

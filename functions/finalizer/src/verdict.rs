@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use ebb_core::base::page::count;
 use ebb_core::base::text;
+use ebb_core::request::command::verbatim;
 use ebb_core::{Millis, ResourceRecord, RunError, RunOutput, RunRecord, RunResult, Status};
 use serde_json::Value;
 
@@ -154,7 +155,7 @@ fn summary(record: &RunRecord) -> String {
 fn why_retained(record: &RunRecord) -> String {
     let name = |(id, row): Resource<'_>| {
         let why = row.message.as_deref().map(|why| format!(" ({})", text::brief(why, 120))).unwrap_or_default();
-        text::brief(name_in(&record.run.stack, id), 80) + &why
+        verbatim(&text::brief(name_in(&record.run.stack, id), 80)) + &why
     };
     let names = Vec::from_iter(causes(record, &[Status::Retained]).into_iter().map(name));
     format!(": {}", text::first(&names, MAX_NAMES, ", "))
@@ -189,7 +190,7 @@ pub(crate) fn causes<'a>(record: &'a RunRecord, statuses: &[Status]) -> Vec<Reso
 fn named(record: &RunRecord, rows: &[Resource<'_>], what: &str) -> Option<String> {
     let name = |(id, row): &Resource<'_>| {
         let code = reason(row).0.map(|code| format!(" ({})", text::brief(code, 64))).unwrap_or_default();
-        text::brief(name_in(&record.run.stack, id), 80) + &code
+        verbatim(&text::brief(name_in(&record.run.stack, id), 80)) + &code
     };
     let names = text::first(&Vec::from_iter(rows.iter().map(name)), MAX_NAMES, ", ");
     (!rows.is_empty()).then(|| format!("{} {what}: {names}", count(rows.len(), "resource")))

@@ -26,10 +26,9 @@ pub(crate) async fn check(nodes: &[Node], run: &Run, deps: &Deps) -> Result<()> 
         None => "Ebb's administrator grants it with the parameter ExtendedRights=true",
     };
     let (id, resource_type) = (text::brief(&node.id, 255), &node.row.resource_type);
-    let mut refusal = Refusal::ExtendedRights.because(format!(
-        "ExtendedRights: {id} is of the type {resource_type}, whose delete needs {action}. {owner}. To leave the resource in AWS \
-         and delete the rest, name it in retainResources"
-    ));
+    let cause = format!("ExtendedRights: {id} is of the type {resource_type}, whose delete needs {action}. {owner}");
+    let message = format!("{cause}. To leave the resource in AWS and delete the rest, name it in retainResources");
+    let mut refusal = Refusal::ExtendedRights.because(message).with_gist(&cause);
     let ids = needing.iter().map(|(node, _)| node.id.as_str());
     refusal.choices.extend(run.choice_to_retain("To leave such resources in AWS and delete the rest", ids));
     Err(refusal)

@@ -200,6 +200,15 @@ pub fn may_empty_foreign_bucket(resource_type: &str) -> bool {
 }
 
 impl Code {
+    /// [`Code::advice`] without its option.
+    pub(crate) fn advice_by_hand(self) -> Option<&'static str> {
+        match self {
+            Code::DataGuard => Some("Save its data. Then empty it"),
+            Code::Protected => Some("Switch its deletion protection off"),
+            _ => None,
+        }
+    }
+
     /// The option of a request that lets Ebb delete the resource nevertheless.
     pub fn option(self) -> Option<&'static str> {
         self.way_out()?.option()

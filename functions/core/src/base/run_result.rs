@@ -102,6 +102,7 @@ impl RunResult {
         RunError {
             run_result: self,
             message: text::display(message.as_ref()),
+            gist: None,
             refusal: None,
             used_by: None,
             locked: None,
@@ -136,6 +137,10 @@ pub struct RunError {
     pub run_result: RunResult,
     /// The details for people, display-safe.
     pub message: String,
+    /// The cause alone, for a screen that has a title and commands. It names flags in place of fields.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub gist: Option<String>,
     /// The cause, if the result has several.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub refusal: Option<Refusal>,
@@ -164,6 +169,22 @@ impl RunError {
     pub fn or_choose(mut self, choice: Choice) -> Self {
         self.choices.push(choice);
         self
+    }
+
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_gist(self, gist: &str) -> Self {
+        RunError { gist: Some(text::display(gist)), ..self }
+    }
+
+    /// What [`Self::advice`] adds to the cause and the commands, unless that is all of it.
+    #[doc(hidden)]
+    pub fn rest_of_step(&self) -> Option<&'static str> {
+        match self.refusal {
+            Some(Refusal::DenyOptions | Refusal::ExtendedRights | Refusal::Guarded | Refusal::TerminationProtection) => Some(""),
+            None if self.run_result == RunResult::NestedChild => Some(""),
+            _ => (!self.choices.is_empty()).then(|| self.next_step()),
+        }
     }
 
     /// [`Self::next_step`] and the choices.
@@ -200,6 +221,9 @@ impl RunError {
         }
         cause["message"] = self.message.as_str().into();
         cause["nextStep"] = self.advice().into();
+        if let Some(rest) = self.rest_of_step() {
+            cause["restOfStep"] = rest.into();
+        }
         // The details have the same names as in an output.
         if let (Some(members), Value::Object(mut details)) = (cause.as_object_mut(), json!(self)) {
             details.shift_remove("runResult");

@@ -122,7 +122,8 @@ pub fn refuse_kept_by(object: &str, key: &StackKey, body: &[u8], now: Millis) ->
             format!(", but {object} in the state bucket cannot be read: {why}. To release the stack, delete that object")
         }
     };
-    let mut refusal = Refusal::Kept.because(format!("Kept: {stack} is kept{how}"));
+    let cause = format!("{stack} is kept{how}");
+    let mut refusal = Refusal::Kept.because(format!("Kept: {cause}")).with_gist(&cause);
     refusal.is_keep_misnamed = !is_usual;
     Err(refusal)
 }

@@ -226,6 +226,9 @@ pub struct StackResult {
     pub report: Option<String>,
     /// What happened, if something went wrong. Display-safe.
     pub message: Option<String>,
+    /// For a stack that is kept: the message without its code.
+    #[doc(hidden)]
+    pub gist: Option<String>,
     /// For a dry run: whether it found no guard, no lock, no resource that Ebb could not delete, and nothing that stays and needs
     /// another stack of its cycle. Exactly then it has no `message`.
     pub is_clean: Option<bool>,
@@ -282,7 +285,7 @@ impl StackResult {
     fn fitted(mut self) -> Self {
         self.message = self.message.map(|message| text::shorten(&message, text::MAX_TEXT));
         fit(&mut self, MOST_RESULT, |result, _| {
-            if !std::mem::take(&mut result.short_names).is_empty() {
+            if !std::mem::take(&mut result.short_names).is_empty() || result.gist.take().is_some() {
                 return true;
             }
             if result.warnings.pop().is_some() {
@@ -366,6 +369,7 @@ impl StackResult {
             counts,
             report,
             message,
+            gist: output.gist.filter(|_| refusal == Some(Refusal::Kept)),
             is_clean,
             guarded,
             refusal,

@@ -43,6 +43,9 @@ pub struct RunOutput {
     /// What happened.
     #[serde(default)]
     pub message: String,
+    /// The cause alone, for a screen that has a title and commands. It names flags in place of fields.
+    #[doc(hidden)]
+    pub gist: Option<String>,
     /// The cause of a refusal whose result has several.
     pub refusal: Option<Refusal>,
     /// For `ActiveImports`: who uses the stack. For `Partial` and a dry run: who has something in one of its containers.
@@ -54,6 +57,9 @@ pub struct RunOutput {
     pub is_keep_misnamed: bool,
     /// What to do next.
     pub next_step: Option<String>,
+    /// What that step adds to the cause, the next inputs and the choices, unless that is all of it. It can be empty.
+    #[doc(hidden)]
+    pub rest_of_step: Option<String>,
     /// Inputs for a new start. If there are several, choose one.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub next_inputs: Vec<NextInput>,
@@ -104,21 +110,40 @@ impl RunOutput {
         RunOutput { result, exit_code: result.exit_code(), message: message.into(), ..RunOutput::default() }
     }
 
+    #[doc(hidden)]
+    pub fn nothing_to_delete(why: &str) -> Self {
+        RunOutput { gist: Some(why.to_owned()), ..RunOutput::new(RunResult::NothingToDo, format!("nothing to delete: {why}")) }
+    }
+
     /// The output of a run that `error` has ended. This and [`RunOutput::into_error`] name every field of an error, so the
     /// compiler asks for a new one in both.
     #[doc(hidden)]
     #[must_use]
     pub fn with_error(self, error: RunError) -> Self {
         let next_step = Some(error.advice());
-        let RunError { run_result: result, message, refusal, used_by, locked, is_keep_misnamed, choices } = error;
+        let rest_of_step = error.rest_of_step().map(str::to_owned);
+        let RunError { run_result: result, message, gist, refusal, used_by, locked, is_keep_misnamed, choices } = error;
         let exit_code = result.exit_code();
-        RunOutput { result, exit_code, message, refusal, used_by, locked, is_keep_misnamed, choices, next_step, ..self }
+        RunOutput {
+            result,
+            exit_code,
+            message,
+            gist,
+            refusal,
+            used_by,
+            locked,
+            is_keep_misnamed,
+            choices,
+            next_step,
+            rest_of_step,
+            ..self
+        }
     }
 
     #[doc(hidden)]
     pub fn into_error(self) -> RunError {
-        let RunOutput { result: run_result, message, refusal, used_by, locked, is_keep_misnamed, choices, .. } = self;
-        RunError { run_result, message, refusal, used_by, locked, is_keep_misnamed, choices }
+        let RunOutput { result: run_result, message, gist, refusal, used_by, locked, is_keep_misnamed, choices, .. } = self;
+        RunError { run_result, message, gist, refusal, used_by, locked, is_keep_misnamed, choices }
     }
 }
 

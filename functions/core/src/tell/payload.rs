@@ -5,8 +5,11 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-pub use crate::record::PlanNext;
+pub use crate::base::refusal::Locked;
+use crate::base::warning::{WarningKind, WarningKinds};
+use crate::record::PlanNext;
 use crate::request::ForceUnlockRequest;
+use crate::request::label::ShortNames;
 use crate::request::run::summary;
 use crate::sweep::payload as sweep;
 use crate::{FailState, Millis, Run, RunError, RunOutput, RunResult, Task, TaskResult};
@@ -90,6 +93,19 @@ pub enum CheckNext {
     Answer,
 }
 
+/// The members of a [`RunOutput`] that the check adds to a refusal.
+#[doc(hidden)]
+#[serde_with::apply(_ => #[serde(skip_serializing_if = "crate::base::json::is_default")])]
+#[derive(Default, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct RefusalNotes {
+    pub short_names: ShortNames,
+    pub locked: Option<Locked>,
+    pub warnings: Vec<String>,
+    pub kinds_of_warnings: Vec<WarningKind>,
+    pub warning_kinds: WarningKinds,
+}
+
 impl CheckAnswer {
     pub fn go(run: Run, workers: usize) -> Self {
         let next = if run.dry_run { CheckNext::DryRun } else { CheckNext::Lock };
@@ -132,7 +148,23 @@ impl CheckAnswer {
 
     /// End the execution: a teardown fails with `run_error`, and a dry run has it as its answer.
     pub fn refuse(run_error: &RunError, run: Option<&Run>, dry_run: bool) -> Self {
-        let fail = run.map_or_else(|| FailState::new(run_error, summary(None)), |run| run.fail(run_error));
+        CheckAnswer::failing(run_error, FailState::new(run_error, summary(run)), dry_run)
+    }
+
+    #[doc(hidden)]
+    pub fn refuse_with(run_error: &RunError, run: &Run, notes: &RefusalNotes) -> Self {
+        #[derive(Serialize)]
+        struct Whose<'a> {
+            #[serde(flatten)]
+            run: serde_json::Value,
+            #[serde(flatten)]
+            notes: &'a RefusalNotes,
+        }
+        let whose = serde_json::json!(Whose { run: summary(Some(run)), notes });
+        CheckAnswer::failing(run_error, FailState::new(run_error, whose), run.dry_run)
+    }
+
+    fn failing(run_error: &RunError, fail: FailState, dry_run: bool) -> Self {
         let answers = run_error.run_result.succeeds_in(dry_run);
         let output = fail.cause.as_deref().filter(|_| answers).and_then(|cause| serde_json::from_str(cause).ok());
         let next = if output.is_some() { CheckNext::Answer } else { CheckNext::Refuse };

@@ -20,6 +20,8 @@ const MAX_NAMES: usize = 5;
 pub(crate) struct Advice {
     /// What to do, the most important first.
     pub(crate) steps: Vec<String>,
+    /// What the first step adds to the inputs and the choices, unless that is all of it.
+    rest_of_first: Option<&'static str>,
     /// Inputs to start the next teardown with; more than one is a choice.
     pub(crate) inputs: Vec<NextInput>,
     /// Ways out that only a person may choose.
@@ -45,7 +47,9 @@ impl Advice {
             RunResult::Partial => Advice::of_partial(record, &same, &obstacles),
             RunResult::Deleted | RunResult::Empty | RunResult::NothingToDo => return Advice::of_strays(record),
             RunResult::LeftoversDeleted => return Advice::default(),
-            _ if result.is_refusal() => Advice::new(next_step, []),
+            _ if result.is_refusal() => {
+                Advice { rest_of_first: run_error.and_then(RunError::rest_of_step), ..Advice::new(next_step, []) }
+            }
             _ => Advice::new(next_step, [same.input("To continue")]),
         };
         advice.choices.extend(run_error.into_iter().flat_map(|run_error| run_error.choices.clone()));
@@ -65,6 +69,11 @@ impl Advice {
         }
         advice.steps.extend(warnings(record, result));
         advice
+    }
+
+    pub(crate) fn rest_of_steps(&self) -> Option<String> {
+        let first = Some(self.rest_of_first?).filter(|first| !first.is_empty());
+        Some(Vec::from_iter(first.into_iter().chain(self.steps.iter().skip(1).map(String::as_str))).join("; "))
     }
 
     fn new(step: &str, inputs: impl IntoIterator<Item = Option<NextInput>>) -> Self {
@@ -93,7 +102,10 @@ impl Advice {
             deleting(record, same, obstacles),
             retaining(record, same, ids(obstacles)),
         ];
-        Advice::new("decide what happens to the resources that stop the teardown", inputs)
+        // A plan has that advice beside each resource.
+        let is_blocked = !record.run.dry_run && obstacles.iter().any(|obstacle| code_of(obstacle.row) == Some(Code::NotEmpty));
+        let rest = if is_blocked { "to delete the whole stack, remove what blocks it in AWS, and start again" } else { "" };
+        Advice { rest_of_first: Some(rest), ..Advice::new(Refusal::Guarded.next_step(), inputs) }
     }
 
     /// A dry run that nothing would refuse.

@@ -1,9 +1,8 @@
 //! What is still in AWS although nothing failed. The list of leftovers keeps the lasting part of it longer than the report.
 
 use ebb_core::base::text;
-use ebb_core::graph::fate::Retention;
 use ebb_core::record::leftovers::{Kind, LOG_GROUP, LeftBy, LogFate, Treatment, Update, why_key_waits};
-use ebb_core::{Code, RunRecord, RunResult, Status};
+use ebb_core::{Code, ResourceRecord, RunRecord, RunResult, Status};
 use serde::Serialize;
 
 use crate::unprotected::{WHAT, is_unprotected};
@@ -47,7 +46,7 @@ pub(super) fn of(record: &RunRecord, run_result: RunResult) -> Vec<Leftover> {
             (Status::Retained, _) if row.has_reason(Code::HoldsRetained) => {
                 add("retained", format!("it {}; {state}", message()), None);
             }
-            (Status::Retained, _) if row.message.as_ref().is_some_and(|why| *why != Retention::Policy.message()) => {
+            (Status::Retained, _) if row.message.is_some() && !is_retained_by_policy(record, row) => {
                 add("retained", format!("{}; {state}", message()), None);
             }
             (Status::Retained, _) => add("retained", format!("its DeletionPolicy retains it; {state}"), None),
@@ -93,6 +92,15 @@ pub(super) fn of(record: &RunRecord, run_result: RunResult) -> Vec<Leftover> {
         });
     }
     left
+}
+
+/// With `deleteRetained`, among leftovers and for a `Custom::LogRetention`, the same code stands for several reasons.
+fn is_retained_by_policy(record: &RunRecord, row: &ResourceRecord) -> bool {
+    let options = &record.run.options;
+    row.has_reason(Code::Retained)
+        && !options.delete_retained
+        && options.only_leftovers.is_none()
+        && row.resource_type != "Custom::LogRetention"
 }
 
 /// Log groups, backups, and what no state recorded.

@@ -46,7 +46,7 @@ async fn answer(bucket: &dyn Bucket, clock: &dyn Clock, run: &Run, names_prefix:
         region: Some(run.region.clone()).filter(|region| !region.is_empty()),
         account: Some(run.account.clone()),
         warnings: warning.into_iter().chain(of_journal::gaps(bucket, &run.prefix, &run.stack).await?).collect(),
-        ..RunOutput::new(RunResult::NothingToDo, format!("nothing to delete: {}. {when}", no_state(run)))
+        ..RunOutput::nothing_to_delete(&format!("{}. {when}", no_state(run)))
     }))
 }
 

@@ -9,18 +9,17 @@ mod if_exists;
 mod no_leftovers;
 mod short_names;
 
-use ebb_core::base::warning::{WarningKind, WarningKinds};
+use ebb_core::base::warning::WarningKind;
 use ebb_core::cdkd::owner::owner_of;
 use ebb_core::request::refuse_name_of_dry_run;
 use ebb_core::teardown::plan;
 use ebb_core::tell::answer::{Address, Answer};
-use ebb_core::tell::payload::CheckAnswer;
+use ebb_core::tell::payload::{CheckAnswer, RefusalNotes};
 use ebb_core::{Bucket, Execution, Refusal, Request, Result, Run, RunError, RunResult};
 use ebb_runtime::runs::{parse_arn, requested_run, started, with_region};
 use ebb_runtime::{Failure, answers};
 use ebb_store::not_found;
 use ebb_store::resource_names::with_exact_ids;
-use serde_json::json;
 
 use crate::buckets::read_once::ReadOnce;
 use crate::first_record::earlier_runs::{EarlierRuns, Life};
@@ -80,31 +79,29 @@ pub(crate) async fn check(execution: &str, deps: &Deps) -> Result<CheckAnswer, F
     }
     let mut answer = match judged {
         Ok(answer) => answer,
-        Err(run_error) => {
-            let mut refusal = refuse(&run_error, Some(&run), run.dry_run);
-            Box::pin(short_names::add(&mut refusal, &run_error, &run, deps)).await;
-            Box::pin(with_lock_warning(refusal, &run, deps)).await
-        }
+        Err(run_error) => Box::pin(refuse_with_notes(&run_error, &run, deps)).await,
     };
     let added = needed_by::add(answer.output.as_mut(), needed_by::ties(&run, deps)).await;
     Ok(added.map_or_else(|run_error| refuse(&run_error, Some(&run), run.dry_run), |()| answer))
 }
 
-/// A refused dry run with `lockWait` or `goesWith` warns of a lock as a plan does. The command orders stacks only when none of them is locked.
-async fn with_lock_warning(mut refusal: CheckAnswer, run: &Run, deps: &Deps) -> CheckAnswer {
+async fn refuse_with_notes(run_error: &RunError, run: &Run, deps: &Deps) -> CheckAnswer {
+    let plain = refuse(run_error, Some(run), run.dry_run);
+    let names = short_names::of(run_error, run, deps).await.unwrap_or_default();
+    let mut notes =
+        RefusalNotes { short_names: names.for_output(&plain.fail.cause.unwrap_or_default()), ..RefusalNotes::default() };
+    // Such a dry run warns of a lock as a plan does. The command orders stacks only when none of them is locked.
     if (run.options.lock_wait > 0 || !run.goes_with.is_empty())
-        && let Some(output) = &mut refusal.output
+        && plain.output.is_some()
         && let Ok(bucket) = deps.services.accounts.bucket(run).await
         && let Some(warning) = ebb_finalizer::lock_warning(&*bucket, &*deps.services.clock, run).await
     {
-        if let Some(locked) = warning.of_other {
-            output["locked"] = json!(locked);
-        }
-        output["warnings"] = json!([warning.text]);
-        output["kindsOfWarnings"] = json!([WarningKind::Locked]);
-        output["warningKinds"] = json!(WarningKinds::from([(WarningKind::Locked, warning.text)]));
+        notes.locked = warning.of_other;
+        notes.warnings.push(warning.text.clone());
+        notes.kinds_of_warnings.push(WarningKind::Locked);
+        notes.warning_kinds.insert(WarningKind::Locked, warning.text);
     }
-    refusal
+    CheckAnswer::refuse_with(run_error, run, &notes)
 }
 
 /// The state machines carry the run from here on, so nothing that renews or releases its lock depends on a name.

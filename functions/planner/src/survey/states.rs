@@ -146,9 +146,9 @@ async fn of_nested_stack(at: Neighbourhood<'_>, refusal: RunError) -> RunError {
         Ok(Some(state)) if !state.contains(logical_id) => "which does not list it",
         Ok(Some(_)) | Err(_) => return refusal,
     };
-    let message =
-        format!("NESTED_STACK_CHILD_DIRECT_DESTROY: this is a nested stack of {parent}, {why}; it needs a teardown of its own");
-    RunError { message, refusal: Some(Refusal::NoParent), ..refusal }
+    let cause = format!("this is a nested stack of {parent}, {why}; it needs a teardown of its own");
+    let message = format!("NESTED_STACK_CHILD_DIRECT_DESTROY: {cause}");
+    RunError { message, refusal: Some(Refusal::NoParent), ..refusal }.with_gist(&cause)
 }
 
 /// Refuses a state without a region, unless the ARN or URL of one of its resources has the run's account and region,

@@ -251,7 +251,7 @@ impl StateDoc {
         let (id, parent) = (text::cut(&parent.logical_id, 255), text::cut(&parent.stack, 255));
         let why = format!("this is the nested stack {id} of {parent}; tear {parent} down");
         let alone = Choice::new("To tear it down alone", "allowNestedChild", true);
-        Err(RunResult::NestedChild.because(format!("NESTED_STACK_CHILD_DIRECT_DESTROY: {why}")).or_choose(alone))
+        Err(RunResult::NestedChild.because(format!("NESTED_STACK_CHILD_DIRECT_DESTROY: {why}")).with_gist(&why).or_choose(alone))
     }
 
     pub fn protected_by(&self, tag: &str) -> Option<String> {

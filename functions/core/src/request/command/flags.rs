@@ -72,9 +72,9 @@ pub fn with_flags(message: &str) -> String {
     format!("{}{quoted}{}", replace_fields(before), replace_fields(after))
 }
 
-/// A person's words for a message, such as the reason of a keep. They get quotation marks if [`with_flags`] would otherwise take
+/// A person's words for a message, such as the reason of a keep or the name of a resource. They get quotation marks if [`with_flags`] would otherwise take
 /// one of them for a field.
-pub(crate) fn verbatim(words: &str) -> String {
+pub fn verbatim(words: &str) -> String {
     if replace_fields(words) == words { words.to_owned() } else { format!("“{words}”") }
 }
 

@@ -5,7 +5,8 @@ mod flags;
 
 use std::collections::BTreeSet;
 
-pub(crate) use flags::verbatim;
+#[doc(hidden)]
+pub use flags::verbatim;
 pub use flags::{flag, option_flags, with_flags};
 use maud::{Markup, html};
 use serde::Serialize;

@@ -63,6 +63,9 @@ pub struct StackReport {
     pub result: StackEnd,
     /// What happened, if something went wrong.
     pub message: Option<String>,
+    /// For a stack that is kept: the message without its code.
+    #[doc(hidden)]
+    pub gist: Option<String>,
     /// The cause of a refusal.
     pub refusal: Option<Refusal>,
     /// For `Blocked`: the stack that stays on purpose and needs it, as `Stack in region`. No one has to act then.
@@ -257,6 +260,7 @@ impl StackReport {
             plan: StackPlan { forecast: chosen.forecast, ..StackPlan::default() },
             result: StackEnd::NoResult(NoResult::NotStarted),
             message: Some("the sweep ended before this teardown: start the sweep again".to_owned()),
+            gist: ended.and_then(|ended| ended.gist.clone()),
             run_id: None,
             report: None,
             url: None,

@@ -258,37 +258,18 @@ impl ResourceRecord {
 pub(super) fn guard(state: &mut PlanState<'_>, has_begun: bool) {
     let told =
         |reason: Code, message: &str| if reason == Code::Guarded { message.to_owned() } else { format!("{message} ({reason})") };
-    let of = |&n: &usize| state.row(n)?.guard().map(|(reason, message)| (n, reason, told(reason, message)));
-    let guarded: Vec<(usize, Code, String)> = state.graph.by_id().iter().filter_map(of).collect();
+    let of = |&n: &usize| state.row(n)?.guard().map(|(reason, message)| (n, told(reason, message)));
+    let guarded: Vec<(usize, String)> = state.graph.by_id().iter().filter_map(of).collect();
     if guarded.is_empty() {
         return;
     }
     if has_begun || state.record.run.options.skip_guarded {
-        for (node, _, message) in guarded {
+        for (node, message) in guarded {
             state.settle(node, Status::Skipped, Code::Guarded, message);
         }
         return;
     }
-    let cause = |(node, reason, _): &(usize, Code, String)| {
-        let row = state.row(*node)?;
-        let name = label::resource(&state.record.run.stack, state.id(*node), row.construct_path.as_deref());
-        Some(format!("{name}: {} ({reason})", row.guard()?.1))
-    };
-    let causes = text::cut(&guarded.iter().take(8).filter_map(cause).collect::<Vec<_>>().join("; "), 800);
-    let more = if guarded.len() > 8 { format!(" and {} more", guarded.len() - 8) } else { String::new() };
-    let reasons: Vec<Code> = guarded.iter().map(|(_, reason, _)| *reason).collect();
-    let message = format!("{causes}{more}. Nothing was deleted. {}", what_helps(&reasons, &state.record.run));
-    state.record.run_error = Some(Refusal::Guarded.because(message));
-}
-
-fn what_helps(reasons: &[Code], run: &crate::Run) -> String {
-    let options: Vec<Option<&str>> = reasons.iter().map(|code| code.option().filter(|option| run.may_offer(option))).collect();
-    let helpful: BTreeSet<&str> = options.iter().copied().flatten().collect();
-    match Vec::from_iter(helpful).join(" and ") {
-        none if none.is_empty() => "Set skipGuarded to leave these resources in the stack, with those that they need".into(),
-        _ if options.contains(&None) => "Set skipGuarded or retainResources: no option deletes all of them".into(),
-        helpful => format!("Set {helpful} to delete them, or skipGuarded to leave them in the stack"),
-    }
+    state.record.run_error = Some(super::guarded::refusal(state));
 }
 
 /// The resources whose delete can begin: everything that needs them is settled, and so is what they await.

@@ -21,6 +21,7 @@ mod existence;
 mod foresight;
 mod frontier;
 mod giving_up;
+mod guarded;
 mod held_if_retained;
 mod helpers;
 mod last_call;

@@ -5,7 +5,7 @@ use super::Detail;
 use crate::RunResult;
 use crate::base::page::{Tone, sentence};
 use crate::record::leftovers::Tally;
-use crate::tell::view::{ProblemGroup, ResultView, without_title};
+use crate::tell::view::{ProblemGroup, ResultView};
 
 /// How many entries of a list a mail has. The report has all of them.
 const MAX_ENTRIES: usize = 20;
@@ -27,7 +27,7 @@ impl Mail {
             RunResult::InvalidRequest if view.commands.is_empty() => {
                 (sentence(&detail.message), Some(sentence(&detail.next_step)))
             }
-            _ => (without_title(view), view.next_step.clone()),
+            _ => (view.message.clone(), view.next_step.clone()),
         };
         let verdict = if view.is_plan { String::new() } else { format!("{}\n", verdict(view)) };
         let mut mail = Mail::beginning(format!("{what}: {}. {verdict}{message}", view.title()));

@@ -8,7 +8,7 @@ use crate::base::page::{Tone, count};
 use crate::base::text;
 use crate::sweep::select::Excluded;
 use crate::sweep::summary::SweepOutput;
-use crate::tell::view::{Outcome, ResultView, said, without_kept};
+use crate::tell::view::{Outcome, ResultView, said};
 
 /// How many of the stacks that were not chosen are named.
 const MAX_NAMES: usize = 3;
@@ -28,7 +28,7 @@ pub(super) fn mail(what: &str, view: &ResultView, output: &SweepOutput) -> Mail 
         for entry in &group.entries {
             mail.line(filled("  ", &format!("{}{}", entry.stacks, entry.text)));
             for detail in &entry.details {
-                mail.line(filled("    ", without_kept(detail)));
+                mail.line(filled("    ", detail));
             }
         }
     }

@@ -11,7 +11,7 @@ use crate::record::leftovers::Tally;
 use crate::request::command::Ebb;
 use crate::teardown::commands::for_others;
 use crate::teardown::output::LeftResource;
-use crate::tell::view::ResultView;
+use crate::tell::view::{ResultView, gist};
 use crate::{ReportFiles, Request, RunOutput, RunResult, account_of_role, is_account, is_region, is_stack_name, run_id};
 
 /// The members that only the event of a teardown has.
@@ -49,7 +49,11 @@ pub struct TeardownDetail {
 pub(super) fn notification(finished: &Finished, ebb: &Ebb, input: &Value, known: &Known) -> Notification {
     let mut output = teardown_output(finished);
     output.owner = output.owner.or_else(|| known.owner.clone());
-    let view = ResultView::in_brief(&output, &repeatable(finished, ebb, input, &output), &finished.execution, ebb);
+    let mut view = ResultView::in_brief(&output, &repeatable(finished, ebb, input, &output), &finished.execution, ebb);
+    // The title of the mail says the rest.
+    if let Some(gist) = gist(&output).filter(|_| output.result == RunResult::NothingToDo) {
+        view.message = gist;
+    }
     let detail = TeardownDetail {
         run_id: output.run_id.clone(),
         counts: output.counts,

@@ -5,7 +5,6 @@ mod outcome;
 mod page;
 mod problems;
 mod refusal;
-mod repeats;
 mod sweep;
 mod teardown;
 #[cfg(test)]
@@ -14,7 +13,7 @@ mod tests;
 pub use outcome::Outcome;
 pub use problems::{Entry, Length, Places, Problem, ProblemGroup, Way, group};
 pub use refusal::causes_above_commands;
-pub(crate) use repeats::{without_kept, without_title};
+pub(crate) use refusal::gist;
 use serde::Serialize;
 pub use sweep::StackLine;
 pub use teardown::{causes, whole_causes, why_left};

@@ -3,13 +3,13 @@
 use serde_json::Value;
 
 use super::teardown::{Names, why_left_as};
-use super::{Entry, Outcome, ProblemGroup, ResultView, repeats, said};
-use crate::RunOutput;
-use crate::base::page::{Tone, count};
+use super::{Entry, Outcome, ProblemGroup, ResultView, said};
+use crate::base::page::{Tone, count, sentence};
 use crate::base::refusal::{Used, UsedBy};
 use crate::base::text;
 use crate::request::command::Ebb;
 use crate::teardown::commands::after_refusal;
+use crate::{Code, RunOutput};
 
 const MAX_STACKS: usize = 20;
 const MAX_IN_A_LIST: usize = 3;
@@ -21,7 +21,13 @@ impl ResultView {
     /// [`ResultView::of_teardown`] with the short names of resources, and without what a refusal would say twice.
     #[doc(hidden)]
     pub fn in_brief(output: &RunOutput, request: &Value, execution: &str, ebb: &Ebb) -> ResultView {
-        let mut view = ResultView::with_names(output, request, execution, ebb, Names::Short(&output.short_names));
+        let mut view = ResultView::with_names(
+            &with_advice_by_hand(output, request),
+            request,
+            execution,
+            ebb,
+            Names::Short(&output.short_names),
+        );
         if view.outcome == Outcome::Refused {
             view.commands = after_refusal(ebb, request, output);
             view.tell_once(output);
@@ -42,15 +48,11 @@ impl ResultView {
     fn tell_once(&mut self, output: &RunOutput) {
         // Without a command, only the sentences have the ways out.
         if !self.commands.is_empty() {
-            if self.next_step.is_some() {
-                self.next_step = repeats::rest_of_step(output).as_deref().map(said);
+            if let Some(rest) = output.rest_of_step.as_deref().filter(|_| self.next_step.is_some()) {
+                self.next_step = (!rest.is_empty()).then(|| said(rest));
             }
-            if !self.is_plan && output.refusal.is_some() && !output.message.is_empty() {
-                self.message = said(repeats::cause(output));
-            }
-            let details = self.problems.iter_mut().flat_map(|group| &mut group.entries).flat_map(|entry| &mut entry.details);
-            for advice in details.chain([&mut self.message]) {
-                *advice = repeats::without_flags_of(&self.commands, advice);
+            if let Some(gist) = gist(output) {
+                self.message = gist;
             }
         }
         if let Some(used_by) = users(output) {
@@ -89,11 +91,33 @@ pub fn causes_above_commands(stack: &str, output: &RunOutput) -> Vec<String> {
     if !output.left.is_empty() {
         return output.left.iter().map(|resource| why_left_as(resource, stack, Names::Short(&output.short_names))).collect();
     }
-    let Some(used_by) = users(output) else { return vec![output.short_names.in_text(stack, &said(repeats::cause(output)))] };
+    let cause = gist(output).unwrap_or_else(|| said(&output.message));
+    let Some(used_by) = users(output) else { return vec![output.short_names.in_text(stack, &cause)] };
     let uses = Vec::from_iter(rows(used_by, stack, output).iter().map(|row| format!("{} uses {}", row.stacks, row.text)));
     let mut lines = vec![format!("{}.", text::first(&uses, MAX_IN_A_LIST, "; "))];
     lines.extend(used_by.notes.iter().map(|note| said(note)));
     lines
+}
+
+/// The cause alone as a sentence, if the output has that. People copy the name of a stack, so that keeps its small letter.
+pub(crate) fn gist(output: &RunOutput) -> Option<String> {
+    let words = text::display(output.gist.as_ref()?);
+    let begins_with_stack = output.stack.as_ref().is_some_and(|stack| words.starts_with(&format!("{stack} ")));
+    Some(if begins_with_stack && !words.ends_with('.') { words + "." } else { sentence(&words) })
+}
+
+/// Below a refused plan, a command has the option that deletes a resource. Its advice then needs only the other way.
+fn with_advice_by_hand(output: &RunOutput, request: &Value) -> RunOutput {
+    let mut output = output.clone();
+    let Some(plan) = output.plan.as_mut().filter(|_| request.is_object()) else { return output };
+    for resource in &mut plan.guarded {
+        let Some(code) = Code::ALL.iter().find(|code| Some(code.name()) == resource.code.as_deref()) else { continue };
+        let is_offered = code.option().is_some_and(|option| output.next_inputs.iter().any(|next| next.input[option] == true));
+        if let Some(step) = code.advice_by_hand().filter(|_| is_offered) {
+            resource.next_step = Some(step.to_owned());
+        }
+    }
+    output
 }
 
 /// An older installation has the uses only as sentences.

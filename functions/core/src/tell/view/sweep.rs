@@ -157,7 +157,7 @@ impl Problems<'_> {
         for line in stacks.iter().filter(has_cause) {
             // The stack with which it stays tells of it.
             if !output.stacks.iter().any(|other| line.stack.is_staying_with(other)) {
-                problems.push(self.not_deleted(line));
+                problems.push(self.not_deleted(line, length));
             }
         }
         problems.sort_by_key(|problem| (problem.tone != Some(Tone::Bad), problem.tone.is_none()));
@@ -185,10 +185,11 @@ impl Problems<'_> {
         self.output.stacks.iter().filter(is_affected).map(effect).collect()
     }
 
-    fn not_deleted(&self, StackLine { outcome, words, stack }: &StackLine) -> Problem {
+    fn not_deleted(&self, StackLine { outcome, words, stack }: &StackLine, length: Length) -> Problem {
+        let why = stack.gist.clone().filter(|_| length == Length::Mail).or_else(|| stack.why_left());
         let commands = self.commands.filter(|_| *outcome != Outcome::StaysOnPurpose);
         Problem {
-            details: stack.why_left().iter().map(|why| said(why)).chain(self.needed_by(stack)).collect(),
+            details: why.iter().map(|why| said(why)).chain(self.needed_by(stack)).collect(),
             commands: commands.map(|commands| commands.for_stack(stack)).unwrap_or_default(),
             more_alike: stack.more_alike,
             ..self.about(stack, words, Some(outcome.tone()))

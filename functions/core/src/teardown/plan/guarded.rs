@@ -1,0 +1,46 @@
+//! The refusal of a teardown whose checks have found resources that are protected, full or blocked.
+
+use std::collections::BTreeSet;
+
+use indexmap::IndexMap;
+
+use super::PlanState;
+use crate::base::text;
+use crate::request::command::{verbatim, with_flags};
+use crate::request::label;
+use crate::{Code, Refusal, Run, RunError};
+
+const MOST_NAMED: usize = 8;
+const MOST_BYTES: usize = 800;
+
+pub(super) fn refusal(state: &PlanState<'_>) -> RunError {
+    let run = &state.record.run;
+    let mut reasons = Vec::new();
+    let mut each = Vec::new();
+    // One load balancer blocks several subnets and a security group.
+    let mut by_cause: IndexMap<String, Vec<String>> = IndexMap::new();
+    for &node in state.graph.by_id() {
+        let Some(row) = state.row(node) else { continue };
+        let Some((reason, why)) = row.guard() else { continue };
+        reasons.push(reason);
+        if each.len() < MOST_NAMED {
+            let name = label::resource(&run.stack, state.id(node), row.construct_path.as_deref());
+            each.push(format!("{}: {why} ({reason})", verbatim(&name)));
+            by_cause.entry(format!("{} ({reason})", with_flags(why))).or_default().push(name);
+        }
+    }
+    let more = if reasons.len() > each.len() { format!(" and {} more", reasons.len() - each.len()) } else { String::new() };
+    let told = |causes: &[String]| format!("{}{more}. Nothing was deleted", text::cut(&causes.join("; "), MOST_BYTES));
+    let joined: Vec<String> = by_cause.iter().map(|(cause, names)| format!("{}: {cause}", names.join(", "))).collect();
+    Refusal::Guarded.because(format!("{}. {}", told(&each), what_helps(&reasons, run))).with_gist(&told(&joined))
+}
+
+fn what_helps(reasons: &[Code], run: &Run) -> String {
+    let options: Vec<Option<&str>> = reasons.iter().map(|code| code.option().filter(|option| run.may_offer(option))).collect();
+    let helpful: BTreeSet<&str> = options.iter().copied().flatten().collect();
+    match Vec::from_iter(helpful).join(" and ") {
+        none if none.is_empty() => "Set skipGuarded to leave these resources in the stack, with those that they need".into(),
+        _ if options.contains(&None) => "Set skipGuarded or retainResources: no option deletes all of them".into(),
+        helpful => format!("Set {helpful} to delete them, or skipGuarded to leave them in the stack"),
+    }
+}
