@@ -14,6 +14,7 @@ use crate::{Execution, ExecutionArn, Millis, RunOutput, RunResult, compat};
 
 mod announced_stacks;
 mod announcement;
+mod calls;
 mod mail;
 mod one_mail;
 mod owners;

@@ -72,7 +72,12 @@ fn blocks(stacks: &[Announced]) -> Vec<Vec<&Announced>> {
         for (one, group) in of_location.iter().zip(order::groups(&ties)) {
             blocks.entry((one.chosen.region.as_str(), group)).or_default().push(one);
         }
-        all.extend(blocks.into_values());
+        let mut blocks: Vec<Vec<&Announced>> = blocks.into_values().collect();
+        for block in &mut blocks {
+            block.sort_by_key(|one| &one.chosen.stack);
+        }
+        blocks.sort_by_key(|block| (&block[0].chosen.region, &block[0].chosen.stack));
+        all.extend(blocks);
     }
     all
 }

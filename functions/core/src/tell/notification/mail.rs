@@ -8,7 +8,7 @@ use crate::record::leftovers::Tally;
 use crate::tell::view::{ProblemGroup, ResultView};
 
 /// How many entries of a list a mail has. The report has all of them.
-const MAX_ENTRIES: usize = 20;
+pub(super) const MAX_ENTRIES: usize = 20;
 /// How many bytes its problems can take. A mail has to fit twice into the payload of a state machine.
 const MAX_PROBLEMS: usize = 40 * 1024;
 /// The width of a list. A mail program would break its lines without their indentation.

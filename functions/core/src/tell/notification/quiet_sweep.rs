@@ -1,7 +1,8 @@
-//! The mail of a sweep after which no one has to act, down to its links.
+//! The mail of a sweep in which nothing has failed, down to its links.
 
 use std::collections::BTreeMap;
 
+use super::calls::Calls;
 use super::mail::{Mail, filled, verdict};
 use crate::Refusal;
 use crate::base::page::{Tone, count};
@@ -17,10 +18,15 @@ pub(super) fn is_quiet(view: &ResultView) -> bool {
     !view.is_plan && view.next_step.is_none() && view.problems.iter().all(|group| group.tone != Some(Tone::Bad))
 }
 
-pub(super) fn mail(what: &str, view: &ResultView, output: &SweepOutput) -> Mail {
-    let mut mail = Mail::beginning(format!("The {what} {}. {}", deeds(view, output), verdict(view)));
+pub(super) fn mail(what: &str, view: &ResultView, output: &SweepOutput, calls: Calls<'_>) -> Mail {
+    let call = calls.verdict();
+    let mut mail = Mail::beginning(format!("The {what} {}. {}", deeds(view, output), call.as_deref().unwrap_or(verdict(view))));
+    calls.write(&mut mail);
     mail.warnings(view);
-    deleted(&mut mail, view, output);
+    // The first line counts the lists that are tidied. Their names would bury the calls.
+    if call.is_none() || view.outcome != Outcome::LeftoversDeleted {
+        deleted(&mut mail, view, output);
+    }
     // The groups without a tone are about stacks that were not chosen, and would be the same every night.
     for group in view.problems.iter().filter(|group| group.tone.is_some()) {
         mail.gap();

@@ -3,6 +3,7 @@
 use serde::Serialize;
 use serde_json::Value;
 
+use super::calls::Calls;
 use super::mail::Mail;
 use super::{Detail, Finished, Known, Notification, Subject, interrupted, output, owners, quiet_sweep, request, subject};
 use crate::base::text;
@@ -77,13 +78,15 @@ pub(super) fn notification(finished: &Finished, ebb: &Ebb, input: &Value, known:
     let end = RunOutput { next_step, crash, ..RunOutput::new(result, message) };
     let commands = Commands::of_input(ebb.clone(), &finished.input, &finished.execution, finished.started_at);
     drop_notes(&mut output);
-    let output = output.with_short_names();
+    let mut output = output.with_short_names();
     let view = ResultView::of_sweep(&output, request(input), commands.as_ref(), Length::Mail);
     let detail = Detail::new(finished, &ebb.name, end, only_report, Subject::Sweep(detail), view);
+    let calls = Calls::take(&mut output, commands.as_ref());
+    let view = ResultView::of_sweep(&output, request(input), commands.as_ref(), Length::Mail);
     Notification {
         detail_type: "Ebb Sweep Ended",
         subject: subject(&what, &detail),
-        text: mail(&what, &detail, &output),
+        text: mail(&what, &Detail { view, ..detail.clone() }, &output, calls),
         detail,
         attributes: owners::attributes(output.owners.iter().chain(&known.owners)),
         skips_mail: false,
@@ -101,13 +104,17 @@ fn drop_notes(output: &mut SweepOutput) {
     output.more.remove("warnings");
 }
 
-fn mail(what: &str, detail: &Detail, output: &SweepOutput) -> String {
+fn mail(what: &str, detail: &Detail, output: &SweepOutput, calls: Calls<'_>) -> String {
     let more = |name: &str| output.more.get(name).copied().unwrap_or(0);
     let (unread, read): (Vec<&LocationReport>, Vec<&LocationReport>) =
         output.locations.iter().partition(|location| location.error.is_some());
     let is_quiet = quiet_sweep::is_quiet(&detail.view);
-    let mut mail = if is_quiet { quiet_sweep::mail(what, &detail.view, output) } else { Mail::new(what, detail) };
-    if !is_quiet {
+    let mut mail;
+    if is_quiet {
+        mail = quiet_sweep::mail(what, &detail.view, output, calls);
+    } else {
+        mail = Mail::new(what, detail);
+        calls.write(&mut mail);
         mail.list("Stacks", &detail.view.stacks, output.stacks.len() + more("stacks"), stack_line);
         mail.still_in_aws("", &output.still_in_aws);
     }

@@ -384,10 +384,8 @@ fn the_mail_of_a_sweep_has_the_commands_for_a_leftover_that_needs_attention() {
     let mail = notify(&Finished { output: Some(output.to_string()), ..finished("sweep", "SUCCEEDED", input) });
     assert_eq!((mail.subject.as_str(), mail.detail.exit_code), ("ebb: sweep tidy: 1 leftover needs attention", 0));
     for line in [
-        "What to do: Look.",
-        "Leftovers that need attention\n  Pr-1\n    Leftover: alerts\n    Nothing proves it.",
+        "The sweep tidy deleted nothing. 1 stack needs you.\n\nPr-1: alerts. Nothing proves it.",
         "ebb leftovers delete Pr-1 --delete-data --delete-retained --confirm-resource Topic@left-1a --stack-region us-west-2",
-        "ebb leftovers dismiss Pr-1 --name alerts --stack-region us-west-2",
     ] {
         assert!(mail.text.contains(line), "{line}: {}", mail.text);
     }

@@ -1,0 +1,67 @@
+//! The part of a sweep's mail about the leftovers that need attention.
+
+use std::collections::BTreeSet;
+
+use super::mail::{MAX_ENTRIES, Mail, filled};
+use crate::base::page::count;
+use crate::base::text;
+use crate::sweep::commands::Commands;
+use crate::sweep::stuck::StuckLeftover;
+use crate::sweep::summary::{StackReport, SweepOutput};
+use crate::tell::view::Places;
+
+pub(super) struct Calls<'a> {
+    listed: Vec<StuckLeftover>,
+    /// With those for which the output has had no room.
+    all: usize,
+    commands: Option<&'a Commands>,
+}
+
+impl<'a> Calls<'a> {
+    /// Takes them out of the output, with the runs that have only checked them, so that the mail tells each once.
+    pub(super) fn take(output: &mut SweepOutput, commands: Option<&'a Commands>) -> Calls<'a> {
+        let listed = std::mem::take(&mut output.stuck);
+        let calls = |one: &StackReport| listed.iter().any(|left| place(left) == [&one.stack, &one.region, &one.account]);
+        output.stacks.retain(|one| !(one.is_unchanged && calls(one)));
+        Calls { listed, all: std::mem::take(&mut output.counts.stuck), commands }
+    }
+
+    /// `None` without a call.
+    pub(super) fn verdict(&self) -> Option<String> {
+        let stacks = BTreeSet::from_iter(self.listed.iter().map(place)).len().max(1);
+        let at_least = if self.all > self.listed.len() { "At least " } else { "" };
+        let need = if stacks == 1 { "needs" } else { "need" };
+        (self.all > 0).then(|| format!("{at_least}{} {need} you.", count(stacks, "stack")))
+    }
+
+    pub(super) fn write(mut self, mail: &mut Mail) {
+        if self.all == 0 {
+            return;
+        }
+        self.listed.sort_by(|one, other| place(one).cmp(&place(other)));
+        self.listed.truncate(MAX_ENTRIES);
+        let places = Places::among(self.listed.iter().map(|left| [left.region.as_str(), left.account.as_str()]));
+        mail.gap();
+        for left in &self.listed {
+            let owner = left.owner.as_ref().map(|owner| format!(" ({owner})")).unwrap_or_default();
+            let mut words =
+                text::display(&format!("{}{}{owner}: {}", left.stack, places.of(&left.region, &left.account), left.in_words()));
+            for next in self.commands.map(|commands| commands.for_stuck(left).shortest()).unwrap_or_default() {
+                mail.line(filled("", &format!("{words} {}:", next.effect)));
+                mail.line(format!("  {}", next.command));
+                words.clear();
+            }
+            if !words.is_empty() {
+                mail.line(filled("", &words));
+            }
+        }
+        if self.all > self.listed.len() {
+            mail.line(format!("`ebb leftovers` shows {} more.", self.all - self.listed.len()));
+        }
+        mail.line("`ebb leftovers STACK` prints the command that leaves them in AWS for good.".to_owned());
+    }
+}
+
+fn place(left: &StuckLeftover) -> [&String; 3] {
+    [&left.stack, &left.region, &left.account]
+}
