@@ -5,12 +5,14 @@ use ebb_core::base::page::{self, count};
 use ebb_core::base::text;
 use ebb_core::request::command::{Ebb, InTerminal, NextCommand, flag, hiding_external_id, option_flags};
 use ebb_core::sweep::commands::Commands;
+use ebb_core::sweep::stuck::{Call, StuckLeftover};
 use ebb_core::teardown::commands::for_others;
 use ebb_core::tell::client::{Attention, HistoryFilter, HistoryRun, LeftStack, RunKind, Shown, StackAt, SweepEntry};
 use ebb_core::tell::view::{Length, Outcome, ResultView, causes, causes_above_commands, said, whole_causes};
 use ebb_core::{Millis, RunResult};
 use serde_json::{Value, json};
 
+use crate::leftovers::calls;
 use crate::problems::{self, Places, Problem};
 use crate::screen::{Screen, Tone};
 use crate::sweep::SweepInput;
@@ -32,6 +34,7 @@ pub(super) fn history(shown: &Shown, filter: &HistoryFilter, ebb: &Ebb, screen: 
         table(runs, screen);
     }
     failures(runs, filter, ebb, screen);
+    show_calls(runs, ebb, screen);
     if let Some(until) = shown.more_until {
         // Twice as far, and at least a week.
         let days = (2 * clock::since(until) / DAY).clamp(7, STORED_DAYS);
@@ -89,6 +92,7 @@ fn result(run: &HistoryRun, screen: &Screen) -> Status {
     let summary = run.headline();
     match (&run.attention, run.result) {
         (Some(Attention::Open), _) => Status::new(screen.paint(Tone::Bad, summary)),
+        _ if !run.stuck.is_empty() => Status::new(screen.paint(Tone::Bad, summary)),
         _ if run.outcome() == Some(Outcome::StaysOnPurpose) => Status::new(summary),
         (Some(settled), _) => Status { short: summary, reason: settled.in_words().to_owned() },
         (None, None) => Status::new(screen.paint(Tone::Note, running(run))),
@@ -131,7 +135,7 @@ fn failures(runs: &[HistoryRun], filter: &HistoryFilter, ebb: &Ebb, screen: &Scr
     problems::print(&all, screen);
     let open = Vec::from_iter(told.into_iter().filter(|run| run.is_open()));
     match open.len() {
-        0 if runs.iter().all(|run| run.attention.is_none()) => {}
+        0 if runs.iter().all(|run| run.attention.is_none()) || runs.iter().any(|run| !run.stuck.is_empty()) => {}
         0 => screen.heading(Tone::Good, "None of these needs attention."),
         1 => screen.heading(Tone::Bad, "1 run needs attention."),
         open => screen.heading(Tone::Bad, format!("{open} runs need attention.")),
@@ -139,6 +143,27 @@ fn failures(runs: &[HistoryRun], filter: &HistoryFilter, ebb: &Ebb, screen: &Scr
     let example = open.iter().find_map(|run| run.stack.as_ref().map(|at| &at.stack).or(run.sweep.as_ref()));
     if let Some(example) = example.filter(|_| !has_commands) {
         screen.command("To see the commands that help, name a stack or a sweep", &ebb.command(["history", example]));
+    }
+}
+
+/// The sweep that has deleted a stack and the sweep of its leftovers can have the same call.
+fn show_calls(runs: &[HistoryRun], ebb: &Ebb, screen: &Screen) {
+    let mut all: Vec<(StuckLeftover, Call)> = Vec::new();
+    for run in runs.iter().filter(|run| !run.stuck.is_empty()) {
+        let commands = Commands::of_input(ebb.clone(), &run.request.to_string(), &run.execution, run.started_at);
+        for left in &run.stuck {
+            if all.iter().all(|(told, _)| told.id != left.id) {
+                all.push((left.clone(), commands.as_ref().map(|commands| commands.for_stuck(left)).unwrap_or_default()));
+            }
+        }
+    }
+    let has_any = !all.is_empty();
+    calls::show(all, screen);
+    if has_any {
+        screen.text(
+            "",
+            screen.paint(Tone::Soft, "The sweeps have said that at their end. `ebb leftovers` shows what is still open."),
+        );
     }
 }
 

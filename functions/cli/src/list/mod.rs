@@ -15,6 +15,7 @@ use crate::advice::{self, with_flags};
 use crate::app::{App, INSTALLER};
 use crate::args::{PlaceFlags, WHERE, region, several_accounts};
 use crate::error::{ExitCode, Result};
+use crate::leftovers::calls;
 use crate::screen::Screen;
 
 #[derive(clap::Args)]
@@ -49,11 +50,13 @@ pub(crate) async fn list(args: &Args, app: &App, screen: &Screen) -> Result<Exit
     let has_stacks = answers.found.iter().any(|of| !of.answer.stacks.is_empty());
     let all = answers.found.iter().flat_map(|of| &of.answer.stacks).map(|one| (&one.stack, &one.region));
     let ebb = advice::brief(&app.global, &app.installation.account, advice::in_one_region(all));
+    let is_meant = |stack: &str, owner: Option<&str>, region: &str| {
+        (searches.is_empty() || searches.iter().any(|search| search.finds(stack, owner)))
+            && args.stack_region.as_ref().is_none_or(|wanted| wanted == region)
+    };
     for of in &mut answers.found {
-        of.answer.stacks.retain(|stack| {
-            (searches.is_empty() || searches.iter().any(|search| finds(search, stack)))
-                && args.stack_region.as_ref().is_none_or(|region| *region == stack.region)
-        });
+        of.answer.stacks.retain(|one| is_meant(&one.stack, one.owner.as_deref(), &one.region));
+        of.answer.stuck.retain(|one| is_meant(&one.stack, one.owner.as_deref(), &one.region));
     }
     let rows = rows(&answers);
     if screen.is_json {
@@ -64,6 +67,9 @@ pub(crate) async fn list(args: &Args, app: &App, screen: &Screen) -> Result<Exit
     } else if !answers.found.is_empty() {
         let place = searched(&answers);
         screen.text("", if has_stacks { format!("No stack {place} matches.") } else { format!("There are no stacks {place}.") });
+    }
+    if !screen.is_json {
+        show_calls(&answers, app, screen);
     }
     let unmatched = args.patterns.iter().zip(&searches).filter(|(_, search)| !rows.iter().any(|row| finds(search, row.stack)));
     // Without any row, the line above has said it.
@@ -80,6 +86,16 @@ pub(crate) async fn list(args: &Args, app: &App, screen: &Screen) -> Result<Exit
     }
     warnings.iter().for_each(|warning| screen.warn(warning));
     Ok(answers.tell_refusals(screen))
+}
+
+fn show_calls(answers: &Answers<Stacks>, app: &App, screen: &Screen) {
+    // The leftovers of a stack can be in another region than its state.
+    let ebb = advice::brief(&app.global, &app.installation.account, None);
+    let mut all = Vec::new();
+    for of in &answers.found {
+        all.extend(of.answer.stuck.iter().map(|left| (left.clone(), calls::in_place(left, &of.place, &ebb))));
+    }
+    calls::show(all, screen);
 }
 
 /// The most urgent first.

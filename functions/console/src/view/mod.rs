@@ -95,7 +95,7 @@ pub(crate) async fn stacks(site: &Site, dates_for: Option<&[String]>, deps: &Dep
         });
     }
     let (account, bucket, prefix) = (site.account.clone(), site.bucket.name().to_owned(), site.prefix.clone());
-    Ok(Stacks { account, bucket, prefix, stacks, warnings: stored.warnings.clone(), notes: fates.notes })
+    Ok(Stacks { account, bucket, prefix, stacks, warnings: stored.warnings.clone(), notes: fates.notes, stuck: Vec::new() })
 }
 
 /// The stacks that `ebb list` may show for these words.

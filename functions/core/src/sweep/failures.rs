@@ -2,16 +2,18 @@
 //! otherwise use up the limit every night. So such stacks come last. The list only sets an order and explains a stack: it never
 //! makes a sweep choose one.
 
+use std::collections::BTreeSet;
+
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use super::group::{Row, Status};
 use super::{Group, Select, Selection, Sweep, Tree};
 use crate::base::text;
-use crate::{Millis, RunResult};
+use crate::{Millis, RunResult, StackRef};
 
 /// The format of the list. A newer one is neither used nor replaced.
-const VERSION: u64 = 1;
+const VERSION: u64 = 2;
 
 /// The list of one prefix, which all sweeps share.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -19,6 +21,10 @@ const VERSION: u64 = 1;
 pub struct Failures {
     version: u64,
     stacks: Vec<Failure>,
+    /// The stacks for whose leftovers a sweep has called a person. With it, `ebb list` need not read every list of leftovers.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub called: BTreeSet<StackRef>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -45,7 +51,12 @@ struct Trimmed {
 impl Failures {
     /// Sweeps with `onlyLeftovers` have a list of their own.
     pub fn key(sweep: &Sweep, prefix: &str) -> String {
-        format!("ebb/index/{prefix}/failures{}.json", if sweep.is_of_leftovers() { "-of-leftovers" } else { "" })
+        if sweep.is_of_leftovers() { Failures::key_for_leftovers(prefix) } else { format!("ebb/index/{prefix}/failures.json") }
+    }
+
+    #[doc(hidden)]
+    pub fn key_for_leftovers(prefix: &str) -> String {
+        format!("ebb/index/{prefix}/failures-of-leftovers.json")
     }
 
     /// `None` for the list of a newer release. One that cannot be read is empty.
@@ -70,7 +81,11 @@ impl Failures {
                 stacks.push(Failure { stack: row.stack.clone(), region: row.region.clone(), at, trimmed: trimmed.or(earlier) });
             }
         }
-        if stacks == self.stacks { self.clone() } else { Failures { version: VERSION, stacks } }
+        // The call for a list that this sweep has not chosen can be that of another sweep.
+        let mut called = self.called.clone();
+        called.retain(|known| selection.excluded.iter().any(|one| one.stack == known.stack && one.region == known.region));
+        called.extend(selection.stuck.iter().map(|left| StackRef { stack: left.stack.clone(), region: left.region.clone() }));
+        if stacks == self.stacks && called == self.called { self.clone() } else { Failures { version: VERSION, stacks, called } }
     }
 
     /// When a sweep last left the stack.

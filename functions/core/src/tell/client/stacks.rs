@@ -4,6 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::lock::Reading;
 use crate::stays::kept::Kept;
+use crate::sweep::stuck::StuckLeftover;
 use crate::{Millis, Object, RunError, RunOutput};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -19,6 +20,9 @@ pub struct Stacks {
     /// Schedules that delete nothing, and what Ebb could not find out.
     #[serde(default)]
     pub notes: Vec<String>,
+    /// The leftovers for which a sweep has called a person, and that still need attention.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub stuck: Vec<StuckLeftover>,
 }
 
 #[serde_with::skip_serializing_none]

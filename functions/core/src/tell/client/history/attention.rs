@@ -62,6 +62,9 @@ pub(super) fn settle(runs: &mut [HistoryRun]) {
         for n in 0..runs.len() {
             let (later, rest) = runs.split_at_mut(n);
             let Some((run, earlier)) = rest.split_first_mut() else { continue };
+            if !run.stuck.is_empty() && later.iter().any(|later| has_swept_again(later, run)) {
+                run.stuck.clear();
+            }
             if run.kind != kind || matches!(run.attention, None | Some(Attention::Spared)) {
                 continue;
             }
@@ -92,18 +95,19 @@ fn settle_sweep(run: &mut HistoryRun, later: &[HistoryRun], earlier: &[HistoryRu
             left.attention = attention;
         }
     }
-    // Only a sweep that has come to its end has looked at every stack again.
-    let overtakes = |later: &&HistoryRun| {
-        let has_looked = later.result.is_some_and(|result| result.succeeds() || result == RunResult::Partial);
-        later.kind == RunKind::Sweep && !later.dry_run && is_same_sweep(later, run) && (has_looked || later.result == run.result)
-    };
     let lists_all = run.result == Some(RunResult::Partial) && run.more + run.unreadable == 0 && !run.stacks.is_empty();
     let is_settled = |left: &LeftStack| !matches!(left.attention, Attention::Open | Attention::TriedAgain { .. });
-    run.attention = Some(match later.iter().find(overtakes) {
+    run.attention = Some(match later.iter().find(|later| has_swept_again(later, run)) {
         Some(later) => Attention::TriedAgain { run_id: later.run_id.clone() },
         None if lists_all && run.stacks.iter().all(is_settled) => Attention::Settled,
         None => Attention::Open,
     });
+}
+
+/// Only a sweep that has come to its end has looked at every stack again.
+fn has_swept_again(later: &HistoryRun, run: &HistoryRun) -> bool {
+    let has_looked = later.result.is_some_and(|result| result.succeeds() || result == RunResult::Partial);
+    later.kind == RunKind::Sweep && !later.dry_run && is_same_sweep(later, run) && (has_looked || later.result == run.result)
 }
 
 /// The real teardowns of a stack among `runs`. One of its leftovers does not touch the stack, nor the other way round.

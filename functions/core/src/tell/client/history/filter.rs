@@ -47,7 +47,7 @@ impl HistoryFilter {
         };
         is_named
             && (self.dry_runs || !run.dry_run)
-            && (!self.failed || has_failed(run))
+            && (!self.failed || has_failed(run) || !run.stuck.is_empty())
             && self.run_id.as_ref().is_none_or(is_of_run)
             && (self.accounts.is_empty() || run.accounts.iter().any(|account| self.accounts.contains(account)))
     }

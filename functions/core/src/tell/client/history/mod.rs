@@ -21,6 +21,7 @@ use crate::base::json::{is_default, or_default};
 use crate::record::Counts;
 use crate::request::label::ShortNames;
 use crate::sweep::select::Excluded;
+use crate::sweep::stuck::StuckLeftover;
 use crate::sweep::summary::StackReport;
 use crate::teardown::output::LeftResource;
 use crate::{ExecutionArn, Millis, RunOutput, RunResult};
@@ -123,6 +124,9 @@ pub struct HistoryRun {
     /// The first stacks that a sweep has chosen and not deleted, or that need attention.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub stacks: Vec<LeftStack>,
+    /// The first leftovers for which a sweep has called a person. Empty once the same sweep has run again.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub stuck: Vec<StuckLeftover>,
     /// How many entries `left` or `stacks` lack. The report has them all.
     #[serde(default, skip_serializing_if = "is_default")]
     pub more: usize,

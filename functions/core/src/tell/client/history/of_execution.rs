@@ -84,7 +84,8 @@ impl HistoryRun {
                     self.summary = format!("deleted {of}{} of {}", sweep.counts.deleted, count(sweep.counts.chosen, "stack"));
                 }
                 let cause = finished.cause.as_deref().filter(|_| detail.result == RunResult::Partial);
-                let said = cause.or(finished.output.as_deref().filter(|_| sweep.counts.spared > 0 && !self.dry_run));
+                let said = cause
+                    .or(finished.output.as_deref().filter(|_| sweep.counts.spared + sweep.counts.stuck > 0 && !self.dry_run));
                 if let Some(output) = said.and_then(|said| compat::output::<SweepOutput>(said, &finished.execution)) {
                     self.leave_stacks(&output, finished, &guardrails.default_prefix);
                 }
@@ -191,6 +192,7 @@ impl HistoryRun {
         self.stacks.extend(output.excluded.iter().filter_map(problem));
         self.more = (output.counts.undone() + output.counts.problems).saturating_sub(self.stacks.len());
         self.unreadable = output.unreadable;
+        self.stuck.clone_from(&output.stuck);
     }
 }
 
