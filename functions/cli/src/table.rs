@@ -80,7 +80,7 @@ impl Column {
     }
 
     fn cell(&self, row: usize) -> String {
-        let cell = self.cells[row].as_deref().unwrap_or("-");
+        let cell = self.cells[row].as_deref().unwrap_or(if self.kind == Kind::Name { "" } else { "-" });
         let is_cut = self.kind == Kind::Owner && measure_text_width(cell) > self.width;
         if is_cut { truncate_str(cell, self.width, "…").into_owned() } else { cell.to_owned() }
     }

@@ -1,6 +1,7 @@
 //! `ebb leftovers`: lists, deletes and dismisses what teardowns have left.
 
 pub(crate) mod calls;
+mod dates;
 mod overview;
 mod table;
 

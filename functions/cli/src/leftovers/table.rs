@@ -10,12 +10,13 @@ use ebb_core::request::label;
 use ebb_core::tell::client::Leftover;
 use ebb_core::tell::view::said;
 
-use super::overview;
+use super::{dates, overview};
 use crate::list::painted;
 use crate::screen::{Screen, Tone};
 use crate::table::{self, Status, Table};
 use crate::{advice, clock};
 
+#[derive(Clone)]
 pub(super) struct Row<'a> {
     pub(super) left: &'a Leftover,
     pub(super) name: String,
@@ -49,10 +50,18 @@ pub(super) enum Purpose {
 pub(super) fn show(rows: &[Row<'_>], purpose: Purpose, screen: &Screen) {
     // Two entries can differ only by their names in AWS, which the details show at any width of the terminal.
     let with_details = screen.is_verbose || purpose == Purpose::Dismissal;
-    if with_details || rows.iter().all(|row| row.has_same_stack(&rows[0])) {
-        each_entry(rows, purpose, with_details, screen);
-    } else {
-        overview::show(rows, screen);
+    let (keys, rows): (Vec<Row<'_>>, Vec<Row<'_>>) =
+        rows.iter().cloned().partition(|row| !with_details && row.left.entry.kind == Kind::PendingDeletion);
+    if !with_details && rows.iter().any(|row| !row.has_same_stack(&rows[0])) {
+        overview::show(&rows, screen);
+    } else if !rows.is_empty() {
+        each_entry(&rows, purpose, with_details, screen);
+    }
+    if let Some(note) = dates::note(&rows).filter(|_| !with_details) {
+        screen.text("", screen.paint(Tone::Soft, note));
+    }
+    if !keys.is_empty() {
+        screen.text("", format!("AWS is deleting {}.", count(keys.len(), "key")));
     }
     for of_stack in rows.chunk_by(Row::has_same_stack) {
         if let Some(why) = &of_stack[0].left.refusal {
@@ -68,7 +77,11 @@ pub(super) fn show(rows: &[Row<'_>], purpose: Purpose, screen: &Screen) {
 }
 
 fn each_entry(rows: &[Row<'_>], purpose: Purpose, with_details: bool, screen: &Screen) {
-    let head = if purpose == Purpose::Dismissal { "ONCE DISMISSED" } else { "WHAT HAPPENS NEXT" };
+    let head = match purpose {
+        Purpose::Dismissal => "ONCE DISMISSED",
+        Purpose::List if with_details => "WHAT HAPPENS NEXT",
+        Purpose::List => dates::head(rows),
+    };
     let has_several_lives = rows.iter().any(|row| row.left.entry.run_id != row.newest.run_id);
     Table::new(rows)
         .sections(|row| heading(row, screen))
@@ -99,7 +112,7 @@ fn status(left: &Leftover, purpose: Purpose, screen: &Screen) -> Status {
     if purpose == Purpose::Dismissal && left.entry.kind != Kind::PendingDeletion {
         return Status::new("stays in AWS");
     }
-    let outlook = left.outlook(&clock::when);
+    let outlook = if screen.is_verbose || purpose == Purpose::Dismissal { left.outlook(&clock::when) } else { dates::of(left) };
     Status { short: painted(&outlook, screen), reason: outlook.why }
 }
 
@@ -148,8 +161,8 @@ mod tests {
         let several = Screen::record(80, |screen| show(&rows_of(&all), Purpose::List, screen));
         let expected = "4 leftovers of 2 stacks (region us-east-1, owner ana@example.com)\n\
                         STACK                         LEFTOVERS                   DELETE STARTS\n\
-                        Preview-PR-1203-new-checkout  table Orders, 2 log groups  today at 22:00 UTC\n\
-                        Preview-PR-1202-fix-login     1 log group                 today at 22:00 UTC\n";
+                        Preview-PR-1203-new-checkout  table Orders, 2 log groups  today\n\
+                        Preview-PR-1202-fix-login     1 log group                 today\n";
         assert!(several.starts_with(expected), "{several}");
         let one = Screen::record(80, |screen| show(&rows_of(&all[1..]), Purpose::List, screen));
         assert!(["\nOrders ", "\nAudit ", "\nOutbox "].map(|row| one.find(row).unwrap()).is_sorted(), "{one}");

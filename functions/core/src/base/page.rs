@@ -108,17 +108,27 @@ pub fn roughly(ms: Millis) -> String {
 pub fn day_and_hour(at: Millis, now: Millis, offset: i32) -> String {
     let local = |at: Millis| text::instant(at)?.checked_add(time::Duration::minutes(offset.into()));
     let (Some(at_there), Some(now_there)) = (local(at), local(now)) else { return text::iso(at) };
-    let day = match at_there.to_julian_day() - now_there.to_julian_day() {
+    let zone = if offset == 0 { " UTC" } else { "" };
+    format!("{} at {:02}:{:02}{zone}", day_from(at_there.date(), now_there.date()), at_there.hour(), at_there.minute())
+}
+
+/// The same without the hour, in UTC: `tomorrow`, `Sat, 23 Jan`.
+#[doc(hidden)]
+pub fn day(at: Millis, now: Millis) -> String {
+    text::instant(at).zip(text::instant(now)).map_or_else(|| text::iso(at), |(at, now)| day_from(at.date(), now.date()))
+}
+
+fn day_from(day: time::Date, today: time::Date) -> String {
+    let words = match day.to_julian_day() - today.to_julian_day() {
         -1 => Ok("yesterday".to_owned()),
         0 => Ok("today".to_owned()),
         1 => Ok("tomorrow".to_owned()),
-        _ if at_there.year() == now_there.year() => {
-            at_there.format(format_description!("[weekday repr:short], [day padding:none] [month repr:short]"))
+        _ if day.year() == today.year() => {
+            day.format(format_description!("[weekday repr:short], [day padding:none] [month repr:short]"))
         }
-        _ => at_there.format(format_description!("[day padding:none] [month repr:short] [year]")),
+        _ => day.format(format_description!("[day padding:none] [month repr:short] [year]")),
     };
-    let zone = if offset == 0 { " UTC" } else { "" };
-    format!("{} at {:02}:{:02}{zone}", day.unwrap_or_default(), at_there.hour(), at_there.minute())
+    words.unwrap_or_default()
 }
 
 /// From when to when: `Thu, 17 Dec 2026 at 13:31 to 13:38 UTC`.

@@ -1,0 +1,30 @@
+//! The last column of `ebb leftovers` without `--verbose`: the day on which a delete starts, or a few words.
+
+use ebb_core::base::page::day;
+use ebb_core::tell::client::{Leftover, Next, Statement};
+
+use super::table::Row;
+use crate::clock;
+
+pub(super) fn head(rows: &[Row<'_>]) -> &'static str {
+    let is_earliest = rows.iter().any(|row| matches!(row.left.next, Some(Next::Scheduled { is_earliest: true, .. })));
+    if is_earliest { "EARLIEST DELETE" } else { "DELETE STARTS" }
+}
+
+pub(super) fn of(left: &Leftover) -> Statement {
+    let what = match &left.next {
+        Some(Next::Announced { at, .. } | Next::Scheduled { at, .. }) => day(*at, clock::now()),
+        _ if left.entry.stuck().is_some() => "needs attention".to_owned(),
+        Some(Next::Needed { .. }) => "once it is unused".to_owned(),
+        Some(Next::Stays { is_problem: true, .. }) => "cannot be swept".to_owned(),
+        Some(Next::Stays { .. }) => "never".to_owned(),
+        Some(Next::Unknown) | None => "not known".to_owned(),
+    };
+    Statement { what, ..left.outlook(&clock::when) }
+}
+
+/// A day in UTC can begin on the evening before.
+pub(super) fn note(rows: &[Row<'_>]) -> Option<String> {
+    let first = rows.iter().filter_map(|row| row.left.next.as_ref()?.deletes_at()).min()?;
+    Some(format!("The first of these dates is {}.", clock::when(first)))
+}
