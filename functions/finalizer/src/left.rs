@@ -5,7 +5,7 @@ use std::time::Duration;
 use ebb_core::base::text;
 use ebb_core::record::leftovers::{Keep, LogFate, LogGroup, Treatment, Update, name_warning, noun};
 use ebb_core::request::label;
-use ebb_core::{Bucket, Clock, Code, RunRecord, Status, WarningKind};
+use ebb_core::{Bucket, Clock, RunRecord, Status, WarningKind};
 use ebb_store::{adoptable, leftovers, retained, saved_rows, state_file};
 
 /// The pauses before the tries, in seconds. No state can wait for the list, and a lock must not.
@@ -91,17 +91,9 @@ pub(crate) async fn settle_leftovers(bucket: &dyn Bucket, clock: &dyn Clock, rec
 
 /// For a run with `onlyLeftovers`: how many entries stay for lack of an option.
 pub(crate) fn missing_options(record: &RunRecord) -> Option<String> {
-    let run = &record.run;
-    let stay = record.traces.listed.entries.iter().filter(|(id, entry)| {
-        let is_due = entry.too_young(run).is_none() && entry.never().is_none();
-        is_due
-            && !record.traces.listed.stay_anyway.contains(*id)
-            && record.resources.get(*id).is_some_and(|row| row.is_retained() && row.has_reason(Code::Retained))
-    });
-    let options: Vec<&str> =
-        stay.filter_map(|(_, entry)| entry.missing_option(run)).filter(|option| run.may_offer(option)).collect();
+    let options: Vec<&str> = record.traces.listed.entries.keys().filter_map(|id| record.option_that_deletes(id)).collect();
     let with = if options.contains(&"deleteRetained") { "deleteRetained and deleteData" } else { "deleteData" };
-    (!options.is_empty() && run.may_offer("deleteData")).then(|| format!("{} can be deleted only with {with}", options.len()))
+    (!options.is_empty()).then(|| format!("{} can be deleted only with {with}", options.len()))
 }
 
 /// Whether the run deletes the state of its stack.

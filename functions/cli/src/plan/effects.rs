@@ -34,14 +34,14 @@ impl Detail {
 
 /// Where a plan has an effect.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Part {
+pub(super) enum Part {
     Other,
     Stays,
     Lost,
 }
 
 impl Part {
-    fn of(kind: EffectKind) -> Part {
+    pub(super) fn of(kind: EffectKind) -> Part {
         match kind {
             EffectKind::Retained | EffectKind::Orphan | EffectKind::LogGroupStays => Part::Stays,
             EffectKind::LogGroupDeleted => Part::Lost,

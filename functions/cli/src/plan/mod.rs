@@ -2,6 +2,7 @@
 
 mod constructs;
 pub(crate) mod effects;
+pub(crate) mod leftovers;
 mod stack;
 #[cfg(test)]
 mod tests;

@@ -40,10 +40,13 @@ pub(super) fn plan(plan: &Plan, request: &Value, global: &Global, screen: &Scree
         warnings(view, screen);
         return screen.line("Nothing was changed.");
     }
+    let ebb = in_terminal(&plan.ended, &plan.ended.read(), request, global);
+    if known.is_of_leftovers && !screen.is_verbose && !known.resources.is_empty() {
+        return crate::plan::leftovers::print(&known, request, &ebb, screen);
+    }
     crate::plan::print_one(&known, screen);
     // From another account, there is no list of leftovers.
     if screen.is_verbose && !known.is_of_leftovers && known.retains() > 0 && global.app_account.is_none() {
-        let ebb = in_terminal(&plan.ended, &plan.ended.read(), request, global);
         screen.command("To list later what has stayed in AWS", &ebb.about(["leftovers", known.stack.as_str()], request));
     }
 }

@@ -155,9 +155,9 @@ impl Steps<'_> {
             return Ok(());
         }
         let stack = stack_of(request);
-        let purpose = if is_of_leftovers(request) { "delete these leftovers of" } else { "tear down" };
+        let purpose = if is_of_leftovers(request) { "continue".to_owned() } else { format!("tear down {stack}") };
         let unchanged = if self.has_started.get() { "nothing more" } else { "nothing" };
-        self.screen.confirm_or_change(unchanged, &format!("{purpose} {stack}"), stack).await
+        self.screen.confirm_or_change(unchanged, &purpose, stack).await
     }
 
     /// Asks one question for all. Whoever answers with the name of one stack is asked for each of the others.

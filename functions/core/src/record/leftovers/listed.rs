@@ -11,7 +11,7 @@ use crate::base::json::is_default;
 use crate::record::Existence;
 use crate::record::mark::{Holder, HolderKind};
 use crate::record::same::Sameness;
-use crate::{Node, RunRecord, Status};
+use crate::{Code, Node, RunRecord, Status};
 
 /// All IDs are those of the run's resources: `stack/LogicalId@left-…`.
 #[serde_with::apply(_ => #[serde(skip_serializing_if = "is_default")])]
@@ -136,6 +136,16 @@ impl RunRecord {
             self.resources.get(id).is_some_and(|row| row.status == Status::Deleted || row.existence == Some(Existence::Gone))
         };
         std::iter::successors(Some(id), whole_of).take(wholes.len() + 1).any(is_gone)
+    }
+
+    /// The option that would delete this leftover, if it stays only because the request lacks that.
+    #[doc(hidden)]
+    pub fn option_that_deletes(&self, id: &str) -> Option<&'static str> {
+        let entry = self.traces.listed.entries.get(id).filter(|_| !self.traces.listed.stay_anyway.contains(id))?;
+        let is_due = entry.too_young(&self.run).is_none() && entry.never().is_none();
+        let is_barred = self.resources.get(id).is_some_and(|row| row.is_retained() && row.has_reason(Code::Retained));
+        let option = entry.missing_option(&self.run).filter(|_| is_due && is_barred)?;
+        (self.run.may_offer(option) && self.run.may_offer("deleteData")).then_some(option)
     }
 
     /// Whether all the data is gone for which a mark has this entry.

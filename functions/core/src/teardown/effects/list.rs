@@ -198,7 +198,8 @@ fn retained(record: &RunRecord, id: &str, row: &ResourceRecord) -> Affected {
         }
         // It may still go as a leftover, like the log role of API Gateway once that has another one.
         Some(Offer::Spared) => ("; no option deletes it with the stack", None),
-        Some(Offer::Confirm | Offer::ConfirmRetained) | None => ("", None),
+        Some(Offer::Confirm | Offer::ConfirmRetained) => ("", None),
+        None => ("", record.option_that_deletes(id).map(str::to_owned)),
     };
     let in_cdk = match row.resource_type.as_str() {
         "AWS::ApiGateway::Account" => {

@@ -21,6 +21,8 @@ pub use of_state::{is_emptied, note};
 pub use page::page;
 use serde::{Deserialize, Serialize};
 
+use crate::request::label::is_leftover;
+
 /// The resources on which a teardown has the same effect.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
@@ -122,7 +124,8 @@ pub struct Affected {
 impl Affected {
     /// The reason and the option, for people.
     pub fn explanation(&self) -> Option<String> {
-        let option = self.option.as_deref().map(|option| match option {
+        // The reason of a leftover names its option.
+        let option = self.option.as_deref().filter(|_| !is_leftover(&self.id)).map(|option| match option {
             "deleteRetained" => "deleteRetained with deleteData would delete it".to_owned(),
             option => format!("{option} would delete it"),
         });
