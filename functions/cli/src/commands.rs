@@ -7,7 +7,7 @@ use crate::{doctor, history, keep, leftovers, list, report, schedule, stop, swee
 
 const AFTER_HELP: &str = "\
 A flag that can be repeated also takes commas, except --tag. A time is a number and a unit: 90s, 45min, 1.5h, 7d, 2w.
-Exit codes: 0 done, 1 refused or failed, 2 a part of the stack is left, 130 interrupted.";
+Exit codes: 0 done, 1 refused or failed, 2 a part is left or another stack uses it, 130 interrupted.";
 
 /// Tears down stacks that cdkd deployed, through the Ebb in your AWS account
 #[derive(Parser)]

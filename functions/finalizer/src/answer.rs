@@ -42,7 +42,12 @@ fn short_names(record: &RunRecord) -> ShortNames {
         construct_path: row.construct_path.as_deref(),
         name_in_aws: is_leftover(id).then_some(row.physical_id.as_str()),
     });
-    let mut names = ShortNames::among(&record.run.stack, all);
+    let stack = &record.run.stack;
+    let mut names = ShortNames::among(stack, all.clone());
+    // A flag takes the names of the resources, so an orphan must neither have nor change one of these.
+    let orphans = record.traces.candidates.iter().filter(|candidate| !record.resources.contains_key(&candidate.id));
+    let orphans = orphans.map(|candidate| Named::new(&candidate.id, candidate.facts.construct_path.as_deref()));
+    names.include(&ShortNames::among(stack, all.chain(orphans)));
     names.include(&record.traces.names_of_others);
     names
 }

@@ -153,11 +153,14 @@ fn summary(record: &RunRecord) -> String {
 
 /// A run that has deleted nothing says why: `: Orders (retained by its DeletionPolicy)`.
 fn why_retained(record: &RunRecord) -> String {
-    let name = |(id, row): Resource<'_>| {
-        let why = row.message.as_deref().map(|why| format!(" ({})", text::brief(why, 120))).unwrap_or_default();
-        verbatim(&text::brief(name_in(&record.run.stack, id), 80)) + &why
-    };
-    let names = Vec::from_iter(causes(record, &[Status::Retained]).into_iter().map(name));
+    let retained = causes(record, &[Status::Retained]);
+    let mut names = Vec::new();
+    for (n, (id, row)) in retained.iter().enumerate() {
+        // A reason follows the last of its resources.
+        let is_repeated = n + 1 < MAX_NAMES && retained.get(n + 1).is_some_and(|(_, next)| next.message == row.message);
+        let why = row.message.as_deref().filter(|_| !is_repeated).map(|why| format!(" ({})", text::brief(why, 120)));
+        names.push(verbatim(&text::brief(name_in(&record.run.stack, id), 80)) + &why.unwrap_or_default());
+    }
     format!(": {}", text::first(&names, MAX_NAMES, ", "))
 }
 

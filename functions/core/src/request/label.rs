@@ -106,10 +106,11 @@ impl<'a> Named<'a> {
         names.into_iter().map(str::to_owned).collect()
     }
 
-    /// The ID without its hash, the long name, and the path of the construct in the app.
+    /// The ID without its hash, also after its stack, the long name, and the path of the construct in the app.
     fn aliases(&self, stack: &str) -> Vec<String> {
         let mut aliases =
             vec![without_hash(logical_id(stack, self.id)).to_owned(), resource(stack, self.id, self.construct_path)];
+        aliases.push(without_hash(without_digits(self.id)).to_owned());
         aliases.extend(self.construct_path.and_then(|path| path.strip_suffix("/Resource")).map(str::to_owned));
         aliases
     }

@@ -3,8 +3,10 @@
 use serde_json::Value;
 
 use super::entry::is_whole_address;
+use crate::base::page::it_or_them;
 use crate::base::text;
 use crate::cdkd::state::{Origin, sets_name};
+use crate::request::command::with_flags;
 use crate::{Code, Node, RunRecord, StateDoc};
 
 /// cdkd takes an existing resource of these types for the one that it wanted to create.
@@ -42,14 +44,18 @@ pub fn name_warning(record: &RunRecord) -> Option<String> {
     let is_left = |id: &&String| record.resources.get(*id).is_some_and(|row| row.is_retained() && row.shared.is_none());
     let short = |id: &String| text::brief(id.split_once('/').map_or(id.as_str(), |(_, name)| name), 40);
     let names: Vec<String> = record.traces.fixed_names.iter().filter(is_left).map(short).collect();
-    let mut left = record.traces.fixed_names.iter().filter(is_left).filter_map(|id| record.resources.get(id));
-    // Only a confirmation deletes what `retainResources` has named.
-    let how = match left.any(|row| row.has_reason(Code::RetainedByRequest)) {
-        true if record.run.may_offer("confirmResources") => ", for example with `ebb leftovers delete --confirm-resource`",
-        true => " by hand",
-        false => ", for example with `ebb leftovers delete`",
-    };
-    let fix = format!("Before you deploy again, delete them{how}, or import them with `cdkd import`");
+    let left: Vec<_> = record.traces.fixed_names.iter().filter(is_left).filter_map(|id| record.resources.get(id)).collect();
+    let mut fields = vec!["deleteData"];
+    if left.iter().any(|row| row.has_reason(Code::Retained) || row.has_reason(Code::RetainedByRequest)) {
+        fields.push("deleteRetained");
+    }
+    if left.iter().any(|row| row.has_reason(Code::RetainedByRequest)) {
+        fields.push("confirmResources");
+    }
+    let is_allowed = fields.iter().all(|field| record.run.may_offer(field));
+    let how =
+        if is_allowed { format!("with `ebb leftovers delete {}`", with_flags(&fields.join(" "))) } else { "by hand".to_owned() };
+    let fix = format!("First delete {} {how}, or use `cdkd import`", it_or_them(left.len()));
     let why = "the next deployment of the stack will fail if it asks for the names that retained resources still have";
     (!names.is_empty()).then(|| format!("{why}: {}. {fix}", text::first(&names, MAX_NAMED, ", ")))
 }

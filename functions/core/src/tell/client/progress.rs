@@ -85,6 +85,8 @@ impl ResourceWait {
             _ if !row.is_being_deleted() => Awaited::Check,
             None => Awaited::Delete,
             Some(Reason::Ebb(Code::NotReleased)) => Awaited::Release,
+            // A database that AWS is still creating gives the same error as one that is in use.
+            Some(_) if matches!(row.remedy, Some(Remedy::Wait(_))) => Awaited::EndOfError,
             Some(_) if is_in_use => Awaited::EndOfUse,
             Some(_) => Awaited::EndOfError,
         };
