@@ -1,5 +1,7 @@
 //! The everyday screens, for a preview that the real cdkd has deployed. `INSTA_UPDATE=always` renews the snapshots.
 
+mod tidy;
+
 use ebb_core::sweep::summary::SweepOutput;
 use ebb_core::tell::client::{Leftovers, RunProgress};
 use ebb_tests::team::{Paths, Team};

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use async_trait::async_trait;
+use ebb_core::ports::standing::Standing;
 use ebb_core::tell::payload::{DeleteRequest, KeeperRequest, PlanAnswer, PlanRequest, PlannerRequest};
 use ebb_core::{
     Bucket, Context, Current, DeleteError, Millis, Preflight, Progress, Provider, Resource, Run, RunError, TaskOutcome,
@@ -57,12 +58,20 @@ impl ProviderFactory for InstantProvider {
 
 #[async_trait]
 impl Provider for InstantProvider {
+    async fn standing(&self, _: &Resource, _: &Context<'_>) -> Result<Standing, DeleteError> {
+        Ok(Standing::default())
+    }
+
+    async fn has_copies(&self, _: &Resource, _: &Context<'_>) -> Result<bool, DeleteError> {
+        Ok(false)
+    }
+
     async fn delete(&self, _: &Resource, _: &Context<'_>) -> Result<Progress, DeleteError> {
         Ok(Progress::DELETED)
     }
 
     async fn current(&self, _: &Resource, _: &Context<'_>) -> Result<Current, DeleteError> {
-        Ok(Current::default())
+        Ok(Current::created(Some(0)))
     }
 
     async fn preflight(&self, _: &Resource, _: &Context<'_>) -> Result<Preflight, DeleteError> {

@@ -5,12 +5,13 @@
 
 use std::path::Path;
 use std::sync::Arc;
+use std::time::Duration;
 
 use async_trait::async_trait;
 use ebb_console::{Listed, Machine, Machines, Settings};
 use ebb_core::tell::client::Installation;
 use ebb_core::{Clock, Millis, Result};
-use ebb_testing::{ACCOUNT, MemoryBucket, VirtualClock};
+use ebb_testing::{ACCOUNT, MemoryBucket, RecordedHistory, VirtualClock};
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
@@ -49,6 +50,27 @@ impl Team {
         Team { app, bucket, clock }
     }
 
+    /// Adds a preview with one of the recorded histories, and returns when that has ended.
+    pub async fn play(&self, history: &str, stack: &str) {
+        let mut history = RecordedHistory::read(history).unwrap();
+        for version in &mut history.versions {
+            for text in version.body.iter_mut().chain([&mut version.key]) {
+                *text = text.replace(&history.stack, stack);
+            }
+        }
+        history.write_to(&self.bucket);
+        self.clock.sleep(Duration::from_millis(history.ended_at().saturating_sub(self.now()))).await;
+    }
+
+    /// The mail of a sweep that starts at 04:00 UTC, so many days after today.
+    pub async fn mail_after(&self, days: u64, request: Value) -> String {
+        const DAY: Millis = 86_400_000;
+        self.clock.sleep(Duration::from_millis(days * DAY + DAY / 6 - self.now() % DAY)).await;
+        self.sweep(request).await;
+        self.clock.sleep(Duration::from_secs(3600)).await;
+        self.app.mails().pop().unwrap()
+    }
+
     pub fn now(&self) -> Millis {
         self.clock.now()
     }
@@ -77,7 +99,7 @@ impl Team {
     /// The mails of a sweep with a notice of a day, during which someone keeps a stack.
     pub async fn night(&self, request: Value, kept: &str) -> Vec<String> {
         let keep = async {
-            self.clock.sleep(std::time::Duration::from_secs(3600)).await;
+            self.clock.sleep(Duration::from_secs(3600)).await;
             let keep = json!({"until": "2027-01-05", "who": "jo", "why": "demo"});
             self.bucket.raw_put(&format!("ebb/kept/cdkd/{kept}/us-east-1.json"), keep.to_string());
         };

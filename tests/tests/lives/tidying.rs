@@ -97,7 +97,7 @@ fn cloudformation_also_ends_a_young_entry_and_its_dismissal_still_counts() {
 }
 
 #[test]
-fn lists_that_aws_keeps_do_not_count_for_max_stacks_and_are_tried_weekly() {
+fn lists_that_aws_keeps_do_not_count_for_max_stacks_and_get_only_the_room_that_is_left() {
     let mut story = Story::configured(&[("EBB_MAX_STACKS", "2")]);
     let mut protected = Vec::new();
     for n in 0..3 {
@@ -114,7 +114,7 @@ fn lists_that_aws_keeps_do_not_count_for_max_stacks_and_are_tried_weekly() {
     leave(&mut story, "Preview9", &[&control]);
     story.pass_days(15);
     let chosen = |story: &mut Story| story.tidy()["counts"]["chosen"].as_u64().unwrap();
-    assert_eq!([chosen(&mut story), chosen(&mut story), chosen(&mut story)], [2, 2, 0], "{story}");
+    assert_eq!([chosen(&mut story), chosen(&mut story), chosen(&mut story)], [2, 2, 2], "{story}");
     story.is_gone(&[&control]);
     story.stays(&Vec::from_iter(&protected));
 
@@ -149,8 +149,7 @@ fn an_unproven_leftover_needs_attention_until_someone_deletes_or_dismisses_it() 
     let young = story.tidy();
     story.check(young["stuck"].is_null(), "nothing is due");
     story.pass_days(15);
-    // The second night starts no run.
-    let [_, output] = [2, 0].map(|chosen| {
+    let [_, output] = [2, 2].map(|chosen| {
         let output = story.tidy();
         assert_eq!(
             json!([output["exitCode"], output["counts"]["chosen"], output["counts"]["stuck"]]),
@@ -179,4 +178,31 @@ fn an_orphan_needs_attention_and_what_a_stack_uses_or_a_request_retains_does_not
     let output = story.tidy();
     let stuck = json!([output["stuck"][0]["name"], output["stuck"][0]["deletedWith"], output["stuck"][1]]);
     assert_eq!(stuck, json!([orphan.physical_id(), null, null]), "{story}");
+}
+
+#[test]
+fn a_sweep_asks_aws_about_ten_lists_before_it_calls_and_the_others_are_next() {
+    let mut story = Story::default();
+    let orphans = Vec::from_iter((0..12).map(|n| table(&format!("Orphan{n}"))));
+    for (n, orphan) in orphans.iter().enumerate() {
+        story.deploy_with_orphans(&format!("Preview{n}"), &[], &[orphan]);
+        story.tear_down(&format!("Preview{n}"), json!({}));
+    }
+    let night = |story: &mut Story| {
+        story.pass_days(1);
+        story.tidy()
+    };
+    story.pass_days(14);
+    night(&mut story);
+    let second = night(&mut story);
+    assert_eq!([&second["counts"]["chosen"], &second["counts"]["stuck"]], [10, 12], "{story}");
+    for orphan in &orphans[10..] {
+        story.delete_by_hand(orphan);
+    }
+    assert_eq!(night(&mut story)["counts"]["stuck"], 10, "{story}");
+    for orphan in &orphans[..10] {
+        story.delete_by_hand(orphan);
+    }
+    assert!(night(&mut story)["stuck"].is_null(), "{story}");
+    story.stores_nothing();
 }

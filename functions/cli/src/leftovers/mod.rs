@@ -317,7 +317,9 @@ fn show(answers: &Answers<Leftovers>, pattern: Option<&String>, purpose: Purpose
 #[cfg(test)]
 pub(crate) fn print_list(answer: Leftovers, screen: &Screen) {
     let found = vec![OfPlace { account: None, place: Place::default(), answer }];
-    show(&Answers { found, refused: Vec::new() }, None, Purpose::List, screen);
+    let answers = Answers { found, refused: Vec::new() };
+    show(&answers, None, Purpose::List, screen);
+    calls::of_answers(&answers, &advice::brief(&crate::testing::global(), crate::testing::ACCOUNT, None), screen);
 }
 
 /// Whether the accounts that have answered have left nothing out.

@@ -147,9 +147,13 @@ impl Run {
 
     /// How its execution fails with the error. It has no choice that the installation would refuse.
     pub fn fail(&self, run_error: &RunError) -> crate::FailState {
+        crate::FailState::new(&self.with_allowed_choices(run_error), summary(Some(self)))
+    }
+
+    pub(crate) fn with_allowed_choices(&self, run_error: &RunError) -> RunError {
         let mut run_error = run_error.clone();
         run_error.choices.retain(|choice| choice.options().all(|option| self.may_offer(option)));
-        crate::FailState::new(&run_error, summary(Some(self)))
+        run_error
     }
 
     /// Whether `goesWith` names the stack, or the one in which it is nested.

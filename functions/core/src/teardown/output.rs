@@ -254,6 +254,7 @@ mod tests {
         let error = RunError {
             run_result: RunResult::LockHeld,
             message: "it is locked".into(),
+            gist: Some("locked".into()),
             refusal: Some(Refusal::LockedByOther),
             used_by: Some(Box::new(UsedBy { is_stuck: true, ..UsedBy::default() })),
             locked: Some(Box::new(Locked { stack: "Shop".into(), ..Locked::default() })),

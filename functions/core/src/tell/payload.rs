@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-pub use crate::base::refusal::Locked;
+use crate::base::refusal::Locked;
 use crate::base::warning::{WarningKind, WarningKinds};
-use crate::record::PlanNext;
+pub use crate::record::PlanNext;
 use crate::request::ForceUnlockRequest;
 use crate::request::label::ShortNames;
 use crate::request::run::summary;
@@ -148,7 +148,8 @@ impl CheckAnswer {
 
     /// End the execution: a teardown fails with `run_error`, and a dry run has it as its answer.
     pub fn refuse(run_error: &RunError, run: Option<&Run>, dry_run: bool) -> Self {
-        CheckAnswer::failing(run_error, FailState::new(run_error, summary(run)), dry_run)
+        let fail = run.map_or_else(|| FailState::new(run_error, summary(None)), |run| run.fail(run_error));
+        CheckAnswer::failing(run_error, fail, dry_run)
     }
 
     #[doc(hidden)]
@@ -161,7 +162,7 @@ impl CheckAnswer {
             notes: &'a RefusalNotes,
         }
         let whose = serde_json::json!(Whose { run: summary(Some(run)), notes });
-        CheckAnswer::failing(run_error, FailState::new(run_error, whose), run.dry_run)
+        CheckAnswer::failing(run_error, FailState::new(&run.with_allowed_choices(run_error), whose), run.dry_run)
     }
 
     fn failing(run_error: &RunError, fail: FailState, dry_run: bool) -> Self {

@@ -2,7 +2,7 @@
 
 use ebb_core::base::text;
 use ebb_core::tell::payload::CheckAnswer;
-use ebb_core::{Bucket, Result, Run, RunOutput, RunResult};
+use ebb_core::{Bucket, Result, Run, RunOutput};
 use ebb_store::leftovers;
 
 /// The answer of the check if no entry is open. A list proves that the stack's name has no typing error.

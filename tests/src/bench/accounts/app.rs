@@ -46,8 +46,12 @@ impl App {
             let values = [("${ResultTopicArn}", TOPIC), ("${EventBusName}", "ebb"), ("${SweepMails}", "one")];
             asl::read(&values.into_iter().fold(definition.to_owned(), |text, (name, value)| text.replace(name, value)))
         };
-        let vars =
-            [("EBB_APP", "ebb"), ("EBB_MAX_STACKS", "500"), ("EBB_ALLOWED_TARGET_ROLES", "arn:aws:iam::*:role/ebb-target")];
+        let vars = [
+            ("EBB_APP", "ebb"),
+            ("EBB_MAX_STACKS", "500"),
+            ("EBB_ALLOW_DELETE_RETAINED", "Preview-2*"),
+            ("EBB_ALLOWED_TARGET_ROLES", "arn:aws:iam::*:role/ebb-target"),
+        ];
         let var = |name: &str| vars.into_iter().find_map(|(known, value)| (known == name).then(|| value.to_owned()));
         Ok(Arc::new(App {
             organization,

@@ -8,7 +8,7 @@ use super::{Orphans, StuckLeftover};
 use crate::base::page::{it_or_them, sentence};
 use crate::is_stack_name;
 use crate::request::command::{Ebb, NextCommand, flag, option_flags, with_flags};
-use crate::request::resource_ids::{MAX_ID_BYTES, MAX_IDS};
+use crate::request::{MAX_ID_BYTES, MAX_IDS};
 
 pub(super) const KEY_OF_UNKNOWN_DATA: &str =
     "If you keep data whose name is unknown, dismiss its key, too: otherwise a sweep can delete that";

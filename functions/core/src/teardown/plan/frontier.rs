@@ -6,12 +6,10 @@ use super::blocking::BlockingState;
 use super::plan_state::PlanState;
 use super::waiting::Waits;
 use super::{EVENT_BUDGET, PlanContext, bound, foresight, helpers, last_call, shared, stale_uses, waiting};
-use crate::base::text;
 use crate::cdkd::kms::can_encrypt;
 use crate::record::{Answer, PlanNext};
-use crate::request::label;
 use crate::stays::rule::asks_for_copies;
-use crate::{Code, DeleteError, Millis, Preflight, Refusal, ResourceRecord, Run, RunRecord, Status};
+use crate::{Code, DeleteError, Millis, Preflight, ResourceRecord, Run, RunRecord, Status};
 
 /// The largest wave: a hundred items and their results fit a state's payload.
 pub const MAX_TASKS: usize = 100;

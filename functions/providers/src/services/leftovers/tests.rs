@@ -176,3 +176,22 @@ async fn each_kind_of_snapshot_has_its_own_delete() {
         assert!(matches!(Bench::new(name, id, json!({})).next(script).await, Ok(Progress::InProgress { .. })), "{delete}");
     }
 }
+
+/// <https://docs.aws.amazon.com/amazondynamodb/latest/APIReference/API_ReplicaDescription.html>
+#[tokio::test]
+async fn a_table_names_its_replicas_in_other_regions() {
+    for (regions, expected) in
+        [(&["us-east-1"][..], None), (&["eu-west-1", "us-east-1", "us-west-2"], Some("eu-west-1, us-west-2"))]
+    {
+        let replicas = Vec::from_iter(regions.iter().map(|region| json!({"RegionName": region, "ReplicaStatus": "ACTIVE"})));
+        let script = in_no_stack()
+            .json(&["GetResourcePolicy"], 400, json!({"__type": "PolicyNotFoundException"}))
+            .json(&["GetResources"], 200, json!({"ResourceTagMappingList": []}))
+            .json(&["DescribeTable"], 200, json!({"Table": {"Replicas": replicas}}));
+        let found = Bench::new("AWS::DynamoDB::Table", "orders", json!({})).standing(&script).await.unwrap();
+        assert_eq!(
+            found.unlisted_copies,
+            expected.map(|regions| format!("it has replicas in {regions}, which you have to delete first"))
+        );
+    }
+}

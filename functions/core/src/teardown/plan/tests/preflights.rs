@@ -415,3 +415,15 @@ fn a_dry_run_counts_only_the_resources_that_would_stay() {
     let counts = bench.record.counts();
     assert_eq!((counts.retained, counts.blocked, counts.left(), counts.deleted), (1, 1, 1, 0));
 }
+
+#[test]
+fn a_refusal_has_each_cause_once_and_takes_no_name_for_a_flag() {
+    let mut bench = Bench::new(json!([["deleteLogs", "AWS::S3::Bucket"], ["files", "AWS::S3::Bucket"]]));
+    bench.plan(&[]);
+    bench.plan(&[guarded(&bench, "deleteLogs"), guarded(&bench, "files")]);
+    let output = crate::RunOutput::default().with_error(bench.record.run_error.unwrap());
+    let causes = crate::tell::view::causes_above_commands("S", &output);
+    assert_eq!(causes, ["deleteLogs, files: it holds 3 objects (DataGuard). Nothing was deleted."]);
+    let whole = crate::tell::view::said(&output.message);
+    assert!(whole.contains("deleteLogs") && whole.contains("Set --delete-data"), "{whole}");
+}

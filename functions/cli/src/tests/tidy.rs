@@ -1,0 +1,68 @@
+//! The screens about leftovers, after histories that the real cdkd has made.
+
+use ebb_core::tell::client::Stacks;
+
+use super::*;
+
+const LINES_OF_FIVE_CALLS: usize = 30;
+const HISTORIES: [&str; 7] = [
+    "renamed",
+    "bucket-removed",
+    "replaced",
+    "rollback-command-pushed",
+    "first-cancelled",
+    "log-group-removed",
+    "bucket-new-key",
+];
+
+#[tokio::test(start_paused = true)]
+async fn five_calls() {
+    let team = Team::deployed(Paths::Missing);
+    for (n, history) in HISTORIES.iter().enumerate() {
+        team.play(history, &format!("Preview-20{n}")).await;
+    }
+    let mut screens = Screens::default();
+    let previews = json!({"name": "previews", "confirm": "previews", "select": {"names": ["Preview-2*"]}});
+    let mail = team.mail_after(3, previews).await;
+    assert!(mail.starts_with("The sweep previews deleted 7 stacks. 1 stack needs you."), "{mail}");
+    screens.mail("the mail about a cancelled deployment", ANY_LENGTH, &mail);
+
+    for (stack, flags) in [("Preview-205", false), ("Preview-200", true)] {
+        let request = json!({"stack": stack, "onlyLeftovers": true, "deleteData": flags, "deleteRetained": flags});
+        let output = team.run(dry_run(&request)).await;
+        let question =
+            json!({"question": "plan", "place": {}, "stack": {"stack": stack, "region": REGION}, "runId": output["runId"]});
+        let RunProgress { resources, effects, .. } = team.ask::<RunProgress>(question).await;
+        let plan = Plan { ended: Ended { json: output }, resources, effects };
+        let shown = Screen::record(80, |screen| show::plan(&plan, &request, &global(), screen));
+        screens.add("ebb leftovers delete", 80, ANY_LENGTH, &shown);
+    }
+
+    let tidy = json!({"name": "tidy", "confirm": "tidy", "select": {"names": ["Preview-2*"], "olderThan": "14d"},
+        "onlyLeftovers": true, "deleteData": true, "deleteRetained": true});
+    screens.mail("the mail of tidy", LINES_OF_FIVE_CALLS, &team.mail_after(15, tidy.clone()).await);
+    let again = team.mail_after(1, tidy).await;
+    assert!(again.starts_with("The sweep tidy deleted nothing. 5 stacks need you."), "{again}");
+    screens.mail("the next night", LINES_OF_FIVE_CALLS, &again);
+
+    clock::FROZEN.set(Some(team.now()));
+    for stacks in ["*", "Preview-203"] {
+        let left: Leftovers = team.ask(json!({"question": "leftovers", "place": {}, "filter": {"stacks": stacks}})).await;
+        screens.add(
+            &format!("ebb leftovers {stacks}"),
+            80,
+            ANY_LENGTH,
+            &Screen::record(80, |screen| leftovers::print_list(left, screen)),
+        );
+    }
+    assert_eq!(team.ask::<Stacks>(json!({"question": "stacks", "place": {}})).await.stuck.len(), 5);
+    screens.check("five_calls");
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_plan_gives_an_orphan_its_short_name_and_takes_a_short_name_after_its_stack() {
+    let team = Team::deployed(Paths::Missing);
+    team.play("renamed", "Shop").await;
+    let output = team.run(json!({"stack": "Shop", "dryRun": true, "retainResources": ["Shop/Purchases"]})).await;
+    assert_eq!([&output["result"], &output["shortNames"]["OrdersA9B65338"]], ["DryRun", "Orders"], "{output}");
+}
