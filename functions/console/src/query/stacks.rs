@@ -2,12 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use ebb_core::sweep::failures::Failures;
-use ebb_core::sweep::stuck::StuckLeftover;
 use ebb_core::tell::client::{FoundStack, HeldLock, Place, Stacks};
-use ebb_core::{Result, RunError, StackKey, is_region};
+use ebb_core::{Result, RunError, is_region};
 use ebb_runtime::places::OpenPlace;
-use ebb_store::{keys_under, leftovers, regions_of, try_at_once};
+use ebb_store::{keys_under, regions_of, try_at_once};
 
 use super::open;
 use crate::site::Site;
@@ -15,26 +13,13 @@ use crate::{Deps, view};
 
 pub(super) async fn all(place: &Place, dates_for: Option<&[String]>, deps: &Deps) -> Result<Stacks> {
     let site = Site::open(place, deps).await?;
-    let (stacks, calls) = tokio::join!(view::stacks(&site, dates_for, deps), calls(&site));
+    let (stacks, calls) = tokio::join!(view::stacks(&site, dates_for, deps), super::calls::open(&site, deps));
     let mut stacks = stacks?;
     match calls {
         Ok(calls) => stacks.stuck = calls,
         Err(error) => stacks.notes.push(format!("Ebb cannot tell whether leftovers need attention: {}", error.message)),
     }
     Ok(stacks)
-}
-
-/// The lists say whether someone has acted since the sweep.
-async fn calls(site: &Site) -> Result<Vec<StuckLeftover>> {
-    let object = site.bucket.get(&Failures::key_for_leftovers(&site.prefix)).await?;
-    let called = object.and_then(|object| Failures::parse(&object.body)).unwrap_or_default().called;
-    let keys: Vec<StackKey> = called.iter().map(|of| StackKey::new(&site.prefix, &of.stack, &of.region)).collect();
-    let reads: Vec<_> = keys.iter().map(|key| leftovers::read(&*site.bucket, key)).collect();
-    let mut calls = Vec::new();
-    for (stack, list) in called.iter().zip(try_at_once(reads).await?) {
-        calls.extend(StuckLeftover::of_stack(stack, &list.entries));
-    }
-    Ok(calls)
 }
 
 pub(super) async fn one(place: &Place, stack: &str, region: Option<&str>, deps: &Deps) -> Result<Vec<FoundStack>> {

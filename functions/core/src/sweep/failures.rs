@@ -51,12 +51,12 @@ struct Trimmed {
 impl Failures {
     /// Sweeps with `onlyLeftovers` have a list of their own.
     pub fn key(sweep: &Sweep, prefix: &str) -> String {
-        if sweep.is_of_leftovers() { Failures::key_for_leftovers(prefix) } else { format!("ebb/index/{prefix}/failures.json") }
+        Failures::key_in(prefix, sweep.is_of_leftovers())
     }
 
     #[doc(hidden)]
-    pub fn key_for_leftovers(prefix: &str) -> String {
-        format!("ebb/index/{prefix}/failures-of-leftovers.json")
+    pub fn key_in(prefix: &str, is_of_leftovers: bool) -> String {
+        format!("ebb/index/{prefix}/failures{}.json", if is_of_leftovers { "-of-leftovers" } else { "" })
     }
 
     /// `None` for the list of a newer release. One that cannot be read is empty.

@@ -14,7 +14,7 @@ use crate::base::page::count;
 use crate::base::text;
 use crate::record::leftovers::{Entry, Kind};
 use crate::request::label::{self, ShortNames};
-use crate::{Run, StackRef};
+use crate::{Millis, Run, StackRef};
 
 /// The output of a sweep has room for so many IDs of one call. `ebb leftovers` has all.
 const MOST_IDS: usize = 20;
@@ -55,6 +55,9 @@ pub struct StuckLeftover {
     /// If it stands for orphans: their IDs. The lists are empty if there is no room for them.
     #[doc(hidden)]
     pub orphans: Option<Orphans>,
+    /// When a later teardown has left more. The printed delete spares that, because it may still have its time to undo.
+    #[doc(hidden)]
+    pub left_before: Option<Millis>,
 }
 
 /// The IDs of orphans, by what ends their call.
@@ -68,7 +71,7 @@ pub struct Orphans {
     to_confirm: Vec<String>,
     /// Only a person can delete these.
     by_hand: Vec<String>,
-    /// Their creates have only begun, so Ebb cannot see that they are gone.
+    /// Ebb cannot ask AWS about these, for example because their creates have only begun.
     to_dismiss: Vec<String>,
     /// Whether that dismissal lets Ebb delete a key.
     holds_keys: bool,
@@ -78,9 +81,9 @@ impl Orphans {
     fn of(entries: &[&Entry]) -> Orphans {
         let mut orphans = Orphans::default();
         for entry in entries {
-            if entry.is_begun_create() {
+            if entry.ends_only_by_dismissal() {
                 orphans.to_dismiss.push(entry.name_in_run());
-                orphans.holds_keys |= !entry.facts.needs.is_empty();
+                orphans.holds_keys |= entry.is_begun_create() && !entry.facts.needs.is_empty();
             } else if entry.kind == Kind::Orphan && entry.stuck().is_some_and(|stuck| stuck.way_out.is_some()) {
                 orphans.to_confirm.push(entry.name_in_run());
             } else {
@@ -96,7 +99,7 @@ impl StuckLeftover {
     pub fn of(StackRef { stack, region }: &StackRef, entry: &Entry) -> Option<StuckLeftover> {
         let stuck = entry.stuck()?;
         let usual: &[&str] = match entry.option() {
-            _ if entry.kind == Kind::Orphan && entry.facts.confirmable => &["deleteData", "deleteRetained", "confirmResources"],
+            _ if entry.is_confirmable_orphan() => &["deleteData", "deleteRetained", "confirmResources"],
             _ if entry.facts.was_candidate => &["deleteData", "deleteRetained"],
             Some("deleteRetained") => &["deleteData", "deleteRetained"],
             Some(_) => &["deleteData"],
@@ -118,12 +121,13 @@ impl StuckLeftover {
             more: 0,
             what: String::new(),
             orphans: None,
+            left_before: None,
         })
     }
 
     /// Those of these entries of the run's list that are old enough for it, or need no age.
     pub fn among<'a>(entries: impl IntoIterator<Item = &'a Entry>, run: &Run) -> Vec<StuckLeftover> {
-        let mut all = StuckLeftover::of_stack(&run.key().stack_ref(), entries.into_iter().filter(|entry| entry.calls_in(run)));
+        let mut all = StuckLeftover::of_calling(&run.key().stack_ref(), &Vec::from_iter(entries), |entry| entry.calls_in(run));
         for call in all.iter_mut().filter(|call| call.more >= MOST_IDS) {
             call.orphans = Some(Orphans::default());
         }
@@ -133,11 +137,21 @@ impl StuckLeftover {
     /// Those of the entries of one list that need attention.
     #[doc(hidden)]
     pub fn of_stack<'a>(stack: &StackRef, entries: impl IntoIterator<Item = &'a Entry>) -> Vec<StuckLeftover> {
-        let entries: Vec<&Entry> = entries.into_iter().collect();
+        StuckLeftover::of_calling(stack, &Vec::from_iter(entries), |entry| entry.stuck().is_some())
+    }
+
+    fn of_calling(stack: &StackRef, entries: &[&Entry], calls: impl Fn(&Entry) -> bool) -> Vec<StuckLeftover> {
+        let calling: Vec<&Entry> = entries.iter().copied().filter(|entry| calls(entry)).collect();
+        let Some(newest) = calling.iter().map(|entry| entry.notes.unused_since.unwrap_or(0).max(entry.left_at)).max() else {
+            return Vec::new();
+        };
+        let is_later = |entry: &&&Entry| entry.left_at > newest && calling.iter().all(|own| own.run_id != entry.run_id);
+        let left_before =
+            entries.iter().filter(is_later).filter(|entry| entry.option().is_some()).map(|entry| entry.left_at).min();
         let names = ShortNames::among(&stack.stack, entries.iter().map(|entry| entry.named()));
         let mut stuck = Vec::new();
         let mut orphans = Vec::new();
-        for entry in entries {
+        for entry in calling {
             let Some(mut own) = StuckLeftover::of(stack, entry) else { continue };
             // If a check in AWS has refused its delete, a person has to read why.
             if entry.facts.was_candidate && entry.kind != Kind::Retained && entry.notes.kept_by_aws.is_none() {
@@ -148,7 +162,7 @@ impl StuckLeftover {
             }
         }
         stuck.extend(StuckLeftover::of_orphans(stack, &orphans, &names));
-        stuck
+        stuck.into_iter().map(|call| StuckLeftover { left_before, ..call }).collect()
     }
 
     fn of_orphans(stack: &StackRef, entries: &[&Entry], names: &ShortNames) -> Option<StuckLeftover> {

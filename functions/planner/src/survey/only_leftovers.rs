@@ -149,6 +149,7 @@ async fn judged(at: Neighbourhood<'_>, mut choice: Choice, lives: Lives, states:
     let graph = graph(&choice.listed, &lives, at.run)?;
     let mut found = at.judge(states.clone(), graph.nodes(), &Default::default(), &Inside::new()).await?;
     endings::note(at.run, &mut choice, &mut found, states);
+    Box::pin(endings::note_begun(at.bucket, at.run, &mut choice, states)).await;
     Ok(Survey { found, choice: Some(choice), lives, ..Survey::of(graph) })
 }
 

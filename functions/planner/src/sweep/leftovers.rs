@@ -152,9 +152,8 @@ impl Listed {
         self.entries().filter(|entry| entry.dismissed || self.still_left.contains(&entry.key()))
     }
 
-    /// AWS knows nothing of a create that has only begun.
     fn has_call_that_aws_can_end(&self) -> bool {
-        self.worth_asking().any(|entry| entry.stuck().is_some() && !entry.is_begun_create())
+        self.worth_asking().any(|entry| entry.stuck().is_some() && !entry.ends_only_by_dismissal())
     }
 
     fn tree(&self) -> Tree {

@@ -125,8 +125,9 @@ impl Candidate {
             Some(Existence::Gone) if self.copies == Some(OtherCopies::Exist) => Treatment::CopiesListed,
             Some(Existence::Gone) => Treatment::Forgotten,
             _ if self.needs_a_yes => Treatment::Forgotten,
-            // A job is most often cancelled during its slowest create, such as that of a load balancer.
-            None if self.physical_id.is_empty() && !ebb_types::parts::is_part(&self.resource_type) => Treatment::Listed,
+            None if self.facts.is_of_cancelled_deployment() && !ebb_types::parts::is_part(&self.resource_type) => {
+                Treatment::Listed
+            }
             None if !ebb_types::parts::is_store(&self.resource_type) => Treatment::Reported,
             None | Some(Existence::NotAsked | Existence::Asked | Existence::Unknown) => Treatment::Listed,
         }
@@ -169,6 +170,16 @@ impl Entry {
     #[doc(hidden)]
     pub fn is_begun_create(&self) -> bool {
         self.facts.was_candidate && self.physical_id.is_empty()
+    }
+
+    /// Whether no answer of AWS can end its entry.
+    #[doc(hidden)]
+    pub fn ends_only_by_dismissal(&self) -> bool {
+        self.facts.was_candidate && !self.can_be_asked() && self.probe().is_none()
+    }
+
+    pub(crate) fn is_confirmable_orphan(&self) -> bool {
+        self.kind == Kind::Orphan && self.facts.confirmable
     }
 
     /// Whether the request deletes it although data may need it.

@@ -97,10 +97,16 @@ impl List {
     /// Dismisses the entries that `is_meant` chooses.
     pub fn dismiss(&mut self, is_meant: impl Fn(&Entry) -> bool, now: Millis) {
         self.entries.iter_mut().filter(|entry| is_meant(entry)).for_each(|entry| entry.dismissed = true);
+        // No one should be told to delete the key of data that they have just saved.
+        let saved = self.entries.iter().filter(|entry| entry.dismissed && !entry.is_begun_create());
+        let needed: BTreeSet<String> = saved.flat_map(|entry| entry.facts.needs.clone()).collect();
+        for entry in self.entries.iter_mut().filter(|entry| needed.contains(&entry.physical_id)) {
+            entry.notes.stuck = None;
+        }
         self.drop_closed(now);
     }
 
-    /// Removes the entries of keys that AWS has deleted by now, and the dismissed ones of begun creates.
+    /// Removes the entries of keys that AWS has deleted by now, and the dismissed ones that hold nothing and would never end.
     #[doc(hidden)]
     pub fn drop_closed(&mut self, now: Millis) {
         self.entries.retain(|entry| !is_closed(entry, now));
@@ -114,6 +120,7 @@ impl List {
 }
 
 fn is_closed(entry: &Entry, now: Millis) -> bool {
-    let can_close = entry.kind == Kind::PendingDeletion || entry.is_begun_create();
+    let holds_nothing = entry.ends_only_by_dismissal() && !ebb_types::parts::is_store(&entry.resource_type);
+    let can_close = entry.kind == Kind::PendingDeletion || entry.is_begun_create() || holds_nothing;
     can_close && !entry.is_open(now) && now >= entry.left_at.saturating_add(RUN_IS_OVER)
 }

@@ -27,8 +27,8 @@ impl Outcome {
         let (run, row) = (&record.run, record.resources.get(id)?);
         // What no option deletes is due only for a request that wants everything gone.
         let has_options = entry.missing_option(run).is_none() && (entry.never().is_none() || run.options.delete_retained);
-        let is_due = has_options && entry.too_young(run).is_none() && !record.traces.listed.deferred.contains(id);
-        if !is_due || !row.status.is_settled() || record.is_leftover_gone(id) {
+        let is_due = has_options && entry.too_young(run).is_none() || entry.facts.is_of_cancelled_deployment();
+        if !is_due || record.traces.listed.deferred.contains(id) || !row.status.is_settled() || record.is_leftover_gone(id) {
             return None;
         }
         let data_in = record.traces.key_uses.get(id).map(|of| &of.services() - &entry.notes.data_in).unwrap_or_default();
@@ -42,6 +42,11 @@ impl Outcome {
             },
             false => Outcome::default(),
         };
+        // Only a run that confirms an orphan checks its delete. Any other run would replace what that has found.
+        let is_unchecked = entry.is_confirmable_orphan() && !entry.is_confirmed_by(run);
+        if is_unchecked && entry.notes.kept_by_aws.is_some() && entry.notes.stuck.is_some() && outcome.stuck.is_some() {
+            return None;
+        }
         let is_known = (&outcome.kept_by_aws, &outcome.stuck) == (&entry.notes.kept_by_aws, &entry.notes.stuck);
         (!is_known || !outcome.data_in.is_empty() || outcome.needs_aliases).then_some(outcome)
     }
@@ -82,7 +87,7 @@ fn stuck(record: &RunRecord, id: &str, row: &ResourceRecord, entry: &Entry) -> O
         (Some(Code::CreatedAgain | Code::Changed), _) => None,
         (Some(Code::MissingAddress), _) => Some(CONFIRM),
         (Some(code), _) if code.way_out() == Some(WayOut::Confirm) => Some(CONFIRM),
-        (Some(code), _) => code.option(),
+        (Some(code), _) => code.option().or(entry.is_confirmable_orphan().then_some(CONFIRM)),
         (None, Code::StillNeeded) if listed.unasked.contains(id) => entry.can_override_needs().then_some(CONFIRM),
         (None, Code::NotChecked) => None,
         // No sweep deletes such a log group, so it would stay for ever. Many that Ebb lists have never existed.

@@ -6,9 +6,9 @@ use serde_json::{Value, json};
 
 use super::{Orphans, StuckLeftover};
 use crate::base::page::{it_or_them, sentence};
-use crate::is_stack_name;
 use crate::request::command::{Ebb, NextCommand, flag, option_flags, with_flags};
-use crate::request::{MAX_ID_BYTES, MAX_IDS};
+use crate::request::{MAX_ID_BYTES, MAX_IDS, OnlyLeftovers};
+use crate::{Millis, is_stack_name};
 
 pub(super) const KEY_OF_UNKNOWN_DATA: &str =
     "If you keep data whose name is unknown, dismiss its key, too: otherwise a sweep can delete that";
@@ -40,6 +40,7 @@ struct Writer<'a> {
     ebb: &'a Ebb,
     stack: &'a str,
     request: &'a Value,
+    left_before: Option<Millis>,
 }
 
 impl StuckLeftover {
@@ -59,6 +60,8 @@ impl StuckLeftover {
         match orphans.by_hand.len() + orphans.to_dismiss.len() {
             0 => {}
             some if !orphans.to_confirm.is_empty() => words += &format!(" You have to delete {some} of them by hand."),
+            1 if orphans.by_hand.is_empty() => words += " If it exists, you have to delete it by hand.",
+            _ if !orphans.to_dismiss.is_empty() => words += " You have to delete by hand those that exist.",
             all => words += &format!(" You have to delete {} by hand.", it_or_them(all)),
         }
         if orphans.holds_keys {
@@ -77,7 +80,7 @@ impl StuckLeftover {
         if !is_stack_name(&self.stack) {
             return Call::default();
         }
-        let writer = Writer { ebb, stack: &self.stack, request };
+        let writer = Writer { ebb, stack: &self.stack, request, left_before: self.left_before };
         match &self.orphans {
             Some(orphans) if *orphans != Orphans::default() => writer.for_orphans(orphans),
             _ if self.more > 0 => Call {
@@ -101,7 +104,7 @@ impl Writer<'_> {
             call.details = Some(self.command("To see what to look for in AWS", &[self.stack, "--verbose"], Vec::new()));
         }
         if !to_dismiss.is_empty() {
-            call.ending.push(self.dismiss("Then dismiss what has no name, because Ebb cannot see that it is gone", to_dismiss));
+            call.ending.push(self.dismiss("Then dismiss what Ebb cannot ask AWS about", to_dismiss));
         }
         let fields = ["deleteData", "deleteRetained", "confirmResources"].map(str::to_owned);
         let which = if call.details.is_some() { "the rest" } else { it_or_them(all.len()) };
@@ -117,7 +120,7 @@ impl Writer<'_> {
     }
 
     fn delete(&self, effect: &str, fields: &[String], ids: &[String]) -> NextCommand {
-        let mut options = json!({});
+        let mut options = json!({"onlyLeftovers": self.left_before.map(OnlyLeftovers::Before)});
         for field in fields {
             options[field] = if field == "confirmResources" { json!(ids) } else { true.into() };
         }

@@ -3,9 +3,9 @@
 use ebb_core::record::leftovers::{Bar, Entry};
 use ebb_core::stays::leftovers::Choice;
 use ebb_core::stays::neighbours::Need;
-use ebb_core::{Code, Run, StateSummary};
-use ebb_store::IndexedState;
+use ebb_core::{Bucket, Code, Run, StateSummary};
 use ebb_store::prefixes::AllStates;
+use ebb_store::{IndexedState, state_file};
 
 use crate::neighbours::NeighbourFindings;
 
@@ -32,6 +32,21 @@ pub(super) fn note(run: &Run, choice: &mut Choice, found: &mut NeighbourFindings
             if !is_chosen && !found.verdict.shared.contains_key(id) {
                 choice.bars.insert(id.clone(), Bar::new(Code::RecordGone, VALIDATION_RECORD));
             }
+        }
+    }
+}
+
+/// Ends a begun create if the stack is deployed again with that logical ID. A person who looked for it could find the new resource.
+pub(super) async fn note_begun(bucket: &dyn Bucket, run: &Run, choice: &mut Choice, states: &AllStates) {
+    let begun = choice.listed.entries.iter().filter(|(_, entry)| entry.is_begun_create() && entry.facts.needs.is_empty());
+    for (id, entry) in begun {
+        let (stack, logical_id) = entry.origin();
+        if is_deployed(run, stack, states)
+            && let Ok(Some(state)) = state_file::read_only(bucket, &run.key().sibling(stack)).await
+            && state.contains(logical_id)
+        {
+            choice.bars.insert(id.clone(), Bar::new(Code::Shared, "a later deployment has created its logical ID"));
+            choice.listed.adopted.insert(id.clone());
         }
     }
 }

@@ -58,3 +58,27 @@ async fn a_call_confirms_only_its_orphans_and_dismisses_only_what_aws_cannot_tel
         assert!(preview.aws.is_empty() && StuckLeftover::among(&preview.list().await, &record.run).is_empty(), "{name}");
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn the_key_of_dismissed_data_does_not_call() {
+    let mut preview = Preview::after("first-cancelled").await;
+    preview.tear_down(all_options()).await;
+    assert!(preview.entry(KEY).await.stuck().is_some());
+    preview.dismiss("AWS::S3::Bucket").await;
+    assert!(preview.entry(KEY).await.stuck().is_none());
+    preview.delete_leftovers(json!({}), &[]).await;
+    assert!(preview.entry(KEY).await.stuck().is_none() && preview.entry(TABLE).await.stuck().is_some());
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_begun_create_ends_when_the_next_life_has_its_logical_id() {
+    for (next_life, ends) in [("orphaned", false), ("replaced", true)] {
+        let mut preview = Preview::after("first-cancelled-no-flags").await;
+        preview.tear_down(json!({})).await;
+        let history = RecordedHistory::read(next_life).unwrap();
+        let state = states_of(&history).pop().unwrap().to_string().replace(&history.stack, &preview.stack);
+        preview.fixture.put(&preview.key().state(), &state);
+        preview.delete_leftovers(json!({}), &[]).await;
+        assert_eq!(preview.list().await.iter().any(Entry::is_begun_create), !ends, "{next_life}");
+    }
+}

@@ -161,3 +161,26 @@ async fn the_log_groups_of_renamed_and_removed_functions_are_leftovers_that_need
         assert!(preview.aws.is_empty(), "{lost}: {:?}", preview.aws);
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn the_call_for_a_protected_orphan_keeps_its_cause_and_spares_what_a_later_life_has_left() {
+    let mut preview = Preview::after("renamed").await;
+    let state = preview.fixture.object(&preview.key().state()).unwrap();
+    let aws = preview.aws.clone();
+    preview.tear_down(all_options()).await;
+    let table = preview.entry(TABLE).await;
+    preview.protected = TABLE;
+    preview.delete_leftovers(all_options(), &[&table]).await;
+    preview.delete_leftovers(all_options(), &[]).await;
+    preview.aws = aws;
+    preview.fixture.put(&preview.key().state(), &state);
+    preview.tear_down(json!({})).await;
+
+    let call = StuckLeftover::of_stack(&preview.key().stack_ref(), &preview.list().await).remove(0);
+    let command = call.commands(&Default::default(), &json!({})).remove(0).command;
+    assert!(command.contains("--remove-protection") && command.contains("--confirm-resource"), "{command}");
+    let before = command.split(' ').find_map(|word| word.trim_matches('\'').strip_prefix("--only-leftovers=")).unwrap();
+    let options = json!({"onlyLeftovers": before, "deleteData": true, "deleteRetained": true, "removeProtection": true});
+    preview.run(Run { confirm_resources: vec![call.id], ..run(&preview.stack, REGION, options) }).await;
+    assert!(!preview.exists(&table.physical_id) && preview.has(TABLE) && preview.has(KEY));
+}

@@ -34,6 +34,8 @@ struct Preview {
     answers: bool,
     /// The delete of this type fails.
     failing: &'static str,
+    /// This type has deletion protection.
+    protected: &'static str,
     /// The date that AWS gives for a candidate.
     created_at: Option<u64>,
 }
@@ -57,7 +59,16 @@ impl Preview {
         let fixture = Fixture::with(&[("EBB_ALLOW_DELETE_RETAINED", "*")]);
         history.write_to(&fixture.bucket.memory);
         fixture.wait(history.ended_at() + 10_000 - T).await;
-        Preview { fixture, stack: history.stack, aws: history.aws, copies: None, answers: true, failing: "", created_at: None }
+        Preview {
+            fixture,
+            stack: history.stack,
+            aws: history.aws,
+            copies: None,
+            answers: true,
+            failing: "",
+            protected: "",
+            created_at: None,
+        }
     }
 
     fn key(&self) -> StackKey {
@@ -138,6 +149,8 @@ impl Preview {
             result.created_at = self.created_at;
             result.other_copies = if result.already && task.asks_for_copies { self.copies } else { None };
             result.callback_context = self.gone_in(&task.marks).await.to_context();
+        } else if task.resource_type == self.protected && !record.run.options.remove_protection {
+            result.outcome = TaskOutcome::Checked(Preflight::Refuses { reason: Code::Protected, message: String::new() });
         } else if !task.is_preflight() && task.resource_type == self.failing {
             result.outcome = TaskOutcome::Failed;
         } else if !task.is_preflight() {
