@@ -105,12 +105,14 @@ async fn check_and_start(
     bucket: &dyn Bucket,
     deps: &Deps,
 ) -> Group {
-    let rows: Vec<&Row> = group.stacks.iter().filter(|row| round.checked.contains(&row.n)).collect();
+    let counted_on = group.counted_on_for_grants(if sweep.dry_run { &[] } else { &round.free });
+    let rows: Vec<&Row> =
+        group.stacks.iter().filter(|row| round.checked.contains(&row.n) || counted_on.contains(&row.n)).collect();
     let checks: Vec<_> = rows.iter().map(|row| check_unchanged(row, sweep, &location.prefix, bucket, deps)).collect();
     let mut checks: BTreeMap<usize, _> = rows.iter().map(|row| row.n).zip(at_once(checks).await).collect();
     // Leftovers wait for no stack, and a stack that has begun cannot stay whole.
     let may_wait = |row: &&Row| !sweep.dry_run && !sweep.is_of_leftovers() && !row.is_repeated && checks[&row.n].is_ok();
-    let asked: Vec<&Row> = rows.into_iter().filter(may_wait).collect();
+    let asked: Vec<&Row> = rows.into_iter().filter(|row| round.checked.contains(&row.n)).filter(may_wait).collect();
     let answers = new_neighbours::ask(&group, &asked, sweep, location, bucket, deps).await;
     let answers: Vec<_> = asked.iter().map(|row| row.n).zip(answers).collect();
     for (n, answer) in answers {

@@ -28,6 +28,21 @@ impl Group {
         next
     }
 
+    /// The stacks that have not begun, and that have to be deleted if the `starting` ones ignore the grants of their producers.
+    /// Someone can deploy one of them after its dry run.
+    #[doc(hidden)]
+    pub fn counted_on_for_grants(&self, starting: &[usize]) -> BTreeSet<usize> {
+        let importers = self.stacks.iter().filter(|row| starting.contains(&row.n));
+        let mut open: Vec<&Row> = importers.flat_map(|row| row.producers_with_access(&self.stacks)).collect();
+        let mut found = BTreeSet::new();
+        while let Some(row) = open.pop() {
+            if row.status == Status::Waiting && !row.is_repeated && !row.is_being_checked() && found.insert(row.n) {
+                open.extend(row.before(&self.stacks));
+            }
+        }
+        found
+    }
+
     /// No teardown starts meanwhile.
     pub(super) fn is_planning_ahead(&self) -> bool {
         self.stacks.iter().any(|row| row.is_being_checked() && row.goes_with.is_empty()) || !self.to_plan_ahead().is_empty()

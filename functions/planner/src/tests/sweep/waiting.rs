@@ -634,3 +634,26 @@ async fn a_refused_dry_run_with_lock_wait_says_whether_its_stack_is_locked() {
         assert_eq!(output.warning_kinds.contains_key(&ebb_core::WarningKind::Locked), is_locked);
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn the_grant_of_a_producer_counts_if_that_is_deployed_after_its_dry_run() {
+    for is_deployed in [false, true] {
+        let fixture = bucket(&[], &[("Data", super::night::importing(data(), "Api")), ("Api", api(Tied::Grants))]);
+        let (sweep, _) = begun(&fixture).await;
+        let passed = |answer: &WaveAnswer| {
+            [StackResult {
+                is_clean: Some(true),
+                message: None,
+                ..StackResult::of(answer.items[0].n, answer.step, RunResult::DryRun, "")
+            }]
+        };
+        let first = wave(&fixture, &sweep, 0, &[]).await;
+        let second = wave(&fixture, &sweep, first.step, &passed(&first)).await;
+        assert_eq!(stacks(&second), ["Api"]);
+        if is_deployed {
+            fixture.put(&key("Api"), &with(api(Tied::Grants), "lastModified", json!(T)).to_string());
+        }
+        let request = &wave(&fixture, &sweep, second.step, &passed(&second)).await.items[0].request;
+        assert_eq!((&request["confirm"], request["goesWith"].is_null()), (&json!("Data"), is_deployed), "{request}");
+    }
+}
