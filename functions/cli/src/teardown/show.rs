@@ -29,7 +29,7 @@ pub(crate) fn stack_plan(plan: &Plan, request: &Value, global: &Global) -> Optio
 }
 
 /// Prints nothing if the installation has refused to make a plan.
-pub(super) fn plan(plan: &Plan, request: &Value, global: &Global, screen: &Screen) {
+pub(crate) fn plan(plan: &Plan, request: &Value, global: &Global, screen: &Screen) {
     let Some(known) = stack_plan(plan, request, global) else { return };
     let view = &known.view;
     screen.forget_warnings();

@@ -23,6 +23,15 @@ impl Aliases {
         }
     }
 
+    /// Notes the aliases that data among these `rows` names, and that they do not record. Such an alias can have moved to another
+    /// stack, and so stands for a key that only its name tells.
+    pub(super) fn add_foreign(&mut self, rows: &[Row]) {
+        let own: BTreeSet<&str> = rows.iter().filter_map(alias_and_key).map(|(alias, _)| alias).collect();
+        for name in rows.iter().flat_map(keys_of).filter(|name| name.starts_with("alias/") && !own.contains(name.as_str())) {
+            self.0.entry(name.clone()).or_default().insert(name);
+        }
+    }
+
     /// The `names` with the keys in place of each known alias.
     pub(super) fn resolve(&self, names: &BTreeSet<String>) -> BTreeSet<String> {
         let mut keys = BTreeSet::new();
@@ -72,4 +81,28 @@ impl EarlierKeys {
 fn name_of(data: &Row) -> Option<String> {
     let Name(resource_type, id) = Name::of(data)?;
     Some(format!("{resource_type} {id}"))
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+    use crate::cdkd::state::bare_row;
+
+    #[test]
+    fn the_name_of_an_alias_counts_only_if_data_has_had_it_from_another_stack() {
+        let key = "9ec22e66-ff96-44f7-a257-ea62b852f06d";
+        let mut alias = bare_row("Alias", "AWS::KMS::Alias", "alias/files");
+        alias.properties.insert("TargetKeyId".into(), json!(key));
+        let mut logs = bare_row("Logs", "AWS::Logs::LogGroup", "logs");
+        logs.properties.insert("KmsKeyId".into(), json!("alias/files"));
+        let named = keys_of(&logs);
+        let mut aliases = Aliases::default();
+        aliases.add(&alias);
+        aliases.add_foreign(&[alias, logs.clone()]);
+        assert_eq!(Vec::from_iter(aliases.resolve(&named)), [key]);
+        aliases.add_foreign(&[logs]);
+        assert_eq!(Vec::from_iter(aliases.resolve(&named)), [key, "alias/files"]);
+    }
 }

@@ -20,6 +20,9 @@ pub struct OldVersion {
 impl History {
     pub fn add_version(&mut self, stack: &str, version: &OldVersion, state: &StateDoc) {
         let rows = records_in_version(state);
+        if stack == crate::root_of(stack) {
+            self.aliases.add_foreign(&rows);
+        }
         for row in &rows {
             self.aliases.add(row);
             self.log_rows.add(stack, row, version.at);
