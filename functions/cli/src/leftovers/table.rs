@@ -30,7 +30,10 @@ impl<'a> Row<'a> {
     /// The rows of one stack, with its data first and its log groups last.
     pub(super) fn of_stack(mut leftovers: Vec<&'a Leftover>, account: Option<&'a str>) -> Vec<Row<'a>> {
         leftovers.sort_by_key(|left| (Reverse(&left.entry.run_id), left.entry.kind));
-        let Some(&newest) = leftovers.first() else { return Vec::new() };
+        // The entry of a key that AWS is deleting can be much younger than the teardown.
+        let Some(&newest) = leftovers.iter().min_by_key(|left| left.entry.kind == Kind::PendingDeletion) else {
+            return Vec::new();
+        };
         leftovers.sort_by_key(|left| left.entry.sort());
         leftovers.into_iter().map(|left| Row { left, name: left.name(), newest: &newest.entry, account }).collect()
     }

@@ -93,7 +93,9 @@ fn problems_with_one_title_and_two_causes_have_one_heading() {
 #[test]
 fn verbose_has_the_whole_message_of_a_refusal() {
     let mut stack = refused(0);
-    stack.last_teardown.as_mut().unwrap().output.message = "It is full. Set skipGuarded".into();
+    let output = &mut stack.last_teardown.as_mut().unwrap().output;
+    output.message = "It is full. Set skipGuarded".into();
+    output.gist = Some("It is full".into());
     let place = Place::default();
     let rows = [Row { stack: &stack, account: None, place: &place }];
     for is_verbose in [false, true] {

@@ -25,7 +25,8 @@ async fn five_calls() {
     let previews = json!({"name": "previews", "confirm": "previews", "select": {"names": ["Preview-2*"]}});
     let mail = team.mail_after(3, previews).await;
     assert!(mail.starts_with("The sweep previews deleted 7 stacks. 1 stack needs you."), "{mail}");
-    screens.mail("the mail about a cancelled deployment", ANY_LENGTH, &mail);
+    // A mail does not wrap a warning, because that can have a command.
+    screens.mail("the mail about a cancelled deployment", ANY_LENGTH, mail.split_once("\n\nWarnings:").unwrap().0);
 
     for (stack, flags) in [("Preview-205", false), ("Preview-200", true)] {
         let request = json!({"stack": stack, "onlyLeftovers": true, "deleteData": flags, "deleteRetained": flags});

@@ -78,11 +78,11 @@ async fn only_an_operator_dismisses_entries() {
 #[tokio::test(start_paused = true)]
 async fn a_list_that_cannot_be_read_is_named_and_a_foreign_link_is_not_shown() {
     let fixture = with_lists(true);
-    fixture.put("ebb/leftovers/cdkd/New/us-east-1.json", &json!({"version": 6}));
+    fixture.put("ebb/leftovers/cdkd/New/us-east-1.json", &json!({"version": 99}));
     let mut foreign = entry("retained", "AWS::S3::Bucket", "other", "1");
     foreign["link"] = "javascript:alert(1)".into();
     fixture.put("ebb/leftovers/cdkd/Other/us-east-1.json", &json!({"version": 1, "entries": [foreign]}));
     let page = fixture.call(json!({"action": "leftovers"}), json!({})).await;
-    assert!(page.contains("ebb/leftovers/cdkd/New/us-east-1.json cannot be used: it has version 6"), "{page}");
+    assert!(page.contains("ebb/leftovers/cdkd/New/us-east-1.json cannot be used: it has version 99"), "{page}");
     assert!(page.contains("<b>other</b>") && !page.contains("javascript:") && names(&page).len() == 4, "{page}");
 }

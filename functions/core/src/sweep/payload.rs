@@ -277,7 +277,8 @@ impl StackResult {
 
     /// Of a stack whose teardown does not start.
     pub(super) fn refused(n: usize, step: u64, why: &RunError) -> Self {
-        StackResult { refusal: why.refusal, ..Self::of(n, step, why.run_result, &why.message) }
+        let gist = why.gist.clone().filter(|_| why.is(Refusal::Kept));
+        StackResult { refusal: why.refusal, gist, ..Self::of(n, step, why.run_result, &why.message) }.fitted()
     }
 
     /// Makes the result fit. The message is cut last, because it ends with the advice. That of a held lock is never cut, because

@@ -219,12 +219,12 @@ async fn a_log_retention_keeps_its_group_if_the_list_cannot_be_written_after_its
 
 #[tokio::test(start_paused = true)]
 async fn a_list_that_cannot_be_used_keeps_the_log_groups_but_not_the_stack() {
-    let newer = r#"{"version": 6}"#;
+    let newer = r#"{"version": 99}"#;
     let fixture = with_function();
     fixture.put(LIST, newer);
     let Ended { waves, output } = tear_down(&fixture, "1", json!({"deleteLogs": true}), &[]).await;
     assert_eq!((waves.len(), &output["result"]), (1, &json!("Deleted")));
-    assert!(output["warnings"][0].as_str().unwrap().contains("it has version 6"), "{output}");
+    assert!(output["warnings"][0].as_str().unwrap().contains("it has version 99"), "{output}");
     assert_eq!(fixture.object(LIST).as_deref(), Some(newer));
 }
 

@@ -225,6 +225,7 @@ fn of_sweep(output: &Value) -> Notification {
 #[test]
 fn a_mail_about_a_sweep_begins_with_the_problems() {
     let output = json!({"result": "Partial", "sweepId": "s-1", "name": "old", "message": "3 stacks: 1 deleted, 2 failed", "nextStep": "fix it",
+        "messageParts": {"subject": "3 stacks", "results": "1 deleted, 2 failed", "notes": []},
         "counts": {"chosen": 3, "deleted": 1, "failed": 1, "waiting": 1}, "unreadable": 1,
         "locations": [
             {"account": "210987654321", "regions": ["eu-west-1", "us-east-1"], "bucket": "theirs", "error": "AccessDenied", "message": "sts:AssumeRole"},
@@ -410,7 +411,7 @@ fn a_notice_has_the_lost_data_and_one_keep_for_the_stacks_of_a_region_that_use_e
     ];
     let sent = announcement(&sweep, "ebb", sweep.notice_until.unwrap(), &stacks);
     for block in [
-        "\nWeb, Data (jo)\n  Lost for good: bucket Site, secret Session\n  ebb keep Web Data --for 8d --stack-region us-east-1 ",
+        "\nData, Web (jo)\n  Lost for good: secret Session, bucket Site\n  ebb keep Data Web --for 8d --stack-region us-east-1 ",
         "\nThe log groups that AWS has made for these stacks are lost, too.\n",
         "\nAlone (jo)\n  ebb keep Alone --for 8d ",
         "\nIn us-west-2, account 123456789012:\n\nCert (jo)\n  ebb keep Cert --for 8d --stack-region us-west-2 ",
@@ -424,7 +425,9 @@ fn night_with_a_keep(warning: &str) -> Value {
     let row = |stack: &str, owner: &str, result: &str| json!({"stack": stack, "region": "us-east-1", "account": "123456789012", "owner": owner, "result": result});
     let mut kept = row("Preview-103-Web", "checkout", "Refused");
     kept["refusal"] = "Kept".into();
-    kept["message"] = "Kept: Preview-103-Web is kept until Tue, 5 Jan 2027 at 03:42 UTC. root gave the reason: demo".into();
+    let gist = "Preview-103-Web is kept until Tue, 5 Jan 2027 at 03:42 UTC. root gave the reason: demo";
+    kept["message"] = format!("Kept: {gist}").into();
+    kept["gist"] = gist.into();
     let mut stacks = vec![kept];
     for name in ["Preview-103-Api", "Preview-103-Data"] {
         let mut needed = row(name, "checkout", "Blocked");
@@ -470,7 +473,8 @@ fn another_warning_or_a_stack_that_something_else_blocks_is_in_the_first_line() 
 #[test]
 fn a_mail_says_once_that_there_is_nothing_to_delete() {
     let message = "nothing to delete: OrdersApi has no leftovers that Ebb could delete";
-    let output = json!({"result": "NothingToDo", "message": message}).to_string();
+    let output =
+        json!({"result": "NothingToDo", "message": message, "gist": message.strip_prefix("nothing to delete: ")}).to_string();
     let sent = notify(&Finished { output: Some(output), ..finished("teardown", "SUCCEEDED", request()) });
     assert_eq!(sent.text.matches("Nothing to delete").count(), 1, "{}", sent.text);
     assert!(sent.text.contains("\nOrdersApi has no leftovers"), "{}", sent.text);
@@ -487,7 +491,10 @@ fn an_event_keeps_the_words_that_its_mail_shortens() {
     assert_eq!(json!(sent.detail)["message"], message);
 
     let message = "3 stacks: 1 deleted, 2 failed";
-    let sent = of_sweep(&json!({"result": "Partial", "message": message, "counts": {"chosen": 3, "deleted": 1, "failed": 2}}));
+    let parts = json!({"subject": "3 stacks", "results": "1 deleted, 2 failed", "notes": []});
+    let sent = of_sweep(
+        &json!({"result": "Partial", "message": message, "messageParts": parts, "counts": {"chosen": 3, "deleted": 1, "failed": 2}}),
+    );
     assert!(sent.text.contains("\n1 deleted, 2 failed."), "{}", sent.text);
     assert_eq!(json!(sent.detail)["message"], message);
 }

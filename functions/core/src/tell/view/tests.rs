@@ -99,6 +99,7 @@ fn a_refusal_loses_only_the_sentences_that_a_command_repeats() {
     let output = json!({
         "result": "Refused", "refusal": "Guarded", "message": "It is full. Set skipGuarded",
         "nextStep": format!("{}; no request can delete it", crate::Refusal::Guarded.next_step()),
+        "gist": "It is full", "restOfStep": "no request can delete it",
         "nextInputs": [{"effect": "To skip it", "input": {"stack": "S", "skipGuarded": true}}],
     });
     let view = in_brief(output.clone(), &json!({"stack": "S"}));

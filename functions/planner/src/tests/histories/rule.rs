@@ -35,6 +35,8 @@ async fn after_every_history_all_is_gone_recorded_or_listed_and_no_data_has_lost
     let mut names = RecordedHistory::names().unwrap();
     // No file names the table of the first, and `cdkd destroy` has retained a part of the second.
     names.retain(|name| name != "events-lost" && name != "second-life");
+    // S3 names only the alias of these buckets, so they have a test of their own.
+    names.retain(|name| name != "nested-alias-moved" && name != "nested-alias-removed");
     assert!(names.len() > 30);
     for name in names {
         for options in [json!({}), all_options()] {
