@@ -101,6 +101,8 @@ pub struct CallError {
     pub retry_after: Option<Duration>,
     /// The name of the service's endpoint has no address.
     pub has_no_endpoint: bool,
+    /// The resolver has failed for that or any other cause.
+    pub is_unresolved: bool,
 }
 
 impl CallError {
@@ -139,6 +141,7 @@ impl<E: ProvideErrorMetadata + Error + 'static> From<SdkError<E, HttpResponse>> 
             code,
             has_no_endpoint: is_of_resolver
                 && (message.contains("Name or service not known") || message.contains("No address associated")),
+            is_unresolved: is_of_resolver,
             message,
             status,
             fence_closed,

@@ -136,7 +136,7 @@ fn kind(call: &CallError, known: &Type) -> ErrorKind {
     }
 }
 
-fn is_throttle(call: &CallError) -> bool {
+pub(crate) fn is_throttle(call: &CallError) -> bool {
     call.is(THROTTLES) || matches!(call.status, Some(429 | 503))
 }
 

@@ -10,13 +10,16 @@ use ebb_types::Match;
 
 use super::listings::{self, List, Stored};
 use crate::blockers::shared_reads::Batch;
-use crate::classify::matches;
+use crate::classify::{is_throttle, matches};
 use crate::prelude::*;
 
 const INSTANCE: &str = "AWS::EC2::Instance";
 /// Every region has these, so an error of the resolver says nothing about them.
 /// <https://aws.amazon.com/about-aws/global-infrastructure/regional-product-services/>
 const IN_EVERY_REGION: &[&str] = &["EC2", "ElastiCache", "RDS", "Redshift"];
+/// About half of the regions lack one of these, and the words for that vary. On Lambda, the resolver says "Device or resource busy":
+/// <https://github.com/awslabs/aws-sdk-rust/issues/1429>
+const OFTEN_MISSING: &[&str] = &["DocDBElastic", "MemoryDB", "NeptuneGraph", "RedshiftServerless"];
 /// The account or the region lacks the service, or this part of it. Two are errors of all services for an account that has not
 /// signed up, and the others are in <https://github.com/hashicorp/terraform-provider-aws/blob/01ddd96e/internal/sweep/awsv2/skip.go>
 const NOT_OFFERED: &[Match] = &[
@@ -78,7 +81,12 @@ fn gap(service: &str, error: &ProviderError) -> Gap {
     let ProviderError::Call(call) = error else { return Gap::Unfinished };
     // The rules of the key's own type do not apply to another service.
     let error = classify(call, ebb_types::find(""));
-    let is_absent = call.has_no_endpoint && !IN_EVERY_REGION.contains(&service);
+    let is_absent = if OFTEN_MISSING.contains(&service) {
+        let is_timeout = call.status == Some(408) || call.is(&["RequestTimeout", "RequestTimeoutException"]);
+        call.is_unresolved || matches!(call.status, Some(400..500)) && !is_throttle(call) && !is_timeout
+    } else {
+        call.has_no_endpoint && !IN_EVERY_REGION.contains(&service)
+    };
     if is_absent || error.kind == ErrorKind::Denied || NOT_OFFERED.iter().any(|rule| matches(call, rule)) {
         Gap::Withheld
     } else if error.is_final() {

@@ -162,14 +162,43 @@ async fn an_error_is_a_gap_of_its_service_and_hides_no_other() {
         ("AccessDeniedException", Gap::Withheld),
         ("SubscriptionRequiredException", Gap::Withheld),
         ("ThrottlingException", Gap::Passing(Reason::aws("ThrottlingException"))),
-        ("NotFoundException", Gap::Unfinished),
+        ("ValidationException", Gap::Withheld),
     ] {
         let script = Script::answers_nothing().refusing("ListNamespaces", 400, code, "no");
         let data = key(ID).encrypted(&script.answering("DescribeVolumes", of_ec2("volumeSet", "volumeId", ""))).await;
         assert_eq!((data.gaps, data.found.len()), (vec![("RedshiftServerless", gap)], 1));
     }
-    let unresolved = ProviderError::Call(CallError { has_no_endpoint: true, ..CallError::default() });
-    assert_eq!((gap("MemoryDB", &unresolved), gap("RDS", &unresolved)), (Gap::Withheld, Gap::Passing(Code::NoAnswer.into())));
+}
+
+/// The `ConnectError` of hyper-util, with the resolver's error as its source.
+#[derive(Debug, derive_more::Display)]
+#[display("dns error")]
+struct DnsError(std::io::Error);
+
+impl std::error::Error for DnsError {
+    fn source(&self) -> Option<&(dyn std::error::Error + 'static)> {
+        Some(&self.0)
+    }
+}
+
+#[test]
+fn only_a_service_that_many_regions_lack_is_missing_after_any_error_of_the_resolver() {
+    use aws_sdk_kms::error::{ConnectorError, SdkError};
+    type Failure = SdkError<aws_sdk_kms::operation::list_aliases::ListAliasesError>;
+    let unresolved = |words: &str| {
+        ProviderError::from(Failure::dispatch_failure(ConnectorError::io(Box::new(DnsError(std::io::Error::other(words))))))
+    };
+    let on_lambda = unresolved("Device or resource busy (os error 16)");
+    let of_glibc = unresolved("failed to lookup address information: Name or service not known");
+    let status = |status| ProviderError::Call(CallError { status: Some(status), ..CallError::default() });
+    let errors = [of_glibc, on_lambda, status(404), status(408), status(429), status(500), Failure::timeout_error("late").into()];
+    for (service, missing) in
+        [("DocDBElastic", 3), ("MemoryDB", 3), ("NeptuneGraph", 3), ("RedshiftServerless", 3), ("FSx", 1), ("RDS", 0)]
+    {
+        for (n, error) in errors.iter().enumerate() {
+            assert_eq!(gap(service, error) == Gap::Withheld, n < missing, "{service}: {error:?}");
+        }
+    }
 }
 
 #[tokio::test(start_paused = true)]
