@@ -5,10 +5,12 @@ use std::sync::Arc;
 
 use ebb_console::{AwsMachines, AwsScheduler, Deps, Settings, handle, query};
 use ebb_core::Guardrails;
+use ebb_core::cdkd::state::size;
 use ebb_runtime::{aws, serve};
 
 #[tokio::main(flavor = "current_thread")]
 async fn main() -> Result<(), lambda_runtime::Error> {
+    size::fit_into_memory(|name| std::env::var(name).ok());
     let guardrails = Guardrails::from_vars(|name| std::env::var(name).ok())?;
     let settings = Settings::from_vars(|name| std::env::var(name).ok())?;
     let (services, sessions) = aws::services().await;

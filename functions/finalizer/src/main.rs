@@ -1,4 +1,5 @@
 use ebb_core::Guardrails;
+use ebb_core::cdkd::state::size;
 use ebb_finalizer::{Deps, handle};
 use ebb_runtime::aws::services;
 use ebb_runtime::lambda::read;
@@ -6,6 +7,7 @@ use ebb_runtime::serve;
 
 #[tokio::main(flavor = "current_thread")]
 async fn main() -> Result<(), lambda_runtime::Error> {
+    size::fit_into_memory(|name| std::env::var(name).ok());
     let (services, _) = services().await;
     let app = std::env::var("EBB_APP").unwrap_or_else(|_| "ebb".to_owned());
     let history_days = std::env::var("EBB_HISTORY_DAYS").map_or(Ok(365), |days| days.parse())?;

@@ -1,9 +1,11 @@
 use ebb_core::Guardrails;
+use ebb_core::cdkd::state::size;
 use ebb_planner::{Deps, handle};
 use ebb_runtime::{aws, lambda, serve};
 
 #[tokio::main(flavor = "current_thread")]
 async fn main() -> Result<(), lambda_runtime::Error> {
+    size::fit_into_memory(|name| std::env::var(name).ok());
     let guardrails = Guardrails::from_vars(|name| std::env::var(name).ok())?;
     let (services, _) = aws::services().await;
     let compatibility = services.compatibility;

@@ -87,7 +87,7 @@ impl S3Bucket {
         };
         let etag = self.etag(OPERATION, key, answer.e_tag)?;
         let length = answer.content_length.and_then(|length| u64::try_from(length).ok()).unwrap_or_default();
-        if length > size::MAX_BYTES as u64 {
+        if length > size::max_bytes() as u64 {
             return Err(BucketErrorKind::TooLarge.of(OPERATION, key, "EntityTooLarge", size::too_large(length)));
         }
         let _turn = if length > LARGE { Some(LARGE_BODY.lock().await) } else { None };

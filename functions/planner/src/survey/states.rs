@@ -208,7 +208,7 @@ async fn nested(at: Neighbourhood<'_>, files: &mut BTreeMap<String, StateFile>, 
                 Ok(file) => {
                     files.insert(child.clone(), journals.add(&unfinished?, file)?);
                     // No further state is read. Counting the values takes time, so that is done once at the end.
-                    if files.values().map(|file| file.body.len()).sum::<usize>() > size::MAX_BYTES {
+                    if files.values().map(|file| file.body.len()).sum::<usize>() > size::max_bytes() {
                         check_size(files)?;
                     }
                     level.push(child);

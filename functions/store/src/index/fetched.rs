@@ -7,7 +7,7 @@ use bytes::Bytes;
 use ebb_core::{Bucket, BucketError, Object};
 use lru::LruCache;
 
-/// The most bytes of all states together. The functions that read neighbours have 1,024 MB.
+/// The most bytes of all states together. The functions that read neighbours have at least 512 MB.
 const MOST_BYTES: usize = 32 << 20;
 /// A larger state is fetched each time, because it would displace hundreds of others.
 const LARGEST_STATE: usize = MOST_BYTES / 8;

@@ -1,5 +1,7 @@
-//! How large states may be. The planner holds a stack and its nested stacks in memory at once, and has 1,024 MB. A byte costs it
+//! How large states may be. The planner holds a stack and its nested stacks in memory at once. A byte costs it
 //! about six, and a JSON value up to 500. `tests/e2e/test_state_size.py` measures that.
+
+use std::sync::OnceLock;
 
 use super::defects::unreadable;
 use crate::Result;
@@ -10,9 +12,37 @@ pub const MAX_BYTES: usize = 56 << 20;
 /// The most JSON values in them: objects, arrays, texts and so on.
 pub const MAX_VALUES: usize = 1_000_000;
 
+/// The memory in MB for which these two limits hold. With less, they shrink in proportion.
+const FULL_MEMORY: usize = 1024;
+
+static MEMORY: OnceLock<usize> = OnceLock::new();
+
+/// For the start of a function that holds whole states. `var` reads its environment.
+#[doc(hidden)]
+pub fn fit_into_memory(var: impl Fn(&str) -> Option<String>) {
+    if let Some(megabytes) = var("AWS_LAMBDA_FUNCTION_MEMORY_SIZE").and_then(|text| text.parse().ok()) {
+        MEMORY.get_or_init(|| FULL_MEMORY.min(megabytes));
+    }
+}
+
+fn scaled(limit: usize) -> usize {
+    MEMORY.get().map_or(limit, |megabytes| limit * megabytes / FULL_MEMORY)
+}
+
+/// [`MAX_BYTES`] for the memory of this function.
+#[doc(hidden)]
+pub fn max_bytes() -> usize {
+    scaled(MAX_BYTES)
+}
+
 /// For an object that is refused by its length, before its body is read.
 pub fn too_large(bytes: u64) -> String {
-    format!("it has {bytes} bytes, and Ebb reads at most {MAX_BYTES}")
+    over(bytes, "bytes", MAX_BYTES)
+}
+
+fn over(size: u64, unit: &str, limit: usize) -> String {
+    let why = format!("it has {size} {unit}, and Ebb reads at most {}", scaled(limit));
+    if size > limit as u64 { why } else { format!("{why}. With the parameter FunctionMemory={FULL_MEMORY}, it reads {limit}") }
 }
 
 pub(super) fn check_one(body: &[u8]) -> Result<()> {
@@ -28,12 +58,12 @@ pub fn check_together(bodies: &[&[u8]]) -> Result<()> {
 
 fn excess(bodies: &[&[u8]]) -> Option<String> {
     let bytes: usize = bodies.iter().map(|body| body.len()).sum();
-    if bytes > MAX_BYTES {
+    if bytes > max_bytes() {
         return Some(too_large(bytes as u64));
     }
     // A value has at least one byte and a comma, so most states need no count.
-    let values: usize = if bytes < 2 * MAX_VALUES { 0 } else { bodies.iter().map(|body| count_values(body)).sum() };
-    (values > MAX_VALUES).then(|| format!("it has {values} JSON values, and Ebb reads at most {MAX_VALUES}"))
+    let values: usize = if bytes < 2 * scaled(MAX_VALUES) { 0 } else { bodies.iter().map(|body| count_values(body)).sum() };
+    (values > scaled(MAX_VALUES)).then(|| over(values as u64, "JSON values", MAX_VALUES))
 }
 
 #[cfg(test)]
