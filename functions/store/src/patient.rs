@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use bytes::Bytes;
-use ebb_core::{Bucket, BucketError, BucketErrorKind, Clock, Listing, Millis, Object, Put, Span, Version, When};
+use ebb_core::{Bucket, BucketError, BucketErrorKind, Clock, ListedObject, Listing, Millis, Object, Put, Span, Version, When};
 
 use crate::if_unchanged::WAITS;
 
@@ -84,6 +84,10 @@ impl Bucket for Patient<'_> {
 
     async fn list(&self, prefix: &str, next: Option<&str>, limit: usize) -> Result<Listing, BucketError> {
         self.send(Twice::IsHarmless, || self.bucket.list(prefix, next, limit)).await
+    }
+
+    async fn list_all(&self, prefix: &str) -> Result<Vec<ListedObject>, BucketError> {
+        self.send(Twice::IsHarmless, || self.bucket.list_all(prefix)).await
     }
 
     async fn top_folders(&self) -> Result<Vec<String>, BucketError> {

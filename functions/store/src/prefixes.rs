@@ -132,12 +132,17 @@ impl Prefixes<'_> {
                 return Ok(Folder::Denied);
             };
             foreign += page.keys.iter().filter(|key| !is_beside_state(key)).count();
-            objects.extend(page.keys.into_iter().zip(page.etags).filter(|(key, _)| prefix_of(key).is_some() || is_journal(key)));
+            objects.extend(page.keys.into_iter().zip(page.etags).filter(is_state_or_journal));
             next = page.next;
             if next.is_none() {
                 return Ok(Folder::Listed(objects));
             }
-            if objects.is_empty() && foreign >= most_foreign {
+            // The folder is one of cdkd, so nothing would end its listing early.
+            if !objects.is_empty() || foreign == 0 {
+                let Some(all) = unless_denied(objects_under(self.bucket, folder).await)? else { return Ok(Folder::Denied) };
+                return Ok(Folder::Listed(all.into_iter().filter(is_state_or_journal).collect()));
+            }
+            if foreign >= most_foreign {
                 return Ok(Folder::WithoutStates);
             }
         }
@@ -183,6 +188,10 @@ impl Prefixes<'_> {
         }
         all
     }
+}
+
+fn is_state_or_journal((key, _): &(String, String)) -> bool {
+    prefix_of(key).is_some() || is_journal(key)
 }
 
 fn is_journal(key: &str) -> bool {

@@ -115,16 +115,7 @@ pub async fn objects_under(bucket: &dyn Bucket, prefix: &str) -> Result<Vec<(Str
 /// The same with the time of each.
 #[doc(hidden)]
 pub async fn listed_under(bucket: &dyn Bucket, prefix: &str) -> Result<Vec<ListedObject>, BucketError> {
-    let mut objects = Vec::new();
-    let mut next: Option<String> = None;
-    loop {
-        let mut page = bucket.list(prefix, next.as_deref(), PAGE).await?;
-        next = page.next.take();
-        objects.extend(page.into_objects());
-        if next.is_none() {
-            return Ok(objects);
-        }
-    }
+    bucket.list_all(prefix).await
 }
 
 #[cfg(test)]

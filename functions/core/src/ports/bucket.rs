@@ -194,6 +194,21 @@ pub trait Bucket: Send + Sync {
 
     async fn list(&self, prefix: &str, next: Option<&str>, limit: usize) -> Result<Listing, BucketError>;
 
+    /// All pages of [`Bucket::list`]. A bucket around another one passes this on, because S3 has a faster way.
+    #[doc(hidden)]
+    async fn list_all(&self, prefix: &str) -> Result<Vec<ListedObject>, BucketError> {
+        let mut objects = Vec::new();
+        let mut next: Option<String> = None;
+        loop {
+            let mut page = self.list(prefix, next.as_deref(), 1000).await?;
+            next = page.next.take();
+            objects.extend(page.into_objects());
+            if next.is_none() {
+                return Ok(objects);
+            }
+        }
+    }
+
     /// The folders at the top of the bucket, sorted, each with its slash.
     async fn top_folders(&self) -> Result<Vec<String>, BucketError> {
         let (mut folders, mut next) = (Vec::new(), None);

@@ -41,6 +41,19 @@ impl<B: ?Sized> Overlay<B> {
         self.changes.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
+    fn with_changes(&self, listed: Vec<ListedObject>, is_meant: impl Fn(&String) -> bool) -> Vec<ListedObject> {
+        let mut all: BTreeMap<String, ListedObject> = listed.into_iter().map(|object| (object.key.clone(), object)).collect();
+        for (key, object) in self.changes().iter().filter(|(key, _)| is_meant(key)) {
+            match object {
+                Some(object) => {
+                    all.insert(key.clone(), ListedObject { key: key.clone(), etag: object.etag.clone(), written_at: 0 })
+                }
+                None => all.remove(key),
+            };
+        }
+        all.into_values().collect()
+    }
+
     /// Only an earlier change can break a condition, because the caller has just read what the bucket has.
     fn change(&self, operation: &'static str, key: &str, new: Option<Object>, when: &When) -> Result<(), BucketError> {
         let mut changes = self.changes();
@@ -98,17 +111,13 @@ impl<B: Bucket + ?Sized> Bucket for Overlay<B> {
         let next = listed.next.take();
         let last_key = listed.keys.last().unwrap_or(&from.last_key).clone();
         let is_on_page = |key: &String| key.starts_with(prefix) && *key > from.last_key && (next.is_none() || *key <= last_key);
-        let mut page: BTreeMap<String, ListedObject> = listed.into_objects().map(|object| (object.key.clone(), object)).collect();
-        for (key, object) in self.changes().iter().filter(|(key, _)| is_on_page(key)) {
-            match object {
-                Some(object) => {
-                    page.insert(key.clone(), ListedObject { key: key.clone(), etag: object.etag.clone(), written_at: 0 })
-                }
-                None => page.remove(key),
-            };
-        }
+        let page = self.with_changes(listed.into_objects().collect(), is_on_page);
         let next = next.map(|token| serde_json::json!(Position { token: Some(token), last_key }).to_string());
-        Ok(Listing::of(page.into_values(), next))
+        Ok(Listing::of(page.into_iter(), next))
+    }
+
+    async fn list_all(&self, prefix: &str) -> Result<Vec<ListedObject>, BucketError> {
+        Ok(self.with_changes(self.bucket.list_all(prefix).await?, |key| key.starts_with(prefix)))
     }
 
     async fn top_folders(&self) -> Result<Vec<String>, BucketError> {

@@ -8,7 +8,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use async_trait::async_trait;
-use ebb_core::{Bucket, BucketError, Listing, Object, Put, Version, When};
+use ebb_core::{Bucket, BucketError, ListedObject, Listing, Object, Put, Version, When};
 use tokio::sync::OnceCell;
 
 /// After so many bytes of objects, further ones are read each time.
@@ -33,6 +33,7 @@ pub(crate) struct ReadOnce<'a> {
     objects: Remembered<String, Option<Object>>,
     /// By prefix, token and limit.
     listings: Remembered<(String, Option<String>, usize), Listing>,
+    whole_listings: Remembered<String, Vec<ListedObject>>,
     top_folders: OnceCell<Vec<String>>,
     bytes: AtomicUsize,
 }
@@ -40,7 +41,14 @@ pub(crate) struct ReadOnce<'a> {
 impl<'a> ReadOnce<'a> {
     pub(crate) fn of(bucket: &'a dyn Bucket) -> Self {
         let (objects, listings) = (Remembered(Mutex::default()), Remembered(Mutex::default()));
-        ReadOnce { bucket, objects, listings, top_folders: OnceCell::new(), bytes: 0.into() }
+        ReadOnce {
+            bucket,
+            objects,
+            listings,
+            whole_listings: Remembered(Mutex::default()),
+            top_folders: OnceCell::new(),
+            bytes: 0.into(),
+        }
     }
 }
 
@@ -77,6 +85,10 @@ impl Bucket for ReadOnce<'_> {
 
     async fn delete(&self, key: &str, when: When) -> Result<(), BucketError> {
         self.bucket.delete(key, when).await
+    }
+
+    async fn list_all(&self, prefix: &str) -> Result<Vec<ListedObject>, BucketError> {
+        self.whole_listings.cell(prefix.to_owned()).get_or_try_init(|| self.bucket.list_all(prefix)).await.cloned()
     }
 
     async fn top_folders(&self) -> Result<Vec<String>, BucketError> {
