@@ -34,7 +34,10 @@ pub(crate) fn count(record: &RunRecord) -> usize {
 
 /// Repeating it changes nothing.
 pub(crate) async fn write(at: Neighbourhood<'_>, record: &RunRecord, graph: &Graph) -> Result<Written> {
-    let seen = find(at, record, graph).await?;
+    write_entries(at, find(at, record, graph).await?).await
+}
+
+async fn write_entries(at: Neighbourhood<'_>, seen: Vec<MarkEntry>) -> Result<Written> {
     let mut by_path: BTreeMap<&str, Vec<Holder>> = BTreeMap::new();
     for need in &seen {
         by_path.entry(&need.path).or_default().push(need.holder.clone());
@@ -68,17 +71,21 @@ async fn prune(at: Neighbourhood<'_>, paths: Vec<&str>) -> Result<()> {
     try_at_once(changes).await.map(drop)
 }
 
-/// Like [`write`] for the `orphans` of the run's states, which are not among its resources.
-pub(crate) async fn write_for_orphans(at: Neighbourhood<'_>, orphans: Vec<Node>) -> Result<Written> {
+/// Like [`write`] for the `orphans` of the run's states, which are not among its resources. `of_stack` has those.
+pub(crate) async fn write_for_orphans(at: Neighbourhood<'_>, orphans: Vec<Node>, of_stack: &[Node]) -> Result<Written> {
     let graph = Graph::build(orphans)?;
     let record = plan::begin(at.run.clone(), &graph, BTreeMap::new(), Vec::new(), at.clock.now());
-    write(at, &record, &graph).await
+    write_entries(at, find_beside(at, &record, &graph, of_stack).await?).await
 }
 
 /// That includes the run's own leftovers, which another stack can import.
 pub(crate) async fn find(at: Neighbourhood<'_>, record: &RunRecord, graph: &Graph) -> Result<Vec<MarkEntry>> {
-    let mut needs = in_other_stacks(at, record, Outside::of(record, graph)).await?;
-    for need in in_other_stacks(at, record, Outside::if_dismissed(record, graph)).await? {
+    find_beside(at, record, graph, &[]).await
+}
+
+async fn find_beside(at: Neighbourhood<'_>, record: &RunRecord, graph: &Graph, of_stack: &[Node]) -> Result<Vec<MarkEntry>> {
+    let mut needs = in_other_stacks(at, record, Outside::of(record, graph), of_stack).await?;
+    for need in in_other_stacks(at, record, Outside::if_dismissed(record, graph), of_stack).await? {
         needs.push(MarkEntry { holder: need.holder.if_dismissed(), ..need });
     }
     for (node, holder) in needs_inside(record, graph) {
@@ -93,14 +100,20 @@ pub(crate) async fn find(at: Neighbourhood<'_>, record: &RunRecord, graph: &Grap
     Ok(needs)
 }
 
-async fn in_other_stacks(at: Neighbourhood<'_>, record: &RunRecord, outside: Option<Outside<'_>>) -> Result<Vec<MarkEntry>> {
+async fn in_other_stacks(
+    at: Neighbourhood<'_>,
+    record: &RunRecord,
+    outside: Option<Outside<'_>>,
+    of_stack: &[Node],
+) -> Result<Vec<MarkEntry>> {
     let Some(outside) = outside else { return Ok(Vec::new()) };
     // The states come first: a resource that leaves one meanwhile is in a list by then.
     let states = at.states().await?;
     let others = states.that_may(|summary| outside.may_need(summary)).into_iter();
     let in_states =
         try_at_once(Vec::from_iter(others.map(|(prefix, state)| in_state(at, record, &outside, prefix, state)))).await?;
-    let mut lists = if outside.may_need_a_leftover() { at.index.leftovers.with_unreadable(at.bucket).await? } else { Vec::new() };
+    let mut lists =
+        if outside.may_need_a_leftover(of_stack) { at.index.leftovers.with_unreadable(at.bucket).await? } else { Vec::new() };
     // Inside the run's own list, the table decides.
     lists.retain(|(key, _)| Scope::of(at.run) == Scope::States || *key != at.run.key());
     let in_lists =

@@ -82,12 +82,16 @@ async fn mark_for_orphans(
         let nodes = if candidate.treatment() == Treatment::Listed { &mut listed } else { &mut gone };
         nodes.extend(records.get(&candidate.name()).map(|row| candidate.node(Some(row))));
     }
+    let mut of_stack = listed.clone();
     let orphans = orphaned_data(&states, listed);
+    if !orphans.is_empty() {
+        of_stack.extend_from_slice(graph.nodes());
+    }
     kms_keys::add(at, graph, &orphans, orphan_key_holders(record, states.into_iter())).await?;
     let holders = candidates::key_holders(record, records);
     if !holders.is_empty() {
         // A candidate without a record can have the key of the resource that has replaced it.
         kms_keys::add(at, graph, &[graph.nodes(), &orphans, &gone].concat(), holders).await?;
     }
-    other_stacks::write_for_orphans(at, orphans).await
+    other_stacks::write_for_orphans(at, orphans, &of_stack).await
 }

@@ -76,10 +76,12 @@ impl<'a> Outside<'a> {
         other.types.iter().any(|name| (may_name_a_store || !is_store(name)) && self.may_need_type(name))
     }
 
-    /// Whether the lists of other stacks have to be read. No index tells what they have.
+    /// Whether the lists of other stacks have to be read. No index tells what they have. If the survivors are orphans,
+    /// `of_stack` are the other resources of their stack.
     #[doc(hidden)]
-    pub fn may_need_a_leftover(&self) -> bool {
-        !self.needing().is_empty()
+    pub fn may_need_a_leftover(&self, of_stack: &[Node]) -> bool {
+        let has_needs = !self.needing(self.nodes).is_empty();
+        has_needs && (of_stack.is_empty() || !self.needing(&[self.nodes, of_stack].concat()).is_empty())
     }
 
     /// The entries for the mark of a stack whose state or list Ebb cannot read.
@@ -90,12 +92,12 @@ impl<'a> Outside<'a> {
             Holder::of(HolderKind::Dependent, &self.record.run, &node, &format!("{} may need a resource of this stack", node.id))
                 .for_unread_stack()
         };
-        self.needing().into_iter().map(holder).collect()
+        self.needing(self.nodes).into_iter().map(holder).collect()
     }
 
-    /// The survivors that may need something which the run does not record.
-    fn needing(&self) -> BTreeSet<usize> {
-        let links = Links::among(self.nodes, &self.record.run.region);
+    /// The survivors that may need something other than the `known` resources, which begin with those of the run.
+    fn needing(&self, known: &[Node]) -> BTreeSet<usize> {
+        let links = Links::among(known, &self.record.run.region);
         let nodes = self.survivors.iter().map(|survivor| survivor.node);
         nodes.filter(|&node| links.may_need_outside(node, |name| self.may_need_type(name))).collect()
     }

@@ -258,3 +258,14 @@ async fn the_record_of_a_teardown_that_runs_during_an_update_keeps_its_orphans_a
     assert!(opened.has_entry());
     assert_eq!((&opened.physical_id, &opened.facts.needs), (&table.physical_id, &table.facts.needs));
 }
+
+#[tokio::test(start_paused = true)]
+async fn an_orphan_that_needs_only_a_key_of_its_own_stack_reads_no_list_of_another() {
+    let other = "ebb/leftovers/cdkd/Dead/us-east-1.json";
+    for name in ["delete-key-removed", "nested-removed", "bucket-removed", "first-rolled-back-pushed"] {
+        let mut preview = Preview::after(name).await;
+        preview.fixture.put(other, &json!(ebb_core::record::leftovers::List::default()).to_string());
+        preview.tear_down(json!({})).await;
+        assert!(!preview.fixture.calls().contains(&format!("GET {other}")) && preview.has(KEY), "{name}");
+    }
+}
