@@ -1,6 +1,9 @@
 //! Which IAM actions Ebb needs: those of the worker, and those of the delete roles that Cloud Control works with.
 //! `infra/policies/delete-policies.json` is made here, from the types and from its own last content.
 
+#[doc(hidden)]
+pub mod roles;
+
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
@@ -22,10 +25,6 @@ const CLOUD_CONTROL: &[&str] = &[
     "glue:ListSchemas",
     "s3:GetBucketLocation",
 ];
-
-/// A delete role has the rights for a part of the alphabet. Each part but the first begins at one of these names, so that a new
-/// type changes one role. When a role has no room for its part, add a name here.
-const PARTS: &[&str] = &["AWS::ECR", "AWS::P"];
 
 /// Characters of a managed policy that are left for actions. IAM allows 6,144 and does not count white space.
 const POLICY: usize = 6_000;
@@ -58,8 +57,7 @@ struct Placement<'a> {
 /// delete, and for an unknown or a third party's type, for which it uses the worker's own rights.
 pub fn delete_role(name: &str) -> Option<u8> {
     handler_actions(name)?;
-    let part = PARTS.iter().filter(|first| name >= **first).count();
-    u8::try_from(part + 1).ok()
+    roles::of(name)
 }
 
 pub fn policies() -> DeletePolicies {
@@ -70,7 +68,7 @@ fn policies_after(before: &Placement<'_>) -> DeletePolicies {
     let called =
         all().flat_map(|entry| entry.actions).chain(CLOUD_CONTROL).chain(crate::holds::READS).chain(crate::copies::READS);
     let called = called.chain(crate::containers::READS);
-    let mut roles = vec![Vec::new(); PARTS.len() + 1];
+    let mut roles = vec![Vec::new(); roles::COUNT];
     for name in registry::names() {
         if let (Some(role), Some(actions)) = (delete_role(name), handler_actions(name)) {
             roles[usize::from(role) - 1].extend(actions);
@@ -148,7 +146,11 @@ mod tests {
     fn each_role_has_room_for_its_policies() {
         let DeletePolicies { worker, delete_roles, .. } = policies();
         for role in delete_roles.iter().chain([&worker]) {
-            assert!(role.len() <= 9, "{} policies: add a name to PARTS", role.len());
+            assert!(
+                role.len() <= 9,
+                "{} policies: raise `roles::COUNT`, and let `make types` place the new types again",
+                role.len()
+            );
             for policy in role {
                 let statement = serde_json::json!({ "Sid": "Delete", "Effect": "Allow", "Action": policy, "Resource": "*" });
                 let document = serde_json::json!({ "Version": "2012-10-17", "Statement": [statement] });

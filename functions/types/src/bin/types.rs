@@ -19,10 +19,11 @@ fn main() -> ExitCode {
 }
 
 fn write(root: &Path) -> std::io::Result<()> {
-    // The crate includes this file, so a write makes Cargo build everything again.
-    let (file, policies) = (root.join(rights::FILE), rights::text()?);
-    if fs::read_to_string(&file)? != policies {
-        fs::write(file, policies)?;
+    // The crate includes these files, so a write makes Cargo build everything again.
+    for (file, text) in [(rights::FILE, rights::text()?), (rights::roles::FILE, rights::roles::text())] {
+        if fs::read_to_string(root.join(file))? != text {
+            fs::write(root.join(file), text)?;
+        }
     }
     fs::write(root.join(page::NAMES_FILE), page::names())?;
     fs::write(root.join(page::FILE), page::text())
