@@ -65,7 +65,7 @@ impl Versions {
     }
 
     /// Forgets the versions and the `runs` of earlier lives of `stack`. Only a rollback deletes a state without ending a life. Any
-    /// other delete marker counts as a destroy, because `cdkd state destroy` writes no events, and `--purge-events` deletes them.
+    /// other delete marker counts as a destroy, because that may have written no events, or `--purge-events` has deleted them.
     pub fn forget_earlier_lives(&mut self, stack: &str, runs: &mut Vec<PastRun>) {
         let markers = self.by_stack.get(stack).into_iter().flatten().filter_map(|version| version.deleted_at);
         let Some(end) = markers.filter(|at| !runs.iter().any(|run| run.may_have_rolled_back_at(*at))).max() else { return };
