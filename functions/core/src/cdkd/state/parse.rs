@@ -99,8 +99,8 @@ fn root(body: &[u8]) -> Result<Members<'_>> {
     if shape.depth > MAX_DEPTH {
         return Err(unreadable(format!("the state is nested {} deep; at most {MAX_DEPTH} levels are read", shape.depth)));
     }
-    if shape.len > MAX_INDENTED {
-        return Err(unreadable(format!("the state is {} bytes when indented; at most {MAX_INDENTED} are written", shape.len)));
+    if shape.len > size::max_bytes() {
+        return Err(unreadable(size::over(shape.len as u64, "bytes when indented", MAX_INDENTED)));
     }
     Ok(members)
 }

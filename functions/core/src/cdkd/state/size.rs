@@ -40,7 +40,7 @@ pub fn too_large(bytes: u64) -> String {
     over(bytes, "bytes", MAX_BYTES)
 }
 
-fn over(size: u64, unit: &str, limit: usize) -> String {
+pub(super) fn over(size: u64, unit: &str, limit: usize) -> String {
     let why = format!("it has {size} {unit}, and Ebb reads at most {}", scaled(limit));
     if size > limit as u64 { why } else { format!("{why}. With the parameter FunctionMemory={FULL_MEMORY}, it reads {limit}") }
 }
