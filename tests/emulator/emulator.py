@@ -246,6 +246,15 @@ class Emulator:
             _http("POST", f"{self.endpoint}/_emulator/concurrency", before)
 
     @contextmanager
+    def function_memory(self, limit: int) -> Iterator[None]:
+        """Within the `with`, Lambda refuses to give a function more than `limit` MB."""
+        _http("POST", f"{self.ministack}/_emulator/function-memory?limit={limit}")
+        try:
+            yield
+        finally:
+            _http("POST", f"{self.ministack}/_emulator/function-memory")
+
+    @contextmanager
     def rate_limits(self) -> Iterator[None]:
         """Within the `with`, calls are throttled at AWS's documented rates (see `rate_limits`)."""
         _http("POST", f"{self.endpoint}/_emulator/rate-limits")

@@ -11,6 +11,7 @@ from . import (
     ministack_context,
     ministack_copies,
     ministack_fixes,
+    ministack_memory,
     ministack_races,
     ministack_refusals,
     ministack_sharing,
@@ -33,6 +34,7 @@ speed.apply()
 ministack_races.apply()
 ministack_connections.apply()
 reuse.apply()
+ministack_memory.apply()  # after reuse, whose page it watches
 status.apply()
 
 app.main()
