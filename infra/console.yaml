@@ -29,7 +29,7 @@ x-console-function: &console-function
   <<: *function
   Code: {S3Bucket: !Ref ArtifactBucket, S3Key: !Sub "${ArtifactPrefix}console-${Architecture}.zip"}
   # A function with more memory has more CPU. A person waits for the answer.
-  MemorySize: 1024
+  MemorySize: !Ref FunctionMemory
 
 # CloudWatch passes `params` to the function of the widget.
 x-widgets: &widgets >-

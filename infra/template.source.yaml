@@ -21,7 +21,7 @@ Metadata:
       - Label: {default: Results and alarms}
         Parameters: [ResultTopicArn, SweepMails, AlarmTopicArn]
       - Label: {default: Operation}
-        Parameters: [MaxConcurrency, SweepConcurrency, WorkerReservedConcurrency, HistoryDays, LogRetentionDays]
+        Parameters: [MaxConcurrency, SweepConcurrency, WorkerReservedConcurrency, FunctionMemory, HistoryDays, LogRetentionDays]
       - Label: {default: Permissions}
         Parameters: [ExtendedRights, PermissionsBoundaryArn, ExtraDeletePolicyArn]
       - Label: {default: Upgrades - filled in by make deploy}
@@ -228,6 +228,15 @@ Parameters:
     Default: ""
     AllowedPattern: ^$|^[1-9][0-9]{0,3}$
     ConstraintDescription: a number, or nothing
+  FunctionMemory:
+    Type: Number
+    Description: >-
+      The memory in MB of the five Lambda functions that plan and end teardowns, and answer the command and the dashboards. Lower it if your
+      account allows less, as a new one may. Below 1024, the largest state that Ebb accepts shrinks in proportion. A higher value does not raise
+      that limit.
+    Default: 1024
+    MinValue: 512
+    MaxValue: 10240
   HistoryDays:
     Type: String
     Description: >-
@@ -328,7 +337,7 @@ Resources:
       Description: Checks requests, plans the waves of a teardown, chooses the stacks of a sweep
       Code: {S3Bucket: !Ref ArtifactBucket, S3Key: !Sub "${ArtifactPrefix}planner-${Architecture}.zip"}
       # A state can have 50 MB. In memory its resources take fifteen times as much as in the file (functions/core/tests/limits.rs).
-      MemorySize: 1024
+      MemorySize: !Ref FunctionMemory
       Role: !GetAtt PlannerRole.Arn
       LoggingConfig: {LogFormat: JSON, LogGroup: !Ref PlannerLogs}
 
@@ -490,7 +499,7 @@ Resources:
       Description: Ends a run - updates the state, writes the report, releases the lock
       Code: {S3Bucket: !Ref ArtifactBucket, S3Key: !Sub "${ArtifactPrefix}finalizer-${Architecture}.zip"}
       # As much as the planner, because the forecast of a dry run reads all resources of the state.
-      MemorySize: 1024
+      MemorySize: !Ref FunctionMemory
       Role: !GetAtt FinalizerRole.Arn
       LoggingConfig: {LogFormat: JSON, LogGroup: !Ref FinalizerLogs}
 

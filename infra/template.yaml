@@ -54,6 +54,7 @@ Metadata:
       - MaxConcurrency
       - SweepConcurrency
       - WorkerReservedConcurrency
+      - FunctionMemory
       - HistoryDays
       - LogRetentionDays
     - Label:
@@ -277,6 +278,13 @@ Parameters:
     Default: ''
     AllowedPattern: ^$|^[1-9][0-9]{0,3}$
     ConstraintDescription: a number, or nothing
+  FunctionMemory:
+    Type: Number
+    Description: The memory in MB of the five Lambda functions that plan and end teardowns, and answer the command and the dashboards. Lower it if your account allows
+      less, as a new one may. Below 1024, the largest state that Ebb accepts shrinks in proportion. A higher value does not raise that limit.
+    Default: 1024
+    MinValue: 512
+    MaxValue: 10240
   HistoryDays:
     Type: String
     Description: How many days Ebb stores its reports and run records in the state bucket, and cdkd's deployment events of stacks that are gone. Once a day, after
@@ -680,7 +688,8 @@ Resources:
           Ref: ArtifactBucket
         S3Key:
           Fn::Sub: ${ArtifactPrefix}console-${Architecture}.zip
-      MemorySize: 1024
+      MemorySize:
+        Ref: FunctionMemory
       FunctionName:
         Fn::Sub: ${AWS::StackName}-console
       Description: Shows stacks and teardowns in the dashboard for viewers
@@ -888,7 +897,8 @@ Resources:
           Ref: ArtifactBucket
         S3Key:
           Fn::Sub: ${ArtifactPrefix}console-${Architecture}.zip
-      MemorySize: 1024
+      MemorySize:
+        Ref: FunctionMemory
       FunctionName:
         Fn::Sub: ${AWS::StackName}-operator
       Description: Shows the same in the dashboard for operators, and does what its buttons say
@@ -1161,7 +1171,8 @@ Resources:
           Ref: ArtifactBucket
         S3Key:
           Fn::Sub: ${ArtifactPrefix}console-${Architecture}.zip
-      MemorySize: 1024
+      MemorySize:
+        Ref: FunctionMemory
       FunctionName:
         Fn::Sub: ${AWS::StackName}-query
       Description: Answers the queries of the command ebb, also about other accounts
@@ -1349,7 +1360,8 @@ Resources:
           Ref: ArtifactBucket
         S3Key:
           Fn::Sub: ${ArtifactPrefix}planner-${Architecture}.zip
-      MemorySize: 1024
+      MemorySize:
+        Ref: FunctionMemory
       Role:
         Fn::GetAtt:
         - PlannerRole
@@ -2159,7 +2171,8 @@ Resources:
           Ref: ArtifactBucket
         S3Key:
           Fn::Sub: ${ArtifactPrefix}finalizer-${Architecture}.zip
-      MemorySize: 1024
+      MemorySize:
+        Ref: FunctionMemory
       Role:
         Fn::GetAtt:
         - FinalizerRole

@@ -55,6 +55,13 @@ test("deleteRetained and a history without end reach the functions", () => {
   assert.throws(() => template({ parameters: { HistoryDays: 7 } }), /HistoryDays: "7" is not allowed/);
 });
 
+test("functionMemory fits all functions into an account that allows 512 MB", () => {
+  const functions = Object.values(template({ functionMemory: 512 }).findResources("AWS::Lambda::Function"));
+  assert.deepEqual(functions.map((one) => one.Properties.MemorySize).sort(), [256, 256, 512, 512, 512, 512, 512]);
+  template({}).hasParameter("FunctionMemory", { Default: 1024 });
+  assert.throws(() => template({ functionMemory: 511 }), /FunctionMemory: "511" is not allowed/);
+});
+
 test("a setting that the template does not allow is an error", () => {
   assert.throws(() => template({ guardrails: { denyStacks: ["Prod stacks"] } }), /DenyStacks: "Prod stacks" is not allowed/);
   assert.throws(() => template({ parameters: { MaxStack: 3 } }), /MaxStack is not a parameter/);

@@ -73,6 +73,8 @@ export interface EbbProps {
   readonly schedules?: NamedSchedule[];
   /** Whether the roles get the permissions that govern an account, and broad permissions that only rare types need. Default: true. */
   readonly extendedRights?: boolean;
+  /** The memory in MB of Ebb's five larger functions, at least 512. Below 1024, the limits of a state shrink in proportion. Default: 1024. */
+  readonly functionMemory?: number;
   /** Other parameters of the template, by name, such as `ResultTopicArn`. A reference counts as a value that is not empty. */
   readonly parameters?: Record<string, string | number | string[]>;
 }
@@ -161,7 +163,7 @@ export class Ebb extends Construct {
 }
 
 /** The settings by the names of the template's parameters. An undefined setting keeps the template's default. */
-function settings({ guardrails = {}, schedule, extendedRights, parameters }: EbbProps): Settings {
+function settings({ guardrails = {}, schedule, extendedRights, functionMemory, parameters }: EbbProps): Settings {
   const capitalized = Object.entries(guardrails).map(([name, value]) => [name[0].toUpperCase() + name.slice(1), typeof value === "boolean" ? `${value}` : value]);
   return {
     ...Object.fromEntries(capitalized),
@@ -172,6 +174,7 @@ function settings({ guardrails = {}, schedule, extendedRights, parameters }: Ebb
     ScheduleNoticeHours: schedule?.noticeHours,
     ScheduleInput: schedule && JSON.stringify(schedule.input),
     ExtendedRights: extendedRights?.toString(),
+    FunctionMemory: functionMemory,
     ...parameters,
   };
 }
