@@ -74,8 +74,8 @@ def outputs(stack):
     return {one["OutputKey"]: one["OutputValue"] for one in stack.get("Outputs", [])}
 
 
-def put_stack(name, template, values, *options):
-    """Creates or updates a stack; returns its outputs, by name."""
+def put_stack(name, template, values, *options, advice=lambda error: ""):
+    """Creates or updates a stack; returns its outputs, by name. `advice` gives the text to print below an error."""
     stack = find_stack(name)
     if stack and stack["StackStatus"] in ("CREATE_FAILED", "ROLLBACK_COMPLETE", "ROLLBACK_FAILED", "DELETE_FAILED"):
         print(f"The last attempt to create or delete {name} failed. Deleting what is left of it, then creating it again with its parameters.", flush=True)
@@ -98,7 +98,7 @@ def put_stack(name, template, values, *options):
                   "\nwhere roles need a permissions boundary, add PermissionsBoundaryArn=<ARN of the policy>.", file=sys.stderr)
         if name == "ebb-artifacts":
             print("\nThe stack ebb-artifacts only creates a bucket for Ebb's code. You can use your own bucket in this region instead: BUCKET=<bucket>", file=sys.stderr)
-        stop(f"{name} could not be deployed:\n{error}")
+        stop(f"{name} could not be deployed:\n{error}{advice(str(error))}")
     return outputs(find_stack(name))
 
 
