@@ -13,6 +13,8 @@ from interop.cdkd import run
 
 # The stacks that infra/deploy makes.
 STACKS = ("ebb", "ebb-artifacts")
+# In MB. Some new accounts allow no more, and a sandbox is often new.
+FUNCTION_MEMORY = 512
 EBB = ARTIFACTS / "ebb"
 # Seconds for what Ebb does by itself. The longest is the wait of a keeper whose request was refused: five minutes.
 PATIENCE = 900

@@ -22,6 +22,7 @@ from emulator.clients import make_client
 from interop.cdkd import environment
 from interop.deployment import HERE as INTEROP
 
+from .installation import FUNCTION_MEMORY
 from .ledger import path_of
 
 
@@ -32,7 +33,7 @@ def rehearse(variables: Mapping[str, str]) -> int:
     signal.signal(signal.SIGINT, signal.SIG_IGN)
     # What an earlier run has left went with its emulator.
     path_of(ACCOUNT).unlink(missing_ok=True)
-    with aws_cli() as tools, Emulator(iam=True, wait_scale=0.1) as emulator:
+    with aws_cli() as tools, Emulator(iam=True, wait_scale=0.1) as emulator, emulator.function_memory(FUNCTION_MEMORY):
         own = {"ACCOUNT": ACCOUNT, "CONFIRM": ACCOUNT, "CDKD": variables.get("CDKD", ""), "PATH": f"{tools}:{variables['PATH']}"}
         # infra/deploy then packs the programs of the tests, which run on this machine.
         own |= {"EBB_PROFILE": "dev", "EBB_PREBUILT": "1"}

@@ -112,7 +112,7 @@ class Steps:
         bootstrap_key.record(self.account, self.ledger)
         say("          infra/deploy builds the functions, which takes about ten minutes the first time")
         try:
-            installation.infra(self.account, "deploy")
+            installation.infra(self.account, "deploy", f"FunctionMemory={installation.FUNCTION_MEMORY}")
         finally:
             stacks = [installation.find_stack(self.account, name) for name in installation.STACKS]
             self.ledger.stacks = [stack["StackId"] for stack in stacks if stack]
