@@ -20,10 +20,8 @@ test("settings reach the functions and the schedule, and the code comes from the
     parameters: { MaxConcurrency: 7 },
   });
   const variables = { EBB_ALLOW_STACKS: { "Fn::Join": [",", ["Dev*", "Preview*"]] }, EBB_PAUSED: "true", EBB_MAX_STACKS: { Ref: "MaxStacks" } };
-  ebb.hasResourceProperties("AWS::Lambda::Function", {
-    Environment: { Variables: Match.objectLike(variables) },
-    Code: { S3Key: Match.stringLikeRegexp("^[0-9a-f]{64}\\.zip$") },
-  });
+  ebb.hasResourceProperties("AWS::Lambda::Function", { Environment: { Variables: Match.objectLike(variables) } });
+  ebb.allResourcesProperties("AWS::Lambda::Function", { Code: { S3Key: Match.stringLikeRegexp("^[0-9a-f]{64}\\.zip$") } });
   ebb.hasResourceProperties("AWS::StepFunctions::StateMachine", { DefinitionSubstitutions: Match.objectLike({ MaxConcurrency: "7" }) });
   const scheduled = { "Fn::Sub": '{"noticeHours": 24, "request": {"name":"nightly"}}' };
   ebb.hasResourceProperties("AWS::Scheduler::Schedule", { ScheduleExpression: "rate(1 day)", Target: Match.objectLike({ Input: { "Fn::If": ["GivesNotice", scheduled, '{"name":"nightly"}'] } }) });

@@ -119,7 +119,9 @@ export class Ebb extends Construct {
       const { s3BucketName, s3ObjectKey } = asset(`${name}-${architecture}.zip`);
       (this.template.getResource(`${id}Function`) as CfnFunction).code = { s3Bucket: s3BucketName, s3Key: s3ObjectKey };
     }
-    (this.template.getResource("OperatorFunction") as CfnFunction).code = (this.template.getResource("ConsoleFunction") as CfnFunction).code;
+    for (const id of ["Operator", "Query"]) {
+      (this.template.getResource(`${id}Function`) as CfnFunction).code = (this.template.getResource("ConsoleFunction") as CfnFunction).code;
+    }
     for (const name of ["Teardown", "Segment", "Keeper", "Sweep", "Notify"]) {
       const { s3BucketName, s3ObjectKey } = asset(`${name.toLowerCase()}.asl.json`);
       (this.template.getResource(`${name}StateMachine`) as CfnStateMachine).definitionS3Location = { bucket: s3BucketName, key: s3ObjectKey };
