@@ -39,7 +39,7 @@ def release(tmp_path, monkeypatch):
 
 
 def test_the_installer_prints_the_command_that_works(release, monkeypatch):
-    with aws_cli() as tools, Emulator() as emulator, emulator.function_memory(512):
+    with aws_cli() as tools, Emulator() as emulator, emulator.function_memory(512), emulator.concurrent_functions(5):
         monkeypatch.setenv("PATH", tools, prepend=os.pathsep)
         run = on(emulator)
 
