@@ -26,6 +26,7 @@ from .holds import Hold
 from .mirror import mirror
 from .reuse.processes import Processes
 from .reuse.spares import SPARES
+from .round_trips import Trip
 from .until import until
 from .waits import WAIT_STATE
 
@@ -233,6 +234,16 @@ class Emulator:
     def timings(self) -> list[dict[str, Any]]:
         """The calls of traced functions, in the order in which they ended (see `timings`)."""
         return _http("GET", f"{self.endpoint}/_emulator/timings")
+
+    @contextmanager
+    def round_trips(self) -> Iterator[list[Trip]]:
+        """Within the `with`, calls are answered in rounds (see `round_trips`). The list is filled at its end."""
+        trips: list[Trip] = []
+        _http("POST", f"{self.endpoint}/_emulator/round-trips")
+        try:
+            yield trips
+        finally:
+            trips += [Trip(**trip) for trip in _http("DELETE", f"{self.endpoint}/_emulator/round-trips")]
 
     @contextmanager
     def concurrent_functions(self, limit: int, taken: int = 0) -> Iterator[None]:

@@ -10,6 +10,7 @@ calls that change something (journal) and the times of calls of traced functions
     POST /_emulator/reset?wait-scale=1   POST /_emulator/config {"cloudcontrol_seconds": 0.4}    GET /_emulator/health
     POST /_emulator/concurrency {"limit": 10, "taken": 0}                  POST, DELETE /_emulator/kept-interfaces
     POST, DELETE /_emulator/runtime-errors (see strict_paths)             POST, GET, DELETE /_emulator/rate-limits
+    POST, DELETE /_emulator/round-trips
 """
 
 from __future__ import annotations
@@ -37,6 +38,7 @@ from .rate_limits import RateLimits
 from .response_fixes import fix
 from .reuse.door import Door
 from .reuse.reset import reset
+from .round_trips import RoundTrips
 from .rules.lambda_interfaces import KEEPS
 from .timings import Timings
 from .protocol import Call, Reply, error_reply, json_reply
@@ -78,6 +80,7 @@ class Proxy:
         """All that tests change is made here, so that a reset cannot miss any of it."""
         self.journal = Journal()
         self.timings = Timings()
+        self.round_trips: RoundTrips | None = None
         self.trail = Trail()
         self.faults = Faults()
         self.waits = Waits(self.faults)
@@ -95,6 +98,8 @@ class Proxy:
             return self._own_page(call)
         if not self.clients.ministack:
             return Reply(503, [("Content-Type", "text/plain")], b"the emulator is starting")
+        if recording := self.round_trips:
+            return self.door.admit(call, lambda: recording.answer(call, lambda: self._answer_and_record(call, has_given_up)))
         return self.door.admit(call, lambda: self._answer_and_record(call, has_given_up))
 
     def _answer_and_record(self, call: Call, has_given_up: Callable[[], bool]) -> Reply:
@@ -191,6 +196,9 @@ class Proxy:
             return json_reply({"length": len(self.journal.read())})
         if page == ("GET", "timings"):
             return json_reply(self.timings.read())
+        if page in (("POST", "round-trips"), ("DELETE", "round-trips")):
+            ended, self.round_trips = self.round_trips, RoundTrips() if call.method == "POST" else None
+            return json_reply([vars(trip) for trip in ended.trips] if ended else [])
         if page == ("GET", "fired"):
             return json_reply(self.faults.fired())
         if page == ("GET", "health"):

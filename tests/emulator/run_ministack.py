@@ -15,6 +15,7 @@ from . import (
     ministack_races,
     ministack_refusals,
     ministack_sharing,
+    ministack_traces,
 )
 from .reuse import in_ministack as reuse
 from .speed import in_ministack as speed
@@ -30,6 +31,7 @@ ministack_refusals.apply()
 ministack_context.apply()
 ministack_copies.apply()
 ministack_sharing.apply()
+ministack_traces.apply()
 speed.apply()
 ministack_races.apply()
 ministack_connections.apply()

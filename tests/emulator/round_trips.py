@@ -1,0 +1,86 @@
+"""Shows which calls wait for each other: a caller gets no answer until it has sent all that it can send without one.
+
+The calls that are then answered together are a round. Each invocation of a function is a caller of its own.
+"""
+
+from __future__ import annotations
+
+import threading
+import time
+import uuid
+from collections.abc import Callable
+from dataclasses import dataclass, field
+from urllib.parse import unquote
+
+from .protocol import Call, Reply
+
+# `ministack_traces` makes its value the trace ID of the invocation, which the SDK sends with each call.
+TRACE_HEADER = "x-emulator-trace"
+# After so many seconds without a call, a caller counts as waiting.
+QUIET = 0.6
+
+
+@dataclass
+class Trip:
+    """A call of the command, or an invocation by a state machine. `rounds` has the calls of the invoked function."""
+
+    action: str
+    request: str
+    answer: str
+    began: float
+    ended: float
+    rounds: list[list[str]]
+
+
+@dataclass
+class _Caller:
+    rounds: list[list[str]] = field(default_factory=list)
+    _held: list[str] = field(default_factory=list)
+    _served: int = 0
+    _lock: threading.Condition = field(default_factory=threading.Condition)
+
+    def hold(self, call: Call, serve: Callable[[], Reply]) -> Reply:
+        with self._lock:
+            held = self._held
+            held.append(_name(call))
+        try:
+            return serve()
+        finally:
+            with self._lock:
+                place = self._served = self._served + 1
+                # The call that is served last ends the round, unless another one arrives.
+                if not self._lock.wait_for(lambda: self._held is not held, QUIET) and place == len(held):
+                    self.rounds.append(held)
+                    self._held, self._served = [], 0
+                    self._lock.notify_all()
+                self._lock.wait_for(lambda: self._held is not held)
+
+
+class RoundTrips:
+    """One recording."""
+
+    def __init__(self) -> None:
+        self.trips: list[Trip] = []
+        self._callers: dict[str, _Caller] = {}
+
+    def answer(self, call: Call, serve: Callable[[], Reply]) -> Reply:
+        if caller := self._callers.get(call.headers.get("X-Amzn-Trace-Id", "")):
+            return caller.hold(call, serve)
+        if call.agent != "cli" and call.action != "Invoke":
+            return serve()
+        call.headers[TRACE_HEADER] = trace = f"Root={uuid.uuid4()}"
+        invoked = self._callers[trace] = _Caller()
+        began, reply = time.monotonic(), serve()
+        time.sleep(QUIET)  # so that trips which start side by side overlap, however short they are
+        # An execution does not wait until the command has heard of its start.
+        ended = began if call.action == "StartExecution" else time.monotonic()
+        request, answer = (body.decode(errors="replace") for body in (call.body, reply.body))
+        self.trips.append(Trip(call.action, request, answer, began, ended, invoked.rounds))
+        return reply
+
+
+def _name(call: Call) -> str:
+    """The action, and for S3 the key or the prefix."""
+    if call.service != "s3":
+        return call.action
+    return f"{call.action} {call.query.get('prefix') or '/'.join(unquote(call.path).split('/')[2:])}".rstrip()
