@@ -14,9 +14,9 @@ from emulator import Emulator, seed
 sys.path.append(str(ROOT / "tests/overhead"))
 from memory import peaks
 
-MAX_BYTES, MAX_VALUES = 56 << 20, 1_000_000
-# `MemorySize` in the template, in MiB.
-MEMORY = {"planner": 1024, "finalizer": 1024, "worker": 256, "lock-keeper": 256}
+# The limits with the least `FunctionMemory`. That is the tightest case, because the program itself does not shrink with them.
+MAX_BYTES, MAX_VALUES = 28 << 20, 500_000
+MEMORY = {"planner": 512, "finalizer": 512, "worker": 256, "lock-keeper": 256}
 RESOURCES = 200
 
 
@@ -24,7 +24,11 @@ RESOURCES = 200
 def app() -> Iterator[App]:
     """An app of its own: a state that is too large slows every other teardown down."""
     with Emulator() as emulator:
-        yield App.deployed(emulator)
+        app = App.deployed(emulator, FunctionMemory="512")
+        # These tests are about memory. On a busy machine, a debug build can need more than the functions' minute.
+        for function in MEMORY:
+            emulator.client("lambda").update_function_configuration(FunctionName=f"ebb-{function}", Timeout=900)
+        yield app
 
 
 def test_a_state_that_is_too_large_refuses_itself_and_keeps_what_it_records(app: App) -> None:
