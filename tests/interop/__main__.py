@@ -1,4 +1,4 @@
-"""Lets a real cdkd deploy the apps of `apps.js` and play the `histories` on the emulator, and Ebb tear the stacks down.
+"""Lets a real cdkd deploy the apps of `apps.js` and `ordinary`, and play the `histories` on the emulator, and Ebb tear the stacks down.
 
     CDKD=<command> SEED=<that of the first random history> python tests/interop [app or history…]
 
@@ -29,9 +29,14 @@ from interop.histories import choice  # noqa: E402
 from interop.histories.play import Play  # noqa: E402
 from interop.histories.preview import Preview  # noqa: E402
 from interop.lives import Lives  # noqa: E402
+from interop.ordinary.guide import GUIDE, follow_guide  # noqa: E402
+from interop.ordinary.nights import ORDINARY, Nights  # noqa: E402
+from interop.ordinary.team import Team  # noqa: E402
 from interop.tidy import TIDY, Tidy  # noqa: E402
+from mails import Mailbox  # noqa: E402
 
-ALL_APPS = [*APPS, TIDY]
+OF_APPS_JS = [*APPS, TIDY]
+ALL_APPS = [*OF_APPS_JS, GUIDE, ORDINARY]
 
 
 def main(chosen: list[str], folder: Path) -> int:
@@ -50,14 +55,16 @@ def main(chosen: list[str], folder: Path) -> int:
     if cdkd.package and (problem := schemas.problem(cdkd.package)):
         print(f"FAILED  schemas: {problem}", flush=True)
         failed += 1
-    if apps:
-        synthesize(apps, folder / "out")
+    if of_apps_js := [name for name in apps if name in OF_APPS_JS]:
+        synthesize(of_apps_js, folder / "out")
     # The emulator passes it on to functions. CDK's handlers expect the AWS clients in their runtime.
     os.environ["NODE_PATH"] = str(HERE / "node_modules")
     with Emulator(wait_scale=0.1) as emulator:
         account = Account(ACCOUNT, REGION, boto3.Session("test", "test"), environment(emulator.environment()), lag=0)
         cdkd(account.variables, "bootstrap", "--yes")
-        ebb = App(emulator, emulator.deploy(ROOT / "infra/template.yaml", {"AllowDeleteRetained": "*"}, ARTIFACTS))
+        topic = account.client("sns").create_topic(Name="ebb-results")["TopicArn"]
+        parameters = {"AllowDeleteRetained": "*", "ResultTopicArn": topic, "SweepMails": "one"}
+        ebb = App(emulator, emulator.deploy(ROOT / "infra/template.yaml", parameters, ARTIFACTS))
         command = Command(ARTIFACTS / "ebb", emulator.endpoint, folder)
         for name in [*apps, *histories]:
             try:
@@ -65,6 +72,11 @@ def main(chosen: list[str], folder: Path) -> int:
                     done = Play(ebb, command, Preview(emulator, account, cdkd, histories[name])).run()
                 elif name == TIDY:
                     done = Tidy(ebb, account, cdkd, folder / "out" / name).run()
+                elif name == GUIDE:
+                    done = follow_guide(Team(ebb, command, account, cdkd))
+                elif name == ORDINARY:
+                    mailbox = Mailbox(emulator, topic)
+                    done = Nights(Team(ebb, command, account, cdkd), mailbox).run()
                 else:
                     done = Lives(ebb, Deployment(account, cdkd, folder / "out" / name, APPS[name])).run()
                 print(f"ok      {name}: {done}", flush=True)
