@@ -56,8 +56,11 @@ def test_an_unproven_topic_needs_attention_and_the_printed_command_deletes_it(ap
     swept = ebb("sweep", "Shop-Topic", "--only-leftovers", "--delete-data", "--delete-retained", "--yes")
     assert swept.code == 0 and "1 leftover needs attention" in " ".join(swept.out.split())
     shown = ebb("leftovers", "Shop-Topic")
-    assert shown.code == 0 and "1 leftover needs attention" in shown.out and f"dismiss Shop-Topic --name {topic}" in shown.out
+    assert shown.code == 0 and "Leftovers of 1 stack need attention" in shown.out and "dismiss Shop-Topic --name Topic@left-" in shown.out
+    morning = [("list",), ("history", "--since", "1d", "--failed")]
+    assert all("delete Shop-Topic" in ebb(*words).out for words in morning) and "To see what can be deleted" not in shown.out
     assert ebb.shell(shown.command("To delete it, with") + " --yes").code == 0
+    assert not any("Shop-Topic" in ebb(*words).out for words in morning)
     assert topic not in json.dumps(sns.list_topics()["Topics"])
 
 

@@ -86,6 +86,7 @@ pub(crate) async fn page(filter: &HistoryFilter, after: Option<&Position>, reach
     }
     let mut runs = with_schedules(&found, deps).await;
     since::close_failures(&mut runs, reach, deps).await;
+    since::close_calls(&mut runs, reach, deps).await;
     since::close_failures(&mut refused_plans, reach, deps).await;
     // A command for several stacks makes refused plans on its way to their order. Their stacks are gone afterwards.
     runs.extend(refused_plans.into_iter().filter(|run| matches!(run.attention, Some(Attention::Open | Attention::Spared))));

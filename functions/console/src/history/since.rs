@@ -1,9 +1,10 @@
 //! What the bucket says about a failure today. Someone may have kept the stack, or destroyed or deployed it with cdkd, which no
 //! execution shows.
 
+use ebb_core::sweep::stuck::StuckLeftover;
 use ebb_core::tell::client::{Attention, HistoryRun, Place};
-use ebb_core::{Refusal, RunResult};
-use ebb_store::at_once;
+use ebb_core::{Refusal, RunResult, StackKey};
+use ebb_store::{at_once, leftovers};
 
 use super::Reach;
 use crate::Deps;
@@ -39,6 +40,45 @@ pub(super) async fn close_failures(runs: &mut [HistoryRun], reach: Reach, deps: 
                 close(run, place, today).await;
             }
         }
+    }
+}
+
+/// Drops the calls of sweeps that someone has answered. One whose list cannot be read stays.
+pub(super) async fn close_calls(runs: &mut [HistoryRun], reach: Reach, deps: &Deps) {
+    let list_of = |run: &HistoryRun, call: &StuckLeftover| {
+        let place = run.place_of_call(call, &deps.guardrails.default_prefix)?;
+        let key = StackKey::new(place.prefix.as_ref()?, &call.stack, &call.region);
+        Some(CalledList { place, key })
+    };
+    let mut lists = Vec::new();
+    for run in runs.iter() {
+        for list in run.stuck.iter().filter_map(|call| list_of(run, call)) {
+            if !lists.contains(&list) {
+                lists.push(list);
+            }
+        }
+    }
+    let reads: Vec<_> = lists.into_iter().map(|list| list.if_quiet(reach, deps)).collect();
+    let quiet: Vec<CalledList> = at_once(reads).await.into_iter().flatten().collect();
+    for run in runs {
+        let mut calls = std::mem::take(&mut run.stuck);
+        calls.retain(|call| list_of(run, call).is_none_or(|list| !quiet.contains(&list)));
+        run.stuck = calls;
+    }
+}
+
+#[derive(PartialEq)]
+struct CalledList {
+    place: Place,
+    key: StackKey,
+}
+
+impl CalledList {
+    async fn if_quiet(self, reach: Reach, deps: &Deps) -> Option<CalledList> {
+        let other = other_site(&self.place, reach, deps).await;
+        let site = other.as_ref().or(own_site(&self.place, deps).await)?;
+        let list = leftovers::read(&*site.bucket, &self.key).await.ok()?;
+        list.entries.iter().all(|entry| entry.stuck().is_none()).then_some(self)
     }
 }
 

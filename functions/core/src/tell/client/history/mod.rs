@@ -124,7 +124,8 @@ pub struct HistoryRun {
     /// The first stacks that a sweep has chosen and not deleted, or that need attention.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub stacks: Vec<LeftStack>,
-    /// The first leftovers for which a sweep has called a person. Empty once the same sweep has run again.
+    /// The first leftovers for which a sweep has called a person. A call ends when its stack has no leftover that needs
+    /// attention, or when the same sweep has run again.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub stuck: Vec<StuckLeftover>,
     /// How many entries `left` or `stacks` lack. The report has them all.

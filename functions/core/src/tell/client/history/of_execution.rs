@@ -7,6 +7,7 @@ use crate::base::page::count;
 use crate::base::text;
 use crate::request::{DASHBOARD_PREFIX, NameInSweep, PLAN_PREFIX, is_name_of_command};
 use crate::sweep::select::Excluded;
+use crate::sweep::stuck::StuckLeftover;
 use crate::sweep::summary::{StackReport, SweepOutput};
 use crate::sweep::{Location, Sweep, SweepRequest};
 use crate::tell::client::Place;
@@ -157,11 +158,7 @@ impl HistoryRun {
                 bucket: only.and_then(|location| location.bucket.clone()),
                 prefix: only.map(|location| location.prefix.clone()),
             };
-            let place = only.map(|location| Place {
-                bucket: location.bucket.clone(),
-                prefix: Some(location.prefix.clone()),
-                target: location.target.clone(),
-            });
+            let place = only.map(place_of);
             let short_names = output.short_names.get(&stack.stack).cloned().unwrap_or_default();
             LeftStack {
                 stack,
@@ -194,6 +191,18 @@ impl HistoryRun {
         self.unreadable = output.unreadable;
         self.stuck.clone_from(&output.stuck);
     }
+
+    /// Where the list of one of a sweep's calls is.
+    #[doc(hidden)]
+    pub fn place_of_call(&self, call: &StuckLeftover, default_prefix: &str) -> Option<Place> {
+        let locations = locations(&self.request.to_string(), &self.execution, default_prefix);
+        let number = call.location.or((locations.len() == 1).then_some(0))?;
+        locations.get(number).map(place_of)
+    }
+}
+
+fn place_of(location: &Location) -> Place {
+    Place { bucket: location.bucket.clone(), prefix: Some(location.prefix.clone()), target: location.target.clone() }
 }
 
 /// Empty if the request is not valid.
