@@ -36,7 +36,9 @@ class Nights:
                 self.delete_by_hand(self.team.paste(command).out)
             else:
                 self.team.paste(f"{command} --yes")
-        self.sweep("tidy", _TIDY, calls=set())
+        mail = self.sweep("tidy", _TIDY, calls=set())
+        morning = self.team.paste("ebb history --since 1d --failed").out
+        require("could be deleted" not in mail and CANCELLED not in morning, "nothing may read like a problem", mail + morning)
         require(not (left := self.team.existing()), "only waiting keys may be left", left)
         listed = self.team.paste("ebb leftovers 'Preview-2*' --json").json["leftovers"]
         require(all(one["kind"] == "pendingDeletion" for one in listed), "only waiting keys may be listed", listed)

@@ -222,7 +222,11 @@ async fn list(Args { stack, filter, .. }: &Args, app: &App, screen: &Screen) -> 
         screen.warn(advice::with_flags(note));
     }
     let deletable = answers.found.iter().find_map(|of| {
-        let left = of.answer.leftovers.iter().find(|left| left.entry.never().is_none() && left.refusal.is_none())?;
+        // A stack that calls gets a command of its own below.
+        let calling =
+            BTreeSet::from_iter(of.answer.leftovers.iter().filter(|left| left.entry.stuck().is_some()).map(|left| &left.stack));
+        let mut others = of.answer.leftovers.iter().filter(|left| !calling.contains(&left.stack));
+        let left = others.find(|left| left.entry.never().is_none() && left.refusal.is_none())?;
         Some((&left.stack, of))
     });
     if let Some((stack, of)) = deletable.filter(|_| !screen.is_json) {

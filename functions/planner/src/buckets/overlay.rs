@@ -113,7 +113,7 @@ impl<B: Bucket + ?Sized> Bucket for Overlay<B> {
         let is_on_page = |key: &String| key.starts_with(prefix) && *key > from.last_key && (next.is_none() || *key <= last_key);
         let page = self.with_changes(listed.into_objects().collect(), is_on_page);
         let next = next.map(|token| serde_json::json!(Position { token: Some(token), last_key }).to_string());
-        Ok(Listing::of(page.into_iter(), next))
+        Ok(Listing::of(page, next))
     }
 
     async fn list_all(&self, prefix: &str) -> Result<Vec<ListedObject>, BucketError> {

@@ -53,8 +53,11 @@ pub fn name_warning(record: &RunRecord) -> Option<String> {
         fields.push("confirmResources");
     }
     let is_allowed = fields.iter().all(|field| record.run.may_offer(field));
-    let how =
-        if is_allowed { format!("with `ebb leftovers delete {}`", with_flags(&fields.join(" "))) } else { "by hand".to_owned() };
+    let how = if is_allowed {
+        format!("with `ebb leftovers delete STACK {}`", with_flags(&fields.join(" ")))
+    } else {
+        "by hand".to_owned()
+    };
     let fix = format!("First delete {} {how}, or use `cdkd import`", it_or_them(left.len()));
     let why = "the next deployment of the stack will fail if it asks for the names that retained resources still have";
     (!names.is_empty()).then(|| format!("{why}: {}. {fix}", text::first(&names, MAX_NAMED, ", ")))

@@ -91,6 +91,8 @@ impl Tally {
                 left.push(entry.clone());
             }
         }
+        // A person dismisses such an entry after deleting its resource by hand.
+        left.retain(|entry| !(entry.dismissed && entry.is_begun_create()));
         Tally::of(left.iter().filter(|entry| entry.kind != Kind::PendingDeletion))
     }
 

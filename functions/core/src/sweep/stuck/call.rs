@@ -10,8 +10,7 @@ use crate::request::command::{Ebb, NextCommand, flag, option_flags, with_flags};
 use crate::request::{MAX_ID_BYTES, MAX_IDS, OnlyLeftovers};
 use crate::{Millis, is_stack_name};
 
-pub(super) const KEY_OF_UNKNOWN_DATA: &str =
-    "If you keep data whose name is unknown, dismiss its key, too: otherwise a sweep can delete that";
+pub(super) const KEY_OF_UNKNOWN_DATA: &str = "If you keep data instead, dismiss its key, too, so that no sweep deletes the key";
 
 /// The commands of one call, in the order in which a person needs them.
 #[derive(Default)]

@@ -265,7 +265,8 @@ impl StackReport {
             report: None,
             url: None,
             is_unchanged,
-            has_only_ended_entries: is_unchanged && ended.is_some_and(|ended| ended.counts == Some(Counts::default())),
+            has_only_ended_entries: is_unchanged
+                && ended.is_some_and(|ended| ended.counts == Some(Counts::default()) || ended.still_in_aws.is_empty()),
             more_alike: 0,
         };
         let without =

@@ -324,7 +324,9 @@ fn warnings_are_grouped_before_they_are_cut_and_one_about_another_stack_is_first
 fn a_sweep_of_leftovers_says_of_which_stack_it_has_deleted_nothing_and_why() {
     let ends = |name: &str| {
         let counts = json!({"deleted": u8::from(name == "Tidy"), "retained": 1});
-        let output = Some(json!({"result": "LeftoversDeleted", "counts": counts, "message": "a table needs Key"}));
+        let output = Some(
+            json!({"result": "LeftoversDeleted", "counts": counts, "message": "a table needs Key", "stillInAws": {"key": 1}}),
+        );
         StackResult::read(&crate::sweep::payload::ReadResultRequest { n: 0, step: 0, output, error: None, cause: None })
     };
     let output =
