@@ -20,6 +20,9 @@ const IN_EVERY_REGION: &[&str] = &["EC2", "ElastiCache", "RDS", "Redshift"];
 /// About half of the regions lack one of these, and the words for that vary. On Lambda, the resolver says "Device or resource busy":
 /// <https://github.com/awslabs/aws-sdk-rust/issues/1429>
 const OFTEN_MISSING: &[&str] = &["DocDBElastic", "MemoryDB", "NeptuneGraph", "RedshiftServerless"];
+/// The request or its credentials have timed out, which says nothing about the service.
+const TOO_LATE: &[&str] =
+    &["ExpiredToken", "ExpiredTokenException", "RequestExpired", "RequestTimeout", "RequestTimeoutException"];
 /// The account or the region lacks the service, or this part of it. Two are errors of all services for an account that has not
 /// signed up, and the others are in <https://github.com/hashicorp/terraform-provider-aws/blob/01ddd96e/internal/sweep/awsv2/skip.go>
 const NOT_OFFERED: &[Match] = &[
@@ -49,10 +52,14 @@ pub(crate) async fn read(key: &Resource, cx: &Cx<'_>) -> Result<EncryptedData> {
                 data.has_alias |= reports_an_alias(stored);
             }
         }
-        data.gaps.extend(listing.error.as_ref().map(|error| (list.service, gap(list.service, error))));
+        if let Some(error) = &listing.error {
+            // A service that has listed something exists.
+            let is_missing = listing.items.is_empty() && is_missing(list.service, error);
+            data.gaps.push((list.service, if is_missing { Gap::Withheld } else { gap(error) }));
+        }
     }
     if let Err(error) = add_makers(&mut data.found, cx).await {
-        data.gaps.push(("EC2", gap("EC2", &error)));
+        data.gaps.push(("EC2", gap(&error)));
     }
     Ok(data)
 }
@@ -77,17 +84,20 @@ fn encrypted(list: &List, stored: &Stored) -> Encrypted {
     Encrypted { service: list.service, name: format!("the {} {}", list.noun, stored.id), deleted_with }
 }
 
-fn gap(service: &str, error: &ProviderError) -> Gap {
+fn is_missing(service: &str, error: &ProviderError) -> bool {
+    let ProviderError::Call(call) = error else { return false };
+    if !OFTEN_MISSING.contains(&service) {
+        return call.has_no_endpoint && !IN_EVERY_REGION.contains(&service);
+    }
+    let is_late = call.status == Some(408) || call.is(TOO_LATE);
+    call.is_unresolved || matches!(call.status, Some(400..500)) && !is_throttle(call) && !is_late
+}
+
+fn gap(error: &ProviderError) -> Gap {
     let ProviderError::Call(call) = error else { return Gap::Unfinished };
     // The rules of the key's own type do not apply to another service.
     let error = classify(call, ebb_types::find(""));
-    let is_absent = if OFTEN_MISSING.contains(&service) {
-        let is_timeout = call.status == Some(408) || call.is(&["RequestTimeout", "RequestTimeoutException"]);
-        call.is_unresolved || matches!(call.status, Some(400..500)) && !is_throttle(call) && !is_timeout
-    } else {
-        call.has_no_endpoint && !IN_EVERY_REGION.contains(&service)
-    };
-    if is_absent || error.kind == ErrorKind::Denied || NOT_OFFERED.iter().any(|rule| matches(call, rule)) {
+    if error.kind == ErrorKind::Denied || NOT_OFFERED.iter().any(|rule| matches(call, rule)) {
         Gap::Withheld
     } else if error.is_final() {
         Gap::Unfinished

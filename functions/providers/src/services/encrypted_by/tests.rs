@@ -162,6 +162,7 @@ async fn an_error_is_a_gap_of_its_service_and_hides_no_other() {
         ("AccessDeniedException", Gap::Withheld),
         ("SubscriptionRequiredException", Gap::Withheld),
         ("ThrottlingException", Gap::Passing(Reason::aws("ThrottlingException"))),
+        ("ExpiredTokenException", Gap::Passing(Reason::aws("ExpiredTokenException"))),
         ("ValidationException", Gap::Withheld),
     ] {
         let script = Script::answers_nothing().refusing("ListNamespaces", 400, code, "no");
@@ -196,7 +197,7 @@ fn only_a_service_that_many_regions_lack_is_missing_after_any_error_of_the_resol
         [("DocDBElastic", 3), ("MemoryDB", 3), ("NeptuneGraph", 3), ("RedshiftServerless", 3), ("FSx", 1), ("RDS", 0)]
     {
         for (n, error) in errors.iter().enumerate() {
-            assert_eq!(gap(service, error) == Gap::Withheld, n < missing, "{service}: {error:?}");
+            assert_eq!(is_missing(service, error), n < missing, "{service}: {error:?}");
         }
     }
 }
