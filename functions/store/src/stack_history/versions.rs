@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 
 use ebb_core::cdkd::history::{History, OldVersion, PastRun, Sizes, sample};
 use ebb_core::cdkd::keys::{StateKey, parse_state_key};
+use ebb_core::cdkd::state::size;
 use ebb_core::{Bucket, BucketError, Layout, StackKey, StateDoc, Version};
 use futures::future::join;
 
@@ -18,6 +19,7 @@ const BYTES_AT_ONCE: u64 = 8 << 20;
 const NOT_LISTED: &str = "Ebb may not list the old versions of the state (s3:ListBucketVersions)";
 const NOT_READ: &str =
     "Ebb may not read the old versions of the state (s3:GetObjectVersion, which the current template of its role grants)";
+const TOO_LARGE: &str = "an old version of the state is too large for the memory of Ebb's functions";
 const TOO_MANY: &str = "the state has more old versions than Ebb reads";
 
 #[derive(Debug, Default)]
@@ -89,10 +91,13 @@ impl Versions {
         for batch in chosen.chunks((BYTES_AT_ONCE / largest.max(1)).max(1) as usize) {
             let reads: Vec<_> = batch.iter().map(|old| bucket.get_version(&old.version().key, &old.version().id)).collect();
             for (old, answer) in batch.iter().zip(at_once(reads).await) {
-                let Some(object) = gaps.unless_withheld(answer, NOT_READ)? else { continue };
-                // cdkd cannot have deployed from a version that someone has damaged, so the ones around it have its resources.
-                if let Ok(state) = StateDoc::parse_to_read(&object.body, Layout::Regional) {
-                    history.add_version(old.stack, &old.among(&chosen), &state);
+                let why = if old.version().size > size::max_bytes() as u64 { TOO_LARGE } else { NOT_READ };
+                let Some(object) = gaps.unless_withheld(answer, why)? else { continue };
+                match StateDoc::parse_to_read(&object.body, Layout::Regional) {
+                    Ok(state) => history.add_version(old.stack, &old.among(&chosen), &state),
+                    Err(_) if size::check_together(&[&object.body]).is_err() => gaps.add(TOO_LARGE),
+                    // cdkd cannot have deployed from a version that someone has damaged, so the ones around it have its resources.
+                    Err(_) => {}
                 }
             }
         }

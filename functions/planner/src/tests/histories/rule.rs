@@ -113,6 +113,17 @@ async fn each_source_alone_finds_a_removed_table() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn an_old_version_with_too_many_values_causes_a_warning() {
+    let mut history = RecordedHistory::read("delete-key-removed").unwrap();
+    let oldest = history.versions.iter_mut().find(|version| version.key.ends_with("/state.json")).unwrap();
+    let mut state: Value = serde_json::from_str(oldest.body.as_ref().unwrap()).unwrap();
+    state["outputs"] = json!({"Many": vec![0; ebb_core::cdkd::state::size::MAX_VALUES]});
+    oldest.body = Some(state.to_string());
+    let record = Preview::of(history).await.tear_down(json!({"dryRun": true})).await;
+    assert!(record.warning_kinds[&WarningKind::LostData].contains("too large"), "{:?}", record.warnings);
+}
+
+#[tokio::test(start_paused = true)]
 async fn the_finished_operations_of_a_journal_name_what_no_other_file_has() {
     let mut history = RecordedHistory::read("not-rolled-back").unwrap();
     history.versions.retain(|version| version.key.ends_with("/rollback-journal.json"));
