@@ -117,14 +117,13 @@ pub(crate) fn still_in_aws(record: &RunRecord) -> Option<String> {
 }
 
 pub(crate) fn warn(record: &mut RunRecord) {
-    if record.traces.is_without_state && !record.traces.candidates.is_empty() {
+    if let Some(warning) = cancelled_warning(record).filter(|_| record.run.dry_run || record.takes_effect()) {
+        record.warn(WarningKind::NotDeleted, &warning);
+    } else if record.traces.is_without_state && !record.traces.candidates.is_empty() {
         let place = if still_in_aws(record).is_some() { "the list of leftovers has it" } else { "the report names it" };
         let warning = format!(
             "the first deployment did not finish, and wrote no state. Ebb does not delete what it has made: after the teardown that is still in AWS, and {place}"
         );
-        record.warn(WarningKind::NotDeleted, &warning);
-    }
-    if let Some(warning) = cancelled_warning(record).filter(|_| record.run.dry_run || record.takes_effect()) {
         record.warn(WarningKind::NotDeleted, &warning);
     }
     if let Some(names) = name_warning(record).filter(|_| record.run.dry_run || ends_stack(record)) {
@@ -147,7 +146,7 @@ fn cancelled_warning(record: &RunRecord) -> Option<String> {
     let has = if left.last()?.physical_id.is_empty() { "may have" } else { "has" };
     let names = text::first(&names, MAX_NAMED, ", ");
     Some(format!(
-        "a cancelled deployment {has} left {names} in AWS. After the teardown, `ebb leftovers` says what you have to do"
+        "a cancelled deployment {has} left {names} in AWS, which Ebb does not delete. After the teardown, `ebb leftovers` says what you have to do"
     ))
 }
 
