@@ -137,12 +137,12 @@ impl Prefixes<'_> {
             if next.is_none() {
                 return Ok(Folder::Listed(objects));
             }
-            // The folder is one of cdkd, so nothing would end its listing early.
-            if !objects.is_empty() || foreign == 0 {
+            // A whole page of cdkd's files: the folder is a prefix with many stacks.
+            if foreign == 0 {
                 let Some(all) = unless_denied(objects_under(self.bucket, folder).await)? else { return Ok(Folder::Denied) };
                 return Ok(Folder::Listed(all.into_iter().filter(is_state_or_journal).collect()));
             }
-            if foreign >= most_foreign {
+            if objects.is_empty() && foreign >= most_foreign {
                 return Ok(Folder::WithoutStates);
             }
         }

@@ -197,6 +197,11 @@ pub trait Bucket: Send + Sync {
     /// All pages of [`Bucket::list`]. A bucket around another one passes this on, because S3 has a faster way.
     #[doc(hidden)]
     async fn list_all(&self, prefix: &str) -> Result<Vec<ListedObject>, BucketError> {
+        self.list_page_by_page(prefix).await
+    }
+
+    #[doc(hidden)]
+    async fn list_page_by_page(&self, prefix: &str) -> Result<Vec<ListedObject>, BucketError> {
         let mut objects = Vec::new();
         let mut next: Option<String> = None;
         loop {

@@ -50,7 +50,8 @@ async fn borders(pages: &impl Pages, prefix: &str, first: &[String]) -> Vec<Stri
     let mut folders = pages.folders(Some(prefix), Some(last)).await.unwrap_or_default();
     folders.retain(|folder| folder > last);
     folders.sort();
-    let in_a_range = (seen.len() * 4 / 5).max(1);
+    // Each range fetches a whole page, and the later folders can be much smaller than the first ones.
+    let in_a_range = (seen.len() * 4 / 5).max(folders.len().div_ceil(AT_ONCE)).max(1);
     folders.into_iter().step_by(in_a_range).skip(1).collect()
 }
 

@@ -76,6 +76,14 @@ impl Bucket for Snapshot<'_> {
         Ok(Listing::of(under.map(|(_, object)| object.clone()), None))
     }
 
+    async fn list_all(&self, prefix: &str) -> Result<Vec<ListedObject>, BucketError> {
+        let is_filtered = self.lists.is_some() && prefix.starts_with(some_lists::FOLDER);
+        if is_filtered || prefix.starts_with(&self.folder) {
+            return self.list_page_by_page(prefix).await;
+        }
+        self.real.list_all(prefix).await
+    }
+
     async fn put(&self, key: &str, _: Put, _: When) -> Result<String, BucketError> {
         refused("PutObject", key)
     }

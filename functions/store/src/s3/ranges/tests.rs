@@ -78,6 +78,12 @@ async fn a_year_of_previews_takes_five_round_trips_and_a_small_prefix_one() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn one_large_first_folder_does_not_make_a_range_of_each_later_one() {
+    let first = Vec::from_iter((1000..2000).map(|n| format!("cdkd/Ci/{n}")));
+    assert_eq!(borders(&previews(2500, 1), "cdkd/", &first).await.len(), AT_ONCE - 1);
+}
+
+#[tokio::test(start_paused = true)]
 async fn the_error_of_one_range_is_that_of_the_listing() {
     let store = Store { failing: Some("cdkd/Preview-70/3".into()), ..previews(100, 12) };
     assert_eq!(list(&store, "cdkd/", 100).await.unwrap_err().kind, BucketErrorKind::Unavailable);
