@@ -113,8 +113,10 @@ class Replay:
         assert self.found.keys() == self.recorded.answers.keys()
         return [f"{name}: {one}" for name, then in self.recorded.answers.items() for one in missed(then, self.found[name])]
 
-    def missed_in_report(self, recorded_key, todays_key):
+    def missed_in_report(self, recorded_key, todays_key, correct=None):
         then, now = json.loads((self.recorded.folder / "bucket" / recorded_key).read_text()), json.loads(self.app.read(todays_key))
+        if correct:
+            correct(then)
         for run in (report["run"] for report in (then, now) if "run" in report):
             run["lockOwner"] = run["lockOwner"].rpartition("-")[0]  # `ebb` ends the name of its execution with random digits.
         return missed(then, now)

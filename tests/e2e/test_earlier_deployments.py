@@ -74,9 +74,9 @@ def test_a_cancelled_first_deployment_is_listed_once_its_lock_is_removed(app, eb
     ended = ebb("destroy", "Cancelled", "--if-exists", *ALL)
     assert ended.code == 0 and "still in AWS" in ended.out
     assert (orphans(ebb, "Cancelled"), len(tables(app, "Cancelled"))) == (["AWS::DynamoDB::Table", "AWS::SQS::Queue"], 1)
-    shown = ebb("leftovers", "Cancelled").out
-    assert "1 leftover needs attention" in shown and "ebb leftovers dismiss Cancelled --kind orphan" in shown
-    assert ebb("leftovers", "dismiss", "Cancelled", "--kind", "orphan", "--yes").code == 0
+    shown = ebb("leftovers", "Cancelled")
+    assert "Leftovers of 1 stack need attention" in shown.out
+    assert ebb.shell(shown.command("To leave them in AWS for good") + " --yes").code == 0
     assert orphans(ebb, "Cancelled") == []
 
 

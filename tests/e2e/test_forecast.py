@@ -35,13 +35,13 @@ def deploy(app, stack, **more):
 def test_a_leftover_has_its_date_and_a_name_that_flags_take(app, ebb):
     deploy(app, "Shop", deletionPolicy="Retain")
     assert outcome(app.tear_down("Shop")) == ("SUCCEEDED", "Deleted")
-    assert "Api/Jobs  stays (no schedule deletes it)" in ebb("leftovers").out
+    assert "Api/Jobs  never (no schedule deletes it)" in ebb("leftovers").out
     added = ebb("schedule", "add", "tidy", "Shop", "--only-leftovers", "--delete-data", "--delete-retained", "--older-than", "14d",
                 "--when", "rate(5 days)", "--yes", "--json")
     (left,) = ebb("leftovers", "--json").json["leftovers"]
     assert left["next"]["at"] // 1000 == (added.json["nextStart"] + 10 * DAY) // 1000
-    assert "Api/Jobs  delete starts " in ebb("leftovers").out
-    assert "at the earliest" in ebb("leftovers", "Shop").out and "isEarliest" not in left["next"]
+    assert "(by the schedule tidy)" in ebb("leftovers").out
+    assert "EARLIEST DELETE" in ebb("leftovers", "Shop").out and "isEarliest" not in left["next"]
     assert all("Did you mean Shop?" in ebb("leftovers", word).out for word in ("sh", "Shopp"))
     assert "ebb leftovers delete Shop" in ebb("leftovers").out
     assert ebb("keep", "Shop", "--for", "2d", "--why", "audit").code == 0
@@ -78,4 +78,4 @@ def test_plan_progress_and_list_have_one_name_for_a_function_and_its_log_group(a
     assert "deleted   Api/Fn (Lambda::Function" in ebb("destroy", "Named", "--yes").out
     assert "Api/Fn" in ebb("leftovers", "Named").out
     deleted = ebb("leftovers", "delete", "Named", "--yes").out
-    assert "Api/Fn (/aws/lambda/named-fn)" in deleted and "deleted   Api/Fn (Logs::LogGroup" in deleted
+    assert "Lost for good: 1 log group" in deleted and "deleted   Api/Fn (Logs::LogGroup" in deleted

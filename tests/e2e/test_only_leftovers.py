@@ -55,7 +55,7 @@ def test_the_command_lists_dismisses_and_deletes(app, ebb):
     assert listed("Shop-Cli", "--kind", "final-snapshot") == {snapshot_of(life)}
     assert listed("Shop-Cli", "--older-than", "1d") == listed("Other-*") == set()
     again = ebb("destroy", "Shop-Cli", "--yes")
-    assert again.code == 1 and life.id("Orders") in ebb.shell(again.command("To delete its leftovers")).out, "the plan, before it asks"
+    assert again.code == 1 and "table Orders" in ebb.shell(again.command("To delete its leftovers")).out, "the plan, before it asks"
 
     assert ebb("leftovers", "dismiss", "Shop-Cli", "--name", life.id("Orders")).code == 1, "it cannot ask"
     assert ebb("leftovers", "dismiss", "Shop-Cli", "--name", life.id("Orders"), "--yes", "--json").json["dismissed"] == 1
@@ -66,7 +66,7 @@ def test_the_command_lists_dismisses_and_deletes(app, ebb):
     options = ["--delete-data", "--delete-retained"]
     assert ebb("leftovers", "delete", "Shop-Cli", *options, "--older-than", "1d", "--yes").code == 0
     unasked = ebb("leftovers", "delete", "Shop-Cli", *options)
-    assert unasked.code == 1 and life.id("Files") in unasked.out and len(in_aws(app) - before) == 7
+    assert unasked.code == 1 and "Files" in unasked.out.partition("Lost for good")[2].partition("Stays in AWS")[0] and len(in_aws(app) - before) == 7
     done = ebb("leftovers", "delete", "Shop-Cli", *options, "--yes", "--json")
     assert (done.code, done.json["result"]) == (0, "LeftoversDeleted")
     assert in_aws(app) - before == {life.id("Orders")} and listed("Shop-Cli") == {life.id("Key")}

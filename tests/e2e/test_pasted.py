@@ -234,8 +234,8 @@ def test_one_keep_saves_stacks_that_use_each_other_and_what_a_kept_stack_needs_s
     with app.emulator.hold_wait("Wait for the end of the notice") as notice:
         execution = app.emulator.start(app.outputs["SweepStateMachineArn"], {"noticeHours": 24, "request": request})
         announced = scene.mail("will be deleted")
-        assert "\nPair-web, Pair-data (ana)\n  Lost for good: table Orders\n" in announced and "Carts" not in announced
-        assert reader.shell(of_stack(announced, "keep", web)).code == 0
+        assert "\nPair-data, Pair-web (ana)\n  Lost for good: table Orders\n" in announced and "Carts" not in announced
+        assert reader.shell(of_stack(announced, "keep", data)).code == 0
         assert [bool(app.read(f"ebb/kept/{PREFIX}/{stack.name}/{REGION}.json")) for stack in (web, data, other)] == [True, True, False]
         assert reader("release", data.name, *there).code == 0
         listed = reader("list", data.name, *there).out

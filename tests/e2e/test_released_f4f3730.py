@@ -26,6 +26,18 @@ RECORDED = Recordings(RELEASE)
 # If that release has recorded a wrong result, correct it here in `RECORDED.answers`, and say why.
 
 
+def with_a_check(sweep):
+    """That release called a person for `OldFirst` without asking AWS. Today's sweep chooses its list for a check first."""
+    for counts in (sweep["counts"], *sweep.get("locations", []), *sweep.get("places", [])):
+        counts |= {name: 1 for name in ("chosen", "excluded", "left") if name in counts}
+    for name in ("excluded", "left"):
+        sweep[name] = [one for one in sweep[name] if one["stack"] != "OldFirst"]
+    sweep["stacks"] = [{"stack": "OldFirst"}]
+
+
+with_a_check(RECORDED.answers["execution sweep-attention"]["output"])
+
+
 def backups(app, replay):
     deploy_without(app, copied(app.emulator), "Db")
     replay.executions("backups-of-an-orphan")
@@ -95,7 +107,7 @@ def test_every_recording_is_answered_as_it_was(replay):
 @pytest.mark.parametrize("execution", ["orphans", "sweep-attention", "sweep-plan", "sweep-stays-with"])
 def test_a_report_has_what_it_had(replay, execution):
     then, now = (key_of_report(answers[f"execution {execution}"]) for answers in (RECORDED.answers, replay.found))
-    assert replay.missed_in_report(then, now) == []
+    assert replay.missed_in_report(then, now, with_a_check if execution == "sweep-attention" else None) == []
 
 
 def test_the_answer_to_another_account_has_what_it_had(replay):
