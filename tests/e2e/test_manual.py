@@ -70,7 +70,7 @@ def test_app_means_a_cdk_app():
 
 
 def test_every_limit_names_its_cause():
-    lists = [page.read_text() if page.name == "limits.md" else page.read_text().partition("\n## Limits\n")[2] for page in MANUAL[1:]]
+    lists = [page.read_text() if page.name.endswith("limits.md") else page.read_text().partition("\n## Limits\n")[2] for page in MANUAL[1:]]
     limits = re.findall(r"^- .+", "\n".join(lists), re.M)
     assert len(limits) > 20
     assert [limit for limit in limits if not re.search(r"\*Cause: (AWS|cdkd|GitHub|a decision)\b.+\.\*$", limit)] == []
