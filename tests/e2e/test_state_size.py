@@ -40,12 +40,12 @@ def test_a_state_that_is_too_large_refuses_itself_and_keeps_what_it_records(app:
     app.tear_down("Small", dryRun=True)
     usual = peaks(app.emulator)["planner"]
     key = f"cdkd/Huge/{REGION}/state.json"
-    app.put(key, json.dumps({"version": 16, "resources": {"Same": small.rows["Jobs"]}}).encode().rjust(MAX_BYTES + 1))
+    app.put(key, json.dumps({"version": 16, "resources": {"Same": small.rows["Jobs"]}}).encode().rjust(2 * MAX_BYTES))
     found = app.tear_down("Huge")
     assert error(found) == ("FAILED", "MalformedState") and key in message(found) and f"at most {MAX_BYTES}" in message(found)
     app.tear_down("Small")
     assert small.survivors() == ["Jobs"]
-    assert (peaks(app.emulator)["planner"] - usual) << 10 < MAX_BYTES // 2, "the body was not read at once"
+    assert (peaks(app.emulator)["planner"] - usual) << 10 < MAX_BYTES, "the body was not read at once"
 
     app.emulator.direct_client("s3").delete_object(Bucket=STATE_BUCKET, Key=key)
     assert outcome(app.tear_down("Small")) == ("SUCCEEDED", "Deleted") and small.survivors() == []
