@@ -11,7 +11,8 @@
 //! column for all rows. Here a long name has to make only its own line longer, because people copy names.
 
 use console::{measure_text_width, truncate_str};
-use ebb_core::base::text;
+use ebb_core::base::{page, text};
+use ebb_core::tell::client::Statement;
 
 use crate::screen::{Screen, Tone};
 
@@ -56,6 +57,16 @@ impl Status {
             "" => self.short.clone(),
             reason => format!("{} {}", self.short, screen.paint(Tone::Soft, format!("({reason})"))),
         }
+    }
+}
+
+pub(crate) fn painted(statement: &Statement, screen: &Screen) -> String {
+    let what = text::display(&statement.what);
+    match statement.tone {
+        Some(page::Tone::Good) => screen.paint(Tone::Good, what),
+        Some(page::Tone::Note) => screen.paint(Tone::Note, what),
+        Some(page::Tone::Bad) => screen.paint(Tone::Bad, what),
+        None => what,
     }
 }
 

@@ -8,9 +8,8 @@ use ebb_core::tell::client::Statement;
 
 use super::dates;
 use super::table::Row;
-use crate::list::painted;
 use crate::screen::{Screen, Tone};
-use crate::table::{self, Status, Table};
+use crate::table::{self, Status, Table, painted};
 
 /// The column of the leftovers takes what the stack and the fate leave, within these bounds.
 const WIDTHS: [usize; 2] = [28, 48];

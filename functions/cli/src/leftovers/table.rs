@@ -11,9 +11,8 @@ use ebb_core::tell::client::Leftover;
 use ebb_core::tell::view::said;
 
 use super::{dates, overview};
-use crate::list::painted;
 use crate::screen::{Screen, Tone};
-use crate::table::{self, Status, Table};
+use crate::table::{self, Status, Table, painted};
 use crate::{advice, clock};
 
 #[derive(Clone)]

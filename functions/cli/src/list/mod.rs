@@ -9,7 +9,6 @@ use ebb_core::base::text;
 use ebb_core::tell::client::{ListedStack, Next, Place, Question, StackSearch, Stacks};
 use serde_json::json;
 
-pub(crate) use self::table::painted;
 use crate::accounts::{self, Answers, OfPlace};
 use crate::advice::{self, with_flags};
 use crate::app::{App, INSTALLER};

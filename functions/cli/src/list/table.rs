@@ -1,13 +1,12 @@
 //! The table of `ebb list`: a row for each stack.
 
-use ebb_core::base::page::{self, count};
+use ebb_core::base::page::count;
 use ebb_core::base::text;
-use ebb_core::tell::client::Statement;
 
 use super::Row;
 use crate::clock;
-use crate::screen::{Screen, Tone};
-use crate::table::{Kind, Status, Table};
+use crate::screen::Screen;
+use crate::table::{Kind, Status, Table, painted};
 
 pub(super) fn show(rows: &[Row<'_>], screen: &Screen) {
     Table::new(rows)
@@ -29,14 +28,4 @@ fn status(row: &Row<'_>, screen: &Screen) -> Status {
     let reasons = outlook.iter().filter(|statement| !statement.why.is_empty()).map(|statement| text::display(&statement.why));
     let reason = Vec::from_iter(reasons).join("; ");
     Status { short: Vec::from_iter(outlook.iter().map(|statement| painted(statement, screen))).join("; "), reason }
-}
-
-pub(crate) fn painted(statement: &Statement, screen: &Screen) -> String {
-    let what = text::display(&statement.what);
-    match statement.tone {
-        Some(page::Tone::Good) => screen.paint(Tone::Good, what),
-        Some(page::Tone::Note) => screen.paint(Tone::Note, what),
-        Some(page::Tone::Bad) => screen.paint(Tone::Bad, what),
-        None => what,
-    }
 }
