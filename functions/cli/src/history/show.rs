@@ -152,19 +152,12 @@ fn show_calls(runs: &[HistoryRun], ebb: &Ebb, screen: &Screen) {
     for run in runs.iter().filter(|run| !run.stuck.is_empty()) {
         let commands = Commands::of_input(ebb.clone(), &run.request.to_string(), &run.execution, run.started_at);
         for left in &run.stuck {
-            if all.iter().all(|(told, _)| told.id != left.id) {
+            if all.iter().all(|(known, _)| (&known.id, &known.account) != (&left.id, &left.account)) {
                 all.push((left.clone(), commands.as_ref().map(|commands| commands.for_stuck(left)).unwrap_or_default()));
             }
         }
     }
-    let has_any = !all.is_empty();
     calls::show(all, screen);
-    if has_any {
-        screen.text(
-            "",
-            screen.paint(Tone::Soft, "The sweeps have said that at their end. `ebb leftovers` shows what is still open."),
-        );
-    }
 }
 
 fn place(stack: &StackAt) -> [&str; 2] {

@@ -67,3 +67,13 @@ async fn a_plan_gives_an_orphan_its_short_name_and_takes_a_short_name_after_its_
     let output = team.run(json!({"stack": "Shop", "dryRun": true, "retainResources": ["Shop/Purchases"]})).await;
     assert_eq!([&output["result"], &output["shortNames"]["OrdersA9B65338"]], ["DryRun", "Orders"], "{output}");
 }
+
+#[tokio::test(start_paused = true)]
+async fn the_list_has_the_call_of_a_sweep_of_stacks_after_its_next_night_too() {
+    let team = Team::deployed(Paths::Missing);
+    team.play("first-cancelled", "Preview-204").await;
+    for days in [3, 1] {
+        team.mail_after(days, json!({"name": "previews", "confirm": "previews", "select": {"names": ["Preview-2*"]}})).await;
+        assert_eq!(team.ask::<Stacks>(json!({"question": "stacks", "place": {}})).await.stuck.len(), 1, "{days}");
+    }
+}

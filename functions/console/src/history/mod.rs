@@ -1,5 +1,6 @@
 //! Reads the history from Step Functions, for the dashboard and for `ebb history`.
 
+mod calls;
 mod latest;
 mod listing;
 mod needless;
@@ -86,7 +87,7 @@ pub(crate) async fn page(filter: &HistoryFilter, after: Option<&Position>, reach
     }
     let mut runs = with_schedules(&found, deps).await;
     since::close_failures(&mut runs, reach, deps).await;
-    since::close_calls(&mut runs, reach, deps).await;
+    calls::renew(&mut runs, reach, deps).await;
     since::close_failures(&mut refused_plans, reach, deps).await;
     // A command for several stacks makes refused plans on its way to their order. Their stacks are gone afterwards.
     runs.extend(refused_plans.into_iter().filter(|run| matches!(run.attention, Some(Attention::Open | Attention::Spared))));

@@ -1,10 +1,9 @@
 //! What the bucket says about a failure today. Someone may have kept the stack, or destroyed or deployed it with cdkd, which no
 //! execution shows.
 
-use ebb_core::sweep::stuck::StuckLeftover;
 use ebb_core::tell::client::{Attention, HistoryRun, Place};
-use ebb_core::{Refusal, RunResult, StackKey};
-use ebb_store::{at_once, leftovers};
+use ebb_core::{Refusal, RunResult};
+use ebb_store::at_once;
 
 use super::Reach;
 use crate::Deps;
@@ -43,45 +42,6 @@ pub(super) async fn close_failures(runs: &mut [HistoryRun], reach: Reach, deps: 
     }
 }
 
-/// Drops the calls of sweeps that someone has answered. One whose list cannot be read stays.
-pub(super) async fn close_calls(runs: &mut [HistoryRun], reach: Reach, deps: &Deps) {
-    let list_of = |run: &HistoryRun, call: &StuckLeftover| {
-        let place = run.place_of_call(call, &deps.guardrails.default_prefix)?;
-        let key = StackKey::new(place.prefix.as_ref()?, &call.stack, &call.region);
-        Some(CalledList { place, key })
-    };
-    let mut lists = Vec::new();
-    for run in runs.iter() {
-        for list in run.stuck.iter().filter_map(|call| list_of(run, call)) {
-            if !lists.contains(&list) {
-                lists.push(list);
-            }
-        }
-    }
-    let reads: Vec<_> = lists.into_iter().map(|list| list.if_quiet(reach, deps)).collect();
-    let quiet: Vec<CalledList> = at_once(reads).await.into_iter().flatten().collect();
-    for run in runs {
-        let mut calls = std::mem::take(&mut run.stuck);
-        calls.retain(|call| list_of(run, call).is_none_or(|list| !quiet.contains(&list)));
-        run.stuck = calls;
-    }
-}
-
-#[derive(PartialEq)]
-struct CalledList {
-    place: Place,
-    key: StackKey,
-}
-
-impl CalledList {
-    async fn if_quiet(self, reach: Reach, deps: &Deps) -> Option<CalledList> {
-        let other = other_site(&self.place, reach, deps).await;
-        let site = other.as_ref().or(own_site(&self.place, deps).await)?;
-        let list = leftovers::read(&*site.bucket, &self.key).await.ok()?;
-        list.entries.iter().all(|entry| entry.stuck().is_none()).then_some(self)
-    }
-}
-
 fn open_places(run: &HistoryRun) -> Vec<Place> {
     let of_sweep = run.stacks.iter().filter(|left| left.attention == Attention::Open).filter_map(|left| left.place.clone());
     of_sweep.chain(run.place().filter(|_| run.stack.is_some() && run.is_open())).collect()
@@ -109,13 +69,13 @@ fn is_locked(run: &HistoryRun, today: &Today<'_>) -> bool {
     locked.is_some_and(|locked| locked.stack.contains('~')) || run.stack.as_ref().is_some_and(|stack| today.is_locked(stack))
 }
 
-async fn own_site<'a>(place: &Place, deps: &'a Deps) -> Option<&'a Site> {
+pub(super) async fn own_site<'a>(place: &Place, deps: &'a Deps) -> Option<&'a Site> {
     let prefix = place.prefix.as_deref().unwrap_or(&deps.guardrails.default_prefix);
     deps.location().await.ok().filter(|own| own.lists(place.target.as_ref(), place.bucket.as_deref(), prefix))
 }
 
 /// `None` for the installation's own site, and for a place that is out of reach.
-async fn other_site(place: &Place, reach: Reach, deps: &Deps) -> Option<Site> {
+pub(super) async fn other_site(place: &Place, reach: Reach, deps: &Deps) -> Option<Site> {
     match (own_site(place, deps).await, reach) {
         (None, Reach::AllAccounts) => Site::open(place, deps).await.ok(),
         _ => None,

@@ -2,7 +2,9 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use async_trait::async_trait;
-use ebb_core::tell::client::{History, HistoryFilter, Shown};
+use ebb_core::stays::kept::Kept;
+use ebb_core::sweep::stuck::StuckLeftover;
+use ebb_core::tell::client::{History, HistoryFilter, HistoryRun, Shown};
 use ebb_core::{End, Execution, Executions, Millis, RunError};
 use serde_json::{Value, json};
 
@@ -246,4 +248,38 @@ async fn the_history_of_a_stack_has_the_plan_at_which_a_confirmed_teardown_was_r
     assert_eq!(names(&shown), ["console-plan-Shop-a000000000"]);
     assert_eq!(read(&fixture, &HistoryFilter { failed: true, ..HistoryFilter::default() }).await, shown);
     assert!(shown.runs[0].is_open() && shown.runs[0].headline() == "refused", "{shown:?}");
+}
+
+/// Two nights of a sweep have called for the same two tables.
+#[tokio::test(start_paused = true)]
+async fn a_call_stands_at_the_latest_sweep_until_a_dismissal_a_keep_or_a_delete_ends_it() {
+    const LIST: &str = "ebb/leftovers/cdkd/Shop/us-east-1.json";
+    let table = |name: &str| {
+        json!({"kind": "retained", "cause": "deletionPolicy", "id": format!("Shop/{name}"), "type": "AWS::DynamoDB::Table",
+            "physicalId": name, "why": "", "leftAt": 1, "runId": "1", "stuck": {"why": "deletion protection is on"}})
+    };
+    let mut entries = [table("Carts"), table("Orders")];
+    let shop = ebb_core::StackRef { stack: "Shop".into(), region: "us-east-1".into() };
+    let stuck = entries.clone().map(|entry| StuckLeftover::of(&shop, &serde_json::from_value(entry).unwrap()));
+    let sweep: HistoryRun = serde_json::from_value(json!({
+        "kind": "sweep", "runId": SWEEP, "sweep": "tidy", "startedAt": T, "accounts": [], "dryRun": false, "summary": "", "stuck": stuck,
+        "execution": "arn:aws:states:us-east-1:123456789012:execution:ebb-sweep:tidy",
+        "request": {"name": "tidy", "confirm": "tidy", "onlyLeftovers": true, "select": {"names": ["Shop"]}},
+    }))
+    .unwrap();
+    let fixture = Fixture::new();
+    let open = async |version: u64, entries: &[Value]| {
+        fixture.put(LIST, &json!({"version": version, "entries": entries}));
+        let mut runs = [sweep.clone(), sweep.clone()];
+        super::calls::renew(&mut runs, Reach::AllAccounts, &fixture.deps).await;
+        assert_eq!(runs[1].stuck, []);
+        Vec::from_iter(runs[0].stuck.iter().map(|call| call.name.as_str())).join(" ")
+    };
+    assert_eq!(open(5, &entries).await, "Carts Orders");
+    assert_eq!(open(999, &[]).await, "Carts Orders", "the list cannot be read");
+    assert_eq!(open(5, &entries[..1]).await, "Carts");
+    entries[0]["dismissed"] = true.into();
+    assert_eq!(open(5, &entries).await, "Orders");
+    fixture.put("ebb/kept/cdkd/Shop/us-east-1.json", &json!(Kept::new(T + HOUR, "Ana", "demo", T)));
+    assert_eq!(open(5, &entries).await, "");
 }

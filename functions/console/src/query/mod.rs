@@ -1,7 +1,6 @@
 //! The function `ebb-query`: answers the questions of the command `ebb` as JSON. It has the lock-keeper's role, which the target roles
 //! trust. So it is a function of its own: those who may look at the dashboard must not see other accounts.
 
-mod calls;
 mod leftovers;
 mod progress;
 mod report;

@@ -13,7 +13,7 @@ use crate::{Deps, view};
 
 pub(super) async fn all(place: &Place, dates_for: Option<&[String]>, deps: &Deps) -> Result<Stacks> {
     let site = Site::open(place, deps).await?;
-    let (stacks, calls) = tokio::join!(view::stacks(&site, dates_for, deps), super::calls::open(&site, deps));
+    let (stacks, calls) = tokio::join!(view::stacks(&site, dates_for, deps), view::calls::open(&site, deps));
     let mut stacks = stacks?;
     match calls {
         Ok(calls) => stacks.stuck = calls,

@@ -1,6 +1,7 @@
 //! The one view of the stacks of a site. What a stack is comes from the bucket. Executions and schedules add what runs now, what
 //! will run, and the teardowns that have left no record.
 
+pub(crate) mod calls;
 mod last_teardown;
 mod leftovers;
 mod notice;

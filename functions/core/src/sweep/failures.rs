@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use super::group::{Row, Status};
+use super::stuck::StuckLeftover;
 use super::{Group, Select, Selection, Sweep, Tree};
 use crate::base::text;
 use crate::{Millis, RunResult, StackRef};
@@ -81,10 +82,8 @@ impl Failures {
                 stacks.push(Failure { stack: row.stack.clone(), region: row.region.clone(), at, trimmed: trimmed.or(earlier) });
             }
         }
-        // The call for a list that this sweep has not chosen can be that of another sweep.
         let mut called = self.called.clone();
-        called.retain(|known| selection.excluded.iter().any(|one| one.stack == known.stack && one.region == known.region));
-        called.extend(selection.stuck.iter().map(|left| StackRef { stack: left.stack.clone(), region: left.region.clone() }));
+        called.extend(selection.stuck.iter().map(StuckLeftover::stack_ref));
         if stacks == self.stacks && called == self.called { self.clone() } else { Failures { version: VERSION, stacks, called } }
     }
 

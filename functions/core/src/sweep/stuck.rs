@@ -125,6 +125,11 @@ impl StuckLeftover {
         })
     }
 
+    #[doc(hidden)]
+    pub fn stack_ref(&self) -> StackRef {
+        StackRef { stack: self.stack.clone(), region: self.region.clone() }
+    }
+
     /// Those of these entries of the run's list that are old enough for it, or need no age.
     pub fn among<'a>(entries: impl IntoIterator<Item = &'a Entry>, run: &Run) -> Vec<StuckLeftover> {
         let mut all = StuckLeftover::of_calling(&run.key().stack_ref(), &Vec::from_iter(entries), |entry| entry.calls_in(run));

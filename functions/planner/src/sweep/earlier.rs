@@ -1,12 +1,13 @@
 //! What one sweep stores for later ones: the plan of a dry run, and the stacks that it could not delete.
 
-use ebb_core::sweep::Sweep;
 use ebb_core::sweep::failures::Failures;
 use ebb_core::sweep::plan::SweepPlan;
 use ebb_core::sweep::select::Earlier;
 use ebb_core::sweep::summary::LocationOutcome;
-use ebb_core::{Bucket, Clock, Result, RunError, RunResult};
+use ebb_core::sweep::{Selection, Sweep};
+use ebb_core::{Bucket, Clock, Result, RunError, RunResult, StackKey};
 use ebb_store::if_unchanged::{self, ChangeError};
+use ebb_store::{at_once, leftovers};
 
 use super::location_of;
 use crate::retry::retry_transient;
@@ -47,7 +48,8 @@ pub(super) async fn write(sweep: &Sweep, outcome: &LocationOutcome, bucket: &dyn
     let Some(before) = object.as_ref().map_or_else(|| Some(Failures::default()), |object| Failures::parse(&object.body)) else {
         return Ok(());
     };
-    let after = before.after(sweep.timestamp, &location.select, selection, groups);
+    let mut after = before.after(sweep.timestamp, &location.select, selection, groups);
+    forget_answered_calls(&mut after, selection, &location.prefix, bucket).await;
     if after == before {
         return Ok(());
     }
@@ -56,5 +58,17 @@ pub(super) async fn write(sweep: &Sweep, outcome: &LocationOutcome, bucket: &dyn
         // The next try starts from what the other sweep has written.
         Err(ChangeError::Changed) => Err(RunResult::Error.because(format!("{key} was changed"))),
         Err(ChangeError::Failed(error)) => Err(error.into()),
+    }
+}
+
+/// Only its list says that a call has ended. A sweep of stacks does not repeat one, because the stack is gone by the next night.
+async fn forget_answered_calls(failures: &mut Failures, selection: &Selection, prefix: &str, bucket: &dyn Bucket) {
+    let earlier = failures.called.iter().filter(|stack| selection.stuck.iter().all(|call| call.stack_ref() != **stack));
+    let keys: Vec<StackKey> = earlier.map(|stack| StackKey::new(prefix, &stack.stack, &stack.region)).collect();
+    let reads: Vec<_> = keys.iter().map(|key| leftovers::read(bucket, key)).collect();
+    for (key, list) in keys.iter().zip(at_once(reads).await) {
+        if list.is_ok_and(|list| !list.may_call()) {
+            failures.called.remove(&key.stack_ref());
+        }
     }
 }

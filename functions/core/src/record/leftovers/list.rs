@@ -38,6 +38,12 @@ impl Default for List {
 }
 
 impl List {
+    /// Whether an entry needs attention, as far as the list tells.
+    #[doc(hidden)]
+    pub fn may_call(&self) -> bool {
+        self.entries.iter().any(|entry| entry.stuck().is_some())
+    }
+
     /// The list as this release writes it.
     pub fn in_todays_version(self) -> List {
         List { version: LIST_VERSION, ..self }

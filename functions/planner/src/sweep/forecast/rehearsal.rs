@@ -218,8 +218,8 @@ impl<'a> Rehearsal<'a> {
 
     /// The refusal of a keep or a guardrail that protects the leftovers of the stack today. No sweep calls for attention to these.
     pub async fn why_held(&self, stack: &StackRef) -> Option<String> {
-        let problems = Problems { sweep: &Sweep::default(), prefix: self.prefix, bucket: &self.bucket, deps: &self.deps(0) };
-        problems.why_held(&tree(stack, Ok(&[]))).await
+        let forecaster = Forecaster { services: self.services, guardrails: self.guardrails, index: &self.index };
+        forecaster.why_held(&self.bucket, self.prefix, stack).await
     }
 
     pub(super) fn key(&self, stack: &StackRef) -> StackKey {
@@ -228,6 +228,15 @@ impl<'a> Rehearsal<'a> {
 
     fn deps(&self, now: Millis) -> Deps {
         Forecaster { services: self.services, guardrails: self.guardrails, index: &self.index }.deps_at(now)
+    }
+}
+
+impl Forecaster<'_> {
+    /// Why a keep or a guardrail now refuses every run for the leftovers of a stack.
+    #[doc(hidden)]
+    pub async fn why_held(&self, bucket: &dyn Bucket, prefix: &str, stack: &StackRef) -> Option<String> {
+        let problems = Problems { sweep: &Sweep::default(), prefix, bucket, deps: &self.deps_at(0) };
+        problems.why_held(&tree(stack, Ok(&[]))).await
     }
 }
 

@@ -62,9 +62,6 @@ pub(super) fn settle(runs: &mut [HistoryRun]) {
         for n in 0..runs.len() {
             let (later, rest) = runs.split_at_mut(n);
             let Some((run, earlier)) = rest.split_first_mut() else { continue };
-            if !run.stuck.is_empty() && later.iter().any(|later| has_swept_again(later, run)) {
-                run.stuck.clear();
-            }
             if run.kind != kind || matches!(run.attention, None | Some(Attention::Spared)) {
                 continue;
             }

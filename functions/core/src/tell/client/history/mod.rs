@@ -124,8 +124,8 @@ pub struct HistoryRun {
     /// The first stacks that a sweep has chosen and not deleted, or that need attention.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub stacks: Vec<LeftStack>,
-    /// The first leftovers for which a sweep has called a person. A call ends when its stack has no leftover that needs
-    /// attention, or when the same sweep has run again.
+    /// The first leftovers for which a sweep has called a person. The installation leaves out those that need no attention
+    /// any more.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub stuck: Vec<StuckLeftover>,
     /// How many entries `left` or `stacks` lack. The report has them all.

@@ -170,11 +170,9 @@ fn a_list_that_is_cut_says_so_and_has_every_running_one() {
 }
 
 #[test]
-fn a_sweep_that_calls_for_leftovers_is_among_the_failures_until_it_has_run_again() {
+fn a_sweep_that_calls_for_leftovers_is_among_the_failures_whatever_the_next_one_says() {
     let left = json!({"stack": "Pr-1", "region": "us-east-1", "name": "orders", "id": "Orders@left-1a", "reason": ""});
     let calling = json!({"result": "NothingToDo", "counts": {"chosen": 0, "stuck": 1}, "stuck": [left]});
-    for (later, calls) in [("Other-*", 1), ("Pr-*", 0)] {
-        let runs = vec![sweep(1, "Pr-*", calling.clone()), sweep(2, later, json!({"result": "NothingToDo"}))];
-        assert_eq!(shown(runs, &HistoryFilter { failed: true, ..HistoryFilter::default() }).len(), calls);
-    }
+    let runs = vec![sweep(1, "Pr-*", calling), sweep(2, "Pr-*", json!({"result": "NothingToDo"}))];
+    assert_eq!(shown(runs, &HistoryFilter { failed: true, ..HistoryFilter::default() }).len(), 1);
 }
