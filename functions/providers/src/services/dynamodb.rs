@@ -16,6 +16,13 @@ fn name<'r>(r: &'r Resource, cx: &Cx<'_>) -> Result<&'r str> {
 
 pub(crate) async fn table(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let table = name(r, cx)?;
+    // CDK's handler does not know of `deleteRetained`, so the replicas would stay without any record.
+    if cx.run.options.delete_retained {
+        if let Some(why) = replicas(r, cx).await? {
+            return Err(super::contents::not_empty(Code::NotEmpty, why));
+        }
+        cx.fence.check().await?;
+    }
     match cx.aws.dynamodb().delete_table().table_name(table).send().await.map_err(CallError::from) {
         Ok(_) => Ok(Progress::DELETED),
         Err(call) if call.is(&["ResourceInUseException"]) && !crate::classify::matches(&call, INDEX_BUSY) => {
