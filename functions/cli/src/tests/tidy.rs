@@ -77,3 +77,25 @@ async fn the_list_has_the_call_of_a_sweep_of_stacks_after_its_next_night_too() {
         assert_eq!(team.ask::<Stacks>(json!({"question": "stacks", "place": {}})).await.stuck.len(), 1, "{days}");
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_plan_of_leftovers_offers_one_confirmation_for_the_orphans_that_the_request_does_not_retain() {
+    let team = Team::deployed(Paths::Missing);
+    team.play("rollback-command-pushed", "Shop").await;
+    team.run(request("Shop")).await;
+    let asked = json!({"stack": "Shop", "confirm": "Shop", "onlyLeftovers": true});
+    let mut retaining = dry_run(&asked);
+    retaining["retainResources"] = json!(["Orders"]);
+    assert!(!team.run(retaining).await["choices"].to_string().contains("Orders"));
+
+    let plan = Ended { json: team.run(dry_run(&asked)).await };
+    let printed = show::view(&plan, &asked, &global()).commands.pop().unwrap().command;
+    let names =
+        printed.strip_prefix("ebb leftovers delete Shop --delete-data --delete-retained --confirm-resource ").expect(&printed);
+    let mut confirming =
+        json!({"confirmResources": Vec::from_iter(names.split(',')), "deleteData": true, "deleteRetained": true});
+    confirming.as_object_mut().unwrap().extend(asked.as_object().unwrap().clone());
+    assert_eq!(team.run(confirming).await["result"], "LeftoversDeleted", "{printed}");
+    let left: Leftovers = team.ask(json!({"question": "leftovers", "place": {}, "filter": {}})).await;
+    assert!(left.leftovers.iter().all(|left| left.entry.kind == ebb_core::record::leftovers::Kind::PendingDeletion), "{left:?}");
+}

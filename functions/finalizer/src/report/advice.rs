@@ -63,6 +63,7 @@ impl Advice {
             advice.choices.extend(confirming(record, &obstacles).map(|choice| past_other_guards(choice, record, &obstacles)));
             advice.choices.extend(retaining_failed(record, &same, &obstacles));
             advice.choices.extend(ending_choices(record).filter(|_| !is_guarded));
+            advice.choices.extend(confirming_orphans(record).filter(|_| record.run.dry_run && !is_guarded));
             advice.steps.extend(what_to_confirm(record, &obstacles));
             advice.steps.extend(what_to_repeat(record));
             advice.steps.extend(what_is_denied(record, &obstacles));
@@ -232,6 +233,13 @@ fn ending_choices(record: &RunRecord) -> Option<Choice> {
         choice = choice.and("deleteData", true);
     }
     Some(if is_any_retained { choice.and("deleteRetained", true) } else { choice })
+}
+
+/// After a plan of leftovers: one way to delete all that earlier deployments have left.
+fn confirming_orphans(record: &RunRecord) -> Option<Choice> {
+    let effect = "To delete the orphans, too, with all that a DeletionPolicy retains";
+    let choice = record.run.choice_to_confirm(effect, record.orphans_to_confirm())?;
+    Some(choice.and("deleteData", true).and("deleteRetained", true))
 }
 
 /// A guard that the `choice` does not lift would refuse it.

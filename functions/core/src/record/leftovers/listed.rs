@@ -148,6 +148,22 @@ impl RunRecord {
         (self.run.may_offer(option) && self.run.may_offer("deleteData")).then_some(option)
     }
 
+    /// The due orphans that stay only because the request does not confirm them. No one has chosen to retain these.
+    #[doc(hidden)]
+    pub fn orphans_to_confirm(&self) -> Vec<&str> {
+        let mut ids = Vec::new();
+        for (id, entry) in &self.traces.listed.entries {
+            let is_barred = self.resources.get(id).is_some_and(|row| row.is_retained() && row.has_reason(Code::Retained));
+            let is_due = entry.too_young(&self.run).is_none() && entry.notes.used_by.is_empty();
+            let is_chosen = entry.dismissed || entry.is_named_by(&self.run) || entry.cause != Some(super::LeftBy::Orphan);
+            if is_barred && is_due && !is_chosen && entry.is_confirmable_orphan() && entry.way_out_of_orphan(&self.run).is_some()
+            {
+                ids.push(id.as_str());
+            }
+        }
+        ids
+    }
+
     /// Whether all the data is gone for which a mark has this entry.
     pub fn has_ended(&self, holder: &Holder) -> bool {
         let mut meant = self.traces.listed.entries.iter().filter(|(_, entry)| holder.stands_for(entry, &self.run));
