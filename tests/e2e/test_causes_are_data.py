@@ -23,8 +23,8 @@ ONLY_PRINTS = (
     "core/src/request/label.rs",
     "core/src/sweep/summary/short_names.rs",
 )
-# These put a name or a noun into a sentence, and decide nothing.
-FILLS_IN = ["cli/src/request.rs: message.replacen(", "core/src/record/mark.rs: why.replace(", "finalizer/src/report/next_input.rs: effect.replace("]
+# This puts one ID of a resource in the place of another, and decides nothing.
+FILLS_IN = ["core/src/record/mark.rs: why.replace("]
 
 
 def sources():

@@ -92,12 +92,9 @@ pub(crate) fn set_place(request: &mut Value, place: &Place) {
 
 /// A command takes several stacks, so the error for a wrong name says which `word` it means.
 pub(crate) fn quoting_stack(error: Error, word: &str) -> Error {
-    if is_stack_name(word) {
-        return error;
-    }
-    let quoted = format!("\"{}\"", text::escaped(word));
+    let Some(fault) = ebb_core::request::fault_of_stack_name(word) else { return error };
     let fix = if word.contains(',') { ". Separate stacks by spaces, without commas" } else { "" };
-    Error { message: error.message.replacen("STACK", &quoted, 1) + fix, ..error }
+    Error { message: format!("\"{}\" {fault}{fix}", text::escaped(word)), ..error }
 }
 
 /// The place that a request names.

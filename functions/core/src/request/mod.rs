@@ -24,6 +24,8 @@ pub use execution_name::{
     DASHBOARD_PREFIX, NameInSweep, SWEEP_DRY_RUN_PREFIX, is_dry_run_name, is_name_of_command, name_of_command,
 };
 pub use force_unlock::ForceUnlockRequest;
+#[doc(hidden)]
+pub use names::fault_of_stack_name;
 pub(crate) use names::{check_location, check_stack, check_target};
 pub use only_leftovers::OnlyLeftovers;
 pub use options::{MAX_LOCK_WAIT, Options};

@@ -13,15 +13,22 @@ pub(crate) fn check_stack(
     prefix: Option<&str>,
     target: Option<&Target>,
 ) -> Result<()> {
-    let in_aws = stack.replace('/', "-");
-    if stack.contains('/') && !stack.split('/').any(str::is_empty) && is_stack_name(&in_aws) {
-        require(false, "stack", format_args!("is a path in a CDK app; the stack's name is {in_aws}"))?;
+    if let Some(fault) = fault_of_stack_name(stack) {
+        require(false, "stack", fault)?;
     }
-    let rule = "a letter, then letters, digits and hyphens, 512 characters at most; nested stacks are joined by ~";
-    require(is_stack_name(stack), "stack", format_args!("is not a stack's name: {rule}"))?;
     require(region.is_none_or(is_region), "region", "is not a region's name such as us-west-2")?;
     check_location("", bucket, prefix)?;
     target.map_or(Ok(()), |target| check_target("target.", target))
+}
+
+/// The rest of a sentence that begins with the name, or with its field.
+pub fn fault_of_stack_name(stack: &str) -> Option<String> {
+    let in_aws = stack.replace('/', "-");
+    if stack.contains('/') && !stack.split('/').any(str::is_empty) && is_stack_name(&in_aws) {
+        return Some(format!("is a path in a CDK app; the stack's name is {in_aws}"));
+    }
+    let rule = "a letter, then letters, digits and hyphens, 512 characters at most; nested stacks are joined by ~";
+    (!is_stack_name(stack)).then(|| format!("is not a stack's name: {rule}"))
 }
 
 /// Checks where states are. `of` is the path of the object that has the fields, such as `accounts[0].`.

@@ -99,7 +99,7 @@ impl Advice {
     /// The preflight checks refuse the teardown.
     fn of_guards(record: &RunRecord, same: &NextRequest<'_>, obstacles: &[Obstacle<'_>]) -> Self {
         let inputs = [
-            same.with(["skipGuarded"]).input("To leave them in the stack and delete the rest"),
+            same.with(["skipGuarded"]).input(&format!("To leave them in {} and delete the rest", same.subject())),
             deleting(record, same, obstacles),
             retaining(record, same, ids(obstacles)),
         ];
@@ -113,15 +113,16 @@ impl Advice {
     fn of_plan(record: &RunRecord, same: &NextRequest<'_>, obstacles: &[Obstacle<'_>]) -> Self {
         // With `skipGuarded`, only a real run finds out what the guarded resources need.
         let left = || obstacles.iter().filter(|obstacle| obstacle.row.status.is_settled());
+        let without_them = same.input(&format!("To delete the rest, and leave them in {}", same.subject()));
         match retaining(record, same, left().map(|obstacle| obstacle.id)) {
             Some(retain) if left().all(|obstacle| obstacle.way_out != WayOut::Retry) => {
                 let step = "decide what happens to the resources that would be left: while they are in it, the stack stays";
-                Advice::new(step, [Some(retain), same.input("To delete the rest, and leave them in the stack")])
+                Advice::new(step, [Some(retain), without_them])
             }
             retain if record.resources.values().any(|row| row.guard().is_some()) => {
-                Advice::new("start the teardown", [same.input("To delete the rest, and leave them in the stack"), retain])
+                Advice::new("start the teardown", [without_them, retain])
             }
-            retain => Advice::new("start the teardown", [same.input("To delete the stack"), retain]),
+            retain => Advice::new("start the teardown", [same.input(&format!("To delete {}", same.subject())), retain]),
         }
     }
 
@@ -162,7 +163,7 @@ fn retaining<'a>(record: &'a RunRecord, same: &NextRequest<'a>, ids: impl Iterat
     let mut ids = ids.peekable();
     ids.peek()?;
     same.retaining(with_held(record, ids.chain(guarded_behind(record))).into_iter())?
-        .input("To leave them in AWS for good and delete the rest of the stack")
+        .input(&format!("To leave them in AWS for good and delete the rest of {}", same.subject()))
 }
 
 /// After a plan: the way past the deletes that have failed before. Only a person knows whether their causes last.

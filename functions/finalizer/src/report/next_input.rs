@@ -46,6 +46,11 @@ impl<'a> NextRequest<'a> {
         Some(NextRequest { retain: all[..length].to_vec(), is_cut: length < all.len(), ..self.clone() })
     }
 
+    /// What it is about, for the effect of an input.
+    pub(super) fn subject(&self) -> &'static str {
+        if self.run.options.only_leftovers.is_some() { "the leftovers" } else { "the stack" }
+    }
+
     /// `None` if a name in it is not plain ASCII, because people paste this input.
     pub(super) fn input(&self, effect: &str) -> Option<NextInput> {
         let run = self.run;
@@ -67,10 +72,8 @@ impl<'a> NextRequest<'a> {
         let cut = if self.is_cut { " (as many as one request can name)" } else { "" };
         let retained =
             if run.options.delete_retained { " (add deleteRetained again, or what a DeletionPolicy retains stays)" } else { "" };
-        let effect =
-            effect.replace("the stack", if run.options.only_leftovers.is_some() { "the leftovers" } else { "the stack" });
         let is_plain = |name: &&String| name.is_empty() || text::ascii(name) == **name;
         let is_plain = [&run.stack, &run.region, &run.bucket, &run.prefix].iter().all(is_plain);
-        is_plain.then(|| NextInput { effect: [&effect, cut, retained].concat(), input })
+        is_plain.then(|| NextInput { effect: [effect, cut, retained].concat(), input })
     }
 }

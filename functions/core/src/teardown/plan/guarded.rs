@@ -30,9 +30,9 @@ pub(super) fn refusal(state: &PlanState<'_>) -> RunError {
         }
     }
     let more = if reasons.len() > each.len() { format!(" and {} more", reasons.len() - each.len()) } else { String::new() };
-    let told = |causes: &[String]| format!("{}{more}. Nothing was deleted", text::cut(&causes.join("; "), MOST_BYTES));
+    let summary = |causes: &[String]| format!("{}{more}. Nothing was deleted", text::cut(&causes.join("; "), MOST_BYTES));
     let joined: Vec<String> = by_cause.iter().map(|(cause, names)| format!("{}: {cause}", names.join(", "))).collect();
-    Refusal::Guarded.because(format!("{}. {}", told(&each), what_helps(&reasons, run))).with_gist(&told(&joined))
+    Refusal::Guarded.because(format!("{}. {}", summary(&each), what_helps(&reasons, run))).with_gist(&summary(&joined))
 }
 
 fn what_helps(reasons: &[Code], run: &Run) -> String {

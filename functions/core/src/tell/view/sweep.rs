@@ -30,13 +30,13 @@ impl ResultView {
         };
         let stacks: Vec<StackLine> = output.stacks.iter().map(line).collect();
         let is_done = output.result.succeeds() && !is_plan && output.counts.stuck == 0;
-        let (headline, told) = headline(outcome, output, request);
+        let (headline, in_headline) = headline(outcome, output, request);
         ResultView {
             name: text::display_value(request.get("name")),
             outcome,
             is_plan,
             headline,
-            message: message(output.result, &news(output, told, length), output.crash.as_ref()),
+            message: message(output.result, &news(output, in_headline, length), output.crash.as_ref()),
             problems: Problems { output, places: places(output), commands }.all(&stacks, length),
             stacks,
             warnings: warnings(output),
@@ -48,45 +48,50 @@ impl ResultView {
 
 /// The number that a headline has, and that the message need not repeat.
 #[derive(Clone, Copy)]
-enum Told {
+enum InHeadline {
     Nothing,
     Chosen,
     Problems,
     Stuck,
 }
 
-fn headline(outcome: Outcome, output: &SweepOutput, request: &Value) -> (String, Told) {
+fn headline(outcome: Outcome, output: &SweepOutput, request: &Value) -> (String, InHeadline) {
     let counts = &output.counts;
     let with_spared = output.stacks.iter().filter(|stack| stack.stays_with.is_some()).map(|stack| 1 + stack.more_alike);
     let left = output.left().saturating_sub(with_spared.sum());
     let chosen = count(counts.chosen, "stack");
     match outcome {
         _ if output.result == RunResult::DryRun => match left + counts.problems {
-            0 => ("dry run".to_owned(), Told::Nothing),
-            stacks => (format!("dry run, {}", need_attention(stacks)), if left == 0 { Told::Problems } else { Told::Nothing }),
+            0 => ("dry run".to_owned(), InHeadline::Nothing),
+            stacks => (
+                format!("dry run, {}", need_attention(stacks)),
+                if left == 0 { InHeadline::Problems } else { InHeadline::Nothing },
+            ),
         },
-        _ if output.result.succeeds() && counts.stuck > 0 => (stuck::need_attention(counts.stuck), Told::Stuck),
+        _ if output.result.succeeds() && counts.stuck > 0 => (stuck::need_attention(counts.stuck), InHeadline::Stuck),
         Outcome::Partial if left > 0 && is_of_leftovers(request) => {
-            (format!("leftovers of {left} of {chosen} are left"), Told::Chosen)
+            (format!("leftovers of {left} of {chosen} are left"), InHeadline::Chosen)
         }
-        Outcome::Partial if left > 0 => (are_left(left, counts.chosen, "stack"), Told::Chosen),
-        Outcome::Partial if counts.problems > 0 => (need_attention(counts.problems), Told::Problems),
-        Outcome::Deleted if counts.deleted < counts.chosen => (format!("deleted {} of {chosen}", counts.deleted), Told::Chosen),
-        Outcome::StaysOnPurpose if counts.spared == 1 => ("1 stack stays on purpose".to_owned(), Told::Nothing),
-        Outcome::StaysOnPurpose => (format!("{} stacks stay on purpose", counts.spared), Told::Nothing),
-        _ => (outcome.words(false).to_owned(), Told::Nothing),
+        Outcome::Partial if left > 0 => (are_left(left, counts.chosen, "stack"), InHeadline::Chosen),
+        Outcome::Partial if counts.problems > 0 => (need_attention(counts.problems), InHeadline::Problems),
+        Outcome::Deleted if counts.deleted < counts.chosen => {
+            (format!("deleted {} of {chosen}", counts.deleted), InHeadline::Chosen)
+        }
+        Outcome::StaysOnPurpose if counts.spared == 1 => ("1 stack stays on purpose".to_owned(), InHeadline::Nothing),
+        Outcome::StaysOnPurpose => (format!("{} stacks stay on purpose", counts.spared), InHeadline::Nothing),
+        _ => (outcome.words(false).to_owned(), InHeadline::Nothing),
     }
 }
 
 /// A refusal, and the output of an older installation, have only the whole message.
-fn news(output: &SweepOutput, told: Told, length: Length) -> String {
+fn news(output: &SweepOutput, in_headline: InHeadline, length: Length) -> String {
     let Some(mut parts) = output.message_parts.clone() else { return output.message.clone() };
     let mut counts = output.counts;
-    match told {
-        Told::Chosen if length == Length::Mail => parts.subject.clear(),
-        Told::Problems => counts.problems = 0,
-        Told::Stuck => counts.stuck = 0,
-        Told::Chosen | Told::Nothing => {}
+    match in_headline {
+        InHeadline::Chosen if length == Length::Mail => parts.subject.clear(),
+        InHeadline::Problems => counts.problems = 0,
+        InHeadline::Stuck => counts.stuck = 0,
+        InHeadline::Chosen | InHeadline::Nothing => {}
     }
     parts.message(&counts, output.over_max_stacks)
 }
