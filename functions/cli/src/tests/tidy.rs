@@ -1,6 +1,7 @@
 //! The screens about leftovers, after histories that the real cdkd has made.
 
 use ebb_core::tell::client::Stacks;
+use ebb_core::tell::view::{Length, ResultView};
 
 use super::*;
 
@@ -26,7 +27,8 @@ async fn five_calls() {
     let mail = team.mail_after(3, previews).await;
     assert!(mail.starts_with("The sweep previews deleted 7 stacks. 1 stack needs you."), "{mail}");
     // A mail does not wrap a warning, because that can have a command.
-    screens.mail("the mail about a cancelled deployment", ANY_LENGTH, mail.split_once("\n\nWarnings:").unwrap().0);
+    let paragraphs = Vec::from_iter(mail.split("\n\n").filter(|paragraph| !paragraph.starts_with("Warnings:")));
+    screens.mail("the mail about a cancelled deployment, without its warnings", ANY_LENGTH, &paragraphs.join("\n\n"));
 
     for (stack, flags) in [("Preview-205", false), ("Preview-200", true)] {
         let request = json!({"stack": stack, "onlyLeftovers": true, "deleteData": flags, "deleteRetained": flags});
@@ -42,7 +44,7 @@ async fn five_calls() {
     let tidy = json!({"name": "tidy", "confirm": "tidy", "select": {"names": ["Preview-2*"], "olderThan": "14d"},
         "onlyLeftovers": true, "deleteData": true, "deleteRetained": true});
     screens.mail("the mail of tidy", LINES_OF_FIVE_CALLS, &team.mail_after(15, tidy.clone()).await);
-    let again = team.mail_after(1, tidy).await;
+    let again = team.mail_after(1, tidy.clone()).await;
     assert!(again.starts_with("The sweep tidy deleted nothing. 5 stacks need you."), "{again}");
     screens.mail("the next night", LINES_OF_FIVE_CALLS, &again);
 
@@ -57,6 +59,8 @@ async fn five_calls() {
         );
     }
     assert_eq!(team.ask::<Stacks>(json!({"question": "stacks", "place": {}})).await.stuck.len(), 5);
+    let output: SweepOutput = Ended { json: team.sweep(tidy.clone()).await }.read();
+    assert_eq!(ResultView::of_sweep(&output, &tidy, None, Length::Mail).headline, "10 leftovers need attention");
     screens.check("five_calls");
 }
 

@@ -20,10 +20,15 @@ pub(super) struct Calls<'a> {
 impl<'a> Calls<'a> {
     /// Takes them out of the output, with the runs that have only checked them, so that the mail tells each once.
     pub(super) fn take(output: &mut SweepOutput, commands: Option<&'a Commands>) -> Calls<'a> {
-        let listed = std::mem::take(&mut output.stuck);
-        let calls = |one: &StackReport| listed.iter().any(|left| place(left) == [&one.stack, &one.region, &one.account]);
-        output.stacks.retain(|one| !(one.is_unchanged && calls(one)));
-        Calls { listed, all: std::mem::take(&mut output.counts.stuck), commands }
+        let mut listed = std::mem::take(&mut output.stuck);
+        listed.sort_by(|one, other| place(one).cmp(&place(other)));
+        let calls = Calls { listed, all: std::mem::take(&mut output.counts.stuck), commands };
+        output.stacks.retain(|one| !(one.is_unchanged && calls.has(one)));
+        calls
+    }
+
+    pub(super) fn has(&self, one: &StackReport) -> bool {
+        self.listed.iter().any(|left| place(left) == [&one.stack, &one.region, &one.account])
     }
 
     /// `None` without a call.
@@ -34,15 +39,14 @@ impl<'a> Calls<'a> {
         (self.all > 0).then(|| format!("{at_least}{} {need} you.", count(stacks, "stack")))
     }
 
-    pub(super) fn write(mut self, mail: &mut Mail) {
+    pub(super) fn write(&self, mail: &mut Mail) {
         if self.all == 0 {
             return;
         }
-        self.listed.sort_by(|one, other| place(one).cmp(&place(other)));
-        self.listed.truncate(MAX_ENTRIES);
-        let places = Places::among(self.listed.iter().map(|left| [left.region.as_str(), left.account.as_str()]));
+        let shown = &self.listed[..self.listed.len().min(MAX_ENTRIES)];
+        let places = Places::among(shown.iter().map(|left| [left.region.as_str(), left.account.as_str()]));
         mail.gap();
-        for left in &self.listed {
+        for left in shown {
             let owner = left.owner.as_ref().map(|owner| format!(" ({owner})")).unwrap_or_default();
             let mut words =
                 text::display(&format!("{}{}{owner}: {}", left.stack, places.of(&left.region, &left.account), left.in_words()));
@@ -55,8 +59,8 @@ impl<'a> Calls<'a> {
                 mail.line(filled("", &words));
             }
         }
-        if self.all > self.listed.len() {
-            mail.line(format!("`ebb leftovers` shows {} more.", self.all - self.listed.len()));
+        if self.all > shown.len() {
+            mail.line(format!("`ebb leftovers` shows {} more.", self.all - shown.len()));
         }
         mail.line("`ebb leftovers STACK` prints the command that leaves them in AWS for good.".to_owned());
     }

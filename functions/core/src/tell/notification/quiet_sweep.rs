@@ -18,14 +18,14 @@ pub(super) fn is_quiet(view: &ResultView) -> bool {
     !view.is_plan && view.next_step.is_none() && view.problems.iter().all(|group| group.tone != Some(Tone::Bad))
 }
 
-pub(super) fn mail(what: &str, view: &ResultView, output: &SweepOutput, calls: Calls<'_>) -> Mail {
+pub(super) fn mail(what: &str, view: &ResultView, output: &SweepOutput, calls: &Calls<'_>) -> Mail {
     let call = calls.verdict();
     let mut mail = Mail::beginning(format!("The {what} {}. {}", deeds(view, output), call.as_deref().unwrap_or(verdict(view))));
     calls.write(&mut mail);
     mail.warnings(view);
     // The first line counts the lists that are tidied. Their names would bury the calls.
     if call.is_none() || view.outcome != Outcome::LeftoversDeleted {
-        deleted(&mut mail, view, output);
+        deleted(&mut mail, view, output, calls);
     }
     // The groups without a tone are about stacks that were not chosen, and would be the same every night.
     for group in view.problems.iter().filter(|group| group.tone.is_some()) {
@@ -82,11 +82,12 @@ fn deeds(view: &ResultView, output: &SweepOutput) -> String {
 }
 
 /// The stacks of one owner share a line.
-fn deleted(mail: &mut Mail, view: &ResultView, output: &SweepOutput) {
+fn deleted(mail: &mut Mail, view: &ResultView, output: &SweepOutput, calls: &Calls<'_>) {
     type ByOwner<'a> = BTreeMap<Option<&'a str>, Vec<&'a str>>;
     let mut lists: BTreeMap<String, ByOwner<'_>> = BTreeMap::new();
     for line in &view.stacks {
         let title = match line.outcome {
+            Outcome::Deleted if calls.has(&line.stack) => "Deleted, except for what needs you",
             Outcome::Deleted => "Deleted",
             Outcome::LeftoversDeleted => "Leftovers deleted",
             Outcome::NothingToDelete => "Nothing to delete",

@@ -86,7 +86,7 @@ pub(super) fn notification(finished: &Finished, ebb: &Ebb, input: &Value, known:
     Notification {
         detail_type: "Ebb Sweep Ended",
         subject: subject(&what, &detail),
-        text: mail(&what, &Detail { view, ..detail.clone() }, &output, calls),
+        text: mail(&what, &Detail { view, ..detail.clone() }, &output, &calls),
         detail,
         attributes: owners::attributes(output.owners.iter().chain(&known.owners)),
         skips_mail: false,
@@ -104,7 +104,7 @@ fn drop_notes(output: &mut SweepOutput) {
     output.more.remove("warnings");
 }
 
-fn mail(what: &str, detail: &Detail, output: &SweepOutput, calls: Calls<'_>) -> String {
+fn mail(what: &str, detail: &Detail, output: &SweepOutput, calls: &Calls<'_>) -> String {
     let more = |name: &str| output.more.get(name).copied().unwrap_or(0);
     let (unread, read): (Vec<&LocationReport>, Vec<&LocationReport>) =
         output.locations.iter().partition(|location| location.error.is_some());

@@ -68,7 +68,10 @@ fn headline(outcome: Outcome, output: &SweepOutput, request: &Value) -> (String,
                 if left == 0 { InHeadline::Problems } else { InHeadline::Nothing },
             ),
         },
-        _ if output.result.succeeds() && counts.stuck > 0 => (stuck::need_attention(counts.stuck), InHeadline::Stuck),
+        _ if output.result.succeeds() && counts.stuck > 0 => {
+            let further: usize = output.stuck.iter().map(|call| call.more).sum();
+            (stuck::need_attention(counts.stuck + further), InHeadline::Stuck)
+        }
         Outcome::Partial if left > 0 && is_of_leftovers(request) => {
             (format!("leftovers of {left} of {chosen} are left"), InHeadline::Chosen)
         }
