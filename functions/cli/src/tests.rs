@@ -1,5 +1,6 @@
 //! The everyday screens, for a preview that the real cdkd has deployed. `INSTA_UPDATE=always` renews the snapshots.
 
+mod advice;
 mod tidy;
 
 use ebb_core::sweep::summary::SweepOutput;

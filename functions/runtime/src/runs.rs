@@ -4,10 +4,11 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use ebb_core::base::refusal::Choice;
 use ebb_core::base::{json, text};
 use ebb_core::cdkd::state::peek_region;
 use ebb_core::ports::Services;
-use ebb_core::{Bucket, Caller, Execution, ExecutionArn, Guardrails, Millis, Request, Result, Run, RunResult, run_id};
+use ebb_core::{Bucket, Caller, Execution, ExecutionArn, Guardrails, Millis, Request, Result, Run, RunError, RunResult, run_id};
 use ebb_store::state_file::of_journal;
 use ebb_store::{keys_under, leftovers, not_found};
 
@@ -80,11 +81,18 @@ async fn region_of_leftovers(bucket: &dyn Bucket, run: &Run) -> Result<String> {
     match &leftovers::regions(bucket, &run.prefix, &run.stack).await?[..] {
         [] => Err(leftovers::no_list(run)),
         [region] => Ok(region.clone()),
-        regions => {
-            let message = format!("{} has leftovers in {}: set `region` to one of them", run.stack, regions.join(", "));
-            Err(RunResult::InvalidRequest.because(message))
-        }
+        regions => Err(in_several_regions(run, "leftovers", regions)),
     }
+}
+
+fn in_several_regions(run: &Run, what: &str, regions: &[String]) -> RunError {
+    let names: Vec<String> = regions.iter().map(|region| text::ascii(region)).collect();
+    let message = format!("{} has {what} in {}: set `region` to one of them", text::display(&run.stack), names.join(", "));
+    let mut error = RunResult::InvalidRequest.because(message);
+    for region in regions.iter().filter(|region| ebb_core::is_region(region)) {
+        error = error.or_choose(Choice::new(&format!("If you mean the stack in {region}"), "region", region.as_str()));
+    }
+    error
 }
 
 pub fn parse_arn(execution: &str) -> Result<ExecutionArn<'_>> {
@@ -120,10 +128,7 @@ async fn only_region(bucket: &dyn Bucket, run: &Run) -> Result<String> {
         [region] => refuse(format!("the key of the state of {stack} contains {}, which is not a region", text::ascii(region))),
         [] if has_legacy => refuse(format!("the key of the state of {stack} contains no region: set `region`")),
         [] => Err(not_found(bucket, run).await),
-        _ => {
-            let names: Vec<String> = regions.iter().map(|r| text::ascii(r)).collect();
-            refuse(format!("{stack} has state in {}: set `region` to one of them", names.join(", ")))
-        }
+        _ => Err(in_several_regions(run, "state", &Vec::from_iter(regions.iter().cloned()))),
     }
 }
 

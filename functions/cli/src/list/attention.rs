@@ -7,7 +7,7 @@ use ebb_core::teardown::commands::after;
 use ebb_core::teardown::output::NextInput;
 use ebb_core::tell::client::{HeldLock, ListedStack, Place, Standing, Statement};
 use ebb_core::tell::view;
-use ebb_core::{RunOutput, RunResult};
+use ebb_core::{Refusal, RunOutput, RunResult};
 use serde_json::json;
 
 use super::Row;
@@ -102,7 +102,9 @@ pub(super) fn commands(stack: &ListedStack, place: &Place, ebb: &Ebb) -> Vec<Nex
     let plan = next("To see what stops it, and the ways out", "plan");
     if is_unfinished {
         let mut offered = after(ebb, &request, &ways_on(stack));
-        if offered.is_empty() {
+        // Only the plan says what to remove in AWS, so that nothing has to stay.
+        let is_guarded = stack.last_teardown.as_ref().is_some_and(|last| last.output.refusal == Some(Refusal::Guarded));
+        if offered.is_empty() || is_guarded {
             offered.push(plan);
         }
         commands.extend(offered);

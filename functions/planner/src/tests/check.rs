@@ -258,6 +258,8 @@ async fn the_region_may_not_be_left_out_if_a_legacy_state_has_another_one() {
     fixture.put("cdkd/EdgeNetwork/state.json", &edit(LEGACY, |state| state["region"] = json!("eu-west-1")));
     let message = refused(&fixture.check(request()).await, RunResult::InvalidRequest);
     assert!(message.contains("has state in eu-west-1, us-east-1: set `region`"), "{message}");
+    let output: ebb_core::RunOutput = serde_json::from_str(&fixture.check(request()).await.fail.cause.unwrap()).unwrap();
+    assert_eq!(Vec::from_iter(output.choices.iter().map(|choice| &choice.set["region"])), ["eu-west-1", "us-east-1"]);
 }
 
 // A region that is not a string is always refused.

@@ -58,7 +58,12 @@ pub fn name_warning(record: &RunRecord) -> Option<String> {
     } else {
         "by hand".to_owned()
     };
-    let fix = format!("First delete {} {how}, or use `cdkd import`", it_or_them(left.len()));
+    let mut fix = format!("First delete {} {how}, or use `cdkd import`", it_or_them(left.len()));
+    let has_log_setting =
+        record.resources.values().any(|row| row.is_retained() && row.resource_type == "AWS::ApiGateway::Account");
+    if has_log_setting && left.iter().any(|row| row.resource_type == "AWS::IAM::Role") {
+        fix += ". API Gateway's log role needs the import, because the whole region uses it";
+    }
     let why = "the next deployment of the stack will fail if it asks for the names that retained resources still have";
     (!names.is_empty()).then(|| format!("{why}: {}. {fix}", text::first(&names, MAX_NAMED, ", ")))
 }
