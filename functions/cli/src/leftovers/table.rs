@@ -2,6 +2,7 @@
 //! unless someone asks for details.
 
 use std::cmp::Reverse;
+use std::collections::BTreeSet;
 
 use ebb_core::base::page::{count, sentence};
 use ebb_core::base::text;
@@ -85,13 +86,18 @@ fn each_entry(rows: &[Row<'_>], purpose: Purpose, with_details: bool, screen: &S
         Purpose::List => dates::head(rows),
     };
     let has_several_lives = rows.iter().any(|row| row.left.entry.run_id != row.newest.run_id);
+    // Each failed deployment leaves a key with the same logical ID.
+    let kinds = BTreeSet::from_iter(rows.iter().map(|row| (&row.name, kind(&row.left.entry))));
+    let has_namesakes = kinds.len() < rows.len();
     Table::new(rows)
         .sections(|row| heading(row, screen))
         .details(|row| if with_details { details(&row.left.entry, screen) } else { Vec::new() })
         .column(table::Kind::Name, "LEFTOVER", |row| Some(row.name.clone()))
         .column(table::Kind::Fact, "TYPE", |row| Some(kind(&row.left.entry).to_owned()))
         .column(table::Kind::Extra, "LEFT", |row| has_several_lives.then(|| clock::ago(row.left.entry.left_at)))
-        .column(table::Kind::Extra, "NAME IN AWS", |row| (!with_details).then(|| row.left.entry.physical_id.clone()))
+        .column(if has_namesakes { table::Kind::Fact } else { table::Kind::Extra }, "NAME IN AWS", |row| {
+            (!with_details).then(|| row.left.entry.physical_id.clone())
+        })
         .print(&count(rows.len(), "leftover"), head, |row| status(row.left, purpose, screen), screen);
 }
 
@@ -115,7 +121,9 @@ fn status(left: &Leftover, purpose: Purpose, screen: &Screen) -> Status {
         return Status::new("stays in AWS");
     }
     let outlook = if screen.is_verbose || purpose == Purpose::Dismissal { left.outlook(&clock::when) } else { dates::of(left) };
-    Status { short: painted(&outlook, screen), reason: outlook.why }
+    let is_in_details =
+        screen.is_verbose && outlook.needs_attention() && left.entry.stuck().is_some_and(|stuck| stuck.why == left.entry.why);
+    Status { short: painted(&outlook, screen), reason: if is_in_details { String::new() } else { outlook.why } }
 }
 
 fn details(entry: &Entry, screen: &Screen) -> Vec<String> {
@@ -191,5 +199,14 @@ mod tests {
         for Row { left, name, .. } in &rows {
             assert!(left.has_name(name) && left.has_name(&left.entry.physical_id) && !left.has_name("Handler"));
         }
+    }
+
+    #[test]
+    fn entries_with_one_name_have_their_names_in_aws() {
+        let stays = json!({"is": "stays", "why": "no schedule deletes it", "isProblem": false});
+        let mut all = [0, 1].map(|_| left(0, "retained", "AWS::KMS::Key", "Storage/Encryption/Key", &stays));
+        all[1].entry.physical_id += "-second";
+        let shown = Screen::record(80, |screen| show(&rows_of(&all), Purpose::List, screen));
+        assert!(shown.contains(&all[1].entry.physical_id), "{shown}");
     }
 }

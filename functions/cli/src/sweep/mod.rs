@@ -88,6 +88,9 @@ pub(crate) async fn sweep(args: &Args, global: &Global, screen: &Screen) -> Resu
         screen.confirm(&format!("tear down {of}{stacks}"), &stacks).await?;
         screen.line("");
     } else {
+        if show::options(&input.request).remove_protection {
+            screen.warn("with --remove-protection, the sweep also deletes stacks that have terminationProtection");
+        }
         doubts::warn_of_exclusions(&input.request, app, screen).await;
     }
     let execution = Execution::new(app, Machine::Sweep, &input.json());
@@ -110,6 +113,7 @@ async fn plan(request: &Value, app: &App, screen: &Screen) -> Result<Ended> {
     let mut progress = Progress::new(&execution, app, screen);
     execution.start(app).await?;
     let ended = execution.wait(app, async || progress.look().await).await?;
+    progress.finish().await;
     screen.line("");
     ended.into_plan::<SweepOutput>()
 }
@@ -128,6 +132,7 @@ pub(crate) async fn follow(execution: &Execution, app: &App, screen: &Screen) ->
     screen.goes_on(Some(execution.goes_on(app)));
     let mut progress = Progress::new(execution, app, screen);
     let ended = execution.wait(app, async || progress.look().await).await?;
+    progress.finish().await;
     screen.goes_on(None);
     let mut output: SweepOutput = ended.read();
     // Without them, the end still says how many stacks only the report lists.

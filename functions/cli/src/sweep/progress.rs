@@ -111,6 +111,15 @@ impl<'a> Progress<'a> {
         }
     }
 
+    /// The last teardowns end together with the sweep. A log that has a line for the others gets theirs, too.
+    pub(super) async fn finish(&mut self) {
+        if let Some(started) = self.started.clone().filter(|_| !self.screen.is_live() && !self.ended.is_empty()) {
+            let mut teardowns = self.teardowns(&started.sweep_id).await;
+            teardowns.retain(|one| one.status != ExecutionStatus::Running);
+            self.show_ends(&teardowns).await;
+        }
+    }
+
     async fn read_start(&self) -> Option<Started> {
         let own = executions::describe(self.app, &self.execution.arn).await.ok()??;
         let hours = own.input["noticeHours"].as_u64().filter(|hours| *hours > 0 && !self.is_plan());

@@ -78,7 +78,7 @@ impl Contention {
                 if !info.operation.is_empty() {
                     message += &format!(" (operation: {})", verbatim(&text::cut(&info.operation, 64)));
                 }
-                if let Some(end) = info.expires_at {
+                if let Some(end) = info.expires_at.filter(|end| *end > now) {
                     let minutes = end.saturating_sub(now).div_ceil(60_000);
                     message += &format!(", until {} ({minutes} min left)", page::in_utc(end));
                 }

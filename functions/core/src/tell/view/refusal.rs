@@ -64,7 +64,7 @@ impl ResultView {
         let mut rows = rows(used_by, &self.name, output);
         let is_cut = used_by.more.contains_key("used");
         let at_least = if is_cut { "At least " } else { "" };
-        let (verb, title) = if rows.len() == 1 { ("uses", "What it uses") } else { ("use", "What they use") };
+        let (verb, title) = if rows.len() == 1 { ("uses", "What that stack uses") } else { ("use", "What they use") };
         let mut sentences = vec![format!("{at_least}{} {verb} it. Nothing was deleted.", count(rows.len(), "stack"))];
         sentences.extend(used_by.notes.iter().map(|note| said(note)));
         self.message = sentences.join(" ");
