@@ -78,6 +78,8 @@ def test_a_yes_ends_as_the_flag_does_and_each_stack_that_stays_has_a_command(app
     assert [ebb("sweep", "Flag-*", *flags).code for flags in ((), ("--yes",))] == [2, 2]
     shown = ebb("sweep", "Flag-*", "--remove-protection", "--dry-run")
     assert "The protection of these is switched off\n  Flag-Guarded  Orders  DynamoDB::Table\n" in shown.out, shown
+    blind = ebb("sweep", "Flag-*", "--remove-protection", "--yes")
+    assert blind.code == 0 and "terminationProtection" in blind.out + blind.err, blind
 
 
 def test_a_failed_sweep_has_commands_for_the_stacks_for_which_its_output_has_no_room(app, ebb):

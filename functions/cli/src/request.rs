@@ -1,9 +1,9 @@
 //! The flags that become the options of a request. A flag is the field's name in kebab case.
 
+use ebb_core::Options;
 use ebb_core::base::text;
 use ebb_core::request::OnlyLeftovers;
 use ebb_core::tell::client::Place;
-use ebb_core::{Options, is_stack_name};
 use serde_json::{Value, json};
 
 use crate::error::Error;

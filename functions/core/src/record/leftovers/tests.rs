@@ -292,3 +292,12 @@ fn a_retained_name_blocks_the_next_deployment_if_cdkd_asks_for_it_again() {
         assert_eq!(name_warning(&ended(run("1"), &state)), None, "{id}");
     }
 }
+
+#[test]
+fn the_warning_about_names_advises_an_import_for_the_log_role_of_api_gateway() {
+    let mut state = json!({"resources": {"Role": row("AWS::IAM::Role", "logs", "Retain", json!({"RoleName": "logs"}))}});
+    assert!(name_warning(&ended(run("1"), &state)).unwrap().ends_with("or use `cdkd import`"));
+    let setting = json!({"CloudWatchRoleArn": "arn:aws:iam::123456789012:role/logs"});
+    state["resources"]["Account"] = row("AWS::ApiGateway::Account", "ApiGatewayAccount", "Retain", setting);
+    assert!(name_warning(&ended(run("1"), &state)).unwrap().contains("log role needs the import"));
+}
