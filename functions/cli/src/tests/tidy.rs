@@ -90,7 +90,8 @@ async fn a_plan_of_leftovers_offers_one_confirmation_for_the_orphans_that_the_re
     let asked = json!({"stack": "Shop", "confirm": "Shop", "onlyLeftovers": true});
     let mut retaining = dry_run(&asked);
     retaining["retainResources"] = json!(["Orders"]);
-    assert!(!team.run(retaining).await["choices"].to_string().contains("Orders"));
+    let output = team.run(retaining).await;
+    assert!(output["result"] == "DryRun" && output["choices"].is_null(), "the key stays with its table: {output}");
 
     let plan = Ended { json: team.run(dry_run(&asked)).await };
     let printed = show::view(&plan, &asked, &global()).commands.pop().unwrap().command;

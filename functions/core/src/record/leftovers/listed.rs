@@ -154,7 +154,8 @@ impl RunRecord {
         let mut ids = Vec::new();
         for (id, entry) in &self.traces.listed.entries {
             let is_barred = self.resources.get(id).is_some_and(|row| row.is_retained() && row.has_reason(Code::Retained));
-            let is_due = entry.too_young(&self.run).is_none() && entry.notes.used_by.is_empty();
+            let is_due =
+                entry.too_young(&self.run).is_none() && entry.notes.used_by.is_empty() && !super::outcome::is_held(self, id);
             let is_chosen = entry.dismissed || entry.is_named_by(&self.run) || entry.cause != Some(super::LeftBy::Orphan);
             if is_barred && is_due && !is_chosen && entry.is_confirmable_orphan() && entry.way_out_of_orphan(&self.run).is_some()
             {

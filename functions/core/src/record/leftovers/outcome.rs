@@ -95,7 +95,7 @@ fn stuck(record: &RunRecord, id: &str, row: &ResourceRecord, entry: &Entry) -> O
             Some((entry.facts.confirmable && row.existence == Some(Existence::Exists)).then_some(CONFIRM)?)
         }
         // No command would delete it before the data that needs it is gone.
-        (None, _) if entry.facts.was_candidate && (listed.stay_anyway.contains(id) || is_held(record, id)) => return None,
+        (None, _) if entry.facts.was_candidate && is_held(record, id) => return None,
         (None, _) if entry.facts.was_candidate && entry.cause == Some(LeftBy::Orphan) => {
             entry.facts.confirmable.then_some(CONFIRM)
         }
@@ -108,11 +108,12 @@ fn stuck(record: &RunRecord, id: &str, row: &ResourceRecord, entry: &Entry) -> O
     Some(Stuck { why, way_out: way_out.filter(|field| record.run.may_offer(field)).map(str::to_owned) })
 }
 
-/// Whether another entry that stays needs it. An orphan does not count unless it is dismissed, because one command confirms both.
-fn is_held(record: &RunRecord, id: &str) -> bool {
+/// Whether something that stays needs it. An orphan counts only if someone has chosen it, because one command confirms both.
+pub(super) fn is_held(record: &RunRecord, id: &str) -> bool {
     let listed = &record.traces.listed;
     let holding = listed.holds.iter().filter(|(by, held)| held.contains(id) && !record.is_leftover_gone(by));
-    holding.filter_map(|(by, _)| listed.entries.get(by)).any(|by| by.dismissed || by.cause != Some(LeftBy::Orphan))
+    let stays = |by: &Entry| by.dismissed || by.is_named_by(&record.run) || by.cause != Some(LeftBy::Orphan);
+    listed.stay_anyway.contains(id) || holding.filter_map(|(by, _)| listed.entries.get(by)).any(stays)
 }
 
 #[cfg(test)]
