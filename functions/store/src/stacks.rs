@@ -55,24 +55,21 @@ pub async fn regions_of(bucket: &dyn Bucket, prefix: &str, stack: &str) -> Resul
 pub async fn not_found(bucket: &dyn Bucket, run: &Run) -> RunError {
     let folder = format!("{}/", run.prefix);
     let (keys, deletion) = tokio::join!(keys_under(bucket, &folder), last_deletion(bucket, run));
-    let hint = match &deletion {
+    let hint = match deletion {
         // The name was right, so every other stack is somebody else's.
-        Some(deletion) => format!(". {deletion}"),
+        Some(deletion) => format!(". {deletion}. With ifExists, it is no error if no region has the stack"),
         // An error of the listing must not replace `StackNotFound`.
         None => suggest(&run.stack, &run.prefix, &keys.unwrap_or_default()),
     };
-    let message = no_state(run) + &hint;
     // A second teardown of a deleted stack is often meant for its leftovers.
-    let mut error = if run.may_offer("onlyLeftovers") && has_leftovers(bucket, run).await {
-        let choice = Choice::new("To delete its leftovers", "onlyLeftovers", true);
-        RunResult::StackNotFound.because(message + ". It has leftovers").or_choose(choice)
-    } else {
-        RunResult::StackNotFound.because(message)
-    };
-    if deletion.is_some() {
-        error = error.or_choose(Choice::new("To let a script succeed if the stack is gone", "ifExists", true));
+    match run.may_offer("onlyLeftovers") && has_leftovers(bucket, run).await {
+        true => RunResult::StackNotFound.because(no_state(run) + &hint + ". It has leftovers").or_choose(Choice::new(
+            "To delete its leftovers",
+            "onlyLeftovers",
+            true,
+        )),
+        false => RunResult::StackNotFound.because(no_state(run) + &hint),
     }
-    error
 }
 
 /// `false` also if their list cannot be read.

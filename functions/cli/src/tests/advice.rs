@@ -1,16 +1,16 @@
-//! The commands below the refusal of a request that has only named its stack.
+//! The advice in the refusal of a request that has only named its stack.
 
 use super::*;
 
-async fn commands(team: &Team, stack: &str) -> Vec<String> {
+async fn message(team: &Team, stack: &str) -> String {
     let ended = Ended { json: team.run(request(stack)).await };
-    show::view(&ended, &request(stack), &global()).commands.into_iter().map(|next| next.command).collect()
+    show::view(&ended, &request(stack), &global()).message
 }
 
 #[tokio::test(start_paused = true)]
-async fn if_exists_is_offered_for_a_deleted_stack_and_not_for_a_misspelt_one() {
+async fn if_exists_is_advised_for_a_deleted_stack_and_not_for_a_misspelt_one() {
     let team = Team::deployed(Paths::Missing);
     assert_eq!(team.run(request(PREVIEW[0])).await["result"], "Deleted");
-    assert_eq!(commands(&team, PREVIEW[0]).await.pop().unwrap(), "ebb destroy Preview-1-Web --if-exists");
-    assert_eq!(commands(&team, "Preview-1-Wbe").await, [""; 0]);
+    assert!(message(&team, PREVIEW[0]).await.contains("With --if-exists, it is no error"));
+    assert!(!message(&team, "Preview-1-Wbe").await.contains("--if-exists"));
 }
