@@ -25,15 +25,15 @@ pub(super) async fn renew(runs: &mut [HistoryRun], reach: Reach, deps: &Deps) {
     let today = at_once(reads).await;
     let mut shown = BTreeSet::new();
     for run in runs {
-        for mut call in std::mem::take(&mut run.stuck) {
+        for call in std::mem::take(&mut run.stuck) {
             let place = run.place_of_call(&call, prefix);
             let number = called.iter().position(|called| Some(&called.place) == place.as_ref());
-            if let Some(open) = number.and_then(|number| today[number].as_ref()) {
-                let Some(rest) = open.iter().find(|open| is_rest_of(open, &call)) else { continue };
-                call = StuckLeftover { account: call.account, location: call.location, ..rest.clone() };
-            }
-            if shown.insert((run.sweep.clone(), number, call.stack_ref(), call.id.clone())) {
-                run.stuck.push(call);
+            let known = number.and_then(|number| today[number].as_deref()).unwrap_or(std::slice::from_ref(&call));
+            // The calls of a stack can split or merge, so their IDs do not say which is which.
+            for open in known.iter().filter(|open| open.stack_ref() == call.stack_ref()) {
+                if shown.insert((run.sweep.clone(), number, open.stack_ref(), open.id.clone())) {
+                    run.stuck.push(StuckLeftover { account: call.account.clone(), location: call.location, ..open.clone() });
+                }
             }
         }
     }
@@ -57,10 +57,4 @@ async fn open_today(Called { place, stacks }: &Called, reach: Reach, deps: &Deps
     let other = other_site(place, reach, deps).await;
     let site = other.as_ref().or(own_site(place, deps).await)?;
     open_among(stacks, site, deps).await.ok()
-}
-
-/// All orphans of a stack share one call. It has the ID of the first, which may be gone by now.
-fn is_rest_of(open: &StuckLeftover, call: &StuckLeftover) -> bool {
-    let are_of_orphans = open.orphans.is_some() && (call.orphans.is_some() || call.more > 0);
-    open.stack_ref() == call.stack_ref() && (open.id == call.id || are_of_orphans)
 }
