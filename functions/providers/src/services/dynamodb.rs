@@ -4,7 +4,7 @@
 pub(super) mod backups;
 pub(super) mod global_table;
 
-use aws_sdk_dynamodb::types::{IndexStatus, TableDescription, TableStatus};
+use aws_sdk_dynamodb::types::{IndexStatus, ReplicaStatus, TableDescription, TableStatus};
 
 use crate::prelude::*;
 
@@ -47,7 +47,8 @@ pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
 /// For people. CDK's custom resource leaves the replicas of a retained table, and so would the delete of that table.
 pub(super) async fn replicas(r: &Resource, cx: &Cx<'_>) -> Result<Option<String>> {
     let found = describe(name(r, cx)?, cx.aws).await?;
-    let mut regions: Vec<&str> = found.replicas().iter().filter_map(|replica| replica.region_name()).collect();
+    let staying = found.replicas().iter().filter(|replica| replica.replica_status() != Some(&ReplicaStatus::Deleting));
+    let mut regions: Vec<&str> = staying.filter_map(|replica| replica.region_name()).collect();
     regions.retain(|region| *region != cx.aws.region());
     Ok((!regions.is_empty()).then(|| format!("it has replicas in {}, which you have to delete first", regions.join(", "))))
 }

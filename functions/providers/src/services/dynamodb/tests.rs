@@ -156,7 +156,10 @@ async fn with_delete_retained_a_table_stays_until_its_replicas_are_gone() {
     let replicated = json!({"Table": {"Replicas": [{"RegionName": "eu-west-1", "ReplicaStatus": "ACTIVE"}]}});
     let error = bench.delete(&Script::new().json(DESCRIBE, 200, replicated)).await.unwrap_err();
     assert!(error.reason == Code::NotEmpty && error.message.contains("replicas in eu-west-1"), "{error}");
-    let script = Script::new().json(DESCRIBE, 200, described("ACTIVE", false)).json(DELETE, 200, json!({}));
-    assert_eq!(bench.delete(&script).await, Ok(Progress::DELETED));
-    script.assert_done();
+    let leaving = json!({"Table": {"Replicas": [{"RegionName": "eu-west-1", "ReplicaStatus": "DELETING"}]}});
+    for found in [leaving, described("ACTIVE", false)] {
+        let script = Script::new().json(DESCRIBE, 200, found).json(DELETE, 200, json!({}));
+        assert_eq!(bench.delete(&script).await, Ok(Progress::DELETED));
+        script.assert_done();
+    }
 }
