@@ -80,6 +80,21 @@ def test_a_cancelled_first_deployment_is_listed_once_its_lock_is_removed(app, eb
     assert orphans(ebb, "Cancelled") == []
 
 
+def test_without_a_sweep_of_leftovers_a_printed_command_ends_the_call_after_deletes_by_hand(app, ebb):
+    replay(app, "first-cancelled-no-flags", "ByHand", seconds_ago=DAY)
+    assert ebb("sweep", "ByHand", "--yes").code == 0
+    sqs = app.emulator.client("sqs")
+    sqs.delete_queue(QueueUrl=sqs.list_queues(QueueNamePrefix="ByHand-")["QueueUrls"][0])
+    app.emulator.client("dynamodb").delete_table(TableName=tables(app, "ByHand")[0])
+    shown = ebb("leftovers", "ByHand")
+    assert "ByHand" in ebb("list").out
+    for effect in ("Then dismiss", "To remove from the list"):
+        assert ebb.shell(shown.command(effect) + " --yes").code == 0
+    assert "ByHand" not in ebb("list").out
+    assert ebb("sweep", "ByHand", "--yes").code == 0
+    assert b"ByHand" not in app.get("ebb/index/cdkd/failures.json")
+
+
 def test_a_sweep_chooses_a_cancelled_deployment_only_after_its_lock_has_expired(app, ebb):
     replay(app, "first-cancelled-no-flags", "NightOld", seconds_ago=DAY)
     replay(app, "first-cancelled-no-flags", "NightRunning", seconds_ago=600)

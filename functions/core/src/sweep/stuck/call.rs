@@ -19,6 +19,8 @@ pub struct Call {
     pub details: Option<NextCommand>,
     /// These end the call, after any deletes by hand.
     pub ending: Vec<NextCommand>,
+    /// It notices deletes by hand, as the next sweep of leftovers would. Only the terminal has it.
+    pub check: Option<NextCommand>,
     /// It ends the call, too, and leaves all in AWS.
     pub dismissal: Option<NextCommand>,
 }
@@ -89,7 +91,7 @@ impl StuckLeftover {
             _ => {
                 let ids = std::slice::from_ref(&self.id);
                 let delete = (!self.deleted_with.is_empty()).then(|| writer.delete("To delete it", &self.deleted_with, ids));
-                Call { details: None, ending: Vec::from_iter(delete), dismissal: Some(writer.leave(ids)) }
+                Call { ending: Vec::from_iter(delete), dismissal: Some(writer.leave(ids)), ..Call::default() }
             }
         }
     }
@@ -111,6 +113,9 @@ impl Writer<'_> {
         let longest = to_confirm.iter().map(String::len).max().unwrap_or(0) + 4;
         for ids in to_confirm.chunks((MAX_ID_BYTES / longest).clamp(1, MAX_IDS)) {
             call.ending.push(self.delete(&format!("To delete {which}"), &fields, ids));
+        }
+        if !by_hand.is_empty() && to_confirm.is_empty() {
+            call.check = Some(self.delete("To remove from the list what you have deleted", &[], &[]));
         }
         if all.len() > to_dismiss.len() {
             call.dismissal = Some(self.leave(&all));
