@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
+from orphans import Orphans
 from reader import Reader, expect
 from story import wait_until_idle, with_leftovers
 
@@ -16,11 +17,12 @@ WITH_DATA = "--delete-retained --delete-data --yes"
 
 
 class Upgrade:
-    """Lets the installed older version make leftovers, a dismissal, marks, a schedule, an announced sweep and a running teardown."""
+    """Lets the installed older version make leftovers, orphans, dismissals, marks, a schedule, an announced sweep and a running teardown."""
 
     def __init__(self, reader: Reader, older: Path) -> None:
         self.reader, self.emulator = reader, reader.emulator
         self._leave_data(older)
+        self.orphans = Orphans(reader, older)
         self._announce(older)
         self._begin_teardown(older)
 
@@ -61,6 +63,7 @@ class Upgrade:
         self._check_teardown(folder)
         self._check_sweeps(folder)
         self._check_leftovers(folder)
+        self.orphans.check(folder)
         wait_until_idle(self.emulator)
 
     def _check_teardown(self, folder: Path) -> None:
