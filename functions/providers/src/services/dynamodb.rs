@@ -19,7 +19,7 @@ pub(crate) async fn table(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     // CDK's handler does not know of `deleteRetained`, so the replicas would stay without any record.
     if cx.run.options.delete_retained {
         if let Some(why) = replicas(r, cx).await? {
-            return Err(super::contents::not_empty(Code::NotEmpty, why));
+            return Err(DeleteError::fatal(Code::NotEmpty, why).into());
         }
         cx.fence.check().await?;
     }
