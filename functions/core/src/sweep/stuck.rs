@@ -187,6 +187,11 @@ impl StuckLeftover {
     }
 }
 
+/// How many leftovers so many `calls` stand for. `listed` has those for which an output has room.
+pub(crate) fn leftovers_of(calls: usize, listed: &[StuckLeftover]) -> usize {
+    calls + listed.iter().map(|call| call.more).sum::<usize>()
+}
+
 /// For a message.
 pub fn need_attention(leftovers: usize) -> String {
     format!("{} {} attention", count(leftovers, "leftover"), if leftovers == 1 { "needs" } else { "need" })

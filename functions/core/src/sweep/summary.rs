@@ -254,7 +254,7 @@ impl SweepOutput {
         let mut parts = MessageParts::of(sweep, &counts, result, plans, &reports[..unreadable]);
         parts.notes.extend(words::waiting(output.waiting_for_others));
         parts.notes.extend(words::without_bucket(output.accounts_without_bucket.len()));
-        output.message = parts.message(&counts, sweep.over_max_stacks);
+        output.message = parts.message(&counts, &output.stuck, sweep.over_max_stacks);
         output.message_parts = Some(parts);
         fit(&mut output.owners, MAX_OWNERS, |owners, _| shorten_longest(&mut [("owners", owners)], &mut output.more));
         limit("warnings", &mut output.warnings, MAX_WARNINGS, &mut output.more);
@@ -293,6 +293,7 @@ impl SweepReport {
         let result = result(sweep.dry_run, &counts, 0);
         let excluded = excluded(sweep, std::slice::from_ref(location));
         let warnings = warnings::each(sweep, std::slice::from_ref(location));
+        let stuck = stuck(sweep, std::slice::from_ref(location));
         let message_parts = MessageParts::of(sweep, &counts, result, plans, &[]);
         Some(SweepReport {
             record_version: super::RECORD_VERSION,
@@ -301,14 +302,14 @@ impl SweepReport {
             execution: sweep.execution.clone(),
             dry_run: sweep.dry_run,
             result: named(sweep, result),
-            message: message_parts.message(&counts, sweep.over_max_stacks),
+            message: message_parts.message(&counts, &stuck, sweep.over_max_stacks),
             message_parts,
             next_step: words::next_step(sweep, &counts, result, 0, plans, &excluded),
             account: location.account(sweep),
             counts,
             stacks,
             excluded,
-            stuck: stuck(sweep, std::slice::from_ref(location)),
+            stuck,
             warnings: warnings.iter().map(WarningGroup::in_words).collect(),
             warning_groups: warnings::joined(warnings),
             sweep: sweep.clone(),

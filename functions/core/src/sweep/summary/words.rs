@@ -43,13 +43,13 @@ impl MessageParts {
         MessageParts { results, ..MessageParts::default() }
     }
 
-    pub(crate) fn message(&self, counts: &Counts, over_max_stacks: Option<usize>) -> String {
+    pub(crate) fn message(&self, counts: &Counts, calls: &[stuck::StuckLeftover], over_max_stacks: Option<usize>) -> String {
         let mut all = Vec::from_iter((counts.problems > 0).then(|| need_attention(counts.problems)));
         all.extend(
             over_max_stacks.map(|max| format!("the sweep would be refused, because MaxStacks allows {}", count(max, "stack"))),
         );
         all.push(if self.subject.is_empty() { self.results.clone() } else { format!("{}: {}", self.subject, self.results) });
-        all.extend((counts.stuck > 0).then(|| stuck::need_attention(counts.stuck)));
+        all.extend((counts.stuck > 0).then(|| stuck::need_attention(stuck::leftovers_of(counts.stuck, calls))));
         all.extend(self.notes.iter().cloned());
         all.join("; ")
     }

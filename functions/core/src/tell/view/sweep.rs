@@ -69,8 +69,7 @@ fn headline(outcome: Outcome, output: &SweepOutput, request: &Value) -> (String,
             ),
         },
         _ if output.result.succeeds() && counts.stuck > 0 => {
-            let further: usize = output.stuck.iter().map(|call| call.more).sum();
-            (stuck::need_attention(counts.stuck + further), InHeadline::Stuck)
+            (stuck::need_attention(stuck::leftovers_of(counts.stuck, &output.stuck)), InHeadline::Stuck)
         }
         Outcome::Partial if left > 0 && is_of_leftovers(request) => {
             (format!("leftovers of {left} of {chosen} are left"), InHeadline::Chosen)
@@ -96,7 +95,7 @@ fn news(output: &SweepOutput, in_headline: InHeadline, length: Length) -> String
         InHeadline::Stuck => counts.stuck = 0,
         InHeadline::Chosen | InHeadline::Nothing => {}
     }
-    parts.message(&counts, output.over_max_stacks)
+    parts.message(&counts, &output.stuck, output.over_max_stacks)
 }
 
 fn warnings(output: &SweepOutput) -> Vec<String> {
