@@ -90,7 +90,7 @@ fn in_several_regions(run: &Run, what: &str, regions: &[String]) -> RunError {
     let message = format!("{} has {what} in {}: set `region` to one of them", text::display(&run.stack), names.join(", "));
     let mut error = RunResult::InvalidRequest.because(message);
     for region in regions.iter().filter(|region| ebb_core::is_region(region)) {
-        error = error.or_choose(Choice::new(&format!("If you mean the stack in {region}"), "region", region.as_str()));
+        error = error.or_choose(Choice::new(&format!("To start the teardown in {region}"), "region", region.as_str()));
     }
     error
 }

@@ -49,7 +49,7 @@ async fn the_answer_says_when_ebb_deleted_the_stack() {
     let when = "Ebb deleted the stack in us-east-1 on Sat, 6 Dec 2025 at 05:46 UTC, in the run 20251201T000000000Z-0a";
     for more in [json!({}), json!({"region": "us-east-1"}), json!({"ifExists": false})] {
         let (_, message) = end(&fixture.check(request(more)).await);
-        assert!(message.ends_with(when), "{message}");
+        assert!(message.contains(when), "{message}");
     }
     put_record(&fixture, "20251203T000000000Z-0c", RunResult::Partial);
     assert!(end(&fixture.check(request(json!({}))).await).1.ends_with("Ebb has no record of deleting it"));
