@@ -110,9 +110,9 @@ def test_an_account_that_refuses_hides_no_other_and_is_named(app, tmp_path):
     young = operator("leftovers", theirs.name, "--account", OTHER, "--older-than", "1d")
     assert (young.code, young.out) == (0, "Not shown because of --older-than or --kind: 1 leftover.\n")
     unasked = operator.shell(operator("leftovers", theirs.name, *both).command("To see what can be deleted"))
-    assert unasked.code == 0 and unasked.out.endswith("With these options, nothing can be deleted.\n"), "it does not ask, and offers no start"
+    assert unasked.code == 0 and unasked.out.endswith("With your flags, nothing can be deleted.\n"), "it does not ask, and offers no start"
     planned = operator("leftovers", "delete", theirs.name, "--account", OTHER, "--dry-run")
-    assert planned.code == 0 and planned.out.endswith("With these options, nothing can be deleted.\n")
+    assert planned.code == 0 and planned.out.endswith("With your flags, nothing can be deleted.\n")
     assert operator("leftovers", "dismiss", theirs.name, "--account", OTHER, "--yes", "--json").json["dismissed"] == 1
     assert theirs.parameters() == ["Retained"] and operator("leftovers", theirs.name, "--account", OTHER, "--json").json["leftovers"] == []
 

@@ -44,6 +44,15 @@ def test_the_example_of_the_manual(app, tmp_path):
         assert (example.run_next().code, tables(app, "Shop"), is_enabled(app, key)) == (0, [], False)
 
 
+def test_a_delete_of_leftovers_prints_the_confirmation_for_its_orphans(app, ebb):
+    replay(app, "rollback-command-pushed", "Twice")
+    assert ebb("destroy", "Twice", "--yes").code == 0
+    ended = ebb("leftovers", "delete", "Twice", *ALL)
+    assert orphans(ebb, "Twice") == ["AWS::DynamoDB::Table", "AWS::KMS::Key"]
+    assert ebb.shell(ended.command("To delete the orphans") + " --yes").code == 0
+    assert (orphans(ebb, "Twice"), tables(app, "Twice")) == ([], [])
+
+
 def test_a_table_that_is_newer_than_the_removal_is_another_one(app, ebb):
     (key,) = replay(app, "delete-key-removed", "Namesake", seconds_ago=DAY)
     # S3 would date the old versions today, so only the events tell when the table has left.
@@ -81,18 +90,19 @@ def test_a_cancelled_first_deployment_is_listed_once_its_lock_is_removed(app, eb
 
 
 def test_without_a_sweep_of_leftovers_a_printed_command_ends_the_call_after_deletes_by_hand(app, ebb):
-    replay(app, "first-cancelled-no-flags", "ByHand", seconds_ago=DAY)
+    replay(app, "first-cancelled-no-flags", "ByHand")
+    assert ebb("unlock", "ByHand", "--yes").code == 0
     assert ebb("sweep", "ByHand", "--yes").code == 0
     sqs = app.emulator.client("sqs")
     sqs.delete_queue(QueueUrl=sqs.list_queues(QueueNamePrefix="ByHand-")["QueueUrls"][0])
     app.emulator.client("dynamodb").delete_table(TableName=tables(app, "ByHand")[0])
     shown = ebb("leftovers", "ByHand")
     assert "ByHand" in ebb("list").out
-    for effect in ("Then dismiss", "To remove from the list"):
+    for effect in ("Then dismiss", "Then let Ebb ask"):
         assert ebb.shell(shown.command(effect) + " --yes").code == 0
     assert "ByHand" not in ebb("list").out
     assert ebb("sweep", "ByHand", "--yes").code == 0
-    assert b"ByHand" not in app.get("ebb/index/cdkd/failures.json")
+    assert b"ByHand" not in app.read("ebb/index/cdkd/failures.json")
 
 
 def test_a_sweep_chooses_a_cancelled_deployment_only_after_its_lock_has_expired(app, ebb):

@@ -43,8 +43,7 @@ pub(crate) fn show(mut calls: Vec<(StuckLeftover, Call)>, screen: &Screen) {
     let is_whole = stacks == 1 || screen.is_verbose;
     screen.heading(Tone::Bad, format!("Leftovers of {} need attention.", count(stacks, "stack")));
     calls.sort_by(|(one, _), (other, _)| one.stack.cmp(&other.stack));
-    for (left, mut call) in calls {
-        call.ending.extend(call.check.take());
+    for (left, call) in calls {
         screen.gap();
         screen.text("", text::display(&format!("{}: {}", left.stack, left.in_words())));
         for next in if is_whole { call.all() } else { call.shortest() } {

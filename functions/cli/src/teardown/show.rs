@@ -51,6 +51,14 @@ pub(crate) fn plan(plan: &Plan, request: &Value, global: &Global, screen: &Scree
     }
 }
 
+/// For a plan that a teardown follows: the commands that only a person may choose. The end of that teardown does not have them.
+pub(super) fn choices(dry_run: &Ended, request: &Value, global: &Global, screen: &Screen) {
+    let output = RunOutput { next_inputs: Vec::new(), used_by: None, ..dry_run.read() };
+    for next in after(&in_terminal(dry_run, &output, request, global), request, &output) {
+        screen.command(&next.effect, &next.command);
+    }
+}
+
 /// How a teardown or its plan ended, with the commands for a terminal.
 pub(crate) fn view(ended: &Ended, request: &Value, global: &Global) -> ResultView {
     let output: RunOutput = ended.read();

@@ -135,6 +135,9 @@ impl Steps<'_> {
         if asks && is_of_leftovers(request) && deletes_nothing(&plan.ended) {
             return Ok(Prepared::Ended(without_a_start(plan.ended, request, self.screen)));
         }
+        if !is_silent && is_of_leftovers(request) {
+            show::choices(&plan.ended, request, self.global, self.screen);
+        }
         let mut request = request.clone();
         plan.bind(&mut request)?;
         Ok(Prepared::Ready(Ready { request, is_silent }))
@@ -197,7 +200,7 @@ fn deletes_nothing(dry_run: &Ended) -> bool {
 
 /// The end of a plan that deletes nothing. It offers only the inputs that have another option.
 fn without_a_start(mut dry_run: Ended, request: &Value, screen: &Screen) -> Ended {
-    screen.text("", "With these options, nothing can be deleted.");
+    screen.text("", "With your flags, nothing can be deleted.");
     dry_run.json["exitCode"] = foreseen(&dry_run, request).into();
     let is_new = |(name, value): (&String, &Value)| *value == true && request[name].is_null();
     if let Some(Value::Array(inputs)) = dry_run.json.get_mut("nextInputs") {

@@ -61,6 +61,7 @@ async fn five_calls() {
     assert_eq!(team.ask::<Stacks>(json!({"question": "stacks", "place": {}})).await.stuck.len(), 5);
     let output: SweepOutput = Ended { json: team.sweep(tidy.clone()).await }.read();
     assert_eq!(ResultView::of_sweep(&output, &tidy, None, Length::Mail).headline, "10 leftovers need attention");
+    assert!(output.message.contains("10 leftovers need attention") && output.counts.stuck == 5, "{}", output.message);
     screens.check("five_calls");
 }
 
@@ -85,9 +86,9 @@ async fn the_list_has_the_call_of_a_sweep_of_stacks_after_its_next_night_too() {
 #[tokio::test(start_paused = true)]
 async fn a_plan_of_leftovers_offers_one_confirmation_for_the_orphans_that_the_request_does_not_retain() {
     let team = Team::deployed(Paths::Missing);
-    team.play("rollback-command-pushed", "Shop").await;
-    team.run(request("Shop")).await;
-    let asked = json!({"stack": "Shop", "confirm": "Shop", "onlyLeftovers": true});
+    team.play("rollback-command-pushed", "Preview-2").await;
+    team.run(request("Preview-2")).await;
+    let asked = json!({"stack": "Preview-2", "confirm": "Preview-2", "onlyLeftovers": true});
     let mut retaining = dry_run(&asked);
     retaining["retainResources"] = json!(["Orders"]);
     let output = team.run(retaining).await;
@@ -95,10 +96,10 @@ async fn a_plan_of_leftovers_offers_one_confirmation_for_the_orphans_that_the_re
 
     let plan = Ended { json: team.run(dry_run(&asked)).await };
     let printed = show::view(&plan, &asked, &global()).commands.pop().unwrap().command;
-    let names =
-        printed.strip_prefix("ebb leftovers delete Shop --delete-data --delete-retained --confirm-resource ").expect(&printed);
-    let mut confirming =
-        json!({"confirmResources": Vec::from_iter(names.split(',')), "deleteData": true, "deleteRetained": true});
+    let names = printed
+        .strip_prefix("ebb leftovers delete Preview-2 --delete-data --delete-retained --confirm-resource ")
+        .expect(&printed);
+    let mut confirming = json!({"confirmResources": Vec::from_iter(names.trim_matches('\'').split(',')), "deleteData": true, "deleteRetained": true});
     confirming.as_object_mut().unwrap().extend(asked.as_object().unwrap().clone());
     assert_eq!(team.run(confirming).await["result"], "LeftoversDeleted", "{printed}");
     let left: Leftovers = team.ask(json!({"question": "leftovers", "place": {}, "filter": {}})).await;

@@ -152,7 +152,8 @@ impl RunRecord {
     #[doc(hidden)]
     pub fn orphans_to_confirm(&self) -> Vec<&str> {
         let mut ids = Vec::new();
-        for (id, entry) in &self.traces.listed.entries {
+        // If a check in AWS has refused its delete, an orphan has a call of its own, with the flag that helps.
+        for (id, entry) in self.traces.listed.entries.iter().filter(|(_, entry)| entry.notes.kept_by_aws.is_none()) {
             let is_barred = self.resources.get(id).is_some_and(|row| row.is_retained() && row.has_reason(Code::Retained));
             let is_due =
                 entry.too_young(&self.run).is_none() && entry.notes.used_by.is_empty() && !super::outcome::is_held(self, id);

@@ -19,8 +19,6 @@ pub struct Call {
     pub details: Option<NextCommand>,
     /// These end the call, after any deletes by hand.
     pub ending: Vec<NextCommand>,
-    /// It notices deletes by hand, as the next sweep of leftovers would. Only the terminal has it.
-    pub check: Option<NextCommand>,
     /// It ends the call, too, and leaves all in AWS.
     pub dismissal: Option<NextCommand>,
 }
@@ -115,7 +113,9 @@ impl Writer<'_> {
             call.ending.push(self.delete(&format!("To delete {which}"), &fields, ids));
         }
         if !by_hand.is_empty() && to_confirm.is_empty() {
-            call.check = Some(self.delete("To remove from the list what you have deleted", &[], &[]));
+            // Without a sweep of leftovers, nothing else asks AWS again.
+            let effect = "Then let Ebb ask AWS again, and delete the leftovers that the plan shows";
+            call.ending.push(NextCommand { effect: effect.to_owned(), ..self.delete("", &[], &[]) });
         }
         if all.len() > to_dismiss.len() {
             call.dismissal = Some(self.leave(&all));

@@ -45,9 +45,10 @@ async fn a_call_confirms_only_its_orphans_and_dismisses_only_what_aws_cannot_tel
         let record = preview.delete_leftovers(all_options(), &[]).await;
         let list = preview.list().await;
         let [call] = &StuckLeftover::among(&list, &record.run)[..] else { panic!("{name}") };
-        let [ending] = &call.call(&Default::default(), &json!({})).ending[..] else { panic!("{name}") };
+        let [ending, checks @ ..] = &call.call(&Default::default(), &json!({})).ending[..] else { panic!("{name}") };
         let named: Vec<&Entry> = list.iter().filter(|entry| ending.command.contains(&entry.name_in_run())).collect();
         assert_eq!((ending.command.split(' ').nth(2), named.len()), (Some(verb), ids), "{name}");
+        assert_eq!(checks.len(), usize::from(verb == "dismiss"), "only deletes by hand need a check: {name}");
         if verb == "delete" {
             preview.delete_leftovers(all_options(), &named).await;
         } else {
