@@ -74,7 +74,9 @@ fn causes(statement: &Statement, stack: &ListedStack, screen: &Screen) -> Vec<St
             if screen.is_verbose {
                 view::whole_causes(&stack.stack, &last.left, &last.message)
             } else {
-                view::causes_above_commands(&stack.stack, last)
+                // No command removes what blocks a stack in AWS.
+                let step = last.rest_of_step.as_deref().filter(|step| !step.is_empty() && last.refusal == Some(Refusal::Guarded));
+                view::causes_above_commands(&stack.stack, last).into_iter().chain(step.map(view::said)).collect()
             }
         }
         _ => vec![sentence(&statement.why)],
@@ -102,9 +104,7 @@ pub(super) fn commands(stack: &ListedStack, place: &Place, ebb: &Ebb) -> Vec<Nex
     let plan = next("To see what stops it, and the ways out", "plan");
     if is_unfinished {
         let mut offered = after(ebb, &request, &ways_on(stack));
-        // Only the plan says what to remove in AWS, so that nothing has to stay.
-        let is_guarded = stack.last_teardown.as_ref().is_some_and(|last| last.output.refusal == Some(Refusal::Guarded));
-        if offered.is_empty() || is_guarded {
+        if offered.is_empty() {
             offered.push(plan);
         }
         commands.extend(offered);

@@ -103,3 +103,10 @@ fn verbose_has_the_whole_message_of_a_refusal() {
         assert_eq!(text.contains("It is full. Set --skip-guarded."), is_verbose, "{text}");
     }
 }
+
+#[test]
+fn a_refused_stack_has_the_advice_that_no_command_follows() {
+    let mut blocked = refused(0);
+    blocked.last_teardown.as_mut().unwrap().output.rest_of_step = Some("remove what blocks it in AWS".to_owned());
+    assert!(shown(&[blocked]).contains("    Remove what blocks it in AWS.\n"));
+}
