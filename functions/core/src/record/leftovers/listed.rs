@@ -142,6 +142,7 @@ impl RunRecord {
     #[doc(hidden)]
     pub fn option_that_deletes(&self, id: &str) -> Option<&'static str> {
         let entry = self.traces.listed.entries.get(id).filter(|_| !self.traces.listed.stay_anyway.contains(id))?;
+        let entry = entry.after_confirmation(&self.run);
         let is_due = entry.too_young(&self.run).is_none() && entry.never().is_none();
         let is_barred = self.resources.get(id).is_some_and(|row| row.is_retained() && row.has_reason(Code::Retained));
         let option = entry.missing_option(&self.run).filter(|_| is_due && is_barred)?;
@@ -157,9 +158,8 @@ impl RunRecord {
             let is_barred = self.resources.get(id).is_some_and(|row| row.is_retained() && row.has_reason(Code::Retained));
             let is_due =
                 entry.too_young(&self.run).is_none() && entry.notes.used_by.is_empty() && !super::outcome::is_held(self, id);
-            let is_chosen = entry.dismissed || entry.is_named_by(&self.run) || entry.cause != Some(super::LeftBy::Orphan);
-            if is_barred && is_due && !is_chosen && entry.is_confirmable_orphan() && entry.way_out_of_orphan(&self.run).is_some()
-            {
+            let has_way_out = entry.is_confirmable_orphan() && entry.way_out_of_orphan(&self.run).is_some();
+            if is_barred && is_due && has_way_out && super::outcome::is_undecided_orphan(self, entry) {
                 ids.push(id.as_str());
             }
         }

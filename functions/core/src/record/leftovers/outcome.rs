@@ -112,8 +112,13 @@ fn stuck(record: &RunRecord, id: &str, row: &ResourceRecord, entry: &Entry) -> O
 pub(super) fn is_held(record: &RunRecord, id: &str) -> bool {
     let listed = &record.traces.listed;
     let holding = listed.holds.iter().filter(|(by, held)| held.contains(id) && !record.is_leftover_gone(by));
-    let stays = |by: &Entry| by.dismissed || by.is_named_by(&record.run) || by.cause != Some(LeftBy::Orphan);
-    listed.stay_anyway.contains(id) || holding.filter_map(|(by, _)| listed.entries.get(by)).any(stays)
+    listed.stay_anyway.contains(id)
+        || holding.filter_map(|(by, _)| listed.entries.get(by)).any(|by| !is_undecided_orphan(record, by))
+}
+
+/// Whether it is an orphan that no one has dismissed, and that the request does not retain.
+pub(super) fn is_undecided_orphan(record: &RunRecord, entry: &Entry) -> bool {
+    entry.cause == Some(LeftBy::Orphan) && !entry.dismissed && !entry.is_named_by(&record.run)
 }
 
 #[cfg(test)]

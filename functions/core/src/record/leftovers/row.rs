@@ -1,5 +1,7 @@
 //! An entry as a resource of a run, and whether a request lets the run delete it.
 
+use std::borrow::Cow;
+
 use ebb_types::{Method, copies, is_kms_key};
 use serde_json::{Map, Value, json};
 
@@ -205,16 +207,27 @@ impl Entry {
         if self.is_named_by(run) {
             return Some(Bar::new(Code::RetainedByRequest, "retained by retainResources"));
         }
-        if self.is_confirmed_by(run) && (self.dismissed || self.cause == Some(LeftBy::RetainResources)) {
-            let cause = self.usual_cause().filter(|cause| *cause != LeftBy::RetainResources);
-            return Entry { dismissed: false, cause, ..self.clone() }.bar(run);
+        self.after_confirmation(run).bar_of_cause(run)
+    }
+
+    /// The entry without the causes that the request's confirmation ends. It still needs the usual options.
+    pub(super) fn after_confirmation(&self, run: &Run) -> Cow<'_, Entry> {
+        if !self.is_confirmed_by(run) {
+            return Cow::Borrowed(self);
         }
-        if self.is_confirmed_by(run) && self.cause == Some(LeftBy::SparedLogs) && self.facts.confirmable {
-            return Entry { cause: Some(LeftBy::MadeByAws), ..self.clone() }.bar(run);
+        let mut cause = self.cause;
+        if self.dismissed || cause == Some(LeftBy::RetainResources) {
+            cause = self.usual_cause().filter(|cause| *cause != LeftBy::RetainResources);
         }
-        if self.is_confirmed_by(run) && self.cause == Some(LeftBy::Orphan) && self.facts.confirmable {
-            return Entry { cause: Some(LeftBy::DeletionPolicy), ..self.clone() }.bar(run);
-        }
+        let cause = match cause {
+            Some(LeftBy::SparedLogs) if self.facts.confirmable => Some(LeftBy::MadeByAws),
+            Some(LeftBy::Orphan) if self.facts.confirmable => Some(LeftBy::DeletionPolicy),
+            other => other,
+        };
+        Cow::Owned(Entry { dismissed: false, cause, ..self.clone() })
+    }
+
+    fn bar_of_cause(&self, run: &Run) -> Option<Bar> {
         let stays = |why: &str| Some(Bar::new(Code::Retained, why));
         self.never().or_else(|| stays(&self.too_young(run)?)).or_else(|| match self.missing_option(run) {
             _ if self.cause == Some(LeftBy::MadeByAws) && !run.may_offer("deleteLogs") => {

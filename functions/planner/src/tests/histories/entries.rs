@@ -184,3 +184,27 @@ async fn the_call_for_a_protected_orphan_keeps_its_cause_and_spares_what_a_later
     preview.run(Run { confirm_resources: vec![call.id], ..run(&preview.stack, REGION, options) }).await;
     assert!(!preview.exists(&table.physical_id) && preview.has(TABLE) && preview.has(KEY));
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_confirmed_leftover_is_offered_the_option_that_it_still_lacks() {
+    for (table, is_named, is_dismissed) in [("Purchases", true, false), ("Purchases", false, true), ("Orders", false, false)] {
+        let mut preview = Preview::after("renamed").await;
+        let state = states_of(&RecordedHistory::read("renamed").unwrap()).pop().unwrap();
+        let named = state["resources"].as_object().unwrap().keys().filter(|id| is_named && id.starts_with(table));
+        preview.run(Run { retain_resources: named.cloned().collect(), ..run(&preview.stack, REGION, json!({})) }).await;
+        if is_dismissed {
+            preview.dismiss(TABLE).await;
+        }
+        let entry = preview.list().await.into_iter().find(|entry| entry.id.contains(table)).unwrap();
+        assert!(entry.never().is_some(), "{entry:?}");
+        let offer = |record: RunRecord| {
+            let (id, _) = record.traces.listed.entries.iter().find(|(_, listed)| listed.key() == entry.key())?;
+            record.option_that_deletes(id)
+        };
+        assert_eq!(offer(preview.delete_leftovers(json!({}), &[]).await), None, "{entry:?}");
+        assert_eq!(offer(preview.delete_leftovers(json!({}), &[&entry]).await), Some("deleteRetained"), "{entry:?}");
+        assert!(preview.exists(&entry.physical_id));
+        preview.delete_leftovers(all_options(), &[&entry]).await;
+        assert!(!preview.exists(&entry.physical_id), "{entry:?}");
+    }
+}
