@@ -98,8 +98,9 @@ def test_without_a_sweep_of_leftovers_a_printed_command_ends_the_call_after_dele
     app.emulator.client("dynamodb").delete_table(TableName=tables(app, "ByHand")[0])
     shown = ebb("leftovers", "ByHand")
     assert "ByHand" in ebb("list").out
-    for effect in ("Then dismiss", "Then let Ebb ask"):
-        assert ebb.shell(shown.command(effect) + " --yes").code == 0
+    assert ebb.shell(shown.command("Then dismiss") + " --yes").code == 0
+    checked = ebb.shell(shown.command("Then let Ebb ask") + " --yes")
+    assert checked.code == 0 and "ByHand: Nothing to delete" in checked.out, checked.out
     assert "ByHand" not in ebb("list").out
     assert ebb("sweep", "ByHand", "--yes").code == 0
     assert b"ByHand" not in app.read("ebb/index/cdkd/failures.json")

@@ -62,6 +62,7 @@ pub(crate) fn whole_output(record: &RunRecord, forecast: Option<&Forecast>, long
         output = output.with_error(run_error.clone());
     }
     let warnings = record.sorted_warnings(longest_warning);
+    let still_in_aws = Tally::left_by(record);
     RunOutput {
         result,
         exit_code: result.exit_code(),
@@ -82,7 +83,8 @@ pub(crate) fn whole_output(record: &RunRecord, forecast: Option<&Forecast>, long
         kinds_of_warnings: warnings.kinds.into_iter().take(MAX_WARNINGS).collect(),
         plan: is_dry_run.then(|| plan(record, forecast)),
         effects: effects::of(record),
-        still_in_aws: Tally::left_by(record),
+        has_only_ended_entries: result == RunResult::LeftoversDeleted && record.counts().had_nothing_to_delete(&still_in_aws),
+        still_in_aws,
         short_names: short_names(record),
         ..output
     }

@@ -316,6 +316,12 @@ impl Counts {
     pub fn is_clean(&self) -> bool {
         self.left() == 0
     }
+
+    /// For a run for leftovers that has succeeded. It also retains entries that stand for nothing, such as a dismissed create.
+    #[doc(hidden)]
+    pub fn had_nothing_to_delete(&self, still_in_aws: &crate::record::leftovers::Tally) -> bool {
+        *self == Counts::default() || (self.deleted == 0 && still_in_aws.is_empty())
+    }
 }
 
 impl ResourceRecord {

@@ -98,6 +98,11 @@ pub struct RunOutput {
     #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Tally::is_empty")]
     pub still_in_aws: Tally,
+    /// Whether a run for leftovers had nothing to delete, and leaves nothing in AWS. In the output of an older installation, a
+    /// missing `stillInAws` does not show that.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "crate::base::json::is_default")]
+    pub has_only_ended_entries: bool,
     /// How many entries `left` and `warnings` lack. The report has them all.
     #[serde(default, skip_serializing_if = "More::is_empty")]
     pub more: More,

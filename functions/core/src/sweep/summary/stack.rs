@@ -9,7 +9,6 @@ use super::outlook::{self, Outlook};
 use crate::base::fit::List;
 use crate::base::refusal::Locked;
 use crate::base::{links, text};
-use crate::record::Counts;
 use crate::sweep::excluded::is_meant_to_stay;
 use crate::sweep::failures::was_in_vain;
 use crate::sweep::group::{Row, Status, place, staying_with};
@@ -266,7 +265,8 @@ impl StackReport {
             url: None,
             is_unchanged,
             has_only_ended_entries: is_unchanged
-                && ended.is_some_and(|ended| ended.counts == Some(Counts::default()) || ended.still_in_aws.is_empty()),
+                && ended
+                    .is_some_and(|ended| ended.counts.is_some_and(|counts| counts.had_nothing_to_delete(&ended.still_in_aws))),
             more_alike: 0,
         };
         let without =

@@ -38,7 +38,9 @@ impl Outcome {
     pub fn of_teardown(output: &RunOutput, request: &Value, execution: &str) -> Outcome {
         let Some(plan) = &output.plan else {
             return match Outcome::of_result(output.result, output.refusal, is_in_sweep(execution)) {
-                Outcome::LeftoversDeleted if output.counts == Some(Counts::default()) => Outcome::NothingToDelete,
+                Outcome::LeftoversDeleted if output.has_only_ended_entries || output.counts == Some(Counts::default()) => {
+                    Outcome::NothingToDelete
+                }
                 Outcome::LeftoversDeleted if output.counts.is_some_and(|counts| counts.deleted == 0) => {
                     Outcome::NoLeftoverDeleted
                 }

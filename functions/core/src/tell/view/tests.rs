@@ -35,6 +35,7 @@ fn a_guardrail_refuses_a_person_and_is_no_failure_of_a_sweep() {
 fn a_run_for_leftovers_never_calls_the_stack_deleted() {
     for (output, headline) in [
         (json!({"result": "LeftoversDeleted", "counts": {"retained": 2}}), "no leftover could be deleted"),
+        (json!({"result": "LeftoversDeleted", "counts": {"retained": 1}, "hasOnlyEndedEntries": true}), "nothing to delete"),
         (json!({"result": "LeftoversDeleted", "counts": {"deleted": 1, "retained": 1}}), "leftovers deleted"),
         (json!({"result": "Partial", "counts": {"deleted": 1, "failed": 1}}), "1 of 2 leftovers is left"),
         (json!({"result": "DryRun", "counts": {"retained": 2}, "plan": {"resources": 2}}), "no leftover would be deleted"),
