@@ -62,6 +62,8 @@ async fn five_calls() {
     let output: SweepOutput = Ended { json: team.sweep(tidy.clone()).await }.read();
     assert_eq!(ResultView::of_sweep(&output, &tidy, None, Length::Mail).headline, "10 leftovers need attention");
     assert!(output.message.contains("10 leftovers need attention") && output.counts.stuck == 5, "{}", output.message);
+    let cut = SweepOutput { stuck: Vec::new(), ..output };
+    assert_eq!(ResultView::of_sweep(&cut, &tidy, None, Length::Mail).headline, "at least 5 leftovers need attention");
     screens.check("five_calls");
 }
 
@@ -104,4 +106,18 @@ async fn a_plan_of_leftovers_offers_one_confirmation_for_the_orphans_that_the_re
     assert_eq!(team.run(confirming).await["result"], "LeftoversDeleted", "{printed}");
     let left: Leftovers = team.ask(json!({"question": "leftovers", "place": {}, "filter": {}})).await;
     assert!(left.leftovers.iter().all(|left| left.entry.kind == ebb_core::record::leftovers::Kind::PendingDeletion), "{left:?}");
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_verbose_list_has_the_reason_of_a_call_once() {
+    let team = Team::deployed(Paths::Missing);
+    team.play("first-cancelled", "Preview-2").await;
+    team.run(request("Preview-2")).await;
+    clock::FROZEN.set(Some(team.now()));
+    let mut left: Leftovers = team.ask(json!({"question": "leftovers", "place": {}, "filter": {}})).await;
+    left.leftovers.retain(|left| left.entry.resource_type == "AWS::DynamoDB::Table");
+    let reason = left.leftovers[0].entry.stuck().unwrap().why[..40].to_lowercase();
+    let shown = Screen::new(false, true).recorded(80, |screen| leftovers::print_list(left, screen));
+    let words = Vec::from_iter(shown.split_whitespace()).join(" ").to_lowercase();
+    assert_eq!(words.matches(&reason).count(), 1, "{reason}: {shown}");
 }

@@ -187,9 +187,11 @@ impl StuckLeftover {
     }
 }
 
-/// How many leftovers so many `calls` stand for. `listed` has those for which an output has room.
-pub(crate) fn leftovers_of(calls: usize, listed: &[StuckLeftover]) -> usize {
-    calls + listed.iter().map(|call| call.more).sum::<usize>()
+/// Counts the leftovers of so many `calls`. `listed` has those for which an output has room; each other one can stand for several.
+pub(crate) fn calls_in_words(calls: usize, listed: &[StuckLeftover]) -> String {
+    let leftovers = calls + listed.iter().map(|call| call.more).sum::<usize>();
+    let at_least = if calls > listed.len() { "at least " } else { "" };
+    format!("{at_least}{}", need_attention(leftovers))
 }
 
 /// For a message.

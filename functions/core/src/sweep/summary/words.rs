@@ -49,7 +49,7 @@ impl MessageParts {
             over_max_stacks.map(|max| format!("the sweep would be refused, because MaxStacks allows {}", count(max, "stack"))),
         );
         all.push(if self.subject.is_empty() { self.results.clone() } else { format!("{}: {}", self.subject, self.results) });
-        all.extend((counts.stuck > 0).then(|| stuck::need_attention(stuck::leftovers_of(counts.stuck, calls))));
+        all.extend((counts.stuck > 0).then(|| stuck::calls_in_words(counts.stuck, calls)));
         all.extend(self.notes.iter().cloned());
         all.join("; ")
     }

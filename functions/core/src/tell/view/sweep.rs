@@ -69,7 +69,7 @@ fn headline(outcome: Outcome, output: &SweepOutput, request: &Value) -> (String,
             ),
         },
         _ if output.result.succeeds() && counts.stuck > 0 => {
-            (stuck::need_attention(stuck::leftovers_of(counts.stuck, &output.stuck)), InHeadline::Stuck)
+            (stuck::calls_in_words(counts.stuck, &output.stuck), InHeadline::Stuck)
         }
         Outcome::Partial if left > 0 && is_of_leftovers(request) => {
             (format!("leftovers of {left} of {chosen} are left"), InHeadline::Chosen)
