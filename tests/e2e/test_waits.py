@@ -61,6 +61,8 @@ def test_a_plan_shows_its_choice_and_its_checks_before_the_last_one_ends(
         screen.shows(f"Checking 2 stacks: {quick.name}, {slow.name}\n")
         screen.shows(f"  checked  {quick.name}")
         check.release()
+        if watched is in_pipe:
+            screen.shows(f"  checked  {slow.name}")
         assert screen.end().code == 2
 
 

@@ -62,6 +62,13 @@ struct Teardown {
 }
 
 impl Teardown {
+    /// Those that run are in the order of their starts, and the others in that of their ends. `listed` has the latest start first.
+    fn among(listed: &[ExecutionListItem], sweep_id: &str) -> Vec<Teardown> {
+        let mut items = Vec::from_iter(listed.iter().rev());
+        items.sort_by_key(|item| item.stop_date);
+        items.into_iter().filter_map(|item| Teardown::of(item, sweep_id)).collect()
+    }
+
     /// Its name is `{sweep}-{location}.{number}-{stack}`.
     fn of(item: &ExecutionListItem, sweep_id: &str) -> Option<Teardown> {
         let name = item.name().strip_prefix(SWEEP_DRY_RUN_PREFIX).unwrap_or(item.name());
@@ -127,11 +134,10 @@ impl<'a> Progress<'a> {
         Some(Started { sweep_id: run_id(&own.arn, own.started_at), notice_until })
     }
 
-    /// The oldest first.
     async fn teardowns(&self, sweep_id: &str) -> Vec<Teardown> {
         let call = self.app.sfn.list_executions().state_machine_arn(self.app.machine(Machine::Teardown)).max_results(1000);
         let Ok(listed) = call.send().await else { return Vec::new() };
-        listed.executions().iter().rev().filter_map(|item| Teardown::of(item, sweep_id)).collect()
+        Teardown::among(listed.executions(), sweep_id)
     }
 
     fn chosen(&self) -> &[ChosenBySweep] {
@@ -233,4 +239,24 @@ impl<'a> Progress<'a> {
 fn names(stacks: &[ChosenBySweep]) -> Vec<String> {
     let places = Places::among(stacks.iter().map(|one| [one.region.as_str(), one.account.as_str()]));
     stacks.iter().map(|one| text::display(&format!("{}{}", one.stack, places.of(&one.region, &one.account)))).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use aws_sdk_sfn::primitives::DateTime;
+
+    use super::*;
+
+    fn ended(name: &str, start: i64, stop: i64) -> ExecutionListItem {
+        let item = ExecutionListItem::builder().execution_arn(name).state_machine_arn("m").name(name);
+        let item = item.start_date(DateTime::from_secs(start)).stop_date(DateTime::from_secs(stop));
+        item.status(ExecutionStatus::Succeeded).build().unwrap()
+    }
+
+    #[test]
+    fn teardowns_are_shown_in_the_order_of_their_ends() {
+        let listed = [ended("s-0.2-Last", 6, 7), ended("s-0.1-Quick", 2, 3), ended("s-0.0-Slow", 1, 5)];
+        let stacks = Vec::from_iter(Teardown::among(&listed, "s").into_iter().map(|one| one.stack));
+        assert_eq!(stacks, ["Quick", "Slow", "Last"]);
+    }
 }
