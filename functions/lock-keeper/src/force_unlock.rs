@@ -118,8 +118,11 @@ async fn bucket_of(request: &ForceUnlockRequest, deps: &Deps) -> Result<Arc<dyn 
 mod tests {
     use serde_json::json;
 
+    use ebb_core::tell::payload::AcquireAnswer;
+
     use super::*;
-    use crate::testing::{Fixture, T, foreign};
+    use crate::acquire::acquire;
+    use crate::testing::{Fixture, T, foreign, run};
 
     fn request(stack: &str) -> ForceUnlockRequest {
         ForceUnlockRequest { stack: stack.into(), region: None, bucket: None, prefix: None, target: None }
@@ -154,6 +157,18 @@ mod tests {
         fixture.put_lock("S", "{");
         assert_eq!(keys(&unlock(&fixture, &request("S")).await.removed), ["cdkd/S/us-west-2/lock.json"]);
         assert_eq!(fixture.lock("S"), None);
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_run_that_waits_for_an_unreadable_lock_continues_after_its_removal() {
+        let fixture = Fixture::new();
+        fixture.put_state("S");
+        fixture.put_lock("S", "[]");
+        let mut waiting = run();
+        waiting.options.lock_wait = 40;
+        assert_eq!(acquire(&waiting, &fixture.deps).await, Ok(AcquireAnswer::Wait { seconds: 15 }));
+        unlock(&fixture, &request("S")).await;
+        assert_eq!(acquire(&waiting, &fixture.deps).await, Ok(AcquireAnswer::Segment));
     }
 
     #[tokio::test(start_paused = true)]

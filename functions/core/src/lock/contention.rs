@@ -166,6 +166,13 @@ mod tests {
     }
 
     #[test]
+    fn an_expired_lock_is_not_held_until_a_time_in_the_past() {
+        let lock = Contention { reason: ContentionReason::StillWorking, ..held(r#"{"owner":"jo","timestamp":1,"expiresAt":2}"#) };
+        let message = lock.message(&unlock("S", "cdkd"), T);
+        assert!(message.starts_with("the lock of S in us-west-2 is held by jo; its lease has expired, but"), "{message}");
+    }
+
+    #[test]
     fn nobody_is_asked_to_remove_the_lock_of_a_stopped_teardown() {
         let message = held(&LockBody::closed(&me(), None, T).to_json()).message(&unlock("S", "cdkd"), T);
         assert!(message.contains("is held by ebb@1:r/m/n") && message.ends_with("Then start again"), "{message}");

@@ -47,9 +47,10 @@ async fn the_answer_says_when_ebb_deleted_the_stack() {
     put_record(&fixture, "20251201T000000000Z-0a", RunResult::Deleted);
     put_record(&fixture, "20251202T000000000Z-0b", RunResult::DryRun);
     let when = "Ebb deleted the stack in us-east-1 on Sat, 6 Dec 2025 at 05:46 UTC, in the run 20251201T000000000Z-0a";
-    for more in [json!({}), json!({"region": "us-east-1"}), json!({"ifExists": false})] {
+    let hint = ". With ifExists, it is no error if no region has the stack";
+    for (more, rest) in [(json!({}), ""), (json!({"region": "us-east-1"}), ""), (json!({"ifExists": false}), hint)] {
         let (_, message) = end(&fixture.check(request(more)).await);
-        assert!(message.contains(when), "{message}");
+        assert!(message.ends_with(&format!("{when}{rest}")), "{message}");
     }
     put_record(&fixture, "20251203T000000000Z-0c", RunResult::Partial);
     assert!(end(&fixture.check(request(json!({}))).await).1.ends_with("Ebb has no record of deleting it"));
