@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import json
+import logging
 import re
 import threading
 from typing import Any
@@ -42,8 +43,25 @@ def _reset(wait_scale: float) -> list[str]:
     # A call that was on its way may have started another function.
     app._reset_all_state()
     left = still_working(_PERMANENT)
-    app._reset_all_state()
+    left += _forget_data()
     scheduler._schedule_last_fired.clear()
     _is_resetting.clear()
     stepfunctions._SFN_WAIT_SCALE = wait_scale
     return left
+
+
+def _forget_data() -> list[str]:
+    """Returns the errors, which MiniStack only logs. After one, the next test could find the data of this one."""
+    errors: list[str] = []
+
+    def note(record: logging.LogRecord) -> bool:
+        if record.levelno >= logging.WARNING and record.funcName == "_reset_all_state":
+            errors.append(record.getMessage())
+        return True
+
+    app.logger.addFilter(note)
+    try:
+        app._reset_all_state()
+    finally:
+        app.logger.removeFilter(note)
+    return errors
