@@ -58,24 +58,24 @@ def write_night_stacks(emulator):
 def deploy_without(app, stack, *removed):
     """Writes the state, and then what cdkd writes when a deployment removes these resources and retains them."""
     stack.write()
-    events = [event for logical in removed for event in _operation(stack, "DELETE", logical)]
-    _write_events(app, stack, *events, {"eventType": "RUN_FINISHED", "result": "SUCCEEDED"})
+    events = [event for logical in removed for event in operation(stack, "DELETE", logical)]
+    write_events(app, stack, *events, {"eventType": "RUN_FINISHED", "result": "SUCCEEDED"})
     stack.write(resources={logical: row for logical, row in stack.rows.items() if logical not in removed})
 
 
 def cancel_deployment(app, stack, *created):
     """Writes the events of a deployment that has created these resources, and was cancelled in the create of a table."""
-    events = [event for logical in created for event in _operation(stack, "CREATE", logical, physicalId=stack.physical(logical))]
+    events = [event for logical in created for event in operation(stack, "CREATE", logical, physicalId=stack.physical(logical))]
     begun = {"eventType": "RESOURCE_STARTED", "operation": "CREATE", "logicalId": ORDERS, "resourceType": "AWS::DynamoDB::Table"}
-    _write_events(app, stack, *events, begun)
+    write_events(app, stack, *events, begun)
 
 
-def _operation(stack, operation, logical, **result):
-    event = {"operation": operation, "logicalId": logical, "resourceType": stack.rows[logical]["resourceType"], "provisionedBy": "sdk"}
+def operation(stack, verb, logical, **result):
+    event = {"operation": verb, "logicalId": logical, "resourceType": stack.rows[logical]["resourceType"], "provisionedBy": "sdk"}
     return event | {"eventType": "RESOURCE_STARTED"}, event | {"eventType": "RESOURCE_SUCCEEDED"} | result
 
 
-def _write_events(app, stack, *events):
+def write_events(app, stack, *events):
     now = datetime.now(UTC)
     millis = f"{now.microsecond // 1000:03}"
     common = {"timestamp": f"{now:%Y-%m-%dT%H:%M:%S}.{millis}Z", "stackName": stack.name}

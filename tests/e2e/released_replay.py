@@ -12,7 +12,9 @@ from test_roles import action
 
 # Parts of names that come from chance or from the clock.
 RANDOM = re.compile(r"(?<=emulator-)[0-9a-f]{12}|(?<=@left-)[0-9a-f]{12}|(?<=-final-)\d{8}-\d{6}|\d{4}-\d\d-\d\dT[\d:.]+Z|(?<=localhost%3A)\d+")
-TIMES = {"createdBefore", "endedAt", "expectedLastModified", "unusedSince"}
+# The ID of a leftover in a command. It depends on the run that has listed it.
+ENTRY = re.compile(r"\w+@left-[0-9a-f]{12}")
+TIMES = {"createdBefore", "deployedAt", "endedAt", "expectedLastModified", "unusedSince"}
 
 
 def is_sentence(parent, key):
@@ -69,6 +71,11 @@ class Replay:
     def todays(self, recorded):
         return json.loads(UNIQUE.sub(lambda found: self.ids.get(found[0], found[0]), json.dumps(recorded)))
 
+    def note_entries(self, name):
+        """Lets later commands name the leftovers of this answer by today's IDs."""
+        then, now = (ENTRY.findall(json.dumps(answers[name])) for answers in (self.recorded.answers, self.found))
+        self.ids |= dict(zip(dict.fromkeys(then), dict.fromkeys(now), strict=True))
+
     def executions(self, *names):
         for name in names:
             self._wait(name, self._start(name))
@@ -96,7 +103,8 @@ class Replay:
 
     def commands(self, *names, **variables):
         for name in names:
-            ran = self.ebb.having(**variables)(*self.recorded.outputs[name]["arguments"])
+            arguments = [self.ids.get(word, word) for word in self.recorded.outputs[name]["arguments"]]
+            ran = self.ebb.having(**variables)(*arguments)
             self.found[f"command {name}"] = {"exitCode": ran.code, "json": [json.loads(line) for line in ran.out.splitlines()]}
 
     def action(self, name):

@@ -37,7 +37,7 @@ SURVIVORS = {
     "1f67e34": {"OldPartial": ["Layer"], "OldShop": ["Archive"], "OldData": ["Orders"], "OldKeys": ["Key"], "OldGuarded": ["Orders", "Setting"]}
     | {name: ["Setting"] for name in ("OldSwept-later", "OldSwept-unclear", "OldUnswept")},
 }
-SENTENCES = {"message", "todo", "nextStep", "nextSteps", "reason", "what", "effect", "text", "warnings"}
+SENTENCES = {"message", "todo", "nextStep", "nextSteps", "reason", "what", "effect", "text", "warnings", "gist", "restOfStep"}
 MEASURED = {"startedAt", "endedAt", "durationMs", "workedMs"}
 # They depend on how a release plans, or on its estimates. A stored form that changes gets a higher version.
 AT_LEAST_ONE = {"wave", "seconds", "longestPathSeconds", "reportVersion", "recordVersion"}
@@ -150,7 +150,7 @@ def report_of(execution):
 def test_every_release_and_execution_is_replayed():
     found = {folder.parent.name: {file.stem for file in folder.iterdir()} for folder in RELEASED.glob("*/executions")}
     # Each of these has a file of tests, because commands run between its executions.
-    del found["2b5cde8"], found["dc5b215"], found["5835f0a"], found["f4f3730"]
+    del found["2b5cde8"], found["dc5b215"], found["5835f0a"], found["f4f3730"], found["9f4a7f7"]
     assert found == {release: set(names) for release, names in EXECUTIONS.items()}
 
 

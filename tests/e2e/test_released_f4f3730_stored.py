@@ -29,11 +29,11 @@ def ebb(app, tmp_path):
     return Command(ARTIFACTS / "ebb", app.emulator.endpoint, tmp_path)
 
 
-def put_leftovers(app, stack):
+def put_leftovers(app, stack, release=RELEASE):
     """Stores what the release has stored about the stack's leftovers, with the ID that its key has today."""
-    entries = load(RELEASE, f"bucket/ebb/leftovers/cdkd/{stack.name}/{REGION}.json")["entries"]
+    entries = load(release, f"bucket/ebb/leftovers/cdkd/{stack.name}/{REGION}.json")["entries"]
     keys = {entry["physicalId"]: stack.physical("Key") for entry in entries if entry["type"] == "AWS::KMS::Key"}
-    put(app, left_by(stack.name, RELEASE), keys)
+    put(app, left_by(stack.name, release), keys)
 
 
 def survivors_of_a_delete(app, stack, **options):

@@ -13,6 +13,7 @@ DIGESTS = {
     "dc5b215": "dcca61e77a82bf35d8134798a56e53fc",
     "5835f0a": "c08aad02028d1e72cbf6dd01bb02a406",
     "f4f3730": "cbc6cfad586be2ed0a7a4ef890d14d81",
+    "9f4a7f7": "8d8ac31fc9e54ed02bb34fe61baffd7c",
 }
 
 

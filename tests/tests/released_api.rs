@@ -29,6 +29,11 @@ mod release_f4f3730 {
     include!("../released/f4f3730/api.rs.in");
 }
 
+#[allow(warnings, clippy::all, reason = "generated")]
+mod release_9f4a7f7 {
+    include!("../released/9f4a7f7/api.rs.in");
+}
+
 #[test]
 fn the_api_of_every_release_is_included() -> std::io::Result<()> {
     let mut recorded = 0;

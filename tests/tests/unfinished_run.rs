@@ -66,6 +66,14 @@ async fn the_orphan_that_f4f3730_has_found_is_listed_with_its_saved_row() {
     assert_eq!([&orphan["wasCandidate"], &orphan["confirmable"]], [true, true]);
 }
 
+#[tokio::test(start_paused = true)]
+async fn the_begun_create_that_9f4a7f7_has_found_is_listed() {
+    let list = finish_with_saved_rows("9f4a7f7", "20270101T025351361Z-f5bab62a").await;
+    let [_, begun] = &list.entries[..] else { panic!("{list:?}") };
+    let begun = json!(begun);
+    assert_eq!([&begun["kind"], &begun["id"], &begun["lastSeen"]], ["orphan", "OldUnfinished/Alb16C2F182", "begun"]);
+}
+
 async fn assert_lists_the_saved_row(release: &str, run_id: &str) {
     let list = finish_with_saved_rows(release, run_id).await;
     assert_eq!(list.entries.len(), 1, "{list:?}");
@@ -106,6 +114,11 @@ async fn the_keeper_settles_the_run_of_5835f0a_and_the_state_still_has_the_table
 #[tokio::test(start_paused = true)]
 async fn the_keeper_settles_the_run_of_f4f3730_and_the_state_still_has_the_table() {
     assert_settles_with_the_table("f4f3730").await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_keeper_settles_the_run_of_9f4a7f7_and_the_state_still_has_the_table() {
+    assert_settles_with_the_table("9f4a7f7").await;
 }
 
 async fn assert_settles_with_the_table(release: &str) {
