@@ -48,6 +48,12 @@ def test_the_notices_of_0_5_0_have_the_words_that_it_has_uploaded() -> None:
     assert hashlib.sha256("\n".join(released).encode()).hexdigest() == "f4d8bc6d4af2d05f395d6b20cfecd8c283cc5da8072e9afb4405ad65c4f46988"
 
 
+def test_the_notices_of_0_6_0_have_the_words_that_it_has_uploaded() -> None:
+    """The hash is that of the list "Since 0.5.0" at 9f4a7f7."""
+    released = entries(NOTICES.read_text().partition("### Since 0.6.0")[0], "0.5.0")
+    assert hashlib.sha256("\n".join(released).encode()).hexdigest() == "8ffcc968fbd1f6658f14aeef5dcc2cbe8c1a18f8deae940268bf99b4be15a01a"
+
+
 def test_a_printed_notice_names_only_pages_that_exist() -> None:
     pages = re.findall(r"[\w/-]+\.md", " ".join(map(readable, entries(NOTICES.read_text(), "cfb42a1"))))
     assert pages and [page for page in pages if not (ROOT / page).exists()] == []
