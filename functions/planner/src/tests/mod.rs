@@ -19,6 +19,7 @@ mod newer_schemas;
 mod only_leftovers;
 mod outside_needs;
 mod plan;
+mod principles;
 mod protected;
 mod real_apps;
 mod records;

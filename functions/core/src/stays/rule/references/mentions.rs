@@ -67,6 +67,9 @@ impl<'a> Mention<'a> {
         };
         let form = match arn.service {
             "execute-api" => Form::Address { service: "apigateway" },
+            // A user or a database has the name of its cluster: `dbuser:shop/app`.
+            // https://docs.aws.amazon.com/redshift/latest/mgmt/generating-iam-credentials-role-permissions.html
+            "redshift" if ["dbgroup", "dbname", "dbuser"].contains(&first) => Form::Address { service: "redshift" },
             service => Form::Arn { service, resource },
         };
         let [region, account] = [arn.region, arn.account].map(|part| Some(part).filter(|part| !["", "*"].contains(part)));

@@ -1,7 +1,7 @@
 //! The words by which others can name a resource, and when a mention of such a word means it.
 
-use ebb_types::PhysicalId;
 use ebb_types::holds::{Named, held};
+use ebb_types::{PhysicalId, unique_ids};
 use serde_json::Value;
 
 use super::folders;
@@ -123,6 +123,11 @@ impl Target {
                 _ if is_masked(value) || row.properties.values().any(|property| property == value) => {}
                 (Some(arn), _) if is_own || value.ends_with(id) => self.add_arn(row, &arn),
                 (None, Some(host)) => self.add_word(host, Kind::Host),
+                // A grant to sign in to a database has only this ID, which need not have a digit.
+                // https://docs.aws.amazon.com/AmazonRDS/latest/UserGuide/UsingWithRDS.IAMDBAuth.IAMPolicy.html
+                (None, None) if name.ends_with("ResourceId") && unique_ids::attribute(&row.resource_type) == Some(name) => {
+                    self.add_word(value, Kind::Generated);
+                }
                 (None, None) if is_own && (name.ends_with("Id") || name.ends_with("Group")) && is_unique(row, value) => {
                     self.add_word(value, Kind::Generated);
                 }
