@@ -137,6 +137,9 @@ impl Needable {
         for (values, reader) in nodes.iter().filter_map(|node| written_by(&node.row)) {
             identifiers.in_value("", values, region).into_iter().for_each(|target| identifiers.share_with(target, reader));
         }
+        for node in nodes {
+            identifiers.add_replica(&node.row, region);
+        }
         let called = nodes.iter().filter(|node| node.fate.is_deleted());
         let notifications: Vec<_> = called.filter_map(|node| Some((node.id.clone(), Entries::removed_by(&node.row)?))).collect();
         let logins = Logins::of(nodes, &identifiers, region);

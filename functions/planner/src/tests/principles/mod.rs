@@ -2,6 +2,7 @@
 //! that aws-cdk-lib 2.278 synthesizes, or those of CloudFormation's schemas.
 
 mod logins;
+mod replicas;
 
 use ebb_core::{Run, RunRecord, RunResult, Status};
 use serde_json::{Value, json};

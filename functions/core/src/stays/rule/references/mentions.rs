@@ -72,7 +72,8 @@ impl<'a> Mention<'a> {
             "redshift" if ["dbgroup", "dbname", "dbuser"].contains(&first) => Form::Address { service: "redshift" },
             service => Form::Arn { service, resource },
         };
-        let [region, account] = [arn.region, arn.account].map(|part| Some(part).filter(|part| !["", "*"].contains(part)));
+        let region = Some(arn.region).filter(|region| !region.is_empty());
+        let account = Some(arn.account).filter(|account| !["", "*"].contains(account));
         (account.is_none_or(is_account) && !word.is_empty()).then_some(Mention { region, account, ..Mention::new(word, form) })
     }
 }

@@ -9,6 +9,7 @@ mod folders;
 mod id;
 mod mentions;
 mod nouns;
+mod replicas;
 mod texts;
 mod words;
 
@@ -87,6 +88,16 @@ impl IdentifierIndex {
     pub(crate) fn share_with(&mut self, target: usize, region: &str) {
         let regions = &mut self.targets[target].regions;
         regions.extend((!regions.is_empty()).then(|| region.to_owned()));
+    }
+
+    /// If `row` is the replica of one of the data stores, that store is in the replica's region, too.
+    pub(crate) fn add_replica(&mut self, row: &Row, region: &str) {
+        let Some(of_replica) = replicas::region_of_replica(row) else { return };
+        for at in self.named_by(row, region, None) {
+            if ebb_types::has_contents(&self.targets[at.target].resource_type) {
+                self.share_with(at.target, of_replica);
+            }
+        }
     }
 
     /// What `row` of a state in `region` names. What fits a resource of `own`, which is that state's, means that one.

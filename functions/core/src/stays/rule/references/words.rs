@@ -4,11 +4,11 @@ use ebb_types::holds::{Named, held};
 use ebb_types::{PhysicalId, unique_ids};
 use serde_json::Value;
 
-use super::folders;
 use super::mentions::{self, Form, Mention, looks_generated, own_host};
 use super::nouns::{PARAMETER, is_everyday_word, is_path_of_settings, means};
 use super::texts::{Text, is_own_name};
-use crate::base::json;
+use super::{folders, replicas};
+use crate::base::glob;
 use crate::cdkd::id_case::is_same_id;
 use crate::cdkd::identity::unique_with;
 use crate::cdkd::state::sets_name;
@@ -76,9 +76,9 @@ impl Target {
                 let folders = folders::of_parameter(id).into_iter();
                 target.words.extend(folders.map(|folder| IndexedWord { word: folder.to_owned(), kind: Kind::Folder }));
             }
-            // A global table has its name in the region of each replica.
-            let replicas = row.properties.get("Replicas").into_iter().flat_map(json::items);
-            target.regions.extend(replicas.filter_map(|replica| Some(replica["Region"].as_str()?.to_owned())));
+            if !target.regions.is_empty() {
+                target.regions.extend(replicas::regions_of(row).into_iter().map(str::to_owned));
+            }
             let domain = row.properties.get("Name").and_then(Value::as_str).filter(|_| row.resource_type == ZONE);
             domain.into_iter().for_each(|domain| target.add_word(domain.trim_end_matches('.'), Kind::Domain));
         }
@@ -200,8 +200,18 @@ impl Target {
             || is_path_of_settings(key, at, name, &self.resource_type)
     }
 
+    /// In a policy, the region of an ARN can have wildcards.
+    /// <https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_policies_elements_resource.html>
     pub(super) fn is_in(&self, region: &str) -> bool {
-        self.regions.is_empty() || self.regions.iter().any(|own| own == region)
+        if self.regions.is_empty() || region == "*" {
+            return true;
+        }
+        if region.contains(['*', '?'])
+            && let Ok(pattern) = glob::exact(&[region.to_owned()])
+        {
+            return self.regions.iter().any(|own| pattern.is_match(own));
+        }
+        self.regions.iter().any(|own| own == region)
     }
 
     fn is_of(&self, service: &str) -> bool {
