@@ -1,6 +1,6 @@
 //! The keys that recorded data has had before. A new default key of a bucket encrypts only its new objects:
 //! <https://docs.aws.amazon.com/AmazonS3/latest/userguide/bucket-encryption.html>. The old events of a log group and the old backups
-//! of a table need their old keys, too.
+//! of a table need their old keys, too. The keys with which others [write into a bucket](super::written_keys) count in the same way.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -18,6 +18,7 @@ mod of_events;
 mod of_records;
 mod runs;
 mod sample;
+mod written_keys;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -61,6 +62,8 @@ pub struct Unrecorded {
     pub(crate) record_at: Option<RecordAt>,
     /// The IDs and aliases of all keys that its records have named.
     pub(crate) keys: BTreeSet<String>,
+    /// Those with which other resources have written into it.
+    pub(crate) written_keys: BTreeSet<String>,
     pub(crate) last_seen: LastSeen,
     /// The time of the last event or record that has it.
     pub(crate) seen_at: Millis,
@@ -88,6 +91,7 @@ impl Unrecorded {
             is_only_for_logs: false,
             record_at: None,
             keys: BTreeSet::new(),
+            written_keys: BTreeSet::new(),
             last_seen: LastSeen::InState,
             seen_at: 0,
             left_at: 0,
@@ -146,7 +150,7 @@ pub struct History {
     endings: Vec<Ending>,
     /// The data stores of today's states.
     recorded_data: Vec<Row>,
-    /// All keys that old records of these have named.
+    /// All keys that old records of these have named, and those with which any resource has written into a bucket.
     named_keys: EarlierKeys,
     recorded_aliases: Aliases,
     /// Those of today and of all old records.
@@ -164,6 +168,7 @@ impl History {
                 history.recorded.extend(Name::of(&row));
                 history.recorded_aliases.add(&row);
                 history.aliases.add(&row);
+                history.named_keys.add_written_by(&row);
                 history.log_rows.add_recorded(&row);
                 history.recorded_identities.extend(identities(&row, ""));
                 places.insert(((*stack).to_owned(), row.template_id().to_owned()));
@@ -198,6 +203,7 @@ impl History {
             if seen.is_candidate() {
                 seen.note_ending(&name, &self.endings);
                 seen.keys.extend(self.aliases.resolve(&seen.keys));
+                seen.written_keys = self.aliases.resolve(&self.named_keys.of(&seen.row).map(str::to_owned).collect());
                 candidates.push(seen);
             }
         }

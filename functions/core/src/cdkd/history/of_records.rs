@@ -25,6 +25,7 @@ impl History {
         }
         for row in &rows {
             self.aliases.add(row);
+            self.named_keys.add_written_by(row);
             self.log_rows.add(stack, row, version.at);
             self.end_begun(stack, row, version.at);
             let Some(name) = self.unrecorded_name(row) else {
@@ -57,6 +58,7 @@ impl History {
     pub fn add_journal(&mut self, stack: &str, journal: &Journal) {
         for (at, row) in journal.finished() {
             self.aliases.add(&row);
+            self.named_keys.add_written_by(&row);
             self.end_begun(stack, &row, at);
             let Some(name) = self.unrecorded_name(&row) else { continue };
             let seen = self.seen.entry(name).or_insert_with(|| Unrecorded::new(stack, row.clone()));

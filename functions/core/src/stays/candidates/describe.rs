@@ -72,7 +72,7 @@ fn candidate_of(seen: &Unrecorded, Node { id, row, .. }: &Node, region: &str) ->
             construct_path: row.construct_path.as_deref().map(text::display),
             identifier: identifier.map(|identifier| Identifier { created_before: seen.left_at, ..identifier }),
             identities: identity_hashes(row, region),
-            needs: seen.keys.clone(),
+            needs: &seen.keys | &seen.written_keys,
             last_seen: Some(seen.last_seen),
             ..Facts::default()
         },

@@ -3,6 +3,7 @@
 
 mod logins;
 mod replicas;
+mod writers;
 
 use ebb_core::{Run, RunRecord, RunResult, Status};
 use serde_json::{Value, json};
@@ -49,4 +50,10 @@ async fn left_by_tidy(fixture: &Fixture) -> Vec<String> {
     let record = tear_down(fixture, run("S", REGION, options), &[]).await;
     assert_eq!(record.ended.as_ref().unwrap().result, RunResult::LeftoversDeleted, "{:?}", record.ended);
     not_deleted(&record)
+}
+
+async fn dismiss(fixture: &Fixture, logical_id: &str) {
+    let clock = &*fixture.deps.services.clock;
+    let key = run_of("S").key();
+    ebb_store::leftovers::dismiss(&fixture.bucket.memory, clock, &key, |entry| entry.origin().1 == logical_id).await.unwrap();
 }

@@ -1,0 +1,93 @@
+//! A bucket needs the keys with which other resources write into it.
+
+use super::*;
+
+const KEY: &str = "arn:aws:kms:us-east-1:123456789012:key/0a1b2c3d-0a1b-0a1b-0a1b-0a1b2c3d4e5f";
+const BUCKET: &str = "arn:aws:s3:::audit";
+
+fn stack(writer_type: &str, properties: Value) -> Value {
+    json!({
+        "Audit": with(row("AWS::S3::Bucket", "audit", json!({}), &[]), "deletionPolicy", json!("Retain")),
+        "Key": row("AWS::KMS::Key", KEY.rsplit('/').next().unwrap(), json!({}), &[]),
+        "Writer": row(writer_type, "writer", properties, &["Audit", "Key"]),
+    })
+}
+
+fn with_trail() -> Value {
+    stack("AWS::CloudTrail::Trail", json!({"S3BucketName": "audit", "KMSKeyId": KEY}))
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_key_of_a_writer_stays_as_long_as_the_bucket() {
+    let delivery = json!({"BucketARN": BUCKET, "EncryptionConfiguration": {"KMSEncryptionConfig": {"AWSKMSKeyARN": KEY}}});
+    let results = json!({"OutputLocation": "s3://audit/results/", "EncryptionConfiguration": {"KmsKey": KEY}});
+    let replicas = json!({"Bucket": BUCKET, "EncryptionConfiguration": {"ReplicaKmsKeyID": KEY}});
+    for resources in [
+        with_trail(),
+        stack("AWS::KinesisFirehose::DeliveryStream", json!({"ExtendedS3DestinationConfiguration": delivery})),
+        stack("AWS::Athena::WorkGroup", json!({"WorkGroupConfiguration": {"ResultConfiguration": results}})),
+        stack("AWS::CodeBuild::Project", json!({"Artifacts": {"Type": "S3", "Location": "audit"}, "EncryptionKey": KEY})),
+        stack("AWS::S3::Bucket", json!({"ReplicationConfiguration": {"Rules": [{"Destination": replicas}]}})),
+    ] {
+        for is_dismissed in [true, false] {
+            let fixture = with_stack(resources.clone());
+            assert_eq!(left_by_teardown(&fixture, &[]).await, ["Audit", "Key"], "{resources}");
+            if is_dismissed {
+                dismiss(&fixture, "Audit").await;
+            }
+            assert_eq!(left_by_tidy(&fixture).await.contains(&"Key".to_owned()), is_dismissed, "{resources}");
+        }
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_key_that_encrypts_nothing_in_the_bucket_is_deleted() {
+    let encryption = json!({"ServerSideEncryptionConfiguration": [{"ServerSideEncryptionByDefault": {"KMSMasterKeyID": KEY}}]});
+    let watched = json!([{"DataResources": [{"Type": "AWS::S3::Object", "Values": [format!("{BUCKET}/")]}]}]);
+    let stream = json!({"DeliveryStreamEncryptionConfigurationInput": {"KeyARN": KEY}, "S3DestinationConfiguration": {"BucketARN": BUCKET}});
+    for resources in [
+        stack("AWS::CloudTrail::Trail", json!({"S3BucketName": "other", "KMSKeyId": KEY, "EventSelectors": watched})),
+        stack("AWS::KinesisFirehose::DeliveryStream", stream),
+        stack("AWS::Lambda::Function", json!({"Code": {"S3Bucket": "audit"}, "KmsKeyArn": KEY})),
+        stack("AWS::Lambda::Function", json!({"Environment": {"Variables": {"BUCKET": "audit"}}, "KmsKeyArn": KEY})),
+        stack("AWS::IAM::ManagedPolicy", json!({"PolicyDocument": {"Statement": [{"Resource": [BUCKET, KEY]}]}})),
+        stack(
+            "AWS::S3::Bucket",
+            json!({"BucketEncryption": encryption, "LoggingConfiguration": {"DestinationBucketName": "audit"}}),
+        ),
+    ] {
+        assert_eq!(left_by_teardown(&with_stack(resources.clone()), &[]).await, ["Audit"], "{resources}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_key_stays_after_a_deployment_has_removed_the_writer_or_the_bucket() {
+    for (removed, left) in [(&["Writer"][..], &["Audit", "Key"][..]), (&["Writer", "Audit"], &["Key"])] {
+        let mut resources = with_trail();
+        let fixture = with_stack(resources.clone());
+        fixture.wait(60_000).await;
+        resources.as_object_mut().unwrap().retain(|id, _| !removed.contains(&id.as_str()));
+        deploy(&fixture, "S", resources);
+        assert_eq!(left_by_teardown(&fixture, &[]).await, left);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_key_stays_in_another_stack() {
+    let mut resources = with_trail();
+    let fixture = with_stack(json!({"Key": resources.as_object_mut().unwrap().shift_remove("Key")}));
+    deploy(&fixture, "Trail", resources);
+    tear_down(&fixture, run_of("Trail"), &[]).await;
+    assert_eq!(left_by_teardown(&fixture, &[]).await, ["Key"]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_real_trail_loses_its_key_only_with_its_bucket() {
+    let real: Value =
+        serde_json::from_str(include_str!("../../../../../tests/states/real/cloudtrail-trail/CdkdCloudTrailTrailExample.json"))
+            .unwrap();
+    let resources = &real["resources"];
+    let id_of = |name: &str| resources.as_object().unwrap().iter().find(|(_, row)| row["resourceType"] == name).unwrap().0;
+    assert!(left_by_teardown(&with_stack(resources.clone()), &[id_of("AWS::S3::Bucket")]).await.contains(id_of("AWS::KMS::Key")));
+    assert_eq!(left_by_teardown(&with_stack(resources.clone()), &[]).await, NOTHING);
+}
