@@ -120,6 +120,9 @@ pub(crate) async fn make(
 
     // 11. Every run warns of what still needs a resource that it deletes only because `confirmResources` names it.
     kms_keys::warn_of_confirmed(at.bucket, &mut record, &graph, &gone, &unwritten).await?;
+
+    // 12. It also warns if it deletes data to which only its own policies give another stack access.
+    neighbours.verdict.warn_of_admitted(&mut record);
     Ok((record, graph))
 }
 

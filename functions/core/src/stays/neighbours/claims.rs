@@ -7,6 +7,7 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
+use super::admitted::Admitted;
 use super::needs::{How, Needable, Uses};
 use crate::cdkd::bucket_folder::Folder;
 use crate::cdkd::identity::{Hash, Identity, emptied_bucket, identities};
@@ -26,6 +27,7 @@ pub struct Claims {
     hashes: HashSet<Hash>,
     /// The folders of buckets that the run would empty, each with its `stack/LogicalId`.
     folders: Vec<(String, Folder)>,
+    admitted: Admitted,
     pub needable: Needable,
 }
 
@@ -46,6 +48,9 @@ pub struct Overlap {
     /// The resources of the stack whose deletes would remove files that the neighbour has deployed, each with its logical id.
     #[doc(hidden)]
     pub filled: BTreeMap<String, String>,
+    /// The data to which the stack's own policies give access, each with the logical id of such a principal of the neighbour.
+    #[doc(hidden)]
+    pub admitted: BTreeMap<String, String>,
     /// For the neighbour's logical ids above.
     #[doc(hidden)]
     pub short_names: ShortNames,
@@ -53,7 +58,7 @@ pub struct Overlap {
 
 impl Overlap {
     fn with_names_in(mut self, neighbour: &StateDoc) -> Overlap {
-        let users = self.needs.values().map(|found| &found.by);
+        let users = self.needs.values().map(|found| &found.by).chain(self.admitted.values());
         let ids: BTreeSet<&str> = users.chain(self.shared.values()).chain(self.filled.values()).map(String::as_str).collect();
         if !ids.is_empty() {
             let stack = neighbour.stack_name().unwrap_or_default();
@@ -70,7 +75,8 @@ impl Overlap {
 impl Claims {
     /// From the resources that are left. `exported` are hashes of the ids that the outputs exported.
     pub fn of(nodes: &[Node], region: &str, exported: &BTreeSet<Hash>) -> Claims {
-        let mut claims = Claims { needable: Needable::of(nodes, region), ..Claims::default() };
+        let mut claims =
+            Claims { needable: Needable::of(nodes, region), admitted: Admitted::of(nodes, region), ..Claims::default() };
         let exported = claims.needable.among(exported);
         for Node { id, row, fate, .. } in nodes {
             for identity in identities(row, region).into_iter().chain(emptied_bucket(row)) {
@@ -96,6 +102,7 @@ impl Claims {
     /// Without the account of the states, an ARN of any account can name a resource whose record has no ARN.
     pub fn in_account(mut self, account: &str) -> Claims {
         self.needable.set_account(account);
+        self.admitted.set_account(account);
         self
     }
 
@@ -111,6 +118,7 @@ impl Claims {
             || self.needable.may_be_among(&neighbour.uses)
             || self.needable.may_have_login_among(&neighbour.needable)
             || self.needable.is_read_by(&neighbour.output_reads)
+            || self.admitted.may_be_among(&neighbour.identities)
     }
 
     /// Whether the neighbour may record one of the resources, too, or fill one of the folders.
@@ -121,10 +129,12 @@ impl Claims {
     pub fn overlap(&self, neighbour: &StateDoc, region: &str) -> Overlap {
         let mut shared = BTreeMap::new();
         let mut filled = BTreeMap::new();
+        let mut admitted = BTreeMap::new();
         for row in neighbour.rows() {
             filled.extend(self.filled_by(&row));
-            for rows in identities(&row, region).iter().filter_map(|identity| self.resources.get(identity)) {
-                shared.extend(rows.iter().map(|id| (id.clone(), row.logical_id.clone())));
+            for identity in identities(&row, region) {
+                shared.extend(self.resources.get(&identity).into_iter().flatten().map(|id| (id.clone(), row.logical_id.clone())));
+                admitted.extend(self.admitted.stores_of(&identity).map(|id| (id.clone(), row.logical_id.clone())));
             }
         }
         let reads_outputs = self.needable.is_read_by(&neighbour.output_reads());
@@ -132,7 +142,7 @@ impl Claims {
         let orphans = orphans.iter().flat_map(|row| identities(row, region)).filter_map(|identity| self.resources.get(&identity));
         let orphans = orphans.flatten().cloned().collect();
         let overlap = self.with_exports(shared, self.needable.used_by(neighbour, region));
-        Overlap { reads_outputs, orphans, filled, ..overlap }.with_names_in(neighbour)
+        Overlap { reads_outputs, orphans, filled, admitted, ..overlap }.with_names_in(neighbour)
     }
 
     /// Compares what only a rollback journal records. It shares nothing: a journal is no proof that a resource is still its own, so

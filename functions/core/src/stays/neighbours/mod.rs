@@ -4,6 +4,7 @@
 //! one of the names of `Data`. So Ebb reads only that state. [`Claims`] compares the two, and finds that a function of `Api` uses
 //! the table `Orders`. [`judge`] says what follows: the table is retained.
 
+mod admitted;
 mod claims;
 mod data_keys;
 mod exports;

@@ -57,5 +57,6 @@ pub fn judge_leftovers(run: &Run, nodes: &[Node], seen: &[Seen]) -> Verdict {
         format!("{by} watches {id}, or has access to it. That does not stop its delete: to retain it, name it in retainResources")
     });
     verdict.warnings = only_named.collect();
+    verdict.admitted = judge.admitted();
     verdict
 }

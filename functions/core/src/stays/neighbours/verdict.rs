@@ -17,7 +17,8 @@ use crate::stays::rule::between::{Consequence, NamedResource, Other, Relation, a
 use crate::{Node, Refusal, Result, Run, root_of};
 
 /// How many resources get a warning of their own.
-const NAMED: usize = 12;
+pub(super) const NAMED: usize = 12;
+pub(super) const TO_RETAIN: &str = "That does not stop its delete: to retain it, name it in retainResources";
 
 /// What one state of the bucket has to do with the run.
 #[derive(Debug, Default)]
@@ -63,6 +64,9 @@ pub struct Verdict {
     /// The stacks that have something in a container of the run, and could be torn down before it.
     #[doc(hidden)]
     pub occupants: BTreeSet<User>,
+    /// The keys and data stores to which the run's own policies give access, each with such a principal of a neighbour, for people.
+    #[doc(hidden)]
+    pub admitted: BTreeMap<String, String>,
 }
 
 /// Refuses the run if a neighbour imports a value or needs what would be deleted, or is a copy of the stack under another key.
@@ -70,7 +74,7 @@ pub struct Verdict {
 pub fn judge(run: &Run, nodes: &[Node], exports: &Exports, seen: &[Seen]) -> Result<Verdict> {
     let judge = Judge::new(run, exports, seen);
     judge.refuse_twins(nodes)?;
-    let mut verdict = Verdict::default();
+    let mut verdict = Verdict { admitted: judge.admitted(), ..Verdict::default() };
     for neighbour in seen {
         for (id, row) in neighbour.overlap.shared.iter().chain(&neighbour.overlap.filled) {
             // A neighbour whose state was parsed replaces one whose text was only searched.
@@ -243,15 +247,14 @@ impl<'a> Judge<'a> {
 
     fn warning(&self, JudgedUse { other, id, found, .. }: &JudgedUse<'_>) -> String {
         let (by, id, stack) = (self.row_of(other, &found.by), text::display(id), text::display(&self.run.stack));
-        let keep = "That does not stop its delete: to retain it, name it in retainResources";
         let uses = || format!("{} uses {id} in {}", self.name(other), text::display(&found.by));
         match (found.how, self.relation(other)) {
-            (How::Watches, _) => format!("{by} watches or admits {id}. {keep}"),
-            (How::Policy, _) => format!("an IAM policy in {by} names {id}. {keep}"),
+            (How::Watches, _) => format!("{by} watches or admits {id}. {TO_RETAIN}"),
+            (How::Policy, _) => format!("an IAM policy in {by} names {id}. {TO_RETAIN}"),
             (_, Relation::GoesLater) if self.producers.contains(&other.tree()) => {
                 format!("{}. {stack} imports from that stack, so {stack} is deleted first", uses())
             }
-            (_, Relation::GoesLater) => format!("{}. {keep}", uses()),
+            (_, Relation::GoesLater) => format!("{}. {TO_RETAIN}", uses()),
             (_, Relation::GoesToo) => format!("{}. This plan counts on the teardown of that stack, too", uses()),
             _ => format!("{}. It is deleted, because confirmResources names it", uses()),
         }

@@ -1,6 +1,7 @@
 //! Data that stays for a choice or a grant, and its keys, where no plain property of the data shows the tie. The properties are those
 //! that aws-cdk-lib 2.278 synthesizes, or those of CloudFormation's schemas.
 
+mod admitted;
 mod logins;
 mod replicas;
 mod writers;
