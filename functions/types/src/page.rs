@@ -54,7 +54,8 @@ deletes its cluster.
 
 [supported-types.txt](supported-types.txt) has one line for each type that Ebb has a way to delete, so you can search it for a name
 such as `AWS::SQS::Queue`. After a name, `(special rules)` refers to the first table above. `(deletion protection)` means that the
-type can have deletion protection, which Ebb checks first.
+type can have deletion protection, which Ebb checks first. `(data)` marks the keys and data stores, which
+[stay for a choice or a grant](../rules/will-it-be-deleted.md).
 
 Cloud Control also deletes types of third parties, with the permissions in `ExtraDeletePolicyArn`. The same holds for a type of AWS
 that is too new for this page, if cdkd has created the resource through Cloud Control. Ebb checks neither kind for data or deletion
@@ -86,7 +87,8 @@ pub fn names() -> String {
             (false, true) => " (deletion protection)",
             (false, false) => "",
         };
-        let _ = writeln!(text, "{name}{note}");
+        let data = if crate::parts::is_store(name) { " (data)" } else { "" };
+        let _ = writeln!(text, "{name}{note}{data}");
     }
     text
 }

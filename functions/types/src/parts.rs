@@ -1,6 +1,6 @@
 //! Which resources are parts of others, and which are keys or data stores. The rule for what stays asks for this.
 
-use crate::{can_hold_data, registry};
+use crate::{can_hold_data, find, registry};
 
 /// Types, or all types of a service, that AWS deletes together with the resource that this property names.
 const DELETED_WITH: [(&str, &str); 12] = [
@@ -80,6 +80,12 @@ pub fn is_part(name: &str) -> bool {
         "AWS::IAM::ManagedPolicy",
     ];
     !WHOLES.contains(&name) && (deleted_with(name).is_some() || configures(name).is_some() || set_in(name).is_some())
+}
+
+/// Whether a resource of the type `part` has data of the `whole` that it is in, as a namespace and a table of a table bucket do.
+#[doc(hidden)]
+pub fn has_data_of(part: &str, whole: &str) -> bool {
+    find(whole).contains.contains(&part) && (is_store(part) || find(part).contains.iter().any(|inner| is_store(inner)))
 }
 
 /// Whether a resource of the type is a key, the alias of a key, or a data store. What is deleted with it does not come back.

@@ -98,6 +98,41 @@ fn a_type_with_a_guard_is_checked_first() {
     }
 }
 
+/// A renewed registry fails here until someone has decided about each new type with such a name.
+#[test]
+fn a_type_that_is_named_like_a_store_holds_data() {
+    let nouns = [
+        "archive",
+        "backup",
+        "bucket",
+        "collection",
+        "database",
+        "dataset",
+        "datastore",
+        "disk",
+        "filesystem",
+        "index",
+        "snapshot",
+        "::table",
+        "vault",
+        "volume",
+    ];
+    // These are settings, or only describe data that is elsewhere.
+    let expected = [
+        "AWS::CleanRoomsML::TrainingDataset",
+        "AWS::DataBrew::Dataset",
+        "AWS::DevOpsGuru::ResourceCollection",
+        "AWS::Glue::Table",
+        "AWS::IoTSiteWise::Dataset",
+        "AWS::Location::PlaceIndex",
+        "AWS::QuickSight::DataSet",
+        "AWS::ResourceExplorer2::Index",
+        "AWS::Route53::CidrCollection",
+    ];
+    let named = registry::names().filter(|name| nouns.iter().any(|noun| name.to_lowercase().ends_with(noun)));
+    assert_eq!(Vec::from_iter(named.filter(|name| cannot_delete(name).is_none() && !can_hold_data(name))), expected);
+}
+
 #[test]
 fn a_type_can_hold_data_even_if_nothing_is_checked_before_its_delete() {
     for name in [

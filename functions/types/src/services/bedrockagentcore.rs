@@ -4,5 +4,7 @@ pub(super) const TYPES: &[Type] = &[
         .physical_id(PhysicalId::Nothing)
         .method(Method::RecordOnly)
         .note("AWS owns it"),
+    Type::new("AWS::BedrockAgentCore::Dataset").holds_data(),
+    Type::new("AWS::BedrockAgentCore::Memory").holds_data(),
     Type::new("AWS::BedrockAgentCore::Runtime").duration(15, MINUTE),
 ];

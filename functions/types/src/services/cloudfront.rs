@@ -36,6 +36,7 @@ pub(super) const TYPES: &[Type] = &[
         ])
         .note("disabled first, which takes minutes"),
     Type::new("AWS::CloudFront::Function").duration(5, 20),
+    Type::new("AWS::CloudFront::KeyValueStore").holds_data(),
     Type::new("AWS::CloudFront::OriginAccessControl")
         .provider(&["cloudfront:DeleteOriginAccessControl", "cloudfront:GetOriginAccessControl", "cloudfront:ListDistributions"])
         .has_holders()

@@ -130,6 +130,7 @@ pub(super) const TYPES: &[Type] = &[
         .provider(&["ec2:RevokeSecurityGroupIngress"])
         .gone(GONE)
         .before(&[("AWS::EC2::SecurityGroup", &[By::Property("GroupId"), By::OptionalProperty("SourceSecurityGroupId")])]),
+    Type::new("AWS::EC2::Snapshot").holds_data(),
     Type::new("AWS::EC2::Subnet")
         .provider(&[
             "ec2:DeleteNetworkInterface",

@@ -45,6 +45,8 @@ pub(super) const TYPES: &[Type] = &[
         .snapshot(Snapshot::WithDelete)
         .gone(&["ServerlessCacheNotFoundFault"])
         .retry(&[("InvalidServerlessCacheStateFault", 15, 30 * MINUTE)]),
+    Type::new("AWS::ElastiCache::ServerlessCacheSnapshot").holds_data(),
+    Type::new("AWS::ElastiCache::Snapshot").holds_data(),
     Type::new("AWS::ElastiCache::SubnetGroup")
         .provider(&["elasticache:DeleteCacheSubnetGroup", "elasticache:DescribeCacheClusters"])
         .has_holders()

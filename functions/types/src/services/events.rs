@@ -1,4 +1,5 @@
 pub(super) const TYPES: &[Type] = &[
+    Type::new("AWS::Events::Archive").holds_data(),
     Type::new("AWS::Events::Connection").duration(5, 30),
     Type::new("AWS::Events::EventBus")
         .provider(&[
@@ -20,6 +21,7 @@ pub(super) const TYPES: &[Type] = &[
         .fatal(&["ManagedRuleException"])
         .guard(Guard::Data)
         .contains(&["AWS::Events::Rule"])
+        .members(&["AWS::Events::Archive"])
         .note("rules on it that the stack does not record are deleted only with `deleteData`"),
     Type::new("AWS::Events::Rule")
         .physical_id(PhysicalId::UniqueWith(&["EventBusName"]))

@@ -68,6 +68,7 @@ pub(super) const fn subnet_group(name: &'static str) -> Type {
 }
 
 pub(super) const TYPES: &[Type] = &[
+    Type::new("AWS::RDS::ClusterSnapshot").holds_data(),
     cluster("AWS::RDS::DBCluster").duration(4 * MINUTE, 10 * MINUTE).snapshot_by_default().members(&["AWS::RDS::DBInstance"]),
     instance(
         "AWS::RDS::DBInstance",
@@ -107,6 +108,7 @@ pub(super) const TYPES: &[Type] = &[
         .gone(&["DBProxyNotFoundFault", "DBProxyTargetGroupNotFoundFault", "DBProxyTargetNotFoundFault"])
         .retry(&[("InvalidDBProxyStateFault", 10, 10 * MINUTE)])
         .note("its targets are deregistered"),
+    Type::new("AWS::RDS::DBSnapshot").holds_data(),
     subnet_group("AWS::RDS::DBSubnetGroup"),
     Type::new("AWS::RDS::GlobalCluster").duration(30, 2 * MINUTE),
 ];

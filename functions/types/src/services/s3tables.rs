@@ -13,6 +13,7 @@ pub(super) const TYPES: &[Type] = &[
         .contains(&["AWS::S3Tables::Table"])
         .before(&[("AWS::S3Tables::TableBucket", &[By::Property("TableBucketARN")])]),
     Type::new("AWS::S3Tables::Table")
+        .holds_data()
         .provider(&["s3tables:DeleteTable", "s3tables:GetTable"])
         .duration(2, 6)
         .gone(GONE)

@@ -1,5 +1,5 @@
 pub(super) const TYPES: &[Type] = &[
-    Type::new("AWS::S3Vectors::Index").before(&[(
+    Type::new("AWS::S3Vectors::Index").holds_data().before(&[(
         "AWS::S3Vectors::VectorBucket",
         &[By::OptionalProperty("VectorBucketArn"), By::OptionalProperty("VectorBucketName")],
     )]),

@@ -12,7 +12,8 @@ use crate::cdkd::kms::can_encrypt;
 use crate::stays::rule::{aliases, key_id, keys_named_by};
 use crate::{Graph, Node, Row};
 
-/// The data stores of these services have only settings in them, such as DNS records or rules.
+/// The data stores of these services take no key of a customer, or have only settings in them, such as DNS records or rules.
+/// Their archives of events and mails are the exception.
 const WITHOUT_ENCRYPTED_DATA: [&str; 7] = ["Athena", "Events", "Glue", "Lightsail", "Route53", "SES", "Scheduler"];
 
 /// The IDs and aliases of the keys that `orphan` may need. `all` are the resources of the run and its candidates. A key of another
@@ -41,5 +42,5 @@ pub(super) fn is_unreadable_in(properties: &Map<String, Value>) -> bool {
 
 fn can_hold_encrypted_data(row: &Row) -> bool {
     let service = row.resource_type.split("::").nth(1).unwrap_or_default();
-    row.has_data() && !WITHOUT_ENCRYPTED_DATA.contains(&service)
+    row.has_data() && (!WITHOUT_ENCRYPTED_DATA.contains(&service) || row.resource_type.ends_with("Archive"))
 }

@@ -42,6 +42,8 @@ pub(crate) enum Link {
     Store,
     /// What it is in, and what AWS deletes only with its contents.
     Container,
+    /// What has its data, such as a table of a table bucket, or a knowledge base that takes its vectors with it.
+    Contents,
     /// What AWS would delete it with, such as the API of a stage.
     Parent,
     /// The function, role or log group with which it runs.
@@ -67,7 +69,7 @@ pub(crate) enum Link {
 }
 
 impl Link {
-    pub(crate) const ALL: [Link; 19] = [
+    pub(crate) const ALL: [Link; 20] = [
         Link::Key,
         Link::Alias,
         Link::Password,
@@ -76,6 +78,7 @@ impl Link {
         Link::OptionGroup,
         Link::Store,
         Link::Container,
+        Link::Contents,
         Link::Parent,
         Link::RunsWith,
         Link::Uses,
@@ -177,6 +180,7 @@ impl<'a> Links<'a> {
             }
             Link::Store if is_holder(of) => self.needed(node, |used, at| parts::is_store(used) && network::is_held(used, at)),
             Link::Container => self.containers(node),
+            Link::Contents => self.contents(node),
             Link::Parent => match parts::deleted_with(of) {
                 Some(property) => {
                     self.needed(node, |parent, at| at == property && service(parent) == service(of) && parent != of)
@@ -343,6 +347,24 @@ impl<'a> Links<'a> {
         // Ebb does not look into a retained stack here, so it may contain any type.
         let fits = |&container: &usize| self.row(node).is_nested_stack() || contains(container).contains(&self.type_of(node));
         all.iter().copied().filter(fits).filter(|&container| network::may_be_in(graph, node, container)).collect()
+    }
+
+    fn contents(&self, node: usize) -> Vec<usize> {
+        let of = self.type_of(node);
+        if !ebb_types::has_contents(of) && !ebb_types::find(of).contains.iter().any(|part| parts::has_data_of(part, of)) {
+            return Vec::new();
+        }
+        let mut contents = self.needing(node, |part, _| parts::has_data_of(part, of));
+        // By default, the delete of a knowledge base or of its data source removes their vectors from the store.
+        // https://docs.aws.amazon.com/bedrock/latest/userguide/kb-delete.html
+        for base in self.needing(node, |by, at| by == "AWS::Bedrock::KnowledgeBase" && at == "StorageConfiguration") {
+            for source in self.needing(base, |by, _| by == "AWS::Bedrock::DataSource") {
+                if self.row(source).properties.get("DataDeletionPolicy").is_none_or(|policy| policy != "RETAIN") {
+                    contents.extend([base, source]);
+                }
+            }
+        }
+        contents
     }
 
     /// Ebb knows what CDK's own handlers work on. Any other handler may know a resource from its properties, or from the

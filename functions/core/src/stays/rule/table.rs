@@ -65,8 +65,8 @@ pub(crate) fn follows(cause: Cause, link: Link) -> Option<Follow> {
     use Cause::{Copy, Guard, Neighbour, Occupied, Policy, Request, Rotation, Shared, Skipped, Spared};
     use Effect::{Fate, HandedOver, Held, Retained};
     use Link::{
-        Alias, Configures, Container, Grants, Handler, Key, MayEmpty, Member, Network, Notifications, OldCopy, OptionGroup,
-        Parent, Password, RunsWith, SecretPart, Setting, Store, Uses,
+        Alias, Configures, Container, Contents, Grants, Handler, Key, MayEmpty, Member, Network, Notifications, OldCopy,
+        OptionGroup, Parent, Password, RunsWith, SecretPart, Setting, Store, Uses,
     };
     let on = |effect, then| Some(Follow { effect, then: Some(then) });
     let only = |effect| Some(Follow { effect, then: None });
@@ -75,8 +75,8 @@ pub(crate) fn follows(cause: Cause, link: Link) -> Option<Follow> {
         (Spared, Key | Alias | Password | Network | OptionGroup | Store | Parent | RunsWith | Uses | Grants | Setting) => {
             on(Fate, Spared)
         }
-        // A cluster without instances serves no one.
-        (Spared, Member) => on(Fate, Spared),
+        // A cluster without instances serves no one, and neither does a table bucket without its tables.
+        (Spared, Member | Contents) => on(Fate, Spared),
         (Spared, Container | SecretPart | Configures | MayEmpty | Handler | Notifications | OldCopy) => None,
 
         // A snapshot does not know the alias, and a restored database can get a new password. AWS refuses to delete its option group.
@@ -98,9 +98,9 @@ pub(crate) fn follows(cause: Cause, link: Link) -> Option<Follow> {
         (Policy | Request | Rotation, SecretPart) => on(Retained, Rotation),
         (Rotation, RunsWith | Setting) => on(Retained, Rotation),
         // A request wants the resource as it is now: with its contents, wherever they are.
-        (Request, MayEmpty | OldCopy | Parent) => on(Fate, Request),
+        (Request, Contents | MayEmpty | OldCopy | Parent) => on(Fate, Request),
         // The template has a policy for each of the others, and its author has left that at `Delete`.
-        (Policy | Rotation, MayEmpty | OldCopy | Parent) | (Policy | Request, RunsWith | Setting) => None,
+        (Policy | Rotation, Contents | MayEmpty | OldCopy | Parent) | (Policy | Request, RunsWith | Setting) => None,
         (Policy | Request | Rotation, Uses | Configures | Member | Handler | Notifications) => None,
 
         // It must continue to work. A guard and another stack's contents may be gone by the next run, so all stays in the state.
@@ -112,12 +112,16 @@ pub(crate) fn follows(cause: Cause, link: Link) -> Option<Follow> {
             Neighbour,
             Key | Alias | Password | SecretPart | Parent | RunsWith | Uses | Setting | Configures | Member | MayEmpty | Handler,
         ) => on(Retained, Neighbour),
+        (Guard | Occupied, Contents) => on(Held, cause),
+        (Neighbour, Contents) => on(Retained, Neighbour),
         // The entries name functions and queues of this stack, which stay only with a guarded bucket.
         (Guard, Notifications) => on(Held, Guard),
         (Neighbour | Occupied, Notifications) => None,
 
         // What it uses stays in the state, so that the last stack that records it can still delete it.
         (Shared, Key | Alias | Password | Parent | RunsWith | Uses | Grants) => only(Held),
+        // The other stack records or names those that it needs.
+        (Shared, Contents) => None,
         // AWS deletes these with it, whichever stack does that.
         (Shared, Setting | Notifications) => only(HandedOver),
         (Shared, SecretPart | Configures | Member | MayEmpty | Handler) => on(Retained, Neighbour),

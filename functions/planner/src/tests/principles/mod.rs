@@ -2,6 +2,7 @@
 //! that aws-cdk-lib 2.278 synthesizes, or those of CloudFormation's schemas.
 
 mod admitted;
+mod contents;
 mod logins;
 mod replicas;
 mod writers;

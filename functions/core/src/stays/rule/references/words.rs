@@ -16,7 +16,8 @@ use crate::{Arn, Row, is_masked};
 
 const ZONE: &str = "AWS::Route53::HostedZone";
 /// Attributes that name the resource, or something that AWS made for it and deletes with it.
-const OWN_ATTRIBUTES: [&str; 5] = ["AllocationId", "Arn", "DefaultSecurityGroup", "Id", "MasterUserSecret.SecretArn"];
+const OWN_ATTRIBUTES: [&str; 6] =
+    ["AllocationId", "Arn", "DefaultSecurityGroup", "Id", "MasterUserSecret.SecretArn", "RootVolumeId"];
 /// Services that have another name in ARNs than in types.
 const IN_ARNS: [(&str, &str); 7] = [
     ("apigatewayv2", "apigateway"),
@@ -89,7 +90,9 @@ impl Target {
         let is_of_parent = |part: &&str| {
             let mut others =
                 row.properties.iter().filter(|(name, _)| !is_own_name(row, name) && !means(name, &row.resource_type));
-            id.contains('|') && others.any(|(_, value)| value == part)
+            // No template has the resource's own ARN, even in a property with its noun, such as the `TableBucketARN` of a table.
+            let is_borrowed = part.starts_with("arn:") && row.properties.values().any(|value| value == part);
+            id.contains('|') && (is_borrowed || others.any(|(_, value)| value == part))
         };
         let (mut parents, parts): (Vec<&str>, Vec<&str>) = id.split('|').partition(is_of_parent);
         let named = unique_with(&row.resource_type).into_iter().filter_map(|name| row.properties.get(name)?.as_str());

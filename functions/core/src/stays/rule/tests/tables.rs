@@ -45,6 +45,10 @@ fn pair(link: Link) -> Vec<Node> {
             ["Survivor", "AWS::Glue::Table", "sales|items", {"CatalogId": "1"}, ["Other"]],
             ["Other", "AWS::Glue::Database", "sales"],
         ])),
+        Link::Contents => of(
+            ("AWS::Timestream::Database", "sales", none()),
+            ("AWS::Timestream::Table", "sales|items", json!({"DatabaseName": "sales"})),
+        ),
         Link::Parent => {
             of(("AWS::ApiGateway::Stage", "prod", json!({"RestApiId": "abc"})), ("AWS::ApiGateway::RestApi", "abc", none()))
         }
@@ -80,6 +84,7 @@ fn expected(link: Link) -> &'static str {
         Link::Network | Link::Store => "H H - H F H H H H -",
         Link::OptionGroup => "H H R H F H H H H -",
         Link::Container => "H H - H - H H H H H",
+        Link::Contents => "- F - - F H R H - -",
         Link::Parent => "- F - - F H R H H -",
         Link::RunsWith => "- - - R F H R H H -",
         Link::Uses => "- - - - F H R H H -",
