@@ -92,7 +92,7 @@ def summary(output: Json) -> str:
     view = output.get("view") or plain_view(output)
     title = ": ".join(filter(None, (output.get("stack"), view["headline"])))
     lines = [f"<h3>{text(title)}</h3>", f"<p>{text(view['message'])}</p>"]
-    for group in view.get("problems", []):
+    for group in view.get("problems", []) + view.get("saving", []):
         entries = ("<br>".join(map(text, [one["stacks"] + one["text"], *one["details"]])) for one in group["entries"])
         lines.append(f"<h4>{text(group['title'])}</h4><ul>{''.join(f'<li>{entry}</li>' for entry in entries)}</ul>")
     lines += [f"<p>Warning: {text(warning)}</p>" for warning in view.get("warnings", [])]

@@ -3,7 +3,7 @@
 use clap::{Parser, Subcommand};
 
 use crate::args::Global;
-use crate::{doctor, history, keep, leftovers, list, report, schedule, stop, sweep, teardown, unlock, watch};
+use crate::{doctor, history, keep, leftovers, list, report, retain, schedule, stop, sweep, teardown, unlock, watch};
 
 const AFTER_HELP: &str = "\
 A flag that can be repeated also takes commas, except --tag. A time is a number and a unit: 90s, 45min, 1.5h, 7d, 2w.
@@ -36,6 +36,8 @@ pub(crate) enum Command {
     Keep(keep::KeepArgs),
     /// Release kept stacks before their date
     Release(keep::NamedStacks),
+    /// Save data for good, so that no teardown or sweep deletes it
+    Retain(retain::Args),
     /// Remove the lock of a process that does not run any more
     #[command(alias = "force-unlock")]
     Unlock(unlock::Args),

@@ -36,6 +36,7 @@ const PAGES: &[Page] = &[
         ["keep Preview-42 --for 7d --why 'load test'", "keep Preview-42 Preview-43 --for 36h"],
     ),
     page("release", &["account", "stack-region"], ["release Preview-42", "release Preview-42 --account 210987654321"]),
+    page("retain", &["account", "stack-region", "json"], ["retain Preview-42 Orders", "retain Preview-42 Uploads Users"]),
     page("unlock", &["yes", "account", "stack-region"], ["unlock Preview-42", "unlock Preview-42 --stack-region eu-west-1"]),
     page(
         "sweep",
@@ -121,7 +122,8 @@ pub(crate) fn short(definition: &Command, words: &[String]) -> Option<Command> {
         let first_sentence = help.split(". ").next().unwrap_or_default().to_owned();
         arg.hide(!is_shown).help_heading(None).help(first_sentence)
     };
-    let rare = ["help", "completions"].into_iter().filter(|name| command.find_subcommand(name).is_some());
+    // Ebb prints the whole `unlock` command when someone needs it.
+    let rare = ["help", "completions", "unlock"].into_iter().filter(|name| command.find_subcommand(name).is_some());
     let command =
         Vec::from_iter(rare).into_iter().fold(command, |command, name| command.mut_subcommand(name, |sub| sub.hide(true)));
     let more = format!("`{} --help` has the rest.", below("ebb", &path).trim_end());

@@ -26,6 +26,7 @@ mod plan;
 mod problems;
 mod report;
 mod request;
+mod retain;
 mod schedule;
 mod screen;
 mod stop;
@@ -80,6 +81,7 @@ async fn command(Args { global, command }: &Args, screen: &Screen) -> Result<Exi
         Command::Stop(args) => stop::stop(args, global, screen).await,
         Command::Keep(args) => keep::keep(args, &app().await?, screen).await,
         Command::Release(args) => keep::release(args, &app().await?, screen).await,
+        Command::Retain(args) => retain::retain(args, &app().await?, screen).await,
         Command::Unlock(args) => unlock::unlock(args, &app().await?, screen).await,
         Command::Sweep(args) => sweep::sweep(args, global, screen).await,
         Command::Schedule(command) => schedule::schedule(command, &app().await?, screen).await,

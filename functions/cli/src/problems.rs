@@ -5,6 +5,7 @@ use ebb_core::base::page;
 use ebb_core::tell::view::{Length, Outcome, ProblemGroup, ResultView, group};
 pub(crate) use ebb_core::tell::view::{Places, Problem};
 
+use crate::advice::NextCommand;
 use crate::screen::{Screen, Tone};
 
 pub(crate) fn length(screen: &Screen) -> Length {
@@ -39,21 +40,43 @@ pub(crate) fn print_groups(groups: &[ProblemGroup], screen: &Screen) {
         } else {
             screen.heading(group.tone.map_or(Tone::Strong, Tone::from), &group.title);
         }
-        for entry in &group.entries {
-            let stacks = screen.paint(Tone::Strong, &entry.stacks);
-            // A padded name is a column, and its text wraps beside it.
-            if entry.stacks.ends_with(' ') {
-                screen.text(&format!("  {stacks}"), &entry.text);
-            } else {
-                screen.text("  ", stacks + &entry.text);
-            }
-            for line in &entry.details {
-                screen.text("    ", line);
-            }
+        print_body(group, screen);
+    }
+}
+
+/// The same, without an empty line at the top of the screen or after another one.
+pub(crate) fn print_from_top(groups: &[ProblemGroup], screen: &Screen) {
+    for group in groups {
+        screen.gap();
+        screen.text("", screen.paint(group.tone.map_or(Tone::Strong, Tone::from), &group.title));
+        print_body(group, screen);
+    }
+}
+
+/// The commands of the groups, for JSON.
+pub(crate) fn commands_of(groups: &[ProblemGroup]) -> Vec<NextCommand> {
+    let mut all = Vec::new();
+    for way in groups.iter().flat_map(|group| &group.ways) {
+        all.extend(way.commands.iter().map(|command| NextCommand { effect: way.effect.clone(), command: command.clone() }));
+    }
+    all
+}
+
+fn print_body(group: &ProblemGroup, screen: &Screen) {
+    for entry in &group.entries {
+        let stacks = screen.paint(Tone::Strong, &entry.stacks);
+        // A padded name is a column, and its text wraps beside it.
+        if entry.stacks.ends_with(' ') {
+            screen.text(&format!("  {stacks}"), &entry.text);
+        } else {
+            screen.text("  ", stacks + &entry.text);
         }
-        for way in &group.ways {
-            screen.commands(&way.effect, way.commands.iter().map(String::as_str));
+        for line in &entry.details {
+            screen.text("    ", line);
         }
+    }
+    for way in &group.ways {
+        screen.commands(&way.effect, way.commands.iter().map(String::as_str));
     }
 }
 

@@ -8,6 +8,7 @@ use std::time::Duration;
 
 use console::{Style, Term, measure_text_width};
 use ebb_core::base::page::{duration, sentence};
+use ebb_core::tell::view::ProblemGroup;
 use ebb_core::{Millis, RunResult};
 use indicatif::{ProgressBar, ProgressStyle};
 use serde::Serialize;
@@ -43,6 +44,8 @@ pub(crate) struct Screen {
     goes_on: RefCell<BTreeMap<String, GoesOn>>,
     /// The stacks that an early end leaves untouched.
     never_started: RefCell<Vec<String>>,
+    /// By stack, what an early end says about the data in `--retain-resource`.
+    unsaved: RefCell<BTreeMap<String, Vec<ProblemGroup>>>,
     /// By the number of its [`Live`], the oldest first.
     waiting: RefCell<BTreeMap<usize, Waiting>>,
     spoke_at: Cell<Millis>,
@@ -86,6 +89,7 @@ impl Screen {
             live: RefCell::default(),
             goes_on: RefCell::default(),
             never_started: RefCell::default(),
+            unsaved: RefCell::default(),
             waiting: RefCell::default(),
             spoke_at: Cell::new(clock::now()),
             follows_text: Cell::new(false),
@@ -343,6 +347,11 @@ impl Screen {
         self.never_started.replace(stacks);
     }
 
+    /// Sets what the command says about the data of a stack if it ends now. Returns what that was before.
+    pub(crate) fn unsaved(&self, stack: &str, groups: Vec<ProblemGroup>) -> Vec<ProblemGroup> {
+        self.unsaved.borrow_mut().insert(stack.to_owned(), groups).unwrap_or_default()
+    }
+
     /// Prints why the command ends, to standard error.
     pub(crate) fn fail(&self, error: &Error) -> ExitCode {
         let paint = |tone, text: &str| styled(Style::new().for_stderr(), tone, text);
@@ -370,6 +379,12 @@ impl Screen {
             let what = format!("no teardown was started for {}", never_started.join(", "));
             lines.push(sentence(&what));
             json["message"] = format!("{}; {what}", json["message"].as_str().unwrap_or_default()).into();
+        }
+        for group in self.unsaved.take().into_values().flatten() {
+            lines.push(sentence(&group.title));
+            lines.extend(
+                group.ways.iter().map(|way| format!("{}:\n  {}", way.effect, paint(Tone::Strong, &way.commands.join("\n  ")))),
+            );
         }
         Term::stderr().write_line(&lines.join("\n")).ok();
         self.json(&json);

@@ -1,5 +1,5 @@
-//! Passes `ebb keep`, `ebb release`, `ebb unlock` and `ebb leftovers dismiss` on to the lock-keeper. So an operator needs no right to call the lock-keeper, whose
-//! other actions are for state machines.
+//! Passes `ebb keep`, `ebb release`, `ebb unlock`, `ebb retain` and `ebb leftovers dismiss` on to the lock-keeper. So an operator
+//! needs no right to call the lock-keeper, whose other actions are for state machines.
 
 use ebb_core::RunResult;
 use ebb_core::tell::client::Reply;
@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 
 use crate::Deps;
 
-const ACTIONS: [&str; 4] = ["keep", "release", "force-unlock", "dismiss"];
+const ACTIONS: [&str; 5] = ["keep", "release", "force-unlock", "dismiss", "retain"];
 
 pub(crate) async fn pass_on(change: &Value, deps: &Deps) -> Value {
     let answer = if !deps.settings.operates {

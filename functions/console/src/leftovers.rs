@@ -10,7 +10,7 @@ use ebb_core::teardown::effects;
 use ebb_core::teardown::output::Plan;
 use ebb_core::tell::client::{Dates, Leftover, Statement};
 use ebb_core::{Options, is_region, is_stack_name};
-use ebb_store::leftovers;
+use ebb_store::saving::Saver;
 use serde::{Deserialize, Serialize};
 
 use crate::prelude::*;
@@ -99,9 +99,18 @@ pub(crate) async fn dismiss(what: &Dismissal, context: &Context, widget: &Widget
     let is_meant = |entry: &Entry| {
         entry.run_id == what.run_id && what.entry.as_ref().map_or(what.show.has(entry), |key| entry.key() == *key)
     };
-    leftovers::dismiss(&*location.bucket, &*deps.services.clock, &location.key(&what.stack), is_meant).await?;
+    let saver = Saver { bucket: &*location.bucket, clock: &*deps.services.clock, ignored: &deps.guardrails.ignored_prefixes };
+    let answer = Box::pin(saver.dismiss(&location.key(&what.stack), is_meant)).await?;
     tracing::info!(stack = %what.stack.stack, region = %what.stack.region, "leftovers dismissed");
-    leftovers(what.show, context, widget, deps).await
+    Ok(html! {
+        @for risk in &answer.risks {
+            (widget.message(Tone::Bad, &format!("the dismissal is recorded, but {}. Stop that teardown in the dashboard", risk.why)))
+        }
+        @if answer.dismissed == 0 {
+            (widget.message(Tone::Bad, "nothing was dismissed, so nothing was saved: the list has changed. `ebb retain` also saves deployed data"))
+        }
+        (leftovers(what.show, context, widget, deps).await?)
+    })
 }
 
 /// Shows the plan, with the options that Ebb's administrator allows. It names what stays without the others.

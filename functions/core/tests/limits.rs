@@ -6,6 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_core::cdkd::state::MAX_BYTES;
+use ebb_core::request::saving::Saving;
 use ebb_core::request::{MAX_ID_BYTES, MAX_IDS};
 use ebb_core::teardown::plan;
 use ebb_core::teardown::plan::{EVENT_BUDGET, MAX_TASKS, PlanContext};
@@ -169,7 +170,9 @@ fn largest_wave(ids: Vec<String>) -> usize {
     let stack = format!("S~{}", "c".repeat(510));
     let graph = ten_thousand(&stack, |n| format!("{n:0>255}"), &format!("Custom::{}", "T".repeat(52)));
     let critical_path = CriticalPath::of(&graph);
-    let run = Run { retain_resources: ids.clone(), confirm_resources: ids, ..run(&stack) };
+    let saving = Saving { problems: vec!["p".repeat(Saving::ROOM_IN_RUN)], ..Saving::default() };
+    let saving = (!ids.is_empty()).then(|| Box::new(saving));
+    let run = Run { retain_resources: ids.clone(), confirm_resources: ids, saving, ..run(&stack) };
     let mut record = plan::begin(run, &graph, BTreeMap::new(), Vec::new(), T);
     let callback_context: CallbackContext = json!({"token": "m".repeat(TaskResult::MAX_CONTEXT_BYTES - 25)}).into();
     let context = PlanContext { now: T, segment: 1, paused: false };

@@ -4,6 +4,7 @@ use ebb_core::base::fit::{List, fit, limit, shorten_longest};
 use ebb_core::base::text;
 use ebb_core::record::leftovers::Tally;
 use ebb_core::request::label::{Named, ShortNames, is_leftover};
+use ebb_core::request::saving::Saving;
 use ebb_core::teardown::effects;
 use ebb_core::teardown::output::{LeftResource, Plan};
 use ebb_core::tell::payload::FinishAnswer;
@@ -86,8 +87,19 @@ pub(crate) fn whole_output(record: &RunRecord, forecast: Option<&Forecast>, long
         has_only_ended_entries: result == RunResult::LeftoversDeleted && record.counts().had_nothing_to_delete(&still_in_aws),
         still_in_aws,
         short_names: short_names(record),
+        saving: saving(record),
         ..output
     }
+}
+
+/// A teardown that takes effect writes all its choices itself, also those that its check could not.
+fn saving(record: &RunRecord) -> Option<Box<Saving>> {
+    let mut saving = record.run.saving.clone()?;
+    if record.takes_effect() {
+        saving.unsaved.clear();
+        saving.problems.clear();
+    }
+    Some(saving)
 }
 
 pub(crate) fn without_record(run: &Run, run_error: &RunError) -> FinishAnswer {
@@ -101,6 +113,7 @@ fn output(run: &Run) -> RunOutput {
         region: Some(run.region.clone()),
         account: Some(run.account.clone()),
         owner: run.stack_owner.clone(),
+        saving: run.saving.clone(),
         ..RunOutput::default()
     }
 }

@@ -4,7 +4,7 @@
 use ebb_core::tell::client::{DismissRequest, Dismissed, KeepRequest, Keeping, Place, ReleaseRequest, Released};
 use ebb_core::{Result, StackRef};
 use ebb_runtime::places::OpenPlace;
-use ebb_store::{kept_file, leftovers};
+use ebb_store::kept_file;
 
 use crate::Deps;
 
@@ -22,11 +22,10 @@ pub(crate) async fn release(ReleaseRequest { place, stack }: &ReleaseRequest, de
 
 pub(crate) async fn dismiss(DismissRequest { place, stack, entries }: &DismissRequest, deps: &Deps) -> Result<Dismissed> {
     let place = open(place, stack, "dismiss", deps).await?;
-    let (bucket, key, clock) = (&*place.bucket, place.key(&stack.stack, &stack.region), &*deps.services.clock);
-    let dismissed = leftovers::read(bucket, &key).await?.open(clock.now()).filter(|entry| entries.contains(&entry.key())).count();
-    leftovers::dismiss(bucket, clock, &key, |entry| entries.contains(&entry.key())).await?;
-    tracing::info!(stack = %stack.stack, region = %stack.region, dismissed, "leftovers dismissed");
-    Ok(Dismissed { dismissed })
+    let key = place.key(&stack.stack, &stack.region);
+    let answer = Box::pin(deps.saver(&*place.bucket).dismiss(&key, |entry| entries.contains(&entry.key()))).await?;
+    tracing::info!(stack = %stack.stack, region = %stack.region, dismissed = answer.dismissed, "leftovers dismissed");
+    Ok(answer)
 }
 
 async fn open(place: &Place, stack: &StackRef, session: &str, deps: &Deps) -> Result<OpenPlace> {

@@ -6,6 +6,7 @@ mod admit;
 mod force_unlock;
 mod keep;
 mod renew;
+mod retain;
 
 #[cfg(test)]
 mod testing;
@@ -13,9 +14,10 @@ mod testing;
 use ebb_core::ports::Services;
 use ebb_core::request::ForceUnlockRequest;
 use ebb_core::tell::payload::{AcquireAnswer, KeeperRequest};
-use ebb_core::{Guardrails, RunError};
+use ebb_core::{Bucket, Guardrails, RunError};
 use ebb_runtime::lambda::write;
 use ebb_runtime::{Failure, lambda};
+use ebb_store::saving::Saver;
 pub use force_unlock::{ForceUnlockAnswer, Unlocked};
 use serde_json::Value;
 
@@ -25,6 +27,12 @@ pub struct Deps {
     pub guardrails: Guardrails,
     /// The function's region. `force-unlock` uses it for a stack without state.
     pub home_region: Option<String>,
+}
+
+impl Deps {
+    fn saver<'a>(&'a self, bucket: &'a dyn Bucket) -> Saver<'a> {
+        Saver { bucket, clock: &*self.services.clock, ignored: &self.guardrails.ignored_prefixes }
+    }
 }
 
 /// Parses a payload. A person writes the one of `force-unlock`, so its errors name the wrong field and how to correct it.
@@ -49,6 +57,7 @@ pub async fn handle(request: KeeperRequest, deps: &Deps) -> Result<Value, Failur
         KeeperRequest::ForceUnlock(request) => write(&force_unlock::force_unlock(&request, deps).await?),
         KeeperRequest::Keep(request) => write(&keep::keep(&request, deps).await?),
         KeeperRequest::Dismiss(request) => write(&keep::dismiss(&request, deps).await?),
+        KeeperRequest::Retain(request) => write(&Box::pin(retain::retain(&request, deps)).await?),
         KeeperRequest::Release(request) => write(&keep::release(&request, deps).await?),
     }
 }

@@ -62,6 +62,7 @@ pub async fn requested_run(
         denied_options: guardrails.forbidden_options(&request.stack),
         goes_with: request.goes_with.clone(),
         after_plans: request.after_plans.clone(),
+        saving: None,
     })
 }
 

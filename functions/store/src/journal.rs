@@ -40,7 +40,7 @@ pub(crate) async fn reconcile(
 }
 
 /// The journal and its ETag. The run could read it when it began, so someone has changed one that it cannot read.
-async fn read(bucket: &dyn Bucket, key: &StackKey) -> Result<Option<(Journal, String)>> {
+pub(crate) async fn read(bucket: &dyn Bucket, key: &StackKey) -> Result<Option<(Journal, String)>> {
     let path = key.rollback_journal();
     let Some(object) = bucket.get(&path).await? else { return Ok(None) };
     match Journal::parse(&object.body).filter(|journal| !journal.is_newer()) {

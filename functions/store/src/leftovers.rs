@@ -184,7 +184,12 @@ fn not_written(error: &LeftoversError) -> String {
     format!("the list of leftovers was not written, so only the report names them: {error}")
 }
 
-async fn change(bucket: &dyn Bucket, clock: &dyn Clock, key: &str, edit: impl Fn(&mut List)) -> Result<(), LeftoversError> {
+pub(crate) async fn change(
+    bucket: &dyn Bucket,
+    clock: &dyn Clock,
+    key: &str,
+    edit: impl Fn(&mut List),
+) -> Result<(), LeftoversError> {
     for _ in 0..ROUNDS {
         let (before, etag) = read_with_etag(bucket, key).await?;
         let mut list = before.clone();

@@ -31,6 +31,8 @@ pub mod s3;
 #[doc(hidden)]
 pub mod saved_rows;
 #[doc(hidden)]
+pub mod saving;
+#[doc(hidden)]
 pub mod stack_history;
 pub mod stacks;
 pub mod state_file;

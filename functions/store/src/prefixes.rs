@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 
 use ebb_core::base::text;
-use ebb_core::cdkd::keys::{is_beside_state, parse_state_key};
+use ebb_core::cdkd::keys::{StateKey, is_beside_state, parse_state_key};
 use ebb_core::cdkd::state::marked_prefix;
 use ebb_core::stays::neighbours::prefixes::{IgnoredPrefixes, can_have_states, prefix_of};
 use ebb_core::stays::neighbours::shown_prefix;
@@ -19,6 +19,7 @@ use crate::{Content, IndexedState, StateIndex, at_once, objects_under};
 
 /// After so many objects of others and no state, a folder counts as one that cdkd does not use.
 const MOST_FOREIGN: usize = 5 * PAGE;
+const TOP_IS_DENIED: &str = "Ebb may not list the top of the bucket";
 
 #[derive(Clone, Debug, Default)]
 pub struct AllStates {
@@ -59,7 +60,14 @@ pub struct Prefixes<'a> {
     pub ignored: &'a IgnoredPrefixes,
 }
 
-/// Keys of states, each with its ETag.
+pub(crate) struct LockedStacks {
+    /// A stack comes before those that are nested in it.
+    pub(crate) stacks: Vec<StackKey>,
+    /// Why there may be more.
+    pub(crate) unlisted: Vec<String>,
+}
+
+/// Keys of states, journals and locks, each with its ETag.
 type Objects = BTreeMap<String, String>;
 
 enum Folder {
@@ -90,11 +98,30 @@ impl Prefixes<'_> {
         Ok(all)
     }
 
+    /// The stacks of the bucket that have a lock. It reads no object.
+    pub(crate) async fn locks(self) -> Result<LockedStacks, BucketError> {
+        let own_folder = format!("{}/", self.key.prefix);
+        let (own, (others, unlisted)) = try_join(objects_under(self.bucket, &own_folder), self.list_elsewhere()).await?;
+        let stacks = own.into_iter().chain(others).filter_map(|(key, _)| stack_of_lock(&key)).collect();
+        Ok(LockedStacks { stacks, unlisted })
+    }
+
     async fn elsewhere(self) -> Result<AllStates, BucketError> {
+        let (objects, unlisted) = self.list_elsewhere().await?;
+        let mut all = self.read(objects).await;
+        all.has_unlisted = !unlisted.is_empty();
+        for why in unlisted {
+            all.warnings.push(unknown(&why, if why == TOP_IS_DENIED { "under other prefixes" } else { "there" }));
+        }
+        Ok(all)
+    }
+
+    /// The objects under the other prefixes, and why Ebb has not listed a folder.
+    async fn list_elsewhere(self) -> Result<(Objects, Vec<String>), BucketError> {
         let mut objects = Objects::new();
         let mut unlisted = Vec::new();
         let mut folders = unless_denied(self.bucket.top_folders().await)?.unwrap_or_else(|| {
-            unlisted.push(unknown("Ebb may not list the top of the bucket", "under other prefixes"));
+            unlisted.push(TOP_IS_DENIED.to_owned());
             Vec::new()
         });
         folders.retain(|folder| can_have_states(folder) && self.is_elsewhere(folder));
@@ -108,10 +135,7 @@ impl Prefixes<'_> {
         {
             self.add(&folder, self.list(&folder, usize::MAX).await?, &mut objects, &mut unlisted);
         }
-        let mut all = self.read(objects).await;
-        all.has_unlisted = !unlisted.is_empty();
-        all.warnings.extend(unlisted);
-        Ok(all)
+        Ok((objects, unlisted))
     }
 
     /// Whether the listing of the own prefix does not have the folder, and Ebb's administrator does not ignore it.
@@ -132,7 +156,7 @@ impl Prefixes<'_> {
                 return Ok(Folder::Denied);
             };
             foreign += page.keys.iter().filter(|key| !is_beside_state(key)).count();
-            objects.extend(page.keys.into_iter().zip(page.etags).filter(is_state_or_journal));
+            objects.extend(page.keys.into_iter().zip(page.etags).filter(is_of_a_stack));
             next = page.next;
             if next.is_none() {
                 return Ok(Folder::Listed(objects));
@@ -140,7 +164,7 @@ impl Prefixes<'_> {
             // A whole page of cdkd's files: the folder is a prefix with many stacks.
             if foreign == 0 {
                 let Some(all) = unless_denied(objects_under(self.bucket, folder).await)? else { return Ok(Folder::Denied) };
-                return Ok(Folder::Listed(all.into_iter().filter(is_state_or_journal).collect()));
+                return Ok(Folder::Listed(all.into_iter().filter(is_of_a_stack).collect()));
             }
             if objects.is_empty() && foreign >= most_foreign {
                 return Ok(Folder::WithoutStates);
@@ -148,16 +172,15 @@ impl Prefixes<'_> {
         }
     }
 
-    fn add(self, folder: &str, listing: Folder, objects: &mut Objects, warnings: &mut Vec<String>) {
+    fn add(self, folder: &str, listing: Folder, objects: &mut Objects, unlisted: &mut Vec<String>) {
         let (shown, own) = (text::display(folder), format!("{}/", self.key.prefix));
         let why = match listing {
             Folder::Listed(listed) => return objects.extend(listed.into_iter().filter(|(key, _)| !key.starts_with(&own))),
             Folder::Denied => format!("Ebb may not list {shown}"),
             Folder::WithoutStates => format!("Ebb stopped listing {shown}, because its first objects are no states"),
         };
-        let warning = unknown(&why, "there");
-        if !warnings.contains(&warning) {
-            warnings.push(warning);
+        if !unlisted.contains(&why) {
+            unlisted.push(why);
         }
     }
 
@@ -190,8 +213,16 @@ impl Prefixes<'_> {
     }
 }
 
-fn is_state_or_journal((key, _): &(String, String)) -> bool {
-    prefix_of(key).is_some() || is_journal(key)
+fn is_of_a_stack((key, _): &(String, String)) -> bool {
+    prefix_of(key).is_some() || is_journal(key) || stack_of_lock(key).is_some()
+}
+
+/// Ebb's locks are never in the legacy layout.
+fn stack_of_lock(key: &str) -> Option<StackKey> {
+    let state = format!("{}/state.json", key.strip_suffix("/lock.json")?);
+    let prefix = prefix_of(&state)?;
+    let StateKey::Regional(StackRef { stack, region }) = parse_state_key(prefix, &state)? else { return None };
+    Some(StackKey::new(prefix, &stack, &region))
 }
 
 fn is_journal(key: &str) -> bool {

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use ebb_core::record::leftovers::{Entry, Kind, Lives};
+use ebb_core::record::leftovers::{Entry, Kind, List, Lives};
 use ebb_core::request::resource_names::{Candidate, LeftoverNames, are_known, refuse_inherited_confirmation, resolve};
 use ebb_core::request::split_id;
 use ebb_core::{Bucket, Result, Run, RunRecord};
@@ -16,7 +16,8 @@ const MAX_RECORDS: usize = 50;
 /// The run with exact IDs in place of names.
 pub async fn with_exact_ids(bucket: &dyn Bucket, run: &Run) -> Result<Run> {
     if run.options.only_leftovers.is_some() {
-        let candidates = of_leftovers(bucket, run).await?;
+        let list = leftovers::read(bucket, &run.key()).await.map_err(leftovers::unusable)?;
+        let candidates = of_list(bucket, run, &list).await?;
         if !are_known(run, &candidates) {
             refuse_inherited_confirmation(run, &candidates, &confirmed_earlier(bucket, run).await?)?;
         }
@@ -43,13 +44,7 @@ pub async fn of_states(bucket: &dyn Bucket, run: &Run) -> Result<Vec<Candidate>>
     // One after the other, because nothing has checked yet that all states fit into memory.
     for key in lock::tree(bucket, run).await? {
         for (stack, state) in tree::read(bucket, &[key]).await? {
-            candidates.extend(state.rows().map(|row| Candidate {
-                id: format!("{stack}/{}", row.logical_id),
-                resource_type: row.resource_type,
-                construct_path: row.construct_path,
-                leftover: None,
-                is_settled: false,
-            }));
+            candidates.extend(state.rows().map(|row| Candidate::of_row(&stack, &row)));
         }
     }
     Ok(candidates)
@@ -94,10 +89,9 @@ async fn add_settled(bucket: &dyn Bucket, run: &Run, candidates: &mut Vec<Candid
     Ok(())
 }
 
-async fn of_leftovers(bucket: &dyn Bucket, run: &Run) -> Result<Vec<Candidate>> {
-    let (key, mut lives) = (run.key(), Lives::default());
-    let list = leftovers::read(bucket, &key).await.map_err(leftovers::unusable)?;
-    saved_rows::read(bucket, &key, &list.entries, &mut lives).await?;
+pub(crate) async fn of_list(bucket: &dyn Bucket, run: &Run, list: &List) -> Result<Vec<Candidate>> {
+    let mut lives = Lives::default();
+    saved_rows::read(bucket, &run.key(), &list.entries, &mut lives).await?;
     let candidate = |entry: &Entry| {
         let row = entry.row_in(&lives);
         Candidate {

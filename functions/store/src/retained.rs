@@ -76,12 +76,22 @@ pub(crate) fn needs_mark(entry: &Entry) -> bool {
 }
 
 pub(crate) async fn mark_dismissal(bucket: &dyn Bucket, key: &StackKey, entry: &Entry) -> Result<()> {
-    let place = Run { prefix: key.prefix.clone(), region: key.region.clone(), ..Run::default() };
-    let node = Node { id: entry.id.clone(), ..Node::new(&key.stack, entry.row()) };
+    note_choice_in_needs(bucket, key, entry).await?;
+    marks::add(bucket, &key_of_entry(key, entry), &[Holder::dismissal(key, entry)]).await
+}
+
+/// A leftover that a person has chosen needs more of other stacks than one that only its policy retains.
+pub(crate) async fn note_choice_in_needs(bucket: &dyn Bucket, key: &StackKey, entry: &Entry) -> Result<()> {
     for path in &entry.facts.marks {
         marks::change(bucket, path, |mark| mark.note_dismissal(entry, key)).await?;
     }
-    marks::add(bucket, &key_of(&place, &node), &[Holder::dismissal(key, entry)]).await
+    Ok(())
+}
+
+/// [`key_of`] for an entry of the list `key`.
+pub(crate) fn key_of_entry(key: &StackKey, entry: &Entry) -> String {
+    let place = Run { prefix: key.prefix.clone(), region: key.region.clone(), ..Run::default() };
+    key_of(&place, &Node { id: entry.id.clone(), ..Node::new(&key.stack, entry.row()) })
 }
 
 /// The marks of the nodes that only `deleteRetained` would delete. Without that option, it reads nothing.

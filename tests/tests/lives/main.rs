@@ -20,6 +20,7 @@ mod other_copies;
 mod progress;
 mod remembering;
 mod rows;
+mod saving;
 mod survivors;
 mod tidying;
 mod unread;

@@ -44,6 +44,10 @@ fn nothing_is_deleted_that_must_stay_and_all_else_goes() {
         "leftovers deleted",
         "moves",
         "renames",
+        "saved during a deployment",
+        "saved during a teardown",
+        "saved during tidy",
+        "not saved in time",
     ] {
         assert!(done.get(what).is_some_and(|count| *count >= 10), "{what}: {done:?}");
     }

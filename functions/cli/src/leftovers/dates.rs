@@ -12,6 +12,9 @@ pub(super) fn head(rows: &[Row<'_>]) -> &'static str {
 }
 
 pub(super) fn of(left: &Leftover) -> Statement {
+    if left.entry.is_saved() {
+        return Statement { what: "never: it is saved".to_owned(), why: String::new(), ..left.outlook(&clock::when) };
+    }
     let what = match &left.next {
         Some(Next::Announced { at, .. } | Next::Scheduled { at, .. }) => day(*at, clock::now()),
         _ if left.entry.stuck().is_some() => "needs attention".to_owned(),

@@ -2,6 +2,7 @@
 
 pub(crate) mod calls;
 mod dates;
+mod dismiss;
 mod overview;
 mod table;
 
@@ -9,14 +10,11 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_core::base::nearest::nearest;
-use ebb_core::base::page::{count, sentence};
+use ebb_core::base::page::count;
 use ebb_core::base::text;
 use ebb_core::record::leftovers::Kind;
 use ebb_core::request::{OnlyLeftovers, label};
-use ebb_core::tell::client::{
-    Dates, DismissRequest, Dismissed, FoundStack, Leftover, LeftoverFilter, Leftovers, Next, Place, Question, StackSearch,
-};
-use ebb_core::tell::payload::KeeperRequest;
+use ebb_core::tell::client::{Dates, FoundStack, Leftover, LeftoverFilter, Leftovers, Next, Place, Question, StackSearch};
 use ebb_core::{Millis, StackRef};
 use serde_json::json;
 
@@ -45,19 +43,8 @@ pub(crate) struct Args {
 enum Command {
     /// Show the plan, ask, and delete the leftovers of stacks
     Delete(Box<DeleteArgs>),
-    /// Stop tracking leftovers, so that they stay in AWS for good
-    Dismiss {
-        /// The stack's name, or a pattern with * and ?
-        stack: String,
-        /// Only the entry with this name in AWS, or those of this construct path or logical ID
-        #[arg(long, value_name = "NAME")]
-        name: Vec<String>,
-        /// Do not ask
-        #[arg(long, short)]
-        yes: bool,
-        #[command(flatten)]
-        filter: Box<Filter>,
-    },
+    /// Hide leftovers from the list. They stay in AWS for good
+    Dismiss(Box<dismiss::Args>),
 }
 
 /// Flags of `ebb destroy` that mean nothing here. They are hidden, but scripts may pass them.
@@ -130,24 +117,7 @@ pub(crate) async fn leftovers(args: &Args, global: &Global, screen: &Screen) -> 
                 false => teardown::destroy(&destroy, global, screen).await,
             }
         }
-        Some(Command::Dismiss { stack, name, yes, filter }) => {
-            let app = App::find(global).await?;
-            let answers = find(Some(stack), name, filter, Dates::Omitted, &app).await?;
-            if let Some(unknown) = name.iter().find(|name| !entries(&answers).any(|left| left.has_name(name))) {
-                answers.tell_refusals(screen);
-                tell_what_is_missing(&answers, screen);
-                return Err(Error::invalid(format!("nothing was changed: no entry has the name {}", text::display(unknown))));
-            }
-            let code = show(&answers, Some(stack), Purpose::Dismissal, screen);
-            let all = entries(&answers).count();
-            if entries(&answers).any(|left| left.entry.is_begun_create() && !left.entry.facts.needs.is_empty()) {
-                screen.warn("after this, a sweep can delete the key of data whose name is unknown. If you keep that data, dismiss its key, too");
-            }
-            if all > 0 && !yes {
-                screen.confirm(&format!("dismiss {} of {stack}", count(all, "leftover")), stack).await?;
-            }
-            dismiss(&answers, code, &app, screen).await
-        }
+        Some(Command::Dismiss(args)) => dismiss::dismiss(args, &App::find(global).await?, screen).await,
     }
 }
 
@@ -254,28 +224,6 @@ async fn similar_stacks(word: &str, filter: &Filter, app: &App) -> Option<String
         .filter(|left| near.contains(&&*left.stack.stack) || search.finds(&left.stack.stack, left.entry.owner.as_deref()));
     let names: BTreeSet<String> = found.map(|left| text::display(&left.stack.stack)).collect();
     (!names.is_empty()).then(|| text::first(&names.into_iter().collect::<Vec<_>>(), 3, " or "))
-}
-
-async fn dismiss(answers: &Answers<Leftovers>, code: ExitCode, app: &App, screen: &Screen) -> Result<ExitCode> {
-    let mut all = 0;
-    for OfPlace { place, answer, .. } in &answers.found {
-        for (stack, leftovers) in by_stack(answer) {
-            let entries = leftovers.iter().map(|left| left.entry.key()).collect();
-            let request = DismissRequest { place: place.clone(), stack: stack.clone(), entries };
-            all += app.change::<Dismissed>(json!(KeeperRequest::Dismiss(request))).await?.dismissed;
-        }
-    }
-    let result = if all == 0 { "NothingToDo" } else { "Dismissed" };
-    let mut message = format!("{} dismissed; nothing in AWS was changed", count(all, "leftover"));
-    if !is_complete(answers) {
-        message += ". That may not be all that matches, because Ebb's answer was not complete";
-    }
-    screen.text("", sentence(&message));
-    if all > 0 {
-        screen.text("", "No schedule deletes a dismissed leftover.");
-    }
-    screen.json(&json!({"result": result, "exitCode": code, "message": message, "dismissed": all}));
-    Ok(code)
 }
 
 /// The stack with the newest entry first.

@@ -41,7 +41,7 @@ impl Deleted {
     pub(crate) fn is_row_enough(&self, screen: &Screen) -> bool {
         let has_tally = self.output.counts.unwrap_or_default().retained == 0 || !self.output.still_in_aws.is_empty();
         let is_plain = self.view.outcome == Outcome::Deleted && self.view.commands.is_empty() && self.view.problems.is_empty();
-        has_tally && is_plain && !screen.is_verbose
+        has_tally && is_plain && self.view.saving.is_empty() && !screen.is_verbose
     }
 
     /// `width` is that of the longest name.

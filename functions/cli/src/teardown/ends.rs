@@ -13,11 +13,11 @@ use super::progress::Voice;
 use super::route::{Followed, Wait};
 use super::steps::{Mode, Ready, Steps};
 use super::{show, stack_of};
-use crate::clock;
 use crate::ended::Ended;
 use crate::error::{ExitCode, Result, worse};
 use crate::screen::Tone;
 use crate::table::{Kind, Status, Table};
+use crate::{clock, problems};
 
 enum Stage {
     NotStarted,
@@ -82,12 +82,14 @@ impl<'a> Ends<'a> {
         };
         has_started.set(true);
         let before = self.set(n, Stage::Started);
+        self.steps.note_unsaved(self.entries[n].request, true);
         let began = clock::now();
         let followed = route.run(&ready.request, wait, voice, screen).await;
         self.entries[n].took.update(|took| took + clock::since(began));
         match followed {
             Ok(Followed::Ended(ended)) => Ok(Some(ended)),
             Ok(Followed::Running(json)) => {
+                problems::print_from_top(&screen.unsaved(stack_of(&ready.request), Vec::new()), screen);
                 self.set(n, Stage::LeftRunning(json));
                 Ok(None)
             }
@@ -100,7 +102,10 @@ impl<'a> Ends<'a> {
         }
     }
 
-    pub(super) fn end(&self, n: usize, ended: Ended) {
+    pub(super) async fn end(&self, n: usize, mut ended: Ended) {
+        if self.entries[n].is_untouched() {
+            Box::pin(self.steps.save_after_plan(self.entries[n].request, &mut ended)).await;
+        }
         self.set(n, Stage::Ended(self.tell(n, ended)));
     }
 
@@ -115,6 +120,7 @@ impl<'a> Ends<'a> {
     fn tell(&self, n: usize, ended: Ended) -> Ended {
         let Steps { global, screen, .. } = self.steps;
         let entry = &self.entries[n];
+        screen.unsaved(stack_of(entry.request), Vec::new());
         if self.entries.len() == 1 {
             return show::end_in_words(ended, entry.request, global, screen);
         }

@@ -5,6 +5,7 @@ mod ends;
 mod flags;
 pub(crate) mod progress;
 pub(crate) mod route;
+mod saving;
 mod sender;
 mod several;
 pub(crate) mod show;
@@ -51,7 +52,7 @@ pub(crate) async fn plan(stacks: &[String], flags: &TeardownFlags, global: &Glob
         if requests.len() > 1 {
             plan.warn(PLANNED_ALONE);
         }
-        ends.end(n, steps.show(plan, request, Layout::Alone));
+        ends.end(n, steps.show(plan, request, Layout::Alone)).await;
     }
     Ok(ends.exit_code())
 }
@@ -67,6 +68,9 @@ pub(crate) async fn destroy(args: &DestroyArgs, global: &Global, screen: &Screen
     };
     let wait = if args.no_wait { Wait::UntilStarted } else { Wait::UntilEnded };
     let steps = Steps { route, mode, wait, global, screen, has_started: false.into(), shown: RefCell::default() };
+    for request in &requests {
+        steps.note_unsaved(request, false);
+    }
     if requests.len() > 1 {
         steps.note_unstarted(requests.iter());
     }
@@ -111,7 +115,7 @@ async fn one_by_one(steps: &Steps<'_>, requests: &[Value]) -> Result<ExitCode> {
             Prepared::Ended(ended) => Some(ended),
         };
         if let Some(ended) = ended {
-            ends.end(n, ended);
+            ends.end(n, ended).await;
         }
         ends.flush();
         put_off = 0;

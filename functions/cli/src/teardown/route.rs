@@ -214,7 +214,12 @@ async fn follow_with(voice: Voice, execution: &Execution, app: &App, screen: &Sc
     let stack = stack_of(&execution.request);
     screen.goes_on_for(stack, Some(execution.goes_on(app)));
     let mut progress = Progress::new(&execution.request, execution.started_at, screen).with_voice(voice);
-    let ended = execution.wait(app, async || progress.look(&execution.arn, app).await).await?;
+    let mut knows_risks = false;
+    let look = async || {
+        knows_risks = knows_risks || super::saving::warn_of_risks(execution, app, screen).await;
+        progress.look(&execution.arn, app).await;
+    };
+    let ended = execution.wait(app, look).await?;
     screen.goes_on_for(stack, None);
     if progress.lacks_lines(&ended.read()) {
         progress.look(&execution.arn, app).await;

@@ -124,6 +124,7 @@ pub(crate) fn end_in_words(ended: Ended, request: &Value, global: &Global, scree
     if output.plan.is_none() {
         report(&output, global, screen);
     }
+    problems::print_from_top(&view.saving, screen);
     screen.forget_warnings();
     for_programs(ended, request, global)
 }

@@ -211,9 +211,9 @@ fn without_a_start(mut dry_run: Ended, request: &Value, screen: &Screen) -> Ende
 
 /// How the teardown would end, if its dry run has found the stack locked and the request does not wait.
 pub(super) fn refused_by_lock(dry_run: &Ended, request: &Value) -> Option<Ended> {
-    let RunOutput { stack, region, account, locked, mut warning_kinds, .. } = dry_run.read();
+    let RunOutput { stack, region, account, locked, saving, mut warning_kinds, .. } = dry_run.read();
     let holder = warning_kinds.remove(&WarningKind::Locked).filter(|_| request["lockWait"].is_null())?;
-    let output = RunOutput { stack, region, account, locked, ..RunOutput::new(RunResult::LockHeld, holder) };
+    let output = RunOutput { stack, region, account, locked, saving, ..RunOutput::new(RunResult::LockHeld, holder) };
     Some(Ended::new(serde_json::json!(output), dry_run.json["execution"].as_str().unwrap_or_default()))
 }
 

@@ -68,6 +68,7 @@ async fn answer(question: Question, installation: &Installation, deps: &Deps) ->
         Question::SweepPlan { input, sweep_id } => json!(sweep_plan::stacks(&input, &sweep_id, deps).await?),
         Question::SweepChoice { execution } => json!(sweep_choice::of(&execution, deps).await?),
         Question::Wait { execution } => json!(progress::wait(&execution, deps).await?),
+        Question::Saving { execution } => json!(progress::run_of(&execution, deps).await?.and_then(|run| run.saving)),
         Question::Report { place, of } => json!(report::page(&place, &of, deps).await?),
         Question::History { filter, after } => json!(history::page(&filter, after.as_ref(), Reach::AllAccounts, deps).await?),
         Question::Schedules => json!(schedule::list(deps).await?),

@@ -9,7 +9,7 @@ use super::open;
 use crate::Deps;
 
 /// `None` until the teardown has passed its check.
-async fn run_of(execution: &str, deps: &Deps) -> Result<Option<Run>> {
+pub(super) async fn run_of(execution: &str, deps: &Deps) -> Result<Option<Run>> {
     let arn = ExecutionArn::parse(execution);
     let arn = arn.ok_or_else(|| RunResult::InvalidRequest.because("`execution` is not the ARN of an execution"))?;
     let keeper = deps.services.executions.describe(&arn.keeper()).await?;

@@ -9,6 +9,7 @@
 mod namesakes;
 mod needs;
 mod other_copies;
+mod saved;
 
 use std::collections::BTreeSet;
 
@@ -42,7 +43,7 @@ pub struct Mark {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum HolderKind {
-    /// `retainResources` has named the marked resource itself.
+    /// `retainResources` or `ebb retain` has named the marked resource itself.
     Request,
     /// Someone has dismissed the marked resource in a list of leftovers.
     Dismissal,

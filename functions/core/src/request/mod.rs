@@ -15,6 +15,8 @@ mod resource_ids;
 pub mod resource_names;
 mod resource_timeout;
 pub mod run;
+#[doc(hidden)]
+pub mod saving;
 
 #[doc(hidden)]
 pub use after_plans::PlanName;
@@ -69,8 +71,9 @@ pub struct Request {
     #[cfg_attr(test, schemars(!skip, flatten))]
     pub options: Options,
     /// Resources that stay in AWS, as if their `DeletionPolicy` were `Retain`: logical IDs, or `Stack~Child/LogicalId` in a nested
-    /// stack. The name that a plan shows works as well, if only one resource has it. Later runs retain them, too, unless
-    /// this stack is deployed again and records them with a `DeletionPolicy` that does not retain them.
+    /// stack. The name that a plan shows works as well, if only one resource has it. Data among them is saved until
+    /// `confirmResources` names it, also if the teardown is then refused. A dry run saves nothing, and neither does a request that a
+    /// guardrail forbids.
     #[serde(default)]
     #[cfg_attr(test, schemars(length(min = 1, max = MAX_IDS)))]
     pub retain_resources: Vec<String>,

@@ -5,7 +5,7 @@ use super::input::invalid;
 use super::label::{Named, ShortNames, short_type};
 use super::{resource_ids, short_id, split_id};
 use crate::base::text;
-use crate::{Refusal, Result, Run, RunError};
+use crate::{Refusal, Result, Row, Run, RunError};
 
 /// How many resources the error for an ambiguous name lists.
 const MAX_NAMED: usize = 6;
@@ -38,6 +38,21 @@ enum Field {
 }
 
 impl Candidate {
+    pub fn of_row(stack: &str, row: &Row) -> Candidate {
+        Candidate {
+            id: format!("{stack}/{}", row.logical_id),
+            resource_type: row.resource_type.clone(),
+            construct_path: row.construct_path.clone(),
+            leftover: None,
+            is_settled: false,
+        }
+    }
+
+    /// Whether this exact ID in `retainResources` means it.
+    pub(crate) fn is_retained_by(&self, stack: &str, id: &str) -> bool {
+        self.has_id(stack, Field::Retain, id)
+    }
+
     fn origin(&self) -> Option<&str> {
         self.leftover.as_ref().map(|names| names.origin.as_str())
     }

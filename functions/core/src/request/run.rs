@@ -6,6 +6,7 @@ use serde_json::{Value, json};
 use crate::base::execution::{ExecutionArn, run_id};
 use crate::base::page;
 use crate::base::refusal::Choice;
+use crate::request::saving::Saving;
 use crate::request::split_id;
 use crate::{Millis, Options, Refusal, Resource, Result, RunError, StackKey};
 
@@ -76,6 +77,9 @@ pub struct Run {
     /// For a dry run: the plans that it takes as carried out, as the request has them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub after_plans: Vec<String>,
+    /// What the check has saved of the data in `retain_resources`. Every end of the run tells that.
+    #[doc(hidden)]
+    pub saving: Option<Box<Saving>>,
 }
 
 impl Run {
@@ -190,12 +194,15 @@ pub fn deployed_again(last_modified: Option<Millis>) -> RunError {
     Refusal::DeployedAgain.because(format!("the stack was deployed again, or torn down in part, after it was chosen{at}"))
 }
 
-/// The fields of a run in outputs and Causes: id, stack, region, account and owner. Without a run, the id is null.
+/// The fields of a run in outputs and Causes: id, stack, region, account, owner and what it has saved. Without a run, the id is null.
 pub fn summary(run: Option<&Run>) -> Value {
     let Some(run) = run else { return json!({"runId": null}) };
     let mut summary = json!({"runId": run.run_id, "stack": run.stack, "region": run.region, "account": run.account});
     if let Some(owner) = &run.stack_owner {
         summary["owner"] = owner.as_str().into();
+    }
+    if let Some(saving) = &run.saving {
+        summary["saving"] = json!(saving);
     }
     summary
 }

@@ -15,4 +15,6 @@ pub mod leftovers;
 pub mod marks;
 pub mod neighbours;
 pub mod rule;
+#[doc(hidden)]
+pub mod saving;
 pub mod self_protection;

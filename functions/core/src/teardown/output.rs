@@ -9,6 +9,7 @@ use crate::base::warning::{WarningKind, WarningKinds};
 use crate::record::Counts;
 use crate::record::leftovers::Tally;
 use crate::request::label::ShortNames;
+use crate::request::saving::Saving;
 use crate::stays::neighbours::{Tie, TieKind};
 use crate::teardown::effects::EffectGroup;
 use crate::{Refusal, RunError, RunResult};
@@ -94,6 +95,9 @@ pub struct RunOutput {
     /// What people read in place of the logical IDs in this output. A request takes those of its own stack, too.
     #[serde(default, skip_serializing_if = "ShortNames::is_empty")]
     pub short_names: ShortNames,
+    /// What the request has saved of the data in its `retainResources`.
+    #[doc(hidden)]
+    pub saving: Option<Box<Saving>>,
     /// What the teardown has left in AWS.
     #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Tally::is_empty")]

@@ -11,6 +11,7 @@ pub use crate::record::PlanNext;
 use crate::request::ForceUnlockRequest;
 use crate::request::label::ShortNames;
 use crate::request::run::summary;
+use crate::request::saving::Saving;
 use crate::sweep::payload as sweep;
 use crate::{FailState, Millis, Run, RunError, RunOutput, RunResult, Task, TaskResult};
 
@@ -165,6 +166,14 @@ impl CheckAnswer {
         CheckAnswer::failing(run_error, FailState::new(&run.with_allowed_choices(run_error), whose), run.dry_run)
     }
 
+    /// For a request whose stack has no state, and that may still have saved its leftovers.
+    #[doc(hidden)]
+    pub fn refuse_without_run(run_error: &RunError, saving: &Saving, dry_run: bool) -> Self {
+        let mut whose = summary(None);
+        whose["saving"] = serde_json::json!(saving);
+        CheckAnswer::failing(run_error, FailState::new(run_error, whose), dry_run)
+    }
+
     fn failing(run_error: &RunError, fail: FailState, dry_run: bool) -> Self {
         let answers = run_error.run_result.succeeds_in(dry_run);
         let output = fail.cause.as_deref().filter(|_| answers).and_then(|cause| serde_json::from_str(cause).ok());
@@ -257,6 +266,9 @@ pub enum KeeperRequest {
     Release(crate::tell::client::ReleaseRequest),
     /// Dismiss leftovers. Only an operator requests this.
     Dismiss(crate::tell::client::DismissRequest),
+    /// Save data without a teardown. Only an operator requests this.
+    #[doc(hidden)]
+    Retain(crate::tell::client::RetainRequest),
 }
 
 /// `$$.Execution` of a state machine. Unlike the answer of DescribeExecution, it is never out of date.

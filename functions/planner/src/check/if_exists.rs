@@ -45,6 +45,7 @@ async fn answer(bucket: &dyn Bucket, clock: &dyn Clock, run: &Run, names_prefix:
         stack: Some(run.stack.clone()),
         region: Some(run.region.clone()).filter(|region| !region.is_empty()),
         account: Some(run.account.clone()),
+        saving: run.saving.clone(),
         warnings: warning.into_iter().chain(of_journal::gaps(bucket, &run.prefix, &run.stack).await?).collect(),
         ..RunOutput::nothing_to_delete(&format!("{}. {when}", no_state(run)))
     }))

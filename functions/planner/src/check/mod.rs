@@ -1,5 +1,5 @@
-//! The first step of a teardown: checks whether the execution may tear down its stack. It changes nothing, but tells the sender
-//! of an event that its request was accepted. For a dry run, it also makes the first plan.
+//! The first step of a teardown: checks whether the execution may tear down its stack. It saves the data that the request
+//! retains, and changes nothing else. It tells the sender of an event that its request was accepted. For a dry run, it also makes the first plan.
 //!
 //! For example, the input is `{"stack": "Data"}`. The check finds the state bucket and the stack's region, and surveys the stack.
 //! If `Api` imports an export of `Data`, the answer is a refusal that names `Api`. Otherwise it is the run, which the state
@@ -7,6 +7,7 @@
 
 mod if_exists;
 mod no_leftovers;
+mod saving;
 mod short_names;
 
 use ebb_core::base::warning::WarningKind;
@@ -55,19 +56,13 @@ pub(crate) async fn check(execution: &str, deps: &Deps) -> Result<CheckAnswer, F
     };
     let run = match retry_transient(&*deps.services.clock, || with_region(&deps.services, requested.clone())).await {
         Ok(run) => run,
-        Err(none)
-            if request.if_exists && none.run_result == RunResult::StackNotFound && Scope::of(&requested) == Scope::Leftovers =>
-        {
-            return Ok(no_leftovers::nothing_to_do(&requested));
-        }
-        Err(run_error) if request.if_exists && run_error.run_result == RunResult::StackNotFound => {
-            let answer = if_exists::without_state(&requested, &request, deps).await;
-            return Ok(answer.unwrap_or_else(|run_error| refuse(&run_error, None, request.dry_run)));
+        Err(none) if none.run_result == RunResult::StackNotFound => {
+            return Ok(Box::pin(without_region(requested, &request, &none, deps)).await);
         }
         Err(run_error) => return Ok(refuse(&run_error, None, request.dry_run)),
     };
     let run = match retry_transient(&*deps.services.clock, || Box::pin(resolve_names(&run, deps))).await {
-        Ok(run) => run,
+        Ok(run) => Box::pin(saving::with_saving(run, deps)).await,
         Err(run_error) => return Ok(refuse(&run_error, Some(&run), run.dry_run)),
     };
     let judged = if redriven { Err(RunError::redriven()) } else { judge(&run, &request, deps).await };
@@ -83,6 +78,20 @@ pub(crate) async fn check(execution: &str, deps: &Deps) -> Result<CheckAnswer, F
     };
     let added = needed_by::add(answer.output.as_mut(), needed_by::ties(&run, deps)).await;
     Ok(added.map_or_else(|run_error| refuse(&run_error, Some(&run), run.dry_run), |()| answer))
+}
+
+/// The answer if no region has what the request would delete. The stack can still have the data that it retains.
+async fn without_region(run: Run, request: &Request, not_found: &RunError, deps: &Deps) -> CheckAnswer {
+    let run = saving::with_saving(run, deps).await;
+    let answer = match Scope::of(&run) {
+        _ if !request.if_exists => Err(not_found.clone()),
+        Scope::Leftovers => Ok(no_leftovers::nothing_to_do(&run)),
+        Scope::States => if_exists::without_state(&run, request, deps).await,
+    };
+    answer.unwrap_or_else(|run_error| {
+        let plain = refuse(&run_error, None, run.dry_run);
+        run.saving.map_or(plain, |saving| CheckAnswer::refuse_without_run(&run_error, &saving, run.dry_run))
+    })
 }
 
 async fn refuse_with_notes(run_error: &RunError, run: &Run, deps: &Deps) -> CheckAnswer {

@@ -17,6 +17,7 @@ pub(crate) fn nothing_to_do(run: &Run) -> CheckAnswer {
         stack: Some(run.stack.clone()),
         region: Some(run.region.clone()).filter(|region| !region.is_empty()),
         account: Some(run.account.clone()),
+        saving: run.saving.clone(),
         ..RunOutput::nothing_to_delete(&format!("{} has no leftovers that Ebb could delete", text::display(&run.stack)))
     })
 }

@@ -4,6 +4,7 @@
 
 mod changes;
 mod runs;
+mod saving;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -45,6 +46,8 @@ pub fn run(seed: u64) -> Told {
         has_faults,
         names: 0,
         unlisted_marks: BTreeSet::new(),
+        late_choices: BTreeSet::new(),
+        is_over: false,
         alarms: Vec::new(),
     };
     for _ in 0..STEPS {
@@ -66,8 +69,13 @@ struct Generator {
     /// The last row of each resource.
     rows: BTreeMap<Id, Part>,
     has_faults: bool,
-    /// The marks of unread stacks that an unfinished teardown has written. They can stay (`docs/development/known-faults.md`).
+    /// The marks of unread stacks that an unfinished teardown has written (`docs/development/known-faults.md`), and those of
+    /// choices that may have come too late. They can stay.
     unlisted_marks: BTreeSet<String>,
+    /// What someone has asked to save during a run.
+    late_choices: BTreeSet<Id>,
+    /// Whether people have stopped asking, so that the account can become empty.
+    is_over: bool,
     names: usize,
     alarms: Vec<String>,
 }

@@ -8,12 +8,14 @@ pub mod generator;
 mod oracle;
 pub mod parts;
 mod provider;
+mod saving;
 mod steps;
 mod story;
 
 pub use account::{Account, Deletion, Denies, Id, Thing};
 pub use parts::Part;
 pub use provider::AccountProvider;
+pub use saving::{Heard, saving_in};
 pub use story::Story;
 
 /// Whether an object has the rows that Ebb saves of a stack's life. Besides states, only these can have secrets.

@@ -140,6 +140,14 @@ impl Oracle {
         }
     }
 
+    /// Ebb has said that it is saved, with the `key` that its state names.
+    pub(super) fn saved(&mut self, id: &Id, key: Option<&Id>) {
+        if let Some(known) = self.known.get_mut(id) {
+            known.is_spared = true;
+            known.needs.extend(key.cloned());
+        }
+    }
+
     pub(super) fn deleted_by_hand(&mut self, id: &Id) {
         let is_listed = self.is_listed(id);
         let known = self.forget(id);
@@ -312,7 +320,7 @@ impl Oracle {
             (!users.is_empty(), format!("{users:?} need it")),
             (record.is_some() && !is_own, "a state records it".to_owned()),
             (known.is_orphan, "it is an orphan".to_owned()),
-            (known.is_spared, "it is dismissed, or retainResources has named it".to_owned()),
+            (known.is_spared, "someone has saved or dismissed it".to_owned()),
             (record.is_none() && !is_due && !id.is(LOG_GROUP), format!("it is not due: its entries are {:?}", known.entries)),
             (record.is_none() && !had_time_to_undo, "olderThan has not passed since a run found it unused".to_owned()),
             (policy == "Retain" && !asked.delete_retained, "the request lacks deleteRetained".to_owned()),

@@ -14,6 +14,7 @@ use serde_json::{Map, Value, json};
 use tokio::runtime::{Builder, Runtime};
 
 use super::account::{Account, Deletion, Denies, FUNCTION, Id, Thing};
+use super::saving::{Heard, Meanwhile};
 use super::steps::Template;
 use super::{Part, has_rows};
 use crate::sim::executions::{ExecutionStatus, Kind};
@@ -32,7 +33,7 @@ pub(super) const DAY: Millis = 86_400_000;
 pub(super) const TWO_WEEKS: Millis = 14 * DAY;
 
 pub struct Story {
-    runtime: Runtime,
+    pub(super) runtime: Runtime,
     pub(super) sim: Arc<Sim>,
     steps: Vec<String>,
     /// The last deployment of each stack, by the key of its state.
@@ -40,6 +41,9 @@ pub struct Story {
     runs: usize,
     /// Someone stops the next execution after this time.
     pub(super) stop_after: Option<Duration>,
+    pub(super) meanwhile: Option<Meanwhile>,
+    /// The answer to whoever has asked during the last execution.
+    pub heard: Heard,
 }
 
 pub(super) fn key_of(stack: &str) -> StackKey {
@@ -77,7 +81,16 @@ impl Story {
         let runtime = Builder::new_current_thread().enable_time().start_paused(true).build().expect("a runtime");
         let sim = runtime.block_on(async { Sim::new(scenario, Trace::Off) });
         assert!(sim.account.set(Account::default()).is_ok(), "the account is set once");
-        Story { runtime, sim, steps: Vec::new(), templates: BTreeMap::new(), runs: 0, stop_after: None }
+        Story {
+            runtime,
+            sim,
+            steps: Vec::new(),
+            templates: BTreeMap::new(),
+            runs: 0,
+            stop_after: None,
+            meanwhile: None,
+            heard: Heard::default(),
+        }
     }
 
     /// Writes a stack's state with these resources. It adopts those that exist, and lets go of those that it recorded before.
@@ -211,18 +224,22 @@ impl Story {
 
     /// Returns whether the list had it.
     pub(super) fn try_dismiss(&mut self, stack: &str, id: &Id) -> bool {
-        let (key, entries) = (key_of(stack), self.entries_of(stack, id).iter().map(Entry::key).collect::<Vec<_>>());
-        if entries.is_empty() {
+        if self.entries_of(stack, id).is_empty() {
             return false;
         }
         self.tell(format!("dismiss {id:?} in {stack}"));
-        let (place, stack) = (json!({"prefix": key.prefix}), json!({"stack": key.stack, "region": HOME}));
-        let request = json!({"action": "dismiss", "place": place, "stack": stack, "entries": entries});
+        let request = self.dismissal(stack, id);
         // The person sees an error, and tries again.
         let is_done = (0..20).any(|_| self.runtime.block_on(ask_lock_keeper(&self.sim, request.clone())).is_ok());
         assert!(is_done, "the dismissal fails\n{self}");
         self.wait(Duration::from_secs(60));
         true
+    }
+
+    pub(super) fn dismissal(&self, stack: &str, id: &Id) -> Value {
+        let key = key_of(stack);
+        let entries: Vec<String> = self.entries_of(stack, id).iter().map(Entry::key).collect();
+        json!({"action": "dismiss", "place": {"prefix": key.prefix}, "stack": key.stack_ref(), "entries": entries})
     }
 
     pub(super) fn wait(&self, time: Duration) {
@@ -266,15 +283,24 @@ impl Story {
         self.runs += 1;
         let (sim, name, stop_after) = (self.sim.clone(), format!("run-{}", self.runs), self.stop_after.take());
         let (executions, deletions) = (sim.executions.all().len(), self.deletions().len());
+        let meanwhile = self.meanwhile.take();
+        self.heard = Heard::default();
         self.runtime.block_on(async {
             let arn = sim.executions.start(&sim, HOME, kind, &name, input, None).expect("a new name");
             let begun = sim.now();
-            if let Some(time) = stop_after {
+            let stop = async {
+                let Some(time) = stop_after else { return };
                 sim.sleep(time).await;
                 if sim.executions.stop(&sim, &arn, true) {
                     sim.fault("stopped");
                 }
-            }
+            };
+            let ask = async {
+                let Some(person) = meanwhile else { return };
+                self.heard = person.ask(&sim).await;
+                self.steps.push(format!("    the person hears {}", self.heard.answer));
+            };
+            tokio::join!(stop, ask);
             while (sim.executions.any_running() || !sim.truth.is_idle()) && sim.now() < begun + DAY {
                 sim.sleep(Duration::from_secs(20)).await;
             }

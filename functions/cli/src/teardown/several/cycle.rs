@@ -44,12 +44,12 @@ impl<'a> Cycle<'a> {
             }
             for n in self.with_status(Status::Ended) {
                 if let Some(ended) = self.last.remove(&n) {
-                    self.several.end(n, ended, self.ends);
+                    self.several.end(n, ended, self.ends).await;
                 }
             }
         }
         for (n, ended) in self.last {
-            self.several.end(n, ended, self.ends);
+            self.several.end(n, ended, self.ends).await;
         }
         let waiting: Vec<usize> = self.group.stacks.iter().map(|row| row.n).filter(|&n| !self.ends.has_ended(n)).collect();
         self.several.end_waiting(&waiting, self.ends).await

@@ -43,7 +43,7 @@ impl Several<'_> {
             if ended.exit_code() == 0 && (is_tied || is_one_command_enough) {
                 ends.end_without_commands(n, ended);
             } else {
-                ends.end(n, ended);
+                ends.end(n, ended).await;
             }
         }
         let code = ends.exit_code();
@@ -119,7 +119,7 @@ impl Several<'_> {
                 Prepared::Ready(ready) => {
                     self.stacks[n].agreed.replace(Some(Agreed { asked, ready }));
                 }
-                Prepared::Ended(ended) => ends.end(n, ended),
+                Prepared::Ended(ended) => ends.end(n, ended).await,
             }
         }
         self.print_overview();

@@ -21,7 +21,7 @@ impl Several<'_> {
             if let Some(ready) = &stack.to_refuse
                 && let Some(ended) = ends.run(n, ready, Wait::UntilEnded).await?
             {
-                ends.end(n, ended);
+                ends.end(n, ended).await;
             }
         }
         self.check_producers().await?;
@@ -58,19 +58,19 @@ impl Several<'_> {
             Prepared::Ended(ended) => Some(ended),
         };
         if let Some(ended) = ended {
-            self.end(n, ended, ends);
+            self.end(n, ended, ends).await;
         }
         Ok(())
     }
 
     pub(super) async fn end_waiting(&self, stacks: &[usize], ends: &Ends<'_>) -> Result<()> {
         for (&n, ended) in stacks.iter().zip(self.let_wait(stacks).await?) {
-            ends.end(n, ended);
+            ends.end(n, ended).await;
         }
         Ok(())
     }
 
-    pub(super) fn end(&self, n: usize, mut ended: Ended, ends: &Ends<'_>) {
+    pub(super) async fn end(&self, n: usize, mut ended: Ended, ends: &Ends<'_>) {
         if let Some(warning) = &self.lock_warning {
             // It comes last, so that the others keep their kinds.
             let mut warnings = items(&ended.json["warnings"]).to_vec();
@@ -78,6 +78,6 @@ impl Several<'_> {
             ended.json["warnings"] = warnings.into();
         }
         self.stacks[n].stays.set(!result_of(&ended).is_gone());
-        ends.end(n, ended);
+        ends.end(n, ended).await;
     }
 }

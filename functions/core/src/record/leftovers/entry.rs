@@ -114,7 +114,7 @@ impl Entry {
     }
 
     /// Whether `other`, of the same list, takes its place.
-    pub(super) fn is_same(&self, other: &Entry) -> bool {
+    pub(crate) fn is_same(&self, other: &Entry) -> bool {
         Known::of_entry(self, "").compare_names(&Known::of_entry(other, "")) == Sameness::Same
     }
 
@@ -186,6 +186,19 @@ impl Entry {
     /// Whether only this entry says that a person wants its resource to stay, because an earlier release has listed it.
     pub(crate) fn has_choice_without_mark(&self) -> bool {
         self.dismissed && !self.has_dismissal_mark || self.cause == Some(LeftBy::RetainResources) && self.saved_row.is_none()
+    }
+
+    /// Whether a person can save it.
+    #[doc(hidden)]
+    pub fn is_data_for_choices(&self) -> bool {
+        let is_data = self.is_copy() || ebb_types::parts::is_store(&self.resource_type) || self.nested_stack().is_some();
+        is_data && self.kind != Kind::PendingDeletion
+    }
+
+    /// Whether it is data that someone has saved.
+    #[doc(hidden)]
+    pub fn is_saved(&self) -> bool {
+        self.cause == Some(LeftBy::RetainResources) && self.is_data_for_choices()
     }
 
     /// Notes that `retainResources` has named it.

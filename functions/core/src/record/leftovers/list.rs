@@ -103,13 +103,33 @@ impl List {
     /// Dismisses the entries that `is_meant` chooses.
     pub fn dismiss(&mut self, is_meant: impl Fn(&Entry) -> bool, now: Millis) {
         self.entries.iter_mut().filter(|entry| is_meant(entry)).for_each(|entry| entry.dismissed = true);
-        // No one should be told to delete the key of data that they have just saved.
-        let saved = self.entries.iter().filter(|entry| entry.dismissed && !entry.is_begun_create());
+        self.end_calls_for_keys();
+        self.drop_closed(now);
+    }
+
+    /// Notes that someone has saved the resources of these entries. A teardown may have listed one again since.
+    #[doc(hidden)]
+    pub fn save(&mut self, saved: &[Entry]) {
+        for entry in &mut self.entries {
+            let is_meant =
+                saved.iter().any(|one| one.key() == entry.key() || one.is_same(entry) && !one.has_other_unique_id(entry));
+            if is_meant && entry.is_data_for_choices() {
+                // It still says why its teardown has left it.
+                let why = entry.why.clone();
+                entry.note_request();
+                entry.why = why;
+            }
+        }
+        self.end_calls_for_keys();
+    }
+
+    /// No one should be told to delete the key of data that they have just saved.
+    fn end_calls_for_keys(&mut self) {
+        let saved = self.entries.iter().filter(|entry| entry.is_saved() || entry.dismissed && !entry.is_begun_create());
         let needed: BTreeSet<String> = saved.flat_map(|entry| entry.facts.needs.clone()).collect();
         for entry in self.entries.iter_mut().filter(|entry| needed.contains(&entry.physical_id)) {
             entry.notes.stuck = None;
         }
-        self.drop_closed(now);
     }
 
     /// Removes the entries of keys that AWS has deleted by now, and the dismissed ones that hold nothing and would never end.

@@ -191,7 +191,8 @@ impl RunRecord {
             // A date can show that a candidate is gone, while the choice is about the later resource and has no unique ID.
             let is_its_choice =
                 holder.is_entry(entry, region) && (entry.probe().is_none() || [id, &entry.id].contains(&&holder.id));
-            is_its_choice && self.is_leftover_gone(id) || holder.has_name_of_entry(entry, region) && is_name_free
+            is_its_choice && !holder.may_be_for_successor(entry) && self.is_leftover_gone(id)
+                || holder.has_name_of_entry(entry, region) && is_name_free
         };
         holder.kind.is_choice() && self.traces.listed.entries.iter().any(shows_it)
     }

@@ -177,6 +177,7 @@ impl Entry {
         match self.cause {
             _ if self.dismissed && self.is_begun_create() => never(Code::RetainedByRequest, "someone has dismissed it"),
             _ if self.dismissed => requested("someone has dismissed it"),
+            _ if self.is_saved() => requested("someone has saved it"),
             Some(LeftBy::RetainResources) => requested("retainResources has named it, or someone has dismissed it"),
             Some(LeftBy::SparedLogs) if self.facts.is_only_retained => None,
             Some(LeftBy::SparedLogs) if self.facts.confirmable => {

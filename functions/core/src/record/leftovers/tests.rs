@@ -165,7 +165,7 @@ fn a_list_of_version_one_opens_and_a_newer_one_is_refused() {
     let mut opened = stored.clone();
     opened["entries"][0]["cause"] = json!("finalSnapshot");
     assert_eq!(json!(List::parse(stored.to_string().as_bytes()).unwrap()), opened);
-    assert_eq!(List::parse(br#"{"version": 7, "entries": []}"#), Err(ListError::Newer(7)));
+    assert_eq!(List::parse(br#"{"version": 8, "entries": []}"#), Err(ListError::Newer(8)));
     assert_eq!(List::parse(br#"{"entries": []}"#), Err(ListError::Unreadable));
 }
 

@@ -1,5 +1,5 @@
-//! A *choice* is an entry of a mark which says that a person wants the resource to stay: `retainResources` has named it, or someone
-//! has dismissed it. For a data store or a key, it binds every later run until `confirmResources` names the resource.
+//! A *choice* is an entry of a mark which says that a person wants the resource to stay: `retainResources` or `ebb retain` has named it,
+//! or someone has dismissed it. For a data store or a key, it binds every later run until `confirmResources` names the resource.
 //!
 //! For example, someone saves the bucket of a preview, and the pull request is reopened. cdkd takes the bucket over, with the policy
 //! `Delete`. The next teardown still retains it.
@@ -26,9 +26,9 @@ pub(super) fn binds(holder: &Holder, run: &Run, row: &Row) -> bool {
     }
 }
 
-/// A nested stack has no identity in AWS, so only the place of its mark tells.
+/// A nested stack has no identity in AWS, and the record of data may show none. Then only the place of its mark tells.
 fn is_about(holder: &Holder, row: &Row, region: &str) -> bool {
-    if row.is_nested_stack() { holder.may_be(row, region) } else { holder.is(row, region) }
+    if row.is_data_for_choices() { holder.may_be(row, region) } else { holder.is(row, region) }
 }
 
 /// What the resource is retained for, for people.
@@ -91,6 +91,8 @@ pub fn note_request(mark: &mut Mark, run: &Run, node: &Node) {
         _ => binds(holder, run, &node.row),
     };
     if run.retains(&node.stack, &node.row.logical_id) || !mark.holders.iter().any(is_known) {
+        // This entry takes the place of the one that the run's check has written.
+        mark.holders.retain(|holder| !(holder.is_saved_while_deployed() && holder.is_of_stack(run) && is_known(holder)));
         mark.add(&Holder::request(run, node));
     }
 }

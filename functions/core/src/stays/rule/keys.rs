@@ -68,7 +68,12 @@ fn texts_of_keys(row: &Row) -> impl Iterator<Item = &str> {
 }
 
 /// Adds the entry for `row` under each name by which it knows a key.
-fn add_to_keys(needed: &mut BTreeMap<String, Vec<Holder>>, holder: &Holder, row: &Row, aliases: &BTreeMap<&str, &str>) {
+pub(crate) fn add_to_keys(
+    needed: &mut BTreeMap<String, Vec<Holder>>,
+    holder: &Holder,
+    row: &Row,
+    aliases: &BTreeMap<&str, &str>,
+) {
     for name in keys_named_by(row, aliases) {
         let of_alias = texts_of_keys(row).filter(|text| name.starts_with("alias/") && key_id(text) == Some(name));
         // A replica names the alias of its own region.

@@ -31,10 +31,10 @@ pub use emptied_elsewhere::{EmptiedElsewhere, emptied_elsewhere};
 pub(crate) use emptiers::emptiers;
 #[doc(hidden)]
 pub use handlers::graph_with_handler_needs;
+pub(crate) use keys::{add_to_keys, key_id, keys_named_by, why_copy_stays};
 #[doc(hidden)]
 pub use keys::{aliases, keys_of_deleted_databases, orphan_key_holders, unwritten_key_holders};
 pub use keys::{data_holders, key_holders, needed_keys, own_keys};
-pub(crate) use keys::{key_id, keys_named_by, why_copy_stays};
 pub(crate) use links::{ATTACHMENT, Link, Links, SECRET};
 #[doc(hidden)]
 pub use other_copies::other_copy_holders;

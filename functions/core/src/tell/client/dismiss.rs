@@ -6,6 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use super::Place;
 use crate::StackRef;
+use crate::request::saving::Risk;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DismissRequest {
@@ -19,4 +20,8 @@ pub struct DismissRequest {
 pub struct Dismissed {
     /// How many of them were still open.
     pub dismissed: usize,
+    /// The teardowns that were running, and that may still delete one of them.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub risks: Vec<Risk>,
 }

@@ -1,5 +1,6 @@
 //! What the command `ebb` and the app say to each other, besides the inputs and outputs of executions. The function `{app}-query`
-//! answers questions and changes no stack. `{app}-operator` takes the requests that keep, release and unlock one.
+//! answers questions and changes no stack. `{app}-operator` takes the requests that keep, release and unlock one,
+//! and those that save data.
 //!
 //! The command and the app are updated separately: add members, with a default, and rename none. A member keeps the
 //! values that it has in 0.2.0, whose command refuses others. Today's command accepts values that it does not know.
@@ -12,6 +13,7 @@ mod leftover_names;
 mod outlook;
 mod progress;
 mod question;
+mod retain;
 mod search;
 mod stacks;
 mod waits;
@@ -34,6 +36,8 @@ pub use question::{
     BucketCheck, Concurrency, FailedCheck, Installation, Leftover, Leftovers, Page, Place, PlannedStacks, Question, Reply,
     ReportOf,
 };
+#[doc(hidden)]
+pub use retain::{RetainAnswer, RetainRequest};
 #[doc(hidden)]
 pub use search::StackSearch;
 #[doc(hidden)]

@@ -36,6 +36,9 @@ pub enum Question {
     SweepChoice { execution: String },
     /// The [`super::Wait`] of a teardown. `null` if nothing but AWS holds it up.
     Wait { execution: String },
+    /// What the check of a teardown has saved. `null` until it has passed that.
+    #[doc(hidden)]
+    Saving { execution: String },
     /// [`Leftovers`] of all stacks, or of those with this name or region, as far as the filter means them.
     Leftovers {
         place: Place,

@@ -69,8 +69,8 @@ fn naming(room: Room, sweep: &Sweep, ebb: &Ebb, until: Millis, stacks: &[Announc
     let age = sweep.age_in_words().map(|age| format!(" (older than {age})")).unwrap_or_default();
     let to_keep = match sweep.is_of_leftovers() {
         true => format!(
-            "To keep the leftovers of a stack for now, run its command below before {when} UTC. To retain one for good, dismiss it: in \
-             the dashboard, or with `ebb leftovers dismiss`."
+            "To keep the leftovers of a stack for now, run its command below before {when} UTC. To save data for good, use \
+             `ebb retain`."
         ),
         false => format!(
             "To keep a stack, run its command below or press Keep in the dashboard before {when} UTC, or deploy a change of it. A \

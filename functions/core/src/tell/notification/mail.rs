@@ -43,6 +43,7 @@ impl Mail {
         }
         mail.warnings(view);
         mail.lines.extend(view.commands.iter().map(|next| format!("\n{}:\n  {}", next.effect, next.command)));
+        mail.lines.extend(view.saving.iter().flat_map(lines));
         mail
     }
 
@@ -115,7 +116,8 @@ impl Mail {
 pub(super) fn verdict(view: &ResultView) -> &'static str {
     let has_failed = view.outcome.tone() == Tone::Bad || view.problems.iter().any(|group| group.tone == Some(Tone::Bad));
     let can_continue = view.outcome.tone() != Tone::Good && !view.commands.is_empty();
-    if has_failed || can_continue || view.next_step.is_some() {
+    let has_unsaved = view.saving.iter().any(|group| group.tone != Some(Tone::Good));
+    if has_failed || has_unsaved || can_continue || view.next_step.is_some() {
         "Someone has to act."
     } else if view.warnings.is_empty() {
         "You have nothing to do."

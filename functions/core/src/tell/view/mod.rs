@@ -5,6 +5,7 @@ mod outcome;
 mod page;
 mod problems;
 mod refusal;
+mod saving;
 mod sweep;
 mod teardown;
 #[cfg(test)]
@@ -14,6 +15,8 @@ pub use outcome::Outcome;
 pub use problems::{Entry, Length, Places, Problem, ProblemGroup, Way, group};
 pub use refusal::causes_above_commands;
 pub(crate) use refusal::gist;
+#[doc(hidden)]
+pub use saving::SavingWords;
 use serde::Serialize;
 pub use sweep::StackLine;
 pub use teardown::{causes, whole_causes, why_left};
@@ -45,6 +48,10 @@ pub struct ResultView {
     /// `None` if there is nothing to do, or if the commands say it all.
     pub next_step: Option<String>,
     pub commands: Vec<NextCommand>,
+    /// What has become of the data in `retainResources`.
+    #[doc(hidden)]
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub saving: Vec<ProblemGroup>,
 }
 
 impl ResultView {

@@ -32,6 +32,7 @@ impl ResultView {
         let is_done = output.result.succeeds() && !is_plan && output.counts.stuck == 0;
         let (headline, in_headline) = headline(outcome, output, request);
         ResultView {
+            saving: Vec::new(),
             name: text::display_value(request.get("name")),
             outcome,
             is_plan,

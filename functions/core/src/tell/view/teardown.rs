@@ -3,7 +3,7 @@
 use serde_json::Value;
 
 use super::outcome::is_in_sweep;
-use super::{Entry, Outcome, ProblemGroup, ResultView, are_left, is_of_leftovers, message, said};
+use super::{Entry, Outcome, ProblemGroup, ResultView, SavingWords, are_left, is_of_leftovers, message, said};
 use crate::base::page::{Tone, count};
 use crate::base::text;
 use crate::request::command::{Ebb, NextCommand, with_flags};
@@ -48,6 +48,7 @@ impl ResultView {
             warnings: output.warnings.iter().map(|warning| said(warning)).chain(more).collect(),
             next_step: next_step(output, &commands).filter(|_| !is_settled).map(said),
             commands,
+            saving: SavingWords { ebb, request }.of_output(output),
             name,
         };
         view.add_problems(output, request, names);

@@ -24,7 +24,7 @@ impl Generator {
                 _ => self.clean_up(stack),
             };
         };
-        match self.rng.below(if life.is_ending { 5 } else { 29 }) {
+        match self.rng.below(if life.is_ending { 5 } else { 31 }) {
             0..=3 | 18..=20 => self.tear_down_at_random(stack, &life),
             4 | 5 => self.clean_up(stack),
             6 => self.rename(stack, life),
@@ -36,6 +36,7 @@ impl Generator {
             17 => self.destroy_with_cdkd(stack, &life),
             21 | 22 => self.grant_for_a_while(stack),
             23 | 24 => self.save_and_deploy_again(stack, &life),
+            29 | 30 => self.save_during_deployment(stack, &life),
             _ => self.use_a_key_for_a_while(stack, &life),
         }
     }
@@ -50,7 +51,7 @@ impl Generator {
     }
 
     /// One of the resources that exist.
-    fn any(&self, is_meant: impl Fn(&Id) -> bool) -> Option<Part> {
+    pub(super) fn any(&self, is_meant: impl Fn(&Id) -> bool) -> Option<Part> {
         let found: Vec<&Id> = self.oracle.known.keys().filter(|id| self.rows.contains_key(id) && is_meant(id)).collect();
         (!found.is_empty()).then(|| self.rows[*self.rng.pick(&found)].clone())
     }
@@ -121,6 +122,10 @@ impl Generator {
         let Template { parts, orphans } = self.story.template(stack);
         self.rows.extend(parts.iter().map(|part| (part.id(), part.clone())));
         self.oracle.deployed(stack, Life { parts, orphans, is_ending: false });
+        for (_, known) in self.oracle.known.iter_mut().filter(|(id, _)| id.is(BUCKET) && self.late_choices.contains(id)) {
+            known.may_stay = true;
+            known.is_chosen = true;
+        }
     }
 
     /// The construct of a bucket gets another name, and the old bucket becomes an orphan.
@@ -219,7 +224,7 @@ impl Generator {
         self.any(|id| (id.is(TABLE) || id.is(BUCKET)) && life.parts.iter().any(|part| part.id() == *id))
     }
 
-    fn give_new_key(&mut self, stack: &str, life: &Life) {
+    pub(super) fn give_new_key(&mut self, stack: &str, life: &Life) {
         let Some(data) = self.data_of(life) else { return };
         let key = parts::key(&self.name("Key"));
         self.story.give_new_key(stack, &data, &self.policy(&key, "Delete"));

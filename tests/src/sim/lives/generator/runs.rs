@@ -18,7 +18,7 @@ use crate::sim::world::START;
 const PREFIXES: [&str; 2] = ["cdkd", "team"];
 
 /// Where the released formats put the marks of a resource.
-fn marks_of(id: &Id) -> [String; 3] {
+pub(super) fn marks_of(id: &Id) -> [String; 3] {
     let (service, _) = id.resource_type.rsplit_once("::").unwrap_or_default();
     let name = format!("{service}\n{}", id.physical_id);
     [needed_key(&id.physical_id), retained_mark(HOME, &name), retained_mark("global", &name)]
@@ -50,7 +50,7 @@ impl Generator {
         if self.story.sim.scenario.versioned && !self.has_faults {
             self.oracle.reads_history_of(stack);
         }
-        let is_calm = self.judge(|story| story.tear_down(stack, options));
+        let is_calm = self.judge(stack, |story| story.tear_down(stack, options));
         if self.story.has_state(stack) {
             let of_unread = STACKS.map(|other| mark_of_unread(&key_of(other)));
             self.unlisted_marks.extend(self.story.stored().into_iter().filter(|path| of_unread.contains(path)));
@@ -74,7 +74,7 @@ impl Generator {
         }
         let options = json!({"deleteData": true, "deleteRetained": self.rng.chance(500), "ifExists": true});
         self.oracle.will_look_at(stack, self.story.now());
-        if self.judge(|story| story.delete_leftovers(stack, options)) {
+        if self.judge(stack, |story| story.delete_leftovers(stack, options)) {
             self.oracle.looked_at(stack);
         }
     }
@@ -84,27 +84,33 @@ impl Generator {
         for stack in &stacks {
             self.oracle.will_look_at(stack, self.story.now());
         }
-        if self.judge(|story| story.tidy_under(prefix)) {
+        if self.judge(prefix, |story| story.tidy_under(prefix)) {
             for stack in stacks {
                 self.oracle.looked_at(stack);
             }
         }
     }
 
-    /// Runs an execution and judges its deletes. Returns whether nothing has disturbed it.
-    fn judge(&mut self, execute: impl FnOnce(&mut Story) -> Value) -> bool {
+    /// Runs an execution for the stacks whose names begin with `start`, and judges its deletes. Returns whether nothing has disturbed it.
+    fn judge(&mut self, start: &str, execute: impl FnOnce(&mut Story) -> Value) -> bool {
         let (sim, began, earlier) = (self.story.sim.clone(), self.story.now(), self.story.deletions().len());
         if self.has_faults && self.rng.chance(200) {
             self.story.stop_after = Some(self.rng.millis(0, 12_000));
             self.story.tell("someone will stop the next execution".to_owned());
         }
         let (executions, last_fault) = (sim.executions.all().len(), sim.log.notes().last_fault);
+        let mut wanted = self.maybe_save_meanwhile(start);
         let output = execute(&mut self.story);
         let is_sweep = sim.executions.all()[executions].input["select"].is_object();
         // A sweep has chosen by the time at which it ends.
         let left_before = if is_sweep { self.story.now() - TWO_WEEKS } else { began };
         let deletions = self.story.deletions().split_off(earlier);
-        for deletion in &deletions {
+        let heard = self.story.heard.clone();
+        let when = if is_sweep { "saved during tidy" } else { "saved during a teardown" };
+        for (n, deletion) in deletions.iter().enumerate() {
+            if let Some(wanted) = wanted.take_if(|_| earlier + n >= heard.deletions) {
+                self.note_answer(&wanted, heard.is_saved, when);
+            }
             let input = sim.executions.all().iter().find(|found| found.arn == deletion.execution).expect("it ran").input.clone();
             let asked = Asked {
                 stack: format!("{}/{}", input["prefix"].as_str().unwrap_or("cdkd"), input["stack"].as_str().unwrap_or_default()),
@@ -114,6 +120,9 @@ impl Generator {
             };
             sim.count(if asked.left_before.is_some() { "leftovers deleted" } else { "resources deleted" });
             self.alarms.extend(self.oracle.deleted(deletion, &asked));
+        }
+        if let Some(wanted) = wanted {
+            self.note_answer(&wanted, heard.is_saved, when);
         }
         let is_calm = sim.log.notes().last_fault == last_fault;
         if is_calm {
@@ -130,6 +139,7 @@ impl Generator {
         if !self.alarms.is_empty() {
             return;
         }
+        self.is_over = true;
         if std::mem::take(&mut self.has_faults) {
             self.story.pass_days((START + LONGEST_STORY).saturating_sub(self.story.now()) / DAY + 1);
         }

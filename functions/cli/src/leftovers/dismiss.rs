@@ -1,0 +1,121 @@
+//! `ebb leftovers dismiss`. People also use it to save data, so it says when it has not.
+
+use ebb_core::base::page::{count, sentence};
+use ebb_core::base::text;
+use ebb_core::request::saving::Risk;
+use ebb_core::tell::client::{Dates, DismissRequest, Dismissed, Leftovers, RetainRequest};
+use ebb_core::tell::payload::KeeperRequest;
+use ebb_core::tell::view::SavingWords;
+use serde_json::json;
+
+use super::table::Purpose;
+use super::{Filter, by_stack, entries, find, is_complete, show, similar_stacks, tell_what_is_missing};
+use crate::accounts::{Answers, OfPlace};
+use crate::app::App;
+use crate::error::{Error, ExitCode, Result};
+use crate::request::set;
+use crate::screen::Screen;
+use crate::{advice, problems, retain};
+
+#[derive(clap::Args)]
+pub(super) struct Args {
+    /// The stack's name, or a pattern with * and ?
+    stack: String,
+    /// Only the entry with this name in AWS, or those of this construct path or logical ID
+    #[arg(long, value_name = "NAME")]
+    name: Vec<String>,
+    /// Do not ask
+    #[arg(long, short)]
+    yes: bool,
+    #[command(flatten)]
+    filter: Filter,
+}
+
+pub(super) async fn dismiss(args: &Args, app: &App, screen: &Screen) -> Result<ExitCode> {
+    let Args { stack, name, yes, filter } = args;
+    let answers = find(Some(stack), name, filter, Dates::Omitted, app).await?;
+    if let Some(unknown) = name.iter().find(|name| !entries(&answers).any(|left| left.has_name(name))) {
+        answers.tell_refusals(screen);
+        tell_what_is_missing(&answers, screen);
+        tell_nothing_saved(args, &answers, app, screen).await;
+        return Err(Error::invalid(format!("nothing was changed: no entry has the name {}", text::display(unknown))));
+    }
+    let code = show(&answers, Some(stack), Purpose::Dismissal, screen);
+    let shown = entries(&answers).count();
+    if entries(&answers).any(|left| left.entry.is_begun_create() && !left.entry.facts.needs.is_empty()) {
+        screen.warn(
+            "after this, a sweep can delete the key of data whose name is unknown. If you keep that data, dismiss its key, too",
+        );
+    }
+    if shown > 0 && !yes {
+        screen.confirm(&format!("dismiss {} of {stack}", count(shown, "leftover")), stack).await?;
+    }
+    let Dismissed { dismissed, risks } = send(&answers, app, screen).await?;
+    let mut message = format!("{} dismissed; nothing in AWS was changed", count(dismissed, "leftover"));
+    if !is_complete(&answers) {
+        message += ". That may not be all that matches, because Ebb's answer was not complete";
+    }
+    screen.text("", sentence(&message));
+    if dismissed == 0 {
+        tell_nothing_saved(args, &answers, app, screen).await;
+    } else if dismissed < shown {
+        screen
+            .warn("the list has changed meanwhile, so this has not saved the other entries. `ebb leftovers` shows what is left");
+    } else if risks.is_empty() {
+        screen.text("", "No schedule deletes a dismissed leftover.");
+    }
+    let result = if dismissed == 0 { "NothingToDo" } else { "Dismissed" };
+    let mut json = json!({"result": result, "exitCode": code, "message": message, "dismissed": dismissed});
+    set(&mut json, "risks", risks);
+    screen.json(&json);
+    Ok(code)
+}
+
+/// Tells of each risk at once, because a stop is urgent.
+async fn send(answers: &Answers<Leftovers>, app: &App, screen: &Screen) -> Result<Dismissed> {
+    let mut dismissed = 0;
+    let mut risks: Vec<Risk> = Vec::new();
+    for OfPlace { place, answer, .. } in &answers.found {
+        for (stack, leftovers) in by_stack(answer) {
+            let entries = leftovers.iter().map(|left| left.entry.key()).collect();
+            let request = DismissRequest { place: place.clone(), stack: stack.clone(), entries };
+            let mut answer: Dismissed = app.change(json!(KeeperRequest::Dismiss(request))).await?;
+            answer.risks.retain(|risk| !risks.contains(risk));
+            if !answer.risks.is_empty() {
+                let words = SavingWords { ebb: &advice::ebb(&app.global), request: &json!(stack) };
+                problems::print_from_top(&[words.at_risk(&answer.risks)], screen);
+            }
+            dismissed += answer.dismissed;
+            risks.extend(answer.risks);
+        }
+    }
+    Ok(Dismissed { dismissed, risks })
+}
+
+/// The stack may still be deployed, or its name may be mistyped. The installation knows both.
+async fn tell_nothing_saved(args: &Args, answers: &Answers<Leftovers>, app: &App, screen: &Screen) {
+    let mut stack = args.stack.as_str();
+    let mut resources = args.name.clone();
+    // People write `Shop/Carts` for a resource of a stack.
+    if let Some((of, name)) = stack.split_once('/').filter(|_| resources.is_empty()) {
+        stack = of;
+        resources.push(name.to_owned());
+    }
+    let mut groups = Vec::new();
+    for OfPlace { place, .. } in &answers.found {
+        let region = args.filter.at.stack_region.clone();
+        let request =
+            RetainRequest { place: place.clone(), stack: stack.to_owned(), region, resources: resources.clone(), dry_run: true };
+        if let Ok(answer) = retain::ask(&request, app).await {
+            groups.extend(retain::in_words(&request, &answer, app));
+        }
+    }
+    groups.dedup();
+    problems::print_from_top(&groups, screen);
+    if groups.is_empty() {
+        let similar = similar_stacks(stack, &args.filter, app).await.filter(|names| names != stack);
+        let hint = similar.map(|names| format!(" Did you mean {names}?")).unwrap_or_default();
+        screen
+            .text("", format!("Nothing was saved by this command.{hint} `ebb retain` also saves the data of a deployed stack."));
+    }
+}

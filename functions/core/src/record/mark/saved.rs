@@ -1,0 +1,33 @@
+//! The entries of marks for data that someone has saved without a teardown. They count like those of `retainResources`.
+
+use super::needs::FoundAs;
+use super::{Holder, HolderKind};
+use crate::base::execution::run_id;
+use crate::record::leftovers::Entry;
+use crate::{Node, Run, StackKey};
+
+const SAVED: &str = "someone has saved it";
+
+impl Holder {
+    /// For data that a state records.
+    #[doc(hidden)]
+    pub fn saved(run: &Run, node: &Node) -> Holder {
+        Holder { found_as: FoundAs::Deployed, ..Holder::of(HolderKind::Request, run, node, SAVED) }
+    }
+
+    /// `key` is that of the entry's list.
+    #[doc(hidden)]
+    pub fn saved_leftover(key: &StackKey, entry: &Entry) -> Holder {
+        Holder { kind: HolderKind::Request, why: SAVED.to_owned(), ..Holder::dismissal(key, entry) }
+    }
+
+    pub(crate) fn is_saved_while_deployed(&self) -> bool {
+        self.kind == HolderKind::Request && self.found_as == FoundAs::Deployed
+    }
+
+    /// Whether it can be about a later resource with the name of this leftover. Then the end of the leftover does not end it.
+    pub(crate) fn may_be_for_successor(&self, entry: &Entry) -> bool {
+        let have_unique_ids = self.unique_id.is_some() && entry.facts.unique_id().is_some();
+        self.is_saved_while_deployed() && !have_unique_ids && self.run_id > run_id("", entry.left_at + 1)
+    }
+}

@@ -1,0 +1,229 @@
+//! Finds the data that a person names, in the states of a stack and among its leftovers.
+
+use std::collections::BTreeMap;
+
+use super::SavedData;
+use crate::base::nearest::nearest;
+use crate::base::text;
+use crate::cdkd::kms::{alias_and_key, is_data, key_id};
+use crate::record::leftovers::{Entry, Kind, noun};
+use crate::record::mark::Holder;
+use crate::record::same::{Known, Sameness};
+use crate::request::command::verbatim;
+use crate::request::label::{ShortNames, short_type};
+use crate::request::resource_names::{Candidate, resolve, short_names};
+use crate::request::saving::ChosenData;
+use crate::request::short_id;
+use crate::stays::rule::add_to_keys;
+use crate::{Node, Result, Run, StateDoc};
+
+/// How many names the error for an unknown one lists.
+const MOST_NAMED: usize = 8;
+
+/// What a name means if both a state and the list of leftovers have it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Among {
+    /// As in a teardown.
+    States,
+    /// As in a teardown with `onlyLeftovers`.
+    Leftovers,
+    /// `ebb retain` cannot know which copy a person wants, so it saves each.
+    Both,
+}
+
+/// What the bucket has of a stack and its nested stacks.
+#[derive(Default)]
+pub struct StackRecords {
+    /// Only the data, because nothing has checked that all states fit into memory.
+    nodes: Vec<Node>,
+    in_states: Vec<Candidate>,
+    entries: Vec<Entry>,
+    in_list: Vec<Candidate>,
+}
+
+/// The data that a request names.
+#[derive(Default)]
+pub struct NamedData {
+    pub nodes: Vec<Node>,
+    pub entries: Vec<Entry>,
+    /// A sentence for each name that means no data.
+    pub problems: Vec<String>,
+}
+
+impl StackRecords {
+    pub fn add_state(&mut self, stack: &str, state: &StateDoc) {
+        for row in state.rows() {
+            self.in_states.push(Candidate::of_row(stack, &row));
+            if row.is_data_for_choices() {
+                self.nodes.push(Node::new(stack, row));
+            }
+        }
+    }
+
+    pub fn set_leftovers(&mut self, entries: Vec<Entry>, candidates: Vec<Candidate>) {
+        self.entries = entries;
+        self.in_list = candidates;
+    }
+
+    /// All data of the states.
+    pub fn deployed_data(&self) -> NamedData {
+        let nodes = self.nodes.iter().filter(|node| !node.row.is_nested_stack()).cloned().collect();
+        NamedData { nodes, ..NamedData::default() }
+    }
+
+    /// The data of the run's `retain_resources`. An ambiguous name is an error.
+    pub fn find(&self, run: &Run, among: Among) -> Result<NamedData> {
+        let run = Run { confirm_resources: Vec::new(), ..run.clone() };
+        let for_states = resolve(&run, &self.in_states);
+        let for_list = resolve(&run, &self.in_list);
+        let mut named = NamedData::default();
+        for (n, typed) in run.retain_resources.iter().enumerate() {
+            let mut in_states = meant(&for_states, n, &self.in_states);
+            let mut in_list = meant(&for_list, n, &self.in_list);
+            if among == Among::States && in_states.as_ref().is_ok_and(|found| !found.is_empty()) {
+                in_list = Ok(Vec::new());
+            } else if among == Among::Leftovers && in_list.as_ref().is_ok_and(|found| !found.is_empty()) {
+                in_states = Ok(Vec::new());
+            }
+            let candidates = [in_states?, in_list?].concat();
+            if !self.add_data(&mut named, &run.stack, &candidates) {
+                named.problems.push(text::brief(&self.why_not(&run.stack, typed, &candidates), 400));
+            }
+        }
+        Ok(named)
+    }
+
+    /// Returns whether one of the candidates is data.
+    fn add_data(&self, named: &mut NamedData, stack: &str, candidates: &[&Candidate]) -> bool {
+        let mut has_data = false;
+        for node in self.nodes.iter().filter(|node| candidates.iter().any(|one| one.id == node.id)) {
+            has_data = true;
+            if named.nodes.iter().all(|known| known.id != node.id) {
+                named.nodes.push(node.clone());
+            }
+        }
+        for entry in self.entries.iter().filter(|entry| entry.is_data_for_choices()) {
+            let id = entry.name_in_run();
+            if candidates.iter().any(|one| short_id(stack, &one.id) == id) {
+                has_data = true;
+                if !named.entries.contains(entry) {
+                    named.entries.push(entry.clone());
+                }
+            }
+        }
+        has_data
+    }
+
+    fn why_not(&self, stack: &str, typed: &str, candidates: &[&Candidate]) -> String {
+        let name = verbatim(&text::brief(typed, 100));
+        if let Some(other) = candidates.first() {
+            let its_type = short_type(&other.resource_type);
+            return format!("the {its_type} {name} is not data, so it stays only if its teardown has retainResources");
+        }
+        let mut waiting = self.entries.iter().filter(|entry| entry.kind == Kind::PendingDeletion);
+        if let Some(key) = waiting.find(|key| key.named().answers_to(stack, typed)) {
+            return format!("AWS is deleting the key {name}. To rescue it, cancel the deletion of {} in KMS", key.physical_id);
+        }
+        let of_states = short_names(stack, &self.in_states);
+        let of_list = self.names_in_list(stack);
+        let mut known: Vec<String> = self.nodes.iter().map(|node| of_states.of(stack, &node.id)).collect();
+        known.extend(self.entries.iter().filter(|entry| entry.is_data_for_choices()).map(|entry| of_list.of(stack, &entry.id)));
+        known.sort();
+        known.dedup();
+        let hint = match nearest(typed, known.iter().map(String::as_str)).first() {
+            Some(near) => format!("Did you mean {near}?"),
+            None if known.is_empty() => "It has no data".to_owned(),
+            None => format!("Its data is {}", text::first(&known, MOST_NAMED, ", ")),
+        };
+        format!("the stack has no resource and no leftover with the name {name}. {hint}")
+    }
+
+    fn names_in_list(&self, stack: &str) -> ShortNames {
+        ShortNames::among(stack, self.entries.iter().map(Entry::named))
+    }
+
+    /// Each resource once, also if a list still has what a state records again.
+    pub fn describe(&self, run: &Run, named: &NamedData) -> Vec<ChosenData> {
+        let stack = run.stack.as_str();
+        let of_states = short_names(stack, &self.in_states);
+        let of_list = self.names_in_list(stack);
+        let mut all = Vec::new();
+        for Node { id, row, .. } in &named.nodes {
+            all.push(ChosenData {
+                id: text::brief(short_id(stack, id), 400),
+                what: text::brief(&format!("{} {}", noun(&row.resource_type), of_states.of(stack, id)), 150),
+                physical_id: text::brief(row.address().ok().filter(|_| !row.is_nested_stack()).unwrap_or_default(), 150),
+                is_leftover: false,
+            });
+        }
+        for entry in &named.entries {
+            let known = Known::of_entry(entry, &run.region);
+            if named.nodes.iter().all(|node| known.compare_names(&Known::of_row(&node.row, &run.region)) != Sameness::Same) {
+                all.push(ChosenData {
+                    id: text::brief(&entry.name_in_run(), 400),
+                    what: text::brief(&format!("{} {}", entry.noun(), of_list.of(stack, &entry.id)), 150),
+                    physical_id: if entry.nested_stack().is_some() {
+                        String::new()
+                    } else {
+                        text::brief(&entry.physical_id, 150)
+                    },
+                    is_leftover: true,
+                });
+            }
+        }
+        all
+    }
+
+    /// The named data, with that of its nested stacks and with its keys.
+    pub fn saved_with(&self, run: &Run, named: &NamedData) -> SavedData {
+        let mut saved = SavedData::of_entries(run.key(), named.entries.clone());
+        saved.nodes.clone_from(&named.nodes);
+        let of_states = named.nodes.iter().filter(|node| node.row.is_nested_stack()).map(|node| &node.id);
+        let of_list = named.entries.iter().filter(|entry| entry.nested_stack().is_some()).map(|entry| &entry.id);
+        for id in of_states.chain(of_list) {
+            let nested = format!("{}~", id.replacen('/', "~", 1));
+            saved.nodes.extend(self.nodes.iter().filter(|node| format!("{}~", node.stack).starts_with(&nested)).cloned());
+        }
+        saved.keys.extend(self.key_holders(run, &saved.nodes).into_keys());
+        saved
+    }
+
+    /// The entries for the marks of the keys of deployed data, by ID or alias. With these, a key also stays if the data leaves its
+    /// state without a teardown of Ebb. A teardown has marked the keys of a leftover.
+    pub fn key_holders(&self, run: &Run, data: &[Node]) -> BTreeMap<String, Vec<Holder>> {
+        let aliases = self.nodes.iter().filter_map(|node| alias_and_key(&node.row)).collect();
+        let mut holders = BTreeMap::new();
+        for node in data.iter().filter(|node| is_data(&node.row.resource_type)) {
+            add_to_keys(&mut holders, &Holder::deployed(run, &run.key(), node), &node.row, &aliases);
+        }
+        holders
+    }
+
+    /// What people read for the keys: the ID or the alias of each, after its name if it is the stack's own.
+    pub fn describe_keys(&self, stack: &str, saved: &SavedData) -> Vec<String> {
+        let of_states = short_names(stack, &self.in_states);
+        let of_list = self.names_in_list(stack);
+        let mut keys = Vec::new();
+        for key in &saved.keys {
+            let node = self.nodes.iter().find(|node| node.row.physical_id.as_deref().and_then(key_id) == Some(key));
+            let entry = self.entries.iter().find(|entry| key_id(&entry.physical_id) == Some(key));
+            let name = node.map(|node| of_states.of(stack, &node.id)).or(entry.map(|entry| of_list.of(stack, &entry.id)));
+            keys.push(text::brief(&name.map_or_else(|| key.clone(), |name| format!("{name} ({key})")), 150));
+        }
+        keys
+    }
+
+    /// Whether all of this data still has a record. A teardown that has ended meanwhile may have moved it from a state to the list.
+    pub fn still_has(&self, named: &NamedData) -> bool {
+        let mut recorded: Vec<&String> = self.nodes.iter().map(|node| &node.id).collect();
+        recorded.extend(self.entries.iter().filter(|entry| entry.kind == Kind::Retained).map(|entry| &entry.id));
+        let has_nodes = named.nodes.iter().all(|node| recorded.contains(&&node.id));
+        has_nodes && named.entries.iter().all(|entry| self.entries.iter().any(|now| now.kind == entry.kind && now.is_same(entry)))
+    }
+}
+
+/// The candidates that the name number `n` of a resolved run means.
+fn meant<'a>(resolved: &Result<Run>, n: usize, candidates: &'a [Candidate]) -> Result<Vec<&'a Candidate>> {
+    let run = resolved.as_ref().map_err(Clone::clone)?;
+    Ok(candidates.iter().filter(|one| one.is_retained_by(&run.stack, &run.retain_resources[n])).collect())
+}

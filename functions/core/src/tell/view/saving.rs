@@ -1,0 +1,134 @@
+//! What a person reads after asking Ebb to save data: that it is saved, or the command that helps.
+
+use serde_json::Value;
+
+use super::{Entry, ProblemGroup, Way, said};
+use crate::base::json::texts;
+use crate::base::page::Tone;
+use crate::base::text;
+use crate::request::command::Ebb;
+use crate::request::saving::{ChosenData, Risk, Saving};
+use crate::{RunOutput, RunResult};
+
+const HOW_IT_ENDS: &str = "Ebb deletes or empties saved data only if --confirm-resource names it.";
+const ONLY_EBB: &str = "The choice binds only Ebb: cdkd still follows the template.";
+
+/// Writes for the stack of `request`.
+#[derive(Clone, Copy)]
+pub struct SavingWords<'a> {
+    pub ebb: &'a Ebb,
+    pub request: &'a Value,
+}
+
+impl SavingWords<'_> {
+    /// After a teardown or its plan. Empty if its request retains nothing.
+    pub(super) fn of_output(self, output: &RunOutput) -> Vec<ProblemGroup> {
+        let mut request = self.request.clone();
+        if let Some(region) = output.region.as_deref().filter(|_| request.is_object()) {
+            request["region"] = region.into();
+        }
+        let words = SavingWords { request: &request, ..self };
+        let has_deleted = output.counts.is_some_and(|counts| counts.deleted > 0);
+        match (&output.saving, output.result) {
+            (Some(saving), _) => words.of(saving),
+            (None, RunResult::DryRun | RunResult::NothingToDo) => words.nothing_saved(),
+            // A teardown of an older installation writes its choices before its first delete.
+            (None, result) if result.succeeds() || result == RunResult::Partial || has_deleted => Vec::new(),
+            (None, RunResult::Interrupted | RunResult::Error) => words.not_known(),
+            (None, _) => words.nothing_saved(),
+        }
+    }
+
+    pub fn of(self, saving: &Saving) -> Vec<ProblemGroup> {
+        let mut groups = Vec::new();
+        if !saving.risks.is_empty() {
+            groups.push(self.at_risk(&saving.risks));
+        } else if !saving.chosen.is_empty() {
+            groups.push(saved(saving));
+        }
+        if !saving.unsaved.is_empty() || !saving.problems.is_empty() {
+            let title = if saving.chosen.is_empty() { "Nothing was saved" } else { "The rest was not saved" };
+            let mut group =
+                self.with_retain(title, if saving.more.contains_key("unsaved") { self.typed() } else { saving.unsaved.clone() });
+            group.entries = saving.problems.iter().map(|problem| Entry::plain(said(problem))).collect();
+            groups.push(group);
+        }
+        groups
+    }
+
+    /// For a request that has not come as far as its names.
+    pub fn nothing_saved(self) -> Vec<ProblemGroup> {
+        self.of(&Saving { unsaved: self.typed(), ..Saving::default() })
+    }
+
+    /// For a teardown whose answer is not known.
+    pub fn not_known(self) -> Vec<ProblemGroup> {
+        let typed = self.typed();
+        if typed.is_empty() { Vec::new() } else { vec![self.with_retain("Ebb has not said that the data is saved", typed)] }
+    }
+
+    pub fn at_risk(self, risks: &[Risk]) -> ProblemGroup {
+        let mut entries: Vec<Entry> = risks.iter().map(|risk| Entry::plain(said(&risk.why))).collect();
+        entries.push(Entry::plain(
+            "Every later teardown follows the choice. AWS finishes a delete that it has accepted.".to_owned(),
+        ));
+        let mut commands: Vec<String> = risks.iter().map(|risk| self.stop(risk)).collect();
+        commands.dedup();
+        let effect = format!("To stop the teardown{}, before you check the data in AWS", self.in_account());
+        let group = ProblemGroup::list("The choice is recorded, but the data is not safe yet", Tone::Bad, entries);
+        ProblemGroup { ways: vec![Way { effect, commands }], ..group }
+    }
+
+    /// The owner of a lock is `ebb@{account}:{region}/{app}-teardown/{execution}`. That can be another installation.
+    fn stop(self, risk: &Risk) -> String {
+        let mut ebb = self.at_home();
+        let owner: Vec<&str> = risk.lock_owner.iter().flat_map(|owner| owner.split([':', '/'])).collect();
+        let [_, region, machine, execution] = owner[..] else {
+            return ebb.command(["stop", self.request["stack"].as_str().unwrap_or_default()]);
+        };
+        machine.trim_end_matches("-teardown").clone_into(&mut ebb.name);
+        ebb.region = Some(region.to_owned());
+        ebb.command(["stop", execution])
+    }
+
+    fn with_retain(self, title: &str, names: Vec<String>) -> ProblemGroup {
+        let mut group = ProblemGroup::list(title, Tone::Note, Vec::new());
+        let effect = format!("Anyone with Ebb's operator policy{} can save the data now", self.in_account());
+        if !names.is_empty()
+            && let Some(next) = self.at_home().next(&effect, "retain", names, self.request)
+        {
+            group.ways.push(Way { effect: next.effect, commands: vec![next.command] });
+        }
+        group
+    }
+
+    fn typed(self) -> Vec<String> {
+        texts(&self.request["retainResources"]).into_iter().map(str::to_owned).collect()
+    }
+
+    /// Both commands work only in the account of the installation.
+    fn at_home(self) -> Ebb {
+        let profile = self.ebb.profile.clone().filter(|_| self.ebb.app_account.is_none());
+        Ebb { profile, app_account: None, ..self.ebb.clone() }
+    }
+
+    fn in_account(self) -> String {
+        self.ebb.app_account.as_ref().map_or_else(String::new, |account| format!(" in account {}", text::display(account)))
+    }
+}
+
+fn saved(saving: &Saving) -> ProblemGroup {
+    let mut lines: Vec<String> = saving.chosen.iter().map(describe).collect();
+    lines.extend(saving.keys.iter().map(|key| format!("with the key {key}")));
+    let more: usize = ["chosen", "keys"].iter().filter_map(|list| saving.more.get(*list)).sum();
+    if more > 0 {
+        lines.push(format!("and {more} more"));
+    }
+    lines.extend([HOW_IT_ENDS.to_owned(), ONLY_EBB.to_owned()]);
+    ProblemGroup::list("Saved", Tone::Good, lines.iter().map(|line| Entry::plain(text::display(line))).collect())
+}
+
+fn describe(ChosenData { what, physical_id, is_leftover, .. }: &ChosenData) -> String {
+    let leftover = if *is_leftover { "leftover " } else { "" };
+    if physical_id.is_empty() { format!("{leftover}{what}") } else { format!("{leftover}{what} ({physical_id})") }
+}

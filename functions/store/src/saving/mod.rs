@@ -1,0 +1,121 @@
+//! Writes a person's choice to save data, and then looks for the teardowns that run. [`ebb_core::stays::saving`] has the rule.
+
+mod records;
+mod running;
+
+use ebb_core::base::text;
+use ebb_core::cdkd::keys::needed_key;
+use ebb_core::record::leftovers::Entry;
+use ebb_core::record::mark::Holder;
+use ebb_core::request::saving::{Risk, Saving};
+use ebb_core::stays::neighbours::prefixes::IgnoredPrefixes;
+use ebb_core::stays::saving::{Among, NamedData, SavedData, StackRecords};
+use ebb_core::tell::client::Dismissed;
+use ebb_core::{Bucket, Clock, Result, Run, RunResult, StackKey};
+use records::read;
+pub use records::with_region;
+
+use crate::{leftovers, marks, retained};
+
+#[derive(Clone, Copy)]
+pub struct Saver<'a> {
+    pub bucket: &'a dyn Bucket,
+    pub clock: &'a dyn Clock,
+    pub ignored: &'a IgnoredPrefixes,
+}
+
+/// The data that a run's `retain_resources` names, before anything is written.
+pub struct Wish {
+    run: Run,
+    records: StackRecords,
+    pub named: NamedData,
+}
+
+impl Wish {
+    /// Without names, it is about all deployed data of the stack.
+    pub async fn read(bucket: &dyn Bucket, run: &Run, among: Among) -> Result<Wish> {
+        let records = read(bucket, run).await?;
+        let named = if run.retain_resources.is_empty() { records.deployed_data() } else { records.find(run, among)? };
+        Ok(Wish { run: run.clone(), records, named })
+    }
+
+    /// The answer if nothing is written.
+    pub fn unsaved(&self) -> Saving {
+        let unsaved = self.records.describe(&self.run, &self.named).into_iter().map(|data| data.id).collect();
+        Saving { unsaved, problems: self.named.problems.clone(), ..Saving::default() }
+    }
+}
+
+impl Saver<'_> {
+    /// Repeating it changes nothing.
+    pub async fn save(self, wish: &Wish) -> Result<Saving> {
+        let Wish { run, records, named } = wish;
+        let chosen = records.describe(run, named);
+        if chosen.is_empty() {
+            return Ok(wish.unsaved());
+        }
+        let saved = records.saved_with(run, named);
+        for node in &named.nodes {
+            add_choice(self.bucket, &retained::key_of(run, node), Holder::saved(run, node)).await?;
+        }
+        self.save_leftovers(&run.key(), &named.entries).await?;
+        for (key, holders) in records.key_holders(run, &saved.nodes) {
+            marks::change(self.bucket, &needed_key(&key), |mark| holders.iter().for_each(|holder| mark.note(holder))).await?;
+        }
+        let mut risks = self.risks(&saved).await;
+        // A teardown that has ended since the first reading has no lock any more.
+        if risks.is_empty() && !read(self.bucket, run).await?.still_has(named) {
+            risks.push(just_gone());
+        }
+        let keys = records.describe_keys(&run.stack, &saved);
+        Ok(Saving { chosen, keys, risks, problems: named.problems.clone(), ..Saving::default() })
+    }
+
+    /// The marks come first: they count in every list and for every later deployment.
+    async fn save_leftovers(self, key: &StackKey, entries: &[Entry]) -> Result<()> {
+        if entries.is_empty() {
+            return Ok(());
+        }
+        for entry in entries.iter().filter(|entry| retained::needs_mark(entry)) {
+            retained::note_choice_in_needs(self.bucket, key, entry).await?;
+            add_choice(self.bucket, &retained::key_of_entry(key, entry), Holder::saved_leftover(key, entry)).await?;
+        }
+        Ok(leftovers::change(self.bucket, self.clock, &key.leftovers(), |list| list.save(entries)).await?)
+    }
+
+    /// Dismisses the entries of a stack that `is_meant` chooses.
+    pub async fn dismiss(self, key: &StackKey, is_meant: impl Fn(&Entry) -> bool) -> Result<Dismissed> {
+        let mut entries = leftovers::read(self.bucket, key).await?.entries;
+        entries.retain(&is_meant);
+        let dismissed = entries.iter().filter(|entry| entry.is_open(self.clock.now())).count();
+        leftovers::dismiss(self.bucket, self.clock, key, &is_meant).await?;
+        if entries.is_empty() {
+            return Ok(Dismissed { dismissed, risks: Vec::new() });
+        }
+        let mut risks = self.risks(&SavedData::of_entries(key.clone(), entries.clone())).await;
+        let listed: Vec<String> = leftovers::read(self.bucket, key).await?.entries.iter().map(Entry::key).collect();
+        entries.retain(|entry| entry.is_data_for_choices() && !entry.ends_only_by_dismissal());
+        if risks.is_empty() && entries.iter().any(|entry| !listed.contains(&entry.key())) {
+            risks.push(just_gone());
+        }
+        Ok(Dismissed { dismissed, risks })
+    }
+}
+
+fn just_gone() -> Risk {
+    Risk {
+        why: "a teardown or a deployment has just removed the record of the data, and may have deleted it".to_owned(),
+        lock_owner: None,
+    }
+}
+
+/// Ebb never rewrites a mark that it cannot read, so the choice would be lost with the repair.
+async fn add_choice(bucket: &dyn Bucket, path: &str, choice: Holder) -> Result<()> {
+    marks::add(bucket, path, &[choice]).await?;
+    if marks::holders(bucket, path).await?.iter().any(Holder::is_unread) {
+        let why =
+            format!("Ebb cannot add the choice to the mark {path}, which it cannot read: update Ebb, or delete that object");
+        return Err(RunResult::MalformedState.because(text::display(&why)));
+    }
+    Ok(())
+}

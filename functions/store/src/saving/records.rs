@@ -1,0 +1,78 @@
+//! Finds the stack whose data a person wants to save, whether it is deployed or has only leftovers.
+
+use std::collections::BTreeSet;
+
+use ebb_core::base::nearest::nearest;
+use ebb_core::base::text;
+use ebb_core::cdkd::keys::{StateKey, leftovers_folder, parse_state_key};
+use ebb_core::stays::saving::StackRecords;
+use ebb_core::{Bucket, Result, Run, RunError, RunResult, StackKey, StateDoc};
+
+use crate::state_file::tree::is_invalid_state;
+use crate::{journal, keys_under, leftovers, lock, regions_of, resource_names, state_file};
+
+/// The run in the one region in which its stack has a state or leftovers. Its region is empty if the request names none.
+pub async fn with_region(bucket: &dyn Bucket, run: &Run) -> Result<Run> {
+    let mut regions = BTreeSet::new();
+    for state in regions_of(bucket, &run.prefix, &run.stack).await? {
+        regions.insert(state.region.unwrap_or_else(|| run.region.clone()));
+    }
+    regions.extend(leftovers::regions(bucket, &run.prefix, &run.stack).await?);
+    let regions = Vec::from_iter(regions);
+    match &regions[..] {
+        [] => Err(not_found(bucket, run).await),
+        _ if !run.region.is_empty() && regions.contains(&run.region) => Ok(run.clone()),
+        [only] if only.is_empty() => Err(RunResult::InvalidRequest.because("the state contains no region: set `region`")),
+        [only] if run.region.is_empty() => Ok(Run { region: only.clone(), ..run.clone() }),
+        _ => {
+            let regions = text::display(&regions.join(" and "));
+            Err(RunResult::InvalidRequest.because(format!("the stack is in {regions}: set `region` to the one that you mean")))
+        }
+    }
+}
+
+async fn not_found(bucket: &dyn Bucket, run: &Run) -> RunError {
+    // An error of a listing costs only the suggestion.
+    let mut names = BTreeSet::new();
+    for key in keys_under(bucket, &format!("{}/", run.prefix)).await.unwrap_or_default() {
+        if let Some(StateKey::Regional(listed)) = parse_state_key(&run.prefix, &key) {
+            names.insert(listed.stack);
+        }
+    }
+    let folder = leftovers_folder(&run.prefix);
+    for key in keys_under(bucket, &folder).await.unwrap_or_default() {
+        names.extend(key.strip_prefix(&folder).and_then(|name| name.rsplit_once('/')).map(|(stack, _)| stack.to_owned()));
+    }
+    let near: Vec<String> =
+        nearest(&run.stack, names.iter().map(String::as_str)).into_iter().take(3).map(text::display).collect();
+    let hint = if near.is_empty() { String::new() } else { format!(". Did you mean {}?", near.join(" or ")) };
+    RunResult::StackNotFound.because(format!("there is no stack {}, and no leftover of it{hint}", text::display(&run.stack)))
+}
+
+/// The states come first: a resource that a teardown takes out of one meanwhile is in the list by then.
+pub(super) async fn read(bucket: &dyn Bucket, run: &Run) -> Result<StackRecords> {
+    let mut records = StackRecords::default();
+    for key in lock::tree(bucket, run).await? {
+        match state_with_journal(bucket, &key).await {
+            Ok(Some(state)) => records.add_state(&key.stack, &state),
+            Ok(None) => {}
+            // A person can still save such a nested stack as a whole.
+            Err(unusable) if key.stack != run.stack && is_invalid_state(unusable.run_result) => {}
+            Err(error) => return Err(error),
+        }
+    }
+    let list = leftovers::read(bucket, &run.key()).await.map_err(leftovers::unusable)?;
+    let candidates = resource_names::of_list(bucket, run, &list).await?;
+    records.set_leftovers(list.entries, candidates);
+    Ok(records)
+}
+
+/// All that a teardown of this one stack could delete. It deletes nothing of a journal that it cannot read.
+pub(super) async fn state_with_journal(bucket: &dyn Bucket, key: &StackKey) -> Result<Option<StateDoc>> {
+    let Some(state) = state_file::read_only(bucket, key).await? else { return Ok(None) };
+    match journal::read(bucket, key).await {
+        Ok(Some((journal, _))) => Ok(Some(state.with_journal(&journal))),
+        Err(error) if error.run_result == RunResult::Error => Err(error),
+        Ok(None) | Err(_) => Ok(Some(state)),
+    }
+}

@@ -1,0 +1,86 @@
+//! Lets people ask at any moment that data is saved. Once Ebb has said "saved", the oracle allows no delete of the data or its key.
+
+use serde_json::json;
+
+use super::Generator;
+use super::runs::marks_of;
+use crate::sim::lives::account::{Id, KEY, TABLE};
+use crate::sim::lives::oracle::Life;
+use crate::sim::lives::{Part, saving_in};
+
+/// The data that someone asks for.
+pub(super) struct Wanted {
+    part: Part,
+    /// The stack that records it, or that has left it last.
+    stack: String,
+    is_deployed: bool,
+}
+
+impl Generator {
+    /// Mostly data of the stacks whose names begin with `start`, which the next run is about.
+    fn wanted(&self, start: &str) -> Option<Wanted> {
+        let start = if self.rng.chance(800) { start } else { "" };
+        let is_data = |id: &Id| [TABLE, KEY, "AWS::S3::Bucket"].iter().any(|of| id.is(of)) && !self.oracle.known[id].is_orphan;
+        let part = self.any(|id| is_data(id) && self.stack_of(id).is_some_and(|stack| stack.starts_with(start)))?;
+        let stack = self.stack_of(&part.id())?;
+        Some(Wanted { is_deployed: self.oracle.record_of(&part.id()).is_some(), stack, part })
+    }
+
+    fn stack_of(&self, id: &Id) -> Option<String> {
+        let latest = self.oracle.known[id].entries.iter().max_by_key(|(_, at)| **at).map(|(stack, _)| stack.clone());
+        self.oracle.record_of(id).map(|(stack, _)| stack.to_owned()).or(latest)
+    }
+
+    /// While cdkd has the lock, someone runs `ebb retain`, or a teardown that the lock refuses.
+    pub(super) fn save_during_deployment(&mut self, stack: &str, life: &Life) {
+        let Some(part) = self.data_of(life) else { return };
+        let wanted = Wanted { part, stack: stack.to_owned(), is_deployed: true };
+        let name = wanted.part.logical_id.as_str();
+        self.note_wish(&wanted);
+        self.story.begin_deployment(stack);
+        // A fault could delay the teardown until the lock has expired.
+        let saving = if self.has_faults || self.rng.chance(500) {
+            self.story.retain(stack, &[name])
+        } else {
+            saving_in(&self.story.tear_down(stack, json!({"retainResources": [name]})))
+        };
+        if !self.has_faults && !saving.is_complete() {
+            self.alarms.push(format!("no teardown runs, but {name} is not saved: {saving:?}"));
+        }
+        self.note_answer(&wanted, saving.is_complete(), "saved during a deployment");
+        if self.rng.chance(500) {
+            self.give_new_key(stack, life);
+        }
+        self.story.end_deployment(stack);
+    }
+
+    /// Someone may ask during the next execution.
+    pub(super) fn maybe_save_meanwhile(&mut self, start: &str) -> Option<Wanted> {
+        let wanted = self.wanted(start).filter(|_| !self.is_over && self.rng.chance(200))?;
+        let after = self.rng.millis(0, *self.rng.pick(&[1_000, 4_000, 15_000]));
+        if !wanted.is_deployed && self.rng.chance(300) {
+            self.story.dismiss_after(after, &wanted.stack, &wanted.part);
+        } else {
+            self.story.retain_after(after, &wanted.stack, &wanted.part);
+        }
+        self.note_wish(&wanted);
+        // The choice can come too late. Its marks then stay, and a new bucket with the name inherits it.
+        self.late_choices.insert(wanted.part.id());
+        self.unlisted_marks.extend(wanted.part.key().into_iter().chain([&wanted.part.id()]).flat_map(marks_of));
+        Some(wanted)
+    }
+
+    /// The choice can be written whatever Ebb answers.
+    fn note_wish(&mut self, wanted: &Wanted) {
+        let known = self.oracle.known.entry(wanted.part.id()).or_default();
+        known.may_stay = true;
+        known.is_chosen = true;
+    }
+
+    pub(super) fn note_answer(&mut self, wanted: &Wanted, is_saved: bool, when: &'static str) {
+        self.story.sim.count(if is_saved { when } else { "not saved in time" });
+        if is_saved {
+            self.oracle.saved(&wanted.part.id(), wanted.part.key().filter(|_| wanted.is_deployed));
+        }
+    }
+}

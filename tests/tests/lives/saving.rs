@@ -1,0 +1,285 @@
+//! Whoever asks Ebb to save data has saved it, or hears that they have not.
+
+use std::time::Duration;
+
+use ebb_tests::sim::lives::parts::{bucket, database, emptier, function, key, nested_stack, role, table, topic};
+use ebb_tests::sim::lives::{Part, Story, saving_in};
+use serde_json::{Value, json};
+
+use crate::{all, and, data, leave};
+
+/// The guide's two schedules, with all options.
+fn sweep_and_tidy(story: &mut Story) {
+    story.pass_days(2);
+    story.sweep(and(all(), "select", json!({"names": ["Preview*"]})));
+    story.pass_days(15);
+    story.tidy();
+}
+
+fn retaining(name: &str) -> Value {
+    json!({"retainResources": [name]})
+}
+
+#[test]
+fn retain_saves_deployed_and_leftover_data_with_its_key_until_it_is_confirmed() {
+    for is_leftover in [false, true] {
+        let mut story = Story::default();
+        let policy = if is_leftover { "Retain" } else { "Delete" };
+        let key = key("Key");
+        let orders = table("Orders").encrypted(&key).policy(policy);
+        let control = table("Control").policy(policy);
+        story.deploy("Preview1", &[&orders, &key, &control]);
+        if is_leftover {
+            story.tear_down("Preview1", json!({}));
+        }
+        let saving = story.retain("Preview1", &["Orders"]);
+        assert!(saving.is_complete(), "{story}");
+        assert_eq!((saving.chosen[0].what.as_str(), saving.chosen[0].is_leftover), ("table Orders", is_leftover));
+        assert_eq!(saving.keys, [format!("Key ({})", key.physical_id())]);
+        sweep_and_tidy(&mut story);
+        story.stays(&[&orders, &key]);
+        story.is_gone(&[&control]);
+        story.check(story.listed("Preview1").iter().filter(|entry| entry.is_saved()).count() == 1, "the list shows it as saved");
+
+        story.delete_leftovers("Preview1", and(all(), "confirmResources", json!(["Orders"])));
+        story.is_gone(&[&orders, &key]);
+        story.tidy_for_weeks(6);
+        story.stores_nothing();
+    }
+}
+
+#[test]
+fn a_confirmed_teardown_of_saved_data_deletes_its_key_and_leaves_no_mark() {
+    let mut story = Story::default();
+    let key = key("Key");
+    let orders = table("Orders").encrypted(&key);
+    story.deploy("Preview1", &[&orders, &key]);
+    story.retain("Preview1", &["Orders"]);
+    story.tear_down("Preview1", json!({"confirmResources": ["Orders"]}));
+    story.is_gone(&[&orders, &key]);
+    story.tidy_for_weeks(6);
+    story.stores_nothing();
+}
+
+#[test]
+fn a_name_saves_the_deployed_copy_and_the_snapshot_of_an_earlier_life_but_a_teardown_only_its_own() {
+    for by_command in [true, false] {
+        let mut story = Story::default();
+        let first = database("Db");
+        let second = first.namesake();
+        leave(&mut story, "Preview1", &[&first]);
+        story.deploy("Preview1", &[&second]);
+        let saving =
+            if by_command { story.retain("Preview1", &["Db"]) } else { saving_in(&story.tear_down("Preview1", retaining("Db"))) };
+        assert_eq!(saving.chosen.len(), 1 + usize::from(by_command), "{story}");
+        sweep_and_tidy(&mut story);
+        story.stays(&[&second]);
+        story.check(story.snapshots_of(&first) == usize::from(by_command), "the snapshot stays only if it is saved");
+    }
+}
+
+#[test]
+fn the_key_of_another_stack_stays_after_cdkd_has_destroyed_the_stack_of_saved_data() {
+    for is_saved in [true, false] {
+        let mut story = Story::default();
+        let key = key("Key");
+        story.deploy("Keys", &[&key]);
+        story.deploy("Preview1", &[&bucket("Uploads").encrypted(&key).retained()]);
+        if is_saved {
+            story.retain("Preview1", &["Uploads"]);
+        }
+        story.destroy_with_cdkd("Preview1");
+        story.tear_down("Keys", json!({}));
+        story.check(story.exists(&key) == is_saved, "only the key of saved data stays");
+    }
+}
+
+#[test]
+fn data_in_a_nested_stack_is_saved_by_either_stack_or_with_the_whole_nested_one() {
+    for (stack, name) in [("Preview1", "Preview1~Store/Orders"), ("Preview1~Store", "Orders"), ("Preview1", "Store")] {
+        let mut story = Story::default();
+        story.deploy("Preview1~Store", &[&table("Orders")]);
+        story.deploy("Preview1", &[&nested_stack("Preview1", "Store"), &table("Control")]);
+        assert!(story.retain(stack, &[name]).is_complete(), "{story}");
+        sweep_and_tidy(&mut story);
+        story.stays(&[&table("Orders")]);
+        story.is_gone(&[&table("Control")]);
+    }
+}
+
+#[test]
+fn one_wrong_name_saves_nothing_and_says_why() {
+    let mut story = Story::default();
+    leave(&mut story, "Preview1", &[&key("OldKey")]);
+    story.deploy("Preview1", &[&table("Orders"), &role("Worker")]);
+    let before = story.text_of_stored();
+    for (stack, name, words) in [
+        ("Preview1", "Ordres", "Did you mean Orders?"),
+        ("Preview1", "Worker", "IAM::Role Worker is not data"),
+        ("Preview1", "OldKey", "AWS is deleting the key OldKey"),
+        ("preview1", "Orders", "Did you mean Preview1?"),
+    ] {
+        let saving = story.retain(stack, &["Orders", name]);
+        assert!(saving.chosen.is_empty() && saving.problems[0].contains(words), "{saving:?}");
+    }
+    assert_eq!(story.text_of_stored(), before);
+}
+
+#[test]
+fn a_request_saves_its_data_although_a_lock_a_keep_a_resource_a_neighbour_or_its_plan_refuses_it() {
+    for cause in ["LockedByOther", "Kept", "Guarded", "ActiveImports", "PlanNotValid"] {
+        let mut story = Story::default();
+        let [orders, control, guarded, news] = [table("Orders"), table("Control"), table("Guarded"), topic("News")];
+        story.deploy("Preview1", &[&orders, &control, &guarded, &news]);
+        let mut request = retaining("Orders");
+        match cause {
+            "LockedByOther" => story.begin_deployment("Preview1"),
+            "Kept" => story.keep_for_a_day("Preview1"),
+            "Guarded" => story.protect(&guarded),
+            "ActiveImports" => story.start_using("Preview2", &news),
+            _ => request["plan"] = ebb_core::run_id("", 0).into(),
+        }
+        let output = story.tear_down("Preview1", request);
+        story.check(output["refusal"] == cause || output["result"] == cause, cause);
+        story.check(saving_in(&output).is_complete() && story.deletions().is_empty(), "it says that the table is saved");
+        story.end_deployment("Preview1");
+        story.delete_by_hand(&guarded);
+        sweep_and_tidy(&mut story);
+        story.stays(&[&orders]);
+        story.is_gone(&[&control]);
+    }
+}
+
+#[test]
+fn a_request_for_a_stack_that_is_gone_saves_its_leftover() {
+    for (if_exists, result) in [(true, "NothingToDo"), (false, "StackNotFound")] {
+        let mut story = Story::default();
+        leave(&mut story, "Preview1", &[&table("Orders").retained(), &table("Control").retained()]);
+        let output = story.tear_down("Preview1", and(retaining("Orders"), "ifExists", if_exists));
+        story.check(output["result"] == result && saving_in(&output).is_complete(), "the result stays, and the table is saved");
+        sweep_and_tidy(&mut story);
+        story.stays(&[&table("Orders")]);
+        story.is_gone(&[&table("Control")]);
+    }
+}
+
+#[test]
+fn a_plan_and_a_request_that_a_guardrail_forbids_save_nothing_but_retain_does() {
+    let orders = table("Orders");
+    for (variable, is_kept) in [
+        (None, false),
+        (Some(("EBB_DENY_STACKS", "Preview1")), false),
+        (Some(("EBB_DENY_TYPES", "AWS::SNS::Topic")), false),
+        (Some(("EBB_DENY_TYPES", "AWS::SNS::Topic")), true),
+        (Some(("EBB_MAX_RESOURCES", "1")), false),
+        (Some(("EBB_PAUSED", "true")), false),
+    ] {
+        let mut story = Story::configured(variable.as_slice());
+        story.deploy("Preview1", &[&orders, &topic("News")]);
+        if is_kept {
+            story.keep_for_a_day("Preview1");
+        }
+        let output = story.tear_down("Preview1", and(retaining("Orders"), "dryRun", variable.is_none()));
+        story.check(saving_in(&output).chosen.is_empty(), "it does not say saved");
+        story.stores_nothing();
+        assert!(story.retain("Preview1", &["Orders"]).is_complete(), "{story}");
+    }
+}
+
+#[test]
+fn a_refused_request_writes_no_choice_for_what_is_not_data() {
+    let mut story = Story::default();
+    story.deploy("Preview1", &[&role("Worker")]);
+    story.begin_deployment("Preview1");
+    let refused = saving_in(&story.tear_down("Preview1", retaining("Worker")));
+    assert!(refused.problems[0].contains("is not data"), "{refused:?}");
+    story.stores_nothing();
+    story.end_deployment("Preview1");
+    let output = story.tear_down("Preview1", retaining("Worker"));
+    assert_eq!(saving_in(&output).problems, [""; 0]);
+    story.stays(&[&role("Worker")]);
+}
+
+#[test]
+fn a_folder_that_ebb_may_not_list_can_hide_a_teardown_until_it_is_ignored() {
+    for ignored in ["", "team"] {
+        let mut story = Story::configured(&[("EBB_IGNORE_PREFIXES", ignored)]);
+        story.deploy("team/Other", &[&role("Worker")]);
+        story.deploy("Preview1", &[&table("Orders")]);
+        story.deny(Some(|_, key| key.starts_with("team/")));
+        let saving = story.retain("Preview1", &["Orders"]);
+        assert_eq!(saving.is_complete(), ignored == "team", "{story}");
+        assert!(saving.risks.iter().all(|risk| risk.why.contains("IgnorePrefixes")), "{story}");
+        story.tear_down("Preview1", data());
+        story.stays(&[&table("Orders")]);
+    }
+}
+
+/// Tells the story again and again, with a question that comes later each time. `at_stake` must stay if Ebb says "saved" while it
+/// exists. Returns how often Ebb has named a teardown instead.
+fn at_each_moment(at_stake: &Part, tell: impl Fn(&mut Story, Duration)) -> usize {
+    let mut warnings = 0;
+    for step in 0..24 {
+        let mut story = Story::default();
+        tell(&mut story, Duration::from_millis(15 * step * step));
+        let is_deleted_later = story.deletions()[story.heard.deletions..].iter().any(|deletion| deletion.id == at_stake.id());
+        story.check(!(story.heard.is_saved && is_deleted_later), "nothing is deleted after Ebb has said saved");
+        warnings += usize::from(story.heard.answer.to_string().contains("lockOwner"));
+    }
+    warnings
+}
+
+#[test]
+fn ebb_does_not_say_saved_while_the_teardown_of_a_parent_may_delete_the_data() {
+    let orders = table("Orders");
+    let warnings = at_each_moment(&orders, |story, after| {
+        story.deploy("Preview1~Store", &[&orders]);
+        story.deploy("Preview1", &[&nested_stack("Preview1", "Store")]);
+        story.retain_after(after, "Preview1~Store", &orders);
+        story.tear_down("Preview1", data());
+    });
+    assert!(warnings > 0);
+}
+
+#[test]
+fn ebb_does_not_say_saved_while_a_handler_of_any_stack_may_empty_the_bucket() {
+    let uploads = bucket("Uploads").retained();
+    let handler = function("Handler");
+    let emptier = emptier(&uploads, &handler);
+    for of_handler in ["Preview1", "team/Other"] {
+        let warnings = at_each_moment(&emptier, |story, after| {
+            story.deploy(of_handler, &[&handler, &emptier]);
+            let with_handler = [&uploads, &handler, &emptier];
+            story.deploy("Preview1", if of_handler == "Preview1" { &with_handler } else { &with_handler[..1] });
+            story.retain_after(after, "Preview1", &uploads);
+            story.tear_down(of_handler, data());
+        });
+        assert!(warnings > 0, "{of_handler}");
+    }
+}
+
+#[test]
+fn neither_retain_nor_a_dismissal_says_saved_while_tidy_may_delete_the_leftover() {
+    let orders = table("Orders").retained();
+    for ask in [Story::retain_after, Story::dismiss_after] {
+        let warnings = at_each_moment(&orders, |story, after| {
+            leave(story, "Preview1", &[&orders]);
+            story.pass_days(15);
+            ask(story, after, "Preview1", &orders);
+            story.tidy();
+        });
+        assert!(warnings > 0);
+    }
+}
+
+#[test]
+fn the_teardown_of_an_unrelated_stack_is_no_risk() {
+    let orders = table("Orders");
+    at_each_moment(&orders, |story, after| {
+        story.deploy("Preview1", &[&orders]);
+        story.deploy("Preview2", &[&table("Control")]);
+        story.retain_after(after, "Preview1", &orders);
+        story.tear_down("Preview2", data());
+        story.check(story.heard.is_saved, "it is saved");
+    });
+}
