@@ -261,7 +261,9 @@ fn key_with(run: &Run, Node { id, row, .. }: &Node, spelling: impl Fn(&str) -> S
     }
 }
 
-fn key_by_id(run: &Run, id: &str) -> String {
+/// The mark of a resource (`stack/LogicalId`) that has no identity in AWS, such as a nested stack.
+#[doc(hidden)]
+pub fn key_by_id(run: &Run, id: &str) -> String {
     retained_mark(&run.region, &format!("{}\n{id}", run.prefix))
 }
 

@@ -17,6 +17,7 @@ mod older;
 mod one_rule;
 mod order;
 mod other_copies;
+mod overridden;
 mod progress;
 mod remembering;
 mod rows;

@@ -38,6 +38,8 @@ pub(super) enum Part {
     Other,
     Stays,
     Lost,
+    /// Right below what is lost.
+    Overridden,
 }
 
 impl Part {
@@ -45,6 +47,7 @@ impl Part {
         match kind {
             EffectKind::Retained | EffectKind::Orphan | EffectKind::LogGroupStays => Part::Stays,
             EffectKind::LogGroupDeleted => Part::Lost,
+            EffectKind::ChoiceOverridden => Part::Overridden,
             _ if kind.loses_data() => Part::Lost,
             _ => Part::Other,
         }
@@ -68,6 +71,15 @@ pub(super) fn print_what_stays(plans: &[StackPlan], detail: Detail, screen: &Scr
 
 pub(super) fn print_what_is_lost(plans: &[StackPlan], detail: Detail, screen: &Screen) {
     print_part("Lost for good", &effects(plans, Part::Lost), detail, screen);
+}
+
+pub(super) fn print_overridden(plans: &[StackPlan], detail: Detail, screen: &Screen) {
+    print_by_kind(&effects(plans, Part::Overridden), detail, screen);
+    for plan in plans.iter().filter(|_| matches!(detail, Detail::OneStack | Detail::All)) {
+        for warning in plan.view.warnings.iter().filter(|warning| plan.is_about_confirmation(warning)) {
+            screen.warn(warning);
+        }
+    }
 }
 
 /// Whether the effect is about the log group that AWS makes when the resource first writes. It may not exist.
@@ -167,7 +179,7 @@ impl Effect<'_> {
     fn only_counts(self, affected: &Affected, detail: Detail) -> bool {
         let kind = self.group.kind;
         let is_asked_for = detail.is_whole() || detail == Detail::OneStack && self.plan.is_of_leftovers;
-        !is_asked_for && Part::of(kind) != Part::Other && is_log_group(kind, affected)
+        !is_asked_for && matches!(Part::of(kind), Part::Stays | Part::Lost) && is_log_group(kind, affected)
     }
 
     fn explanation(self, affected: &Affected, detail: Detail) -> Option<String> {

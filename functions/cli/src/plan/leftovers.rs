@@ -24,7 +24,7 @@ pub(crate) fn print(plan: &StackPlan, request: &Value, ebb: &Ebb, screen: &Scree
     effects::print_others(plans, Detail::OneStack, screen);
     problems::print_groups(&plan.view.problems, screen);
     screen.gap();
-    for warning in &plan.view.warnings {
+    for warning in plan.view.warnings.iter().filter(|warning| !plan.is_about_confirmation(warning)) {
         screen.warn(warning);
     }
     screen.gap();
@@ -36,6 +36,7 @@ pub(crate) fn print(plan: &StackPlan, request: &Value, ebb: &Ebb, screen: &Scree
     } else {
         effects::print_what_is_lost(plans, Detail::OneStack, screen);
     }
+    effects::print_overridden(plans, Detail::OneStack, screen);
     let options: Vec<&str> = staying.iter().filter_map(|one| one.option.as_deref()).collect();
     if is_plain(plan, Part::Stays) && options.len() == staying.len() {
         print_names(&screen.paint(Tone::Strong, "Stays in AWS:  "), &staying, plan, screen);

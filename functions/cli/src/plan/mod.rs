@@ -32,7 +32,7 @@ pub(crate) fn print_one(plan: &StackPlan, screen: &Screen) {
     if plan.resources.is_empty() {
         screen.text("", &plan.view.message);
     }
-    for warning in &plan.view.warnings {
+    for warning in plan.view.warnings.iter().filter(|warning| !plan.is_about_confirmation(warning)) {
         screen.warn(warning);
     }
     print_ending(plans, detail, plan.seconds, screen);
@@ -120,6 +120,7 @@ fn print_warnings(plans: &[StackPlan], screen: &Screen) {
 fn print_ending(plans: &[StackPlan], detail: Detail, seconds: Option<u64>, screen: &Screen) {
     effects::print_what_stays(plans, detail, screen);
     effects::print_what_is_lost(plans, detail, screen);
+    effects::print_overridden(plans, detail, screen);
     let deletes: usize = plans.iter().map(|plan| plan.deletes().unwrap_or(plan.most_deletes)).sum();
     let retains: usize = plans.iter().map(StackPlan::retains).sum();
     let is_exact = plans.iter().all(|plan| plan.deletes().is_some());

@@ -26,11 +26,18 @@ pub(crate) struct StackPlan {
     pub(crate) names: ShortNames,
     pub(crate) seconds: Option<u64>,
     pub(crate) view: ResultView,
+    /// Whether its request has `confirmResources`.
+    pub(crate) confirms: bool,
     /// By the warnings of the view.
     pub(crate) kinds_of_warnings: BTreeMap<String, WarningKind>,
 }
 
 impl StackPlan {
+    /// Whether the warning can tell of a need or a grant that a confirmation overrides. It then stands beside what is lost.
+    pub(super) fn is_about_confirmation(&self, warning: &str) -> bool {
+        self.confirms && self.kinds_of_warnings.get(warning).is_some_and(|kind| kind.is_vital())
+    }
+
     /// What the output alone tells. It has only the first resources of each effect.
     pub(crate) fn of_output(output: &RunOutput, view: ResultView) -> StackPlan {
         let found = output.plan.clone().unwrap_or_default();

@@ -25,6 +25,7 @@ pub(crate) fn stack_plan(plan: &Plan, request: &Value, global: &Global) -> Optio
     }
     let mut known = StackPlan::of_output(&output, view(&plan.ended, request, global));
     known.is_of_leftovers = super::is_of_leftovers(request);
+    known.confirms = request["confirmResources"].is_array();
     Some(known.with_record(&plan.resources, &plan.effects))
 }
 

@@ -1,5 +1,5 @@
 //! What a dry run notes about its deletes, and what binds a teardown to one. A teardown without `plan` notes only
-//! `leaves_interfaces`, for its progress.
+//! `leaves_interfaces`, for its progress, and the choices that it overrides.
 
 use std::collections::BTreeSet;
 
@@ -44,6 +44,8 @@ pub enum Effect {
     Backups,
     /// It is a setting of the account, and AWS has it in force.
     SettingRemoved,
+    /// It would stay for a person's choice, if the request did not confirm it.
+    OverridesChoice,
 }
 
 impl Effect {

@@ -11,14 +11,14 @@ pub(crate) mod foresee;
 mod last_failure;
 mod leftovers;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_core::cdkd::deployment::Deployment;
 use ebb_core::cdkd::state::warn_of_unknown_fields;
 use ebb_core::record::mark::Gone;
 use ebb_core::stays::causes::Causes;
 use ebb_core::stays::leftovers::Choice;
-use ebb_core::stays::marks::{MarkedNeed, choices};
+use ebb_core::stays::marks::{MarkedNeed, choices, note_overridden_choices};
 use ebb_core::stays::rule::unwritten_key_holders;
 use ebb_core::teardown::plan;
 use ebb_core::{Code, Graph, Result, RunError, RunRecord, RunResult, Status, WarningKind};
@@ -51,6 +51,7 @@ struct Findings {
     /// The other needs in the marks.
     for_data: Vec<MarkedNeed>,
     for_candidates: candidates::Surveyed,
+    overridden: BTreeSet<String>,
 }
 
 /// [`ebb_core::stays::causes`] decides what stays. The steps before it read what it needs, and those after it describe the deletes.
@@ -105,6 +106,7 @@ pub(crate) async fn make(
     leftovers::note(at, &deps.guardrails, &mut record, &graph, files, &neighbours.log_groups).await?;
 
     // 8. A dry run shows what each delete does, also to those log groups. A bound run compares that with its plan.
+    note_overridden_choices(&mut record, &findings.overridden);
     foresee::note(at, &mut record, &graph, files, &gone, earlier_runs.plan).await?;
     if at.run.dry_run {
         let is_needed =
@@ -164,8 +166,15 @@ fn of_survey(at: Neighbourhood<'_>, survey: Survey, files: &mut Files) -> Begun 
     let marked = survey.marks.needed.keys().chain(survey.marks.occupied.keys()).cloned().collect();
     let for_data = survey.marks.for_data;
     let for_candidates = candidates::Surveyed { inside: survey.inside, unreadable: survey.unreadable, journals: survey.journals };
-    let findings =
-        Findings { for_data, for_candidates, choice: survey.choice, neighbours: survey.found, broken: survey.broken, marked };
+    let findings = Findings {
+        for_data,
+        for_candidates,
+        choice: survey.choice,
+        neighbours: survey.found,
+        broken: survey.broken,
+        marked,
+        overridden: survey.overridden,
+    };
     Begun { record, graph: survey.graph, findings }
 }
 

@@ -10,10 +10,11 @@ pub(crate) mod first_deployment;
 mod journals;
 mod named_resources;
 pub(crate) mod only_leftovers;
+mod overridden;
 mod states;
 mod unlisted_stacks;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_core::base::text;
 use ebb_core::cdkd::state::Journal;
@@ -52,6 +53,8 @@ pub(crate) struct Survey {
     pub(crate) journals: BTreeMap<String, Journal>,
     /// What the marks of earlier teardowns say.
     pub(crate) marks: retained::Spared,
+    /// The resources that would stay for a choice, if the request did not confirm them.
+    pub(crate) overridden: BTreeSet<String>,
     pub(crate) remains: Remains,
     /// What the stacks record and the run leaves alone.
     pub(crate) warnings: Vec<String>,
@@ -74,6 +77,7 @@ impl Survey {
             unreadable: Vec::new(),
             journals: BTreeMap::new(),
             marks: retained::Spared::default(),
+            overridden: BTreeSet::new(),
             remains: Remains::default(),
             warnings: Vec::new(),
             choice: None,
@@ -114,10 +118,12 @@ async fn tree_without(at: Neighbourhood<'_>, guardrails: &Guardrails, region_giv
     let Some(mut states) = states? else { return Ok(None) };
     let mut nodes = Node::all(states.files.iter().map(|(stack, file)| (stack.as_str(), &file.doc)));
     refuse_own(&nodes, at.run, guardrails, states.files.get(&at.run.stack).and_then(|file| file.kms_key.as_deref()))?;
+    named_resources::check(at.bucket, at.run, &nodes).await?;
     let mut marks = give_fates(at, &mut nodes, marks?, gone).await?;
+    let overridden = Box::pin(overridden::find(at, &mut nodes, gone)).await?;
     marks.needed = std::mem::take(&mut states.left_on_purpose).into_iter().chain(marks.needed).collect();
     states.leave_retained_stacks(&mut nodes);
-    Ok(Some(Survey { marks, ..of_states(at, states, nodes).await? }))
+    Ok(Some(Survey { marks, overridden, ..of_states(at, states, nodes).await? }))
 }
 
 /// Reads the marks of the `nodes`, and gives each its fate.
@@ -126,7 +132,7 @@ async fn give_fates(at: Neighbourhood<'_>, nodes: &mut [Node], marks: retained::
     let unwritten = Box::pin(after_repair::find(at, &marks)).await?;
     let marks = marks.with_unwritten(unwritten);
     let chosen_elsewhere = Box::pin(marks.chosen_elsewhere(bucket, run, nodes)).await?;
-    let (marks, ()) = tokio::try_join!(marks.spared(bucket, run, nodes, gone), named_resources::check(bucket, run, nodes))?;
+    let marks = marks.spared(bucket, run, nodes, gone).await?;
     disposition::decide_with_marks(nodes, run, &marks, &chosen_elsewhere);
     Ok(marks)
 }

@@ -150,7 +150,7 @@ async fn judged(at: Neighbourhood<'_>, mut choice: Choice, lives: Lives, states:
     let mut found = at.judge(states.clone(), graph.nodes(), &Default::default(), &Inside::new()).await?;
     endings::note(at.run, &mut choice, &mut found, states);
     Box::pin(endings::note_begun(at.bucket, at.run, &mut choice, states)).await;
-    Ok(Survey { found, choice: Some(choice), lives, ..Survey::of(graph) })
+    Ok(Survey { found, overridden: std::mem::take(&mut choice.overridden), choice: Some(choice), lives, ..Survey::of(graph) })
 }
 
 /// The first record of a run with this survey, before AWS is asked.

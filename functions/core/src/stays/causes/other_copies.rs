@@ -30,7 +30,11 @@ fn keep_keys(state: &mut PlanState<'_>, data: usize, found: OtherCopies) -> bool
     let (why, is_leftover) = (found.why(entry.map_or(state.id(data), |entry| &entry.id)), entry.is_some());
     for (key, node @ Node { id, row, .. }) in graph.nodes().iter().enumerate() {
         let is_needed = ebb_types::is_kms_key(&row.resource_type) && key_name(row).is_some_and(|name| keys.contains(name));
-        if !is_needed || state.status(key) != Some(Status::Waiting) || state.record.overrides_needs_of(node) {
+        if !is_needed || state.status(key) != Some(Status::Waiting) {
+            continue;
+        }
+        if state.record.overrides_needs_of(node) {
+            state.record.warn(WarningKind::LostData, &format!("confirmResources deletes {id}, although it {why}"));
             continue;
         }
         // An orphan is here only if the request has confirmed it.

@@ -30,6 +30,9 @@ pub struct Choice {
     pub listed: Listed,
     /// The entries that stay, by their IDs in the run.
     pub bars: BTreeMap<String, Bar>,
+    /// Those that would stay for a person's choice, if the request did not confirm them.
+    #[doc(hidden)]
+    pub overridden: BTreeSet<String>,
 }
 
 impl Choice {
@@ -39,7 +42,9 @@ impl Choice {
             entries.map(|entry| (format!("{}/{}", run.stack, entry.name_in_run()), entry.clone())).collect();
         let bar = |entry: &Entry| entry.bar(run).or_else(|| guardrail(entry, list, run, guardrails, own));
         let bars = entries.iter().filter_map(|(id, entry)| Some((id.clone(), bar(entry)?))).collect();
-        let mut choice = Choice { listed: Listed { entries, ..Listed::default() }, bars };
+        let chosen = entries.iter().filter(|(_, entry)| entry.dismissed || entry.cause == Some(LeftBy::RetainResources));
+        let overridden = chosen.filter(|(_, entry)| entry.is_confirmed_by(run)).map(|(id, _)| id.clone()).collect();
+        let mut choice = Choice { listed: Listed { entries, ..Listed::default() }, bars, overridden };
         choice.hold_stored_needs(run);
         choice
     }
@@ -120,8 +125,10 @@ impl Choice {
         if !holders.is_empty() {
             self.listed.marks.insert(path.to_owned());
         }
-        for choice in holders.iter().filter(|holder| holder.kind.is_choice() && !entry.is_confirmed_by(run)) {
-            if choice.may_mean(&entry, &run.region) {
+        for choice in holders.iter().filter(|holder| holder.kind.is_choice() && holder.may_mean(&entry, &run.region)) {
+            if entry.is_confirmed_by(run) {
+                self.overridden.insert(id.to_owned());
+            } else {
                 self.keep(id, Bar::new(Code::RetainedByRequest, format!("{ONLY_IF_CONFIRMED}: {}", why(choice))));
             }
         }
@@ -184,7 +191,11 @@ impl Choice {
                 .filter(|(_, entry, own)| own.compare_names(&known) != Sameness::Different && entry.key() != other.key());
             for &(id, entry, _) in may_be_it {
                 let place = format!("{} in {}", of.stack, of.region);
-                if other.has_choice_without_mark() && !entry.has_other_unique_id(other) && !entry.is_confirmed_by(run) {
+                let is_chosen = other.has_choice_without_mark() && !entry.has_other_unique_id(other);
+                if is_chosen && entry.is_confirmed_by(run) {
+                    self.overridden.insert(id.clone());
+                }
+                if is_chosen && !entry.is_confirmed_by(run) {
                     let why = format!("{ONLY_IF_CONFIRMED}: someone has chosen to retain it among the leftovers of {place}");
                     bars.push((id.clone(), Bar::new(Code::RetainedByRequest, why)));
                 } else if entry.is_of_writer() && other.is_recorded_log_group() {

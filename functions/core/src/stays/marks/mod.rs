@@ -16,7 +16,7 @@ pub(crate) use in_teardown::{keep, reaches};
 #[doc(hidden)]
 pub use inside::needs_inside;
 #[doc(hidden)]
-pub use overridden::warn_of_overridden;
+pub use overridden::{note_overridden_choices, warn_of_overridden};
 pub use spared::{FoundMark, MarkedLogs, Spared};
 
 use std::collections::{BTreeMap, BTreeSet};

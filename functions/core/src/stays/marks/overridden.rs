@@ -1,5 +1,5 @@
 //! `confirmResources` overrides the marks of a resource. The plan and the report then name what those marks say, so that no one
-//! deletes a key without seeing which data still needs it.
+//! deletes a key without seeing which data still needs it, or a table without seeing that a colleague has saved it.
 
 use std::collections::BTreeSet;
 
@@ -7,6 +7,7 @@ use super::in_teardown::is_needed_by_copies;
 use super::{Marked, OwnHolders};
 use crate::base::text;
 use crate::base::warning::WarningKind;
+use crate::record::foreseen::Effect;
 use crate::record::mark::{Gone, Holder, HolderKind};
 use crate::request::label;
 use crate::stays::rule::why_copy_stays;
@@ -14,6 +15,23 @@ use crate::{Graph, Node, ResourceRecord, RunRecord};
 
 /// How many needs a warning names.
 const NAMED: usize = 4;
+
+/// Notes the resources that would stay for a choice. As an effect, that also refuses a teardown whose plan is older than the choice.
+pub fn note_overridden_choices(record: &mut RunRecord, ids: &BTreeSet<String>) {
+    let mut names = Vec::new();
+    for id in ids {
+        let Some(row) = record.resources.get_mut(id) else { continue };
+        row.foreseen.effects.insert(Effect::OverridesChoice);
+        if row.would_be_deleted() {
+            names.push(label::resource(&record.run.stack, id, row.construct_path.as_deref()));
+        }
+    }
+    // Only a plan shows effects.
+    if !names.is_empty() && !record.run.dry_run && record.run.plan.is_none() {
+        let warning = format!("the request overrides someone's choice to save or dismiss {}", text::first(&names, NAMED, ", "));
+        record.warn(WarningKind::LostData, &warning);
+    }
+}
 
 /// Warns of the needs among `holders`, the entries of all marks of a confirmed `node`, unless the run itself ends them.
 pub fn warn_of_overridden(record: &mut RunRecord, graph: &Graph, node: &Node, holders: &[Holder], gone: &Gone) {

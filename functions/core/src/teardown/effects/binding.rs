@@ -153,6 +153,7 @@ impl Beyond {
             Beyond::Effect(Effect::Unprotected) => "has got deletion protection".to_owned(),
             Beyond::Effect(Effect::FinalSnapshot) => "would get no final snapshot".to_owned(),
             Beyond::Effect(Effect::SettingRemoved) => "is in force for the whole account now".to_owned(),
+            Beyond::Effect(Effect::OverridesChoice) => "was saved or dismissed after the plan".to_owned(),
             Beyond::Effect(Effect::Backups) => "would lose its backups".to_owned(),
         }
     }

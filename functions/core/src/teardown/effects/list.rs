@@ -68,6 +68,7 @@ fn what(kind: EffectKind, run: &Run) -> String {
         EffectKind::KeyDeleted => {
             return format!("AWS deletes these keys after {}. Then nothing decrypts their data", waiting_period(run));
         }
+        EffectKind::ChoiceOverridden => "Someone has saved or dismissed these, and your confirmation overrides that",
         EffectKind::SettingRemoved => {
             "These settings are in force for the whole account or region, and other stacks lose them, too"
         }
@@ -151,6 +152,10 @@ fn of_delete(record: &RunRecord, id: &str, effect: &Effect) -> Entry {
             let why = "its handler deletes every file in its destination folder, in a bucket outside this stack";
             return (EffectKind::Emptied, because(affected(record, id), why));
         }
+        Effect::OverridesChoice if record.resources.get(id).is_some_and(|row| crate::is_custom_resource(&row.resource_type)) => {
+            return (EffectKind::ChoiceOverridden, because(affected(record, id), "its handler can empty saved data"));
+        }
+        Effect::OverridesChoice => EffectKind::ChoiceOverridden,
         Effect::DataLost => EffectKind::DataLost,
         Effect::Emptied => EffectKind::Emptied,
         Effect::SecretLost => EffectKind::SecretLost,

@@ -55,6 +55,8 @@ pub enum EffectKind {
     SecretLost,
     /// A key is deleted after its waiting period.
     KeyDeleted,
+    /// Someone has saved or dismissed it, or data that it could empty, and the request overrides that.
+    ChoiceOverridden,
     /// A setting of the whole account or region is removed while AWS has it in force.
     SettingRemoved,
     /// Its deletion protection is switched off.

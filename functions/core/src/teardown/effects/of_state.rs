@@ -28,7 +28,7 @@ pub fn note(record: &mut RunRecord, graph: &Graph, states: &BTreeMap<&str, &Stat
         if let Some(row) = record.resources.get_mut(&node.id) {
             let life = lives.get(node.stack.as_str()).and_then(Option::as_ref);
             row.foreseen.identity = identity(node, &record.run.region, life);
-            row.foreseen.effects = effects(node, &record.run);
+            row.foreseen.effects.extend(effects(node, &record.run));
             if empties_folder_elsewhere(node, graph) {
                 row.foreseen.effects.insert(Effect::Emptied);
             }
