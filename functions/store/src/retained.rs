@@ -296,7 +296,10 @@ pub async fn end_for_leftovers(bucket: &dyn Bucket, record: &RunRecord) -> Resul
     let end = |path: String| async move {
         let is_for_gone =
             |holder: &Holder| marked_gone.get(&path).into_iter().flatten().any(|name| holder.ends_with_marked(name));
-        let is_over = |holder: &Holder| record.has_ended(holder) || record.has_outlived(holder) || is_for_gone(holder);
+        let is_over = |holder: &Holder| match holder.is_retention() {
+            true => record.has_ended_retention(holder),
+            false => record.has_ended(holder) || record.has_outlived(holder) || is_for_gone(holder),
+        };
         marks::change(bucket, &path, |mark| mark.holders.retain(|holder| !is_over(holder))).await
     };
     let gone = listed.entries.iter().filter(|(id, _)| record.is_leftover_gone(id));

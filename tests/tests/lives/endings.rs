@@ -165,7 +165,7 @@ fn a_snapshot_that_ebb_has_never_listed_holds_the_key_until_it_is_gone() {
 
 /// Only a run can ask AWS, and none starts for a key and a table that Ebb does not know any more.
 #[test]
-fn only_the_mark_remains_if_cdkd_has_deleted_both_the_key_and_its_data() {
+fn only_their_marks_remain_if_cdkd_has_deleted_both_the_key_and_its_data() {
     let (mut story, key) = (Story::default(), key("Key"));
     let table = table("Orders").encrypted(&key).retained();
     story.deploy("Base", &[&key]);
@@ -175,5 +175,6 @@ fn only_the_mark_remains_if_cdkd_has_deleted_both_the_key_and_its_data() {
     story.destroy_with_cdkd("Prod");
     story.destroy_with_cdkd("Base");
     story.tidy_for_weeks(WEEKS);
-    story.check(story.stored().iter().all(|path| path.contains(key.physical_id())), "nothing else remains");
+    let others = Vec::from_iter(story.stored().into_iter().filter(|path| !path.contains(key.physical_id())));
+    story.check(others.len() == 1 && others[0].starts_with("ebb/retained/"), "nothing else remains");
 }

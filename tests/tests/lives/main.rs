@@ -20,6 +20,7 @@ mod other_copies;
 mod overridden;
 mod progress;
 mod remembering;
+mod retained_elsewhere;
 mod rows;
 mod saving;
 mod survivors;

@@ -270,12 +270,12 @@ fn an_imported_container_or_network_stays_for_what_was_left_in_it() {
         let mut story = Story::default();
         leave(&mut story, "Preview1", &[&outer.retained(), &inner.retained()]);
         story.import("Base", &outer);
-        let output = story.tear_down("Base", data());
+        let output = story.tear_down("Base", all());
         story.stays(&[&outer, &inner]);
         story.check(output["counts"]["blocked"] == 1, "Ebb does not try the delete");
 
         story.delete_by_hand(&inner);
-        story.tear_down("Base", data());
+        story.tear_down("Base", all());
         story.is_gone(&[&outer]);
     }
 }

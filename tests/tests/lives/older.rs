@@ -53,7 +53,7 @@ fn a_key_stays_for_a_table_that_another_stack_has_adopted_without_it() {
     story.delete_leftovers("Encrypted", all());
     story.delete_leftovers("Encrypted", all());
     story.stays(&[&key("Key"), &table("Orders")]);
-    story.tear_down("Prod", data());
+    story.tear_down("Prod", all());
     story.delete_leftovers("Encrypted", all());
     story.is_gone(&[&key("Key"), &table("Orders")]);
 }

@@ -145,7 +145,7 @@ fn an_imported_database_holds_the_password_that_it_was_left_with() {
     story.stays(&[&secret]);
     story.is_gone(&[&control]);
 
-    story.tear_down("Prod", json!({"skipFinalSnapshot": true}));
+    story.tear_down("Prod", and(all(), "skipFinalSnapshot", true));
     story.tidy_for_weeks(4);
     story.is_gone(&[&database("Db"), &secret]);
 }

@@ -9,6 +9,7 @@
 mod namesakes;
 mod needs;
 mod other_copies;
+mod retention;
 mod saved;
 
 use std::collections::BTreeSet;
@@ -18,6 +19,7 @@ pub use needs::Question;
 use needs::{FoundAs, replica_regions};
 #[doc(hidden)]
 pub use other_copies::OtherCopies;
+pub(crate) use retention::outlasts_other_stacks;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 

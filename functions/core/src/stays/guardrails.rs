@@ -213,6 +213,14 @@ impl Guardrails {
             .map_err(|refusal| refusal.or_choose(denied_options::without([denied_options::DELETE_RETAINED])))
     }
 
+    /// The parameter for which no request may delete what this stack has retained.
+    pub(crate) fn forbids_deleting_retained(&self, stack: &str) -> Option<Refusal> {
+        if names(&self.deny, stack) {
+            return Some(Refusal::DenyStacks);
+        }
+        (!names(&self.delete_retained, stack)).then_some(Refusal::AllowDeleteRetained)
+    }
+
     /// The same guardrails, if the parameter `AllowDeleteRetained` named every stack. For a dry run that asks what would change.
     pub fn allowing_delete_retained(&self) -> Guardrails {
         Guardrails { delete_retained: glob::exact(&["*".to_owned()]).unwrap_or_default(), ..self.clone() }

@@ -109,8 +109,11 @@ pub(crate) async fn make(
     note_overridden_choices(&mut record, &findings.overridden);
     foresee::note(at, &mut record, &graph, files, &gone, earlier_runs.plan).await?;
     if at.run.dry_run {
-        let is_needed =
-            |id: &str| neighbours.verdict.needed.contains_key(id) || findings.for_data.iter().any(|need| need.id == id);
+        let is_needed = |id: &str| {
+            neighbours.verdict.needed.contains_key(id)
+                || neighbours.verdict.retained.contains_key(id)
+                || findings.for_data.iter().any(|need| need.id == id)
+        };
         choices::offer_confirmations(&mut record, &graph, is_needed);
     }
 

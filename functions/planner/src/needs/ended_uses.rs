@@ -41,7 +41,8 @@ pub(crate) async fn has_ended(
     }
     // A leftover of a third stack can use it, too.
     let there = Run { prefix: key.prefix.clone(), region: key.region.clone(), ..run.clone() };
-    let users = marks::holders(bucket, &retained::key_of(&there, &nodes[0])).await?;
+    let mut users = marks::holders(bucket, &retained::key_of(&there, &nodes[0])).await?;
+    users.retain(|user| !user.is_retention());
     Ok(!users.iter().any(|user| user.is_unread() || user.kind == HolderKind::Dependent && user.stack() != Some(run.key())))
 }
 

@@ -14,5 +14,6 @@ pub(crate) mod kms_keys;
 mod observed_keys;
 pub(crate) mod other_stacks;
 pub(crate) mod remember;
+pub(crate) mod retainers;
 pub(crate) mod stale_marks;
 pub(crate) mod what_stays;

@@ -11,6 +11,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_core::base::text;
 use ebb_core::cdkd::keys::needed_key;
+use ebb_core::stays::causes::retained_elsewhere;
 use ebb_core::stays::marks::key_name;
 use ebb_core::stays::neighbours::DataKeys;
 use ebb_core::teardown::plan::{adopted_needs, with_all_survivors};
@@ -83,7 +84,11 @@ fn of_adopted(record: &RunRecord, graph: &Graph) -> Vec<MarkEntry> {
         let path = of_key.map_or_else(|| retained::key_of(&record.run, need.marked), needed_key);
         MarkEntry { id: need.adopted.to_owned(), path, holder: need.holder }
     });
-    needs.collect()
+    let mut entries: Vec<MarkEntry> = needs.collect();
+    for (node, holder) in retained_elsewhere::of_adopted(record, graph) {
+        entries.push(MarkEntry { id: node.id.clone(), path: retained::key_of(&record.run, node), holder });
+    }
+    entries
 }
 
 /// It is an error only if another try can help.

@@ -30,6 +30,7 @@ use ebb_store::retained;
 use ebb_store::state_file::StateFile;
 
 use self::states::States;
+use crate::needs::retainers;
 use crate::neighbours::{Inside, NeighbourFindings, Neighbourhood};
 
 /// Nested stacks whose state cannot be used. Their deletes fail, and their resources stay.
@@ -101,6 +102,7 @@ pub(crate) async fn survey_without(
     let (survey, states) = tokio::join!(tree_without(at, guardrails, region_given, gone), at.states());
     let Some(mut survey) = survey? else { return Ok(None) };
     survey.found = at.judge(states?, survey.graph.nodes(), &survey.exports, &survey.inside).await?;
+    Box::pin(retainers::add(at, survey.graph.nodes(), &mut survey.found.verdict)).await?;
     let occupied = survey.marks.occupied.iter().map(|(id, why)| (id, Need::Hold(why.clone())));
     for (id, need) in occupied.chain(survey.marks.needed.iter().map(|(id, why)| (id, Need::Retain(why.clone())))) {
         survey.found.verdict.needed.entry(id.clone()).or_insert(need);

@@ -10,9 +10,10 @@ use std::sync::Arc;
 use ebb_core::base::text;
 use ebb_core::cdkd::keys::needed_key;
 use ebb_core::record::leftovers::{Entry, Kind, List, Lives};
-use ebb_core::record::mark::Gone;
+use ebb_core::record::mark::{Gone, Holder};
 use ebb_core::request::split_id;
 use ebb_core::stays::causes::Causes;
+use ebb_core::stays::causes::retained_elsewhere::Retainers;
 use ebb_core::stays::leftovers::{Choice, graph};
 use ebb_core::stays::self_protection::SelfProtection;
 use ebb_core::teardown::plan::{self, LeftoverFate};
@@ -35,7 +36,9 @@ impl Around {
     pub(crate) async fn read(at: Neighbourhood<'_>) -> Result<Around> {
         // A teardown writes its marks and its list before it deletes its state, so this order misses nothing.
         let states = at.states().await?;
-        let (lists, marks) = tokio::try_join!(at.index.leftovers.everywhere(at.bucket), retained::Listed::read(at.bucket))?;
+        let lists = at.index.leftovers.everywhere(at.bucket).await?;
+        // The marks of an adopted entry are written before it leaves its list.
+        let marks = retained::Listed::read(at.bucket).await?;
         Ok(Around { states, lists, marks })
     }
 }
@@ -114,12 +117,13 @@ pub(crate) async fn survey_of(
 ) -> Result<Survey> {
     let (Neighbourhood { bucket, run, guardrails, .. }, key) = (at, at.run.key());
     let (mut choice, lives) = choice_with_rows(at, list, state_key).await?;
-    add_marks(at, &mut choice, around, gone).await?;
+    let marked = add_marks(at, &mut choice, around, gone).await?;
     for (other, list) in around.lists.iter().filter(|(other, _)| *other != key) {
         choice.add_list(run, &other.stack_ref(), list);
     }
     // An earlier version of Ebb has listed a `Table` and its `GlobalTable` side by side.
     choice.add_list(run, &key.stack_ref(), list);
+    choice.add_retainers(Retainers { run, guardrails, lists: &around.lists }, &marked);
     let retained = choice.listed.entries.values().filter(|entry| entry.kind == Kind::Retained);
     for stack in BTreeSet::from_iter(retained.map(|entry| entry.origin().0.to_owned())) {
         choice.add_retained_file(run, &stack, adoptable::read(bucket, &key.sibling(&stack)).await?.as_ref());
@@ -182,7 +186,13 @@ fn marks_of(run: &Run, choice: &ebb_core::record::leftovers::Listed, node: &Node
     retained::keys_of(run, node).into_iter().chain(of_key).collect()
 }
 
-async fn add_marks(at: Neighbourhood<'_>, choice: &mut Choice, around: &Around, gone: &Gone) -> Result<()> {
+/// Returns the entries of the marks, by the ID of each leftover.
+async fn add_marks(
+    at: Neighbourhood<'_>,
+    choice: &mut Choice,
+    around: &Around,
+    gone: &Gone,
+) -> Result<BTreeMap<String, Vec<Holder>>> {
     let Neighbourhood { bucket, run, .. } = at;
     let unwritten = Box::pin(after_repair::find(at, &around.marks)).await?;
     let nodes = choice.listed.nodes(&run.stack);
@@ -191,6 +201,7 @@ async fn add_marks(at: Neighbourhood<'_>, choice: &mut Choice, around: &Around, 
     let paths: Vec<(String, String)> =
         nodes.iter().flat_map(of_node).filter(|(_, path)| around.marks.may_have(path) || unwritten.contains_key(path)).collect();
     let reads: Vec<_> = paths.iter().map(|(_, path)| marks::holders(bucket, path)).collect();
+    let mut marked: BTreeMap<String, Vec<Holder>> = BTreeMap::new();
     for ((id, path), holders) in paths.iter().zip(try_at_once(reads).await?) {
         // Also a mark whose entries do not count any more ends with its resource.
         choice.listed.marks.extend((!holders.is_empty()).then(|| path.clone()));
@@ -201,10 +212,11 @@ async fn add_marks(at: Neighbourhood<'_>, choice: &mut Choice, around: &Around, 
             }
         }
         choice.add_mark(run, id, path, &counting, gone);
+        marked.entry(id.clone()).or_default().extend(counting);
     }
     // These end with the data, also for the keys of other stacks.
     let of_keys = choice.needed_keys().into_iter().flat_map(|id| [needed_key(id), retained::mark_of_key(&run.region, id)]);
     let of_keys: Vec<String> = of_keys.collect();
     choice.listed.marks.extend(of_keys);
-    Ok(())
+    Ok(marked)
 }

@@ -78,10 +78,11 @@ async fn a_stack_that_leaves_nothing_makes_no_request_for_the_list_and_a_dry_run
     let fixture = Fixture::new();
     put_state(&fixture, "S", "us-east-1", json!({"Queue": row("AWS::SQS::Queue", "q", "Delete")}));
     assert_eq!(tear_down(&fixture, "1", json!({}), &[]).await.output["result"], "Deleted");
+    assert!(fixture.calls().iter().all(|call| !call.contains("ebb/leftovers/")));
     put_state(&fixture, "S", "us-east-1", json!({"Fn": function(), "Table": row("AWS::DynamoDB::Table", "S-Table", "Retain")}));
     let dry = tear_down(&fixture, "2", json!({"dryRun": true}), &[]).await.output;
     assert!(dry["warnings"][0].as_str().unwrap().contains("retained resources still have: Table."), "{dry}");
-    let calls: Vec<String> = fixture.calls().into_iter().filter(|call| call.contains("ebb/leftovers/")).collect();
+    let calls: Vec<String> = fixture.calls().into_iter().filter(|call| call.contains(LIST)).collect();
     assert_eq!(calls, [format!("GET {LIST}")]);
 }
 

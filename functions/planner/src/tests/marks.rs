@@ -179,11 +179,15 @@ async fn another_stack_spares_what_a_request_has_retained_until_it_is_confirmed(
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_run_without_marks_lists_them_once() {
+async fn a_run_without_marks_only_lists_them() {
     let fixture = Fixture::new();
     deploy(&fixture, "A", json!({"One": row(TABLE, "one", json!({}), &[]), "Two": row(TABLE, "two", json!({}), &[])}));
     tear_down(&fixture, run_of("A"), &[]).await;
-    assert_eq!(Vec::from_iter(fixture.calls().into_iter().filter(|call| call.contains("ebb/retained"))), ["LIST ebb/retained/"]);
+    // The second listing comes after that of the lists, from which the retention of another stack can move into a mark.
+    assert_eq!(
+        Vec::from_iter(fixture.calls().into_iter().filter(|call| call.contains("ebb/retained"))),
+        ["LIST ebb/retained/"; 2]
+    );
 }
 
 #[tokio::test(start_paused = true)]

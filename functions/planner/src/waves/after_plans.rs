@@ -8,10 +8,11 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use ebb_core::request::PlanName;
+use ebb_core::stays::causes::retained_elsewhere;
 use ebb_core::{Bucket, Layout, Result, Run, RunRecord};
 use ebb_store::reconcile::trimmed;
 use ebb_store::state_file::{self, StateFile};
-use ebb_store::{earlier_plans, retained, try_at_once};
+use ebb_store::{earlier_plans, marks, retained, try_at_once};
 
 use crate::Deps;
 use crate::buckets::overlay::Overlay;
@@ -47,6 +48,12 @@ async fn carry_out(mut record: RunRecord, overlay: &Overlay, deps: &Deps) -> Res
     record.run.dry_run = false;
     let (run, graph) = (record.run.clone(), Scope::States.graph(&record, &files)?);
     what_stays::write(deps.neighbourhood(overlay, &run), &mut record, &graph, &files, true).await?;
+    let mut writes = Vec::new();
+    for (node, holder) in retained_elsewhere::of_planned(&run, &graph) {
+        let path = retained::key_of(&run, node);
+        writes.push(async move { marks::add(overlay, &path, &[holder]).await });
+    }
+    try_at_once(writes).await?;
     record.delete_as_planned()?;
     retained::end_requests(overlay, &record, &graph).await?;
     let states: Vec<&StateFile> = files.all().collect();

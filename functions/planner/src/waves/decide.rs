@@ -10,7 +10,7 @@ use ebb_store::reconcile::Files;
 use ebb_store::retained;
 
 use super::Planner;
-use crate::needs::{other_stacks, remember, what_stays};
+use crate::needs::{other_stacks, remember, retainers, what_stays};
 use crate::neighbours::Inside;
 
 /// How old the last check of the neighbours may be when a delete starts, in milliseconds.
@@ -91,7 +91,11 @@ impl Planner<'_> {
         let neighbourhood = self.deps.neighbourhood(self.bucket, self.run);
         // The run has the locks of the nested stacks that stay, so the first plan has seen all that they need.
         match neighbourhood.judge(neighbourhood.states().await?, graph.nodes(), &record.exports, &Inside::new()).await {
-            Ok(found) => {
+            Ok(mut found) => {
+                // A stack that has recorded the same data may have been torn down since, and have retained it.
+                if record.resources.values().any(|row| row.shared.is_some()) {
+                    Box::pin(retainers::add(neighbourhood, graph.nodes(), &mut found.verdict)).await?;
+                }
                 found.note(record);
                 Causes::of_neighbours(&found.verdict).apply(record, graph);
                 record.note_adoptable(graph.nodes(), |id| found.verdict.shared.contains_key(id));

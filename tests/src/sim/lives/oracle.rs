@@ -105,6 +105,10 @@ impl Oracle {
         }
         keys.extend(life.parts.iter().filter_map(|part| Some((part.id(), part.key()?.clone()))));
         for part in life.parts.iter().chain(&life.orphans) {
+            // A mark remembers that another stack has retained it.
+            if self.known.get(&part.id()).is_some_and(|known| known.entries.keys().any(|other| other != stack)) {
+                self.marked_without_list.insert(part.id());
+            }
             let before = self.named_before.get(&part.id()).cloned().unwrap_or_default();
             self.known.entry(part.id()).or_default().named.extend(needs_of(part).into_iter().chain(before));
             if part.id().is(FUNCTION) {

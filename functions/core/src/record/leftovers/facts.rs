@@ -70,6 +70,10 @@ pub struct Facts {
     /// `deleteRetained` deletes it, too. The entries of earlier releases do not have this.
     #[doc(hidden)]
     pub is_only_retained: bool,
+    /// Whether its own teardown would have deleted it, although its cause is `deletionPolicy`: for example, that policy is another
+    /// stack's. Lists before version 7 do not have this.
+    #[doc(hidden)]
+    pub is_retained_for_others: bool,
     /// Whether no state recorded it at its teardown, which has found it in the stack's history.
     #[doc(hidden)]
     pub was_candidate: bool,

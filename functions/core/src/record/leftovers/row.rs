@@ -163,7 +163,7 @@ impl Entry {
     }
 
     /// Its cause without `retainResources`. If the entry does not tell, the one that needs the most options counts.
-    fn usual_cause(&self) -> Option<LeftBy> {
+    pub(crate) fn usual_cause(&self) -> Option<LeftBy> {
         match self.cause? {
             LeftBy::RetainResources => Some(self.facts.usual_cause.unwrap_or(LeftBy::DeletionPolicy)),
             cause => Some(cause),

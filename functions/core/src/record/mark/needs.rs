@@ -193,6 +193,9 @@ impl Holder {
         if self.is_of_retained_logs() {
             return resource_type == LOG_GROUP;
         }
+        if self.is_retention() {
+            return main_type(resource_type) == main_type(&self.resource_type);
+        }
         let is_whole =
             self.marked_type.is_some() || self.kind == HolderKind::Dependent || ebb_types::parts::is_store(resource_type);
         !self.kind.is_choice() && self.may_need_type(resource_type) && is_whole
@@ -210,11 +213,12 @@ impl Holder {
             && (self.marked_type.is_none() || self.marked_type == new.marked_type)
             && (self.key.is_none() || self.key == new.key)
             && (!self.awaits_dismissal || new.awaits_dismissal)
+            && (!new.is_retention() || self.is_retention() && self.stack() == new.stack())
             && self.replicas.is_superset(&new.replicas);
         self.is_unread || says_as_much && self.known().compare(&new.known()) == Sameness::Same
     }
 
-    fn known(&self) -> Known<'_> {
+    pub(crate) fn known(&self) -> Known<'_> {
         Known {
             id: &self.id,
             resource_type: main_type(&self.resource_type),

@@ -1,6 +1,6 @@
 //! Answers "does it stay, and why?" for each resource of a run. Ebb deletes what the template says to delete, with three exceptions:
 //!
-//! 1. Data that a person has named in `retainResources`, or has dismissed, stays until a person confirms its delete.
+//! 1. Data that a person has saved or dismissed stays until a person confirms its delete.
 //! 2. Data stays while another stack needs it, or is granted access to it.
 //! 3. Data that stays keeps its keys.
 //!
@@ -12,6 +12,7 @@
 //! | with the first record | what these, and final snapshots, need in their own stack | [`super::rule`] |
 //! | [`Causes::apply`] | for a leftover: its entry, its marks and other lists | [`Choice`] |
 //! | | another stack records it | [`shared`] |
+//! | | another stack has retained it | [`retained_elsewhere`] |
 //! | | another stack needs it, or has access to it | [`needed`] |
 //! | | a mark or an old record says that data needs it | [`super::marks`] |
 //! | | it encrypts the state bucket | [`needed`] |
@@ -28,6 +29,8 @@ pub(crate) mod leftovers;
 pub(crate) mod needed;
 mod other_copies;
 pub(crate) mod plan_state;
+#[doc(hidden)]
+pub mod retained_elsewhere;
 pub(crate) mod shared;
 
 use plan_state::PlanState;
@@ -65,6 +68,7 @@ impl<'a> Causes<'a> {
             leftovers::keep_leftovers(record, self.neighbours);
         } else {
             shared::share(record, graph, &CriticalPath::of(graph), &self.neighbours.shared);
+            retained_elsewhere::apply(record, graph, &self.neighbours.retained);
             needed::keep_for_others(record, graph, &self.neighbours.needed);
             keep_for_holders(record, graph);
         }

@@ -15,8 +15,9 @@ use crate::cdkd::keys::needed_key;
 use crate::cdkd::state::RetainedFile;
 use crate::record::Existence;
 use crate::record::leftovers::{Bar, Entry, Kind, LeftBy, List, Listed, Lives, ONLY_IF_CONFIRMED};
-use crate::record::mark::{Gone, Holder};
+use crate::record::mark::{Gone, Holder, outlasts_other_stacks};
 use crate::record::same::{Known, Sameness};
+use crate::stays::causes::retained_elsewhere::Retainers;
 use crate::stays::marks::Marked;
 use crate::stays::rule::{key_id, keys_named_by};
 use crate::stays::self_protection::SelfProtection;
@@ -232,6 +233,25 @@ impl Choice {
                 self.listed.left_again.insert(id.clone());
             }
             self.keep(&id, bar);
+        }
+    }
+
+    /// Applies what other stacks have retained. `marked` has the entries of the marks, by the ID of each leftover.
+    #[doc(hidden)]
+    pub fn add_retainers(&mut self, retainers: Retainers<'_>, marked: &BTreeMap<String, Vec<Holder>>) {
+        let run = retainers.run;
+        for (id, entry) in self.listed.entries.iter().filter(|(_, entry)| outlasts_other_stacks(&entry.resource_type)) {
+            let holders = marked.get(id).map(Vec::as_slice).unwrap_or_default();
+            if !self.bars.contains_key(id)
+                && let Some(why) = retainers.why_it_stays(&Known::of_entry(entry, &run.region), holders)
+            {
+                let option = if run.options.delete_retained {
+                    ""
+                } else {
+                    run.offer("deleteRetained", ". Its delete needs deleteRetained")
+                };
+                self.bars.insert(id.clone(), Bar::new(Code::Retained, why + option));
+            }
         }
     }
 

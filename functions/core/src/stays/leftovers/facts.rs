@@ -13,7 +13,7 @@ use crate::graph::final_snapshot;
 use crate::record::leftovers::{Facts, Identifier, LeftBy, UniqueId};
 use crate::stays::rule::references::IdentifierIndex;
 use crate::stays::rule::{Cause, Effect, Links, Survivor, aliases, key_id, keys_named_by, own_keys, walk};
-use crate::{Fate, Graph, Millis, Node, ProvisionedBy, Row, RunRecord, is_masked};
+use crate::{Code, Fate, Graph, Millis, Node, ProvisionedBy, Row, RunRecord, is_masked};
 
 /// Notes the facts of each retained resource, and of each that can leave a snapshot or backups. A neighbour can retain more
 /// during the run, so each look at the neighbours calls this again.
@@ -28,7 +28,7 @@ pub fn note_facts(record: &mut RunRecord, graph: &Graph) {
     let wholes = wholes(&links, nodes, &retained);
     let whole_of = |part: usize| wholes.get(&part).map(|&(whole, _)| whole);
     let (mut found, key_aliases) = (BTreeMap::new(), aliases(graph));
-    for (n, Node { id, row, .. }) in nodes.iter().enumerate() {
+    for (n, Node { id, stack, row, .. }) in nodes.iter().enumerate() {
         let may_leave_copy =
             ebb_types::find(&row.resource_type).snapshot.is_some() || final_snapshot::keeps_backups(&row.properties);
         let Some(own) = cause(n).or(may_leave_copy.then_some(Cause::Copy)) else { continue };
@@ -40,6 +40,7 @@ pub fn note_facts(record: &mut RunRecord, graph: &Graph) {
         let keys = keys_named_by(row, &key_aliases).into_iter().filter(|_| has_data).chain(record.traces.earlier_keys.of(row));
         let aliases = if is_kms_key(&row.resource_type) { own_keys(graph) } else { Vec::new() };
         let aliases = aliases.into_iter().filter(|(key, name)| key.id == *id && name.starts_with("alias/"));
+        let is_by_policy = record.resources.get(id).is_some_and(|row| row.has_reason(Code::Retained));
         let facts = Facts {
             identifier: identifier(row, region, record.deployed_at),
             needs: needed.chain(keys).filter(|other| Some(*other) != row.physical_id.as_deref()).map(str::to_owned).collect(),
@@ -53,6 +54,7 @@ pub fn note_facts(record: &mut RunRecord, graph: &Graph) {
             aliases: aliases.map(|(_, name)| name.to_owned()).collect(),
             identities: identity_hashes(row, region),
             usual_cause: (own == Cause::Request && Fate::recorded(row).is_deleted()).then_some(LeftBy::NeededByStack),
+            is_retained_for_others: is_by_policy && Fate::of(&record.run, stack, row).is_deleted(),
             ..Facts::default()
         };
         found.insert(id.clone(), facts);

@@ -56,6 +56,9 @@ pub struct Verdict {
     pub shared: BTreeMap<String, Neighbour>,
     /// The resources that a neighbour needs.
     pub needed: BTreeMap<String, Need>,
+    /// The data that another stack has retained, and that the run may not delete, each with the reason.
+    #[doc(hidden)]
+    pub retained: BTreeMap<String, String>,
     /// For leftovers: when cdkd last wrote a state that records each of `shared`.
     pub recorded_at: BTreeMap<String, crate::Millis>,
     /// For leftovers: the states that use each.

@@ -18,7 +18,8 @@ pub(crate) struct Ending {
 impl Ending {
     /// The state gets `Retain` for it, because a later run may not see the data that needs it.
     pub(crate) const FOR_DATA: Ending = Ending { status: Status::Retained, code: Code::HoldsRetained };
-    /// Nothing is written into the state for these two: the next run asks the neighbours again.
+    /// Nothing is written into the state for these three: the next run asks the neighbours again.
+    pub(crate) const BY_POLICY: Ending = Ending { status: Status::Retained, code: Code::Retained };
     pub(crate) const NEEDED: Ending = Ending { status: Status::Retained, code: Code::StillNeeded };
     pub(crate) const OCCUPIED: Ending = Ending { status: Status::Blocked, code: Code::Shared };
 

@@ -277,6 +277,9 @@ async fn an_orphan_that_needs_only_a_key_of_its_own_stack_reads_no_list_of_anoth
         let mut preview = Preview::after(name).await;
         preview.fixture.put(other, &json!(ebb_core::record::leftovers::List::default()).to_string());
         preview.tear_down(json!({})).await;
-        assert!(!preview.fixture.calls().contains(&format!("GET {other}")) && preview.has(KEY), "{name}");
+        // A teardown that would delete data lists them once, to learn what other stacks have retained.
+        let listings = preview.fixture.calls().into_iter().filter(|call| call == "LIST ebb/leftovers/").count();
+        assert_eq!(listings, usize::from(name == "delete-key-removed"), "{name}");
+        assert!(preview.has(KEY), "{name}");
     }
 }

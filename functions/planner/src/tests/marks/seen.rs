@@ -4,7 +4,7 @@ use ebb_core::cdkd::keys::needed_key;
 use ebb_core::{BucketErrorKind, Run, Status};
 use serde_json::{Value, json};
 
-use super::{KEY, NEW_KEY, NOTHING, key, leave_table};
+use super::{KEY, NEW_KEY, NOTHING, delete_retained, key, leave_table};
 use crate::testing::Fixture;
 use crate::tests::scene::{TABLE, deleted, deploy, row, run_of, tear_down, tear_down_while};
 
@@ -95,7 +95,7 @@ async fn an_old_key_waits_for_the_table_that_no_longer_names_it() {
         deploy(&fixture, "B", json!({"Key": key(KEY), name: table("Orders", NEW_KEY)}));
         let variables = json!({"Environment": {"Variables": {"TABLE_NAME": if is_used { "Orders" } else { "Carts" }}}});
         deploy(&fixture, "App", json!({"Api": row("AWS::Lambda::Function", "api", variables, &[])}));
-        assert_eq!(deleted(&tear_down(&fixture, run_of("B"), &[]).await), expected, "{name} {is_used}");
+        assert_eq!(deleted(&tear_down(&fixture, delete_retained("B"), &[]).await), expected, "{name} {is_used}");
         assert_eq!(fixture.object(&needed_key(KEY)).is_some(), expected.is_empty());
     }
 }
@@ -111,7 +111,7 @@ async fn an_old_key_stays_with_a_table_that_a_neighbour_begins_to_use_during_the
             let variables = json!({"Environment": {"Variables": {"TABLE_NAME": used}}});
             deploy(&fixture, "App", json!({"Api": row("AWS::Lambda::Function", "api", variables, &[])}));
         };
-        assert_eq!(deleted(&tear_down_while(&fixture, run_of("B"), &[], deploy_app).await), expected, "{used}");
+        assert_eq!(deleted(&tear_down_while(&fixture, delete_retained("B"), &[], deploy_app).await), expected, "{used}");
     }
 }
 
@@ -129,7 +129,7 @@ async fn a_password_holds_against_a_later_delete_unless_its_database_is_deleted_
             resources["Db"] = with(row(CLUSTER, "db", json!({}), &[]), "deletionPolicy", json!("Delete"));
         }
         deploy(&fixture, "B", resources);
-        assert_eq!(deleted(&tear_down(&fixture, run_of("B"), &[]).await), expected);
+        assert_eq!(deleted(&tear_down(&fixture, delete_retained("B"), &[]).await), expected);
         assert_eq!(marks(&fixture).is_empty(), has_database);
     }
 }

@@ -1,0 +1,112 @@
+//! One stack's `Retain` outlasts another stack's `Delete`. Such data is deleted only with `deleteRetained`, if the parameter
+//! `AllowDeleteRetained` names both stacks. A later life of the same stack decides for itself.
+//!
+//! For example, `Staging` has retained the bucket `uploads`. A preview has the same fixed name, so cdkd takes the bucket over, with
+//! the policy `Delete` and a handler that empties it. The preview's teardown retains the bucket, and does not call the handler.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use super::blocking_survivors;
+use crate::base::text;
+use crate::record::leftovers::List;
+use crate::record::mark::{Holder, outlasts_other_stacks};
+use crate::record::same::{Known, Sameness};
+use crate::stays::rule::{Ending, Link, Links, retain_with_survivors};
+use crate::{Code, Fate, Graph, Guardrails, Node, Run, RunRecord, StackKey, is_custom_resource, root_of};
+
+/// Judges the data of a run by what other stacks have retained.
+#[derive(Clone, Copy)]
+pub struct Retainers<'a> {
+    pub run: &'a Run,
+    pub guardrails: &'a Guardrails,
+    /// The lists of leftovers under all prefixes.
+    pub lists: &'a [(StackKey, Arc<List>)],
+}
+
+impl Retainers<'_> {
+    /// Why the run may not delete `data`, whose marks have these entries. `None` if it may.
+    pub fn why_it_stays(self, data: &Known<'_>, marked: &[Holder]) -> Option<String> {
+        let mut stacks: Vec<StackKey> = marked.iter().filter_map(|holder| holder.retainer_of(data)).collect();
+        for (key, list) in self.lists {
+            let mut same =
+                list.entries.iter().filter(|entry| Known::of_entry(entry, &key.region).compare(data) != Sameness::Different);
+            if same.any(|entry| entry.is_retained_by_its_stack()) {
+                stacks.push(key.clone());
+            }
+        }
+        stacks.retain(|key| outermost(key) != outermost(&self.run.key()));
+        for key in &stacks {
+            let name = text::brief(&key.stack, 150);
+            if let Some(parameter) = self.guardrails.forbids_deleting_retained(&key.stack) {
+                return Some(format!(
+                    "the stack {name} has retained it, and the parameter {parameter} protects that stack's data"
+                ));
+            }
+        }
+        let first = stacks.first().filter(|_| !self.run.options.delete_retained)?;
+        Some(format!("the stack {} has retained it", text::brief(&first.stack, 150)))
+    }
+}
+
+fn outermost(key: &StackKey) -> StackKey {
+    key.sibling(root_of(&key.stack))
+}
+
+/// The data of a teardown for which the answer matters. Without any, the teardown reads no list.
+pub fn data_to_judge<'a>(run: &Run, nodes: &'a [Node]) -> Vec<&'a Node> {
+    // A plan also says which option would delete what stays.
+    let judges_all = run.dry_run || nodes.iter().any(|node| is_custom_resource(&node.row.resource_type));
+    nodes.iter().filter(|node| outlasts_other_stacks(&node.row.resource_type) && (judges_all || node.fate.is_deleted())).collect()
+}
+
+/// Retains the `found` data (`stack/LogicalId`, with the reason), its handlers and its keys.
+pub(super) fn apply(record: &mut RunRecord, graph: &Graph, found: &BTreeMap<String, String>) {
+    if found.is_empty() {
+        return;
+    }
+    let links = Links::of(graph, &record.run.region);
+    for (n, Node { id, .. }) in graph.nodes().iter().enumerate() {
+        let Some(why) = found.get(id) else { continue };
+        Ending::BY_POLICY.give(record, id, why);
+        let Some(row) = record.resources.get_mut(id).filter(|row| row.is_retained()) else { continue };
+        if row.has_reason(Code::Retained) {
+            row.message = Some(why.clone());
+        }
+        for handler in links.from(n, Link::MayEmpty) {
+            let why = format!("its handler could empty {id}, which another stack has retained");
+            Ending::BY_POLICY.give(record, &graph.nodes()[handler].id, &why);
+        }
+    }
+    retain_with_survivors(record, &links);
+    // Only the first wave of a run asks whether retained resources still exist.
+    if record.step == 0 {
+        blocking_survivors::mark(graph, &links, &mut record.resources);
+    }
+}
+
+/// The entries for the marks of the retained leftovers that leave their list because another stack has adopted them.
+pub fn of_adopted<'a>(record: &RunRecord, graph: &'a Graph) -> Vec<(&'a Node, Holder)> {
+    let run = &record.run;
+    let listed = &record.traces.listed;
+    let own = format!("{}/{}", run.prefix, root_of(&run.stack));
+    let is_own = |state: &String| {
+        state.strip_prefix(&own).is_some_and(|rest| rest.starts_with(['/', '~']) && rest.ends_with(&format!("/{}", run.region)))
+    };
+    let mut entries = Vec::new();
+    for node in graph.nodes().iter().filter(|node| listed.adopted.contains(&node.id) && !record.is_leftover_gone(&node.id)) {
+        let is_in_other_stack = listed.users.get(&node.id).is_some_and(|states| !states.iter().all(is_own));
+        if is_in_other_stack && listed.entries.get(&node.id).is_some_and(|entry| entry.is_retained_by_its_stack()) {
+            entries.push((node, Holder::retention(run, node).as_listed(listed)));
+        }
+    }
+    entries
+}
+
+/// The same for what a planned teardown will list. A dry run that comes after that plan has no such list to read.
+pub fn of_planned<'a>(run: &Run, graph: &'a Graph) -> Vec<(&'a Node, Holder)> {
+    let data = graph.nodes().iter().filter(|node| outlasts_other_stacks(&node.row.resource_type));
+    let retained =
+        data.filter(|node| Fate::recorded(&node.row).is_retained() && Fate::of(run, &node.stack, &node.row).is_retained());
+    retained.map(|node| (node, Holder::retention(run, node))).collect()
+}

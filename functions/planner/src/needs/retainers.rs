@@ -1,0 +1,54 @@
+//! Reads which data of a teardown other stacks have retained. [`Retainers`] decides, and its module has an example.
+
+use ebb_core::base::text;
+use ebb_core::record::same::Known;
+use ebb_core::stays::causes::retained_elsewhere::{Retainers, data_to_judge};
+use ebb_core::stays::neighbours::Verdict;
+use ebb_core::{Node, Result, RunResult};
+use ebb_store::{marks, retained, try_at_once};
+
+use crate::neighbours::Neighbourhood;
+
+/// Adds that to the verdict about the neighbours. A retention moves from a state to a list, and from there to a mark, so reading
+/// them in this order misses none.
+pub(crate) async fn add(at: Neighbourhood<'_>, nodes: &[Node], verdict: &mut Verdict) -> Result<()> {
+    let Neighbourhood { bucket, run, guardrails, .. } = at;
+    let data = data_to_judge(run, nodes);
+    if data.is_empty() {
+        return Ok(());
+    }
+    let mut lists = Vec::new();
+    let mut unread = Vec::new();
+    match at.index.leftovers.with_unreadable(bucket).await {
+        Ok(all) => {
+            for (key, list) in all {
+                match list {
+                    Some(list) => lists.push((key, list)),
+                    None if key != run.key() => unread.push(text::display(&key.leftovers())),
+                    None => {}
+                }
+            }
+        }
+        Err(denied) if denied.run_result == RunResult::AccessDenied => unread.push("the lists of leftovers".to_owned()),
+        Err(error) => return Err(error),
+    }
+    let listed = retained::Listed::read(bucket).await?;
+    let reads = data.iter().map(|node| async {
+        let path = retained::key_of(run, node);
+        if listed.may_have(&path) { marks::holders(bucket, &path).await } else { Ok(Vec::new()) }
+    });
+    let marked = try_at_once(Vec::from_iter(reads)).await?;
+    let retainers = Retainers { run, guardrails, lists: &lists };
+    for (node, holders) in data.iter().zip(marked) {
+        if let Some(why) = retainers.why_it_stays(&Known::of_row(&node.row, &run.region), &holders) {
+            verdict.retained.insert(node.id.clone(), why);
+        }
+    }
+    if !unread.is_empty() && data.iter().any(|node| node.fate.is_deleted()) {
+        let objects = text::first(&unread, 2, ", ");
+        verdict
+            .warnings
+            .push(format!("Ebb cannot read {objects}, so it does not know whether another stack has retained data of this one"));
+    }
+    Ok(())
+}
