@@ -127,3 +127,14 @@ def test_the_stored_report_is_shown(app, ebb):
     run = load(RELEASE, "executions/earlier-choice.json")["output"]["runId"]
     assert ebb("report", "OldSaved", "--run", run, "--stack-region", REGION, "-o", "page.html").code == 0
     assert (ebb.home / "page.html").read_text() == page
+
+
+def test_a_bucket_that_a_list_has_as_retained_outlasts_the_delete_of_another_stack(app):
+    old = rekeyed(app.emulator)
+    put_leftovers(app, old, RELEASE)
+    new = seed.StackBuilder(app.emulator, "OldRekeyedRenamed")
+    new.rows["Uploads"] = old.rows["Uploads"] | {"deletionPolicy": "Delete"}
+    for delete_retained in (False, True):
+        new.write()
+        assert outcome(app.tear_down(new.name, deleteData=True, deleteRetained=delete_retained)) == DELETED
+        assert ("Uploads" in old.survivors()) != delete_retained

@@ -51,6 +51,8 @@ def main(release: Path, older: Path | None = None) -> None:
         if older:
             reader.runs(older, f"infra/deploy Architecture={ARCHITECTURE} {PARAMETERS}")
         upgrade = Upgrade(reader, older) if older else None
+        if upgrade:
+            upgrade.check_new_command(folder)
         # The emulator runs the functions on this machine.
         reader.runs(folder, f"{install.command} Architecture={ARCHITECTURE}")
         if upgrade:

@@ -58,6 +58,11 @@ class Upgrade:
         self.pause.wait()
         expect(self.running.survivors() == ["Jobs"], "the older teardown has not stopped halfway")
 
+    def check_new_command(self, folder: Path) -> None:
+        """Runs before the upgrade. An installation without `ebb retain` must not seem to have saved anything."""
+        ran = self.reader.tries(folder, "./ebb retain Earlier Named")
+        expect("Saved" in ran.out if ran.code == 0 else "update it" in ran.out, "`ebb retain` neither saves nor asks for an update")
+
     def check(self, folder: Path) -> None:
         """Runs after the upgrade, with the folder of the new version."""
         self._check_teardown(folder)
