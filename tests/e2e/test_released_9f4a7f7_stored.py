@@ -119,6 +119,7 @@ def test_a_sweep_deletes_only_the_resources_of_the_stored_plan(app):
     assert outcome(sweep) == DELETED, sweep
     assert {one["stack"]: one.get("refusal", one["result"]) for one in sweep["output"]["stacks"]} == {web.name: "Deleted", core.name: "BeyondPlan"}
     assert [stack.survivors() for stack in (core, later)] == [["Reader", "Reads"], ["Setting"]]
+    assert web.survivors(), "the table stays, because the stack that stays has access to it"
 
 
 def test_the_stored_report_is_shown(app, ebb):

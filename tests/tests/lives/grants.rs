@@ -147,3 +147,24 @@ fn a_sweep_ignores_the_grant_of_a_producer_only_if_it_can_delete_that() {
         );
     }
 }
+
+#[test]
+fn a_bound_sweep_does_not_count_on_a_stack_that_is_beyond_the_plan() {
+    let orders = table("Orders");
+    let sessions = table("Sessions");
+    for (has_import, is_beyond) in [(true, true), (false, true), (true, false), (false, false)] {
+        let mut story = Story::default();
+        story.deploy("PreviewCore", &[&sessions, &role("Reader"), &grant(&role("Reader"), &orders)]);
+        story.deploy("PreviewWeb", &[&orders, &role("Web"), &grant(&role("Web"), &sessions)]);
+        if has_import {
+            story.import_value("PreviewWeb", "PreviewCore", &sessions);
+        }
+        let request = and(of_previews(), "removeProtection", true);
+        let plan = story.sweep(and(request.clone(), "dryRun", true));
+        if is_beyond {
+            story.protect(&sessions);
+        }
+        story.sweep(and(request, "plan", plan["sweepId"].clone()));
+        story.check([story.exists(&orders), story.has_state("PreviewCore")] == [is_beyond; 2], "the table stays with Core");
+    }
+}

@@ -309,9 +309,10 @@ impl Row {
             request["dryRun"] = true.into();
         } else {
             request["confirm"] = self.stack.as_str().into();
-            if let Some(Binding::DryRun(run_id)) = &self.plan {
-                request["plan"] = run_id.as_str().into();
-            }
+        }
+        // Other stacks count on a clean check, so it has to be refused if the teardown would be.
+        if let Some(Binding::DryRun(run_id)) = self.plan.as_ref().filter(|_| !sweep.dry_run) {
+            request["plan"] = run_id.as_str().into();
         }
         if let Some(written) = self.written.get(&self.stack) {
             request["expectedLastModified"] = written.unwrap_or(0).into();
