@@ -41,9 +41,7 @@ pub(crate) async fn retain(request: &RetainRequest, deps: &Deps) -> Result<Retai
 /// A typing error is an answer. As an error of the function, it would raise an alarm.
 fn of_wrong_name(error: RunError) -> Result<Saving> {
     match error.run_result {
-        RunResult::StackNotFound | RunResult::InvalidRequest => {
-            Ok(Saving::impossible(&error.message.replace("`retainResources`", "the command")))
-        }
+        RunResult::StackNotFound | RunResult::InvalidRequest => Ok(Saving::impossible(&error.message)),
         _ => Err(error),
     }
 }

@@ -92,9 +92,14 @@ pub fn are_known(run: &Run, candidates: &[Candidate]) -> bool {
 
 /// The run with exact IDs. A name that means no candidate stays as it is: the planner refuses it like any other unknown ID.
 pub fn resolve(run: &Run, candidates: &[Candidate]) -> Result<Run> {
+    resolve_typed_in(run, candidates, None)
+}
+
+/// An error names the `command` in which a person has typed the names, instead of the field of a request.
+pub(crate) fn resolve_typed_in(run: &Run, candidates: &[Candidate], command: Option<&str>) -> Result<Run> {
     let ids = |field, names: &[String]| -> Result<Vec<String>> {
         let names = rejoined(&run.stack, names, candidates);
-        names.iter().map(|typed| exact_id(&run.stack, field, typed, candidates)).collect()
+        names.iter().map(|typed| exact_id(&run.stack, field, typed, candidates, command)).collect()
     };
     let retain_resources = ids(Field::Retain, &run.retain_resources)?;
     let confirm_resources = ids(Field::Confirm, &run.confirm_resources)?;
@@ -181,7 +186,7 @@ pub fn refuse_inherited_confirmation(run: &Run, candidates: &[Candidate], earlie
     Ok(())
 }
 
-fn exact_id(stack: &str, field: Field, typed: &str, candidates: &[Candidate]) -> Result<String> {
+fn exact_id(stack: &str, field: Field, typed: &str, candidates: &[Candidate], command: Option<&str>) -> Result<String> {
     if field == Field::Retain {
         refuse_inherited_name(stack, typed, candidates)?;
     }
@@ -203,8 +208,9 @@ fn exact_id(stack: &str, field: Field, typed: &str, candidates: &[Candidate]) ->
         _ => {
             let all: Vec<String> = meant.iter().map(|one| one.describe(stack)).collect();
             let (typed, list) = (text::brief(typed, 200), text::first(&all, MAX_NAMED, ", "));
+            let source = command.map_or_else(|| field.to_string(), str::to_owned);
             let run_error = invalid(format!(
-                "`{field}` names {typed}, but {} resources have that name. Write the ID of each that you mean: {list}",
+                "`{source}` names {typed}, but {} resources have that name. Write the ID of each that you mean: {list}",
                 all.len()
             ));
             Err(RunError { refusal: Some(Refusal::AmbiguousName), ..run_error })

@@ -11,7 +11,7 @@ use crate::record::mark::Holder;
 use crate::record::same::{Known, Sameness};
 use crate::request::command::verbatim;
 use crate::request::label::{ShortNames, short_type};
-use crate::request::resource_names::{Candidate, resolve, short_names};
+use crate::request::resource_names::{Candidate, resolve_typed_in, short_names};
 use crate::request::saving::ChosenData;
 use crate::request::short_id;
 use crate::stays::rule::add_to_keys;
@@ -74,8 +74,9 @@ impl StackRecords {
     /// The data of the run's `retain_resources`. An ambiguous name is an error.
     pub fn find(&self, run: &Run, among: Among) -> Result<NamedData> {
         let run = Run { confirm_resources: Vec::new(), ..run.clone() };
-        let for_states = resolve(&run, &self.in_states);
-        let for_list = resolve(&run, &self.in_list);
+        let command = (among == Among::Both).then_some("ebb retain");
+        let for_states = resolve_typed_in(&run, &self.in_states, command);
+        let for_list = resolve_typed_in(&run, &self.in_list, command);
         let mut named = NamedData::default();
         for (n, typed) in run.retain_resources.iter().enumerate() {
             let mut in_states = meant(&for_states, n, &self.in_states);

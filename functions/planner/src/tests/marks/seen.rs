@@ -90,7 +90,7 @@ async fn an_observed_key_is_marked_only_if_a_stack_has_it() {
 #[tokio::test(start_paused = true)]
 async fn an_old_key_waits_for_the_table_that_no_longer_names_it() {
     for (name, is_used, expected) in [("Table", false, &["Key", "Table"][..]), ("Stuck", false, &[]), ("Table", true, &[])] {
-        let fixture = Fixture::new();
+        let fixture = Fixture::with(&[("EBB_ALLOW_DELETE_RETAINED", "*")]);
         leave_table(&fixture, "Orders", KEY).await;
         deploy(&fixture, "B", json!({"Key": key(KEY), name: table("Orders", NEW_KEY)}));
         let variables = json!({"Environment": {"Variables": {"TABLE_NAME": if is_used { "Orders" } else { "Carts" }}}});
@@ -103,7 +103,7 @@ async fn an_old_key_waits_for_the_table_that_no_longer_names_it() {
 #[tokio::test(start_paused = true)]
 async fn an_old_key_stays_with_a_table_that_a_neighbour_begins_to_use_during_the_check() {
     for (used, expected) in [("Orders", &[][..]), ("Carts", &["Key", "Table"])] {
-        let fixture = Fixture::new();
+        let fixture = Fixture::with(&[("EBB_ALLOW_DELETE_RETAINED", "*")]);
         leave_table(&fixture, "Orders", KEY).await;
         deploy(&fixture, "B", json!({"Key": key(KEY), "Table": table("Orders", NEW_KEY)}));
         let deploy_app = async || {
@@ -120,7 +120,7 @@ async fn a_password_holds_against_a_later_delete_unless_its_database_is_deleted_
     let password = format!("{{{{resolve:secretsmanager:{SECRET}:SecretString:password::}}}}");
     let secret = row("AWS::SecretsManager::Secret", SECRET, json!({"KmsKeyId": KEY}), &["Key"]);
     for (has_database, expected) in [(false, &[][..]), (true, &["Db", "Key", "Secret"])] {
-        let fixture = Fixture::new();
+        let fixture = Fixture::with(&[("EBB_ALLOW_DELETE_RETAINED", "*")]);
         let database = retained(row(CLUSTER, "db", json!({"MasterUserPassword": password}), &["Secret"]));
         deploy(&fixture, "A", json!({"Db": database, "Secret": secret, "Key": key(KEY)}));
         tear_down(&fixture, run_of("A"), &[]).await;
