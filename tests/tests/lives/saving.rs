@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use ebb_tests::sim::lives::parts::{bucket, database, emptier, function, key, nested_stack, role, table, topic};
+use ebb_tests::sim::lives::parts::{bucket, database, emptier, function, glue_database, key, nested_stack, role, table, topic};
 use ebb_tests::sim::lives::{Part, Story, saving_in};
 use serde_json::{Value, json};
 
@@ -282,4 +282,52 @@ fn the_teardown_of_an_unrelated_stack_is_no_risk() {
         story.tear_down("Preview2", data());
         story.check(story.heard.is_saved, "it is saved");
     });
+}
+
+fn with_saved_nested_stack(inside: &[&Part]) -> Story {
+    let mut story = Story::default();
+    story.deploy("Preview1~Store", inside);
+    story.deploy("Preview1", &[&nested_stack("Preview1", "Store")]);
+    let saving = story.retain("Preview1", &["Store"]);
+    assert!(saving.is_complete() && saving.chosen[0].limit.is_some(), "{saving:?}");
+    story
+}
+
+#[test]
+fn the_data_of_a_saved_nested_stack_is_safe_from_other_stacks_and_after_a_move() {
+    let uploads = bucket("Uploads");
+    let handler = function("Handler");
+    let mut story = with_saved_nested_stack(&[&uploads, &table("Orders")]);
+    story.deploy("Preview2", &[&handler, &emptier(&uploads, &handler), &table("Orders"), &table("Control")]);
+    story.tear_down("Preview2", all());
+    story.stays(&[&emptier(&uploads, &handler)]);
+    story.is_gone(&[&table("Control")]);
+
+    story.deploy("Preview3", &[&table("Orders")]);
+    story.tear_down("Preview1~Store", and(data(), "allowNestedChild", true));
+    story.tear_down("Preview3", all());
+    story.stays(&[&table("Orders")]);
+    story.is_gone(&[&uploads]);
+}
+
+#[test]
+fn a_sweep_calls_no_one_for_a_saved_nested_stack_and_its_own_teardown_ends_the_choice() {
+    let mut story = with_saved_nested_stack(&[&table("Orders")]);
+    story.tear_down("Preview1", all());
+    let output = story.sweep(json!({"select": {"names": ["Preview*"]}}));
+    assert_eq!(output["exitCode"], 0, "{output}");
+    assert!(output["excluded"].to_string().contains("someone has saved"), "{output}");
+
+    story.tear_down("Preview1~Store", json!({"allowNestedChild": true}));
+    story.is_gone(&[&table("Orders")]);
+    story.tidy_for_weeks(6);
+    story.stores_nothing();
+}
+
+#[test]
+fn a_saved_container_says_that_what_a_stack_deploys_into_it_is_not_saved() {
+    let mut story = Story::default();
+    story.deploy("Preview1", &[&glue_database("Catalog"), &table("Orders")]);
+    let chosen = story.retain("Preview1", &["Catalog", "Orders"]).chosen;
+    assert!(chosen[0].limit.as_ref().unwrap().ends_with("each table") && chosen[1].limit.is_none(), "{chosen:?}");
 }

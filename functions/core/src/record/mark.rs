@@ -90,7 +90,8 @@ pub struct Holder {
     unique_id: Option<String>,
     /// The stack whose list of leftovers has it. `None` before version 3.
     list: Option<String>,
-    /// The marked resource is its network or its container, which stays in its state instead of becoming a leftover.
+    /// The marked resource is its network or its container, which stays in its state instead of becoming a leftover. In a
+    /// request: someone has saved the nested stack that it is in.
     pub is_inside: bool,
     /// In the mark of an alias: the ID of the key that had the alias, once a teardown has seen it.
     pub key: Option<String>,

@@ -40,6 +40,9 @@ pub struct ChosenData {
     pub physical_id: String,
     /// Whether it is in the list of leftovers, and not in a state.
     pub is_leftover: bool,
+    /// What the choice does not prevent for its type.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub limit: Option<String>,
 }
 
 /// A teardown that may still delete or empty chosen data, or the cause for which Ebb cannot tell whether there is one.

@@ -4,7 +4,8 @@ use std::collections::BTreeSet;
 
 use ebb_core::record::mark::Gone;
 use ebb_core::{Fate, Node, Result, Run};
-use ebb_store::{marks, retained};
+use ebb_store::retained;
+use ebb_store::saving::is_saved_stack;
 
 use super::give_fates;
 use crate::neighbours::Neighbourhood;
@@ -12,7 +13,8 @@ use crate::neighbours::Neighbourhood;
 /// The IDs of those `nodes` that would stay for a choice. This reads the marks after the fates were given, so it misses none.
 pub(super) async fn find(at: Neighbourhood<'_>, nodes: &mut [Node], gone: &Gone) -> Result<BTreeSet<String>> {
     let mut ids = BTreeSet::new();
-    if is_in_saved_stack(at).await? {
+    // A request that names such a stack counts as the confirmation.
+    if is_saved_stack(at.bucket, &at.run.key()).await? {
         ids.extend(nodes.iter().filter(|node| ebb_types::parts::is_store(&node.row.resource_type)).map(|node| node.id.clone()));
     }
     if at.run.confirm_resources.is_empty() {
@@ -29,17 +31,4 @@ pub(super) async fn find(at: Neighbourhood<'_>, nodes: &mut [Node], gone: &Gone)
         node.fate = fate;
     }
     Ok(ids)
-}
-
-/// A request that names a saved nested stack, or one inside of it, counts as the confirmation.
-async fn is_in_saved_stack(at: Neighbourhood<'_>) -> Result<bool> {
-    let mut stack = at.run.stack.as_str();
-    while let Some((parent, logical_id)) = stack.rsplit_once('~') {
-        let holders = marks::holders(at.bucket, &retained::key_by_id(at.run, &format!("{parent}/{logical_id}"))).await?;
-        if holders.iter().any(|holder| holder.kind.is_choice()) {
-            return Ok(true);
-        }
-        stack = parent;
-    }
-    Ok(false)
 }

@@ -7,6 +7,7 @@ use ebb_core::sweep::select::Excluded;
 use ebb_core::sweep::{Sweep, Tree};
 use ebb_core::{Bucket, Result, RunResult, StackKey};
 use ebb_store::kept_file::check_kept;
+use ebb_store::saving::is_saved_stack;
 use ebb_store::{at_once, state_file};
 
 use crate::Deps;
@@ -27,7 +28,7 @@ impl Problems<'_> {
         let mut checks = Vec::new();
         for (n, stack) in excluded.iter().enumerate().filter(|(_, stack)| stack.problem.is_some()) {
             if let Some(&tree) = by_name.get(&(&*stack.stack, &*stack.region)) {
-                checks.push(async move { (n, self.check_guardrails(tree).await) });
+                checks.push(async move { (n, self.check_on_purpose(tree).await) });
             }
         }
         for (n, checked) in at_once(checks).await {
@@ -35,6 +36,15 @@ impl Problems<'_> {
                 excluded[n].held_by(&refusal);
             }
         }
+    }
+
+    /// A saved nested stack outlives its parent on purpose. The advice to tear it down by its name would delete its data.
+    async fn check_on_purpose(&self, tree: &Tree) -> Result<()> {
+        self.check_guardrails(tree).await?;
+        if is_saved_stack(self.bucket, &StackKey::new(self.prefix, &tree.stack, &tree.region)).await? {
+            return Err(RunResult::Refused.because("someone has saved this nested stack"));
+        }
+        Ok(())
     }
 
     /// Whether a guardrail or a keep is known to protect the stack.

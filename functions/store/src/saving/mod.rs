@@ -58,6 +58,10 @@ impl Saver<'_> {
         for node in &named.nodes {
             add_choice(self.bucket, &retained::key_of(run, node), Holder::saved(run, node)).await?;
         }
+        let inside = saved.nodes.iter().filter(|node| !node.row.is_nested_stack());
+        for node in inside.filter(|node| named.nodes.iter().all(|one| one.id != node.id)) {
+            add_choice(self.bucket, &retained::key_of(run, node), Holder::saved_with_its_stack(run, node)).await?;
+        }
         self.save_leftovers(&run.key(), &named.entries).await?;
         for (key, holders) in records.key_holders(run, &saved.nodes) {
             marks::change(self.bucket, &needed_key(&key), |mark| holders.iter().for_each(|holder| mark.note(holder))).await?;
@@ -100,6 +104,20 @@ impl Saver<'_> {
         }
         Ok(Dismissed { dismissed, risks })
     }
+}
+
+/// Whether someone has saved this nested stack, or one that it is in.
+pub async fn is_saved_stack(bucket: &dyn Bucket, key: &StackKey) -> Result<bool> {
+    let place = Run { prefix: key.prefix.clone(), region: key.region.clone(), ..Run::default() };
+    let mut stack = key.stack.as_str();
+    while let Some((parent, logical_id)) = stack.rsplit_once('~') {
+        let holders = marks::holders(bucket, &retained::key_by_id(&place, &format!("{parent}/{logical_id}"))).await?;
+        if holders.iter().any(|holder| holder.kind.is_choice()) {
+            return Ok(true);
+        }
+        stack = parent;
+    }
+    Ok(false)
 }
 
 fn just_gone() -> Risk {

@@ -4,6 +4,7 @@ use super::needs::FoundAs;
 use super::{Holder, HolderKind};
 use crate::base::execution::run_id;
 use crate::record::leftovers::Entry;
+use crate::request::split_id;
 use crate::{Node, Run, StackKey};
 
 const SAVED: &str = "someone has saved it";
@@ -13,6 +14,19 @@ impl Holder {
     #[doc(hidden)]
     pub fn saved(run: &Run, node: &Node) -> Holder {
         Holder { found_as: FoundAs::Deployed, ..Holder::of(HolderKind::Request, run, node, SAVED) }
+    }
+
+    /// For the data in a saved nested stack. A handler of another stack sees only the mark of the data, and so does the stack to
+    /// which the data moves.
+    #[doc(hidden)]
+    pub fn saved_with_its_stack(run: &Run, node: &Node) -> Holder {
+        Holder { is_inside: true, why: "someone has saved its nested stack".to_owned(), ..Holder::saved(run, node) }
+    }
+
+    /// Whether it is such an entry, and the data is still in that stack. The choice about the stack then decides, and one
+    /// confirmation is enough for all its data.
+    pub(crate) fn yields_to_stack_of(&self, run: &Run, node: &Node) -> bool {
+        self.kind == HolderKind::Request && self.is_inside && self.is_of_stack(run) && split_id("", &self.id).0 == node.stack
     }
 
     /// `key` is that of the entry's list.

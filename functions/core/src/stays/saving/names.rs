@@ -155,6 +155,7 @@ impl StackRecords {
                 what: text::brief(&format!("{} {}", noun(&row.resource_type), of_states.of(stack, id)), 150),
                 physical_id: text::brief(row.address().ok().filter(|_| !row.is_nested_stack()).unwrap_or_default(), 150),
                 is_leftover: false,
+                limit: limit_of(&row.resource_type),
             });
         }
         for entry in &named.entries {
@@ -169,6 +170,7 @@ impl StackRecords {
                         text::brief(&entry.physical_id, 150)
                     },
                     is_leftover: true,
+                    limit: limit_of(&entry.resource_type).filter(|_| !entry.is_copy()),
                 });
             }
         }
@@ -221,6 +223,16 @@ impl StackRecords {
         let has_nodes = named.nodes.iter().all(|node| recorded.contains(&&node.id));
         has_nodes && named.entries.iter().all(|entry| self.entries.iter().any(|now| now.kind == entry.kind && now.is_same(entry)))
     }
+}
+
+/// A DNS record that outlived its load balancer would be dangerous, so what is not data follows its own policy.
+fn limit_of(resource_type: &str) -> Option<String> {
+    if resource_type == "AWS::CloudFormation::Stack" {
+        return Some("a teardown that names this nested stack itself also counts as a confirmation".to_owned());
+    }
+    let mut parts = ebb_types::find(resource_type).contains.iter();
+    let part = parts.find(|part| !ebb_types::parts::has_data_of(part, resource_type))?;
+    Some(format!("a teardown still deletes what its stack has deployed into it, such as each {}", noun(part)))
 }
 
 /// The candidates that the name number `n` of a resolved run means.

@@ -125,7 +125,11 @@ fn saved(saving: &Saving) -> ProblemGroup {
         lines.push(format!("and {more} more"));
     }
     lines.extend([HOW_IT_ENDS.to_owned(), ONLY_EBB.to_owned()]);
-    ProblemGroup::list("Saved", Tone::Good, lines.iter().map(|line| Entry::plain(text::display(line))).collect())
+    let mut entries: Vec<Entry> = lines.iter().map(|line| Entry::plain(text::display(line))).collect();
+    for (entry, data) in entries.iter_mut().zip(&saving.chosen) {
+        entry.details.extend(data.limit.as_deref().map(said));
+    }
+    ProblemGroup::list("Saved", Tone::Good, entries)
 }
 
 fn describe(ChosenData { what, physical_id, is_leftover, .. }: &ChosenData) -> String {
