@@ -148,3 +148,24 @@ fn a_teardown_warns_of_a_list_that_it_cannot_read() {
         story.check(output["warningKinds"]["OtherStack"].to_string().contains(list), "it names the list");
     });
 }
+
+#[test]
+fn the_handler_of_a_third_stack_empties_it_only_with_delete_retained_for_both() {
+    let uploads = bucket("Uploads");
+    let handler = function("Handler");
+    let of_uploads = emptier(&uploads, &handler);
+    for (retainer, options, is_called) in [("Staging", all(), false), ("PreviewOld", data(), false), ("PreviewOld", all(), true)]
+    {
+        for has_left_its_list in [false, true] {
+            let mut story = only_previews();
+            leave(&mut story, retainer, &[&uploads.retained()]);
+            story.deploy("PreviewData", &[&uploads]);
+            story.deploy("PreviewApp", &[&handler, &of_uploads]);
+            if has_left_its_list {
+                story.delete_leftovers(retainer, json!({}));
+            }
+            let output = story.tear_down("PreviewApp", options.clone());
+            story.check(output["result"] == "Deleted" && story.exists(&of_uploads) != is_called, "only the options decide");
+        }
+    }
+}

@@ -2,7 +2,7 @@
 
 use ebb_core::base::text;
 use ebb_core::record::same::Known;
-use ebb_core::stays::causes::retained_elsewhere::{Retainers, data_to_judge};
+use ebb_core::stays::causes::retained_elsewhere::{Retainers, data_to_judge, emptied_to_judge};
 use ebb_core::stays::neighbours::Verdict;
 use ebb_core::{Node, Result, RunResult};
 use ebb_store::{marks, retained, try_at_once};
@@ -13,7 +13,9 @@ use crate::neighbours::Neighbourhood;
 /// them in this order misses none.
 pub(crate) async fn add(at: Neighbourhood<'_>, nodes: &[Node], verdict: &mut Verdict) -> Result<()> {
     let Neighbourhood { bucket, run, guardrails, .. } = at;
-    let data = data_to_judge(run, nodes);
+    let emptied = emptied_to_judge(run, nodes);
+    let mut data = data_to_judge(run, nodes);
+    data.extend(emptied.iter().map(|one| &one.store));
     if data.is_empty() {
         return Ok(());
     }
@@ -40,8 +42,14 @@ pub(crate) async fn add(at: Neighbourhood<'_>, nodes: &[Node], verdict: &mut Ver
     let marked = try_at_once(Vec::from_iter(reads)).await?;
     let retainers = Retainers { run, guardrails, lists: &lists };
     for (node, holders) in data.iter().zip(marked) {
-        if let Some(why) = retainers.why_it_stays(&Known::of_row(&node.row, &run.region), &holders) {
+        let Some(why) = retainers.why_it_stays(&Known::of_row(&node.row, &run.region), &holders) else { continue };
+        let Some(outside) = emptied.iter().find(|one| one.store.id == node.id) else {
             verdict.retained.insert(node.id.clone(), why);
+            continue;
+        };
+        let name = text::brief(node.row.physical_id.as_deref().unwrap_or_default(), 150);
+        for handler in &outside.handlers {
+            verdict.retained.insert(handler.id.clone(), format!("its handler could empty {name}: {why}"));
         }
     }
     if !unread.is_empty() && data.iter().any(|node| node.fate.is_deleted()) {

@@ -12,7 +12,7 @@ use crate::base::text;
 use crate::record::leftovers::List;
 use crate::record::mark::{Holder, outlasts_other_stacks};
 use crate::record::same::{Known, Sameness};
-use crate::stays::rule::{Ending, Link, Links, retain_with_survivors};
+use crate::stays::rule::{EmptiedElsewhere, Ending, Link, Links, emptied_elsewhere, retain_with_survivors};
 use crate::{Code, Fate, Graph, Guardrails, Node, Run, RunRecord, StackKey, is_custom_resource, root_of};
 
 /// Judges the data of a run by what other stacks have retained.
@@ -58,6 +58,13 @@ pub fn data_to_judge<'a>(run: &Run, nodes: &'a [Node]) -> Vec<&'a Node> {
     // A plan also says which option would delete what stays.
     let judges_all = run.dry_run || nodes.iter().any(|node| is_custom_resource(&node.row.resource_type));
     nodes.iter().filter(|node| outlasts_other_stacks(&node.row.resource_type) && (judges_all || node.fate.is_deleted())).collect()
+}
+
+/// The same for the data outside the run that its handlers could empty.
+pub fn emptied_to_judge<'a>(run: &Run, nodes: &'a [Node]) -> Vec<EmptiedElsewhere<'a>> {
+    let mut emptied = emptied_elsewhere(nodes, &run.region);
+    emptied.retain(|one| outlasts_other_stacks(&one.store.row.resource_type));
+    emptied
 }
 
 /// Retains the `found` data (`stack/LogicalId`, with the reason), its handlers and its keys.
