@@ -231,7 +231,7 @@ Parameters:
   FunctionMemory:
     Type: Number
     Description: >-
-      The memory in MB of the five Lambda functions that plan and end teardowns, and answer the command and the dashboards. Lower it if your
+      The memory in MB of the six Lambda functions that plan, lock and end teardowns, and answer the command and the dashboards. Lower it if your
       account allows less, as a new one may. Below 1024, the largest state that Ebb accepts shrinks in proportion. A higher value does not raise
       that limit.
     Default: 1024
@@ -457,7 +457,8 @@ Resources:
       FunctionName: !Sub "${AWS::StackName}-lock-keeper"
       Description: Takes, renews and force-unlocks the lock of a stack
       Code: {S3Bucket: !Ref ArtifactBucket, S3Key: !Sub "${ArtifactPrefix}lock-keeper-${Architecture}.zip"}
-      MemorySize: 256
+      # To save data, it reads the states of each teardown that runs.
+      MemorySize: !Ref FunctionMemory
       Role: !GetAtt LockKeeperRole.Arn
       LoggingConfig: {LogFormat: JSON, LogGroup: !Ref LockKeeperLogs}
 

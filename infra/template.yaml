@@ -280,8 +280,8 @@ Parameters:
     ConstraintDescription: a number, or nothing
   FunctionMemory:
     Type: Number
-    Description: The memory in MB of the five Lambda functions that plan and end teardowns, and answer the command and the dashboards. Lower it if your account allows
-      less, as a new one may. Below 1024, the largest state that Ebb accepts shrinks in proportion. A higher value does not raise that limit.
+    Description: The memory in MB of the six Lambda functions that plan, lock and end teardowns, and answer the command and the dashboards. Lower it if your account
+      allows less, as a new one may. Below 1024, the largest state that Ebb accepts shrinks in proportion. A higher value does not raise that limit.
     Default: 1024
     MinValue: 512
     MaxValue: 10240
@@ -1958,7 +1958,8 @@ Resources:
           Ref: ArtifactBucket
         S3Key:
           Fn::Sub: ${ArtifactPrefix}lock-keeper-${Architecture}.zip
-      MemorySize: 256
+      MemorySize:
+        Ref: FunctionMemory
       Role:
         Fn::GetAtt:
         - LockKeeperRole

@@ -54,7 +54,7 @@ def test_the_installer_prints_the_command_that_works(release, monkeypatch):
         assert (found["status"], found["DenyStacks"], found["ExtendedRights"]) == ("CREATE_COMPLETE", "Prod*", "false")
         found = follow_advice(["infra/configure", "FunctionMemory=1024", "MaxStacks=7"], "UPDATE_ROLLBACK_COMPLETE")
         assert (found["FunctionMemory"], found["MaxStacks"]) == ("512", "7")
-        assert sorted(one["MemorySize"] for one in emulator.client("lambda").list_functions()["Functions"]) == [256] * 2 + [512] * 5
+        assert sorted(one["MemorySize"] for one in emulator.client("lambda").list_functions()["Functions"]) == [256] + [512] * 6
         assert "a number from 512" in refused(run("infra/configure", "FunctionMemory=511"))
         with pytest.raises(ClientError, match=f"ValidationException.*{REFUSAL} 512"):
             emulator.client("lambda").update_function_configuration(FunctionName="ebb-planner", MemorySize=513)

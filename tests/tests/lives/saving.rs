@@ -331,3 +331,16 @@ fn a_saved_container_says_that_what_a_stack_deploys_into_it_is_not_saved() {
     let chosen = story.retain("Preview1", &["Catalog", "Orders"]).chosen;
     assert!(chosen[0].limit.as_ref().unwrap().ends_with("each table") && chosen[1].limit.is_none(), "{chosen:?}");
 }
+
+#[test]
+fn deployed_data_is_saved_while_the_list_of_leftovers_is_damaged() {
+    let mut story = Story::default();
+    leave(&mut story, "Preview1", &[&table("Old").retained()]);
+    story.deploy("Preview1", &[&table("Orders"), &table("Control")]);
+    story.while_damaged("ebb/leftovers/cdkd/Preview1/us-east-1.json", |story| {
+        assert!(story.retain("Preview1", &["Orders"]).is_complete(), "{story}");
+    });
+    sweep_and_tidy(&mut story);
+    story.stays(&[&table("Orders")]);
+    story.is_gone(&[&table("Control")]);
+}

@@ -61,7 +61,14 @@ pub(super) async fn read(bucket: &dyn Bucket, run: &Run) -> Result<StackRecords>
             Err(error) => return Err(error),
         }
     }
-    let list = leftovers::read(bucket, &run.key()).await.map_err(leftovers::unusable)?;
+    let list = match leftovers::read(bucket, &run.key()).await {
+        Ok(list) => list,
+        Err(error) if error.can_pass() => return Err(error.into()),
+        Err(error) => {
+            records.unread_list = Some(leftovers::unusable(error));
+            return Ok(records);
+        }
+    };
     let candidates = resource_names::of_list(bucket, run, &list).await?;
     records.set_leftovers(list.entries, candidates);
     Ok(records)

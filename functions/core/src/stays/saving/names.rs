@@ -15,7 +15,7 @@ use crate::request::resource_names::{Candidate, resolve_typed_in, short_names};
 use crate::request::saving::ChosenData;
 use crate::request::short_id;
 use crate::stays::rule::add_to_keys;
-use crate::{Node, Result, Run, StateDoc};
+use crate::{Node, Result, Run, RunError, StateDoc};
 
 /// How many names the error for an unknown one lists.
 const MOST_NAMED: usize = 8;
@@ -39,6 +39,8 @@ pub struct StackRecords {
     in_states: Vec<Candidate>,
     entries: Vec<Entry>,
     in_list: Vec<Candidate>,
+    /// Why the list of leftovers cannot be read. That must not keep anyone from saving deployed data.
+    pub unread_list: Option<RunError>,
 }
 
 /// The data that a request names.
@@ -87,6 +89,9 @@ impl StackRecords {
                 in_states = Ok(Vec::new());
             }
             let candidates = [in_states?, in_list?].concat();
+            if let Some(error) = self.unread_list.as_ref().filter(|_| candidates.is_empty() || among == Among::Leftovers) {
+                return Err(error.clone());
+            }
             if !self.add_data(&mut named, &run.stack, &candidates) {
                 named.problems.push(text::brief(&self.why_not(&run.stack, typed, &candidates), 400));
             }
@@ -119,7 +124,7 @@ impl StackRecords {
         let name = verbatim(&text::brief(typed, 100));
         if let Some(other) = candidates.first() {
             let its_type = short_type(&other.resource_type);
-            return format!("the {its_type} {name} is not data, so it stays only if its teardown has retainResources");
+            return format!("the {its_type} {name} is not data, so only a teardown that runs with retainResources leaves it");
         }
         let mut waiting = self.entries.iter().filter(|entry| entry.kind == Kind::PendingDeletion);
         if let Some(key) = waiting.find(|key| key.named().answers_to(stack, typed)) {
