@@ -147,7 +147,27 @@ def test_during_a_teardown_the_printed_stop_saves_the_table(app, ebb, stack):
         with ebb.on_terminal("destroy", shop.name, "--yes", "--lock-wait", "1h", "--retain-resource", "Results") as waiting:
             waiting.shows("not safe yet")
             assert ebb.shell(late.command(STOP)).code == 0
+            assert app.emulator.wait(execution)["status"] == "ABORTED"
             delete.release()
+            waiting.shows("if it still runs")
             assert waiting.end().code == 0
-    assert app.emulator.wait(execution)["status"] == "ABORTED"
     assert survivors_of_all_deletes(app, shop) == ["Results"]
+
+
+def test_an_early_error_and_an_unconfirmed_dismissal_say_that_nothing_is_saved(app, ebb, stack):
+    shop = stack()
+    lost = ebb("destroy", shop.name, "--yes", "--retain-resource", "Results", "--app-name", "nope")
+    assert lost.code == 1 and f"ebb retain {shop.name} Results" in lost.err
+    shop.rows["Results"]["deletionPolicy"] = "Retain"
+    shop.write()
+    app.tear_down(shop.name)
+    unasked = ebb("leftovers", "dismiss", shop.name)
+    assert unasked.code == 1 and ebb.shell(unasked.err.splitlines()[-1]).code == 0
+    assert survivors_of_all_deletes(app, shop) == ["Results"]
+
+
+def test_no_one_is_told_to_save_what_they_have_not_meant(ebb, stack):
+    shop = stack()
+    filtered = ebb("leftovers", "dismiss", shop.name, "--kind", "log-group", "--yes")
+    assert "Nothing was saved" in filtered.out and "Results" not in filtered.out
+    assert "saved" not in ebb("plan", shop.name, "--retain-resource", "Setting").out

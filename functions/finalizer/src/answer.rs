@@ -97,6 +97,9 @@ fn saving(record: &RunRecord) -> Option<Box<Saving>> {
     let mut saving = record.run.saving.clone()?;
     if record.takes_effect() {
         saving.unsaved.clear();
+    }
+    // A plan shows that its teardown also retains what is not data.
+    if record.takes_effect() || record.run.dry_run && record.run_error.is_none() {
         saving.problems.clear();
     }
     Some(saving)

@@ -5,7 +5,7 @@ use ebb_core::base::text;
 use ebb_core::request::saving::Risk;
 use ebb_core::tell::client::{Dates, DismissRequest, Dismissed, Leftovers, RetainRequest};
 use ebb_core::tell::payload::KeeperRequest;
-use ebb_core::tell::view::SavingWords;
+use ebb_core::tell::view::{ProblemGroup, SavingWords};
 use serde_json::json;
 
 use super::table::Purpose;
@@ -13,7 +13,7 @@ use super::{Filter, by_stack, entries, find, is_complete, show, similar_stacks, 
 use crate::accounts::{Answers, OfPlace};
 use crate::app::App;
 use crate::error::{Error, ExitCode, Result};
-use crate::request::set;
+use crate::request::{set, set_place};
 use crate::screen::Screen;
 use crate::{advice, problems, retain};
 
@@ -48,7 +48,9 @@ pub(super) async fn dismiss(args: &Args, app: &App, screen: &Screen) -> Result<E
         );
     }
     if shown > 0 && !yes {
+        screen.unsaved(stack, if_not_confirmed(&answers, app));
         screen.confirm(&format!("dismiss {} of {stack}", count(shown, "leftover")), stack).await?;
+        screen.unsaved(stack, Vec::new());
     }
     let Dismissed { dismissed, risks } = send(&answers, app, screen).await?;
     let mut message = format!("{} dismissed; nothing in AWS was changed", count(dismissed, "leftover"));
@@ -69,6 +71,22 @@ pub(super) async fn dismiss(args: &Args, app: &App, screen: &Screen) -> Result<E
     set(&mut json, "risks", risks);
     screen.json(&json);
     Ok(code)
+}
+
+/// The commands that would save the data among the entries.
+fn if_not_confirmed(answers: &Answers<Leftovers>, app: &App) -> Vec<ProblemGroup> {
+    let ebb = advice::brief(&app.global, &app.installation.account, None);
+    let mut groups = Vec::new();
+    for OfPlace { place, answer, .. } in &answers.found {
+        for (stack, leftovers) in by_stack(answer) {
+            let data = leftovers.iter().filter(|left| left.entry.is_data_for_choices() && !left.entry.is_saved());
+            let ids: Vec<String> = data.map(|left| left.entry.name_in_run()).collect();
+            let mut request = json!({"stack": stack.stack, "region": stack.region, "retainResources": ids});
+            set_place(&mut request, place);
+            groups.extend(SavingWords { ebb: &ebb, request: &request }.nothing_saved());
+        }
+    }
+    groups
 }
 
 /// Tells of each risk at once, because a stop is urgent.
@@ -102,7 +120,9 @@ async fn tell_nothing_saved(args: &Args, answers: &Answers<Leftovers>, app: &App
         resources.push(name.to_owned());
     }
     let mut groups = Vec::new();
-    for OfPlace { place, .. } in &answers.found {
+    // Whoever filters by kind or age does not mean all data, and no command takes a choice back.
+    let is_clear = !resources.is_empty() || args.filter.kind.is_empty() && args.filter.older_than.is_none();
+    for OfPlace { place, .. } in answers.found.iter().filter(|_| is_clear) {
         let region = args.filter.at.stack_region.clone();
         let request =
             RetainRequest { place: place.clone(), stack: stack.to_owned(), region, resources: resources.clone(), dry_run: true };

@@ -2,12 +2,14 @@
 
 use ebb_core::Request;
 use ebb_core::request::command::{flag, option_flags};
+use ebb_core::tell::view::SavingWords;
 use serde_json::{Value, json};
 
 use crate::advice;
 use crate::args::{Global, PlaceFlags, StackFlags};
 use crate::error::{Error, Result};
 use crate::request::{ALLOWS, OptionFlags, quoting_stack, set, set_place};
+use crate::screen::Screen;
 use crate::times;
 
 #[derive(clap::Args)]
@@ -79,6 +81,21 @@ impl TeardownFlags {
         }
         Request::parse(&request.to_string()).map_err(|error| quoting_stack(error.into(), stack))?;
         Ok(request)
+    }
+
+    /// Sets what the command says about `--retain-resource` if it fails before it has found the installation.
+    pub(super) fn note_unsaved(&self, stack: &str, global: &Global, screen: &Screen) {
+        let names = trimmed(&self.retain_resource);
+        let mut request = json!({"stack": stack, "region": self.at.stack_region, "retainResources": names});
+        set_place(&mut request, &self.at.place.without_account());
+        let mut groups = SavingWords { ebb: &advice::ebb(global), request: &request }.nothing_saved();
+        // The role of `--account` is not known yet, and a command without it would be for another stack.
+        if !self.at.place.accounts().is_empty() || global.app_account.is_some() {
+            for group in &mut groups {
+                group.ways.clear();
+            }
+        }
+        screen.unsaved(stack, groups);
     }
 }
 

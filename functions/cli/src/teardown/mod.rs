@@ -59,6 +59,9 @@ pub(crate) async fn plan(stacks: &[String], flags: &TeardownFlags, global: &Glob
 
 /// Tears the stacks down. If one fails, only those stay that it needs.
 pub(crate) async fn destroy(args: &DestroyArgs, global: &Global, screen: &Screen) -> Result<ExitCode> {
+    for stack in &args.stacks {
+        args.flags.note_unsaved(stack, global, screen);
+    }
     let (route, requests) = requests(&args.stacks, &args.flags, global).await?;
     let mode = match args.yes {
         false => Mode::Ask,

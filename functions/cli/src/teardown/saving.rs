@@ -56,7 +56,9 @@ pub(super) async fn warn_of_risks(execution: &Execution, app: &App, screen: &Scr
     }
     match app.ask::<Option<Saving>>(&Question::Saving { execution: execution.arn.clone() }).await {
         Ok(None) => return false,
-        Ok(Some(saving)) if !saving.risks.is_empty() => {
+        // Without another teardown to name, the printed stop would be for this one.
+        Ok(Some(mut saving)) if saving.risks.iter().any(|risk| risk.lock_owner.is_some()) => {
+            saving.risks.retain(|risk| risk.lock_owner.is_some());
             let words = SavingWords { ebb: &advice::ebb(&app.global), request: &execution.request };
             problems::print_groups(&[words.at_risk(&saving.risks)], screen);
         }

@@ -30,7 +30,13 @@ impl SavingWords<'_> {
         let words = SavingWords { request: &request, ..self };
         let has_deleted = output.counts.is_some_and(|counts| counts.deleted > 0);
         match (&output.saving, output.result) {
-            (Some(saving), _) => words.of(saving),
+            (Some(saving), _) => {
+                let mut groups = words.of(saving);
+                if !saving.risks.is_empty() && (output.counts.is_some() || output.result.succeeds()) {
+                    groups[0] = words.was_at_risk(&saving.risks);
+                }
+                groups
+            }
             (None, RunResult::DryRun | RunResult::NothingToDo) => words.nothing_saved(),
             // A teardown of an older installation writes its choices before its first delete.
             (None, result) if result.succeeds() || result == RunResult::Partial || has_deleted => Vec::new(),
@@ -47,7 +53,7 @@ impl SavingWords<'_> {
             groups.push(saved(saving));
         }
         if !saving.unsaved.is_empty() || !saving.problems.is_empty() {
-            let title = if saving.chosen.is_empty() { "Nothing was saved" } else { "The rest was not saved" };
+            let title = if saving.chosen.is_empty() { "Nothing was saved this time" } else { "The rest was not saved" };
             let mut group =
                 self.with_retain(title, if saving.more.contains_key("unsaved") { self.typed() } else { saving.unsaved.clone() });
             group.entries = saving.problems.iter().map(|problem| Entry::plain(said(problem))).collect();
@@ -77,6 +83,17 @@ impl SavingWords<'_> {
         let effect = format!("To stop the teardown{}, before you check the data in AWS", self.in_account());
         let group = ProblemGroup::list("The choice is recorded, but the data is not safe yet", Tone::Bad, entries);
         ProblemGroup { ways: vec![Way { effect, commands }], ..group }
+    }
+
+    /// At the end of a teardown, which can be hours after its check has found the risks.
+    fn was_at_risk(self, risks: &[Risk]) -> ProblemGroup {
+        let entries = risks.iter().map(|risk| Entry::plain(said(&format!("when the request came: {}", risk.why)))).collect();
+        let mut group = ProblemGroup::list("The choice is recorded, but check the data in AWS", Tone::Bad, entries);
+        let commands: Vec<String> = risks.iter().filter(|risk| risk.lock_owner.is_some()).map(|risk| self.stop(risk)).collect();
+        if !commands.is_empty() {
+            group.ways.push(Way { effect: format!("To stop that teardown{}, if it still runs", self.in_account()), commands });
+        }
+        group
     }
 
     /// The owner of a lock is `ebb@{account}:{region}/{app}-teardown/{execution}`. That can be another installation.
