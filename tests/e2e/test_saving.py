@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from app import ARTIFACTS, App
-from emulator import Emulator, seed
+from emulator import Emulator, seed, until
 from emulator.command import Command
 from examples import Example
 from test_several import imports, lines, lock
@@ -148,6 +148,8 @@ def test_during_a_teardown_the_printed_stop_saves_the_table(app, ebb, stack):
             waiting.shows("not safe yet")
             assert ebb.shell(late.command(STOP)).code == 0
             assert app.emulator.wait(execution)["status"] == "ABORTED"
+            # Only the keeper's close of the lock ends the deletes.
+            until(lambda: not (held := app.lock(shop.name)) or held["operation"] != "destroy" or execution.split(":")[-1] not in held["owner"])
             delete.release()
             waiting.shows("if it still runs")
             assert waiting.end().code == 0

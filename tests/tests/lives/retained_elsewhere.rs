@@ -1,6 +1,6 @@
 //! One stack's `Retain` outlasts another stack's `Delete`.
 
-use ebb_tests::sim::lives::parts::{bucket, emptier, function, key, table};
+use ebb_tests::sim::lives::parts::{bucket, custom_resource, emptier, function, key, table};
 use ebb_tests::sim::lives::{Part, Story};
 use serde_json::{Value, json};
 
@@ -153,7 +153,7 @@ fn a_teardown_warns_of_a_list_that_it_cannot_read() {
 fn the_handler_of_a_third_stack_empties_it_only_with_delete_retained_for_both() {
     let uploads = bucket("Uploads");
     let handler = function("Handler");
-    let of_uploads = emptier(&uploads, &handler);
+    let of_uploads = custom_resource("Cleaner", &handler).naming(&uploads, "BucketName", uploads.physical_id());
     for (retainer, options, is_called) in [("Staging", all(), false), ("PreviewOld", data(), false), ("PreviewOld", all(), true)]
     {
         for has_left_its_list in [false, true] {

@@ -2,7 +2,9 @@
 
 use std::time::Duration;
 
-use ebb_tests::sim::lives::parts::{bucket, database, emptier, function, glue_database, key, nested_stack, role, table, topic};
+use ebb_tests::sim::lives::parts::{
+    bucket, custom_resource, database, emptier, function, glue_database, key, nested_stack, role, table, topic,
+};
 use ebb_tests::sim::lives::{Part, Story, saving_in};
 use serde_json::{Value, json};
 
@@ -298,9 +300,10 @@ fn the_data_of_a_saved_nested_stack_is_safe_from_other_stacks_and_after_a_move()
     let uploads = bucket("Uploads");
     let handler = function("Handler");
     let mut story = with_saved_nested_stack(&[&uploads, &table("Orders")]);
-    story.deploy("Preview2", &[&handler, &emptier(&uploads, &handler), &table("Orders"), &table("Control")]);
+    let cleaner = custom_resource("Cleaner", &handler).naming(&uploads, "BucketName", uploads.physical_id());
+    story.deploy("Preview2", &[&handler, &cleaner, &table("Orders"), &table("Control")]);
     story.tear_down("Preview2", all());
-    story.stays(&[&emptier(&uploads, &handler)]);
+    story.stays(&[&cleaner]);
     story.is_gone(&[&table("Control")]);
 
     story.deploy("Preview3", &[&table("Orders")]);

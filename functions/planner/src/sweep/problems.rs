@@ -28,7 +28,7 @@ impl Problems<'_> {
         let mut checks = Vec::new();
         for (n, stack) in excluded.iter().enumerate().filter(|(_, stack)| stack.problem.is_some()) {
             if let Some(&tree) = by_name.get(&(&*stack.stack, &*stack.region)) {
-                checks.push(async move { (n, self.check_on_purpose(tree).await) });
+                checks.push(async move { (n, self.check_guardrails(tree).await) });
             }
         }
         for (n, checked) in at_once(checks).await {
@@ -36,15 +36,14 @@ impl Problems<'_> {
                 excluded[n].held_by(&refusal);
             }
         }
-    }
-
-    /// A saved nested stack outlives its parent on purpose. The advice to tear it down by its name would delete its data.
-    async fn check_on_purpose(&self, tree: &Tree) -> Result<()> {
-        self.check_guardrails(tree).await?;
-        if is_saved_stack(self.bucket, &StackKey::new(self.prefix, &tree.stack, &tree.region)).await? {
-            return Err(RunResult::Refused.because("someone has saved this nested stack"));
+        // A saved nested stack outlives its parent on purpose. The advice to tear it down by its name would delete its data.
+        for stack in excluded.iter_mut().filter(|stack| stack.problem.is_some()) {
+            let key = StackKey::new(self.prefix, &stack.stack, &stack.region);
+            if is_saved_stack(self.bucket, &key).await.unwrap_or(false) {
+                stack.problem = None;
+                "someone has saved this nested stack".clone_into(&mut stack.reason);
+            }
         }
-        Ok(())
     }
 
     /// Whether a guardrail or a keep is known to protect the stack.
