@@ -36,6 +36,8 @@ pub struct Requests {
     pub dead_previews: usize,
     /// A teardown that retains CDK's default table, without its workers.
     pub teardown: usize,
+    /// The same if it deletes the table. It reads all lists, to learn whether another stack has retained that.
+    pub teardown_of_data: usize,
     /// `ebb leftovers STACK` with the guide's schedule, while no list is due and when all are.
     pub leftovers_of_one: usize,
     pub leftovers_of_one_due: usize,
@@ -50,7 +52,7 @@ pub struct Requests {
     pub tidy_refused_seconds: u64,
 }
 
-/// Fails if a teardown or a command about one stack costs more with more previews, or if such a command costs too much.
+/// Fails if a teardown that deletes no data or a command about one stack costs more with more previews, or if such a command costs too much.
 pub fn measure(sizes: &[usize]) -> Result<History, Box<dyn Error>> {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_time().start_paused(true).build()?;
     let mut requests = Vec::new();
@@ -73,7 +75,7 @@ async fn count(dead_previews: usize) -> Result<Requests, Failure> {
         &[("EBB_ALLOW_DELETE_RETAINED", "Preview-*"), ("EBB_MAX_STACKS", MAX_STACKS)],
         RequestCounter::taking(S3_REQUEST),
     )?;
-    deploy_and_tear_down(&app, MODEL).await?;
+    deploy_and_tear_down(&app, MODEL, "Retain").await?;
     let of_model = |key: &str| ["ebb/leftovers/", "ebb/rows/"].iter().any(|folder| key.starts_with(folder));
     for (key, body) in app.bucket.memory.snapshot().into_iter().filter(|(key, _)| of_model(key)) {
         for name in (1..dead_previews).map(|n| format!("Preview-{n}")) {
@@ -82,7 +84,7 @@ async fn count(dead_previews: usize) -> Result<Requests, Failure> {
     }
     let requests = || app.bucket.rules.taken().len();
     requests();
-    deploy_and_tear_down(&app, "Shop").await?;
+    deploy_and_tear_down(&app, "Shop", "Retain").await?;
     let teardown = requests();
     list_leftovers(&app, MODEL, Dates::Earliest).await?;
     let leftovers_of_one = requests();
@@ -98,9 +100,12 @@ async fn count(dead_previews: usize) -> Result<Requests, Failure> {
     let leftovers_of_one_due = requests();
     dismiss_leftovers(&app, MODEL).await?;
     let dismiss = requests();
+    deploy_and_tear_down(&app, "Trial", "Delete").await?;
+    let teardown_of_data = requests();
     Ok(Requests {
         dead_previews,
         teardown,
+        teardown_of_data,
         leftovers_of_one,
         leftovers_of_one_due,
         dismiss,
@@ -112,11 +117,12 @@ async fn count(dead_previews: usize) -> Result<Requests, Failure> {
 }
 
 /// The stack has the table and a function, which leaves its log group.
-async fn deploy_and_tear_down(app: &App, stack: &str) -> Result<(), Failure> {
+async fn deploy_and_tear_down(app: &App, stack: &str, policy: &str) -> Result<(), Failure> {
     let real: Value =
         serde_json::from_str(&DEFAULTS.replace("OwnDefaults", stack)).map_err(|error| failure(&error.to_string()))?;
     let function = json!({"resourceType": "AWS::Lambda::Function", "physicalId": format!("{stack}-Api"), "properties": {}});
-    let resources = json!({"Table": real["resources"]["TD925BC7E"], "Api": function});
+    let mut resources = json!({"Table": real["resources"]["TD925BC7E"], "Api": function});
+    resources["Table"]["deletionPolicy"] = policy.into();
     let state = json!({"version": 11, "stackName": stack, "region": "us-east-1", "resources": resources});
     app.bucket
         .memory
