@@ -55,7 +55,7 @@ test("deleteRetained and a history without end reach the functions", () => {
 
 test("functionMemory fits all functions into an account that allows 512 MB", () => {
   const functions = Object.values(template({ functionMemory: 512 }).findResources("AWS::Lambda::Function"));
-  assert.deepEqual(functions.map((one) => one.Properties.MemorySize).sort(), [256, 256, 512, 512, 512, 512, 512]);
+  assert.deepEqual(functions.map((one) => one.Properties.MemorySize).sort(), [256, 512, 512, 512, 512, 512, 512]);
   template({}).hasParameter("FunctionMemory", { Default: 1024 });
   assert.throws(() => template({ functionMemory: 511 }), /FunctionMemory: "511" is not allowed/);
 });

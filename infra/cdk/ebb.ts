@@ -73,7 +73,7 @@ export interface EbbProps {
   readonly schedules?: NamedSchedule[];
   /** Whether the roles get the permissions that govern an account, and broad permissions that only rare types need. Default: true. */
   readonly extendedRights?: boolean;
-  /** The memory in MB of Ebb's five larger functions, at least 512. Below 1024, the limits of a state shrink in proportion. Default: 1024. */
+  /** The memory in MB of Ebb's six larger functions, at least 512. Below 1024, the limits of a state shrink in proportion. Default: 1024. */
   readonly functionMemory?: number;
   /** Other parameters of the template, by name, such as `ResultTopicArn`. A reference counts as a value that is not empty. */
   readonly parameters?: Record<string, string | number | string[]>;
