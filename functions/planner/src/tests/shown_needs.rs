@@ -361,7 +361,9 @@ async fn no_handler_empties_a_chosen_resource_that_its_stack_does_not_record() {
     let cases = [
         (Choice::Dismissed, None, &[][..]),
         (Choice::Named, None, &[]),
-        (Choice::None, None, &["Emptier"]),
+        // The `Retain` of the other stack is enough.
+        (Choice::None, None, &[]),
+        (Choice::None, Some("Emptier"), &["Emptier"]),
         (Choice::Dismissed, Some("Emptier"), &["Emptier"]),
     ];
     for (container, handler, property) in kinds {

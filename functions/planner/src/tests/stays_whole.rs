@@ -86,7 +86,9 @@ async fn retain_resources_lifts_the_use_of_an_export_but_no_import() {
     app["imports"] = json!([{"sourceStack": "Data", "sourceRegion": "us-east-1", "exportName": "News"}]);
     put(&fixture, "cdkd/App", app);
     let imported = refusal(&fixture, "Data", json!({"retainResources": ["Topic"]})).await.unwrap();
-    assert!(imported.contains("App in us-east-1 imports News") && !imported.contains("with retainResources"), "{imported}");
+    let imported: serde_json::Value = serde_json::from_str(&imported).unwrap();
+    assert_eq!(imported["message"], "other stacks use values of Data: App in us-east-1 imports News. Tear down App first");
+    assert_eq!(imported.get("choices"), None);
 }
 
 #[tokio::test(start_paused = true)]
