@@ -1,10 +1,9 @@
-//! DynamoDB: tables and global tables. An accepted delete of a plain table counts as deleted. ResourceInUseException has
-//! passing and lasting causes, so the table's status decides, not the code.
+//! DynamoDB: tables and global tables. An accepted delete of a plain table counts as deleted.
 
 pub(super) mod backups;
 pub(super) mod global_table;
 
-use aws_sdk_dynamodb::types::{IndexStatus, ReplicaStatus, TableDescription, TableStatus};
+use aws_sdk_dynamodb::types::{ReplicaStatus, TableDescription, TableStatus};
 
 use crate::prelude::*;
 
@@ -76,15 +75,11 @@ async fn protect(table: &str, on: bool, aws: &Clients, cx: &Cx<'_>) -> Result<()
     }
 }
 
-/// A table in use is being deleted, is changing for a while, or stays in use.
+/// A table in use is being deleted, or is changing. Its status does not show every change, such as that of its key.
 async fn still_in_use(table: &str, call: CallError, cx: &Cx<'_>) -> DeleteResult {
-    let found = describe(table, cx.aws).await?;
-    let settled = |status: Option<&IndexStatus>| status.is_none_or(|s| *s == IndexStatus::Active);
-    match &found.table_status {
+    match describe(table, cx.aws).await?.table_status {
         Some(TableStatus::Deleting) => Ok(Progress::DELETED),
-        Some(TableStatus::Creating | TableStatus::Updating) => Err(retried(&call, cx)),
-        _ if !found.global_secondary_indexes().iter().all(|i| settled(i.index_status())) => Err(retried(&call, cx)),
-        _ => Err(call.into()),
+        _ => Err(retried(&call, cx)),
     }
 }
 

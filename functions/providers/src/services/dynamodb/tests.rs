@@ -101,19 +101,34 @@ async fn a_table_with_a_changing_index_is_retried_until_its_time_limit() {
     script.assert_done();
 }
 
-// Without that message, the status of the table decides.
 #[tokio::test]
-async fn the_status_decides_about_a_table_in_use() {
+async fn a_table_in_use_is_retried_for_ten_minutes_unless_it_is_being_deleted() {
     let in_use = |body: Value| Script::new().json_error(DELETE, "ResourceInUseException", "in use").json(DESCRIBE, 200, body);
     assert_eq!(table().delete(&in_use(described("DELETING", false))).await, Ok(Progress::DELETED));
-    for status in ["CREATING", "UPDATING"] {
-        assert!(is_in_progress(&table().delete(&in_use(described(status, false))).await), "{status}");
+    for status in ["CREATING", "UPDATING", "ACTIVE"] {
+        let mut bench = table();
+        assert!(is_in_progress(&bench.delete(&in_use(described(status, false))).await), "{status}");
+        bench.pass(601);
+        let error = bench.delete(&in_use(described(status, false))).await.unwrap_err();
+        assert_eq!(error.reason.to_string(), "ResourceInUseException");
     }
-    let mut indexed = described("ACTIVE", false);
-    indexed["Table"]["GlobalSecondaryIndexes"] = json!([{ "IndexName": "by-day", "IndexStatus": "DELETING" }]);
-    assert!(is_in_progress(&table().delete(&in_use(indexed)).await));
-    let error = table().delete(&in_use(described("ACTIVE", false))).await.unwrap_err();
-    assert_eq!((error.reason.to_string().as_str(), error.kind), ("ResourceInUseException", ErrorKind::Fatal));
+}
+
+// The messages are from github.com/go-to-k/cdkd/issues/1442 and github.com/hashicorp/terraform-provider-aws/pull/30599.
+#[tokio::test]
+async fn a_table_whose_replica_has_just_been_deleted_is_retried_for_ten_minutes() {
+    for message in [
+        "Replica cannot be deleted because it has acted as a source region for new replica(s) being added to the table in the last 24 hours.",
+        "The last active replica of table: 'orders'  in region: 'us-west-2' cannot be deleted until all writes are replicated.",
+    ] {
+        let refused = || Script::new().json_error(DELETE, "ValidationException", message);
+        let mut bench = table();
+        for seconds in [590, 11] {
+            assert!(is_in_progress(&bench.delete(&refused()).await), "{message}");
+            bench.pass(seconds);
+        }
+        assert_eq!(bench.delete(&refused()).await.unwrap_err().reason.to_string(), "ValidationException");
+    }
 }
 
 #[tokio::test]
