@@ -29,3 +29,17 @@ pub fn keeps_backups(properties: &Map<String, Value>) -> bool {
 pub fn none_of(what: &str) -> String {
     format!("no final snapshot can be taken of {what}, although its DeletionPolicy asks for one")
 }
+
+/// Whether AWS takes automated backups of the database, and deletes them with it.
+pub(crate) fn loses_backups(resource: &Resource) -> bool {
+    let (property, is_on_by_default) = match resource.resource_type.as_str() {
+        "AWS::RDS::DBInstance" if resource.is_cluster_member() => return false,
+        "AWS::RDS::DBInstance" => ("BackupRetentionPeriod", !resource.properties.contains_key("SourceDBInstanceIdentifier")),
+        "AWS::RDS::DBCluster" | "AWS::DocDB::DBCluster" | "AWS::Neptune::DBCluster" => ("BackupRetentionPeriod", true),
+        "AWS::Redshift::Cluster" => ("AutomatedSnapshotRetentionPeriod", true),
+        "AWS::ElastiCache::CacheCluster" | "AWS::ElastiCache::ReplicationGroup" => ("SnapshotRetentionLimit", false),
+        _ => return false,
+    };
+    let has_backups = resource.properties.get(property).map_or(is_on_by_default, |days| *days != 0 && *days != "0");
+    has_backups && !keeps_backups(&resource.properties)
+}

@@ -22,6 +22,9 @@ pub struct Foreseen {
     pub has_mask: bool,
     /// For a function: Ebb may not take it out of its VPC, so the deletes of its network or its role wait for its interfaces.
     pub leaves_interfaces: bool,
+    /// For a database: AWS deletes its automated backups with it.
+    #[doc(hidden)]
+    pub loses_backups: bool,
     /// For a resource that stays: whether an option would delete it.
     pub offer: Option<Offer>,
     /// In a bound run: why the plan does not allow its delete.

@@ -155,3 +155,24 @@ async fn a_policy_that_names_the_user_of_its_role_is_no_warning() {
     deploy(&fixture, "S", rows);
     assert_eq!(planned(&fixture, json!({})).await.warnings, [""; 0]);
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_plan_says_when_the_automated_backups_of_a_database_go_with_it() {
+    use super::scene;
+    for (resource_type, policy, properties, loses_them) in [
+        ("AWS::RDS::DBInstance", "Delete", json!({"BackupRetentionPeriod": 7}), true),
+        ("AWS::RDS::DBCluster", "Snapshot", json!({"Engine": "aurora-mysql"}), true),
+        ("AWS::RDS::DBInstance", "Delete", json!({"BackupRetentionPeriod": 0}), false),
+        ("AWS::RDS::DBInstance", "Delete", json!({"DeleteAutomatedBackups": false}), false),
+        ("AWS::RDS::DBInstance", "Delete", json!({"DBClusterIdentifier": "main"}), false),
+        ("AWS::ElastiCache::ReplicationGroup", "Delete", json!({"Engine": "redis"}), false),
+    ] {
+        let fixture = Fixture::new();
+        let mut database = scene::row(resource_type, "orders", properties, &[]);
+        database["deletionPolicy"] = policy.into();
+        scene::deploy(&fixture, "Shop", json!({"Db": database}));
+        let plan = scene::tear_down(&fixture, ebb_core::Run { dry_run: true, ..scene::run_of("Shop") }, &[]).await;
+        let said = json!(ebb_core::teardown::effects::of(&plan)).to_string();
+        assert_eq!(said.contains("its automated backups"), loses_them, "{database}: {said}");
+    }
+}

@@ -166,10 +166,14 @@ fn of_delete(record: &RunRecord, id: &str, effect: &Effect) -> Entry {
         Effect::SettingRemoved => EffectKind::SettingRemoved,
     };
     let has_snapshots = record.resources.get(id).is_some_and(|row| ebb_types::find(&row.resource_type).snapshot.is_some());
-    match kind {
-        EffectKind::DataLost if has_snapshots => (kind, because(affected(record, id), "without a final snapshot")),
-        _ => (kind, affected(record, id)),
-    }
+    let loses_backups = record.resources.get(id).is_some_and(|row| row.foreseen.loses_backups);
+    let why = match kind {
+        EffectKind::DataLost if loses_backups => "without a final snapshot, and with its automated backups",
+        EffectKind::DataLost if has_snapshots => "without a final snapshot",
+        EffectKind::FinalSnapshot if loses_backups => "AWS deletes its automated backups",
+        _ => return (kind, affected(record, id)),
+    };
+    (kind, because(affected(record, id), why))
 }
 
 /// A blocker that refuses the delete is the guard of its resource, and an uncertain one is a warning.

@@ -32,6 +32,10 @@ pub fn note(record: &mut RunRecord, graph: &Graph, states: &BTreeMap<&str, &Stat
             if empties_folder_elsewhere(node, graph) {
                 row.foreseen.effects.insert(Effect::Emptied);
             }
+            if ebb_types::find(&node.row.resource_type).snapshot.is_some() {
+                let resource = node.row.to_resource(&record.run.key().sibling(&node.stack), false);
+                row.foreseen.loses_backups = resource.is_ok_and(|resource| final_snapshot::loses_backups(&resource));
+            }
             row.foreseen.has_mask = has_mask(&node.row.resource_type, &node.row.properties);
         }
     }
