@@ -9,6 +9,7 @@ use ebb_core::tell::client::{FoundStack, Installation, Question, Reply};
 use ebb_core::{RunResult, StackRef};
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
+use tokio::sync::OnceCell;
 
 use crate::args::{Global, Home, OneStack};
 use crate::aws::{self, Caller};
@@ -26,6 +27,7 @@ pub(crate) struct App {
     pub(crate) global: Global,
     pub(crate) sfn: aws_sdk_sfn::Client,
     pub(crate) lambda: aws_sdk_lambda::Client,
+    caller: OnceCell<Option<String>>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -84,8 +86,14 @@ impl App {
             global: global.clone(),
             sfn: aws_sdk_sfn::Client::new(&config),
             lambda: aws_sdk_lambda::Client::new(&config),
+            caller: OnceCell::new(),
             config,
         }
+    }
+
+    /// The name of the AWS user or session. A teardown does not fail for the lack of it.
+    pub(crate) async fn caller(&self) -> Option<&str> {
+        self.caller.get_or_init(async || aws::caller(&self.config).await.ok().map(|caller| caller.name)).await.as_deref()
     }
 
     fn in_account_of(self, Caller { partition, account, .. }: Caller) -> App {

@@ -5,7 +5,7 @@ use std::ops::Range;
 use aws_sdk_sfn::types::ExecutionStatus;
 use aws_smithy_types::DateTime;
 use ebb_core::base::text;
-use ebb_core::request::{PLAN_PREFIX, name_of_command};
+use ebb_core::request::{PLAN_PREFIX, caller, name_of_command};
 use ebb_core::tell::notification::Finished;
 use ebb_core::{ExecutionArn, Millis, RunResult, run_id};
 use serde_json::Value;
@@ -92,8 +92,14 @@ impl Execution {
     }
 
     pub(crate) async fn start(&self, app: &App) -> Result<()> {
+        let mut input = self.input.clone();
+        if self.request["dryRun"] != true
+            && let Some(name) = app.caller().await
+        {
+            caller::add_to(&mut input, name);
+        }
         let call = app.sfn.start_execution().state_machine_arn(app.machine(self.machine));
-        let answer = call.name(self.name()).input(self.input.to_string()).send().await;
+        let answer = call.name(self.name()).input(input.to_string()).send().await;
         match answer.map_err(|error| app.failed("states:StartExecution", &error)) {
             // The SDK has repeated a call whose answer was lost.
             Err(error) if !error.is("ExecutionAlreadyExists") => Err(error),

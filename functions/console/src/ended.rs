@@ -38,7 +38,7 @@ fn end(run: &HistoryRun, at: Millis, widget: &Widget<'_>) -> Markup {
                 b { (name) } " " span.small.soft { (place) }
                 div.(class) { (sentence(&(run.headline() + &since.unwrap_or_default()))) }
                 @if run.is_open() { (cause(&causes(&name, &run.left, run.message.as_deref().unwrap_or_default()))) }
-                @if let Some(by) = &run.started_by { div.small.soft { "Started by " (by.to_string()) } }
+                @if let Some(by) = run.starter() { div.small.soft { "Started by " (by) } }
             }
             div.links {
                 span.small.soft { (widget.ago(at)) }

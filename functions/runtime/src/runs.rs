@@ -53,6 +53,7 @@ pub async fn requested_run(
         region: request.region.clone().unwrap_or_default(),
         target: request.target.clone(),
         stack_owner: None,
+        caller: request.caller_in(execution_arn),
         dry_run: request.dry_run,
         expected_last_modified: request.expected_last_modified,
         plan: request.plan.clone(),

@@ -75,7 +75,7 @@ fn table(runs: &[HistoryRun], screen: &Screen) {
         .column(Kind::Place, "REGION", |run| run.stack.as_ref()?.region.clone())
         .column(Kind::Fact, "ACCOUNT", |run| Some(accounts(run)))
         .column(Kind::Fact, "ENDED", |run| run.ended_at.map(clock::when))
-        .column(Kind::Extra, "STARTED BY", |run| run.started_by.as_ref().map(ToString::to_string))
+        .column(if screen.is_verbose { Kind::Fact } else { Kind::Extra }, "STARTED BY", HistoryRun::starter)
         .column(Kind::Fact, "RUN", |run| screen.is_verbose.then(|| run.run_id.clone()))
         .print(&count(runs.len(), "run"), "RESULT", |run| result(run, screen), screen);
 }
@@ -287,7 +287,7 @@ fn commands_for_run(run: &HistoryRun, ebb: &Ebb) -> Vec<NextCommand> {
 fn sweep_again(run: &HistoryRun, ebb: &Ebb) -> Option<NextCommand> {
     let mut request = for_others(&run.request);
     let name = run.sweep.as_deref().filter(|_| run.is_open() && run.request.is_object())?;
-    request.as_object_mut()?.retain(|field, _| field != "plan");
+    request.as_object_mut()?.retain(|field, _| field != "plan" && field != "Comment");
     let input = SweepInput { request, notice_hours: run.notice_hours }.json();
     let words = ["sweep".to_owned()].into_iter().chain(schedule::again::flags(name, &input)?).chain(flag("--name", Some(name)));
     Some(NextCommand {

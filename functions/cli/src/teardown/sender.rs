@@ -113,6 +113,9 @@ impl Sender {
         find(&buckets, &key).await?;
         let mut detail = request.clone();
         detail["answerId"] = id.into();
+        if request["dryRun"] != true {
+            ebb_core::request::caller::add_to(&mut detail, &self.caller.name);
+        }
         let stack = request["stack"].as_str().unwrap_or_default();
         let says = |goes_on: bool| {
             screen.into_iter().for_each(|screen| screen.goes_on_for(stack, goes_on.then(|| self.goes_on(stack, stack))))

@@ -15,7 +15,7 @@ use crate::{Result, RunError, RunResult};
 /// Step Functions asks state machines to add this field when they start an execution. The console then links the two executions.
 pub(crate) const STARTED_BY: &str = "AWS_STEP_FUNCTIONS_STARTED_BY_EXECUTION_ID";
 
-/// Fields that every input may have, for people and for editors. Ebb does not read them.
+/// Fields that every input may have, for people and for editors. They change nothing that a run does.
 pub(crate) const NOTES: [&str; 2] = ["Comment", "$schema"];
 
 /// Which state machine has got an input.
@@ -30,6 +30,7 @@ pub(crate) struct Input<'a> {
     members: Members<'a>,
     known: Vec<&'static str>,
     example: &'static str,
+    pub(crate) caller: Option<String>,
 }
 
 impl<'a> Input<'a> {
@@ -37,6 +38,7 @@ impl<'a> Input<'a> {
     pub(crate) fn parse(json: &'a str, example: &'static str) -> Result<Self> {
         let mut members = Members::parse(json).map_err(|_| not_an_object(json, example))?;
         members.entries.shift_remove(STARTED_BY);
+        let caller = members.string("Comment").and_then(|comment| super::caller::in_comment(&comment));
         for note in NOTES {
             let is_text = members.entries.shift_remove(note).is_none_or(|value| value.get().starts_with('"'));
             require(is_text, note, "must be a string")?;
@@ -45,7 +47,7 @@ impl<'a> Input<'a> {
         if members.entries.is_empty() {
             return Err(invalid(format!("the input is empty. The smallest one is {example}")));
         }
-        Ok(Input { members, known: Vec::new(), example })
+        Ok(Input { members, known: Vec::new(), example, caller })
     }
 
     /// Refuses an input that is meant for another state machine or function, and says for which.

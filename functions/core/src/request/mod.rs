@@ -1,6 +1,8 @@
 //! The input of the teardown machine. It is read strictly, because a misspelt field that is ignored can cost a database.
 
 mod after_plans;
+#[doc(hidden)]
+pub mod caller;
 pub mod command;
 mod execution_name;
 mod force_unlock;
@@ -115,6 +117,10 @@ pub struct Request {
     /// The account that an event came from; `None` when no event started the execution.
     #[serde(skip)]
     pub requested_by: Option<String>,
+    /// The caller that its `Comment` names.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub caller: Option<String>,
 }
 
 /// What the rule for `Ebb Teardown Requested` events adds to a request.
@@ -136,10 +142,16 @@ impl Request {
         Self::read(Input::parse(request, EXAMPLE)?, Some(requested_by))
     }
 
+    /// Who says that they have started this execution of the request.
+    #[doc(hidden)]
+    pub fn caller_in(&self, execution: &str) -> Option<String> {
+        self.caller.clone().filter(|_| self.requested_by.is_some() || caller::is_first_hand(execution, &self.stack))
+    }
+
     fn read(mut input: Input<'_>, requested_by: Option<String>) -> Result<Self> {
         input.refuse_misplaced(Kind::Teardown)?;
         let options: Options = input.part()?;
-        let request = Request { options, requested_by, ..input.rest()? };
+        let request = Request { options, requested_by, caller: input.caller.take(), ..input.rest()? };
         let Request { stack, region, bucket, prefix, target, .. } = &request;
         names::check_stack(stack, region.as_deref(), bucket.as_deref(), prefix.as_deref(), target.as_ref())?;
         check_confirm(request.confirm.as_deref(), request.dry_run, stack, "stack")?;

@@ -54,6 +54,8 @@ pub struct Run {
     pub target: Option<Target>,
     /// The value of the stack's tag `owner`, once the check has read the stack.
     pub stack_owner: Option<String>,
+    /// Who says that they have started it, or its sweep, with the command.
+    pub caller: Option<String>,
     /// Only make a plan, and change nothing.
     pub dry_run: bool,
     /// `lastModified` of the state when the stack was chosen, in milliseconds; 0 if the state had none. `None` allows any state.

@@ -310,6 +310,9 @@ impl Row {
         } else {
             request["confirm"] = self.stack.as_str().into();
         }
+        if let Some(caller) = &sweep.caller {
+            crate::request::caller::add_to(&mut request, caller);
+        }
         // Other stacks count on a clean check, so it has to be refused if the teardown would be.
         if let Some(Binding::DryRun(run_id)) = self.plan.as_ref().filter(|_| !sweep.dry_run) {
             request["plan"] = run_id.as_str().into();

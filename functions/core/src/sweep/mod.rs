@@ -52,10 +52,11 @@ pub use tree::{Tree, trees};
 
 use crate::base::text;
 pub use crate::old_paths::of_sweep::*;
+use crate::request::caller;
 use crate::{ExecutionArn, Millis, Options, Result, RunError, RunResult, Target, account_of_role, run_id};
 
 /// The format of a sweep's objects in the bucket. A newer one is refused.
-pub const RECORD_VERSION: u64 = 7;
+pub const RECORD_VERSION: u64 = 8;
 
 /// One sweep. The planner makes it from the execution, and the state machine passes it on.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -89,6 +90,9 @@ pub struct Sweep {
     /// The ID of the dry run that binds it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub plan: Option<String>,
+    /// Who says that they have started it with the command.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub caller: Option<String>,
     #[serde(with = "locations")]
     pub locations: Vec<Location>,
 }
@@ -197,6 +201,7 @@ impl Sweep {
             total_limit: request.total_limit,
             lists_accounts: request.lists_accounts(),
             locations: request.locations(default_prefix)?,
+            caller: request.caller.filter(|_| caller::is_first_hand(execution, &request.name)),
             name: request.name,
             plan: request.plan,
             options: request.options,

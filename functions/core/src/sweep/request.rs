@@ -75,6 +75,8 @@ pub struct SweepRequest {
     /// The installation's own account, which needs no role in `accountIds`.
     #[serde(skip)]
     pub(super) home: Option<String>,
+    #[serde(skip)]
+    pub(super) caller: Option<String>,
 }
 
 /// What the schedule adds to a sweep.
@@ -129,7 +131,7 @@ impl SweepRequest {
         );
         require(input.take("noticeHours").is_none(), "noticeHours", rule)?;
         let options: Options = input.part()?;
-        let request = SweepRequest { options, ..input.rest()? };
+        let request = SweepRequest { options, caller: input.caller.take(), ..input.rest()? };
         let rule = "must be 1 to 64 letters, digits, dots, hyphens and underscores, and begin with a letter or digit";
         require(is_sweep_name(&request.name), "name", rule)?;
         check_confirm(request.confirm.as_deref(), request.dry_run, &request.name, "sweep")?;

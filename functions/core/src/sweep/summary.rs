@@ -185,6 +185,9 @@ pub struct SweepReport {
     pub sweep_id: String,
     pub name: String,
     pub execution: String,
+    /// Who says that they have started it with the command.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub caller: Option<String>,
     pub dry_run: bool,
     pub result: RunResult,
     pub message: String,
@@ -297,6 +300,7 @@ impl SweepReport {
         let message_parts = MessageParts::of(sweep, &counts, result, plans, &[]);
         Some(SweepReport {
             record_version: super::RECORD_VERSION,
+            caller: sweep.caller.clone(),
             sweep_id: sweep.sweep_id.clone(),
             name: sweep.name.clone(),
             execution: sweep.execution.clone(),

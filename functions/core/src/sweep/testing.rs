@@ -150,6 +150,7 @@ pub(super) fn everything() -> Select {
 
 pub(super) fn sweep(select: Select, dry_run: bool) -> Sweep {
     Sweep {
+        caller: None,
         sweep_id: "20260815T093012123Z-1a2b3c4d".into(),
         execution: "arn:aws:states:us-east-1:123456789012:execution:ebb-sweep:nightly-7".into(),
         name: "old-previews".into(),

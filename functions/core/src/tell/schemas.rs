@@ -60,8 +60,10 @@ pub(crate) fn schema<T: JsonSchema>() -> Value {
 fn input<T: JsonSchema>() -> Value {
     let mut schema = schema::<T>();
     forbid_null(&mut schema);
-    let meanings =
-        ["A note for people. Ebb does not read it.", "The address of the JSON schema, for your editor. Ebb does not read it."];
+    let meanings = [
+        "A note for people. It does not change what Ebb does.",
+        "The address of the JSON schema, for your editor. Ebb does not read it.",
+    ];
     for (note, meaning) in NOTES.into_iter().zip(meanings) {
         schema["properties"][note] = json!({"description": meaning, "type": "string"});
     }

@@ -30,7 +30,7 @@ use crate::answer::whole_output;
 pub use crate::forecast::Forecast;
 use crate::verdict::end_of;
 
-const REPORT_VERSION: u32 = 4;
+const REPORT_VERSION: u32 = 5;
 
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
@@ -85,6 +85,9 @@ pub struct RunInfo {
     pub run_id: String,
     pub execution: String,
     pub lock_owner: String,
+    /// Who says that they have started it, or its sweep, with the command.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub caller: Option<String>,
     pub stack: String,
     pub region: String,
     pub account: String,
@@ -137,6 +140,7 @@ impl Report {
                 run_id: text::display(&run.run_id),
                 execution: text::display(&run.execution),
                 lock_owner: text::display(&run.owner),
+                caller: run.caller.as_deref().map(text::display),
                 stack: text::display(&run.stack),
                 region: text::display(&run.region),
                 account: text::display(&run.account),

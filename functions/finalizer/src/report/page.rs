@@ -287,6 +287,7 @@ fn about(report: &Report) -> Markup {
         .map(|state| format!("{} {}", state.stack, if state.removed { "(deleted)" } else { "(still there)" }));
     let facts = [
         ("Result code", report.result.to_string()),
+        ("Started by", run.caller.clone().unwrap_or_default()),
         ("Options", set.join(" ")),
         ("Role", run.role.clone().unwrap_or_default()),
         ("State", states.collect::<Vec<_>>().join(", ")),

@@ -51,6 +51,7 @@ impl SweepReport {
                 dt { "Execution" }
                 dd { @match links::execution(&self.execution) { Some(url) => a href=(url) target="_blank" { (self.execution) }, None => (self.execution) } }
                 dt { "Sweep" } dd { code { (self.sweep_id) } }
+                @if let Some(caller) = &self.caller { dt { "Started by" } dd { (caller) } }
             }
         };
         page(&format!("{name}: {}", view.title()), &body)

@@ -103,6 +103,8 @@ pub struct HistoryRun {
     /// `None` if the execution does not show it.
     #[serde(default, deserialize_with = "or_default")]
     pub started_by: Option<StartedBy>,
+    /// Who says that they have started it, or its sweep, with the command.
+    pub caller: Option<String>,
     pub started_at: Millis,
     /// `None` while it runs, as is `result`.
     pub ended_at: Option<Millis>,
@@ -305,6 +307,16 @@ impl HistoryRun {
             Some(attention) => format!("{}; {}", self.summary, attention.in_words()),
             None => self.summary.clone(),
         }
+    }
+
+    /// Who or what has started it, for people.
+    #[doc(hidden)]
+    pub fn starter(&self) -> Option<String> {
+        Some(match (self.started_by.as_ref()?, &self.caller) {
+            (by, None) => by.to_string(),
+            (StartedBy::Command, Some(caller)) => caller.clone(),
+            (by, Some(caller)) => format!("{caller} ({by})"),
+        })
     }
 
     pub fn is_open(&self) -> bool {

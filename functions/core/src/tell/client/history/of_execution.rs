@@ -5,7 +5,7 @@ use serde_json::Value;
 use super::{Attention, HistoryRun, LeftStack, RunKind, StackAt, StartedBy, SweepEntry};
 use crate::base::page::count;
 use crate::base::text;
-use crate::request::{DASHBOARD_PREFIX, NameInSweep, PLAN_PREFIX, is_name_of_command};
+use crate::request::{DASHBOARD_PREFIX, NameInSweep, PLAN_PREFIX, caller, is_name_of_command};
 use crate::sweep::select::Excluded;
 use crate::sweep::stuck::StuckLeftover;
 use crate::sweep::summary::{StackReport, SweepOutput};
@@ -59,6 +59,9 @@ impl HistoryRun {
         };
         if run.accounts.is_empty() {
             run.accounts.push(parts.account.to_owned());
+        }
+        if run.started_by.is_some() {
+            run.caller = request["Comment"].as_str().and_then(caller::in_comment);
         }
         if is_valid {
             run.request = request.clone();
