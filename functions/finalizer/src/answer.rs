@@ -64,6 +64,7 @@ pub(crate) fn whole_output(record: &RunRecord, forecast: Option<&Forecast>, long
     }
     let warnings = record.sorted_warnings(longest_warning);
     let still_in_aws = Tally::left_by(record);
+    let short_names = short_names(record);
     RunOutput {
         result,
         exit_code: result.exit_code(),
@@ -86,7 +87,8 @@ pub(crate) fn whole_output(record: &RunRecord, forecast: Option<&Forecast>, long
         effects: effects::of(record),
         has_only_ended_entries: result == RunResult::LeftoversDeleted && record.counts().had_nothing_to_delete(&still_in_aws),
         still_in_aws,
-        short_names: short_names(record),
+        deleted_data: ebb_core::sweep::deleted_data(record, &short_names),
+        short_names,
         saving: saving(record),
         ..output
     }

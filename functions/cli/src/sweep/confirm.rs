@@ -13,11 +13,13 @@ use crate::error::{Error, Result};
 /// The most names in `select.stacks`.
 const MAX_NAMES: usize = 100;
 
-/// Adds the stacks and the vital warnings for which the output of a dry run or of a failed sweep has no room. An older installation does not answer with them.
+/// Adds the stacks and the vital warnings for which the output of a sweep has no room. An older installation does not answer with them.
 pub(super) async fn complete(output: &mut SweepOutput, request: &Value, app: &App) -> Result<()> {
-    let is_cut = ["stacks", "excluded", WarningGroup::MORE_VITAL].iter().any(|list| output.more.contains_key(*list));
-    let of_failed = output.sweep_id.clone().filter(|_| output.result == RunResult::Partial);
-    let Some(sweep_id) = output.plan.clone().or(of_failed).filter(|_| is_cut) else { return Ok(()) };
+    let is_cut =
+        ["stacks", "excluded", "deletedData", WarningGroup::MORE_VITAL].iter().any(|list| output.more.contains_key(*list));
+    let of_sweep =
+        output.sweep_id.clone().filter(|_| output.result == RunResult::Partial || output.more.contains_key("deletedData"));
+    let Some(sweep_id) = output.plan.clone().or(of_sweep).filter(|_| is_cut) else { return Ok(()) };
     let PlannedStacks { mut stacks, mut excluded, warning_groups } =
         app.ask(&Question::SweepPlan { input: request.to_string(), sweep_id }).await?;
     add_vital(output, warning_groups);
@@ -29,7 +31,7 @@ pub(super) async fn complete(output: &mut SweepOutput, request: &Value, app: &Ap
         {
             output.more.insert(list.to_owned(), all.saturating_sub(known));
         }
-        output.more.retain(|_, more| *more > 0);
+        output.more.retain(|list, more| *more > 0 && list != "deletedData");
         (output.stacks, output.excluded) = (stacks, excluded);
     }
     Ok(())

@@ -19,7 +19,7 @@ use crate::clock;
 use crate::ended::Ended;
 use crate::error::ExitCode;
 use crate::problems::{self, Places, Problem};
-use crate::screen::Screen;
+use crate::screen::{Screen, Tone};
 use crate::table::{Kind, Status, Table};
 use crate::teardown::deleted;
 
@@ -49,6 +49,7 @@ pub(crate) fn end(end: SweepEnd, request: &Value, global: &Global, screen: &Scre
     }
     stacks(&view, output, request, screen);
     crate::plan::print_of_sweep(plans, screen);
+    deleted_data(output, screen);
     deleted::print_tally(&output.still_in_aws, output.counts.deleted == output.counts.chosen, screen);
     let step = view.next_step.as_ref().filter(|_| code != 0);
     let has_report = output.locations.iter().any(|location| location.report.as_ref().is_some_and(|files| files.html.is_some()));
@@ -62,6 +63,23 @@ pub(crate) fn end(end: SweepEnd, request: &Value, global: &Global, screen: &Scre
     json["view"] = json!(for_programs(output, ended, request, global));
     screen.json(&json);
     code
+}
+
+/// With `--yes`, no plan has named it.
+fn deleted_data(output: &SweepOutput, screen: &Screen) {
+    let places = Places::among(output.stacks.iter().map(|one| [one.region.as_str(), one.account.as_str()]));
+    let mut rows = Vec::new();
+    for one in output.stacks.iter().filter(|one| !one.deleted_data.is_empty()) {
+        let stack = format!("{}{}", one.stack, places.of(&one.region, &one.account));
+        rows.push(vec![text::display(&stack), text::display(&one.deleted_data.join(", "))]);
+    }
+    if let Some(stacks) = output.more.get("deletedData") {
+        rows.push(vec![format!("The report names that of {}.", count(*stacks, "stack"))]);
+    }
+    if !rows.is_empty() {
+        screen.heading(Tone::Note, "Deleted data");
+        crate::table::aligned("  ", &rows, screen);
+    }
 }
 
 pub(super) fn view(output: &SweepOutput, ended: &Ended, request: &Value, global: &Global, screen: &Screen) -> ResultView {

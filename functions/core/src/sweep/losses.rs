@@ -1,10 +1,14 @@
-//! The data that a notice names, as far as the states show it.
+//! The data that a notice names, as far as the states show it, and the data that a teardown has deleted.
 
-use crate::Graph;
 use crate::base::page::count;
+use crate::base::text;
 use crate::record::leftovers::{Entry, LOG_GROUP, Sort, noun};
 use crate::request::label::{Named, ShortNames};
 use crate::teardown::effects::{EffectGroup, EffectKind};
+use crate::{Graph, RunRecord, Status};
+
+/// The result of a stack in a sweep has 2 KiB.
+const MAX_DELETED_BYTES: usize = 600;
 
 /// Every resource of `graph` that loses data, such as `bucket Uploads`. Log groups are last.
 pub fn losses(stack: &str, graph: &Graph, effects: &[EffectGroup]) -> Vec<String> {
@@ -26,7 +30,32 @@ pub fn losses(stack: &str, graph: &Graph, effects: &[EffectGroup]) -> Vec<String
     [data, logs].concat()
 }
 
-/// The same for the leftovers that are `going`, among `all` of their list. Log groups are counted.
+/// The data that the run has deleted, such as `table Orders`. Log groups are counted, and so is what finds no room.
+pub fn deleted_data(record: &RunRecord, names: &ShortNames) -> Vec<String> {
+    let mut named = Vec::new();
+    let mut bytes = 0;
+    let mut more = 0;
+    let mut logs = 0;
+    for (id, row) in record.resources.iter().filter(|(_, row)| row.status == Status::Deleted && !row.already) {
+        let entry = record.traces.listed.entries.get(id);
+        if row.resource_type == LOG_GROUP {
+            logs += 1;
+        } else if entry.is_some_and(Entry::is_copy)
+            || ebb_types::parts::is_store(&row.resource_type) && ebb_types::can_hold_data(&row.resource_type)
+        {
+            let noun = entry.map_or_else(|| noun(&row.resource_type), Entry::noun);
+            let snapshot = if row.final_snapshot.is_some() { " (after a final snapshot)" } else { "" };
+            let name = text::brief(&format!("{noun} {}{snapshot}", names.of(&record.run.stack, id)), 120);
+            bytes += name.len();
+            if bytes <= MAX_DELETED_BYTES { named.push(name) } else { more += 1 }
+        }
+    }
+    named.extend((logs > 0).then(|| count(logs, "log group")));
+    named.extend((more > 0).then(|| format!("{more} more, which its report lists")));
+    named
+}
+
+/// Like [`losses`] for the leftovers that are `going`, among `all` of their list. Log groups are counted.
 pub fn losses_of_leftovers(stack: &str, all: &[Entry], going: &[Entry]) -> Vec<String> {
     let names = ShortNames::among(stack, all.iter().map(Entry::named));
     let mut losses = Vec::new();

@@ -40,7 +40,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 pub use group::Group;
 #[doc(hidden)]
-pub use losses::{losses, losses_of_leftovers};
+pub use losses::{deleted_data, losses, losses_of_leftovers};
 #[doc(hidden)]
 pub use lost_data::is_cut;
 pub use lost_data::{Safeguards, lost_data};

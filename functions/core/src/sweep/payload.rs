@@ -250,6 +250,10 @@ pub struct StackResult {
     /// The protections and final snapshots that a dry run has found.
     #[serde(default, skip_serializing_if = "crate::base::json::is_default")]
     pub safeguards: Safeguards,
+    /// The data that its teardown has deleted, in words for people.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub deleted_data: Vec<String>,
     /// What its teardown has left in AWS.
     #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Tally::is_empty")]
@@ -287,6 +291,11 @@ impl StackResult {
         self.message = self.message.map(|message| text::shorten(&message, text::MAX_TEXT));
         fit(&mut self, MOST_RESULT, |result, _| {
             if !std::mem::take(&mut result.short_names).is_empty() || result.gist.take().is_some() {
+                return true;
+            }
+            if result.deleted_data.len() > 2 {
+                result.deleted_data.truncate(result.deleted_data.len() - 2);
+                result.deleted_data.push("more that its report lists".to_owned());
                 return true;
             }
             if result.warnings.pop().is_some() {
@@ -379,6 +388,7 @@ impl StackResult {
             lost_data,
             lacks_lost_data: lost_data::lacks_names(&output.effects),
             safeguards: safeguards.unwrap_or_default(),
+            deleted_data: output.deleted_data,
             still_in_aws: output.still_in_aws,
             short_names,
             warnings: warnings.texts,
@@ -395,6 +405,7 @@ impl StackResult {
         let all: SortedWarnings = with_kinds(&self.warnings, &self.kinds_of_warnings).chain(new).collect();
         (self.warnings, self.kinds_of_warnings) = (all.texts, all.kinds);
         self.more_warnings += first.more_warnings;
+        self.deleted_data.extend(first.deleted_data);
         self.still_in_aws.include(&first.still_in_aws);
     }
 

@@ -264,6 +264,13 @@ impl SweepOutput {
         output.warning_groups = warnings::cut(warnings::joined(warnings), &mut output.more);
         (output.locations, output.stacks) = (reports, stacks);
         fit(&mut output, MAX_OUTPUT, |o, _| {
+            // The reports have these names, and they must not displace a stack.
+            let with_data = o.stacks.iter().filter(|stack| !stack.deleted_data.is_empty()).count();
+            if with_data > 0 {
+                o.stacks.iter_mut().for_each(|stack| stack.deleted_data.clear());
+                o.more.insert("deletedData".to_owned(), with_data);
+                return true;
+            }
             let lists: &mut [(&str, &mut dyn crate::base::fit::List)] = &mut [
                 ("locations", &mut o.locations),
                 ("stacks", &mut stack::Folding(&mut o.stacks)),

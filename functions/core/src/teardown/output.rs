@@ -98,6 +98,10 @@ pub struct RunOutput {
     /// What the request has saved of the data in its `retainResources`.
     #[doc(hidden)]
     pub saving: Option<Box<Saving>>,
+    /// The data that the teardown has deleted, in words for people.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub deleted_data: Vec<String>,
     /// What the teardown has left in AWS.
     #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Tally::is_empty")]

@@ -46,6 +46,10 @@ pub struct StackReport {
     /// If that list is cut, and the stack has no plan of its own: all of them in words, as far as its states tell.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub losses: Vec<String>,
+    /// The data that its teardown has deleted, in words for people.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub deleted_data: Vec<String>,
     /// For a dry run: the protections that would be switched off, and the final snapshots.
     #[serde(default, skip_serializing_if = "crate::base::json::is_default")]
     pub safeguards: Safeguards,
@@ -253,6 +257,7 @@ impl StackReport {
             lost_data: Vec::new(),
             lacks_lost_data: ended.is_some_and(|ended| ended.lacks_lost_data),
             losses: Vec::new(),
+            deleted_data: ended.map(|ended| ended.deleted_data.clone()).unwrap_or_default(),
             safeguards: Safeguards::default(),
             level: chosen.level,
             after: after.collect(),

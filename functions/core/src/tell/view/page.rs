@@ -77,7 +77,10 @@ fn stacks(view: &ResultView) -> Markup {
                     tr {
                         td { @match &stack.url { Some(url) => a href=(url) target="_blank" { b { (stack.stack) } }, None => b { (stack.stack) } } }
                         td { (stack.region) }
-                        td.bad[outcome.tone() == Tone::Bad] { (words) }
+                        td.bad[outcome.tone() == Tone::Bad] {
+                            (words)
+                            @if !stack.deleted_data.is_empty() { br; "Deleted data: " (stack.deleted_data.join(", ")) }
+                        }
                         td.number { (stack.plan.forecast.resources) }
                         @if view.is_plan { td.number { (duration(stack.plan.forecast.seconds.saturating_mul(1000))) } }
                     }
