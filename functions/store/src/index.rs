@@ -29,7 +29,7 @@ use crate::{ListedStack, at_once, objects_under};
 mod fetched;
 
 /// The version of the format. Ebb neither reads nor replaces an index with a newer one.
-const INDEX_VERSION: u64 = 4;
+const INDEX_VERSION: u64 = 5;
 /// A hash of the source, from `build.rs`.
 const SOURCE: &str = env!("EBB_SOURCE_HASH");
 /// Up to this number of states, reading them one by one is faster than reading or writing the index.

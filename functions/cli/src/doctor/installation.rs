@@ -109,6 +109,10 @@ async fn states(app: &App, place: &Place, findings: &mut Findings<'_>) {
             format!("only cdkd can delete these stacks:\n{}", text::first(&unfinished, MAX_NAMED, "\n")),
         );
     }
+    let too_old = Vec::from_iter(listed.stacks.iter().filter(|one| one.may_hide_protection).map(|one| one.stack.clone()));
+    if let Some(note) = ebb_core::sweep::note_of_hidden_protection(&too_old) {
+        findings.add("old states", Warning, note);
+    }
     listed.warnings.iter().for_each(|warning| findings.add("guardrails", Warning, warning));
 }
 

@@ -6,7 +6,7 @@ use ebb_core::base::page::{age, count};
 use ebb_core::base::text;
 use ebb_core::sweep::leftovers::{self, choice_in_words};
 use ebb_core::sweep::terms::unmatched_everywhere;
-use ebb_core::sweep::{Chosen, Location, Sweep};
+use ebb_core::sweep::{Chosen, Location, Sweep, note_of_hidden_protection};
 use ebb_core::tell::client::{HistoryRun, Installation, LastTeardown, Place};
 use ebb_core::tell::schedule::{ChosenStack, Definition, NOTICE_WITHOUT_TOPIC, Preview, Starts};
 use ebb_core::{Millis, Result, RunResult, StackRef};
@@ -59,9 +59,11 @@ pub(crate) async fn preview(definition: &Definition, installation: &Installation
         lines_of_deletes: None,
     };
     let mut staying = Vec::new();
+    let mut too_old = Vec::new();
     match start.choices(|_| !start.is_of_nested_stack(), deps).await {
         Ok(choices) => {
             preview.warnings.extend(unmatched(&start.sweep, &choices).into_iter().filter(|_| start.starts == Starts::Sweep));
+            too_old.extend(choices.iter().flat_map(|choice| &choice.selection).flat_map(|one| one.may_hide_protection.clone()));
             let failures = open_failures(&start.sweep, &choices, deps).await;
             choices.into_iter().zip(failures).for_each(|(choice, failures)| add(&mut preview, &mut staying, choice, &failures));
         }
@@ -99,6 +101,7 @@ pub(crate) async fn preview(definition: &Definition, installation: &Installation
         lines.extend(staying.into_iter().take(MAX_LINES));
     }
     lines.extend(preview.warnings.iter().take(MAX_LINES).map(|warning| format!("Warning: {warning}")));
+    lines.extend(note_of_hidden_protection(&too_old).map(|note| format!("Note: {note}.")));
     Ok(Preview { lines, ..preview })
 }
 

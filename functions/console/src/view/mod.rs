@@ -88,6 +88,8 @@ pub(crate) async fn stacks(site: &Site, dates_for: Option<&[String]>, deps: &Dep
             last_modified: facts.and_then(|facts| facts.last_modified),
             status: status(tree, stored),
             is_without_state: stored.without_state.contains(&stack),
+            may_hide_protection: facts.is_some_and(|facts| facts.may_hide_protection && facts.resources > 0)
+                && stored.protection(&stack).is_none(),
             // The notice of another sweep can outlast the keep.
             stays_with: needed.remove(&stack).filter(|_| !matches!(next, Next::Announced { .. })),
             next: Some(next),

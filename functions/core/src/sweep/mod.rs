@@ -48,6 +48,8 @@ pub use request::SweepRequest;
 pub use select::{Chosen, Selection};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
+#[doc(hidden)]
+pub use tree::note_of_hidden_protection;
 pub use tree::{Tree, trees};
 
 use crate::base::text;

@@ -65,6 +65,10 @@ pub struct Selection {
     #[doc(hidden)]
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub short_names: BTreeMap<String, ShortNames>,
+    /// For the preview of a schedule: the stacks that it may choose one day, and whose states may hide `terminationProtection`.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub may_hide_protection: Vec<String>,
 }
 
 /// What earlier sweeps have stored for a location.

@@ -26,6 +26,9 @@ pub struct ListedState {
 pub struct Facts {
     pub nested: bool,
     pub termination_protection: bool,
+    /// Whether its cdkd may be too old to record `terminationProtection`.
+    #[doc(hidden)]
+    pub may_hide_protection: bool,
     pub last_modified: Option<Millis>,
     /// When it was last deployed. A teardown in part changes `last_modified`, but not this.
     pub deployed_at: Option<Millis>,
@@ -97,6 +100,7 @@ impl ListedState {
             is_list: false,
             nested: summary.nested,
             termination_protection: summary.termination_protection,
+            may_hide_protection: summary.may_hide_protection,
             last_modified: summary.last_modified,
             deployed_at: summary.deployed_at(),
             is_trimmed: summary.before_teardown.is_some(),
@@ -161,6 +165,18 @@ impl Tree {
     pub fn owner(&self) -> Option<String> {
         only_owner(self.facts.as_ref().ok()?.owners.clone())
     }
+}
+
+/// What a person has to know of stacks whose states may be too old to show `terminationProtection`. `None` without any.
+#[doc(hidden)]
+pub fn note_of_hidden_protection(stacks: &[String]) -> Option<String> {
+    let names = text::display(&text::first(stacks, 3, ", "));
+    (!stacks.is_empty()).then(|| {
+        format!(
+            "Ebb cannot see terminationProtection in the state of {names}, because cdkd records it only since 0.303.0. To protect \
+             such a stack, deploy it with a newer cdkd, or give it the protect tag"
+        )
+    })
 }
 
 /// The trees of a listing, by name and region. A nested stack without a root becomes a tree, too.

@@ -8,7 +8,7 @@ use ebb_core::sweep::payload::{SelectRequest, Selected};
 use ebb_core::sweep::select::{Judged, pick, settle_claims, stray};
 use ebb_core::sweep::{BucketLocation, Location, Selection, Sweep, Tree, trees};
 use ebb_core::teardown::plan::LeftoverFates;
-use ebb_core::{Bucket, Caller, Result, RunResult, StackRef, WarningKind, compat};
+use ebb_core::{Bucket, Caller, Millis, Result, RunResult, StackRef, WarningKind, compat};
 use ebb_runtime::Failure;
 use ebb_store::if_unchanged::{self, ChangeError};
 use ebb_store::index::listed_state_accepting;
@@ -121,6 +121,14 @@ pub(super) async fn examine(
     let mut selection = settle_claims(sweep, &location.select, &trees, Judged { verdicts, excluded }, claims, &earlier);
     for warning in warnings {
         selection.warn(WarningKind::NotDeleted, warning);
+    }
+    if purpose == Purpose::Preview {
+        for n in pick(&trees, &location.select, Millis::MAX).0 {
+            let is_too_old = trees[n].facts.as_ref().is_ok_and(|facts| facts.may_hide_protection && facts.resources > 0);
+            if is_too_old && deps.guardrails.check_stack(&trees[n].stack).is_ok() {
+                selection.may_hide_protection.push(trees[n].stack.clone());
+            }
+        }
     }
     let has_plan = sweep.dry_run || earlier.plan.is_some();
     let turns = turns(&insides, has_plan);

@@ -10,6 +10,8 @@ use crate::base::text;
 use crate::{Refusal, Result, RunError, RunResult};
 
 pub const NEWEST_VERSION: u64 = 18;
+/// cdkd records `terminationProtection` since 0.303.0. It writes the schema before this one since 0.302.0.
+const SURE_TO_SHOW_PROTECTION: u64 = 14;
 
 /// The schema of a state that a newer cdkd wrote.
 #[doc(hidden)]
@@ -127,6 +129,11 @@ impl StateDoc {
         let version = self.version.filter(|version| *version > NEWEST_VERSION)?;
         let oldest_reader = self.top.get("minReaderVersion").and_then(|raw| whole(raw));
         Some(NewerSchema { version, is_for_older_readers: matches!(oldest_reader, Some(1..=NEWEST_VERSION)) })
+    }
+
+    /// Whether its cdkd may be too old to record `terminationProtection`.
+    pub(crate) fn may_hide_protection(&self) -> bool {
+        self.version < Some(SURE_TO_SHOW_PROTECTION) && self.member("terminationProtection").is_none()
     }
 
     /// Why Ebb only reads this state unless its schema is accepted, and what a person can do. `None` if its version is known.

@@ -42,6 +42,9 @@ pub struct StateSummary {
     pub before_teardown: Option<Deployment>,
     pub nested: bool,
     pub termination_protection: bool,
+    /// Whether its cdkd may be too old to record `terminationProtection`.
+    #[doc(hidden)]
+    pub may_hide_protection: bool,
     /// The index has the schema, and not whether Ebb accepts it, because the parameter can change while the state does not.
     #[doc(hidden)]
     pub newer_schema: Option<NewerSchema>,
@@ -122,6 +125,7 @@ impl StateSummary {
             region: doc.region.text().map(str::to_owned),
             nested: doc.parent().is_some(),
             termination_protection: doc.has_termination_protection(),
+            may_hide_protection: doc.may_hide_protection(),
             newer_schema: doc.newer_schema(),
             needs_cdkd: unfinished::in_state(doc).map(str::to_owned),
             has_outputs: !doc.output_names().is_empty(),

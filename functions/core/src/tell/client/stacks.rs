@@ -41,6 +41,9 @@ pub struct ListedStack {
     /// Whether its first deployment has written no state: it has failed, was cancelled, or still runs.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_without_state: bool,
+    /// Whether its cdkd may be too old to record `terminationProtection`, and nothing else protects it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub may_hide_protection: bool,
     /// What sweeps and schedules do with it. An app of 0.1.0 does not say.
     pub next: Option<Next>,
     /// A sweep has announced it, but spares it with this stack, which needs it and stays on purpose.
