@@ -1,5 +1,7 @@
 //! Reads what the real cdkd has left after a history: the files in `tests/histories`.
 
+mod today;
+
 use std::io;
 
 use ebb_core::Millis;

@@ -1,6 +1,7 @@
 //! What is still in AWS although nothing failed. The list of leftovers keeps the lasting part of it longer than the report.
 
 use ebb_core::base::text;
+use ebb_core::cdkd::history::RecordAt;
 use ebb_core::record::leftovers::{Kind, LOG_GROUP, LeftBy, LogFate, Treatment, Update, why_key_waits};
 use ebb_core::{Code, ResourceRecord, RunRecord, RunResult, Status};
 use serde::Serialize;
@@ -80,7 +81,12 @@ pub(super) fn of(record: &RunRecord, run_result: RunResult) -> Vec<Leftover> {
     }
     let what = format!("an earlier deployment or rollback left it in AWS, and this run did not delete it; {state}");
     let orphan = Leftover { kind: "orphan", what, ..Leftover::default() };
-    left.extend(record.orphans.iter().map(|id| Leftover { id: text::display(id), ..orphan.clone() }));
+    for id in record.orphans.iter().map(|id| text::display(id)) {
+        let is_candidate = record.traces.candidates.iter().any(|it| it.id == id && it.record_at == Some(RecordAt::Orphans));
+        if !is_candidate || !record.takes_effect() {
+            left.push(Leftover { id, ..orphan.clone() });
+        }
+    }
     left.extend(made_by_aws(record));
     for candidate in record.traces.candidates.iter().filter(|candidate| candidate.treatment() == Treatment::Reported) {
         left.push(Leftover {

@@ -7,7 +7,7 @@ use ebb_core::cdkd::identity::identities;
 use ebb_core::cdkd::state::Journal;
 use ebb_core::record::leftovers::{earlier_log_groups, log_groups_of};
 use ebb_core::stays::candidates::{describe, is_settled_in_list, is_settled_in_run};
-use ebb_core::{Graph, Result, RunRecord, WarningKind, root_of};
+use ebb_core::{Graph, Result, RunRecord, StateDoc, WarningKind, root_of};
 use ebb_store::reconcile::Files;
 use ebb_store::stack_history::{Events, Versions};
 use ebb_store::still_left::recorded_among;
@@ -52,12 +52,19 @@ pub(super) async fn find(
     for (stack, journal) in &surveyed.journals {
         history.add_journal(stack, journal);
     }
+    for (stack, state) in &states {
+        history.add_orphans(stack, state);
+    }
     let earlier_keys = history.earlier_keys();
     let mut candidates = history.candidates();
     let nested = format!("{}~", at.run.stack);
     candidates.retain(|seen| {
         (seen.stack == at.run.stack || seen.stack.starts_with(&nested)) && !surveyed.unreadable.contains(&seen.stack)
     });
+    // A nested stack that stays may still adopt its orphans.
+    for orphan in surveyed.inside.values().flat_map(StateDoc::orphan_rows) {
+        candidates.retain(|seen| !seen.is(&orphan.resource_type, orphan.physical_id.as_deref().unwrap_or_default()));
+    }
     drop_settled(at, &events.runs, &mut candidates).await?;
     let log_rows = candidates.extract_if(.., |seen| seen.is_only_for_logs).collect();
     drop_recorded_elsewhere(at, deps, &mut candidates).await?;

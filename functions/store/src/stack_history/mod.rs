@@ -54,11 +54,12 @@ pub async fn records(bucket: &dyn Bucket, key: &StackKey, candidates: &[&Candida
     for (stack, at) in places {
         let answer = match at {
             RecordAt::Version(id) => bucket.get_version(&key.sibling(stack).state(), id).await,
+            RecordAt::Orphans => bucket.get(&key.sibling(stack).state()).await,
             RecordAt::Journal => bucket.get(&key.sibling(stack).rollback_journal()).await,
         };
         let Some(object) = Gaps::default().unless_withheld(answer, "")? else { continue };
         let rows = match at {
-            RecordAt::Version(_) => {
+            RecordAt::Version(_) | RecordAt::Orphans => {
                 StateDoc::parse_to_read(&object.body, Layout::Regional).ok().map(|state| records_in_version(&state))
             }
             RecordAt::Journal => Journal::parse(&object.body).map(|journal| records_in_journal(&journal)),

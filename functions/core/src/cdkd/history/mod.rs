@@ -10,6 +10,7 @@
 //! | the files of events, for about 20 runs | types and IDs, also of a deployment that was cancelled |
 //! | old versions of the states | whole records, with their policies and keys |
 //! | the finished operations in a rollback journal | IDs and properties |
+//! | the `orphans` of a state, since cdkd 0.289.0 | the whole records of what rollbacks have retained |
 
 mod earlier_keys;
 mod last_seen;
@@ -49,6 +50,8 @@ pub enum RecordAt {
     /// In the version of its state with this ID.
     Version(String),
     Journal,
+    /// Among the `orphans` of today's state.
+    Orphans,
 }
 
 /// A resource that the history names and the states do not.
@@ -139,7 +142,8 @@ fn is_in_aws(row: &Row) -> bool {
 /// A stack, which can be a nested one, and a logical ID.
 type Place = (String, String);
 
-/// One life of a stack and its nested stacks. Add the old versions of each state from the oldest on, and then the journals.
+/// One life of a stack and its nested stacks. Add the old versions of each state from the oldest on, then the journals, and then
+/// the orphans of today's states.
 #[derive(Default)]
 pub struct History {
     recorded: BTreeSet<Name>,
@@ -164,7 +168,7 @@ impl History {
         let mut history = History { log_rows: LogRows::new(log_groups_of), ..History::default() };
         let mut places = BTreeSet::new();
         for (stack, state) in states {
-            for row in state.rows().chain(state.orphan_rows()).chain(state.doubtful().map(|doubtful| doubtful.row.clone())) {
+            for row in state.rows().chain(state.doubtful().map(|doubtful| doubtful.row.clone())) {
                 history.recorded.extend(Name::of(&row));
                 history.recorded_aliases.add(&row);
                 history.aliases.add(&row);

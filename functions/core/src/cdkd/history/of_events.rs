@@ -104,13 +104,14 @@ impl History {
         if line.event_type == "RESOURCE_SUCCEEDED" {
             seen.note_maker(if line.operation == "CREATE" { maker } else { Maker::Other }, &name, &self.endings);
         }
-        // The event of a delete is no sign of life.
-        if line.operation != "DELETE" || seen.seen_at == 0 {
+        // Today's cdkd also names what a rollback has retained.
+        let is_sign_of_life = line.operation != "DELETE" && line.event_type != "ROLLBACK_RESOURCE_SUCCEEDED";
+        if is_sign_of_life || seen.seen_at == 0 {
             seen.stack.clone_from(&line.stack_name);
             seen.row = line.row();
             seen.seen_at = line.at();
         }
-        if line.operation != "DELETE" {
+        if is_sign_of_life {
             seen.endings_before = self.endings.len();
         }
     }
@@ -158,7 +159,7 @@ impl Unrecorded {
     /// Notes what the events say about how and when it left its state.
     pub(super) fn note_ending(&mut self, name: &Name, endings: &[Ending]) {
         let Some(ending) = self.ending(name, endings) else {
-            if self.is_of_unfinished_run && self.version.is_none() {
+            if self.is_of_unfinished_run && self.version.is_none() && self.last_seen != LastSeen::RolledBack {
                 self.last_seen = LastSeen::InUnfinishedRun;
                 self.left_at = self.left_at.max(self.seen_at);
             }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::{CLOCKS_DIFFER, History, RecordAt, Unrecorded};
+use super::{CLOCKS_DIFFER, History, LastSeen, RecordAt, Unrecorded};
 use crate::cdkd::kms::{alias_and_key, key_id, key_texts};
 use crate::cdkd::state::Journal;
 use crate::{Millis, Policy, Row, StateDoc};
@@ -19,7 +19,8 @@ pub struct OldVersion {
 
 impl History {
     pub fn add_version(&mut self, stack: &str, version: &OldVersion, state: &StateDoc) {
-        let rows = records_in_version(state);
+        self.add_rolled_back(stack, state, &RecordAt::Version(version.id.clone()));
+        let rows = in_use(state);
         if stack == crate::root_of(stack) {
             self.aliases.add_foreign(&rows);
         }
@@ -55,6 +56,35 @@ impl History {
         }
     }
 
+    /// `state` is that of today.
+    pub fn add_orphans(&mut self, stack: &str, state: &StateDoc) {
+        self.add_rolled_back(stack, state, &RecordAt::Orphans);
+    }
+
+    /// cdkd copies an orphan into each later version. That is no sign of life, so only the time of its rollback counts.
+    fn add_rolled_back(&mut self, stack: &str, state: &StateDoc, record_at: &RecordAt) {
+        for (at, row) in state.rolled_back() {
+            let row = as_record(row);
+            self.aliases.add(&row);
+            self.named_keys.add_written_by(&row);
+            self.end_begun(stack, &row, at);
+            let Some(name) = self.unrecorded_name(&row) else {
+                if row.has_data() {
+                    self.named_keys.add(&row, keys_of(&row));
+                }
+                continue;
+            };
+            let seen = self.seen.entry(name).or_insert_with(|| Unrecorded::new(stack, row.clone()));
+            seen.is_retained = true;
+            seen.keys.extend(keys_of(&row));
+            if seen.seen_at <= at + CLOCKS_DIFFER {
+                seen.take_record(stack, &row, record_at.clone(), at);
+                seen.last_seen = LastSeen::RolledBack;
+                seen.left_at = at;
+            }
+        }
+    }
+
     pub fn add_journal(&mut self, stack: &str, journal: &Journal) {
         for (at, row) in journal.finished() {
             self.aliases.add(&row);
@@ -82,6 +112,7 @@ impl Unrecorded {
         stack.clone_into(&mut self.stack);
         self.row = row.clone();
         self.record_at = Some(record_at);
+        self.last_seen = LastSeen::InState;
         self.seen_at = self.seen_at.max(at);
     }
 }
@@ -90,13 +121,19 @@ pub fn records_in_journal(journal: &Journal) -> Vec<Row> {
     journal.finished().into_iter().map(|(_, row)| row).filter(|row| !row.properties.is_empty()).collect()
 }
 
-/// They have no dependencies, because a logical ID can mean another resource today.
 pub fn records_in_version(state: &StateDoc) -> Vec<Row> {
-    let mut rows = Vec::new();
-    for row in state.recorded_orphans().into_iter().chain(state.rows()) {
-        rows.push(Row { logical_id: row.template_id().to_owned(), dependencies: Vec::new(), remnant: None, ..row });
-    }
-    rows
+    state.rolled_back().into_iter().map(|(_, row)| as_record(row)).chain(in_use(state)).collect()
+}
+
+/// The records of a state without its `orphans`.
+fn in_use(state: &StateDoc) -> Vec<Row> {
+    let doubtful = state.doubtful().map(|doubtful| doubtful.row.clone()).filter(|row| !row.properties.is_empty());
+    doubtful.chain(state.rows()).map(as_record).collect()
+}
+
+/// It has no dependencies, because a logical ID can mean another resource today.
+fn as_record(row: Row) -> Row {
+    Row { logical_id: row.template_id().to_owned(), dependencies: Vec::new(), remnant: None, ..row }
 }
 
 /// For data whose key may be masked or unresolved in its record. `rows` are those of `state`.

@@ -4,9 +4,9 @@ use serde_json::{Map, Value, json};
 
 use super::remnants::value_of;
 use super::{RETAINED_BY_REQUEST, Row, StateDoc, row, unresolved};
-use crate::ProvisionedBy;
 use crate::base::json;
 use crate::cdkd::kms::is_data;
+use crate::{Millis, ProvisionedBy};
 
 impl StateDoc {
     /// All that the state records of this resource, also the fields that Ebb does not read.
@@ -21,14 +21,19 @@ impl StateDoc {
         record
     }
 
-    /// The orphans and the doubtful resources of which the state has more than an ID.
-    pub(crate) fn recorded_orphans(&self) -> Vec<Row> {
+    /// What cdkd's rollbacks have retained and noted in `orphans`, each with the time of its rollback.
+    pub(crate) fn rolled_back(&self) -> Vec<(Millis, Row)> {
         let read = |orphan: &Value| {
             let raw = serde_json::value::to_raw_value(&orphan["state"]).ok()?;
-            row::read(orphan["logicalId"].as_str()?, &raw).ok()
+            let at = orphan["orphanedAt"].as_u64().or(self.last_modified()).unwrap_or(0);
+            Some((at, row::read(orphan["logicalId"].as_str()?, &raw).ok()?))
         };
-        let orphans = self.member("orphans").unwrap_or_default();
-        let orphans = json::items(&orphans).iter().filter_map(read);
+        json::items(&self.member("orphans").unwrap_or_default()).iter().filter_map(read).collect()
+    }
+
+    /// The orphans and the doubtful resources of which the state has more than an ID.
+    pub(crate) fn recorded_orphans(&self) -> Vec<Row> {
+        let orphans = self.rolled_back().into_iter().map(|(_, row)| row);
         orphans.chain(self.doubtful().map(|doubtful| doubtful.row.clone())).filter(|row| !row.properties.is_empty()).collect()
     }
 

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Behind, Entry, Facts, Kind, UniqueId};
+use super::{Address, Behind, Entry, Facts, Kind, UniqueId};
 use crate::base::json::is_default;
 use crate::base::text;
 use crate::cdkd::history::{LastSeen, Period, RecordAt};
@@ -135,6 +135,12 @@ impl Candidate {
 
     pub fn has_entry(&self) -> bool {
         matches!(self.treatment(), Treatment::Listed | Treatment::CopiesListed)
+    }
+
+    /// Whether it is this orphan of a state, and has either an entry or the answer that it is gone.
+    pub(crate) fn stands_for(&self, orphan: &Address) -> bool {
+        let is_same = self.resource_type == orphan.resource_type && self.physical_id == orphan.physical_id;
+        is_same && !self.physical_id.is_empty() && (self.has_entry() || self.existence == Some(Existence::Gone))
     }
 
     /// Why it has an entry, for people.

@@ -8,6 +8,7 @@ use serde_json::{Map, Value, json};
 use super::entry::is_whole_address;
 use super::{Entry, Kind, LeftBy, Lives, SavedRow};
 use crate::base::text;
+use crate::cdkd::history::LastSeen;
 use crate::cdkd::state::{Proof, Remnant, bare_row};
 use crate::graph::fate::spared_by_type;
 use crate::request::split_id;
@@ -184,10 +185,16 @@ impl Entry {
                 Some(Bar::new(Code::Retained, format!("{ONLY_IF_CONFIRMED}: deleteLogs spares it")))
             }
             Some(LeftBy::SparedLogs) => never(Code::Retained, "deleteLogs spares it"),
-            Some(LeftBy::Orphan) if self.facts.confirmable => Some(Bar::new(
-                Code::Retained,
-                format!("{ONLY_IF_CONFIRMED}: someone may have taken it out of the stack to save it, or reused its name"),
-            )),
+            Some(LeftBy::Orphan) if self.facts.confirmable => {
+                let why = match self.facts.last_seen {
+                    Some(LastSeen::RolledBack) => "a failed deployment has left it, and someone may have used it since",
+                    Some(LastSeen::InUnfinishedRun) => {
+                        "a deployment that did not finish has left it, and someone may have used it since"
+                    }
+                    _ => "someone may have taken it out of the stack to save it, or reused its name",
+                };
+                Some(Bar::new(Code::Retained, format!("{ONLY_IF_CONFIRMED}: {why}")))
+            }
             Some(LeftBy::Orphan) if self.facts.was_candidate => never(Code::Retained, &self.why),
             Some(LeftBy::Orphan | LeftBy::LeftBehind) => never(Code::Retained, "it is an orphan, which may be someone else's"),
             Some(LeftBy::WaitingPeriod) => never(Code::Retained, "AWS deletes it after its waiting period"),

@@ -132,6 +132,13 @@ impl Traces {
         }
     }
 
+    /// The orphans that need an entry of their own, such as custom resources and the doubtful rows of a journal. The others are
+    /// candidates.
+    #[doc(hidden)]
+    pub fn other_orphans(&self) -> impl Iterator<Item = &Address> {
+        self.orphans.iter().filter(|orphan| !self.candidates.iter().any(|candidate| candidate.stands_for(orphan)))
+    }
+
     /// Whether the key stays only for what its own check has found, which the check of the next teardown finds again.
     pub(crate) fn is_key_judged_again(&self, id: &str) -> bool {
         self.other_copies.is_empty()

@@ -49,7 +49,7 @@ impl Update {
             return Update::of_leftovers(record);
         }
         let of_resources = record.resources.iter().flat_map(|(id, row)| [itself(record, id, row), copy(record, id, row)]);
-        let orphans = traces.orphans.iter().filter(|orphan| record.is_state_removed(&orphan.id));
+        let orphans = traces.other_orphans().filter(|orphan| record.is_state_removed(&orphan.id));
         let orphans = orphans.map(|orphan| not_deleted(record, orphan, "an earlier deployment or its rollback left it in AWS"));
         let candidates = traces.candidates.iter().filter(|candidate| candidate.has_entry() && record.takes_effect());
         let behind = blockers::left_by(record).into_iter().map(|it| left_behind(record, &it));

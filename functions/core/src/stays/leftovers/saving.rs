@@ -30,8 +30,9 @@ pub fn rows_to_save(record: &RunRecord, graph: &Graph, states: &BTreeMap<&str, &
     }
     for (stack, state) in states {
         for orphan in state.recorded_orphans() {
-            let name = orphan_key(&text::display(&format!("{stack}/{}", orphan.logical_id)));
-            if is_new(&name) {
+            let id = text::display(&format!("{stack}/{}", orphan.logical_id));
+            let name = orphan_key(&id);
+            if is_new(&name) && record.traces.other_orphans().any(|other| other.id == id) {
                 life.add(name, &orphan.to_record());
             }
         }

@@ -117,7 +117,7 @@ fn planned(record: &RunRecord) -> Vec<Entry> {
 
 fn orphans(record: &RunRecord) -> impl Iterator<Item = Entry> {
     let mut orphans = Vec::new();
-    for orphan in &record.traces.orphans {
+    for orphan in record.traces.other_orphans() {
         let resource_type = Some(orphan.resource_type.clone());
         orphans.push(Affected {
             id: orphan.id.clone(),

@@ -62,7 +62,8 @@ pub(super) fn apply(record: &mut RunRecord, graph: &Graph, asked: u64, results: 
             keep_for(record, graph, &candidate);
             has_answers = true;
         }
-        if is_open || candidate.copies.is_some() || candidate.treatment() != Treatment::Forgotten {
+        let is_in_state = record.traces.orphans.iter().any(|orphan| candidate.stands_for(orphan));
+        if is_open || is_in_state || candidate.copies.is_some() || candidate.treatment() != Treatment::Forgotten {
             record.traces.candidates.push(candidate);
         }
     }

@@ -65,3 +65,48 @@ async fn a_key_that_a_person_has_rolled_back_or_removed_needs_a_confirmation() {
         assert!(tidied(history, None).await.has(KEY), "{name}");
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn the_orphans_of_a_state_end_like_those_of_a_history() {
+    for name in ["rolled-back", "failed-twice", "first-rolled-back-pushed", "rollback-command", "rollback-command-pushed"] {
+        let forms = RecordedHistory::in_both_forms(name);
+        assert!(states_of(&forms[1]).last().unwrap()["orphans"].is_array(), "{name}");
+        let mut ends = Vec::new();
+        for history in forms {
+            let mut preview = tidied(history, Some(0)).await;
+            let mut left = preview.list().await;
+            left.retain(|entry| entry.kind != ebb_core::record::leftovers::Kind::PendingDeletion);
+            ends.push((
+                preview.aws.clone(),
+                Vec::from_iter(left.iter().map(|it| (it.physical_id.clone(), it.kind, it.stuck().cloned()))),
+            ));
+            preview.delete_leftovers(all_options(), &Vec::from_iter(&left)).await;
+            assert!(preview.aws.is_empty(), "{name}: {:?}", preview.aws);
+            assert_eq!(preview.stored_in("ebb/needed-keys/") + &preview.stored_in("ebb/rows/"), "", "{name}");
+        }
+        assert_eq!(ends[0], ends[1], "{name}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_orphans_of_a_state_alone_do_not_prove_who_has_rolled_back() {
+    let mut history = RecordedHistory::read("first-rolled-back-pushed").unwrap().in_todays_form();
+    history.versions = vec![history.versions.iter().rfind(|version| version.key.ends_with("/state.json")).unwrap().clone()];
+    history.aws.retain(|resource| resource["type"] == KEY);
+    let mut preview = tidied(history, None).await;
+    let orphans = Vec::from_iter(preview.list().await.into_iter().filter(|entry| entry.facts.was_candidate));
+    assert_eq!((orphans.len(), preview.aws.len()), (1, 1), "{orphans:?}");
+    assert!(orphans[0].never().unwrap().why.ends_with("a failed deployment has left it, and someone may have used it since"));
+    preview.delete_leftovers(all_options(), &[&orphans[0]]).await;
+    assert!(preview.aws.is_empty());
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_key_stays_an_orphan_of_its_rollback_in_the_states_of_later_days() {
+    let mut history = RecordedHistory::read("failed-twice").unwrap().in_todays_form();
+    let state = history.versions.iter().rfind(|version| version.key.ends_with("/state.json")).unwrap().clone();
+    for days in [1, 2] {
+        history.versions.push(ebb_testing::RecordedVersion { at: state.at + days * 24 * HOUR, ..state.clone() });
+    }
+    assert!(tidied(history, Some(0)).await.aws.is_empty());
+}

@@ -39,8 +39,9 @@ async fn after_every_history_all_is_gone_recorded_or_listed_and_no_data_has_lost
     names.retain(|name| name != "nested-alias-moved" && name != "nested-alias-removed");
     assert!(names.len() > 30);
     for name in names {
-        for options in [json!({}), all_options()] {
-            let mut preview = Preview::after(&name).await;
+        let in_both_forms = |options: Value| RecordedHistory::in_both_forms(&name).map(|history| (history, options.clone()));
+        for (history, options) in [json!({}), all_options()].into_iter().flat_map(in_both_forms) {
+            let mut preview = Preview::of(history).await;
             let mut dry = options.clone();
             dry["dryRun"] = true.into();
             let plan = preview.tear_down(dry).await;
