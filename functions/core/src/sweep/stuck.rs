@@ -147,7 +147,7 @@ impl StuckLeftover {
 
     fn of_calling(stack: &StackRef, entries: &[&Entry], calls: impl Fn(&Entry) -> bool) -> Vec<StuckLeftover> {
         let calling: Vec<&Entry> = entries.iter().copied().filter(|entry| calls(entry)).collect();
-        let Some(newest) = calling.iter().map(|entry| entry.notes.unused_since.unwrap_or(0).max(entry.left_at)).max() else {
+        let Some(newest) = calling.iter().map(|entry| entry.last_wanted()).max() else {
             return Vec::new();
         };
         let is_later = |entry: &&&Entry| entry.left_at > newest && calling.iter().all(|own| own.run_id != entry.run_id);

@@ -1,11 +1,11 @@
 //! Notes in the first record what the stack has had and no state records. [`ebb_core::cdkd::history`] has the rule.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use ebb_core::cdkd::history::{EarlierKeys, History, PastRun, Unrecorded};
+use ebb_core::cdkd::history::{EarlierKeys, History, PastRun, TriedCreate, Unrecorded};
 use ebb_core::cdkd::identity::identities;
 use ebb_core::cdkd::state::Journal;
-use ebb_core::record::leftovers::{earlier_log_groups, log_groups_of};
+use ebb_core::record::leftovers::{blocks_deployment, earlier_log_groups, log_groups_of};
 use ebb_core::stays::candidates::{describe, is_settled_in_list, is_settled_in_run};
 use ebb_core::{Graph, Result, RunRecord, StateDoc, WarningKind, root_of};
 use ebb_store::reconcile::Files;
@@ -33,6 +33,9 @@ pub(super) struct Found {
     candidates: Vec<Unrecorded>,
     log_rows: Vec<Unrecorded>,
     pub(super) earlier_keys: EarlierKeys,
+    tried_creates: Vec<TriedCreate>,
+    /// Whether the stack has a state, and its events show no successful deployment.
+    lacks_success: bool,
     /// Why there may be more.
     gaps: Vec<String>,
 }
@@ -72,7 +75,14 @@ pub(super) async fn find(
         gaps.push(format!("Ebb looks at only {MOST_CANDIDATES} of the {} resources that have left the state", candidates.len()));
         candidates.truncate(MOST_CANDIDATES);
     }
-    Ok(Found { candidates, log_rows, earlier_keys, gaps })
+    if let Some(root) = states.get(at.run.stack.as_str()) {
+        for seen in &mut candidates {
+            seen.takes_name = seen.is_still_wanted(&events.runs) && blocks_deployment(&seen.stack, &seen.row, root);
+        }
+    }
+    let tried_creates = events.runs.iter().flat_map(PastRun::tried_creates).collect();
+    let lacks_success = !states.is_empty() && !events.runs.iter().any(PastRun::is_successful_deployment);
+    Ok(Found { candidates, log_rows, earlier_keys, tried_creates, lacks_success, gaps })
 }
 
 impl Found {
@@ -81,6 +91,17 @@ impl Found {
             describe(record, graph, &self.candidates);
         }
         record.traces.log_groups = earlier_log_groups(self.log_rows);
+        let mut created = BTreeSet::new();
+        let mut failed = BTreeMap::new();
+        for create in self.tried_creates {
+            match (&create.physical_id, record.resources.get(&create.id)) {
+                (Some(id), Some(row)) if row.physical_id == *id => drop(created.insert(create.id)),
+                (None, None) => drop(failed.insert(create.id.clone(), create)),
+                _ => {}
+            }
+        }
+        record.traces.created_in_vain = self.lacks_success.then_some(created);
+        record.traces.tried_creates.extend(failed.into_values());
         let deletes_a_key =
             record.resources.values().any(|row| row.would_be_deleted() && ebb_types::is_kms_key(&row.resource_type));
         for gap in self.gaps {

@@ -116,11 +116,23 @@ impl Neighbourhood<'_> {
 }
 
 /// Retains the leftovers that a journal names. The deployment that wrote it has not ended well, so the entry stays in the list.
-pub(super) fn keep_leftovers(verdict: &mut Verdict, claims: &Claims, journals: &[StoredJournal<'_>]) {
+pub(super) async fn retain_leftovers(
+    at: Neighbourhood<'_>,
+    verdict: &mut Verdict,
+    claims: &Claims,
+    journals: &[StoredJournal<'_>],
+) -> Result<()> {
     for StoredJournal { path, object } in journals {
-        for id in claims.search(&String::from_utf8_lossy(&object.body)).shared.into_keys() {
-            let need = || Need::Retain(text::display(&format!("the failed deployment in {path} names it")));
-            verdict.needed.entry(id).or_insert_with(need);
+        let mut named = claims.search(&String::from_utf8_lossy(&object.body)).shared;
+        if !named.is_empty()
+            && let Some(rest) = Box::pin(at.without_collisions(path, &object.body)).await?
+        {
+            named = claims.search(&String::from_utf8_lossy(&rest.to_body())).shared;
+        }
+        for id in named.into_keys() {
+            let why = format!("the failed deployment in {path} names it, until its stack is deployed or torn down");
+            verdict.needed.entry(id).or_insert_with(|| Need::Retain(text::display(&why)));
         }
     }
+    Ok(())
 }

@@ -30,6 +30,7 @@ use self::log_groups::{keep_named_logs, named_logs};
 use crate::run_scope::Scope;
 
 mod bad_states;
+mod failed_pushes;
 mod journals;
 pub(crate) mod log_groups;
 
@@ -135,7 +136,7 @@ impl Neighbourhood<'_> {
                 let mut verdict = neighbours::judge_leftovers(run, nodes, &seen);
                 verdict.users = Some(neighbours::Users::among(&seen, &verdict, &run.prefix, has_all_states));
                 keep_named_logs(&mut verdict, nodes, &log_groups, &run.region);
-                journals::keep_leftovers(&mut verdict, claims, &journals);
+                journals::retain_leftovers(self, &mut verdict, claims, &journals).await?;
                 verdict
             }
         };

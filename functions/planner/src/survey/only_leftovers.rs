@@ -116,7 +116,7 @@ pub(crate) async fn survey_of(
     gone: &Gone,
 ) -> Result<Survey> {
     let (Neighbourhood { bucket, run, guardrails, .. }, key) = (at, at.run.key());
-    let (mut choice, lives) = choice_with_rows(at, list, state_key).await?;
+    let (mut choice, lives) = choice_with_rows(at, list, &around.states, state_key).await?;
     let marked = add_marks(at, &mut choice, around, gone).await?;
     for (other, list) in around.lists.iter().filter(|(other, _)| *other != key) {
         choice.add_list(run, &other.stack_ref(), list);
@@ -134,15 +134,23 @@ pub(crate) async fn survey_of(
 
 /// What the entries, their rows and the states say. It costs one request for each life. [`survey_of`] can only let more stay.
 pub(crate) async fn survey_of_states(at: Neighbourhood<'_>, list: &List, states: &AllStates) -> Result<Survey> {
-    let (choice, lives) = choice_with_rows(at, list, None).await?;
+    let (choice, lives) = choice_with_rows(at, list, states, None).await?;
     judged(at, choice, lives, states).await
 }
 
-async fn choice_with_rows(at: Neighbourhood<'_>, list: &List, state_key: Option<&str>) -> Result<(Choice, Lives)> {
+async fn choice_with_rows(
+    at: Neighbourhood<'_>,
+    list: &List,
+    states: &AllStates,
+    state_key: Option<&str>,
+) -> Result<(Choice, Lives)> {
     let Neighbourhood { bucket, run, guardrails, .. } = at;
     let (key, role) = (run.key(), run.target.as_ref().map(|target| target.role_arn.as_str()));
     let own = SelfProtection { state_key, ..guardrails.self_protection(&run.bucket, role) };
-    let (mut choice, mut lives) = (Choice::of(list, run, guardrails, &own), Lives::default());
+    let mut list = list.clone();
+    let tried_creates = Box::pin(at.note_failed_pushes(&mut list, &states.journals)).await?;
+    let mut choice = Choice { tried_creates, ..Choice::of(&list, run, guardrails, &own) };
+    let mut lives = Lives::default();
     refuse_unknown_names(&choice, run)?;
     saved_rows::read(bucket, &key, &list.entries, &mut lives).await?;
     choice.add_rows(run, &lives, guardrails, &own);

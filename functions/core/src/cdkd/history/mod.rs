@@ -19,6 +19,7 @@ mod of_events;
 mod of_records;
 mod runs;
 mod sample;
+mod tried_creates;
 mod written_keys;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -34,6 +35,7 @@ pub use of_records::{OldVersion, records_in_journal, records_in_version};
 pub use runs::{PastRun, Period, StateNow, empty_state, end_of_last_life};
 pub use sample::{Sample, Sizes, sample};
 use serde::{Deserialize, Serialize};
+pub use tried_creates::TriedCreate;
 
 use crate::cdkd::id_case::folded;
 use crate::cdkd::identity::{Identity, identities};
@@ -62,6 +64,8 @@ pub struct Unrecorded {
     pub row: Row,
     /// Whether it is no candidate, and only tells of a log group.
     pub is_only_for_logs: bool,
+    /// Whether the next deployment fails while it exists. The caller decides that, if it [is still wanted](Self::is_still_wanted).
+    pub takes_name: bool,
     pub(crate) record_at: Option<RecordAt>,
     /// The IDs and aliases of all keys that its records have named.
     pub(crate) keys: BTreeSet<String>,
@@ -78,6 +82,8 @@ pub struct Unrecorded {
     pub(crate) is_removal_proven: bool,
     /// When the deployment ran, if the events prove that it has created the resource, has failed, and has rolled that back itself.
     pub(crate) rolled_back_in: Option<Period>,
+    /// Whether a successful deployment has named it.
+    pub(crate) was_deployed: bool,
     maker: Maker,
     is_of_unfinished_run: bool,
     /// The version that `record_at` names.
@@ -92,6 +98,8 @@ impl Unrecorded {
             stack: stack.to_owned(),
             row,
             is_only_for_logs: false,
+            takes_name: false,
+            was_deployed: false,
             record_at: None,
             keys: BTreeSet::new(),
             written_keys: BTreeSet::new(),
@@ -110,6 +118,12 @@ impl Unrecorded {
 
     fn is_candidate(&self) -> bool {
         is_store(&self.row.resource_type) || self.is_retained || self.is_of_unfinished_run
+    }
+
+    /// Whether a deployment that did not end well has made it, and none of the `runs` has succeeded without it since.
+    pub fn is_still_wanted(&self, runs: &[PastRun]) -> bool {
+        let is_overtaken = runs.iter().any(|run| run.is_successful_deployment() && run.last_event_at() > self.seen_at);
+        matches!(self.last_seen, LastSeen::RolledBack | LastSeen::InUnfinishedRun) && !is_overtaken
     }
 
     /// Whether it has this type and this ID.

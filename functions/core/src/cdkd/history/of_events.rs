@@ -102,6 +102,7 @@ impl History {
         let seen = self.seen.entry(name.clone()).or_insert_with(|| Unrecorded::new(&line.stack_name, line.row()));
         seen.is_of_unfinished_run |= is_of_unfinished_run;
         if line.event_type == "RESOURCE_SUCCEEDED" {
+            seen.was_deployed |= maker == Maker::Other;
             seen.note_maker(if line.operation == "CREATE" { maker } else { Maker::Other }, &name, &self.endings);
         }
         // Today's cdkd also names what a rollback has retained.

@@ -26,6 +26,7 @@ pub(super) struct Line {
     pub(super) resource_type: String,
     pub(super) physical_id: Option<String>,
     pub(super) provisioned_by: String,
+    pub(super) error: Value,
     command: String,
     cdkd_version: String,
     result: String,
@@ -107,7 +108,7 @@ impl PastRun {
         is_rollback && (began..=self.written_at + AFTER_LAST_EVENT).contains(&time)
     }
 
-    fn last_event_at(&self) -> Millis {
+    pub(super) fn last_event_at(&self) -> Millis {
         self.lines.last().map_or(0, Line::at)
     }
 }

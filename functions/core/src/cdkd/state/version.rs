@@ -10,6 +10,8 @@ use crate::base::text;
 use crate::{Refusal, Result, RunError, RunResult};
 
 pub const NEWEST_VERSION: u64 = 18;
+/// The schema of cdkd 0.302.0, which has brought the `stackInstanceId`.
+const WITH_INSTANCE_ID: u64 = 13;
 /// cdkd records `terminationProtection` since 0.303.0. It writes the schema before this one since 0.302.0.
 const SURE_TO_SHOW_PROTECTION: u64 = 14;
 
@@ -129,6 +131,11 @@ impl StateDoc {
         let version = self.version.filter(|version| *version > NEWEST_VERSION)?;
         let oldest_reader = self.top.get("minReaderVersion").and_then(|raw| whole(raw));
         Some(NewerSchema { version, is_for_older_readers: matches!(oldest_reader, Some(1..=NEWEST_VERSION)) })
+    }
+
+    /// Whether its cdkd generates other names for each life of a stack.
+    pub(crate) fn has_names_of_its_life(&self) -> bool {
+        self.version >= Some(WITH_INSTANCE_ID) || self.member("stackInstanceId").is_some_and(|id| id.is_string())
     }
 
     /// Whether its cdkd may be too old to record `terminationProtection`.

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Facts, LOG_GROUP, LeftBy, Notes, SavedRow};
+use super::{Facts, LOG_GROUP, LeftBy, Notes, SavedRow, Undeployed};
 use crate::Millis;
 use crate::base::text;
 use crate::cdkd::id_case::is_same_id;
@@ -127,6 +127,16 @@ impl Entry {
             || new.kind == Kind::PendingDeletion
         {
             return new;
+        }
+        if let Some(entry) = self.after_rollback(&new) {
+            return entry;
+        }
+        // cdkd's create also takes over what an earlier life has filled.
+        if new.kind == Kind::Retained
+            && new.facts.undeployed.is_some()
+            && self.facts.undeployed != Some(Undeployed::CreatedInVain)
+        {
+            new.facts.undeployed = Some(Undeployed::Recorded);
         }
         // An ID alone must not replace a saved row.
         if self.kind == Kind::Orphan && new.kind == Kind::Orphan && new.saved_row.is_none() && !new.is_begun_create() {

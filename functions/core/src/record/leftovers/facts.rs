@@ -80,8 +80,29 @@ pub struct Facts {
     /// For such an entry: how it has left its state. Lists before version 6 do not have this.
     #[doc(hidden)]
     pub last_seen: Option<LastSeen>,
+    /// Whether a deployment of its template fails while it exists. Lists before version 7 do not have this, nor the next two.
+    #[doc(hidden)]
+    pub takes_name: Option<bool>,
+    /// Set unless cdkd's events show a successful deployment of the life that has left it.
+    #[doc(hidden)]
+    pub undeployed: Option<Undeployed>,
+    /// For a key in its waiting period: the earliest time at which AWS deletes it.
+    #[doc(hidden)]
+    pub aws_deletes_at: Option<Millis>,
     /// For an entry of an earlier release: the properties that follow from its `needs`. They have only IDs.
     pub inferred: BTreeMap<String, serde_json::Value>,
+}
+
+/// Where a resource comes from that no successful deployment is known to have had.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub enum Undeployed {
+    /// A deployment that has failed has created it, so it has no data of an earlier life.
+    CreatedInVain,
+    /// It may have such data, for example after an import.
+    #[serde(other)]
+    Recorded,
 }
 
 /// What addresses a resource besides its physical ID, and shows that it is still the same one.

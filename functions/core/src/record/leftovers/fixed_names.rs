@@ -1,69 +1,78 @@
 //! Retained resources whose names the next deployment of the stack will ask for again.
-
-use serde_json::Value;
+//!
+//! | The name of the resource | cdkd before 0.302.0 | Since then |
+//! | --- | --- | --- |
+//! | is generated | collides | is not asked for again |
+//! | is in the template | collides | collides |
+//!
+//! The older cdkd takes a bucket, a log group, a queue or a topic over instead.
 
 use super::entry::is_whole_address;
-use crate::base::page::it_or_them;
+use super::{Entry, Kind};
 use crate::base::text;
-use crate::cdkd::state::{Origin, sets_name};
-use crate::request::command::with_flags;
-use crate::{Code, Node, RunRecord, StateDoc};
+use crate::cdkd::state::{Origin, Remnant, sets_name};
+use crate::{Row, RunRecord, StateDoc};
 
-/// cdkd takes an existing resource of these types for the one that it wanted to create.
-const ADOPTED: [&str; 4] = ["AWS::Logs::LogGroup", "AWS::S3::Bucket", "AWS::SNS::Topic", "AWS::SQS::Queue"];
+/// An older cdkd takes an existing resource of these types for the one that it wanted to create.
+pub(super) const ADOPTED: [&str; 4] = ["AWS::Logs::LogGroup", "AWS::S3::Bucket", "AWS::SNS::Topic", "AWS::SQS::Queue"];
 /// Several resources of these types can have the same name.
 const LABELS: [&str; 3] = ["AWS::Cognito::UserPool", "AWS::Cognito::IdentityPool", "AWS::Route53::HostedZone"];
 /// cdkd shortens a long name, but not to fewer letters and digits than this.
 const KEPT_OF_NAME: usize = 16;
 const MAX_NAMED: usize = 3;
 
-/// Whether the next deployment fails while this resource exists. `state` is that of its stack.
-pub(super) fn blocks_deployment(Node { stack, row, .. }: &Node, state: &StateDoc) -> bool {
-    let resource_type = row.resource_type.as_str();
-    let is_exempt = ADOPTED.contains(&resource_type) || LABELS.contains(&resource_type);
-    let Some(id) = row.physical_id.as_deref().filter(|_| !is_exempt && is_whole_address(resource_type)) else { return false };
+/// Whether the next deployment of `stack` fails while this resource exists. `state` is that of the stack.
+pub fn blocks_deployment(stack: &str, row: &Row, state: &StateDoc) -> bool {
+    let Some(id) = row.physical_id.as_deref().filter(|_| has_unique_name(&row.resource_type)) else { return false };
     // The template does not ask for the name of a replaced resource any more.
     if row.is_nested_stack() || row.origin() == Some(Origin::Superseded) {
         return false;
     }
-    if sets_name(row, id) {
-        return true;
+    if state.has_names_of_its_life() {
+        return sets_name(row, id) && !has_generated_name_of_other(row, id, state);
     }
-    // With an ID of this life of the stack, cdkd generates other names in the next one.
-    let has_own_names = state.member("stackInstanceId").as_ref().is_some_and(Value::is_string);
     let generated: String = letters(stack).chain(letters(&row.logical_id)).take(KEPT_OF_NAME).collect();
-    !has_own_names && letters(id.rsplit([':', '/']).next().unwrap_or(id)).collect::<String>().starts_with(&generated)
+    let is_generated = letters(id.rsplit([':', '/']).next().unwrap_or(id)).collect::<String>().starts_with(&generated);
+    !ADOPTED.contains(&row.resource_type.as_str()) && (is_generated || sets_name(row, id))
+}
+
+fn has_unique_name(resource_type: &str) -> bool {
+    !LABELS.contains(&resource_type) && is_whole_address(resource_type)
+}
+
+/// For example, CDK names the log group of a function after the function. That name changes with the function's.
+fn has_generated_name_of_other(row: &Row, id: &str, state: &StateDoc) -> bool {
+    for other in row.dependencies.iter().filter_map(|other| state.row(other)) {
+        if other.address().is_ok_and(|part| id.contains(part) && !sets_name(&other, part)) {
+            return true;
+        }
+    }
+    false
 }
 
 fn letters(name: &str) -> impl Iterator<Item = char> {
     name.chars().filter(char::is_ascii_alphanumeric).map(|c| c.to_ascii_lowercase())
 }
 
+impl Entry {
+    /// Whether a deployment of its template fails while it exists. An entry of an earlier release does not say, so its type decides.
+    pub(crate) fn takes_name(&self) -> bool {
+        let of = self.resource_type.as_str();
+        let is_named = has_unique_name(of) && (!Remnant::has_unique_id(of) || of == "AWS::SecretsManager::Secret");
+        let is_likely = self.kind == Kind::Retained && is_named && !ADOPTED.contains(&of) && self.nested_stack().is_none();
+        self.facts.takes_name.unwrap_or(is_likely)
+    }
+}
+
 /// The warning for a run after which no state records its retained resources.
 pub fn name_warning(record: &RunRecord) -> Option<String> {
     let is_left = |id: &&String| record.resources.get(*id).is_some_and(|row| row.is_retained() && row.shared.is_none());
-    let short = |id: &String| text::brief(id.split_once('/').map_or(id.as_str(), |(_, name)| name), 40);
-    let names: Vec<String> = record.traces.fixed_names.iter().filter(is_left).map(short).collect();
-    let left: Vec<_> = record.traces.fixed_names.iter().filter(is_left).filter_map(|id| record.resources.get(id)).collect();
-    let mut fields = vec!["deleteData"];
-    if left.iter().any(|row| row.has_reason(Code::Retained) || row.has_reason(Code::RetainedByRequest)) {
-        fields.push("deleteRetained");
+    let orphans = record.traces.candidates.iter().filter(|it| it.has_entry() && it.facts.takes_name == Some(true));
+    let mut names = Vec::new();
+    for id in record.traces.fixed_names.iter().filter(is_left).chain(orphans.map(|orphan| &orphan.id)) {
+        names.push(text::brief(id.split_once('/').map_or(id.as_str(), |(_, name)| name), 40));
     }
-    if left.iter().any(|row| row.has_reason(Code::RetainedByRequest)) {
-        fields.push("confirmResources");
-    }
-    let is_allowed = fields.iter().all(|field| record.run.may_offer(field));
-    let how = if is_allowed {
-        format!("with `ebb leftovers delete STACK {}`", with_flags(&fields.join(" ")))
-    } else {
-        "by hand".to_owned()
-    };
-    let mut fix = format!("First delete {} {how}, or use `cdkd import`", it_or_them(left.len()));
-    let has_log_setting =
-        record.resources.values().any(|row| row.is_retained() && row.resource_type == "AWS::ApiGateway::Account");
-    if has_log_setting && left.iter().any(|row| row.resource_type == "AWS::IAM::Role") {
-        fix += ". API Gateway's log role needs the import, because the whole region uses it";
-    }
-    let why = "the next deployment of the stack will fail if it asks for the names that retained resources still have";
-    (!names.is_empty()).then(|| format!("{why}: {}. {fix}", text::first(&names, MAX_NAMED, ", ")))
+    let listed = text::first(&names, MAX_NAMED, ", ");
+    (!names.is_empty())
+        .then(|| format!("the next deployment will fail at the name of {listed}. `ebb leftovers` shows the ways back"))
 }

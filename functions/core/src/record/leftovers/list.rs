@@ -77,6 +77,9 @@ impl List {
                 outcome.apply(&mut entry.notes);
             }
         }
+        for create in &update.tried_creates {
+            self.note_tried(create);
+        }
         for new in &update.left {
             let mut new = Entry { owner: new.owner.clone().or_else(|| last_owner.clone()), ..new.clone() };
             // A run without `deleteLogs` does not read the list before its end.

@@ -8,6 +8,7 @@ mod earlier_logs;
 mod endings;
 mod entry;
 mod facts;
+mod failed_pushes;
 mod fixed_names;
 mod left_logs;
 mod link;
@@ -35,7 +36,11 @@ pub use earlier_logs::{earlier_log_groups, log_groups_of};
 #[doc(hidden)]
 pub use entry::is_whole_address;
 pub use entry::{Entry, Kind};
+#[doc(hidden)]
+pub use facts::Undeployed;
 pub use facts::{Facts, Identifier, LeftBy, UniqueId};
+#[doc(hidden)]
+pub use fixed_names::blocks_deployment;
 pub use fixed_names::name_warning;
 pub use link::is_console_link;
 pub use list::{LIST_VERSION, List, ListError};

@@ -25,6 +25,8 @@ pub struct Notes {
     pub used_by: BTreeSet<String>,
     /// When a run or a sweep first found that the last of those states does not need it any more.
     pub unused_since: Option<Millis>,
+    /// When a deployment of its stack last asked for its name, and failed.
+    pub wanted_at: Option<Millis>,
     /// Set if it stayed for an answer of AWS when a run last checked it.
     pub kept_by_aws: Option<KeptByAws>,
     /// Set if it stayed when it was last due, although no one has chosen that.
@@ -99,16 +101,27 @@ impl Entry {
         if run.options.only_leftovers.is_none_or(|only| !only.takes(self.left_at)) {
             return Some(format!("it is too young: it was left on {}", page::in_utc(self.left_at)));
         }
+        if let Some(at) = self.notes.wanted_at.filter(|at| run.options.only_leftovers.is_some_and(|only| !only.takes(*at))) {
+            return Some(format!("it is too young: a failed deployment asked for its name on {}", page::in_utc(at)));
+        }
         self.was_used_lately(run).then(|| match self.notes.unused_since {
             Some(at) => format!("it is too young: Ebb first found it unused on {}", page::in_utc(at)),
             None => "it is too young: a stack was using it when Ebb last looked".to_owned(),
         })
     }
 
+    /// When its time to undo has last begun.
+    #[doc(hidden)]
+    pub fn last_wanted(&self) -> Millis {
+        self.notes.unused_since.max(self.notes.wanted_at).unwrap_or(0).max(self.left_at)
+    }
+
     /// Whether the request asks for an age, and a state has needed it within that time.
     pub(crate) fn was_used_lately(&self, run: &Run) -> bool {
         let Some(OnlyLeftovers::Before(time)) = run.options.only_leftovers else { return false };
-        let is_recent = !self.notes.used_by.is_empty() || self.notes.unused_since.is_some_and(|at| at >= time);
+        // A confirmation overrides a grant, so that grant must not make it too young.
+        let is_used = !self.notes.used_by.is_empty() && !self.are_needs_overridden(run);
+        let is_recent = is_used || self.notes.unused_since.is_some_and(|at| at >= time);
         // A sweep without `olderThan` passes the time of its own start.
         is_recent && time < run.timestamp && !run.is_in_sweep_started_at(time)
     }

@@ -28,6 +28,14 @@ pub(crate) fn waiting_period(run: &Run) -> String {
     if run.options.only_leftovers.is_some() { format!("{LONGEST_WAITING_PERIOD} days") } else { "7 to 30 days".to_owned() }
 }
 
+/// How many days AWS waits before it deletes a key with this record. `None` for any other resource.
+pub(super) fn waiting_days(row: &Row) -> Option<u64> {
+    let longest = u64::from(LONGEST_WAITING_PERIOD);
+    let recorded =
+        row.properties.get(WAITING_PERIOD).and_then(|days| days.as_u64().or_else(|| days.as_str()?.trim().parse().ok()));
+    is_kms_key(&row.resource_type).then(|| recorded.filter(|days| (7..=longest).contains(days)).unwrap_or(longest))
+}
+
 /// Why a key that this run has deleted is still there.
 #[doc(hidden)]
 pub fn why_key_waits(run: &Run) -> String {

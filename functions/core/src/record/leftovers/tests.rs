@@ -283,6 +283,10 @@ fn a_retained_name_blocks_the_next_deployment_if_cdkd_asks_for_it_again() {
         ("AWS::Cognito::UserPool", "eu-west-1_Ab", json!({"UserPoolName": "Shop-TD925BC7E"}), false, false),
         ("AWS::S3::Bucket", "shop-td925bc7e", json!({}), false, false),
         ("AWS::ApiGateway::Stage", "prod", json!({"StageName": "prod"}), false, false),
+        ("AWS::S3::Bucket", "uploads", json!({"BucketName": "uploads"}), false, true),
+        ("AWS::Logs::LogGroup", "/shop/audit", json!({"LogGroupName": "/shop/audit"}), false, true),
+        ("AWS::SNS::Topic", "arn:aws:sns:eu-west-1:1:news", json!({"TopicName": "news"}), false, true),
+        ("AWS::SQS::Queue", "https://sqs.eu-west-1.amazonaws.com/1/jobs", json!({"QueueName": "jobs"}), false, true),
     ] {
         let mut state = json!({"resources": {"TD925BC7E": row(resource_type, id, "Retain", properties)}});
         assert_eq!(name_warning(&ended(run("1"), &state)).is_some(), without, "{id}");
@@ -294,10 +298,12 @@ fn a_retained_name_blocks_the_next_deployment_if_cdkd_asks_for_it_again() {
 }
 
 #[test]
-fn the_warning_about_names_advises_an_import_for_the_log_role_of_api_gateway() {
-    let mut state = json!({"resources": {"Role": row("AWS::IAM::Role", "logs", "Retain", json!({"RoleName": "logs"}))}});
-    assert!(name_warning(&ended(run("1"), &state)).unwrap().ends_with("or use `cdkd import`"));
-    let setting = json!({"CloudWatchRoleArn": "arn:aws:iam::123456789012:role/logs"});
-    state["resources"]["Account"] = row("AWS::ApiGateway::Account", "ApiGatewayAccount", "Retain", setting);
-    assert!(name_warning(&ended(run("1"), &state)).unwrap().contains("log role needs the import"));
+fn the_log_group_of_a_function_blocks_todays_cdkd_only_if_the_function_has_a_fixed_name() {
+    for (name, properties, blocks) in [("api", json!({"FunctionName": "api"}), true), ("Shop-ApiF70053CD", json!({}), false)] {
+        let id = format!("/aws/lambda/{name}");
+        let mut group = row("AWS::Logs::LogGroup", &id, "Retain", json!({"LogGroupName": id}));
+        group["dependencies"] = json!(["ApiF70053CD"]);
+        let resources = json!({"ApiF70053CD": row("AWS::Lambda::Function", name, "Delete", properties), "Logs": group});
+        assert_eq!(name_warning(&ended(run("1"), &json!({"version": 13, "resources": resources}))).is_some(), blocks, "{name}");
+    }
 }

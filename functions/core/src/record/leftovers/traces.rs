@@ -7,10 +7,11 @@ use serde::{Deserialize, Serialize};
 
 use super::fixed_names::blocks_deployment;
 use super::named_logs::LogTie;
+use super::row::waiting_days;
 use super::{Candidate, Facts, Keep, LOG_GROUP, List, Listed, LogGroup, NamedLogs};
 use crate::base::json::is_default;
 use crate::base::text;
-use crate::cdkd::history::EarlierKeys;
+use crate::cdkd::history::{EarlierKeys, TriedCreate};
 use crate::cdkd::owner::{only_owner, owners_of};
 use crate::cdkd::state::events::Dropped;
 use crate::graph::final_snapshot;
@@ -28,8 +29,17 @@ pub struct Traces {
     pub owner: Option<String>,
     /// The ARNs of retained resources, for their links.
     pub arns: BTreeMap<String, String>,
-    /// Retained resources whose names the next deployment needs.
+    /// The retained resources and the data whose names the next deployment needs.
     pub fixed_names: BTreeSet<String>,
+    /// For the keys: how many days AWS waits before it deletes each.
+    #[doc(hidden)]
+    pub waiting_days: BTreeMap<String, u64>,
+    /// Set unless cdkd's events show a successful deployment of this life: the resources that its failed ones have created.
+    #[doc(hidden)]
+    pub created_in_vain: Option<BTreeSet<String>>,
+    /// The creates of failed deployments that may have met a leftover.
+    #[doc(hidden)]
+    pub tried_creates: Vec<TriedCreate>,
     /// Resources of which AWS retains backups that are no final snapshot.
     pub backups: BTreeSet<String>,
     /// Resources of which AWS has snapshots or backups that the run has not made.
@@ -114,7 +124,10 @@ impl Traces {
             states.iter().flat_map(|(stack, state)| left(state).into_iter().map(|row| Node::new(stack, row))).collect();
         let is_retained = |node: &&Node| record.resources.get(&node.id).is_some_and(|row| row.status == Status::Retained);
         let retained = || nodes.iter().filter(is_retained);
-        let blocks = |node: &&Node| states.get(node.stack.as_str()).is_some_and(|state| blocks_deployment(node, state));
+        // A neighbour or a check can still retain data.
+        let may_stay = |node: &&Node| is_retained(node) || ebb_types::parts::is_store(&node.row.resource_type);
+        let blocks =
+            |node: &&Node| states.get(node.stack.as_str()).is_some_and(|state| blocks_deployment(&node.stack, &node.row, state));
         let leaves_backups = |node: &&Node| {
             final_snapshot::keeps_backups(&node.row.properties)
                 || final_snapshot::is_taken_anyway(node) && !record.run.options.skip_final_snapshot
@@ -124,7 +137,8 @@ impl Traces {
         Traces {
             owner: only_owner(nodes.iter().flat_map(|node| owners_of(&node.row)).collect()).or(record.traces.owner.clone()),
             arns: retained().filter_map(|node| Some((node.id.clone(), own_arn(&node.row)?))).collect(),
-            fixed_names: retained().filter(blocks).map(|node| node.id.clone()).collect(),
+            fixed_names: nodes.iter().filter(may_stay).filter(blocks).map(|node| node.id.clone()).collect(),
+            waiting_days: nodes.iter().filter_map(|node| Some((node.id.clone(), waiting_days(&node.row)?))).collect(),
             backups: nodes.iter().filter(leaves_backups).map(|node| node.id.clone()).collect(),
             log_groups: LogGroup::all(nodes, &orphans, earlier_logs),
             orphans: orphans.iter().map(Address::of).collect(),

@@ -11,8 +11,12 @@ use super::link::{resource_link, snapshot_link};
 use super::notes::{Notes, UseChange};
 use super::outcome::Outcome;
 use super::traces::Address;
-use super::{Behind, Candidate, Entry, Facts, Keep, Kind, LOG_GROUP, LeftBy, SavedRow, Stuck, Treatment, blockers, orphan_key};
+use super::{
+    Behind, Candidate, Entry, Facts, Keep, Kind, LOG_GROUP, LeftBy, SavedRow, Stuck, Treatment, Undeployed, blockers, orphan_key,
+};
+use crate::base::duration::DAY;
 use crate::base::text;
+use crate::cdkd::history::TriedCreate;
 use crate::ports::progress::FinalSnapshot;
 use crate::record::Existence;
 use crate::record::key_use::KeyUse;
@@ -33,6 +37,7 @@ pub struct Update {
     pub(super) uses: BTreeMap<String, UseChange>,
     pub(super) outcomes: BTreeMap<String, Outcome>,
     pub(super) retained_logs: BTreeSet<String>,
+    pub(super) tried_creates: Vec<TriedCreate>,
     /// Whether the stack's state is deleted.
     pub(super) ends_stack: bool,
     /// Whether the request deletes things of the kinds that teardowns leave, or the run has written the list ahead.
@@ -67,6 +72,7 @@ impl Update {
             left: of_resources.flatten().chain(orphans).chain(log_groups(record)).collect(),
             deleted: deleted.map(address).collect(),
             retained_logs: retained_logs.map(|(name, _)| name.clone()).collect(),
+            tried_creates: if ends_stack { traces.tried_creates.clone() } else { Vec::new() },
             ends_stack,
             cleans_up: run.options.delete_logs
                 || run.options.delete_retained
@@ -111,6 +117,7 @@ impl Update {
             ended: listed.adopted.iter().filter_map(|id| listed.entries.get(id)).map(Entry::key).collect(),
             marks: record.traces.marks.iter().filter_map(new_marks).collect(),
             uses: listed.users.iter().filter_map(change).collect(),
+            tried_creates: record.traces.tried_creates.clone(),
             ..Update::default()
         }
     }
@@ -131,6 +138,7 @@ impl Update {
         !self.left.is_empty()
             || !self.marks.is_empty()
             || !self.uses.is_empty()
+            || !self.tried_creates.is_empty()
             || !self.outcomes.is_empty()
             || sets.iter().any(|set| !set.is_empty())
             || self.cleans_up && !self.deleted.is_empty()
@@ -164,7 +172,7 @@ fn entry(record: &RunRecord, kind: Kind, id: &str, resource_type: &str, physical
     let of = record.resources.get(id);
     let is = |code| of.is_some_and(|row| row.has_reason(code));
     let copy = Facts { needs: noted.needs.clone(), copy_of: of.map(|row| row.physical_id.clone()), ..Facts::default() };
-    let (cause, facts) = match kind {
+    let (cause, mut facts) = match kind {
         Kind::Retained if is(Code::Retained) => (LeftBy::DeletionPolicy, noted),
         Kind::Retained if is(Code::RetainedByRequest) => (LeftBy::RetainResources, noted),
         Kind::Retained if is(Code::HoldsRetained) => (LeftBy::NeededByData, noted),
@@ -175,6 +183,14 @@ fn entry(record: &RunRecord, kind: Kind, id: &str, resource_type: &str, physical
         Kind::PendingDeletion => (LeftBy::WaitingPeriod, Facts::default()),
         Kind::LogGroup => (LeftBy::MadeByAws, Facts { confirmable: true, ..Facts::default() }),
     };
+    facts.takes_name = (kind == Kind::Retained).then(|| record.traces.fixed_names.contains(id));
+    if let Some(created) = record.traces.created_in_vain.as_ref().filter(|_| matches!(kind, Kind::Retained | Kind::FinalSnapshot))
+    {
+        facts.undeployed = Some(if created.contains(id) { Undeployed::CreatedInVain } else { Undeployed::Recorded });
+    }
+    if let Some((row, days)) = of.zip(record.traces.waiting_days.get(id)).filter(|_| kind == Kind::PendingDeletion) {
+        facts.aws_deletes_at = Some(row.started_at.max(record.started_at) + days * DAY);
+    }
     let construct_path = of.and_then(|row| row.construct_path.as_deref()).map(text::display);
     Entry {
         kind,

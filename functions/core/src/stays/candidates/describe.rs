@@ -10,7 +10,7 @@ use crate::cdkd::history::{LastSeen, Unrecorded};
 use crate::cdkd::identity::identity_hashes;
 use crate::graph::log_writers::{LogContents, written_by};
 use crate::record::Existence;
-use crate::record::leftovers::{Candidate, Facts, Identifier, LOG_GROUP, List, is_whole_address};
+use crate::record::leftovers::{Candidate, Facts, Identifier, LOG_GROUP, List, Undeployed, is_whole_address};
 use crate::stays::leftovers::identifier;
 use crate::stays::rule::{Cause, Effect, EmptiedElsewhere, Link, Links, Survivor, emptied_elsewhere, walk};
 use crate::{Graph, Node, Policy, Row, RunRecord, Status};
@@ -74,6 +74,8 @@ fn candidate_of(seen: &Unrecorded, Node { id, row, .. }: &Node, region: &str) ->
             identities: identity_hashes(row, region),
             needs: &seen.keys | &seen.written_keys,
             last_seen: Some(seen.last_seen),
+            takes_name: Some(seen.takes_name),
+            undeployed: (seen.rolled_back_in.is_some() && !seen.was_deployed).then_some(Undeployed::CreatedInVain),
             ..Facts::default()
         },
         existence: is_asked.then_some(Existence::NotAsked),

@@ -11,6 +11,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::parts;
 use crate::base::page;
+use crate::cdkd::history::TriedCreate;
 use crate::cdkd::keys::needed_key;
 use crate::cdkd::state::RetainedFile;
 use crate::record::Existence;
@@ -34,6 +35,9 @@ pub struct Choice {
     /// Those that would stay for a person's choice, if the request did not confirm them.
     #[doc(hidden)]
     pub overridden: BTreeSet<String>,
+    /// What the entries have learnt from failed deployments since the list was written.
+    #[doc(hidden)]
+    pub tried_creates: Vec<TriedCreate>,
 }
 
 impl Choice {
@@ -45,7 +49,7 @@ impl Choice {
         let bars = entries.iter().filter_map(|(id, entry)| Some((id.clone(), bar(entry)?))).collect();
         let chosen = entries.iter().filter(|(_, entry)| entry.dismissed || entry.cause == Some(LeftBy::RetainResources));
         let overridden = chosen.filter(|(_, entry)| entry.is_confirmed_by(run)).map(|(id, _)| id.clone()).collect();
-        let mut choice = Choice { listed: Listed { entries, ..Listed::default() }, bars, overridden };
+        let mut choice = Choice { listed: Listed { entries, ..Listed::default() }, bars, overridden, ..Choice::default() };
         choice.hold_stored_needs(run);
         choice
     }
@@ -284,6 +288,7 @@ impl Choice {
         });
         record.traces.facts.extend(with_copies.map(|(id, entry)| (id.clone(), entry.facts.clone())));
         record.traces.listed = self.listed;
+        record.traces.tried_creates = self.tried_creates;
     }
 }
 

@@ -69,14 +69,14 @@ impl Rehearsal<'_> {
         Ok(try_at_once(reads).await?.concat())
     }
 
-    /// An age counts from the teardown, from the end of a use, and from the day on which cdkd retained the resource again.
+    /// An age counts from the teardown, from the end of a use, from a failed push, and from the day on which cdkd retained the resource again.
     async fn dues_of_list(&self, of: &leftovers::StackList, age: Millis) -> Result<Vec<Due>> {
         let (Ok(list), mut dues) = (&of.list, Vec::new()) else { return Ok(Vec::new()) };
         for entry in &list.entries {
             let file = adoptable::read(&self.bucket, &self.key(&of.stack).sibling(entry.origin().0)).await?.unwrap_or_default();
             let retained = file.entries_of(&entry.resource_type, &entry.physical_id);
             let kept_at = retained.iter().filter_map(|found| found["keptAt"].as_u64()).max();
-            for since in [Some(entry.left_at), entry.notes.unused_since, kept_at].into_iter().flatten() {
+            for since in [Some(entry.left_at), Some(entry.last_wanted()), kept_at].into_iter().flatten() {
                 let subject = Subject { stack: of.stack.clone(), entry: Some(entry.key()) };
                 dues.push(Due { subject, at: since.saturating_add(age).saturating_add(1) });
             }

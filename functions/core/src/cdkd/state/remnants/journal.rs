@@ -187,6 +187,29 @@ impl Journal {
         self
     }
 
+    /// The IDs of the runs that have written it, the newest first.
+    #[doc(hidden)]
+    pub fn run_ids(&self) -> impl Iterator<Item = &str> {
+        self.segments().iter().rev().filter_map(|segment| segment["runId"].as_str())
+    }
+
+    /// The journal without the failed creates that have made nothing. `is_refused` gets the ID of a run and a logical ID, and says
+    /// whether AWS has refused that create.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn without_refused(mut self, is_refused: impl Fn(&str, &str) -> bool) -> Journal {
+        for segment in self.0["segments"].as_array_mut().into_iter().flatten() {
+            let run_id = text_of(segment, "runId").to_owned();
+            let Some(operations) = segment.get_mut(FAILED).and_then(Value::as_array_mut) else { continue };
+            operations.retain(|operation| {
+                let is_bare =
+                    operation["changeType"] == "CREATE" && operation["physicalId"].is_null() && operation[PENDING].is_null();
+                !(is_bare && is_refused(&run_id, text_of(operation, "logicalId")))
+            });
+        }
+        self
+    }
+
     pub fn to_body(&self) -> Vec<u8> {
         format!("{:#}", self.0).into_bytes()
     }

@@ -1,0 +1,62 @@
+//! What deployments that have failed have tried to create.
+
+use serde::{Deserialize, Serialize};
+
+use super::PastRun;
+use super::runs::Line;
+use crate::Millis;
+use crate::base::text;
+
+#[serde_with::skip_serializing_none]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub struct TriedCreate {
+    /// `stack/LogicalId`.
+    pub id: String,
+    #[serde(rename = "type")]
+    pub resource_type: String,
+    /// `None` if the create itself has failed.
+    pub physical_id: Option<String>,
+    pub at: Millis,
+}
+
+impl PastRun {
+    pub fn is_successful_deployment(&self) -> bool {
+        self.is_deployment() && self.has_succeeded()
+    }
+
+    /// Empty if it has succeeded. The ID of a custom resource can be a secret, so those are left out.
+    pub fn tried_creates(&self) -> Vec<TriedCreate> {
+        let mut creates = Vec::new();
+        if self.has_succeeded() {
+            return creates;
+        }
+        for line in self.lines.iter().filter(|line| line.operation == "CREATE" && !crate::is_custom_resource(&line.resource_type))
+        {
+            if matches!(&*line.event_type, "RESOURCE_SUCCEEDED" | "RESOURCE_FAILED") {
+                creates.push(TriedCreate {
+                    id: text::display(&format!("{}/{}", line.stack_name, line.logical_id)),
+                    resource_type: text::display(&line.resource_type),
+                    physical_id: line.physical_id.as_deref().map(text::display),
+                    at: line.at(),
+                });
+            }
+        }
+        creates
+    }
+
+    /// Whether AWS has refused this create because its name was taken. In a journal, a timeout looks just the same.
+    pub fn has_met_taken_name(&self, stack: &str, logical_id: &str) -> bool {
+        let mut own = self.lines.iter().filter(|line| line.stack_name == stack && line.logical_id == logical_id);
+        own.any(|line| line.event_type == "RESOURCE_FAILED" && line.operation == "CREATE" && says_name_is_taken(line))
+    }
+}
+
+/// Each service has a code of its own, and DynamoDB's also has other causes. But all say "already exists" in the code or in the
+/// message. Without a code, the words are cdkd's own, unless they come from Cloud Control.
+fn says_name_is_taken(Line { error, provisioned_by, .. }: &Line) -> bool {
+    let is_of_aws = error["awsErrorCode"].is_string() || provisioned_by == "cc-api";
+    let words = format!("{}{}", error["awsErrorCode"], error["message"]).to_lowercase().replace(' ', "");
+    is_of_aws && words.contains("alreadyexist")
+}

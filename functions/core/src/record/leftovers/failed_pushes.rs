@@ -1,0 +1,50 @@
+//! What a failed deployment of a stack changes in its leftovers.
+//!
+//! For example, someone pushes to a preview that was swept ten days ago. cdkd takes the retained bucket over, gives it a new key,
+//! fails at the name of the retained table, and rolls back. Both stay retained leftovers, and their time to undo starts again.
+//! The bucket now needs both keys.
+
+use super::fixed_names::ADOPTED;
+use super::{Entry, Kind, List, Undeployed};
+use crate::cdkd::history::TriedCreate;
+use crate::cdkd::id_case::is_same_id;
+use crate::record::same::main_type;
+
+impl List {
+    /// Restarts the time to undo of each entry whose name this create has asked for. Returns whether that is news.
+    #[doc(hidden)]
+    pub fn note_tried(&mut self, create: &TriedCreate) -> bool {
+        let mut is_news = false;
+        for entry in self.entries.iter_mut().filter(|entry| entry.is_met_by(create)) {
+            entry.notes.wanted_at = Some(create.at);
+            is_news = true;
+        }
+        is_news
+    }
+}
+
+impl Entry {
+    fn is_met_by(&self, create: &TriedCreate) -> bool {
+        let is_later = create.at > self.left_at && Some(create.at) > self.notes.wanted_at;
+        let has_name = match &create.physical_id {
+            Some(id) => is_same_id(&self.resource_type, &self.physical_id, id),
+            None => self.id == create.id && self.takes_name(),
+        };
+        is_later && has_name && self.kind == Kind::Retained && main_type(&self.resource_type) == main_type(&create.resource_type)
+    }
+
+    /// The entry, if `new` only says that a deployment has taken its resource over, has failed, and has dropped it again.
+    pub(super) fn after_rollback(&self, new: &Entry) -> Option<Entry> {
+        let is_of_rollback = new.kind == Kind::Orphan && new.facts.undeployed == Some(Undeployed::CreatedInVain);
+        if !is_of_rollback || self.kind != Kind::Retained || !ADOPTED.contains(&self.resource_type.as_str()) {
+            return None;
+        }
+        let mut entry = Entry { left_at: self.left_at.max(new.left_at), ..self.clone() };
+        entry.facts.needs.extend(new.facts.needs.iter().cloned());
+        entry.facts.marks.extend(new.facts.marks.iter().cloned());
+        // The deployment may have moved the date that AWS gives for it, so an earlier check says nothing any more.
+        entry.notes.kept_by_aws = None;
+        entry.notes.stuck = None;
+        Some(entry)
+    }
+}
