@@ -105,15 +105,19 @@ async fn read_stored(bucket: &dyn Bucket, key: &StackKey, schemas: Schemas) -> R
 
 /// Like [`read`], but also for a state that is too new for a change. Every write needs a [`StateFile`], and this returns none.
 pub async fn read_only(bucket: &dyn Bucket, key: &StackKey) -> Result<Option<StateDoc>> {
+    if let Some(state) = read_written(bucket, key).await? {
+        return Ok(Some(state));
+    }
+    let made = of_journal::read(bucket, key).await.map_err(|error| run_error(bucket.name(), &error))?;
+    Ok(made.map(of_journal::MadeUp::into_doc))
+}
+
+/// The same, but `None` for a stack that has only a journal or events.
+#[doc(hidden)]
+pub async fn read_written(bucket: &dyn Bucket, key: &StackKey) -> Result<Option<StateDoc>> {
     match get(bucket, &key.state()).await? {
         Some(object) => StateDoc::parse_to_read(&object.body, Layout::Regional).map(Some),
-        None => match read_legacy(bucket, key).await? {
-            Some(file) => Ok(Some(file.doc)),
-            None => {
-                let made = of_journal::read(bucket, key).await.map_err(|error| run_error(bucket.name(), &error))?;
-                Ok(made.map(of_journal::MadeUp::into_doc))
-            }
-        },
+        None => Ok(read_legacy(bucket, key).await?.map(|file| file.doc)),
     }
 }
 

@@ -5,6 +5,7 @@ mod dates;
 mod dismiss;
 mod overview;
 mod table;
+mod ways_back;
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -13,6 +14,7 @@ use ebb_core::base::nearest::nearest;
 use ebb_core::base::page::count;
 use ebb_core::base::text;
 use ebb_core::record::leftovers::Kind;
+use ebb_core::request::command::Ebb;
 use ebb_core::request::{OnlyLeftovers, label};
 use ebb_core::tell::client::{Dates, FoundStack, Leftover, LeftoverFilter, Leftovers, Next, Place, Question, StackSearch};
 use ebb_core::{Millis, StackRef};
@@ -23,10 +25,10 @@ use crate::accounts::{self, Answers, OfPlace};
 use crate::app::{App, INSTALLER};
 use crate::args::{Global, OneStack, StackFlags, several_accounts};
 use crate::error::{Error, ExitCode, Result};
-use crate::request::set_place;
+use crate::request::{set, set_place};
 use crate::screen::{Screen, Tone};
 use crate::teardown::{self, DestroyArgs};
-use crate::{advice, clock, times};
+use crate::{advice, clock, problems, times};
 
 #[derive(clap::Args)]
 #[command(args_conflicts_with_subcommands = true)]
@@ -169,9 +171,11 @@ pub(crate) async fn only_list(OneStack { stack, at }: &OneStack, app: &App) -> O
 async fn list(Args { stack, filter, .. }: &Args, app: &App, screen: &Screen) -> Result<ExitCode> {
     let dates = if stack.is_some() { Dates::Earliest } else { Dates::Exact };
     let answers = find(stack.as_ref(), &[], filter, dates, app).await?;
-    for OfPlace { account, answer, .. } in &answers.found {
-        let mut json = json!(answer);
-        account.iter().for_each(|account| json["account"] = account.as_str().into());
+    for of in &answers.found {
+        let mut json = json!(of.answer);
+        let ebb = Ebb { home: app.installation.account.clone(), ..advice::ebb(&app.global) };
+        set(&mut json, "nextCommands", problems::commands_of(&ways_back::in_words(of, &ebb)));
+        of.account.iter().for_each(|account| json["account"] = account.as_str().into());
         screen.json(&json);
     }
     let code = show(&answers, stack.as_ref(), Purpose::List, screen);
@@ -179,7 +183,8 @@ async fn list(Args { stack, filter, .. }: &Args, app: &App, screen: &Screen) -> 
         let hint = "The leftovers of other stacks can put a delete off. `ebb leftovers` without a name allows for them.";
         screen.text("", screen.paint(Tone::Soft, hint));
     }
-    let has_none = answers.found.iter().all(|of| of.answer.leftovers.is_empty() && of.answer.hidden == 0);
+    let has_none =
+        answers.found.iter().all(|of| of.answer.leftovers.is_empty() && of.answer.hidden == 0 && of.answer.ways_back.is_empty());
     if let Some(word) = stack.as_ref().filter(|_| has_none && code == 0 && !screen.is_json)
         && let Some(names) = similar_stacks(word, filter, app).await
     {
@@ -191,7 +196,14 @@ async fn list(Args { stack, filter, .. }: &Args, app: &App, screen: &Screen) -> 
     for note in answers.found.iter().flat_map(|of| &of.answer.notes) {
         screen.warn(advice::with_flags(note));
     }
-    let deletable = answers.found.iter().find_map(|of| {
+    let is_one_stack = stack.as_ref().is_some_and(|name| !name.contains(['*', '?']));
+    for of in answers.found.iter().filter(|_| is_one_stack && !screen.is_json) {
+        let ebb = advice::brief(&app.global, &app.installation.account, None);
+        ways_back::print_keys(of, &ebb, screen);
+        problems::print_from_top(&ways_back::in_words(of, &ebb), screen);
+    }
+    let lacks_delete = |of: &&OfPlace<Leftovers>| of.answer.ways_back.iter().all(|ways| ways.without_data.is_none());
+    let deletable = answers.found.iter().filter(lacks_delete).find_map(|of| {
         // A stack that calls gets a command of its own below.
         let calling =
             BTreeSet::from_iter(of.answer.leftovers.iter().filter(|left| left.entry.stuck().is_some()).map(|left| &left.stack));

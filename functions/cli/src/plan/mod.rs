@@ -11,7 +11,7 @@ mod types;
 use ebb_core::base::page::{count, roughly};
 use ebb_core::base::text;
 use ebb_core::base::warning::WarningKind;
-use ebb_core::tell::view::Outcome;
+use ebb_core::tell::view::{Outcome, ResultView};
 use effects::Detail;
 use stack::together;
 pub(crate) use stack::{StackPlan, known_as, short_names};
@@ -35,6 +35,7 @@ pub(crate) fn print_one(plan: &StackPlan, screen: &Screen) {
     for warning in plan.view.warnings.iter().filter(|warning| !plan.is_about_confirmation(warning)) {
         screen.warn(warning);
     }
+    print_way_back(&plan.view, screen);
     print_ending(plans, detail, plan.seconds, screen);
 }
 
@@ -101,7 +102,7 @@ fn print_warnings(plans: &[StackPlan], screen: &Screen) {
         for whole in &plan.view.warnings {
             let warning = match plan.kinds_of_warnings.get(whole) {
                 Some(WarningKind::RetainedNames) => {
-                    "The next deployment will fail if it asks for the name of a retained resource."
+                    "The next deployment will fail at a retained name. `ebb leftovers` shows the ways back."
                 }
                 _ => whole.as_str(),
             };
@@ -113,6 +114,16 @@ fn print_warnings(plans: &[StackPlan], screen: &Screen) {
     }
     for (warning, stacks) in warnings {
         screen.warn(format!("For {}: {warning}", stacks.join(", ")));
+    }
+    if let Some(first) = plans.iter().find(|plan| plan.view.way_back.is_some()) {
+        print_way_back(&first.view, screen);
+    }
+}
+
+/// The warning about retained names is the last one, and is the label of this command.
+pub(crate) fn print_way_back(view: &ResultView, screen: &Screen) {
+    if let Some(next) = &view.way_back {
+        screen.line(format!("  {}", screen.paint(Tone::Strong, &next.command)));
     }
 }
 

@@ -140,6 +140,7 @@ pub(super) fn stacks(view: &ResultView, output: &SweepOutput, request: &Value, s
         screen.line("");
     }
     view.warnings.iter().for_each(|warning| screen.warn(warning));
+    crate::plan::print_way_back(view, screen);
     if screen.is_verbose {
         more("excluded");
     } else if counts_others {

@@ -29,9 +29,16 @@ pub(super) async fn of(
     let lists = deps.index.leftovers.among(&*site.bucket, &site.prefix, &start, is_meant).await?;
     answer.errors.extend(lists.iter().filter_map(|of| of.list.as_ref().err()).map(|error| text::display(&error.to_string())));
     let left = deps.still_left(&*site.bucket, &site.prefix).among(&lists, deps.services.clock.now()).await?;
-    answer.leftovers = Leftover::all(left, lists.iter().filter_map(ebb_store::leftovers::StackList::if_read));
+    answer.leftovers = Leftover::all(left.clone(), lists.iter().filter_map(ebb_store::leftovers::StackList::if_read));
     filter.apply(&mut answer)?;
-    answer.notes = forecast_leftovers(&mut answer.leftovers, dates, site, deps).await?;
+    let is_whole_stack = stack.is_some() && dates != Dates::Omitted && filter.kinds.is_empty() && filter.left_until.is_none();
+    let ways_back = super::ways_back::of(if is_whole_stack { &lists } else { &[] }, &left, site, deps);
+    let (notes, ways_back) = tokio::join!(forecast_leftovers(&mut answer.leftovers, dates, site, deps), ways_back);
+    answer.notes = notes?;
+    match ways_back {
+        Ok(ways_back) => answer.ways_back = ways_back,
+        Err(error) => answer.notes.push(format!("Ebb cannot tell how to get the stack back: {}", error.message)),
+    }
     // What needs attention is old, and must not be cut off.
     answer.leftovers.sort_by_cached_key(|left| (left.entry.stuck().is_none(), Reverse(left.entry.run_id.clone())));
     answer.more = answer.leftovers.len().saturating_sub(MAX_LEFTOVERS);

@@ -10,6 +10,7 @@ mod sweep_plan;
 
 #[cfg(test)]
 mod tests;
+mod ways_back;
 
 use ebb_core::base::text;
 use ebb_core::tell::client::{BucketCheck, Concurrency, FailedCheck, Installation, Place, Question, Reply};

@@ -87,6 +87,17 @@ impl Commands {
         self.request(which).map(|request| left.call(&self.ebb, &request)).unwrap_or_default()
     }
 
+    /// For the first of the stacks whose next deployments will fail at a retained name.
+    pub(crate) fn way_back(&self, stacks: &[StackReport]) -> Option<NextCommand> {
+        let blocked: Vec<&StackReport> = stacks.iter().filter(|stack| stack.has_retained_names).collect();
+        let StackReport { stack, region, account, location, .. } = blocked.first()?;
+        let effect = match blocked.len() {
+            1 => "A retained name will fail the next deployment. To get the stack back",
+            _ => "Retained names will fail the next deployments. To get a stack back, name it",
+        };
+        self.ebb.next(effect, "leftovers", Vec::new(), &self.request(Which { stack, region, account, location: *location })?)
+    }
+
     /// The keep outlasts the notice, which ends at `until`.
     pub fn keep(&self, which: Which<'_>, until: Millis) -> Option<String> {
         self.keep_with(which, &[], until)

@@ -254,6 +254,10 @@ pub struct StackResult {
     #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub deleted_data: Vec<String>,
+    /// Whether its next deployment will fail at the name of a retained resource.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_retained_names: bool,
     /// What its teardown has left in AWS.
     #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Tally::is_empty")]
@@ -388,6 +392,7 @@ impl StackResult {
             lost_data,
             lacks_lost_data: lost_data::lacks_names(&output.effects),
             safeguards: safeguards.unwrap_or_default(),
+            has_retained_names: output.warning_kinds.contains_key(&WarningKind::RetainedNames),
             deleted_data: output.deleted_data,
             still_in_aws: output.still_in_aws,
             short_names,

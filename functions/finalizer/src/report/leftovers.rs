@@ -52,7 +52,7 @@ pub(super) fn of(record: &RunRecord, run_result: RunResult) -> Vec<Leftover> {
             }
             (Status::Retained, _) => add("retained", format!("its DeletionPolicy retains it; {state}"), None),
             (Status::Deleted, name) if ebb_types::is_kms_key(name) => {
-                add("pendingDeletion", why_key_waits(&record.run), keep_key(&row.physical_id, &record.run.region));
+                add("pendingDeletion", why_key_waits(&record.run), rescue_key(&row.physical_id, &record.run.region));
             }
             (Status::Deleted, "AWS::ECS::TaskDefinition") => {
                 add("deregistered", "it is deregistered; AWS still lists it as INACTIVE".into(), None);
@@ -143,10 +143,8 @@ fn made_by_aws(record: &RunRecord) -> Vec<Leftover> {
     listed.chain(of_others).collect()
 }
 
-/// Only for an id that is safe to paste into a shell. A key is disabled after the first command, so its data would stay unreadable:
-/// <https://docs.aws.amazon.com/kms/latest/APIReference/API_CancelKeyDeletion.html>
-fn keep_key(id: &str, region: &str) -> Option<String> {
+/// Only for an id that is safe to paste into a shell.
+fn rescue_key(id: &str, region: &str) -> Option<String> {
     let safe = |text: &str| !text.is_empty() && text.chars().all(|c| c.is_ascii_alphanumeric() || ":/-".contains(c));
-    let key = format!("--key-id {id} --region {region}");
-    (safe(id) && safe(region)).then(|| format!("aws kms cancel-key-deletion {key} && aws kms enable-key {key}"))
+    (safe(id) && safe(region)).then(|| ebb_core::request::command::Ebb::default().rescue_key(id, region, "").join(" && "))
 }

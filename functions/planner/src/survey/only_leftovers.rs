@@ -27,7 +27,7 @@ use crate::survey::{Survey, after_repair};
 
 /// What the bucket has besides the list. A sweep reads it once for all its lists.
 pub(crate) struct Around {
-    states: AllStates,
+    pub(crate) states: AllStates,
     lists: Vec<(StackKey, Arc<List>)>,
     marks: retained::Listed,
 }
@@ -40,6 +40,12 @@ impl Around {
         // The marks of an adopted entry are written before it leaves its list.
         let marks = retained::Listed::read(at.bucket).await?;
         Ok(Around { states, lists, marks })
+    }
+
+    /// For advice, which has to cost the same among any number of lists. The run itself reads them.
+    pub(crate) async fn without_lists(at: Neighbourhood<'_>) -> Result<Around> {
+        let (states, marks) = tokio::join!(at.states(), retained::Listed::read(at.bucket));
+        Ok(Around { states: states?, lists: Vec::new(), marks: marks? })
     }
 }
 

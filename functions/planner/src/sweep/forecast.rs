@@ -6,6 +6,7 @@ mod rehearsal;
 mod snapshot;
 mod some_lists;
 mod users;
+mod ways_back;
 
 use std::sync::Arc;
 use std::time::Duration;

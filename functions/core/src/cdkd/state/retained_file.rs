@@ -60,6 +60,12 @@ impl RetainedFile {
         self.resources.iter().filter(|old| is_entry_of(old, resource_type, physical_id)).cloned().collect()
     }
 
+    /// When the resource was last retained.
+    #[doc(hidden)]
+    pub fn kept_at(&self, resource_type: &str, physical_id: &str) -> Option<Millis> {
+        self.entries_of(resource_type, physical_id).iter().filter_map(|found| found["keptAt"].as_u64()).max()
+    }
+
     /// The file without the entries `out`, and with those of `back` that it lacks.
     pub fn exchanging(&self, out: &[&Value], back: &[&Value]) -> RetainedFile {
         let mut resources: Vec<Value> = self.resources.iter().filter(|old| !out.contains(old)).cloned().collect();

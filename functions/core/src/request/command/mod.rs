@@ -2,6 +2,7 @@
 //! and the dashboard all print what this module writes. A command is never shortened: where there is no room, it is left out.
 
 mod flags;
+mod other_tools;
 
 use std::collections::BTreeSet;
 
@@ -89,11 +90,11 @@ impl Ebb {
         all.extend(flag("--region", self.region.as_ref()));
         all.extend(flag("--app-name", Some(&self.name).filter(|name| *name != DEFAULT_APP)));
         all.extend(flag("--app-account", self.app_account.as_ref()));
-        let quoted = |(n, word): (usize, &String)| match n > 0 && all[n - 1..=n] == EXTERNAL_ID {
+        let for_shell = |(n, word): (usize, &String)| match n > 0 && all[n - 1..=n] == EXTERNAL_ID {
             true => word.clone(),
-            false => shlex::try_quote(&text::display(word)).map(Into::into).unwrap_or_default(),
+            false => quoted(word),
         };
-        format!("ebb {}", all.iter().enumerate().map(quoted).collect::<Vec<String>>().join(" "))
+        format!("ebb {}", all.iter().enumerate().map(for_shell).collect::<Vec<String>>().join(" "))
     }
 
     /// The same, with the flags that find the stack of `request`.
@@ -157,6 +158,10 @@ impl Ebb {
         ];
         flags.concat()
     }
+}
+
+fn quoted(word: &str) -> String {
+    shlex::try_quote(&text::display(word)).map(Into::into).unwrap_or_default()
 }
 
 /// The words of a command, with the shell's variable in place of an external ID.

@@ -168,7 +168,7 @@ impl Choice {
             };
             let found = file.entries_of(&entry.resource_type, &entry.physical_id);
             // A later deployment has adopted it, and `cdkd destroy` has retained it again.
-            let kept_at = found.iter().filter_map(|found| found["keptAt"].as_u64()).max();
+            let kept_at = file.kept_at(&entry.resource_type, &entry.physical_id);
             let is_young =
                 |at: &u64| *at > entry.left_at + SAME_TEARDOWN && run.options.only_leftovers.is_none_or(|only| !only.takes(*at));
             if let Some(at) = kept_at.filter(is_young) {

@@ -7,6 +7,7 @@
 
 mod choice;
 mod facts;
+mod last_life;
 mod parts;
 mod rows;
 mod saving;
@@ -14,6 +15,8 @@ mod saving;
 pub use choice::Choice;
 pub use facts::note_facts;
 pub(crate) use facts::{identifier, words};
+#[doc(hidden)]
+pub use last_life::LastLife;
 #[doc(hidden)]
 pub use parts::whole_of;
 #[doc(hidden)]

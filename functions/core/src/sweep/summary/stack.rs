@@ -50,6 +50,10 @@ pub struct StackReport {
     #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub deleted_data: Vec<String>,
+    /// Whether its next deployment will fail at the name of a retained resource.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_retained_names: bool,
     /// For a dry run: the protections that would be switched off, and the final snapshots.
     #[serde(default, skip_serializing_if = "crate::base::json::is_default")]
     pub safeguards: Safeguards,
@@ -257,6 +261,7 @@ impl StackReport {
             lost_data: Vec::new(),
             lacks_lost_data: ended.is_some_and(|ended| ended.lacks_lost_data),
             losses: Vec::new(),
+            has_retained_names: ended.is_some_and(|ended| ended.has_retained_names),
             deleted_data: ended.map(|ended| ended.deleted_data.clone()).unwrap_or_default(),
             safeguards: Safeguards::default(),
             level: chosen.level,

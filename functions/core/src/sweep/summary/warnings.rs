@@ -14,8 +14,7 @@ use crate::sweep::terms::unmatched_everywhere;
 const MAX_VITAL: usize = 4 * 1024;
 const MAX_OTHERS: usize = 2 * 1024;
 const MAX_NAMES: usize = 3;
-const RETAINED_NAMES: &str = "the next deployment of each will fail if it asks for the names that retained resources still have. \
-                              Their reports name these resources";
+const RETAINED_NAMES: &str = "the next deployment of each will fail at a retained name. `ebb leftovers` shows the ways back";
 
 /// A warning, with the stacks that have it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

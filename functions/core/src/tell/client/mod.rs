@@ -17,6 +17,7 @@ mod retain;
 mod search;
 mod stacks;
 mod waits;
+mod ways_back;
 
 pub use dismiss::{DismissRequest, Dismissed};
 pub use history::{
@@ -44,3 +45,5 @@ pub use search::StackSearch;
 pub use stacks::PLAN_OF_TEARDOWN;
 pub use stacks::{Deleting, FoundStack, HeldLock, HowFar, LastTeardown, ListedStack, Next, Stacks, Standing};
 pub use waits::{ChosenBySweep, SweepChoice, Wait};
+#[doc(hidden)]
+pub use ways_back::{FreeingRequest, WaysBack, WithData, WithoutData};

@@ -146,6 +146,10 @@ pub struct Leftovers {
     /// Schedules of leftovers that delete nothing, and what Ebb could not find out about them.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub notes: Vec<String>,
+    /// For a question about all leftovers of one stack.
+    #[doc(hidden)]
+    #[serde(rename = "waysBack", skip_serializing_if = "Vec::is_empty")]
+    pub ways_back: Vec<super::WaysBack>,
 }
 
 /// An entry of a kind that only a newer release knows must not hide the others.
@@ -158,15 +162,17 @@ struct SentLeftovers {
     hidden: usize,
     #[serde(default)]
     notes: Vec<String>,
+    #[serde(default, rename = "waysBack")]
+    ways_back: Vec<super::WaysBack>,
 }
 
 impl From<SentLeftovers> for Leftovers {
-    fn from(SentLeftovers { leftovers: sent, more, mut errors, hidden, notes }: SentLeftovers) -> Self {
+    fn from(SentLeftovers { leftovers: sent, more, mut errors, hidden, notes, ways_back }: SentLeftovers) -> Self {
         let leftovers = Vec::from_iter(sent.iter().filter_map(|one| Leftover::deserialize(one).ok()));
         if let unread @ 1.. = sent.len() - leftovers.len() {
             errors.push(format!("only a newer `ebb` can read {}", count(unread, "leftover")));
         }
-        Leftovers { leftovers, more, errors, hidden, notes }
+        Leftovers { leftovers, more, errors, hidden, notes, ways_back }
     }
 }
 

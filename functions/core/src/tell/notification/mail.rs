@@ -67,6 +67,10 @@ impl Mail {
         }
     }
 
+    pub(super) fn way_back(&mut self, view: &ResultView) {
+        self.lines.extend(view.way_back.iter().map(|next| format!("{}:\n  {}", next.effect, next.command)));
+    }
+
     /// Adds a title and a line for each entry, but nothing for an empty list. `all` is the number of entries before any were cut.
     pub(super) fn list<T>(&mut self, title: &str, entries: &[T], all: usize, line: impl Fn(&T) -> String) {
         let shown = entries.len().min(MAX_ENTRIES);

@@ -111,6 +111,7 @@ fn deleted(mail: &mut Mail, view: &ResultView, output: &SweepOutput, calls: &Cal
         mail.line(format!("{indent}The report lists {}.", count(*more, "more stack")));
     }
     mail.still_in_aws(indent, &output.still_in_aws);
+    mail.way_back(view);
 }
 
 fn not_chosen<'a>(mail: &mut Mail, title: &str, stacks: impl Iterator<Item = &'a Excluded>) {

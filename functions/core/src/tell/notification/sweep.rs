@@ -93,7 +93,7 @@ pub(super) fn notification(finished: &Finished, ebb: &Ebb, input: &Value, known:
     }
 }
 
-/// Retained names matter to whoever decides about a plan. After the sweep, only its report has them.
+/// Retained names need no attention, so the mail has the way back in place of their warnings.
 fn drop_notes(output: &mut SweepOutput) {
     if output.dry_run || output.warning_groups.is_empty() {
         return;
@@ -117,6 +117,7 @@ fn mail(what: &str, detail: &Detail, output: &SweepOutput, calls: &Calls<'_>) ->
         calls.write(&mut mail);
         mail.list("Stacks", &detail.view.stacks, output.stacks.len() + more("stacks"), stack_line);
         mail.still_in_aws("", &output.still_in_aws);
+        mail.way_back(&detail.view);
     }
     mail.all("Nothing to do, because they have no state bucket of cdkd", &output.accounts_without_bucket);
     let unread_more = output.unreadable.saturating_sub(unread.len());

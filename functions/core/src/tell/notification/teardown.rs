@@ -12,7 +12,9 @@ use crate::request::command::Ebb;
 use crate::teardown::commands::for_others;
 use crate::teardown::output::LeftResource;
 use crate::tell::view::{ResultView, gist};
-use crate::{ReportFiles, Request, RunOutput, RunResult, account_of_role, is_account, is_region, is_stack_name, run_id};
+use crate::{
+    ReportFiles, Request, RunOutput, RunResult, WarningKind, account_of_role, is_account, is_region, is_stack_name, run_id,
+};
 
 /// The members that only the event of a teardown has.
 #[serde_with::skip_serializing_none]
@@ -71,11 +73,17 @@ pub(super) fn notification(finished: &Finished, ebb: &Ebb, input: &Value, known:
     let report = output.report.as_ref().and_then(|report| report.url.clone());
     let attributes = owners::attributes(&output.owner);
     let left = output.still_in_aws.clone();
+    // Retained names need no attention, so the mail has the way back in place of their warning.
+    let mut in_mail = view.clone();
+    let of_names = output.kinds_of_warnings.iter().position(|kind| *kind == WarningKind::RetainedNames);
+    if let Some(n) = of_names.filter(|n| view.way_back.is_some() && *n < output.warnings.len().min(view.warnings.len())) {
+        in_mail.warnings.remove(n);
+    }
     let detail = Detail::new(finished, &ebb.name, output, report, Subject::Teardown(detail), view);
     Notification {
         detail_type: "Ebb Teardown Ended",
         subject: subject(&what, &detail),
-        text: mail(&what, &detail, &left, known),
+        text: mail(&what, &Detail { view: in_mail, ..detail.clone() }, &left, known),
         detail,
         attributes,
         skips_mail: false,
@@ -102,6 +110,7 @@ fn mail(what: &str, detail: &Detail, left: &Tally, known: &Known) -> String {
     if let Subject::Teardown(teardown) = &detail.subject {
         mail.gap();
         mail.still_in_aws("", left);
+        mail.way_back(&detail.view);
         mail.fact("Report", detail.links.report.as_ref().or(teardown.report.as_ref().and_then(|report| report.html.as_ref())));
         mail.fact("Report, in a few minutes", known.coming_report.as_ref());
         mail.links(detail);

@@ -10,6 +10,7 @@ mod sweep;
 mod teardown;
 #[cfg(test)]
 mod tests;
+mod ways_back;
 
 pub use outcome::Outcome;
 pub use problems::{Entry, Length, Places, Problem, ProblemGroup, Way, group};
@@ -52,6 +53,10 @@ pub struct ResultView {
     #[doc(hidden)]
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub saving: Vec<ProblemGroup>,
+    /// The command that shows the ways back, if a retained name will fail the next deployment.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub way_back: Option<NextCommand>,
 }
 
 impl ResultView {

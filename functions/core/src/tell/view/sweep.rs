@@ -33,6 +33,7 @@ impl ResultView {
         let (headline, in_headline) = headline(outcome, output, request);
         ResultView {
             saving: Vec::new(),
+            way_back: commands.and_then(|commands| commands.way_back(&output.stacks)),
             name: text::display_value(request.get("name")),
             outcome,
             is_plan,

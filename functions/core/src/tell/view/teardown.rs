@@ -10,7 +10,7 @@ use crate::request::command::{Ebb, NextCommand, with_flags};
 use crate::request::label::{self, Named, ShortNames};
 use crate::teardown::commands::after;
 use crate::teardown::output::LeftResource;
-use crate::{Code, Refusal, RunOutput, RunResult};
+use crate::{Code, Refusal, RunOutput, RunResult, WarningKind};
 
 /// How a view names resources.
 #[derive(Clone, Copy)]
@@ -49,6 +49,7 @@ impl ResultView {
             next_step: next_step(output, &commands).filter(|_| !is_settled).map(said),
             commands,
             saving: SavingWords { ebb, request }.of_output(output),
+            way_back: way_back(output, request, ebb),
             name,
         };
         view.add_problems(output, request, names);
@@ -97,6 +98,12 @@ impl ResultView {
             self.problems.push(ProblemGroup::list(title, Tone::Note, entries));
         }
     }
+}
+
+/// From another account, there is no list of leftovers.
+fn way_back(output: &RunOutput, request: &Value, ebb: &Ebb) -> Option<NextCommand> {
+    output.warning_kinds.get(&WarningKind::RetainedNames).filter(|_| ebb.app_account.is_none())?;
+    ebb.next("A retained name will fail its next deployment. To get it back", "leftovers", Vec::new(), request)
 }
 
 fn headline(outcome: Outcome, is_plan: bool, output: &RunOutput, request: &Value) -> String {

@@ -74,8 +74,7 @@ impl Rehearsal<'_> {
         let (Ok(list), mut dues) = (&of.list, Vec::new()) else { return Ok(Vec::new()) };
         for entry in &list.entries {
             let file = adoptable::read(&self.bucket, &self.key(&of.stack).sibling(entry.origin().0)).await?.unwrap_or_default();
-            let retained = file.entries_of(&entry.resource_type, &entry.physical_id);
-            let kept_at = retained.iter().filter_map(|found| found["keptAt"].as_u64()).max();
+            let kept_at = file.kept_at(&entry.resource_type, &entry.physical_id);
             for since in [Some(entry.left_at), Some(entry.last_wanted()), kept_at].into_iter().flatten() {
                 let subject = Subject { stack: of.stack.clone(), entry: Some(entry.key()) };
                 dues.push(Due { subject, at: since.saturating_add(age).saturating_add(1) });

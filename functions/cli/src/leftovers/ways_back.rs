@@ -1,0 +1,46 @@
+//! Below the leftovers of one stack: how to rescue its keys, and how to deploy it again.
+
+use std::cmp::Reverse;
+
+use ebb_core::base::duration::DAY;
+use ebb_core::base::page::{count, in_utc};
+use ebb_core::record::leftovers::Kind;
+use ebb_core::request::command::Ebb;
+use ebb_core::tell::client::{Leftover, Leftovers};
+use ebb_core::tell::view::ProblemGroup;
+use ebb_core::{Millis, account_of_role};
+use serde_json::json;
+
+use crate::accounts::OfPlace;
+use crate::request::set_place;
+use crate::screen::{Screen, Tone};
+
+/// An entry of an earlier release does not say how long its key waits.
+const SHORTEST_WAIT: Millis = 7 * DAY;
+
+pub(super) fn in_words(of: &OfPlace<Leftovers>, ebb: &Ebb) -> Vec<ProblemGroup> {
+    let mut groups = Vec::new();
+    for ways in &of.answer.ways_back {
+        let mut request = json!({"stack": ways.stack, "region": ways.region});
+        set_place(&mut request, &of.place);
+        groups.extend(ways.in_words(ebb, &request));
+    }
+    groups
+}
+
+/// Without `--verbose`, only the newest key of each logical ID.
+pub(super) fn print_keys(of: &OfPlace<Leftovers>, ebb: &Ebb, screen: &Screen) {
+    let account = of.place.target.as_ref().map_or(ebb.home.as_str(), |target| account_of_role(&target.role_arn));
+    let mut keys: Vec<&Leftover> = of.answer.leftovers.iter().filter(|left| left.entry.kind == Kind::PendingDeletion).collect();
+    let all = keys.len();
+    keys.sort_by_key(|left| (&left.stack, &left.entry.id, Reverse(left.entry.left_at)));
+    keys.dedup_by(|older, newer| !screen.is_verbose && older.stack == newer.stack && older.entry.id == newer.entry.id);
+    for key in &keys {
+        let at = in_utc(key.entry.facts.aws_deletes_at.unwrap_or(key.entry.left_at + SHORTEST_WAIT));
+        let effect = format!("AWS deletes the key {} on {at} or later. To rescue it{}", key.name(), ebb.signed_in_to(account));
+        screen.commands(&effect, ebb.rescue_key(&key.entry.physical_id, &key.stack.region, account).iter().map(String::as_str));
+    }
+    if keys.len() < all {
+        screen.text("", screen.paint(Tone::Soft, format!("--verbose shows {}.", count(all - keys.len(), "older key"))));
+    }
+}

@@ -1,0 +1,143 @@
+//! Which leftovers matter to whoever deploys a deleted stack again.
+//!
+//! For example, a preview was deployed in May and in June, and swept after each. In July a push has failed, and its rollback has
+//! retained a user pool. The list has three pools. Only that of June belongs into the import.
+
+use std::collections::BTreeMap;
+
+use crate::record::leftovers::{Entry, Kind, LOG_GROUP, LeftBy, Sort, Undeployed};
+use crate::request::label::ShortNames;
+use crate::tell::client::WithData;
+use crate::{StateDoc, is_custom_resource};
+
+pub struct LastLife<'a> {
+    stack: &'a str,
+    /// All entries of the list that no state records, also the dismissed ones.
+    all: &'a [Entry],
+    /// Those that the life and the failed ones after it have left, the oldest first.
+    entries: Vec<&'a Entry>,
+    /// The states that the stack and its nested stacks have today.
+    living: &'a BTreeMap<String, StateDoc>,
+    names: ShortNames,
+}
+
+impl<'a> LastLife<'a> {
+    /// The latest life that had a successful deployment. If cdkd's events show none, each logical ID has its latest entry.
+    pub fn of(stack: &'a str, all: &'a [Entry], living: &'a BTreeMap<String, StateDoc>) -> Self {
+        let deployed = all.iter().filter(|entry| shows_a_life(entry, stack) && entry.facts.undeployed.is_none());
+        let teardown = deployed.map(|entry| entry.run_id.as_str()).max().unwrap_or_default();
+        let mut entries = Vec::new();
+        for entry in all.iter().filter(|entry| !matches!(entry.kind, Kind::LogGroup | Kind::PendingDeletion)) {
+            // A teardown that did not finish has listed its snapshots and the data of its nested stacks before the last one.
+            if *entry.run_id >= *teardown || entry.is_copy() || entry.origin().0 != stack {
+                entries.push(entry);
+            }
+        }
+        entries.sort_by_key(|entry| &entry.run_id);
+        LastLife { stack, all, entries, living, names: ShortNames::among(stack, all.iter().map(Entry::named)) }
+    }
+
+    /// `table Orders`.
+    pub fn name_of(&self, entry: &Entry) -> String {
+        entry.with_noun(&self.names.of(self.stack, &entry.id))
+    }
+
+    /// The entries at whose names the next deployment fails.
+    pub fn in_the_way(&self) -> Vec<&'a Entry> {
+        self.entries.iter().copied().filter(|entry| entry.takes_name() && !self.has_new_copy(entry)).collect()
+    }
+
+    /// `None` if the life has left no data, and nothing in the way that an import could take.
+    pub fn with_data(&self) -> Option<WithData> {
+        let own = self.own();
+        if !own.iter().any(|entry| entry.sort() == Sort::Data || entry.takes_name()) {
+            return None;
+        }
+        let mut way = WithData::default();
+        for entry in &own {
+            let is_data = entry.is_data_for_choices();
+            if !self.can_be_imported(entry) {
+                way.not_restored.extend(is_data.then(|| self.why_not_restored(entry)));
+            } else if self.has_new_copy(entry) {
+                way.two_copies.extend(is_data.then(|| self.name_of(entry)));
+            } else {
+                way.import.insert(entry.origin().1.to_owned(), entry.physical_id.clone());
+            }
+            // An orphan is deleted only with a confirmation anyway.
+            if is_data && !entry.is_saved() && !entry.dismissed && entry.cause != Some(LeftBy::Orphan) {
+                way.retain.push(self.name_to_retain(entry));
+            }
+        }
+        for entry in self.in_the_way() {
+            if !way.import.contains_key(entry.origin().1) || entry.origin().0 != self.stack {
+                way.still_in_the_way.push(self.name_of(entry));
+            }
+        }
+        let of_life = own.iter().filter(|entry| shows_a_life(entry, self.stack)).map(|entry| entry.left_at).min();
+        way.deleted_at = of_life.or(own.iter().map(|entry| entry.left_at).max())?;
+        way.has_other_lives = self.all.iter().any(|entry| shows_a_life(entry, self.stack) && !own.contains(&entry));
+        Some(way)
+    }
+
+    /// One entry of each kind for each logical ID, without what failed deployments have created.
+    fn own(&self) -> Vec<&'a Entry> {
+        let mut latest = BTreeMap::new();
+        for entry in self.entries.iter().copied().filter(|entry| !entry.is_of_failed_deployment() && !comes_back_by_itself(entry))
+        {
+            latest.insert((&entry.id, entry.kind), entry);
+        }
+        latest.into_values().collect()
+    }
+
+    fn can_be_imported(&self, entry: &Entry) -> bool {
+        let has_id = !entry.physical_id.is_empty() && !is_custom_resource(&entry.resource_type);
+        is_of_template(entry, self.stack) && has_id && entry.nested_stack().is_none()
+    }
+
+    fn has_new_copy(&self, entry: &Entry) -> bool {
+        let (stack, logical_id) = entry.origin();
+        self.living.get(stack).is_some_and(|state| state.contains(logical_id))
+    }
+
+    fn why_not_restored(&self, entry: &Entry) -> String {
+        let why = match entry.origin().0 {
+            _ if entry.is_copy() => "",
+            stack if stack != self.stack || entry.nested_stack().is_some() => " (nested)",
+            _ => " (renamed, replaced or removed)",
+        };
+        self.name_of(entry) + why
+    }
+
+    /// A logical ID would also save the copies of other lives, for good.
+    fn name_to_retain(&self, entry: &Entry) -> String {
+        let has_namesake = self.has_new_copy(entry) || self.all.iter().any(|other| other.id == entry.id && other != entry);
+        if has_namesake || !is_of_template(entry, self.stack) { entry.name_in_run() } else { entry.origin().1.to_owned() }
+    }
+}
+
+/// Whether the last template of the outermost stack had it. Only the ID of a replaced or half-created resource has an `@`.
+fn is_of_template(entry: &Entry, stack: &str) -> bool {
+    entry.kind == Kind::Retained && !entry.facts.was_candidate && entry.origin().0 == stack && !entry.id.contains('@')
+}
+
+fn shows_a_life(entry: &Entry, stack: &str) -> bool {
+    is_of_template(entry, stack) && entry.resource_type != LOG_GROUP && !comes_back_by_itself(entry)
+}
+
+/// A deployment sets a setting of the account again. It takes the log group of a function over, or gives the new function another.
+fn comes_back_by_itself(entry: &Entry) -> bool {
+    let is_of_function = entry.resource_type == LOG_GROUP && entry.physical_id.starts_with("/aws/lambda/") && !entry.takes_name();
+    is_of_function || ebb_types::is_account_setting(&entry.resource_type)
+}
+
+impl Entry {
+    fn is_of_failed_deployment(&self) -> bool {
+        let is_rolled_back = self.facts.last_seen == Some(crate::cdkd::history::LastSeen::RolledBack);
+        let is_unproven = self.kind == Kind::Orphan && !self.facts.was_candidate;
+        is_rolled_back
+            || is_unproven
+            || self.facts.is_of_cancelled_deployment()
+            || self.facts.undeployed == Some(Undeployed::CreatedInVain)
+            || crate::cdkd::state::is_journal_id(&self.id)
+    }
+}

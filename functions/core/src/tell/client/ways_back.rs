@@ -1,0 +1,65 @@
+//! How a deleted stack can be deployed again: with its data, or without. Names such as `table Orders` are for people.
+
+use std::collections::BTreeMap;
+
+use serde::{Deserialize, Serialize};
+
+use crate::base::json::is_default;
+use crate::{Millis, Options};
+
+#[serde_with::apply(_ => #[serde(skip_serializing_if = "is_default")])]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
+pub struct WaysBack {
+    pub stack: String,
+    pub region: String,
+    pub account: String,
+    pub bucket: String,
+    pub prefix: String,
+    pub with_data: Option<WithData>,
+    /// `None` if no name is in the way.
+    pub without_data: Option<WithoutData>,
+}
+
+#[serde_with::apply(_ => #[serde(skip_serializing_if = "is_default")])]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
+pub struct WithData {
+    /// When the life ended whose data this is.
+    pub deleted_at: Millis,
+    pub has_other_lives: bool,
+    /// For `ebb retain`.
+    pub retain: Vec<String>,
+    /// For `cdkd import`: the physical IDs, by logical ID.
+    pub import: BTreeMap<String, String>,
+    /// The data whose logical ID the stack has deployed again.
+    pub two_copies: Vec<String>,
+    pub not_restored: Vec<String>,
+    /// What fails the deployment also after the import.
+    pub still_in_the_way: Vec<String>,
+}
+
+#[serde_with::apply(_ => #[serde(skip_serializing_if = "is_default")])]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
+pub struct WithoutData {
+    /// What has a name that the deployment needs.
+    pub in_the_way: Vec<String>,
+    /// The request that deletes all of that.
+    pub request: Option<FreeingRequest>,
+    /// Why there is no such request.
+    pub obstacles: Vec<String>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
+pub struct FreeingRequest {
+    pub options: Options,
+    pub confirm_resources: Vec<String>,
+    /// All that it can delete.
+    pub deletes: Vec<String>,
+    /// Whether something else needs a part of that today.
+    pub may_leave_some: bool,
+    /// What its confirmations override.
+    pub overrides: Vec<String>,
+}

@@ -1,0 +1,79 @@
+//! The ways back of a deleted stack, as commands. The one that loses nothing comes first.
+
+use serde_json::{Value, json};
+
+use super::{Entry, ProblemGroup, Way, said};
+use crate::base::page::{Tone, in_utc};
+use crate::base::text;
+use crate::request::MAX_IDS;
+use crate::request::command::{Ebb, NextCommand, option_flags};
+use crate::tell::client::{WaysBack, WithData, WithoutData};
+
+const GUIDE: &str = "docs/guide/get-a-stack-back.md";
+
+impl WaysBack {
+    /// `request` says where the stack is.
+    pub fn in_words(&self, ebb: &Ebb, request: &Value) -> Vec<ProblemGroup> {
+        let with = self.with_data.iter().map(|way| self.with(way, ebb, request));
+        with.chain(self.without_data.iter().map(|way| without(way, ebb, request))).collect()
+    }
+
+    fn with(&self, way: &WithData, ebb: &Ebb, request: &Value) -> ProblemGroup {
+        let mut notes = Vec::new();
+        if way.has_other_lives {
+            notes.push("Other lives have left data, too: --verbose shows its dates and IDs.".to_owned());
+        }
+        if !way.two_copies.is_empty() {
+            let names = listed(&way.two_copies);
+            notes.push(format!(
+                "Two copies exist of {names}: the stack is deployed again. {GUIDE} says how to return to the old one."
+            ));
+        }
+        if !way.not_restored.is_empty() {
+            notes.push(format!("No import restores {}: see {GUIDE}.", listed(&way.not_restored)));
+        }
+        if !way.still_in_the_way.is_empty() {
+            notes.push(format!("The deployment fails until you rename or delete {}.", listed(&way.still_in_the_way)));
+        }
+        let title = format!("To get {} back with its data of {}", text::display(&self.stack), in_utc(way.deleted_at));
+        let mut group = ProblemGroup::list(&title, Tone::Good, notes.into_iter().map(Entry::plain).collect());
+        for names in way.retain.chunks(MAX_IDS) {
+            let effect = "First save the data. That lasts until a confirmation deletes it";
+            group.ways.extend(ebb.next(effect, "retain", names.to_vec(), request).map(Way::from));
+        }
+        if let Some(import) = ebb.cdkd_import(self) {
+            let effect = format!("Import and deploy, with the CDK app as it was then{}", ebb.signed_in_to(&self.account));
+            group.ways.push(Way { effect, commands: vec![import, ebb.cdkd_deploy(self)] });
+        }
+        group
+    }
+}
+
+fn without(way: &WithoutData, ebb: &Ebb, request: &Value) -> ProblemGroup {
+    let title = format!("To deploy it without its data, free the name of {}", listed(&way.in_the_way));
+    let obstacles = way.obstacles.iter().map(|why| Entry::plain(said(why))).collect();
+    let mut group = ProblemGroup::list(&title, Tone::Note, obstacles);
+    let Some(freeing) = &way.request else {
+        group.entries.push(Entry::plain("Remove that cause first, or rename the resource in the CDK app.".to_owned()));
+        return group;
+    };
+    group.entries.extend(freeing.overrides.iter().map(|what| Entry::plain(said(&format!("the command confirms {what}")))));
+    let mut fields = json!(freeing.options);
+    fields["confirmResources"] = json!(freeing.confirm_resources);
+    let limit = if freeing.may_leave_some { ", as far as nothing else needs them" } else { "" };
+    let effect = format!("To delete {} for good{limit}", listed(&freeing.deletes));
+    group
+        .ways
+        .extend(ebb.next("", "destroy", option_flags(&fields), request).map(|next| Way::from(NextCommand { effect, ..next })));
+    group
+}
+
+fn listed(names: &[String]) -> String {
+    Vec::from_iter(names.iter().map(|name| text::display(name))).join(", ")
+}
+
+impl From<NextCommand> for Way {
+    fn from(NextCommand { effect, command }: NextCommand) -> Way {
+        Way { effect, commands: vec![command] }
+    }
+}

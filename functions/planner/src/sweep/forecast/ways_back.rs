@@ -1,0 +1,177 @@
+//! How a deleted stack can come back. The request that frees its names is tried first, with the survey of a run. Otherwise it could
+//! delete the bucket and the user pool, and leave the table that is in the way.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use ebb_core::base::page::count;
+use ebb_core::record::leftovers::{Entry, Kind, List, Sort};
+use ebb_core::record::mark::Gone;
+use ebb_core::request::OnlyLeftovers;
+use ebb_core::stays::leftovers::LastLife;
+use ebb_core::stays::neighbours::Need;
+use ebb_core::teardown::plan::{LeftoverFate, LeftoverFates, leftover_fates};
+use ebb_core::tell::client::{FreeingRequest, WaysBack, WithoutData};
+use ebb_core::{Bucket, Code, Result, Run};
+use ebb_store::leftovers::check_stack;
+use ebb_store::{adoptable, state_file};
+
+use super::Forecaster;
+use crate::buckets::read_once::ReadOnce;
+use crate::neighbours::Neighbourhood;
+use crate::survey::only_leftovers::{Around, first_record, survey_of};
+
+impl Forecaster<'_> {
+    /// `run` says where the stack is. `left` are those entries of its `list` that no state records.
+    #[doc(hidden)]
+    pub async fn ways_back(&self, bucket: &dyn Bucket, run: &Run, list: &List, left: &[Entry]) -> Result<WaysBack> {
+        let bucket = &ReadOnce::of(bucket);
+        let mut living = BTreeMap::new();
+        for stack in BTreeSet::from_iter(left.iter().filter(|entry| entry.kind != Kind::LogGroup).map(|entry| entry.origin().0)) {
+            living.extend(
+                state_file::read_written(bucket, &run.key().sibling(stack)).await?.map(|state| (stack.to_owned(), state)),
+            );
+        }
+        let life = LastLife::of(&run.stack, left, &living);
+        let in_the_way = life.in_the_way();
+        let mut without_data = None;
+        if !in_the_way.is_empty() {
+            let deps = self.deps_at(0);
+            let freeing = Freeing { life: &life, list, left, in_the_way: &in_the_way };
+            let found = Box::pin(freeing.find(deps.neighbourhood(bucket, &with_options(run, &in_the_way)))).await;
+            let way = found.unwrap_or_else(|refusal| WithoutData { obstacles: vec![refusal.message], ..WithoutData::default() });
+            without_data = Some(WithoutData { in_the_way: in_the_way.iter().map(|entry| life.name_of(entry)).collect(), ..way });
+        }
+        let Run { stack, region, account, bucket, prefix, .. } = run.clone();
+        Ok(WaysBack { stack, region, account, bucket, prefix, with_data: life.with_data(), without_data })
+    }
+}
+
+/// The run with the fewest options that these entries need.
+fn with_options(run: &Run, entries: &[&Entry]) -> Run {
+    let mut run = run.clone();
+    run.options.only_leftovers = Some(OnlyLeftovers::All);
+    run.options.delete_data = true;
+    run.options.delete_retained = entries.iter().any(|entry| entry.option() != Some("deleteData"));
+    run
+}
+
+struct Freeing<'a> {
+    life: &'a LastLife<'a>,
+    list: &'a List,
+    left: &'a [Entry],
+    in_the_way: &'a [&'a Entry],
+}
+
+/// What a run would do. Both maps are by the keys of the entries.
+struct Tried {
+    fates: LeftoverFates,
+    /// Why the data stays that a confirmation may free, and that no one has saved.
+    to_confirm: BTreeMap<String, String>,
+}
+
+impl Freeing<'_> {
+    /// The error is that of a guardrail or a keep.
+    async fn find(&self, at: Neighbourhood<'_>) -> Result<WithoutData> {
+        let (around, state_key) =
+            tokio::try_join!(Around::without_lists(at), check_stack(at.bucket, at.clock, at.run, at.guardrails))?;
+        let mut run = at.run.clone();
+        run.options.only_leftovers = Some(self.until_today(at, &around).await?);
+        let mut tried = self.attempt(Neighbourhood { run: &run, ..at }, &around, state_key.as_deref()).await?;
+        let mut overrides = Vec::new();
+        for entry in self.in_the_way {
+            if let Some(why) = tried.to_confirm.get(&entry.key()) {
+                run.confirm_resources.push(entry.name_in_run());
+                overrides.push(format!("{}, although {why}", self.life.name_of(entry)));
+            }
+        }
+        if !overrides.is_empty() {
+            tried = self.attempt(Neighbourhood { run: &run, ..at }, &around, state_key.as_deref()).await?;
+        }
+        let mut way = WithoutData::default();
+        for entry in self.in_the_way {
+            if let Some(why) = why_it_stays(entry, &tried.fates) {
+                way.obstacles.push(format!("{} stays: {why}", self.life.name_of(entry)));
+            }
+        }
+        if way.obstacles.is_empty() {
+            let may_leave_some =
+                self.left.iter().any(|entry| matches!(tried.fates.get(&entry.key()), Some(LeftoverFate::Needed { .. })));
+            let deletes = self.deletes(&tried.fates);
+            way.request = Some(FreeingRequest {
+                options: run.options,
+                confirm_resources: run.confirm_resources,
+                deletes,
+                may_leave_some,
+                overrides,
+            });
+        }
+        Ok(way)
+    }
+
+    /// The earliest time that covers all that is listed now, so that the request covers nothing that is left later.
+    async fn until_today(&self, at: Neighbourhood<'_>, around: &Around) -> Result<OnlyLeftovers> {
+        let mut list = self.list.clone();
+        at.note_failed_pushes(&mut list, &around.states.journals).await?;
+        let mut latest = 0;
+        for entry in &list.entries {
+            let file = adoptable::read(at.bucket, &at.run.key().sibling(entry.origin().0)).await?.unwrap_or_default();
+            latest = latest.max(entry.last_wanted()).max(file.kept_at(&entry.resource_type, &entry.physical_id).unwrap_or(0));
+        }
+        Ok(OnlyLeftovers::Before(latest + 1))
+    }
+
+    async fn attempt(&self, at: Neighbourhood<'_>, around: &Around, state_key: Option<&str>) -> Result<Tried> {
+        at.guardrails.check_run(at.run, &at.run.stack)?;
+        at.guardrails.check_options(&at.run.stack, &at.run.options)?;
+        let survey = Box::pin(survey_of(at, self.list, around, state_key, &Gone::default())).await?;
+        let needed = survey.found.verdict.needed.clone();
+        let bars = survey.choice.as_ref().map(|choice| choice.bars.clone()).unwrap_or_default();
+        let (record, graph) = first_record(at.run, survey, at.clock.now());
+        let mut to_confirm = BTreeMap::new();
+        for (id, entry) in &record.traces.listed.entries {
+            let is_chosen = bars.get(id).is_some_and(|bar| bar.code == Code::RetainedByRequest);
+            let why = match needed.get(id) {
+                // A confirmation would take a key from the data that needs it.
+                _ if is_chosen || entry.resource_type.starts_with("AWS::KMS::") && entry.kind != Kind::Orphan => continue,
+                Some(Need::Retain(why)) => why.as_str(),
+                _ if entry.kind == Kind::Orphan => "someone may have used it since its deployment failed",
+                _ if !entry.notes.used_by.is_empty() => "a stack has used it lately",
+                _ => continue,
+            };
+            to_confirm.insert(entry.key(), why.to_owned());
+        }
+        Ok(Tried { fates: leftover_fates(record, &graph), to_confirm })
+    }
+
+    /// What is only needed today counts, too, because the need can end before someone starts the request.
+    fn deletes(&self, fates: &LeftoverFates) -> Vec<String> {
+        let mut copies: BTreeMap<(Sort, String), usize> = BTreeMap::new();
+        let mut logs = 0;
+        for entry in self
+            .left
+            .iter()
+            .filter(|entry| fates.get(&entry.key()).is_some_and(|fate| !matches!(fate, LeftoverFate::Stays { .. })))
+        {
+            match entry.sort() {
+                Sort::Logs => logs += 1,
+                sort => *copies.entry((sort, self.life.name_of(entry))).or_default() += 1,
+            }
+        }
+        let mut names = Vec::new();
+        for ((_, name), copies) in copies {
+            names.push(if copies == 1 { name } else { format!("{name} ({copies} copies)") });
+        }
+        names.extend((logs > 0).then(|| count(logs, "log group")));
+        names
+    }
+}
+
+/// Also for what a check in AWS has refused last time, such as a table with deletion protection.
+fn why_it_stays<'a>(entry: &'a Entry, fates: &'a LeftoverFates) -> Option<&'a str> {
+    match fates.get(&entry.key())? {
+        LeftoverFate::Needed { why } | LeftoverFate::Stays { why } => Some(why),
+        LeftoverFate::Deleted { .. } | LeftoverFate::Deferred => {
+            entry.notes.kept_by_aws.as_ref().and(entry.stuck()).map(|stuck| &*stuck.why)
+        }
+    }
+}
