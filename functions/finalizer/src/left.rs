@@ -77,8 +77,8 @@ pub(crate) async fn settle_leftovers(bucket: &dyn Bucket, clock: &dyn Clock, rec
             true => adoptable::settle(bucket, clock, record).await.map_err(|error| error.message),
             false => Err("the run has lost its lock".to_owned()),
         };
-        let put_back =
-            put_back.map_err(|why| format!("retained.json may lack what stays, so the next deployment may not adopt it: {why}"));
+        let put_back = put_back
+            .map_err(|why| format!("retained.json may lack what stays, so the next deployment may not know of it: {why}"));
         let ended = retained::end_for_leftovers(bucket, record).await;
         let ended = ended.map_err(|error| format!("marks may still protect keys for data that is deleted: {}", error.message));
         warnings = put_back.err().into_iter().chain(ended.err()).collect();
