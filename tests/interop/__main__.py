@@ -29,6 +29,7 @@ from interop.histories import choice  # noqa: E402
 from interop.histories.play import Play  # noqa: E402
 from interop.histories.preview import Preview  # noqa: E402
 from interop.lives import Lives  # noqa: E402
+from interop.ordinary.coming_back import COMING_BACK, come_back  # noqa: E402
 from interop.ordinary.guide import GUIDE, follow_guide  # noqa: E402
 from interop.ordinary.nights import ORDINARY, Nights  # noqa: E402
 from interop.ordinary.team import Team  # noqa: E402
@@ -36,7 +37,7 @@ from interop.tidy import TIDY, Tidy  # noqa: E402
 from mails import Mailbox  # noqa: E402
 
 OF_APPS_JS = [*APPS, TIDY]
-ALL_APPS = [*OF_APPS_JS, GUIDE, ORDINARY]
+ALL_APPS = [*OF_APPS_JS, GUIDE, ORDINARY, COMING_BACK]
 
 
 def main(chosen: list[str], folder: Path) -> int:
@@ -74,6 +75,8 @@ def main(chosen: list[str], folder: Path) -> int:
                     done = Tidy(ebb, account, cdkd, folder / "out" / name).run()
                 elif name == GUIDE:
                     done = follow_guide(Team(ebb, command, account, cdkd))
+                elif name == COMING_BACK:
+                    done = come_back(Team(ebb, command, account, cdkd))
                 elif name == ORDINARY:
                     mailbox = Mailbox(emulator, topic)
                     done = Nights(Team(ebb, command, account, cdkd), mailbox).run()

@@ -59,6 +59,22 @@ impl RecordedHistory {
         files.filter_map(|file| Some((renamed(&file.key), renamed(file.body.as_ref()?)))).collect()
     }
 
+    /// The lives before and after its `cdkd destroy`. The first is moved ten days back, so that Ebb can tear it down instead.
+    pub fn around_destroy(self) -> [RecordedHistory; 2] {
+        const EARLIER: Millis = 10 * 86_400_000;
+        let files: Vec<usize> = (0..self.versions.len()).filter(|n| self.versions[*n].key.ends_with(".jsonl")).collect();
+        let day = |at: Millis| ebb_core::base::text::iso(at)[..10].to_owned();
+        let mut first = self.versions[..=files[0]].to_vec();
+        for version in &mut first {
+            let (recorded, earlier) = (day(version.at), day(version.at - EARLIER));
+            version.key = version.key.replace(&recorded.replace('-', ""), &earlier.replace('-', ""));
+            version.body = version.body.as_ref().map(|body| body.replace(&recorded, &earlier));
+            version.at -= EARLIER;
+        }
+        let second = self.versions[files[1] + 1..].to_vec();
+        [first, second].map(|versions| RecordedHistory { stack: self.stack.clone(), versions, aws: self.aws.clone() })
+    }
+
     pub fn write_to(&self, bucket: &MemoryBucket) {
         for version in &self.versions {
             bucket.raw_version(&version.key, version.body.as_deref(), version.at);

@@ -1,6 +1,7 @@
 //! Teardowns after the histories that the real cdkd has made. A stand-in for the worker answers by what existed in AWS then.
 
 mod cancelled;
+mod coming_back;
 mod entries;
 mod failed_deployments;
 mod many_pushes;

@@ -33,8 +33,8 @@ async fn assert_nothing_is_lost(preview: &Preview) {
 #[tokio::test(start_paused = true)]
 async fn after_every_history_all_is_gone_recorded_or_listed_and_no_data_has_lost_its_key() {
     let mut names = RecordedHistory::names().unwrap();
-    // No file names the table of the first, and `cdkd destroy` has retained a part of the second.
-    names.retain(|name| name != "events-lost" && name != "second-life");
+    // No file names the table of the first, and `cdkd destroy` has retained a part of the others.
+    names.retain(|name| name != "events-lost" && name != "second-life" && name != "name-taken");
     // S3 names only the alias of these buckets, so they have a test of their own.
     names.retain(|name| name != "nested-alias-moved" && name != "nested-alias-removed");
     assert!(names.len() > 30);

@@ -1,0 +1,221 @@
+//! A preview with a key, a bucket and a table with a fixed name is torn down. Ten days later, a push fails at that name.
+
+use ebb_core::base::text::iso;
+use ebb_core::record::leftovers::Kind;
+use ebb_core::tell::client::WaysBack;
+
+use super::*;
+use crate::Forecaster;
+use crate::tests::scene::{deploy, row};
+
+const BUCKET: &str = "AWS::S3::Bucket";
+
+/// The preview after its teardown, and the push that is still to come.
+async fn swept() -> (Preview, RecordedHistory) {
+    let [life, push] = RecordedHistory::read("name-taken").unwrap().around_destroy();
+    let mut preview = Preview::of(life).await;
+    preview.tear_down(json!({})).await;
+    (preview, push)
+}
+
+fn replace(history: &mut RecordedHistory, old: &str, new: &str) {
+    assert!(history.versions.iter().flat_map(|version| &version.body).any(|body| body.contains(old)), "{old}");
+    history.versions.iter_mut().flat_map(|version| &mut version.body).for_each(|body| *body = body.replace(old, new));
+}
+
+impl Preview {
+    async fn pushed(&self, push: &RecordedHistory) {
+        push.write_to(&self.fixture.bucket.memory);
+        self.fixture.wait(push.ended_at() + 10_000 - self.fixture.deps.services.clock.now()).await;
+    }
+
+    async fn ways_back(&self) -> WaysBack {
+        self.ways_back_in(&self.fixture).await
+    }
+
+    async fn ways_back_in(&self, installation: &Fixture) -> WaysBack {
+        let Fixture { bucket, deps, .. } = &self.fixture;
+        let forecaster = Forecaster { services: &deps.services, guardrails: &installation.deps.guardrails, index: &deps.index };
+        let list = leftovers::read(&bucket.memory, &self.key()).await.unwrap();
+        let run = Run { timestamp: deps.services.clock.now() + HOUR, ..run(&self.stack, REGION, json!({"dryRun": true})) };
+        forecaster.ways_back(&bucket.memory, &run, &list, &list.entries).await.unwrap()
+    }
+
+    async fn free_names(&mut self, ways: &WaysBack) {
+        let request = ways.without_data.as_ref().and_then(|way| way.request.clone()).unwrap_or_else(|| panic!("{ways:?}"));
+        let plain = run(&self.stack, REGION, json!({}));
+        self.run(Run { options: request.options, confirm_resources: request.confirm_resources, ..plain }).await;
+    }
+
+    async fn tidy_before(&mut self, time: u64) {
+        self.tear_down(json!({"onlyLeftovers": iso(time), "deleteData": true, "deleteRetained": true})).await;
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn both_ways_back_are_the_same_before_the_push_after_it_and_after_its_teardown() {
+    for steps in 0..3 {
+        let (mut preview, push) = swept().await;
+        let first = preview.list().await;
+        if steps > 0 {
+            preview.pushed(&push).await;
+        }
+        if steps > 1 {
+            preview.tear_down(json!({})).await;
+        }
+        let ways = preview.ways_back().await;
+        let with_data = ways.with_data.clone().unwrap();
+        assert_eq!(
+            with_data.import,
+            first.iter().map(|it| (it.origin().1.to_owned(), it.physical_id.clone())).collect(),
+            "{steps}"
+        );
+        assert_eq!((with_data.retain.len(), with_data.has_other_lives, with_data.deleted_at), (3, false, first[0].left_at));
+        let keys = if steps > 1 { "key Key (2 copies)" } else { "key Key" };
+        assert_eq!(ways.without_data.clone().unwrap().request.unwrap().deletes, ["bucket Uploads", keys, "table Legacy"]);
+        preview.free_names(&ways).await;
+        assert!(!preview.has(TABLE) && !preview.has(BUCKET), "{steps}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_create_whose_outcome_is_unknown_holds_the_table_until_the_stack_is_torn_down() {
+    for has_events in [true, false] {
+        let (mut preview, mut push) = swept().await;
+        replace(&mut push, "already exists", "is being created");
+        push.versions.retain(|version| has_events || !version.key.ends_with(".jsonl"));
+        preview.pushed(&push).await;
+        let way = preview.ways_back().await.without_data.unwrap();
+        assert!(way.request.is_none() && way.obstacles[0].ends_with("until its stack is deployed or torn down"), "{way:?}");
+        preview.delete_leftovers(all_options(), &[]).await;
+        assert!(preview.has(TABLE));
+        preview.tear_down(json!({})).await;
+        preview.delete_leftovers(all_options(), &[]).await;
+        assert!(!preview.has(TABLE));
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_failed_create_of_another_stack_still_holds_the_table() {
+    let (mut preview, mut push) = swept().await;
+    replace(&mut push, "NameTaken", "Other");
+    push.versions.iter_mut().for_each(|version| version.key = version.key.replace("NameTaken", "Other"));
+    preview.pushed(&push).await;
+    preview.delete_leftovers(all_options(), &[]).await;
+    assert!(preview.has(TABLE));
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_push_restarts_the_time_to_undo_also_once_its_journal_is_gone() {
+    for is_torn_down in [false, true] {
+        let (mut preview, push) = swept().await;
+        preview.pushed(&push).await;
+        if is_torn_down {
+            preview.tear_down(json!({})).await;
+        }
+        preview.tidy_before(push.ended_at() - HOUR).await;
+        assert_eq!(preview.aws, push.aws, "{is_torn_down}");
+        preview.tidy_before(preview.fixture.deps.services.clock.now()).await;
+        assert!(!preview.has(TABLE) && !preview.has(BUCKET), "{is_torn_down}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_rollback_makes_no_orphan_of_a_listed_bucket_and_adds_its_key() {
+    for is_today in [false, true] {
+        let (mut preview, push) = swept().await;
+        preview.pushed(&if is_today { push.in_todays_form() } else { push }).await;
+        preview.tear_down(json!({})).await;
+        let bucket = preview.entry(BUCKET).await;
+        assert_eq!((bucket.kind, bucket.facts.was_candidate, bucket.facts.needs.len()), (Kind::Retained, false, 2));
+        preview.protected = BUCKET;
+        preview.delete_leftovers(all_options(), &[]).await;
+        assert!(bucket.facts.needs.iter().all(|key| preview.exists(key)));
+        preview.protected = "";
+        preview.delete_leftovers(all_options(), &[]).await;
+        assert!(preview.aws.is_empty(), "{:?}", preview.aws);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_listed_bucket_that_has_left_its_next_state_without_a_rollback_is_rescued() {
+    let (mut preview, mut push) = swept().await;
+    for body in push.versions.iter_mut().filter(|version| version.key.ends_with(".jsonl")).flat_map(|version| &mut version.body) {
+        *body = Vec::from_iter(body.lines().filter(|line| !line.contains("ROLLBACK"))).join("\n");
+    }
+    preview.pushed(&push).await;
+    preview.tear_down(json!({})).await;
+    preview.delete_leftovers(all_options(), &[]).await;
+    assert_eq!((preview.entry(BUCKET).await.kind, preview.has(BUCKET)), (Kind::Orphan, true));
+}
+
+#[tokio::test(start_paused = true)]
+async fn no_request_frees_a_name_against_a_choice_or_a_guardrail() {
+    let (preview, _) = swept().await;
+    let way = preview.ways_back_in(&Fixture::new()).await.without_data.unwrap();
+    assert!(way.request.is_none() && way.obstacles[0].contains("AllowDeleteRetained"), "{way:?}");
+    preview.dismiss(BUCKET).await;
+    assert!(!preview.ways_back().await.without_data.unwrap().request.unwrap().deletes.contains(&"bucket Uploads".to_owned()));
+    preview.dismiss(TABLE).await;
+    let ways = preview.ways_back().await;
+    assert_eq!((ways.without_data.unwrap().request, ways.with_data.unwrap().import.len()), (None, 3));
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_request_confirms_a_table_that_stays_for_a_grant_and_says_so() {
+    let (mut preview, _) = swept().await;
+    let arn = format!("arn:aws:dynamodb:us-east-1:123456789012:table/{}", preview.entry(TABLE).await.physical_id);
+    let policy = json!({"PolicyDocument": {"Statement": [{"Effect": "Allow", "Action": "dynamodb:Scan", "Resource": arn}]}});
+    deploy(&preview.fixture, "Reports", json!({"Reader": row("AWS::IAM::Policy", "reader", policy, &[])}));
+    preview.delete_leftovers(all_options(), &[]).await;
+    assert!(preview.has(TABLE));
+    let ways = preview.ways_back().await;
+    preview.free_names(&ways).await;
+    assert!(!preview.has(TABLE));
+    assert!(ways.without_data.unwrap().request.unwrap().overrides[0].contains("grants access to it"));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_later_life_has_a_second_copy_which_an_earlier_request_does_not_delete() {
+    let (mut preview, _) = swept().await;
+    let (earlier, old) = (preview.ways_back().await, preview.entry(TABLE).await);
+    let mut table = row(TABLE, "newer", json!({"TableName": "newer"}), &[]);
+    table["deletionPolicy"] = "Retain".into();
+    deploy(&preview.fixture, &preview.stack, json!({old.origin().1: table}));
+    preview.aws.push(json!({"type": TABLE, "id": "newer"}));
+    let ways = preview.ways_back().await;
+    let way = ways.with_data.unwrap();
+    assert_eq!((&way.two_copies[..], way.import.len(), ways.without_data), (&["table Legacy".to_owned()][..], 2, None));
+    assert!(way.retain.contains(&old.name_in_run()));
+
+    preview.tear_down(json!({})).await;
+    let way = preview.ways_back().await.with_data.unwrap();
+    assert_eq!((way.import[old.origin().1].as_str(), way.has_other_lives), ("newer", true));
+    preview.free_names(&earlier).await;
+    assert!(preview.exists("newer") && !preview.exists(&old.physical_id));
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_import_has_nothing_that_is_nested_renamed_or_made_by_a_failed_deployment() {
+    for (name, imported, not_restored) in [
+        ("renamed", &["Key961B73FD", "PurchasesEF13D839"][..], "(renamed, replaced or removed)"),
+        ("nested-removed", &["Key961B73FD"], "(nested)"),
+        ("first-rolled-back-pushed", &["Key961B73FD", "PurchasesEF13D839"], ""),
+        ("rolled-back", &["Key961B73FD"], ""),
+    ] {
+        let mut preview = Preview::after(name).await;
+        preview.tear_down(json!({})).await;
+        let ways = preview.ways_back().await;
+        let way = ways.with_data.clone().unwrap();
+        assert_eq!(Vec::from_iter(way.import.keys()), imported, "{name}");
+        assert!(
+            way.not_restored.concat().ends_with(not_restored) && way.not_restored.is_empty() == not_restored.is_empty(),
+            "{way:?}"
+        );
+        if name == "rolled-back" {
+            assert_eq!(way.still_in_the_way, ["table Orders"]);
+            preview.free_names(&ways).await;
+            assert!(!preview.has(TABLE));
+        }
+    }
+}

@@ -1,0 +1,177 @@
+"""Previews with an item, a file and a user are swept, and come back with only the commands that Ebb prints."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import re
+import shlex
+from dataclasses import dataclass
+from pathlib import Path
+
+from ..cdkd import NOWHERE, FailedError, environment, run
+from ..deployment import require
+from .team import Team
+
+COMING_BACK = "coming-back"
+_GUIDE = Path(__file__).resolve().parents[3] / "docs/guide/get-a-stack-back.md"
+_ALL = {"item", "file", "user"}
+
+
+@dataclass
+class _Shop:
+    team: Team
+    stack: str
+    has_fixed_names: bool
+
+    @property
+    def app(self) -> str:
+        return str(self.team.cdkd.folder / "out" / self.stack)
+
+    def paste(self, line: str) -> None:
+        """The person answers each question with yes, and is in the folder of the CDK app."""
+        if line.startswith("ebb "):
+            self.team.paste(line if line.startswith("ebb retain") else f"{line} --yes")
+            return
+        settings, _, arguments = line.partition("cdkd ")
+        variables = dict(setting.split("=", 1) for setting in settings.split())
+        self.team.cdkd(self.team.account.variables | variables, *shlex.split(arguments), "--yes", "--app", self.app)
+
+    def push(self) -> bool:
+        with contextlib.suppress(FailedError):
+            self.paste(f"cdkd deploy {self.stack}")
+            return True
+        return False
+
+    def printed(self, start: str) -> list[str]:
+        """The commands of `ebb leftovers` that begin with this pattern."""
+        return re.findall(rf"^  ((?:{start}).*)", self.team.paste(f"ebb leftovers {self.stack}").out, re.MULTILINE)
+
+    def way_with_data(self) -> list[str]:
+        return self.printed(r"ebb retain|\S+ cdkd")
+
+    def recorded(self, resource_type: str) -> str:
+        state = json.loads(self.team.account.read(f"cdkd/{self.stack}/{self.team.account.region}/state.json"))
+        return next(row["physicalId"] for row in state["resources"].values() if row["resourceType"] == resource_type)
+
+    def used(self) -> dict[str, str]:
+        """The names that the stack's function has."""
+        function = self.team.account.client("lambda").get_function_configuration(FunctionName=self.recorded("AWS::Lambda::Function"))
+        return function["Environment"]["Variables"]
+
+    def fill_and_sweep(self) -> str:
+        """Returns the ID of the key."""
+        self.paste(f"cdkd deploy {self.stack}")
+        client, names, key = self.team.account.client, self.used(), self.recorded("AWS::KMS::Key")
+        client("dynamodb").put_item(TableName=names["TABLE"], Item={"id": {"S": "1"}})
+        client("s3").put_object(Bucket=names["BUCKET"], Key="photo", Body=b"1")
+        client("cognito-idp").admin_create_user(UserPoolId=names["POOL"], Username="ana")
+        self.sweep()
+        return key
+
+    def sweep(self) -> None:
+        self.paste(f"ebb sweep {self.stack} --delete-data")
+
+    def tidy(self) -> None:
+        self.paste(f"ebb sweep {self.stack} --only-leftovers --delete-data --delete-retained")
+
+    def data(self) -> set[str]:
+        client, names = self.team.account.client, self.used()
+        found = {
+            "item": client("dynamodb").scan(TableName=names["TABLE"])["Items"],
+            "file": client("s3").list_objects_v2(Bucket=names["BUCKET"]).get("Contents"),
+            "user": client("cognito-idp").list_users(UserPoolId=names["POOL"])["Users"],
+        }
+        return {what for what, contents in found.items() if contents}
+
+    def require_all_data(self, key: str) -> None:
+        self.tidy()
+        require(self.data() == _ALL, f"{self.stack} must have its data", self.data())
+        state = self.team.account.client("kms").describe_key(KeyId=key)["KeyMetadata"]["KeyState"]
+        require(state == "Enabled", f"the key of {self.stack} must work", state)
+
+    def return_to_old_copies(self, key: str) -> None:
+        """As the guide says."""
+        for line in self.printed("ebb retain"):
+            self.paste(line)
+        [orphan] = re.findall(r"^cdkd orphan .*", _GUIDE.read_text(encoding="utf-8"), re.MULTILINE)
+        self.paste(orphan.replace("Shop", self.stack))
+        for line in self.way_with_data():
+            self.paste(line)
+        self.require_all_data(key)
+
+
+def _with_data(shop: _Shop, pushes_first: bool) -> None:
+    key = shop.fill_and_sweep()
+    # With generated names, the push of a newer cdkd succeeds.
+    if pushes_first and shop.push():
+        shop.return_to_old_copies(key)
+        return
+    for line in shop.way_with_data():
+        shop.paste(line)
+    shop.paste(f"cdkd deploy {shop.stack}")
+    shop.require_all_data(key)
+
+
+def _without_data(shop: _Shop, pushes_first: bool) -> None:
+    shop.fill_and_sweep()
+    if pushes_first:
+        shop.push()
+    for line in shop.printed(r"ebb leftovers delete .*--only-leftovers"):
+        shop.paste(line)
+    shop.paste(f"cdkd deploy {shop.stack}")
+    require(not shop.data(), f"{shop.stack} must be empty", shop.data())
+
+
+def _after_a_mishap(shop: _Shop, is_import_whole: bool) -> None:
+    key = shop.fill_and_sweep()
+    retain, whole_import, _ = shop.way_with_data()
+    shop.paste(retain)
+    shop.paste(whole_import if is_import_whole else re.sub(r"--resource '?(Users|Key)\S+", "", whole_import))
+    if is_import_whole:
+        emulator = shop.team.app.emulator
+        rules = emulator.add_faults({"service": "lambda", "action": "CreateFunction", "code": "CodeStorageExceededException", "forever": True})
+        require(not shop.push(), "the deployment must fail", shop.stack)
+        emulator.remove_faults(rules)
+    shop.tidy()
+    shop.sweep()
+    shop.tidy()
+    for line in shop.way_with_data():
+        shop.paste(line)
+    shop.require_all_data(key)
+
+
+def _from_two_copies(shop: _Shop) -> None:
+    key = shop.fill_and_sweep()
+    # Like a newer cdkd by itself, this gives the next life other names.
+    shop.has_fixed_names = True
+    _synthesize([shop])
+    shop.paste(f"cdkd deploy {shop.stack}")
+    screen = shop.team.paste(f"ebb leftovers {shop.stack}").out
+    require("Two copies exist" in screen and "cdkd import" not in screen and not shop.data(), "there must be two copies", screen)
+    shop.has_fixed_names = False
+    _synthesize([shop])
+    shop.return_to_old_copies(key)
+
+
+def _synthesize(shops: list[_Shop]) -> None:
+    assemblies = {shop.app: [shop.stack, shop.has_fixed_names] for shop in shops}
+    run(["node", "shop.js", json.dumps(assemblies)], environment(NOWHERE), Path(__file__).parent)
+
+
+def come_back(team: Team) -> str:
+    """Returns what was done."""
+    cases = [(way, is_fixed, variant) for way in (_with_data, _without_data) for is_fixed in (False, True) for variant in (False, True)]
+    cases += [(_after_a_mishap, False, False), (_after_a_mishap, True, True)]
+    shops = [_Shop(team, f"Back-{number}", is_fixed) for number, (_, is_fixed, _) in enumerate(cases)]
+    last = _Shop(team, "Back-twice", has_fixed_names=False)
+    _synthesize([*shops, last])
+    failures = []
+    for shop, (way, _, variant) in zip(shops, cases, strict=True):
+        try:
+            way(shop, variant)
+        except FailedError as error:
+            failures.append(f"{shop.stack}: {error}")
+    require(not failures, "each preview must come back", "\n".join(failures))
+    _from_two_copies(last)
+    return f"{len(shops) + 1} previews have come back"
