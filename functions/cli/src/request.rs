@@ -1,9 +1,9 @@
 //! The flags that become the options of a request. A flag is the field's name in kebab case.
 
-use ebb_core::Options;
 use ebb_core::base::text;
 use ebb_core::request::OnlyLeftovers;
 use ebb_core::tell::client::Place;
+use ebb_core::{Options, RequestOption};
 use serde_json::{Value, json};
 
 use crate::error::Error;
@@ -66,13 +66,17 @@ impl OptionFlags {
             ..Options::default()
         };
         options.given().for_each(|(name, value)| request[name] = value);
-        set(request, "resourceTimeout", Vec::from_iter(self.resource_timeout.iter().map(|value| times::resource_timeout(value))));
+        set(
+            request,
+            RequestOption::ResourceTimeout.field(),
+            Vec::from_iter(self.resource_timeout.iter().map(|value| times::resource_timeout(value))),
+        );
     }
 }
 
 fn only_leftovers(text: &str) -> Result<OnlyLeftovers, &'static str> {
     let value = if text == "true" { json!(true) } else { json!(text) };
-    let options = serde_json::from_value::<Options>(json!({ "onlyLeftovers": value })).ok();
+    let options = serde_json::from_value::<Options>(json!({ RequestOption::OnlyLeftovers.field(): value })).ok();
     options.and_then(|options| options.only_leftovers).ok_or("write a time with its zone, such as 2026-11-30T18:00Z")
 }
 

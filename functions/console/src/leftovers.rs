@@ -9,7 +9,7 @@ use ebb_core::request::{OnlyLeftovers, label};
 use ebb_core::teardown::effects;
 use ebb_core::teardown::output::Plan;
 use ebb_core::tell::client::{Dates, Leftover, Statement};
-use ebb_core::{Options, is_region, is_stack_name};
+use ebb_core::{Options, RequestOption, is_region, is_stack_name};
 use ebb_store::saving::Saver;
 use serde::{Deserialize, Serialize};
 
@@ -207,7 +207,9 @@ fn card(teardown: &Teardown<'_>, show: Tab, widget: &Widget<'_>, deps: &Deps) ->
     };
     let delete = |label: &str, with_data: bool| {
         let is_meant = |left: &&Leftover| left.entry.never().is_none() && left.entry.option().is_some() == with_data;
-        let may = widget.settings.operates && !deps.guardrails.denies_option("onlyLeftovers") && found.iter().any(is_meant);
+        let may = widget.settings.operates
+            && !deps.guardrails.denies_option(RequestOption::OnlyLeftovers.field())
+            && found.iter().any(is_meant);
         let action = Action::AskDeleteLeftovers(Deletion { stack: (*stack).clone(), with_data });
         html! { @if may { (widget.link(label, "", &action, Display::Popup)) } }
     };

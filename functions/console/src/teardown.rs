@@ -11,7 +11,7 @@ use ebb_core::request::{DASHBOARD_PREFIX, PLAN_PREFIX, short_id};
 use ebb_core::teardown::effects;
 use ebb_core::teardown::output::{LeftResource, Plan};
 use ebb_core::tell::view::ResultView;
-use ebb_core::{Code, Request, RunOutput};
+use ebb_core::{Code, Request, RequestOption, RunOutput};
 use ebb_store::state_file;
 use serde_json::{Value, json};
 
@@ -164,7 +164,7 @@ async fn plan(name: &str, dry_run: &DryRun, form: &Form<'_>, widget: &Widget<'_>
                                 option value="delete" selected[form.guarded == "delete"] {
                                     "Delete, too. The data is lost"
                                     // This option of a request is for all resources, also for databases that are not in the list.
-                                    @if options.contains("skipFinalSnapshot") { ", and no resource of the stack gets a final snapshot" }
+                                    @if options.contains(RequestOption::SkipFinalSnapshot.field()) { ", and no resource of the stack gets a final snapshot" }
                                 }
                             }
                         }
@@ -206,7 +206,7 @@ async fn plan(name: &str, dry_run: &DryRun, form: &Form<'_>, widget: &Widget<'_>
                     p.small.soft { "If you choose to leave them, Ebb names " (text::first(&retainable.failed, MAX_NAMES, ", ")) " in --retain-resource." }
                 }
             }
-            @if !deps.guardrails.denies_option("confirmResources") && plan.guarded.iter().chain(&plan.left).any(|row| code(row).and_then(Code::way_out) == Some(WayOut::Confirm)) {
+            @if !deps.guardrails.denies_option(RequestOption::ConfirmResources.field()) && plan.guarded.iter().chain(&plan.left).any(|row| code(row).and_then(Code::way_out) == Some(WayOut::Confirm)) {
                 p.small.soft { "To delete a resource that is not as the stack recorded it, use ebb destroy with --confirm-resource. For a vault's recovery points, add --delete-data." }
             }
             (warnings)
@@ -261,7 +261,11 @@ impl Retainable {
         let offered = offered.into_iter().flat_map(|next| next.retain_resources);
         let (left, guarded): (Vec<String>, Vec<String>) =
             offered.filter(|id| !request.retain_resources.contains(id)).partition(is_left);
-        let of_choices = output.choices.iter().filter_map(|choice| choice.set.get("retainResources")?.as_array()).flatten();
+        let of_choices = output
+            .choices
+            .iter()
+            .filter_map(|choice| choice.set.get(RequestOption::RetainResources.field())?.as_array())
+            .flatten();
         let is_new = |id: &String| [&request.retain_resources, &left, &guarded].iter().all(|ids| !ids.contains(id));
         let failed = of_choices.filter_map(Value::as_str).map(str::to_owned).filter(is_new).collect();
         Retainable { guarded, left, failed }
@@ -321,13 +325,13 @@ pub(crate) async fn tear_down(name: &str, context: &Context, widget: &Widget<'_>
     }
     retained.splice(0..0, request.retain_resources.iter().cloned());
     if !retained.is_empty() {
-        teardown["retainResources"] = json!(retained);
+        teardown[RequestOption::RetainResources] = json!(retained);
     }
     if deletes_more {
         return make_plan(teardown, &Form { guarded: if skips { "keep" } else { "" }, ..Form::default() }, widget, deps).await;
     }
     if skips {
-        teardown["skipGuarded"] = true.into();
+        teardown[RequestOption::SkipGuarded] = true.into();
     }
     (teardown["confirm"], teardown["plan"]) = (context.field("confirm").into(), json!(made.id));
     // A second press of the button starts nothing, because the name is the same.

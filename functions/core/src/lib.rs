@@ -48,7 +48,7 @@ pub use record::status::Status;
 pub use record::wave::{Task, TaskMode, TaskOutcome, TaskResult};
 pub use record::{ResourceRecord, RunRecord};
 pub use request::run::{Run, Target};
-pub use request::{Options, Request};
+pub use request::{Options, Request, RequestOption};
 pub use stays::guardrails::Guardrails;
 pub use stays::neighbours::state_summary::StateSummary;
 pub use teardown::output::{ReportFiles, RunOutput};

@@ -5,7 +5,7 @@ use std::time::Duration;
 use ebb_core::base::text;
 use ebb_core::record::leftovers::{Keep, LogFate, LogGroup, Treatment, Update, name_warning, noun};
 use ebb_core::request::label;
-use ebb_core::{Bucket, Clock, RunRecord, Status, WarningKind};
+use ebb_core::{Bucket, Clock, RequestOption, RunRecord, Status, WarningKind};
 use ebb_store::{adoptable, leftovers, retained, saved_rows, state_file};
 
 /// The pauses before the tries, in seconds. No state can wait for the list, and a lock must not.
@@ -92,7 +92,8 @@ pub(crate) async fn settle_leftovers(bucket: &dyn Bucket, clock: &dyn Clock, rec
 /// For a run with `onlyLeftovers`: how many entries stay for lack of an option.
 pub(crate) fn missing_options(record: &RunRecord) -> Option<String> {
     let options: Vec<&str> = record.traces.listed.entries.keys().filter_map(|id| record.option_that_deletes(id)).collect();
-    let with = if options.contains(&"deleteRetained") { "deleteRetained and deleteData" } else { "deleteData" };
+    let with =
+        if options.contains(&RequestOption::DeleteRetained.field()) { "deleteRetained and deleteData" } else { "deleteData" };
     (!options.is_empty()).then(|| format!("{} can be deleted only with {with}", options.len()))
 }
 

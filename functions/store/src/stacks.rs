@@ -8,7 +8,9 @@ use ebb_core::base::refusal::Choice;
 use ebb_core::base::text;
 use ebb_core::cdkd::keys::{StateKey, parse_state_key};
 use ebb_core::cdkd::state::peek_region;
-use ebb_core::{Bucket, BucketError, ListedObject, Run, RunError, RunResult, StackKey, StackRef, is_region, is_stack_name};
+use ebb_core::{
+    Bucket, BucketError, ListedObject, RequestOption, Run, RunError, RunResult, StackKey, StackRef, is_region, is_stack_name,
+};
 
 use crate::last_deletion::last_deletion;
 
@@ -62,10 +64,10 @@ pub async fn not_found(bucket: &dyn Bucket, run: &Run) -> RunError {
         None => suggest(&run.stack, &run.prefix, &keys.unwrap_or_default()),
     };
     // A second teardown of a deleted stack is often meant for its leftovers.
-    match run.may_offer("onlyLeftovers") && has_leftovers(bucket, run).await {
+    match run.allows(RequestOption::OnlyLeftovers) && has_leftovers(bucket, run).await {
         true => RunResult::StackNotFound.because(no_state(run) + &hint + ". It has leftovers").or_choose(Choice::new(
             "To delete its leftovers",
-            "onlyLeftovers",
+            RequestOption::OnlyLeftovers.field(),
             true,
         )),
         false => RunResult::StackNotFound.because(no_state(run) + &hint),

@@ -7,7 +7,8 @@ use ebb_core::base::reason::may_empty_foreign_bucket;
 use ebb_core::ports::blockers::Action;
 use ebb_core::teardown::effects;
 use ebb_core::{
-    CallbackContext, Code, Context, DeleteError, ErrorKind, Guardrails, Preflight, Provider, Resource, TaskOutcome, TaskResult,
+    CallbackContext, Code, Context, DeleteError, ErrorKind, Guardrails, Preflight, Provider, RequestOption, Resource,
+    TaskOutcome, TaskResult,
 };
 use ebb_types::containers::{self, Container};
 
@@ -88,7 +89,10 @@ pub(crate) async fn check(
     }
     let mut way_out = if error.kind == ErrorKind::Denied { ". Deploy the current template of its role" } else { "" }.to_owned();
     if may_be_foreign {
-        way_out += ctx.run.offer("confirmResources", ", or name it in confirmResources if the bucket is another account's");
+        way_out += ctx.run.offer(
+            RequestOption::ConfirmResources.field(),
+            ", or name it in confirmResources if the bucket is another account's",
+        );
     }
     let message = format!("Ebb empties nothing before it has read the tags in AWS{way_out}. {error}");
     emptied.would_lose_contents(provider, ctx).await.then_some(Preflight::Refuses { reason: Code::NotChecked, message })

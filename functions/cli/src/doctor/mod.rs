@@ -8,7 +8,7 @@ mod trial;
 
 use ebb_core::base::page::{count, sentence};
 use ebb_core::base::text;
-use ebb_core::{RunOutput, RunResult};
+use ebb_core::{RequestOption, RunOutput, RunResult};
 use serde::Serialize;
 use serde_json::json;
 
@@ -153,7 +153,7 @@ enum States {
 
 /// From another account, one dry run proves the bus, the role, the bucket and the way back.
 async fn check_answer(args: &Args, route: &Route, findings: &mut Findings<'_>) -> Result<Option<States>> {
-    let mut request = json!({"stack": trial::new_name(&args.stack_prefix), "ifExists": true});
+    let mut request = json!({"stack": trial::new_name(&args.stack_prefix), RequestOption::IfExists.field(): true});
     set_place(&mut request, &args.place.without_account());
     route.complete(&mut request, &args.place)?;
     let role = request["target"]["roleArn"].as_str().unwrap_or_default();

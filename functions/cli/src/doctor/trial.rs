@@ -5,7 +5,7 @@ use std::cell::Cell;
 
 use aws_config::SdkConfig;
 use ebb_core::base::page::duration;
-use ebb_core::{Millis, RunOutput, RunResult, StackKey};
+use ebb_core::{Millis, RequestOption, RunOutput, RunResult, StackKey};
 use futures::FutureExt;
 use serde_json::{Map, Value, json};
 
@@ -70,7 +70,7 @@ impl<'a> Trial<'a> {
             }
         };
         (place.bucket, place.prefix) = (Some(bucket.name.clone()), Some(prefix.clone()));
-        let mut request = json!({"stack": stack, "confirm": stack, "region": region, "purgeEvents": true});
+        let mut request = json!({"stack": stack, "confirm": stack, "region": region, RequestOption::PurgeEvents.field(): true});
         set_place(&mut request, &place);
         route.complete(&mut request, &args.place)?;
         let (key, samples) = (StackKey::new(&prefix, &stack, region), Samples::new(&stack, config));

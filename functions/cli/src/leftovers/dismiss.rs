@@ -1,5 +1,6 @@
 //! `ebb leftovers dismiss`. People also use it to save data, so it says when it has not.
 
+use ebb_core::RequestOption;
 use ebb_core::base::page::{count, sentence};
 use ebb_core::base::text;
 use ebb_core::request::saving::Risk;
@@ -81,7 +82,7 @@ fn if_not_confirmed(answers: &Answers<Leftovers>, app: &App) -> Vec<ProblemGroup
         for (stack, leftovers) in by_stack(answer) {
             let data = leftovers.iter().filter(|left| left.entry.is_data_for_choices() && !left.entry.is_saved());
             let ids: Vec<String> = data.map(|left| left.entry.name_in_run()).collect();
-            let mut request = json!({"stack": stack.stack, "region": stack.region, "retainResources": ids});
+            let mut request = json!({"stack": stack.stack, "region": stack.region, RequestOption::RetainResources.field(): ids});
             set_place(&mut request, place);
             groups.extend(SavingWords { ebb: &ebb, request: &request }.nothing_saved());
         }

@@ -7,7 +7,7 @@ use ebb_core::teardown::commands::after;
 use ebb_core::teardown::output::NextInput;
 use ebb_core::tell::client::{HeldLock, ListedStack, Place, Standing, Statement};
 use ebb_core::tell::view;
-use ebb_core::{Refusal, RunOutput, RunResult};
+use ebb_core::{Refusal, RequestOption, RunOutput, RunResult};
 use serde_json::json;
 
 use super::Row;
@@ -124,7 +124,7 @@ fn ways_on(stack: &ListedStack) -> RunOutput {
         let input = json!({"stack": last.and_then(|last| last.stack.as_ref()).unwrap_or(&stack.stack)});
         next_inputs.push(NextInput { effect: "To see the plan for what is left, and to continue".to_owned(), input });
     }
-    next_inputs.retain(|next| !stack.is_protected() || next.input["removeProtection"] == true);
+    next_inputs.retain(|next| !stack.is_protected() || next.input[RequestOption::RemoveProtection] == true);
     let is_locked = stack.lock().is_some_and(|lock| !lock.never_expires());
     let warning_kinds = is_locked.then(|| (WarningKind::Locked, String::new())).into_iter().collect();
     let short_names = last.map(|last| last.short_names.clone()).unwrap_or_default();

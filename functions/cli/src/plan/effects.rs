@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use ebb_core::RequestOption;
 use ebb_core::base::page::count;
 use ebb_core::base::text;
 use ebb_core::request::{label, short_id};
@@ -146,7 +147,7 @@ fn print_section(heading: &str, effects: &[Effect<'_>], detail: Detail, screen: 
     if !log_groups.is_empty() {
         let and = if lines.is_empty() { "" } else { "and " };
         let up_to = if effects.iter().any(|effect| is_of_implicit_log_group(effect.group.kind)) { "up to " } else { "" };
-        let offered = log_groups.iter().filter(|one| one.option.as_deref() == Some("deleteLogs")).count();
+        let offered = log_groups.iter().filter(|one| one.option.as_deref() == Some(RequestOption::DeleteLogs.field())).count();
         let offer = if offered > 0 { format!(" (--delete-logs would delete {offered})") } else { String::new() };
         screen.text("  ", format!("{and}{up_to}{}{offer}", count(log_groups.len(), "log group")));
     }

@@ -1,6 +1,7 @@
 //! The plan for the leftovers of one stack, without `--verbose`. It has a line for what is lost and one for what stays, unless a
 //! leftover needs more words than its name.
 
+use ebb_core::RequestOption;
 use ebb_core::base::page::{count, it_or_them};
 use ebb_core::record::leftovers::{LOG_GROUP, noun};
 use ebb_core::request::command::{Ebb, option_flags};
@@ -87,8 +88,8 @@ fn offer(options: &[&str], staying: usize, request: &Value, ebb: &Ebb, screen: &
     for option in options {
         request[*option] = true.into();
     }
-    if options.contains(&"deleteRetained") {
-        request["deleteData"] = true.into();
+    if options.contains(&RequestOption::DeleteRetained.field()) {
+        request[RequestOption::DeleteData] = true.into();
     }
     let which = if options.len() == staying { it_or_them(staying).to_owned() } else { format!("{} of them", options.len()) };
     let next = ebb.next(&format!("To delete {which}, too"), "destroy", option_flags(&request), &request);

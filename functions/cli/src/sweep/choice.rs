@@ -2,6 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
+use ebb_core::RequestOption;
 use ebb_core::sweep::SweepRequest;
 use serde_json::{Map, Value, json};
 
@@ -108,7 +109,7 @@ impl Choice {
         set(&mut request, "accountIds", &accounts);
         set(&mut request, "roleName", &self.place.role_name);
         set(&mut request, "externalId", self.place.external_id().filter(|_| !accounts.is_empty()));
-        set(&mut request, "totalLimit", self.total_limit);
+        set(&mut request, RequestOption::TotalLimit.field(), self.total_limit);
         self.options.add_to(&mut request);
         request
     }

@@ -9,7 +9,7 @@ use ebb_core::request::SWEEP_DRY_RUN_PREFIX;
 use ebb_core::sweep::payload::{ReadResultRequest, StackResult};
 use ebb_core::tell::client::{ChosenBySweep, Question, SweepChoice};
 use ebb_core::tell::view::Outcome;
-use ebb_core::{Millis, RunResult, run_id};
+use ebb_core::{Millis, RequestOption, RunResult, run_id};
 use futures::future::join_all;
 
 use super::notice;
@@ -204,7 +204,7 @@ impl<'a> Progress<'a> {
         let output = end.output.and_then(|output| serde_json::from_str(&output).ok());
         let found = StackResult::read(&ReadResultRequest { n: 0, step: 0, output, error: end.error, cause: end.cause });
         let outcome = Outcome::of_result(found.result, found.refusal, true);
-        Some(match found.is_held() && request["goesWith"].is_array() {
+        Some(match found.is_held() && request[RequestOption::GoesWith].is_array() {
             true => line(Tone::Note, "waits ", ": other stacks of its cycle still use a part of it"),
             false => line(outcome.tone().into(), outcome.words(false), ""),
         })

@@ -1,8 +1,8 @@
 //! The arguments of `ebb plan` and `ebb destroy`, and the request that they make.
 
-use ebb_core::Request;
 use ebb_core::request::command::{flag, option_flags};
 use ebb_core::tell::view::SavingWords;
+use ebb_core::{Request, RequestOption};
 use serde_json::{Value, json};
 
 use crate::advice;
@@ -71,11 +71,11 @@ impl TeardownFlags {
         set(&mut request, "region", &self.at.stack_region);
         set_place(&mut request, &self.at.place.without_account());
         self.options.add_to(&mut request);
-        set(&mut request, "ifExists", self.if_exists);
-        set(&mut request, "allowNestedChild", self.allow_nested_child);
-        set(&mut request, "retainResources", trimmed(&self.retain_resource));
-        set(&mut request, "confirmResources", trimmed(&self.confirm_resource));
-        set(&mut request, "goesWith", trimmed(&self.goes_with));
+        set(&mut request, RequestOption::IfExists.field(), self.if_exists);
+        set(&mut request, RequestOption::AllowNestedChild.field(), self.allow_nested_child);
+        set(&mut request, RequestOption::RetainResources.field(), trimmed(&self.retain_resource));
+        set(&mut request, RequestOption::ConfirmResources.field(), trimmed(&self.confirm_resource));
+        set(&mut request, RequestOption::GoesWith.field(), trimmed(&self.goes_with));
         if stack.contains(['*', '?']) {
             return Err(refuse_pattern(stack, &request, &self.at.place, global));
         }
@@ -86,7 +86,7 @@ impl TeardownFlags {
     /// Sets what the command says about `--retain-resource` if it fails before it has found the installation.
     pub(super) fn note_unsaved(&self, stack: &str, global: &Global, screen: &Screen) {
         let names = trimmed(&self.retain_resource);
-        let mut request = json!({"stack": stack, "region": self.at.stack_region, "retainResources": names});
+        let mut request = json!({"stack": stack, "region": self.at.stack_region, RequestOption::RetainResources.field(): names});
         set_place(&mut request, &self.at.place.without_account());
         let mut groups = SavingWords { ebb: &advice::ebb(global), request: &request }.nothing_saved();
         // The role of `--account` is not known yet, and a command without it would be for another stack.
@@ -106,7 +106,7 @@ fn trimmed(items: &[String]) -> Vec<&str> {
 
 /// The advice repeats all that narrows the request: without `--only-leftovers`, the sweep would tear down stacks that are in use.
 fn refuse_pattern(pattern: &str, request: &Value, at: &PlaceFlags, global: &Global) -> Error {
-    let narrowing = option_flags(&json!({"onlyLeftovers": request["onlyLeftovers"]}));
+    let narrowing = option_flags(&json!({RequestOption::OnlyLeftovers.field(): request[RequestOption::OnlyLeftovers]}));
     let of = if narrowing.is_empty() { "" } else { "the leftovers of " };
     let words = ["sweep".to_owned(), pattern.to_owned()].into_iter().chain(narrowing).chain(["--dry-run".to_owned()]);
     let words = words.chain(flag("--account", at.accounts().first())).chain(flag("--role-name", at.role_name.as_ref()));

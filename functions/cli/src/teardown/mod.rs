@@ -17,7 +17,7 @@ mod tests;
 use std::cell::RefCell;
 use std::collections::VecDeque;
 
-use ebb_core::RunResult;
+use ebb_core::{RequestOption, RunResult};
 use ends::Ends;
 pub(crate) use flags::{DestroyArgs, PlanArgs, TeardownFlags};
 use route::{Route, Wait};
@@ -131,5 +131,5 @@ fn stack_of(request: &Value) -> &str {
 }
 
 fn is_of_leftovers(request: &Value) -> bool {
-    request["onlyLeftovers"] == true || request["onlyLeftovers"].is_string()
+    request[RequestOption::OnlyLeftovers] == true || request[RequestOption::OnlyLeftovers].is_string()
 }

@@ -8,7 +8,7 @@ use ebb_core::base::text;
 use ebb_core::record::Counts;
 use ebb_core::request::label::{self, ShortNames};
 use ebb_core::tell::client::{Question, ResourceProgress, RunProgress};
-use ebb_core::{Millis, RunOutput, Status};
+use ebb_core::{Millis, RequestOption, RunOutput, Status};
 use serde_json::Value;
 
 use crate::app::App;
@@ -51,7 +51,7 @@ pub(crate) struct Progress<'a> {
 
 impl<'a> Progress<'a> {
     pub(crate) fn new(request: &Value, started_at: Millis, screen: &'a Screen) -> Self {
-        let lock_wait = request["lockWait"].as_u64().filter(|seconds| *seconds > 0);
+        let lock_wait = request[RequestOption::LockWait].as_u64().filter(|seconds| *seconds > 0);
         Progress {
             stack: text::display(request["stack"].as_str().unwrap_or_default()),
             names: ShortNames::default(),

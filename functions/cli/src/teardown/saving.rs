@@ -3,7 +3,7 @@
 use ebb_core::request::saving::Saving;
 use ebb_core::tell::client::Question;
 use ebb_core::tell::view::SavingWords;
-use ebb_core::{RunOutput, RunResult, run_id};
+use ebb_core::{RequestOption, RunOutput, RunResult, run_id};
 use serde_json::Value;
 
 use super::progress::Voice;
@@ -27,12 +27,12 @@ impl Steps<'_> {
     /// `ebb retain`, but it may start a teardown. This one is bound to a plan that does not exist, so it can delete nothing.
     pub(super) async fn save_after_plan(&self, request: &Value, ended: &mut Ended) {
         let is_confirmed = matches!(self.mode, Mode::Yes | Mode::Blind);
-        if !is_confirmed || request["retainResources"].is_null() || !would_save(&ended.read()) {
+        if !is_confirmed || request[RequestOption::RetainResources].is_null() || !would_save(&ended.read()) {
             return;
         }
         let mut harmless = request.clone();
         harmless["plan"] = run_id("", 0).into();
-        harmless["lockWait"] = 0.into();
+        harmless[RequestOption::LockWait] = 0.into();
         match self.route.run(&harmless, Wait::UntilEnded, Voice::Silent, self.screen).await {
             Ok(Followed::Ended(saved)) => crate::request::set(&mut ended.json, "saving", &saved.json["saving"]),
             Ok(Followed::Running(_)) => {}
@@ -51,7 +51,7 @@ fn would_save(plan: &RunOutput) -> bool {
 
 /// Tells of another teardown at once, because the end of this one can come too late for a stop. Returns whether it has the answer.
 pub(super) async fn warn_of_risks(execution: &Execution, app: &App, screen: &Screen) -> bool {
-    if execution.request["retainResources"].is_null() {
+    if execution.request[RequestOption::RetainResources].is_null() {
         return true;
     }
     match app.ask::<Option<Saving>>(&Question::Saving { execution: execution.arn.clone() }).await {

@@ -4,7 +4,7 @@ use ebb_core::base::text;
 use ebb_core::request::command::Ebb;
 use ebb_core::teardown::commands::after;
 use ebb_core::tell::view::{Outcome, ResultView};
-use ebb_core::{RunOutput, RunResult};
+use ebb_core::{RequestOption, RunOutput, RunResult};
 use serde_json::{Value, json};
 
 use super::deleted::{self, Deleted};
@@ -25,7 +25,7 @@ pub(crate) fn stack_plan(plan: &Plan, request: &Value, global: &Global) -> Optio
     }
     let mut known = StackPlan::of_output(&output, view(&plan.ended, request, global));
     known.is_of_leftovers = super::is_of_leftovers(request);
-    known.confirms = request["confirmResources"].is_array();
+    known.confirms = request[RequestOption::ConfirmResources].is_array();
     Some(known.with_record(&plan.resources, &plan.effects))
 }
 

@@ -2,7 +2,7 @@
 //! version refuses a dry run that names another one.
 
 use ebb_core::request::is_resource_id;
-use ebb_core::{Refusal, RunOutput, RunResult};
+use ebb_core::{Refusal, RequestOption, RunOutput, RunResult};
 use serde_json::{Value, json};
 
 use super::several::FirstPlans;
@@ -11,7 +11,7 @@ use super::steps::Steps;
 use crate::advice;
 use crate::error::{Error, Result};
 
-const IDS: [&str; 2] = ["retainResources", "confirmResources"];
+const IDS: [&str; 2] = [RequestOption::RetainResources.field(), RequestOption::ConfirmResources.field()];
 
 impl Steps<'_> {
     pub(super) async fn refuse_slips(&self, requests: &[Value], first: &FirstPlans<'_>) -> Result<()> {
@@ -41,7 +41,7 @@ impl Steps<'_> {
         if let Some(fields) = request.as_object_mut() {
             fields.retain(|field, _| !IDS.contains(&field.as_str()));
         }
-        request["retainResources"] = json!([id]);
+        request[RequestOption::RetainResources] = json!([id]);
         let ended = self.route.plan(&request, self.screen).await?.ended;
         let has_several = ended.read::<RunOutput>().refusal == Some(Refusal::AmbiguousName);
         Ok(has_several || ended.is(RunResult::DryRun) || ended.is(RunResult::ActiveImports))

@@ -7,7 +7,7 @@ use ebb_core::base::page::count;
 use ebb_core::base::warning::WarningKind;
 use ebb_core::tell::client::PLAN_OF_TEARDOWN;
 use ebb_core::tell::view::Outcome;
-use ebb_core::{RunOutput, RunResult};
+use ebb_core::{RequestOption, RunOutput, RunResult};
 use serde_json::Value;
 
 use super::route::{Plan, Route, Wait};
@@ -212,7 +212,7 @@ fn without_a_start(mut dry_run: Ended, request: &Value, screen: &Screen) -> Ende
 /// How the teardown would end, if its dry run has found the stack locked and the request does not wait.
 pub(super) fn refused_by_lock(dry_run: &Ended, request: &Value) -> Option<Ended> {
     let RunOutput { stack, region, account, locked, saving, mut warning_kinds, .. } = dry_run.read();
-    let holder = warning_kinds.remove(&WarningKind::Locked).filter(|_| request["lockWait"].is_null())?;
+    let holder = warning_kinds.remove(&WarningKind::Locked).filter(|_| request[RequestOption::LockWait].is_null())?;
     let output = RunOutput { stack, region, account, locked, saving, ..RunOutput::new(RunResult::LockHeld, holder) };
     Some(Ended::new(serde_json::json!(output), dry_run.json["execution"].as_str().unwrap_or_default()))
 }

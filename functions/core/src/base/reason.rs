@@ -2,6 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::RequestOption;
 use crate::base::remedy::Remedy;
 use crate::base::text;
 
@@ -10,7 +11,7 @@ use crate::base::text;
 pub struct Advice {
     pub text: &'static str,
     /// The options in `text` that Ebb's administrator can forbid.
-    options: &'static [&'static str],
+    options: &'static [RequestOption],
     without_options: &'static str,
 }
 
@@ -19,19 +20,19 @@ impl Advice {
         Advice { text, options: &[], without_options: text }
     }
 
-    pub(crate) const fn with(options: &'static [&'static str], text: &'static str, without_options: &'static str) -> Self {
+    pub(crate) const fn with(options: &'static [RequestOption], text: &'static str, without_options: &'static str) -> Self {
         Advice { text, options, without_options }
     }
 
     /// The text that names no forbidden option.
     pub fn allowed(self, may_offer: impl Fn(&str) -> bool) -> &'static str {
-        if self.options.iter().all(|option| may_offer(option)) { self.text } else { self.without_options }
+        if self.options.iter().all(|option| may_offer(option.field())) { self.text } else { self.without_options }
     }
 }
 
 // An advice that names an option which Ebb's administrator can forbid lists it after `if`, and has another text after `else`.
 macro_rules! codes {
-    ($($(#[$doc:meta])* $name:ident $(=> $advice:literal $(if [$($option:literal),+] else $plain:literal)?)?,)*) => {
+    ($($(#[$doc:meta])* $name:ident $(=> $advice:literal $(if [$($option:ident),+] else $plain:literal)?)?,)*) => {
         #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize, derive_more::Display)]
         #[cfg_attr(test, derive(schemars::JsonSchema))]
         pub enum Code {
@@ -50,7 +51,7 @@ macro_rules! codes {
             /// What a person does about a resource with this code before the next teardown.
             pub fn advice(self) -> Option<Advice> {
                 match self {
-                    $(Code::$name => [$([$(Advice::with(&[$($option),+], $advice, $plain),)? Advice::plain($advice)][0])?].first().copied(),)*
+                    $(Code::$name => [$([$(Advice::with(&[$(RequestOption::$option),+], $advice, $plain),)? Advice::plain($advice)][0])?].first().copied(),)*
                 }
             }
         }
@@ -65,15 +66,15 @@ codes! {
     /// The delete has to remember more between two calls than fits into the run record.
     CallbackContextTooLarge => "Delete it by hand if it exists, then name it in retainResources",
     /// The resource is a setting of something that stays, and someone has changed that setting since the deployment.
-    Changed => "Check whether it is still needed. If it is, name it in retainResources. If not, name it in confirmResources" if ["confirmResources"] else "Check whether it is still needed. If not, remove it by hand. Then name it in retainResources",
+    Changed => "Check whether it is still needed. If it is, name it in retainResources. If not, name it in confirmResources" if [ConfirmResources] else "Check whether it is still needed. If not, remove it by hand. Then name it in retainResources",
     /// The resource is a nested stack, and the delete of some of its resources has failed.
     ChildFailed,
     /// The resource is a nested stack, and Ebb has skipped some of its resources.
     ChildSkipped,
     /// AWS created the resource after the stack's last deployment, so it is another one with the same name.
-    CreatedAgain => "Find out who created it. If it belongs to the stack, name it in confirmResources. If not, name it in retainResources" if ["confirmResources"] else "Find out who created it. If it belongs to the stack, delete it by hand. If not, name it in retainResources",
+    CreatedAgain => "Find out who created it. If it belongs to the stack, name it in confirmResources. If not, name it in retainResources" if [ConfirmResources] else "Find out who created it. If it belongs to the stack, delete it by hand. If not, name it in retainResources",
     /// The resource contains data, such as objects in a bucket, and the request does not have `deleteData`.
-    DataGuard => "Save its data. Then empty it, or set deleteData" if ["deleteData"] else "Save its data, then empty it. To leave it in AWS, name it in retainResources",
+    DataGuard => "Save its data. Then empty it, or set deleteData" if [DeleteData] else "Save its data, then empty it. To leave it in AWS, name it in retainResources",
     /// A property of the resource tells CloudFormation to preserve something during the delete, and Ebb cannot pass that on.
     DeleteOptionUnsupported => "Delete it by hand with the option that the reason names, then name it in retainResources",
     /// Ebb's role has no permission to delete the resource.
@@ -81,11 +82,11 @@ codes! {
     /// Ebb did not call AWS, because the run has lost the stack's lock, was stopped, or its lock is about to expire.
     FenceClosed,
     /// AWS could not take the resource's final snapshot.
-    FinalSnapshotFailed => "Take a snapshot by hand, or set skipFinalSnapshot" if ["skipFinalSnapshot"] else "Fix the error that the reason names, then start again",
+    FinalSnapshotFailed => "Take a snapshot by hand, or set skipFinalSnapshot" if [SkipFinalSnapshot] else "Fix the error that the reason names, then start again",
     /// The resource's final snapshot was not complete in time.
     FinalSnapshotTimeout => "Wait until AWS has finished the snapshot, then start again. Ebb takes another one, usually in less time",
     /// The `DeletionPolicy` asks for a final snapshot, but Ebb cannot take one of this resource.
-    FinalSnapshotUnsupported => "Copy its data by hand, then set skipFinalSnapshot" if ["skipFinalSnapshot"] else "Copy its data by hand, then deploy it with the DeletionPolicy Delete. To leave it in AWS, name it in retainResources",
+    FinalSnapshotUnsupported => "Copy its data by hand, then set skipFinalSnapshot" if [SkipFinalSnapshot] else "Copy its data by hand, then deploy it with the DeletionPolicy Delete. To leave it in AWS, name it in retainResources",
     /// A guardrail forbids the delete, because Ebb's administrator has changed a parameter since the run began.
     Guardrail => "Ask Ebb's administrator about the parameter that the reason names, then start again",
     /// Ebb skipped a resource that is protected or contains data, because the request has `skipGuarded` or deletes had already begun.
@@ -100,9 +101,9 @@ codes! {
     /// The KMS key has grants, so roles or users may still use it.
     HasGrants => "Ask who uses the key. Revoke the grants if no one needs them",
     /// The resource is a backup vault with recovery points.
-    HasRecoveryPoints => "Copy the recovery points that you need. Then set deleteData and name the vault in confirmResources. To leave the vault in AWS, name it in retainResources" if ["deleteData", "confirmResources"] else "Copy the recovery points that you need, and delete them by hand. To leave the vault in AWS, name it in retainResources",
+    HasRecoveryPoints => "Copy the recovery points that you need. Then set deleteData and name the vault in confirmResources. To leave the vault in AWS, name it in retainResources" if [DeleteData, ConfirmResources] else "Copy the recovery points that you need, and delete them by hand. To leave the vault in AWS, name it in retainResources",
     /// A retained resource needs this resource.
-    HoldsRetained => "A retained resource needs it. To delete it, delete that resource by hand or with deleteRetained, then start again. To leave it in AWS and finish the teardown, name it in retainResources" if ["deleteRetained"] else "A retained resource needs it. To delete it, delete that resource by hand, then start again. To leave it in AWS and finish the teardown, name it in retainResources",
+    HoldsRetained => "A retained resource needs it. To delete it, delete that resource by hand or with deleteRetained, then start again. To leave it in AWS and finish the teardown, name it in retainResources" if [DeleteRetained] else "A retained resource needs it. To delete it, delete that resource by hand, then start again. To leave it in AWS and finish the teardown, name it in retainResources",
     /// The answer of AWS lacks a value that the next call of the delete needs.
     InvalidResponse,
     /// Ebb cannot read the physical ID that the state records for the resource.
@@ -130,7 +131,7 @@ codes! {
     /// Ebb itself needs the resource for this teardown.
     OwnResource => "Tear this stack down from another installation: Ebb needs this resource for its own work",
     /// The resource's deletion protection is on.
-    Protected => "Switch its deletion protection off, or set removeProtection" if ["removeProtection"] else "Switch its deletion protection off. To leave it in AWS, name it in retainResources",
+    Protected => "Switch its deletion protection off, or set removeProtection" if [RemoveProtection] else "Switch its deletion protection off. To leave it in AWS, name it in retainResources",
     /// The state does not record the resource any more.
     RecordGone,
     /// Someone has given the database another name. Ebb deletes it only under the recorded one.
@@ -146,7 +147,7 @@ codes! {
     /// Another stack also records the resource, or something in it.
     Shared => "Tear down the stack that the reason names, or remove the resource from that stack",
     /// The account's quota has no room for the final snapshots of the run.
-    SnapshotQuota => "Delete old snapshots or have AWS raise the quota, then start again. If no one needs the data, set skipFinalSnapshot" if ["skipFinalSnapshot"] else "Delete old snapshots or have AWS raise the quota, then start again",
+    SnapshotQuota => "Delete old snapshots or have AWS raise the quota, then start again. If no one needs the data, set skipFinalSnapshot" if [SkipFinalSnapshot] else "Delete old snapshots or have AWS raise the quota, then start again",
     /// The stack's state does not exist.
     StateNotFound,
     /// The resource is retained, because another stack or the state bucket needs it.
@@ -157,7 +158,7 @@ codes! {
     UnknownDeletionPolicy => "Deploy the stack with a DeletionPolicy that Ebb knows, or name it in retainResources",
     /// Nothing proves that the resource with this name in AWS is still the recorded one. This can happen to a leftover, to an
     /// imported inline policy, and to what a failed deployment or a replacement has left.
-    Unproven => "Look at it in AWS. If the stack's deployment created it, or if it is gone, name it in confirmResources. If not, name it in retainResources" if ["confirmResources"] else "Look at it in AWS. If it belongs to the stack, delete it by hand. If not, name it in retainResources",
+    Unproven => "Look at it in AWS. If the stack's deployment created it, or if it is gone, name it in confirmResources. If not, name it in retainResources" if [ConfirmResources] else "Look at it in AWS. If it belongs to the stack, delete it by hand. If not, name it in retainResources",
     /// Ebb's worker function crashed during the delete.
     WorkerCrashed => "Read the log of the worker function",
     /// Lambda did not start the worker, because the account has reached its limit of concurrent functions.
@@ -217,9 +218,9 @@ impl Code {
     /// What helps if a run leaves a resource with this code. `None` if it only waits for another resource, or if no request helps.
     pub fn way_out(self) -> Option<WayOut> {
         Some(match self {
-            Code::DataGuard => WayOut::Option("deleteData"),
-            Code::FinalSnapshotUnsupported | Code::SnapshotQuota => WayOut::Option("skipFinalSnapshot"),
-            Code::Protected => WayOut::Option("removeProtection"),
+            Code::DataGuard => WayOut::Option(RequestOption::DeleteData.field()),
+            Code::FinalSnapshotUnsupported | Code::SnapshotQuota => WayOut::Option(RequestOption::SkipFinalSnapshot.field()),
+            Code::Protected => WayOut::Option(RequestOption::RemoveProtection.field()),
             Code::Changed | Code::CreatedAgain | Code::HasRecoveryPoints | Code::Unproven => WayOut::Confirm,
             Code::BadServiceToken
             | Code::CallbackContextTooLarge

@@ -2,6 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::RequestOption;
 use crate::base::reason::{Advice, WayOut};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -55,8 +56,8 @@ impl Remedy {
     pub fn way_out(self) -> WayOut {
         match self {
             Remedy::Wait(_) | Remedy::Lasted => WayOut::Retry,
-            Remedy::DeleteData => WayOut::Option("deleteData"),
-            Remedy::SkipFinalSnapshot => WayOut::Option("skipFinalSnapshot"),
+            Remedy::DeleteData => WayOut::Option(RequestOption::DeleteData.field()),
+            Remedy::SkipFinalSnapshot => WayOut::Option(RequestOption::SkipFinalSnapshot.field()),
             Remedy::EndUse | Remedy::Change | Remedy::Allow(_) => WayOut::Change,
             Remedy::Retain => WayOut::Retain,
         }
@@ -67,14 +68,14 @@ impl Remedy {
         Advice::plain(match self {
             Remedy::DeleteData => {
                 return Advice::with(
-                    &["deleteData"],
+                    &[RequestOption::DeleteData],
                     "Remove what the reason names, or set deleteData to let Ebb do that",
                     CHANGE,
                 );
             }
             Remedy::SkipFinalSnapshot => {
                 let text = "Fix what prevents AWS from taking the snapshot. Or copy its data by hand, then set skipFinalSnapshot";
-                return Advice::with(&["skipFinalSnapshot"], text, CHANGE);
+                return Advice::with(&[RequestOption::SkipFinalSnapshot], text, CHANGE);
             }
             Remedy::Wait(_) => "AWS needs more time. Start again later, or set resourceTimeout to wait longer",
             Remedy::Lasted => {

@@ -29,7 +29,7 @@ use crate::cdkd::state::bare_row;
 use crate::graph::final_snapshot;
 use crate::record::leftovers::{Entry, Listed};
 use crate::record::same::{Known, Sameness, main_type};
-use crate::{CallbackContext, Node, ProvisionedBy, Row, Run, StackKey, TaskResult, root_of};
+use crate::{CallbackContext, Node, ProvisionedBy, RequestOption, Row, Run, StackKey, TaskResult, root_of};
 
 pub const MARK_VERSION: u64 = 4;
 /// The reason of a request, also in version 1.
@@ -356,7 +356,7 @@ impl Holder {
     #[doc(hidden)]
     pub fn reason(&self, path: &str, run: &Run) -> String {
         let why = text::brief(&self.why, 400);
-        if self.is_unread || !run.may_offer("confirmResources") { format!("{why} (see {path})") } else { why }
+        if self.is_unread || !run.allows(RequestOption::ConfirmResources) { format!("{why} (see {path})") } else { why }
     }
 
     /// The same in every mark that a run has written for it.

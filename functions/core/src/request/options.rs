@@ -1,11 +1,11 @@
-//! What a request allows. To add an option, add a field here and use it: names, errors, schemas and the README follow.
+//! What a request allows. CONTRIBUTING.md says how to add an option.
 
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use super::{OnlyLeftovers, ResourceTimeout};
-use crate::Result;
 use crate::request::input::require;
+use crate::{RequestOption, Result};
 
 /// The longest `lockWait`, in seconds: a day.
 pub const MAX_LOCK_WAIT: u64 = 86_400;
@@ -61,11 +61,15 @@ pub struct Options {
 impl Options {
     pub(crate) fn check(&self) -> Result<()> {
         let rule = r#"needs `deleteData`, because what a stack retains is mostly data: add "deleteData": true"#;
-        require(self.delete_data || !self.delete_retained, "deleteRetained", rule)?;
+        require(self.delete_data || !self.delete_retained, RequestOption::DeleteRetained.field(), rule)?;
         let rule = "leaves the stack's events as they are, so take `purgeEvents` out of the input";
-        require(self.only_leftovers.is_none() || !self.purge_events, "onlyLeftovers", rule)?;
+        require(self.only_leftovers.is_none() || !self.purge_events, RequestOption::OnlyLeftovers.field(), rule)?;
         self.resource_timeout.check()?;
-        require(self.lock_wait <= MAX_LOCK_WAIT, "lockWait", format_args!("must be at most {MAX_LOCK_WAIT} seconds"))
+        require(
+            self.lock_wait <= MAX_LOCK_WAIT,
+            RequestOption::LockWait.field(),
+            format_args!("must be at most {MAX_LOCK_WAIT} seconds"),
+        )
     }
 
     /// The options that are not off, by their names in a request.

@@ -2,7 +2,7 @@
 
 use crate::base::text;
 use crate::request::input::require;
-use crate::{Request, Result, is_region, is_stack_name};
+use crate::{Request, RequestOption, Result, is_region, is_stack_name};
 
 /// The most IDs in one list.
 pub const MAX_IDS: usize = 100;
@@ -36,7 +36,7 @@ pub(super) fn is_name(name: &str) -> bool {
 }
 
 pub(super) fn check(stack: &str, retain: &[String], confirm: &[String]) -> Result<()> {
-    for (field, ids) in [("retainResources", retain), ("confirmResources", confirm)] {
+    for (field, ids) in [(RequestOption::RetainResources.field(), retain), (RequestOption::ConfirmResources.field(), confirm)] {
         require(ids.len() <= MAX_IDS, field, format_args!("must be a list of at most {MAX_IDS}"))?;
         for (n, id) in ids.iter().enumerate() {
             let rule = "must be a logical ID, or the name that a plan shows for the resource";
@@ -46,12 +46,12 @@ pub(super) fn check(stack: &str, retain: &[String], confirm: &[String]) -> Resul
     let bytes: usize = retain.iter().chain(confirm).map(String::len).sum();
     let rule =
         format_args!("and `confirmResources` have {bytes} characters, but {MAX_ID_BYTES} is the most: name fewer resources");
-    require(bytes <= MAX_ID_BYTES, "retainResources", rule)?;
+    require(bytes <= MAX_ID_BYTES, RequestOption::RetainResources.field(), rule)?;
     let in_both = retain.iter().find(|id| confirm.iter().any(|other| split_id(stack, id) == split_id(stack, other)));
     let Some(id) = in_both else { return Ok(()) };
     require(
         false,
-        "retainResources",
+        RequestOption::RetainResources.field(),
         format_args!("and `confirmResources` both name {}: remove it from one", text::brief(id, 255)),
     )
 }
@@ -59,7 +59,7 @@ pub(super) fn check(stack: &str, retain: &[String], confirm: &[String]) -> Resul
 /// `goesWith` names stacks, but it shares the room in a payload with the two lists.
 pub(super) fn check_goes_with(request: &Request) -> Result<()> {
     let Request { goes_with, retain_resources, confirm_resources, .. } = request;
-    require(goes_with.len() <= MAX_IDS, "goesWith", format_args!("must be a list of at most {MAX_IDS}"))?;
+    require(goes_with.len() <= MAX_IDS, RequestOption::GoesWith.field(), format_args!("must be a list of at most {MAX_IDS}"))?;
     for (n, name) in goes_with.iter().enumerate() {
         let (region, stack) = name.split_once('/').map_or((None, name.as_str()), |(region, stack)| (Some(region), stack));
         let is_valid = region.is_none_or(is_region) && is_stack_name(stack) && !stack.contains('~');
@@ -75,7 +75,7 @@ pub(super) fn check_goes_with(request: &Request) -> Result<()> {
 pub(super) fn check_room(goes_with: &[String], retain: &[String], confirm: &[String]) -> Result<()> {
     let bytes: usize = goes_with.iter().chain(retain).chain(confirm).map(String::len).sum();
     let rule = format_args!("and the lists of resources have {bytes} characters, but {MAX_ID_BYTES} is the most: name fewer");
-    require(bytes <= MAX_ID_BYTES, "goesWith", rule)
+    require(bytes <= MAX_ID_BYTES, RequestOption::GoesWith.field(), rule)
 }
 
 #[cfg(test)]

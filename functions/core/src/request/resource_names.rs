@@ -5,7 +5,7 @@ use super::input::invalid;
 use super::label::{Named, ShortNames, short_type};
 use super::{resource_ids, short_id, split_id};
 use crate::base::text;
-use crate::{Refusal, Result, Row, Run, RunError};
+use crate::{Refusal, RequestOption, Result, Row, Run, RunError};
 
 /// How many resources the error for an ambiguous name lists.
 const MAX_NAMED: usize = 6;
@@ -31,9 +31,9 @@ pub struct LeftoverNames {
 
 #[derive(Clone, Copy, PartialEq, Eq, derive_more::Display)]
 enum Field {
-    #[display("retainResources")]
+    #[display("{}", RequestOption::RetainResources.field())]
     Retain,
-    #[display("confirmResources")]
+    #[display("{}", RequestOption::ConfirmResources.field())]
     Confirm,
 }
 

@@ -12,7 +12,7 @@ use crate::base::duration::{self, Reading};
 use crate::base::nearest::nearest;
 use crate::base::text;
 use crate::request::input::{invalid, require};
-use crate::{Millis, Result};
+use crate::{Millis, RequestOption, Result};
 
 const MAX_VALUES: usize = 20;
 const MAX_VALUE_BYTES: usize = 120;
@@ -80,7 +80,11 @@ impl ResourceTimeout {
     }
 
     pub(super) fn check(&self) -> Result<()> {
-        require(self.0.len() <= MAX_VALUES, "resourceTimeout", format_args!("may have at most {MAX_VALUES} values"))?;
+        require(
+            self.0.len() <= MAX_VALUES,
+            RequestOption::ResourceTimeout.field(),
+            format_args!("may have at most {MAX_VALUES} values"),
+        )?;
         for (n, value) in self.0.iter().enumerate() {
             let place = if self.0.len() > 1 { format!("[{n}]") } else { String::new() };
             let checked = Setting::parse(value).map_err(str::to_owned).and_then(|setting| setting.check_spelling());

@@ -8,7 +8,7 @@ use crate::base::page;
 use crate::base::refusal::Choice;
 use crate::request::saving::Saving;
 use crate::request::split_id;
-use crate::{Millis, Options, Refusal, Resource, Result, RunError, StackKey};
+use crate::{Millis, Options, Refusal, RequestOption, Resource, Result, RunError, StackKey};
 
 /// The role that Ebb assumes in another account.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize, derive_more::Debug)]
@@ -103,6 +103,13 @@ impl Run {
         self.confirm_resources.iter().any(|id| split_id(&self.stack, id) == (stack, logical_id))
     }
 
+    /// Whether the run's advice may name the option.
+    #[doc(hidden)]
+    pub fn allows(&self, option: RequestOption) -> bool {
+        !option.can_be_denied() || self.may_offer(option.field())
+    }
+
+    /// The same for a field that an output or a record names.
     pub fn may_offer(&self, option: &str) -> bool {
         self.denied_options.iter().all(|denied| denied != option)
     }
@@ -114,12 +121,12 @@ impl Run {
 
     /// The same request, which also retains these resources (`stack/LogicalId`). `None` if no request can name them all.
     pub fn choice_to_retain<'a>(&self, effect: &str, ids: impl IntoIterator<Item = &'a str>) -> Option<Choice> {
-        self.choice_to_name(effect, "retainResources", &self.retain_resources, ids)
+        self.choice_to_name(effect, RequestOption::RetainResources.field(), &self.retain_resources, ids)
     }
 
     /// The same for `confirmResources`. `None`, too, if Ebb's administrator forbids that.
     pub fn choice_to_confirm<'a>(&self, effect: &str, ids: impl IntoIterator<Item = &'a str>) -> Option<Choice> {
-        self.choice_to_name(effect, "confirmResources", &self.confirm_resources, ids)
+        self.choice_to_name(effect, RequestOption::ConfirmResources.field(), &self.confirm_resources, ids)
     }
 
     fn choice_to_name<'a>(

@@ -12,7 +12,7 @@ use super::{Sweep, SweepRequest};
 use crate::base::duration::DAY;
 use crate::request::command::{Ebb, NextCommand, flag, option_flags};
 use crate::teardown::commands::{after, for_others};
-use crate::{Millis, Refusal, RunOutput, RunResult, is_stack_name};
+use crate::{Millis, Refusal, RequestOption, RunOutput, RunResult, is_stack_name};
 
 /// Stands for the installation's default prefix where that is not known. No request can name a prefix in this folder.
 const UNNAMED: &str = "ebb/";
@@ -77,7 +77,7 @@ impl Commands {
         let account = stack.account.as_deref().unwrap_or_default();
         let which = Which { stack: &stack.stack, region: &stack.region, account, location: stack.location };
         let Some(request) = self.request(which).filter(|_| stack.problem.is_some()) else { return Vec::new() };
-        let leftovers = option_flags(&json!({"onlyLeftovers": request["onlyLeftovers"]}));
+        let leftovers = option_flags(&json!({RequestOption::OnlyLeftovers.field(): request[RequestOption::OnlyLeftovers]}));
         Vec::from_iter(self.ebb.next("To see what its teardown would do", "plan", leftovers, &request))
     }
 

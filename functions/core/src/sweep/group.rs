@@ -28,7 +28,7 @@ use crate::request::input::STARTED_BY;
 use crate::request::run::deployed_again;
 use crate::request::{PLAN_PREFIX, PlanName, SWEEP_DRY_RUN_PREFIX};
 use crate::sweep::Chosen;
-use crate::{Millis, Refusal, Result, RunResult};
+use crate::{Millis, Refusal, RequestOption, Result, RunResult};
 
 /// How many teardowns a wave starts at once: as many as the state machine runs at the same time. A stack that has to wait there
 /// could be deployed again meanwhile, so it is checked when its turn comes.
@@ -336,7 +336,7 @@ impl Row {
         }
         let goes_with = together::goes_with(self, group, sweep.dry_run);
         if !goes_with.is_empty() {
-            request["goesWith"] = goes_with.into();
+            request[RequestOption::GoesWith] = goes_with.into();
         }
         sweep.options_in(location).given().for_each(|(name, value)| request[name] = value);
         request

@@ -14,7 +14,7 @@ use crate::record::leftovers::{Entry, Kind};
 use crate::request::OnlyLeftovers;
 use crate::request::input::require;
 use crate::stays::leftovers::Choice;
-use crate::{Millis, Options, Result, Run, StackRef};
+use crate::{Millis, Options, RequestOption, Result, Run, StackRef};
 
 /// A little less than a week, so that a weekly schedule does not miss it by seconds.
 const ASK_AGAIN: Millis = 156 * 3_600_000;
@@ -42,7 +42,7 @@ pub(super) fn check(options: &Options, locations: &[Location]) -> Result<()> {
     let reads_tags = locations.iter().any(|location| location.select.reads_tags());
     let rule =
         "cannot be combined with conditions on tags, because leftovers have no state: choose by name and `select.olderThan`";
-    require(options.only_leftovers.is_none() || !reads_tags, "onlyLeftovers", rule)
+    require(options.only_leftovers.is_none() || !reads_tags, RequestOption::OnlyLeftovers.field(), rule)
 }
 
 /// A stack with these open entries. It has no state that a deployment could change.

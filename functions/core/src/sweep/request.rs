@@ -10,7 +10,7 @@ use crate::base::execution::is_run_id;
 pub use crate::old_paths::of_sweep_request::*;
 use crate::request::input::{Input, Kind, invalid, require};
 use crate::request::{check_confirm, check_location, check_target};
-use crate::{Options, Result, Target, account_of_role, is_account, is_region, is_stack_name};
+use crate::{Options, RequestOption, Result, Target, account_of_role, is_account, is_region, is_stack_name};
 
 pub const EXAMPLE: &str =
     r#"{"name": "old-previews", "select": {"names": ["Preview-*"], "olderThan": "72h"}, "confirm": "old-previews"}"#;
@@ -122,7 +122,7 @@ impl SweepRequest {
 
     fn read(mut input: Input<'_>) -> Result<Self> {
         input.refuse_misplaced(Kind::Sweep)?;
-        for field in ["retainResources", "confirmResources"] {
+        for field in [RequestOption::RetainResources.field(), RequestOption::ConfirmResources.field()] {
             let rule = "is not possible in a sweep, because it names resources of one stack: start a teardown of that stack";
             require(input.take(field).is_none(), field, rule)?;
         }
@@ -139,8 +139,8 @@ impl SweepRequest {
         require(request.plan.as_deref().is_none_or(is_run_id), "plan", rule)?;
         request.options.check()?;
         let rule = "is not possible in a sweep, which tears down whole stacks only";
-        require(!request.options.allow_nested_child, "allowNestedChild", rule)?;
-        check_limit("totalLimit", request.total_limit)?;
+        require(!request.options.allow_nested_child, RequestOption::AllowNestedChild.field(), rule)?;
+        check_limit(RequestOption::TotalLimit.field(), request.total_limit)?;
         check_location("", request.bucket.as_deref(), request.prefix.as_deref())?;
         request.target.as_ref().map_or(Ok(()), |target| check_target("target.", target))?;
         Ok(request)

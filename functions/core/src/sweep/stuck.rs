@@ -14,7 +14,7 @@ use crate::base::page::count;
 use crate::base::text;
 use crate::record::leftovers::{Entry, Kind};
 use crate::request::label::{self, ShortNames};
-use crate::{Millis, Run, StackRef};
+use crate::{Millis, RequestOption, Run, StackRef};
 
 /// The output of a sweep has room for so many IDs of one call. `ebb leftovers` has all.
 const MOST_IDS: usize = 20;
@@ -98,15 +98,24 @@ impl StuckLeftover {
     /// `None` unless the entry needs attention.
     pub fn of(StackRef { stack, region }: &StackRef, entry: &Entry) -> Option<StuckLeftover> {
         let stuck = entry.stuck()?;
-        let usual: &[&str] = match entry.option() {
-            _ if entry.is_confirmable_orphan() => &["deleteData", "deleteRetained", "confirmResources"],
-            _ if entry.facts.was_candidate => &["deleteData", "deleteRetained"],
-            Some("deleteRetained") => &["deleteData", "deleteRetained"],
-            Some(_) => &["deleteData"],
+        let usual: &[RequestOption] = match entry.option().and_then(RequestOption::of_field) {
+            _ if entry.is_confirmable_orphan() => {
+                &[RequestOption::DeleteData, RequestOption::DeleteRetained, RequestOption::ConfirmResources]
+            }
+            _ if entry.facts.was_candidate => &[RequestOption::DeleteData, RequestOption::DeleteRetained],
+            Some(RequestOption::DeleteRetained) => &[RequestOption::DeleteData, RequestOption::DeleteRetained],
+            Some(_) => &[RequestOption::DeleteData],
             None => &[],
         };
-        let with_usual =
-            |way_out: &str| usual.iter().copied().filter(|field| *field != way_out).chain([way_out]).map(str::to_owned).collect();
+        let with_usual = |way_out: &str| {
+            usual
+                .iter()
+                .map(|option| option.field())
+                .filter(|field| *field != way_out)
+                .chain([way_out])
+                .map(str::to_owned)
+                .collect()
+        };
         let name = if entry.physical_id.is_empty() { label::logical_id(stack, &entry.id) } else { &entry.physical_id };
         Some(StuckLeftover {
             stack: text::display(stack),

@@ -11,7 +11,7 @@ use crate::base::warning::WarningKind;
 use crate::request::command::{Ebb, NextCommand, option_flags};
 use crate::request::label::ShortNames;
 use crate::teardown::output::NextInput;
-use crate::{Refusal, Run, RunOutput, RunResult, is_stack_name, root_of};
+use crate::{Refusal, RequestOption, Run, RunOutput, RunResult, is_stack_name, root_of};
 
 /// As long as cdkd's lock lasts without a renewal, in seconds.
 const LOCK_WAIT: u64 = 1800;
@@ -20,7 +20,10 @@ const ALL: &str = "To tear all of them down, also if they use each other";
 /// The request for a reader of a mail or a report. It lacks what no next input has: only who has decided that repeats it.
 pub fn for_others(request: &Value) -> Value {
     let mut request = request.as_object().cloned().unwrap_or_default();
-    request.retain(|field, _| !["confirmResources", "goesWith", "deleteRetained"].contains(&field.as_str()));
+    request.retain(|field, _| {
+        ![RequestOption::ConfirmResources.field(), RequestOption::GoesWith.field(), RequestOption::DeleteRetained.field()]
+            .contains(&field.as_str())
+    });
     request.into()
 }
 
@@ -28,7 +31,7 @@ pub fn for_others(request: &Value) -> Value {
 pub fn request_of(run: &Run) -> Value {
     let mut request = json!({
         "stack": run.stack, "region": run.region, "bucket": run.bucket, "prefix": run.prefix, "target": run.target,
-        "retainResources": run.retain_resources,
+        RequestOption::RetainResources.field(): run.retain_resources,
     });
     run.options.given().for_each(|(name, value)| request[name] = value);
     for_others(&request)
@@ -74,8 +77,12 @@ pub(crate) fn after_refusal(ebb: &Ebb, request: &Value, output: &RunOutput) -> V
 /// How much of an input cannot be taken back: the resources that it gives up, then its options that delete more. A program follows
 /// the first input that ends the stack. A person can repair something, so a retry comes first for them.
 fn what_lasts(input: &Value) -> impl Ord + use<> {
-    let options = input.as_object().into_iter().flatten().filter(|(name, value)| **value == true && *name != "skipGuarded");
-    (items(&input["retainResources"]).len(), options.count())
+    let options = input
+        .as_object()
+        .into_iter()
+        .flatten()
+        .filter(|(name, value)| **value == true && *name != RequestOption::SkipGuarded.field());
+    (items(&input[RequestOption::RetainResources]).len(), options.count())
 }
 
 struct Ways<'a> {
@@ -109,7 +116,7 @@ impl<'a> Ways<'a> {
     /// The terminal lists resources by their short names. Other commands are run later, when a name can mean another resource.
     fn flags(&self, input: &Value) -> Vec<String> {
         let mut input = input.clone();
-        for field in ["retainResources", "confirmResources"] {
+        for field in [RequestOption::RetainResources, RequestOption::ConfirmResources] {
             let ids = items(&input[field]).iter().filter_map(Value::as_str);
             let names: Vec<String> = ids.map(|id| self.names.in_flag(self.stack(), id)).collect();
             let list = names.join(",");
@@ -122,7 +129,7 @@ impl<'a> Ways<'a> {
     }
 
     fn retains_more(&self, input: &Value) -> bool {
-        items(&input["retainResources"]).len() > items(&self.request["retainResources"]).len()
+        items(&input[RequestOption::RetainResources]).len() > items(&self.request[RequestOption::RetainResources]).len()
     }
 
     fn of_choice(&self, choice: &Choice) -> Option<NextCommand> {
@@ -134,14 +141,14 @@ impl<'a> Ways<'a> {
     /// The place is the request's: a next input names bucket and prefix also if they are the app's defaults.
     fn of_next_inputs(&self, mut inputs: Vec<&NextInput>, output: &RunOutput) -> Vec<NextCommand> {
         // The app never offers these two. After a plan, the command repeats them for the person who typed them.
-        let typed = json!({"confirmResources": self.request["confirmResources"], "goesWith": self.request["goesWith"]});
+        let typed = json!({RequestOption::ConfirmResources.field(): self.request[RequestOption::ConfirmResources], RequestOption::GoesWith.field(): self.request[RequestOption::GoesWith]});
         let typed = if output.result == RunResult::DryRun { option_flags(&typed) } else { Vec::new() };
         inputs.sort_by_key(|next| what_lasts(&next.input));
         let commands = inputs.into_iter().filter_map(|next| {
             // Without it, the lock would refuse the command.
-            let waits =
-                output.warning_kinds.contains_key(&WarningKind::Locked) && next.input["lockWait"].as_u64().unwrap_or(0) == 0;
-            let wait = if waits { option_flags(&json!({"lockWait": LOCK_WAIT})) } else { Vec::new() };
+            let waits = output.warning_kinds.contains_key(&WarningKind::Locked)
+                && next.input[RequestOption::LockWait].as_u64().unwrap_or(0) == 0;
+            let wait = if waits { option_flags(&json!({RequestOption::LockWait.field(): LOCK_WAIT})) } else { Vec::new() };
             let flags = [self.flags(&next.input), typed.clone(), wait].concat();
             self.ebb.next(&next.effect, "destroy", flags, &self.with("stack", next.input["stack"].clone()))
         });
@@ -160,9 +167,9 @@ impl<'a> Ways<'a> {
         if root_of(locked_stack) != root_of(self.stack()) {
             return [None, None];
         }
-        let seconds = self.request["lockWait"].as_u64().unwrap_or(0).max(LOCK_WAIT);
+        let seconds = self.request[RequestOption::LockWait].as_u64().unwrap_or(0).max(LOCK_WAIT);
         let effect = if output.refusal.is_some() { "To wait for the lock" } else { "To start again, and wait if it is locked" };
-        let wait = self.destroy(effect, &self.with("lockWait", seconds));
+        let wait = self.destroy(effect, &self.with(RequestOption::LockWait.field(), seconds));
         let of_cause = match (output.refusal, output.result) {
             // `unlock` refuses the valid lock of a teardown.
             (Some(Refusal::LockedByTeardown), _) => self.watch(locked),
@@ -243,21 +250,27 @@ impl<'a> Ways<'a> {
 
     /// No stack of a cycle can be deleted first, so the flags that one of them needs apply to all.
     fn for_cycle(&self, others: &[User]) -> Vec<NextCommand> {
-        if ["retainResources", "confirmResources"].iter().all(|field| items(&self.request[field]).is_empty()) {
+        if [RequestOption::RetainResources, RequestOption::ConfirmResources]
+            .iter()
+            .all(|field| items(&self.request[*field]).is_empty())
+        {
             let flags = self.own_flags();
             let effect = if flags.is_empty() { ALL } else { "To tear all of them down, each with these flags" };
             return self.destroy_all(effect, &self.and_own(others), flags).into_iter().collect();
         }
         // A command for several stacks cannot name the resources of one.
         let names: Vec<String> = others.iter().map(|user| format!("{}/{}", user.region, user.stack)).collect();
-        let first = self.destroy("To begin with this stack, unless the others import from it", &self.with("goesWith", names));
+        let first = self.destroy(
+            "To begin with this stack, unless the others import from it",
+            &self.with(RequestOption::GoesWith.field(), names),
+        );
         first.into_iter().chain(self.destroy_all("To tear down the others after it", others, Vec::new())).collect()
     }
 
     /// The flags of the request that say what happens to its stack.
     fn own_flags(&self) -> Vec<String> {
         let mut request = self.request.clone();
-        for field in ["ifExists", "lockWait", "goesWith"] {
+        for field in [RequestOption::IfExists, RequestOption::LockWait, RequestOption::GoesWith] {
             request[field] = Value::Null;
         }
         option_flags(&request)

@@ -7,7 +7,10 @@ use ebb_core::base::{page, text};
 use ebb_core::record::foreseen::Offer;
 use ebb_core::request::short_id;
 use ebb_core::teardown::output::NextInput;
-use ebb_core::{Code, Options, Refusal, Remedy, ResourceRecord, Run, RunError, RunRecord, RunResult, Status, is_custom_resource};
+use ebb_core::{
+    Code, Options, Refusal, Remedy, RequestOption, ResourceRecord, Run, RunError, RunRecord, RunResult, Status,
+    is_custom_resource,
+};
 
 use super::next_input::NextRequest;
 use super::obstacles::{Obstacle, code_of, guarded_behind, is_never_checked, needed_by_guarded, obstacles, with_held};
@@ -87,7 +90,7 @@ impl Advice {
         if strays.is_empty() {
             return Advice::default();
         }
-        let offered = if record.run.may_offer("allowNestedChild") { MAX_NAMES } else { 0 };
+        let offered = if record.run.allows(RequestOption::AllowNestedChild) { MAX_NAMES } else { 0 };
         let inputs = strays.iter().rev().take(offered).map(|stack| {
             let (retain_resources, options) = (Vec::new(), Options { allow_nested_child: true, ..Options::default() });
             let run = Run { stack: stack.clone(), options, retain_resources, plan: None, ..record.run.clone() };
@@ -99,7 +102,8 @@ impl Advice {
     /// The preflight checks refuse the teardown.
     fn of_guards(record: &RunRecord, same: &NextRequest<'_>, obstacles: &[Obstacle<'_>]) -> Self {
         let inputs = [
-            same.with(["skipGuarded"]).input(&format!("To leave them in {} and delete the rest", same.subject())),
+            same.with([RequestOption::SkipGuarded.field()])
+                .input(&format!("To leave them in {} and delete the rest", same.subject())),
             deleting(record, same, obstacles),
             retaining(record, same, ids(obstacles)),
         ];
@@ -174,7 +178,7 @@ fn retaining_failed<'a>(record: &'a RunRecord, same: &NextRequest<'a>, obstacles
     failed.peek()?;
     let mut next = retaining(record, same, ids(obstacles).chain(failed))?;
     let effect = "To leave in AWS for good what an earlier teardown could not delete";
-    Some(Choice::new(effect, "retainResources", next.input["retainResources"].take()))
+    Some(Choice::new(effect, RequestOption::RetainResources.field(), next.input[RequestOption::RetainResources].take()))
 }
 
 /// The input with the options that delete guarded resources. It retains those for which neither an option nor a retry helps.
@@ -213,8 +217,8 @@ fn confirming(record: &RunRecord, obstacles: &[Obstacle<'_>]) -> Option<Choice> 
         return choice;
     }
     // The request may name the vault already.
-    let only_data = || (!record.run.options.delete_data).then(|| Choice::new(effect, "deleteData", true));
-    choice.map(|choice| choice.and("deleteData", true)).or_else(only_data)
+    let only_data = || (!record.run.options.delete_data).then(|| Choice::new(effect, RequestOption::DeleteData.field(), true));
+    choice.map(|choice| choice.and(RequestOption::DeleteData.field(), true)).or_else(only_data)
 }
 
 /// After a plan: the way to delete the data that someone has dismissed, or has named in an earlier `retainResources`.
@@ -230,17 +234,17 @@ fn ending_choices(record: &RunRecord) -> Option<Choice> {
     let more = if is_any_retained { ", and all that a DeletionPolicy retains" } else { "" };
     let mut choice =
         record.run.choice_to_confirm(&format!("To also delete the data that an earlier choice retains{more}"), ids)?;
-    if record.run.may_offer("deleteData") {
-        choice = choice.and("deleteData", true);
+    if record.run.allows(RequestOption::DeleteData) {
+        choice = choice.and(RequestOption::DeleteData.field(), true);
     }
-    Some(if is_any_retained { choice.and("deleteRetained", true) } else { choice })
+    Some(if is_any_retained { choice.and(RequestOption::DeleteRetained.field(), true) } else { choice })
 }
 
 /// After a plan of leftovers: one way to delete all that earlier deployments have left.
 fn confirming_orphans(record: &RunRecord) -> Option<Choice> {
     let effect = "To delete the orphans, too, with all that a DeletionPolicy retains";
     let choice = record.run.choice_to_confirm(effect, record.orphans_to_confirm())?;
-    Some(choice.and("deleteData", true).and("deleteRetained", true))
+    Some(choice.and(RequestOption::DeleteData.field(), true).and(RequestOption::DeleteRetained.field(), true))
 }
 
 /// A guard that the `choice` does not lift would refuse it.
@@ -252,12 +256,16 @@ fn past_other_guards(choice: Choice, record: &RunRecord, obstacles: &[Obstacle<'
     {
         return choice;
     }
-    Choice { effect: format!("{}, and the others stay in the stack", choice.effect), ..choice }.and("skipGuarded", true)
+    Choice { effect: format!("{}, and the others stay in the stack", choice.effect), ..choice }
+        .and(RequestOption::SkipGuarded.field(), true)
 }
 
 fn what_to_repeat(record: &RunRecord) -> Option<String> {
     let run = &record.run;
-    let given = [("confirmResources", !run.confirm_resources.is_empty()), ("deleteRetained", run.options.delete_retained)];
+    let given = [
+        (RequestOption::ConfirmResources.field(), !run.confirm_resources.is_empty()),
+        (RequestOption::DeleteRetained.field(), run.options.delete_retained),
+    ];
     let names: Vec<&str> = given.into_iter().filter(|(_, is_given)| *is_given).map(|(name, _)| name).collect();
     let step = format!("add {} to the next input yourself: without it, those resources stay", names.join(" and "));
     (!names.is_empty()).then_some(step)

@@ -4,7 +4,7 @@ use ebb_core::base::text;
 use ebb_core::request::{MAX_ID_BYTES, MAX_IDS, is_resource_id, short_id};
 use ebb_core::stays::guardrails::DENIABLE;
 use ebb_core::teardown::output::NextInput;
-use ebb_core::{Run, RunRecord, RunResult, WarningKind};
+use ebb_core::{RequestOption, Run, RunRecord, RunResult, WarningKind};
 use serde_json::json;
 
 /// The last request with more options, or more retained resources. It never has `confirmResources` and `deleteRetained`. Without
@@ -59,10 +59,13 @@ impl<'a> NextRequest<'a> {
         if let Some(target) = &run.target {
             input["target"] = json!(target.without_external_id());
         }
-        run.options.given().filter(|(name, _)| name != "deleteRetained").for_each(|(name, value)| input[name] = value);
+        run.options
+            .given()
+            .filter(|(name, _)| name != RequestOption::DeleteRetained.field())
+            .for_each(|(name, value)| input[name] = value);
         self.options.iter().for_each(|name| input[*name] = true.into());
         if !self.retain.is_empty() {
-            input["retainResources"] = json!(self.retain);
+            input[RequestOption::RetainResources] = json!(self.retain);
         }
         // The next input keeps `plan`, so it deletes only what the dry run showed. An input with an option that deletes more
         // has no `plan`, because that plan would refuse it.

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use ebb_core::base::reason::{WayOut, may_empty_foreign_bucket};
-use ebb_core::{Code, Preflight, Reason, ResourceRecord, RunRecord, Status};
+use ebb_core::{Code, Preflight, Reason, RequestOption, ResourceRecord, RunRecord, Status};
 
 pub(super) struct Obstacle<'a> {
     /// `stack/LogicalId`.
@@ -22,8 +22,8 @@ pub(super) fn obstacles(record: &RunRecord) -> Vec<Obstacle<'_>> {
             WayOut::Option(option) if given.iter().any(|name| name == option) => WayOut::Retry,
             way_out => way_out,
         };
-        let field = if way_out == WayOut::Confirm { Some("confirmResources") } else { way_out.option() };
-        let also = (code_of(row) == Some(Code::HasRecoveryPoints)).then_some("deleteData");
+        let field = if way_out == WayOut::Confirm { Some(RequestOption::ConfirmResources.field()) } else { way_out.option() };
+        let also = (code_of(row) == Some(Code::HasRecoveryPoints)).then_some(RequestOption::DeleteData.field());
         let is_denied = field.into_iter().chain(also).any(|field| !record.run.may_offer(field));
         Some(Obstacle { id, row, way_out: if is_denied { WayOut::Retain } else { way_out }, is_denied })
     });

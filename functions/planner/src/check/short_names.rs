@@ -2,7 +2,7 @@
 
 use ebb_core::request::label::ShortNames;
 use ebb_core::request::resource_names::short_names;
-use ebb_core::{Run, RunError};
+use ebb_core::{RequestOption, Run, RunError};
 use ebb_store::resource_names::of_states;
 
 use crate::Deps;
@@ -10,7 +10,7 @@ use crate::run_scope::Scope;
 
 /// If the states cannot be read, people get the IDs.
 pub(super) async fn of(run_error: &RunError, run: &Run, deps: &Deps) -> Option<ShortNames> {
-    let offers_to_retain = run_error.choices.iter().any(|choice| choice.set.contains_key("retainResources"));
+    let offers_to_retain = run_error.choices.iter().any(|choice| choice.set.contains_key(RequestOption::RetainResources.field()));
     let names_resources = offers_to_retain || run_error.used_by.is_some();
     if !names_resources || Scope::of(run) != Scope::States {
         return None;

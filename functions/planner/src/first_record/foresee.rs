@@ -9,7 +9,9 @@ use ebb_core::stays::causes::Causes;
 use ebb_core::stays::rule::unwritten_key_holders;
 use ebb_core::teardown::effects::{self, binding};
 use ebb_core::teardown::plan;
-use ebb_core::{Bucket, BucketError, Code, Graph, Options, ResourceRecord, Result, Run, RunError, RunRecord, RunResult, Status};
+use ebb_core::{
+    Bucket, BucketError, Code, Graph, Options, RequestOption, ResourceRecord, Result, Run, RunError, RunRecord, RunResult, Status,
+};
 use ebb_store::last_deletion::DeletionTraces;
 use ebb_store::reconcile::Files;
 
@@ -18,8 +20,8 @@ use crate::needs::in_cycle;
 use crate::neighbours::Neighbourhood;
 use crate::survey::survey_without;
 
-const DELETE_RETAINED: &str = "deleteRetained";
-const SKIP_SNAPSHOT: &str = "skipFinalSnapshot";
+const DELETE_RETAINED: &str = RequestOption::DeleteRetained.field();
+const SKIP_SNAPSHOT: &str = RequestOption::SkipFinalSnapshot.field();
 /// An offer reads the states once more. Two copies of larger ones may not fit into the memory of the function.
 const MOST_BYTES: usize = 8 << 20;
 
@@ -78,7 +80,7 @@ async fn offer(at: Neighbourhood<'_>, record: &mut RunRecord, gone: &Gone) -> Re
     let (run, options) = (at.run, &at.run.options);
     let retains = |record: &RunRecord, code| record.resources.values().any(|row| row.is_retained() && row.has_reason(code));
     if !options.delete_retained
-        && ![DELETE_RETAINED, "deleteData"].iter().any(|option| at.guardrails.denies_option(option))
+        && ![DELETE_RETAINED, RequestOption::DeleteData.field()].iter().any(|option| at.guardrails.denies_option(option))
         && retains(record, Code::Retained)
     {
         let with = Options { delete_retained: true, delete_data: true, ..options.clone() };

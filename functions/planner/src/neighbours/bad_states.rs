@@ -42,10 +42,7 @@ impl Neighbourhood<'_> {
             return refuse(&format!("A guardrail covers {name}, so goesWith cannot name it"));
         }
         if !self.run.goes_with(key) {
-            return match self.run.may_offer("goesWith") {
-                true => refuse(&format!("If {name} needs nothing of this stack, or is torn down too, name it in goesWith")),
-                false => Err(why.clone()),
-            };
+            return refuse(&format!("If {name} needs nothing of this stack, or is torn down too, name it in goesWith"));
         }
         if self.is_kept(key).await? || self.is_in_protected_stack(key).await? {
             return refuse(&format!("{name} is kept or protected, so goesWith cannot name it"));

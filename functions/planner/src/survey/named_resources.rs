@@ -7,7 +7,7 @@ use ebb_core::base::nearest::nearest;
 use ebb_core::base::text;
 use ebb_core::cdkd::state::Schemas;
 use ebb_core::request::{label, short_id, split_id};
-use ebb_core::{Bucket, Node, Result, Run, RunError, RunRecord, RunResult};
+use ebb_core::{Bucket, Node, RequestOption, Result, Run, RunError, RunRecord, RunResult};
 use ebb_store::resource_names::record_keys;
 use ebb_store::state_file;
 use ebb_store::state_file::tree::is_invalid_state;
@@ -33,7 +33,10 @@ impl RequestedId<'_> {
 /// Refuses an ID that is neither among `nodes`, nor in a nested stack that stays, nor settled by an earlier run.
 pub(crate) async fn check(bucket: &dyn Bucket, run: &Run, nodes: &[Node]) -> Result<()> {
     let mut unknown = Vec::new();
-    for (field, ids) in [("retainResources", &run.retain_resources), ("confirmResources", &run.confirm_resources)] {
+    for (field, ids) in [
+        (RequestOption::RetainResources.field(), &run.retain_resources),
+        (RequestOption::ConfirmResources.field(), &run.confirm_resources),
+    ] {
         for (stack, logical_id) in ids.iter().map(|id| split_id(&run.stack, id)) {
             let named = RequestedId { field, stack, logical_id };
             let is_known = nodes.iter().any(|node| node.stack == stack && node.row.logical_id == logical_id);

@@ -17,7 +17,7 @@ use ebb_core::stays::causes::retained_elsewhere::Retainers;
 use ebb_core::stays::leftovers::{Choice, graph};
 use ebb_core::stays::self_protection::SelfProtection;
 use ebb_core::teardown::plan::{self, LeftoverFate};
-use ebb_core::{Graph, Guardrails, Millis, Node, Result, Run, RunRecord, RunResult, StackKey};
+use ebb_core::{Graph, Guardrails, Millis, Node, RequestOption, Result, Run, RunRecord, RunResult, StackKey};
 use ebb_store::prefixes::AllStates;
 use ebb_store::{adoptable, leftovers, marks, retained, saved_rows, try_at_once};
 
@@ -92,8 +92,8 @@ async fn try_options(
     gone: &Gone,
 ) -> Result<()> {
     let mut run = at.run.clone();
-    run.options.delete_data |= at.run.may_offer("deleteData");
-    run.options.delete_retained |= at.run.may_offer("deleteData") && at.run.may_offer("deleteRetained");
+    run.options.delete_data |= at.run.allows(RequestOption::DeleteData);
+    run.options.delete_retained |= at.run.allows(RequestOption::DeleteData) && at.run.allows(RequestOption::DeleteRetained);
     let lacks_option = |entry: &Entry| entry.bar(at.run).is_some() && entry.bar(&run).is_none();
     if !choice.listed.entries.values().any(lacks_option) {
         return Ok(());
@@ -185,8 +185,10 @@ fn refuse_unknown_names(choice: &Choice, run: &Run) -> Result<()> {
         |id: &&String| !entries().any(|entry| entry.is_named_by(&Run { retain_resources: vec![(*id).clone()], ..run.clone() }));
     let confirmed =
         |id: &&String| !entries().any(|entry| split_id(&run.stack, id) == (run.stack.as_str(), entry.name_in_run().as_str()));
-    let unknown = run.retain_resources.iter().find(retained).map(|id| ("retainResources", id));
-    let Some((field, id)) = unknown.or(run.confirm_resources.iter().find(confirmed).map(|id| ("confirmResources", id))) else {
+    let unknown = run.retain_resources.iter().find(retained).map(|id| (RequestOption::RetainResources.field(), id));
+    let Some((field, id)) =
+        unknown.or(run.confirm_resources.iter().find(confirmed).map(|id| (RequestOption::ConfirmResources.field(), id)))
+    else {
         return Ok(());
     };
     Err(RunResult::InvalidRequest.because(format!(

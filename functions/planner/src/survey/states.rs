@@ -5,7 +5,9 @@ use std::collections::BTreeMap;
 use ebb_core::base::text;
 use ebb_core::cdkd::state::{RegionNote, is_read_only, size};
 use ebb_core::stays::causes::disposition::Marks;
-use ebb_core::{Fate, Guardrails, Node, Refusal, Result, Row, Run, RunError, RunResult, StackKey, StateDoc, root_of};
+use ebb_core::{
+    Fate, Guardrails, Node, Refusal, RequestOption, Result, Row, Run, RunError, RunResult, StackKey, StateDoc, root_of,
+};
 use ebb_store::kept_file::check_kept;
 use ebb_store::state_file::tree::is_invalid_state;
 use ebb_store::state_file::{self, StateFile, tree as whole_tree};
@@ -168,7 +170,8 @@ fn check_location(state: &StateDoc, run: &Run, region_given: bool) -> Result<()>
         text::display(&run.region),
         run.account
     );
-    let trusting = ebb_core::base::refusal::Choice::new("If you have checked that they are there", "trustRegion", true);
+    let trusting =
+        ebb_core::base::refusal::Choice::new("If you have checked that they are there", RequestOption::TrustRegion.field(), true);
     Err(ebb_core::Refusal::RegionNotProved.because(message).or_choose(trusting))
 }
 

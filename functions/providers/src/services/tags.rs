@@ -5,6 +5,7 @@ mod of_stores;
 #[cfg(test)]
 mod tests;
 
+use ebb_core::RequestOption;
 use ebb_core::cdkd::id_case::folded;
 use ebb_core::ports::standing::Tags;
 use ebb_types::registry;
@@ -78,7 +79,10 @@ pub(crate) async fn of(r: &Resource, cx: &Cx<'_>) -> Result<Tags> {
             // Without this, nothing could ever delete such a leftover.
             None if is_leftover(r) && cx.run.confirms(r) => Ok(Tags::new()),
             None if is_leftover(r) => {
-                let offer = cx.run.offer("confirmResources", ". If it has no protect tag in AWS, name it in confirmResources");
+                let offer = cx.run.offer(
+                    RequestOption::ConfirmResources.field(),
+                    ". If it has no protect tag in AWS, name it in confirmResources",
+                );
                 Err(ProviderError::refuse(Code::MissingAddress, format!("{NO_ARN}{offer}")))
             }
             None => Err(ProviderError::refuse(Code::MissingAddress, NO_ARN)),

@@ -6,7 +6,7 @@
 //! A deployment can also create another of the named stacks, so the command finds out only afterwards which of them exist.
 
 use ebb_core::base::refusal::Locked;
-use ebb_core::{Millis, RunOutput, RunResult, WarningKind, is_store};
+use ebb_core::{Millis, RequestOption, RunOutput, RunResult, WarningKind, is_store};
 use serde_json::{Value, json};
 
 use super::{Planned, result_of};
@@ -24,7 +24,7 @@ pub(super) const OFFERED_WAIT: u64 = 1800;
 
 /// When the wait ends. `None` if the command does not wait.
 pub(super) fn deadline(steps: &Steps<'_>, request: &Value) -> Option<Millis> {
-    let seconds = request["lockWait"].as_u64().filter(|seconds| *seconds > 0 && steps.mode != Mode::OnlyPlan)?;
+    let seconds = request[RequestOption::LockWait].as_u64().filter(|seconds| *seconds > 0 && steps.mode != Mode::OnlyPlan)?;
     Some(clock::now().saturating_add(seconds.saturating_mul(1000)))
 }
 

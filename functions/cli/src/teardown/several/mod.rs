@@ -16,6 +16,7 @@ mod waiting;
 
 use std::cell::{Cell, RefCell};
 
+use ebb_core::RequestOption;
 use ebb_core::request::{MAX_ID_BYTES, MAX_IDS};
 use ebb_core::sweep::Group;
 use ebb_core::sweep::group::Row;
@@ -122,12 +123,15 @@ fn result_of(ended: &Ended) -> StackResult {
 /// The request with as many more stacks in `goesWith` as it has room for. A nested stack cannot be named there.
 fn going_with(request: &Value, others: impl Iterator<Item = String>) -> Value {
     let list = |field: &str| request[field].as_array().into_iter().flatten().filter_map(Value::as_str).map(str::to_owned);
-    let used: usize = list("retainResources").chain(list("confirmResources")).map(|id| id.len()).sum();
+    let used: usize = list(RequestOption::RetainResources.field())
+        .chain(list(RequestOption::ConfirmResources.field()))
+        .map(|id| id.len())
+        .sum();
     let mut room = MAX_ID_BYTES.saturating_sub(used);
-    let names = list("goesWith").chain(others.filter(|name| !name.contains('~'))).take(MAX_IDS);
+    let names = list(RequestOption::GoesWith.field()).chain(others.filter(|name| !name.contains('~'))).take(MAX_IDS);
     let names: Vec<String> =
         names.take_while(|name| room.checked_sub(name.len()).inspect(|rest| room = *rest).is_some()).collect();
     let mut request = request.clone();
-    set(&mut request, "goesWith", names);
+    set(&mut request, RequestOption::GoesWith.field(), names);
     request
 }

@@ -7,7 +7,7 @@ use std::cell::{Cell, RefCell};
 use ebb_core::base::json::items;
 use ebb_core::sweep::named::{self, NamedStack};
 use ebb_core::sweep::order::{self, Edge};
-use ebb_core::{RunOutput, RunResult};
+use ebb_core::{RequestOption, RunOutput, RunResult};
 use futures::stream::{self, FuturesUnordered, StreamExt, TryStreamExt};
 use serde_json::Value;
 
@@ -44,7 +44,7 @@ impl<'a> FirstPlan<'a> {
         let plans_alone = !steps.is_blind() && !steps.route.is_by_event();
         if steps.mode != Mode::OnlyPlan {
             // Only then does a dry run look for the lock of a stack that has nothing else in the bucket yet.
-            asked["ifExists"] = true.into();
+            asked[RequestOption::IfExists] = true.into();
         }
         let alone = async { if plans_alone { steps.plan(request).await.map(Some) } else { Ok(None) } };
         let (mut plan, mut alone) = futures::future::try_join(steps.plan(&asked), alone).await?;
@@ -53,7 +53,11 @@ impl<'a> FirstPlan<'a> {
             alone.take_if(|alone| alone.ended.is(RunResult::StackNotFound) && !plan.ended.is(RunResult::LockHeld))
         {
             plan = missing;
-        } else if !plans_alone && !steps.is_blind() && request["ifExists"] != true && plan.ended.is(RunResult::NothingToDo) {
+        } else if !plans_alone
+            && !steps.is_blind()
+            && request[RequestOption::IfExists] != true
+            && plan.ended.is(RunResult::NothingToDo)
+        {
             plan = steps.plan(request).await?;
         }
         let mut alone = alone.map(|plan| Planned { asked: request.clone(), plan });
@@ -132,7 +136,8 @@ impl<'a> FirstPlans<'a> {
     /// An older installation does not say which stacks share a resource, and the oldest refuse `goesWith`.
     fn show_every_tie(&self) -> bool {
         let names_all = |first: &FirstPlan<'_>| {
-            items(&first.planned.asked["goesWith"]).len() + 1 == items(&first.request["goesWith"]).len() + self.all.len()
+            items(&first.planned.asked[RequestOption::GoesWith]).len() + 1
+                == items(&first.request[RequestOption::GoesWith]).len() + self.all.len()
         };
         let is_answered = |first: &FirstPlan<'_>| !first.has_ties() || first.output.shares_with.is_some();
         let is_understood = self.all.iter().any(|first| first.output.result != RunResult::InvalidRequest);

@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 use ebb_core::request::PlanName;
 use ebb_core::request::command::option_flags;
-use ebb_core::{RunOutput, RunResult};
+use ebb_core::{RequestOption, RunOutput, RunResult};
 use futures::future::try_join_all;
 use serde_json::Value;
 
@@ -99,7 +99,7 @@ impl Several<'_> {
         let Some((first, others)) = stacks.split_first() else { return };
         let mut request = first.request.clone();
         if let Some(seconds) = lock_wait {
-            request["lockWait"] = seconds.into();
+            request[RequestOption::LockWait] = seconds.into();
         }
         let words = others.iter().map(|other| other.named.stack.clone()).chain(option_flags(&request)).collect();
         let ebb = advice::brief(self.steps.global, "", []);
@@ -247,7 +247,7 @@ impl Several<'_> {
         let mut ended = self.not_started(n, RunResult::Refused, NOT_CLEAN);
         // The plan's own commands are for this stack alone, and would be refused.
         let inputs = plan.ended.read::<RunOutput>().next_inputs;
-        let mut options = vec!["deleteData", "removeProtection"];
+        let mut options = vec![RequestOption::DeleteData.field(), RequestOption::RemoveProtection.field()];
         options.retain(|option| self.stacks[n].request[option] != true && inputs.iter().any(|next| next.input[option] == true));
         if !options.is_empty() {
             let flags = options.join(" and ");

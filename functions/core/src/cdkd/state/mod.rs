@@ -60,7 +60,7 @@ pub use version::{NEWEST_VERSION, Schemas, is_read_only};
 use crate::base::members::Members;
 use crate::base::refusal::Choice;
 use crate::base::text;
-use crate::{Refusal, Result, RunResult};
+use crate::{Refusal, RequestOption, Result, RunResult};
 
 const GIVEN_UP: &str = "ebbGivenUp";
 /// A member of a resource; see [`Row::retained_by_request`].
@@ -250,7 +250,7 @@ impl StateDoc {
         let Some(parent) = self.parent().filter(|_| !allowed) else { return Ok(()) };
         let (id, parent) = (text::cut(&parent.logical_id, 255), text::cut(&parent.stack, 255));
         let why = format!("this is the nested stack {id} of {parent}; tear {parent} down");
-        let alone = Choice::new("To tear it down alone", "allowNestedChild", true);
+        let alone = Choice::new("To tear it down alone", RequestOption::AllowNestedChild.field(), true);
         Err(RunResult::NestedChild.because(format!("NESTED_STACK_CHILD_DIRECT_DESTROY: {why}")).with_gist(&why).or_choose(alone))
     }
 
@@ -265,7 +265,7 @@ pub(crate) fn termination_protected(which: &str) -> crate::RunError {
         format!("{which} was last deployed with terminationProtection: true. Switch it off in the CDK app and deploy it");
     Refusal::TerminationProtection.because(message).or_choose(Choice::new(
         "To tear it down nevertheless",
-        "removeProtection",
+        RequestOption::RemoveProtection.field(),
         true,
     ))
 }

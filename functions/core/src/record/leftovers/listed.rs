@@ -11,7 +11,7 @@ use crate::base::json::is_default;
 use crate::record::Existence;
 use crate::record::mark::{Holder, HolderKind};
 use crate::record::same::Sameness;
-use crate::{Code, Node, RunRecord, Status};
+use crate::{Code, Node, RequestOption, RunRecord, Status};
 
 /// All IDs are those of the run's resources: `stack/LogicalId@left-…`.
 #[serde_with::apply(_ => #[serde(skip_serializing_if = "is_default")])]
@@ -146,7 +146,7 @@ impl RunRecord {
         let is_due = entry.too_young(&self.run).is_none() && entry.never().is_none();
         let is_barred = self.resources.get(id).is_some_and(|row| row.is_retained() && row.has_reason(Code::Retained));
         let option = entry.missing_option(&self.run).filter(|_| is_due && is_barred)?;
-        (self.run.may_offer(option) && self.run.may_offer("deleteData")).then_some(option)
+        (self.run.may_offer(option) && self.run.allows(RequestOption::DeleteData)).then_some(option)
     }
 
     /// The due orphans that stay only because the request does not confirm them. No one has chosen to retain these.

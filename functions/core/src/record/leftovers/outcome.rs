@@ -9,9 +9,9 @@ use super::{Entry, KeptByAws, LeftBy, Notes, Stuck};
 use crate::base::reason::WayOut;
 use crate::base::text;
 use crate::record::Existence;
-use crate::{Code, Preflight, ResourceRecord, RunRecord};
+use crate::{Code, Preflight, RequestOption, ResourceRecord, RunRecord};
 
-const CONFIRM: &str = "confirmResources";
+const CONFIRM: &str = RequestOption::ConfirmResources.field();
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Outcome {

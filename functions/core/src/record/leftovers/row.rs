@@ -12,7 +12,7 @@ use crate::cdkd::history::LastSeen;
 use crate::cdkd::state::{Proof, Remnant, bare_row};
 use crate::graph::fate::spared_by_type;
 use crate::request::split_id;
-use crate::{Code, Millis, Policy, ProvisionedBy, Row, Run};
+use crate::{Code, Millis, Policy, ProvisionedBy, RequestOption, Row, Run};
 
 /// A function can still write logs for some minutes after its delete, and AWS then makes the group.
 const LATE_LOGS: Millis = 10 * 60_000;
@@ -246,14 +246,18 @@ impl Entry {
     fn bar_of_cause(&self, run: &Run) -> Option<Bar> {
         let stays = |why: &str| Some(Bar::new(Code::Retained, why));
         self.never().or_else(|| stays(&self.too_young(run)?)).or_else(|| match self.missing_option(run) {
-            _ if self.cause == Some(LeftBy::MadeByAws) && !run.may_offer("deleteLogs") => {
+            _ if self.cause == Some(LeftBy::MadeByAws) && !run.allows(RequestOption::DeleteLogs) => {
                 stays("the parameter DenyOptions does not let Ebb delete the log groups that AWS made")
             }
-            Some(_) if !run.may_offer("deleteData") => stays("the parameter DenyOptions forbids the option that would delete it"),
+            Some(_) if !run.allows(RequestOption::DeleteData) => {
+                stays("the parameter DenyOptions forbids the option that would delete it")
+            }
             Some(option) if !run.may_offer(option) => stays(
                 "the parameter AllowDeleteRetained does not name the stack, or DenyOptions forbids deleting what is retained",
             ),
-            Some("deleteData") => stays("deleteData deletes it, once nothing that stays needs it"),
+            Some(option) if option == RequestOption::DeleteData.field() => {
+                stays("deleteData deletes it, once nothing that stays needs it")
+            }
             Some(_) => stays("deleteRetained with deleteData deletes it"),
             None => None,
         })
@@ -261,23 +265,26 @@ impl Entry {
 
     /// The field with which a person deletes an orphan that has a saved row. It also needs the options for retained data.
     pub(super) fn way_out_of_orphan(&self, run: &Run) -> Option<String> {
-        let is_allowed = ["confirmResources", "deleteData", "deleteRetained"].iter().all(|field| run.may_offer(field));
-        (self.facts.confirmable && is_allowed).then(|| "confirmResources".to_owned())
+        let is_allowed = [RequestOption::ConfirmResources, RequestOption::DeleteData, RequestOption::DeleteRetained]
+            .iter()
+            .all(|option| run.allows(*option));
+        (self.facts.confirmable && is_allowed).then(|| RequestOption::ConfirmResources.field().to_owned())
     }
 
     /// The option without which it stays. `deleteRetained` needs `deleteData`, too.
     pub fn option(&self) -> Option<&'static str> {
         match self.usual_cause()? {
-            LeftBy::NeededByData | LeftBy::NeededByStack => Some("deleteData"),
-            LeftBy::DeletionPolicy | LeftBy::FinalSnapshot | LeftBy::Backups => Some("deleteRetained"),
-            LeftBy::SparedLogs if self.facts.is_only_retained => Some("deleteRetained"),
+            LeftBy::NeededByData | LeftBy::NeededByStack => Some(RequestOption::DeleteData.field()),
+            LeftBy::DeletionPolicy | LeftBy::FinalSnapshot | LeftBy::Backups => Some(RequestOption::DeleteRetained.field()),
+            LeftBy::SparedLogs if self.facts.is_only_retained => Some(RequestOption::DeleteRetained.field()),
             _ => None,
         }
     }
 
     /// That option, unless the request has it.
     pub fn missing_option(&self, run: &Run) -> Option<&'static str> {
-        self.option()
-            .filter(|&option| if option == "deleteData" { !run.options.delete_data } else { !run.options.delete_retained })
+        self.option().filter(|&option| {
+            if option == RequestOption::DeleteData.field() { !run.options.delete_data } else { !run.options.delete_retained }
+        })
     }
 }

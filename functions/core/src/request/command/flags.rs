@@ -2,30 +2,10 @@
 
 use serde_json::Value;
 
+use crate::RequestOption;
 use crate::base::text;
 
-/// The fields that are words of their own in a message, and their flags.
-const OPTIONS: [(&str, &str); 17] = [
-    ("onlyLeftovers", "--only-leftovers"),
-    ("removeProtection", "--remove-protection"),
-    ("deleteData", "--delete-data"),
-    ("deleteRetained", "--delete-retained"),
-    ("deleteLogs", "--delete-logs"),
-    ("skipGuarded", "--skip-guarded"),
-    ("skipFinalSnapshot", "--skip-final-snapshot"),
-    ("purgeEvents", "--purge-events"),
-    ("trustRegion", "--trust-region"),
-    ("allowNestedChild", "--allow-nested-child"),
-    ("lockWait", "--lock-wait"),
-    ("resourceTimeout", "--resource-timeout"),
-    ("retainResources", "--retain-resource"),
-    ("confirmResources", "--confirm-resource"),
-    ("goesWith", "--goes-with"),
-    ("ifExists", "--if-exists"),
-    ("totalLimit", "--total-limit"),
-];
-
-/// The fields that a message marks with backticks, and their flags.
+/// The fields that a message marks with backticks, and their flags. An option needs no marks.
 const FIELDS: [(&str, &str); 28] = [
     ("stack", "STACK"),
     ("region", "--stack-region"),
@@ -80,15 +60,12 @@ pub fn verbatim(words: &str) -> String {
 
 fn replace_fields(message: &str) -> String {
     let mut message = without_json(message);
-    for (field, flag) in FIELDS.iter().chain(&OPTIONS) {
+    for (field, flag) in FIELDS.into_iter().chain(RequestOption::ALL.iter().map(|option| (option.field(), option.flag()))) {
         message = message.replace(&format!("`{field}`"), flag).replace(&format!(r#""{field}": true"#), flag);
     }
     let word = |word: &str| {
         let bare = word.trim_matches(['.', ',', ';', ':', '(', ')']);
-        OPTIONS
-            .iter()
-            .find(|(field, _)| *field == bare)
-            .map_or_else(|| word.to_owned(), |(field, flag)| word.replace(field, flag))
+        RequestOption::of_field(bare).map_or_else(|| word.to_owned(), |option| word.replace(bare, option.flag()))
     };
     message.split(' ').map(word).collect::<Vec<_>>().join(" ")
 }
@@ -117,14 +94,18 @@ pub fn flag(name: &str, value: Option<impl AsRef<str>>) -> Vec<String> {
 
 /// The flags for the options of a request.
 pub fn option_flags(request: &Value) -> Vec<String> {
-    let of = |(field, name): &(&str, &str)| match &request[*field] {
-        Value::Bool(true) => vec![(*name).to_owned()],
+    RequestOption::ALL.iter().flat_map(|option| flags_of(*option, &request[*option])).collect()
+}
+
+pub(super) fn flags_of(option: RequestOption, value: &Value) -> Vec<String> {
+    let name = option.flag();
+    match value {
+        Value::Bool(true) => vec![name.to_owned()],
         Value::Number(number) if number.as_u64() != Some(0) => flag(name, Some(number.to_string())),
         // Its value is optional.
-        Value::String(value) if *field == "onlyLeftovers" => vec![format!("{name}={value}")],
+        Value::String(value) if option == RequestOption::OnlyLeftovers => vec![format!("{name}={value}")],
         Value::String(value) => flag(name, Some(value)),
         Value::Array(values) => values.iter().flat_map(|value| flag(name, value.as_str())).collect(),
         _ => Vec::new(),
-    };
-    OPTIONS.iter().flat_map(of).collect()
+    }
 }

@@ -14,7 +14,7 @@ use serde::Serialize;
 use serde_json::Value;
 
 use crate::base::text;
-use crate::{ExecutionArn, StackRef, account_of_role, is_stack_name};
+use crate::{ExecutionArn, RequestOption, StackRef, account_of_role, is_stack_name};
 
 pub const DEFAULT_APP: &str = "ebb";
 /// The name that `infra/target-role.yaml` gives the role.
@@ -107,7 +107,7 @@ impl Ebb {
         let stack = StackRef { stack: request["stack"].as_str().unwrap_or_default().to_owned(), region: region.to_owned() };
         let is_alone = self.in_terminal.as_ref().is_some_and(|known| known.in_one_region.contains(&stack));
         // `trustRegion` is about the region that the request names.
-        !region.is_empty() && (!is_alone || request["trustRegion"] == true)
+        !region.is_empty() && (!is_alone || request[RequestOption::TrustRegion] == true)
     }
 
     /// `--account` means the usual role, but no role at all for the installation's own account.

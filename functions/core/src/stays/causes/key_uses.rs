@@ -9,7 +9,7 @@ use crate::record::key_use::KeyUse;
 use crate::record::leftovers::Entry;
 use crate::stays::marks::{key_name, reaches};
 use crate::stays::rule::why_copy_stays;
-use crate::{Code, Node, Preflight, RunRecord, Status, TaskResult, WarningKind};
+use crate::{Code, Node, Preflight, RequestOption, RunRecord, Status, TaskResult, WarningKind};
 
 /// Lets each key wait for the deletes that end its data, as it does for those that its mark names. No template has to show that
 /// order, so call it before the graph is built.
@@ -101,7 +101,8 @@ fn keep(state: &mut PlanState<'_>, key: usize, found: &KeyUse) -> bool {
     }
     let mut message = why.clone();
     if state.record.traces.listed.entries.get(id).is_none_or(Entry::can_override_needs) {
-        message += state.record.run.offer("confirmResources", ". With confirmResources, Ebb deletes the key");
+        message +=
+            state.record.run.offer(RequestOption::ConfirmResources.field(), ". With confirmResources, Ebb deletes the key");
     }
     let is_leftover = state.record.run.options.only_leftovers.is_some();
     let mut code = Code::HoldsRetained;

@@ -13,7 +13,7 @@ use crate::record::critical_path::CriticalPath;
 use crate::record::leftovers::Entry;
 use crate::stays::neighbours::{Need, Verdict};
 use crate::stays::rule::{Cause, Link, Survivor, follows, steps, why_copy_stays};
-use crate::{Code, Millis, Preflight, Reason, ResourceRecord, RunRecord, Status, TaskResult};
+use crate::{Code, Millis, Preflight, Reason, RequestOption, ResourceRecord, RunRecord, Status, TaskResult};
 
 /// S3 dates an object in whole seconds.
 const S3_ROUNDING: Millis = 1_000;
@@ -199,7 +199,8 @@ fn causes_of(code: Code) -> &'static [Cause] {
 /// What stays directly with a survivor, each with the cause that it gets from it.
 pub(crate) fn kept_by(state: &PlanState<'_>, survivor: Survivor, by_id: &HashMap<&str, usize>) -> Vec<(usize, Option<Cause>)> {
     let Survivor { node, cause } = survivor;
-    let needs_delete_retained = |other: usize| entry(state, other).is_some_and(|entry| entry.option() == Some("deleteRetained"));
+    let needs_delete_retained =
+        |other: usize| entry(state, other).is_some_and(|entry| entry.option() == Some(RequestOption::DeleteRetained.field()));
     let steps = steps(&state.links, survivor, |_| true).into_iter();
     let mut kept: Vec<_> = steps
         .filter(|step| cause != Cause::Spared || needs_delete_retained(step.node))

@@ -6,7 +6,7 @@ use super::shared::is_shared;
 use crate::record::mark::OtherCopies;
 use crate::stays::marks::key_name;
 use crate::stays::rule::keys_of_copies;
-use crate::{Code, Node, Status, TaskResult, WarningKind};
+use crate::{Code, Node, RequestOption, Status, TaskResult, WarningKind};
 
 /// Records the answers of the wave `asked`. Returns whether it has retained a key.
 pub(crate) fn apply(state: &mut PlanState<'_>, asked: u64, results: &[TaskResult]) -> bool {
@@ -26,7 +26,7 @@ fn keep_keys(state: &mut PlanState<'_>, data: usize, found: OtherCopies) -> bool
     let mut has_retained = false;
     let (graph, keys) = (state.graph, keys_of_copies(state.record, &state.links, data));
     let entry = state.record.traces.listed.entries.get(state.id(data));
-    let offer = state.record.run.offer("confirmResources", ". With confirmResources, Ebb deletes the key");
+    let offer = state.record.run.offer(RequestOption::ConfirmResources.field(), ". With confirmResources, Ebb deletes the key");
     let (why, is_leftover) = (found.why(entry.map_or(state.id(data), |entry| &entry.id)), entry.is_some());
     for (key, node @ Node { id, row, .. }) in graph.nodes().iter().enumerate() {
         let is_needed = ebb_types::is_kms_key(&row.resource_type) && key_name(row).is_some_and(|name| keys.contains(name));

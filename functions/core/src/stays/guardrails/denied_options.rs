@@ -2,25 +2,21 @@
 
 use super::{Guardrails, names, refused};
 use crate::base::refusal::Choice;
-use crate::{Options, Refusal, Result};
+use crate::{Options, Refusal, RequestOption, Result};
 
-const CONFIRM_RESOURCES: &str = "confirmResources";
-pub(super) const DELETE_RETAINED: &str = "deleteRetained";
+const CONFIRM_RESOURCES: &str = RequestOption::ConfirmResources.field();
+pub(super) const DELETE_RETAINED: &str = RequestOption::DeleteRetained.field();
 
-/// The fields with which a request deletes more. `skipGuarded` and `retainResources` cannot be denied: they delete less, and with
-/// them a teardown can delete a stack's state whatever else is denied.
-pub const DENIABLE: &[&str] = &[
-    "removeProtection",
-    "deleteData",
-    DELETE_RETAINED,
-    "deleteLogs",
-    "skipFinalSnapshot",
-    "trustRegion",
-    "allowNestedChild",
-    "purgeEvents",
-    "onlyLeftovers",
-    CONFIRM_RESOURCES,
-];
+/// The fields of [`RequestOption::DENIABLE`].
+pub const DENIABLE: &[&str] = &{
+    let mut fields = [""; RequestOption::DENIABLE.len()];
+    let mut n = 0;
+    while n < fields.len() {
+        fields[n] = RequestOption::DENIABLE[n].field();
+        n += 1;
+    }
+    fields
+};
 
 impl Guardrails {
     pub fn denies_option(&self, name: &str) -> bool {
@@ -30,7 +26,7 @@ impl Guardrails {
     /// The fields that no request for the stack may set, so that no advice names them.
     pub fn forbidden_options(&self, stack: &str) -> Vec<String> {
         // A request with `deleteRetained` needs `deleteData`.
-        let spares_retained = !names(&self.delete_retained, stack) || self.denies_option("deleteData");
+        let spares_retained = !names(&self.delete_retained, stack) || self.denies_option(RequestOption::DeleteData.field());
         let is_forbidden = |name: &&&str| self.denies_option(name) || (**name == DELETE_RETAINED && spares_retained);
         DENIABLE.iter().filter(is_forbidden).map(|name| (*name).to_owned()).collect()
     }
@@ -60,7 +56,7 @@ impl Guardrails {
 pub(super) fn without<'a>(options: impl IntoIterator<Item = &'a str>) -> Choice {
     let off = |choice: Choice, option| match option {
         CONFIRM_RESOURCES => choice.and(option, Vec::<String>::new()),
-        "deleteData" => choice.and(option, false).and(DELETE_RETAINED, false),
+        _ if option == RequestOption::DeleteData.field() => choice.and(option, false).and(DELETE_RETAINED, false),
         _ => choice.and(option, false),
     };
     options.into_iter().fold(Choice { effect: "To start without that".to_owned(), set: serde_json::Map::new() }, off)

@@ -22,7 +22,7 @@ use crate::stays::causes::retained_elsewhere::Retainers;
 use crate::stays::marks::Marked;
 use crate::stays::rule::{key_id, keys_named_by};
 use crate::stays::self_protection::SelfProtection;
-use crate::{Code, Guardrails, Run, RunRecord, StackRef, Status};
+use crate::{Code, Guardrails, RequestOption, Run, RunRecord, StackRef, Status};
 
 /// cdkd notes `keptAt` a moment after Ebb has noted the time of an entry.
 const SAME_TEARDOWN: crate::Millis = 10 * 60_000;
@@ -252,7 +252,7 @@ impl Choice {
                 let option = if run.options.delete_retained {
                     ""
                 } else {
-                    run.offer("deleteRetained", ". Its delete needs deleteRetained")
+                    run.offer(RequestOption::DeleteRetained.field(), ". Its delete needs deleteRetained")
                 };
                 self.bars.insert(id.clone(), Bar::new(Code::Retained, why + option));
             }

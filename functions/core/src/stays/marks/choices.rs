@@ -11,7 +11,7 @@ use crate::record::foreseen::Offer;
 use crate::record::mark::{Holder, HolderKind, Mark};
 use crate::stays::causes::disposition::Marks;
 use crate::stays::rule::EmptiedElsewhere;
-use crate::{Fate, Graph, Node, Retention, Row, Run, RunRecord, Status};
+use crate::{Fate, Graph, Node, RequestOption, Retention, Row, Run, RunRecord, Status};
 
 /// Whether this entry of its mark retains the resource, whatever its policy says.
 pub(super) fn binds(holder: &Holder, run: &Run, row: &Row) -> bool {
@@ -49,12 +49,12 @@ pub(crate) fn way_out(run: &Run, row: &Row) -> &'static str {
         ". With confirmResources, a teardown calls the handler all the same"
     } else if !Fate::recorded(row).is_retained() {
         ". With confirmResources, a teardown deletes it"
-    } else if run.may_offer("deleteRetained") && (is_store(&row.resource_type) || !row.retained_by_request) {
+    } else if run.allows(RequestOption::DeleteRetained) && (is_store(&row.resource_type) || !row.retained_by_request) {
         ". With confirmResources, deleteRetained and deleteData, a teardown deletes it"
     } else {
         ". Its DeletionPolicy retains it, too"
     };
-    run.offer("confirmResources", sentence)
+    run.offer(RequestOption::ConfirmResources.field(), sentence)
 }
 
 /// Notes in a plan the choices that a printed command may end. A confirmation also overrides what needs the resource, so that
@@ -66,7 +66,7 @@ pub fn offer_confirmations(record: &mut RunRecord, graph: &Graph, is_needed: imp
         let Some(resource) = record.resources.get_mut(id).filter(|_| is_chosen) else { continue };
         if !Fate::recorded(row).is_retained() {
             resource.foreseen.offer = Some(Offer::Confirm);
-        } else if record.run.may_offer("deleteRetained") {
+        } else if record.run.allows(RequestOption::DeleteRetained) {
             resource.foreseen.offer = Some(Offer::ConfirmRetained);
         }
     }

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use super::{Marked, MarkedNeed, OwnHolders, choices};
 use crate::record::mark::{Gone, Holder, HolderKind};
 use crate::stays::causes::disposition::{Marks, released};
-use crate::{Fate, Node, Run, StackKey};
+use crate::{Fate, Node, RequestOption, Run, StackKey};
 
 /// A mark of one of the resources.
 pub struct FoundMark {
@@ -101,7 +101,7 @@ impl Spared {
 }
 
 fn with_way_out(holder: &Holder, path: &str, run: &Run) -> String {
-    let offer = run.offer("confirmResources", ". With confirmResources, a teardown deletes it");
+    let offer = run.offer(RequestOption::ConfirmResources.field(), ". With confirmResources, a teardown deletes it");
     holder.reason(path, run) + if holder.is_unread() { "" } else { offer }
 }
 

@@ -9,7 +9,7 @@ use crate::base::refusal::{Used, UsedBy, User};
 use crate::base::text;
 use crate::request::short_id;
 use crate::stays::rule::between::{Consequence, Relation};
-use crate::{Result, Run, RunError, RunResult};
+use crate::{RequestOption, Result, Run, RunError, RunResult};
 
 /// A message has 1 KiB, and the ways out are at its end.
 const ROOM_OF_A_LIST: usize = 110;
@@ -91,13 +91,13 @@ pub(super) fn refuse_consumers(judge: &Judge<'_>, answers: &[JudgedUse<'_>]) -> 
         // One that is exported would refuse the same request again.
         let confirming = judge.run.choice_to_confirm("To delete what they use, which can break them", unexported.iter().copied());
         choices.extend(confirming.filter(|_| unexported == needed));
-        if !unexported.is_empty() && judge.run.may_offer("confirmResources") {
+        if !unexported.is_empty() && judge.run.allows(RequestOption::ConfirmResources) {
             message += &format!(", or delete {} anyway with confirmResources", ids(&unexported));
         }
         if !judge.run.goes_with.is_empty() {
             message += &format!(". {HELD_IN_GOES_WITH}");
             used_by.notes.push(HELD_IN_GOES_WITH.to_owned());
-        } else if judge.run.may_offer("goesWith") {
+        } else {
             message += ". Name stacks that you tear down right after this one in goesWith";
         }
     }

@@ -14,7 +14,7 @@ use crate::record::Exports;
 use crate::request::label::{self, ShortNames};
 use crate::stays::rule::Links;
 use crate::stays::rule::between::{Consequence, NamedResource, Other, Relation, answer};
-use crate::{Node, Refusal, Result, Run, root_of};
+use crate::{Node, Refusal, RequestOption, Result, Run, root_of};
 
 /// How many resources get a warning of their own.
 pub(super) const NAMED: usize = 12;
@@ -232,7 +232,8 @@ impl<'a> Judge<'a> {
             How::Notifications => format!("{by} has notifications on the same bucket"),
             How::Contents => format!("{by} is in it"),
             How::Policy => {
-                let offer = self.run.offer("confirmResources", ". With confirmResources, a teardown deletes it");
+                let offer =
+                    self.run.offer(RequestOption::ConfirmResources.field(), ". With confirmResources, a teardown deletes it");
                 format!("an IAM policy in {by} names it{offer}")
             }
             How::Watches | How::Property | How::DataKey if is_confirmed => {

@@ -8,7 +8,7 @@ use super::{Orphans, StuckLeftover};
 use crate::base::page::{it_or_them, sentence};
 use crate::request::command::{Ebb, NextCommand, flag, option_flags, with_flags};
 use crate::request::{MAX_ID_BYTES, MAX_IDS, OnlyLeftovers};
-use crate::{Millis, is_stack_name};
+use crate::{Millis, RequestOption, is_stack_name};
 
 pub(super) const KEY_OF_UNKNOWN_DATA: &str = "If you keep data instead, dismiss its key, too, so that no sweep deletes the key";
 
@@ -105,7 +105,9 @@ impl Writer<'_> {
         if !to_dismiss.is_empty() {
             call.ending.push(self.dismiss("Then dismiss what Ebb cannot ask AWS about", to_dismiss));
         }
-        let fields = ["deleteData", "deleteRetained", "confirmResources"].map(str::to_owned);
+        let fields =
+            [RequestOption::DeleteData.field(), RequestOption::DeleteRetained.field(), RequestOption::ConfirmResources.field()]
+                .map(str::to_owned);
         let which = if call.details.is_some() { "the rest" } else { it_or_them(all.len()) };
         // A request has limited room. JSON adds a few bytes to each ID.
         let longest = to_confirm.iter().map(String::len).max().unwrap_or(0) + 4;
@@ -124,9 +126,9 @@ impl Writer<'_> {
     }
 
     fn delete(&self, effect: &str, fields: &[String], ids: &[String]) -> NextCommand {
-        let mut options = json!({"onlyLeftovers": self.left_before.map(OnlyLeftovers::Before)});
+        let mut options = json!({RequestOption::OnlyLeftovers.field(): self.left_before.map(OnlyLeftovers::Before)});
         for field in fields {
-            options[field] = if field == "confirmResources" { json!(ids) } else { true.into() };
+            options[field] = if field == RequestOption::ConfirmResources.field() { json!(ids) } else { true.into() };
         }
         self.command(
             &format!("{effect}, with the other leftovers that the plan shows"),

@@ -5,11 +5,11 @@ use std::collections::BTreeSet;
 use serde::{Deserialize, Serialize};
 
 use super::{Counts, Excluded, LocationReport, Plans};
-use crate::RunResult;
 use crate::base::page::count;
 use crate::base::text;
 use crate::sweep::select::Problem;
 use crate::sweep::{Sweep, leftovers, stuck};
+use crate::{RequestOption, RunResult};
 
 const REST: &str = "a leftover that is needed, adopted or not allowed stays in its list";
 
@@ -169,7 +169,7 @@ fn step_for_chosen(sweep: &Sweep, result: RunResult, unreadable: usize, plans: P
             let keep =
                 format!(r#"to skip protected resources and data and to delete the rest, {again} and add "skipGuarded": true"#);
             let is_denied = |option: &&str| sweep.denied_options.iter().any(|denied| denied == option);
-            match ["removeProtection", "deleteData"].iter().all(is_denied) {
+            match [RequestOption::RemoveProtection.field(), RequestOption::DeleteData.field()].iter().all(is_denied) {
                 true => keep,
                 false => format!("{keep}. If an option would delete them too, the message of their stack names it"),
             }

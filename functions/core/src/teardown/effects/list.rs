@@ -12,7 +12,7 @@ use crate::record::foreseen::{Effect, Offer};
 use crate::record::leftovers::{Kind, LOG_GROUP, LogFate, LogGroup, Update, waiting_period};
 use crate::request::short_id;
 use crate::teardown::plan;
-use crate::{Graph, ResourceRecord, Run, RunRecord};
+use crate::{Graph, RequestOption, ResourceRecord, Run, RunRecord};
 
 /// The longest reason, in bytes.
 const MAX_WHY: usize = 400;
@@ -232,7 +232,7 @@ fn log_group(record: &RunRecord, name: &str, group: &LogGroup) -> Option<Entry> 
         _ if !group.expected => return None,
         LogFate::OtherStack => because(named, "another stack records it"),
         LogFate::Stays(_) if group.is_only_left(record) => {
-            let option = Some("deleteLogs".to_owned()).filter(|option| record.run.may_offer(option));
+            let option = Some(RequestOption::DeleteLogs.field().to_owned()).filter(|option| record.run.may_offer(option));
             Affected { option, ..because(named, "AWS does not delete it with its resource") }
         }
         LogFate::Stays(why) => because(named, &why),

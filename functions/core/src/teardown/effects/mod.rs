@@ -21,6 +21,7 @@ pub use of_state::{is_emptied, note};
 pub use page::page;
 use serde::{Deserialize, Serialize};
 
+use crate::RequestOption;
 use crate::request::label::is_leftover;
 
 /// The resources on which a teardown has the same effect.
@@ -128,7 +129,9 @@ impl Affected {
     pub fn explanation(&self) -> Option<String> {
         // The reason of a leftover names its option.
         let option = self.option.as_deref().filter(|_| !is_leftover(&self.id)).map(|option| match option {
-            "deleteRetained" => "deleteRetained with deleteData would delete it".to_owned(),
+            option if option == RequestOption::DeleteRetained.field() => {
+                "deleteRetained with deleteData would delete it".to_owned()
+            }
             option => format!("{option} would delete it"),
         });
         let parts: Vec<String> = self.why.iter().cloned().chain(option).collect();

@@ -4,7 +4,7 @@
 use super::plan_state::PlanState;
 use crate::base::text;
 use crate::request::short_id;
-use crate::{Graph, Run, Status, TaskOutcome, TaskResult, WarningKind};
+use crate::{Graph, RequestOption, Run, Status, TaskOutcome, TaskResult, WarningKind};
 
 /// Retains such a remnant if its provider has skipped it. Returns whether it does.
 pub(super) fn leave(state: &mut PlanState<'_>, node: usize, result: &TaskResult) -> bool {
@@ -25,7 +25,7 @@ pub(super) fn snapshot_warnings(run: &Run, graph: &Graph) -> impl Iterator<Item 
     let is_owed = |node: &&crate::Node| run.options.skip_final_snapshot && !run.skips_snapshot(&node.stack, &node.row);
     graph.nodes().iter().filter(is_owed).filter(|node| node.fate.is_deleted()).map(|node| {
         let id = short_id(&run.stack, &node.id);
-        let offer = run.offer("confirmResources", ": to skip it, also name it in confirmResources");
+        let offer = run.offer(RequestOption::ConfirmResources.field(), ": to skip it, also name it in confirmResources");
         text::display(&format!("{id} gets the final snapshot that its replacement promised{offer}"))
     })
 }

@@ -22,10 +22,10 @@ use serde::Serialize;
 pub use sweep::StackLine;
 pub use teardown::{causes, whole_causes, why_left};
 
-use crate::RunResult;
 use crate::base::crash::Crash;
 use crate::base::page::sentence;
 use crate::request::command::{NextCommand, with_flags};
+use crate::{RequestOption, RunResult};
 
 /// Its texts are safe to display, and name the flags of `ebb` in place of the fields of a request.
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
@@ -91,5 +91,5 @@ fn are_left(left: usize, all: usize, noun: &str) -> String {
 }
 
 fn is_of_leftovers(request: &serde_json::Value) -> bool {
-    request["onlyLeftovers"] == true || request["onlyLeftovers"].is_string()
+    request[RequestOption::OnlyLeftovers] == true || request[RequestOption::OnlyLeftovers].is_string()
 }

@@ -10,7 +10,7 @@ use crate::request::NameInSweep;
 use crate::sweep::excluded::is_meant_to_stay;
 use crate::sweep::summary::{NoResult, Outlook, StackEnd, StackReport, SweepOutput};
 use crate::teardown::effects::EffectKind;
-use crate::{ExecutionArn, Refusal, RunOutput, RunResult};
+use crate::{ExecutionArn, Refusal, RequestOption, RunOutput, RunResult};
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
@@ -49,7 +49,7 @@ impl Outcome {
         };
         let gone: usize = output.effects.iter().filter(|group| group.kind == EffectKind::Gone).map(|group| group.count).sum();
         match (plan.guarded.is_empty(), plan.left.is_empty()) {
-            (false, _) if request["skipGuarded"] != true => Outcome::Refused,
+            (false, _) if request[RequestOption::SkipGuarded] != true => Outcome::Refused,
             (false, _) | (_, false) => Outcome::Partial,
             _ if !is_of_leftovers(request) => Outcome::Deleted,
             _ if output.counts.is_some_and(|counts| counts.retained + gone == plan.resources) => Outcome::NoLeftoverDeleted,

@@ -4,6 +4,7 @@ use maud::{Markup, html};
 use serde_json::json;
 
 use super::{Length, ProblemGroup, ResultView, StackLine, said};
+use crate::RequestOption;
 use crate::base::links;
 use crate::base::page::{Tone, count, day_and_time, duration, headline, page};
 use crate::request::command::{Defaults, Ebb};
@@ -18,7 +19,7 @@ impl SweepReport {
     /// The same page, whose commands do not name the installation's defaults.
     pub fn page_with(&self, defaults: Option<&Defaults>) -> String {
         let commands = Commands::new(Ebb::of_execution(&self.execution, defaults), &self.sweep);
-        let request = json!({"name": self.name, "onlyLeftovers": self.sweep.is_of_leftovers()});
+        let request = json!({"name": self.name, RequestOption::OnlyLeftovers.field(): self.sweep.is_of_leftovers()});
         let view = ResultView::of_sweep(&self.as_output(), &request, Some(&commands), Length::Whole);
         let name = format!("Sweep {}", view.name);
         let details = format!("account {} · started {} UTC", self.account, day_and_time(self.sweep.timestamp));

@@ -8,7 +8,7 @@ use crate::base::page::Tone;
 use crate::base::text;
 use crate::request::command::Ebb;
 use crate::request::saving::{ChosenData, Risk, Saving};
-use crate::{RunOutput, RunResult};
+use crate::{RequestOption, RunOutput, RunResult};
 
 const HOW_IT_ENDS: &str = "Ebb deletes or empties saved data only if --confirm-resource names it.";
 const ONLY_EBB: &str = "The choice binds only Ebb: cdkd still follows the template.";
@@ -120,7 +120,7 @@ impl SavingWords<'_> {
     }
 
     fn typed(self) -> Vec<String> {
-        texts(&self.request["retainResources"]).into_iter().map(str::to_owned).collect()
+        texts(&self.request[RequestOption::RetainResources]).into_iter().map(str::to_owned).collect()
     }
 
     /// Both commands work only in the account of the installation.

@@ -3,6 +3,7 @@
 use serde_json::{Value, json};
 
 use super::{Entry, ProblemGroup, Way, said};
+use crate::RequestOption;
 use crate::base::page::{Tone, in_utc};
 use crate::base::text;
 use crate::request::MAX_IDS;
@@ -59,7 +60,7 @@ fn without(way: &WithoutData, ebb: &Ebb, request: &Value) -> ProblemGroup {
     };
     group.entries.extend(freeing.overrides.iter().map(|what| Entry::plain(said(&format!("the command confirms {what}")))));
     let mut fields = json!(freeing.options);
-    fields["confirmResources"] = json!(freeing.confirm_resources);
+    fields[RequestOption::ConfirmResources] = json!(freeing.confirm_resources);
     let limit = if freeing.may_leave_some { ", as far as nothing else needs them" } else { "" };
     let effect = format!("To delete {} for good{limit}", listed(&freeing.deletes));
     group

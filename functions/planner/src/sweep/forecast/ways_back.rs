@@ -11,7 +11,7 @@ use ebb_core::stays::leftovers::LastLife;
 use ebb_core::stays::neighbours::Need;
 use ebb_core::teardown::plan::{LeftoverFate, LeftoverFates, leftover_fates};
 use ebb_core::tell::client::{FreeingRequest, WaysBack, WithoutData};
-use ebb_core::{Bucket, Code, Result, Run};
+use ebb_core::{Bucket, Code, RequestOption, Result, Run};
 use ebb_store::leftovers::check_stack;
 use ebb_store::{adoptable, state_file};
 
@@ -51,7 +51,7 @@ fn with_options(run: &Run, entries: &[&Entry]) -> Run {
     let mut run = run.clone();
     run.options.only_leftovers = Some(OnlyLeftovers::All);
     run.options.delete_data = true;
-    run.options.delete_retained = entries.iter().any(|entry| entry.option() != Some("deleteData"));
+    run.options.delete_retained = entries.iter().any(|entry| entry.option() != Some(RequestOption::DeleteData.field()));
     run
 }
 
