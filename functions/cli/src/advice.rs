@@ -5,7 +5,7 @@
 use std::collections::BTreeSet;
 
 use ebb_core::StackRef;
-use ebb_core::request::command::{Ebb, InTerminal};
+use ebb_core::request::command::{Command, Ebb, InTerminal};
 pub(crate) use ebb_core::request::command::{NextCommand, with_flags};
 use serde_json::Value;
 
@@ -16,9 +16,9 @@ pub(crate) fn ebb(global: &Global) -> Ebb {
     Ebb { name: app_name, region, profile, app_account, ..Ebb::default() }
 }
 
-/// `ebb` with `words` and the flags that find the same installation.
-pub(crate) fn command(global: &Global, words: impl IntoIterator<Item = impl Into<String>>) -> String {
-    ebb(global).command(words)
+/// The command with the flags that find the same installation.
+pub(crate) fn command(global: &Global, command: Command) -> String {
+    ebb(global).write(command)
 }
 
 /// The same for the terminal, where a command has only the flags that it needs. `home` is the account of the installation. The

@@ -1,7 +1,7 @@
 //! Why a command ends early. Each message is one sentence that names the fix.
 
 use ebb_core::base::text;
-use ebb_core::request::command::with_flags;
+use ebb_core::request::command::{NextCommand, with_flags};
 use ebb_core::{RunError, RunResult};
 use serde_json::{Value, json};
 
@@ -17,11 +17,13 @@ pub(crate) struct Error {
     pub(crate) message: String,
     /// AWS's name of the error, if it is one of AWS.
     pub(crate) code: Option<String>,
+    /// They stand on lines of their own, below the message.
+    pub(crate) commands: Vec<NextCommand>,
 }
 
 impl Error {
     pub(crate) fn of(result: RunResult, message: impl AsRef<str>) -> Error {
-        Error { result, message: text::display(message.as_ref()), code: None }
+        Error { result, message: text::display(message.as_ref()), code: None, commands: Vec::new() }
     }
 
     pub(crate) fn new(message: impl AsRef<str>) -> Error {
@@ -30,6 +32,11 @@ impl Error {
 
     pub(crate) fn invalid(message: impl AsRef<str>) -> Error {
         Error::of(RunResult::InvalidRequest, message)
+    }
+
+    pub(crate) fn with_command(mut self, effect: &str, command: String) -> Error {
+        self.commands.push(NextCommand { effect: effect.to_owned(), command });
+        self
     }
 
     pub(crate) fn is(&self, code: &str) -> bool {

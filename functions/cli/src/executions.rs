@@ -5,6 +5,7 @@ use std::ops::Range;
 use aws_sdk_sfn::types::ExecutionStatus;
 use aws_smithy_types::DateTime;
 use ebb_core::base::text;
+use ebb_core::request::command::Verb;
 use ebb_core::request::{PLAN_PREFIX, caller, name_of_command};
 use ebb_core::tell::notification::Finished;
 use ebb_core::{ExecutionArn, Millis, RunResult, run_id};
@@ -86,8 +87,8 @@ impl Execution {
     }
 
     pub(crate) fn goes_on(&self, app: &App) -> GoesOn {
-        let command = |verb| crate::advice::command(&app.global, [verb, self.name()]);
-        let commands = vec![("To follow it", command("watch")), ("To stop it", command("stop"))];
+        let command = |verb: Verb| crate::advice::command(&app.global, verb.of(self.name()));
+        let commands = vec![("To follow it", command(Verb::Watch)), ("To stop it", command(Verb::Stop))];
         GoesOn { what: format!("{} continues in AWS", self.title()), commands }
     }
 

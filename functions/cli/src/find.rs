@@ -6,6 +6,7 @@ use aws_sdk_sfn::types::ExecutionStatus;
 use ebb_core::base::execution::is_run_id;
 use ebb_core::base::page::sentence;
 use ebb_core::base::text;
+use ebb_core::request::command::Verb;
 use ebb_core::request::{NameInSweep, is_dry_run_name};
 use ebb_core::{ExecutionArn, Refusal, RunOutput, account_of_role, run_id};
 use futures::future::try_join_all;
@@ -27,7 +28,7 @@ const BATCH: usize = 8;
 const WITHOUT_LIST: &str = "The name or the ARN of the execution works without that list";
 
 /// The one running execution that `name` means, or else the execution with this ID. If it can mean several, prints them.
-pub(crate) async fn find(name: Option<&str>, verb: &str, app: &App, screen: &Screen) -> Result<Option<Execution>> {
+pub(crate) async fn find(name: Option<&str>, verb: Verb, app: &App, screen: &Screen) -> Result<Option<Execution>> {
     let has_said_so = Cell::new(false);
     let on_throttle = || {
         if !has_said_so.replace(true) {
@@ -55,7 +56,7 @@ pub(crate) async fn find(name: Option<&str>, verb: &str, app: &App, screen: &Scr
         for execution in &running {
             screen.command(
                 sentence(&described(execution)).trim_end_matches('.'),
-                &advice::command(&app.global, [verb, execution.name()]),
+                &advice::command(&app.global, verb.of(execution.name())),
             );
         }
         return Err(Error::invalid(format!("{} executions fit: choose one of them", running.len())));

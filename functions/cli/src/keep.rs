@@ -2,6 +2,7 @@
 
 use ebb_core::base::page::sentence;
 use ebb_core::base::text;
+use ebb_core::request::command::Verb;
 use ebb_core::tell::client::{
     Dates, KeepRequest, Keeping, LeftoverFilter, Leftovers, MAX_KEEP, NO_REASON, Place, Question, ReleaseRequest, Released,
     Stacks, end_of_keep,
@@ -56,8 +57,8 @@ fn keep_date(text: &str) -> Result<Millis, String> {
 fn refuse_pattern(pattern: &str, place: &Place, global: &Global) -> Error {
     let mut request = json!({});
     set_place(&mut request, place);
-    let list = advice::ebb(global).about(["list", pattern], &request);
-    Error::invalid(format!("name each stack, without a pattern. To see the names, run `{list}`"))
+    let list = advice::ebb(global).write_at(Verb::List.of(pattern), &request);
+    Error::invalid("name each stack, without a pattern").with_command("To see the names", list)
 }
 
 impl NamedStacks {
@@ -82,13 +83,15 @@ impl NamedStacks {
             }
         }
         let Some(first) = errors.first() else { return Ok(found) };
-        let all: Vec<String> = errors.iter().map(|error| error.message.clone()).collect();
+        let mut all: Vec<String> = errors.iter().map(|error| error.message.clone()).collect();
+        all.dedup();
         let lead = if self.stacks.len() > 1 { "nothing was changed: " } else { "" };
         let others: Vec<&str> = found.iter().map(|one| one.stack.as_str()).collect();
         let may_be_gone = !others.is_empty() && errors.iter().all(|error| error.result == ebb_core::RunResult::StackNotFound);
         let fix =
             if may_be_gone { format!(". If that is no misspelling, name only {}", others.join(" ")) } else { String::new() };
-        Err(Error::of(first.result, format!("{lead}{}{fix}", all.join("; "))))
+        let commands = errors.iter().flat_map(|error| error.commands.clone()).collect();
+        Err(Error { commands, ..Error::of(first.result, format!("{lead}{}{fix}", all.join("; "))) })
     }
 
     /// With several stacks, one that fails does not stop the others.
@@ -182,7 +185,7 @@ fn tell(keeping: &Keeping, stack: &StackRef, app: &App, screen: &Screen) -> Exit
     };
     screen.text("", screen.paint(Tone::of(code), said(&message, stack)));
     if code != 0 {
-        screen.command("To stop the teardown", &advice::command(&app.global, ["stop", &stack.stack]));
+        screen.command("To stop the teardown", &advice::command(&app.global, Verb::Stop.of(&stack.stack)));
     }
     screen.json(&with_stack(json!(keeping), stack, code, &message));
     code

@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use ebb_core::base::execution::is_run_id;
 use ebb_core::base::text;
-use ebb_core::request::command::flag;
+use ebb_core::request::command::{Flag, Verb};
 use ebb_core::sweep::summary::SweepOutput;
 use ebb_core::sweep::{Location, Sweep, SweepRequest};
 use ebb_core::tell::client::{Page, Place, Question, ReportOf};
@@ -92,8 +92,9 @@ async fn read(args: &Args, app: &App, screen: &Screen) -> Result<(ReportOf, Page
         execution = find::latest(name, &[Machine::Sweep], app, screen).await?;
     }
     let unknown = || {
-        let history = advice::command(&app.global, ["history"]);
-        Error::of(RunResult::StackNotFound, format!("no run of the last 90 days has the ID {name}: `{history}` shows the runs"))
+        let history = advice::command(&app.global, Verb::History.alone());
+        Error::of(RunResult::StackNotFound, format!("no run of the last 90 days has the ID {name}"))
+            .with_command("To list the runs", history)
     };
     let is_id = is_run_id(name) || name.starts_with("arn:");
     let is_bare_id = is_id && args.run.is_none() && args.sweep.is_none();
@@ -104,12 +105,15 @@ async fn read(args: &Args, app: &App, screen: &Screen) -> Result<(ReportOf, Page
 }
 
 fn of_execution(execution: &Execution, args: &Args, app: &App, screen: &Screen) -> Result<Wanted> {
-    let (title, watch) = (execution.title(), advice::command(&app.global, ["watch", execution.name()]));
+    let (title, watch) = (execution.title(), advice::command(&app.global, Verb::Watch.of(execution.name())));
     let stack = args.stack.as_ref().filter(|_| args.run.is_some());
     if stack.is_some_and(|stack| *stack != execution.subject()) {
         return Err(Error::invalid(format!("that run is {title}: leave the stack out, or name another run")));
     }
-    let none = |why: &str| Error::of(RunResult::StackNotFound, format!("{title} has no report{why}: `{watch}` shows its result"));
+    let none = |why: &str| {
+        Error::of(RunResult::StackNotFound, format!("{title} has no report{why}"))
+            .with_command("To see its result", watch.clone())
+    };
     let ended = Ended::of(execution.end.as_ref().ok_or_else(|| none(" yet"))?, &app.name);
     if execution.machine == Machine::Sweep {
         let mut places = places_of_sweep(execution, &ended.read(), &args.at.place.place(app.home())?);
@@ -122,9 +126,8 @@ fn of_execution(execution: &Execution, args: &Args, app: &App, screen: &Screen) 
         }
         for place in &places {
             let (ebb, account) = (advice::brief(&app.global, &app.installation.account, []), account_of(place, app));
-            let own = flag("--account", place.target.is_none().then_some(account));
-            let words = ["report".to_owned(), sweep_id.clone()].into_iter().chain(own);
-            screen.command(&format!("To save that of account {account}"), &ebb.about(words, &json!(place)));
+            let report = Verb::Report.of(&sweep_id).flags(place.target.is_none().then_some(Flag::Account(account)));
+            screen.command(&format!("To save that of account {account}"), &ebb.write_at(report, &json!(place)));
         }
         let several = Error::invalid(format!("{title} has {} reports: choose one of them", places.len()));
         return Err(if places.is_empty() { none("") } else { several });

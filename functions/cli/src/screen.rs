@@ -8,6 +8,7 @@ use std::time::Duration;
 
 use console::{Style, Term, measure_text_width};
 use ebb_core::base::page::{duration, sentence};
+use ebb_core::request::command::NextCommand;
 use ebb_core::tell::view::ProblemGroup;
 use ebb_core::{Millis, RunResult};
 use indicatif::{ProgressBar, ProgressStyle};
@@ -367,12 +368,17 @@ impl Screen {
             _ => vec![format!("{} {}", paint(Tone::Bad, "error:"), error.message)],
         };
         let mut json = error.json();
+        let mut next_commands = error.commands.clone();
         if let Some(GoesOn { what, commands }) = goes_on {
             lines.push(sentence(&what));
-            lines.extend(commands.iter().map(|(effect, command)| format!("{effect}:\n  {}", paint(Tone::Strong, command))));
             json["message"] = format!("{}; {what}", error.message).into();
-            json["nextCommands"] =
-                commands.iter().map(|(effect, command)| json!({"effect": effect, "command": command})).collect();
+            json["nextCommands"] = json!([]);
+            next_commands
+                .extend(commands.into_iter().map(|(effect, command)| NextCommand { effect: effect.to_owned(), command }));
+        }
+        if !next_commands.is_empty() {
+            lines.extend(next_commands.iter().map(|next| format!("{}:\n  {}", next.effect, paint(Tone::Strong, &next.command))));
+            json["nextCommands"] = json!(next_commands);
         }
         let never_started = self.never_started.take();
         if !never_started.is_empty() {

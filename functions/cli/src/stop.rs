@@ -2,8 +2,10 @@
 
 use ebb_core::RunResult;
 use ebb_core::base::page::sentence;
+use ebb_core::request::command::Verb;
 use serde_json::json;
 
+use crate::advice;
 use crate::app::{App, Machine};
 use crate::args::Global;
 use crate::error::{Error, ExitCode, Result};
@@ -18,17 +20,17 @@ pub(crate) struct Args {
 
 pub(crate) async fn stop(Args { name }: &Args, global: &Global, screen: &Screen) -> Result<ExitCode> {
     let app = &App::without_functions(global).await?;
-    let found = find(Some(name), "stop", app, screen).await;
+    let found = find(Some(name), Verb::Stop, app, screen).await;
     // Not before the search: while Step Functions throttles, each call delays the stop.
     if !matches!(found, Ok(Some(_))) {
         app.check_installed().await?;
     }
-    let found = found.map_err(with_other_way)?.filter(|execution| execution.end.is_none());
+    let found = found.map_err(|error| with_other_way(error, global))?.filter(|execution| execution.end.is_none());
     let not_running = || {
         Error::of(RunResult::StackNotFound, format!("nothing was stopped: no teardown or sweep with the name {name} is running"))
     };
     let execution = found.ok_or_else(not_running)?;
-    execution.stop(app).await.map_err(with_other_way)?;
+    execution.stop(app).await.map_err(|error| with_other_way(error, global))?;
     let follows = match execution.machine {
         Machine::Sweep => "It starts no more teardowns, and AWS tries to stop those that are running",
         Machine::Teardown => {
@@ -42,9 +44,9 @@ pub(crate) async fn stop(Args { name }: &Args, global: &Global, screen: &Screen)
 }
 
 /// A person who stops a run may be in a hurry. So an error of AWS names the way that needs no call to Step Functions.
-fn with_other_way(error: Error) -> Error {
+fn with_other_way(error: Error, global: &Global) -> Error {
     if error.code.is_none() {
         return error;
     }
-    Error { message: format!("{error}. `infra/configure Paused=true` pauses all teardowns instead"), ..error }
+    error.with_command("To pause all teardowns instead", advice::ebb(global).configure(&["Paused=true".to_owned()]))
 }

@@ -26,9 +26,9 @@ const VERBS: [&[&str]; 10] = [
 
 /// Flags of other tools for which Ebb has a command: the command, the flag, and the way.
 const FLAGS: [(&str, &str, &str); 3] = [
-    ("destroy", "dry-run", "`ebb plan STACK` shows what it would delete"),
-    ("destroy", "all", "name the stacks, or choose them with `ebb sweep PATTERN`"),
-    ("plan", "all", "`ebb sweep PATTERN --dry-run` plans several stacks"),
+    ("destroy", "dry-run", "`ebb plan` shows what it would delete"),
+    ("destroy", "all", "name the stacks, or choose them with `ebb sweep`"),
+    ("plan", "all", "`ebb sweep` with --dry-run plans the stacks of a pattern"),
 ];
 
 /// Prints the help, the version, or what is wrong with the arguments. clap would exit with 2, which means that a stack is left in part.
@@ -174,8 +174,8 @@ mod tests {
     #[test]
     fn a_wrong_flag_points_to_the_right_flag_or_command() {
         for (line, way) in [
-            ("ebb destroy X --dry-run", "ebb destroy has no --dry-run: `ebb plan STACK`"),
-            ("ebb destroy --all", "`ebb sweep PATTERN`"),
+            ("ebb destroy X --dry-run", "ebb destroy has no --dry-run: `ebb plan`"),
+            ("ebb destroy --all", "`ebb sweep`"),
             ("ebb destroy X --older-than=3d", "it is a flag of `ebb sweep`"),
             ("ebb plan X --yes", "it is a flag of `ebb destroy`"),
             ("ebb destroy --stack X", "write the value without a flag, right after `ebb destroy`"),

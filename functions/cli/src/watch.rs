@@ -3,6 +3,7 @@
 use ebb_core::RunResult;
 use ebb_core::base::execution::is_run_id;
 use ebb_core::base::page::sentence;
+use ebb_core::request::command::Verb;
 
 use crate::app::{App, Machine};
 use crate::error::{Error, ExitCode, Result};
@@ -20,10 +21,10 @@ pub(crate) struct WatchArgs {
 pub(crate) async fn watch(WatchArgs { name }: &WatchArgs, app: &App, screen: &Screen) -> Result<ExitCode> {
     app.check_installed().await?;
     let missing = |what: &str| {
-        let history = advice::command(&app.global, ["history"]);
-        Error::of(RunResult::StackNotFound, format!("{what}: `{history}` shows those that have ended"))
+        let history = advice::command(&app.global, Verb::History.alone());
+        Error::of(RunResult::StackNotFound, what).with_command("To list those that have ended", history)
     };
-    let execution = match (find(name.as_deref(), "watch", app, screen).await?, name) {
+    let execution = match (find(name.as_deref(), Verb::Watch, app, screen).await?, name) {
         (Some(execution), _) => execution,
         (None, Some(id)) if is_run_id(id) || id.starts_with("arn:") => {
             return Err(missing(&format!("no run of the last 90 days has the ID {id}")));

@@ -21,7 +21,7 @@ pub(crate) async fn ended(widget: &Widget<'_>, deps: &Deps) -> Result<Markup> {
         @if rows.is_empty() && shown.more_until.is_none() { p.soft { "No teardown has ended in the last 90 days." } }
         div.ends { @for (run, at) in &rows { (end(run, *at, widget)) } }
         @if shown.more_until.is_some() {
-            p.small.soft { "Older runs are missing here. " code { "ebb history --since 7d" } " shows all of a week." }
+            p.small.soft { "Older runs are missing here. " code { "ebb history" } " shows more." }
         }
     })
 }

@@ -5,9 +5,8 @@ use ebb_core::tell::client::Concurrency;
 
 use super::{Findings, Health};
 use crate::app::App;
-use crate::args::DEFAULT_APP;
-use crate::aws;
 use crate::error::{Error, Result};
+use crate::{advice, aws};
 
 const CHECK: &str = "concurrency";
 /// Step Functions runs at most so many items of an inline Map at the same time.
@@ -29,17 +28,15 @@ pub(super) async fn check(app: &App, findings: &mut Findings<'_>) {
         );
     };
     let uses = if app.installation.concurrency.is_some() { "Ebb" } else { "with its default settings, Ebb" };
-    let name = if app.name == DEFAULT_APP { String::new() } else { format!("APP={} ", app.name) };
-    let profile = app.global.profile.as_deref().and_then(|profile| shlex::try_quote(profile).ok());
-    let profile = profile.map_or_else(String::new, |profile| format!("AWS_PROFILE={profile} "));
-    let region = app.global.region.as_ref().map_or_else(String::new, |region| format!("AWS_REGION={region} "));
+    let settings = [format!("MaxConcurrency={resources}"), format!("SweepConcurrency={stacks}")];
     findings.add_with_command(
         CHECK,
+        Health::Warning,
         format!(
             "{found}, and {uses} can take more than half of them. Lambda then throttles your other functions. Raise Lambda's \
              quota \"Concurrent executions\", or run:"
         ),
-        &format!("{profile}{region}{name}infra/configure MaxConcurrency={resources} SweepConcurrency={stacks}"),
+        &advice::ebb(&app.global).configure(&settings),
     );
 }
 

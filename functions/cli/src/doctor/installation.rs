@@ -4,6 +4,7 @@ use aws_sdk_sqs::types::QueueAttributeName;
 use ebb_core::RunResult;
 use ebb_core::base::page::count;
 use ebb_core::base::text;
+use ebb_core::request::command::{Flag, Verb};
 use ebb_core::tell::client::{BucketCheck, Place, Question, Stacks, Standing};
 use futures::{StreamExt, stream};
 
@@ -23,10 +24,11 @@ pub(super) async fn check(app: &App, place: &Place, flags: &PlaceFlags, findings
     let found = format!("{} in account {} and region {}", app.name, app.installation.account, app.region);
     match app.installation.paused {
         false => findings.add("installation", Good, found),
-        true => findings.add(
+        true => findings.add_with_command(
             "installation",
             Warning,
-            format!("{found} is paused, and refuses every teardown: run `infra/configure Paused=false`"),
+            format!("{found} is paused, and refuses every teardown. To end the pause:"),
+            &advice::ebb(&app.global).configure(&["Paused=false".to_owned()]),
         ),
     }
     let bucket = bucket(app, place, findings).await;
@@ -129,19 +131,18 @@ async fn target_roles(app: &App, flags: &PlaceFlags, findings: &mut Findings<'_>
     };
     let mut answers = std::pin::pin!(stream::iter(roles).map(ask).buffered(8));
     while let Some((role, answer)) = answers.next().await {
-        let again = advice::command(&app.global, ["doctor", "--role-arn", &role]);
+        let again = advice::command(&app.global, Verb::Doctor.alone().flags([Flag::RoleArn(&role)]));
         match answer.map(|checked| (failures(&checked), checked.bucket)) {
             Ok((None, bucket)) => findings.add(CHECK, Good, format!("Ebb can use {role} and the state bucket {bucket}")),
             Ok((Some(failures), _)) => findings.add(CHECK, Failed, format!("{role}: {failures}")),
             // Each role can ask for its own external ID and have its own bucket, which only requests know.
             Err(error) if matches!(error.result, RunResult::AccessDenied | RunResult::BucketNotFound) => {
-                findings.add(
+                findings.add_with_command(
                     CHECK,
                     // An account in which cdkd has deployed nothing yet has no bucket.
                     if error.result == RunResult::BucketNotFound { Warning } else { Failed },
-                    format!(
-                        "Ebb cannot use {role}: {error}. If the role needs --external-id or --state-bucket, add them to `{again}`"
-                    ),
+                    format!("Ebb cannot use {role}: {error}. If the role needs --external-id or --state-bucket, add them to:"),
+                    &again,
                 );
             }
             Err(error) => findings.add(CHECK, Failed, format!("{role}: {error}")),

@@ -12,7 +12,7 @@ use ebb_core::{RequestOption, RunOutput, RunResult};
 use serde::Serialize;
 use serde_json::json;
 
-use crate::advice::with_flags;
+use crate::advice::{self, with_flags};
 use crate::args::{Global, PlaceFlags};
 use crate::error::{Error, ExitCode, Result, until_ctrl_c};
 use crate::request::set_place;
@@ -83,8 +83,8 @@ impl Findings<'_> {
     }
 
     /// A warning with a command, which stays on one line so that it can be pasted.
-    fn add_with_command(&mut self, check: &'static str, message: impl AsRef<str>, command: &str) {
-        self.add(check, Health::Warning, message);
+    fn add_with_command(&mut self, check: &'static str, status: Health, message: impl AsRef<str>, command: &str) {
+        self.add(check, status, message);
         let command = text::display(command);
         self.screen.line(format!("{}{command}", " ".repeat(INDENT)));
         if let Some(finding) = self.all.last_mut() {
@@ -122,7 +122,7 @@ pub(crate) async fn doctor(args: &Args, global: &Global, screen: &Screen) -> Res
         })
     };
     match (until_ctrl_c(checks).await?, args.teardown) {
-        (Some(states), true) => trial::run(args, &route, &states, &mut findings).await?,
+        (Some(states), true) => trial::run(args, advice::ebb(global), &route, &states, &mut findings).await?,
         (None, true) => {
             findings.add("teardown", Health::Failed, "the test teardown was not started, because a check above has failed")
         }

@@ -38,7 +38,7 @@ pub(super) async fn check(app: &App, findings: &mut Findings<'_>) {
 }
 
 fn how_to_set(parameter: &str, app: &App) -> String {
-    format!("run `infra/configure {parameter}=ARN` with a standard SNS topic in {}", app.region)
+    format!("set {parameter} to the ARN of a standard SNS topic in {}, with `infra/configure`", app.region)
 }
 
 async fn check_result_topic(app: &App, findings: &mut Findings<'_>) -> Result<()> {
@@ -60,7 +60,12 @@ async fn check_result_topic(app: &App, findings: &mut Findings<'_>) -> Result<()
     } else {
         let command = format!("aws sns subscribe --region {} --topic-arn {topic} --protocol email", app.region);
         let command = format!("{command} --notification-endpoint you@example.com");
-        findings.add_with_command(MAILS, format!("{nobody}. Subscribe your address, and open the link in SNS's mail:"), &command);
+        findings.add_with_command(
+            MAILS,
+            Health::Warning,
+            format!("{nobody}. Subscribe your address, and open the link in SNS's mail:"),
+            &command,
+        );
     }
     Ok(())
 }

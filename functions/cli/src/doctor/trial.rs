@@ -5,6 +5,7 @@ use std::cell::Cell;
 
 use aws_config::SdkConfig;
 use ebb_core::base::page::duration;
+use ebb_core::request::command::Ebb;
 use ebb_core::{Millis, RequestOption, RunOutput, RunResult, StackKey};
 use futures::FutureExt;
 use serde_json::{Map, Value, json};
@@ -27,9 +28,9 @@ pub(super) fn new_name(prefix: &str) -> String {
     format!("{prefix}-{:012x}", fastrand::u64(..1 << 48))
 }
 
-pub(super) async fn run(args: &Args, route: &Route, states: &States, findings: &mut Findings<'_>) -> Result<()> {
+pub(super) async fn run(args: &Args, ebb: Ebb, route: &Route, states: &States, findings: &mut Findings<'_>) -> Result<()> {
     let (screen, is_interrupted) = (findings.screen, Cell::new(false));
-    let mut trial = until_ctrl_c(Trial::new(args, route, states, &is_interrupted)).await?;
+    let mut trial = until_ctrl_c(Trial::new(args, ebb, route, states, &is_interrupted)).await?;
     let (stack, state) = (trial.key.stack.clone(), format!("s3://{}/{}", trial.bucket.name, trial.key.state()));
     let mut work = std::pin::pin!(trial.run(findings));
     let Err(interrupted) = until_ctrl_c(work.as_mut().map(Ok)).await else { return Ok(()) };
@@ -45,6 +46,7 @@ pub(super) async fn run(args: &Args, route: &Route, states: &States, findings: &
 
 struct Trial<'a> {
     route: &'a Route,
+    ebb: Ebb,
     request: Value,
     key: StackKey,
     bucket: OwnBucket,
@@ -56,7 +58,7 @@ struct Trial<'a> {
 }
 
 impl<'a> Trial<'a> {
-    async fn new(args: &Args, route: &'a Route, states: &States, is_interrupted: &'a Cell<bool>) -> Result<Self> {
+    async fn new(args: &Args, ebb: Ebb, route: &'a Route, states: &States, is_interrupted: &'a Cell<bool>) -> Result<Self> {
         let (config, account): (&SdkConfig, &str) = match route {
             Route::Direct(app) => (&app.config, &app.installation.account),
             Route::ByEvent(sender) => (&sender.config, &sender.caller.account),
@@ -74,7 +76,7 @@ impl<'a> Trial<'a> {
         set_place(&mut request, &place);
         route.complete(&mut request, &args.place)?;
         let (key, samples) = (StackKey::new(&prefix, &stack, region), Samples::new(&stack, config));
-        Ok(Trial { route, request, key, bucket, samples, made: Vec::new(), may_have_state: false, is_interrupted })
+        Ok(Trial { ebb, route, request, key, bucket, samples, made: Vec::new(), may_have_state: false, is_interrupted })
     }
 
     async fn run(&mut self, findings: &mut Findings<'_>) {
@@ -181,10 +183,11 @@ impl<'a> Trial<'a> {
         let stack = &self.key.stack;
         match (left.is_empty(), self.may_have_state) {
             (true, _) => findings.add("clean-up", Health::Ok, format!("no resource and no state of {stack} is left")),
-            (false, true) => findings.add(
+            (false, true) => findings.add_with_command(
                 "clean-up",
                 Health::Failed,
-                format!("these could not be deleted, so run `cdkd state destroy {stack}`:\n{}", left.join("\n")),
+                format!("these could not be deleted:\n{}\nTo delete them:", left.join("\n")),
+                &self.ebb.cdkd_state_destroy(&self.bucket.name, &self.key),
             ),
             (false, false) => findings.add("clean-up", Health::Failed, format!("delete these yourself:\n{}", left.join("\n"))),
         }

@@ -3,7 +3,7 @@
 use ebb_core::base::duration::{DAY, HOUR};
 use ebb_core::base::page::{self, count};
 use ebb_core::base::text;
-use ebb_core::request::command::{Ebb, InTerminal, NextCommand, flag, hiding_external_id, option_flags};
+use ebb_core::request::command::{Ebb, Flag, InTerminal, NextCommand, Verb, hiding_external_id};
 use ebb_core::sweep::commands::Commands;
 use ebb_core::sweep::stuck::{Call, StuckLeftover};
 use ebb_core::teardown::commands::for_others;
@@ -142,7 +142,7 @@ fn failures(runs: &[HistoryRun], filter: &HistoryFilter, ebb: &Ebb, screen: &Scr
     }
     let example = open.iter().find_map(|run| run.stack.as_ref().map(|at| &at.stack).or(run.sweep.as_ref()));
     if let Some(example) = example.filter(|_| !has_commands) {
-        screen.command("To see the commands that help, name a stack or a sweep", &ebb.command(["history", example]));
+        screen.command("To see the commands that help, name a stack or a sweep", &ebb.write(Verb::History.of(example)));
     }
 }
 
@@ -259,7 +259,7 @@ fn ways_out(run: &HistoryRun, ebb: &Ebb, length: Length) -> Vec<NextCommand> {
     let request = for_others(&run.request);
     let mut commands = view.commands;
     if commands.is_empty() {
-        commands.extend(ebb.next("To see what stops it", "plan", option_flags(&request), &request));
+        commands.extend(ebb.advise("To see what stops it", Verb::Plan.with_options(&request), &request));
     }
     commands
 }
@@ -274,12 +274,11 @@ fn commands_for_stack(left: &LeftStack, sweep: &HistoryRun, ebb: &Ebb) -> Vec<Ne
 
 fn commands_for_run(run: &HistoryRun, ebb: &Ebb) -> Vec<NextCommand> {
     let mut commands = Vec::from_iter(sweep_again(run, ebb));
-    let of_run =
-        |effect: &str, verb: &str| NextCommand { effect: effect.to_owned(), command: ebb.command([verb, run.run_id.as_str()]) };
-    commands.extend(run.ended_at.is_none().then(|| of_run("To follow it", "watch")));
+    let of_run = |effect: &str, verb: Verb| NextCommand { effect: effect.to_owned(), command: ebb.write(verb.of(&run.run_id)) };
+    commands.extend(run.ended_at.is_none().then(|| of_run("To follow it", Verb::Watch)));
     // The keeper writes the report of a stopped teardown, also in an account where the history does not look for it.
     let has_report = !run.reports.is_empty() || (run.kind == RunKind::Teardown && run.result == Some(RunResult::Interrupted));
-    commands.extend(has_report.then(|| of_run("To save the report", "report")));
+    commands.extend(has_report.then(|| of_run("To save the report", Verb::Report)));
     commands
 }
 
@@ -289,10 +288,10 @@ fn sweep_again(run: &HistoryRun, ebb: &Ebb) -> Option<NextCommand> {
     let name = run.sweep.as_deref().filter(|_| run.is_open() && run.request.is_object())?;
     request.as_object_mut()?.retain(|field, _| field != "plan" && field != "Comment");
     let input = SweepInput { request, notice_hours: run.notice_hours }.json();
-    let words = ["sweep".to_owned()].into_iter().chain(schedule::again::flags(name, &input)?).chain(flag("--name", Some(name)));
+    let settings = hiding_external_id(schedule::again::flags(name, &input)?);
     Some(NextCommand {
         effect: "To start the same sweep again".to_owned(),
-        command: ebb.command(hiding_external_id(words.collect())),
+        command: ebb.write(Verb::Sweep.alone().settings(settings).flags([Flag::Name(name)])),
     })
 }
 

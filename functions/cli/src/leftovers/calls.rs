@@ -52,6 +52,6 @@ pub(crate) fn show(mut calls: Vec<(StuckLeftover, Call)>, screen: &Screen) {
     }
     if !is_whole {
         screen.gap();
-        screen.text("", screen.paint(Tone::Soft, "`ebb leftovers STACK` prints the command that leaves them in AWS for good."));
+        screen.text("", screen.paint(Tone::Soft, "For one stack, `ebb leftovers` also says how to leave them in AWS."));
     }
 }

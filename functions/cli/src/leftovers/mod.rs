@@ -14,7 +14,7 @@ use ebb_core::base::nearest::nearest;
 use ebb_core::base::page::count;
 use ebb_core::base::text;
 use ebb_core::record::leftovers::Kind;
-use ebb_core::request::command::Ebb;
+use ebb_core::request::command::{Ebb, Verb};
 use ebb_core::request::{OnlyLeftovers, label};
 use ebb_core::tell::client::{Dates, FoundStack, Leftover, LeftoverFilter, Leftovers, Next, Place, Question, StackSearch};
 use ebb_core::{Millis, StackRef};
@@ -218,7 +218,7 @@ async fn list(Args { stack, filter, .. }: &Args, app: &App, screen: &Screen) -> 
         let has_namesake = entries(&answers).any(|left| left.stack.stack == stack.stack && left.stack != *stack);
         let ebb = advice::brief(&app.global, &app.installation.account, (is_whole && !has_namesake).then(|| stack.clone()));
         screen.line("");
-        let command = ebb.about(["leftovers", "delete", &stack.stack], &request);
+        let command = ebb.write_at(Verb::DeleteLeftovers.of(&stack.stack), &request);
         screen.command("To see what can be deleted of one stack, and to delete it", &command);
     }
     if !screen.is_json {

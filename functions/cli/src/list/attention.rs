@@ -2,7 +2,7 @@
 
 use ebb_core::base::page::{self, sentence};
 use ebb_core::base::warning::WarningKind;
-use ebb_core::request::command::Ebb;
+use ebb_core::request::command::{Ebb, Verb};
 use ebb_core::teardown::commands::after;
 use ebb_core::teardown::output::NextInput;
 use ebb_core::tell::client::{HeldLock, ListedStack, Place, Standing, Statement};
@@ -89,19 +89,21 @@ pub(super) fn commands(stack: &ListedStack, place: &Place, ebb: &Ebb) -> Vec<Nex
     }
     let mut request = json!({"stack": stack.stack, "region": Some(&stack.region).filter(|region| !region.is_empty())});
     set_place(&mut request, place);
-    let next =
-        |effect: &str, verb: &str| NextCommand { effect: effect.to_owned(), command: ebb.about([verb, &stack.stack], &request) };
+    let next = |effect: &str, verb: Verb| NextCommand {
+        effect: effect.to_owned(),
+        command: ebb.write_at(verb.of(&stack.stack), &request),
+    };
     let mut commands = Vec::new();
     if stack.lock().is_some_and(HeldLock::never_expires) {
-        commands.push(next("To remove the lock, if its holder does not run any more", "unlock"));
+        commands.push(next("To remove the lock, if its holder does not run any more", Verb::Unlock));
     }
     let is_unfinished = stack.is_deleted_in_part() || stack.last_teardown.is_some();
     if stack.status.contains(&Standing::Kept { kept: None }) {
-        commands.push(next("To release it", "release"));
+        commands.push(next("To release it", Verb::Release));
     } else if stack.is_kept() && is_unfinished {
-        commands.push(next("To release it, which a teardown needs first", "release"));
+        commands.push(next("To release it, which a teardown needs first", Verb::Release));
     }
-    let plan = next("To see what stops it, and the ways out", "plan");
+    let plan = next("To see what stops it, and the ways out", Verb::Plan);
     if is_unfinished {
         let mut offered = after(ebb, &request, &ways_on(stack));
         if offered.is_empty() {

@@ -4,7 +4,7 @@
 use ebb_core::RequestOption;
 use ebb_core::base::page::{count, it_or_them};
 use ebb_core::record::leftovers::{LOG_GROUP, noun};
-use ebb_core::request::command::{Ebb, option_flags};
+use ebb_core::request::command::{Ebb, Verb};
 use ebb_core::teardown::effects::{Affected, EffectKind};
 use ebb_core::tell::view::said;
 use serde_json::Value;
@@ -92,7 +92,7 @@ fn offer(options: &[&str], staying: usize, request: &Value, ebb: &Ebb, screen: &
         request[RequestOption::DeleteData] = true.into();
     }
     let which = if options.len() == staying { it_or_them(staying).to_owned() } else { format!("{} of them", options.len()) };
-    let next = ebb.next(&format!("To delete {which}, too"), "destroy", option_flags(&request), &request);
+    let next = ebb.advise(&format!("To delete {which}, too"), Verb::Destroy.with_options(&request), &request);
     if let Some(next) = next.filter(|_| !options.is_empty()) {
         screen.command(&next.effect, &next.command);
     }

@@ -5,6 +5,7 @@ use aws_sdk_scheduler::types::{
     DeadLetterConfig, FlexibleTimeWindow, FlexibleTimeWindowMode, RetryPolicy, ScheduleState, Target,
 };
 use ebb_core::Request;
+use ebb_core::request::command::Verb;
 use ebb_core::tell::client::Question;
 use ebb_core::tell::schedule::{Definition, Listed, Preview, Stamp, Starts};
 use serde_json::json;
@@ -98,7 +99,7 @@ pub(super) async fn add(args: &Args, app: &App, screen: &Screen) -> Result<()> {
         put(name, &definition, &preview, old.as_ref(), app).await?;
         screen.heading(Tone::Good, format!("The schedule {name} is {}.", if exists { "replaced" } else { "added" }));
         if !enabled {
-            screen.command("To enable it", &advice::command(&app.global, ["schedule", "enable", name.as_str()]));
+            screen.command("To enable it", &advice::command(&app.global, Verb::EnableSchedule.of(name.as_str())));
         }
     }
     let result = if args.dry_run { "DryRun" } else { "Added" };

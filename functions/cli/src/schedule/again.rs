@@ -2,7 +2,7 @@
 
 use clap::{Args, FromArgMatches};
 use ebb_core::base::text;
-use ebb_core::request::command::hiding_external_id;
+use ebb_core::request::command::{Command, Flag, Verb, hiding_external_id, quoted_whole};
 use ebb_core::tell::schedule::{Listed, Preview, Starts};
 use serde_json::Value;
 
@@ -17,23 +17,22 @@ use crate::{advice, lists};
 pub(super) fn command(listed: &Listed, schedule: &Schedule, app: &App) -> Option<String> {
     let input = Some(&schedule.settings.input).filter(|input| !input.is_null())?;
     if Maker::of(listed, app) == Maker::Parameters {
-        return Some(configure(&parameters(listed, schedule), app));
+        return Some(advice::ebb(&app.global).configure(&parameters(listed, schedule)));
     }
     let name = listed.name.as_str();
-    let add = |choice: Vec<String>| {
+    let add = |command: Command| {
         let times = Vec::from_iter(schedule.times().iter().flat_map(words));
-        let verb = ["schedule", "add", name].map(str::to_owned).to_vec();
-        advice::command(&app.global, [verb, choice, times, vec!["--replace".to_owned()]].concat())
+        advice::command(&app.global, command.settings(times).flags([Flag::Replace]))
     };
     let command = match flags(name, input).filter(|_| schedule.starts == Starts::Sweep) {
-        Some(flags) => add(flags),
+        Some(flags) => add(Verb::AddSchedule.of(name).settings(flags)),
         None => {
             let file = format!("ebb-schedule-{name}.json");
-            let write = format!(r"printf '%s\n' {} > {}", quoted(&ascii_json(input)), quoted(&file));
-            format!("{write} && {}", add(vec!["--input".to_owned(), file]))
+            let write = format!(r"printf '%s\n' {} > {}", quoted_whole(&ascii_json(input)), quoted_whole(&file));
+            format!("{write} && {}", add(Verb::AddSchedule.of(name).flags([Flag::Input(&file)])))
         }
     };
-    let disable = advice::command(&app.global, ["schedule", "disable", name]);
+    let disable = advice::command(&app.global, Verb::DisableSchedule.of(name));
     Some(if listed.enabled { command } else { format!("{command} && {disable}") })
 }
 
@@ -45,18 +44,8 @@ pub(super) fn show_dry_run(preview: &Preview, input: &str, app: &App, screen: &S
     let input: Value = serde_json::from_str(input).unwrap_or_default();
     let request = input.get("request").unwrap_or(&input);
     let Some(flags) = request["name"].as_str().and_then(|name| flags(name, request)) else { return };
-    let words = ["sweep".to_owned()].into_iter().chain(hiding_external_id(flags)).chain(["--dry-run".to_owned()]);
-    screen.command("To check those that it would choose now", &advice::command(&app.global, words));
-}
-
-/// The command that sets parameters of the installation.
-pub(super) fn configure(settings: &[String], app: &App) -> String {
-    let global = &app.global;
-    let name = Some(&global.app_name).filter(|name| *name != crate::args::DEFAULT_APP);
-    let variables = [("AWS_PROFILE", global.profile.as_ref()), ("AWS_REGION", global.region.as_ref()), ("APP", name)];
-    let variables = variables.into_iter().filter_map(|(name, value)| Some(format!("{name}={}", quoted(value?))));
-    let words = variables.chain(["infra/configure".to_owned()]).chain(settings.iter().map(|setting| quoted(setting)));
-    Vec::from_iter(words).join(" ")
+    let dry_run = Verb::Sweep.alone().settings(hiding_external_id(flags)).flags([Flag::DryRun]);
+    screen.command("To check those that it would choose now", &advice::command(&app.global, dry_run));
 }
 
 fn parameters(listed: &Listed, Schedule { expression, timezone, starts, settings }: &Schedule) -> Vec<String> {
@@ -116,11 +105,6 @@ fn ascii_json(value: &Value) -> String {
     value.to_string().chars().map(escaped).collect()
 }
 
-fn quoted(word: &str) -> String {
-    let is_plain = word.chars().all(|c| c.is_ascii_alphanumeric() || "=/._-".contains(c));
-    if is_plain { word.to_owned() } else { format!("'{}'", word.replace('\'', r"'\''")) }
-}
-
 #[cfg(test)]
 mod tests {
     use serde_json::json;
@@ -153,7 +137,7 @@ mod tests {
     #[test]
     fn printed_json_reads_as_the_same_value() {
         let value = json!({"tag": "it's Grüße 🌊 \u{202e}\n"});
-        let words = shlex::split(&quoted(&ascii_json(&value))).unwrap();
+        let words = shlex::split(&quoted_whole(&ascii_json(&value))).unwrap();
         assert!(words[0].is_ascii() && serde_json::from_str::<Value>(&words[0]).unwrap() == value, "{words:?}");
     }
 }

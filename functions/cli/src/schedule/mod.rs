@@ -181,6 +181,11 @@ async fn list(app: &App, screen: &Screen) -> Result<()> {
     Ok(())
 }
 
+fn set_by_parameter(name: &str, effect: &str, setting: &str, app: &App) -> Error {
+    let configure = advice::ebb(&app.global).configure(&[setting.to_owned()]);
+    Error::invalid(format!("{name} is the schedule of Ebb's parameters")).with_command(effect, configure)
+}
+
 async fn remove(name: &str, app: &App, screen: &Screen) -> Result<()> {
     // A schedule can be removed also while the installation does not answer.
     let listed = find(&format!("{}/{name}", app.name), app).await.ok();
@@ -188,9 +193,7 @@ async fn remove(name: &str, app: &App, screen: &Screen) -> Result<()> {
     match call.send().await.map_err(|error| app.failed("scheduler:DeleteSchedule", &error)) {
         Ok(_) => {}
         Err(error) if error.is("ResourceNotFoundException") && name == format!("{}-nightly", app.name) => {
-            return Err(Error::invalid(format!(
-                "{name} is the schedule of Ebb's parameters: run `infra/configure ScheduleExpression=`"
-            )));
+            return Err(set_by_parameter(name, "To remove it", "ScheduleExpression=", app));
         }
         Err(error) if error.is("ResourceNotFoundException") => {
             return Err(Error::invalid(format!("Ebb's group has no schedule {name}: `ebb schedule list` shows the schedules")));

@@ -3,6 +3,7 @@
 use aws_sdk_scheduler::operation::get_schedule::GetScheduleOutput;
 use aws_sdk_scheduler::primitives::DateTime;
 use aws_sdk_scheduler::types::ScheduleState;
+use ebb_core::request::command::Verb;
 use ebb_core::tell::client::Question;
 use ebb_core::tell::schedule::{Definition, Listed, Preview, Starts};
 use ebb_core::{Millis, RunResult};
@@ -30,8 +31,8 @@ pub(super) async fn to(state: ScheduleState, listed: &Listed, app: &App, screen:
         Maker::Command => {}
         // CloudFormation would undo a change behind its back.
         Maker::Parameters => {
-            let configure = again::configure(&[format!("ScheduleState={}", state.as_str())], app);
-            return Err(Error::invalid(format!("{name} is the schedule of Ebb's parameters: run `{configure}`")));
+            let setting = format!("ScheduleState={}", state.as_str());
+            return Err(super::set_by_parameter(&name, &format!("To {verb} it"), &setting, app));
         }
         Maker::Other => {
             return Err(Error::invalid(format!(
@@ -55,7 +56,7 @@ pub(super) async fn to(state: ScheduleState, listed: &Listed, app: &App, screen:
         update(stored, state, listed.next_start, app).await?;
         screen.text("", format!("The schedule {name} is disabled."));
         running::show_after_change(running::sweep_name(listed), &mut json, app, screen).await;
-        screen.command("To enable it", &advice::command(&app.global, ["schedule", "enable", name.as_str()]));
+        screen.command("To enable it", &advice::command(&app.global, Verb::EnableSchedule.of(name.as_str())));
     }
     screen.json(&json);
     Ok(())

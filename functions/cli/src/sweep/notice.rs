@@ -3,6 +3,7 @@
 use ebb_core::Millis;
 use ebb_core::base::page::count;
 use ebb_core::base::text;
+use ebb_core::request::command::Verb;
 use ebb_core::sweep::commands::{Commands, Which};
 use ebb_core::tell::client::ChosenBySweep;
 
@@ -48,5 +49,5 @@ pub(super) fn show(stacks: &[ChosenBySweep], until: Millis, execution: &Executio
     {
         screen.command(&text::display(&format!("To keep a stack, such as {stack}")), &keep);
     }
-    screen.command("To stop the sweep", &advice::command(&app.global, ["stop", execution.name()]));
+    screen.command("To stop the sweep", &advice::command(&app.global, Verb::Stop.of(execution.name())));
 }

@@ -2,7 +2,7 @@
 
 use ebb_core::base::page::{count, roughly};
 use ebb_core::base::text;
-use ebb_core::request::command::Ebb;
+use ebb_core::request::command::{Ebb, Verb};
 use ebb_core::sweep::commands::Commands;
 use ebb_core::sweep::leftovers::choice_in_words;
 use ebb_core::sweep::select::Excluded;
@@ -58,7 +58,7 @@ pub(crate) fn end(end: SweepEnd, request: &Value, global: &Global, screen: &Scre
         screen.line("");
     }
     step.into_iter().for_each(|step| screen.text("", step));
-    report.into_iter().for_each(|id| screen.command("To save the report", &advice::command(global, ["report", id])));
+    report.into_iter().for_each(|id| screen.command("To save the report", &advice::command(global, Verb::Report.of(id))));
     let mut json = ended.json.clone();
     json["view"] = json!(for_programs(output, ended, request, global));
     screen.json(&json);

@@ -2,7 +2,7 @@
 
 use ebb_core::base::page::{count, duration};
 use ebb_core::record::leftovers::Tally;
-use ebb_core::request::command::Ebb;
+use ebb_core::request::command::{Ebb, Verb};
 use ebb_core::tell::view::{Outcome, ResultView};
 use ebb_core::{Millis, RunOutput};
 use serde_json::Value;
@@ -71,7 +71,7 @@ pub(crate) fn print_what_stays(all: &[Deleted], named: usize, global: &Global, s
         tally.include(&one.output.still_in_aws);
     }
     let names: Vec<&str> = leaving.iter().map(|one| one.view.name.as_str()).collect();
-    let command = first.ebb.about(["leftovers".to_owned(), pattern(&names)], &first.request);
+    let command = first.ebb.write_at(Verb::Leftovers.of(&pattern(&names)), &first.request);
     print_tally(&tally, all.len() == named || super::is_of_leftovers(&first.request), screen);
     // From another account, there is no list of leftovers.
     if global.app_account.is_none() {

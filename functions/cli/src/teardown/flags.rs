@@ -1,6 +1,6 @@
 //! The arguments of `ebb plan` and `ebb destroy`, and the request that they make.
 
-use ebb_core::request::command::{flag, option_flags};
+use ebb_core::request::command::{Flag, Verb};
 use ebb_core::tell::view::SavingWords;
 use ebb_core::{Request, RequestOption};
 use serde_json::{Value, json};
@@ -106,12 +106,15 @@ fn trimmed(items: &[String]) -> Vec<&str> {
 
 /// The advice repeats all that narrows the request: without `--only-leftovers`, the sweep would tear down stacks that are in use.
 fn refuse_pattern(pattern: &str, request: &Value, at: &PlaceFlags, global: &Global) -> Error {
-    let narrowing = option_flags(&json!({RequestOption::OnlyLeftovers.field(): request[RequestOption::OnlyLeftovers]}));
-    let of = if narrowing.is_empty() { "" } else { "the leftovers of " };
-    let words = ["sweep".to_owned(), pattern.to_owned()].into_iter().chain(narrowing).chain(["--dry-run".to_owned()]);
-    let words = words.chain(flag("--account", at.accounts().first())).chain(flag("--role-name", at.role_name.as_ref()));
-    let sweep = advice::ebb(global).about(words, request);
-    Error::invalid(format!("STACK is one name, not a pattern: `{sweep}` shows the plan for {of}several stacks"))
+    let of = if super::is_of_leftovers(request) { "the leftovers of " } else { "" };
+    let sweep = Verb::Sweep
+        .of(pattern)
+        .option(RequestOption::OnlyLeftovers, &super::is_of_leftovers(request).into())
+        .flags([Flag::DryRun])
+        .flags(at.accounts().first().map(|account| Flag::Account(account)))
+        .flags(at.role_name.as_deref().map(Flag::RoleName));
+    Error::invalid("STACK is one name, not a pattern")
+        .with_command(&format!("To see the plan for {of}several stacks"), advice::ebb(global).write_at(sweep, request))
 }
 
 #[cfg(test)]
@@ -144,7 +147,7 @@ mod tests {
 
     #[test]
     fn the_advice_for_a_pattern_is_a_dry_run() {
-        let message = request(&["Preview-*"]).unwrap_err().message;
-        assert!(message.contains("`ebb sweep 'Preview-*' --dry-run"), "{message}");
+        let commands = request(&["Preview-*"]).unwrap_err().commands;
+        assert!(commands[0].command.starts_with("ebb sweep 'Preview-*' --dry-run"), "{commands:?}");
     }
 }

@@ -5,6 +5,7 @@ use aws_config::SdkConfig;
 use aws_sdk_eventbridge::types::PutEventsRequestEntry;
 use ebb_core::base::page::{duration, sentence};
 use ebb_core::base::text;
+use ebb_core::request::command::Verb;
 use ebb_core::tell::answer::{self, Answer};
 use ebb_core::tell::client::RunProgress;
 use ebb_core::{Millis, RunOutput, RunRecord, RunResult, account_of_role};
@@ -93,7 +94,7 @@ impl Sender {
     /// `which` is the stack's name or the execution's ARN.
     fn goes_on(&self, stack: &str, which: &str) -> GoesOn {
         let (app_name, region) = (self.app_name.clone(), Some(aws::region(&self.config).to_owned()));
-        let stop = crate::advice::command(&crate::args::Global { app_name, region, ..Default::default() }, ["stop", which]);
+        let stop = crate::advice::command(&crate::args::Global { app_name, region, ..Default::default() }, Verb::Stop.of(which));
         let what = format!("if Ebb has taken the request, the teardown of {stack} continues in account {}", self.app_account);
         GoesOn { what, commands: vec![("To stop it, signed in to that account", stop)] }
     }
@@ -164,7 +165,7 @@ impl Sender {
         ];
         let causes: String = causes.iter().map(|cause| format!("\n  - {}", sentence(&text::display(cause)))).collect();
         let message = format!("Ebb has not answered within {}. The likely causes:{causes}", duration(self.answer_timeout));
-        Error { result: RunResult::Error, message, code: None }
+        Error { result: RunResult::Error, message, code: None, commands: Vec::new() }
     }
 }
 

@@ -1,7 +1,7 @@
 //! Prints the plan and the end of a teardown.
 
 use ebb_core::base::text;
-use ebb_core::request::command::Ebb;
+use ebb_core::request::command::{Ebb, Verb};
 use ebb_core::teardown::commands::after;
 use ebb_core::tell::view::{Outcome, ResultView};
 use ebb_core::{RequestOption, RunOutput, RunResult};
@@ -48,7 +48,7 @@ pub(crate) fn plan(plan: &Plan, request: &Value, global: &Global, screen: &Scree
     crate::plan::print_one(&known, screen);
     // From another account, there is no list of leftovers.
     if screen.is_verbose && !known.is_of_leftovers && known.retains() > 0 && global.app_account.is_none() {
-        screen.command("To list later what has stayed in AWS", &ebb.about(["leftovers", known.stack.as_str()], request));
+        screen.command("To list later what has stayed in AWS", &ebb.write_at(Verb::Leftovers.of(known.stack.as_str()), request));
     }
 }
 
@@ -146,7 +146,7 @@ pub(super) fn for_programs(mut ended: Ended, request: &Value, global: &Global) -
 fn report(output: &RunOutput, global: &Global, screen: &Screen) {
     let Some(object) = output.report.as_ref().and_then(|files| files.html.as_deref()) else { return };
     match output.run_id.as_deref().filter(|_| global.app_account.is_none()) {
-        Some(run) => screen.command("To save the report", &advice::command(global, ["report", run])),
+        Some(run) => screen.command("To save the report", &advice::command(global, Verb::Report.of(run))),
         None => screen.line(format!("The report is {}", text::display(object))),
     }
 }

@@ -224,7 +224,7 @@ impl<'a> Timeline<'a> {
             return track.dues.clear();
         }
         if let Some(refusal) = too_many.as_ref().filter(|_| track.too_many.is_none()) {
-            let fix = format!("`ebb schedule show {name}` prints the command that replaces the schedule");
+            let fix = "`ebb schedule show` prints the command that replaces the schedule";
             track.too_many = Some(format!("{}. {fix}", nothing(&refusal.message)));
             self.fates.notes.extend(track.too_many.clone());
         }

@@ -10,7 +10,7 @@ use super::stuck::{Call, StuckLeftover};
 use super::summary::{NoResult, Outlook, StackEnd, StackReport};
 use super::{Sweep, SweepRequest};
 use crate::base::duration::DAY;
-use crate::request::command::{Ebb, NextCommand, flag, option_flags};
+use crate::request::command::{Ebb, Flag, NextCommand, Verb};
 use crate::teardown::commands::{after, for_others};
 use crate::{Millis, Refusal, RequestOption, RunOutput, RunResult, is_stack_name};
 
@@ -50,12 +50,12 @@ impl Commands {
     pub fn for_stack(&self, stack: &StackReport) -> Vec<NextCommand> {
         let which = Which { stack: &stack.stack, region: &stack.region, account: &stack.account, location: stack.location };
         let Some(request) = self.request(which).filter(|_| !stack.is_done()) else { return Vec::new() };
-        let with_options = |effect, verb| self.ebb.next(effect, verb, option_flags(&request), &request);
+        let with_options = |effect, verb: Verb| self.ebb.advise(effect, verb.with_options(&request), &request);
         let commands = match stack.result {
             _ if stack.stays_with.is_some() => [None, None],
             StackEnd::NoResult(NoResult::NotStarted) => [None, None],
             StackEnd::NoResult(NoResult::Blocked) => {
-                [with_options("To tear it down after the stack that blocks it", "destroy"), None]
+                [with_options("To tear it down after the stack that blocks it", Verb::Destroy), None]
             }
             StackEnd::Teardown(RunResult::DryRun) if stack.plan.outlook == Some(Outlook::Waits) => [None, None],
             StackEnd::Teardown(result) if result == RunResult::LockHeld || stack.refusal == Some(Refusal::Kept) => {
@@ -63,11 +63,11 @@ impl Commands {
                 return after(&self.ebb, &request, &output);
             }
             StackEnd::Teardown(result) if result != RunResult::DryRun && !result.is_refusal() => {
-                let run = stack.run_id.as_ref().filter(|_| stack.report.is_some());
-                let report = self.ebb.next("To save its report", "report", flag("--run", run), &request);
-                [with_options("To continue", "destroy"), run.and(report)]
+                let run = stack.run_id.as_deref().filter(|_| stack.report.is_some());
+                let report = self.ebb.advise("To save its report", Verb::Report.alone().flags(run.map(Flag::Run)), &request);
+                [with_options("To continue", Verb::Destroy), run.and(report)]
             }
-            StackEnd::Teardown(_) | StackEnd::NoResult(NoResult::ResultUnknown) => [with_options(TO_SEE, "plan"), None],
+            StackEnd::Teardown(_) | StackEnd::NoResult(NoResult::ResultUnknown) => [with_options(TO_SEE, Verb::Plan), None],
         };
         commands.into_iter().flatten().collect()
     }
@@ -77,8 +77,8 @@ impl Commands {
         let account = stack.account.as_deref().unwrap_or_default();
         let which = Which { stack: &stack.stack, region: &stack.region, account, location: stack.location };
         let Some(request) = self.request(which).filter(|_| stack.problem.is_some()) else { return Vec::new() };
-        let leftovers = option_flags(&json!({RequestOption::OnlyLeftovers.field(): request[RequestOption::OnlyLeftovers]}));
-        Vec::from_iter(self.ebb.next("To see what its teardown would do", "plan", leftovers, &request))
+        let plan = Verb::Plan.alone().option(RequestOption::OnlyLeftovers, &request[RequestOption::OnlyLeftovers]);
+        Vec::from_iter(self.ebb.advise("To see what its teardown would do", plan, &request))
     }
 
     #[doc(hidden)]
@@ -95,7 +95,7 @@ impl Commands {
             1 => "A retained name will fail the next deployment. To get the stack back",
             _ => "Retained names will fail the next deployments. To get a stack back, name it",
         };
-        self.ebb.next(effect, "leftovers", Vec::new(), &self.request(Which { stack, region, account, location: *location })?)
+        self.ebb.advise(effect, Verb::Leftovers.alone(), &self.request(Which { stack, region, account, location: *location })?)
     }
 
     /// The keep outlasts the notice, which ends at `until`.
@@ -109,9 +109,8 @@ impl Commands {
             return None;
         }
         let days = until.saturating_sub(self.sweep.timestamp).div_ceil(DAY) + KEEP_DAYS;
-        let mut words: Vec<String> = others.iter().map(|stack| (*stack).to_owned()).collect();
-        words.extend(flag("--for", Some(format!("{days}d"))));
-        Some(self.ebb.next("", "keep", words, &self.request(which)?)?.command)
+        let keep = Verb::Keep.alone().names(others.iter().copied()).flags([Flag::ForDays(days)]);
+        Some(self.ebb.advise("", keep, &self.request(which)?)?.command)
     }
 
     /// The request for a teardown of the stack, with the sweep's options.

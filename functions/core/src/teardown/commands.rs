@@ -8,7 +8,7 @@ use crate::base::json::items;
 use crate::base::refusal::{Choice, Locked, UsedBy, User};
 use crate::base::text;
 use crate::base::warning::WarningKind;
-use crate::request::command::{Ebb, NextCommand, option_flags};
+use crate::request::command::{Command, Ebb, NextCommand, Verb, option_flags};
 use crate::request::label::ShortNames;
 use crate::teardown::output::NextInput;
 use crate::{Refusal, RequestOption, Run, RunOutput, RunResult, is_stack_name, root_of};
@@ -110,11 +110,11 @@ impl<'a> Ways<'a> {
     }
 
     fn destroy(&self, effect: &str, request: &Value) -> Option<NextCommand> {
-        self.ebb.next(effect, "destroy", self.flags(request), request)
+        self.ebb.advise(effect, self.command(request), request)
     }
 
     /// The terminal lists resources by their short names. Other commands are run later, when a name can mean another resource.
-    fn flags(&self, input: &Value) -> Vec<String> {
+    fn command(&self, input: &Value) -> Command {
         let mut input = input.clone();
         for field in [RequestOption::RetainResources, RequestOption::ConfirmResources] {
             let ids = items(&input[field]).iter().filter_map(Value::as_str);
@@ -125,7 +125,7 @@ impl<'a> Ways<'a> {
                 input[field] = if text::display(&list) == list { json!(list) } else { json!(names) };
             }
         }
-        option_flags(&input)
+        Verb::Destroy.with_options(&input)
     }
 
     fn retains_more(&self, input: &Value) -> bool {
@@ -140,26 +140,30 @@ impl<'a> Ways<'a> {
 
     /// The place is the request's: a next input names bucket and prefix also if they are the app's defaults.
     fn of_next_inputs(&self, mut inputs: Vec<&NextInput>, output: &RunOutput) -> Vec<NextCommand> {
-        // The app never offers these two. After a plan, the command repeats them for the person who typed them.
-        let typed = json!({RequestOption::ConfirmResources.field(): self.request[RequestOption::ConfirmResources], RequestOption::GoesWith.field(): self.request[RequestOption::GoesWith]});
-        let typed = if output.result == RunResult::DryRun { option_flags(&typed) } else { Vec::new() };
         inputs.sort_by_key(|next| what_lasts(&next.input));
-        let commands = inputs.into_iter().filter_map(|next| {
-            // Without it, the lock would refuse the command.
-            let waits = output.warning_kinds.contains_key(&WarningKind::Locked)
-                && next.input[RequestOption::LockWait].as_u64().unwrap_or(0) == 0;
-            let wait = if waits { option_flags(&json!({RequestOption::LockWait.field(): LOCK_WAIT})) } else { Vec::new() };
-            let flags = [self.flags(&next.input), typed.clone(), wait].concat();
-            self.ebb.next(&next.effect, "destroy", flags, &self.with("stack", next.input["stack"].clone()))
-        });
-        commands.collect()
+        inputs.into_iter().filter_map(|next| self.of_next_input(next, output)).collect()
+    }
+
+    fn of_next_input(&self, NextInput { effect, input }: &NextInput, output: &RunOutput) -> Option<NextCommand> {
+        let mut command = self.command(input);
+        // No next input has these two. After a plan, the command repeats them for the person who typed them.
+        if output.result == RunResult::DryRun {
+            for option in [RequestOption::ConfirmResources, RequestOption::GoesWith] {
+                command = command.option(option, &self.request[option]);
+            }
+        }
+        // Without it, the lock would refuse the command.
+        if output.warning_kinds.contains_key(&WarningKind::Locked) && input[RequestOption::LockWait].as_u64().unwrap_or(0) == 0 {
+            command = command.option(RequestOption::LockWait, &LOCK_WAIT.into());
+        }
+        self.ebb.advise(effect, command, &self.with("stack", input["stack"].clone()))
     }
 
     fn of_cause(&self, output: &RunOutput) -> [Option<NextCommand>; 2] {
         let again = |effect| self.destroy(effect, &self.request);
         // From another account, only plan and destroy work.
-        let at_home = |effect, verb, stack: &str| {
-            self.ebb.next(effect, verb, Vec::new(), &self.with("stack", stack)).filter(|_| self.ebb.app_account.is_none())
+        let at_home = |effect, verb: Verb, stack: &str| {
+            self.ebb.advise(effect, verb.alone(), &self.with("stack", stack)).filter(|_| self.ebb.app_account.is_none())
         };
         let locked = output.locked.as_deref();
         let locked_stack = locked.map_or(self.stack(), |locked| locked.stack.as_str());
@@ -174,15 +178,15 @@ impl<'a> Ways<'a> {
             // `unlock` refuses the valid lock of a teardown.
             (Some(Refusal::LockedByTeardown), _) => self.watch(locked),
             (Some(Refusal::LockedByOther | Refusal::FirstDeployment), _) => {
-                at_home("To remove the lock, if its holder does not run any more", "unlock", locked_stack)
+                at_home("To remove the lock, if its holder does not run any more", Verb::Unlock, locked_stack)
             }
             (Some(Refusal::BeyondPlan | Refusal::DeployedAgain | Refusal::PlanNotValid), _) => {
                 again("To tear it down as it is now")
             }
             (Some(Refusal::Kept), _) if output.is_keep_misnamed => None,
-            (Some(Refusal::Kept), _) => at_home("To release it", "release", root_of(self.stack())),
+            (Some(Refusal::Kept), _) => at_home("To release it", Verb::Release, root_of(self.stack())),
             (Some(Refusal::Paused), _) => again("To start again after the pause"),
-            (_, RunResult::LockError) => at_home("To remove the lock, if the message advises that", "unlock", locked_stack),
+            (_, RunResult::LockError) => at_home("To remove the lock, if the message advises that", Verb::Unlock, locked_stack),
             _ if !output.next_inputs.is_empty() || self.request["dryRun"] == true => None,
             (_, RunResult::Interrupted) => again("To continue, once the lock is released"),
             _ => None,
@@ -194,7 +198,7 @@ impl<'a> Ways<'a> {
     fn watch(&self, locked: Option<&Locked>) -> Option<NextCommand> {
         let name = locked.map_or(Some(self.stack()), |locked| locked.teardown.as_deref())?;
         let effect = "To follow the teardown that holds it".to_owned();
-        self.ebb.app_account.is_none().then(|| NextCommand { effect, command: self.ebb.command(["watch", name]) })
+        self.ebb.app_account.is_none().then(|| NextCommand { effect, command: self.ebb.write(Verb::Watch.of(name)) })
     }
 
     /// The commands that tear down the stacks which use this one. They have none of its options, which are not meant for these.
@@ -209,11 +213,11 @@ impl<'a> Ways<'a> {
     fn for_all_at_once(&self, used_by: &UsedBy) -> Option<NextCommand> {
         let is_cycle = used_by.is_stuck || !used_by.together.is_empty();
         let is_held = used_by.stacks.iter().any(|user| user.is_held);
-        if is_cycle || is_held || used_by.more.contains_key("stacks") || !self.own_flags().is_empty() {
+        if is_cycle || is_held || used_by.more.contains_key("stacks") || self.has_own_options() {
             return None;
         }
         let doubt = if used_by.stacks.iter().any(|user| user.by_name) { ", once you have checked the use by name" } else { "" };
-        self.destroy_all(&format!("To tear all of them down{doubt}"), &self.and_own(&used_by.stacks), Vec::new())
+        self.destroy_all(&format!("To tear all of them down{doubt}"), &self.and_own(&used_by.stacks), &Value::Null)
     }
 
     /// While one of them stays, the teardown of the others would not free this stack.
@@ -222,7 +226,7 @@ impl<'a> Ways<'a> {
             let mut request = self.with("stack", user.stack.as_str());
             request["region"] = self.needs_region(user).then_some(user.region.as_str()).into();
             user.prefix.iter().for_each(|prefix| request["prefix"] = prefix.as_str().into());
-            self.ebb.next("To see why a stack that uses it cannot be torn down", "plan", Vec::new(), &request)
+            self.ebb.advise("To see why a stack that uses it cannot be torn down", Verb::Plan.alone(), &request)
         };
         used_by.stacks.iter().filter(|user| user.is_held).filter_map(plan).collect()
     }
@@ -237,13 +241,13 @@ impl<'a> Ways<'a> {
                 true => "To tear down first what has the name, if that means it",
                 false => "To tear down first what uses it",
             };
-            commands.extend(self.destroy_all(effect, users, Vec::new()));
+            commands.extend(self.destroy_all(effect, users, &Value::Null));
         }
         // Without its flags, the command for all would be refused, or would delete what the request retains.
-        if !self.own_flags().is_empty() {
+        if self.has_own_options() {
             commands.extend(self.destroy("To tear it down after them", &self.request));
         } else if !used_by.more.contains_key("stacks") {
-            commands.extend(self.destroy_all(ALL, &self.and_own(&used_by.stacks), Vec::new()));
+            commands.extend(self.destroy_all(ALL, &self.and_own(&used_by.stacks), &Value::Null));
         }
         commands
     }
@@ -254,9 +258,8 @@ impl<'a> Ways<'a> {
             .iter()
             .all(|field| items(&self.request[*field]).is_empty())
         {
-            let flags = self.own_flags();
-            let effect = if flags.is_empty() { ALL } else { "To tear all of them down, each with these flags" };
-            return self.destroy_all(effect, &self.and_own(others), flags).into_iter().collect();
+            let effect = if self.has_own_options() { "To tear all of them down, each with these flags" } else { ALL };
+            return self.destroy_all(effect, &self.and_own(others), &self.own_options()).into_iter().collect();
         }
         // A command for several stacks cannot name the resources of one.
         let names: Vec<String> = others.iter().map(|user| format!("{}/{}", user.region, user.stack)).collect();
@@ -264,16 +267,20 @@ impl<'a> Ways<'a> {
             "To begin with this stack, unless the others import from it",
             &self.with(RequestOption::GoesWith.field(), names),
         );
-        first.into_iter().chain(self.destroy_all("To tear down the others after it", others, Vec::new())).collect()
+        first.into_iter().chain(self.destroy_all("To tear down the others after it", others, &Value::Null)).collect()
     }
 
-    /// The flags of the request that say what happens to its stack.
-    fn own_flags(&self) -> Vec<String> {
+    fn has_own_options(&self) -> bool {
+        !option_flags(&self.own_options()).is_empty()
+    }
+
+    /// The options of the request that say what happens to its stack.
+    fn own_options(&self) -> Value {
         let mut request = self.request.clone();
         for field in [RequestOption::IfExists, RequestOption::LockWait, RequestOption::GoesWith] {
             request[field] = Value::Null;
         }
-        option_flags(&request)
+        request
     }
 
     fn needs_region(&self, user: &User) -> bool {
@@ -291,7 +298,7 @@ impl<'a> Ways<'a> {
     }
 
     /// One command finds the order itself, also for stacks that use each other. It has one prefix, and one region or none.
-    fn destroy_all(&self, effect: &str, stacks: &[User], flags: Vec<String>) -> Option<NextCommand> {
+    fn destroy_all(&self, effect: &str, stacks: &[User], options: &Value) -> Option<NextCommand> {
         let (first, others) = stacks.split_first()?;
         let names: BTreeSet<&str> = stacks.iter().map(|user| user.stack.as_str()).filter(|name| is_stack_name(name)).collect();
         if names.len() < stacks.len() || others.iter().any(|user| user.prefix != first.prefix) {
@@ -304,7 +311,7 @@ impl<'a> Ways<'a> {
         if let Some(prefix) = &first.prefix {
             place["prefix"] = prefix.as_str().into();
         }
-        self.ebb.next(effect, "destroy", others.iter().map(|user| user.stack.clone()).chain(flags).collect(), &place)
+        self.ebb.advise(effect, Verb::Destroy.with_options(options).names(others.iter().map(|user| &user.stack)), &place)
     }
 }
 

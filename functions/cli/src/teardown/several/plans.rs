@@ -6,7 +6,7 @@
 use std::collections::BTreeSet;
 
 use ebb_core::request::PlanName;
-use ebb_core::request::command::option_flags;
+use ebb_core::request::command::Verb;
 use ebb_core::{RequestOption, RunOutput, RunResult};
 use futures::future::try_join_all;
 use serde_json::Value;
@@ -101,9 +101,9 @@ impl Several<'_> {
         if let Some(seconds) = lock_wait {
             request[RequestOption::LockWait] = seconds.into();
         }
-        let words = others.iter().map(|other| other.named.stack.clone()).chain(option_flags(&request)).collect();
+        let destroy = Verb::Destroy.with_options(&request).names(others.iter().map(|other| &other.named.stack));
         let ebb = advice::brief(self.steps.global, "", []);
-        if let Some(next) = ebb.next(effect, "destroy", words, &request) {
+        if let Some(next) = ebb.advise(effect, destroy, &request) {
             self.steps.screen.gap();
             self.steps.screen.command(&next.effect, &next.command);
         }

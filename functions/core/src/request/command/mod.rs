@@ -1,8 +1,12 @@
 //! Writes a request as a command of `ebb` that a person can paste into a POSIX shell. The command itself, the mails, the reports
 //! and the dashboard all print what this module writes. A command is never shortened: where there is no room, it is left out.
+//!
+//! Make a [`Command`], and give it to `Ebb::advise`, `Ebb::write_at` or `Ebb::write`. A sentence never holds the result, because
+//! sentences are wrapped and shortened.
 
 mod flags;
 mod other_tools;
+mod parts;
 
 use std::collections::BTreeSet;
 
@@ -10,6 +14,10 @@ use std::collections::BTreeSet;
 pub use flags::verbatim;
 pub use flags::{flag, option_flags, with_flags};
 use maud::{Markup, html};
+#[doc(hidden)]
+pub use other_tools::quoted_whole;
+#[doc(hidden)]
+pub use parts::{Command, Flag, Verb};
 use serde::Serialize;
 use serde_json::Value;
 
@@ -20,7 +28,7 @@ pub const DEFAULT_APP: &str = "ebb";
 /// The name that `infra/target-role.yaml` gives the role.
 #[doc(hidden)]
 pub const DEFAULT_ROLE: &str = "ebb-target";
-const ONLY_LEFTOVERS: &str = "--only-leftovers";
+const ONLY_LEFTOVERS: &str = RequestOption::OnlyLeftovers.flag();
 /// A command ends up in mails and logs, so the shell puts the external ID in.
 const EXTERNAL_ID: [&str; 2] = ["--external-id", "\"$EBB_EXTERNAL_ID\""];
 
@@ -83,6 +91,24 @@ impl Ebb {
         Ebb { home: arn.account.to_owned(), defaults: defaults.cloned(), ..Ebb::new(name, arn.region) }
     }
 
+    /// The command, with the flags that find the installation.
+    #[doc(hidden)]
+    pub fn write(&self, command: Command) -> String {
+        self.command(command.words())
+    }
+
+    /// The same, with the region, bucket, prefix and role of `request`.
+    #[doc(hidden)]
+    pub fn write_at(&self, command: Command, request: &Value) -> String {
+        self.about(command.words(), request)
+    }
+
+    /// The same, with the stack of `request` as its first name, and with a label. [`Ebb::next`] says when there is none.
+    #[doc(hidden)]
+    pub fn advise(&self, effect: &str, command: Command, request: &Value) -> Option<NextCommand> {
+        self.next(effect, &command.verb(), command.arguments(), request)
+    }
+
     /// `ebb` with `words` and the flags that find the app.
     pub fn command(&self, words: impl IntoIterator<Item = impl Into<String>>) -> String {
         let mut all: Vec<String> = words.into_iter().map(Into::into).collect();
@@ -133,7 +159,7 @@ impl Ebb {
     /// In the terminal, leftovers have the command that the manual teaches. Its flag is needed only for a time.
     fn words(&self, verb: &str, stack: &str, mut more: Vec<String>) -> Vec<String> {
         let is_of_leftovers = more.iter().any(|word| word.starts_with(ONLY_LEFTOVERS));
-        let mut first = vec![verb, stack];
+        let mut first: Vec<&str> = verb.split(' ').chain([stack]).collect();
         if verb == "destroy" && is_of_leftovers && self.in_terminal.is_some() {
             first = vec!["leftovers", "delete", stack];
             more.retain(|word| word != ONLY_LEFTOVERS);

@@ -1,6 +1,7 @@
-//! Commands of cdkd and of the AWS CLI.
+//! Commands of cdkd, of the installer and of the AWS CLI.
 
-use super::{Ebb, flag, quoted};
+use super::{DEFAULT_APP, Ebb, flag, quoted};
+use crate::StackKey;
 use crate::tell::client::WaysBack;
 
 impl Ebb {
@@ -31,6 +32,27 @@ impl Ebb {
         [format!("aws kms cancel-key-deletion {key}"), format!("aws kms enable-key {key}")]
     }
 
+    /// It needs no CDK app.
+    #[doc(hidden)]
+    pub fn cdkd_state_destroy(&self, bucket: &str, key: &StackKey) -> String {
+        let place = [flag("--state-bucket", Some(bucket)), flag("--state-prefix", Some(&key.prefix))].concat();
+        let words = [vec![key.stack.clone()], place, flag("--profile", self.profile.as_ref())].concat();
+        format!("AWS_REGION={} cdkd state destroy {}", quoted(&key.region), joined(&words))
+    }
+
+    /// Sets parameters of the installation, each written as `Name=value`. A schedule's input can be longer than a message.
+    #[doc(hidden)]
+    pub fn configure(&self, settings: &[String]) -> String {
+        let name = Some(&self.name).filter(|name| *name != DEFAULT_APP);
+        let mut words = Vec::new();
+        for (variable, value) in [("AWS_PROFILE", self.profile.as_ref()), ("AWS_REGION", self.region.as_ref()), ("APP", name)] {
+            words.extend(value.map(|value| format!("{variable}={}", quoted_whole(value))));
+        }
+        words.push("infra/configure".to_owned());
+        words.extend(settings.iter().map(|setting| quoted_whole(setting)));
+        words.join(" ")
+    }
+
     /// The words for a label, if a person has to sign in to another account than Ebb's.
     #[doc(hidden)]
     pub fn signed_in_to(&self, account: &str) -> String {
@@ -44,4 +66,10 @@ impl Ebb {
 
 fn joined(words: &[String]) -> String {
     Vec::from_iter(words.iter().map(|word| quoted(word))).join(" ")
+}
+
+/// One word for a shell, with all its characters.
+pub fn quoted_whole(word: &str) -> String {
+    let is_plain = word.chars().all(|c| c.is_ascii_alphanumeric() || "=/._-".contains(c));
+    if is_plain { word.to_owned() } else { format!("'{}'", word.replace('\'', r"'\''")) }
 }

@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 use super::{Orphans, StuckLeftover};
 use crate::base::page::{it_or_them, sentence};
-use crate::request::command::{Ebb, NextCommand, flag, option_flags, with_flags};
+use crate::request::command::{Command, Ebb, Flag, NextCommand, Verb, with_flags};
 use crate::request::{MAX_ID_BYTES, MAX_IDS, OnlyLeftovers};
 use crate::{Millis, RequestOption, is_stack_name};
 
@@ -83,7 +83,7 @@ impl StuckLeftover {
         match &self.orphans {
             Some(orphans) if *orphans != Orphans::default() => writer.for_orphans(orphans),
             _ if self.more > 0 => Call {
-                details: Some(writer.command("To see them, with their commands", &[&self.stack], Vec::new())),
+                details: Some(writer.command("To see them, with their commands", Verb::Leftovers.of(&self.stack))),
                 ..Call::default()
             },
             _ => {
@@ -100,7 +100,8 @@ impl Writer<'_> {
         let all = [&to_confirm[..], by_hand, to_dismiss].concat();
         let mut call = Call::default();
         if all.len() > to_confirm.len() {
-            call.details = Some(self.command("To see what to look for in AWS", &[self.stack, "--verbose"], Vec::new()));
+            call.details =
+                Some(self.command("To see what to look for in AWS", Verb::Leftovers.of(self.stack).flags([Flag::Verbose])));
         }
         if !to_dismiss.is_empty() {
             call.ending.push(self.dismiss("Then dismiss what Ebb cannot ask AWS about", to_dismiss));
@@ -132,8 +133,7 @@ impl Writer<'_> {
         }
         self.command(
             &format!("{effect}, with the other leftovers that the plan shows"),
-            &["delete", self.stack],
-            option_flags(&options),
+            Verb::DeleteLeftovers.with_options(&options).names([self.stack]),
         )
     }
 
@@ -142,11 +142,10 @@ impl Writer<'_> {
     }
 
     fn dismiss(&self, effect: &str, ids: &[String]) -> NextCommand {
-        self.command(effect, &["dismiss", self.stack], ids.iter().flat_map(|id| flag("--name", Some(id))).collect())
+        self.command(effect, Verb::DismissLeftovers.of(self.stack).flags(ids.iter().map(|id| Flag::Name(id))))
     }
 
-    fn command(&self, effect: &str, words: &[&str], flags: Vec<String>) -> NextCommand {
-        let words = ["leftovers"].iter().chain(words).map(|word| (*word).to_owned()).chain(flags);
-        NextCommand { effect: effect.to_owned(), command: self.ebb.about(words, self.request) }
+    fn command(&self, effect: &str, command: Command) -> NextCommand {
+        NextCommand { effect: effect.to_owned(), command: self.ebb.write_at(command, self.request) }
     }
 }

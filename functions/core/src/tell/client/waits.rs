@@ -22,7 +22,7 @@ impl Wait {
     #[doc(hidden)]
     pub fn in_words(&self, when: &dyn Fn(Millis) -> String) -> String {
         let Wait::Lock { stack, lock: HeldLock { owner, operation, is_of_ebb, .. }, until } = self else {
-            return "Waiting because Ebb is paused, until someone runs `infra/configure Paused=false`".to_owned();
+            return "Waiting because Ebb is paused, until someone sets its parameter Paused to false".to_owned();
         };
         let holder = match (owner.as_str(), operation.as_str()) {
             _ if *is_of_ebb => format!("another teardown holds it ({owner})"),

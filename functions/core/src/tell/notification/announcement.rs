@@ -9,7 +9,7 @@ use super::mail::filled;
 use super::{DETAIL_VERSION, MAX_SUBJECT, owners};
 use crate::base::page::{count, day_and_time};
 use crate::base::{links, text};
-use crate::request::command::Ebb;
+use crate::request::command::{Ebb, Verb};
 use crate::sweep::commands::Commands;
 use crate::sweep::leftovers::{self, choice_in_words};
 use crate::sweep::{Chosen, Sweep};
@@ -103,7 +103,7 @@ fn naming(room: Room, sweep: &Sweep, ebb: &Ebb, until: Millis, stacks: &[Announc
         if warning.is_empty() { "To cancel the sweep" } else { "To cancel this sweep, but not the other one" },
         link(&execution)
     );
-    mail.extend(ExecutionArn::parse(&sweep.execution).map(|arn| format!("  {}\n", ebb.command(["stop", arn.name]))));
+    mail.extend(ExecutionArn::parse(&sweep.execution).map(|arn| format!("  {}\n", ebb.write(Verb::Stop.of(arn.name)))));
     let subject = format!("{app}: {stacks_in_words} will be deleted on {when} UTC (sweep {})", sweep.name);
     let mut announcement = json!({
         "detailType": "Ebb Sweep Announced",

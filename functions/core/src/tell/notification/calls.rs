@@ -62,7 +62,7 @@ impl<'a> Calls<'a> {
         if self.all > shown.len() {
             mail.line(format!("`ebb leftovers` shows {} more.", self.all - shown.len()));
         }
-        mail.line("`ebb leftovers STACK` prints the command that leaves them in AWS for good.".to_owned());
+        mail.line("For one stack, `ebb leftovers` also says how to leave them in AWS.".to_owned());
     }
 }
 

@@ -11,7 +11,7 @@ pub use stamp::Stamp;
 
 use crate::base::page::{in_utc, sentence};
 use crate::base::text;
-use crate::request::command::Ebb;
+use crate::request::command::{Ebb, Verb};
 use crate::sweep::Sweep;
 use crate::{ExecutionArn, Millis};
 
@@ -65,7 +65,7 @@ pub struct Definition {
 }
 
 /// The warning about a sweep with a notice, if the app has no topic.
-pub const NOTICE_WITHOUT_TOPIC: &str = "no mail announces the stacks, because Ebb has no topic for mails: run `infra/configure ResultTopicArn=<the ARN of an SNS topic>`";
+pub const NOTICE_WITHOUT_TOPIC: &str = "no mail announces the stacks, because Ebb has no topic for mails: set ResultTopicArn to the ARN of an SNS topic, with `infra/configure`";
 
 /// Stands for an external ID, which nothing shows. No request takes it.
 pub const HIDDEN_ID: &str = "<external ID>";
@@ -167,7 +167,7 @@ impl RunningSweep {
 
     /// It names the execution, because several sweeps can have one name.
     pub fn stop(&self, ebb: &Ebb) -> String {
-        ebb.command(["stop", ExecutionArn::parse(&self.execution).map_or(self.execution.as_str(), |arn| arn.name)])
+        ebb.write(Verb::Stop.of(ExecutionArn::parse(&self.execution).map_or(self.execution.as_str(), |arn| arn.name)))
     }
 }
 

@@ -6,7 +6,7 @@ use super::{Entry, ProblemGroup, Way, said};
 use crate::base::json::texts;
 use crate::base::page::Tone;
 use crate::base::text;
-use crate::request::command::Ebb;
+use crate::request::command::{Ebb, Verb};
 use crate::request::saving::{ChosenData, Risk, Saving};
 use crate::{RequestOption, RunOutput, RunResult};
 
@@ -101,18 +101,18 @@ impl SavingWords<'_> {
         let mut ebb = self.at_home();
         let owner: Vec<&str> = risk.lock_owner.iter().flat_map(|owner| owner.split([':', '/'])).collect();
         let [_, region, machine, execution] = owner[..] else {
-            return ebb.command(["stop", self.request["stack"].as_str().unwrap_or_default()]);
+            return ebb.write(Verb::Stop.of(self.request["stack"].as_str().unwrap_or_default()));
         };
         machine.trim_end_matches("-teardown").clone_into(&mut ebb.name);
         ebb.region = Some(region.to_owned());
-        ebb.command(["stop", execution])
+        ebb.write(Verb::Stop.of(execution))
     }
 
     fn with_retain(self, title: &str, names: Vec<String>) -> ProblemGroup {
         let mut group = ProblemGroup::list(title, Tone::Note, Vec::new());
         let effect = format!("Anyone with Ebb's operator policy{} can save the data now", self.in_account());
         if !names.is_empty()
-            && let Some(next) = self.at_home().next(&effect, "retain", names, self.request)
+            && let Some(next) = self.at_home().advise(&effect, Verb::Retain.alone().names(names), self.request)
         {
             group.ways.push(Way { effect: next.effect, commands: vec![next.command] });
         }

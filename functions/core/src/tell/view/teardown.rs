@@ -6,7 +6,7 @@ use super::outcome::is_in_sweep;
 use super::{Entry, Outcome, ProblemGroup, ResultView, SavingWords, are_left, is_of_leftovers, message, said};
 use crate::base::page::{Tone, count};
 use crate::base::text;
-use crate::request::command::{Ebb, NextCommand, with_flags};
+use crate::request::command::{Ebb, NextCommand, Verb, with_flags};
 use crate::request::label::{self, Named, ShortNames};
 use crate::teardown::commands::after;
 use crate::teardown::output::LeftResource;
@@ -103,7 +103,7 @@ impl ResultView {
 /// From another account, there is no list of leftovers.
 fn way_back(output: &RunOutput, request: &Value, ebb: &Ebb) -> Option<NextCommand> {
     output.warning_kinds.get(&WarningKind::RetainedNames).filter(|_| ebb.app_account.is_none())?;
-    ebb.next("A retained name will fail its next deployment. To get it back", "leftovers", Vec::new(), request)
+    ebb.advise("A retained name will fail its next deployment. To get it back", Verb::Leftovers.alone(), request)
 }
 
 fn headline(outcome: Outcome, is_plan: bool, output: &RunOutput, request: &Value) -> String {

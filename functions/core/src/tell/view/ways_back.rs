@@ -7,7 +7,7 @@ use crate::RequestOption;
 use crate::base::page::{Tone, in_utc};
 use crate::base::text;
 use crate::request::MAX_IDS;
-use crate::request::command::{Ebb, NextCommand, option_flags};
+use crate::request::command::{Ebb, NextCommand, Verb};
 use crate::tell::client::{WaysBack, WithData, WithoutData};
 
 const GUIDE: &str = "docs/guide/get-a-stack-back.md";
@@ -40,7 +40,7 @@ impl WaysBack {
         let mut group = ProblemGroup::list(&title, Tone::Good, notes.into_iter().map(Entry::plain).collect());
         for names in way.retain.chunks(MAX_IDS) {
             let effect = "First save the data. That lasts until a confirmation deletes it";
-            group.ways.extend(ebb.next(effect, "retain", names.to_vec(), request).map(Way::from));
+            group.ways.extend(ebb.advise(effect, Verb::Retain.alone().names(names), request).map(Way::from));
         }
         if let Some(import) = ebb.cdkd_import(self) {
             let effect = format!("Import and deploy, with the CDK app as it was then{}", ebb.signed_in_to(&self.account));
@@ -63,9 +63,9 @@ fn without(way: &WithoutData, ebb: &Ebb, request: &Value) -> ProblemGroup {
     fields[RequestOption::ConfirmResources] = json!(freeing.confirm_resources);
     let limit = if freeing.may_leave_some { ", as far as nothing else needs them" } else { "" };
     let effect = format!("To delete {} for good{limit}", listed(&freeing.deletes));
-    group
-        .ways
-        .extend(ebb.next("", "destroy", option_flags(&fields), request).map(|next| Way::from(NextCommand { effect, ..next })));
+    group.ways.extend(
+        ebb.advise("", Verb::Destroy.with_options(&fields), request).map(|next| Way::from(NextCommand { effect, ..next })),
+    );
     group
 }
 
