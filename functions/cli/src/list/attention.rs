@@ -3,7 +3,7 @@
 use ebb_core::base::page::{self, sentence};
 use ebb_core::base::warning::WarningKind;
 use ebb_core::request::command::{Ebb, Verb};
-use ebb_core::teardown::commands::after;
+use ebb_core::teardown::commands::{STILL_DUE, after};
 use ebb_core::teardown::output::NextInput;
 use ebb_core::tell::client::{HeldLock, ListedStack, Place, Standing, Statement};
 use ebb_core::tell::view;
@@ -104,7 +104,10 @@ pub(super) fn commands(stack: &ListedStack, place: &Place, ebb: &Ebb) -> Vec<Nex
         commands.push(next("To release it, which a teardown needs first", Verb::Release));
     }
     let plan = next("To see what stops it, and the ways out", Verb::Plan);
-    if is_unfinished {
+    let was_due = stack.last_teardown.as_ref().is_some_and(|last| last.due_state.is_some() && !last.has_begun);
+    if was_due && stack.lock().is_some() {
+        commands.push(next(STILL_DUE, Verb::List));
+    } else if is_unfinished {
         let mut offered = after(ebb, &request, &ways_on(stack));
         if offered.is_empty() {
             offered.push(plan);

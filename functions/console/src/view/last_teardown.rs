@@ -23,7 +23,7 @@ fn of_record(record: &RunRecord) -> Option<LastTeardown> {
     let ended_at = record.ended.as_ref()?.at;
     let has_begun = record.has_begun() || record.counts().failed > 0;
     let output = in_short(ebb_finalizer::output_of(record)?);
-    Some(LastTeardown { execution: record.run.execution.clone(), ended_at, has_begun, timed_out: false, output })
+    Some(LastTeardown { execution: record.run.execution.clone(), ended_at, has_begun, timed_out: false, due_state: None, output })
 }
 
 pub(super) fn in_short(output: RunOutput) -> RunOutput {

@@ -3,7 +3,8 @@
 use std::cmp::Reverse;
 
 use ebb_core::run_id;
-use ebb_core::sweep::Tree;
+use ebb_core::sweep::summary::{NoResult, StackEnd};
+use ebb_core::sweep::{Tree, by_age};
 use ebb_core::tell::client::{Attention, HistoryRun, LastTeardown, LeftStack, Next, Place, StackAt, SweepEntry};
 use ebb_store::at_once;
 
@@ -52,11 +53,35 @@ impl<'a> Today<'a> {
     }
 
     fn after_sweep(&self, sweep: &HistoryRun, tree: &Tree) -> Attention {
-        match &tree.facts {
-            _ if self.is_held(tree) => Attention::Spared,
-            Ok(facts) if !facts.is_trimmed && facts.deployed_at > sweep.ended_at => Attention::DeployedAgain,
-            _ => Attention::Open,
+        let is_by_age = sweep.chooses_by_age();
+        let since = if is_by_age { sweep.started_at } else { sweep.ended_at.unwrap_or(0) };
+        if self.is_held(tree) {
+            Attention::Spared
+        } else if is_deployed_after(tree, since) {
+            Attention::DeployedAgain
+        } else if is_by_age && self.is_blocked_by_deployment(sweep, tree) {
+            Attention::Settled
+        } else {
+            Attention::Open
         }
+    }
+
+    /// Whether the stack has waited for others that are all no longer due. The next sweep lets it wait without a failure.
+    fn is_blocked_by_deployment(&self, sweep: &HistoryRun, tree: &Tree) -> bool {
+        let (mut is_blocked, mut has_cause) = (false, false);
+        for left in &sweep.stacks {
+            let Some(SweepEntry::Chosen(report)) = &left.entry else { continue };
+            let own =
+                left.place.as_ref().and_then(|place| self.stored.trees.iter().find(|one| self.is_at(&left.stack, place, one)));
+            if report.result == StackEnd::NoResult(NoResult::Blocked) {
+                is_blocked |= own.is_some_and(|own| stack_of(own) == stack_of(tree));
+            } else if own.is_some_and(|own| is_deployed_after(own, sweep.started_at)) {
+                has_cause = true;
+            } else if left.attention != Attention::Spared {
+                return false;
+            }
+        }
+        is_blocked && has_cause && sweep.more == 0
     }
 
     /// Why the latest of these `sweeps` that names the stack has left it without a teardown, if that still needs a person.
@@ -120,12 +145,15 @@ impl<'a> Today<'a> {
         is_spared(&stack_of(tree), &self.stored, self.deps.services.clock.now())
     }
 
-    /// The deployment that held the lock does not count: it is why the stack is still there.
+    /// The deployment that held the lock does not count: it is why the stack is still there. But it ends what a sweep by age has
+    /// wanted, also if it wrote the state just before the refusal.
     fn is_deployed_since(&self, failure: &LastTeardown, tree: &Tree) -> bool {
+        if let Some(due) = failure.due_state.filter(|_| failure.output.result == RunResult::LockHeld) {
+            return tree.written.get(&tree.stack).copied().flatten() > Some(due) || is_deployed_after(tree, failure.ended_at);
+        }
         // An ID begins with the start of its run.
         let has_later_run = || self.stored.runs(&stack_of(tree)).last().is_some_and(|id| *id > run_id("", failure.ended_at));
-        tree.facts.as_ref().is_ok_and(|facts| facts.deployed_at > Some(failure.ended_at))
-            && (failure.output.result != RunResult::LockHeld || has_later_run())
+        is_deployed_after(tree, failure.ended_at) && (failure.output.result != RunResult::LockHeld || has_later_run())
     }
 
     fn trees_of(&self, stack: &StackAt) -> impl Iterator<Item = &Tree> {
@@ -176,9 +204,14 @@ impl<'a> Today<'a> {
             ended_at: run.ended_at?,
             has_begun,
             timed_out: run.timed_out,
+            due_state: by_age::due_state(&run.request),
             output,
         })
     }
+}
+
+fn is_deployed_after(tree: &Tree, time: Millis) -> bool {
+    tree.facts.as_ref().is_ok_and(|facts| !facts.is_trimmed && facts.deployed_at > Some(time))
 }
 
 fn has_stack(tree: &Tree, stack: &StackAt) -> bool {

@@ -5,6 +5,7 @@
 
 use serde_json::{Value, json};
 
+use super::by_age::is_chosen_for_age;
 use super::select::Excluded;
 use super::stuck::{Call, StuckLeftover};
 use super::summary::{NoResult, Outlook, StackEnd, StackReport};
@@ -54,6 +55,8 @@ impl Commands {
         let commands = match stack.result {
             _ if stack.stays_with.is_some() => [None, None],
             StackEnd::NoResult(NoResult::NotStarted) => [None, None],
+            // The deployment that has stopped the other stack can go on to this one.
+            StackEnd::NoResult(NoResult::Blocked) if is_chosen_for_age(&request) => [None, None],
             StackEnd::NoResult(NoResult::Blocked) => {
                 [with_options("To tear it down after the stack that blocks it", Verb::Destroy), None]
             }
@@ -122,6 +125,7 @@ impl Commands {
             "stack": which.stack, "region": which.region, "bucket": location.bucket, "prefix": prefix, "target": location.target,
         });
         self.sweep.options_in(n).given().for_each(|(name, value)| request[name] = value);
+        self.sweep.note_age(n, &mut request);
         Some(for_others(&request))
     }
 

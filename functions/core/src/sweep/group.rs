@@ -310,6 +310,7 @@ impl Row {
         } else {
             request["confirm"] = self.stack.as_str().into();
         }
+        sweep.note_age(location, &mut request);
         if let Some(caller) = &sweep.caller {
             crate::request::caller::add_to(&mut request, caller);
         }

@@ -2,6 +2,8 @@
 //! among them ([`select`]), their order ([`order`]), the progress of connected stacks ([`group`]), and the summary ([`summary`]).
 //! There is no I/O here: the planner reads and writes, and the state machine starts the teardowns.
 
+#[doc(hidden)]
+pub mod by_age;
 pub mod commands;
 mod conditions;
 mod cycles;

@@ -10,11 +10,14 @@ use crate::base::text;
 use crate::base::warning::WarningKind;
 use crate::request::command::{Command, Ebb, NextCommand, Verb, option_flags};
 use crate::request::label::ShortNames;
+use crate::sweep::by_age::is_chosen_for_age;
 use crate::teardown::output::NextInput;
 use crate::{Refusal, RequestOption, Run, RunOutput, RunResult, is_stack_name, root_of};
 
 /// As long as cdkd's lock lasts without a renewal, in seconds.
 const LOCK_WAIT: u64 = 1800;
+#[doc(hidden)]
+pub const STILL_DUE: &str = "To see whether it is still due, once the lock is gone";
 const ALL: &str = "To tear all of them down, also if they use each other";
 
 /// The request for a reader of a mail or a report. It lacks what no next input has: only who has decided that repeats it.
@@ -173,13 +176,18 @@ impl<'a> Ways<'a> {
         }
         let seconds = self.request[RequestOption::LockWait].as_u64().unwrap_or(0).max(LOCK_WAIT);
         let effect = if output.refusal.is_some() { "To wait for the lock" } else { "To start again, and wait if it is locked" };
-        let wait = self.destroy(effect, &self.with(RequestOption::LockWait.field(), seconds));
+        let wait = if is_chosen_for_age(&self.request) {
+            at_home(STILL_DUE, Verb::List, self.stack())
+        } else {
+            self.destroy(effect, &self.with(RequestOption::LockWait.field(), seconds))
+        };
         let of_cause = match (output.refusal, output.result) {
             // `unlock` refuses the valid lock of a teardown.
             (Some(Refusal::LockedByTeardown), _) => self.watch(locked),
             (Some(Refusal::LockedByOther | Refusal::FirstDeployment), _) => {
                 at_home("To remove the lock, if its holder does not run any more", Verb::Unlock, locked_stack)
             }
+            (Some(Refusal::DeployedAgain), _) if is_chosen_for_age(&self.request) => None,
             (Some(Refusal::BeyondPlan | Refusal::DeployedAgain | Refusal::PlanNotValid), _) => {
                 again("To tear it down as it is now")
             }

@@ -117,6 +117,10 @@ pub struct LastTeardown {
     /// Whether Step Functions has ended it, and no person.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub timed_out: bool,
+    /// If a sweep has chosen the stack for its age: the `lastModified` of its state at that time.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub due_state: Option<Millis>,
     /// Its output, without effects and warnings.
     pub output: RunOutput,
 }

@@ -195,6 +195,13 @@ impl HistoryRun {
         self.stuck.clone_from(&output.stuck);
     }
 
+    /// For a sweep: whether a deployment makes each of its stacks too young.
+    #[doc(hidden)]
+    pub fn chooses_by_age(&self) -> bool {
+        let locations = locations(&self.request.to_string(), &self.execution, "cdkd");
+        !locations.is_empty() && locations.iter().all(Location::chooses_by_age)
+    }
+
     /// Where the list of one of a sweep's calls is.
     #[doc(hidden)]
     pub fn place_of_call(&self, call: &StuckLeftover, default_prefix: &str) -> Option<Place> {

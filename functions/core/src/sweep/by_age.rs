@@ -1,0 +1,35 @@
+//! A sweep by age or lifetime means a stack only until its next deployment. If a deployment holds the lock, a teardown by name
+//! would wait for it, and then delete what someone has just deployed. So no advice names that teardown.
+//!
+//! The sweep says so in the `Comment` of each teardown, where a mail or the history finds it without the sweep.
+
+use serde_json::Value;
+
+use super::Location;
+use crate::Millis;
+
+const COMMENT: &str = "Chosen for its age.";
+
+impl Location {
+    pub(crate) fn chooses_by_age(&self) -> bool {
+        self.select.older_than.is_some() || self.select.deployed_before.is_some() || self.select.lifetime_tag.is_some()
+    }
+}
+
+impl super::Sweep {
+    /// A deployment does not make leftovers younger.
+    pub(crate) fn note_age(&self, location: usize, request: &mut Value) {
+        if !self.is_of_leftovers() && self.locations.get(location).is_some_and(Location::chooses_by_age) {
+            request["Comment"] = COMMENT.into();
+        }
+    }
+}
+
+pub fn is_chosen_for_age(request: &Value) -> bool {
+    request["Comment"].as_str().is_some_and(|comment| comment.starts_with(COMMENT))
+}
+
+/// The `lastModified` of the state that was old enough.
+pub fn due_state(request: &Value) -> Option<Millis> {
+    request["expectedLastModified"].as_u64().filter(|_| is_chosen_for_age(request))
+}
