@@ -12,7 +12,7 @@ use super::summary::{NoResult, Outlook, StackEnd, StackReport};
 use super::{Sweep, SweepRequest};
 use crate::base::duration::DAY;
 use crate::request::command::{Ebb, Flag, NextCommand, Verb};
-use crate::teardown::commands::{after, for_others};
+use crate::teardown::commands::{after, for_others, with_retained};
 use crate::{Millis, Refusal, RequestOption, RunOutput, RunResult, is_stack_name};
 
 /// Stands for the installation's default prefix where that is not known. No request can name a prefix in this folder.
@@ -51,15 +51,14 @@ impl Commands {
     pub fn for_stack(&self, stack: &StackReport) -> Vec<NextCommand> {
         let which = Which { stack: &stack.stack, region: &stack.region, account: &stack.account, location: stack.location };
         let Some(request) = self.request(which).filter(|_| !stack.is_done()) else { return Vec::new() };
-        let with_options = |effect, verb: Verb| self.ebb.advise(effect, verb.with_options(&request), &request);
+        let with_options = |effect: &str, verb: Verb| self.ebb.advise(effect, verb.with_options(&request), &request);
+        let destroy = |effect: &str| with_options(&with_retained(effect, &request), Verb::Destroy);
         let commands = match stack.result {
             _ if stack.stays_with.is_some() => [None, None],
             StackEnd::NoResult(NoResult::NotStarted) => [None, None],
             // The deployment that has stopped the other stack can go on to this one.
             StackEnd::NoResult(NoResult::Blocked) if is_chosen_for_age(&request) => [None, None],
-            StackEnd::NoResult(NoResult::Blocked) => {
-                [with_options("To tear it down after the stack that blocks it", Verb::Destroy), None]
-            }
+            StackEnd::NoResult(NoResult::Blocked) => [destroy("To tear it down after the stack that blocks it"), None],
             StackEnd::Teardown(RunResult::DryRun) if stack.plan.outlook == Some(Outlook::Waits) => [None, None],
             StackEnd::Teardown(result) if result == RunResult::LockHeld || stack.refusal == Some(Refusal::Kept) => {
                 let output = RunOutput { refusal: stack.refusal, locked: stack.locked.clone(), ..RunOutput::new(result, "") };
@@ -68,7 +67,7 @@ impl Commands {
             StackEnd::Teardown(result) if result != RunResult::DryRun && !result.is_refusal() => {
                 let run = stack.run_id.as_deref().filter(|_| stack.report.is_some());
                 let report = self.ebb.advise("To save its report", Verb::Report.alone().flags(run.map(Flag::Run)), &request);
-                [with_options("To continue", Verb::Destroy), run.and(report)]
+                [destroy("To continue"), run.and(report)]
             }
             StackEnd::Teardown(_) | StackEnd::NoResult(NoResult::ResultUnknown) => [with_options(TO_SEE, Verb::Plan), None],
         };

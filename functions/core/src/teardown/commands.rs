@@ -21,13 +21,23 @@ pub const STILL_DUE: &str = "To see whether it is still due, once the lock is go
 const ALL: &str = "To tear all of them down, also if they use each other";
 
 /// The request for a reader of a mail or a report. It lacks what no next input has: only who has decided that repeats it.
+/// But a delete of leftovers would do nothing without `deleteRetained`, so it has that if a time limits it to the same entries.
 pub fn for_others(request: &Value) -> Value {
+    let is_limited = request[RequestOption::OnlyLeftovers].is_string();
     let mut request = request.as_object().cloned().unwrap_or_default();
-    request.retain(|field, _| {
-        ![RequestOption::ConfirmResources.field(), RequestOption::GoesWith.field(), RequestOption::DeleteRetained.field()]
-            .contains(&field.as_str())
+    request.retain(|field, _| match RequestOption::of_field(field) {
+        Some(RequestOption::ConfirmResources | RequestOption::GoesWith) => false,
+        Some(RequestOption::DeleteRetained) => is_limited,
+        _ => true,
     });
     request.into()
+}
+
+/// The label of a command that repeats `request`.
+pub(crate) fn with_retained(effect: &str, request: &Value) -> String {
+    let more =
+        if request[RequestOption::DeleteRetained] == true { " (it deletes what a DeletionPolicy retains, too)" } else { "" };
+    format!("{effect}{more}")
 }
 
 /// The same for the request that a run was made of.
@@ -149,6 +159,13 @@ impl<'a> Ways<'a> {
 
     fn of_next_input(&self, NextInput { effect, input }: &NextInput, output: &RunOutput) -> Option<NextCommand> {
         let mut command = self.command(input);
+        let mut effect = effect.clone();
+        if self.request[RequestOption::DeleteRetained] == true
+            && let Some(plain) = effect.strip_suffix(NextInput::WITHOUT_RETAINED)
+        {
+            effect = with_retained(plain, &self.request);
+            command = command.option(RequestOption::DeleteRetained, &true.into());
+        }
         // No next input has these two. After a plan, the command repeats them for the person who typed them.
         if output.result == RunResult::DryRun {
             for option in [RequestOption::ConfirmResources, RequestOption::GoesWith] {
@@ -159,11 +176,11 @@ impl<'a> Ways<'a> {
         if output.warning_kinds.contains_key(&WarningKind::Locked) && input[RequestOption::LockWait].as_u64().unwrap_or(0) == 0 {
             command = command.option(RequestOption::LockWait, &LOCK_WAIT.into());
         }
-        self.ebb.advise(effect, command, &self.with("stack", input["stack"].clone()))
+        self.ebb.advise(&effect, command, &self.with("stack", input["stack"].clone()))
     }
 
     fn of_cause(&self, output: &RunOutput) -> [Option<NextCommand>; 2] {
-        let again = |effect| self.destroy(effect, &self.request);
+        let again = |effect| self.destroy(&with_retained(effect, &self.request), &self.request);
         // From another account, only plan and destroy work.
         let at_home = |effect, verb: Verb, stack: &str| {
             self.ebb.advise(effect, verb.alone(), &self.with("stack", stack)).filter(|_| self.ebb.app_account.is_none())
@@ -179,7 +196,7 @@ impl<'a> Ways<'a> {
         let wait = if is_chosen_for_age(&self.request) {
             at_home(STILL_DUE, Verb::List, self.stack())
         } else {
-            self.destroy(effect, &self.with(RequestOption::LockWait.field(), seconds))
+            self.destroy(&with_retained(effect, &self.request), &self.with(RequestOption::LockWait.field(), seconds))
         };
         let of_cause = match (output.refusal, output.result) {
             // `unlock` refuses the valid lock of a teardown.

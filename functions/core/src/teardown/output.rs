@@ -191,6 +191,12 @@ pub struct NextInput {
     pub input: serde_json::Value,
 }
 
+impl NextInput {
+    /// The end of the effect if the last request had `deleteRetained`, which no next input has.
+    #[doc(hidden)]
+    pub const WITHOUT_RETAINED: &str = " (add deleteRetained again, or what a DeletionPolicy retains stays)";
+}
+
 /// Where a report is. `None` for a file that could not be written.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]

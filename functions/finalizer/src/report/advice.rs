@@ -267,7 +267,7 @@ fn what_to_repeat(record: &RunRecord) -> Option<String> {
         (RequestOption::DeleteRetained.field(), run.options.delete_retained),
     ];
     let names: Vec<&str> = given.into_iter().filter(|(_, is_given)| *is_given).map(|(name, _)| name).collect();
-    let step = format!("add {} to the next input yourself: without it, those resources stay", names.join(" and "));
+    let step = format!("the next teardown needs {} again: without it, those resources stay", names.join(" and "));
     (!names.is_empty()).then_some(step)
 }
 

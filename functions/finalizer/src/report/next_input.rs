@@ -73,8 +73,7 @@ impl<'a> NextRequest<'a> {
             input["plan"] = plan.into();
         }
         let cut = if self.is_cut { " (as many as one request can name)" } else { "" };
-        let retained =
-            if run.options.delete_retained { " (add deleteRetained again, or what a DeletionPolicy retains stays)" } else { "" };
+        let retained = if run.options.delete_retained { NextInput::WITHOUT_RETAINED } else { "" };
         let is_plain = |name: &&String| name.is_empty() || text::ascii(name) == **name;
         let is_plain = [&run.stack, &run.region, &run.bucket, &run.prefix].iter().all(is_plain);
         is_plain.then(|| NextInput { effect: [effect, cut, retained].concat(), input })
