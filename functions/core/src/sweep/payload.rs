@@ -14,6 +14,7 @@ use crate::base::warning::{SortedWarnings, WarningKind, with_kinds};
 use crate::record::Counts;
 use crate::record::leftovers::Tally;
 use crate::request::label::ShortNames;
+use crate::teardown::output::hint_at_protect_tag;
 use crate::{FailState, Refusal, RunError, RunOutput, RunResult};
 
 /// The longest message of a location, and of a result that is too large, in bytes. One payload has all results of a wave.
@@ -358,6 +359,7 @@ impl StackResult {
         let safeguards = guarded.map(|_| Safeguards::of(output.stack.as_deref().unwrap_or_default(), &output.effects));
         let mut message = text::display(&output.message);
         message.extend(output.crash.filter(|_| result == RunResult::Error).map(|crash| format!(": {crash}")));
+        message.extend(hint_at_protect_tag(&output.left).map(|hint| format!(". {hint}")));
         // A success needs no message, except for a dry run that found a problem.
         let is_whole = result.succeeds() && guarded.unwrap_or(0) == 0 && counts.is_none_or(|counts| counts.is_clean());
         let is_locked = output.warning_kinds.contains_key(&WarningKind::Locked);

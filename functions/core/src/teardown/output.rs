@@ -5,6 +5,7 @@ use serde::{Deserialize, Serialize};
 use crate::base::crash::Crash;
 use crate::base::fit::More;
 use crate::base::refusal::{Choice, Locked, UsedBy};
+use crate::base::remedy::Policy;
 use crate::base::warning::{WarningKind, WarningKinds};
 use crate::record::Counts;
 use crate::record::leftovers::Tally;
@@ -12,7 +13,7 @@ use crate::request::label::ShortNames;
 use crate::request::saving::Saving;
 use crate::stays::neighbours::{Tie, TieKind};
 use crate::teardown::effects::EffectGroup;
-use crate::{Refusal, RunError, RunResult};
+use crate::{Code, Refusal, Remedy, RunError, RunResult};
 
 /// The output of a teardown's execution.
 #[serde_with::skip_serializing_none]
@@ -227,6 +228,13 @@ pub struct LeftResource {
     pub reason: Option<String>,
     /// What a person does about it.
     pub next_step: Option<String>,
+}
+
+/// For a screen that has no room for the next step of each resource. A protection that has worked looks like a missing permission.
+pub(crate) fn hint_at_protect_tag(left: &[LeftResource]) -> Option<&'static str> {
+    let denials = [Code::Denied.advice(), Some(Remedy::Allow(Policy::RoleDenies).advice())];
+    let is_denied = |one: &LeftResource| denials.iter().flatten().any(|advice| one.next_step.as_deref() == Some(advice.text));
+    left.iter().any(is_denied).then_some("The protect tag on a resource in AWS can be why its delete was denied")
 }
 
 /// What a dry run found.

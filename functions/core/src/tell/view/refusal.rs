@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use super::teardown::{Names, why_left_as};
+use super::teardown::{Names, why_all_left};
 use super::{Entry, Outcome, ProblemGroup, ResultView, said};
 use crate::base::page::{Tone, count, sentence};
 use crate::base::refusal::{Used, UsedBy};
@@ -89,7 +89,7 @@ impl ResultView {
 #[doc(hidden)]
 pub fn causes_above_commands(stack: &str, output: &RunOutput) -> Vec<String> {
     if !output.left.is_empty() {
-        return output.left.iter().map(|resource| why_left_as(resource, stack, Names::Short(&output.short_names))).collect();
+        return why_all_left(&output.left, stack, Names::Short(&output.short_names));
     }
     let cause = gist(output).unwrap_or_else(|| said(&output.message));
     let Some(used_by) = users(output) else { return vec![output.short_names.in_text(stack, &cause)] };

@@ -9,7 +9,7 @@ use crate::base::text;
 use crate::request::command::{Ebb, NextCommand, Verb, with_flags};
 use crate::request::label::{self, Named, ShortNames};
 use crate::teardown::commands::after;
-use crate::teardown::output::LeftResource;
+use crate::teardown::output::{LeftResource, hint_at_protect_tag};
 use crate::{Code, Refusal, RunOutput, RunResult, WarningKind};
 
 /// How a view names resources.
@@ -132,13 +132,17 @@ fn next_step<'a>(output: &'a RunOutput, commands: &[NextCommand]) -> Option<&'a 
 
 /// For a list of runs or stacks: a line for each resource that a run has `left`, or else its message.
 pub fn causes(stack: &str, left: &[LeftResource], message: &str) -> Vec<String> {
-    if left.is_empty() { vec![said(message)] } else { left.iter().map(|resource| why_left(resource, stack)).collect() }
+    if left.is_empty() { vec![said(message)] } else { why_all_left(left, stack, Names::Short(&ShortNames::default())) }
 }
 
 /// [`causes`] with the long names of resources, for `--verbose`.
 #[doc(hidden)]
 pub fn whole_causes(stack: &str, left: &[LeftResource], message: &str) -> Vec<String> {
-    if left.is_empty() { vec![said(message)] } else { left.iter().map(|one| why_left_as(one, stack, Names::Long)).collect() }
+    if left.is_empty() { vec![said(message)] } else { why_all_left(left, stack, Names::Long) }
+}
+
+pub(super) fn why_all_left(left: &[LeftResource], stack: &str, names: Names<'_>) -> Vec<String> {
+    left.iter().map(|one| why_left_as(one, stack, names)).chain(hint_at_protect_tag(left).map(said)).collect()
 }
 
 /// A resource that was not deleted, and why: `Api/Jobs: the role may not delete it (AccessDenied).`
@@ -146,7 +150,7 @@ pub fn why_left(resource: &LeftResource, stack: &str) -> String {
     why_left_as(resource, stack, Names::Short(&ShortNames::default()))
 }
 
-pub(super) fn why_left_as(resource: &LeftResource, stack: &str, names: Names<'_>) -> String {
+fn why_left_as(resource: &LeftResource, stack: &str, names: Names<'_>) -> String {
     let path = resource.construct_path.as_deref();
     let name = match names {
         Names::Long => label::resource(stack, &resource.id, path),
