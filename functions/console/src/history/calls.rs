@@ -10,7 +10,7 @@ use ebb_store::at_once;
 use super::Reach;
 use super::since::{other_site, own_site};
 use crate::Deps;
-use crate::view::calls::open_among;
+use crate::view::calls::{open, open_among};
 
 struct Called {
     place: Place,
@@ -24,7 +24,7 @@ pub(super) async fn renew(runs: &mut [HistoryRun], reach: Reach, deps: &Deps) {
     let reads: Vec<_> = called.iter().map(|called| open_today(called, reach, deps)).collect();
     let today = at_once(reads).await;
     let mut shown = BTreeSet::new();
-    for run in runs {
+    for run in runs.iter_mut() {
         for call in std::mem::take(&mut run.stuck) {
             let place = run.place_of_call(&call, prefix);
             let number = called.iter().position(|called| Some(&called.place) == place.as_ref());
@@ -35,6 +35,31 @@ pub(super) async fn renew(runs: &mut [HistoryRun], reach: Reach, deps: &Deps) {
                     run.stuck.push(StuckLeftover { account: call.account.clone(), location: call.location, ..open.clone() });
                 }
             }
+        }
+    }
+    add_unlisted(runs, reach, deps).await;
+}
+
+/// Adds the calls for which no output has had room. The bucket does not say which sweep has made them, so the latest one that was
+/// short of room in their place gets them.
+async fn add_unlisted(runs: &mut [HistoryRun], reach: Reach, deps: &Deps) {
+    let key = |call: &StuckLeftover| (call.account.clone(), call.stack_ref(), call.id.clone());
+    let mut shown: BTreeSet<_> = runs.iter().flat_map(|run| &run.stuck).map(key).collect();
+    let mut read: Vec<Place> = Vec::new();
+    for run in runs.iter_mut().filter(|run| run.has_more_stuck) {
+        for (number, (place, account)) in run.places(&deps.guardrails.default_prefix).into_iter().enumerate() {
+            if read.contains(&place) {
+                continue;
+            }
+            let other = other_site(&place, reach, deps).await;
+            let Some(site) = other.as_ref().or(own_site(&place, deps).await) else { continue };
+            for call in open(site, deps).await.unwrap_or_default() {
+                let call = StuckLeftover { account: account.clone(), location: Some(number), ..call };
+                if shown.insert(key(&call)) {
+                    run.stuck.push(call);
+                }
+            }
+            read.push(place);
         }
     }
 }

@@ -130,6 +130,10 @@ pub struct HistoryRun {
     /// any more.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub stuck: Vec<StuckLeftover>,
+    /// Whether the sweep's output has had no room for all of these.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub has_more_stuck: bool,
     /// How many entries `left` or `stacks` lack. The report has them all.
     #[serde(default, skip_serializing_if = "is_default")]
     pub more: usize,

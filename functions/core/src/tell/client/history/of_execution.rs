@@ -193,6 +193,7 @@ impl HistoryRun {
         self.more = (output.counts.undone() + output.counts.problems).saturating_sub(self.stacks.len());
         self.unreadable = output.unreadable;
         self.stuck.clone_from(&output.stuck);
+        self.has_more_stuck = output.counts.stuck > output.stuck.len();
     }
 
     /// For a sweep: whether a deployment makes each of its stacks too young.
@@ -202,12 +203,20 @@ impl HistoryRun {
         !locations.is_empty() && locations.iter().all(Location::chooses_by_age)
     }
 
+    /// For a sweep: its places in the order of its request, each with its account.
+    #[doc(hidden)]
+    pub fn places(&self, default_prefix: &str) -> Vec<(Place, String)> {
+        let home = ExecutionArn::parse(&self.execution).map_or("", |arn| arn.account);
+        let locations = locations(&self.request.to_string(), &self.execution, default_prefix);
+        locations.iter().map(|location| (place_of(location), account_of(location, home).to_owned())).collect()
+    }
+
     /// Where the list of one of a sweep's calls is.
     #[doc(hidden)]
     pub fn place_of_call(&self, call: &StuckLeftover, default_prefix: &str) -> Option<Place> {
-        let locations = locations(&self.request.to_string(), &self.execution, default_prefix);
-        let number = call.location.or((locations.len() == 1).then_some(0))?;
-        locations.get(number).map(place_of)
+        let places = self.places(default_prefix);
+        let number = call.location.or((places.len() == 1).then_some(0))?;
+        places.into_iter().nth(number).map(|(place, _)| place)
     }
 }
 
