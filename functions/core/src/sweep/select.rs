@@ -26,6 +26,9 @@ use crate::request::label::ShortNames;
 use crate::stays::neighbours::importers;
 use crate::{Millis, Result, RunError, RunResult, StackRef, WarningKind, is_region, is_stack_name, root_of};
 
+/// How the warning about a cycle begins. Stacks that grant each other access are one.
+pub(crate) const UNORDERED: &str = "these need one another, so only imports order them";
+
 /// The forecast for the teardown of a chosen stack.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
@@ -288,8 +291,7 @@ pub(super) fn settle_links(
     let reads = edges(|hold| *hold != Hold::AccessOfProducer);
     let all = among(&reads, &forecasts);
     let cycles = order::cycles(&all);
-    let unordered = "these need one another, so only imports order them";
-    warnings.extend(cycles.iter().map(|cycle| format!("{unordered}: {}", names(trees, cycle))));
+    warnings.extend(cycles.iter().map(|cycle| format!("{UNORDERED}: {}", names(trees, cycle))));
     let in_one = |(a, b): &Edge| cycles.iter().any(|cycle| cycle.contains(a) && cycle.contains(b));
     let strong: BTreeSet<Edge> = strong.into_iter().collect();
     let common = together::common_consumers(&all, &cycles);

@@ -9,6 +9,7 @@ use super::{Detail, Finished, Known, Notification, Subject, interrupted, output,
 use crate::base::text;
 use crate::request::command::Ebb;
 use crate::sweep::commands::Commands;
+use crate::sweep::select::UNORDERED;
 use crate::sweep::summary::{Counts, LocationReport, SweepOutput};
 use crate::tell::view::{Length, ResultView, StackLine};
 use crate::{RunOutput, RunResult, WarningKind, run_id};
@@ -82,6 +83,10 @@ pub(super) fn notification(finished: &Finished, ebb: &Ebb, input: &Value, known:
     let view = ResultView::of_sweep(&output, request(input), commands.as_ref(), Length::Mail);
     let detail = Detail::new(finished, &ebb.name, end, only_report, Subject::Sweep(detail), view);
     let calls = Calls::take(&mut output, commands.as_ref());
+    // What stays without needing attention, such as the key of a living bucket, would be the same every night.
+    if output.result.succeeds() && !output.dry_run {
+        output.stacks.retain(|stack| !stack.is_unchanged || stack.has_only_ended_entries);
+    }
     let view = ResultView::of_sweep(&output, request(input), commands.as_ref(), Length::Mail);
     Notification {
         detail_type: "Ebb Sweep Ended",
@@ -93,12 +98,16 @@ pub(super) fn notification(finished: &Finished, ebb: &Ebb, input: &Value, known:
     }
 }
 
-/// Retained names need no attention, so the mail has the way back in place of their warnings.
+/// Retained names need no attention, so the mail has the way back in place of their warnings. The order within a cycle matters
+/// only after a failure.
 fn drop_notes(output: &mut SweepOutput) {
     if output.dry_run || output.warning_groups.is_empty() {
         return;
     }
     output.warning_groups.retain(|group| group.kind != WarningKind::RetainedNames);
+    if output.result.succeeds() {
+        output.warning_groups.retain(|group| !group.text.starts_with(UNORDERED));
+    }
     // Without any group, the view would show the same warnings ungrouped.
     output.warnings.clear();
     output.more.remove("warnings");
