@@ -16,9 +16,11 @@ use ebb_core::tell::client::Statement;
 
 use crate::screen::{Screen, Tone};
 
+/// The head of a column with a number that could be taken for the sum of all rows.
+const RESOURCES: &str = "RESOURCES";
 const GAP: usize = 2;
 /// The column of the names is as wide as the longest name that fits, within these bounds.
-const NAME_WIDTHS: [usize; 2] = [28, 48];
+const NAME_WIDTHS: [usize; 2] = [32, 48];
 /// Owners are cut to this width before a [`Kind::Extra`] is dropped.
 const USUAL_OWNER: usize = 20;
 /// A shorter piece of an owner says nothing.
@@ -84,6 +86,17 @@ impl Column {
         self.cells.iter().all(|cell| cell.as_ref().map_or(self.kind == Kind::Place, |cell| cell == first)).then_some(first)
     }
 
+    /// `region us-east-1`, or `2 resources each`.
+    fn in_heading(&self) -> Option<String> {
+        let value = self.only_value()?;
+        Some(match value.parse() {
+            Ok(resources) if self.head == RESOURCES => {
+                page::count(resources, "resource") + if self.cells.len() > 1 { " each" } else { "" }
+            }
+            _ => format!("{} {value}", self.head.to_lowercase().replace("aws", "AWS")),
+        })
+    }
+
     /// The width of the longest cell that has at most `limit` columns.
     fn width_within(&self, limit: usize) -> usize {
         let widths = self.cells.iter().flatten().map(|cell| measure_text_width(cell));
@@ -135,9 +148,7 @@ impl<'a, T> Table<'a, T> {
     pub(crate) fn print(self, heading: &str, head: &str, status: impl Fn(&T) -> Status, screen: &Screen) {
         let (equal, mut columns): (Vec<Column>, Vec<Column>) =
             self.columns.into_iter().partition(|column| column.only_value().is_some());
-        let fact =
-            |column: &Column| Some(format!("{} {}", column.head.to_lowercase().replace("aws", "AWS"), column.only_value()?));
-        screen.title(heading, &Vec::from_iter(equal.iter().filter_map(fact)));
+        screen.title(heading, &Vec::from_iter(equal.iter().filter_map(Column::in_heading)));
 
         let statuses = Vec::from_iter(self.rows.iter().map(status));
         let status_width = statuses.iter().map(|status| measure_text_width(&status.short)).fold(head.len(), usize::max);

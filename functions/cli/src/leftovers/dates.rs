@@ -1,6 +1,7 @@
 //! The last column of `ebb leftovers` without `--verbose`: the day on which a delete starts, or a few words.
 
 use ebb_core::base::page::day;
+use ebb_core::record::leftovers::LeftBy;
 use ebb_core::tell::client::{Leftover, Next, Statement};
 
 use super::table::Row;
@@ -20,6 +21,7 @@ pub(super) fn of(left: &Leftover) -> Statement {
         _ if left.entry.stuck().is_some() => "needs attention".to_owned(),
         Some(Next::Needed { .. }) => "once it is unused".to_owned(),
         Some(Next::Stays { is_problem: true, .. }) => "cannot be swept".to_owned(),
+        Some(Next::Stays { .. }) if left.entry.cause == Some(LeftBy::NeededByStack) => "never: left for another stack".to_owned(),
         Some(Next::Stays { .. }) => "never".to_owned(),
         Some(Next::Unknown) | None => "not known".to_owned(),
     };

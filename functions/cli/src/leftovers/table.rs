@@ -8,13 +8,16 @@ use ebb_core::base::page::{count, sentence};
 use ebb_core::base::text;
 use ebb_core::record::leftovers::{Entry, Kind};
 use ebb_core::request::label;
-use ebb_core::tell::client::Leftover;
+use ebb_core::tell::client::{Leftover, Next};
 use ebb_core::tell::view::said;
 
 use super::{dates, overview};
 use crate::screen::{Screen, Tone};
 use crate::table::{self, Status, Table, painted};
 use crate::{advice, clock};
+
+/// A longer table would push the ways back off the screen.
+const MOST_ROWS: usize = 10;
 
 #[derive(Clone)]
 pub(super) struct Row<'a> {
@@ -57,6 +60,8 @@ pub(super) fn show(rows: &[Row<'_>], purpose: Purpose, screen: &Screen) {
         rows.iter().cloned().partition(|row| !with_details && row.left.entry.kind == Kind::PendingDeletion);
     if !with_details && rows.iter().any(|row| !row.has_same_stack(&rows[0])) {
         overview::show(&rows, screen);
+    } else if !with_details && rows.len() > MOST_ROWS && has_namesakes(&rows) {
+        by_name(&rows, screen);
     } else if !rows.is_empty() {
         each_entry(&rows, purpose, with_details, screen);
     }
@@ -86,19 +91,44 @@ fn each_entry(rows: &[Row<'_>], purpose: Purpose, with_details: bool, screen: &S
         Purpose::List => dates::head(rows),
     };
     let has_several_lives = rows.iter().any(|row| row.left.entry.run_id != row.newest.run_id);
-    // Each failed deployment leaves a key with the same logical ID.
-    let kinds = BTreeSet::from_iter(rows.iter().map(|row| (&row.name, kind(&row.left.entry))));
-    let has_namesakes = kinds.len() < rows.len();
     Table::new(rows)
         .sections(|row| heading(row, screen))
         .details(|row| if with_details { details(&row.left.entry, screen) } else { Vec::new() })
         .column(table::Kind::Name, "LEFTOVER", |row| Some(row.name.clone()))
         .column(table::Kind::Fact, "TYPE", |row| Some(kind(&row.left.entry).to_owned()))
         .column(table::Kind::Extra, "LEFT", |row| has_several_lives.then(|| clock::ago(row.left.entry.left_at)))
-        .column(if has_namesakes { table::Kind::Fact } else { table::Kind::Extra }, "NAME IN AWS", |row| {
+        .column(if has_namesakes(rows) { table::Kind::Fact } else { table::Kind::Extra }, "NAME IN AWS", |row| {
             (!with_details).then(|| row.left.entry.physical_id.clone())
         })
         .print(&count(rows.len(), "leftover"), head, |row| status(row.left, purpose, screen), screen);
+}
+
+/// Each life of a stack, and each failed deployment, can leave a resource with the same logical ID.
+fn has_namesakes(rows: &[Row<'_>]) -> bool {
+    BTreeSet::from_iter(rows.iter().map(|row| (&row.name, kind(&row.left.entry)))).len() < rows.len()
+}
+
+/// Namesakes share a row with the first of their dates. One that has another fate, such as saved data, keeps a row of its own.
+fn by_name(rows: &[Row<'_>], screen: &Screen) {
+    let date = |row: &Row<'_>| row.left.next.as_ref().and_then(Next::deletes_at);
+    let key = |row: &Row<'_>| {
+        let fate = date(row).is_none().then(|| dates::of(row.left).what);
+        (row.left.entry.sort(), row.name.clone(), kind(&row.left.entry).to_owned(), fate)
+    };
+    let mut sorted = rows.to_vec();
+    sorted.sort_by_cached_key(|row| (key(row), date(row)));
+    let groups: Vec<&[Row<'_>]> = sorted.chunk_by(|one, other| key(one) == key(other)).collect();
+    Table::new(&groups)
+        .sections(|group| heading(&group[0], screen))
+        .column(table::Kind::Name, "LEFTOVER", |group| Some(format!("{} × {}", group.len(), group[0].name)))
+        .column(table::Kind::Fact, "TYPE", |group| Some(kind(&group[0].left.entry).to_owned()))
+        .print(
+            &count(rows.len(), "leftover"),
+            "EARLIEST DELETE",
+            |group| Status::new(painted(&dates::of(group[0].left), screen)),
+            screen,
+        );
+    screen.line(screen.paint(Tone::Soft, "Add --verbose to see each with its name in AWS, its date and the reason."));
 }
 
 fn heading(Row { left, newest, account, .. }: &Row<'_>, screen: &Screen) -> String {
