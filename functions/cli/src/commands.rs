@@ -9,7 +9,7 @@ const AFTER_HELP: &str = "\
 A flag that can be repeated also takes commas, except --tag. A time is a number and a unit: 90s, 45min, 1.5h, 7d, 2w.
 Exit codes: 0 done, 1 refused or failed, 2 a part is left or another stack uses it, 130 interrupted.";
 
-/// Tears down stacks that cdkd deployed, through the Ebb in your AWS account
+/// Tears down stacks that cdkd deployed, with your installation of Ebb in AWS
 #[derive(Parser)]
 // The file of a release has the name of its processor.
 #[command(name = "ebb", bin_name = "ebb", version, max_term_width = 110, after_help = AFTER_HELP)]

@@ -82,6 +82,7 @@ impl Execution {
     pub(crate) fn title(&self) -> String {
         match self.machine {
             Machine::Teardown => format!("the teardown of {}", self.subject()),
+            Machine::Sweep if self.subject() == crate::sweep::MANUAL => "the manual sweep".to_owned(),
             Machine::Sweep => format!("the sweep {}", self.subject()),
         }
     }

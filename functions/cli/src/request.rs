@@ -14,7 +14,7 @@ pub(crate) const ALLOWS: &str = "What Ebb may do";
 /// The options that teardowns and sweeps share.
 #[derive(Clone, Default, clap::Args)]
 pub(crate) struct OptionFlags {
-    /// Switch deletion protection off. Ebb does that right before each delete
+    /// Switch deletion protection off, right before each delete. Also delete a stack with terminationProtection
     #[arg(long, help_heading = ALLOWS)]
     remove_protection: bool,
     /// Also delete contents, such as a bucket's objects. Tables and databases are deleted with their contents even without it

@@ -57,6 +57,7 @@ pub async fn regions_of(bucket: &dyn Bucket, prefix: &str, stack: &str) -> Resul
 pub async fn not_found(bucket: &dyn Bucket, run: &Run) -> RunError {
     let folder = format!("{}/", run.prefix);
     let (keys, deletion) = tokio::join!(keys_under(bucket, &folder), last_deletion(bucket, run));
+    let was_deleted = deletion.is_some();
     let hint = match deletion {
         // The name was right, so every other stack is somebody else's.
         Some(deletion) => format!(". {deletion}. With ifExists, it is no error if no region has the stack"),
@@ -64,14 +65,15 @@ pub async fn not_found(bucket: &dyn Bucket, run: &Run) -> RunError {
         None => suggest(&run.stack, &run.prefix, &keys.unwrap_or_default()),
     };
     // A second teardown of a deleted stack is often meant for its leftovers.
-    match run.allows(RequestOption::OnlyLeftovers) && has_leftovers(bucket, run).await {
+    let error = match run.allows(RequestOption::OnlyLeftovers) && has_leftovers(bucket, run).await {
         true => RunResult::StackNotFound.because(no_state(run) + &hint + ". It has leftovers").or_choose(Choice::new(
             "To delete its leftovers",
             RequestOption::OnlyLeftovers.field(),
             true,
         )),
         false => RunResult::StackNotFound.because(no_state(run) + &hint),
-    }
+    };
+    RunError { was_deleted, ..error }
 }
 
 /// `false` also if their list cannot be read.

@@ -19,7 +19,7 @@ pub(crate) struct Choice {
     /// Names of stacks; * stands for any characters, ? for one
     #[arg(value_name = "PATTERN")]
     patterns: Vec<String>,
-    /// Only stacks last deployed longer ago: 72h, 3d
+    /// Only stacks last changed longer ago: 72h, 3d
     #[arg(long, value_name = "AGE", value_parser = times::older_than, help_heading = WHICH)]
     older_than: Option<String>,
     /// Only stacks whose date in this tag is over

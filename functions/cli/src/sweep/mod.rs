@@ -31,10 +31,13 @@ use crate::request::dry_run;
 use crate::screen::Screen;
 use crate::teardown::route::{Wait, start};
 
+/// The name of a sweep that no one has named.
+pub(crate) const MANUAL: &str = "manual";
+
 #[derive(clap::Args)]
 pub(crate) struct Args {
     /// The sweep's name in reports and mails
-    #[arg(long, default_value = "manual", conflicts_with = "input")]
+    #[arg(long, default_value = MANUAL, conflicts_with = "input")]
     name: String,
     /// Show the plan, and change nothing
     #[arg(long, conflicts_with = "no_wait")]

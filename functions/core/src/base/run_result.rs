@@ -107,6 +107,7 @@ impl RunResult {
             used_by: None,
             locked: None,
             is_keep_misnamed: false,
+            was_deleted: false,
             choices: Vec::new(),
         }
     }
@@ -153,6 +154,10 @@ pub struct RunError {
     /// For `Kept`: the keep is an object under another name, which `ebb release` does not remove. The message names it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_keep_misnamed: bool,
+    /// For `StackNotFound`: Ebb has deleted a stack of that name.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub was_deleted: bool,
     /// Ways out for a person. The message names no option that Ebb's administrator can forbid: these do.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub choices: Vec<Choice>,
@@ -194,6 +199,9 @@ impl RunError {
 
     /// What a person does next.
     pub fn next_step(&self) -> &'static str {
+        if self.was_deleted {
+            return "if that is the stack that you mean, it needs no other teardown";
+        }
         if self.is_keep_misnamed {
             return "wait until the keep expires, or delete the object that the message names, then start again";
         }

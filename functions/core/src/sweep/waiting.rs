@@ -153,9 +153,9 @@ fn why(trees: &[Tree], n: usize, mut holding: Vec<&Link>) -> Excluded {
     holding.sort_by_key(|link| !is_for_good(link));
     let says = |link: &&Link| match (&link.hold, link.by.map(|by| &trees[by])) {
         (Hold::Need { words, is_for_good: true }, _) => format!("{words}, and this sweep never chooses that stack"),
-        (Hold::Need { words, .. }, _) => format!("{words} and stays"),
-        (_, Some(importer)) => format!("{} in {} imports from it and stays", importer.stack, importer.region),
-        (_, None) => "another stack imports from it and stays".to_owned(),
+        (Hold::Need { words, .. }, _) => format!("{words}, and is not deleted"),
+        (_, Some(importer)) => format!("{} in {} imports from it, and is not deleted", importer.stack, importer.region),
+        (_, None) => "another stack imports from it, and is not deleted".to_owned(),
     };
     let reason = text::first(&Vec::from_iter(holding.iter().map(says)), 3, "; ");
     let excluded = Excluded::refused(&trees[n], &RunResult::ActiveImports.because(reason));

@@ -136,7 +136,8 @@ impl RunOutput {
     pub fn with_error(self, error: RunError) -> Self {
         let next_step = Some(error.advice());
         let rest_of_step = error.rest_of_step().map(str::to_owned);
-        let RunError { run_result: result, message, gist, refusal, used_by, locked, is_keep_misnamed, choices } = error;
+        let RunError { was_deleted: _, run_result: result, message, gist, refusal, used_by, locked, is_keep_misnamed, choices } =
+            error;
         let exit_code = result.exit_code();
         RunOutput {
             result,
@@ -157,7 +158,7 @@ impl RunOutput {
     #[doc(hidden)]
     pub fn into_error(self) -> RunError {
         let RunOutput { result: run_result, message, gist, refusal, used_by, locked, is_keep_misnamed, choices, .. } = self;
-        RunError { run_result, message, gist, refusal, used_by, locked, is_keep_misnamed, choices }
+        RunError { was_deleted: false, run_result, message, gist, refusal, used_by, locked, is_keep_misnamed, choices }
     }
 }
 
@@ -279,6 +280,7 @@ mod tests {
     #[test]
     fn every_detail_of_a_refusal_survives_an_output_and_a_cause() {
         let error = RunError {
+            was_deleted: false,
             run_result: RunResult::LockHeld,
             message: "it is locked".into(),
             gist: Some("locked".into()),

@@ -1,6 +1,7 @@
 //! What to do after a run: steps for people, and the exact inputs to start with. Programs follow the first input blindly, so it
 //! never gives up a resource while a retry can help, and no input has `confirmResources` or `deleteRetained`.
 
+use ebb_core::base::page::it_or_them;
 use ebb_core::base::reason::WayOut;
 use ebb_core::base::refusal::{Choice, UsedBy};
 use ebb_core::base::{page, text};
@@ -102,8 +103,11 @@ impl Advice {
     /// The preflight checks refuse the teardown.
     fn of_guards(record: &RunRecord, same: &NextRequest<'_>, obstacles: &[Obstacle<'_>]) -> Self {
         let inputs = [
-            same.with([RequestOption::SkipGuarded.field()])
-                .input(&format!("To leave them in {} and delete the rest", same.subject())),
+            same.with([RequestOption::SkipGuarded.field()]).input(&format!(
+                "To leave {} in {} and delete the rest",
+                it_or_them(obstacles.len()),
+                same.subject()
+            )),
             deleting(record, same, obstacles),
             retaining(record, same, ids(obstacles)),
         ];
@@ -117,7 +121,8 @@ impl Advice {
     fn of_plan(record: &RunRecord, same: &NextRequest<'_>, obstacles: &[Obstacle<'_>]) -> Self {
         // With `skipGuarded`, only a real run finds out what the guarded resources need.
         let left = || obstacles.iter().filter(|obstacle| obstacle.row.status.is_settled());
-        let without_them = same.input(&format!("To delete the rest, and leave them in {}", same.subject()));
+        let without_them =
+            same.input(&format!("To delete the rest, and leave {} in {}", it_or_them(obstacles.len()), same.subject()));
         match retaining(record, same, left().map(|obstacle| obstacle.id)) {
             Some(retain) if left().all(|obstacle| obstacle.way_out != WayOut::Retry) => {
                 let step = "decide what happens to the resources that would be left: while they are in it, the stack stays";
@@ -166,8 +171,9 @@ fn when_to_continue(obstacles: &[Obstacle<'_>]) -> String {
 fn retaining<'a>(record: &'a RunRecord, same: &NextRequest<'a>, ids: impl Iterator<Item = &'a str>) -> Option<NextInput> {
     let mut ids = ids.peekable();
     ids.peek()?;
-    same.retaining(with_held(record, ids.chain(guarded_behind(record))).into_iter())?
-        .input(&format!("To leave them in AWS for good and delete the rest of {}", same.subject()))
+    let all = with_held(record, ids.chain(guarded_behind(record)));
+    let effect = format!("To leave {} in AWS for good and delete the rest of {}", it_or_them(all.len()), same.subject());
+    same.retaining(all.into_iter())?.input(&effect)
 }
 
 /// After a plan: the way past the deletes that have failed before. Only a person knows whether their causes last.
@@ -196,6 +202,7 @@ fn deleting<'a>(record: &'a RunRecord, same: &NextRequest<'a>, obstacles: &[Obst
     let allowed = same.with(options);
     match allowed.retaining(with_held(record, obstacles.iter().filter(stays).map(|obstacle| obstacle.id)).into_iter()) {
         Some(retaining) => retaining.input("To delete them with their data, and leave in AWS those that no option deletes"),
+        None if obstacles.len() == 1 => allowed.input("To delete it too, with its data"),
         None => allowed.input("To delete them too, with their data"),
     }
 }
@@ -211,7 +218,7 @@ fn what_to_confirm(record: &RunRecord, obstacles: &[Obstacle<'_>]) -> Option<Str
 
 fn confirming(record: &RunRecord, obstacles: &[Obstacle<'_>]) -> Option<Choice> {
     let open = || obstacles.iter().filter(|obstacle| obstacle.way_out == WayOut::Confirm);
-    let effect = "If you have checked that they may be deleted";
+    let effect = &format!("If you have checked that {} may be deleted", if open().count() == 1 { "it" } else { "they" });
     let choice = record.run.choice_to_confirm(effect, open().map(|obstacle| obstacle.id));
     if open().all(|obstacle| code_of(obstacle.row) != Some(Code::HasRecoveryPoints)) {
         return choice;

@@ -81,7 +81,11 @@ fn without_problems(counts: &Counts, result: RunResult, unreadable: usize) -> Ru
 }
 
 fn about_chosen(counts: &Counts, result: RunResult, plans: Plans, unreadable: &[LocationReport]) -> MessageParts {
-    let all = count(counts.chosen + counts.excluded, "stack");
+    let none = match counts.chosen + counts.excluded {
+        0 => "there was no stack to choose".to_owned(),
+        1 => "the only stack was not chosen".to_owned(),
+        all => format!("none of {} was chosen", count(all, "stack")),
+    };
     let locations =
         (unreadable.len(), if unreadable.len() == 1 { "location could not be read" } else { "locations could not be read" });
     let on_purpose = counts.spared + plans.with_spared;
@@ -92,7 +96,7 @@ fn about_chosen(counts: &Counts, result: RunResult, plans: Plans, unreadable: &[
             return MessageParts::plain(format!("{} deleted, {} not chosen", count(counts.chosen, "stack"), counts.excluded));
         }
         RunResult::Deleted if is_whole => return MessageParts::plain(format!("{} deleted", count(counts.chosen, "stack"))),
-        RunResult::NothingToDo if is_whole => return MessageParts::plain(format!("none of {all} was chosen")),
+        RunResult::NothingToDo if is_whole => return MessageParts::plain(none),
         RunResult::DryRun => vec![
             (counts.planned.saturating_sub(plans.refused + plans.partly + plans.waiting + plans.idle), "would be deleted"),
             (plans.idle, "would be checked, with nothing to delete"),
@@ -118,7 +122,7 @@ fn about_chosen(counts: &Counts, result: RunResult, plans: Plans, unreadable: &[
         _ => return MessageParts::plain(nothing_read(unreadable)),
     };
     let parts: Vec<String> = parts.iter().filter(|(n, _)| *n > 0).map(|(n, what)| format!("{n} {what}")).collect();
-    let subject = if counts.chosen == 0 { format!("none of {all} was chosen") } else { count(counts.chosen, "stack") };
+    let subject = if counts.chosen == 0 { none } else { count(counts.chosen, "stack") };
     let unchanged = if result == RunResult::DryRun { "; nothing was changed" } else { "" };
     if parts.is_empty() {
         return MessageParts::plain(subject + unchanged);
