@@ -38,6 +38,8 @@ mod testing;
 #[cfg(test)]
 mod tests;
 mod times;
+#[doc(hidden)]
+pub mod typed;
 mod unlock;
 mod usage;
 mod waits;

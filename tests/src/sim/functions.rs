@@ -159,7 +159,7 @@ impl Container {
 pub struct Functions {
     sim_services: Arc<SimServices>,
     time: VirtualClock,
-    guardrails: Guardrails,
+    pub(super) guardrails: Guardrails,
     warm: [Mutex<Vec<Container>>; 4],
     invocations: Mutex<u64>,
     /// Payloads that were sent, oldest first. Those of the lock-keeper are left out, because Lambda does not repeat them after
@@ -205,7 +205,7 @@ impl Functions {
         }
     }
 
-    fn services(&self, sim: &Sim, function: usize) -> Services {
+    pub(super) fn services(&self, sim: &Sim, function: usize) -> Services {
         let by = sim.scenario.skews[function];
         Services {
             clock: Arc::new(SkewedClock::new(self.time, by)),

@@ -9,6 +9,7 @@
 pub mod asl;
 pub mod aws;
 pub mod bucket;
+mod console;
 pub mod custom;
 pub mod end;
 pub mod estate;

@@ -100,6 +100,26 @@ pub fn events_of_replacement(stack: &str, resource_type: &str) -> Vec<(String, S
     ])
 }
 
+/// The events and the journal of the failed push of `name-taken`, by key. They are moved to another stack and to the day of `at`,
+/// and have only the table.
+pub fn push_at_taken_name(stack: &ebb_core::StackKey, logical_id: &str, name: &str, at: Millis) -> Vec<(String, String)> {
+    let [_, push] = RecordedHistory::read("name-taken").unwrap().around_destroy();
+    let last = |end: &str| push.versions.iter().rfind(|version| version.key.ends_with(end)).cloned().unwrap();
+    let (events, journal) = (last(".jsonl"), last("/rollback-journal.json"));
+    let lines: Vec<Value> = events.body.unwrap().lines().map(|line| serde_json::from_str(line).unwrap()).collect();
+    let failed = &lines.iter().find(|line| line["eventType"] == "RESOURCE_FAILED").unwrap()["logicalId"];
+    let own = lines.iter().filter(|line| line["logicalId"].is_null() || line["logicalId"] == *failed).map(Value::to_string);
+    let table = push.aws.iter().find(|one| one["type"] == "AWS::DynamoDB::Table").unwrap();
+    let [recorded, day] = [events.at, at].map(|at| ebb_core::base::text::iso(at)[..10].to_owned());
+    let moved = |text: &str| {
+        let renamed = text.replace(table["id"].as_str().unwrap(), name).replace(failed.as_str().unwrap(), logical_id);
+        let dated = renamed.replace(&recorded, &day).replace(&recorded.replace('-', ""), &day.replace('-', ""));
+        dated.replace("cdkd/NameTaken", &format!("{}/NameTaken", stack.prefix)).replace("NameTaken", &stack.stack)
+    };
+    let files = [(events.key, Vec::from_iter(own).join("\n") + "\n"), (journal.key, journal.body.unwrap())];
+    files.iter().map(|(key, body)| (moved(key), moved(body))).collect()
+}
+
 /// The journal after a rollback that has left nothing in AWS.
 pub fn journal_without_resources(stack: &str) -> String {
     let versions = RecordedHistory::read("rolled-back").unwrap().versions;

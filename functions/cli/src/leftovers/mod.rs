@@ -55,13 +55,13 @@ const NOT_FOR_LEFTOVERS: [&str; 4] = ["only_leftovers", "goes_with", "skip_final
 #[derive(clap::Args)]
 #[command(mut_args(|flag| if NOT_FOR_LEFTOVERS.contains(&flag.get_id().as_str()) { flag.hide(true) } else { flag }))]
 #[command(mut_arg("stacks", |names| names.help("The names of the stacks that have left them")))]
-struct DeleteArgs {
+pub(crate) struct DeleteArgs {
     /// Only those that were left longer ago: 36h, 14d, 2w
     #[arg(long, value_name = "TIME", value_parser = times::long, conflicts_with = "only_leftovers")]
     older_than: Option<Millis>,
     /// Show the plan, and change nothing
     #[arg(long, conflicts_with = "no_wait")]
-    dry_run: bool,
+    pub(crate) dry_run: bool,
     #[command(flatten)]
     destroy: DestroyArgs,
 }
@@ -106,14 +106,27 @@ impl KindFlag {
     }
 }
 
+impl Args {
+    pub(crate) fn delete(&self) -> Option<&DeleteArgs> {
+        if let Some(Command::Delete(delete)) = &self.command { Some(delete) } else { None }
+    }
+}
+
+impl DeleteArgs {
+    pub(crate) fn as_destroy(&self) -> DestroyArgs {
+        let mut destroy = self.destroy.clone();
+        let before = self.older_than.map(|age| OnlyLeftovers::Before(clock::now().saturating_sub(age)));
+        let only = &mut destroy.flags.options.only_leftovers;
+        *only = before.or(*only).or(Some(OnlyLeftovers::All));
+        destroy
+    }
+}
+
 pub(crate) async fn leftovers(args: &Args, global: &Global, screen: &Screen) -> Result<ExitCode> {
     match &args.command {
         None => list(args, &App::find(global).await?, screen).await,
         Some(Command::Delete(delete)) => {
-            let mut destroy = delete.destroy.clone();
-            let before = delete.older_than.map(|age| OnlyLeftovers::Before(clock::now().saturating_sub(age)));
-            let only = &mut destroy.flags.options.only_leftovers;
-            *only = before.or(*only).or(Some(OnlyLeftovers::All));
+            let destroy = delete.as_destroy();
             match delete.dry_run {
                 true => teardown::plan(&destroy.stacks, &destroy.flags, global, screen).await,
                 false => teardown::destroy(&destroy, global, screen).await,

@@ -83,7 +83,7 @@ fn causes(statement: &Statement, stack: &ListedStack, screen: &Screen) -> Vec<St
     }
 }
 
-pub(super) fn commands(stack: &ListedStack, place: &Place, ebb: &Ebb) -> Vec<NextCommand> {
+pub fn commands(stack: &ListedStack, place: &Place, ebb: &Ebb) -> Vec<NextCommand> {
     if !stack.needs_attention() {
         return Vec::new();
     }

@@ -1,6 +1,6 @@
 //! `ebb list`: renders the installation's view of the stacks, as the dashboard does.
 
-mod attention;
+pub(crate) mod attention;
 mod table;
 #[cfg(test)]
 mod tests;

@@ -2,7 +2,9 @@
 //! stops. The oracle judges each delete. At the end all stacks go, and a few nights must leave only what Ebb never deletes.
 //! Then someone deletes that, too, and the sweeps of a few weeks must leave no list, row or mark.
 
+mod advice;
 mod changes;
+mod labels;
 mod runs;
 mod saving;
 
@@ -33,6 +35,15 @@ pub struct Told {
 
 /// Tells the story of a seed. Those of even seeds have faults and stops.
 pub fn run(seed: u64) -> Told {
+    tell(seed, STEPS, Generator::end)
+}
+
+/// Tells the first half of that story. Then a person meets trouble, and follows Ebb's advice.
+pub fn run_with_advice(seed: u64) -> Told {
+    tell(seed, STEPS / 2, Generator::follow_advice)
+}
+
+fn tell(seed: u64, steps: usize, end: fn(&mut Generator)) -> Told {
     let (drawn, has_faults) = (Scenario::draw(seed), seed.is_multiple_of(2));
     let scenario = match has_faults {
         true => Scenario { faults_until: LONGEST_STORY, ..drawn },
@@ -50,12 +61,12 @@ pub fn run(seed: u64) -> Told {
         is_over: false,
         alarms: Vec::new(),
     };
-    for _ in 0..STEPS {
+    for _ in 0..steps {
         if generator.alarms.is_empty() {
             generator.step();
         }
     }
-    generator.end();
+    end(&mut generator);
     let Generator { story, mut alarms, .. } = generator;
     alarms.extend(story.violations());
     let done = story.sim.log.notes().done.clone();

@@ -9,6 +9,7 @@ mod oracle;
 pub mod parts;
 mod provider;
 mod saving;
+mod screens;
 mod steps;
 mod story;
 

@@ -2,10 +2,11 @@
 
 use std::time::Duration;
 
+use ebb_testing::push_at_taken_name;
 use serde_json::{Value, json};
 
 use super::account::{FUNCTION, Id, Thing};
-use super::story::{Story, key_of};
+use super::story::{DAY, Story, key_of};
 use super::{Part, parts};
 
 /// What a stack was last deployed with.
@@ -108,6 +109,18 @@ impl Story {
         }
         self.write_state(&key_of(stack), None);
         self.wait(Duration::from_secs(60));
+    }
+
+    /// A first deployment of yesterday has failed, because `table` has the name that it asks for.
+    pub(super) fn fail_at_name(&mut self, stack: &str, table: &Part) {
+        self.deploy(stack, &[]);
+        self.pass_days(1);
+        self.tell(format!("that deployment has failed at the name of {:?}", table.id()));
+        let (now, _inside) = (self.now(), self.runtime.enter());
+        for (key, body) in push_at_taken_name(&key_of(stack), &table.logical_id, table.physical_id(), now - DAY) {
+            self.sim.bucket.raw_put(&key, body);
+            self.account().note_write(&key, now);
+        }
     }
 
     pub fn take_snapshot(&mut self, database: &Part) -> Id {

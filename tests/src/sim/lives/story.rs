@@ -279,7 +279,7 @@ impl Story {
         self.execute(Kind::Sweep, request)
     }
 
-    fn execute(&mut self, kind: Kind, input: Value) -> Value {
+    pub(super) fn execute(&mut self, kind: Kind, input: Value) -> Value {
         self.runs += 1;
         let (sim, name, stop_after) = (self.sim.clone(), format!("run-{}", self.runs), self.stop_after.take());
         let (executions, deletions) = (sim.executions.all().len(), self.deletions().len());

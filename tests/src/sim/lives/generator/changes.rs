@@ -41,7 +41,7 @@ impl Generator {
         }
     }
 
-    fn name(&mut self, kind: &str) -> String {
+    pub(super) fn name(&mut self, kind: &str) -> String {
         self.names += 1;
         format!("{kind}{}x", self.names)
     }
@@ -139,7 +139,7 @@ impl Generator {
         self.deploy(stack, life);
     }
 
-    fn is_member(&self, id: &Id) -> bool {
+    pub(super) fn is_member(&self, id: &Id) -> bool {
         self.rows[id].properties().contains_key("DBClusterIdentifier")
     }
 

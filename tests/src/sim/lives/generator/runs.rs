@@ -135,14 +135,18 @@ impl Generator {
         is_calm
     }
 
-    pub(super) fn end(&mut self) {
-        if !self.alarms.is_empty() {
-            return;
-        }
+    pub(super) fn end_faults(&mut self) {
         self.is_over = true;
         if std::mem::take(&mut self.has_faults) {
             self.story.pass_days((START + LONGEST_STORY).saturating_sub(self.story.now()) / DAY + 1);
         }
+    }
+
+    pub(super) fn end(&mut self) {
+        if !self.alarms.is_empty() {
+            return;
+        }
+        self.end_faults();
         for stack in STACKS {
             if self.story.has_state(stack) {
                 self.tear_down(stack, json!({"deleteData": true}));
