@@ -23,11 +23,11 @@ impl Aliases {
         }
     }
 
-    /// Notes the aliases that data among these `rows` names, and that they do not record. Such an alias can have moved to another
+    /// Notes the aliases that the data of a state has `named`, and that its `rows` lack. Such an alias can have moved to another
     /// stack, and so stands for a key that only its name tells.
-    pub(super) fn add_foreign(&mut self, rows: &[Row]) {
+    pub(super) fn add_foreign(&mut self, named: BTreeSet<String>, rows: &[Row]) {
         let own: BTreeSet<&str> = rows.iter().filter_map(alias_and_key).map(|(alias, _)| alias).collect();
-        for name in rows.iter().flat_map(keys_of).filter(|name| name.starts_with("alias/") && !own.contains(name.as_str())) {
+        for name in named.into_iter().filter(|name| name.starts_with("alias/") && !own.contains(name.as_str())) {
             self.0.entry(name.clone()).or_default().insert(name);
         }
     }
@@ -100,9 +100,9 @@ mod tests {
         let named = keys_of(&logs);
         let mut aliases = Aliases::default();
         aliases.add(&alias);
-        aliases.add_foreign(&[alias, logs.clone()]);
+        aliases.add_foreign(named.clone(), &[alias]);
         assert_eq!(Vec::from_iter(aliases.resolve(&named)), [key]);
-        aliases.add_foreign(&[logs]);
+        aliases.add_foreign(named.clone(), &[]);
         assert_eq!(Vec::from_iter(aliases.resolve(&named)), [key, "alias/files"]);
     }
 }

@@ -20,27 +20,27 @@ pub struct OldVersion {
 impl History {
     pub fn add_version(&mut self, stack: &str, version: &OldVersion, state: &StateDoc) {
         self.add_rolled_back(stack, state, &RecordAt::Version(version.id.clone()));
-        let rows = in_use(state);
-        if stack == crate::root_of(stack) {
-            self.aliases.add_foreign(&rows);
-        }
-        for row in &rows {
+        // The rows of a large state would not fit into memory beside those of today, so only one is parsed at a time.
+        let (mut of_kms, mut all_named, mut without_key) = (Vec::new(), BTreeSet::new(), Vec::new());
+        for row in in_use(state) {
+            let (row, named) = (&row, keys_of(&row));
+            all_named.extend(named.iter().cloned());
+            of_kms.extend(row.resource_type.starts_with("AWS::KMS::").then(|| row.clone()));
             self.aliases.add(row);
             self.named_keys.add_written_by(row);
             self.log_rows.add(stack, row, version.at);
             self.end_begun(stack, row, version.at);
             let Some(name) = self.unrecorded_name(row) else {
                 if row.has_data() {
-                    self.named_keys.add(row, keys_of(row));
+                    self.named_keys.add(row, named);
                 }
                 continue;
             };
             let mut seen = self.seen.remove(&name).unwrap_or_else(|| Unrecorded::new(stack, row.clone()));
             seen.is_retained = row.policy() == Policy::Retain
                 || state.policy_of(&row.logical_id, "updateReplacePolicy").as_deref() == Some("Retain");
-            let named = keys_of(row);
             if named.is_empty() && row.has_data() {
-                seen.keys.extend(keys_depended_on(row, state, &rows));
+                without_key.push((name.clone(), row.logical_id.clone()));
             }
             seen.keys.extend(named);
             // After a later event, it may have another key, or be a new resource with the same name.
@@ -53,6 +53,14 @@ impl History {
             if seen.is_candidate() {
                 self.seen.insert(name, seen);
             }
+        }
+        for (name, logical_id) in without_key {
+            if let Some(seen) = self.seen.get_mut(&name) {
+                seen.keys.extend(keys_depended_on(&logical_id, state, &of_kms));
+            }
+        }
+        if stack == crate::root_of(stack) {
+            self.aliases.add_foreign(all_named, &of_kms);
         }
     }
 
@@ -121,14 +129,14 @@ pub fn records_in_journal(journal: &Journal) -> Vec<Row> {
     journal.finished().into_iter().map(|(_, row)| row).filter(|row| !row.properties.is_empty()).collect()
 }
 
-pub fn records_in_version(state: &StateDoc) -> Vec<Row> {
-    state.rolled_back().into_iter().map(|(_, row)| as_record(row)).chain(in_use(state)).collect()
+pub fn records_in_version(state: &StateDoc) -> impl Iterator<Item = Row> {
+    state.rolled_back().into_iter().map(|(_, row)| as_record(row)).chain(in_use(state))
 }
 
 /// The records of a state without its `orphans`.
-fn in_use(state: &StateDoc) -> Vec<Row> {
+fn in_use(state: &StateDoc) -> impl Iterator<Item = Row> {
     let doubtful = state.doubtful().map(|doubtful| doubtful.row.clone()).filter(|row| !row.properties.is_empty());
-    doubtful.chain(state.rows()).map(as_record).collect()
+    doubtful.chain(state.rows()).map(as_record)
 }
 
 /// It has no dependencies, because a logical ID can mean another resource today.
@@ -136,11 +144,11 @@ fn as_record(row: Row) -> Row {
     Row { logical_id: row.template_id().to_owned(), dependencies: Vec::new(), remnant: None, ..row }
 }
 
-/// For data whose key may be masked or unresolved in its record. `rows` are those of `state`.
-fn keys_depended_on(data: &Row, state: &StateDoc, rows: &[Row]) -> BTreeSet<String> {
-    let dependencies = state.row(&data.logical_id).map(|row| row.dependencies).unwrap_or_default();
+/// For data whose key may be masked or unresolved in its record. `of_kms` are the keys and aliases of `state`.
+fn keys_depended_on(logical_id: &str, state: &StateDoc, of_kms: &[Row]) -> BTreeSet<String> {
+    let dependencies = state.row(logical_id).map(|row| row.dependencies).unwrap_or_default();
     let mut keys = BTreeSet::new();
-    for row in rows.iter().filter(|row| row.resource_type.starts_with("AWS::KMS::") && dependencies.contains(&row.logical_id)) {
+    for row in of_kms.iter().filter(|row| dependencies.contains(&row.logical_id)) {
         keys.extend(row.physical_id.as_deref().and_then(key_id).map(str::to_owned));
         keys.extend(alias_and_key(row).map(|(_, key)| key.to_owned()));
     }
