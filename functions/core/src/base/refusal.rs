@@ -96,7 +96,7 @@ refusals! {
     /// The stack was deployed with `terminationProtection`.
     TerminationProtection => "switch terminationProtection off in the CDK app and deploy it, then start again",
     /// The states of the stack and its nested stacks are too large together.
-    TooLarge => "tear its nested stacks down first, each by its name, or destroy the stack with cdkd",
+    TooLarge => "raise FunctionMemory if the message names it. Otherwise tear its nested stacks down first, each by its name, or destroy the stack with cdkd",
     /// An event asks for a stack of another account than its sender, whom the parameter `TrustedRequesters` does not name.
     TrustedRequesters => "send the event from the stack's account, or let Ebb's administrator add the sender to the parameter TrustedRequesters",
     /// Another state has the same stack name and records the same resources.

@@ -10,6 +10,7 @@ pub(crate) mod earlier_runs;
 pub(crate) mod foresee;
 mod last_failure;
 mod leftovers;
+mod old_versions;
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -78,6 +78,11 @@ impl Versions {
         }
     }
 
+    /// The size of all old versions, of which Ebb may read only a part.
+    pub fn bytes(&self) -> u64 {
+        self.old().iter().map(|old| old.version().size).sum()
+    }
+
     /// Reads those that are worth it into the `history`.
     pub async fn add_to(mut self, history: &mut History, bucket: &dyn Bucket) -> Result<Gaps, BucketError> {
         let mut gaps = std::mem::take(&mut self.gaps);
