@@ -9,6 +9,8 @@ import sys
 import time
 from concurrent.futures import ThreadPoolExecutor
 
+from by_construct import advice_for_construct
+
 
 class AwsError(SystemExit):
     """A failed call, with the AWS CLI's message. If no code catches it, the program ends with that message."""
@@ -58,6 +60,8 @@ def find_stack(name):
     if status == "REVIEW_IN_PROGRESS":  # it has no resources yet
         return stack
     if name != "ebb-artifacts" and not {"ArtifactBucket", "AppAccount"} & parameters(stack).keys():
+        if "TeardownStateMachineArn" in outputs(stack):
+            stop(advice_for_construct(name))
         stop(f"The CloudFormation stack {name} is not Ebb. Nothing was changed. Name another stack with APP=<name>.")
     if status.endswith("_IN_PROGRESS"):
         stop(f"An operation on the stack {name} is in progress ({status}). Wait until it has ended, then try again.")

@@ -48,5 +48,8 @@ fn with_other_way(error: Error, global: &Global) -> Error {
     if error.code.is_none() {
         return error;
     }
-    error.with_command("To pause all teardowns instead", advice::ebb(global).configure(&["Paused=true".to_owned()]))
+    error.with_command(
+        "To pause all teardowns instead, deploy the CDK construct with `paused: true` if you use it, or else run",
+        advice::ebb(global).configure(&["Paused=true".to_owned()]),
+    )
 }

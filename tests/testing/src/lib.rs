@@ -13,7 +13,9 @@ mod virtual_clock;
 
 pub use faulty_bucket::{Call, FaultRules, FaultyBucket};
 pub use memory_bucket::MemoryBucket;
-pub use recorded_history::{RecordedHistory, RecordedVersion, events_of_replacement, journal_without_resources};
+pub use recorded_history::{
+    RecordedHistory, RecordedVersion, events_of_replacement, journal_without_resources, push_at_taken_name,
+};
 pub use replay::{Answer, Replay, Sent, answer};
 pub use run::run;
 pub use single_account::{ACCOUNT, SingleAccount};

@@ -34,7 +34,7 @@ pub(super) async fn check(app: &App, findings: &mut Findings<'_>) {
         Health::Warning,
         format!(
             "{found}, and {uses} can take more than half of them. Lambda then throttles your other functions. Raise Lambda's \
-             quota \"Concurrent executions\", or run:"
+             quota \"Concurrent executions\", or lower two parameters, in the CDK construct or with:"
         ),
         &advice::ebb(&app.global).configure(&settings),
     );

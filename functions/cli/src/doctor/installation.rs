@@ -27,7 +27,7 @@ pub(super) async fn check(app: &App, place: &Place, flags: &PlaceFlags, findings
         true => findings.add_with_command(
             "installation",
             Warning,
-            format!("{found} is paused, and refuses every teardown. To end the pause:"),
+            format!("{found} is paused, and refuses every teardown. If you use the CDK construct, deploy it with `paused: false`. Otherwise run:"),
             &advice::ebb(&app.global).configure(&["Paused=false".to_owned()]),
         ),
     }

@@ -38,7 +38,10 @@ pub(super) async fn check(app: &App, findings: &mut Findings<'_>) {
 }
 
 fn how_to_set(parameter: &str, app: &App) -> String {
-    format!("set {parameter} to the ARN of a standard SNS topic in {}, with `infra/configure`", app.region)
+    format!(
+        "set {parameter} to the ARN of a standard SNS topic in {}, with `infra/configure` or in the CDK construct",
+        app.region
+    )
 }
 
 async fn check_result_topic(app: &App, findings: &mut Findings<'_>) -> Result<()> {

@@ -183,7 +183,8 @@ async fn list(app: &App, screen: &Screen) -> Result<()> {
 
 fn set_by_parameter(name: &str, effect: &str, setting: &str, app: &App) -> Error {
     let configure = advice::ebb(&app.global).configure(&[setting.to_owned()]);
-    Error::invalid(format!("{name} is the schedule of Ebb's parameters")).with_command(effect, configure)
+    Error::invalid(format!("{name} is the schedule of Ebb's parameters. If you use the CDK construct, change it there"))
+        .with_command(effect, configure)
 }
 
 async fn remove(name: &str, app: &App, screen: &Screen) -> Result<()> {

@@ -65,7 +65,7 @@ pub struct Definition {
 }
 
 /// The warning about a sweep with a notice, if the app has no topic.
-pub const NOTICE_WITHOUT_TOPIC: &str = "no mail announces the stacks, because Ebb has no topic for mails: set ResultTopicArn to the ARN of an SNS topic, with `infra/configure`";
+pub const NOTICE_WITHOUT_TOPIC: &str = "no mail announces the stacks, because Ebb has no topic for mails: set ResultTopicArn to the ARN of an SNS topic, with `infra/configure` or in the CDK construct";
 
 /// Stands for an external ID, which nothing shows. No request takes it.
 pub const HIDDEN_ID: &str = "<external ID>";
