@@ -222,8 +222,9 @@ x-function: &function
       EBB_DENY_OPTIONS: !Join [",", !Ref DenyOptions]
       EBB_PROTECT_TAG: !Ref ProtectTag
       EBB_ALLOWED_REGIONS: !Join [",", !Ref AllowedRegions]
-      EBB_MAX_RESOURCES: !Ref MaxResources
-      EBB_MAX_STACKS: !Ref MaxStacks
+      # For cdkd, the Ref of a number is a number, and Lambda takes only texts.
+      EBB_MAX_RESOURCES: !Sub "${MaxResources}"
+      EBB_MAX_STACKS: !Sub "${MaxStacks}"
       EBB_ACCEPT_SCHEMA_UP_TO: !Ref AcceptSchemaUpTo
       EBB_HISTORY_DAYS: !Ref HistoryDays
       EBB_ALLOWED_TARGET_ROLES: !Join [",", !Ref AllowedTargetRoles]

@@ -315,8 +315,9 @@ Conditions:
   HasTargetRoles: !Not [!Equals [!Join ["", !Ref AllowedTargetRoles], ""]]
   HasWorkerConcurrency: !Not [!Equals [!Ref WorkerReservedConcurrency, ""]]
   HasSchedule: !Not [!Equals [!Ref ScheduleExpression, ""]]
-  HasScheduleWindow: !Not [!Equals [!Ref ScheduleWindowMinutes, "0"]]
-  GivesNotice: !Not [!Equals [!Ref ScheduleNoticeHours, "0"]]
+  # For cdkd, the Ref of a number equals no text.
+  HasScheduleWindow: !Not [!Equals [!Sub "${ScheduleWindowMinutes}", "0"]]
+  GivesNotice: !Not [!Equals [!Sub "${ScheduleNoticeHours}", "0"]]
   ScheduleSweeps: !Equals [!Ref ScheduleStarts, sweep]
   HasEventOrganization: !Not [!Equals [!Ref EventOrganizationId, ""]]
   HasEventAccounts: !Not [!Equals [!Ref EventAccounts, ""]]

@@ -421,12 +421,12 @@ Conditions:
   HasScheduleWindow:
     Fn::Not:
     - Fn::Equals:
-      - Ref: ScheduleWindowMinutes
+      - Fn::Sub: ${ScheduleWindowMinutes}
       - '0'
   GivesNotice:
     Fn::Not:
     - Fn::Equals:
-      - Ref: ScheduleNoticeHours
+      - Fn::Sub: ${ScheduleNoticeHours}
       - '0'
   ScheduleSweeps:
     Fn::Equals:
@@ -649,9 +649,9 @@ Resources:
             - ','
             - Ref: AllowedRegions
           EBB_MAX_RESOURCES:
-            Ref: MaxResources
+            Fn::Sub: ${MaxResources}
           EBB_MAX_STACKS:
-            Ref: MaxStacks
+            Fn::Sub: ${MaxStacks}
           EBB_ACCEPT_SCHEMA_UP_TO:
             Ref: AcceptSchemaUpTo
           EBB_HISTORY_DAYS:
@@ -857,9 +857,9 @@ Resources:
             - ','
             - Ref: AllowedRegions
           EBB_MAX_RESOURCES:
-            Ref: MaxResources
+            Fn::Sub: ${MaxResources}
           EBB_MAX_STACKS:
-            Ref: MaxStacks
+            Fn::Sub: ${MaxStacks}
           EBB_ACCEPT_SCHEMA_UP_TO:
             Ref: AcceptSchemaUpTo
           EBB_HISTORY_DAYS:
@@ -1121,9 +1121,9 @@ Resources:
             - ','
             - Ref: AllowedRegions
           EBB_MAX_RESOURCES:
-            Ref: MaxResources
+            Fn::Sub: ${MaxResources}
           EBB_MAX_STACKS:
-            Ref: MaxStacks
+            Fn::Sub: ${MaxStacks}
           EBB_ACCEPT_SCHEMA_UP_TO:
             Ref: AcceptSchemaUpTo
           EBB_HISTORY_DAYS:
@@ -1326,9 +1326,9 @@ Resources:
             - ','
             - Ref: AllowedRegions
           EBB_MAX_RESOURCES:
-            Ref: MaxResources
+            Fn::Sub: ${MaxResources}
           EBB_MAX_STACKS:
-            Ref: MaxStacks
+            Fn::Sub: ${MaxStacks}
           EBB_ACCEPT_SCHEMA_UP_TO:
             Ref: AcceptSchemaUpTo
           EBB_HISTORY_DAYS:
@@ -1544,9 +1544,9 @@ Resources:
             - ','
             - Ref: AllowedRegions
           EBB_MAX_RESOURCES:
-            Ref: MaxResources
+            Fn::Sub: ${MaxResources}
           EBB_MAX_STACKS:
-            Ref: MaxStacks
+            Fn::Sub: ${MaxStacks}
           EBB_ACCEPT_SCHEMA_UP_TO:
             Ref: AcceptSchemaUpTo
           EBB_HISTORY_DAYS:
@@ -1924,9 +1924,9 @@ Resources:
             - ','
             - Ref: AllowedRegions
           EBB_MAX_RESOURCES:
-            Ref: MaxResources
+            Fn::Sub: ${MaxResources}
           EBB_MAX_STACKS:
-            Ref: MaxStacks
+            Fn::Sub: ${MaxStacks}
           EBB_ACCEPT_SCHEMA_UP_TO:
             Ref: AcceptSchemaUpTo
           EBB_HISTORY_DAYS:
@@ -2138,9 +2138,9 @@ Resources:
             - ','
             - Ref: AllowedRegions
           EBB_MAX_RESOURCES:
-            Ref: MaxResources
+            Fn::Sub: ${MaxResources}
           EBB_MAX_STACKS:
-            Ref: MaxStacks
+            Fn::Sub: ${MaxStacks}
           EBB_ACCEPT_SCHEMA_UP_TO:
             Ref: AcceptSchemaUpTo
           EBB_HISTORY_DAYS:

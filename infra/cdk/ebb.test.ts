@@ -19,7 +19,7 @@ test("settings reach the functions and the schedule, and the code comes from the
     schedule: { expression: "rate(1 day)", starts: "sweep", noticeHours: 24, input: { name: "nightly" } },
     parameters: { MaxConcurrency: 7 },
   });
-  const variables = { EBB_ALLOW_STACKS: { "Fn::Join": [",", ["Dev*", "Preview*"]] }, EBB_PAUSED: "true", EBB_MAX_STACKS: { Ref: "MaxStacks" } };
+  const variables = { EBB_ALLOW_STACKS: { "Fn::Join": [",", ["Dev*", "Preview*"]] }, EBB_PAUSED: "true", EBB_MAX_STACKS: { "Fn::Sub": "${MaxStacks}" } };
   ebb.hasResourceProperties("AWS::Lambda::Function", { Environment: { Variables: Match.objectLike(variables) } });
   ebb.allResourcesProperties("AWS::Lambda::Function", { Code: { S3Key: Match.stringLikeRegexp("^[0-9a-f]{64}\\.zip$") } });
   ebb.hasResourceProperties("AWS::StepFunctions::StateMachine", { DefinitionSubstitutions: Match.objectLike({ MaxConcurrency: "7" }) });

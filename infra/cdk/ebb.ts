@@ -111,8 +111,9 @@ export class Ebb extends Construct {
     this.template = include(this, readFileSync(join(props.release, "template.json"), "utf8"), given);
 
     // The validation warns about empty defaults, which are in unused branches, and about conditions that are constant here.
-    for (const id of ["CloudFormation-Validate::W1030", "CloudFormation-Validate::W8003"]) {
-      Validations.of(Stack.of(this)).acknowledge({ id, reason: "Ebb's template has optional parameters" });
+    // It also warns that it cannot try all combinations of the conditions. `cdk deploy --strict` would refuse each of these.
+    for (const code of ["W1030", "W8003", "W9052"]) {
+      Validations.of(Stack.of(this)).acknowledge({ id: `CloudFormation-Validate::${code}`, reason: "Ebb's template has optional parameters" });
     }
 
     for (const [id, name] of Object.entries({ Planner: "planner", Worker: "worker", LockKeeper: "lock-keeper", Finalizer: "finalizer", Console: "console" })) {

@@ -43,11 +43,23 @@ def _rest_api(client: Any, properties: Properties) -> str:
     return client.create_rest_api(name=properties["Name"])["id"]
 
 
+def _dashboard(client: Any, properties: Properties) -> str:
+    client.put_dashboard(**_given(properties, "DashboardName", "DashboardBody"))
+    return properties["DashboardName"]
+
+
+def _schedule_group(client: Any, properties: Properties) -> str:
+    client.create_schedule_group(**_given(properties, "Name", "Tags"))
+    return properties["Name"]
+
+
 # By type: creates a resource with the client of its service, and returns its identifier.
 CREATES: dict[str, Callable[[Any, Properties], str]] = {
     "AWS::ApiGateway::RestApi": _rest_api,
+    "AWS::CloudWatch::Dashboard": _dashboard,
     "AWS::Lambda::Alias": _alias,
     "AWS::Lambda::Version": _version,
     "AWS::RDS::DBInstance": _database,
+    "AWS::Scheduler::ScheduleGroup": _schedule_group,
     "AWS::SecretsManager::SecretTargetAttachment": _attachment,
 }

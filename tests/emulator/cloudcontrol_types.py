@@ -189,6 +189,8 @@ KINDS: dict[str, Kind] = dict([
           "stateMachineArn"),
     _keep("events", "AWS::Events::EventBus", lambda c, i: {"Name": c.describe_event_bus(Name=i)["Name"]},
           lambda c, i: c.delete_event_bus(Name=i), lambda c: c.list_event_buses()["EventBuses"], "Name"),
+    _keep("cloudwatch", "AWS::CloudWatch::Dashboard", lambda c, i: {"DashboardName": c.get_dashboard(DashboardName=i)["DashboardName"]},
+          lambda c, i: c.delete_dashboards(DashboardNames=[i]), lambda c: c.list_dashboards()["DashboardEntries"], "DashboardName"),
     _keep("scheduler", "AWS::Scheduler::ScheduleGroup", lambda c, i: {"Name": c.get_schedule_group(Name=i)["Name"]},
           lambda c, i: c.delete_schedule_group(Name=i), lambda c: c.list_schedule_groups()["ScheduleGroups"], "Name"),
     _keep("ecr", "AWS::ECR::Repository", lambda c, i: c.describe_repositories(repositoryNames=[i])["repositories"][0],

@@ -24,6 +24,7 @@ from emulator.command import Command  # noqa: E402
 from interop import schemas  # noqa: E402
 from interop.account import Account  # noqa: E402
 from interop.cdkd import Cdkd, FailedError, environment  # noqa: E402
+from interop.construct.both_ways import CONSTRUCT, install_both_ways  # noqa: E402
 from interop.deployment import APPS, Deployment, synthesize  # noqa: E402
 from interop.histories import choice  # noqa: E402
 from interop.histories.play import Play  # noqa: E402
@@ -37,7 +38,7 @@ from interop.tidy import TIDY, Tidy  # noqa: E402
 from mails import Mailbox  # noqa: E402
 
 OF_APPS_JS = [*APPS, TIDY]
-ALL_APPS = [*OF_APPS_JS, GUIDE, ORDINARY, COMING_BACK]
+ALL_APPS = [*OF_APPS_JS, GUIDE, ORDINARY, COMING_BACK, CONSTRUCT]
 
 
 def main(chosen: list[str], folder: Path) -> int:
@@ -77,6 +78,8 @@ def main(chosen: list[str], folder: Path) -> int:
                     done = follow_guide(Team(ebb, command, account, cdkd))
                 elif name == COMING_BACK:
                     done = come_back(Team(ebb, command, account, cdkd))
+                elif name == CONSTRUCT:
+                    done = install_both_ways(cdkd, folder)
                 elif name == ORDINARY:
                     mailbox = Mailbox(emulator, topic)
                     done = Nights(Team(ebb, command, account, cdkd), mailbox).run()

@@ -1,0 +1,128 @@
+"""Installs the CDK construct with `cdk deploy --strict` and with `cdkd deploy`, each on an emulator of its own, and compares them."""
+
+from __future__ import annotations
+
+import contextlib
+import io
+import json
+import re
+import shlex
+import shutil
+import sys
+from pathlib import Path
+from typing import Any
+
+import boto3
+
+from app import ACCOUNT, ARTIFACTS, REGION, ROOT
+from emulator import Emulator, seed
+from emulator.command import Command
+from emulator.deploy import FUNCTIONS, function_zip
+
+from ..account import Account
+from ..cdkd import NOWHERE, Cdkd, environment, run
+from ..deployment import require
+
+CONSTRUCT = "construct"
+PACKAGE = ROOT / "infra/cdk"
+APP = ["node", str(Path(__file__).with_name("app.js"))]
+CDK = [str(PACKAGE / "node_modules/.bin/cdk"), "--no-notices", "--app", shlex.join(APP)]
+# The first version of which the construct's README says that it needs no lists.
+READS_LISTS = [0, 289, 0]
+Json = dict[str, Any]
+
+
+def lists_of_readme() -> Json:
+    """The properties that the README gives an old cdkd."""
+    example = re.findall(r"```ts\n(.*?)```", (PACKAGE / "README.md").read_text(), re.S)[-1]
+    printing = "const stack = null, release = null; class Ebb { constructor(_, id, props) { console.log(JSON.stringify(props)); } }"
+    return json.loads(run(["node", "-e", printing + example], environment(NOWHERE), PACKAGE))
+
+
+class Installation:
+    def __init__(self, emulator: Emulator, tool: str, cdkd: Cdkd, folder: Path) -> None:
+        self.emulator, self.tool, self.cdkd, self.folder = emulator, tool, cdkd, folder
+        self.account = Account(ACCOUNT, REGION, boto3.Session("test", "test"), environment(emulator.environment()), lag=0)
+        self.release = folder / "release"
+        run([sys.executable, "-B", "infra/package.py", str(self.release)], environment(NOWHERE), ROOT)
+        for machine in (ROOT / "infra").glob("*.asl.json"):
+            shutil.copy(machine, self.release)
+        for name in FUNCTIONS:
+            (self.release / f"{name}-x86_64.zip").write_bytes(function_zip(emulator, ARTIFACTS / name))
+        self.command = Command(ARTIFACTS / "ebb", emulator.endpoint, folder)
+
+    def deploy(self, is_first: bool, **guardrails: object) -> None:
+        is_old = self.tool == "cdkd" and [int(number) for number in re.findall(r"\d+", self.cdkd.version)] < READS_LISTS
+        props = lists_of_readme() if is_old else {}
+        props["release"] = str(self.release)
+        props["guardrails"] = props.get("guardrails", {}) | {"denyStacks": ["Prod*"], "maxResources": 200} | guardrails
+        props["schedule"] = {"expression": "cron(0 22 * * ? *)", "starts": "teardown", "input": {"stack": "Nightly", "confirm": "Nightly"}}
+        out = str(self.folder / "cdk.out")
+        variables = self.account.variables | {"PROPS": json.dumps(props), "CDK_HOME": str(self.folder)}
+        run(APP, variables | {"CDK_OUTDIR": out}, PACKAGE)
+        if is_first:
+            self.cdkd(variables, "bootstrap", "--yes")
+        if self.tool == "cdkd":
+            self.cdkd(variables, "deploy", "--app", out, "--yes")
+        else:
+            if is_first:
+                run([*CDK, "--output", out, "bootstrap"], variables, PACKAGE)
+            run([*CDK, "--output", out, "deploy", "--strict", "--require-approval", "never"], variables, PACKAGE)
+        self.emulator.mirror()
+
+    def ebb(self, line: str, code: int = 0) -> str:
+        with contextlib.redirect_stdout(io.StringIO()):
+            ran = self.command.shell(line)
+        require(ran.code == code, f"after {self.tool} deploy, `{line}` has ended with exit code {ran.code}", ran.out + ran.err)
+        return ran.out + ran.err
+
+    def stack(self, name: str) -> seed.StackBuilder:
+        stack = seed.StackBuilder(self.emulator, name)
+        seed.queue(stack, "Jobs")
+        stack.write()
+        return stack
+
+    def schedule(self) -> Json:
+        [one] = self.account.listed("scheduler", "list_schedules", "Schedules")
+        return self.account.client("scheduler").get_schedule(Name=one["Name"], GroupName=one["GroupName"])
+
+    def settings(self) -> Json:
+        schedule = self.schedule()
+        found = {"window": schedule["FlexibleTimeWindow"], "input": schedule["Target"]["Input"]}
+        found["roles"] = sorted(name for name in self.account.listed("iam", "list_roles", "Roles[].RoleName") if name.startswith("ebb"))
+        for function in self.account.listed("lambda", "list_functions", "Functions"):
+            own = function["Environment"]["Variables"] | {"memory": function["MemorySize"]}
+            # Each tool has its own bucket for assets.
+            found |= {f"{function['FunctionName']} {name}": re.sub(r"cdkd?-[\w-]*assets[\w-]*", "", repr(value)) for name, value in own.items()}
+        return found
+
+    def try_out(self) -> Json:
+        """Returns the settings of the first deployment."""
+        self.deploy(is_first=True)
+        settings = self.settings()
+        self.ebb("ebb doctor --teardown")
+        nightly, preview, production = [self.stack(name) for name in ("Nightly", "Preview", "Production")]
+        schedule = self.schedule()
+        ended = self.emulator.wait(self.emulator.fire_schedule(schedule["Name"], schedule["GroupName"]))
+        require(not nightly.survivors(), f"after {self.tool} deploy, the schedule has not deleted its stack", str(ended))
+        said = self.ebb("ebb sweep '*' --yes")
+        require(not preview.survivors() and production.survivors() == ["Jobs"], "the sweep has not followed the guardrail", said)
+        require(self.settings() == settings, "the sweep has changed Ebb itself", said)
+        self.ebb("ebb doctor")
+        self.deploy(is_first=False, paused=True)
+        later = self.stack("Later")
+        said = self.ebb("ebb destroy Later --yes", code=1)
+        require("paused" in said.lower() and later.survivors() == ["Jobs"], f"{self.tool} deploy has not paused Ebb", said)
+        return settings
+
+
+def install_both_ways(cdkd: Cdkd, folder: Path) -> str:
+    found = []
+    for tool in ("cdk", "cdkd"):
+        (folder / tool).mkdir()
+        with Emulator(wait_scale=0.1) as emulator:
+            found.append(Installation(emulator, tool, cdkd, folder / tool).try_out())
+    by_cdk, by_cdkd = found
+    differences = {name: (by_cdk.get(name), by_cdkd.get(name)) for name in by_cdk | by_cdkd if by_cdk.get(name) != by_cdkd.get(name)}
+    require(not differences, "cdk and cdkd have installed different settings", json.dumps(differences, indent=1))
+    return f"cdk and cdkd install the same {len(by_cdk)} settings; doctor, schedule, sweep and pause work"
