@@ -18,7 +18,9 @@ HERE = Path(__file__).resolve().parent
 NOT_INSTALLER = ("__pycache__", "*.asl.json", "*.txt", "build", "bundle.py", "cdk", "check.py", "dependencies.py", "package.py", "policies",
                  "protect_tag.py", "README.md", "render.py", "templates.py")
 # The messages of the installer and of the command name pages of the docs, and the guide leaves the Action's inputs to its README.
-DOCUMENTS = ("README.md", "CHANGELOG.md", "SECURITY.md", "LICENSE", ".github/actions/teardown/README.md")
+DOCUMENTS = ("README.md", "CHANGELOG.md", "SECURITY.md", "LICENSE", ".github/actions/teardown/README.md", "infra/cdk/README.md")
+# The construct has to fit the template of its version.
+CONSTRUCT = ("infra/cdk/ebb.ts", "infra/cdk/app.ts")
 # SHA256SUMS names what infra/deploy downloads and uploads, so the other files cannot be in it.
 ALL_SUMS = "SHA256SUMS-all"
 LINK = re.compile(r"!?\[([^\]]*)\]\((?![a-z]+:)([^)#\s]+)[^)\s]*\)")
@@ -47,7 +49,7 @@ def main(folder: Path, commands: list[Path]) -> None:
     shutil.copytree(HERE.parent / "docs", folder / "docs")
     # docs/upgrading.md links to it.
     shutil.copy(HERE / "upgrade_notices.txt", folder / "infra")
-    for name in DOCUMENTS:
+    for name in (*DOCUMENTS, *CONSTRUCT):
         (folder / name).parent.mkdir(parents=True, exist_ok=True)
         shutil.copy(HERE.parent / name, folder / name)
     (folder / "bin").mkdir()
