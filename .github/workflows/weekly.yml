@@ -49,6 +49,18 @@ jobs:
       - run: rustup toolchain install --no-self-update --profile minimal "$RUSTUP_TOOLCHAIN"
       - run: make build
 
+  # The README's second command of an installation. The action builds the command in the same way.
+  command:
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@11d5960a326750d5838078e36cf38b85af677262 # v4.4.0
+        with:
+          persist-credentials: false
+      - run: rustup toolchain install --no-self-update --profile minimal "$RUSTUP_TOOLCHAIN"
+      - run: cargo install --locked --path functions/cli
+      - run: ebb --version
+
   dependencies:
     runs-on: ubuntu-latest
     timeout-minutes: 30
