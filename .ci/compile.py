@@ -72,8 +72,13 @@ class Progress:
 
 def main() -> int:
     aws_client.forget_outdated()
+    try:
+        progress = Progress(sys.argv[1:])
+    except (subprocess.CalledProcessError, ValueError, KeyError, TypeError):
+        # --unit-graph is unstable, so a newer cargo may lack it, or print another form.
+        print("Cargo does not say what it will compile, so there is no estimate of the time.", file=sys.stderr)
+        return subprocess.run([CARGO, "build", "--locked", *sys.argv[1:]], check=False).returncode
     command = [CARGO, "build", "--quiet", "--locked", "--message-format=json-render-diagnostics", *sys.argv[1:]]
-    progress = Progress(sys.argv[1:])
     with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as cargo:
         for line in cargo.stdout or ():
             message = json.loads(line)

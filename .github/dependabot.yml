@@ -23,8 +23,9 @@ updates:
     groups:
       npm: {patterns: ["*"]}
 
-  - package-ecosystem: pip
-    directories: [/.ci, /infra, /tests, /tests/emulator]
+  - package-ecosystem: uv
+    directories: [/.ci/pins]
+    allow: [{dependency-type: all}]
     schedule: {interval: monthly}
     cooldown: {default-days: 7}
     groups:

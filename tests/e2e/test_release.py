@@ -94,7 +94,7 @@ def test_a_release_is_compiled_without_a_wrapper_from_the_lock_file(tmp_path: Pa
     for name in ("bin", "lib", "pyvenv.cfg"):
         (venv / name).symlink_to(real / name)
     for name in ("requirements.txt", "cross-compiler.txt"):
-        (venv / "installed/infra" / name).write_bytes((ROOT / "infra" / name).read_bytes())
+        (venv / "installed/infra" / name).write_bytes((ROOT / "infra" / name).read_bytes() + (ROOT / ".ci/pins/requirements.txt").read_bytes())
     host = "arm64" if os.uname().machine in ("arm64", "aarch64") else "x86_64"
     variables = {"PATH": f"{tmp_path}:{os.environ['PATH']}", "RUSTC_WRAPPER": "sccache", "RUSTC_BOOTSTRAP": "1", "EBB_VENV": str(venv),
                  "ARCHITECTURES": host}

@@ -63,7 +63,7 @@ def test_the_variable_python_chooses_the_python_of_a_new_environment(tmp_path: P
 def setup_with_system_pythons(folder: Path, *names: str, **variables: str) -> tuple[str, str]:
     """Runs a copy of .ci/setup, whose /usr/bin has only these Pythons. Returns which one made the environment, and the warnings."""
     (folder / ".ci").mkdir()
-    for name in ("Cargo.toml", "infra", ".ci/folder"):
+    for name in ("Cargo.toml", "infra", ".ci/folder", ".ci/pins"):
         (folder / name).symlink_to(ROOT / name)
     (folder / ".ci/setup").write_text((ROOT / ".ci/setup").read_text().replace("/usr/bin/python", f"{folder}/usr/bin/python"))
     for name in ("pyenv/python3.11", *(f"usr/bin/{name}" for name in names)):

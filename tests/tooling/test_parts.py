@@ -67,7 +67,7 @@ def test_only_the_weekly_workflow_takes_the_newest_rust_and_no_cache_outlives_a_
 def test_dependabot_watches_every_list_of_packages() -> None:
     updates = yaml.safe_load((ROOT / ".github/dependabot.yml").read_text())["updates"]
     watched = {update["package-ecosystem"]: set(update["directories"]) for update in updates}
-    for kind, name in {"cargo": "Cargo.lock", "npm": "package.json", "pip": "requirements.txt"}.items():
+    for kind, name in {"cargo": "Cargo.lock", "npm": "package.json", "uv": "requirements.in"}.items():
         assert watched[kind] == {str(Path("/", file).parent) for file in run("git", "ls-files", f"*{name}").stdout.split()}
 
 
