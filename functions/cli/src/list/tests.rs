@@ -110,3 +110,17 @@ fn a_refused_stack_has_the_advice_that_no_command_follows() {
     blocked.last_teardown.as_mut().unwrap().output.rest_of_step = Some("remove what blocks it in AWS".to_owned());
     assert!(shown(&[blocked]).contains("    Remove what blocks it in AWS.\n"));
 }
+
+#[test]
+fn the_columns_line_up_with_the_names_of_ordinary_previews() {
+    let later = json!({"is": "scheduled", "schedule": "previews", "at": NOW + 200 * HOUR + 29 * 60_000});
+    let names = ["Preview-PR-1201-search-reindex", "Preview-PR-1207-invoice-exports", "Staging"];
+    let text = shown(&Vec::from_iter((0..3).map(|n| stack(n, json!({"stack": names[n], "next": later})))));
+    let narrow = text.split(" 100 columns ").next().unwrap();
+    let second_column = |name: &str| {
+        let row = narrow.lines().find(|line| line.starts_with(name)).unwrap();
+        assert!(row.chars().count() <= 80 && (name == "STACK" || row.ends_with("UTC")), "{narrow}");
+        row.len() - row[name.len()..].trim_start().len()
+    };
+    assert_eq!(names.map(second_column), [second_column("STACK"); 3], "{narrow}");
+}

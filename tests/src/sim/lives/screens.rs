@@ -5,7 +5,9 @@ use ebb_core::RunOutput;
 use ebb_core::record::leftovers::Entry;
 use ebb_core::request::command::{Ebb, InTerminal, NextCommand};
 use ebb_core::sweep::stuck::StuckLeftover;
-use ebb_core::tell::client::{Dates, LeftoverFilter, Leftovers, ListedStack, Place, Question, Stacks};
+use ebb_core::tell::client::{
+    Dates, History, HistoryFilter, HistoryRun, LeftoverFilter, Leftovers, ListedStack, Place, Question, Stacks,
+};
 use ebb_core::tell::view::ResultView;
 use serde_json::{Value, json};
 
@@ -81,7 +83,7 @@ impl Story {
         self.check(answer.is_ok(), &format!("the command succeeds, but got {answer:?}"));
     }
 
-    pub(super) fn in_list(&self, stack: &str) -> Option<ListedStack> {
+    pub fn in_list(&self, stack: &str) -> Option<ListedStack> {
         let question = Question::Stacks { place: place_of(stack), dates_for: None };
         let all: Stacks = self.runtime.block_on(console::ask(&self.sim, &question));
         all.stacks.into_iter().find(|row| row.stack == key_of(stack).stack)
@@ -114,10 +116,22 @@ impl Story {
         commands
     }
 
+    /// `ebb history --failed`.
+    pub fn failed_runs(&self) -> Vec<HistoryRun> {
+        let filter = HistoryFilter { failed: true, ..HistoryFilter::default() };
+        let page: History =
+            self.runtime.block_on(console::ask(&self.sim, &Question::History { filter: filter.clone(), after: None }));
+        page.runs.into_iter().filter(|run| filter.shows(run)).collect()
+    }
+
+    pub fn last_mail(&self, kind: Kind) -> String {
+        let arn = self.sim.executions.all().iter().rfind(|one| one.kind == kind).expect("it has run").arn.clone();
+        console::mail(&self.sim, &arn)
+    }
+
     /// The commands in the mail about the last execution of this kind. A label is the last sentence above its command.
     pub(super) fn offers_of_mail(&mut self, kind: Kind) -> Vec<NextCommand> {
-        let arn = self.sim.executions.all().iter().rfind(|one| one.kind == kind).expect("it has run").arn.clone();
-        let mail = console::mail(&self.sim, &arn);
+        let mail = self.last_mail(kind);
         self.tell(format!("a mail arrives:\n{mail}"));
         let (mut commands, mut above) = (Vec::new(), String::new());
         for line in mail.lines().map(str::trim) {
