@@ -162,7 +162,9 @@ fn details(entry: &Entry, screen: &Screen) -> Vec<String> {
         let unverified = if entry.unverified { " Ebb has not checked that it exists." } else { "" };
         let why = format!("its teardown said {}: {}", clock::when(entry.left_at), advice::with_flags(&entry.why));
         lines.push(sentence(&why) + unverified);
-        lines.extend((entry.kind == Kind::Retained).then(|| format!("Logical ID: {}", entry.origin().1)));
+        lines.extend(
+            matches!(entry.kind, Kind::Retained | Kind::PendingDeletion).then(|| format!("Logical ID: {}", entry.origin().1)),
+        );
         lines.extend(entry.link.clone());
     }
     lines.iter().filter(|line| !line.is_empty()).map(|line| text::display(line)).collect()

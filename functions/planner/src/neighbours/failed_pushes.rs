@@ -4,10 +4,12 @@
 //! retain it. The event of that create shows that it has made nothing, so the table can still be deleted.
 
 use ebb_core::base::execution::is_run_id;
-use ebb_core::cdkd::history::{PastRun, TriedCreate};
+use ebb_core::cdkd::history::{PastRun, StateNow, TriedCreate};
 use ebb_core::cdkd::state::Journal;
 use ebb_core::record::leftovers::List;
 use ebb_core::{Object, Result, RunError, RunResult, root_of};
+use ebb_store::prefixes::AllStates;
+use ebb_store::stack_history::Events;
 use ebb_store::state_file::of_journal;
 use ebb_store::try_at_once;
 
@@ -18,13 +20,19 @@ const MOST_RUNS: usize = 20;
 
 impl Neighbourhood<'_> {
     /// Restarts the time to undo of what the stack's failed deployments have asked for. Returns their creates that are news.
-    /// `journals` are the keys of all rollback journals.
-    pub(crate) async fn note_failed_pushes(self, list: &mut List, journals: &[String]) -> Result<Vec<TriedCreate>> {
+    pub(crate) async fn note_failed_pushes(self, list: &mut List, states: &AllStates) -> Result<Vec<TriedCreate>> {
         let mut creates = Vec::new();
-        for path in journals.iter().filter(|path| self.own_stack_at(path).is_some()) {
+        for path in states.journals.iter().filter(|path| self.own_stack_at(path).is_some()) {
             if let Some(journal) = self.if_given(path.clone()).await?.and_then(|object| Journal::parse(&object.body)) {
                 creates.extend(self.runs_of(&journal).await?.iter().flat_map(PastRun::tried_creates));
             }
+        }
+        // Today's cdkd refuses a taken name before it calls AWS, and then leaves no journal.
+        let root = self.run.key().sibling(root_of(&self.run.stack));
+        let has_state = states.states.iter().any(|(prefix, state)| *prefix == root.prefix && state.listed.stack == root.stack);
+        if has_state && list.entries.iter().any(|entry| entry.facts.takes_name == Some(true)) {
+            let events = Events::read(self.bucket, &root, StateNow::MayExist).await?;
+            creates.extend(events.runs.iter().flat_map(PastRun::tried_creates));
         }
         creates.retain(|create| list.note_tried(create));
         Ok(creates)

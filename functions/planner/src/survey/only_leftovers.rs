@@ -154,7 +154,7 @@ async fn choice_with_rows(
     let (key, role) = (run.key(), run.target.as_ref().map(|target| target.role_arn.as_str()));
     let own = SelfProtection { state_key, ..guardrails.self_protection(&run.bucket, role) };
     let mut list = list.clone();
-    let tried_creates = Box::pin(at.note_failed_pushes(&mut list, &states.journals)).await?;
+    let tried_creates = Box::pin(at.note_failed_pushes(&mut list, states)).await?;
     let mut choice = Choice { tried_creates, ..Choice::of(&list, run, guardrails, &own) };
     let mut lives = Lives::default();
     refuse_unknown_names(&choice, run)?;

@@ -11,15 +11,16 @@ use crate::cdkd::id_case::is_same_id;
 use crate::record::same::main_type;
 
 impl List {
-    /// Restarts the time to undo of each entry whose name this create has asked for. Returns whether that is news.
+    /// Restarts the time to undo of each entry whose name this create has asked for, and of all that its teardown has retained with
+    /// it: a stack is no use with only a part of its data. Returns whether that is news.
     #[doc(hidden)]
     pub fn note_tried(&mut self, create: &TriedCreate) -> bool {
-        let mut is_news = false;
-        for entry in self.entries.iter_mut().filter(|entry| entry.is_met_by(create)) {
-            entry.notes.wanted_at = Some(create.at);
-            is_news = true;
+        let met = self.entries.iter().filter(|entry| entry.is_met_by(create));
+        let lives: Vec<String> = met.map(|entry| entry.run_id.clone()).collect();
+        for entry in self.entries.iter_mut().filter(|entry| entry.kind == Kind::Retained && lives.contains(&entry.run_id)) {
+            entry.notes.wanted_at = entry.notes.wanted_at.max(Some(create.at));
         }
-        is_news
+        !lives.is_empty()
     }
 }
 

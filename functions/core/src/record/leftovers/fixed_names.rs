@@ -29,6 +29,13 @@ pub fn blocks_deployment(stack: &str, row: &Row, state: &StateDoc) -> bool {
         return false;
     }
     if state.has_names_of_its_life() {
+        // A rollback has deleted the function, so only the name of its log group shows that cdkd has generated it.
+        let start: String = letters(stack).take(KEPT_OF_NAME).collect();
+        let is_of_function =
+            id.strip_prefix("/aws/lambda/").is_some_and(|name| String::from_iter(letters(name)).starts_with(&start));
+        if is_of_function && state.row(&row.logical_id).is_none() {
+            return false;
+        }
         return sets_name(row, id) && !has_generated_name_of_other(row, id, state);
     }
     let generated: String = letters(stack).chain(letters(&row.logical_id)).take(KEPT_OF_NAME).collect();

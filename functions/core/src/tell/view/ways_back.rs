@@ -55,7 +55,9 @@ fn without(way: &WithoutData, ebb: &Ebb, request: &Value) -> ProblemGroup {
     let obstacles = way.obstacles.iter().map(|why| Entry::plain(said(why))).collect();
     let mut group = ProblemGroup::list(&title, Tone::Note, obstacles);
     let Some(freeing) = &way.request else {
-        group.entries.push(Entry::plain("Remove that cause first, or rename the resource in the CDK app.".to_owned()));
+        group.entries.push(Entry::plain(
+            "Remove that cause, or import only that resource, and look again. Or rename it in the CDK app.".to_owned(),
+        ));
         return group;
     };
     group.entries.extend(freeing.overrides.iter().map(|what| Entry::plain(said(&format!("the command confirms {what}")))));
@@ -70,7 +72,8 @@ fn without(way: &WithoutData, ebb: &Ebb, request: &Value) -> ProblemGroup {
 }
 
 fn listed(names: &[String]) -> String {
-    Vec::from_iter(names.iter().map(|name| text::display(name))).join(", ")
+    let once: indexmap::IndexSet<String> = names.iter().map(|name| text::display(name)).collect();
+    Vec::from_iter(once).join(", ")
 }
 
 impl From<NextCommand> for Way {

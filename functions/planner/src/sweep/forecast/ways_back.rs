@@ -14,6 +14,7 @@ use ebb_core::tell::client::{FreeingRequest, WaysBack, WithoutData};
 use ebb_core::{Bucket, Code, RequestOption, Result, Run};
 use ebb_store::leftovers::check_stack;
 use ebb_store::{adoptable, state_file};
+use serde_json::{Map, Value};
 
 use super::Forecaster;
 use crate::buckets::read_once::ReadOnce;
@@ -67,6 +68,8 @@ struct Tried {
     fates: LeftoverFates,
     /// Why the data stays that a confirmation may free, and that no one has saved.
     to_confirm: BTreeMap<String, String>,
+    /// The entries whose templates had deletion protection.
+    protected: BTreeSet<String>,
 }
 
 impl Freeing<'_> {
@@ -79,6 +82,10 @@ impl Freeing<'_> {
         let mut tried = self.attempt(Neighbourhood { run: &run, ..at }, &around, state_key.as_deref()).await?;
         let mut overrides = Vec::new();
         for entry in self.in_the_way {
+            if tried.protected.contains(&entry.key()) {
+                run.options.remove_protection = true;
+                overrides.push(format!("{}, although it has deletion protection", self.life.name_of(entry)));
+            }
             if let Some(why) = tried.to_confirm.get(&entry.key()) {
                 run.confirm_resources.push(entry.name_in_run());
                 overrides.push(format!("{}, although {why}", self.life.name_of(entry)));
@@ -111,7 +118,7 @@ impl Freeing<'_> {
     /// The earliest time that covers all that is listed now, so that the request covers nothing that is left later.
     async fn until_today(&self, at: Neighbourhood<'_>, around: &Around) -> Result<OnlyLeftovers> {
         let mut list = self.list.clone();
-        at.note_failed_pushes(&mut list, &around.states.journals).await?;
+        at.note_failed_pushes(&mut list, &around.states).await?;
         let mut latest = 0;
         for entry in &list.entries {
             let file = adoptable::read(at.bucket, &at.run.key().sibling(entry.origin().0)).await?.unwrap_or_default();
@@ -140,7 +147,9 @@ impl Freeing<'_> {
             };
             to_confirm.insert(entry.key(), why.to_owned());
         }
-        Ok(Tried { fates: leftover_fates(record, &graph), to_confirm })
+        let nodes = graph.nodes().iter().filter(|node| has_protection(&node.row.properties));
+        let protected = nodes.filter_map(|node| record.traces.listed.entries.get(&node.id)).map(Entry::key).collect();
+        Ok(Tried { fates: leftover_fates(record, &graph), to_confirm, protected })
     }
 
     /// What is only needed today counts, too, because the need can end before someone starts the request.
@@ -164,6 +173,13 @@ impl Freeing<'_> {
         names.extend((logs > 0).then(|| count(logs, "log group")));
         names
     }
+}
+
+/// A global table has it in each of its replicas.
+fn has_protection(properties: &Map<String, Value>) -> bool {
+    let is_on = |value: &Value| *value == true || *value == "true";
+    let mut replicas = properties.get("Replicas").and_then(Value::as_array).into_iter().flatten().filter_map(Value::as_object);
+    properties.iter().any(|(name, value)| name.starts_with("DeletionProtection") && is_on(value)) || replicas.any(has_protection)
 }
 
 /// Also for what a check in AWS has refused last time, such as a table with deletion protection.

@@ -219,3 +219,30 @@ async fn the_import_has_nothing_that_is_nested_renamed_or_made_by_a_failed_deplo
         }
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_push_after_the_command_was_printed_spares_the_whole_life_with_or_without_a_journal() {
+    for has_journal in [true, false] {
+        let (mut preview, mut push) = swept().await;
+        let ways = preview.ways_back().await;
+        push.versions.retain(|version| has_journal || !version.key.ends_with("rollback-journal.json"));
+        for events in push.versions.iter_mut().filter(|version| version.key.ends_with(".jsonl")).flat_map(|it| &mut it.body) {
+            *events = Vec::from_iter(events.lines().filter(|line| !line.contains("Uploads"))).join("\n");
+        }
+        preview.pushed(&push).await;
+        preview.free_names(&ways).await;
+        assert!(preview.has(TABLE) && preview.has(BUCKET), "{has_journal}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_request_removes_only_a_protection_that_is_in_the_way_and_says_so() {
+    for is_protected in [true, false] {
+        let [mut life, _] = RecordedHistory::read("name-taken").unwrap().around_destroy();
+        replace(&mut life, "\"TableName\":", &format!("\"DeletionProtectionEnabled\": {is_protected}, \"TableName\":"));
+        let mut preview = Preview::of(life).await;
+        preview.tear_down(json!({})).await;
+        let request = preview.ways_back().await.without_data.unwrap().request.unwrap();
+        assert_eq!((request.options.remove_protection, request.overrides.len()), (is_protected, usize::from(is_protected)));
+    }
+}
