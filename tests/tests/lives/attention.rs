@@ -1,5 +1,7 @@
 //! What the list, the history and the mail say needs a person after a night.
 
+use ebb_core::request::command::Ebb;
+use ebb_core::tell::client::Place;
 use ebb_tests::sim::executions::Kind;
 use ebb_tests::sim::lives::Story;
 use ebb_tests::sim::lives::parts::{bucket, grant, key, role, table, topic};
@@ -87,4 +89,15 @@ fn a_quiet_mail_omits_mutual_grants_and_keys_that_rightly_stay() {
     story.check(output["counts"]["unchanged"] == 1, "the output has the list");
     let mail = story.last_mail(Kind::Sweep);
     assert!(mail.contains("You have nothing to do") && !mail.contains("Key"), "{mail}");
+}
+
+#[test]
+fn a_sweep_by_age_hides_neither_a_teardown_by_name_nor_what_that_was_to_retain() {
+    let story = deployed_during(|story| {
+        story.tear_down("PreviewApi", json!({"retainResources": [topic("News").logical_id]}));
+        story.sweep(json!({"select": {"names": ["Preview*"], "olderThan": "3d"}}));
+    });
+    let row = story.in_list("PreviewApi").unwrap();
+    let commands = ebb_cli::typed::commands_in_list(&row, &Place::default(), &Ebb::default());
+    story.check(commands.len() == 1 && commands[0].command.contains("--retain-resource News"), &format!("{commands:?}"));
 }

@@ -6,7 +6,7 @@ use ebb_core::base::text;
 use ebb_core::request::command::{Ebb, Flag, InTerminal, NextCommand, Verb, hiding_external_id};
 use ebb_core::sweep::commands::Commands;
 use ebb_core::sweep::stuck::{Call, StuckLeftover};
-use ebb_core::teardown::commands::for_others;
+use ebb_core::teardown::commands::{for_others, with_retained};
 use ebb_core::tell::client::{Attention, HistoryFilter, HistoryRun, LeftStack, RunKind, Shown, StackAt, SweepEntry};
 use ebb_core::tell::view::{Length, Outcome, ResultView, causes, causes_above_commands, said, whole_causes};
 use ebb_core::{Millis, RunResult};
@@ -290,7 +290,7 @@ fn sweep_again(run: &HistoryRun, ebb: &Ebb) -> Option<NextCommand> {
     let input = SweepInput { request, notice_hours: run.notice_hours }.json();
     let settings = hiding_external_id(schedule::again::flags(name, &input)?);
     Some(NextCommand {
-        effect: "To start the same sweep again".to_owned(),
+        effect: with_retained("To start the same sweep again", &for_others(&run.request)),
         command: ebb.write(Verb::Sweep.alone().settings(settings).flags([Flag::Name(name)])),
     })
 }

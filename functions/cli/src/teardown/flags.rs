@@ -109,7 +109,7 @@ fn refuse_pattern(pattern: &str, request: &Value, at: &PlaceFlags, global: &Glob
     let of = if super::is_of_leftovers(request) { "the leftovers of " } else { "" };
     let sweep = Verb::Sweep
         .of(pattern)
-        .option(RequestOption::OnlyLeftovers, &super::is_of_leftovers(request).into())
+        .option(RequestOption::OnlyLeftovers, &request[RequestOption::OnlyLeftovers])
         .flags([Flag::DryRun])
         .flags(at.accounts().first().map(|account| Flag::Account(account)))
         .flags(at.role_name.as_deref().map(Flag::RoleName));

@@ -2,10 +2,11 @@
 
 use std::cmp::Reverse;
 
-use ebb_core::run_id;
 use ebb_core::sweep::summary::{NoResult, StackEnd};
 use ebb_core::sweep::{Tree, by_age};
+use ebb_core::teardown::output::NextInput;
 use ebb_core::tell::client::{Attention, HistoryRun, LastTeardown, LeftStack, Next, Place, StackAt, SweepEntry};
+use ebb_core::{RequestOption, run_id};
 use ebb_store::at_once;
 
 use super::stored::{Stored, stack_of};
@@ -77,7 +78,7 @@ impl<'a> Today<'a> {
                 is_blocked |= own.is_some_and(|own| stack_of(own) == stack_of(tree));
             } else if own.is_some_and(|own| is_deployed_after(own, sweep.started_at)) {
                 has_cause = true;
-            } else if left.attention != Attention::Spared {
+            } else if own.is_some() && left.attention != Attention::Spared {
                 return false;
             }
         }
@@ -123,7 +124,9 @@ impl<'a> Today<'a> {
         // A refusal has changed nothing, so it does not say what an earlier run has left.
         let (latest, touched) = (failures.first(), failures.iter().find(|failure| !failure.output.result.is_refusal()));
         let in_order = if latest?.output.counts.is_some() { [latest, touched] } else { [touched, latest] };
-        in_order.into_iter().flatten().find(|failure| self.judge(failure, tree) == Attention::Open).cloned()
+        // A deployment ends what a sweep by age has wanted, but not what someone had asked for by name.
+        let named = failures.iter().find(|failure| failure.due_state.is_none() || failure.output.result != RunResult::LockHeld);
+        in_order.into_iter().flatten().chain(named).find(|failure| self.judge(failure, tree) == Attention::Open).cloned()
     }
 
     fn judge(&self, failure: &LastTeardown, tree: &Tree) -> Attention {
@@ -193,7 +196,14 @@ impl<'a> Today<'a> {
         {
             return Some(LastTeardown { timed_out: run.timed_out, ..recorded });
         }
-        let output = last_teardown::in_short(run.output.as_deref()?.clone());
+        let mut output = last_teardown::in_short(run.output.as_deref()?.clone());
+        let retained = &run.request[RequestOption::RetainResources];
+        let can_continue = !output.result.is_refusal() || output.result == RunResult::LockHeld;
+        // Without an input, the list would advise a teardown that deletes these resources.
+        if retained.is_array() && can_continue && output.next_inputs.is_empty() {
+            let input = serde_json::json!({"stack": run.request["stack"], RequestOption::RetainResources.field(): retained});
+            output.next_inputs.push(NextInput { effect: "To continue".to_owned(), input });
+        }
         let has_begun = match output.result.outcome() {
             "refused" => false,
             "interrupted" => run.counts.is_some_and(|counts| counts.deleted + counts.failed > 0),

@@ -1,4 +1,4 @@
-//! A sweep by age or lifetime means a stack only until its next deployment. If a deployment holds the lock, a teardown by name
+//! A sweep by age or due time means a stack only until its next deployment. If a deployment holds the lock, a teardown by name
 //! would wait for it, and then delete what someone has just deployed. So no advice names that teardown.
 //!
 //! The sweep says so in the `Comment` of each teardown, where a mail or the history finds it without the sweep.
@@ -12,7 +12,10 @@ const COMMENT: &str = "Chosen for its age.";
 
 impl Location {
     pub(crate) fn chooses_by_age(&self) -> bool {
-        self.select.older_than.is_some() || self.select.deployed_before.is_some() || self.select.lifetime_tag.is_some()
+        self.select.older_than.is_some()
+            || self.select.deployed_before.is_some()
+            || self.select.lifetime_tag.is_some()
+            || self.select.due_tag.is_some()
     }
 }
 

@@ -21,22 +21,23 @@ pub const STILL_DUE: &str = "To see whether it is still due, once the lock is go
 const ALL: &str = "To tear all of them down, also if they use each other";
 
 /// The request for a reader of a mail or a report. It lacks what no next input has: only who has decided that repeats it.
-/// But a delete of leftovers would do nothing without `deleteRetained`, so it has that if a time limits it to the same entries.
+/// But a delete of leftovers would do nothing without `deleteRetained`, so it has that.
 pub fn for_others(request: &Value) -> Value {
-    let is_limited = request[RequestOption::OnlyLeftovers].is_string();
+    let is_of_leftovers = !matches!(request[RequestOption::OnlyLeftovers], Value::Null | Value::Bool(false));
     let mut request = request.as_object().cloned().unwrap_or_default();
     request.retain(|field, _| match RequestOption::of_field(field) {
         Some(RequestOption::ConfirmResources | RequestOption::GoesWith) => false,
-        Some(RequestOption::DeleteRetained) => is_limited,
+        Some(RequestOption::DeleteRetained) => is_of_leftovers,
         _ => true,
     });
     request.into()
 }
 
 /// The label of a command that repeats `request`.
-pub(crate) fn with_retained(effect: &str, request: &Value) -> String {
+#[doc(hidden)]
+pub fn with_retained(effect: &str, request: &Value) -> String {
     let more =
-        if request[RequestOption::DeleteRetained] == true { " (it deletes what a DeletionPolicy retains, too)" } else { "" };
+        if request[RequestOption::DeleteRetained] == true { " (this also deletes what a DeletionPolicy retains)" } else { "" };
     format!("{effect}{more}")
 }
 
@@ -148,7 +149,9 @@ impl<'a> Ways<'a> {
     fn of_choice(&self, choice: &Choice) -> Option<NextCommand> {
         let mut changed = self.request.clone();
         choice.set.iter().for_each(|(field, value)| changed[field] = value.clone());
-        self.destroy(&choice.effect, &changed)
+        // A choice that sets the option says so itself.
+        let is_told = choice.set.contains_key(RequestOption::DeleteRetained.field());
+        self.destroy(&if is_told { choice.effect.clone() } else { with_retained(&choice.effect, &changed) }, &changed)
     }
 
     /// The place is the request's: a next input names bucket and prefix also if they are the app's defaults.
@@ -270,7 +273,7 @@ impl<'a> Ways<'a> {
         }
         // Without its flags, the command for all would be refused, or would delete what the request retains.
         if self.has_own_options() {
-            commands.extend(self.destroy("To tear it down after them", &self.request));
+            commands.extend(self.destroy(&with_retained("To tear it down after them", &self.request), &self.request));
         } else if !used_by.more.contains_key("stacks") {
             commands.extend(self.destroy_all(ALL, &self.and_own(&used_by.stacks), &Value::Null));
         }

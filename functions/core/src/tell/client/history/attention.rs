@@ -4,6 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{HistoryRun, LeftStack, RunKind, StackAt};
 use crate::request::NameInSweep;
+use crate::sweep::by_age::is_chosen_for_age;
 use crate::sweep::excluded::is_meant_to_stay;
 use crate::{ExecutionArn, Refusal, RunOutput, RunResult};
 
@@ -77,7 +78,7 @@ fn settle_teardown(run: &mut HistoryRun, later: &[HistoryRun]) {
     let Some(stack) = &run.stack else { return };
     let again = teardowns_of(stack, run.only_leftovers, later);
     // A refusal has changed nothing, so it does not say what an earlier run has left.
-    let overtakes = |later: &&&HistoryRun| run.is_open() && (!is_refusal(later) || is_refusal(run));
+    let overtakes = |later: &&&HistoryRun| run.is_open() && (!is_refusal(later) || is_refusal(run)) && !asks_for_less(later, run);
     let tried_again = || again.iter().find(overtakes).map(|later| Attention::TriedAgain { run_id: later.run_id.clone() });
     if let Some(attention) = mended(&again).or_else(tried_again) {
         run.attention = Some(attention);
@@ -118,6 +119,11 @@ fn teardowns_of<'a>(stack: &StackAt, only_leftovers: bool, runs: &'a [HistoryRun
 fn mended(later: &[&HistoryRun]) -> Option<Attention> {
     let first = later.iter().rev().find(|run| run.result.is_some_and(RunResult::succeeds))?;
     Some(Attention::Mended { run_id: first.run_id.clone() })
+}
+
+/// The next deployment settles a sweep by age that has met a lock, but not a teardown by name.
+fn asks_for_less(later: &HistoryRun, run: &HistoryRun) -> bool {
+    later.result == Some(RunResult::LockHeld) && is_chosen_for_age(&later.request) && !is_chosen_for_age(&run.request)
 }
 
 fn is_refusal(run: &HistoryRun) -> bool {
