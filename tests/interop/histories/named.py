@@ -85,7 +85,7 @@ _OTHER_COMMANDS = [
 ]
 _FAILED = [
     History("failed-twice", [Fail([key, logs]), Fail([key, logs]), Push([flag])], loses_log_groups=True),
-    History("name-taken", [Push([key, legacy, uploads]), Destroy(), Push([key, legacy, uploads], may_fail=True)]),
+    History("name-taken", [Push([key, legacy, uploads]), Destroy(), Push([key, uploads], may_fail=True, last=legacy)]),
     History("rolled-back", [Push([key]), Fail([key, orders, jobs])]),
     History("not-rolled-back", [Push([key]), Fail([key, orders, jobs], rolls_back=False)]),
     History("first-rolled-back-pushed", [Fail([key, orders, jobs]), Push([key, purchases, jobs])]),

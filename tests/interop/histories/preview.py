@@ -59,8 +59,13 @@ class Preview:
         recorded = self.files.recorded()
         match step:
             case Push():
+                before = self.existing() if step.last else set()
                 with contextlib.suppress(FailedError) if step.may_fail else contextlib.nullcontext():
-                    self._run(*self._deployment(self.history.other_stack if step.to_other else stack, step.constructs))
+                    self._run(*self._deployment(self.history.other_stack if step.to_other else stack, step.constructs, step.last))
+                if step.last:
+                    self.rolled_back |= self.existing() - before - self.files.recorded()
+                    # cdkd takes a bucket that exists over, and its events call that a create of this life.
+                    self.of_earlier_lives = {one for one in self.of_earlier_lives if one.type != "AWS::S3::Bucket"}
             case Fail():
                 before = self.existing()
                 with self._failing_at("PutParameter", _REFUSED.logical_id):

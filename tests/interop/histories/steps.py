@@ -19,6 +19,8 @@ class Push:
     to_other: bool = False
     # An earlier step has left a resource whose name this one needs. Some versions of cdkd then fail.
     may_fail: bool = False
+    # One more construct, at whose taken name the push fails after it has made the others.
+    last: Construct | None = None
 
 
 @dataclass(frozen=True)
