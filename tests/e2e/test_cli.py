@@ -88,7 +88,7 @@ def test_a_refusal_exits_with_1_and_its_printed_command_ends_the_stack(app, ebb)
     assert ebb("plan", stack.name, "--skip-guarded").code == 2
     refused = ebb("destroy", stack.name, "--yes")
     assert refused.code == 1 and "Filled: Refused." in refused.out and is_whole(stack)
-    command = refused.command("To delete them too")
+    command = refused.command("To delete it too")
     assert command == "ebb destroy Filled --delete-data"
     assert f"{command} --stack-region {REGION}" in [one["command"] for one in planned.json["nextCommands"]]
     assert refused.out.startswith("Filled: Refused.") and refused.out.count("the bucket is not empty") == 1

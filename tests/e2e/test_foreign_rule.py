@@ -65,7 +65,7 @@ def test_a_rule_that_someone_has_added_refuses_the_stack_and_the_printed_way_out
     assert error(app.tear_down(stack.name, deleteData=True, removeProtection=True)) == ("FAILED", "Refused")
     assert (stack.survivors(), open_ports(platform)) == (["Orders", "Group", "Rule"], [22, 5432])
 
-    assert ebb.shell(planned.command("To leave them in AWS") + " --yes").code == 0
+    assert ebb.shell(planned.command("To leave it in AWS") + " --yes").code == 0
     assert (stack.survivors(), open_ports(platform), app.state(stack.name)) == (["Group"], [22], None)
     assert leftovers(app, stack) == [stack.physical("Group")]
 

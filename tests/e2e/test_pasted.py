@@ -104,7 +104,7 @@ def test_mail_and_report_of_a_partial_teardown_have_the_same_commands_and_no_jso
     (what_to_do,) = re.findall(r"What to do: </b>([^<]*)", page.decode())
     assert on_terminal.code == 2 and html.unescape(what_to_do) in on_terminal.out
 
-    assert reader.shell(commands(mail)["To leave them in AWS for good and delete the rest of the stack"] + " --yes").code == 0
+    assert reader.shell(commands(mail)["To leave it in AWS for good and delete the rest of the stack"] + " --yes").code == 0
     assert stack.survivors() == ["Jobs"] and scene.app.read(f"{PREFIX}/Half/{REGION}/state.json") is None
 
 
@@ -217,7 +217,7 @@ def test_a_notice_and_the_end_of_its_sweep_have_a_command_for_each_stack(scene, 
         assert reader.shell(of_stack(mail, verb, stack) + " --yes").code == 0
     assert scene.is_gone(locked) and scene.is_gone(failing)
     ways_out = reader.shell(of_stack(mail, "plan", guarded))
-    assert reader.shell(ways_out.command("To leave them in AWS") + " --yes").code == 0 and guarded.survivors() == ["Files"]
+    assert reader.shell(ways_out.command("To leave it in AWS") + " --yes").code == 0 and guarded.survivors() == ["Files"]
     assert kept.survivors() == ["Jobs", "First"]
 
 

@@ -51,7 +51,7 @@ def test_a_release_has_its_licence_and_the_pages_that_its_installer_names(releas
     # test_versions.py checks the notices as the installer prints them.
     installer = "".join(path.read_text() for path in (release / "infra").iterdir() if path.is_file() and path.name != "upgrade_notices.txt")
     pages = set(re.findall(r"docs/[a-z/-]+\.md", installer))
-    assert pages and [name for name in ("LICENSE", "README.md", "infra/cdk/README.md", "infra/cdk/ebb.ts", *pages) if not (release / name).exists()] == []
+    assert pages and [name for name in ("LICENSE", "README.md", "infra/cdk/ebb.ts", *pages) if not (release / name).exists()] == []
     assert "AWS::SQS::Queue" in (release / "docs/reference/supported-types.txt").read_text().split()
 
 

@@ -194,7 +194,7 @@ def test_configure_checks_the_schedule_and_says_what_it_would_delete(app, ebb, m
         assert "Warning: no mail announces" in succeeded(configure("ScheduleNoticeHours=24"))
 
         before, again = described(app.emulator), ebb("schedule", "show", "ebb-nightly").command("To make it again")
-        assert "run `infra/configure ScheduleState=DISABLED`" in ebb("schedule", "disable", "ebb-nightly").err
+        assert "\n  infra/configure ScheduleState=DISABLED" in ebb("schedule", "disable", "ebb-nightly").err
         succeeded(configure("ScheduleNoticeHours=0", "ScheduleTimezone=Asia/Tokyo", 'ScheduleInput={"stack": "Old", "dryRun": true}'))
         assert "only a dry run of a teardown" in " ".join(ebb("schedule", "list").out.split())
         succeeded(on(app.emulator)(*shlex.split(again)))

@@ -205,7 +205,7 @@ def test_a_refused_stack_blocks_what_it_needs_and_not_what_it_shares(fast_app, e
     assert "Refused" in json.dumps(fast_app.notification(lines(ran)[0]["execution"]))
     assert table(plan.err) == [[api.name, "would be refused"], [twin.name, "would be deleted"], [data.name, "would be refused"]]
     assert plan.err.count(" first.") == 1
-    for effect in ("To delete them too", "To tear it down after that"):
+    for effect in ("To delete it too", "To tear it down after that"):
         assert ebb.shell(f"{plan.command(effect)} --yes").code == 0
     assert data.survivors() == api.survivors() == []
 

@@ -18,7 +18,10 @@ def ebb(app, tmp_path):
     return Command(ARTIFACTS / "ebb", app.emulator.endpoint, tmp_path)
 
 
-@pytest.mark.parametrize(("title", "policy", "may_be_tag"), [("Tagged", "an identity-based policy", True), ("Ruled", "a service control policy", False)])
+@pytest.mark.parametrize(("title", "policy", "may_be_tag"), [
+    ("Tagged", "an identity-based policy", True),
+    ("Ruled", "a service control policy", False),
+])
 def test_a_denied_delete_names_the_protect_tag_unless_aws_names_another_policy(app, ebb, title, policy, may_be_tag):
     stack = seed.StackBuilder(app.emulator, title)
     seed.table(stack, "Orders")

@@ -7,7 +7,6 @@ from importlib.metadata import requires, version
 import pytest
 from packaging.requirements import Requirement
 from packaging.utils import canonicalize_name
-
 from scripts import ROOT, run, script
 
 PINS = ROOT / ".ci/pins"

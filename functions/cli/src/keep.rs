@@ -244,6 +244,6 @@ mod tests {
     fn a_pattern_gets_the_command_that_lists_its_stacks_in_the_same_place() {
         let place = Place { prefix: Some("team".into()), ..Place::default() };
         let error = refuse_pattern("Preview-*", &place, &crate::testing::global());
-        assert!(error.message.contains("`ebb list 'Preview-*' --state-prefix team"), "{error}");
+        assert!(error.commands[0].command.starts_with("ebb list 'Preview-*' --state-prefix team"), "{error}");
     }
 }

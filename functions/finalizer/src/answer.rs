@@ -217,7 +217,7 @@ mod tests {
         retaining["retainResources"] = json!(["A"]);
         let inputs = json!([
             {"effect": "To continue", "input": input},
-            {"effect": "To leave them in AWS for good and delete the rest of the stack", "input": retaining},
+            {"effect": "To leave it in AWS for good and delete the rest of the stack", "input": retaining},
         ]);
         let output = json!({
             "result": "Partial", "exitCode": 2, "runId": "20261206T051640000Z-1a2b3c4d",

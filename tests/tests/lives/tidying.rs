@@ -177,7 +177,7 @@ fn an_orphan_needs_attention_and_what_a_stack_uses_or_a_request_retains_does_not
     story.pass_days(15);
     let output = story.tidy();
     let stuck = json!([output["stuck"][0]["name"], output["stuck"][0]["deletedWith"], output["stuck"][1]]);
-    assert_eq!(stuck, json!([orphan.physical_id(), null, null]), "{story}");
+    assert_eq!(stuck, json!([orphan.physical_id(), ["deleteData", "deleteRetained", "confirmResources"], null]), "{story}");
 }
 
 #[test]

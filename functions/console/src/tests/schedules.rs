@@ -157,6 +157,8 @@ async fn a_preview_names_the_next_start_and_the_stacks_and_stores_no_selection()
         "If nothing changes until then, it chooses 1 stack:",
         "  Shop  us-east-1  123456789012  3 days old by then",
         "AWS was not asked. A dry run shows which of them would be refused, as for a bucket with objects.",
+        "Note: Ebb cannot see terminationProtection in the state of Shop, because cdkd records it only since 0.303.0. To protect \
+         such a stack, deploy it with a newer cdkd, or give it the protect tag.",
     ];
     assert_eq!(preview.lines_of_deletes, Some(2..4));
     assert_eq!((preview.starts, preview.lines), (Starts::Sweep, lines.map(str::to_owned).to_vec()));

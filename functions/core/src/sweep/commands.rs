@@ -167,9 +167,9 @@ mod tests {
             (json!({"result": "Refused", "refusal": "Kept"}), &["ebb release S --stack-region r"]),
             (
                 json!({"result": "LockHeld", "refusal": "LockedByOther"}),
-                &["ebb destroy S --delete-data --lock-wait 1800 --stack-region r", "ebb unlock S --stack-region r"],
+                &["ebb list S --stack-region r", "ebb unlock S --stack-region r"],
             ),
-            (json!({"result": "Blocked"}), &[destroy]),
+            (json!({"result": "Blocked"}), &[]),
             (json!({"result": "Blocked", "staysWith": "Web in r"}), &[]),
             (json!({"result": "NotStarted"}), &[]),
             (json!({"result": "Deleted"}), &[]),

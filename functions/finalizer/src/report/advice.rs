@@ -314,7 +314,7 @@ mod tests {
         let advice = Advice::of(&dry(), RunResult::DryRun);
         let requests: Vec<ebb_core::Request> =
             advice.inputs.iter().map(|next| ebb_core::Request::parse(&next.input.to_string()).unwrap()).collect();
-        assert_eq!(advice.inputs[0].effect, "To leave them in the stack and delete the rest");
+        assert_eq!(advice.inputs[0].effect, "To leave it in the stack and delete the rest");
         assert!(requests[0].options.skip_guarded && !requests[0].options.remove_protection);
         assert!(requests[1].options.remove_protection && !requests[1].options.skip_guarded && !requests[1].options.delete_data);
         assert!(requests.iter().all(|request| !request.dry_run && request.stack == "S"));
@@ -329,7 +329,7 @@ mod tests {
         let [skipping, retaining] = &Advice::of(&record, RunResult::DryRun).inputs[..] else { panic!("two inputs") };
         assert_eq!((&skipping.input["skipGuarded"], &retaining.input["retainResources"]), (&json!(true), &json!(["Table"])));
         record.run.options.skip_guarded = true;
-        assert_eq!(Advice::of(&record, RunResult::DryRun).inputs[0].effect, "To delete the rest, and leave them in the stack");
+        assert_eq!(Advice::of(&record, RunResult::DryRun).inputs[0].effect, "To delete the rest, and leave it in the stack");
     }
 
     #[test]

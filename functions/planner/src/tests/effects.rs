@@ -57,7 +57,10 @@ async fn each_dangerous_option_shows_what_it_does() {
         "dataLost": ["Cache", "Db", "Ledger"], "emptied": ["Images", "Photos"], "secretLost": ["Token"], "keyDeleted": ["Key"],
         "unprotected": ["Ledger"], "logGroupDeleted": ["Api"], "eventsPurged": ["S"],
     });
-    assert_eq!((listed(&record), why(&record, "S/Db").as_str()), (expected, "without a final snapshot"));
+    assert_eq!(
+        (listed(&record), why(&record, "S/Db").as_str()),
+        (expected, "without a final snapshot, and with its automated backups")
+    );
 
     let record = planned(&fixture, json!({"denied": ["skipFinalSnapshot", "deleteLogs"]})).await;
     assert_eq!((&listed(&record)["retained"], &listed(&record)["logGroupStays"]), (&json!(["Key"]), &json!(["Api"])));

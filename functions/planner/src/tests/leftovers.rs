@@ -81,7 +81,7 @@ async fn a_stack_that_leaves_nothing_makes_no_request_for_the_list_and_a_dry_run
     assert!(fixture.calls().iter().all(|call| !call.contains("ebb/leftovers/")));
     put_state(&fixture, "S", "us-east-1", json!({"Fn": function(), "Table": row("AWS::DynamoDB::Table", "S-Table", "Retain")}));
     let dry = tear_down(&fixture, "2", json!({"dryRun": true}), &[]).await.output;
-    assert!(dry["warnings"][0].as_str().unwrap().contains("retained resources still have: Table."), "{dry}");
+    assert!(dry["warnings"][0].as_str().unwrap().contains("will fail at the name of Table."), "{dry}");
     let calls: Vec<String> = fixture.calls().into_iter().filter(|call| call.contains(LIST)).collect();
     assert_eq!(calls, [format!("GET {LIST}")]);
 }

@@ -381,7 +381,11 @@ async fn no_handler_empties_a_chosen_resource_that_its_stack_does_not_record() {
             let properties = json!({"ServiceToken": token, "RetainOnDelete": false, property: "files"});
             deploy(&fixture, "Site", json!({"Emptier": row(handler, "x", properties, &[])}));
             let confirm_resources = Vec::from_iter(confirmed.map(str::to_owned));
-            let record = tear_down(&fixture, Run { confirm_resources, ..run_of("Site") }, &[]).await;
+            let mut run = Run { confirm_resources, ..run_of("Site") };
+            // No confirmation overrides the `Retain` of another stack.
+            run.options.delete_data = confirmed.is_some();
+            run.options.delete_retained = confirmed.is_some();
+            let record = tear_down(&fixture, run, &[]).await;
             assert_eq!((result(&record), &deleted(&record)[..]), (RunResult::Deleted, expected), "{handler} {choice:?}");
         }
     }

@@ -155,7 +155,7 @@ async fn the_orphans_of_a_state_without_resources_are_in_the_run_record() {
     let run = run("TenantPortal", "eu-west-1", json!({}));
     fixture.put(&run.key().state(), &edit(LATEST, |state| state["resources"] = json!({})));
     fixture.put_lock(&run.key(), &run, None);
-    assert_eq!(Segment::of(&fixture, run.clone()).plan().await.next, PlanNext::Finish);
+    assert_eq!(Segment::of(&fixture, run.clone()).plan().await.next, PlanNext::Wave, "it asks AWS about the orphan");
     let record = fixture.record(&run);
     assert_eq!((record.orphans, record.absent), (vec!["TenantPortal/OldBucketF9".to_owned()], false));
 }

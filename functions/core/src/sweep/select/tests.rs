@@ -187,8 +187,8 @@ fn a_stack_that_stays_keeps_the_stacks_that_it_imports_from() {
         excluded(&selected),
         [("Db", "ActiveImports"), ("Net", "ActiveImports"), ("Prod-reader", "Excluded"), ("Prod-web", "Excluded")]
     );
-    assert_eq!(selected.excluded[0].reason, "Prod-web in us-east-1 imports from it and stays");
-    assert_eq!(selected.excluded[1].reason, "Db in us-east-1 imports from it and stays");
+    assert_eq!(selected.excluded[0].reason, "Prod-web in us-east-1 imports from it, and is not deleted");
+    assert_eq!(selected.excluded[1].reason, "Db in us-east-1 imports from it, and is not deleted");
 }
 
 #[test]

@@ -81,7 +81,7 @@ fn a_sweep_that_deleted_all_stacks_names_its_reports() {
         Some(&*format!("https://us-east-1.console.aws.amazon.com/s3/object/states?region=us-east-1&prefix={folder}/report.html"))
     );
     let output = SweepOutput::of(&sweep, &[swept(&[], |_| RunResult::Deleted, false)]);
-    assert_eq!((output.result, output.message.as_str()), (RunResult::NothingToDo, "none of 0 stacks was chosen"));
+    assert_eq!((output.result, output.message.as_str()), (RunResult::NothingToDo, "there was no stack to choose"));
 }
 
 #[test]
@@ -311,8 +311,8 @@ fn warnings_are_grouped_before_they_are_cut_and_one_about_another_stack_is_first
             if name == "M22" { (WarningKind::OtherStack, "Reporting names it".into()) } else { (routine, format!("of {name}")) }
         })
     };
-    let names = "M10 in us-east-1, M11 in us-east-1, M12 in us-east-1 and 9 more: the next deployment of each will fail if it asks for \
-                 the names that retained resources still have. Their reports name these resources.";
+    let names = "M10 in us-east-1, M11 in us-east-1, M12 in us-east-1 and 9 more: the next deployment of each will fail at a retained \
+                 name. `ebb leftovers` shows the ways back.";
     assert_eq!(after(WarningKind::RetainedNames), ["M22 in us-east-1: Reporting names it.", names]);
     let different = after(WarningKind::General);
     assert_eq!([&different[0], &different[11]], ["M22 in us-east-1: Reporting names it.", "The report has 2 more warnings."]);

@@ -182,7 +182,9 @@ async fn a_stack_that_waits_stays_and_only_the_first_of_a_chain_needs_attention(
         check(&fixture, json!({"action": "summarize", "sweep": sweep, "selected": [select(&fixture, &sweep, 0).await]})).await;
     assert_eq!((&end["error"], &end["output"]["waitingForOthers"]), (&json!("Partial"), &json!(1)));
     assert!(end["output"]["nextStep"].as_str().unwrap().contains("for StillNeeded, tear down or change the stack"));
-    assert!(fixture.object(&sweep.report_page_key(0)).unwrap().contains("Mid in us-east-1 uses Topic in Link and stays"));
+    assert!(
+        fixture.object(&sweep.report_page_key(0)).unwrap().contains("Mid in us-east-1 uses Topic in Link, and is not deleted")
+    );
 }
 
 #[tokio::test(start_paused = true)]
