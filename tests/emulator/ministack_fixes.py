@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Callable, Iterator
+from string import Template
 from typing import Any
 from urllib.parse import parse_qsl
 
@@ -31,7 +32,7 @@ def apply() -> None:
 
 
 def _split_texts_in_conditions() -> None:
-    """In a condition, MiniStack selects only from a parameter that is a list."""
+    """In a condition, MiniStack selects only from a parameter that is a list, and substitutes nothing."""
     evaluate = engine._evaluate_conditions
 
     def text(node: Any, parameters: dict[str, Any]) -> Any:
@@ -50,6 +51,8 @@ def _split_texts_in_conditions() -> None:
         match node:
             case {"Fn::Select": [index, {"Fn::Split": _} as parts]}:
                 return text(parts, parameters)[int(index)]
+            case {"Fn::Sub": str(pattern)}:
+                return Template(pattern).safe_substitute({name: parameter["Value"] for name, parameter in parameters.items()})
             case dict():
                 return {key: selected(inner, parameters) for key, inner in node.items()}
             case list():
