@@ -131,7 +131,7 @@ def test_the_advice_for_a_pattern_of_leftovers_deletes_only_leftovers(app, ebb):
     logs = app.emulator.client("logs")
     logs.create_log_group(logGroupName="/aws/lambda/Pr-1-Api")
     assert app.tear_down(gone.name)["status"] == "SUCCEEDED"
-    advice = re.search(r"`(ebb sweep .*)`", " ".join(ebb("leftovers", "delete", "Pr-*").err.split()))[1]
+    advice = re.search(r"\n +(ebb sweep .*)", ebb("leftovers", "delete", "Pr-*").err)[1]
     assert ebb.shell(advice).code == 0 and logs.describe_log_groups(logGroupNamePrefix="/aws/lambda/Pr-1")["logGroups"]
     assert ebb.shell(advice.replace("--dry-run", "--yes")).code == 0
     assert (live.survivors(), logs.describe_log_groups(logGroupNamePrefix="/aws/lambda/Pr-1")["logGroups"]) == (["Setting"], [])

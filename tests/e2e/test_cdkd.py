@@ -43,7 +43,8 @@ def test_no_text_names_the_command_that_drops_a_stack():
     listed = subprocess.run(["git", "ls-files", "-z", ":!tests/released"], cwd=ROOT, capture_output=True, text=True, check=True)
     files = [ROOT / name for name in listed.stdout.split("\0") if name]
     assert ROOT / "docs/guide/troubleshooting.md" in files and ROOT / "functions/core/src/base/reason.rs" in files
-    command = re.compile(r"cdkd\s+(state\s+)?orphan")
+    # With the path of a construct, such as Shop/Orders, the command drops only that construct.
+    command = re.compile(r"cdkd\s+(state\s+orphan|orphan(?! \w+/))")
     assert [file for file in files if file.is_file() and command.search(file.read_text(errors="replace"))] == []
 
 

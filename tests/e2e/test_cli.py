@@ -318,7 +318,7 @@ def test_wrong_arguments_exit_with_1_and_start_nothing(app, ebb):
     mark = app.emulator.mark()
     for arguments, said in (
         (["destroy", "Shop", "--delete-dta"], "--delete-dta"),
-        (["destroy", "Shop", "Preview-*", "--yes"], "ebb sweep 'Preview-*'"),
+        (["destroy", "Shop", "Preview-*", "--yes"], "not a pattern"),
         (["destroy", "Shop_1", "--yes"], "\"Shop_1\" is not a stack's name"),
         (["destroy", "Shop", "--yes", "--role-arn", "admin"], "--role-arn is not a role's ARN"),
         (["keep", "Shop", "--for", "3m"], "minutes or months"),
@@ -327,6 +327,7 @@ def test_wrong_arguments_exit_with_1_and_start_nothing(app, ebb):
     ):
         ran = ebb(*arguments, "--json")
         assert (ran.code, ran.json["result"]) == (1, "InvalidRequest") and said in ran.json["message"]
+    assert ebb("destroy", "Preview-*", "--json").json["nextCommands"][0]["command"].startswith("ebb sweep 'Preview-*'")
     assert app.emulator.journal(agent="cli", since=mark) == []
 
 

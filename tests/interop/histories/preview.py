@@ -17,7 +17,7 @@ from ..account import Account
 from ..cdkd import Cdkd, FailedError
 from ..deployment import require
 from . import assembly, census
-from .assembly import PARAMETER, TABLE_SCHEMA, Construct
+from .assembly import BUCKET, PARAMETER, TABLE_SCHEMA, Construct
 from .census import Resource
 from .files import Files
 from .steps import Cancel, Destroy, Fail, History, Import, Orphan, Push, Rollback, Step
@@ -65,7 +65,7 @@ class Preview:
                 if step.last:
                     self.rolled_back |= self.existing() - before - self.files.recorded()
                     # cdkd takes a bucket that exists over, and its events call that a create of this life.
-                    self.of_earlier_lives = {one for one in self.of_earlier_lives if one.type != "AWS::S3::Bucket"}
+                    self.of_earlier_lives = {one for one in self.of_earlier_lives if one.type != BUCKET}
             case Fail():
                 before = self.existing()
                 with self._failing_at("PutParameter", _REFUSED.logical_id):

@@ -94,7 +94,7 @@ class _Shop:
         """As the guide says."""
         for line in self.printed("ebb retain"):
             self.paste(line)
-        [orphan] = re.findall(r"^cdkd orphan .*", _GUIDE.read_text(encoding="utf-8"), re.MULTILINE)
+        [orphan] = re.findall(r"^cdkd orphan Shop/.*", _GUIDE.read_text(encoding="utf-8"), re.MULTILINE)
         self.paste(orphan.replace("Shop", self.stack))
         for line in self.way_with_data():
             self.paste(line)
