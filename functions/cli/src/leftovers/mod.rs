@@ -215,8 +215,7 @@ async fn list(Args { stack, filter, .. }: &Args, app: &App, screen: &Screen) -> 
         ways_back::print_keys(of, &ebb, screen);
         problems::print_from_top(&ways_back::in_words(of, &ebb), screen);
     }
-    let lacks_delete = |of: &&OfPlace<Leftovers>| of.answer.ways_back.iter().all(|ways| ways.without_data.is_none());
-    let deletable = answers.found.iter().filter(lacks_delete).find_map(|of| {
+    let deletable = answers.found.iter().filter(|of| !ways_back::has_delete(&of.answer)).find_map(|of| {
         // A stack that calls gets a command of its own below.
         let calling =
             BTreeSet::from_iter(of.answer.leftovers.iter().filter(|left| left.entry.stuck().is_some()).map(|left| &left.stack));

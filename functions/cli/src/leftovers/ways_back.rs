@@ -28,6 +28,11 @@ pub(super) fn in_words(of: &OfPlace<Leftovers>, ebb: &Ebb) -> Vec<ProblemGroup> 
     groups
 }
 
+/// Whether a way back has a command that deletes leftovers.
+pub(super) fn has_delete(answer: &Leftovers) -> bool {
+    answer.ways_back.iter().flat_map(|ways| &ways.without_data).any(|way| way.request.is_some())
+}
+
 /// Without `--verbose`, only the newest key of each logical ID.
 pub(super) fn print_keys(of: &OfPlace<Leftovers>, ebb: &Ebb, screen: &Screen) {
     let account = of.place.target.as_ref().map_or(ebb.home.as_str(), |target| account_of_role(&target.role_arn));
