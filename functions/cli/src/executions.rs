@@ -17,6 +17,8 @@ use crate::ended::Ended;
 use crate::error::{Error, Result};
 use crate::screen::GoesOn;
 
+/// The name of a sweep that no one has named.
+pub(crate) const MANUAL: &str = "manual";
 /// How long Step Functions may fail, throttle a list, or not know a new execution, before the command gives up.
 const PATIENCE: Millis = 60_000;
 /// The most executions that one call of ListExecutions returns.
@@ -82,7 +84,7 @@ impl Execution {
     pub(crate) fn title(&self) -> String {
         match self.machine {
             Machine::Teardown => format!("the teardown of {}", self.subject()),
-            Machine::Sweep if self.subject() == crate::sweep::MANUAL => "the manual sweep".to_owned(),
+            Machine::Sweep if self.subject() == MANUAL => "the manual sweep".to_owned(),
             Machine::Sweep => format!("the sweep {}", self.subject()),
         }
     }

@@ -25,14 +25,11 @@ use crate::args::Global;
 use crate::clock;
 use crate::ended::Ended;
 use crate::error::{ExitCode, Result};
-use crate::executions::Execution;
+use crate::executions::{Execution, MANUAL};
 use crate::plan::StackPlan;
 use crate::request::dry_run;
 use crate::screen::Screen;
 use crate::teardown::route::{Wait, start};
-
-/// The name of a sweep that no one has named.
-pub(crate) const MANUAL: &str = "manual";
 
 #[derive(clap::Args)]
 pub(crate) struct Args {
