@@ -171,7 +171,7 @@ impl Provider for AccountProvider {
     async fn preflight(&self, resource: &Resource, _: &Context<'_>) -> Result<Preflight, DeleteError> {
         let id = Id::plain(&resource.resource_type, &resource.physical_id);
         if self.account().contents().things.get(&id).is_some_and(|thing| thing.is_blocked) {
-            return Ok(Preflight::Refuses { reason: Code::Blocked, message: "something outside the stack uses it".to_owned() });
+            return Ok(Preflight::Refuses { reason: Code::NotEmpty, message: "something outside the stack uses it".to_owned() });
         }
         Ok(Preflight::Clear)
     }

@@ -60,15 +60,18 @@ impl Story {
         let mut state = self.state(stack);
         state["outputs"][&part.logical_id] = part.arn().into();
         state["exportNames"] = json!([part.logical_id]);
-        self.deploy_state(&state);
+        self.tell(format!("deploy {stack}"));
+        self.put_state(&key_of(stack), state);
     }
 
     /// `consumer` imports `part` from `producer`, until the next deployment of one of them.
     pub fn import_value(&mut self, consumer: &str, producer: &str, part: &Part) {
         self.export(producer, part);
         let mut state = self.state(consumer);
-        state["imports"] = json!([{"sourceStack": producer, "sourceRegion": state["region"], "exportName": part.logical_id}]);
-        self.deploy_state(&state);
+        let source = key_of(producer).stack;
+        state["imports"] = json!([{"sourceStack": source, "sourceRegion": state["region"], "exportName": part.logical_id}]);
+        self.tell(format!("deploy {consumer}"));
+        self.put_state(&key_of(consumer), state);
     }
 
     fn state(&self, stack: &str) -> Value {

@@ -131,7 +131,7 @@ impl Story {
         self.put_state(&key_of(stack), state.clone());
     }
 
-    fn put_state(&mut self, key: &StackKey, mut state: Value) {
+    pub(super) fn put_state(&mut self, key: &StackKey, mut state: Value) {
         let (now, account) = (self.now(), self.account());
         let orphans = state["orphans"].as_array().into_iter().flatten().map(|orphan| &orphan["state"]);
         let rows = state["resources"].as_object().into_iter().flat_map(Map::values).chain(orphans);

@@ -89,11 +89,13 @@ impl Generator {
         let goal = self.with_table(stack, "Delete");
         let trouble = *self.rng.pick(&[Trouble::None, Protection, Protection, Blocker, Keep, Lock, Import, Stop]);
         self.cause(trouble, &goal);
-        // A keep is no failure, so only whoever names the stack gets advice. A stop has no result.
+        // A keep is no failure, so only whoever names the stack gets advice. A stop has no result. In a sweep, a stack
+        // waits for its importer, which needs no attention.
         let source = match trouble {
             Trouble::None => "plan",
             Keep => *self.rng.pick(&["plan", "result"]),
             Stop => "mail",
+            Import => *self.rng.pick(&["plan", "result", "mail", "list"]),
             _ => *self.rng.pick(&["plan", "result", "mail", "list", "sweep"]),
         };
         let flags = if self.rng.chance(300) { " --delete-data --delete-retained" } else { "" };
@@ -120,8 +122,14 @@ impl Generator {
         self.story.pass_days(15);
         let trouble = *self.rng.pick(&[Trouble::None, Trouble::Protection, Trouble::Lock]);
         self.cause(trouble, &goal);
-        let own = format!("ebb leftovers delete {} --dry-run --delete-data --delete-retained", arguments(stack));
+        let mut own = format!("ebb leftovers delete {} --dry-run --delete-data --delete-retained", arguments(stack));
         let offers = if trouble == Trouble::None || self.rng.chance(300) {
+            if trouble == Trouble::Protection {
+                // A plan of leftovers offers only what it shows as deleted. The person adds the flag for what it says of the rest.
+                let plan = json!(self.story.paste(&own).output).to_string();
+                self.story.check(plan.contains("deletion protection is on"), &format!("the plan names the cause: {plan}"));
+                own.push_str(" --remove-protection");
+            }
             self.story.paste(&own).commands
         } else {
             let key = key_of(stack);
@@ -147,7 +155,9 @@ impl Generator {
             if offers.is_empty() || pieces == PIECES {
                 return self.alarms.push(format!("after {trouble:?}, {pieces} pieces of advice have not helped: {offers:?}"));
             }
-            let next = offers.remove(if taken.is_empty() { self.rng.below(offers.len()) } else { 0 });
+            let chosen = if taken.is_empty() { self.rng.below(offers.len()) } else { 0 };
+            let is_second_step = offers[chosen].effect.contains("To tear it down after");
+            let next = offers.remove(if is_second_step { 0 } else { chosen });
             offers = self.take(&next, goal, is_hindered).commands;
             if has_promise(&next, Promise::LeavesForGood) {
                 return self.outlasts_tidy(goal);

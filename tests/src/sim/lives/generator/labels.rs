@@ -38,7 +38,7 @@ pub(super) enum Promise {
 }
 
 /// The first of these words that a label has.
-const PROMISES: [(&str, Promise); 23] = [
+const PROMISES: [(&str, Promise); 24] = [
     ("To see", Promise::Shows),
     ("To save its report", Promise::Shows),
     ("To get it back", Promise::Shows),
@@ -50,6 +50,7 @@ const PROMISES: [(&str, Promise); 23] = [
     ("To leave them in AWS for good", Promise::LeavesForGood),
     ("To leave in AWS for good what", Promise::LeavesForGood),
     ("leave it in the", Promise::Skips),
+    ("leave them in the", Promise::Skips),
     ("To continue", Promise::TriesAgain),
     ("To start again", Promise::TriesAgain),
     ("To tear down first", Promise::DeletesOthers),
@@ -125,6 +126,8 @@ impl Generator {
     /// Why the label does not cover this delete.
     fn excess(&self, id: &Id, label: &str) -> Option<&'static str> {
         let part = self.rows.get(id).filter(|_| !id.is(LOG_GROUP))?;
+        // CDK ends a logical ID with a hash of eight digits, which people do not see.
+        let name = &part.logical_id[..part.logical_id.len().saturating_sub(8)];
         let names_its_losses = label.starts_with("To delete") && label.contains(" for good");
         let covers_retained =
             names_its_losses || label.contains("DeletionPolicy retains") || label.contains("that the plan shows");
@@ -132,7 +135,7 @@ impl Generator {
             Some("someone has saved it")
         } else if part.deletion_policy() == "Retain" && !covers_retained {
             Some("its DeletionPolicy retains it")
-        } else if names_its_losses && is_store(&id.resource_type) && !self.is_member(id) && !label.contains(&part.logical_id) {
+        } else if names_its_losses && is_store(&id.resource_type) && !self.is_member(id) && !label.contains(name) {
             Some("the label does not name it")
         } else {
             None
