@@ -69,9 +69,9 @@ def test_a_plan_shows_that_a_setting_in_force_is_removed(app):
 
 def test_a_plan_names_the_orphans(app):
     stack = StackBuilder(app.emulator, "Rolled")
-    old = {"resourceType": "AWS::DynamoDB::Table", "physicalId": "old-orders", "properties": {}}
+    old = stack.rows.pop(seed.table(stack, "Old"))
     stack.write(version=9, orphans=[{"logicalId": "Old", "state": old}])
-    assert [one["name"] for one in effects(app, stack)["orphan"]] == ["old-orders"]
+    assert [one["name"] for one in effects(app, stack)["orphan"]] == [old["physicalId"]]
 
 
 def test_a_database_that_stayed_for_a_neighbour_gets_its_final_snapshot_and_its_row_goes_with_all_versions(app):

@@ -247,9 +247,10 @@ def test_one_keep_saves_stacks_that_use_each_other_and_what_a_kept_stack_needs_s
         assert app.emulator.wait(execution)["status"] == "SUCCEEDED"
     assert [len(stack.survivors()) for stack in (web, data, other)] == [2, 3, 1]
     mail = scene.mail("sweep pair: deleted 1 of 3 stacks")
-    assert mail.startswith("The sweep pair deleted 1 stack, and 2 are kept. You have nothing to do.\n") and commands(mail) == {}
+    assert mail.startswith("The sweep pair deleted 1 stack, and 2 are kept. You have nothing to do.\n")
+    assert list(commands(mail)) == ["A retained name will fail the next deployment. To get the stack back"]
     assert "  Still in AWS: 1 table\n" in mail and "It needs Pair-data, which stays with it." in mail
-    assert mail.splitlines().index("Reports:") <= 12
+    assert mail.splitlines().index("Reports:") <= 14, "two lines point to the ways back"
     history = reader("history", "pair", *there).out
     assert f"It stays with Pair-web in {REGION}, which needs it." in history and "ebb destroy" not in history
 

@@ -5,6 +5,8 @@ Every field of a recording must be there with the same value. Only IDs, times an
 
 from __future__ import annotations
 
+import time
+
 import pytest
 
 from app import ARTIFACTS, REGION, App
@@ -20,6 +22,9 @@ RELEASE = "dc5b215"
 RECORDED = Recordings(RELEASE)
 # A wrong result of that release: the table with deletion protection and the orphan are due, and stay although no one has chosen that.
 RECORDED.notifications["sweep-unchanged"]["subject"] = "ebb: sweep tidy: 2 leftovers need attention"
+# Another one: without this flag, the command below the plan did not delete what the plan showed.
+for offered in RECORDED.answers["command leftovers-delete-dry-run"]["json"][0]["nextCommands"]:
+    offered["command"] = offered["command"].replace("--delete-data", "--delete-data --delete-retained")
 
 
 def tear_down(app, stack, **options):
@@ -28,7 +33,8 @@ def tear_down(app, stack, **options):
 
 def leftovers(app, replay):
     made = Lives(app.emulator)
-    owned(made.life, orphans=[{"logicalId": "Rolled", "orphanedAt": LONG_AGO, "state": made.rolled.rows["Rolled"]}])
+    # A table that AWS has created after that time would only be a namesake of the orphan.
+    owned(made.life, orphans=[{"logicalId": "Rolled", "orphanedAt": int(time.time() * 1000), "state": made.rolled.rows["Rolled"]}])
     replay.executions("orphan")
     tear_down(app, made.life, retainResources=["Named"])
     for stack in (made.platform, made.service, made.data):

@@ -36,6 +36,8 @@ def with_a_check(sweep):
 
 
 with_a_check(RECORDED.answers["execution sweep-attention"]["output"])
+# That release did not warn that an orphan's fixed name fails the next deployment.
+RECORDED.answers["command destroy-without-state"]["json"][0]["kindsOfWarnings"].append("RetainedNames")
 
 
 def backups(app, replay):

@@ -256,4 +256,4 @@ def test_the_plan_of_a_sweep_begins_its_warnings_with_the_one_about_another_stac
     reader.write()
     first, second = re.findall(r"^Warning: (.*)", scene.ebb("sweep", "Warned-*", "--dry-run").out, re.MULTILINE)
     assert first.startswith(f"Warned-c in {REGION}: Warned-c/Data is retained: an IAM policy in Grant of Reporting")
-    assert second.startswith(f"Warned-a in {REGION}, Warned-b in {REGION}, Warned-c in {REGION}: the next deployment of each will fail")
+    assert second.startswith(f"Warned-a in {REGION}, Warned-b in {REGION}, Warned-c in {REGION}: the next deployment will fail")

@@ -59,6 +59,6 @@ def test_a_list_that_fails_names_the_ways_without_it(fast_app: App, ebb: Command
     fast_app.emulator.add_faults(LISTS | {"code": "AccessDeniedException"})
     failed = ebb("stop", stack, "--json").json
     assert failed["result"] == "AccessDenied"
-    assert "name or the ARN of the execution" in failed["message"] and "infra/configure Paused=true" in failed["message"]
+    assert "name or the ARN of the execution" in failed["message"] and "infra/configure Paused=true" in failed["nextCommands"][0]["command"]
     assert ebb("stop", execution).code == 0
     assert fast_app.emulator.wait(execution)["status"] == "ABORTED"

@@ -91,7 +91,7 @@ def test_the_doctor_leads_from_a_topic_of_another_region_to_one_that_works(insta
     emulator, topic = installation.emulator, ARNS["usable"][0]
     ebb, sns = pipeline(emulator, tmp_path), emulator.client("sns")
     code, status, message = doctor(ebb)
-    assert (code, status) == (1, "failed") and "eu-west-1" in message and "infra/configure ResultTopicArn=" in message
+    assert (code, status) == (1, "failed") and "eu-west-1" in message and "set ResultTopicArn" in message
 
     assert "Warning: ResultTopicArn" in succeeded(run("infra/configure", "MaxStacks=9"))
     assert "Warning: ResultTopicArn" not in succeeded(run("infra/configure", f"ResultTopicArn={topic}"))
