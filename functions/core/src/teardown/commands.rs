@@ -8,7 +8,7 @@ use crate::base::json::items;
 use crate::base::refusal::{Choice, Locked, UsedBy, User};
 use crate::base::text;
 use crate::base::warning::WarningKind;
-use crate::request::command::{Command, Ebb, NextCommand, Verb, option_flags};
+use crate::request::command::{Command, Ebb, NextCommand, Verb, option_flags, without_hint};
 use crate::request::label::ShortNames;
 use crate::sweep::by_age::is_chosen_for_age;
 use crate::teardown::output::NextInput;
@@ -163,10 +163,10 @@ impl<'a> Ways<'a> {
     fn of_next_input(&self, NextInput { effect, input }: &NextInput, output: &RunOutput) -> Option<NextCommand> {
         let mut command = self.command(input);
         let mut effect = effect.clone();
-        if self.request[RequestOption::DeleteRetained] == true
-            && let Some(plain) = effect.strip_suffix(NextInput::WITHOUT_RETAINED)
-        {
-            effect = with_retained(plain, &self.request);
+        let lacks_retained = self.request[RequestOption::DeleteRetained] == true && input[RequestOption::DeleteRetained] != true;
+        // The request has said nothing of another stack, such as a nested one that no parent lists.
+        if lacks_retained && input["stack"] == self.request["stack"] {
+            effect = with_retained(without_hint(&effect, NextInput::WITHOUT_RETAINED), &self.request);
             command = command.option(RequestOption::DeleteRetained, &true.into());
         }
         // No next input has these two. After a plan, the command repeats them for the person who typed them.
@@ -379,7 +379,8 @@ mod tests {
         let inputs =
             json!([{"effect": "To delete it", "input": {"stack": "S~Stray", "allowNestedChild": true, "prefix": "cdkd"}}]);
         let output = json!({"result": "Deleted", "nextInputs": inputs});
-        assert_eq!(commands(&json!({"stack": "S"}), output), ["ebb destroy 'S~Stray' --allow-nested-child"]);
+        let request = json!({"stack": "S", "deleteRetained": true});
+        assert_eq!(commands(&request, output), ["ebb destroy 'S~Stray' --allow-nested-child"]);
     }
 
     #[test]

@@ -52,6 +52,11 @@ pub fn with_flags(message: &str) -> String {
     format!("{}{quoted}{}", replace_fields(before), replace_fields(after))
 }
 
+/// The label of a command that already does what the `hint` at its end asks a user of JSON to do.
+pub(crate) fn without_hint<'a>(label: &'a str, hint: &str) -> &'a str {
+    label.strip_suffix(hint).unwrap_or(label)
+}
+
 /// A person's words for a message, such as the reason of a keep or the name of a resource. They get quotation marks if [`with_flags`] would otherwise take
 /// one of them for a field.
 pub fn verbatim(words: &str) -> String {

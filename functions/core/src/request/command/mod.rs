@@ -12,6 +12,7 @@ use std::collections::BTreeSet;
 
 #[doc(hidden)]
 pub use flags::verbatim;
+pub(crate) use flags::without_hint;
 pub use flags::{flag, option_flags, with_flags};
 use maud::{Markup, html};
 #[doc(hidden)]
