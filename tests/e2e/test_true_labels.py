@@ -42,6 +42,7 @@ def test_seven_lives_fit_one_screen_and_the_command_below_a_plan_deletes_what_th
         # A table's name comes from its logical ID, and has to differ in each life.
         for logical in ("Orders", "Users"):
             stack.rows[logical] = stack.rows.pop(seed.table(stack, f"{logical}{life}", deletionPolicy="Retain"))
+            stack.rows[logical]["constructPath"] = f"{stack.name}/{logical}/Resource"
         seed.bucket(stack, "Uploads", deletionPolicy="Retain")
         seed.bucket(stack, "Reports", deletionPolicy="Retain")
         seed.key(stack, "Key", deletionPolicy="Retain")
