@@ -16,6 +16,7 @@ pub mod links;
 pub mod members;
 pub mod names;
 pub mod nearest;
+pub(crate) mod option_names;
 pub mod page;
 pub mod reason;
 pub mod refusal;

@@ -1,6 +1,7 @@
 //! The input of the teardown machine. It is read strictly, because a misspelt field that is ignored can cost a database.
 
 mod after_plans;
+pub(crate) mod by_age;
 #[doc(hidden)]
 pub mod caller;
 pub mod command;
@@ -11,7 +12,6 @@ pub(crate) mod input;
 pub mod label;
 mod names;
 mod only_leftovers;
-mod option_names;
 mod options;
 mod resource_ids;
 #[doc(hidden)]
@@ -20,6 +20,7 @@ mod resource_timeout;
 pub mod run;
 #[doc(hidden)]
 pub mod saving;
+pub(crate) mod ways_back;
 
 #[doc(hidden)]
 pub use after_plans::PlanName;
@@ -33,7 +34,6 @@ pub use force_unlock::ForceUnlockRequest;
 pub use names::fault_of_stack_name;
 pub(crate) use names::{check_location, check_stack, check_target};
 pub use only_leftovers::OnlyLeftovers;
-pub use option_names::RequestOption;
 pub use options::{MAX_LOCK_WAIT, Options};
 pub use resource_ids::{MAX_ID_BYTES, MAX_IDS, is_resource_id, short_id, split_id};
 pub use resource_timeout::ResourceTimeout;
@@ -42,7 +42,7 @@ use serde::Deserialize;
 use crate::base::execution::is_run_id;
 pub use crate::old_paths::of_request::*;
 use crate::request::input::{Input, Kind, invalid, require};
-use crate::{Millis, Result, Target};
+use crate::{Millis, RequestOption, Result, Target};
 
 pub const EXAMPLE: &str = r#"{"stack": "OrdersApi", "region": "us-west-2", "confirm": "OrdersApi"}"#;
 /// The largest `expectedLastModified`: JavaScript writes no larger whole number exactly (`Number.MAX_SAFE_INTEGER`).

@@ -7,8 +7,7 @@ use serde_json::Value;
 
 use super::Location;
 use crate::Millis;
-
-const COMMENT: &str = "Chosen for its age.";
+use crate::request::by_age::{COMMENT, is_chosen_for_age};
 
 impl Location {
     pub(crate) fn chooses_by_age(&self) -> bool {
@@ -26,10 +25,6 @@ impl super::Sweep {
             request["Comment"] = COMMENT.into();
         }
     }
-}
-
-pub fn is_chosen_for_age(request: &Value) -> bool {
-    request["Comment"].as_str().is_some_and(|comment| comment.starts_with(COMMENT))
 }
 
 /// The `lastModified` of the state that was old enough.

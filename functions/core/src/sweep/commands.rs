@@ -5,12 +5,12 @@
 
 use serde_json::{Value, json};
 
-use super::by_age::is_chosen_for_age;
 use super::select::Excluded;
 use super::stuck::{Call, StuckLeftover};
 use super::summary::{NoResult, Outlook, StackEnd, StackReport};
 use super::{Sweep, SweepRequest};
 use crate::base::duration::DAY;
+use crate::request::by_age::is_chosen_for_age;
 use crate::request::command::{Ebb, Flag, NextCommand, Verb};
 use crate::teardown::commands::{after, for_others, with_retained};
 use crate::{Millis, Refusal, RequestOption, RunOutput, RunResult, is_stack_name};

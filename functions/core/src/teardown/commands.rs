@@ -8,9 +8,9 @@ use crate::base::json::items;
 use crate::base::refusal::{Choice, Locked, UsedBy, User};
 use crate::base::text;
 use crate::base::warning::WarningKind;
+use crate::request::by_age::is_chosen_for_age;
 use crate::request::command::{Command, Ebb, NextCommand, Verb, option_flags, without_hint};
 use crate::request::label::ShortNames;
-use crate::sweep::by_age::is_chosen_for_age;
 use crate::teardown::output::NextInput;
 use crate::{Refusal, RequestOption, Run, RunOutput, RunResult, is_stack_name, root_of};
 

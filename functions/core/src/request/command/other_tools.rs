@@ -2,7 +2,7 @@
 
 use super::{DEFAULT_APP, Ebb, flag, quoted};
 use crate::StackKey;
-use crate::tell::client::WaysBack;
+use crate::request::ways_back::WaysBack;
 
 impl Ebb {
     /// It names each resource, so cdkd neither guesses one nor overwrites a record.

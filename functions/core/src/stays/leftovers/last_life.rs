@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 use crate::record::leftovers::{Entry, Kind, LOG_GROUP, LeftBy, Sort, Undeployed};
 use crate::request::label::ShortNames;
-use crate::tell::client::WithData;
+use crate::request::ways_back::WithData;
 use crate::{StateDoc, is_custom_resource};
 
 pub struct LastLife<'a> {

@@ -17,7 +17,6 @@ mod retain;
 mod search;
 mod stacks;
 mod waits;
-mod ways_back;
 
 pub use dismiss::{DismissRequest, Dismissed};
 pub use history::{
@@ -45,5 +44,6 @@ pub use search::StackSearch;
 pub use stacks::PLAN_OF_TEARDOWN;
 pub use stacks::{Deleting, FoundStack, HeldLock, HowFar, LastTeardown, ListedStack, Next, Stacks, Standing};
 pub use waits::{ChosenBySweep, SweepChoice, Wait};
+
 #[doc(hidden)]
-pub use ways_back::{FreeingRequest, WaysBack, WithData, WithoutData};
+pub use crate::request::ways_back::{FreeingRequest, WaysBack, WithData, WithoutData};

@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{HistoryRun, LeftStack, RunKind, StackAt};
 use crate::request::NameInSweep;
-use crate::sweep::by_age::is_chosen_for_age;
+use crate::request::by_age::is_chosen_for_age;
 use crate::sweep::excluded::is_meant_to_stay;
 use crate::{ExecutionArn, Refusal, RunOutput, RunResult};
 
