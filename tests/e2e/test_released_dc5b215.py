@@ -25,6 +25,10 @@ RECORDED.notifications["sweep-unchanged"]["subject"] = "ebb: sweep tidy: 2 lefto
 # Another one: without this flag, the command below the plan did not delete what the plan showed.
 for offered in RECORDED.answers["command leftovers-delete-dry-run"]["json"][0]["nextCommands"]:
     offered["command"] = offered["command"].replace("--delete-data", "--delete-data --delete-retained")
+# An orphan's saved row now has the same kind of key, whether a state or its history shows the orphan.
+for left in RECORDED.answers["command leftovers"]["json"][0]["leftovers"]:
+    if left["kind"] == "orphan":
+        left["savedRow"]["under"] = "OldLife/Rolled@seen-353d6d7a6028"
 
 
 def tear_down(app, stack, **options):
