@@ -88,6 +88,12 @@ pub fn has_data_of(part: &str, whole: &str) -> bool {
     find(whole).contains.contains(&part) && (is_store(part) || find(part).contains.iter().any(|inner| is_store(inner)))
 }
 
+/// Whether a resource of the type can lead from the zone, the bus or the group that it is in to another resource.
+#[doc(hidden)]
+pub fn is_route(name: &str) -> bool {
+    name.starts_with("AWS::Route53::") || matches!(name, "AWS::Events::Rule" | "AWS::Scheduler::Schedule")
+}
+
 /// Whether a resource of the type is a key, the alias of a key, or a data store. What is deleted with it does not come back.
 pub fn is_store(name: &str) -> bool {
     // These have a deletion protection, but no data.

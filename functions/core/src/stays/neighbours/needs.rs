@@ -10,7 +10,7 @@ use super::logins::Logins;
 use super::notifications::Entries;
 use crate::cdkd::identity::Hash;
 use crate::cdkd::state::{Import, Journal};
-use crate::stays::rule::references::{Evidence, IdentifierIndex, Reference, Sense, names_type};
+use crate::stays::rule::references::{Evidence, IdentifierIndex, Reference, Sense, says_where};
 use crate::{Fate, Node, Options, Row, StateDoc};
 
 const NOTIFICATIONS: &str = "S3BucketNotifications";
@@ -319,7 +319,7 @@ fn how(by: &Row, at: Reference<'_>, named: &str) -> How {
     match at.sense {
         Sense::Watches => How::Watches,
         Sense::Grants => How::Policy,
-        Sense::Needs if is_content && (names_type(at.property, named) || named == ZONE) => How::Contents,
+        Sense::Needs if is_content && says_where(at.property, named) => How::Contents,
         Sense::Needs if known.needed_while_used && is_store(&by.resource_type) => How::DataKey,
         Sense::Needs => How::Property,
     }

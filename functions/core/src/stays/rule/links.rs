@@ -11,7 +11,7 @@ use ebb_types::holds::{Named, held, is_holder};
 use ebb_types::{Guard, is_custom_resource, is_kms_key, parts};
 
 use super::network;
-use super::references::{IdentifierIndex, Reference, Sense, TRUST_POLICY};
+use super::references::{IdentifierIndex, Reference, Sense, TRUST_POLICY, says_where};
 use crate::cdkd::identity::Hash;
 use crate::cdkd::resource::holds_mask;
 use crate::cdkd::state::Origin;
@@ -44,6 +44,8 @@ pub(crate) enum Link {
     Container,
     /// What has its data, such as a table of a table bucket, or a knowledge base that takes its vectors with it.
     Contents,
+    /// Anything else that its stack has put into a data store, such as a Glue table or a DNS record.
+    Item,
     /// What AWS would delete it with, such as the API of a stage.
     Parent,
     /// The function, role or log group with which it runs.
@@ -69,7 +71,7 @@ pub(crate) enum Link {
 }
 
 impl Link {
-    pub(crate) const ALL: [Link; 20] = [
+    pub(crate) const ALL: [Link; 21] = [
         Link::Key,
         Link::Alias,
         Link::Password,
@@ -79,6 +81,7 @@ impl Link {
         Link::Store,
         Link::Container,
         Link::Contents,
+        Link::Item,
         Link::Parent,
         Link::RunsWith,
         Link::Uses,
@@ -181,6 +184,7 @@ impl<'a> Links<'a> {
             Link::Store if is_holder(of) => self.needed(node, |used, at| parts::is_store(used) && network::is_held(used, at)),
             Link::Container => self.containers(node),
             Link::Contents => self.contents(node),
+            Link::Item if parts::is_store(of) => self.items(node),
             Link::Parent => match parts::deleted_with(of) {
                 Some(property) => {
                     self.needed(node, |parent, at| at == property && service(parent) == service(of) && parent != of)
@@ -204,7 +208,9 @@ impl<'a> Links<'a> {
             Link::Handler if !ebb_types::has_contents(of) && may_be_changed(of) => self.handlers(node),
             Link::Notifications => self.needing(node, |part, at| part == NOTIFICATIONS && at == "BucketName"),
             Link::OldCopy => self.old_copies(node),
-            Link::SecretPart | Link::Network | Link::OptionGroup | Link::Store | Link::MayEmpty | Link::Handler => Vec::new(),
+            Link::SecretPart | Link::Network | Link::OptionGroup | Link::Store | Link::Item | Link::MayEmpty | Link::Handler => {
+                Vec::new()
+            }
         };
         found.sort_unstable_by_key(|&other| &self.nodes[other].id);
         found.dedup();
@@ -365,6 +371,22 @@ impl<'a> Links<'a> {
             }
         }
         contents
+    }
+
+    fn items(&self, store: usize) -> Vec<usize> {
+        let of = self.type_of(store);
+        let mut items =
+            self.needing(store, |part, at| is_content(part, of) && !parts::has_data_of(part, of) && says_where(at, of));
+        items.retain(|&item| !self.leads_elsewhere(item, store));
+        items
+    }
+
+    /// Whether an item sends requests or events to another resource, which it must not outlive. Anyone can take over the name to
+    /// which a DNS record still points: <https://docs.aws.amazon.com/Route53/latest/DeveloperGuide/protection-from-dangling-dns.html>
+    fn leads_elsewhere(&self, item: usize, store: usize) -> bool {
+        let row = self.row(item);
+        let names_another = self.needed(item, |_, at| at != "Name").iter().any(|&other| other != store);
+        parts::is_route(&row.resource_type) && (names_another || row.properties.contains_key("AliasTarget"))
     }
 
     /// Ebb knows what CDK's own handlers work on. Any other handler may know a resource from its properties, or from the

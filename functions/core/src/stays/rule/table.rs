@@ -65,7 +65,7 @@ pub(crate) fn follows(cause: Cause, link: Link) -> Option<Follow> {
     use Cause::{Copy, Guard, Neighbour, Occupied, Policy, Request, Rotation, Shared, Skipped, Spared};
     use Effect::{Fate, HandedOver, Held, Retained};
     use Link::{
-        Alias, Configures, Container, Contents, Grants, Handler, Key, MayEmpty, Member, Network, Notifications, OldCopy,
+        Alias, Configures, Container, Contents, Grants, Handler, Item, Key, MayEmpty, Member, Network, Notifications, OldCopy,
         OptionGroup, Parent, Password, RunsWith, SecretPart, Setting, Store, Uses,
     };
     let on = |effect, then| Some(Follow { effect, then: Some(then) });
@@ -77,7 +77,7 @@ pub(crate) fn follows(cause: Cause, link: Link) -> Option<Follow> {
         }
         // A cluster without instances serves no one, and neither does a table bucket without its tables.
         (Spared, Member | Contents) => on(Fate, Spared),
-        (Spared, Container | SecretPart | Configures | MayEmpty | Handler | Notifications | OldCopy) => None,
+        (Spared, Container | Item | SecretPart | Configures | MayEmpty | Handler | Notifications | OldCopy) => None,
 
         // A snapshot does not know the alias, and a restored database can get a new password. AWS refuses to delete its option group.
         // https://docs.aws.amazon.com/AmazonRDS/latest/UserGuide/USER_WorkingWithOptionGroups.html
@@ -98,9 +98,9 @@ pub(crate) fn follows(cause: Cause, link: Link) -> Option<Follow> {
         (Policy | Request | Rotation, SecretPart) => on(Retained, Rotation),
         (Rotation, RunsWith | Setting) => on(Retained, Rotation),
         // A request wants the resource as it is now: with its contents, wherever they are.
-        (Request, Contents | MayEmpty | OldCopy | Parent) => on(Fate, Request),
+        (Request, Contents | Item | MayEmpty | OldCopy | Parent) => on(Fate, Request),
         // The template has a policy for each of the others, and its author has left that at `Delete`.
-        (Policy | Rotation, Contents | MayEmpty | OldCopy | Parent) | (Policy | Request, RunsWith | Setting) => None,
+        (Policy | Rotation, Contents | Item | MayEmpty | OldCopy | Parent) | (Policy | Request, RunsWith | Setting) => None,
         (Policy | Request | Rotation, Uses | Configures | Member | Handler | Notifications) => None,
 
         // It must continue to work. A guard and another stack's contents may be gone by the next run, so all stays in the state.
@@ -128,6 +128,8 @@ pub(crate) fn follows(cause: Cause, link: Link) -> Option<Follow> {
 
         // To have access to something is not to need it.
         (Policy | Request | Rotation | Guard | Neighbour | Occupied, Grants) => None,
+        // A zone or a bus works without this stack's records and rules.
+        (Guard | Neighbour | Occupied | Shared, Item) => None,
         // Whoever needs the resource uses the new copy.
         (Guard | Neighbour | Occupied | Shared, OldCopy) => None,
     }

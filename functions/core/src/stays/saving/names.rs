@@ -230,14 +230,14 @@ impl StackRecords {
     }
 }
 
-/// A DNS record that outlived its load balancer would be dangerous, so what is not data follows its own policy.
+/// What a person may expect of the choice, and does not get.
 fn limit_of(resource_type: &str) -> Option<String> {
     if resource_type == "AWS::CloudFormation::Stack" {
         return Some("a teardown that names this nested stack itself also counts as a confirmation".to_owned());
     }
     let mut parts = ebb_types::find(resource_type).contains.iter();
-    let part = parts.find(|part| !ebb_types::parts::has_data_of(part, resource_type))?;
-    Some(format!("a teardown still deletes what its stack has deployed into it, such as each {}", noun(part)))
+    let part = parts.find(|part| ebb_types::parts::is_route(part))?;
+    Some(format!("a teardown still deletes each {} in it that leads to another resource of its stack", noun(part)))
 }
 
 /// The candidates that the name number `n` of a resolved run means.

@@ -3,6 +3,7 @@
 
 mod admitted;
 mod contents;
+mod items;
 mod logins;
 mod replicas;
 mod writers;

@@ -271,6 +271,11 @@ pub(crate) fn names_type(property: &str, resource_type: &str) -> bool {
     nouns::means(property, resource_type)
 }
 
+/// The same for a property that is known to name the container. A group of DNS records can name its zone in each of them.
+pub(crate) fn says_where(property: &str, container_type: &str) -> bool {
+    names_type(property, container_type) || container_type == "AWS::Route53::HostedZone"
+}
+
 fn in_texts<'a>(texts: &[Text<'a>]) -> Vec<PlacedMention<'a>> {
     let (mut all, mut mentions) = (Vec::new(), Vec::new());
     for &at in texts {

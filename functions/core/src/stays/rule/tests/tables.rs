@@ -49,6 +49,9 @@ fn pair(link: Link) -> Vec<Node> {
             ("AWS::Timestream::Database", "sales", none()),
             ("AWS::Timestream::Table", "sales|items", json!({"DatabaseName": "sales"})),
         ),
+        Link::Item => {
+            of(("AWS::Glue::Database", "sales", none()), ("AWS::Glue::Table", "sales|items", json!({"DatabaseName": "sales"})))
+        }
         Link::Parent => {
             of(("AWS::ApiGateway::Stage", "prod", json!({"RestApiId": "abc"})), ("AWS::ApiGateway::RestApi", "abc", none()))
         }
@@ -94,7 +97,7 @@ fn expected(link: Link) -> &'static str {
         Link::Member => "- - - - F H R H R -",
         Link::MayEmpty => "- F - - - H R H R -",
         Link::Notifications => "- - - - - H - - O -",
-        Link::OldCopy => "- F - - - - - - - -",
+        Link::Item | Link::OldCopy => "- F - - - - - - - -",
     }
 }
 

@@ -1,0 +1,74 @@
+//! What a stack has put into a data store, and is no data store itself. The IDs are those of cdkd's providers for Glue, Route 53
+//! and CloudWatch Logs.
+
+use super::*;
+
+const ZONE: &str = "Z0123456789ABCDEFGHIJ";
+const BALANCER: &str = "shop-1234567890.us-east-1.elb.amazonaws.com";
+const QUEUE: &str = "arn:aws:sqs:us-east-1:123456789012:jobs";
+/// Each store, and all that stays if someone saves it.
+const STORES: [(&str, &[&str]); 4] =
+    [("Sales", &["Items", "Sales"]), ("Zone", &["Mail", "Zone"]), ("Audit", &["Audit", "Stream"]), ("Bus", &["Bus"])];
+
+fn record(name: &str, kind: &str, target: (&str, Value), needs: &[&str]) -> Value {
+    let properties = json!({"HostedZoneId": ZONE, "Name": name, "Type": kind, target.0: target.1});
+    row("AWS::Route53::RecordSet", &format!("{ZONE}|{name}|{kind}"), properties, needs)
+}
+
+fn stores() -> Value {
+    let balancer = "arn:aws:elasticloadbalancing:us-east-1:123456789012:loadbalancer/app/shop/0123456789abcdef";
+    let balancer = row("AWS::ElasticLoadBalancingV2::LoadBalancer", balancer, json!({}), &[]);
+    let table =
+        json!({"DatabaseName": "sales", "TableInput": {"Name": "items", "StorageDescriptor": {"Location": "s3://lake/items"}}});
+    let alias = json!({"DNSName": "d111111abcdef8.cloudfront.net", "HostedZoneId": "Z2FDTNDATAQYW2"});
+    let queue = row("AWS::SQS::Queue", "https://sqs.us-east-1.amazonaws.com/123456789012/jobs", json!({}), &[]);
+    let rule = json!({"EventBusName": "orders", "Targets": [{"Id": "Target0", "Arn": QUEUE}]});
+    json!({
+        "Lake": row("AWS::S3::Bucket", "lake", json!({}), &[]),
+        "Sales": row("AWS::Glue::Database", "sales", json!({"DatabaseInput": {"Name": "sales"}}), &[]),
+        "Items": row("AWS::Glue::Table", "sales|items", table, &["Lake", "Sales"]),
+        "Zone": row("AWS::Route53::HostedZone", ZONE, json!({"Name": "example.com."}), &[]),
+        "Mail": record("example.com.", "MX", ("ResourceRecords", json!(["10 mail.example.net"])), &["Zone"]),
+        "Balancer": with(balancer, "attributes", json!({"DNSName": BALANCER})),
+        "Shop": record("shop.example.com.", "CNAME", ("ResourceRecords", json!([BALANCER])), &["Balancer", "Zone"]),
+        "Www": record("www.example.com.", "A", ("AliasTarget", alias), &["Zone"]),
+        "Audit": row("AWS::Logs::LogGroup", "audit", json!({}), &[]),
+        "Stream": row("AWS::Logs::LogStream", "audit|logins", json!({"LogGroupName": "audit"}), &["Audit"]),
+        "Bus": row("AWS::Events::EventBus", "orders", json!({"Name": "orders"}), &[]),
+        "Jobs": with(queue, "attributes", json!({"Arn": QUEUE})),
+        "Rule": row("AWS::Events::Rule", "arn:aws:events:us-east-1:123456789012:rule/orders/placed", rule, &["Bus", "Jobs"]),
+    })
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_saved_store_loses_only_what_would_lead_to_a_deleted_resource() {
+    for (store, left) in STORES {
+        let fixture = with_stack(stores());
+        assert_eq!(left_by_teardown(&fixture, &[store]).await, left);
+        assert_eq!(left_by_tidy(&fixture).await, left);
+
+        deploy(&fixture, "S", stores());
+        let confirm_resources = left.iter().map(|id| (*id).to_owned()).collect();
+        assert_eq!(not_deleted(&tear_down(&fixture, Run { confirm_resources, ..run_of("S") }, &[]).await), NOTHING);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_confirmation_deletes_one_item_of_a_saved_store() {
+    let fixture = with_stack(stores());
+    left_by_teardown(&fixture, &["Zone"]).await;
+    let options = json!({"onlyLeftovers": true, "deleteData": true, "deleteRetained": true, "confirmResources": ["Mail"]});
+    assert_eq!(not_deleted(&tear_down(&fixture, run("S", REGION, options), &[]).await), ["Zone"]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_policy_of_a_store_retains_no_item_and_no_choice_retains_that_of_another_stack() {
+    let mut resources = stores();
+    resources["Sales"]["deletionPolicy"] = json!("Retain");
+    assert_eq!(left_by_teardown(&with_stack(resources), &[]).await, ["Sales"]);
+
+    let fixture = with_stack(json!({"Mail": with(stores()["Mail"].clone(), "dependencies", json!([]))}));
+    deploy(&fixture, "Dns", json!({"Zone": stores()["Zone"]}));
+    tear_down(&fixture, Run { retain_resources: ["Zone".to_owned()].into(), ..run_of("Dns") }, &[]).await;
+    assert_eq!(left_by_teardown(&fixture, &[]).await, NOTHING);
+}
