@@ -14,6 +14,8 @@ pub mod same;
 mod settle;
 pub mod status;
 pub mod wave;
+#[doc(hidden)]
+pub mod written_bucket;
 
 use std::collections::{BTreeMap, BTreeSet};
 

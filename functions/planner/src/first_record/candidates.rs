@@ -6,6 +6,7 @@ use ebb_core::cdkd::history::{EarlierKeys, History, PastRun, TriedCreate, Unreco
 use ebb_core::cdkd::identity::identities;
 use ebb_core::cdkd::state::Journal;
 use ebb_core::record::leftovers::{blocks_deployment, earlier_log_groups, log_groups_of};
+use ebb_core::record::written_bucket::WrittenKeys;
 use ebb_core::stays::candidates::{describe, is_settled_in_list, is_settled_in_run};
 use ebb_core::{Graph, Result, RunRecord, StateDoc, WarningKind, root_of};
 use ebb_store::reconcile::Files;
@@ -34,6 +35,7 @@ pub(super) struct Found {
     candidates: Vec<Unrecorded>,
     log_rows: Vec<Unrecorded>,
     pub(super) earlier_keys: EarlierKeys,
+    pub(super) written_keys: WrittenKeys,
     tried_creates: Vec<TriedCreate>,
     /// Whether the stack has a state, and its events show no successful deployment.
     lacks_success: bool,
@@ -45,7 +47,7 @@ pub(super) async fn find(
     at: Neighbourhood<'_>,
     deps: &Deps,
     files: &Files,
-    surveyed: Surveyed,
+    surveyed: &Surveyed,
     events: Events,
     versions: Versions,
 ) -> Result<Found> {
@@ -60,6 +62,7 @@ pub(super) async fn find(
         history.add_orphans(stack, state);
     }
     let earlier_keys = history.earlier_keys();
+    let written_keys = history.written_keys();
     let mut candidates = history.candidates();
     let nested = format!("{}~", at.run.stack);
     candidates.retain(|seen| {
@@ -83,7 +86,7 @@ pub(super) async fn find(
     }
     let tried_creates = events.runs.iter().flat_map(PastRun::tried_creates).collect();
     let lacks_success = !states.is_empty() && !events.runs.iter().any(PastRun::is_successful_deployment);
-    Ok(Found { candidates, log_rows, earlier_keys, tried_creates, lacks_success, gaps })
+    Ok(Found { candidates, log_rows, earlier_keys, written_keys, tried_creates, lacks_success, gaps })
 }
 
 impl Found {

@@ -11,6 +11,7 @@ pub(crate) mod foresee;
 mod last_failure;
 mod leftovers;
 mod old_versions;
+mod written_buckets;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -71,10 +72,13 @@ pub(crate) async fn make(
         nothing => without_resources(at, nothing.err())?,
     };
 
-    // 2. The history names what the stack has had and no state records, and the earlier keys of its data.
+    // 2. The history names what the stack has had and no state records, the earlier keys of its data, and the keys with which it
+    //    has written into the buckets of others.
     let life = if files.all().next().is_some() { earlier_runs.life? } else { Life::default() };
-    let found = Box::pin(candidates::find(at, deps, files, findings.for_candidates, life.events, life.versions)).await?;
+    let found = Box::pin(candidates::find(at, deps, files, &findings.for_candidates, life.events, life.versions)).await?;
     record.traces.earlier_keys.clone_from(&found.earlier_keys);
+    record.traces.written_buckets =
+        Box::pin(written_buckets::find(at, &found.written_keys, &graph, &findings.for_candidates.inside)).await?;
 
     // 3. What stays for other stacks and for marks.
     let neighbours = findings.neighbours;

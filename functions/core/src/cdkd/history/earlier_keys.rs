@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 
 use super::Name;
 use super::of_records::keys_of;
+use super::written_keys::BUCKET;
 use crate::Row;
 use crate::cdkd::kms::alias_and_key;
 
@@ -70,6 +71,17 @@ impl EarlierKeys {
         }
         earlier.0.retain(|_, keys| !keys.is_empty());
         earlier
+    }
+
+    /// The keys of each bucket, by its name.
+    pub(super) fn of_buckets(&self, aliases: &Aliases) -> BTreeMap<String, BTreeSet<String>> {
+        let mut buckets = BTreeMap::new();
+        for (name, keys) in self.0.iter().filter(|(_, keys)| !keys.is_empty()) {
+            if let Some((BUCKET, bucket)) = name.split_once(' ') {
+                buckets.insert(bucket.to_owned(), aliases.resolve(keys));
+            }
+        }
+        buckets
     }
 
     pub(crate) fn of<'a>(&'a self, data: &Row) -> impl Iterator<Item = &'a str> + use<'a> {

@@ -36,6 +36,7 @@ pub use runs::{PastRun, Period, StateNow, empty_state, end_of_last_life};
 pub use sample::{Sample, Sizes, sample};
 use serde::{Deserialize, Serialize};
 pub use tried_creates::TriedCreate;
+pub(crate) use written_keys::BUCKET;
 
 use crate::cdkd::id_case::folded;
 use crate::cdkd::identity::{Identity, identities};
@@ -209,6 +210,11 @@ impl History {
 
     pub fn earlier_keys(&self) -> EarlierKeys {
         self.named_keys.besides(&self.recorded_data, &self.recorded_aliases, &self.aliases)
+    }
+
+    /// The keys with which the stack's resources have written, by each word that may be the name of their bucket.
+    pub fn written_keys(&self) -> BTreeMap<String, BTreeSet<String>> {
+        self.named_keys.of_buckets(&self.aliases)
     }
 
     /// The candidates, with data and keys first, and then what only tells of a log group.

@@ -13,6 +13,8 @@ use crate::cdkd::kms::{key_id, key_texts};
 use crate::cdkd::state::bare_row;
 use crate::{Arn, Row};
 
+pub(crate) const BUCKET: &str = "AWS::S3::Bucket";
+
 /// Properties whose names begin like this say what a resource reads or watches, pass values on to a program, or have a key that
 /// encrypts only the resource itself.
 const NOT_FOR_WRITING: [&str; 13] = [
@@ -38,7 +40,7 @@ impl EarlierKeys {
             for bucket in buckets_in(property, value) {
                 let keys = keys_for(writer, property);
                 if !keys.is_empty() {
-                    self.add(&bare_row("Bucket", "AWS::S3::Bucket", bucket), keys);
+                    self.add(&bare_row("Bucket", BUCKET, bucket), keys);
                 }
             }
         }

@@ -17,6 +17,7 @@ use crate::cdkd::state::events::Dropped;
 use crate::graph::final_snapshot;
 use crate::record::key_use::KeyUse;
 use crate::record::mark::OtherCopies;
+use crate::record::written_bucket::WrittenBucket;
 use crate::request::label::ShortNames;
 use crate::{Arn, Code, Node, ResourceRecord, Row, RunRecord, StateDoc, Status, is_custom_resource, is_masked};
 
@@ -62,6 +63,9 @@ pub struct Traces {
     /// The keys that only old versions of the states name for the recorded data.
     #[doc(hidden)]
     pub earlier_keys: EarlierKeys,
+    /// The buckets outside the run into which its resources have written with a key of their own.
+    #[doc(hidden)]
+    pub written_buckets: Vec<WrittenBucket>,
     /// Whether the stack's first deployment has written no state.
     #[doc(hidden)]
     pub is_without_state: bool,

@@ -33,7 +33,7 @@ pub(crate) use emptiers::emptiers;
 pub use handlers::graph_with_handler_needs;
 pub(crate) use keys::{add_to_keys, key_id, keys_named_by, why_copy_stays};
 #[doc(hidden)]
-pub use keys::{aliases, keys_of_deleted_databases, orphan_key_holders, unwritten_key_holders};
+pub use keys::{aliases, keys_of_deleted_databases, orphan_key_holders, unwritten_key_holders, written_key_holders};
 pub use keys::{data_holders, key_holders, needed_keys, own_keys};
 pub(crate) use links::{ATTACHMENT, Link, Links, SECRET};
 #[doc(hidden)]

@@ -91,3 +91,59 @@ async fn a_real_trail_loses_its_key_only_with_its_bucket() {
     assert!(left_by_teardown(&with_stack(resources.clone()), &[id_of("AWS::S3::Bucket")]).await.contains(id_of("AWS::KMS::Key")));
     assert_eq!(left_by_teardown(&with_stack(resources.clone()), &[]).await, NOTHING);
 }
+
+/// `S` has the writer and its key, and `Archive` has the bucket.
+fn with_bucket_elsewhere(writer_type: &str, properties: Value) -> Fixture {
+    let mut resources = stack(writer_type, properties);
+    let bucket = resources.as_object_mut().unwrap().shift_remove("Audit");
+    resources["Writer"]["dependencies"] = json!(["Key"]);
+    let fixture = with_stack(resources);
+    deploy(&fixture, "Archive", json!({"Audit": bucket}));
+    fixture
+}
+
+fn trail_into(bucket: &str) -> Fixture {
+    with_bucket_elsewhere("AWS::CloudTrail::Trail", json!({"S3BucketName": bucket, "KMSKeyId": KEY}))
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_key_stays_for_the_bucket_of_another_stack_until_aws_says_that_it_is_gone() {
+    let delivery = json!({"BucketARN": BUCKET, "EncryptionConfiguration": {"KMSEncryptionConfig": {"AWSKMSKeyARN": KEY}}});
+    let stream = json!({"ExtendedS3DestinationConfiguration": delivery});
+    for fixture in [trail_into("audit"), with_bucket_elsewhere("AWS::KinesisFirehose::DeliveryStream", stream)] {
+        let plan = tear_down(&fixture, run("S", REGION, json!({"dryRun": true})), &[]).await;
+        assert_eq!(plan.resources["S/Key"].message.as_deref(), Some("has encrypted the data of Archive/Audit"));
+        assert_eq!(left_by_teardown(&fixture, &[]).await, ["Key"]);
+        assert_eq!(left_by_tidy(&fixture).await, ["Key"]);
+        let tidy = run("S", REGION, json!({"onlyLeftovers": true, "deleteData": true}));
+        assert_eq!(not_deleted(&tear_down(&fixture, tidy, &["Archive/Audit"]).await), NOTHING);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_key_stays_for_a_bucket_that_is_a_leftover_unless_a_person_confirms_it() {
+    for (confirmed, left) in [(&[][..], &["Key"][..]), (&["Key".to_owned()], &[])] {
+        let fixture = trail_into("audit");
+        tear_down(&fixture, run_of("Archive"), &[]).await;
+        let teardown = Run { confirm_resources: confirmed.iter().cloned().collect(), ..run_of("S") };
+        assert_eq!(not_deleted(&tear_down(&fixture, teardown, &[]).await), left);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_writer_of_another_stack_marks_the_key_which_is_deleted_with_the_bucket() {
+    for (policy, left) in [("Retain", &["Audit", "Key"][..]), ("Delete", &[])] {
+        let mut resources = with_trail();
+        let writer = with(resources.as_object_mut().unwrap().shift_remove("Writer").unwrap(), "dependencies", json!([]));
+        resources["Audit"]["deletionPolicy"] = json!(policy);
+        let fixture = with_stack(resources);
+        deploy(&fixture, "Trail", json!({"Writer": writer}));
+        tear_down(&fixture, run_of("Trail"), &[]).await;
+        assert_eq!(left_by_teardown(&fixture, &[]).await, left);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_key_is_deleted_if_ebb_knows_no_such_bucket() {
+    assert_eq!(left_by_teardown(&trail_into("of-another-account"), &[]).await, NOTHING);
+}
