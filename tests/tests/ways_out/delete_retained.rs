@@ -48,7 +48,7 @@ async fn a_retained_resource_passes_every_check_of_a_deleted_one() {
         let output = delete_retained(&app).await;
         assert_eq!((output.result, app.existing().len()), (RunResult::Refused, 2));
         assert!(output.next_inputs.iter().all(|next| next.input.get("deleteRetained").is_none()));
-        assert!(output.next_step.unwrap().contains("the next teardown needs deleteRetained again"));
+        assert!(output.next_step.unwrap().contains("a teardown without deleteRetained leaves"));
     }
     app.repair();
     assert_eq!((delete_retained(&app).await.result, app.existing()), (RunResult::Deleted, vec!["Shared".to_owned()]));

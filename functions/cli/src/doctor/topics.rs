@@ -9,6 +9,7 @@ use ebb_core::base::page::count;
 use serde_json::Value;
 
 use super::{Findings, Health};
+use crate::advice;
 use crate::app::App;
 use crate::aws;
 use crate::error::{Error, Result};
@@ -61,8 +62,7 @@ async fn check_result_topic(app: &App, findings: &mut Findings<'_>) -> Result<()
             format!("Confirm the {} that SNS is waiting for, with the link that it has sent", count(pending, "subscription"));
         findings.add(MAILS, Health::Warning, format!("{nobody}. {fix}"));
     } else {
-        let command = format!("aws sns subscribe --region {} --topic-arn {topic} --protocol email", app.region);
-        let command = format!("{command} --notification-endpoint you@example.com");
+        let command = advice::ebb(&app.global).subscribe(&topic, &app.region);
         findings.add_with_command(
             MAILS,
             Health::Warning,

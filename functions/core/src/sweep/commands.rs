@@ -12,7 +12,7 @@ use super::{Sweep, SweepRequest};
 use crate::base::duration::DAY;
 use crate::request::by_age::is_chosen_for_age;
 use crate::request::command::{Ebb, Flag, NextCommand, Verb};
-use crate::teardown::commands::{after, for_others, with_retained};
+use crate::teardown::commands::{STILL_DUE, after, for_others, with_retained};
 use crate::{Millis, Refusal, RequestOption, RunOutput, RunResult, is_stack_name};
 
 /// Stands for the installation's default prefix where that is not known. No request can name a prefix in this folder.
@@ -60,6 +60,10 @@ impl Commands {
             StackEnd::NoResult(NoResult::Blocked) if is_chosen_for_age(&request) => [None, None],
             StackEnd::NoResult(NoResult::Blocked) => [destroy("To tear it down after the stack that blocks it"), None],
             StackEnd::Teardown(RunResult::DryRun) if stack.plan.outlook == Some(Outlook::Waits) => [None, None],
+            // The check of a cycle has met a deployment. A plan would advise a teardown by name.
+            StackEnd::Teardown(RunResult::Refused) if stack.locked.is_some() && is_chosen_for_age(&request) => {
+                [self.ebb.advise(STILL_DUE, Verb::List.alone(), &request), None]
+            }
             StackEnd::Teardown(result) if result == RunResult::LockHeld || stack.refusal == Some(Refusal::Kept) => {
                 let output = RunOutput { refusal: stack.refusal, locked: stack.locked.clone(), ..RunOutput::new(result, "") };
                 return after(&self.ebb, &request, &output);
@@ -169,6 +173,7 @@ mod tests {
                 json!({"result": "LockHeld", "refusal": "LockedByOther"}),
                 &["ebb list S --stack-region r", "ebb unlock S --stack-region r"],
             ),
+            (json!({"result": "Refused", "locked": {"stack": "S"}}), &["ebb list S --stack-region r"]),
             (json!({"result": "Blocked"}), &[]),
             (json!({"result": "Blocked", "staysWith": "Web in r"}), &[]),
             (json!({"result": "NotStarted"}), &[]),

@@ -63,7 +63,7 @@ pub fn unmatched_everywhere(locations: &[(&Select, &[Term])]) -> Vec<String> {
     unmatched.into_iter().filter(|term| !matched.contains(term)).map(Term::warning).collect()
 }
 
-/// What the locations choose, such as `all stacks that were last deployed more than 3 minutes ago`.
+/// What the locations choose, such as `all stacks that were last changed more than 3 minutes ago`.
 pub fn selection_in_words(locations: &[Location]) -> String {
     chosen_in_words(locations, false)
 }
@@ -92,7 +92,7 @@ impl Select {
     }
 
     fn in_words(&self, is_of_leftovers: bool) -> String {
-        let (that, dated) = if is_of_leftovers { (", if they", "left") } else { (" that", "last deployed") };
+        let (that, dated) = if is_of_leftovers { (", if they", "left") } else { (" that", "last changed") };
         let names = [&self.stacks[..], &self.names].concat();
         let mut words = match names.is_empty() || names.iter().any(|name| name == "*") {
             true => "all stacks".to_owned(),
@@ -136,7 +136,7 @@ mod tests {
     #[test]
     fn the_words_spell_out_an_age_and_a_missing_pattern() {
         for (json, words) in [
-            (json!({"olderThan": "3m"}), "all stacks that were last deployed more than 3 minutes ago"),
+            (json!({"olderThan": "3m"}), "all stacks that were last changed more than 3 minutes ago"),
             (json!({"names": ["*"], "limit": 2}), "all stacks, at most 2"),
             (
                 json!({"stacks": ["Shop"], "names": ["Pr-*"], "regions": ["eu-west-1"], "exclude": ["Pr-demo"]}),

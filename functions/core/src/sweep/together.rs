@@ -66,7 +66,8 @@ pub(super) fn failed_check(row: &Row, step: u64, found: Option<&StackResult>) ->
     let result = if result == RunResult::DryRun { RunResult::Refused } else { result };
     let message = format!("it can only be deleted together with stacks that need it, and its dry run is not clean: {why}");
     let (report, refusal) = (found.and_then(|found| found.report.clone()), found.and_then(|found| found.refusal));
-    StackResult { report, refusal, ..StackResult::of(row.n, step, result, &message) }
+    let locked = found.and_then(|found| found.locked.clone());
+    StackResult { report, refusal, locked, ..StackResult::of(row.n, step, result, &message) }
 }
 
 /// Whether `row` stays because `other` does. Each member deletes what the others need, which is right only if all are deleted. So

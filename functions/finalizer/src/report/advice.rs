@@ -68,6 +68,7 @@ impl Advice {
             advice.choices.extend(retaining_failed(record, &same, &obstacles));
             advice.choices.extend(ending_choices(record).filter(|_| !is_guarded));
             advice.choices.extend(confirming_orphans(record).filter(|_| record.run.dry_run && !is_guarded));
+            advice.choices.extend(past_protection_of_leftovers(record).filter(|_| record.run.dry_run));
             advice.steps.extend(what_to_confirm(record, &obstacles));
             advice.steps.extend(what_to_repeat(record));
             advice.steps.extend(what_is_denied(record, &obstacles));
@@ -254,6 +255,14 @@ fn confirming_orphans(record: &RunRecord) -> Option<Choice> {
     Some(choice.and(RequestOption::DeleteData.field(), true).and(RequestOption::DeleteRetained.field(), true))
 }
 
+/// After a plan of leftovers. There, deletion protection refuses nothing, and so is no obstacle.
+fn past_protection_of_leftovers(record: &RunRecord) -> Option<Choice> {
+    let option = RequestOption::RemoveProtection;
+    let is_any_protected = record.resources.values().any(|row| row.is_retained() && row.has_reason(Code::Protected));
+    let helps = is_any_protected && !record.run.options.remove_protection && record.run.allows(option);
+    helps.then(|| Choice::new("To also delete what has deletion protection", option.field(), true))
+}
+
 /// A guard that the `choice` does not lift would refuse it.
 fn past_other_guards(choice: Choice, record: &RunRecord, obstacles: &[Obstacle<'_>]) -> Choice {
     let is_lifted =
@@ -274,7 +283,7 @@ fn what_to_repeat(record: &RunRecord) -> Option<String> {
         (RequestOption::DeleteRetained.field(), run.options.delete_retained),
     ];
     let names: Vec<&str> = given.into_iter().filter(|(_, is_given)| *is_given).map(|(name, _)| name).collect();
-    let step = format!("the next teardown needs {} again: without it, those resources stay", names.join(" and "));
+    let step = format!("a teardown without {} leaves the resources that need it", names.join(" and "));
     (!names.is_empty()).then_some(step)
 }
 

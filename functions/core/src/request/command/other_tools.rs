@@ -32,6 +32,13 @@ impl Ebb {
         [format!("aws kms cancel-key-deletion {key}"), format!("aws kms enable-key {key}")]
     }
 
+    /// Its last word is an example of an address.
+    #[doc(hidden)]
+    pub fn subscribe(&self, topic: &str, region: &str) -> String {
+        let place = [flag("--region", Some(region)), flag("--profile", self.profile.as_ref()), flag("--topic-arn", Some(topic))];
+        format!("aws sns subscribe {} --protocol email --notification-endpoint you@example.com", joined(&place.concat()))
+    }
+
     /// It needs no CDK app.
     #[doc(hidden)]
     pub fn cdkd_state_destroy(&self, bucket: &str, key: &StackKey) -> String {

@@ -77,7 +77,7 @@ pub struct StackReport {
     pub refusal: Option<Refusal>,
     /// For `Blocked`: the stack that stays on purpose and needs it, as `Stack in region`. No one has to act then.
     pub stays_with: Option<String>,
-    /// For `LockHeld`: which lock.
+    /// For `LockHeld`, and for a locked member of a cycle: which lock.
     pub locked: Option<Box<Locked>>,
     /// Its run.
     pub run_id: Option<String>,

@@ -122,15 +122,12 @@ impl Generator {
         self.story.pass_days(15);
         let trouble = *self.rng.pick(&[Trouble::None, Trouble::Protection, Trouble::Lock]);
         self.cause(trouble, &goal);
-        let mut own = format!("ebb leftovers delete {} --dry-run --delete-data --delete-retained", arguments(stack));
+        let own = format!("ebb leftovers delete {} --dry-run --delete-data --delete-retained", arguments(stack));
         let offers = if trouble == Trouble::None || self.rng.chance(300) {
-            if trouble == Trouble::Protection {
-                // A plan of leftovers offers only what it shows as deleted. The person adds the flag for what it says of the rest.
-                let plan = json!(self.story.paste(&own).output).to_string();
-                self.story.check(plan.contains("deletion protection is on"), &format!("the plan names the cause: {plan}"));
-                own.push_str(" --remove-protection");
-            }
-            self.story.paste(&own).commands
+            let mut offers = self.story.paste(&own).commands;
+            // The plan shows that a protected table stays, so its own command is not for that.
+            offers.retain(|next| trouble != Trouble::Protection || !next.effect.starts_with("To delete the leftovers"));
+            offers
         } else {
             let key = key_of(stack);
             let select = json!({"names": [key.stack], "olderThan": "14d"});

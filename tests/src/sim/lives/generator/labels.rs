@@ -38,7 +38,7 @@ pub(super) enum Promise {
 }
 
 /// The first of these words that a label has.
-const PROMISES: [(&str, Promise); 24] = [
+const PROMISES: [(&str, Promise); 25] = [
     ("To see", Promise::Shows),
     ("To save its report", Promise::Shows),
     ("To get it back", Promise::Shows),
@@ -62,6 +62,7 @@ const PROMISES: [(&str, Promise); 24] = [
     ("To delete it", Promise::Deletes),
     ("To delete the orphans", Promise::Deletes),
     ("To also delete the data that an earlier choice retains", Promise::Deletes),
+    ("To also delete what has deletion protection", Promise::Deletes),
     (" for good", Promise::Deletes),
 ];
 
