@@ -201,9 +201,11 @@ pub(crate) fn kept_by(state: &PlanState<'_>, survivor: Survivor, by_id: &HashMap
     let Survivor { node, cause } = survivor;
     let needs_delete_retained =
         |other: usize| entry(state, other).is_some_and(|entry| entry.option() == Some(RequestOption::DeleteRetained.field()));
+    let is_confirmed = |item: usize| entry(state, item).is_some_and(|entry| entry.is_confirmed_by(&state.record.run));
     let steps = steps(&state.links, survivor, |_| true).into_iter();
     let mut kept: Vec<_> = steps
         .filter(|step| cause != Cause::Spared || needs_delete_retained(step.node))
+        .filter(|step| step.link != Link::Item || !is_confirmed(step.node))
         .map(|step| (step.node, step.then))
         .collect();
     // The attachment of a secret configures it and uses its database, but no list has one.

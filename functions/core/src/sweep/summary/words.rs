@@ -163,9 +163,7 @@ pub(super) fn next_step(
 fn step_for_chosen(sweep: &Sweep, result: RunResult, unreadable: usize, plans: Plans) -> String {
     let again = format!(r#"start the sweep again with "confirm": "{}" instead of "dryRun": true"#, sweep.name);
     match result {
-        RunResult::Partial => {
-            "remove each cause, or keep the stacks that are to stay, and then start the sweep again".to_owned()
-        }
+        RunResult::Partial => "remove each cause, or keep the stacks that are to stay, and then start the sweep again".to_owned(),
         RunResult::DryRun if unreadable > 0 => {
             "fix the access to the locations that could not be read, then start the dry run again".to_owned()
         }

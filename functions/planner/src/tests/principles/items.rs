@@ -59,6 +59,10 @@ async fn a_confirmation_deletes_one_item_of_a_saved_store() {
     left_by_teardown(&fixture, &["Zone"]).await;
     let options = json!({"onlyLeftovers": true, "deleteData": true, "deleteRetained": true, "confirmResources": ["Mail"]});
     assert_eq!(not_deleted(&tear_down(&fixture, run("S", REGION, options), &[]).await), ["Zone"]);
+
+    let (retain_resources, confirm_resources) = (vec!["Zone".to_owned()], vec!["Mail".to_owned()]);
+    let teardown = Run { retain_resources, confirm_resources, ..run_of("S") };
+    assert_eq!(not_deleted(&tear_down(&with_stack(stores()), teardown, &[]).await), ["Zone"]);
 }
 
 #[tokio::test(start_paused = true)]
