@@ -55,7 +55,7 @@ def test_the_morning_after_a_sweep(app, ebb):
         f"aws kms enable-key --key-id {stack.physical('Key')} --region {REGION}",
         f"ebb retain Shop-1 Orders Uploads --stack-region {REGION}",
         f"AWS_REGION={REGION} cdkd import Shop-1 --resource 'Orders=Shop-1-Orders' --resource 'Uploads={stack.physical('Uploads')}'",
-        f"AWS_REGION={REGION} cdkd deploy Shop-1",
+        f"AWS_REGION={REGION} cdkd deploy Shop-1 --exclusively",
     ]
     [key] = [one for one in ebb("leftovers", stack.name, "--json").json["leftovers"] if one["kind"] == "pendingDeletion"]
     in_aws = stack.client("kms").describe_key(KeyId=key["physicalId"])["KeyMetadata"]["DeletionDate"]

@@ -231,7 +231,9 @@ async fn list(Args { stack, filter, .. }: &Args, app: &App, screen: &Screen) -> 
         let ebb = advice::brief(&app.global, &app.installation.account, (is_whole && !has_namesake).then(|| stack.clone()));
         screen.line("");
         let command = ebb.write_at(Verb::DeleteLeftovers.of(&stack.stack), &request);
-        screen.command("To see what can be deleted of one stack, and to delete it", &command);
+        let is_name_taken = of.answer.ways_back.iter().any(|ways| ways.without_data.is_some());
+        let limit = if is_name_taken { " (that does not free every name)" } else { "" };
+        screen.command(&format!("To see what can be deleted of one stack, and to delete it{limit}"), &command);
     }
     if !screen.is_json {
         calls::of_answers(&answers, &advice::brief(&app.global, &app.installation.account, None), screen);

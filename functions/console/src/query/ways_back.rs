@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use ebb_core::record::leftovers::{Entry, List};
-use ebb_core::tell::client::WaysBack;
+use ebb_core::tell::client::{LastPush, WaysBack};
 use ebb_core::{Result, Run, StackRef, Target, root_of};
 use ebb_planner::Forecaster;
 use ebb_store::leftovers::StackList;
@@ -30,7 +30,7 @@ pub(super) async fn of(lists: &[StackList], open: &[(StackRef, Entry)], site: &S
             ..Run::default()
         };
         let ways = Box::pin(forecaster.ways_back(&*site.bucket, &run, list, &left)).await?;
-        if ways.with_data.is_some() || ways.without_data.is_some() {
+        if ways.with_data.is_some() || ways.without_data.is_some() || ways.last_push == LastPush::RolledBack {
             all.push(ways);
         }
     }

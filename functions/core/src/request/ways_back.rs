@@ -16,9 +16,23 @@ pub struct WaysBack {
     pub account: String,
     pub bucket: String,
     pub prefix: String,
+    pub last_push: LastPush,
     pub with_data: Option<WithData>,
     /// `None` if no name is in the way.
     pub without_data: Option<WithoutData>,
+}
+
+/// What has become of the stack since its teardown.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum LastPush {
+    Succeeded,
+    /// It has left an empty state. Only the teardown of that lists what its rollback has retained.
+    RolledBack,
+    /// There was none, or Ebb cannot tell how it has ended.
+    #[default]
+    #[serde(other)]
+    Unknown,
 }
 
 #[serde_with::apply(_ => #[serde(skip_serializing_if = "is_default")])]
@@ -35,6 +49,8 @@ pub struct WithData {
     /// The data whose logical ID the stack has deployed again.
     pub two_copies: Vec<String>,
     pub not_restored: Vec<String>,
+    /// The imported buckets to which a failed push may have given its own key.
+    pub with_other_key: Vec<String>,
     /// What fails the deployment also after the import.
     pub still_in_the_way: Vec<String>,
 }
@@ -49,6 +65,8 @@ pub struct WithoutData {
     pub request: Option<FreeingRequest>,
     /// Why there is no such request.
     pub obstacles: Vec<String>,
+    /// For `cdkd import`: those obstacles that are no data, such as the role with which API Gateway writes logs.
+    pub import: BTreeMap<String, String>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -58,8 +76,8 @@ pub struct FreeingRequest {
     pub confirm_resources: Vec<String>,
     /// All that it can delete.
     pub deletes: Vec<String>,
-    /// Whether something else needs a part of that today.
+    /// Whether something else needs a part of that today, or deletion protection may stop it.
     pub may_leave_some: bool,
-    /// What its confirmations override.
+    /// What its confirmations and its `removeProtection` override.
     pub overrides: Vec<String>,
 }

@@ -1,19 +1,24 @@
 //! Commands of cdkd, of the installer and of the AWS CLI.
 
+use std::collections::BTreeMap;
+
 use super::{DEFAULT_APP, Ebb, flag, quoted};
 use crate::StackKey;
 use crate::request::ways_back::WaysBack;
 
 impl Ebb {
     /// It names each resource, so cdkd neither guesses one nor overwrites a record.
-    pub(crate) fn cdkd_import(&self, ways: &WaysBack) -> Option<String> {
-        let import = ways.with_data.as_ref().map(|way| &way.import).filter(|import| !import.is_empty())?;
+    pub(crate) fn cdkd_import(&self, import: &BTreeMap<String, String>, ways: &WaysBack) -> Option<String> {
+        if import.is_empty() {
+            return None;
+        }
         let resources = import.iter().flat_map(|(logical, physical)| flag("--resource", Some(format!("{logical}={physical}"))));
         Some(self.cdkd("import", resources.collect(), ways))
     }
 
+    /// Without the flag, cdkd would also deploy the stacks that this one uses, with new and empty data stores.
     pub(crate) fn cdkd_deploy(&self, ways: &WaysBack) -> String {
-        self.cdkd("deploy", Vec::new(), ways)
+        self.cdkd("deploy", vec!["--exclusively".to_owned()], ways)
     }
 
     /// For a stack without an `env`, cdkd takes the region from the environment.

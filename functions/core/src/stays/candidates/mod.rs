@@ -55,7 +55,7 @@ fn why_it_needs(candidate: &Candidate) -> Option<String> {
     match candidate.copies {
         Some(copies) => Some(copies.why(id)),
         None if candidate.treatment() != Treatment::Listed => None,
-        None if candidate.record_at.is_some() => Some(format!("is used by the orphan {id}")),
+        None if candidate.record_at.is_some() => Some(format!("is used by {id}, which an earlier deployment has left")),
         None => Some(format!("may encrypt the orphan {id}")),
     }
 }

@@ -5,9 +5,10 @@
 
 use std::collections::BTreeMap;
 
+use crate::cdkd::history::{BUCKET, PastRun};
 use crate::record::leftovers::{Entry, Kind, LOG_GROUP, LeftBy, Sort, Undeployed};
 use crate::request::label::ShortNames;
-use crate::request::ways_back::WithData;
+use crate::request::ways_back::{LastPush, WithData};
 use crate::{StateDoc, is_custom_resource};
 
 pub struct LastLife<'a> {
@@ -19,11 +20,13 @@ pub struct LastLife<'a> {
     /// The states that the stack and its nested stacks have today.
     living: &'a BTreeMap<String, StateDoc>,
     names: ShortNames,
+    pub last_push: LastPush,
 }
 
 impl<'a> LastLife<'a> {
-    /// The latest life that had a successful deployment. If cdkd's events show none, each logical ID has its latest entry.
-    pub fn of(stack: &'a str, all: &'a [Entry], living: &'a BTreeMap<String, StateDoc>) -> Self {
+    /// The latest life that had a successful deployment. If cdkd's events show none, each logical ID has its latest entry. `runs`
+    /// are those of the living stack.
+    pub fn of(stack: &'a str, all: &'a [Entry], living: &'a BTreeMap<String, StateDoc>, runs: &[PastRun]) -> Self {
         let deployed = all.iter().filter(|entry| shows_a_life(entry, stack) && entry.facts.undeployed.is_none());
         let teardown = deployed.map(|entry| entry.run_id.as_str()).max().unwrap_or_default();
         let mut entries = Vec::new();
@@ -34,7 +37,12 @@ impl<'a> LastLife<'a> {
             }
         }
         entries.sort_by_key(|entry| &entry.run_id);
-        LastLife { stack, all, entries, living, names: ShortNames::among(stack, all.iter().map(Entry::named)) }
+        let last_push = match living.get(stack) {
+            Some(_) if runs.last().is_some_and(PastRun::is_successful_deployment) => LastPush::Succeeded,
+            Some(state) if state.resource_count() == 0 => LastPush::RolledBack,
+            _ => LastPush::Unknown,
+        };
+        LastLife { stack, all, entries, living, last_push, names: ShortNames::among(stack, all.iter().map(Entry::named)) }
     }
 
     /// `table Orders`.
@@ -44,7 +52,16 @@ impl<'a> LastLife<'a> {
 
     /// The entries at whose names the next deployment fails.
     pub fn in_the_way(&self) -> Vec<&'a Entry> {
+        if self.last_push == LastPush::Succeeded {
+            return Vec::new();
+        }
         self.entries.iter().copied().filter(|entry| entry.takes_name() && !self.has_new_copy(entry)).collect()
+    }
+
+    /// Its logical and its physical ID, if a deployment without the old data can take it over.
+    pub fn import_without_data(&self, entry: &Entry) -> Option<(String, String)> {
+        let fits = self.can_be_imported(entry) && !entry.is_data_for_choices();
+        fits.then(|| (entry.origin().1.to_owned(), entry.physical_id.clone()))
     }
 
     /// `None` if the life has left no data, and nothing in the way that an import could take.
@@ -62,6 +79,10 @@ impl<'a> LastLife<'a> {
                 way.two_copies.extend(is_data.then(|| self.name_of(entry)));
             } else {
                 way.import.insert(entry.origin().1.to_owned(), entry.physical_id.clone());
+                let was_pushed = self.last_push == LastPush::RolledBack || entry.notes.wanted_at.is_some();
+                if was_pushed && entry.resource_type == BUCKET && !entry.facts.needs.is_empty() {
+                    way.with_other_key.push(self.name_of(entry));
+                }
             }
             // An orphan is deleted only with a confirmation anyway.
             if is_data && !entry.is_saved() && !entry.dismissed && entry.cause != Some(LeftBy::Orphan) {

@@ -140,7 +140,8 @@ pub fn orphan_key_holders<'a>(
     let mut needed: BTreeMap<String, Vec<Holder>> = BTreeMap::new();
     let orphans = states.flat_map(|(stack, state)| state.orphaned_data().into_iter().map(move |row| Node::new(stack, row)));
     for orphan in orphans {
-        let holder = Holder::of(HolderKind::Resource, &record.run, &orphan, &format!("is used by the orphan {}", orphan.id));
+        let why = format!("is used by {}, which an earlier deployment has left", orphan.id);
+        let holder = Holder::of(HolderKind::Resource, &record.run, &orphan, &why);
         add_to_keys(&mut needed, &holder, &orphan.row, &BTreeMap::new());
         add_to_earlier_keys(&mut needed, &holder, &orphan.row, record);
     }

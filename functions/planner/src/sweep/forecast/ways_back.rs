@@ -4,6 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_core::base::page::count;
+use ebb_core::cdkd::history::StateNow;
 use ebb_core::record::leftovers::{Entry, Kind, List, Sort};
 use ebb_core::record::mark::Gone;
 use ebb_core::request::OnlyLeftovers;
@@ -13,6 +14,7 @@ use ebb_core::teardown::plan::{LeftoverFate, LeftoverFates, leftover_fates};
 use ebb_core::tell::client::{FreeingRequest, WaysBack, WithoutData};
 use ebb_core::{Bucket, Code, RequestOption, Result, Run};
 use ebb_store::leftovers::check_stack;
+use ebb_store::stack_history::Events;
 use ebb_store::{adoptable, state_file};
 use serde_json::{Map, Value};
 
@@ -27,12 +29,17 @@ impl Forecaster<'_> {
     pub async fn ways_back(&self, bucket: &dyn Bucket, run: &Run, list: &List, left: &[Entry]) -> Result<WaysBack> {
         let bucket = &ReadOnce::of(bucket);
         let mut living = BTreeMap::new();
-        for stack in BTreeSet::from_iter(left.iter().filter(|entry| entry.kind != Kind::LogGroup).map(|entry| entry.origin().0)) {
+        let origins = left.iter().filter(|entry| entry.kind != Kind::LogGroup).map(|entry| entry.origin().0);
+        for stack in BTreeSet::from_iter(origins) {
             living.extend(
                 state_file::read_written(bucket, &run.key().sibling(stack)).await?.map(|state| (stack.to_owned(), state)),
             );
         }
-        let life = LastLife::of(&run.stack, left, &living);
+        let mut runs = Vec::new();
+        if living.contains_key(&run.stack) {
+            runs = Events::read(bucket, &run.key(), StateNow::MayExist).await?.runs;
+        }
+        let life = LastLife::of(&run.stack, left, &living, &runs);
         let in_the_way = life.in_the_way();
         let mut without_data = None;
         if !in_the_way.is_empty() {
@@ -43,7 +50,16 @@ impl Forecaster<'_> {
             without_data = Some(WithoutData { in_the_way: in_the_way.iter().map(|entry| life.name_of(entry)).collect(), ..way });
         }
         let Run { stack, region, account, bucket, prefix, .. } = run.clone();
-        Ok(WaysBack { stack, region, account, bucket, prefix, with_data: life.with_data(), without_data })
+        Ok(WaysBack {
+            stack,
+            region,
+            account,
+            bucket,
+            prefix,
+            last_push: life.last_push,
+            with_data: life.with_data(),
+            without_data,
+        })
     }
 }
 
@@ -82,27 +98,33 @@ impl Freeing<'_> {
         let mut tried = self.attempt(Neighbourhood { run: &run, ..at }, &around, state_key.as_deref()).await?;
         let mut overrides = Vec::new();
         for entry in self.in_the_way {
-            if tried.protected.contains(&entry.key()) {
-                run.options.remove_protection = true;
-                overrides.push(format!("{}, although it has deletion protection", self.life.name_of(entry)));
-            }
+            run.options.remove_protection |= tried.protected.contains(&entry.key());
             if let Some(why) = tried.to_confirm.get(&entry.key()) {
                 run.confirm_resources.push(entry.name_in_run());
                 overrides.push(format!("{}, although {why}", self.life.name_of(entry)));
             }
         }
-        if !overrides.is_empty() {
+        if !overrides.is_empty() || run.options.remove_protection {
             tried = self.attempt(Neighbourhood { run: &run, ..at }, &around, state_key.as_deref()).await?;
         }
         let mut way = WithoutData::default();
         for entry in self.in_the_way {
             if let Some(why) = why_it_stays(entry, &tried.fates) {
                 way.obstacles.push(format!("{} stays: {why}", self.life.name_of(entry)));
+                way.import.extend(self.life.import_without_data(entry));
             }
         }
         if way.obstacles.is_empty() {
-            let may_leave_some =
+            let mut may_leave_some =
                 self.left.iter().any(|entry| matches!(tried.fates.get(&entry.key()), Some(LeftoverFate::Needed { .. })));
+            // The option applies to all that the request deletes, and not only to what is in the way.
+            for entry in self.may_delete(&tried.fates).filter(|entry| tried.protected.contains(&entry.key())) {
+                if run.options.remove_protection {
+                    overrides.push(format!("{}, although it has deletion protection", self.life.name_of(entry)));
+                } else {
+                    may_leave_some = true;
+                }
+            }
             let deletes = self.deletes(&tried.fates);
             way.request = Some(FreeingRequest {
                 options: run.options,
@@ -153,14 +175,14 @@ impl Freeing<'_> {
     }
 
     /// What is only needed today counts, too, because the need can end before someone starts the request.
+    fn may_delete(&self, fates: &LeftoverFates) -> impl Iterator<Item = &Entry> {
+        self.left.iter().filter(|entry| fates.get(&entry.key()).is_some_and(|fate| !matches!(fate, LeftoverFate::Stays { .. })))
+    }
+
     fn deletes(&self, fates: &LeftoverFates) -> Vec<String> {
         let mut copies: BTreeMap<(Sort, String), usize> = BTreeMap::new();
         let mut logs = 0;
-        for entry in self
-            .left
-            .iter()
-            .filter(|entry| fates.get(&entry.key()).is_some_and(|fate| !matches!(fate, LeftoverFate::Stays { .. })))
-        {
+        for entry in self.may_delete(fates) {
             match entry.sort() {
                 Sort::Logs => logs += 1,
                 sort => *copies.entry((sort, self.life.name_of(entry))).or_default() += 1,
@@ -175,9 +197,9 @@ impl Freeing<'_> {
     }
 }
 
-/// A global table has it in each of its replicas.
+/// A global table has it in each of its replicas. For a user pool, its value is `ACTIVE`.
 fn has_protection(properties: &Map<String, Value>) -> bool {
-    let is_on = |value: &Value| *value == true || *value == "true";
+    let is_on = |value: &Value| *value == true || *value == "true" || *value == "ACTIVE";
     let mut replicas = properties.get("Replicas").and_then(Value::as_array).into_iter().flatten().filter_map(Value::as_object);
     properties.iter().any(|(name, value)| name.starts_with("DeletionProtection") && is_on(value)) || replicas.any(has_protection)
 }

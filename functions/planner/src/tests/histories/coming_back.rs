@@ -2,7 +2,7 @@
 
 use ebb_core::base::text::iso;
 use ebb_core::record::leftovers::Kind;
-use ebb_core::tell::client::WaysBack;
+use ebb_core::tell::client::{LastPush, WaysBack};
 
 use super::*;
 use crate::Forecaster;
@@ -71,6 +71,8 @@ async fn both_ways_back_are_the_same_before_the_push_after_it_and_after_its_tear
             "{steps}"
         );
         assert_eq!((with_data.retain.len(), with_data.has_other_lives, with_data.deleted_at), (3, false, first[0].left_at));
+        assert_eq!(ways.last_push == LastPush::RolledBack, steps == 1);
+        assert_eq!(with_data.with_other_key, if steps > 0 { vec!["bucket Uploads"] } else { vec![] }, "{steps}");
         let keys = if steps > 1 { "key Key (2 copies)" } else { "key Key" };
         assert_eq!(ways.without_data.clone().unwrap().request.unwrap().deletes, ["bucket Uploads", keys, "table Legacy"]);
         preview.free_names(&ways).await;
@@ -245,4 +247,37 @@ async fn the_request_removes_only_a_protection_that_is_in_the_way_and_says_so() 
         let request = preview.ways_back().await.without_data.unwrap().request.unwrap();
         assert_eq!((request.options.remove_protection, request.overrides.len()), (is_protected, usize::from(is_protected)));
     }
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_label_tells_of_a_protected_user_pool_that_is_not_in_the_way() {
+    for is_table_protected in [true, false] {
+        let (mut preview, _) = swept().await;
+        let table = json!({"TableName": "orders", "DeletionProtectionEnabled": is_table_protected});
+        let mut resources = json!({
+            "Orders": row(TABLE, "orders", table, &[]),
+            "Users": row("AWS::Cognito::UserPool", "us-east-1_AbCdEfGhI", json!({"DeletionProtection": "ACTIVE"}), &[]),
+        });
+        for row in resources.as_object_mut().unwrap().values_mut() {
+            row["deletionPolicy"] = "Retain".into();
+            preview.aws.push(json!({"type": row["resourceType"], "id": row["physicalId"]}));
+        }
+        deploy(&preview.fixture, &preview.stack, resources);
+        preview.tear_down(json!({})).await;
+        let request = preview.ways_back().await.without_data.unwrap().request.unwrap();
+        let is_told = request.overrides.iter().any(|line| line.starts_with("user pool Users"));
+        assert_eq!((is_told, request.may_leave_some), (is_table_protected, !is_table_protected), "{request:?}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn no_name_is_in_the_way_of_a_stack_whose_last_push_has_succeeded() {
+    let (preview, mut push) = swept().await;
+    assert!(preview.ways_back().await.without_data.is_some());
+    for body in push.versions.iter_mut().filter(|version| version.key.ends_with(".jsonl")).flat_map(|version| &mut version.body) {
+        *body = body.replace("\"result\":\"FAILED\"", "\"result\":\"SUCCEEDED\"");
+    }
+    preview.pushed(&push).await;
+    let ways = preview.ways_back().await;
+    assert_eq!((ways.last_push, ways.without_data), (LastPush::Succeeded, None));
 }
