@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from aws import AwsError, aws, stop
+from printed import command
 
 
 def print_replacement(wanted: str, packed: str) -> None:
@@ -10,7 +11,7 @@ def print_replacement(wanted: str, packed: str) -> None:
         print(f"There are no functions for {wanted} in this folder, so Ebb gets those for {packed}.", flush=True)
 
 
-def refuse_without_code(installed: dict[str, str], settings: dict[str, str]) -> None:
+def refuse_without_code(app: str, installed: dict[str, str], settings: dict[str, str]) -> None:
     """CloudFormation would notice the missing zips only during the update, and roll back."""
     wanted = settings.get("Architecture")
     if wanted in (None, installed.get("Architecture")):
@@ -21,5 +22,6 @@ def refuse_without_code(installed: dict[str, str], settings: dict[str, str]) -> 
     except AwsError as error:
         # After any other error CloudFormation may still be able to read the zips.
         if "(404)" in str(error):
-            stop(f"The installation has no functions for {wanted}. Nothing was changed. Install them: infra/deploy Architecture={wanted}\n"
-                 f"Run that command in a checkout, or in the folder of a built version that has planner-{wanted}.zip.")
+            stop(f"The installation has no functions for {wanted}. Nothing was changed.\n"
+                 f"Install them from a checkout, or from the folder of a built version that has planner-{wanted}.zip:"
+                 + command(app, "infra/deploy", f"Architecture={wanted}"))

@@ -9,6 +9,7 @@ import sys
 import time
 from concurrent.futures import ThreadPoolExecutor
 
+import printed
 from by_construct import advice_for_construct
 
 
@@ -87,7 +88,8 @@ def put_stack(name, template, values, *options, advice=lambda error: ""):
         delete_stack(name)
     if stack and stack["StackStatus"] == "UPDATE_ROLLBACK_FAILED":
         stop(f"The last update of {name} failed, and CloudFormation could not undo it:\n{failures(name)}\n"
-             f"Remove the cause, run this command, and try again: aws cloudformation continue-update-rollback --stack-name {name}")
+             "Remove the cause, run this command, and try again:"
+             + printed.command("ebb", "aws", "cloudformation", "continue-update-rollback", "--stack-name", name, "--region", os.environ["AWS_REGION"]))
     print(f"CloudFormation creates or updates the stack {name}; this can take some minutes", flush=True)
     given = ["--parameter-overrides", *(f"{key}={value}" for key, value in values.items())] if values else []
     try:

@@ -145,5 +145,5 @@ def what_stays(stack: Json) -> list[str]:
     if topics := sorted({values.get(name, "") for name in ("ResultTopicArn", "AlarmTopicArn")} - {""}):
         lines.append(f"Your topics stay, with their subscriptions: {', '.join(topics)}.")
     if values.get("AllowedTargetRoles"):
-        lines.append("Target roles stay. Remove each in its account: infra/undeploy ebb-target")
+        lines.append("Target roles stay. Remove each, signed in to its account and region:\n  infra/undeploy ebb-target")
     return lines

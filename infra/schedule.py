@@ -85,7 +85,7 @@ def running_sweeps(app: str) -> list[str]:
     except NoAnswer:
         sweeps = None
     if sweeps is None:
-        return ["A sweep that has announced its stacks still deletes them after its notice. `ebb stop NAME` stops it."]
+        return ["A sweep that has announced its stacks still deletes them after its notice. `ebb stop` stops it."]
     return [line for sweep in sweeps for line in sweep["lines"]]
 
 

@@ -9,6 +9,7 @@ from typing import Any, NamedTuple
 
 from aws import AwsError, aws, outputs, parameters
 from compat.installer import FIRST, VERSION_OUTPUT
+from printed import command
 
 NOTICES = Path(__file__).with_name("upgrade_notices.txt")
 # The name of their copy in a release and in the code bucket. Installers of all versions look for it there.
@@ -48,7 +49,7 @@ def print_notice(stack: dict[str, Any], installed_release: str, release: Path) -
     for entry in new:
         print(wrapped(readable(entry), first="  - ", others="    "))
     print("\nTo see what that means for your stacks, start a dry run. "
-          f"To stop all teardowns: APP={stack['StackName']} infra/configure Paused=true\n", flush=True)
+          f"To stop all teardowns:{command(stack['StackName'], 'infra/configure', 'Paused=true')}\n", flush=True)
 
 
 def readable(entry: str) -> str:

@@ -238,7 +238,7 @@ def test_a_missing_architecture_is_named_and_cannot_be_configured(emulator: Emul
     assert f"no functions for {other} in this folder, so Ebb gets those for {packed}" in succeeded(deploy(run, f"Architecture={other}"))
     before = described(emulator)
     assert before["Architecture"] == packed
-    assert f"Install them: infra/deploy Architecture={other}" in refused(run("infra/configure", f"Architecture={other}"))
+    assert f"\n  AWS_REGION=us-east-1 infra/deploy Architecture={other}" in refused(run("infra/configure", f"Architecture={other}"))
     assert described(emulator) == before
     succeeded(run("infra/configure", f"Architecture={packed}", "MaxStacks=9"))
 

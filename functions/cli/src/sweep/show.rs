@@ -1,5 +1,6 @@
 //! Prints the plan and the end of a sweep.
 
+use ebb_core::base::execution::start_of_run;
 use ebb_core::base::page::{count, roughly};
 use ebb_core::base::text;
 use ebb_core::request::command::{Ebb, Verb};
@@ -43,7 +44,8 @@ fn locations(request: &Value) -> Vec<Location> {
 pub(crate) fn end(end: SweepEnd, request: &Value, global: &Global, screen: &Screen) -> ExitCode {
     let SweepEnd { ended, output, plans } = &end;
     let (code, view) = (ended.exit_code(), view(output, ended, request, global, screen));
-    problems::headline(&format!("Sweep {}", view.name), &view, &ended.result(), screen);
+    let title = if view.name == crate::executions::MANUAL { "Manual sweep".to_owned() } else { format!("Sweep {}", view.name) };
+    problems::headline(&title, &view, &ended.result(), screen);
     if !output.stacks.is_empty() {
         screen.line("");
     }
@@ -105,7 +107,9 @@ pub(super) fn for_programs(output: &SweepOutput, ended: &Ended, request: &Value,
 
 fn view_for(ebb: Ebb, length: Length, output: &SweepOutput, ended: &Ended, request: &Value) -> ResultView {
     let execution = ended.json["execution"].as_str().unwrap_or_default();
-    ResultView::of_sweep(output, request, Commands::of_input(ebb, &request.to_string(), execution, clock::now()).as_ref(), length)
+    // The age of leftovers counts from the sweep's start. From now, a command would cover those that were too young for it.
+    let started_at = output.sweep_id.as_deref().and_then(start_of_run).unwrap_or_else(clock::now);
+    ResultView::of_sweep(output, request, Commands::of_input(ebb, &request.to_string(), execution, started_at).as_ref(), length)
 }
 
 /// The stacks whose name occurs in only one region. Empty unless the output has every stack that the sweep has seen.

@@ -104,17 +104,34 @@ fn trimmed(items: &[String]) -> Vec<&str> {
     items.iter().map(|item| item.trim()).collect()
 }
 
+/// The options that decide what the plan of a sweep shows.
+const OF_SWEEPS: [RequestOption; 7] = [
+    RequestOption::OnlyLeftovers,
+    RequestOption::DeleteData,
+    RequestOption::DeleteRetained,
+    RequestOption::DeleteLogs,
+    RequestOption::RemoveProtection,
+    RequestOption::SkipGuarded,
+    RequestOption::SkipFinalSnapshot,
+];
+
 /// The advice repeats all that narrows the request: without `--only-leftovers`, the sweep would tear down stacks that are in use.
 fn refuse_pattern(pattern: &str, request: &Value, at: &PlaceFlags, global: &Global) -> Error {
     let of = if super::is_of_leftovers(request) { "the leftovers of " } else { "" };
-    let sweep = Verb::Sweep
-        .of(pattern)
-        .option(RequestOption::OnlyLeftovers, &request[RequestOption::OnlyLeftovers])
+    let error = Error::invalid("STACK is one name, not a pattern");
+    // From another account, there is no sweep.
+    if global.app_account.is_some() {
+        return error;
+    }
+    let mut sweep = Verb::Sweep.of(pattern);
+    for option in OF_SWEEPS {
+        sweep = sweep.option(option, &request[option]);
+    }
+    let sweep = sweep
         .flags([Flag::DryRun])
         .flags(at.accounts().first().map(|account| Flag::Account(account)))
         .flags(at.role_name.as_deref().map(Flag::RoleName));
-    Error::invalid("STACK is one name, not a pattern")
-        .with_command(&format!("To see the plan for {of}several stacks"), advice::ebb(global).write_at(sweep, request))
+    error.with_command(&format!("To see the plan for {of}several stacks"), advice::ebb(global).write_at(sweep, request))
 }
 
 #[cfg(test)]

@@ -1,5 +1,8 @@
 //! The ARN of an execution, and the ID of the run that it is.
 
+use time::PrimitiveDateTime;
+use time::macros::format_description;
+
 use super::text;
 use crate::{Arn, Millis};
 
@@ -42,6 +45,14 @@ pub fn run_id(execution_arn: &str, started_at: Millis) -> String {
     format!("{instant}-{hex}")
 }
 
+/// When the run with this ID started.
+#[doc(hidden)]
+pub fn start_of_run(id: &str) -> Option<Millis> {
+    let format = format_description!("[year][month][day]T[hour][minute][second][subsecond digits:3]Z");
+    let start = PrimitiveDateTime::parse(id.split_once('-')?.0, &format).ok()?.assume_utc();
+    (start.unix_timestamp_nanos() / 1_000_000).try_into().ok()
+}
+
 /// Whether `id` has the format of cdkd's run IDs, which sort by time. Files with other names are never deleted for their age.
 pub fn is_run_id(id: &str) -> bool {
     let form = |text: &str, mask: &str| {
@@ -50,4 +61,15 @@ pub fn is_run_id(id: &str) -> bool {
     };
     let hex = |text: &str| text.len() == 8 && text.bytes().all(|c| c.is_ascii_hexdigit());
     id.split_once('-').is_some_and(|(instant, suffix)| form(instant, "00000000T000000000Z") && hex(suffix))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_id_of_a_run_tells_its_start() {
+        assert_eq!(start_of_run("20261130T180000013Z-0a1b2c3d"), Some(1_796_061_600_013));
+        assert_eq!(start_of_run("Preview-1"), None);
+    }
 }

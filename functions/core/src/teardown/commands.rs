@@ -11,6 +11,7 @@ use crate::base::warning::WarningKind;
 use crate::request::by_age::is_chosen_for_age;
 use crate::request::command::{Command, Ebb, NextCommand, Verb, option_flags, without_hint};
 use crate::request::label::ShortNames;
+use crate::request::short_id;
 use crate::teardown::output::NextInput;
 use crate::{Refusal, RequestOption, Run, RunOutput, RunResult, is_stack_name, root_of};
 
@@ -146,9 +147,18 @@ impl<'a> Ways<'a> {
         items(&input[RequestOption::RetainResources]).len() > items(&self.request[RequestOption::RetainResources]).len()
     }
 
+    /// What `confirming` confirms, and `retaining` does not retain. No request may do both. A person can have typed a short name.
+    fn still_confirmed(&self, retaining: &Value, confirming: &Value) -> Value {
+        let name = |id: &Value| self.names.in_flag(self.stack(), short_id(self.stack(), id.as_str().unwrap_or_default()));
+        let retained: Vec<String> = items(&retaining[RequestOption::RetainResources]).iter().map(name).collect();
+        let confirmed = items(&confirming[RequestOption::ConfirmResources]).iter();
+        confirmed.filter(|id| !retained.contains(&name(id))).cloned().collect()
+    }
+
     fn of_choice(&self, choice: &Choice) -> Option<NextCommand> {
         let mut changed = self.request.clone();
         choice.set.iter().for_each(|(field, value)| changed[field] = value.clone());
+        changed[RequestOption::ConfirmResources] = self.still_confirmed(&changed, &changed);
         // A choice that sets the option says so itself.
         let is_told = choice.set.contains_key(RequestOption::DeleteRetained.field());
         self.destroy(&if is_told { choice.effect.clone() } else { with_retained(&choice.effect, &changed) }, &changed)
@@ -165,15 +175,17 @@ impl<'a> Ways<'a> {
         let mut effect = effect.clone();
         let lacks_retained = self.request[RequestOption::DeleteRetained] == true && input[RequestOption::DeleteRetained] != true;
         // The request has said nothing of another stack, such as a nested one that no parent lists.
-        if lacks_retained && input["stack"] == self.request["stack"] {
+        let is_of_stack = input["stack"] == self.request["stack"];
+        if lacks_retained && is_of_stack {
             effect = with_retained(without_hint(&effect, NextInput::WITHOUT_RETAINED), &self.request);
             command = command.option(RequestOption::DeleteRetained, &true.into());
         }
-        // No next input has these two. After a plan, the command repeats them for the person who typed them.
+        // No next input has these two. The command repeats them for the person who typed them.
+        if is_of_stack {
+            command = command.option(RequestOption::ConfirmResources, &self.still_confirmed(input, &self.request));
+        }
         if output.result == RunResult::DryRun {
-            for option in [RequestOption::ConfirmResources, RequestOption::GoesWith] {
-                command = command.option(option, &self.request[option]);
-            }
+            command = command.option(RequestOption::GoesWith, &self.request[RequestOption::GoesWith]);
         }
         // Without it, the lock would refuse the command.
         if output.warning_kinds.contains_key(&WarningKind::Locked) && input[RequestOption::LockWait].as_u64().unwrap_or(0) == 0 {
@@ -287,12 +299,15 @@ impl<'a> Ways<'a> {
             .all(|field| items(&self.request[*field]).is_empty())
         {
             let effect = if self.has_own_options() { "To tear all of them down, each with these flags" } else { ALL };
-            return self.destroy_all(effect, &self.and_own(others), &self.own_options()).into_iter().collect();
+            return self
+                .destroy_all(&with_retained(effect, &self.request), &self.and_own(others), &self.own_options())
+                .into_iter()
+                .collect();
         }
         // A command for several stacks cannot name the resources of one.
         let names: Vec<String> = others.iter().map(|user| format!("{}/{}", user.region, user.stack)).collect();
         let first = self.destroy(
-            "To begin with this stack, unless the others import from it",
+            &with_retained("To begin with this stack, unless the others import from it", &self.request),
             &self.with(RequestOption::GoesWith.field(), names),
         );
         first.into_iter().chain(self.destroy_all("To tear down the others after it", others, &Value::Null)).collect()
@@ -397,6 +412,26 @@ mod tests {
             ["ebb destroy S --retain-resource Old", "ebb destroy S --remove-protection --retain-resource Old"]
         );
         assert!(found[2].contains("Role"), "{found:?}");
+    }
+
+    #[test]
+    fn a_command_repeats_a_typed_confirmation_unless_it_retains_that_resource() {
+        let request = json!({"stack": "S", "confirmResources": ["Orders", "Users"]});
+        let inputs = json!([
+            {"effect": "", "input": {"stack": "S"}},
+            {"effect": "", "input": {"stack": "S", "retainResources": ["OrdersA9B65338"]}},
+        ]);
+        let choices = json!([{"effect": "", "set": {"retainResources": ["S/Users"]}}]);
+        for result in ["Partial", "DryRun"] {
+            let names = json!({"OrdersA9B65338": "Orders"});
+            let output = json!({"result": result, "nextInputs": inputs, "choices": choices, "shortNames": names});
+            let expected = [
+                "ebb destroy S --confirm-resource Orders --confirm-resource Users",
+                "ebb destroy S --retain-resource OrdersA9B65338 --confirm-resource Users",
+                "ebb destroy S --retain-resource S/Users --confirm-resource Orders",
+            ];
+            assert_eq!(commands(&request, output), expected);
+        }
     }
 
     #[test]

@@ -200,11 +200,15 @@ fn deleting<'a>(record: &'a RunRecord, same: &NextRequest<'a>, obstacles: &[Obst
         WayOut::Retry => obstacle.row.guard().is_some(),
         WayOut::Change | WayOut::Confirm | WayOut::Retain => true,
     };
+    let skips_snapshots = options.contains(&RequestOption::SkipFinalSnapshot.field());
+    let more = if skips_snapshots { " (no resource of the stack gets a final snapshot)" } else { "" };
     let allowed = same.with(options);
     match allowed.retaining(with_held(record, obstacles.iter().filter(stays).map(|obstacle| obstacle.id)).into_iter()) {
-        Some(retaining) => retaining.input("To delete them with their data, and leave in AWS those that no option deletes"),
-        None if obstacles.len() == 1 => allowed.input("To delete it too, with its data"),
-        None => allowed.input("To delete them too, with their data"),
+        Some(retaining) => {
+            retaining.input(&format!("To delete them with their data, and leave in AWS those that no option deletes{more}"))
+        }
+        None if obstacles.len() == 1 => allowed.input(&format!("To delete it too, with its data{more}")),
+        None => allowed.input(&format!("To delete them too, with their data{more}")),
     }
 }
 
@@ -328,6 +332,16 @@ mod tests {
         assert!(requests[1].options.remove_protection && !requests[1].options.skip_guarded && !requests[1].options.delete_data);
         assert!(requests.iter().all(|request| !request.dry_run && request.stack == "S"));
         assert!(!advice.steps.concat().contains("start the teardown"), "{advice:?}");
+    }
+
+    #[test]
+    fn the_input_that_skips_a_snapshot_says_that_it_skips_all() {
+        let mut record = dry();
+        let found = Preflight::Refuses { reason: Code::SnapshotQuota, message: "the quota is used up".into() };
+        record.resources.get_mut("S/Table").unwrap().preflight_result = Some(found);
+        for next in Advice::of(&record, RunResult::DryRun).inputs {
+            assert_eq!(next.effect.contains("gets a final snapshot"), next.input["skipFinalSnapshot"] == true, "{next:?}");
+        }
     }
 
     #[test]

@@ -7,6 +7,7 @@ use std::collections::BTreeSet;
 
 use ebb_core::request::PlanName;
 use ebb_core::request::command::Verb;
+use ebb_core::teardown::commands::with_retained;
 use ebb_core::{RequestOption, RunOutput, RunResult};
 use futures::future::try_join_all;
 use serde_json::Value;
@@ -103,7 +104,7 @@ impl Several<'_> {
         }
         let destroy = Verb::Destroy.with_options(&request).names(others.iter().map(|other| &other.named.stack));
         let ebb = advice::brief(self.steps.global, "", []);
-        if let Some(next) = ebb.advise(effect, destroy, &request) {
+        if let Some(next) = ebb.advise(&with_retained(effect, &request), destroy, &request) {
             self.steps.screen.gap();
             self.steps.screen.command(&next.effect, &next.command);
         }
