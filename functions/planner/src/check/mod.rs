@@ -16,7 +16,7 @@ use ebb_core::request::refuse_name_of_dry_run;
 use ebb_core::teardown::plan;
 use ebb_core::tell::answer::{Address, Answer};
 use ebb_core::tell::payload::{CheckAnswer, RefusalNotes};
-use ebb_core::{Bucket, Execution, Refusal, Request, Result, Run, RunError, RunResult};
+use ebb_core::{Bucket, Execution, Millis, Refusal, Request, Result, Run, RunError, RunResult};
 use ebb_runtime::runs::{parse_arn, requested_run, started, with_region};
 use ebb_runtime::{Failure, answers};
 use ebb_store::not_found;
@@ -33,6 +33,7 @@ use crate::{Deps, advice, extended_rights};
 
 /// The run, or the error and cause with which the state machine fails.
 pub(crate) async fn check(execution: &str, deps: &Deps) -> Result<CheckAnswer, Failure> {
+    let began = deps.services.clock.now();
     let home = match parse_arn(execution) {
         Ok(arn) => arn.account,
         Err(run_error) => return Ok(refuse(&run_error, None, false)),
@@ -65,7 +66,7 @@ pub(crate) async fn check(execution: &str, deps: &Deps) -> Result<CheckAnswer, F
         Ok(run) => Box::pin(saving::with_saving(run, deps)).await,
         Err(run_error) => return Ok(refuse(&run_error, Some(&run), run.dry_run)),
     };
-    let judged = if redriven { Err(RunError::redriven()) } else { judge(&run, &request, deps).await };
+    let judged = if redriven { Err(RunError::redriven()) } else { judge(&run, &request, deps, began).await };
     if judged.is_ok()
         && let Some(sender) = Address::of(&input, &deps.guardrails)
     {
@@ -127,7 +128,7 @@ fn refuse(run_error: &RunError, run: Option<&Run>, dry_run: bool) -> CheckAnswer
     CheckAnswer::refuse(run_error, run, dry_run)
 }
 
-async fn judge(run: &Run, request: &Request, deps: &Deps) -> Result<CheckAnswer> {
+async fn judge(run: &Run, request: &Request, deps: &Deps, began: Millis) -> Result<CheckAnswer> {
     let clock = &*deps.services.clock;
     let stored = deps.services.accounts.bucket(run).await?;
     let bucket = retry_transient(clock, || Box::pin(after_plans::bucket(stored.clone(), run, deps))).await?;
@@ -155,7 +156,7 @@ async fn judge(run: &Run, request: &Request, deps: &Deps) -> Result<CheckAnswer>
     let answer = CheckAnswer::go(run.clone(), plan::workers_to_warm_up(&survey.graph));
     let Some(life) = life else { return Ok(answer) };
     let earlier_runs = EarlierRuns { plan: Ok(plan), life };
-    match Box::pin(first_of_dry_run(deps.neighbourhood(reads, &run), survey, earlier_runs, &*stored, deps)).await {
+    match Box::pin(first_of_dry_run(deps.neighbourhood(reads, &run), survey, earlier_runs, &*stored, deps, began)).await {
         Ok(first) => Ok(answer.planned(first)),
         Err(run_error) => {
             tracing::warn!(run = %run.run_id, cause = %run_error.message, "not planned by the check");

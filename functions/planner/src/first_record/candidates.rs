@@ -13,7 +13,6 @@ use ebb_store::reconcile::Files;
 use ebb_store::stack_history::{Events, Versions};
 use ebb_store::still_left::recorded_among;
 
-use super::old_versions;
 use crate::Deps;
 use crate::neighbours::{Inside, Neighbourhood};
 use crate::run_scope;
@@ -54,7 +53,7 @@ pub(super) async fn find(
     let mut states = run_scope::states(files);
     states.extend(surveyed.inside.iter().map(|(stack, state)| (stack.as_str(), state)));
     let mut history = History::of(&states, &events.runs, Some(log_groups_of));
-    let mut gaps = [events.gaps.0, old_versions::add(versions, &mut history, at.bucket, &*deps.services.clock).await?.0].concat();
+    let mut gaps = [events.gaps.0, versions.add_to(&mut history, at.bucket).await?.0].concat();
     for (stack, journal) in &surveyed.journals {
         history.add_journal(stack, journal);
     }

@@ -21,6 +21,15 @@ impl EarlierRuns {
         let (plan, life) = tokio::join!(read_plan(bucket, run), Life::read(bucket, run));
         EarlierRuns { plan, life }
     }
+
+    /// For a run that is refused.
+    pub(crate) fn none() -> EarlierRuns {
+        EarlierRuns { plan: Ok(None), life: Ok(Life::default()) }
+    }
+
+    pub(crate) fn bytes_to_read(&self) -> u64 {
+        self.life.as_ref().map_or(0, |life| life.versions.bytes())
+    }
 }
 
 /// The events of the stack's present life, and the list of its states' old versions.

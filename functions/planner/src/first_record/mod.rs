@@ -10,7 +10,7 @@ pub(crate) mod earlier_runs;
 pub(crate) mod foresee;
 mod last_failure;
 mod leftovers;
-mod old_versions;
+pub(crate) mod old_versions;
 mod written_buckets;
 
 use std::collections::{BTreeMap, BTreeSet};

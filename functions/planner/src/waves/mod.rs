@@ -20,7 +20,7 @@ use ebb_core::record::mark::Gone;
 use ebb_core::teardown::plan;
 use ebb_core::teardown::plan::PlanContext;
 use ebb_core::tell::payload::{FinishAnswer, PlanAnswer, PlanNext, PlanRequest};
-use ebb_core::{Bucket, CriticalPath, FailState, Graph, Millis, Result, Run, RunError, RunRecord, RunResult};
+use ebb_core::{Bucket, CriticalPath, FailState, Graph, Millis, Refusal, Result, Run, RunError, RunRecord, RunResult};
 use ebb_finalizer::{finish, finish_dry_run, finish_planned, mark_removed};
 use ebb_runtime::Failure;
 use ebb_store::if_unchanged::ChangeError;
@@ -30,7 +30,7 @@ use ebb_store::{lock, saved_rows};
 
 use crate::Deps;
 use crate::first_record::earlier_runs::EarlierRuns;
-use crate::first_record::{self, Again};
+use crate::first_record::{self, Again, old_versions};
 use crate::needs::{remember, stale_marks, what_stays};
 use crate::neighbours::Neighbourhood;
 use crate::run_scope::Scope;
@@ -53,6 +53,7 @@ const TRY_AGAIN_SECONDS: u64 = 15;
 const LONGEST_ERROR: Millis = 10 * 60_000;
 
 pub(crate) async fn plan(request: &PlanRequest, deps: &Deps) -> Result<PlanAnswer, Failure> {
+    let began = deps.services.clock.now();
     let run = &request.run;
     let mut warm = std::mem::take(&mut *deps.warm.lock().unwrap_or_else(std::sync::PoisonError::into_inner));
     if warm.run_id != run.run_id {
@@ -63,7 +64,7 @@ pub(crate) async fn plan(request: &PlanRequest, deps: &Deps) -> Result<PlanAnswe
         // Only the first record of a dry run depends on other stacks.
         let may_begin = request.step == 0 || !Gone::among(&request.results, request.step).is_empty();
         let assumed = if may_begin { Box::pin(after_plans::bucket(bucket.clone(), run, deps)).await? } else { bucket.clone() };
-        let planner = Planner { deps, bucket: &*bucket, assumed: &*assumed, run, began: deps.services.clock.now() };
+        let planner = Planner { deps, bucket: &*bucket, assumed: &*assumed, run, began };
         // At the same time, because this plan of a dry run is nearly always its last.
         let (answer, ties) = tokio::join!(Box::pin(planner.answer(request, &mut warm.files)), needed_by::ties(run, deps));
         let mut answer = answer?;
@@ -104,11 +105,12 @@ pub(crate) async fn first_of_dry_run(
     earlier_runs: EarlierRuns,
     bucket: &dyn Bucket,
     deps: &Deps,
+    began: Millis,
 ) -> Result<PlanAnswer> {
     let run = at.run;
     let request = PlanRequest { run: run.clone(), segment: 1, step: 0, errors_since: None, results: Vec::new() };
     let mut warm = Warm { run_id: run.run_id.clone(), files: Files::default() };
-    let planner = Planner { deps, bucket, assumed: at.bucket, run, began: deps.services.clock.now() };
+    let planner = Planner { deps, bucket, assumed: at.bucket, run, began };
     let surveyed = Surveyed { survey: Ok(Some(survey)), earlier_runs };
     let answer = Box::pin(planner.begin(at, surveyed, None, &request, &mut warm.files)).await?;
     *deps.warm.lock().unwrap_or_else(std::sync::PoisonError::into_inner) = warm;
@@ -313,11 +315,33 @@ impl Planner<'_> {
     async fn begin(
         &self,
         at: Neighbourhood<'_>,
-        Surveyed { survey, earlier_runs }: Surveyed,
+        surveyed: Surveyed,
         again: Option<Again<'_>>,
         request: &PlanRequest,
         files: &mut Files,
     ) -> Result<PlanAnswer> {
+        let bytes = surveyed.earlier_runs.bytes_to_read();
+        let planning = self.first_plan(at, surveyed, again, request, files);
+        let record = match old_versions::in_time(bytes, self.began, at.clock, planning).await {
+            // Like any other refusal, this ends the run and releases its lock at once.
+            Err(refusal) if refusal.is(Refusal::TooLarge) => {
+                let refused = Surveyed { survey: Err(refusal), earlier_runs: EarlierRuns::none() };
+                Box::pin(self.first_plan(at, refused, again, request, files)).await?
+            }
+            record => record?,
+        };
+        self.carry_out(record, again.map(|again| again.etag), again.map_or(0, |again| again.earlier.step), request, files).await
+    }
+
+    /// Writes the marks and the saved rows, but not the record that it returns.
+    async fn first_plan(
+        &self,
+        at: Neighbourhood<'_>,
+        Surveyed { survey, earlier_runs }: Surveyed,
+        again: Option<Again<'_>>,
+        request: &PlanRequest,
+        files: &mut Files,
+    ) -> Result<RunRecord> {
         // The states that an earlier try has read may be out of date.
         *files = Files::default();
         let context = PlanContext { now: at.clock.now(), segment: request.segment, paused: self.deps.guardrails.paused };
@@ -327,7 +351,7 @@ impl Planner<'_> {
         Box::pin(remember::of_adoptions(at, &mut record, &graph)).await?;
         Box::pin(what_stays::write(at, &mut record, &graph, files, true)).await?;
         set_digests(&mut record, files);
-        self.carry_out(record, again.map(|again| again.etag), again.map_or(0, |again| again.earlier.step), request, files).await
+        Ok(record)
     }
 
     /// The answer of another call that has already written a step after `seen`. `None` if there is none.

@@ -78,9 +78,9 @@ impl Versions {
         }
     }
 
-    /// The size of all old versions, of which Ebb may read only a part.
+    /// What it costs to read those that are worth it.
     pub fn bytes(&self) -> u64 {
-        self.old().iter().map(|old| old.version().size).sum()
+        sample(&Vec::from_iter(self.old().iter().map(Old::sizes))).bytes
     }
 
     /// Reads those that are worth it into the `history`.

@@ -29,6 +29,8 @@ pub struct Sample {
     pub chosen: Vec<usize>,
     /// Whether a peak is missing.
     pub is_cut: bool,
+    /// The cost of the chosen ones. A tiny version counts as a small one.
+    pub bytes: u64,
 }
 
 /// `versions` are the oldest first. Those of one state follow each other.
@@ -45,11 +47,10 @@ pub fn sample(versions: &[Sizes]) -> Sample {
     let room = USUAL.saturating_sub(peaks.len()).min(others.len());
     let spread = (1..=room).map(|n| others[n * others.len() / room - 1]);
     let mut sample = Sample::default();
-    let mut bytes = 0;
     for (n, position) in in_turns(&peaks, versions).into_iter().chain(spread).enumerate() {
         let cost = versions[position].own.max(LEAST_BYTES);
-        if bytes + cost <= MOST_BYTES {
-            bytes += cost;
+        if sample.bytes + cost <= MOST_BYTES {
+            sample.bytes += cost;
             sample.chosen.push(position);
         } else if n < peaks.len() {
             sample.is_cut = true;
