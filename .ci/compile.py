@@ -74,7 +74,7 @@ def main() -> int:
     aws_client.forget_outdated()
     try:
         progress = Progress(sys.argv[1:])
-    except (subprocess.CalledProcessError, ValueError, KeyError, TypeError):
+    except (subprocess.CalledProcessError, ValueError, KeyError, TypeError, AttributeError):
         # --unit-graph is unstable, so a newer cargo may lack it, or print another form.
         print("Cargo does not say what it will compile, so there is no estimate of the time.", file=sys.stderr)
         return subprocess.run([CARGO, "build", "--locked", *sys.argv[1:]], check=False).returncode

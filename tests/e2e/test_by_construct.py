@@ -36,3 +36,4 @@ def test_after_cdkd_deploy_there_are_functions_without_a_stack(emulator):
     emulator.client("lambda").create_function(FunctionName="ebb-lock-keeper", Runtime="provided.al2023", Handler="bootstrap",
                                               Role=f"arn:aws:iam::{ACCOUNT}:role/ebb", Code={"ZipFile": zipped({"bootstrap": b""})})
     assert ADVICE in refused(run("infra/configure", "Paused=true")) and ADVICE in refused(run("infra/undeploy"))
+    assert ADVICE in refused(run("infra/deploy", "--release", "nowhere"))

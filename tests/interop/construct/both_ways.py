@@ -94,6 +94,13 @@ class Installation:
             own = function["Environment"]["Variables"] | {"memory": function["MemorySize"]}
             # Each tool has its own bucket for assets.
             found |= {f"{function['FunctionName']} {name}": re.sub(r"cdkd?-[\w-]*assets[\w-]*", "", repr(value)) for name, value in own.items()}
+        iam, machines = self.account.client("iam"), self.account.client("stepfunctions")
+        for role in found["roles"]:
+            inline = [iam.get_role_policy(RoleName=role, PolicyName=name)["PolicyDocument"] for name in iam.list_role_policies(RoleName=role)["PolicyNames"]]
+            attached = [policy["PolicyName"] for policy in iam.list_attached_role_policies(RoleName=role)["AttachedPolicies"]]
+            found[f"{role} policies"] = sorted(json.dumps(document, sort_keys=True) for document in inline) + sorted(attached)
+        for machine in self.account.listed("stepfunctions", "list_state_machines", "stateMachines"):
+            found[machine["name"]] = json.loads(machines.describe_state_machine(stateMachineArn=machine["stateMachineArn"])["definition"])
         return found
 
     def try_out(self) -> Json:
@@ -105,8 +112,9 @@ class Installation:
         schedule = self.schedule()
         ended = self.emulator.wait(self.emulator.fire_schedule(schedule["Name"], schedule["GroupName"]))
         require(not nightly.survivors(), f"after {self.tool} deploy, the schedule has not deleted its stack", str(ended))
-        said = self.ebb("ebb sweep '*' --yes")
+        said = self.ebb("ebb sweep '*' --yes --verbose")
         require(not preview.survivors() and production.survivors() == ["Jobs"], "the sweep has not followed the guardrail", said)
+        require(self.tool == "cdk" or "Ebb never deletes what it needs" in said, "the sweep has not seen Ebb's own stack", said)
         require(self.settings() == settings, "the sweep has changed Ebb itself", said)
         self.ebb("ebb doctor")
         self.deploy(is_first=False, paused=True)

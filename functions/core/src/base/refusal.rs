@@ -78,7 +78,7 @@ refusals! {
     /// One of Ebb's functions was called by something other than a running teardown of this installation.
     NotAdmitted => "start a teardown with Ebb's state machine",
     /// The stack has a resource that Ebb needs for its own work.
-    OwnResource => "if a parameter names this resource, change that with infra/configure first. Otherwise tear the stack down with cdkd or another installation, once you no longer need this one",
+    OwnResource => "if a parameter names this resource, change that with infra/configure or in the CDK construct first. Otherwise tear the stack down with cdkd or another installation, once you no longer need this one",
     /// The parameter `Paused` is true, so Ebb refuses every teardown.
     Paused => "start again when Ebb's administrator has set the parameter Paused to false",
     /// The plan is not ready, is too old, or is no dry run of this stack.
