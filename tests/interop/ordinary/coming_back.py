@@ -26,7 +26,7 @@ class _Shop:
 
     @property
     def app(self) -> str:
-        return str(self.team.cdkd.folder / "out" / self.stack)
+        return str(self.team.cdkd.folder / "out" / self.stack.replace("-data", "-app"))
 
     def paste(self, line: str) -> None:
         """The person answers each question with yes, and is in the folder of the CDK app."""
@@ -62,12 +62,16 @@ class _Shop:
     def fill_and_sweep(self) -> str:
         """Returns the ID of the key."""
         self.paste(f"cdkd deploy {self.stack}")
-        client, names, key = self.team.account.client, self.used(), self.recorded("AWS::KMS::Key")
+        key = self.recorded("AWS::KMS::Key")
+        self.fill()
+        self.sweep()
+        return key
+
+    def fill(self) -> None:
+        client, names = self.team.account.client, self.used()
         client("dynamodb").put_item(TableName=names["TABLE"], Item={"id": {"S": "1"}})
         client("s3").put_object(Bucket=names["BUCKET"], Key="photo", Body=b"1")
         client("cognito-idp").admin_create_user(UserPoolId=names["POOL"], Username="ana")
-        self.sweep()
-        return key
 
     def sweep(self) -> None:
         self.paste(f"ebb sweep {self.stack} --delete-data")
@@ -154,6 +158,25 @@ def _from_two_copies(shop: _Shop) -> None:
     shop.return_to_old_copies(key)
 
 
+def _with_its_data_stack(shop: _Shop) -> None:
+    """The person begins with the wrong one of two stacks."""
+    data = _Shop(shop.team, shop.stack.replace("-app", "-data"), shop.has_fixed_names)
+    shop.paste(f"cdkd deploy {shop.stack}")
+    key = data.recorded("AWS::KMS::Key")
+    shop.fill()
+    shop.sweep()
+    data.sweep()
+    *first, deploy = shop.way_with_data()
+    for line in first:
+        shop.paste(line)
+    with contextlib.suppress(FailedError):
+        shop.paste(deploy)
+    for line in [*data.way_with_data(), deploy]:
+        shop.paste(line)
+    data.tidy()
+    shop.require_all_data(key)
+
+
 def _synthesize(shops: list[_Shop]) -> None:
     assemblies = {shop.app: [shop.stack, shop.has_fixed_names] for shop in shops}
     run(["node", "shop.js", json.dumps(assemblies)], environment(NOWHERE), Path(__file__).parent)
@@ -165,7 +188,8 @@ def come_back(team: Team) -> str:
     cases += [(_after_a_mishap, False, False), (_after_a_mishap, True, True)]
     shops = [_Shop(team, f"Back-{number}", is_fixed) for number, (_, is_fixed, _) in enumerate(cases)]
     last = _Shop(team, "Back-twice", has_fixed_names=False)
-    _synthesize([*shops, last])
+    of_two = _Shop(team, "Back-app", has_fixed_names=False)
+    _synthesize([*shops, last, of_two])
     failures = []
     for shop, (way, _, variant) in zip(shops, cases, strict=True):
         try:
@@ -174,4 +198,5 @@ def come_back(team: Team) -> str:
             failures.append(f"{shop.stack}: {error}")
     require(not failures, "each preview must come back", "\n".join(failures))
     _from_two_copies(last)
-    return f"{len(shops) + 1} previews have come back"
+    _with_its_data_stack(of_two)
+    return f"{len(shops) + 2} previews have come back"
