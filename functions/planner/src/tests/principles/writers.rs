@@ -125,7 +125,7 @@ async fn the_key_stays_for_a_bucket_that_is_a_leftover_unless_a_person_confirms_
     for (confirmed, left) in [(&[][..], &["Key"][..]), (&["Key".to_owned()], &[])] {
         let fixture = trail_into("audit");
         tear_down(&fixture, run_of("Archive"), &[]).await;
-        let teardown = Run { confirm_resources: confirmed.iter().cloned().collect(), ..run_of("S") };
+        let teardown = Run { confirm_resources: confirmed.to_vec(), ..run_of("S") };
         assert_eq!(not_deleted(&tear_down(&fixture, teardown, &[]).await), left);
     }
 }
