@@ -3,7 +3,8 @@
 use std::time::Duration;
 
 use ebb_tests::sim::lives::parts::{
-    bucket, custom_resource, database, emptier, function, glue_database, key, nested_stack, role, table, topic,
+    bucket, custom_resource, database, emptier, function, glue_database, glue_table, key, nested_stack, record, role, table,
+    topic, zone,
 };
 use ebb_tests::sim::lives::{Part, Story, saving_in};
 use serde_json::{Value, json};
@@ -328,11 +329,16 @@ fn a_sweep_calls_no_one_for_a_saved_nested_stack_and_its_own_teardown_ends_the_c
 }
 
 #[test]
-fn a_saved_container_says_that_what_a_stack_deploys_into_it_is_not_saved() {
+fn a_saved_container_is_not_emptied_and_a_zone_says_which_records_are_deleted() {
+    let (catalog, dns) = (glue_database("Catalog"), zone("Dns"));
+    let parts = [&catalog, &glue_table("Items", &catalog), &dns, &record("Mail", &dns)];
     let mut story = Story::default();
-    story.deploy("Preview1", &[&glue_database("Catalog"), &table("Orders")]);
-    let chosen = story.retain("Preview1", &["Catalog", "Orders"]).chosen;
-    assert!(chosen[0].limit.as_ref().unwrap().ends_with("each table") && chosen[1].limit.is_none(), "{chosen:?}");
+    story.deploy("Preview1", &[&parts[..], &[&table("Control")]].concat());
+    let chosen = story.retain("Preview1", &["Catalog", "Dns"]).chosen;
+    assert!(chosen[0].limit.is_none() && chosen[1].limit.as_ref().unwrap().ends_with("leads to another resource"), "{chosen:?}");
+    sweep_and_tidy(&mut story);
+    story.stays(&parts);
+    story.is_gone(&[&table("Control")]);
 }
 
 #[test]

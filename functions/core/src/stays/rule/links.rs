@@ -386,7 +386,9 @@ impl<'a> Links<'a> {
     fn leads_elsewhere(&self, item: usize, store: usize) -> bool {
         let row = self.row(item);
         let names_another = self.needed(item, |_, at| at != "Name").iter().any(|&other| other != store);
-        parts::is_route(&row.resource_type) && (names_another || row.properties.contains_key("AliasTarget"))
+        let is_plain_record =
+            row.resource_type.starts_with("AWS::Route53::RecordSet") && !row.properties.contains_key("AliasTarget");
+        parts::is_route(&row.resource_type) && (names_another || !is_plain_record)
     }
 
     /// Ebb knows what CDK's own handlers work on. Any other handler may know a resource from its properties, or from the

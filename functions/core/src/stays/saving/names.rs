@@ -237,7 +237,7 @@ fn limit_of(resource_type: &str) -> Option<String> {
     }
     let mut parts = ebb_types::find(resource_type).contains.iter();
     let part = parts.find(|part| ebb_types::parts::is_route(part))?;
-    Some(format!("a teardown still deletes each {} in it that leads to another resource of its stack", noun(part)))
+    Some(format!("a teardown still deletes each {} of its stack in it that leads to another resource", noun(part)))
 }
 
 /// The candidates that the name number `n` of a resolved run means.

@@ -57,8 +57,11 @@ async fn a_saved_store_loses_only_what_would_lead_to_a_deleted_resource() {
 async fn a_confirmation_deletes_one_item_of_a_saved_store() {
     let fixture = with_stack(stores());
     left_by_teardown(&fixture, &["Zone"]).await;
-    let options = json!({"onlyLeftovers": true, "deleteData": true, "deleteRetained": true, "confirmResources": ["Mail"]});
-    assert_eq!(not_deleted(&tear_down(&fixture, run("S", REGION, options), &[]).await), ["Zone"]);
+    let list = ebb_store::leftovers::read(&fixture.bucket.memory, &run_of("S").key()).await.unwrap();
+    let mail = list.entries.iter().find(|entry| entry.origin().1 == "Mail").unwrap();
+    let tidy = run("S", REGION, json!({"onlyLeftovers": true, "deleteData": true, "deleteRetained": true}));
+    let tidy = Run { confirm_resources: vec![mail.name_in_run()], ..tidy };
+    assert_eq!(not_deleted(&tear_down(&fixture, tidy, &[]).await), ["Zone"]);
 
     let (retain_resources, confirm_resources) = (vec!["Zone".to_owned()], vec!["Mail".to_owned()]);
     let teardown = Run { retain_resources, confirm_resources, ..run_of("S") };
