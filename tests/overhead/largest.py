@@ -70,7 +70,8 @@ def write_history(app: App, state: bytes, has_orphans: bool) -> None:
 
 def seconds(emulator: Emulator) -> dict[str, float]:
     """The processor time of each of the planner's processes so far."""
-    ticks = {process.name: (process / "stat").read_text().rpartition(")")[2].split()[11:13] for name, process in processes(emulator) if name == "planner"}
+    planners = [process for name, process in processes(emulator) if name == "planner"]
+    ticks = {process.name: (process / "stat").read_text().rpartition(")")[2].split()[11:13] for process in planners}
     return {pid: (int(user) + int(system)) / os.sysconf("SC_CLK_TCK") for pid, (user, system) in ticks.items()}
 
 

@@ -82,7 +82,7 @@ mod tests {
     }
 
     #[test]
-    fn the_command_after_a_plan_repeats_what_the_person_confirmed() {
+    fn a_command_repeats_what_the_person_confirmed() {
         let request = json!({"stack": "S", "confirmResources": ["Jobs"], "goesWith": ["Api"]});
         let command = |result| {
             let next_inputs = vec![NextInput { effect: "To go on".into(), input: json!({"stack": "S"}) }];
@@ -90,7 +90,7 @@ mod tests {
             next_commands(&global, &request, &RunOutput { next_inputs, ..RunOutput::new(result, "") }).remove(0).command
         };
         assert_eq!(command(RunResult::DryRun), "ebb destroy S --confirm-resource Jobs --goes-with Api");
-        assert_eq!(command(RunResult::Partial), "ebb destroy S");
+        assert_eq!(command(RunResult::Partial), "ebb destroy S --confirm-resource Jobs");
     }
 
     fn commands(request: Value, output: Value) -> Vec<String> {

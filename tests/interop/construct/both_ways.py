@@ -96,7 +96,8 @@ class Installation:
             found |= {f"{function['FunctionName']} {name}": re.sub(r"cdkd?-[\w-]*assets[\w-]*", "", repr(value)) for name, value in own.items()}
         iam, machines = self.account.client("iam"), self.account.client("stepfunctions")
         for role in found["roles"]:
-            inline = [iam.get_role_policy(RoleName=role, PolicyName=name)["PolicyDocument"] for name in iam.list_role_policies(RoleName=role)["PolicyNames"]]
+            names = iam.list_role_policies(RoleName=role)["PolicyNames"]
+            inline = [iam.get_role_policy(RoleName=role, PolicyName=name)["PolicyDocument"] for name in names]
             attached = [policy["PolicyName"] for policy in iam.list_attached_role_policies(RoleName=role)["AttachedPolicies"]]
             found[f"{role} policies"] = sorted(json.dumps(document, sort_keys=True) for document in inline) + sorted(attached)
         for machine in self.account.listed("stepfunctions", "list_state_machines", "stateMachines"):

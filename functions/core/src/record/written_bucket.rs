@@ -12,7 +12,7 @@ use super::mark::Holder;
 use crate::cdkd::history::BUCKET;
 use crate::cdkd::identity::{Hash, identity_hashes};
 use crate::cdkd::state::bare_row;
-use crate::{Node, Row, Run, StackKey, StateDoc, StateSummary};
+use crate::{Node, Row, Run, StackKey, StateDoc};
 
 /// The IDs and aliases of keys, by each word that may be the name of a bucket.
 pub type WrittenKeys = BTreeMap<String, BTreeSet<String>>;
@@ -57,8 +57,9 @@ impl BucketSearch {
         (!wanted.is_empty()).then_some(BucketSearch { wanted, hashes, found: Vec::new() })
     }
 
-    pub fn may_be_in(&self, summary: &StateSummary) -> bool {
-        summary.identities.iter().any(|hash| self.hashes.contains(hash))
+    /// `identities` are those in the summary of a state.
+    pub fn may_be_among(&self, identities: &[Hash]) -> bool {
+        identities.iter().any(|hash| self.hashes.contains(hash))
     }
 
     pub fn add_state(&mut self, key: &StackKey, state: &StateDoc) {

@@ -181,7 +181,7 @@ impl<'a> Ways<'a> {
             command = command.option(RequestOption::DeleteRetained, &true.into());
         }
         // No next input has these two. The command repeats them for the person who typed them.
-        if is_of_stack {
+        if is_of_stack && input[RequestOption::ConfirmResources].is_null() {
             command = command.option(RequestOption::ConfirmResources, &self.still_confirmed(input, &self.request));
         }
         if output.result == RunResult::DryRun {

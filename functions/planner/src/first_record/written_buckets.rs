@@ -19,7 +19,7 @@ pub(super) async fn find(
     }
     // The states come first: a bucket that leaves one meanwhile is in a list by then.
     let states = at.states().await?;
-    for (prefix, state) in states.that_may(|summary| search.may_be_in(summary)) {
+    for (prefix, state) in states.that_may(|summary| search.may_be_among(&summary.identities)) {
         let listed = &state.listed;
         let mut doc = state.recognised();
         if state.summary().is_some()
