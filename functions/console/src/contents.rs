@@ -3,6 +3,7 @@
 
 use std::collections::BTreeMap;
 
+use ebb_core::base::nesting;
 use ebb_core::cdkd::state::Journal;
 use ebb_core::request::label;
 use ebb_core::stays::neighbours::Tie;
@@ -66,7 +67,7 @@ impl Contents {
         }
         let nodes = Node::all(docs.iter().map(|(name, doc)| (name.as_str(), doc)));
         let named = |node: &Node| {
-            let name = node.id.strip_prefix(&stack.stack).map_or(&*node.id, |name| name.trim_start_matches(['/', '~']));
+            let name = nesting::id_within(&node.id, &stack.stack).unwrap_or(&node.id);
             ListedResource {
                 name: text::display(name),
                 construct_path: node.row.construct_path.clone(),

@@ -3,7 +3,7 @@
 
 use ebb_core::Millis;
 use ebb_core::base::page::{Tone, ago, day_and_hour, nested_style, sentence};
-use ebb_core::base::text;
+use ebb_core::base::{nesting, text};
 use ebb_core::teardown::output::LeftResource;
 pub(crate) use ebb_core::tell::view::said;
 use ebb_core::tell::view::why_left;
@@ -93,7 +93,7 @@ pub(crate) fn numbers(numbers: &[(String, &str)]) -> Markup {
 
 /// A resource that was not deleted, and why.
 pub(crate) fn left_resource(row: &LeftResource) -> Markup {
-    html! { (why_left(row, ebb_core::root_of(row.id.split('/').next().unwrap_or_default()))) }
+    html! { (why_left(row, ebb_core::root_of(nesting::stack_of(&row.id)))) }
 }
 
 /// The first of a run's `causes` in one line. The browser shows all of them under the pointer.

@@ -21,13 +21,15 @@ pub use base::arn::Arn;
 pub use base::clock::{Clock, Millis};
 pub use base::execution::{ExecutionArn, run_id};
 pub use base::names::{account_of_role, is_account, is_region, is_stack_name};
+#[doc(inline)]
+pub use base::nesting::root_of;
 pub use base::option_names::RequestOption;
 pub use base::reason::{Code, Reason};
 pub use base::refusal::Refusal;
 pub use base::remedy::Remedy;
 pub use base::run_result::{FailState, Result, RunError, RunResult};
 pub use base::warning::WarningKind;
-pub use cdkd::keys::{StackKey, StackRef, root_of};
+pub use cdkd::keys::{StackKey, StackRef};
 pub use cdkd::resource::{ProvisionedBy, Resource, is_masked};
 pub use cdkd::state::{Layout, Policy, Row, StateDoc};
 pub use ebb_types::is_custom_resource;

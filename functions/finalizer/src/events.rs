@@ -1,5 +1,6 @@
 //! Writes the run as cdkd's deployment events, so that `cdkd events` shows it beside the deployments. Failures are warnings.
 
+use ebb_core::base::nesting;
 use ebb_core::{Bucket, Clock, Millis, ResourceRecord, RunRecord, Status};
 use ebb_store::event_log::{purge_events, write_run, write_stream};
 use ebb_store::lock::read_fence;
@@ -110,9 +111,10 @@ fn row_events(record: &RunRecord, id: &str, row: &ResourceRecord) -> Vec<(Millis
 
 /// When the delete of a resource started. For a nested stack, when the first delete of its resources started.
 fn began(record: &RunRecord, id: &str, row: &ResourceRecord) -> Option<Millis> {
-    let child = format!("{}~{id}", record.run.stack);
-    let below = record.resources.range(child.clone()..).map_while(|(id, row)| Some((id.strip_prefix(&child)?, row.started_at)));
-    let first = below.filter(|(rest, at)| *at > 0 && rest.starts_with(['/', '~'])).map(|(_, at)| at).min();
+    let child = nesting::nested_name(&record.run.stack, id);
+    let below = record.resources.range(child.clone()..).take_while(|(id, _)| id.starts_with(&child));
+    let within = below.filter(|(id, _)| nesting::id_within(id, &child).is_some());
+    let first = within.map(|(_, row)| row.started_at).filter(|at| *at > 0).min();
     first.or(Some(row.started_at)).filter(|at| *at > 0)
 }
 

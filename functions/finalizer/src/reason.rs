@@ -1,5 +1,6 @@
 //! The name, the code and the message of a resource in the run record, as people and programs see them.
 
+use ebb_core::base::nesting;
 use ebb_core::base::reason::Advice;
 use ebb_core::request::label;
 use ebb_core::{Code, Preflight, Reason, Remedy, ResourceRecord, Run, Status};
@@ -38,7 +39,7 @@ pub(crate) fn aws_code(row: &ResourceRecord) -> Option<&str> {
 
 /// The name of a resource within the stack: `Queue`, or `Child/Role` in a nested one.
 pub(crate) fn name_in<'a>(stack: &str, id: &'a str) -> &'a str {
-    label::without_digits(id.strip_prefix(stack).and_then(|name| name.strip_prefix(['/', '~'])).unwrap_or(id))
+    label::without_digits(nesting::id_within(id, stack).unwrap_or(id))
 }
 
 /// Code and message of a preflight check that was not clear.

@@ -1,7 +1,7 @@
 //! Deletes the answers of custom resources' handlers after every run, because they can contain secrets. So can the signals of wait
 //! conditions.
 
-use ebb_core::base::text;
+use ebb_core::base::{nesting, text};
 use ebb_core::cdkd::state::wait_signals;
 use ebb_core::compat::earlier_response_key;
 use ebb_core::ports::provider::{DELIVERIES, response_keys};
@@ -13,7 +13,7 @@ pub(crate) async fn remove_responses(bucket: &dyn Bucket, record: &RunRecord) ->
     let mut warnings = remove_signals(bucket, record).await;
     let is_called = |row: &ResourceRecord| row.started_at > 0 && is_custom_resource(&row.resource_type);
     for (id, _) in record.resources.iter().filter(|(_, row)| is_called(row)) {
-        let (stack, logical_id) = id.split_once('/').unwrap_or((id, ""));
+        let (stack, logical_id) = nesting::parts_of(id).unwrap_or((id, ""));
         let mut existed = Vec::new();
         for key in response_keys(&record.run, stack, logical_id) {
             existed.push(remove(bucket, &key, &mut warnings).await);

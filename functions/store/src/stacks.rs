@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use ebb_core::base::nearest::nearest;
 use ebb_core::base::refusal::Choice;
-use ebb_core::base::text;
+use ebb_core::base::{nesting, text};
 use ebb_core::cdkd::keys::{StateKey, parse_state_key};
 use ebb_core::cdkd::state::peek_region;
 use ebb_core::{
@@ -96,7 +96,7 @@ fn suggest(stack: &str, prefix: &str, keys: &[String]) -> String {
         StateKey::Legacy(_) => None,
     });
     let can_be_named =
-        |listed: &StackRef| is_stack_name(&listed.stack) && !listed.stack.contains('~') && is_region(&listed.region);
+        |listed: &StackRef| is_stack_name(&listed.stack) && !nesting::is_nested(&listed.stack) && is_region(&listed.region);
     let listed: Vec<StackRef> = listed.filter(can_be_named).collect();
     let names: BTreeSet<&str> = listed.iter().map(|listed| listed.stack.as_str()).collect();
     let near = if names.contains(stack) { vec![stack] } else { nearest(stack, names) };

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use ebb_core::base::nesting;
 use ebb_core::lock::Reading;
 use ebb_core::record::leftovers::{List, Lives};
 use ebb_core::record::mark::{Gone, Holder, HolderKind, Mark, Question};
@@ -129,7 +130,7 @@ impl Holders<'_> {
         if region != run.region {
             self.deps.guardrails.check_region(region).ok()?;
         }
-        let key = StackKey::new(&run.prefix, holder.id.split('/').next().unwrap_or_default(), region);
+        let key = StackKey::new(&run.prefix, nesting::stack_of(&holder.id), region);
         let provider = self.deps.providers.provider(run, region, self.bucket.clone()).await.ok()?;
         Some((provider, row.to_resource(&key, true).ok()?))
     }

@@ -6,6 +6,7 @@
 
 use std::sync::Arc;
 
+use ebb_core::base::nesting;
 use ebb_core::cdkd::state::{Proof, Schemas};
 use ebb_core::record::leftovers::{Bar, Entry, List, Lives};
 use ebb_core::stays::leftovers::whole_of;
@@ -48,7 +49,7 @@ pub(crate) async fn read(
     schemas: Schemas,
 ) -> Result<Row, Box<TaskResult>> {
     let found = find(bucket, run, name).await.map_err(|run_error| Box::new(unavailable(blank.clone(), &run_error)))?;
-    let is_of_stack = task.id.split_once('/').is_some_and(|(stack, _)| stack == run.stack);
+    let is_of_stack = nesting::parts_of(&task.id).is_some_and(|(stack, _)| stack == run.stack);
     let may_change = !matches!(task.mode, TaskMode::CheckExists | TaskMode::CheckRetained) && task.callback_context.is_empty();
     let bar = match found.filter(|_| is_of_stack) {
         None => Bar::new(Code::RetainedByRequest, "someone has removed it from the list of leftovers"),

@@ -24,6 +24,7 @@ use std::sync::Arc;
 
 use async_trait::async_trait;
 pub use aws::AwsProviders;
+use ebb_core::base::nesting;
 use ebb_core::ports::Services;
 use ebb_core::tell::payload::{DeleteRequest, WorkerRequest};
 use ebb_core::{Bucket, Guardrails, Provider, Result, Run, RunError, RunResult, StackKey, TaskOutcome, TaskResult};
@@ -112,11 +113,10 @@ async fn keep(run: &Run, result: &TaskResult, deps: &Deps) {
 fn address(request: &DeleteRequest) -> Result<(StackKey, &str), Failure> {
     let invalid = |what: &str| Failure::new(RunResult::InvalidRequest.name(), what);
     let (run, task) = (&request.run, &request.task);
-    let Some((stack, logical_id)) = task.id.split_once('/').filter(|(_, row)| !row.is_empty()) else {
+    let Some((stack, logical_id)) = nesting::parts_of(&task.id).filter(|(_, row)| !row.is_empty()) else {
         return Err(invalid("the task's `id` is not stack/LogicalId"));
     };
-    let nested = stack.strip_prefix(run.stack.as_str()).is_some_and(|rest| rest.is_empty() || rest.starts_with('~'));
-    if !nested {
+    if !nesting::is_within(stack, &run.stack) {
         return Err(invalid("the stack in the task's `id` is neither the run's stack nor nested in it"));
     }
     if run.dry_run && !task.is_preflight() {

@@ -7,7 +7,7 @@ mod topics;
 mod trial;
 
 use ebb_core::base::page::{count, sentence};
-use ebb_core::base::text;
+use ebb_core::base::{nesting, text};
 use ebb_core::{RequestOption, RunOutput, RunResult};
 use serde::Serialize;
 use serde_json::json;
@@ -41,7 +41,7 @@ pub(crate) struct Args {
 
 /// The resources are named after the stack, and a schedule group's name has 64 characters.
 fn stack_prefix(text: &str) -> Result<String, &'static str> {
-    let fits = ebb_core::is_stack_name(text) && !text.contains('~') && text.len() <= 40;
+    let fits = ebb_core::is_stack_name(text) && !nesting::is_nested(text) && text.len() <= 40;
     fits.then(|| text.to_owned()).ok_or("write a letter, then letters, digits and hyphens, 40 at most")
 }
 

@@ -2,7 +2,7 @@
 
 use ebb_core::RequestOption;
 use ebb_core::base::page::{count, sentence};
-use ebb_core::base::text;
+use ebb_core::base::{nesting, text};
 use ebb_core::request::saving::Risk;
 use ebb_core::tell::client::{Dates, DismissRequest, Dismissed, Leftovers, RetainRequest};
 use ebb_core::tell::payload::KeeperRequest;
@@ -116,7 +116,7 @@ async fn tell_nothing_saved(args: &Args, answers: &Answers<Leftovers>, app: &App
     let mut stack = args.stack.as_str();
     let mut resources = args.name.clone();
     // People write `Shop/Carts` for a resource of a stack.
-    if let Some((of, name)) = stack.split_once('/').filter(|_| resources.is_empty()) {
+    if let Some((of, name)) = nesting::parts_of(stack).filter(|_| resources.is_empty()) {
         stack = of;
         resources.push(name.to_owned());
     }

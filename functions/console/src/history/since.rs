@@ -1,6 +1,7 @@
 //! What the bucket says about a failure today. Someone may have kept the stack, or destroyed or deployed it with cdkd, which no
 //! execution shows.
 
+use ebb_core::base::nesting;
 use ebb_core::tell::client::{Attention, HistoryRun, Place};
 use ebb_core::{Refusal, RunResult};
 use ebb_store::at_once;
@@ -66,7 +67,8 @@ async fn close(run: &mut HistoryRun, place: &Place, today: &Today<'_>) {
 /// The view does not know the locks of nested stacks.
 fn is_locked(run: &HistoryRun, today: &Today<'_>) -> bool {
     let locked = run.output.as_ref().and_then(|output| output.locked.as_deref());
-    locked.is_some_and(|locked| locked.stack.contains('~')) || run.stack.as_ref().is_some_and(|stack| today.is_locked(stack))
+    locked.is_some_and(|locked| nesting::is_nested(&locked.stack))
+        || run.stack.as_ref().is_some_and(|stack| today.is_locked(stack))
 }
 
 pub(super) async fn own_site<'a>(place: &Place, deps: &'a Deps) -> Option<&'a Site> {

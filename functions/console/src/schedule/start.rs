@@ -1,5 +1,6 @@
 //! One start of a schedule. A teardown is forecast as a sweep that names its stack, so both have the same checks.
 
+use ebb_core::base::nesting;
 use ebb_core::sweep::{Location, Select, Sweep, SweepRequest};
 use ebb_core::tell::schedule::{Definition, Starts};
 use ebb_core::{Millis, Request, Result, RunResult};
@@ -73,7 +74,7 @@ impl Start {
 
     /// Whether it tears down a nested stack alone, which no sweep does.
     pub(super) fn is_of_nested_stack(&self) -> bool {
-        self.request.as_ref().is_some_and(|request| request.stack.contains('~'))
+        self.request.as_ref().is_some_and(|request| nesting::is_nested(&request.stack))
     }
 }
 

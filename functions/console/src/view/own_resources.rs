@@ -1,5 +1,6 @@
 //! Finds the stacks whose teardown is refused because they record something that Ebb needs to run.
 
+use ebb_core::base::nesting;
 use ebb_core::stays::guardrails::Protection;
 use ebb_core::stays::self_protection::SelfProtection;
 use ebb_core::{Fate, Layout, StateDoc};
@@ -44,7 +45,7 @@ impl<'a> Search<'a> {
 
     /// A plain teardown does not look into a nested stack that its policy retains.
     async fn parent_that_checks(&self, nested: &IndexedState) -> Option<&'a IndexedState> {
-        let (name, logical_id) = nested.listed.stack.rsplit_once('~')?;
+        let (name, logical_id) = nesting::split_nested(&nested.listed.stack)?;
         let parent =
             self.states.iter().find(|state| state.listed.stack == name && state.listed.region == nested.listed.region)?;
         let (doc, _) = self.read(parent).await?;

@@ -1,4 +1,4 @@
-//! What every room uses: texts, JSON, names, times, reason codes and results. It knows nothing of stacks.
+//! What every room uses: texts, JSON, names, times, reason codes and results. Of stacks, it knows only the names.
 
 pub mod age;
 pub(crate) mod arn;
@@ -16,6 +16,8 @@ pub mod links;
 pub mod members;
 pub mod names;
 pub mod nearest;
+#[doc(hidden)]
+pub mod nesting;
 pub(crate) mod option_names;
 pub mod page;
 pub mod reason;

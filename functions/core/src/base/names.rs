@@ -1,6 +1,7 @@
 //! The forms of names in AWS and cdkd. Ebb checks each name before it uses it in a key, an endpoint or a call.
 
 use crate::Arn;
+use crate::base::nesting;
 
 pub fn is_account(id: &str) -> bool {
     id.len() == 12 && id.chars().all(|c| c.is_ascii_digit())
@@ -12,7 +13,7 @@ pub fn account_of_role(arn: &str) -> &str {
 
 /// cdkd's and CDK's stack names, nested ones joined by `~`.
 pub fn is_stack_name(name: &str) -> bool {
-    let mut levels = name.split('~');
+    let mut levels = nesting::levels(name);
     let root = levels.next().unwrap_or_default();
     name.len() <= 512
         && root.starts_with(|c: char| c.is_ascii_alphabetic())

@@ -1,5 +1,7 @@
 //! Keys of the state bucket (cdkd's layout) and of Ebb's own objects beside it.
 
+#[doc(inline)]
+pub use crate::base::nesting::root_of;
 use serde::{Deserialize, Serialize};
 
 /// The folder of cdkd's registry markers.
@@ -127,11 +129,6 @@ impl StackKey {
     pub fn sibling(&self, stack: &str) -> StackKey {
         StackKey { stack: stack.into(), ..self.clone() }
     }
-}
-
-/// The outermost stack of a nested one, or the stack itself.
-pub fn root_of(stack: &str) -> &str {
-    stack.split('~').next().unwrap_or(stack)
 }
 
 pub fn states_index(prefix: &str) -> String {

@@ -29,7 +29,7 @@ use petgraph::acyclic::Acyclic;
 use petgraph::algo::{astar, kosaraju_scc};
 use petgraph::graph::{DiGraph, NodeIndex};
 
-use crate::base::text;
+use crate::base::{nesting, text};
 use crate::{Fate, Result, Row, RunResult, StateDoc};
 
 #[derive(Debug, Clone)]
@@ -53,8 +53,8 @@ impl Node {
 
     /// Whether this is the row of the nested stack `stack`, or of one around it.
     pub fn encloses(&self, stack: &str) -> bool {
-        let rest = || stack.strip_prefix(&*self.stack)?.strip_prefix('~')?.strip_prefix(&*self.row.logical_id);
-        self.row.is_nested_stack() && rest().is_some_and(|rest| rest.is_empty() || rest.starts_with('~'))
+        self.row.is_nested_stack()
+            && nesting::below(stack, &self.stack).is_some_and(|rest| nesting::is_within(rest, &self.row.logical_id))
     }
 
     pub fn all<'a>(states: impl IntoIterator<Item = (&'a str, &'a StateDoc)>) -> Vec<Node> {
@@ -362,10 +362,10 @@ impl<'a> Index<'a> {
                 users.entry(b).or_default().push(a);
             }
         }
-        rows.sort_by_key(|&n| nodes[n].stack.matches('~').count());
+        rows.sort_by_key(|&n| nesting::levels(&nodes[n].stack).count());
         for row in rows {
             let node = &nodes[row];
-            let Some(&nested) = self.by_name.get(&*format!("{}~{}", node.stack, node.row.logical_id)) else { continue };
+            let Some(&nested) = self.by_name.get(&*nesting::nested_name(&node.stack, &node.row.logical_id)) else { continue };
             let above = users.get(&row).cloned().unwrap_or_default();
             for &child in &self.stacks[nested].members {
                 edges.push((child, row));

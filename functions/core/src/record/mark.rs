@@ -23,7 +23,7 @@ pub(crate) use retention::outlasts_other_stacks;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
-use crate::base::{json, text};
+use crate::base::{json, nesting, text};
 use crate::cdkd::identity::{Hash, identity_hashes as hashes, unique_id};
 use crate::cdkd::state::bare_row;
 use crate::graph::final_snapshot;
@@ -258,7 +258,7 @@ impl Holder {
     }
 
     fn row(&self) -> Row {
-        let logical_id = self.id.split_once('/').map_or(&*self.id, |(_, logical_id)| logical_id);
+        let logical_id = nesting::logical_id_of(&self.id);
         Row { provisioned_by: self.provisioned_by, ..bare_row(logical_id, &self.resource_type, &self.physical_id) }
     }
 
@@ -335,7 +335,7 @@ impl Holder {
     }
 
     pub fn is_of_stack(&self, run: &Run) -> bool {
-        let stack = self.id.split('/').next().unwrap_or_default();
+        let stack = nesting::stack_of(&self.id);
         root_of(stack) == root_of(&run.stack)
             && self.prefix.as_ref().is_none_or(|prefix| *prefix == run.prefix && self.region == run.region)
     }

@@ -2,6 +2,7 @@
 
 use super::PLAN_PREFIX;
 use crate::base::execution::is_run_id;
+use crate::base::nesting;
 use crate::{ExecutionArn, Result, Run, RunResult};
 
 /// Begins the names of the dry runs that the dry run of a sweep starts. Unlike a plan with [`PLAN_PREFIX`], each sends its event.
@@ -65,7 +66,7 @@ impl<'a> NameInSweep<'a> {
     }
 
     pub fn may_be_of(&self, stack: &str) -> bool {
-        let stack = stack.replace('~', "");
+        let stack = String::from_iter(nesting::levels(stack));
         if self.is_cut { stack.starts_with(self.stack) } else { stack == self.stack }
     }
 

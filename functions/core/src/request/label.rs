@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use super::resource_ids::is_name;
 use super::short_id;
-use crate::base::text;
+use crate::base::{nesting, text};
 use crate::root_of;
 
 /// Follows the logical ID of a leftover in a run, as in `Orders@left-1a2b3c4d5e6f`.
@@ -98,7 +98,7 @@ impl<'a> Named<'a> {
         let id = without_digits(self.id);
         let mut names = vec![self.id, id, short_id(stack, self.id), short_id(stack, id)];
         // A message has `Child/Role` for `Shop~Child/Role`.
-        names.extend(id.strip_prefix(stack).and_then(|rest| rest.strip_prefix('~')));
+        names.extend(nesting::below(id, stack));
         if let Some(path) = self.construct_path {
             names.extend([path, short_path(stack, path), short_path(root_of(stack), path)]);
         }

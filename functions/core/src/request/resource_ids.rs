@@ -1,6 +1,6 @@
 //! The lists in which a request names single resources: `retainResources` and `confirmResources`.
 
-use crate::base::text;
+use crate::base::{nesting, text};
 use crate::request::input::require;
 use crate::{Request, RequestOption, Result, is_region, is_stack_name};
 
@@ -11,7 +11,7 @@ pub const MAX_ID_BYTES: usize = 4096;
 
 /// The stack and the logical ID that an ID means in a request for `stack`.
 pub fn split_id<'a>(stack: &'a str, id: &'a str) -> (&'a str, &'a str) {
-    id.split_once('/').unwrap_or((stack, id))
+    nesting::parts_of(id).unwrap_or((stack, id))
 }
 
 /// How a request for `stack` names the resource `id` (`stack/LogicalId`): by its logical ID alone, unless it is in a nested stack.
@@ -62,7 +62,7 @@ pub(super) fn check_goes_with(request: &Request) -> Result<()> {
     require(goes_with.len() <= MAX_IDS, RequestOption::GoesWith.field(), format_args!("must be a list of at most {MAX_IDS}"))?;
     for (n, name) in goes_with.iter().enumerate() {
         let (region, stack) = name.split_once('/').map_or((None, name.as_str()), |(region, stack)| (Some(region), stack));
-        let is_valid = region.is_none_or(is_region) && is_stack_name(stack) && !stack.contains('~');
+        let is_valid = region.is_none_or(is_region) && is_stack_name(stack) && !nesting::is_nested(stack);
         require(
             is_valid,
             format_args!("goesWith[{n}]"),

@@ -17,7 +17,7 @@ pub use protect_tags::ProtectTags;
 pub use protection::Protection;
 
 use crate::base::names::{check_prefix, is_bucket_name};
-use crate::base::{glob, text};
+use crate::base::{glob, nesting, text};
 use crate::cdkd::state::Schemas;
 use crate::request::MAX_STACKS;
 use crate::stays::neighbours::prefixes::IgnoredPrefixes;
@@ -279,7 +279,7 @@ fn names(patterns: &GlobSet, stack: &str) -> bool {
 
 /// The outermost of the stack and its parents that a pattern matches.
 fn matching<'a>(patterns: &GlobSet, stack: &'a str) -> Option<&'a str> {
-    stack.match_indices('~').map(|(at, _)| &stack[..at]).chain([stack]).find(|name| patterns.is_match(name))
+    nesting::stacks_around(stack).chain([stack]).find(|name| patterns.is_match(name))
 }
 
 fn require(holds: bool, parameter: Refusal, what: &str) -> Result<()> {

@@ -21,7 +21,7 @@ use super::terms::Term;
 use super::tree::Tree;
 use super::waiting::{self, Claim, Hold, Link};
 use super::{RECORD_VERSION, Select, Sweep, cycles, together};
-use crate::base::{glob, text};
+use crate::base::{glob, nesting, text};
 use crate::request::label::ShortNames;
 use crate::stays::neighbours::importers;
 use crate::{Millis, Result, RunError, RunResult, StackRef, WarningKind, is_region, is_stack_name, root_of};
@@ -202,7 +202,7 @@ fn unmet_condition(tree: &Tree, select: &Select, named: bool, excluded: bool, no
     if let Some(why) = &tree.reads.withheld {
         return Some(Excluded::unreadable(tree, why));
     }
-    if facts.nested || tree.stack.contains('~') && !facts.is_list {
+    if facts.nested || nesting::is_nested(&tree.stack) && !facts.is_list {
         let why = "it is nested in another stack, whose state does not exist. Tear it down by its own name";
         return Some(Candidate { tree, facts, now }.left_for(select, &RunResult::NestedChild.because(why)));
     }

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::due::{Due, StackTags};
-use crate::base::text;
+use crate::base::{nesting, text};
 use crate::cdkd::owner::only_owner;
 use crate::cdkd::state::{Schemas, imports_of};
 use crate::cdkd::unfinished;
@@ -94,7 +94,7 @@ impl ListedState {
         let too_new = schemas.why_not("its state", summary.newer_schema);
         let strong = Read::all(summary.imports.iter().cloned(), true);
         let known = strong.chain(Read::all(summary.output_reads.iter().cloned(), false)).collect();
-        let prefix = if stack.contains('~') { format!("{}/", text::brief(&stack, 255)) } else { String::new() };
+        let prefix = if nesting::is_nested(&stack) { format!("{}/", text::brief(&stack, 255)) } else { String::new() };
         let tags = StackTags::of(summary, &prefix);
         let facts = Facts {
             is_list: false,
@@ -182,12 +182,12 @@ pub fn note_of_hidden_protection(stacks: &[String]) -> Option<String> {
 /// The trees of a listing, by name and region. A nested stack without a root becomes a tree, too.
 pub fn trees(mut listed: Vec<ListedState>) -> Vec<Tree> {
     // The roots are first, so that their nested stacks find them.
-    listed.sort_by_key(|state| state.stack.contains('~'));
+    listed.sort_by_key(|state| nesting::is_nested(&state.stack));
     let mut trees: BTreeMap<(String, String), Tree> = BTreeMap::new();
     for state in listed {
         let region = state.region.clone().unwrap_or_default();
         let root = (root_of(&state.stack).to_owned(), region.clone());
-        let Some(tree) = trees.get_mut(&root).filter(|_| state.stack.contains('~')) else {
+        let Some(tree) = trees.get_mut(&root).filter(|_| nesting::is_nested(&state.stack)) else {
             let written = BTreeMap::from([(state.stack.clone(), state.last_modified())]);
             let ListedState { stack, facts, reads, .. } = state;
             trees.insert((stack.clone(), region.clone()), Tree { stack, region, facts, reads, written });

@@ -1,7 +1,7 @@
 //! Answers a request with `ifExists` whose stack has no state. It succeeds only if the stack is gone everywhere, because a
 //! pipeline takes success for "nothing costs money any more".
 
-use ebb_core::base::text;
+use ebb_core::base::{nesting, text};
 use ebb_core::cdkd::keys::{REGISTRY_FOLDER, StateKey, parse_state_key};
 use ebb_core::cdkd::state::marked_prefix;
 use ebb_core::tell::payload::CheckAnswer;
@@ -53,7 +53,7 @@ async fn answer(bucket: &dyn Bucket, clock: &dyn Clock, run: &Run, names_prefix:
 
 /// A nested stack can outlive its parent, and still has its resources.
 async fn refuse_nested(bucket: &dyn Bucket, run: &Run) -> Result<()> {
-    let keys = keys_under(bucket, &format!("{}/{}~", run.prefix, run.stack)).await?;
+    let keys = keys_under(bucket, &format!("{}/{}", run.prefix, nesting::start_of_nested(&run.stack))).await?;
     let name = |key: &String| match parse_state_key(&run.prefix, key)? {
         StateKey::Regional(nested) => Some(text::display(&format!("{} in {}", nested.stack, nested.region))),
         StateKey::Legacy(stack) => Some(text::display(&stack)),

@@ -1,6 +1,7 @@
 //! Saves the data that a request names in `retainResources`, before anything can refuse its teardown. Otherwise the next sweep
 //! would delete a table that someone has asked to retain while the stack was locked.
 
+use ebb_core::base::nesting;
 use ebb_core::request::saving::Saving;
 use ebb_core::stays::saving::Among;
 use ebb_core::{Bucket, Guardrails, Result, Run, RunResult};
@@ -51,7 +52,7 @@ async fn is_forbidden(bucket: &dyn Bucket, run: &Run, guardrails: &Guardrails) -
                 continue;
             }
             is_forbidden |= guardrails.check_tree(&run.key().stack_ref(), &one, lifts_protection).is_err();
-            if format!("{stack}~").starts_with(&format!("{}~", run.stack)) {
+            if nesting::is_within(&stack, &run.stack) {
                 resources += state.resource_count();
             }
         }

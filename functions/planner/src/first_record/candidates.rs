@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use ebb_core::base::nesting;
 use ebb_core::cdkd::history::{EarlierKeys, History, PastRun, TriedCreate, Unrecorded};
 use ebb_core::cdkd::identity::identities;
 use ebb_core::cdkd::state::Journal;
@@ -63,10 +64,7 @@ pub(super) async fn find(
     let earlier_keys = history.earlier_keys();
     let written_keys = history.written_keys();
     let mut candidates = history.candidates();
-    let nested = format!("{}~", at.run.stack);
-    candidates.retain(|seen| {
-        (seen.stack == at.run.stack || seen.stack.starts_with(&nested)) && !surveyed.unreadable.contains(&seen.stack)
-    });
+    candidates.retain(|seen| nesting::is_within(&seen.stack, &at.run.stack) && !surveyed.unreadable.contains(&seen.stack));
     // A nested stack that stays may still adopt its orphans.
     for orphan in surveyed.inside.values().flat_map(StateDoc::orphan_rows) {
         candidates.retain(|seen| !seen.is(&orphan.resource_type, orphan.physical_id.as_deref().unwrap_or_default()));

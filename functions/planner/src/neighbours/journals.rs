@@ -7,7 +7,7 @@
 //! What the deployment had finished protects only its key and its password, because a rollback may have deleted it. Every
 //! `BucketDeployment` in a journal protects its folder. A journal that names a resource of another stack does not make it shared.
 
-use ebb_core::base::text;
+use ebb_core::base::{nesting, text};
 use ebb_core::cdkd::state::Journal;
 use ebb_core::record::Exports;
 use ebb_core::stays::neighbours::{Claims, Need, Seen, Verdict};
@@ -69,7 +69,7 @@ impl Neighbourhood<'_> {
         }
         let whole = state.map(|state| state.with_journal(&journal));
         let summary = whole.as_ref().map(|doc| StateSummary::of(doc, &key.region)).unwrap_or_default();
-        let is_nested = key == self.run.key().sibling(&key.stack) && key.stack.starts_with(&format!("{}~", self.run.stack));
+        let is_nested = key == self.run.key().sibling(&key.stack) && nesting::is_nested_in(&key.stack, &self.run.stack);
         Ok(Some(Seen {
             is_parsed: true,
             protection: self.guardrails.protection(&key.stack, &summary).map(|protection| protection.to_string()),

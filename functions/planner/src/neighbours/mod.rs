@@ -10,7 +10,7 @@
 
 use std::collections::BTreeMap;
 
-use ebb_core::base::text;
+use ebb_core::base::{nesting, text};
 use ebb_core::cdkd::state::Import;
 use ebb_core::lock::Reading;
 use ebb_core::record::Exports;
@@ -79,9 +79,8 @@ impl NeighbourFindings {
 impl Neighbourhood<'_> {
     pub(crate) async fn states(self) -> Result<AllStates> {
         let Neighbourhood { bucket, index, guardrails, run, .. } = self;
-        let (key, nested) = (run.key(), format!("{}~", run.stack));
-        let is_own =
-            |other: &StackRef| other.region == run.region && (other.stack == run.stack || other.stack.starts_with(&nested));
+        let key = run.key();
+        let is_own = |other: &StackRef| other.region == run.region && nesting::is_within(&other.stack, &run.stack);
         // The stack may be deployed again, and have adopted its leftovers.
         let is_own = |other: &StackRef| run.options.only_leftovers.is_none() && is_own(other);
         Prefixes { bucket, index, key: &key, ignored: &guardrails.ignored_prefixes }.states(is_own).await.map_err(|error| {

@@ -7,7 +7,7 @@ mod endings;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use ebb_core::base::text;
+use ebb_core::base::{nesting, text};
 use ebb_core::cdkd::keys::needed_key;
 use ebb_core::record::leftovers::{Entry, Kind, List, Lives};
 use ebb_core::record::mark::{Gone, Holder};
@@ -71,7 +71,7 @@ pub(crate) async fn survey(at: Neighbourhood<'_>, guardrails: &Guardrails, gone:
     if let Some(choice) = &mut survey.choice {
         Box::pin(try_options(at, choice, &list, &around, state_key.as_deref(), gone)).await?;
     }
-    let is_nested = |of: &StackKey| of.stack.starts_with(&format!("{}~", run.stack)) && of.sibling(&run.stack) == key;
+    let is_nested = |of: &StackKey| nesting::is_nested_in(&of.stack, &run.stack) && of.sibling(&run.stack) == key;
     let nested = around.lists.iter().filter(|(of, list)| is_nested(of) && list.open(clock.now()).next().is_some());
     survey.warnings.extend(nested.map(|(of, _)| {
         text::display(&format!(

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use ebb_core::base::text;
+use ebb_core::base::{nesting, text};
 use ebb_core::cdkd::state::{RegionNote, is_read_only, size};
 use ebb_core::stays::causes::disposition::Marks;
 use ebb_core::{
@@ -57,9 +57,8 @@ impl States {
         guardrails.check_tree(&run.key().stack_ref(), &states, run.options.remove_protection)?;
         guardrails.check_options(&run.stack, &run.options)?;
         // The stacks around a nested one are neighbours.
-        let nested_prefix = format!("{}~", run.stack);
-        others.retain(|key| key.stack.starts_with(&nested_prefix));
-        inside.retain(|stack, _| stack.starts_with(&nested_prefix));
+        others.retain(|key| nesting::is_nested_in(&key.stack, &run.stack));
+        inside.retain(|stack, _| nesting::is_nested_in(stack, &run.stack));
         let unreadable = others.iter().map(|key| key.stack.clone()).filter(|stack| !inside.contains_key(stack)).collect();
         Ok(Some(States { files, others, inside, unreadable, broken: broken?, journals, left_on_purpose: spared? }))
     }
@@ -142,7 +141,7 @@ async fn is_deployed_since_plan(at: Neighbourhood<'_>, files: &BTreeMap<String, 
 
 /// The `refusal` advises the teardown of the parent. That deletes a nested stack only if the parent still lists it.
 async fn of_nested_stack(at: Neighbourhood<'_>, refusal: RunError) -> RunError {
-    let Some((parent, logical_id)) = at.run.stack.rsplit_once('~') else { return refusal };
+    let Some((parent, logical_id)) = nesting::split_nested(&at.run.stack) else { return refusal };
     let why = match state_file::read_only(at.bucket, &at.run.key().sibling(parent)).await {
         Ok(None) => "which is gone",
         Ok(Some(state)) if !state.contains(logical_id) => "which does not list it",
@@ -201,7 +200,7 @@ async fn nested(at: Neighbourhood<'_>, files: &mut BTreeMap<String, StateFile>, 
         }
         level.clear();
         for (parent, logical_id) in rows {
-            let child = format!("{parent}~{logical_id}");
+            let child = nesting::nested_name(&parent, &logical_id);
             let key = run.key().sibling(&child);
             let file = state_file::read_accepting(bucket, &key, at.guardrails.schemas);
             let (file, unfinished) = tokio::join!(file, Unfinished::read(bucket, &key));

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use ebb_core::base::text;
+use ebb_core::base::{nesting, text};
 use ebb_core::{Result, Row, RunResult, StackKey};
 use ebb_store::at_once;
 use ebb_store::state_file::{self, StateFile};
@@ -38,7 +38,7 @@ pub(crate) async fn read(at: Neighbourhood<'_>, keys: Vec<StackKey>) -> Result<S
     judged.sort_by_key(|(stack, _)| std::cmp::Reverse(stack.len()));
     let mut strays = Strays::default();
     for (stack, stray) in judged {
-        let below = strays.staying.keys().find(|other| other.starts_with(&format!("{stack}~"))).cloned();
+        let below = strays.staying.keys().find(|other| nesting::is_nested_in(other, &stack)).cloned();
         match (stray, below) {
             (Stray::Gone, _) => {}
             (Stray::Empty(file), None) => drop(strays.empty.insert(stack, *file)),
@@ -64,7 +64,7 @@ async fn judge(at: Neighbourhood<'_>, key: &StackKey) -> Result<Stray> {
             Some(warning) => warning,
             None => return Ok(Stray::Empty(Box::new(file))),
         };
-        let nested = file.doc.rows().filter(Row::is_nested_stack).map(|row| format!("{}~{}", key.stack, row.logical_id));
+        let nested = file.doc.rows().filter(Row::is_nested_stack).map(|row| nesting::nested_name(&key.stack, &row.logical_id));
         Ok(Stray::Stays(why, nested.collect()))
     };
     let judged: Result<Stray> = read.await;

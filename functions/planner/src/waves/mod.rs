@@ -16,6 +16,7 @@ pub(crate) mod after_plans;
 mod decide;
 mod fence;
 
+use ebb_core::base::nesting;
 use ebb_core::record::mark::Gone;
 use ebb_core::teardown::plan;
 use ebb_core::teardown::plan::PlanContext;
@@ -387,7 +388,7 @@ impl Planner<'_> {
         }
         // The positions are right only if `files` match the record.
         for task in &mut answer.tasks {
-            task.span = task.id.split_once('/').and_then(|(stack, logical_id)| files.get(stack)?.span(logical_id));
+            task.span = nesting::parts_of(&task.id).and_then(|(stack, logical_id)| files.get(stack)?.span(logical_id));
         }
         Ok(answer)
     }

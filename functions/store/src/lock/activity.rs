@@ -6,7 +6,7 @@
 
 use std::collections::HashMap;
 
-use ebb_core::base::text;
+use ebb_core::base::{nesting, text};
 use ebb_core::{Bucket, BucketError, Clock, Millis, StackKey, root_of};
 use serde::Deserialize;
 
@@ -22,7 +22,7 @@ const JUST_WRITTEN: Millis = 5 * 60_000;
 pub(super) async fn is_active(bucket: &dyn Bucket, clock: &dyn Clock, folder: &str) -> Result<bool, BucketError> {
     let (stack, region) = folder.trim_end_matches('/').rsplit_once('/').unwrap_or_default();
     // While cdkd deploys a nested stack, it writes only the files of that stack.
-    let mut keys = keys_under(bucket, &format!("{stack}~")).await?;
+    let mut keys = keys_under(bucket, &nesting::start_of_nested(stack)).await?;
     keys.retain(|key| key.strip_prefix(stack).and_then(|rest| rest.split('/').nth(1)) == Some(region));
     keys.extend(keys_under(bucket, folder).await?);
     // The events of a nested stack are in the streams of its root.

@@ -3,6 +3,7 @@
 //! A nested stack belongs to the deployment of its parent before cdkd has reached it and locked it. That deployment may be about to
 //! adopt the nested stack's leftovers, or to use its resources.
 
+use ebb_core::base::nesting;
 use ebb_core::lock::{Contention, ContentionReason, LockInfo, Reading};
 use ebb_core::{Bucket, BucketError, Clock, Run, StackKey};
 
@@ -36,8 +37,8 @@ pub async fn locked_parent(
     clock: &dyn Clock,
     run: &Run,
 ) -> Result<Option<(StackKey, Contention)>, BucketError> {
-    for (end, _) in run.stack.match_indices('~') {
-        let parent = run.key().sibling(&run.stack[..end]);
+    for stack in nesting::stacks_around(&run.stack) {
+        let parent = run.key().sibling(stack);
         if let Some(found) = contention(bucket, clock, &parent, |holder| !holder.is_held_by_ebb()).await? {
             return Ok(Some(found));
         }

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use ebb_core::base::nesting;
 use ebb_core::cdkd::keys::{StateKey, parse_state_key};
 use ebb_core::{Bucket, BucketError, Run, StackKey};
 
@@ -26,7 +27,7 @@ pub(crate) async fn with_journals(bucket: &dyn Bucket, run: &Run) -> Result<Vec<
 
 async fn nested(bucket: &dyn Bucket, run: &Run, names: &[&str]) -> Result<Vec<StackKey>, BucketError> {
     let root = run.key();
-    let keys = keys_under(bucket, &format!("{}/{}~", run.prefix, run.stack)).await?;
+    let keys = keys_under(bucket, &format!("{}/{}", run.prefix, nesting::start_of_nested(&run.stack))).await?;
     let nested = keys.iter().filter_map(|key| {
         let folder = names.iter().find_map(|name| key.strip_suffix(name))?;
         match parse_state_key(&run.prefix, &format!("{folder}state.json"))? {

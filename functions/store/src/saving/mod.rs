@@ -3,7 +3,7 @@
 mod records;
 mod running;
 
-use ebb_core::base::text;
+use ebb_core::base::{nesting, text};
 use ebb_core::cdkd::keys::needed_key;
 use ebb_core::record::leftovers::Entry;
 use ebb_core::record::mark::Holder;
@@ -110,7 +110,7 @@ impl Saver<'_> {
 pub async fn is_saved_stack(bucket: &dyn Bucket, key: &StackKey) -> Result<bool> {
     let place = Run { prefix: key.prefix.clone(), region: key.region.clone(), ..Run::default() };
     let mut stack = key.stack.as_str();
-    while let Some((parent, logical_id)) = stack.rsplit_once('~') {
+    while let Some((parent, logical_id)) = nesting::split_nested(stack) {
         let holders = marks::holders(bucket, &retained::key_by_id(&place, &format!("{parent}/{logical_id}"))).await?;
         if holders.iter().any(|holder| holder.kind.is_choice()) {
             return Ok(true);

@@ -3,6 +3,7 @@
 
 use std::collections::BTreeMap;
 
+use ebb_core::base::nesting;
 use ebb_core::cdkd::history::{History, OldVersion, PastRun, Sizes, sample};
 use ebb_core::cdkd::keys::{StateKey, parse_state_key};
 use ebb_core::cdkd::state::size;
@@ -41,7 +42,7 @@ struct Old<'a> {
 impl Versions {
     pub async fn list(bucket: &dyn Bucket, key: &StackKey) -> Result<Versions, BucketError> {
         let mut versions = Versions::default();
-        let start = format!("{}/{}~", key.prefix, key.stack);
+        let start = format!("{}/{}", key.prefix, nesting::start_of_nested(&key.stack));
         let (own, nested) =
             join(bucket.first_versions(&key.state(), MOST_LISTED), bucket.first_versions(&start, MOST_LISTED)).await;
         let own = versions.gaps.unless_withheld(own, NOT_LISTED)?;

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use ebb_core::base::nesting;
 use ebb_core::{Bucket, Fate, Result, Run, RunResult, StackKey, StateDoc, root_of};
 
 use crate::{at_once, lock};
@@ -31,7 +32,7 @@ pub async fn goes_with_root(bucket: &dyn Bucket, run: &Run, key: &StackKey) -> R
     // The flags of one command apply to all its stacks.
     let of_root = Run { stack: root_of(&key.stack).to_owned(), ..run.clone() };
     let mut stack = key.stack.as_str();
-    while let Some((parent, logical_id)) = stack.rsplit_once('~') {
+    while let Some((parent, logical_id)) = nesting::split_nested(stack) {
         let row = match super::read_only(bucket, &key.sibling(parent)).await {
             Ok(state) => state.and_then(|state| state.row(logical_id)),
             Err(run_error) => return unknown(run_error),

@@ -17,6 +17,7 @@ mod waiting;
 use std::cell::{Cell, RefCell};
 
 use ebb_core::RequestOption;
+use ebb_core::base::nesting;
 use ebb_core::request::{MAX_ID_BYTES, MAX_IDS};
 use ebb_core::sweep::Group;
 use ebb_core::sweep::group::Row;
@@ -128,7 +129,7 @@ fn going_with(request: &Value, others: impl Iterator<Item = String>) -> Value {
         .map(|id| id.len())
         .sum();
     let mut room = MAX_ID_BYTES.saturating_sub(used);
-    let names = list(RequestOption::GoesWith.field()).chain(others.filter(|name| !name.contains('~'))).take(MAX_IDS);
+    let names = list(RequestOption::GoesWith.field()).chain(others.filter(|name| !nesting::is_nested(name))).take(MAX_IDS);
     let names: Vec<String> =
         names.take_while(|name| room.checked_sub(name.len()).inspect(|rest| room = *rest).is_some()).collect();
     let mut request = request.clone();

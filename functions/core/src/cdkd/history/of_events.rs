@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::runs::Line;
 use super::{CLOCKS_DIFFER, History, LastSeen, Name, PastRun, Period, Place, StateNow, Unrecorded, is_in_aws};
+use crate::base::nesting;
 use crate::cdkd::state::bare_row;
 use crate::{Millis, ProvisionedBy, Row};
 
@@ -192,6 +193,6 @@ impl Unrecorded {
             return ending.before.as_ref().is_none_or(|before| before == name);
         }
         // cdkd has one event for the delete of a whole nested stack.
-        ending.how != LastSeen::Replaced && format!("{}~", self.stack).starts_with(&format!("{stack}~{logical_id}~"))
+        ending.how != LastSeen::Replaced && nesting::is_within(&self.stack, &nesting::nested_name(stack, logical_id))
     }
 }

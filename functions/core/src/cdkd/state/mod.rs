@@ -59,7 +59,7 @@ pub use version::{NEWEST_VERSION, Schemas, is_read_only};
 
 use crate::base::members::Members;
 use crate::base::refusal::Choice;
-use crate::base::text;
+use crate::base::{nesting, text};
 use crate::{Refusal, RequestOption, Result, RunResult};
 
 const GIVEN_UP: &str = "ebbGivenUp";
@@ -224,7 +224,7 @@ impl StateDoc {
     /// Whether it names the stack as its parent that the name of the nested stack `key` begins with.
     pub fn names_parent_of(&self, key: &crate::StackKey) -> bool {
         let is = |name: &str, value: &str| self.member(name).is_some_and(|found| found == value);
-        key.stack.rsplit_once('~').is_some_and(|(parent, _)| is("parentStack", parent) && is("parentRegion", &key.region))
+        nesting::split_nested(&key.stack).is_some_and(|(parent, _)| is("parentStack", parent) && is("parentRegion", &key.region))
     }
 
     pub(crate) fn member(&self, name: &str) -> Option<Value> {

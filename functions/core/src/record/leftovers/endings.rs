@@ -9,6 +9,7 @@
 use super::named_logs::LogTie;
 use super::{Entry, Kind, LeftBy, NamedLogs};
 use crate::Run;
+use crate::base::nesting;
 
 impl Entry {
     /// Whether it is the DNS record that a deleted certificate has left. ACM begins its name with an underscore.
@@ -29,7 +30,7 @@ impl Entry {
         let (parent, logical_id) = self.origin();
         let is_nested = self.kind == Kind::Retained && self.resource_type == "AWS::CloudFormation::Stack";
         // The ID of an old copy does not tell that name.
-        (is_nested && !logical_id.contains('@')).then(|| format!("{parent}~{logical_id}"))
+        (is_nested && !logical_id.contains('@')).then(|| nesting::nested_name(parent, logical_id))
     }
 
     /// Why a deployed stack is the trace of this log group now. `None` if the entry says more than that stack's teardown would,

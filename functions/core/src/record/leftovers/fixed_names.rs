@@ -9,7 +9,7 @@
 
 use super::entry::is_whole_address;
 use super::{Entry, Kind};
-use crate::base::text;
+use crate::base::{nesting, text};
 use crate::cdkd::state::{Origin, Remnant, sets_name};
 use crate::{Row, RunRecord, StateDoc};
 
@@ -77,7 +77,7 @@ pub fn name_warning(record: &RunRecord) -> Option<String> {
     let orphans = record.traces.candidates.iter().filter(|it| it.has_entry() && it.facts.takes_name == Some(true));
     let mut names = Vec::new();
     for id in record.traces.fixed_names.iter().filter(is_left).chain(orphans.map(|orphan| &orphan.id)) {
-        names.push(text::brief(id.split_once('/').map_or(id.as_str(), |(_, name)| name), 40));
+        names.push(text::brief(nesting::logical_id_of(id), 40));
     }
     let listed = text::first(&names, MAX_NAMED, ", ");
     (!names.is_empty())

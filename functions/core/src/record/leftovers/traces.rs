@@ -10,7 +10,7 @@ use super::named_logs::LogTie;
 use super::row::waiting_days;
 use super::{Candidate, Facts, Keep, LOG_GROUP, List, Listed, LogGroup, NamedLogs};
 use crate::base::json::is_default;
-use crate::base::text;
+use crate::base::{nesting, text};
 use crate::cdkd::history::{EarlierKeys, TriedCreate};
 use crate::cdkd::owner::{only_owner, owners_of};
 use crate::cdkd::state::events::Dropped;
@@ -221,6 +221,6 @@ impl RunRecord {
 
     /// Whether the run deletes the state that has the resource `stack/LogicalId`.
     pub fn is_state_removed(&self, id: &str) -> bool {
-        id.split_once('/').and_then(|(stack, _)| self.stacks.get(stack)).is_some_and(|state| state.removed)
+        nesting::parts_of(id).and_then(|(stack, _)| self.stacks.get(stack)).is_some_and(|state| state.removed)
     }
 }

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::blocking_survivors;
-use crate::base::text;
+use crate::base::{nesting, text};
 use crate::record::leftovers::List;
 use crate::record::mark::{Holder, outlasts_other_stacks};
 use crate::record::same::{Known, Sameness};
@@ -97,9 +97,7 @@ pub fn of_adopted<'a>(record: &RunRecord, graph: &'a Graph) -> Vec<(&'a Node, Ho
     let run = &record.run;
     let listed = &record.traces.listed;
     let own = format!("{}/{}", run.prefix, root_of(&run.stack));
-    let is_own = |state: &String| {
-        state.strip_prefix(&own).is_some_and(|rest| rest.starts_with(['/', '~']) && rest.ends_with(&format!("/{}", run.region)))
-    };
+    let is_own = |state: &String| nesting::id_within(state, &own).is_some() && state.ends_with(&format!("/{}", run.region));
     let mut entries = Vec::new();
     for node in graph.nodes().iter().filter(|node| listed.adopted.contains(&node.id) && !record.is_leftover_gone(&node.id)) {
         let is_in_other_stack = listed.users.get(&node.id).is_some_and(|states| !states.iter().all(is_own));

@@ -5,7 +5,7 @@
 //! delete that table, but `Shop` is protected all the same.
 
 use super::{Guardrails, denied_stack, denied_type, matching, names, shown, stack_not_allowed, tagged, too_many};
-use crate::base::glob;
+use crate::base::{glob, nesting};
 use crate::cdkd::state::termination_protected;
 use crate::{Result, RunError, StackRef, StateDoc, StateSummary};
 
@@ -115,8 +115,7 @@ impl Guardrails {
             return Some(Finding { protection: Protection::DenyTypes(shown(&denied.name)), refusal });
         }
         // The limit is for one teardown, so the stacks around a nested one do not count.
-        let nested = format!("{stack}~");
-        let own = tree.iter().filter(|state| state.stack == stack || state.stack.starts_with(&nested));
+        let own = tree.iter().filter(|state| nesting::is_within(state.stack, stack));
         let resources: usize = own.map(|state| state.resources).sum();
         (resources > self.max_resources)
             .then(|| Finding { protection: Protection::MaxResources, refusal: too_many(resources, self.max_resources) })

@@ -6,7 +6,7 @@
 
 use ebb_types::parts::is_store;
 
-use crate::base::text;
+use crate::base::{nesting, text};
 use crate::record::foreseen::Offer;
 use crate::record::mark::{Holder, HolderKind, Mark};
 use crate::stays::causes::disposition::Marks;
@@ -34,7 +34,7 @@ fn is_about(holder: &Holder, row: &Row, region: &str) -> bool {
 /// What the resource is retained for, for people.
 pub(super) fn describe(holder: &Holder, path: &str, run: &Run) -> String {
     let why = holder.reason(path, run);
-    match holder.id.split_once('/') {
+    match nesting::parts_of(&holder.id) {
         Some((stack, _)) if holder.kind == HolderKind::Request => {
             format!("an earlier choice in {}: {why}", text::brief(stack, 200))
         }
@@ -109,7 +109,7 @@ pub fn ends_with_delete(holder: &Holder, record: &RunRecord, node: &Node) -> boo
 /// The ID that the run's stack has in its parent, if it is a nested stack and the run has left nothing in it. A person has then named
 /// that very stack, so a choice about it ends.
 pub fn ended_nested_stack(record: &RunRecord) -> Option<String> {
-    let (parent, logical_id) = record.run.stack.rsplit_once('~')?;
+    let (parent, logical_id) = nesting::split_nested(&record.run.stack)?;
     let is_empty = record.resources.values().all(|row| row.status == Status::Deleted || row.is_retained());
     let is_teardown = record.takes_effect() && record.run.options.only_leftovers.is_none();
     (is_empty && is_teardown).then(|| format!("{parent}/{logical_id}"))

@@ -8,6 +8,7 @@ use serde_json::Value;
 use super::exports::written_by;
 use super::logins::Logins;
 use super::notifications::Entries;
+use crate::base::nesting;
 use crate::cdkd::identity::Hash;
 use crate::cdkd::state::{Import, Journal};
 use crate::stays::rule::references::{Evidence, IdentifierIndex, Reference, Sense, says_where};
@@ -181,7 +182,7 @@ impl Needable {
     }
 
     fn has_output(&self, read: &Import) -> bool {
-        let mut stacks = self.resources.iter().filter_map(|resource| resource.id.split_once('/'));
+        let mut stacks = self.resources.iter().filter_map(|resource| nesting::parts_of(&resource.id));
         stacks.any(|(stack, _)| read.reads(stack, &self.region))
     }
 

@@ -8,7 +8,7 @@ use super::needs::{How, Use};
 use super::refusal::refuse_consumers;
 use super::{NeighbourData, Overlap};
 use crate::base::refusal::User;
-use crate::base::text;
+use crate::base::{nesting, text};
 use crate::cdkd::state::{Import, producer, tree};
 use crate::record::Exports;
 use crate::request::label::{self, ShortNames};
@@ -225,7 +225,7 @@ impl<'a> Judge<'a> {
     }
 
     fn need(&self, JudgedUse { other, id, found, answer }: &JudgedUse<'_>) -> Option<Need> {
-        let is_confirmed = id.split_once('/').is_some_and(|(stack, logical_id)| self.run.confirms_id(stack, logical_id));
+        let is_confirmed = nesting::parts_of(id).is_some_and(|(stack, logical_id)| self.run.confirms_id(stack, logical_id));
         let by = self.row_of(other, &found.by);
         let why = match found.how {
             How::StateKey => format!("it encrypts the state of {}", self.name(other)),

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use super::SavedData;
 use crate::base::nearest::nearest;
-use crate::base::text;
+use crate::base::{nesting, text};
 use crate::cdkd::kms::{alias_and_key, is_data, key_id};
 use crate::record::leftovers::{Entry, Kind, noun};
 use crate::record::mark::Holder;
@@ -189,8 +189,8 @@ impl StackRecords {
         let of_states = named.nodes.iter().filter(|node| node.row.is_nested_stack()).map(|node| &node.id);
         let of_list = named.entries.iter().filter(|entry| entry.nested_stack().is_some()).map(|entry| &entry.id);
         for id in of_states.chain(of_list) {
-            let nested = format!("{}~", id.replacen('/', "~", 1));
-            saved.nodes.extend(self.nodes.iter().filter(|node| format!("{}~", node.stack).starts_with(&nested)).cloned());
+            let nested = nesting::nested_name(nesting::stack_of(id), nesting::logical_id_of(id));
+            saved.nodes.extend(self.nodes.iter().filter(|node| nesting::is_within(&node.stack, &nested)).cloned());
         }
         saved.keys.extend(self.key_holders(run, &saved.nodes).into_keys());
         saved

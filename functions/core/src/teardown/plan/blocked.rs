@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, HashMap};
 use super::blocking::{BlockingState, blocking_state, blocking_states};
 use super::plan_state::PlanState;
 use super::{bound, helpers, last_call};
-use crate::base::{page, text};
+use crate::base::{nesting, page, text};
 use crate::record::Existence;
 use crate::stays::marks::reaches;
 use crate::stays::rule::{Cause, Effect, Link, Stay, Survivor, walk};
@@ -251,13 +251,13 @@ impl Settling<'_, '_> {
             return;
         }
         let nodes = self.state.graph.nodes();
-        let child = format!("{}~{}", nodes[node].stack, nodes[node].row.logical_id);
+        let child = nesting::nested_name(&nodes[node].stack, &nodes[node].row.logical_id);
         let by_id = self.state.graph.by_id();
         let within = &by_id[by_id.partition_point(|&n| *nodes[n].id < *child)..];
         let (mut failed, mut skipped, mut left) = (0, 0, None);
         for &n in within.iter().take_while(|&&n| nodes[n].id.starts_with(&child)) {
             // Resources of this nested stack and of stacks nested in it, but not of a stack with a longer name.
-            if nodes[n].id[child.len()..].starts_with(['/', '~']) {
+            if nesting::id_within(&nodes[n].id, &child).is_some() {
                 failed += usize::from(self.state.status(n) == Some(Status::Failed));
                 skipped += usize::from(self.state.status(n) == Some(Status::Skipped));
                 left = left.or(Some(n).filter(|_| failed + skipped > 0));

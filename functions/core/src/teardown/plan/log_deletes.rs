@@ -4,6 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::{CriticalPath, PlanContext, PlanState, blocked, bound, frontier, results, tasks};
+use crate::base::nesting;
 use crate::record::leftovers::{Keep, LOG_GROUP, LogFate, LogGroup};
 use crate::record::{Answer, PlanNext};
 use crate::{Graph, Node, ResourceRecord, RunRecord, Status, Task, TaskResult};
@@ -60,7 +61,7 @@ fn choose_groups(record: &mut RunRecord) {
 
 /// `None` if there is no group to delete.
 fn graph(record: &RunRecord) -> Option<Graph> {
-    let node = |id: &String| Some(Node::new(&record.run.stack, LogGroup::row(&record.run, id.split_once('/')?.1)?));
+    let node = |id: &String| Some(Node::new(&record.run.stack, LogGroup::row(&record.run, nesting::parts_of(id)?.1)?));
     let nodes: Vec<Node> = record.traces.log_deletes.keys().filter_map(node).collect();
     if nodes.is_empty() { None } else { Graph::build(nodes).ok() }
 }

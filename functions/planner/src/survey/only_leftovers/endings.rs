@@ -1,5 +1,6 @@
 //! Finds the entries that leave their list without an answer of AWS.
 
+use ebb_core::base::nesting;
 use ebb_core::record::leftovers::{Bar, Entry};
 use ebb_core::stays::leftovers::Choice;
 use ebb_core::stays::neighbours::Need;
@@ -60,10 +61,10 @@ fn is_life_over(run: &Run, entry: &Entry, states: &AllStates) -> bool {
 
 /// Whether the stack, or one inside it, has a state or a rollback journal. One that Ebb cannot read counts, too.
 fn is_deployed(run: &Run, stack: &str, states: &AllStates) -> bool {
-    let inside = format!("{stack}~");
+    let inside = nesting::start_of_nested(stack);
     let folders = [format!("{}/{stack}/{}/", run.prefix, run.region), format!("{}/{inside}", run.prefix)];
     let has_journal = states.journals.iter().any(|key| folders.iter().any(|folder| key.starts_with(folder.as_str())));
-    has_journal || beside(run, states).any(|state| state.listed.stack == stack || state.listed.stack.starts_with(&inside))
+    has_journal || beside(run, states).any(|state| nesting::is_within(&state.listed.stack, stack))
 }
 
 /// The states under the prefix of the run that may be of its region.

@@ -6,6 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use ebb_core::base::nesting;
 use ebb_core::ports::Services;
 use ebb_core::sweep::leftovers::{pick_lists, tree};
 use ebb_core::sweep::select::{Excluded, Problem};
@@ -203,7 +204,7 @@ impl<'a> Rehearsal<'a> {
     pub(super) async fn files_of(&self, stack: &StackRef) -> Result<Vec<String>> {
         let (root, folder) = (self.key(stack), format!("{}/", self.prefix));
         let mut keys = keys_under(&self.bucket, &format!("{folder}{}/", stack.stack)).await?;
-        keys.extend(keys_under(&self.bucket, &format!("{folder}{}~", stack.stack)).await?);
+        keys.extend(keys_under(&self.bucket, &format!("{folder}{}", nesting::start_of_nested(&stack.stack))).await?);
         // Beside a regional state, a legacy one can be that of another region.
         let is_legacy = !keys.contains(&root.state());
         keys.retain(|key| {

@@ -3,6 +3,7 @@
 use serde_json::{Value, json};
 
 use super::{Origin, Proof, Remnant, remnant_id, text_of};
+use crate::base::nesting;
 use crate::cdkd::id_case::{folded, is_same_id};
 use crate::cdkd::state::{RETAINED_BY_REQUEST, Row, StateDoc};
 
@@ -128,7 +129,7 @@ impl Journal {
     #[doc(hidden)]
     pub fn empty_state(&self, key: &crate::StackKey) -> Option<String> {
         let mut state = json!({"version": 2, "stackName": key.stack, "region": key.region, "resources": {}, "outputs": {}});
-        if let Some((parent, logical_id)) = key.stack.rsplit_once('~') {
+        if let Some((parent, logical_id)) = nesting::split_nested(&key.stack) {
             state["version"] = FIRST_WITH_PARENTS.into();
             state["parentStack"] = parent.into();
             state["parentLogicalId"] = logical_id.into();
@@ -138,7 +139,7 @@ impl Journal {
             state["lastModified"] = at.into();
         }
         // What a nested stack has finished belongs to the history of its parent.
-        let has_finished = !self.is_newer() && !key.stack.contains('~') && !self.finished().is_empty();
+        let has_finished = !self.is_newer() && !nesting::is_nested(&key.stack) && !self.finished().is_empty();
         (self.has_creates() || has_finished).then(|| format!("{state:#}"))
     }
 
