@@ -114,7 +114,7 @@ struct Form<'a> {
 /// The plan, with the form that starts the teardown.
 async fn plan(name: &str, dry_run: &DryRun, form: &Form<'_>, widget: &Widget<'_>, deps: &Deps) -> Result<Markup> {
     let (stack, output, view) = (&dry_run.request.stack, &dry_run.output, &dry_run.view);
-    let is_of_leftovers = dry_run.request.options.only_leftovers.is_some();
+    let is_of_leftovers = dry_run.request.options.is_of_leftovers();
     let Some(plan) = output.plan.as_ref().filter(|_| output.result == RunResult::DryRun) else {
         return Ok(html! {
             h2 { @if is_of_leftovers { "The leftovers of " (stack) " cannot be deleted now" } @else { (stack) " cannot be torn down now" } }
@@ -337,7 +337,7 @@ pub(crate) async fn tear_down(name: &str, context: &Context, widget: &Widget<'_>
     // A second press of the button starts nothing, because the name is the same.
     let execution = deps.machines.start_teardown(&format!("{DASHBOARD_PREFIX}{name}"), &teardown).await?;
     tracing::info!(stack = %request.stack, execution, "teardown started");
-    let of = if request.options.only_leftovers.is_some() { "the leftovers of " } else { "" };
+    let of = if request.options.is_of_leftovers() { "the leftovers of " } else { "" };
     Ok(html! {
         (widget.message(Tone::Good, &format!("the teardown of {of}{} has started. Close this window to watch it in the dashboard", request.stack)))
         @if let Some(link) = links::execution(&execution) { p { a href=(link) target="_blank" { "Execution" } } }

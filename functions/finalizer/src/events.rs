@@ -13,7 +13,7 @@ use crate::verdict::end_of;
 /// all events of the stack instead. A `repeated` finish does only what is still missing. Returns warnings.
 pub(crate) async fn publish(bucket: &dyn Bucket, clock: &dyn Clock, record: &RunRecord, repeated: bool) -> Vec<String> {
     // cdkd would take the run for a destroy of the stack.
-    if record.run.options.only_leftovers.is_some() {
+    if record.run.is_of_leftovers() {
         return Vec::new();
     }
     let key = record.run.key();

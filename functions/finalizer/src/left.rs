@@ -55,7 +55,7 @@ fn may_change_rows(record: &RunRecord) -> bool {
 /// Ends the marks of what a stopped teardown has deleted after its last plan, while the states still have these rows. Otherwise a
 /// mark would protect the next resource of that name. Returns warnings.
 pub(crate) async fn end_marks(bucket: &dyn Bucket, record: &RunRecord) -> Vec<String> {
-    if record.run.options.only_leftovers.is_some() {
+    if record.run.is_of_leftovers() {
         return Vec::new();
     }
     let ended = match state_file::graph(bucket, record).await {
@@ -69,7 +69,7 @@ pub(crate) async fn end_marks(bucket: &dyn Bucket, record: &RunRecord) -> Vec<St
 /// Returns warnings.
 pub(crate) async fn settle_leftovers(bucket: &dyn Bucket, clock: &dyn Clock, record: &RunRecord, has_lock: bool) -> Vec<String> {
     let mut warnings = Vec::new();
-    for pause in PAUSES.into_iter().filter(|_| record.run.options.only_leftovers.is_some()) {
+    for pause in PAUSES.into_iter().filter(|_| record.run.is_of_leftovers()) {
         if pause > 0 {
             clock.sleep(Duration::from_secs(pause)).await;
         }

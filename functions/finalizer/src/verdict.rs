@@ -81,7 +81,7 @@ pub(crate) fn verdict(
     }
     match record {
         _ if record.absent => (RunResult::NothingToDo, None),
-        _ if record.run.options.only_leftovers.is_some() => (RunResult::LeftoversDeleted, Some(summary(record))),
+        _ if record.run.is_of_leftovers() => (RunResult::LeftoversDeleted, Some(summary(record))),
         _ if record.resources.is_empty() && record.orphans.is_empty() && still_in_aws(record).is_none() => {
             (RunResult::Empty, None)
         }

@@ -92,7 +92,7 @@ fn asks_for(request: &Request, run: &Run, guardrails: &Guardrails) -> bool {
 /// first plan reads the nested stacks.
 async fn check_state(run: &Run, deps: &Deps) -> Result<()> {
     let (bucket, key) = (deps.services.accounts.bucket(run).await?, run.key());
-    if run.options.only_leftovers.is_some() {
+    if run.is_of_leftovers() {
         return ebb_store::leftovers::check_stack(&*bucket, &*deps.services.clock, run, &deps.guardrails).await.map(drop);
     }
     let state = state_file::read_accepting(&*bucket, &key, deps.guardrails.schemas);

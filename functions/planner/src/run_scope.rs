@@ -1,5 +1,5 @@
-//! What a run deletes: the resources in the states of its stack, or those in its list of leftovers. The planner chooses once, and
-//! all other steps are the same for both.
+//! What a run deletes: the resources in the states of its stack, or those in its list of leftovers. Both become
+//! a graph, so the waves are the same for them.
 
 use std::collections::BTreeMap;
 
@@ -7,14 +7,8 @@ use ebb_core::stays::leftovers;
 use ebb_core::stays::marks::graph_with_holders;
 use ebb_core::stays::rule::graph_with_handler_needs;
 use ebb_core::teardown::plan::disposition;
-use ebb_core::{Graph, Node, Result, Run, RunRecord, StateDoc};
+use ebb_core::{Graph, Node, Result, RunRecord, StateDoc};
 use ebb_store::reconcile::Files;
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Scope {
-    States,
-    Leftovers,
-}
 
 /// The states of a run, by stack.
 pub(crate) fn states(files: &Files) -> BTreeMap<&str, &StateDoc> {
@@ -26,20 +20,12 @@ pub(crate) fn with_all_needs(graph: Graph, record: &RunRecord) -> Result<Graph> 
     Ok(graph_with_handler_needs(graph_with_holders(graph, record)?, &record.run.region))
 }
 
-impl Scope {
-    pub(crate) fn of(run: &Run) -> Scope {
-        if run.options.only_leftovers.is_some() { Scope::Leftovers } else { Scope::States }
+/// The graph of the resources that the run has not deleted yet. `files` must match the record.
+pub(crate) fn graph(record: &RunRecord, files: &Files) -> Result<Graph> {
+    if record.run.is_of_leftovers() {
+        return leftovers::graph(&record.traces.listed, &files.lives, &record.run);
     }
-
-    /// The graph of the resources that the run has not deleted yet. `files` must match the record.
-    pub(crate) fn graph(self, record: &RunRecord, files: &Files) -> Result<Graph> {
-        match self {
-            Scope::Leftovers => leftovers::graph(&record.traces.listed, &files.lives, &record.run),
-            Scope::States => {
-                let mut nodes = Node::all(states(files));
-                disposition::restore(&mut nodes, record);
-                with_all_needs(Graph::build(nodes)?, record)
-            }
-        }
-    }
+    let mut nodes = Node::all(states(files));
+    disposition::restore(&mut nodes, record);
+    with_all_needs(Graph::build(nodes)?, record)
 }

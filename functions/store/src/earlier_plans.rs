@@ -37,7 +37,7 @@ async fn read_one(bucket: &dyn Bucket, run: &Run, name: &str) -> Result<RunRecor
     let key = StackKey::new(&run.prefix, stack, region);
     let is_meant = |plan: &RunRecord| {
         let has_plan = plan.ended.as_ref().is_some_and(|ended| ended.result == RunResult::DryRun);
-        has_plan && plan.run.key() == key && plan.run.options.only_leftovers.is_none()
+        has_plan && plan.run.key() == key && !plan.run.is_of_leftovers()
     };
     let object = bucket.get(&key.run_record(id)).await?;
     object.and_then(|object| RunRecord::parse(&object.body).ok()).filter(is_meant).ok_or_else(not_valid)

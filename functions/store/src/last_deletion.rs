@@ -41,7 +41,7 @@ pub async fn last_deletion(bucket: &dyn Bucket, run: &Run) -> Option<Deletion> {
             ended if matches!(ended.result, RunResult::Deleted | RunResult::Empty) => {
                 return Some(Deletion { at: ended.at, region: record.run.region, run_id: record.run.run_id });
             }
-            _ if record.run.options.only_leftovers.is_some() => {}
+            _ if record.run.is_of_leftovers() => {}
             ended if record.run.dry_run || ended.result == RunResult::NothingToDo => {}
             // The stack outlived this run, so somebody else has deleted it.
             _ => return None,

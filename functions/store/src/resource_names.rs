@@ -15,7 +15,7 @@ const MAX_RECORDS: usize = 50;
 
 /// The run with exact IDs in place of names.
 pub async fn with_exact_ids(bucket: &dyn Bucket, run: &Run) -> Result<Run> {
-    if run.options.only_leftovers.is_some() {
+    if run.is_of_leftovers() {
         let list = leftovers::read(bucket, &run.key()).await.map_err(leftovers::unusable)?;
         let candidates = of_list(bucket, run, &list).await?;
         if !are_known(run, &candidates) {
@@ -56,7 +56,7 @@ async fn add_settled(bucket: &dyn Bucket, run: &Run, candidates: &mut Vec<Candid
     let mut accepted = BTreeSet::new();
     for key in record_keys(bucket, run).await? {
         let record = bucket.get(&key).await?.and_then(|object| RunRecord::parse(&object.body).ok());
-        let Some(record) = record.filter(|record| !record.run.dry_run && record.run.options.only_leftovers.is_none()) else {
+        let Some(record) = record.filter(|record| !record.run.dry_run && !record.run.is_of_leftovers()) else {
             continue;
         };
         // This run has deleted the stack, so it and all before it had the resources of another deployment.

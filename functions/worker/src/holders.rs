@@ -39,7 +39,7 @@ impl Holders<'_> {
 
     /// Adds the choices in these marks that are older than the resource which has the name of `row` now.
     pub(crate) async fn add_older_choices(&self, gone: &mut Gone, paths: &[String], row: &Row) {
-        let Some(row) = row.to_date().filter(|_| self.ctx.run.options.only_leftovers.is_none()) else { return };
+        let Some(row) = row.to_date().filter(|_| !self.ctx.run.is_of_leftovers()) else { return };
         for path in paths {
             for choice in self.older_choices(path, &row).await.unwrap_or_default() {
                 if !gone.is_full() {

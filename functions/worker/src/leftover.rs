@@ -195,7 +195,7 @@ impl Check<'_> {
 
 /// For a leftover that stays anyway. If CloudFormation lets it go later, its entry must not count as old. No stack can have a copy.
 pub(crate) async fn is_in_cloudformation(provider: &dyn Provider, resource: &Resource, ctx: &Context<'_>) -> bool {
-    ctx.run.options.only_leftovers.is_some()
+    ctx.run.is_of_leftovers()
         && !ebb_types::copies::is_copy(&resource.resource_type)
         && with_fence(Arc::new(ReadOnly), provider.standing(resource, ctx)).await.is_ok_and(|found| found.is_in_cloudformation)
 }

@@ -23,7 +23,7 @@ pub(crate) async fn read(
     if let Some(probe) = task.probe.as_ref().filter(|_| task.mode == TaskMode::CheckRetained) {
         return Ok(probe.row(logical_id, &task.resource_type));
     }
-    if run.options.only_leftovers.is_some() {
+    if run.is_of_leftovers() {
         return match LogGroup::row(run, logical_id) {
             Some(of_deleted_leftover) => Ok(of_deleted_leftover),
             None => crate::leftover::read(blank, bucket, logical_id, task, run, schemas).await,

@@ -17,7 +17,8 @@ mod tests;
 use std::cell::RefCell;
 use std::collections::VecDeque;
 
-use ebb_core::{RequestOption, RunResult};
+use ebb_core::RunResult;
+use ebb_core::request::is_of_leftovers;
 use ends::Ends;
 pub(crate) use flags::{DestroyArgs, PlanArgs, TeardownFlags};
 use route::{Route, Wait};
@@ -128,8 +129,4 @@ async fn one_by_one(steps: &Steps<'_>, requests: &[Value]) -> Result<ExitCode> {
 
 fn stack_of(request: &Value) -> &str {
     request["stack"].as_str().unwrap_or_default()
-}
-
-fn is_of_leftovers(request: &Value) -> bool {
-    request[RequestOption::OnlyLeftovers] == true || request[RequestOption::OnlyLeftovers].is_string()
 }

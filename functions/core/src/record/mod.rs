@@ -437,7 +437,7 @@ impl RunRecord {
     /// Whether `row` is a leftover that was gone before this run. The run neither deletes nor retains it, and removes its entry.
     #[doc(hidden)]
     pub fn has_found_gone(&self, row: &ResourceRecord) -> bool {
-        self.run.options.only_leftovers.is_some() && row.status == Status::Retained && !row.is_retained()
+        self.run.is_of_leftovers() && row.status == Status::Retained && !row.is_retained()
     }
 
     /// Resources that are not settled count as blocked, but not in a dry run: a real run would delete them.

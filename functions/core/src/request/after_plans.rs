@@ -31,7 +31,7 @@ impl<'a> PlanName<'a> {
 }
 
 pub(super) fn check(Request { after_plans, dry_run, options, .. }: &Request) -> Result<()> {
-    let is_allowed = after_plans.is_empty() || *dry_run && options.only_leftovers.is_none();
+    let is_allowed = after_plans.is_empty() || *dry_run && !options.is_of_leftovers();
     require(is_allowed, "afterPlans", "is only for the dry run of a stack: take it out of the input")?;
     let rule = format_args!("must be a list of at most {MAX_IDS}, with at most {MAX_BYTES} characters");
     require(PlanName::fit(after_plans), "afterPlans", rule)?;

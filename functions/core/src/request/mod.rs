@@ -34,6 +34,8 @@ pub use force_unlock::ForceUnlockRequest;
 pub use names::fault_of_stack_name;
 pub(crate) use names::{check_location, check_stack, check_target};
 pub use only_leftovers::OnlyLeftovers;
+#[doc(hidden)]
+pub use only_leftovers::is_of_leftovers;
 pub use options::{MAX_LOCK_WAIT, Options};
 pub use resource_ids::{MAX_ID_BYTES, MAX_IDS, is_resource_id, short_id, split_id};
 pub use resource_timeout::ResourceTimeout;
@@ -167,7 +169,7 @@ impl Request {
         require(request.plan.as_deref().is_none_or(is_run_id), "plan", form)?;
         let is_of_state = request.expected_last_modified.is_some() || !request.goes_with.is_empty();
         let rule = "deletes nothing that a state records, so take `expectedLastModified` and `goesWith` out of the input";
-        require(request.options.only_leftovers.is_none() || !is_of_state, RequestOption::OnlyLeftovers.field(), rule)?;
+        require(!request.options.is_of_leftovers() || !is_of_state, RequestOption::OnlyLeftovers.field(), rule)?;
         names::check_answer(&request)?;
         Ok(request)
     }

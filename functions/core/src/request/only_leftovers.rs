@@ -4,8 +4,8 @@ use serde::de::Error;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use serde_json::Value;
 
-use crate::Millis;
 use crate::base::{date, text};
+use crate::{Millis, Options, RequestOption, Run};
 
 const RULE: &str = "must be true, or a time with its zone such as 2026-11-30T18:00:00Z";
 
@@ -24,6 +24,26 @@ impl OnlyLeftovers {
             OnlyLeftovers::Before(time) => left_at < time,
         }
     }
+}
+
+impl Options {
+    /// Whether a run deletes the entries of a list of leftovers, and not the resources of a state.
+    #[doc(hidden)]
+    pub fn is_of_leftovers(&self) -> bool {
+        self.only_leftovers.is_some()
+    }
+}
+
+impl Run {
+    #[doc(hidden)]
+    pub fn is_of_leftovers(&self) -> bool {
+        self.options.is_of_leftovers()
+    }
+}
+
+/// The same for a request that may be invalid.
+pub fn is_of_leftovers(request: &Value) -> bool {
+    !matches!(request[RequestOption::OnlyLeftovers], Value::Null | Value::Bool(false))
 }
 
 impl Serialize for OnlyLeftovers {

@@ -63,7 +63,7 @@ impl Options {
         let rule = r#"needs `deleteData`, because what a stack retains is mostly data: add "deleteData": true"#;
         require(self.delete_data || !self.delete_retained, RequestOption::DeleteRetained.field(), rule)?;
         let rule = "leaves the stack's events as they are, so take `purgeEvents` out of the input";
-        require(self.only_leftovers.is_none() || !self.purge_events, RequestOption::OnlyLeftovers.field(), rule)?;
+        require(!self.is_of_leftovers() || !self.purge_events, RequestOption::OnlyLeftovers.field(), rule)?;
         self.resource_timeout.check()?;
         require(
             self.lock_wait <= MAX_LOCK_WAIT,

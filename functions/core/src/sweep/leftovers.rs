@@ -21,7 +21,7 @@ const ASK_AGAIN: Millis = 156 * 3_600_000;
 
 impl Sweep {
     pub fn is_of_leftovers(&self) -> bool {
-        self.options.only_leftovers.is_some()
+        self.options.is_of_leftovers()
     }
 
     /// The options of the teardowns in a location. What is left during the sweep or its notice stays.
@@ -42,7 +42,7 @@ pub(super) fn check(options: &Options, locations: &[Location]) -> Result<()> {
     let reads_tags = locations.iter().any(|location| location.select.reads_tags());
     let rule =
         "cannot be combined with conditions on tags, because leftovers have no state: choose by name and `select.olderThan`";
-    require(options.only_leftovers.is_none() || !reads_tags, RequestOption::OnlyLeftovers.field(), rule)
+    require(!options.is_of_leftovers() || !reads_tags, RequestOption::OnlyLeftovers.field(), rule)
 }
 
 /// A stack with these open entries. It has no state that a deployment could change.
@@ -148,10 +148,10 @@ pub fn with_data<'a>(entries: impl Iterator<Item = &'a Entry>) -> Vec<String> {
 
 /// What stands before a number of stacks, for people.
 pub fn of(options: &Options) -> &'static str {
-    if options.only_leftovers.is_some() { "the leftovers of " } else { "" }
+    if options.is_of_leftovers() { "the leftovers of " } else { "" }
 }
 
 /// What a sweep with these options chooses, for people.
 pub fn choice_in_words(options: &Options, locations: &[Location]) -> String {
-    [of(options), &chosen_in_words(locations, options.only_leftovers.is_some())].concat()
+    [of(options), &chosen_in_words(locations, options.is_of_leftovers())].concat()
 }

@@ -11,7 +11,7 @@ use crate::base::warning::WarningKind;
 use crate::request::by_age::is_chosen_for_age;
 use crate::request::command::{Command, Ebb, NextCommand, Verb, option_flags, without_hint};
 use crate::request::label::ShortNames;
-use crate::request::short_id;
+use crate::request::{is_of_leftovers, short_id};
 use crate::teardown::output::NextInput;
 use crate::{Refusal, RequestOption, Run, RunOutput, RunResult, is_stack_name, root_of};
 
@@ -24,7 +24,7 @@ const ALL: &str = "To tear all of them down, also if they use each other";
 /// The request for a reader of a mail or a report. It lacks what no next input has: only who has decided that repeats it.
 /// But a delete of leftovers would do nothing without `deleteRetained`, so it has that.
 pub fn for_others(request: &Value) -> Value {
-    let is_of_leftovers = !matches!(request[RequestOption::OnlyLeftovers], Value::Null | Value::Bool(false));
+    let is_of_leftovers = is_of_leftovers(request);
     let mut request = request.as_object().cloned().unwrap_or_default();
     request.retain(|field, _| match RequestOption::of_field(field) {
         Some(RequestOption::ConfirmResources | RequestOption::GoesWith) => false,

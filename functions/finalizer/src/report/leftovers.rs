@@ -105,7 +105,7 @@ fn is_retained_by_policy(record: &RunRecord, row: &ResourceRecord) -> bool {
     let options = &record.run.options;
     row.has_reason(Code::Retained)
         && !options.delete_retained
-        && options.only_leftovers.is_none()
+        && !options.is_of_leftovers()
         && row.resource_type != "Custom::LogRetention"
 }
 

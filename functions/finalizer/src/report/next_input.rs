@@ -48,7 +48,7 @@ impl<'a> NextRequest<'a> {
 
     /// What it is about, for the effect of an input.
     pub(super) fn subject(&self) -> &'static str {
-        if self.run.options.only_leftovers.is_some() { "the leftovers" } else { "the stack" }
+        if self.run.is_of_leftovers() { "the leftovers" } else { "the stack" }
     }
 
     /// `None` if a name in it is not plain ASCII, because people paste this input.

@@ -26,7 +26,6 @@ use crate::buckets::read_once::ReadOnce;
 use crate::first_record::earlier_runs::{EarlierRuns, Life};
 use crate::first_record::foresee;
 use crate::retry::retry_transient;
-use crate::run_scope::Scope;
 use crate::stack_order::needed_by;
 use crate::waves::{after_plans, first_of_dry_run};
 use crate::{Deps, advice, extended_rights};
@@ -84,11 +83,7 @@ pub(crate) async fn check(execution: &str, deps: &Deps) -> Result<CheckAnswer, F
 /// The answer if no region has what the request would delete. The stack can still have the data that it retains.
 async fn without_region(run: Run, request: &Request, not_found: &RunError, deps: &Deps) -> CheckAnswer {
     let run = saving::with_saving(run, deps).await;
-    let answer = match Scope::of(&run) {
-        _ if !request.if_exists => Err(not_found.clone()),
-        Scope::Leftovers => Ok(no_leftovers::nothing_to_do(&run)),
-        Scope::States => if_exists::without_state(&run, request, deps).await,
-    };
+    let answer = if request.if_exists { nothing_to_delete(&run, request, deps).await } else { Err(not_found.clone()) };
     answer.unwrap_or_else(|run_error| {
         let plain = refuse(&run_error, None, run.dry_run);
         run.saving.map_or(plain, |saving| CheckAnswer::refuse_without_run(&run_error, &saving, run.dry_run))
@@ -148,7 +143,7 @@ async fn judge(run: &Run, request: &Request, deps: &Deps, began: Millis) -> Resu
     let plan = plan?;
     let mut run = run.clone();
     // A leftover for which a right is missing stays, and refuses nothing.
-    if Scope::of(&run) == Scope::States {
+    if !run.is_of_leftovers() {
         extended_rights::check(survey.graph.nodes(), &run, deps).await?;
         run.stack_owner = owner_of(survey.files.values().map(|file| &file.doc));
     }
@@ -174,10 +169,16 @@ async fn read_ahead(bucket: &ReadOnce<'_>, run: &Run) -> Result<Life> {
 
 /// The answer for a stack that has no state, or no leftovers.
 async fn without_resources(run: &Run, request: &Request, bucket: &dyn Bucket, deps: &Deps) -> Result<CheckAnswer> {
-    match Scope::of(run) {
-        Scope::Leftovers if request.if_exists => Ok(no_leftovers::nothing_to_do(run)),
-        Scope::Leftovers => no_leftovers::without_open_entries(run, bucket).await,
-        Scope::States if request.if_exists => if_exists::without_state(run, request, deps).await,
-        Scope::States => Err(not_found(bucket, run).await),
+    if request.if_exists {
+        nothing_to_delete(run, request, deps).await
+    } else if run.is_of_leftovers() {
+        no_leftovers::without_open_entries(run, bucket).await
+    } else {
+        Err(not_found(bucket, run).await)
     }
+}
+
+/// The same for a request with `ifExists`.
+async fn nothing_to_delete(run: &Run, request: &Request, deps: &Deps) -> Result<CheckAnswer> {
+    if run.is_of_leftovers() { Ok(no_leftovers::nothing_to_do(run)) } else { if_exists::without_state(run, request, deps).await }
 }

@@ -10,7 +10,6 @@ use ebb_store::state_file::tree;
 
 use crate::Deps;
 use crate::retry::retry_transient;
-use crate::run_scope::Scope;
 
 /// The run with what it has saved. Its region is empty if the request names none, and the stack has no state.
 pub(super) async fn with_saving(run: Run, deps: &Deps) -> Run {
@@ -30,7 +29,7 @@ pub(super) async fn with_saving(run: Run, deps: &Deps) -> Run {
 async fn save(run: &Run, deps: &Deps) -> Result<Saving> {
     let bucket = deps.services.accounts.bucket(run).await?;
     let run = saving::with_region(&*bucket, run).await?;
-    let among = if Scope::of(&run) == Scope::States { Among::States } else { Among::Leftovers };
+    let among = if run.is_of_leftovers() { Among::Leftovers } else { Among::States };
     let wish = Wish::read(&*bucket, &run, among).await?;
     if run.dry_run || is_forbidden(&*bucket, &run, &deps.guardrails).await? {
         return Ok(wish.unsaved());
@@ -47,7 +46,7 @@ async fn is_forbidden(bucket: &dyn Bucket, run: &Run, guardrails: &Guardrails) -
     for key in tree::keys(bucket, run).await? {
         for (stack, state) in tree::read(bucket, &[key]).await? {
             let one = [(stack.as_str(), &state)];
-            if Scope::of(run) == Scope::Leftovers {
+            if run.is_of_leftovers() {
                 is_forbidden |= guardrails.check_next_life(&run.stack, &one, lifts_protection).is_err();
                 continue;
             }

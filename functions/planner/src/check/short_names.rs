@@ -6,13 +6,12 @@ use ebb_core::{RequestOption, Run, RunError};
 use ebb_store::resource_names::of_states;
 
 use crate::Deps;
-use crate::run_scope::Scope;
 
 /// If the states cannot be read, people get the IDs.
 pub(super) async fn of(run_error: &RunError, run: &Run, deps: &Deps) -> Option<ShortNames> {
     let offers_to_retain = run_error.choices.iter().any(|choice| choice.set.contains_key(RequestOption::RetainResources.field()));
     let names_resources = offers_to_retain || run_error.used_by.is_some();
-    if !names_resources || Scope::of(run) != Scope::States {
+    if !names_resources || run.is_of_leftovers() {
         return None;
     }
     let bucket = deps.services.accounts.bucket(run).await.ok()?;

@@ -7,7 +7,6 @@ use ebb_store::stack_history::{Events, Versions};
 
 use crate::first_record::foresee::read_plan;
 use crate::first_record::last_failure::FailedRuns;
-use crate::run_scope::Scope;
 
 /// An error counts only in the step that needs the part, so that it does not hide a refusal of the stack.
 pub(crate) struct EarlierRuns {
@@ -42,7 +41,7 @@ pub(crate) struct Life {
 
 impl Life {
     pub(crate) async fn read(bucket: &dyn Bucket, run: &Run) -> Result<Life> {
-        if Scope::of(run) == Scope::Leftovers {
+        if run.is_of_leftovers() {
             return Ok(Life::default());
         }
         let key = run.key();

@@ -34,8 +34,7 @@ pub(crate) async fn read_plan(bucket: &dyn Bucket, run: &Run) -> Result<Option<R
     };
     let key = run.key();
     let path = key.run_record(id);
-    let traces =
-        async { if run.options.only_leftovers.is_none() { Some(DeletionTraces::list(bucket, &key).await) } else { None } };
+    let traces = async { if !run.is_of_leftovers() { Some(DeletionTraces::list(bucket, &key).await) } else { None } };
     let (object, traces) = tokio::join!(bucket.get(&path), traces);
     let object = object.map_err(unread)?;
     let plan = binding::read(run, object.as_ref().map(|object| &*object.body))?;
@@ -69,11 +68,7 @@ pub(crate) async fn note(
     }
     let is_small = files.all().map(|file| file.body.len()).sum::<usize>() <= MOST_BYTES;
     // The reason of a leftover names its option.
-    if at.run.dry_run && is_small && at.run.options.only_leftovers.is_none() {
-        Box::pin(offer(at, record, gone)).await
-    } else {
-        Ok(())
-    }
+    if at.run.dry_run && is_small && !at.run.is_of_leftovers() { Box::pin(offer(at, record, gone)).await } else { Ok(()) }
 }
 
 async fn offer(at: Neighbourhood<'_>, record: &mut RunRecord, gone: &Gone) -> Result<()> {

@@ -30,7 +30,6 @@ use self::earlier_runs::{EarlierRuns, Life};
 use crate::advice::before_containers;
 use crate::needs::{kms_keys, remember, stale_marks};
 use crate::neighbours::{NeighbourFindings, Neighbourhood};
-use crate::run_scope::Scope;
 use crate::survey::{Broken, Survey};
 use crate::{Deps, extended_rights, run_scope};
 
@@ -87,7 +86,7 @@ pub(crate) async fn make(
     let unwritten = unwritten_key_holders(&record, &graph, run_scope::states(files).into_iter());
     let surveyed = Causes { choice: findings.choice, marked: &findings.for_data, ..Causes::of_neighbours(&neighbours.verdict) };
     let marked_keys = causes::apply(at.bucket, &mut record, &graph, surveyed, &gone, unwritten.clone()).await?;
-    let graph = if Scope::of(at.run) == Scope::States { run_scope::with_all_needs(graph, &record)? } else { graph };
+    let graph = if at.run.is_of_leftovers() { graph } else { run_scope::with_all_needs(graph, &record)? };
 
     // 4. Only now is it clear what the next deployment of this stack may adopt, and which keys stay for the data of neighbours.
     record.note_adoptable(graph.nodes(), |id| neighbours.verdict.shared.contains_key(id));

@@ -96,7 +96,7 @@ pub(crate) async fn needs(
     unwritten: KeyHolders,
 ) -> Result<Vec<MarkedNeed>> {
     // The choice of leftovers has read their marks.
-    if run.options.only_leftovers.is_some() {
+    if run.is_of_leftovers() {
         return Ok(Vec::new());
     }
     let mut marked: BTreeMap<String, Vec<&Node>> = BTreeMap::new();

@@ -15,7 +15,6 @@ use ebb_core::{Graph, Layout, Node, Result, Run, RunRecord, StackKey, StateDoc};
 use ebb_store::{IndexedState, marks, retained, saved_rows, try_at_once};
 
 use crate::neighbours::Neighbourhood;
-use crate::run_scope::Scope;
 
 /// An entry for the mark `path`. If it cannot be written, Ebb must not forget the run's resource `id`.
 pub(crate) struct MarkEntry {
@@ -115,7 +114,7 @@ async fn in_other_stacks(
     let mut lists =
         if outside.may_need_a_leftover(of_stack) { at.index.leftovers.with_unreadable(at.bucket).await? } else { Vec::new() };
     // Inside the run's own list, the table decides.
-    lists.retain(|(key, _)| Scope::of(at.run) == Scope::States || *key != at.run.key());
+    lists.retain(|(key, _)| !at.run.is_of_leftovers() || *key != at.run.key());
     let in_lists =
         try_at_once(Vec::from_iter(lists.iter().map(|(key, list)| in_list(at, record, &outside, key, list.as_deref())))).await?;
     // A need between two deployed stacks shows in their states.

@@ -20,7 +20,6 @@ use ebb_store::{marks, retained, try_at_once};
 
 use crate::needs::other_stacks::{self, MarkEntry};
 use crate::neighbours::Neighbourhood;
-use crate::run_scope::Scope;
 
 /// The resources whose marks could not be written, each with a warning.
 type Unmarked = BTreeMap<String, String>;
@@ -54,7 +53,7 @@ pub(crate) async fn of_list(
 /// For a run that has looked at its neighbours: marks the keys that their data names.
 pub(crate) async fn of_neighbours(at: Neighbourhood<'_>, record: &mut RunRecord, graph: &Graph, data: &DataKeys) -> Result<()> {
     for (id, warning) in write(at.bucket, at.bucket, of_data(record, graph, data)).await? {
-        if Scope::of(at.run) == Scope::States {
+        if !at.run.is_of_leftovers() {
             keep_in_state(record, &id, &warning);
         }
         record.warn(UNMARKED, &warning);

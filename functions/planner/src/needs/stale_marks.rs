@@ -14,8 +14,6 @@ use ebb_core::stays::marks::{key_marks, some_to_ask};
 use ebb_core::{Bucket, Code, Fate, Graph, Node, ResourceRecord, Result, Retention, RunRecord, Status, Task, TaskMode};
 use ebb_store::{marks, retained, try_at_once};
 
-use crate::run_scope::Scope;
-
 /// For how many resources a run asks, and in how many marks of each. Their keys have to fit into the payload of a wave.
 const MOST_RESOURCES: usize = 10;
 const MOST_MARKS: usize = 6;
@@ -60,9 +58,10 @@ pub(crate) async fn ask(bucket: &dyn Bucket, record: &mut RunRecord, graph: &Gra
 
 /// Tells the tasks of that wave which marks to read.
 pub(crate) fn add_marks(tasks: &mut [Task], record: &RunRecord, graph: &Graph) {
-    match Scope::of(&record.run) {
-        Scope::States => add_marks_of_states(tasks, record, graph),
-        Scope::Leftovers => add_marks_of_leftovers(tasks, record, graph),
+    if record.run.is_of_leftovers() {
+        add_marks_of_leftovers(tasks, record, graph);
+    } else {
+        add_marks_of_states(tasks, record, graph);
     }
 }
 

@@ -12,7 +12,7 @@ use ebb_store::{adoptable, retained, saved_rows, stack_history};
 use crate::needs::other_stacks::Written;
 use crate::needs::{kms_keys, other_stacks};
 use crate::neighbours::Neighbourhood;
-use crate::run_scope::{Scope, states};
+use crate::run_scope::states;
 
 /// Tells later runs what they must not delete, and saves the rows of what stays, before the plan `next` takes effect.
 /// `has_changed` says whether this is the first such plan, or whether a neighbour has come since.
@@ -37,21 +37,18 @@ pub(crate) async fn write(
     candidates::add_rows(&mut rows, record, &records);
     let marks = async {
         kms_keys::add(at, graph, graph.nodes(), other_copy_holders(record, graph)).await?;
-        match Scope::of(at.run) {
-            Scope::Leftovers => {
-                kms_keys::add(at, graph, graph.nodes(), copy_holders(record, graph)).await?;
-                kms_keys::follow_aliases(bucket, record, graph).await?;
-                retained::write_requests(bucket, record, graph).await?;
-                adoptable::take_out(bucket, at.clock, record).await?;
-                Ok(Written::new())
-            }
-            Scope::States => {
-                // The mark of a key that stays for an orphan or for another stack's bucket copies these entries.
-                Box::pin(kms_keys::add(at, graph, &[], written_key_holders(record))).await?;
-                let of_orphans = Box::pin(mark_for_orphans(at, record, graph, files, &records)).await?;
-                tokio::try_join!(kms_keys::write(at, record, graph), retained::write(bucket, record, graph))?;
-                Ok::<Written, RunError>(of_orphans)
-            }
+        if at.run.is_of_leftovers() {
+            kms_keys::add(at, graph, graph.nodes(), copy_holders(record, graph)).await?;
+            kms_keys::follow_aliases(bucket, record, graph).await?;
+            retained::write_requests(bucket, record, graph).await?;
+            adoptable::take_out(bucket, at.clock, record).await?;
+            Ok(Written::new())
+        } else {
+            // The mark of a key that stays for an orphan or for another stack's bucket copies these entries.
+            Box::pin(kms_keys::add(at, graph, &[], written_key_holders(record))).await?;
+            let of_orphans = Box::pin(mark_for_orphans(at, record, graph, files, &records)).await?;
+            tokio::try_join!(kms_keys::write(at, record, graph), retained::write(bucket, record, graph))?;
+            Ok::<Written, RunError>(of_orphans)
         }
     };
     let key = at.run.key();

@@ -73,7 +73,7 @@ impl Neighbourhood<'_> {
         Ok(Some(Seen {
             is_parsed: true,
             protection: self.guardrails.protection(&key.stack, &summary).map(|protection| protection.to_string()),
-            is_inside: is_nested && self.run.options.only_leftovers.is_none(),
+            is_inside: is_nested && !self.run.is_of_leftovers(),
             goes_too: self.goes_too(&key).await?,
             data: whole.map(|doc| self.data_of(claims, &key, &doc)).unwrap_or_default(),
             overlap,
@@ -91,7 +91,7 @@ impl Neighbourhood<'_> {
         if root == *key {
             return Ok(false);
         }
-        if root == self.run.key() && self.run.options.only_leftovers.is_none() {
+        if root == self.run.key() && !self.run.is_of_leftovers() {
             return Ok(true);
         }
         for path in [root.state(), root.rollback_journal()] {

@@ -27,7 +27,6 @@ use ebb_store::prefixes::{AllStates, Prefixes};
 use ebb_store::{Content, IndexedState, StateIndex, at_once, state_file};
 
 use self::log_groups::{keep_named_logs, named_logs};
-use crate::run_scope::Scope;
 
 mod bad_states;
 mod failed_pushes;
@@ -82,7 +81,7 @@ impl Neighbourhood<'_> {
         let key = run.key();
         let is_own = |other: &StackRef| other.region == run.region && nesting::is_within(&other.stack, &run.stack);
         // The stack may be deployed again, and have adopted its leftovers.
-        let is_own = |other: &StackRef| run.options.only_leftovers.is_none() && is_own(other);
+        let is_own = |other: &StackRef| !run.is_of_leftovers() && is_own(other);
         Prefixes { bucket, index, key: &key, ignored: &guardrails.ignored_prefixes }.states(is_own).await.map_err(|error| {
             let message = format!("Ebb does not know whether other stacks use {}: {error}", text::display(&run.stack));
             RunError::from(error).run_result.because(message)
@@ -104,8 +103,7 @@ impl Neighbourhood<'_> {
         let claims = &Claims::of(nodes, &run.region, &exports.ids).in_account(&run.account).with_outputs(exports);
         // A legacy state of the same stack without a region belongs to the run.
         states.retain(|(prefix, IndexedState { listed, content })| {
-            let is_of_stack =
-                run.options.only_leftovers.is_none() && *prefix == run.prefix && listed.legacy && listed.stack == run.stack;
+            let is_of_stack = !run.is_of_leftovers() && *prefix == run.prefix && listed.legacy && listed.stack == run.stack;
             !(is_of_stack && listed.region.as_ref().is_none_or(|region| *region == run.region))
                 || matches!(content, Content::Streamed(_) | Content::Withheld(_))
         });
@@ -129,15 +127,14 @@ impl Neighbourhood<'_> {
         let journals = self.read_journals(&journals, exports, &mut warnings).await?;
         seen.extend(self.see_journals(claims, &journals).await?);
         let log_groups = named_logs(states.iter().map(|(_, state)| state));
-        let mut verdict = match Scope::of(run) {
-            Scope::States => neighbours::judge(run, nodes, exports, &seen)?,
-            Scope::Leftovers => {
-                let mut verdict = neighbours::judge_leftovers(run, nodes, &seen);
-                verdict.users = Some(neighbours::Users::among(&seen, &verdict, &run.prefix, has_all_states));
-                keep_named_logs(&mut verdict, nodes, &log_groups, &run.region);
-                journals::retain_leftovers(self, &mut verdict, claims, &journals).await?;
-                verdict
-            }
+        let mut verdict = if run.is_of_leftovers() {
+            let mut verdict = neighbours::judge_leftovers(run, nodes, &seen);
+            verdict.users = Some(neighbours::Users::among(&seen, &verdict, &run.prefix, has_all_states));
+            keep_named_logs(&mut verdict, nodes, &log_groups, &run.region);
+            journals::retain_leftovers(self, &mut verdict, claims, &journals).await?;
+            verdict
+        } else {
+            neighbours::judge(run, nodes, exports, &seen)?
         };
         verdict.warnings.extend(warnings);
         let names_of_others = neighbours::names_of_others(nodes, &seen);
@@ -223,7 +220,7 @@ impl Neighbourhood<'_> {
         }
         // The lock is read before the state. If the neighbour's teardown ends in between, the state already shows its result.
         let may_share = is_regionless || claims.may_share(summary);
-        let may_give_up = self.run.options.only_leftovers.is_none() && may_share;
+        let may_give_up = !self.run.is_of_leftovers() && may_share;
         let is_torn_down = may_give_up && self.is_torn_down(key).await?;
         // The index contains only hashes, so the state decides. For a shared resource, the listing's ETag is not enough: it is
         // older than the reading of the lock, and does not show when the state was written, which decides an adoption.

@@ -95,7 +95,7 @@ pub(crate) async fn survey_without(
     region_given: bool,
     gone: &Gone,
 ) -> Result<Option<Survey>> {
-    if at.run.options.only_leftovers.is_some() {
+    if at.run.is_of_leftovers() {
         return Box::pin(only_leftovers::survey(at, guardrails, gone)).await;
     }
     // Both at the same time: the list of the neighbours does not depend on the stack.

@@ -17,7 +17,7 @@ use ebb_store::{earlier_plans, marks, retained, try_at_once};
 use crate::Deps;
 use crate::buckets::overlay::Overlay;
 use crate::needs::what_stays;
-use crate::run_scope::Scope;
+use crate::run_scope;
 
 /// The state bucket as the run sees it.
 pub(crate) async fn bucket(bucket: Arc<dyn Bucket>, run: &Run, deps: &Deps) -> Result<Arc<dyn Bucket>> {
@@ -46,7 +46,7 @@ fn take_first(plans: &mut Vec<RunRecord>) -> Vec<RunRecord> {
 async fn carry_out(mut record: RunRecord, overlay: &Overlay, deps: &Deps) -> Result<()> {
     let Some(files) = earlier_plans::states(overlay, &record).await? else { return Ok(()) };
     record.run.dry_run = false;
-    let (run, graph) = (record.run.clone(), Scope::States.graph(&record, &files)?);
+    let (run, graph) = (record.run.clone(), run_scope::graph(&record, &files)?);
     what_stays::write(deps.neighbourhood(overlay, &run), &mut record, &graph, &files, true).await?;
     let mut writes = Vec::new();
     for (node, holder) in retained_elsewhere::of_planned(&run, &graph) {

@@ -34,7 +34,7 @@ use crate::first_record::earlier_runs::EarlierRuns;
 use crate::first_record::{self, Again, old_versions};
 use crate::needs::{remember, stale_marks, what_stays};
 use crate::neighbours::Neighbourhood;
-use crate::run_scope::Scope;
+use crate::run_scope;
 use crate::stack_order::needed_by;
 use crate::survey::{Survey, survey_without};
 
@@ -179,7 +179,7 @@ impl Planner<'_> {
 
         // 3. Decide. If the first wave has found that data behind a mark is gone, every decision is made again.
         plan::order_keys(&mut record, &request.results);
-        let graph = self.scope().graph(&record, files)?;
+        let graph = run_scope::graph(&record, files)?;
         let gone = Gone::among(&request.results, record.step);
         if !gone.is_empty() && !record.has_begun() {
             return self.begin_again(Again { earlier: &record, etag: &etag, gone: &gone }, &graph, request, files).await;
@@ -290,10 +290,6 @@ impl Planner<'_> {
         }
     }
 
-    fn scope(&self) -> Scope {
-        Scope::of(self.run)
-    }
-
     fn at(&self) -> Neighbourhood<'_> {
         self.deps.neighbourhood(self.assumed, self.run)
     }
@@ -381,7 +377,7 @@ impl Planner<'_> {
         let mut answer = blank(record.answer.next, record.step);
         answer.seconds = (answer.next == PlanNext::Wait).then_some(record.answer.seconds.max(1));
         if answer.next == PlanNext::Wave {
-            let graph = self.scope().graph(record, files)?;
+            let graph = run_scope::graph(record, files)?;
             (answer.wave, answer.tasks) = (Some(record.wave), plan::tasks(record, &graph, &CriticalPath::of(&graph)));
             stale_marks::add_marks(&mut answer.tasks, record, &graph);
             answer.in_one_call = plan::share_reads(&answer.tasks);

@@ -81,7 +81,7 @@ impl Saver<'_> {
             Some(record) => record.traces.listed.entries.clone(),
             None => leftovers::read(self.bucket, &stack).await?.entries.into_iter().map(|entry| (entry.key(), entry)).collect(),
         };
-        if record.as_ref().is_some_and(|record| record.run.options.only_leftovers.is_some()) {
+        if record.as_ref().is_some_and(|record| record.run.is_of_leftovers()) {
             nodes.clear();
         }
         Ok(RunningTeardown { stack, is_open: lock.is_open(), record, nodes, entries })

@@ -25,7 +25,7 @@ pub(crate) const ONLY_IF_CONFIRMED: &str = "Ebb never deletes it, unless confirm
 
 /// How long AWS waits before it deletes a key of this run, for people.
 pub(crate) fn waiting_period(run: &Run) -> String {
-    if run.options.only_leftovers.is_some() { format!("{LONGEST_WAITING_PERIOD} days") } else { "7 to 30 days".to_owned() }
+    if run.is_of_leftovers() { format!("{LONGEST_WAITING_PERIOD} days") } else { "7 to 30 days".to_owned() }
 }
 
 /// How many days AWS waits before it deletes a key with this record. `None` for any other resource.

@@ -50,7 +50,7 @@ impl Update {
         if run.dry_run {
             return Update::default();
         }
-        if run.options.only_leftovers.is_some() {
+        if run.is_of_leftovers() {
             return Update::of_leftovers(record);
         }
         let of_resources = record.resources.iter().flat_map(|(id, row)| [itself(record, id, row), copy(record, id, row)]);

@@ -316,7 +316,7 @@ impl Holder {
     fn waits_for_leftovers(&self, run: &Run) -> bool {
         let is_retained_database =
             self.kind == HolderKind::Resource && self.leaves_copies() && self.found_as != FoundAs::Deployed;
-        is_retained_database && run.options.only_leftovers.is_none()
+        is_retained_database && !run.is_of_leftovers()
     }
 
     /// Whether AWS may be able to tell this run that the need has ended.

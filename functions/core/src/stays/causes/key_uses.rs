@@ -43,7 +43,7 @@ pub(crate) fn apply(state: &mut PlanState<'_>, asked: u64, results: &[TaskResult
             has_retained |= keep(state, key, &found);
         }
         // Among leftovers, the rule for survivors does this.
-        if state.status(key) == Some(Status::Retained) && state.record.run.options.only_leftovers.is_none() {
+        if state.status(key) == Some(Status::Retained) && !state.record.run.is_of_leftovers() {
             for alias in needed_aliases(state, key) {
                 let why = format!("stays with {id}, whose data may name it by an alias");
                 state.settle(alias, Status::Retained, Code::HoldsRetained, why);
@@ -63,7 +63,7 @@ fn outliving_data(state: &PlanState<'_>, key: usize) -> Option<KeyUse> {
     let holds = &state.record.traces.listed.holds;
     for (n, data) in state.graph.nodes().iter().enumerate() {
         // The rule for leftovers decides about one that stays or is gone.
-        let is_decided = state.record.run.options.only_leftovers.is_some() && state.status(n) != Some(Status::Waiting);
+        let is_decided = state.record.run.is_of_leftovers() && state.status(n) != Some(Status::Waiting);
         if is_decided || !holds.get(&data.id).is_some_and(|held| held.contains(state.id(key))) {
             continue;
         }
@@ -104,7 +104,7 @@ fn keep(state: &mut PlanState<'_>, key: usize, found: &KeyUse) -> bool {
         message +=
             state.record.run.offer(RequestOption::ConfirmResources.field(), ". With confirmResources, Ebb deletes the key");
     }
-    let is_leftover = state.record.run.options.only_leftovers.is_some();
+    let is_leftover = state.record.run.is_of_leftovers();
     let mut code = Code::HoldsRetained;
     if found.is_unanswered() {
         state.record.warn(WarningKind::NotDeleted, &format!("{id} is retained, because it {message}"));

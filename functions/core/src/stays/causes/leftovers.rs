@@ -83,7 +83,7 @@ fn keep_for_state(record: &mut RunRecord, id: &str, why: &str, outweighs: bool) 
 }
 
 pub(crate) fn settle(state: &mut PlanState<'_>) {
-    if state.record.run.options.only_leftovers.is_some() {
+    if state.record.run.is_of_leftovers() {
         settle_guarded(state);
         keep_with_survivors(state);
         defer_the_rest(state);

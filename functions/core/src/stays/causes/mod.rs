@@ -64,7 +64,7 @@ impl<'a> Causes<'a> {
         if let Some(choice) = self.choice {
             choice.apply(record);
         }
-        if record.run.options.only_leftovers.is_some() {
+        if record.run.is_of_leftovers() {
             leftovers::keep_leftovers(record, self.neighbours);
         } else {
             shared::share(record, graph, &CriticalPath::of(graph), &self.neighbours.shared);

@@ -18,7 +18,7 @@ use crate::{Code, Fate, Graph, Millis, Node, ProvisionedBy, Row, RunRecord, is_m
 /// Notes the facts of each retained resource, and of each that can leave a snapshot or backups. A neighbour can retain more
 /// during the run, so each look at the neighbours calls this again.
 pub fn note_facts(record: &mut RunRecord, graph: &Graph) {
-    if record.run.dry_run || record.run.options.only_leftovers.is_some() {
+    if record.run.dry_run || record.run.is_of_leftovers() {
         return;
     }
     let (nodes, region) = (graph.nodes(), &record.run.region);

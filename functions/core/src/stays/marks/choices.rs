@@ -111,6 +111,6 @@ pub fn ends_with_delete(holder: &Holder, record: &RunRecord, node: &Node) -> boo
 pub fn ended_nested_stack(record: &RunRecord) -> Option<String> {
     let (parent, logical_id) = nesting::split_nested(&record.run.stack)?;
     let is_empty = record.resources.values().all(|row| row.status == Status::Deleted || row.is_retained());
-    let is_teardown = record.takes_effect() && record.run.options.only_leftovers.is_none();
+    let is_teardown = record.takes_effect() && !record.run.is_of_leftovers();
     (is_empty && is_teardown).then(|| format!("{parent}/{logical_id}"))
 }

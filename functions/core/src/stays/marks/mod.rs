@@ -63,9 +63,8 @@ impl<'a> Marked<'a> {
             let is_for_its_key = self.key_id.is_none_or(|key| holder.needs_key(key, &self.run.region));
             holder.is_unread() || is_for_it && is_for_its_key && !self.is_confirmed && !gone.contains(holder)
         };
-        let is_shown_by_list = |holder: &Holder| {
-            holder.is_left_with_it() && self.run.options.only_leftovers.is_some() && holder.stack() == Some(self.run.key())
-        };
+        let is_shown_by_list =
+            |holder: &Holder| holder.is_left_with_it() && self.run.is_of_leftovers() && holder.stack() == Some(self.run.key());
         holders
             .iter()
             .filter(|holder| !holder.kind.is_choice() && !holder.awaits_dismissal() && !is_shown_by_list(holder))

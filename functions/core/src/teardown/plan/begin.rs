@@ -63,7 +63,7 @@ pub fn begin(run: Run, graph: &Graph, digests: BTreeMap<String, String>, orphans
         add_resource(&mut record, graph, &links, node);
     }
     // Among leftovers, the first wave has to tell which survivors still exist.
-    if record.run.options.only_leftovers.is_none() {
+    if !record.run.is_of_leftovers() {
         retain_with_survivors(&mut record, &links);
     }
     blocking_survivors::mark(graph, &links, &mut record.resources);

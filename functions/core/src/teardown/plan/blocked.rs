@@ -177,7 +177,7 @@ impl Settling<'_, '_> {
     /// the data can be in another nested stack.
     fn surviving_holder(&self, node: usize) -> Option<usize> {
         let RunRecord { run, traces, .. } = &*self.state.record;
-        if run.options.only_leftovers.is_some() {
+        if run.is_of_leftovers() {
             return None;
         }
         for (holder, needed) in &traces.listed.holds {

@@ -204,7 +204,7 @@ fn without_preflight(state: &PlanState<'_>) -> Vec<usize> {
 fn has_preflight(record: &RunRecord, row: &ResourceRecord) -> bool {
     let run = &record.run;
     // Someone may have adopted any leftover.
-    if run.options.only_leftovers.is_some() {
+    if run.is_of_leftovers() {
         return true;
     }
     let is_thorough = run.dry_run || bound::is_checked(record, row);

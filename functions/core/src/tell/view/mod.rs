@@ -22,10 +22,11 @@ use serde::Serialize;
 pub use sweep::StackLine;
 pub use teardown::{causes, whole_causes, why_left};
 
+use crate::RunResult;
 use crate::base::crash::Crash;
 use crate::base::page::sentence;
 use crate::request::command::{NextCommand, with_flags};
-use crate::{RequestOption, RunResult};
+use crate::request::is_of_leftovers;
 
 /// Its texts are safe to display, and name the flags of `ebb` in place of the fields of a request.
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
@@ -88,8 +89,4 @@ fn are_left(left: usize, all: usize, noun: &str) -> String {
         (1, _) => format!("1 of {all} {noun}s is left"),
         _ => format!("{left} of {all} {noun}s are left"),
     }
-}
-
-fn is_of_leftovers(request: &serde_json::Value) -> bool {
-    request[RequestOption::OnlyLeftovers] == true || request[RequestOption::OnlyLeftovers].is_string()
 }

@@ -5,6 +5,7 @@ use serde_json::Value;
 use super::{Attention, HistoryRun, LeftStack, RunKind, StackAt, StartedBy, SweepEntry};
 use crate::base::page::count;
 use crate::base::text;
+use crate::request::is_of_leftovers;
 use crate::request::{DASHBOARD_PREFIX, NameInSweep, PLAN_PREFIX, caller, is_name_of_command};
 use crate::sweep::select::Excluded;
 use crate::sweep::stuck::StuckLeftover;
@@ -14,8 +15,8 @@ use crate::tell::client::Place;
 use crate::tell::notification::{Detail, Finished, Subject, TeardownDetail, teardown_output};
 use crate::tell::view::Outcome;
 use crate::{
-    Execution, ExecutionArn, Guardrails, Millis, Request, RequestOption, RunOutput, RunResult, account_of_role, compat,
-    is_account, is_region, is_stack_name, run_id,
+    Execution, ExecutionArn, Guardrails, Millis, Request, RunOutput, RunResult, account_of_role, compat, is_account, is_region,
+    is_stack_name, run_id,
 };
 
 impl HistoryRun {
@@ -28,7 +29,7 @@ impl HistoryRun {
             run_id: run_id(arn, execution.started_at),
             execution: arn.to_owned(),
             dry_run: request["dryRun"] == true,
-            only_leftovers: !matches!(request[RequestOption::OnlyLeftovers], Value::Null | Value::Bool(false)),
+            only_leftovers: is_of_leftovers(request),
             started_by: started_by(parts.name, &input, request),
             started_at: execution.started_at,
             summary: "running".to_owned(),
