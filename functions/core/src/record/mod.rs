@@ -341,7 +341,7 @@ impl ResourceRecord {
         self.status == Status::Waiting || self.preflight
     }
 
-    /// Every change of a status goes through here, and so through the table of legal changes.
+    /// Every change of a status but a reopening goes through here. `status.rs` has the legal changes of both.
     pub fn change(&mut self, to: Status, now: Millis) -> Result<(), IllegalTransition> {
         self.status = transition(self.status, to)?;
         if to.is_settled() {

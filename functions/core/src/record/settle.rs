@@ -1,6 +1,6 @@
 //! The one way in which a resource comes to stay: it gets its status and its reason together.
 
-use super::status::IllegalTransition;
+use super::status::{IllegalTransition, reopening};
 use crate::base::text;
 use crate::{Code, Millis, Reason, ResourceRecord, RunRecord, RunResult, Status};
 
@@ -33,10 +33,12 @@ impl RunRecord {
         self.stop_if_illegal(id, changed);
     }
 
-    /// Forgets all that the run has decided about a resource for which it has made no call.
-    #[doc(hidden)]
-    pub fn reopen(&mut self, id: &str) {
+    /// Forgets all that the run has decided about a resource whose delete has not begun. For any other, it stops the run.
+    pub(crate) fn reopen(&mut self, id: &str) {
         let Some(row) = self.resources.get_mut(id) else { return };
+        if let Err(illegal) = reopening(row.status, row.started_at > 0) {
+            return self.stop_if_illegal(id, Err(illegal));
+        }
         let ResourceRecord { resource_type, physical_id, construct_path, is_remnant, .. } = std::mem::take(row);
         *row = ResourceRecord { resource_type, physical_id, construct_path, is_remnant, ..ResourceRecord::default() };
     }
@@ -52,6 +54,24 @@ impl RunRecord {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn only_a_resource_whose_delete_has_not_begun_can_be_reopened() {
+        use Status::{Deleted, Failed, InFlight, InProgress, Retained, Skipped, Waiting};
+        for (status, started_at, afterwards) in [
+            (Retained, 0, Waiting),
+            (Skipped, 0, Waiting),
+            (Failed, 5, Failed),
+            (InFlight, 5, InFlight),
+            (InProgress, 5, InProgress),
+            (Deleted, 0, Deleted),
+        ] {
+            let mut record = RunRecord::default();
+            record.resources.insert("Shop/Key".into(), ResourceRecord { status, started_at, ..ResourceRecord::default() });
+            record.reopen("Shop/Key");
+            assert_eq!((record.resources["Shop/Key"].status, record.run_error.is_none()), (afterwards, afterwards == Waiting));
+        }
+    }
 
     #[test]
     fn to_retain_a_resource_whose_delete_has_begun_stops_the_run() {

@@ -60,6 +60,17 @@ pub fn transition(from: Status, to: Status) -> Result<Status, IllegalTransition>
     }
 }
 
+/// The one way back to `Waiting` for a settled resource: a later cause may replace a decision, but not what a delete has done.
+pub(crate) fn reopening(from: Status, was_called: bool) -> Result<(), IllegalTransition> {
+    match from {
+        Status::Waiting | Status::Retained | Status::Blocked => Ok(()),
+        Status::Skipped | Status::Failed if !was_called => Ok(()),
+        Status::Skipped | Status::Failed | Status::InFlight | Status::InProgress | Status::Deleted => {
+            Err(IllegalTransition { from, to: Status::Waiting })
+        }
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

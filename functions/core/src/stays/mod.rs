@@ -1,5 +1,5 @@
 //! Decides what a teardown does not delete: whole stacks that a guardrail or a keep protects, and single resources that something
-//! else needs. [`causes`] is the place to begin.
+//! else needs. [`causes`] is the place to begin: it has all causes for which a resource stays. [`rule`] says what stays with one.
 
 #[doc(hidden)]
 pub mod advice;

@@ -170,7 +170,10 @@ fn of_survey(at: Neighbourhood<'_>, survey: Survey, files: &mut Files) -> Begun 
     record.neighbours_at = record.at;
     record.deployed_at = deployed_at;
 
-    let marked = survey.marks.needed.keys().chain(survey.marks.occupied.keys()).cloned().collect();
+    let marked = [survey.marks.needed, survey.marks.occupied, survey.marks.left_on_purpose]
+        .into_iter()
+        .flat_map(BTreeMap::into_keys)
+        .collect();
     let for_data = survey.marks.for_data;
     let for_candidates = candidates::Surveyed { inside: survey.inside, unreadable: survey.unreadable, journals: survey.journals };
     let findings = Findings {

@@ -15,7 +15,7 @@ use ebb_core::stays::causes::retained_elsewhere;
 use ebb_core::stays::marks::key_name;
 use ebb_core::stays::neighbours::DataKeys;
 use ebb_core::teardown::plan::{adopted_needs, with_all_survivors};
-use ebb_core::{Bucket, Code, Graph, Result, RunRecord, RunResult, Status, WarningKind};
+use ebb_core::{Bucket, Graph, Result, RunRecord, RunResult, WarningKind};
 use ebb_store::{marks, retained, try_at_once};
 
 use crate::needs::other_stacks::{self, MarkEntry};
@@ -54,7 +54,7 @@ pub(crate) async fn of_list(
 pub(crate) async fn of_neighbours(at: Neighbourhood<'_>, record: &mut RunRecord, graph: &Graph, data: &DataKeys) -> Result<()> {
     for (id, warning) in write(at.bucket, at.bucket, of_data(record, graph, data)).await? {
         if !at.run.is_of_leftovers() {
-            keep_in_state(record, &id, &warning);
+            record.block_unmarked(&id, &warning);
         }
         record.warn(UNMARKED, &warning);
     }
@@ -133,12 +133,4 @@ fn keep_listed(record: &mut RunRecord, unmarked: &Unmarked) {
     let kept: BTreeSet<String> = unmarked.keys().filter_map(outermost).collect();
     let ending = listed.adopted.iter().filter(|id| outermost(id).is_none_or(|whole| !kept.contains(&whole))).cloned().collect();
     listed.adopted = ending;
-}
-
-/// The key stays in its state instead of becoming a leftover, so that a later teardown writes its mark.
-fn keep_in_state(record: &mut RunRecord, id: &str, why: &str) {
-    if record.resources.get(id).is_some_and(|row| row.status == Status::Retained) {
-        record.reopen(id);
-        record.settle(id, Status::Blocked, Code::Shared, why);
-    }
 }

@@ -131,7 +131,7 @@ pub(super) async fn retain_leftovers(
         }
         for id in named.into_keys() {
             let why = format!("the failed deployment in {path} names it, until its stack is deployed or torn down");
-            verdict.needed.entry(id).or_insert_with(|| Need::Retain(text::display(&why)));
+            verdict.add_need(&id, Need::Retain(text::display(&why)));
         }
     }
     Ok(())

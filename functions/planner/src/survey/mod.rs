@@ -23,7 +23,6 @@ use ebb_core::record::mark::Gone;
 use ebb_core::record::{Exports, Remains};
 use ebb_core::stays::causes::disposition;
 use ebb_core::stays::leftovers::Choice;
-use ebb_core::stays::neighbours::Need;
 use ebb_core::stays::self_protection::SelfProtection;
 use ebb_core::{Graph, Guardrails, Node, Refusal, Result, Run, RunError};
 use ebb_store::retained;
@@ -103,10 +102,7 @@ pub(crate) async fn survey_without(
     let Some(mut survey) = survey? else { return Ok(None) };
     survey.found = at.judge(states?, survey.graph.nodes(), &survey.exports, &survey.inside).await?;
     Box::pin(retainers::add(at, survey.graph.nodes(), &mut survey.found.verdict)).await?;
-    let occupied = survey.marks.occupied.iter().map(|(id, why)| (id, Need::Hold(why.clone())));
-    for (id, need) in occupied.chain(survey.marks.needed.iter().map(|(id, why)| (id, Need::Retain(why.clone())))) {
-        survey.found.verdict.needed.entry(id.clone()).or_insert(need);
-    }
+    survey.found.verdict.add_marked(&survey.marks);
     Ok(Some(survey))
 }
 
@@ -123,7 +119,7 @@ async fn tree_without(at: Neighbourhood<'_>, guardrails: &Guardrails, region_giv
     named_resources::check(at.bucket, at.run, &nodes).await?;
     let mut marks = give_fates(at, &mut nodes, marks?, gone).await?;
     let overridden = Box::pin(overridden::find(at, &mut nodes, gone)).await?;
-    marks.needed = std::mem::take(&mut states.left_on_purpose).into_iter().chain(marks.needed).collect();
+    marks.left_on_purpose = std::mem::take(&mut states.left_on_purpose);
     states.leave_retained_stacks(&mut nodes);
     Ok(Some(Survey { marks, overridden, ..of_states(at, states, nodes).await? }))
 }

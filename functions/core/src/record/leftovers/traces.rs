@@ -19,7 +19,7 @@ use crate::record::key_use::KeyUse;
 use crate::record::mark::OtherCopies;
 use crate::record::written_bucket::WrittenBucket;
 use crate::request::label::ShortNames;
-use crate::{Arn, Code, Node, ResourceRecord, Row, RunRecord, StateDoc, Status, is_custom_resource, is_masked};
+use crate::{Arn, Node, ResourceRecord, Row, RunRecord, StateDoc, Status, is_custom_resource, is_masked};
 
 #[serde_with::apply(_ => #[serde(skip_serializing_if = "is_default")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -206,19 +206,6 @@ fn own_arn(row: &Row) -> Option<String> {
 }
 
 impl RunRecord {
-    /// For a run that may not write the list: each `Custom::LogRetention` that retains a group stays in the state until the state
-    /// is deleted, so that a later run sees it. Its handler would not have deleted anything.
-    pub fn retain_log_retentions(&mut self) {
-        for group in self.traces.log_groups.clone().values() {
-            if let Some(Keep::LogRetention(id)) = &group.kept
-                && self.resources.get(id).is_some_and(|row| row.status == Status::Waiting)
-            {
-                let why = "left in the state, because Ebb may not note elsewhere that it retains its log group";
-                self.settle(id, Status::Retained, Code::Retained, why);
-            }
-        }
-    }
-
     /// Whether the run deletes the state that has the resource `stack/LogicalId`.
     pub fn is_state_removed(&self, id: &str) -> bool {
         nesting::parts_of(id).and_then(|(stack, _)| self.stacks.get(stack)).is_some_and(|state| state.removed)

@@ -1,27 +1,35 @@
-//! Answers "does it stay, and why?" for each resource of a run. Ebb deletes what the template says to delete, with three exceptions:
+//! Decides which resources of a run stay for a cause of their own, and which cause wins. What has to stay *with* such a resource
+//! is the question of [`super::rule`], which most causes call. `docs/rules/will-it-be-deleted.md` tells users the results.
 //!
-//! 1. Data that a person has saved or dismissed stays until a person confirms its delete.
-//! 2. Data stays while another stack needs it, or is granted access to it.
-//! 3. Data that stays keeps its keys.
-//!
-//! A resource has one status and one reason, so the first cause that fits wins. They come in this order:
+//! A resource has one status and one reason, so the first cause that fits wins. These are all causes, in their order:
 //!
 //! | when | cause | where |
 //! | --- | --- | --- |
 //! | before the first record | the request, an earlier choice, the `DeletionPolicy` | [`disposition`] |
 //! | with the first record | what these, and final snapshots, need in their own stack | [`super::rule`] |
 //! | [`Causes::apply`] | for a leftover: its entry, its marks and other lists | [`Choice`] |
+//! | | for a leftover: a state records or needs it | [`leftovers`] |
 //! | | another stack records it | [`shared`] |
 //! | | another stack has retained it | [`retained_elsewhere`] |
 //! | | another stack needs it, or has access to it | [`needed`] |
-//! | | a mark or an old record says that data needs it | [`super::marks`] |
+//! | | another stack's leftover is in it or needs it; an earlier teardown has left it | [`Verdict::add_marked`] |
+//! | | a mark, an old record or another stack's bucket says that data needs it | [`super::marks`] |
 //! | | it encrypts the state bucket | [`needed`] |
+//! | after that | Ebb may not write its mark, or the list for its log group | [`after_calls`] |
 //! | when AWS has answered | what an earlier deployment has left needs it | [`super::candidates`] |
-//! | [`apply_answers`] | CloudFormation has it, or it encrypts a copy or other data | [`other_copies`], [`key_uses`] |
+//! | [`apply_answers`] | CloudFormation has it, or it encrypts a copy or other data | [`leftovers`], [`other_copies`], [`key_uses`] |
+//! | in each plan | for a leftover: a check refuses it, another one needs it, or the run is full | [`leftovers`] |
+//! | after a delete | its provider has skipped a remnant, or its parent stays after all | [`after_calls`] |
 //!
 //! For example, a table has the policy `Retain`, and another stack uses it. Its reason is the policy. With `deleteRetained` that
-//! cause does not fit, so its reason is the other stack. `docs/rules/will-it-be-deleted.md` tells users the results.
+//! cause does not fit, so its reason is the other stack.
+//!
+//! To add a cause, write a module like [`retained_elsewhere`]: give the resource an `Ending`, and call `retain_with_survivors` for
+//! its keys. Call that module at its place in [`Causes::apply`], and add its row here. If the cause needs more than the run's
+//! records, the planner reads that in `first_record/causes.rs`. What fails, is guarded or is blocked has no cause here: it stays
+//! in the state, as `teardown/plan` decides.
 
+pub(crate) mod after_calls;
 pub(crate) mod blocking_survivors;
 pub mod disposition;
 pub(crate) mod key_uses;

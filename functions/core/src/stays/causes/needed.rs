@@ -7,12 +7,32 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::blocking_survivors;
-use crate::stays::neighbours::Need;
+use crate::stays::marks::Spared;
+use crate::stays::neighbours::{Need, Verdict};
 use crate::stays::rule::{Cause, Ending, Kept, Links, Survivor, keep_with};
 use crate::{Graph, RunRecord, WarningKind};
 
 /// How many of these resources get a warning. The report has all of them.
 const WARNED: usize = 12;
+
+impl Verdict {
+    /// Of several needs for one resource, the first wins. The neighbours' own uses come first.
+    #[doc(hidden)]
+    pub fn add_need(&mut self, id: &str, need: Need) {
+        self.needed.entry(id.to_owned()).or_insert(need);
+    }
+
+    /// Adds what the leftovers of other stacks need, and then what an earlier teardown has left on purpose.
+    #[doc(hidden)]
+    pub fn add_marked(&mut self, marks: &Spared) {
+        for (id, why) in &marks.occupied {
+            self.add_need(id, Need::Hold(why.clone()));
+        }
+        for (id, why) in marks.needed.iter().chain(&marks.left_on_purpose) {
+            self.add_need(id, Need::Retain(why.clone()));
+        }
+    }
+}
 
 /// Applies `needed`, which has the resources by `stack/LogicalId`. A resource whose delete has begun does not change, and neither
 /// does one that another stack records. More stays with a resource that is retained anyway, because the other stack continues to

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use crate::ports::blockers::LONGEST_WAIT;
 use crate::record::critical_path::CriticalPath;
 use crate::stays::rule::Links;
-use crate::{Code, Graph, Reason, ResourceRecord, RunRecord, Status};
+use crate::{Graph, Reason, ResourceRecord, RunRecord, Status};
 
 pub(crate) struct PlanState<'a> {
     /// The record. Its resources are in `rows`.
@@ -100,11 +100,5 @@ impl<'a> PlanState<'a> {
         let Some(row) = self.rows[node].as_deref_mut() else { return };
         let changed = row.settle(to, reason.into(), message.as_ref(), self.record.at);
         self.record.stop_if_illegal(&self.graph.nodes()[node].id, changed);
-    }
-
-    /// Retains a resource whose record has the reason already.
-    pub(crate) fn retain_as_noted(&mut self, node: usize) {
-        let Some(ResourceRecord { reason, message, .. }) = self.row(node).cloned() else { return };
-        self.settle(node, Status::Retained, reason.unwrap_or(Code::Retained.into()), message.unwrap_or_default());
     }
 }

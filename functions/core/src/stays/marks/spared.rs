@@ -28,6 +28,9 @@ pub struct Spared {
     pub needed: Marks,
     /// Those that are the network or the container of such a resource. They stay in the state.
     pub occupied: Marks,
+    /// The resources of a rollback journal that a list of leftovers or `retained.json` names. They have no mark.
+    #[doc(hidden)]
+    pub left_on_purpose: Marks,
     /// What other data needs, or a resource that the run records itself. The first record decides about these.
     #[doc(hidden)]
     pub for_data: Vec<MarkedNeed>,

@@ -1,4 +1,5 @@
-//! The one rule for which resources stay. It has three parts:
+//! Says what a resource needs, and so what has to stay with it. Whether that resource stays at all, and why, is the question of
+//! [`super::causes`]. The rule has three parts:
 //!
 //! - A resource that stays must still be usable, so what it needs stays, too. A retained table retains its KMS key.
 //! - A stack that another stack needs is not torn down. If a function of `Api` has the URL of a queue of `Jobs`, then `Jobs`

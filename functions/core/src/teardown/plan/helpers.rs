@@ -9,6 +9,7 @@
 
 use super::plan_state::PlanState;
 use crate::base::text;
+use crate::stays::causes::after_calls;
 use crate::stays::rule::{Link, Links};
 use crate::{Code, Graph, Millis, Reason, ResourceRecord, Status, TaskOutcome, TaskResult};
 
@@ -96,7 +97,7 @@ pub(super) fn settle(state: &mut PlanState<'_>) -> bool {
                 }
             }
             _ if is_helper => state.set(helper, Status::Skipped),
-            _ => state.retain_as_noted(helper),
+            _ => after_calls::retain_as_noted(state, helper),
         }
         has_settled = true;
     }

@@ -1,24 +1,8 @@
-//! Remnants that do not block the delete of their stack's state. As in cdkd, a signal receiver that Ebb must not delete, and a
-//! request that Cloud Control has forgotten, are only named.
+//! What a run says about the old copies of replaced resources.
 
-use super::plan_state::PlanState;
 use crate::base::text;
 use crate::request::short_id;
-use crate::{Graph, RequestOption, Run, Status, TaskOutcome, TaskResult, WarningKind};
-
-/// Retains such a remnant if its provider has skipped it. Returns whether it does.
-pub(super) fn leave(state: &mut PlanState<'_>, node: usize, result: &TaskResult) -> bool {
-    let resource_type = state.graph.nodes()[node].row.resource_type.as_str();
-    if result.outcome != TaskOutcome::Skipped || ![ebb_types::SIGNAL_RECEIVER, ebb_types::PENDING_CREATE].contains(&resource_type)
-    {
-        return false;
-    }
-    state.set(node, Status::Waiting);
-    state.retain_as_noted(node);
-    let warning = format!("{} stays: {}", state.id(node), result.message.as_deref().unwrap_or_default());
-    state.record.warn(WarningKind::NotDeleted, &warning);
-    true
-}
+use crate::{Graph, RequestOption, Run};
 
 /// Names the old copies of which Ebb takes a final snapshot although the request has `skipFinalSnapshot`.
 pub(super) fn snapshot_warnings(run: &Run, graph: &Graph) -> impl Iterator<Item = String> {

@@ -5,8 +5,9 @@ use std::collections::HashMap;
 use super::check_again::{self, CHECK_AGAIN};
 use super::plan_state::PlanState;
 use super::polling::{poll_delay, spread};
-use super::{DRAIN, bound, helpers, last_call, remnants, stale_uses};
+use super::{DRAIN, bound, helpers, last_call, stale_uses};
 use crate::base::text;
+use crate::stays::causes::after_calls;
 use crate::teardown::call::not_checked;
 use crate::{Code, Millis, Preflight, Progress, Reason, RunRecord, Status, TaskOutcome, TaskResult, WarningKind};
 
@@ -79,7 +80,7 @@ fn apply_one(state: &mut PlanState<'_>, node: usize, result: &TaskResult) -> Opt
     if let Some(context) = &result.callback_context {
         resource.callback_context.clone_from(context);
     }
-    if helpers::defer(state, node, result) || remnants::leave(state, node, result) {
+    if helpers::defer(state, node, result) || after_calls::retain_skipped_remnant(state, node, result) {
         return None;
     }
     match result.outcome {

@@ -18,7 +18,7 @@ pub(super) fn note(run: &Run, choice: &mut Choice, found: &mut NeighbourFindings
         if let Some(why) = entry.why_handed_over(run, &found.log_groups)
             && is_life_over(run, entry, states)
         {
-            found.verdict.needed.entry(id.clone()).or_insert_with(|| Need::Retain(why.to_owned()));
+            found.verdict.add_need(id, Need::Retain(why.to_owned()));
             // Its usual reason advises a confirmation, for which the entry would be missing.
             if let Some(bar) = choice.bars.get_mut(id) {
                 why.clone_into(&mut bar.why);

@@ -1,0 +1,52 @@
+//! Causes that show only when a delete has been tried, or when a write to the state bucket has been denied.
+
+use super::plan_state::PlanState;
+use crate::record::leftovers::Keep;
+use crate::{Code, ResourceRecord, RunRecord, Status, TaskOutcome, TaskResult, WarningKind};
+
+/// Retains a remnant that its provider has skipped. As in cdkd, a signal receiver that Ebb must not delete, and a request that
+/// Cloud Control has forgotten, are only named, and do not block the delete of the state. Returns whether it is such a remnant.
+pub(crate) fn retain_skipped_remnant(state: &mut PlanState<'_>, node: usize, result: &TaskResult) -> bool {
+    let resource_type = state.graph.nodes()[node].row.resource_type.as_str();
+    if result.outcome != TaskOutcome::Skipped || ![ebb_types::SIGNAL_RECEIVER, ebb_types::PENDING_CREATE].contains(&resource_type)
+    {
+        return false;
+    }
+    state.set(node, Status::Waiting);
+    retain_as_noted(state, node);
+    let warning = format!("{} stays: {}", state.id(node), result.message.as_deref().unwrap_or_default());
+    state.record.warn(WarningKind::NotDeleted, &warning);
+    true
+}
+
+/// Retains a resource whose record has the reason already. For example, AWS deletes the version of a function with the function,
+/// in spite of its policy `Retain`. So the version is retained only once it is clear that the function stays.
+pub(crate) fn retain_as_noted(state: &mut PlanState<'_>, node: usize) {
+    let Some(ResourceRecord { reason, message, .. }) = state.row(node).cloned() else { return };
+    state.settle(node, Status::Retained, reason.unwrap_or(Code::Retained.into()), message.unwrap_or_default());
+}
+
+impl RunRecord {
+    /// For a run that may not write the list: each `Custom::LogRetention` that retains a group stays in the state until the state
+    /// is deleted, so that a later run sees it. Its handler would not have deleted anything.
+    pub fn retain_log_retentions(&mut self) {
+        for group in self.traces.log_groups.clone().values() {
+            if let Some(Keep::LogRetention(id)) = &group.kept
+                && self.resources.get(id).is_some_and(|row| row.status == Status::Waiting)
+            {
+                let why = "left in the state, because Ebb may not note elsewhere that it retains its log group";
+                self.settle(id, Status::Retained, Code::Retained, why);
+            }
+        }
+    }
+
+    /// For a retained key whose mark Ebb may not write. It stays in its state instead of becoming a leftover, so that a later
+    /// teardown writes the mark.
+    #[doc(hidden)]
+    pub fn block_unmarked(&mut self, id: &str, why: &str) {
+        if self.resources.get(id).is_some_and(|row| row.status == Status::Retained) {
+            self.reopen(id);
+            self.settle(id, Status::Blocked, Code::Shared, why);
+        }
+    }
+}
