@@ -22,6 +22,7 @@ use ebb_core::{
 use serde::{Deserialize, Serialize};
 
 use self::fetched::FetchedStates;
+pub use crate::old_paths::of_index::*;
 use crate::pieces::{self, Outline};
 use crate::state_file::of_journal;
 use crate::{ListedStack, at_once, objects_under};
@@ -265,12 +266,7 @@ fn stack_of(state: StateKey, key: String, content: &Content) -> ListedStack {
     }
 }
 
-/// The states as a sweep sees them. `due_tag` is the key of the tag with the due date.
-pub fn listed_states(states: Vec<IndexedState>, due_tag: Option<&str>) -> Vec<ListedState> {
-    listed_states_accepting(states, due_tag, Schemas::KNOWN)
-}
-
-/// Like [`listed_states`] in an installation that accepts these schemas.
+/// The states as a sweep sees them, in an installation that accepts these schemas. `due_tag` is the key of the tag with the due date.
 #[doc(hidden)]
 pub fn listed_states_accepting(states: Vec<IndexedState>, due_tag: Option<&str>, schemas: Schemas) -> Vec<ListedState> {
     let summaries = states.iter().map(|state| match &state.content {
@@ -286,12 +282,7 @@ pub fn listed_states_accepting(states: Vec<IndexedState>, due_tag: Option<&str>,
     listed.collect()
 }
 
-/// One state, without the weak reads that the hashes of the others suggest.
-pub fn listed_state(state: IndexedState, due_tag: Option<&str>) -> ListedState {
-    listed_state_accepting(state, due_tag, Schemas::KNOWN)
-}
-
-/// Like [`listed_state`] in an installation that accepts these schemas.
+/// The same for one state, without the weak reads that the hashes of the others suggest.
 #[doc(hidden)]
 pub fn listed_state_accepting(
     IndexedState { listed, content }: IndexedState,

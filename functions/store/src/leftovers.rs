@@ -15,6 +15,7 @@ use futures::future::join3;
 
 use crate::if_unchanged::{self, ChangeError};
 use crate::kept_file::check_kept;
+pub use crate::old_paths::of_leftovers::*;
 use crate::patient::Patient;
 use crate::state_file::tree;
 use crate::{at_once, keys_under, objects_under, retained, saved_rows, try_at_once};
@@ -69,12 +70,7 @@ pub async fn write(bucket: &dyn Bucket, clock: &dyn Clock, record: &RunRecord) -
     apply(bucket, clock, &record.run.key(), &Update::of(record)).await
 }
 
-/// Writes what a later run must know before this one deletes anything.
-pub async fn write_ahead(bucket: &dyn Bucket, clock: &dyn Clock, record: &RunRecord) -> Result<()> {
-    try_write_ahead(bucket, clock, record).await.map(drop)
-}
-
-/// The same. Returns whether the list has it now.
+/// Writes what a later run must know before this one deletes anything. Returns whether the list has it now.
 pub async fn try_write_ahead(bucket: &dyn Bucket, clock: &dyn Clock, record: &RunRecord) -> Result<bool> {
     Ok(apply(bucket, clock, &record.run.key(), &Update::ahead_of(record)).await?.is_empty())
 }

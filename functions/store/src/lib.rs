@@ -17,6 +17,7 @@ pub mod last_deletion;
 pub mod leftovers;
 pub mod lock;
 pub mod marks;
+mod old_paths;
 #[doc(hidden)]
 pub mod patient;
 pub mod pieces;

@@ -8,13 +8,14 @@ use ebb_core::cdkd::id_case::folded;
 use ebb_core::cdkd::keys::{needed_key, retained_mark};
 use ebb_core::record::leftovers::{Entry, Kind};
 use ebb_core::record::mark::{Gone, Holder};
-use ebb_core::stays::causes::disposition::{Marks, released};
+use ebb_core::stays::causes::disposition::Marks;
 #[doc(inline)]
 pub use ebb_core::stays::marks::Spared;
 use ebb_core::stays::marks::{self as rule, FoundMark, MarkedLogs, choices, key_marks, own_key_mark};
 use ebb_core::stays::rule::{data_holders, emptied_elsewhere, keys_of_deleted_databases};
 use ebb_core::{Bucket, BucketErrorKind, Code, Graph, Node, ResourceRecord, Result, Run, RunRecord, StackKey, Status, root_of};
 
+pub use crate::old_paths::of_retained::*;
 use crate::stacks::PAGE;
 use crate::{marks, try_at_once};
 
@@ -92,12 +93,6 @@ pub(crate) async fn note_choice_in_needs(bucket: &dyn Bucket, key: &StackKey, en
 pub(crate) fn key_of_entry(key: &StackKey, entry: &Entry) -> String {
     let place = Run { prefix: key.prefix.clone(), region: key.region.clone(), ..Run::default() };
     key_of(&place, &Node { id: entry.id.clone(), ..Node::new(&key.stack, entry.row()) })
-}
-
-/// The marks of the nodes that only `deleteRetained` would delete. Without that option, it reads nothing.
-pub async fn read(bucket: &dyn Bucket, run: &Run, nodes: &[Node]) -> Result<Marks> {
-    let released = released(nodes, run);
-    Ok(read_among(bucket, run, nodes, released.iter().copied(), &Gone::default(), &Unwritten::new()).await?.released)
 }
 
 /// The first marks of the bucket. In most buckets these are all, so that a run reads only the marks that exist.
@@ -182,7 +177,7 @@ impl Listed {
     }
 }
 
-async fn read_among(
+pub(crate) async fn read_among(
     bucket: &dyn Bucket,
     run: &Run,
     nodes: &[Node],

@@ -19,10 +19,11 @@ use ebb_core::{
     Bucket, BucketError, BucketErrorKind, Clock, Graph, Layout, Millis, Node, Object, Put, Result, RunError, RunRecord,
     RunResult, Span, StackKey, StateDoc,
 };
-pub use end::{delete_journal, delete_ledger, delete_state, ledgers, may_have_journal, read_ledger};
+pub use end::{delete_journal, delete_ledger, ledgers, may_have_journal, read_ledger};
 pub(crate) use end::{delete_state_of, read_at_end};
 
 use crate::if_unchanged::{self, ChangeError};
+pub use crate::old_paths::of_state_file::*;
 
 /// A state below this size, in bytes, is always read whole: reading a part of it is not faster.
 const LARGE: usize = 256 << 10;

@@ -5,6 +5,7 @@ use serde::Deserialize;
 use serde_json::Value;
 
 use crate::base::{json, text};
+pub use crate::old_paths::of_unfinished::*;
 use crate::{Refusal, Result, RunError, StackKey, StateDoc, root_of};
 
 const MOVING: &str = "`cdkd refactor` has not finished moving resources to another stack. Run it again";
@@ -23,11 +24,6 @@ pub fn in_state(state: &StateDoc) -> Option<&'static str> {
 
 pub fn refusal(stack: &str, why: &str) -> RunError {
     Refusal::NeedsCdkd.because(format!("only cdkd can delete {} completely: {why}", text::brief(stack, 255)))
-}
-
-/// Whether [`refusal`] made this error. Its result is that of a guardrail, but nobody wants such a stack to stay.
-pub fn is_refusal(run_error: &RunError) -> bool {
-    run_error.is(Refusal::NeedsCdkd)
 }
 
 /// Whether one of the moves is from or to the stack. `true` if the list cannot be read.

@@ -11,6 +11,7 @@ use crate::base::age::in_words;
 use crate::base::page::{count, day_and_time};
 use crate::base::{glob, text};
 use crate::cdkd::tag_values::hash;
+pub use crate::old_paths::of_terms::*;
 use crate::root_of;
 
 /// How many entries of a list the words name.
@@ -64,11 +65,7 @@ pub fn unmatched_everywhere(locations: &[(&Select, &[Term])]) -> Vec<String> {
 }
 
 /// What the locations choose, such as `all stacks that were last changed more than 3 minutes ago`.
-pub fn selection_in_words(locations: &[Location]) -> String {
-    chosen_in_words(locations, false)
-}
-
-pub(super) fn chosen_in_words(locations: &[Location], is_of_leftovers: bool) -> String {
+pub(crate) fn chosen_in_words(locations: &[Location], is_of_leftovers: bool) -> String {
     let mut selections: Vec<String> = Vec::new();
     for words in locations.iter().map(|location| location.select.in_words(is_of_leftovers)) {
         if !selections.contains(&words) {

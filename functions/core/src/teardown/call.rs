@@ -10,6 +10,7 @@ use std::time::Duration;
 use ebb_types::{Guard, registry};
 
 use crate::base::text;
+pub use crate::old_paths::of_call::*;
 use crate::ports::blockers::Checked;
 use crate::ports::progress::{PassingError, Protection};
 use crate::record::foreseen::{Beyond, Effect};
@@ -239,12 +240,7 @@ fn remember(progress: Progress, next: &mut CallbackContext) -> Progress {
     }
 }
 
-/// Checks whether something would refuse the delete. Reads only.
-pub async fn preflight(provider: &dyn Provider, resource: &Resource, ctx: &Context<'_>) -> Preflight {
-    check(provider, resource, ctx).await.preflight
-}
-
-/// [`preflight`], with the blockers that it has found.
+/// Checks whether something would refuse the delete, and finds its blockers. Reads only.
 pub async fn check(provider: &dyn Provider, resource: &Resource, ctx: &Context<'_>) -> Checked {
     if let Err(refusal) = options::check(resource, ctx) {
         return Preflight::Refuses { reason: Code::DeleteOptionUnsupported, message: refusal.message }.into();

@@ -43,12 +43,6 @@ fn not_deletable(ledger: &str, why: &str) -> RunError {
     RunResult::LedgerNotDeletable.because(format!("{ledger} could not be deleted: {why}"))
 }
 
-/// Deletes the state that was read, and a legacy state of the same region. The old versions stay, so that the user can restore
-/// them. Returns warnings.
-pub async fn delete_state(bucket: &dyn Bucket, clock: &dyn Clock, file: &StateFile) -> Result<Vec<String>> {
-    delete_state_of(None, bucket, clock, file).await
-}
-
 /// The state at the end of a run. If the run has deleted it already, a legacy state that cannot be read is no error: it stays.
 pub(crate) async fn read_at_end(bucket: &dyn Bucket, key: &StackKey) -> Result<Option<StateFile>> {
     match super::read_stored(bucket, key, Schemas::ALL).await {
@@ -57,7 +51,8 @@ pub(crate) async fn read_at_end(bucket: &dyn Bucket, key: &StackKey) -> Result<O
     }
 }
 
-/// Like [`delete_state`] at the end of a run. A legacy state stays if it lists resources that the run does not know.
+/// Deletes the state that was read, and a legacy state of the same region. The old versions stay, so that the user can restore
+/// them. Returns warnings. At the end of a run, a legacy state stays if it lists resources that the run does not know.
 pub(crate) async fn delete_state_of(
     record: Option<&RunRecord>,
     bucket: &dyn Bucket,

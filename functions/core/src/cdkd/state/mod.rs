@@ -238,13 +238,6 @@ impl StateDoc {
         values.any(|(_, value)| value.get() != "null" && !value.get().trim_matches(['"', ' ']).eq_ignore_ascii_case("false"))
     }
 
-    pub fn refuse_protected(&self, remove_protection: bool) -> Result<()> {
-        if remove_protection || !self.has_termination_protection() {
-            return Ok(());
-        }
-        Err(termination_protected("the stack"))
-    }
-
     /// Refuses to tear a nested stack down by itself, unless the request allows it.
     pub fn refuse_nested(&self, allowed: bool) -> Result<()> {
         let Some(parent) = self.parent().filter(|_| !allowed) else { return Ok(()) };

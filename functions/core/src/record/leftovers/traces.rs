@@ -13,7 +13,6 @@ use crate::base::json::is_default;
 use crate::base::{nesting, text};
 use crate::cdkd::history::{EarlierKeys, TriedCreate};
 use crate::cdkd::owner::{only_owner, owners_of};
-use crate::cdkd::state::events::Dropped;
 use crate::graph::final_snapshot;
 use crate::record::key_use::KeyUse;
 use crate::record::mark::OtherCopies;
@@ -98,13 +97,6 @@ pub struct Behind {
     pub physical_id: String,
     /// For people.
     pub why: String,
-}
-
-impl From<Dropped> for Behind {
-    fn from(Dropped { stack, row, why }: Dropped) -> Behind {
-        let Address { id, resource_type, physical_id } = Address::of(&Node::new(&stack, row));
-        Behind { id, resource_type, physical_id, why: why.to_owned() }
-    }
 }
 
 /// A resource in AWS. The texts are display-safe.
@@ -193,7 +185,7 @@ impl Traces {
 }
 
 impl Address {
-    pub(super) fn of(Node { id, row, .. }: &Node) -> Address {
+    pub(crate) fn of(Node { id, row, .. }: &Node) -> Address {
         let physical_id = row.physical_id.as_deref().map(text::display).unwrap_or_default();
         Address { id: text::display(id), resource_type: row.shown_type(), physical_id }
     }

@@ -7,6 +7,7 @@
 use std::collections::BTreeMap;
 
 use crate::graph::fate::{Fate, Retention, spared_by_type};
+pub use crate::old_paths::of_disposition::*;
 use crate::stays::marks::Spared;
 use crate::stays::rule::{Cause, Effect, Link, Links, Stay, Survivor, walk};
 use crate::{Code, Node, Run, RunRecord, Status};
@@ -14,18 +15,7 @@ use crate::{Code, Node, Run, RunRecord, Status};
 /// The resources (`stack/LogicalId`) that earlier teardowns have retained for good, each with the reason.
 pub type Marks = BTreeMap<String, String>;
 
-/// Gives each node its fate, before the first plan. `marks` has to cover the nodes that [`released`] returns.
-pub fn decide(nodes: &mut [Node], run: &Run, marks: &Marks) {
-    decide_with_requests(nodes, run, marks, &Marks::new());
-}
-
-/// Like [`decide`]. `requested` has what earlier choices retain.
-pub fn decide_with_requests(nodes: &mut [Node], run: &Run, marks: &Marks, requested: &Marks) {
-    let marks = Spared { released: marks.clone(), requested: requested.clone(), ..Spared::default() };
-    decide_with_marks(nodes, run, &marks, &Marks::new());
-}
-
-/// Like [`decide`], with all that the marks say. `emptiers` are the handlers that could empty a chosen resource outside the run.
+/// Gives each node its fate, before the first plan. `emptiers` are the handlers that could empty a chosen resource outside the run.
 #[doc(hidden)]
 pub fn decide_with_marks(nodes: &mut [Node], run: &Run, marks: &Spared, emptiers: &Marks) {
     let Spared { released: marks, requested, chosen, .. } = marks;
@@ -85,7 +75,7 @@ fn emptiers_of(nodes: &[Node], run: &Run, chosen: &Marks) -> Vec<(usize, String)
     handlers
 }
 
-/// Gives each node the fate that [`decide`] gave it at the beginning of the run.
+/// Gives each node the fate that [`decide_with_marks`] gave it at the beginning of the run.
 pub fn restore(nodes: &mut [Node], record: &RunRecord) {
     for node in nodes {
         let retained = record.resources.get(&node.id).filter(|row| row.status == Status::Retained);

@@ -21,12 +21,7 @@ pub fn own_keys(graph: &Graph) -> Vec<(&Node, &str)> {
     keys.flat_map(|key| with_aliases(graph, key).into_iter().filter_map(move |by| named(key, by))).collect()
 }
 
-/// The IDs and aliases of the keys that data needs after this run, when no state shows that any more. Each has its reason.
-pub fn needed_keys(record: &RunRecord, graph: &Graph) -> BTreeMap<String, String> {
-    key_holders(record, graph).into_iter().filter_map(|(id, mut holders)| Some((id, holders.pop()?.why))).collect()
-}
-
-/// The same with everything that needs each key.
+/// The IDs and aliases of the keys that data needs after this run, when no state shows that any more, each with all that needs it.
 pub fn key_holders(record: &RunRecord, graph: &Graph) -> BTreeMap<String, Vec<Holder>> {
     let status = |node: &Node| record.resources.get(&node.id).map(|row| row.status);
     let stays_in_state = |node: &Node| matches!(status(node), Some(Status::Skipped | Status::Blocked | Status::Failed));

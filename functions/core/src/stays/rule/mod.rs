@@ -35,13 +35,14 @@ pub use handlers::graph_with_handler_needs;
 pub(crate) use keys::{add_to_keys, key_id, keys_named_by, why_copy_stays};
 #[doc(hidden)]
 pub use keys::{aliases, keys_of_deleted_databases, orphan_key_holders, unwritten_key_holders, written_key_holders};
-pub use keys::{data_holders, key_holders, needed_keys, own_keys};
+pub use keys::{data_holders, key_holders, own_keys};
 pub(crate) use links::{ATTACHMENT, Link, Links, SECRET};
 #[doc(hidden)]
 pub use other_copies::other_copy_holders;
 pub(crate) use other_copies::{asks_for_copies, keys_of_copies};
 pub use references::Id;
 pub(crate) use retain::{Ending, Kept, keep_with, retain_with_survivors};
-pub use retain::{keep_key, keep_needed};
 pub(crate) use table::{Cause, Effect, follows};
 pub(crate) use walk::{Stay, Survivor, steps, walk, with_all_causes};
+
+pub use crate::old_paths::of_rule::*;

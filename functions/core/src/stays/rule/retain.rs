@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use super::keys::why_copy_stays;
 use super::{Cause, Effect, Link, Links, Stay, Survivor, walk};
-use crate::{Code, Graph, Millis, ResourceRecord, Run, RunRecord, Status};
+use crate::{Code, ResourceRecord, RunRecord, Status};
 
 type Resources = BTreeMap<String, ResourceRecord>;
 
@@ -38,20 +38,7 @@ pub(crate) struct Kept<'a> {
     pub(crate) why: &'a str,
 }
 
-/// Retains the key or the secret `stack/LogicalId` for data that stays, unless it is settled already.
-pub fn keep_key(resources: &mut BTreeMap<String, ResourceRecord>, id: &str, why: &str, now: Millis) {
-    let mut record = RunRecord { resources: std::mem::take(resources), at: now, ..RunRecord::default() };
-    Ending::FOR_DATA.give(&mut record, id, why);
-    *resources = record.resources;
-}
-
 /// Retains what stays with retained resources, with final snapshots and with automated backups. Repeating it is harmless.
-pub fn keep_needed(run: &Run, graph: &Graph, resources: &mut BTreeMap<String, ResourceRecord>, now: Millis) {
-    let mut record = RunRecord { run: run.clone(), resources: std::mem::take(resources), at: now, ..RunRecord::default() };
-    retain_with_survivors(&mut record, &Links::of(graph, &run.region));
-    *resources = record.resources;
-}
-
 pub(crate) fn retain_with_survivors(record: &mut RunRecord, links: &Links<'_>) {
     let RunRecord { run, resources, .. } = &*record;
     let nodes = links.nodes();

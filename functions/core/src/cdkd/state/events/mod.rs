@@ -1,16 +1,15 @@
 //! cdkd's deployment events, which `cdkd events` shows: a stream of JSON lines for each run, and an index of the newest runs.
 
-mod dropped;
 mod event;
 mod index;
 
-pub use dropped::{Dropped, dropped, runs_that_may_drop};
 pub use event::{Counts, Event, EventError, EventResult, EventType};
 #[doc(hidden)]
 pub use index::failed_teardowns;
 pub use index::{NewIndex, with_run};
 
 use crate::Millis;
+pub use crate::old_paths::of_events::*;
 
 /// The value of `cdkdVersion` in events and in the index.
 pub const VERSION: &str = concat!("ebb/", env!("CARGO_PKG_VERSION"));
