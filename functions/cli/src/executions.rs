@@ -37,7 +37,7 @@ pub(crate) struct Execution {
     pub(crate) end: Option<Finished>,
 }
 
-pub(crate) struct Listed {
+pub(crate) struct ListedExecution {
     pub(crate) arn: String,
     pub(crate) name: String,
     pub(crate) started_at: Millis,
@@ -45,7 +45,7 @@ pub(crate) struct Listed {
 
 pub(crate) struct Page {
     /// The newest first.
-    pub(crate) executions: Vec<Listed>,
+    pub(crate) executions: Vec<ListedExecution>,
     /// The token of the next page.
     pub(crate) next: Option<String>,
 }
@@ -203,7 +203,7 @@ pub(crate) async fn page(
         }
         clock::sleep(fastrand::u64(THROTTLE_PAUSE)).await;
     };
-    let executions = answer.executions().iter().map(|item| Listed {
+    let executions = answer.executions().iter().map(|item| ListedExecution {
         arn: item.execution_arn().to_owned(),
         name: item.name().to_owned(),
         started_at: millis(item.start_date()),

@@ -14,7 +14,7 @@ use futures::future::try_join_all;
 use crate::app::{App, Machine};
 use crate::ended::Ended;
 use crate::error::{Error, Result};
-use crate::executions::{self, Execution, Listed};
+use crate::executions::{self, Execution, ListedExecution};
 use crate::pace::Pace;
 use crate::request::place_of;
 use crate::screen::Screen;
@@ -161,7 +161,7 @@ impl<'a> Pages<'a> {
         Pages { app, status, open: machines.iter().map(|machine| (*machine, None)).collect(), on_throttle }
     }
 
-    async fn next(&mut self) -> Result<Option<Vec<Listed>>> {
+    async fn next(&mut self) -> Result<Option<Vec<ListedExecution>>> {
         let open = std::mem::take(&mut self.open);
         let calls = open
             .iter()
@@ -181,7 +181,7 @@ struct Search<'a> {
     name: Option<&'a str>,
     pages: Pages<'a>,
     /// The latest last.
-    waiting: Vec<Listed>,
+    waiting: Vec<ListedExecution>,
     pace: Pace,
 }
 

@@ -43,7 +43,9 @@ use ebb_core::tell::client::LastTeardown;
 use ebb_core::{Guardrails, Refusal, Result, Run};
 use ebb_store::StateIndex;
 use ebb_store::still_left::StillLeft;
-pub use machines::{AwsMachines, Listed, ListedPage, Machine, Machines};
+/// Its name in earlier versions.
+pub use machines::ListedExecution as Listed;
+pub use machines::{AwsMachines, ListedExecution, ListedPage, Machine, Machines};
 use maud::Markup;
 pub use schedule::{AwsScheduler, Found, Scheduler, Stored};
 use serde_json::{Value, json};

@@ -21,7 +21,7 @@ pub enum Machine {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Listed {
+pub struct ListedExecution {
     pub execution: String,
     pub name: String,
     pub started_at: Millis,
@@ -37,7 +37,7 @@ const LONGEST_PAGE: i32 = 1000;
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ListedPage {
     /// The newest first.
-    pub executions: Vec<Listed>,
+    pub executions: Vec<ListedExecution>,
     /// The token of the next page.
     pub next: Option<String>,
 }
@@ -46,7 +46,7 @@ pub struct ListedPage {
 #[async_trait]
 pub trait Machines: Send + Sync {
     /// The latest `most` executions of a machine, the newest first; only the running ones if `running` is set.
-    async fn list(&self, machine: Machine, running: bool, most: i32) -> Result<Vec<Listed>>;
+    async fn list(&self, machine: Machine, running: bool, most: i32) -> Result<Vec<ListedExecution>>;
     /// A page of all executions of a machine: the first one, or that of a token.
     async fn page(&self, machine: Machine, _token: Option<&str>) -> Result<ListedPage> {
         Ok(ListedPage { executions: self.list(machine, false, LONGEST_PAGE).await?, next: None })
@@ -80,7 +80,7 @@ impl AwsMachines {
 
 #[async_trait]
 impl Machines for AwsMachines {
-    async fn list(&self, machine: Machine, running: bool, most: i32) -> Result<Vec<Listed>> {
+    async fn list(&self, machine: Machine, running: bool, most: i32) -> Result<Vec<ListedExecution>> {
         let call = self.list_executions(machine).max_results(most);
         let answer = call.set_status_filter(running.then_some(ExecutionStatus::Running)).send().await;
         let answer = answer.map_err(|error| failed("ListExecutions", &error))?;
@@ -123,8 +123,8 @@ impl Machines for AwsMachines {
     }
 }
 
-fn listed(item: &ExecutionListItem) -> Listed {
-    Listed {
+fn listed(item: &ExecutionListItem) -> ListedExecution {
+    ListedExecution {
         execution: item.execution_arn().to_owned(),
         name: item.name().to_owned(),
         started_at: millis(item.start_date()).unwrap_or_default(),

@@ -10,7 +10,7 @@ use ebb_core::{Bucket, BucketError, End, Execution, ExecutionArn, Executions, Gu
 use ebb_testing::{Call, FaultRules, FaultyBucket, MemoryBucket, SingleAccount, VirtualClock};
 use serde_json::{Value, json};
 
-use crate::{Deps, Found, Listed, Machine, Machines, Scheduler, Settings, Stored, handle};
+use crate::{Deps, Found, ListedExecution, Machine, Machines, Scheduler, Settings, Stored, handle};
 
 /// Thu, 17 Dec 2026 at 13:31 UTC.
 pub(crate) const T: Millis = 1_797_514_260_000;
@@ -66,11 +66,11 @@ impl Executions for FakeMachines {
 
 #[async_trait]
 impl Machines for FakeMachines {
-    async fn list(&self, machine: Machine, running: bool, _: i32) -> Result<Vec<Listed>, RunError> {
+    async fn list(&self, machine: Machine, running: bool, _: i32) -> Result<Vec<ListedExecution>, RunError> {
         let machine = if machine == Machine::Teardown { ":ebb-teardown:" } else { ":ebb-sweep:" };
         let executions = self.executions.lock().unwrap();
         let wanted = executions.iter().filter(|(arn, execution)| arn.contains(machine) && (execution.running || !running));
-        let listed = wanted.map(|(arn, execution)| Listed {
+        let listed = wanted.map(|(arn, execution)| ListedExecution {
             execution: arn.clone(),
             name: arn.rsplit(':').next().unwrap().to_owned(),
             started_at: execution.started_at,

@@ -109,19 +109,20 @@ pub(crate) mod of_call {
 }
 
 pub(crate) mod of_disposition {
-    use crate::stays::causes::disposition::{Marks, decide_with_marks};
+    pub use crate::stays::causes::disposition::Reasons as Marks;
+    use crate::stays::causes::disposition::{Reasons, decide_with_marks};
     use crate::stays::marks::Spared;
     use crate::{Node, Run};
 
     /// Gives each node its fate, before the first plan. `marks` has to cover the nodes that [`crate::stays::causes::disposition::released`] returns.
-    pub fn decide(nodes: &mut [Node], run: &Run, marks: &Marks) {
-        decide_with_requests(nodes, run, marks, &Marks::new());
+    pub fn decide(nodes: &mut [Node], run: &Run, marks: &Reasons) {
+        decide_with_requests(nodes, run, marks, &Reasons::new());
     }
 
     /// Like [`decide`]. `requested` has what earlier choices retain.
-    pub fn decide_with_requests(nodes: &mut [Node], run: &Run, marks: &Marks, requested: &Marks) {
+    pub fn decide_with_requests(nodes: &mut [Node], run: &Run, marks: &Reasons, requested: &Reasons) {
         let marks = Spared { released: marks.clone(), requested: requested.clone(), ..Spared::default() };
-        decide_with_marks(nodes, run, &marks, &Marks::new());
+        decide_with_marks(nodes, run, &marks, &Reasons::new());
     }
 }
 
@@ -193,6 +194,23 @@ pub(crate) mod of_events {
     }
 }
 
+pub(crate) mod of_leftovers {
+    pub use crate::record::leftovers::{LeftoversOfRun as Listed, WhyEntryStays as Bar, WhyLogsStay as Keep};
+}
+
+pub(crate) mod of_plan {
+    pub use crate::stays::causes::leftovers::retain_for_states as keep_leftovers;
+    pub use crate::stays::causes::needed::retain_for_others as keep_for_others;
+}
+
+pub(crate) mod of_schedule {
+    pub use crate::tell::schedule::ListedSchedule as Listed;
+}
+
+pub(crate) mod of_stays_leftovers {
+    pub use crate::stays::leftovers::ChosenLeftovers as Choice;
+}
+
 pub(crate) mod of_rule {
     use std::collections::BTreeMap;
 
@@ -244,5 +262,21 @@ impl crate::StateDoc {
             return Ok(());
         }
         Err(crate::cdkd::state::termination_protected("the stack"))
+    }
+}
+
+impl crate::RunRecord {
+    pub fn kept_keys_in<'a>(&'a self, stack: &'a str) -> impl Iterator<Item = &'a str> {
+        self.retained_keys_in(stack)
+    }
+}
+
+impl crate::record::leftovers::Traces {
+    pub fn keep_logs(&mut self, why: &of_leftovers::Keep, is_retained: impl Fn(&str) -> bool) {
+        self.retain_logs(why, is_retained);
+    }
+
+    pub fn keep_logs_of_others(&mut self, others: &crate::record::leftovers::NamedLogs, region: &str) {
+        self.retain_logs_of_others(others, region);
     }
 }

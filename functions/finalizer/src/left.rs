@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use ebb_core::base::text;
-use ebb_core::record::leftovers::{Keep, LogFate, LogGroup, Treatment, Update, name_warning, noun};
+use ebb_core::record::leftovers::{LogFate, LogGroup, Treatment, Update, WhyLogsStay, name_warning, noun};
 use ebb_core::request::label;
 use ebb_core::{Bucket, Clock, RequestOption, RunRecord, Status, WarningKind};
 use ebb_store::{adoptable, leftovers, retained, saved_rows, state_file};
@@ -160,7 +160,7 @@ fn logs_warning(record: &RunRecord) -> Option<String> {
         (Some(delete), _) if delete.status == Status::Deleted || record.run.dry_run => None,
         (Some(delete), _) if delete.status.is_settled() => Some(delete.message.clone().unwrap_or_default()),
         (_, LogFate::Delete) => Some("the run ended first".to_owned()),
-        (_, LogFate::Stays(why)) if matches!(group.kept, Some(Keep::DenyTypes | Keep::Unknown)) => Some(why),
+        (_, LogFate::Stays(why)) if matches!(group.kept, Some(WhyLogsStay::DenyTypes | WhyLogsStay::Unknown)) => Some(why),
         (_, LogFate::Stays(why)) if group.is_of_earlier_deployment && group.kept.is_none() => Some(why),
         _ => None,
     };

@@ -1,5 +1,5 @@
-//! The lock-keeper takes and renews the locks of a run, and removes a lock when a person calls `force-unlock`. The Lambda
-//! function and the simulation both call [`handle`].
+//! The lock-keeper takes and renews the locks of a run. For a person, it also removes a lock, keeps and releases a stack, dismisses
+//! leftovers and saves data. The Lambda function and the simulation both call [`handle`].
 
 mod acquire;
 mod admit;

@@ -32,13 +32,14 @@ pub(crate) mod of_leftovers {
 
 pub(crate) mod of_retained {
     use ebb_core::record::mark::Gone;
-    use ebb_core::stays::causes::disposition::{Marks, released};
+    use ebb_core::stays::causes::disposition::{Reasons, released};
     use ebb_core::{Bucket, Node, Result, Run};
 
+    pub use crate::retained::ListedMarks as Listed;
     use crate::retained::{Unwritten, read_among};
 
     /// The marks of the nodes that only `deleteRetained` would delete. Without that option, it reads nothing.
-    pub async fn read(bucket: &dyn Bucket, run: &Run, nodes: &[Node]) -> Result<Marks> {
+    pub async fn read(bucket: &dyn Bucket, run: &Run, nodes: &[Node]) -> Result<Reasons> {
         let released = released(nodes, run);
         Ok(read_among(bucket, run, nodes, released.iter().copied(), &Gone::default(), &Unwritten::new()).await?.released)
     }

@@ -79,7 +79,7 @@ impl Files {
 pub fn trimmed(doc: &StateDoc, record: &RunRecord, key: &StackKey) -> Vec<u8> {
     let (deleted, given_up) = (record.deleted_in(&key.stack).collect(), record.given_up_in(&key.stack).collect());
     let doc = doc.retaining_by_request(record.retained_by_request_in(&key.stack));
-    doc.retaining(record.kept_keys_in(&key.stack)).trim(&deleted, &given_up, record.at, key)
+    doc.retaining(record.retained_keys_in(&key.stack)).trim(&deleted, &given_up, record.at, key)
 }
 
 /// Puts the digests of the states after the record's step into the record. `files` are the states before it.
@@ -104,7 +104,7 @@ fn has_changes(doc: &StateDoc, record: &RunRecord, stack: &str) -> bool {
     // What a request retains is written before the first delete, because the run can be stopped at any time.
     let is_new_request = |id: &str| doc.row(id).is_some_and(|row| !Fate::recorded(&row).is_retained_by_request());
     record.deleted_in(stack).any(|id| doc.contains(id))
-        || record.counts().deleted > 0 && record.kept_keys_in(stack).any(is_unmarked)
+        || record.counts().deleted > 0 && record.retained_keys_in(stack).any(is_unmarked)
         || record.retained_by_request_in(stack).any(is_new_request) && record.takes_effect()
         || !record.given_up_in(stack).eq(doc.given_up().iter().map(String::as_str))
 }

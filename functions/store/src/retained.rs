@@ -8,7 +8,7 @@ use ebb_core::cdkd::id_case::folded;
 use ebb_core::cdkd::keys::{needed_key, retained_mark};
 use ebb_core::record::leftovers::{Entry, Kind};
 use ebb_core::record::mark::{Gone, Holder};
-use ebb_core::stays::causes::disposition::Marks;
+use ebb_core::stays::causes::disposition::Reasons;
 #[doc(inline)]
 pub use ebb_core::stays::marks::Spared;
 use ebb_core::stays::marks::{self as rule, FoundMark, MarkedLogs, choices, key_marks, own_key_mark};
@@ -97,23 +97,23 @@ pub(crate) fn key_of_entry(key: &StackKey, entry: &Entry) -> String {
 
 /// The first marks of the bucket. In most buckets these are all, so that a run reads only the marks that exist.
 #[derive(Debug, Default)]
-pub struct Listed {
+pub struct ListedMarks {
     paths: BTreeSet<String>,
     next: Option<String>,
     is_complete: bool,
     unwritten: Unwritten,
 }
 
-impl Listed {
-    pub async fn read(bucket: &dyn Bucket) -> Result<Listed> {
-        let mut listed = Listed::default();
+impl ListedMarks {
+    pub async fn read(bucket: &dyn Bucket) -> Result<ListedMarks> {
+        let mut listed = ListedMarks::default();
         listed.add_page(bucket).await.map(|()| listed)
     }
 
     #[doc(hidden)]
     #[must_use]
-    pub fn with_unwritten(self, unwritten: Unwritten) -> Listed {
-        Listed { unwritten, ..self }
+    pub fn with_unwritten(self, unwritten: Unwritten) -> ListedMarks {
+        ListedMarks { unwritten, ..self }
     }
 
     async fn add_page(&mut self, bucket: &dyn Bucket) -> Result<()> {
@@ -155,7 +155,7 @@ impl Listed {
     /// The handlers among `nodes` that would empty a resource of no node, which someone has dismissed or has named in
     /// `retainResources`. A handler that `confirmResources` names is not among them.
     #[doc(hidden)]
-    pub async fn chosen_elsewhere(&self, bucket: &dyn Bucket, run: &Run, nodes: &[Node]) -> Result<Marks> {
+    pub async fn chosen_elsewhere(&self, bucket: &dyn Bucket, run: &Run, nodes: &[Node]) -> Result<Reasons> {
         let mut emptied = emptied_elsewhere(nodes, &run.region);
         emptied.retain(|one| keys_of(run, &one.store).iter().any(|path| self.may_have(path)));
         let stores: Vec<Node> = emptied.iter().map(|one| one.store.clone()).collect();

@@ -84,7 +84,7 @@ async fn prune_life(bucket: &dyn Bucket, path: String, run_id: &str, entries: &[
     let is_listed = entries.iter().any(|entry| entry.run_id == run_id && entry.row_name().is_some());
     let changed = if !is_listed {
         bucket.delete(&path, When::Unchanged(object.etag)).await
-    } else if life.keep_rows_of(run_id, entries) {
+    } else if life.drop_other_rows_of(run_id, entries) {
         bucket.put(&path, Put::json(life.to_json()), When::Unchanged(object.etag)).await.map(drop)
     } else {
         return Ok(None);

@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use ebb_core::base::nesting;
 use ebb_core::cdkd::state::{Proof, Schemas};
-use ebb_core::record::leftovers::{Bar, Entry, List, Lives};
+use ebb_core::record::leftovers::{Entry, List, Lives, WhyEntryStays};
 use ebb_core::stays::leftovers::whole_of;
 use ebb_core::{
     Bucket, Code, Context, DeleteError, ErrorKind, Guardrails, Millis, Preflight, Provider, Resource, Row, Run, RunError, Task,
@@ -52,10 +52,10 @@ pub(crate) async fn read(
     let is_of_stack = nesting::parts_of(&task.id).is_some_and(|(stack, _)| stack == run.stack);
     let may_change = !matches!(task.mode, TaskMode::CheckExists | TaskMode::CheckRetained) && task.callback_context.is_empty();
     let bar = match found.filter(|_| is_of_stack) {
-        None => Bar::new(Code::RetainedByRequest, "someone has removed it from the list of leftovers"),
+        None => WhyEntryStays::new(Code::RetainedByRequest, "someone has removed it from the list of leftovers"),
         // Without the properties in its row, a provider could take a resource for gone.
         Some(Leftover { entry, .. }) if !may_change && !entry.can_be_asked() => {
-            Bar::new(Code::MissingAddress, "its row cannot be read")
+            WhyEntryStays::new(Code::MissingAddress, "its row cannot be read")
         }
         Some(Leftover { entry, mut row, whole, lives }) => {
             match entry.bar(run).or_else(|| lives.schema_bar(&entry, schemas)).filter(|_| may_change) {
@@ -101,7 +101,7 @@ impl Check<'_> {
     pub(crate) async fn of(self, resource: &Resource) -> Option<Stop> {
         let run = self.ctx.run;
         if let Err(refusal) = self.guardrails.check_options(&run.stack, &run.options) {
-            return Some(stays(Bar::new(Code::Guardrail, refusal.message)).into());
+            return Some(stays(WhyEntryStays::new(Code::Guardrail, refusal.message)).into());
         }
         let found = match find(self.bucket, run, &resource.logical_id).await {
             Ok(found) => found,
@@ -131,9 +131,10 @@ impl Check<'_> {
     async fn namesake(self, resource: &Resource) -> Option<Preflight> {
         let left_state_at = resource.remnant.as_ref()?.recorded_at?;
         match self.provider.current(resource, self.ctx).await {
-            Ok(current) => {
-                current.check_age(resource, left_state_at).err().map(|error| stays(Bar::new(Code::CreatedAgain, error.message)))
-            }
+            Ok(current) => current
+                .check_age(resource, left_state_at)
+                .err()
+                .map(|error| stays(WhyEntryStays::new(Code::CreatedAgain, error.message))),
             Err(error) if error.kind == ErrorKind::AlreadyGone => Some(gone()),
             Err(error) => Some(unasked(error)),
         }
@@ -145,7 +146,7 @@ impl Check<'_> {
             None => self.prove(whole).await.is_ok(),
             Some(Preflight::Refuses { reason: Code::RecordGone, .. }) => false,
             Some(Preflight::Refuses { reason, message }) => {
-                return Some(stays(Bar::new(reason, format!("it belongs to {}: {message}", whole.physical_id))));
+                return Some(stays(WhyEntryStays::new(reason, format!("it belongs to {}: {message}", whole.physical_id))));
             }
             unknown => return unknown,
         };
@@ -153,7 +154,7 @@ impl Check<'_> {
         Some(match error.reason.code() {
             _ if error.kind == ErrorKind::AlreadyGone => gone(),
             Some(code @ (Code::Changed | Code::CreatedAgain | Code::Renamed | Code::Unproven)) => {
-                stays(Bar::new(code, error.message))
+                stays(WhyEntryStays::new(code, error.message))
             }
             _ => unasked(error),
         })
@@ -179,17 +180,22 @@ impl Check<'_> {
             Err(error) => return Some(unasked(error).into()),
         };
         if let Some(claim) = standing.claim {
-            return Some(Stop { preflight: stays(Bar::new(Code::Shared, claim)), is_adopted: standing.is_in_cloudformation });
+            return Some(Stop {
+                preflight: stays(WhyEntryStays::new(Code::Shared, claim)),
+                is_adopted: standing.is_in_cloudformation,
+            });
         }
         // No run may have seen that stack. Its template has retained the resource, so the entry ends as it would have then.
         if standing.let_go_at.is_some_and(|at| at > left_at) {
             let why = "a CloudFormation stack has had it since, and has retained it";
-            return Some(Stop { preflight: stays(Bar::new(Code::Shared, why)), is_adopted: true });
+            return Some(Stop { preflight: stays(WhyEntryStays::new(Code::Shared, why)), is_adopted: true });
         }
         if let Some(tag) = self.guardrails.protect_tags.in_aws(&standing.tags) {
-            return Some(stays(Bar::new(Code::Guardrail, format!("it has the tag {tag} in AWS, which protects it"))).into());
+            return Some(
+                stays(WhyEntryStays::new(Code::Guardrail, format!("it has the tag {tag} in AWS, which protects it"))).into(),
+            );
         }
-        Some(stays(Bar::new(Code::NotEmpty, standing.unlisted_copies?)).into())
+        Some(stays(WhyEntryStays::new(Code::NotEmpty, standing.unlisted_copies?)).into())
     }
 }
 
@@ -201,10 +207,10 @@ pub(crate) async fn is_in_cloudformation(provider: &dyn Provider, resource: &Res
 }
 
 fn gone() -> Preflight {
-    stays(Bar::new(Code::RecordGone, "it does not exist any more"))
+    stays(WhyEntryStays::new(Code::RecordGone, "it does not exist any more"))
 }
 
-fn stays(Bar { code, why }: Bar) -> Preflight {
+fn stays(WhyEntryStays { code, why }: WhyEntryStays) -> Preflight {
     Preflight::Refuses { reason: code, message: why }
 }
 
@@ -212,9 +218,11 @@ fn stays(Bar { code, why }: Bar) -> Preflight {
 fn unasked(error: DeleteError) -> Preflight {
     let why = format!("Ebb could not ask AWS who else has it: {error}");
     match error.kind {
-        _ if error.reason == Code::MissingAddress => stays(Bar::new(Code::MissingAddress, error.message)),
-        ErrorKind::Denied => stays(Bar::new(Code::NotChecked, format!("{why}. Deploy the current template of its role"))),
-        ErrorKind::Fatal => stays(Bar::new(Code::NotChecked, why)),
+        _ if error.reason == Code::MissingAddress => stays(WhyEntryStays::new(Code::MissingAddress, error.message)),
+        ErrorKind::Denied => {
+            stays(WhyEntryStays::new(Code::NotChecked, format!("{why}. Deploy the current template of its role")))
+        }
+        ErrorKind::Fatal => stays(WhyEntryStays::new(Code::NotChecked, why)),
         _ => Preflight::Unknown { reason: error.reason, message: error.message },
     }
 }

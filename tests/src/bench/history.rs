@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use async_trait::async_trait;
-use ebb_console::{Found, Listed, Machine, Machines, Scheduler, Settings, Stored};
+use ebb_console::{Found, ListedExecution, Machine, Machines, Scheduler, Settings, Stored};
 use ebb_core::sweep::payload::{AuthorizeAnswer, Selected, SweepAnswer, SweepNext};
 use ebb_core::tell::client::{Dates, DismissRequest, Installation, Leftover, Leftovers, Next, Place};
 use ebb_core::tell::payload::KeeperRequest;
@@ -201,7 +201,7 @@ fn not_asked<T>() -> Result<T, RunError> {
 
 #[async_trait]
 impl Machines for NoMachines {
-    async fn list(&self, _: Machine, _: bool, _: i32) -> Result<Vec<Listed>, RunError> {
+    async fn list(&self, _: Machine, _: bool, _: i32) -> Result<Vec<ListedExecution>, RunError> {
         Ok(Vec::new())
     }
 

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use async_trait::async_trait;
-use ebb_console::{Listed, Machine, Machines, Settings};
+use ebb_console::{ListedExecution, Machine, Machines, Settings};
 use ebb_core::tell::client::{Installation, Question};
 use ebb_core::tell::notification::{Finished, notification};
 use ebb_core::{End, Execution, Executions, Result, Services};
@@ -65,11 +65,11 @@ impl Executions for PastRuns {
 
 #[async_trait]
 impl Machines for PastRuns {
-    async fn list(&self, machine: Machine, running: bool, most: i32) -> Result<Vec<Listed>> {
+    async fn list(&self, machine: Machine, running: bool, most: i32) -> Result<Vec<ListedExecution>> {
         let kind = if machine == Machine::Sweep { Kind::Sweep } else { Kind::Teardown };
         let mut listed = Vec::new();
         for one in self.0.executions.all().iter().rev().filter(|one| one.kind == kind && (!running || one.ended_at.is_none())) {
-            listed.push(Listed {
+            listed.push(ListedExecution {
                 execution: one.arn.clone(),
                 name: one.name.clone(),
                 started_at: one.started_at,

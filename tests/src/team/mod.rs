@@ -8,7 +8,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use async_trait::async_trait;
-use ebb_console::{Listed, Machine, Machines, Settings};
+use ebb_console::{ListedExecution, Machine, Machines, Settings};
 use ebb_core::tell::client::Installation;
 use ebb_core::{Clock, Millis, Result};
 use ebb_testing::{ACCOUNT, MemoryBucket, RecordedHistory, VirtualClock};
@@ -144,7 +144,7 @@ struct NothingRuns;
 
 #[async_trait]
 impl Machines for NothingRuns {
-    async fn list(&self, _: Machine, _: bool, _: i32) -> Result<Vec<Listed>> {
+    async fn list(&self, _: Machine, _: bool, _: i32) -> Result<Vec<ListedExecution>> {
         Ok(Vec::new())
     }
 

@@ -7,7 +7,7 @@ use aws_sdk_scheduler::types::{
 use ebb_core::Request;
 use ebb_core::request::command::Verb;
 use ebb_core::tell::client::Question;
-use ebb_core::tell::schedule::{Definition, Listed, Preview, Stamp, Starts};
+use ebb_core::tell::schedule::{Definition, ListedSchedule, Preview, Stamp, Starts};
 use serde_json::json;
 
 use super::settings::{Change, Schedule, Setting, changed_ids};
@@ -116,7 +116,7 @@ pub(super) async fn add(args: &Args, app: &App, screen: &Screen) -> Result<()> {
 }
 
 /// Prints what `new` changes. `None` if the old settings cannot be read.
-async fn changes(old: &Listed, new: &Definition, app: &App, screen: &Screen) -> Option<Vec<Change>> {
+async fn changes(old: &ListedSchedule, new: &Definition, app: &App, screen: &Screen) -> Option<Vec<Change>> {
     let changes = difference(old, new, app).await;
     let changes = changes.inspect_err(|error| screen.warn(format!("the difference cannot be shown: {error}"))).ok()?;
     if changes.is_empty() {
@@ -129,7 +129,7 @@ async fn changes(old: &Listed, new: &Definition, app: &App, screen: &Screen) -> 
     Some(changes)
 }
 
-async fn difference(listed: &Listed, new: &Definition, app: &App) -> Result<Vec<Change>> {
+async fn difference(listed: &ListedSchedule, new: &Definition, app: &App) -> Result<Vec<Change>> {
     let old = Schedule::read(listed, app).await?;
     let mut changes = old.changes(&Schedule::of(new));
     // The installation never tells an external ID, so the caller's own rights read it.
@@ -139,7 +139,7 @@ async fn difference(listed: &Listed, new: &Definition, app: &App) -> Result<Vec<
     Ok(changes)
 }
 
-async fn put(name: &str, definition: &Definition, preview: &Preview, old: Option<&Listed>, app: &App) -> Result<()> {
+async fn put(name: &str, definition: &Definition, preview: &Preview, old: Option<&ListedSchedule>, app: &App) -> Result<()> {
     let (partition, account) = (&app.installation.partition, &app.installation.account);
     let machine = if preview.starts == Starts::Sweep { Machine::Sweep } else { Machine::Teardown };
     let target = Target::builder()

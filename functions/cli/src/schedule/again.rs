@@ -3,7 +3,7 @@
 use clap::{Args, FromArgMatches};
 use ebb_core::base::text;
 use ebb_core::request::command::{Command, Flag, Verb, hiding_external_id, quoted_whole};
-use ebb_core::tell::schedule::{Listed, Preview, Starts};
+use ebb_core::tell::schedule::{ListedSchedule, Preview, Starts};
 use serde_json::Value;
 
 use super::Maker;
@@ -14,7 +14,7 @@ use crate::sweep::Choice;
 use crate::{advice, lists};
 
 /// `None` if its input is not JSON.
-pub(super) fn command(listed: &Listed, schedule: &Schedule, app: &App) -> Option<String> {
+pub(super) fn command(listed: &ListedSchedule, schedule: &Schedule, app: &App) -> Option<String> {
     let input = Some(&schedule.settings.input).filter(|input| !input.is_null())?;
     if Maker::of(listed, app) == Maker::Parameters {
         return Some(advice::ebb(&app.global).configure(&parameters(listed, schedule)));
@@ -48,7 +48,7 @@ pub(super) fn show_dry_run(preview: &Preview, input: &str, app: &App, screen: &S
     screen.command("To check those that it would choose now", &advice::command(&app.global, dry_run));
 }
 
-fn parameters(listed: &Listed, Schedule { expression, timezone, starts, settings }: &Schedule) -> Vec<String> {
+fn parameters(listed: &ListedSchedule, Schedule { expression, timezone, starts, settings }: &Schedule) -> Vec<String> {
     let input = &settings.input;
     vec![
         format!("ScheduleExpression={}", text::display(expression)),

@@ -12,7 +12,7 @@ use ebb_core::base::page::{self, count};
 use ebb_core::base::text;
 use ebb_core::request::label;
 use ebb_core::tell::client::Question;
-use ebb_core::tell::schedule::{ChosenStack, Listed, Preview, Schedules};
+use ebb_core::tell::schedule::{ChosenStack, ListedSchedule, Preview, Schedules};
 use serde_json::json;
 
 use crate::app::App;
@@ -57,7 +57,7 @@ enum Maker {
 }
 
 impl Maker {
-    fn of(schedule: &Listed, app: &App) -> Maker {
+    fn of(schedule: &ListedSchedule, app: &App) -> Maker {
         match &schedule.group {
             group if *group == app.name => Maker::Command,
             group if group == "default" && schedule.name == format!("{}-nightly", app.name) => Maker::Parameters,
@@ -92,7 +92,7 @@ pub(crate) async fn all(app: &App) -> Result<Schedules> {
 }
 
 /// The schedule that the list shows under `name`. The group can be left out if that means only one.
-async fn find(name: &str, app: &App) -> Result<Listed> {
+async fn find(name: &str, app: &App) -> Result<ListedSchedule> {
     let mut found = all(app).await?.schedules;
     found.retain(|one| one.name == name || format!("{}/{}", one.group, one.name) == name);
     if found.iter().any(|one| one.group == app.name) {
@@ -106,7 +106,7 @@ async fn find(name: &str, app: &App) -> Result<Listed> {
 }
 
 /// Its name, with the group unless `ebb schedule add` could have made it.
-pub(crate) fn shown(schedule: &Listed, app: &App) -> String {
+pub(crate) fn shown(schedule: &ListedSchedule, app: &App) -> String {
     text::display(&if schedule.group == app.name {
         schedule.name.clone()
     } else {
@@ -114,7 +114,7 @@ pub(crate) fn shown(schedule: &Listed, app: &App) -> String {
     })
 }
 
-pub(crate) fn next_start(schedule: &Listed) -> String {
+pub(crate) fn next_start(schedule: &ListedSchedule) -> String {
     schedule.next_start.map_or_else(|| if schedule.enabled { "never" } else { "disabled" }.to_owned(), clock::when)
 }
 
@@ -150,7 +150,7 @@ fn print_chosen(preview: &Preview, heading: &str, screen: &Screen) {
 
 async fn list(app: &App, screen: &Screen) -> Result<()> {
     let listed = all(app).await?;
-    let starts = |one: &Listed| {
+    let starts = |one: &ListedSchedule| {
         let input = one.settings.as_ref().map(|settings| settings.input.get("request").unwrap_or(&settings.input));
         format!(
             "{}{}",

@@ -1,7 +1,7 @@
 //! The sweeps that continue although their schedule is disabled or removed.
 
 use ebb_core::base::page::sentence;
-use ebb_core::tell::schedule::{Listed, RunningSweep, Schedules};
+use ebb_core::tell::schedule::{ListedSchedule, RunningSweep, Schedules};
 use serde_json::{Value, json};
 
 use super::all;
@@ -11,7 +11,7 @@ use crate::clock;
 use crate::screen::Screen;
 
 /// The name of the sweeps that a schedule starts. An installation of 0.1.0 does not say its input.
-pub(super) fn sweep_name(schedule: &Listed) -> &str {
+pub(super) fn sweep_name(schedule: &ListedSchedule) -> &str {
     let request = schedule.settings.as_ref().map(|settings| settings.input.get("request").unwrap_or(&settings.input));
     request.and_then(|request| request["name"].as_str()).unwrap_or(&schedule.name)
 }

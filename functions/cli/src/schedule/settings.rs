@@ -2,7 +2,7 @@
 
 use ebb_core::base::{age, text};
 use ebb_core::sweep::Select;
-use ebb_core::tell::schedule::{Definition, HIDDEN_ID, Listed, Settings, Starts};
+use ebb_core::tell::schedule::{Definition, HIDDEN_ID, ListedSchedule, Settings, Starts};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
@@ -43,8 +43,8 @@ impl Schedule {
     }
 
     /// An older installation does not list the settings. Then the caller's own rights read them.
-    pub(super) async fn read(listed: &Listed, app: &App) -> Result<Schedule> {
-        let Listed { expression, timezone, starts, settings, .. } = listed.clone();
+    pub(super) async fn read(listed: &ListedSchedule, app: &App) -> Result<Schedule> {
+        let ListedSchedule { expression, timezone, starts, settings, .. } = listed.clone();
         match settings {
             Some(settings) => Ok(Schedule { expression, timezone, starts, settings }),
             None => Ok(Schedule::of(&switch::definition(&switch::get(listed, app).await?, starts))),

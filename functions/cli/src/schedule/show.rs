@@ -2,7 +2,7 @@
 
 use ebb_core::sweep::SweepRequest;
 use ebb_core::sweep::leftovers::choice_in_words;
-use ebb_core::tell::schedule::{HIDDEN_ID, Listed, NOTICE_WITHOUT_TOPIC, Starts};
+use ebb_core::tell::schedule::{HIDDEN_ID, ListedSchedule, NOTICE_WITHOUT_TOPIC, Starts};
 use serde_json::json;
 
 use super::settings::Schedule;
@@ -12,7 +12,7 @@ use crate::error::Result;
 use crate::screen::{Screen, Tone};
 use crate::table;
 
-pub(super) async fn show(listed: &Listed, app: &App, screen: &Screen) -> Result<()> {
+pub(super) async fn show(listed: &ListedSchedule, app: &App, screen: &Screen) -> Result<()> {
     let schedule = Schedule::read(listed, app).await?;
     let (input, starts) = (schedule.settings.input.to_string(), schedule.starts);
     let name = screen.paint(Tone::Strong, shown(listed, app));
@@ -44,7 +44,7 @@ pub(super) async fn show(listed: &Listed, app: &App, screen: &Screen) -> Result<
         let with_id = if input.contains(HIDDEN_ID) { format!(", with the real one for {HIDDEN_ID}") } else { String::new() };
         screen.command(&format!("To make it again{with_id}"), command);
     }
-    let mut json = json!(Listed { settings: Some(schedule.settings), ..listed.clone() });
+    let mut json = json!(ListedSchedule { settings: Some(schedule.settings), ..listed.clone() });
     (json["warnings"], json["command"]) = (json!(warnings), json!(command));
     screen.json(&json);
     Ok(())

@@ -5,7 +5,7 @@ use aws_sdk_scheduler::primitives::DateTime;
 use aws_sdk_scheduler::types::ScheduleState;
 use ebb_core::request::command::Verb;
 use ebb_core::tell::client::Question;
-use ebb_core::tell::schedule::{Definition, Listed, Preview, Starts};
+use ebb_core::tell::schedule::{Definition, ListedSchedule, Preview, Starts};
 use ebb_core::{Millis, RunResult};
 use serde_json::json;
 
@@ -15,7 +15,7 @@ use crate::error::{Error, Result};
 use crate::screen::Screen;
 use crate::{advice, clock};
 
-pub(super) async fn to(state: ScheduleState, listed: &Listed, app: &App, screen: &Screen) -> Result<()> {
+pub(super) async fn to(state: ScheduleState, listed: &ListedSchedule, app: &App, screen: &Screen) -> Result<()> {
     let (name, enables) = (shown(listed, app), state == ScheduleState::Enabled);
     let (verb, result) = if enables { ("enable", "Enabled") } else { ("disable", "Disabled") };
     let mut json = json!({"result": result, "exitCode": 0, "name": listed.name});
@@ -62,7 +62,7 @@ pub(super) async fn to(state: ScheduleState, listed: &Listed, app: &App, screen:
     Ok(())
 }
 
-pub(super) async fn get(listed: &Listed, app: &App) -> Result<GetScheduleOutput> {
+pub(super) async fn get(listed: &ListedSchedule, app: &App) -> Result<GetScheduleOutput> {
     let call = aws_sdk_scheduler::Client::new(&app.config).get_schedule().group_name(&listed.group).name(&listed.name);
     call.send().await.map_err(|error| match app.failed("scheduler:GetSchedule", &error) {
         // The policy of an older installation lacks this right.

@@ -10,16 +10,16 @@ use ebb_store::try_at_once;
 
 use super::{MAX_DESCRIBED, read};
 use crate::Deps;
-use crate::machines::{Listed, Machine};
+use crate::machines::{ListedExecution, Machine};
 
 /// So many sweeps are read, and so many plans.
 pub(super) const MAX_OTHERS: usize = 20;
 
 /// The executions that may have failed, from the first page of the listing, the latest first.
 pub(crate) struct Latest {
-    teardowns: Vec<Listed>,
-    plans: Vec<Listed>,
-    sweeps: Vec<Listed>,
+    teardowns: Vec<ListedExecution>,
+    plans: Vec<ListedExecution>,
+    sweeps: Vec<ListedExecution>,
 }
 
 impl Latest {
@@ -56,7 +56,7 @@ fn without_digits(name: &str) -> &str {
     name.rsplit_once('-').map_or(name, |(start, _)| start)
 }
 
-async fn ended(machine: Machine, deps: &Deps) -> Result<Vec<Listed>> {
+async fn ended(machine: Machine, deps: &Deps) -> Result<Vec<ListedExecution>> {
     let mut listed = deps.machines.page(machine, None).await?.executions;
     listed.retain(|one| one.ended_at.is_some());
     listed.sort_by_key(|one| Reverse(one.ended_at));

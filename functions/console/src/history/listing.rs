@@ -8,7 +8,7 @@ use ebb_core::{Millis, Result, run_id};
 
 use super::latest::MAX_OTHERS;
 use crate::Deps;
-use crate::machines::{Listed, Machine};
+use crate::machines::{ListedExecution, Machine};
 
 const DAY: Millis = 86_400_000;
 
@@ -18,11 +18,11 @@ pub(super) struct Listing<'a> {
     after: Option<&'a Position>,
     /// Those with pages that are not read yet.
     sources: Vec<Source>,
-    waiting: BTreeMap<Position, Listed>,
+    waiting: BTreeMap<Position, ListedExecution>,
     /// The stacks whose teardown in a sweep has failed, as the names have them.
     failed_stacks: HashSet<String>,
     /// By their IDs, also those of earlier pages of the history.
-    sweeps: HashMap<String, Listed>,
+    sweeps: HashMap<String, ListedExecution>,
     /// The names of the latest plans.
     plans: HashSet<String>,
 }
@@ -50,7 +50,7 @@ impl<'a> Listing<'a> {
     }
 
     /// The next execution, which stays the next until it is taken.
-    pub(super) async fn peek(&mut self) -> Result<Option<&Listed>> {
+    pub(super) async fn peek(&mut self) -> Result<Option<&ListedExecution>> {
         let now = self.deps.services.clock.now();
         loop {
             let at = self.waiting.last_key_value().map_or(self.since, |(position, _)| position.at.min(now));
@@ -61,7 +61,7 @@ impl<'a> Listing<'a> {
         Ok(self.waiting.last_key_value().map(|(_, listed)| listed))
     }
 
-    pub(super) async fn take(&mut self) -> Result<Option<Listed>> {
+    pub(super) async fn take(&mut self) -> Result<Option<ListedExecution>> {
         self.peek().await?;
         Ok(self.waiting.pop_last().map(|(_, listed)| listed))
     }
@@ -71,11 +71,11 @@ impl<'a> Listing<'a> {
         self.failed_stacks.contains(name.stack)
     }
 
-    pub(super) fn sweep_of(&self, name: &NameInSweep<'_>) -> Option<&Listed> {
+    pub(super) fn sweep_of(&self, name: &NameInSweep<'_>) -> Option<&ListedExecution> {
         self.sweeps.get(name.sweep_id)
     }
 
-    pub(super) fn is_among_latest_plans(&self, listed: &Listed) -> bool {
+    pub(super) fn is_among_latest_plans(&self, listed: &ListedExecution) -> bool {
         self.plans.contains(&listed.name)
     }
 

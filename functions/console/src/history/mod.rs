@@ -24,7 +24,7 @@ use schedules::with_schedules;
 pub(crate) use since::is_about_its_stack;
 
 use crate::Deps;
-use crate::machines::Listed;
+use crate::machines::ListedExecution;
 use crate::stopped::{self, Knowledge};
 
 /// So many executions are read at the same time.
@@ -97,7 +97,7 @@ pub(crate) async fn page(filter: &HistoryFilter, after: Option<&Position>, reach
     Ok(page)
 }
 
-async fn next_batch(listing: &mut Listing<'_>, filter: &HistoryFilter, deps: &Deps) -> Result<Vec<Listed>> {
+async fn next_batch(listing: &mut Listing<'_>, filter: &HistoryFilter, deps: &Deps) -> Result<Vec<ListedExecution>> {
     let mut batch = Vec::new();
     while batch.len() < BATCH {
         needless::skip(listing, filter, deps).await?;
@@ -116,7 +116,7 @@ pub(crate) async fn ended(execution: &str, deps: &Deps) -> Result<Option<History
     Ok(known.map(|known| known.run.clone()).filter(|run| run.result.is_some()))
 }
 
-async fn read(listed: &Listed, deps: &Deps) -> Result<Option<Arc<Known>>> {
+async fn read(listed: &ListedExecution, deps: &Deps) -> Result<Option<Arc<Known>>> {
     if let Some(known) = deps.history.get(&listed.execution) {
         return Ok(Some(known));
     }

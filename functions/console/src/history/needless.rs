@@ -7,7 +7,7 @@ use ebb_core::tell::client::{HistoryFilter, StackSearch};
 use super::listing::Listing;
 use super::read;
 use crate::Deps;
-use crate::machines::Listed;
+use crate::machines::ListedExecution;
 
 /// Passes the next executions that do not matter.
 pub(super) async fn skip(listing: &mut Listing<'_>, filter: &HistoryFilter, deps: &Deps) -> Result<()> {
@@ -20,7 +20,7 @@ pub(super) async fn skip(listing: &mut Listing<'_>, filter: &HistoryFilter, deps
     Ok(())
 }
 
-async fn matters(listed: &Listed, listing: &Listing<'_>, filter: &HistoryFilter, deps: &Deps) -> Result<bool> {
+async fn matters(listed: &ListedExecution, listing: &Listing<'_>, filter: &HistoryFilter, deps: &Deps) -> Result<bool> {
     let search = filter.name.as_deref().and_then(|word| StackSearch::parse(word).ok());
     if !filter.dry_runs && is_dry_run_name(&listed.name) {
         // A refusal can end `ebb destroy --yes` at its plan, which the command names after the stack.

@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 
 use super::{Reach, listing, page};
 use crate::testing::{Fixture, T, nightly};
-use crate::{Listed, ListedPage, Machine, Machines};
+use crate::{ListedExecution, ListedPage, Machine, Machines};
 
 const SWEEP: &str = "20261217T000000000Z-1a2b3c4d";
 const HOUR: Millis = 3_600_000;
@@ -19,7 +19,7 @@ const PAGE: usize = 100;
 /// Teardowns, in pages of a hundred, sorted as Step Functions does.
 #[derive(Default)]
 struct Paged {
-    all: Vec<(Listed, Execution)>,
+    all: Vec<(ListedExecution, Execution)>,
     described: AtomicUsize,
     listed: AtomicUsize,
 }
@@ -36,7 +36,7 @@ impl Paged {
         let execution = format!("arn:aws:states:us-east-1:123456789012:execution:ebb-teardown:{name}");
         let started_at = T - ago - 1000;
         self.all.push((
-            Listed { execution, name: name.to_owned(), started_at, ended_at: Some(T - ago), failed },
+            ListedExecution { execution, name: name.to_owned(), started_at, ended_at: Some(T - ago), failed },
             Execution { input: input.to_string(), started_at, running: false, redriven: false, end: Some(end) },
         ));
     }
@@ -70,7 +70,7 @@ impl Machines for Paged {
         Ok(ListedPage { executions, next: (from + PAGE < self.all.len()).then(|| (from + PAGE).to_string()) })
     }
 
-    async fn list(&self, _: Machine, _: bool, _: i32) -> Result<Vec<Listed>, RunError> {
+    async fn list(&self, _: Machine, _: bool, _: i32) -> Result<Vec<ListedExecution>, RunError> {
         unreachable!()
     }
 

@@ -7,7 +7,7 @@ mod start;
 mod timeline;
 mod when;
 
-use ebb_core::tell::schedule::{Listed, RunningSweep, Schedules, Settings, Starts};
+use ebb_core::tell::schedule::{ListedSchedule, RunningSweep, Schedules, Settings, Starts};
 use ebb_core::{Millis, Result};
 pub(crate) use fates::Fates;
 pub(crate) use preview::{check, preview};
@@ -33,7 +33,7 @@ pub(crate) async fn list(deps: &Deps) -> Result<Schedules> {
             Err(unreadable) => Some(unreadable.clone()),
         };
         let Stored { name, group, definition, enabled, .. } = stored;
-        schedules.push(Listed {
+        schedules.push(ListedSchedule {
             settings: Some(Settings::of(&definition)),
             starts: definition.starts.unwrap_or_else(|| Starts::of(&definition.input)),
             expression: definition.expression,

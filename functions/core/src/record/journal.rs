@@ -24,7 +24,7 @@ impl Journal {
         };
         let kept = |row: &Row| match &row.logical_id {
             name if record.retained_by_request_in(stack).any(|id| id == name) => Some(KeptBy::Request),
-            name => record.kept_keys_in(stack).any(|id| id == name).then_some(KeptBy::Data),
+            name => record.retained_keys_in(stack).any(|id| id == name).then_some(KeptBy::Data),
         };
         let is_doubtful = |row: &Row| {
             let id = format!("{stack}/{}", row.logical_id);

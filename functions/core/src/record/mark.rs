@@ -27,7 +27,7 @@ use crate::base::{json, nesting, text};
 use crate::cdkd::identity::{Hash, identity_hashes as hashes, unique_id};
 use crate::cdkd::state::bare_row;
 use crate::graph::final_snapshot;
-use crate::record::leftovers::{Entry, Listed};
+use crate::record::leftovers::{Entry, LeftoversOfRun};
 use crate::record::same::{Known, Sameness, main_type};
 use crate::{CallbackContext, Node, ProvisionedBy, RequestOption, Row, Run, StackKey, TaskResult, root_of};
 
@@ -223,7 +223,7 @@ impl Holder {
 
     /// A run with `onlyLeftovers` has other IDs for its resources. The mark gets the ID that the list of leftovers has.
     #[doc(hidden)]
-    pub fn as_listed(self, listed: &Listed) -> Holder {
+    pub fn as_listed(self, listed: &LeftoversOfRun) -> Holder {
         let Some(entry) = listed.entries.get(&self.id) else { return self };
         Holder { why: self.why.replace(&self.id, &entry.id), id: entry.id.clone(), ..self }
     }

@@ -470,10 +470,10 @@ impl RunRecord {
 
     /// Logical ids of a stack's keys that this run retains because of what they encrypt. After this run, the state may not show
     /// the reason any more.
-    pub fn kept_keys_in<'a>(&'a self, stack: &'a str) -> impl Iterator<Item = &'a str> {
-        let is_kept = |row: &ResourceRecord| row.status == Status::Retained && row.has_reason(Code::HoldsRetained);
-        let kept = self.in_stack(stack).filter(move |(_, row)| is_kept(row)).map(|(id, _)| id);
-        kept.filter(move |id| !self.traces.is_key_judged_again(&format!("{stack}/{id}")))
+    pub fn retained_keys_in<'a>(&'a self, stack: &'a str) -> impl Iterator<Item = &'a str> {
+        let is_for_data = |row: &ResourceRecord| row.status == Status::Retained && row.has_reason(Code::HoldsRetained);
+        let keys = self.in_stack(stack).filter(move |(_, row)| is_for_data(row)).map(|(id, _)| id);
+        keys.filter(move |id| !self.traces.is_key_judged_again(&format!("{stack}/{id}")))
     }
 
     /// Logical ids of a stack's resources that a request retains, and that get the policy `Retain` for it.

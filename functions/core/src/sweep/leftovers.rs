@@ -13,7 +13,7 @@ use crate::base::text;
 use crate::record::leftovers::{Entry, Kind};
 use crate::request::OnlyLeftovers;
 use crate::request::input::require;
-use crate::stays::leftovers::Choice;
+use crate::stays::leftovers::ChosenLeftovers;
 use crate::{Millis, Options, RequestOption, Result, Run, StackRef};
 
 /// A little less than a week, so that a weekly schedule does not miss it by seconds.
@@ -66,10 +66,10 @@ pub fn pick_lists(trees: &[Tree], select: &Select, now: Millis) -> (Vec<usize>, 
 /// needs it. A list that stays only because of the options waits a week for the first time, and one that is too young is not
 /// asked about.
 #[doc(hidden)]
-pub fn is_time_to_ask(run: &Run, tree: &Tree, choice: &Choice, failures: &Failures) -> bool {
+pub fn is_time_to_ask(run: &Run, tree: &Tree, choice: &ChosenLeftovers, failures: &Failures) -> bool {
     let Some(left_at) = choice.listed.entries.values().map(|entry| entry.left_at).min() else { return false };
     // A run that has deleted the rest of the list is not among the failures.
-    let kept = choice.listed.entries.values().filter_map(|entry| entry.kept_by_aws(run)).map(|kept| kept.since).max();
+    let kept = choice.listed.entries.values().filter_map(|entry| entry.refused_by_aws(run)).map(|kept| kept.since).max();
     let last = failures.last(tree).max(kept).max((!choice.has_any()).then_some(left_at));
     run.options.only_leftovers.is_some_and(|only| only.takes(left_at))
         && last.is_none_or(|at| run.timestamp.saturating_sub(at) >= ASK_AGAIN)
@@ -87,7 +87,7 @@ pub fn all_needed(tree: &Tree) -> Excluded {
 
 /// Why a list is not chosen whose due entries stayed for an answer of AWS.
 #[doc(hidden)]
-pub fn kept_by_aws(tree: &Tree) -> Excluded {
+pub fn refused_by_aws(tree: &Tree) -> Excluded {
     let reason = "a check in AWS has refused the delete of its due leftovers, and a sweep tries again about once a week. \
                   `ebb leftovers delete` tries at once";
     Excluded::why(tree, ExclusionReason::NotDue, reason)
@@ -123,14 +123,14 @@ impl Sweep {
 }
 
 /// Why a list is not chosen, if nothing of it may be deleted.
-pub fn nothing_due(tree: &Tree, choice: &Choice) -> Option<Excluded> {
+pub fn nothing_due(tree: &Tree, choice: &ChosenLeftovers) -> Option<Excluded> {
     let first = choice.bars.values().next().map(|bar| format!(", for example because {}", bar.why)).unwrap_or_default();
     let reason = format!("none of its {} may be deleted{first}", count(choice.bars.len(), "leftover"));
     (!choice.has_any()).then(|| Excluded::why(tree, ExclusionReason::NotDue, &reason))
 }
 
 /// The first entries with data that may be deleted, and how many more there are.
-pub fn lost_data(choice: &Choice) -> Vec<String> {
+pub fn lost_data(choice: &ChosenLeftovers) -> Vec<String> {
     let free = choice.listed.entries.iter().filter(|(id, _)| !choice.bars.contains_key(*id));
     with_data(free.map(|(_, entry)| entry))
 }

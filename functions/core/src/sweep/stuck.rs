@@ -168,7 +168,7 @@ impl StuckLeftover {
         for entry in calling {
             let Some(mut own) = StuckLeftover::of(stack, entry) else { continue };
             // If a check in AWS has refused its delete, a person has to read why.
-            if entry.facts.was_candidate && entry.kind != Kind::Retained && entry.notes.kept_by_aws.is_none() {
+            if entry.facts.was_candidate && entry.kind != Kind::Retained && entry.notes.refused_by_aws.is_none() {
                 orphans.push(entry);
             } else {
                 own.what = entry.with_noun(&names.of(&stack.stack, &entry.id));

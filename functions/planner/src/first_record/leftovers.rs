@@ -1,6 +1,6 @@
 //! Notes in the first record of a run what it may leave, and which log groups `deleteLogs` must not delete.
 
-use ebb_core::record::leftovers::{Keep, LOG_GROUP, List, NamedLogs, Traces, stacks_in_log_name};
+use ebb_core::record::leftovers::{LOG_GROUP, List, NamedLogs, Traces, WhyLogsStay, stacks_in_log_name};
 use ebb_core::stays::leftovers::note_facts;
 use ebb_core::{Graph, Guardrails, Result, RunError, RunRecord, RunResult, StackKey, StackRef};
 use ebb_store::leftovers::{self, LeftoversError};
@@ -23,37 +23,37 @@ pub(crate) async fn note(
 ) -> Result<()> {
     let states = run_scope::states(files);
     let mut traces = Traces::of(record, graph.nodes(), &states);
-    traces.keep_logs_of_others(others, &at.run.region);
+    traces.retain_logs_of_others(others, &at.run.region);
     if (at.run.options.delete_logs || at.run.dry_run) && !traces.log_groups.is_empty() {
         // The neighbours do not include nested stacks that the run does not read, such as a retained one.
         let is_read = |other: &StackRef| other.region == at.run.region && states.contains_key(other.stack.as_str());
         let key = at.run.key();
         let list = leftovers::read(at.bucket, &key);
         let names = traces.log_groups.keys().map(String::as_str).collect();
-        let marked = async { retained::Listed::read(at.bucket).await?.log_groups(at.bucket, at.run, names).await };
+        let marked = async { retained::ListedMarks::read(at.bucket).await?.log_groups(at.bucket, at.run, names).await };
         let (unread, list, marked) = tokio::join!(at.index.states(at.bucket, &at.run.prefix, is_read), list, marked);
         let mut unread = unread?;
         // The legacy state of a stack of the run is one of its own.
         unread.retain(|state| !(state.listed.legacy && states.contains_key(state.listed.stack.as_str())));
-        traces.keep_logs_of_others(&named_logs(&unread), &at.run.region);
+        traces.retain_logs_of_others(&named_logs(&unread), &at.run.region);
         let marked = marked?;
         let mut lists = Box::pin(other_lists(at, &traces, marked.lists)).await;
         lists.insert(0, list);
         for list in lists {
             match list {
-                Ok(list) => traces.keep_earlier_logs(&list),
+                Ok(list) => traces.retain_earlier_logs(&list),
                 Err(LeftoversError::Bucket(error)) if RunError::from(error.clone()).run_result == RunResult::Error => {
                     return Err(error.into());
                 }
-                Err(_) => traces.keep_logs(&Keep::Unknown, |_| true),
+                Err(_) => traces.retain_logs(&WhyLogsStay::Unknown, |_| true),
             }
         }
         if unread.iter().any(|state| matches!(state.content, Content::Withheld(_))) {
-            traces.keep_logs(&Keep::Unknown, |_| true);
+            traces.retain_logs(&WhyLogsStay::Unknown, |_| true);
         }
-        traces.keep_logs(&Keep::Marked, |name| marked.chosen.contains(name));
+        traces.retain_logs(&WhyLogsStay::Marked, |name| marked.chosen.contains(name));
         if guardrails.denies_type(LOG_GROUP) {
-            traces.keep_logs(&Keep::DenyTypes, |_| true);
+            traces.retain_logs(&WhyLogsStay::DenyTypes, |_| true);
         }
     }
     record.traces = traces;

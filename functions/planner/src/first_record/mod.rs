@@ -19,7 +19,7 @@ use ebb_core::cdkd::deployment::Deployment;
 use ebb_core::cdkd::state::warn_of_unknown_fields;
 use ebb_core::record::mark::Gone;
 use ebb_core::stays::causes::Causes;
-use ebb_core::stays::leftovers::Choice;
+use ebb_core::stays::leftovers::ChosenLeftovers;
 use ebb_core::stays::marks::{MarkedNeed, choices, note_overridden_choices};
 use ebb_core::stays::rule::unwritten_key_holders;
 use ebb_core::teardown::plan;
@@ -44,7 +44,7 @@ pub(crate) struct Again<'a> {
 /// What the survey has found, and the steps of [`make`] write into the record.
 #[derive(Default)]
 struct Findings {
-    choice: Option<Choice>,
+    choice: Option<ChosenLeftovers>,
     neighbours: NeighbourFindings,
     broken: Broken,
     /// The resources (`stack/LogicalId`) that stay because a mark says that a leftover needs them.

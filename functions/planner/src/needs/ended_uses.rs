@@ -2,7 +2,7 @@
 //!
 //! For example, `Prod` has imported the secret of a leftover database, so the database has a mark that names the secret. The
 //! teardown of `Prod` retains the secret as the password of that database. Now each would stay for the other. But a secret that no
-//! one uses does not keep its database, so the database is deleted first.
+//! one uses does not retain its database, so the database is deleted first.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;

@@ -23,8 +23,8 @@ pub(crate) type KeyHolders = BTreeMap<String, Vec<Holder>>;
 pub(crate) async fn write(at: Neighbourhood<'_>, next: &RunRecord, graph: &Graph) -> Result<()> {
     add(at, graph, graph.nodes(), rule::key_holders(next, graph)).await?;
     follow_aliases(at.bucket, next, graph).await?;
-    let is_kept = |key: &Node| next.resources.get(&key.id).is_some_and(|row| row.is_retained());
-    let aliases = rule::own_keys(graph).into_iter().filter(|(key, name)| name.starts_with("alias/") && is_kept(key));
+    let is_retained = |key: &Node| next.resources.get(&key.id).is_some_and(|row| row.is_retained());
+    let aliases = rule::own_keys(graph).into_iter().filter(|(key, name)| name.starts_with("alias/") && is_retained(key));
     let binds: Vec<_> =
         aliases.filter_map(|(key, alias)| Some(bind(at.bucket, alias, key_of(&key.row)?, &next.run.region))).collect();
     try_at_once(binds).await.map(drop)

@@ -46,7 +46,7 @@ pub(crate) async fn of_list(
     let mut seen = of_data(record, graph, data);
     seen.extend(of_adopted(record, graph).into_iter().chain(outside));
     let unmarked = write(at.bucket, bucket, seen).await?;
-    keep_listed(record, &unmarked);
+    leave_listed(record, &unmarked);
     Ok(BTreeSet::from_iter(unmarked.into_values()).into_iter().map(|warning| (UNMARKED, warning)).collect())
 }
 
@@ -67,7 +67,7 @@ pub(crate) async fn of_adoptions(at: Neighbourhood<'_>, record: &mut RunRecord, 
         return Ok(());
     }
     let unmarked = write(at.bucket, at.bucket, of_adopted(record, graph)).await?;
-    keep_listed(record, &unmarked);
+    leave_listed(record, &unmarked);
     record.warn_all(UNMARKED, unmarked.into_values());
     Ok(())
 }
@@ -115,7 +115,7 @@ async fn write_mark(read: &dyn Bucket, bucket: &dyn Bucket, path: &str, seen: &[
             let warning = |need: &MarkEntry| {
                 let (holder, why) = (&need.holder.id, &denied.message);
                 text::display(&format!(
-                    "Ebb could not write the mark {path} for {holder}, so it keeps what records that dependency: {why}"
+                    "Ebb could not write the mark {path} for {holder}, so it leaves what records that dependency: {why}"
                 ))
             };
             Ok(seen.iter().map(|need| (need.id.clone(), warning(need))).collect())
@@ -124,13 +124,14 @@ async fn write_mark(read: &dyn Bucket, bucket: &dyn Bucket, path: &str, seen: &[
 }
 
 /// An adopted entry stays in the list with all that belongs to it, and so do the entries that it belongs to.
-fn keep_listed(record: &mut RunRecord, unmarked: &Unmarked) {
+fn leave_listed(record: &mut RunRecord, unmarked: &Unmarked) {
     let listed = &mut record.traces.listed;
     let outermost = |id: &String| {
         let wholes = std::iter::successors(Some(id), |part| listed.wholes.get(*part).map(|whole| &whole.id));
         wholes.take(listed.wholes.len() + 1).last().cloned()
     };
-    let kept: BTreeSet<String> = unmarked.keys().filter_map(outermost).collect();
-    let ending = listed.adopted.iter().filter(|id| outermost(id).is_none_or(|whole| !kept.contains(&whole))).cloned().collect();
+    let staying: BTreeSet<String> = unmarked.keys().filter_map(outermost).collect();
+    let ending =
+        listed.adopted.iter().filter(|id| outermost(id).is_none_or(|whole| !staying.contains(&whole))).cloned().collect();
     listed.adopted = ending;
 }

@@ -34,7 +34,7 @@ pub(crate) async fn add(at: Neighbourhood<'_>, nodes: &[Node], verdict: &mut Ver
         Err(denied) if denied.run_result == RunResult::AccessDenied => unread.push("the lists of leftovers".to_owned()),
         Err(error) => return Err(error),
     }
-    let listed = retained::Listed::read(bucket).await?;
+    let listed = retained::ListedMarks::read(bucket).await?;
     let reads = data.iter().map(|node| async {
         let path = retained::key_of(run, node);
         if listed.may_have(&path) { marks::holders(bucket, &path).await } else { Ok(Vec::new()) }

@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 
 use ebb_core::record::Existence;
 use ebb_core::record::mark::Gone;
-use ebb_core::stays::leftovers::Choice;
+use ebb_core::stays::leftovers::ChosenLeftovers;
 use ebb_core::stays::marks::{key_marks, some_to_ask};
 use ebb_core::{Bucket, Code, Fate, Graph, Node, ResourceRecord, Result, Retention, RunRecord, Status, Task, TaskMode};
 use ebb_store::{marks, retained, try_at_once};
@@ -31,7 +31,7 @@ fn stays(row: &ResourceRecord) -> bool {
 
 /// The marks that can say that something needs the resource. The entry of a key still knows the aliases that are deleted.
 fn paths(record: &RunRecord, graph: &Graph, node: &Node) -> Vec<String> {
-    let of_key = record.traces.listed.entries.get(&node.id).map_or_else(|| key_marks(graph, node), Choice::key_marks);
+    let of_key = record.traces.listed.entries.get(&node.id).map_or_else(|| key_marks(graph, node), ChosenLeftovers::key_marks);
     retained::keys_of(&record.run, node).into_iter().chain(of_key).collect()
 }
 
@@ -79,8 +79,10 @@ fn add_marks_of_states(tasks: &mut [Task], record: &RunRecord, graph: &Graph) {
 /// The first wave of a run with `onlyLeftovers` asks about all entries that stay. What a state needs stays whatever its
 /// marks say.
 fn add_marks_of_leftovers(tasks: &mut [Task], record: &RunRecord, graph: &Graph) {
-    let is_kept = |id: &str| record.resources.get(id).is_some_and(|row| row.has_reason(Code::StillNeeded) && !row.needs_outside);
-    let asking = tasks.iter_mut().filter(|task| record.step == 1 && task.mode == TaskMode::CheckRetained && is_kept(&task.id));
+    let is_retained =
+        |id: &str| record.resources.get(id).is_some_and(|row| row.has_reason(Code::StillNeeded) && !row.needs_outside);
+    let asking =
+        tasks.iter_mut().filter(|task| record.step == 1 && task.mode == TaskMode::CheckRetained && is_retained(&task.id));
     let marked = asking.filter_map(|task| {
         let paths = paths(record, graph, graph.nodes().iter().find(|node| node.id == task.id)?).into_iter();
         let paths: Vec<String> = paths.filter(|path| record.traces.listed.marks.contains(path)).take(MOST_MARKS).collect();

@@ -23,7 +23,7 @@ pub(crate) fn named_logs<'a>(states: impl IntoIterator<Item = &'a IndexedState>)
 }
 
 /// Retains the log groups that a state retains or uses by name, as `deleteLogs` does.
-pub(super) fn keep_named_logs(verdict: &mut Verdict, nodes: &[Node], named: &NamedLogs, region: &str) {
+pub(super) fn retain_named_logs(verdict: &mut Verdict, nodes: &[Node], named: &NamedLogs, region: &str) {
     let is_named = |node: &&Node| node.row.physical_id.as_deref().is_some_and(|name| named.contains(name, region));
     for node in nodes.iter().filter(|node| node.row.resource_type == LOG_GROUP).filter(is_named) {
         verdict.add_need(&node.id, Need::Retain("a state retains or uses it".to_owned()));

@@ -26,7 +26,7 @@ use ebb_store::kept_file::check_kept;
 use ebb_store::prefixes::{AllStates, Prefixes};
 use ebb_store::{Content, IndexedState, StateIndex, at_once, state_file};
 
-use self::log_groups::{keep_named_logs, named_logs};
+use self::log_groups::{named_logs, retain_named_logs};
 
 mod bad_states;
 mod failed_pushes;
@@ -130,7 +130,7 @@ impl Neighbourhood<'_> {
         let mut verdict = if run.is_of_leftovers() {
             let mut verdict = neighbours::judge_leftovers(run, nodes, &seen);
             verdict.users = Some(neighbours::Users::among(&seen, &verdict, &run.prefix, has_all_states));
-            keep_named_logs(&mut verdict, nodes, &log_groups, &run.region);
+            retain_named_logs(&mut verdict, nodes, &log_groups, &run.region);
             journals::retain_leftovers(self, &mut verdict, claims, &journals).await?;
             verdict
         } else {

@@ -18,7 +18,7 @@ use crate::neighbours::Neighbourhood;
 use crate::survey::only_leftovers::{first_record, survey_of_states};
 
 /// It writes nothing, so a teardown and its plan get the same answer. Without such a mark, it makes no request.
-pub(crate) async fn find(at: Neighbourhood<'_>, listed: &retained::Listed) -> Result<Unwritten> {
+pub(crate) async fn find(at: Neighbourhood<'_>, listed: &retained::ListedMarks) -> Result<Unwritten> {
     let (path, mut unwritten) = (retained::mark_of_unread(&at.run.key()), Unwritten::new());
     if !listed.may_have(&path) {
         return Ok(unwritten);

@@ -6,7 +6,7 @@ use ebb_core::base::text;
 use ebb_core::cdkd::id_case::is_same_id;
 use ebb_core::cdkd::state::{Doubtful, Journal, is_journal_id};
 use ebb_core::record::leftovers::{Entry, Kind};
-use ebb_core::teardown::plan::disposition::Marks;
+use ebb_core::teardown::plan::disposition::Reasons;
 use ebb_core::{Result, RunResult};
 use ebb_store::state_file::StateFile;
 use ebb_store::unfinished::Unfinished;
@@ -55,8 +55,8 @@ impl Journals {
 /// The resources of a journal that a list of leftovers or `retained.json` names, each with the reason. A journal without a state
 /// can also be the rest of a teardown that has left these on purpose. The same is true after a teardown has written the empty
 /// state.
-pub(crate) async fn left_on_purpose(at: Neighbourhood<'_>, root: &StateFile) -> Result<Marks> {
-    let mut spared = Marks::new();
+pub(crate) async fn left_on_purpose(at: Neighbourhood<'_>, root: &StateFile) -> Result<Reasons> {
+    let mut spared = Reasons::new();
     if root.doc.ids().len() > 0 || root.doc.resource_count() == 0 {
         return Ok(spared);
     }

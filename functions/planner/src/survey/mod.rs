@@ -22,7 +22,7 @@ use ebb_core::record::leftovers::Lives;
 use ebb_core::record::mark::Gone;
 use ebb_core::record::{Exports, Remains};
 use ebb_core::stays::causes::disposition;
-use ebb_core::stays::leftovers::Choice;
+use ebb_core::stays::leftovers::ChosenLeftovers;
 use ebb_core::stays::self_protection::SelfProtection;
 use ebb_core::{Graph, Guardrails, Node, Refusal, Result, Run, RunError};
 use ebb_store::retained;
@@ -59,7 +59,7 @@ pub(crate) struct Survey {
     /// What the stacks record and the run leaves alone.
     pub(crate) warnings: Vec<String>,
     /// For a run with `onlyLeftovers`, which has no files.
-    pub(crate) choice: Option<Choice>,
+    pub(crate) choice: Option<ChosenLeftovers>,
     pub(crate) lives: Lives,
 }
 
@@ -112,7 +112,7 @@ pub(crate) async fn tree(at: Neighbourhood<'_>, guardrails: &Guardrails, region_
 }
 
 async fn tree_without(at: Neighbourhood<'_>, guardrails: &Guardrails, region_given: bool, gone: &Gone) -> Result<Option<Survey>> {
-    let (states, marks) = tokio::join!(States::read(at, guardrails, region_given), retained::Listed::read(at.bucket));
+    let (states, marks) = tokio::join!(States::read(at, guardrails, region_given), retained::ListedMarks::read(at.bucket));
     let Some(mut states) = states? else { return Ok(None) };
     let mut nodes = Node::all(states.files.iter().map(|(stack, file)| (stack.as_str(), &file.doc)));
     refuse_own(&nodes, at.run, guardrails, states.files.get(&at.run.stack).and_then(|file| file.kms_key.as_deref()))?;
@@ -125,7 +125,12 @@ async fn tree_without(at: Neighbourhood<'_>, guardrails: &Guardrails, region_giv
 }
 
 /// Reads the marks of the `nodes`, and gives each its fate.
-async fn give_fates(at: Neighbourhood<'_>, nodes: &mut [Node], marks: retained::Listed, gone: &Gone) -> Result<retained::Spared> {
+async fn give_fates(
+    at: Neighbourhood<'_>,
+    nodes: &mut [Node],
+    marks: retained::ListedMarks,
+    gone: &Gone,
+) -> Result<retained::Spared> {
     let Neighbourhood { bucket, run, .. } = at;
     let unwritten = Box::pin(after_repair::find(at, &marks)).await?;
     let marks = marks.with_unwritten(unwritten);

@@ -1,6 +1,6 @@
 //! What a teardown with `onlyLeftovers` does in place of reading its stack: it makes its resources from the list of leftovers
 //! and their saved rows.
-//! [`Choice`] decides. All later steps are those of any teardown.
+//! [`ChosenLeftovers`] decides. All later steps are those of any teardown.
 
 mod endings;
 
@@ -14,7 +14,7 @@ use ebb_core::record::mark::{Gone, Holder};
 use ebb_core::request::split_id;
 use ebb_core::stays::causes::Causes;
 use ebb_core::stays::causes::retained_elsewhere::Retainers;
-use ebb_core::stays::leftovers::{Choice, graph};
+use ebb_core::stays::leftovers::{ChosenLeftovers, graph};
 use ebb_core::stays::self_protection::SelfProtection;
 use ebb_core::teardown::plan::{self, LeftoverFate};
 use ebb_core::{Graph, Guardrails, Millis, Node, RequestOption, Result, Run, RunRecord, RunResult, StackKey};
@@ -29,7 +29,7 @@ use crate::survey::{Survey, after_repair};
 pub(crate) struct Around {
     pub(crate) states: AllStates,
     lists: Vec<(StackKey, Arc<List>)>,
-    marks: retained::Listed,
+    marks: retained::ListedMarks,
 }
 
 impl Around {
@@ -38,13 +38,13 @@ impl Around {
         let states = at.states().await?;
         let lists = at.index.leftovers.everywhere(at.bucket).await?;
         // The marks of an adopted entry are written before it leaves its list.
-        let marks = retained::Listed::read(at.bucket).await?;
+        let marks = retained::ListedMarks::read(at.bucket).await?;
         Ok(Around { states, lists, marks })
     }
 
     /// For advice, which has to cost the same among any number of lists. The run itself reads them.
     pub(crate) async fn without_lists(at: Neighbourhood<'_>) -> Result<Around> {
-        let (states, marks) = tokio::join!(at.states(), retained::Listed::read(at.bucket));
+        let (states, marks) = tokio::join!(at.states(), retained::ListedMarks::read(at.bucket));
         Ok(Around { states: states?, lists: Vec::new(), marks: marks? })
     }
 }
@@ -85,7 +85,7 @@ pub(crate) async fn survey(at: Neighbourhood<'_>, guardrails: &Guardrails, gone:
 /// The reason of an entry advises the option that it lacks. If it would stay with all options, it gets that reason instead.
 async fn try_options(
     at: Neighbourhood<'_>,
-    choice: &mut Choice,
+    choice: &mut ChosenLeftovers,
     list: &List,
     around: &Around,
     state_key: Option<&str>,
@@ -149,13 +149,13 @@ async fn choice_with_rows(
     list: &List,
     states: &AllStates,
     state_key: Option<&str>,
-) -> Result<(Choice, Lives)> {
+) -> Result<(ChosenLeftovers, Lives)> {
     let Neighbourhood { bucket, run, guardrails, .. } = at;
     let (key, role) = (run.key(), run.target.as_ref().map(|target| target.role_arn.as_str()));
     let own = SelfProtection { state_key, ..guardrails.self_protection(&run.bucket, role) };
     let mut list = list.clone();
     let tried_creates = Box::pin(at.note_failed_pushes(&mut list, states)).await?;
-    let mut choice = Choice { tried_creates, ..Choice::of(&list, run, guardrails, &own) };
+    let mut choice = ChosenLeftovers { tried_creates, ..ChosenLeftovers::of(&list, run, guardrails, &own) };
     let mut lives = Lives::default();
     refuse_unknown_names(&choice, run)?;
     saved_rows::read(bucket, &key, &list.entries, &mut lives).await?;
@@ -163,7 +163,7 @@ async fn choice_with_rows(
     Ok((choice, lives))
 }
 
-async fn judged(at: Neighbourhood<'_>, mut choice: Choice, lives: Lives, states: &AllStates) -> Result<Survey> {
+async fn judged(at: Neighbourhood<'_>, mut choice: ChosenLeftovers, lives: Lives, states: &AllStates) -> Result<Survey> {
     let graph = graph(&choice.listed, &lives, at.run)?;
     let mut found = at.judge(states.clone(), graph.nodes(), &Default::default(), &Inside::new()).await?;
     endings::note(at.run, &mut choice, &mut found, states);
@@ -179,7 +179,7 @@ pub(crate) fn first_record(run: &Run, survey: Survey, now: Millis) -> (RunRecord
 }
 
 /// A misspelt ID would spare nothing.
-fn refuse_unknown_names(choice: &Choice, run: &Run) -> Result<()> {
+fn refuse_unknown_names(choice: &ChosenLeftovers, run: &Run) -> Result<()> {
     let entries = || choice.listed.entries.values();
     let retained =
         |id: &&String| !entries().any(|entry| entry.is_named_by(&Run { retain_resources: vec![(*id).clone()], ..run.clone() }));
@@ -197,15 +197,15 @@ fn refuse_unknown_names(choice: &Choice, run: &Run) -> Result<()> {
 }
 
 /// The marks that can make an entry stay.
-fn marks_of(run: &Run, choice: &ebb_core::record::leftovers::Listed, node: &Node) -> Vec<String> {
-    let of_key = choice.entries.get(&node.id).into_iter().flat_map(Choice::key_marks);
+fn marks_of(run: &Run, choice: &ebb_core::record::leftovers::LeftoversOfRun, node: &Node) -> Vec<String> {
+    let of_key = choice.entries.get(&node.id).into_iter().flat_map(ChosenLeftovers::key_marks);
     retained::keys_of(run, node).into_iter().chain(of_key).collect()
 }
 
 /// Returns the entries of the marks, by the ID of each leftover.
 async fn add_marks(
     at: Neighbourhood<'_>,
-    choice: &mut Choice,
+    choice: &mut ChosenLeftovers,
     around: &Around,
     gone: &Gone,
 ) -> Result<BTreeMap<String, Vec<Holder>>> {

@@ -22,7 +22,7 @@ pub(super) async fn find(at: Neighbourhood<'_>, nodes: &mut [Node], gone: &Gone)
     }
     let fates: Vec<Fate> = nodes.iter().map(|node| node.fate.clone()).collect();
     let run = Run { confirm_resources: Vec::new(), ..at.run.clone() };
-    let marks = give_fates(Neighbourhood { run: &run, ..at }, nodes, retained::Listed::read(at.bucket).await?, gone).await?;
+    let marks = give_fates(Neighbourhood { run: &run, ..at }, nodes, retained::ListedMarks::read(at.bucket).await?, gone).await?;
     for (node, fate) in nodes.iter_mut().zip(fates) {
         let is_chosen = node.fate.is_retained_by_request() || node.fate.is_retained() && marks.chosen.contains_key(&node.id);
         if is_chosen && at.run.confirms_id(&node.stack, &node.row.logical_id) {

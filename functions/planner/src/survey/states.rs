@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use ebb_core::base::{nesting, text};
 use ebb_core::cdkd::state::{RegionNote, is_read_only, size};
-use ebb_core::stays::causes::disposition::Marks;
+use ebb_core::stays::causes::disposition::Reasons;
 use ebb_core::{
     Fate, Guardrails, Node, Refusal, RequestOption, Result, Row, Run, RunError, RunResult, StackKey, StateDoc, root_of,
 };
@@ -31,7 +31,7 @@ pub(super) struct States {
     pub(super) unreadable: Vec<String>,
     pub(super) broken: Broken,
     pub(super) journals: Journals,
-    pub(super) left_on_purpose: Marks,
+    pub(super) left_on_purpose: Reasons,
 }
 
 impl States {

@@ -57,7 +57,7 @@ struct Lists<'a> {
     around: OnceCell<Around>,
 }
 
-struct Listed {
+struct ListOfStack {
     stack: StackRef,
     list: Result<Arc<List>>,
     /// The keys of the open entries that no state records again.
@@ -83,7 +83,7 @@ pub(super) async fn select(
     let warnings = Box::pin(lists.look_at_all(&mut all)).await?;
     all.retain(|listed| listed.list.is_err() || listed.worth_asking().next().is_some());
 
-    let trees: Vec<Tree> = all.iter().map(Listed::tree).collect();
+    let trees: Vec<Tree> = all.iter().map(ListOfStack::tree).collect();
     let (picked, mut excluded) = pick_lists(&trees, &location.select, sweep.timestamp);
     let problems = Problems { sweep, prefix: &location.prefix, bucket: lists.bucket, deps };
     let stuck: Vec<_> = picked.iter().map(|&at| lists.stuck(&all[at], &trees[at], &problems)).collect();
@@ -141,7 +141,7 @@ pub(super) async fn renew_stuck(sweep: &Sweep, outcome: &mut LocationOutcome, bu
     Ok(())
 }
 
-impl Listed {
+impl ListOfStack {
     /// AWS deletes a key in its waiting period without Ebb.
     fn entries(&self) -> impl Iterator<Item = &Entry> {
         self.list.iter().flat_map(|list| &list.entries).filter(|entry| entry.kind != Kind::PendingDeletion)
@@ -163,7 +163,7 @@ impl Listed {
 }
 
 impl Lists<'_> {
-    async fn read(&self) -> Result<Vec<Listed>> {
+    async fn read(&self) -> Result<Vec<ListOfStack>> {
         let (bucket, deps, prefix) = (self.bucket, self.deps, &self.location.prefix);
         let read = || async {
             let all = deps.index.leftovers.all(bucket, prefix).await?;
@@ -172,7 +172,7 @@ impl Lists<'_> {
             for (stack, entry) in still_left.among(&all, deps.services.clock.now()).await? {
                 open.entry(stack).or_default().insert(entry.key());
             }
-            let listed = all.into_iter().map(|of| Listed {
+            let listed = all.into_iter().map(|of| ListOfStack {
                 still_left: open.remove(&of.stack).unwrap_or_default(),
                 list: of.list.map_err(unusable),
                 stack: of.stack,
@@ -197,7 +197,7 @@ impl Lists<'_> {
     }
 
     /// A keep or a guardrail is a choice for all leftovers of its stack.
-    async fn stuck(&self, listed: &Listed, tree: &Tree, problems: &Problems<'_>) -> Vec<StuckLeftover> {
+    async fn stuck(&self, listed: &ListOfStack, tree: &Tree, problems: &Problems<'_>) -> Vec<StuckLeftover> {
         let stuck = StuckLeftover::among(listed.worth_asking(), &self.run(&listed.stack));
         if stuck.is_empty() || problems.is_held(tree).await { Vec::new() } else { stuck }
     }

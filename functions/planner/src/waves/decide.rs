@@ -99,7 +99,7 @@ impl Planner<'_> {
                 found.note(record);
                 Causes::of_neighbours(&found.verdict).apply(record, graph);
                 record.note_adoptable(graph.nodes(), |id| found.verdict.shared.contains_key(id));
-                record.traces.keep_logs_of_others(&found.log_groups, &self.run.region);
+                record.traces.retain_logs_of_others(&found.log_groups, &self.run.region);
                 Box::pin(remember::of_neighbours(neighbourhood, record, graph, &found.data_keys)).await?;
                 note_facts(record, graph);
             }

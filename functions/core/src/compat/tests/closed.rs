@@ -11,7 +11,7 @@ use crate::tell::client::{
     Attention, History, Keeping, Leftovers, PlannedStacks, Reply, RunKind, RunProgress, Stacks, Standing, StartedBy, SweepEntry,
     Wait,
 };
-use crate::tell::schedule::{Listed, Starts};
+use crate::tell::schedule::{ListedSchedule, Starts};
 use crate::{RunResult, Status};
 
 /// Compiles only while each enum has exactly these variants.
@@ -88,7 +88,7 @@ fn the_other_answers_accept_unknown_values() {
     assert_eq!(list.stacks[0].status, [Standing::Unknown]);
     let progress: RunProgress = read(json!({"resources": [{"id": "Shop/A", "type": "T", "status": "novel"}]}));
     assert_eq!(progress.resources[0].status, Status::Waiting);
-    assert_eq!(newer::<Listed>("command/outputs.json", "/schedule-show/lines/0", &["/starts"]).starts, Starts::Unknown);
+    assert_eq!(newer::<ListedSchedule>("command/outputs.json", "/schedule-show/lines/0", &["/starts"]).starts, Starts::Unknown);
     let reply: Reply<Value> = read(json!({"error": {"runResult": "Novel", "message": "why"}}));
     assert_eq!(reply, Reply::Error(RunResult::Error.because("why")));
 }

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use super::named_logs::names_of;
-use super::{Keep, LOG_GROUP, LogGroup};
+use super::{LOG_GROUP, LogGroup, WhyLogsStay};
 use crate::cdkd::history::Unrecorded;
 use crate::graph::log_writers::{LOG_RETENTION, written_by};
 use crate::{Node, Row};
@@ -24,8 +24,8 @@ pub fn earlier_log_groups(rows: Vec<Unrecorded>) -> BTreeMap<String, LogGroup> {
     let mut groups = BTreeMap::new();
     for (name, LogGroup { of, expected, kept, contents, .. }) in LogGroup::all(&nodes, &[], BTreeMap::new()) {
         // A group that a state has recorded is a candidate itself.
-        if expected && !matches!(kept, Some(Keep::Recorded(_))) {
-            let kept = kept.map(|_| Keep::Earlier);
+        if expected && !matches!(kept, Some(WhyLogsStay::Recorded(_))) {
+            let kept = kept.map(|_| WhyLogsStay::Earlier);
             groups.insert(name, LogGroup { of, expected, kept, contents, is_of_earlier_deployment: true, ..LogGroup::default() });
         }
     }

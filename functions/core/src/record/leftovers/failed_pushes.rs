@@ -44,7 +44,7 @@ impl Entry {
         entry.facts.needs.extend(new.facts.needs.iter().cloned());
         entry.facts.marks.extend(new.facts.marks.iter().cloned());
         // The deployment may have moved the date that AWS gives for it, so an earlier check says nothing any more.
-        entry.notes.kept_by_aws = None;
+        entry.notes.refused_by_aws = None;
         entry.notes.stuck = None;
         Some(entry)
     }

@@ -1,6 +1,6 @@
 //! Which log groups a run lists as leftovers, and why.
 
-use super::{Keep, LeftBy, LogContents, LogFate, LogGroup};
+use super::{LeftBy, LogContents, LogFate, LogGroup, WhyLogsStay};
 use crate::{RunRecord, Status};
 
 pub(super) struct LeftLog<'a> {
@@ -40,10 +40,12 @@ fn why_left(record: &RunRecord, name: &str, group: &LogGroup) -> Option<String> 
     }
     match (record.traces.log_deletes.get(&LogGroup::task_id(&record.run, name)), group.fate(record)) {
         (_, LogFate::None) if is_let_go(record, &group.of) => match group.kept {
-            Some(Keep::Recorded(_) | Keep::OtherStack) => None,
+            Some(WhyLogsStay::Recorded(_) | WhyLogsStay::OtherStack) => None,
             // Its writer is a leftover, and no later run would know what has retained the group.
-            Some(Keep::LogRetention(_) | Keep::RetainedElsewhere) => Some("a Custom::LogRetention has retained it".to_owned()),
-            Some(Keep::Earlier) => Some("an earlier deployment has retained it".to_owned()),
+            Some(WhyLogsStay::LogRetention(_) | WhyLogsStay::RetainedElsewhere) => {
+                Some("a Custom::LogRetention has retained it".to_owned())
+            }
+            Some(WhyLogsStay::Earlier) => Some("an earlier deployment has retained it".to_owned()),
             _ => group.contents.why_spared().filter(|_| group.expected).map(str::to_owned),
         },
         (_, LogFate::None | LogFate::OtherStack) => None,

@@ -18,7 +18,7 @@ use crate::{Code, Node, RequestOption, RunRecord, Status};
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase", default)]
-pub struct Listed {
+pub struct LeftoversOfRun {
     pub entries: BTreeMap<String, Entry>,
     /// What stays if an entry stays, apart from the table of what stays: by marks, and by the needs of entries without a row.
     /// A teardown of states has only this field: what each of its resources needs by a mark.
@@ -55,7 +55,7 @@ pub struct Whole {
     pub ends_part: bool,
 }
 
-impl Listed {
+impl LeftoversOfRun {
     /// The resources of the run, as far as the entries alone tell.
     pub fn nodes(&self, stack: &str) -> Vec<Node> {
         let mut nodes = self.unordered_nodes(stack, &Lives::default());
@@ -154,7 +154,7 @@ impl RunRecord {
     pub fn orphans_to_confirm(&self) -> Vec<&str> {
         let mut ids = Vec::new();
         // If a check in AWS has refused its delete, an orphan has a call of its own, with the flag that helps.
-        for (id, entry) in self.traces.listed.entries.iter().filter(|(_, entry)| entry.notes.kept_by_aws.is_none()) {
+        for (id, entry) in self.traces.listed.entries.iter().filter(|(_, entry)| entry.notes.refused_by_aws.is_none()) {
             let is_barred = self.resources.get(id).is_some_and(|row| row.is_retained() && row.has_reason(Code::Retained));
             let is_due =
                 entry.too_young(&self.run).is_none() && entry.notes.used_by.is_empty() && !super::outcome::is_held(self, id);

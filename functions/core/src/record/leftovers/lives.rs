@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use serde_json::value::{RawValue, to_raw_value};
 
-use super::{Bar, Entry};
+use super::{Entry, WhyEntryStays};
 use crate::cdkd::state::Schemas;
 use crate::{Code, Layout, Row, StateDoc};
 
@@ -93,7 +93,7 @@ impl Life {
     }
 
     /// Removes the rows that none of these entries has, and returns whether there were any. `run_id` is the run of this life.
-    pub fn keep_rows_of(&mut self, run_id: &str, entries: &[Entry]) -> bool {
+    pub fn drop_other_rows_of(&mut self, run_id: &str, entries: &[Entry]) -> bool {
         let before = self.resources.len();
         self.resources.retain(|name, _| entries.iter().any(|entry| entry.run_id == run_id && entry.row_name() == Some(name)));
         self.resources.len() < before
@@ -125,11 +125,14 @@ impl Lives {
 
     /// Why the entry stays, if its row has a schema that is not among these.
     #[doc(hidden)]
-    pub fn schema_bar(&self, entry: &Entry, schemas: Schemas) -> Option<Bar> {
+    pub fn schema_bar(&self, entry: &Entry, schemas: Schemas) -> Option<WhyEntryStays> {
         let life = entry.row_name().and(self.0.get(&entry.run_id)?.as_ref())?;
         let version = life.newer_schema().filter(|schema| schemas.check(Some(*schema)).is_err())?.version;
         let fix = format!("Update Ebb, or let its administrator set AcceptSchemaUpTo={version}");
-        Some(Bar::new(Code::Guardrail, format!("cdkd recorded it with the schema {version}, which Ebb does not know. {fix}")))
+        Some(WhyEntryStays::new(
+            Code::Guardrail,
+            format!("cdkd recorded it with the schema {version}, which Ebb does not know. {fix}"),
+        ))
     }
 
     /// The lives of a newer schema that Ebb may delete from.

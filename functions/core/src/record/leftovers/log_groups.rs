@@ -24,7 +24,7 @@ pub struct LogGroup {
     pub of: String,
     /// Whether the recorded settings leave logs there. If not, the group is unlikely to exist, and is not listed.
     pub expected: bool,
-    pub kept: Option<Keep>,
+    pub kept: Option<WhyLogsStay>,
     /// Other resources of the run that use it. It stays if one of them does.
     pub used_by: Vec<String>,
     pub contents: LogContents,
@@ -39,7 +39,7 @@ pub struct LogGroup {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
-pub enum Keep {
+pub enum WhyLogsStay {
     /// It is this resource or orphan of the run, whose own policy decides.
     Recorded(String),
     /// This `Custom::LogRetention` retains it.
@@ -119,11 +119,11 @@ impl LogGroup {
 
     fn named_by(&mut self, Node { id, row, .. }: &Node) {
         match row.resource_type.as_str() {
-            LOG_GROUP => self.kept = Some(Keep::Recorded(id.clone())),
+            LOG_GROUP => self.kept = Some(WhyLogsStay::Recorded(id.clone())),
             LOG_RETENTION if row.properties.get("RemovalPolicy").is_none_or(|policy| policy != "destroy") => {
                 // Its handler has created the group.
                 self.expected = true;
-                self.kept.get_or_insert(Keep::LogRetention(id.clone()));
+                self.kept.get_or_insert(WhyLogsStay::LogRetention(id.clone()));
             }
             _ => self.used_by.push(id.clone()),
         }
@@ -140,17 +140,17 @@ impl LogGroup {
             return LogFate::None;
         }
         match (&self.kept, self.used_by.iter().find(|id| !goes(id))) {
-            (Some(Keep::Recorded(_)), _) => LogFate::None,
-            (Some(Keep::OtherStack), _) => LogFate::OtherStack,
+            (Some(WhyLogsStay::Recorded(_)), _) => LogFate::None,
+            (Some(WhyLogsStay::OtherStack), _) => LogFate::OtherStack,
             _ if self.contents != LogContents::Own => stays(self.contents.why_spared().unwrap_or_default()),
-            (Some(Keep::RetainedElsewhere), _) => stays("a Custom::LogRetention of another stack retains it"),
-            (Some(Keep::UsedElsewhere), _) => stays("another stack uses it"),
-            (Some(Keep::NotPlanned), _) => stays("the plan does not delete it"),
-            (Some(Keep::LogRetention(by)), _) => stays(&format!("{by} retains it")),
-            (Some(Keep::Earlier), _) => stays("an earlier deployment has retained it"),
-            (Some(Keep::DenyTypes), _) => stays("the parameter DenyTypes does not let Ebb delete log groups"),
-            (Some(Keep::Marked), _) => stays("someone has dismissed it, or has named it in retainResources"),
-            (Some(Keep::Unknown), _) => stays("Ebb could not read whether another resource retains it"),
+            (Some(WhyLogsStay::RetainedElsewhere), _) => stays("a Custom::LogRetention of another stack retains it"),
+            (Some(WhyLogsStay::UsedElsewhere), _) => stays("another stack uses it"),
+            (Some(WhyLogsStay::NotPlanned), _) => stays("the plan does not delete it"),
+            (Some(WhyLogsStay::LogRetention(by)), _) => stays(&format!("{by} retains it")),
+            (Some(WhyLogsStay::Earlier), _) => stays("an earlier deployment has retained it"),
+            (Some(WhyLogsStay::DenyTypes), _) => stays("the parameter DenyTypes does not let Ebb delete log groups"),
+            (Some(WhyLogsStay::Marked), _) => stays("someone has dismissed it, or has named it in retainResources"),
+            (Some(WhyLogsStay::Unknown), _) => stays("Ebb could not read whether another resource retains it"),
             (None, Some(by)) => stays(&format!("{by} stays and uses it")),
             (None, None) if self.is_of_earlier_deployment => {
                 stays("its resource has left the stack earlier, so Ebb deletes it only as a leftover")
@@ -170,16 +170,25 @@ impl LogGroup {
     pub(super) fn is_spared(&self, record: &RunRecord) -> bool {
         let stays = |id: &String| record.resources.get(id).is_none_or(|row| row.status != Status::Deleted);
         let is_retained = match &self.kept {
-            None | Some(Keep::DenyTypes | Keep::Marked | Keep::UsedElsewhere | Keep::NotPlanned) => false,
-            Some(Keep::Recorded(by)) => stays(by),
-            Some(Keep::LogRetention(_) | Keep::Earlier | Keep::RetainedElsewhere | Keep::OtherStack | Keep::Unknown) => true,
+            None | Some(WhyLogsStay::DenyTypes | WhyLogsStay::Marked | WhyLogsStay::UsedElsewhere | WhyLogsStay::NotPlanned) => {
+                false
+            }
+            Some(WhyLogsStay::Recorded(by)) => stays(by),
+            Some(
+                WhyLogsStay::LogRetention(_)
+                | WhyLogsStay::Earlier
+                | WhyLogsStay::RetainedElsewhere
+                | WhyLogsStay::OtherStack
+                | WhyLogsStay::Unknown,
+            ) => true,
         };
         self.contents != LogContents::Own || is_retained || self.used_by.iter().any(stays)
     }
 
     /// Whether it is a writer's own group, and is spared only because a template has retained it.
     pub(super) fn is_only_retained(&self, record: &RunRecord) -> bool {
-        let is_retained = matches!(self.kept, Some(Keep::LogRetention(_) | Keep::Earlier | Keep::RetainedElsewhere));
+        let is_retained =
+            matches!(self.kept, Some(WhyLogsStay::LogRetention(_) | WhyLogsStay::Earlier | WhyLogsStay::RetainedElsewhere));
         is_retained && self.contents == LogContents::Own && self.used_by.iter().all(|id| goes(record, id))
     }
 
@@ -192,12 +201,12 @@ impl LogGroup {
     }
 
     /// Whether the resource that retains it leaves the states, so that the next run would not know it.
-    pub(super) fn loses_its_keeper(&self, record: &RunRecord) -> bool {
+    pub(super) fn loses_what_retains_it(&self, record: &RunRecord) -> bool {
         let has = |id: &str, test: fn(Status) -> bool| record.resources.get(id).is_some_and(|row| test(row.status));
         match &self.kept {
-            Some(Keep::Recorded(by)) => record.is_state_removed(by) && !has(by, |status| status == Status::Deleted),
-            Some(Keep::LogRetention(by)) => record.is_state_removed(by) || has(by, |status| status == Status::Deleted),
-            Some(Keep::Earlier) => true,
+            Some(WhyLogsStay::Recorded(by)) => record.is_state_removed(by) && !has(by, |status| status == Status::Deleted),
+            Some(WhyLogsStay::LogRetention(by)) => record.is_state_removed(by) || has(by, |status| status == Status::Deleted),
+            Some(WhyLogsStay::Earlier) => true,
             _ => false,
         }
     }

@@ -44,21 +44,21 @@ pub use fixed_names::blocks_deployment;
 pub use fixed_names::name_warning;
 pub use link::is_console_link;
 pub use list::{LIST_VERSION, List, ListError};
-pub use listed::Listed;
+pub use listed::LeftoversOfRun;
 #[doc(hidden)]
 pub use listed::Whole;
 pub(crate) use lives::orphan_key;
 #[doc(hidden)]
 pub use lives::{Life, Lives, SavedRow};
-pub use log_groups::{Keep, LogFate, LogGroup};
+pub use log_groups::{LogFate, LogGroup, WhyLogsStay};
 pub(crate) use named_logs::log_ties;
 pub use named_logs::{NamedLogs, log_hashes};
 #[doc(hidden)]
-pub use notes::{KeptByAws, Notes, Stuck};
+pub use notes::{Notes, RefusedByAws, Stuck};
 #[doc(hidden)]
 pub use retained_logs::{retained_logs_to_mark, stacks_in_log_name};
-pub use row::Bar;
 pub(crate) use row::ONLY_IF_CONFIRMED;
+pub use row::WhyEntryStays;
 pub(crate) use row::waiting_period;
 #[doc(hidden)]
 pub use row::why_key_waits;
@@ -69,3 +69,5 @@ pub use traces::{Address, Behind, Traces};
 pub use update::Update;
 
 pub use crate::graph::log_writers::{LOG_GROUP, LogContents, LogOwner};
+
+pub use crate::old_paths::of_leftovers::*;

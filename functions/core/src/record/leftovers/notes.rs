@@ -28,7 +28,8 @@ pub struct Notes {
     /// When a deployment of its stack last asked for its name, and failed.
     pub wanted_at: Option<Millis>,
     /// Set if it stayed for an answer of AWS when a run last checked it.
-    pub kept_by_aws: Option<KeptByAws>,
+    #[serde(rename = "keptByAws")]
+    pub refused_by_aws: Option<RefusedByAws>,
     /// Set if it stayed when it was last due, although no one has chosen that.
     pub stuck: Option<Stuck>,
     /// For a key: the services that have, or may have, data that it encrypts. A later run needs their answers.
@@ -43,7 +44,7 @@ pub struct Notes {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
-pub struct KeptByAws {
+pub struct RefusedByAws {
     pub reason: Reason,
     /// A digest of the run's options. With others, the check may pass.
     pub options: String,
@@ -86,7 +87,7 @@ impl UseChange {
     }
 }
 
-impl KeptByAws {
+impl RefusedByAws {
     /// Which entries are due, and how long a run waits, changes no answer of AWS.
     pub(super) fn digest_of(options: &Options) -> String {
         let options = Options { only_leftovers: None, lock_wait: 0, resource_timeout: Default::default(), ..options.clone() };
@@ -127,8 +128,8 @@ impl Entry {
     }
 
     /// The last answer of AWS that has let it stay, if this request would get the same.
-    pub(crate) fn kept_by_aws(&self, run: &Run) -> Option<&KeptByAws> {
-        self.notes.kept_by_aws.as_ref().filter(|kept| kept.options == KeptByAws::digest_of(&run.options))
+    pub(crate) fn refused_by_aws(&self, run: &Run) -> Option<&RefusedByAws> {
+        self.notes.refused_by_aws.as_ref().filter(|refused| refused.options == RefusedByAws::digest_of(&run.options))
     }
 
     /// Whether a sweep with this request calls a person for it.

@@ -1,11 +1,11 @@
-//! What a run with `onlyLeftovers` has found about a due entry that stays: whether AWS has kept it, and whether it needs attention.
+//! What a run with `onlyLeftovers` has found about a due entry that stays: whether AWS has refused its delete, and whether it needs attention.
 //!
 //! For example, a list has a topic of which AWS does not say when it was created, and a bucket that someone has dismissed. Both
-//! stay. The topic needs attention, because no one has chosen to keep it.
+//! stay. The topic needs attention, because no one has chosen to save it.
 
 use std::collections::BTreeSet;
 
-use super::{Entry, KeptByAws, LeftBy, Notes, Stuck};
+use super::{Entry, LeftBy, Notes, RefusedByAws, Stuck};
 use crate::base::reason::WayOut;
 use crate::base::text;
 use crate::record::Existence;
@@ -15,7 +15,7 @@ const CONFIRM: &str = RequestOption::ConfirmResources.field();
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Outcome {
-    kept_by_aws: Option<KeptByAws>,
+    refused_by_aws: Option<RefusedByAws>,
     stuck: Option<Stuck>,
     data_in: BTreeSet<String>,
     needs_aliases: bool,
@@ -35,7 +35,7 @@ impl Outcome {
         let needs_aliases = !entry.notes.needs_aliases && record.traces.key_uses.get(id).is_some_and(|of| of.needs_aliases);
         let outcome = match row.is_retained() {
             true => Outcome {
-                kept_by_aws: kept_by_aws(record, row, entry),
+                refused_by_aws: refused_by_aws(record, row, entry),
                 stuck: stuck(record, id, row, entry),
                 data_in,
                 needs_aliases,
@@ -44,15 +44,15 @@ impl Outcome {
         };
         // Only a run that confirms an orphan checks its delete. Any other run would replace what that has found.
         let is_unchecked = entry.is_confirmable_orphan() && !entry.is_confirmed_by(run);
-        if is_unchecked && entry.notes.kept_by_aws.is_some() && entry.notes.stuck.is_some() && outcome.stuck.is_some() {
+        if is_unchecked && entry.notes.refused_by_aws.is_some() && entry.notes.stuck.is_some() && outcome.stuck.is_some() {
             return None;
         }
-        let is_known = (&outcome.kept_by_aws, &outcome.stuck) == (&entry.notes.kept_by_aws, &entry.notes.stuck);
+        let is_known = (&outcome.refused_by_aws, &outcome.stuck) == (&entry.notes.refused_by_aws, &entry.notes.stuck);
         (!is_known || !outcome.data_in.is_empty() || outcome.needs_aliases).then_some(outcome)
     }
 
     pub(super) fn apply(&self, notes: &mut Notes) {
-        (notes.kept_by_aws, notes.stuck) = (self.kept_by_aws.clone(), self.stuck.clone());
+        (notes.refused_by_aws, notes.stuck) = (self.refused_by_aws.clone(), self.stuck.clone());
         notes.data_in.extend(self.data_in.iter().cloned());
         notes.needs_aliases |= self.needs_aliases;
     }
@@ -64,11 +64,11 @@ fn refusal(row: &ResourceRecord) -> Option<Code> {
     (row.has_reason(reason) && !matches!(reason, Code::Retained | Code::RetainedByRequest)).then_some(reason)
 }
 
-fn kept_by_aws(record: &RunRecord, row: &ResourceRecord, entry: &Entry) -> Option<KeptByAws> {
+fn refused_by_aws(record: &RunRecord, row: &ResourceRecord, entry: &Entry) -> Option<RefusedByAws> {
     let reason = refusal(row)?;
-    let known = entry.kept_by_aws(&record.run).filter(|known| known.reason == reason).cloned();
-    let options = KeptByAws::digest_of(&record.run.options);
-    Some(known.unwrap_or(KeptByAws { reason: reason.into(), options, since: record.at }))
+    let known = entry.refused_by_aws(&record.run).filter(|known| known.reason == reason).cloned();
+    let options = RefusedByAws::digest_of(&record.run.options);
+    Some(known.unwrap_or(RefusedByAws { reason: reason.into(), options, since: record.at }))
 }
 
 fn stuck(record: &RunRecord, id: &str, row: &ResourceRecord, entry: &Entry) -> Option<Stuck> {
@@ -81,7 +81,7 @@ fn stuck(record: &RunRecord, id: &str, row: &ResourceRecord, entry: &Entry) -> O
     let way_out = match (refusal(row), row.reason.as_ref()?.code()?) {
         // Someone uses it, has chosen that it stays, or has tagged it.
         (_, Code::RetainedByRequest | Code::Shared | Code::Guardrail | Code::Guarded | Code::OwnResource) => return None,
-        // A key stays for data that someone has chosen to keep.
+        // A key stays for data that someone has saved.
         (Some(Code::HoldsRetained), _) => return None,
         // What AWS has under its name is not the leftover, so Ebb does not offer to delete that.
         (Some(Code::CreatedAgain | Code::Changed), _) => None,
@@ -163,8 +163,8 @@ mod tests {
     }
 
     #[test]
-    fn an_error_is_not_kept_and_a_choice_needs_no_attention() {
-        for (status, code, is_from_check, is_unasked, is_kept, way_out) in [
+    fn an_error_is_no_refusal_and_a_choice_needs_no_attention() {
+        for (status, code, is_from_check, is_unasked, is_refused, way_out) in [
             (Status::Retained, Code::Protected, true, false, true, Some(Some("removeProtection"))),
             (Status::Retained, Code::Unproven, true, false, true, Some(Some(CONFIRM))),
             (Status::Retained, Code::CreatedAgain, true, false, true, Some(None)),
@@ -174,10 +174,10 @@ mod tests {
             (Status::Retained, Code::StillNeeded, false, false, false, None),
             (Status::Failed, Code::NotChecked, true, false, false, None),
         ] {
-            let Notes { kept_by_aws, stuck, .. } = after(status, code, is_from_check, is_unasked);
+            let Notes { refused_by_aws, stuck, .. } = after(status, code, is_from_check, is_unasked);
             assert_eq!(
-                (kept_by_aws.is_some(), stuck.as_ref().map(|stuck| stuck.way_out.as_deref())),
-                (is_kept, way_out),
+                (refused_by_aws.is_some(), stuck.as_ref().map(|stuck| stuck.way_out.as_deref())),
+                (is_refused, way_out),
                 "{code}"
             );
         }

@@ -3,7 +3,7 @@
 //! For example, the name `/aws/lambda/Shop-Api` leads to the list of `Shop`. If any other stack retains that group, it says so in
 //! the group's mark. So an ordinary preview writes no such mark.
 
-use super::{Keep, LOG_GROUP};
+use super::{LOG_GROUP, WhyLogsStay};
 use crate::cdkd::state::bare_row;
 use crate::graph::log_writers::{LogContents, contents_by_name};
 use crate::{Graph, Node, ResourceRecord, RunRecord};
@@ -26,7 +26,7 @@ pub fn retained_logs_to_mark(record: &RunRecord, graph: &Graph) -> Vec<Node> {
         }
     }
     for (name, group) in &record.traces.log_groups {
-        if matches!(group.kept, Some(Keep::LogRetention(_) | Keep::RetainedElsewhere)) {
+        if matches!(group.kept, Some(WhyLogsStay::LogRetention(_) | WhyLogsStay::RetainedElsewhere)) {
             groups.push(Node { id: group.of.clone(), ..Node::new(&record.run.stack, bare_row("Logs", LOG_GROUP, name)) });
         }
     }

@@ -44,15 +44,15 @@ pub fn why_key_waits(run: &Run) -> String {
 
 /// Why a leftover stays.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Bar {
+pub struct WhyEntryStays {
     pub code: Code,
     /// For people.
     pub why: String,
 }
 
-impl Bar {
-    pub fn new(code: Code, why: impl AsRef<str>) -> Bar {
-        Bar { code, why: text::display(why.as_ref()) }
+impl WhyEntryStays {
+    pub fn new(code: Code, why: impl AsRef<str>) -> WhyEntryStays {
+        WhyEntryStays { code, why: text::display(why.as_ref()) }
     }
 }
 
@@ -180,9 +180,9 @@ impl Entry {
     }
 
     /// Why no option deletes it.
-    pub fn never(&self) -> Option<Bar> {
-        let never = |code, why: &str| Some(Bar::new(code, format!("Ebb never deletes it: {why}")));
-        let requested = |why: &str| Some(Bar::new(Code::RetainedByRequest, format!("{ONLY_IF_CONFIRMED}: {why}")));
+    pub fn never(&self) -> Option<WhyEntryStays> {
+        let never = |code, why: &str| Some(WhyEntryStays::new(code, format!("Ebb never deletes it: {why}")));
+        let requested = |why: &str| Some(WhyEntryStays::new(Code::RetainedByRequest, format!("{ONLY_IF_CONFIRMED}: {why}")));
         match self.cause {
             _ if self.dismissed && self.is_begun_create() => never(Code::RetainedByRequest, "someone has dismissed it"),
             _ if self.dismissed => requested("someone has dismissed it"),
@@ -190,7 +190,7 @@ impl Entry {
             Some(LeftBy::RetainResources) => requested("retainResources has named it, or someone has dismissed it"),
             Some(LeftBy::SparedLogs) if self.facts.is_only_retained => None,
             Some(LeftBy::SparedLogs) if self.facts.confirmable => {
-                Some(Bar::new(Code::Retained, format!("{ONLY_IF_CONFIRMED}: deleteLogs spares it")))
+                Some(WhyEntryStays::new(Code::Retained, format!("{ONLY_IF_CONFIRMED}: deleteLogs spares it")))
             }
             Some(LeftBy::SparedLogs) => never(Code::Retained, "deleteLogs spares it"),
             Some(LeftBy::Orphan) if self.facts.confirmable => {
@@ -201,7 +201,7 @@ impl Entry {
                     }
                     _ => "someone may have taken it out of the stack to save it, or reused its name",
                 };
-                Some(Bar::new(Code::Retained, format!("{ONLY_IF_CONFIRMED}: {why}")))
+                Some(WhyEntryStays::new(Code::Retained, format!("{ONLY_IF_CONFIRMED}: {why}")))
             }
             Some(LeftBy::Orphan) if self.facts.was_candidate => never(Code::Retained, &self.why),
             Some(LeftBy::Orphan | LeftBy::LeftBehind) => never(Code::Retained, "it is an orphan, which may be someone else's"),
@@ -214,14 +214,14 @@ impl Entry {
                 never(Code::MissingAddress, "it calls no handler, which may belong to a later deployment")
             }
             _ if self.address().is_none() => never(Code::MissingAddress, "its ID is not enough for that"),
-            _ => spared_by_type(&self.row()).map(|spared| Bar::new(Code::Retained, spared.message())),
+            _ => spared_by_type(&self.row()).map(|spared| WhyEntryStays::new(Code::Retained, spared.message())),
         }
     }
 
     /// Why this request does not delete it, as far as the entry tells. `None` if it may.
-    pub fn bar(&self, run: &Run) -> Option<Bar> {
+    pub fn bar(&self, run: &Run) -> Option<WhyEntryStays> {
         if self.is_named_by(run) {
-            return Some(Bar::new(Code::RetainedByRequest, "retained by retainResources"));
+            return Some(WhyEntryStays::new(Code::RetainedByRequest, "retained by retainResources"));
         }
         self.after_confirmation(run).bar_of_cause(run)
     }
@@ -243,8 +243,8 @@ impl Entry {
         Cow::Owned(Entry { dismissed: false, cause, ..self.clone() })
     }
 
-    fn bar_of_cause(&self, run: &Run) -> Option<Bar> {
-        let stays = |why: &str| Some(Bar::new(Code::Retained, why));
+    fn bar_of_cause(&self, run: &Run) -> Option<WhyEntryStays> {
+        let stays = |why: &str| Some(WhyEntryStays::new(Code::Retained, why));
         self.never().or_else(|| stays(&self.too_young(run)?)).or_else(|| match self.missing_option(run) {
             _ if self.cause == Some(LeftBy::MadeByAws) && !run.allows(RequestOption::DeleteLogs) => {
                 stays("the parameter DenyOptions does not let Ebb delete the log groups that AWS made")

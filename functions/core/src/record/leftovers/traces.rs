@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use super::fixed_names::blocks_deployment;
 use super::named_logs::LogTie;
 use super::row::waiting_days;
-use super::{Candidate, Facts, Keep, LOG_GROUP, List, Listed, LogGroup, NamedLogs};
+use super::{Candidate, Facts, LOG_GROUP, LeftoversOfRun, List, LogGroup, NamedLogs, WhyLogsStay};
 use crate::base::json::is_default;
 use crate::base::{nesting, text};
 use crate::cdkd::history::{EarlierKeys, TriedCreate};
@@ -71,7 +71,7 @@ pub struct Traces {
     /// Only in a record of an earlier release: what deployments have dropped from the states. Now `candidates` has them.
     pub dropped: Vec<Behind>,
     /// In a run with `onlyLeftovers`: the list.
-    pub listed: Listed,
+    pub listed: LeftoversOfRun,
     /// The names of the rows that the run has tried to save, each with whether that has worked.
     pub saved_rows: BTreeMap<String, bool>,
     /// The keys of the marks that say which resources of other stacks each resource needs.
@@ -155,22 +155,22 @@ impl Traces {
             && self.key_uses.get(id).is_some_and(|found| found.why.is_some() && found.unanswered.is_empty())
     }
 
-    /// Retains the groups that `is_kept` chooses by name, unless something retains them already.
-    pub fn keep_logs(&mut self, why: &Keep, is_kept: impl Fn(&str) -> bool) {
-        for (_, group) in self.log_groups.iter_mut().filter(|(name, _)| is_kept(name)) {
+    /// Retains the groups that `is_retained` chooses by name, unless something retains them already.
+    pub fn retain_logs(&mut self, why: &WhyLogsStay, is_retained: impl Fn(&str) -> bool) {
+        for (_, group) in self.log_groups.iter_mut().filter(|(name, _)| is_retained(name)) {
             group.kept.get_or_insert_with(|| why.clone());
         }
     }
 
-    pub fn keep_logs_of_others(&mut self, others: &NamedLogs, region: &str) {
-        self.keep_logs(&Keep::OtherStack, |name| others.has_tie(LogTie::Records, name, region));
-        self.keep_logs(&Keep::RetainedElsewhere, |name| others.has_tie(LogTie::Retains, name, region));
-        self.keep_logs(&Keep::UsedElsewhere, |name| others.contains(name, region));
+    pub fn retain_logs_of_others(&mut self, others: &NamedLogs, region: &str) {
+        self.retain_logs(&WhyLogsStay::OtherStack, |name| others.has_tie(LogTie::Records, name, region));
+        self.retain_logs(&WhyLogsStay::RetainedElsewhere, |name| others.has_tie(LogTie::Retains, name, region));
+        self.retain_logs(&WhyLogsStay::UsedElsewhere, |name| others.contains(name, region));
     }
 
     /// Retains the groups that an earlier deployment has retained, as the stack's list or its history says.
     #[doc(hidden)]
-    pub fn keep_earlier_logs(&mut self, list: &List) {
+    pub fn retain_earlier_logs(&mut self, list: &List) {
         let mut retained = list.retained_logs.clone();
         for entry in list.entries.iter().filter(|entry| entry.retains_log_group()) {
             retained.insert(entry.physical_id.clone());
@@ -180,7 +180,7 @@ impl Traces {
                 retained.insert(candidate.physical_id.clone());
             }
         }
-        self.keep_logs(&Keep::Earlier, |name| retained.contains(name));
+        self.retain_logs(&WhyLogsStay::Earlier, |name| retained.contains(name));
     }
 }
 

@@ -12,7 +12,8 @@ use super::notes::{Notes, UseChange};
 use super::outcome::Outcome;
 use super::traces::Address;
 use super::{
-    Behind, Candidate, Entry, Facts, Keep, Kind, LOG_GROUP, LeftBy, SavedRow, Stuck, Treatment, Undeployed, blockers, orphan_key,
+    Behind, Candidate, Entry, Facts, Kind, LOG_GROUP, LeftBy, SavedRow, Stuck, Treatment, Undeployed, WhyLogsStay, blockers,
+    orphan_key,
 };
 use crate::base::duration::DAY;
 use crate::base::text;
@@ -66,7 +67,7 @@ impl Update {
             physical_id: row.physical_id.clone(),
         };
         let ends_stack = record.stacks.get(&run.stack).is_some_and(|state| state.removed);
-        let retained_logs = traces.log_groups.iter().filter(|(_, group)| !ends_stack && group.loses_its_keeper(record));
+        let retained_logs = traces.log_groups.iter().filter(|(_, group)| !ends_stack && group.loses_what_retains_it(record));
         Update {
             run_id: run.run_id.clone(),
             left: of_resources.flatten().chain(orphans).chain(log_groups(record)).collect(),
@@ -124,7 +125,8 @@ impl Update {
 
     /// The log groups that a resource retains which the run is about to delete. Afterwards only the list would say so.
     pub fn ahead_of(record: &RunRecord) -> Update {
-        let groups = record.traces.log_groups.iter().filter(|(_, group)| matches!(group.kept, Some(Keep::LogRetention(_))));
+        let groups =
+            record.traces.log_groups.iter().filter(|(_, group)| matches!(group.kept, Some(WhyLogsStay::LogRetention(_))));
         Update {
             run_id: record.run.run_id.clone(),
             retained_logs: groups.map(|(name, _)| name.clone()).collect(),

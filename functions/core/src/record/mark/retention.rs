@@ -6,7 +6,7 @@ use crate::record::leftovers::{Entry, Kind, LOG_GROUP, LeftBy};
 use crate::record::same::{Known, Sameness};
 use crate::{Node, Run, RunRecord, StackKey, Status};
 
-/// It is no need. As the type of the marked resource, this keeps it out of all rules for needs.
+/// It is no need. As the type of the marked resource, this excludes it from all rules for needs.
 const RETAINED_DATA: &str = "Ebb::RetainedData";
 const WHY: &str = "its stack has retained it";
 

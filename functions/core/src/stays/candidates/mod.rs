@@ -11,7 +11,7 @@ use std::collections::BTreeMap;
 
 pub use describe::{describe, is_settled_in_list, is_settled_in_run};
 
-use super::marks::{keep, key_name};
+use super::marks::{key_name, retain};
 use crate::record::leftovers::{Candidate, LOG_GROUP, Life, Treatment};
 use crate::record::mark::{Holder, HolderKind, OtherCopies};
 use crate::{Graph, Row, RunRecord, WarningKind};
@@ -20,7 +20,7 @@ use crate::{Graph, Row, RunRecord, WarningKind};
 pub type Records = BTreeMap<String, Row>;
 
 /// Retains what the candidate needs, now that AWS has answered or cannot be asked.
-pub(crate) fn keep_for(record: &mut RunRecord, graph: &Graph, candidate: &Candidate) {
+pub(crate) fn retain_for(record: &mut RunRecord, graph: &Graph, candidate: &Candidate) {
     let Some(why) = why_it_needs(candidate) else { return };
     // Otherwise `deleteLogs` or a sweep could delete it as the group of a function.
     if candidate.resource_type == LOG_GROUP {
@@ -42,7 +42,7 @@ pub(crate) fn keep_for(record: &mut RunRecord, graph: &Graph, candidate: &Candid
             record.warn(WarningKind::LostData, &format!("confirmResources deletes {}, although it {why}", node.id));
             continue;
         }
-        keep(record, graph, n, &why);
+        retain(record, graph, n, &why);
         if candidate.copies == Some(OtherCopies::Unknown) {
             record.warn(WarningKind::NotDeleted, &format!("{} is retained, because it {why}", node.id));
         }

@@ -1,7 +1,7 @@
 //! Causes that show only when a delete has been tried, or when a write to the state bucket has been denied.
 
 use super::plan_state::PlanState;
-use crate::record::leftovers::Keep;
+use crate::record::leftovers::WhyLogsStay;
 use crate::{Code, ResourceRecord, RunRecord, Status, TaskOutcome, TaskResult, WarningKind};
 
 /// Retains a remnant that its provider has skipped. As in cdkd, a signal receiver that Ebb must not delete, and a request that
@@ -31,7 +31,7 @@ impl RunRecord {
     /// is deleted, so that a later run sees it. Its handler would not have deleted anything.
     pub fn retain_log_retentions(&mut self) {
         for group in self.traces.log_groups.clone().values() {
-            if let Some(Keep::LogRetention(id)) = &group.kept
+            if let Some(WhyLogsStay::LogRetention(id)) = &group.kept
                 && self.resources.get(id).is_some_and(|row| row.status == Status::Waiting)
             {
                 let why = "left in the state, because Ebb may not note elsewhere that it retains its log group";

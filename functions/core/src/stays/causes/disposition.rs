@@ -12,13 +12,13 @@ use crate::stays::marks::Spared;
 use crate::stays::rule::{Cause, Effect, Link, Links, Stay, Survivor, walk};
 use crate::{Code, Node, Run, RunRecord, Status};
 
-/// The resources (`stack/LogicalId`) that earlier teardowns have retained for good, each with the reason.
-pub type Marks = BTreeMap<String, String>;
+/// Resources (`stack/LogicalId`) that have to stay, each with the reason.
+pub type Reasons = BTreeMap<String, String>;
 
 /// Gives each node its fate, before the first plan. `emptiers` are the handlers that could empty a chosen resource outside the run.
 #[doc(hidden)]
-pub fn decide_with_marks(nodes: &mut [Node], run: &Run, marks: &Spared, emptiers: &Marks) {
-    let Spared { released: marks, requested, chosen, .. } = marks;
+pub fn decide_with_marks(nodes: &mut [Node], run: &Run, marks: &Spared, emptiers: &Reasons) {
+    let Spared { released: despite_delete_retained, requested, chosen, .. } = marks;
     for node in nodes.iter_mut() {
         node.fate = Fate::of(run, &node.stack, &node.row);
         if let Some(why) = requested.get(&node.id).filter(|_| !run.retains(&node.stack, &node.row.logical_id)) {
@@ -28,7 +28,7 @@ pub fn decide_with_marks(nodes: &mut [Node], run: &Run, marks: &Spared, emptiers
     let mut released = released(nodes, run);
     released.retain(|&n| !requested.contains_key(&nodes[n].id));
     released.retain(|&n| {
-        let marked = || marks.get(&nodes[n].id).cloned().map(Retention::Spared);
+        let marked = || despite_delete_retained.get(&nodes[n].id).cloned().map(Retention::Spared);
         let Some(spared) = spared_by_type(&nodes[n].row).or_else(marked) else { return true };
         nodes[n].fate = Fate::Retain(spared);
         false
@@ -44,7 +44,7 @@ pub fn decide_with_marks(nodes: &mut [Node], run: &Run, marks: &Spared, emptiers
 
 /// Retains the custom resources whose handlers could empty a retained resource that a person has `chosen` to
 /// leave in AWS, by a dismissal or by an earlier `retainResources`.
-fn spare_contents(nodes: &mut [Node], run: &Run, chosen: &Marks) {
+fn spare_contents(nodes: &mut [Node], run: &Run, chosen: &Reasons) {
     for (handler, why) in emptiers_of(nodes, run, chosen) {
         let Node { stack, row, fate, .. } = &mut nodes[handler];
         if !fate.is_retained() && !run.confirms_id(stack, &row.logical_id) {
@@ -54,7 +54,7 @@ fn spare_contents(nodes: &mut [Node], run: &Run, chosen: &Marks) {
 }
 
 /// Like [`spare_contents`]. `chosen` has the handlers that could empty such a resource outside the run.
-fn spare_contents_elsewhere(nodes: &mut [Node], chosen: &Marks) {
+fn spare_contents_elsewhere(nodes: &mut [Node], chosen: &Reasons) {
     for node in nodes.iter_mut().filter(|node| !node.fate.is_retained()) {
         if let Some(why) = chosen.get(&node.id) {
             node.fate =
@@ -63,7 +63,7 @@ fn spare_contents_elsewhere(nodes: &mut [Node], chosen: &Marks) {
     }
 }
 
-fn emptiers_of(nodes: &[Node], run: &Run, chosen: &Marks) -> Vec<(usize, String)> {
+fn emptiers_of(nodes: &[Node], run: &Run, chosen: &Reasons) -> Vec<(usize, String)> {
     let (links, mut handlers) = (Links::among(nodes, &run.region), Vec::new());
     for (container, node) in nodes.iter().enumerate() {
         let stays = || nodes.iter().any(|of| of.fate.is_retained() && (of.id == node.id || of.encloses(&node.stack)));
@@ -103,7 +103,7 @@ pub fn released(nodes: &[Node], run: &Run) -> Vec<usize> {
 
 /// What stays with the resources that the request names, and which of the `released` nodes a retained resource needs, such as the
 /// role of `AWS::ApiGateway::Account`.
-fn staying(nodes: &[Node], run: &Run, released: &[usize], chosen: &Marks) -> Vec<(usize, Retention)> {
+fn staying(nodes: &[Node], run: &Run, released: &[usize], chosen: &Reasons) -> Vec<(usize, Retention)> {
     let (links, all) = (Links::among(nodes, &run.region), || 0..nodes.len());
     let named: Vec<&Node> = nodes.iter().filter(|node| node.fate.is_retained_by_request()).collect();
     let is_named = |&n: &usize| named.iter().any(|named| named.id == nodes[n].id || named.encloses(&nodes[n].stack));

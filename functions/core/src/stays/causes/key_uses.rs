@@ -40,7 +40,7 @@ pub(crate) fn apply(state: &mut PlanState<'_>, asked: u64, results: &[TaskResult
         // The answer for a shared key counts once the other stack has given it up.
         let Some(key) = position(state, &id).filter(|&key| !is_shared(state, key)) else { continue };
         if state.status(key) == Some(Status::Waiting) {
-            has_retained |= keep(state, key, &found);
+            has_retained |= retain(state, key, &found);
         }
         // Among leftovers, the rule for survivors does this.
         if state.status(key) == Some(Status::Retained) && !state.record.run.is_of_leftovers() {
@@ -92,7 +92,7 @@ fn why_backup_of_volume_stays(state: &PlanState<'_>, data: &Node) -> Option<Stri
     Some(format!("may encrypt a final backup of {}", volume.id))
 }
 
-fn keep(state: &mut PlanState<'_>, key: usize, found: &KeyUse) -> bool {
+fn retain(state: &mut PlanState<'_>, key: usize, found: &KeyUse) -> bool {
     let Some(why) = &found.why else { return false };
     let id = state.id(key);
     if state.record.overrides_needs_of(&state.graph.nodes()[key]) {

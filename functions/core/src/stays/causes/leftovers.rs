@@ -19,7 +19,7 @@ use crate::{Code, Millis, Preflight, Reason, RequestOption, ResourceRecord, RunR
 const S3_ROUNDING: Millis = 1_000;
 
 /// Retains what the states of the bucket record or need. A delete that has begun does not change.
-pub fn keep_leftovers(record: &mut RunRecord, verdict: &Verdict) {
+pub fn retain_for_states(record: &mut RunRecord, verdict: &Verdict) {
     note_users(record, verdict);
     for (id, need) in &verdict.needed {
         let Need::Retain(why) = need else { continue };
@@ -30,9 +30,9 @@ pub fn keep_leftovers(record: &mut RunRecord, verdict: &Verdict) {
         // A use that continues says more than that it is too young.
         let is_young_by_use = listed.entries.get(id).is_some_and(|entry| entry.was_used_lately(&record.run))
             && record.resources.get(id).is_some_and(|row| row.has_reason(Code::Retained));
-        keep_for_state(record, id, why, verdict.shared.contains_key(id) || is_young_by_use);
+        retain_for_state(record, id, why, verdict.shared.contains_key(id) || is_young_by_use);
         for part in parts.iter().filter(|part| !verdict.needed.contains_key(*part)) {
-            keep_for_state(record, part, &format!("it belongs to a resource that is in use again: {why}"), true);
+            retain_for_state(record, part, &format!("it belongs to a resource that is in use again: {why}"), true);
         }
         let is_retained = |id: &String| record.resources.get(id).is_some_and(ResourceRecord::is_retained);
         let adopted: Vec<String> = parts.into_iter().filter(is_retained).collect();
@@ -71,7 +71,7 @@ pub(crate) fn adopt(state: &mut PlanState<'_>, asked: u64, results: &[TaskResult
 }
 
 /// A leftover that stays anyway has its reason already. This one replaces it only if it `outweighs` it.
-fn keep_for_state(record: &mut RunRecord, id: &str, why: &str, outweighs: bool) {
+fn retain_for_state(record: &mut RunRecord, id: &str, why: &str, outweighs: bool) {
     let Some(row) = record.resources.get_mut(id).filter(|row| row.is_open() || row.is_retained()) else { return };
     row.needs_outside = true;
     if row.is_open() {
@@ -85,7 +85,7 @@ fn keep_for_state(record: &mut RunRecord, id: &str, why: &str, outweighs: bool) 
 pub(crate) fn settle(state: &mut PlanState<'_>) {
     if state.record.run.is_of_leftovers() {
         settle_guarded(state);
-        keep_with_survivors(state);
+        retain_needed_leftovers(state);
         defer_the_rest(state);
     }
 }
@@ -131,7 +131,7 @@ fn causes(state: &PlanState<'_>, node: usize) -> Vec<Cause> {
         Some(code) => causes_of(code),
         None => &[],
     };
-    // During the time to undo, a leftover keeps all that it kept while a state used it.
+    // During the time to undo, a leftover retains all that it retained while a state used it.
     let is_used = row.needs_outside || entry(state, node).is_some_and(|entry| entry.was_used_lately(&state.record.run));
     own.iter().copied().chain(is_used.then_some(Cause::Neighbour)).chain([Cause::Policy]).collect()
 }
@@ -197,13 +197,17 @@ fn causes_of(code: Code) -> &'static [Cause] {
 }
 
 /// What stays directly with a survivor, each with the cause that it gets from it.
-pub(crate) fn kept_by(state: &PlanState<'_>, survivor: Survivor, by_id: &HashMap<&str, usize>) -> Vec<(usize, Option<Cause>)> {
+pub(crate) fn staying_with(
+    state: &PlanState<'_>,
+    survivor: Survivor,
+    by_id: &HashMap<&str, usize>,
+) -> Vec<(usize, Option<Cause>)> {
     let Survivor { node, cause } = survivor;
     let needs_delete_retained =
         |other: usize| entry(state, other).is_some_and(|entry| entry.option() == Some(RequestOption::DeleteRetained.field()));
     let is_confirmed = |item: usize| entry(state, item).is_some_and(|entry| entry.is_confirmed_by(&state.record.run));
     let steps = steps(&state.links, survivor, |_| true).into_iter();
-    let mut kept: Vec<_> = steps
+    let mut staying: Vec<_> = steps
         .filter(|step| cause != Cause::Spared || needs_delete_retained(step.node))
         .filter(|step| step.link != Link::Item || !is_confirmed(step.node))
         .map(|step| (step.node, step.then))
@@ -212,21 +216,23 @@ pub(crate) fn kept_by(state: &PlanState<'_>, survivor: Survivor, by_id: &HashMap
     if let Some((follow, secret)) = follows(cause, Link::Configures).zip(entry(state, node)) {
         let is_attached =
             |&other: &usize| entry(state, other).is_some_and(|of| of.facts.attached_secrets.contains(&secret.physical_id));
-        kept.extend((0..state.graph.nodes().len()).filter(is_attached).map(|database| (database, follow.then)));
+        staying.extend((0..state.graph.nodes().len()).filter(is_attached).map(|database| (database, follow.then)));
     }
-    let Some(row) = state.row(node).filter(|row| row.status.is_settled() && row.status != Status::Deleted) else { return kept };
+    let Some(row) = state.row(node).filter(|row| row.status.is_settled() && row.status != Status::Deleted) else {
+        return staying;
+    };
     // A cluster without instances serves no one, whatever it stays for.
-    kept.extend(state.links.from(node, Link::Member).into_iter().map(|member| (member, None)));
-    kept.extend(super::key_uses::needed_aliases(state, node).into_iter().map(|alias| (alias, None)));
+    staying.extend(state.links.from(node, Link::Member).into_iter().map(|member| (member, None)));
+    staying.extend(super::key_uses::needed_aliases(state, node).into_iter().map(|alias| (alias, None)));
     // A part without a row, which Ebb cannot delete by itself, goes with its whole.
     let (id, listed) = (state.id(node), &state.record.traces.listed);
     let goes_with_whole = row.has_reason(Code::MissingAddress) || row.has_reason(Code::Unproven);
     let held = listed.holds.get(id).into_iter().flatten().filter(|held| !(goes_with_whole && listed.is_part(id, held)));
-    kept.extend(held.filter_map(|held| Some((*by_id.get(held.as_str())?, None))));
-    kept
+    staying.extend(held.filter_map(|held| Some((*by_id.get(held.as_str())?, None))));
+    staying
 }
 
-pub(crate) fn keep_with_survivors(state: &mut PlanState<'_>) {
+pub(crate) fn retain_needed_leftovers(state: &mut PlanState<'_>) {
     let all = 0..state.graph.nodes().len();
     let by_id: HashMap<&str, usize> = all.clone().map(|node| (state.id(node), node)).collect();
     let survivors = |state: &PlanState<'_>, node| causes(state, node).into_iter().map(move |cause| Survivor { node, cause });
@@ -235,9 +241,9 @@ pub(crate) fn keep_with_survivors(state: &mut PlanState<'_>) {
         if !seen.insert(survivor) {
             continue;
         }
-        for (node, then) in kept_by(state, survivor, &by_id) {
+        for (node, then) in staying_with(state, survivor, &by_id) {
             if node != survivor.node && state.status(node) == Some(Status::Waiting) {
-                keep(state, node, survivor.node);
+                retain(state, node, survivor.node);
                 next.extend(survivors(state, node));
             }
             let is_left = state.row(node).is_some_and(|row| row.is_retained() || row.status == Status::Blocked);
@@ -247,7 +253,7 @@ pub(crate) fn keep_with_survivors(state: &mut PlanState<'_>) {
 }
 
 /// What stays for a leftover that Ebb has failed to delete is blocked, so that the run does not look complete.
-fn keep(state: &mut PlanState<'_>, node: usize, with: usize) {
+fn retain(state: &mut PlanState<'_>, node: usize, with: usize) {
     let name =
         entry(state, with).map_or(state.id(with), |entry| if entry.is_begun_create() { &entry.id } else { &entry.physical_id });
     let (status, code, why) = match state.status(with) {
@@ -262,7 +268,7 @@ fn keep(state: &mut PlanState<'_>, node: usize, with: usize) {
 }
 
 /// Leaves what `MaxResources` has no room for to the next run. That comes after all checks, because any leftover may turn out to
-/// keep others. The graph's order makes sure that nothing goes before what needs it.
+/// retain others. The graph's order makes sure that nothing goes before what needs it.
 fn defer_the_rest(state: &mut PlanState<'_>) {
     let Some(most) = state.record.traces.listed.most else { return };
     if state.with_status(Status::Waiting).any(|(_, row)| row.preflight_result != Some(Preflight::Clear)) {
@@ -282,12 +288,12 @@ fn defer_the_rest(state: &mut PlanState<'_>) {
     state.record.traces.listed.most = None;
 }
 
-/// The leftovers that the run with this first record would delete, as far as the bucket tells. AWS can keep more.
+/// The leftovers that the run with this first record would delete, as far as the bucket tells. AWS can refuse more.
 pub fn leftovers_that_may_go(mut record: RunRecord, graph: &crate::Graph) -> Vec<Entry> {
     let (mut resources, critical_path) = (std::mem::take(&mut record.resources), CriticalPath::of(graph));
     let mut state = PlanState::of(&mut record, &mut resources, graph, &critical_path);
     settle_guarded(&mut state);
-    keep_with_survivors(&mut state);
+    retain_needed_leftovers(&mut state);
     state.with_status(Status::Waiting).filter_map(|(node, _)| entry(&state, node).cloned()).collect()
 }
 
@@ -297,7 +303,7 @@ pub fn leftovers_that_may_go(mut record: RunRecord, graph: &crate::Graph) -> Vec
 pub fn expect_last_answers(record: &mut RunRecord) -> bool {
     let mut has_any = false;
     for (id, entry) in &record.traces.listed.entries {
-        let reason = entry.kept_by_aws(&record.run).and_then(|kept| kept.reason.code());
+        let reason = entry.refused_by_aws(&record.run).and_then(|refused| refused.reason.code());
         if let Some((row, reason)) = record.resources.get_mut(id).zip(reason) {
             row.preflight_result = Some(Preflight::Refuses { reason, message: String::new() });
             has_any = true;

@@ -7,7 +7,7 @@
 //! | --- | --- | --- |
 //! | before the first record | the request, an earlier choice, the `DeletionPolicy` | [`disposition`] |
 //! | with the first record | what these, and final snapshots, need in their own stack | [`super::rule`] |
-//! | [`Causes::apply`] | for a leftover: its entry, its marks and other lists | [`Choice`] |
+//! | [`Causes::apply`] | for a leftover: its entry, its marks and other lists | [`ChosenLeftovers`] |
 //! | | for a leftover: a state records or needs it | [`leftovers`] |
 //! | | another stack records it | [`shared`] |
 //! | | another stack has retained it | [`retained_elsewhere`] |
@@ -43,8 +43,8 @@ pub(crate) mod shared;
 
 use plan_state::PlanState;
 
-use super::leftovers::Choice;
-use super::marks::{MarkedNeed, keep_for_holders, keep_for_marks};
+use super::leftovers::ChosenLeftovers;
+use super::marks::{MarkedNeed, retain_for_holders, retain_for_marks};
 use super::neighbours::{Need, Needable, Verdict};
 use crate::base::text;
 use crate::record::critical_path::CriticalPath;
@@ -54,7 +54,7 @@ use crate::{Graph, RunRecord, TaskResult};
 #[doc(hidden)]
 pub struct Causes<'a> {
     /// For a run with `onlyLeftovers`.
-    pub choice: Option<Choice>,
+    pub choice: Option<ChosenLeftovers>,
     pub neighbours: &'a Verdict,
     pub marked: &'a [MarkedNeed],
     /// The default key of the state bucket: an ARN, an ID or an alias.
@@ -73,27 +73,27 @@ impl<'a> Causes<'a> {
             choice.apply(record);
         }
         if record.run.is_of_leftovers() {
-            leftovers::keep_leftovers(record, self.neighbours);
+            leftovers::retain_for_states(record, self.neighbours);
         } else {
             shared::share(record, graph, &CriticalPath::of(graph), &self.neighbours.shared);
             retained_elsewhere::apply(record, graph, &self.neighbours.retained);
-            needed::keep_for_others(record, graph, &self.neighbours.needed);
-            keep_for_holders(record, graph);
+            needed::retain_for_others(record, graph, &self.neighbours.needed);
+            retain_for_holders(record, graph);
         }
-        let askable = keep_for_marks(record, graph, self.marked);
+        let askable = retain_for_marks(record, graph, self.marked);
         if let Some(key) = self.bucket_key {
-            keep_bucket_key(record, graph, key);
+            retain_bucket_key(record, graph, key);
         }
         askable
     }
 }
 
 /// Without that key, cdkd and Ebb could write nothing into the state bucket, and read nothing that was written with it.
-fn keep_bucket_key(record: &mut RunRecord, graph: &Graph, key: &str) {
+fn retain_bucket_key(record: &mut RunRecord, graph: &Graph, key: &str) {
     let run = &record.run;
     let need = Need::Retain(format!("it is the default key of the state bucket {}", text::display(&run.bucket)));
     let keys = Needable::of(graph.nodes(), &run.region).keys(key, &run.bucket_region);
-    needed::keep_for_others(record, graph, &keys.into_iter().map(|id| (id, need.clone())).collect());
+    needed::retain_for_others(record, graph, &keys.into_iter().map(|id| (id, need.clone())).collect());
 }
 
 /// Applies what the checks of the wave `asked` have found. Returns whether it has retained a key.

@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::blocking_survivors;
 use crate::stays::marks::Spared;
 use crate::stays::neighbours::{Need, Verdict};
-use crate::stays::rule::{Cause, Ending, Kept, Links, Survivor, keep_with};
+use crate::stays::rule::{Cause, Ending, Links, NeededSurvivor, Survivor, retain_with};
 use crate::{Graph, RunRecord, WarningKind};
 
 /// How many of these resources get a warning. The report has all of them.
@@ -37,8 +37,8 @@ impl Verdict {
 /// Applies `needed`, which has the resources by `stack/LogicalId`. A resource whose delete has begun does not change, and neither
 /// does one that another stack records. More stays with a resource that is retained anyway, because the other stack continues to
 /// use it.
-pub fn keep_for_others(record: &mut RunRecord, graph: &Graph, needed: &BTreeMap<String, Need>) {
-    let (links, mut warnings, mut kept) = (Links::of(graph, &record.run.region), Vec::new(), Vec::new());
+pub fn retain_for_others(record: &mut RunRecord, graph: &Graph, needed: &BTreeMap<String, Need>) {
+    let (links, mut warnings, mut staying) = (Links::of(graph, &record.run.region), Vec::new(), Vec::new());
     for &node in graph.by_id() {
         let id = &graph.nodes()[node].id;
         let Some((need, row)) = needed.get(id).zip(record.resources.get_mut(id)) else { continue };
@@ -60,16 +60,16 @@ pub fn keep_for_others(record: &mut RunRecord, graph: &Graph, needed: &BTreeMap<
         let is_repeated = cause == Cause::Occupied && run.is_in_sweep() && !run.dry_run && !run.goes_with.is_empty();
         warnings.extend((is_open && !is_repeated).then_some(warning));
         ending.give(record, id, why);
-        kept.push((Kept { survivor: Survivor { node, cause }, why }, ending));
+        staying.push((NeededSurvivor { survivor: Survivor { node, cause }, why }, ending));
     }
     // A record in the state is better than a leftover, so what stays in the state comes first.
-    kept.sort_by_key(|(_, ending)| *ending != Ending::OCCUPIED);
+    staying.sort_by_key(|(_, ending)| *ending != Ending::OCCUPIED);
     // Only the first wave of a run asks whether retained resources still exist.
-    let asks = !kept.is_empty() && record.step == 0;
+    let asks = !staying.is_empty() && record.step == 0;
     let mut retained = BTreeSet::new();
-    for (kept, ending) in kept {
-        let survivor = kept.survivor.node;
-        let with = keep_with(&links, record, kept, ending);
+    for (needed, ending) in staying {
+        let survivor = needed.survivor.node;
+        let with = retain_with(&links, record, needed, ending);
         retained.extend(with.into_iter().chain([survivor]).filter(|_| ending == Ending::NEEDED));
     }
     for node in retained.into_iter().filter(|&node| !links.all_needed(node).is_empty() || !links.needed_outside(node).is_empty())

@@ -16,13 +16,13 @@ pub(crate) fn apply(state: &mut PlanState<'_>, asked: u64, results: &[TaskResult
     for (id, found) in state.record.traces.other_copies.clone() {
         // The answer for a shared resource counts once the other stack has given it up.
         if let Some(data) = state.graph.nodes().iter().position(|node| node.id == id).filter(|&data| !is_shared(state, data)) {
-            has_retained |= keep_keys(state, data, found);
+            has_retained |= retain_keys(state, data, found);
         }
     }
     has_retained
 }
 
-fn keep_keys(state: &mut PlanState<'_>, data: usize, found: OtherCopies) -> bool {
+fn retain_keys(state: &mut PlanState<'_>, data: usize, found: OtherCopies) -> bool {
     let mut has_retained = false;
     let (graph, keys) = (state.graph, keys_of_copies(state.record, &state.links, data));
     let entry = state.record.traces.listed.entries.get(state.id(data));

@@ -16,7 +16,7 @@ use crate::cdkd::bucket_folder::DEPLOYMENT;
 use crate::record::critical_path::CriticalPath;
 use crate::record::{Shared, SharedStage};
 use crate::stays::neighbours::Neighbour;
-use crate::stays::rule::{Cause, Effect, Ending, Kept, Links, Survivor, keep_with, walk};
+use crate::stays::rule::{Cause, Effect, Ending, Links, NeededSurvivor, Survivor, retain_with, walk};
 use crate::{Code, Graph, ResourceRecord, RunRecord, Status};
 
 /// Records which resources the neighbours have, too. `found` has all of them by `stack/LogicalId`. A resource whose delete has
@@ -46,7 +46,7 @@ pub fn share(record: &mut RunRecord, graph: &Graph, critical_path: &CriticalPath
             true => (cause, Ending::NEEDED, format!("{name} records it, too")),
             false => (Cause::Occupied, Ending::OCCUPIED, format!("{name} may record it, too")),
         };
-        keep_with(&links, record, Kept { survivor: Survivor { node, cause }, why: &why }, ending);
+        retain_with(&links, record, NeededSurvivor { survivor: Survivor { node, cause }, why: &why }, ending);
     }
 }
 

@@ -15,7 +15,7 @@ use crate::cdkd::history::TriedCreate;
 use crate::cdkd::keys::needed_key;
 use crate::cdkd::state::RetainedFile;
 use crate::record::Existence;
-use crate::record::leftovers::{Bar, Entry, Kind, LeftBy, List, Listed, Lives, ONLY_IF_CONFIRMED};
+use crate::record::leftovers::{Entry, Kind, LeftBy, LeftoversOfRun, List, Lives, ONLY_IF_CONFIRMED, WhyEntryStays};
 use crate::record::mark::{Gone, Holder, outlasts_other_stacks};
 use crate::record::same::{Known, Sameness};
 use crate::stays::causes::retained_elsewhere::Retainers;
@@ -28,10 +28,10 @@ use crate::{Code, Guardrails, RequestOption, Run, RunRecord, StackRef, Status};
 const SAME_TEARDOWN: crate::Millis = 10 * 60_000;
 
 #[derive(Clone, Debug, Default)]
-pub struct Choice {
-    pub listed: Listed,
+pub struct ChosenLeftovers {
+    pub listed: LeftoversOfRun,
     /// The entries that stay, by their IDs in the run.
-    pub bars: BTreeMap<String, Bar>,
+    pub bars: BTreeMap<String, WhyEntryStays>,
     /// Those that would stay for a person's choice, if the request did not confirm them.
     #[doc(hidden)]
     pub overridden: BTreeSet<String>,
@@ -40,8 +40,8 @@ pub struct Choice {
     pub tried_creates: Vec<TriedCreate>,
 }
 
-impl Choice {
-    pub fn of(list: &List, run: &Run, guardrails: &Guardrails, own: &SelfProtection<'_>) -> Choice {
+impl ChosenLeftovers {
+    pub fn of(list: &List, run: &Run, guardrails: &Guardrails, own: &SelfProtection<'_>) -> ChosenLeftovers {
         let entries = list.entries.iter().filter(|entry| entry.kind != Kind::PendingDeletion);
         let entries: BTreeMap<String, Entry> =
             entries.map(|entry| (format!("{}/{}", run.stack, entry.name_in_run()), entry.clone())).collect();
@@ -49,7 +49,12 @@ impl Choice {
         let bars = entries.iter().filter_map(|(id, entry)| Some((id.clone(), bar(entry)?))).collect();
         let chosen = entries.iter().filter(|(_, entry)| entry.dismissed || entry.cause == Some(LeftBy::RetainResources));
         let overridden = chosen.filter(|(_, entry)| entry.is_confirmed_by(run)).map(|(id, _)| id.clone()).collect();
-        let mut choice = Choice { listed: Listed { entries, ..Listed::default() }, bars, overridden, ..Choice::default() };
+        let mut choice = ChosenLeftovers {
+            listed: LeftoversOfRun { entries, ..LeftoversOfRun::default() },
+            bars,
+            overridden,
+            ..ChosenLeftovers::default()
+        };
         choice.hold_stored_needs(run);
         choice
     }
@@ -86,9 +91,10 @@ impl Choice {
             if entry.kind == Kind::Orphan && entry.row_name().is_some() {
                 entry.facts.needs.extend(keys_named_by(&row, &BTreeMap::new()).into_iter().map(str::to_owned));
             }
-            let protected = || guardrails.check_tags(&row).err().map(|refusal| Bar::new(Code::Guardrail, refusal.message));
-            let is_own = || own.reason(&row).map(|why| Bar::new(Code::OwnResource, why));
-            // A protected leftover keeps more than one that only lacks an option.
+            let protected =
+                || guardrails.check_tags(&row).err().map(|refusal| WhyEntryStays::new(Code::Guardrail, refusal.message));
+            let is_own = || own.reason(&row).map(|why| WhyEntryStays::new(Code::OwnResource, why));
+            // A protected leftover retains more than one that only lacks an option.
             match protected().or_else(is_own).or_else(|| lives.schema_bar(entry, guardrails.schemas)) {
                 Some(guard) => drop(self.bars.insert(id.clone(), guard)),
                 None => self.bars.extend(entry.bar(run).map(|bar| (id.clone(), bar))),
@@ -101,7 +107,7 @@ impl Choice {
     }
 
     /// A person's choice replaces a reason that only tells of options or of an age, because more stays with it.
-    fn keep(&mut self, id: &str, bar: Bar) {
+    fn retain(&mut self, id: &str, bar: WhyEntryStays) {
         if self.bars.get(id).is_none_or(|known| known.code == Code::Retained && bar.code == Code::RetainedByRequest) {
             self.bars.insert(id.to_owned(), bar);
         }
@@ -134,7 +140,7 @@ impl Choice {
             if entry.is_confirmed_by(run) {
                 self.overridden.insert(id.to_owned());
             } else {
-                self.keep(id, Bar::new(Code::RetainedByRequest, format!("{ONLY_IF_CONFIRMED}: {}", why(choice))));
+                self.retain(id, WhyEntryStays::new(Code::RetainedByRequest, format!("{ONLY_IF_CONFIRMED}: {}", why(choice))));
             }
         }
         for holder in Marked::of_entry(run, &entry).needs(holders, gone) {
@@ -148,7 +154,7 @@ impl Choice {
             }
             if !is_listed {
                 self.listed.stay_anyway.extend((entry.kind == Kind::Orphan).then(|| id.to_owned()));
-                self.keep(id, Bar::new(Code::StillNeeded, format!("it stays for other data: {}", why(holder))));
+                self.retain(id, WhyEntryStays::new(Code::StillNeeded, format!("it stays for other data: {}", why(holder))));
                 self.listed.unasked.extend((!holder.may_end_in(run) || holder.is_for_unknown_copies()).then(|| id.to_owned()));
             }
         }
@@ -160,21 +166,24 @@ impl Choice {
         for (id, entry) in Vec::from_iter(of_stack.map(|(id, entry)| (id.clone(), entry.clone()))) {
             let Some(file) = file else {
                 let path = run.key().sibling(stack).retained();
-                self.keep(
+                self.retain(
                     &id,
-                    Bar::new(Code::NotChecked, format!("Ebb cannot read {path}, which may let a deployment adopt it")),
+                    WhyEntryStays::new(Code::NotChecked, format!("Ebb cannot read {path}, which may let a deployment adopt it")),
                 );
                 continue;
             };
             let found = file.entries_of(&entry.resource_type, &entry.physical_id);
             // A later deployment has adopted it, and `cdkd destroy` has retained it again.
-            let kept_at = file.kept_at(&entry.resource_type, &entry.physical_id);
+            let retained_at = file.retained_at(&entry.resource_type, &entry.physical_id);
             let is_young =
                 |at: &u64| *at > entry.left_at + SAME_TEARDOWN && run.options.only_leftovers.is_none_or(|only| !only.takes(*at));
-            if let Some(at) = kept_at.filter(is_young) {
-                self.keep(
+            if let Some(at) = retained_at.filter(is_young) {
+                self.retain(
                     &id,
-                    Bar::new(Code::Retained, format!("it is too young: cdkd retained it again on {}", page::in_utc(at))),
+                    WhyEntryStays::new(
+                        Code::Retained,
+                        format!("it is too young: cdkd retained it again on {}", page::in_utc(at)),
+                    ),
                 );
             }
             self.listed.adoptable.extend((!found.is_empty()).then_some((id, found)));
@@ -202,17 +211,20 @@ impl Choice {
                 }
                 if is_chosen && !entry.is_confirmed_by(run) {
                     let why = format!("{ONLY_IF_CONFIRMED}: someone has chosen to retain it among the leftovers of {place}");
-                    bars.push((id.clone(), Bar::new(Code::RetainedByRequest, why)));
+                    bars.push((id.clone(), WhyEntryStays::new(Code::RetainedByRequest, why)));
                 } else if entry.is_of_writer() && other.is_recorded_log_group() {
                     let why = format!("{place} has recorded it, so Ebb deletes it only as a leftover of that stack");
-                    of_writers.push((id.clone(), Bar::new(Code::StillNeeded, why)));
+                    of_writers.push((id.clone(), WhyEntryStays::new(Code::StillNeeded, why)));
                 } else if entry.is_recorded_log_group() && other.is_of_writer() {
                     // The time to undo counts from the last writer.
                     if let Some(why) = other.too_young(run) {
-                        bars.push((id.clone(), Bar::new(Code::Retained, format!("{place} has written to it, so {why}"))));
+                        bars.push((
+                            id.clone(),
+                            WhyEntryStays::new(Code::Retained, format!("{place} has written to it, so {why}")),
+                        ));
                     }
                 } else if entry.left_state_at() < other.left_state_at() && !(is_from_events && entry.row_name().is_some()) {
-                    bars.push((id.clone(), Bar::new(Code::StillNeeded, format!("{place} has left it again later"))));
+                    bars.push((id.clone(), WhyEntryStays::new(Code::StillNeeded, format!("{place} has left it again later"))));
                 } else if (entry.cause == Some(LeftBy::MadeByAws)
                     || entry.facts.is_only_retained && !other.facts.is_only_retained)
                     && other.retains_log_group()
@@ -220,7 +232,10 @@ impl Choice {
                 {
                     bars.push((
                         id.clone(),
-                        Bar::new(Code::Retained, format!("{place} has retained it. With confirmResources, Ebb deletes it")),
+                        WhyEntryStays::new(
+                            Code::Retained,
+                            format!("{place} has retained it. With confirmResources, Ebb deletes it"),
+                        ),
                     ));
                 }
             }
@@ -236,7 +251,7 @@ impl Choice {
             if bar.code == Code::StillNeeded && !self.bars.contains_key(&id) {
                 self.listed.left_again.insert(id.clone());
             }
-            self.keep(&id, bar);
+            self.retain(&id, bar);
         }
     }
 
@@ -254,7 +269,7 @@ impl Choice {
                 } else {
                     run.offer(RequestOption::DeleteRetained.field(), ". Its delete needs deleteRetained")
                 };
-                self.bars.insert(id.clone(), Bar::new(Code::Retained, why + option));
+                self.bars.insert(id.clone(), WhyEntryStays::new(Code::Retained, why + option));
             }
         }
     }
@@ -303,19 +318,23 @@ fn names(entry: &Entry) -> impl Iterator<Item = &str> {
     [entry.physical_id.as_str()].into_iter().chain(short).chain(entry.facts.aliases.iter().map(String::as_str))
 }
 
-fn guardrail(entry: &Entry, list: &List, run: &Run, guardrails: &Guardrails, own: &SelfProtection<'_>) -> Option<Bar> {
+fn guardrail(entry: &Entry, list: &List, run: &Run, guardrails: &Guardrails, own: &SelfProtection<'_>) -> Option<WhyEntryStays> {
     let row = entry.row();
     let types = [Some(&*entry.resource_type), ebb_types::find(&row.resource_type).same_as];
     if let Some(denied) = types.into_iter().flatten().find(|name| guardrails.denies_type(name)) {
-        return Some(Bar::new(Code::Guardrail, format!("the parameter DenyTypes matches {denied}")));
+        return Some(WhyEntryStays::new(Code::Guardrail, format!("the parameter DenyTypes matches {denied}")));
     }
     let has_rights = run.target.is_some() || guardrails.extended_rights;
     if let Some(action) = ebb_types::extended_rights::needed_by(&row.resource_type).filter(|_| !has_rights) {
-        return Some(Bar::new(Code::Guardrail, format!("its delete needs {action}, which the parameter ExtendedRights grants")));
+        return Some(WhyEntryStays::new(
+            Code::Guardrail,
+            format!("its delete needs {action}, which the parameter ExtendedRights grants"),
+        ));
     }
     if entry.kind == Kind::LogGroup && list.retained_logs.contains(&entry.physical_id) {
-        return Some(Bar::new(Code::Retained, "a resource that an earlier teardown removed from the state retains it"));
+        return Some(WhyEntryStays::new(Code::Retained, "a resource that an earlier teardown removed from the state retains it"));
     }
-    let of_stack = guardrails.check_stack(entry.origin().0).err().map(|refusal| Bar::new(Code::Guardrail, refusal.message));
-    of_stack.or_else(|| own.reason(&row).map(|why| Bar::new(Code::OwnResource, why)))
+    let of_stack =
+        guardrails.check_stack(entry.origin().0).err().map(|refusal| WhyEntryStays::new(Code::Guardrail, refusal.message));
+    of_stack.or_else(|| own.reason(&row).map(|why| WhyEntryStays::new(Code::OwnResource, why)))
 }

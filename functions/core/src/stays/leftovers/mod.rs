@@ -1,7 +1,7 @@
 //! Applies the rule for what stays to leftovers.
 //!
 //! For example, a teardown retains the table `Orders` and its key. It notes their [`facts`] for the list of leftovers, and
-//! [`saving`] gives it their rows from the state, which it saves. Weeks later, a run with `onlyLeftovers` makes its [`Choice`]
+//! [`saving`] gives it their rows from the state, which it saves. Weeks later, a run with `onlyLeftovers` makes its [`ChosenLeftovers`]
 //! among the entries, and builds its [`graph`] from the saved rows. That graph knows that the table needs the key, as the first
 //! one did.
 
@@ -12,7 +12,7 @@ mod parts;
 mod rows;
 mod saving;
 
-pub use choice::Choice;
+pub use choice::ChosenLeftovers;
 pub use facts::note_facts;
 pub(crate) use facts::{identifier, words};
 #[doc(hidden)]
@@ -23,3 +23,5 @@ pub use parts::whole_of;
 pub use rows::graph;
 #[doc(hidden)]
 pub use saving::{copy_holders, rows_to_save};
+
+pub use crate::old_paths::of_stays_leftovers::*;

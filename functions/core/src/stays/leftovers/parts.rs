@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use crate::cdkd::identity::identities;
-use crate::record::leftovers::{Entry, Kind, List, Listed, Lives, Whole};
+use crate::record::leftovers::{Entry, Kind, LeftoversOfRun, List, Lives, Whole};
 use crate::stays::rule::{Link, Links};
 use crate::{Node, Run};
 
@@ -40,8 +40,8 @@ fn belongs(part: &str, link: Link) -> bool {
 }
 
 /// The parts among the entries, by their IDs in the run. A part and its whole are of one life.
-pub(super) fn of_entries(listed: &Listed, lives: &Lives, run: &Run) -> BTreeMap<String, Whole> {
-    let mut by_life: BTreeMap<&str, Listed> = BTreeMap::new();
+pub(super) fn of_entries(listed: &LeftoversOfRun, lives: &Lives, run: &Run) -> BTreeMap<String, Whole> {
+    let mut by_life: BTreeMap<&str, LeftoversOfRun> = BTreeMap::new();
     for (id, entry) in listed.entries.iter().filter(|(_, entry)| entry.kind == Kind::Retained && entry.row_name().is_some()) {
         by_life.entry(&entry.run_id).or_default().entries.insert(id.clone(), entry.clone());
     }
@@ -68,7 +68,7 @@ fn ends_with_whole(Node { row, .. }: &Node, link: Link, region: &str) -> bool {
 
 /// An entry without a row names the resource that it is a part of. If Ebb cannot ask AWS about the part, it counts as gone when
 /// that resource is.
-fn without_rows(listed: &Listed) -> BTreeMap<String, Whole> {
+fn without_rows(listed: &LeftoversOfRun) -> BTreeMap<String, Whole> {
     let service = |entry: &Entry| entry.resource_type.rsplit_once("::").map(|(service, _)| service.to_owned());
     let parts = listed.entries.iter().filter(|(_, entry)| entry.facts.part_of.is_some());
     let whole = |(part, entry): (&String, &Entry)| {
@@ -82,7 +82,8 @@ fn without_rows(listed: &Listed) -> BTreeMap<String, Whole> {
 pub fn whole_of<'a>(entry: &Entry, list: &'a List, lives: &Lives, run: &Run) -> Option<&'a Entry> {
     let id = |entry: &Entry| format!("{}/{}", run.stack, entry.name_in_run());
     let life = || list.entries.iter().filter(|other| other.run_id == entry.run_id && other.row_name().is_some());
-    let listed = Listed { entries: life().map(|other| (id(other), other.clone())).collect(), ..Listed::default() };
+    let listed =
+        LeftoversOfRun { entries: life().map(|other| (id(other), other.clone())).collect(), ..LeftoversOfRun::default() };
     let wholes = of_entries(&listed, lives, run);
     let outermost = std::iter::successors(wholes.get(&id(entry)), |whole| wholes.get(&whole.id)).take(wholes.len()).last()?;
     life().find(|other| id(other) == outermost.id && *other != entry)

@@ -1,11 +1,11 @@
 //! The graph of a teardown with `onlyLeftovers`.
 
-use crate::record::leftovers::{Listed, Lives};
+use crate::record::leftovers::{LeftoversOfRun, Lives};
 use crate::stays::rule::{Link, Links};
 use crate::{Graph, Result, Run};
 
 /// The entries as resources of the run's stack, each with its saved row. The nodes are in the order of the entries.
-pub fn graph(listed: &Listed, lives: &Lives, run: &Run) -> Result<Graph> {
+pub fn graph(listed: &LeftoversOfRun, lives: &Lives, run: &Run) -> Result<Graph> {
     let mut nodes = listed.unordered_nodes(&run.stack, lives);
     let entries = Vec::from_iter(listed.entries.values());
     let links = Links::among(&nodes, &run.region);

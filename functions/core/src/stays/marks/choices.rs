@@ -9,7 +9,7 @@ use ebb_types::parts::is_store;
 use crate::base::{nesting, text};
 use crate::record::foreseen::Offer;
 use crate::record::mark::{Holder, HolderKind, Mark};
-use crate::stays::causes::disposition::Marks;
+use crate::stays::causes::disposition::Reasons;
 use crate::stays::rule::EmptiedElsewhere;
 use crate::{Fate, Graph, Node, RequestOption, Retention, Row, Run, RunRecord, Status};
 
@@ -73,8 +73,8 @@ pub fn offer_confirmations(record: &mut RunRecord, graph: &Graph, is_needed: imp
 }
 
 /// The handlers that would empty one of the `chosen` stores. A handler that `confirmResources` names is not among them.
-pub fn handlers_of(run: &Run, emptied: &[EmptiedElsewhere<'_>], chosen: &Marks) -> Marks {
-    let mut spared = Marks::new();
+pub fn handlers_of(run: &Run, emptied: &[EmptiedElsewhere<'_>], chosen: &Reasons) -> Reasons {
+    let mut spared = Reasons::new();
     for one in emptied {
         let Some(why) = chosen.get(&one.store.id) else { continue };
         for handler in one.handlers.iter().filter(|handler| !run.confirms_id(&handler.stack, &handler.row.logical_id)) {

@@ -40,7 +40,7 @@ impl<'a> OwnHolders<'a> {
 
 /// Retains what the `needs` say, in the first record. A resource whose holder the run deletes is noted instead, so that it waits for
 /// that delete. Returns the retained resources whose marks may end if AWS is asked.
-pub fn keep_for_marks(record: &mut RunRecord, graph: &Graph, needs: &[MarkedNeed]) -> Vec<String> {
+pub fn retain_for_marks(record: &mut RunRecord, graph: &Graph, needs: &[MarkedNeed]) -> Vec<String> {
     let (nodes, run) = (graph.nodes(), &record.run);
     let own = OwnHolders::among(nodes, &run.region);
     let mut staying: BTreeMap<usize, Vec<&MarkedNeed>> = BTreeMap::new();
@@ -63,7 +63,7 @@ pub fn keep_for_marks(record: &mut RunRecord, graph: &Graph, needs: &[MarkedNeed
         let all: BTreeSet<&str> = needs.iter().map(|need| need.holder.id.as_str()).collect();
         let more = if all.len() > 1 { format!(", and {} more need it", all.len() - 1) } else { String::new() };
         let why = holder.reason(path, &record.run) + &more;
-        keep(record, graph, marked, &why);
+        retain(record, graph, marked, &why);
         if nodes[marked].fate.is_deleted() && needs.iter().any(|need| need.holder.may_end_in(&record.run)) {
             askable.push(id.clone());
         }
@@ -72,11 +72,11 @@ pub fn keep_for_marks(record: &mut RunRecord, graph: &Graph, needs: &[MarkedNeed
 }
 
 /// Retains what a resource needs by a mark, if that resource stays after all, for example for a neighbour.
-pub fn keep_for_holders(record: &mut RunRecord, graph: &Graph) {
+pub fn retain_for_holders(record: &mut RunRecord, graph: &Graph) {
     for (holder, needed) in record.traces.listed.holds.clone() {
         if stays(record, &holder) {
             for marked in (0..graph.nodes().len()).filter(|&node| needed.contains(&graph.nodes()[node].id)) {
-                keep(record, graph, marked, &format!("is used by {holder}, which is retained"));
+                retain(record, graph, marked, &format!("is used by {holder}, which is retained"));
             }
         }
     }
@@ -110,7 +110,7 @@ pub(super) fn is_needed_by_copies(Node { row, .. }: &Node) -> bool {
 }
 
 /// Retains a resource, and what stays with it.
-pub(crate) fn keep(record: &mut RunRecord, graph: &Graph, node: usize, why: &str) {
+pub(crate) fn retain(record: &mut RunRecord, graph: &Graph, node: usize, why: &str) {
     let (nodes, links) = (graph.nodes(), Links::of(graph, &record.run.region));
     let can_stay = |node: usize| record.resources.get(&nodes[node].id).is_some_and(|row| row.is_open() || row.is_retained());
     if !record.resources.get(&nodes[node].id).is_some_and(|row| row.is_open()) {

@@ -11,8 +11,8 @@ mod inside;
 mod overridden;
 mod spared;
 
-pub use in_teardown::{MarkedNeed, OwnHolders, graph_with_holders, keep_for_holders, keep_for_marks};
-pub(crate) use in_teardown::{keep, reaches};
+pub use in_teardown::{MarkedNeed, OwnHolders, graph_with_holders, retain_for_holders, retain_for_marks};
+pub(crate) use in_teardown::{reaches, retain};
 #[doc(hidden)]
 pub use inside::needs_inside;
 #[doc(hidden)]

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use super::{Marked, MarkedNeed, OwnHolders, choices};
 use crate::record::mark::{Gone, Holder, HolderKind};
-use crate::stays::causes::disposition::{Marks, released};
+use crate::stays::causes::disposition::{Reasons, released};
 use crate::{Fate, Node, RequestOption, Run, StackKey};
 
 /// A mark of one of the resources.
@@ -21,22 +21,22 @@ pub struct FoundMark {
 #[derive(Debug, Default)]
 pub struct Spared {
     /// Those that `deleteRetained` would delete.
-    pub released: Marks,
+    pub released: Reasons,
     /// Those that an earlier choice retains, whatever their policies say.
-    pub requested: Marks,
+    pub requested: Reasons,
     /// Those that a retained resource of another stack needs.
-    pub needed: Marks,
+    pub needed: Reasons,
     /// Those that are the network or the container of such a resource. They stay in the state.
-    pub occupied: Marks,
+    pub occupied: Reasons,
     /// The resources of a rollback journal that a list of leftovers or `retained.json` names. They have no mark.
     #[doc(hidden)]
-    pub left_on_purpose: Marks,
+    pub left_on_purpose: Reasons,
     /// What other data needs, or a resource that the run records itself. The first record decides about these.
     #[doc(hidden)]
     pub for_data: Vec<MarkedNeed>,
     /// Those that someone has dismissed, or has named in `retainResources`, in any stack and life.
     #[doc(hidden)]
-    pub chosen: Marks,
+    pub chosen: Reasons,
     /// All that have a mark.
     pub marked: BTreeSet<String>,
 }

@@ -13,7 +13,7 @@ use super::needs::{How, Naming, Needable};
 use crate::cdkd::identity::Hash;
 use crate::cdkd::kms::is_data;
 use crate::cdkd::state::bare_row;
-use crate::record::leftovers::{Entry, Kind, List, Listed, Lives};
+use crate::record::leftovers::{Entry, Kind, LeftoversOfRun, List, Lives};
 use crate::record::mark::{Holder, HolderKind};
 use crate::stays::leftovers::words;
 use crate::stays::rule::{Cause, Effect, Link, Links, SECRET, Survivor, follows, steps, with_all_causes};
@@ -130,7 +130,7 @@ impl<'a> Outside<'a> {
 
     /// The entries of a list in `region` that they may need. Their rows decide.
     #[doc(hidden)]
-    pub fn candidates(&self, list: &List, region: &str) -> Listed {
+    pub fn candidates(&self, list: &List, region: &str) -> LeftoversOfRun {
         let may_be_named = |entry: &Entry| {
             // A record can name its zone by the domain, which no entry has.
             entry.resource_type == "AWS::Route53::HostedZone" || !words(&entry.row(), region).is_disjoint(&self.words)
@@ -142,12 +142,12 @@ impl<'a> Outside<'a> {
             entries.extend(list.entries.iter().filter(|entry| entry.resource_type == GATEWAY_ATTACHMENT));
         }
         let entries = entries.into_iter().map(|entry| (entry.key(), entry.clone()));
-        Listed { entries: entries.collect(), ..Listed::default() }
+        LeftoversOfRun { entries: entries.collect(), ..LeftoversOfRun::default() }
     }
 
     /// Like [`Outside::needed_in`], for these entries of the list of `stack`.
     #[doc(hidden)]
-    pub fn needed_among(&self, listed: &Listed, lives: &Lives, stack: &str, region: &str) -> Vec<(Node, Vec<Holder>)> {
+    pub fn needed_among(&self, listed: &LeftoversOfRun, lives: &Lives, stack: &str, region: &str) -> Vec<(Node, Vec<Holder>)> {
         let nodes = listed.unordered_nodes(stack, lives);
         self.needed_in(&nodes, region).into_iter().map(|(node, holders)| (node.clone(), holders)).collect()
     }

@@ -41,7 +41,7 @@ pub(crate) use links::{ATTACHMENT, Link, Links, SECRET};
 pub use other_copies::other_copy_holders;
 pub(crate) use other_copies::{asks_for_copies, keys_of_copies};
 pub use references::Id;
-pub(crate) use retain::{Ending, Kept, keep_with, retain_with_survivors};
+pub(crate) use retain::{Ending, NeededSurvivor, retain_with, retain_with_survivors};
 pub(crate) use table::{Cause, Effect, follows};
 pub(crate) use walk::{Stay, Survivor, steps, walk, with_all_causes};
 

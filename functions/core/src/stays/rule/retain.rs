@@ -32,7 +32,7 @@ impl Ending {
 }
 
 /// A survivor that stays for another stack.
-pub(crate) struct Kept<'a> {
+pub(crate) struct NeededSurvivor<'a> {
     pub(crate) survivor: Survivor,
     /// Who needs it.
     pub(crate) why: &'a str,
@@ -61,10 +61,10 @@ pub(crate) fn retain_with_survivors(record: &mut RunRecord, links: &Links<'_>) {
 }
 
 /// Gives the `ending` to what stays with a survivor for another stack, and returns these nodes.
-pub(crate) fn keep_with(
+pub(crate) fn retain_with(
     links: &Links<'_>,
     record: &mut RunRecord,
-    Kept { survivor, why }: Kept<'_>,
+    NeededSurvivor { survivor, why }: NeededSurvivor<'_>,
     ending: Ending,
 ) -> Vec<usize> {
     let (nodes, effect) = (links.nodes(), if ending == Ending::OCCUPIED { Effect::Held } else { Effect::Retained });

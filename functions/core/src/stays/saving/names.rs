@@ -39,7 +39,7 @@ pub struct StackRecords {
     in_states: Vec<Candidate>,
     entries: Vec<Entry>,
     in_list: Vec<Candidate>,
-    /// Why the list of leftovers cannot be read. That must not keep anyone from saving deployed data.
+    /// Why the list of leftovers cannot be read. That must not stop anyone from saving deployed data.
     pub unread_list: Option<RunError>,
 }
 

@@ -6,7 +6,7 @@
 use std::collections::{BTreeSet, HashMap};
 
 use super::CriticalPath;
-use super::leftovers::{keep_with_survivors, kept_by};
+use super::leftovers::{retain_needed_leftovers, staying_with};
 use super::plan_state::PlanState;
 use crate::cdkd::kms::is_data;
 use crate::record::mark::{Holder, HolderKind};
@@ -39,7 +39,7 @@ pub fn adopted_needs<'a>(record: &RunRecord, graph: &'a Graph) -> Vec<AdoptedNee
         let whole = std::iter::successors(Some(id), whole_of).take(listed.wholes.len() + 1).last().unwrap_or(id);
         let Some((&node, &whole)) = by_id.get(id.as_str()).zip(by_id.get(whole.as_str())) else { continue };
         let kept = |cause| -> BTreeSet<usize> {
-            kept_by(&state, Survivor { node, cause }, &by_id).into_iter().map(|(other, _)| other).filter(is_left).collect()
+            staying_with(&state, Survivor { node, cause }, &by_id).into_iter().map(|(other, _)| other).filter(is_left).collect()
         };
         let (always, in_use) = (kept(Cause::Policy), kept(Cause::Neighbour));
         let around = steps(&state.links, Survivor { node, cause: Cause::Policy }, |effect| effect == Effect::Held);
@@ -60,7 +60,7 @@ pub fn adopted_needs<'a>(record: &RunRecord, graph: &'a Graph) -> Vec<AdoptedNee
 /// The first record of a run for leftovers, in which also those are retained that stay only with others.
 pub fn with_all_survivors(mut record: RunRecord, graph: &Graph) -> RunRecord {
     let (mut resources, critical_path) = (std::mem::take(&mut record.resources), CriticalPath::of(graph));
-    keep_with_survivors(&mut PlanState::of(&mut record, &mut resources, graph, &critical_path));
+    retain_needed_leftovers(&mut PlanState::of(&mut record, &mut resources, graph, &critical_path));
     record.resources = resources;
     record
 }

@@ -5,7 +5,7 @@ use super::existence::answer_of;
 use super::{PlanContext, frontier};
 use crate::record::leftovers::{Candidate, Treatment};
 use crate::record::{Answer, Existence, PlanNext};
-use crate::stays::candidates::keep_for;
+use crate::stays::candidates::retain_for;
 use crate::{Graph, RunRecord, Task, TaskMode, TaskResult};
 
 /// Fewer than in other waves, because each task has an ID of up to 1 KiB.
@@ -59,7 +59,7 @@ pub(super) fn apply(record: &mut RunRecord, graph: &Graph, asked: u64, results: 
         }
         let is_open = candidate.existence == Some(Existence::NotAsked);
         if !is_open && !has_begun {
-            keep_for(record, graph, &candidate);
+            retain_for(record, graph, &candidate);
             has_answers = true;
         }
         let is_in_state = record.traces.orphans.iter().any(|orphan| candidate.stands_for(orphan));

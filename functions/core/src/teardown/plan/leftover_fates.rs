@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::CriticalPath;
-use super::leftovers::{keep_with_survivors, settle_guarded};
+use super::leftovers::{retain_needed_leftovers, settle_guarded};
 use super::plan_state::PlanState;
 use crate::stays::rule::why_copy_stays;
 use crate::{Code, Graph, RunRecord, Status};
@@ -33,7 +33,7 @@ pub fn leftover_fates(mut record: RunRecord, graph: &Graph) -> LeftoverFates {
     let (mut resources, critical_path) = (std::mem::take(&mut record.resources), CriticalPath::of(graph));
     let mut state = PlanState::of(&mut record, &mut resources, graph, &critical_path);
     settle_guarded(&mut state);
-    keep_with_survivors(&mut state);
+    retain_needed_leftovers(&mut state);
     let (run, listed) = (&state.record.run, &state.record.traces.listed);
     let (mut fates, mut room) = (LeftoverFates::new(), listed.most.unwrap_or(usize::MAX));
     for &node in graph.in_order() {

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::{CriticalPath, PlanContext, PlanState, blocked, bound, frontier, results, tasks};
 use crate::base::nesting;
-use crate::record::leftovers::{Keep, LOG_GROUP, LogFate, LogGroup};
+use crate::record::leftovers::{LOG_GROUP, LogFate, LogGroup, WhyLogsStay};
 use crate::record::{Answer, PlanNext};
 use crate::{Graph, Node, ResourceRecord, RunRecord, Status, Task, TaskResult};
 
@@ -40,7 +40,7 @@ fn keep_unplanned(record: &mut RunRecord) {
             unplanned.insert(name.clone());
         }
     }
-    record.traces.keep_logs(&Keep::NotPlanned, |name| unplanned.contains(name));
+    record.traces.retain_logs(&WhyLogsStay::NotPlanned, |name| unplanned.contains(name));
 }
 
 /// Adds the groups that are to be deleted, and withdraws those that another stack has begun to use while they waited.

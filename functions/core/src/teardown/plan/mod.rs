@@ -55,11 +55,9 @@ pub use key_uses::order_keys;
 pub use leftover_fates::{LeftoverFate, LeftoverFates, leftover_fates};
 #[doc(hidden)]
 pub use leftovers::expect_last_answers;
-pub use leftovers::keep_leftovers;
 #[doc(hidden)]
 pub use leftovers::leftovers_that_may_go;
 pub use log_deletes::begins_log_delete;
-pub use needed::keep_for_others;
 use plan_state::PlanState;
 pub use shared::share;
 #[doc(hidden)]
@@ -67,9 +65,10 @@ pub use tasks::share_reads;
 pub use tasks::{existence_checks, tasks};
 pub use warm_up::workers_to_warm_up;
 
+pub use crate::old_paths::of_plan::*;
 use crate::record::{PlanNext, critical_path};
 pub use crate::stays::causes::disposition;
-use crate::stays::causes::{self, key_uses, leftovers, needed, plan_state, shared};
+use crate::stays::causes::{self, key_uses, leftovers, plan_state, shared};
 use crate::stays::leftovers::note_facts;
 use crate::{Graph, Millis, RunRecord, TaskResult};
 

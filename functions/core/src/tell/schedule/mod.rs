@@ -11,6 +11,7 @@ pub use stamp::Stamp;
 
 use crate::base::page::{in_utc, sentence};
 use crate::base::text;
+pub use crate::old_paths::of_schedule::*;
 use crate::request::command::{Ebb, Verb};
 use crate::sweep::Sweep;
 use crate::{ExecutionArn, Millis};
@@ -106,7 +107,7 @@ fn hide_ids(value: &mut Value) {
 #[serde_with::skip_serializing_none]
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Listed {
+pub struct ListedSchedule {
     pub name: String,
     pub group: String,
     pub expression: String,
@@ -125,7 +126,7 @@ pub struct Listed {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Schedules {
-    pub schedules: Vec<Listed>,
+    pub schedules: Vec<ListedSchedule>,
     /// Why the list may be incomplete.
     pub warnings: Vec<String>,
     /// The sweeps that run, and go on without their schedules. `None` if the app cannot tell, or is older than 0.3.0.

@@ -1,8 +1,8 @@
 //! Finds the entries that leave their list without an answer of AWS.
 
 use ebb_core::base::nesting;
-use ebb_core::record::leftovers::{Bar, Entry};
-use ebb_core::stays::leftovers::Choice;
+use ebb_core::record::leftovers::{Entry, WhyEntryStays};
+use ebb_core::stays::leftovers::ChosenLeftovers;
 use ebb_core::stays::neighbours::Need;
 use ebb_core::{Bucket, Code, Run, StateSummary};
 use ebb_store::prefixes::AllStates;
@@ -13,7 +13,7 @@ use crate::neighbours::NeighbourFindings;
 const VALIDATION_RECORD: &str =
     "its certificate is gone. Ebb leaves a validation record in its zone, and does not list it any more";
 
-pub(super) fn note(run: &Run, choice: &mut Choice, found: &mut NeighbourFindings, states: &AllStates) {
+pub(super) fn note(run: &Run, choice: &mut ChosenLeftovers, found: &mut NeighbourFindings, states: &AllStates) {
     for (id, entry) in &choice.listed.entries {
         if let Some(why) = entry.why_handed_over(run, &found.log_groups)
             && is_life_over(run, entry, states)
@@ -26,19 +26,19 @@ pub(super) fn note(run: &Run, choice: &mut Choice, found: &mut NeighbourFindings
             choice.listed.adopted.insert(id.clone());
         }
         if entry.nested_stack().is_some_and(|stack| !is_deployed(run, &stack, states)) {
-            choice.bars.insert(id.clone(), Bar::new(Code::RecordGone, "its state does not exist any more"));
+            choice.bars.insert(id.clone(), WhyEntryStays::new(Code::RecordGone, "its state does not exist any more"));
         }
         if entry.is_validation_record() && entry.too_young(run).is_none() {
             let is_chosen = choice.bars.get(id).is_some_and(|bar| bar.code != Code::Retained);
             if !is_chosen && !found.verdict.shared.contains_key(id) {
-                choice.bars.insert(id.clone(), Bar::new(Code::RecordGone, VALIDATION_RECORD));
+                choice.bars.insert(id.clone(), WhyEntryStays::new(Code::RecordGone, VALIDATION_RECORD));
             }
         }
     }
 }
 
 /// Ends a begun create if the stack is deployed again with that logical ID. A person who looked for it could find the new resource.
-pub(super) async fn note_begun(bucket: &dyn Bucket, run: &Run, choice: &mut Choice, states: &AllStates) {
+pub(super) async fn note_begun(bucket: &dyn Bucket, run: &Run, choice: &mut ChosenLeftovers, states: &AllStates) {
     let begun = choice.listed.entries.iter().filter(|(_, entry)| entry.is_begun_create() && entry.facts.needs.is_empty());
     for (id, entry) in begun {
         let (stack, logical_id) = entry.origin();
@@ -46,7 +46,7 @@ pub(super) async fn note_begun(bucket: &dyn Bucket, run: &Run, choice: &mut Choi
             && let Ok(Some(state)) = state_file::read_only(bucket, &run.key().sibling(stack)).await
             && state.contains(logical_id)
         {
-            choice.bars.insert(id.clone(), Bar::new(Code::Shared, "a later deployment has created its logical ID"));
+            choice.bars.insert(id.clone(), WhyEntryStays::new(Code::Shared, "a later deployment has created its logical ID"));
             choice.listed.adopted.insert(id.clone());
         }
     }

@@ -74,8 +74,8 @@ impl Rehearsal<'_> {
         let (Ok(list), mut dues) = (&of.list, Vec::new()) else { return Ok(Vec::new()) };
         for entry in &list.entries {
             let file = adoptable::read(&self.bucket, &self.key(&of.stack).sibling(entry.origin().0)).await?.unwrap_or_default();
-            let kept_at = file.kept_at(&entry.resource_type, &entry.physical_id);
-            for since in [Some(entry.left_at), Some(entry.last_wanted()), kept_at].into_iter().flatten() {
+            let retained_at = file.retained_at(&entry.resource_type, &entry.physical_id);
+            for since in [Some(entry.left_at), Some(entry.last_wanted()), retained_at].into_iter().flatten() {
                 let subject = Subject { stack: of.stack.clone(), entry: Some(entry.key()) };
                 dues.push(Due { subject, at: since.saturating_add(age).saturating_add(1) });
             }

@@ -144,7 +144,7 @@ impl Freeing<'_> {
         let mut latest = 0;
         for entry in &list.entries {
             let file = adoptable::read(at.bucket, &at.run.key().sibling(entry.origin().0)).await?.unwrap_or_default();
-            latest = latest.max(entry.last_wanted()).max(file.kept_at(&entry.resource_type, &entry.physical_id).unwrap_or(0));
+            latest = latest.max(entry.last_wanted()).max(file.retained_at(&entry.resource_type, &entry.physical_id).unwrap_or(0));
         }
         Ok(OnlyLeftovers::Before(latest + 1))
     }
@@ -209,7 +209,7 @@ fn why_it_stays<'a>(entry: &'a Entry, fates: &'a LeftoverFates) -> Option<&'a st
     match fates.get(&entry.key())? {
         LeftoverFate::Needed { why } | LeftoverFate::Stays { why } => Some(why),
         LeftoverFate::Deleted { .. } | LeftoverFate::Deferred => {
-            entry.notes.kept_by_aws.as_ref().and(entry.stuck()).map(|stuck| &*stuck.why)
+            entry.notes.refused_by_aws.as_ref().and(entry.stuck()).map(|stuck| &*stuck.why)
         }
     }
 }

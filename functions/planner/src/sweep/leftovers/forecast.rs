@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use ebb_core::record::leftovers::{Entry, List};
 use ebb_core::record::mark::Gone;
-use ebb_core::stays::leftovers::Choice;
-use ebb_core::sweep::leftovers::{all_needed, is_time_to_ask, kept_by_aws, nothing_due, with_data};
+use ebb_core::stays::leftovers::ChosenLeftovers;
+use ebb_core::sweep::leftovers::{all_needed, is_time_to_ask, nothing_due, refused_by_aws, with_data};
 use ebb_core::sweep::room::Room;
 use ebb_core::sweep::select::{Earlier, Excluded, Forecast};
 use ebb_core::sweep::{Tree, losses_of_leftovers};
@@ -15,7 +15,7 @@ use ebb_store::at_once;
 use ebb_store::leftovers::check_stack;
 
 use super::look::Prospect;
-use super::{Listed, Lists};
+use super::{ListOfStack, Lists};
 use crate::extended_rights::usual_seconds;
 use crate::retry::retry_transient;
 use crate::survey::only_leftovers::{Around, first_record, survey_of};
@@ -40,7 +40,7 @@ pub(super) struct Going {
 }
 
 impl Going {
-    pub(super) fn of(mut record: RunRecord, graph: &Graph, listed: &Listed) -> Going {
+    pub(super) fn of(mut record: RunRecord, graph: &Graph, listed: &ListOfStack) -> Going {
         let mut at_most = leftovers_that_may_go(record.clone(), graph);
         at_most.retain(|entry| listed.still_left.contains(&entry.key()));
         expect_last_answers(&mut record);
@@ -54,7 +54,7 @@ impl Going {
     pub(super) fn prospect(&self) -> Prospect {
         match self.expected {
             0 if self.at_most.is_empty() => Prospect::Nothing,
-            0 => Prospect::KeptByAws,
+            0 => Prospect::RefusedByAws,
             entries => Prospect::Deletes(entries),
         }
     }
@@ -73,7 +73,7 @@ struct Candidate {
 /// The lists of a location, and the verdicts so far.
 struct Examination<'a> {
     lists: &'a Lists<'a>,
-    all: &'a [Listed],
+    all: &'a [ListOfStack],
     trees: &'a [Tree],
     earlier: &'a Earlier,
     found: Forecasts,
@@ -83,7 +83,7 @@ impl Lists<'_> {
     /// The lists `to_check` get a run even if nothing of them can be deleted.
     pub(super) async fn forecast(
         &self,
-        all: &[Listed],
+        all: &[ListOfStack],
         trees: &[Tree],
         picked: &[usize],
         to_check: &[usize],
@@ -101,7 +101,7 @@ impl Lists<'_> {
     }
 
     /// The error says why the teardown would be refused.
-    async fn outlook(&self, listed: &Listed) -> Result<(Going, Forecast)> {
+    async fn outlook(&self, listed: &ListOfStack) -> Result<(Going, Forecast)> {
         let (run, list) = (&self.run(&listed.stack), listed.list.as_ref().map_err(Clone::clone)?);
         let (at, guardrails, gone) = (self.deps.neighbourhood(self.bucket, run), &self.deps.guardrails, Gone::default());
         guardrails.check_run(run, &run.stack)?;
@@ -126,7 +126,7 @@ impl Examination<'_> {
         let (listed, tree, guardrails) = (&self.all[at], &self.trees[at], &self.lists.deps.guardrails);
         let (mut list, run) = (List::clone(listed.list.as_ref().ok()?), self.lists.run(&listed.stack));
         list.entries = listed.worth_asking().cloned().collect();
-        let choice = Choice::of(&list, &run, guardrails, &guardrails.self_protection(&run.bucket, None));
+        let choice = ChosenLeftovers::of(&list, &run, guardrails, &guardrails.self_protection(&run.bucket, None));
         let asks = is_checked || is_time_to_ask(&run, tree, &choice, &self.earlier.failures);
         let Some(why) = nothing_due(tree, &choice).or_else(|| why_idle(listed.prospect, tree)) else {
             let entries = if let Prospect::Deletes(entries) = listed.prospect { entries } else { list.entries.len() };
@@ -172,7 +172,7 @@ impl Examination<'_> {
         }
         // A run that only asks can find that AWS lets the data go by now.
         self.found.lost_data.insert(self.all[at].stack.clone(), with_data(going.at_most.iter()));
-        if let Listed { stack, list: Ok(list), .. } = &self.all[at] {
+        if let ListOfStack { stack, list: Ok(list), .. } = &self.all[at] {
             self.found.losses.insert(stack.clone(), losses_of_leftovers(&stack.stack, &list.entries, &going.at_most));
         }
         self.found.verdicts.push((at, Ok(forecast)));
@@ -183,7 +183,7 @@ impl Examination<'_> {
 fn why_idle(prospect: Prospect, tree: &Tree) -> Option<Excluded> {
     match prospect {
         Prospect::Nothing => Some(all_needed(tree)),
-        Prospect::KeptByAws => Some(kept_by_aws(tree)),
+        Prospect::RefusedByAws => Some(refused_by_aws(tree)),
         Prospect::Unknown | Prospect::Deletes(_) => None,
     }
 }

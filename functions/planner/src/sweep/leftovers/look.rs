@@ -14,7 +14,7 @@ use ebb_core::{Graph, Result, Run, RunRecord, RunResult, WarningKind};
 use ebb_store::{at_once, leftovers, retained};
 
 use super::forecast::Going;
-use super::{Listed, Lists};
+use super::{ListOfStack, Lists};
 use crate::needs::remember;
 use crate::retry::retry_transient;
 use crate::survey::only_leftovers::{first_record, survey_of_states};
@@ -26,7 +26,7 @@ pub(super) enum Prospect {
     Unknown,
     Nothing,
     /// Only what a check in AWS has refused last time.
-    KeptByAws,
+    RefusedByAws,
     /// So many entries.
     Deletes(usize),
 }
@@ -42,8 +42,8 @@ struct Seen {
 }
 
 impl Lists<'_> {
-    pub(super) async fn look_at_all(&self, all: &mut [Listed]) -> Result<Vec<Warning>> {
-        let trees: Vec<Tree> = all.iter().map(Listed::tree).collect();
+    pub(super) async fn look_at_all(&self, all: &mut [ListOfStack]) -> Result<Vec<Warning>> {
+        let trees: Vec<Tree> = all.iter().map(ListOfStack::tree).collect();
         let (picked, _) = pick_lists(&trees, &self.location.select, self.sweep.timestamp);
         let looks: Vec<_> = picked.iter().map(|&at| self.look(&all[at])).collect();
         let (looks, mut warnings) = (at_once(looks).await, Vec::new());
@@ -70,7 +70,7 @@ impl Lists<'_> {
         Ok(warnings)
     }
 
-    async fn look(&self, listed: &Listed) -> Result<Seen> {
+    async fn look(&self, listed: &ListOfStack) -> Result<Seen> {
         let list = listed.list.as_ref().map_err(Clone::clone)?;
         let run = Run { dry_run: self.writable.is_none(), ..self.run(&listed.stack) };
         let (clock, mut update, mut prospect) = (&*self.deps.services.clock, Update::default(), Prospect::Nothing);

@@ -4,7 +4,7 @@ use serde_json::{Value, json};
 
 use super::{Bench, QUEUE, TABLE, TOKEN, run};
 use crate::stays::rule::needed_keys;
-use crate::teardown::plan::disposition::{Marks, decide, restore};
+use crate::teardown::plan::disposition::{Reasons, decide, restore};
 use crate::{Fate, Graph, Layout, Node, Retention, Run, StateDoc, Status};
 
 const KEY: &str = "0a1b2c3d-0a1b-0a1b-0a1b-0a1b2c3d4e5f";
@@ -29,12 +29,12 @@ fn deleting_retained() -> Run {
 
 fn bench(rows: &Value, run: Run) -> Bench {
     let mut nodes = nodes(&[("S", rows)]);
-    decide(&mut nodes, &run, &Marks::new());
+    decide(&mut nodes, &run, &Reasons::new());
     Bench::of(Graph::build(nodes).unwrap(), run)
 }
 
 /// The IDs of the resources that stay.
-fn retained(mut nodes: Vec<Node>, run: &Run, marks: &Marks) -> Vec<String> {
+fn retained(mut nodes: Vec<Node>, run: &Run, marks: &Reasons) -> Vec<String> {
     decide(&mut nodes, run, marks);
     nodes.into_iter().filter(|node| node.fate.is_retained()).map(|node| node.id).collect()
 }
@@ -86,7 +86,7 @@ fn a_bucket_that_the_request_retains_is_not_emptied() {
         "OtherCleaner": row("Custom::Cleaner", "o", "Delete", json!({"Buckets": ["other"]}), &[]),
     });
     assert_eq!(
-        retained(nodes(&[("S", &rows)]), &retaining(&["Kept"]), &Marks::new()),
+        retained(nodes(&[("S", &rows)]), &retaining(&["Kept"]), &Reasons::new()),
         ["S/Kept", "S/KeptEmptier", "S/KeptSite", "S/OwnCleaner"]
     );
 }
@@ -106,10 +106,10 @@ fn delete_retained_spares_settings_with_what_they_need_and_what_was_retained_for
     });
     rows["Earlier"]["ebbRetainedByRequest"] = json!(true);
     let run = Run { retain_resources: vec!["Named".into()], ..deleting_retained() };
-    let marks = Marks::from([("S/Marked".to_owned(), "why".to_owned())]);
+    let marks = Reasons::from([("S/Marked".to_owned(), "why".to_owned())]);
     let spared = ["S/Account", "S/Role", "S/RolePolicy", "S/Member", "S/Earlier", "S/Marked", "S/Named"];
     assert_eq!(retained(nodes(&[("S", &rows)]), &run, &marks), spared);
-    assert_eq!(retained(nodes(&[("S", &rows)]), &retaining(&[]), &Marks::new()).len(), 9, "without the option");
+    assert_eq!(retained(nodes(&[("S", &rows)]), &retaining(&[]), &Reasons::new()).len(), 9, "without the option");
 }
 
 #[test]
@@ -119,7 +119,10 @@ fn delete_retained_spares_a_setting_in_a_retained_nested_stack_whatever_its_own_
         "Account": row("AWS::ApiGateway::Account", "a", "Delete", json!({}), &[]),
         "Queue": row(QUEUE, "q", "Delete", json!({}), &[]),
     });
-    assert_eq!(retained(nodes(&[("S", &parent), ("S~Child", &child)]), &deleting_retained(), &Marks::new()), ["S~Child/Account"]);
+    assert_eq!(
+        retained(nodes(&[("S", &parent), ("S~Child", &child)]), &deleting_retained(), &Reasons::new()),
+        ["S~Child/Account"]
+    );
 }
 
 #[test]
@@ -129,7 +132,7 @@ fn later_plans_have_the_fates_of_the_first() {
         "Table": row(TABLE, "orders", "Retain", json!({}), &[]),
     });
     let (mut first, mut later) = (nodes(&[("S", &rows)]), nodes(&[("S", &rows)]));
-    decide(&mut first, &deleting_retained(), &Marks::from([("S/Marked".to_owned(), "why".to_owned())]));
+    decide(&mut first, &deleting_retained(), &Reasons::from([("S/Marked".to_owned(), "why".to_owned())]));
     let bench = Bench::of(Graph::build(first).unwrap(), deleting_retained());
     assert_eq!((bench.status("Marked"), bench.message("Marked")), (Status::Retained, "retained in spite of deleteRetained: why"));
     restore(&mut later, &bench.record);

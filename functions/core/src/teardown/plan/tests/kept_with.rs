@@ -34,7 +34,7 @@ fn an_encrypted_log_group_is_retained_with_its_key_and_the_run_is_complete() {
     assert_eq!(bench.message("K485CC42E"), "is used by S/L2EA2915D, which is retained");
     assert!(bench.record.counts().is_clean());
     // The state gets the policy `Retain` for it, so that a later run and cdkd keep it, too.
-    assert_eq!(Vec::from_iter(bench.record.kept_keys_in("S")), ["K485CC42E"]);
+    assert_eq!(Vec::from_iter(bench.record.retained_keys_in("S")), ["K485CC42E"]);
 }
 
 #[test]

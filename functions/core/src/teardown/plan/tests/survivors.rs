@@ -8,9 +8,10 @@ use serde_json::json;
 
 use super::defaults::{retaining, sample, succeeds};
 use super::{Bench, run};
+use crate::stays::causes::needed::retain_for_others;
 use crate::stays::neighbours::{Need, Neighbour};
-use crate::teardown::plan::disposition::{Marks, decide};
-use crate::teardown::plan::{keep_for_others, share};
+use crate::teardown::plan::disposition::{Reasons, decide};
+use crate::teardown::plan::share;
 use crate::{Code, Graph, Node, Preflight, Run, Status, Task, TaskOutcome, TaskResult};
 
 const STATES: [&str; 8] = [
@@ -38,10 +39,10 @@ fn finished(state: &str, id: &str, cause: &str) -> Bench {
     let mut nodes = retaining(nodes, &Vec::from_iter((cause == "policy").then_some(id)));
     let retain_resources = Vec::from_iter((cause == "request").then(|| id.to_owned()));
     let run = Run { retain_resources, ..run(json!({"skipGuarded": true})) };
-    decide(&mut nodes, &run, &Marks::new());
+    decide(&mut nodes, &run, &Reasons::new());
     let (mut bench, id) = (Bench::of(Graph::build(nodes).unwrap(), run), format!("S/{id}"));
     match cause {
-        "neighbour" => keep_for_others(&mut bench.record, &bench.graph, &[(id.clone(), Need::Retain("why".into()))].into()),
+        "neighbour" => retain_for_others(&mut bench.record, &bench.graph, &[(id.clone(), Need::Retain("why".into()))].into()),
         "shared" => {
             let found = BTreeMap::from([(id.clone(), Neighbour { name: "Other".into(), is_certain: true })]);
             // A dry run decides at once, without giving the resource up first.
