@@ -82,7 +82,7 @@ def test_install_run_a_teardown_and_remove(tmp_path: Path) -> None:
         (install,), (remove,) = commands(INSTALLATION, "From a clone"), commands(INSTALLATION, "Remove")
         printed = succeeded(run("bash", "-c", install))
         assert f"account {ACCOUNT}, region {REGION}" in printed
-        assert (described(emulator)["DenyStacks"], described(emulator)["ExtendedRights"]) == ("Prod*", "false")
+        assert (described(emulator)["DenyStacks"], described(emulator)["ExtendedRights"]) == ("*prod*", "false")
         s3, code = emulator.client("s3"), f"ebb-artifacts-{ACCOUNT}-{REGION}"
         assert set(s3.get_public_access_block(Bucket=code)["PublicAccessBlockConfiguration"].values()) == {True}
         assert s3.get_bucket_encryption(Bucket=code)["ServerSideEncryptionConfiguration"]["Rules"]
