@@ -156,5 +156,7 @@ def test_the_report_is_written_as_json_and_as_a_page(finished: Teardown) -> None
 
 def test_every_write_of_the_state_is_conditional(finished: Teardown) -> None:
     writes = [e for e in finished.journal if e["parameters"].get("Key") == finished.key("state.json")]
-    assert writes, "the state is written during the run"
+    assert {e["action"] for e in writes} == {"PutObject", "DeleteObject"}, "the run trims the state, and then deletes it"
+    # `If-Match: *` would accept a state that another process has written.
+    assert [e for e in writes if e["conditions"].get("If-Match") in (None, "", "*")] == [], "each names the ETag that Ebb has read"
     assert {e["status"] for e in writes} <= {200, 204}, "no write failed, because no other process wrote the state"

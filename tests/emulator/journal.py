@@ -11,6 +11,7 @@ from .protocol import Call, Reply
 _TEXT = 200  # characters kept of a parameter
 _COUNT = 16  # parameters kept of a call
 _SECRET = ("SecretString", "SecretBinary", "Password")
+_CONDITIONS = ("If-Match", "If-None-Match")
 
 
 class Journal:
@@ -32,6 +33,7 @@ class Journal:
             "service": call.service,
             "action": call.action,
             "parameters": key_parameters(call),
+            "conditions": {name: call.headers[name] for name in _CONDITIONS if name in call.headers},
             "status": reply.status if reply else 0,
             "code": reply.error_code if reply else None,
             "agent": call.agent,
