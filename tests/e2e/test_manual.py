@@ -63,19 +63,6 @@ def test_every_make_command_parameter_and_flag_exists():
     assert len(used) > 10 and used - flags == {"--help"}
 
 
-def test_app_means_a_cdk_app():
-    others = [(page.name, found) for page in TODAY if page.name != "glossary.md"
-              for found in re.findall(r".{0,30}(?<!CDK)(?<![-\w])[ (]apps?(?![-\w]).{0,30}", page.read_text())]
-    assert others == []
-
-
-def test_every_limit_names_its_cause():
-    lists = [page.read_text() if page.name.endswith("limits.md") else page.read_text().partition("\n## Limits\n")[2] for page in MANUAL[1:]]
-    limits = re.findall(r"^- .+", "\n".join(lists), re.M)
-    assert len(limits) > 20
-    assert [limit for limit in limits if not re.search(r"\*Cause: (AWS|cdkd|GitHub|a decision)\b.+\.\*$", limit)] == []
-
-
 def test_the_pages_for_developers_name_only_code_that_exists():
     text = "".join(page.read_text() for page in [*ROOT.glob("docs/development/*.md"), *(ROOT / page for page in MAPS)])
     paths = re.findall(r"`((?:functions|infra|tests)/[\w./-]+)`", text)

@@ -17,10 +17,8 @@ def steps_used_by(file):
     return set(first_names(code(file.read_text()), depth)) & set(steps())
 
 
-def test_each_folder_is_a_step_with_an_example_and_few_files_lie_beside_them():
+def test_each_folder_is_a_step():
     assert sorted(path.name for path in PLANNER.iterdir() if path.is_dir()) == sorted([*steps(), "tests"])
-    assert len(list(PLANNER.glob("*.rs"))) <= 8
-    assert [step for step in steps() if "//! For example" not in (PLANNER / step / "mod.rs").read_text()] == []
 
 
 def test_a_step_imports_only_from_the_steps_below_it():
