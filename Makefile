@@ -13,8 +13,8 @@ export RUSTC_WRAPPER ?= $(CURDIR)/.ci/rustc
 
 # Not PYTHON, with which a user chooses the Python that .ci/setup makes the environment from.
 PY := $(EBB_VENV)/bin/python -B
-# The limit ends a test that hangs. It is long, because a busy machine can need ten times as long.
-PYTEST := $(PY) -m pytest -p no:cacheprovider --rootdir . --timeout 900
+# Its options are in pytest.ini.
+PYTEST := $(PY) -m pytest
 # Most tests of a file share an emulator, so a file runs in one process. tests/conftest.py says how many there are.
 SIDE_BY_SIDE := -n auto --dist loadfile --no-loadscope-reorder
 FUNCTIONS := planner worker lock-keeper finalizer console
