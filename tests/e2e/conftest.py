@@ -12,6 +12,7 @@ from emulator import Emulator, seed
 
 from app import App
 from no_cargo import NoCargo
+from shared_fixtures import ebb  # noqa: F401
 
 
 # The files that take longest. They run first, so that the processes of a tier end at about the same time.

@@ -29,9 +29,9 @@ def app():
 
 
 @pytest.fixture
-def ebb(app, tmp_path):
+def ebb(app, ebb):
     stacks.forget_stacks(app)
-    return Command(ARTIFACTS / "ebb", app.emulator.endpoint, tmp_path)
+    return ebb
 
 
 def needs_a_person(app, ebb, name):

@@ -9,12 +9,9 @@ import pytest
 
 from app import REGION, App, error, message, outcome
 from emulator import Emulator, seed
+from outcomes import DELETED, PARTIAL, REFUSED
 from type_cases import databases, network
 from type_cases.case import made
-
-DELETED = ("SUCCEEDED", "Deleted")
-REFUSED = ("FAILED", "Refused")
-PARTIAL = ("FAILED", "Partial")
 
 
 @pytest.fixture(scope="module")

@@ -12,11 +12,11 @@ import pytest
 import fleet
 from app import REGION, ROOT, STATE_BUCKET, error, message, outcome
 from emulator import seed
+from outcomes import DELETED
 
 sys.path.append(str(ROOT / "tests/console"))
 from cloudwatch import Dashboard
 
-DELETED = ("SUCCEEDED", "Deleted")
 # With only a stack's name, this command of cdkd drops the stack's records in every region.
 DROPS_A_STACK = re.compile(r"state\W+orphan")
 NEWER = {"version": 19, "minReaderVersion": 17}

@@ -10,9 +10,9 @@ from typing import Any
 
 from app import STATE_BUCKET, App, error, outcome
 from emulator import seed
+from outcomes import DELETED
 
 Name = Callable[[str], str]
-DELETED = ("SUCCEEDED", "Deleted")
 # Writes the event that it gets into a parameter.
 RECORDER = """
 import json, os, boto3

@@ -8,20 +8,14 @@ from collections.abc import Iterator
 
 import pytest
 
-from app import ARTIFACTS, REGION, App
+from app import REGION, App
 from emulator import Emulator, seed, until
-from emulator.command import Command
 
 
 @pytest.fixture(scope="module")
 def app() -> Iterator[App]:
     with Emulator(wait_scale=0.02) as emulator:
         yield App.deployed(emulator, DenyStacks="Prod*")
-
-
-@pytest.fixture
-def ebb(app, tmp_path):
-    return Command(ARTIFACTS / "ebb", app.emulator.endpoint, tmp_path)
 
 
 def tiny(app, title, **fields):
@@ -342,6 +336,6 @@ def test_a_profile_with_a_credential_process_wins_over_the_environment(app, ebb)
     assert elsewhere("list", "--profile", "broken").err.startswith("error: your AWS credentials cannot be loaded")
 
 
-def test_a_shell_completes_commands(ebb):
+def test_a_shell_completes_commands(app, ebb):
     completed = ebb.shell("""bash -c 'source <(ebb completions bash); COMP_WORDS=(ebb des) COMP_CWORD=1; _ebb ebb des ebb; echo "${COMPREPLY[@]}"'""")
     assert completed.out == "destroy\n"

@@ -36,14 +36,13 @@ def app() -> Iterator[App]:
 
 
 @pytest.fixture
-def ebb(app: App, tmp_path: Path) -> Command:
+def ebb(app: App, ebb: Command, tmp_path: Path) -> Command:
     iam, user = app.emulator.client("iam"), tmp_path.name[-60:]
     iam.create_user(UserName=user)
     for policy in ("pipeline", "operator"):
         iam.attach_user_policy(UserName=user, PolicyArn=f"arn:aws:iam::{ACCOUNT}:policy/ebb-{REGION}-{policy}")
     key = iam.create_access_key(UserName=user)["AccessKey"]
-    command = Command(ARTIFACTS / "ebb", app.emulator.endpoint, tmp_path)
-    return command.having(AWS_ACCESS_KEY_ID=key["AccessKeyId"], AWS_SECRET_ACCESS_KEY=key["SecretAccessKey"])
+    return ebb.having(AWS_ACCESS_KEY_ID=key["AccessKeyId"], AWS_SECRET_ACCESS_KEY=key["SecretAccessKey"])
 
 
 def deny_delete(app: App, stack: seed.StackBuilder) -> None:

@@ -8,20 +8,14 @@ import re
 
 import pytest
 
-from app import ARTIFACTS, REGION, App
+from app import REGION, App
 from emulator import Emulator, seed
-from emulator.command import Command
 
 
 @pytest.fixture(scope="module")
 def app():
     with Emulator(iam=True, wait_scale=0.02) as emulator:
         yield App.with_its_own_rights(emulator, AllowDeleteRetained="Shop*")
-
-
-@pytest.fixture
-def ebb(app, tmp_path):
-    return Command(ARTIFACTS / "ebb", app.emulator.endpoint, tmp_path)
 
 
 def deployed(app, name):

@@ -7,12 +7,12 @@ from collections.abc import Callable
 
 from app import ACCOUNT, ROOT, App, error, outcome
 from emulator import seed
+from outcomes import DELETED
 
 sys.path.append(str(ROOT / "tests/console"))
 from cloudwatch import Dashboard
 
 Name = Callable[[str], str]
-DELETED = ("SUCCEEDED", "Deleted")
 
 
 def test_a_serverless_cache_is_deleted_with_its_final_snapshot(fast_app: App, name: Name) -> None:

@@ -5,20 +5,14 @@ from __future__ import annotations
 import pytest
 
 import fleet
-from app import ARTIFACTS, App
+from app import App
 from emulator import Emulator
-from emulator.command import Command
 
 
 @pytest.fixture(scope="module")
 def app():
     with Emulator(wait_scale=0.02) as emulator:
         yield App.deployed(emulator)
-
-
-@pytest.fixture
-def ebb(app, tmp_path):
-    return Command(ARTIFACTS / "ebb", app.emulator.endpoint, tmp_path)
 
 
 def test_a_sweep_without_a_plan_warns_before_it_starts(app, ebb):
@@ -30,7 +24,7 @@ def test_a_sweep_without_a_plan_warns_before_it_starts(app, ebb):
     assert ended.code == 0 and fleet.deleted(stacks) == ["Pr-demo"]
 
 
-def test_a_schedule_warns_before_it_is_added(ebb):
+def test_a_schedule_warns_before_it_is_added(app, ebb):
     ended = ebb("schedule", "add", "old", "Old-*", "--older-than", "3m", "--exclude", "Odl-1", "--when", "rate(1 day)", "--yes")
     before, _ = " ".join(ended.out.split()).split("The schedule old is added")
     assert "The age 3m means 3 minutes" in before and "exclusion Odl-1 matches no stack" in before, ended

@@ -4,9 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from app import ARTIFACTS, STATE_BUCKET, App
+from app import STATE_BUCKET, App
 from emulator import Emulator
-from emulator.command import Command
 from examples import Example
 from recorded_history import create_table, replay
 
@@ -18,11 +17,6 @@ DAY = 86_400
 def app():
     with Emulator(wait_scale=0.02) as emulator:
         yield App.with_its_own_rights(emulator, AllowDeleteRetained="*")
-
-
-@pytest.fixture
-def ebb(app, tmp_path):
-    return Command(ARTIFACTS / "ebb", app.emulator.endpoint, tmp_path)
 
 
 def tables(app, stack):

@@ -11,10 +11,10 @@ import fleet
 from app import ARTIFACTS, REGION, STATE_BUCKET, App, error, outcome
 from emulator import Emulator, seed, until
 from emulator.command import Command
+from outcomes import DELETED
 from type_cases import CASES
 
 DESCRIPTION = "cdkd signal receiver: answers cfn-signal / cfn-init for the cdkd stack of the same name (do not edit)"
-DELETED = ("SUCCEEDED", "Deleted")
 
 
 @pytest.fixture(scope="module")

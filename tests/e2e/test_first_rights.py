@@ -12,9 +12,9 @@ import pytest
 from app import ARTIFACTS, REGION, ROOT, STATE_BUCKET, App, error, message, outcome
 from emulator import seed, until
 from emulator.command import Command
+from outcomes import DELETED
 from type_cases import network
 
-DELETED = ("SUCCEEDED", "Deleted")
 RIGHTS = ["Role", "Interfaces"]
 PLACES = ["Subnet", "SecurityGroup"]
 # The times in the run record from which limits are counted.

@@ -6,9 +6,8 @@ from collections.abc import Iterator
 
 import pytest
 
-from app import ARTIFACTS, REGION, App, outcome
+from app import REGION, App, outcome
 from emulator import Emulator, seed, until
-from emulator.command import Command
 from emulator.seed.builder import STATE_BUCKET
 
 DAY = 86_400_000
@@ -18,11 +17,6 @@ DAY = 86_400_000
 def app() -> Iterator[App]:
     with Emulator(wait_scale=0.02) as emulator:
         yield App.deployed(emulator, AllowDeleteRetained="Shop")
-
-
-@pytest.fixture
-def ebb(app, tmp_path) -> Command:
-    return Command(ARTIFACTS / "ebb", app.emulator.endpoint, tmp_path)
 
 
 def deploy(app, stack, **more):

@@ -4,13 +4,12 @@ from collections.abc import Callable
 
 import pytest
 
-from app import ARTIFACTS, REGION, App, error, outcome
+from app import REGION, App, error, outcome
 from emulator import Emulator, seed
 from emulator.command import Command
+from outcomes import DELETED
 from test_network_blockers import leftovers
 from type_cases import network
-
-DELETED = ("SUCCEEDED", "Deleted")
 
 
 @pytest.fixture(scope="module")
@@ -18,11 +17,6 @@ def app():
     """The app on an emulator that evaluates policies, so that a missing right fails a test."""
     with Emulator(iam=True, wait_scale=0.02) as emulator:
         yield App.with_its_own_rights(emulator)
-
-
-@pytest.fixture
-def ebb(app, tmp_path):
-    return Command(ARTIFACTS / "ebb", app.emulator.endpoint, tmp_path)
 
 
 @pytest.fixture

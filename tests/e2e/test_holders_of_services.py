@@ -11,12 +11,10 @@ import pytest
 from app import REGION, App, error, message, outcome
 from emulator import Emulator, seed
 from emulator.seed.exists import CHECKS, read
+from outcomes import DELETED, PARTIAL, REFUSED
 from type_cases import CASES, databases, edge, network
 from type_cases.case import made
 
-DELETED = ("SUCCEEDED", "Deleted")
-REFUSED = ("FAILED", "Refused")
-PARTIAL = ("FAILED", "Partial")
 ROLE = "arn:aws:iam::000000000000:role/any"
 
 CHECKS.setdefault("AWS::ApiGateway::RestApi", ("apigateway", read("get_rest_api", "restApiId")))

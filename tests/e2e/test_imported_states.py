@@ -6,8 +6,7 @@ import pytest
 
 from app import error, outcome
 from emulator import seed
-
-DELETED = ("SUCCEEDED", "Deleted")
+from outcomes import DELETED
 
 
 def allowing(action):

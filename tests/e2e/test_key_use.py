@@ -6,8 +6,8 @@ import pytest
 
 from app import App, outcome
 from emulator import Emulator, seed
+from outcomes import DELETED
 
-DELETED = ("SUCCEEDED", "Deleted")
 TIDY = {"onlyLeftovers": True, "deleteData": True, "deleteRetained": True}
 
 

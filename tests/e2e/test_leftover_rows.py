@@ -10,8 +10,8 @@ import pytest
 from app import REGION, App, outcome
 from emulator import Emulator, seed
 from emulator.seed.builder import STATE_BUCKET, StackBuilder
+from outcomes import DELETED, DONE
 
-DELETED, DONE = ("SUCCEEDED", "Deleted"), ("SUCCEEDED", "LeftoversDeleted")
 DATA = {"onlyLeftovers": True, "deleteData": True}
 ALL = DATA | {"deleteRetained": True}
 PASSWORD = "hunter2-long"

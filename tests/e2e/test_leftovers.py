@@ -9,11 +9,10 @@ from typing import Any
 
 from app import REGION, ROOT, App, outcome
 from emulator import Emulator, seed
+from outcomes import DELETED
 
 sys.path.append(str(ROOT / "tests/console"))
 from cloudwatch import Dashboard
-
-DELETED = ("SUCCEEDED", "Deleted")
 
 
 def listed(app: App, stack: seed.StackBuilder) -> dict[str, dict[str, Any]]:

@@ -6,9 +6,8 @@ import json
 
 from app import REGION, outcome
 from emulator import seed
+from outcomes import DELETED, DONE
 from test_leftovers import groups, listed, made_by_aws
-
-DELETED, DONE = ("SUCCEEDED", "Deleted"), ("SUCCEEDED", "LeftoversDeleted")
 
 
 def confirming(app, stack, group):

@@ -7,9 +7,9 @@ from collections.abc import Callable
 
 from app import REGION, STATE_BUCKET, App, outcome
 from emulator import seed
+from outcomes import DELETED
 
 Name = Callable[[str], str]
-DELETED = ("SUCCEEDED", "Deleted")
 
 
 def test_a_key_goes_when_aws_says_that_its_last_table_is_gone(app: App, name: Name) -> None:

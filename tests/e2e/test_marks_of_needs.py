@@ -9,8 +9,7 @@ import pytest
 from app import REGION, App, outcome
 from emulator import Emulator, seed
 from emulator.seed.builder import STATE_BUCKET, StackBuilder
-
-DELETED, DONE = ("SUCCEEDED", "Deleted"), ("SUCCEEDED", "LeftoversDeleted")
+from outcomes import DELETED, DONE
 
 
 @pytest.fixture(scope="module")

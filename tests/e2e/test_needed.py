@@ -2,8 +2,7 @@
 
 from app import error, message, outcome
 from emulator import seed
-
-DELETED = ("SUCCEEDED", "Deleted")
+from outcomes import DELETED
 
 
 def test_a_network_stays_whole_for_a_function_of_another_stack(fast_app, name):

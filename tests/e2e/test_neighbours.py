@@ -10,8 +10,8 @@ import pytest
 
 from app import REGION, STATE_BUCKET, App, error, message, outcome
 from emulator import Emulator, seed
+from outcomes import DELETED
 
-DELETED = ("SUCCEEDED", "Deleted")
 PLATFORM = Path(__file__).parent.parent / "states/platform"
 
 

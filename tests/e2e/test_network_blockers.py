@@ -11,11 +11,8 @@ from app import REGION, App, error, message, outcome
 from emulator import Emulator, seed
 from emulator.rules.interfaces import KIND
 from emulator.rules.managed import MANAGED
+from outcomes import DELETED, PARTIAL, REFUSED
 from type_cases import network
-
-DELETED = ("SUCCEEDED", "Deleted")
-REFUSED = ("FAILED", "Refused")
-PARTIAL = ("FAILED", "Partial")
 
 
 @pytest.fixture(scope="module")

@@ -3,18 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from pathlib import Path
 
 import pytest
 
-from app import ARTIFACTS, REGION, App
+from app import REGION, App
 from emulator import seed, until
 from emulator.command import Command
-
-
-@pytest.fixture
-def ebb(fast_app: App, tmp_path: Path) -> Command:
-    return Command(ARTIFACTS / "ebb", fast_app.emulator.endpoint, tmp_path)
 
 
 @pytest.mark.parametrize("by", ["stack", "execution", "run"])

@@ -10,15 +10,14 @@ import pytest
 
 import shops
 import stopped
-from app import ARTIFACTS, REGION, ROOT, App, outcome
+from app import REGION, ROOT, App, outcome
 from emulator import Emulator, seed, until
-from emulator.command import Command
+from outcomes import DELETED, DONE
 from shops import in_aws
 
 sys.path.append(str(ROOT / "tests/console"))
 from cloudwatch import Dashboard
 
-DELETED, DONE = ("SUCCEEDED", "Deleted"), ("SUCCEEDED", "LeftoversDeleted")
 ALL = {"onlyLeftovers": True, "deleteData": True, "deleteRetained": True}
 
 
@@ -26,11 +25,6 @@ ALL = {"onlyLeftovers": True, "deleteData": True, "deleteRetained": True}
 def app() -> Iterator[App]:
     with Emulator(wait_scale=0.02) as emulator:
         yield App.deployed(emulator, AllowDeleteRetained="Shop-*")
-
-
-@pytest.fixture
-def ebb(app, tmp_path) -> Command:
-    return Command(ARTIFACTS / "ebb", app.emulator.endpoint, tmp_path)
 
 
 def ended(app, name):

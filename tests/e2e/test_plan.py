@@ -7,28 +7,21 @@ from collections.abc import Iterator
 
 import pytest
 
-from app import ARTIFACTS, REGION, ROOT, App, error, message, outcome
+from app import REGION, ROOT, App, error, message, outcome
 from emulator import Emulator, seed, until
-from emulator.command import Command
 from emulator.seed import defaults
 from emulator.seed.builder import STATE_BUCKET, put_state
 from emulator.seed.exists import exists
+from outcomes import DELETED
 
 sys.path.append(str(ROOT / "tests/console"))
 from cloudwatch import Dashboard
-
-DELETED = ("SUCCEEDED", "Deleted")
 
 
 @pytest.fixture(scope="module")
 def app() -> Iterator[App]:
     with Emulator(wait_scale=0.02) as emulator:
         yield App.deployed(emulator, AllowDeleteRetained="Preview-*")
-
-
-@pytest.fixture
-def ebb(app, tmp_path):
-    return Command(ARTIFACTS / "ebb", app.emulator.endpoint, tmp_path)
 
 
 def section(text, heading):

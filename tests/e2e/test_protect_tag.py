@@ -10,9 +10,9 @@ import pytest
 
 from app import App, error, message, outcome
 from emulator import Emulator, seed
+from outcomes import DELETED, PARTIAL, REFUSED
 
 Name = Callable[[str], str]
-DELETED, PARTIAL, REFUSED = ("SUCCEEDED", "Deleted"), ("FAILED", "Partial"), ("FAILED", "Refused")
 
 
 @pytest.fixture(scope="module")

@@ -4,9 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from app import ARTIFACTS, REGION, App, outcome
+from app import REGION, App, outcome
 from emulator import Emulator, seed
-from emulator.command import Command
 from released_choices import RELEASE, SETTINGS, cancelled, dismissed, failed, rekeyed, saved, table_and_reader, write_pair
 from released_notes import retaining
 from released_orphans import ORDERS
@@ -24,11 +23,6 @@ def app():
     with Emulator(wait_scale=0.02) as emulator:
         # Otherwise Ebb deletes the recorded plans once they are a year old.
         yield App.deployed(emulator, HistoryDays="0", **SETTINGS)
-
-
-@pytest.fixture
-def ebb(app, tmp_path):
-    return Command(ARTIFACTS / "ebb", app.emulator.endpoint, tmp_path)
 
 
 def survivors_of_another_life(app, stack, **options):

@@ -13,9 +13,8 @@ from pathlib import Path
 import pytest
 
 import released_stacks as stacks
-from app import ARTIFACTS, REGION, STATE_BUCKET, App
+from app import REGION, STATE_BUCKET, App
 from emulator import Emulator, seed, until
-from emulator.command import Command
 from released_stacks import FOLDER, LONG_AGO
 from test_released import UNIQUE, differences, load
 from test_roles import OTHER, STATE, TARGET, action
@@ -79,11 +78,6 @@ def app():
         app = App.deployed(emulator, **stacks.PARAMETERS)
         stacks.other_bucket(app)
         yield app
-
-
-@pytest.fixture
-def ebb(app, tmp_path):
-    return Command(ARTIFACTS / "ebb", app.emulator.endpoint, tmp_path)
 
 
 @pytest.fixture

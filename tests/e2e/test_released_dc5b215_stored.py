@@ -7,9 +7,9 @@ import time
 
 import pytest
 
-from app import ARTIFACTS, REGION, App, outcome
+from app import REGION, App, outcome
 from emulator import Emulator
-from emulator.command import Command
+from outcomes import DELETED, DONE
 from released_lives import Lives, owned
 from test_released import RELEASED, UNIQUE, load
 
@@ -17,7 +17,6 @@ RELEASE = "dc5b215"
 BUCKET = RELEASED / RELEASE / "bucket"
 DATA = {"deleteData": True}
 ALL = DATA | {"deleteRetained": True}
-DELETED, DONE = ("SUCCEEDED", "Deleted"), ("SUCCEEDED", "LeftoversDeleted")
 
 
 @pytest.fixture(scope="module")
@@ -48,11 +47,6 @@ def made(app):
     for key, text in texts.items():
         app.put(todays(key), todays(text).encode())
     return made
-
-
-@pytest.fixture
-def ebb(app, tmp_path):
-    return Command(ARTIFACTS / "ebb", app.emulator.endpoint, tmp_path)
 
 
 def delete_leftovers(app, stack, options):

@@ -6,9 +6,8 @@ import json
 
 import pytest
 
-from app import ARTIFACTS, REGION, STATE_BUCKET, App, outcome
+from app import REGION, STATE_BUCKET, App, outcome
 from emulator import Emulator, seed
-from emulator.command import Command
 from released_notes import retaining
 from released_orphans import JOBS, ORDERS, RELEASE, copied, key_and_volume, pushed, with_key, write_night_stacks
 from released_stacks import LONG_AGO, PARAMETERS, plain
@@ -22,11 +21,6 @@ def app():
     with Emulator(wait_scale=0.02) as emulator:
         # Otherwise Ebb deletes the recorded plans once they are a year old.
         yield App.deployed(emulator, HistoryDays="0", **PARAMETERS)
-
-
-@pytest.fixture
-def ebb(app, tmp_path):
-    return Command(ARTIFACTS / "ebb", app.emulator.endpoint, tmp_path)
 
 
 def put_leftovers(app, stack, release=RELEASE):

@@ -6,10 +6,8 @@ import pytest
 
 from app import error, message, outcome
 from emulator import seed
+from outcomes import DELETED, REFUSED
 from type_cases import CASES
-
-DELETED = ("SUCCEEDED", "Deleted")
-REFUSED = ("FAILED", "Refused")
 
 
 @pytest.fixture

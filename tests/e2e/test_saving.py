@@ -4,9 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from app import ARTIFACTS, App
+from app import App
 from emulator import Emulator, seed, until
-from emulator.command import Command
 from examples import Example
 from test_several import imports, lines, lock
 
@@ -18,11 +17,6 @@ STOP = "To stop the teardown, before you check the data in AWS"
 def app():
     with Emulator(iam=True, wait_scale=0.02) as emulator:
         yield App.with_its_own_rights(emulator, DenyStacks="Prod*", AllowDeleteRetained="*")
-
-
-@pytest.fixture
-def ebb(app, tmp_path):
-    return Command(ARTIFACTS / "ebb", app.emulator.endpoint, tmp_path)
 
 
 @pytest.fixture

@@ -13,10 +13,9 @@ from datetime import UTC, datetime, timedelta
 import pytest
 
 import fleet
-from app import ARTIFACTS, REGION, ROOT, App
+from app import REGION, ROOT, App
 from aws_cli import aws_cli
 from emulator import Emulator, seed, until
-from emulator.command import Command
 from shell import described, on, refused, succeeded
 
 sys.path.append(str(ROOT / "tests/console"))
@@ -31,11 +30,6 @@ def app() -> Iterator[App]:
     # This engine starts faster.
     with Emulator(strict=False) as emulator:
         yield App.deployed(emulator, DenyStacks="Prod*")
-
-
-@pytest.fixture
-def ebb(app, tmp_path):
-    return Command(ARTIFACTS / "ebb", app.emulator.endpoint, tmp_path)
 
 
 def at(**later):

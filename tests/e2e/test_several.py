@@ -12,7 +12,7 @@ from urllib.parse import urlsplit
 
 import pytest
 
-from app import ARTIFACTS, REGION, STATE_BUCKET, App
+from app import REGION, STATE_BUCKET, App
 from emulator import seed
 from emulator.command import Command
 from emulator.until import until
@@ -20,11 +20,6 @@ from test_roles import action
 from test_stacks_wait import asked, encrypted_table, is_whole, keys_and_store, link, write
 
 Stacks = Callable[..., list[seed.StackBuilder]]
-
-
-@pytest.fixture
-def ebb(fast_app, tmp_path):
-    return Command(ARTIFACTS / "ebb", fast_app.emulator.endpoint, tmp_path)
 
 
 @pytest.fixture

@@ -10,9 +10,9 @@ import pytest
 from app import App, error, message, outcome
 from emulator import Emulator
 from emulator.seed import previews
+from outcomes import DELETED
 
 DOMAINS = 4
-DELETED = ("SUCCEEDED", "Deleted")
 THROTTLE = {"service": "apigatewayv2", "action": "GetApiMappings", "code": "TooManyRequestsException", "status": 429}
 
 

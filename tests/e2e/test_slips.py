@@ -4,14 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from app import ARTIFACTS
 from emulator import seed
-from emulator.command import Command
-
-
-@pytest.fixture
-def ebb(fast_app, tmp_path):
-    return Command(ARTIFACTS / "ebb", fast_app.emulator.endpoint, tmp_path)
 
 
 @pytest.fixture

@@ -11,9 +11,8 @@ from pathlib import Path
 import pytest
 
 import fleet
-from app import ARTIFACTS, REGION, App, error, outcome
+from app import REGION, App, error, outcome
 from emulator import Emulator, seed, until
-from emulator.command import Command
 
 BOTH_WAYS = pytest.mark.parametrize("way", ["sweep", "destroy"])
 
@@ -22,11 +21,6 @@ BOTH_WAYS = pytest.mark.parametrize("way", ["sweep", "destroy"])
 def app() -> Iterator[App]:
     with Emulator(wait_scale=0.02) as emulator:
         yield App.deployed(emulator)
-
-
-@pytest.fixture
-def ebb(app, tmp_path):
-    return Command(ARTIFACTS / "ebb", app.emulator.endpoint, tmp_path)
 
 
 @pytest.fixture

@@ -7,9 +7,9 @@ from collections.abc import Callable
 
 from app import REGION, App, error, outcome
 from emulator import seed
+from outcomes import DELETED
 
 Name = Callable[[str], str]
-DELETED = ("SUCCEEDED", "Deleted")
 ROTATION = {"Password", "RotatorRole", "RotatorPolicy", "Rotator", "Invoke"}
 
 

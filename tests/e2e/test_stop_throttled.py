@@ -3,21 +3,15 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
-from pathlib import Path
 
 import pytest
 
-from app import ARTIFACTS, REGION, App
+from app import REGION, App
 from emulator import seed, until
 from emulator.command import Command
 
 LISTS = {"service": "stepfunctions", "action": "ListExecutions", "agent": "cli", "forever": True}
 THROTTLE = LISTS | {"code": "ThrottlingException", "message": "Rate exceeded"}
-
-
-@pytest.fixture
-def ebb(fast_app: App, tmp_path: Path) -> Command:
-    return Command(ARTIFACTS / "ebb", fast_app.emulator.endpoint, tmp_path)
 
 
 @pytest.fixture

@@ -8,20 +8,14 @@ import re
 import pytest
 
 import fleet
-from app import ARTIFACTS, REGION, STATE_BUCKET, App, error, outcome
+from app import REGION, STATE_BUCKET, App, error, outcome
 from emulator import Emulator, seed
-from emulator.command import Command
 
 
 @pytest.fixture(scope="module")
 def app():
     with Emulator(wait_scale=0.02) as emulator:
         yield App.deployed(emulator, MaxStacks="100")
-
-
-@pytest.fixture
-def ebb(app, tmp_path):
-    return Command(ARTIFACTS / "ebb", app.emulator.endpoint, tmp_path)
 
 
 def with_table(app, name, protected=False, **fields):

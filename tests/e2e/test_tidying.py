@@ -7,9 +7,8 @@ from collections.abc import Iterator
 
 import pytest
 
-from app import ARTIFACTS, REGION, App, outcome
+from app import REGION, App, outcome
 from emulator import Emulator, seed
-from emulator.command import Command
 from emulator.seed.builder import STATE_BUCKET
 
 ALL = {"onlyLeftovers": True, "deleteData": True, "deleteRetained": True}
@@ -19,11 +18,6 @@ ALL = {"onlyLeftovers": True, "deleteData": True, "deleteRetained": True}
 def app() -> Iterator[App]:
     with Emulator(wait_scale=0.02) as emulator:
         yield App.deployed(emulator, AllowDeleteRetained="Shop-*")
-
-
-@pytest.fixture
-def ebb(app, tmp_path) -> Command:
-    return Command(ARTIFACTS / "ebb", app.emulator.endpoint, tmp_path)
 
 
 def leave(app, stack, **resources):

@@ -4,18 +4,13 @@ import pytest
 
 from app import ARTIFACTS, App
 from emulator import Emulator, seed
-from emulator.command import Command, Terminal
+from emulator.command import Terminal
 
 
 @pytest.fixture(scope="module")
 def app():
     with Emulator(wait_scale=0.02) as emulator:
         yield App.deployed(emulator, AllowDeleteRetained="*")
-
-
-@pytest.fixture
-def ebb(app, tmp_path):
-    return Command(ARTIFACTS / "ebb", app.emulator.endpoint, tmp_path)
 
 
 @pytest.mark.parametrize(("title", "policy", "may_be_tag"), [

@@ -7,13 +7,6 @@ import json
 import pytest
 
 import fleet
-from app import ARTIFACTS
-from emulator.command import Command
-
-
-@pytest.fixture
-def ebb(fast_app, tmp_path):
-    return Command(ARTIFACTS / "ebb", fast_app.emulator.endpoint, tmp_path)
 
 
 def test_a_fraction_of_a_day_chooses_by_that_age(ebb, fast_app, name):
@@ -30,18 +23,18 @@ def test_a_file_of_windows_powershell_is_read(ebb, fast_app, name):
 
 
 @pytest.mark.parametrize("words", [("sweep",), ("schedule", "add", "night", "--when", "rate(1 day)")])
-def test_a_syntax_error_has_its_file_and_line(ebb, words):
+def test_a_syntax_error_has_its_file_and_line(fast_app, ebb, words):
     (ebb.home / "a.json").write_text('{\n  "name": "old",\n  "dryRun": true,\n}', encoding="utf-8-sig")
     ended = ebb(*words, "--input", "a.json")
     assert ended.code == 1 and "a.json" in ended.err and "trailing comma at line 4" in ended.err
 
 
-def test_an_error_in_the_file_of_a_teardown_names_its_field(ebb):
+def test_an_error_in_the_file_of_a_teardown_names_its_field(fast_app, ebb):
     (ebb.home / "a.json").write_text('{"stack": "S", "confirm": "S", "lockWait": "60"}')
     ended = ebb("schedule", "add", "night", "--when", "rate(1 day)", "--input", "a.json")
     assert ended.code == 1 and "`lockWait`" in ended.err and "--lock-wait" not in ended.err
 
 
-def test_a_list_of_tags_in_one_flag_is_refused(ebb):
+def test_a_list_of_tags_in_one_flag_is_refused(fast_app, ebb):
     ended = ebb("sweep", "--tag", "a=1,b=2", "--dry-run")
     assert ended.code == 1 and "--tag a=1 --tag b=2" in ended.err

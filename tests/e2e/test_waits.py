@@ -5,12 +5,11 @@ from __future__ import annotations
 import subprocess
 from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, contextmanager
-from pathlib import Path
 
 import pytest
 
 import fleet
-from app import ARTIFACTS, REGION, STATE_BUCKET, App
+from app import REGION, STATE_BUCKET, App
 from emulator import seed
 from emulator.command import Command, Ran, Terminal
 
@@ -43,11 +42,6 @@ def in_pipe(ebb: Command, *arguments: str) -> Iterator[Pipe]:
         finally:
             process.kill()
             print(pipe.text)
-
-
-@pytest.fixture
-def ebb(fast_app: App, tmp_path: Path) -> Command:
-    return Command(ARTIFACTS / "ebb", fast_app.emulator.endpoint, tmp_path)
 
 
 @pytest.mark.parametrize("watched", [in_pipe, Command.on_terminal])

@@ -9,9 +9,9 @@ import pytest
 
 from app import REGION, App, error, message, outcome
 from emulator import Emulator, seed
+from outcomes import DELETED
 
 Name = Callable[[str], str]
-DELETED = ("SUCCEEDED", "Deleted")
 
 
 @pytest.fixture(scope="module")

@@ -6,17 +6,10 @@ import time
 
 import pytest
 
-from app import ARTIFACTS
 from emulator import seed
-from emulator.command import Command
 from recorded_history import create_table
 from test_several import executions, imports, lines, lock
 from test_stacks_wait import is_whole, write
-
-
-@pytest.fixture
-def ebb(fast_app, tmp_path):
-    return Command(ARTIFACTS / "ebb", fast_app.emulator.endpoint, tmp_path)
 
 
 @pytest.fixture
