@@ -7,10 +7,10 @@ from datetime import UTC, datetime
 
 from app import REGION
 from emulator import seed
+from encrypted import database, volume
 from released_lives import owned
 from released_notes import retaining, using
 from released_stacks import LONG_AGO
-from test_key_use import database, volume
 
 RELEASE = "f4f3730"
 ORDERS, JOBS = "OrdersA9B65338", "JobsDF1CC2D4"

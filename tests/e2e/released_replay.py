@@ -6,9 +6,8 @@ import json
 import re
 from contextlib import contextmanager
 
-from test_released import RELEASED, UNIQUE, differences, ending, load, report_of
-from test_released_command import steady
-from test_roles import action
+from github_action import action
+from released_recordings import RELEASED, UNIQUE, differences, ending, load, report_of, steady
 
 # Parts of names that come from chance or from the clock.
 RANDOM = re.compile(r"(?<=emulator-)[0-9a-f]{12}|(?<=@left-)[0-9a-f]{12}|(?<=-final-)\d{8}-\d{6}|\d{4}-\d\d-\d\dT[\d:.]+Z|(?<=localhost%3A)\d+")

@@ -10,7 +10,7 @@ from typing import Any
 from app import REGION, ROOT, STATE_BUCKET, App
 from emulator import seed
 from emulator.seed.defaults import database_instance
-from test_roles import OTHER, STATE, TARGET
+from other_account import OTHER, STATE, TARGET
 
 Stack = seed.StackBuilder
 FOLDER = ROOT / "tests/released/1f67e34"

@@ -9,6 +9,9 @@ import pytest
 from app import ARTIFACTS
 from emulator.command import Command
 
+# Otherwise a failed assertion in these support modules would not show its values.
+pytest.register_assert_rewrite("paused_teardown", "released_objects", "released_steps")
+
 
 @pytest.fixture
 def ebb(request: pytest.FixtureRequest, tmp_path: Path) -> Command:

@@ -10,8 +10,9 @@ import sys
 import pytest
 
 import fleet
-from app import REGION, ROOT, STATE_BUCKET, error, message, outcome
+from app import REGION, ROOT, error, message, outcome
 from emulator import seed
+from in_bucket import reports
 from outcomes import DELETED
 
 sys.path.append(str(ROOT / "tests/console"))
@@ -21,13 +22,6 @@ from cloudwatch import Dashboard
 DROPS_A_STACK = re.compile(r"state\W+orphan")
 NEWER = {"version": 19, "minReaderVersion": 17}
 DUE = {"teardown-after": "2020-01-01"}
-
-
-def reports(app, found):
-    """The report of an execution: the JSON and the page."""
-    where = (found.get("output") or found["cause"])["report"]
-    data, page = (app.read(where[kind].removeprefix(f"s3://{STATE_BUCKET}/")) for kind in ("json", "html"))
-    return json.loads(data), page.decode()
 
 
 def sweep(app, names, **fields):

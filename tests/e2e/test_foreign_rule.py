@@ -7,8 +7,8 @@ import pytest
 from app import REGION, App, error, outcome
 from emulator import Emulator, seed
 from emulator.command import Command
+from in_bucket import leftovers
 from outcomes import DELETED
-from test_network_blockers import leftovers
 from type_cases import network
 
 

@@ -6,6 +6,7 @@ import pytest
 
 from app import App, outcome
 from emulator import Emulator, seed
+from encrypted import database, volume
 from outcomes import DELETED
 
 TIDY = {"onlyLeftovers": True, "deleteData": True, "deleteRetained": True}
@@ -24,15 +25,6 @@ def key(stack, logical):
 def enabled(stack):
     keys = [logical for logical, row in stack.rows.items() if row["resourceType"] == "AWS::KMS::Key"]
     return [one for one in keys if stack.client("kms").describe_key(KeyId=stack.physical(one))["KeyMetadata"]["KeyState"] == "Enabled"]
-
-
-def database(stack, name, arn):
-    return stack.client("rds").create_db_instance(DBInstanceIdentifier=name, Engine="postgres", DBInstanceClass="db.t3.micro",
-                                                  StorageEncrypted=True, KmsKeyId=arn)["DBInstance"]
-
-
-def volume(stack, arn):
-    return stack.client("ec2").create_volume(AvailabilityZone="us-east-1a", Size=1, Encrypted=True, KmsKeyId=arn)["VolumeId"]
 
 
 def test_a_key_stays_for_data_under_another_name_and_goes_with_the_stacks_own(app):

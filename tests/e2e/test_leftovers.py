@@ -9,31 +9,16 @@ from typing import Any
 
 from app import REGION, ROOT, App, outcome
 from emulator import Emulator, seed
+from in_bucket import listed
+from log_groups import groups, made_by_aws
 from outcomes import DELETED
 
 sys.path.append(str(ROOT / "tests/console"))
 from cloudwatch import Dashboard
 
 
-def listed(app: App, stack: seed.StackBuilder) -> dict[str, dict[str, Any]]:
-    """The open entries of the stack's list, by physical ID."""
-    entries = json.loads(app.read(f"ebb/leftovers/cdkd/{stack.name}/{REGION}.json") or '{"entries": []}')["entries"]
-    return {entry["physicalId"]: entry for entry in entries if not entry.get("dismissed")}
-
-
-def groups(stack: seed.StackBuilder) -> set[str]:
-    pages = stack.client("logs").get_paginator("describe_log_groups").paginate()
-    return {group["logGroupName"] for page in pages for group in page["logGroups"]}
-
-
 def report(app: App, found: dict[str, Any]) -> dict[str, Any]:
     return json.loads(app.read(found["output"]["report"]["json"].split("/", 3)[3]))
-
-
-def made_by_aws(stack: seed.StackBuilder, name: str) -> str:
-    if name not in groups(stack):
-        stack.client("logs").create_log_group(logGroupName=name)
-    return name
 
 
 def function_with_logs(stack: seed.StackBuilder, logical: str) -> str:

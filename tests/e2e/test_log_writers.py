@@ -6,8 +6,9 @@ import json
 
 from app import REGION, outcome
 from emulator import seed
+from in_bucket import listed
+from log_groups import groups, made_by_aws
 from outcomes import DELETED, DONE
-from test_leftovers import groups, listed, made_by_aws
 
 
 def confirming(app, stack, group):

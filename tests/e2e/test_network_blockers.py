@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 import re
 
 import pytest
@@ -11,6 +10,7 @@ from app import REGION, App, error, message, outcome
 from emulator import Emulator, seed
 from emulator.rules.interfaces import KIND
 from emulator.rules.managed import MANAGED
+from in_bucket import leftovers
 from outcomes import DELETED, PARTIAL, REFUSED
 from type_cases import network
 
@@ -56,11 +56,6 @@ def interface(stack, description, kind=None):
     if kind:
         ec2.create_tags(Resources=[found], Tags=[{"Key": KIND, "Value": kind}])
     return found
-
-
-def leftovers(app, stack):
-    entries = json.loads(app.read(f"ebb/leftovers/cdkd/{stack.name}/{REGION}.json") or '{"entries": []}')["entries"]
-    return [entry["physicalId"] for entry in entries]
 
 
 def test_the_stacks_own_load_balancer_holds_nothing(app, stack):

@@ -10,8 +10,8 @@ from app import ARTIFACTS, REGION, App, error, message, outcome
 from aws_cli import aws_cli
 from emulator import Emulator, seed, until
 from emulator.command import Command
+from in_bucket import reports
 from shell import on, succeeded
-from test_cdkd import reports
 
 WAYS_OUT = ("Update Ebb", "AcceptSchemaUpTo=19", "pin cdkd")
 NOT_KNOWN = ("does not know cdkd's schema 19", "`pendingHooks`", "`resources.*.keepWarm`")

@@ -6,30 +6,14 @@ Every field must be there with the same value. Only IDs, times and sentences for
 from __future__ import annotations
 
 import json
-import re
-import time
-from collections.abc import Iterator
-from dataclasses import dataclass, field
-from typing import Any
 
 import pytest
 
-import released_stacks
-from app import REGION, ROOT, App
+from app import App
 from emulator import Emulator, seed
+from released_executions import EXECUTIONS, PARAMETERS, SCENES, replay
+from released_recordings import RELEASED, UNIQUE, differences, ending, load, report_of
 
-RELEASED = ROOT / "tests/released"
-# The executions of each release, in the order in which they ran.
-EXECUTIONS = {
-    "cfb42a1": ["dry-run", "complete", "partial", "refused-dry-run", "sweep"],
-    "d5b45fc": ["dry-run", "complete", "partial", "kept", "needs-key", "key-retained", "sweep"],
-    "1f67e34": ["sweep-dry-run", "sweep", "sweep-account-ids", "dry-run", "complete", "if-exists", "not-found", "partial", "guarded", "invalid",
-                "retain-resources", "key-retained", "final-snapshot"],
-}
-# As `deploy` leaves the app after an update from the release.
-PARAMETERS = {"cfb42a1": {"CompatibleWith": "cfb42a1"}, "d5b45fc": {}, "1f67e34": released_stacks.PARAMETERS}
-# The stacks that are made before an execution, if not all are there from the start.
-SCENES = {"1f67e34": {"sweep-dry-run": released_stacks.for_sweeps, "dry-run": released_stacks.for_teardowns}}
 SURVIVORS = {
     "cfb42a1": {"Partial": ["Jobs"], "Untagged": ["Jobs", "First"]},
     "d5b45fc": {"Partial": ["Jobs"], "Data": ["Archive"], "Keys": ["Key"]}
@@ -37,114 +21,12 @@ SURVIVORS = {
     "1f67e34": {"OldPartial": ["Layer"], "OldShop": ["Archive"], "OldData": ["Orders"], "OldKeys": ["Key"], "OldGuarded": ["Orders", "Setting"]}
     | {name: ["Setting"] for name in ("OldSwept-later", "OldSwept-unclear", "OldUnswept")},
 }
-SENTENCES = {"message", "todo", "nextStep", "nextSteps", "reason", "what", "effect", "text", "warnings", "gist", "restOfStep"}
-MEASURED = {"startedAt", "endedAt", "durationMs", "workedMs"}
-# They depend on how a release plans, or on its estimates. A stored form that changes gets a higher version.
-AT_LEAST_ONE = {"wave", "seconds", "longestPathSeconds", "reportVersion", "recordVersion"}
-UNIQUE = re.compile(r"\d{8}T\d{9}Z-[0-9a-f]{8}|localhost:\d+|127\.0\.0\.1:\d+|[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}")
-REPORT = re.compile(r"s3://[\w-]+/(ebb/[^\"]+report\.json)")
-
-
-def load(release, path):
-    return json.loads((RELEASED / release / path).read_text())
-
-
-def differences(then, now, path="", name="") -> Iterator[str]:
-    """What a program that was written for `then` would miss in `now`."""
-    if isinstance(then, dict) and isinstance(now, dict):
-        for key, value in then.items():
-            yield from differences(value, now[key], f"{path}.{key}", key) if key in now else [f"{path}.{key} is missing"]
-    elif isinstance(then, list) and isinstance(now, list):
-        if name in SENTENCES:
-            yield from [f"{path} is empty"] if then and not now else []
-        elif name in ("resources", "leftovers", "nextInputs", "nextCommands", "checks"):
-            # The order of deletes in one wave is open, and these lists may grow.
-            # One item of today stands for one of then. The smallest comes first, because a larger one may be needed for another.
-            unused = sorted(now, key=lambda other: len(json.dumps(other)))
-            for item in then:
-                found = [list(differences(item, other, f"{path}[{item.get('id', '')}]")) for other in unused]
-                yield from (closest := min(found, key=len, default=[f"{path} lacks an item"]))
-                if not closest:
-                    del unused[found.index(closest)]
-        elif len(then) != len(now):
-            yield f"{path} has {len(now)} items, not {len(then)}"
-        else:
-            for number, (old, new) in enumerate(zip(then, now, strict=True)):
-                yield from differences(old, new, f"{path}[{number}]", name)
-    elif not means_the_same(name, then, now):
-        yield f"{path} is {now!r}, not {then!r}"
-
-
-def means_the_same(name, then, now):
-    if type(then) is not type(now):
-        return False
-    if name == "command" and str(then).startswith("aws kms cancel-key-deletion ") and "&&" not in then:
-        # Alone, that command leaves the key disabled.
-        then = f"{then} && {then.replace('cancel-key-deletion', 'enable-key')}"
-    if name == "waves":
-        return now >= then  # A release may add a wave of checks.
-    if name in SENTENCES | MEASURED | AT_LEAST_ONE:
-        return bool(then) == bool(now)
-    return UNIQUE.sub("", then) == UNIQUE.sub("", now) if isinstance(then, str) else then == now
-
-
-def restore(app, release):
-    """Create the resources of the release's states, and write the states with the IDs that the resources have now."""
-    states = {path.parts[-3]: path.read_text() for path in sorted((RELEASED / release / "before").rglob("state.json"))}
-    stacks, renamed = {}, {}
-    for name, text in states.items():
-        stack = stacks[name] = seed.StackBuilder(app.emulator, name)
-        for logical, row in json.loads(text)["resources"].items():
-            if row["resourceType"] == "AWS::SQS::QueuePolicy":
-                seed.queue_policy(stack, logical, *row["dependencies"])
-                continue
-            create = {"Queue": seed.queue, "Parameter": seed.parameter, "Table": seed.table, "Key": seed.key}[row["resourceType"].split("::")[2]]
-            renamed[row["physicalId"]] = stack.physical(create(stack, logical))
-    for name, text in states.items():
-        for old, new in renamed.items():
-            text = text.replace(old, new)
-        app.put(f"cdkd/{name}/{REGION}/state.json", text.encode())
-    for keep in (RELEASED / release / "bucket").glob("ebb/kept/**/*.json"):
-        app.put(keep.relative_to(RELEASED / release / "bucket").as_posix(), json.loads(keep.read_text()) | {"until": int(time.time() + 86400) * 1000})
-    return stacks
-
-
-@dataclass
-class Replayed:
-    release: str
-    app: App
-    stacks: dict[str, seed.StackBuilder]
-    executions: dict[str, dict[str, Any]] = field(default_factory=dict)
-
-
-def replay(emulator, release, names, **parameters):
-    app = App.deployed(emulator, **parameters)
-    replayed = Replayed(release, app, {} if release in SCENES else restore(app, release))
-    denied = {"service": "sqs", "action": "DeleteQueue", "match": "Partial-Jobs", "agent": "rust", "code": "AccessDenied", "status": 403}
-    emulator.add_faults(denied | {"forever": True})
-    for name in names:
-        if scene := SCENES.get(release, {}).get(name):
-            replayed.stacks |= {stack.name: stack for stack in scene(app)}
-        then = load(release, f"executions/{name}.json")
-        machine, execution = then["executionArn"].split(":")[-2:]
-        arn = app.outputs["SweepStateMachineArn" if machine == "ebb-sweep" else "TeardownStateMachineArn"]
-        replayed.executions[name] = emulator.wait(emulator.start(arn, then["input"], execution))
-    return replayed
 
 
 @pytest.fixture(scope="module", params=EXECUTIONS)
 def replayed(request):
     with Emulator() as emulator:
         yield replay(emulator, request.param, EXECUTIONS[request.param], **PARAMETERS[request.param])
-
-
-def ending(execution):
-    return {name: execution[name] for name in ("status", "output", "error", "cause") if name in execution}
-
-
-def report_of(execution):
-    """The key of its report, if it has one."""
-    return next(iter(REPORT.findall(json.dumps(ending(execution)))), None)
 
 
 def test_every_release_and_execution_is_replayed():

@@ -15,10 +15,9 @@ from app import ARTIFACTS, REGION, App
 from emulator import Emulator, seed, until
 from emulator.command import Command
 from emulator.seed.defaults import database_instance
+from released_recordings import load, without_one_field
 from released_replay import Recordings, Replay, missed
 from released_stacks import LONG_AGO
-from test_released import load
-from test_released_command import without_one_field
 
 RELEASE = "2b5cde8"
 RECORDED = Recordings(RELEASE)

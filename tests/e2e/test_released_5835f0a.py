@@ -5,8 +5,6 @@ Every field of a recording must be there with the same value. Only IDs, times an
 
 from __future__ import annotations
 
-import json
-
 import pytest
 
 from app import ARTIFACTS, REGION, STATE_BUCKET, App
@@ -14,12 +12,9 @@ from emulator import Emulator, seed
 from emulator.command import Command
 from released_lives import owned
 from released_notes import RELEASE, SETTINGS, data_and_api, named, protect, retaining, using, write_sharing_stacks
+from released_recordings import load, without_one_field
 from released_replay import Recordings, Replay, missed
-from released_stacks import other_bucket
-from test_released import load
-from test_released_command import create_schedule, without_one_field
-from test_released_dc5b215 import tear_down
-from test_roles import OTHER, STATE, OtherStack
+from released_steps import another_account, create_schedule, missed_in_answer, tear_down
 
 RECORDED = Recordings(RELEASE)
 
@@ -55,12 +50,6 @@ def newer_schemas(app, replay):
     key = seed.StackBuilder(app.emulator, "OldNewest").write(version=9999)
     replay.executions("schema-not-accepted")
     app.emulator.client("s3").delete_object(Bucket=STATE_BUCKET, Key=key)
-
-
-def another_account(app, replay):
-    other_bucket(app)
-    OtherStack(app.emulator, "OldSent").write()
-    replay.commands("destroy-from-another-account", AWS_ACCESS_KEY_ID=OTHER)
 
 
 def notes(app, replay):
@@ -106,14 +95,6 @@ def test_the_reports_have_what_they_had(replay):
 
     for then, now in zip(reports(RECORDED.answers), reports(replay.found), strict=True):
         assert replay.missed_in_report(then, now) == [], then
-
-
-def missed_in_answer(app, then):
-    s3 = app.emulator.client("s3", account=OTHER)
-    (answer,) = s3.list_objects_v2(Bucket=STATE, Prefix="ebb/answers/")["Contents"]
-    now = json.load(s3.get_object(Bucket=STATE, Key=answer["Key"])["Body"])
-    assert now.pop("formVersion") >= then.pop("formVersion")
-    return missed(then, now)
 
 
 def test_the_answer_to_another_account_has_what_it_had(replay):

@@ -2,21 +2,18 @@
 
 from __future__ import annotations
 
-import re
-import time
-
 import pytest
 
 from app import App, outcome
 from emulator import Emulator, seed
+from outcomes import DELETED
 from released_notes import RELEASE, SETTINGS, data_and_api, named, protect, retaining, write_sharing_stacks
+from released_objects import ALL, delete_leftovers, left_by, put, stored
+from released_recordings import load
 from released_stacks import LONG_AGO, plain
-from test_released import RELEASED, load
-from test_released_command import create_schedule
-from test_released_dc5b215_stored import ALL, DELETED, delete_leftovers
+from released_steps import create_schedule
 
 RECORDED_KEY = "63bbf8cd-5562-4e0a-ad2f-88d40abb2909"
-DAY = 86_400_000
 
 
 @pytest.fixture(scope="module")
@@ -26,35 +23,9 @@ def app():
         yield App.deployed(emulator, HistoryDays="0", **SETTINGS)
 
 
-def stored(*patterns, release=RELEASE):
-    bucket = RELEASED / release / "bucket"
-    return {path.relative_to(bucket).as_posix(): path.read_text() for pattern in patterns for path in bucket.glob(pattern)}
-
-
-def left_by(name, release=RELEASE):
-    """The list of a stack's leftovers, their saved rows, and the marks of which they are holders."""
-    marks = stored("ebb/retained/*/*", release=release) | load(release, "text-objects.json")
-    own_marks = {key: text for key, text in marks.items() if f'"list":"{name}"' in text}
-    return stored(f"ebb/leftovers/cdkd/{name}/*", f"ebb/rows/cdkd/{name}/*/*", release=release) | own_marks
-
-
-def put(app, objects, ids=None, **days_ago):
-    """Gives the objects today's ID for each recorded one in `ids`, and times that fit resources which have just been made."""
-    now = int(time.time() * 1000)
-
-    def moved(found):
-        return f'"{found[1]}":{now - days_ago.get(found[1], 0) * DAY}'
-
-    for key, text in objects.items():
-        todays = re.sub(r'"(createdBefore|deployedAt|leftAt|unusedSince|since|until)":\d+', moved, text)
-        for old, new in (ids or {}).items():
-            key, todays = key.replace(old, new), todays.replace(old, new)
-        app.put(key, todays.encode())
-
-
 def test_a_marked_key_stays_until_its_table_is_deleted(app):
     data, api = data_and_api(app.emulator)
-    put(app, left_by("OldData") | left_by("OldApi"), {RECORDED_KEY: data.physical("Key")})
+    put(app, left_by("OldData", RELEASE) | left_by("OldApi", RELEASE), {RECORDED_KEY: data.physical("Key")})
     delete_leftovers(app, data, ALL)
     assert "Key" in data.survivors()
     delete_leftovers(app, api, ALL)
@@ -64,7 +35,7 @@ def test_a_marked_key_stays_until_its_table_is_deleted(app):
 
 def test_the_mark_of_a_request_protects_its_resource_in_another_stack(app):
     stack = named(app.emulator)
-    put(app, left_by("OldNamed"))
+    put(app, left_by("OldNamed", RELEASE))
     stack.name = "OldImporter"
     for row in stack.rows.values():
         row["deletionPolicy"] = "Retain"
@@ -79,13 +50,13 @@ def test_the_mark_of_a_stack_that_was_unreadable_protects_what_the_leftover_need
     events.put_rule(Name="OldBlind-Rule", EventBusName=bus, EventPattern='{"source": ["ebb.never"]}')
     seed.parameter(stack, "Setting")
     stack.write()
-    put(app, left_by("OldBlind"))
+    put(app, left_by("OldBlind", RELEASE))
     assert (app.tear_down(stack.name, **ALL).get("error"), stack.survivors()) == ("Partial", ["Bus"])
 
 
 def test_a_leftover_with_a_row_of_an_accepted_schema_is_deleted(app):
     stack = retaining(app.emulator, "OldNewer", "Archive")
-    put(app, left_by(stack.name))
+    put(app, left_by(stack.name, RELEASE))
     delete_leftovers(app, stack, ALL)
     assert stack.survivors() == []
 
@@ -96,7 +67,7 @@ def test_the_schedule_counts_the_age_of_a_leftover_from_its_last_use(app):
     protect(stack, "Guarded")
     create_schedule(app, load(RELEASE, "schedules.json")["tidy"])
     for days, survivors in ((13, ["Used", "Unused", "Guarded"]), (15, ["Used", "Guarded"])):
-        put(app, left_by(stack.name) | stored("ebb/index/*/*"), leftAt=30, unusedSince=days)
+        put(app, left_by(stack.name, RELEASE) | stored("ebb/index/*/*", release=RELEASE), leftAt=30, unusedSince=days)
         sweep = app.emulator.wait(app.emulator.fire_schedule("old-tidy", "ebb"))
         assert (sweep["status"], stack.survivors()) == ("SUCCEEDED", survivors)
 
@@ -105,6 +76,6 @@ def test_a_sweep_deletes_only_the_stacks_of_the_stored_plan(app):
     planned, later = write_sharing_stacks(app.emulator), plain(app, "OldNight-later", lastModified=LONG_AGO)
     then = load(RELEASE, "executions/sweep-plan.json")
     plan = then["output"]["plan"]
-    put(app, stored(f"ebb/sweeps/cdkd/{plan}.0/*", "ebb/runs/cdkd/OldNight-*/*/*"))
+    put(app, stored(f"ebb/sweeps/cdkd/{plan}.0/*", "ebb/runs/cdkd/OldNight-*/*/*", release=RELEASE))
     sweep = app.sweep(then["input"] | {"dryRun": False, "confirm": "night", "plan": plan})
     assert (sweep["status"], planned.survivors(), later.survivors()) == ("SUCCEEDED", [], ["Setting"])

@@ -6,14 +6,13 @@ import pytest
 
 from app import REGION, App, outcome
 from emulator import Emulator, seed
+from outcomes import DELETED
 from released_choices import RELEASE, SETTINGS, cancelled, dismissed, failed, rekeyed, saved, table_and_reader, write_pair
 from released_notes import retaining
+from released_objects import ALL, put, put_leftovers, stored, survivors_of_a_delete
 from released_orphans import ORDERS
+from released_recordings import load
 from released_stacks import LONG_AGO, plain
-from test_released import load
-from test_released_5835f0a_stored import put, stored
-from test_released_dc5b215_stored import ALL, DELETED
-from test_released_f4f3730_stored import put_leftovers, survivors_of_a_delete
 
 COMMANDS = load(RELEASE, "command/outputs.json")
 

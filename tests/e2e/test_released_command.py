@@ -15,31 +15,16 @@ import pytest
 import released_stacks as stacks
 from app import REGION, STATE_BUCKET, App
 from emulator import Emulator, seed, until
+from github_action import action
+from other_account import OTHER, STATE, TARGET
+from released_recordings import UNIQUE, differences, load, steady, without_one_field
 from released_stacks import FOLDER, LONG_AGO
-from test_released import UNIQUE, differences, load
-from test_roles import OTHER, STATE, TARGET, action
+from released_steps import create_schedule
 
 OUTPUTS, CALLS, RUNS = (load("1f67e34", f"command/{name}.json") for name in ("outputs", "calls", "action"))
 # A wrong result of that release: the table is protected, so `skipGuarded` keeps it.
 assert OUTPUTS["plan-skip-guarded"]["lines"][0]["plan"].pop("deletedWithContents") == ["OldCliGuarded/Orders"]
 SCHEDULES = load("1f67e34", "schedules.json")
-TIMES = {"lastModified", "leftAt", "since", "expiresAt", "until", "at", "nextStart", "ms", "leftMs"}
-# The end of the name of an execution that `ebb` has started.
-RANDOM = re.compile(r"(?<=:execution:)(.*-)[0-9a-f]{10}$")
-
-
-def steady(value, name=""):
-    """Without what differs from one run of a command to the next."""
-    if isinstance(value, dict):
-        # `why` of a resource is a sentence. That of a keep or a protection is data.
-        return {key: bool(member) if key == "why" and "id" in value else steady(member, key) for key, member in value.items()}
-    if name in TIMES:
-        return type(value).__name__
-    if name in ("etag", "lines") or name == "html" and value.startswith("<"):
-        return f"{type(value).__name__}, {'set' if value else 'empty'}"
-    if isinstance(value, list):
-        return [steady(item) for item in value]
-    return RANDOM.sub(r"\1", value) if isinstance(value, str) else value
 
 
 def missed(then, now):
@@ -91,16 +76,6 @@ def test_every_recording_is_repeated():
     assert {*OUTPUTS, *CALLS, *RUNS} - quoted == set()
 
 
-def without_one_field(value):
-    """Copies of a recording, each of which lacks one field."""
-    if isinstance(value, dict):
-        for key, member in value.items():
-            yield {name: value[name] for name in value if name != key}
-            yield from (value | {key: less} for less in without_one_field(member))
-    elif isinstance(value, list):
-        yield from ([*value[:n], less, *value[n + 1:]] for n, item in enumerate(value) for less in without_one_field(item))
-
-
 def test_the_comparison_notices_the_loss_of_any_field():
     for then in [one["lines"] for one in OUTPUTS.values()] + [one["reply"] for one in CALLS.values()] + [one["outputs"] for one in RUNS.values()]:
         assert missed(then, then) == [] and [less for less in without_one_field(then) if not missed(then, less)] == []
@@ -144,12 +119,6 @@ def test_progress_and_stop(app, replay):
 
 def add_schedule(app, name):
     create_schedule(app, SCHEDULES[name])
-
-
-def create_schedule(app, recorded):
-    """As the release wrote it."""
-    stored = {key: value for key, value in recorded.items() if key not in ("Arn", "CreationDate", "LastModificationDate")}
-    app.emulator.client("scheduler").create_schedule(**stored)
 
 
 def remove_schedule(app, name):

@@ -13,10 +13,10 @@ from app import ARTIFACTS, REGION, App
 from emulator import Emulator, seed
 from emulator.command import Command
 from released_lives import Lives, owned
+from released_recordings import RELEASED, without_one_field
 from released_replay import Recordings, Replay, key_of_report, missed
 from released_stacks import LONG_AGO
-from test_released import RELEASED
-from test_released_command import without_one_field
+from released_steps import tear_down
 
 RELEASE = "dc5b215"
 RECORDED = Recordings(RELEASE)
@@ -29,10 +29,6 @@ for offered in RECORDED.answers["command leftovers-delete-dry-run"]["json"][0]["
 for left in RECORDED.answers["command leftovers"]["json"][0]["leftovers"]:
     if left["kind"] == "orphan":
         left["savedRow"]["under"] = "OldLife/Rolled@seen-353d6d7a6028"
-
-
-def tear_down(app, stack, **options):
-    assert app.tear_down(stack.name, **options)["status"] == "SUCCEEDED"
 
 
 def leftovers(app, replay):

@@ -9,14 +9,13 @@ import pytest
 
 from app import REGION, App, outcome
 from emulator import Emulator
-from outcomes import DELETED, DONE
+from outcomes import DELETED
 from released_lives import Lives, owned
-from test_released import RELEASED, UNIQUE, load
+from released_objects import ALL, DATA, delete_leftovers
+from released_recordings import RELEASED, UNIQUE, load
 
 RELEASE = "dc5b215"
 BUCKET = RELEASED / RELEASE / "bucket"
-DATA = {"deleteData": True}
-ALL = DATA | {"deleteRetained": True}
 
 
 @pytest.fixture(scope="module")
@@ -47,10 +46,6 @@ def made(app):
     for key, text in texts.items():
         app.put(todays(key), todays(text).encode())
     return made
-
-
-def delete_leftovers(app, stack, options):
-    assert outcome(app.tear_down(stack.name, onlyLeftovers=True, **options)) == DONE
 
 
 def test_the_list_and_the_marks_say_which_tables_stay_and_how_long_their_key_does(app, made, ebb):

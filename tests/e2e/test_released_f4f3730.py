@@ -15,12 +15,10 @@ from emulator.command import Command
 from released_lives import owned
 from released_notes import retaining
 from released_orphans import ORDERS, RELEASE, cancel_deployment, copied, deploy_without, key_and_volume, pushed, with_key, write_night_stacks
+from released_recordings import load, without_one_field
 from released_replay import Recordings, Replay, key_of_report, missed
 from released_stacks import PARAMETERS
-from test_released import load
-from test_released_5835f0a import another_account, missed_in_answer
-from test_released_command import create_schedule, without_one_field
-from test_released_dc5b215 import tear_down
+from released_steps import another_account, create_schedule, missed_in_answer, tear_down
 
 RECORDED = Recordings(RELEASE)
 # If that release has recorded a wrong result, correct it here in `RECORDED.answers`, and say why.

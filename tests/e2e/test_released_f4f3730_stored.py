@@ -8,12 +8,12 @@ import pytest
 
 from app import REGION, STATE_BUCKET, App, outcome
 from emulator import Emulator, seed
+from outcomes import DELETED
 from released_notes import retaining
+from released_objects import ALL, delete_leftovers, put, put_leftovers, stored, survivors_of_a_delete
 from released_orphans import JOBS, ORDERS, RELEASE, copied, key_and_volume, pushed, with_key, write_night_stacks
+from released_recordings import load
 from released_stacks import LONG_AGO, PARAMETERS, plain
-from test_released import load
-from test_released_5835f0a_stored import left_by, put, stored
-from test_released_dc5b215_stored import ALL, DELETED, delete_leftovers
 
 
 @pytest.fixture(scope="module")
@@ -23,21 +23,9 @@ def app():
         yield App.deployed(emulator, HistoryDays="0", **PARAMETERS)
 
 
-def put_leftovers(app, stack, release=RELEASE):
-    """Stores what the release has stored about the stack's leftovers, with the ID that its key has today."""
-    entries = load(release, f"bucket/ebb/leftovers/cdkd/{stack.name}/{REGION}.json")["entries"]
-    keys = {entry["physicalId"]: stack.physical("Key") for entry in entries if entry["type"] == "AWS::KMS::Key"}
-    put(app, left_by(stack.name, release), keys)
-
-
-def survivors_of_a_delete(app, stack, **options):
-    delete_leftovers(app, stack, ALL | options)
-    return stack.survivors()
-
-
 def test_an_orphan_and_its_key_need_a_confirmation_and_a_removed_log_group_does_not(app):
     stack = pushed(app.emulator)
-    put_leftovers(app, stack)
+    put_leftovers(app, stack, RELEASE)
     assert survivors_of_a_delete(app, stack) == ["Key", ORDERS]
     assert survivors_of_a_delete(app, stack, confirmResources=["Store/Orders"]) == []
 
@@ -47,7 +35,7 @@ def test_an_orphan_without_a_saved_row_is_listed_until_it_is_gone(app, ebb):
         return {entry["id"] for entry in ebb("leftovers", stack.name, "--json").json["leftovers"]}
 
     stack = retaining(app.emulator, "OldFirst", "Carts")
-    put_leftovers(app, stack)
+    put_leftovers(app, stack, RELEASE)
     assert (survivors_of_a_delete(app, stack), listed()) == (["Carts"], {"OldFirst/Carts", f"OldFirst/{ORDERS}"})
     stack.client("dynamodb").delete_table(TableName=stack.physical("Carts"))
     delete_leftovers(app, stack, ALL)
@@ -56,7 +44,7 @@ def test_an_orphan_without_a_saved_row_is_listed_until_it_is_gone(app, ebb):
 
 def test_a_key_stays_until_the_begun_create_is_dismissed(app, ebb):
     stack = with_key(app.emulator, "OldLater")
-    put_leftovers(app, stack)
+    put_leftovers(app, stack, RELEASE)
     assert survivors_of_a_delete(app, stack) == ["Key"]
     assert ebb("leftovers", "dismiss", stack.name, "--kind", "orphan", "--yes").code == 0
     assert survivors_of_a_delete(app, stack) == []
@@ -66,7 +54,7 @@ def test_a_key_stays_until_the_snapshot_of_an_orphan_is_gone(app):
     stack = copied(app.emulator)
     # The database is gone. In a run with `type_cases`, its check would demand the snapshot that this test deletes.
     del stack.rows["Db"]
-    put_leftovers(app, stack)
+    put_leftovers(app, stack, RELEASE)
     assert survivors_of_a_delete(app, stack) == ["Key"]
     stack.client("rds").delete_db_snapshot(DBSnapshotIdentifier="saved")
     assert survivors_of_a_delete(app, stack) == []
@@ -74,7 +62,7 @@ def test_a_key_stays_until_the_snapshot_of_an_orphan_is_gone(app):
 
 def test_a_key_and_its_alias_stay_until_the_volume_is_gone(app):
     stack, volume = key_and_volume(app.emulator)
-    put_leftovers(app, stack)
+    put_leftovers(app, stack, RELEASE)
     assert survivors_of_a_delete(app, stack) == ["Key", "Alias"]
     stack.client("ec2").delete_volume(VolumeId=volume)
     assert survivors_of_a_delete(app, stack) == []
@@ -84,7 +72,7 @@ def test_the_group_that_log_retention_has_retained_needs_delete_retained_and_no_
     stack = seed.StackBuilder(app.emulator, "OldLogs")
     for function in ("Api", "Handler"):
         seed.log_group(stack, function, f"/aws/lambda/{stack.named(function)}")
-    put_leftovers(app, stack)
+    put_leftovers(app, stack, RELEASE)
     assert survivors_of_a_delete(app, stack, deleteLogs=True, deleteRetained=False) == ["Api"]
     assert survivors_of_a_delete(app, stack, deleteLogs=True) == []
 

@@ -12,9 +12,8 @@ import yaml
 
 from app import ARTIFACTS, ROOT
 from emulator.command import Command
-from test_released_installation import RELEASES
+from released_recordings import RELEASED, RELEASES
 
-RELEASED = ROOT / "tests/released"
 ACTION = ROOT / ".github/actions/teardown"
 HELP = {
     (path.parts[-3], words): text

@@ -16,10 +16,10 @@ import yaml
 import render
 from app import ROOT
 from compat.installer import AS_FIRST, VERSION_OUTPUT
+from released_recordings import RELEASES
 from settings import is_allowed, read_parameters
 from templates import Evaluated
 
-RELEASES = {path.parent.name: json.loads(path.read_text()) for path in sorted(ROOT.glob("tests/released/*/installation.json"))}
 VERSION = tomllib.loads((ROOT / "Cargo.toml").read_text())["workspace"]["package"]["version"]
 FILES = {"app": "template.yaml", "targetRole": "target-role.yaml"}
 TEMPLATES = {part: render.render(file) for part, file in FILES.items()}

@@ -3,21 +3,14 @@
 from __future__ import annotations
 
 import json
-import secrets
-import subprocess
-import sys
-import time
 
 import pytest
 
-from app import ACCOUNT, ARTIFACTS, REGION, ROOT, STATE_BUCKET, App, error, message, outcome
+from app import ACCOUNT, REGION, STATE_BUCKET, App, error, message, outcome
 from emulator import Emulator, seed, until
-from emulator.strict_events import target_input
+from github_action import action
+from other_account import OTHER, STATE, TARGET, OtherStack, answer_to, with_parameter
 from render import render
-
-OTHER = "210987654321"
-STATE = f"cdkd-state-{OTHER}"
-TARGET = {"roleArn": f"arn:aws:iam::{OTHER}:role/ebb-target"}
 
 
 @pytest.fixture(scope="module")
@@ -37,25 +30,8 @@ def narrow():
         yield app
 
 
-class OtherStack(seed.StackBuilder):
-    """A stack in the other account."""
-
-    def client(self, service):
-        return self.emulator.client(service, self.region, OTHER)
-
-    def write(self):
-        state = {"version": 11, "stackName": self.name, "region": REGION, "resources": self.rows, "outputs": {}, "lastModified": 1}
-        self.client("s3").put_object(Bucket=STATE, Key=f"cdkd/{self.name}/{REGION}/state.json", Body=json.dumps(state).encode())
-
-
 def has_parameter(stack):
     return any(one["Name"].startswith(f"/{stack.name}/") for one in stack.client("ssm").describe_parameters()["Parameters"])
-
-
-def with_parameter(stack):
-    seed.parameter(stack, "Setting")
-    stack.write()
-    return stack
 
 
 def with_trail(stack):
@@ -119,19 +95,6 @@ def test_a_target_role_decides_for_its_account_and_one_without_the_tag_has_exten
     assert not has_trail(stack) and not has_parameter(stack)
 
 
-def answer_to(app, sender, stack, **fields):
-    """Runs the teardown that the rule starts for an event. Returns the object that the other account then has for it."""
-    answer_id = time.strftime("%Y%m%dT%H%M%S000Z-", time.gmtime()) + secrets.token_hex(4)
-    detail = {"stack": stack, "confirm": stack, "target": TARGET, "answerId": answer_id, **fields}
-    (target,) = app.emulator.client("events").list_targets_by_rule(Rule="ebb-requested", EventBusName="ebb")["Targets"]
-    app.notification(app.run(json.loads(target_input(target, {"account": sender, "detail": detail})))["executionArn"])
-    s3 = app.emulator.client("s3", account=OTHER)
-    try:
-        return json.loads(s3.get_object(Bucket=STATE, Key=f"ebb/answers/{answer_id}.json")["Body"].read())
-    except s3.exceptions.NoSuchKey:
-        return None
-
-
 def test_the_sender_of_an_event_gets_results_and_refusals_and_no_other_account_does(narrow):
     denied, stack = (with_parameter(OtherStack(narrow.emulator, name)) for name in ("ProdThere", "Asked"))
     assert answer_to(narrow, "310987654321", stack.name) is None
@@ -157,18 +120,6 @@ def test_the_bus_takes_only_requests_and_only_from_the_accounts_that_its_policy_
 
     assert send(OTHER, "Ebb Teardown Requested") == "0 failed"
     assert send(OTHER, "Ebb Teardown Ended") == send("310987654321", "Ebb Teardown Requested") == "AccessDeniedException"
-
-
-def action(app, folder, **inputs):
-    """Runs the action's script. Returns its exit code, outputs and job summary."""
-    summary, outputs = folder / "summary", folder / "outputs"
-    for file in (summary, outputs):
-        file.write_text("")
-    given = {"if-exists": "true", **{name.replace("_", "-"): value for name, value in inputs.items()}}
-    environment = {**app.emulator.environment(), "AWS_EC2_METADATA_DISABLED": "true", "HOME": str(folder), "PATH": str(ARTIFACTS),
-                   "EBB_INPUTS": json.dumps(given), "GITHUB_STEP_SUMMARY": str(summary), "GITHUB_OUTPUT": str(outputs)}
-    done = subprocess.run([sys.executable, "-B", ROOT / ".github/actions/teardown/teardown.py"], env=environment, cwd=folder, check=False)
-    return done.returncode, dict(line.split("=", 1) for line in outputs.read_text().splitlines()), summary.read_text()
 
 
 def test_the_action_tears_a_stack_down_and_succeeds_again(narrow, tmp_path):

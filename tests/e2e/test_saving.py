@@ -7,7 +7,8 @@ import pytest
 from app import App
 from emulator import Emulator, seed, until
 from examples import Example
-from test_several import imports, lines, lock
+from linked_stacks import imports
+from several_runs import lines, lock
 
 SAVE_NOW = "Anyone with Ebb's operator policy can save the data now"
 STOP = "To stop the teardown, before you check the data in AWS"

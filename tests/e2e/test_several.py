@@ -12,12 +12,13 @@ from urllib.parse import urlsplit
 
 import pytest
 
-from app import REGION, STATE_BUCKET, App
+from app import REGION, App
 from emulator import seed
 from emulator.command import Command
 from emulator.until import until
-from test_roles import action
-from test_stacks_wait import asked, encrypted_table, is_whole, keys_and_store, link, write
+from github_action import action
+from linked_stacks import asked, encrypted_table, imports, is_whole, keys_and_store, link, write
+from several_runs import executions, lines, lock
 
 Stacks = Callable[..., list[seed.StackBuilder]]
 
@@ -51,12 +52,6 @@ def key(data, api):
     return {"Key", "Orders"}
 
 
-def imports(data, api):
-    data.write(outputs={data.name: "value"}, exportNames=[data.name])
-    api.write(imports=[{"sourceStack": data.name, "sourceRegion": REGION, "exportName": data.name}])
-    return set()
-
-
 def shared(data, api):
     api.rows["Jobs"] = data.rows[seed.queue(data, "Jobs")]
     write(data, api)
@@ -78,19 +73,8 @@ def cycle(data, api):
     return key(data, api)
 
 
-def lines(ran):
-    return [json.loads(line) for line in ran.out.splitlines()]
-
-
 def table(text):
     return [line.split(maxsplit=1) for line in text.rpartition("RESULT\n")[2].partition("\n\n")[0].splitlines()]
-
-
-def executions(app, *of):
-    found = [app.emulator.describe(one["executionArn"]) for one in app.emulator.executions(app.outputs["TeardownStateMachineArn"])]
-    named = [one["input"] for one in found if any(stack.name in str(one["input"]) for stack in of)]
-    inputs = [json.loads(one) if isinstance(one, str) else one for one in named]
-    return [one for one in inputs if one.get("stack") in [stack.name for stack in of]]
 
 
 @pytest.mark.parametrize("way", ["command", "action"])
@@ -275,13 +259,6 @@ def test_the_second_teardown_in_a_cycle_spares_a_new_deployment(fast_app: App, e
         ran = terminal.end()
     assert ran.code == 1 and is_whole(fast_app, keys) and store.survivors() == []
     assert ebb.shell(ran.command("To tear it down as it is now") + " --yes").code == 0 and keys.survivors() == []
-
-
-def lock(app: App, stack: seed.StackBuilder) -> Callable[[], object]:
-    """Locks the stack as a deployment does. Returns the function that releases the lock."""
-    path = f"cdkd/{stack.name}/{REGION}/lock.json"
-    app.put(path, {"owner": "maria@build-7:1", "operation": "deploy", "timestamp": 1, "expiresAt": 32503680000000})
-    return lambda: app.emulator.direct_client("s3").delete_object(Bucket=STATE_BUCKET, Key=path)
 
 
 def test_order_and_existence_are_found_when_the_locks_are_free(fast_app: App, ebb: Command, stacks: Stacks, name: Callable[[str], str]) -> None:

@@ -4,8 +4,9 @@ import pytest
 
 from app import outcome
 from emulator import seed
-from test_first_rights import DELETED, RIGHTS, Teardown
-from test_network_blockers import leftovers
+from in_bucket import leftovers
+from outcomes import DELETED
+from paused_teardown import RIGHTS, Teardown
 from type_cases import network
 
 

@@ -3,16 +3,15 @@
 from __future__ import annotations
 
 import json
-import time
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
 
-import fleet
 from app import REGION, App, error, outcome
 from emulator import Emulator, seed, until
+from linked_stacks import asked, is_whole, keys_and_store, link, write
 
 BOTH_WAYS = pytest.mark.parametrize("way", ["sweep", "destroy"])
 
@@ -38,41 +37,6 @@ def goes(app, ebb):
         return ebb("destroy", *(stack.name for stack in chosen), "--yes").code == 0
 
     return run
-
-
-def asked(*chosen, **select):
-    return {"name": "night", "confirm": "night", "select": {"stacks": [stack.name for stack in chosen], **select}}
-
-
-def link(stack, logical, value):
-    seed.parameter(stack, logical)
-    stack.rows[logical]["properties"]["Value"] = value
-
-
-def write(*written, hours_old=100):
-    for stack in written:
-        stack.write(lastModified=int(time.time() * 1000 - hours_old * fleet.HOUR))
-
-
-def is_whole(app, stack):
-    return stack.survivors() == list(stack.rows) == list(app.state(stack.name)["resources"])
-
-
-def encrypted_table(stack, key_arn, **fields):
-    seed.table(stack, "Orders", **fields)
-    stack.rows["Orders"]["properties"]["SSESpecification"] = {"SSEEnabled": True, "SSEType": "KMS", "KMSMasterKeyId": key_arn}
-
-
-def keys_and_store(stacks, *, is_cycle, **fields):
-    """The policy of the key names the table that it encrypts. In a cycle, the key's stack also needs a topic of the other."""
-    keys, store = stacks("Keys", "Store")
-    encrypted_table(store, keys.arn(seed.key(keys, "Key")), **fields)
-    statement = {"Effect": "Allow", "Principal": "*", "Action": "kms:*", "Condition": {"ArnEquals": {"aws:SourceArn": store.arn("Orders")}}}
-    keys.rows["Key"]["properties"]["KeyPolicy"] = {"Statement": [statement]}
-    if is_cycle:
-        link(keys, "Alerts", store.arn(seed.topic(store, "Alerts")))
-    write(keys, store)
-    return keys, store
 
 
 def with_the_table_last(app, keys, store, tear_down):

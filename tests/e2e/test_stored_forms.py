@@ -8,8 +8,9 @@ import shutil
 import pytest
 
 from emulator import Emulator, seed
-from test_released import EXECUTIONS, RELEASED, differences, replay
-from test_roles import OTHER, STATE, TARGET, OtherStack, answer_to, with_parameter
+from other_account import OTHER, STATE, TARGET, OtherStack, answer_to, with_parameter
+from released_executions import EXECUTIONS, replay
+from released_recordings import RELEASED, differences
 
 # Names of stacks and resources are keys of these objects.
 MAPS = {"resources", "stacks", "written", "logGroups", "arns", "states", "outputs"}

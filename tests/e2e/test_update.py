@@ -16,11 +16,11 @@ import pytest
 
 from app import ACCOUNT, ARTIFACTS, REGION, ROOT, outcome
 from aws_cli import aws_cli
+from changelog import NEWEST
 from emulator import Emulator, seed, until
 from emulator.command import Command
 from emulator.deploy import FUNCTIONS, function_zip
 from shell import Run, described, installed, on, refused, succeeded
-from test_versions import NEWEST
 from upgrade_notice import NOTICES, entries, readable
 
 FIRST = json.loads((ROOT / "tests/released/cfb42a1/installation.json").read_text())["app"]

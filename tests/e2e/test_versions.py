@@ -9,14 +9,13 @@ import sys
 import tomllib
 
 from app import ROOT
+from changelog import NEWEST, RELEASED
 from templates import Evaluated
 
 sys.path.append(str(ROOT / "infra"))
 import render
 from compat.installer import installed_release
 from upgrade_notice import NOTICES, entries, readable
-
-NEWEST, *RELEASED = re.findall(r"^## (.+)$", (ROOT / "CHANGELOG.md").read_text(), re.MULTILINE)
 
 
 def test_the_packages_have_the_version_of_the_changelog() -> None:

@@ -7,9 +7,9 @@ import time
 import pytest
 
 from emulator import seed
+from linked_stacks import imports, is_whole, write
 from recorded_history import create_table
-from test_several import executions, imports, lines, lock
-from test_stacks_wait import is_whole, write
+from several_runs import executions, lines, lock
 
 
 @pytest.fixture

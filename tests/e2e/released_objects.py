@@ -1,0 +1,56 @@
+"""Puts the objects that a release has stored into today's bucket, and deletes the leftovers that they list."""
+
+from __future__ import annotations
+
+import re
+import time
+
+from app import REGION, outcome
+from outcomes import DONE
+from released_recordings import RELEASED, load
+
+DAY = 86_400_000
+DATA = {"deleteData": True}
+ALL = DATA | {"deleteRetained": True}
+
+
+def stored(*patterns, release):
+    bucket = RELEASED / release / "bucket"
+    return {path.relative_to(bucket).as_posix(): path.read_text() for pattern in patterns for path in bucket.glob(pattern)}
+
+
+def left_by(name, release):
+    """The list of a stack's leftovers, their saved rows, and the marks of which they are holders."""
+    marks = stored("ebb/retained/*/*", release=release) | load(release, "text-objects.json")
+    own_marks = {key: text for key, text in marks.items() if f'"list":"{name}"' in text}
+    return stored(f"ebb/leftovers/cdkd/{name}/*", f"ebb/rows/cdkd/{name}/*/*", release=release) | own_marks
+
+
+def put(app, objects, ids=None, **days_ago):
+    """Gives the objects today's ID for each recorded one in `ids`, and times that fit resources which have just been made."""
+    now = int(time.time() * 1000)
+
+    def moved(found):
+        return f'"{found[1]}":{now - days_ago.get(found[1], 0) * DAY}'
+
+    for key, text in objects.items():
+        todays = re.sub(r'"(createdBefore|deployedAt|leftAt|unusedSince|since|until)":\d+', moved, text)
+        for old, new in (ids or {}).items():
+            key, todays = key.replace(old, new), todays.replace(old, new)
+        app.put(key, todays.encode())
+
+
+def delete_leftovers(app, stack, options):
+    assert outcome(app.tear_down(stack.name, onlyLeftovers=True, **options)) == DONE
+
+
+def put_leftovers(app, stack, release):
+    """Stores what the release has stored about the stack's leftovers, with the ID that its key has today."""
+    entries = load(release, f"bucket/ebb/leftovers/cdkd/{stack.name}/{REGION}.json")["entries"]
+    keys = {entry["physicalId"]: stack.physical("Key") for entry in entries if entry["type"] == "AWS::KMS::Key"}
+    put(app, left_by(stack.name, release), keys)
+
+
+def survivors_of_a_delete(app, stack, **options):
+    delete_leftovers(app, stack, ALL | options)
+    return stack.survivors()
