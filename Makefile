@@ -98,9 +98,11 @@ unit: wrapper setup ## the unit tests of one crate, or some of them: CRATE=core 
 	@$(PY) .ci/aws_client.py
 	cargo test $(EBB_BUILD) --package ebb-$(CRATE) --lib -- $(TEST)
 
+# If no file matches, pytest names the missing one. Without a path, it would run all tests.
+SUITE_FILES = $(or $(wildcard tests/e2e/test_$(SUITE).py tests/tooling/test_$(SUITE).py),tests/e2e/test_$(SUITE).py)
 .PHONY: e2e
 e2e: binaries ## end-to-end tests only; SUITE=stop runs tests/e2e/test_stop.py
-	$(PYTEST) $(if $(SUITE),-v tests/e2e/test_$(SUITE).py,-q $(SIDE_BY_SIDE) tests/e2e)
+	$(PYTEST) $(if $(SUITE),-v $(SUITE_FILES),-q $(SIDE_BY_SIDE) tests/e2e)
 
 .PHONY: chaos
 chaos: binaries ## teardowns with faults: throttling, killed functions, stops, failed lock renewals, lost replies; ROUNDS=2 SEED=<a seed to replay>

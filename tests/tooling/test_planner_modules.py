@@ -2,7 +2,8 @@
 
 import re
 
-from test_rooms import ROOT, code, first_names
+from rust_imports import code, first_names
+from scripts import ROOT
 
 PLANNER = ROOT / "functions/planner/src"
 

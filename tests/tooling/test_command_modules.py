@@ -4,7 +4,9 @@ import re
 from graphlib import TopologicalSorter
 from pathlib import Path
 
-SOURCE = Path(__file__).resolve().parents[2] / "functions/cli/src"
+from scripts import ROOT
+
+SOURCE = ROOT / "functions/cli/src"
 
 
 def test_no_module_of_the_command_uses_one_that_uses_it():

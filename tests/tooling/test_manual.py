@@ -7,7 +7,8 @@ import subprocess
 import sys
 from pathlib import Path
 
-from app import ROOT
+from scripts import ROOT
+
 from pages import MAPS
 from render import render
 from transcripts import steps_in

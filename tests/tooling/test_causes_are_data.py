@@ -3,8 +3,7 @@
 import re
 
 import pytest
-
-from test_rooms import ROOT
+from scripts import ROOT
 
 FUNCTIONS = ROOT / "functions"
 SENTENCE = r"\b(?:\w*_)?(?:message|warning|reason|why|note|step|effect|advice|gist|headline)"

@@ -4,7 +4,8 @@ import runpy
 import subprocess
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[2]
+from scripts import ROOT
+
 added = runpy.run_path(str(ROOT / ".ci/shrinking.py"))["added"]
 
 

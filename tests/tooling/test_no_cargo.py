@@ -4,7 +4,7 @@ import os
 import subprocess
 import sys
 
-from app import ROOT
+from scripts import ROOT
 
 TESTS = """
 import subprocess

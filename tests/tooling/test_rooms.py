@@ -1,14 +1,13 @@
 """Core's folders are rooms, and imports between them point one way: the way that functions/README.md draws."""
 
 import re
-from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
+from rust_imports import code, first_names
+from scripts import ROOT
 
-ROOT = Path(__file__).resolve().parents[2]
 CORE = ROOT / "functions/core/src"
-OLD_PATHS = re.compile(r"^pub use (crate::)?old_paths::\w+::\*;", re.MULTILINE)
 
 
 def drawn() -> list[str]:
@@ -25,20 +24,6 @@ def is_test(file: Path) -> bool:
     parent = next(path for path in (module.parent / "mod.rs", module.parent / "lib.rs", module.parent.with_suffix(".rs")) if path.exists())
     declared = re.search(rf"#\[cfg\(test\)\]\n(pub\S* )?mod {module.name};", parent.read_text())
     return bool(declared) or parent.stem != "lib" and is_test(parent)
-
-
-def code(text: str) -> str:
-    text = re.split(r"^#\[cfg\(test\)\]\nmod \w+ \{", text, flags=re.MULTILINE)[0]
-    return OLD_PATHS.sub("", re.sub(r"//.*", "", text))
-
-
-def first_names(text: str, depth: int) -> Iterator[str]:
-    """The name after each path to the crate's root, in a module that is `depth` levels below it."""
-    for path in re.finditer(rf"(?<![\w:])(?:crate::|(?:super::){{{depth}}}(?!super))(\w+|\{{[^;]*)", text):
-        names = path[1].removeprefix("{")
-        while (shorter := re.sub(r"\{[^{}]*\}", "", names)) != names:
-            names = shorter
-        yield from re.findall(r"(?:^|,)\s*(\w+)", names)
 
 
 def room_of_names() -> dict[str, str]:
