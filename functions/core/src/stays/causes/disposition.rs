@@ -116,7 +116,6 @@ fn staying(nodes: &[Node], run: &Run, released: &[usize], chosen: &Reasons) -> V
     // `spare_contents` decides about the handlers of what an earlier choice retains, because a confirmation can let one run.
     let is_chosen = |node: &Node| matches!(node.fate, Fate::Retain(Retention::Marked(_))) && chosen.contains_key(&node.id);
     stays.retain(|stay| stay.link != Link::MayEmpty || !is_chosen(&nodes[stay.with]));
-    stays.retain(|stay| stay.link != Link::Item || !run.confirms_id(&nodes[stay.node].stack, &nodes[stay.node].row.logical_id));
     let mut staying: Vec<(usize, Retention)> = stays.into_iter().map(with).collect();
     if !released.is_empty() {
         let holds = |&n: &usize| nodes[n].holds() || staying.iter().any(|(node, _)| *node == n);

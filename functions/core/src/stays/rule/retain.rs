@@ -49,6 +49,9 @@ pub(crate) fn retain_with_survivors(record: &mut RunRecord, links: &Links<'_>) {
     let copies: Vec<Survivor> = (0..nodes.len()).filter_map(copied).collect();
     for survivors in [survivors, copies] {
         for Stay { node, survivor, with, link } in staying(links, &survivors, Effect::Retained, &record.resources) {
+            if link == Link::Item && record.run.confirms_id(&nodes[node].stack, &nodes[node].row.logical_id) {
+                continue;
+            }
             let why = match (survivor.cause, link) {
                 (Cause::Copy, Link::Key) => why_copy_stays(&record.run, &nodes[with]).unwrap_or_default(),
                 (Cause::Copy, _) => format!("the final snapshot or the backups of {} need it", nodes[with].id),

@@ -98,7 +98,9 @@ pub(crate) fn follows(cause: Cause, link: Link) -> Option<Follow> {
         (Policy | Request | Rotation, SecretPart) => on(Retained, Rotation),
         (Rotation, RunsWith | Setting) => on(Retained, Rotation),
         // A request wants the resource as it is now: with its contents, wherever they are.
-        (Request, Contents | Item | MayEmpty | OldCopy | Parent) => on(Fate, Request),
+        (Request, Contents | MayEmpty | OldCopy | Parent) => on(Fate, Request),
+        // An item gets no choice of its own, so it is deleted with its store when someone confirms that.
+        (Request, Item) => on(Retained, Policy),
         // The template has a policy for each of the others, and its author has left that at `Delete`.
         (Policy | Rotation, Contents | Item | MayEmpty | OldCopy | Parent) | (Policy | Request, RunsWith | Setting) => None,
         (Policy | Request | Rotation, Uses | Configures | Member | Handler | Notifications) => None,

@@ -48,8 +48,38 @@ async fn a_saved_store_loses_only_what_would_lead_to_a_deleted_resource() {
         assert_eq!(left_by_tidy(&fixture).await, left);
 
         deploy(&fixture, "S", stores());
-        let confirm_resources = left.iter().map(|id| (*id).to_owned()).collect();
+        let confirm_resources = vec![store.to_owned()];
         assert_eq!(not_deleted(&tear_down(&fixture, Run { confirm_resources, ..run_of("S") }, &[]).await), NOTHING);
+    }
+}
+
+/// Deletes the leftovers of `S`, and confirms the one that was `logical_id`.
+async fn left_by_confirmed_tidy(fixture: &Fixture, logical_id: &str) -> Vec<String> {
+    let list = ebb_store::leftovers::read(&fixture.bucket.memory, &run_of("S").key()).await.unwrap();
+    let entry = list.entries.iter().find(|entry| entry.origin().1 == logical_id).unwrap();
+    let tidy = run("S", REGION, json!({"onlyLeftovers": true, "deleteData": true, "deleteRetained": true}));
+    not_deleted(&tear_down(fixture, Run { confirm_resources: vec![entry.name_in_run()], ..tidy }, &[]).await)
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_confirmation_of_a_leftover_store_deletes_its_items() {
+    for (store, _) in STORES {
+        let fixture = with_stack(stores());
+        left_by_teardown(&fixture, &[store]).await;
+        assert_eq!(left_by_confirmed_tidy(&fixture, store).await, NOTHING);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_confirmation_deletes_items_after_an_unfinished_teardown() {
+    for (confirmed, left) in [("Zone", &["Stuck"][..]), ("Mail", &["Stuck", "Zone"]), ("Stuck", &["Mail", "Stuck", "Zone"])] {
+        let fixture = with_stack(with(stores(), "Stuck", row("AWS::SSM::Parameter", "stuck", json!({}), &[])));
+        let first = Run { retain_resources: vec!["Zone".to_owned()], ..run_of("S") };
+        assert_eq!(not_deleted(&tear_down(&fixture, first, &[]).await), ["Mail", "Stuck", "Zone"]);
+
+        let second = run("S", REGION, json!({"deleteData": true, "deleteRetained": true}));
+        let second = Run { confirm_resources: vec![confirmed.to_owned()], ..second };
+        assert_eq!(not_deleted(&tear_down(&fixture, second, &[]).await), left, "{confirmed}");
     }
 }
 
@@ -57,11 +87,7 @@ async fn a_saved_store_loses_only_what_would_lead_to_a_deleted_resource() {
 async fn a_confirmation_deletes_one_item_of_a_saved_store() {
     let fixture = with_stack(stores());
     left_by_teardown(&fixture, &["Zone"]).await;
-    let list = ebb_store::leftovers::read(&fixture.bucket.memory, &run_of("S").key()).await.unwrap();
-    let mail = list.entries.iter().find(|entry| entry.origin().1 == "Mail").unwrap();
-    let tidy = run("S", REGION, json!({"onlyLeftovers": true, "deleteData": true, "deleteRetained": true}));
-    let tidy = Run { confirm_resources: vec![mail.name_in_run()], ..tidy };
-    assert_eq!(not_deleted(&tear_down(&fixture, tidy, &[]).await), ["Zone"]);
+    assert_eq!(left_by_confirmed_tidy(&fixture, "Mail").await, ["Zone"]);
 
     let (retain_resources, confirm_resources) = (vec!["Zone".to_owned()], vec!["Mail".to_owned()]);
     let teardown = Run { retain_resources, confirm_resources, ..run_of("S") };

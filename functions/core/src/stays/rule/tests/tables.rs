@@ -97,7 +97,8 @@ fn expected(link: Link) -> &'static str {
         Link::Member => "- - - - F H R H R -",
         Link::MayEmpty => "- F - - - H R H R -",
         Link::Notifications => "- - - - - H - - O -",
-        Link::Item | Link::OldCopy => "- F - - - - - - - -",
+        Link::Item => "- R - - - - - - - -",
+        Link::OldCopy => "- F - - - - - - - -",
     }
 }
 
