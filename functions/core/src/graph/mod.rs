@@ -28,6 +28,7 @@ use log_order::LogOrder;
 use petgraph::acyclic::Acyclic;
 use petgraph::algo::{astar, kosaraju_scc};
 use petgraph::graph::{DiGraph, NodeIndex};
+pub(crate) use references::walk as walk_properties;
 
 use crate::base::{nesting, text};
 use crate::{Fate, Result, Row, RunResult, StateDoc};

@@ -109,7 +109,7 @@ fn placeholders(template: &str) -> impl Iterator<Item = &str> {
 }
 
 /// Visits every value that may be a reference (a string, an intrinsic), with the name of its property.
-pub(super) fn walk<'a>(properties: &'a Map<String, Value>, visit: &mut impl FnMut(&'a str, &'a Value)) {
+pub(crate) fn walk<'a>(properties: &'a Map<String, Value>, visit: &mut impl FnMut(&'a str, &'a Value)) {
     for (name, value) in properties {
         under(name, value, visit);
     }

@@ -11,11 +11,11 @@ use ebb_types::holds::{Named, held, is_holder};
 use ebb_types::{Guard, is_custom_resource, is_kms_key, parts};
 
 use super::network;
-use super::references::{IdentifierIndex, Reference, Sense, TRUST_POLICY, says_where};
+use super::references::{IdentifierIndex, Reference, Sense, TRUST_POLICY, is_host_of_resource, says_where};
 use crate::cdkd::identity::Hash;
 use crate::cdkd::resource::holds_mask;
 use crate::cdkd::state::Origin;
-use crate::graph::may_name;
+use crate::graph::{may_name, walk_properties};
 use crate::{Arn, Graph, Node, Row, is_masked};
 
 pub(super) const ALIAS: &str = "AWS::KMS::Alias";
@@ -385,10 +385,21 @@ impl<'a> Links<'a> {
     /// which a DNS record still points: <https://docs.aws.amazon.com/Route53/latest/DeveloperGuide/protection-from-dangling-dns.html>
     fn leads_elsewhere(&self, item: usize, store: usize) -> bool {
         let row = self.row(item);
-        let names_another = self.needed(item, |_, at| at != "Name").iter().any(|&other| other != store);
-        let is_plain_record =
-            row.resource_type.starts_with("AWS::Route53::RecordSet") && !row.properties.contains_key("AliasTarget");
-        parts::is_route(&row.resource_type) && (names_another || !is_plain_record)
+        if !row.resource_type.starts_with("AWS::Route53::RecordSet") {
+            return parts::is_route(&row.resource_type);
+        }
+        let mut targets = self.needed(item, |_, at| at != "Name");
+        for other in self.dependencies(item) {
+            // An address is no identifier, so only the dependency shows whose it is. One on a zone is a delegation.
+            if may_name(&row.properties, self.row(other)) || self.type_of(other) == self.type_of(store) {
+                targets.push(other);
+            }
+        }
+        let mut leads_to_aws = false;
+        walk_properties(&row.properties, &mut |name, value| {
+            leads_to_aws |= name == "DNSName" || name == "ResourceRecords" && value.as_str().is_some_and(is_host_of_resource);
+        });
+        leads_to_aws || targets.iter().any(|&other| other != store)
     }
 
     /// Ebb knows what CDK's own handlers work on. Any other handler may know a resource from its properties, or from the

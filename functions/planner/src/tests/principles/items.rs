@@ -53,6 +53,28 @@ async fn a_saved_store_loses_only_what_would_lead_to_a_deleted_resource() {
     }
 }
 
+#[tokio::test(start_paused = true)]
+async fn a_saved_zone_has_no_record_that_could_dangle() {
+    let values = |values: Value| ("ResourceRecords", values);
+    let servers = json!(["ns-2048.awsdns-64.com", "ns-2049.awsdns-65.net"]);
+    let child = row("AWS::Route53::HostedZone", "Z9876543210ABCDEFGHIJ", json!({"Name": "dev.example.com."}), &[]);
+    let instance = row("AWS::EC2::Instance", "i-0123456789abcdef0", json!({}), &[]);
+    let alias = json!({"DNSName": "s3-website-us-east-1.amazonaws.com", "HostedZoneId": "Z3AQBSTGFYJSTF"});
+    let group = json!({"HostedZoneId": ZONE, "RecordSets": [{"Name": "www.example.com.", "Type": "A", "AliasTarget": alias}]});
+    let fixture = with_stack(json!({
+        "Zone": stores()["Zone"],
+        "Child": with(child, "attributes", json!({"NameServers": servers})),
+        "Delegation": record("dev.example.com.", "NS", values(servers), &["Child", "Zone"]),
+        "Box": with(instance, "attributes", json!({"PublicIp": "192.0.2.44"})),
+        "ToBox": record("box.example.com.", "A", values(json!(["192.0.2.44"])), &["Box", "Zone"]),
+        "ToOtherStack": record("shop.example.com.", "CNAME", values(json!([format!("{BALANCER}.")])), &["Zone"]),
+        "Group": row("AWS::Route53::RecordSetGroup", &format!("{ZONE}|Group"), group, &["Zone"]),
+        // A `DependsOn` alone makes no target, and neither does the endpoint of a service.
+        "Mail": record("example.com.", "MX", values(json!(["10 inbound-smtp.us-east-1.amazonaws.com"])), &["Box", "Zone"]),
+    }));
+    assert_eq!(left_by_teardown(&fixture, &["Zone"]).await, ["Mail", "Zone"]);
+}
+
 /// Deletes the leftovers of `S`, and confirms the one that was `logical_id`.
 async fn left_by_confirmed_tidy(fixture: &Fixture, logical_id: &str) -> Vec<String> {
     let list = ebb_store::leftovers::read(&fixture.bucket.memory, &run_of("S").key()).await.unwrap();

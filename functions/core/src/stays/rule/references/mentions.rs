@@ -190,6 +190,11 @@ pub(super) fn own_host(host: &str) -> Option<&str> {
     (before.matches('.').count() >= 2 || !host.contains(".amazonaws.")).then_some(host)
 }
 
+/// Whether the value of a DNS record is a host name that AWS has given to a resource.
+pub(crate) fn is_host_of_resource(value: &str) -> bool {
+    own_host(&value.trim_end_matches('.').to_ascii_lowercase()).is_some()
+}
+
 /// A log group such as `/aws/lambda/Api` does not need the function after which it is named.
 fn is_named_by_aws(path: &str) -> bool {
     path.starts_with("/aws/")

@@ -17,6 +17,7 @@ use std::cell::LazyCell;
 use std::collections::{BTreeSet, HashMap};
 
 pub use id::Id;
+pub(super) use mentions::is_host_of_resource;
 use mentions::{Form, Mention};
 use serde_json::Value;
 use texts::Text;
