@@ -75,6 +75,14 @@ impl BucketSearch {
         }
     }
 
+    /// A list that Ebb cannot read may have any of the buckets that no other one has.
+    pub fn add_unreadable_list(&mut self, key: &StackKey) {
+        let names: Vec<String> = self.wanted.keys().cloned().collect();
+        for name in names {
+            self.add(key, &bare_row(&name, BUCKET, &name));
+        }
+    }
+
     fn add(&mut self, key: &StackKey, row: &Row) {
         let Some((name, keys)) = bucket_name(row).and_then(|name| self.wanted.remove_entry(name)) else { return };
         let StackKey { prefix, stack, region } = key.clone();

@@ -36,10 +36,15 @@ pub(super) async fn find(
         Err(denied) if denied.run_result == RunResult::AccessDenied => Vec::new(),
         lists => lists?,
     };
+    let mut unreadable = None;
     for (key, list) in lists {
-        if let Some(list) = list {
-            search.add_list(&key, &list);
+        match list {
+            Some(list) => search.add_list(&key, &list),
+            None => unreadable = Some(key),
         }
+    }
+    if let Some(key) = unreadable {
+        search.add_unreadable_list(&key);
     }
     Ok(search.found)
 }

@@ -147,3 +147,13 @@ async fn a_writer_of_another_stack_marks_the_key_which_is_deleted_with_the_bucke
 async fn the_key_is_deleted_if_ebb_knows_no_such_bucket() {
     assert_eq!(left_by_teardown(&trail_into("of-another-account"), &[]).await, NOTHING);
 }
+
+#[tokio::test(start_paused = true)]
+async fn the_key_stays_while_a_list_that_could_have_the_bucket_is_unreadable() {
+    for (confirmed, left) in [(&[][..], &["Key"][..]), (&["Key".to_owned()], &[])] {
+        let fixture = trail_into("of-a-newer-list");
+        fixture.put(&format!("ebb/leftovers/cdkd/Old/{REGION}.json"), r#"{"version": 99}"#);
+        let teardown = Run { confirm_resources: confirmed.to_vec(), ..run_of("S") };
+        assert_eq!(not_deleted(&tear_down(&fixture, teardown, &[]).await), left);
+    }
+}
