@@ -45,7 +45,7 @@ pub(super) async fn dismiss(args: &Args, app: &App, screen: &Screen) -> Result<E
     let shown = entries(&answers).count();
     if entries(&answers).any(|left| left.entry.is_begun_create() && !left.entry.facts.needs.is_empty()) {
         screen.warn(
-            "after this, a sweep can delete the key of data whose name is unknown. If you keep that data, dismiss its key, too",
+            "after this, a sweep can delete the key of data whose name is unknown. If you want that data, dismiss its key, too",
         );
     }
     if shown > 0 && !yes {

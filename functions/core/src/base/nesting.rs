@@ -1,4 +1,4 @@
-//! The one place that puts together and takes apart the names of nested stacks, and the IDs of resources.
+//! The one place that takes apart the names of nested stacks and the IDs of resources, and that puts such names together.
 //!
 //! cdkd calls the nested stack `Db` of `Shop` `Shop~Db`. Ebb calls the table `Orders` in it `Shop~Db/Orders`. A stack's name has
 //! no slash, but a logical ID can, so an ID is split at its first one.

@@ -46,7 +46,7 @@ impl Fate {
         }
     }
 
-    /// The fate of a resource of `stack` as far as its own record tells. [`crate::stays::causes::disposition::decide`] can retain more.
+    /// The fate of a resource of `stack` as far as its own record tells. [`crate::stays::causes::disposition`] can retain more.
     pub fn of(run: &Run, stack: &str, row: &Row) -> Fate {
         match Fate::recorded(row) {
             _ if run.retains(stack, &row.logical_id) => Fate::Retain(Retention::Request),

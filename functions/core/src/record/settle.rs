@@ -33,7 +33,7 @@ impl RunRecord {
         self.stop_if_illegal(id, changed);
     }
 
-    /// Forgets all that the run has decided about a resource whose delete has not begun. For any other, it stops the run.
+    /// Forgets all that the run has decided about a resource. If its delete is running, has succeeded or has failed, it stops the run.
     pub(crate) fn reopen(&mut self, id: &str) {
         let Some(row) = self.resources.get_mut(id) else { return };
         if let Err(illegal) = reopening(row.status, row.started_at > 0) {

@@ -22,12 +22,18 @@
 //! | after a delete | its provider has skipped a remnant, or its parent stays after all | [`after_calls`] |
 //!
 //! For example, a table has the policy `Retain`, and another stack uses it. Its reason is the policy. With `deleteRetained` that
-//! cause does not fit, so its reason is the other stack.
+//! cause does not fit, so its reason is the other stack. Only three causes replace an earlier reason, because theirs tells a
+//! person more: [`ChosenLeftovers`], a state that records a leftover, and a mark that Ebb may not write.
 //!
-//! To add a cause, write a module like [`retained_elsewhere`]: give the resource an `Ending`, and call `retain_with_survivors` for
-//! its keys. Call that module at its place in [`Causes::apply`], and add its row here. If the cause needs more than the run's
-//! records, the planner reads that in `first_record/causes.rs`. What fails, is guarded or is blocked has no cause here: it stays
-//! in the state, as `teardown/plan` decides.
+//! To add a cause:
+//!
+//! 1. Write a module like [`retained_elsewhere`]. It finds the data (`Row::has_data`), and gives it to [`whole::retain`].
+//! 2. Call it at its place in [`Causes::apply`], and add its row here. That function runs again when the neighbours change, so
+//!    repeating it must be harmless. If the cause needs more than the run's records, the planner reads that in
+//!    `first_record/causes.rs`.
+//! 3. If the data must also survive a sweep of leftovers with `deleteRetained`, let [`ChosenLeftovers`] apply the cause, too.
+//!
+//! What fails, is guarded or is blocked has no cause here: it stays in the state, as `teardown/plan` decides.
 
 pub(crate) mod after_calls;
 pub(crate) mod blocking_survivors;
@@ -40,6 +46,7 @@ pub(crate) mod plan_state;
 #[doc(hidden)]
 pub mod retained_elsewhere;
 pub(crate) mod shared;
+mod whole;
 
 use plan_state::PlanState;
 

@@ -4,16 +4,16 @@
 //! For example, `Staging` has retained the bucket `uploads`. A preview has the same fixed name, so cdkd takes the bucket over, with
 //! the policy `Delete` and a handler that empties it. The preview's teardown retains the bucket, and does not call the handler.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use super::blocking_survivors;
+use super::disposition::Reasons;
+use super::whole;
 use crate::base::{nesting, text};
 use crate::record::leftovers::List;
 use crate::record::mark::{Holder, outlasts_other_stacks};
 use crate::record::same::{Known, Sameness};
-use crate::stays::rule::{EmptiedElsewhere, Ending, Link, Links, emptied_elsewhere, retain_with_survivors};
-use crate::{Code, Fate, Graph, Guardrails, Node, Run, RunRecord, StackKey, is_custom_resource, root_of};
+use crate::stays::rule::{EmptiedElsewhere, emptied_elsewhere};
+use crate::{Fate, Graph, Guardrails, Node, Run, RunRecord, StackKey, is_custom_resource, root_of};
 
 /// Judges the data of a run by what other stacks have retained.
 #[derive(Clone, Copy)]
@@ -68,28 +68,8 @@ pub fn emptied_to_judge<'a>(run: &Run, nodes: &'a [Node]) -> Vec<EmptiedElsewher
 }
 
 /// Retains the `found` data (`stack/LogicalId`, with the reason), its handlers and its keys.
-pub(super) fn apply(record: &mut RunRecord, graph: &Graph, found: &BTreeMap<String, String>) {
-    if found.is_empty() {
-        return;
-    }
-    let links = Links::of(graph, &record.run.region);
-    for (n, Node { id, .. }) in graph.nodes().iter().enumerate() {
-        let Some(why) = found.get(id) else { continue };
-        Ending::BY_POLICY.give(record, id, why);
-        let Some(row) = record.resources.get_mut(id).filter(|row| row.is_retained()) else { continue };
-        if row.has_reason(Code::Retained) {
-            row.message = Some(why.clone());
-        }
-        for handler in links.from(n, Link::MayEmpty) {
-            let why = format!("its handler could empty {id}, which another stack has retained");
-            Ending::BY_POLICY.give(record, &graph.nodes()[handler].id, &why);
-        }
-    }
-    retain_with_survivors(record, &links);
-    // Only the first wave of a run asks whether retained resources still exist.
-    if record.step == 0 {
-        blocking_survivors::mark(graph, &links, &mut record.resources);
-    }
+pub(super) fn apply(record: &mut RunRecord, graph: &Graph, found: &Reasons) {
+    whole::retain(record, graph, found, "another stack has retained");
 }
 
 /// The entries for the marks of the retained leftovers that leave their list because another stack has adopted them.
