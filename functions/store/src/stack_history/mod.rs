@@ -13,7 +13,7 @@ use ebb_core::cdkd::history::{RecordAt, records_in_journal, records_in_version};
 use ebb_core::cdkd::state::Journal;
 use ebb_core::record::leftovers::Candidate;
 use ebb_core::stays::candidates::Records;
-use ebb_core::{Bucket, BucketError, BucketErrorKind, Layout, Result, Row, StackKey, StateDoc};
+use ebb_core::{Bucket, BucketError, BucketErrorKind, Result, Row, StackKey, StateDoc};
 pub use events::Events;
 pub use versions::Versions;
 
@@ -60,9 +60,9 @@ pub async fn records(bucket: &dyn Bucket, key: &StackKey, candidates: &[&Candida
         let Some(object) = Gaps::default().unless_withheld(answer, "")? else { continue };
         let is_wanted = |row: &Row| candidates.iter().any(|candidate| row.physical_id.as_ref() == Some(&candidate.physical_id));
         let rows: Option<Vec<Row>> = match at {
-            RecordAt::Version(_) | RecordAt::Orphans => StateDoc::parse_to_read(&object.body, Layout::Regional)
-                .ok()
-                .map(|state| records_in_version(&state).filter(is_wanted).collect()),
+            RecordAt::Version(_) | RecordAt::Orphans => {
+                StateDoc::parse_old_version(&object.body).ok().map(|state| records_in_version(&state).filter(is_wanted).collect())
+            }
             RecordAt::Journal => Journal::parse(&object.body).map(|journal| records_in_journal(&journal)),
         };
         for candidate in candidates.iter().filter(|it| it.stack() == stack && it.record_at.as_ref() == Some(at)) {

@@ -7,7 +7,7 @@ use ebb_core::base::nesting;
 use ebb_core::cdkd::history::{History, OldVersion, PastRun, Sizes, sample};
 use ebb_core::cdkd::keys::{StateKey, parse_state_key};
 use ebb_core::cdkd::state::size;
-use ebb_core::{Bucket, BucketError, Layout, StackKey, StateDoc, Version};
+use ebb_core::{Bucket, BucketError, StackKey, StateDoc, Version};
 use futures::future::join;
 
 use super::Gaps;
@@ -99,7 +99,7 @@ impl Versions {
             for (old, answer) in batch.iter().zip(at_once(reads).await) {
                 let why = if old.version().size > size::max_bytes() as u64 { TOO_LARGE } else { NOT_READ };
                 let Some(object) = gaps.unless_withheld(answer, why)? else { continue };
-                match StateDoc::parse_to_read(&object.body, Layout::Regional) {
+                match StateDoc::parse_old_version(&object.body) {
                     Ok(state) => history.add_version(old.stack, &old.among(&chosen), &state),
                     Err(_) if size::check_together(&[&object.body]).is_err() => gaps.add(TOO_LARGE),
                     // cdkd cannot have deployed from a version that someone has damaged, so the ones around it have its resources.

@@ -145,7 +145,7 @@ impl StateDoc {
         let Some((id, text)) = self.resources.get_key_value(logical_id) else {
             return self.remnants.rows.get(logical_id).cloned();
         };
-        // `parse` has read every resource, so none is missing here.
+        // `parse` has read every resource, so only an old version can lack one here.
         self.resolved_row(id, text)
     }
 

@@ -22,6 +22,13 @@ pub const MAX_INDENTED: usize = MAX_BYTES;
 /// The deepest nesting. Every JSON parser can read it, and no template needs as much.
 pub const MAX_DEPTH: usize = 120;
 
+/// Whether one resource that cannot be read makes the whole state unreadable.
+#[derive(Clone, Copy)]
+enum Resources {
+    Checked,
+    Unchecked,
+}
+
 impl StateDoc {
     /// A state of a schema that Ebb knows, which a teardown may change.
     pub fn parse(body: &[u8], layout: Layout) -> Result<Self> {
@@ -40,16 +47,26 @@ impl StateDoc {
         size::check_one(body)?;
         let root = root(body)?;
         let version = version::read(&root)?;
-        Self::of_members(body, &root, layout, version).map_err(|defect| version::explain_defect(version, defect))
+        Self::of_members(body, &root, layout, version, Resources::Checked)
+            .map_err(|defect| version::explain_defect(version, defect))
     }
 
-    fn of_members(body: &[u8], root: &Members<'_>, layout: Layout, version: Option<u64>) -> Result<Self> {
+    /// An old version of a state, which Ebb never writes. A history has hundreds, so each resource is parsed only once, when it is
+    /// read. One that cannot be read is left out then.
+    #[doc(hidden)]
+    pub fn parse_old_version(body: &[u8]) -> Result<Self> {
+        size::check_one(body)?;
+        let (_, root) = unmeasured_root(body)?;
+        Self::of_members(body, &root, Layout::Regional, version::read(&root)?, Resources::Unchecked)
+    }
+
+    fn of_members(body: &[u8], root: &Members<'_>, layout: Layout, version: Option<u64>, how: Resources) -> Result<Self> {
         if let Some(twice) = &root.duplicate {
             return Err(unreadable(format!("the state names its field {} twice", name(twice))));
         }
         let mut defects = Vec::from_iter(root.get("resources").is_none().then(|| "`resources` is missing".to_owned()));
         let resources = object(root, "resources", &mut defects);
-        if let Some(rows) = &resources {
+        if let (Some(rows), Resources::Checked) = (&resources, how) {
             defects.extend(
                 rows.entries.iter().filter_map(|(id, raw)| row::check(id, raw).err().map(|what| format!("{}: {what}", name(id)))),
             );
@@ -82,6 +99,18 @@ pub fn imports_of(body: &[u8]) -> Result<Vec<Import>> {
 }
 
 fn root(body: &[u8]) -> Result<Members<'_>> {
+    let (json, members) = unmeasured_root(body)?;
+    let shape = measure(json);
+    if shape.depth > MAX_DEPTH {
+        return Err(unreadable(format!("the state is nested {} deep; at most {MAX_DEPTH} levels are read", shape.depth)));
+    }
+    if shape.len > size::max_bytes() {
+        return Err(unreadable(size::over(shape.len as u64, "bytes when indented", MAX_INDENTED)));
+    }
+    Ok(members)
+}
+
+fn unmeasured_root(body: &[u8]) -> Result<(&str, Members<'_>)> {
     if body.len() > MAX_BYTES {
         return Err(unreadable(format!("the state is {} bytes; at most {MAX_BYTES} are read", body.len())));
     }
@@ -95,14 +124,7 @@ fn root(body: &[u8]) -> Result<Members<'_>> {
         "an object" | "no JSON" => unreadable(format!("the state is not JSON: line {}, column {}", e.line(), e.column())),
         kind => unreadable(format!("the state is {kind}, not an object")),
     })?;
-    let shape = measure(json);
-    if shape.depth > MAX_DEPTH {
-        return Err(unreadable(format!("the state is nested {} deep; at most {MAX_DEPTH} levels are read", shape.depth)));
-    }
-    if shape.len > size::max_bytes() {
-        return Err(unreadable(size::over(shape.len as u64, "bytes when indented", MAX_INDENTED)));
-    }
-    Ok(members)
+    Ok((json, members))
 }
 
 /// The members of a field that must be an object.

@@ -89,7 +89,7 @@ pub(super) fn check(logical_id: &str, raw: &RawValue) -> Result<(), String> {
     of_fields(logical_id, |field| row.get(field)).map(drop)
 }
 
-/// Reads a resource that has passed the check.
+/// Reads a resource without looking for a field that it has twice.
 pub(super) fn read(logical_id: &str, raw: &RawValue) -> Result<Row, String> {
     let Pairs(row) = serde_json::from_str(raw.get()).map_err(|_| NO_TEXT)?;
     of_fields(logical_id, |field| row.iter().find(|(name, _)| name == field).map(|&(_, value)| value))

@@ -1,3 +1,4 @@
+mod old_version;
 mod region;
 mod spans;
 mod trim;
