@@ -32,7 +32,7 @@ def apply() -> None:
 
 
 def _split_texts_in_conditions() -> None:
-    """In a condition, MiniStack selects only from a parameter that is a list, and substitutes nothing."""
+    """In a condition, MiniStack selects only from a parameter that is a list, and neither joins nor substitutes."""
     evaluate = engine._evaluate_conditions
 
     def text(node: Any, parameters: dict[str, Any]) -> Any:
@@ -51,6 +51,10 @@ def _split_texts_in_conditions() -> None:
         match node:
             case {"Fn::Select": [index, {"Fn::Split": _} as parts]}:
                 return text(parts, parameters)[int(index)]
+            case {"Fn::Join": [separator, {"Ref": name}]}:
+                return separator.join(parameters[name]["Value"].split(","))
+            case {"Fn::Join": [_, list()]}:
+                return text(node, parameters)
             case {"Fn::Sub": str(pattern)}:
                 return Template(pattern).safe_substitute({name: parameter["Value"] for name, parameter in parameters.items()})
             case dict():

@@ -48,6 +48,15 @@ def test_a_teardown_runs_with_the_apps_state_machines(app: tuple[Emulator, dict[
     assert emulator.wait(keeper["executionArn"])["status"] == "SUCCEEDED"
 
 
+def test_a_condition_joins_a_list(app: tuple[Emulator, dict[str, str]]) -> None:
+    """Without `AllowedTargetRoles`, CloudFormation leaves out the statement that names them."""
+    iam = app[0].client("iam")
+    [role] = [role["RoleName"] for role in iam.list_roles()["Roles"] if role["RoleName"].endswith("-planner")]
+    names = iam.list_role_policies(RoleName=role)["PolicyNames"]
+    policies = str([iam.get_role_policy(RoleName=role, PolicyName=name)["PolicyDocument"] for name in names])
+    assert "ListStateBucket" in policies and "WorkInTargetAccounts" not in policies
+
+
 def test_a_refused_request_is_the_error_of_the_execution(app: tuple[Emulator, dict[str, str]]) -> None:
     emulator, outputs = app
     set_answers(emulator, {**SCRIPT, "check": {"next": "refuse", "error": "StackNotFound", "cause": '{"message": "no such stack"}'}})
