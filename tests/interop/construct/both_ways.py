@@ -39,6 +39,11 @@ def lists_of_readme() -> Json:
     return json.loads(run(["node", "-e", printing + example], environment(NOWHERE), PACKAGE))
 
 
+def comparable(value: object) -> str:
+    """Each tool has its own bucket for assets."""
+    return re.sub(r"cdkd?-[\w-]*assets[\w-]*", "", json.dumps(value, sort_keys=True))
+
+
 class Installation:
     def __init__(self, emulator: Emulator, tool: str, cdkd: Cdkd, folder: Path) -> None:
         self.emulator, self.tool, self.cdkd, self.folder = emulator, tool, cdkd, folder
@@ -86,20 +91,25 @@ class Installation:
         [one] = self.account.listed("scheduler", "list_schedules", "Schedules")
         return self.account.client("scheduler").get_schedule(Name=one["Name"], GroupName=one["GroupName"])
 
+    def document(self, arn: str) -> Json:
+        iam = self.account.client("iam")
+        version = iam.get_policy(PolicyArn=arn)["Policy"]["DefaultVersionId"]
+        return iam.get_policy_version(PolicyArn=arn, VersionId=version)["PolicyVersion"]["Document"]
+
     def settings(self) -> Json:
         schedule = self.schedule()
         found = {"window": schedule["FlexibleTimeWindow"], "input": schedule["Target"]["Input"]}
         found["roles"] = sorted(name for name in self.account.listed("iam", "list_roles", "Roles[].RoleName") if name.startswith("ebb"))
         for function in self.account.listed("lambda", "list_functions", "Functions"):
             own = function["Environment"]["Variables"] | {"memory": function["MemorySize"]}
-            # Each tool has its own bucket for assets.
-            found |= {f"{function['FunctionName']} {name}": re.sub(r"cdkd?-[\w-]*assets[\w-]*", "", repr(value)) for name, value in own.items()}
+            found |= {f"{function['FunctionName']} {name}": comparable(value) for name, value in own.items()}
         iam, machines = self.account.client("iam"), self.account.client("stepfunctions")
         for role in found["roles"]:
             names = iam.list_role_policies(RoleName=role)["PolicyNames"]
             inline = [iam.get_role_policy(RoleName=role, PolicyName=name)["PolicyDocument"] for name in names]
-            attached = [policy["PolicyName"] for policy in iam.list_attached_role_policies(RoleName=role)["AttachedPolicies"]]
-            found[f"{role} policies"] = sorted(json.dumps(document, sort_keys=True) for document in inline) + sorted(attached)
+            # Each tool generates other names for managed policies, so their documents count.
+            attached = [self.document(policy["PolicyArn"]) for policy in iam.list_attached_role_policies(RoleName=role)["AttachedPolicies"]]
+            found[f"{role} policies"] = sorted(comparable(document) for document in inline + attached)
         for machine in self.account.listed("stepfunctions", "list_state_machines", "stateMachines"):
             found[machine["name"]] = json.loads(machines.describe_state_machine(stateMachineArn=machine["stateMachineArn"])["definition"])
         return found
