@@ -45,12 +45,14 @@ class Nights:
         return f"{len(HISTORIES)} previews with {len(made)} resources, and nothing is left after the mail's {len(commands)} commands"
 
     def sweep(self, name: str, options: dict[str, bool], calls: set[str], **select: str) -> str:
-        """Returns its mail, which has to call a person for exactly the stacks in `calls`."""
+        """Returns its mail, in which exactly the stacks in `calls` have to need attention."""
         app = self.team.app
         swept = app.sweep({"name": name, "confirm": name, "select": {"names": ["Preview-*"], **select}, "deleteData": True, **options})
         require(swept["status"] == "SUCCEEDED", f"the sweep {name} has failed", swept.get("cause"))
         app.wait_for_keepers()
         mail: str = until(lambda: next((one["Message"] for subject, one in self.mailbox.take().items() if name in subject), None))
+        # The pointer to the ways back has a command, too, but nobody has to run it.
+        mail = re.sub(r" To get (a|the) stack back.*\n +ebb leftovers .*", "", mail)
         called = set(re.findall(r"^ +ebb leftovers .*?(Preview-\d+)", mail, re.MULTILINE))
         is_quiet = "You have nothing to do" in " ".join(mail.split())
         require(called == calls and is_quiet == (not calls), f"the sweep {name} must call for {sorted(calls)}", mail)
