@@ -74,7 +74,7 @@ pub enum Layout {
     Legacy,
 }
 
-/// A valid state: it has the structure that Ebb knows, and every resource can be read.
+/// A valid state: it has the structure that Ebb knows. Unless it is an old version, every resource can be read.
 #[derive(Clone, derive_more::Debug)]
 #[debug("StateDoc({layout:?}, version {version:?}, {} resources)", resources.len())]
 pub struct StateDoc {

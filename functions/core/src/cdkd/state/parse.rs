@@ -70,6 +70,9 @@ impl StateDoc {
             defects.extend(
                 rows.entries.iter().filter_map(|(id, raw)| row::check(id, raw).err().map(|what| format!("{}: {what}", name(id)))),
             );
+        }
+        // `spans` relies on this, also for an old version.
+        if let Some(rows) = &resources {
             defects.extend(rows.duplicate.iter().map(|twice| format!("{}: is recorded twice", name(twice))));
         }
         object(root, "outputs", &mut defects);

@@ -89,10 +89,10 @@ pub(super) fn check(logical_id: &str, raw: &RawValue) -> Result<(), String> {
     of_fields(logical_id, |field| row.get(field)).map(drop)
 }
 
-/// Reads a resource without looking for a field that it has twice.
+/// Reads a resource. If an old version has a field twice, the last value counts, as in cdkd.
 pub(super) fn read(logical_id: &str, raw: &RawValue) -> Result<Row, String> {
     let Pairs(row) = serde_json::from_str(raw.get()).map_err(|_| NO_TEXT)?;
-    of_fields(logical_id, |field| row.iter().find(|(name, _)| name == field).map(|&(_, value)| value))
+    of_fields(logical_id, |field| row.iter().rfind(|(name, _)| name == field).map(|&(_, value)| value))
 }
 
 const NO_TEXT: &str = "has a name that is not valid text";

@@ -24,6 +24,19 @@ fn an_old_version_loses_only_the_resource_that_cannot_be_read() {
 }
 
 #[test]
+fn an_old_version_that_records_a_resource_twice_is_refused() {
+    let body = br#"{"version": 10, "resources": {"A": {}, "B": {}, "A": {}}}"#;
+    assert!(StateDoc::parse_old_version(body).unwrap_err().message.contains("is recorded twice"));
+}
+
+#[test]
+fn the_last_of_two_equal_fields_counts() {
+    let body = br#"{"version": 10, "resources": {"A": {
+        "resourceType": "AWS::S3::Bucket", "properties": {}, "deletionPolicy": "Delete", "deletionPolicy": "Retain"}}}"#;
+    assert_eq!(StateDoc::parse_old_version(body).unwrap().row("A").unwrap().policy(), Policy::Retain);
+}
+
+#[test]
 fn an_old_version_that_is_no_state_is_refused() {
     for body in ["", "[]", r#"{"version": 10}"#, r#"{"version": 10, "resources": {"#] {
         assert!(StateDoc::parse_old_version(body.as_bytes()).is_err(), "{body}");
