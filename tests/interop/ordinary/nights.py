@@ -51,7 +51,7 @@ class Nights:
         require(swept["status"] == "SUCCEEDED", f"the sweep {name} has failed", swept.get("cause"))
         app.wait_for_keepers()
         mail: str = until(lambda: next((one["Message"] for subject, one in self.mailbox.take().items() if name in subject), None))
-        # The pointer to the ways back has a command, too, but nobody has to run it.
+        # The mail also says how to get a deleted stack back. That command is optional, so its stack needs no attention.
         mail = re.sub(r" To get (a|the) stack back.*\n +ebb leftovers .*", "", mail)
         called = set(re.findall(r"^ +ebb leftovers .*?(Preview-\d+)", mail, re.MULTILINE))
         is_quiet = "You have nothing to do" in " ".join(mail.split())
