@@ -25,7 +25,7 @@ async fn five_calls() {
     let mut screens = Screens::default();
     let previews = json!({"name": "previews", "confirm": "previews", "select": {"names": ["Preview-2*"]}});
     let mail = team.mail_after(3, previews).await;
-    assert!(mail.starts_with("The sweep previews deleted 7 stacks. 1 stack needs you."), "{mail}");
+    assert!(mail.starts_with("The sweep previews deleted 7 stacks. 1 stack needs attention."), "{mail}");
     // A mail does not wrap a warning, because that can have a command.
     let paragraphs = Vec::from_iter(mail.split("\n\n").filter(|paragraph| !paragraph.starts_with("Warnings:")));
     screens.mail("the mail about a cancelled deployment, without its warnings", ANY_LENGTH, &paragraphs.join("\n\n"));
@@ -45,7 +45,7 @@ async fn five_calls() {
         "onlyLeftovers": true, "deleteData": true, "deleteRetained": true});
     screens.mail("the mail of tidy", LINES_OF_FIVE_CALLS, &team.mail_after(15, tidy.clone()).await);
     let again = team.mail_after(1, tidy.clone()).await;
-    assert!(again.starts_with("The sweep tidy deleted nothing. 5 stacks need you."), "{again}");
+    assert!(again.starts_with("The sweep tidy deleted nothing. 5 stacks need attention."), "{again}");
     screens.mail("the next night", LINES_OF_FIVE_CALLS, &again);
 
     clock::FROZEN.set(Some(team.now()));

@@ -1,4 +1,4 @@
-//! Whether a failed teardown still needs a person. The list of stacks, the history and the preview of a schedule all ask here.
+//! Whether a failed teardown still needs attention. The list of stacks, the history and the preview of a schedule all ask here.
 
 use std::cmp::Reverse;
 
@@ -85,7 +85,7 @@ impl<'a> Today<'a> {
         is_blocked && has_cause && sweep.more == 0
     }
 
-    /// Why the latest of these `sweeps` that names the stack has left it without a teardown, if that still needs a person.
+    /// Why the latest of these `sweeps` that names the stack has left it without a teardown, if that still needs attention.
     pub(super) fn left_by(&self, sweeps: &[&HistoryRun], tree: &Tree) -> Option<Next> {
         let is_it = |left: &&LeftStack| left.place.as_ref().is_some_and(|place| self.is_at(&left.stack, place, tree));
         let (sweep, left) = sweeps.iter().find_map(|sweep| Some((sweep, sweep.stacks.iter().find(is_it)?)))?;
@@ -101,7 +101,7 @@ impl<'a> Today<'a> {
         Some(Next::Stays { why, is_problem: true })
     }
 
-    /// For each of the [`Today::stacks`]: its teardown that needs a person. `runs` are the latest failures.
+    /// For each of the [`Today::stacks`]: its teardown that needs attention. `runs` are the latest failures.
     pub(crate) async fn open_failures(&self, runs: &[HistoryRun]) -> Vec<Option<LastTeardown>> {
         let reads: Vec<_> = self.stored.trees.iter().map(|tree| self.open_failure(tree, runs)).collect();
         at_once(reads).await

@@ -1,4 +1,4 @@
-//! The commands for the stacks of a sweep: to keep one that is announced, and to continue with one that needs a person.
+//! The commands for the stacks of a sweep: to keep one that is announced, and to continue with one that needs attention.
 //!
 //! The stacks of a region that use each other share one `ebb keep`. An announcement that is too long leaves out the commands
 //! first, then the lost data, and only then stacks.

@@ -193,7 +193,7 @@ impl HowFar {
 }
 
 impl LastTeardown {
-    /// The app names only a teardown that needs a person.
+    /// The app names only a teardown that needs attention.
     fn statement(&self, when: When<'_>) -> Statement {
         Statement { is_of_last_teardown: true, ..Statement::new(Some(Tone::Bad), self.in_short(), self.in_words(when)) }
     }

@@ -50,7 +50,7 @@ pub struct ListedStack {
     pub stays_with: Option<String>,
     /// The teardown that runs now.
     pub deleting: Option<Deleting>,
-    /// The teardown that has failed, as long as that needs a person.
+    /// The teardown that has failed, as long as that needs attention.
     pub last_teardown: Option<LastTeardown>,
 }
 

@@ -36,7 +36,7 @@ impl<'a> Calls<'a> {
         let stacks = BTreeSet::from_iter(self.listed.iter().map(place)).len().max(1);
         let at_least = if self.all > self.listed.len() { "At least " } else { "" };
         let need = if stacks == 1 { "needs" } else { "need" };
-        (self.all > 0).then(|| format!("{at_least}{} {need} you.", count(stacks, "stack")))
+        (self.all > 0).then(|| format!("{at_least}{} {need} attention.", count(stacks, "stack")))
     }
 
     pub(super) fn write(&self, mail: &mut Mail) {

@@ -19,7 +19,7 @@ pub(super) struct Mail {
 }
 
 impl Mail {
-    /// Begins with what happened and whether anyone has to act, and continues with the problems, the warnings and the commands.
+    /// Begins with what happened and whether that needs attention, and continues with the problems, the warnings and the commands.
     pub(super) fn new(what: &str, detail: &Detail) -> Self {
         let view = &detail.view;
         // To correct a request, a person needs the names of its fields.
@@ -116,13 +116,13 @@ impl Mail {
     }
 }
 
-/// Whether anyone has to act.
+/// Whether the result needs attention.
 pub(super) fn verdict(view: &ResultView) -> &'static str {
     let has_failed = view.outcome.tone() == Tone::Bad || view.problems.iter().any(|group| group.tone == Some(Tone::Bad));
     let can_continue = view.outcome.tone() != Tone::Good && !view.commands.is_empty();
     let has_unsaved = view.saving.iter().any(|group| group.tone != Some(Tone::Good));
     if has_failed || has_unsaved || can_continue || view.next_step.is_some() {
-        "Someone has to act."
+        "This needs attention."
     } else if view.warnings.is_empty() {
         "You have nothing to do."
     } else {

@@ -87,7 +87,7 @@ fn deleted(mail: &mut Mail, view: &ResultView, output: &SweepOutput, calls: &Cal
     let mut lists: BTreeMap<String, ByOwner<'_>> = BTreeMap::new();
     for line in &view.stacks {
         let title = match line.outcome {
-            Outcome::Deleted if calls.has(&line.stack) => "Deleted, except for what needs you",
+            Outcome::Deleted if calls.has(&line.stack) => "Deleted, except for what needs attention",
             Outcome::Deleted => "Deleted",
             Outcome::LeftoversDeleted => "Leftovers deleted",
             Outcome::NothingToDelete => "Nothing to delete",

@@ -84,7 +84,7 @@ fn a_partial_teardown_names_what_is_left() {
     let Notification { subject, text, .. } = notify(&ended);
     assert_eq!(subject, "ebb: OrdersApi in us-west-2: 7 of 9 resources are left");
     assert!(
-        text.starts_with("OrdersApi in us-west-2: 7 of 9 resources are left. Someone has to act.\n2 of 9 resources deleted; ")
+        text.starts_with("OrdersApi in us-west-2: 7 of 9 resources are left. This needs attention.\n2 of 9 resources deleted; ")
             && text.contains(".\n\nWhat to do: Fix it.\n"),
         "{text}"
     );
@@ -249,7 +249,7 @@ fn a_mail_about_a_sweep_begins_with_the_problems() {
     assert_eq!(
         notification.text,
         format!(
-            "sweep old: 2 of 3 stacks are left. Someone has to act.\n1 deleted, 2 failed.\n\nWhat to do: Fix it.\n\n\
+            "sweep old: 2 of 3 stacks are left. This needs attention.\n1 deleted, 2 failed.\n\nWhat to do: Fix it.\n\n\
              Could not be read\n  account 210987654321, regions eu-west-1 us-east-1, bucket theirs\n    sts:AssumeRole (AccessDenied).\n\n\
              Refused\n  Web of account 123456789012\n    Held by jo.\n\n\
              Not started\n  Late of account 123456789012\n    Start it again.\n\n\
@@ -385,7 +385,7 @@ fn the_mail_of_a_sweep_has_the_commands_for_a_leftover_that_needs_attention() {
     let mail = notify(&Finished { output: Some(output.to_string()), ..finished("sweep", "SUCCEEDED", input) });
     assert_eq!((mail.subject.as_str(), mail.detail.exit_code), ("ebb: sweep tidy: 1 leftover needs attention", 0));
     for line in [
-        "The sweep tidy deleted nothing. 1 stack needs you.\n\nPr-1: alerts. Nothing proves it.",
+        "The sweep tidy deleted nothing. 1 stack needs attention.\n\nPr-1: alerts. Nothing proves it.",
         "ebb leftovers delete Pr-1 --delete-data --delete-retained --confirm-resource Topic@left-1a --stack-region us-west-2",
     ] {
         assert!(mail.text.contains(line), "{line}: {}", mail.text);
@@ -467,7 +467,7 @@ fn another_warning_or_a_stack_that_something_else_blocks_is_in_the_first_line() 
     let mut night = night_with_a_keep("RetainedNames");
     night["stacks"][2]["staysWith"] = Value::Null;
     let blocked = of_sweep(&night).text;
-    assert!(blocked.starts_with("sweep old: Deleted 3 of 6 stacks. Someone has to act.\n"), "{blocked}");
+    assert!(blocked.starts_with("sweep old: Deleted 3 of 6 stacks. This needs attention.\n"), "{blocked}");
 }
 
 #[test]

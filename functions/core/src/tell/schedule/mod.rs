@@ -204,7 +204,7 @@ pub struct ChosenStack {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[doc(hidden)]
     pub lost_data: Vec<String>,
-    /// How its last teardown has failed, in a few words, if that still needs a person.
+    /// How its last teardown has failed, in a few words, if that still needs attention.
     #[doc(hidden)]
     pub last_teardown: Option<String>,
 }

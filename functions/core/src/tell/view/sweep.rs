@@ -150,7 +150,7 @@ struct Problems<'a> {
 }
 
 impl Problems<'_> {
-    /// What a plan would do to data comes first, and always names every stack. Then comes what needs a person.
+    /// What a plan would do to data comes first, and always names every stack. Then comes what needs attention.
     fn all(&self, stacks: &[StackLine], length: Length) -> Vec<ProblemGroup> {
         let output = self.output;
         let effects = [
@@ -254,7 +254,7 @@ impl Problems<'_> {
         (!entries.is_empty()).then(|| ProblemGroup::list("Could not be read", Tone::Bad, entries))
     }
 
-    /// Counts what needs a person, and has no room in the output.
+    /// Counts what needs attention, and has no room in the output.
     fn unlisted(&self) -> Option<ProblemGroup> {
         let SweepOutput { counts, stacks, excluded, stuck, .. } = self.output;
         let listed: usize = stacks.iter().filter(|one| !one.is_done() && !one.is_spared()).map(|one| 1 + one.more_alike).sum();
