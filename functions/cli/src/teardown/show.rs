@@ -2,7 +2,7 @@
 
 use ebb_core::base::text;
 use ebb_core::request::command::{Ebb, Verb};
-use ebb_core::teardown::commands::after;
+use ebb_core::teardown::commands::{after, waiting_for_lock};
 use ebb_core::tell::view::{Outcome, ResultView};
 use ebb_core::{RequestOption, RunOutput, RunResult};
 use serde_json::{Value, json};
@@ -41,9 +41,10 @@ pub(crate) fn plan(plan: &Plan, request: &Value, global: &Global, screen: &Scree
         warnings(view, screen);
         return screen.line("Nothing was changed.");
     }
-    let ebb = in_terminal(&plan.ended, &plan.ended.read(), request, global);
+    let output: RunOutput = plan.ended.read();
+    let ebb = in_terminal(&plan.ended, &output, request, global);
     if known.is_of_leftovers && !screen.is_verbose && !known.resources.is_empty() {
-        return crate::plan::leftovers::print(&known, request, &ebb, screen);
+        return crate::plan::leftovers::print(&known, &waiting_for_lock(request, &output), &ebb, screen);
     }
     crate::plan::print_one(&known, screen);
     // From another account, there is no list of leftovers.

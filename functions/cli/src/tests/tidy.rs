@@ -109,6 +109,27 @@ async fn a_plan_of_leftovers_offers_one_confirmation_for_the_orphans_that_the_re
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_plan_of_leftovers_offers_a_command_that_waits_for_a_lock() {
+    let team = Team::deployed(Paths::Missing);
+    team.play("log-group-removed", "Preview-2").await;
+    team.run(request("Preview-2")).await;
+    let asked = json!({"stack": "Preview-2", "onlyLeftovers": true});
+    let mut output = team.run(dry_run(&asked)).await;
+    let question =
+        json!({"question": "plan", "place": {}, "stack": {"stack": "Preview-2", "region": REGION}, "runId": output["runId"]});
+    for is_locked in [false, true] {
+        if is_locked {
+            output["warningKinds"]["Locked"] = "the stack is locked by ci@runner:4242".into();
+        }
+        let RunProgress { resources, effects, .. } = team.ask::<RunProgress>(question.clone()).await;
+        let plan = Plan { ended: Ended { json: output.clone() }, resources, effects };
+        let shown = Screen::record(80, |screen| show::plan(&plan, &asked, &global(), screen));
+        let offer = shown.split_once("To delete it, too:").expect(&shown).1;
+        assert_eq!(offer.contains("--lock-wait 1800"), is_locked, "{shown}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_verbose_list_has_the_reason_of_a_call_once() {
     let team = Team::deployed(Paths::Missing);
     team.play("first-cancelled", "Preview-2").await;

@@ -42,7 +42,36 @@ pub fn with_retained(effect: &str, request: &Value) -> String {
     format!("{effect}{more}")
 }
 
-/// The same for the request that a run was made of.
+/// The `request` for a command that follows `output`. If that has found the stack locked, the command waits, or the lock would
+/// refuse it.
+#[doc(hidden)]
+pub fn waiting_for_lock(request: &Value, output: &RunOutput) -> Value {
+    if has_found_lock(output) { with_lock_wait(request) } else { request.clone() }
+}
+
+/// A wait that the person has typed stays.
+#[doc(hidden)]
+pub fn with_lock_wait(request: &Value) -> Value {
+    let mut request = request.clone();
+    if request.is_object() && request[RequestOption::LockWait].as_u64().unwrap_or(0) == 0 {
+        request[RequestOption::LockWait] = LOCK_WAIT.into();
+    }
+    request
+}
+
+/// After a lock has refused the `request`, a short wait has already been too short.
+#[doc(hidden)]
+pub fn outlasting_lock(request: &Value) -> Value {
+    let mut request = request.clone();
+    request[RequestOption::LockWait] = request[RequestOption::LockWait].as_u64().unwrap_or(0).max(LOCK_WAIT).into();
+    request
+}
+
+fn has_found_lock(output: &RunOutput) -> bool {
+    output.warning_kinds.contains_key(&WarningKind::Locked)
+}
+
+/// [`for_others`] of the request that a run was made of.
 pub fn request_of(run: &Run) -> Value {
     let mut request = json!({
         "stack": run.stack, "region": run.region, "bucket": run.bucket, "prefix": run.prefix, "target": run.target,
@@ -105,13 +134,14 @@ struct Ways<'a> {
     /// An object, with the stack's region if that is known.
     request: Value,
     names: &'a ShortNames,
+    is_locked: bool,
 }
 
 impl<'a> Ways<'a> {
     fn new(ebb: &'a Ebb, request: &Value, output: &'a RunOutput) -> Option<Self> {
-        let mut request = Value::Object(request.as_object()?.clone());
+        let mut request = Some(waiting_for_lock(request, output)).filter(Value::is_object)?;
         output.region.iter().for_each(|region| request["region"] = region.as_str().into());
-        Some(Ways { ebb, request, names: &output.short_names })
+        Some(Ways { ebb, request, names: &output.short_names, is_locked: has_found_lock(output) })
     }
 
     fn stack(&self) -> &str {
@@ -171,7 +201,7 @@ impl<'a> Ways<'a> {
     }
 
     fn of_next_input(&self, NextInput { effect, input }: &NextInput, output: &RunOutput) -> Option<NextCommand> {
-        let mut command = self.command(input);
+        let mut command = self.command(&waiting_for_lock(input, output));
         let mut effect = effect.clone();
         let lacks_retained = self.request[RequestOption::DeleteRetained] == true && input[RequestOption::DeleteRetained] != true;
         // The request has said nothing of another stack, such as a nested one that no parent lists.
@@ -186,10 +216,6 @@ impl<'a> Ways<'a> {
         }
         if output.result == RunResult::DryRun {
             command = command.option(RequestOption::GoesWith, &self.request[RequestOption::GoesWith]);
-        }
-        // Without it, the lock would refuse the command.
-        if output.warning_kinds.contains_key(&WarningKind::Locked) && input[RequestOption::LockWait].as_u64().unwrap_or(0) == 0 {
-            command = command.option(RequestOption::LockWait, &LOCK_WAIT.into());
         }
         self.ebb.advise(&effect, command, &self.with("stack", input["stack"].clone()))
     }
@@ -206,12 +232,11 @@ impl<'a> Ways<'a> {
         if root_of(locked_stack) != root_of(self.stack()) {
             return [None, None];
         }
-        let seconds = self.request[RequestOption::LockWait].as_u64().unwrap_or(0).max(LOCK_WAIT);
         let effect = if output.refusal.is_some() { "To wait for the lock" } else { "To start again, and wait if it is locked" };
         let wait = if is_chosen_for_age(&self.request) {
             at_home(STILL_DUE, Verb::List, self.stack())
         } else {
-            self.destroy(&with_retained(effect, &self.request), &self.with(RequestOption::LockWait.field(), seconds))
+            self.destroy(&with_retained(effect, &self.request), &outlasting_lock(&self.request))
         };
         let of_cause = match (output.refusal, output.result) {
             // `unlock` refuses the valid lock of a teardown.
@@ -354,7 +379,12 @@ impl<'a> Ways<'a> {
         if let Some(prefix) = &first.prefix {
             place["prefix"] = prefix.as_str().into();
         }
-        self.ebb.advise(effect, Verb::Destroy.with_options(options).names(others.iter().map(|user| &user.stack)), &place)
+        let mut command = Verb::Destroy.with_options(options).names(others.iter().map(|user| &user.stack));
+        // Otherwise it would delete the others, and leave this one.
+        if self.is_locked && names.contains(self.stack()) {
+            command = command.option(RequestOption::LockWait, &self.request[RequestOption::LockWait]);
+        }
+        self.ebb.advise(effect, command, &place)
     }
 }
 
@@ -375,6 +405,41 @@ mod tests {
         assert_eq!(of("LockedByOther", json!({"stack": "S~Child"})), ["ebb unlock 'S~Child'"]);
         assert_eq!(of("LockedByTeardown", json!({"stack": "S", "teardown": "S-1a2b"})), ["ebb watch S-1a2b"]);
         assert_eq!(of("LockedByTeardown", json!({"stack": "S"})), [""; 0], "another app's teardown");
+    }
+
+    #[test]
+    fn each_teardown_after_the_plan_of_a_locked_stack_waits_for_the_lock() {
+        let of = |request: Value, warning_kinds: Value| {
+            let inputs = json!([{"effect": "To delete the stack", "input": request}]);
+            let choices = json!([{"effect": "To also delete it", "set": {"confirmResources": ["Orders"]}}]);
+            commands(
+                &request,
+                json!({"result": "DryRun", "nextInputs": inputs, "choices": choices, "warningKinds": warning_kinds}),
+            )
+        };
+        let locked = json!({"Locked": "the stack is locked by ci@runner:4242"});
+        assert_eq!(of(json!({"stack": "S"}), json!({})), ["ebb destroy S", "ebb destroy S --confirm-resource Orders"]);
+        for (request, flag) in
+            [(json!({"stack": "S"}), "--lock-wait 1800"), (json!({"stack": "S", "lockWait": 60}), "--lock-wait 60")]
+        {
+            assert_eq!(
+                of(request, locked.clone()),
+                [format!("ebb destroy S {flag}"), format!("ebb destroy S {flag} --confirm-resource Orders")]
+            );
+        }
+    }
+
+    #[test]
+    fn a_command_for_several_stacks_waits_if_it_names_the_locked_one() {
+        let of = |list: &str, warning_kinds: Value| {
+            let used_by = json!({list: [{"stack": "A", "region": "r"}]});
+            let output = json!({"result": "ActiveImports", "region": "r", "usedBy": used_by, "warningKinds": warning_kinds});
+            commands(&json!({"stack": "S", "lockWait": 60}), output).join("; ").replace(" --stack-region r", "")
+        };
+        let locked = json!({"Locked": "the stack is locked by ci@runner:4242"});
+        assert_eq!(of("stacks", locked.clone()), "ebb destroy A; ebb destroy A S --lock-wait 60");
+        assert_eq!(of("together", locked), "ebb destroy A S --lock-wait 60");
+        assert_eq!(of("stacks", json!({})), "ebb destroy A; ebb destroy A S");
     }
 
     #[test]

@@ -19,8 +19,6 @@ use crate::teardown::steps::{Mode, Ready, Steps};
 
 const AGAIN: &str = "when the lock is free, name all these stacks in one command again";
 pub(super) const IN_PLAN: &str = "while one of these stacks is locked, ebb destroy also refuses those that have a key or data";
-/// In seconds. A lock that no one renews expires within this time.
-pub(super) const OFFERED_WAIT: u64 = 1800;
 
 /// When the wait ends. `None` if the command does not wait.
 pub(super) fn deadline(steps: &Steps<'_>, request: &Value) -> Option<Millis> {

@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 use ebb_core::request::PlanName;
 use ebb_core::request::command::Verb;
-use ebb_core::teardown::commands::with_retained;
+use ebb_core::teardown::commands::{with_lock_wait, with_retained};
 use ebb_core::{RequestOption, RunOutput, RunResult};
 use futures::future::try_join_all;
 use serde_json::Value;
@@ -54,12 +54,9 @@ impl Several<'_> {
         if is_any_locked {
             self.steps.screen.warn(locks::IN_PLAN);
         }
-        if code == 0 {
-            self.offer_teardown(
-                "To tear all of them down",
-                &Vec::from_iter(&self.stacks),
-                is_any_locked.then_some(locks::OFFERED_WAIT),
-            );
+        if let Some(first) = self.stacks.first().filter(|_| code == 0) {
+            let request = if is_any_locked { with_lock_wait(first.request) } else { first.request.clone() };
+            self.offer_teardown("To tear all of them down", &request, &Vec::from_iter(&self.stacks[1..]));
         }
         Ok(code)
     }
@@ -95,16 +92,11 @@ impl Several<'_> {
         seconds.into_iter().max().unwrap_or(0)
     }
 
-    /// Prints one command for these stacks.
-    pub(super) fn offer_teardown(&self, effect: &str, stacks: &[&Stack<'_>], lock_wait: Option<u64>) {
-        let Some((first, others)) = stacks.split_first() else { return };
-        let mut request = first.request.clone();
-        if let Some(seconds) = lock_wait {
-            request[RequestOption::LockWait] = seconds.into();
-        }
-        let destroy = Verb::Destroy.with_options(&request).names(others.iter().map(|other| &other.named.stack));
+    /// Prints one command for the stack of the `request` and the `others`.
+    pub(super) fn offer_teardown(&self, effect: &str, request: &Value, others: &[&Stack<'_>]) {
+        let destroy = Verb::Destroy.with_options(request).names(others.iter().map(|other| &other.named.stack));
         let ebb = advice::brief(self.steps.global, "", []);
-        if let Some(next) = ebb.advise(&with_retained(effect, &request), destroy, &request) {
+        if let Some(next) = ebb.advise(&with_retained(effect, request), destroy, request) {
             self.steps.screen.gap();
             self.steps.screen.command(&next.effect, &next.command);
         }

@@ -1,9 +1,10 @@
 //! Tears the stacks down in their order. A stack to which no one has agreed ahead gets its plan and its question when its turn comes.
 
 use ebb_core::base::json::items;
+use ebb_core::teardown::commands::outlasting_lock;
 
 use super::cycle::Cycle;
-use super::{Several, locks, result_of};
+use super::{Several, result_of};
 use crate::ended::Ended;
 use crate::error::{ExitCode, Result};
 use crate::teardown::ends::Ends;
@@ -42,7 +43,8 @@ impl Several<'_> {
         drop(ends);
         let staying: Vec<_> = self.stacks.iter().filter(|stack| stack.stays.get()).collect();
         if self.lock_warning.is_some() && staying.len() > 1 {
-            self.offer_teardown("To tear them down together when the lock is free", &staying, Some(locks::OFFERED_WAIT));
+            let request = outlasting_lock(staying[0].request);
+            self.offer_teardown("To tear them down together when the lock is free", &request, &staying[1..]);
         }
         Ok(code)
     }
