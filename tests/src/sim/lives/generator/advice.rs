@@ -124,10 +124,7 @@ impl Generator {
         self.cause(trouble, &goal);
         let own = format!("ebb leftovers delete {} --dry-run --delete-data --delete-retained", arguments(stack));
         let offers = if trouble == Trouble::None || self.rng.chance(300) {
-            let mut offers = self.story.paste(&own).commands;
-            // The plan shows that a protected table stays, so its own command is not for that.
-            offers.retain(|next| trouble != Trouble::Protection || !next.effect.starts_with("To delete the leftovers"));
-            offers
+            self.offers_of_own(&own, trouble)
         } else {
             let key = key_of(stack);
             let select = json!({"names": [key.stack], "olderThan": "14d"});
@@ -137,6 +134,13 @@ impl Generator {
             self.story.offers_of_mail(Kind::Sweep)
         };
         self.follow(offers, &goal, trouble, &own);
+    }
+
+    fn offers_of_own(&mut self, own: &str, trouble: Trouble) -> Vec<NextCommand> {
+        let mut offers = self.story.paste(own).commands;
+        // A plan of leftovers shows that a protected table stays, so its own command is not for that.
+        offers.retain(|next| trouble != Trouble::Protection || !next.effect.starts_with("To delete the leftovers"));
+        offers
     }
 
     /// Takes any of the `offers`, and from then on the first that is new. After a command without advice, the person repeats the
@@ -160,7 +164,7 @@ impl Generator {
                 return self.outlasts_tidy(goal);
             }
             if offers.is_empty() && self.story.exists(&goal.table) {
-                offers = self.story.paste(own).commands;
+                offers = self.offers_of_own(own, trouble);
             }
             taken.push(next);
         }

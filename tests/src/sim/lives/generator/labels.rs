@@ -4,6 +4,7 @@
 use std::collections::BTreeSet;
 
 use ebb_core::is_store;
+use ebb_core::record::leftovers::Entry;
 use ebb_core::request::command::NextCommand;
 
 use super::Generator;
@@ -29,6 +30,8 @@ pub(super) enum Promise {
     Deletes,
     /// The same, unless the cause of the failure lasts.
     TriesAgain,
+    /// What the command confirms is gone. So is the table, unless its trouble lasts: the label is not about that.
+    AlsoDeletes,
     /// The named stacks are gone, but not the goal.
     DeletesOthers,
     /// The table stays where it is.
@@ -60,8 +63,8 @@ const PROMISES: [(&str, Promise); 25] = [
     ("To delete the stack", Promise::Deletes),
     ("To delete the leftovers", Promise::Deletes),
     ("To delete it", Promise::Deletes),
-    ("To delete the orphans", Promise::Deletes),
-    ("To also delete the data that an earlier choice retains", Promise::Deletes),
+    ("To delete the orphans", Promise::AlsoDeletes),
+    ("To also delete the data that an earlier choice retains", Promise::AlsoDeletes),
     ("To also delete what has deletion protection", Promise::Deletes),
     (" for good", Promise::Deletes),
 ];
@@ -73,6 +76,11 @@ pub(super) fn promise_of(label: &str) -> Option<(&'static str, Promise)> {
     PROMISES.into_iter().find(|(words, _)| label.contains(words))
 }
 
+/// CDK ends a logical ID with a hash of eight digits, which people do not see.
+fn short_name(part: &Part) -> &str {
+    &part.logical_id[..part.logical_id.len().saturating_sub(8)]
+}
+
 impl Generator {
     /// Pastes the command, and checks its label. `is_hindered` says whether the cause of the trouble lasts.
     pub(super) fn take(&mut self, NextCommand { effect, command }: &NextCommand, goal: &Goal, is_hindered: bool) -> Shown {
@@ -82,9 +90,11 @@ impl Generator {
         };
         self.story.sim.count(words);
         self.story.tell(format!("the person reads \"{effect}\""));
-        let named = stacks_of(&self.story.parse(command));
+        let typed = self.story.parse(command);
+        let named = stacks_of(&typed);
         let (own, earlier) = (self.resources_of(&named), self.story.deletions().len());
         let had_state = self.story.has_state(&goal.stack);
+        let listed = self.story.listed(&goal.stack);
         let shown = self.story.paste(command);
         let deleted: Vec<Id> = self.story.deletions().split_off(earlier).into_iter().map(|deletion| deletion.id).collect();
         for id in &deleted {
@@ -96,11 +106,15 @@ impl Generator {
         let are_gone = command.contains("leftovers") || named.iter().all(|stack| !self.story.has_state(stack));
         let is_kept = match promise {
             Promise::Shows | Promise::Frees => deleted.is_empty(),
-            Promise::Saves => {
-                deleted.is_empty() && self.story.listed(&goal.stack).iter().any(ebb_core::record::leftovers::Entry::is_saved)
-            }
+            Promise::Saves => deleted.is_empty() && self.story.listed(&goal.stack).iter().any(Entry::is_saved),
             Promise::TriesAgain if is_hindered => true,
             Promise::Deletes | Promise::TriesAgain => !exists && are_gone,
+            Promise::AlsoDeletes => {
+                let confirmed = typed.values("confirm_resource");
+                let is_deleted = |name: &String| deleted.iter().any(|id| self.means(name, id, &listed));
+                let is_done = !confirmed.is_empty() && confirmed.iter().all(is_deleted);
+                is_done && (is_hindered || !exists && are_gone)
+            }
             Promise::DeletesOthers => exists && are_gone,
             Promise::Skips => exists && self.story.has_state(&goal.stack) == had_state && !shown.output.result.is_refusal(),
             Promise::LeavesForGood => exists && are_gone,
@@ -109,6 +123,14 @@ impl Generator {
             self.alarms.push(format!("`{command}` has not done what \"{effect}\" promises ({promise:?})"));
         }
         shown
+    }
+
+    /// Whether the `name` in a flag means this resource. The `listed` leftovers can have namesakes from other lives.
+    fn means(&self, name: &str, id: &Id, listed: &[Entry]) -> bool {
+        if name.contains('@') {
+            return listed.iter().any(|entry| entry.name_in_run() == name && entry.physical_id == id.physical_id);
+        }
+        self.rows.get(id).is_some_and(|part| part.logical_id == name || short_name(part) == name)
     }
 
     /// The names of what these stacks record or have left.
@@ -127,8 +149,7 @@ impl Generator {
     /// Why the label does not cover this delete.
     fn excess(&self, id: &Id, label: &str) -> Option<&'static str> {
         let part = self.rows.get(id).filter(|_| !id.is(LOG_GROUP))?;
-        // CDK ends a logical ID with a hash of eight digits, which people do not see.
-        let name = &part.logical_id[..part.logical_id.len().saturating_sub(8)];
+        let name = short_name(part);
         let names_its_losses = label.starts_with("To delete") && label.contains(" for good");
         let covers_retained =
             names_its_losses || label.contains("DeletionPolicy retains") || label.contains("that the plan shows");
