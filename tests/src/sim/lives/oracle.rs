@@ -80,7 +80,8 @@ pub(super) struct Oracle {
     chosen_before: BTreeSet<Id>,
     /// What someone else has deleted while no list had it.
     deleted_unseen: BTreeSet<Id>,
-    /// What can have a mark that no list leads to: for a resource that was deleted as no leftover, or for a person's choice.
+    /// What can have a mark that no list leads to: for a resource that was deleted as no leftover, or for a person's choice
+    /// of it or of the deployed data that it encrypts.
     marked_without_list: BTreeSet<Id>,
 }
 
@@ -184,6 +185,16 @@ impl Oracle {
     /// resource or what has needed it.
     pub(super) fn marked_for_good(&self) -> impl Iterator<Item = &Id> {
         self.deleted_unseen.intersection(&self.marked_without_list)
+    }
+
+    /// Someone has asked to save it. The choice and the mark of its key can be written whatever Ebb answers.
+    pub(super) fn chosen(&mut self, part: &Part) {
+        let known = self.known.entry(part.id()).or_default();
+        known.may_stay = true;
+        known.is_chosen = true;
+        if self.record_of(&part.id()).is_some() {
+            self.marked_without_list.extend(part.key().cloned());
+        }
     }
 
     /// Its stack does not record it any more, and no teardown has listed it.

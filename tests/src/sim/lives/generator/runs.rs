@@ -34,8 +34,7 @@ impl Generator {
     pub(super) fn tear_down_retaining(&mut self, stack: &str, mut options: Value, named: Option<&Part>) {
         if let Some(part) = named {
             options["retainResources"] = json!([part.logical_id]);
-            let known = self.oracle.known.entry(part.id()).or_default();
-            (known.may_stay, known.is_chosen) = (true, true);
+            self.oracle.chosen(part);
         }
         self.tear_down(stack, options);
         if let Some(part) = named.filter(|_| !self.story.has_state(stack)) {

@@ -36,7 +36,7 @@ impl Generator {
         let Some(part) = self.data_of(life) else { return };
         let wanted = Wanted { part, stack: stack.to_owned(), is_deployed: true };
         let name = wanted.part.logical_id.as_str();
-        self.note_wish(&wanted);
+        self.oracle.chosen(&wanted.part);
         self.story.begin_deployment(stack);
         // A fault could delay the teardown until the lock has expired.
         let saving = if self.has_faults || self.rng.chance(500) {
@@ -63,18 +63,11 @@ impl Generator {
         } else {
             self.story.retain_after(after, &wanted.stack, &wanted.part);
         }
-        self.note_wish(&wanted);
+        self.oracle.chosen(&wanted.part);
         // The choice can come too late. Its marks then stay, and a new bucket with the name inherits it.
         self.late_choices.insert(wanted.part.id());
         self.unlisted_marks.extend(wanted.part.key().into_iter().chain([&wanted.part.id()]).flat_map(marks_of));
         Some(wanted)
-    }
-
-    /// The choice can be written whatever Ebb answers.
-    fn note_wish(&mut self, wanted: &Wanted) {
-        let known = self.oracle.known.entry(wanted.part.id()).or_default();
-        known.may_stay = true;
-        known.is_chosen = true;
     }
 
     pub(super) fn note_answer(&mut self, wanted: &Wanted, is_saved: bool, when: &'static str) {
