@@ -8,6 +8,11 @@ import shlex
 
 def command(app: str, *words: str) -> str:
     """A line of its own, with the profile, the region and the name of this installation."""
-    place = {name: os.environ.get(name) for name in ("AWS_PROFILE", "AWS_REGION")} | {"APP": None if app == "ebb" else app}
+    return command_at(app, os.environ.get("AWS_PROFILE"), os.environ.get("AWS_REGION"), *words)
+
+
+def command_at(app: str, profile: str | None, region: str | None, *words: str) -> str:
+    """The same for an installation in another place."""
+    place = {"AWS_PROFILE": profile, "AWS_REGION": region, "APP": None if app == "ebb" else app}
     variables = [f"{name}={shlex.quote(value)}" for name, value in place.items() if value]
     return "\n  " + " ".join([*variables, shlex.join(words)])

@@ -313,6 +313,7 @@ def test_the_target_role_deploys_from_its_file_and_keeps_its_name_when_it_gets_a
     until(lambda: cloudformation.describe_stacks(StackName="ebb-target")["Stacks"][0]["StackStatus"] == "CREATE_COMPLETE")
 
     printed = succeeded(deploy("--target-role", "--release", str(build), "--bucket", "my-code", "AppRegion=eu-west-1"))
-    assert printed.strip().endswith(":role/tide-target")
+    allow = f"AWS_REGION=eu-west-1 APP=tide infra/configure AllowedTargetRoles=arn:aws:iam::{ACCOUNT}:role/tide-target"
+    assert printed.splitlines()[-1].strip() == allow and "guardrails.allowedTargetRoles" in printed
     trust = json.dumps(emulator.client("iam").get_role(RoleName="tide-target")["Role"]["AssumeRolePolicyDocument"])
     assert ":role/tide-planner" in trust and ":role/tide-eu-west-1-planner" in trust
