@@ -187,7 +187,9 @@ def test_configure_checks_the_schedule_and_says_what_it_would_delete(app, ebb, m
         assert described(app.emulator)["ScheduleStarts"] == "sweep" and "By the schedule ebb-nightly" in forecast(app)
         assert "Warning: no mail announces" in succeeded(configure("ScheduleNoticeHours=24"))
 
-        before, again = described(app.emulator), ebb("schedule", "show", "ebb-nightly").command("To make it again")
+        shown = ebb("schedule", "show", "ebb-nightly")
+        assert "If you use the CDK construct, change the schedule in your CDK app." in " ".join(shown.out.split())
+        before, again = described(app.emulator), shown.command("To make it again")
         assert "\n  infra/configure ScheduleState=DISABLED" in ebb("schedule", "disable", "ebb-nightly").err
         succeeded(configure("ScheduleNoticeHours=0", "ScheduleTimezone=Asia/Tokyo", 'ScheduleInput={"stack": "Old", "dryRun": true}'))
         assert "only a dry run of a teardown" in " ".join(ebb("schedule", "list").out.split())

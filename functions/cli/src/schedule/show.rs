@@ -6,11 +6,14 @@ use ebb_core::tell::schedule::{HIDDEN_ID, ListedSchedule, NOTICE_WITHOUT_TOPIC, 
 use serde_json::json;
 
 use super::settings::Schedule;
-use super::{again, next_start, shown};
+use super::{Maker, again, next_start, shown};
 use crate::app::App;
 use crate::error::Result;
 use crate::screen::{Screen, Tone};
 use crate::table;
+
+const OF_PARAMETERS: &str =
+    "This is the schedule of Ebb's parameters. If you use the CDK construct, change the schedule in your CDK app.";
 
 pub(super) async fn show(listed: &ListedSchedule, app: &App, screen: &Screen) -> Result<()> {
     let schedule = Schedule::read(listed, app).await?;
@@ -39,6 +42,10 @@ pub(super) async fn show(listed: &ListedSchedule, app: &App, screen: &Screen) ->
     ];
     let warnings: Vec<String> = warnings.into_iter().flatten().collect();
     warnings.iter().for_each(|warning| screen.warn(warning));
+    if Maker::of(listed, app) == Maker::Parameters {
+        screen.gap();
+        screen.text("", OF_PARAMETERS);
+    }
     let command = again::command(listed, &schedule, app);
     if let Some(command) = &command {
         let with_id = if input.contains(HIDDEN_ID) { format!(", with the real one for {HIDDEN_ID}") } else { String::new() };
