@@ -53,6 +53,12 @@ def test_the_notices_of_0_6_0_have_the_words_that_it_has_uploaded() -> None:
     assert hashlib.sha256("\n".join(released).encode()).hexdigest() == "8ffcc968fbd1f6658f14aeef5dcc2cbe8c1a18f8deae940268bf99b4be15a01a"
 
 
+def test_the_notices_of_0_7_0_have_the_words_that_it_has_uploaded() -> None:
+    """The hash is that of the list "Since 0.6.0" at c2ee4aa."""
+    released = entries(NOTICES.read_text().partition("### Since 0.7.0")[0], "0.6.0")
+    assert hashlib.sha256("\n".join(released).encode()).hexdigest() == "8f84be7132831f61ae36f28fa6d8bd318928fe39dc503bf9fea0658e03440cae"
+
+
 def test_a_printed_notice_names_only_pages_that_exist() -> None:
     pages = re.findall(r"[\w/-]+\.md", " ".join(map(readable, entries(NOTICES.read_text(), "cfb42a1"))))
     assert pages and [page for page in pages if not (ROOT / page).exists()] == []
