@@ -26,6 +26,7 @@ from .rules import Refused
 
 _HANDLER_CODES = {
     "DBInstanceAlreadyExists": "AlreadyExists",
+    "GroupExistsException": "AlreadyExists",
     "DeleteConflict": "ResourceConflict",
     "ResourceInUseException": "ResourceConflict",
     "AccessDenied": "AccessDenied",

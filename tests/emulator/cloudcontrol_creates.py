@@ -53,10 +53,16 @@ def _schedule_group(client: Any, properties: Properties) -> str:
     return properties["Name"]
 
 
+def _pool_group(client: Any, properties: Properties) -> str:
+    client.create_group(**_given(properties, "UserPoolId", "GroupName", "Description", "Precedence", "RoleArn"))
+    return f"{properties['UserPoolId']}|{properties['GroupName']}"
+
+
 # By type: creates a resource with the client of its service, and returns its identifier.
 CREATES: dict[str, Callable[[Any, Properties], str]] = {
     "AWS::ApiGateway::RestApi": _rest_api,
     "AWS::CloudWatch::Dashboard": _dashboard,
+    "AWS::Cognito::UserPoolGroup": _pool_group,
     "AWS::Lambda::Alias": _alias,
     "AWS::Lambda::Version": _version,
     "AWS::RDS::DBInstance": _database,

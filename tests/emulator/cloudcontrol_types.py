@@ -115,6 +115,15 @@ def _base_path(ident: str) -> dict[str, str]:
     return {"domainName": domain, "basePath": path or "(none)"}
 
 
+def _pool_group(ident: str) -> dict[str, str]:
+    return json.loads(ident) if ident.startswith("{") else dict(zip(("UserPoolId", "GroupName"), ident.split("|", 1)))
+
+
+def _read_pool_group(c: Any, ident: str) -> dict[str, Any]:
+    """The type has no properties for the group's dates."""
+    return {name: value for name, value in c.get_group(**_pool_group(ident))["Group"].items() if value and not name.endswith("Date")}
+
+
 def _databases(c: Any) -> list[dict[str, Any]]:
     return c.describe_db_instances()["DBInstances"]
 
@@ -128,6 +137,7 @@ KINDS: dict[str, Kind] = dict([
           lambda c, i: c.delete_configuration_profile(**_app_config(i, "ConfigurationProfileId")), lambda c: []),
     _keep("appconfig", "AWS::AppConfig::HostedConfigurationVersion", lambda c, i: c.get_hosted_configuration_version(**_hosted_version(i)),
           lambda c, i: c.delete_hosted_configuration_version(**_hosted_version(i)), lambda c: []),
+    _keep("cognito-idp", "AWS::Cognito::UserPoolGroup", _read_pool_group, lambda c, i: c.delete_group(**_pool_group(i)), lambda c: []),
     _keep("iot", "AWS::IoT::Policy", lambda c, i: c.get_policy(policyName=i), lambda c, i: c.delete_policy(policyName=i),
           lambda c: c.list_policies()["policies"], "policyName"),
     _keep("secretsmanager", "AWS::SecretsManager::SecretTargetAttachment", _attached, _detach, _attachments),

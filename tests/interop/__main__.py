@@ -1,4 +1,4 @@
-"""Lets a real cdkd deploy the apps of `apps.js` and `ordinary`, and play the `histories` on the emulator, and Ebb tear the stacks down.
+"""Lets a real cdkd deploy the apps of `apps.js`, `ordinary` and `reference`, and play the `histories` on the emulator, and Ebb tear the stacks down.
 
     CDKD=<command> SEED=<that of the first random history> python tests/interop [app or history…]
 
@@ -34,11 +34,12 @@ from interop.ordinary.coming_back import COMING_BACK, come_back  # noqa: E402
 from interop.ordinary.guide import GUIDE, follow_guide  # noqa: E402
 from interop.ordinary.nights import ORDINARY, Nights  # noqa: E402
 from interop.ordinary.team import Team  # noqa: E402
+from interop.reference.recording import REFERENCE, record  # noqa: E402
 from interop.tidy import TIDY, Tidy  # noqa: E402
 from mails import Mailbox  # noqa: E402
 
 OF_APPS_JS = [*APPS, TIDY]
-ALL_APPS = [*OF_APPS_JS, GUIDE, ORDINARY, COMING_BACK, CONSTRUCT]
+ALL_APPS = [*OF_APPS_JS, GUIDE, ORDINARY, COMING_BACK, CONSTRUCT, REFERENCE]
 
 
 def main(chosen: list[str], folder: Path) -> int:
@@ -80,6 +81,8 @@ def main(chosen: list[str], folder: Path) -> int:
                     done = come_back(Team(ebb, command, account, cdkd))
                 elif name == CONSTRUCT:
                     done = install_both_ways(cdkd, folder)
+                elif name == REFERENCE:
+                    done = record(cdkd)
                 elif name == ORDINARY:
                     mailbox = Mailbox(emulator, topic)
                     done = Nights(Team(ebb, command, account, cdkd), mailbox).run()

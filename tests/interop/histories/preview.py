@@ -23,7 +23,7 @@ from .files import Files
 from .steps import Cancel, Destroy, Fail, History, Import, Orphan, Push, Rollback, Step
 
 _REFUSED = Construct(PARAMETER, "Refused")
-_ANONYMOUS = {"USER": "runner", "HOSTNAME": "ci", "NODE_OPTIONS": f"--require {json.dumps(str(Path(__file__).with_name('host.cjs')))}"}
+ANONYMOUS = {"USER": "runner", "HOSTNAME": "ci", "NODE_OPTIONS": f"--require {json.dumps(str(Path(__file__).with_name('host.cjs')))}"}
 # Seconds between GitHub's SIGTERM and its kill.
 _TO_KILL = 2.5
 
@@ -41,7 +41,7 @@ class Preview:
         # The `stack/LogicalId` of each table for which a cancelled deployment was waiting.
         self.awaited: dict[Resource, str] = {}
         self._emulator, self._cdkd = emulator, cdkd
-        self._variables = account.variables | _ANONYMOUS
+        self._variables = account.variables | ANONYMOUS
         self._app = cdkd.folder / "out" / history.name
         self._foreign = census.listed(account)
 
