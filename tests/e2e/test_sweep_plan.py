@@ -124,7 +124,7 @@ def test_the_plan_shows_the_stacks_for_which_its_output_has_no_room(app, ebb):
 def test_a_schedule_says_its_selection_and_takes_no_plan(app, ebb, tmp_path):
     with_table(app, "Night-Data", tags={"owner": "ana"})
     shown = ebb("schedule", "add", "Staging", "--older-than", "3d", "--exclude", "Nihgt", "--when", "rate(1 day)", "--dry-run")
-    for words in ("It chooses all stacks that were last changed more than 3 days ago", "the exclusion Nihgt matches no stack"):
+    for words in ("It chooses all stacks that were last pushed more than 3 days ago", "the exclusion Nihgt matches no stack"):
         assert words in shown.out, shown
     (row,) = (line for line in shown.out.splitlines() if line.startswith("Night-Data "))
     assert row.endswith("loses data (Orders)") and "ana" in shown.out and "5 days" in shown.out, shown

@@ -8,11 +8,11 @@ use ebb_core::cdkd::state::Journal;
 use ebb_core::request::label;
 use ebb_core::stays::neighbours::Tie;
 use ebb_core::stays::rule::graph_with_handler_needs;
-use ebb_core::sweep::{Tree, trees};
+use ebb_core::sweep::Tree;
 use ebb_core::teardown::effects::functions_with_interfaces;
 use ebb_core::{CriticalPath, Graph, Node, Run, StateDoc};
 use ebb_planner::Forecaster;
-use ebb_store::index::listed_states_accepting;
+use ebb_store::index::trees_of;
 use ebb_store::state_file;
 
 use crate::prelude::*;
@@ -76,7 +76,7 @@ impl Contents {
         };
         let (retained, deleted): (Vec<&Node>, Vec<&Node>) = nodes.iter().partition(|node| node.fate.is_retained());
         let can_have_data = |node: &&Node| ebb_types::can_hold_data(&node.row.resource_type);
-        let trees = trees(listed_states_accepting(states, None, deps.guardrails.schemas));
+        let trees = trees_of(states, None, deps.guardrails.schemas);
         Ok(Contents {
             stack: stack.clone(),
             owner: trees.iter().find(|tree| tree.stack == stack.stack && tree.region == stack.region).and_then(Tree::owner),
@@ -181,8 +181,7 @@ async fn with_journal(stack: &StackRef, site: &Site) -> Result<Option<StateDoc>>
 
 async fn users(contents: &Contents, deps: &Deps) -> Result<Vec<Tie>> {
     let (site, StackRef { stack, region }) = (deps.location().await?, contents.stack.clone());
-    let (account, bucket, prefix) = (site.account.clone(), site.bucket.name().to_owned(), site.prefix.clone());
-    let run = Run { account, bucket, prefix, stack, region, dry_run: true, ..Run::default() };
+    let run = Run { stack, region, ..site.place() };
     let forecaster = Forecaster { services: &deps.services, guardrails: &deps.guardrails, index: &deps.index };
     Box::pin(forecaster.users(&*site.bucket, &run, &contents.docs)).await
 }

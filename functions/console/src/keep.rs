@@ -1,14 +1,15 @@
 //! Keeps a stack until a date, and releases it.
 
 use ebb_core::stays::kept::Kept;
-use ebb_core::tell::client::{Keeping, Next, Released};
+use ebb_core::tell::client::{Keeping, Next, Released, warning_of_due_users};
 use ebb_store::kept_file;
 
 use crate::prelude::*;
 use crate::site::Site;
-use crate::view::still_announced;
+use crate::view::{due_users, still_announced};
 
 const DAYS: [u64; 5] = [1, 3, 7, 14, 30];
+const MAX_USERS: usize = 12;
 const USUAL: u64 = 7;
 const DAY: Millis = 86_400_000;
 
@@ -59,7 +60,19 @@ pub(crate) async fn keep(stack: &StackRef, context: &Context, widget: &Widget<'_
         }
     };
     let warning = despite_keep(stack, location, widget, deps).await;
-    Ok(html! { (done) @if let Some(warning) = warning { (widget.message(Tone::Bad, &warning)) } })
+    let users = due_users(std::slice::from_ref(stack), days * DAY, location, deps).await;
+    Ok(html! { (done) @if let Some(warning) = warning { (widget.message(Tone::Bad, &warning)) } (offer_keeps(users, widget)) })
+}
+
+fn offer_keeps(users: Result<Vec<StackRef>>, widget: &Widget<'_>) -> Markup {
+    match users {
+        Ok(users) if users.is_empty() => html! {},
+        Ok(users) => html! {
+            (widget.message(Tone::Note, &warning_of_due_users(users.len())))
+            (bullets(&users, MAX_USERS, |user| widget.link(&format!("Keep {}", user.stack), "", &Action::AskKeep(user.clone()), Display::Popup)))
+        },
+        Err(error) => widget.message(Tone::Note, &format!("Ebb cannot tell which stacks use it: {}", error.message)),
+    }
 }
 
 async fn despite_keep(stack: &StackRef, site: &Site, widget: &Widget<'_>, deps: &Deps) -> Option<String> {

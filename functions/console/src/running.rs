@@ -2,6 +2,7 @@
 
 use ebb_core::base::links;
 use ebb_core::request::label;
+use ebb_core::sweep::by_age::how_to_stay;
 use ebb_planner::Announcement;
 use ebb_store::at_once;
 
@@ -30,7 +31,7 @@ fn notice(sweep: &Announcement, widget: &Widget<'_>) -> Markup {
     html! {
         div.card.note {
             h3 { (count(stacks.len(), "stack")) " will be deleted " (widget.when(sweep.until)) }
-            p.small.soft { "In " (roughly(left)) ", by the sweep " (sweep.name) ". A stack stays if it is deployed again before then, or if it is still kept then." }
+            p.small.soft { "In " (roughly(left)) ", by the sweep " (sweep.name) ". " (how_to_stay(sweep.sweep.counts_pushes())) }
             (bullets(&stacks, MAX_STACKS, |stack| html! {
                 b { (text::display(&stack.stack)) } " " span.small.soft { (text::display(&stack.region)) }
             }))

@@ -23,6 +23,12 @@ pub(crate) struct Site {
 }
 
 impl Site {
+    /// A dry run without a stack, which tells the planner's code where it is.
+    pub(crate) fn place(&self) -> ebb_core::Run {
+        let bucket = self.bucket.name().to_owned();
+        ebb_core::Run { account: self.account.clone(), bucket, prefix: self.prefix.clone(), dry_run: true, ..Default::default() }
+    }
+
     /// Looks for the installation's own bucket. Use [`Deps::location`], which remembers it.
     pub(crate) async fn own(deps: &Deps) -> Result<Site> {
         let (accounts, guardrails, account) = (&deps.services.accounts, &deps.guardrails, &deps.settings.account);

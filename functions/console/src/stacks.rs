@@ -31,7 +31,7 @@ pub(crate) async fn stacks(show: Show, context: &Context, widget: &Widget<'_>, d
         @else {
             table.stacks {
                 thead { tr {
-                    th { "Stack" } @if owners { th { "Owner" } } th { "Changed" } th.number { "Resources" } th { "What happens next" }
+                    th { "Stack" } @if owners { th { "Owner" } } th { "Pushed" } th.number { "Resources" } th { "What happens next" }
                     @if widget.settings.operates { th {} }
                 } }
                 tbody {
@@ -39,7 +39,7 @@ pub(crate) async fn stacks(show: Show, context: &Context, widget: &Widget<'_>, d
                         tr {
                             td { (name(row, widget)) div.small.soft { (row.region) } }
                             @if owners { td.fact { div.owner title=[&row.owner] { (row.owner.as_deref().unwrap_or("–")) } } }
-                            td.fact { (row.last_modified.map_or_else(String::new, |at| widget.ago(at))) }
+                            td.fact { (row.last_push_at.map_or_else(String::new, |at| widget.ago(at))) }
                             td.fact.number { @if let Some(resources) = row.resources { (resources) } @else { "?" } }
                             td.next { (outlook(row, &notes, widget)) }
                             @if widget.settings.operates { td.links { (actions(row, widget)) } }

@@ -12,6 +12,7 @@ mod first_record;
 mod needs;
 mod neighbours;
 mod protected;
+mod pushes;
 mod retry;
 mod run_scope;
 mod stack_order;
@@ -33,6 +34,8 @@ use ebb_runtime::Failure;
 use ebb_runtime::lambda::write;
 use ebb_store::StateIndex;
 use neighbours::Neighbourhood;
+#[doc(hidden)]
+pub use pushes::conditions_of_sweep;
 use serde_json::Value;
 #[doc(hidden)]
 pub use sweep::announced::{Announcement, earlier_sweeps, running_sweeps};

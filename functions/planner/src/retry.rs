@@ -8,11 +8,22 @@ const TRIES: u32 = 4;
 
 /// Calls `request` until its result is not `RunResult::Error`, or until all tries are used.
 pub(crate) async fn retry_transient<T, F: Future<Output = Result<T>>>(clock: &dyn Clock, request: impl Fn() -> F) -> Result<T> {
+    let is_transient = |answer: &Result<T>| answer.as_ref().is_err_and(|why| why.run_result == RunResult::Error);
+    retry_while(clock, is_transient, request).await
+}
+
+/// The same for an answer that is no `Result`.
+pub(crate) async fn retry_while<T, F: Future<Output = T>>(
+    clock: &dyn Clock,
+    is_transient: impl Fn(&T) -> bool,
+    request: impl Fn() -> F,
+) -> T {
     for tried in 1..TRIES {
-        match request().await {
-            Err(run_error) if run_error.run_result == RunResult::Error => clock.sleep(Duration::from_millis(250 << tried)).await,
-            answer => return answer,
+        let answer = request().await;
+        if !is_transient(&answer) {
+            return answer;
         }
+        clock.sleep(Duration::from_millis(250 << tried)).await;
     }
     request().await
 }

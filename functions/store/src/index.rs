@@ -14,7 +14,7 @@ use ebb_core::cdkd::keys::{StateKey, parse_state_key, states_index};
 use ebb_core::cdkd::state::{Schemas, peek_region};
 use ebb_core::stays::neighbours::reads_by_use;
 use ebb_core::stays::neighbours::state_summary::RULES;
-use ebb_core::sweep::tree::ListedState;
+use ebb_core::sweep::tree::{ListedState, Tree, trees};
 use ebb_core::{
     Bucket, BucketError, BucketErrorKind, Layout, ListedObject, Object, Put, RunError, RunResult, StackKey, StackRef, StateDoc,
     StateSummary, When,
@@ -24,6 +24,7 @@ use serde::{Deserialize, Serialize};
 use self::fetched::FetchedStates;
 pub use crate::old_paths::of_index::*;
 use crate::pieces::{self, Outline};
+use crate::stack_history::KnownRuns;
 use crate::state_file::of_journal;
 use crate::{ListedStack, at_once, objects_under};
 
@@ -88,6 +89,8 @@ pub struct StateIndex {
     known: Mutex<HashMap<String, Entries>>,
     fetched: FetchedStates,
     pub leftovers: crate::leftovers::Lists,
+    #[doc(hidden)]
+    pub runs: KnownRuns,
     is_read_only: bool,
 }
 
@@ -100,7 +103,12 @@ impl StateIndex {
     /// A copy of what it knows, for a caller whose listings leave out states that exist.
     #[doc(hidden)]
     pub fn fork(&self) -> Self {
-        StateIndex { known: Mutex::new(self.known().clone()), leftovers: self.leftovers.fork(), ..StateIndex::read_only() }
+        StateIndex {
+            known: Mutex::new(self.known().clone()),
+            leftovers: self.leftovers.fork(),
+            runs: self.runs.clone(),
+            ..StateIndex::read_only()
+        }
     }
 
     /// The object that a listing has just shown with this ETag, from memory if it is there.
@@ -282,7 +290,13 @@ pub fn listed_states_accepting(states: Vec<IndexedState>, due_tag: Option<&str>,
     listed.collect()
 }
 
-/// The same for one state, without the weak reads that the hashes of the others suggest.
+/// The stacks of these states. Their reads are only those that the states record.
+#[doc(hidden)]
+pub fn trees_of(states: impl IntoIterator<Item = IndexedState>, due_tag: Option<&str>, schemas: Schemas) -> Vec<Tree> {
+    trees(states.into_iter().map(|state| listed_state_accepting(state, due_tag, schemas)).collect())
+}
+
+/// One state as a sweep sees it, without the weak reads that the hashes of the others suggest.
 #[doc(hidden)]
 pub fn listed_state_accepting(
     IndexedState { listed, content }: IndexedState,

@@ -10,12 +10,12 @@ use ebb_core::cdkd::keys::{StateKey, is_beside_state, parse_state_key};
 use ebb_core::cdkd::state::marked_prefix;
 use ebb_core::stays::neighbours::prefixes::{IgnoredPrefixes, can_have_states, prefix_of};
 use ebb_core::stays::neighbours::shown_prefix;
-use ebb_core::{Bucket, BucketError, BucketErrorKind, RunResult, StackKey, StackRef, StateSummary};
+use ebb_core::{Bucket, BucketError, BucketErrorKind, ListedObject, RunResult, StackKey, StackRef, StateSummary};
 use futures::future::{join, try_join};
 
 use crate::stacks::PAGE;
 use crate::state_file::of_journal;
-use crate::{Content, IndexedState, StateIndex, at_once, objects_under};
+use crate::{Content, IndexedState, StateIndex, at_once, listed_under, objects_under};
 
 /// After so many objects of others and no state, a folder counts as one that cdkd does not use.
 const MOST_FOREIGN: usize = 5 * PAGE;
@@ -35,6 +35,9 @@ pub struct AllStates {
     /// Whether Ebb has not listed every folder, so that it does not even know all names.
     #[doc(hidden)]
     pub has_unlisted: bool,
+    /// The files of events under the stack's own prefix.
+    #[doc(hidden)]
+    pub events: Vec<ListedObject>,
 }
 
 impl AllStates {
@@ -90,12 +93,14 @@ impl Prefixes<'_> {
 
     async fn under_own_folder(self, is_own: impl Fn(&StackRef) -> bool) -> Result<AllStates, BucketError> {
         let prefix = &self.key.prefix;
-        let objects = objects_under(self.bucket, &format!("{prefix}/")).await?;
+        let mut listed = listed_under(self.bucket, &format!("{prefix}/")).await?;
+        let events = listed.extract_if(.., |object| object.key.ends_with(".jsonl")).collect();
+        let objects: Vec<(String, String)> = listed.into_iter().map(|object| (object.key, object.etag)).collect();
         let is_deeper = |key: &str| prefix_of(key).is_some() && parse_state_key(prefix, key).is_none();
         let deeper = objects.iter().filter(|(key, _)| is_deeper(key) || is_journal(key)).cloned().collect();
         let (own, mut all) = join(self.index.states_among(objects, self.bucket, prefix, is_own), self.read(deeper)).await;
         all.states.splice(0..0, own.into_iter().map(|state| (prefix.clone(), state)));
-        Ok(all)
+        Ok(AllStates { events, ..all })
     }
 
     /// The stacks of the bucket that have a lock. It reads no object.

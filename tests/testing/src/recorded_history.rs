@@ -39,15 +39,7 @@ impl RecordedHistory {
 
     /// The history is moved to [`ACCOUNT`], and gets whole seconds as in S3.
     pub fn read(name: &str) -> io::Result<RecordedHistory> {
-        let mut versions = Vec::new();
-        for line in text_of(&format!("{name}.jsonl"))?.lines() {
-            let line: Value = serde_json::from_str(line)?;
-            versions.push(RecordedVersion {
-                key: line["key"].as_str().unwrap_or_default().to_owned(),
-                at: line["at"].as_u64().unwrap_or_default() / 1000 * 1000,
-                body: line["body"].as_str().map(str::to_owned),
-            });
-        }
+        let versions = versions_in(&format!("{name}.jsonl"))?;
         let stack = name.split('-').map(|word| word[..1].to_uppercase() + &word[1..]).collect();
         Ok(RecordedHistory { stack, versions, aws: serde_json::from_str(&text_of(&format!("{name}.aws.json"))?)? })
     }
@@ -125,6 +117,20 @@ pub fn journal_without_resources(stack: &str) -> String {
     let versions = RecordedHistory::read("rolled-back").unwrap().versions;
     let journal = versions.into_iter().find(|version| version.key.ends_with("/rollback-journal.json"));
     journal.and_then(|journal| journal.body).unwrap().replace("RolledBack", stack)
+}
+
+/// `file` is relative to the folder of the histories.
+pub(crate) fn versions_in(file: &str) -> io::Result<Vec<RecordedVersion>> {
+    let mut versions = Vec::new();
+    for line in text_of(file)?.lines() {
+        let line: Value = serde_json::from_str(line)?;
+        versions.push(RecordedVersion {
+            key: line["key"].as_str().unwrap_or_default().to_owned(),
+            at: line["at"].as_u64().unwrap_or_default() / 1000 * 1000,
+            body: line["body"].as_str().map(str::to_owned),
+        });
+    }
+    Ok(versions)
 }
 
 fn text_of(file: &str) -> io::Result<String> {

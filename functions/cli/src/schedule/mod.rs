@@ -144,7 +144,9 @@ fn print_chosen(preview: &Preview, heading: &str, screen: &Screen) {
         .column(Kind::Fact, "REGION", |one| Some(one.region.clone()))
         .column(Kind::Fact, "ACCOUNT", |one| Some(one.account.clone()))
         .column(Kind::Owner, "OWNER", |one| one.owner.clone())
-        .column(Kind::Extra, "AGE THEN", |one| one.deployed_at.map(|at| page::age(preview.next_start.saturating_sub(at))))
+        .column(Kind::Extra, "AGE THEN", |one| {
+            one.last_push_at.or(one.deployed_at).map(|at| page::age(preview.next_start.saturating_sub(at)))
+        })
         .print(heading, if has_notes { "NOTE" } else { "" }, status, screen);
 }
 

@@ -4,6 +4,7 @@ use ebb_core::Millis;
 use ebb_core::base::page::count;
 use ebb_core::base::text;
 use ebb_core::request::command::Verb;
+use ebb_core::sweep::by_age::how_to_stay;
 use ebb_core::sweep::commands::{Commands, Which};
 use ebb_core::tell::client::ChosenBySweep;
 
@@ -37,14 +38,11 @@ pub(super) fn show(stacks: &[ChosenBySweep], until: Millis, execution: &Executio
         .column(Kind::Fact, "ACCOUNT", |one| Some(one.account.clone()))
         .column(Kind::Owner, "OWNER", |one| one.owner.clone())
         .print(&heading, "WHAT HAPPENS NEXT", status, screen);
-    screen.text("", "A stack stays if it is deployed again before then, or if it is still kept then.");
-    let input = execution.request.to_string();
-    if let Some(commands) = Commands::of_input(
-        advice::brief(&app.global, &app.installation.account, []),
-        &input,
-        &execution.arn,
-        execution.started_at,
-    ) && let Some(ChosenBySweep { stack, region, account, location, .. }) = stacks.iter().find(|one| one.spared.is_none())
+    let ebb = advice::brief(&app.global, &app.installation.account, []);
+    let commands = Commands::of_input(ebb, &execution.request.to_string(), &execution.arn, execution.started_at);
+    screen.text("", how_to_stay(commands.as_ref().is_some_and(|commands| commands.sweep().counts_pushes())));
+    if let Some(commands) = commands
+        && let Some(ChosenBySweep { stack, region, account, location, .. }) = stacks.iter().find(|one| one.spared.is_none())
         && let Some(keep) = commands.keep(Which { stack, region, account, location: Some(*location) }, until)
     {
         screen.command(&text::display(&format!("To keep a stack, such as {stack}")), &keep);

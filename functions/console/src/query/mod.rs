@@ -22,6 +22,7 @@ use serde_json::{Value, json};
 
 use crate::history::{self, Reach};
 use crate::site::Site;
+use crate::view::due_users;
 use crate::{Deps, schedule};
 
 /// What the template tells the function. `None` for the functions of the dashboards.
@@ -60,6 +61,7 @@ async fn answer(question: Question, installation: &Installation, deps: &Deps) ->
         Question::Installation => json!(installation),
         Question::Stacks { place, dates_for } => json!(stacks::all(&place, dates_for.as_deref(), deps).await?),
         Question::Stack { place, stack, region } => json!(stacks::one(&place, &stack, region.as_deref(), deps).await?),
+        Question::DueUsers { place, kept, ms } => json!(due_users(&kept, ms, &Site::open(&place, deps).await?, deps).await?),
         Question::Progress { execution } => json!(progress::of_teardown(&execution, deps).await?),
         Question::Plan { place, stack, run_id } => json!(progress::of_dry_run(&place, &stack, &run_id, deps).await?),
         Question::Leftovers { place, stack, region, filter, dates } => {

@@ -2,11 +2,10 @@
 
 use ebb_core::base::text;
 use ebb_core::cdkd::keys::own_folder;
-use ebb_core::sweep::trees;
 use ebb_core::tell::client::{Page, Place, ReportOf};
 use ebb_core::{Bucket, Result, RunResult, run_id};
 use ebb_runtime::places::OpenPlace;
-use ebb_store::index::listed_states_accepting;
+use ebb_store::index::trees_of;
 use ebb_store::{keys_under, try_at_once};
 use serde::Deserialize;
 
@@ -65,7 +64,7 @@ async fn latest_first(bucket: &dyn Bucket, folder: &str, file: &str) -> Result<V
 async fn latest_teardown<'a>(pages: &'a [String], stack: &str, place: &OpenPlace, deps: &Deps) -> Result<Option<&'a String>> {
     let bucket = &*place.bucket;
     let states = deps.index.states(bucket, &place.prefix, |_| false).await?;
-    let trees = trees(listed_states_accepting(states, None, deps.guardrails.schemas));
+    let trees = trees_of(states, None, deps.guardrails.schemas);
     let is_current = |page: &&String| {
         let mut parts = page.rsplit('/');
         let (file, region) = (parts.next().unwrap_or_default(), parts.next().unwrap_or_default());

@@ -6,7 +6,7 @@ use ebb_core::Millis;
 use ebb_core::base::page::sentence;
 use ebb_core::sweep::select::Problem;
 use ebb_core::tell::client::Next;
-use ebb_planner::forecast::Subject;
+use ebb_planner::forecast::{Due, Subject};
 
 #[derive(Default)]
 pub(crate) struct Fates {
@@ -14,6 +14,8 @@ pub(crate) struct Fates {
     deletions: BTreeMap<Subject, Next>,
     /// Why each schedule that names a subject leaves it.
     reasons: BTreeMap<Subject, BTreeMap<String, Next>>,
+    /// The latest time from which a schedule counts the age of a stack.
+    pushes: BTreeMap<Subject, Millis>,
     /// Schedules that are off, or whose start would be refused.
     pub(crate) notes: Vec<String>,
     /// Whether a schedule may delete something, and Ebb could not find out.
@@ -36,6 +38,18 @@ impl Fates {
             reasons().filter_map(|next| if let Next::Stays { why, .. } = next { Some(why.as_str()) } else { None }).collect();
         let why = if whys.is_empty() { "no schedule deletes it".to_owned() } else { whys.join("; ") };
         Next::Stays { why, is_problem: false }
+    }
+
+    pub(crate) fn last_push_at(&self, subject: &Subject) -> Option<Millis> {
+        self.pushes.get(subject).copied()
+    }
+
+    pub(super) fn note_pushes(&mut self, dues: &[Due]) {
+        for due in dues {
+            if let Some(at) = due.last_push_at.max(self.last_push_at(&due.subject)) {
+                self.pushes.insert(due.subject.clone(), at);
+            }
+        }
     }
 
     pub(crate) fn doubt(&mut self, why: String) {

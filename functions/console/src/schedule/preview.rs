@@ -140,7 +140,7 @@ async fn failures_in(location: &Location, choice: &Choice, runs: &[HistoryRun], 
 /// `width` is that of the longest name, and `start` the time of the schedule's next start.
 fn line(one: &ChosenStack, width: usize, start: Millis) -> String {
     let owner = one.owner.as_ref().map(|owner| format!("owner {owner}"));
-    let old = one.deployed_at.map(|at| format!("{} old by then", age(start.saturating_sub(at))));
+    let old = one.last_push_at.or(one.deployed_at).map(|at| format!("{} old by then", age(start.saturating_sub(at))));
     let lost = (!one.lost_data.is_empty()).then(|| format!("loses the data of {}", one.lost_data.join(", ")));
     let facts: Vec<String> = [owner, old, lost, one.last_teardown.clone()].into_iter().flatten().collect();
     format!("  {}", text::display(&format!("{:width$}  {}  {}  {}", one.stack, one.region, one.account, facts.join("; "))))
@@ -155,7 +155,7 @@ fn add(preview: &mut Preview, staying: &mut Vec<String>, Choice { account, selec
     let spared =
         selection.excluded.iter().filter(|one| preview.starts == Starts::Sweep && one.is_notable() && one.problem.is_none());
     staying.extend(spared.map(|one| format!("  {} in {} of account {account}: {}", one.stack, one.region, one.reason)));
-    for Chosen { stack, region, owner, deployed_at, lost_data, .. } in selection.chosen {
+    for Chosen { stack, region, owner, deployed_at, last_push_at, lost_data, .. } in selection.chosen {
         let failure = failures.get(&StackRef { stack: stack.clone(), region: region.clone() });
         let last_teardown = failure.map(|last| last.in_short().to_owned());
         preview.deletes.push(ChosenStack {
@@ -164,6 +164,7 @@ fn add(preview: &mut Preview, staying: &mut Vec<String>, Choice { account, selec
             region,
             owner,
             deployed_at,
+            last_push_at,
             lost_data,
             last_teardown,
         });

@@ -92,7 +92,7 @@ async fn ask(fixture: &Fixture, of: &str, question: Value) -> BTreeMap<String, N
 }
 
 /// Runs the planner's steps of a sweep that starts `at` this time. Returns the chosen stacks as its selection has them.
-async fn really_chosen(fixture: &Fixture, input: &Value, name: &str, at: Millis) -> Vec<Value> {
+pub(super) async fn really_chosen(fixture: &Fixture, input: &Value, name: &str, at: Millis) -> Vec<Value> {
     let services = Services { clock: Arc::new(VirtualClock::starting_at(at)), ..fixture.deps.services.clone() };
     let planner = ebb_planner::Deps::new(services, fixture.deps.guardrails.clone());
     let step = async |request| Box::pin(ebb_planner::handle(request, &planner)).await.unwrap();

@@ -2,6 +2,7 @@
 //! will run, and the teardowns that have left no record.
 
 pub(crate) mod calls;
+mod due_users;
 mod last_teardown;
 mod leftovers;
 mod notice;
@@ -11,16 +12,18 @@ mod today;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+pub(crate) use due_users::due_users;
 use ebb_core::stays::guardrails::Protection;
 use ebb_core::stays::kept::refuse_kept;
 use ebb_core::sweep::{Chosen, Sweep, SweepRequest, Tree};
 use ebb_core::tell::client::{HistoryRun, ListedStack, Next, StackSearch, Stacks, Standing};
 use ebb_planner::Announcement;
 use ebb_planner::forecast::Subject;
+use ebb_store::at_once;
 pub(crate) use leftovers::forecast_leftovers;
-use notice::{needed_by_spared, still_going};
+use notice::SinceNotice;
+use stored::Stored;
 pub(crate) use stored::root;
-use stored::{Stored, stack_of};
 pub(crate) use today::Today;
 
 use crate::announced::announced;
@@ -46,10 +49,16 @@ pub(crate) async fn stacks(site: &Site, dates_for: Option<&[String]>, deps: &Dep
         (today.open_failures(failures.as_deref().unwrap_or_default()).await, failures)
     };
     let wanted = dates_for.map(|words| found_by(words, &today.stored.trees)).transpose()?;
-    let future =
-        Box::pin(fates(&today.stored, wanted.as_ref(), announced.as_deref().unwrap_or_default(), &schedules, site, deps));
-    let (mut fates, (lasts, failures)) = tokio::join!(future, past);
     let stored = &today.stored;
+    let mut notices = Vec::new();
+    for one in announced.as_deref().unwrap_or_default() {
+        notices.push((one, SinceNotice::read(&one.sweep, &one.stacks, stored, site, deps).await));
+    }
+    let future = Box::pin(fates(stored, wanted.as_ref(), &notices, &schedules, site, deps));
+    let (mut fates, (lasts, failures)) = tokio::join!(future, past);
+    // After the forecast, which has read most of them.
+    let reads: Vec<_> = stored.trees.iter().map(|tree| stored.last_push_at(tree, site, deps)).collect();
+    let pushes = at_once(reads).await;
     let sweeps = without_forecast(failures.as_deref().unwrap_or_default(), &schedules, deps.services.clock.now());
     if deps.guardrails.check_start().is_err() {
         // Each of them would say that Ebb is paused.
@@ -67,16 +76,16 @@ pub(crate) async fn stacks(site: &Site, dates_for: Option<&[String]>, deps: &Dep
         .extend(running.as_ref().err().map(|error| format!("Ebb cannot tell how far the teardowns are: {}", error.message)));
     let running = running.unwrap_or_default();
     let mut needed = BTreeMap::new();
-    for sweep in announced.as_deref().unwrap_or_default() {
-        needed.extend(needed_by_spared(&sweep.stacks, sweep.until, stored));
+    for (_, since) in &notices {
+        needed.extend(since.needed.clone());
     }
     let mut stacks = Vec::new();
-    for (tree, last_teardown) in stored.trees.iter().zip(lasts) {
-        let (stack, facts) = (stack_of(tree), tree.facts.as_ref().ok());
+    for ((tree, last_teardown), own_push) in stored.trees.iter().zip(lasts).zip(pushes) {
+        let (stack, facts) = (tree.stack_ref(), tree.facts.as_ref().ok());
         let subject = Subject { stack: stack.clone(), entry: None };
         let next = match fates.of(&subject) {
             _ if wanted.as_ref().is_some_and(|wanted| !wanted.contains(&subject)) => Next::Unknown,
-            quiet @ Next::Stays { is_problem: false, .. } => today.left_by(&sweeps, tree).unwrap_or(quiet),
+            quiet @ Next::Stays { is_problem: false, .. } => today.left_by(&sweeps, tree).await.unwrap_or(quiet),
             next => next,
         };
         stacks.push(ListedStack {
@@ -86,6 +95,7 @@ pub(crate) async fn stacks(site: &Site, dates_for: Option<&[String]>, deps: &Dep
             owner: tree.owner().or_else(|| last_teardown.as_ref()?.output.owner.clone()),
             resources: facts.map(|facts| facts.resources),
             last_modified: facts.and_then(|facts| facts.last_modified),
+            last_push_at: own_push.max(fates.last_push_at(&subject)),
             status: status(tree, stored),
             is_without_state: stored.without_state.contains(&stack),
             may_hide_protection: facts.is_some_and(|facts| facts.may_hide_protection && facts.resources > 0)
@@ -111,7 +121,7 @@ fn found_by(words: &[String], trees: &[Tree]) -> Result<BTreeSet<Subject>> {
             // The row then shows the owner that its last teardown knew.
             let may_have_lost_owner = owner.is_none() && tree.facts.as_ref().ok().is_none_or(|facts| facts.is_trimmed);
             if may_have_lost_owner || search.finds(&shown(&tree.stack), owner.as_deref()) {
-                found.insert(Subject { stack: stack_of(tree), entry: None });
+                found.insert(Subject { stack: tree.stack_ref(), entry: None });
             }
         }
     }
@@ -131,7 +141,7 @@ fn shown(name: &str) -> String {
 }
 
 fn status(tree: &Tree, stored: &Stored) -> Vec<Standing> {
-    let (stack, facts) = (stack_of(tree), tree.facts.as_ref());
+    let (stack, facts) = (tree.stack_ref(), tree.facts.as_ref());
     let unreadable = facts.map_or_else(Some, |facts| facts.unreadable_nested.as_ref());
     let facts = facts.ok();
     let all = [
@@ -148,15 +158,15 @@ fn status(tree: &Tree, stored: &Stored) -> Vec<Standing> {
 async fn fates(
     stored: &Stored,
     wanted: Option<&BTreeSet<Subject>>,
-    announced: &[Announcement],
+    notices: &[(&Announcement, SinceNotice)],
     schedules: &Result<Found>,
     site: &Site,
     deps: &Deps,
 ) -> Fates {
     let mut timeline = Timeline::new(&stored.objects, None, site, deps);
     let mut taken = BTreeSet::new();
-    for sweep in announced {
-        for stack in still_going(sweep, stored) {
+    for (sweep, since) in notices {
+        for stack in since.still_going(sweep, stored) {
             if taken.insert(stack.clone()) {
                 timeline.announce(Subject { stack, entry: None }, sweep);
             }
@@ -189,14 +199,13 @@ pub(crate) async fn spared_since(
         return Ok(spared);
     };
     let stored = Stored::read(site, deps).await?;
-    if !sweep.is_of_leftovers() {
-        for (stack, other) in needed_by_spared(chosen, until, &stored) {
-            spared.insert(stack, format!("stays with {other}"));
-        }
+    let SinceNotice { pushed, needed } = SinceNotice::read(sweep, chosen, &stored, site, deps).await;
+    for (stack, other) in needed {
+        spared.insert(stack, format!("stays with {other}"));
     }
     for one in chosen {
         let stack = StackRef { stack: one.stack.clone(), region: one.region.clone() };
-        let words = match stored.trees.iter().find(|tree| stack_of(tree) == stack) {
+        let words = match stored.trees.iter().find(|tree| tree.stack_ref() == stack) {
             // A stack that has only leftovers can be kept, too.
             None if sweep.is_of_leftovers() => {
                 let key = site.key(&stack);
@@ -208,7 +217,8 @@ pub(crate) async fn spared_since(
                 Some(if stored.keep(&stack).is_some() { "stays on purpose (kept)" } else { "stays on purpose (protected)" })
             }
             Some(tree) => {
-                (tree.written != one.written && !sweep.is_of_leftovers()).then_some("stays on purpose (deployed again)")
+                let is_deployed = tree.written != one.written || pushed.contains(&stack);
+                (is_deployed && !sweep.is_of_leftovers()).then_some("stays on purpose (deployed again)")
             }
         };
         spared.extend(words.map(|words| (stack, words.to_owned())));
@@ -226,7 +236,7 @@ pub(crate) async fn still_announced(site: &Site, deps: &Deps) -> Result<Vec<Anno
     }
     let stored = Stored::read(site, deps).await?;
     for sweep in &mut sweeps {
-        let going = still_going(sweep, &stored);
+        let going = SinceNotice::read(&sweep.sweep, &sweep.stacks, &stored, site, deps).await.still_going(sweep, &stored);
         sweep.stacks.retain(|row| going.iter().any(|stack| stack.stack == row.stack && stack.region == row.region));
     }
     Ok(sweeps)

@@ -3,24 +3,65 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_core::base::text;
-use ebb_core::sweep::Chosen;
 use ebb_core::sweep::group::staying_with;
+use ebb_core::sweep::{Chosen, Sweep, Tree};
 use ebb_core::{Millis, StackRef};
-use ebb_planner::Announcement;
+use ebb_planner::forecast::StacksNow;
+use ebb_planner::{Announcement, Forecaster};
 
 use super::is_spared;
-use super::stored::{Stored, stack_of};
+use super::stored::Stored;
+use crate::Deps;
+use crate::site::Site;
+
+/// The announced stacks that stay although their own states, keeps and guardrails would let the sweep delete them.
+#[derive(Default)]
+pub(super) struct SinceNotice {
+    /// A push has made them young again.
+    pub(super) pushed: BTreeSet<StackRef>,
+    /// Each with the name of the stack that needs it.
+    pub(super) needed: BTreeMap<StackRef, String>,
+}
+
+impl SinceNotice {
+    pub(super) async fn read(sweep: &Sweep, chosen: &[Chosen], stored: &Stored, site: &Site, deps: &Deps) -> SinceNotice {
+        let Some(until) = sweep.notice_until.filter(|_| !sweep.is_of_leftovers()) else { return SinceNotice::default() };
+        let forecaster = Forecaster { services: &deps.services, guardrails: &deps.guardrails, index: &deps.index };
+        let now = StacksNow { bucket: &*site.bucket, place: &site.place(), trees: &stored.trees, files: &stored.runs };
+        let mut pushed = BTreeSet::new();
+        for location in &sweep.locations {
+            if site.lists(location.target.as_ref(), location.bucket.as_deref(), &location.prefix) {
+                pushed.extend(Box::pin(forecaster.pushed_since(&now, &location.select, chosen, sweep.timestamp)).await);
+            }
+        }
+        SinceNotice { needed: needed_by_spared(chosen, until, &pushed, stored), pushed }
+    }
+
+    /// The stacks that the sweep deletes when its notice ends, if nothing else changes.
+    pub(super) fn still_going(&self, sweep: &Announcement, stored: &Stored) -> Vec<StackRef> {
+        let mut going = Vec::from_iter(stored.trees.iter().filter(|tree| sweep.deletes(tree)).map(Tree::stack_ref));
+        going.retain(|stack| {
+            !is_spared(stack, stored, sweep.until) && !self.pushed.contains(stack) && !self.needed.contains_key(stack)
+        });
+        going
+    }
+}
 
 /// The `chosen` stacks that stay because a stack that needs them was kept, protected or deployed since, each with the name of
-/// that one. The notice ends at `until`.
-pub(super) fn needed_by_spared(chosen: &[Chosen], until: Millis, stored: &Stored) -> BTreeMap<StackRef, String> {
+/// that one.
+fn needed_by_spared(
+    chosen: &[Chosen],
+    until: Millis,
+    pushed: &BTreeSet<StackRef>,
+    stored: &Stored,
+) -> BTreeMap<StackRef, String> {
     let mut spared = BTreeSet::new();
     for (n, one) in chosen.iter().enumerate() {
         let Some(tree) = stored.trees.iter().find(|tree| tree.stack == one.stack && tree.region == one.region) else { continue };
-        let stack = stack_of(tree);
+        let stack = tree.stack_ref();
         // The sweep's own teardown changes the states, too.
         let is_untouched = tree.facts.as_ref().is_ok_and(|facts| !facts.is_trimmed) && stored.lock(&stack).is_none();
-        if is_spared(&stack, stored, until) || (is_untouched && tree.written != one.written) {
+        if is_spared(&stack, stored, until) || pushed.contains(&stack) || (is_untouched && tree.written != one.written) {
             spared.insert(n);
         }
     }
@@ -30,11 +71,4 @@ pub(super) fn needed_by_spared(chosen: &[Chosen], until: Millis, stored: &Stored
         needed.insert(stack, text::display(&chosen[by].stack));
     }
     needed
-}
-
-/// The stacks that the sweep deletes when its notice ends, if nothing else changes.
-pub(super) fn still_going(sweep: &Announcement, stored: &Stored) -> Vec<StackRef> {
-    let needed = needed_by_spared(&sweep.stacks, sweep.until, stored);
-    let unchanged = stored.trees.iter().filter(|tree| sweep.deletes(tree)).map(stack_of);
-    unchanged.filter(|stack| !is_spared(stack, stored, sweep.until) && !needed.contains_key(stack)).collect()
 }

@@ -2,14 +2,14 @@
 
 use std::collections::BTreeMap;
 
-use ebb_core::base::execution::is_run_id;
 use ebb_core::cdkd::keys::kept_folder;
 use ebb_core::stays::guardrails::Protection;
 use ebb_core::stays::kept::{Kept, is_meant_for};
-use ebb_core::sweep::{Tree, trees};
+use ebb_core::sweep::{Select, Tree};
 use ebb_core::tell::client::HeldLock;
 use ebb_core::{ListedObject, Object, StateSummary, root_of};
-use ebb_store::index::listed_states_accepting;
+use ebb_store::index::trees_of;
+use ebb_store::stack_history::RunFiles;
 use ebb_store::{Content, IndexedState, keys_under, listed_under};
 
 use super::own_resources;
@@ -30,7 +30,7 @@ pub(super) struct Stored {
     locks: BTreeMap<StackRef, HeldLock>,
     /// Those that have not expired. `None` for an object that cannot be read, which keeps its stack, too.
     keeps: BTreeMap<StackRef, Option<Kept>>,
-    runs: BTreeMap<StackRef, Vec<String>>,
+    pub(super) runs: RunFiles,
 }
 
 impl Stored {
@@ -38,7 +38,7 @@ impl Stored {
         let (bucket, now) = (&*site.bucket, deps.services.clock.now());
         let (folder, kept_folder) = (format!("{}/", site.prefix), kept_folder(&site.prefix));
         let (objects, keeps) = tokio::try_join!(listed_under(bucket, &folder), keys_under(bucket, &kept_folder))?;
-        let runs = runs(&objects, &folder);
+        let runs = RunFiles::among(&objects, &site.prefix);
         let locks = objects.iter().map(|object| &object.key).filter(|key| key.ends_with("/lock.json")).cloned().collect();
         let states = deps.index.stacks_among(objects.clone(), bucket, &site.prefix);
         let (states, locks, keeps) = tokio::join!(states, read_all(site, locks), read_all(site, keeps));
@@ -54,13 +54,13 @@ impl Stored {
             warnings: deps.guardrails.warnings(&Vec::from_iter(states.iter().map(|state| state.listed.stack.as_str()))),
             without_state: states.iter().filter_map(without_state).collect(),
             protections,
-            trees: trees(listed_states_accepting(states, None, deps.guardrails.schemas)),
+            trees: trees_of(states, None, deps.guardrails.schemas),
             locks: BTreeMap::new(),
             keeps: BTreeMap::new(),
             runs,
             objects,
         };
-        for stack in stored.trees.iter().map(stack_of) {
+        for stack in stored.trees.iter().map(Tree::stack_ref) {
             let key = site.key(&stack);
             let lock = locks.get(&key.lock()).map(|lock| HeldLock::of(lock, now)).filter(|lock| !lock.is_expired);
             let meant = keeps.iter().filter(|(name, _)| is_meant_for(name, &key)).map(|(_, keep)| Kept::parse(&keep.body));
@@ -85,31 +85,17 @@ impl Stored {
         self.keeps.get(stack)
     }
 
-    /// The IDs of the runs of cdkd and of Ebb that have deployment events, the oldest first. A dry run has none.
-    pub(super) fn runs(&self, stack: &StackRef) -> &[String] {
-        self.runs.get(stack).map(Vec::as_slice).unwrap_or_default()
+    /// When the stack itself was last pushed. Without events, that is the date of its state.
+    pub(super) async fn last_push_at(&self, tree: &Tree, site: &Site, deps: &Deps) -> Option<Millis> {
+        let push = deps.index.runs.last_push(&*site.bucket, &self.runs, &tree.stack_ref(), tree.deployed_at()?).await;
+        let mut tree = tree.clone();
+        tree.facts.as_mut().ok()?.pushes.own = push;
+        tree.last_push_at(&Select::default())
     }
-}
-
-pub(super) fn stack_of(tree: &Tree) -> StackRef {
-    StackRef { stack: tree.stack.clone(), region: tree.region.clone() }
 }
 
 pub(crate) fn root(state: &IndexedState) -> StackRef {
     StackRef { stack: root_of(&state.listed.stack).to_owned(), region: state.listed.region.clone().unwrap_or_default() }
-}
-
-/// A listing is sorted, and so are the IDs.
-fn runs(objects: &[ListedObject], folder: &str) -> BTreeMap<StackRef, Vec<String>> {
-    let mut runs: BTreeMap<StackRef, Vec<String>> = BTreeMap::new();
-    for key in objects.iter().filter_map(|object| object.key.strip_prefix(folder)?.strip_suffix(".jsonl")) {
-        if let [stack, region, "deployments", id] = key.split('/').collect::<Vec<_>>()[..]
-            && is_run_id(id)
-        {
-            runs.entry(StackRef { stack: stack.to_owned(), region: region.to_owned() }).or_default().push(id.to_owned());
-        }
-    }
-    runs
 }
 
 fn protections(states: &[IndexedState], deps: &Deps) -> BTreeMap<StackRef, Protection> {

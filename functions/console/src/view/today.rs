@@ -2,14 +2,16 @@
 
 use std::cmp::Reverse;
 
+use ebb_core::request::start_of_sweep;
 use ebb_core::sweep::summary::{NoResult, StackEnd};
 use ebb_core::sweep::{Tree, by_age};
 use ebb_core::teardown::output::NextInput;
 use ebb_core::tell::client::{Attention, HistoryRun, LastTeardown, LeftStack, Next, Place, StackAt, SweepEntry};
 use ebb_core::{RequestOption, run_id};
+use ebb_planner::conditions_of_sweep;
 use ebb_store::at_once;
 
-use super::stored::{Stored, stack_of};
+use super::stored::Stored;
 use super::{is_spared, last_teardown};
 use crate::history::is_about_its_stack;
 use crate::prelude::*;
@@ -31,11 +33,11 @@ impl<'a> Today<'a> {
     }
 
     pub(crate) fn stacks(&self) -> impl Iterator<Item = StackRef> {
-        self.stored.trees.iter().map(stack_of)
+        self.stored.trees.iter().map(Tree::stack_ref)
     }
 
     pub(crate) fn is_locked(&self, stack: &StackAt) -> bool {
-        self.trees_of(stack).any(|tree| self.stored.lock(&stack_of(tree)).is_some())
+        self.trees_of(stack).any(|tree| self.stored.lock(&tree.stack_ref()).is_some())
     }
 
     /// What has become of a stack that a run has left. The run is its teardown, or a sweep that names it.
@@ -43,8 +45,8 @@ impl<'a> Today<'a> {
         let mut found = Attention::Gone;
         for tree in Vec::from_iter(self.trees_of(stack)) {
             found = match self.of_execution(run, tree).await {
-                Some(failure) => self.judge(&failure, tree),
-                None => self.after_sweep(run, tree),
+                Some(failure) => self.judge(&failure, tree).await,
+                None => self.after_sweep(run, tree).await,
             };
             if found == Attention::Open {
                 break;
@@ -53,30 +55,49 @@ impl<'a> Today<'a> {
         found
     }
 
-    fn after_sweep(&self, sweep: &HistoryRun, tree: &Tree) -> Attention {
+    async fn after_sweep(&self, sweep: &HistoryRun, tree: &Tree) -> Attention {
         let is_by_age = sweep.chooses_by_age();
         let since = if is_by_age { sweep.started_at } else { sweep.ended_at.unwrap_or(0) };
         if self.is_held(tree) {
             Attention::Spared
-        } else if is_deployed_after(tree, since) {
+        } else if self.is_renewed(sweep, tree, since).await {
             Attention::DeployedAgain
-        } else if is_by_age && self.is_blocked_by_deployment(sweep, tree) {
+        } else if is_by_age && self.is_blocked_by_deployment(sweep, tree).await {
             Attention::Settled
         } else {
             Attention::Open
         }
     }
 
+    /// Whether the stack was deployed after this time, in a way that counts for the sweep.
+    async fn is_renewed(&self, sweep: &HistoryRun, tree: &Tree, since: Millis) -> bool {
+        is_deployed_after(tree, since) || sweep.counts_pushes() && self.is_pushed_after(tree, since).await
+    }
+
+    /// Whether the sweep of this teardown would no longer choose the stack, because of a push that has changed nothing.
+    async fn is_pushed_since_choice(&self, failure: &LastTeardown, tree: &Tree) -> bool {
+        let Some(chosen_at) = start_of_sweep(&failure.execution) else { return false };
+        self.is_pushed_after(tree, chosen_at).await
+            && matches!(conditions_of_sweep(&*self.site.bucket, &self.site.prefix, &failure.execution).await, Ok(Some(_)))
+    }
+
+    async fn is_pushed_after(&self, tree: &Tree, time: Millis) -> bool {
+        let is_whole = tree.facts.as_ref().is_ok_and(|facts| !facts.is_trimmed);
+        is_whole && self.stored.last_push_at(tree, self.site, self.deps).await > Some(time)
+    }
+
     /// Whether the stack has waited for others that are all no longer due. The next sweep lets it wait without a failure.
-    fn is_blocked_by_deployment(&self, sweep: &HistoryRun, tree: &Tree) -> bool {
+    async fn is_blocked_by_deployment(&self, sweep: &HistoryRun, tree: &Tree) -> bool {
         let (mut is_blocked, mut has_cause) = (false, false);
         for left in &sweep.stacks {
             let Some(SweepEntry::Chosen(report)) = &left.entry else { continue };
             let own =
                 left.place.as_ref().and_then(|place| self.stored.trees.iter().find(|one| self.is_at(&left.stack, place, one)));
             if report.result == StackEnd::NoResult(NoResult::Blocked) {
-                is_blocked |= own.is_some_and(|own| stack_of(own) == stack_of(tree));
-            } else if own.is_some_and(|own| is_deployed_after(own, sweep.started_at)) {
+                is_blocked |= own.is_some_and(|own| own.stack_ref() == tree.stack_ref());
+            } else if let Some(own) = own
+                && self.is_renewed(sweep, own, sweep.started_at).await
+            {
                 has_cause = true;
             } else if own.is_some() && left.attention != Attention::Spared {
                 return false;
@@ -86,10 +107,10 @@ impl<'a> Today<'a> {
     }
 
     /// Why the latest of these `sweeps` that names the stack has left it without a teardown, if that still needs attention.
-    pub(super) fn left_by(&self, sweeps: &[&HistoryRun], tree: &Tree) -> Option<Next> {
+    pub(super) async fn left_by(&self, sweeps: &[&HistoryRun], tree: &Tree) -> Option<Next> {
         let is_it = |left: &&LeftStack| left.place.as_ref().is_some_and(|place| self.is_at(&left.stack, place, tree));
         let (sweep, left) = sweeps.iter().find_map(|sweep| Some((sweep, sweep.stacks.iter().find(is_it)?)))?;
-        if left.run_id.is_some() || left.attention != Attention::Open || self.after_sweep(sweep, tree) != Attention::Open {
+        if left.run_id.is_some() || left.attention != Attention::Open || self.after_sweep(sweep, tree).await != Attention::Open {
             return None;
         }
         let mut why = format!("the sweep {} has left it: {}", sweep.sweep.as_ref()?, left.message.as_ref().unwrap_or(&left.code));
@@ -126,16 +147,23 @@ impl<'a> Today<'a> {
         let in_order = if latest?.output.counts.is_some() { [latest, touched] } else { [touched, latest] };
         // A deployment ends what a sweep by age has wanted, but not what someone had asked for by name.
         let named = failures.iter().find(|failure| failure.due_state.is_none() || failure.output.result != RunResult::LockHeld);
-        in_order.into_iter().flatten().chain(named).find(|failure| self.judge(failure, tree) == Attention::Open).cloned()
+        let outside_sweeps = failures.iter().find(|failure| start_of_sweep(&failure.execution).is_none());
+        for failure in Vec::from_iter(in_order.into_iter().flatten().chain(named).chain(outside_sweeps)) {
+            if self.judge(failure, tree).await == Attention::Open {
+                return Some(failure.clone());
+            }
+        }
+        None
     }
 
-    fn judge(&self, failure: &LastTeardown, tree: &Tree) -> Attention {
+    async fn judge(&self, failure: &LastTeardown, tree: &Tree) -> Attention {
         let is_whole = tree.facts.as_ref().is_ok_and(|facts| !facts.is_trimmed);
         // Until the keeper has released the lock, nothing says how far a stopped teardown has come.
-        let is_ending = self.stored.lock(&stack_of(tree)).is_some_and(|lock| lock.is_of_ebb);
+        let is_ending = self.stored.lock(&tree.stack_ref()).is_some_and(|lock| lock.is_of_ebb);
         match Attention::of_failure(&failure.execution, &failure.output) {
             Attention::Open if is_whole && self.is_deployed_since(failure, tree) => Attention::DeployedAgain,
             Attention::Open if failure.has_begun => Attention::Open,
+            Attention::Open if self.is_pushed_since_choice(failure, tree).await => Attention::DeployedAgain,
             Attention::Open if failure.output.result == RunResult::Interrupted && !failure.timed_out => {
                 if is_whole && !is_ending { Attention::Settled } else { Attention::Open }
             }
@@ -145,7 +173,7 @@ impl<'a> Today<'a> {
     }
 
     fn is_held(&self, tree: &Tree) -> bool {
-        is_spared(&stack_of(tree), &self.stored, self.deps.services.clock.now())
+        is_spared(&tree.stack_ref(), &self.stored, self.deps.services.clock.now())
     }
 
     /// The deployment that held the lock does not count: it is why the stack is still there. But it ends what a sweep by age has
@@ -155,7 +183,8 @@ impl<'a> Today<'a> {
             return tree.written.get(&tree.stack).copied().flatten() > Some(due) || is_deployed_after(tree, failure.ended_at);
         }
         // An ID begins with the start of its run.
-        let has_later_run = || self.stored.runs(&stack_of(tree)).last().is_some_and(|id| *id > run_id("", failure.ended_at));
+        let has_later_run =
+            || self.stored.runs.of(&tree.stack_ref()).last().is_some_and(|file| file.id > run_id("", failure.ended_at));
         is_deployed_after(tree, failure.ended_at) && (failure.output.result != RunResult::LockHeld || has_later_run())
     }
 
@@ -177,8 +206,10 @@ impl<'a> Today<'a> {
     /// Step Functions may not know it any more. A record that cannot be read costs only the details: the state itself says that a
     /// part is deleted.
     async fn last_with_record(&self, tree: &Tree) -> Option<LastTeardown> {
-        let (stack, deployed) = (stack_of(tree), run_id("", tree.facts.as_ref().ok()?.deployed_at.unwrap_or(0)));
-        let since = Vec::from_iter(self.stored.runs(&stack).iter().rev().take(MAX_RUNS).filter(|id| **id > deployed));
+        let (stack, deployed) = (tree.stack_ref(), run_id("", tree.facts.as_ref().ok()?.deployed_at.unwrap_or(0)));
+        let since = Vec::from_iter(
+            self.stored.runs.of(&stack).iter().rev().take(MAX_RUNS).map(|file| &file.id).filter(|id| **id > deployed),
+        );
         for id in since {
             if let Some(last) = last_teardown::read(&stack, id, self.site, self.deps).await.ok()? {
                 return (!last.output.result.succeeds()).then_some(last);
@@ -189,9 +220,9 @@ impl<'a> Today<'a> {
 
     /// A stopped execution has no output, so the record counts if there is one.
     async fn of_execution(&self, run: &HistoryRun, tree: &Tree) -> Option<LastTeardown> {
-        let stack = stack_of(tree);
+        let stack = tree.stack_ref();
         if run.result == Some(RunResult::Interrupted)
-            && self.stored.runs(&stack).contains(&run.run_id)
+            && self.stored.runs.of(&stack).iter().any(|file| file.id == run.run_id)
             && let Ok(Some(recorded)) = last_teardown::read(&stack, &run.run_id, self.site, self.deps).await
         {
             return Some(LastTeardown { timed_out: run.timed_out, ..recorded });

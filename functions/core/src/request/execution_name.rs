@@ -1,7 +1,7 @@
 //! What the name of an execution says: what has started it, and whether it is a dry run.
 
 use super::PLAN_PREFIX;
-use crate::base::execution::is_run_id;
+use crate::base::execution::{is_run_id, start_of_run};
 use crate::base::nesting;
 use crate::{ExecutionArn, Result, Run, RunResult};
 
@@ -53,6 +53,9 @@ pub struct NameInSweep<'a> {
     pub sweep_id: &'a str,
     /// The stack's name without `~`, as far as there is room for it.
     pub stack: &'a str,
+    pub(crate) location: usize,
+    /// Whether it is the second teardown of a stack in a cycle.
+    is_second: bool,
     is_cut: bool,
 }
 
@@ -60,9 +63,10 @@ impl<'a> NameInSweep<'a> {
     pub fn parse(name: &'a str) -> Option<Self> {
         let own = [PLAN_PREFIX, SWEEP_DRY_RUN_PREFIX].iter().find_map(|prefix| name.strip_prefix(*prefix)).unwrap_or(name);
         let (start, rest) = own.split_once('.')?;
-        let (sweep_id, _) = start.rsplit_once('-').filter(|(id, location)| is_run_id(id) && location.parse::<usize>().is_ok())?;
-        let stack = rest.split_once('-').map_or("", |(_, stack)| stack);
-        Some(NameInSweep { sweep_id, stack, is_cut: name.len() >= MAX_NAME })
+        let (sweep_id, location) = start.rsplit_once('-').filter(|(id, _)| is_run_id(id))?;
+        let (number, stack) = rest.split_once('-').unwrap_or((rest, ""));
+        let is_second = number.ends_with(".2");
+        Some(NameInSweep { sweep_id, stack, location: location.parse().ok()?, is_second, is_cut: name.len() >= MAX_NAME })
     }
 
     pub fn may_be_of(&self, stack: &str) -> bool {
@@ -78,11 +82,23 @@ impl<'a> NameInSweep<'a> {
     }
 }
 
+/// For the execution of a teardown: when the sweep started that has chosen its stack.
+#[doc(hidden)]
+pub fn start_of_sweep(execution: &str) -> Option<crate::Millis> {
+    start_of_run(NameInSweep::parse(ExecutionArn::parse(execution)?.name)?.sweep_id)
+}
+
 impl Run {
     /// The input cannot tell, because a person who starts a teardown again in the console copies it. In a sweep, `goesWith` comes
     /// from the choice, and no person vouches for it.
     pub fn is_in_sweep(&self) -> bool {
         self.sweep_id().is_some()
+    }
+
+    /// Whether a sweep has started it, and has not begun to delete the stack before.
+    #[doc(hidden)]
+    pub fn is_first_in_sweep(&self) -> bool {
+        ExecutionArn::parse(&self.execution).and_then(|arn| NameInSweep::parse(arn.name)).is_some_and(|name| !name.is_second)
     }
 
     /// The ID of the sweep that has started it.

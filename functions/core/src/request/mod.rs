@@ -24,11 +24,11 @@ pub(crate) mod ways_back;
 
 #[doc(hidden)]
 pub use after_plans::PlanName;
-#[doc(hidden)]
-pub use execution_name::refuse_name_of_dry_run;
 pub use execution_name::{
     DASHBOARD_PREFIX, NameInSweep, SWEEP_DRY_RUN_PREFIX, is_dry_run_name, is_name_of_command, name_of_command,
 };
+#[doc(hidden)]
+pub use execution_name::{refuse_name_of_dry_run, start_of_sweep};
 pub use force_unlock::ForceUnlockRequest;
 #[doc(hidden)]
 pub use names::fault_of_stack_name;

@@ -11,14 +11,17 @@ use crate::request::by_age::{COMMENT, is_chosen_for_age};
 
 impl Location {
     pub(crate) fn chooses_by_age(&self) -> bool {
-        self.select.older_than.is_some()
-            || self.select.deployed_before.is_some()
-            || self.select.lifetime_tag.is_some()
-            || self.select.due_tag.is_some()
+        self.select.counts_pushes() || self.select.deployed_before.is_some() || self.select.due_tag.is_some()
     }
 }
 
 impl super::Sweep {
+    /// Whether even a push that changes nothing spares each stack that it has chosen.
+    #[doc(hidden)]
+    pub fn counts_pushes(&self) -> bool {
+        !self.is_of_leftovers() && self.locations.iter().all(|location| location.select.counts_pushes())
+    }
+
     /// A deployment does not make leftovers younger.
     pub(crate) fn note_age(&self, location: usize, request: &mut Value) {
         if !self.is_of_leftovers() && self.locations.get(location).is_some_and(Location::chooses_by_age) {
@@ -30,4 +33,10 @@ impl super::Sweep {
 /// The `lastModified` of the state that was old enough.
 pub fn due_state(request: &Value) -> Option<Millis> {
     request["expectedLastModified"].as_u64().filter(|_| is_chosen_for_age(request))
+}
+
+/// What spares an announced stack. `counts_pushes` is that of its sweep.
+pub fn how_to_stay(counts_pushes: bool) -> String {
+    let deployed = if counts_pushes { "it is deployed again" } else { "a change of it is deployed" };
+    format!("A stack stays if {deployed} before then, or if it is still kept then.")
 }

@@ -47,6 +47,11 @@ impl Commands {
         Some(Commands { ebb, sweep })
     }
 
+    #[doc(hidden)]
+    pub fn sweep(&self) -> &Sweep {
+        &self.sweep
+    }
+
     /// None for a stack that is done, that stays with another, or that the next sweep tries without anyone's help.
     pub fn for_stack(&self, stack: &StackReport) -> Vec<NextCommand> {
         let which = Which { stack: &stack.stack, region: &stack.region, account: &stack.account, location: stack.location };

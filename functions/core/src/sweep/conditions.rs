@@ -1,4 +1,7 @@
-//! The conditions of a sweep that a stack's states answer: its age, and its tags.
+//! The conditions of a sweep that a stack's files answer: its [`age`], and its tags.
+
+pub(super) mod age;
+pub(super) mod names;
 
 use super::Select;
 use super::due::Verdict;
@@ -41,9 +44,27 @@ impl Candidate<'_> {
     }
 
     fn too_young(&self, age: u64) -> Option<Excluded> {
-        let Some(at) = self.facts.deployed_at else { return Some(self.without_time(ExclusionReason::TooYoung)) };
-        let reason = format!("it was deployed on {} UTC, less than {} before the sweep", day_and_time(at), in_words(age));
-        (self.now.saturating_sub(at) < age.saturating_mul(1000)).then(|| self.stays(ExclusionReason::TooYoung, &reason))
+        self.younger_than(age, ExclusionReason::TooYoung, |start| {
+            format!("it was deployed on {} UTC, less than {} before the sweep", day_and_time(start.at), in_words(age))
+        })
+    }
+
+    /// `period` is in seconds. `reason` has the words for a stack that was deployed itself.
+    fn younger_than(&self, period: u64, why: ExclusionReason, reason: impl Fn(&age::Start<'_>) -> String) -> Option<Excluded> {
+        let Some(deployed_at) = self.facts.deployed_at else { return Some(self.without_time(why)) };
+        if let Some(doubt) = self.facts.doubt_of_age(period, self.now) {
+            return Some(self.stays(why, &doubt.message).with(Problem::UnreadableDate));
+        }
+        let pushes = self.facts.pushes.certain();
+        let start = pushes.start(deployed_at, period);
+        if start.due(period) <= self.now {
+            return None;
+        }
+        let reason = match start.push_of_needed() {
+            Some(push) => format!("{push}, so it is due on {} UTC", day_and_time(start.due(period))),
+            None => reason(&start),
+        };
+        Some(self.stays(why, &reason))
     }
 
     /// Every deployment writes its time, so a state without one was not deployed since.
@@ -71,10 +92,17 @@ impl Candidate<'_> {
             Verdict::Unknown(unknown) => return Some(Excluded::unknown(self.tree, unknown)),
             Verdict::Untagged => return Some(self.stays(ExclusionReason::NotDue, &self.untagged(tag))),
         };
-        let Some(deployed_at) = self.facts.deployed_at else { return Some(self.without_time(ExclusionReason::NotDue)) };
-        let due = deployed_at.saturating_add(seconds.saturating_mul(1000));
-        let reason = format!("it is due on {} UTC, {} after its last deployment", day_and_time(due), in_words(seconds));
-        (due > self.now).then(|| self.stays(ExclusionReason::NotDue, &reason))
+        self.younger_than(seconds, ExclusionReason::NotDue, |start| {
+            format!("it is due on {} UTC, {} after its last deployment", day_and_time(start.due(seconds)), in_words(seconds))
+        })
+    }
+
+    /// Whether it has the tags of `select`, whatever their dates say. One whose tags need attention may have them.
+    fn has_tags(&self, select: &Select) -> bool {
+        let mut other_values = select.tags.iter().filter_map(|(tag, value)| self.other_value(tag, value));
+        let mut dates = select.due_tag.iter().chain(&select.lifetime_tag);
+        other_values.all(|unmet| unmet.problem.is_some())
+            && dates.all(|tag| !self.facts.tags.get(tag).is_missing(self.facts.deployed_at))
     }
 
     fn other_value(&self, tag: &str, wanted: &str) -> Option<Excluded> {

@@ -40,6 +40,8 @@ mod testing;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+#[doc(hidden)]
+pub use conditions::age::Pushes;
 pub use group::Group;
 #[doc(hidden)]
 pub use losses::{deleted_data, losses, losses_of_leftovers};
@@ -56,11 +58,13 @@ pub use tree::{Tree, trees};
 
 use crate::base::text;
 pub use crate::old_paths::of_sweep::*;
-use crate::request::caller;
+use crate::request::{NameInSweep, caller};
 use crate::{ExecutionArn, Millis, Options, Result, RunError, RunResult, Target, account_of_role, run_id};
 
 /// The format of a sweep's objects in the bucket. A newer one is refused.
-pub const RECORD_VERSION: u64 = 8;
+pub const RECORD_VERSION: u64 = 9;
+
+const SELECTION: &str = "selection.json";
 
 /// One sweep. The planner makes it from the execution, and the state machine passes it on.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -145,8 +149,8 @@ pub struct Select {
     /// stack, as for `dueTag`.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub tags: BTreeMap<String, String>,
-    /// Only stacks whose last change was deployed longer ago than this, such as `3 days`, `90 minutes`, `72h`, `3d` or `2w`.
-    /// `3m` means three minutes, not months.
+    /// Only stacks that were last pushed longer ago than this, such as `3 days`, `90 minutes`, `72h`, `3d` or `2w`.
+    /// `3m` means three minutes, not months. Each `cdkd deploy` counts, even one that changes nothing or fails.
     #[serde(with = "crate::base::age", skip_serializing_if = "Option::is_none")]
     #[cfg_attr(test, schemars(with = "Option::<String>"))]
     pub older_than: Option<u64>,
@@ -161,7 +165,7 @@ pub struct Select {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub due_tag: Option<String>,
     /// Only stacks whose lifetime in this tag is over, for example `ttl` with the value `3d` or `12 hours`. It counts from the
-    /// last deployment. Tag the whole stack, as for `dueTag`.
+    /// last push, like `olderThan`. Tag the whole stack, as for `dueTag`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub lifetime_tag: Option<String>,
     /// Never stacks that match one of these patterns, in upper or lower case.
@@ -244,12 +248,12 @@ impl Sweep {
     /// The folder for the selection, the groups and the report of a location. It is not under the state prefix, like run records.
     pub fn folder(&self, location: usize) -> String {
         let prefix = self.locations.get(location).map_or("", |location| location.prefix.as_str());
-        format!("ebb/sweeps/{prefix}/{}.{location}/", self.sweep_id)
+        folder_of(prefix, &self.sweep_id, location)
     }
 
     /// Which stacks of a location were chosen, in which order, and why the others were not.
     pub fn selection_key(&self, location: usize) -> String {
-        format!("{}selection.json", self.folder(location))
+        self.folder(location) + SELECTION
     }
 
     pub fn group_key(&self, location: usize, group: usize) -> String {
@@ -263,4 +267,15 @@ impl Sweep {
     pub fn report_page_key(&self, location: usize) -> String {
         format!("{}report.html", self.folder(location))
     }
+}
+
+fn folder_of(prefix: &str, sweep_id: &str, location: usize) -> String {
+    format!("ebb/sweeps/{prefix}/{sweep_id}.{location}/")
+}
+
+/// The key of the selection in which a sweep has chosen the stack of a teardown. `None` if no sweep has started that `execution`.
+#[doc(hidden)]
+pub fn selection_key_of(prefix: &str, execution: &str) -> Option<String> {
+    let name = NameInSweep::parse(ExecutionArn::parse(execution)?.name)?;
+    Some(folder_of(prefix, name.sweep_id, name.location) + SELECTION)
 }

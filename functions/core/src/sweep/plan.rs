@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 
 use super::excluded::{Excluded, ExclusionReason};
 use super::summary::{LocationOutcome, Outlook, StackReport};
-use super::{RECORD_VERSION, Sweep, Tree};
+use super::{RECORD_VERSION, Select, Sweep, Tree};
 use crate::base::page::day_and_time;
 use crate::base::text;
 use crate::{Millis, Options, Refusal, Result, RunError};
@@ -85,10 +85,13 @@ impl SweepPlan {
         let left = |reason: &str| Box::new(Excluded::why(tree, ExclusionReason::NotInPlan, reason));
         let is_meant = |one: &&PlannedStack| one.report.stack == tree.stack && one.report.region == tree.region;
         let planned = self.stacks.iter().find(is_meant).ok_or_else(|| left("the plan does not have it"))?;
-        if planned.is_as_planned(tree) {
+        let pushed_at = tree.last_push_at(&Select::default());
+        // A short age can be over again before the sweep starts.
+        let is_pushed_since = planned.report.last_push_at.is_some_and(|planned| Some(planned) < pushed_at);
+        if planned.is_as_planned(tree) && !is_pushed_since {
             return Ok(planned.binding());
         }
-        let when = tree.deployed_at().map(|at| format!(" on {} UTC,", day_and_time(at))).unwrap_or_default();
+        let when = pushed_at.map(|at| format!(" on {} UTC,", day_and_time(at))).unwrap_or_default();
         Err(left(&format!("it was deployed{when} after the plan")))
     }
 }

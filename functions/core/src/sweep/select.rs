@@ -7,10 +7,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use globset::GlobSet;
 use serde::{Deserialize, Serialize};
 
 use super::conditions::Candidate;
+use super::conditions::names::Names;
 use super::excluded::ExclusionReason;
 pub use super::excluded::{Excluded, Problem};
 use super::failures::Failures;
@@ -24,7 +24,7 @@ use super::{RECORD_VERSION, Select, Sweep, cycles, together};
 use crate::base::{glob, nesting, text};
 use crate::request::label::ShortNames;
 use crate::stays::neighbours::importers;
-use crate::{Millis, Result, RunError, RunResult, StackRef, WarningKind, is_region, is_stack_name, root_of};
+use crate::{Millis, Result, RunError, RunResult, StackRef, WarningKind, is_region, is_stack_name};
 
 /// How the warning about a cycle begins. Stacks that grant each other access are one.
 pub(crate) const UNORDERED: &str = "these need one another, so only imports order them";
@@ -49,6 +49,10 @@ pub struct Selection {
     pub record_version: u64,
     /// ARN of the sweep's execution, which the selection belongs to.
     pub execution: String,
+    /// The conditions, if pushes count for them. Each teardown asks them again when it has the lock.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub by_pushes: Option<Select>,
     /// The chosen stacks, with consumers before their producers.
     pub chosen: Vec<Chosen>,
     pub excluded: Vec<Excluded>,
@@ -86,7 +90,7 @@ impl Earlier {
     /// Among stacks that do not wait for each other, the lowest comes first: those that no sweep has tried, then the longest untried.
     #[doc(hidden)]
     pub fn rank(&self, tree: &Tree) -> (Option<Millis>, Option<Millis>) {
-        (self.failures.last(tree), tree.deployed_at())
+        (self.failures.last(tree), tree.last_push_at(&Select::default()))
     }
 
     /// Whether the request's plan lets the sweep choose the stack.
@@ -138,6 +142,9 @@ pub struct Chosen {
     /// When it was last deployed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub deployed_at: Option<Millis>,
+    /// With `olderThan` or a lifetime: the push from which its age counts.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub last_push_at: Option<Millis>,
     /// The resources whose data is deleted with them, as far as its states tell.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub lost_data: Vec<String>,
@@ -152,17 +159,10 @@ pub struct Chosen {
 
 /// The numbers of the trees that meet every condition, and all others with the first condition that they do not meet.
 pub fn pick(trees: &[Tree], select: &Select, now: Millis) -> (Vec<usize>, Vec<Excluded>) {
-    let names = glob::exact(&select.names);
-    let exclude = glob::any_case(&select.exclude);
-    let unnamed = select.stacks.is_empty() && select.names.is_empty();
+    let names = Names::of(select);
     let (mut picked, mut excluded) = (Vec::new(), Vec::new());
     for (n, tree) in trees.iter().enumerate() {
-        // Both names select a nested stack that has outlived its root.
-        let own = [tree.stack.as_str(), root_of(&tree.stack)];
-        let matches = |names: &GlobSet| own.iter().any(|name| names.is_match(name));
-        let named = unnamed || select.stacks.iter().any(|name| own.contains(&name.as_str())) || names.as_ref().is_ok_and(matches);
-        // A pattern that cannot be read excludes every stack.
-        match unmet_condition(tree, select, named, exclude.as_ref().map_or(true, matches), now) {
+        match names.unmet(tree).or_else(|| unmet_condition(tree, select, now)) {
             None => picked.push(n),
             Some(why) => excluded.push(why),
         }
@@ -174,14 +174,7 @@ pub fn pick(trees: &[Tree], select: &Select, now: Millis) -> (Vec<usize>, Vec<Ex
     (picked, excluded)
 }
 
-fn unmet_condition(tree: &Tree, select: &Select, named: bool, excluded: bool, now: Millis) -> Option<Excluded> {
-    let why = |why, reason: &str| Some(Excluded::why(tree, why, reason));
-    if !named {
-        return why(ExclusionReason::NotNamed, "neither `stacks` lists it nor `names` matches it");
-    }
-    if excluded {
-        return why(ExclusionReason::Excluded, "`exclude` matches it");
-    }
+fn unmet_condition(tree: &Tree, select: &Select, now: Millis) -> Option<Excluded> {
     if !is_region(&tree.region) || !is_stack_name(&tree.stack) {
         let message = "its key has no valid stack name or no valid region. If the state names no region, tear the stack down by \
                        itself, with `region`";
@@ -193,7 +186,7 @@ fn unmet_condition(tree: &Tree, select: &Select, named: bool, excluded: bool, no
         return Some(if is_elsewhere { Excluded::refused(tree, &invalid) } else { candidate.left_for(select, &invalid) });
     }
     if !select.regions.is_empty() && !select.regions.contains(&tree.region) {
-        return why(ExclusionReason::OtherRegion, "`regions` does not list its region");
+        return Some(Excluded::why(tree, ExclusionReason::OtherRegion, "`regions` does not list its region"));
     }
     let facts = match &tree.facts {
         Ok(facts) => facts,
@@ -310,6 +303,7 @@ pub(super) fn settle_links(
     let companions = together::companions(&reads, &cycles, &position);
     let needs = BTreeSet::from_iter(needs);
     let grants = edges(|hold| *hold == Hold::AccessOfProducer);
+    let by_pushes = (select.counts_pushes() && !sweep.is_of_leftovers()).then(|| select.clone());
     let chosen = in_order.iter().zip(after).zip(companions).map(|((&n, after), goes_with)| {
         let before = after.iter().filter(|at| !strong.contains(&(in_order[**at], n)));
         let needed_by = before.chain(goes_with.iter().filter(|at| needs.contains(&(in_order[**at], n)))).copied().collect();
@@ -328,14 +322,23 @@ pub(super) fn settle_links(
             forecast: forecasts.get(&n).copied().unwrap_or_default(),
             owner: trees[n].owner(),
             deployed_at: trees[n].deployed_at(),
+            last_push_at: by_pushes.as_ref().and_then(|select| trees[n].last_push_at(select)),
             lost_data: Vec::new(),
             losses: Vec::new(),
             plan: bindings.get(&n).cloned(),
         }
     });
     let (chosen, execution, unmatched) = (chosen.collect(), sweep.execution.clone(), select.unmatched(trees));
-    let mut selection =
-        Selection { record_version: RECORD_VERSION, execution, chosen, excluded, warnings, unmatched, ..Selection::default() };
+    let mut selection = Selection {
+        record_version: RECORD_VERSION,
+        execution,
+        by_pushes,
+        chosen,
+        excluded,
+        warnings,
+        unmatched,
+        ..Selection::default()
+    };
     selection.limit(select.limit.unwrap_or(usize::MAX), "the limit of the sweep is reached");
     selection
 }

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::Pushes;
 use super::due::{Due, StackTags};
 use crate::base::{nesting, text};
 use crate::cdkd::owner::only_owner;
@@ -9,7 +10,7 @@ use crate::cdkd::state::{Schemas, imports_of};
 use crate::cdkd::unfinished;
 pub use crate::old_paths::of_tree::*;
 use crate::stays::neighbours::importers::imports_in_text;
-use crate::{Layout, Millis, Result, RunError, StateDoc, StateSummary, root_of};
+use crate::{Layout, Millis, Result, RunError, StackRef, StateDoc, StateSummary, root_of};
 
 #[derive(Clone, Debug)]
 pub struct ListedState {
@@ -32,6 +33,9 @@ pub struct Facts {
     pub last_modified: Option<Millis>,
     /// When it was last deployed. A teardown in part changes `last_modified`, but not this.
     pub deployed_at: Option<Millis>,
+    /// They count for its age, but never raise `deployed_at`, which says how old its resources can be.
+    #[doc(hidden)]
+    pub pushes: Pushes,
     /// Whether a teardown has deleted a part of it since.
     pub is_trimmed: bool,
     /// What it says with the due tag for which the states were listed.
@@ -103,6 +107,7 @@ impl ListedState {
             may_hide_protection: summary.may_hide_protection,
             last_modified: summary.last_modified,
             deployed_at: summary.deployed_at(),
+            pushes: Pushes::default(),
             is_trimmed: summary.before_teardown.is_some(),
             due: due_tag.map(|tag| tags.get(tag)).unwrap_or_default(),
             tags,
@@ -157,7 +162,13 @@ impl Tree {
         Tree { stack, region, facts: Ok(Facts::default()), reads: Reads::default(), written }
     }
 
-    pub(super) fn deployed_at(&self) -> Option<Millis> {
+    #[doc(hidden)]
+    pub fn stack_ref(&self) -> StackRef {
+        StackRef { stack: self.stack.clone(), region: self.region.clone() }
+    }
+
+    #[doc(hidden)]
+    pub fn deployed_at(&self) -> Option<Millis> {
         self.facts.as_ref().ok()?.deployed_at
     }
 

@@ -90,6 +90,12 @@ pub(super) fn reads(trees: &[Tree], strong: bool) -> Vec<Link> {
     edges.into_iter().map(|(by, on)| Link { by: Some(by), on, hold: if strong { Hold::Import } else { Hold::None } }).collect()
 }
 
+/// The imports and the weak reads that the states record, each from a consumer to its producer.
+#[doc(hidden)]
+pub fn recorded_reads(trees: &[Tree]) -> Vec<Edge> {
+    [reads(trees, true), reads(trees, false)].concat().iter().filter_map(Link::edge).collect()
+}
+
 /// The imports, and the claims for which a stack waits.
 pub(super) fn links(trees: &[Tree], claims: Vec<Claim>) -> Vec<Link> {
     with_claims(reads(trees, true), claims)

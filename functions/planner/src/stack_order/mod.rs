@@ -5,6 +5,7 @@
 //! deleted first. A dry run of `Data` with `goesWith` says so in its output ([`needed_by`]).
 
 pub(crate) mod needed_by;
+pub(crate) mod users;
 
 use ebb_core::stays::neighbours::{Claims, Seen, Tie, TieKind, ties};
 use ebb_core::{Result, Run, RunResult, root_of};

@@ -25,7 +25,9 @@ use ebb_core::stays::causes::disposition;
 use ebb_core::stays::leftovers::ChosenLeftovers;
 use ebb_core::stays::self_protection::SelfProtection;
 use ebb_core::{Graph, Guardrails, Node, Refusal, Result, Run, RunError};
+use ebb_store::prefixes::AllStates;
 use ebb_store::retained;
+use ebb_store::stack_history::RunFiles;
 use ebb_store::state_file::StateFile;
 
 use self::states::States;
@@ -61,6 +63,8 @@ pub(crate) struct Survey {
     /// For a run with `onlyLeftovers`, which has no files.
     pub(crate) choice: Option<ChosenLeftovers>,
     pub(crate) lives: Lives,
+    /// The runs among which a push could still stop the teardown.
+    pub(crate) runs: RunFiles,
 }
 
 impl Survey {
@@ -82,6 +86,7 @@ impl Survey {
             warnings: Vec::new(),
             choice: None,
             lives: Lives::default(),
+            runs: RunFiles::default(),
         }
     }
 }
@@ -100,10 +105,23 @@ pub(crate) async fn survey_without(
     // Both at the same time: the list of the neighbours does not depend on the stack.
     let (survey, states) = tokio::join!(tree_without(at, guardrails, region_given, gone), at.states());
     let Some(mut survey) = survey? else { return Ok(None) };
-    survey.found = at.judge(states?, survey.graph.nodes(), &survey.exports, &survey.inside).await?;
+    let states = states?;
+    survey.runs = runs_that_count(at.run, &states);
+    survey.found = at.judge(states, survey.graph.nodes(), &survey.exports, &survey.inside).await?;
     Box::pin(retainers::add(at, survey.graph.nodes(), &mut survey.found.verdict)).await?;
     survey.found.verdict.add_marked(&survey.marks);
     Ok(Some(survey))
+}
+
+/// For the first teardown of a stack in a sweep: the runs of that stack, and of the others that still have a state.
+fn runs_that_count(run: &Run, all: &AllStates) -> RunFiles {
+    if run.dry_run || !run.is_first_in_sweep() {
+        return RunFiles::default();
+    }
+    let living: BTreeSet<&str> = all.states.iter().map(|(_, state)| state.listed.stack.as_str()).collect();
+    let mut runs = RunFiles::among(&all.events, &run.prefix);
+    runs.retain(|of| of.stack == run.stack || living.contains(of.stack.as_str()));
+    runs
 }
 
 /// Like [`survey_without`], but without the neighbours, which a sweep has already read.

@@ -44,6 +44,7 @@ async fn find_earlier(sweep: &Sweep, services: &Services, guardrails: &Guardrail
 pub struct Announcement {
     pub execution: String,
     pub name: String,
+    pub sweep: Sweep,
     /// When its notice ends. After that, the sweep deletes each stack when its turn comes.
     pub until: Millis,
     /// Those under the prefix that was asked for.
@@ -72,7 +73,14 @@ impl Announcement {
                 append(list, selection.map(|selection| selection.chosen).unwrap_or_default());
             }
         }
-        Ok(Some(Announcement { execution: sweep.execution.clone(), name: sweep.name.clone(), until, stacks, unlisted }))
+        Ok(Some(Announcement {
+            execution: sweep.execution.clone(),
+            name: sweep.name.clone(),
+            sweep: sweep.clone(),
+            until,
+            stacks,
+            unlisted,
+        }))
     }
 
     /// Whether it has named the stack, and no state of the stack was written since.

@@ -6,20 +6,22 @@ use std::sync::{Mutex, PoisonError};
 
 use ebb_core::sweep::payload::{SelectRequest, Selected};
 use ebb_core::sweep::select::{Judged, pick, settle_claims, stray};
-use ebb_core::sweep::{BucketLocation, Location, Selection, Sweep, Tree, trees};
+use ebb_core::sweep::{BucketLocation, Location, Selection, Sweep, Tree};
 use ebb_core::teardown::plan::LeftoverFates;
 use ebb_core::{Bucket, Caller, Millis, Result, RunResult, StackRef, WarningKind, compat};
 use ebb_runtime::Failure;
 use ebb_store::if_unchanged::{self, ChangeError};
-use ebb_store::index::listed_state_accepting;
+use ebb_store::index::trees_of;
+use ebb_store::stack_history::RunFiles;
 use ebb_store::{Content, IndexedState, listed_under};
 
 use super::claims::{Candidates, Compared, Inside};
 use super::patience::{FIRST_CALLS, within};
 use super::problems::Problems;
-use super::{earlier, location_of, open, read};
+use super::{earlier, location_of, open, read, run_of};
 use crate::Deps;
 use crate::buckets::read_once::ReadOnce;
+use crate::pushes::PushReader;
 use crate::retry::retry_transient;
 
 /// Chooses the stacks and returns their number. If the location cannot be read, the answer says why. If the bucket does not
@@ -109,9 +111,11 @@ pub(super) async fn examine(
     if sweep.is_of_leftovers() {
         return Box::pin(super::leftovers::select(sweep, n, found, &earlier, bucket, purpose, deps)).await;
     }
-    let Listing { keys, states } = listing(bucket, &location.prefix, deps).await?;
-    let listed = |state| listed_state_accepting(state, location.select.due_tag.as_deref(), deps.guardrails.schemas);
-    let mut trees = trees(states.into_iter().map(listed).collect());
+    let Listing { keys, runs, states } = listing(bucket, &location.prefix, deps).await?;
+    let mut trees = trees_of(states, location.select.due_tag.as_deref(), deps.guardrails.schemas);
+    let place = run_of(sweep, location, found, "", "");
+    let pushes = PushReader { at: deps.neighbourhood(bucket, &place), select: &location.select, files: &runs };
+    pushes.note_all(&mut trees).await?;
     let (picked, mut excluded) = pick(&trees, &location.select, sweep.timestamp);
     let candidates = Candidates { sweep, location, found, trees: &trees, bucket, deps };
     let warnings = candidates.report_lost_tags(&keys, &earlier.failures, &mut excluded).await;
@@ -180,6 +184,7 @@ fn turns(insides: &BTreeMap<(String, String), Inside>, has_plan: bool) -> Vec<Ve
 /// What lies under the prefix of a location.
 struct Listing {
     keys: BTreeSet<String>,
+    runs: RunFiles,
     states: Vec<IndexedState>,
 }
 
@@ -189,12 +194,13 @@ async fn listing(bucket: &dyn Bucket, prefix: &str, deps: &Deps) -> Result<Listi
     let list = || async {
         let objects = listed_under(bucket, &format!("{prefix}/")).await?;
         let keys = objects.iter().map(|object| object.key.clone()).collect();
+        let runs = RunFiles::among(&objects, prefix);
         let states = deps.index.stacks_among(objects, bucket, prefix).await;
         let busy = states.iter().find_map(|state| match &state.content {
             Content::Withheld(why) if why.run_result == RunResult::Error => Some(why.clone()),
             _ => None,
         });
-        *last.lock().unwrap_or_else(PoisonError::into_inner) = Some(Listing { keys, states });
+        *last.lock().unwrap_or_else(PoisonError::into_inner) = Some(Listing { keys, runs, states });
         busy.map_or(Ok(()), Err)
     };
     let result = retry_transient(&*deps.services.clock, list).await;

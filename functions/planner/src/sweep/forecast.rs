@@ -2,6 +2,7 @@
 //! selection.
 
 mod moments;
+mod notice;
 mod rehearsal;
 mod snapshot;
 mod some_lists;
@@ -19,6 +20,8 @@ use ebb_store::{StateIndex, at_once};
 
 #[doc(hidden)]
 pub use self::moments::Due;
+#[doc(hidden)]
+pub use self::notice::StacksNow;
 #[doc(hidden)]
 pub use self::rehearsal::{Rehearsal, Round, Subject, Verdict};
 use super::authorize::check_sweep;

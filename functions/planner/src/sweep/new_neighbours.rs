@@ -1,24 +1,30 @@
 //! Asks again whether the stacks that a sweep is about to start wait for a neighbour. One may have been deployed since the choice,
-//! above all during a notice. The question is that of the choice.
+//! above all during a notice. The same listing shows whether a push has made them young again. The questions are those of the choice.
 //!
 //! The needed stack is reported as `Blocked`. It is `ActiveImports` if the new neighbour needs it without an import, and no later
 //! sweep would choose that neighbour.
 
+use std::collections::BTreeMap;
+
 use ebb_core::sweep::group::Row;
 use ebb_core::sweep::select::Excluded;
 use ebb_core::sweep::waiting::TiesNow;
-use ebb_core::sweep::{Group, Location, Sweep, Tree, trees};
+use ebb_core::sweep::{Group, Location, Sweep, Tree};
 use ebb_core::{Bucket, Result, RunResult, StackKey};
-use ebb_store::index::listed_state_accepting;
+use ebb_store::index::trees_of;
+use ebb_store::stack_history::RunFiles;
 
 use super::claims::{Candidates, Compared, all_states};
+use super::run_of;
 use crate::Deps;
 use crate::buckets::read_once::ReadOnce;
+use crate::pushes::PushReader;
 
-/// For each of the `rows`, why it waits.
+/// For each of the `rows`, why it waits or is refused. Those that are not `starting` are asked only about their pushes.
 pub(super) async fn ask(
     group: &Group,
     rows: &[&Row],
+    starting: &[usize],
     sweep: &Sweep,
     location: &Location,
     bucket: &dyn Bucket,
@@ -31,8 +37,7 @@ pub(super) async fn ask(
         Err(run_error) => return vec![Err(run_error); rows.len()],
     };
     let own = states.states.iter().filter(|(prefix, _)| *prefix == location.prefix);
-    let listed = |state| listed_state_accepting(state, location.select.due_tag.as_deref(), deps.guardrails.schemas);
-    let mut trees = trees(own.map(|(_, state)| listed(state.clone())).collect());
+    let mut trees = trees_of(own.map(|(_, state)| state.clone()), location.select.due_tag.as_deref(), deps.guardrails.schemas);
     // The sweep can also count on a stack that has only a journal.
     for row in &group.stacks {
         if states.journals.contains(&StackKey::new(&location.prefix, &row.stack, &row.region).rollback_journal()) {
@@ -40,16 +45,27 @@ pub(super) async fn ask(
         }
     }
     let picked: Vec<usize> = rows.iter().map(|row| place_of(row, &mut trees)).collect();
-    let candidates = Candidates { sweep, location, found, trees: &trees, bucket: &ReadOnce::of(bucket), deps };
-    let Compared { verdicts, claims, .. } = candidates.compare(&picked, &states).await;
+    let bucket = &ReadOnce::of(bucket);
+    let place = run_of(sweep, location, found, "", "");
+    let files = &RunFiles::among(&states.events, &location.prefix);
+    let pushes = PushReader { at: deps.neighbourhood(bucket, &place), select: &location.select, files };
+    let ages = pushes.check_chosen(&trees, &picked, sweep.timestamp).await;
+
+    let to_compare = Vec::from_iter(rows.iter().zip(&picked).filter(|(row, _)| starting.contains(&row.n)).map(|(_, n)| *n));
+    let candidates = Candidates { sweep, location, found, trees: &trees, bucket, deps };
+    let Compared { verdicts, claims, .. } = candidates.compare(&to_compare, &states).await;
+    let mut verdicts = BTreeMap::from_iter(verdicts);
     let ties = TiesNow::of(&trees, claims);
-    let answers = rows.iter().zip(verdicts).map(|(row, (n, verdict))| match verdict {
-        Err(unknown) if unknown.run_result == RunResult::Error => Err(unknown),
-        // The teardown meets the same refusal, and reports it.
-        Err(_) => Ok(None),
-        Ok(_) => Ok(ties.waits(n, |other| group.counts_on(row, other))),
-    });
-    answers.collect()
+    let mut answers = Vec::new();
+    for ((row, n), age) in rows.iter().zip(picked).zip(ages) {
+        answers.push(age.and(match verdicts.remove(&n) {
+            Some(Err(unknown)) if unknown.run_result == RunResult::Error => Err(unknown),
+            // The teardown meets the same refusal, and reports it.
+            Some(Err(_)) | None => Ok(None),
+            Some(Ok(_)) => Ok(ties.waits(n, |other| group.counts_on(row, other))),
+        }));
+    }
+    answers
 }
 
 /// The number of the stack's tree. A stack without a state gets one.

@@ -112,8 +112,8 @@ async fn check_and_start(
     let mut checks: BTreeMap<usize, _> = rows.iter().map(|row| row.n).zip(at_once(checks).await).collect();
     // Leftovers wait for no stack, and a stack that has begun cannot stay whole.
     let may_wait = |row: &&Row| !sweep.dry_run && !sweep.is_of_leftovers() && !row.is_repeated && checks[&row.n].is_ok();
-    let asked: Vec<&Row> = rows.into_iter().filter(|row| round.checked.contains(&row.n)).filter(may_wait).collect();
-    let answers = new_neighbours::ask(&group, &asked, sweep, location, bucket, deps).await;
+    let asked: Vec<&Row> = rows.into_iter().filter(may_wait).collect();
+    let answers = new_neighbours::ask(&group, &asked, &round.checked, sweep, location, bucket, deps).await;
     let answers: Vec<_> = asked.iter().map(|row| row.n).zip(answers).collect();
     for (n, answer) in answers {
         match answer {

@@ -7,6 +7,7 @@ mod newer_schemas;
 mod night;
 mod plan;
 mod problems;
+mod pushes;
 mod reads;
 mod shared_folders;
 mod turns;

@@ -34,6 +34,7 @@ use crate::first_record::earlier_runs::EarlierRuns;
 use crate::first_record::{self, Again, old_versions};
 use crate::needs::{remember, stale_marks, what_stays};
 use crate::neighbours::Neighbourhood;
+use crate::pushes::check_under_lock;
 use crate::run_scope;
 use crate::stack_order::needed_by;
 use crate::survey::{Survey, survey_without};
@@ -303,7 +304,13 @@ impl Planner<'_> {
     async fn survey(&self, gone: &Gone) -> Result<Surveyed> {
         let nested = async { self.fence_nested(lock::tree(self.bucket, self.run).await?).await };
         // `check` has already refused a state without a region if the request contained none.
-        let survey = survey_without(self.at(), &self.deps.guardrails, true, gone);
+        let survey = async {
+            let survey = survey_without(self.at(), &self.deps.guardrails, true, gone).await?;
+            if let Some(survey) = &survey {
+                Box::pin(check_under_lock(self.at(), survey)).await?;
+            }
+            Ok(survey)
+        };
         // All at the same time: the run has had the locks since before this plan.
         let (nested, survey, earlier_runs) = tokio::join!(nested, survey, EarlierRuns::read(self.bucket, self.run));
         nested.map(|()| Surveyed { survey, earlier_runs })

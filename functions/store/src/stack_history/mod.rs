@@ -7,6 +7,7 @@
 //! warns. Only an error that can pass is an error here.
 
 mod events;
+mod pushes;
 mod versions;
 
 use ebb_core::cdkd::history::{RecordAt, records_in_journal, records_in_version};
@@ -15,6 +16,7 @@ use ebb_core::record::leftovers::Candidate;
 use ebb_core::stays::candidates::Records;
 use ebb_core::{Bucket, BucketError, BucketErrorKind, Result, Row, StackKey, StateDoc};
 pub use events::Events;
+pub use pushes::{KnownRuns, RunFile, RunFiles};
 pub use versions::Versions;
 
 /// Why the history is not whole, for people.

@@ -36,6 +36,9 @@ pub struct StackReport {
     pub owner: Option<String>,
     /// When it was last deployed, in milliseconds since 1970.
     pub deployed_at: Option<Millis>,
+    /// With `olderThan` or `lifetimeTag`: the time from which its age counts. Unlike `deployedAt`, it includes the pushes that have
+    /// changed nothing or have not reached the stack.
+    pub last_push_at: Option<Millis>,
     /// For a dry run: the first resources whose data would be lost.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub lost_data: Vec<String>,
@@ -258,6 +261,7 @@ impl StackReport {
             locked: None,
             owner: chosen.owner.clone(),
             deployed_at: chosen.deployed_at,
+            last_push_at: chosen.last_push_at,
             lost_data: Vec::new(),
             lacks_lost_data: ended.is_some_and(|ended| ended.lacks_lost_data),
             losses: Vec::new(),

@@ -23,6 +23,8 @@ pub use history::{
     Attention, DESCRIBES_A_SECOND, DESCRIBES_AT_ONCE, History, HistoryFilter, HistoryRun, LATEST_RUNS, LeftStack, Position,
     RunKind, Shown, StackAt, StartedBy, SweepEntry,
 };
+#[doc(hidden)]
+pub use keep::warning_of_due_users;
 pub use keep::{KeepRequest, Keeping, MAX_KEEP, NO_REASON, ReleaseRequest, Released, end_of_keep};
 #[doc(hidden)]
 pub use leftover_filter::{LeftoverFilter, StackPattern};

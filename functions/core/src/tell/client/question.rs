@@ -26,6 +26,9 @@ pub enum Question {
     },
     /// A [`super::FoundStack`] for each region in which the stack has a state or a lock.
     Stack { place: Place, stack: String, region: Option<String> },
+    /// Each [`StackRef`] that uses one of the `kept` stacks, also through others, and that may be deleted within `ms`.
+    #[doc(hidden)]
+    DueUsers { place: Place, kept: Vec<StackRef>, ms: crate::Millis },
     /// The [`super::RunProgress`] of a teardown. `null` until it has made its first plan.
     Progress { execution: String },
     /// The [`super::RunProgress`] of a dry run. `null` if it left no record.

@@ -36,6 +36,8 @@ pub struct ListedStack {
     /// `None` if its state cannot be read.
     pub resources: Option<usize>,
     pub last_modified: Option<Millis>,
+    /// The time from which its age counts. An installation before 0.8.0 does not say.
+    pub last_push_at: Option<Millis>,
     /// Everything that a teardown would meet, the most important first. Empty for an ordinary stack.
     pub status: Vec<Standing>,
     /// Whether its first deployment has written no state: it has failed, was cancelled, or still runs.

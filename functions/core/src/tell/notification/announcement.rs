@@ -67,14 +67,18 @@ fn naming(room: Room, sweep: &Sweep, ebb: &Ebb, until: Millis, stacks: &[Announc
     let named = stacks.iter().take(room.names);
     let link = |link: &Option<String>| link.clone().unwrap_or_else(|| sweep.execution.clone());
     let age = sweep.age_in_words().map(|age| format!(" (older than {age})")).unwrap_or_default();
+    let deploy = if sweep.counts_pushes() {
+        "deploy it again"
+    } else {
+        "deploy a change of it. A deployment that changes nothing does not count"
+    };
     let to_keep = match sweep.is_of_leftovers() {
         true => format!(
             "To keep the leftovers of a stack for now, run its command below before {when} UTC. To save data for good, use \
              `ebb retain`."
         ),
         false => format!(
-            "To keep a stack, run its command below or press Keep in the dashboard before {when} UTC, or deploy a change of it. A \
-             deployment that changes nothing does not count.{}",
+            "To keep a stack, run its command below or press Keep in the dashboard before {when} UTC, or {deploy}.{}",
             elsewhere(sweep, stacks)
         ),
     };

@@ -200,6 +200,8 @@ pub struct ChosenStack {
     pub owner: Option<String>,
     #[doc(hidden)]
     pub deployed_at: Option<Millis>,
+    #[doc(hidden)]
+    pub last_push_at: Option<Millis>,
     /// The first resources whose data would be lost.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[doc(hidden)]

@@ -6,18 +6,23 @@ use std::collections::BTreeSet;
 use ebb_core::cdkd::keys::kept_folder;
 use ebb_core::stays::kept::Kept;
 use ebb_core::sweep::select::pick;
-use ebb_core::sweep::{Select, Sweep, Tree, trees};
+use ebb_core::sweep::{Location, Select, Sweep, Tree};
 use ebb_core::{Bucket, Millis, Result, StackRef};
-use ebb_store::index::listed_states_accepting;
-use ebb_store::{adoptable, at_once, keys_under, leftovers, try_at_once};
+use ebb_store::index::trees_of;
+use ebb_store::stack_history::RunFiles;
+use ebb_store::{adoptable, at_once, keys_under, leftovers, listed_under, try_at_once};
 
 use super::rehearsal::{Rehearsal, Subject, named};
+use crate::pushes::PushReader;
+use crate::sweep::run_of;
 
 /// From this time on, a sweep may find the subject old enough.
 #[derive(Clone, Debug)]
 pub struct Due {
     pub subject: Subject,
     pub at: Millis,
+    /// For a stack: the time from which the sweep counts its age.
+    pub last_push_at: Option<Millis>,
 }
 
 impl Rehearsal<'_> {
@@ -27,7 +32,7 @@ impl Rehearsal<'_> {
         for location in &sweep.locations {
             dues.extend(match sweep.is_of_leftovers() {
                 true => self.dues_of_lists(&location.select).await?,
-                false => self.dues_of_stacks(&location.select, sweep.timestamp).await?,
+                false => self.dues_of_stacks(sweep, location).await?,
             });
         }
         Ok(dues)
@@ -40,9 +45,24 @@ impl Rehearsal<'_> {
         Ok(try_at_once(reads).await?.iter().flatten().filter_map(|object| Some(Kept::parse(&object.body)?.until)).collect())
     }
 
-    async fn dues_of_stacks(&self, select: &Select, from: Millis) -> Result<Vec<Due>> {
-        let states = self.index.stacks(&self.bucket, self.prefix).await?;
-        let trees = trees(listed_states_accepting(states, select.due_tag.as_deref(), self.guardrails.schemas));
+    /// The stacks with their pushes, as a start finds them.
+    async fn trees(&self, sweep: &Sweep, location: &Location) -> Result<Vec<Tree>> {
+        let select = &location.select;
+        let objects = listed_under(&self.bucket, &format!("{}/", self.prefix)).await?;
+        let files = &RunFiles::among(&objects, self.prefix);
+        let states = self.index.stacks_among(objects, &self.bucket, self.prefix).await;
+        let mut trees = trees_of(states, select.due_tag.as_deref(), self.guardrails.schemas);
+        if let Some(found) = &location.bucket_location {
+            let place = run_of(sweep, location, found, "", "");
+            PushReader { at: self.deps(0).neighbourhood(&self.bucket, &place), select, files }.note_all(&mut trees).await?;
+        }
+        Ok(trees)
+    }
+
+    async fn dues_of_stacks(&self, sweep: &Sweep, location: &Location) -> Result<Vec<Due>> {
+        let select = &location.select;
+        let from = sweep.timestamp;
+        let trees = self.trees(sweep, location).await?;
         let Select { stacks, names, exclude, regions, .. } = select.clone();
         let by_name = Select { stacks, names, exclude, regions, ..Select::default() };
         let conditions = Select { stacks: Vec::new(), names: Vec::new(), exclude: Vec::new(), ..select.clone() };
@@ -51,7 +71,7 @@ impl Rehearsal<'_> {
             let Some(at) = last_change(&trees[n], &conditions, from) else { continue };
             let stack = StackRef { stack: trees[n].stack.clone(), region: trees[n].region.clone() };
             files.extend(self.files_of(&stack).await?);
-            dues.push(Due { subject: Subject { stack, entry: None }, at });
+            dues.push(Due { subject: Subject { stack, entry: None }, at, last_push_at: trees[n].last_push_at(select) });
         }
         files.retain(|key| !key.contains("/deployments/"));
         // The starts would read these one after the other. Each reports its own errors.
@@ -77,7 +97,7 @@ impl Rehearsal<'_> {
             let retained_at = file.retained_at(&entry.resource_type, &entry.physical_id);
             for since in [Some(entry.left_at), Some(entry.last_wanted()), retained_at].into_iter().flatten() {
                 let subject = Subject { stack: of.stack.clone(), entry: Some(entry.key()) };
-                dues.push(Due { subject, at: since.saturating_add(age).saturating_add(1) });
+                dues.push(Due { subject, at: since.saturating_add(age).saturating_add(1), last_push_at: None });
             }
         }
         Ok(dues)

@@ -227,7 +227,7 @@ impl<'a> Rehearsal<'a> {
         StackKey::new(self.prefix, &stack.stack, &stack.region)
     }
 
-    fn deps(&self, now: Millis) -> Deps {
+    pub(super) fn deps(&self, now: Millis) -> Deps {
         Forecaster { services: self.services, guardrails: self.guardrails, index: &self.index }.deps_at(now)
     }
 }

@@ -204,6 +204,13 @@ impl HistoryRun {
         !locations.is_empty() && locations.iter().all(Location::chooses_by_age)
     }
 
+    /// For a sweep: whether even a push that changes nothing makes its stacks young again.
+    #[doc(hidden)]
+    pub fn counts_pushes(&self) -> bool {
+        let locations = locations(&self.request.to_string(), &self.execution, "cdkd");
+        !self.only_leftovers && !locations.is_empty() && locations.iter().all(|location| location.select.counts_pushes())
+    }
+
     /// For a sweep: its places in the order of its request, each with its account.
     #[doc(hidden)]
     pub fn places(&self, default_prefix: &str) -> Vec<(Place, String)> {

@@ -1,0 +1,120 @@
+//! What the list and the dashboard say about the pushes of the reference preview. It is Thursday, 13:31.
+
+use ebb_core::tell::client::{Installation, ListedStack, Next, Stacks};
+use ebb_core::{End, Millis, run_id};
+use ebb_testing::reference::{self, API, DATA, WEB};
+use serde_json::{Value, json};
+
+use super::DAY;
+use super::forecast::really_chosen;
+use crate::query;
+use crate::testing::{Fixture, T, nightly};
+
+const HOUR: Millis = DAY / 24;
+const TONIGHT: Millis = T - T % DAY + 22 * HOUR;
+
+fn by_age() -> Value {
+    json!({"name": "previews", "confirm": "previews", "select": {"names": ["Preview-*"], "olderThan": "3d"}})
+}
+
+fn by_name() -> Value {
+    json!({"name": "previews", "confirm": "previews", "select": {"names": ["Preview-*"]}})
+}
+
+fn preview() -> Fixture {
+    let fixture = Fixture::new();
+    reference::deploy(&fixture.bucket.memory, T - 4 * DAY);
+    fixture
+}
+
+async fn ask(fixture: &Fixture, question: Value) -> Value {
+    Box::pin(query::handle(question, &Installation::default(), &fixture.deps)).await["answer"].take()
+}
+
+async fn listed(fixture: &Fixture, stack: &str) -> ListedStack {
+    let all: Stacks = serde_json::from_value(ask(fixture, json!({"question": "stacks", "place": {}})).await).unwrap();
+    all.stacks.into_iter().find(|row| row.stack == stack).unwrap()
+}
+
+fn hours_ago(at: Option<Millis>) -> u64 {
+    (T - at.unwrap()).div_ceil(HOUR)
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_list_has_the_date_from_which_the_sweep_counts_and_the_start_that_follows_from_it() {
+    // The last case is capped at twice the period.
+    for (push, hours, counted, days) in [("unchanged", 2, 2, 3), ("failed-in-api", 48, 48, 1), ("failed-in-data", 2, 24, 2)] {
+        let fixture = preview();
+        fixture.schedule([nightly(&by_age())]);
+        reference::push(&fixture.bucket.memory, push, T - hours * HOUR);
+        let web = listed(&fixture, WEB).await;
+        assert_eq!([hours_ago(web.last_push_at), hours_ago(web.last_modified)], [counted, 96], "{push}");
+        assert_eq!(web.goes_at(), Some(TONIGHT + days * DAY), "{push}");
+        assert!(really_chosen(&fixture, &by_age(), "before", TONIGHT + (days - 1) * DAY).await.is_empty());
+        assert_eq!(really_chosen(&fixture, &by_age(), "then", TONIGHT + days * DAY).await[0]["stack"], WEB);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_dashboard_shows_the_last_push_also_without_a_schedule() {
+    let fixture = preview();
+    reference::push(&fixture.bucket.memory, "unchanged", T - 2 * HOUR - 60_000);
+    let page = fixture.call(json!({"action": "stacks"}), json!({})).await;
+    assert_eq!(page.matches("2 h ago").count(), 3, "{page}");
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_push_ends_the_announcement_of_a_sweep_by_age() {
+    for (request, push, is_spared) in [
+        (by_age(), "unchanged", true),
+        (by_age(), "failed-in-data", true),
+        (by_age(), "platform", false),
+        (by_name(), "unchanged", false),
+    ] {
+        let fixture = preview();
+        let input = json!({"noticeHours": 24, "request": request});
+        let execution = fixture.machines.add("sweep", "tonight", &input, None);
+        assert_eq!(really_chosen(&fixture, &input, "tonight", T).await.len(), 3);
+        reference::push(&fixture.bucket.memory, push, T + 1000);
+        for stack in [DATA, API, WEB] {
+            assert_eq!(matches!(listed(&fixture, stack).await.next, Some(Next::Announced { .. })), !is_spared, "{push}");
+        }
+        let choice = ask(&fixture, json!({"question": "sweepChoice", "execution": execution})).await;
+        assert_eq!(choice["stacks"][0]["spared"].is_string(), is_spared, "{choice}");
+        let card = fixture.call(json!({"action": "running"}), json!({})).await;
+        assert_eq!(card.contains(WEB), !is_spared, "{card}");
+        assert_eq!(card.contains("if a change of it is deployed"), request == by_name(), "{card}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_unchanged_push_ends_the_attention_that_a_sweep_by_age_has_asked_for() {
+    for (request, needs_attention) in [(by_age(), false), (by_name(), true)] {
+        let fixture = preview();
+        really_chosen(&fixture, &request, "tonight", T).await;
+        let sweep = run_id("arn:aws:states:us-east-1:123456789012:execution:ebb-sweep:tonight", T);
+        let cause = json!({"result": "LockHeld", "exitCode": 1, "message": "it is locked", "stack": WEB, "region": "us-east-1"});
+        let end = End { status: "FAILED".into(), output: None, error: Some("LockHeld".into()), cause: Some(cause.to_string()) };
+        let input = json!({"stack": WEB, "confirm": WEB, "region": "us-east-1"});
+        fixture.machines.add("teardown", &format!("{sweep}-0.0-{WEB}"), &input, Some(end));
+        assert!(listed(&fixture, WEB).await.needs_attention());
+        reference::push(&fixture.bucket.memory, "unchanged", T + 100);
+        assert_eq!(listed(&fixture, WEB).await.needs_attention(), needs_attention);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_keep_names_the_users_that_are_deleted_before_it_expires() {
+    for (kept, days, users) in [(DATA, 7, &[API, WEB][..]), (API, 7, &[WEB]), (WEB, 7, &[]), (DATA, 1, &[])] {
+        let fixture = preview();
+        fixture.schedule([nightly(&by_age())]);
+        reference::push(&fixture.bucket.memory, "unchanged", T - HOUR);
+        let keep = json!({"action": "keep", "stack": kept, "region": "us-east-1"});
+        let page = fixture.call(keep, json!({"days": days.to_string(), "who": "Ana", "why": "demo"})).await;
+        assert_eq!(Vec::from_iter([DATA, API, WEB].into_iter().filter(|one| page.contains(&format!("Keep {one}")))), users);
+
+        let in_region = |stack: &&str| json!({"stack": stack, "region": "us-east-1"});
+        let question = json!({"question": "dueUsers", "place": {}, "kept": [in_region(&kept)], "ms": days * DAY});
+        assert_eq!(ask(&fixture, question).await, Value::from_iter(users.iter().map(in_region)));
+    }
+}

@@ -1,0 +1,48 @@
+//! Which announced stacks a push has spared so far. The sweep asks the same question when its notice ends.
+
+use std::collections::BTreeSet;
+
+use ebb_core::sweep::{Chosen, Select, Tree};
+use ebb_core::{Bucket, Millis, Refusal, Run, StackRef};
+use ebb_store::stack_history::RunFiles;
+
+use super::Forecaster;
+use crate::pushes::PushReader;
+
+/// What lies under one prefix now.
+pub struct StacksNow<'a> {
+    pub bucket: &'a dyn Bucket,
+    /// Has the account, the bucket and the prefix.
+    pub place: &'a Run,
+    pub trees: &'a [Tree],
+    pub files: &'a RunFiles,
+}
+
+impl Forecaster<'_> {
+    /// A stack whose pushes cannot be read is not among them, because the sweep may be able to read them later.
+    #[doc(hidden)]
+    pub async fn pushed_since(
+        &self,
+        now: &StacksNow<'_>,
+        select: &Select,
+        chosen: &[Chosen],
+        chosen_at: Millis,
+    ) -> BTreeSet<StackRef> {
+        let mut asked = select.matching(now.trees);
+        asked.retain(|&n| {
+            let Tree { stack, region, .. } = &now.trees[n];
+            // Another location of the sweep can have chosen it, in other regions.
+            let is_here = select.regions.is_empty() || select.regions.contains(region);
+            is_here && chosen.iter().any(|one| one.stack == *stack && one.region == *region)
+        });
+        let deps = self.deps_at(0);
+        let pushes = PushReader { at: deps.neighbourhood(now.bucket, now.place), select, files: now.files };
+        let mut pushed = BTreeSet::new();
+        for (&n, age) in asked.iter().zip(pushes.check_chosen(now.trees, &asked, chosen_at).await) {
+            if age.is_err_and(|refusal| refusal.is(Refusal::DeployedAgain)) {
+                pushed.insert(now.trees[n].stack_ref());
+            }
+        }
+        pushed
+    }
+}
