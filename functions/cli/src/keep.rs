@@ -1,5 +1,7 @@
 //! `ebb keep` and `ebb release`.
 
+mod users;
+
 use ebb_core::base::page::sentence;
 use ebb_core::base::text;
 use ebb_core::request::command::Verb;
@@ -131,6 +133,9 @@ pub(crate) async fn keep(KeepArgs { named, ms, until, why, who }: &KeepArgs, app
         && let Err(error) = warn_of_notices(&kept, &place, app, screen).await
     {
         screen.warn(format!("Ebb cannot tell whether the keep outlasts the notice of a sweep: {}", error.message));
+    }
+    if !kept.is_empty() {
+        users::offer_keeps(&kept, ms, &place, app, screen).await;
     }
     Ok(code)
 }
