@@ -48,7 +48,8 @@ fn main() -> ExitCode {
 /// Prints the alarms of each seed, and the story of a single one.
 fn tell_lives(seeds: Range<u64>) -> ExitCode {
     let (count, mut failed) = (seeds.end - seeds.start, 0);
-    for (seed, told) in seeds.flat_map(|seed| [(seed, generator::run(seed)), (seed, generator::run_with_advice(seed))]) {
+    let ends = [generator::run, generator::run_with_advice, generator::run_with_pushes];
+    for (seed, told) in seeds.flat_map(|seed| ends.map(|tell| (seed, tell(seed)))) {
         if count == 1 {
             print!("{}", told.story);
         }
@@ -57,6 +58,6 @@ fn tell_lives(seeds: Range<u64>) -> ExitCode {
             println!("seed {seed} broke, replay with --lives --seed {seed}\n  {}", told.alarms.join("\n  "));
         }
     }
-    println!("{count} stories of many lives, each with two ends, {failed} with alarms");
+    println!("{count} stories of many lives, each with three ends, {failed} with alarms");
     if failed == 0 { ExitCode::SUCCESS } else { ExitCode::FAILURE }
 }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use ebb_tests::sim::lives::generator::{Told, run, run_with_advice};
+use ebb_tests::sim::lives::generator::{Told, run, run_with_advice, run_with_pushes};
 
 const SEEDS: u64 = 64;
 const QUICK_SEEDS: u64 = 4;
@@ -67,5 +67,20 @@ fn advice_does_what_its_label_says_and_three_pieces_suffice() {
     let labels = ["To continue", "To delete it", "To delete the leftovers", "To wait for the lock", "To release it", " for good"];
     for what in sources.into_iter().chain(labels) {
         assert!(done.get(what).is_some_and(|count| *count >= 3), "{what}: {done:?}");
+    }
+}
+
+#[test]
+fn the_first_teams_lose_only_abandoned_previews() {
+    let done = simulate(1..=2, run_with_pushes);
+    assert!(done.contains_key("abandoned previews"), "{done:?}");
+}
+
+#[test]
+#[ignore = "make test-slow runs it"]
+fn a_preview_in_use_stays_whole_and_an_abandoned_one_goes() {
+    let done = simulate(1..=SEEDS / 2, run_with_pushes);
+    for what in ["abandoned previews", "previews that only an unfinished push spares"] {
+        assert!(done.get(what).is_some_and(|count| *count >= 10), "{what}: {done:?}");
     }
 }

@@ -5,6 +5,7 @@
 mod advice;
 mod changes;
 mod labels;
+mod pushes;
 mod runs;
 mod saving;
 
@@ -41,6 +42,11 @@ pub fn run(seed: u64) -> Told {
 /// Tells the first half of that story. Then a person meets trouble, and follows Ebb's advice.
 pub fn run_with_advice(seed: u64) -> Told {
     tell(seed, STEPS / 2, Generator::follow_advice)
+}
+
+/// Tells the first steps of that story. Then a team pushes previews of three stacks beside it, under a nightly sweep by age.
+pub fn run_with_pushes(seed: u64) -> Told {
+    tell(seed, STEPS / 6, Generator::push_previews)
 }
 
 fn tell(seed: u64, steps: usize, end: fn(&mut Generator)) -> Told {
