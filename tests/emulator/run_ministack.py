@@ -10,6 +10,7 @@ from . import (
     ministack_connections,
     ministack_context,
     ministack_copies,
+    ministack_dates,
     ministack_fixes,
     ministack_memory,
     ministack_races,
@@ -30,6 +31,7 @@ ministack_fixes.apply()
 ministack_refusals.apply()
 ministack_context.apply()
 ministack_copies.apply()
+ministack_dates.apply()
 ministack_sharing.apply()
 ministack_traces.apply()
 speed.apply()

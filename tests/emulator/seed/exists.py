@@ -130,6 +130,7 @@ CHECKS: dict[str, tuple[str, Check]] = {
     "AWS::CloudWatch::Alarm": ("cloudwatch", _alarm("MetricAlarm")),
     "AWS::CloudWatch::CompositeAlarm": ("cloudwatch", _alarm("CompositeAlarm")),
     "AWS::Cognito::UserPool": ("cognito-idp", read("describe_user_pool", "UserPoolId")),
+    "AWS::Cognito::UserPoolGroup": ("cognito-idp", lambda c, _, p: c.get_group(UserPoolId=p["UserPoolId"], GroupName=p["GroupName"])),
     "AWS::DynamoDB::Table": ("dynamodb", read("describe_table", "TableName")),
     "AWS::EC2::EIP": ("ec2", _address),
     "AWS::EC2::FlowLog": ("ec2", listed("describe_flow_logs", "FlowLogs", "FlowLogId")),
