@@ -1,0 +1,107 @@
+"""A sweep by age spares a preview that is still pushed. Rust tests the rule, and these its wiring, with only the rights of Ebb's roles."""
+
+from __future__ import annotations
+
+import json
+import re
+import sys
+
+import pytest
+
+import fleet
+from app import ACCOUNT, REGION, ROOT, App, outcome
+from emulator import Emulator
+from other_account import OTHER, STATE, TARGET
+from outcomes import DELETED
+from reference_preview import days_ago, deploy_platform, deploy_preview
+from reference_preview.contents import RETAINED
+from render import render
+
+sys.path.append(str(ROOT / "tests/console"))
+from cloudwatch import Dashboard
+
+
+@pytest.fixture(scope="module")
+def app():
+    with Emulator(iam=True, wait_scale=0.02) as emulator:
+        emulator.cloudcontrol_seconds(0)
+        app = App.with_its_own_rights(emulator, AllowedTargetRoles=TARGET["roleArn"])
+        deploy_platform(emulator, days_ago(30))
+        yield app
+
+
+def old_preview(app, name, account=ACCOUNT):
+    return deploy_preview(app.emulator, name, days_ago(5), account)
+
+
+def nightly(pattern, **fields):
+    return {"name": "previews", "confirm": "previews", "select": {"names": [pattern], "olderThan": "3 days"}, **fields}
+
+
+def test_pushed_previews_stay_whole_and_an_abandoned_one_is_deleted(app):
+    pushed = {push: old_preview(app, f"Night-{push}") for push in ("unchanged", "api-changed", "failed-in-data", "failed-in-api", "killed-in-data")}
+    for push, preview in pushed.items():
+        preview.push(push, days_ago(1))
+    abandoned = old_preview(app, "Night-abandoned")
+    abandoned.push("failed-in-data", days_ago(4))
+    found = app.sweep(nightly("Night-*"))
+    assert {push: preview.contents.lost() for push, preview in pushed.items()} == {push: set() for push in pushed}
+    assert outcome(found) == DELETED and abandoned.contents.left() == RETAINED
+    spared = [stack for preview in pushed.values() for stack in preview.stacks]
+    assert fleet.left(found) == dict.fromkeys(spared, "TooYoung")
+
+    by_lifetime = app.sweep(nightly("Night-*", select={"names": ["Night-*"], "lifetimeTag": "ttl"}))
+    assert fleet.left(by_lifetime) == dict.fromkeys(spared, "NotDue")
+
+
+@pytest.mark.parametrize("push", ["unchanged", "failed-in-data"])
+def test_a_push_during_the_notice_spares_the_preview(app, name, push):
+    preview = old_preview(app, name("Notice"))
+    with app.emulator.hold_wait("Wait for the end of the notice") as notice:
+        sweep = app.emulator.start(app.outputs["SweepStateMachineArn"], {"noticeHours": 24, "request": nightly(f"{preview.name}-*")})
+        notice.wait()
+        preview.push(push)
+    found = app.emulator.wait(sweep)
+    assert preview.contents.lost() == set()
+    assert found["status"] == "SUCCEEDED" and fleet.results(found).keys() == set(preview.stacks)
+    assert next(one for one in found["output"]["stacks"] if one["stack"].endswith("-Web"))["code"] == "DeployedAgain"
+
+
+def test_a_push_after_the_dry_run_spares_the_preview_from_the_bound_sweep(app):
+    preview = old_preview(app, "Bound")
+    plan = app.sweep(nightly("Bound-*", dryRun=True))["output"]
+    assert {one["stack"]: one["plan"]["outlook"] for one in plan["stacks"]} == dict.fromkeys(preview.stacks, "Goes")
+    preview.push("unchanged")
+    found = app.sweep(nightly("Bound-*", plan=plan["sweepId"]))
+    assert preview.contents.lost() == set() and found["status"] == "SUCCEEDED"
+
+
+def test_in_another_account_only_its_own_pushes_count(app):
+    emulator = app.emulator
+    s3, cloudformation = (emulator.client(service, account=OTHER) for service in ("s3", "cloudformation"))
+    s3.create_bucket(Bucket=STATE)
+    s3.put_object(Bucket=STATE, Key="role.json", Body=json.dumps(render("target-role.yaml")).encode())
+    cloudformation.create_stack(
+        StackName="ebb-target", TemplateURL=f"{emulator.endpoint}/{STATE}/role.json", Capabilities=["CAPABILITY_NAMED_IAM"],
+        Parameters=[{"ParameterKey": "AppAccount", "ParameterValue": ACCOUNT}, {"ParameterKey": "AppRegion", "ParameterValue": REGION}])
+    cloudformation.get_waiter("stack_create_complete").wait(StackName="ebb-target", WaiterConfig={"Delay": 1})
+    deploy_platform(emulator, days_ago(30), OTHER)
+    pushed, abandoned, namesake = old_preview(app, "Far-1", OTHER), old_preview(app, "Far-2", OTHER), old_preview(app, "Far-2")
+    pushed.push("failed-in-api", days_ago(1))
+    namesake.push("unchanged", days_ago(1))
+    found = app.sweep(nightly("Far-*", accountIds=[OTHER]))
+    assert outcome(found) == DELETED and abandoned.contents.left() == RETAINED
+    assert pushed.contents.lost() == namesake.contents.lost() == set()
+
+
+def test_the_list_and_the_dashboard_show_the_last_push(app, ebb):
+    preview = old_preview(app, "Shown")
+    # This fills the cache of summaries, in which an unchanged push leaves the states as they are.
+    before = ebb("list", "Shown-*", "--json").json["stacks"]
+    preview.push("unchanged", days_ago(2.1))
+    after = ebb("list", "Shown-*", "--json").json["stacks"]
+    assert {one["stack"]: one["lastPushAt"] for one in after} == preview.pushed_at
+    assert {one["lastModified"] for one in after} == {one["lastModified"] for one in before}
+    page = Dashboard(app.emulator, app.outputs["DashboardName"]).call({"action": "stacks"}, {"find": "Shown"}, {})
+    for screen in (page.text, ebb("list", "Shown-*").out):
+        assert re.search(r"Shown-Web.*?(\d+ \w+ ago)", screen)[1] == "2 days ago"
