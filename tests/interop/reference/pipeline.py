@@ -38,7 +38,8 @@ class Pipeline:
         self.files = Files(account, list(self.stacks.values()))
         self._context = dict.fromkeys(self.stacks, 1) | ({} if number is None else {"pr": number})
         self._emulator, self._cdkd = emulator, cdkd
-        self._variables = account.variables | ANONYMOUS
+        # CDK's check of the templates would take most of the time of a synthesis.
+        self._variables = account.variables | ANONYMOUS | {"CDK_VALIDATION": "false"}
 
     def change(self, part: str) -> None:
         """A commit changes the code of this stack."""
@@ -54,7 +55,7 @@ class Pipeline:
     @contextlib.contextmanager
     def failing(self, part: str, at: Resource) -> Iterator[None]:
         """The deployment in the `with` has to fail in this stack, which must be new or changed."""
-        # cdkd tries a denied call again for a while, in case that a new role is the cause.
+        # cdkd does not try a call again after this error.
         rules = self._emulator.add_faults(*({"service": service, "action": action, "match": name, "code": "ValidationException", "forever": True}
                                             for service, action in _CALLS[at] for name in (self.stacks[part], self.stacks[part].lower())))
         try:
