@@ -27,7 +27,19 @@ def app():
         emulator.cloudcontrol_seconds(0)
         app = App.with_its_own_rights(emulator, AllowedTargetRoles=TARGET["roleArn"])
         deploy_platform(emulator, days_ago(30))
+        add_other_account(emulator)
         yield app
+
+
+def add_other_account(emulator):
+    s3, cloudformation = (emulator.client(service, account=OTHER) for service in ("s3", "cloudformation"))
+    s3.create_bucket(Bucket=STATE)
+    s3.put_object(Bucket=STATE, Key="role.json", Body=json.dumps(render("target-role.yaml")).encode())
+    cloudformation.create_stack(
+        StackName="ebb-target", TemplateURL=f"{emulator.endpoint}/{STATE}/role.json", Capabilities=["CAPABILITY_NAMED_IAM"],
+        Parameters=[{"ParameterKey": "AppAccount", "ParameterValue": ACCOUNT}, {"ParameterKey": "AppRegion", "ParameterValue": REGION}])
+    cloudformation.get_waiter("stack_create_complete").wait(StackName="ebb-target", WaiterConfig={"Delay": 1})
+    deploy_platform(emulator, days_ago(30), OTHER)
 
 
 def old_preview(app, name, account=ACCOUNT):
@@ -36,6 +48,14 @@ def old_preview(app, name, account=ACCOUNT):
 
 def nightly(pattern, **fields):
     return {"name": "previews", "confirm": "previews", "select": {"names": [pattern], "olderThan": "3 days"}, **fields}
+
+
+def assert_spared(preview, found):
+    """The sweep has chosen all stacks, and has noticed the push at the first of them."""
+    assert preview.contents.lost() == set() and found["status"] == "SUCCEEDED"
+    chosen = {one["stack"]: one for one in found["output"]["stacks"]}
+    assert chosen.keys() == set(preview.stacks)
+    assert chosen[f"{preview.name}-Web"]["refusal"] == "DeployedAgain"
 
 
 def test_pushed_previews_stay_whole_and_an_abandoned_one_is_deleted(app):
@@ -61,10 +81,20 @@ def test_a_push_during_the_notice_spares_the_preview(app, name, push):
         sweep = app.emulator.start(app.outputs["SweepStateMachineArn"], {"noticeHours": 24, "request": nightly(f"{preview.name}-*")})
         notice.wait()
         preview.push(push)
-    found = app.emulator.wait(sweep)
-    assert preview.contents.lost() == set()
-    assert found["status"] == "SUCCEEDED" and fleet.results(found).keys() == set(preview.stacks)
-    assert next(one for one in found["output"]["stacks"] if one["stack"].endswith("-Web"))["code"] == "DeployedAgain"
+    assert_spared(preview, app.emulator.wait(sweep))
+
+
+def test_a_push_for_whose_lock_the_teardown_waits_spares_the_preview(app):
+    preview = old_preview(app, "Locked")
+    # In a short run, cdkd stores nothing but its lock until the end.
+    lock = {"owner": "runner@ci:1", "timestamp": days_ago(0), "expiresAt": days_ago(0) + 1_800_000, "operation": "deploy"}
+    app.put(f"cdkd/Locked-Web/{REGION}/lock.json", lock)
+    with app.emulator.hold_wait("Wait for the lock") as waiting:
+        sweep = app.emulator.start(app.outputs["SweepStateMachineArn"], nightly("Locked-*", lockWait=600))
+        waiting.wait()
+        preview.push("unchanged")
+    assert_spared(preview, app.emulator.wait(sweep))
+    assert app.lock("Locked-Web") is None
 
 
 def test_a_push_after_the_dry_run_spares_the_preview_from_the_bound_sweep(app):
@@ -77,21 +107,24 @@ def test_a_push_after_the_dry_run_spares_the_preview_from_the_bound_sweep(app):
 
 
 def test_in_another_account_only_its_own_pushes_count(app):
-    emulator = app.emulator
-    s3, cloudformation = (emulator.client(service, account=OTHER) for service in ("s3", "cloudformation"))
-    s3.create_bucket(Bucket=STATE)
-    s3.put_object(Bucket=STATE, Key="role.json", Body=json.dumps(render("target-role.yaml")).encode())
-    cloudformation.create_stack(
-        StackName="ebb-target", TemplateURL=f"{emulator.endpoint}/{STATE}/role.json", Capabilities=["CAPABILITY_NAMED_IAM"],
-        Parameters=[{"ParameterKey": "AppAccount", "ParameterValue": ACCOUNT}, {"ParameterKey": "AppRegion", "ParameterValue": REGION}])
-    cloudformation.get_waiter("stack_create_complete").wait(StackName="ebb-target", WaiterConfig={"Delay": 1})
-    deploy_platform(emulator, days_ago(30), OTHER)
     pushed, abandoned, namesake = old_preview(app, "Far-1", OTHER), old_preview(app, "Far-2", OTHER), old_preview(app, "Far-2")
     pushed.push("failed-in-api", days_ago(1))
     namesake.push("unchanged", days_ago(1))
     found = app.sweep(nightly("Far-*", accountIds=[OTHER]))
     assert outcome(found) == DELETED and abandoned.contents.left() == RETAINED
     assert pushed.contents.lost() == namesake.contents.lost() == set()
+
+
+@pytest.mark.parametrize("account", [ACCOUNT, OTHER])
+def test_the_keep_of_one_stack_prints_the_keep_that_saves_the_whole_preview(app, ebb, name, account):
+    preview = old_preview(app, name("Kept"), account)
+    there = ["--account", account] if account == OTHER else []
+    assert ebb("schedule", "add", preview.name, f"{preview.name}-*", "--older-than", "3d", "--when", "cron(0 22 * * ? *)", "--yes", *there).code == 0
+    printed = ebb("keep", f"{preview.name}-Api", "--for", "7d", *there).command("To keep it, too:")
+    assert printed.startswith(f"ebb keep {preview.name}-Web ") and ebb.shell(printed).code == 0
+    found = app.emulator.wait(app.emulator.fire_schedule(preview.name, "ebb"))
+    assert preview.contents.lost() == set() and found["status"] == "SUCCEEDED"
+    assert fleet.left(found)[f"{preview.name}-Web"] == "Refused"
 
 
 def test_the_list_and_the_dashboard_show_the_last_push(app, ebb):
@@ -103,5 +136,5 @@ def test_the_list_and_the_dashboard_show_the_last_push(app, ebb):
     assert {one["stack"]: one["lastPushAt"] for one in after} == preview.pushed_at
     assert {one["lastModified"] for one in after} == {one["lastModified"] for one in before}
     page = Dashboard(app.emulator, app.outputs["DashboardName"]).call({"action": "stacks"}, {"find": "Shown"}, {})
-    for screen in (page.text, ebb("list", "Shown-*").out):
-        assert re.search(r"Shown-Web.*?(\d+ \w+ ago)", screen)[1] == "2 days ago"
+    assert re.search(r"Shown-Web.*?(\d+ \w+ ago)", page.text)[1] == "2 days ago"
+    assert "pushed 2 days ago" in ebb("list", "Shown-*").out
