@@ -14,7 +14,7 @@ DIGESTS = {
     "5835f0a": "c08aad02028d1e72cbf6dd01bb02a406",
     "f4f3730": "cbc6cfad586be2ed0a7a4ef890d14d81",
     "9f4a7f7": "8d8ac31fc9e54ed02bb34fe61baffd7c",
-    "c2ee4aa": "f09ba152dad3183db7d01c6ada4791a9",
+    "c2ee4aa": "00cc2321f4cfbc74c035c9afeb473b6a",
 }
 
 

@@ -34,6 +34,11 @@ mod release_9f4a7f7 {
     include!("../released/9f4a7f7/api.rs.in");
 }
 
+#[allow(warnings, clippy::all, reason = "generated")]
+mod release_c2ee4aa {
+    include!("../released/c2ee4aa/api.rs.in");
+}
+
 #[test]
 fn the_api_of_every_release_is_included() -> std::io::Result<()> {
     let mut recorded = 0;
