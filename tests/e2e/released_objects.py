@@ -6,7 +6,7 @@ import re
 import time
 
 from app import REGION, outcome
-from outcomes import DONE
+from outcomes import DELETED, DONE
 from released_recordings import RELEASED, load
 
 DAY = 86_400_000
@@ -34,7 +34,7 @@ def put(app, objects, ids=None, **days_ago):
         return f'"{found[1]}":{now - days_ago.get(found[1], 0) * DAY}'
 
     for key, text in objects.items():
-        todays = re.sub(r'"(createdBefore|deployedAt|leftAt|unusedSince|since|until)":\d+', moved, text)
+        todays = re.sub(r'"(createdBefore|deployedAt|leftAt|unusedSince|wantedAt|since|until)":\d+', moved, text)
         for old, new in (ids or {}).items():
             key, todays = key.replace(old, new), todays.replace(old, new)
         app.put(key, todays.encode())
@@ -53,4 +53,10 @@ def put_leftovers(app, stack, release):
 
 def survivors_of_a_delete(app, stack, **options):
     delete_leftovers(app, stack, ALL | options)
+    return stack.survivors()
+
+
+def survivors_of_another_life(app, stack, **options):
+    stack.write()
+    assert outcome(app.tear_down(stack.name, **ALL, **options)) == DELETED
     return stack.survivors()

@@ -10,14 +10,19 @@ from github_action import action
 from released_recordings import RELEASED, UNIQUE, differences, ending, load, report_of, steady
 
 # Parts of names that come from chance or from the clock.
-RANDOM = re.compile(r"(?<=emulator-)[0-9a-f]{12}|(?<=@left-)[0-9a-f]{12}|(?<=-final-)\d{8}-\d{6}|\d{4}-\d\d-\d\dT[\d:.]+Z|(?<=localhost%3A)\d+")
+RANDOM = re.compile(
+    r"((?<=emulator-)|(?<=@left-)|(?<=/Key@seen-))[0-9a-f]{12}|(?<=-final-)\d{8}-\d{6}|\d{4}-\d\d-\d\dT[\d:.]+Z|(?<=localhost%3A)\d+")
 # The ID of a leftover in a command. It depends on the run that has listed it.
 ENTRY = re.compile(r"\w+@left-[0-9a-f]{12}")
-TIMES = {"createdBefore", "deployedAt", "endedAt", "expectedLastModified", "unusedSince"}
+TIMES = {"awsDeletesAt", "createdBefore", "deletedAt", "deployedAt", "endedAt", "expectedLastModified", "unusedSince", "wantedAt"}
+# The field of each object that has sentences for people. Elsewhere, such a name can have data.
+SENTENCE_OF = {
+    "next": "why", "stuck": "why", "risks": "why", "saving": "problems", "chosen": "limit", "withoutData": "obstacles", "request": "overrides",
+}
 
 
 def is_sentence(parent, key):
-    return parent == "warningKinds" or (parent in ("next", "stuck") and key == "why")
+    return parent == "warningKinds" or SENTENCE_OF.get(parent) == key
 
 
 def comparable(value, name=""):
@@ -26,11 +31,13 @@ def comparable(value, name=""):
             value = value | {"identities": [type(one).__name__ for one in value["identities"]]}  # They are hashes of a random ID or port.
         return {key: bool(member) if is_sentence(name, key) else comparable(member, key) for key, member in value.items()}
     if isinstance(value, list):
-        items = [comparable(item) for item in value]
+        items = [comparable(item, name) for item in value]
         # The teardowns of a sweep end in any order.
         return sorted(items, key=lambda run: (run.get("stack", ""), run.get("sweep", ""))) if name == "runs" else items
     if name in TIMES | {"described"}:
         return type(value).__name__
+    if name == "executionName" and isinstance(value, str):
+        value = re.sub(r"-[0-9a-f]{10}$", "-", value)  # `ebb` has started it.
     return RANDOM.sub("", value) if isinstance(value, str) else value
 
 
@@ -91,7 +98,7 @@ class Replay:
     def _start(self, name):
         then = self.recorded.executions[name]
         machine = "SweepStateMachineArn" if ":ebb-sweep:" in then["executionArn"] else "TeardownStateMachineArn"
-        return self.app.emulator.start(self.app.outputs[machine], self.todays(then["input"]), name)
+        return self.app.emulator.start(self.app.outputs[machine], self.todays(then["input"]), then["executionArn"].rpartition(":")[2])
 
     def _wait(self, name, execution):
         then, now = self.recorded.executions[name], self.app.emulator.wait(execution)

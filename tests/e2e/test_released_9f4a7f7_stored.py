@@ -9,7 +9,7 @@ from emulator import Emulator, seed
 from outcomes import DELETED
 from released_choices import RELEASE, SETTINGS, cancelled, dismissed, failed, rekeyed, saved, table_and_reader, write_pair
 from released_notes import retaining
-from released_objects import ALL, put, put_leftovers, stored, survivors_of_a_delete
+from released_objects import put, put_leftovers, stored, survivors_of_a_delete, survivors_of_another_life
 from released_orphans import ORDERS
 from released_recordings import load
 from released_stacks import LONG_AGO, plain
@@ -22,12 +22,6 @@ def app():
     with Emulator(wait_scale=0.02) as emulator:
         # Otherwise Ebb deletes the recorded plans once they are a year old.
         yield App.deployed(emulator, HistoryDays="0", **SETTINGS)
-
-
-def survivors_of_another_life(app, stack, **options):
-    stack.write()
-    assert outcome(app.tear_down(stack.name, **ALL, **options)) == DELETED
-    return stack.survivors()
 
 
 def test_a_saved_bucket_needs_a_confirmation_also_after_a_new_deployment(app):

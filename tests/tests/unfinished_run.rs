@@ -74,6 +74,25 @@ async fn the_begun_create_that_9f4a7f7_has_found_is_listed() {
     assert_eq!([&begun["kind"], &begun["id"], &begun["lastSeen"]], ["orphan", "OldUnfinished/Alb16C2F182", "begun"]);
 }
 
+#[tokio::test(start_paused = true)]
+async fn the_table_that_c2ee4aa_has_saved_stays_and_the_record_names_the_caller() {
+    let app = Upgraded::new("c2ee4aa").await;
+    let output = app.finish().await;
+    assert_eq!(output["result"], "Deleted", "{output}");
+    assert_eq!(output["saving"]["chosen"][0]["physicalId"], "OldUnfinished-Carts", "{output}");
+    assert_eq!(*app.aws.deleted.lock().unwrap(), ["Slow".to_owned()].into());
+    assert_eq!((app.state(), app.lock()), (None, None));
+    assert_eq!(app.record()["recordVersion"], RECORD_VERSION);
+    assert_eq!(app.record()["run"]["caller"], "root");
+
+    let list = app.object(LIST).unwrap();
+    let [archive, carts] = &list["entries"].as_array().unwrap()[..] else { panic!("{list}") };
+    assert_eq!([&archive["savedRow"]["under"], &archive["cause"]], ["OldUnfinished/Archive", "deletionPolicy"]);
+    assert_eq!([&carts["savedRow"]["under"], &carts["cause"]], ["OldUnfinished/Carts", "retainResources"]);
+    let mark = app.object("ebb/retained/us-east-1/a9ce3350c2d3eff37fa72767137882bb.json").unwrap();
+    assert_eq!([&mark["holders"][0]["kind"], &mark["holders"][0]["id"]], ["request", "OldUnfinished/Carts"]);
+}
+
 async fn assert_lists_the_saved_row(release: &str, run_id: &str) {
     let list = finish_with_saved_rows(release, run_id).await;
     assert_eq!(list.entries.len(), 1, "{list:?}");
@@ -119,6 +138,11 @@ async fn the_keeper_settles_the_run_of_f4f3730_and_the_state_still_has_the_table
 #[tokio::test(start_paused = true)]
 async fn the_keeper_settles_the_run_of_9f4a7f7_and_the_state_still_has_the_table() {
     assert_settles_with_the_table("9f4a7f7").await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_keeper_settles_the_run_of_c2ee4aa_and_the_state_still_has_the_table() {
+    assert_settles_with_the_table("c2ee4aa").await;
 }
 
 async fn assert_settles_with_the_table(release: &str) {
