@@ -33,4 +33,6 @@ jobs:
         with:
           node-version: 24
       - run: rustup toolchain install --no-self-update --profile minimal "$RUSTUP_TOOLCHAIN"
+      # The month of a team moves the clock.
+      - run: sudo apt-get update && sudo apt-get install -y libfaketime
       - run: make interop
