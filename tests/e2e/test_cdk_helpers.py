@@ -39,6 +39,20 @@ def test_failing_helpers_go_with_a_bucket_that_ebb_may_empty(app: App, name: Nam
     assert stack.survivors() == [] and app.state(stack.name) is None
 
 
+def test_a_failing_helper_of_the_default_security_group_does_not_block_its_vpc(app: App, name: Name) -> None:
+    stack = seed.StackBuilder(app.emulator, name("Restricted"))
+    ec2 = stack.client("ec2")
+    vpc = ec2.create_vpc(CidrBlock="10.0.0.0/16")["Vpc"]["VpcId"]
+    (group,) = ec2.describe_security_groups(Filters=[{"Name": "vpc-id", "Values": [vpc]}])["SecurityGroups"]
+    stack.add("Vpc", "AWS::EC2::VPC", vpc, {"CidrBlock": "10.0.0.0/16"}, attributes={"DefaultSecurityGroup": group["GroupId"]})
+    seed.handler(stack)
+    seed.custom_resource(stack, "Restricter", "Handler", "fail", "Custom::VpcRestrictDefaultSG", ["Vpc"], DefaultSecurityGroupId=group["GroupId"])
+    stack.client("ssm").delete_parameter(Name=stack.physical("Restricter"))
+    stack.write()
+    assert outcome(app.tear_down(stack.name)) == ("SUCCEEDED", "Deleted")
+    assert stack.survivors() == [] and app.state(stack.name) is None
+
+
 def test_failing_helpers_of_another_stacks_bucket_stay_until_the_bucket_is_gone(app: App, name: Name) -> None:
     owner = seed.StackBuilder(app.emulator, name("Owner"))
     bucket = owner.physical(seed.bucket(owner, "Site", auto_delete=True))

@@ -1,4 +1,4 @@
-//! Custom resources of CDK that only fill, empty or configure one bucket or repository. Nothing is left of them when that is gone.
+//! Custom resources of CDK that only fill, empty or configure one other resource. Nothing is left of them when that is gone.
 
 use serde_json::{Map, Value};
 
@@ -10,15 +10,39 @@ pub struct Target {
     pub property: &'static str,
 }
 
+/// What Ebb knows about one of these custom resources.
+#[derive(Clone, Copy)]
+#[doc(hidden)]
+pub struct Helper {
+    /// The resource with which all its work disappears.
+    pub target: Option<Target>,
+    /// If the helper's property has this attribute of the target, and not its name.
+    pub attribute: Option<&'static str>,
+    /// It puts files into its target, which stay there if its handler is gone.
+    pub(crate) has_files: bool,
+}
+
 /// `None` for every other type.
-pub fn target(name: &str) -> Option<Target> {
-    let (resource_type, property) = match name.strip_prefix("Custom::")? {
-        "CDKBucketDeployment" => ("AWS::S3::Bucket", "DestinationBucketName"),
-        "ECRAutoDeleteImages" => ("AWS::ECR::Repository", "RepositoryName"),
-        "S3AutoDeleteObjects" | "S3BucketNotifications" => ("AWS::S3::Bucket", "BucketName"),
+#[doc(hidden)]
+pub fn find(name: &str) -> Option<Helper> {
+    let plain = Helper { target: None, attribute: None, has_files: false };
+    let of = |resource_type, property| Helper { target: Some(Target { resource_type, property }), ..plain };
+    Some(match name.strip_prefix("Custom::")? {
+        "CDKBucketDeployment" => Helper { has_files: true, ..of("AWS::S3::Bucket", "DestinationBucketName") },
+        "ECRAutoDeleteImages" => of("AWS::ECR::Repository", "RepositoryName"),
+        // It exists for log groups that the template does not have.
+        "LogRetention" => plain,
+        "S3AutoDeleteObjects" | "S3BucketNotifications" => of("AWS::S3::Bucket", "BucketName"),
+        "VpcRestrictDefaultSG" => {
+            Helper { attribute: Some("DefaultSecurityGroup"), ..of("AWS::EC2::VPC", "DefaultSecurityGroupId") }
+        }
         _ => return None,
-    };
-    Some(Target { resource_type, property })
+    })
+}
+
+/// The target of a helper that has its name. `None` for every other type.
+pub fn target(name: &str) -> Option<Target> {
+    find(name).filter(|helper| helper.attribute.is_none())?.target
 }
 
 /// The target, if the helper's delete removes what is in it. A deployment retains its files unless `RetainOnDelete` says

@@ -360,8 +360,7 @@ pub fn is_kms_key(name: &str) -> bool {
 
 /// Whether it is a custom resource of CDK that only sets or empties something in another resource, and leaves nothing behind.
 pub fn is_cdk_helper(name: &str) -> bool {
-    let helpers = ["ECRAutoDeleteImages", "LogRetention", "S3AutoDeleteObjects", "S3BucketNotifications", "VpcRestrictDefaultSG"];
-    name.strip_prefix("Custom::").is_some_and(|name| helpers.contains(&name))
+    helpers::find(name).is_some_and(|helper| !helper.has_files)
 }
 
 /// For a policy, or a helper of a bucket: the properties that name the resources that it belongs to.

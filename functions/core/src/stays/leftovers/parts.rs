@@ -34,7 +34,7 @@ pub(super) fn wholes(links: &Links<'_>, nodes: &[Node], among: &[usize]) -> BTre
 /// Only CDK's own handlers are known to work on nothing else. What has data of its own is no part, unless that is the cluster's.
 fn belongs(part: &str, link: Link) -> bool {
     match ebb_types::is_custom_resource(part) {
-        true => ebb_types::is_cdk_helper(part) || ebb_types::helpers::target(part).is_some(),
+        true => ebb_types::helpers::find(part).is_some(),
         false => link == Link::Member || !ebb_types::can_hold_data(part),
     }
 }

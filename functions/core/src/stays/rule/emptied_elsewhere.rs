@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ebb_types::{helpers, is_cdk_helper, is_custom_resource};
+use ebb_types::{helpers, is_custom_resource};
 
 use super::Links;
 use super::references::{IdentifierIndex, Sense, names_in};
@@ -52,7 +52,7 @@ pub fn emptied_elsewhere<'a>(nodes: &'a [Node], region: &str) -> Vec<EmptiedElse
 }
 
 pub(super) fn is_of_cdk(row: &Row) -> bool {
-    is_cdk_helper(&row.resource_type) || helpers::target(&row.resource_type).is_some()
+    helpers::find(&row.resource_type).is_some()
 }
 
 fn emptied_by_cdk(row: &Row) -> Option<Store<'_>> {

@@ -3,15 +3,18 @@
 //!
 //! - CDK's `Custom::S3AutoDeleteObjects` empties a bucket, and a similar helper empties a repository. If its handler fails, Ebb
 //!   still deletes the bucket: the preflight check has found that it is empty, or that Ebb may empty it. The helper then counts
-//!   as deleted. If the bucket stays after all, the helper is skipped like any custom resource.
+//!   as deleted. If the bucket stays after all, the helper is skipped like any custom resource. The same holds for
+//!   `Custom::VpcRestrictDefaultSG`, whose security group AWS deletes with the VPC.
 //! - The version of a function has the policy `Retain`, but AWS deletes it with the function. It counts as retained only if the
 //!   function stays.
+
+use ebb_types::helpers::Helper;
 
 use super::plan_state::PlanState;
 use crate::base::text;
 use crate::stays::causes::after_calls;
 use crate::stays::rule::{Link, Links};
-use crate::{Code, Graph, Millis, Reason, ResourceRecord, Status, TaskOutcome, TaskResult};
+use crate::{Code, Graph, Millis, Reason, ResourceRecord, Row, Status, TaskOutcome, TaskResult};
 
 /// How long the run waits for a handler whose work Ebb can do itself.
 const PATIENCE: Millis = 5 * 60_000;
@@ -19,13 +22,27 @@ const PATIENCE: Millis = 5 * 60_000;
 /// The target, if the same stack records it. A nested stack could not wait for a resource of its parent.
 fn target(graph: &Graph, links: &Links<'_>, node: usize) -> Option<usize> {
     let (nodes, of) = (graph.nodes(), &graph.nodes()[node]);
-    let Some(target) = ebb_types::helpers::target(&of.row.resource_type) else {
+    let Some(Helper { target: Some(target), attribute, .. }) = ebb_types::helpers::find(&of.row.resource_type) else {
         return links.from(node, Link::Parent).into_iter().find(|&parent| nodes[parent].stack == of.stack);
     };
     let name = of.row.properties.get(target.property)?.as_str()?;
-    nodes.iter().position(|node| {
-        node.stack == of.stack && node.row.resource_type == target.resource_type && node.row.physical_id.as_deref() == Some(name)
-    })
+    let is_named = |row: &Row| match attribute {
+        Some(attribute) => row.attributes.get(attribute).is_some_and(|value| value == name),
+        None => row.physical_id.as_deref() == Some(name),
+    };
+    let of_type =
+        || (0..nodes.len()).filter(|&n| nodes[n].stack == of.stack && nodes[n].row.resource_type == target.resource_type);
+    if let Some(named) = of_type().find(|&n| is_named(&nodes[n].row)) {
+        return Some(named);
+    }
+    // A state may lack the attribute. But the helper has read it, and so depends on its target.
+    let attribute = attribute?;
+    let lacks_attribute = |row: &Row| row.attributes.get(attribute).is_none_or(|value| value == "");
+    let needed = Vec::from_iter(of_type().filter(|&n| of.row.dependencies.contains(&nodes[n].row.logical_id)));
+    match needed[..] {
+        [only] if lacks_attribute(&nodes[only].row) => Some(only),
+        _ => None,
+    }
 }
 
 /// Whether the node is a helper that empties something which gets no check of its own, because the run does not delete it.
@@ -36,7 +53,7 @@ pub(super) fn empties_what_stays(state: &PlanState<'_>, node: usize) -> bool {
 }
 
 fn is_helper(graph: &Graph, node: usize) -> bool {
-    ebb_types::helpers::target(&graph.nodes()[node].row.resource_type).is_some()
+    ebb_types::helpers::find(&graph.nodes()[node].row.resource_type).is_some_and(|helper| helper.target.is_some())
 }
 
 fn goes(row: &ResourceRecord) -> bool {

@@ -57,6 +57,43 @@ fn a_failed_helper_goes_with_its_bucket_or_repository() {
     }
 }
 
+const VPC: &str = "Vpc8378EB38";
+const RESTRICTER: &str = "VpcRestrictDefaultSecurityGroupCustomResourceC73DA2BE";
+
+fn restricter_fails(task: &Task) -> TaskResult {
+    match task.id.ends_with(RESTRICTER) {
+        true => TaskResult::new(&task.id, task.step, TaskOutcome::Skipped).because(Code::HandlerFailed, "FAILED"),
+        false => succeeds(task),
+    }
+}
+
+fn with_vpc_attributes(attributes: &Value) -> Vec<Node> {
+    let mut nodes = sample(DATABASE);
+    nodes.iter_mut().find(|node| node.row.logical_id == VPC).unwrap().row.attributes = attributes.as_object().unwrap().clone();
+    nodes
+}
+
+#[test]
+fn a_failed_helper_of_a_default_security_group_is_deleted_with_its_vpc() {
+    for nodes in [sample(DATABASE), with_vpc_attributes(&json!({}))] {
+        let bench = Bench::of_nodes(nodes, json!({})).finished(restricter_fails);
+        assert!(bench.record.counts().is_clean());
+        assert_eq!((bench.status(VPC), bench.status(RESTRICTER)), (Status::Deleted, Status::Deleted));
+    }
+}
+
+#[test]
+fn a_failed_helper_stays_in_the_state_unless_its_own_vpc_is_deleted() {
+    let database = sample(DATABASE).into_iter().find(|node| node.row.resource_type == "AWS::RDS::DBInstance").unwrap();
+    let retained = retaining(sample(DATABASE), &[VPC]);
+    let blocked = retaining(sample(DATABASE), &[&database.row.logical_id]);
+    let another = with_vpc_attributes(&json!({"DefaultSecurityGroup": "sg-0123456789abcdef0"}));
+    for nodes in [retained, blocked, another] {
+        let bench = Bench::of_nodes(nodes, json!({})).finished(restricter_fails);
+        assert!(![bench.status(VPC), bench.status(RESTRICTER)].contains(&Status::Deleted));
+    }
+}
+
 #[test]
 fn a_helper_stays_in_the_state_until_its_bucket_is_deleted_and_is_called_once() {
     let (mut bench, mut calls) = (Bench::of_nodes(with_emptier(), json!({})), 0);
