@@ -336,6 +336,16 @@ def test_a_profile_with_a_credential_process_wins_over_the_environment(app, ebb)
     assert elsewhere("list", "--profile", "broken").err.startswith("error: your AWS credentials cannot be loaded")
 
 
+def test_keys_beside_a_profile_in_the_environment_win_with_a_warning(app, ebb):
+    (ebb.home / ".aws").mkdir()
+    (ebb.home / ".aws/config").write_text("[profile sandbox]\naws_access_key_id = 999999999999\naws_secret_access_key = test\n")
+    both = ebb.having(AWS_PROFILE="sandbox")
+    as_json, as_text = both("list", "--json"), both("list")
+    assert json.loads(as_json.out)["account"] == "000000000000" and "AWS_PROFILE" not in as_text.out
+    assert as_json.err.count("are both set") == as_text.err.count("are both set") == 1
+    assert "AWS_PROFILE" not in ebb("list").err
+
+
 def test_a_shell_completes_commands(app, ebb):
     completed = ebb.shell("""bash -c 'source <(ebb completions bash); COMP_WORDS=(ebb des) COMP_CWORD=1; _ebb ebb des ebb; echo "${COMPREPLY[@]}"'""")
     assert completed.out == "destroy\n"

@@ -61,6 +61,17 @@ pub(crate) async fn config(global: &Global) -> Result<SdkConfig> {
     Ok(config.into_builder().credentials_provider(SharedCredentialsProvider::new(credentials)).build())
 }
 
+/// With both a profile and keys in the environment, the SDK for Rust takes the keys, and cdkd's SDK for JavaScript the profile.
+/// Scripts rely on that order, so the command only warns. `var` reads the environment.
+pub(crate) fn warning_of_two_sign_ins(global: &Global, var: impl Fn(&str) -> Option<String>) -> Option<&'static str> {
+    let is_set = |name: &str| var(name).is_some_and(|value| !value.trim().is_empty());
+    let has_both = ["AWS_PROFILE", "AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY"].into_iter().all(is_set);
+    (has_both && global.profile.is_none()).then_some(
+        "AWS_PROFILE and AWS_ACCESS_KEY_ID are both set. Ebb uses the keys, but cdkd uses the profile, which may be of another \
+         account. Unset one of them, or name the profile with --profile",
+    )
+}
+
 pub(crate) fn region(config: &SdkConfig) -> &str {
     config.region().map_or("", Region::as_ref)
 }
@@ -110,4 +121,24 @@ where
 fn is_of_credentials(code: &str) -> bool {
     let codes = ["ExpiredToken", "InvalidAccessKeyId", "InvalidClientTokenId", "InvalidSignature", "SignatureDoesNotMatch"];
     code == "UnrecognizedClientException" || codes.iter().any(|known| code.starts_with(known))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_keys_that_win_over_a_profile_get_a_warning() {
+        for (flag, profile, key, warns) in [
+            (None, Some("sandbox"), Some("key"), true),
+            (Some("sandbox"), Some("sandbox"), Some("key"), false),
+            (None, Some("sandbox"), None, false),
+            (None, Some("sandbox"), Some(""), false),
+            (None, None, Some("key"), false),
+        ] {
+            let global = Global { profile: flag.map(str::to_owned), ..Global::default() };
+            let var = |name: &str| if name == "AWS_PROFILE" { profile } else { key }.map(str::to_owned);
+            assert_eq!(warning_of_two_sign_ins(&global, var).is_some(), warns, "{flag:?} {profile:?} {key:?}");
+        }
+    }
 }

@@ -65,6 +65,10 @@ pub async fn run() -> u8 {
         Ok(words) => words,
         Err(error) => return screen.fail(&error),
     };
+    let signs_in = !matches!(args.command, Command::Completions { .. });
+    if signs_in && let Some(warning) = aws::warning_of_two_sign_ins(&args.global, |name| std::env::var(name).ok()) {
+        Screen::on_stderr().warn(warning);
+    }
     let ended = match &args.command {
         // It cleans up after Ctrl-C.
         Command::Doctor(doctor) => screen.with_signs_of_life(doctor::doctor(doctor, &args.global, &screen)).await,

@@ -100,6 +100,11 @@ impl Screen {
         }
     }
 
+    /// For what is no part of the command's answer, which a script may read.
+    pub(crate) fn on_stderr() -> Screen {
+        Screen { lines: Term::stderr(), ..Screen::new(false, false) }
+    }
+
     /// What `print` shows on a terminal of this width, without colours.
     #[cfg(test)]
     pub(crate) fn record(width: usize, print: impl FnOnce(&Screen)) -> String {
