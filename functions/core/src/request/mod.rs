@@ -70,6 +70,7 @@ pub struct Request {
     #[serde(default)]
     pub dry_run: bool,
     /// Succeed with `NothingToDo` if the stack is gone: the state bucket exists, and no region has a state of the stack.
+    /// Other regions do not count if Ebb has deleted the stack in `region`.
     #[serde(default)]
     pub if_exists: bool,
     /// What is allowed beyond a plain teardown.

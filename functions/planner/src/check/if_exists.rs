@@ -1,5 +1,6 @@
 //! Answers a request with `ifExists` whose stack has no state. It succeeds only if the stack is gone everywhere, because a
-//! pipeline takes success for "nothing costs money any more".
+//! pipeline takes success for "nothing costs money any more". But a pipeline may have a step for each region. If Ebb has deleted
+//! the stack in the region that the request names, that region is no slip, and the stacks in the others do not count.
 
 use ebb_core::base::{nesting, text};
 use ebb_core::cdkd::keys::{REGISTRY_FOLDER, StateKey, parse_state_key};
@@ -18,27 +19,33 @@ use crate::survey::first_deployment::FirstDeployment;
 /// The run's region is empty if the request names none.
 pub(crate) async fn without_state(run: &Run, request: &Request, deps: &Deps) -> Result<CheckAnswer> {
     let (bucket, clock) = (deps.services.accounts.bucket(run).await?, &*deps.services.clock);
-    retry_transient(clock, || answer(&*bucket, clock, run, request.prefix.is_some())).await
+    retry_transient(clock, || answer(&*bucket, clock, run, request)).await
 }
 
-async fn answer(bucket: &dyn Bucket, clock: &dyn Clock, run: &Run, names_prefix: bool) -> Result<CheckAnswer> {
+async fn answer(bucket: &dyn Bucket, clock: &dyn Clock, run: &Run, request: &Request) -> Result<CheckAnswer> {
     // The locks first: a deployment writes its state before it releases its lock.
-    let (deployment, deletion) = tokio::join!(first_deployment(bucket, clock, run), last_deletion(bucket, run));
-    let (deployment, states) = (deployment?, regions_of(bucket, &run.prefix, &run.stack).await?);
-    if !states.is_empty() {
+    let (deployments, deletion) = tokio::join!(deployments(bucket, clock, run), last_deletion(bucket, run));
+    let (deployments, states) = (deployments?, regions_of(bucket, &run.prefix, &run.stack).await?);
+    let mut other_regions = Vec::new();
+    if request.region.is_some() && deletion.is_some() {
+        other_regions.extend(states.iter().filter_map(|state| state.region.clone()).filter(|region| *region != run.region));
+    }
+    if states.len() > other_regions.len() {
         let regions =
             Vec::from_iter(states.iter().map(|state| state.region.as_deref().map_or("an unknown region".into(), text::ascii)));
         let why = format!("`ifExists` does not apply, because the stack has a state in {}", regions.join(" and "));
         return Err(RunResult::StackNotFound.because(format!("{}. {why}. If you mean that one, correct `region`", no_state(run))));
     }
-    match deployment {
+    match deployments.into_iter().find(|running| !other_regions.contains(&running.region)) {
         // The run waits for the lock as `lockWait` says, and then reads the state again.
         Some(running) if running.region == run.region && !run.dry_run => return Ok(CheckAnswer::go(run.clone(), 0)),
         Some(running) => return Err(running.refusal(run)),
         None => {}
     }
-    refuse_nested(bucket, run).await?;
-    let warning = if names_prefix { None } else { refuse_marked(bucket, run).await? };
+    refuse_nested(bucket, run, &other_regions).await?;
+    let warning = if request.prefix.is_some() { None } else { refuse_marked(bucket, run).await? };
+    let elsewhere = other_regions.iter().map(|region| format!("the stack still has a state in {}", text::ascii(region)));
+    let warnings = Vec::from_iter(elsewhere.chain(warning));
     let when = deletion.map_or_else(|| "Ebb has no record of deleting it".to_owned(), |deletion| deletion.to_string());
     tracing::info!(stack = %run.stack, region = %run.region, "stack is gone");
     Ok(CheckAnswer::succeed(&RunOutput {
@@ -46,21 +53,24 @@ async fn answer(bucket: &dyn Bucket, clock: &dyn Clock, run: &Run, names_prefix:
         region: Some(run.region.clone()).filter(|region| !region.is_empty()),
         account: Some(run.account.clone()),
         saving: run.saving.clone(),
-        warnings: warning.into_iter().chain(of_journal::gaps(bucket, &run.prefix, &run.stack).await?).collect(),
+        warnings: warnings.into_iter().chain(of_journal::gaps(bucket, &run.prefix, &run.stack).await?).collect(),
         ..RunOutput::nothing_to_delete(&format!("{}. {when}", no_state(run)))
     }))
 }
 
-/// A nested stack can outlive its parent, and still has its resources.
-async fn refuse_nested(bucket: &dyn Bucket, run: &Run) -> Result<()> {
+/// A nested stack can outlive its parent, and still has its resources. Those in `other_regions` have a parent there.
+async fn refuse_nested(bucket: &dyn Bucket, run: &Run, other_regions: &[String]) -> Result<()> {
     let keys = keys_under(bucket, &format!("{}/{}", run.prefix, nesting::start_of_nested(&run.stack))).await?;
     let name = |key: &String| match parse_state_key(&run.prefix, key)? {
+        StateKey::Regional(nested) if other_regions.contains(&nested.region) => None,
         StateKey::Regional(nested) => Some(text::display(&format!("{} in {}", nested.stack, nested.region))),
         StateKey::Legacy(stack) => Some(text::display(&stack)),
     };
     let mut nested: Vec<String> = keys.iter().filter_map(name).collect();
     for key in of_journal::stacks(bucket, &run.prefix, &keys).await? {
-        nested.push(text::display(&format!("{} in {}", key.stack, key.region)));
+        if !other_regions.contains(&key.region) {
+            nested.push(text::display(&format!("{} in {}", key.stack, key.region)));
+        }
     }
     if nested.is_empty() {
         return Ok(());
@@ -96,14 +106,13 @@ async fn refuse_marked(bucket: &dyn Bucket, run: &Run) -> Result<Option<String>>
     Err(RunResult::StackNotFound.because(format!("{}. {why}. Set `prefix` to the one that you mean", no_state(run))))
 }
 
-/// A lock of cdkd on the stack, in any region.
-async fn first_deployment(bucket: &dyn Bucket, clock: &dyn Clock, run: &Run) -> Result<Option<FirstDeployment>> {
+/// The locks of cdkd on the stack, in all regions.
+async fn deployments(bucket: &dyn Bucket, clock: &dyn Clock, run: &Run) -> Result<Vec<FirstDeployment>> {
+    let mut running = Vec::new();
     let folder = format!("{}/{}/", run.prefix, run.stack);
     for key in keys_under(bucket, &folder).await? {
         let Some(region) = key.strip_prefix(&folder).and_then(|name| name.strip_suffix("/lock.json")) else { continue };
-        if let Some(running) = FirstDeployment::read(bucket, clock, &StackKey::new(&run.prefix, &run.stack, region)).await? {
-            return Ok(Some(running));
-        }
+        running.extend(FirstDeployment::read(bucket, clock, &StackKey::new(&run.prefix, &run.stack, region)).await?);
     }
-    Ok(None)
+    Ok(running)
 }

@@ -67,6 +67,27 @@ async fn a_stack_in_another_region_is_not_gone() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn the_step_for_a_region_in_which_ebb_has_deleted_the_stack_can_be_repeated() {
+    let fixture = Fixture::new();
+    let lock = json!({"owner": "jo@host:1", "timestamp": 5, "expiresAt": 2 * T, "operation": "deploy"}).to_string();
+    fixture.put("cdkd/Preview-101/eu-west-1/state.json", NETWORK);
+    fixture.put("cdkd/Preview-101/eu-west-1/lock.json", &lock);
+    fixture.put("cdkd/Preview-101~Child/eu-west-1/state.json", NETWORK);
+    put_record(&fixture, "20251201T000000000Z-0a", RunResult::Deleted);
+    let step = |region: &str| fixture.check(request(json!({"region": region, "dryRun": true})));
+    let again = step("us-east-1").await;
+    assert_eq!(end(&again).0, "NothingToDo");
+    assert_eq!(again.output.unwrap()["warnings"], json!(["the stack still has a state in eu-west-1"]));
+    assert_eq!(end(&step("us-west-2").await).0, "StackNotFound");
+
+    // What is in its own region still counts.
+    fixture.put("cdkd/Preview-101~Child/us-east-1/state.json", NETWORK);
+    assert_eq!(end(&step("us-east-1").await).0, "StackNotFound");
+    fixture.put("cdkd/Preview-101/us-east-1/lock.json", &lock);
+    assert_eq!(end(&step("us-east-1").await).0, "LockHeld");
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_stack_whose_first_deployment_runs_is_not_gone() {
     let fixture = Fixture::new();
     let lock = |owner: &str, end: u64| {
