@@ -39,7 +39,12 @@ def test_no_text_names_the_command_that_drops_a_stack():
     assert ROOT / "docs/guide/troubleshooting.md" in files and ROOT / "functions/core/src/base/reason.rs" in files
     # With the path of a construct, such as Shop/Orders, the command drops only that construct.
     command = re.compile(r"cdkd\s+(state\s+orphan|orphan(?! \w+/))")
-    assert [file for file in files if file.is_file() and command.search(file.read_text(errors="replace"))] == []
+    naming = {str(file.relative_to(ROOT)) for file in files if file.is_file() and command.search(file.read_text(errors="replace"))}
+    # It is the way out only for a stack that CloudFormation has, and these files give it with --stack-region.
+    assert naming <= {
+        "docs/reference/results.md", "docs/rules/limits.md", "docs/rules/teardowns.md", "functions/core/src/base/refusal.rs",
+        "functions/core/src/request/command/other_tools.rs", "tests/e2e/test_cloudformation.py", "tests/tests/ways_out/cloudformation.rs",
+    }
 
 
 def test_pasted_advice_gives_up_only_the_resource_that_it_names(fast_app, name):

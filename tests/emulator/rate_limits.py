@@ -37,6 +37,8 @@ LIMITS = (
     Limit("apigateway", 5, 5, ("DeleteResource",)),
     Limit("apigateway", 1 / 30, 1, ("DeleteRestApi",)),
     Limit("apigateway", 1 / 30, 1, ("DeleteDomainName",)),
+    # No documented figure is known. This one is reported for DescribeStacks: https://github.com/aws/aws-sam-cli/issues/2671
+    Limit("cloudformation", 5, 5, ("DescribeStackResources",)),
     # https://docs.aws.amazon.com/amazondynamodb/latest/APIReference/API_ListBackups.html
     Limit("dynamodb", 5, 5, ("ListBackups",)),
     # https://docs.aws.amazon.com/ec2/latest/devguide/ec2-api-throttling.html, with the lower limit, for calls without a filter.
@@ -58,6 +60,7 @@ LIMITS = (
 # The code, the message and the HTTP status of a throttle.
 _ERRORS = {
     "apigateway": ("TooManyRequestsException", "Too Many Requests", 429),
+    "cloudformation": ("Throttling", "Rate exceeded", 400),
     "dynamodb": ("ThrottlingException", "Rate exceeded", 400),
     "ec2": ("RequestLimitExceeded", "Request limit exceeded.", 503),
     "lambda": ("TooManyRequestsException", "Rate exceeded", 429),

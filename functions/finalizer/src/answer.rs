@@ -6,9 +6,9 @@ use ebb_core::record::leftovers::Tally;
 use ebb_core::request::label::{Named, ShortNames, is_leftover};
 use ebb_core::request::saving::Saving;
 use ebb_core::teardown::effects;
-use ebb_core::teardown::output::{LeftResource, Plan};
+use ebb_core::teardown::output::{LeftResource, Plan, StatesToOrphan};
 use ebb_core::tell::payload::FinishAnswer;
-use ebb_core::{ReportFiles, ResourceRecord, Run, RunError, RunOutput, RunRecord, RunResult, Status};
+use ebb_core::{Code, Refusal, ReportFiles, ResourceRecord, Run, RunError, RunOutput, RunRecord, RunResult, Status};
 use serde_json::json;
 
 use crate::forecast::Forecast;
@@ -26,6 +26,8 @@ const MAX_LEFT: usize = 5;
 const MAX_WARNINGS: usize = 10;
 /// The longest warning or reason, in bytes.
 const MAX_REASON: usize = 300;
+/// The most bytes for the names of a stack and its nested stacks.
+const MAX_STACK_NAMES: usize = 8 * 1024;
 
 pub(crate) fn of_record(record: &RunRecord, report: ReportFiles, forecast: Option<&Forecast>) -> FinishAnswer {
     let mut output = RunOutput { report: Some(report), ..whole_output(record, forecast, MAX_REASON) };
@@ -89,9 +91,20 @@ pub(crate) fn whole_output(record: &RunRecord, forecast: Option<&Forecast>, long
         still_in_aws,
         deleted_data: ebb_core::sweep::deleted_data(record, &short_names),
         short_names,
+        states_to_orphan: states_to_orphan(record).filter(|_| output.refusal == Some(Refusal::InCloudFormation)),
         saving: saving(record),
         ..output
     }
+}
+
+/// `None` if CloudFormation has only what a failed deployment or a replacement has left, because the stack is still cdkd's then.
+fn states_to_orphan(record: &RunRecord) -> Option<Box<StatesToOrphan>> {
+    let is_owned = |row: &ResourceRecord| !row.is_remnant && matches!(row.guard(), Some((Code::InCloudFormation, _)));
+    let stacks = Vec::from_iter(record.stacks.keys().cloned());
+    if !record.resources.values().any(is_owned) || stacks.concat().len() > MAX_STACK_NAMES {
+        return None;
+    }
+    Some(Box::new(StatesToOrphan { bucket: record.run.bucket.clone(), prefix: record.run.prefix.clone(), stacks }))
 }
 
 /// A teardown that takes effect writes all its choices itself, also those that its check could not.

@@ -126,6 +126,13 @@ impl Provider for Providers {
         services::leftovers::standing(resource, &cx).await.map_err(|error| classified(error, cx.known))
     }
 
+    async fn in_cloudformation(&self, resource: &Resource, ctx: &Context<'_>) -> Result<Standing, DeleteError> {
+        self.check_location(resource, ctx)?;
+        let cx = self.cx(resource, ctx);
+        let found = services::leftovers::in_cloudformation(resource, &cx).await;
+        found.map_err(|error| classified(error.of_another_resource(), cx.known))
+    }
+
     async fn tags(&self, resource: &Resource, ctx: &Context<'_>) -> Result<Tags, DeleteError> {
         self.check_location(resource, ctx)?;
         let cx = self.cx(resource, ctx);

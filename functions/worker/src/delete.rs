@@ -6,6 +6,7 @@ use std::sync::Arc;
 use ebb_core::cdkd::state::Origin;
 use ebb_core::cdkd::state::Schemas;
 use ebb_core::ports::blockers::Checked;
+use ebb_core::record::wave::OwnerQuestion;
 use ebb_core::teardown::{call, effects};
 use ebb_core::tell::payload::DeleteRequest;
 use ebb_core::{
@@ -20,7 +21,7 @@ use crate::inventory::StoredInventory;
 use crate::outcome::{after, of_preflight, redacted, unavailable};
 use crate::polling::{Polling, SOFT_BUDGET};
 use crate::retained::{self, Retained};
-use crate::{Deps, key_use, leftover, protect_tag, row};
+use crate::{Deps, cloudformation, key_use, leftover, protect_tag, row};
 
 /// `Err` has the result of a task that ends with this step.
 type Step<T> = Result<T, Box<TaskResult>>;
@@ -77,20 +78,47 @@ impl Job<'_> {
         let own_contents = inventory.allowed_contents(&row, task.own_contents).await.map_err(|error| self.unavailable(&error))?;
         let subject = Subject { provider: &*provider, resource: &resource, ctx: self.context(&inventory, own_contents) };
 
+        let ended = match task.owner {
+            Some(OwnerQuestion::Only) => Some(of_preflight(self.blank(), &resource, Preflight::Clear)),
+            _ => self.check_resource(subject, &row, &bucket).await.err().map(|result| *result),
+        };
+        let owner = self.ask_for_owner(subject, &row, ended.as_ref()).await;
+        let result = match (owner.stop, ended) {
+            // The other answers stay in the result, because the run may retain a key for them.
+            (Some(stop), ended) => of_preflight(ended.unwrap_or_else(|| self.blank()), &resource, stop),
+            (None, Some(ended)) => ended,
+            (None, None) => {
+                Polling { task, subject, fence, is_read_only: self.is_read_only(), started }.delete(self.blank()).await
+            }
+        };
+        Ok(TaskResult { owner_doubt: owner.doubt, ..result })
+    }
+
+    /// Asks the resource's own service for all that can stop the delete.
+    async fn check_resource(&self, subject: Subject<'_>, row: &Row, bucket: &Arc<dyn Bucket>) -> Step<()> {
+        let Job { task, key, deps, .. } = *self;
         let checks = async {
-            self.check_leftover(subject, &row, &*bucket).await?;
+            self.check_leftover(subject, row, &**bucket).await?;
             self.check_protect_tag(subject).await?;
             self.check_guards_and_blockers(subject).await
         };
-        if let Err(result) = checks.await {
-            if task.asks_for_key_use && result.outcome == TaskOutcome::Checked(Preflight::Clear) {
-                return Box::pin(key_use::add(*result, subject, &*bucket)).await.map_err(|error| self.unavailable(&error));
-            }
-            let holders = Holders { bucket: &bucket, deps, ctx: &subject.ctx };
-            return Ok(Box::pin(holders.add_other_copies(*result, task, &key.stack, &row)).await);
+        let Err(result) = checks.await else { return Ok(()) };
+        if task.asks_for_key_use && result.outcome == TaskOutcome::Checked(Preflight::Clear) {
+            let result = Box::pin(key_use::add(*result, subject, &**bucket)).await;
+            return Err(Box::new(result.map_err(|error| self.unavailable(&error))?));
         }
-        let polling = Polling { task, subject, fence, is_read_only: self.is_read_only(), started };
-        Ok(polling.delete(self.blank()).await)
+        let holders = Holders { bucket, deps, ctx: &subject.ctx };
+        Err(Box::new(Box::pin(holders.add_other_copies(*result, task, &key.stack, row)).await))
+    }
+
+    /// `ended` is the result of the other checks, if they end the task. One that is repeated anyway leaves CloudFormation alone.
+    async fn ask_for_owner(&self, subject: Subject<'_>, row: &Row, ended: Option<&TaskResult>) -> cloudformation::Answer {
+        let outcome = ended.map(|ended| &ended.outcome);
+        let matters = matches!(outcome, None | Some(TaskOutcome::Checked(Preflight::Clear | Preflight::Refuses { .. })));
+        if self.task.owner.is_none() || !matters {
+            return cloudformation::Answer::default();
+        }
+        with_fence(Arc::new(ReadOnly), Box::pin(cloudformation::ask(subject, row))).await
     }
 
     fn is_read_only(&self) -> bool {

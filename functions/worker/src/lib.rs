@@ -4,6 +4,7 @@
 mod aws;
 mod blockers;
 mod check_all;
+mod cloudformation;
 mod delete;
 mod fence;
 mod holders;

@@ -45,6 +45,10 @@ pub(crate) struct Aws {
     pub(crate) troubles: Mutex<BTreeMap<String, Trouble>>,
     /// The resources for which a provider was called.
     pub(crate) called: Mutex<BTreeSet<String>>,
+    /// What CloudFormation answers, one after the other. It repeats the last answer.
+    pub(crate) owners: Mutex<BTreeMap<String, Vec<Result<Standing, DeleteError>>>>,
+    /// One entry for each question to CloudFormation.
+    pub(crate) asked_for_owner: Mutex<Vec<String>>,
 }
 
 impl Aws {
@@ -100,6 +104,15 @@ impl Provider for Aws {
 
     async fn standing(&self, _: &Resource, _: &Context<'_>) -> Result<Standing, DeleteError> {
         Ok(Standing::default())
+    }
+
+    async fn in_cloudformation(&self, resource: &Resource, _: &Context<'_>) -> Result<Standing, DeleteError> {
+        self.asked_for_owner.lock().unwrap().push(resource.physical_id.clone());
+        match self.owners.lock().unwrap().get_mut(&resource.physical_id) {
+            Some(answers) if answers.len() > 1 => answers.remove(0),
+            Some(answers) => answers[0].clone(),
+            None => Ok(Standing::default()),
+        }
     }
 
     async fn has_lasting_copies(&self, _: &Resource, _: &Context<'_>) -> Result<bool, DeleteError> {

@@ -85,6 +85,7 @@ fn case(code: Code) -> Case {
             let stream = row("AWS::Logs::LogStream", json!({"deletionPolicy": "Retain", "dependencies": ["It"]}));
             App::with(json!({"It": row("AWS::Logs::LogGroup", json!({})), "Stream": stream, "Other": row(QUEUE, json!({}))}))
         }),
+        Code::InCloudFormation => Lasting(fails!(InCloudFormation)),
         Code::InvalidResponse => Passing(fails!(InvalidResponse)),
         Code::MalformedPhysicalId => Lasting(|| troubled(QUEUE, Trouble::Skips(Code::MalformedPhysicalId))),
         Code::MaskedAddress => Lasting(|| custom(json!({"ServiceToken": HANDLER, "Password": "***"}))),

@@ -7,6 +7,7 @@ mod advice;
 mod app;
 mod aws;
 mod causes;
+mod cloudformation;
 mod codes;
 mod delete_retained;
 mod denied_options;

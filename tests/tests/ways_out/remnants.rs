@@ -29,7 +29,7 @@ fn stack() -> App {
 }
 
 /// A stack with the old copy `It`. `entry` and `resource` are more fields of its entry and of its record.
-fn superseded(resource_type: &str, mut entry: Value, mut resource: Value) -> App {
+pub(crate) fn superseded(resource_type: &str, mut entry: Value, mut resource: Value) -> App {
     let app = stack();
     exists(&app, "It");
     resource["physicalId"] = json!("It");
@@ -38,11 +38,11 @@ fn superseded(resource_type: &str, mut entry: Value, mut resource: Value) -> App
     app
 }
 
-fn created(resource_type: &str, id: &str) -> Value {
+pub(crate) fn created(resource_type: &str, id: &str) -> Value {
     json!({"logicalId": id, "changeType": "CREATE", "resourceType": resource_type, "physicalId": id, "physicalIdRecoveredFromError": true})
 }
 
-fn with_journal(app: App, operations: Value) -> App {
+pub(crate) fn with_journal(app: App, operations: Value) -> App {
     operations.as_array().unwrap().iter().filter_map(|one| one["physicalId"].as_str()).for_each(|id| exists(&app, id));
     let segment = json!({"timestamp": 1_765_000_000_000_u64, "operations": [], "failedOperations": operations});
     app.bucket.raw_put(JOURNAL, json!({"journalVersion": 1, "segments": [segment]}).to_string());

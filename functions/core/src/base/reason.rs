@@ -104,6 +104,8 @@ codes! {
     HasRecoveryPoints => "Copy the recovery points that you need. Then set deleteData and name the vault in confirmResources. To leave the vault in AWS, name it in retainResources" if [DeleteData, ConfirmResources] else "Copy the recovery points that you need, and delete them by hand. To leave the vault in AWS, name it in retainResources",
     /// A retained resource needs this resource.
     HoldsRetained => "A retained resource needs it. To delete it, delete that resource by hand or with deleteRetained, then start again. To leave it in AWS and finish the teardown, name it in retainResources" if [DeleteRetained] else "A retained resource needs it. To delete it, delete that resource by hand, then start again. To leave it in AWS and finish the teardown, name it in retainResources",
+    /// A CloudFormation stack owns this data, or the data that this custom resource would remove.
+    InCloudFormation => "To leave it to CloudFormation, name it in retainResources. To delete it, remove it from the CloudFormation stack first",
     /// The answer of AWS lacks a value that the next call of the delete needs.
     InvalidResponse,
     /// Ebb cannot read the physical ID that the state records for the resource.
@@ -228,6 +230,7 @@ impl Code {
             | Code::Guarded
             | Code::HandlerGone
             | Code::HoldsRetained
+            | Code::InCloudFormation
             | Code::MalformedPhysicalId
             | Code::MaskedAddress
             | Code::MissingAddress

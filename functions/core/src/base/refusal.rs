@@ -59,6 +59,8 @@ refusals! {
     FirstDeployment => "wait until the deployment has ended, then start again",
     /// The check before the first delete found resources that are protected, contain data or cannot be deleted.
     Guarded => "decide what happens to the resources that stop the teardown",
+    /// The teardown would delete or empty data that a CloudFormation stack owns.
+    InCloudFormation => "if CloudFormation has the whole stack, remove only cdkd's state, with cdkd state orphan and its flag --stack-region. Otherwise name these resources in retainResources, or remove them from the CloudFormation stack",
     /// Someone has kept the stack with `ebb keep`, and the keep has not expired.
     Kept => "wait until the keep expires, or release the stack, then start again",
     /// A stopped teardown still holds the lock, while Ebb updates the state.

@@ -186,7 +186,13 @@ impl RunError {
     #[doc(hidden)]
     pub fn rest_of_step(&self) -> Option<&'static str> {
         match self.refusal {
-            Some(Refusal::DenyOptions | Refusal::ExtendedRights | Refusal::Guarded | Refusal::TerminationProtection) => Some(""),
+            Some(
+                Refusal::DenyOptions
+                | Refusal::ExtendedRights
+                | Refusal::Guarded
+                | Refusal::InCloudFormation
+                | Refusal::TerminationProtection,
+            ) => Some(""),
             None if self.run_result == RunResult::NestedChild => Some(""),
             _ => (!self.choices.is_empty()).then(|| self.next_step()),
         }

@@ -51,6 +51,10 @@ impl Folder {
         bucket.resource_type == "AWS::S3::Bucket" && bucket.physical_id.as_deref() == Some(self.bucket.as_str())
     }
 
+    pub(crate) fn may_be_whole_bucket(&self) -> bool {
+        self.widest().is_empty()
+    }
+
     /// Whether `other` may be this folder, or one inside it.
     pub(crate) fn may_contain(&self, other: &Folder) -> bool {
         self.bucket == other.bucket && other.prefix.as_ref().is_none_or(|inner| inner.starts_with(self.widest()))

@@ -130,6 +130,12 @@ pub trait Provider: Send + Sync {
         Err(DeleteError::fatal(crate::Code::NoProvider, "this provider cannot ask who has a leftover"))
     }
 
+    /// The part of [`Self::standing`] that CloudFormation tells. A provider without that service finds no stack.
+    #[doc(hidden)]
+    async fn in_cloudformation(&self, _resource: &Resource, _ctx: &Context<'_>) -> Result<Standing, DeleteError> {
+        Ok(Standing::default())
+    }
+
     /// Reads the tags that a container has in AWS. A provider that empties nothing needs none.
     async fn tags(&self, _resource: &Resource, _ctx: &Context<'_>) -> Result<Tags, DeleteError> {
         Ok(Tags::new())

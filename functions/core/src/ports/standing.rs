@@ -1,4 +1,4 @@
-//! What AWS says about who else has a leftover.
+//! What AWS says about who else has a leftover, or the data of a stack.
 
 use std::collections::BTreeMap;
 

@@ -191,6 +191,9 @@ pub struct ResourceRecord {
     /// Whether it is in flight for its preflight check.
     pub preflight: bool,
     pub preflight_result: Option<Preflight>,
+    /// CloudFormation has not answered the last question whether it owns the data.
+    #[doc(hidden)]
+    pub is_owner_unknown: bool,
     /// What blocked it when a worker last asked.
     pub blockers: Findings,
     pub checked_at: Millis,

@@ -26,6 +26,30 @@ pub enum TaskMode {
     CheckRetained,
 }
 
+/// How a task asks whether a CloudFormation stack owns the data that its delete would remove.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+#[doc(hidden)]
+pub enum OwnerQuestion {
+    /// Beside its other checks, or before its delete.
+    Also,
+    /// The resource needs no other check.
+    Only,
+}
+
+/// Why that question has neither a yes nor a no.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+#[doc(hidden)]
+pub enum OwnerDoubt {
+    /// A stack has something with the same ID. The text says which, for people.
+    Claim(String),
+    /// Ebb's role may not ask.
+    Denied,
+    /// The call has failed. Only this doubt stops the delete.
+    NoAnswer,
+}
+
 #[serde_with::skip_serializing_none]
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Default)]
 #[serde(rename_all = "camelCase")]
@@ -75,6 +99,8 @@ pub struct Task {
     #[doc(hidden)]
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub asks_for_key_use: bool,
+    #[doc(hidden)]
+    pub owner: Option<OwnerQuestion>,
     /// For a resource that no state records: what to ask AWS about. Such a task never deletes.
     #[doc(hidden)]
     pub probe: Option<super::leftovers::Probe>,
@@ -135,6 +161,8 @@ pub struct TaskResult {
     /// An error that can pass, and for which one of these two answers is unknown. The planner decides whether to ask again.
     #[doc(hidden)]
     pub list_error: Option<Reason>,
+    #[doc(hidden)]
+    pub owner_doubt: Option<OwnerDoubt>,
     /// Why. For a delete in progress: the error after which Ebb has to try again.
     pub reason: Option<Reason>,
     /// For people; sanitized.

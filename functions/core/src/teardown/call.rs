@@ -261,7 +261,8 @@ pub async fn check(provider: &dyn Provider, resource: &Resource, ctx: &Context<'
 }
 
 /// The result of a check that has failed.
-fn after_error(error: DeleteError) -> Preflight {
+#[doc(hidden)]
+pub fn after_error(error: DeleteError) -> Preflight {
     match error.reason.code() {
         _ if error.kind == ErrorKind::AlreadyGone => Preflight::Clear,
         Some(reason @ (Code::Changed | Code::CreatedAgain | Code::Renamed | Code::Unproven)) => {

@@ -13,7 +13,7 @@ use crate::request::command::{Command, Ebb, NextCommand, Verb, option_flags, wit
 use crate::request::label::ShortNames;
 use crate::request::{is_of_leftovers, short_id};
 use crate::teardown::output::NextInput;
-use crate::{Refusal, RequestOption, Run, RunOutput, RunResult, is_stack_name, root_of};
+use crate::{Refusal, RequestOption, Run, RunOutput, RunResult, StackKey, is_stack_name, root_of};
 
 /// As long as cdkd's lock lasts without a renewal, in seconds.
 const LOCK_WAIT: u64 = 1800;
@@ -220,6 +220,15 @@ impl<'a> Ways<'a> {
         self.ebb.advise(&effect, command, &self.with("stack", input["stack"].clone()))
     }
 
+    fn orphan(&self, output: &RunOutput) -> Option<NextCommand> {
+        let states = output.states_to_orphan.as_deref()?;
+        let account = output.account.as_deref()?;
+        let key = StackKey::new(&states.prefix, self.stack(), output.region.as_deref()?);
+        let command = self.ebb.cdkd_state_orphan(&states.stacks, &states.bucket, &key, account)?;
+        let effect = "To leave the whole stack to CloudFormation, and remove only cdkd's state";
+        Some(NextCommand { effect: format!("{effect}{}", self.ebb.signed_in_to(account)), command })
+    }
+
     fn of_cause(&self, output: &RunOutput) -> [Option<NextCommand>; 2] {
         let again = |effect| self.destroy(&with_retained(effect, &self.request), &self.request);
         // From another account, only plan and destroy work.
@@ -248,6 +257,7 @@ impl<'a> Ways<'a> {
             (Some(Refusal::BeyondPlan | Refusal::DeployedAgain | Refusal::PlanNotValid), _) => {
                 again("To tear it down as it is now")
             }
+            (Some(Refusal::InCloudFormation), _) => self.orphan(output),
             (Some(Refusal::Kept), _) if output.is_keep_misnamed => None,
             (Some(Refusal::Kept), _) => at_home("To release it", Verb::Release, root_of(self.stack())),
             (Some(Refusal::Paused), _) => again("To start again after the pause"),

@@ -57,6 +57,9 @@ pub struct RunOutput {
     /// For `Kept`: the keep is an object under another name, which `ebb release` does not remove. The message names it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_keep_misnamed: bool,
+    /// For `InCloudFormation`: the states that cdkd has to forget if CloudFormation has the whole stack.
+    #[doc(hidden)]
+    pub states_to_orphan: Option<Box<StatesToOrphan>>,
     /// What to do next.
     pub next_step: Option<String>,
     /// What that step adds to the cause, the next inputs and the choices, unless that is all of it. It can be empty.
@@ -160,6 +163,19 @@ impl RunOutput {
         let RunOutput { result: run_result, message, gist, refusal, used_by, locked, is_keep_misnamed, choices, .. } = self;
         RunError { was_deleted: false, run_result, message, gist, refusal, used_by, locked, is_keep_misnamed, choices }
     }
+}
+
+/// The states of a stack in its region.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[doc(hidden)]
+pub struct StatesToOrphan {
+    /// The state bucket.
+    pub bucket: String,
+    /// The prefix of the states.
+    pub prefix: String,
+    /// The stack and its nested stacks.
+    pub stacks: Vec<String>,
 }
 
 /// Another stack that goes first.

@@ -46,6 +46,11 @@ impl Advice {
             {
                 Advice::new(next_step, [])
             }
+            _ if run_error.is_some_and(|error| error.is(Refusal::InCloudFormation)) => Advice {
+                rest_of_first: run_error.and_then(RunError::rest_of_step),
+                choices: Vec::from_iter(retaining_owned(record, &same, &obstacles)),
+                ..Advice::new(next_step, [])
+            },
             RunResult::DryRun | RunResult::Refused if is_guarded => Advice::of_guards(record, &same, &obstacles),
             RunResult::DryRun => Advice::of_plan(record, &same, &obstacles),
             RunResult::Partial => Advice::of_partial(record, &same, &obstacles),
@@ -175,6 +180,14 @@ fn retaining<'a>(record: &'a RunRecord, same: &NextRequest<'a>, ids: impl Iterat
     let all = with_held(record, ids.chain(guarded_behind(record)));
     let effect = format!("To leave {} in AWS for good and delete the rest of {}", it_or_them(all.len()), same.subject());
     same.retaining(all.into_iter())?.input(&effect)
+}
+
+/// Only a person knows whether CloudFormation has the rest of the stack, too. So this is no input, which a program would follow.
+fn retaining_owned<'a>(record: &'a RunRecord, same: &NextRequest<'a>, obstacles: &[Obstacle<'a>]) -> Option<Choice> {
+    let owned = obstacles.iter().filter(|obstacle| code_of(obstacle.row) == Some(Code::InCloudFormation));
+    let mut next = retaining(record, same, owned.map(|obstacle| obstacle.id))?;
+    let effect = "To leave that data in AWS and delete the rest, whoever owns that";
+    Some(Choice::new(effect, RequestOption::RetainResources.field(), next.input[RequestOption::RetainResources].take()))
 }
 
 /// After a plan: the way past the deletes that have failed before. Only a person knows whether their causes last.

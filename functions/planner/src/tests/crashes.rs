@@ -112,6 +112,8 @@ async fn the_first_write_moves_a_legacy_state_to_the_regional_key() {
         lock(&fixture, &run, &["LegacyMailer"]);
         let mut request = {
             let mut segment = Segment::of(&fixture, run.clone());
+            segment.plan().await;
+            segment.all(TaskOutcome::Checked(ebb_core::Preflight::Clear), &[]);
             assert_eq!(segment.plan().await.tasks.len(), 4);
             assert!(fixture.object(&run.key().legacy_state()).is_some() && fixture.object(&run.key().state()).is_none());
             segment.all(TaskOutcome::Deleted, &[]);

@@ -190,6 +190,7 @@ pub(crate) fn fixture() -> Fixture {
         asks_for_copies: false,
         marks: Vec::new(),
         asks_for_key_use: false,
+        owner: None,
         probe: None,
         callback_context: CallbackContext::default(),
         max_wait_ms: 0,

@@ -3,8 +3,9 @@
 use std::collections::BTreeMap;
 
 use super::{DEFAULT_APP, Ebb, flag, quoted};
-use crate::StackKey;
+use crate::base::text;
 use crate::request::ways_back::WaysBack;
+use crate::{StackKey, is_stack_name};
 
 impl Ebb {
     /// It names each resource, so cdkd neither guesses one nor overwrites a record.
@@ -50,6 +51,20 @@ impl Ebb {
         let place = [flag("--state-bucket", Some(bucket)), flag("--state-prefix", Some(&key.prefix))].concat();
         let words = [vec![key.stack.clone()], place, flag("--profile", self.profile.as_ref())].concat();
         format!("AWS_REGION={} cdkd state destroy {}", quoted(&key.region), joined(&words))
+    }
+
+    /// cdkd removes only the states that it is given, so `stacks` needs the nested ones, too. Without `--stack-region`, it would
+    /// remove those of every region: <https://github.com/go-to-k/cdkd/blob/main/docs/cli-state.md#cdkd-state-orphan>
+    pub(crate) fn cdkd_state_orphan(&self, stacks: &[String], bucket: &str, key: &StackKey, account: &str) -> Option<String> {
+        let place = [
+            flag("--stack-region", Some(&key.region)),
+            flag("--state-bucket", Some(bucket)),
+            flag("--state-prefix", Some(&key.prefix)),
+        ];
+        let words = [stacks.to_vec(), place.concat(), self.profile_in(account)].concat();
+        let is_printable =
+            stacks.iter().all(|stack| is_stack_name(stack)) && words.iter().all(|word| text::display(word) == *word);
+        is_printable.then(|| format!("cdkd state orphan {}", joined(&words)))
     }
 
     /// Sets parameters of the installation, each written as `Name=value`. A schedule's input can be longer than a message.

@@ -139,7 +139,7 @@ fn causes(state: &PlanState<'_>, node: usize) -> Vec<Cause> {
 /// The causes that a leftover has for its reason, besides that of a `DeletionPolicy`. A new code has to get its place here.
 fn causes_of(code: Code) -> &'static [Cause] {
     match code {
-        Code::StillNeeded | Code::Shared => &[Cause::Neighbour],
+        Code::InCloudFormation | Code::StillNeeded | Code::Shared => &[Cause::Neighbour],
         Code::DataGuard
         | Code::Guarded
         | Code::Guardrail

@@ -55,6 +55,12 @@ pub(super) fn is_of_cdk(row: &Row) -> bool {
     helpers::find(&row.resource_type).is_some()
 }
 
+/// The bucket, repository or log group whose data the delete of this helper of CDK removes.
+#[doc(hidden)]
+pub fn emptied_by_helper(row: &Row) -> Option<Row> {
+    emptied_by_cdk(row).filter(|_| is_of_cdk(row)).map(|store| store.row())
+}
+
 fn emptied_by_cdk(row: &Row) -> Option<Store<'_>> {
     if let Some(name) = deleted_with(row) {
         return Some(Store { resource_type: LOG_GROUP, name });

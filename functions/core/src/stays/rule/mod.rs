@@ -28,6 +28,8 @@ mod walk;
 mod tests;
 
 #[doc(hidden)]
+pub use emptied_elsewhere::emptied_by_helper;
+#[doc(hidden)]
 pub use emptied_elsewhere::{EmptiedElsewhere, emptied_elsewhere};
 pub(crate) use emptiers::emptiers;
 #[doc(hidden)]

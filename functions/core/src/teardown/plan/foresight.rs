@@ -48,6 +48,7 @@ fn settle_compared_of(state: &mut PlanState<'_>, is_meant: impl Fn(&ebb_types::T
         let status = match reason {
             Code::MaskedAddress if row.foreseen.has_mask => Status::Skipped,
             _ if ebb_types::has_preflight(&row.resource_type) => continue,
+            Code::NotChecked if row.is_owner_unknown => continue,
             Code::Changed => Status::Skipped,
             Code::CreatedAgain | Code::NotChecked | Code::Renamed | Code::Unproven => Status::Failed,
             _ => continue,

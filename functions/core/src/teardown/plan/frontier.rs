@@ -5,11 +5,11 @@ use std::collections::BTreeSet;
 use super::blocking::BlockingState;
 use super::plan_state::PlanState;
 use super::waiting::Waits;
-use super::{EVENT_BUDGET, PlanContext, bound, foresight, helpers, last_call, shared, stale_uses, waiting};
+use super::{EVENT_BUDGET, PlanContext, bound, cloudformation, foresight, helpers, last_call, shared, stale_uses, waiting};
 use crate::cdkd::kms::can_encrypt;
 use crate::record::{Answer, PlanNext};
-use crate::stays::rule::asks_for_copies;
-use crate::{Code, DeleteError, Millis, Preflight, ResourceRecord, Run, RunRecord, Status};
+use crate::stays::rule::{Links, asks_for_copies};
+use crate::{Code, DeleteError, Graph, Millis, Preflight, ResourceRecord, Run, RunRecord, Status};
 
 /// The largest wave: a hundred items and their results fit a state's payload.
 pub const MAX_TASKS: usize = 100;
@@ -43,6 +43,10 @@ pub(super) fn choose(state: &mut PlanState<'_>, context: PlanContext) -> Answer 
     if !is_preflight {
         if !has_begun && unchecked(state).next().is_some() {
             return idle(state, None);
+        }
+        if !has_begun && let Some(refusal) = cloudformation::refusal(state) {
+            state.record.run_error = Some(refusal);
+            return answer(PlanNext::Finish, 0);
         }
         if !has_begun && let Some(answer) = confirm_uses(state, context) {
             return answer;
@@ -193,15 +197,19 @@ fn without_preflight(state: &PlanState<'_>) -> Vec<usize> {
         // Ebb deletes a shared resource only if the other stack gives it up, and that delete makes its own check. But the marks for
         // its copies have to be written before, and only this check asks what a key encrypts.
         let is_own = !shared::is_shared(state, n);
-        is_own && (has_preflight(record, row) || helpers::empties_what_stays(state, n))
-            || asks_for_copies(record, &state.links, n)
-            || can_encrypt(&state.graph.nodes()[n].row)
+        is_own && (has_preflight(record, row) || helpers::empties_what_stays(state, n) || cloudformation::needs_check(state, n))
+            || asks_for_keys(record, state.graph, &state.links, n)
     };
     state.with_status(Status::Waiting).filter(|&(n, row)| is_due(row) && is_needed(n, row)).map(|(n, _)| n).collect()
 }
 
+/// Whether its check asks what still needs a key.
+pub(super) fn asks_for_keys(record: &RunRecord, graph: &Graph, links: &Links<'_>, node: usize) -> bool {
+    asks_for_copies(record, links, node) || can_encrypt(&graph.nodes()[node].row)
+}
+
 /// Whether the resource may have a guard that the request does not override. A dry run also checks what a delete would compare.
-fn has_preflight(record: &RunRecord, row: &ResourceRecord) -> bool {
+pub(super) fn has_preflight(record: &RunRecord, row: &ResourceRecord) -> bool {
     let run = &record.run;
     // Someone may have adopted any leftover.
     if run.is_of_leftovers() {
@@ -227,7 +235,7 @@ fn has_preflight(record: &RunRecord, row: &ResourceRecord) -> bool {
 }
 
 /// Whether a recent preflight check found nothing that refuses the delete.
-fn is_checked(record: &RunRecord, row: &ResourceRecord) -> bool {
+pub(super) fn is_checked(record: &RunRecord, row: &ResourceRecord) -> bool {
     row.preflight_result == Some(Preflight::Clear) && row.checked_at >= record.checks_from && record.at <= row.checked_at + FRESH
 }
 

@@ -14,6 +14,18 @@ const MOST_NAMED: usize = 8;
 const MOST_BYTES: usize = 800;
 
 pub(super) fn refusal(state: &PlanState<'_>) -> RunError {
+    let Causes { reasons, message, gist } = causes(state, |_| true);
+    Refusal::Guarded.because(format!("{message}. {}", what_helps(&reasons, &state.record.run))).with_gist(&gist)
+}
+
+/// The guards that refuse a run, in words.
+pub(super) struct Causes {
+    pub(super) reasons: Vec<Code>,
+    pub(super) message: String,
+    pub(super) gist: String,
+}
+
+pub(super) fn causes(state: &PlanState<'_>, is_meant: impl Fn(Code) -> bool) -> Causes {
     let run = &state.record.run;
     let mut reasons = Vec::new();
     let mut each = Vec::new();
@@ -21,7 +33,7 @@ pub(super) fn refusal(state: &PlanState<'_>) -> RunError {
     let mut by_cause: IndexMap<String, Vec<String>> = IndexMap::new();
     for &node in state.graph.by_id() {
         let Some(row) = state.row(node) else { continue };
-        let Some((reason, why)) = row.guard() else { continue };
+        let Some((reason, why)) = row.guard().filter(|(reason, _)| is_meant(*reason)) else { continue };
         reasons.push(reason);
         if each.len() < MOST_NAMED {
             let name = label::resource(&run.stack, state.id(node), row.construct_path.as_deref());
@@ -32,7 +44,7 @@ pub(super) fn refusal(state: &PlanState<'_>) -> RunError {
     let more = if reasons.len() > each.len() { format!(" and {} more", reasons.len() - each.len()) } else { String::new() };
     let summary = |causes: &[String]| format!("{}{more}. Nothing was deleted", text::cut(&causes.join("; "), MOST_BYTES));
     let joined: Vec<String> = by_cause.iter().map(|(cause, names)| format!("{}: {cause}", names.join(", "))).collect();
-    Refusal::Guarded.because(format!("{}. {}", summary(&each), what_helps(&reasons, run))).with_gist(&summary(&joined))
+    Causes { reasons, message: summary(&each), gist: summary(&joined) }
 }
 
 fn what_helps(reasons: &[Code], run: &Run) -> String {

@@ -20,7 +20,7 @@ use crate::{Code, Graph, Millis, Reason, ResourceRecord, Row, Status, TaskOutcom
 const PATIENCE: Millis = 5 * 60_000;
 
 /// The target, if the same stack records it. A nested stack could not wait for a resource of its parent.
-fn target(graph: &Graph, links: &Links<'_>, node: usize) -> Option<usize> {
+pub(super) fn target(graph: &Graph, links: &Links<'_>, node: usize) -> Option<usize> {
     let (nodes, of) = (graph.nodes(), &graph.nodes()[node]);
     let Some(Helper { target: Some(target), attribute, .. }) = ebb_types::helpers::find(&of.row.resource_type) else {
         return links.from(node, Link::Parent).into_iter().find(|&parent| nodes[parent].stack == of.stack);
@@ -47,9 +47,13 @@ fn target(graph: &Graph, links: &Links<'_>, node: usize) -> Option<usize> {
 
 /// Whether the node is a helper that empties something which gets no check of its own, because the run does not delete it.
 pub(super) fn empties_what_stays(state: &PlanState<'_>, node: usize) -> bool {
-    let row = &state.graph.nodes()[node].row;
-    ebb_types::helpers::emptied_target(&row.resource_type, &row.properties).is_some()
+    is_emptier(state.graph, node)
         && !target(state.graph, &state.links, node).and_then(|target| state.row(target)).is_some_and(goes)
+}
+
+pub(super) fn is_emptier(graph: &Graph, node: usize) -> bool {
+    let row = &graph.nodes()[node].row;
+    ebb_types::helpers::emptied_target(&row.resource_type, &row.properties).is_some()
 }
 
 fn is_helper(graph: &Graph, node: usize) -> bool {

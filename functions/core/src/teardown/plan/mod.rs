@@ -15,6 +15,7 @@ mod blocking;
 mod bound;
 mod candidates;
 mod check_again;
+mod cloudformation;
 mod contents;
 mod databases;
 mod existence;

@@ -5,7 +5,7 @@ use std::collections::HashMap;
 use super::check_again::{self, CHECK_AGAIN};
 use super::plan_state::PlanState;
 use super::polling::{poll_delay, spread};
-use super::{DRAIN, bound, helpers, last_call, stale_uses};
+use super::{DRAIN, bound, cloudformation, helpers, last_call, stale_uses};
 use crate::base::text;
 use crate::stays::causes::after_calls;
 use crate::teardown::call::not_checked;
@@ -27,6 +27,7 @@ pub(super) fn apply(state: &mut PlanState<'_>, asked: u64, results: &[TaskResult
         // If the wave ended without a result for it, it is unknown what its worker did.
         let lost = TaskResult::new(id, asked, TaskOutcome::InProgress).because(Code::WorkerCrashed, "no answer");
         let result = answers.get(id).copied().unwrap_or(&lost);
+        cloudformation::note_doubt(state, node, result);
         in_progress.extend(apply_one(state, node, result));
         set_end(state, node, result.ended_at);
     }

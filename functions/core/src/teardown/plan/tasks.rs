@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::{CriticalPath, bound, contents, databases, frontier, log_deletes, parents, surroundings};
+use super::{CriticalPath, bound, cloudformation, contents, databases, frontier, log_deletes, parents, surroundings};
 use crate::cdkd::kms::can_encrypt;
 use crate::stays::rule::{Links, asks_for_copies};
 use crate::{CallbackContext, Graph, ResourceRecord, RunRecord, Task, TaskMode};
@@ -78,6 +78,7 @@ pub(super) fn in_flight(
             probe,
             asks_for_copies: is_of_copies || (row.preflight || row.status.is_settled()) && asks_for_copies(record, &links, n),
             asks_for_key_use: row.preflight && can_encrypt(&graph.nodes()[n].row),
+            owner: cloudformation::question(record, graph, &links, &rows, n),
             max_wait_ms: row.max_wait_ms,
             ..task(record, &graph.nodes()[n].id, row)
         })

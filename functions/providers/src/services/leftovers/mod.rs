@@ -11,6 +11,7 @@ mod sharing;
 mod tests;
 pub(crate) mod volume_snapshot;
 
+use aws_sdk_cloudformation::operation::describe_stack_resources::builders::DescribeStackResourcesFluentBuilder;
 use aws_sdk_cloudformation::types::{ResourceStatus, StackResource};
 use ebb_core::base::text;
 use ebb_core::cdkd::id_case::folded;
@@ -21,6 +22,9 @@ use ebb_types::copies::VOLUME;
 
 use super::tags::{self, tag};
 use crate::prelude::*;
+
+/// The most resources of a stack in an answer of `DescribeStackResources`.
+const MOST_DESCRIBED: usize = 100;
 
 pub(crate) fn is_leftover(r: &Resource) -> bool {
     r.remnant.as_ref().is_some_and(|remnant| remnant.origin == Origin::Leftover)
@@ -53,7 +57,7 @@ fn shared_with(accounts: &[String]) -> Option<String> {
 
 /// `cdk import` and `cdkd export` give a resource to CloudFormation. The answer has the first 100 resources of the stack, also of
 /// a deleted one: https://docs.aws.amazon.com/sdk-for-python/v4/reference/clients/cloudformation/operations/describe_stack_resources/
-async fn in_cloudformation(r: &Resource, cx: &Cx<'_>) -> Result<Standing> {
+pub(crate) async fn in_cloudformation(r: &Resource, cx: &Cx<'_>) -> Result<Standing> {
     let id = unmasked_id(r)?;
     // CloudFormation may have the ID as the service stores it.
     let stored = folded(&r.resource_type, id);
@@ -65,17 +69,30 @@ async fn in_cloudformation(r: &Resource, cx: &Cx<'_>) -> Result<Standing> {
     Ok(Standing { let_go_at: other.let_go_at.max(found.let_go_at), ..other })
 }
 
-async fn stack_with(r: &Resource, id: &str, cx: &Cx<'_>) -> Result<Standing> {
-    let found = match cx.aws.cloudformation().describe_stack_resources().physical_resource_id(id).send().await {
-        Ok(found) => found,
+async fn described(request: DescribeStackResourcesFluentBuilder) -> Result<Vec<StackResource>> {
+    match request.send().await {
+        Ok(found) => Ok(found.stack_resources.unwrap_or_default()),
         Err(error) => {
             let error = CallError::from(error);
             let has_none = error.is(&["ValidationError"]) && error.message.contains("does not exist");
-            return if has_none { Ok(Standing::default()) } else { Err(error.into()) };
+            if has_none { Ok(Vec::new()) } else { Err(error.into()) }
         }
-    };
-    let resources = found.stack_resources();
-    let own = resources.iter().find(|resource| resource.physical_resource_id() == Some(id));
+    }
+}
+
+async fn stack_with(r: &Resource, id: &str, cx: &Cx<'_>) -> Result<Standing> {
+    let request = cx.aws.cloudformation().describe_stack_resources();
+    let mut resources = described(request.clone().physical_resource_id(id)).await?;
+    let has_id = |found: &&StackResource| found.physical_resource_id() == Some(id);
+    let is_it = |found: &&StackResource| has_id(found) && is_same_resource(r, found);
+    // cdkd and CloudFormation deploy the same template, so the logical ID finds what the answer had no room for.
+    let is_cut_off = resources.len() >= MOST_DESCRIBED && !resources.iter().any(|found| is_it(&found));
+    if is_cut_off && r.logical_id.chars().all(|c| c.is_ascii_alphanumeric()) {
+        let by_name = request.set_stack_name(resources[0].stack_id.clone()).logical_resource_id(&r.logical_id);
+        resources.extend(described(by_name).await?);
+    }
+    // Several resources of a stack can have one ID, as a secret and its attachment do.
+    let own = resources.iter().find(is_it).or_else(|| resources.iter().find(has_id));
     let status = own.and_then(|own| own.resource_status());
     let has_let_go = matches!(status, Some(ResourceStatus::DeleteComplete | ResourceStatus::DeleteSkipped));
     let stack = resources.first().filter(|_| !has_let_go).map(|any| any.stack_name().unwrap_or("without a name"));

@@ -36,6 +36,52 @@ async fn only_a_settled_resource_of_the_same_type_belongs_to_cloudformation() {
     }
 }
 
+/// An answer with these types and physical IDs.
+fn stack_of(resources: &[(&str, &str)]) -> String {
+    let member = |(resource_type, id): &(&str, &str)| {
+        format!(
+            "<member><StackName>Prod</StackName><StackId>id-of-prod</StackId><ResourceType>{resource_type}</ResourceType>\
+             <PhysicalResourceId>{id}</PhysicalResourceId><ResourceStatus>CREATE_COMPLETE</ResourceStatus></member>"
+        )
+    };
+    format!("<StackResources>{}</StackResources>", String::from_iter(resources.iter().map(member)))
+}
+
+#[tokio::test]
+async fn a_namesake_in_the_same_stack_does_not_hide_the_data() {
+    for name in [
+        "Cognito::UserPool",
+        "DynamoDB::GlobalTable",
+        "ECR::Repository",
+        "EFS::FileSystem",
+        "KMS::Key",
+        "Logs::LogGroup",
+        "RDS::DBCluster",
+        "RDS::DBInstance",
+        "S3::Bucket",
+        "SecretsManager::Secret",
+    ] {
+        let name = format!("AWS::{name}");
+        let answer = stack_of(&[("Custom::Seed", "orders"), (&name, "orders")]);
+        let script = Script::new().query(STACK, "DescribeStackResources", &answer);
+        assert!(Bench::new(&name, "orders", json!({})).standing(&script).await.unwrap().is_in_cloudformation, "{name}");
+    }
+}
+
+#[tokio::test]
+async fn the_logical_id_finds_data_behind_the_first_hundred_resources() {
+    let table = "AWS::DynamoDB::Table";
+    for (found, is_owned) in [(vec![(table, "orders")], true), (vec![(table, "another")], false), (vec![], false)] {
+        let script = Script::new().query(STACK, "DescribeStackResources", &stack_of(&[("AWS::IAM::Role", "role"); 100])).query(
+            &["StackName=id-of-prod", "LogicalResourceId="],
+            "DescribeStackResources",
+            &stack_of(&found),
+        );
+        let standing = Bench::new(table, "orders", json!({})).standing(&script).await.unwrap();
+        assert_eq!((standing.claim.is_some(), standing.is_in_cloudformation), (true, is_owned), "{found:?}");
+    }
+}
+
 #[tokio::test]
 async fn a_deleted_stack_tells_when_it_has_retained_the_same_resource() {
     for (found, status, expected) in [

@@ -107,7 +107,7 @@ fn a_call_with_more_work_is_repeated_at_once() {
 #[test]
 fn a_call_is_repeated_if_the_fence_was_closed() {
     let mut bench = Bench::new(json!([["A", "AWS::OpenSearchService::Domain"]]));
-    bench.plan(&[]);
+    bench.plan_after_checks();
     for _ in 0..6 {
         let shut = bench.result("A", TaskOutcome::InProgress).because(Code::FenceClosed, "the lock is closed");
         assert_eq!(bench.plan(&[shut]), PlanNext::Wait);

@@ -2,6 +2,7 @@ use serde_json::json;
 
 use super::{Bench, CLEAR, QUEUE, TABLE, TOKEN, crashed, run};
 use crate::graph::testing;
+use crate::record::wave::OwnerQuestion;
 use crate::tell::payload::PlanNext;
 use crate::{Code, Graph, Layout, Node, RunResult, StateDoc, Status, TaskOutcome, TaskResult};
 
@@ -134,10 +135,12 @@ fn a_guarded_cluster_keeps_its_instances() {
 
 // With both options, no guard can refuse the run. A blocker still can, such as a locked object in a bucket.
 #[test]
-fn both_options_together_leave_only_the_checks_for_blockers() {
+fn both_options_together_leave_only_the_checks_for_blockers_and_owners() {
     let mut bench = Bench::with(rows(), json!({"deleteData": true, "removeProtection": true}));
     bench.plan(&[]);
-    assert_eq!(bench.wave(), ["Bucket", "Key"]);
+    assert_eq!(bench.wave(), ["Table", "Bucket", "Key", "Logs"]);
+    let asks_only_for_owner = Vec::from_iter(bench.tasks().iter().map(|task| task.owner == Some(OwnerQuestion::Only)));
+    assert_eq!(asks_only_for_owner, [true, false, false, true]);
     bench.plan(&bench.all(CLEAR));
     assert!(bench.tasks().iter().all(|task| !task.is_preflight()));
     for options in [json!({"deleteData": true}), json!({"removeProtection": true})] {
@@ -216,15 +219,12 @@ fn no_provider(bench: &Bench) -> Vec<TaskResult> {
 // No other option of the request helps. Resources without a valid id do not refuse the run.
 #[test]
 fn a_type_that_ebb_cannot_delete_refuses_the_run() {
-    for (options, preflights) in [
-        (json!({}), vec!["Key", "Table", "Thing"]),
-        (json!({"deleteData": true, "removeProtection": true}), vec!["Key", "Thing"]),
-    ] {
+    for options in [json!({}), json!({"deleteData": true, "removeProtection": true})] {
         let mut bench = Bench::with(third_party(), options);
         assert_eq!(bench.plan(&[]), PlanNext::Wave);
         let mut wave = bench.wave();
         wave.sort();
-        assert_eq!(wave, preflights);
+        assert_eq!(wave, ["Key", "Table", "Thing"]);
         assert!(bench.tasks().iter().all(|task| task.is_preflight()));
         let results = no_provider(&bench);
         assert_eq!(bench.plan(&results), PlanNext::Finish);

@@ -15,7 +15,7 @@ fn unprotected() -> CallbackContext {
 #[test]
 fn a_protection_is_switched_on_again_before_a_run_ends_with_an_error() {
     let mut bench = Bench::with(json!([["Table", TABLE]]), json!({"deleteData": true, "removeProtection": true}));
-    bench.plan(&[]);
+    bench.plan_after_checks();
     let result = bench.result("Table", TaskOutcome::InProgress).because(Reason::aws("Busy"), "wait");
     bench.record.run_error = Some(RunResult::ActiveImports.because("Billing imports a value"));
     assert_eq!(bench.plan(&[TaskResult { callback_context: Some(unprotected()), ..result }]), PlanNext::Wave);
@@ -31,7 +31,7 @@ fn a_protection_is_switched_on_again_after_a_timeout() {
     let removed = CallbackContext { error: Some(last), ..unprotected() };
     for (requested_at, switched_on) in [(None, true), (Some(T), false)] {
         let mut bench = Bench::with(json!([["Table", TABLE]]), json!({"deleteData": true, "removeProtection": true}));
-        bench.plan(&[]);
+        bench.plan_after_checks();
         bench.now += 31 * 60_000;
         let context = CallbackContext { requested_at, ..removed.clone() };
         let result = bench.result("Table", TaskOutcome::InProgress).because(Reason::aws("Busy"), "wait");

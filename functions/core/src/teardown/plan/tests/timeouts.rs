@@ -146,7 +146,7 @@ fn a_resource_is_polled_again_before_it_can_time_out() {
         (1, TaskOutcome::InProgress, Status::Failed),
     ] {
         let mut bench = Bench::new(json!([["A", "AWS::OpenSearchService::Domain"]]));
-        bench.plan(&[]);
+        bench.plan_after_checks();
         let result = bench.result("A", TaskOutcome::InProgress);
         bench.paused = true;
         assert_eq!(bench.plan(&[result]), PlanNext::Wait);

@@ -1,0 +1,184 @@
+//! Ebb deletes and empties no data that a CloudFormation stack owns.
+
+use std::time::Duration;
+
+use ebb_core::ports::standing::Standing;
+use ebb_core::request::command::Ebb;
+use ebb_core::teardown::commands::after;
+use ebb_core::{Code, DeleteError, ErrorKind, Reason, Refusal, RunResult};
+use serde_json::{Value, json};
+
+use crate::app::{App, QUEUE, STACK, TABLE, request, row};
+use crate::aws::Trouble;
+use crate::remnants::{created, superseded, with_journal};
+
+const BUCKET: &str = "AWS::S3::Bucket";
+const SECRET: &str = "AWS::SecretsManager::Secret";
+const EMPTIER: &str = "Custom::S3AutoDeleteObjects";
+
+fn claimed() -> Standing {
+    Standing { claim: Some("the CloudFormation stack Shop has it".into()), ..Standing::default() }
+}
+
+fn owned() -> Standing {
+    Standing { is_in_cloudformation: true, ..claimed() }
+}
+
+fn throttle() -> DeleteError {
+    let kind = ErrorKind::Retry { after: Duration::from_secs(1), give_up: None };
+    DeleteError { kind, ..DeleteError::fatal(Reason::aws("Throttling"), "Rate exceeded") }
+}
+
+/// What CloudFormation says about the physical ID `It`.
+fn answering(app: App, answers: Vec<Result<Standing, DeleteError>>) -> App {
+    app.aws.owners.lock().unwrap().insert("It".into(), answers);
+    app
+}
+
+fn stack(mut resources: Value) -> App {
+    resources["Other"] = row(QUEUE, json!({}));
+    App::with(resources)
+}
+
+fn with_one(resource_type: &str) -> App {
+    stack(json!({"It": row(resource_type, json!({}))}))
+}
+
+fn helper(resource_type: &str, mut properties: Value) -> Value {
+    properties["ServiceToken"] = "arn:aws:lambda:us-east-1:123456789012:function:handler".into();
+    row(resource_type, json!({"properties": properties, "dependencies": ["It"]}))
+}
+
+fn emptied_bucket(policy: &str) -> Value {
+    json!({"It": row(BUCKET, json!({"deletionPolicy": policy})), "Helper": helper(EMPTIER, json!({"BucketName": "It"}))})
+}
+
+fn deployment(folder: &str) -> Value {
+    let properties = json!({"DestinationBucketName": "It", "DestinationBucketKeyPrefix": folder, "RetainOnDelete": false});
+    helper("Custom::CDKBucketDeployment", properties)
+}
+
+fn nested() -> App {
+    let app = stack(json!({"Child": row(STACK, json!({}))}));
+    app.deploy("S~Child", json!({"It": row(TABLE, json!({}))}));
+    app
+}
+
+#[tokio::test(start_paused = true)]
+async fn owned_data_refuses_every_request_until_it_is_retained() {
+    let retention = helper("Custom::LogRetention", json!({"LogGroupName": "It", "RemovalPolicy": "destroy"}));
+    let retained_bucket = row(BUCKET, json!({"deletionPolicy": "Retain"}));
+    for (case, app) in [
+        ("table", with_one(TABLE)),
+        ("secret", with_one(SECRET)),
+        ("key", with_one("AWS::KMS::Key")),
+        ("bucket", stack(emptied_bucket("Delete"))),
+        ("retained bucket", stack(emptied_bucket("Retain"))),
+        ("whole bucket elsewhere", stack(json!({"Helper": deployment("")}))),
+        ("folder of its bucket", stack(json!({"Helper": deployment("site"), "It": retained_bucket}))),
+        ("log group", stack(json!({"Helper": retention}))),
+        ("nested", nested()),
+        ("old copy", superseded(TABLE, json!({}), json!({}))),
+        ("journal", with_journal(stack(json!({})), json!([created(TABLE, "It")]))),
+    ] {
+        let app = answering(app, vec![Ok(owned())]);
+        let mut existing = app.existing();
+        for fields in
+            [json!({"dryRun": true}), json!({"skipGuarded": true}), json!({"deleteData": true, "removeProtection": true})]
+        {
+            let output = app.tear_down(fields).await;
+            assert_eq!((output.result, output.refusal), (RunResult::Refused, Some(Refusal::InCloudFormation)), "{case}");
+            assert!(output.next_inputs.is_empty() && app.existing() == existing, "{case}");
+            assert_eq!(output.states_to_orphan.is_none(), ["old copy", "journal"].contains(&case), "{case}");
+        }
+        let choice = app.tear_down(json!({})).await.choices.remove(0);
+        existing.retain(|id| id != "Other");
+        assert_eq!((app.tear_down(json!(choice.set)).await.result, app.existing()), (RunResult::Deleted, existing), "{case}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn no_option_that_deletes_more_reaches_owned_data() {
+    let retained = stack(json!({"It": row(TABLE, json!({"deletionPolicy": "Retain"}))}));
+    for (app, fields) in [
+        (with_one(TABLE), json!({"confirmResources": ["It"]})),
+        (with_one("AWS::Backup::BackupVault"), json!({"confirmResources": ["It"], "deleteData": true})),
+        (retained.configured(&[("EBB_ALLOW_DELETE_RETAINED", "S")]), json!({"deleteRetained": true, "deleteData": true})),
+    ] {
+        assert_eq!(answering(app, vec![Ok(owned())]).tear_down(fields).await.refusal, Some(Refusal::InCloudFormation));
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_command_of_cdkd_names_the_nested_stacks_and_one_region() {
+    let app = answering(nested(), vec![Ok(owned())]);
+    let output = app.tear_down(json!({})).await;
+    let first = after(&Ebb::new("ebb", "us-east-1"), &request(json!({})), &output).remove(0);
+    let bucket = app.record(&output).run.bucket;
+    assert_eq!(
+        first.command,
+        format!("cdkd state orphan S 'S~Child' --stack-region us-east-1 --state-bucket {bucket} --state-prefix cdkd")
+    );
+}
+
+#[tokio::test(start_paused = true)]
+async fn ebb_asks_once_and_only_about_data_that_it_would_remove() {
+    for (app, questions) in [
+        (stack(json!({"It": row(TABLE, json!({"deletionPolicy": "Retain"}))})), 0),
+        (with_one(QUEUE), 0),
+        (stack(json!({"Helper": deployment("preview-42")})), 0),
+        (with_one(SECRET), 1),
+        (stack(emptied_bucket("Delete")), 1),
+        (stack(emptied_bucket("Retain")), 1),
+    ] {
+        assert_eq!(app.tear_down(json!({})).await.result, RunResult::Deleted);
+        assert_eq!(*app.aws.asked_for_owner.lock().unwrap(), vec!["It"; questions]);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_claim_or_a_denial_only_warns() {
+    let denied = DeleteError { kind: ErrorKind::Denied, ..DeleteError::fatal(Code::Denied, "no") };
+    for (answer, words) in [(Ok(claimed()), "stack Shop"), (Err(denied), "cloudformation:DescribeStackResources")] {
+        let app = answering(with_one(TABLE), vec![answer]);
+        for fields in [json!({"dryRun": true}), json!({})] {
+            let output = app.tear_down(fields).await;
+            assert!(output.exit_code == 0 && output.warnings[0].contains(words), "{output:?}");
+        }
+        assert_eq!(app.existing(), [""; 0]);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_question_without_an_answer_is_no_no() {
+    for (answer, refusal) in [(owned(), Some(Refusal::InCloudFormation)), (Standing::default(), None)] {
+        let app = answering(with_one(SECRET), vec![Err(throttle()), Ok(answer)]);
+        assert_eq!((app.tear_down(json!({})).await.refusal, app.existing().is_empty()), (refusal, refusal.is_none()));
+    }
+    for error in [throttle(), DeleteError::fatal(Reason::aws("InternalFailure"), "no")] {
+        let app = answering(with_one(SECRET), vec![Err(error)]);
+        let plan = app.tear_down(json!({"dryRun": true})).await.plan.unwrap();
+        assert_eq!(plan.guarded[0].code.as_deref(), Some("NotChecked"));
+        assert_eq!(app.tear_down(json!({})).await.refusal, Some(Refusal::Guarded));
+        assert_eq!(app.existing(), ["It", "Other"]);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_late_delete_asks_again() {
+    for mut resources in [json!({"It": row(SECRET, json!({}))}), emptied_bucket("Delete")] {
+        let staying = App::with(resources.clone()).existing();
+        resources["Slow"] = row(QUEUE, json!({"dependencies": staying}));
+        let app = answering(stack(resources), vec![Ok(Standing::default()), Ok(owned())]);
+        app.trouble("Slow", Trouble::UsedFor(6 * 60_000));
+        assert_eq!((app.tear_down(json!({})).await.result, app.existing()), (RunResult::Partial, staying));
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_question_brings_no_other_check_that_refuses_the_stack() {
+    let app = with_one(SECRET);
+    app.trouble("It", Trouble::CreatedAgain);
+    assert_eq!(app.tear_down(json!({})).await.result, RunResult::Partial);
+    assert_eq!(app.existing(), ["It"]);
+}
