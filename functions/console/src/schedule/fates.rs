@@ -14,8 +14,8 @@ pub(crate) struct Fates {
     deletions: BTreeMap<Subject, Next>,
     /// Why each schedule that names a subject leaves it.
     reasons: BTreeMap<Subject, BTreeMap<String, Next>>,
-    /// The latest time from which a schedule counts the age of a stack.
-    pushes: BTreeMap<Subject, Millis>,
+    /// By schedule, the time from which it counts the age of each stack.
+    pushes: BTreeMap<String, BTreeMap<Subject, Millis>>,
     /// Schedules that are off, or whose start would be refused.
     pub(crate) notes: Vec<String>,
     /// Whether a schedule may delete something, and Ebb could not find out.
@@ -40,16 +40,15 @@ impl Fates {
         Next::Stays { why, is_problem: false }
     }
 
+    /// The time from which the schedule that deletes the stack counts its age.
     pub(crate) fn last_push_at(&self, subject: &Subject) -> Option<Millis> {
-        self.pushes.get(subject).copied()
+        let Next::Scheduled { schedule, .. } = self.deletions.get(subject)? else { return None };
+        self.pushes.get(schedule)?.get(subject).copied()
     }
 
-    pub(super) fn note_pushes(&mut self, dues: &[Due]) {
-        for due in dues {
-            if let Some(at) = due.last_push_at.max(self.last_push_at(&due.subject)) {
-                self.pushes.insert(due.subject.clone(), at);
-            }
-        }
+    pub(super) fn note_pushes(&mut self, schedule: &str, dues: &[Due]) {
+        let pushes = dues.iter().filter_map(|due| Some((due.subject.clone(), due.last_push_at?)));
+        self.pushes.entry(schedule.to_owned()).or_default().extend(pushes);
     }
 
     pub(crate) fn doubt(&mut self, why: String) {

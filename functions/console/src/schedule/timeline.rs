@@ -207,7 +207,7 @@ impl<'a> Timeline<'a> {
         if is_first {
             (track.dues, self.ends_of_keeps) =
                 tokio::try_join!(self.rehearsal.dues(&start.sweep), self.rehearsal.ends_of_keeps())?;
-            self.fates.note_pushes(&track.dues);
+            self.fates.note_pushes(&track.name, &track.dues);
         }
         self.record(round, at, &start, track);
         Ok(())

@@ -7,8 +7,8 @@ use serde_json::{Value, json};
 
 use super::DAY;
 use super::forecast::really_chosen;
-use crate::query;
 use crate::testing::{Fixture, T, nightly};
+use crate::{Stored, query};
 
 const HOUR: Millis = DAY / 24;
 const TONIGHT: Millis = T - T % DAY + 22 * HOUR;
@@ -45,7 +45,9 @@ async fn the_list_has_the_date_from_which_the_sweep_counts_and_the_start_that_fo
     // The last case is capped at twice the period.
     for (push, hours, counted, days) in [("unchanged", 2, 2, 3), ("failed-in-api", 48, 48, 1), ("failed-in-data", 2, 24, 2)] {
         let fixture = preview();
-        fixture.schedule([nightly(&by_age())]);
+        let mut slower = by_age();
+        slower["select"]["olderThan"] = "14d".into();
+        fixture.schedule([nightly(&by_age()), Stored { name: "lost-previews".into(), ..nightly(&slower) }]);
         reference::push(&fixture.bucket.memory, push, T - hours * HOUR);
         let web = listed(&fixture, WEB).await;
         assert_eq!([hours_ago(web.last_push_at), hours_ago(web.last_modified)], [counted, 96], "{push}");
