@@ -135,7 +135,7 @@ pub(crate) async fn keep(KeepArgs { named, ms, until, why, who }: &KeepArgs, app
         screen.warn(format!("Ebb cannot tell whether the keep outlasts the notice of a sweep: {}", error.message));
     }
     if !kept.is_empty() {
-        users::offer_keeps(&kept, ms, &place, app, screen).await;
+        users::offer_keeps(&kept, ms, why, &place, app, screen).await;
     }
     Ok(code)
 }

@@ -2,8 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use ebb_core::request::command::{Flag, Verb};
-use ebb_core::tell::client::{Place, Question, warning_of_due_users};
+use ebb_core::base::text;
+use ebb_core::request::command::{Flag, Verb, flag};
+use ebb_core::tell::client::{NO_REASON, Place, Question, warning_of_due_users};
 use ebb_core::{Millis, StackRef, is_stack_name};
 use serde_json::json;
 
@@ -13,9 +14,11 @@ use crate::request::set_place;
 use crate::screen::Screen;
 
 const DAY: Millis = 86_400_000;
+/// More users than this are those of a shared stack, which no one wants to keep all at once.
+const MOST_USERS: usize = 20;
 
 /// `ms` is how long the keep lasts. The keep itself has succeeded, so an error here is only a warning.
-pub(super) async fn offer_keeps(kept: &[&StackRef], ms: Millis, place: &Place, app: &App, screen: &Screen) {
+pub(super) async fn offer_keeps(kept: &[&StackRef], ms: Millis, why: &str, place: &Place, app: &App, screen: &Screen) {
     let question = Question::DueUsers { place: place.clone(), kept: kept.iter().copied().cloned().collect(), ms };
     let users: Vec<StackRef> = match app.ask(&question).await {
         Ok(users) => users,
@@ -29,13 +32,19 @@ pub(super) async fn offer_keeps(kept: &[&StackRef], ms: Millis, place: &Place, a
         return;
     }
     let ebb = advice::brief(&app.global, &app.installation.account, []);
+    let mut request = json!({});
+    set_place(&mut request, place);
+    screen.warn(warning_of_due_users(users.len()));
+    if users.len() > MOST_USERS {
+        return screen.command("To see their dates", &ebb.write_at(Verb::List.alone(), &request));
+    }
+    let reason = flag("--why", Some(text::display(why)).filter(|why| why != NO_REASON));
+    let keep = Verb::Keep.alone().flags([Flag::ForDays(ms.div_ceil(DAY))]).settings(reason);
     let mut commands = Vec::new();
     for (region, names) in by_region {
-        let mut request = json!({ "region": region });
-        set_place(&mut request, place);
-        commands.push(ebb.write_at(Verb::Keep.alone().names(names).flags([Flag::ForDays(ms.div_ceil(DAY))]), &request));
+        request["region"] = region.into();
+        commands.push(ebb.write_at(keep.clone().names(names), &request));
     }
-    screen.warn(warning_of_due_users(users.len()));
     let effect = if users.len() == 1 { "To keep it, too" } else { "To keep them, too" };
     screen.commands(effect, commands.iter().map(String::as_str));
 }
