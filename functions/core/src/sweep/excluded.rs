@@ -73,8 +73,8 @@ impl Problem {
                 "let Ebb read the state, upgrade Ebb if a newer cdkd wrote it, or delete the stack with `cdkd destroy`"
             }
             Problem::UnreadableDate => {
-                "deploy the stack again; if it has a due tag, first correct that to a date such as 2026-11-30. If the reason names a \
-                 file, let Ebb read that file instead"
+                "if the reason names a file, let Ebb read it. Otherwise deploy the stack again; if it has a due tag, first correct \
+                 that to a date such as 2026-11-30"
             }
             Problem::UnreadableLifetime => "correct its tag to a lifetime such as 3d or 12 hours, and deploy the stack again",
             Problem::PartlyTagged => {
