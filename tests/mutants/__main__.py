@@ -25,7 +25,7 @@ from features import add_package  # noqa: E402
 
 ROOT = HERE.parents[1]
 # Each crate comes after those on which it depends.
-PACKAGES = ["ebb-core", "ebb-testing", "ebb-store", "ebb-runtime", "ebb-planner", "ebb-lock-keeper", "ebb-finalizer", "ebb-providers", "ebb-worker", "ebb-tests"]
+PACKAGES = ["ebb-core", "ebb-testing", "ebb-store", "ebb-runtime", "ebb-planner", "ebb-lock-keeper", "ebb-finalizer", "ebb-providers", "ebb-worker", "ebb-cli", "ebb-tests"]
 FIELDS = {"name", "rule", "file", "old", "new", "test", "run", "explained"}
 
 

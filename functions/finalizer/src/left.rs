@@ -127,7 +127,7 @@ pub(crate) fn warn(record: &mut RunRecord) {
         );
         record.warn(WarningKind::NotDeleted, &warning);
     }
-    if let Some(names) = name_warning(record).filter(|_| record.run.dry_run || ends_stack(record)) {
+    if let Some(names) = name_warning(record).filter(|_| record.run.dry_run && record.run_error.is_none() || ends_stack(record)) {
         record.warn(WarningKind::RetainedNames, &names);
     }
     if let Some(logs) = logs_warning(record).filter(|_| record.run.options.delete_logs) {

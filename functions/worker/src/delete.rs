@@ -118,7 +118,7 @@ impl Job<'_> {
         if self.task.owner.is_none() || !matters {
             return cloudformation::Answer::default();
         }
-        with_fence(Arc::new(ReadOnly), Box::pin(cloudformation::ask(subject, row))).await
+        with_fence(Arc::new(ReadOnly), Box::pin(cloudformation::ask(subject, row, &self.task.may_empty))).await
     }
 
     fn is_read_only(&self) -> bool {

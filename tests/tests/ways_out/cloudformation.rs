@@ -58,6 +58,12 @@ fn deployment(folder: &str) -> Value {
     helper("Custom::CDKBucketDeployment", properties)
 }
 
+fn with_own_handler() -> App {
+    let mut resources = emptied_bucket("Retain");
+    resources["Helper"]["resourceType"] = "Custom::Emptier".into();
+    stack(resources)
+}
+
 fn nested() -> App {
     let app = stack(json!({"Child": row(STACK, json!({}))}));
     app.deploy("S~Child", json!({"It": row(TABLE, json!({}))}));
@@ -74,6 +80,7 @@ async fn owned_data_refuses_every_request_until_it_is_retained() {
         ("key", with_one("AWS::KMS::Key")),
         ("bucket", stack(emptied_bucket("Delete"))),
         ("retained bucket", stack(emptied_bucket("Retain"))),
+        ("handler of the team", with_own_handler()),
         ("whole bucket elsewhere", stack(json!({"Helper": deployment("")}))),
         ("folder of its bucket", stack(json!({"Helper": deployment("site"), "It": retained_bucket}))),
         ("log group", stack(json!({"Helper": retention}))),
@@ -127,6 +134,7 @@ async fn ebb_asks_once_and_only_about_data_that_it_would_remove() {
         (stack(json!({"It": row(TABLE, json!({"deletionPolicy": "Retain"}))})), 0),
         (with_one(QUEUE), 0),
         (stack(json!({"Helper": deployment("preview-42")})), 0),
+        (with_own_handler(), 1),
         (with_one(SECRET), 1),
         (stack(emptied_bucket("Delete")), 1),
         (stack(emptied_bucket("Retain")), 1),

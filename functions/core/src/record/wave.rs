@@ -37,6 +37,15 @@ pub enum OwnerQuestion {
     Only,
 }
 
+/// A retained bucket or repository that the handler of a custom resource could empty.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+#[doc(hidden)]
+pub struct EmptiedStore {
+    pub resource_type: String,
+    pub physical_id: String,
+}
+
 /// Why that question has neither a yes nor a no.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -101,6 +110,10 @@ pub struct Task {
     pub asks_for_key_use: bool,
     #[doc(hidden)]
     pub owner: Option<OwnerQuestion>,
+    /// For a custom resource that is none of CDK's: the data that this question is about.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub may_empty: Vec<EmptiedStore>,
     /// For a resource that no state records: what to ask AWS about. Such a task never deletes.
     #[doc(hidden)]
     pub probe: Option<super::leftovers::Probe>,

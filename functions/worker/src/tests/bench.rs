@@ -191,6 +191,7 @@ pub(crate) fn fixture() -> Fixture {
         marks: Vec::new(),
         asks_for_key_use: false,
         owner: None,
+        may_empty: Vec::new(),
         probe: None,
         callback_context: CallbackContext::default(),
         max_wait_ms: 0,

@@ -12,17 +12,21 @@ pub(crate) struct Emptier<'a> {
 }
 
 pub(crate) fn emptiers<'a>(record: &RunRecord, graph: &'a Graph) -> Vec<Emptier<'a>> {
-    let (nodes, links) = (graph.nodes(), Links::of(graph, &record.run.region));
-    let is_retained_container = |&node: &usize| {
-        ebb_types::find(&nodes[node].row.resource_type).guard == Some(Guard::Data)
-            && record.resources.get(&nodes[node].id).is_some_and(|row| row.is_retained())
-    };
-    let of = |container: usize| {
-        let handlers = links.from(container, Link::MayEmpty).into_iter().map(move |handler| &nodes[handler]);
-        let handlers = handlers.filter(|handler| !leaves_objects(handler));
-        handlers.map(move |handler| Emptier { handler, container: &nodes[container] })
-    };
-    (0..nodes.len()).filter(is_retained_container).flat_map(of).collect()
+    let is_retained = |node: usize| record.resources.get(&graph.nodes()[node].id).is_some_and(|row| row.is_retained());
+    emptiers_among(graph, &Links::of(graph, &record.run.region), is_retained)
+}
+
+/// The same for a caller that has the rows of the record by node.
+pub(crate) fn emptiers_among<'a>(graph: &'a Graph, links: &Links<'_>, is_retained: impl Fn(usize) -> bool) -> Vec<Emptier<'a>> {
+    let nodes = graph.nodes();
+    let mut found = Vec::new();
+    for (n, container) in nodes.iter().enumerate() {
+        if is_retained(n) && ebb_types::find(&container.row.resource_type).guard == Some(Guard::Data) {
+            let handlers = links.from(n, Link::MayEmpty).into_iter().map(|handler| &nodes[handler]);
+            found.extend(handlers.filter(|handler| !leaves_objects(handler)).map(|handler| Emptier { handler, container }));
+        }
+    }
+    found
 }
 
 /// CDK's `BucketDeployment` deletes its objects only with `retainOnDelete: false`.

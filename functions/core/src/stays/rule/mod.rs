@@ -31,7 +31,7 @@ mod tests;
 pub use emptied_elsewhere::emptied_by_helper;
 #[doc(hidden)]
 pub use emptied_elsewhere::{EmptiedElsewhere, emptied_elsewhere};
-pub(crate) use emptiers::emptiers;
+pub(crate) use emptiers::{emptiers, emptiers_among};
 #[doc(hidden)]
 pub use handlers::graph_with_handler_needs;
 pub(crate) use keys::{add_to_keys, key_id, keys_named_by, why_copy_stays};

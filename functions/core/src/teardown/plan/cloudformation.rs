@@ -8,8 +8,8 @@
 use super::plan_state::PlanState;
 use super::{frontier, guarded, helpers};
 use crate::cdkd::bucket_folder::Folder;
-use crate::record::wave::{OwnerDoubt, OwnerQuestion};
-use crate::stays::rule::{Links, emptied_by_helper};
+use crate::record::wave::{EmptiedStore, OwnerDoubt, OwnerQuestion};
+use crate::stays::rule::{Links, emptied_by_helper, emptiers_among};
 use crate::{Code, Graph, Refusal, ResourceRecord, Run, RunError, RunRecord, TaskResult, WarningKind};
 
 /// Whether the delete of the node removes data. The check of a leftover has its own question.
@@ -28,9 +28,36 @@ fn removes_data(run: &Run, graph: &Graph, node: usize) -> bool {
     is_data || container.is_some() || emptied_by_helper(row).is_some()
 }
 
+/// What a plan shows as lost if the team's own handler empties it. The data that the run deletes answers for itself.
+pub(super) fn may_empty<'r>(
+    run: &Run,
+    graph: &Graph,
+    links: &Links<'_>,
+    row_of: impl Fn(usize) -> Option<&'r ResourceRecord>,
+    node: usize,
+) -> Vec<EmptiedStore> {
+    let handler = &graph.nodes()[node];
+    let name = &handler.row.resource_type;
+    let mut stores = Vec::new();
+    if run.is_of_leftovers() || !ebb_types::is_custom_resource(name) || ebb_types::helpers::find(name).is_some() {
+        return stores;
+    }
+    for emptier in emptiers_among(graph, links, |n| row_of(n).is_some_and(ResourceRecord::is_retained)) {
+        let row = &emptier.container.row;
+        if emptier.handler.id == handler.id
+            && let Ok(id) = row.address()
+        {
+            stores.push(EmptiedStore { resource_type: row.resource_type.clone(), physical_id: id.to_owned() });
+        }
+    }
+    stores
+}
+
 /// Whether the wave of checks has to ask for the node. A bucket that the run deletes answers for its helpers.
 pub(super) fn needs_check(state: &PlanState<'_>, node: usize) -> bool {
-    removes_data(&state.record.run, state.graph, node) && !helpers::is_emptier(state.graph, node)
+    let run = &state.record.run;
+    removes_data(run, state.graph, node) && !helpers::is_emptier(state.graph, node)
+        || !may_empty(run, state.graph, &state.links, |n| state.row(n), node).is_empty()
 }
 
 /// The question for the task of a node that is in flight. `rows` are those of the graph's nodes.
@@ -41,7 +68,10 @@ pub(super) fn question(
     rows: &[Option<&ResourceRecord>],
     node: usize,
 ) -> Option<OwnerQuestion> {
-    let row = rows[node].filter(|row| !row.status.is_settled() && removes_data(&record.run, graph, node))?;
+    let row = rows[node].filter(|row| !row.status.is_settled())?;
+    if !removes_data(&record.run, graph, node) && may_empty(&record.run, graph, links, |n| rows[n], node).is_empty() {
+        return None;
+    }
     let is_emptier = helpers::is_emptier(graph, node);
     if row.preflight {
         let has_more = is_emptier || frontier::has_preflight(record, row) || frontier::asks_for_keys(record, graph, links, node);

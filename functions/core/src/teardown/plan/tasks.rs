@@ -79,6 +79,7 @@ pub(super) fn in_flight(
             asks_for_copies: is_of_copies || (row.preflight || row.status.is_settled()) && asks_for_copies(record, &links, n),
             asks_for_key_use: row.preflight && can_encrypt(&graph.nodes()[n].row),
             owner: cloudformation::question(record, graph, &links, &rows, n),
+            may_empty: cloudformation::may_empty(&record.run, graph, &links, |n| rows[n], n),
             max_wait_ms: row.max_wait_ms,
             ..task(record, &graph.nodes()[n].id, row)
         })

@@ -109,10 +109,20 @@ async fn stack_with(r: &Resource, id: &str, cx: &Cx<'_>) -> Result<Standing> {
 fn is_owned(r: &Resource, found: &StackResource) -> bool {
     use ResourceStatus::{
         CreateComplete, ImportComplete, UpdateComplete, UpdateFailed, UpdateInProgress, UpdateRollbackComplete,
+        UpdateRollbackFailed, UpdateRollbackInProgress,
     };
     let is_settled = matches!(
         found.resource_status(),
-        Some(CreateComplete | ImportComplete | UpdateComplete | UpdateFailed | UpdateInProgress | UpdateRollbackComplete)
+        Some(
+            CreateComplete
+                | ImportComplete
+                | UpdateComplete
+                | UpdateFailed
+                | UpdateInProgress
+                | UpdateRollbackComplete
+                | UpdateRollbackFailed
+                | UpdateRollbackInProgress
+        )
     );
     is_settled && is_same_resource(r, found)
 }

@@ -18,6 +18,7 @@ async fn only_a_settled_resource_of_the_same_type_belongs_to_cloudformation() {
     for (own, found, id, status, is_owned) in [
         (table, table, "orders", "IMPORT_COMPLETE", true),
         (table, "AWS::DynamoDB::GlobalTable", "orders", "UPDATE_COMPLETE", true),
+        (table, table, "orders", "UPDATE_ROLLBACK_FAILED", true),
         (table, table, "orders", "IMPORT_IN_PROGRESS", false),
         (table, table, "orders", "CREATE_FAILED", false),
         (table, "AWS::ECR::Repository", "orders", "CREATE_COMPLETE", false),
