@@ -6,6 +6,9 @@ use ebb_core::{Graph, Layout, Result, RunResult, StackKey, StateDoc};
 
 use crate::neighbours::{Inside, Neighbourhood};
 
+/// No stack can have this name.
+const UNKNOWN_STACK: &str = "(unknown stack)";
+
 /// The survey has already warned of the states and lists that Ebb cannot read.
 pub(super) async fn find(
     at: Neighbourhood<'_>,
@@ -33,7 +36,8 @@ pub(super) async fn find(
         }
     }
     let lists = match at.index.leftovers.with_unreadable(at.bucket).await {
-        Err(denied) if denied.run_result == RunResult::AccessDenied => Vec::new(),
+        // Then Ebb knows of no list what it has, and not even whose it is.
+        Err(denied) if denied.run_result == RunResult::AccessDenied => vec![(at.run.key().sibling(UNKNOWN_STACK), None)],
         lists => lists?,
     };
     let mut unreadable = None;

@@ -157,3 +157,16 @@ async fn the_key_stays_while_a_list_that_could_have_the_bucket_is_unreadable() {
         assert_eq!(not_deleted(&tear_down(&fixture, teardown, &[]).await), left);
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn the_key_stays_if_ebb_may_not_list_the_leftovers_until_aws_says_that_the_bucket_is_gone() {
+    let fixture = trail_into("audit");
+    tear_down(&fixture, run_of("Archive"), &[]).await;
+    let deny = |times| fixture.fail("LIST ebb/leftovers/".to_owned(), times, ebb_core::BucketErrorKind::Denied);
+    deny(99);
+    assert_eq!(left_by_teardown(&fixture, &[]).await, ["Key"]);
+    deny(0);
+    assert_eq!(left_by_tidy(&fixture).await, ["Key"]);
+    let tidy = run("S", REGION, json!({"onlyLeftovers": true, "deleteData": true}));
+    assert_eq!(not_deleted(&tear_down(&fixture, tidy, &["(unknown stack)/audit"]).await), NOTHING);
+}
