@@ -49,6 +49,17 @@ impl Row {
         is_data(&self.resource_type)
     }
 
+    /// What Ebb has read of them, under names by which it finds that again.
+    fn observed_properties(&self) -> Option<Value> {
+        let mut observed = Map::new();
+        for (name, values) in [("KmsKeyIds", &self.observed_keys), ("Secrets", &self.observed_secrets)] {
+            if !values.is_empty() {
+                observed.insert(name.to_owned(), json!(values));
+            }
+        }
+        (!observed.is_empty()).then_some(Value::Object(observed))
+    }
+
     /// For a resource whose text is not among the `resources` of a state.
     pub(crate) fn to_record(&self) -> Value {
         let members = [
@@ -57,12 +68,30 @@ impl Row {
             ("constructPath", self.construct_path.as_ref().map(|path| json!(path))),
             ("properties", Some(json!(self.properties))),
             ("attributes", Some(json!(self.attributes))),
-            ("observedProperties", (!self.observed_keys.is_empty()).then(|| json!({"KmsKeyIds": self.observed_keys}))),
+            ("observedProperties", self.observed_properties()),
             ("dependencies", Some(json!(self.dependencies))),
             ("deletionPolicy", self.deletion_policy.clone()),
             ("provisionedBy", (self.provisioned_by == ProvisionedBy::CloudControl).then(|| json!(self.provisioned_by))),
             (RETAINED_BY_REQUEST, self.retained_by_request.then(|| json!(true))),
         ];
         Value::Object(Map::from_iter(members.into_iter().filter_map(|(name, value)| Some((name.to_owned(), value?)))))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn read(record: &Value) -> Row {
+        row::read("Db", &serde_json::value::to_raw_value(record).unwrap()).unwrap()
+    }
+
+    #[test]
+    fn a_saved_record_still_has_the_observed_secrets_that_ebb_has_to_mask() {
+        let observed = json!({"MasterUserPassword": "hunter22", "Engine": "postgres"});
+        let row = read(
+            &json!({"resourceType": "AWS::RDS::DBInstance", "physicalId": "db", "properties": {}, "observedProperties": observed}),
+        );
+        assert_eq!(read(&row.to_record()).observed_secrets, ["hunter22"]);
     }
 }

@@ -107,7 +107,8 @@ impl Entry {
             // A snapshot needs what its source needed, but leaves no backups of its own.
             saved.properties.shift_remove("DeleteAutomatedBackups");
             row.properties.extend(saved.properties);
-            return Row { dependencies: saved.dependencies, observed_keys: saved.observed_keys, ..row };
+            let Row { dependencies, observed_keys, observed_secrets, .. } = saved;
+            return Row { dependencies, observed_keys, observed_secrets, ..row };
         }
         if saved.policy() == Policy::Retain {
             saved.deletion_policy = Some(json!(if saved.owes_snapshot() { "Snapshot" } else { "Delete" }));
