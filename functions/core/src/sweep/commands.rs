@@ -76,11 +76,24 @@ impl Commands {
             StackEnd::Teardown(result) if result != RunResult::DryRun && !result.is_refusal() => {
                 let run = stack.run_id.as_deref().filter(|_| stack.report.is_some());
                 let report = self.ebb.advise("To save its report", Verb::Report.alone().flags(run.map(Flag::Run)), &request);
+                if let Some(ids) = stack.to_retain.as_ref().filter(|_| !self.sweep.is_of_leftovers()) {
+                    let again = destroy("To continue after you have removed the causes");
+                    return [again, self.retaining(ids, &request), run.and(report)].into_iter().flatten().collect();
+                }
                 [destroy("To continue"), run.and(report)]
             }
             StackEnd::Teardown(_) | StackEnd::NoResult(NoResult::ResultUnknown) => [with_options(TO_SEE, Verb::Plan), None],
         };
         commands.into_iter().flatten().collect()
+    }
+
+    /// Finishes a teardown that would fail every night, for example at the subnets of a saved database.
+    fn retaining(&self, ids: &[String], request: &Value) -> Option<NextCommand> {
+        if ids.is_empty() {
+            return self.ebb.advise(TO_SEE, Verb::List.alone(), request);
+        }
+        let command = Verb::Destroy.with_options(request).option(RequestOption::RetainResources, &json!(ids));
+        self.ebb.advise("To leave in AWS for good what is left, and delete the stack", command, request)
     }
 
     /// For a stack that needs attention. The sweep has not chosen it, so its options are not meant for it.
@@ -98,15 +111,19 @@ impl Commands {
         self.request(which).map(|request| left.call(&self.ebb, &request)).unwrap_or_default()
     }
 
-    /// For the first of the stacks whose next deployments will fail at a retained name.
+    /// For the stacks whose next deployments will fail at a retained name.
     pub(crate) fn way_back(&self, stacks: &[StackReport]) -> Option<NextCommand> {
         let blocked: Vec<&StackReport> = stacks.iter().filter(|stack| stack.has_retained_names).collect();
         let StackReport { stack, region, account, location, .. } = blocked.first()?;
-        let effect = match blocked.len() {
-            1 => "A retained name will fail the next deployment. To get the stack back",
-            _ => "Retained names will fail the next deployments. To get a stack back, name it",
-        };
-        self.ebb.advise(effect, Verb::Leftovers.alone(), &self.request(Which { stack, region, account, location: *location })?)
+        let mut request = self.request(Which { stack, region, account, location: *location })?;
+        if blocked.len() == 1 {
+            let effect = "A retained name will fail the next deployment. To get the stack back";
+            return self.ebb.advise(effect, Verb::Leftovers.alone(), &request);
+        }
+        // The others can be in other regions.
+        request["region"] = Value::Null;
+        let effect = "Retained names will fail the next deployments. To see how to get stacks back".to_owned();
+        Some(NextCommand { effect, command: self.ebb.write_at(Verb::Leftovers.alone(), &request) })
     }
 
     /// The keep outlasts the notice, which ends at `until`.
@@ -147,6 +164,8 @@ impl Commands {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::sweep::payload::{ReadResultRequest, StackResult};
+    use crate::teardown::output::NextInput;
 
     const EXECUTION: &str = "arn:aws:states:us-east-1:123456789012:execution:ebb-sweep:x";
     const ROLE: &str = "arn:aws:iam::210987654321:role/r";
@@ -185,6 +204,21 @@ mod tests {
             (json!({"result": "Deleted"}), &[]),
         ] {
             assert_eq!(commands(&sweep, stack), expected);
+        }
+    }
+
+    #[test]
+    fn a_failure_that_lasts_gets_the_command_that_ends_it() {
+        let many = Vec::from_iter((0..99).map(|n| format!("VpcIsolatedSubnet{n}SubnetE48C5737")));
+        for (ids, way_out) in [
+            (json!(["Subnet", "Vpc"]), Some("ebb destroy S --retain-resource Subnet --retain-resource Vpc --stack-region r")),
+            (json!(many), Some("ebb list S --stack-region r")),
+            (Value::Null, None),
+        ] {
+            let inputs = vec![NextInput { effect: String::new(), input: json!({"stack": "S", "retainResources": ids}) }];
+            let output = Some(json!(RunOutput { next_inputs: inputs, ..RunOutput::new(RunResult::Partial, "2 are left") }));
+            let ended = StackResult::read(&ReadResultRequest { n: 0, step: 0, output, error: None, cause: None });
+            assert_eq!(commands(&sweep(json!({})), json!(ended)).get(1).map(String::as_str), way_out);
         }
     }
 

@@ -259,6 +259,9 @@ pub struct StackResult {
     #[doc(hidden)]
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub has_retained_names: bool,
+    /// If the same teardown would leave the same resources again: their IDs for `retainResources`. It is empty if they do not fit.
+    #[doc(hidden)]
+    pub to_retain: Option<Vec<String>>,
     /// What its teardown has left in AWS.
     #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Tally::is_empty")]
@@ -306,6 +309,10 @@ impl StackResult {
             if result.warnings.pop().is_some() {
                 result.kinds_of_warnings.truncate(result.warnings.len());
                 result.more_warnings += 1;
+                return true;
+            }
+            if let Some(ids) = result.to_retain.as_mut().filter(|ids| !ids.is_empty()) {
+                ids.clear();
                 return true;
             }
             let short = result.message.as_deref().map(|message| text::shorten(message, MOST_MESSAGE));
@@ -357,6 +364,9 @@ impl StackResult {
         let guarded = output.plan.as_ref().map(|plan| plan.guarded.len() + plan.more.get("guarded").unwrap_or(&0));
         let lost_data = guarded.map(|_| lost_data(output.stack.as_deref().unwrap_or_default(), &output.effects));
         let safeguards = guarded.map(|_| Safeguards::of(output.stack.as_deref().unwrap_or_default(), &output.effects));
+        // The first input is the one that ends the stack.
+        let first_input = output.next_inputs.first().filter(|_| result == RunResult::Partial);
+        let to_retain = first_input.and_then(|next| Vec::deserialize(&next.input[crate::RequestOption::RetainResources]).ok());
         let mut message = text::display(&output.message);
         message.extend(output.crash.filter(|_| result == RunResult::Error).map(|crash| format!(": {crash}")));
         message.extend(hint_at_protect_tag(&output.left).map(|hint| format!(". {hint}")));
@@ -395,6 +405,7 @@ impl StackResult {
             lacks_lost_data: lost_data::lacks_names(&output.effects),
             safeguards: safeguards.unwrap_or_default(),
             has_retained_names: output.warning_kinds.contains_key(&WarningKind::RetainedNames),
+            to_retain,
             deleted_data: output.deleted_data,
             still_in_aws: output.still_in_aws,
             short_names,

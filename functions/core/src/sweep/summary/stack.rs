@@ -57,6 +57,9 @@ pub struct StackReport {
     #[doc(hidden)]
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub has_retained_names: bool,
+    /// If the same teardown would leave the same resources again: their IDs for `retainResources`. It is empty if they do not fit.
+    #[doc(hidden)]
+    pub to_retain: Option<Vec<String>>,
     /// For a dry run: the protections that would be switched off, and the final snapshots.
     #[serde(default, skip_serializing_if = "crate::base::json::is_default")]
     pub safeguards: Safeguards,
@@ -267,6 +270,7 @@ impl StackReport {
             losses: Vec::new(),
             has_retained_names: ended.is_some_and(|ended| ended.has_retained_names),
             deleted_data: ended.map(|ended| ended.deleted_data.clone()).unwrap_or_default(),
+            to_retain: ended.and_then(|ended| ended.to_retain.clone()),
             safeguards: Safeguards::default(),
             level: chosen.level,
             after: after.collect(),

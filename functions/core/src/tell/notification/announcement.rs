@@ -98,7 +98,8 @@ fn naming(room: Room, sweep: &Sweep, ebb: &Ebb, until: Millis, stacks: &[Announc
         mail += "\nThe log groups that AWS has made for these stacks are lost, too.\n";
     }
     if !sweep.is_of_leftovers() {
-        mail += "\nThis mail names the lost data that the states show. `ebb plan` also asks AWS.\n";
+        mail += "\nThis mail names the lost data that the states show. `ebb plan` also asks AWS.\n\
+                 To save data for good, run `ebb retain STACK RESOURCE`.\n";
     }
     mail += &format!("\nDashboard: {}\n", link(&dashboard));
     mail += &format!("\nIt chooses {}.\n", choice_in_words(&sweep.options, &sweep.locations));
