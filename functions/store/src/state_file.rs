@@ -14,6 +14,7 @@ pub use after_end::{delete_marker, write_retained};
 use bytes::Bytes;
 use ebb_core::base::text;
 use ebb_core::cdkd::deployment::{DEPLOYED_AT, Deployment};
+use ebb_core::cdkd::destroy::ONE_STACK;
 use ebb_core::cdkd::state::{Belonging, Schemas, peek_region};
 use ebb_core::{
     Bucket, BucketError, BucketErrorKind, Clock, Graph, Layout, Millis, Node, Object, Put, Result, RunError, RunRecord,
@@ -213,7 +214,7 @@ fn run_error(bucket: &str, error: &BucketError) -> RunError {
         )),
         BucketErrorKind::NoSuchBucket => RunResult::BucketNotFound.because(format!("the bucket {bucket} does not exist")),
         BucketErrorKind::TooLarge => RunResult::MalformedState
-            .because(format!("the state {} is too large: {}. `cdkd destroy` can delete the stack", error.key, error.message)),
+            .because(format!("the state {} is too large: {}. {ONE_STACK} can delete the stack", error.key, error.message)),
         _ => RunResult::Error.because(format!("the state in {bucket} could not be read: {error}")),
     }
 }

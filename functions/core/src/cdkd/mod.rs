@@ -2,6 +2,8 @@
 
 pub(crate) mod bucket_folder;
 pub mod deployment;
+#[doc(hidden)]
+pub mod destroy;
 pub mod encoding;
 #[doc(hidden)]
 pub mod history;

@@ -7,6 +7,7 @@ use super::Chosen;
 use super::due::Unknown;
 use super::tree::Tree;
 use crate::base::text;
+use crate::cdkd::destroy;
 use crate::{Refusal, RunError, RunResult};
 
 /// The longest reason, in bytes. That of a problem can name resources, and may be longer.
@@ -70,7 +71,7 @@ impl Problem {
     pub fn advice(self) -> &'static str {
         match self {
             Problem::UnreadableState => {
-                "let Ebb read the state, upgrade Ebb if a newer cdkd wrote it, or delete the stack with `cdkd destroy`"
+                concat!("let Ebb read the state, upgrade Ebb if a newer cdkd wrote it, or use ", destroy::one_stack!())
             }
             Problem::UnreadableDate => {
                 "if the reason names a file, let Ebb read it. Otherwise deploy the stack again; if it has a due tag, first correct \

@@ -6,6 +6,7 @@ use std::sync::OnceLock;
 use super::defects::unreadable;
 use crate::Result;
 use crate::base::json_indent::count_values;
+use crate::cdkd::destroy::ONE_STACK;
 
 /// The most bytes of a state, and of a stack with its nested stacks.
 pub const MAX_BYTES: usize = 56 << 20;
@@ -47,7 +48,7 @@ pub(super) fn over(size: u64, unit: &str, limit: usize) -> String {
 
 pub(super) fn check_one(body: &[u8]) -> Result<()> {
     excess(&[body])
-        .map_or(Ok(()), |why| Err(unreadable(format!("the state is too large: {why}. `cdkd destroy` can delete the stack"))))
+        .map_or(Ok(()), |why| Err(unreadable(format!("the state is too large: {why}. {ONE_STACK} can delete the stack"))))
 }
 
 /// Refuses the states of a stack and its nested stacks if they are too large together.

@@ -7,6 +7,7 @@ use serde_json::value::RawValue;
 
 use super::{Members, StateDoc};
 use crate::base::text;
+use crate::cdkd::destroy::ONE_STACK;
 use crate::{Refusal, Result, RunError, RunResult};
 
 pub const NEWEST_VERSION: u64 = 18;
@@ -80,7 +81,7 @@ impl Schemas {
 fn ways_out(version: u64) -> String {
     format!(
         "Update Ebb; or read what cdkd has changed, and let Ebb's administrator set AcceptSchemaUpTo={version}; or use \
-         `cdkd destroy` for this stack, and pin cdkd to an older version"
+         {ONE_STACK} for this stack, and pin cdkd to an older version"
     )
 }
 
@@ -108,7 +109,7 @@ pub(super) fn explain_defect(version: Option<u64>, defect: RunError) -> RunError
     let Some(version) = version.filter(|version| *version > NEWEST_VERSION) else { return defect };
     let fix = format!(
         "Its structure is not that of the versions up to {NEWEST_VERSION}, so AcceptSchemaUpTo does not help. Update Ebb; or use \
-         `cdkd destroy` for this stack, and pin cdkd to an older version. {}",
+         {ONE_STACK} for this stack, and pin cdkd to an older version. {}",
         defect.message
     );
     RunResult::UnsupportedVersion.because(unsupported(&version.to_string(), &fix))

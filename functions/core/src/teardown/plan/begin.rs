@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use super::{helpers, remnants};
 use crate::base::text;
+use crate::cdkd::destroy::WITH_NO_ECHO;
 use crate::cdkd::resource::holds_mask;
 use crate::cdkd::service_token;
 use crate::cdkd::state::NoAddress;
@@ -19,7 +20,7 @@ use crate::{
 };
 
 /// The handler of a custom resource would use a mask as data.
-const MASKED: &str = "a property is masked or dynamic, so Ebb does not call the handler: run `cdkd destroy`, which has NoEcho values, or name it in retainResources";
+const MASKED: &str = "a property is masked or dynamic, so Ebb does not call the handler: name it in retainResources";
 
 fn refuses(reason: Code, message: &str) -> Preflight {
     Preflight::Refuses { reason, message: text::display(message) }
@@ -120,7 +121,9 @@ fn check(run: &Run, Node { stack, row, fate, .. }: &Node) -> Result<Option<Prefl
         // Most resources need no copy of their properties, which can be long.
         Fate::Delete if !is_custom => row.address().map(|_| no_provider(row)).map_err(no_address),
         _ => match row.to_resource(&run.key().sibling(stack), run.skips_snapshot(stack, row)).map_err(no_address)? {
-            _ if is_custom && holds_mask(&row.properties) => Err((Status::Skipped, Code::MaskedAddress, MASKED.into())),
+            _ if is_custom && holds_mask(&row.properties) => {
+                Err((Status::Skipped, Code::MaskedAddress, format!("{MASKED}. {WITH_NO_ECHO}")))
+            }
             resource => Ok(known_problem(&resource).or_else(|| no_provider(row))),
         },
     }

@@ -15,6 +15,7 @@ mod tests;
 
 use answer::{HandlerAnswer, Payload};
 use ebb_core::base::text;
+use ebb_core::cdkd::destroy::WITH_NO_ECHO;
 use ebb_core::cdkd::keys;
 use ebb_core::cdkd::resource::holds_mask;
 use ebb_core::compat::earlier_response_key;
@@ -101,9 +102,11 @@ pub(crate) async fn delete(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
 async fn by_handler(r: &Resource, cx: &Cx<'_>, log_group: &mut Option<String>) -> DeleteResult {
     let handler = Handler::of(r)?;
     if holds_mask(&r.properties) {
-        let reason = "a property is masked or dynamic, and the handler would take the mask for data: Delete handler not invoked. \
-                      `cdkd destroy` has NoEcho values. To end the stack without it, name the resource in retainResources";
-        return Err(ProviderError::Skip { reason: Code::MaskedAddress, message: reason.into() });
+        let message = format!(
+            "a property is masked or dynamic, and the handler would take the mask for data: Delete handler not invoked. \
+             {WITH_NO_ECHO}. To end the stack without it, name the resource in retainResources"
+        );
+        return Err(ProviderError::Skip { reason: Code::MaskedAddress, message });
     }
     let state: HandlerState = callback_context::read(cx).unwrap_or_default();
     let id = request_id(cx.run, &r.stack, &r.logical_id, state.delivery);

@@ -23,7 +23,7 @@ async fn a_resource_without_a_usable_handler_is_skipped() {
         let (got, text) = skipped(custom.poll().await);
         assert_eq!(got, code, "{properties}");
         let text = text.trim_end_matches(". To end the stack without it, name the resource in retainResources");
-        let text = text.trim_end_matches(". `cdkd destroy` has NoEcho values");
+        let text = text.trim_end_matches(". `cdkd destroy --exclusively` has NoEcho values (an older cdkd needs no flag)");
         assert!(text.starts_with(reason) && text.ends_with("not invoked") | text.ends_with("never sent to AWS"), "{text}");
         assert!(custom.bucket.memory.snapshot().is_empty(), "no response object either");
     }
