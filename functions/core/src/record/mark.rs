@@ -6,6 +6,8 @@
 //! resource or a snapshot that needs the marked resource, or a person's choice to retain it. Ebb removes an entry when its
 //! resource is gone, and deletes the mark with its last entry.
 
+#[cfg(test)]
+mod answers;
 mod namesakes;
 mod needs;
 mod other_copies;
