@@ -6,8 +6,10 @@
 //! resource or a snapshot that needs the marked resource, or a person's choice to retain it. Ebb removes an entry when its
 //! resource is gone, and deletes the mark with its last entry.
 
+mod about;
 #[cfg(test)]
 mod answers;
+mod meaning;
 mod namesakes;
 mod needs;
 mod other_copies;
@@ -16,6 +18,7 @@ mod saved;
 
 use std::collections::BTreeSet;
 
+pub(crate) use meaning::{Chosen, Meaning};
 #[doc(hidden)]
 pub use needs::Question;
 use needs::{FoundAs, replica_regions};
@@ -30,7 +33,7 @@ use crate::cdkd::identity::{Hash, identity_hashes as hashes, unique_id};
 use crate::cdkd::state::bare_row;
 use crate::graph::final_snapshot;
 use crate::record::leftovers::{Entry, LeftoversOfRun};
-use crate::record::same::{Known, Sameness, main_type};
+use crate::record::same::{Known, Sameness};
 use crate::{CallbackContext, Node, ProvisionedBy, RequestOption, Row, Run, StackKey, TaskResult, root_of};
 
 pub const MARK_VERSION: u64 = 4;
@@ -273,55 +276,6 @@ impl Holder {
             HolderKind::Request | HolderKind::Dismissal | HolderKind::Lasting => false,
         };
         self.addressed().filter(|_| ends_with_it && self.region == region)
-    }
-
-    /// Whether a record in `region` means the same resource.
-    pub fn is(&self, row: &Row, region: &str) -> bool {
-        self.has_name_of(row, region) && !self.is_about_another(row, region)
-    }
-
-    /// The same, or it has that type and does not tell which resource it means.
-    pub(crate) fn may_be(&self, row: &Row, region: &str) -> bool {
-        let is_unknown = self.identities.is_empty() && main_type(&self.resource_type) == main_type(&row.resource_type);
-        self.is(row, region) || is_unknown && !self.has_other_unique_id(row)
-    }
-
-    /// The same, or one with the same name. Only one of them can exist, so both are gone once Ebb has deleted that name.
-    #[doc(hidden)]
-    pub fn has_name_of(&self, row: &Row, region: &str) -> bool {
-        !self.own_identities(region).is_disjoint(&hashes(row, region))
-    }
-
-    pub(crate) fn has_name_of_entry(&self, entry: &Entry, region: &str) -> bool {
-        !self.own_identities(region).is_disjoint(&entry.identities(region))
-    }
-
-    pub(crate) fn is_entry(&self, entry: &Entry, region: &str) -> bool {
-        self.has_name_of_entry(entry, region) && !self.has_other_unique_id(&entry.row())
-    }
-
-    /// Whether a choice in the mark of this entry is about its resource. If the list or the mark does not tell, it is.
-    pub(crate) fn may_mean(&self, entry: &Entry, region: &str) -> bool {
-        let is_unknown = self.identities.is_empty() || entry.facts.identities.is_empty() && !entry.can_be_asked();
-        self.is_entry(entry, region) || is_unknown && !self.has_other_unique_id(&entry.row())
-    }
-
-    fn own_identities(&self, region: &str) -> BTreeSet<Hash> {
-        if self.prefix.is_some() { self.identities.clone() } else { hashes(&self.row(), region) }
-    }
-
-    /// Whether it is a choice that has nothing to do with this resource, although both have the same mark: the resource has another
-    /// parent, or AWS has given the name to a new one. Only a worker can tell that [by its age](namesakes).
-    #[doc(hidden)]
-    pub fn is_about_another(&self, row: &Row, region: &str) -> bool {
-        let others = hashes(row, region);
-        let has_other_parent = !self.identities.is_empty() && !others.is_empty() && self.identities.is_disjoint(&others);
-        self.kind.is_choice() && has_other_parent || self.has_other_unique_id(row)
-    }
-
-    /// Only for a choice: [`Holder::compare`] has the rule for needs.
-    fn has_other_unique_id(&self, row: &Row) -> bool {
-        self.kind.is_choice() && self.unique_id.as_deref().zip(unique_id(row)).is_some_and(|(own, other)| own != other)
     }
 
     /// Whether it is this resource of the run, and its data is deleted with it.

@@ -14,12 +14,20 @@ use crate::cdkd::identity::{Hash, identity_hashes, short, unique_id};
 use crate::cdkd::state::bare_row;
 use crate::record::leftovers::{Entry, Kind, is_whole_address};
 
-/// `Unknown` spares a resource as `Same` does, and ends as little as `Different`.
+/// If the answer is `Unknown`, Ebb deletes neither the resource nor the record that protects it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Sameness {
     Same,
     Different,
     Unknown,
+}
+
+/// What the identities and the unique IDs of two records show. Needs and choices both decide by this.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Likeness {
+    /// Whether they have an identity in common. `Unknown` if one of them has none.
+    pub(super) name: Sameness,
+    pub(super) has_other_unique_id: bool,
 }
 
 /// What a record tells about which resource it means.
@@ -69,11 +77,19 @@ impl<'a> Known<'a> {
         }
     }
 
+    pub(super) fn likeness(&self, other: &Known<'_>) -> Likeness {
+        let name = if self.identities.is_empty() || other.identities.is_empty() {
+            Sameness::Unknown
+        } else if self.identities.is_disjoint(&other.identities) {
+            Sameness::Different
+        } else {
+            Sameness::Same
+        };
+        Likeness { name, has_other_unique_id: self.unique_id.zip(other.unique_id).is_some_and(|(own, others)| own != others) }
+    }
+
     pub fn compare(&self, other: &Known<'_>) -> Sameness {
-        match self.unique_id.zip(other.unique_id) {
-            Some((own, others)) if own != others => Sameness::Different,
-            _ => self.compare_names(other),
-        }
+        if self.likeness(other).has_other_unique_id { Sameness::Different } else { self.compare_names(other) }
     }
 
     /// Like [`Known::compare`], but a resource that has taken the name of a deleted one is the same. Only one of them can exist.
@@ -83,19 +99,13 @@ impl<'a> Known<'a> {
         if self.resource_type != other.resource_type || self.copy != other.copy || are_other_backups {
             return Sameness::Different;
         }
-        if self.identities.is_empty() || other.identities.is_empty() {
-            return self.compare_addresses(other);
-        }
-        if self.identities.is_disjoint(&other.identities) {
-            Sameness::Different
-        } else if self.identities != other.identities {
+        match self.likeness(other).name {
+            Sameness::Unknown => self.compare_addresses(other),
             // An inline policy is in several roles, and they have only some of them in common.
-            Sameness::Unknown
-        } else if is_whole_address(self.resource_type) && !self.has_physical_id_of(other) {
+            Sameness::Same if self.identities != other.identities => Sameness::Unknown,
             // Two identities can have the same hash, and one resource can have two forms of its ID.
-            Sameness::Unknown
-        } else {
-            Sameness::Same
+            Sameness::Same if is_whole_address(self.resource_type) && !self.has_physical_id_of(other) => Sameness::Unknown,
+            name => name,
         }
     }
 

@@ -14,16 +14,14 @@ use std::collections::BTreeSet;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use super::{Holder, HolderKind, Mark};
+use super::meaning::{RETAINED_LOGS, UNREAD_STACK};
+use super::{Holder, HolderKind, Mark, Meaning};
 use crate::base::execution::{is_run_id, run_id};
 use crate::cdkd::id_case::is_same_id;
 use crate::cdkd::identity::identity_hashes;
 use crate::record::leftovers::{Entry, Kind, LOG_GROUP, Lives};
 use crate::record::same::{Known, Sameness, main_type};
 use crate::{Current, Millis, Node, Row, Run, StackKey, root_of};
-
-const UNREAD_STACK: &str = "Ebb::Unread";
-const RETAINED_LOGS: &str = "Ebb::RetainedLogs";
 
 /// What the run that wrote an entry saw, if its kind does not tell.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -132,7 +130,7 @@ impl Holder {
 
     #[doc(hidden)]
     pub fn is_for_unread_stack(&self) -> bool {
-        self.marked_type.as_deref() == Some(UNREAD_STACK)
+        self.meaning() == Meaning::UnreadStack
     }
 
     /// The entry for the mark of a retained log group. It is no need: it only says whose list has the group.
@@ -144,7 +142,7 @@ impl Holder {
 
     #[doc(hidden)]
     pub fn is_of_retained_logs(&self) -> bool {
-        self.marked_type.as_deref() == Some(RETAINED_LOGS)
+        self.meaning() == Meaning::RetainedLogs
     }
 
     /// Whether the last run that has written it began before `run`. The ID of a run begins with its start.
@@ -190,15 +188,15 @@ impl Holder {
     /// Whether it ends when a resource of this type is deleted, in whose mark it is. The policy of a secret has the ID of the secret.
     #[doc(hidden)]
     pub fn ends_with_marked(&self, resource_type: &str) -> bool {
-        if self.is_of_retained_logs() {
-            return resource_type == LOG_GROUP;
+        match self.meaning() {
+            Meaning::Choice(_) | Meaning::UnreadStack => false,
+            Meaning::RetainedLogs => resource_type == LOG_GROUP,
+            Meaning::RetainedData => main_type(resource_type) == main_type(&self.resource_type),
+            Meaning::NeededToWork => self.may_need_type(resource_type),
+            Meaning::NeededByData | Meaning::UnreadMark => {
+                self.may_need_type(resource_type) && (self.marked_type.is_some() || ebb_types::parts::is_store(resource_type))
+            }
         }
-        if self.is_retention() {
-            return main_type(resource_type) == main_type(&self.resource_type);
-        }
-        let is_whole =
-            self.marked_type.is_some() || self.kind == HolderKind::Dependent || ebb_types::parts::is_store(resource_type);
-        !self.kind.is_choice() && self.may_need_type(resource_type) && is_whole
     }
 
     /// Whether it is known to be a resource, as opposed to a snapshot or backups.

@@ -1,13 +1,12 @@
 //! The entry of a mark which says that a stack has retained the marked data. That stack's list says it first. The mark takes over
 //! when the data leaves the list because another stack has adopted it.
 
-use super::{Holder, HolderKind};
+use super::meaning::RETAINED_DATA;
+use super::{Holder, HolderKind, Meaning};
 use crate::record::leftovers::{Entry, Kind, LOG_GROUP, LeftBy};
 use crate::record::same::{Known, Sameness};
 use crate::{Node, Run, RunRecord, StackKey, Status};
 
-/// It is no need. As the type of the marked resource, this excludes it from all rules for needs.
-const RETAINED_DATA: &str = "Ebb::RetainedData";
 const WHY: &str = "its stack has retained it";
 
 /// Whether one stack's `Retain` counts in other stacks. Log groups have a rule of their own, and an alias has no data.
@@ -35,7 +34,7 @@ impl Holder {
 
     #[doc(hidden)]
     pub fn is_retention(&self) -> bool {
-        self.marked_type.as_deref() == Some(RETAINED_DATA)
+        self.meaning() == Meaning::RetainedData
     }
 
     /// The stack that has retained `data`, if this entry says so.

@@ -1,7 +1,7 @@
 //! The entries of marks for data that someone has saved without a teardown. They count like those of `retainResources`.
 
 use super::needs::FoundAs;
-use super::{Holder, HolderKind};
+use super::{Chosen, Holder, HolderKind, Meaning};
 use crate::base::execution::run_id;
 use crate::record::leftovers::Entry;
 use crate::request::split_id;
@@ -26,7 +26,7 @@ impl Holder {
     /// Whether it is such an entry, and the data is still in that stack. The choice about the stack then decides, and one
     /// confirmation is enough for all its data.
     pub(crate) fn yields_to_stack_of(&self, run: &Run, node: &Node) -> bool {
-        self.kind == HolderKind::Request && self.is_inside && self.is_of_stack(run) && split_id("", &self.id).0 == node.stack
+        self.meaning() == Meaning::Choice(Chosen::WithItsStack) && self.is_of_stack(run) && split_id("", &self.id).0 == node.stack
     }
 
     /// `key` is that of the entry's list.
@@ -36,7 +36,7 @@ impl Holder {
     }
 
     pub(crate) fn is_saved_while_deployed(&self) -> bool {
-        self.kind == HolderKind::Request && self.found_as == FoundAs::Deployed
+        matches!(self.meaning(), Meaning::Choice(Chosen::WhileDeployed | Chosen::WithItsStack))
     }
 
     /// Whether it can be about a later resource with the name of this leftover. Then the end of the leftover does not end it.

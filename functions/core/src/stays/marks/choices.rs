@@ -8,7 +8,7 @@ use ebb_types::parts::is_store;
 
 use crate::base::{nesting, text};
 use crate::record::foreseen::Offer;
-use crate::record::mark::{Holder, HolderKind, Mark};
+use crate::record::mark::{Chosen, Holder, HolderKind, Mark, Meaning};
 use crate::stays::causes::disposition::Reasons;
 use crate::stays::rule::EmptiedElsewhere;
 use crate::{Fate, Graph, Node, RequestOption, Retention, Row, Run, RunRecord, Status};
@@ -16,13 +16,17 @@ use crate::{Fate, Graph, Node, RequestOption, Retention, Row, Run, RunRecord, St
 /// Whether this entry of its mark retains the resource, whatever its policy says.
 pub(super) fn binds(holder: &Holder, run: &Run, row: &Row) -> bool {
     let is_data = row.is_data_for_choices();
-    match holder.kind {
+    match holder.meaning() {
         // A request is also the way past a role or a subnet that cannot be deleted. The stack's next deployment decides about those again.
-        HolderKind::Request => (is_data || !holder.is_of_stack(run)) && is_about(holder, row, &run.region),
-        HolderKind::Dismissal => is_data && holder.may_be(row, &run.region),
+        Meaning::Choice(Chosen::Named | Chosen::WhileDeployed | Chosen::WithItsStack) => {
+            (is_data || !holder.is_of_stack(run)) && is_about(holder, row, &run.region)
+        }
+        Meaning::Choice(Chosen::Dismissed) => is_data && holder.may_be(row, &run.region),
         // A mark that cannot be read may be that of a request.
-        HolderKind::Lasting => holder.is_unread(),
-        HolderKind::Resource | HolderKind::Dependent => false,
+        Meaning::UnreadMark => true,
+        Meaning::NeededByData | Meaning::NeededToWork | Meaning::RetainedData | Meaning::RetainedLogs | Meaning::UnreadStack => {
+            false
+        }
     }
 }
 

@@ -1,0 +1,94 @@
+//! Says whether a choice is about a resource that has its mark. It is more cautious than [`Holder::compare`] is for needs: a choice
+//! binds whatever it may be about, and ends only with what it is known to be about.
+
+use std::borrow::Cow;
+
+use super::{Holder, hashes};
+use crate::Row;
+use crate::record::leftovers::Entry;
+use crate::record::same::{Known, Likeness, Sameness, main_type};
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum About {
+    It,
+    /// A resource with its name and another unique ID.
+    Namesake,
+    /// A resource with another unique ID, and not with its name.
+    Another,
+    /// A resource with another name, or in another parent.
+    OtherName,
+    /// The entry of the mark does not tell which resource it means.
+    EntryUnclear,
+    /// The other record does not tell.
+    RecordUnclear,
+}
+
+impl Holder {
+    fn about(&self, other: &Known<'_>) -> About {
+        let mut own = self.known();
+        // Version 1 has stored no identities.
+        if self.prefix.is_none() {
+            own.identities = Cow::Owned(hashes(&self.row(), other.region));
+        }
+        let Likeness { name, has_other_unique_id } = own.likeness(other);
+        match (name, has_other_unique_id && self.kind.is_choice()) {
+            (Sameness::Same, false) => About::It,
+            (Sameness::Same, true) => About::Namesake,
+            (_, true) => About::Another,
+            _ if self.identities.is_empty() => About::EntryUnclear,
+            (Sameness::Unknown, false) => About::RecordUnclear,
+            (Sameness::Different, false) => About::OtherName,
+        }
+    }
+
+    fn about_entry(&self, entry: &Entry, region: &str) -> About {
+        self.about(&Known { identities: Cow::Owned(entry.identities(region)), ..Known::of_row(&entry.row(), region) })
+    }
+
+    /// Whether a record in `region` means the same resource.
+    pub fn is(&self, row: &Row, region: &str) -> bool {
+        self.about(&Known::of_row(row, region)) == About::It
+    }
+
+    pub(crate) fn is_entry(&self, entry: &Entry, region: &str) -> bool {
+        self.about_entry(entry, region) == About::It
+    }
+
+    /// Whether it has that name. Only one such resource can exist, so all are gone once Ebb has deleted that name.
+    #[doc(hidden)]
+    pub fn has_name_of(&self, row: &Row, region: &str) -> bool {
+        matches!(self.about(&Known::of_row(row, region)), About::It | About::Namesake)
+    }
+
+    pub(crate) fn has_name_of_entry(&self, entry: &Entry, region: &str) -> bool {
+        matches!(self.about_entry(entry, region), About::It | About::Namesake)
+    }
+
+    /// Whether a choice in the mark of this row counts for it.
+    pub(crate) fn may_be(&self, row: &Row, region: &str) -> bool {
+        match self.about(&Known::of_row(row, region)) {
+            About::It => true,
+            About::EntryUnclear => main_type(&self.resource_type) == main_type(&row.resource_type),
+            About::Namesake | About::Another | About::OtherName | About::RecordUnclear => false,
+        }
+    }
+
+    /// Whether a choice in the mark of this leftover counts for it. If the list or the mark does not tell, it does.
+    pub(crate) fn may_mean(&self, entry: &Entry, region: &str) -> bool {
+        match self.about_entry(entry, region) {
+            About::It | About::EntryUnclear => true,
+            About::OtherName | About::RecordUnclear => entry.facts.identities.is_empty() && !entry.can_be_asked(),
+            About::Namesake | About::Another => false,
+        }
+    }
+
+    /// Whether it is a choice that has nothing to do with this resource, although both have the same mark: the resource has another
+    /// parent, or AWS has given the name to a new one. Only a worker can tell that [by its age](super::namesakes).
+    #[doc(hidden)]
+    pub fn is_about_another(&self, row: &Row, region: &str) -> bool {
+        match self.about(&Known::of_row(row, region)) {
+            About::Namesake | About::Another | About::OtherName => self.kind.is_choice(),
+            About::It | About::EntryUnclear | About::RecordUnclear => false,
+        }
+    }
+}

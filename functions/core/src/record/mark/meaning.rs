@@ -1,0 +1,56 @@
+//! What an entry of a mark means. The stored form spreads that over several fields, so that older versions of Ebb can read it.
+
+use super::needs::FoundAs;
+use super::{Holder, HolderKind};
+
+// No resource has one of these types. As the type of the marked resource, each excludes its entry from the rules for needs.
+pub(super) const RETAINED_DATA: &str = "Ebb::RetainedData";
+pub(super) const RETAINED_LOGS: &str = "Ebb::RetainedLogs";
+pub(super) const UNREAD_STACK: &str = "Ebb::Unread";
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Meaning {
+    /// A person wants the marked resource to stay.
+    Choice(Chosen),
+    /// Data, a snapshot or backups need it.
+    NeededByData,
+    /// A resource that stays does not work without it, or lies in it.
+    NeededToWork,
+    /// A stack has retained the marked data, and another one has adopted it.
+    RetainedData,
+    /// The list of this entry's stack has the marked log group.
+    RetainedLogs,
+    /// A leftover may need anything of the marked stack, which its run could not read.
+    UnreadStack,
+    /// Ebb cannot read the mark, so it may mean any of the others.
+    UnreadMark,
+}
+
+/// How a person has made a choice.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Chosen {
+    /// A run has retained it by request, or someone has saved its leftover.
+    Named,
+    /// Someone has saved it while a state recorded it.
+    WhileDeployed,
+    /// Someone has saved the nested stack that recorded it.
+    WithItsStack,
+    Dismissed,
+}
+
+impl Holder {
+    pub(crate) fn meaning(&self) -> Meaning {
+        match (self.kind, self.marked_type.as_deref()) {
+            _ if self.is_unread => Meaning::UnreadMark,
+            (HolderKind::Dismissal, _) => Meaning::Choice(Chosen::Dismissed),
+            (HolderKind::Request, _) if self.is_inside => Meaning::Choice(Chosen::WithItsStack),
+            (HolderKind::Request, _) if self.found_as == FoundAs::Deployed => Meaning::Choice(Chosen::WhileDeployed),
+            (HolderKind::Request, _) => Meaning::Choice(Chosen::Named),
+            (_, Some(RETAINED_DATA)) => Meaning::RetainedData,
+            (_, Some(RETAINED_LOGS)) => Meaning::RetainedLogs,
+            (_, Some(UNREAD_STACK)) => Meaning::UnreadStack,
+            (HolderKind::Dependent, _) => Meaning::NeededToWork,
+            (HolderKind::Resource | HolderKind::Lasting, _) => Meaning::NeededByData,
+        }
+    }
+}
