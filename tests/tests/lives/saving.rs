@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use ebb_tests::sim::lives::parts::{
-    bucket, custom_resource, database, emptier, function, glue_database, glue_table, key, nested_stack, record, role, table,
-    topic, zone,
+    bucket, custom_resource, database, emptier, function, glue_database, glue_table, key, nested_stack, record, role,
+    security_group, table, topic, zone,
 };
 use ebb_tests::sim::lives::{Part, Story, saving_in};
 use serde_json::{Value, json};
@@ -108,6 +108,56 @@ fn data_in_a_nested_stack_is_saved_by_either_stack_or_with_the_whole_nested_one(
         story.stays(&[&table("Orders")]);
         story.is_gone(&[&table("Control")]);
     }
+}
+
+#[test]
+fn a_name_in_aws_saves_the_deployed_table_although_the_list_has_a_dead_one() {
+    let mut story = Story::default();
+    let old = table("Orders").retained();
+    let new = old.namesake().policy("Delete");
+    leave(&mut story, "Preview1", &[&old]);
+    story.delete_by_hand(&old);
+    story.deploy("Preview1", &[&new, &table("Control")]);
+    let saving = story.retain("Preview1", &[new.physical_id()]);
+    assert!(saving.is_complete() && !saving.chosen[0].is_leftover, "{story}");
+    story.tidy_for_weeks(3);
+    sweep_and_tidy(&mut story);
+    story.stays(&[&new]);
+    story.is_gone(&[&table("Control")]);
+}
+
+#[test]
+fn a_table_that_was_restored_before_the_choice_is_saved_and_a_later_one_is_not() {
+    for is_restored_first in [true, false] {
+        let mut story = Story::default();
+        let old = table("Orders");
+        let restored = old.namesake();
+        story.deploy("Preview1", &[&old]);
+        story.delete_by_hand(&old);
+        if is_restored_first {
+            story.create_by_hand(&restored);
+        }
+        story.retain("Preview1", &["Orders"]);
+        story.pass_days(1);
+        story.deploy("Preview1", &[&restored]);
+        sweep_and_tidy(&mut story);
+        story.check(story.exists(&restored) == is_restored_first, "the choice is for the table that existed then");
+    }
+}
+
+#[test]
+fn the_answer_warns_of_rollbacks_networks_and_nested_stacks() {
+    let mut story = Story::default();
+    let group = security_group("Access");
+    let db = database("Db").naming(&group, "VPCSecurityGroups", json!([group.physical_id()]));
+    story.deploy("Preview1~Store", &[&table("Orders")]);
+    let store = nested_stack("Preview1", "Store");
+    story.deploy("Preview1", &[&bucket("Uploads"), &bucket("Safe").retained(), &group, &db, &database("Alone"), &store]);
+    for (name, words) in [("Uploads", "rollback"), ("Safe", ""), ("Db", "Partial"), ("Alone", ""), ("Orders", "no import")] {
+        let limit = story.retain("Preview1", &[name]).chosen[0].limit.clone().unwrap_or_default();
+        assert!(limit.contains(words) && limit.is_empty() == words.is_empty(), "{name}: {limit}");
+    }
+    assert!(story.retain("Preview1", &["Uploads"; 5000]).problems[0].contains("at most 100"));
 }
 
 #[test]

@@ -2,7 +2,7 @@
 //! the bucket `Uploads`, a request retains `Uploads`, and its run has `Uploads0F311359`.
 
 use super::input::invalid;
-use super::label::{Named, ShortNames, short_type};
+use super::label::{Named, ShortNames, short_path, short_type};
 use super::{resource_ids, short_id, split_id};
 use crate::base::text;
 use crate::{Refusal, RequestOption, Result, Row, Run, RunError};
@@ -77,6 +77,15 @@ impl Candidate {
         self.named().iter().any(|named| named.answers_to(stack, typed))
     }
 
+    /// The `stack/LogicalId` of its resource, if that is in a nested stack of `stack`, and has the name `typed` in there.
+    pub(crate) fn id_if_nested_as(&self, stack: &str, typed: &str) -> Option<&str> {
+        let id = self.origin().unwrap_or(&self.id);
+        let own_stack = split_id(stack, id).0;
+        let path = short_path(stack, self.construct_path.as_deref().unwrap_or_default());
+        let has_name = self.answers_to(own_stack, typed) || path.ends_with(&format!("/{typed}"));
+        (own_stack != stack && has_name).then_some(id)
+    }
+
     fn describe(&self, stack: &str) -> String {
         let in_aws = self.leftover.as_ref().map(|names| format!(" {}", names.in_aws)).unwrap_or_default();
         text::display(&format!("{} ({}{in_aws})", short_id(stack, &self.id), short_type(&self.resource_type)))
@@ -97,6 +106,8 @@ pub fn resolve(run: &Run, candidates: &[Candidate]) -> Result<Run> {
 
 /// An error names the `command` in which a person has typed the names, instead of the field of a request.
 pub(crate) fn resolve_typed_in(run: &Run, candidates: &[Candidate], command: Option<&str>) -> Result<Run> {
+    // The work of `rejoined` is cubic in the number of names.
+    resource_ids::check(&run.stack, &run.retain_resources, &[])?;
     let ids = |field, names: &[String]| -> Result<Vec<String>> {
         let names = rejoined(&run.stack, names, candidates);
         names.iter().map(|typed| exact_id(&run.stack, field, typed, candidates, command)).collect()

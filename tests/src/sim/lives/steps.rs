@@ -126,6 +126,12 @@ impl Story {
         }
     }
 
+    /// No state knows of it, as after the restore of a backup.
+    pub fn create_by_hand(&mut self, part: &Part) {
+        self.tell(format!("someone creates {:?}", part.id()));
+        self.account().contents().deploy(part, self.now());
+    }
+
     pub fn take_snapshot(&mut self, database: &Part) -> Id {
         self.tell(format!("someone takes a snapshot of {:?}", database.id()));
         let name = format!("{}-by-hand-{}", database.physical_id(), self.now());

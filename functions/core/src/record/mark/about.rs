@@ -11,6 +11,8 @@ use crate::record::same::{Known, Likeness, Sameness, main_type};
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum About {
     It,
+    /// A resource with its name, which may have been restored before the choice. Only its age in AWS tells.
+    MaybeRestored,
     /// A resource with its name and another unique ID.
     Namesake,
     /// A resource with another unique ID, and not with its name.
@@ -33,6 +35,7 @@ impl Holder {
         let Likeness { name, has_other_unique_id } = own.likeness(other);
         match (name, has_other_unique_id && self.kind.is_choice()) {
             (Sameness::Same, false) => About::It,
+            (Sameness::Same, true) if self.may_have_stale_id() => About::MaybeRestored,
             (Sameness::Same, true) => About::Namesake,
             (_, true) => About::Another,
             _ if self.identities.is_empty() => About::EntryUnclear,
@@ -57,17 +60,17 @@ impl Holder {
     /// Whether it has that name. Only one such resource can exist, so all are gone once Ebb has deleted that name.
     #[doc(hidden)]
     pub fn has_name_of(&self, row: &Row, region: &str) -> bool {
-        matches!(self.about(&Known::of_row(row, region)), About::It | About::Namesake)
+        matches!(self.about(&Known::of_row(row, region)), About::It | About::MaybeRestored | About::Namesake)
     }
 
     pub(crate) fn has_name_of_entry(&self, entry: &Entry, region: &str) -> bool {
-        matches!(self.about_entry(entry, region), About::It | About::Namesake)
+        matches!(self.about_entry(entry, region), About::It | About::MaybeRestored | About::Namesake)
     }
 
     /// Whether a choice in the mark of this row counts for it.
     pub(crate) fn may_be(&self, row: &Row, region: &str) -> bool {
         match self.about(&Known::of_row(row, region)) {
-            About::It => true,
+            About::It | About::MaybeRestored => true,
             About::EntryUnclear => main_type(&self.resource_type) == main_type(&row.resource_type),
             About::Namesake | About::Another | About::OtherName | About::RecordUnclear => false,
         }
@@ -76,7 +79,7 @@ impl Holder {
     /// Whether a choice in the mark of this leftover counts for it. If the list or the mark does not tell, it does.
     pub(crate) fn may_mean(&self, entry: &Entry, region: &str) -> bool {
         match self.about_entry(entry, region) {
-            About::It | About::EntryUnclear => true,
+            About::It | About::MaybeRestored | About::EntryUnclear => true,
             About::OtherName | About::RecordUnclear => entry.facts.identities.is_empty() && !entry.can_be_asked(),
             About::Namesake | About::Another => false,
         }
@@ -88,7 +91,7 @@ impl Holder {
     pub fn is_about_another(&self, row: &Row, region: &str) -> bool {
         match self.about(&Known::of_row(row, region)) {
             About::Namesake | About::Another | About::OtherName => self.kind.is_choice(),
-            About::It | About::EntryUnclear | About::RecordUnclear => false,
+            About::It | About::MaybeRestored | About::EntryUnclear | About::RecordUnclear => false,
         }
     }
 }

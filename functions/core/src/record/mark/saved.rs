@@ -39,9 +39,15 @@ impl Holder {
         matches!(self.meaning(), Meaning::Choice(Chosen::WhileDeployed | Chosen::WithItsStack))
     }
 
+    /// After someone has restored a table under its name, the state has the old unique ID until cdkd updates the table. So that ID
+    /// decides nothing if AWS can date the resource.
+    pub(super) fn may_have_stale_id(&self) -> bool {
+        self.is_saved_while_deployed() && self.row().to_date().is_some()
+    }
+
     /// Whether it can be about a later resource with the name of this leftover. Then the end of the leftover does not end it.
     pub(crate) fn may_be_for_successor(&self, entry: &Entry) -> bool {
-        let have_unique_ids = self.unique_id.is_some() && entry.facts.unique_id().is_some();
+        let have_unique_ids = self.unique_id.is_some() && entry.facts.unique_id().is_some() && !self.may_have_stale_id();
         self.is_saved_while_deployed() && !have_unique_ids && self.run_id > run_id("", entry.left_at + 1)
     }
 }

@@ -4,6 +4,7 @@
 //! For example, `tidy` has just planned the delete of the table `Orders` when someone runs `ebb retain Shop Orders`. The choice is
 //! written, but the answer names that teardown and does not say "saved".
 
+mod limits;
 mod names;
 mod threats;
 

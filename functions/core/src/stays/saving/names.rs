@@ -1,8 +1,8 @@
 //! Finds the data that a person names, in the states of a stack and among its leftovers.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use super::SavedData;
+use super::{SavedData, limits};
 use crate::base::nearest::nearest;
 use crate::base::{nesting, text};
 use crate::cdkd::kms::{alias_and_key, is_data, key_id};
@@ -36,6 +36,8 @@ pub enum Among {
 pub struct StackRecords {
     /// Only the data, because nothing has checked that all states fit into memory.
     nodes: Vec<Node>,
+    /// The IDs of the data that lies in a network or a container of its own stack.
+    enclosed: BTreeSet<String>,
     in_states: Vec<Candidate>,
     entries: Vec<Entry>,
     in_list: Vec<Candidate>,
@@ -57,7 +59,11 @@ impl StackRecords {
         for row in state.rows() {
             self.in_states.push(Candidate::of_row(stack, &row));
             if row.is_data_for_choices() {
-                self.nodes.push(Node::new(stack, row));
+                let node = Node::new(stack, row);
+                if limits::is_enclosed(&node, state) {
+                    self.enclosed.insert(node.id.clone());
+                }
+                self.nodes.push(node);
             }
         }
     }
@@ -83,12 +89,20 @@ impl StackRecords {
         for (n, typed) in run.retain_resources.iter().enumerate() {
             let mut in_states = meant(&for_states, n, &self.in_states);
             let mut in_list = meant(&for_list, n, &self.in_list);
+            if let Ok(found) = &mut in_states
+                && (among == Among::Both || found.is_empty())
+            {
+                found.extend(self.with_name_in_aws(typed));
+            }
             if among == Among::States && in_states.as_ref().is_ok_and(|found| !found.is_empty()) {
                 in_list = Ok(Vec::new());
             } else if among == Among::Leftovers && in_list.as_ref().is_ok_and(|found| !found.is_empty()) {
                 in_states = Ok(Vec::new());
             }
-            let candidates = [in_states?, in_list?].concat();
+            let mut candidates = [in_states?, in_list?].concat();
+            if candidates.is_empty() && among == Among::Both {
+                candidates = self.in_nested_stack(&run.stack, typed);
+            }
             if let Some(error) = self.unread_list.as_ref().filter(|_| candidates.is_empty() || among == Among::Leftovers) {
                 return Err(error.clone());
             }
@@ -97,6 +111,25 @@ impl StackRecords {
             }
         }
         Ok(named)
+    }
+
+    /// Only data answers to its physical ID, because a bucket's policy has that of the bucket.
+    fn with_name_in_aws(&self, typed: &str) -> Vec<&Candidate> {
+        let data = self.nodes.iter().filter(|node| node.row.address().is_ok_and(|id| id == typed));
+        data.filter_map(|node| self.in_states.iter().find(|one| one.id == node.id)).collect()
+    }
+
+    /// The records of the one resource that has this name inside its nested stack. Empty if several have it.
+    fn in_nested_stack(&self, stack: &str, typed: &str) -> Vec<&Candidate> {
+        let mut ids = BTreeSet::new();
+        let mut found = Vec::new();
+        for one in self.in_states.iter().chain(&self.in_list) {
+            if let Some(id) = one.id_if_nested_as(stack, typed) {
+                ids.insert(id);
+                found.push(one);
+            }
+        }
+        if ids.len() == 1 { found } else { Vec::new() }
     }
 
     /// Returns whether one of the candidates is data.
@@ -128,7 +161,11 @@ impl StackRecords {
         }
         let mut waiting = self.entries.iter().filter(|entry| entry.kind == Kind::PendingDeletion);
         if let Some(key) = waiting.find(|key| key.named().answers_to(stack, typed)) {
-            return format!("AWS is deleting the key {name}. To rescue it, cancel the deletion of {} in KMS", key.physical_id);
+            return format!(
+                "AWS is deleting the key {name}, unless someone has rescued it. To rescue it, cancel the deletion of {} in KMS. \
+                 Ebb does not delete a rescued key until a stack imports it, so save it then",
+                key.physical_id
+            );
         }
         let of_states = short_names(stack, &self.in_states);
         let of_list = self.names_in_list(stack);
@@ -154,13 +191,13 @@ impl StackRecords {
         let of_states = short_names(stack, &self.in_states);
         let of_list = self.names_in_list(stack);
         let mut all = Vec::new();
-        for Node { id, row, .. } in &named.nodes {
+        for node @ Node { id, row, .. } in &named.nodes {
             all.push(ChosenData {
                 id: text::brief(short_id(stack, id), 400),
                 what: text::brief(&format!("{} {}", noun(&row.resource_type), of_states.of(stack, id)), 150),
                 physical_id: text::brief(row.address().ok().filter(|_| !row.is_nested_stack()).unwrap_or_default(), 150),
                 is_leftover: false,
-                limit: limit_of(&row.resource_type),
+                limit: limits::of_deployed(node, self.enclosed.contains(id)),
             });
         }
         for entry in &named.entries {
@@ -175,7 +212,7 @@ impl StackRecords {
                         text::brief(&entry.physical_id, 150)
                     },
                     is_leftover: true,
-                    limit: limit_of(&entry.resource_type).filter(|_| !entry.is_copy()),
+                    limit: limits::of_leftover(entry),
                 });
             }
         }
@@ -228,16 +265,6 @@ impl StackRecords {
         let has_nodes = named.nodes.iter().all(|node| recorded.contains(&&node.id));
         has_nodes && named.entries.iter().all(|entry| self.entries.iter().any(|now| now.kind == entry.kind && now.is_same(entry)))
     }
-}
-
-/// What a person may expect of the choice, and does not get.
-fn limit_of(resource_type: &str) -> Option<String> {
-    if resource_type == "AWS::CloudFormation::Stack" {
-        return Some("a teardown that names this nested stack itself also counts as a confirmation".to_owned());
-    }
-    let mut parts = ebb_types::find(resource_type).contains.iter();
-    let part = parts.find(|part| ebb_types::parts::is_route(part))?;
-    Some(format!("a teardown still deletes each {} of its stack in it that leads to another resource", noun(part)))
 }
 
 /// The candidates that the name number `n` of a resolved run means.

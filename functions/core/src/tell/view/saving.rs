@@ -76,7 +76,9 @@ impl SavingWords<'_> {
     pub fn at_risk(self, risks: &[Risk]) -> ProblemGroup {
         let mut entries: Vec<Entry> = risks.iter().map(|risk| Entry::plain(said(&risk.why))).collect();
         entries.push(Entry::plain(
-            "Every later teardown follows the choice. AWS finishes a delete that it has accepted.".to_owned(),
+            "Every later teardown follows the choice. AWS finishes a delete that it has accepted. If that leaves a final \
+             snapshot, save the snapshot, too."
+                .to_owned(),
         ));
         let mut commands: Vec<String> = risks.iter().map(|risk| self.stop(risk)).collect();
         commands.dedup();
