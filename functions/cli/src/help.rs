@@ -36,7 +36,11 @@ const PAGES: &[Page] = &[
         ["keep Preview-42 --for 7d --why 'load test'", "keep Preview-42 Preview-43 --for 36h"],
     ),
     page("release", &["account", "stack-region"], ["release Preview-42", "release Preview-42 --account 210987654321"]),
-    page("retain", &["account", "stack-region", "json"], ["retain Preview-42 Orders", "retain Preview-42 Uploads Users"]),
+    page(
+        "retain",
+        &["undo", "account", "stack-region", "json"],
+        ["retain Preview-42 Orders Uploads", "retain --undo Preview-42 Orders"],
+    ),
     page("unlock", &["yes", "account", "stack-region"], ["unlock Preview-42", "unlock Preview-42 --stack-region eu-west-1"]),
     page(
         "sweep",

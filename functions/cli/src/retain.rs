@@ -1,9 +1,12 @@
 //! `ebb retain`.
 
+mod undo;
+
 use ebb_core::RunResult;
-use ebb_core::tell::client::{RetainAnswer, RetainRequest};
+use ebb_core::tell::client::{RetainAnswer, RetainRequest, UndoRequest};
 use ebb_core::tell::payload::KeeperRequest;
 use ebb_core::tell::view::{ProblemGroup, SavingWords};
+use serde::de::DeserializeOwned;
 use serde_json::json;
 
 use crate::app::{App, INSTALLER};
@@ -17,20 +20,33 @@ use crate::{advice, problems};
 pub(crate) struct Args {
     /// The stack's name, as cdkd shows it. The stack can be deployed or deleted
     stack: String,
-    /// The data or the keys, by the names that a plan or `ebb leftovers` shows
+    /// The data or the keys, by their names in AWS, or by those that a plan or `ebb leftovers` shows
     #[arg(value_name = "RESOURCE", required = true, value_delimiter = ',')]
     resources: Vec<String>,
+    /// Let the template decide about this saved, deployed data again
+    #[arg(long)]
+    undo: bool,
+    /// Do not ask before an undo
+    #[arg(long, short, requires = "undo")]
+    yes: bool,
     #[command(flatten)]
     at: StackFlags,
 }
 
-pub(crate) async fn retain(Args { stack, resources, at }: &Args, app: &App, screen: &Screen) -> Result<ExitCode> {
+pub(crate) async fn retain(Args { stack, resources, undo, yes, at }: &Args, app: &App, screen: &Screen) -> Result<ExitCode> {
     let mut resources: Vec<String> = resources.iter().map(|name| name.trim().to_owned()).collect();
     resources.retain(|name| !name.is_empty());
     if resources.is_empty() {
-        return Err(Error::invalid("nothing was saved: RESOURCE is empty. Name the data as a plan or `ebb leftovers` shows it"));
+        let done = if *undo { "changed" } else { "saved" };
+        return Err(Error::invalid(format!(
+            "nothing was {done}: RESOURCE is empty. Name the data as a plan or `ebb leftovers` shows it"
+        )));
     }
     let place = at.place.place(app.home())?;
+    if *undo {
+        let request = UndoRequest { place, stack: stack.clone(), region: at.stack_region.clone(), resources, agreed: None };
+        return undo::undo(request, *yes, app, screen).await;
+    }
     let request = RetainRequest { place, stack: stack.clone(), region: at.stack_region.clone(), resources, dry_run: false };
     let answer = ask(&request, app).await;
     let answer = answer.map_err(|error| Error { message: format!("the data is not saved: {error}"), ..error })?;
@@ -54,10 +70,14 @@ pub(crate) async fn retain(Args { stack, resources, at }: &Args, app: &App, scre
 pub(crate) async fn ask(request: &RetainRequest, app: &App) -> Result<RetainAnswer> {
     let checked = request.place.check_stack(&request.stack, request.region.as_deref());
     checked.map_err(|error| quoting_stack(error.into(), &request.stack))?;
-    match app.change(json!(KeeperRequest::Retain(request.clone()))).await {
+    send(KeeperRequest::Retain(request.clone()), "ebb retain", app).await
+}
+
+async fn send<T: DeserializeOwned>(request: KeeperRequest, command: &str, app: &App) -> Result<T> {
+    match app.change(json!(request)).await {
         // The function for operators has this result only for an action that it does not know.
         Err(error) if error.result == RunResult::InvalidRequest => {
-            Err(Error::new(format!("the installed Ebb is too old for `ebb retain`, so update it with {INSTALLER}")))
+            Err(Error::new(format!("the installed Ebb is too old for `{command}`, so update it with {INSTALLER}")))
         }
         answer => answer,
     }

@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 
 use crate::Deps;
 
-const ACTIONS: [&str; 5] = ["keep", "release", "force-unlock", "dismiss", "retain"];
+const ACTIONS: [&str; 6] = ["keep", "release", "force-unlock", "dismiss", "retain", "undo-retain"];
 
 pub(crate) async fn pass_on(change: &Value, deps: &Deps) -> Value {
     let answer = if !deps.settings.operates {

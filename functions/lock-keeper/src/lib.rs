@@ -1,5 +1,5 @@
 //! The lock-keeper takes and renews the locks of a run. For a person, it also removes a lock, keeps and releases a stack, dismisses
-//! leftovers and saves data. The Lambda function and the simulation both call [`handle`].
+//! leftovers, saves data and undoes that. The Lambda function and the simulation both call [`handle`].
 
 mod acquire;
 mod admit;
@@ -7,6 +7,7 @@ mod force_unlock;
 mod keep;
 mod renew;
 mod retain;
+mod undo;
 
 #[cfg(test)]
 mod testing;
@@ -58,6 +59,7 @@ pub async fn handle(request: KeeperRequest, deps: &Deps) -> Result<Value, Failur
         KeeperRequest::Keep(request) => write(&keep::keep(&request, deps).await?),
         KeeperRequest::Dismiss(request) => write(&keep::dismiss(&request, deps).await?),
         KeeperRequest::Retain(request) => write(&Box::pin(retain::retain(&request, deps)).await?),
+        KeeperRequest::UndoRetain(request) => write(&Box::pin(undo::undo(&request, deps)).await?),
         KeeperRequest::Release(request) => write(&keep::release(&request, deps).await?),
     }
 }

@@ -26,6 +26,7 @@ mod rows;
 mod saving;
 mod survivors;
 mod tidying;
+mod undo;
 mod unread;
 mod will_it_be_deleted;
 

@@ -121,7 +121,7 @@ async fn tell_nothing_saved(args: &Args, answers: &Answers<Leftovers>, app: &App
         resources.push(name.to_owned());
     }
     let mut groups = Vec::new();
-    // Whoever filters by kind or age does not mean all data, and no command takes a choice back.
+    // Whoever filters by kind or age does not mean all data, and a choice lasts.
     let is_clear = !resources.is_empty() || args.filter.kind.is_empty() && args.filter.older_than.is_none();
     for OfPlace { place, .. } in answers.found.iter().filter(|_| is_clear) {
         let region = args.filter.at.stack_region.clone();

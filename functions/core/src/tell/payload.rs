@@ -269,6 +269,9 @@ pub enum KeeperRequest {
     /// Save data without a teardown. Only an operator requests this.
     #[doc(hidden)]
     Retain(crate::tell::client::RetainRequest),
+    /// End such a choice. As a field of `Retain`, an older installation would ignore this, and save the data.
+    #[doc(hidden)]
+    UndoRetain(crate::tell::client::UndoRequest),
 }
 
 /// `$$.Execution` of a state machine. Unlike the answer of DescribeExecution, it is never out of date.

@@ -17,6 +17,9 @@ pub(super) async fn find(at: Neighbourhood<'_>, nodes: &mut [Node], gone: &Gone)
     if is_saved_stack(at.bucket, &at.run.key()).await? {
         ids.extend(nodes.iter().filter(|node| ebb_types::parts::is_store(&node.row.resource_type)).map(|node| node.id.clone()));
     }
+    if !ids.is_empty() {
+        at.guardrails.check_ending_choice("the teardown of a saved nested stack")?;
+    }
     if at.run.confirm_resources.is_empty() {
         return Ok(ids);
     }

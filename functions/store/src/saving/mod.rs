@@ -1,7 +1,9 @@
 //! Writes a person's choice to save data, and then looks for the teardowns that run. [`ebb_core::stays::saving`] has the rule.
 
+mod deployed;
 mod records;
 mod running;
+mod undo;
 
 use ebb_core::base::{nesting, text};
 use ebb_core::cdkd::keys::needed_key;
@@ -108,16 +110,22 @@ impl Saver<'_> {
 
 /// Whether someone has saved this nested stack, or one that it is in.
 pub async fn is_saved_stack(bucket: &dyn Bucket, key: &StackKey) -> Result<bool> {
+    Ok(saved_stack(bucket, key, &[]).await?.is_some())
+}
+
+/// The ID that the innermost such stack has in its parent, apart from the `ignored` IDs.
+async fn saved_stack(bucket: &dyn Bucket, key: &StackKey, ignored: &[&str]) -> Result<Option<String>> {
     let place = Run { prefix: key.prefix.clone(), region: key.region.clone(), ..Run::default() };
     let mut stack = key.stack.as_str();
     while let Some((parent, logical_id)) = nesting::split_nested(stack) {
-        let holders = marks::holders(bucket, &retained::key_by_id(&place, &format!("{parent}/{logical_id}"))).await?;
-        if holders.iter().any(|holder| holder.kind.is_choice()) {
-            return Ok(true);
+        let id = format!("{parent}/{logical_id}");
+        let holders = marks::holders(bucket, &retained::key_by_id(&place, &id)).await?;
+        if holders.iter().any(|holder| holder.kind.is_choice()) && !ignored.contains(&id.as_str()) {
+            return Ok(Some(id));
         }
         stack = parent;
     }
-    Ok(false)
+    Ok(None)
 }
 
 fn just_gone() -> Risk {

@@ -58,6 +58,7 @@ fn tell(seed: u64, steps: usize, end: fn(&mut Generator)) -> Told {
     let mut generator = Generator {
         story: Story::of(scenario),
         rng: Rng::new(seed, "many lives"),
+        undo_rng: Rng::new(seed, "undos and names"),
         oracle: Oracle::default(),
         rows: BTreeMap::new(),
         has_faults,
@@ -70,6 +71,7 @@ fn tell(seed: u64, steps: usize, end: fn(&mut Generator)) -> Told {
     for _ in 0..steps {
         if generator.alarms.is_empty() {
             generator.step();
+            generator.maybe_undo();
         }
     }
     end(&mut generator);
@@ -82,6 +84,8 @@ fn tell(seed: u64, steps: usize, end: fn(&mut Generator)) -> Told {
 struct Generator {
     story: Story,
     rng: Rng,
+    /// Chooses the undos, and the names that people type.
+    undo_rng: Rng,
     oracle: Oracle,
     /// The last row of each resource.
     rows: BTreeMap<Id, Part>,

@@ -153,6 +153,14 @@ impl Oracle {
         }
     }
 
+    /// A fault, or a teardown that has just begun, can leave it saved all the same.
+    pub(super) fn undone(&mut self, id: &Id) {
+        if let Some(known) = self.known.get_mut(id) {
+            known.is_spared = false;
+            known.may_stay = true;
+        }
+    }
+
     pub(super) fn deleted_by_hand(&mut self, id: &Id) {
         let is_listed = self.is_listed(id);
         let known = self.forget(id);

@@ -3,7 +3,10 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use ebb_core::Millis;
 use ebb_core::request::saving::Saving;
+use ebb_core::tell::client::UndoAnswer;
+use ebb_testing::reference::events_of_push;
 use serde_json::{Value, json};
 
 use super::Part;
@@ -21,6 +24,8 @@ pub(super) struct Meanwhile {
 #[derive(Clone, Debug, Default)]
 pub struct Heard {
     pub is_saved: bool,
+    /// An undo has succeeded, or has ended with an error.
+    pub may_be_undone: bool,
     pub answer: Value,
     /// How many resources Ebb had deleted by then, in the whole story.
     pub deletions: usize,
@@ -29,10 +34,17 @@ pub struct Heard {
 impl Meanwhile {
     pub(super) async fn ask(self, sim: &Arc<Sim>) -> Heard {
         sim.sleep(self.after).await;
-        let answer = ask_lock_keeper(sim, self.request).await.unwrap_or_default();
+        let mut request = self.request;
+        let mut answer = ask_lock_keeper(sim, request.clone()).await.unwrap_or_default();
+        let has_agreed = request["agreed"].is_null() && answer["digest"].as_str().is_some_and(|digest| !digest.is_empty());
+        if has_agreed {
+            request["agreed"] = answer["digest"].take();
+            answer = ask_lock_keeper(sim, request).await.unwrap_or_default();
+        }
+        let may_be_undone = has_agreed && answer["isUndone"] != false;
         let is_dismissed = answer["dismissed"].as_u64() > Some(0) && answer["risks"].is_null();
         let deletions = sim.account.get().expect("set by Story::of").contents().deletions.len();
-        Heard { is_saved: is_dismissed || saving_in(&answer).is_complete(), answer, deletions }
+        Heard { is_saved: is_dismissed || saving_in(&answer).is_complete(), may_be_undone, answer, deletions }
     }
 }
 
@@ -46,7 +58,46 @@ fn retain_request(stack: &str, names: &[&str]) -> Value {
     json!({"action": "retain", "place": {"prefix": key.prefix}, "stack": key.stack, "resources": names})
 }
 
+fn undo_request(stack: &str, names: &[&str]) -> Value {
+    let mut request = retain_request(stack, names);
+    request["action"] = "undo-retain".into();
+    request
+}
+
 impl Story {
+    /// `ebb retain --undo --yes`. The answer is empty after an error.
+    pub fn undo(&mut self, stack: &str, names: &[&str]) -> UndoAnswer {
+        let now = Meanwhile { after: Duration::ZERO, request: undo_request(stack, names) };
+        self.heard = self.runtime.block_on(now.ask(&self.sim));
+        self.tell(format!("undo {names:?} of {stack}: {}", self.heard.answer));
+        self.wait(Duration::from_secs(60));
+        serde_json::from_value(self.heard.answer.clone()).unwrap_or_default()
+    }
+
+    /// One of the command's two calls: before its question, or after it with the digest that was `agreed`.
+    pub fn call_undo(&mut self, stack: &str, name: &str, agreed: Option<&str>) -> UndoAnswer {
+        let mut request = undo_request(stack, &[name]);
+        request["agreed"] = agreed.into();
+        let answer = self.runtime.block_on(ask_lock_keeper(&self.sim, request)).unwrap_or_default();
+        serde_json::from_value(answer).unwrap_or_default()
+    }
+
+    pub(super) fn undo_after(&mut self, after: Duration, stack: &str, name: &str) {
+        self.tell(format!("after {after:?} of the next execution, someone will undo {name} of {stack}"));
+        self.meanwhile = Some(Meanwhile { after, request: undo_request(stack, &[name]) });
+    }
+
+    /// Writes the events of this push of the reference preview. Returns its start.
+    pub fn record_push(&mut self, stack: &str, push: &str) -> Millis {
+        self.tell(format!("a push reaches {stack}, and ends like {push}"));
+        let now = self.now();
+        let (key, body) = events_of_push(&key_of(stack), push, now);
+        let _inside = self.runtime.enter();
+        self.sim.bucket.raw_put(&key, body);
+        self.account().note_write(&key, now);
+        now
+    }
+
     /// `ebb retain`. The answer is empty after an error.
     pub fn retain(&mut self, stack: &str, names: &[&str]) -> Saving {
         let now = Meanwhile { after: Duration::ZERO, request: retain_request(stack, names) };
@@ -58,8 +109,12 @@ impl Story {
 
     /// Someone runs `ebb retain` this long after the start of the next execution. [`Story::heard`] then has the answer.
     pub fn retain_after(&mut self, after: Duration, stack: &str, part: &Part) {
-        self.tell(format!("after {after:?} of the next execution, someone will retain {:?} of {stack}", part.id()));
-        self.meanwhile = Some(Meanwhile { after, request: retain_request(stack, &[&part.logical_id]) });
+        self.retain_name_after(after, stack, &part.logical_id);
+    }
+
+    pub(super) fn retain_name_after(&mut self, after: Duration, stack: &str, name: &str) {
+        self.tell(format!("after {after:?} of the next execution, someone will retain {name} of {stack}"));
+        self.meanwhile = Some(Meanwhile { after, request: retain_request(stack, &[name]) });
     }
 
     /// The same for a dismissal.

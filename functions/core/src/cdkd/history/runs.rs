@@ -91,6 +91,15 @@ impl PastRun {
         self.lines.iter().any(|line| line.event_type == "RUN_FINISHED" && line.result == "SUCCEEDED")
     }
 
+    /// Whether it is a deployment that has ended in success since a state was `written_at`, by the clock of S3. cdkd writes its
+    /// last event after its last state. Within one of S3's whole seconds, the state's own `last_modified` tells the order.
+    #[doc(hidden)]
+    pub fn has_deployed_since(&self, written_at: Millis, last_modified: Option<Millis>) -> bool {
+        let is_later_in_that_second = self.written_at == written_at && last_modified.is_some_and(|at| at <= self.last_event_at());
+        let is_later = written_at > 0 && (self.written_at > written_at || is_later_in_that_second);
+        is_later && self.is_deployment() && self.has_succeeded()
+    }
+
     /// Whether it has begun a delete.
     pub fn has_deleted(&self) -> bool {
         self.lines.iter().any(|line| line.event_type == "RESOURCE_STARTED" && line.operation == "DELETE")

@@ -126,6 +126,20 @@ impl List {
         self.end_calls_for_keys();
     }
 
+    /// Ends the choices in the entries with these keys. Each gets its usual cause back, so that its stack's `Retain` still counts.
+    #[doc(hidden)]
+    pub fn undo_choices(&mut self, keys: &[String]) {
+        for entry in self.entries.iter_mut().filter(|entry| keys.contains(&entry.key())) {
+            if entry.is_saved() {
+                entry.cause = entry.usual_cause();
+                entry.facts.usual_cause = None;
+                "it was saved, until a stack recorded it again and someone undid that".clone_into(&mut entry.why);
+            }
+            entry.dismissed = false;
+            entry.has_dismissal_mark = false;
+        }
+    }
+
     /// No one should be told to delete the key of data that they have just saved.
     fn end_calls_for_keys(&mut self) {
         let saved = self.entries.iter().filter(|entry| entry.is_saved() || entry.dismissed && !entry.is_begun_create());

@@ -35,6 +35,12 @@ impl Holder {
         Holder { kind: HolderKind::Request, why: SAVED.to_owned(), ..Holder::dismissal(key, entry) }
     }
 
+    /// The stack that had the resource when the choice was made. `None` in version 1.
+    #[doc(hidden)]
+    pub fn chosen_in(&self) -> Option<StackKey> {
+        Some(StackKey::new(self.prefix.as_ref()?, split_id("", &self.id).0, &self.region))
+    }
+
     pub(crate) fn is_saved_while_deployed(&self) -> bool {
         matches!(self.meaning(), Meaning::Choice(Chosen::WhileDeployed | Chosen::WithItsStack))
     }

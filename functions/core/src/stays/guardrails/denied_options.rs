@@ -41,6 +41,15 @@ impl Guardrails {
         self.refuse_denied((!resources.is_empty()).then(|| CONFIRM_RESOURCES.to_owned()).into_iter())
     }
 
+    /// Checks `what` ends a choice without `confirmResources`. Otherwise that would be a way past the parameter.
+    #[doc(hidden)]
+    pub fn check_ending_choice(&self, what: &str) -> Result<()> {
+        if !self.denies_option(CONFIRM_RESOURCES) {
+            return Ok(());
+        }
+        Err(refused(Refusal::DenyOptions, &format!("{what} counts as `{CONFIRM_RESOURCES}`, which no request may set")))
+    }
+
     fn refuse_denied(&self, given: impl Iterator<Item = String>) -> Result<()> {
         let denied: Vec<String> = given.filter(|name| self.denies_option(name)).collect();
         if denied.is_empty() {

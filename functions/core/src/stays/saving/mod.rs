@@ -7,6 +7,8 @@
 mod limits;
 mod names;
 mod threats;
+mod undo;
 
 pub use names::{Among, NamedData, StackRecords};
 pub use threats::{RunningTeardown, SavedData};
+pub use undo::{Choices, FoundChoice};

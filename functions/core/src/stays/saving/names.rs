@@ -113,6 +113,26 @@ impl StackRecords {
         Ok(named)
     }
 
+    /// For each of the run's `retain_resources`: the data with that name that a state itself records, and not only a journal.
+    pub fn find_deployed(&self, run: &Run) -> Result<Vec<Vec<&Node>>> {
+        let resolved = resolve_typed_in(run, &self.in_states, Some("ebb retain"));
+        let mut all = Vec::new();
+        for (n, typed) in run.retain_resources.iter().enumerate() {
+            let mut candidates = [meant(&resolved, n, &self.in_states)?, self.with_name_in_aws(typed)].concat();
+            if candidates.is_empty() {
+                candidates = self.in_nested_stack(&run.stack, typed);
+            }
+            let recorded = self.nodes.iter().filter(|node| node.row.remnant.is_none());
+            all.push(recorded.filter(|node| candidates.iter().any(|one| one.id == node.id)).collect());
+        }
+        Ok(all)
+    }
+
+    /// The data in this nested stack, at any depth.
+    pub fn inside(&self, nested: &Node) -> Vec<&Node> {
+        self.nodes.iter().filter(|node| nested.encloses(&node.stack)).collect()
+    }
+
     /// Only data answers to its physical ID, because a bucket's policy has that of the bucket.
     fn with_name_in_aws(&self, typed: &str) -> Vec<&Candidate> {
         let data = self.nodes.iter().filter(|node| node.row.address().is_ok_and(|id| id == typed));

@@ -39,7 +39,7 @@ pub use question::{
     ReportOf,
 };
 #[doc(hidden)]
-pub use retain::{RetainAnswer, RetainRequest};
+pub use retain::{RetainAnswer, RetainRequest, UndoAnswer, UndoRequest, UndoneData};
 #[doc(hidden)]
 pub use search::StackSearch;
 #[doc(hidden)]

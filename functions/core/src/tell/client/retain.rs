@@ -1,4 +1,4 @@
-//! The request of `ebb retain`. The lock-keeper carries it out, because it can reach every account.
+//! The requests of `ebb retain`. The lock-keeper carries them out, because it can reach every account.
 
 use serde::{Deserialize, Serialize};
 
@@ -23,4 +23,50 @@ pub struct RetainAnswer {
     /// `None` if Ebb has not found the stack.
     pub region: Option<String>,
     pub saving: Saving,
+}
+
+/// `ebb retain --undo`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct UndoRequest {
+    pub place: Place,
+    pub stack: String,
+    pub region: Option<String>,
+    pub resources: Vec<String>,
+    /// The `digest` of the answer that the person has agreed to. Without it, nothing changes.
+    pub agreed: Option<String>,
+}
+
+/// The texts are display-safe.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
+pub struct UndoAnswer {
+    /// `None` if Ebb has not found the stack.
+    pub region: Option<String>,
+    pub data: Vec<UndoneData>,
+    /// Why nothing can be undone.
+    pub problems: Vec<String>,
+    /// It differs once the data, its policies or its choices do.
+    pub digest: String,
+    pub is_undone: bool,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
+pub struct UndoneData {
+    /// Its ID, as a request takes it.
+    pub id: String,
+    /// What people read, such as `table Orders`.
+    pub what: String,
+    pub physical_id: String,
+    /// What the next teardown does with it after the undo, for people.
+    pub next_teardown: String,
+    /// The other stacks in which someone has made one of the choices that end.
+    pub saved_in: Vec<String>,
+}
+
+impl UndoAnswer {
+    pub fn impossible(why: &str) -> UndoAnswer {
+        UndoAnswer { problems: Saving::impossible(why).problems, ..UndoAnswer::default() }
+    }
 }

@@ -5,11 +5,10 @@
 //! One that no push has reached for three days has to go.
 
 use ebb_core::Millis;
-use ebb_testing::reference::events_of_push;
 use serde_json::json;
 
 use super::Generator;
-use crate::sim::lives::story::{DAY, key_of};
+use crate::sim::lives::story::DAY;
 use crate::sim::lives::{Part, parts};
 
 const NIGHTS: usize = 12;
@@ -48,7 +47,7 @@ impl Generator {
             if !self.alarms.is_empty() {
                 return;
             }
-            self.record_run("Platform", self.rng.pick::<&str>(&[SUCCEEDS, FAILS]));
+            self.story.record_push("Platform", self.rng.pick::<&str>(&[SUCCEEDS, FAILS]));
             for preview in &mut previews {
                 if self.is_whole(preview) && self.rng.chance(400) {
                     self.push(preview);
@@ -71,7 +70,7 @@ impl Generator {
             let needed = stacks.last().map_or(shared, |stack| &stack.table);
             let function = parts::function(&format!("{name}Handler")).using(needed);
             let table = parts::table(&format!("{name}Table")).policy("Delete");
-            let reached_at = self.record_run(&name, SUCCEEDS);
+            let reached_at = self.story.record_push(&name, SUCCEEDS);
             self.story.deploy(&name, &[&table, &function]);
             stacks.push(PushedStack { name, table, function, reached_at });
         }
@@ -82,7 +81,7 @@ impl Generator {
         let changed = self.rng.below(preview.0.len() + 1);
         for (n, stack) in preview.0.iter_mut().enumerate() {
             let run = if n == changed { *self.rng.pick(&[SUCCEEDS, FAILS, IS_KILLED]) } else { SUCCEEDS };
-            stack.reached_at = self.record_run(&stack.name, run);
+            stack.reached_at = self.story.record_push(&stack.name, run);
             if n == changed && run != IS_KILLED {
                 self.story.deploy(&stack.name, &[&stack.table, &stack.function]);
             }
@@ -90,17 +89,6 @@ impl Generator {
                 return;
             }
         }
-    }
-
-    /// Returns its start.
-    fn record_run(&mut self, stack: &str, run: &str) -> Millis {
-        self.story.tell(format!("a push reaches {stack}, and ends like {run}"));
-        let now = self.story.now();
-        let (key, body) = events_of_push(&key_of(stack), run, now);
-        let _inside = self.story.runtime.enter();
-        self.story.sim.bucket.raw_put(&key, body);
-        self.story.account().note_write(&key, now);
-        now
     }
 
     fn is_whole(&self, preview: &Preview) -> bool {

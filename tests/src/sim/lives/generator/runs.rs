@@ -99,7 +99,11 @@ impl Generator {
         }
         let (executions, last_fault) = (sim.executions.all().len(), sim.log.notes().last_fault);
         let mut wanted = self.maybe_save_meanwhile(start);
+        let unwanted = if wanted.is_none() { self.maybe_undo_meanwhile() } else { None };
         let output = execute(&mut self.story);
+        if let Some(unwanted) = &unwanted {
+            self.note_undo(unwanted);
+        }
         let is_sweep = sim.executions.all()[executions].input["select"].is_object();
         // A sweep has chosen by the time at which it ends.
         let left_before = if is_sweep { self.story.now() - TWO_WEEKS } else { began };

@@ -1,4 +1,5 @@
-//! Lets people ask at any moment that data is saved. Once Ebb has said "saved", the oracle allows no delete of the data or its key.
+//! Lets people ask at any moment that data is saved. Once Ebb has said "saved", the oracle allows no delete of the data or its key,
+//! until someone undoes the choice for that very resource.
 
 use serde_json::json;
 
@@ -40,7 +41,7 @@ impl Generator {
         self.story.begin_deployment(stack);
         // A fault could delay the teardown until the lock has expired.
         let saving = if self.has_faults || self.rng.chance(500) {
-            self.story.retain(stack, &[name])
+            self.story.retain(stack, &[self.name_for(&wanted.part)])
         } else {
             saving_in(&self.story.tear_down(stack, json!({"retainResources": [name]})))
         };
@@ -61,13 +62,56 @@ impl Generator {
         if !wanted.is_deployed && self.rng.chance(300) {
             self.story.dismiss_after(after, &wanted.stack, &wanted.part);
         } else {
-            self.story.retain_after(after, &wanted.stack, &wanted.part);
+            self.story.retain_name_after(after, &wanted.stack, self.name_for(&wanted.part));
         }
         self.oracle.chosen(&wanted.part);
         // The choice can come too late. Its marks then stay, and a new bucket with the name inherits it.
         self.late_choices.insert(wanted.part.id());
         self.unlisted_marks.extend(wanted.part.key().into_iter().chain([&wanted.part.id()]).flat_map(marks_of));
         Some(wanted)
+    }
+
+    fn name_for<'a>(&self, part: &'a Part) -> &'a str {
+        if self.undo_rng.chance(500) { part.physical_id() } else { &part.logical_id }
+    }
+
+    /// Saved data, whether it is deployed or not. Often a push of its stack has just succeeded.
+    fn unwanted(&mut self) -> Option<Wanted> {
+        let saved = self.oracle.known.iter().filter(|(_, known)| known.is_spared);
+        let parts: Vec<&Part> = saved.filter_map(|(id, _)| self.rows.get(id)).collect();
+        if parts.is_empty() || self.is_over || !self.undo_rng.chance(200) {
+            return None;
+        }
+        let part = (*self.undo_rng.pick(&parts)).clone();
+        let stack = self.stack_of(&part.id())?;
+        if self.oracle.lives.get(&stack).is_some_and(|life| !life.is_ending) && self.undo_rng.chance(700) {
+            self.story.record_push(&stack, "unchanged");
+        }
+        Some(Wanted { is_deployed: self.oracle.record_of(&part.id()).is_some(), stack, part })
+    }
+
+    pub(super) fn maybe_undo(&mut self) {
+        let Some(unwanted) = self.unwanted() else { return };
+        self.story.undo(&unwanted.stack, &[unwanted.part.physical_id()]);
+        self.note_undo(&unwanted);
+    }
+
+    /// Someone may undo during the next execution.
+    pub(super) fn maybe_undo_meanwhile(&mut self) -> Option<Wanted> {
+        let unwanted = self.unwanted()?;
+        let after = self.undo_rng.millis(0, *self.undo_rng.pick(&[100, 1_000, 8_000]));
+        self.story.undo_after(after, &unwanted.stack, unwanted.part.physical_id());
+        Some(unwanted)
+    }
+
+    pub(super) fn note_undo(&mut self, Wanted { part, is_deployed, .. }: &Wanted) {
+        let is_undone = self.story.heard.may_be_undone;
+        self.story.sim.count(if is_undone { "choices undone" } else { "undos refused" });
+        if is_undone && *is_deployed {
+            self.oracle.undone(&part.id());
+        } else if is_undone {
+            self.alarms.push(format!("an undo has touched the leftover {:?}", part.id()));
+        }
     }
 
     pub(super) fn note_answer(&mut self, wanted: &Wanted, is_saved: bool, when: &'static str) {

@@ -1,0 +1,59 @@
+//! `ebb retain --undo`.
+
+use ebb_core::base::text;
+use ebb_core::tell::client::{UndoAnswer, UndoRequest, UndoneData};
+use ebb_core::tell::payload::KeeperRequest;
+use ebb_core::tell::view::said;
+use serde_json::json;
+
+use super::send;
+use crate::app::App;
+use crate::error::{Error, ExitCode, Result};
+use crate::request::quoting_stack;
+use crate::screen::{Screen, Tone};
+
+const COMMAND: &str = "ebb retain --undo";
+
+pub(super) async fn undo(request: UndoRequest, is_agreed: bool, app: &App, screen: &Screen) -> Result<ExitCode> {
+    let stack = request.stack.clone();
+    request.place.check_stack(&stack, request.region.as_deref()).map_err(|error| quoting_stack(error.into(), &stack))?;
+    let mut answer: UndoAnswer = send(KeeperRequest::UndoRetain(request.clone()), COMMAND, app).await?;
+    if answer.problems.is_empty() {
+        print_data(&answer.data, screen);
+        if !is_agreed {
+            screen.confirm("stop saving this data", &stack).await?;
+        }
+        let agreed = UndoRequest { region: answer.region, agreed: Some(answer.digest), ..request };
+        let sent = send(KeeperRequest::UndoRetain(agreed), COMMAND, app).await;
+        answer =
+            sent.map_err(|error| Error { message: format!("some of the data may not be saved any more: {error}"), ..error })?;
+    }
+    let (result, tone, message) = if answer.is_undone {
+        ("Undone", Tone::Good, "Undone. Nothing in AWS was changed.")
+    } else {
+        ("NotUndone", Tone::Bad, "Nothing was changed")
+    };
+    screen.gap();
+    screen.text("", screen.paint(tone, message));
+    for problem in &answer.problems {
+        screen.text("  ", said(problem));
+    }
+    let code = ExitCode::from(!answer.is_undone);
+    screen.json(&json!({
+        "result": result, "exitCode": code, "message": message, "stack": stack, "region": answer.region, "data": answer.data,
+        "problems": answer.problems,
+    }));
+    Ok(code)
+}
+
+fn print_data(all: &[UndoneData], screen: &Screen) {
+    screen.text("", screen.paint(Tone::Note, "After the undo, the template decides again"));
+    for UndoneData { what, physical_id, next_teardown, saved_in, .. } in all {
+        let name = if physical_id.is_empty() { what.clone() } else { format!("{what} ({physical_id})") };
+        screen.text("  ", text::display(&name));
+        screen.text("    ", said(next_teardown));
+        if !saved_in.is_empty() {
+            screen.text("    ", text::display(&format!("Someone has saved it as data of {}.", saved_in.join(" and "))));
+        }
+    }
+}

@@ -1,0 +1,152 @@
+//! Ends the choices for deployed data. [`Choices`] has the rule.
+//!
+//! It takes no lock. It reads the choices, then checks that no one is changing the stack, and removes only the entries that it has
+//! read. So a teardown that begins meanwhile can only retain too much. The marks change last: after a crash, the data is still saved.
+
+use std::collections::BTreeSet;
+
+use ebb_core::base::text;
+use ebb_core::request::command::verbatim;
+use ebb_core::stays::saving::{Choices, FoundChoice, NamedData, StackRecords};
+use ebb_core::tell::client::UndoAnswer;
+use ebb_core::{Node, Result, Run};
+
+use super::{Saver, read, saved_stack};
+use crate::leftovers::{self, Lists};
+use crate::{marks, retained, state_file};
+
+const CHANGED: &str = "the stack or its choices have changed since Ebb showed them. Run the command again";
+
+impl Saver<'_> {
+    /// For the names in the run's `retain_resources`. It changes something only if the answer has the digest that was `agreed`.
+    pub async fn undo(self, run: &Run, agreed: Option<&str>) -> Result<UndoAnswer> {
+        let records = read(self.bucket, run).await?;
+        let mut problems = Vec::new();
+        let all = self.choices_of_names(run, &records, &mut problems).await?;
+        if !problems.is_empty() {
+            return Ok(UndoAnswer { problems, ..UndoAnswer::default() });
+        }
+        let mut stacks = BTreeSet::new();
+        let mut data = Vec::new();
+        let mut seen = String::new();
+        for choices in &all {
+            stacks.insert(choices.node.stack.clone());
+            stacks.extend(records.inside(choices.node).iter().map(|node| node.stack.clone()));
+            let named = NamedData { nodes: vec![choices.node.clone()], ..NamedData::default() };
+            data.extend(records.describe(run, &named).into_iter().map(|chosen| choices.describe(chosen)));
+            seen += &format!("{:?}", choices.in_marks);
+        }
+        if let Some(why) = self.why_not_deployed(&run.key(), &stacks).await? {
+            return Ok(UndoAnswer::impossible(&why));
+        }
+        let digest = text::digest(format!("{data:?}{seen}").as_bytes());
+        match agreed {
+            Some(agreed) if agreed != digest => return Ok(UndoAnswer::impossible(CHANGED)),
+            Some(_) => self.end(&all).await?,
+            None => {}
+        }
+        Ok(UndoAnswer { data, digest, is_undone: agreed.is_some(), ..UndoAnswer::default() })
+    }
+
+    /// Adds a problem for each name that does not mean exactly one saved, deployed resource.
+    async fn choices_of_names<'a>(
+        self,
+        run: &'a Run,
+        records: &'a StackRecords,
+        problems: &mut Vec<String>,
+    ) -> Result<Vec<Choices<'a>>> {
+        let by_name = records.find_deployed(run)?;
+        let named: Vec<&str> = by_name.iter().flatten().map(|node| node.id.as_str()).collect();
+        let lists = Lists::default().everywhere(self.bucket).await?;
+        let mut all: Vec<Choices<'a>> = Vec::new();
+        for (typed, nodes) in run.retain_resources.iter().zip(&by_name) {
+            let mut found = Vec::new();
+            for node in nodes {
+                let mut choices = self.choices_in_marks(run, records, node, &named).await?;
+                for (key, list) in &lists {
+                    choices.add_list(key, list);
+                }
+                found.push(choices);
+            }
+            match the_saved_one(typed, found) {
+                Ok(one) if all.iter().any(|known| known.node.id == one.node.id) => {}
+                Ok(one) => all.push(one),
+                Err(why) => problems.push(text::brief(&why, 400)),
+            }
+        }
+        Ok(all)
+    }
+
+    /// `named` are the IDs of all that the request names.
+    async fn choices_in_marks<'a>(
+        self,
+        run: &'a Run,
+        records: &StackRecords,
+        node: &'a Node,
+        named: &[&str],
+    ) -> Result<Choices<'a>> {
+        let around = saved_stack(self.bucket, &run.key().sibling(&node.stack), named).await?;
+        let mut choices = Choices::new(run, node, around.as_deref());
+        for found in self.holders_of(run, node).await? {
+            let other_state = match choices.other_stack(&found.holder) {
+                Some(key) => state_file::read_only(self.bucket, &key).await?,
+                None => None,
+            };
+            choices.add_holder(found, other_state.as_ref());
+        }
+        for data in records.inside(node) {
+            if saved_stack(self.bucket, &run.key().sibling(&data.stack), named).await?.is_none() {
+                for found in self.holders_of(run, data).await? {
+                    choices.add_holder_inside(found, data);
+                }
+            }
+        }
+        Ok(choices)
+    }
+
+    async fn holders_of(self, run: &Run, node: &Node) -> Result<Vec<FoundChoice>> {
+        let mut found = Vec::new();
+        for path in retained::keys_of(run, node) {
+            for holder in marks::holders(self.bucket, &path).await? {
+                found.push(FoundChoice { path: path.clone(), holder });
+            }
+        }
+        Ok(found)
+    }
+
+    async fn end(self, all: &[Choices<'_>]) -> Result<()> {
+        for choices in all {
+            for (key, entries) in &choices.in_lists {
+                leftovers::change(self.bucket, self.clock, &key.leftovers(), |list| list.undo_choices(entries)).await?;
+            }
+            for FoundChoice { path, holder } in &choices.in_marks {
+                marks::change(self.bucket, path, |mark| mark.holders.retain(|other| other != holder)).await?;
+            }
+        }
+        Ok(())
+    }
+}
+
+/// `found` has the choices of each deployed resource with the name `typed`.
+fn the_saved_one<'a>(typed: &str, mut found: Vec<Choices<'a>>) -> Result<Choices<'a>, String> {
+    let name = verbatim(&text::brief(typed, 100));
+    if found.is_empty() {
+        return Err(format!(
+            "the stack records no data with the name {name}. A leftover stays saved, until `ebb leftovers delete` confirms it"
+        ));
+    }
+    let stays_saved = found.iter().find_map(|choices| choices.stays_saved.clone());
+    found.retain(Choices::can_end);
+    if found.len() > 1 {
+        let ids: Vec<&str> = found.iter().map(|choices| choices.node.id.as_str()).collect();
+        return Err(format!(
+            "several saved resources have the name {name}. Write the ID of each that you mean: {}",
+            ids.join(", ")
+        ));
+    }
+    match (found.pop(), stays_saved) {
+        (Some(one), _) => Ok(one),
+        (None, Some(why)) => Err(format!("the data {name} stays saved, because {why}")),
+        (None, None) => Err(format!("the data {name} is not saved, so leave that name out")),
+    }
+}
