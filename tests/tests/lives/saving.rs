@@ -403,3 +403,28 @@ fn deployed_data_is_saved_while_the_list_of_leftovers_is_damaged() {
     story.stays(&[&table("Orders")]);
     story.is_gone(&[&table("Control")]);
 }
+
+#[test]
+fn the_plan_of_saved_leftovers_confirms_them_with_their_key_unless_other_data_needs_that() {
+    for other in ["none", "deployed", "left", "dismissed"] {
+        let mut story = Story::default();
+        let key = key("Key").retained();
+        let orders = table("Orders").encrypted(&key).retained();
+        let files = bucket("Files").encrypted(&key).retained();
+        let parts = [&key, &orders, &files];
+        leave(&mut story, "Preview1", if other == "dismissed" { &parts } else { &parts[..2] });
+        story.retain("Preview1", &["Orders", "Key"]);
+        match other {
+            "deployed" => story.deploy("Other", &[&files]),
+            "left" => leave(&mut story, "Other", &[&files]),
+            "dismissed" => story.dismiss("Preview1", &files),
+            _ => {}
+        }
+        let plan = story.delete_leftovers("Preview1", json!({"dryRun": true}));
+        let options = plan["choices"][0]["set"].clone();
+        assert_eq!(options["confirmResources"].as_array().map(Vec::len), Some(1 + usize::from(other == "none")), "{plan}");
+        story.delete_leftovers("Preview1", options);
+        story.is_gone(&[&orders]);
+        story.check(story.exists(&key) == (other != "none"), other);
+    }
+}

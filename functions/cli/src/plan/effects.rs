@@ -74,6 +74,14 @@ pub(super) fn print_what_is_lost(plans: &[StackPlan], detail: Detail, screen: &S
     print_part("Lost for good", &effects(plans, Part::Lost), detail, screen);
 }
 
+/// Logs alone are not worth the line, and whoever overrides a choice knows the command.
+pub(super) fn print_how_to_save(plans: &[StackPlan], screen: &Screen) {
+    let has_data = |effect: &Effect<'_>| effect.group.resources.iter().any(|one| !is_log_group(effect.group.kind, one));
+    if effects(plans, Part::Lost).iter().any(has_data) && effects(plans, Part::Overridden).is_empty() {
+        screen.text("", screen.paint(Tone::Soft, "Before a teardown, `ebb retain` saves the data that you name."));
+    }
+}
+
 pub(super) fn print_overridden(plans: &[StackPlan], detail: Detail, screen: &Screen) {
     print_by_kind(&effects(plans, Part::Overridden), detail, screen);
     for plan in plans.iter().filter(|_| matches!(detail, Detail::OneStack | Detail::All)) {

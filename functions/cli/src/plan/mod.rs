@@ -143,5 +143,6 @@ fn print_ending(plans: &[StackPlan], detail: Detail, seconds: Option<u64>, scree
     }
     let hint = if screen.is_verbose { "Nothing was changed so far." } else { "--verbose lists all." };
     screen.gap();
+    effects::print_how_to_save(plans, screen);
     screen.text("", format!("{}. {}", screen.paint(Tone::Strong, totals), screen.paint(Tone::Soft, hint)));
 }

@@ -112,6 +112,11 @@ impl<'a> Ends<'a> {
     /// The same, but no command is made of the installation's `nextInputs`.
     pub(super) fn end_without_commands(&self, n: usize, mut ended: Ended) {
         let inputs = ended.json.as_object_mut().and_then(|members| members.remove("nextInputs"));
+        // A program has always got these, and a person would read them before the plan.
+        let members = ended.json.as_object_mut().filter(|_| !self.steps.screen.is_json);
+        if let Some(members) = members {
+            members.remove("choices");
+        }
         let mut ended = self.tell(n, ended);
         crate::request::set(&mut ended.json, "nextInputs", inputs);
         self.set(n, Stage::Ended(ended));

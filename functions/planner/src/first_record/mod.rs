@@ -11,6 +11,7 @@ pub(crate) mod foresee;
 mod last_failure;
 mod leftovers;
 pub(crate) mod old_versions;
+mod saved_leftovers;
 mod written_buckets;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -84,6 +85,7 @@ pub(crate) async fn make(
     neighbours.note(&mut record);
     let gone = again.map(|again| again.gone.clone()).unwrap_or_default();
     let unwritten = unwritten_key_holders(&record, &graph, run_scope::states(files).into_iter());
+    let needed_outside = findings.choice.as_ref().map(|choice| choice.needed_outside.clone()).unwrap_or_default();
     let surveyed = Causes { choice: findings.choice, marked: &findings.for_data, ..Causes::of_neighbours(&neighbours.verdict) };
     let marked_keys = causes::apply(at.bucket, &mut record, &graph, surveyed, &gone, unwritten.clone()).await?;
     let graph = if at.run.is_of_leftovers() { graph } else { run_scope::with_all_needs(graph, &record)? };
@@ -119,6 +121,7 @@ pub(crate) async fn make(
                 || findings.for_data.iter().any(|need| need.id == id)
         };
         choices::offer_confirmations(&mut record, &graph, is_needed);
+        Box::pin(saved_leftovers::offer(at, &mut record, &needed_outside, &gone)).await?;
     }
 
     // 9. Of the functions that are still to be deleted, the record names those that Ebb may not take out of their VPC.

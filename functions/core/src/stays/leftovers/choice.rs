@@ -35,6 +35,9 @@ pub struct ChosenLeftovers {
     /// Those that would stay for a person's choice, if the request did not confirm them.
     #[doc(hidden)]
     pub overridden: BTreeSet<String>,
+    /// Those of which a mark says that something outside the list needs them, whatever else they stay for.
+    #[doc(hidden)]
+    pub needed_outside: BTreeSet<String>,
     /// What the entries have learnt from failed deployments since the list was written.
     #[doc(hidden)]
     pub tried_creates: Vec<TriedCreate>,
@@ -153,6 +156,7 @@ impl ChosenLeftovers {
                 }
             }
             if !is_listed {
+                self.needed_outside.insert(id.to_owned());
                 self.listed.stay_anyway.extend((entry.kind == Kind::Orphan).then(|| id.to_owned()));
                 self.retain(id, WhyEntryStays::new(Code::StillNeeded, format!("it stays for other data: {}", why(holder))));
                 self.listed.unasked.extend((!holder.may_end_in(run) || holder.is_for_unknown_copies()).then(|| id.to_owned()));
