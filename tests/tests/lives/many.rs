@@ -48,6 +48,8 @@ fn nothing_is_deleted_that_must_stay_and_all_else_goes() {
         "saved during a teardown",
         "saved during tidy",
         "not saved in time",
+        "choices undone",
+        "undos refused",
     ] {
         assert!(done.get(what).is_some_and(|count| *count >= 10), "{what}: {done:?}");
     }

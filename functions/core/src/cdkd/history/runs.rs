@@ -169,3 +169,26 @@ pub fn empty_state(runs: &[PastRun], key: &StackKey) -> Option<String> {
     }
     None
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_deployment_that_ends_after_the_write_of_a_state_has_deployed_it() {
+        for (command, written_at, last_modified, expected) in [
+            ("deploy", 4_000, None, true),
+            ("deploy", 5_000, Some(5_400), true),
+            ("deploy", 5_000, Some(5_600), false),
+            ("deploy", 5_000, None, false),
+            ("deploy", 6_000, Some(1), false),
+            ("deploy", 0, Some(1), false),
+            ("rollback", 4_000, None, false),
+        ] {
+            let start = json!({"eventType": "RUN_STARTED", "command": command});
+            let end = json!({"eventType": "RUN_FINISHED", "result": "SUCCEEDED", "timestamp": "1970-01-01T00:00:05.500Z"});
+            let run = PastRun::parse("", 5_000, format!("{start}\n{end}").as_bytes());
+            assert_eq!(run.has_deployed_since(written_at, last_modified), expected, "{command} {written_at} {last_modified:?}");
+        }
+    }
+}

@@ -5,7 +5,7 @@ use crate::record::leftovers::{Entry, noun};
 use crate::stays::rule::{Link, Links};
 use crate::{Fate, Node, StateDoc};
 
-const ROLLBACK: &str = "after a teardown, a push can take the bucket over, and its rollback then empties and deletes it. \
+const ROLLBACK: &str = "after a teardown, cdkd before 0.302 takes the bucket over, and can delete it in a rollback. \
                         Give it the DeletionPolicy Retain, or import it before the next push";
 const ENCLOSED: &str = "what it lies in, such as its subnets, stays in the stack. So each teardown ends Partial, until you \
                         retain that, too. `ebb list` then prints the command";
