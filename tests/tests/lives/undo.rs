@@ -51,7 +51,10 @@ fn a_preview_that_has_come_back_leaves_nothing_after_the_undo() {
             story.stays(&parts);
             story.tear_down("Preview1", data());
             story.check(story.exists(&orders) == (policy == "Retain"), "the template decides");
-            story.tidy_for_weeks(9);
+            story.pass_days(15);
+            story.tidy();
+            story.pass_days(31);
+            story.tidy();
             story.is_gone(&parts);
             story.stores_nothing();
         }

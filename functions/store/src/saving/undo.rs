@@ -1,6 +1,6 @@
 //! Ends the choices for deployed data. [`Choices`] has the rule.
 //!
-//! It takes no lock. It reads the choices, then checks that no one is changing the stack, and removes only the entries that it has
+//! It takes no lock. It reads the choices, then checks that no one is changing the stack, and removes only the choices that it has
 //! read. So a teardown that begins meanwhile can only retain too much. The marks change last: after a crash, the data is still saved.
 
 use std::collections::BTreeSet;
@@ -13,7 +13,7 @@ use ebb_core::{Node, Result, Run};
 
 use super::{Saver, read, saved_stack};
 use crate::leftovers::{self, Lists};
-use crate::{marks, retained, state_file};
+use crate::{marks, retained, state_file, try_at_once};
 
 const CHANGED: &str = "the stack or its choices have changed since Ebb showed them. Run the command again";
 
@@ -42,7 +42,10 @@ impl Saver<'_> {
         let digest = text::digest(format!("{data:?}{seen}").as_bytes());
         match agreed {
             Some(agreed) if agreed != digest => return Ok(UndoAnswer::impossible(CHANGED)),
-            Some(_) => self.end(&all).await?,
+            Some(_) => {
+                self.free_items(run, &all).await?;
+                self.end(&all).await?;
+            }
             None => {}
         }
         Ok(UndoAnswer { data, digest, is_undone: agreed.is_some(), ..UndoAnswer::default() })
@@ -112,6 +115,27 @@ impl Saver<'_> {
             }
         }
         Ok(found)
+    }
+
+    /// An earlier teardown has marked the items of a saved store. While the store is saved, they stay without those marks, too.
+    async fn free_items(self, run: &Run, all: &[Choices<'_>]) -> Result<()> {
+        let stacks: BTreeSet<&str> = all.iter().map(|choices| choices.node.stack.as_str()).collect();
+        for stack in stacks {
+            let state = state_file::read_written(self.bucket, &run.key().sibling(stack)).await?;
+            let nodes = Node::all(state.iter().map(|state| (stack, state)));
+            for choices in all {
+                let mut changes = Vec::new();
+                for item in choices.items(&nodes) {
+                    changes.push(self.free_item(retained::key_of(run, item), choices));
+                }
+                try_at_once(changes).await?;
+            }
+        }
+        Ok(())
+    }
+
+    async fn free_item(self, path: String, choices: &Choices<'_>) -> Result<()> {
+        marks::change(self.bucket, &path, |mark| mark.holders.retain(|holder| !choices.holds_item(holder))).await
     }
 
     async fn end(self, all: &[Choices<'_>]) -> Result<()> {

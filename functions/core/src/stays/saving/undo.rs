@@ -9,9 +9,10 @@ use std::collections::BTreeSet;
 
 use crate::base::text;
 use crate::record::leftovers::{Entry, Kind, List};
-use crate::record::mark::Holder;
+use crate::record::mark::{Holder, Meaning};
 use crate::record::same::{Known, Sameness};
 use crate::request::saving::ChosenData;
+use crate::stays::rule::{Link, Links};
 use crate::tell::client::UndoneData;
 use crate::{Fate, Node, Retention, Run, StackKey, StateDoc};
 
@@ -98,6 +99,20 @@ impl<'a> Choices<'a> {
         }
         let deployed = Known::of_row(&self.node.row, &self.run.region);
         entry.kind != Kind::PendingDeletion && Known::of_entry(entry, &list.region).compare(&deployed) == Sameness::Same
+    }
+
+    /// What a teardown retains in the resource only while that is saved, such as the tables of a Glue database. `nodes` are those
+    /// of its state.
+    pub fn items<'n>(&self, nodes: &'n [Node]) -> Vec<&'n Node> {
+        let store = nodes.iter().position(|node| node.id == self.node.id).filter(|_| self.stays_saved.is_none());
+        let Some(store) = store else { return Vec::new() };
+        Links::among(nodes, &self.run.region).from(store, Link::Item).into_iter().map(|item| &nodes[item]).collect()
+    }
+
+    /// Whether this entry in the mark of such an item says that it stays with the resource.
+    pub fn holds_item(&self, holder: &Holder) -> bool {
+        let store = Known::of_row(&self.node.row, &self.run.region);
+        holder.meaning() == Meaning::NeededByData && holder.compare(&store) == Sameness::Same
     }
 
     pub fn describe(&self, ChosenData { id, what, physical_id, .. }: ChosenData) -> UndoneData {
