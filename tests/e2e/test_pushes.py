@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 import re
 import sys
 
@@ -11,11 +10,11 @@ import pytest
 import fleet
 from app import ACCOUNT, REGION, ROOT, App, outcome
 from emulator import Emulator
-from other_account import OTHER, STATE, TARGET
+from far_platform import add_other_account
+from other_account import OTHER, TARGET
 from outcomes import DELETED
 from reference_preview import days_ago, deploy_platform, deploy_preview
 from reference_preview.contents import RETAINED
-from render import render
 
 sys.path.append(str(ROOT / "tests/console"))
 from cloudwatch import Dashboard
@@ -29,17 +28,6 @@ def app():
         deploy_platform(emulator, days_ago(30))
         add_other_account(emulator)
         yield app
-
-
-def add_other_account(emulator):
-    s3, cloudformation = (emulator.client(service, account=OTHER) for service in ("s3", "cloudformation"))
-    s3.create_bucket(Bucket=STATE)
-    s3.put_object(Bucket=STATE, Key="role.json", Body=json.dumps(render("target-role.yaml")).encode())
-    cloudformation.create_stack(
-        StackName="ebb-target", TemplateURL=f"{emulator.endpoint}/{STATE}/role.json", Capabilities=["CAPABILITY_NAMED_IAM"],
-        Parameters=[{"ParameterKey": "AppAccount", "ParameterValue": ACCOUNT}, {"ParameterKey": "AppRegion", "ParameterValue": REGION}])
-    cloudformation.get_waiter("stack_create_complete").wait(StackName="ebb-target", WaiterConfig={"Delay": 1})
-    deploy_platform(emulator, days_ago(30), OTHER)
 
 
 def old_preview(app, name, account=ACCOUNT):

@@ -6,9 +6,9 @@ import pytest
 
 from app import ACCOUNT, App
 from emulator import Emulator
+from far_platform import add_other_account
 from other_account import OTHER, TARGET
 from reference_preview import days_ago, deploy_platform, deploy_preview
-from test_pushes import add_other_account
 
 
 @pytest.fixture(scope="module")
