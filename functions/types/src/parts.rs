@@ -88,6 +88,12 @@ pub fn has_data_of(part: &str, whole: &str) -> bool {
     find(whole).contains.contains(&part) && (is_store(part) || find(part).contains.iter().any(|inner| is_store(inner)))
 }
 
+/// Whether it is a group or a user of a user pool. No deployment restores who was in a group, or the password of a user.
+#[doc(hidden)]
+pub fn is_item_of_pool(name: &str) -> bool {
+    matches!(name, "AWS::Cognito::UserPoolGroup" | "AWS::Cognito::UserPoolUser")
+}
+
 /// Whether a resource of the type can lead from the zone, the bus or the group that it is in to another resource.
 #[doc(hidden)]
 pub fn is_route(name: &str) -> bool {

@@ -35,7 +35,11 @@ pub fn retain_for_states(record: &mut RunRecord, verdict: &Verdict) {
             retain_for_state(record, part, &format!("it belongs to a resource that is in use again: {why}"), true);
         }
         let is_retained = |id: &String| record.resources.get(id).is_some_and(ResourceRecord::is_retained);
-        let adopted: Vec<String> = parts.into_iter().filter(is_retained).collect();
+        // No deployment takes the group of a pool over, so that still needs its import.
+        let entries = &record.traces.listed.entries;
+        let is_item =
+            |part: &String| entries.get(part).is_some_and(|entry| ebb_types::parts::is_item_of_pool(&entry.resource_type));
+        let adopted: Vec<String> = parts.into_iter().filter(is_retained).filter(|part| part == id || !is_item(part)).collect();
         record.traces.listed.adopted.extend(adopted);
     }
 }

@@ -378,6 +378,7 @@ impl<'a> Links<'a> {
         let mut items =
             self.needing(store, |part, at| is_content(part, of) && !parts::has_data_of(part, of) && says_where(at, of));
         items.retain(|&item| !self.leads_elsewhere(item, store));
+        items.extend(self.needing(store, |part, at| parts::is_item_of_pool(part) && parts::deleted_with(part) == Some(at)));
         items
     }
 

@@ -167,7 +167,9 @@ fn of_delete(record: &RunRecord, id: &str, effect: &Effect) -> Entry {
     };
     let has_snapshots = record.resources.get(id).is_some_and(|row| ebb_types::find(&row.resource_type).snapshot.is_some());
     let loses_backups = record.resources.get(id).is_some_and(|row| row.foreseen.loses_backups);
+    let is_of_pool = record.resources.get(id).is_some_and(|row| ebb_types::parts::is_item_of_pool(&row.resource_type));
     let why = match kind {
+        EffectKind::DataLost if is_of_pool => "its memberships are lost, although the pool stays",
         EffectKind::DataLost if loses_backups => "without a final snapshot, and with its automated backups",
         EffectKind::DataLost if has_snapshots => "without a final snapshot",
         EffectKind::FinalSnapshot if loses_backups => "AWS deletes its automated backups",

@@ -14,7 +14,7 @@ use crate::cdkd::identity::identities;
 use crate::cdkd::resource::is_true;
 use crate::graph::final_snapshot;
 use crate::record::foreseen::{Effect, Foresight};
-use crate::stays::rule::emptiers;
+use crate::stays::rule::{Link, Links, emptiers};
 use crate::{Fate, Graph, Node, Resource, Run, RunRecord, StateDoc, is_custom_resource};
 
 /// With this tag, CDK's `autoDeleteObjects` and `autoDeleteImages` let a handler empty the container.
@@ -24,11 +24,15 @@ const AUTO_DELETE_TAGS: [&str; 2] = ["aws-cdk:auto-delete-objects", "aws-cdk:aut
 pub fn note(record: &mut RunRecord, graph: &Graph, states: &BTreeMap<&str, &StateDoc>) {
     let lives: BTreeMap<&str, Option<Value>> =
         states.iter().map(|(stack, state)| (*stack, state.member("stackInstanceId"))).collect();
-    for node in graph.nodes() {
+    let links = Links::of(graph, &record.run.region);
+    for (n, node) in graph.nodes().iter().enumerate() {
         if let Some(row) = record.resources.get_mut(&node.id) {
             let life = lives.get(node.stack.as_str()).and_then(Option::as_ref);
             row.foreseen.identity = identity(node, &record.run.region, life);
             row.foreseen.effects.extend(effects(node, &record.run));
+            if leaves_its_pool(n, graph, &links) {
+                row.foreseen.effects.insert(Effect::DataLost);
+            }
             if empties_folder_elsewhere(node, graph) {
                 row.foreseen.effects.insert(Effect::Emptied);
             }
@@ -47,6 +51,13 @@ pub fn note(record: &mut RunRecord, graph: &Graph, states: &BTreeMap<&str, &Stat
     let protected = states.iter().filter(|(_, state)| state.has_termination_protection());
     record.foresight =
         Some(Foresight { protected_stacks: protected.map(|(stack, _)| (*stack).to_owned()).collect(), binding: None });
+}
+
+/// Whether it is a group or a user that is deleted from a pool that stays. A deleted pool has an effect of its own.
+fn leaves_its_pool(node: usize, graph: &Graph, links: &Links<'_>) -> bool {
+    let nodes = graph.nodes();
+    let is_deleted_item = nodes[node].fate.is_deleted() && ebb_types::parts::is_item_of_pool(&nodes[node].row.resource_type);
+    is_deleted_item && !links.from(node, Link::Parent).iter().any(|&pool| nodes[pool].fate.is_deleted())
 }
 
 /// A bucket of the run has effects of its own, which say what becomes of its files.

@@ -127,3 +127,19 @@ async fn the_policy_of_a_store_retains_no_item_and_no_choice_retains_that_of_ano
     tear_down(&fixture, Run { retain_resources: ["Zone".to_owned()].into(), ..run_of("Dns") }, &[]).await;
     assert_eq!(left_by_teardown(&fixture, &[]).await, NOTHING);
 }
+
+#[tokio::test(start_paused = true)]
+async fn only_a_saved_pool_has_its_groups_and_users_afterwards() {
+    let pool = "us-east-1_AbCdEfGhI";
+    let part = |of: &str, name: &str| row(of, &format!("{pool}|{name}"), json!({"UserPoolId": pool}), &["Users"]);
+    let resources = json!({
+        "Users": with(row("AWS::Cognito::UserPool", pool, json!({}), &[]), "deletionPolicy", json!("Retain")),
+        "Admins": part("AWS::Cognito::UserPoolGroup", "admins"),
+        "Ana": part("AWS::Cognito::UserPoolUser", "ana"),
+        "Client": part("AWS::Cognito::UserPoolClient", "1example23456789"),
+    });
+    assert_eq!(left_by_teardown(&with_stack(resources.clone()), &[]).await, ["Users"]);
+    let fixture = with_stack(resources);
+    assert_eq!(left_by_teardown(&fixture, &["Users"]).await, ["Admins", "Ana", "Users"]);
+    assert_eq!(left_by_tidy(&fixture).await, ["Admins", "Ana", "Users"]);
+}
