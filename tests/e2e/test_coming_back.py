@@ -5,11 +5,14 @@ from __future__ import annotations
 import datetime
 import json
 import re
+import time
 
 import pytest
 
 from app import REGION, App
+from aws_cli import aws_cli
 from emulator import Emulator, seed
+from reference_preview import days_ago, deploy_platform, deploy_preview
 
 
 @pytest.fixture(scope="module")
@@ -47,9 +50,10 @@ def test_the_morning_after_a_sweep(app, ebb):
     assert re.findall(r"^  ((?:aws|AWS_|ebb retain).*)", shown.out, re.MULTILINE) == [
         f"aws kms cancel-key-deletion --key-id {stack.physical('Key')} --region {REGION}",
         f"aws kms enable-key --key-id {stack.physical('Key')} --region {REGION}",
-        f"ebb retain Shop-1 Orders Uploads --stack-region {REGION}",
-        f"AWS_REGION={REGION} cdkd import Shop-1 --resource 'Orders=Shop-1-Orders' --resource 'Uploads={stack.physical('Uploads')}'",
-        f"AWS_REGION={REGION} cdkd deploy Shop-1 --exclusively",
+        f"ebb retain Shop-1 Orders Uploads --stack-region {REGION} &&",
+        f"AWS_REGION={REGION} cdkd import Shop-1 --resource 'Orders=Shop-1-Orders' --resource 'Uploads={stack.physical('Uploads')}' &&",
+        *[f"AWS_REGION={REGION} cdkd deploy Shop-1 --exclusively --no-rollback &&"] * 2,
+        f"ebb retain Shop-1 Shop-1-Orders {stack.physical('Uploads')} --undo --stack-region {REGION}",
     ]
     [key] = [one for one in ebb("leftovers", stack.name, "--json").json["leftovers"] if one["kind"] == "pendingDeletion"]
     in_aws = stack.client("kms").describe_key(KeyId=key["physicalId"])["KeyMetadata"]["DeletionDate"]
@@ -64,9 +68,56 @@ def test_no_command_frees_a_name_against_a_choice_or_a_guardrail(app, ebb, title
     stack = deployed(app, title)
     assert ebb("destroy", stack.name, "--yes").code == 0
     app.wait_for_keepers()
-    assert ebb.shell(ebb("leftovers", stack.name).command("First save the data")).code == 0
+    assert ebb.shell(ebb("leftovers", stack.name).command("1. Save the data").removesuffix("&&")).code == 0
     shown = ebb("leftovers", stack.name).out
-    assert cause in shown and "cdkd import" in shown and "ebb retain" not in shown and "leftovers delete" not in shown
+    assert cause in shown and "cdkd import" in shown and "ebb retain" not in shown and "  ebb leftovers delete" not in shown
+
+
+def test_a_preview_with_a_saved_bucket_and_a_saved_pool(app, ebb):
+    deploy_platform(app.emulator, at=days_ago(9))
+    preview = deploy_preview(app.emulator, "Preview-7", at=days_ago(5))
+    assert "memberships are lost" in ebb("plan", *preview.stacks).out
+    assert ebb("retain", "Preview-7-Data", "Uploads", "Users").code == 0
+    assert "memberships are lost" not in ebb("plan", *preview.stacks).out
+    assert re.findall(r"decide about (.*) again:", ebb("leftovers", "Preview-7-Data").out) == ["bucket Uploads", "user pool Users"]
+
+    swept = ebb("sweep", "Preview-7-*", "--yes")
+    assert swept.code == 0 and "push can delete the saved bucket" in swept.out
+    assert {"Data/Uploads: file", "Data/Users: membership"} <= preview.contents.left()
+    shown = ebb("leftovers", "Preview-7-*")
+    [first], [second] = shown.blocks("1. "), shown.blocks("2. ")
+    assert "A push can delete bucket Uploads" in shown.out and "|admins" in first and "LogGroup" not in first
+    assert "deploy Preview-7-Api Preview-7-Data Preview-7-Web --exclusively" in second
+    assert {name for name in preview.contents.rows if f" {preview.contents.physical(name)} " in second} == {"Data/Key", "Data/Orders", "Web/Pages"}
+    assert ebb("destroy", "Platform", "--yes").code == 0
+
+
+def test_the_delete_of_old_logs_spares_a_newer_group_and_is_not_for_a_saved_one(app, ebb):
+    stack, name, label = deployed(app, "Logs"), "/aws/lambda/api", "The deployment needs the name"
+    seed.log_group(stack, "ApiLogs", name)
+    stack.rows["ApiLogs"]["deletionPolicy"] = "Retain"
+    stack.write(version=14)
+    assert ebb("destroy", stack.name, "--yes").code == 0
+    shown = ebb("leftovers", stack.name)
+    [delete] = shown.blocks(label)
+    assert "ApiLogs" not in shown.blocks("1. ")[0]
+    with aws_cli() as folder:
+        shell = ebb.having(PATH=f"{folder}:/usr/bin:/bin").shell
+        assert shell(delete.replace(":000000000000:", ":222222222222:")).code == 1 and "ApiLogs" in stack.survivors()
+        assert shell(delete).code == 0 and "ApiLogs" not in stack.survivors()
+        stack.client("logs").create_log_group(logGroupName=name)
+        assert shell(delete).code == 1 and "ApiLogs" in stack.survivors()
+    assert ebb("retain", stack.name, "ApiLogs").code == 0
+    shown = ebb("leftovers", stack.name)
+    assert not shown.blocks(label) and "until you rename or delete log group ApiLogs" in shown.out
+
+
+def test_only_a_newer_state_shows_that_a_key_is_rescued(app, ebb):
+    stack = deployed(app, "Rescued")
+    assert ebb("destroy", stack.name, "--yes").code == 0
+    for written, is_listed in ((days_ago(1), True), (int(time.time() * 1000), False)):
+        stack.write(lastModified=written)
+        assert ("AWS deletes the key" in ebb("leftovers", stack.name).out) == is_listed
 
 
 def test_the_doctor_and_a_new_schedule_name_only_a_state_that_is_too_old_for_termination_protection(app, ebb):

@@ -40,6 +40,24 @@ RECORDED = Recordings(RELEASE)
 # If that release has recorded a wrong result, correct it here in `RECORDED.answers`, and say why.
 
 
+def in_two_blocks(answer):
+    """A rollback of the printed deployment could empty a saved bucket, that deployment followed a failed import, the saving lasted
+    for good, and the teardown of the "empty" stack deleted the restored one."""
+    retain, imports, deploy, *others = answer["nextCommands"]
+    (ways,) = answer["waysBack"]
+    stack, way, region = ways["stack"], ways["withData"], f"--stack-region {REGION}"
+    undo = f"ebb retain {stack} {' '.join(way['import'][name] for name in way['retain'])} --undo {region}"
+    look = f"ebb leftovers {stack} {region}"
+    for_saved = [look] if len(way["retain"]) < len(way["import"]) else []
+    retain["command"] += f" && {imports['command']} && {look}"
+    deploy["command"] = " && ".join([f"{deploy['command']} --no-rollback"] * 2 + [undo, *for_saved])
+    answer["nextCommands"] = [retain, deploy, *(one for one in others if "--only-leftovers" in one["command"])]
+
+
+for with_import in ("saved", "ways-back", "after-failed-push"):
+    in_two_blocks(RECORDED.answers[f"command leftovers-{with_import}"]["json"][0])
+
+
 def retain(app, replay):
     owned(trial(app.emulator))
     replay.call("retain-dry-run")

@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use ebb_core::RunOutput;
-use ebb_core::record::leftovers::{Entry, Kind, is_console_link};
+use ebb_core::record::leftovers::{EXPOSED_TO_PUSH, Entry, Kind, is_console_link};
 use ebb_core::request::{OnlyLeftovers, label};
 use ebb_core::teardown::effects;
 use ebb_core::teardown::output::Plan;
@@ -250,6 +250,7 @@ fn outlook(left: &Leftover, widget: &Widget<'_>) -> Markup {
             // For a deleted key, both say the same.
             @if left.entry.kind != Kind::PendingDeletion { (sentence(&why)) " Its teardown said: " }
             (said(&left.entry.why))
+            @if left.entry.is_exposed_to_push() { " A push can delete it: " (EXPOSED_TO_PUSH) "." }
             @if left.entry.unverified { " Ebb has not checked that it exists." }
         }
     }

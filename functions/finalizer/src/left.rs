@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use ebb_core::base::text;
-use ebb_core::record::leftovers::{LogFate, LogGroup, Treatment, Update, WhyLogsStay, name_warning, noun};
+use ebb_core::record::leftovers::{LogFate, LogGroup, Treatment, Update, WhyLogsStay, name_warning, noun, push_warning};
 use ebb_core::request::label;
 use ebb_core::{Bucket, Clock, RequestOption, RunRecord, Status, WarningKind};
 use ebb_store::{adoptable, leftovers, retained, saved_rows, state_file};
@@ -129,6 +129,9 @@ pub(crate) fn warn(record: &mut RunRecord) {
     }
     if let Some(names) = name_warning(record).filter(|_| record.run.dry_run && record.run_error.is_none() || ends_stack(record)) {
         record.warn(WarningKind::RetainedNames, &names);
+    }
+    if let Some(buckets) = push_warning(record).filter(|_| ends_stack(record)) {
+        record.warn(WarningKind::LostData, &buckets);
     }
     if let Some(logs) = logs_warning(record).filter(|_| record.run.options.delete_logs) {
         record.warn(WarningKind::General, &logs);

@@ -45,7 +45,26 @@ impl StillLeft<'_> {
                 entry.facts.identities.iter().filter(|hash| meant.iter().all(|identity| identity.hash() != **hash));
             !meant.iter().any(|identity| recorded.contains(identity)) && !in_parent.any(|hash| recorded_hashes.contains(hash))
         });
-        Ok(entries)
+        let mut left = Vec::new();
+        for (of, entry) in entries {
+            if entry.kind != Kind::PendingDeletion || !self.is_rescued(&entry, &of.region, &states).await? {
+                left.push((of, entry));
+            }
+        }
+        Ok(left)
+    }
+
+    /// Only a state that was written after the delete of a key shows that someone has rescued it.
+    async fn is_rescued(self, key: &Entry, region: &str, states: &AllStates) -> Result<bool, BucketError> {
+        let own = identities(&key.row(), region);
+        let wanted: HashMap<Hash, String> = own.iter().map(|identity| (identity.hash(), region.to_owned())).collect();
+        for (_, state) in &states.states {
+            let is_newer = state.summary().is_some_and(|summary| summary.last_modified > Some(key.left_at));
+            if is_newer && recorded_in(self.bucket, self.index, state, &wanted).await?.iter().any(|one| own.contains(one)) {
+                return Ok(true);
+            }
+        }
+        Ok(false)
     }
 }
 

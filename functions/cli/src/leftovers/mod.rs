@@ -183,11 +183,17 @@ pub(crate) async fn only_list(OneStack { stack, at }: &OneStack, app: &App) -> O
 
 async fn list(Args { stack, filter, .. }: &Args, app: &App, screen: &Screen) -> Result<ExitCode> {
     let dates = if stack.is_some() { Dates::Earliest } else { Dates::Exact };
-    let answers = find(stack.as_ref(), &[], filter, dates, app).await?;
+    let mut answers = find(stack.as_ref(), &[], filter, dates, app).await?;
+    let pattern = stack.as_deref().unwrap_or("*");
+    let is_one_stack = !pattern.contains(['*', '?']);
+    // The stacks of several accounts are no preview.
+    if !is_one_stack && answers.found.iter().filter(|of| !of.answer.ways_back.is_empty()).count() > 1 {
+        answers.found.iter_mut().for_each(|of| of.answer.ways_back.clear());
+    }
     for of in &answers.found {
         let mut json = json!(of.answer);
         let ebb = Ebb { home: app.installation.account.clone(), ..advice::ebb(&app.global) };
-        set(&mut json, "nextCommands", problems::commands_of(&ways_back::in_words(of, &ebb)));
+        set(&mut json, "nextCommands", problems::commands_of(&ways_back::in_words(of, pattern, &ebb)));
         of.account.iter().for_each(|account| json["account"] = account.as_str().into());
         screen.json(&json);
     }
@@ -209,13 +215,14 @@ async fn list(Args { stack, filter, .. }: &Args, app: &App, screen: &Screen) -> 
     for note in answers.found.iter().flat_map(|of| &of.answer.notes) {
         screen.warn(advice::with_flags(note));
     }
-    let is_one_stack = stack.as_ref().is_some_and(|name| !name.contains(['*', '?']));
-    for of in answers.found.iter().filter(|_| is_one_stack && !screen.is_json) {
+    for of in answers.found.iter().filter(|_| !screen.is_json) {
         let ebb = advice::brief(&app.global, &app.installation.account, None);
-        ways_back::print_keys(of, &ebb, screen);
-        problems::print_from_top(&ways_back::in_words(of, &ebb), screen);
+        if is_one_stack {
+            ways_back::print_keys(of, &ebb, screen);
+        }
+        problems::print_from_top(&ways_back::in_words(of, pattern, &ebb), screen);
     }
-    let deletable = answers.found.iter().filter(|of| !ways_back::has_delete(&of.answer)).find_map(|of| {
+    let deletable = answers.found.iter().filter(|of| !ways_back::needs_no_delete(&of.answer, is_one_stack)).find_map(|of| {
         // A stack that calls gets a command of its own below.
         let calling =
             BTreeSet::from_iter(of.answer.leftovers.iter().filter(|left| left.entry.stuck().is_some()).map(|left| &left.stack));
@@ -231,7 +238,7 @@ async fn list(Args { stack, filter, .. }: &Args, app: &App, screen: &Screen) -> 
         let ebb = advice::brief(&app.global, &app.installation.account, (is_whole && !has_namesake).then(|| stack.clone()));
         screen.line("");
         let command = ebb.write_at(Verb::DeleteLeftovers.of(&stack.stack), &request);
-        let is_name_taken = of.answer.ways_back.iter().any(|ways| ways.without_data.is_some());
+        let is_name_taken = is_one_stack && of.answer.ways_back.iter().any(|ways| ways.without_data.is_some());
         let limit = if is_name_taken { " (that does not free every name)" } else { "" };
         screen.command(&format!("To see what can be deleted of one stack, and to delete it{limit}"), &command);
     }
@@ -282,6 +289,7 @@ fn show(answers: &Answers<Leftovers>, pattern: Option<&String>, purpose: Purpose
     } else if rows.is_empty() && is_complete(answers) && !answers.found.is_empty() && !screen.is_json {
         let of = pattern.map_or_else(String::new, |pattern| format!(" for {}", text::escaped(pattern)));
         let what = match pattern {
+            _ if answers.found.iter().any(|of| !of.answer.ways_back.is_empty()) => "What a stack records is no leftover",
             Some(_) => "That is taken as the name of a stack. `ebb leftovers` alone lists those of all stacks",
             None => "Retained resources, final snapshots, keys and log groups appear here after a teardown",
         };

@@ -1,4 +1,4 @@
-//! Below the leftovers of one stack: how to rescue its keys, and how to deploy it again.
+//! Below the leftovers of a stack or a preview: how to rescue its keys, and how to deploy it again.
 
 use std::cmp::Reverse;
 
@@ -6,7 +6,7 @@ use ebb_core::base::duration::DAY;
 use ebb_core::base::page::{count, in_utc};
 use ebb_core::record::leftovers::Kind;
 use ebb_core::request::command::Ebb;
-use ebb_core::tell::client::{Leftover, Leftovers};
+use ebb_core::tell::client::{Comeback, Leftover, Leftovers, WaysBack};
 use ebb_core::tell::view::ProblemGroup;
 use ebb_core::{Millis, account_of_role};
 use serde_json::json;
@@ -18,19 +18,17 @@ use crate::screen::{Screen, Tone};
 /// An entry of an earlier release does not say how long its key waits.
 const SHORTEST_WAIT: Millis = 7 * DAY;
 
-pub(super) fn in_words(of: &OfPlace<Leftovers>, ebb: &Ebb) -> Vec<ProblemGroup> {
-    let mut groups = Vec::new();
-    for ways in &of.answer.ways_back {
-        let mut request = json!({"stack": ways.stack, "region": ways.region});
-        set_place(&mut request, &of.place);
-        groups.extend(ways.in_words(ebb, &request));
-    }
-    groups
+/// `pattern` can also be the name of one stack.
+pub(super) fn in_words(of: &OfPlace<Leftovers>, pattern: &str, ebb: &Ebb) -> Vec<ProblemGroup> {
+    let mut place = json!({});
+    set_place(&mut place, &of.place);
+    WaysBack::all_in_words(&of.answer.ways_back, pattern, ebb, &place)
 }
 
-/// Whether a way back has a command that deletes leftovers.
-pub(super) fn has_delete(answer: &Leftovers) -> bool {
-    answer.ways_back.iter().flat_map(|ways| &ways.without_data).any(|way| way.request.is_some())
+/// Whether a way back has a command that deletes leftovers, or the person is in the middle of one.
+pub(super) fn needs_no_delete(answer: &Leftovers, is_one_stack: bool) -> bool {
+    let has_delete = answer.ways_back.iter().flat_map(|ways| &ways.without_data).any(|way| way.request.is_some());
+    is_one_stack && has_delete || answer.ways_back.iter().any(|ways| ways.comeback == Comeback::Imported)
 }
 
 /// Without `--verbose`, only the newest key of each logical ID.
@@ -42,7 +40,11 @@ pub(super) fn print_keys(of: &OfPlace<Leftovers>, ebb: &Ebb, screen: &Screen) {
     keys.dedup_by(|older, newer| !screen.is_verbose && older.stack == newer.stack && older.entry.id == newer.entry.id);
     for key in &keys {
         let at = in_utc(key.entry.facts.aws_deletes_at.unwrap_or(key.entry.left_at + SHORTEST_WAIT));
-        let effect = format!("AWS deletes the key {} on {at} or later. To rescue it{}", key.name(), ebb.signed_in_to(account));
+        let effect = format!(
+            "AWS deletes the key {} on {at} or later, unless someone has rescued it. To rescue it{}",
+            key.name(),
+            ebb.signed_in_to(account)
+        );
         screen.commands(&effect, ebb.rescue_key(&key.entry.physical_id, &key.stack.region, account).iter().map(String::as_str));
     }
     if keys.len() < all {

@@ -31,8 +31,14 @@ pub(super) async fn of(
     let left = deps.still_left(&*site.bucket, &site.prefix).among(&lists, deps.services.clock.now()).await?;
     answer.leftovers = Leftover::all(left.clone(), lists.iter().filter_map(ebb_store::leftovers::StackList::if_read));
     filter.apply(&mut answer)?;
-    let is_whole_stack = stack.is_some() && dates != Dates::Omitted && filter.kinds.is_empty() && filter.left_until.is_none();
-    let ways_back = super::ways_back::of(if is_whole_stack { &lists } else { &[] }, &left, site, deps);
+    let is_named = stack.is_some() || filter.stacks.is_some();
+    let ways_back = async {
+        if !is_named || dates == Dates::Omitted || !filter.kinds.is_empty() || filter.left_until.is_some() {
+            return Ok(Vec::new());
+        }
+        let stacks = super::ways_back::stacks(&lists, &start, is_meant, site).await?;
+        super::ways_back::of(&stacks, &lists, &left, site, deps).await
+    };
     let (notes, ways_back) = tokio::join!(forecast_leftovers(&mut answer.leftovers, dates, site, deps), ways_back);
     answer.notes = notes?;
     match ways_back {

@@ -1,21 +1,61 @@
-//! The ways back of the stack that `ebb leftovers` names.
+//! The ways back of the stacks that `ebb leftovers` names.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use ebb_core::cdkd::keys::{StateKey, parse_state_key};
 use ebb_core::record::leftovers::{Entry, List};
-use ebb_core::tell::client::{LastPush, WaysBack};
-use ebb_core::{Result, Run, StackRef, Target, root_of};
+use ebb_core::tell::client::WaysBack;
+use ebb_core::{Result, Run, StackRef, Target, is_region, is_stack_name, root_of};
 use ebb_planner::Forecaster;
 use ebb_store::leftovers::StackList;
+use ebb_store::listed_under;
+use ebb_store::stack_history::RunFiles;
 
 use crate::Deps;
 use crate::site::Site;
 
-/// `open` are the entries of the `lists` that people see. A nested stack comes back only with its parent.
-pub(super) async fn of(lists: &[StackList], open: &[(StackRef, Entry)], site: &Site, deps: &Deps) -> Result<Vec<WaysBack>> {
+/// A pattern that matches more stacks is not about one preview.
+const MOST_STACKS: usize = 8;
+
+/// The stacks whose names begin with `start` and that are meant, or none if they are too many. A preview also needs its stacks
+/// without leftovers, which their events show. A nested stack comes back only with its parent.
+pub(super) async fn stacks(
+    lists: &[StackList],
+    start: &str,
+    is_meant: impl Fn(&StackRef) -> bool,
+    site: &Site,
+) -> Result<BTreeSet<StackRef>> {
+    let objects = listed_under(&*site.bucket, &format!("{}/{start}", site.prefix)).await?;
+    let mut stacks: BTreeSet<StackRef> = lists.iter().map(|of| of.stack.clone()).collect();
+    stacks.extend(RunFiles::among(&objects, &site.prefix).stacks().cloned());
+    for object in &objects {
+        if let Some(StateKey::Regional(stack)) = parse_state_key(&site.prefix, &object.key) {
+            stacks.insert(stack);
+        }
+    }
+    stacks.retain(|of| is_meant(of) && root_of(&of.stack) == of.stack && is_stack_name(&of.stack) && is_region(&of.region));
+    if BTreeSet::from_iter(stacks.iter().map(|of| &of.stack)).len() > MOST_STACKS {
+        stacks.clear();
+    }
+    // Without its list, a stack would be deployed without its data.
+    stacks.retain(|stack| lists.iter().all(|of| of.list.is_ok() || of.stack.region != stack.region));
+    Ok(stacks)
+}
+
+/// `open` are the entries of the `lists` that people see.
+pub(super) async fn of(
+    stacks: &BTreeSet<StackRef>,
+    lists: &[StackList],
+    open: &[(StackRef, Entry)],
+    site: &Site,
+    deps: &Deps,
+) -> Result<Vec<WaysBack>> {
     let forecaster = Forecaster { services: &deps.services, guardrails: &deps.guardrails, index: &deps.index };
+    let empty = List::default();
     let mut all = Vec::new();
-    for (stack, list) in lists.iter().filter_map(StackList::if_read).filter(|(of, _)| root_of(&of.stack) == of.stack) {
+    for stack in stacks {
+        let list = lists.iter().filter_map(StackList::if_read).find(|(of, _)| *of == stack).map_or(&empty, |(_, list)| list);
         let mut left = dismissed(stack, list, site, deps).await?;
         left.extend(open.iter().filter(|(of, _)| of == stack).map(|(_, entry)| entry.clone()));
         let run = Run {
@@ -29,11 +69,10 @@ pub(super) async fn of(lists: &[StackList], open: &[(StackRef, Entry)], site: &S
             dry_run: true,
             ..Run::default()
         };
-        let ways = Box::pin(forecaster.ways_back(&*site.bucket, &run, list, &left)).await?;
-        if ways.with_data.is_some() || ways.without_data.is_some() || ways.last_push == LastPush::RolledBack {
-            all.push(ways);
-        }
+        all.push(Box::pin(forecaster.ways_back(&*site.bucket, &run, list, &left)).await?);
     }
+    let regions: BTreeSet<String> = all.iter().filter(|ways| ways.has_advice()).map(|ways| ways.region.clone()).collect();
+    all.retain(|ways| regions.contains(&ways.region));
     Ok(all)
 }
 

@@ -37,6 +37,7 @@ pub use only_leftovers::OnlyLeftovers;
 #[doc(hidden)]
 pub use only_leftovers::is_of_leftovers;
 pub use options::{MAX_LOCK_WAIT, Options};
+pub(crate) use resource_ids::in_requests;
 pub use resource_ids::{MAX_ID_BYTES, MAX_IDS, is_resource_id, short_id, split_id};
 pub use resource_timeout::ResourceTimeout;
 use serde::Deserialize;

@@ -56,6 +56,18 @@ pub(super) fn check(stack: &str, retain: &[String], confirm: &[String]) -> Resul
     )
 }
 
+/// Splits the names into lists that a request takes.
+pub(crate) fn in_requests(names: &[String]) -> Vec<&[String]> {
+    let mut lists = Vec::new();
+    let mut rest = names;
+    while !rest.is_empty() {
+        let fitting = (2..=rest.len()).take_while(|&n| check("", &rest[..n], &[]).is_ok()).last().unwrap_or(1);
+        lists.push(&rest[..fitting]);
+        rest = &rest[fitting..];
+    }
+    lists
+}
+
 /// `goesWith` names stacks, but it shares the room in a payload with the two lists.
 pub(super) fn check_goes_with(request: &Request) -> Result<()> {
     let Request { goes_with, retain_resources, confirm_resources, .. } = request;

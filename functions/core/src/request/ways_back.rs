@@ -20,6 +20,49 @@ pub struct WaysBack {
     pub with_data: Option<WithData>,
     /// `None` if no name is in the way.
     pub without_data: Option<WithoutData>,
+    pub comeback: Comeback,
+    /// The data that failed or earlier deployments have left, and that is in no import.
+    pub left_out: Vec<String>,
+    /// The buckets that a push can delete.
+    pub exposed: Vec<String>,
+    /// Those that cdkd has taken over and has dropped again.
+    pub deleted_since: Vec<String>,
+    /// The log groups of functions whose names the deployment needs, and that no one has saved.
+    pub old_logs: Vec<OldLogs>,
+    /// The saved data that the stack records: what people read, by the name for `ebb retain --undo`.
+    pub saved: BTreeMap<String, String>,
+}
+
+/// How far the stack has come back.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum Comeback {
+    /// It has no state, or only what failed deployments have made.
+    Undeployed,
+    /// It records its old data, and no deployment has succeeded yet.
+    Imported,
+    Deployed,
+    #[default]
+    #[serde(other)]
+    Unknown,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
+pub struct OldLogs {
+    /// As in `stillInTheWay`.
+    pub what: String,
+    pub name: String,
+    pub left_at: Millis,
+}
+
+impl WaysBack {
+    /// Without this, the stack matters only as a part of a preview.
+    pub fn has_advice(&self) -> bool {
+        let has_way = self.with_data.is_some() || self.without_data.is_some() || self.comeback == Comeback::Imported;
+        let has_note = !self.saved.is_empty() || !self.deleted_since.is_empty() || !self.old_logs.is_empty();
+        has_way || has_note || self.last_push == LastPush::RolledBack
+    }
 }
 
 /// What has become of the stack since its teardown.
@@ -46,6 +89,10 @@ pub struct WithData {
     pub retain: Vec<String>,
     /// For `cdkd import`: the physical IDs, by logical ID.
     pub import: BTreeMap<String, String>,
+    /// For `ebb retain --undo`: the physical IDs of what is both in `retain` and in `import`.
+    pub undo: Vec<String>,
+    /// Whether the import has data that is saved already.
+    pub has_saved: bool,
     /// The data whose logical ID the stack has deployed again.
     pub two_copies: Vec<String>,
     pub not_restored: Vec<String>,

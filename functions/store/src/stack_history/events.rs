@@ -22,6 +22,20 @@ pub struct Events {
 }
 
 impl Events {
+    /// The first runs after the one with this ID, whichever life they belong to.
+    pub async fn runs_after(bucket: &dyn Bucket, key: &StackKey, run_id: &str) -> Result<Vec<PastRun>, BucketError> {
+        let folder = key.deployments();
+        let mut gaps = Gaps::default();
+        let mut runs = Vec::new();
+        for file in gaps.unless_withheld(listed_under(bucket, &folder).await, WITHHELD)? {
+            let id = file.key.strip_prefix(&folder).and_then(|name| name.strip_suffix(".jsonl"));
+            let Some(id) = id.filter(|id| *id > run_id && runs.len() < MOST_RUNS) else { continue };
+            let object = gaps.unless_withheld(bucket.get(&file.key).await, WITHHELD)?;
+            runs.extend(object.map(|object| PastRun::parse(id, file.written_at, &object.body)));
+        }
+        Ok(runs)
+    }
+
     pub async fn read(bucket: &dyn Bucket, key: &StackKey, state: StateNow) -> Result<Events, BucketError> {
         let mut events = Events::default();
         let folder = key.deployments();

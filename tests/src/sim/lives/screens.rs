@@ -106,7 +106,9 @@ impl Story {
         let request = json!({"stack": key.stack, "region": HOME, "prefix": key.prefix});
         let mut commands = Vec::new();
         for way in answer.ways_back.iter().flat_map(|ways| ways.in_words(&terminal(), &request)).flat_map(|group| group.ways) {
-            let own = way.commands.into_iter().filter(|command| command.starts_with("ebb "));
+            // What follows a command of cdkd in a block runs only after it.
+            let own = way.commands.iter().take_while(|command| command.starts_with("ebb "));
+            let own = own.map(|command| command.trim_end_matches(" &&").to_owned());
             commands.extend(own.map(|command| NextCommand { effect: way.effect.clone(), command }));
         }
         let entries: Vec<&Entry> = answer.leftovers.iter().map(|left| &left.entry).collect();

@@ -46,6 +46,28 @@ impl PastRun {
         creates
     }
 
+    /// Those of the `runs` that follow the last successful deployment. `None` without one, or if a destroy has begun since.
+    pub(crate) fn after_last_success(runs: &[PastRun]) -> Option<&[PastRun]> {
+        let later = &runs[runs.iter().rposition(PastRun::is_successful_deployment)? + 1..];
+        (!later.iter().any(|run| run.is_destroy() && run.has_deleted())).then_some(later)
+    }
+
+    /// Whether cdkd has taken this resource over in one of the `runs`, and has then rolled it back or removed it. Only the policy
+    /// tells whether that has deleted it.
+    pub(crate) fn has_dropped<'a>(runs: impl Iterator<Item = &'a PastRun>, resource_type: &str, physical_id: &str) -> bool {
+        let mut taken_at = None;
+        for line in runs.filter(|run| !run.is_of_ebb()).flat_map(|run| &run.lines) {
+            let place = Some((&line.stack_name, &line.logical_id));
+            let is_it = line.resource_type == resource_type && line.physical_id.as_deref() == Some(physical_id);
+            match (&*line.event_type, &*line.operation) {
+                ("RESOURCE_SUCCEEDED", "CREATE") if is_it => taken_at = place,
+                ("ROLLBACK_RESOURCE_SUCCEEDED", "CREATE") | ("RESOURCE_SUCCEEDED", "DELETE") if place == taken_at => return true,
+                _ => {}
+            }
+        }
+        false
+    }
+
     /// Whether AWS has refused this create because its name was taken. In a journal, a timeout looks just the same.
     pub fn has_met_taken_name(&self, stack: &str, logical_id: &str) -> bool {
         let mut own = self.lines.iter().filter(|line| line.stack_name == stack && line.logical_id == logical_id);

@@ -17,8 +17,10 @@ impl List {
     pub fn note_tried(&mut self, create: &TriedCreate) -> bool {
         let met = self.entries.iter().filter(|entry| entry.is_met_by(create));
         let lives: Vec<String> = met.map(|entry| entry.run_id.clone()).collect();
-        for entry in self.entries.iter_mut().filter(|entry| entry.kind == Kind::Retained && lives.contains(&entry.run_id)) {
-            entry.notes.wanted_at = entry.notes.wanted_at.max(Some(create.at));
+        for entry in self.entries.iter_mut().filter(|entry| lives.contains(&entry.run_id)) {
+            if entry.kind == Kind::Retained || entry.is_copy() {
+                entry.notes.wanted_at = entry.notes.wanted_at.max(Some(create.at));
+            }
         }
         !lives.is_empty()
     }

@@ -8,8 +8,9 @@
 //! The older cdkd takes a bucket, a log group, a queue or a topic over instead.
 
 use super::entry::is_whole_address;
-use super::{Entry, Kind};
+use super::{Entry, Kind, LeftBy, Update};
 use crate::base::{nesting, text};
+use crate::cdkd::history::BUCKET;
 use crate::cdkd::state::{Origin, Remnant, sets_name};
 use crate::{Row, RunRecord, StateDoc};
 
@@ -69,6 +70,29 @@ impl Entry {
         let is_likely = self.kind == Kind::Retained && is_named && !ADOPTED.contains(&of) && self.nested_stack().is_none();
         self.facts.takes_name.unwrap_or(is_likely)
     }
+
+    /// Whether it is a bucket that an older cdkd takes over, and that its template lets a rollback delete.
+    #[doc(hidden)]
+    pub fn is_exposed_to_push(&self) -> bool {
+        let is_only_needed = matches!(self.facts.usual_cause.or(self.cause), Some(LeftBy::NeededByStack | LeftBy::NeededByData));
+        let has_delete = is_only_needed || self.facts.is_retained_for_others;
+        self.kind == Kind::Retained && self.resource_type == BUCKET && has_delete && !self.takes_name()
+    }
+}
+
+/// It follows the names of buckets that are [exposed](Entry::is_exposed_to_push).
+pub const EXPOSED_TO_PUSH: &str =
+    "cdkd before 0.302 takes it over, and deletes it in a rollback. First import it, or give it RemovalPolicy.RETAIN";
+
+/// The warning for a teardown that has left saved buckets which the next push can delete.
+pub fn push_warning(record: &RunRecord) -> Option<String> {
+    let mut names = Vec::new();
+    for entry in Update::of(record).left.iter().filter(|entry| entry.is_saved() && entry.is_exposed_to_push()) {
+        names.push(text::brief(&entry.physical_id, 63));
+    }
+    let listed = text::first(&names, MAX_NAMED, ", ");
+    (!names.is_empty())
+        .then(|| format!("a push can delete the saved bucket {listed}: {EXPOSED_TO_PUSH}. `ebb leftovers` shows the import"))
 }
 
 /// The warning for a run after which no state records its retained resources.

@@ -39,9 +39,9 @@ pub use entry::{Entry, Kind};
 #[doc(hidden)]
 pub use facts::Undeployed;
 pub use facts::{Facts, Identifier, LeftBy, UniqueId};
-#[doc(hidden)]
-pub use fixed_names::blocks_deployment;
 pub use fixed_names::name_warning;
+#[doc(hidden)]
+pub use fixed_names::{EXPOSED_TO_PUSH, blocks_deployment, push_warning};
 pub use link::is_console_link;
 pub use list::{LIST_VERSION, List, ListError};
 pub use listed::LeftoversOfRun;

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use super::{DEFAULT_APP, Ebb, flag, quoted};
 use crate::base::text;
-use crate::request::ways_back::WaysBack;
+use crate::request::ways_back::{OldLogs, WaysBack};
 use crate::{StackKey, is_stack_name};
 
 impl Ebb {
@@ -14,20 +14,50 @@ impl Ebb {
             return None;
         }
         let resources = import.iter().flat_map(|(logical, physical)| flag("--resource", Some(format!("{logical}={physical}"))));
-        Some(self.cdkd("import", resources.collect(), ways))
+        Some(self.cdkd("import", [ways.stack.clone()].into_iter().chain(resources).collect(), ways))
     }
 
-    /// Without the flag, cdkd would also deploy the stacks that this one uses, with new and empty data stores.
-    pub(crate) fn cdkd_deploy(&self, ways: &WaysBack) -> String {
-        self.cdkd("deploy", vec!["--exclusively".to_owned()], ways)
+    /// The `stacks` are at the place of `ways`, and cdkd finds their order. Without `--exclusively`, it would also deploy the stacks
+    /// that they use, with new and empty data stores. A rollback would call the handler that empties an imported bucket.
+    pub(crate) fn cdkd_deploy(&self, stacks: &[String], ways: &WaysBack) -> String {
+        self.cdkd("deploy", [stacks, &["--exclusively".to_owned(), "--no-rollback".to_owned()]].concat(), ways)
     }
 
     /// For a stack without an `env`, cdkd takes the region from the environment.
-    fn cdkd(&self, verb: &str, flags: Vec<String>, ways: &WaysBack) -> String {
-        let bucket = flag("--state-bucket", Some(&ways.bucket).filter(|name| **name != format!("cdkd-state-{}", ways.account)));
+    fn cdkd(&self, verb: &str, arguments: Vec<String>, ways: &WaysBack) -> String {
+        let is_usual = ways.account == self.home && ways.bucket == format!("cdkd-state-{}", ways.account);
+        let bucket = flag("--state-bucket", Some(&ways.bucket).filter(|_| !is_usual));
         let prefix = flag("--state-prefix", Some(&ways.prefix).filter(|prefix| *prefix != "cdkd"));
-        let words = [vec![ways.stack.clone()], flags, bucket, prefix, self.profile_in(&ways.account)].concat();
-        format!("AWS_REGION={} cdkd {verb} {}", quoted(&ways.region), joined(&words))
+        let words = self.with_profile(&[arguments, bucket, prefix].concat(), &ways.account);
+        format!("AWS_REGION={} cdkd {verb} {words}", quoted(&ways.region))
+    }
+
+    /// The delete takes only a name. So the first command fails in another account, and for the group of a later deployment:
+    /// <https://docs.aws.amazon.com/AmazonCloudWatchLogs/latest/APIReference/API_LogGroup.html>
+    pub(crate) fn delete_old_logs(&self, logs: &OldLogs, ways: &WaysBack) -> Vec<String> {
+        let place = self.with_profile(&flag("--region", Some(&ways.region)), &ways.account);
+        let name = quoted(&logs.name);
+        let query = quoted_whole(&format!("logGroups[?creationTime<`{}`].[arn]", logs.left_at));
+        let arn = quoted(&format!(":{}:log-group:{}:", ways.account, logs.name));
+        vec![
+            format!(
+                "aws logs describe-log-groups --log-group-name-prefix {name} {place} --query {query} --output text | grep -F {arn}"
+            ),
+            format!("aws logs delete-log-group --log-group-name {name} {place}"),
+        ]
+    }
+
+    /// In one block, `ebb` needs its own account and cdkd that of the stack. This variable has the profile of the latter.
+    pub(crate) fn profile_variable(&self, account: &str) -> Option<String> {
+        (account != self.home).then(|| format!("PROFILE_{}", account.replace(|c: char| !c.is_ascii_digit(), "")))
+    }
+
+    /// The shell stops if the variable is not set.
+    fn with_profile(&self, words: &[String], account: &str) -> String {
+        match self.profile_variable(account) {
+            Some(variable) => format!("{} --profile \"${{{variable}:?}}\"", joined(words)),
+            None => joined(&[words, &self.profile_in(account)].concat()),
+        }
     }
 
     /// A key is disabled after the first command, so its data would stay unreadable:

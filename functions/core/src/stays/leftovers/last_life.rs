@@ -5,11 +5,14 @@
 
 use std::collections::BTreeMap;
 
-use crate::cdkd::history::{BUCKET, PastRun};
+use ebb_types::parts::is_item_of_pool;
+
+use super::Since;
+use crate::cdkd::history::BUCKET;
+use crate::is_custom_resource;
 use crate::record::leftovers::{Entry, Kind, LOG_GROUP, LeftBy, Sort, Undeployed};
 use crate::request::label::ShortNames;
-use crate::request::ways_back::{LastPush, WithData};
-use crate::{StateDoc, is_custom_resource};
+use crate::request::ways_back::{Comeback, LastPush, OldLogs, WithData};
 
 pub struct LastLife<'a> {
     stack: &'a str,
@@ -17,17 +20,19 @@ pub struct LastLife<'a> {
     all: &'a [Entry],
     /// Those that the life and the failed ones after it have left, the oldest first.
     entries: Vec<&'a Entry>,
-    /// The states that the stack and its nested stacks have today.
-    living: &'a BTreeMap<String, StateDoc>,
+    /// The whole list.
+    listed: &'a [Entry],
+    since: &'a Since,
     names: ShortNames,
     pub last_push: LastPush,
 }
 
 impl<'a> LastLife<'a> {
-    /// The latest life that had a successful deployment. If cdkd's events show none, each logical ID has its latest entry. `runs`
-    /// are those of the living stack.
-    pub fn of(stack: &'a str, all: &'a [Entry], living: &'a BTreeMap<String, StateDoc>, runs: &[PastRun]) -> Self {
-        let deployed = all.iter().filter(|entry| shows_a_life(entry, stack) && entry.facts.undeployed.is_none());
+    /// The latest life that had a successful deployment. If cdkd's events show none, each logical ID has its latest entry.
+    pub fn of(stack: &'a str, all: &'a [Entry], listed: &'a [Entry], since: &'a Since) -> Self {
+        // After its import, the life must not give way to an older one.
+        let imported = listed.iter().filter(|entry| since.records(entry));
+        let deployed = all.iter().chain(imported).filter(|entry| shows_a_life(entry, stack) && entry.facts.undeployed.is_none());
         let teardown = deployed.map(|entry| entry.run_id.as_str()).max().unwrap_or_default();
         let mut entries = Vec::new();
         for entry in all.iter().filter(|entry| !matches!(entry.kind, Kind::LogGroup | Kind::PendingDeletion)) {
@@ -37,12 +42,8 @@ impl<'a> LastLife<'a> {
             }
         }
         entries.sort_by_key(|entry| &entry.run_id);
-        let last_push = match living.get(stack) {
-            Some(_) if runs.last().is_some_and(PastRun::is_successful_deployment) => LastPush::Succeeded,
-            Some(state) if state.resource_count() == 0 => LastPush::RolledBack,
-            _ => LastPush::Unknown,
-        };
-        LastLife { stack, all, entries, living, last_push, names: ShortNames::among(stack, all.iter().map(Entry::named)) }
+        let last_push = since.last_push(stack, &entries);
+        LastLife { stack, all, entries, listed, since, last_push, names: ShortNames::among(stack, all.iter().map(Entry::named)) }
     }
 
     /// `table Orders`.
@@ -67,25 +68,28 @@ impl<'a> LastLife<'a> {
     /// `None` if the life has left no data, and nothing in the way that an import could take.
     pub fn with_data(&self) -> Option<WithData> {
         let own = self.own();
-        if !own.iter().any(|entry| entry.sort() == Sort::Data || entry.takes_name()) {
+        if !own.iter().any(|entry| entry.sort() == Sort::Data || entry.takes_name() || is_item_of_pool(&entry.resource_type)) {
             return None;
         }
         let mut way = WithData::default();
         for entry in &own {
             let is_data = entry.is_data_for_choices();
+            // An orphan is deleted only with a confirmation anyway.
+            let needs_saving = is_data && !entry.is_saved() && !entry.dismissed && entry.cause != Some(LeftBy::Orphan);
             if !self.can_be_imported(entry) {
                 way.not_restored.extend(is_data.then(|| self.why_not_restored(entry)));
             } else if self.has_new_copy(entry) {
                 way.two_copies.extend(is_data.then(|| self.name_of(entry)));
             } else {
                 way.import.insert(entry.origin().1.to_owned(), entry.physical_id.clone());
+                way.undo.extend(needs_saving.then(|| entry.physical_id.clone()));
+                way.has_saved |= entry.is_saved();
                 let was_pushed = self.last_push == LastPush::RolledBack || entry.notes.wanted_at.is_some();
                 if was_pushed && entry.resource_type == BUCKET && !entry.facts.needs.is_empty() {
                     way.with_other_key.push(self.name_of(entry));
                 }
             }
-            // An orphan is deleted only with a confirmation anyway.
-            if is_data && !entry.is_saved() && !entry.dismissed && entry.cause != Some(LeftBy::Orphan) {
+            if needs_saving {
                 way.retain.push(self.name_to_retain(entry));
             }
         }
@@ -96,8 +100,51 @@ impl<'a> LastLife<'a> {
         }
         let of_life = own.iter().filter(|entry| shows_a_life(entry, self.stack)).map(|entry| entry.left_at).min();
         way.deleted_at = of_life.or(own.iter().map(|entry| entry.left_at).max())?;
-        way.has_other_lives = self.all.iter().any(|entry| shows_a_life(entry, self.stack) && !own.contains(&entry));
+        way.has_other_lives = self.other_data().into_iter().any(|entry| self.is_of_other_life(entry));
         Some(way)
+    }
+
+    /// The data that is neither of this life nor of another one.
+    pub fn left_out(&self) -> Vec<String> {
+        self.other_data().into_iter().filter(|entry| !self.is_of_other_life(entry)).map(|entry| self.name_of(entry)).collect()
+    }
+
+    pub fn exposed(&self) -> Vec<String> {
+        let is_exposed = |entry: &&Entry| entry.is_exposed_to_push() && self.last_push != LastPush::Succeeded;
+        self.own().into_iter().filter(is_exposed).map(|entry| self.name_of(entry)).collect()
+    }
+
+    pub fn deleted_since(&self) -> Vec<String> {
+        self.all.iter().filter(|entry| self.since.has_deleted(entry)).map(|entry| self.name_of(entry)).collect()
+    }
+
+    /// The log groups of functions that are in the way, and that stay only for their policy.
+    pub fn old_logs(&self, comeback: Comeback) -> Vec<OldLogs> {
+        let mut groups = Vec::new();
+        if !matches!(comeback, Comeback::Undeployed | Comeback::Imported) {
+            return groups;
+        }
+        let in_the_way = self.in_the_way();
+        for entry in self.listed.iter().filter(|entry| entry.takes_name() && !self.has_new_copy(entry)) {
+            let Some(function) = function_of(entry) else { continue };
+            // A deployment that has failed at the group has created its function, which hides the entry.
+            let is_hidden = self.since.has_id(entry, function) && !self.since.has_id(entry, &entry.physical_id);
+            let is_free = in_the_way.contains(&entry) && entry.notes.used_by.is_empty();
+            if entry.cause == Some(LeftBy::DeletionPolicy) && !entry.dismissed && (is_free || is_hidden) {
+                groups.push(OldLogs { what: self.name_of(entry), name: entry.physical_id.clone(), left_at: entry.left_at });
+            }
+        }
+        groups
+    }
+
+    fn other_data(&self) -> Vec<&'a Entry> {
+        let own = self.own();
+        let data = self.all.iter().filter(|entry| entry.sort() == Sort::Data && entry.kind != Kind::PendingDeletion);
+        data.filter(|entry| !own.contains(entry) && !self.since.has_deleted(entry)).collect()
+    }
+
+    fn is_of_other_life(&self, entry: &Entry) -> bool {
+        shows_a_life(entry, self.stack) && !entry.is_of_failed_deployment()
     }
 
     /// One entry of each kind for each logical ID, without what failed deployments have created.
@@ -107,17 +154,17 @@ impl<'a> LastLife<'a> {
         {
             latest.insert((&entry.id, entry.kind), entry);
         }
-        latest.into_values().collect()
+        latest.into_values().filter(|entry| !self.since.has_deleted(entry)).collect()
     }
 
     fn can_be_imported(&self, entry: &Entry) -> bool {
         let has_id = !entry.physical_id.is_empty() && !is_custom_resource(&entry.resource_type);
-        is_of_template(entry, self.stack) && has_id && entry.nested_stack().is_none()
+        is_of_template(entry, self.stack) && has_id && entry.nested_stack().is_none() && function_of(entry).is_none()
     }
 
     fn has_new_copy(&self, entry: &Entry) -> bool {
         let (stack, logical_id) = entry.origin();
-        self.living.get(stack).is_some_and(|state| state.contains(logical_id))
+        self.since.states.get(stack).is_some_and(|state| state.contains(logical_id))
     }
 
     fn why_not_restored(&self, entry: &Entry) -> String {
@@ -142,13 +189,19 @@ fn is_of_template(entry: &Entry, stack: &str) -> bool {
 }
 
 fn shows_a_life(entry: &Entry, stack: &str) -> bool {
-    is_of_template(entry, stack) && entry.resource_type != LOG_GROUP && !comes_back_by_itself(entry)
+    let is_thing = entry.resource_type != LOG_GROUP && !is_custom_resource(&entry.resource_type);
+    is_of_template(entry, stack) && is_thing && !comes_back_by_itself(entry)
 }
 
-/// A deployment sets a setting of the account again. It takes the log group of a function over, or gives the new function another.
+/// A deployment sets a setting of the account again, and gives a function its log group. An import would record the name of that
+/// group unresolved, so that each later push would try to replace it.
 fn comes_back_by_itself(entry: &Entry) -> bool {
-    let is_of_function = entry.resource_type == LOG_GROUP && entry.physical_id.starts_with("/aws/lambda/") && !entry.takes_name();
-    is_of_function || ebb_types::is_account_setting(&entry.resource_type)
+    function_of(entry).is_some() || ebb_types::is_account_setting(&entry.resource_type)
+}
+
+/// For the log group of a function.
+fn function_of(entry: &Entry) -> Option<&str> {
+    entry.physical_id.strip_prefix("/aws/lambda/").filter(|_| entry.resource_type == LOG_GROUP)
 }
 
 impl Entry {

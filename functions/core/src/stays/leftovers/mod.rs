@@ -11,6 +11,7 @@ mod last_life;
 mod parts;
 mod rows;
 mod saving;
+mod since;
 
 pub use choice::ChosenLeftovers;
 pub use facts::note_facts;
@@ -23,5 +24,7 @@ pub use parts::whole_of;
 pub use rows::graph;
 #[doc(hidden)]
 pub use saving::{copy_holders, rows_to_save};
+#[doc(hidden)]
+pub use since::Since;
 
 pub use crate::old_paths::of_stays_leftovers::*;

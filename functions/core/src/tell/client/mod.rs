@@ -48,4 +48,4 @@ pub use stacks::{Deleting, FoundStack, HeldLock, HowFar, LastTeardown, ListedSta
 pub use waits::{ChosenBySweep, SweepChoice, Wait};
 
 #[doc(hidden)]
-pub use crate::request::ways_back::{FreeingRequest, LastPush, WaysBack, WithData, WithoutData};
+pub use crate::request::ways_back::{Comeback, FreeingRequest, LastPush, OldLogs, WaysBack, WithData, WithoutData};

@@ -149,7 +149,7 @@ pub struct Leftovers {
     /// Schedules of leftovers that delete nothing, and what Ebb could not find out about them.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub notes: Vec<String>,
-    /// For a question about all leftovers of one stack.
+    /// For a question about all leftovers of one stack, or of a few.
     #[doc(hidden)]
     #[serde(rename = "waysBack", skip_serializing_if = "Vec::is_empty")]
     pub ways_back: Vec<super::WaysBack>,

@@ -1,79 +1,99 @@
-//! The ways back of a deleted stack, as commands. The one that loses nothing comes first.
+//! The ways back of deleted stacks, as commands. The one that loses nothing comes first.
+
+#[cfg(test)]
+mod tests;
+mod with_data;
+
+use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
 
+use self::with_data::Preview;
 use super::{Entry, ProblemGroup, Way, said};
 use crate::RequestOption;
-use crate::base::page::{Tone, in_utc};
+use crate::base::page::Tone;
 use crate::base::text;
-use crate::request::MAX_IDS;
-use crate::request::command::{Ebb, NextCommand, Verb};
-use crate::tell::client::{LastPush, WaysBack, WithData, WithoutData};
+use crate::request::command::{Ebb, Flag, NextCommand, Verb};
+use crate::tell::client::{Comeback, LastPush, WaysBack, WithoutData};
 
-const GUIDE: &str = "docs/guide/get-a-stack-back.md";
+const MORE_NAMES: &str = "A failed push may have left more names";
 
 impl WaysBack {
     /// `request` says where the stack is.
     pub fn in_words(&self, ebb: &Ebb, request: &Value) -> Vec<ProblemGroup> {
-        let mut groups = Vec::from_iter(self.with_data.iter().map(|way| self.with(way, ebb, request)));
-        if self.last_push == LastPush::RolledBack {
-            let mut group = ProblemGroup::list("A failed push may have left more names", Tone::Note, Vec::new());
-            let effect = "To tear its empty stack down, which lists them, and then look again";
-            group.ways.extend(ebb.advise(effect, Verb::Destroy.alone(), request).map(Way::from));
-            groups.push(group);
+        WaysBack::all_in_words(std::slice::from_ref(self), &self.stack, ebb, request)
+    }
+
+    /// For the stacks of one account that `pattern` matches. `place` has their bucket, prefix and role.
+    pub fn all_in_words(all: &[WaysBack], pattern: &str, ebb: &Ebb, place: &Value) -> Vec<ProblemGroup> {
+        let mut by_region: BTreeMap<&str, Vec<&WaysBack>> = BTreeMap::new();
+        for ways in all {
+            by_region.entry(&ways.region).or_default().push(ways);
         }
-        groups.extend(self.without_data.iter().map(|way| self.without(way, ebb, request)));
+        let mut groups = Vec::new();
+        for stacks in by_region.values() {
+            groups.extend(Preview { stacks, pattern, ebb, place }.in_words());
+            for ways in stacks {
+                let request = ways.request(place);
+                // The way without data deletes, so a person has to name its stack.
+                if ways.stack == pattern {
+                    groups.extend(ways.empty_stack(ebb, &request));
+                    groups.extend(ways.without_data.iter().map(|way| ways.without(way, ebb, &request)));
+                }
+                groups.extend(ways.saved_data(ebb, &request));
+            }
+        }
         groups
     }
 
-    fn with(&self, way: &WithData, ebb: &Ebb, request: &Value) -> ProblemGroup {
-        let mut notes = Vec::new();
-        if way.has_other_lives {
-            notes.push("Other lives have left data, too: --verbose shows its dates and IDs.".to_owned());
+    fn request(&self, place: &Value) -> Value {
+        let mut request = place.clone();
+        request["stack"] = json!(self.stack);
+        request["region"] = json!(self.region);
+        request
+    }
+
+    /// After the way with data, the stack would not be empty any more.
+    fn empty_stack(&self, ebb: &Ebb, request: &Value) -> Option<ProblemGroup> {
+        if self.last_push != LastPush::RolledBack || self.with_data.is_some() {
+            return None;
         }
-        if !way.two_copies.is_empty() {
-            let names = listed(&way.two_copies);
-            notes.push(format!(
-                "Two copies exist of {names}: the stack is deployed again. {GUIDE} says how to return to the old one."
-            ));
+        let mut group = ProblemGroup::list(MORE_NAMES, Tone::Note, Vec::new());
+        let effect = "To tear its empty stack down, which lists them, and then look again";
+        group.ways.extend(ebb.advise(effect, Verb::Destroy.alone(), request).map(Way::from));
+        Some(group)
+    }
+
+    /// Each has a command of its own, because only a person knows why it was saved. No undo works before a deployment.
+    fn saved_data(&self, ebb: &Ebb, request: &Value) -> Option<ProblemGroup> {
+        if self.saved.is_empty() || self.comeback == Comeback::Imported {
+            return None;
         }
-        if !way.not_restored.is_empty() {
-            notes.push(format!("No import restores {}: see {GUIDE}.", listed(&way.not_restored)));
+        let title = format!("{} has saved data, which will outlast it", text::display(&self.stack));
+        let mut group = ProblemGroup::list(&title, Tone::Note, Vec::new());
+        for (name, what) in &self.saved {
+            let effect = format!("To let the template decide about {} again", text::display(what));
+            let next = ebb.advise("", Verb::Retain.of(name).flags([Flag::Undo]), request);
+            group.ways.extend(next.map(|next| Way::from(NextCommand { effect, ..next })));
         }
-        if !way.with_other_key.is_empty() {
-            let names = listed(&way.with_other_key);
-            notes.push(format!("A failed push may have given {names} a new key. Set its default encryption back afterwards."));
-        }
-        if !way.still_in_the_way.is_empty() {
-            notes.push(format!("The deployment fails until you rename or delete {}.", listed(&way.still_in_the_way)));
-        }
-        let title = format!("To get {} back with its data of {}", text::display(&self.stack), in_utc(way.deleted_at));
-        let mut group = ProblemGroup::list(&title, Tone::Good, notes.into_iter().map(Entry::plain).collect());
-        for names in way.retain.chunks(MAX_IDS) {
-            let effect = "First save the data. That lasts until a confirmation deletes it";
-            group.ways.extend(ebb.advise(effect, Verb::Retain.alone().names(names), request).map(Way::from));
-        }
-        if let Some(import) = ebb.cdkd_import(&way.import, self) {
-            let with = match self.last_push {
-                LastPush::Succeeded => "today's CDK app, which must have these constructs",
-                LastPush::RolledBack | LastPush::Unknown => "the CDK app of then, after the stacks that it uses",
-            };
-            let effect = format!("Import and deploy with {with}{}", ebb.signed_in_to(&self.account));
-            group.ways.push(Way { effect, commands: vec![import, ebb.cdkd_deploy(self)] });
-        }
-        group
+        Some(group)
     }
 
     fn without(&self, way: &WithoutData, ebb: &Ebb, request: &Value) -> ProblemGroup {
         let title = format!("To deploy it without its data, free the name of {}", listed(&way.in_the_way));
         let obstacles = way.obstacles.iter().map(|why| Entry::plain(said(why))).collect();
         let mut group = ProblemGroup::list(&title, Tone::Note, obstacles);
+        if self.last_push == LastPush::RolledBack && self.with_data.is_some() {
+            group.entries.push(Entry::plain(format!("{MORE_NAMES}. A teardown of its empty stack lists them.")));
+        }
         let Some(freeing) = &way.request else {
-            group
-                .entries
-                .push(Entry::plain("Remove that cause and look again, or choose another name in the CDK app.".to_owned()));
+            let remedy = match self.with_data.as_ref().is_some_and(|way| way.has_saved) {
+                true => "See the plan of `ebb leftovers delete`",
+                false => "Remove that cause and look again",
+            };
+            group.entries.push(Entry::plain(format!("{remedy}, or choose another name in the CDK app.")));
             if let Some(import) = ebb.cdkd_import(&way.import, self) {
-                let effect = format!("Or import what is no data, and look again{}", ebb.signed_in_to(&self.account));
+                let effect = "Or import what is no data, and look again".to_owned();
                 group.ways.push(Way { effect, commands: vec![import] });
             }
             return group;

@@ -4,18 +4,19 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_core::base::page::count;
-use ebb_core::cdkd::history::StateNow;
+use ebb_core::cdkd::history::{StateNow, end_of_last_life};
 use ebb_core::record::leftovers::{Entry, Kind, List, Sort};
 use ebb_core::record::mark::Gone;
 use ebb_core::request::OnlyLeftovers;
-use ebb_core::stays::leftovers::LastLife;
+use ebb_core::stays::leftovers::{LastLife, Since};
 use ebb_core::stays::neighbours::Need;
 use ebb_core::teardown::plan::{LeftoverFate, LeftoverFates, leftover_fates};
 use ebb_core::tell::client::{FreeingRequest, WaysBack, WithoutData};
 use ebb_core::{Bucket, Code, RequestOption, Result, Run};
 use ebb_store::leftovers::check_stack;
+use ebb_store::retained::ListedMarks;
 use ebb_store::stack_history::Events;
-use ebb_store::{adoptable, state_file};
+use ebb_store::{adoptable, lock, state_file};
 use serde_json::{Map, Value};
 
 use super::Forecaster;
@@ -28,18 +29,19 @@ impl Forecaster<'_> {
     #[doc(hidden)]
     pub async fn ways_back(&self, bucket: &dyn Bucket, run: &Run, list: &List, left: &[Entry]) -> Result<WaysBack> {
         let bucket = &ReadOnce::of(bucket);
-        let mut living = BTreeMap::new();
-        let origins = left.iter().filter(|entry| entry.kind != Kind::LogGroup).map(|entry| entry.origin().0);
-        for stack in BTreeSet::from_iter(origins) {
-            living.extend(
-                state_file::read_written(bucket, &run.key().sibling(stack)).await?.map(|state| (stack.to_owned(), state)),
-            );
+        let since = read_since(bucket, run, left).await?;
+        let life = LastLife::of(&run.stack, left, &list.entries, &since);
+        let data = since.data();
+        let mut saved = BTreeMap::new();
+        if !data.is_empty() {
+            let spared = ListedMarks::read(bucket).await?.spared(bucket, run, &data, &Gone::default()).await?;
+            saved = Since::saved_among(&run.stack, &data, &spared);
         }
-        let mut runs = Vec::new();
-        if living.contains_key(&run.stack) {
-            runs = Events::read(bucket, &run.key(), StateNow::MayExist).await?.runs;
-        }
-        let life = LastLife::of(&run.stack, left, &living, &runs);
+        let comeback = since.comeback(&run.stack, &list.entries, !saved.is_empty());
+        let mut old_logs = life.old_logs(comeback);
+        let names = old_logs.iter().map(|logs| logs.name.as_str()).collect();
+        let marked = ListedMarks::default().log_groups(bucket, run, names).await?;
+        old_logs.retain(|logs| !marked.chosen.contains(&logs.name));
         let in_the_way = life.in_the_way();
         let mut without_data = None;
         if !in_the_way.is_empty() {
@@ -59,8 +61,34 @@ impl Forecaster<'_> {
             last_push: life.last_push,
             with_data: life.with_data(),
             without_data,
+            comeback,
+            left_out: life.left_out(),
+            exposed: life.exposed(),
+            deleted_since: life.deleted_since(),
+            old_logs,
+            saved,
         })
     }
+}
+
+async fn read_since(bucket: &dyn Bucket, run: &Run, left: &[Entry]) -> Result<Since> {
+    let mut since = Since::default();
+    for key in lock::tree(bucket, run).await? {
+        let state = state_file::read_written(bucket, &key).await?;
+        since.states.extend(state.map(|state| (key.stack, state)));
+    }
+    if since.states.contains_key(&run.stack) {
+        let events = Events::read(bucket, &run.key(), StateNow::MayExist).await?;
+        // After `purgeEvents` and an import, there is no event at all.
+        let has_start =
+            events.runs.is_empty() && !left.is_empty() || end_of_last_life(&events.index, StateNow::MayExist).is_some();
+        since.has_whole_life = has_start && events.gaps.0.is_empty();
+        since.runs = events.runs;
+    }
+    if let Some(first) = left.iter().filter(|entry| entry.is_exposed_to_push()).map(|entry| &entry.run_id).min() {
+        since.runs_of_all_lives = Events::runs_after(bucket, &run.key(), first).await?;
+    }
+    Ok(since)
 }
 
 /// The run with the fewest options that these entries need.

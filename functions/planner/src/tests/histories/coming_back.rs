@@ -1,7 +1,8 @@
 //! A preview with a key, a bucket and a table with a fixed name is torn down. Ten days later, a push fails at that name.
 
 use ebb_core::base::text::iso;
-use ebb_core::record::leftovers::Kind;
+use ebb_core::cdkd::history::TriedCreate;
+use ebb_core::record::leftovers::{Kind, LeftBy, List};
 use ebb_core::tell::client::{LastPush, WaysBack};
 
 use super::*;
@@ -24,6 +25,12 @@ fn replace(history: &mut RecordedHistory, old: &str, new: &str) {
 }
 
 impl Preview {
+    async fn change_list(&self, change: impl FnOnce(&mut List)) {
+        let mut list = leftovers::read(&self.fixture.bucket.memory, &self.key()).await.unwrap();
+        change(&mut list);
+        self.fixture.bucket.memory.raw_put(&self.key().leftovers(), json!(list).to_string());
+    }
+
     async fn pushed(&self, push: &RecordedHistory) {
         push.write_to(&self.fixture.bucket.memory);
         self.fixture.wait(push.ended_at() + 10_000 - self.fixture.deps.services.clock.now()).await;
@@ -215,6 +222,7 @@ async fn the_import_has_nothing_that_is_nested_renamed_or_made_by_a_failed_deplo
             "{way:?}"
         );
         if name == "rolled-back" {
+            assert!(ways.left_out.contains(&"table Orders".to_owned()), "{ways:?}");
             assert_eq!(way.still_in_the_way, ["table Orders"]);
             preview.free_names(&ways).await;
             assert!(!preview.has(TABLE));
@@ -280,4 +288,59 @@ async fn no_name_is_in_the_way_of_a_stack_whose_last_push_has_succeeded() {
     preview.pushed(&push).await;
     let ways = preview.ways_back().await;
     assert_eq!((ways.last_push, ways.without_data), (LastPush::Succeeded, None));
+}
+
+#[tokio::test(start_paused = true)]
+async fn after_a_success_only_a_failure_at_the_name_puts_it_in_the_way() {
+    for is_at_name in [true, false] {
+        let (preview, mut push) = swept().await;
+        if !is_at_name {
+            replace(&mut push, TABLE, "AWS::SQS::Queue");
+        }
+        preview.pushed(&push).await;
+        let events = push.versions.iter().rfind(|version| version.key.ends_with(".jsonl")).unwrap().body.clone().unwrap();
+        let before = preview.key().events(&run_id(ARN, push.ended_at() - HOUR));
+        preview.fixture.bucket.memory.raw_put(&before, events.replace(r#""result":"FAILED""#, r#""result":"SUCCEEDED""#));
+        assert_eq!(preview.ways_back().await.without_data.is_some(), is_at_name);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_failed_push_gives_the_snapshot_of_that_life_more_time_too() {
+    let (preview, push) = swept().await;
+    let table = preview.entry(TABLE).await;
+    let create = TriedCreate { id: table.id.clone(), resource_type: TABLE.to_owned(), physical_id: None, at: push.ended_at() };
+    let snapshot = Entry { kind: Kind::FinalSnapshot, ..table.clone() };
+    let mut list = List::default();
+    list.entries.extend([table, snapshot.clone(), Entry { run_id: "0".to_owned(), ..snapshot }]);
+    list.note_tried(&create);
+    assert_eq!(Vec::from_iter(list.entries.iter().map(|entry| entry.last_wanted() == create.at)), [true, true, false]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_saved_bucket_with_delete_has_a_warning_and_no_import_after_a_rollback() {
+    let (preview, push) = swept().await;
+    assert!(preview.ways_back().await.exposed.is_empty());
+    let save = |list: &mut List| {
+        let bucket = list.entries.iter_mut().find(|entry| entry.resource_type == BUCKET).unwrap();
+        bucket.cause = Some(LeftBy::RetainResources);
+        bucket.facts.usual_cause = Some(LeftBy::NeededByStack);
+    };
+    preview.change_list(save).await;
+    let before = preview.ways_back().await;
+    assert_eq!(before.exposed, ["bucket Uploads"]);
+    assert_eq!(before.with_data.map(|way| (way.import.len(), way.undo.len())), Some((3, 2)));
+    preview.pushed(&push).await;
+    let after = preview.ways_back().await;
+    assert_eq!((after.deleted_since, after.with_data.unwrap().import.len()), (before.exposed, 2));
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_old_custom_resource_is_no_data_of_another_life() {
+    for (resource_type, is_data) in [("Custom::S3AutoDeleteObjects", false), (TABLE, true)] {
+        let (preview, _) = swept().await;
+        let old = Entry { resource_type: resource_type.to_owned(), run_id: "0".to_owned(), ..preview.entry(TABLE).await };
+        preview.change_list(|list| list.entries.push(Entry { physical_id: "old".to_owned(), ..old })).await;
+        assert_eq!(preview.ways_back().await.with_data.unwrap().has_other_lives, is_data);
+    }
 }

@@ -41,13 +41,14 @@ pub(super) enum Promise {
 }
 
 /// The first of these words that a label has.
-const PROMISES: [(&str, Promise); 25] = [
+const PROMISES: [(&str, Promise); 26] = [
     ("To see", Promise::Shows),
     ("To save its report", Promise::Shows),
     ("To get it back", Promise::Shows),
     ("To get the stack back", Promise::Shows),
     ("To release it", Promise::Frees),
     ("To remove the lock", Promise::Frees),
+    ("1. Save the data", Promise::Saves),
     ("First save the data", Promise::Saves),
     ("To leave it in AWS for good", Promise::LeavesForGood),
     ("To leave them in AWS for good", Promise::LeavesForGood),

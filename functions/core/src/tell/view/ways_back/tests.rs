@@ -1,0 +1,75 @@
+use super::*;
+use crate::request::MAX_ID_BYTES;
+use crate::tell::client::WithData;
+
+const HOME: &str = "123456789012";
+
+fn stack(name: &str, comeback: Comeback, tables: &[String]) -> WaysBack {
+    let way = WithData {
+        retain: tables.to_vec(),
+        import: tables.iter().map(|id| (id.clone(), id.to_lowercase())).collect(),
+        undo: tables.iter().map(|id| id.to_lowercase()).collect(),
+        ..WithData::default()
+    };
+    WaysBack {
+        stack: name.to_owned(),
+        region: "us-east-1".to_owned(),
+        account: HOME.to_owned(),
+        bucket: format!("cdkd-state-{HOME}"),
+        prefix: "cdkd".to_owned(),
+        comeback,
+        with_data: (!tables.is_empty()).then_some(way),
+        ..WaysBack::default()
+    }
+}
+
+fn shop() -> WaysBack {
+    stack("Shop", Comeback::Undeployed, &["Orders".to_owned()])
+}
+
+/// Without their regions.
+fn blocks(all: &[WaysBack], pattern: &str) -> Vec<String> {
+    let ebb = Ebb { name: "ebb".to_owned(), home: HOME.to_owned(), ..Ebb::default() };
+    let ways = WaysBack::all_in_words(all, pattern, &ebb, &json!({})).into_iter().flat_map(|group| group.ways);
+    ways.map(|way| way.commands.concat().replace(" --stack-region us-east-1", "").replace("AWS_REGION=us-east-1 ", "")).collect()
+}
+
+#[test]
+fn a_preview_has_its_stacks_without_data_and_none_that_lives() {
+    let old = ["Old".to_owned()];
+    let others =
+        [stack("Api", Comeback::Undeployed, &[]), stack("Live", Comeback::Deployed, &old), stack("Odd", Comeback::Unknown, &old)];
+    let deploy = "cdkd deploy Shop Api --exclusively --no-rollback";
+    let first = "ebb retain Shop Orders && cdkd import Shop --resource 'Orders=orders' && ebb leftovers '*'";
+    let second = format!("{deploy} && {deploy} && ebb retain Shop orders --undo");
+    assert_eq!(blocks(&[&[shop()], &others[..]].concat(), "*"), [first, &second]);
+}
+
+#[test]
+fn no_teardown_follows_the_way_with_data() {
+    let failed = WaysBack { last_push: LastPush::RolledBack, ..shop() };
+    assert_eq!(blocks(&[WaysBack { with_data: None, ..failed.clone() }], "Shop"), ["ebb destroy Shop"]);
+    assert_eq!(blocks(&[failed], "Shop"), blocks(&[shop()], "Shop"));
+}
+
+#[test]
+fn each_printed_choice_fits_into_a_request() {
+    let tables: Vec<String> = (0..70).map(|n| format!("T{n:059}")).collect();
+    for block in blocks(&[stack("Shop", Comeback::Undeployed, &tables)], "Shop") {
+        let choices = block.split(" && ").filter(|command| command.starts_with("ebb retain"));
+        let names: Vec<usize> = choices.map(|command| command.split(' ').filter(|word| word.len() == 60).count()).collect();
+        assert_eq!(names, [MAX_ID_BYTES / 60, 2]);
+    }
+}
+
+#[test]
+fn nothing_is_imported_that_no_printed_command_saves() {
+    assert_eq!(blocks(&[stack("Shop", Comeback::Undeployed, &["Or\nders".to_owned()])], "Shop"), [""; 0]);
+}
+
+#[test]
+fn in_another_account_cdkd_never_takes_the_profile_of_ebb() {
+    let other = WaysBack { account: "222222222222".to_owned(), bucket: "cdkd-state-222222222222".to_owned(), ..shop() };
+    let flags = r#"--state-bucket cdkd-state-222222222222 --profile "${PROFILE_222222222222:?}" &&"#;
+    assert_eq!(blocks(&[other], "Shop").concat().matches(flags).count(), 3);
+}
