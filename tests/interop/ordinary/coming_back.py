@@ -11,6 +11,8 @@ from pathlib import Path
 
 from ..cdkd import NOWHERE, FailedError, environment, run
 from ..deployment import require
+from ..reference.coming_back import bring_previews_back
+from .checkout import Checkout
 from .team import Team
 
 COMING_BACK = "coming-back"
@@ -26,7 +28,7 @@ class _Shop:
 
     @property
     def app(self) -> str:
-        return str(self.team.cdkd.folder / "out" / self.stack.replace("-data", "-app"))
+        return str(self.team.cdkd.folder / "out" / self.stack)
 
     def paste(self, line: str) -> None:
         """The person answers each question with yes, and is in the folder of the CDK app."""
@@ -47,8 +49,8 @@ class _Shop:
         """The commands of `ebb leftovers` that begin with this pattern."""
         return re.findall(rf"^  ((?:{start}).*)", self.team.paste(f"ebb leftovers {self.stack}").out, re.MULTILINE)
 
-    def way_with_data(self) -> list[str]:
-        return self.printed(r"ebb retain|\S+ cdkd")
+    def come_back(self) -> None:
+        Checkout(self.team, self.stack, lambda: ["--yes", "--app", self.app]).come_back()
 
     def recorded(self, resource_type: str) -> str:
         state = json.loads(self.team.account.read(f"cdkd/{self.stack}/{self.team.account.region}/state.json"))
@@ -100,8 +102,7 @@ class _Shop:
             self.paste(line)
         [orphan] = re.findall(r"^cdkd orphan Shop/.*", _GUIDE.read_text(encoding="utf-8"), re.MULTILINE)
         self.paste(orphan.replace("Shop", self.stack))
-        for line in self.way_with_data():
-            self.paste(line)
+        self.come_back()
         self.require_all_data(key)
 
 
@@ -111,8 +112,7 @@ def _with_data(shop: _Shop, pushes_first: bool) -> None:
     if pushes_first and shop.push():
         shop.return_to_old_copies(key)
         return
-    for line in shop.way_with_data():
-        shop.paste(line)
+    shop.come_back()
     shop.paste(f"cdkd deploy {shop.stack}")
     shop.require_all_data(key)
 
@@ -125,24 +125,6 @@ def _without_data(shop: _Shop, pushes_first: bool) -> None:
         shop.paste(line)
     shop.paste(f"cdkd deploy {shop.stack}")
     require(not shop.data(), f"{shop.stack} must be empty", shop.data())
-
-
-def _after_a_mishap(shop: _Shop, is_import_whole: bool) -> None:
-    key = shop.fill_and_sweep()
-    retain, whole_import, _ = shop.way_with_data()
-    shop.paste(retain)
-    shop.paste(whole_import if is_import_whole else re.sub(r"--resource '?(Users|Key)\S+", "", whole_import))
-    if is_import_whole:
-        emulator = shop.team.app.emulator
-        rules = emulator.add_faults({"service": "lambda", "action": "CreateFunction", "code": "CodeStorageExceededException", "forever": True})
-        require(not shop.push(), "the deployment must fail", shop.stack)
-        emulator.remove_faults(rules)
-    shop.tidy()
-    shop.sweep()
-    shop.tidy()
-    for line in shop.way_with_data():
-        shop.paste(line)
-    shop.require_all_data(key)
 
 
 def _from_two_copies(shop: _Shop) -> None:
@@ -158,25 +140,6 @@ def _from_two_copies(shop: _Shop) -> None:
     shop.return_to_old_copies(key)
 
 
-def _with_its_data_stack(shop: _Shop) -> None:
-    """The person begins with the wrong one of two stacks."""
-    data = _Shop(shop.team, shop.stack.replace("-app", "-data"), shop.has_fixed_names)
-    shop.paste(f"cdkd deploy {shop.stack}")
-    key = data.recorded("AWS::KMS::Key")
-    shop.fill()
-    shop.sweep()
-    data.sweep()
-    *first, deploy = shop.way_with_data()
-    for line in first:
-        shop.paste(line)
-    with contextlib.suppress(FailedError):
-        shop.paste(deploy)
-    for line in [*data.way_with_data(), deploy]:
-        shop.paste(line)
-    data.tidy()
-    shop.require_all_data(key)
-
-
 def _synthesize(shops: list[_Shop]) -> None:
     assemblies = {shop.app: [shop.stack, shop.has_fixed_names] for shop in shops}
     run(["node", "shop.js", json.dumps(assemblies)], environment(NOWHERE), Path(__file__).parent)
@@ -185,11 +148,9 @@ def _synthesize(shops: list[_Shop]) -> None:
 def come_back(team: Team) -> str:
     """Returns what was done."""
     cases = [(way, is_fixed, variant) for way in (_with_data, _without_data) for is_fixed in (False, True) for variant in (False, True)]
-    cases += [(_after_a_mishap, False, False), (_after_a_mishap, True, True)]
     shops = [_Shop(team, f"Back-{number}", is_fixed) for number, (_, is_fixed, _) in enumerate(cases)]
     last = _Shop(team, "Back-twice", has_fixed_names=False)
-    of_two = _Shop(team, "Back-app", has_fixed_names=False)
-    _synthesize([*shops, last, of_two])
+    _synthesize([*shops, last])
     failures = []
     for shop, (way, _, variant) in zip(shops, cases, strict=True):
         try:
@@ -198,5 +159,5 @@ def come_back(team: Team) -> str:
             failures.append(f"{shop.stack}: {error}")
     require(not failures, "each preview must come back", "\n".join(failures))
     _from_two_copies(last)
-    _with_its_data_stack(of_two)
-    return f"{len(shops) + 2} previews have come back"
+    bring_previews_back(team)
+    return f"{len(shops) + 1} stacks and the reference preview have come back"

@@ -1,6 +1,5 @@
 // A preview with CDK's default key, table, bucket, user pool and function.
 // Usage: node shop.js <JSON>. The JSON has the folder of each cloud assembly, with the name of its stack and whether its names are fixed.
-// If the name ends with -app, the key and the user pool are in a second stack.
 const cdk = require('aws-cdk-lib');
 const flags = require('aws-cdk-lib/recommended-feature-flags.json');
 
@@ -10,12 +9,11 @@ for (const [outdir, [name, isFixed]] of Object.entries(JSON.parse(process.argv[2
   const app = new cdk.App({ outdir, context: { ...flags, 'aws:cdk:enable-path-metadata': true } });
   const stack = new cdk.Stack(app, name);
   const fixed = (what) => (isFixed ? `${what}-of-${name.toLowerCase()}` : undefined);
-  const shared = name.endsWith('-app') ? new cdk.Stack(app, name.replace('-app', '-data')) : stack;
-  const encryptionKey = new cdk.aws_kms.Key(shared, 'Key', { description: name, alias: fixed('key') });
+  const encryptionKey = new cdk.aws_kms.Key(stack, 'Key', { description: name, alias: `key-of-${name.toLowerCase()}` });
   const partitionKey = { name: 'id', type: dynamodb.AttributeType.STRING };
   const table = new dynamodb.Table(stack, 'Orders', { partitionKey, encryptionKey, tableName: fixed('orders') });
   const bucket = new cdk.aws_s3.Bucket(stack, 'Uploads', { encryptionKey, bucketName: fixed('uploads') });
-  const pool = new cdk.aws_cognito.UserPool(shared, 'Users', { userPoolName: fixed('users') });
+  const pool = new cdk.aws_cognito.UserPool(stack, 'Users', { userPoolName: fixed('users') });
   const api = new lambda.Function(stack, 'Api', {
     functionName: fixed('api'),
     runtime: lambda.Runtime.PYTHON_3_12,

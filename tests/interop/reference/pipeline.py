@@ -50,7 +50,7 @@ class Pipeline:
 
     def cdkd(self, *arguments: str) -> str:
         """Runs a command of cdkd in the checkout of the newest commit."""
-        return self._cdkd(self._variables, *arguments, *self._options())
+        return self._cdkd(self._variables, *arguments, *self.options())
 
     @contextlib.contextmanager
     def failing(self, part: str, at: Resource) -> Iterator[None]:
@@ -69,7 +69,7 @@ class Pipeline:
 
     def push_and_kill(self) -> None:
         """Kills cdkd at the first changed function, once it has stored the start of that update."""
-        command = [*self._cdkd.command, "deploy", "--all", *self._options()]
+        command = [*self._cdkd.command, "deploy", "--all", *self.options()]
         earlier = self.files.runs()
 
         def has_begun() -> bool:
@@ -85,7 +85,7 @@ class Pipeline:
                 if process.poll() is None:
                     os.killpg(process.pid, signal.SIGKILL)
 
-    def _options(self) -> list[str]:
+    def options(self) -> list[str]:
         """cdkd synthesizes each commit only once, because that takes longer than most deployments."""
         context = [f"{key}={value}" for key, value in self._context.items()]
         assembly = self._cdkd.folder / "out" / "-".join(context)
