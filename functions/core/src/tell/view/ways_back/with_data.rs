@@ -13,7 +13,7 @@ use crate::tell::client::{Comeback, LastPush, WaysBack, WithData};
 use crate::tell::view::{Entry, ProblemGroup, Way};
 
 const GUIDE: &str = "docs/guide/get-a-stack-back.md";
-const NO_PUSH: &str = "Until step 2 has succeeded, do not push, and never run `cdkd rollback`: both can delete data.";
+const NO_PUSH: &str = "Until step 2 succeeds, avoid pushes and `cdkd rollback`: they can lose data.";
 
 /// The stacks of one region that come back together.
 pub(super) struct Preview<'a> {
