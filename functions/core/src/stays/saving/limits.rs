@@ -1,12 +1,10 @@
 //! What a person may expect of a choice, and does not get.
 
 use crate::base::nesting;
-use crate::record::leftovers::{Entry, noun};
+use crate::record::leftovers::{EXPOSED_TO_PUSH, Entry, noun};
 use crate::stays::rule::{Link, Links};
 use crate::{Fate, Node, StateDoc};
 
-const ROLLBACK: &str = "after a teardown, cdkd before 0.302 takes the bucket over, and can delete it in a rollback. \
-                        Give it the DeletionPolicy Retain, or import it before the next push";
 const ENCLOSED: &str = "what it lies in, such as its subnets, stays in the stack. So each teardown ends Partial, until you \
                         retain that, too. `ebb list` then prints the command";
 
@@ -28,7 +26,7 @@ pub(super) fn of_leftover(entry: &Entry) -> Option<String> {
 fn of_any(stack: &str, resource_type: &str, has_policy_delete: bool) -> Vec<String> {
     let mut limits = Vec::new();
     if resource_type == "AWS::S3::Bucket" && has_policy_delete {
-        limits.push(ROLLBACK.to_owned());
+        limits.push(format!("after a teardown, a push can delete the bucket: {EXPOSED_TO_PUSH}"));
     }
     if resource_type == "AWS::CloudFormation::Stack" {
         limits.push("a teardown that names this nested stack itself also counts as a confirmation".to_owned());
