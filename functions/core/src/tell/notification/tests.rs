@@ -336,7 +336,7 @@ fn an_announcement_names_the_stacks_and_says_how_to_keep_them() {
              Fri, 18 Dec 2026 at 13:31 UTC, or deploy a change of it. A deployment that\n\
              changes nothing does not count.\n\n\
              In us-east-1, account 123456789012:\n\nWeb\n\n\
-             This mail names the lost data that the states show. `ebb plan` also asks AWS.\n\n\
+             This mail names the lost data that the states show. `ebb plan` also asks AWS.\nTo save data for good, run `ebb retain STACK RESOURCE`.\n\n\
              Dashboard: {DASHBOARD}\n\n\
              It chooses all stacks.\n\n\
              To cancel the sweep, stop the execution: {CONSOLE}/states/home?region=us-east-1#/v2/executions/details/{execution}\n  \
