@@ -89,6 +89,14 @@ pub(crate) async fn note_choice_in_needs(bucket: &dyn Bucket, key: &StackKey, en
     Ok(())
 }
 
+/// Whether the mark of this entry of the list `key` may have a choice. The entry lacks one that was made during its teardown, or in
+/// another stack.
+#[doc(hidden)]
+pub async fn may_be_chosen(bucket: &dyn Bucket, key: &StackKey, entry: &Entry) -> Result<bool> {
+    let holders = marks::holders(bucket, &key_of_entry(key, entry)).await?;
+    Ok(holders.iter().any(|holder| holder.kind.is_choice() || holder.is_unread()))
+}
+
 /// [`key_of`] for an entry of the list `key`.
 pub(crate) fn key_of_entry(key: &StackKey, entry: &Entry) -> String {
     let place = Run { prefix: key.prefix.clone(), region: key.region.clone(), ..Run::default() };

@@ -31,6 +31,8 @@ pub struct WaysBack {
     pub old_logs: Vec<OldLogs>,
     /// The saved data that the stack records: what people read, by the name for `ebb retain --undo`.
     pub saved: BTreeMap<String, String>,
+    /// Whether the parameter `DenyOptions` refuses each undo.
+    pub is_undo_denied: bool,
 }
 
 /// How far the stack has come back.
@@ -89,7 +91,7 @@ pub struct WithData {
     pub retain: Vec<String>,
     /// For `cdkd import`: the physical IDs, by logical ID.
     pub import: BTreeMap<String, String>,
-    /// For `ebb retain --undo`: the physical IDs of what is both in `retain` and in `import`.
+    /// For `ebb retain --undo`: the physical IDs of what is both in `retain` and in `import`, unless it was saved before.
     pub undo: Vec<String>,
     /// Whether the import has data that is saved already.
     pub has_saved: bool,

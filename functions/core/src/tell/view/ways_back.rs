@@ -16,6 +16,7 @@ use crate::base::text;
 use crate::request::command::{Ebb, Flag, NextCommand, Verb};
 use crate::tell::client::{Comeback, LastPush, WaysBack, WithoutData};
 
+const NO_UNDO: &str = "Saved data stays saved, because the parameter DenyOptions forbids an undo.";
 const MORE_NAMES: &str = "A failed push may have left more names";
 
 impl WaysBack {
@@ -71,6 +72,11 @@ impl WaysBack {
         }
         let title = format!("{} has saved data, which will outlast it", text::display(&self.stack));
         let mut group = ProblemGroup::list(&title, Tone::Note, Vec::new());
+        if self.is_undo_denied {
+            group.entries.extend(self.saved.values().map(|what| Entry::plain(text::display(what))));
+            group.entries.push(Entry::plain(NO_UNDO.to_owned()));
+            return Some(group);
+        }
         for (name, what) in &self.saved {
             let effect = format!("To let the template decide about {} again", text::display(what));
             let next = ebb.advise("", Verb::Retain.of(name).flags([Flag::Undo]), request);

@@ -11,10 +11,10 @@ use ebb_core::request::OnlyLeftovers;
 use ebb_core::stays::leftovers::{LastLife, Since};
 use ebb_core::stays::neighbours::Need;
 use ebb_core::teardown::plan::{LeftoverFate, LeftoverFates, leftover_fates};
-use ebb_core::tell::client::{FreeingRequest, WaysBack, WithoutData};
+use ebb_core::tell::client::{FreeingRequest, WaysBack, WithData, WithoutData};
 use ebb_core::{Bucket, Code, RequestOption, Result, Run};
 use ebb_store::leftovers::check_stack;
-use ebb_store::retained::ListedMarks;
+use ebb_store::retained::{ListedMarks, may_be_chosen};
 use ebb_store::stack_history::Events;
 use ebb_store::{adoptable, lock, state_file};
 use serde_json::{Map, Value};
@@ -51,6 +51,14 @@ impl Forecaster<'_> {
             let way = found.unwrap_or_else(|refusal| WithoutData { obstacles: vec![refusal.message], ..WithoutData::default() });
             without_data = Some(WithoutData { in_the_way: in_the_way.iter().map(|entry| life.name_of(entry)).collect(), ..way });
         }
+        let is_undo_denied = self.guardrails.denies_option(RequestOption::ConfirmResources.field());
+        let mut with_data = life.with_data();
+        if let Some(way) = &mut with_data {
+            spare_earlier_choices(way, bucket, run, left).await?;
+            if is_undo_denied {
+                way.undo.clear();
+            }
+        }
         let Run { stack, region, account, bucket, prefix, .. } = run.clone();
         Ok(WaysBack {
             stack,
@@ -59,7 +67,7 @@ impl Forecaster<'_> {
             bucket,
             prefix,
             last_push: life.last_push,
-            with_data: life.with_data(),
+            with_data,
             without_data,
             comeback,
             left_out: life.left_out(),
@@ -67,8 +75,20 @@ impl Forecaster<'_> {
             deleted_since: life.deleted_since(),
             old_logs,
             saved,
+            is_undo_denied,
         })
     }
+}
+
+/// An undo ends all choices for its resource. The first step still saves such data, because the choice may be for a namesake.
+async fn spare_earlier_choices(way: &mut WithData, bucket: &dyn Bucket, run: &Run, left: &[Entry]) -> Result<()> {
+    for entry in left.iter().filter(|entry| entry.is_data_for_choices()) {
+        if way.undo.contains(&entry.physical_id) && may_be_chosen(bucket, &run.key(), entry).await? {
+            way.undo.retain(|id| *id != entry.physical_id);
+            way.has_saved = true;
+        }
+    }
+    Ok(())
 }
 
 async fn read_since(bucket: &dyn Bucket, run: &Run, left: &[Entry]) -> Result<Since> {

@@ -344,3 +344,22 @@ async fn an_old_custom_resource_is_no_data_of_another_life() {
         assert_eq!(preview.ways_back().await.with_data.unwrap().has_other_lives, is_data);
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn the_undo_spares_a_choice_that_only_the_mark_has() {
+    let (preview, _) = swept().await;
+    let unchosen = preview.list().await;
+    preview.dismiss(TABLE).await;
+    preview.change_list(|list| list.entries = unchosen).await;
+    let way = preview.ways_back().await.with_data.unwrap();
+    assert_eq!((way.retain.len(), way.undo.len(), way.has_saved), (3, 2, true));
+    assert!(!way.undo.contains(&preview.entry(TABLE).await.physical_id));
+}
+
+#[tokio::test(start_paused = true)]
+async fn no_undo_is_offered_that_the_installation_refuses() {
+    let (preview, _) = swept().await;
+    let ways = preview.ways_back_in(&Fixture::with(&[("EBB_DENY_OPTIONS", "confirmResources")])).await;
+    assert!(ways.is_undo_denied);
+    assert_eq!(ways.with_data.map(|way| (way.retain.len(), way.undo.len())), Some((3, 0)));
+}

@@ -73,3 +73,11 @@ fn in_another_account_cdkd_never_takes_the_profile_of_ebb() {
     let flags = r#"--state-bucket cdkd-state-222222222222 --profile "${PROFILE_222222222222:?}" &&"#;
     assert_eq!(blocks(&[other], "Shop").concat().matches(flags).count(), 3);
 }
+
+#[test]
+fn saved_data_has_its_undo_unless_that_is_denied() {
+    let saved = [("orders".to_owned(), "table Orders".to_owned())].into();
+    let living = WaysBack { saved, ..stack("Shop", Comeback::Deployed, &[]) };
+    assert_eq!(blocks(&[WaysBack { is_undo_denied: true, ..living.clone() }], "Shop"), [""; 0]);
+    assert_eq!(blocks(&[living], "Shop"), ["ebb retain Shop orders --undo"]);
+}

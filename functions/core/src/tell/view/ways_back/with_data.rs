@@ -3,7 +3,7 @@
 
 use serde_json::Value;
 
-use super::listed;
+use super::{NO_UNDO, listed};
 use crate::base::page::{Tone, in_utc};
 use crate::base::text;
 use crate::record::leftovers::EXPOSED_TO_PUSH;
@@ -32,8 +32,13 @@ impl Preview<'_> {
         let mut notes = self.notes(deploys);
         let mut steps = Vec::new();
         if let Some(saving) = self.saving_and_imports(&coming) {
+            let saves = coming.iter().flat_map(|ways| &ways.with_data).any(|way| !way.retain.is_empty());
+            if saves && first.is_undo_denied {
+                notes.push(NO_UNDO.to_owned());
+            }
             if has_import {
-                steps.push(self.block("1. Save the data, and import it", [saving, vec![self.look(first)]].concat()));
+                let effect = if saves { "1. Save the data, and import it" } else { "1. Import the data" };
+                steps.push(self.block(effect, [saving, vec![self.look(first)]].concat()));
             } else if !saving.is_empty() {
                 steps.push(self.block("First save the data", saving));
             }
