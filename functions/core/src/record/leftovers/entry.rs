@@ -149,6 +149,10 @@ impl Entry {
         if self.has_lost_choice_to(&new) {
             return new;
         }
+        // An import can drop `Retain`, so only a deployment shows that the template has changed.
+        if new.is_saved() && new.facts.undeployed.is_some() && self.is_retained_by_its_stack() && self.kind == Kind::Retained {
+            new.facts.usual_cause = self.facts.usual_cause;
+        }
         (new.dismissed, new.has_dismissal_mark) = (self.dismissed, self.has_dismissal_mark);
         let is_stricter = match self.cause {
             Some(LeftBy::RetainResources) => true,

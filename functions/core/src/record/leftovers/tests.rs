@@ -10,6 +10,7 @@ use crate::FinalSnapshot;
 use crate::teardown::plan;
 use crate::{Graph, Layout, Node, Run, RunRecord, StateDoc, Status};
 
+mod later_lives;
 mod log_groups;
 
 const DAY: u64 = 86_400_000;

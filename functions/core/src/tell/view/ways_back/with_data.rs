@@ -178,7 +178,7 @@ impl WaysBack {
         }
         if !self.deleted_since.is_empty() {
             let names = listed(&self.deleted_since);
-            notes.push(format!("cdkd has since deleted {names}, unless that push retained it. It is in no import."));
+            notes.push(format!("cdkd has since deleted {names}, unless that push retained it. It is in no import: see {GUIDE}."));
         }
         if !deploys && self.with_data.is_none() {
             return notes;
