@@ -71,6 +71,7 @@ fn a_bucket_with_a_handler_is_deleted_after_the_undo() {
         story.deploy("Preview1", &parts);
         story.retain("Preview1", &["Uploads"]);
         story.tear_down("Preview1", data());
+        let parts = [&uploads, &handler, &parts[2].with_new_id()];
         push(&mut story, "Preview1", &parts);
         undo(&mut story, "Preview1", &["Uploads"]);
         story.tear_down("Preview1", data());

@@ -91,6 +91,13 @@ impl Part {
         self.clone().attribute(attribute, uuid(&self.row["attributes"].to_string()))
     }
 
+    /// cdkd gives a custom resource a new ID in each life of its stack.
+    pub fn with_new_id(&self) -> Part {
+        let mut part = self.clone();
+        part.row["physicalId"] = uuid(self.physical_id()).into();
+        part
+    }
+
     /// The same table, as CDK's `TableV2` records it.
     pub fn as_global_table(&self) -> Part {
         let mut part = self.with("Replicas", json!([{"Region": HOME}]));

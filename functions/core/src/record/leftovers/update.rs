@@ -160,6 +160,21 @@ impl Update {
         let is_earlier_group = entry.resource_type == LOG_GROUP && entry.run_id < self.run_id;
         is_deleted && (is_earlier_group || !self.left.iter().any(|left| left.is_same(entry)))
             || !self.ended.is_empty() && self.ended.contains(&entry.key())
+            || entry.run_id < self.run_id && self.ends_part(entry)
+    }
+
+    /// Only the entry of its whole can end such a part of an earlier life, and this run removes or replaces that entry.
+    fn ends_part(&self, part: &Entry) -> bool {
+        let has_deleted = |of: &str, id: &str| self.deleted.iter().any(|it| it.resource_type == of && it.physical_id == id);
+        if ebb_types::parts::is_item_of_pool(&part.resource_type) {
+            return part.physical_id.split_once('|').is_some_and(|(pool, _)| has_deleted("AWS::Cognito::UserPool", pool));
+        }
+        // A helper of CDK, such as that of `autoDeleteObjects`, is nothing in AWS, and has a new ID in each life.
+        let Some(target) = ebb_types::helpers::target(&part.resource_type) else { return false };
+        let Some(whole) = &part.facts.part_of else { return false };
+        let is_whole =
+            |it: &Entry| it.kind == Kind::Retained && it.resource_type == target.resource_type && it.physical_id == *whole;
+        has_deleted(target.resource_type, whole) || self.left.iter().any(is_whole)
     }
 }
 

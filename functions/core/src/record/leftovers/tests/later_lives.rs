@@ -17,3 +17,12 @@ fn only_a_deployment_takes_retain_from_a_saved_bucket() {
         assert_eq!(first.renewed(second).is_exposed_to_push(), undeployed.is_none());
     }
 }
+
+#[test]
+fn a_group_leaves_the_list_only_with_the_delete_of_its_pool() {
+    let group = teardown("1", "AWS::Cognito::UserPoolGroup", "eu-west-1_AbCdEfGhI|admins", "Retain").left.remove(0);
+    let removes = |pool, policy| teardown("2", "AWS::Cognito::UserPool", pool, policy).removes(&group);
+    assert!(removes("eu-west-1_AbCdEfGhI", "Delete"));
+    assert!(!removes("eu-west-1_AbCdEfGhI", "Retain"));
+    assert!(!removes("eu-west-1_JkLmNoPqR", "Delete"));
+}
