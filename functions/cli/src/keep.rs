@@ -152,6 +152,7 @@ async fn warn_of_notices(kept: &[&StackRef], place: &Place, app: &App, screen: &
             region: None,
             filter: LeftoverFilter::default(),
             dates: Dates::Earliest,
+            knows_previews: false,
         };
         let left: Leftovers = app.ask(&of_leftovers).await?;
         let rows = stacks.stacks.iter().filter(|row| row.stack == stack.stack && row.region == stack.region);

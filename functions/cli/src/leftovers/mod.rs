@@ -155,7 +155,14 @@ async fn find(pattern: Option<&String>, names: &[String], flags: &Filter, dates:
         if names.iter().any(|name| label::is_leftover(name)) {
             sent.names.clear();
         }
-        let question = Question::Leftovers { place, stack: stack.cloned(), region: region.clone(), filter: sent, dates };
+        let question = Question::Leftovers {
+            place,
+            stack: stack.cloned(),
+            region: region.clone(),
+            filter: sent,
+            dates,
+            knows_previews: true,
+        };
         let mut answer: Leftovers = app.ask(&question).await?;
         // An older installation ignores the filter.
         filter.apply(&mut answer).map_err(|error| Error::invalid(error.message))?;
@@ -175,6 +182,7 @@ pub(crate) async fn only_list(OneStack { stack, at }: &OneStack, app: &App) -> O
         region,
         filter: LeftoverFilter::default(),
         dates: Dates::Omitted,
+        knows_previews: false,
     };
     let found: Leftovers = app.ask(&question).await.ok()?;
     let first = &found.leftovers.first()?.stack;

@@ -19,6 +19,7 @@ pub(super) async fn of(
     region: Option<&str>,
     filter: &LeftoverFilter,
     dates: Dates,
+    knows_previews: bool,
     deps: &Deps,
 ) -> Result<Leftovers> {
     let (mut answer, stacks) = (Leftovers::default(), filter.stack_pattern()?);
@@ -31,7 +32,7 @@ pub(super) async fn of(
     let left = deps.still_left(&*site.bucket, &site.prefix).among(&lists, deps.services.clock.now()).await?;
     answer.leftovers = Leftover::all(left.clone(), lists.iter().filter_map(ebb_store::leftovers::StackList::if_read));
     filter.apply(&mut answer)?;
-    let is_named = stack.is_some() || filter.stacks.is_some();
+    let is_named = stack.is_some() || knows_previews && filter.stacks.is_some();
     let ways_back = async {
         if !is_named || dates == Dates::Omitted || !filter.kinds.is_empty() || filter.left_until.is_some() {
             return Ok(Vec::new());

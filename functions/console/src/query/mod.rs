@@ -64,9 +64,9 @@ async fn answer(question: Question, installation: &Installation, deps: &Deps) ->
         Question::DueUsers { place, kept, ms } => json!(due_users(&kept, ms, &Site::open(&place, deps).await?, deps).await?),
         Question::Progress { execution } => json!(progress::of_teardown(&execution, deps).await?),
         Question::Plan { place, stack, run_id } => json!(progress::of_dry_run(&place, &stack, &run_id, deps).await?),
-        Question::Leftovers { place, stack, region, filter, dates } => {
+        Question::Leftovers { place, stack, region, filter, dates, knows_previews } => {
             let site = Site::of(&place, open(&place, region.as_deref(), deps).await?, deps);
-            json!(leftovers::of(&site, stack.as_deref(), region.as_deref(), &filter, dates, deps).await?)
+            json!(leftovers::of(&site, stack.as_deref(), region.as_deref(), &filter, dates, knows_previews, deps).await?)
         }
         Question::SweepPlan { input, sweep_id } => json!(sweep_plan::stacks(&input, &sweep_id, deps).await?),
         Question::SweepChoice { execution } => json!(sweep_choice::of(&execution, deps).await?),

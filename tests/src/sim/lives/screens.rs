@@ -95,8 +95,14 @@ impl Story {
 
     pub(super) fn leftovers(&self, stack: &str, names: Vec<String>) -> Leftovers {
         let (place, filter) = (place_of(stack), LeftoverFilter { names, ..LeftoverFilter::default() });
-        let question =
-            Question::Leftovers { place, stack: Some(key_of(stack).stack), region: None, filter, dates: Dates::Earliest };
+        let question = Question::Leftovers {
+            place,
+            stack: Some(key_of(stack).stack),
+            region: None,
+            filter,
+            dates: Dates::Earliest,
+            knows_previews: true,
+        };
         self.runtime.block_on(console::ask(&self.sim, &question))
     }
 

@@ -51,6 +51,10 @@ pub enum Question {
         filter: super::LeftoverFilter,
         #[serde(default, skip_serializing_if = "is_default")]
         dates: Dates,
+        /// Whether a pattern gets ways back, too. The command of 0.7.0 would print a delete for each of its stacks.
+        #[doc(hidden)]
+        #[serde(default, skip_serializing_if = "is_default")]
+        knows_previews: bool,
     },
     /// A page of the [`super::History`]: the first, or the one after a position.
     History { filter: super::HistoryFilter, after: Option<super::Position> },
