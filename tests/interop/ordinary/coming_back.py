@@ -50,7 +50,8 @@ class _Shop:
         return re.findall(rf"^  ((?:{start}).*)", self.team.paste(f"ebb leftovers {self.stack}").out, re.MULTILINE)
 
     def come_back(self) -> None:
-        Checkout(self.team, self.stack, lambda: ["--yes", "--app", self.app]).come_back()
+        said = Checkout(self.team, self.stack, lambda: ["--yes", "--app", self.app]).come_back()
+        require("No import remains" in said, "the first step must say that it is done", said)
 
     def recorded(self, resource_type: str) -> str:
         state = json.loads(self.team.account.read(f"cdkd/{self.stack}/{self.team.account.region}/state.json"))

@@ -41,7 +41,7 @@ pub struct WaysBack {
 pub enum Comeback {
     /// It has no state, or only what failed deployments have made.
     Undeployed,
-    /// It records its old data, and no deployment has succeeded yet.
+    /// It records its old data, and no deployment has succeeded since.
     Imported,
     Deployed,
     #[default]

@@ -117,7 +117,7 @@ impl PastRun {
         is_rollback && (began..=self.written_at + AFTER_LAST_EVENT).contains(&time)
     }
 
-    pub(super) fn last_event_at(&self) -> Millis {
+    pub(crate) fn last_event_at(&self) -> Millis {
         self.lines.last().map_or(0, Line::at)
     }
 }

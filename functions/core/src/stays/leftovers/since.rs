@@ -25,13 +25,15 @@ pub struct Since {
 impl Since {
     /// `listed` is the whole list. A sweep of leftovers takes imported data off it, so saved data is a sign of an import, too.
     pub fn comeback(&self, stack: &str, listed: &[Entry], has_saved: bool) -> Comeback {
-        if self.states.get(stack).is_none_or(|state| state.resource_count() == 0) {
-            Comeback::Undeployed
-        } else if PastRun::after_last_success(&self.runs).is_some() {
-            Comeback::Deployed
+        let Some(state) = self.states.get(stack).filter(|state| state.resource_count() > 0) else { return Comeback::Undeployed };
+        let has_listed_data = listed.iter().any(|entry| entry.is_data_for_choices() && self.records(entry));
+        if PastRun::after_last_success(&self.runs).is_some() {
+            // An import writes the state, and no event.
+            let is_written_since = state.last_modified() > self.runs.iter().map(PastRun::last_event_at).max();
+            if is_written_since && has_listed_data { Comeback::Imported } else { Comeback::Deployed }
         } else if !self.has_whole_life || self.runs.iter().any(PastRun::is_successful_deployment) {
             Comeback::Unknown
-        } else if has_saved || listed.iter().any(|entry| entry.is_data_for_choices() && self.records(entry)) {
+        } else if has_saved || has_listed_data {
             Comeback::Imported
         } else {
             Comeback::Undeployed

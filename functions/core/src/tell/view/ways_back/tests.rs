@@ -81,3 +81,10 @@ fn saved_data_has_its_undo_unless_that_is_denied() {
     assert_eq!(blocks(&[WaysBack { is_undo_denied: true, ..living.clone() }], "Shop"), [""; 0]);
     assert_eq!(blocks(&[living], "Shop"), ["ebb retain Shop orders --undo"]);
 }
+
+#[test]
+fn a_preview_names_a_stack_that_may_be_deleted_in_part() {
+    let all = [shop(), stack("Api", Comeback::Unknown, &[]), stack("Live", Comeback::Deployed, &[])];
+    let words = format!("{:?}", WaysBack::all_in_words(&all, "*", &Ebb::default(), &json!({})));
+    assert!(words.contains("Api: It has a state, so it is left out") && !words.contains("Live"), "{words}");
+}

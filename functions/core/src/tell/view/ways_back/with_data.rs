@@ -50,8 +50,9 @@ impl Preview<'_> {
         if deploys {
             let app =
                 if first.is_deployed() { "today's CDK app, which must have these constructs" } else { "the CDK app of then" };
+            let preview = if first.stack == self.pattern { " A pattern gets a whole preview back." } else { "" };
             notes.push(format!(
-                "Use {app}, and add your pipeline's -c flags to cdkd. Other stacks that it uses must be deployed."
+                "Use {app}, and add your pipeline's -c flags to cdkd. Other stacks that it uses must be deployed.{preview}"
             ));
             notes.push(NO_PUSH.to_owned());
         }
@@ -85,6 +86,8 @@ impl Preview<'_> {
                 notes.extend(ways.notes(deploys).iter().map(|note| format!("{stack}{note}")));
             } else if deploys && ways.with_data.is_some() {
                 notes.push(format!("{stack}It has a state again, so its old data is left out. Name it alone to see that."));
+            } else if deploys && ways.comeback == Comeback::Unknown {
+                notes.push(format!("{stack}It has a state, so it is left out. If it is deleted in part, add it to step 2."));
             }
         }
         notes
