@@ -110,7 +110,7 @@ def test_the_keep_of_one_stack_prints_the_keep_that_saves_the_whole_preview(app,
     assert ebb("schedule", "add", preview.name, f"{preview.name}-*", "--older-than", "3d", "--when", "cron(0 22 * * ? *)", "--yes", *there).code == 0
     printed = ebb("keep", f"{preview.name}-Api", "--for", "7d", "--why", "Ana's demo", *there).command("To keep it, too:")
     assert printed.startswith(f"ebb keep {preview.name}-Web ") and ebb.shell(printed).code == 0
-    assert "Ana's demo" in json.dumps(ebb("list", f"{preview.name}-Web", "--json", *there).json)
+    assert "Ana's demo" in str(ebb("list", f"{preview.name}-Web", "--json", *there).json)
     found = app.emulator.wait(app.emulator.fire_schedule(preview.name, "ebb"))
     assert preview.contents.lost() == set() and found["status"] == "SUCCEEDED"
     assert fleet.left(found)[f"{preview.name}-Web"] == "Refused"
