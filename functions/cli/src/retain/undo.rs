@@ -1,7 +1,8 @@
 //! `ebb retain --undo`.
 
 use ebb_core::base::text;
-use ebb_core::tell::client::{UndoAnswer, UndoRequest, UndoneData};
+use ebb_core::request::saving::UndoneData;
+use ebb_core::tell::client::{UndoAnswer, UndoRequest};
 use ebb_core::tell::payload::KeeperRequest;
 use ebb_core::tell::view::said;
 use serde_json::json;

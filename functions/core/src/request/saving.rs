@@ -45,6 +45,20 @@ pub struct ChosenData {
     pub limit: Option<String>,
 }
 
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
+pub struct UndoneData {
+    /// Its ID, as a request takes it.
+    pub id: String,
+    /// What people read, such as `table Orders`.
+    pub what: String,
+    pub physical_id: String,
+    /// What the next teardown does with it after the undo, for people.
+    pub next_teardown: String,
+    /// The other stacks in which someone has made one of the choices that end.
+    pub saved_in: Vec<String>,
+}
+
 /// A teardown that may still delete or empty chosen data, or the cause for which Ebb cannot tell whether there is one.
 #[serde_with::skip_serializing_none]
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

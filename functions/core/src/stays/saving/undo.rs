@@ -11,9 +11,8 @@ use crate::base::text;
 use crate::record::leftovers::{Entry, Kind, List};
 use crate::record::mark::{Holder, Meaning};
 use crate::record::same::{Known, Sameness};
-use crate::request::saving::ChosenData;
+use crate::request::saving::{ChosenData, UndoneData};
 use crate::stays::rule::{Link, Links};
-use crate::tell::client::UndoneData;
 use crate::{Fate, Node, Retention, Run, StackKey, StateDoc};
 
 /// An entry of the mark `path`.

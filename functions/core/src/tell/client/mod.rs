@@ -39,7 +39,7 @@ pub use question::{
     ReportOf,
 };
 #[doc(hidden)]
-pub use retain::{RetainAnswer, RetainRequest, UndoAnswer, UndoRequest, UndoneData};
+pub use retain::{RetainAnswer, RetainRequest, UndoAnswer, UndoRequest};
 #[doc(hidden)]
 pub use search::StackSearch;
 #[doc(hidden)]

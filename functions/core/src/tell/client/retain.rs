@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::Place;
-use crate::request::saving::Saving;
+use crate::request::saving::{Saving, UndoneData};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -49,20 +49,6 @@ pub struct UndoAnswer {
     /// It differs once the data, its policies or its choices do.
     pub digest: String,
     pub is_undone: bool,
-}
-
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase", default)]
-pub struct UndoneData {
-    /// Its ID, as a request takes it.
-    pub id: String,
-    /// What people read, such as `table Orders`.
-    pub what: String,
-    pub physical_id: String,
-    /// What the next teardown does with it after the undo, for people.
-    pub next_teardown: String,
-    /// The other stacks in which someone has made one of the choices that end.
-    pub saved_in: Vec<String>,
 }
 
 impl UndoAnswer {
