@@ -81,8 +81,8 @@ def reader(scene: Scene, tmp_path: Path) -> Command:
 
 
 def of_stack(text: str, verb: str, stack: seed.StackBuilder) -> str:
-    """The only command with this verb for the stack."""
-    (command,) = re.findall(rf"(?:^ *|<pre>)(ebb {verb} {stack.name} [^<\n]*)", html.unescape(text), re.MULTILINE)
+    """The only command with this verb for the stack that gives nothing up."""
+    (command,) = re.findall(rf"(?:^ *|<pre>)(ebb {verb} {stack.name} (?!--retain-resource)[^<\n]*)", html.unescape(text), re.MULTILINE)
     return command
 
 
