@@ -189,7 +189,7 @@ impl RunError {
             Some(Refusal::DenyOptions | Refusal::ExtendedRights | Refusal::Guarded | Refusal::TerminationProtection) => Some(""),
             // An older `ebb` prints no command of cdkd, so its only way out would delete the rest of CloudFormation's stack.
             Some(Refusal::InCloudFormation) => {
-                Some("if CloudFormation has the whole stack, let cdkd orphan its state, and delete nothing")
+                Some("if CloudFormation has the whole stack, remove only cdkd's state in this region, and delete nothing")
             }
             None if self.run_result == RunResult::NestedChild => Some(""),
             _ => (!self.choices.is_empty()).then(|| self.next_step()),
