@@ -51,7 +51,7 @@ def test_the_question_says_what_is_lost_and_counts_only_what_goes(app, ebb):
         terminal.type("2 stacks\n")
         ended = terminal.end()
     said = " ".join(ended.out.split())
-    for words in ("more than 3 minutes ago", "The exclusion Aks-Demo matches no stack", "deployed 4 days ago", "Ask-Data ana ",
+    for words in ("more than 3 minutes ago", "The exclusion Aks-Demo matches no stack", "pushed 4 days ago", "Ask-Data ana ",
                   "Lost for good Ask-Data Orders DynamoDB::Table, with its contents", "ebb plan Ask-Locked"):
         assert words in said, said
     assert ended.code == 2 and fleet.deleted([data, web, locked, odd]) == [data.name, web.name]
