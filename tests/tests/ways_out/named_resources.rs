@@ -32,7 +32,7 @@ async fn an_unknown_id_names_the_nearest_and_changes_nothing() {
     let before = app.bucket.snapshot();
     for (field, id, hint) in [
         ("retainResources", "Order", "did you mean Orders?"),
-        ("retainResources", "Carts", "did you mean S~Child/Carts?"),
+        ("confirmResources", "Carts", "did you mean S~Child/Carts?"),
         ("confirmResources", "S~Child/Cart", "did you mean S~Child/Carts?"),
         ("confirmResources", "S~Chlid/Carts", "did you mean S~Child/Carts?"),
         ("retainResources", "Warehouse", "it has Orders, Jobs, Child, S~Child/Carts, S~Child/Mails"),
@@ -45,6 +45,17 @@ async fn an_unknown_id_names_the_nearest_and_changes_nothing() {
         assert_eq!(before.get(key), Some(body), "{key}");
     }
     assert_eq!(app.existing().len(), 4);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_name_in_aws_saves_the_data_although_the_teardown_is_refused() {
+    let app = shop();
+    // `Carts` is the physical ID of the table in the nested stack.
+    let refused = app.tear_down(json!({"retainResources": ["Carts"]})).await;
+    assert_eq!(refused.result, RunResult::InvalidRequest);
+    assert!(refused.message.ends_with("did you mean S~Child/Carts?"), "{}", refused.message);
+    assert_eq!(app.tear_down(json!({})).await.result, RunResult::Deleted);
+    assert_eq!(app.existing(), ["Carts"]);
 }
 
 #[tokio::test(start_paused = true)]
