@@ -5,7 +5,7 @@ use aws_sdk_lambda::primitives::Blob;
 use aws_smithy_runtime_api::client::orchestrator::HttpResponse;
 use aws_smithy_runtime_api::client::result::SdkError;
 use aws_smithy_types::error::metadata::ProvideErrorMetadata;
-use ebb_core::tell::client::{FoundStack, Installation, Question, Reply};
+use ebb_core::tell::client::{FoundStack, Installation, Place, Question, Reply};
 use ebb_core::{RunResult, StackRef};
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
@@ -148,6 +148,10 @@ impl App {
         Home { partition: &self.installation.partition, account: Some(&self.installation.account) }
     }
 
+    pub(crate) fn account_of<'a>(&'a self, place: &'a Place) -> &'a str {
+        place.account(&self.installation.account)
+    }
+
     /// The ARN of something in the installation's account and region.
     pub(crate) fn arn(&self, service: &str, resource: &str) -> String {
         let Installation { partition, account, .. } = &self.installation;
@@ -207,16 +211,21 @@ impl App {
 
     /// The one stack that the arguments name.
     pub(crate) async fn one_stack(&self, OneStack { stack, at }: &OneStack) -> Result<(StackRef, FoundStack)> {
-        let question =
-            Question::Stack { place: at.place.place(self.home())?, stack: stack.clone(), region: at.stack_region.clone() };
+        let place = at.place.place(self.home())?;
+        let account = self.account_of(&place);
+        let question = Question::Stack { place: place.clone(), stack: stack.clone(), region: at.stack_region.clone() };
         let mut found: Vec<FoundStack> = self.ask(&question).await?;
         if found.len() > 1 {
             let regions: Vec<&str> = found.iter().map(|found| found.region.as_str()).collect();
             return Err(Error::invalid(format!("{stack} is in {}: name one of them with --stack-region", regions.join(" and "))));
         }
         let region = at.stack_region.as_ref().map_or_else(String::new, |region| format!(" in {region}"));
-        let missing =
-            || Error::of(RunResult::StackNotFound, format!("there is no stack {stack}{region}: `ebb list` shows the stacks"));
+        let missing = || {
+            Error::of(
+                RunResult::StackNotFound,
+                format!("there is no stack {stack}{region}: `ebb list` shows the stacks (account {account})"),
+            )
+        };
         found.pop().map(|found| (StackRef { stack: stack.clone(), region: found.region.clone() }, found)).ok_or_else(missing)
     }
 }

@@ -2,14 +2,13 @@
 
 mod users;
 
-use ebb_core::base::page::sentence;
-use ebb_core::base::text;
 use ebb_core::request::command::Verb;
 use ebb_core::tell::client::{
-    Dates, KeepRequest, Keeping, LeftoverFilter, Leftovers, MAX_KEEP, NO_REASON, Place, Question, ReleaseRequest, Released,
-    Stacks, end_of_keep,
+    Dates, KeepAnswer, KeepRequest, Keeping, LeftoverFilter, Leftovers, MAX_KEEP, NO_REASON, Place, Question, ReleaseRequest,
+    Released, Stacks, end_of_keep,
 };
 use ebb_core::tell::payload::KeeperRequest;
+use ebb_core::tell::view::actions::{StackWords, way_to_stop, with_account};
 use ebb_core::{Millis, StackRef};
 use serde_json::{Value, json};
 
@@ -97,13 +96,13 @@ impl NamedStacks {
     }
 
     /// With several stacks, one that fails does not stop the others.
-    fn failed(&self, stack: &StackRef, error: Error, screen: &Screen) -> Result<ExitCode> {
+    fn failed(&self, words: StackWords<'_>, error: Error, screen: &Screen) -> Result<ExitCode> {
         if self.stacks.len() == 1 {
-            return Err(error);
+            return Err(Error { message: with_account(&error.message, words.account), ..error });
         }
-        let (code, message) = (error.result.exit_code(), format!("{} in {}: {}", stack.stack, stack.region, error.message));
+        let (code, message) = (error.result.exit_code(), format!("{}: {}", words.title(), error.message));
         screen.text("", screen.paint(Tone::Bad, format!("{message}.")));
-        screen.json(&with_stack(error.json(), stack, code, &message));
+        screen.json(&with_stack(error.json(), words, code, &message));
         Ok(code)
     }
 }
@@ -122,9 +121,10 @@ pub(crate) async fn keep(KeepArgs { named, ms, until, why, who }: &KeepArgs, app
     requests.iter().try_for_each(KeepRequest::check)?;
     let (mut code, mut kept) = (0, Vec::new());
     for request in &requests {
-        let ended = match app.change::<Keeping>(json!(KeeperRequest::Keep(request.clone()))).await {
-            Ok(keeping) => tell(&keeping, &request.stack, app, screen),
-            Err(error) => named.failed(&request.stack, error, screen)?,
+        let words = StackWords { stack: &request.stack, account: app.account_of(&place) };
+        let ended = match app.change(json!(KeeperRequest::Keep(request.clone()))).await {
+            Ok(answer) => tell(&answer, words, &app.global, screen),
+            Err(error) => named.failed(words, error, screen)?,
         };
         code = worse(code, ended);
         kept.extend((ended == 0).then_some(&request.stack));
@@ -167,33 +167,15 @@ async fn warn_of_notices(kept: &[&StackRef], place: &Place, app: &App, screen: &
     Ok(())
 }
 
-fn tell(keeping: &Keeping, stack: &StackRef, app: &App, screen: &Screen) -> ExitCode {
-    let name = format!("{} in {}", stack.stack, stack.region);
-    let (code, message) = match keeping {
-        Keeping::Kept(kept) => (0, format!("{name} is kept until {}", clock::when(kept.last_minute()))),
-        Keeping::KeptLonger(kept) => (
-            0,
-            format!(
-                "nothing was changed: {} already keeps {name} until {}",
-                text::display(&kept.who),
-                clock::when(kept.last_minute())
-            ),
-        ),
-        Keeping::TooLate(kept) => {
-            let until = clock::when(kept.last_minute());
-            (
-                1,
-                format!(
-                    "the keep is set until {until}, but a teardown of {name} has already begun, and the keep does not stop it"
-                ),
-            )
-        }
-    };
-    screen.text("", screen.paint(Tone::of(code), said(&message, stack)));
+fn tell(answer: &KeepAnswer, words: StackWords<'_>, global: &Global, screen: &Screen) -> ExitCode {
+    let code = ExitCode::from(matches!(answer.keeping, Keeping::TooLate(_)));
+    let message = words.kept(&answer.keeping, &clock::when);
+    screen.text("", screen.paint(Tone::of(code), words.sentence(&message)));
     if code != 0 {
-        screen.command("To stop the teardown", &advice::command(&app.global, Verb::Stop.of(&stack.stack)));
+        let stop = way_to_stop(&advice::ebb(global), answer.lock_owner.as_deref());
+        screen.command(&stop.effect, &stop.command);
     }
-    screen.json(&with_stack(json!(keeping), stack, code, &message));
+    screen.json(&with_stack(json!(answer), words, code, &message));
     code
 }
 
@@ -208,29 +190,26 @@ pub(crate) async fn release(named: &NamedStacks, app: &App, screen: &Screen) -> 
     let mut code = 0;
     for stack in &stacks {
         let request = ReleaseRequest { place: place.clone(), stack: stack.clone() };
-        let (result, how) = match app.change::<Released>(json!(KeeperRequest::Release(request))).await {
-            Ok(Released { was_kept: true }) => ("Released", "is not kept any more"),
-            Ok(Released { was_kept: false }) => ("NothingToDo", "was not kept"),
+        let words = StackWords { stack, account: app.account_of(&place) };
+        let released: Released = match app.change(json!(KeeperRequest::Release(request))).await {
+            Ok(released) => released,
             Err(error) => {
-                code = worse(code, named.failed(stack, error, screen)?);
+                code = worse(code, named.failed(words, error, screen)?);
                 continue;
             }
         };
-        let message = format!("{} in {} {how}", stack.stack, stack.region);
-        screen.text("", said(&message, stack));
-        screen.json(&with_stack(json!({ "result": result }), stack, 0, &message));
+        let result = if released.was_kept { "Released" } else { "NothingToDo" };
+        let message = words.released(&released);
+        screen.text("", words.sentence(&message));
+        screen.json(&with_stack(json!({ "result": result }), words, 0, &message));
     }
     Ok(code)
 }
 
-/// A sentence. One that begins with the stack's name gets no capital letter.
-pub(crate) fn said(message: &str, stack: &StackRef) -> String {
-    if message.starts_with(&format!("{} in ", stack.stack)) { format!("{message}.") } else { sentence(message) }
-}
-
-pub(crate) fn with_stack(mut json: Value, stack: &StackRef, code: ExitCode, message: &str) -> Value {
+pub(crate) fn with_stack(mut json: Value, StackWords { stack, account }: StackWords<'_>, code: ExitCode, message: &str) -> Value {
     (json["exitCode"], json["message"]) = (code.into(), message.into());
     (json["stack"], json["region"]) = (json!(stack.stack), json!(stack.region));
+    json["account"] = account.into();
     json
 }
 

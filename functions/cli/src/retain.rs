@@ -5,6 +5,7 @@ mod undo;
 use ebb_core::RunResult;
 use ebb_core::tell::client::{RetainAnswer, RetainRequest, UndoRequest};
 use ebb_core::tell::payload::KeeperRequest;
+use ebb_core::tell::view::actions::with_account;
 use ebb_core::tell::view::{ProblemGroup, SavingWords};
 use serde::de::DeserializeOwned;
 use serde_json::json;
@@ -51,7 +52,12 @@ pub(crate) async fn retain(Args { stack, resources, undo, yes, at }: &Args, app:
     let answer = ask(&request, app).await;
     let answer = answer.map_err(|error| Error { message: format!("the data is not saved: {error}"), ..error })?;
     let groups = in_words(&request, &answer, app);
-    problems::print_from_top(&groups, screen);
+    let account = app.account_of(&request.place);
+    let mut shown = groups.clone();
+    if let Some(first) = shown.first_mut() {
+        first.title = with_account(&first.title, account);
+    }
+    problems::print_from_top(&shown, screen);
 
     let RetainAnswer { region, saving } = answer;
     let code = ExitCode::from(!saving.is_complete());
@@ -62,7 +68,7 @@ pub(crate) async fn retain(Args { stack, resources, undo, yes, at }: &Args, app:
     };
     screen.json(&json!({
         "result": result, "exitCode": code, "message": groups.first().map(|group| &group.title), "stack": stack, "region": region,
-        "saving": saving, "nextCommands": problems::commands_of(&groups),
+        "account": account, "saving": saving, "nextCommands": problems::commands_of(&groups),
     }));
     Ok(code)
 }

@@ -3,10 +3,11 @@
 use ebb_core::RunResult;
 use ebb_core::base::page::sentence;
 use ebb_core::request::command::Verb;
+use ebb_core::tell::view::actions::RunToStop;
 use serde_json::json;
 
 use crate::advice;
-use crate::app::{App, Machine};
+use crate::app::App;
 use crate::args::Global;
 use crate::error::{Error, ExitCode, Result};
 use crate::find::find;
@@ -31,15 +32,12 @@ pub(crate) async fn stop(Args { name }: &Args, global: &Global, screen: &Screen)
     };
     let execution = found.ok_or_else(not_running)?;
     execution.stop(app).await.map_err(|error| with_other_way(error, global))?;
-    let follows = match execution.machine {
-        Machine::Sweep => "It starts no more teardowns, and AWS tries to stop those that are running",
-        Machine::Teardown => {
-            "AWS finishes the deletes that it has accepted. In about two minutes, Ebb updates the state and releases the lock"
-        }
-    };
-    let message = format!("stopped {}. {follows}", execution.title());
+    let run = RunToStop { title: execution.title(), ..RunToStop::of_input(&execution.arn, &execution.input.to_string()) };
+    let message = run.stopped();
     screen.text("", sentence(&message));
-    screen.json(&json!({"result": "Stopped", "exitCode": 0, "message": message, "execution": execution.arn}));
+    screen.json(
+        &json!({"result": "Stopped", "exitCode": 0, "message": message, "execution": execution.arn, "accounts": run.accounts}),
+    );
     Ok(0)
 }
 

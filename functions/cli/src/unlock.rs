@@ -1,16 +1,16 @@
 //! `ebb unlock`.
 
-use ebb_core::base::text;
+use ebb_core::RunResult;
 use ebb_core::tell::client::HeldLock;
-use ebb_core::{RunResult, StackRef};
-use serde_json::{Value, json};
+use ebb_core::tell::payload::KeeperRequest;
+use ebb_core::tell::view::actions::{BEFORE_UNLOCK, StackWords, why_not_unlock, with_account};
+use serde_json::json;
 
 use crate::app::App;
 use crate::args::OneStack;
 use crate::clock;
 use crate::error::{Error, ExitCode, Result};
-use crate::keep::{said, with_stack};
-use crate::request::set_place;
+use crate::keep::with_stack;
 use crate::screen::Screen;
 
 #[derive(clap::Args)]
@@ -24,52 +24,27 @@ pub(crate) struct Args {
 
 pub(crate) async fn unlock(Args { one, yes }: &Args, app: &App, screen: &Screen) -> Result<ExitCode> {
     let (stack, found) = app.one_stack(one).await?;
-    let done = |result: &str, how: &str| {
-        let message = format!("{} in {} {how}", stack.stack, stack.region);
-        screen.text("", said(&message, &stack));
-        screen.json(&with_stack(json!({ "result": result }), &stack, 0, &message));
+    let place = one.at.place.place(app.home())?;
+    let words = StackWords { stack: &stack, account: app.account_of(&place) };
+    let done = |result: &str, message: String| {
+        screen.text("", words.sentence(&message));
+        screen.json(&with_stack(json!({ "result": result }), words, 0, &message));
         Ok(0)
     };
-    let refuse = |why: &str| Err(Error::of(RunResult::LockHeld, format!("nothing was changed: {why}")));
-    let Some(lock) = found.lock else { return done("NothingToDo", "is not locked") };
-    // The keeper can update the state of a stopped teardown only while the lock exists.
-    if lock.is_of_ebb && !lock.is_expired {
-        return refuse("a teardown holds this lock, so use `ebb stop`, and Ebb releases it within minutes");
-    }
-    screen.text("", held(&lock, &stack));
+    let Some(lock) = found.lock else { return done("NothingToDo", words.says("is not locked")) };
+    check(&lock, &lock.etag, words.account)?;
+    screen.text("", words.held(&lock, &clock::when));
     if !yes {
-        screen.warn("first make sure that the holder does not run any more. Two processes that change a stack at the same time can damage it");
+        screen.warn(BEFORE_UNLOCK);
         screen.confirm("remove the lock", &stack.stack).await?;
-        match app.one_stack(one).await?.1.lock {
-            None => return done("NothingToDo", "is not locked any more"),
-            Some(now) if now.etag != lock.etag => {
-                return refuse("the lock has changed since you saw it, so its holder still runs");
-            }
-            Some(_) => {}
-        }
+        let Some(now) = app.one_stack(one).await?.1.lock else { return done("NothingToDo", words.not_locked_any_more()) };
+        check(&now, &lock.etag, words.account)?;
     }
-    let mut request = json!({"action": "force-unlock", "stack": stack.stack, "region": stack.region});
-    set_place(&mut request, &one.at.place.place(app.home())?);
-    let answer: Value = app.change(request).await?;
-    if answer["exitCode"] != 0 {
-        let why = answer["failed"][0]["message"].as_str().unwrap_or("the lock-keeper did not say why");
-        return Err(Error::of(RunResult::LockError, format!("the lock was not removed: {why}")));
-    }
-    done("Unlocked", "is not locked any more")
+    let answer = app.change(json!(KeeperRequest::unlock(&stack, place.clone()))).await?;
+    done("Unlocked", words.unlocked(&answer)?)
 }
 
-fn held(lock: &HeldLock, stack: &StackRef) -> String {
-    let part =
-        |before: &str, value: Option<String>| value.filter(|value| !value.is_empty()).map(|value| format!("{before}{value}"));
-    let parts = [
-        Some(format!("The lock of {} in {} is held by ", stack.stack, stack.region)),
-        Some(if lock.owner.is_empty() { "an unknown holder" } else { &lock.owner }.to_owned()),
-        part(" for ", Some(lock.operation.clone())),
-        part(", since ", lock.since.map(clock::when)),
-        part(
-            if lock.is_expired { ". It expired " } else { ". Unless it is renewed, it expires " },
-            lock.expires_at.map(clock::when),
-        ),
-    ];
-    text::display(&parts.into_iter().flatten().collect::<String>()) + "."
+fn check(lock: &HeldLock, seen: &str, account: &str) -> Result<()> {
+    let Some(why) = why_not_unlock(lock, seen) else { return Ok(()) };
+    Err(Error::of(RunResult::LockHeld, with_account(&format!("nothing was changed: {why}"), account)))
 }

@@ -1,8 +1,10 @@
 //! Passes `ebb keep`, `ebb release`, `ebb unlock`, `ebb retain` and `ebb leftovers dismiss` on to the lock-keeper. So an operator
 //! needs no right to call the lock-keeper, whose other actions are for state machines.
 
-use ebb_core::RunResult;
 use ebb_core::tell::client::Reply;
+use ebb_core::tell::payload::KeeperRequest;
+use ebb_core::{Result, RunResult};
+use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
 use crate::Deps;
@@ -18,4 +20,10 @@ pub(crate) async fn pass_on(change: &Value, deps: &Deps) -> Value {
         deps.machines.call_lock_keeper(change).await
     };
     json!(answer.map_or_else(Reply::Error, Reply::Answer))
+}
+
+/// For a button that does what one of these commands does.
+pub(crate) async fn ask<T: DeserializeOwned>(request: &KeeperRequest, deps: &Deps) -> Result<T> {
+    let answer = deps.machines.call_lock_keeper(&json!(request)).await?;
+    serde_json::from_value(answer).map_err(|_| RunResult::Error.because("the answer of the lock-keeper cannot be read"))
 }

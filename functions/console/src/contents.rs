@@ -99,7 +99,7 @@ impl Contents {
     pub(crate) fn subtitle(&self, widget: &Widget<'_>) -> Markup {
         html! {
             p.small.soft {
-                (self.stack.region) @if let Some(owner) = &self.owner { " · owner " (owner) }
+                (widget.place(&self.stack.region)) @if let Some(owner) = &self.owner { " · owner " (owner) }
                 @if let Some(at) = self.changed { " · changed " (widget.ago(at)) }
             }
         }

@@ -1,7 +1,7 @@
 //! Keeps a stack until a date, and releases it.
 
 use ebb_core::stays::kept::Kept;
-use ebb_core::tell::client::{Keeping, Next, Released, warning_of_due_users};
+use ebb_core::tell::client::{Keeping, Next, warning_of_due_users};
 use ebb_store::kept_file;
 
 use crate::prelude::*;
@@ -18,6 +18,7 @@ pub(crate) fn ask(stack: &StackRef, wrong: &str, context: &Context, widget: &Wid
     let chosen = context.field("days").parse().unwrap_or(USUAL);
     html! {
         h2 { "Keep " (stack.stack) }
+        p.small.soft { (widget.place(&stack.region)) }
         @if !wrong.is_empty() { (widget.wrong(wrong)) }
         p { "No teardown and no sweep deletes it before this date. Everyone who may use this dashboard can release it earlier." }
         form {
@@ -46,18 +47,13 @@ pub(crate) async fn keep(stack: &StackRef, context: &Context, widget: &Widget<'_
     }
     let location = deps.location().await?;
     let kept = Kept::new(widget.now + days * DAY, who, why, widget.now);
-    let name = &stack.stack;
-    let done = match kept_file::keep(&*location.bucket, &*deps.services.clock, &location.key(stack), kept).await? {
-        Keeping::Kept(kept) => widget.message(Tone::Good, &format!("{name} is kept until {}", widget.when(kept.last_minute()))),
+    let keeping = kept_file::keep(&*location.bucket, &*deps.services.clock, &location.key(stack), kept).await?;
+    let message = widget.words(stack).kept(&keeping, &|at| widget.when(at));
+    let done = match keeping {
+        Keeping::Kept(_) => widget.message_about(stack, Tone::Good, &message),
         // Another person may have kept the stack since this form was opened.
-        Keeping::KeptLonger(longer) => {
-            let (who, until) = (text::display(&longer.who), widget.when(longer.last_minute()));
-            widget.message(Tone::Note, &format!("nothing was changed: {who} already keeps {name} until {until}"))
-        }
-        Keeping::TooLate(_) => {
-            let message = format!("a teardown of {name} has already begun. To save what is left, stop it in the dashboard");
-            widget.message(Tone::Bad, &message)
-        }
+        Keeping::KeptLonger(_) => widget.message(Tone::Note, &message),
+        Keeping::TooLate(_) => widget.message(Tone::Bad, &format!("{message}. {}", crate::stop::HOW)),
     };
     let warning = despite_keep(stack, location, widget, deps).await;
     let users = due_users(std::slice::from_ref(stack), days * DAY, location, deps).await;
@@ -87,6 +83,6 @@ async fn despite_keep(stack: &StackRef, site: &Site, widget: &Widget<'_>, deps: 
 
 pub(crate) async fn release(stack: &StackRef, widget: &Widget<'_>, deps: &Deps) -> Result<Markup> {
     let location = deps.location().await?;
-    let Released { was_kept } = kept_file::release(&*location.bucket, &*deps.services.clock, &location.key(stack)).await?;
-    Ok(widget.message(Tone::Good, &format!("{} {}", stack.stack, if was_kept { "is not kept any more" } else { "was not kept" })))
+    let released = kept_file::release(&*location.bucket, &*deps.services.clock, &location.key(stack)).await?;
+    Ok(widget.message_about(stack, Tone::Good, &widget.words(stack).released(&released)))
 }

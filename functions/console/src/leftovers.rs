@@ -128,6 +128,7 @@ pub(crate) async fn ask_to_delete(Deletion { stack, with_data }: &Deletion, widg
 pub(crate) fn plan(name: &str, stack: &str, output: &RunOutput, plan: &Plan, wrong: &str, widget: &Widget<'_>) -> Markup {
     html! {
         h2 { "Delete the leftovers of " (stack) "?" }
+        p.small.soft { (widget.place(output.region.as_deref().unwrap_or_default())) }
         @if !wrong.is_empty() { (widget.wrong(wrong)) }
         p { (said(&output.message)) " Ebb deletes nothing that a stack records." }
         form {

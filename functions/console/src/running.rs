@@ -3,6 +3,7 @@
 use ebb_core::base::links;
 use ebb_core::request::label;
 use ebb_core::sweep::by_age::how_to_stay;
+use ebb_core::tell::view::actions::RunToStop;
 use ebb_planner::Announcement;
 use ebb_store::at_once;
 
@@ -36,7 +37,7 @@ fn notice(sweep: &Announcement, widget: &Widget<'_>) -> Markup {
                 b { (text::display(&stack.stack)) } " " span.small.soft { (text::display(&stack.region)) }
             }))
             p.links {
-                @if widget.settings.operates { (stop::button(&sweep.execution, &format!("the sweep {}", sweep.name), widget)) }
+                @if widget.settings.operates { (stop::button(&RunToStop::sweep(&sweep.sweep), widget)) }
                 (execution(&sweep.execution))
             }
         }
@@ -59,7 +60,7 @@ fn card(teardown: &Teardown, waits: &[String], widget: &Widget<'_>) -> Markup {
     let run = &teardown.run;
     html! {
         div.card {
-            h3 { (text::display(&run.stack)) " " span.small.soft { (text::display(&run.region)) } }
+            h3 { (text::display(&run.stack)) " " span.small.soft { (text::display(&run.region)) " · account " (run.account) } }
             @if let Some(progress) = &teardown.progress {
                 (bar(&progress.how_far)) div.small.soft { (progress.how_far.in_words()) } (active(progress))
             } @else if teardown.is_listed {
@@ -69,7 +70,7 @@ fn card(teardown: &Teardown, waits: &[String], widget: &Widget<'_>) -> Markup {
             }
             @for wait in waits { p.small.note { (sentence(wait)) } }
             p.links {
-                @if widget.settings.operates { (stop::button(&run.execution, &text::display(&run.stack), widget)) }
+                @if widget.settings.operates { (stop::button(&RunToStop::teardown(&run.execution, &run.stack, &run.account), widget)) }
                 (execution(&run.execution))
                 span.small.soft { "Started " (widget.ago(teardown.started_at)) }
             }

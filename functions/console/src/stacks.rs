@@ -1,6 +1,7 @@
 //! The widget with the list of all stacks. It renders the view that `ebb list` shows, too.
 
 use ebb_core::tell::client::{LastTeardown, ListedStack, Stacks, Statement};
+use ebb_core::tell::view::actions::RunToStop;
 use ebb_core::tell::view::causes;
 use ebb_core::{is_region, is_stack_name};
 
@@ -132,11 +133,11 @@ fn actions(row: &ListedStack, widget: &Widget<'_>) -> Markup {
         widget.link(label, class, &action(stack.clone()), Display::Popup)
     };
     if let Some(deleting) = &row.deleting {
-        return stop::button(&deleting.execution, &stack.stack, widget);
+        return stop::button(&RunToStop::teardown(&deleting.execution, &stack.stack, &widget.settings.account), widget);
     }
     // Ebb removes the lock of a stopped teardown, and needs it until then.
     let is_locked_by_other = row.lock().is_some_and(|lock| !lock.is_of_ebb);
-    let question = format!("Release {}? It can then be deleted.", stack.stack);
+    let question = format!("Release {}? It can then be deleted.", widget.words(&stack).title());
     html! {
         @if row.is_kept() {
             (link("Keep longer", "", Action::AskKeep))

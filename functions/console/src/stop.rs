@@ -1,22 +1,25 @@
 //! Stops a teardown or a sweep.
 
+use ebb_core::tell::view::actions::RunToStop;
+
 use crate::prelude::*;
 
-/// The button, for operators only. `what` is the stack, or the sweep with its name.
-pub(crate) fn button(execution: &str, what: &str, widget: &Widget<'_>) -> Markup {
-    let question = format!("Stop {what}? What is deleted stays deleted. You can start again later.");
-    widget.after_question("Stop", "bad", &Action::Stop { execution: execution.to_owned() }, &question)
+/// For an answer that tells of a running teardown.
+pub(crate) const HOW: &str = "To save what is left, press Stop in the widget Running";
+
+/// The button, for operators only.
+pub(crate) fn button(run: &RunToStop, widget: &Widget<'_>) -> Markup {
+    widget.after_question("Stop", "bad", &Action::Stop { execution: run.execution.clone() }, &run.question())
 }
 
 pub(crate) async fn stop(execution: &str, widget: &Widget<'_>, deps: &Deps) -> Result<Markup> {
+    // The description only gives the answer its words, so its error must not prevent the stop.
+    let described = deps.services.executions.describe(execution).await.ok().flatten();
+    let run = RunToStop::of_input(execution, described.as_ref().map_or("", |one| &one.input));
+    if described.is_some_and(|one| !one.running) {
+        return Ok(widget.message(Tone::Note, &run.has_ended()));
+    }
     deps.machines.stop(execution).await?;
     tracing::info!(execution, "stopped");
-    let is_sweep = execution.starts_with(&deps.settings.sweep_machine.replacen(":stateMachine:", ":execution:", 1));
-    let message = match is_sweep {
-        true => "the sweep is stopped. It starts no more teardowns. AWS tries to stop those that are running, too",
-        false => {
-            "the teardown is stopped. AWS finishes the deletes that it has accepted. In about two minutes, the lock is released and the report is written"
-        }
-    };
-    Ok(widget.message(Tone::Good, message))
+    Ok(widget.message(Tone::Good, &run.stopped()))
 }

@@ -94,7 +94,7 @@ impl Machines for FakeMachines {
 
     async fn call_lock_keeper(&self, payload: &Value) -> Result<Value, RunError> {
         self.calls.lock().unwrap().push(payload.clone());
-        Ok(json!({"exitCode": 0}))
+        Ok(json!({"exitCode": 0, "removed": [], "absent": [], "failed": []}))
     }
 }
 

@@ -1,12 +1,13 @@
 //! The parts of every answer: the style, messages, and buttons. `maud` escapes every text. CloudWatch removes scripts and
 //! frames, and binds a `cwdb-action` to the element before it.
 
-use ebb_core::Millis;
 use ebb_core::base::page::{Tone, ago, day_and_hour, nested_style, sentence};
 use ebb_core::base::{nesting, text};
 use ebb_core::teardown::output::LeftResource;
+use ebb_core::tell::view::actions::StackWords;
 pub(crate) use ebb_core::tell::view::said;
 use ebb_core::tell::view::why_left;
+use ebb_core::{Millis, StackRef};
 use maud::{Markup, PreEscaped, html};
 
 use crate::Settings;
@@ -47,6 +48,21 @@ impl Widget<'_> {
     /// `4 min ago`, `3 days ago`.
     pub(crate) fn ago(&self, at: Millis) -> String {
         ago(at, self.now)
+    }
+
+    /// The dashboard changes only stacks of Ebb's own account.
+    pub(crate) fn words<'a>(&'a self, stack: &'a StackRef) -> StackWords<'a> {
+        StackWords { stack, account: &self.settings.account }
+    }
+
+    /// A message that may begin with the name of this stack.
+    pub(crate) fn message_about(&self, stack: &StackRef, tone: Tone, message: &str) -> Markup {
+        html! { div.card.(tone.class()) { p { (self.words(stack).sentence(message)) } } }
+    }
+
+    /// The line below the title of a window.
+    pub(crate) fn place(&self, region: &str) -> String {
+        format!("{} · account {}", text::display(region), self.settings.account)
     }
 
     /// A link that calls this function.

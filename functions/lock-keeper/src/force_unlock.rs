@@ -6,39 +6,16 @@ use std::sync::Arc;
 use ebb_core::base::text;
 use ebb_core::lock::Reading;
 use ebb_core::request::ForceUnlockRequest;
+use ebb_core::tell::client::{ForceUnlockAnswer, Unlocked};
 use ebb_core::{Bucket, Caller, Result, RunResult, StackKey, When};
 use ebb_runtime::Failure;
 use ebb_store::{purge, regions_of};
-use serde::{Deserialize, Serialize};
 
 use crate::Deps;
 
 const SESSION: &str = "force-unlock";
 /// The region for a stack without state if the function's region is unknown.
 const LAST_RESORT: &str = "us-east-1";
-
-#[serde_with::skip_serializing_none]
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub struct Unlocked {
-    pub key: String,
-    /// The lock's holder, safe to display.
-    pub owner: Option<String>,
-    /// The holder's operation, safe to display.
-    pub operation: Option<String>,
-    /// Why the lock, or an old version of it, could not be removed.
-    pub message: Option<String>,
-}
-
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub struct ForceUnlockAnswer {
-    pub removed: Vec<Unlocked>,
-    pub absent: Vec<Unlocked>,
-    pub failed: Vec<Unlocked>,
-    /// 1 if a lock could not be removed, else 0.
-    pub exit_code: u8,
-}
 
 pub(crate) async fn force_unlock(request: &ForceUnlockRequest, deps: &Deps) -> Result<ForceUnlockAnswer, Failure> {
     let bucket = bucket_of(request, deps).await?;

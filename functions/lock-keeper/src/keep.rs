@@ -1,18 +1,18 @@
 //! `keep`, `release` and `dismiss`, for the command `ebb`. The dashboard's function cannot do them for another account, because no target role
 //! trusts it.
 
-use ebb_core::tell::client::{DismissRequest, Dismissed, KeepRequest, Keeping, Place, ReleaseRequest, Released};
+use ebb_core::tell::client::{DismissRequest, Dismissed, KeepAnswer, KeepRequest, Place, ReleaseRequest, Released};
 use ebb_core::{Result, StackRef};
 use ebb_runtime::places::OpenPlace;
-use ebb_store::kept_file;
+use ebb_store::kept_file::{self, UnreadKeep};
 
 use crate::Deps;
 
-pub(crate) async fn keep(request: &KeepRequest, deps: &Deps) -> Result<Keeping> {
+pub(crate) async fn keep(request: &KeepRequest, unread: UnreadKeep, deps: &Deps) -> Result<KeepAnswer> {
     request.check()?;
     let KeepRequest { place, stack, .. } = request;
     let (place, clock) = (open(place, stack, "keep", deps).await?, &*deps.services.clock);
-    kept_file::keep(&*place.bucket, clock, &place.key(&stack.stack, &stack.region), request.kept(clock.now())?).await
+    kept_file::write(&*place.bucket, clock, &place.key(&stack.stack, &stack.region), request.kept(clock.now())?, unread).await
 }
 
 pub(crate) async fn release(ReleaseRequest { place, stack }: &ReleaseRequest, deps: &Deps) -> Result<Released> {

@@ -14,12 +14,13 @@ mod testing;
 
 use ebb_core::ports::Services;
 use ebb_core::request::ForceUnlockRequest;
+pub use ebb_core::tell::client::{ForceUnlockAnswer, Unlocked};
 use ebb_core::tell::payload::{AcquireAnswer, KeeperRequest};
 use ebb_core::{Bucket, Guardrails, RunError};
 use ebb_runtime::lambda::write;
 use ebb_runtime::{Failure, lambda};
+use ebb_store::kept_file::UnreadKeep;
 use ebb_store::saving::Saver;
-pub use force_unlock::{ForceUnlockAnswer, Unlocked};
 use serde_json::Value;
 
 #[derive(Clone)]
@@ -56,7 +57,7 @@ pub async fn handle(request: KeeperRequest, deps: &Deps) -> Result<Value, Failur
         },
         KeeperRequest::Renew { execution, run } => write(&renew::renew(&execution, run, deps).await?),
         KeeperRequest::ForceUnlock(request) => write(&force_unlock::force_unlock(&request, deps).await?),
-        KeeperRequest::Keep(request) => write(&keep::keep(&request, deps).await?),
+        KeeperRequest::Keep(request) => write(&keep::keep(&request, UnreadKeep::Replace, deps).await?),
         KeeperRequest::Dismiss(request) => write(&keep::dismiss(&request, deps).await?),
         KeeperRequest::Retain(request) => write(&Box::pin(retain::retain(&request, deps)).await?),
         KeeperRequest::UndoRetain(request) => write(&Box::pin(undo::undo(&request, deps)).await?),

@@ -3,8 +3,8 @@
 use ebb_core::cdkd::keys::kept_folder;
 use ebb_core::lock::Reading;
 use ebb_core::stays::kept::{Kept, is_meant_for, refuse_kept_by};
-use ebb_core::tell::client::{Keeping, Released};
-use ebb_core::{Bucket, Clock, Result, StackKey, When};
+use ebb_core::tell::client::{HeldLock, KeepAnswer, Keeping, Released};
+use ebb_core::{Bucket, Clock, Refusal, Result, StackKey, When};
 
 use crate::{if_unchanged, keys_under};
 
@@ -26,19 +26,44 @@ pub async fn check_kept_among(objects: &[String], bucket: &dyn Bucket, clock: &d
     Ok(())
 }
 
+/// What a new keep does with one that cannot be read. That one keeps the stack without an end.
+#[doc(hidden)]
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum UnreadKeep {
+    /// For a person who could release the stack anyway.
+    Replace,
+    Leave,
+}
+
 /// Keeps a stack, unless someone already keeps it for longer.
 pub async fn keep(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey, kept: Kept) -> Result<Keeping> {
+    Ok(write(bucket, clock, key, kept, UnreadKeep::Replace).await?.keeping)
+}
+
+/// [`keep`] with the whole answer.
+#[doc(hidden)]
+pub async fn write(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey, kept: Kept, unread: UnreadKeep) -> Result<KeepAnswer> {
     let before = bucket.get(&key.kept()).await?;
-    if let Some(longer) = before.as_ref().and_then(|object| Kept::parse(&object.body)).filter(|other| other.until > kept.until) {
-        return Ok(Keeping::KeptLonger(longer));
+    match before.as_ref().map(|object| Kept::parse(&object.body)) {
+        Some(Some(longer)) if longer.until > kept.until => {
+            return Ok(KeepAnswer { keeping: Keeping::KeptLonger(longer), lock_owner: None });
+        }
+        Some(None) if unread == UnreadKeep::Leave => {
+            return Err(Refusal::Kept.because(format!(
+                "nothing was changed: the stack is kept without an end, because {} cannot be read. `ebb keep` in Ebb's account replaces it",
+                key.kept()
+            )));
+        }
+        _ => {}
     }
     let etag = before.map(|object| object.etag);
     let written = if_unchanged::write_json(bucket, clock, &key.kept(), &kept, etag.as_deref()).await;
     written.map_err(|error| error.run_error(&key.kept()))?;
     tracing::info!(stack = %key.stack, region = %key.region, until = kept.until, "kept");
     let lock = bucket.get(&key.lock()).await?;
-    let has_begun = lock.is_some_and(|lock| Reading::of(&lock.body).is_of_a_teardown(clock.now(), lock.date));
-    Ok(if has_begun { Keeping::TooLate(kept) } else { Keeping::Kept(kept) })
+    let lock = lock.filter(|lock| Reading::of(&lock.body).is_of_a_teardown(clock.now(), lock.date));
+    let keeping = if lock.is_some() { Keeping::TooLate(kept) } else { Keeping::Kept(kept) };
+    Ok(KeepAnswer { keeping, lock_owner: lock.map(|lock| HeldLock::of(&lock, clock.now()).owner) })
 }
 
 /// Removes a keep. Fails if an object that someone wrote under another name still keeps the stack, and names that object.

@@ -6,6 +6,7 @@ use ebb_core::base::{nesting, text};
 use ebb_core::request::saving::Risk;
 use ebb_core::tell::client::{Dates, DismissRequest, Dismissed, Leftovers, RetainRequest};
 use ebb_core::tell::payload::KeeperRequest;
+use ebb_core::tell::view::actions::accounts_in_words;
 use ebb_core::tell::view::{ProblemGroup, SavingWords};
 use serde_json::json;
 
@@ -55,6 +56,10 @@ pub(super) async fn dismiss(args: &Args, app: &App, screen: &Screen) -> Result<E
     }
     let Dismissed { dismissed, risks } = send(&answers, app, screen).await?;
     let mut message = format!("{} dismissed; nothing in AWS was changed", count(dismissed, "leftover"));
+    let accounts = Vec::from_iter(answers.found.iter().map(|of| app.account_of(&of.place).to_owned()));
+    if !accounts.is_empty() {
+        message += &format!(" ({})", accounts_in_words(&accounts));
+    }
     if !is_complete(&answers) {
         message += ". That may not be all that matches, because Ebb's answer was not complete";
     }
@@ -68,7 +73,7 @@ pub(super) async fn dismiss(args: &Args, app: &App, screen: &Screen) -> Result<E
         screen.text("", "No schedule deletes a dismissed leftover.");
     }
     let result = if dismissed == 0 { "NothingToDo" } else { "Dismissed" };
-    let mut json = json!({"result": result, "exitCode": code, "message": message, "dismissed": dismissed});
+    let mut json = json!({"result": result, "exitCode": code, "message": message, "dismissed": dismissed, "accounts": accounts});
     set(&mut json, "risks", risks);
     screen.json(&json);
     Ok(code)

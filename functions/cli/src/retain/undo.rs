@@ -4,6 +4,7 @@ use ebb_core::base::text;
 use ebb_core::request::saving::UndoneData;
 use ebb_core::tell::client::{UndoAnswer, UndoRequest};
 use ebb_core::tell::payload::KeeperRequest;
+use ebb_core::tell::view::actions::with_account;
 use ebb_core::tell::view::said;
 use serde_json::json;
 
@@ -17,10 +18,11 @@ const COMMAND: &str = "ebb retain --undo";
 
 pub(super) async fn undo(request: UndoRequest, is_agreed: bool, app: &App, screen: &Screen) -> Result<ExitCode> {
     let stack = request.stack.clone();
+    let account = app.account_of(&request.place).to_owned();
     request.place.check_stack(&stack, request.region.as_deref()).map_err(|error| quoting_stack(error.into(), &stack))?;
     let mut answer: UndoAnswer = send(KeeperRequest::UndoRetain(request.clone()), COMMAND, app).await?;
     if answer.problems.is_empty() {
-        print_data(&answer.data, screen);
+        print_data(&answer.data, &account, screen);
         if !is_agreed {
             screen.confirm("stop saving this data", &stack).await?;
         }
@@ -35,20 +37,20 @@ pub(super) async fn undo(request: UndoRequest, is_agreed: bool, app: &App, scree
         ("NotUndone", Tone::Bad, "Nothing was changed")
     };
     screen.gap();
-    screen.text("", screen.paint(tone, message));
+    screen.text("", screen.paint(tone, if answer.is_undone { message.to_owned() } else { with_account(message, &account) }));
     for problem in &answer.problems {
         screen.text("  ", said(problem));
     }
     let code = ExitCode::from(!answer.is_undone);
     screen.json(&json!({
         "result": result, "exitCode": code, "message": message, "stack": stack, "region": answer.region, "data": answer.data,
-        "problems": answer.problems,
+        "account": account, "problems": answer.problems,
     }));
     Ok(code)
 }
 
-fn print_data(all: &[UndoneData], screen: &Screen) {
-    screen.text("", screen.paint(Tone::Note, "After the undo, the template decides again"));
+fn print_data(all: &[UndoneData], account: &str, screen: &Screen) {
+    screen.text("", screen.paint(Tone::Note, with_account("After the undo, the template decides again", account)));
     for UndoneData { what, physical_id, next_teardown, saved_in, .. } in all {
         let name = if physical_id.is_empty() { what.clone() } else { format!("{what} ({physical_id})") };
         screen.text("  ", text::display(&name));

@@ -73,7 +73,7 @@ impl Sender {
         drop(busy);
         if asked.answer.output.is_none() {
             let execution = text::display(&asked.answer.execution);
-            screen.goes_on_for(stack, Some(self.goes_on(stack, &execution)));
+            screen.goes_on_for(stack, Some(self.goes_on(stack, Some(&execution))));
             screen.text("", sentence(&format!("started the teardown of {stack} as {execution}")));
             if wait == Wait::UntilStarted {
                 return Ok(Followed::Running(started_json(&execution, request)));
@@ -91,12 +91,16 @@ impl Sender {
         Ok(Followed::Ended(ended))
     }
 
-    /// `which` is the stack's name or the execution's ARN.
-    fn goes_on(&self, stack: &str, which: &str) -> GoesOn {
+    /// Without the execution's ARN there is no stop to print, because one by name could hit a namesake.
+    fn goes_on(&self, stack: &str, execution: Option<&str>) -> GoesOn {
         let (app_name, region) = (self.app_name.clone(), Some(aws::region(&self.config).to_owned()));
-        let stop = crate::advice::command(&crate::args::Global { app_name, region, ..Default::default() }, Verb::Stop.of(which));
+        let (effect, command) = match execution {
+            Some(execution) => ("To stop it, signed in to that account", Verb::Stop.of(execution)),
+            None => ("To find it for `ebb stop`, signed in to that account", Verb::History.of(stack)),
+        };
+        let command = crate::advice::command(&crate::args::Global { app_name, region, ..Default::default() }, command);
         let what = format!("if Ebb has taken the request, the teardown of {stack} continues in account {}", self.app_account);
-        GoesOn { what, commands: vec![("To stop it, signed in to that account", stop)] }
+        GoesOn { what, commands: vec![(effect, command)] }
     }
 
     /// Sends the request, and waits for the first answer. With a `screen`, an early end says that the teardown may continue.
@@ -119,7 +123,7 @@ impl Sender {
         }
         let stack = request["stack"].as_str().unwrap_or_default();
         let says = |goes_on: bool| {
-            screen.into_iter().for_each(|screen| screen.goes_on_for(stack, goes_on.then(|| self.goes_on(stack, stack))))
+            screen.into_iter().for_each(|screen| screen.goes_on_for(stack, goes_on.then(|| self.goes_on(stack, None))))
         };
         says(true);
         self.send(&detail).await.inspect_err(|error| says(error.code.is_none()))?;

@@ -9,6 +9,7 @@ use crate::{Result, Target};
 const EXAMPLE: &str = r#"{"action": "force-unlock", "stack": "OrdersApi", "region": "us-west-2"}"#;
 
 /// Removes the lock of a stack, even if another holder has it.
+#[serde_with::skip_serializing_none]
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]

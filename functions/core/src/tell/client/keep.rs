@@ -67,6 +67,7 @@ pub fn warning_of_due_users(users: usize) -> String {
 
 /// What became of a keep.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(tag = "result", content = "kept")]
 pub enum Keeping {
     Kept(Kept),
@@ -74,6 +75,27 @@ pub enum Keeping {
     KeptLonger(Kept),
     /// It is written, but a teardown has begun and may have looked for it before.
     TooLate(Kept),
+}
+
+impl Keeping {
+    /// The keep that the stack has now.
+    #[doc(hidden)]
+    pub fn kept(&self) -> &Kept {
+        let (Keeping::Kept(kept) | Keeping::KeptLonger(kept) | Keeping::TooLate(kept)) = self;
+        kept
+    }
+}
+
+/// The answer to a [`KeepRequest`].
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub struct KeepAnswer {
+    #[serde(flatten)]
+    pub keeping: Keeping,
+    /// For `TooLate`: the `owner` in the lock of that teardown. An installation before 0.8.0 does not say.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub lock_owner: Option<String>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

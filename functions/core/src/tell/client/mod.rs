@@ -16,6 +16,7 @@ mod question;
 mod retain;
 mod search;
 mod stacks;
+mod unlock;
 mod waits;
 
 pub use dismiss::{DismissRequest, Dismissed};
@@ -24,7 +25,7 @@ pub use history::{
     RunKind, Shown, StackAt, StartedBy, SweepEntry,
 };
 #[doc(hidden)]
-pub use keep::warning_of_due_users;
+pub use keep::{KeepAnswer, warning_of_due_users};
 pub use keep::{KeepRequest, Keeping, MAX_KEEP, NO_REASON, ReleaseRequest, Released, end_of_keep};
 #[doc(hidden)]
 pub use leftover_filter::{LeftoverFilter, StackPattern};
@@ -45,6 +46,7 @@ pub use search::StackSearch;
 #[doc(hidden)]
 pub use stacks::PLAN_OF_TEARDOWN;
 pub use stacks::{Deleting, FoundStack, HeldLock, HowFar, LastTeardown, ListedStack, Next, Stacks, Standing};
+pub use unlock::{ForceUnlockAnswer, Unlocked};
 pub use waits::{ChosenBySweep, SweepChoice, Wait};
 
 #[doc(hidden)]

@@ -101,6 +101,12 @@ pub struct Place {
 }
 
 impl Place {
+    /// `home` is the account of the installation.
+    #[doc(hidden)]
+    pub fn account<'a>(&'a self, home: &'a str) -> &'a str {
+        self.target.as_ref().map_or(home, |target| crate::account_of_role(&target.role_arn))
+    }
+
     pub fn check(&self) -> Result<()> {
         check_location("", self.bucket.as_deref(), self.prefix.as_deref())?;
         self.target.as_ref().map_or(Ok(()), |target| check_target("target.", target))

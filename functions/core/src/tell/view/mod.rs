@@ -1,6 +1,8 @@
 //! The result of a teardown, a sweep or a plan, as people read it. The terminal, the mails, the reports, the dashboard and the
 //! GitHub Action only lay it out, so they all say the same. It is computed from an output, and never stored.
 
+#[doc(hidden)]
+pub mod actions;
 mod outcome;
 mod page;
 mod problems;

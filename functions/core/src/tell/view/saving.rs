@@ -2,6 +2,7 @@
 
 use serde_json::Value;
 
+use super::actions::way_to_stop;
 use super::{Entry, ProblemGroup, Way, said};
 use crate::base::json::texts;
 use crate::base::page::Tone;
@@ -80,34 +81,30 @@ impl SavingWords<'_> {
              snapshot, save the snapshot, too."
                 .to_owned(),
         ));
-        let mut commands: Vec<String> = risks.iter().map(|risk| self.stop(risk)).collect();
-        commands.dedup();
-        let effect = format!("To stop the teardown{}, before you check the data in AWS", self.in_account());
         let group = ProblemGroup::list("The choice is recorded, but the data is not safe yet", Tone::Bad, entries);
-        ProblemGroup { ways: vec![Way { effect, commands }], ..group }
+        ProblemGroup { ways: self.stops(risks.iter(), "before you check the data in AWS"), ..group }
     }
 
     /// At the end of a teardown, which can be hours after its check has found the risks.
     fn was_at_risk(self, risks: &[Risk]) -> ProblemGroup {
         let entries = risks.iter().map(|risk| Entry::plain(said(&format!("when the request came: {}", risk.why)))).collect();
         let mut group = ProblemGroup::list("The choice is recorded, but check the data in AWS", Tone::Bad, entries);
-        let commands: Vec<String> = risks.iter().filter(|risk| risk.lock_owner.is_some()).map(|risk| self.stop(risk)).collect();
-        if !commands.is_empty() {
-            group.ways.push(Way { effect: format!("To stop that teardown{}, if it still runs", self.in_account()), commands });
-        }
+        group.ways = self.stops(risks.iter().filter(|risk| risk.lock_owner.is_some()), "if it still runs");
         group
     }
 
-    /// The owner of a lock is `ebb@{account}:{region}/{app}-teardown/{execution}`. That can be another installation.
-    fn stop(self, risk: &Risk) -> String {
-        let mut ebb = self.at_home();
-        let owner: Vec<&str> = risk.lock_owner.iter().flat_map(|owner| owner.split([':', '/'])).collect();
-        let [_, region, machine, execution] = owner[..] else {
-            return ebb.write(Verb::Stop.of(self.request["stack"].as_str().unwrap_or_default()));
-        };
-        machine.trim_end_matches("-teardown").clone_into(&mut ebb.name);
-        ebb.region = Some(region.to_owned());
-        ebb.write(Verb::Stop.of(execution))
+    fn stops<'r>(self, risks: impl Iterator<Item = &'r Risk>, when: &str) -> Vec<Way> {
+        let mut ways: Vec<Way> = Vec::new();
+        for risk in risks {
+            let next = way_to_stop(self.ebb, risk.lock_owner.as_deref());
+            let effect = format!("{}, {when}", next.effect);
+            match ways.iter_mut().find(|way| way.effect == effect) {
+                Some(way) if way.commands.contains(&next.command) => {}
+                Some(way) => way.commands.push(next.command),
+                None => ways.push(Way { effect, commands: vec![next.command] }),
+            }
+        }
+        ways
     }
 
     fn with_retain(self, title: &str, names: Vec<String>) -> ProblemGroup {
