@@ -73,12 +73,15 @@ impl App {
         let app = App::new(config, global);
         match app.ask(&Question::Installation).await {
             Ok(installation) => Ok(App { installation, ..app }),
-            Err(error) if error.is("ResourceNotFoundException") => Err(app.missing().await.unwrap_or_else(|error| error)),
+            Err(error) if error.is("ResourceNotFoundException") => {
+                let caller = aws::caller(&app.config).await?;
+                Err(app.in_account_of(caller).missing().await)
+            }
             Err(error) => Err(error),
         }
     }
 
-    fn new(config: SdkConfig, global: &Global) -> App {
+    pub(crate) fn new(config: SdkConfig, global: &Global) -> App {
         App {
             name: global.app_name.clone(),
             region: aws::region(&config).to_owned(),
@@ -96,7 +99,7 @@ impl App {
         self.caller.get_or_init(async || aws::caller(&self.config).await.ok().map(|caller| caller.name)).await.as_deref()
     }
 
-    fn in_account_of(self, Caller { partition, account, .. }: Caller) -> App {
+    pub(crate) fn in_account_of(self, Caller { partition, account, .. }: Caller) -> App {
         App { installation: Installation { partition, account, ..Installation::default() }, ..self }
     }
 
@@ -109,19 +112,17 @@ impl App {
         }
     }
 
-    /// Why the installation has no function for questions.
-    async fn missing(self) -> Result<Error> {
-        let caller = aws::caller(&self.config).await?;
-        let app = self.in_account_of(caller);
-        let (name, at) = (&app.name, app.place());
-        Ok(match app.has_machine().await {
+    /// Why a function of the installation does not exist.
+    pub(crate) async fn missing(&self) -> Error {
+        let (name, at) = (&self.name, self.place());
+        match self.has_machine().await {
             Some(true) => Error::new(format!("the Ebb in {at} is older than this command: update it with {INSTALLER}")),
-            Some(false) => app.not_installed(),
+            Some(false) => self.not_installed(),
             None => Error::new(format!(
                 "there is no Ebb named {name} in {at}, or an older one than this command: {}",
-                app.ways_to_an_app()
+                self.ways_to_an_app()
             )),
-        })
+        }
     }
 
     fn not_installed(&self) -> Error {
@@ -232,6 +233,7 @@ impl App {
 
 fn refuse_other_account(caller: &Caller, global: &Global) -> Result<()> {
     let Some(account) = global.app_account.as_ref().filter(|account| **account != caller.account) else { return Ok(()) };
-    let only = "from another account than Ebb's, only plan, destroy, leftovers delete and doctor work";
+    let only =
+        "from another account than Ebb's, only plan, destroy, keep, retain (without --undo), leftovers delete and doctor work";
     Err(Error::invalid(format!("{only}: sign in to account {account}, and name your stacks' account with --account")))
 }

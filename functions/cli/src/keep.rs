@@ -1,5 +1,6 @@
 //! `ebb keep` and `ebb release`.
 
+mod by_event;
 mod users;
 
 use ebb_core::request::command::Verb;
@@ -7,6 +8,7 @@ use ebb_core::tell::client::{
     Dates, KeepAnswer, KeepRequest, Keeping, LeftoverFilter, Leftovers, MAX_KEEP, NO_REASON, Place, Question, ReleaseRequest,
     Released, Stacks, end_of_keep,
 };
+use ebb_core::tell::objection::KeepWish;
 use ebb_core::tell::payload::KeeperRequest;
 use ebb_core::tell::view::actions::{StackWords, way_to_stop, with_account};
 use ebb_core::{Millis, StackRef};
@@ -17,6 +19,7 @@ use crate::args::{Global, OneStack, StackFlags};
 use crate::error::{Error, ExitCode, Result, worse};
 use crate::request::{quoting_stack, set_place};
 use crate::screen::{Screen, Tone};
+use crate::teardown::route::{ANSWER_TIMEOUT, Route};
 use crate::{advice, aws, clock, times};
 
 #[derive(clap::Args)]
@@ -83,11 +86,16 @@ impl NamedStacks {
                 _ => {}
             }
         }
-        let Some(first) = errors.first() else { return Ok(found) };
+        self.refuse_wrong_names(&errors, &Vec::from_iter(found.iter().map(|one| one.stack.clone())))?;
+        Ok(found)
+    }
+
+    /// `others` are the names without an error.
+    fn refuse_wrong_names(&self, errors: &[Error], others: &[String]) -> Result<()> {
+        let Some(first) = errors.first() else { return Ok(()) };
         let mut all: Vec<String> = errors.iter().map(|error| error.message.clone()).collect();
         all.dedup();
         let lead = if self.stacks.len() > 1 { "nothing was changed: " } else { "" };
-        let others: Vec<&str> = found.iter().map(|one| one.stack.as_str()).collect();
         let may_be_gone = !others.is_empty() && errors.iter().all(|error| error.result == ebb_core::RunResult::StackNotFound);
         let fix =
             if may_be_gone { format!(". If that is no misspelling, name only {}", others.join(" ")) } else { String::new() };
@@ -107,17 +115,26 @@ impl NamedStacks {
     }
 }
 
-pub(crate) async fn keep(KeepArgs { named, ms, until, why, who }: &KeepArgs, app: &App, screen: &Screen) -> Result<ExitCode> {
+pub(crate) async fn keep(
+    KeepArgs { named, ms, until, why, who }: &KeepArgs,
+    global: &Global,
+    screen: &Screen,
+) -> Result<ExitCode> {
     let ms = ms.or(until.map(|until| until.saturating_sub(clock::now())));
     let ms = ms.ok_or_else(|| Error::invalid("say how long: add --for 7d, or --until with a date such as 2026-11-30"))?;
-    let stacks = named.find(app).await?;
-    let who = match who {
-        Some(who) => who.clone(),
-        None => aws::caller(&app.config).await?.name,
+    let route = Route::find(global, ANSWER_TIMEOUT).await?;
+    let who = match (who, &route) {
+        (Some(who), _) => who.clone(),
+        (None, Route::Direct(app)) => aws::caller(&app.config).await?.name,
+        (None, Route::ByEvent(sender)) => sender.caller.name.clone(),
     };
-    let place = named.at.place.place(app.home())?;
-    let request = |stack| KeepRequest { place: place.clone(), stack, ms, until: *until, who: who.clone(), why: why.clone() };
-    let requests: Vec<KeepRequest> = stacks.into_iter().map(request).collect();
+    let place = route.place(&named.at.place)?;
+    let wish = KeepWish { stacks: named.stacks.clone(), ms, until: *until, who, why: why.clone() };
+    let app = match &route {
+        Route::Direct(app) => app,
+        Route::ByEvent(sender) => return by_event::keep(named, wish, &place, sender, global, screen).await,
+    };
+    let requests: Vec<KeepRequest> = named.find(app).await?.into_iter().map(|stack| wish.request(stack, &place)).collect();
     requests.iter().try_for_each(KeepRequest::check)?;
     let (mut code, mut kept) = (0, Vec::new());
     for request in &requests {

@@ -4,6 +4,7 @@ mod undo;
 
 use ebb_core::RunResult;
 use ebb_core::tell::client::{RetainAnswer, RetainRequest, UndoRequest};
+use ebb_core::tell::objection::{Objection, RetainWish};
 use ebb_core::tell::payload::KeeperRequest;
 use ebb_core::tell::view::actions::with_account;
 use ebb_core::tell::view::{ProblemGroup, SavingWords};
@@ -11,10 +12,11 @@ use serde::de::DeserializeOwned;
 use serde_json::json;
 
 use crate::app::{App, INSTALLER};
-use crate::args::StackFlags;
+use crate::args::{Global, StackFlags};
 use crate::error::{Error, ExitCode, Result};
 use crate::request::{quoting_stack, set_place};
 use crate::screen::Screen;
+use crate::teardown::route::Route;
 use crate::{advice, problems};
 
 #[derive(clap::Args)]
@@ -34,7 +36,11 @@ pub(crate) struct Args {
     at: StackFlags,
 }
 
-pub(crate) async fn retain(Args { stack, resources, undo, yes, at }: &Args, app: &App, screen: &Screen) -> Result<ExitCode> {
+pub(crate) async fn retain(
+    Args { stack, resources, undo, yes, at }: &Args,
+    global: &Global,
+    screen: &Screen,
+) -> Result<ExitCode> {
     let mut resources: Vec<String> = resources.iter().map(|name| name.trim().to_owned()).collect();
     resources.retain(|name| !name.is_empty());
     if resources.is_empty() {
@@ -43,16 +49,19 @@ pub(crate) async fn retain(Args { stack, resources, undo, yes, at }: &Args, app:
             "nothing was {done}: RESOURCE is empty. Name the data as a plan or `ebb leftovers` shows it"
         )));
     }
-    let place = at.place.place(app.home())?;
     if *undo {
+        let app = &App::without_functions(global).await?;
+        let place = at.place.place(app.home())?;
         let request = UndoRequest { place, stack: stack.clone(), region: at.stack_region.clone(), resources, agreed: None };
         return undo::undo(request, *yes, app, screen).await;
     }
+    let route = Route::without_query(global).await?;
+    let place = route.place(&at.place)?;
     let request = RetainRequest { place, stack: stack.clone(), region: at.stack_region.clone(), resources, dry_run: false };
-    let answer = ask(&request, app).await;
+    let answer = ask_by(&route, &request, screen).await;
     let answer = answer.map_err(|error| Error { message: format!("the data is not saved: {error}"), ..error })?;
-    let groups = in_words(&request, &answer, app);
-    let account = app.account_of(&request.place);
+    let groups = in_words(&request, &answer, global, route.app_account());
+    let account = request.place.account(route.app_account());
     let mut shown = groups.clone();
     if let Some(first) = shown.first_mut() {
         first.title = with_account(&first.title, account);
@@ -73,9 +82,24 @@ pub(crate) async fn retain(Args { stack, resources, undo, yes, at }: &Args, app:
     Ok(code)
 }
 
-pub(crate) async fn ask(request: &RetainRequest, app: &App) -> Result<RetainAnswer> {
+async fn ask_by(route: &Route, request: &RetainRequest, screen: &Screen) -> Result<RetainAnswer> {
+    let sender = match route {
+        Route::Direct(app) => return ask(request, app).await,
+        Route::ByEvent(sender) => sender,
+    };
+    check_name(request)?;
+    let retain = Some(RetainWish { stack: request.stack.clone(), resources: request.resources.clone() });
+    let answer = sender.object(Objection { retain, keep: None }, &request.place, request.region.clone(), screen).await?;
+    answer.retain.ok_or_else(|| Error::new("Ebb's answer cannot be read: update this command"))
+}
+
+fn check_name(request: &RetainRequest) -> Result<()> {
     let checked = request.place.check_stack(&request.stack, request.region.as_deref());
-    checked.map_err(|error| quoting_stack(error.into(), &request.stack))?;
+    checked.map_err(|error| quoting_stack(error.into(), &request.stack))
+}
+
+pub(crate) async fn ask(request: &RetainRequest, app: &App) -> Result<RetainAnswer> {
+    check_name(request)?;
     send(KeeperRequest::Retain(request.clone()), "ebb retain", app).await
 }
 
@@ -85,13 +109,14 @@ async fn send<T: DeserializeOwned>(request: KeeperRequest, command: &str, app: &
         Err(error) if error.result == RunResult::InvalidRequest => {
             Err(Error::new(format!("the installed Ebb is too old for `{command}`, so update it with {INSTALLER}")))
         }
+        Err(error) if error.is("ResourceNotFoundException") => Err(app.missing().await),
         answer => answer,
     }
 }
 
-pub(crate) fn in_words(request: &RetainRequest, answer: &RetainAnswer, app: &App) -> Vec<ProblemGroup> {
+pub(crate) fn in_words(request: &RetainRequest, answer: &RetainAnswer, global: &Global, home: &str) -> Vec<ProblemGroup> {
     let mut place = json!({"stack": request.stack, "region": request.region});
     set_place(&mut place, &request.place);
-    let ebb = advice::brief(&app.global, &app.installation.account, None);
+    let ebb = advice::brief(global, home, None);
     SavingWords { ebb: &ebb, request: &place }.of(&answer.saving)
 }

@@ -61,6 +61,6 @@ pub async fn handle(request: FinalizerRequest, deps: &Deps) -> Result<Value, Fai
             }
             write(&answer)
         }
-        FinalizerRequest::Notify { execution, sweep_mails } => write(&notify::notify(&execution, sweep_mails, deps).await?),
+        FinalizerRequest::Notify { execution, sweep_mails } => notify::notify(&execution, sweep_mails, deps).await,
     }
 }

@@ -5,14 +5,17 @@ use ebb_core::base::links;
 use ebb_core::request::is_dry_run_name;
 use ebb_core::tell::answer::{Address, Answer};
 use ebb_core::tell::notification::{Finished, Known, Notification, Subject, SweepMails, notification_with};
+use ebb_core::tell::objection::ObjectionAnswer;
 use ebb_core::{ExecutionArn, Request, Run, RunResult, run_id};
+use ebb_runtime::lambda::write;
 use ebb_runtime::runs::run_in;
 use ebb_runtime::{Failure, answers};
+use serde_json::Value;
 
 use crate::{Deps, owner};
 
 /// The notification about an execution. If DescribeExecution does not know the end yet, the state machine tries again.
-pub(crate) async fn notify(execution_arn: &str, sweep_mails: SweepMails, deps: &Deps) -> Result<Notification, Failure> {
+pub(crate) async fn notify(execution_arn: &str, sweep_mails: SweepMails, deps: &Deps) -> Result<Value, Failure> {
     let finished = deps.services.executions.describe(execution_arn).await?.and_then(|ended| Finished::of(execution_arn, ended));
     let finished =
         finished.ok_or(RunResult::Error.because("DescribeExecution does not know yet that the execution has ended"))?;
@@ -22,12 +25,15 @@ pub(crate) async fn notify(execution_arn: &str, sweep_mails: SweepMails, deps: &
     if let Some(sender) = deps.guardrails.as_ref().and_then(|guardrails| Address::of(&finished.input, guardrails)) {
         answers::send(&deps.services, &sender, &run_id(execution_arn, finished.started_at), &Answer::ended(&finished)).await;
     }
+    if let Some(objection) = ObjectionAnswer::of(&finished) {
+        return Ok(objection.notification(execution_arn, &deps.app));
+    }
     if let Some(known) = Box::pin(look_up(&notification, &finished, known, deps)).await {
         notification = notification_with(&finished, &deps.app, &known).unwrap_or(notification);
     }
     tracing::info!(execution = %execution_arn, outcome = %notification.detail.result, "notification written");
     let skips_mail = is_only_a_look(&finished) || sweep_mails == SweepMails::One && is_in_mail_of_sweep(&finished, deps).await;
-    Ok(Notification { skips_mail, ..notification })
+    write(&Notification { skips_mail, ..notification })
 }
 
 /// Adds what the output lacks. `None` if it lacks nothing.
@@ -103,8 +109,8 @@ mod tests {
         fixture.executes(Some(execution(Some(end))));
         let notification = notify(ARN, SweepMails::Each, &fixture.deps).await.unwrap();
         assert_eq!(
-            (notification.detail.result, notification.subject.as_str()),
-            (RunResult::Partial, "ebb: S in us-west-2: not finished")
+            json!([notification["detail"]["result"], notification["subject"]]),
+            json!(["Partial", "ebb: S in us-west-2: not finished"])
         );
         assert_eq!(notify(ARN, SweepMails::Each, &fixture.deps).await.unwrap(), notification, "the second one is the same");
     }
@@ -116,7 +122,11 @@ mod tests {
         for (arn, input, skips_mail) in [(&*of_sweep, &dry_run, true), (&*of_sweep, &teardown, false), (ARN, &dry_run, false)] {
             let end = End { status: "ABORTED".into(), output: None, error: None, cause: None };
             fixture.executes(Some(Execution { input: input.to_string(), ..execution(Some(end)) }));
-            assert_eq!(notify(arn, SweepMails::Each, &fixture.deps).await.unwrap().skips_mail, skips_mail, "{arn} {input}");
+            assert_eq!(
+                notify(arn, SweepMails::Each, &fixture.deps).await.unwrap()["skipsMail"] == true,
+                skips_mail,
+                "{arn} {input}"
+            );
         }
     }
 }

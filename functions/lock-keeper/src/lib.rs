@@ -5,6 +5,7 @@ mod acquire;
 mod admit;
 mod force_unlock;
 mod keep;
+mod objection;
 mod renew;
 mod retain;
 mod undo;
@@ -21,6 +22,8 @@ use ebb_runtime::lambda::write;
 use ebb_runtime::{Failure, lambda};
 use ebb_store::kept_file::UnreadKeep;
 use ebb_store::saving::Saver;
+#[doc(hidden)]
+pub use objection::object;
 use serde_json::Value;
 
 #[derive(Clone)]

@@ -5,6 +5,7 @@
 //! Each folder is one step, and imports only from the steps that it builds on. `functions/README.md` has their order.
 
 mod advice;
+mod announced;
 mod buckets;
 mod check;
 mod extended_rights;
@@ -26,6 +27,8 @@ mod waves;
 
 use std::sync::{Arc, Mutex};
 
+#[doc(hidden)]
+pub use announced::{Announcement, earlier_sweeps, running_sweeps};
 use ebb_core::ports::Services;
 use ebb_core::sweep::payload::{Selected, StackResult};
 use ebb_core::tell::payload::PlannerRequest;
@@ -37,8 +40,6 @@ use neighbours::Neighbourhood;
 #[doc(hidden)]
 pub use pushes::conditions_of_sweep;
 use serde_json::Value;
-#[doc(hidden)]
-pub use sweep::announced::{Announcement, earlier_sweeps, running_sweeps};
 #[doc(hidden)]
 pub use sweep::forecast;
 pub use sweep::forecast::{Choice, Forecaster};

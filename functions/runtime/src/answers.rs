@@ -41,7 +41,7 @@ async fn write(services: &Services, to: &Address, run_id: &str, answer: &Answer)
     let found = services.accounts.find_bucket(at, to.bucket.as_deref(), to.region.as_deref()).await?;
     let bucket = services.accounts.open_bucket(at, &found.name, &found.region).await?;
     let body = serde_json::to_vec(answer).map_err(|error| RunResult::Error.because(error.to_string()))?;
-    let when = if answer.output.is_some() { When::Always } else { When::Absent };
+    let when = if answer.output.is_some() || answer.objection.is_some() { When::Always } else { When::Absent };
     match bucket.put(&to.key, Put::json(body), when.clone()).await {
         Err(error) if !(when == When::Absent && error.kind.is_race()) => Err(error.into()),
         _ => Ok(()),

@@ -1,10 +1,12 @@
 //! Opens the state bucket that a person names, in the installation's account or through a target role.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use ebb_core::ports::Services;
 use ebb_core::tell::client::Place;
-use ebb_core::{Bucket, Caller, Guardrails, Result, StackKey, StateBucket};
+use ebb_core::{Bucket, Caller, Guardrails, Result, StackKey, StateBucket, is_region};
+use ebb_store::{keys_under, regions_of};
 
 pub struct OpenPlace {
     pub account: String,
@@ -32,6 +34,15 @@ impl OpenPlace {
         let bucket = accounts.open_bucket(at, &found.name, &found.region).await?;
         let prefix = place.prefix.clone().unwrap_or_else(|| guardrails.default_prefix.clone());
         Ok(OpenPlace { account, found, bucket, prefix })
+    }
+
+    /// Where the stack has a state or a lock. A first deployment has only a lock.
+    #[doc(hidden)]
+    pub async fn regions_of(&self, stack: &str) -> Result<BTreeSet<String>> {
+        let (bucket, folder) = (&*self.bucket, format!("{}/{stack}/", self.prefix));
+        let (states, keys) = tokio::try_join!(regions_of(bucket, &self.prefix, stack), keys_under(bucket, &folder))?;
+        let locked = keys.iter().filter_map(|key| Some(key.strip_prefix(&folder)?.strip_suffix("/lock.json")?.to_owned()));
+        Ok(states.into_iter().filter_map(|listed| listed.region).chain(locked).filter(|region| is_region(region)).collect())
     }
 
     pub fn key(&self, stack: &str, region: &str) -> StackKey {

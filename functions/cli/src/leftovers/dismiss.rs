@@ -133,7 +133,7 @@ async fn tell_nothing_saved(args: &Args, answers: &Answers<Leftovers>, app: &App
         let request =
             RetainRequest { place: place.clone(), stack: stack.to_owned(), region, resources: resources.clone(), dry_run: true };
         if let Ok(answer) = retain::ask(&request, app).await {
-            groups.extend(retain::in_words(&request, &answer, app));
+            groups.extend(retain::in_words(&request, &answer, &app.global, &app.installation.account));
         }
     }
     groups.dedup();

@@ -6,7 +6,7 @@ mod flags;
 pub(crate) mod progress;
 pub(crate) mod route;
 mod saving;
-mod sender;
+pub(crate) mod sender;
 mod several;
 pub(crate) mod show;
 mod slips;

@@ -3,7 +3,7 @@
 use ebb_core::base::json::items;
 use ebb_core::base::page::sentence;
 use ebb_core::teardown::effects::EffectGroup;
-use ebb_core::tell::client::{Question, ResourceProgress, RunProgress};
+use ebb_core::tell::client::{Place, Question, ResourceProgress, RunProgress};
 use ebb_core::{RunOutput, RunResult, StackRef};
 use serde_json::{Value, json};
 
@@ -18,6 +18,9 @@ use crate::error::{Error, Result};
 use crate::executions::Execution;
 use crate::request::{dry_run, place_of, set};
 use crate::screen::Screen;
+
+/// In seconds, for the commands without `--answer-timeout`.
+pub(crate) const ANSWER_TIMEOUT: u64 = 120;
 
 pub(crate) enum Route {
     Direct(Box<App>),
@@ -57,6 +60,24 @@ impl Route {
         Ok(Route::Direct(App::with(config, global).await?.into()))
     }
 
+    /// For a caller who may have only the operator's policy, which allows no query.
+    pub(crate) async fn without_query(global: &Global) -> Result<Route> {
+        let config = aws::config(global).await?;
+        let caller = aws::caller(&config).await?;
+        Ok(match global.app_account.as_ref().filter(|account| **account != caller.account) {
+            Some(account) => Route::ByEvent(Sender::new(config, caller, &global.app_name, account, ANSWER_TIMEOUT).into()),
+            None => Route::Direct(App::new(config, global).in_account_of(caller).into()),
+        })
+    }
+
+    /// The account of the installation.
+    pub(crate) fn app_account(&self) -> &str {
+        match self {
+            Route::Direct(app) => &app.installation.account,
+            Route::ByEvent(sender) => &sender.app_account,
+        }
+    }
+
     pub(crate) fn is_by_event(&self) -> bool {
         matches!(self, Route::ByEvent(_))
     }
@@ -68,13 +89,17 @@ impl Route {
         }
     }
 
-    /// Adds the role. A sender means a stack of its own account, never one of the same name in Ebb's.
+    /// A sender means a stack of its own account, never one of the same name in Ebb's.
+    pub(crate) fn place(&self, flags: &PlaceFlags) -> Result<Place> {
+        match (flags.place(self.home())?, self) {
+            (Place { target: None, .. }, Route::ByEvent(sender)) => flags.place_in(&sender.caller.account, self.home()),
+            (place, _) => Ok(place),
+        }
+    }
+
+    /// Adds the role.
     pub(crate) fn complete(&self, request: &mut Value, flags: &PlaceFlags) -> Result<()> {
-        let target = match (flags.place(self.home())?.target, self) {
-            (None, Route::ByEvent(sender)) => flags.place_in(&sender.caller.account, self.home())?.target,
-            (target, _) => target,
-        };
-        set(request, "target", target);
+        set(request, "target", self.place(flags)?.target);
         Ok(())
     }
 

@@ -1,9 +1,9 @@
 //! Makes sure that a command with `--retain-resource` either saves the data, or says that it has not.
 
-use ebb_core::request::saving::Saving;
+use ebb_core::request::saving::{Saving, plan_that_only_saves};
 use ebb_core::tell::client::Question;
 use ebb_core::tell::view::SavingWords;
-use ebb_core::{RequestOption, RunOutput, RunResult, run_id};
+use ebb_core::{RequestOption, RunOutput, RunResult};
 use serde_json::Value;
 
 use super::progress::Voice;
@@ -24,14 +24,14 @@ impl Steps<'_> {
     }
 
     /// `--yes` has confirmed the request, so its data is saved although its plan has `ended` the command. A pipeline may not run
-    /// `ebb retain`, but it may start a teardown. This one is bound to a plan that does not exist, so it can delete nothing.
+    /// `ebb retain`, but it may start a teardown.
     pub(super) async fn save_after_plan(&self, request: &Value, ended: &mut Ended) {
         let is_confirmed = matches!(self.mode, Mode::Yes | Mode::Blind);
         if !is_confirmed || request[RequestOption::RetainResources].is_null() || !would_save(&ended.read()) {
             return;
         }
         let mut harmless = request.clone();
-        harmless["plan"] = run_id("", 0).into();
+        harmless["plan"] = plan_that_only_saves().into();
         harmless[RequestOption::LockWait] = 0.into();
         match self.route.run(&harmless, Wait::UntilEnded, Voice::Silent, self.screen).await {
             Ok(Followed::Ended(saved)) => crate::request::set(&mut ended.json, "saving", &saved.json["saving"]),

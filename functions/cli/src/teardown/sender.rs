@@ -7,12 +7,14 @@ use ebb_core::base::page::{duration, sentence};
 use ebb_core::base::text;
 use ebb_core::request::command::Verb;
 use ebb_core::tell::answer::{self, Answer};
-use ebb_core::tell::client::RunProgress;
+use ebb_core::tell::client::{Place, RunProgress};
+use ebb_core::tell::objection::{self, Objection, ObjectionAnswer, ObjectionRequest};
 use ebb_core::{Millis, RunOutput, RunRecord, RunResult, account_of_role};
 use serde_json::{Value, json};
 
 use super::progress::{Progress, Voice};
 use super::route::{Followed, Wait, started_json};
+use crate::app::INSTALLER;
 use crate::aws::{self, Caller};
 use crate::bucket::OwnBucket;
 use crate::clock;
@@ -31,7 +33,7 @@ pub(crate) struct Sender {
     pub(crate) config: SdkConfig,
     pub(crate) caller: Caller,
     app_name: String,
-    app_account: String,
+    pub(crate) app_account: String,
     answer_timeout: Millis,
 }
 
@@ -55,6 +57,35 @@ impl Sender {
 
     pub(super) async fn plan(&self, request: &Value) -> Result<Ended> {
         self.ask(request, None).await?.end(async |_| {}).await
+    }
+
+    /// Keeps stacks or saves data.
+    pub(crate) async fn object(
+        &self,
+        objection: Objection,
+        place: &Place,
+        region: Option<String>,
+        screen: &Screen,
+    ) -> Result<ObjectionAnswer> {
+        let Place { bucket, prefix, target } = place.clone();
+        let target = target.ok_or_else(|| Error::invalid("with --app-account, Ebb needs a role: name it with --role-arn"))?;
+        let request = ObjectionRequest { objection, region, bucket, prefix, target, answer_id: None };
+        request.check()?;
+        let _busy = screen.busy(format!("Waiting for the answer of account {}", self.app_account));
+        let answer = self.ask(&json!(request), None).await?.answer;
+        if let Some(objection) = answer.objection {
+            return Ok(objection);
+        }
+        let refusal = answer.output.unwrap_or_default().into_error();
+        if refusal.message.starts_with(&format!("`{}` is not a field", objection::FIELD)) {
+            let account = &self.app_account;
+            return Err(Error::new(format!(
+                "the Ebb in account {account} is too old to keep or save for another account: let its administrator update it with \
+                 {INSTALLER}. Until then, an operator there can run this command with --account {}",
+                self.caller.account
+            )));
+        }
+        Err(refusal.into())
     }
 
     /// Reads the record of a dry run, which lies beside its report.

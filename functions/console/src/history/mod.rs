@@ -13,10 +13,12 @@ mod tests;
 use std::sync::Arc;
 
 use ebb_core::base::text;
+use ebb_core::request::saving::plan_that_only_saves;
 use ebb_core::tell::client::{Attention, DESCRIBES_AT_ONCE, History, HistoryFilter, HistoryRun, PLAN_OF_TEARDOWN, Position};
 use ebb_core::tell::notification::{Finished, Subject, notification};
+use ebb_core::tell::objection::is_objection;
 use ebb_core::tell::schedule::Stamp;
-use ebb_core::{Millis, Result, RunResult};
+use ebb_core::{Execution, Millis, Result, RunResult};
 use ebb_store::try_at_once;
 pub(crate) use latest::Latest;
 use listing::Listing;
@@ -133,6 +135,9 @@ async fn read(listed: &ListedExecution, deps: &Deps) -> Result<Option<Arc<Known>
 async fn describe(arn: &str, ended_at: Millis, deps: &Deps) -> Result<Option<(Known, Knowledge)>> {
     let Some(execution) = deps.services.executions.describe(arn).await? else { return Ok(None) };
     let Some(mut run) = HistoryRun::begun(arn, &execution, &deps.guardrails) else { return Ok(None) };
+    if only_protects(&run, &execution) {
+        return Ok(None);
+    }
     let stamp = Stamp::read(&execution.input);
     let is_confirmed = run.dry_run && run.request["Comment"] == PLAN_OF_TEARDOWN;
     let mut teardown = is_confirmed.then(|| HistoryRun { dry_run: false, ..run.clone() });
@@ -156,4 +161,10 @@ async fn describe(arn: &str, ended_at: Millis, deps: &Deps) -> Result<Option<(Kn
         }
     }
     Ok(Some((Known { run, digest, stamp, teardown, owners }, knowledge)))
+}
+
+/// Such an execution is no teardown. After a refused plan, the history has that plan. It shows an objection only if that has failed.
+fn only_protects(run: &HistoryRun, execution: &Execution) -> bool {
+    let has_failed = execution.end.as_ref().is_some_and(|end| end.status != "SUCCEEDED");
+    run.request["plan"] == plan_that_only_saves() || is_objection(&execution.input) && !has_failed
 }

@@ -1,11 +1,8 @@
 //! The stacks of a place, and the regions of one.
 
-use std::collections::BTreeSet;
-
 use ebb_core::tell::client::{FoundStack, HeldLock, Place, Stacks};
-use ebb_core::{Result, RunError, is_region};
-use ebb_runtime::places::OpenPlace;
-use ebb_store::{keys_under, regions_of, try_at_once};
+use ebb_core::{Result, RunError};
+use ebb_store::try_at_once;
 
 use super::open;
 use crate::site::Site;
@@ -25,19 +22,11 @@ pub(super) async fn all(place: &Place, dates_for: Option<&[String]>, deps: &Deps
 pub(super) async fn one(place: &Place, stack: &str, region: Option<&str>, deps: &Deps) -> Result<Vec<FoundStack>> {
     place.check_stack(stack, region)?;
     let place = &open(place, region, deps).await?;
-    let mut regions = regions(place, stack).await?;
+    let mut regions = place.regions_of(stack).await?;
     regions.retain(|found| region.is_none_or(|region| region == found));
     let find = async |region: String| {
         let lock = place.bucket.get(&place.key(stack, &region).lock()).await?;
         Ok::<_, RunError>(FoundStack { region, lock: lock.map(|lock| HeldLock::of(&lock, deps.services.clock.now())) })
     };
     try_at_once(regions.into_iter().map(find)).await
-}
-
-/// A first deployment that has died leaves a lock without a state.
-async fn regions(place: &OpenPlace, stack: &str) -> Result<BTreeSet<String>> {
-    let (bucket, folder) = (&*place.bucket, format!("{}/{stack}/", place.prefix));
-    let (states, keys) = tokio::try_join!(regions_of(bucket, &place.prefix, stack), keys_under(bucket, &folder))?;
-    let locked = keys.iter().filter_map(|key| Some(key.strip_prefix(&folder)?.strip_suffix("/lock.json")?.to_owned()));
-    Ok(states.into_iter().filter_map(|listed| listed.region).chain(locked).filter(|region| is_region(region)).collect())
 }

@@ -71,6 +71,11 @@ pub struct Risk {
     pub lock_owner: Option<String>,
 }
 
+/// The ID of a plan that does not exist. A teardown that is bound to it saves its data, and can delete nothing.
+pub fn plan_that_only_saves() -> String {
+    crate::run_id("", 0)
+}
+
 impl Saving {
     /// In bytes of JSON. A run is in every payload, beside a wave and its results.
     pub const ROOM_IN_RUN: usize = 2048;
@@ -85,10 +90,15 @@ impl Saving {
         !self.chosen.is_empty() && self.risks.is_empty() && self.unsaved.is_empty() && self.problems.is_empty()
     }
 
-    /// Cuts the lists for a run. None becomes empty, because that would change what it says.
     #[must_use]
-    pub fn for_run(mut self) -> Saving {
-        fit(&mut self, Self::ROOM_IN_RUN, |saving, _| {
+    pub fn for_run(self) -> Saving {
+        self.within(Self::ROOM_IN_RUN)
+    }
+
+    /// Cuts the lists to so many bytes of JSON. None becomes empty, because that would change what it says.
+    #[must_use]
+    pub fn within(mut self, bytes: usize) -> Saving {
+        fit(&mut self, bytes, |saving, _| {
             let mut lists: Vec<(&str, &mut dyn List)> = vec![
                 ("chosen", &mut saving.chosen),
                 ("keys", &mut saving.keys),

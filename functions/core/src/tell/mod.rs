@@ -5,6 +5,8 @@ pub mod client;
 #[cfg(test)]
 mod names;
 pub mod notification;
+#[doc(hidden)]
+pub mod objection;
 pub mod payload;
 pub mod schedule;
 #[cfg(test)]

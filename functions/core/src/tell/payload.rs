@@ -125,7 +125,12 @@ impl CheckAnswer {
 
     /// End the execution with success, without a lock.
     pub fn succeed(output: &RunOutput) -> Self {
-        let (output, fail) = (Some(serde_json::json!(output)), FailState::default());
+        CheckAnswer::succeed_with(serde_json::json!(output))
+    }
+
+    #[doc(hidden)]
+    pub fn succeed_with(output: Value) -> Self {
+        let (output, fail) = (Some(output), FailState::default());
         CheckAnswer {
             next: CheckNext::Answer,
             run: None,

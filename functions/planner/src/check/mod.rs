@@ -7,6 +7,7 @@
 
 mod if_exists;
 mod no_leftovers;
+mod objection;
 mod saving;
 mod short_names;
 
@@ -15,6 +16,7 @@ use ebb_core::cdkd::owner::owner_of;
 use ebb_core::request::refuse_name_of_dry_run;
 use ebb_core::teardown::plan;
 use ebb_core::tell::answer::{Address, Answer};
+use ebb_core::tell::objection::is_objection;
 use ebb_core::tell::payload::{CheckAnswer, RefusalNotes};
 use ebb_core::{Bucket, Execution, Millis, Refusal, Request, Result, Run, RunError, RunResult};
 use ebb_runtime::runs::{parse_arn, requested_run, started, with_region};
@@ -38,6 +40,10 @@ pub(crate) async fn check(execution: &str, deps: &Deps) -> Result<CheckAnswer, F
         Err(run_error) => return Ok(refuse(&run_error, None, false)),
     };
     let Execution { input, started_at, redriven, .. } = started(&deps.services, execution).await?;
+    if is_objection(&input) {
+        let answer = Box::pin(objection::answer(&input, execution, deps)).await;
+        return Ok(answer.unwrap_or_else(|run_error| refuse(&run_error, None, false)));
+    }
     let request = match Request::parse(&input) {
         Ok(request) => request,
         Err(run_error) => return Ok(refuse(&run_error, None, false)),

@@ -14,9 +14,9 @@ use ebb_runtime::runs::{parse_arn, started};
 use ebb_store::if_unchanged::{self, ChangeError};
 use serde_json::{Value, json};
 
-use super::announced::{Announcement, earlier_sweeps};
 use super::{bucket_of, location_of, patience, read};
 use crate::Deps;
+use crate::announced::{Announcement, earlier_sweeps};
 use crate::retry::retry_transient;
 
 /// How many selections the execution's `Cause` names. Its limit is 32 KiB.

@@ -5,7 +5,6 @@
 //! because the first uses the second. `authorize` checks the number of stacks against the limit. `wave` then hands out `Pr1-Api`,
 //! and `Pr1-Data` once that is deleted. `summarize` writes the report.
 
-pub(crate) mod announced;
 mod authorize;
 mod choose;
 mod claims;

@@ -16,6 +16,7 @@ mod marks;
 mod needed;
 mod neighbours;
 mod newer_schemas;
+mod objections;
 mod only_leftovers;
 mod outside_needs;
 mod plan;

@@ -10,6 +10,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::base::json;
 use crate::tell::notification::{Finished, teardown_output};
+use crate::tell::objection::ObjectionAnswer;
 use crate::{Millis, Result, Run, RunOutput, run_id};
 
 pub(crate) const VERSION: u64 = 8;
@@ -35,6 +36,9 @@ pub struct Answer {
     pub run_record: Option<String>,
     /// When the execution has ended: its output, or its Cause if it failed.
     pub output: Option<RunOutput>,
+    /// In place of `output`: what Ebb has kept or saved for a request with `objection`.
+    #[doc(hidden)]
+    pub objection: Option<ObjectionAnswer>,
 }
 
 /// Why an object is no [`Answer`].
@@ -53,12 +57,13 @@ impl Answer {
     }
 
     pub fn ended(finished: &Finished) -> Answer {
-        Answer { output: Some(teardown_output(finished)), ..Answer::of(&finished.execution) }
+        let objection = ObjectionAnswer::of(finished);
+        Answer { output: objection.is_none().then(|| teardown_output(finished)), objection, ..Answer::of(&finished.execution) }
     }
 
     fn of(execution: &str) -> Answer {
         let execution = execution.to_owned();
-        Answer { form_version: Some(VERSION), version: FIRST_VERSION, execution, run_record: None, output: None }
+        Answer { form_version: Some(VERSION), version: FIRST_VERSION, execution, run_record: None, output: None, objection: None }
     }
 
     pub fn parse(body: &[u8]) -> Result<Answer, Unreadable> {

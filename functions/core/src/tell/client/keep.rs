@@ -30,9 +30,13 @@ pub struct KeepRequest {
 impl KeepRequest {
     pub fn check(&self) -> Result<()> {
         self.place.check_stack(&self.stack.stack, Some(&self.stack.region))?;
-        require((1..=MAX_KEEP).contains(&self.ms), "ms", "must be a time of at most a year")?;
-        require((1..=100).contains(&self.who.trim().chars().count()), "who", "must have 1 to 100 characters")?;
-        require((1..=300).contains(&self.why.trim().chars().count()), "why", "must have 1 to 300 characters")
+        KeepRequest::check_terms(self.ms, &self.who, &self.why)
+    }
+
+    pub(crate) fn check_terms(ms: Millis, who: &str, why: &str) -> Result<()> {
+        require((1..=MAX_KEEP).contains(&ms), "ms", "must be a time of at most a year")?;
+        require((1..=100).contains(&who.trim().chars().count()), "who", "must have 1 to 100 characters")?;
+        require((1..=300).contains(&why.trim().chars().count()), "why", "must have 1 to 300 characters")
     }
 
     /// The keep, by the clock of the app.

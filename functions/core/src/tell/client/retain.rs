@@ -19,6 +19,7 @@ pub struct RetainRequest {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct RetainAnswer {
     /// `None` if Ebb has not found the stack.
     pub region: Option<String>,

@@ -68,6 +68,7 @@ pub(super) fn notification(finished: &Finished, ebb: &Ebb, input: &Value, known:
     let what = match (&detail.stack, &detail.region) {
         (Some(stack), Some(region)) => format!("{stack} in {region}"),
         (Some(stack), None) => stack.clone(),
+        _ if crate::tell::objection::is_objection(&finished.input) => "a request to keep a stack or to save data".to_owned(),
         _ => "a request that names no stack".to_owned(),
     };
     let report = output.report.as_ref().and_then(|report| report.url.clone());

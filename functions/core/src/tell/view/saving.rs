@@ -109,9 +109,13 @@ impl SavingWords<'_> {
 
     fn with_retain(self, title: &str, names: Vec<String>) -> ProblemGroup {
         let mut group = ProblemGroup::list(title, Tone::Note, Vec::new());
-        let effect = format!("Anyone with Ebb's operator policy{} can save the data now", self.in_account());
+        let effect = if self.ebb.app_account.is_some() {
+            "To save the data now"
+        } else {
+            "Anyone with Ebb's operator policy can save the data now"
+        };
         if !names.is_empty()
-            && let Some(next) = self.at_home().advise(&effect, Verb::Retain.alone().names(names), self.request)
+            && let Some(next) = self.ebb.advise(effect, Verb::Retain.alone().names(names), self.request)
         {
             group.ways.push(Way { effect: next.effect, commands: vec![next.command] });
         }
@@ -120,16 +124,6 @@ impl SavingWords<'_> {
 
     fn typed(self) -> Vec<String> {
         texts(&self.request[RequestOption::RetainResources]).into_iter().map(str::to_owned).collect()
-    }
-
-    /// Both commands work only in the account of the installation.
-    fn at_home(self) -> Ebb {
-        let profile = self.ebb.profile.clone().filter(|_| self.ebb.app_account.is_none());
-        Ebb { profile, app_account: None, ..self.ebb.clone() }
-    }
-
-    fn in_account(self) -> String {
-        self.ebb.app_account.as_ref().map_or_else(String::new, |account| format!(" in account {}", text::display(account)))
     }
 }
 

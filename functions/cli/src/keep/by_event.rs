@@ -1,0 +1,72 @@
+//! `ebb keep --app-account`. A sender may ask no query, so the installation also finds the stacks.
+
+use ebb_core::StackRef;
+use ebb_core::tell::client::{Next, Place};
+use ebb_core::tell::objection::{KeepOfStack, KeepWish, MAX_STACKS, Notice, Objection, Trouble};
+use ebb_core::tell::view::actions::{StackWords, with_account};
+
+use super::{NamedStacks, tell};
+use crate::advice::with_flags;
+use crate::args::Global;
+use crate::clock;
+use crate::error::{Error, ExitCode, Result, worse};
+use crate::request::quoting_stack;
+use crate::screen::Screen;
+use crate::teardown::sender::Sender;
+
+pub(super) async fn keep(
+    named: &NamedStacks,
+    wish: KeepWish,
+    place: &Place,
+    sender: &Sender,
+    global: &Global,
+    screen: &Screen,
+) -> Result<ExitCode> {
+    check_names(&wish.stacks, place)?;
+    let objection = Objection { keep: Some(wish), retain: None };
+    let answer = sender.object(objection, place, named.at.stack_region.clone(), screen).await?;
+    let account = sender.caller.account.as_str();
+    let mut wrong_names = Vec::new();
+    for Trouble { result, message } in &answer.wrong_names {
+        wrong_names.push(Error::of(*result, with_account(&with_flags(message), account)));
+    }
+    named.refuse_wrong_names(&wrong_names, &answer.stacks)?;
+    let mut code = 0;
+    for KeepOfStack { stack, region, answer, error, notice } in answer.keeps {
+        let stack = StackRef { stack, region };
+        let words = StackWords { stack: &stack, account };
+        let ended = match (answer, error) {
+            (Some(answer), _) => tell(&answer, words, global, screen),
+            (None, Some(error)) => named.failed(words, Error::of(error.result, with_flags(&error.message)), screen)?,
+            (None, None) => return Err(Error::new("Ebb's answer cannot be read: update this command")),
+        };
+        code = worse(code, ended);
+        if let Some(warning) = notice.and_then(|notice| despite_keep(&stack.stack, notice)) {
+            screen.warn(warning);
+        }
+    }
+    for warning in &answer.warnings {
+        screen.warn(warning);
+    }
+    Ok(code)
+}
+
+fn check_names(stacks: &[String], place: &Place) -> Result<()> {
+    if stacks.len() > MAX_STACKS {
+        return Err(Error::invalid(format!(
+            "nothing was changed: with --app-account, name at most {MAX_STACKS} stacks in one command"
+        )));
+    }
+    for stack in stacks {
+        if stack.contains(['*', '?']) {
+            return Err(Error::invalid("name each stack, without a pattern"));
+        }
+        place.check_stack(stack, None).map_err(|error| quoting_stack(error.into(), stack))?;
+    }
+    Ok(())
+}
+
+fn despite_keep(stack: &str, Notice { sweep, until, only_leftovers }: Notice) -> Option<String> {
+    let what = if only_leftovers { format!("leftovers of {stack}") } else { stack.to_owned() };
+    Next::Announced { sweep, at: until }.despite_keep(&what, &clock::when)
+}

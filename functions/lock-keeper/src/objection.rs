@@ -1,0 +1,73 @@
+//! Keeps stacks or saves data for another account. The planner's check calls this, because an event can only start a teardown's
+//! state machine. It deletes nothing, so only `AllowedTargetRoles` limits it.
+
+use ebb_core::tell::objection::{KeepOfStack, KeepWish, ObjectionAnswer, ObjectionRequest, Trouble};
+use ebb_core::{Refusal, Result, Run, RunResult, StackRef};
+use ebb_runtime::places::OpenPlace;
+use ebb_store::kept_file::UnreadKeep;
+use ebb_store::saving;
+
+use crate::{Deps, keep, retain};
+
+/// `place` is that of the request. Repeating the call does no harm.
+pub async fn object(request: &ObjectionRequest, place: &OpenPlace, deps: &Deps) -> Result<ObjectionAnswer> {
+    if place.account != request.account() {
+        return Err(Refusal::WrongAccount.because("STS says that the role belongs to another account than the sender"));
+    }
+    let mut answer = ObjectionAnswer::default();
+    if let Some(wish) = &request.objection.keep {
+        answer = keep_all(wish, request, place, deps).await?;
+    } else if let Some(request) = request.retain_request() {
+        let mut retained = Box::pin(retain::retain(&request, deps)).await?;
+        retained.saving = retained.saving.within(ObjectionAnswer::ROOM_OF_SAVING);
+        answer.stacks.extend(retained.region.is_some().then_some(request.stack));
+        answer.retain = Some(retained);
+    }
+    Ok(ObjectionAnswer { account: place.account.clone(), ..answer })
+}
+
+async fn keep_all(wish: &KeepWish, request: &ObjectionRequest, place: &OpenPlace, deps: &Deps) -> Result<ObjectionAnswer> {
+    let mut all = ObjectionAnswer::default();
+    let mut found = Vec::new();
+    for name in &wish.stacks {
+        match find(name, request.region.as_deref(), place).await {
+            Ok(stack) if found.contains(&stack) => {}
+            Ok(stack) => found.push(stack),
+            // A typing error is an answer. As a failed execution, it would raise an alarm.
+            Err(wrong) if matches!(wrong.run_result, RunResult::StackNotFound | RunResult::InvalidRequest) => {
+                all.wrong_names.push(wrong.into());
+            }
+            Err(error) => return Err(error),
+        }
+    }
+    all.stacks = found.iter().map(|one| one.stack.clone()).collect();
+    if !all.wrong_names.is_empty() {
+        return Ok(all);
+    }
+    for one in found {
+        // To replace a keep that cannot be read would shorten it.
+        let kept = keep::keep(&wish.request(one.clone(), &request.place()), UnreadKeep::Leave, deps).await;
+        let error = kept.clone().err().map(Trouble::from);
+        all.keeps.push(KeepOfStack { stack: one.stack, region: one.region, answer: kept.ok(), error, notice: None });
+    }
+    Ok(all)
+}
+
+/// A keep also protects the leftovers of a stack, but a deployed stack comes first.
+async fn find(stack: &str, region: Option<&str>, place: &OpenPlace) -> Result<StackRef> {
+    let mut regions = Vec::from_iter(place.regions_of(stack).await?);
+    regions.retain(|found| region.is_none_or(|region| region == found));
+    let region = match &regions[..] {
+        [only] => only.clone(),
+        [] => {
+            let region = region.unwrap_or_default().to_owned();
+            let run = Run { prefix: place.prefix.clone(), stack: stack.to_owned(), region, ..Run::default() };
+            saving::with_region(&*place.bucket, &run).await?.region
+        }
+        _ => {
+            let regions = regions.join(" and ");
+            return Err(RunResult::InvalidRequest.because(format!("{stack} is in {regions}: set `region` to one of them")));
+        }
+    };
+    Ok(StackRef { stack: stack.to_owned(), region })
+}

@@ -1,0 +1,109 @@
+//! A keep or a retain by event.
+
+use ebb_core::StackKey;
+use ebb_core::tell::payload::{CheckAnswer, CheckNext};
+use ebb_testing::ACCOUNT;
+use serde_json::{Value, json};
+
+use crate::testing::{Fixture, run};
+
+const DAY: u64 = 86_400_000;
+const THIRD: &str = "333333333333";
+
+fn key(stack: &str) -> StackKey {
+    StackKey::new("cdkd", stack, "us-east-1")
+}
+
+/// It is paused and denies every stack, because neither may stop an objection.
+fn shop() -> Fixture {
+    let fixture = Fixture::with(&[
+        ("EBB_ALLOWED_TARGET_ROLES", "arn:aws:iam::*:role/ebb-target"),
+        ("EBB_TRUSTED_REQUESTERS", THIRD),
+        ("EBB_PAUSED", "true"),
+        ("EBB_DENY_STACKS", "Shop"),
+    ]);
+    let table =
+        json!({"physicalId": "shop-orders", "resourceType": "AWS::DynamoDB::Table", "properties": {}, "dependencies": []});
+    let state = json!({"version": 9, "stackName": "Shop", "region": "us-east-1", "resources": {"Orders": table}, "outputs": {}, "lastModified": 1});
+    fixture.put(&key("Shop").state(), &state.to_string());
+    fixture
+}
+
+async fn send(fixture: &Fixture, sender: &str, role: &str, objection: Value) -> CheckAnswer {
+    let target = json!({"roleArn": format!("arn:aws:iam::{role}")});
+    fixture.check(json!({"requestedBy": sender, "request": {"objection": objection, "target": target}})).await
+}
+
+async fn object(fixture: &Fixture, objection: Value) -> Value {
+    let answer = send(fixture, ACCOUNT, &format!("{ACCOUNT}:role/ebb-target"), objection).await;
+    assert_eq!(answer.next, CheckNext::Answer, "{answer:?}");
+    answer.output.unwrap()["objection"].take()
+}
+
+fn keep(stacks: &[&str], days: u64) -> Value {
+    json!({"keep": {"stacks": stacks, "ms": days * DAY, "who": "Ana", "why": "demo"}})
+}
+
+fn retain(name: &str) -> Value {
+    json!({"retain": {"stack": "Shop", "resources": [name]}})
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_sender_can_make_a_keep_longer_but_not_shorter() {
+    let fixture = shop();
+    for (days, result) in [(2, "Kept"), (1, "KeptLonger"), (3, "Kept")] {
+        let before = fixture.object(&key("Shop").kept());
+        assert_eq!(object(&fixture, keep(&["Shop"], days)).await["keeps"][0]["answer"]["result"], result);
+        assert_eq!(fixture.object(&key("Shop").kept()) == before, result == "KeptLonger");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_sender_does_not_give_an_end_to_a_keep_that_cannot_be_read() {
+    let fixture = shop();
+    fixture.put(&key("Shop").kept(), "for good");
+    let answer = object(&fixture, keep(&["Shop"], 1)).await;
+    assert!(answer["keeps"][0]["error"]["message"].as_str().unwrap().contains("kept without an end"), "{answer}");
+    assert_eq!(fixture.object(&key("Shop").kept()).unwrap(), "for good");
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_wrong_name_changes_nothing_and_fails_no_execution() {
+    let fixture = shop();
+    let before = fixture.everything();
+    let answer = object(&fixture, keep(&["Shop", "Shopp"], 1)).await;
+    assert_eq!((&answer["wrongNames"][0]["result"], &answer["keeps"]), (&json!("StackNotFound"), &Value::Null));
+    let answer = object(&fixture, retain("Order")).await;
+    assert!(answer["retain"]["saving"]["problems"][0].as_str().unwrap().ends_with("Did you mean Orders?"), "{answer}");
+    assert_eq!(fixture.everything(), before);
+    assert_eq!(object(&fixture, retain("Orders")).await["retain"]["saving"]["chosen"][0]["physicalId"], "shop-orders");
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_late_keep_names_the_teardown() {
+    let fixture = shop();
+    let teardown = run("Shop", "us-east-1", json!({}));
+    fixture.put_lock(&key("Shop"), &teardown, None);
+    let answer = object(&fixture, keep(&["Shop"], 1)).await["keeps"][0]["answer"].take();
+    assert_eq!((&answer["result"], &answer["lockOwner"]), (&json!("TooLate"), &json!(teardown.owner)));
+}
+
+#[tokio::test(start_paused = true)]
+async fn not_even_a_trusted_sender_reaches_another_account() {
+    let fixture = shop();
+    let before = fixture.everything();
+    // In the second case, only STS shows whose role it is.
+    for (sender, role, refusal) in [
+        (THIRD, format!("{ACCOUNT}:role/ebb-target"), "WrongAccount"),
+        (THIRD, format!("{THIRD}:role/ebb-target"), "WrongAccount"),
+        (ACCOUNT, format!("{ACCOUNT}:role/admin"), "AllowedTargetRoles"),
+    ] {
+        for objection in [keep(&["Shop"], 1), retain("Orders")] {
+            let answer = send(&fixture, sender, &role, objection).await;
+            assert!(answer.next == CheckNext::Refuse && answer.fail.cause.unwrap().contains(refusal), "{role}");
+        }
+    }
+    let without_target = fixture.check(json!({"requestedBy": THIRD, "request": {"objection": retain("Orders")}})).await;
+    assert!(without_target.fail.cause.unwrap().contains("`target` is missing"));
+    assert_eq!(fixture.everything(), before);
+}
