@@ -4,12 +4,12 @@
 /// A macro, so that constant texts can include it.
 macro_rules! one_stack {
     () => {
-        "`cdkd state destroy` with --stack-region"
+        "`cdkd state destroy` with --stack-region and --state-bucket"
     };
 }
 pub(crate) use one_stack;
 
-/// The command that deletes just one stack, and needs no CDK app.
+/// The command that deletes just one stack, and needs no CDK app. The bucket ties it to the account.
 pub const ONE_STACK: &str = one_stack!();
 /// Only the CDK app has these values. A cdkd without that flag takes one stack anyway.
 pub const WITH_NO_ECHO: &str = "`cdkd destroy --exclusively` has NoEcho values (an older cdkd needs no flag)";

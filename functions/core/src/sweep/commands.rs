@@ -11,7 +11,8 @@ use super::summary::{NoResult, Outlook, StackEnd, StackReport};
 use super::{Sweep, SweepRequest};
 use crate::base::duration::DAY;
 use crate::request::by_age::is_chosen_for_age;
-use crate::request::command::{Ebb, Flag, NextCommand, Verb};
+use crate::request::command::{Command, Ebb, Flag, NextCommand, Verb};
+use crate::request::in_requests;
 use crate::teardown::commands::{STILL_DUE, after, for_others, with_retained};
 use crate::{Millis, Refusal, RequestOption, RunOutput, RunResult, is_stack_name};
 
@@ -138,7 +139,23 @@ impl Commands {
         }
         let days = until.saturating_sub(self.sweep.timestamp).div_ceil(DAY) + KEEP_DAYS;
         let keep = Verb::Keep.alone().names(others.iter().copied()).flags([Flag::ForDays(days)]);
-        Some(self.ebb.advise("", keep, &self.request(which)?)?.command)
+        self.for_owner(keep, which)
+    }
+
+    /// The commands that save the data with these names.
+    pub(crate) fn retain(&self, which: Which<'_>, names: &[String]) -> Vec<String> {
+        let lists = in_requests(names).into_iter().filter(|names| !names.is_empty());
+        lists.filter_map(|names| self.for_owner(Verb::Retain.alone().names(names), which)).collect()
+    }
+
+    /// With both the role and `--app-account`, one command works in the stack's account and in Ebb's, and fails in any other.
+    fn for_owner(&self, command: Command, which: Which<'_>) -> Option<String> {
+        let request = self.request(which)?;
+        let mut ebb = self.ebb.clone();
+        if ebb.in_terminal.is_none() && !ebb.home.is_empty() && !request["target"].is_null() {
+            ebb.app_account = Some(ebb.home.clone());
+        }
+        Some(ebb.advise("", command, &request)?.command)
     }
 
     /// The request for a teardown of the stack, with the sweep's options.

@@ -1,5 +1,7 @@
 //! The data that a notice names, as far as the states show it, and the data that a teardown has deleted.
 
+use std::collections::BTreeSet;
+
 use crate::base::page::count;
 use crate::base::text;
 use crate::record::leftovers::{Entry, LOG_GROUP, Sort, noun};
@@ -10,10 +12,30 @@ use crate::{Graph, RunRecord, Status};
 /// The result of a stack in a sweep has 2 KiB.
 const MAX_DELETED_BYTES: usize = 600;
 
-/// Every resource of `graph` that loses data, such as `bucket Uploads`. Log groups are last.
-pub fn losses(stack: &str, graph: &Graph, effects: &[EffectGroup]) -> Vec<String> {
+/// The data that a sweep would delete with one stack.
+#[derive(Default)]
+pub struct Losses {
+    /// Such as `bucket Uploads`.
+    pub in_words: Vec<String>,
+    /// The names for `ebb retain`. One name that is not that of data would make it save nothing. No one needs it for logs.
+    pub to_save: Vec<String>,
+}
+
+impl Losses {
+    fn offer(&mut self, name: String) {
+        if !self.to_save.contains(&name) {
+            self.to_save.push(name);
+        }
+    }
+}
+
+/// Every resource of `graph` that loses data. Log groups are last.
+pub fn losses(stack: &str, graph: &Graph, effects: &[EffectGroup]) -> Losses {
     let names =
         ShortNames::among(stack, graph.nodes().iter().map(|node| Named::new(&node.id, node.row.construct_path.as_deref())));
+    let stores = graph.nodes().iter().filter(|node| node.row.is_data_for_choices() && node.row.resource_type != LOG_GROUP);
+    let stores: BTreeSet<&str> = stores.map(|node| node.id.as_str()).collect();
+    let mut losses = Losses::default();
     let mut data = Vec::new();
     let mut logs = Vec::new();
     for group in effects.iter().filter(|group| group.kind.loses_data()) {
@@ -25,9 +47,12 @@ pub fn losses(stack: &str, graph: &Graph, effects: &[EffectGroup]) -> Vec<String
             if !list.contains(&loss) {
                 list.push(loss);
             }
+            if stores.contains(one.id.as_str()) {
+                losses.offer(names.of(stack, &one.id));
+            }
         }
     }
-    [data, logs].concat()
+    Losses { in_words: [data, logs].concat(), ..losses }
 }
 
 /// The data that the run has deleted, such as `table Orders`. Log groups are counted, and so is what finds no room.
@@ -56,15 +81,18 @@ pub fn deleted_data(record: &RunRecord, names: &ShortNames) -> Vec<String> {
 }
 
 /// Like [`losses`] for the leftovers that are `going`, among `all` of their list. Log groups are counted.
-pub fn losses_of_leftovers(stack: &str, all: &[Entry], going: &[Entry]) -> Vec<String> {
+pub fn losses_of_leftovers(stack: &str, all: &[Entry], going: &[Entry]) -> Losses {
     let names = ShortNames::among(stack, all.iter().map(Entry::named));
-    let mut losses = Vec::new();
+    let mut losses = Losses::default();
     for entry in going.iter().filter(|entry| entry.sort() == Sort::Data) {
-        losses.push(format!("{} {}", entry.noun(), names.of(stack, &entry.id)));
+        losses.in_words.push(format!("{} {}", entry.noun(), names.of(stack, &entry.id)));
+        if entry.is_data_for_choices() {
+            losses.offer(names.of(stack, &entry.id));
+        }
     }
     let logs = going.iter().filter(|entry| entry.sort() == Sort::Logs).count();
     if logs > 0 {
-        losses.push(format!("up to {}", count(logs, "log group")));
+        losses.in_words.push(format!("up to {}", count(logs, "log group")));
     }
     losses
 }
@@ -84,6 +112,8 @@ mod tests {
         };
         let all = ["Jobs", "JobsDF1CC2D4", "A", "B", "C", "D", "OrdersA9B65338"].map(table);
         let expected = ["table JobsDF1CC2D4", "table A", "table B", "table C", "table D", "table Orders"];
-        assert_eq!(losses_of_leftovers("S", &all, &all[1..]), expected);
+        let losses = losses_of_leftovers("S", &all, &all[1..]);
+        assert_eq!(losses.in_words, expected);
+        assert_eq!(losses.to_save, ["JobsDF1CC2D4", "A", "B", "C", "D", "Orders"]);
     }
 }

@@ -44,7 +44,7 @@ use std::collections::{BTreeMap, BTreeSet};
 pub use conditions::age::Pushes;
 pub use group::Group;
 #[doc(hidden)]
-pub use losses::{deleted_data, losses, losses_of_leftovers};
+pub use losses::{Losses, deleted_data, losses, losses_of_leftovers};
 #[doc(hidden)]
 pub use lost_data::is_cut;
 pub use lost_data::{Safeguards, lost_data};

@@ -152,6 +152,10 @@ pub struct Chosen {
     #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub losses: Vec<String>,
+    /// The names with which `ebb retain` saves the `losses`.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub to_save: Vec<String>,
     /// What the sweep's `plan` allows for it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub plan: Option<Binding>,
@@ -325,6 +329,7 @@ pub(super) fn settle_links(
             last_push_at: by_pushes.as_ref().and_then(|select| trees[n].last_push_at(select)),
             lost_data: Vec::new(),
             losses: Vec::new(),
+            to_save: Vec::new(),
             plan: bindings.get(&n).cloned(),
         }
     });

@@ -142,7 +142,8 @@ pub(super) async fn examine(
     for chosen in &mut selection.chosen {
         let inside = insides.remove(&(chosen.stack.clone(), chosen.region.clone())).unwrap_or_default();
         chosen.lost_data = inside.lost_data;
-        chosen.losses = inside.losses;
+        chosen.losses = inside.losses.in_words;
+        chosen.to_save = inside.losses.to_save;
         for tree in inside.strays.iter().map(|stack| Tree::named(stack, &chosen.region)) {
             selection.excluded.extend(stray(&tree, &location.select));
             trees.push(tree);

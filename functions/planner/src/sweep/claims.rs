@@ -7,7 +7,7 @@ use ebb_core::stays::neighbours::{Seen, Tie, fillers, names_of_others, sharers};
 use ebb_core::stays::rule::graph_with_handler_needs;
 use ebb_core::sweep::select::Forecast;
 use ebb_core::sweep::waiting::{Claim, Prospect, is_picked_in_time};
-use ebb_core::sweep::{BucketLocation, Location, Sweep, Tree, is_cut, losses, lost_data};
+use ebb_core::sweep::{BucketLocation, Location, Losses, Sweep, Tree, is_cut, losses, lost_data};
 use ebb_core::teardown::effects;
 use ebb_core::{Bucket, Graph, Result, Run, RunError, RunResult, StackKey, StackRef, root_of};
 use ebb_store::prefixes::{AllStates, Prefixes};
@@ -43,7 +43,7 @@ pub(super) struct Compared {
 #[derive(Default)]
 pub(super) struct Inside {
     pub(super) lost_data: Vec<String>,
-    pub(super) losses: Vec<String>,
+    pub(super) losses: Losses,
     /// For the IDs in the words of its ties.
     pub(super) short_names: ShortNames,
     /// The nested stacks that no parent lists, and that would stay.
@@ -102,7 +102,7 @@ impl Candidates<'_> {
         let names_all = self.sweep.notice_until.is_some() || is_cut(&lost_data);
         let inside = Inside {
             lost_data,
-            losses: if names_all { losses(&run.stack, &survey.graph, &effects) } else { Vec::new() },
+            losses: if names_all { losses(&run.stack, &survey.graph, &effects) } else { Losses::default() },
             short_names: names_in(&ties, &run, &survey.graph, &seen),
             sharers,
             fillers: fillers(&run, &seen),

@@ -108,7 +108,9 @@ pub(super) async fn select(
         let stack = StackRef { stack: chosen.stack.clone(), region: chosen.region.clone() };
         (chosen.lost_data, chosen.deployed_at) = (forecasts.lost_data.remove(&stack).unwrap_or_default(), None);
         if sweep.notice_until.is_some() || ebb_core::sweep::is_cut(&chosen.lost_data) {
-            chosen.losses = forecasts.losses.remove(&stack).unwrap_or_default();
+            let losses = forecasts.losses.remove(&stack).unwrap_or_default();
+            chosen.losses = losses.in_words;
+            chosen.to_save = losses.to_save;
         }
     }
     problems.drop_held(&mut selection.excluded, &trees).await;

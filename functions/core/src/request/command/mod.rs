@@ -23,7 +23,7 @@ use serde::Serialize;
 use serde_json::Value;
 
 use crate::base::text;
-use crate::{ExecutionArn, RequestOption, StackRef, account_of_role, is_stack_name};
+use crate::{ExecutionArn, RequestOption, StackRef, account_of_role, is_account, is_stack_name};
 
 pub const DEFAULT_APP: &str = "ebb";
 /// The name that `infra/target-role.yaml` gives the role.
@@ -127,7 +127,16 @@ impl Ebb {
     /// The same, with the flags that find the stack of `request`.
     pub fn about(&self, words: impl IntoIterator<Item = impl Into<String>>, request: &Value) -> String {
         let region = flag("--stack-region", request["region"].as_str().filter(|region| self.needs_region(region, request)));
-        self.command(words.into_iter().map(Into::into).chain(region).chain(self.place_flags(request)))
+        self.command(
+            words.into_iter().map(Into::into).chain(region).chain(self.place_flags(request)).chain(self.own_account(request)),
+        )
+    }
+
+    /// The reader of a mail or a report may be signed in to an account with a namesake, which `EBB_APP_ACCOUNT` or an installation
+    /// there would reach.
+    fn own_account(&self, request: &Value) -> Vec<String> {
+        let is_needed = self.in_terminal.is_none() && request["target"].is_null() && is_account(&self.home);
+        flag("--account", is_needed.then_some(&self.home))
     }
 
     pub(crate) fn needs_region(&self, region: &str, request: &Value) -> bool {

@@ -1,4 +1,4 @@
-//! The stacks in the mail of a notice. Those that use each other have one block, and one `ebb keep`.
+//! The stacks in the mail of a notice. Those that use each other have one block, and one `ebb keep`. Each has its own `ebb retain`.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,13 +9,16 @@ use crate::base::page::day_and_time;
 use crate::base::text;
 use crate::sweep::commands::{Commands, Which};
 use crate::sweep::order;
+use crate::tell::objection::MAX_STACKS;
 
-/// How many stacks an announcement names, and how many of its blocks have their lost data and their command.
+/// How many stacks an announcement names, and how many of its blocks have their lost data, their `ebb keep` (`commands`) and their
+/// `ebb retain` (`saves`).
 #[derive(Clone, Copy)]
 pub(super) struct Room {
     pub(super) names: usize,
     pub(super) losses: usize,
     pub(super) commands: usize,
+    pub(super) saves: usize,
 }
 
 /// The first `room.names` of the `stacks`, below a heading for each place.
@@ -43,7 +46,12 @@ pub(super) fn list(stacks: &[Announced], room: Room, commands: &Commands, until:
             lines.extend(lost(block));
         }
         if n < room.commands {
-            lines.extend(keep(block, commands, until));
+            lines.extend(block.chunks(MAX_STACKS).filter_map(|part| keep(part, commands, until)));
+        }
+        if n < room.saves {
+            for one in block {
+                lines.extend(commands.retain(which(one), &one.chosen.to_save).iter().map(|command| format!("  {command}")));
+            }
         }
     }
     if room.names < stacks.len() {
@@ -55,6 +63,9 @@ pub(super) fn list(stacks: &[Announced], room: Room, commands: &Commands, until:
     if room.commands < blocks.len() || room.names < stacks.len() {
         let rest = "`ebb list` shows the stacks, and `ebb keep` takes each of them as above.";
         lines.push(format!("\nThis mail has no room for every command. {rest}"));
+    }
+    if blocks.iter().skip(room.saves).flatten().any(|one| !one.chosen.to_save.is_empty()) {
+        lines.push("\nWhere `ebb retain` is missing, write it with the stack, the data, and the flags after `--for`.".to_owned());
     }
     lines.join("\n")
 }
@@ -104,8 +115,10 @@ fn lost(block: &[&Announced]) -> Option<String> {
 
 fn keep(block: &[&Announced], commands: &Commands, until: Millis) -> Option<String> {
     let (first, others) = block.split_first()?;
-    let which =
-        Which { stack: &first.chosen.stack, region: &first.chosen.region, account: &first.account, location: first.location };
     let others: Vec<&str> = others.iter().map(|one| one.chosen.stack.as_str()).collect();
-    Some(format!("  {}", commands.keep_with(which, &others, until)?))
+    Some(format!("  {}", commands.keep_with(which(first), &others, until)?))
+}
+
+fn which(one: &Announced) -> Which<'_> {
+    Which { stack: &one.chosen.stack, region: &one.chosen.region, account: &one.account, location: one.location }
 }

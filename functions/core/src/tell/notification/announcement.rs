@@ -40,16 +40,18 @@ pub struct Announced {
     pub chosen: Chosen,
 }
 
-/// The announcement in at most `bytes` of JSON. It leaves out commands first, down to one as an example, then lost data, and then
-/// names.
+/// The announcement in at most `bytes` of JSON. It leaves out each `ebb retain` first, then the keeps, down to one as an example,
+/// then lost data, and then names.
 pub fn announce(bytes: usize, sweep: &Sweep, ebb: &Ebb, until: Millis, stacks: &[Announced]) -> Value {
-    let mut room = Room { names: stacks.len(), losses: stacks.len(), commands: stacks.len() };
+    let mut room = Room { names: stacks.len(), losses: stacks.len(), commands: stacks.len(), saves: stacks.len() };
     loop {
         let announcement = naming(room, sweep, ebb, until, stacks);
         if room.names == 0 || announcement.to_string().len() <= bytes.min(MAX_BYTES) {
             return announcement;
         }
-        let count = if room.commands > 1 {
+        let count = if room.saves > 0 {
+            &mut room.saves
+        } else if room.commands > 1 {
             &mut room.commands
         } else if room.losses > 0 {
             &mut room.losses
@@ -72,16 +74,15 @@ fn naming(room: Room, sweep: &Sweep, ebb: &Ebb, until: Millis, stacks: &[Announc
     } else {
         "deploy a change of it. A deployment that changes nothing does not count"
     };
-    let to_keep = match sweep.is_of_leftovers() {
-        true => format!(
-            "To keep the leftovers of a stack for now, run its command below before {when} UTC. To save data for good, use \
-             `ebb retain`."
-        ),
-        false => format!(
-            "To keep a stack, run its command below or press Keep in the dashboard before {when} UTC, or {deploy}.{}",
-            elsewhere(sweep, stacks)
-        ),
+    let mut to_keep = if sweep.is_of_leftovers() {
+        format!("To keep the leftovers of a stack for now, run its `ebb keep` before {when} UTC.")
+    } else {
+        format!("To keep a stack, run its `ebb keep` or press Keep in the dashboard before {when} UTC, or {deploy}.")
     };
+    if stacks.iter().any(|one| !one.chosen.to_save.is_empty()) {
+        to_keep += " To save data for good, run `ebb retain` with the names that you need, or press Save in the dashboard.";
+    }
+    to_keep += &elsewhere(sweep, stacks);
     let earlier = stacks.iter().filter_map(|one| one.earlier);
     let warning = earlier.clone().min().map_or_else(String::new, |first| {
         let (some, first) = (count(earlier.count(), "stack"), day_and_time(first));
@@ -98,8 +99,7 @@ fn naming(room: Room, sweep: &Sweep, ebb: &Ebb, until: Millis, stacks: &[Announc
         mail += "\nThe log groups that AWS has made for these stacks are lost, too.\n";
     }
     if !sweep.is_of_leftovers() {
-        mail += "\nThis mail names the lost data that the states show. `ebb plan` also asks AWS.\n\
-                 To save data for good, run `ebb retain STACK RESOURCE`.\n";
+        mail += "\nThis mail names the lost data that the states show. `ebb plan` also asks AWS.\n";
     }
     mail += &format!("\nDashboard: {}\n", link(&dashboard));
     mail += &format!("\nIt chooses {}.\n", choice_in_words(&sweep.options, &sweep.locations));
@@ -140,9 +140,9 @@ fn stack(Announced { account, chosen, earlier, .. }: &Announced) -> Value {
     stack
 }
 
-/// Says that the dashboard lacks the stacks of other accounts, if there are some.
+/// Says how to reach the stacks of other accounts, if there are some.
 fn elsewhere(sweep: &Sweep, stacks: &[Announced]) -> String {
     let own = ExecutionArn::parse(&sweep.execution).map(|arn| arn.account);
     let Some(own) = own.filter(|own| stacks.iter().any(|one| one.account != *own)) else { return String::new() };
-    format!(" The dashboard lists only the stacks of account {own}.")
+    format!(" The dashboard lists only the stacks of account {own}. For another account, run the commands there, or in {own}.")
 }

@@ -8,7 +8,7 @@ use ebb_core::stays::leftovers::ChosenLeftovers;
 use ebb_core::sweep::leftovers::{all_needed, is_time_to_ask, nothing_due, refused_by_aws, with_data};
 use ebb_core::sweep::room::Room;
 use ebb_core::sweep::select::{Earlier, Excluded, Forecast};
-use ebb_core::sweep::{Tree, losses_of_leftovers};
+use ebb_core::sweep::{Losses, Tree, losses_of_leftovers};
 use ebb_core::teardown::plan::{LeftoverFate, LeftoverFates, expect_last_answers, leftover_fates, leftovers_that_may_go};
 use ebb_core::{Graph, Result, RunRecord, StackRef};
 use ebb_store::at_once;
@@ -25,7 +25,7 @@ pub(super) struct Forecasts {
     pub(super) verdicts: Vec<(usize, Result<Forecast>)>,
     pub(super) excluded: Vec<Excluded>,
     pub(super) lost_data: BTreeMap<StackRef, Vec<String>>,
-    pub(super) losses: BTreeMap<StackRef, Vec<String>>,
+    pub(super) losses: BTreeMap<StackRef, Losses>,
     pub(super) fates: BTreeMap<StackRef, LeftoverFates>,
 }
 
