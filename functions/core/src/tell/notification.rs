@@ -246,4 +246,6 @@ fn subject(what: &str, detail: &Detail) -> String {
 }
 
 #[cfg(test)]
+mod objecting_tests;
+#[cfg(test)]
 mod tests;

@@ -120,6 +120,9 @@ fn naming(room: Room, sweep: &Sweep, ebb: &Ebb, until: Millis, stacks: &[Announc
             "stacks": named.map(stack).collect::<Vec<_>>(),
         },
     });
+    if sweep.is_of_leftovers() {
+        announcement["detail"][crate::RequestOption::OnlyLeftovers] = true.into();
+    }
     let all_owners: BTreeSet<&String> = stacks.iter().filter_map(|one| one.chosen.owner.as_ref()).collect();
     if let Some(attributes) = owners::attributes(all_owners.iter().copied()) {
         announcement["attributes"] = attributes;

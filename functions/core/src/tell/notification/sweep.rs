@@ -6,8 +6,12 @@ use serde_json::Value;
 use super::calls::Calls;
 use super::mail::Mail;
 use super::{Detail, Finished, Known, Notification, Subject, interrupted, output, owners, quiet_sweep, request, subject};
+use crate::base::fit::More;
+use crate::base::json::is_default;
 use crate::base::text;
+use crate::record::leftovers::Tally;
 use crate::request::command::Ebb;
+use crate::request::is_of_leftovers;
 use crate::sweep::commands::Commands;
 use crate::sweep::select::UNORDERED;
 use crate::sweep::summary::{Counts, LocationReport, SweepOutput};
@@ -41,6 +45,19 @@ pub struct SweepDetail {
     /// The accounts that could not be read.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub unreadable_accounts: Vec<String>,
+    /// Whether it was about leftovers, and not about stacks.
+    #[serde(skip_serializing_if = "is_default")]
+    pub only_leftovers: bool,
+    /// The most important warnings.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub warnings: Vec<String>,
+    /// What it has left in AWS.
+    #[doc(hidden)]
+    #[serde(skip_serializing_if = "Tally::is_empty")]
+    pub still_in_aws: Tally,
+    /// How many entries `warnings` lacks.
+    #[serde(skip_serializing_if = "More::is_empty")]
+    pub more: More,
 }
 
 impl Finished {
@@ -71,11 +88,28 @@ pub(super) fn notification(finished: &Finished, ebb: &Ebb, input: &Value, known:
         owners,
         accounts_without_bucket,
         unreadable_accounts,
+        warnings,
+        still_in_aws,
+        mut more,
         ..
     } = output.clone();
+    more.retain(|list, _| list == "warnings");
+    let only_leftovers = is_of_leftovers(request(input));
     let mut reports: Vec<String> = locations.iter().filter_map(|location| location.report.as_ref()?.url.clone()).collect();
     let only_report = reports.pop().filter(|_| reports.is_empty());
-    let detail = SweepDetail { sweep_id, name, counts, locations, owners, accounts_without_bucket, unreadable_accounts };
+    let detail = SweepDetail {
+        sweep_id,
+        name,
+        counts,
+        locations,
+        owners,
+        accounts_without_bucket,
+        unreadable_accounts,
+        only_leftovers,
+        warnings,
+        still_in_aws,
+        more,
+    };
     let end = RunOutput { next_step, crash, ..RunOutput::new(result, message) };
     let commands = Commands::of_input(ebb.clone(), &finished.input, &finished.execution, finished.started_at);
     drop_notes(&mut output);

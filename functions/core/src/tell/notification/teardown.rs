@@ -6,9 +6,12 @@ use serde_json::Value;
 use super::mail::Mail;
 use super::{Detail, Finished, Known, Notification, Subject, interrupted, output, owners, request, subject};
 use crate::base::fit::More;
+use crate::base::json::is_default;
 use crate::record::Counts;
 use crate::record::leftovers::Tally;
 use crate::request::command::Ebb;
+use crate::request::is_of_leftovers;
+use crate::request::saving::Saving;
 use crate::teardown::commands::for_others;
 use crate::teardown::output::LeftResource;
 use crate::tell::view::{ResultView, gist};
@@ -41,11 +44,27 @@ pub struct TeardownDetail {
     /// The first resources that could not be deleted.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub left: Vec<LeftResource>,
-    /// How many entries `left` lacks.
+    /// How many entries `left` and `warnings` lack.
     #[serde(skip_serializing_if = "More::is_empty")]
     pub more: More,
     /// Where the report is.
     pub report: Option<ReportFiles>,
+    /// Whether it was about leftovers, and not about the stack itself.
+    #[serde(skip_serializing_if = "is_default")]
+    pub only_leftovers: bool,
+    /// The most important warnings.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub warnings: Vec<String>,
+    /// What it has left in AWS.
+    #[doc(hidden)]
+    #[serde(skip_serializing_if = "Tally::is_empty")]
+    pub still_in_aws: Tally,
+    /// The kind of each warning, in the same order. It is left out if all are general.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub kinds_of_warnings: Vec<WarningKind>,
+    /// What the request has saved of the data in its `retainResources`.
+    #[doc(hidden)]
+    pub saving: Option<Box<Saving>>,
 }
 
 pub(super) fn notification(finished: &Finished, ebb: &Ebb, input: &Value, known: &Known) -> Notification {
@@ -61,7 +80,12 @@ pub(super) fn notification(finished: &Finished, ebb: &Ebb, input: &Value, known:
         counts: output.counts,
         owner: output.owner.clone(),
         left: output.left.clone(),
-        more: output.more.get("left").map(|left| ("left".to_owned(), *left)).into_iter().collect(),
+        more: output.more.clone().into_iter().filter(|(list, _)| ["left", "warnings"].contains(&list.as_str())).collect(),
+        only_leftovers: is_of_leftovers(request(input)),
+        warnings: output.warnings.clone(),
+        kinds_of_warnings: output.kinds_of_warnings.clone(),
+        still_in_aws: output.still_in_aws.clone(),
+        saving: output.saving.clone(),
         report: output.report.clone(),
         ..place(&output, input, &ebb.home)
     };
