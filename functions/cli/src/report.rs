@@ -8,7 +8,7 @@ use ebb_core::request::command::{Flag, Verb};
 use ebb_core::sweep::summary::SweepOutput;
 use ebb_core::sweep::{Location, Sweep, SweepRequest};
 use ebb_core::tell::client::{Page, Place, Question, ReportOf};
-use ebb_core::{RunOutput, RunResult, account_of_role};
+use ebb_core::{RunOutput, RunResult};
 use serde_json::json;
 
 use crate::app::{App, Machine};
@@ -120,12 +120,12 @@ fn of_execution(execution: &Execution, args: &Args, app: &App, screen: &Screen) 
         let sweep_id = execution.run_id();
         // Ebb's own account has no role by which the flags could single it out.
         let accounts = args.at.place.accounts();
-        places.retain(|place| accounts.is_empty() || accounts.contains(&account_of(place, app)));
+        places.retain(|place| accounts.is_empty() || accounts.contains(&app.account_of(place)));
         if let [place] = &places[..] {
             return Ok(Wanted { place: place.clone(), of: ReportOf::Sweep { sweep_id } });
         }
         for place in &places {
-            let (ebb, account) = (advice::brief(&app.global, &app.installation.account, []), account_of(place, app));
+            let (ebb, account) = (advice::brief(&app.global, &app.installation.account, []), app.account_of(place));
             let report = Verb::Report.of(&sweep_id).flags(place.target.is_none().then_some(Flag::Account(account)));
             screen.command(&format!("To save that of account {account}"), &ebb.write_at(report, &json!(place)));
         }
@@ -161,8 +161,4 @@ fn places_of_sweep(execution: &Execution, output: &SweepOutput, flags: &Place) -
         }
     }
     places
-}
-
-fn account_of<'a>(place: &'a Place, app: &'a App) -> &'a str {
-    place.target.as_ref().map_or(&app.installation.account, |target| account_of_role(&target.role_arn))
 }

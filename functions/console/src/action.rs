@@ -44,6 +44,12 @@ pub(crate) enum Action {
     AskKeep(StackRef),
     Keep(StackRef),
     Release(StackRef),
+    Save {
+        #[serde(flatten)]
+        stack: StackRef,
+        /// Its ID, as `ebb retain` takes it.
+        resource: String,
+    },
     AskUnlock(StackRef),
     Unlock {
         #[serde(flatten)]
@@ -94,6 +100,7 @@ impl Action {
             | Action::AskUnlock(stack)
             | Action::Dismiss(Dismissal { stack, .. })
             | Action::AskDeleteLeftovers(Deletion { stack, .. })
+            | Action::Save { stack, .. }
             | Action::Unlock { stack, .. } => Some(stack),
             _ => None,
         }

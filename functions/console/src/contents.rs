@@ -1,11 +1,12 @@
 //! What a stack consists of: its size, the resources that can have data, what stays in AWS, and the stacks that use it. Everything
-//! comes from the states, so every viewer may see it. It has names and types, but no values of properties.
+//! comes from the states and the marks, so every viewer may see it. It has names and types, but no values of properties.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_core::base::nesting;
 use ebb_core::cdkd::state::Journal;
-use ebb_core::request::label;
+use ebb_core::record::mark::Gone;
+use ebb_core::request::{label, short_id};
 use ebb_core::stays::neighbours::Tie;
 use ebb_core::stays::rule::graph_with_handler_needs;
 use ebb_core::sweep::Tree;
@@ -13,14 +14,18 @@ use ebb_core::teardown::effects::functions_with_interfaces;
 use ebb_core::{CriticalPath, Graph, Node, Run, StateDoc};
 use ebb_planner::Forecaster;
 use ebb_store::index::trees_of;
+use ebb_store::retained::ListedMarks;
 use ebb_store::state_file;
 
 use crate::prelude::*;
+use crate::save;
 use crate::site::Site;
 use crate::view::root;
 use crate::widget::numbers;
 
 const MAX_NAMES: usize = 12;
+/// As many as a stack of CloudFormation can have, because only a row that is shown has its button.
+const MAX_DATA: usize = 500;
 
 pub(crate) struct Contents {
     stack: StackRef,
@@ -42,6 +47,8 @@ pub(crate) struct Contents {
 
 #[derive(Clone, PartialEq)]
 struct ListedResource {
+    id: String,
+    can_be_saved: bool,
     name: String,
     construct_path: Option<String>,
     resource_type: String,
@@ -69,6 +76,8 @@ impl Contents {
         let named = |node: &Node| {
             let name = nesting::id_within(&node.id, &stack.stack).unwrap_or(&node.id);
             ListedResource {
+                id: node.id.clone(),
+                can_be_saved: node.row.is_data_for_choices(),
                 name: text::display(name),
                 construct_path: node.row.construct_path.clone(),
                 resource_type: short(&node.row.resource_type),
@@ -109,12 +118,38 @@ impl Contents {
         self.types.iter().map(|(_, resources)| resources).sum()
     }
 
-    fn lists(&self) -> Markup {
+    /// The IDs of the data that someone has saved, or that is in a saved nested stack.
+    async fn saved(&self, deps: &Deps) -> Result<BTreeSet<String>> {
+        let site = deps.location().await?;
+        let run = Run { stack: self.stack.stack.clone(), region: self.stack.region.clone(), ..site.place() };
+        let mut data = Node::all(self.docs.iter().map(|(name, doc)| (name.as_str(), doc)));
+        data.retain(|node| node.row.is_data_for_choices());
+        if data.is_empty() {
+            return Ok(BTreeSet::new());
+        }
+        let spared = ListedMarks::read(&*site.bucket).await?.spared(&*site.bucket, &run, &data, &Gone::default()).await?;
+        Ok(data.into_iter().map(|node| node.id).filter(|id| spared.is_saved(id)).collect())
+    }
+
+    fn lists(&self, saved: &BTreeSet<String>, widget: &Widget<'_>) -> Markup {
+        let others = Vec::from_iter(self.with_data.iter().filter(|row| !self.with_contents.contains(row)).cloned());
+        let lists = [
+            ("Can have data", &others),
+            ("Deleted with their contents", &self.with_contents),
+            ("Stays in AWS, by its deletion policy", &self.retained),
+        ];
+        let all = lists.iter().flat_map(|(_, rows)| rows.iter());
         html! {
-            (list("Deleted with their contents", &self.with_contents))
-            (list("Stays in AWS, by its deletion policy", &self.retained))
+            (list("Saved for good", all.filter(|row| saved.contains(&row.id)), |_| html! {}))
+            @for (title, rows) in lists {
+                (list(title, rows.iter().filter(|row| !saved.contains(&row.id)), |row| self.button(row, widget)))
+            }
             (self.types())
         }
+    }
+
+    fn button(&self, row: &ListedResource, widget: &Widget<'_>) -> Markup {
+        html! { @if row.can_be_saved { (save::button(&self.stack, short_id(&self.stack.stack, &row.id), &row.name, widget)) } }
     }
 
     pub(crate) fn types(&self) -> Markup {
@@ -132,14 +167,13 @@ impl Contents {
 
 pub(crate) async fn show(stack: &StackRef, widget: &Widget<'_>, deps: &Deps) -> Result<Markup> {
     let contents = Contents::read(stack, deps).await?;
-    let users = users(&contents, deps).await;
+    let (users, saved) = tokio::join!(users(&contents, deps), contents.saved(deps));
     let time = contents.time.as_ref().map(|time| (roughly(*time), "a teardown usually takes")).ok();
     let facts = [
         Some((contents.resources().to_string(), if contents.resources() == 1 { "resource" } else { "resources" })),
         time,
         Some((contents.with_data.len().to_string(), "can have data")),
     ];
-    let others = Vec::from_iter(contents.with_data.iter().filter(|row| !contents.with_contents.contains(row)).cloned());
     Ok(html! {
         h2 { (stack.stack) }
         (contents.subtitle(widget))
@@ -154,16 +188,19 @@ pub(crate) async fn show(stack: &StackRef, widget: &Widget<'_>, deps: &Deps) -> 
             },
             Err(error) => (widget.message(Tone::Note, &format!("Ebb cannot tell which stacks use it: {}", error.message))),
         }
-        (list("Can have data", &others))
-        (contents.lists())
+        @if let Err(error) = &saved { (widget.message(Tone::Note, &format!("Ebb cannot tell what is saved: {}", error.message))) }
+        (contents.lists(&saved.unwrap_or_default(), widget))
     })
 }
 
-fn list(title: &str, rows: &[ListedResource]) -> Markup {
+fn list<'a>(title: &str, rows: impl Iterator<Item = &'a ListedResource>, button: impl Fn(&ListedResource) -> Markup) -> Markup {
+    let rows = Vec::from_iter(rows);
     html! {
         @if !rows.is_empty() {
             h3 { (title) }
-            (bullets(rows, MAX_NAMES, |row| html! { b { (row.name) } (construct_path(row.construct_path.as_deref())) " " span.small.soft { (row.resource_type) } }))
+            (bullets(&rows, MAX_DATA, |row| html! {
+                b { (row.name) } (construct_path(row.construct_path.as_deref())) " " span.small.soft { (row.resource_type) } " " (button(row))
+            }))
         }
     }
 }

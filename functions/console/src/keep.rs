@@ -1,12 +1,14 @@
 //! Keeps a stack until a date, and releases it.
 
 use ebb_core::stays::kept::Kept;
+use ebb_core::sweep::leftovers;
 use ebb_core::tell::client::{Keeping, Next, warning_of_due_users};
 use ebb_store::kept_file;
 
+use crate::announced::sweeps;
 use crate::prelude::*;
 use crate::site::Site;
-use crate::view::{due_users, still_announced};
+use crate::view::{due_users, still_chosen};
 
 const DAYS: [u64; 5] = [1, 3, 7, 14, 30];
 const MAX_USERS: usize = 12;
@@ -72,13 +74,15 @@ fn offer_keeps(users: Result<Vec<StackRef>>, widget: &Widget<'_>) -> Markup {
 }
 
 async fn despite_keep(stack: &StackRef, site: &Site, widget: &Widget<'_>, deps: &Deps) -> Option<String> {
-    let sweeps = match still_announced(site, deps).await {
-        Ok(sweeps) => sweeps,
+    let chosen = async { still_chosen(sweeps(deps).await?, site, deps).await };
+    let sweeps = match chosen.await {
+        Ok(sweeps) => Vec::from_iter(sweeps.into_iter().filter(|sweep| sweep.until > deps.services.clock.now())),
         Err(error) => return Some(format!("Ebb cannot tell whether the keep outlasts the notice of a sweep: {}", error.message)),
     };
     let sweep =
         sweeps.into_iter().find(|sweep| sweep.stacks.iter().any(|row| row.stack == stack.stack && row.region == stack.region))?;
-    Next::Announced { sweep: sweep.name, at: sweep.until }.despite_keep(&stack.stack, &|at| widget.when(at))
+    let what = format!("{}{}", leftovers::of(&sweep.sweep.options), stack.stack);
+    Next::Announced { sweep: sweep.name, at: sweep.until }.despite_keep(&what, &|at| widget.when(at))
 }
 
 pub(crate) async fn release(stack: &StackRef, widget: &Widget<'_>, deps: &Deps) -> Result<Markup> {

@@ -5,15 +5,18 @@ use std::collections::BTreeMap;
 
 use ebb_core::RunOutput;
 use ebb_core::record::leftovers::{EXPOSED_TO_PUSH, Entry, Kind, is_console_link};
+use ebb_core::request::command::{Ebb, Verb};
 use ebb_core::request::{OnlyLeftovers, label};
 use ebb_core::teardown::effects;
 use ebb_core::teardown::output::Plan;
 use ebb_core::tell::client::{Dates, Leftover, Statement};
-use ebb_core::{Options, RequestOption, is_region, is_stack_name};
+use ebb_core::{Options, RequestOption, is_region, is_stack_name, root_of};
 use ebb_store::saving::Saver;
 use serde::{Deserialize, Serialize};
 
 use crate::prelude::*;
+use crate::save;
+use crate::site::NO_BUCKET;
 use crate::view::forecast_leftovers;
 
 /// How many entries the widget has. The search field finds the others.
@@ -76,7 +79,7 @@ struct Teardown<'a> {
 }
 
 pub(crate) async fn leftovers(show: Tab, context: &Context, widget: &Widget<'_>, deps: &Deps) -> Result<Markup> {
-    let location = deps.location().await?;
+    let Some(location) = deps.location_if_any().await? else { return Ok(html! { p.soft { (sentence(NO_BUCKET)) } }) };
     let lists = deps.index.leftovers.all(&*location.bucket, &location.prefix).await?;
     let all = deps.still_left(&*location.bucket, &location.prefix).among(&lists, widget.now).await?;
     let mut all = Leftover::all(all, lists.iter().filter_map(ebb_store::leftovers::StackList::if_read));
@@ -199,11 +202,20 @@ fn tabs(show: Tab, all: &[Leftover], find: &str, widget: &Widget<'_>) -> Markup 
 
 fn card(teardown: &Teardown<'_>, show: Tab, widget: &Widget<'_>, deps: &Deps) -> Markup {
     let Teardown { stack, first, found, has_more } = teardown;
+    let title = widget.words(stack).title();
     let dismiss = |label: &str, entry: Option<&Entry>, what: &str| {
         let (stack, run_id) = ((*stack).clone(), first.run_id.clone());
         let may = widget.settings.operates && is_stack_name(&stack.stack) && is_region(&stack.region);
         let action = Action::Dismiss(Dismissal { stack, run_id, entry: entry.map(Entry::key), show });
-        let question = format!("Remove {} from this list? Nothing in AWS changes.", text::display(what));
+        let mut meant = found.iter().map(|left| &left.entry).filter(|other| entry.is_none_or(|entry| entry == *other));
+        let has_deleted_key = meant.any(|entry| entry.kind == Kind::PendingDeletion);
+        let effect = match (entry, has_deleted_key) {
+            (Some(_), true) => "That only hides it: AWS still deletes the key",
+            (Some(_), false) => "That hides it and saves it for good: no sweep deletes it",
+            (None, true) => "That hides them and saves them for good. AWS still deletes a key in its waiting period",
+            (None, false) => "That hides them and saves them for good: no sweep deletes them",
+        };
+        let question = format!("Dismiss {} of {title}? {effect}.", text::display(what));
         html! { @if may { (widget.in_place_after_question(label, &action, &question)) } }
     };
     let delete = |label: &str, with_data: bool| {
@@ -235,9 +247,25 @@ fn card(teardown: &Teardown<'_>, show: Tab, widget: &Widget<'_>, deps: &Deps) ->
                 div.entry {
                     div { (name(entry, stack)) div.small.soft { (kind(entry)) " · " (left.name()) } }
                     div.why { (outlook(left, widget)) }
-                    div.links { (dismiss("Dismiss", Some(entry), shown_name(entry))) }
+                    div.links {
+                        @if entry.is_data_for_choices() && !entry.is_saved() { (save::button(stack, &entry.name_in_run(), shown_name(entry), widget)) }
+                        (dismiss("Dismiss", Some(entry), shown_name(entry)))
+                    }
                 }
             }
+            @if found.iter().any(|left| left.entry.is_data_for_choices()) { (way_back(stack, deps)) }
+        }
+    }
+}
+
+/// The way back needs cdkd and the CDK app, so it needs a terminal anyway.
+fn way_back(stack: &StackRef, deps: &Deps) -> Markup {
+    let execution = format!("{}:any", deps.settings.teardown_machine.replacen(":stateMachine:", ":execution:", 1));
+    let ebb = Ebb::of_execution(&execution, deps.services.defaults.as_ref());
+    let next = ebb.advise("To see the ways to get the stack back", Verb::Leftovers.alone(), &serde_json::json!(stack));
+    html! {
+        @if let Some(next) = next.filter(|_| root_of(&stack.stack) == stack.stack) {
+            p.small.soft.back { (next.effect) ": " code { (next.command) } }
         }
     }
 }

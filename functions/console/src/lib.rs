@@ -18,6 +18,7 @@ mod progress;
 pub mod query;
 mod report;
 mod running;
+mod save;
 mod schedule;
 mod settings;
 mod site;
@@ -39,7 +40,7 @@ use action::{Action, Call};
 use cache::Cache;
 use ebb_core::base::page::Tone;
 use ebb_core::ports::Services;
-use ebb_core::tell::client::LastTeardown;
+use ebb_core::tell::client::{LastTeardown, Place};
 use ebb_core::{Guardrails, Refusal, Result, Run};
 use ebb_store::StateIndex;
 use ebb_store::still_left::StillLeft;
@@ -103,6 +104,11 @@ impl Deps {
     async fn location(&self) -> Result<&Site> {
         self.location.get_or_try_init(|| Site::own(self)).await
     }
+
+    /// `None` for an installation that serves only other accounts.
+    async fn location_if_any(&self) -> Result<Option<&Site>> {
+        site::unless_hub(self.location().await, &Place::default(), self)
+    }
 }
 
 /// Answers one call with HTML. An error is a text in the widget, too.
@@ -148,6 +154,7 @@ async fn answer(call: &Call, widget: &Widget<'_>, deps: &Deps) -> Result<Markup>
         Action::AskKeep(stack) => Ok(keep::ask(stack, "", context, widget)),
         Action::Keep(stack) => keep::keep(stack, context, widget, deps).await,
         Action::Release(stack) => keep::release(stack, widget, deps).await,
+        Action::Save { stack, resource } => save::save(stack, resource, widget, deps).await,
         Action::AskUnlock(stack) => lock::ask(stack, "", widget, deps).await,
         Action::Unlock { stack, seen } => lock::unlock(stack, seen, context, widget, deps).await,
         Action::Stop { execution } => stop::stop(execution, widget, deps).await,

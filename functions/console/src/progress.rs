@@ -56,11 +56,11 @@ pub(crate) fn bar(how_far: &HowFar) -> Markup {
 }
 
 /// All running teardowns that have taken, or wait for, the lock of their stack.
-pub(crate) async fn teardowns(site: &Site, deps: &Deps) -> Result<Vec<Teardown>> {
+pub(crate) async fn teardowns(site: Option<&Site>, deps: &Deps) -> Result<Vec<Teardown>> {
     let listed = deps.machines.list(Machine::Teardown, true, MAX_RUNNING).await?;
     let read = listed.into_iter().map(|listed| async move {
         let Some(run) = run_of(&listed.execution, listed.started_at, deps).await? else { return Ok(None) };
-        let is_listed = site.lists(run.target.as_ref(), Some(&run.bucket), &run.prefix);
+        let is_listed = site.is_some_and(|site| site.lists(run.target.as_ref(), Some(&run.bucket), &run.prefix));
         let progress = progress(&run, site, deps).await?;
         Ok(Some(Teardown { run, started_at: listed.started_at, is_listed, progress }))
     });
@@ -99,11 +99,8 @@ pub(crate) async fn wait(run: &Run, deps: &Deps) -> Result<Option<Wait>> {
     Ok(None)
 }
 
-async fn progress(run: &Run, site: &Site, deps: &Deps) -> Result<Option<Progress>> {
-    let bucket = &*site.bucket;
-    if run.bucket != bucket.name() {
-        return Ok(None);
-    }
+async fn progress(run: &Run, site: Option<&Site>, deps: &Deps) -> Result<Option<Progress>> {
+    let Some(bucket) = site.map(|site| &*site.bucket).filter(|bucket| bucket.name() == run.bucket) else { return Ok(None) };
     let Some(recorded) = record_file::read(bucket, run).await? else { return Ok(None) };
     let record = recorded.record;
     let graph = state_file::graph(bucket, &record).await;

@@ -11,12 +11,11 @@ const MAX_PAGE: usize = 2 << 20;
 pub(crate) async fn show(execution: &str, deps: &Deps) -> Result<Markup> {
     let unknown = |what: &str| RunResult::InvalidRequest.because(what);
     let run = history::ended(execution, deps).await?.ok_or_else(|| unknown("this execution has no report yet"))?;
-    let location = deps.location().await?;
+    let elsewhere = || unknown("the report is in the bucket of another account. Open it from the execution or the mail");
+    let location = deps.location_if_any().await?.ok_or_else(elsewhere)?;
     let file = run.only_report().and_then(|file| file.strip_prefix(&format!("s3://{}/", location.bucket.name())));
     // Only reports: the bucket has secrets, too.
-    let Some(key) = file.filter(|key| key.starts_with("ebb/") && key.ends_with(".html")) else {
-        return Err(unknown("the report is in the bucket of another account. Open it from the execution or the mail"));
-    };
+    let key = file.filter(|key| key.starts_with("ebb/") && key.ends_with(".html")).ok_or_else(elsewhere)?;
     let object = location.bucket.get(key).await?;
     let object = object.ok_or_else(|| unknown("the report was deleted"))?;
     let page = std::str::from_utf8(&object.body).unwrap_or_default();

@@ -3,10 +3,22 @@
 use std::sync::Arc;
 
 use ebb_core::tell::client::Place;
-use ebb_core::{Bucket, Caller, Object, Result, RunError, StackKey, StackRef, Target, account_of_role};
+use ebb_core::{Bucket, Caller, Object, Result, RunError, RunResult, StackKey, StackRef, Target, account_of_role};
 use ebb_runtime::places::OpenPlace;
 
 use crate::Deps;
+
+pub(crate) const NO_BUCKET: &str =
+    "Ebb's own account has no state bucket of cdkd. With --account, `ebb list` and `ebb leftovers` show the other accounts";
+
+/// `None` if `opened` says only that an installation for other accounts has no bucket of its own.
+pub(crate) fn unless_hub<T>(opened: Result<T>, place: &Place, deps: &Deps) -> Result<Option<T>> {
+    let may_lack = place.target.is_none() && place.bucket.is_none() && deps.guardrails.may_lack_bucket();
+    match opened {
+        Err(error) if may_lack && error.run_result == RunResult::BucketNotFound => Ok(None),
+        opened => opened.map(Some),
+    }
+}
 
 pub(crate) struct Site {
     pub(crate) account: String,

@@ -8,6 +8,7 @@ use ebb_core::{is_region, is_stack_name};
 use crate::action::Show;
 use crate::prelude::*;
 use crate::progress::bar;
+use crate::site::NO_BUCKET;
 use crate::widget::cause;
 use crate::{stop, view};
 
@@ -15,7 +16,9 @@ use crate::{stop, view};
 const MAX_ROWS: usize = 300;
 
 pub(crate) async fn stacks(show: Show, context: &Context, widget: &Widget<'_>, deps: &Deps) -> Result<Markup> {
-    let Stacks { stacks: mut all, notes, .. } = view::stacks(deps.location().await?, None, deps).await?;
+    let paused = html! { @if let Err(paused) = deps.guardrails.check_start() { (widget.message(Tone::Note, &paused.message)) } };
+    let Some(site) = deps.location_if_any().await? else { return Ok(html! { (paused) p.soft { (sentence(NO_BUCKET)) } }) };
+    let Stacks { stacks: mut all, notes, .. } = view::stacks(site, None, deps).await?;
     all.sort_by_cached_key(ListedStack::urgency);
     let find = context.field("find").to_lowercase();
     let is_found = |row: &ListedStack| {
@@ -24,7 +27,7 @@ pub(crate) async fn stacks(show: Show, context: &Context, widget: &Widget<'_>, d
     let rows: Vec<&ListedStack> = all.iter().filter(|row| is_shown(row, show) && is_found(row)).collect();
     let owners = all.iter().any(|row| row.owner.is_some());
     Ok(html! {
-        @if let Err(paused) = deps.guardrails.check_start() { (widget.message(Tone::Note, &paused.message)) }
+        (paused)
         @for note in &notes { (widget.message(Tone::Note, &said(note))) }
         (tabs(show, &all, context.field("find"), widget))
         @if all.is_empty() { p.soft { "There are no stacks in the state bucket. Stacks appear here after cdkd has deployed them." } }

@@ -1,6 +1,7 @@
 mod forecast;
 mod guardrails;
 mod leftovers;
+mod objecting;
 mod pushes;
 mod schedules;
 mod view;

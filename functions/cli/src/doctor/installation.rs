@@ -47,6 +47,15 @@ pub(super) async fn check(app: &App, place: &Place, flags: &PlaceFlags, findings
 
 async fn bucket(app: &App, place: &Place, findings: &mut Findings<'_>) -> Option<States> {
     let checked: Result<BucketCheck> = app.ask(&Question::Bucket { place: place.clone() }).await;
+    let may_lack = app.installation.may_lack_bucket && place.target.is_none() && place.bucket.is_none();
+    if may_lack && checked.as_ref().is_err_and(|error| error.result == RunResult::BucketNotFound) {
+        findings.add(
+            "state bucket",
+            Good,
+            "this account has no default bucket of cdkd, so Ebb deletes stacks only in other accounts",
+        );
+        return None;
+    }
     let checked = checked.inspect_err(|error| findings.add("state bucket", Failed, &error.message)).ok()?;
     findings.add("state bucket", Good, format!("{} in {}, prefix {}/", checked.bucket, checked.region, checked.prefix));
     checked.warnings.iter().for_each(|warning| findings.add("state bucket", Warning, advice::with_flags(warning)));

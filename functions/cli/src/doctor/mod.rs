@@ -123,6 +123,10 @@ pub(crate) async fn doctor(args: &Args, global: &Global, screen: &Screen) -> Res
     };
     match (until_ctrl_c(checks).await?, args.teardown) {
         (Some(states), true) => trial::run(args, advice::ebb(global), &route, &states, &mut findings).await?,
+        (None, true) if findings.with(Health::Failed) == 0 => {
+            let fix = "run `cdkd bootstrap`, or sign in to a target account and add --app-account";
+            findings.add("teardown", Health::Failed, format!("the test teardown needs a state bucket in this account: {fix}"));
+        }
         (None, true) => {
             findings.add("teardown", Health::Failed, "the test teardown was not started, because a check above has failed")
         }

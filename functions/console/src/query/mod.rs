@@ -13,7 +13,7 @@ mod tests;
 mod ways_back;
 
 use ebb_core::base::text;
-use ebb_core::tell::client::{BucketCheck, Concurrency, FailedCheck, Installation, Place, Question, Reply};
+use ebb_core::tell::client::{BucketCheck, Concurrency, FailedCheck, Installation, Leftovers, Place, Question, Reply};
 use ebb_core::{Arn, Result, RunResult};
 use ebb_runtime::lambda::read;
 use ebb_runtime::places::OpenPlace;
@@ -21,7 +21,7 @@ use ebb_store::conformance;
 use serde_json::{Value, json};
 
 use crate::history::{self, Reach};
-use crate::site::Site;
+use crate::site::{NO_BUCKET, Site, unless_hub};
 use crate::view::due_users;
 use crate::{Deps, schedule};
 
@@ -38,6 +38,7 @@ pub fn installation(var: impl Fn(&str) -> Option<String>) -> Option<Installation
         has_result_topic: text("EBB_HAS_RESULT_TOPIC").as_deref() == Some("1"),
         has_alarm_topic: text("EBB_HAS_ALARM_TOPIC").as_deref() == Some("1"),
         concurrency: text("EBB_AT_ONCE").as_deref().and_then(concurrency),
+        ..Installation::default()
     })
 }
 
@@ -58,14 +59,19 @@ pub async fn handle(payload: Value, installation: &Installation, deps: &Deps) ->
 
 async fn answer(question: Question, installation: &Installation, deps: &Deps) -> Result<Value> {
     Ok(match question {
-        Question::Installation => json!(installation),
+        Question::Installation => {
+            json!(Installation { may_lack_bucket: deps.guardrails.may_lack_bucket(), ..installation.clone() })
+        }
         Question::Stacks { place, dates_for } => json!(stacks::all(&place, dates_for.as_deref(), deps).await?),
         Question::Stack { place, stack, region } => json!(stacks::one(&place, &stack, region.as_deref(), deps).await?),
         Question::DueUsers { place, kept, ms } => json!(due_users(&kept, ms, &Site::open(&place, deps).await?, deps).await?),
         Question::Progress { execution } => json!(progress::of_teardown(&execution, deps).await?),
         Question::Plan { place, stack, run_id } => json!(progress::of_dry_run(&place, &stack, &run_id, deps).await?),
         Question::Leftovers { place, stack, region, filter, dates, knows_previews } => {
-            let site = Site::of(&place, open(&place, region.as_deref(), deps).await?, deps);
+            let Some(opened) = unless_hub(open(&place, region.as_deref(), deps).await, &place, deps)? else {
+                return Ok(json!(Leftovers { notes: vec![NO_BUCKET.to_owned()], ..Leftovers::default() }));
+            };
+            let site = Site::of(&place, opened, deps);
             json!(leftovers::of(&site, stack.as_deref(), region.as_deref(), &filter, dates, knows_previews, deps).await?)
         }
         Question::SweepPlan { input, sweep_id } => json!(sweep_plan::stacks(&input, &sweep_id, deps).await?),

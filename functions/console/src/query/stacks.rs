@@ -5,11 +5,11 @@ use ebb_core::{Result, RunError};
 use ebb_store::try_at_once;
 
 use super::open;
-use crate::site::Site;
+use crate::site::{NO_BUCKET, Site, unless_hub};
 use crate::{Deps, view};
 
 pub(super) async fn all(place: &Place, dates_for: Option<&[String]>, deps: &Deps) -> Result<Stacks> {
-    let site = Site::open(place, deps).await?;
+    let Some(site) = unless_hub(Site::open(place, deps).await, place, deps)? else { return Ok(without_bucket(place, deps)) };
     let (stacks, calls) = tokio::join!(view::stacks(&site, dates_for, deps), view::calls::open(&site, deps));
     let mut stacks = stacks?;
     match calls {
@@ -17,6 +17,19 @@ pub(super) async fn all(place: &Place, dates_for: Option<&[String]>, deps: &Deps
         Err(error) => stacks.notes.push(format!("Ebb cannot tell whether leftovers need attention: {}", error.message)),
     }
     Ok(stacks)
+}
+
+fn without_bucket(place: &Place, deps: &Deps) -> Stacks {
+    let account = deps.settings.account.clone();
+    Stacks {
+        bucket: format!("cdkd-state-{account}"),
+        account,
+        prefix: place.prefix.clone().unwrap_or_else(|| deps.guardrails.default_prefix.clone()),
+        stacks: Vec::new(),
+        warnings: Vec::new(),
+        notes: vec![NO_BUCKET.to_owned()],
+        stuck: Vec::new(),
+    }
 }
 
 pub(super) async fn one(place: &Place, stack: &str, region: Option<&str>, deps: &Deps) -> Result<Vec<FoundStack>> {

@@ -54,7 +54,7 @@ pub(crate) async fn preview(definition: &Definition, installation: &Installation
         starts: start.starts,
         next_start: at,
         deletes: Vec::new(),
-        warnings: Vec::new(),
+        warnings: Vec::from_iter(start.warning_of_confirmations()),
         lines: Vec::new(),
         lines_of_deletes: None,
     };

@@ -1,6 +1,6 @@
 //! One start of a schedule. A teardown is forecast as a sweep that names its stack, so both have the same checks.
 
-use ebb_core::base::nesting;
+use ebb_core::base::{nesting, text};
 use ebb_core::sweep::{Location, Select, Sweep, SweepRequest};
 use ebb_core::tell::schedule::{Definition, Starts};
 use ebb_core::{Millis, Request, Result, RunResult};
@@ -70,6 +70,15 @@ impl Start {
             return Err(RunResult::InvalidRequest.because("the stack is in several regions: set `region`"));
         }
         Ok(())
+    }
+
+    /// A confirmation is meant for one teardown. A schedule repeats it, also after someone has saved that data.
+    pub(super) fn warning_of_confirmations(&self) -> Option<String> {
+        let request = self.request.as_ref().filter(|request| !request.dry_run && !request.confirm_resources.is_empty())?;
+        let names = text::display(&text::first(&request.confirm_resources, 5, ", "));
+        Some(format!(
+            "`confirmResources` lets every start delete {names}, even if someone saves that data later: take the field out"
+        ))
     }
 
     /// Whether it tears down a nested stack alone, which no sweep does.

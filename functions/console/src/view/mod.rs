@@ -7,6 +7,7 @@ mod last_teardown;
 mod leftovers;
 mod notice;
 mod own_resources;
+mod still_chosen;
 mod stored;
 mod today;
 
@@ -22,6 +23,7 @@ use ebb_planner::forecast::Subject;
 use ebb_store::at_once;
 pub(crate) use leftovers::forecast_leftovers;
 use notice::SinceNotice;
+pub(crate) use still_chosen::still_chosen;
 use stored::Stored;
 pub(crate) use stored::root;
 pub(crate) use today::Today;
@@ -37,7 +39,7 @@ use crate::site::Site;
 pub(crate) async fn stacks(site: &Site, dates_for: Option<&[String]>, deps: &Deps) -> Result<Stacks> {
     let (today, running, announced, schedules, latest) = tokio::join!(
         Today::read(site, deps),
-        teardowns(site, deps),
+        teardowns(Some(site), deps),
         announced(site, deps),
         schedule::find(deps),
         Latest::list(deps)
@@ -224,20 +226,4 @@ pub(crate) async fn spared_since(
         spared.extend(words.map(|words| (stack, words.to_owned())));
     }
     Ok(spared)
-}
-
-/// The sweeps that wait, without the stacks that were kept, protected, changed or deleted since their announcement, and
-/// without those that stay with them.
-pub(crate) async fn still_announced(site: &Site, deps: &Deps) -> Result<Vec<Announcement>> {
-    let mut sweeps = announced(site, deps).await?;
-    sweeps.retain(|sweep| sweep.until > deps.services.clock.now());
-    if sweeps.is_empty() {
-        return Ok(sweeps);
-    }
-    let stored = Stored::read(site, deps).await?;
-    for sweep in &mut sweeps {
-        let going = SinceNotice::read(&sweep.sweep, &sweep.stacks, &stored, site, deps).await.still_going(sweep, &stored);
-        sweep.stacks.retain(|row| going.iter().any(|stack| stack.stack == row.stack && stack.region == row.region));
-    }
-    Ok(sweeps)
 }

@@ -102,7 +102,8 @@ impl Retention {
 
 impl Row {
     /// Whether a choice to retain it outlasts the next deployment. People also save data by naming the nested stack that has it.
-    pub(crate) fn is_data_for_choices(&self) -> bool {
+    #[doc(hidden)]
+    pub fn is_data_for_choices(&self) -> bool {
         is_store(&self.resource_type) || self.is_nested_stack()
     }
 }

@@ -176,6 +176,12 @@ impl Guardrails {
         require(is_allowed, Refusal::AllowedRegions, &what)
     }
 
+    /// Whether the installation may serve only other accounts, so that its own needs no state bucket.
+    #[doc(hidden)]
+    pub fn may_lack_bucket(&self) -> bool {
+        !self.target_roles.is_empty() && self.bucket(None, None).is_none()
+    }
+
     pub fn check_target(&self, target: Option<&Target>) -> Result<()> {
         let Some(Target { role_arn, .. }) = target else { return Ok(()) };
         let what = format!("this installation may not assume `roleArn` {}", shown(role_arn));

@@ -84,12 +84,20 @@ impl Since {
         let names = ShortNames::among(stack, data.iter().map(|node| Named::new(&node.id, node.row.construct_path.as_deref())));
         let mut saved = BTreeMap::new();
         for Node { id, row, .. } in data {
-            if spared.chosen.contains_key(id) && spared.requested.contains_key(id) {
+            if spared.is_saved(id) {
                 let name = row.address().ok().filter(|_| !row.is_nested_stack()).unwrap_or(short_id(stack, id));
                 saved.insert(name.to_owned(), format!("{} {}", noun(&row.resource_type), names.of(stack, id)));
             }
         }
         saved
+    }
+}
+
+impl Spared {
+    /// Whether a person has saved the deployed data with this ID.
+    #[doc(hidden)]
+    pub fn is_saved(&self, id: &str) -> bool {
+        self.chosen.contains_key(id) && self.requested.contains_key(id)
     }
 }
 

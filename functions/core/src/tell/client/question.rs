@@ -131,6 +131,10 @@ pub struct Installation {
     pub has_alarm_topic: bool,
     /// 0.1.0 does not say it.
     pub concurrency: Option<Concurrency>,
+    /// Whether it is healthy without a state bucket in its own account.
+    #[doc(hidden)]
+    #[serde(skip_serializing_if = "is_default")]
+    pub may_lack_bucket: bool,
 }
 
 /// The parameters that decide how many workers run at once.

@@ -1,47 +1,52 @@
-//! The widget with sweeps that have announced what they will delete, and with running teardowns.
+//! The widget with the sweeps and the teardowns that run.
+
+mod sweep;
 
 use ebb_core::base::links;
 use ebb_core::request::label;
-use ebb_core::sweep::by_age::how_to_stay;
 use ebb_core::tell::view::actions::RunToStop;
-use ebb_planner::Announcement;
 use ebb_store::at_once;
 
+use crate::announced::sweeps;
 use crate::prelude::*;
-use crate::progress::{Progress, Teardown, bar, teardowns, wait};
+use crate::progress::{MAX_RUNNING, Progress, Teardown, bar, teardowns, wait};
 use crate::stop;
-use crate::view::still_announced;
+use crate::view::still_chosen;
 
 const MAX_ACTIVE: usize = 5;
-const MAX_STACKS: usize = 10;
 
+/// An error of the state bucket costs only details, because a person may need Stop most of all then.
 pub(crate) async fn running(widget: &Widget<'_>, deps: &Deps) -> Result<Markup> {
-    let site = deps.location().await?;
-    let (teardowns, announced) = tokio::try_join!(teardowns(site, deps), still_announced(site, deps))?;
+    let mut errors = Vec::new();
+    let site = or_nothing(deps.location_if_any().await, &mut errors);
+    let (mut teardowns_now, sweeps) = tokio::join!(teardowns(site, deps), sweeps(deps));
+    if let Err(error) = teardowns_now {
+        errors.push(error.message);
+        teardowns_now = teardowns(None, deps).await;
+    }
+    let teardowns = or_nothing(teardowns_now, &mut errors);
+    let mut sweeps = or_nothing(sweeps, &mut errors);
+    sweeps.sort_by_key(|sweep| sweep.notice_until);
+    let mut chosen = Vec::new();
+    if let Some(site) = site {
+        chosen = or_nothing(still_chosen(sweeps.clone(), site, deps).await, &mut errors);
+    }
+    errors.dedup();
     let waits = at_once(teardowns.iter().map(|teardown| waits(teardown, widget, deps)).collect::<Vec<_>>()).await;
     Ok(html! {
-        @if teardowns.is_empty() && announced.is_empty() { p.soft { "Nothing is being deleted, and no sweep has announced anything." } }
-        @for sweep in &announced { (notice(sweep, widget)) }
+        @for error in &errors { (widget.message(Tone::Bad, &format!("something may be missing here: {error}"))) }
+        @if teardowns.is_empty() && sweeps.is_empty() && errors.is_empty() { p.soft { "Nothing is being deleted, and no sweep has announced anything." } }
+        @for one in &sweeps { (sweep::card(one, chosen.iter().find(|chosen| chosen.execution == one.execution), widget)) }
         @for (teardown, waits) in teardowns.iter().zip(&waits) { (card(teardown, waits, widget)) }
+        @if sweeps.len().max(teardowns.len()) >= MAX_RUNNING as usize { p.small.soft { "More may be running. " code { "ebb history" } " shows all." } }
     })
 }
 
-fn notice(sweep: &Announcement, widget: &Widget<'_>) -> Markup {
-    let stacks: Vec<_> = sweep.stacks.iter().chain(&sweep.unlisted).collect();
-    let left: Millis = sweep.until.saturating_sub(widget.now);
-    html! {
-        div.card.note {
-            h3 { (count(stacks.len(), "stack")) " will be deleted " (widget.when(sweep.until)) }
-            p.small.soft { "In " (roughly(left)) ", by the sweep " (sweep.name) ". " (how_to_stay(sweep.sweep.counts_pushes())) }
-            (bullets(&stacks, MAX_STACKS, |stack| html! {
-                b { (text::display(&stack.stack)) } " " span.small.soft { (text::display(&stack.region)) }
-            }))
-            p.links {
-                @if widget.settings.operates { (stop::button(&RunToStop::sweep(&sweep.sweep), widget)) }
-                (execution(&sweep.execution))
-            }
-        }
-    }
+fn or_nothing<T: Default>(read: Result<T>, errors: &mut Vec<String>) -> T {
+    read.unwrap_or_else(|error| {
+        errors.push(error.message);
+        T::default()
+    })
 }
 
 /// Why a teardown waits. The dashboard may assume no role, so it does not see the lock in another account.

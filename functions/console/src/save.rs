@@ -1,0 +1,48 @@
+//! Saves data for good, as `ebb retain` does. The lock-keeper writes the choice.
+
+use ebb_core::request::command::Ebb;
+use ebb_core::tell::client::{Place, RetainAnswer, RetainRequest};
+use ebb_core::tell::payload::KeeperRequest;
+use ebb_core::tell::view::SavingWords;
+use serde_json::json;
+
+use crate::prelude::*;
+use crate::{change, stop};
+
+/// Nothing for a viewer. `resource` is its ID in a request, and `name` what people read.
+pub(crate) fn button(stack: &StackRef, resource: &str, name: &str, widget: &Widget<'_>) -> Markup {
+    let question =
+        format!("Save {} of {} for good? No sweep deletes it after that.", text::display(name), widget.words(stack).title());
+    let action = Action::Save { stack: stack.clone(), resource: resource.to_owned() };
+    html! { @if widget.settings.operates { (widget.after_question("Save", "", &action, &question)) } }
+}
+
+pub(crate) async fn save(stack: &StackRef, resource: &str, widget: &Widget<'_>, deps: &Deps) -> Result<Markup> {
+    let request = RetainRequest {
+        place: Place::default(),
+        stack: stack.stack.clone(),
+        region: Some(stack.region.clone()),
+        resources: vec![resource.to_owned()],
+        dry_run: false,
+    };
+    let RetainAnswer { saving, .. } = match change::ask(&KeeperRequest::Retain(request), deps).await {
+        Ok(answer) => answer,
+        Err(error) => return Err(error.run_result.because(format!("the data is not saved: {}", error.message))),
+    };
+    // The dashboard has buttons in place of the commands.
+    let groups = SavingWords { ebb: &Ebb::default(), request: &json!(stack) }.of(&saving);
+    Ok(html! {
+        h2 { (stack.stack) }
+        p.small.soft { (widget.place(&stack.region)) }
+        @for group in &groups {
+            div.card.(if saving.is_complete() { Tone::Good } else { Tone::Bad }.class()) {
+                h3 { (group.title) }
+                @for entry in &group.entries { p { (entry.text) @for line in &entry.details { br; (line) } } }
+            }
+        }
+        @if !saving.risks.is_empty() { p { (sentence(stop::HOW)) " Then check the data in AWS." } }
+        @if saving.chosen.iter().any(|data| !data.is_leftover) {
+            p { (widget.link("Back to the stack", "", &Action::ShowStack(stack.clone()), Display::Popup)) }
+        }
+    })
+}

@@ -1,0 +1,165 @@
+//! What a person needs to object who has only the dashboard.
+
+use std::sync::Arc;
+
+use ebb_core::ports::Services;
+use ebb_core::record::RECORD_VERSION;
+use ebb_core::request::saving::plan_that_only_saves;
+use ebb_core::stays::kept::Kept;
+use ebb_core::stays::saving::Among;
+use ebb_core::sweep::{Sweep, SweepRequest};
+use ebb_core::tell::client::Installation;
+use ebb_core::{End, Guardrails, Run, RunResult};
+use ebb_store::saving::{Saver, Wish};
+use ebb_testing::SingleAccount;
+use serde_json::{Value, json};
+
+use crate::schedule::preview;
+use crate::testing::{Fixture, T, nightly};
+
+const DAY: u64 = 86_400_000;
+
+async fn show(fixture: &Fixture, action: &str) -> String {
+    fixture.call(json!({"action": action, "stack": "Shop", "region": "us-east-1"}), json!({})).await
+}
+
+/// Starts a sweep that has chosen `Shop` and `Blog` in its first location.
+fn sweep(fixture: &Fixture, notice_hours: u64, mut request: Value) {
+    (request["name"], request["confirm"]) = ("old".into(), "old".into());
+    request["select"] = json!({"olderThan": "1d"});
+    let input = if notice_hours == 0 { request } else { json!({"noticeHours": notice_hours, "request": request}) };
+    let arn = fixture.machines.add("sweep", "tonight", &input, None);
+    let sweep = Sweep::begin(SweepRequest::parse(&input.to_string()).unwrap(), &arn, T, "cdkd").unwrap();
+    let chosen = ["Shop", "Blog"].map(|stack| {
+        json!({"stack": stack, "region": "us-east-1", "group": 0, "level": 0, "after": [], "written": {stack: T - 3 * DAY},
+            "forecast": {"resources": 1, "waves": 1, "seconds": 1}})
+    });
+    let selection = json!({"recordVersion": RECORD_VERSION, "execution": arn, "chosen": chosen, "excluded": [], "warnings": []});
+    fixture.put(&sweep.selection_key(0), &selection);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_sweep_without_a_notice_has_a_card_with_what_is_left() {
+    for operates in [true, false] {
+        let fixture = Fixture::with(operates);
+        fixture.stack("Blog", &json!([]));
+        sweep(&fixture, 0, json!({}));
+        let page = show(&fixture, "running").await;
+        assert!(page.contains("<h3>Deleting 1 stack</h3>") && page.contains("<b>Blog</b>"), "{page}");
+        assert_eq!(page.contains("Stop the sweep old (account 123456789012)?"), operates);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_notice_of_a_sweep_of_leftovers_counts_the_stacks_that_no_one_keeps() {
+    let fixture = Fixture::new();
+    sweep(&fixture, 24, json!({"onlyLeftovers": true}));
+    assert!(show(&fixture, "running").await.contains("The leftovers of 2 stacks will be deleted tomorrow"));
+    fixture.put("ebb/kept/cdkd/Blog/us-east-1.json", &json!(Kept::new(T + 2 * DAY, "Ana", "demo", T)));
+    assert!(show(&fixture, "running").await.contains("The leftovers of 1 stack will be deleted tomorrow"));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_sweep_of_another_account_has_a_card_without_the_namesakes_here() {
+    let fixture = Fixture::new();
+    fixture.stack("Shop", &json!([]));
+    sweep(&fixture, 24, json!({"accountIds": ["210987654321"]}));
+    let page = show(&fixture, "running").await;
+    for words in
+        ["Stacks will be deleted tomorrow", "Stop the sweep old (account 210987654321)?", "It chooses", "ebb watch tonight"]
+    {
+        assert!(page.contains(words) && !page.contains("Shop"), "{words}: {page}");
+    }
+}
+
+fn without_bucket(variables: &[(&str, &str)]) -> Fixture {
+    let mut fixture = Fixture::new();
+    let account = SingleAccount::new(fixture.bucket.clone());
+    account.refuses(Some(RunResult::BucketNotFound.because("no such bucket")));
+    fixture.deps.services = Services { accounts: Arc::clone(&account) as _, ..fixture.deps.services };
+    let var = |name: &str| variables.iter().chain(&[("EBB_APP", "ebb")]).find(|one| one.0 == name).map(|one| one.1.to_owned());
+    fixture.deps.guardrails = Guardrails::from_vars(var).unwrap();
+    fixture
+}
+
+#[tokio::test(start_paused = true)]
+async fn only_an_installation_for_other_accounts_is_healthy_without_a_bucket_but_each_can_stop() {
+    let roles = ("EBB_ALLOWED_TARGET_ROLES", "arn:aws:iam::*:role/ebb-target");
+    for (variables, is_healthy) in [(&[roles][..], true), (&[], false), (&[roles, ("EBB_STATE_BUCKET", "mistyped")], false)] {
+        let fixture = without_bucket(variables);
+        sweep(&fixture, 0, json!({"accountIds": ["210987654321"]}));
+        for widget in ["stacks", "running", "leftovers"] {
+            assert_eq!(!show(&fixture, widget).await.contains("such bucket"), is_healthy, "{widget} {variables:?}");
+        }
+        assert!(show(&fixture, "running").await.contains("Stop the sweep old"));
+    }
+}
+
+fn deploy(fixture: &Fixture, stack: &str, resources: &[(&str, &str)]) {
+    let mut state = json!({"version": 9, "stackName": stack, "region": "us-east-1", "lastModified": T - DAY, "outputs": {}});
+    for (id, resource_type) in resources {
+        state["resources"][id] = json!({"physicalId": id, "resourceType": resource_type, "dependencies": [], "properties": {}});
+    }
+    fixture.put(&format!("cdkd/{stack}/us-east-1/state.json"), &state);
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_page_of_a_stack_shows_what_is_saved_and_offers_to_save_the_rest() {
+    let fixture = Fixture::new();
+    let table = "AWS::DynamoDB::Table";
+    deploy(&fixture, "Shop", &[("Orders", table), ("Carts", table), ("Child", "AWS::CloudFormation::Stack")]);
+    deploy(&fixture, "Shop~Child", &[("Bills", table)]);
+    let retain_resources = vec!["Orders".to_owned(), "Child".to_owned()];
+    let run = Run { stack: "Shop".into(), region: "us-east-1".into(), retain_resources, ..ebb_testing::run() };
+    let bucket = &*fixture.bucket;
+    let saver = Saver { bucket, clock: &*fixture.deps.services.clock, ignored: &fixture.deps.guardrails.ignored_prefixes };
+    assert!(saver.save(&Wish::read(bucket, &run, Among::Both).await.unwrap()).await.unwrap().is_complete());
+
+    let page = show(&fixture, "showStack").await;
+    let (saved, deleted) = page.split_once("Saved for good").unwrap().1.split_once("Deleted with their contents").unwrap();
+    assert!(saved.contains("Orders") && saved.contains("Bills") && !saved.contains("Carts"), "{saved}");
+    assert!(deleted.contains("Save Carts of Shop in us-east-1 (account 123456789012) for good?"), "{deleted}");
+    assert_eq!(page.matches(">Save<").count(), 1);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_viewer_cannot_save_and_an_unreadable_answer_is_not_saved() {
+    let save = json!({"action": "save", "stack": "Shop", "region": "us-east-1", "resource": "Orders"});
+    let viewer = Fixture::with(false);
+    assert!(
+        viewer.call(save.clone(), json!({})).await.contains("only shows") && viewer.machines.calls.lock().unwrap().is_empty()
+    );
+    assert!(Fixture::new().call(save, json!({})).await.contains("The data is not saved"));
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_history_has_no_execution_that_has_only_kept_or_saved() {
+    let objection = json!({"requestedBy": "210987654321", "request": {"objection": {}}});
+    let bound = |plan: &str| json!({"stack": "Shop", "confirm": "Shop", "plan": plan});
+    for (input, status, is_shown) in [
+        (objection.clone(), "SUCCEEDED", false),
+        (objection, "FAILED", true),
+        (bound(&plan_that_only_saves()), "FAILED", false),
+        (bound("20261217T133100000Z-1a2b3c4d"), "FAILED", true),
+    ] {
+        let fixture = Fixture::new();
+        fixture.machines.add(
+            "teardown",
+            "x",
+            &input,
+            Some(End { status: status.into(), output: None, error: None, cause: None }),
+        );
+        assert_eq!(!show(&fixture, "ended").await.contains("No teardown has ended"), is_shown, "{input}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_schedule_with_a_confirmation_gets_a_warning() {
+    let fixture = Fixture::new();
+    fixture.stack("Shop", &json!([]));
+    for (field, warns) in [("confirmResources", true), ("retainResources", false)] {
+        let schedule = nightly(&json!({"stack": "Shop", "confirm": "Shop", field: ["Queue"]}));
+        let lines = preview(&schedule.definition, &Installation::default(), &fixture.deps).await.unwrap().lines;
+        assert_eq!(lines.concat().contains("lets every start delete Queue, even if someone saves"), warns, "{lines:?}");
+    }
+}
