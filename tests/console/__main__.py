@@ -10,14 +10,18 @@ import time
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
-sys.path[:0] = [str(HERE), str(HERE.parent), str(HERE.parent / "screenshots")]
+sys.path[:0] = [str(HERE), str(HERE.parent), str(HERE.parent / "screenshots"), str(HERE.parent / "e2e")]
 
 from server import served  # noqa: E402
-from stage import stage  # noqa: E402
+from stage import TARGET, stage  # noqa: E402
 
 
 def main() -> int:
     print("Starting an emulated AWS with Ebb and some stacks. This takes about a minute.", flush=True)
+    if "--test" in sys.argv:
+        from objection import object_in_browser
+
+        object_in_browser(TARGET / "console")
     with stage() as emulator, served(emulator) as address:
         if "--test" in sys.argv or "--pictures" in sys.argv:
             from browser import pictures, walk

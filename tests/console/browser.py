@@ -76,7 +76,7 @@ def walk(address: str) -> int:
         page.see("Keep Preview-PR-1202-fix-login", "#popup")
         page.fill(days="14", who="Ana <b>", why="<img src=x onerror=alert(1)>")
         page.click("Keep", "#popup")
-        page.see("Preview-PR-1202-fix-login is kept until", "#popup")
+        page.see("Preview-PR-1202-fix-login in us-east-1 is kept until", "#popup")
         page.close()
         page.see("Ana <b>: <img src=x onerror=alert(1)>")
 
@@ -100,14 +100,14 @@ def walk(address: str) -> int:
 
         page.see("Finished-Orders", LEFTOVERS)
         page.click("Dismiss", LEFTOVERS)
-        page.see("Remove Finished-Orders from this list?", "#question")
+        page.see("That hides it and saves it for good", "#question")
         page.click("Yes", "#question")
         page.see("Resources 0", LEFTOVERS)
 
         page.click("Stop", row="Shop")
-        page.see("Stop Shop?", "#question")
+        page.see("Stop the teardown of Shop", "#question")
         page.click("Yes", "#question")
-        page.see("The teardown is stopped", "#popup")
+        page.see("Stopped the teardown of Shop", "#popup")
         page.close()
         page.wait(r"/Shop us-east-1 · 0+\s+Stopped/.test(document.body.innerText)")
     print("The page works.")

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 import threading
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
@@ -15,8 +15,8 @@ PAGE = Path(__file__).with_name("page.html")
 
 
 @contextmanager
-def served(emulator: Emulator, port: int = 0) -> Iterator[str]:
-    """Serve the page on this machine only; yields its address."""
+def served(emulator: Emulator, port: int = 0, invoke: Callable[[str, object], object] | None = None) -> Iterator[str]:
+    """Serve the page on this machine only; yields its address. `invoke` calls a function with the rights of one person."""
 
     class Handler(BaseHTTPRequestHandler):
         def do_GET(self) -> None:
@@ -31,7 +31,7 @@ def served(emulator: Emulator, port: int = 0) -> Iterator[str]:
 
         def do_POST(self) -> None:
             asked = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
-            self.answer(json.dumps(emulator.invoke(asked["endpoint"], asked["event"])).encode())
+            self.answer(json.dumps((invoke or emulator.invoke)(asked["endpoint"], asked["event"])).encode())
 
         def answer(self, body: bytes, kind: str = "application/json") -> None:
             self.send_response(200)
