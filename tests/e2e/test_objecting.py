@@ -70,7 +70,9 @@ def test_an_operator_in_ebbs_account(app, tmp_path):
     with night.notice() as notice:
         assert ebb.shell(night.command(notice, "keep", "1-Api")).code == 0
         assert only_operator.shell(night.command(notice, "retain", "2-Web")).out.startswith(f"Saved (account {ACCOUNT})")
-        assert only_operator.shell(night.command(notice, "retain", "1-Data")).code == 0, "each printed name is that of data"
+        of_data = night.command(notice, "retain", "1-Data")
+        assert of_data.startswith("ebb retain Home-1-Data Users Uploads Token --"), "only its pool saves a group"
+        assert only_operator.shell(of_data).code == 0
     with night.notice(tidy=True) as notice:
         assert only_operator.shell(night.command(notice, "retain", "2-Data", only="Orders")).code == 0
     night.check()

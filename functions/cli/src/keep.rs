@@ -100,7 +100,8 @@ impl NamedStacks {
         let fix =
             if may_be_gone { format!(". If that is no misspelling, name only {}", others.join(" ")) } else { String::new() };
         let commands = errors.iter().flat_map(|error| error.commands.clone()).collect();
-        Err(Error { commands, ..Error::of(first.result, format!("{lead}{}{fix}", all.join("; "))) })
+        let message = format!("{lead}{}{fix}", all.join("; ")).replace("?. ", "? ");
+        Err(Error { commands, ..Error::of(first.result, message) })
     }
 
     /// With several stacks, one that fails does not stop the others.

@@ -121,8 +121,9 @@ pub(crate) async fn doctor(args: &Args, global: &Global, screen: &Screen) -> Res
             Route::ByEvent(_) => check_answer(args, &route, &mut findings).await?,
         })
     };
-    match (until_ctrl_c(checks).await?, args.teardown) {
-        (Some(states), true) => trial::run(args, advice::ebb(global), &route, &states, &mut findings).await?,
+    let states = until_ctrl_c(checks).await?;
+    match (&states, args.teardown) {
+        (Some(states), true) => trial::run(args, advice::ebb(global), &route, states, &mut findings).await?,
         (None, true) if findings.with(Health::Failed) == 0 => {
             let fix = "run `cdkd bootstrap`, or sign in to a target account and add --app-account";
             findings.add("teardown", Health::Failed, format!("the test teardown needs a state bucket in this account: {fix}"));
@@ -139,7 +140,7 @@ pub(crate) async fn doctor(args: &Args, global: &Global, screen: &Screen) -> Res
         _ => (1, format!("{} failed", count(failed, "check"))),
     };
     screen.heading(Tone::of(code), sentence(&message));
-    if !args.teardown && failed == 0 {
+    if !args.teardown && failed == 0 && states.is_some() {
         screen.text("", "To test a real teardown, add --teardown. It creates a small, free stack and lets Ebb delete it.");
     }
     let result = if failed == 0 { "Passed" } else { "Failed" };

@@ -3,7 +3,7 @@
 use ebb_core::StackRef;
 use ebb_core::tell::client::{Next, Place};
 use ebb_core::tell::objection::{KeepOfStack, KeepWish, MAX_STACKS, Notice, Objection, Trouble};
-use ebb_core::tell::view::actions::{StackWords, with_account};
+use ebb_core::tell::view::actions::StackWords;
 
 use super::{NamedStacks, tell};
 use crate::advice::with_flags;
@@ -28,7 +28,7 @@ pub(super) async fn keep(
     let account = sender.caller.account.as_str();
     let mut wrong_names = Vec::new();
     for Trouble { result, message } in &answer.wrong_names {
-        wrong_names.push(Error::of(*result, with_account(&with_flags(message), account)));
+        wrong_names.push(Error::of(*result, format!("in account {account}, {}", with_flags(message))));
     }
     named.refuse_wrong_names(&wrong_names, &answer.stacks)?;
     let mut code = 0;

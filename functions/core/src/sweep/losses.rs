@@ -1,13 +1,14 @@
 //! The data that a notice names, as far as the states show it, and the data that a teardown has deleted.
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 
 use crate::base::page::count;
 use crate::base::text;
 use crate::record::leftovers::{Entry, LOG_GROUP, Sort, noun};
 use crate::request::label::{Named, ShortNames};
+use crate::stays::rule::{Link, Links};
 use crate::teardown::effects::{EffectGroup, EffectKind};
-use crate::{Graph, RunRecord, Status};
+use crate::{Graph, Run, RunRecord, Status};
 
 /// The result of a stack in a sweep has 2 KiB.
 const MAX_DELETED_BYTES: usize = 600;
@@ -30,11 +31,11 @@ impl Losses {
 }
 
 /// Every resource of `graph` that loses data. Log groups are last.
-pub fn losses(stack: &str, graph: &Graph, effects: &[EffectGroup]) -> Losses {
+pub fn losses(run: &Run, graph: &Graph, effects: &[EffectGroup]) -> Losses {
+    let stack = run.stack.as_str();
     let names =
         ShortNames::among(stack, graph.nodes().iter().map(|node| Named::new(&node.id, node.row.construct_path.as_deref())));
-    let stores = graph.nodes().iter().filter(|node| node.row.is_data_for_choices() && node.row.resource_type != LOG_GROUP);
-    let stores: BTreeSet<&str> = stores.map(|node| node.id.as_str()).collect();
+    let stores = stores_of(graph, &run.region);
     let mut losses = Losses::default();
     let mut data = Vec::new();
     let mut logs = Vec::new();
@@ -47,12 +48,28 @@ pub fn losses(stack: &str, graph: &Graph, effects: &[EffectGroup]) -> Losses {
             if !list.contains(&loss) {
                 list.push(loss);
             }
-            if stores.contains(one.id.as_str()) {
-                losses.offer(names.of(stack, &one.id));
+            if let Some(store) = stores.get(one.id.as_str()) {
+                losses.offer(names.of(stack, store));
             }
         }
     }
     Losses { in_words: [data, logs].concat(), ..losses }
+}
+
+/// By ID, what a person has to save so that a resource stays: the data itself, or for example the user pool of a group.
+fn stores_of<'a>(graph: &'a Graph, region: &str) -> BTreeMap<&'a str, &'a str> {
+    let nodes = graph.nodes();
+    let links = Links::among(nodes, region);
+    let mut stores = BTreeMap::new();
+    for (n, node) in nodes.iter().enumerate() {
+        if node.row.is_data_for_choices() && node.row.resource_type != LOG_GROUP {
+            for item in links.from(n, Link::Item) {
+                stores.entry(nodes[item].id.as_str()).or_insert(node.id.as_str());
+            }
+            stores.insert(node.id.as_str(), node.id.as_str());
+        }
+    }
+    stores
 }
 
 /// The data that the run has deleted, such as `table Orders`. Log groups are counted, and so is what finds no room.

@@ -102,7 +102,7 @@ impl Candidates<'_> {
         let names_all = self.sweep.notice_until.is_some() || is_cut(&lost_data);
         let inside = Inside {
             lost_data,
-            losses: if names_all { losses(&run.stack, &survey.graph, &effects) } else { Losses::default() },
+            losses: if names_all { losses(&run, &survey.graph, &effects) } else { Losses::default() },
             short_names: names_in(&ties, &run, &survey.graph, &seen),
             sharers,
             fillers: fillers(&run, &seen),
