@@ -32,9 +32,10 @@ fn an_event_says_what_its_output_says() {
     let of_sweep = event("sweep", &json!({"request": {"name": "tidy", "onlyLeftovers": true}}), &output);
     output["saving"] = json!({"problems": ["the stack has no resource and no leftover with the name Oders"]});
     let of_teardown = event("teardown", &json!({"stack": "Shop", "ifExists": true, "retainResources": ["Oders"]}), &output);
-    for field in ["warnings", "more", "stillInAws"] {
+    for field in ["warnings", "stillInAws"] {
         assert_eq!((&of_sweep[field], &of_teardown[field]), (&output[field], &output[field]));
     }
+    assert!(of_sweep["moreWarnings"] == 2 && of_teardown["moreWarnings"] == 2);
     assert_eq!(of_teardown["saving"], output["saving"]);
     assert_eq!((&of_sweep["onlyLeftovers"], &of_teardown["onlyLeftovers"]), (&json!(true), &Value::Null));
 }

@@ -6,7 +6,6 @@ use serde_json::Value;
 use super::calls::Calls;
 use super::mail::Mail;
 use super::{Detail, Finished, Known, Notification, Subject, interrupted, output, owners, quiet_sweep, request, subject};
-use crate::base::fit::More;
 use crate::base::json::is_default;
 use crate::base::text;
 use crate::record::leftovers::Tally;
@@ -51,13 +50,12 @@ pub struct SweepDetail {
     /// The most important warnings.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub warnings: Vec<String>,
+    /// How many entries `warnings` lacks.
+    pub more_warnings: Option<usize>,
     /// What it has left in AWS.
     #[doc(hidden)]
     #[serde(skip_serializing_if = "Tally::is_empty")]
     pub still_in_aws: Tally,
-    /// How many entries `warnings` lacks.
-    #[serde(skip_serializing_if = "More::is_empty")]
-    pub more: More,
 }
 
 impl Finished {
@@ -90,10 +88,9 @@ pub(super) fn notification(finished: &Finished, ebb: &Ebb, input: &Value, known:
         unreadable_accounts,
         warnings,
         still_in_aws,
-        mut more,
         ..
     } = output.clone();
-    more.retain(|list, _| list == "warnings");
+    let more_warnings = output.more.get("warnings").copied();
     let only_leftovers = is_of_leftovers(request(input));
     let mut reports: Vec<String> = locations.iter().filter_map(|location| location.report.as_ref()?.url.clone()).collect();
     let only_report = reports.pop().filter(|_| reports.is_empty());
@@ -108,7 +105,7 @@ pub(super) fn notification(finished: &Finished, ebb: &Ebb, input: &Value, known:
         only_leftovers,
         warnings,
         still_in_aws,
-        more,
+        more_warnings,
     };
     let end = RunOutput { next_step, crash, ..RunOutput::new(result, message) };
     let commands = Commands::of_input(ebb.clone(), &finished.input, &finished.execution, finished.started_at);

@@ -44,7 +44,7 @@ pub struct TeardownDetail {
     /// The first resources that could not be deleted.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub left: Vec<LeftResource>,
-    /// How many entries `left` and `warnings` lack.
+    /// How many entries `left` lacks.
     #[serde(skip_serializing_if = "More::is_empty")]
     pub more: More,
     /// Where the report is.
@@ -55,6 +55,8 @@ pub struct TeardownDetail {
     /// The most important warnings.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub warnings: Vec<String>,
+    /// How many entries `warnings` lacks.
+    pub more_warnings: Option<usize>,
     /// What it has left in AWS.
     #[doc(hidden)]
     #[serde(skip_serializing_if = "Tally::is_empty")]
@@ -80,7 +82,8 @@ pub(super) fn notification(finished: &Finished, ebb: &Ebb, input: &Value, known:
         counts: output.counts,
         owner: output.owner.clone(),
         left: output.left.clone(),
-        more: output.more.clone().into_iter().filter(|(list, _)| ["left", "warnings"].contains(&list.as_str())).collect(),
+        more: output.more.get("left").map(|left| ("left".to_owned(), *left)).into_iter().collect(),
+        more_warnings: output.more.get("warnings").copied(),
         only_leftovers: is_of_leftovers(request(input)),
         warnings: output.warnings.clone(),
         kinds_of_warnings: output.kinds_of_warnings.clone(),
