@@ -46,7 +46,7 @@ pub async fn write(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey, kept:
     let before = bucket.get(&key.kept()).await?;
     match before.as_ref().map(|object| Kept::parse(&object.body)) {
         Some(Some(longer)) if longer.until > kept.until => {
-            return Ok(KeepAnswer { keeping: Keeping::KeptLonger(longer), lock_owner: None });
+            return unless_too_late(Keeping::KeptLonger(longer), bucket, clock, key).await;
         }
         Some(None) if unread == UnreadKeep::Leave => {
             return Err(Refusal::Kept.because(format!(
@@ -60,9 +60,14 @@ pub async fn write(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey, kept:
     let written = if_unchanged::write_json(bucket, clock, &key.kept(), &kept, etag.as_deref()).await;
     written.map_err(|error| error.run_error(&key.kept()))?;
     tracing::info!(stack = %key.stack, region = %key.region, until = kept.until, "kept");
+    unless_too_late(Keeping::Kept(kept), bucket, clock, key).await
+}
+
+/// The longer keep of someone else may have come too late as well.
+async fn unless_too_late(keeping: Keeping, bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey) -> Result<KeepAnswer> {
     let lock = bucket.get(&key.lock()).await?;
     let lock = lock.filter(|lock| Reading::of(&lock.body).is_of_a_teardown(clock.now(), lock.date));
-    let keeping = if lock.is_some() { Keeping::TooLate(kept) } else { Keeping::Kept(kept) };
+    let keeping = if lock.is_some() { Keeping::TooLate(keeping.kept().clone()) } else { keeping };
     Ok(KeepAnswer { keeping, lock_owner: lock.map(|lock| HeldLock::of(&lock, clock.now()).owner) })
 }
 

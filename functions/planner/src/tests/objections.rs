@@ -80,12 +80,14 @@ async fn a_wrong_name_changes_nothing_and_fails_no_execution() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_late_keep_names_the_teardown() {
+async fn a_late_keep_names_the_teardown_also_after_a_longer_one() {
     let fixture = shop();
     let teardown = run("Shop", "us-east-1", json!({}));
     fixture.put_lock(&key("Shop"), &teardown, None);
-    let answer = object(&fixture, keep(&["Shop"], 1)).await["keeps"][0]["answer"].take();
-    assert_eq!((&answer["result"], &answer["lockOwner"]), (&json!("TooLate"), &json!(teardown.owner)));
+    for days in [7, 1] {
+        let answer = object(&fixture, keep(&["Shop"], days)).await["keeps"][0]["answer"].take();
+        assert_eq!((&answer["result"], &answer["lockOwner"]), (&json!("TooLate"), &json!(teardown.owner)));
+    }
 }
 
 #[tokio::test(start_paused = true)]
