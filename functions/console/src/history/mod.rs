@@ -18,7 +18,7 @@ use ebb_core::tell::client::{Attention, DESCRIBES_AT_ONCE, History, HistoryFilte
 use ebb_core::tell::notification::{Finished, Subject, notification};
 use ebb_core::tell::objection::is_objection;
 use ebb_core::tell::schedule::Stamp;
-use ebb_core::{Execution, Millis, Result, RunResult};
+use ebb_core::{Execution, Millis, RequestOption, Result, RunResult};
 use ebb_store::try_at_once;
 pub(crate) use latest::Latest;
 use listing::Listing;
@@ -91,6 +91,7 @@ pub(crate) async fn page(filter: &HistoryFilter, after: Option<&Position>, reach
     since::close_failures(&mut runs, reach, deps).await;
     calls::renew(&mut runs, reach, deps).await;
     since::close_failures(&mut refused_plans, reach, deps).await;
+    refused_plans.retain(|plan| !runs.iter().any(|run| saves_after(run, plan)));
     // A command for several stacks makes refused plans on its way to their order. Their stacks are gone afterwards.
     runs.extend(refused_plans.into_iter().filter(|run| matches!(run.attention, Some(Attention::Open | Attention::Spared))));
     page.runs = runs.into_iter().map(HistoryRun::without_external_ids).collect();
@@ -135,7 +136,7 @@ async fn read(listed: &ListedExecution, deps: &Deps) -> Result<Option<Arc<Known>
 async fn describe(arn: &str, ended_at: Millis, deps: &Deps) -> Result<Option<(Known, Knowledge)>> {
     let Some(execution) = deps.services.executions.describe(arn).await? else { return Ok(None) };
     let Some(mut run) = HistoryRun::begun(arn, &execution, &deps.guardrails) else { return Ok(None) };
-    if only_protects(&run, &execution) {
+    if is_no_run(&execution) {
         return Ok(None);
     }
     let stamp = Stamp::read(&execution.input);
@@ -163,8 +164,16 @@ async fn describe(arn: &str, ended_at: Millis, deps: &Deps) -> Result<Option<(Kn
     Ok(Some((Known { run, digest, stamp, teardown, owners }, knowledge)))
 }
 
-/// Such an execution is no teardown. After a refused plan, the history has that plan. It shows an objection only if that has failed.
-fn only_protects(run: &HistoryRun, execution: &Execution) -> bool {
-    let has_failed = execution.end.as_ref().is_some_and(|end| end.status != "SUCCEEDED");
-    run.request["plan"] == plan_that_only_saves() || is_objection(&execution.input) && !has_failed
+/// An objection is no teardown, so the history shows it only if it has failed.
+fn is_no_run(execution: &Execution) -> bool {
+    is_objection(&execution.input) && execution.end.as_ref().is_none_or(|end| end.status == "SUCCEEDED")
+}
+
+/// Whether the command has started `run` to save the data of its refused `plan`. That run meets the same refusal, and has the caller.
+fn saves_after(run: &HistoryRun, plan: &HistoryRun) -> bool {
+    run.request["plan"] == plan_that_only_saves()
+        && run.started_at >= plan.started_at
+        && run.result == plan.result
+        && run.stack.as_ref().zip(plan.stack.as_ref()).is_some_and(|(one, other)| one.may_be(other))
+        && run.request[RequestOption::RetainResources] == plan.request[RequestOption::RetainResources]
 }

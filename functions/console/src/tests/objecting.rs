@@ -8,7 +8,7 @@ use ebb_core::request::saving::plan_that_only_saves;
 use ebb_core::stays::kept::Kept;
 use ebb_core::stays::saving::Among;
 use ebb_core::sweep::{Sweep, SweepRequest};
-use ebb_core::tell::client::Installation;
+use ebb_core::tell::client::{Installation, PLAN_OF_TEARDOWN};
 use ebb_core::{End, Guardrails, Run, RunResult};
 use ebb_store::saving::{Saver, Wish};
 use ebb_testing::SingleAccount;
@@ -133,15 +133,9 @@ async fn a_viewer_cannot_save_and_an_unreadable_answer_is_not_saved() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn the_history_has_no_execution_that_has_only_kept_or_saved() {
+async fn the_history_shows_an_objection_only_if_it_has_failed() {
     let objection = json!({"requestedBy": "210987654321", "request": {"objection": {}}});
-    let bound = |plan: &str| json!({"stack": "Shop", "confirm": "Shop", "plan": plan});
-    for (input, status, is_shown) in [
-        (objection.clone(), "SUCCEEDED", false),
-        (objection, "FAILED", true),
-        (bound(&plan_that_only_saves()), "FAILED", false),
-        (bound("20261217T133100000Z-1a2b3c4d"), "FAILED", true),
-    ] {
+    for (input, status, is_shown) in [(objection.clone(), "SUCCEEDED", false), (objection, "FAILED", true)] {
         let fixture = Fixture::new();
         fixture.machines.add(
             "teardown",
@@ -161,5 +155,22 @@ async fn a_schedule_with_a_confirmation_gets_a_warning() {
         let schedule = nightly(&json!({"stack": "Shop", "confirm": "Shop", field: ["Queue"]}));
         let lines = preview(&schedule.definition, &Installation::default(), &fixture.deps).await.unwrap().lines;
         assert_eq!(lines.concat().contains("lets every start delete Queue, even if someone saves"), warns, "{lines:?}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_refused_command_that_saves_is_one_run() {
+    let refusal = Some(json!({"result": "Refused", "refusal": "Kept", "stack": "Shop", "region": "us-east-1"}).to_string());
+    let end = |status: &str| Some(End { status: status.into(), output: refusal.clone(), error: None, cause: refusal.clone() });
+    let plan = json!({"stack": "Shop", "dryRun": true, "retainResources": ["Orders"], "Comment": PLAN_OF_TEARDOWN});
+    let saving = json!({"stack": "Shop", "confirm": "Shop", "retainResources": ["Orders"], "plan": plan_that_only_saves()});
+    let both = [("console-plan-Shop-1a2b", plan, end("SUCCEEDED")), ("Shop-3c4d", saving, end("FAILED"))];
+    for executions in [&both[..], &both[..1], &both[1..]] {
+        let fixture = Fixture::new();
+        fixture.stack("Shop", &json!([]));
+        for (name, input, end) in executions {
+            fixture.machines.add("teardown", name, input, end.clone());
+        }
+        assert_eq!(show(&fixture, "ended").await.matches("<b>Shop</b>").count(), 1, "{executions:?}");
     }
 }
