@@ -33,7 +33,7 @@ def test_a_kept_stack_is_refused_until_it_is_released(app: App, operator: Dashbo
     stack = small(app)
     form = operator.press(operator.show("Stacks"), "Keep", stack.name)
     assert "Nothing was changed" in operator.press(form, "Keep", days="7").text
-    assert f"{stack.name} is kept until" in operator.press(form, "Keep", days="7", who="Ana", why="load test").text
+    assert f"{stack.name} in {REGION} is kept until" in operator.press(form, "Keep", days="7", who="Ana", why="load test").text
     assert "By Ana: load test." in operator.show("Stacks", find=stack.name).text
 
     found = app.tear_down(stack.name)
@@ -78,7 +78,7 @@ def test_a_person_stops_a_teardown(fast_app: App, small: Callable[..., seed.Stac
     execution = fast_app.start({"stack": stack.name, "region": REGION, "confirm": stack.name})
     delete.wait()
     running = until(lambda: (shown := operator.show("Running")) and f"of {len(stack.rows)} deleted" in shown.text and shown)
-    assert "The teardown is stopped." in operator.call({"action": "stop", "execution": execution}, {}, {}).text
+    assert "Stopped the teardown of" in operator.call({"action": "stop", "execution": execution}, {}, {}).text
     assert running.button("Stop") and fast_app.emulator.wait(execution)["status"] == "ABORTED"
     until(lambda: fast_app.lock(stack.name) is None)
     delete.release()

@@ -131,7 +131,7 @@ impl Contents {
         Ok(data.into_iter().map(|node| node.id).filter(|id| spared.is_saved(id)).collect())
     }
 
-    fn lists(&self, saved: &BTreeSet<String>, widget: &Widget<'_>) -> Markup {
+    fn lists(&self, saved: &BTreeSet<String>, warning: Option<Markup>, widget: &Widget<'_>) -> Markup {
         let others = Vec::from_iter(self.with_data.iter().filter(|row| !self.with_contents.contains(row)).cloned());
         let lists = [
             ("Can have data", &others),
@@ -139,8 +139,10 @@ impl Contents {
             ("Stays in AWS, by its deletion policy", &self.retained),
         ];
         let all = lists.iter().flat_map(|(_, rows)| rows.iter());
+        let title_of_saved = if warning.is_some() { "Chosen, but perhaps not safe yet" } else { "Saved for good" };
         html! {
-            (list("Saved for good", all.filter(|row| saved.contains(&row.id)), |_| html! {}))
+            @if let Some(warning) = warning { (warning) }
+            (list(title_of_saved, all.filter(|row| saved.contains(&row.id)), |_| html! {}))
             @for (title, rows) in lists {
                 (list(title, rows.iter().filter(|row| !saved.contains(&row.id)), |row| self.button(row, widget)))
             }
@@ -168,6 +170,10 @@ impl Contents {
 pub(crate) async fn show(stack: &StackRef, widget: &Widget<'_>, deps: &Deps) -> Result<Markup> {
     let contents = Contents::read(stack, deps).await?;
     let (users, saved) = tokio::join!(users(&contents, deps), contents.saved(deps));
+    let mut warning = None;
+    if saved.as_ref().is_ok_and(|saved| !saved.is_empty()) {
+        warning = save::warning_of_teardown(stack, deps.location().await?, widget).await;
+    }
     let time = contents.time.as_ref().map(|time| (roughly(*time), "a teardown usually takes")).ok();
     let facts = [
         Some((contents.resources().to_string(), if contents.resources() == 1 { "resource" } else { "resources" })),
@@ -189,7 +195,7 @@ pub(crate) async fn show(stack: &StackRef, widget: &Widget<'_>, deps: &Deps) -> 
             Err(error) => (widget.message(Tone::Note, &format!("Ebb cannot tell which stacks use it: {}", error.message))),
         }
         @if let Err(error) = &saved { (widget.message(Tone::Note, &format!("Ebb cannot tell what is saved: {}", error.message))) }
-        (contents.lists(&saved.unwrap_or_default(), widget))
+        (contents.lists(&saved.unwrap_or_default(), warning, widget))
     })
 }
 

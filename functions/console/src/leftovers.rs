@@ -1,7 +1,7 @@
 //! The widget with what teardowns have left in AWS, by teardown, the newest first.
 
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_core::RunOutput;
 use ebb_core::record::leftovers::{EXPOSED_TO_PUSH, Entry, Kind, is_console_link};
@@ -86,7 +86,12 @@ pub(crate) async fn leftovers(show: Tab, context: &Context, widget: &Widget<'_>,
     let notes = forecast_leftovers(&mut all, Dates::Exact, location, deps).await?;
     let mut teardowns = teardowns(&all, show, &context.field("find").to_lowercase());
     let hidden = shorten(&mut teardowns);
+    let saved = teardowns.iter().flat_map(|teardown| &teardown.found).filter(|left| left.entry.is_saved());
+    let with_saved: BTreeSet<&StackRef> = saved.map(|left| &left.stack).collect();
+    let checks: Vec<_> = with_saved.into_iter().map(|stack| save::warning_of_teardown(stack, location, widget)).collect();
+    let warnings = ebb_store::at_once(checks).await;
     Ok(html! {
+        @for warning in warnings.iter().flatten() { (warning) }
         @for error in lists.iter().filter_map(|of| of.list.as_ref().err()) { (widget.message(Tone::Bad, &text::display(&format!("some leftovers may be missing here: {error}")))) }
         @for note in &notes { (widget.message(Tone::Note, &said(note))) }
         (tabs(show, &all, context.field("find"), widget))

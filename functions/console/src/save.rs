@@ -7,6 +7,7 @@ use ebb_core::tell::view::SavingWords;
 use serde_json::json;
 
 use crate::prelude::*;
+use crate::site::Site;
 use crate::{change, stop};
 
 /// Nothing for a viewer. `resource` is its ID in a request, and `name` what people read.
@@ -15,6 +16,17 @@ pub(crate) fn button(stack: &StackRef, resource: &str, name: &str, widget: &Widg
         format!("Save {} of {} for good? No sweep deletes it after that.", text::display(name), widget.words(stack).title());
     let action = Action::Save { stack: stack.clone(), resource: resource.to_owned() };
     html! { @if widget.settings.operates { (widget.after_question("Save", "", &action, &question)) } }
+}
+
+/// For a page that shows saved data of the stack. `None` unless a teardown may be running.
+pub(crate) async fn warning_of_teardown(stack: &StackRef, site: &Site, widget: &Widget<'_>) -> Option<Markup> {
+    let name = text::display(&stack.stack);
+    let lead = match site.has_teardown(stack, widget.now).await {
+        Ok(false) => return None,
+        Ok(true) => format!("a teardown of {name} is running"),
+        Err(_) => format!("Ebb cannot tell whether a teardown of {name} is running"),
+    };
+    Some(widget.message(Tone::Bad, &format!("{lead}. It can still delete what someone has saved since its start. {}", stop::HOW)))
 }
 
 pub(crate) async fn save(stack: &StackRef, resource: &str, widget: &Widget<'_>, deps: &Deps) -> Result<Markup> {
@@ -41,7 +53,7 @@ pub(crate) async fn save(stack: &StackRef, resource: &str, widget: &Widget<'_>, 
             }
         }
         @if !saving.risks.is_empty() { p { (sentence(stop::HOW)) " Then check the data in AWS." } }
-        @if saving.chosen.iter().any(|data| !data.is_leftover) {
+        @if saving.risks.is_empty() && saving.chosen.iter().any(|data| !data.is_leftover) {
             p { (widget.link("Back to the stack", "", &Action::ShowStack(stack.clone()), Display::Popup)) }
         }
     })

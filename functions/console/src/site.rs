@@ -2,8 +2,9 @@
 
 use std::sync::Arc;
 
+use ebb_core::lock::Reading;
 use ebb_core::tell::client::Place;
-use ebb_core::{Bucket, Caller, Object, Result, RunError, RunResult, StackKey, StackRef, Target, account_of_role};
+use ebb_core::{Bucket, Caller, Millis, Object, Result, RunError, RunResult, StackKey, StackRef, Target, account_of_role};
 use ebb_runtime::places::OpenPlace;
 
 use crate::Deps;
@@ -79,6 +80,11 @@ impl Site {
 
     pub(crate) fn key(&self, stack: &StackRef) -> StackKey {
         StackKey::new(&self.prefix, &stack.stack, &stack.region)
+    }
+
+    /// Such a teardown does not know of a choice that came after its plan.
+    pub(crate) async fn has_teardown(&self, stack: &StackRef, now: Millis) -> Result<bool> {
+        Ok(self.lock(stack).await?.is_some_and(|lock| Reading::of(&lock.body).is_of_a_teardown(now, lock.date)))
     }
 
     pub(crate) async fn lock(&self, stack: &StackRef) -> Result<Option<Object>> {

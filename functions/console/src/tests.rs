@@ -182,7 +182,7 @@ async fn a_stack_is_kept_by_name_and_reason_and_released() {
         assert_eq!(fixture.object(key).await, None);
     }
     let page = fixture.call(keep.clone(), json!({"days": "7", "who": "Ana", "why": "load test"})).await;
-    assert!(page.contains("Shop is kept until Thu, 24 Dec at 13:31 UTC"), "{page}");
+    assert!(page.contains("Shop in us-east-1 is kept until Thu, 24 Dec at 13:31 UTC"), "{page}");
     assert_eq!(fixture.object(key).await, Some(json!(Kept::new(T + 7 * DAY, "Ana", "load test", T))));
     fixture.call(stack("release", "Shop"), json!({})).await;
     assert_eq!(fixture.object(key).await, None);
@@ -195,14 +195,14 @@ async fn a_person_learns_if_a_stack_is_kept_for_longer_or_is_torn_down() {
     let keep = |who: &str, days: &str| fixture.call(stack("keep", "Shop"), json!({"days": days, "who": who, "why": "x"}));
     keep("Ana", "30").await;
     let page = keep("Ben", "1").await;
-    assert!(page.contains("Ana already keeps Shop until 16 Jan 2027"), "{page}");
+    assert!(page.contains("Ana already keeps Shop in us-east-1 until 16 Jan 2027"), "{page}");
     let key = "ebb/kept/cdkd/Shop/us-east-1.json";
     assert_eq!(fixture.object(key).await, Some(json!(Kept::new(T + 30 * DAY, "Ana", "x", T))));
 
     let lock = json!({"owner": "ebb@1:r/m/n", "timestamp": T, "expiresAt": T + 1000, "operation": "destroy"});
     fixture.put("cdkd/Shop/us-east-1/lock.json", &lock);
     let page = keep("Ben", "30").await;
-    assert!(page.contains("A teardown of Shop has already begun"), "{page}");
+    assert!(page.contains("but a teardown of Shop in us-east-1 has already begun"), "{page}");
 }
 
 #[tokio::test(start_paused = true)]
@@ -376,7 +376,7 @@ async fn a_person_who_stops_a_sweep_learns_that_its_teardowns_may_stop_too() {
     let fixture = Fixture::new();
     let sweep = fixture.machines.add("sweep", "x", &json!({"name": "due"}), None);
     let page = fixture.call(json!({"action": "stop", "execution": sweep}), json!({})).await;
-    assert!(page.contains("AWS tries to stop those that are running, too"), "{page}");
+    assert!(page.contains("AWS tries to stop those that are running"), "{page}");
 }
 
 /// After a stop, the keeper needs the lock to update the state.
@@ -387,7 +387,7 @@ async fn nobody_removes_the_lock_of_a_teardown_by_hand() {
         let lock = json!({"owner": "ebb@1:r/m/n", "timestamp": T, "expiresAt": T + 1000, "operation": operation});
         fixture.put("cdkd/Shop/us-east-1/lock.json", &lock);
         let page = fixture.call(stack("askUnlock", "Shop"), json!({})).await;
-        assert!(page.contains("Do not remove it") && actions(&page).is_empty(), "{page}");
+        assert!(page.contains("A teardown holds this lock") && actions(&page).is_empty(), "{page}");
     }
 }
 
@@ -437,7 +437,8 @@ fn after(action: &Action) -> Option<Action> {
         Action::AskUnlock(_) => Action::Unlock { stack: stack("Locked"), seen: String::new() },
         Action::Unlock { .. } => Action::Stop { execution: EVIL.to_owned() },
         Action::Stop { .. } => Action::Release(stack("Shop")),
-        Action::Release(_) => return None,
+        Action::Release(_) => Action::Save { stack: stack("Shop"), resource: EVIL.to_owned() },
+        Action::Save { .. } => return None,
     })
 }
 

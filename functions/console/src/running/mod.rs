@@ -4,6 +4,7 @@ mod sweep;
 
 use ebb_core::base::links;
 use ebb_core::request::label;
+use ebb_core::sweep::Location;
 use ebb_core::tell::view::actions::RunToStop;
 use ebb_store::at_once;
 
@@ -32,11 +33,12 @@ pub(crate) async fn running(widget: &Widget<'_>, deps: &Deps) -> Result<Markup> 
         chosen = or_nothing(still_chosen(sweeps.clone(), site, deps).await, &mut errors);
     }
     errors.dedup();
+    let is_listed = |at: &Location| site.is_some_and(|site| site.lists(at.target.as_ref(), at.bucket.as_deref(), &at.prefix));
     let waits = at_once(teardowns.iter().map(|teardown| waits(teardown, widget, deps)).collect::<Vec<_>>()).await;
     Ok(html! {
         @for error in &errors { (widget.message(Tone::Bad, &format!("something may be missing here: {error}"))) }
         @if teardowns.is_empty() && sweeps.is_empty() && errors.is_empty() { p.soft { "Nothing is being deleted, and no sweep has announced anything." } }
-        @for one in &sweeps { (sweep::card(one, chosen.iter().find(|chosen| chosen.execution == one.execution), widget)) }
+        @for one in &sweeps { (sweep::card(one, chosen.iter().find(|chosen| chosen.execution == one.execution), !one.locations.iter().all(is_listed), widget)) }
         @for (teardown, waits) in teardowns.iter().zip(&waits) { (card(teardown, waits, widget)) }
         @if sweeps.len().max(teardowns.len()) >= MAX_RUNNING as usize { p.small.soft { "More may be running. " code { "ebb history" } " shows all." } }
     })

@@ -1,4 +1,5 @@
-//! The card of a running sweep. The dashboard may assume no role, so for another account it knows only the sweep's conditions.
+//! The card of a running sweep. The buttons of the dashboard reach only one bucket and prefix, where a stack can have a namesake. So
+//! for another account or prefix it shows only the sweep's conditions.
 
 use ebb_core::ExecutionArn;
 use ebb_core::request::command::{Ebb, Verb};
@@ -14,11 +15,10 @@ use crate::stop;
 
 const MAX_STACKS: usize = 10;
 
-/// `chosen` is what it will still delete in Ebb's own bucket, if that is known.
-pub(super) fn card(sweep: &Sweep, chosen: Option<&Announcement>, widget: &Widget<'_>) -> Markup {
+/// `chosen` is what it will still delete in Ebb's own bucket, if that is known. `has_others` says that it sweeps elsewhere, too.
+pub(super) fn card(sweep: &Sweep, chosen: Option<&Announcement>, has_others: bool, widget: &Widget<'_>) -> Markup {
     let run = RunToStop::sweep(sweep);
-    let stacks: Vec<&Chosen> = chosen.iter().flat_map(|one| one.stacks.iter().chain(&one.unlisted)).collect();
-    let has_others = run.accounts.iter().any(|account| *account != widget.settings.account);
+    let stacks: Vec<&Chosen> = chosen.iter().flat_map(|one| &one.stacks).collect();
     let knows_all = chosen.is_some() && !has_others;
     let until = sweep.notice_until.filter(|until| *until > widget.now);
     html! {
@@ -27,10 +27,10 @@ pub(super) fn card(sweep: &Sweep, chosen: Option<&Announcement>, widget: &Widget
             p.small.soft {
                 @if let Some(until) = until { "In " (roughly(until - widget.now)) ", by" } @else { "By" }
                 " the sweep " (sweep.name) ", in " (accounts_in_words(&run.accounts)) ". "
-                @if sweep.is_of_leftovers() { "What you save in the widget Leftovers stays." }
+                @if sweep.is_of_leftovers() { "What you save in time stays." }
                 @else if until.is_some() { (how_to_stay(sweep.counts_pushes())) }
             }
-            @if has_others && !stacks.is_empty() { p.small { "In account " (widget.settings.account) ":" } }
+            @if has_others && !stacks.is_empty() { p.small { "Of the stacks in this dashboard:" } }
             @if !stacks.is_empty() {
                 (bullets(&stacks, MAX_STACKS, |stack| html! {
                     b { (text::display(&stack.stack)) } " " span.small.soft { (text::display(&stack.region)) }
@@ -39,7 +39,7 @@ pub(super) fn card(sweep: &Sweep, chosen: Option<&Announcement>, widget: &Widget
             @if !knows_all { p.small { "It chooses " (choice_in_words(&sweep.options, &sweep.locations)) "." } }
             @if let Some(arn) = ExecutionArn::parse(&sweep.execution).filter(|_| has_others) {
                 p.small.soft {
-                    "The dashboard cannot list or keep the stacks of other accounts. To see them: "
+                    "The dashboard cannot list, keep or save the stacks of another account or prefix. To see them: "
                     code { (Ebb::of_execution(&sweep.execution, None).write(Verb::Watch.of(arn.name))) }
                 }
             }

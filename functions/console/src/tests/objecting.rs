@@ -17,10 +17,24 @@ use serde_json::{Value, json};
 use crate::schedule::preview;
 use crate::testing::{Fixture, T, nightly};
 
+const AT_RISK: &str = "A teardown of Shop is running. It can still delete";
 const DAY: u64 = 86_400_000;
 
 async fn show(fixture: &Fixture, action: &str) -> String {
     fixture.call(json!({"action": action, "stack": "Shop", "region": "us-east-1"}), json!({})).await
+}
+
+async fn save(fixture: &Fixture, names: &[&str]) {
+    let retain_resources = names.iter().map(ToString::to_string).collect();
+    let run = Run { stack: "Shop".into(), region: "us-east-1".into(), retain_resources, ..ebb_testing::run() };
+    let bucket = &*fixture.bucket;
+    let saver = Saver { bucket, clock: &*fixture.deps.services.clock, ignored: &fixture.deps.guardrails.ignored_prefixes };
+    assert!(saver.save(&Wish::read(bucket, &run, Among::Both).await.unwrap()).await.unwrap().is_complete());
+}
+
+fn lock_for_teardown(fixture: &Fixture) {
+    let lock = json!({"owner": "ebb@1:r/m/n", "timestamp": T, "expiresAt": T + DAY, "operation": "destroy"});
+    fixture.put("cdkd/Shop/us-east-1/lock.json", &lock);
 }
 
 /// Starts a sweep that has chosen `Shop` and `Blog` in its first location.
@@ -51,12 +65,31 @@ async fn a_sweep_without_a_notice_has_a_card_with_what_is_left() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn the_notice_of_a_sweep_of_leftovers_counts_the_stacks_that_no_one_keeps() {
+async fn the_notice_of_a_sweep_of_leftovers_counts_the_stacks_that_no_one_has_kept_or_saved() {
     let fixture = Fixture::new();
+    for stack in ["Shop", "Blog"] {
+        let table = json!({"kind": "retained", "id": format!("{stack}/Orders"), "type": "AWS::DynamoDB::Table", "physicalId": stack,
+            "why": "", "leftAt": T - 3 * DAY, "runId": "1", "cause": "deletionPolicy"});
+        fixture.put(&format!("ebb/leftovers/cdkd/{stack}/us-east-1.json"), &json!({"version": 3, "entries": [table]}));
+    }
     sweep(&fixture, 24, json!({"onlyLeftovers": true}));
     assert!(show(&fixture, "running").await.contains("The leftovers of 2 stacks will be deleted tomorrow"));
     fixture.put("ebb/kept/cdkd/Blog/us-east-1.json", &json!(Kept::new(T + 2 * DAY, "Ana", "demo", T)));
     assert!(show(&fixture, "running").await.contains("The leftovers of 1 stack will be deleted tomorrow"));
+    save(&fixture, &["Orders"]).await;
+    assert!(show(&fixture, "running").await.contains("Nothing is left to delete"));
+    assert!(!show(&fixture, "leftovers").await.contains(AT_RISK));
+    lock_for_teardown(&fixture);
+    assert!(show(&fixture, "leftovers").await.contains(AT_RISK));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_stack_under_another_prefix_is_not_shown_as_its_namesake() {
+    let fixture = Fixture::new();
+    fixture.stack("Shop", &json!([]));
+    sweep(&fixture, 24, json!({"prefix": "team"}));
+    let page = show(&fixture, "running").await;
+    assert!(page.contains("another account or prefix") && !page.contains("Shop"), "{page}");
 }
 
 #[tokio::test(start_paused = true)]
@@ -109,17 +142,17 @@ async fn the_page_of_a_stack_shows_what_is_saved_and_offers_to_save_the_rest() {
     let table = "AWS::DynamoDB::Table";
     deploy(&fixture, "Shop", &[("Orders", table), ("Carts", table), ("Child", "AWS::CloudFormation::Stack")]);
     deploy(&fixture, "Shop~Child", &[("Bills", table)]);
-    let retain_resources = vec!["Orders".to_owned(), "Child".to_owned()];
-    let run = Run { stack: "Shop".into(), region: "us-east-1".into(), retain_resources, ..ebb_testing::run() };
-    let bucket = &*fixture.bucket;
-    let saver = Saver { bucket, clock: &*fixture.deps.services.clock, ignored: &fixture.deps.guardrails.ignored_prefixes };
-    assert!(saver.save(&Wish::read(bucket, &run, Among::Both).await.unwrap()).await.unwrap().is_complete());
+    save(&fixture, &["Orders", "Child"]).await;
 
     let page = show(&fixture, "showStack").await;
     let (saved, deleted) = page.split_once("Saved for good").unwrap().1.split_once("Deleted with their contents").unwrap();
     assert!(saved.contains("Orders") && saved.contains("Bills") && !saved.contains("Carts"), "{saved}");
     assert!(deleted.contains("Save Carts of Shop in us-east-1 (account 123456789012) for good?"), "{deleted}");
     assert_eq!(page.matches(">Save<").count(), 1);
+
+    lock_for_teardown(&fixture);
+    let page = show(&fixture, "showStack").await;
+    assert!(page.contains(AT_RISK) && !page.contains("Saved for good"), "{page}");
 }
 
 #[tokio::test(start_paused = true)]

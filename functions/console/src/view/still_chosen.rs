@@ -1,11 +1,13 @@
 //! What the running sweeps will still delete in one state bucket.
 
+use ebb_core::stays::kept::refuse_kept;
 use ebb_core::sweep::{Chosen, Sweep};
 use ebb_planner::Announcement;
+use ebb_store::leftovers;
 
+use super::is_spared;
 use super::notice::SinceNotice;
 use super::stored::Stored;
-use super::{is_spared, spared_since};
 use crate::announced::announced_by;
 use crate::prelude::*;
 use crate::site::Site;
@@ -24,8 +26,10 @@ pub(crate) async fn still_chosen(mut sweeps: Vec<Sweep>, site: &Site, deps: &Dep
     let stored = Stored::read(site, deps).await?;
     for one in &mut all {
         if one.sweep.is_of_leftovers() {
-            let spared = Box::pin(spared_since(&one.sweep, &one.stacks, site, deps)).await?;
-            one.stacks.retain(|chosen| !spared.contains_key(&name(chosen)));
+            let checks: Vec<_> =
+                one.stacks.iter().map(|chosen| with_unprotected_leftovers(name(chosen), one.until, site)).collect();
+            let going = try_at_once(checks).await?;
+            one.stacks.retain(|chosen| going.contains(&Some(name(chosen))));
             continue;
         }
         let mut going = SinceNotice::read(&one.sweep, &one.stacks, &stored, site, deps).await.still_going(one, &stored);
@@ -38,6 +42,16 @@ pub(crate) async fn still_chosen(mut sweeps: Vec<Sweep>, site: &Site, deps: &Dep
         one.stacks.retain(|chosen| going.contains(&name(chosen)));
     }
     Ok(all)
+}
+
+/// `None` if the stack is still kept `at` that time, or if all its leftovers are saved, dismissed or deleted.
+async fn with_unprotected_leftovers(stack: StackRef, at: Millis, site: &Site) -> Result<Option<StackRef>> {
+    let key = site.key(&stack);
+    if site.bucket.get(&key.kept()).await?.is_some_and(|keep| refuse_kept(&key, &keep.body, at).is_err()) {
+        return Ok(None);
+    }
+    let list = leftovers::read(&*site.bucket, &key).await?;
+    Ok(list.entries.iter().any(|entry| entry.is_open(at) && entry.never().is_none()).then_some(stack))
 }
 
 fn name(chosen: &Chosen) -> StackRef {
