@@ -9,7 +9,7 @@ import time
 
 import pytest
 
-from app import REGION, App
+from app import REGION, STATE_BUCKET, App
 from aws_cli import aws_cli
 from emulator import Emulator, seed
 from reference_preview import days_ago, deploy_platform, deploy_preview
@@ -46,13 +46,14 @@ def test_the_morning_after_a_sweep(app, ebb):
         report = json.loads(app.read(page.replace(".html", ".json")))
         assert report.get("run", report)["caller"] == caller and f"<dt>Started by</dt><dd>{caller}</dd>" in str(app.read(page))
 
+    bucket = f"--state-bucket {STATE_BUCKET}"
     shown = ebb.shell(re.findall(r"^  (ebb leftovers .*)", swept.out, re.MULTILINE)[0])
     assert re.findall(r"^  ((?:aws|AWS_|ebb retain).*)", shown.out, re.MULTILINE) == [
         f"aws kms cancel-key-deletion --key-id {stack.physical('Key')} --region {REGION}",
         f"aws kms enable-key --key-id {stack.physical('Key')} --region {REGION}",
         f"ebb retain Shop-1 Orders Uploads --stack-region {REGION} &&",
-        f"AWS_REGION={REGION} cdkd import Shop-1 --resource 'Orders=Shop-1-Orders' --resource 'Uploads={stack.physical('Uploads')}' &&",
-        *[f"AWS_REGION={REGION} cdkd deploy Shop-1 --exclusively --no-rollback &&"] * 2,
+        f"AWS_REGION={REGION} cdkd import Shop-1 --resource 'Orders=Shop-1-Orders' --resource 'Uploads={stack.physical('Uploads')}' {bucket} &&",
+        *[f"AWS_REGION={REGION} cdkd deploy Shop-1 --exclusively --no-rollback {bucket} &&"] * 2,
         f"ebb retain Shop-1 Shop-1-Orders {stack.physical('Uploads')} --undo --stack-region {REGION}",
     ]
     [key] = [one for one in ebb("leftovers", stack.name, "--json").json["leftovers"] if one["kind"] == "pendingDeletion"]

@@ -57,8 +57,8 @@ class Night:
         section = notice["text"].split(f", account {account}:")[1].split("\nIn ")[0]
         (command,) = re.findall(rf"^  (ebb {verb} {self.name}-{stack} .*)", section, re.MULTILINE)
         names, flags = command.split(" --", 1)
-        assert not only or only in names.split()
-        return f"ebb {verb} {self.name}-{stack} {only} --{flags}" if only else command
+        needed = [name for name in names.split()[3:] if name.strip("'").startswith(only)]
+        return " ".join([*names.split()[:3], *needed, f"--{flags}"])
 
     def check(self) -> None:
         assert self.kept.contents.lost() == set()

@@ -104,7 +104,8 @@ pub fn losses_of_leftovers(stack: &str, all: &[Entry], going: &[Entry]) -> Losse
     for entry in going.iter().filter(|entry| entry.sort() == Sort::Data) {
         losses.in_words.push(format!("{} {}", entry.noun(), names.of(stack, &entry.id)));
         if entry.is_data_for_choices() {
-            losses.offer(names.of(stack, &entry.id));
+            // Its short name would also save the data of a later deployment.
+            losses.offer(entry.name_in_run());
         }
     }
     let logs = going.iter().filter(|entry| entry.sort() == Sort::Logs).count();
@@ -131,6 +132,6 @@ mod tests {
         let expected = ["table JobsDF1CC2D4", "table A", "table B", "table C", "table D", "table Orders"];
         let losses = losses_of_leftovers("S", &all, &all[1..]);
         assert_eq!(losses.in_words, expected);
-        assert_eq!(losses.to_save, ["JobsDF1CC2D4", "A", "B", "C", "D", "Orders"]);
+        assert_eq!(losses.to_save, Vec::from_iter(all[1..].iter().map(Entry::name_in_run)));
     }
 }

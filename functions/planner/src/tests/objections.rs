@@ -109,3 +109,17 @@ async fn not_even_a_trusted_sender_reaches_another_account() {
     assert!(without_target.fail.cause.unwrap().contains("`target` is missing"));
     assert_eq!(fixture.everything(), before);
 }
+
+#[tokio::test(start_paused = true)]
+async fn an_ambiguous_name_offers_the_deployed_data_beside_the_leftovers() {
+    let fixture = shop();
+    let state = fixture.object(&key("Shop").state()).unwrap();
+    fixture.put(&key("Shop").state(), &state.replace("\"Orders\"", "\"JobsDF1CC2D4\""));
+    let left = ["Jobs79114B6B", "JobsA9B65338"].map(|id| {
+        json!({"kind": "retained", "id": format!("Shop/{id}"), "type": "AWS::DynamoDB::Table", "physicalId": id.to_lowercase(),
+            "why": "", "leftAt": 1, "runId": "1"})
+    });
+    fixture.put(&key("Shop").leftovers(), &json!({"version": 3, "entries": left}).to_string());
+    let problems = object(&fixture, retain("Jobs")).await["retain"]["saving"]["problems"].to_string();
+    assert!(problems.contains("JobsDF1CC2D4") && problems.contains("Jobs79114B6B"), "{problems}");
+}

@@ -23,10 +23,9 @@ impl Ebb {
         self.cdkd("deploy", [stacks, &["--exclusively".to_owned(), "--no-rollback".to_owned()]].concat(), ways)
     }
 
-    /// For a stack without an `env`, cdkd takes the region from the environment.
+    /// For a stack without an `env`, cdkd takes the region from the environment. It refuses the bucket of another account.
     fn cdkd(&self, verb: &str, arguments: Vec<String>, ways: &WaysBack) -> String {
-        let is_usual = ways.account == self.home && ways.bucket == format!("cdkd-state-{}", ways.account);
-        let bucket = flag("--state-bucket", Some(&ways.bucket).filter(|_| !is_usual));
+        let bucket = flag("--state-bucket", Some(&ways.bucket));
         let prefix = flag("--state-prefix", Some(&ways.prefix).filter(|prefix| *prefix != "cdkd"));
         let words = self.with_profile(&[arguments, bucket, prefix].concat(), &ways.account);
         format!("AWS_REGION={} cdkd {verb} {words}", quoted(&ways.region))

@@ -85,6 +85,10 @@ impl StackRecords {
         let command = (among == Among::Both).then_some("ebb retain");
         let for_states = resolve_typed_in(&run, &self.in_states, command);
         let for_list = resolve_typed_in(&run, &self.in_list, command);
+        if among == Among::Both && for_list.is_err() {
+            // The error for an ambiguous name has to offer the deployed data, too.
+            resolve_typed_in(&run, &[&self.in_states[..], &self.in_list[..]].concat(), command)?;
+        }
         let mut named = NamedData::default();
         for (n, typed) in run.retain_resources.iter().enumerate() {
             let mut in_states = meant(&for_states, n, &self.in_states);

@@ -75,14 +75,14 @@ fn naming(room: Room, sweep: &Sweep, ebb: &Ebb, until: Millis, stacks: &[Announc
         "deploy a change of it. A deployment that changes nothing does not count"
     };
     let mut to_keep = if sweep.is_of_leftovers() {
-        format!("To keep the leftovers of a stack for now, run its `ebb keep` before {when} UTC.")
+        format!("To keep the leftovers of a stack for now, run its keep command before {when} UTC.")
     } else {
-        format!("To keep a stack, run its `ebb keep` or press Keep in the dashboard before {when} UTC, or {deploy}.")
+        format!("To keep a stack, run its keep command or press Keep in the dashboard before {when} UTC, or {deploy}.")
     };
     if stacks.iter().any(|one| !one.chosen.to_save.is_empty()) {
-        to_keep += " To save data for good, run `ebb retain` with the names that you need, or press Save in the dashboard.";
+        to_keep += " To save data for good, press Save in the dashboard, or run its retain command with the names that you need.";
     }
-    to_keep += &elsewhere(sweep, stacks);
+    to_keep += &elsewhere(sweep, ebb, stacks);
     let earlier = stacks.iter().filter_map(|one| one.earlier);
     let warning = earlier.clone().min().map_or_else(String::new, |first| {
         let (some, first) = (count(earlier.count(), "stack"), day_and_time(first));
@@ -143,9 +143,20 @@ fn stack(Announced { account, chosen, earlier, .. }: &Announced) -> Value {
     stack
 }
 
-/// Says how to reach the stacks of other accounts, if there are some.
-fn elsewhere(sweep: &Sweep, stacks: &[Announced]) -> String {
-    let own = ExecutionArn::parse(&sweep.execution).map(|arn| arn.account);
-    let Some(own) = own.filter(|own| stacks.iter().any(|one| one.account != *own)) else { return String::new() };
-    format!(" The dashboard lists only the stacks of account {own}. For another account, run the commands there, or in {own}.")
+/// Says how to reach the stacks that the dashboard lacks, if there are some. Its buttons would reach their namesakes.
+fn elsewhere(sweep: &Sweep, ebb: &Ebb, stacks: &[Announced]) -> String {
+    let Some(own) = ExecutionArn::parse(&sweep.execution).map(|arn| arn.account) else { return String::new() };
+    let mut words = String::new();
+    if stacks.iter().any(|one| one.account != own) {
+        words += &format!(
+            " The dashboard lists only the stacks of account {own}. The commands work there, and in the stack's own account if that \
+             may send events to Ebb."
+        );
+    }
+    let mut at_home = stacks.iter().filter(|one| one.account == own).filter_map(|one| sweep.locations.get(one.location?));
+    if ebb.defaults.is_some() && at_home.any(|at| !ebb.place_flags(&json!({"bucket": at.bucket, "prefix": at.prefix})).is_empty())
+    {
+        words += " A stack whose commands name a prefix or a bucket may not be the one in the dashboard.";
+    }
+    words
 }

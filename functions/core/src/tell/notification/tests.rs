@@ -332,11 +332,11 @@ fn an_announcement_names_the_stacks_and_says_how_to_keep_them() {
         format!(
             "The sweep old will delete 1 stack on Fri, 18 Dec 2026 at 13:31 UTC. Act only\n\
              if something has to stay.\n\n\
-             To keep a stack, run its command below or press Keep in the dashboard before\n\
+             To keep a stack, run its keep command or press Keep in the dashboard before\n\
              Fri, 18 Dec 2026 at 13:31 UTC, or deploy a change of it. A deployment that\n\
              changes nothing does not count.\n\n\
              In us-east-1, account 123456789012:\n\nWeb\n\n\
-             This mail names the lost data that the states show. `ebb plan` also asks AWS.\nTo save data for good, run `ebb retain STACK RESOURCE`.\n\n\
+             This mail names the lost data that the states show. `ebb plan` also asks AWS.\n\n\
              Dashboard: {DASHBOARD}\n\n\
              It chooses all stacks.\n\n\
              To cancel the sweep, stop the execution: {CONSOLE}/states/home?region=us-east-1#/v2/executions/details/{execution}\n  \
@@ -346,7 +346,8 @@ fn an_announcement_names_the_stacks_and_says_how_to_keep_them() {
     let (_, theirs) = chosen("Web".into());
     let other = announcement(&sweep, "ebb", until, &[chosen("Web".into()), ("210987654321".to_owned(), theirs)]);
     let hint = " The dashboard lists only the stacks of account 123456789012. ";
-    let keep = "\nWeb\n  ebb keep Web --for 8d --stack-region us-east-1 --state-prefix cdkd --region us-east-1\n";
+    let keep =
+        "\nWeb\n  ebb keep Web --for 8d --stack-region us-east-1 --state-prefix cdkd --account 123456789012 --region us-east-1\n";
     assert!(other["text"].as_str().unwrap().contains(keep), "{other}");
     assert!(other["text"].as_str().unwrap().replace('\n', " ").contains(hint), "{other}");
     let detail = &one["detail"];
@@ -372,7 +373,7 @@ fn a_mail_offers_no_command_for_a_stack_that_the_sender_may_not_mean() {
         let input = json!({"requestedBy": sender, "request": {"stack": "S", "confirm": "S"}});
         notify(&Finished { cause: cause.clone(), ..finished("teardown", "FAILED", input) }).text
     };
-    assert!(of("123456789012").contains("\n  ebb destroy S --region us-east-1\n"));
+    assert!(of("123456789012").contains("\n  ebb destroy S --account 123456789012 --region us-east-1\n"));
     assert!(!of("210987654321").contains("ebb destroy"));
 }
 

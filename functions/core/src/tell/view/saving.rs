@@ -36,6 +36,9 @@ impl SavingWords<'_> {
                 if !saving.risks.is_empty() && (output.counts.is_some() || output.result.succeeds()) {
                     groups[0] = words.was_at_risk(&saving.risks);
                 }
+                if let Some(account) = output.account.as_ref().filter(|_| !saving.chosen.is_empty()) {
+                    groups[0].entries.push(Entry::plain(text::display(&format!("The data is in account {account}."))));
+                }
                 groups
             }
             (None, RunResult::DryRun | RunResult::NothingToDo) => words.nothing_saved(),

@@ -27,11 +27,17 @@ fn shop() -> WaysBack {
     stack("Shop", Comeback::Undeployed, &["Orders".to_owned()])
 }
 
-/// Without their regions.
+/// Without their regions, and without the flags for Ebb's own account.
 fn blocks(all: &[WaysBack], pattern: &str) -> Vec<String> {
     let ebb = Ebb { name: "ebb".to_owned(), home: HOME.to_owned(), ..Ebb::default() };
     let ways = WaysBack::all_in_words(all, pattern, &ebb, &json!({})).into_iter().flat_map(|group| group.ways);
-    ways.map(|way| way.commands.concat().replace(" --stack-region us-east-1", "").replace("AWS_REGION=us-east-1 ", "")).collect()
+    let mut blocks = Vec::new();
+    for way in ways {
+        let block = way.commands.concat().replace(" --stack-region us-east-1", "").replace("AWS_REGION=us-east-1 ", "");
+        assert!(block.split(" && ").all(|one| one.contains(" --account ") || one.contains(" --state-bucket ")), "{block}");
+        blocks.push(block.replace(&format!(" --account {HOME}"), "").replace(&format!(" --state-bucket cdkd-state-{HOME}"), ""));
+    }
+    blocks
 }
 
 #[test]
