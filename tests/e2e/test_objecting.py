@@ -145,5 +145,7 @@ def test_an_installation_for_other_accounts_needs_no_state_bucket(tmp_path):
         ebb = Person(emulator, PIPELINE).terminal(tmp_path)
         assert [ebb(command).code for command in ("doctor", "list", "leftovers", "history")] == [0] * 4
         assert "needs a state bucket in this account" in ebb("doctor", "--teardown", "--json").json["checks"][-1]["message"]
+        assert "with --account" in ebb("keep", "Platform", "--for", "1d").err
+        assert emulator.invoke("ebb-planner", {"action": "protected"})["stacks"] == []
         dashboard = dashboard_of(hub)
         assert [one["title"] for one in dashboard.widgets if 'class="card bad"' in dashboard.show(one["title"]).html] == []

@@ -188,7 +188,8 @@ impl App {
         let function = format!("{}-{part}", self.name);
         let answer = self.lambda.invoke().function_name(&function).payload(Blob::new(payload.to_string())).send().await;
         let action = format!("lambda:InvokeFunction on {function}");
-        let answer = answer.map_err(|error| match aws::failed(&action, &self.grant(policy), &error) {
+        let grant = format!("{}. If Ebb is in another account, add --app-account instead", self.grant(policy));
+        let answer = answer.map_err(|error| match aws::failed(&action, &grant, &error) {
             error if error.is("TooManyRequestsException") => {
                 let busy = "because the account runs as many functions as it may: try again later. `ebb stop` needs no function";
                 Error { message: format!("Lambda does not start {function}, {busy}"), ..error }

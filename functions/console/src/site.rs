@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use ebb_core::lock::Reading;
 use ebb_core::tell::client::Place;
-use ebb_core::{Bucket, Caller, Millis, Object, Result, RunError, RunResult, StackKey, StackRef, Target, account_of_role};
-use ebb_runtime::places::OpenPlace;
+use ebb_core::{Bucket, Caller, Millis, Object, Result, RunError, StackKey, StackRef, Target, account_of_role};
+use ebb_runtime::places::{OpenPlace, is_only_for_others};
 
 use crate::Deps;
 
@@ -14,9 +14,8 @@ pub(crate) const NO_BUCKET: &str =
 
 /// `None` if `opened` says only that an installation for other accounts has no bucket of its own.
 pub(crate) fn unless_hub<T>(opened: Result<T>, place: &Place, deps: &Deps) -> Result<Option<T>> {
-    let may_lack = place.target.is_none() && place.bucket.is_none() && deps.guardrails.may_lack_bucket();
     match opened {
-        Err(error) if may_lack && error.run_result == RunResult::BucketNotFound => Ok(None),
+        Err(error) if is_only_for_others(&error, place, &deps.guardrails) => Ok(None),
         opened => opened.map(Some),
     }
 }

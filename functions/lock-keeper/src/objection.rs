@@ -62,7 +62,12 @@ async fn find(stack: &str, region: Option<&str>, place: &OpenPlace) -> Result<St
         [] => {
             let region = region.unwrap_or_default().to_owned();
             let run = Run { prefix: place.prefix.clone(), stack: stack.to_owned(), region, ..Run::default() };
-            saving::with_region(&*place.bucket, &run).await?.region
+            match saving::with_region(&*place.bucket, &run).await {
+                Err(wrong) if wrong.run_result == RunResult::InvalidRequest && !run.region.is_empty() => {
+                    return Err(RunResult::StackNotFound.because(format!("there is no stack {stack} in {}", run.region)));
+                }
+                found => found?.region,
+            }
         }
         _ => {
             let regions = regions.join(" and ");

@@ -5,7 +5,9 @@ use std::collections::BTreeMap;
 
 use ebb_core::base::text;
 use ebb_core::cdkd::keys::kept_folder;
+use ebb_core::tell::client::Place;
 use ebb_core::{BucketError, Caller, Guardrails, Result, RunResult, StackKey, StackRef, StateSummary, root_of};
+use ebb_runtime::places::is_only_for_others;
 use ebb_store::kept_file::check_kept_among;
 use ebb_store::{IndexedState, at_once, keys_under};
 use serde::Serialize;
@@ -42,7 +44,14 @@ pub(crate) async fn protected(before: Option<&BTreeMap<String, String>>, deps: &
     let before = before.and_then(|parameters| Guardrails::from_parameters(&guardrails.app, parameters).ok());
     let account = accounts.account(None, SESSION).await?;
     let at = Caller { target: None, run_id: SESSION, account: &account };
-    let found = accounts.find_bucket(at, guardrails.bucket(None, None), None).await?;
+    let found = match accounts.find_bucket(at, guardrails.bucket(None, None), None).await {
+        Err(error) if is_only_for_others(&error, &Place::default(), guardrails) => {
+            let prefix = text::display(&guardrails.default_prefix);
+            let bucket = format!("cdkd-state-{account}");
+            return Ok(ProtectedStacks { bucket, prefix, paused: guardrails.paused, stacks: Vec::new(), warnings: Vec::new() });
+        }
+        found => found?,
+    };
     let opened = accounts.open_bucket(at, &found.name, &found.region).await?;
     let (bucket, prefix) = (&*opened, &guardrails.default_prefix);
     let folder = kept_folder(prefix);

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use ebb_core::ports::Services;
 use ebb_core::tell::client::Place;
-use ebb_core::{Bucket, Caller, Guardrails, Result, StackKey, StateBucket, is_region};
+use ebb_core::{Bucket, Caller, Guardrails, Result, RunError, RunResult, StackKey, StateBucket, is_region};
 use ebb_store::{keys_under, regions_of};
 
 pub struct OpenPlace {
@@ -13,6 +13,15 @@ pub struct OpenPlace {
     pub found: StateBucket,
     pub bucket: Arc<dyn Bucket>,
     pub prefix: String,
+}
+
+/// Whether the error of opening `place` says only that an installation for other accounts has no bucket of its own.
+#[doc(hidden)]
+pub fn is_only_for_others(error: &RunError, place: &Place, guardrails: &Guardrails) -> bool {
+    error.run_result == RunResult::BucketNotFound
+        && place.target.is_none()
+        && place.bucket.is_none()
+        && guardrails.may_lack_bucket()
 }
 
 impl OpenPlace {
@@ -30,7 +39,14 @@ impl OpenPlace {
         guardrails.check_target(target)?;
         let account = accounts.account(target, session).await?;
         let at = Caller { target, run_id: session, account: &account };
-        let found = accounts.find_bucket(at, guardrails.bucket(place.bucket.as_deref(), target), region).await?;
+        let found = match accounts.find_bucket(at, guardrails.bucket(place.bucket.as_deref(), target), region).await {
+            Err(error) if is_only_for_others(&error, place, guardrails) => {
+                let why =
+                    format!("Ebb's own account {account} has no default bucket of cdkd: name the stack's account with --account");
+                return Err(error.run_result.because(why));
+            }
+            found => found?,
+        };
         let bucket = accounts.open_bucket(at, &found.name, &found.region).await?;
         let prefix = place.prefix.clone().unwrap_or_else(|| guardrails.default_prefix.clone());
         Ok(OpenPlace { account, found, bucket, prefix })

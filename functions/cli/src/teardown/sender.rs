@@ -81,7 +81,7 @@ impl Sender {
             let account = &self.app_account;
             return Err(Error::new(format!(
                 "the Ebb in account {account} is too old to keep or save for another account: let its administrator update it with \
-                 {INSTALLER}. Until then, an operator there can run this command with --account {}",
+                 {INSTALLER}. Until then, an operator there can run this command with either --role-arn or --account {}",
                 self.caller.account
             )));
         }
