@@ -204,6 +204,6 @@ async fn a_refused_command_that_saves_is_one_run() {
         for (name, input, end) in executions {
             fixture.machines.add("teardown", name, input, end.clone());
         }
-        assert_eq!(show(&fixture, "ended").await.matches("<b>Shop</b>").count(), 1, "{executions:?}");
+        assert_eq!(show(&fixture, "ended").await.matches("<b>Shop</b>").count(), 1, "{}", executions[0].0);
     }
 }
