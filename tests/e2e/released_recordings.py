@@ -57,6 +57,10 @@ def means_the_same(name, then, now):
     if name == "command" and str(then).startswith("aws kms cancel-key-deletion ") and "&&" not in then:
         # Alone, that command leaves the key disabled.
         then = f"{then} && {then.replace('cancel-key-deletion', 'enable-key')}"
+    if name == "command" and isinstance(then, str):
+        # Without these flags, a command could reach a namesake in another account.
+        for flag in (" --account 000000000000", " --state-bucket cdkd-state-000000000000"):
+            now = now if flag in then else now.replace(flag, "")
     if name == "waves":
         return now >= then  # A release may add a wave of checks.
     if name in SENTENCES | MEASURED | AT_LEAST_ONE:

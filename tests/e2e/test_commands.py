@@ -285,7 +285,7 @@ def test_the_inputs_for_the_console_and_the_schedule_in_the_parameters_work(depl
 
 def test_the_commands_for_the_aws_cli_and_for_events_work(deploy: Run, tmp_path: Path) -> None:
     machine, look, delete = commands(WITHOUT, "With the AWS CLI")
-    target, roles, accounts, _ = commands("docs/guide/accounts.md", "From another account")
+    target, roles, accounts, *_ = commands("docs/guide/accounts.md", "From another account")
     (asks,) = commands(WITHOUT, "By event")
     with Emulator() as emulator:
         run = on(emulator)

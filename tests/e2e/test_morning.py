@@ -38,7 +38,7 @@ def test_stacks_are_kept_together_or_not_at_all(nights: Nights) -> None:
     app, ebb, names = nights.app, nights.ebb, ["Staging", *nights.tonight]
     before, day = app.keys("ebb/kept/"), datetime.now(UTC).replace(hour=0, minute=0, second=0, microsecond=0) + timedelta(days=20)
     for words, fix in (
-        (["Stagin", "Dmeo", "--for", "1d"], "nothing was changed: there is no stack Stagin: `ebb list` shows the stacks; there is no stack Dmeo"),
+        (["Stagin", "Dmeo", "--for", "1d"], "there is no stack Stagin: `ebb list` shows the stacks (account 000000000000); there is no stack Dmeo"),
         (["--until", "2020-01-01"], "write a date in the future"),
         (["--until", f"{day:%Y-%m-%d}", "--for", "1d"], "cannot be used with"),
         ([], "add --for 7d, or --until"),
@@ -46,7 +46,7 @@ def test_stacks_are_kept_together_or_not_at_all(nights: Nights) -> None:
         ran = ebb("keep", *names, *words)
         assert (ran.code, app.keys("ebb/kept/")) == (1, before) and fix in ran.err
     kept = ebb("keep", *names, "--until", f"{day:%Y-%m-%d}")
-    assert kept.code == 0 and kept.out.count(" at 23:59 UTC.\n") == len(names)
+    assert kept.code == 0 and kept.out.count(" at 23:59 UTC (account 000000000000).\n") == len(names)
     end = (day + timedelta(days=1)).timestamp() * 1000
     assert [one["status"][0]["kept"]["until"] for one in ebb("list", *names, "--json").json["stacks"]] == [end] * len(names)
     assert ebb("release", *names, "Dmeo").code == 1 and len(app.keys("ebb/kept/")) == len(before) + len(names)

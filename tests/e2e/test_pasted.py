@@ -87,8 +87,9 @@ def of_stack(text: str, verb: str, stack: seed.StackBuilder) -> str:
 
 
 def with_region(command: str) -> str:
-    """The terminal leaves out the region of a stack that has no namesake."""
+    """The terminal leaves out its own account, and the region of a stack that has no namesake."""
     assert "--stack-region" not in command
+    command = command.replace(" --region ", " --account 000000000000 --region ")
     return command.replace(" --state-prefix ", f" --stack-region {REGION} --state-prefix ")
 
 
@@ -112,7 +113,7 @@ def test_a_command_names_no_default(scene, reader):
     stack = scene.stack("Usual", protected=True, prefix="usual")
     scene.app.tear_down(stack.name, prefix="usual", bucket=STATE_BUCKET)
     (command,) = commands(scene.mail("Usual in")).values()
-    assert command == f"ebb destroy Usual --remove-protection --stack-region {REGION} --region {REGION} --app-name team-ebb"
+    assert command == f"ebb destroy Usual --remove-protection --stack-region {REGION} --account 000000000000 --region {REGION} --app-name team-ebb"
     assert reader.shell(command + " --yes").code == 0 and stack.survivors() == []
 
 

@@ -56,6 +56,9 @@ def in_two_blocks(answer):
 
 for with_import in ("saved", "ways-back", "after-failed-push"):
     in_two_blocks(RECORDED.answers[f"command leftovers-{with_import}"]["json"][0])
+# "Saved" did not say in which account.
+saved = RECORDED.answers["command destroy-kept-but-saved"]["json"][0]["view"]["saving"][0]["entries"]
+saved.append(saved[-1] | {"text": "The data is in account 000000000000."})
 
 
 def retain(app, replay):

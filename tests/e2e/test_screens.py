@@ -199,9 +199,9 @@ def text_of(page: str) -> str:
 
 
 def commands(text: str) -> tuple[str, ...]:
-    """The commands that act on a stack, without the flags for the region, which a terminal does not need."""
+    """The commands that act on a stack, without the flags for region and account, which a terminal does not need."""
     found = re.findall(r"^ *(ebb (?:destroy|plan|release|unlock) .*)$", text, re.MULTILINE)
-    return tuple(re.sub(rf" --(stack-)?region {REGION}", "", command) for command in found)
+    return tuple(re.sub(rf" --(stack-)?region {REGION}| --account 0{{12}}", "", command) for command in found)
 
 
 @pytest.mark.parametrize("case", CASES, ids=lambda case: case.run.__name__)
