@@ -128,7 +128,15 @@ impl Contents {
             return Ok(BTreeSet::new());
         }
         let spared = ListedMarks::read(&*site.bucket).await?.spared(&*site.bucket, &run, &data, &Gone::default()).await?;
-        Ok(data.into_iter().map(|node| node.id).filter(|id| spared.is_saved(id)).collect())
+        let mut saved = BTreeSet::new();
+        for chosen in data.iter().filter(|node| spared.is_saved(&node.id)) {
+            saved.insert(chosen.id.clone());
+            if chosen.row.is_nested_stack() {
+                let nested = nesting::nested_name(&chosen.stack, &chosen.row.logical_id);
+                saved.extend(data.iter().filter(|node| nesting::is_within(&node.stack, &nested)).map(|node| node.id.clone()));
+            }
+        }
+        Ok(saved)
     }
 
     fn lists(&self, saved: &BTreeSet<String>, warning: Option<Markup>, widget: &Widget<'_>) -> Markup {

@@ -141,7 +141,10 @@ async fn the_list_says_whose_a_stack_is_and_finds_it_by_owner() {
     let page = fixture.call(json!({"action": "stacks"}), json!({"find": "ANA"})).await;
     assert!(page.contains("<div class=\"owner\" title=\"ana\">ana</div>") && !page.contains(">Web</a>"), "{page}");
     let page = fixture.call(stack("showStack", "Shop"), json!({})).await;
-    assert!(page.contains("us-east-1 · owner ana · changed 3 days ago") && page.contains("SQS::Queue"), "{page}");
+    assert!(
+        page.contains("us-east-1 · account 123456789012 · owner ana · changed 3 days ago") && page.contains("SQS::Queue"),
+        "{page}"
+    );
 }
 
 /// A new container reads the index, and every container then reads only the states that have changed.

@@ -69,7 +69,7 @@ async fn the_notice_of_a_sweep_of_leftovers_counts_the_stacks_that_no_one_has_ke
     let fixture = Fixture::new();
     for stack in ["Shop", "Blog"] {
         let table = json!({"kind": "retained", "id": format!("{stack}/Orders"), "type": "AWS::DynamoDB::Table", "physicalId": stack,
-            "why": "", "leftAt": T - 3 * DAY, "runId": "1", "cause": "deletionPolicy"});
+            "why": "", "leftAt": T - 3 * DAY, "runId": "1", "identifier": {}, "cause": "deletionPolicy"});
         fixture.put(&format!("ebb/leftovers/cdkd/{stack}/us-east-1.json"), &json!({"version": 3, "entries": [table]}));
     }
     sweep(&fixture, 24, json!({"onlyLeftovers": true}));
@@ -197,7 +197,7 @@ async fn a_refused_command_that_saves_is_one_run() {
     let end = |status: &str| Some(End { status: status.into(), output: refusal.clone(), error: None, cause: refusal.clone() });
     let plan = json!({"stack": "Shop", "dryRun": true, "retainResources": ["Orders"], "Comment": PLAN_OF_TEARDOWN});
     let saving = json!({"stack": "Shop", "confirm": "Shop", "retainResources": ["Orders"], "plan": plan_that_only_saves()});
-    let both = [("console-plan-Shop-1a2b", plan, end("SUCCEEDED")), ("Shop-3c4d", saving, end("FAILED"))];
+    let both = [("console-plan-Shop-1a2b3c4d5e", plan, end("SUCCEEDED")), ("Shop-5e4d3c2b1a", saving, end("FAILED"))];
     for executions in [&both[..], &both[..1], &both[1..]] {
         let fixture = Fixture::new();
         fixture.stack("Shop", &json!([]));
