@@ -17,7 +17,7 @@ READS_OTHERS = ("providers/", "runtime/src/lambda.rs", "store/src/s3/errors.rs")
 # with short names in place of IDs.
 ONLY_PRINTS = (
     "core/src/request/command/flags.rs",
-    "cli/src/keep.rs",
+    "core/src/tell/view/actions/mod.rs",
     "core/src/base/page.rs",
     "core/src/request/label.rs",
     "core/src/sweep/summary/short_names.rs",

@@ -8,7 +8,7 @@ use ebb_core::base::text;
 use ebb_core::request::command::Verb;
 use ebb_core::tell::answer::{self, Answer};
 use ebb_core::tell::client::{Place, RunProgress};
-use ebb_core::tell::objection::{self, Objection, ObjectionAnswer, ObjectionRequest};
+use ebb_core::tell::objection::{Objection, ObjectionAnswer, ObjectionRequest};
 use ebb_core::{Millis, RunOutput, RunRecord, RunResult, account_of_role};
 use serde_json::{Value, json};
 
@@ -77,7 +77,7 @@ impl Sender {
             return Ok(objection);
         }
         let refusal = answer.output.unwrap_or_default().into_error();
-        if refusal.message.starts_with(&format!("`{}` is not a field", objection::FIELD)) {
+        if ebb_core::compat::words::knows_no_objections(&refusal.message) {
             let account = &self.app_account;
             return Err(Error::new(format!(
                 "the Ebb in account {account} is too old to keep or save for another account: let its administrator update it with \
