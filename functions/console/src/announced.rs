@@ -12,13 +12,16 @@ pub(crate) async fn sweeps(deps: &Deps) -> Result<Vec<Sweep>> {
     running_sweeps(listed.into_iter().map(|listed| listed.execution).collect(), &deps.services, &deps.guardrails).await
 }
 
-/// The earliest first. A sweep whose notice is over can delete each of its stacks at any moment, so its time is now.
+/// The earliest first. A sweep whose notice is over, or that has none, can delete each of its stacks at any moment. So its
+/// time is now.
 pub(crate) async fn announced(site: &Site, deps: &Deps) -> Result<Vec<Announcement>> {
     announced_by(sweeps(deps).await?, site, deps).await
 }
 
 pub(crate) async fn announced_by(mut sweeps: Vec<Sweep>, site: &Site, deps: &Deps) -> Result<Vec<Announcement>> {
     let now = deps.services.clock.now();
-    sweeps.iter_mut().for_each(|sweep| sweep.notice_until = sweep.notice_until.map(|until| until.max(now)));
+    for sweep in &mut sweeps {
+        sweep.notice_until = sweep.notice_until.max(Some(now));
+    }
     Announcement::all(&sweeps, &site.account, &*site.bucket, &site.prefix).await
 }

@@ -61,6 +61,8 @@ async fn a_sweep_without_a_notice_has_a_card_with_what_is_left() {
         let page = show(&fixture, "running").await;
         assert!(page.contains("<h3>Deleting 1 stack</h3>") && page.contains("<b>Blog</b>"), "{page}");
         assert_eq!(page.contains("Stop the sweep old (account 123456789012)?"), operates);
+        let list = show(&fixture, "stacks").await;
+        assert!(list.contains("Teardown starts") && list.contains("by the sweep old"), "{list}");
     }
 }
 

@@ -14,11 +14,7 @@ use crate::site::Site;
 
 /// One for each of the `sweeps` that has chosen something here, with or without a notice. It lacks the stacks that were kept,
 /// protected, pushed or deleted since, and those that stay with them.
-pub(crate) async fn still_chosen(mut sweeps: Vec<Sweep>, site: &Site, deps: &Deps) -> Result<Vec<Announcement>> {
-    let now = deps.services.clock.now();
-    for sweep in &mut sweeps {
-        sweep.notice_until.get_or_insert(now);
-    }
+pub(crate) async fn still_chosen(sweeps: Vec<Sweep>, site: &Site, deps: &Deps) -> Result<Vec<Announcement>> {
     let mut all = announced_by(sweeps, site, deps).await?;
     if all.is_empty() {
         return Ok(all);
