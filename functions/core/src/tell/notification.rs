@@ -96,7 +96,7 @@ pub struct Detail {
     /// What to do next.
     pub next_step: String,
     /// Inputs for a new start. If there are several, choose one.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub next_inputs: Vec<NextInput>,
     /// The cause of a refusal whose result has several.
     #[serde(skip_serializing_if = "Option::is_none")]

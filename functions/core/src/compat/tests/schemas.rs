@@ -45,7 +45,23 @@ fn no_field_or_value_of_a_released_schema_is_gone() {
     for (file, body) in released("schemas") {
         let (then, now) = (parsed(&body), today(file.rsplit('/').next().unwrap()));
         assert_eq!(Vec::from_iter(offered(&then).difference(&offered(&now))), [""; 0], "{file}");
-        assert_eq!(then["required"], now["required"], "{file}");
+        // An event has never had an empty `nextInputs`.
+        let was_wrong = |field: &&Value| file.ends_with("/ended.schema.json") && *field == "nextInputs";
+        assert!(required(&then).filter(|field| !was_wrong(field)).eq(required(&now)), "{file}");
+    }
+}
+
+fn required(schema: &Value) -> impl Iterator<Item = &Value> {
+    schema["required"].as_array().into_iter().flatten()
+}
+
+#[test]
+fn the_events_since_the_second_release_have_what_the_schema_requires() {
+    let schema = today("ended.schema.json");
+    for (file, body) in released("notifications").into_iter().filter(|(file, _)| !file.starts_with("cfb42a1")) {
+        let detail = &parsed(&body)["detail"];
+        let fits = |part: &Value| required(part).all(|field| detail.get(field.as_str().unwrap()).is_some());
+        assert!(fits(&schema) && schema["anyOf"].as_array().unwrap().iter().any(fits), "{file}");
     }
 }
 

@@ -33,28 +33,28 @@ pub struct SweepDetail {
     /// How many stacks ended how.
     pub counts: Counts,
     /// The locations and their reports.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub locations: Vec<LocationReport>,
     /// The owners of the stacks that were chosen or need attention.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub owners: Vec<String>,
     /// The accounts that have nothing to do, because they do not have cdkd's default bucket.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub accounts_without_bucket: Vec<String>,
     /// The accounts that could not be read.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub unreadable_accounts: Vec<String>,
     /// Whether it was about leftovers, and not about stacks.
-    #[serde(skip_serializing_if = "is_default")]
+    #[serde(default, skip_serializing_if = "is_default")]
     pub only_leftovers: bool,
     /// The most important warnings.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub warnings: Vec<String>,
     /// How many entries `warnings` lacks.
     pub more_warnings: Option<usize>,
     /// What it has left in AWS.
     #[doc(hidden)]
-    #[serde(skip_serializing_if = "Tally::is_empty")]
+    #[serde(default, skip_serializing_if = "Tally::is_empty")]
     pub still_in_aws: Tally,
 }
 

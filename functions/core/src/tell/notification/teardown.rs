@@ -42,27 +42,27 @@ pub struct TeardownDetail {
     /// How many resources ended how.
     pub counts: Option<Counts>,
     /// The first resources that could not be deleted.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub left: Vec<LeftResource>,
     /// How many entries `left` lacks.
-    #[serde(skip_serializing_if = "More::is_empty")]
+    #[serde(default, skip_serializing_if = "More::is_empty")]
     pub more: More,
     /// Where the report is.
     pub report: Option<ReportFiles>,
     /// Whether it was about leftovers, and not about the stack itself.
-    #[serde(skip_serializing_if = "is_default")]
+    #[serde(default, skip_serializing_if = "is_default")]
     pub only_leftovers: bool,
     /// The most important warnings.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub warnings: Vec<String>,
     /// How many entries `warnings` lacks.
     pub more_warnings: Option<usize>,
     /// What it has left in AWS.
     #[doc(hidden)]
-    #[serde(skip_serializing_if = "Tally::is_empty")]
+    #[serde(default, skip_serializing_if = "Tally::is_empty")]
     pub still_in_aws: Tally,
     /// The kind of each warning, in the same order. It is left out if all are general.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub kinds_of_warnings: Vec<WarningKind>,
     /// What the request has saved of the data in its `retainResources`.
     #[doc(hidden)]
