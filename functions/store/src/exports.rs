@@ -1,18 +1,12 @@
 //! cdkd's exports index, which lists the exports of all stacks in a region. When a stack is deleted, Ebb removes its entries and
 //! changes nothing else. A failure is only a warning, because cdkd rebuilds the index when it needs it.
 
-use std::time::Duration;
-
 use ebb_core::base::text;
 use ebb_core::cdkd::state::exports_index::without_stack;
-use ebb_core::{Bucket, Clock, Put, StackKey, When};
+use ebb_core::{Bucket, Clock, StackKey};
 
+use crate::if_unchanged::{ChangeError, Edit, TRIES, Timer, Update};
 use crate::{at_once, keys_under};
-
-/// How often the update is tried if others change the index at the same time.
-const TRIES: u32 = 5;
-/// The wait between two tries doubles each time.
-const FIRST_WAIT: Duration = Duration::from_millis(100);
 
 /// The indexes that may list exports of a stack. cdkd writes them into the index of the region in which its command runs, which can
 /// differ from the stack's region.
@@ -47,17 +41,17 @@ impl Indexes {
 }
 
 async fn remove_from(bucket: &dyn Bucket, index: &str, key: &StackKey, clock: &dyn Clock) -> Result<(), String> {
-    for attempt in 1..=TRIES {
+    let edit = |body: Option<&[u8]>| match body.map(|body| without_stack(body, key, clock.now())) {
         // cdkd rebuilds a missing index from the states when it needs it.
-        let Some(object) = bucket.get(index).await.map_err(|error| error.to_string())? else { return Ok(()) };
-        let Some(body) = without_stack(&object.body, key, clock.now())? else { return Ok(()) };
-        match bucket.put(index, Put::json(body), When::Unchanged(object.etag)).await {
-            Err(error) if error.kind.is_race() && attempt == TRIES => {}
-            Err(error) if error.kind.is_race() => clock.sleep(FIRST_WAIT * (1 << (attempt - 1))).await,
-            written => return written.map(drop).map_err(|error| error.to_string()),
-        }
+        None | Some(Ok(None)) => (Edit::Leave, Ok(())),
+        Some(Ok(Some(body))) => (Edit::Write(body.into()), Ok(())),
+        Some(Err(why)) => (Edit::Leave, Err(why.to_owned())),
+    };
+    match Update::of(bucket, Timer::Of(clock), index).run(edit).await {
+        Ok(removed) => removed,
+        Err(ChangeError::Changed) => Err(format!("other writers changed it {TRIES} times in the meantime")),
+        Err(ChangeError::Failed(error)) => Err(error.to_string()),
     }
-    Err(format!("other writers changed it {TRIES} times in the meantime"))
 }
 
 #[cfg(test)]

@@ -1,12 +1,9 @@
 //! Updates a stack's rollback journal while a run deletes the resources that only the journal records.
 
 use ebb_core::cdkd::state::Journal;
-use ebb_core::{Bucket, Clock, Put, Result, RunRecord, RunResult, StackKey, StateDoc};
+use ebb_core::{Bucket, Clock, Result, RunRecord, RunResult, StackKey, StateDoc};
 
-use crate::if_unchanged::{self, ChangeError};
-
-/// How often Ebb reads the journal again if another call of the same run has written it.
-const TRIES: usize = 3;
+use crate::if_unchanged::{Edit, Timer, Update};
 
 /// The state with the resources of its journal.
 pub async fn add_to(bucket: &dyn Bucket, key: &StackKey, state: StateDoc) -> Result<StateDoc> {
@@ -24,27 +21,29 @@ pub(crate) async fn reconcile(
     key: &StackKey,
 ) -> Result<Option<Journal>> {
     let path = key.rollback_journal();
-    for _ in 0..TRIES {
-        let Some((found, etag)) = read(bucket, key).await? else { return Ok(None) };
+    let edit = |body: Option<&[u8]>| {
+        let found = match body.map(|body| parse(&path, body)).transpose() {
+            Ok(Some(found)) => found,
+            other => return (Edit::Leave, other),
+        };
         let after = found.after(record, &key.stack);
         if after == found || !record.takes_effect() {
-            return Ok(Some(found));
+            return (Edit::Leave, Ok(Some(found)));
         }
-        match if_unchanged::write(bucket, clock, &path, Put::json(after.to_body()), Some(&etag)).await {
-            Ok(_) => return Ok(Some(after)),
-            Err(ChangeError::Changed) => {}
-            Err(error) => return Err(error.run_error(&path)),
-        }
-    }
-    Err(ChangeError::Changed.run_error(&path))
+        (Edit::Write(after.to_body().into()), Ok(Some(after)))
+    };
+    Update::of(bucket, Timer::Of(clock), &path).run(edit).await.map_err(|error| error.run_error(&path))?
 }
 
-/// The journal and its ETag. The run could read it when it began, so someone has changed one that it cannot read.
+/// The journal and its ETag.
 pub(crate) async fn read(bucket: &dyn Bucket, key: &StackKey) -> Result<Option<(Journal, String)>> {
     let path = key.rollback_journal();
     let Some(object) = bucket.get(&path).await? else { return Ok(None) };
-    match Journal::parse(&object.body).filter(|journal| !journal.is_newer()) {
-        Some(journal) => Ok(Some((journal, object.etag))),
-        None => Err(RunResult::StateConflict.because(format!("{path}: it is not the journal that this run has read"))),
-    }
+    Ok(Some((parse(&path, &object.body)?, object.etag)))
+}
+
+/// The run could read the journal when it began, so someone has changed one that it cannot read.
+fn parse(path: &str, body: &[u8]) -> Result<Journal> {
+    let journal = Journal::parse(body).filter(|journal| !journal.is_newer());
+    journal.ok_or_else(|| RunResult::StateConflict.because(format!("{path}: it is not the journal that this run has read")))
 }

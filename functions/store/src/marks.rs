@@ -2,10 +2,9 @@
 
 use ebb_core::base::text;
 use ebb_core::record::mark::{Holder, Mark};
-use ebb_core::{Bucket, Put, Result, RunResult, When};
+use ebb_core::{Bucket, Result, RunResult};
 
-/// How often a change begins again because another teardown was faster. After that, the whole plan is tried again.
-const TRIES: usize = 8;
+use crate::if_unchanged::{ChangeError, Edit, Timer, Update};
 
 /// The entries of a mark. A mark that cannot be read has one entry, which Ebb never removes.
 pub async fn holders(bucket: &dyn Bucket, path: &str) -> Result<Vec<Holder>> {
@@ -20,27 +19,25 @@ pub async fn add(bucket: &dyn Bucket, path: &str, holders: &[Holder]) -> Result<
 
 /// Changes a mark, and deletes it with its last entry. One that cannot be read stays as it is.
 pub async fn change(bucket: &dyn Bucket, path: &str, edit: impl Fn(&mut Mark)) -> Result<()> {
-    for _ in 0..TRIES {
-        let (old, when) = match bucket.get(path).await? {
-            None => (Mark::default(), When::Absent),
-            Some(object) => match Mark::parse(path, &object.body) {
-                Ok(mark) => (mark, When::Unchanged(object.etag)),
-                Err(_) => return Ok(()),
-            },
-        };
-        let mut new = old.clone();
-        edit(&mut new);
-        let written = match new.holders.is_empty() {
-            _ if new == old => return Ok(()),
-            true => bucket.delete(path, when).await,
-            false => {
-                bucket.put(path, Put::json(serde_json::json!(new.clone().in_todays_version()).to_string()), when).await.map(drop)
-            }
-        };
-        match written {
-            Err(error) if error.kind.is_race() => {}
-            written => return Ok(written?),
+    match Update::of(bucket, Timer::OfRuntime, path).run(|body| (edited(path, body, &edit), ())).await {
+        Ok(()) => Ok(()),
+        // The whole plan is tried again.
+        Err(ChangeError::Changed) => {
+            Err(RunResult::Error.because(text::display(&format!("other teardowns keep changing {path}"))))
         }
+        Err(ChangeError::Failed(error)) => Err(error.into()),
     }
-    Err(RunResult::Error.because(text::display(&format!("other teardowns keep changing {path}"))))
+}
+
+fn edited(path: &str, body: Option<&[u8]>, edit: impl Fn(&mut Mark)) -> Edit {
+    let Ok(old) = body.map_or(Ok(Mark::default()), |body| Mark::parse(path, body)) else { return Edit::Leave };
+    let mut new = old.clone();
+    edit(&mut new);
+    if new == old {
+        Edit::Leave
+    } else if new.holders.is_empty() {
+        Edit::Delete
+    } else {
+        Edit::Write(serde_json::json!(new.in_todays_version()).to_string().into())
+    }
 }

@@ -7,11 +7,9 @@ use ebb_core::base::text;
 use ebb_core::record::leftovers::{Entry, Life, Lives};
 use ebb_core::{Bucket, BucketError, BucketErrorKind, Put, Result, RunError, RunResult, StackKey, When};
 
+use crate::if_unchanged::{ChangeError, Edit, Timer, Update};
 use crate::versions::purge_listed;
 use crate::{keys_under, leftovers, purge, try_at_once};
-
-/// How often a write begins again because another call of the same run was faster.
-const TRIES: usize = 3;
 
 /// Adds the lives of these entries of the list `key` that `lives` lacks. It is an error only if another try can help.
 pub async fn read<'a>(
@@ -41,25 +39,15 @@ fn unless_final<T>(answer: std::result::Result<T, BucketError>) -> Result<Option
 /// Adds rows to the life of the run `run_id`. Returns whether it has them now. Repeating it changes nothing.
 pub async fn save(bucket: &dyn Bucket, key: &StackKey, run_id: &str, rows: &Life) -> Result<bool> {
     let path = key.saved_rows(run_id);
-    let (mut life, mut when) = (Life::default(), When::Absent);
-    for _ in 0..TRIES {
-        if !life.add_all(rows) {
-            return Ok(true);
-        }
-        match bucket.put(&path, Put::json(life.to_json()), when).await {
-            Err(error) if error.kind.is_race() => {}
-            written => return Ok(unless_final(written)?.is_some()),
-        }
-        (life, when) = match unless_final(bucket.get(&path).await)? {
-            None => return Ok(false),
-            Some(None) => (Life::default(), When::Absent),
-            Some(Some(object)) => match Life::parse(&object.body) {
-                Some(life) => (life, When::Unchanged(object.etag)),
-                None => return Ok(false),
-            },
-        };
+    let edit = |body: Option<&[u8]>| {
+        let Some(mut life) = body.map_or(Some(Life::default()), Life::parse) else { return (Edit::Leave, false) };
+        (if life.add_all(rows) { Edit::Write(life.to_json().into()) } else { Edit::Leave }, true)
+    };
+    match Update::of(bucket, Timer::OfRuntime, &path).probably_new().run(edit).await {
+        Ok(has_rows) => Ok(has_rows),
+        Err(ChangeError::Changed) => Err(RunResult::Error.because(text::display(&format!("others keep changing {path}")))),
+        Err(ChangeError::Failed(error)) => Ok(unless_final::<()>(Err(error))?.is_some()),
     }
-    Err(RunResult::Error.because(text::display(&format!("others keep changing {path}"))))
 }
 
 /// Removes the rows that no entry of the list has any more, from the lives whose run IDs `is_over` takes. A run that is not over may

@@ -1,4 +1,5 @@
 use std::sync::Arc;
+use std::time::Duration;
 
 use ebb_core::Millis;
 use ebb_testing::{Answer, MemoryBucket, Replay, Sent, VirtualClock, answer};
@@ -141,18 +142,21 @@ async fn remove_from_one(replay: &Replay) -> Vec<String> {
         .await
 }
 
-/// Answers each write with the next of `writes`. Each read before a write returns a new ETag.
-async fn contended(writes: Vec<Answer>) -> (Vec<String>, Vec<Sent>, Duration) {
-    const ETAGS: [&str; 6] = ["\"e0\"", "\"e1\"", "\"e2\"", "\"e3\"", "\"e4\"", "\"e5\""];
-    let reads = ETAGS.map(|etag| answer(200, INDEX).with("etag", etag));
-    let replay = Replay::new(reads.into_iter().zip(writes).flat_map(|(read, write)| [read, write]));
+/// Returns the warnings, the writes, and how long it took.
+async fn answered(answers: impl IntoIterator<Item = Answer>) -> (Vec<String>, Vec<Sent>, Duration) {
+    let replay = Replay::new(answers);
     let before = tokio::time::Instant::now();
     let warnings = remove_from_one(&replay).await;
-    let writes: Vec<Sent> = replay.sent().into_iter().filter(|sent| sent.method == "PUT").collect();
-    for (write, etag) in writes.iter().zip(ETAGS) {
-        assert_eq!(write.header("if-match"), Some(etag), "a write has the ETag of the last read");
-    }
-    (warnings, writes, before.elapsed())
+    (warnings, replay.sent().into_iter().filter(|sent| sent.method == "PUT").collect(), before.elapsed())
+}
+
+fn version(n: usize) -> Answer {
+    answer(200, INDEX).with("etag", format!("e{n}").leak())
+}
+
+/// One try in which someone else writes first. Ebb reads back to learn that the write was not its own.
+fn overtaken(n: usize) -> [Answer; 3] {
+    [version(n), refused(412, "PreconditionFailed"), version(n + 1)]
 }
 
 fn refused(status: u16, code: &str) -> Answer {
@@ -161,22 +165,24 @@ fn refused(status: u16, code: &str) -> Answer {
 
 #[tokio::test(start_paused = true)]
 async fn after_a_concurrent_write_the_update_is_repeated_with_growing_waits() {
-    let stale = || refused(412, "PreconditionFailed");
-    let conflict = || refused(409, "ConditionalRequestConflict");
-    let written = answer(200, "").with("etag", "\"new\"");
-    let (warnings, writes, took) = contended(vec![stale(), conflict(), stale(), conflict(), written]).await;
+    let written = || answer(200, "").with("etag", "new");
+    let (warnings, writes, took) = answered((0..3).flat_map(overtaken).chain([version(3), written()])).await;
     assert_eq!(warnings, Vec::<String>::new());
-    assert_eq!(took, Duration::from_millis(100 + 200 + 400 + 800));
+    assert_eq!(Vec::from_iter(writes.iter().filter_map(|write| write.header("if-match"))), ["e0", "e1", "e2", "e3"]);
+    assert!((50 + 100 + 200..=2 * 350).contains(&took.as_millis()), "{took:?}");
     // `lastModified` is the time of the last try, not of the first.
-    assert_eq!(writes[4].body, AFTER.replace("1786786212123", "1786786213623"));
+    assert_eq!(writes[3].body, AFTER.replace("1786786212123", &(1_786_786_212_123 + took.as_millis()).to_string()));
 
-    let (warnings, writes, _) = contended(vec![stale(), stale(), stale(), stale(), stale(), stale()]).await;
-    assert_eq!((warnings.len(), writes.len()), (1, 5), "five tries, not more");
+    let (warnings, writes, _) = answered([version(0), refused(409, "ConditionalRequestConflict"), written()]).await;
+    assert_eq!((warnings.len(), writes[1].header("if-match")), (0, Some("e0")));
+
+    let (warnings, writes, _) = answered((0..9).flat_map(overtaken)).await;
+    assert_eq!((warnings.len(), writes.len()), (1, 8), "eight tries, not more");
 }
 
 #[tokio::test(start_paused = true)]
 async fn any_other_error_gives_one_warning() {
-    let (warnings, writes, _) = contended(vec![refused(403, "AccessDenied")]).await;
+    let (warnings, writes, _) = answered([version(0), refused(403, "AccessDenied")]).await;
     assert_eq!((warnings.len(), writes.len()), (1, 1));
     let denied = Replay::new([refused(403, "AccessDenied")]);
     assert_eq!(remove_from_one(&denied).await.len(), 1);
