@@ -27,7 +27,7 @@ def fields(value, path=""):
 
 def form(key, stored):
     """The kind of an object, and its version."""
-    name = re.search(r"report|selection|group|cleaned|plan|failures|$", key.rpartition("/")[2])[0]
+    name = re.search(r"report|selection|group|cleaned|plan|failures|leftovers|$", key.rpartition("/")[2])[0]
     return key.split("/")[1], name, next((value for field, value in stored.items() if field.lower().endswith("version")), None)
 
 

@@ -1,12 +1,12 @@
 //! Deletes history that is older than the installation's parameter allows: run records, reports, answers, the objects of sweeps,
-//! and the deployment events of stacks that do not exist any more. It also drops the leftovers that have expired. Once a day for
-//! each bucket and prefix.
+//! and the deployment events of stacks that do not exist any more. It also drops the leftovers that have expired, and the old
+//! versions of the indexes. Once a day for each bucket and prefix.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use ebb_core::base::execution::is_run_id;
-use ebb_core::cdkd::keys::{history_cleaned, own_folder};
+use ebb_core::cdkd::keys::{history_cleaned, leftovers_index, own_folder, states_index};
 use ebb_core::tell::answer;
 use ebb_core::{Bucket, BucketError, Clock, ListedObject, Millis, Put, StackKey, Version, When, run_id};
 use futures::future::join;
@@ -29,6 +29,8 @@ pub async fn delete_old(bucket: &dyn Bucket, clock: &dyn Clock, prefix: &str, da
         if !claim_day(bucket, clock, prefix).await? {
             return Ok(());
         }
+        // Each version of an index can have megabytes, and the dashboard writes them without the right to purge.
+        join(purge(bucket, &states_index(prefix)), purge(bucket, &leftovers_index(prefix))).await;
         // At the same time, so that neither uses up the time of the other.
         let (history, lists) =
             join(delete_history(bucket, clock, prefix, days), leftovers::drop_expired(bucket, clock, prefix)).await;

@@ -6,7 +6,6 @@ use std::collections::{BTreeMap, HashMap};
 use std::sync::{Arc, Mutex, PoisonError};
 
 use bytes::Bytes;
-use ebb_core::base::json;
 use ebb_core::cdkd::deployment::Deployment;
 use ebb_core::cdkd::encoding::Encoding;
 use ebb_core::cdkd::identity::Hash;
@@ -16,12 +15,13 @@ use ebb_core::stays::neighbours::reads_by_use;
 use ebb_core::stays::neighbours::state_summary::RULES;
 use ebb_core::sweep::tree::{ListedState, Tree, trees};
 use ebb_core::{
-    Bucket, BucketError, BucketErrorKind, Layout, ListedObject, Object, Put, RunError, RunResult, StackKey, StackRef, StateDoc,
-    StateSummary, When,
+    Bucket, BucketError, BucketErrorKind, Layout, ListedObject, Object, RunError, RunResult, StackKey, StackRef, StateDoc,
+    StateSummary,
 };
 use serde::{Deserialize, Serialize};
 
 use self::fetched::FetchedStates;
+use self::file::{FEW, IndexFile};
 pub use crate::old_paths::of_index::*;
 use crate::pieces::{self, Outline};
 use crate::stack_history::KnownRuns;
@@ -29,13 +29,13 @@ use crate::state_file::of_journal;
 use crate::{ListedStack, at_once, objects_under};
 
 mod fetched;
+mod file;
+pub(crate) mod lists;
 
 /// The version of the format. Ebb neither reads nor replaces an index with a newer one.
 const INDEX_VERSION: u64 = 5;
 /// A hash of the source, from `build.rs`.
 const SOURCE: &str = env!("EBB_SOURCE_HASH");
-/// Up to this number of states, reading them one by one is faster than reading or writing the index.
-const FEW: usize = 8;
 
 #[derive(Clone, Debug)]
 pub struct IndexedState {
@@ -97,7 +97,7 @@ pub struct StateIndex {
 impl StateIndex {
     /// For a function whose role may not write the index.
     pub fn read_only() -> Self {
-        StateIndex { is_read_only: true, ..StateIndex::default() }
+        StateIndex { is_read_only: true, leftovers: lists::Lists::read_only(), ..StateIndex::default() }
     }
 
     /// A copy of what it knows, for a caller whose listings leave out states that exist.
@@ -146,10 +146,10 @@ impl StateIndex {
         let unknown = |known: &Entries| listed.iter().filter(|(_, key, etag)| !is_known(known, key, etag)).count();
         let mut stored = None;
         if unknown(&known) > FEW {
-            let (entries, when) = read(bucket, prefix).await;
+            let (entries, file) = read(bucket, prefix).await;
             let etags: HashMap<&str, &str> = listed.iter().map(|(_, key, etag)| (key.as_str(), etag.as_str())).collect();
             known.extend(entries.into_iter().filter(|(key, entry)| etags.get(key.as_str()) == Some(&entry.etag.as_str())));
-            stored = when;
+            stored = Some(file);
         }
 
         let reads = listed.iter().map(|(state, key, etag)| {
@@ -172,8 +172,8 @@ impl StateIndex {
             }
             found.push(IndexedState { listed: stack_of(state, key, &content), content });
         }
-        if let Some(when) = stored.filter(|_| fresh > FEW && !self.is_read_only) {
-            write(bucket, prefix, &entries, when).await;
+        if let Some(file) = stored.filter(|_| fresh > FEW && !self.is_read_only) {
+            write(bucket, file, &entries).await;
         }
         self.known().insert(location, entries);
 
@@ -325,36 +325,19 @@ struct Stored<T> {
     states: T,
 }
 
-/// The stored index, and the condition for replacing it; `None` if Ebb must not replace it. Without an index, Ebb reads all.
-async fn read(bucket: &dyn Bucket, prefix: &str) -> (Entries, Option<When>) {
-    let object = match bucket.get(&states_index(prefix)).await {
-        Ok(Some(object)) => object,
-        Ok(None) => return (Entries::new(), Some(When::Absent)),
-        Err(error) => {
-            tracing::warn!(%error, "the index of states was not read");
-            return (Entries::new(), None);
-        }
-    };
-    if json::member(&object.body, "indexVersion") > Some(INDEX_VERSION) {
-        return (Entries::new(), None);
-    }
-    let stored = serde_json::from_slice::<Stored<HashMap<String, Entry>>>(&object.body).ok();
+/// Without an index, Ebb reads all states.
+async fn read(bucket: &dyn Bucket, prefix: &str) -> (Entries, IndexFile) {
+    let (file, body) = IndexFile::read(bucket, states_index(prefix), INDEX_VERSION).await;
+    let stored = serde_json::from_slice::<Stored<HashMap<String, Entry>>>(&body).ok();
     // With the hashes of another release, Ebb would not see that two stacks share a resource.
     let states =
         stored.filter(|stored| stored.rules == *RULES && stored.source == SOURCE).into_iter().flat_map(|stored| stored.states);
-    (states.map(|(key, entry)| (key, Arc::new(entry))).collect(), Some(When::Unchanged(object.etag)))
+    (states.map(|(key, entry)| (key, Arc::new(entry))).collect(), file)
 }
 
-/// Writes the index, unless another check has written it in the meantime. If this fails, the next check reads more states.
-async fn write(bucket: &dyn Bucket, prefix: &str, entries: &Entries, when: When) {
+async fn write(bucket: &dyn Bucket, file: IndexFile, entries: &Entries) {
     let states: BTreeMap<&str, &Entry> = entries.iter().map(|(key, entry)| (key.as_str(), &**entry)).collect();
-    let Ok(body) = serde_json::to_vec(&Stored { index_version: INDEX_VERSION, rules: *RULES, source: SOURCE.into(), states })
-    else {
-        return;
-    };
-    if let Err(error) = bucket.put(&states_index(prefix), Put::json(body), when).await {
-        tracing::info!(%error, "the index of states was not written");
-    }
+    file.write(bucket, &Stored { index_version: INDEX_VERSION, rules: *RULES, source: SOURCE.into(), states }).await;
 }
 
 #[cfg(test)]

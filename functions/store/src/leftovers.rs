@@ -1,8 +1,8 @@
 //! Reads and changes the lists of what teardowns have left: one object for each stack under `ebb/leftovers/`. The rules are in
 //! `ebb_core::record::leftovers`.
 
-use std::collections::{BTreeSet, HashMap};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::collections::BTreeSet;
+use std::sync::Arc;
 
 use ebb_core::base::text;
 use ebb_core::cdkd::keys::leftovers_folder;
@@ -13,16 +13,13 @@ use ebb_core::{
 };
 use futures::future::join3;
 
-use crate::if_unchanged::{self, ChangeError};
+use crate::if_unchanged::{self, ChangeError, Edit, Timer};
+pub use crate::index::lists::Lists;
 use crate::kept_file::check_kept;
 pub use crate::old_paths::of_leftovers::*;
 use crate::patient::Patient;
 use crate::state_file::tree;
-use crate::{at_once, keys_under, objects_under, retained, saved_rows, try_at_once};
-
-/// How often a change starts again if someone else has changed the list.
-const ROUNDS: usize = 5;
-const FOLDER: &str = "ebb/leftovers/";
+use crate::{keys_under, retained, saved_rows, try_at_once};
 
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum LeftoversError {
@@ -61,7 +58,8 @@ impl From<LeftoversError> for RunError {
 
 /// The list of one stack. It is empty if there is no object.
 pub async fn read(bucket: &dyn Bucket, key: &StackKey) -> Result<List, LeftoversError> {
-    Ok(read_with_etag(bucket, &key.leftovers()).await?.0)
+    let key = key.leftovers();
+    parse(&key, bucket.get(&key).await?.as_ref().map(|object| &*object.body))
 }
 
 /// Adds what the run has left so far. Returns warnings. It is an error only if another try can help: a list that Ebb may not or
@@ -186,28 +184,32 @@ pub(crate) async fn change(
     key: &str,
     edit: impl Fn(&mut List),
 ) -> Result<(), LeftoversError> {
-    for _ in 0..ROUNDS {
-        let (before, etag) = read_with_etag(bucket, key).await?;
+    let edited = |body: Option<&[u8]>| {
+        let before = match parse(key, body) {
+            Ok(list) => list,
+            Err(error) => return (Edit::Leave, Err(error)),
+        };
         let mut list = before.clone();
         edit(&mut list);
-        let changed = match etag.as_deref() {
-            _ if list == before => Ok(()),
-            Some(etag) if list.is_empty() => if_unchanged::delete(bucket, clock, key, etag).await,
-            etag => if_unchanged::write_json(bucket, clock, key, &list.in_todays_version(), etag).await.map(drop),
-        };
-        match changed {
-            Ok(()) => return Ok(()),
-            Err(ChangeError::Changed) => {}
-            Err(ChangeError::Failed(error)) => return Err(error.into()),
+        if list == before {
+            (Edit::Leave, Ok(()))
+        } else if list.is_empty() {
+            (Edit::Delete, Ok(()))
+        } else {
+            (Edit::Write(serde_json::json!(list.in_todays_version()).to_string().into()), Ok(()))
         }
+    };
+    match if_unchanged::Update::of(bucket, Timer::Of(clock), key).run(edited).await {
+        Ok(changed) => changed,
+        Err(ChangeError::Changed) => Err(LeftoversError::Contended { key: key.to_owned() }),
+        Err(ChangeError::Failed(error)) => Err(error.into()),
     }
-    Err(LeftoversError::Contended { key: key.to_owned() })
 }
 
-async fn read_with_etag(bucket: &dyn Bucket, key: &str) -> Result<(List, Option<String>), LeftoversError> {
-    let Some(object) = bucket.get(key).await? else { return Ok((List::default(), None)) };
-    let list = List::parse(&object.body).map_err(|error| LeftoversError::List { key: key.to_owned(), error })?;
-    Ok((list, Some(object.etag)))
+/// Without an object, the list is empty.
+pub(crate) fn parse(key: &str, body: Option<&[u8]>) -> Result<List, LeftoversError> {
+    let Some(body) = body else { return Ok(List::default()) };
+    List::parse(body).map_err(|error| LeftoversError::List { key: key.to_owned(), error })
 }
 
 /// The list of a stack, or why it cannot be read.
@@ -221,82 +223,5 @@ impl StackList {
     #[doc(hidden)]
     pub fn if_read(&self) -> Option<(&StackRef, &List)> {
         Some((&self.stack, self.list.as_deref().ok()?))
-    }
-}
-
-/// Reads the lists of all stacks. It remembers them, and reads a list again only if the listing shows another ETag.
-#[derive(Default)]
-pub struct Lists {
-    /// The ETag and the list, by bucket and key.
-    known: Mutex<HashMap<String, (String, Arc<List>)>>,
-}
-
-impl Lists {
-    pub(crate) fn fork(&self) -> Lists {
-        Lists { known: Mutex::new(self.known.lock().unwrap_or_else(PoisonError::into_inner).clone()) }
-    }
-
-    /// The lists of the stacks under `prefix`, sorted by their keys.
-    pub async fn all(&self, bucket: &dyn Bucket, prefix: &str) -> Result<Vec<StackList>, BucketError> {
-        self.among(bucket, prefix, "", |_| true).await
-    }
-
-    /// The same for the stacks that `is_meant` takes, whose names all begin with `start`. It reads no other list.
-    #[doc(hidden)]
-    pub async fn among(
-        &self,
-        bucket: &dyn Bucket,
-        prefix: &str,
-        start: &str,
-        is_meant: impl Fn(&StackRef) -> bool,
-    ) -> Result<Vec<StackList>, BucketError> {
-        let folder = leftovers_folder(prefix);
-        let objects = objects_under(bucket, &format!("{folder}{start}")).await?;
-        let listed = objects.iter().filter_map(|(key, etag)| {
-            let (stack, region) = key.strip_prefix(&folder)?.strip_suffix(".json")?.split_once('/')?;
-            // A deeper key belongs to a longer prefix.
-            (!region.contains('/')).then(|| (StackRef { stack: stack.into(), region: region.into() }, key, etag))
-        });
-        let reads: Vec<_> = listed
-            .filter(|(stack, ..)| is_meant(stack))
-            .map(|(stack, key, etag)| async move { StackList { stack, list: self.one(bucket, key, etag).await } })
-            .collect();
-        Ok(at_once(reads).await)
-    }
-
-    /// The lists under all prefixes that can be read. A leftover can need a resource, or be needed, under any prefix.
-    #[doc(hidden)]
-    pub async fn everywhere(&self, bucket: &dyn Bucket) -> Result<Vec<(StackKey, Arc<List>)>> {
-        Ok(self.with_unreadable(bucket).await?.into_iter().filter_map(|(key, list)| Some((key, list?))).collect())
-    }
-
-    /// The same, with `None` for each list that cannot be read.
-    #[doc(hidden)]
-    pub async fn with_unreadable(&self, bucket: &dyn Bucket) -> Result<Vec<(StackKey, Option<Arc<List>>)>> {
-        let objects = objects_under(bucket, FOLDER).await?;
-        let read = |key: &str, list: Result<Arc<List>, LeftoversError>| {
-            let (place, region) = key.strip_prefix(FOLDER)?.strip_suffix(".json")?.rsplit_once('/')?;
-            let (prefix, stack) = place.rsplit_once('/')?;
-            match list {
-                Err(error) if error.can_pass() => Some(Err(error.into())),
-                list => Some(Ok((StackKey::new(prefix, stack, region), list.ok()))),
-            }
-        };
-        let lists = at_once(Vec::from_iter(objects.iter().map(|(key, etag)| self.one(bucket, key, etag)))).await;
-        objects.iter().zip(lists).filter_map(|((key, _), list)| read(key, list)).collect()
-    }
-
-    async fn one(&self, bucket: &dyn Bucket, key: &str, etag: &str) -> Result<Arc<List>, LeftoversError> {
-        let (known, name) = (|| self.known.lock().unwrap_or_else(PoisonError::into_inner), format!("{}/{key}", bucket.name()));
-        let remembered = known().get(&name).filter(|(then, _)| then == etag).map(|(_, list)| list.clone());
-        if let Some(list) = remembered {
-            return Ok(list);
-        }
-        let (list, etag) = read_with_etag(bucket, key).await?;
-        let list = Arc::new(list);
-        if let Some(etag) = etag {
-            known().insert(name, (etag, list.clone()));
-        }
-        Ok(list)
     }
 }

@@ -135,6 +135,11 @@ pub fn states_index(prefix: &str) -> String {
     format!("ebb/index/{prefix}/states.json")
 }
 
+#[doc(hidden)]
+pub fn leftovers_index(prefix: &str) -> String {
+    format!("ebb/index/{prefix}/leftovers.json")
+}
+
 /// A folder with Ebb's own objects for the stacks under a prefix: `runs`, `results` or `sweeps`.
 pub fn own_folder(folder: &str, prefix: &str) -> String {
     format!("ebb/{folder}/{prefix}/")

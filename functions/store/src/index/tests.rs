@@ -1,5 +1,6 @@
 use std::sync::{Arc, Mutex};
 
+use ebb_core::base::json;
 use ebb_core::{BucketErrorKind, RunResult};
 use ebb_testing::{Call, FaultRules, FaultyBucket, MemoryBucket, VirtualClock};
 
@@ -7,9 +8,9 @@ use super::*;
 
 /// Records the requests, and denies those for one key.
 #[derive(Default)]
-struct Reads {
-    calls: Mutex<Vec<String>>,
-    denied: Mutex<Option<String>>,
+pub(super) struct Reads {
+    pub(super) calls: Mutex<Vec<String>>,
+    pub(super) denied: Mutex<Option<String>>,
 }
 
 impl FaultRules for Reads {
@@ -226,7 +227,7 @@ async fn the_index_of_a_thousand_stacks_with_a_hundred_resources_is_small() {
     };
     let entries: Entries = (0..1000).map(entry).collect();
     let bucket = bucket(&[]);
-    write(&bucket, "cdkd", &entries, When::Absent).await;
+    write(&bucket, read(&bucket, "cdkd").await.1, &entries).await;
     let size = bucket.memory.snapshot()[&states_index("cdkd")].len();
     assert!(size < 5 << 20, "{size} bytes");
     assert_eq!(read(&bucket, "cdkd").await.0.len(), 1000);
