@@ -58,7 +58,8 @@ pub fn first(names: &[String], max: usize, separator: &str) -> String {
 
 /// The SHA-256 in hexadecimal digits. Run ids, tokens and run records depend on it.
 pub fn digest(bytes: &[u8]) -> String {
-    Sha256::digest(bytes).iter().map(|byte| format!("{byte:02x}")).collect()
+    let digits = Sha256::digest(bytes).into_iter().flat_map(|byte| [byte / 16, byte % 16]);
+    digits.filter_map(|digit| char::from_digit(digit.into(), 16)).collect()
 }
 
 /// A JSON value for people: a string's display form, or the kind of anything else, never its value.

@@ -70,5 +70,9 @@ fn has_secret_word(text: &str) -> bool {
 
 /// `API_KEY` and `ApiKey` are the same name.
 fn folded(text: &str) -> String {
-    text.chars().filter(char::is_ascii_alphanumeric).map(|letter| letter.to_ascii_lowercase()).collect()
+    // As bytes, because this runs for the whole text of each resource.
+    let mut letters = text.as_bytes().to_vec();
+    letters.retain(u8::is_ascii_alphanumeric);
+    letters.make_ascii_lowercase();
+    String::from_utf8(letters).unwrap_or_default()
 }

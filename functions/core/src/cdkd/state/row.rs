@@ -86,7 +86,9 @@ pub(super) fn check(logical_id: &str, raw: &RawValue) -> Result<(), String> {
     if let Some(twice) = &row.duplicate {
         return Err(format!("has its field {} twice", super::defects::name(twice)));
     }
-    of_fields(logical_id, |field| row.get(field)).map(drop)
+    // Nothing in these makes a resource invalid, and they take the most time to read.
+    let is_optional = |field: &str| field == "observedProperties" || field == "attributes";
+    of_fields(logical_id, |field| row.get(field).filter(|_| !is_optional(field))).map(drop)
 }
 
 /// Reads a resource. If an old version has a field twice, the last value counts, as in cdkd.

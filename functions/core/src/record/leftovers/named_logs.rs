@@ -1,7 +1,8 @@
 //! What a state has to do with log groups: which of AWS's names it contains, and which groups it records, retains or writes to.
 
-use std::collections::{BTreeSet, HashSet};
+use std::collections::BTreeSet;
 
+use foldhash::HashSet;
 use serde_json::Value;
 
 use crate::Row;

@@ -101,8 +101,12 @@ impl Entry {
     /// The resource of a run, from its saved row. Its policy is `Delete` or `Snapshot`: [`Entry::bar`] says whether it stays.
     #[doc(hidden)]
     pub fn row_in(&self, lives: &Lives) -> Row {
+        self.row_from(lives.saved_row(self))
+    }
+
+    pub(crate) fn row_from(&self, saved: Option<Row>) -> Row {
         let mut row = self.row();
-        let Some(mut saved) = lives.saved_row(self) else { return row };
+        let Some(mut saved) = saved else { return row };
         if self.is_copy() {
             // A snapshot needs what its source needed, but leaves no backups of its own.
             saved.properties.shift_remove("DeleteAutomatedBackups");
@@ -162,6 +166,10 @@ impl Entry {
 
     /// Whether `retainResources` names it: alone, or with all that its resource has left.
     pub fn is_named_by(&self, run: &Run) -> bool {
+        // Its name takes two digests, and a sweep asks this for thousands of entries.
+        if run.retain_resources.is_empty() {
+            return false;
+        }
         let (stack, logical_id) = self.origin();
         run.retains(stack, logical_id) || run.retains(&run.stack, &self.name_in_run())
     }
@@ -169,7 +177,7 @@ impl Entry {
     /// Whether `confirmResources` names it. That lifts a dismissal and an earlier `retainResources`.
     #[doc(hidden)]
     pub fn is_confirmed_by(&self, run: &Run) -> bool {
-        run.confirms_id(&run.stack, &self.name_in_run())
+        !run.confirm_resources.is_empty() && run.confirms_id(&run.stack, &self.name_in_run())
     }
 
     /// Its cause without `retainResources`. If the entry does not tell, the one that needs the most options counts.

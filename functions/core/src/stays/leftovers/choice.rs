@@ -86,10 +86,12 @@ impl ChosenLeftovers {
     pub fn add_rows(&mut self, run: &Run, lives: &Lives, guardrails: &Guardrails, own: &SelfProtection<'_>) {
         let mut has_lost_any = false;
         for (id, entry) in &mut self.listed.entries {
-            let checked = lives.checked(entry);
-            has_lost_any |= checked != *entry;
-            *entry = checked;
-            let row = entry.row_in(lives);
+            let saved = lives.saved_row(entry);
+            if saved.is_none() && entry.row_name().is_some() {
+                *entry = lives.checked(entry);
+                has_lost_any = true;
+            }
+            let row = entry.row_from(saved);
             // The marks of its keys end with an orphan, and only its row tells which keys these are.
             if entry.kind == Kind::Orphan && entry.row_name().is_some() {
                 entry.facts.needs.extend(keys_named_by(&row, &BTreeMap::new()).into_iter().map(str::to_owned));

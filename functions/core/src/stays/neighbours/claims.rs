@@ -5,7 +5,9 @@
 //! If a neighbour's state hides the bucket of a `BucketDeployment`, only the folders are compared, unless the run deletes the
 //! bucket.
 
-use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
+
+use foldhash::HashSet;
 
 use super::admitted::Admitted;
 use super::needs::{How, Needable, Uses};

@@ -1,8 +1,9 @@
 //! Which resources of a stack a neighbour names, and how.
 
-use std::collections::{BTreeMap, BTreeSet, HashSet};
+use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_types::parts::is_store;
+use foldhash::HashSet;
 use serde_json::Value;
 
 use super::exports::written_by;
