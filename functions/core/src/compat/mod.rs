@@ -13,7 +13,7 @@ mod run_record;
 #[cfg(test)]
 pub(crate) mod schemas;
 #[cfg(test)]
-mod tests;
+pub(crate) mod tests;
 pub mod words;
 
 pub use crate::old_paths::of_compat::*;

@@ -18,7 +18,7 @@ fn repository() -> PathBuf {
 }
 
 /// The files below `folder` of each release that has it, by `release/folder/…`.
-fn released(folder: &str) -> BTreeMap<String, Vec<u8>> {
+pub(crate) fn released(folder: &str) -> BTreeMap<String, Vec<u8>> {
     let root = repository().join("tests/released");
     let mut paths: Vec<PathBuf> = fs::read_dir(&root).unwrap().map(|release| release.unwrap().path().join(folder)).collect();
     let mut files = BTreeMap::new();

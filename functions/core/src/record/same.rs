@@ -10,7 +10,7 @@ use std::collections::BTreeSet;
 
 use crate::Row;
 use crate::cdkd::id_case::is_same_id;
-use crate::cdkd::identity::{Hash, identity_hashes, short, unique_id};
+use crate::cdkd::identity::{Hash, hash, identity_hashes, short, unique_id};
 use crate::cdkd::state::bare_row;
 use crate::record::leftovers::{Entry, Kind, is_whole_address};
 
@@ -75,6 +75,12 @@ impl<'a> Known<'a> {
             unique_id: entry.facts.unique_id().map(|id| id.value.as_str()),
             copy: entry.is_copy().then_some(entry.kind),
         }
+    }
+
+    /// Two records have one of these in common, unless [`Known::compare_names`] says that they are different.
+    pub(crate) fn hashes(&self) -> BTreeSet<Hash> {
+        let of_id = |id: &str| hash([self.resource_type, &id.to_ascii_lowercase()]);
+        self.identities.iter().copied().chain([of_id(self.physical_id), of_id(&short(self.physical_id))]).collect()
     }
 
     pub(super) fn likeness(&self, other: &Known<'_>) -> Likeness {

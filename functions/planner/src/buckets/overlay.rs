@@ -41,9 +41,11 @@ impl<B: ?Sized> Overlay<B> {
         self.changes.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn with_changes(&self, listed: Vec<ListedObject>, is_meant: impl Fn(&String) -> bool) -> Vec<ListedObject> {
+    fn with_changes(&self, listed: Vec<ListedObject>, prefix: &str, is_meant: impl Fn(&String) -> bool) -> Vec<ListedObject> {
+        let changes = self.changes();
+        let under = changes.range(prefix.to_owned()..).take_while(|(key, _)| key.starts_with(prefix));
         let mut all: BTreeMap<String, ListedObject> = listed.into_iter().map(|object| (object.key.clone(), object)).collect();
-        for (key, object) in self.changes().iter().filter(|(key, _)| is_meant(key)) {
+        for (key, object) in under.filter(|(key, _)| is_meant(key)) {
             match object {
                 Some(object) => {
                     all.insert(key.clone(), ListedObject { key: key.clone(), etag: object.etag.clone(), written_at: 0 })
@@ -110,14 +112,14 @@ impl<B: Bucket + ?Sized> Bucket for Overlay<B> {
         let mut listed = self.bucket.list(prefix, from.token.as_deref(), limit).await?;
         let next = listed.next.take();
         let last_key = listed.keys.last().unwrap_or(&from.last_key).clone();
-        let is_on_page = |key: &String| key.starts_with(prefix) && *key > from.last_key && (next.is_none() || *key <= last_key);
-        let page = self.with_changes(listed.into_objects().collect(), is_on_page);
+        let is_on_page = |key: &String| *key > from.last_key && (next.is_none() || *key <= last_key);
+        let page = self.with_changes(listed.into_objects().collect(), prefix, is_on_page);
         let next = next.map(|token| serde_json::json!(Position { token: Some(token), last_key }).to_string());
         Ok(Listing::of(page, next))
     }
 
     async fn list_all(&self, prefix: &str) -> Result<Vec<ListedObject>, BucketError> {
-        Ok(self.with_changes(self.bucket.list_all(prefix).await?, |key| key.starts_with(prefix)))
+        Ok(self.with_changes(self.bucket.list_all(prefix).await?, prefix, |_| true))
     }
 
     async fn top_folders(&self) -> Result<Vec<String>, BucketError> {

@@ -5,15 +5,17 @@
 //! one uses does not retain its database, so the database is deleted first.
 
 use std::collections::BTreeSet;
-use std::sync::Arc;
 
-use ebb_core::record::leftovers::{Entry, List};
+use ebb_core::record::leftovers::Entry;
 use ebb_core::record::mark::{Holder, HolderKind};
 use ebb_core::record::same::{Known, Sameness};
+use ebb_core::stays::leftovers::AllLists;
 use ebb_core::stays::neighbours::Claims;
 use ebb_core::{Bucket, Node, Result, Run, StackKey};
 use ebb_store::prefixes::AllStates;
-use ebb_store::{IndexedState, marks, retained};
+use ebb_store::{marks, retained};
+
+use crate::neighbours::may_overlap;
 
 /// Whether the resource of `holder` is a leftover again that is old enough for `run`, and nothing may use it.
 pub(crate) async fn has_ended(
@@ -21,11 +23,12 @@ pub(crate) async fn has_ended(
     run: &Run,
     holder: &Holder,
     states: &AllStates,
-    lists: &[(StackKey, Arc<List>)],
+    lists: &AllLists,
 ) -> Result<bool> {
     if !holder.is_only_for_use() {
         return Ok(false);
     }
+    let lists = lists.that_may_have_holder(holder);
     let all = lists.iter().flat_map(|(key, list)| list.entries.iter().map(move |entry| (key, entry)));
     let listed: Vec<(&StackKey, &Entry)> =
         all.filter(|(key, entry)| holder.compare(&Known::of_entry(entry, &key.region)) == Sameness::Same).collect();
@@ -33,10 +36,8 @@ pub(crate) async fn has_ended(
     let Some((key, entry)) = listed.first().filter(|_| listed.iter().all(|(_, entry)| is_due(entry))) else { return Ok(false) };
     let nodes = [Node::new(&key.stack, entry.row())];
     let claims = Claims::of(&nodes, &key.region, &BTreeSet::new());
-    // The hashes of a summary contain the region, which the oldest states do not have.
-    let may_use = |state: &IndexedState| state.listed.region.is_none() || state.summary().is_none_or(|of| claims.may_overlap(of));
     // As for any leftover, a state under a denied prefix counts only if Ebb has seen it use this one. Otherwise this mark could never end.
-    if has_denied_user(entry, states) || states.states.iter().any(|(_, state)| may_use(state)) {
+    if has_denied_user(entry, states) || states.states.iter().any(|(_, state)| may_overlap(&claims, state)) {
         return Ok(false);
     }
     // A leftover of a third stack can use it, too.

@@ -14,7 +14,7 @@ use ebb_core::teardown::plan;
 use ebb_core::{Graph, Layout, Node, Result, Run, RunRecord, StackKey, StateDoc};
 use ebb_store::{IndexedState, marks, retained, saved_rows, try_at_once};
 
-use crate::neighbours::Neighbourhood;
+use crate::neighbours::{Neighbourhood, Others};
 
 /// An entry for the mark `path`. If it cannot be written, Ebb must not forget the run's resource `id`.
 pub(crate) struct MarkEntry {
@@ -33,7 +33,7 @@ pub(crate) fn count(record: &RunRecord) -> usize {
 
 /// Repeating it changes nothing.
 pub(crate) async fn write(at: Neighbourhood<'_>, record: &RunRecord, graph: &Graph) -> Result<Written> {
-    write_entries(at, find(at, record, graph).await?).await
+    write_entries(at, find(at, None, record, graph).await?).await
 }
 
 async fn write_entries(at: Neighbourhood<'_>, seen: Vec<MarkEntry>) -> Result<Written> {
@@ -74,17 +74,28 @@ async fn prune(at: Neighbourhood<'_>, paths: Vec<&str>) -> Result<()> {
 pub(crate) async fn write_for_orphans(at: Neighbourhood<'_>, orphans: Vec<Node>, of_stack: &[Node]) -> Result<Written> {
     let graph = Graph::build(orphans)?;
     let record = plan::begin(at.run.clone(), &graph, BTreeMap::new(), Vec::new(), at.clock.now());
-    write_entries(at, find_beside(at, &record, &graph, of_stack).await?).await
+    write_entries(at, find_beside(at, None, &record, &graph, of_stack).await?).await
 }
 
 /// That includes the run's own leftovers, which another stack can import.
-pub(crate) async fn find(at: Neighbourhood<'_>, record: &RunRecord, graph: &Graph) -> Result<Vec<MarkEntry>> {
-    find_beside(at, record, graph, &[]).await
+pub(crate) async fn find(
+    at: Neighbourhood<'_>,
+    others: Option<&Others>,
+    record: &RunRecord,
+    graph: &Graph,
+) -> Result<Vec<MarkEntry>> {
+    find_beside(at, others, record, graph, &[]).await
 }
 
-async fn find_beside(at: Neighbourhood<'_>, record: &RunRecord, graph: &Graph, of_stack: &[Node]) -> Result<Vec<MarkEntry>> {
-    let mut needs = in_other_stacks(at, record, Outside::of(record, graph), of_stack).await?;
-    for need in in_other_stacks(at, record, Outside::if_dismissed(record, graph), of_stack).await? {
+async fn find_beside(
+    at: Neighbourhood<'_>,
+    others: Option<&Others>,
+    record: &RunRecord,
+    graph: &Graph,
+    of_stack: &[Node],
+) -> Result<Vec<MarkEntry>> {
+    let mut needs = in_other_stacks(at, others, record, Outside::of(record, graph), of_stack).await?;
+    for need in in_other_stacks(at, others, record, Outside::if_dismissed(record, graph), of_stack).await? {
         needs.push(MarkEntry { holder: need.holder.if_dismissed(), ..need });
     }
     for (node, holder) in needs_inside(record, graph) {
@@ -101,18 +112,24 @@ async fn find_beside(at: Neighbourhood<'_>, record: &RunRecord, graph: &Graph, o
 
 async fn in_other_stacks(
     at: Neighbourhood<'_>,
+    others: Option<&Others>,
     record: &RunRecord,
     outside: Option<Outside<'_>>,
     of_stack: &[Node],
 ) -> Result<Vec<MarkEntry>> {
     let Some(outside) = outside else { return Ok(Vec::new()) };
-    // The states come first: a resource that leaves one meanwhile is in a list by then.
-    let states = at.states().await?;
-    let others = states.that_may(|summary| outside.may_need(summary)).into_iter();
+    // A teardown has no second chance to write a mark, so it reads afresh: a state that is gone by now has left a list.
+    let fresh = Others::default();
+    let others = others.unwrap_or(&fresh);
+    let states = others.states(at).await?.that_may(|summary| outside.may_need(summary)).into_iter();
     let in_states =
-        try_at_once(Vec::from_iter(others.map(|(prefix, state)| in_state(at, record, &outside, prefix, state)))).await?;
-    let mut lists =
-        if outside.may_need_a_leftover(of_stack) { at.index.leftovers.with_unreadable(at.bucket).await? } else { Vec::new() };
+        try_at_once(Vec::from_iter(states.map(|(prefix, state)| in_state(at, record, &outside, prefix, state)))).await?;
+    let mut lists = Vec::new();
+    if outside.may_need_a_leftover(of_stack) {
+        let all = others.lists(at).await?;
+        lists.extend(all.that_may_be_needed(&outside).into_iter().map(|(key, list)| (key, Some(list))));
+        lists.extend(all.unreadable.iter().map(|key| (key.clone(), None)));
+    }
     // Inside the run's own list, the table decides.
     lists.retain(|(key, _)| !at.run.is_of_leftovers() || *key != at.run.key());
     let in_lists =

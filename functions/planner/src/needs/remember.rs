@@ -19,7 +19,7 @@ use ebb_core::{Bucket, Graph, Result, RunRecord, RunResult, WarningKind};
 use ebb_store::{marks, retained, try_at_once};
 
 use crate::needs::other_stacks::{self, MarkEntry};
-use crate::neighbours::Neighbourhood;
+use crate::neighbours::{Neighbourhood, Others};
 
 /// The resources whose marks could not be written, each with a warning.
 type Unmarked = BTreeMap<String, String>;
@@ -31,6 +31,7 @@ const UNMARKED: WarningKind = WarningKind::LostData;
 /// has the marks that name the entries. Returns warnings.
 pub(crate) async fn of_list(
     at: Neighbourhood<'_>,
+    others: &Others,
     bucket: &dyn Bucket,
     record: &mut RunRecord,
     graph: &Graph,
@@ -39,7 +40,7 @@ pub(crate) async fn of_list(
     if at.run.dry_run {
         return Ok(Vec::new());
     }
-    let outside = other_stacks::find(at, &with_all_survivors(record.clone(), graph), graph).await?;
+    let outside = other_stacks::find(at, Some(others), &with_all_survivors(record.clone(), graph), graph).await?;
     for MarkEntry { id, path, .. } in &outside {
         record.traces.marks.entry(id.clone()).or_default().insert(path.clone());
     }

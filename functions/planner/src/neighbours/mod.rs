@@ -16,6 +16,7 @@ use ebb_core::lock::Reading;
 use ebb_core::record::Exports;
 use ebb_core::record::leftovers::NamedLogs;
 use ebb_core::request::label::ShortNames;
+use ebb_core::stays::leftovers::AllLists;
 use ebb_core::stays::neighbours::importers::{imports_in_text, imports_of_unparsed, not_known};
 use ebb_core::stays::neighbours::{self, Claims, DataKeys, How, NeighbourData, Overlap, Seen, Use, Verdict, shown_prefix};
 use ebb_core::{
@@ -32,6 +33,9 @@ mod bad_states;
 mod failed_pushes;
 mod journals;
 pub(crate) mod log_groups;
+mod others;
+
+pub(crate) use others::Others;
 
 /// The states of the nested stacks that stay when the run ends, by stack.
 pub(crate) type Inside = BTreeMap<String, StateDoc>;
@@ -88,18 +92,23 @@ impl Neighbourhood<'_> {
         })
     }
 
+    pub(crate) async fn lists(self) -> Result<AllLists> {
+        Ok(AllLists::of(self.index.leftovers.with_unreadable(self.bucket).await?))
+    }
+
     /// Checks all neighbours. `nodes` are the resources that are left. Refuses the run if the verdict does, or if a state cannot
     /// be read.
     pub(crate) async fn judge(
         self,
-        all: AllStates,
+        all: &AllStates,
         nodes: &[Node],
         exports: &Exports,
         inside: &Inside,
     ) -> Result<NeighbourFindings> {
         let run = self.run;
         let has_all_states = all.is_whole();
-        let AllStates { mut states, journals, mut warnings, .. } = all;
+        let mut states = Vec::from_iter(&all.states);
+        let mut warnings = all.warnings.clone();
         let claims = &Claims::of(nodes, &run.region, &exports.ids).in_account(&run.account).with_outputs(exports);
         // A legacy state of the same stack without a region belongs to the run.
         states.retain(|(prefix, IndexedState { listed, content })| {
@@ -107,6 +116,12 @@ impl Neighbourhood<'_> {
             !(is_of_stack && listed.region.as_ref().is_none_or(|region| *region == run.region))
                 || matches!(content, Content::Streamed(_) | Content::Withheld(_))
         });
+        let log_groups = named_logs(states.iter().map(|(_, state)| state));
+        // A sweep judges thousands of lists, so it skips the states that have nothing to do with one. Such a state matters only to
+        // show that a former user is readable while others are not, or if it protects a stack in `goesWith`.
+        if run.is_of_leftovers() && has_all_states && run.goes_with.is_empty() {
+            states.retain(|(_, state)| may_overlap(claims, state));
+        }
         let checks: Vec<_> = states.iter().map(|(prefix, state)| self.see(claims, prefix, state)).collect();
         let mut seen = Vec::with_capacity(states.len());
         for ((prefix, _), answer) in states.iter().zip(at_once(checks).await) {
@@ -124,9 +139,8 @@ impl Neighbourhood<'_> {
             is_inside: true,
             ..Seen::default()
         }));
-        let journals = self.read_journals(&journals, exports, &mut warnings).await?;
+        let journals = self.read_journals(&all.journals, exports, &mut warnings).await?;
         seen.extend(self.see_journals(claims, &journals).await?);
-        let log_groups = named_logs(states.iter().map(|(_, state)| state));
         let mut verdict = if run.is_of_leftovers() {
             let mut verdict = neighbours::judge_leftovers(run, nodes, &seen);
             verdict.users = Some(neighbours::Users::among(&seen, &verdict, &run.prefix, has_all_states));
@@ -213,13 +227,11 @@ impl Neighbourhood<'_> {
             Content::Summary(entry) => &entry.summary,
         };
         let imports = summary.imports.clone();
-        // The hashes contain the region, which the oldest states do not have.
-        let is_regionless = state.listed.region.is_none();
-        if !is_regionless && !claims.may_overlap(summary) {
+        if !may_overlap(claims, state) {
             return Ok(Comparison { imports, is_parsed: true, ..Comparison::default() });
         }
         // The lock is read before the state. If the neighbour's teardown ends in between, the state already shows its result.
-        let may_share = is_regionless || claims.may_share(summary);
+        let may_share = state.listed.region.is_none() || claims.may_share(summary);
         let may_give_up = !self.run.is_of_leftovers() && may_share;
         let is_torn_down = may_give_up && self.is_torn_down(key).await?;
         // The index contains only hashes, so the state decides. For a shared resource, the listing's ETag is not enough: it is
@@ -254,6 +266,11 @@ impl Neighbourhood<'_> {
             lock => Ok(lock?.is_some_and(|lock| Reading::of(&lock.body).is_of_a_teardown(self.clock.now(), lock.date))),
         }
     }
+}
+
+/// Whether Ebb has to read the state to compare it. The hashes of a summary contain the region, which the oldest states do not have.
+pub(crate) fn may_overlap(claims: &Claims, state: &IndexedState) -> bool {
+    state.listed.region.is_none() || state.summary().is_none_or(|summary| claims.may_overlap(summary))
 }
 
 /// Searches a state that fails a check of structure.

@@ -30,7 +30,7 @@ pub(crate) async fn find(at: Neighbourhood<'_>, listed: &retained::ListedMarks) 
         let at = Neighbourhood { run: &run, ..at };
         let survey = survey_of_states(at, &list, &at.states().await?).await?;
         let (record, graph) = first_record(&run, survey, at.clock.now());
-        for need in other_stacks::find(at, &with_all_survivors(record, &graph), &graph).await? {
+        for need in other_stacks::find(at, None, &with_all_survivors(record, &graph), &graph).await? {
             unwritten.entry(need.path).or_default().push(need.holder);
         }
     }

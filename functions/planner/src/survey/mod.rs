@@ -107,7 +107,7 @@ pub(crate) async fn survey_without(
     let Some(mut survey) = survey? else { return Ok(None) };
     let states = states?;
     survey.runs = runs_that_count(at.run, &states);
-    survey.found = at.judge(states, survey.graph.nodes(), &survey.exports, &survey.inside).await?;
+    survey.found = at.judge(&states, survey.graph.nodes(), &survey.exports, &survey.inside).await?;
     Box::pin(retainers::add(at, survey.graph.nodes(), &mut survey.found.verdict)).await?;
     survey.found.verdict.add_marked(&survey.marks);
     Ok(Some(survey))

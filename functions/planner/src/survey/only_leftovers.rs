@@ -5,7 +5,6 @@
 mod endings;
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
 
 use ebb_core::base::{nesting, text};
 use ebb_core::cdkd::keys::needed_key;
@@ -14,7 +13,7 @@ use ebb_core::record::mark::{Gone, Holder};
 use ebb_core::request::split_id;
 use ebb_core::stays::causes::Causes;
 use ebb_core::stays::causes::retained_elsewhere::Retainers;
-use ebb_core::stays::leftovers::{ChosenLeftovers, graph};
+use ebb_core::stays::leftovers::{AllLists, ChosenLeftovers, graph};
 use ebb_core::stays::self_protection::SelfProtection;
 use ebb_core::teardown::plan::{self, LeftoverFate};
 use ebb_core::{Graph, Guardrails, Millis, Node, RequestOption, Result, Run, RunRecord, RunResult, StackKey};
@@ -28,7 +27,7 @@ use crate::survey::{Survey, after_repair};
 /// What the bucket has besides the list. A sweep reads it once for all its lists.
 pub(crate) struct Around {
     pub(crate) states: AllStates,
-    lists: Vec<(StackKey, Arc<List>)>,
+    lists: AllLists,
     marks: retained::ListedMarks,
 }
 
@@ -36,7 +35,7 @@ impl Around {
     pub(crate) async fn read(at: Neighbourhood<'_>) -> Result<Around> {
         // A teardown writes its marks and its list before it deletes its state, so this order misses nothing.
         let states = at.states().await?;
-        let lists = at.index.leftovers.everywhere(at.bucket).await?;
+        let lists = at.lists().await?;
         // The marks of an adopted entry are written before it leaves its list.
         let marks = retained::ListedMarks::read(at.bucket).await?;
         Ok(Around { states, lists, marks })
@@ -45,7 +44,7 @@ impl Around {
     /// For advice, which has to cost the same among any number of lists. The run itself reads them.
     pub(crate) async fn without_lists(at: Neighbourhood<'_>) -> Result<Around> {
         let (states, marks) = tokio::join!(at.states(), retained::ListedMarks::read(at.bucket));
-        Ok(Around { states: states?, lists: Vec::new(), marks: marks? })
+        Ok(Around { states: states?, lists: AllLists::default(), marks: marks? })
     }
 }
 
@@ -72,7 +71,7 @@ pub(crate) async fn survey(at: Neighbourhood<'_>, guardrails: &Guardrails, gone:
         Box::pin(try_options(at, choice, &list, &around, state_key.as_deref(), gone)).await?;
     }
     let is_nested = |of: &StackKey| nesting::is_nested_in(&of.stack, &run.stack) && of.sibling(&run.stack) == key;
-    let nested = around.lists.iter().filter(|(of, list)| is_nested(of) && list.open(clock.now()).next().is_some());
+    let nested = around.lists.readable().iter().filter(|(of, list)| is_nested(of) && list.open(clock.now()).next().is_some());
     survey.warnings.extend(nested.map(|(of, _)| {
         text::display(&format!(
             "the nested stack {} was torn down alone, and has a list of its own: name it, or use a sweep",
@@ -124,12 +123,13 @@ pub(crate) async fn survey_of(
     let (Neighbourhood { bucket, run, guardrails, .. }, key) = (at, at.run.key());
     let (mut choice, lives) = choice_with_rows(at, list, &around.states, state_key).await?;
     let marked = add_marks(at, &mut choice, around, gone).await?;
-    for (other, list) in around.lists.iter().filter(|(other, _)| *other != key) {
+    let lists = around.lists.that_may_have(choice.listed.entries.values(), &run.region);
+    for (other, list) in lists.iter().filter(|(other, _)| *other != key) {
         choice.add_list(run, &other.stack_ref(), list);
     }
     // An earlier version of Ebb has listed a `Table` and its `GlobalTable` side by side.
     choice.add_list(run, &key.stack_ref(), list);
-    choice.add_retainers(Retainers { run, guardrails, lists: &around.lists }, &marked);
+    choice.add_retainers(Retainers { run, guardrails, lists: &lists }, &marked);
     let retained = choice.listed.entries.values().filter(|entry| entry.kind == Kind::Retained);
     for stack in BTreeSet::from_iter(retained.map(|entry| entry.origin().0.to_owned())) {
         choice.add_retained_file(run, &stack, adoptable::read(bucket, &key.sibling(&stack)).await?.as_ref());
@@ -165,7 +165,7 @@ async fn choice_with_rows(
 
 async fn judged(at: Neighbourhood<'_>, mut choice: ChosenLeftovers, lives: Lives, states: &AllStates) -> Result<Survey> {
     let graph = graph(&choice.listed, &lives, at.run)?;
-    let mut found = at.judge(states.clone(), graph.nodes(), &Default::default(), &Inside::new()).await?;
+    let mut found = at.judge(states, graph.nodes(), &Default::default(), &Inside::new()).await?;
     endings::note(at.run, &mut choice, &mut found, states);
     Box::pin(endings::note_begun(at.bucket, at.run, &mut choice, states)).await;
     Ok(Survey { found, overridden: std::mem::take(&mut choice.overridden), choice: Some(choice), lives, ..Survey::of(graph) })

@@ -57,13 +57,16 @@ pub(crate) async fn choose(request: &SelectRequest, deps: &Deps) -> Result<Selec
 
 async fn chosen(sweep: &Sweep, n: usize, deps: &Deps) -> Result<(BucketLocation, Selection)> {
     let location = location_of(sweep, n)?;
+    let began = deps.services.clock.now();
     let bucket_location = within(FIRST_CALLS, find(sweep, location, deps)).await?;
     let bucket = within(FIRST_CALLS, open(deps, sweep, location, &bucket_location)).await?;
     let key = sweep.selection_key(n);
     if let Some((selection, _)) = within(FIRST_CALLS, read(&*bucket, sweep, &key, compat::selection)).await? {
         return Ok((bucket_location, selection));
     }
-    let selection = examine(sweep, n, &bucket_location, &*bucket, Purpose::Sweep, deps).await?.selection;
+    let choice = Box::pin(examine(sweep, n, &bucket_location, &*bucket, Purpose::Sweep, deps));
+    let spent = deps.services.clock.now().saturating_sub(began);
+    let selection = super::leftovers::in_time(sweep, spent, choice).await?.selection;
     match if_unchanged::write_json(&*bucket, &*deps.services.clock, &key, &selection, None).await {
         Ok(_) => Ok((bucket_location, selection)),
         // Another call has written its selection first. Use that one, because the stacks may have changed in between.

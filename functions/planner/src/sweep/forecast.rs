@@ -74,7 +74,8 @@ async fn choice(sweep: &Sweep, n: usize, location: &Location, deps: &Deps) -> Ch
     let selection = async {
         let found = find(sweep, location, deps).await?;
         let bucket = open(deps, sweep, location, &found).await?;
-        examine(sweep, n, &found, &*bucket, Purpose::Preview, deps).await.map(|examined| examined.selection)
+        let choice = Box::pin(examine(sweep, n, &found, &*bucket, Purpose::Preview, deps));
+        super::leftovers::in_time(sweep, 0, choice).await.map(|examined| examined.selection)
     };
     let selection = match selection.await {
         Err(run_error) if sweep.has_nothing_to_do(location, &run_error) => Ok(Selection::default()),

@@ -13,6 +13,7 @@ mod look;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
+use std::time::Duration;
 
 use ebb_core::record::leftovers::{Entry, Kind, List};
 use ebb_core::sweep::leftovers::{pick_lists, tree};
@@ -23,10 +24,9 @@ use ebb_core::sweep::summary::LocationOutcome;
 use ebb_core::sweep::terms::Term;
 use ebb_core::sweep::{BucketLocation, Location, Sweep, Tree};
 use ebb_core::teardown::plan::LeftoverFates;
-use ebb_core::{Bucket, Result, Run, RunError, StackRef};
+use ebb_core::{Bucket, Millis, Result, Run, RunError, RunResult, StackRef};
 use ebb_store::at_once;
 use ebb_store::leftovers::{self, unusable};
-use ebb_store::prefixes::AllStates;
 use ebb_store::still_left::StillLeft;
 use tokio::sync::OnceCell;
 
@@ -36,11 +36,14 @@ use super::problems::Problems;
 use super::{location_of, run_of};
 use crate::Deps;
 use crate::buckets::read_once::ReadOnce;
+use crate::neighbours::Others;
 use crate::retry::retry_transient;
 use crate::survey::only_leftovers::Around;
 
 /// Before it calls a person, a sweep asks AWS about at most so many lists. Each costs a run.
 const MOST_CHECKED: usize = 10;
+/// The function has 60 seconds, and still has to write its choice.
+const LONGEST_CHOICE: Duration = Duration::from_secs(45);
 
 /// The lists of one location.
 struct Lists<'a> {
@@ -53,7 +56,7 @@ struct Lists<'a> {
     /// For conditional writes. `None` for a dry run and a preview.
     writable: Option<&'a dyn Bucket>,
     deps: &'a Deps,
-    states: OnceCell<AllStates>,
+    others: Others,
     around: OnceCell<Around>,
 }
 
@@ -67,6 +70,26 @@ struct ListOfStack {
     fates: Option<LeftoverFates>,
 }
 
+/// Gives a choice among leftovers up before Lambda would. What it has noted so far stays valid, as after a crash.
+pub(super) async fn in_time<T>(sweep: &Sweep, spent: Millis, choice: impl Future<Output = Result<T>>) -> Result<T> {
+    if !sweep.is_of_leftovers() {
+        return choice.await;
+    }
+    let too_long = |_| {
+        Err(RunResult::Refused.because(format!(
+            "it has more leftovers than Ebb can choose among in {} seconds. Sweep them in parts, with narrower patterns, or raise the \
+             parameter FunctionMemory",
+            LONGEST_CHOICE.as_secs()
+        )))
+    };
+    tokio::time::timeout(LONGEST_CHOICE.saturating_sub(Duration::from_millis(spent)), choice).await.unwrap_or_else(too_long)
+}
+
+/// A timeout ends only work that waits, and a list whose objects are all in memory never does.
+async fn let_time_run_out() {
+    tokio::task::yield_now().await;
+}
+
 pub(super) async fn select(
     sweep: &Sweep,
     n: usize,
@@ -77,8 +100,8 @@ pub(super) async fn select(
     deps: &Deps,
 ) -> Result<Examined> {
     let (location, writable) = (location_of(sweep, n)?, (purpose == Purpose::Sweep && !sweep.dry_run).then_some(bucket));
-    let (states, around) = (OnceCell::new(), OnceCell::new());
-    let lists = Lists { sweep, n, location, found, bucket: &ReadOnce::of(bucket), writable, deps, states, around };
+    let (others, around) = (Others::default(), OnceCell::new());
+    let lists = Lists { sweep, n, location, found, bucket: &ReadOnce::of(bucket), writable, deps, others, around };
     let mut all = lists.read().await?;
     let warnings = Box::pin(lists.look_at_all(&mut all)).await?;
     all.retain(|listed| listed.list.is_err() || listed.worth_asking().next().is_some());

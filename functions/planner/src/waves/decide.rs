@@ -90,7 +90,7 @@ impl Planner<'_> {
     async fn judge_neighbours(&self, record: &mut RunRecord, graph: &Graph) -> Result<()> {
         let neighbourhood = self.deps.neighbourhood(self.bucket, self.run);
         // The run has the locks of the nested stacks that stay, so the first plan has seen all that they need.
-        match neighbourhood.judge(neighbourhood.states().await?, graph.nodes(), &record.exports, &Inside::new()).await {
+        match neighbourhood.judge(&neighbourhood.states().await?, graph.nodes(), &record.exports, &Inside::new()).await {
             Ok(mut found) => {
                 // A stack that has recorded the same data may have been torn down since, and have retained it.
                 if record.resources.values().any(|row| row.shared.is_some()) {

@@ -5,6 +5,7 @@
 //! among the entries, and builds its [`graph`] from the saved rows. That graph knows that the table needs the key, as the first
 //! one did.
 
+mod all_lists;
 mod choice;
 mod facts;
 mod last_life;
@@ -13,6 +14,8 @@ mod rows;
 mod saving;
 mod since;
 
+#[doc(hidden)]
+pub use all_lists::AllLists;
 pub use choice::ChosenLeftovers;
 pub use facts::note_facts;
 pub(crate) use facts::{identifier, words};

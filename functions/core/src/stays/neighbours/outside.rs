@@ -6,6 +6,7 @@
 //! exists.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Mutex, PoisonError};
 
 use ebb_types::parts::is_store;
 
@@ -20,6 +21,9 @@ use crate::stays::rule::{Cause, Effect, Link, Links, SECRET, Survivor, follows, 
 use crate::{Arn, Graph, Node, ResourceRecord, Row, RunRecord, StateSummary};
 
 const GATEWAY_ATTACHMENT: &str = "AWS::EC2::VPCGatewayAttachment";
+const ZONE: &str = "AWS::Route53::HostedZone";
+/// A record can name its zone by the domain, which no entry has. So all zones have this word.
+const ANY_ZONE: Hash = 0;
 
 /// The survivors of a run that may need something in another stack.
 pub struct Outside<'a> {
@@ -29,6 +33,8 @@ pub struct Outside<'a> {
     survivors: BTreeSet<Survivor>,
     /// The words with which they name something that the run does not record.
     words: BTreeSet<Hash>,
+    /// The answers of [`Outside::may_need_type`]. Hundreds of neighbours have the same few types.
+    needed_types: Mutex<BTreeMap<String, bool>>,
 }
 
 impl<'a> Outside<'a> {
@@ -38,7 +44,7 @@ impl<'a> Outside<'a> {
         let survivors = Outside::survivors(record, nodes, &links);
         let needing = survivors.iter().filter(|survivor| !ebb_types::is_custom_resource(&nodes[survivor.node].row.resource_type));
         let words: BTreeSet<Hash> = needing.flat_map(|survivor| links.needed_outside(survivor.node)).collect();
-        (!words.is_empty()).then_some(Outside { record, nodes, survivors, words })
+        (!words.is_empty()).then_some(Outside { record, nodes, survivors, words, needed_types: Mutex::default() })
     }
 
     /// The same as if someone had dismissed the retained parts whose parents the run does not record. The parent is all that a
@@ -55,7 +61,7 @@ impl<'a> Outside<'a> {
         let parts = (0..nodes.len()).filter(has_parent_outside);
         let survivors: BTreeSet<Survivor> = parts.map(|node| Survivor { node, cause: Cause::Request }).collect();
         let words: BTreeSet<Hash> = survivors.iter().flat_map(|survivor| links.needed_outside(survivor.node)).collect();
-        (!words.is_empty()).then_some(Outside { record, nodes, survivors, words })
+        (!words.is_empty()).then_some(Outside { record, nodes, survivors, words, needed_types: Mutex::default() })
     }
 
     /// All retained resources, with each of their causes.
@@ -76,7 +82,7 @@ impl<'a> Outside<'a> {
         other.types.iter().any(|name| (may_name_a_store || !is_store(name)) && self.may_need_type(name))
     }
 
-    /// Whether the lists of other stacks have to be read. No index tells what they have. If the survivors are orphans,
+    /// Whether the lists of other stacks have to be read. If the survivors are orphans,
     /// `of_stack` are the other resources of their stack.
     #[doc(hidden)]
     pub fn may_need_a_leftover(&self, of_stack: &[Node]) -> bool {
@@ -108,7 +114,13 @@ impl<'a> Outside<'a> {
             let own = self.nodes[*node].row.resource_type.as_str();
             Link::possible(own, name).any(|link| follows(*cause, link).is_some())
         };
-        !name.starts_with("AWS::KMS::") && self.survivors.iter().any(may_need)
+        let mut known = self.needed_types.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some(&answer) = known.get(name) {
+            return answer;
+        }
+        let answer = !name.starts_with("AWS::KMS::") && self.survivors.iter().any(may_need);
+        known.insert(name.to_owned(), answer);
+        answer
     }
 
     /// The secrets that retained data names by their whole ARNs, each with its region. As the ID of a key does, that ARN leads to
@@ -128,15 +140,29 @@ impl<'a> Outside<'a> {
         texts.into_iter().filter_map(secret).collect()
     }
 
+    /// The words by which a survivor can name this entry of a list in `region`.
+    pub(crate) fn words_of_entry(entry: &Entry, region: &str) -> BTreeSet<Hash> {
+        if entry.kind != Kind::Retained {
+            BTreeSet::new()
+        } else if entry.resource_type == ZONE {
+            [ANY_ZONE].into()
+        } else {
+            words(&entry.row(), region)
+        }
+    }
+
+    pub(crate) fn words_for_entries(&self) -> impl Iterator<Item = Hash> {
+        self.words.iter().copied().chain(self.may_need_type(ZONE).then_some(ANY_ZONE))
+    }
+
     /// The entries of a list in `region` that they may need. Their rows decide.
     #[doc(hidden)]
     pub fn candidates(&self, list: &List, region: &str) -> LeftoversOfRun {
         let may_be_named = |entry: &Entry| {
-            // A record can name its zone by the domain, which no entry has.
-            entry.resource_type == "AWS::Route53::HostedZone" || !words(&entry.row(), region).is_disjoint(&self.words)
+            let words = Outside::words_of_entry(entry, region);
+            self.words_for_entries().any(|word| words.contains(&word))
         };
-        let entries =
-            list.entries.iter().filter(|entry| entry.kind == Kind::Retained && self.may_need_type(&entry.resource_type));
+        let entries = list.entries.iter().filter(|entry| self.may_need_type(&entry.resource_type));
         let mut entries: Vec<&Entry> = entries.filter(|entry| may_be_named(entry)).collect();
         if !entries.is_empty() {
             entries.extend(list.entries.iter().filter(|entry| entry.resource_type == GATEWAY_ATTACHMENT));

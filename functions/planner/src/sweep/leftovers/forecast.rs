@@ -15,7 +15,7 @@ use ebb_store::at_once;
 use ebb_store::leftovers::check_stack;
 
 use super::look::Prospect;
-use super::{ListOfStack, Lists};
+use super::{ListOfStack, Lists, let_time_run_out};
 use crate::extended_rights::usual_seconds;
 use crate::retry::retry_transient;
 use crate::survey::only_leftovers::{Around, first_record, survey_of};
@@ -102,6 +102,7 @@ impl Lists<'_> {
 
     /// The error says why the teardown would be refused.
     async fn outlook(&self, listed: &ListOfStack) -> Result<(Going, Forecast)> {
+        let_time_run_out().await;
         let (run, list) = (&self.run(&listed.stack), listed.list.as_ref().map_err(Clone::clone)?);
         let (at, guardrails, gone) = (self.deps.neighbourhood(self.bucket, run), &self.deps.guardrails, Gone::default());
         guardrails.check_run(run, &run.stack)?;

@@ -14,7 +14,7 @@ use ebb_core::{Graph, Result, Run, RunRecord, RunResult, WarningKind};
 use ebb_store::{at_once, leftovers, retained};
 
 use super::forecast::Going;
-use super::{ListOfStack, Lists};
+use super::{ListOfStack, Lists, let_time_run_out};
 use crate::needs::remember;
 use crate::retry::retry_transient;
 use crate::survey::only_leftovers::{first_record, survey_of_states};
@@ -71,6 +71,7 @@ impl Lists<'_> {
     }
 
     async fn look(&self, listed: &ListOfStack) -> Result<Seen> {
+        let_time_run_out().await;
         let list = listed.list.as_ref().map_err(Clone::clone)?;
         let run = Run { dry_run: self.writable.is_none(), ..self.run(&listed.stack) };
         let (clock, mut update, mut prospect) = (&*self.deps.services.clock, Update::default(), Prospect::Nothing);
@@ -98,12 +99,12 @@ impl Lists<'_> {
     /// The first record of a run for the list. Its `adopted` has only the entries that may end, because their marks are written.
     async fn first_record_with_marks(&self, run: &Run, list: &List, warnings: &mut Vec<Warning>) -> Result<(RunRecord, Graph)> {
         let at = self.deps.neighbourhood(self.bucket, run);
-        let states = self.states.get_or_try_init(|| retry_transient(at.clock, || at.states())).await?;
+        let states = retry_transient(at.clock, || self.others.states(at)).await?;
         let mut survey = retry_transient(at.clock, || Box::pin(survey_of_states(at, list, states))).await?;
         let data = std::mem::take(&mut survey.found.data_keys);
         let (mut record, graph) = first_record(run, survey, at.clock.now());
         if let Some(bucket) = self.writable {
-            warnings.extend(Box::pin(remember::of_list(at, bucket, &mut record, &graph, &data)).await?);
+            warnings.extend(Box::pin(remember::of_list(at, &self.others, bucket, &mut record, &graph, &data)).await?);
         }
         // Such an entry is the only trace of its dismissal, until a run has written the mark.
         let listed = &mut record.traces.listed;

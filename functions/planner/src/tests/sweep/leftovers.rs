@@ -183,3 +183,19 @@ async fn an_adopted_entry_stays_with_a_warning_if_its_list_cannot_be_written() {
     night(&fixture, 1, input, |_| deleting(0)).await;
     assert_eq!(fixture.object(path), None);
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_choice_that_takes_too_long_is_refused_with_a_remedy_that_works() {
+    let fixture = Fixture::new();
+    left(&fixture, "Pr-1", 20);
+    left(&fixture, "Pr-2", 20);
+    *fixture.bucket.rules.hanging.lock().unwrap() = Some("GET cdkd/Pr-2/us-east-1/state.json".to_owned());
+    let ended = night(&fixture, 0, tidy(json!({"names": ["Pr-*"]})), |_| deleting(1)).await;
+    assert_eq!((ended.result(), ended.started()), ("Refused", vec![]));
+    assert!(
+        ended.output["message"].as_str().unwrap().contains("Sweep them in parts, with narrower patterns"),
+        "{}",
+        ended.output
+    );
+    assert_eq!(night(&fixture, 1, tidy(json!({"names": ["Pr-1*"]})), |_| deleting(1)).await.started(), ["Pr-1"]);
+}

@@ -125,7 +125,7 @@ fn add<'a>(at: Text<'a>, value: &'a Value, found: &mut Vec<Text<'a>>) {
         Value::Array(items) => items.iter().for_each(|item| add(at, item, found)),
         Value::Object(members) => {
             let sense = if at.key == "Statement" { of_statement(members).min(at.sense) } else { at.sense };
-            for (name, value) in members {
+            for (name, value) in members.iter().filter(|(name, _)| !is_version_of_policy(members, name)) {
                 // The list says what an entry with a name is: `Alarms: [{Name: …}]`.
                 let key = if name == "Name" && !members.contains_key("Value") { at.key } else { key_of(members, name) };
                 let sense = if is_of_metric(members, name) && !at.is_variable() { Sense::Watches } else { sense };
@@ -134,6 +134,11 @@ fn add<'a>(at: Text<'a>, value: &'a Value, found: &mut Vec<Text<'a>>) {
         }
         Value::Null | Value::Bool(_) | Value::Number(_) => {}
     }
+}
+
+/// `2012-10-17` looks like a generated name.
+fn is_version_of_policy(members: &Map<String, Value>, name: &str) -> bool {
+    name == "Version" && members.contains_key("Statement")
 }
 
 /// Other namespaces are resources, such as those of Cloud Map.
