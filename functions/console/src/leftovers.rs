@@ -83,7 +83,7 @@ pub(crate) async fn leftovers(show: Tab, context: &Context, widget: &Widget<'_>,
     let lists = deps.index.leftovers.all(&*location.bucket, &location.prefix).await?;
     let all = deps.still_left(&*location.bucket, &location.prefix).among(&lists, widget.now).await?;
     let mut all = Leftover::all(all, lists.iter().filter_map(ebb_store::leftovers::StackList::if_read));
-    let notes = forecast_leftovers(&mut all, Dates::Exact, location, deps).await?;
+    let notes = forecast_leftovers(&mut all, Dates::Exact, widget.now, location, deps).await?;
     let mut teardowns = teardowns(&all, show, &context.field("find").to_lowercase());
     let hidden = shorten(&mut teardowns);
     let saved = teardowns.iter().flat_map(|teardown| &teardown.found).filter(|left| left.entry.is_saved());

@@ -116,7 +116,11 @@ pub(crate) fn nightly(input: &Value) -> Stored {
 
 /// Records the requests to the bucket.
 #[derive(Default)]
-pub(crate) struct Requests(Mutex<Vec<String>>);
+pub(crate) struct Requests {
+    calls: Mutex<Vec<String>>,
+    /// A request for this key never gets an answer.
+    pub(crate) hanging: Mutex<Option<String>>,
+}
 
 impl FaultRules for Requests {
     async fn meet<T: Send>(
@@ -125,7 +129,10 @@ impl FaultRules for Requests {
         call: Call<'_>,
         request: impl Future<Output = Result<T, BucketError>> + Send,
     ) -> Result<T, BucketError> {
-        self.0.lock().unwrap().push(format!("{} {}", call.operation, call.key));
+        self.calls.lock().unwrap().push(format!("{} {}", call.operation, call.key));
+        if self.hanging.lock().unwrap().as_deref() == Some(call.key) {
+            std::future::pending::<()>().await;
+        }
         request.await
     }
 }
@@ -181,7 +188,7 @@ impl Fixture {
 
     /// The requests to the bucket since the last call of this function, sorted.
     pub(crate) fn requests(&self) -> Vec<String> {
-        let mut requests = std::mem::take(&mut *self.bucket.rules.0.lock().unwrap());
+        let mut requests = std::mem::take(&mut *self.bucket.rules.calls.lock().unwrap());
         requests.sort();
         requests
     }

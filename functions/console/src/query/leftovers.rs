@@ -27,6 +27,7 @@ pub(super) async fn of(
         stack.is_none_or(|stack| stack == of.stack) && region.is_none_or(|region| region == of.region) && stacks.has(&of.stack)
     };
     let start = stack.map_or_else(|| filter.start_of_stacks().to_owned(), |stack| format!("{stack}/"));
+    let began = deps.services.clock.now();
     let lists = deps.index.leftovers.among(&*site.bucket, &site.prefix, &start, is_meant).await?;
     answer.errors.extend(lists.iter().filter_map(|of| of.list.as_ref().err()).map(|error| text::display(&error.to_string())));
     let left = deps.still_left(&*site.bucket, &site.prefix).among(&lists, deps.services.clock.now()).await?;
@@ -40,7 +41,7 @@ pub(super) async fn of(
         let stacks = super::ways_back::stacks(&lists, &start, is_meant, site).await?;
         super::ways_back::of(&stacks, &lists, &left, site, deps).await
     };
-    let (notes, ways_back) = tokio::join!(forecast_leftovers(&mut answer.leftovers, dates, site, deps), ways_back);
+    let (notes, ways_back) = tokio::join!(forecast_leftovers(&mut answer.leftovers, dates, began, site, deps), ways_back);
     answer.notes = notes?;
     match ways_back {
         Ok(ways_back) => answer.ways_back = ways_back,

@@ -5,13 +5,14 @@
 //! Tomorrow's is passed over, and the one after that chooses it.
 
 use std::collections::BTreeSet;
+use std::time::Duration;
 
 use ebb_core::base::page::in_utc;
 use ebb_core::base::text;
 use ebb_core::sweep::select::Problem;
 use ebb_core::sweep::{Location, Sweep};
 use ebb_core::tell::client::Next;
-use ebb_core::{ListedObject, Millis, Result, RunError, StackRef};
+use ebb_core::{ListedObject, Millis, Result, RunError, RunResult, StackRef};
 use ebb_planner::forecast::{Due, Rehearsal, Round, Subject, Verdict};
 use ebb_planner::{Announcement, Forecaster};
 
@@ -23,6 +24,8 @@ use crate::site::Site;
 
 /// No further start is rehearsed after this time. The function has a minute.
 const MAX_TIME: Millis = 20_000;
+/// A start that is being rehearsed is given up when the call has taken this time.
+const LONGEST: Millis = 45_000;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Subjects {
@@ -38,6 +41,8 @@ pub(crate) struct Timeline<'a> {
     /// The times of all teardowns.
     teardowns: BTreeSet<Millis>,
     ends_of_keeps: BTreeSet<Millis>,
+    /// When the function got its question.
+    began: Millis,
     site: &'a Site,
     deps: &'a Deps,
 }
@@ -58,7 +63,13 @@ struct Track<'a> {
 
 impl<'a> Timeline<'a> {
     /// `objects` are all objects under the site's prefix. With `only`, no other stack seems to have leftovers.
-    pub(crate) fn new(objects: &[ListedObject], only: Option<&BTreeSet<StackRef>>, site: &'a Site, deps: &'a Deps) -> Self {
+    pub(crate) fn new(
+        objects: &[ListedObject],
+        only: Option<&BTreeSet<StackRef>>,
+        began: Millis,
+        site: &'a Site,
+        deps: &'a Deps,
+    ) -> Self {
         let forecaster = Forecaster { services: &deps.services, guardrails: &deps.guardrails, index: &deps.index };
         Timeline {
             rehearsal: Rehearsal::new(&forecaster, &*site.bucket, &site.prefix, objects, only),
@@ -66,6 +77,7 @@ impl<'a> Timeline<'a> {
             leaving: Vec::new(),
             teardowns: BTreeSet::new(),
             ends_of_keeps: BTreeSet::new(),
+            began,
             site,
             deps,
         }
@@ -80,7 +92,9 @@ impl<'a> Timeline<'a> {
         let lists =
             announced.stacks.iter().map(|row| StackRef { stack: row.stack.clone(), region: row.region.clone() }).collect();
         let sweep = Sweep { locations: self.locate(sweep).await?, plan: None, ..sweep.clone() };
-        for (subject, verdict) in self.rehearsal.start(sweep, announced.until, Some(&lists)).await?.verdicts {
+        for (subject, verdict) in
+            within(self.time_left(), Box::pin(self.rehearsal.start(sweep, announced.until, Some(&lists)))).await?.verdicts
+        {
             if matches!(verdict, Verdict::Chosen) && lists.contains(&subject.stack) {
                 self.announce(subject, announced);
             }
@@ -114,7 +128,7 @@ impl<'a> Timeline<'a> {
                 self.fates.doubt(format!("Ebb had no time to find out what the schedules delete from {} on", in_utc(at)));
                 return;
             }
-            if let Err(error) = self.rehearse(at, n, &mut tracks).await {
+            if let Err(error) = within(self.time_left(), Box::pin(self.rehearse(at, n, &mut tracks))).await {
                 self.cannot_tell(tracks.remove(n).stored, &error);
             }
         }
@@ -124,6 +138,10 @@ impl<'a> Timeline<'a> {
                 self.fates.leaves(due.subject.clone(), &track.name, Next::Stays { why, is_problem: false });
             }
         }
+    }
+
+    fn time_left(&self) -> Duration {
+        Duration::from_millis((self.began + LONGEST).saturating_sub(self.deps.services.clock.now()))
     }
 
     /// Whether no start from `at` on can change the fate of a `wanted` subject.
@@ -195,6 +213,7 @@ impl<'a> Timeline<'a> {
         for track in tracks.iter_mut() {
             track.dues.retain(|due| gone.binary_search(&due.subject).is_err());
         }
+        let is_alone = tracks.len() == 1 && self.leaving.is_empty();
         let track = &mut tracks[n];
         let mut start = Start::at(at, &track.stored.definition, self.deps)?;
         start.sweep.locations.clone_from(&track.locations);
@@ -209,7 +228,13 @@ impl<'a> Timeline<'a> {
                 tokio::try_join!(self.rehearsal.dues(&start.sweep), self.rehearsal.ends_of_keeps())?;
             self.fates.note_pushes(&track.name, &track.dues);
         }
+        let mut refused = BTreeSet::new();
+        if is_alone && round.too_many.is_some() && start.sweep.is_of_leftovers() {
+            let chosen = round.verdicts.iter().filter(|(_, verdict)| matches!(verdict, Verdict::Chosen));
+            refused.extend(chosen.map(|(subject, _)| subject.stack.clone()));
+        }
         self.record(round, at, &start, track);
+        track.forget_surplus(&refused, self.deps.guardrails.max_stacks);
         Ok(())
     }
 
@@ -273,7 +298,23 @@ impl<'a> Timeline<'a> {
     }
 }
 
+async fn within<T>(time: Duration, work: impl Future<Output = Result<T>>) -> Result<T> {
+    let too_long = |_| {
+        Err(RunResult::Error
+            .because("the forecast has run out of time. Name fewer stacks in the command or the schedule, or raise the parameter FunctionMemory"))
+    };
+    tokio::time::timeout(time, work).await.unwrap_or_else(too_long)
+}
+
 impl Track<'_> {
+    /// After `MaxStacks` has refused to delete the lists `chosen`, and if nothing else deletes them, every later start is refused,
+    /// too. One list more than `allowed` shows that, so the later starts need not look at thousands again.
+    fn forget_surplus(&mut self, chosen: &BTreeSet<StackRef>, allowed: usize) {
+        let surplus: BTreeSet<&StackRef> = chosen.iter().skip(allowed + 1).collect();
+        let judged = self.judged_until();
+        self.dues.retain(|due| due.at > judged || !surplus.contains(&due.subject.stack));
+    }
+
     /// The time with which its last start has compared ages and keeps.
     fn judged_until(&self) -> Millis {
         self.last.unwrap_or(0) + lateness(&self.stored.definition)

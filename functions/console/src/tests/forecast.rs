@@ -366,3 +366,30 @@ async fn the_forecast_ends_when_the_named_stack_has_its_date() {
         assert_eq!(reply["answer"]["notes"].to_string().contains("MaxStacks"), reaches_the_refused_start, "{reply}");
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn after_too_many_due_lists_a_later_one_has_no_date_either() {
+    let mut fixture = Fixture::new();
+    fixture.deps.guardrails.max_stacks = 2;
+    for (n, days) in [20, 20, 20, 20, 20, 20, 5].into_iter().enumerate() {
+        leave(&fixture, &format!("P{n}"), &[table(&format!("P{n}"), &format!("orders-{n}"), T - days * DAY)]);
+    }
+    fixture.schedule([nightly(&tidy(json!({"olderThan": "14d"})))]);
+    let said = forecast(&fixture, "leftovers").await;
+    let is_refused = |next: &&Next| matches!(next, Next::Stays { why, is_problem: true } if why.contains("MaxStacks"));
+    assert_eq!(said.values().filter(is_refused).count(), 7, "{said:?}");
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_forecast_that_takes_too_long_still_lists_the_leftovers_and_promises_nothing() {
+    let fixture = Fixture::new();
+    let mut entry = table("Shop", "orders", T - 20 * DAY);
+    entry["savedRow"] = json!({"under": "Shop/Table"});
+    let rows = ebb_core::StackKey::new("cdkd", "Shop", "us-east-1").saved_rows(entry["runId"].as_str().unwrap());
+    *fixture.bucket.rules.hanging.lock().unwrap() = Some(rows);
+    leave(&fixture, "Shop", &[entry]);
+    fixture.schedule([nightly(&tidy(json!({"olderThan": "14d"})))]);
+    assert_eq!(forecast(&fixture, "leftovers").await["orders"], Next::Unknown);
+    assert_eq!(fixture.deps.services.clock.now() - T, 45_000);
+    assert!(fixture.call(json!({"action": "leftovers"}), json!({})).await.contains("raise the parameter FunctionMemory"));
+}

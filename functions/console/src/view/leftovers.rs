@@ -20,6 +20,7 @@ const MAX_REFUSAL: usize = 250;
 pub(crate) async fn forecast_leftovers(
     leftovers: &mut [Leftover],
     dates: Dates,
+    began: Millis,
     site: &Site,
     deps: &Deps,
 ) -> Result<Vec<String>> {
@@ -29,7 +30,7 @@ pub(crate) async fn forecast_leftovers(
     let folder = format!("{}/", site.prefix);
     let (objects, schedules, running) = tokio::join!(listed_under(&*site.bucket, &folder), schedule::find(deps), sweeps(deps));
     let stacks: BTreeSet<StackRef> = leftovers.iter().map(|left| left.stack.clone()).collect();
-    let mut timeline = Timeline::new(&objects?, (dates == Dates::Earliest).then_some(&stacks), site, deps);
+    let mut timeline = Timeline::new(&objects?, (dates == Dates::Earliest).then_some(&stacks), began, site, deps);
     let checks: Vec<_> = stacks.iter().map(|stack| timeline.rehearsal.why_held(stack)).collect();
     let refusals = at_once(checks).await;
     let held: BTreeMap<&StackRef, String> = stacks.iter().zip(refusals).filter_map(|(stack, why)| Some((stack, why?))).collect();
@@ -38,7 +39,7 @@ pub(crate) async fn forecast_leftovers(
     }
     Box::pin(timeline.follow(&schedules, Subjects::Leftovers, None)).await;
     if timeline.rehearsal.needs_hidden_lists() {
-        return Box::pin(forecast_leftovers(leftovers, Dates::Exact, site, deps)).await;
+        return Box::pin(forecast_leftovers(leftovers, Dates::Exact, began, site, deps)).await;
     }
     let fates = timeline.fates;
     for left in leftovers {

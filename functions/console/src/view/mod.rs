@@ -165,7 +165,7 @@ async fn fates(
     site: &Site,
     deps: &Deps,
 ) -> Fates {
-    let mut timeline = Timeline::new(&stored.objects, None, site, deps);
+    let mut timeline = Timeline::new(&stored.objects, None, deps.services.clock.now(), site, deps);
     let mut taken = BTreeSet::new();
     for (sweep, since) in notices {
         for stack in since.still_going(sweep, stored) {
