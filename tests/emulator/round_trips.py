@@ -25,6 +25,7 @@ class Trip:
     """A call of the command, or an invocation by a state machine. `rounds` has the calls of the invoked function."""
 
     action: str
+    path: str
     request: str
     answer: str
     began: float
@@ -75,7 +76,7 @@ class RoundTrips:
         # An execution does not wait until the command has heard of its start.
         ended = began if call.action == "StartExecution" else time.monotonic()
         request, answer = (body.decode(errors="replace") for body in (call.body, reply.body))
-        self.trips.append(Trip(call.action, request, answer, began, ended, invoked.rounds))
+        self.trips.append(Trip(call.action, call.path, request, answer, began, ended, invoked.rounds))
         return reply
 
 

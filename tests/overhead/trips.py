@@ -1,4 +1,4 @@
-"""Counts the sequential round trips of `ebb plan` and `ebb destroy --yes` for ten resources.
+"""Counts the sequential round trips of `ebb plan` and `ebb destroy --yes` for a small stack with a table, with cold functions.
 
     python tests/overhead/trips.py <folder of the binaries> [empty | previews]
 
@@ -10,13 +10,14 @@ from __future__ import annotations
 import json
 import os
 import re
+import subprocess
 import sys
 import tempfile
 from contextlib import closing, redirect_stdout
-from datetime import UTC, datetime, timedelta
 from http.client import HTTPConnection
 from pathlib import Path
 from typing import Any
+from urllib.parse import quote
 
 HERE = Path(__file__).resolve().parent
 sys.path[:0] = [str(HERE), str(HERE.parent)]
@@ -28,7 +29,7 @@ from emulator.command import Command  # noqa: E402
 from emulator.round_trips import Trip  # noqa: E402
 
 RESOURCES = 10
-DEAD_PREVIEWS = {"empty": 0, "previews": 2500}
+BUCKETS = ("empty", "previews")
 # The command does not wait for the keeper, the notification, or news of the progress.
 BACKGROUND = {"warmUp", "renew", "close", "finish", "notify", "progress", "wait"}
 # A function repeats these calls when their answers have become old, which the recording's pauses cause.
@@ -36,19 +37,23 @@ ABOUT_THE_BUCKET = {"GetCallerIdentity", "HeadBucket", "GetBucketLocation"}
 ABOUT_NEIGHBOURS = re.compile(r"ListObjectsV2|ListObjectsV2 cdkd/|(Get|Put)Object ebb/index/.*")
 
 
-def add_dead_previews(emulator: Emulator, bucket: str, count: int) -> None:
+def add_previews(emulator: Emulator, bucket: str, programs: Path) -> None:
     """Writes to MiniStack without boto3, which would take several times as long."""
-    now = datetime.now(UTC)
+    files = json.loads(subprocess.check_output([programs / "bench", "previews"]))
     with closing(HTTPConnection(emulator.ministack.removeprefix("http://"))) as s3:
-        for number in range(count):
-            hour = now - timedelta(hours=3 * (count - number))
-            events = [f"deployments/{hour:%Y%m%dT%H}{run:02}00000Z-{number:08x}.jsonl" for run in range(10)]
-            # Events that are newer than their index would look like a cancelled deployment.
-            for file in (*events, "deployments/index.json", "retained.json"):
-                s3.request("PUT", f"/{bucket}/cdkd/Preview-{number}/us-east-1/{file}", b"{}")
-                answer = s3.getresponse()
-                if (error := answer.read()) or answer.status != 200:
-                    raise SystemExit(f"S3 answered {answer.status}: {error!r}")
+        # Events that are newer than their index would look like a cancelled deployment, and the index sorts after them.
+        for key in sorted(files):
+            s3.request("PUT", f"/{bucket}/{quote(key)}", files[key].encode())
+            answer = s3.getresponse()
+            if (error := answer.read()) or answer.status != 200:
+                raise SystemExit(f"S3 answered {answer.status}: {error!r}")
+
+
+def make_cold(emulator: Emulator) -> None:
+    """An update of its configuration gives a function new execution environments."""
+    functions = emulator.client("lambda")
+    for function in functions.list_functions()["Functions"]:
+        functions.update_function_configuration(FunctionName=function["FunctionName"], Timeout=function["Timeout"])
 
 
 def purpose(trip: Trip) -> str:
@@ -62,14 +67,21 @@ def is_awaited(trip: Trip) -> bool:
     return purpose(trip) not in BACKGROUND
 
 
-def counted_rounds(trip: Trip) -> list[list[str]]:
-    knows_neighbours = purpose(trip) == "plan" and json.loads(trip.request).get("step")
-    return [calls for calls in trip.rounds
-            if not all(call in ABOUT_THE_BUCKET or (knows_neighbours and ABOUT_NEIGHBOURS.fullmatch(call)) for call in calls)]
+def drop_repetitions(trips: list[Trip]) -> None:
+    seen = set()
+    for trip in sorted(trips, key=lambda trip: trip.began):
+        knows_neighbours = purpose(trip) == "plan" and json.loads(trip.request).get("step")
+        trip.rounds = [calls for calls in trip.rounds
+                       if not all((trip.path, call) in seen or (knows_neighbours and ABOUT_NEIGHBOURS.fullmatch(call)) for call in calls)]
+        seen |= {(trip.path, call) for calls in trip.rounds for call in calls if call in ABOUT_THE_BUCKET}
 
 
 def length(chain: list[Trip]) -> int:
-    return sum(1 + len(counted_rounds(trip)) for trip in chain)
+    return sum(1 + len(trip.rounds) for trip in chain)
+
+
+def requests(trips: list[Trip]) -> int:
+    return sum(1 + sum(map(len, trip.rounds)) for trip in filter(is_awaited, trips))
 
 
 def longest_chain(trips: list[Trip]) -> list[Trip]:
@@ -88,36 +100,41 @@ def run(ebb: Command, *words: str) -> None:
         raise SystemExit(f"ebb {' '.join(words)} failed:\n{ran.out}{ran.err}")
 
 
-def measure(programs: Path, previews: int) -> dict[str, Any]:
+def measure(programs: Path, name: str) -> dict[str, Any]:
     found = {}
     with Emulator() as emulator, tempfile.TemporaryDirectory() as home:
         bucket = seed.state_bucket(emulator)
         emulator.deploy(HERE.parents[1] / "infra/template.yaml", {}, programs)
         ebb = Command(programs / "ebb", emulator.endpoint, Path(home))
-        run(ebb, "destroy", "--yes", stacks.services(emulator, "WarmUp", RESOURCES).name)
-        add_dead_previews(emulator, bucket, previews)
+        if name == "previews":
+            add_previews(emulator, bucket, programs)
         stack = stacks.services(emulator, "Shop", RESOURCES)
+        seed.table(stack, "Orders")  # only for data does Ebb read the leftovers of other stacks
         stack.write()  # a real state has earlier versions, which Ebb reads
-        for words, left in ((["plan"], RESOURCES), (["destroy", "--yes"], 0)):
+        run(ebb, "plan", stack.name)  # writes the indexes
+        for words, left in ((["plan"], len(stack.rows)), (["destroy", "--yes"], 0)):
+            make_cold(emulator)
             with emulator.round_trips() as trips:
                 run(ebb, *words, stack.name)
             if len(stack.survivors()) != left:
                 raise SystemExit(f"After ebb {words[0]}, AWS has {stack.survivors()}")
             if not any(trip.rounds for trip in trips):
                 raise SystemExit("No call of a function had the trace ID of its invocation, so the count would be too low.")
+            drop_repetitions(trips)
             chain = longest_chain(trips)
-            found[words[0]] = {"round_trips": length(chain), "chain": [{purpose(trip): counted_rounds(trip)} for trip in chain]}
-            print(f"ebb {' '.join(words)} among {previews} dead previews: {length(chain)} sequential round trips", flush=True)
+            found[words[0]] = {"round_trips": length(chain), "requests": requests(trips),
+                               "chain": [{purpose(trip): trip.rounds} for trip in chain]}
+            print(f"ebb {' '.join(words)}, {name}: {length(chain)} sequential round trips, {requests(trips)} requests", flush=True)
     return found
 
 
 def main() -> None:
-    if len(sys.argv) < 2 or not set(sys.argv[2:]) <= DEAD_PREVIEWS.keys():
+    if len(sys.argv) < 2 or not set(sys.argv[2:]) <= set(BUCKETS):
         raise SystemExit(__doc__)
     results = Path(os.environ.get("CARGO_TARGET_DIR", "target")) / "bench"
     results.mkdir(parents=True, exist_ok=True)
-    for name in sys.argv[2:] or DEAD_PREVIEWS:
-        found = measure(Path(sys.argv[1]).resolve(), DEAD_PREVIEWS[name])
+    for name in sys.argv[2:] or BUCKETS:
+        found = measure(Path(sys.argv[1]).resolve(), name)
         (results / f"trips-{name}.json").write_text(json.dumps(found, indent=2) + "\n")
 
 

@@ -78,13 +78,17 @@ pub(super) struct App {
     pub(super) guardrails: Guardrails,
 }
 
-/// Every delete succeeds, and every candidate is gone.
+/// Every check and every delete succeeds, and every candidate is gone.
 fn done(task: &ebb_core::Task) -> TaskResult {
     if task.probe.is_some() {
         return TaskResult {
             already: true,
             ..TaskResult::new(&task.id, task.step, TaskOutcome::Checked(ebb_core::Preflight::Clear))
         };
+    }
+    if matches!(task.mode, ebb_core::TaskMode::Check | ebb_core::TaskMode::CheckRetained) {
+        let key_use = task.asks_for_key_use.then(Box::default);
+        return TaskResult { key_use, ..TaskResult::new(&task.id, task.step, TaskOutcome::Checked(ebb_core::Preflight::Clear)) };
     }
     TaskResult::new(&task.id, task.step, TaskOutcome::Deleted)
 }
@@ -101,7 +105,11 @@ impl App {
 
     /// With these environment variables in the functions.
     pub(super) fn empty(vars: &[(&str, &str)], rules: RequestCounter) -> Result<App, Failure> {
-        let clock = Arc::new(VirtualClock::starting_at(T));
+        App::starting_at(T, vars, rules)
+    }
+
+    pub(super) fn starting_at(now: Millis, vars: &[(&str, &str)], rules: RequestCounter) -> Result<App, Failure> {
+        let clock = Arc::new(VirtualClock::starting_at(now));
         let memory = MemoryBucket::versioned("cdkd-state-123456789012", clock.clone());
         let bucket = Arc::new(FaultyBucket { memory, rules });
         let account = SingleAccount::new(bucket.clone());
@@ -141,7 +149,9 @@ impl App {
         let run = self.check(request).await?;
         let keeper =
             ebb_lock_keeper::Deps { services: self.services.clone(), guardrails: self.guardrails.clone(), home_region: None };
-        ebb_lock_keeper::handle(KeeperRequest::Acquire { run: run.clone(), execution: Default::default() }, &keeper).await?;
+        if !run.dry_run {
+            ebb_lock_keeper::handle(KeeperRequest::Acquire { run: run.clone(), execution: Default::default() }, &keeper).await?;
+        }
         let (planner, mut step, mut results) = (self.planner(), 0, Vec::new());
         loop {
             let request = PlanRequest { run: run.clone(), segment: 1, step, errors_since: None, results };

@@ -1,5 +1,5 @@
 //! Runs the benchmarks: `bench [makespan|planner|lock|scale|accounts|history]…`, by default all. Prints tables and writes `bench/*.json` to the
-//! target directory.
+//! target directory. `bench previews` prints the largest bucket of `history`, for the benchmarks on the emulator.
 
 use ebb_tests::bench::report::report;
 use ebb_tests::bench::{accounts, aws, corpus, deployments, graphs, history, lock, planner, scale};
@@ -7,6 +7,9 @@ use serde::Serialize;
 
 /// How often each stack is torn down.
 const DRAWS: usize = 5;
+/// The numbers of lists of leftovers among which `history` measures.
+const LISTS: [usize; 3] = [30, 300, 3000];
+const LIVING_STACKS: usize = 300;
 
 /// The results for many stacks, and the estimates for AWS.
 #[derive(Serialize)]
@@ -36,8 +39,11 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
     if wanted("accounts") {
         report("accounts", &accounts::measure()?)?;
     }
+    if asked == ["previews"] {
+        println!("{}", serde_json::to_string(&history::files(LISTS[2], LIVING_STACKS)?)?);
+    }
     if wanted("history") {
-        report("history", &history::measure(&[30, 300, 3000])?)?;
+        report("history", &history::measure(&LISTS, LIVING_STACKS)?)?;
         report("deployments", &deployments::measure()?)?;
     }
     Ok(())

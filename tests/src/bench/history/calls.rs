@@ -1,0 +1,117 @@
+//! What the benchmark asks of Ebb. Each call gets cold functions, and fails unless its answer is the expected one.
+
+use std::sync::Arc;
+
+use async_trait::async_trait;
+use ebb_console::{Found, ListedExecution, Machine, Machines, Scheduler, Settings, Stored};
+use ebb_core::sweep::payload::{AuthorizeAnswer, Selected, SweepAnswer};
+use ebb_core::tell::client::{Dates, DismissRequest, Installation, Leftovers, Place};
+use ebb_core::tell::payload::KeeperRequest;
+use ebb_core::tell::schedule::Definition;
+use ebb_core::{RunError, RunResult};
+use ebb_runtime::Failure;
+use serde_json::{Value, json};
+
+use super::super::lock::failure;
+use super::super::scale::{App, ask};
+
+fn console(app: &App) -> Result<ebb_console::Deps, Failure> {
+    let mut settings = Settings::from_vars(|_| Some("arn:aws:lambda:us-east-1:123456789012:function:ebb-query".to_owned()))?;
+    settings.sweep_machine = "arn:aws:states:us-east-1:123456789012:stateMachine:ebb-sweep".to_owned();
+    let deps = ebb_console::Deps::new(app.services.clone(), app.guardrails.clone(), Arc::new(NoMachines), settings);
+    Ok(deps.with_scheduler(Arc::new(Tidy)))
+}
+
+/// A forecast that has stopped early would seem cheap.
+fn check_whole(answer: &str) -> Result<(), Failure> {
+    let has_stopped = ["no time", "cannot tell"].iter().any(|words| answer.contains(words));
+    if has_stopped { Err(failure("the forecast has not come to its end")) } else { Ok(()) }
+}
+
+pub(super) async fn leftovers(app: &App, stack: Option<&str>, dates: Dates) -> Result<Leftovers, Failure> {
+    let question = json!({"question": "leftovers", "place": {}, "stack": stack, "dates": dates});
+    let reply = Box::pin(ebb_console::query::handle(question, &Installation::default(), &console(app)?)).await;
+    let answer: Leftovers = serde_json::from_value(reply["answer"].clone()).map_err(|_| failure(&reply.to_string()))?;
+    check_whole(&answer.notes.concat())?;
+    if answer.leftovers.is_empty() { Err(failure(&format!("nothing is listed: {reply}"))) } else { Ok(answer) }
+}
+
+pub(super) async fn widget(app: &App) -> Result<(), Failure> {
+    let page = Box::pin(ebb_console::handle(json!({"action": "leftovers"}), &console(app)?)).await.to_string();
+    check_whole(&page)?;
+    if page.contains("schedule tidy") { Ok(()) } else { Err(failure("the widget has no forecast")) }
+}
+
+pub(super) async fn dismiss(app: &App, stack: &str) -> Result<(), Failure> {
+    let Leftovers { leftovers, .. } = leftovers(app, Some(stack), Dates::Omitted).await?;
+    let entries = leftovers.iter().map(|left| left.entry.key()).collect();
+    let request = DismissRequest { place: Place::default(), stack: leftovers[0].stack.clone(), entries };
+    let keeper = ebb_lock_keeper::Deps { services: app.services.clone(), guardrails: app.guardrails.clone(), home_region: None };
+    let answer = ebb_lock_keeper::handle(KeeperRequest::Dismiss(request), &keeper).await?;
+    if answer["dismissed"] == leftovers.len() {
+        Ok(())
+    } else {
+        Err(failure(&format!("the leftovers are not dismissed: {answer}")))
+    }
+}
+
+/// Chooses the lists as the guide's schedule does with `--total-limit`, which a team with so many due lists needs.
+pub(super) async fn tidy(app: &App, expected: usize) -> Result<(), Failure> {
+    let mut input = Tidy::input();
+    input["totalLimit"] = app.guardrails.max_stacks.into();
+    app.executes(&input);
+    let (planner, arn) = (app.planner(), "arn:aws:states:us-east-1:123456789012:execution:ebb-sweep:tidy");
+    let SweepAnswer { sweep, .. } = ask(&planner, json!({"action": "sweep", "execution": arn})).await?;
+    let selected: Selected = ask(&planner, json!({"action": "select", "sweep": sweep, "location": 0})).await?;
+    let answer: AuthorizeAnswer = ask(&planner, json!({"action": "authorize", "sweep": sweep, "selected": [&selected]})).await?;
+    let is_as_expected = selected.error.is_none() && answer.groups.len() == expected;
+    if is_as_expected { Ok(()) } else { Err(failure(&format!("the sweep has chosen otherwise: {selected:?}"))) }
+}
+
+/// The guide's schedule.
+struct Tidy;
+
+impl Tidy {
+    fn input() -> Value {
+        json!({
+            "name": "tidy", "confirm": "tidy", "select": {"names": ["Preview-*"], "olderThan": "14d"},
+            "onlyLeftovers": true, "deleteRetained": true, "deleteData": true,
+        })
+    }
+}
+
+#[async_trait]
+impl Scheduler for Tidy {
+    async fn find(&self) -> Result<Found, RunError> {
+        let definition =
+            Definition { expression: "cron(0 4 * * ? *)".into(), input: Tidy::input().to_string(), ..Definition::default() };
+        let tidy = Stored { name: "tidy".into(), group: "ebb".into(), definition, enabled: true, ..Stored::default() };
+        Ok(Found { schedules: vec![tidy], is_incomplete: false })
+    }
+}
+
+/// No sweep runs, and a question starts nothing.
+struct NoMachines;
+
+fn not_asked<T>() -> Result<T, RunError> {
+    Err(RunResult::Error.because("the benchmark has no state machines"))
+}
+
+#[async_trait]
+impl Machines for NoMachines {
+    async fn list(&self, _: Machine, _: bool, _: i32) -> Result<Vec<ListedExecution>, RunError> {
+        Ok(Vec::new())
+    }
+
+    async fn start_teardown(&self, _: &str, _: &Value) -> Result<String, RunError> {
+        not_asked()
+    }
+
+    async fn stop(&self, _: &str) -> Result<(), RunError> {
+        not_asked()
+    }
+
+    async fn call_lock_keeper(&self, _: &Value) -> Result<Value, RunError> {
+        not_asked()
+    }
+}
