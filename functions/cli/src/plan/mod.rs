@@ -11,6 +11,7 @@ mod types;
 use ebb_core::base::page::{count, roughly};
 use ebb_core::base::text;
 use ebb_core::base::warning::WarningKind;
+use ebb_core::record::leftovers::{WAYS_BACK, WAYS_BACK_IN_GUIDE};
 use ebb_core::tell::view::{Outcome, ResultView};
 use effects::Detail;
 use stack::together;
@@ -97,14 +98,15 @@ fn print_rows(plans: &[StackPlan], screen: &Screen) {
 
 /// Each warning once, with the stacks that have it.
 fn print_warnings(plans: &[StackPlan], screen: &Screen) {
-    let mut warnings: Vec<(&str, Vec<&str>)> = Vec::new();
+    let mut warnings: Vec<(String, Vec<&str>)> = Vec::new();
     for plan in plans {
         for whole in &plan.view.warnings {
             let warning = match plan.kinds_of_warnings.get(whole) {
                 Some(WarningKind::RetainedNames) => {
-                    "The next deployment will fail at a retained name. `ebb leftovers` shows the ways back."
+                    let pointer = if whole.contains(WAYS_BACK_IN_GUIDE) { WAYS_BACK_IN_GUIDE } else { WAYS_BACK };
+                    format!("The next deployment will fail at a retained name. {pointer}.")
                 }
-                _ => whole.as_str(),
+                _ => whole.clone(),
             };
             match warnings.iter_mut().find(|(other, _)| *other == warning) {
                 Some((_, stacks)) => stacks.push(plan.label.as_str()),

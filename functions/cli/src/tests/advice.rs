@@ -1,4 +1,8 @@
-//! The advice in the refusal of a request that has only named its stack.
+//! The advice at the end of a request that has only named its stack.
+
+use ebb_core::RunOutput;
+use ebb_core::request::command::Ebb;
+use ebb_core::tell::view::ResultView;
 
 use super::*;
 
@@ -13,4 +17,24 @@ async fn if_exists_is_advised_for_a_deleted_stack_and_not_for_a_misspelt_one() {
     assert_eq!(team.run(request(PREVIEW[0])).await["result"], "Deleted");
     assert!(message(&team, PREVIEW[0]).await.contains("With --if-exists, it is no error"));
     assert!(!message(&team, "Preview-1-Wbe").await.contains("--if-exists"));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_retained_name_points_to_the_guide_where_ebb_leftovers_has_no_way_back() {
+    let team = Team::deployed(Paths::Missing);
+    for stack in &PREVIEW[..2] {
+        team.run(request(stack)).await;
+    }
+    let mut output: RunOutput = serde_json::from_value(team.run(request(PREVIEW[2])).await).unwrap();
+    let operator = Ebb::new("ebb", REGION);
+    let mut sender = Ebb::new("ebb", REGION);
+    sender.app_account = Some("123456789012".into());
+    for (ebb, stack, has_command) in [(&operator, "Shop", true), (&sender, "Shop", false), (&operator, "Shop~Data", false)] {
+        output.stack = Some(stack.to_owned());
+        let view = ResultView::of_teardown(&output, &request(stack), "", ebb);
+        let warnings = view.warnings.join(" ");
+        assert_eq!(view.way_back.is_some(), has_command, "{stack}");
+        assert_eq!(warnings.contains("`ebb leftovers` shows the ways back"), has_command, "{warnings}");
+        assert_eq!(warnings.contains("docs/guide/get-a-stack-back.md"), !has_command, "{warnings}");
+    }
 }

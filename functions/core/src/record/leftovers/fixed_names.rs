@@ -95,6 +95,11 @@ pub fn push_warning(record: &RunRecord) -> Option<String> {
         .then(|| format!("a push can delete the saved bucket {listed}: {EXPOSED_TO_PUSH}. `ebb leftovers` shows the import"))
 }
 
+/// Every warning about retained names ends with this sentence.
+pub const WAYS_BACK: &str = "`ebb leftovers` shows the ways back";
+/// A view says this instead if that command would show its reader no way back.
+pub const WAYS_BACK_IN_GUIDE: &str = "See docs/guide/get-a-stack-back.md for the ways back";
+
 /// The warning for a run after which no state records its retained resources.
 pub fn name_warning(record: &RunRecord) -> Option<String> {
     let is_left = |id: &&String| record.resources.get(*id).is_some_and(|row| row.is_retained() && row.shared.is_none());
@@ -104,6 +109,5 @@ pub fn name_warning(record: &RunRecord) -> Option<String> {
         names.push(text::brief(nesting::logical_id_of(id), 40));
     }
     let listed = text::first(&names, MAX_NAMED, ", ");
-    (!names.is_empty())
-        .then(|| format!("the next deployment will fail at the name of {listed}. `ebb leftovers` shows the ways back"))
+    (!names.is_empty()).then(|| format!("the next deployment will fail at the name of {listed}. {WAYS_BACK}"))
 }

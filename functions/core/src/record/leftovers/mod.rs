@@ -41,7 +41,7 @@ pub use facts::Undeployed;
 pub use facts::{Facts, Identifier, LeftBy, UniqueId};
 pub use fixed_names::name_warning;
 #[doc(hidden)]
-pub use fixed_names::{EXPOSED_TO_PUSH, blocks_deployment, push_warning};
+pub use fixed_names::{EXPOSED_TO_PUSH, WAYS_BACK, WAYS_BACK_IN_GUIDE, blocks_deployment, push_warning};
 pub use link::is_console_link;
 pub use list::{LIST_VERSION, List, ListError};
 pub use listed::LeftoversOfRun;

@@ -6,6 +6,7 @@ use super::{LocationOutcome, MAX_WARNINGS};
 use crate::base::fit::{More, fit, limit};
 use crate::base::page::count;
 use crate::base::warning::{WarningKind, with_kinds};
+use crate::record::leftovers::WAYS_BACK;
 use crate::sweep::Sweep;
 use crate::sweep::group::place;
 use crate::sweep::terms::unmatched_everywhere;
@@ -14,7 +15,6 @@ use crate::sweep::terms::unmatched_everywhere;
 const MAX_VITAL: usize = 4 * 1024;
 const MAX_OTHERS: usize = 2 * 1024;
 const MAX_NAMES: usize = 3;
-const RETAINED_NAMES: &str = "the next deployment of each will fail at a retained name. `ebb leftovers` shows the ways back";
 
 /// A warning, with the stacks that have it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -75,7 +75,7 @@ pub(super) fn joined(each: Vec<WarningGroup>) -> Vec<WarningGroup> {
             continue;
         };
         if group.text != one.text {
-            RETAINED_NAMES.clone_into(&mut group.text);
+            group.text = format!("the next deployment of each will fail at a retained name. {WAYS_BACK}");
         }
         group.count += one.count;
         group.stacks.extend(one.stacks);

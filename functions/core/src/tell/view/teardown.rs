@@ -6,11 +6,12 @@ use super::outcome::is_in_sweep;
 use super::{Entry, Outcome, ProblemGroup, ResultView, SavingWords, are_left, is_of_leftovers, message, said};
 use crate::base::page::{Tone, count};
 use crate::base::text;
+use crate::record::leftovers::{WAYS_BACK, WAYS_BACK_IN_GUIDE};
 use crate::request::command::{Ebb, NextCommand, Verb, with_flags};
 use crate::request::label::{self, Named, ShortNames};
 use crate::teardown::commands::after;
 use crate::teardown::output::{LeftResource, hint_at_protect_tag};
-use crate::{Code, Refusal, RunOutput, RunResult, WarningKind};
+use crate::{Code, Refusal, RunOutput, RunResult, WarningKind, root_of};
 
 /// How a view names resources.
 #[derive(Clone, Copy)]
@@ -38,6 +39,9 @@ impl ResultView {
         };
         let commands = if is_settled { Vec::new() } else { after(ebb, request, output) };
         let more = output.more.get("warnings").map(|more| format!("The report has {}.", count(*more, "more warning")));
+        // `ebb leftovers` does not work from another account, and prints no way back for a nested stack.
+        let can_list_ways = ebb.app_account.is_none() && root_of(&name) == name.as_str();
+        let pointer = if can_list_ways { WAYS_BACK } else { WAYS_BACK_IN_GUIDE };
         let mut view = ResultView {
             outcome,
             is_plan,
@@ -45,11 +49,11 @@ impl ResultView {
             message: message(output.result, &output.message, output.crash.as_ref()),
             stacks: Vec::new(),
             problems: Vec::new(),
-            warnings: output.warnings.iter().map(|warning| said(warning)).chain(more).collect(),
+            warnings: output.warnings.iter().map(|warning| said(warning).replace(WAYS_BACK, pointer)).chain(more).collect(),
             next_step: next_step(output, &commands).filter(|_| !is_settled).map(said),
             commands,
             saving: SavingWords { ebb, request }.of_output(output),
-            way_back: way_back(output, request, ebb),
+            way_back: way_back(output, request, ebb).filter(|_| can_list_ways),
             name,
         };
         view.add_problems(output, request, names);
@@ -100,9 +104,8 @@ impl ResultView {
     }
 }
 
-/// From another account, there is no list of leftovers.
 fn way_back(output: &RunOutput, request: &Value, ebb: &Ebb) -> Option<NextCommand> {
-    output.warning_kinds.get(&WarningKind::RetainedNames).filter(|_| ebb.app_account.is_none())?;
+    output.warning_kinds.get(&WarningKind::RetainedNames)?;
     ebb.advise("A retained name will fail its next deployment. To get it back", Verb::Leftovers.alone(), request)
 }
 
