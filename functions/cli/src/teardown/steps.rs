@@ -211,6 +211,10 @@ fn without_a_start(mut dry_run: Ended, request: &Value, screen: &Screen) -> Ende
 
 /// How the teardown would end, if its dry run has found the stack locked and the request does not wait.
 pub(super) fn refused_by_lock(dry_run: &Ended, request: &Value) -> Option<Ended> {
+    // The teardown checks the imports before it tries to take the lock.
+    if dry_run.is(RunResult::ActiveImports) {
+        return None;
+    }
     let RunOutput { stack, region, account, locked, saving, mut warning_kinds, .. } = dry_run.read();
     let holder = warning_kinds.remove(&WarningKind::Locked).filter(|_| request[RequestOption::LockWait].is_null())?;
     let output = RunOutput { stack, region, account, locked, saving, ..RunOutput::new(RunResult::LockHeld, holder) };

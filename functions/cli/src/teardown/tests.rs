@@ -42,6 +42,9 @@ fn a_lock_refuses_before_the_question_unless_the_request_waits() {
     let locked = dry_run(
         &json!({"warningKinds": ebb_core::base::warning::WarningKinds::from([(WarningKind::Locked, "by jo".to_owned())])}),
     );
+    let mut imported = locked.clone();
+    imported.json["result"] = "ActiveImports".into();
+    assert!(refused_by_lock(&imported, &json!({})).is_none());
     let refusal = refused_by_lock(&locked, &json!({})).unwrap();
     assert_eq!((refusal.result().as_str(), refusal.exit_code()), ("LockHeld", 1));
     assert!(

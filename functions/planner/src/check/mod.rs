@@ -101,8 +101,9 @@ async fn refuse_with_notes(run_error: &RunError, run: &Run, deps: &Deps) -> Chec
     let names = short_names::of(run_error, run, deps).await.unwrap_or_default();
     let mut notes =
         RefusalNotes { short_names: names.for_output(&plain.fail.cause.unwrap_or_default()), ..RefusalNotes::default() };
-    // Such a dry run warns of a lock as a plan does. The command orders stacks only when none of them is locked.
-    if (run.options.lock_wait > 0 || !run.goes_with.is_empty())
+    // Such a dry run warns of a lock as a plan does, because the command orders stacks only when none of them is locked. The advice
+    // for `ActiveImports` must wait for the lock, too: otherwise it would delete the importers, and then be refused for this stack.
+    if (run_error.run_result == RunResult::ActiveImports || run.options.lock_wait > 0 || !run.goes_with.is_empty())
         && plain.output.is_some()
         && let Ok(bucket) = deps.services.accounts.bucket(run).await
         && let Some(warning) = ebb_finalizer::lock_warning(&*bucket, &*deps.services.clock, run).await

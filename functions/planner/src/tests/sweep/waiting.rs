@@ -638,6 +638,25 @@ async fn a_refused_dry_run_with_lock_wait_says_whether_its_stack_is_locked() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn the_advice_for_a_locked_stack_with_an_importer_waits_for_the_lock() {
+    for is_locked in [true, false] {
+        let fixture = bucket(&[], &[("Data", data()), ("Api", api(Tied::Imports))]);
+        if is_locked {
+            let lock = json!({"owner": "maria@build-7:1", "operation": "deploy", "timestamp": T, "expiresAt": T + 1_800_000});
+            fixture.put("cdkd/Data/us-east-1/lock.json", &lock.to_string());
+        }
+        let asked = json!({"stack": "Data", "dryRun": true});
+        let output: RunOutput = serde_json::from_value(fixture.check(asked.clone()).await.output.unwrap()).unwrap();
+        assert_eq!(output.result, RunResult::ActiveImports);
+        let ebb = ebb_core::request::command::Ebb::new("ebb", "us-east-1");
+        let view = ebb_core::tell::view::ResultView::in_brief(&output, &asked, "", &ebb);
+        let command = &view.commands[0].command;
+        assert!(command.contains("Api"), "{command}");
+        assert_eq!(command.contains("--lock-wait"), is_locked, "{command}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
 async fn the_grant_of_a_producer_counts_if_that_is_deployed_after_its_dry_run() {
     for is_deployed in [false, true] {
         let fixture = bucket(&[], &[("Data", super::night::importing(data(), "Api")), ("Api", api(Tied::Grants))]);
