@@ -350,14 +350,22 @@ impl<'a> Finisher<'a> {
         let patient = self.patient();
         let events = events::publish(&patient, self.clock, &record, repeated);
         let release = self.release_and_report(record.clone(), &etag, repeated);
+        let earlier = left::has_earlier_leftovers(self.bucket, &record);
         // While the lock is held, no other deployment writes events that a purge would delete.
-        let (warnings, (record, files)) =
-            if record.run.options.purge_events { (events.await, release.await) } else { tokio::join!(events, release) };
+        let (warnings, (record, files), has_earlier_leftovers) = if record.run.options.purge_events {
+            (events.await, release.await, earlier.await)
+        } else {
+            tokio::join!(events, release, earlier)
+        };
         for warning in warnings {
             tracing::warn!(run = %self.run.run_id, stack = %self.run.stack, %warning, "events");
         }
         log_end(&record, repeated);
-        answer::of_record(&record, files, None)
+        let mut answer = answer::of_record(&record, files, None);
+        if has_earlier_leftovers && answer.output.is_object() {
+            answer.output["hasEarlierLeftovers"] = true.into();
+        }
+        answer
     }
 
     async fn prospect(&self, record: &RunRecord) -> Prospect {

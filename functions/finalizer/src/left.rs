@@ -3,7 +3,9 @@
 use std::time::Duration;
 
 use ebb_core::base::text;
-use ebb_core::record::leftovers::{LogFate, LogGroup, Treatment, Update, WhyLogsStay, name_warning, noun, push_warning};
+use ebb_core::record::leftovers::{
+    Kind, LogFate, LogGroup, Tally, Treatment, Update, WhyLogsStay, name_warning, noun, push_warning,
+};
 use ebb_core::request::label;
 use ebb_core::{Bucket, Clock, RequestOption, RunRecord, Status, WarningKind};
 use ebb_store::{adoptable, leftovers, retained, saved_rows, state_file};
@@ -100,6 +102,16 @@ pub(crate) fn missing_options(record: &RunRecord) -> Option<String> {
 /// Whether the run deletes the state of its stack.
 pub(crate) fn ends_stack(record: &RunRecord) -> bool {
     record.stacks.get(&record.run.stack).is_some_and(|state| state.removed)
+}
+
+/// Whether a teardown that ends its stack and leaves nothing itself should still point to the list. For example, a first try has
+/// taken a final snapshot. This is only a hint, so a list that Ebb cannot read does not fail the finish.
+pub(crate) async fn has_earlier_leftovers(bucket: &dyn Bucket, record: &RunRecord) -> bool {
+    if record.run.is_of_leftovers() || !ends_stack(record) || !Tally::left_by(record).is_empty() {
+        return false;
+    }
+    let Ok(list) = leftovers::read(bucket, &record.run.key()).await else { return false };
+    list.entries.iter().any(|entry| !entry.dismissed && entry.kind != Kind::PendingDeletion)
 }
 
 /// For the message of a run: how much it leaves that no state has recorded.

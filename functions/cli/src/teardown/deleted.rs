@@ -64,7 +64,8 @@ impl Deleted {
 
 /// `named` is the number of all stacks of the command.
 pub(crate) fn print_what_stays(all: &[Deleted], named: usize, global: &Global, screen: &Screen) {
-    let leaving: Vec<&Deleted> = all.iter().filter(|one| !one.output.still_in_aws.is_empty()).collect();
+    let leaving: Vec<&Deleted> =
+        all.iter().filter(|one| !one.output.still_in_aws.is_empty() || one.output.has_earlier_leftovers).collect();
     let Some(first) = leaving.first() else { return };
     let mut tally = Tally::default();
     for one in &leaving {
@@ -73,6 +74,10 @@ pub(crate) fn print_what_stays(all: &[Deleted], named: usize, global: &Global, s
     let names: Vec<&str> = leaving.iter().map(|one| one.view.name.as_str()).collect();
     let command = first.ebb.write_at(Verb::Leftovers.of(&pattern(&names)), &first.request);
     print_tally(&tally, all.len() == named || super::is_of_leftovers(&first.request), screen);
+    if tally.is_empty() {
+        screen.gap();
+        screen.text("", "An earlier teardown has listed leftovers.");
+    }
     // From another account, there is no list of leftovers.
     if global.app_account.is_none() {
         screen.line(format!("  {}", screen.paint(Tone::Strong, command)));

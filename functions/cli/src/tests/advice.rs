@@ -38,3 +38,14 @@ async fn a_retained_name_points_to_the_guide_where_ebb_leftovers_has_no_way_back
         assert_eq!(warnings.contains("docs/guide/get-a-stack-back.md"), !has_command, "{warnings}");
     }
 }
+
+#[test]
+fn a_second_try_points_to_the_leftovers_of_the_first() {
+    for has_any in [true, false] {
+        let ended = Ended { json: json!({"result": "Deleted", "stack": "Shop", "hasEarlierLeftovers": has_any}) };
+        let shown = Screen::record(80, |screen| {
+            show::end(ended.clone(), &request("Shop"), &global(), screen);
+        });
+        assert_eq!(shown.contains("ebb leftovers Shop"), has_any, "{shown}");
+    }
+}

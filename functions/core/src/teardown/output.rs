@@ -110,6 +110,10 @@ pub struct RunOutput {
     #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Tally::is_empty")]
     pub still_in_aws: Tally,
+    /// Whether the teardown has left nothing itself, but the list of leftovers has what an earlier one has left.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "crate::base::json::is_default")]
+    pub has_earlier_leftovers: bool,
     /// Whether a run for leftovers had nothing to delete, and leaves nothing in AWS. In the output of an older installation, a
     /// missing `stillInAws` does not show that.
     #[doc(hidden)]

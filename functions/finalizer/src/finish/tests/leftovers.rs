@@ -61,3 +61,21 @@ async fn a_denied_write_of_the_list_is_a_warning() {
         assert!(output["warnings"][0].as_str().unwrap().starts_with("the list of leftovers was not written"), "{output}");
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_teardown_that_leaves_nothing_tells_of_what_an_earlier_one_has_left() {
+    let first = retaining();
+    first.finish().await.unwrap();
+    let mut list = List::parse(first.body(&key("S").leftovers()).unwrap().as_bytes()).unwrap();
+    list.entries.truncate(1);
+    list.entries[0].id = "S/Earlier".into();
+    list.entries[0].physical_id = "earlier".into();
+    for is_dismissed in [false, true] {
+        list.entries[0].dismissed = is_dismissed;
+        let second = prepare(|_| {});
+        second.put(&key("S").leftovers(), &json!(list).to_string());
+        let output = &second.finish().await.unwrap()["output"];
+        assert_eq!(output["hasEarlierLeftovers"] == true, !is_dismissed, "{output}");
+        assert!(output["stillInAws"].is_null(), "{output}");
+    }
+}
