@@ -77,11 +77,11 @@ impl HolderKind {
 pub struct Holder {
     #[serde_with(skip_apply)]
     pub kind: HolderKind,
-    /// For people.
+    /// This sentence tells a person why the marked resource stays.
     pub why: String,
     /// `stack/LogicalId`.
     pub id: String,
-    /// `None` in version 1.
+    /// The state prefix of the holder's stack. Only entries of version 1 lack it, so `None` also identifies those.
     prefix: Option<String>,
     pub region: String,
     run_id: String,
@@ -95,8 +95,8 @@ pub struct Holder {
     unique_id: Option<String>,
     /// The stack whose list of leftovers has it. `None` before version 3.
     list: Option<String>,
-    /// The marked resource is its network or its container, which stays in its state instead of becoming a leftover. In a
-    /// request: someone has saved the nested stack that it is in.
+    /// For a need, this says that the holder lies in the marked network or container, which then stays in its state and does not
+    /// become a leftover. For a request, it says that someone has saved the nested stack of the marked data.
     pub is_inside: bool,
     /// In the mark of an alias: the ID of the key that had the alias, once a teardown has seen it.
     pub key: Option<String>,
@@ -105,9 +105,11 @@ pub struct Holder {
     /// The type of the resource that it needs. `None` for a key, and before version 4.
     marked_type: Option<String>,
     found_as: FoundAs,
-    /// It does not count until someone dismisses its resource. A dismissal reads no state, so a run prepares the entry.
+    /// If this is set, the entry counts only once someone dismisses the holder. A dismissal reads no state and cannot work out
+    /// what its resource needs, so a run writes the entry in advance.
     awaits_dismissal: bool,
-    /// For a copy: the first run that has written this entry. It stands for the copies of the runs from that one to `run_id`.
+    /// One entry stands for the snapshots or backups that several runs have left of a resource. This is the first of those runs,
+    /// and `run_id` is the last.
     first_run_id: Option<String>,
     /// The other regions in which it has data.
     replicas: BTreeSet<String>,
@@ -167,7 +169,8 @@ impl Mark {
         Mark { mark_version: MARK_VERSION, ..self }
     }
 
-    /// A later run replaces the entry of an earlier one. So an answer of AWS about the earlier one does not remove it.
+    /// Adds an entry. If the mark already has one with the same facts, that one gets the later run's ID. Its fingerprint then
+    /// changes, so a run that has found the earlier resource [`Gone`] cannot remove the renewed entry.
     pub fn add(&mut self, new: &Holder) {
         match self.holders.iter_mut().find(|known| known.facts() == new.facts()) {
             Some(known) => {
@@ -217,7 +220,8 @@ impl Holder {
             id: entry.id.clone(),
             prefix: Some(key.prefix.clone()),
             region: key.region.clone(),
-            // So the dismissal of a later entry writes the mark again, which dates the choice.
+            // When someone dismisses a later leftover of this name, the new ID makes Ebb write the mark again. That matters
+            // because the mark's last write is the date of the choice.
             run_id: entry.run_id.clone(),
             resource_type: entry.resource_type.clone(),
             identities: if is_identified { entry.identities(&key.region) } else { BTreeSet::new() },
@@ -267,8 +271,8 @@ impl Holder {
         Row { provisioned_by: self.provisioned_by, ..bare_row(logical_id, &self.resource_type, &self.physical_id) }
     }
 
-    /// What a run in `region` can ask AWS about. `None` if the ID alone does not address it, or if the person who deleted it may
-    /// have taken a final snapshot.
+    /// Returns the row with which a run in `region` can ask AWS whether the holder still exists. There is none if the ID alone
+    /// does not address the holder, or if its absence would prove nothing: whoever deleted a database may have taken a snapshot.
     pub fn to_ask(&self, region: &str) -> Option<Row> {
         let ends_with_it = match self.kind {
             HolderKind::Resource => ebb_types::find(&self.resource_type).snapshot.is_none(),
@@ -315,7 +319,8 @@ impl Holder {
         if self.is_unread || !run.allows(RequestOption::ConfirmResources) { format!("{why} (see {path})") } else { why }
     }
 
-    /// The same in every mark that a run has written for it.
+    /// Identifies this entry in [`Gone`]. One run gives a holder the same fingerprint in all marks, so one answer of AWS ends the
+    /// entry in all of them.
     fn fingerprint(&self) -> String {
         // A database can be gone while its snapshot is not.
         let which = json!([
@@ -341,7 +346,7 @@ pub struct Gone {
 }
 
 impl Gone {
-    /// As many fit into the result of a task.
+    /// The result of a task has room for this many fingerprints.
     const MOST: usize = 24;
 
     /// What the workers of the plan `step` have found.

@@ -14,7 +14,8 @@ use crate::cdkd::identity::{Hash, hash, identity_hashes, short, unique_id};
 use crate::cdkd::state::bare_row;
 use crate::record::leftovers::{Entry, Kind, is_whole_address};
 
-/// If the answer is `Unknown`, Ebb deletes neither the resource nor the record that protects it.
+/// Says whether two records mean one resource. `Unknown` is the cautious answer in both directions: a mark that may mean a
+/// resource retains it, but the delete of that resource does not end the mark.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Sameness {
     Same,
@@ -38,10 +39,12 @@ pub struct Known<'a> {
     pub(super) resource_type: &'a str,
     pub(super) physical_id: &'a str,
     pub(super) region: &'a str,
-    /// Empty if the record does not tell what the resource lies in.
+    /// These hashes identify the resource together with its parent, such as a stage with its API. The set is empty if the record
+    /// says too little for that.
     pub(super) identities: Cow<'a, BTreeSet<Hash>>,
     pub(super) unique_id: Option<&'a str>,
-    /// For a snapshot or backups. These have the type of the deleted resource.
+    /// This is set if the record means a snapshot or backups. The type cannot show that, because a copy has the type of its
+    /// source.
     pub(super) copy: Option<Kind>,
 }
 
@@ -77,7 +80,8 @@ impl<'a> Known<'a> {
         }
     }
 
-    /// Two records have one of these in common, unless [`Known::compare_names`] says that they are different.
+    /// Returns keys for an index of records. Two records that [`Known::compare_names`] does not call different share at least one
+    /// key, so a lookup misses no possible match.
     pub(crate) fn hashes(&self) -> BTreeSet<Hash> {
         let of_id = |id: &str| hash([self.resource_type, &id.to_ascii_lowercase()]);
         self.identities.iter().copied().chain([of_id(self.physical_id), of_id(&short(self.physical_id))]).collect()
@@ -98,7 +102,8 @@ impl<'a> Known<'a> {
         if self.likeness(other).has_other_unique_id { Sameness::Different } else { self.compare_names(other) }
     }
 
-    /// Like [`Known::compare`], but a resource that has taken the name of a deleted one is the same. Only one of them can exist.
+    /// Compares like [`Known::compare`], but ignores the unique IDs of resources. So a new table `orders` counts as the deleted
+    /// table `orders`. Use it where only the name matters, which one resource can have at a time.
     pub fn compare_names(&self, other: &Known<'_>) -> Sameness {
         // Backups have the name of their database, and those of two databases with one name exist side by side.
         let are_other_backups = self.copy == Some(Kind::Backups) && self.unique_id != other.unique_id;
@@ -107,9 +112,10 @@ impl<'a> Known<'a> {
         }
         match self.likeness(other).name {
             Sameness::Unknown => self.compare_addresses(other),
-            // An inline policy is in several roles, and they have only some of them in common.
+            // The records share only some identities. For example, one has an inline policy in the roles A and B, and the other
+            // only in A.
             Sameness::Same if self.identities != other.identities => Sameness::Unknown,
-            // Two identities can have the same hash, and one resource can have two forms of its ID.
+            // The hashes match, but the IDs differ. Either two hashes collide, or the records spell one ID in two ways.
             Sameness::Same if is_whole_address(self.resource_type) && !self.has_physical_id_of(other) => Sameness::Unknown,
             name => name,
         }

@@ -36,7 +36,8 @@ pub(crate) async fn has_ended(
     let Some((key, entry)) = listed.first().filter(|_| listed.iter().all(|(_, entry)| is_due(entry))) else { return Ok(false) };
     let nodes = [Node::new(&key.stack, entry.row())];
     let claims = Claims::of(&nodes, &key.region, &BTreeSet::new());
-    // As for any leftover, a state under a denied prefix counts only if Ebb has seen it use this one. Otherwise this mark could never end.
+    // Ebb cannot read a state under a denied prefix. Such a state counts as a user only if Ebb has once seen it use this
+    // leftover, because otherwise the mark could never end.
     if has_denied_user(entry, states) || states.states.iter().any(|(_, state)| may_overlap(&claims, state)) {
         return Ok(false);
     }

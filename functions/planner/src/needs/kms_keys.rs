@@ -16,10 +16,11 @@ use ebb_store::{marks, retained, try_at_once};
 use crate::needs::{foreign_aliases, observed_keys};
 use crate::neighbours::Neighbourhood;
 
-/// By the ID or an alias of the key.
+/// Maps the ID or an alias of each key to the entries for its mark.
 pub(crate) type KeyHolders = BTreeMap<String, Vec<Holder>>;
 
-/// Writes which keys the run's data needs, and which key an alias means: the run may delete the alias, and a new key can get it.
+/// Marks the keys that the run's remaining data needs. It also notes in the mark of each alias which key that means today,
+/// because the run may delete the alias, and a new key can then get its name.
 pub(crate) async fn write(at: Neighbourhood<'_>, next: &RunRecord, graph: &Graph) -> Result<()> {
     add(at, graph, graph.nodes(), rule::key_holders(next, graph)).await?;
     follow_aliases(at.bucket, next, graph).await?;
@@ -61,7 +62,8 @@ async fn resolve_aliases(at: Neighbourhood<'_>, graph: &Graph, needed: &mut KeyH
     Ok(())
 }
 
-/// Copies the mark of an alias into that of its key, if that is not the run's. The teardown of that key does not know the alias.
+/// Copies the entries of an alias's mark into the mark of its key, if this stack has the alias but not the key. The teardown of
+/// the key's stack does not know the alias, so it would miss them.
 pub(crate) async fn follow_aliases(bucket: &dyn Bucket, record: &RunRecord, graph: &Graph) -> Result<()> {
     let (own, region) = (rule::own_keys(graph), &record.run.region);
     for (alias, key_id) in rule::aliases(graph).into_iter().filter(|(_, key_id)| own.iter().all(|(_, name)| name != key_id)) {
@@ -95,7 +97,7 @@ pub(crate) async fn needs(
     gone: &Gone,
     unwritten: KeyHolders,
 ) -> Result<Vec<MarkedNeed>> {
-    // The choice of leftovers has read their marks.
+    // A run for leftovers has already read these marks, when it chose what to delete.
     if run.is_of_leftovers() {
         return Ok(Vec::new());
     }

@@ -9,7 +9,7 @@ use ebb_core::{Graph, Result, Row};
 
 use crate::neighbours::Neighbourhood;
 
-/// Those of the `wanted` keys that the `rows` have only among their observed properties, and that no state and no list has.
+/// Returns the `wanted` keys that need no mark: only the observed properties of `rows` name them, and no state or list has them.
 pub(crate) async fn foreign(
     at: Neighbourhood<'_>,
     graph: &Graph,

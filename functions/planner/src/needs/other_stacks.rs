@@ -26,12 +26,13 @@ pub(crate) struct MarkEntry {
 /// Resources of the run (`stack/LogicalId`), each with the key of a mark that lists it.
 pub(super) type Written = Vec<(String, String)>;
 
-/// It grows when a neighbour is deployed during the run.
+/// Counts the resources that stay and may need something outside the run. The count can grow when a neighbour is deployed during
+/// the run, and then the planner has more marks to write.
 pub(crate) fn count(record: &RunRecord) -> usize {
     record.resources.values().filter(|row| row.needs_outside).count()
 }
 
-/// Repeating it changes nothing.
+/// Writes the entries that [`find`] returns. A repeated call changes nothing, so a step can be retried.
 pub(crate) async fn write(at: Neighbourhood<'_>, record: &RunRecord, graph: &Graph) -> Result<Written> {
     write_entries(at, find(at, None, record, graph).await?).await
 }
@@ -70,14 +71,16 @@ async fn prune(at: Neighbourhood<'_>, paths: Vec<&str>) -> Result<()> {
     try_at_once(changes).await.map(drop)
 }
 
-/// Like [`write`] for the `orphans` of the run's states, which are not among its resources. `of_stack` has those.
+/// Marks what the `orphans` of the run's states need in other stacks. The run's graph does not have them, so they get a graph and
+/// a record of their own. `of_stack` has the stack's own resources.
 pub(crate) async fn write_for_orphans(at: Neighbourhood<'_>, orphans: Vec<Node>, of_stack: &[Node]) -> Result<Written> {
     let graph = Graph::build(orphans)?;
     let record = plan::begin(at.run.clone(), &graph, BTreeMap::new(), Vec::new(), at.clock.now());
     write_entries(at, find_beside(at, None, &record, &graph, of_stack).await?).await
 }
 
-/// That includes the run's own leftovers, which another stack can import.
+/// Returns an entry for each resource that the run's survivors need in other states and lists, and writes nothing. It also
+/// returns the needs among the run's own leftovers, because another stack can import one of them, and then reads only its mark.
 pub(crate) async fn find(
     at: Neighbourhood<'_>,
     others: Option<&Others>,
@@ -105,7 +108,7 @@ async fn find_beside(
         let holder = Holder::of_retained_logs(at.run, &group).as_listed(&record.traces.listed);
         needs.push(MarkEntry { path: retained::key_of(at.run, &group), holder, id: group.id });
     }
-    // The delete of a zone takes validation records with it.
+    // A validation record must not retain its zone, because the delete of the zone removes such records.
     needs.retain(|need| !record.traces.listed.entries.get(&need.id).is_some_and(Entry::is_validation_record));
     Ok(needs)
 }
@@ -130,11 +133,11 @@ async fn in_other_stacks(
         lists.extend(all.that_may_be_needed(&outside).into_iter().map(|(key, list)| (key, Some(list))));
         lists.extend(all.unreadable.iter().map(|key| (key.clone(), None)));
     }
-    // Inside the run's own list, the table decides.
+    // A run for leftovers skips its own list here, because `stays::rule` decides what stays within that.
     lists.retain(|(key, _)| !at.run.is_of_leftovers() || *key != at.run.key());
     let in_lists =
         try_at_once(Vec::from_iter(lists.iter().map(|(key, list)| in_list(at, record, &outside, key, list.as_deref())))).await?;
-    // A need between two deployed stacks shows in their states.
+    // An adopted leftover is in a state again. What it needs of a deployed stack gets no mark, because the two states show that.
     let in_states = in_states
         .into_iter()
         .flatten()
@@ -199,7 +202,8 @@ async fn in_list(
     Ok(needs)
 }
 
-/// Ebb deletes nothing of a stack that it cannot read. After the repair, `survey::after_repair` follows this mark.
+/// Returns entries that mark the unreadable stack `key` as a whole, since Ebb cannot tell which of its resources are needed. Ebb
+/// deletes nothing of that stack until someone repairs it, and then `survey::after_repair` works the needs out.
 fn in_unread(record: &RunRecord, outside: &Outside<'_>, key: &StackKey) -> Vec<MarkEntry> {
     entries(record, &retained::mark_of_unread(key), outside.holders_of_unread())
 }

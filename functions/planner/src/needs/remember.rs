@@ -91,7 +91,8 @@ fn of_adopted(record: &RunRecord, graph: &Graph) -> Vec<MarkEntry> {
     entries
 }
 
-/// It is an error only if another try can help.
+/// Writes the entries that the marks still lack, and returns the resources for which that was refused. It fails only if another
+/// try can help.
 async fn write(read: &dyn Bucket, bucket: &dyn Bucket, seen: Vec<MarkEntry>) -> Result<Unmarked> {
     let mut by_path: BTreeMap<String, Vec<MarkEntry>> = BTreeMap::new();
     for one in seen {
@@ -124,7 +125,8 @@ async fn write_mark(read: &dyn Bucket, bucket: &dyn Bucket, path: &str, seen: &[
     }
 }
 
-/// An adopted entry stays in the list with all that belongs to it, and so do the entries that it belongs to.
+/// Keeps an adopted leftover in its list if Ebb could not write its marks, because then only the list records what it needs. A
+/// resource and its parts, such as a bucket and its policy, stay listed together.
 fn leave_listed(record: &mut RunRecord, unmarked: &Unmarked) {
     let listed = &mut record.traces.listed;
     let outermost = |id: &String| {

@@ -9,8 +9,8 @@ use ebb_store::{marks, retained, try_at_once};
 
 use crate::neighbours::Neighbourhood;
 
-/// Adds that to the verdict about the neighbours. A retention moves from a state to a list, and from there to a mark, so reading
-/// them in this order misses none.
+/// Adds to `verdict` the data that other stacks have retained, and the handlers that could empty it. The record of a retention
+/// moves from a state to a list, and then to a mark. Ebb reads them in that order, so it misses none that moves meanwhile.
 pub(crate) async fn add(at: Neighbourhood<'_>, nodes: &[Node], verdict: &mut Verdict) -> Result<()> {
     let Neighbourhood { bucket, run, guardrails, .. } = at;
     let emptied = emptied_to_judge(run, nodes);

@@ -18,8 +18,8 @@ use ebb_store::{marks, retained, try_at_once};
 const MOST_RESOURCES: usize = 10;
 const MOST_MARKS: usize = 6;
 
-/// Of what `deleteRetained` spares, only keys, aliases and secrets are asked about. A secret's policy and rotation stay as long as the database that needs the secret, so
-/// the answer for the secret counts for them, too.
+/// Whether Ebb checks the marks of this resource when they protect it from `deleteRetained`. It does so only for keys, aliases
+/// and secrets. A secret's policy and rotation stay for the same database as the secret, so its answer counts for them, too.
 fn is_asked_for(node: &Node) -> bool {
     node.row.resource_type.starts_with("AWS::KMS::") || node.row.resource_type == "AWS::SecretsManager::Secret"
 }
@@ -29,13 +29,15 @@ fn stays(row: &ResourceRecord) -> bool {
     row.is_retained() || row.status == Status::Blocked
 }
 
-/// The marks that can say that something needs the resource. The entry of a key still knows the aliases that are deleted.
+/// Returns the paths of the marks that can say that something needs the resource. For a leftover key, they come from its entry in
+/// the list, which also remembers its deleted aliases.
 fn paths(record: &RunRecord, graph: &Graph, node: &Node) -> Vec<String> {
     let of_key = record.traces.listed.entries.get(&node.id).map_or_else(|| key_marks(graph, node), ChosenLeftovers::key_marks);
     retained::keys_of(&record.run, node).into_iter().chain(of_key).collect()
 }
 
-/// Lets the first wave ask about what the marks of `marked` list, and about what a mark protects from `deleteRetained`.
+/// Chooses the resources for which the first wave asks AWS whether the holders in their marks still exist. It chooses among those
+/// in `marked`, and those that a mark protects from `deleteRetained`.
 pub(crate) async fn ask(bucket: &dyn Bucket, record: &mut RunRecord, graph: &Graph, marked: &[String]) -> Result<()> {
     let (run, mut due) = (&record.run, Vec::new());
     for node in graph.nodes().iter().filter(|node| is_asked_for(node) || marked.contains(&node.id)) {
@@ -48,7 +50,7 @@ pub(crate) async fn ask(bucket: &dyn Bucket, record: &mut RunRecord, graph: &Gra
             due.push(node);
         }
     }
-    // All of these are asked about, so that a teardown retains the same ones as its plan.
+    // The limit does not apply to resources that stay for a choice, because a teardown must retain the same ones as its plan.
     let chosen = graph.nodes().iter().filter(|node| node.may_be_newer_than_choice());
     for node in some_to_ask(due, MOST_RESOURCES, run, |node| &node.id).into_iter().chain(chosen) {
         record.resources.entry(node.id.clone()).and_modify(|row| row.existence = Some(Existence::NotAsked));
@@ -76,8 +78,8 @@ fn add_marks_of_states(tasks: &mut [Task], record: &RunRecord, graph: &Graph) {
     }
 }
 
-/// The first wave of a run with `onlyLeftovers` asks about all entries that stay. What a state needs stays whatever its
-/// marks say.
+/// Adds marks only to the tasks of leftovers that a mark may retain. It skips a leftover that a state needs, because that one
+/// stays whatever its marks say.
 fn add_marks_of_leftovers(tasks: &mut [Task], record: &RunRecord, graph: &Graph) {
     let is_retained =
         |id: &str| record.resources.get(id).is_some_and(|row| row.has_reason(Code::StillNeeded) && !row.needs_outside);

@@ -44,7 +44,7 @@ pub(crate) async fn write(
             adoptable::take_out(bucket, at.clock, record).await?;
             Ok(Written::new())
         } else {
-            // The mark of a key that stays for an orphan or for another stack's bucket copies these entries.
+            // These two writes come first, because the mark that `retained::write` makes for a key copies their entries.
             Box::pin(kms_keys::add(at, graph, &[], written_key_holders(record))).await?;
             let of_orphans = Box::pin(mark_for_orphans(at, record, graph, files, &records)).await?;
             tokio::try_join!(kms_keys::write(at, record, graph), retained::write(bucket, record, graph))?;

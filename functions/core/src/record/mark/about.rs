@@ -1,5 +1,8 @@
-//! Says whether a choice is about a resource that has its mark. It is more cautious than [`Holder::compare`] is for needs: a choice
-//! binds whatever it may be about, and ends only with what it is known to be about.
+//! Says whether a person's choice to retain something applies to a given resource. Several resources can share a mark, such as a
+//! saved table `orders` and a later table of that name.
+//!
+//! This is more cautious than [`Holder::compare`] is for needs. A choice retains every resource that it may mean, but ends only
+//! with the resource that it is known to mean.
 
 use std::borrow::Cow;
 
@@ -21,7 +24,7 @@ enum About {
     OtherName,
     /// The entry of the mark does not tell which resource it means.
     EntryUnclear,
-    /// The other record does not tell.
+    /// The row or the leftover does not tell which resource it means.
     RecordUnclear,
 }
 
@@ -57,7 +60,8 @@ impl Holder {
         self.about_entry(entry, region) == About::It
     }
 
-    /// Whether it has that name. Only one such resource can exist, so all are gone once Ebb has deleted that name.
+    /// Whether the holder has the name of `row`, whatever their unique IDs are. Only one resource can have a name at a time, so
+    /// once Ebb has deleted `row`, its earlier namesakes are gone, too.
     #[doc(hidden)]
     pub fn has_name_of(&self, row: &Row, region: &str) -> bool {
         matches!(self.about(&Known::of_row(row, region)), About::It | About::MaybeRestored | About::Namesake)

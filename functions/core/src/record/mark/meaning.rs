@@ -3,7 +3,8 @@
 use super::needs::FoundAs;
 use super::{Holder, HolderKind};
 
-// No resource has one of these types. As the type of the marked resource, each excludes its entry from the rules for needs.
+// Entries that are not needs store one of these invented types in `marked_type`. A need applies only to a resource of that type,
+// so no rule for needs ever matches them.
 pub(super) const RETAINED_DATA: &str = "Ebb::RetainedData";
 pub(super) const RETAINED_LOGS: &str = "Ebb::RetainedLogs";
 pub(super) const UNREAD_STACK: &str = "Ebb::Unread";

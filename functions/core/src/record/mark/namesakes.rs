@@ -11,7 +11,8 @@ use crate::{Current, Millis, Node, Row};
 const S3_ROUNDING: Millis = 1_000;
 
 impl Row {
-    /// The record with which a provider tells its date of creation. `None` if that date could end no choice.
+    /// Returns the row with which a provider can ask AWS when it created this resource. There is none if the date could not tell
+    /// the resource from a namesake that someone has chosen to retain.
     #[doc(hidden)]
     pub fn to_date(&self) -> Option<Row> {
         let name = self.resource_type.as_str();

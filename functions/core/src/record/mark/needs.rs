@@ -23,7 +23,7 @@ use crate::record::leftovers::{Entry, Kind, LOG_GROUP, Lives};
 use crate::record::same::{Known, Sameness, main_type};
 use crate::{Current, Millis, Node, Row, Run, StackKey, root_of};
 
-/// What the run that wrote an entry saw, if its kind does not tell.
+/// Refines the [`HolderKind`] of an entry with what its run has seen. That decides which answer of AWS can end the entry.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub(super) enum FoundAs {
@@ -49,9 +49,9 @@ pub(super) enum FoundAs {
 #[doc(hidden)]
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Question {
-    /// None of these exists. Each has its region.
+    /// AWS must say that none of these resources exists. Each comes with the region in which to ask.
     pub rows: Vec<(String, Row)>,
-    /// There is no snapshot or backup of this one, in the region of the entry and in those of `rows`.
+    /// AWS must also say that this resource has no snapshot or backup, in the region of the entry and in those of `rows`.
     pub copies_of: Option<Row>,
 }
 
@@ -91,15 +91,16 @@ impl Holder {
         let (prefix, region, stack) = (key.prefix.clone(), key.region.clone(), root_of(&key.stack).to_owned());
         let there = Run { prefix, region, stack, run_id: seen_by.run_id.clone(), ..Run::default() };
         let holder = Holder::of(HolderKind::Resource, &there, node, &format!("has encrypted the data of {}", node.id));
-        // Ebb asks AWS for the backups of a database, but only its replicas tell where a table is.
+        // A global table keeps its `Lasting` entry, so that Ebb later asks in the region of each replica. A database does not
+        // need that kind, because Ebb asks for its backups in any case.
         if holder.kind == HolderKind::Lasting && !holder.leaves_copies() {
             return holder;
         }
         Holder { kind: HolderKind::Resource, found_as: FoundAs::Deployed, ..holder }
     }
 
-    /// The entry for the mark of `marked`. Resources of one service with the same ID share a mark, such as a cluster and an
-    /// instance.
+    /// Notes the type of the resource that the holder needs. Resources of one service with the same ID share a mark, so without
+    /// the type, a need for the cluster `orders` would also retain the instance `orders`.
     pub(crate) fn needing(self, marked: &Row) -> Holder {
         let is_key = marked.resource_type.starts_with("AWS::KMS::");
         Holder { marked_type: (!is_key).then(|| main_type(&marked.shown_type()).to_owned()), ..self }
@@ -110,7 +111,7 @@ impl Holder {
         Holder { alias_regions, ..self }
     }
 
-    /// An entry in the mark of an alias, for the mark of its key.
+    /// Turns an entry of an alias's mark into one for the mark of the key behind that alias.
     #[doc(hidden)]
     pub fn behind_alias(self) -> Holder {
         Holder { key: None, alias_regions: BTreeSet::new(), ..self }
@@ -133,7 +134,8 @@ impl Holder {
         self.meaning() == Meaning::UnreadStack
     }
 
-    /// The entry for the mark of a retained log group. It is no need: it only says whose list has the group.
+    /// Makes the entry for the mark of a retained log group. Nothing needs the group: the entry only tells other runs which
+    /// stack's list has it.
     #[doc(hidden)]
     pub fn of_retained_logs(run: &Run, group: &Node) -> Holder {
         let holder = Holder::of(HolderKind::Dependent, run, group, "a deployment has retained it");
@@ -155,7 +157,8 @@ impl Holder {
         Holder { found_as: FoundAs::LeftWithIt, ..self }
     }
 
-    /// Whether it only repeats for other stacks what one list shows. A run that has both resources decides by their rows.
+    /// Whether the holder and the marked resource were left in the same list. Such an entry is for another stack that imports one
+    /// of them. A run that has both resources decides by their rows instead.
     #[doc(hidden)]
     pub fn is_left_with_it(&self) -> bool {
         self.found_as == FoundAs::LeftWithIt
@@ -185,7 +188,8 @@ impl Holder {
         self.marked_type.as_deref().is_none_or(|marked| marked == main_type(resource_type))
     }
 
-    /// Whether it ends when a resource of this type is deleted, in whose mark it is. The policy of a secret has the ID of the secret.
+    /// Whether this entry ends when Ebb deletes a resource of this type that has the mark. The type matters because resources can
+    /// share a mark: a secret's policy has the ID of the secret, but its delete must not end a need for the secret.
     #[doc(hidden)]
     pub fn ends_with_marked(&self, resource_type: &str) -> bool {
         match self.meaning() {
@@ -204,7 +208,8 @@ impl Holder {
         matches!(self.kind, HolderKind::Resource | HolderKind::Dependent) || self.found_as == FoundAs::Outlived
     }
 
-    /// Whether a mark with this entry has no use for the `new` one.
+    /// Whether this entry already protects all that `new` would, so that Ebb can skip the write. The stand-in for an unreadable
+    /// mark covers everything, because that mark retains its resource anyway.
     #[doc(hidden)]
     pub fn covers(&self, new: &Holder) -> bool {
         let says_as_much = (self.kind, self.found_as, self.is_inside) == (new.kind, new.found_as, new.is_inside)
@@ -239,8 +244,9 @@ impl Holder {
         self.kind != HolderKind::Dependent && !self.leaves_copies() && ebb_types::copies::share_key_with(&self.resource_type)
     }
 
-    /// Whether `other` is its resource. A later resource with the same name shows that this one is gone, so it takes its place,
-    /// unless this one may have left a snapshot.
+    /// Says whether `other` is the holder. Usually the name decides: a later resource with that name shows that the holder is
+    /// gone, and inherits the entry. For data that can leave a snapshot, the unique ID counts, too, because the snapshot of the
+    /// earlier database may still need the marked key.
     #[doc(hidden)]
     pub fn compare(&self, other: &Known<'_>) -> Sameness {
         if self.leaves_copies() && self.kind != HolderKind::Dependent {
@@ -266,13 +272,16 @@ impl Holder {
             }
             HolderKind::Resource | HolderKind::Dependent => itself(),
             HolderKind::Lasting if is_of_list && entry.is_copy() => self.compare_copy(entry),
-            // Only a row tells what the delete of the resource itself leaves.
+            // The list has the resource itself. It counts only with a saved row, because only that tells which copies its delete
+            // leaves.
             HolderKind::Lasting if is_of_list && entry.row_name().is_some() => itself(),
             HolderKind::Lasting | HolderKind::Request | HolderKind::Dismissal => Sameness::Different,
         }
     }
 
-    /// The database of every life of a stack can have the same name. So the run that has left a copy tells whose it is.
+    /// Says whether this entry stands for the listed snapshot or backups. Each life of a stack can give its database the same
+    /// name, so the name is not enough. The unique ID of the source decides if both have one, and otherwise the run that has left
+    /// the copy.
     fn compare_copy(&self, copy: &Entry) -> Sameness {
         if copy.facts.copy_of.as_ref().is_some_and(|source| !is_same_id(&self.resource_type, source, &self.physical_id)) {
             return Sameness::Different;
@@ -288,7 +297,8 @@ impl Holder {
         if is_own { Sameness::Same } else { Sameness::Different }
     }
 
-    /// Its resource, if the ID alone addresses that.
+    /// Returns a row with which Ebb can ask AWS about the holder. A mark stores no properties, so there is none for a resource
+    /// that its ID alone does not address, such as the stage of an API.
     pub(super) fn addressed(&self) -> Option<Row> {
         let mut row = self.row();
         let unique_id =
@@ -330,7 +340,8 @@ impl Holder {
         entries.iter().filter(|entry| self.compare_entry(entry, &list) != Sameness::Different).collect()
     }
 
-    /// What `run` has to ask AWS. `listed` are its [`Holder::entries_among`] those of its list. `None` if no answer would end it.
+    /// Returns what `run` has to ask AWS before it can remove this entry, or `None` if no answer would allow that. The caller
+    /// gets `listed` from [`Holder::entries_among`].
     #[doc(hidden)]
     pub fn question(&self, run: &Run, listed: &[&Entry], lives: &Lives) -> Option<Question> {
         if !self.may_end_in(run) {
@@ -344,7 +355,8 @@ impl Holder {
         let rows = match self.kind {
             HolderKind::Request | HolderKind::Dismissal => None,
             HolderKind::Dependent if listed.is_empty() => itself(),
-            // Earlier releases have marked the zone of a validation record.
+            // Earlier releases have marked a zone for its validation records. Those need no zone, so the entry ends without a
+            // call.
             HolderKind::Dependent if listed.iter().all(|entry| entry.is_validation_record()) => Some(Vec::new()),
             HolderKind::Dependent => of_entries(),
             HolderKind::Resource if !self.leaves_copies() => itself().or_else(|| of_entries().filter(|rows| !rows.is_empty())),
@@ -364,23 +376,26 @@ impl Holder {
         Some(Question { rows, copies_of })
     }
 
-    /// Whether AWS could show that the resource which has its name now is another one. A database or a table that was restored under
-    /// the old name needs the old key, so that never counts.
+    /// Whether this entry could end because a new resource has taken the holder's name. That never applies to a database or a
+    /// table: someone may have restored it under its old name, and then it still needs the old key.
     #[doc(hidden)]
     pub fn may_have_namesake(&self) -> bool {
         let can_be_restored = self.leaves_copies() || self.may_have_backups();
         self.unique_id.is_some() && !can_be_restored && self.replicas.is_empty() && is_run_id(&self.run_id)
     }
 
-    /// Whether AWS shows that. The unique ID in a state can be out of date, so the resource also has to be younger than this entry.
+    /// Whether the `current` resource with the holder's name is a new one, which proves that the holder is gone. Another unique
+    /// ID is not enough, because the state's ID can be out of date. AWS must also have created the resource after this entry's
+    /// run began.
     #[doc(hidden)]
     pub fn is_replaced_by(&self, current: &Current) -> bool {
         let has_other_id = current.unique_id.as_ref().zip(self.unique_id.as_ref()).is_some_and(|((_, now), own)| now != own);
         self.may_have_namesake() && has_other_id && current.created_at.is_some_and(|at| run_id("", at) > self.run_id)
     }
 
-    /// Whether the delete of this resource by Ebb ends it. A copy that the delete leaves has an entry of its own. Of an earlier
-    /// database with the same name, someone may have taken a snapshot.
+    /// Whether Ebb can remove this entry once it has deleted `node`. A snapshot that this delete leaves gets an entry of its own.
+    /// For a database, the unique IDs must match: otherwise the entry may mean an earlier namesake, of which someone has a
+    /// snapshot.
     #[doc(hidden)]
     pub fn is_known_to_end_with(&self, run: &Run, node: &Node) -> bool {
         let deleted = Known::of_row(&node.row, &run.region);

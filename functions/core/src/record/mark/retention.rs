@@ -44,7 +44,9 @@ impl Holder {
 }
 
 impl RunRecord {
-    /// Whether a run for leftovers has found the data of this retention gone. The end of an earlier namesake does not show that.
+    /// Whether this run for leftovers has shown that the retained data of `holder` is gone. If the run itself has deleted a
+    /// resource of that name, the name is enough. Otherwise the unique IDs must not differ, because the leftover may be an
+    /// earlier namesake.
     #[doc(hidden)]
     pub fn has_ended_retention(&self, holder: &Holder) -> bool {
         self.traces.listed.entries.iter().any(|(id, entry)| {

@@ -16,15 +16,15 @@ impl Holder {
         Holder { found_as: FoundAs::Deployed, ..Holder::of(HolderKind::Request, run, node, SAVED) }
     }
 
-    /// For the data in a saved nested stack. A handler of another stack sees only the mark of the data, and so does the stack to
-    /// which the data moves.
+    /// Makes the entry for one data store of a saved nested stack. The mark of the stack is not enough: another stack that
+    /// imports the data, or whose handler could empty it, reads only the mark of the data.
     #[doc(hidden)]
     pub fn saved_with_its_stack(run: &Run, node: &Node) -> Holder {
         Holder { is_inside: true, why: "someone has saved its nested stack".to_owned(), ..Holder::saved(run, node) }
     }
 
-    /// Whether it is such an entry, and the data is still in that stack. The choice about the stack then decides, and one
-    /// confirmation is enough for all its data.
+    /// Whether the data was saved with its nested stack, and is still in that stack. The choice about the stack then decides
+    /// instead of this entry, so that a person confirms the stack once, and not each data store in it.
     pub(crate) fn yields_to_stack_of(&self, run: &Run, node: &Node) -> bool {
         self.meaning() == Meaning::Choice(Chosen::WithItsStack) && self.is_of_stack(run) && split_id("", &self.id).0 == node.stack
     }
@@ -51,7 +51,8 @@ impl Holder {
         self.is_saved_while_deployed() && self.row().to_date().is_some()
     }
 
-    /// Whether it can be about a later resource with the name of this leftover. Then the end of the leftover does not end it.
+    /// Whether this choice may mean a later resource with the leftover's name. For example, someone deploys a new table `orders`
+    /// and saves it, while the list still has the old one. The choice must then outlast that leftover.
     pub(crate) fn may_be_for_successor(&self, entry: &Entry) -> bool {
         let have_unique_ids = self.unique_id.is_some() && entry.facts.unique_id().is_some() && !self.may_have_stale_id();
         self.is_saved_while_deployed() && !have_unique_ids && self.run_id > run_id("", entry.left_at + 1)

@@ -27,8 +27,9 @@ pub(crate) fn retain_as_noted(state: &mut PlanState<'_>, node: usize) {
 }
 
 impl RunRecord {
-    /// For a run that may not write the list: each `Custom::LogRetention` that retains a group stays in the state until the state
-    /// is deleted, so that a later run sees it. Its handler would not have deleted anything.
+    /// Leaves each `Custom::LogRetention` that retains a log group in the state until the state is deleted. A run that may not
+    /// write the list calls this, because only that row then tells a later run to retain the group. Skipping the handler is
+    /// harmless, since it deletes nothing.
     pub fn retain_log_retentions(&mut self) {
         for group in self.traces.log_groups.clone().values() {
             if let Some(WhyLogsStay::LogRetention(id)) = &group.kept

@@ -6,7 +6,9 @@ use crate::record::Existence;
 use crate::stays::rule::{Link, Links};
 use crate::{Code, Graph, ResourceRecord, Status};
 
-/// Marks the retained resources that hold a resource which the run would delete, or that can be in one.
+/// Lets the first wave ask whether a retained resource still exists, if it uses a network that the run would delete, can lie in a
+/// container that the run would delete, or [may have blockers](may_be_held). This changes only the run record, and writes no
+/// mark.
 pub(crate) fn mark(graph: &Graph, links: &Links<'_>, resources: &mut BTreeMap<String, ResourceRecord>) {
     let nodes = graph.nodes();
     let has_status = |node: usize, status| resources.get(&nodes[node].id).is_some_and(|row| row.status == status);
@@ -28,7 +30,8 @@ pub(crate) fn mark(graph: &Graph, links: &Links<'_>, resources: &mut BTreeMap<St
     }
 }
 
-/// To retain a resource is the way out of its blockers. They stay with it, and are leftovers.
+/// Whether the request retains a resource of a type that can have blockers, which are things in AWS that prevent its delete. A
+/// person may have retained it to get past these. They then stay with it, so Ebb asks for them to list them as leftovers.
 pub(crate) fn may_be_held(row: &ResourceRecord) -> bool {
     row.has_reason(Code::RetainedByRequest) && ebb_types::find(&row.resource_type).has_blockers
 }

@@ -53,7 +53,8 @@ fn spare_contents(nodes: &mut [Node], run: &Run, chosen: &Reasons) {
     }
 }
 
-/// Like [`spare_contents`]. `chosen` has the handlers that could empty such a resource outside the run.
+/// Retains the custom resources whose handlers could empty saved or dismissed data outside the run. `chosen` has these handlers,
+/// each with its reason.
 fn spare_contents_elsewhere(nodes: &mut [Node], chosen: &Reasons) {
     for node in nodes.iter_mut().filter(|node| !node.fate.is_retained()) {
         if let Some(why) = chosen.get(&node.id) {

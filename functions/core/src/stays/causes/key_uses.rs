@@ -11,8 +11,8 @@ use crate::stays::marks::{key_name, reaches};
 use crate::stays::rule::why_copy_stays;
 use crate::{Code, Node, Preflight, RequestOption, RunRecord, Status, TaskResult, WarningKind};
 
-/// Lets each key wait for the deletes that end its data, as it does for those that its mark names. No template has to show that
-/// order, so call it before the graph is built.
+/// Orders the delete of each key after the resources whose data its check has found it to encrypt. The template may not show that
+/// dependency, so call this before the graph is built.
 pub fn order_keys(record: &mut RunRecord, results: &[TaskResult]) {
     for result in results.iter().filter(|result| result.step == record.step) {
         for position in result.key_use.iter().flat_map(|found| &found.after) {
@@ -42,7 +42,7 @@ pub(crate) fn apply(state: &mut PlanState<'_>, asked: u64, results: &[TaskResult
         if state.status(key) == Some(Status::Waiting) {
             has_retained |= retain(state, key, &found);
         }
-        // Among leftovers, the rule for survivors does this.
+        // In a run for leftovers, `leftovers::staying_with` retains the aliases.
         if state.status(key) == Some(Status::Retained) && !state.record.run.is_of_leftovers() {
             for alias in needed_aliases(state, key) {
                 let why = format!("stays with {id}, whose data may name it by an alias");
@@ -58,7 +58,8 @@ fn position(state: &PlanState<'_>, id: &str) -> Option<usize> {
     state.graph.nodes().iter().position(|node| node.id == id)
 }
 
-/// Why the key stays although all its data ends with resources of the run: one of them leaves a copy, or is not sure to go first.
+/// Returns why a key must stay although all its data belongs to resources of this run. That happens if one of them leaves a
+/// snapshot or backups, or if Ebb cannot be sure to delete it before the key.
 fn outliving_data(state: &PlanState<'_>, key: usize) -> Option<KeyUse> {
     let holds = &state.record.traces.listed.holds;
     for (n, data) in state.graph.nodes().iter().enumerate() {

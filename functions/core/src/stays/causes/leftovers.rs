@@ -27,7 +27,7 @@ pub fn retain_for_states(record: &mut RunRecord, verdict: &Verdict) {
         let listed = &record.traces.listed;
         let is_adopted = listed.entries.get(id).is_some_and(|entry| recorded_at > 0 && recorded_at + S3_ROUNDING > entry.left_at);
         let parts = if is_adopted { Vec::from_iter(listed.with_parts(id).into_iter().map(str::to_owned)) } else { Vec::new() };
-        // A use that continues says more than that it is too young.
+        // If the leftover stays because a stack used it lately, and one still does, the present use is the more helpful reason.
         let is_young_by_use = listed.entries.get(id).is_some_and(|entry| entry.was_used_lately(&record.run))
             && record.resources.get(id).is_some_and(|row| row.has_reason(Code::Retained));
         retain_for_state(record, id, why, verdict.shared.contains_key(id) || is_young_by_use);
@@ -35,7 +35,8 @@ pub fn retain_for_states(record: &mut RunRecord, verdict: &Verdict) {
             retain_for_state(record, part, &format!("it belongs to a resource that is in use again: {why}"), true);
         }
         let is_retained = |id: &String| record.resources.get(id).is_some_and(ResourceRecord::is_retained);
-        // No deployment takes the group of a pool over, so that still needs its import.
+        // A deployment that adopts a user pool does not adopt its groups. They stay in the list, because they still need an
+        // import.
         let entries = &record.traces.listed.entries;
         let is_item =
             |part: &String| entries.get(part).is_some_and(|entry| ebb_types::parts::is_item_of_pool(&entry.resource_type));
@@ -56,7 +57,8 @@ fn note_users(record: &mut RunRecord, verdict: &Verdict) {
     }
 }
 
-/// Ends the entries of which CloudFormation has told a worker of the wave `asked` that it has them, as if a state recorded them.
+/// Treats a leftover as adopted if a check of the wave `asked` has found it in a CloudFormation stack. It and its parts then stay
+/// in AWS and leave the list, as if a state recorded them.
 pub(crate) fn adopt(state: &mut PlanState<'_>, asked: u64, results: &[TaskResult]) {
     for result in results.iter().filter(|result| result.step == asked && result.is_adopted) {
         settle_guarded(state);
@@ -74,7 +76,8 @@ pub(crate) fn adopt(state: &mut PlanState<'_>, asked: u64, results: &[TaskResult
     }
 }
 
-/// A leftover that stays anyway has its reason already. This one replaces it only if it `outweighs` it.
+/// Retains a leftover that a state records or needs. If it is retained already, `why` replaces its reason only if `outweighs` is
+/// set.
 fn retain_for_state(record: &mut RunRecord, id: &str, why: &str, outweighs: bool) {
     let Some(row) = record.resources.get_mut(id).filter(|row| row.is_open() || row.is_retained()) else { return };
     row.needs_outside = true;
@@ -97,7 +100,8 @@ pub(crate) fn settle(state: &mut PlanState<'_>) {
 pub(crate) fn settle_guarded(state: &mut PlanState<'_>) {
     for node in 0..state.graph.nodes().len() {
         let Some((code, why)) = state.row(node).and_then(ResourceRecord::guard) else { continue };
-        // It stays in both cases. But if Ebb could not ask, the run must not look complete.
+        // The leftover stays whether its check has refused or failed. A failed check counts as a failure, so that the run does
+        // not look complete.
         let (status, why) = (if code == Code::NotChecked { Status::Failed } else { Status::Retained }, why.to_owned());
         state.settle(node, status, code, why);
         if let Some(row) = state.row_mut(node).filter(|_| code == Code::RecordGone) {
@@ -110,8 +114,8 @@ fn entry<'a>(state: &'a PlanState<'_>, node: usize) -> Option<&'a Entry> {
     state.record.traces.listed.entries.get(state.id(node))
 }
 
-/// Why a leftover survives the run, apart from what other leftovers need. Empty if nothing is left of it, or if it
-/// holds nothing.
+/// Returns the causes for which a leftover or its copy survives the run. They decide what stays with it. There are none if
+/// nothing is left of it, or if it must retain nothing else, like a validation record.
 fn causes(state: &PlanState<'_>, node: usize) -> Vec<Cause> {
     let listed = &state.record.traces.listed;
     let Some(row) = state.row(node).filter(|_| !listed.deferred.contains(state.id(node))) else { return Vec::new() };
@@ -130,7 +134,7 @@ fn causes(state: &PlanState<'_>, node: usize) -> Vec<Cause> {
     let own: &[Cause] = match row.reason.as_ref().and_then(Reason::code) {
         // It stays only with another leftover, which gives it a cause.
         _ if row.waited_for.is_some() && row.started_at == 0 => &[],
-        // No one uses it for that reason.
+        // It stays only because another entry for the same resource decides. That does not mean that a stack uses it.
         _ if listed.left_again.contains(state.id(node)) => &[Cause::Spared],
         Some(code) => causes_of(code),
         None => &[],
@@ -140,7 +144,8 @@ fn causes(state: &PlanState<'_>, node: usize) -> Vec<Cause> {
     own.iter().copied().chain(is_used.then_some(Cause::Neighbour)).chain([Cause::Policy]).collect()
 }
 
-/// The causes that a leftover has for its reason, besides that of a `DeletionPolicy`. A new code has to get its place here.
+/// Translates the reason for which a leftover stays into causes. The caller adds `Cause::Policy`. The match has no wildcard, so
+/// that the compiler asks about each new code.
 fn causes_of(code: Code) -> &'static [Cause] {
     match code {
         Code::InCloudFormation | Code::StillNeeded | Code::Shared => &[Cause::Neighbour],
@@ -155,7 +160,7 @@ fn causes_of(code: Code) -> &'static [Cause] {
         | Code::Protected
         | Code::Renamed
         | Code::SnapshotQuota => &[Cause::Guard],
-        // As in a teardown, `deleteRetained` leaves what these would stop working without.
+        // These stay on purpose. As in a teardown, `deleteRetained` then spares what they need in order to work.
         Code::RetainedByRequest => &[Cause::Request, Cause::Spared],
         Code::Retained => &[Cause::Spared],
         // Its delete was wanted, and has failed or is not possible. Only what its data needs stays with it.
@@ -216,7 +221,8 @@ pub(crate) fn staying_with(
         .filter(|step| step.link != Link::Item || !is_confirmed(step.node))
         .map(|step| (step.node, step.then))
         .collect();
-    // The attachment of a secret configures it and uses its database, but no list has one.
+    // In a state, an attachment links a secret to its database. Lists have no attachments, so the database's entry names its
+    // secrets.
     if let Some((follow, secret)) = follows(cause, Link::Configures).zip(entry(state, node)) {
         let is_attached =
             |&other: &usize| entry(state, other).is_some_and(|of| of.facts.attached_secrets.contains(&secret.physical_id));
@@ -301,8 +307,8 @@ pub fn leftovers_that_may_go(mut record: RunRecord, graph: &crate::Graph) -> Vec
     state.with_status(Status::Waiting).filter_map(|(node, _)| entry(&state, node).cloned()).collect()
 }
 
-/// Lets the checks of a first record get the answers that they got from AWS last time, so that a forecast counts with them. Returns
-/// whether there are any.
+/// Fills a first record with the refusals that AWS gave last time, so that a forecast can expect them again without asking AWS.
+/// Returns whether there are any.
 #[doc(hidden)]
 pub fn expect_last_answers(record: &mut RunRecord) -> bool {
     let mut has_any = false;

@@ -69,7 +69,8 @@ pub struct Causes<'a> {
 }
 
 impl<'a> Causes<'a> {
-    /// Only the neighbours can change while a run has its lock.
+    /// Makes the causes for a second look during a run. It needs only the neighbours, because only they can change under the
+    /// lock.
     pub fn of_neighbours(neighbours: &'a Verdict) -> Causes<'a> {
         Causes { choice: None, neighbours, marked: &[], bucket_key: None }
     }

@@ -34,9 +34,9 @@ impl Verdict {
     }
 }
 
-/// Applies `needed`, which has the resources by `stack/LogicalId`. A resource whose delete has begun does not change, and neither
-/// does one that another stack records. More stays with a resource that is retained anyway, because the other stack continues to
-/// use it.
+/// Lets the resources in `needed` (by `stack/LogicalId`) stay, with all that they need in order to work. It skips a resource
+/// whose delete has begun, or that another stack records. It does not skip one that its policy retains: a retained table that
+/// another stack uses also keeps its auto scaling.
 pub fn retain_for_others(record: &mut RunRecord, graph: &Graph, needed: &BTreeMap<String, Need>) {
     let (links, mut warnings, mut staying) = (Links::of(graph, &record.run.region), Vec::new(), Vec::new());
     for &node in graph.by_id() {
@@ -55,7 +55,8 @@ pub fn retain_for_others(record: &mut RunRecord, graph: &Graph, needed: &BTreeMa
             }
             Need::Hold(_) | Need::Retain(_) => continue,
         };
-        // A sweep tears a stack of a cycle down again, and a warning of the first time would outlast what it says.
+        // A sweep tears this member of a cycle down a second time, which can delete the resource. A warning that it stays would
+        // then be wrong.
         let run = &record.run;
         let is_repeated = cause == Cause::Occupied && run.is_in_sweep() && !run.dry_run && !run.goes_with.is_empty();
         warnings.extend((is_open && !is_repeated).then_some(warning));

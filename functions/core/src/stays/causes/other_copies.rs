@@ -37,7 +37,8 @@ fn retain_keys(state: &mut PlanState<'_>, data: usize, found: OtherCopies) -> bo
             state.record.warn(WarningKind::LostData, &format!("confirmResources deletes {id}, although it {why}"));
             continue;
         }
-        // An orphan is here only if the request has confirmed it.
+        // Ebb does not offer a confirmation that the request already has. An orphan has one, because no run would delete it
+        // otherwise.
         let why = if state.record.run.confirms_id(&node.stack, &row.logical_id) { why.clone() } else { format!("{why}{offer}") };
         state.waited_for(key, is_leftover.then_some(data));
         state.settle(key, Status::Retained, if is_leftover { Code::StillNeeded } else { Code::HoldsRetained }, &why);

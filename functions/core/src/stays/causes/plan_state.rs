@@ -49,7 +49,7 @@ impl<'a> PlanState<'a> {
         self.rows[node].as_deref_mut()
     }
 
-    /// A delete that takes longer has failed.
+    /// Returns how long the delete of `node` may take before it counts as failed.
     pub(crate) fn timeout(&self, node: usize) -> crate::Millis {
         let resource_type = &self.graph.nodes()[node].row.resource_type;
         let given = &self.record.run.options.resource_timeout;

@@ -53,14 +53,15 @@ fn outermost(key: &StackKey) -> StackKey {
     key.sibling(root_of(&key.stack))
 }
 
-/// The data of a teardown for which the answer matters. Without any, the teardown reads no list.
+/// Returns the data for which a teardown must find out whether another stack has retained it. If there is none, the teardown can
+/// skip reading the lists.
 pub fn data_to_judge<'a>(run: &Run, nodes: &'a [Node]) -> Vec<&'a Node> {
     // A plan also says which option would delete what stays.
     let judges_all = run.dry_run || nodes.iter().any(|node| is_custom_resource(&node.row.resource_type));
     nodes.iter().filter(|node| outlasts_other_stacks(&node.row.resource_type) && (judges_all || node.fate.is_deleted())).collect()
 }
 
-/// The same for the data outside the run that its handlers could empty.
+/// Returns the data outside the run that its handlers could empty. Another stack may have retained that, too.
 pub fn emptied_to_judge<'a>(run: &Run, nodes: &'a [Node]) -> Vec<EmptiedElsewhere<'a>> {
     let mut emptied = emptied_elsewhere(nodes, &run.region);
     emptied.retain(|one| outlasts_other_stacks(&one.store.row.resource_type));
@@ -88,7 +89,8 @@ pub fn of_adopted<'a>(record: &RunRecord, graph: &'a Graph) -> Vec<(&'a Node, Ho
     entries
 }
 
-/// The same for what a planned teardown will list. A dry run that comes after that plan has no such list to read.
+/// Returns entries for the data that a planned teardown would retain by its policy. A plan writes no list, so a dry run that
+/// assumes this plan learns of the data from these entries.
 pub fn of_planned<'a>(run: &Run, graph: &'a Graph) -> Vec<(&'a Node, Holder)> {
     let data = graph.nodes().iter().filter(|node| outlasts_other_stacks(&node.row.resource_type));
     let retained =

@@ -83,9 +83,9 @@ fn update(state: &mut PlanState<'_>, node: usize, neighbour: Option<&Neighbour>)
     }
 }
 
-/// A neighbour still records the resource after this stack gave it up, so the resource stays. If it uses other resources, these
-/// stay, too, and all of them stay in the state, so that the next run knows why. For the same reason, it stays in a state that
-/// has parts of it.
+/// Retains a resource that a neighbour still records after this stack has given it up. Usually its row leaves this state. But if
+/// it uses other resources of this stack, or has parts that only this stack records, its row stays, so that the next run knows
+/// why those must stay, too.
 fn decide(state: &mut PlanState<'_>, node: usize, neighbour: &str) {
     let used = staying(state, node, Effect::Held);
     let reason = format!("{neighbour} records it, too");
