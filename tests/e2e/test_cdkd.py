@@ -42,7 +42,7 @@ def test_no_text_names_the_command_that_drops_a_stack():
     naming = {str(file.relative_to(ROOT)) for file in files if file.is_file() and command.search(file.read_text(errors="replace"))}
     # It is the way out only for a stack that CloudFormation has, and these files give it with --stack-region.
     assert naming <= {
-        "docs/reference/results.md", "docs/rules/limits.md", "docs/rules/teardowns.md", "functions/core/src/base/refusal.rs",
+        "docs/reference/results.md", "docs/rules/data-loss.md", "docs/rules/teardowns.md", "functions/core/src/base/refusal.rs",
         "functions/core/src/request/command/other_tools.rs", "tests/e2e/test_cloudformation.py", "tests/tests/ways_out/cloudformation.rs",
     }
 
