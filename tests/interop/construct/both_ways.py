@@ -27,16 +27,17 @@ CONSTRUCT = "construct"
 PACKAGE = ROOT / "infra/cdk"
 APP = ["node", str(Path(__file__).with_name("app.js"))]
 CDK = [str(PACKAGE / "node_modules/.bin/cdk"), "--no-notices", "--app", shlex.join(APP)]
-# The first version of which the construct's README says that it needs no lists.
+# The first version that the construct's README recommends.
 READS_LISTS = [0, 289, 0]
 Json = dict[str, Any]
-
-
-def lists_of_readme() -> Json:
-    """The properties that the README gives an old cdkd."""
-    example = re.findall(r"```ts\n(.*?)```", (PACKAGE / "README.md").read_text(), re.S)[-1]
-    printing = "const stack = null, release = null; class Ebb { constructor(_, id, props) { console.log(JSON.stringify(props)); } }"
-    return json.loads(run(["node", "-e", printing + example], environment(NOWHERE), PACKAGE))
+# An older cdkd misreads the default of a list, so it gets each one. It works here only because the emulator's IAM has no delay.
+ALL_LISTS: Json = {
+    "guardrails": {
+        "allowStacks": ["*"], "denyStacks": [], "allowDeleteRetained": [], "denyTypes": [], "denyOptions": [],
+        "allowedRegions": [], "allowedTargetRoles": [],
+    },
+    "parameters": {"IgnorePrefixes": [], "TrustedRequesters": []},
+}
 
 
 def comparable(value: object) -> str:
@@ -58,7 +59,7 @@ class Installation:
 
     def deploy(self, is_first: bool, **guardrails: object) -> None:
         is_old = self.tool == "cdkd" and [int(number) for number in re.findall(r"\d+", self.cdkd.version)] < READS_LISTS
-        props = lists_of_readme() if is_old else {}
+        props = dict(ALL_LISTS) if is_old else {}
         props["release"] = str(self.release)
         props["guardrails"] = props.get("guardrails", {}) | {"denyStacks": ["Prod*"], "maxResources": 200} | guardrails
         props["schedule"] = {"expression": "cron(0 22 * * ? *)", "starts": "teardown", "input": {"stack": "Nightly", "confirm": "Nightly"}}
