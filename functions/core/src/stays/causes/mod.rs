@@ -25,13 +25,7 @@
 //! cause does not fit, so its reason is the other stack. Only three causes replace an earlier reason, because theirs tells a
 //! person more: [`ChosenLeftovers`], a state that records a leftover, and a mark that Ebb may not write.
 //!
-//! To add a cause:
-//!
-//! 1. Write a module like [`retained_elsewhere`]. It finds the data (`Row::has_data`), and gives it to [`whole::retain`].
-//! 2. Call it at its place in [`Causes::apply`], and add its row here. That function runs again when the neighbours change, so
-//!    repeating it must be harmless. If the cause needs more than the run's records, the planner reads that in
-//!    `first_record/causes.rs`.
-//! 3. If the data must also survive a sweep of leftovers with `deleteRetained`, let [`ChosenLeftovers`] apply the cause, too.
+//! To add a cause, follow `docs/development/architecture.md#add-a-cause-for-which-data-stays`.
 //!
 //! What fails, is guarded or is blocked has no cause here: it stays in the state, as `teardown/plan` decides.
 
