@@ -88,10 +88,10 @@ pub fn has_data_of(part: &str, whole: &str) -> bool {
     find(whole).contains.contains(&part) && (is_store(part) || find(part).contains.iter().any(|inner| is_store(inner)))
 }
 
-/// Whether it is a group or a user of a user pool. No deployment restores who was in a group, or the password of a user.
+/// Whether it is a group, a user or a membership in a user pool. No deployment restores a group's other members, or a password.
 #[doc(hidden)]
 pub fn is_item_of_pool(name: &str) -> bool {
-    matches!(name, "AWS::Cognito::UserPoolGroup" | "AWS::Cognito::UserPoolUser")
+    matches!(name, "AWS::Cognito::UserPoolGroup" | "AWS::Cognito::UserPoolUser" | "AWS::Cognito::UserPoolUserToGroupAttachment")
 }
 
 /// Whether a resource of the type can lead from the zone, the bus or the group that it is in to another resource.

@@ -136,10 +136,11 @@ async fn only_a_saved_pool_has_its_groups_and_users_afterwards() {
         "Users": with(row("AWS::Cognito::UserPool", pool, json!({}), &[]), "deletionPolicy", json!("Retain")),
         "Admins": part("AWS::Cognito::UserPoolGroup", "admins"),
         "Ana": part("AWS::Cognito::UserPoolUser", "ana"),
+        "AnaIsAdmin": part("AWS::Cognito::UserPoolUserToGroupAttachment", "admins|ana"),
         "Client": part("AWS::Cognito::UserPoolClient", "1example23456789"),
     });
     assert_eq!(left_by_teardown(&with_stack(resources.clone()), &[]).await, ["Users"]);
     let fixture = with_stack(resources);
-    assert_eq!(left_by_teardown(&fixture, &["Users"]).await, ["Admins", "Ana", "Users"]);
-    assert_eq!(left_by_tidy(&fixture).await, ["Admins", "Ana", "Users"]);
+    assert_eq!(left_by_teardown(&fixture, &["Users"]).await, ["Admins", "Ana", "AnaIsAdmin", "Users"]);
+    assert_eq!(left_by_tidy(&fixture).await, ["Admins", "Ana", "AnaIsAdmin", "Users"]);
 }
