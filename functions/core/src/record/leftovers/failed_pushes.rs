@@ -17,12 +17,21 @@ impl List {
     pub fn note_tried(&mut self, create: &TriedCreate) -> bool {
         let met = self.entries.iter().filter(|entry| entry.is_met_by(create));
         let lives: Vec<String> = met.map(|entry| entry.run_id.clone()).collect();
-        for entry in self.entries.iter_mut().filter(|entry| lives.contains(&entry.run_id)) {
-            if entry.kind == Kind::Retained || entry.is_copy() {
+        if lives.is_empty() {
+            return false;
+        }
+        // A teardown can take several runs, and an earlier one of them may have taken the final snapshot.
+        let has_newer = |copy: &Entry| {
+            self.entries.iter().any(|other| other.id == copy.id && other.kind == copy.kind && other.run_id > copy.run_id)
+        };
+        let newest_copies = Vec::from_iter(self.entries.iter().map(|entry| entry.is_copy() && !has_newer(entry)));
+        for (entry, is_newest_copy) in self.entries.iter_mut().zip(newest_copies) {
+            let is_of_life = lives.contains(&entry.run_id) && (entry.kind == Kind::Retained || entry.is_copy());
+            if is_of_life || is_newest_copy {
                 entry.notes.wanted_at = entry.notes.wanted_at.max(Some(create.at));
             }
         }
-        !lives.is_empty()
+        true
     }
 }
 

@@ -312,9 +312,11 @@ async fn a_failed_push_gives_the_snapshot_of_that_life_more_time_too() {
     let create = TriedCreate { id: table.id.clone(), resource_type: TABLE.to_owned(), physical_id: None, at: push.ended_at() };
     let snapshot = Entry { kind: Kind::FinalSnapshot, ..table.clone() };
     let mut list = List::default();
-    list.entries.extend([table, snapshot.clone(), Entry { run_id: "0".to_owned(), ..snapshot }]);
+    let of_earlier_life = Entry { run_id: "0".to_owned(), ..snapshot.clone() };
+    let of_partial_run = Entry { id: format!("{}Reports", snapshot.id), ..of_earlier_life.clone() };
+    list.entries.extend([table, snapshot, of_earlier_life, of_partial_run]);
     list.note_tried(&create);
-    assert_eq!(Vec::from_iter(list.entries.iter().map(|entry| entry.last_wanted() == create.at)), [true, true, false]);
+    assert_eq!(Vec::from_iter(list.entries.iter().map(|entry| entry.last_wanted() == create.at)), [true, true, false, true]);
 }
 
 #[tokio::test(start_paused = true)]
