@@ -146,6 +146,26 @@ fn a_table_that_was_restored_before_the_choice_is_saved_and_a_later_one_is_not()
 }
 
 #[test]
+fn a_leftover_that_was_restored_before_the_choice_is_saved_and_a_later_one_is_not() {
+    for is_restored_first in [true, false] {
+        let mut story = Story::default();
+        let old = table("Orders").retained();
+        let restored = old.namesake().policy("Delete");
+        leave(&mut story, "Preview1", &[&old]);
+        story.pass_days(1);
+        story.delete_by_hand(&old);
+        if is_restored_first {
+            story.create_by_hand(&restored);
+        }
+        story.retain("Preview1", &["Orders"]);
+        story.tidy_for_weeks(3);
+        story.deploy("Preview1", &[&restored]);
+        sweep_and_tidy(&mut story);
+        story.check(story.exists(&restored) == is_restored_first, "the choice is for the table that existed then");
+    }
+}
+
+#[test]
 fn the_answer_warns_of_rollbacks_networks_and_nested_stacks() {
     let mut story = Story::default();
     let group = security_group("Access");

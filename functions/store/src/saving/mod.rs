@@ -64,7 +64,7 @@ impl Saver<'_> {
         for node in inside.filter(|node| named.nodes.iter().all(|one| one.id != node.id)) {
             add_choice(self.bucket, &retained::key_of(run, node), Holder::saved_with_its_stack(run, node)).await?;
         }
-        self.save_leftovers(&run.key(), &named.entries).await?;
+        self.save_leftovers(run, &named.entries).await?;
         for (key, holders) in records.key_holders(run, &saved.nodes) {
             marks::change(self.bucket, &needed_key(&key), |mark| holders.iter().for_each(|holder| mark.note(holder))).await?;
         }
@@ -78,13 +78,14 @@ impl Saver<'_> {
     }
 
     /// The marks come first: they count in every list and for every later deployment.
-    async fn save_leftovers(self, key: &StackKey, entries: &[Entry]) -> Result<()> {
+    async fn save_leftovers(self, run: &Run, entries: &[Entry]) -> Result<()> {
+        let key = &run.key();
         if entries.is_empty() {
             return Ok(());
         }
         for entry in entries.iter().filter(|entry| retained::needs_mark(entry)) {
             retained::note_choice_in_needs(self.bucket, key, entry).await?;
-            add_choice(self.bucket, &retained::key_of_entry(key, entry), Holder::saved_leftover(key, entry)).await?;
+            add_choice(self.bucket, &retained::key_of_entry(key, entry), Holder::saved_leftover(run, entry)).await?;
         }
         Ok(leftovers::change(self.bucket, self.clock, &key.leftovers(), |list| list.save(entries)).await?)
     }

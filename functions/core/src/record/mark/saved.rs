@@ -29,10 +29,16 @@ impl Holder {
         self.meaning() == Meaning::Choice(Chosen::WithItsStack) && self.is_of_stack(run) && split_id("", &self.id).0 == node.stack
     }
 
-    /// `key` is that of the entry's list.
+    /// For an entry of the list of `run`.
     #[doc(hidden)]
-    pub fn saved_leftover(key: &StackKey, entry: &Entry) -> Holder {
-        Holder { kind: HolderKind::Request, why: SAVED.to_owned(), ..Holder::dismissal(key, entry) }
+    pub fn saved_leftover(run: &Run, entry: &Entry) -> Holder {
+        let saved = Holder { kind: HolderKind::Request, why: SAVED.to_owned(), ..Holder::dismissal(&run.key(), entry) };
+        if entry.is_copy() || saved.unique_id.is_none() || saved.row().to_date().is_none() {
+            return saved;
+        }
+        // Someone may have restored the table under its name since the teardown. The list's ID is then as stale as a state's, so
+        // the choice counts like one for deployed data: for whatever has the name today.
+        Holder { found_as: FoundAs::Deployed, run_id: run.run_id.clone(), ..saved }
     }
 
     /// The stack that had the resource when the choice was made. `None` in version 1.
