@@ -132,7 +132,18 @@ mod tests {
         let costs = super::measure(&[30, 60], 12).unwrap().costs;
         let (few, many) = costs.split_at(costs.len() / 2);
         let counts = Vec::from_iter(few.iter().zip(many).map(|(few, many)| (few.what, few.requests, many.requests)));
-        let expected = [("", 0, 0)];
+        let expected = [
+            ("the first plan, which writes the indexes", 89, 119),
+            ("tidy, none due", 50, 90),
+            ("leftovers, none due", 130, 247),
+            ("leftovers STACK", 31, 31),
+            ("tidy, all due", 162, 270),
+            ("leftovers, all due", 103, 182),
+            ("widget, all due", 103, 182),
+            ("leftovers dismiss STACK", 23, 23),
+            ("plan", 55, 55),
+            ("teardown", 112, 112),
+        ];
         assert_eq!(counts, expected);
     }
 }
