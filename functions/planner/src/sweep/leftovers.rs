@@ -24,7 +24,7 @@ use ebb_core::sweep::summary::LocationOutcome;
 use ebb_core::sweep::terms::Term;
 use ebb_core::sweep::{BucketLocation, Location, Sweep, Tree};
 use ebb_core::teardown::plan::LeftoverFates;
-use ebb_core::{Bucket, Millis, Result, Run, RunError, RunResult, StackRef};
+use ebb_core::{Bucket, Millis, Refusal, Result, Run, RunError, StackRef};
 use ebb_store::at_once;
 use ebb_store::leftovers::{self, unusable};
 use ebb_store::still_left::StillLeft;
@@ -76,7 +76,7 @@ pub(super) async fn in_time<T>(sweep: &Sweep, spent: Millis, choice: impl Future
         return choice.await;
     }
     let too_long = |_| {
-        Err(RunResult::Refused.because(format!(
+        Err(Refusal::TooLarge.because(format!(
             "it has more leftovers than Ebb can choose among in {} seconds. Sweep them in parts, with narrower patterns, or raise the \
              parameter FunctionMemory",
             LONGEST_CHOICE.as_secs()

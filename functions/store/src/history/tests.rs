@@ -45,7 +45,7 @@ async fn runs_and_sweeps_are_deleted_after_the_days_that_the_owner_has_set() {
     kept.sort_unstable();
     let (current, with_old_versions) = left(&[kept.clone(), objects(run(91)).into()].concat()).await;
     assert_eq!(current, kept);
-    assert_eq!(with_old_versions, kept.into_iter().collect());
+    assert_eq!(with_old_versions, kept.into_iter().filter(|key| !key.starts_with("ebb/index/")).collect());
 }
 
 #[tokio::test(start_paused = true)]
