@@ -74,11 +74,14 @@ fn listed(fixture: &Fixture) -> Vec<String> {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_stack_that_leaves_nothing_makes_no_request_for_the_list_and_a_dry_run_only_reads_it() {
+async fn a_stack_that_leaves_nothing_and_a_dry_run_read_the_list_once_and_do_not_write_it() {
     let fixture = Fixture::new();
     put_state(&fixture, "S", "us-east-1", json!({"Queue": row("AWS::SQS::Queue", "q", "Delete")}));
     assert_eq!(tear_down(&fixture, "1", json!({}), &[]).await.output["result"], "Deleted");
-    assert!(fixture.calls().iter().all(|call| !call.contains("ebb/leftovers/")));
+    assert_eq!(
+        Vec::from_iter(fixture.calls().into_iter().filter(|call| call.contains("ebb/leftovers/"))),
+        [format!("GET {LIST}")]
+    );
     put_state(&fixture, "S", "us-east-1", json!({"Fn": function(), "Table": row("AWS::DynamoDB::Table", "S-Table", "Retain")}));
     let dry = tear_down(&fixture, "2", json!({"dryRun": true}), &[]).await.output;
     assert!(dry["warnings"][0].as_str().unwrap().contains("will fail at the name of Table."), "{dry}");
