@@ -102,6 +102,7 @@ impl Truth {
             || key.strip_prefix("ebb/results/cdkd/").is_some_and(run)
             || (key == "ebb/index/cdkd/failures.json" && actor.name == "planner" && !shape.fleet.is_empty())
             || (key == "ebb/index/cdkd/states.json" && actor.name == "planner")
+            || (key == "ebb/index/cdkd/leftovers.json" && actor.name == "planner")
             || (key == "ebb/index/cdkd/cleaned.json" && actor.name == "finalizer")
             || (["ebb/needed-keys/", "ebb/retained/"].iter().any(|of| key.starts_with(of)) && changes_marks)
             || key
