@@ -29,6 +29,8 @@ REQUIREMENTS := $(EMULATOR) tests/requirements.txt
 CHECKERS := .ci/requirements.txt
 UNTAGGABLE := (cd infra/cdk && JSII_DEPRECATED=quiet node --require ts-node/register/transpile-only untaggable.ts)
 COMPILE := $(PY) .ci/compile.py
+# With ebb-testing, the tests use the other crates that the demo compiles.
+OF_DEMO := $(addprefix --package=ebb-,$(FUNCTIONS) cli testing)
 COMPILE_ALL := .ci/setup $(REQUIREMENTS) -- $(COMPILE) --workspace --bins --tests --examples
 
 SCENARIO ?=
@@ -62,9 +64,15 @@ setup: ## check the toolchains and make the Python environment; the other comman
 demo: wrapper ## watch the command ebb tear a stack down on an emulated AWS; SCENARIO=stuck|held|expired|stop|shared|defaults
 	@# Without default features, the worker has only the services of the demo's stack. That halves the time of a first build.
 	@# The scenario defaults has a database, so it gets the whole worker. With ebb-providers, that is the very one that the tests use.
-	@# With ebb-testing, the tests use the other crates that this compiles.
-	@.ci/setup $(EMULATOR) -- $(COMPILE) $(addprefix --package=ebb-,$(FUNCTIONS) cli testing) --bins $(if $(filter defaults,$(SCENARIO)),--package=ebb-providers,--no-default-features) $(EBB_BUILD)
+	@.ci/setup $(EMULATOR) -- $(COMPILE) $(OF_DEMO) --bins $(if $(filter defaults,$(SCENARIO)),--package=ebb-providers,--no-default-features) $(EBB_BUILD)
 	@$(PY) tests/demo $(SCENARIO)
+
+.PHONY: demo-arm64
+demo-arm64: ## run the demo and the doctor's teardown with the zips that make deploy installs; needs Linux, and qemu-user unless that is on arm64
+	@.ci/setup $(EMULATOR)
+	@$(PY) tests/demo/arm64.py --check
+	@$(MAKE) build command
+	@$(PY) tests/demo/arm64.py "$(CARGO_TARGET_DIR)/dist/build"
 
 .PHONY: console
 console: binaries ## use the dashboards in a browser, on an emulated AWS; FLAGS=--test lets a headless Chromium do it
@@ -202,6 +210,10 @@ compiled: wrapper # all programs and Rust tests
 binaries: wrapper # the functions and the command for the demo and the tests, in the profile of the unit tests
 	@.ci/setup $(REQUIREMENTS) -- $(COMPILE) $(addprefix --bin ,$(FUNCTIONS) ebb selftest) $(EBB_BUILD)
 
+.PHONY: command
+command: wrapper # only ebb. With the demo's packages, its crates have the same features, so neither compiles them again after the other.
+	@.ci/setup -- python3 -B .ci/compile.py $(OF_DEMO) --bin ebb --no-default-features $(EBB_BUILD)
+
 .PHONY: clean
 clean: ## remove the build results and the Python environment, if Ebb or Cargo has made their folders
 	@.ci/folder remove CARGO_TARGET_DIR; target=$$?; .ci/folder remove EBB_VENV && exit $$target
@@ -211,6 +223,13 @@ clean: ## remove the build results and the Python environment, if Ebb or Cargo h
 .PHONY: build
 build: wrapper ## build the functions for arm64 Lambda and the templates, ready to deploy
 	@EBB_WRAPPER_CHECKED=1 infra/build
+
+CARGO_BIN = $(or $(CARGO_INSTALL_ROOT),$(CARGO_HOME),$(HOME)/.cargo)/bin
+.PHONY: install
+install: command ## install the command ebb in ~/.cargo/bin, or in the folder bin of CARGO_INSTALL_ROOT=<folder>
+	@mkdir -p "$(CARGO_BIN)" && install "$(CARGO_TARGET_DIR)/debug/ebb" "$(CARGO_BIN)/ebb"
+	@echo "Installed $(CARGO_BIN)/ebb."
+	@[ "$$(command -v ebb)" -ef "$(CARGO_BIN)/ebb" ] || echo "To run it as ebb, put $(CARGO_BIN) at the start of your PATH."
 
 # make ignores a variable that no command reads, takes the last of two values, and takes a stray word for the next command. A
 # guardrail or a region that is given so would have no effect. `only` stops at these; its argument names the variables of a command.

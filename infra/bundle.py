@@ -37,7 +37,7 @@ release="$(dirname "$self")"
 command="$release/bin/ebb-$machine"
 fail() { echo "$1" >&2; exit 1; }
 [ -f "$release/infra/deploy" ] || fail "This file works only in its release. Link it with ln -s, or copy the release's bin/ebb-$machine."
-[ -f "$command" ] || fail "This release has no ebb for $machine. In a checkout: cargo install --locked --path functions/cli"
+[ -f "$command" ] || fail "This release has no ebb for $machine. In a checkout: make install"
 [ -x "$command" ] || fail "$command may not be executed. Allow it with chmod +x."
 exec "$command" "$@"
 """

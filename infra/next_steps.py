@@ -20,7 +20,7 @@ def print_next_steps(app: str, region: str, release: Path | None) -> None:
     if release:
         program = "./ebb" if release.samefile(os.curdir) else shlex.quote(str(release / "ebb"))
     elif not shutil.which("ebb"):
-        print("\nInstall the command ebb:\n  cargo install --locked --path functions/cli")
+        print("\nInstall the command ebb:\n  make install")
     flags = f"--region {region}" + ("" if app == "ebb" else f" --app-name {app}")
     print()
     for effect, words in STEPS:

@@ -47,9 +47,10 @@ jobs:
         with:
           persist-credentials: false
       - run: rustup toolchain install --no-self-update --profile minimal "$RUSTUP_TOOLCHAIN"
-      - run: make build
+      - run: sudo apt-get update && sudo apt-get install --yes qemu-user libc6-arm64-cross
+      - run: make demo-arm64
 
-  # The README's second command of an installation. The action builds the command in the same way.
+  # Both ways to install the command.
   command:
     runs-on: ubuntu-latest
     timeout-minutes: 60
@@ -58,7 +59,9 @@ jobs:
         with:
           persist-credentials: false
       - run: rustup toolchain install --no-self-update --profile minimal "$RUSTUP_TOOLCHAIN"
-      - run: cargo install --locked --path functions/cli
+      - run: make install
+      - run: ebb --version
+      - run: cargo install --force --locked --path functions/cli
       - run: ebb --version
 
   dependencies:

@@ -53,7 +53,8 @@ class Stage:
 
 
 @contextmanager
-def stage(screen: Screen, wait_scale: float, make: Callable[[Emulator], seed.StackBuilder] | None = None) -> Iterator[Stage]:
+def stage(screen: Screen, wait_scale: float, make: Callable[[Emulator], seed.StackBuilder] | None = None,
+          functions: Path = TARGET / "debug") -> Iterator[Stage]:
     """Start the environment, and stop it at the end. `wait_scale` is a factor for the duration of all waits. `make` creates another stack
     than the usual one."""
     screen.headline("Starting an emulated AWS on this machine")
@@ -65,7 +66,7 @@ def stage(screen: Screen, wait_scale: float, make: Callable[[Emulator], seed.Sta
         screen.headline("Deploying Ebb with CloudFormation: infra/template.yaml, unchanged")
         began = time.monotonic()
         seed.state_bucket(emulator)
-        outputs = emulator.deploy(ROOT / "infra/template.yaml", {}, TARGET / "debug")
+        outputs = emulator.deploy(ROOT / "infra/template.yaml", {}, functions)
         machines = dict.fromkeys(arn.rpartition(":")[2] for key, arn in outputs.items() if key.endswith("StateMachineArn"))
         screen.line(f"  7 functions, {len(machines)} state machines ({', '.join(machines)})   {time.monotonic() - began:.1f} s")
 

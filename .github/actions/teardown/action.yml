@@ -90,7 +90,13 @@ runs:
         unset AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY AWS_SESSION_TOKEN ACTIONS_ID_TOKEN_REQUEST_TOKEN
         cd "$GITHUB_ACTION_PATH/../../.."
         rustup toolchain install stable --profile minimal --no-self-update
-        cargo +stable install --locked --path functions/cli --root "$RUNNER_TEMP/ebb"
+        # As in `make install`, the AWS clients are trimmed and nothing is optimised. Cargo cannot start that script on Windows.
+        profile=release
+        if [[ $RUNNER_OS != Windows ]]; then
+          export RUSTC_WRAPPER="$PWD/.ci/rustc" CARGO_TARGET_DIR="$RUNNER_TEMP/ebb-target" CARGO_INCREMENTAL=0
+          profile=dev
+        fi
+        cargo +stable install --locked --profile "$profile" --path functions/cli --root "$RUNNER_TEMP/ebb"
     - id: teardown
       name: Tear down
       shell: bash
