@@ -75,8 +75,9 @@ pub(super) async fn in_time<T>(sweep: &Sweep, spent: Millis, choice: impl Future
     if !sweep.is_of_leftovers() {
         return choice.await;
     }
+    // It is refused like any sweep of too many stacks. Only the result and the message of a location reach a person.
     let too_long = |_| {
-        Err(Refusal::TooLarge.because(format!(
+        Err(Refusal::MaxStacks.because(format!(
             "it has more leftovers than Ebb can choose among in {} seconds. Sweep them in parts, with narrower patterns, or raise the \
              parameter FunctionMemory",
             LONGEST_CHOICE.as_secs()
