@@ -146,23 +146,47 @@ fn a_table_that_was_restored_before_the_choice_is_saved_and_a_later_one_is_not()
 }
 
 #[test]
-fn a_leftover_that_was_restored_before_the_choice_is_saved_and_a_later_one_is_not() {
-    for is_restored_first in [true, false] {
-        let mut story = Story::default();
-        let old = table("Orders").retained();
-        let restored = old.namesake().policy("Delete");
-        leave(&mut story, "Preview1", &[&old]);
-        story.pass_days(1);
-        story.delete_by_hand(&old);
-        if is_restored_first {
-            story.create_by_hand(&restored);
+fn every_choice_for_a_leftover_covers_a_table_that_was_restored_before_it_and_no_later_one() {
+    for how in ["retainResources", "retain", "dismiss"] {
+        for is_restored_first in [true, false] {
+            let mut story = Story::default();
+            let old = table("Orders").retained();
+            let restored = old.namesake().policy("Delete");
+            story.deploy("Preview1", &[&old]);
+            if how != "retainResources" {
+                story.tear_down("Preview1", json!({}));
+            }
+            story.pass_days(1);
+            if is_restored_first {
+                story.delete_by_hand(&old);
+                story.create_by_hand(&restored);
+            }
+            match how {
+                "retain" => _ = story.retain("Preview1", &["Orders"]),
+                "dismiss" => story.dismiss("Preview1", &old),
+                _ => _ = story.tear_down("Preview1", retaining("Orders")),
+            }
+            story.tidy_for_weeks(3);
+            if !is_restored_first {
+                story.delete_by_hand(&old);
+            }
+            story.deploy("Preview2", &[&restored]);
+            sweep_and_tidy(&mut story);
+            story.check(story.exists(&restored) == is_restored_first, &format!("{how} is for the table that existed then"));
         }
-        story.retain("Preview1", &["Orders"]);
-        story.tidy_for_weeks(3);
-        story.deploy("Preview1", &[&restored]);
-        sweep_and_tidy(&mut story);
-        story.check(story.exists(&restored) == is_restored_first, "the choice is for the table that existed then");
     }
+}
+
+#[test]
+fn nothing_is_stored_of_a_saved_leftover_that_someone_has_deleted_by_hand() {
+    let mut story = Story::default();
+    let orders = table("Orders").retained();
+    leave(&mut story, "Preview1", &[&orders]);
+    story.pass_days(1);
+    story.retain("Preview1", &["Orders"]);
+    story.delete_by_hand(&orders);
+    story.tidy_for_weeks(4);
+    story.stores_nothing();
 }
 
 #[test]

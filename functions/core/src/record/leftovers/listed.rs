@@ -188,9 +188,9 @@ impl RunRecord {
         let shows_it = |(id, entry): (&String, &Entry)| {
             // An entry is also gone if a later resource has its name. Only a delete shows that the name is free.
             let is_name_free = self.resources.get(id).is_some_and(|row| row.status == Status::Deleted && !row.already);
-            // A date can show that a candidate is gone, while the choice is about the later resource and has no unique ID.
-            let is_its_choice =
-                holder.is_entry(entry, region) && (entry.probe().is_none() || [id, &entry.id].contains(&&holder.id));
+            // A candidate also counts as gone if AWS has a newer resource with its name, and the choice may be about that one.
+            let is_only_for_candidate = [id, &entry.id].contains(&&holder.id) && !holder.may_be_for_restored();
+            let is_its_choice = holder.is_entry(entry, region) && (entry.probe().is_none() || is_only_for_candidate);
             is_its_choice && !holder.may_be_for_successor(entry) && self.is_leftover_gone(id)
                 || holder.has_name_of_entry(entry, region) && is_name_free
         };

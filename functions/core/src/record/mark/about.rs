@@ -38,7 +38,7 @@ impl Holder {
         let Likeness { name, has_other_unique_id } = own.likeness(other);
         match (name, has_other_unique_id && self.kind.is_choice()) {
             (Sameness::Same, false) => About::It,
-            (Sameness::Same, true) if self.may_have_stale_id() => About::MaybeRestored,
+            (Sameness::Same, true) if self.may_be_for_restored() => About::MaybeRestored,
             (Sameness::Same, true) => About::Namesake,
             (_, true) => About::Another,
             _ if self.identities.is_empty() => About::EntryUnclear,

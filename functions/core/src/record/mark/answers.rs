@@ -65,9 +65,9 @@ fn which_resource_an_entry_is_about() {
     let first = json!({"id": "Shop/It", "type": TABLE, "physicalId": "orders", "runId": "r", "why": super::REQUESTED});
     let of_version_1 = Mark::parse("mark.json", first.to_string().as_bytes()).unwrap().holders.remove(0);
     for (holder, expected) in [
-        (Holder::request(&shop, &node(0)), ["imnIMN", "imnIMN", "naN", "a", "M", "a"]),
+        (Holder::request(&shop, &node(0)), ["imnIMN", "imnIMN", "mnMN", "a", "M", "a"]),
         (Holder::saved(&shop, &node(0)), ["imnIMN", "imnIMN", "mnMN", "a", "M", "a"]),
-        (Holder::dismissal(&shop.key(), &listed(&rows[0])), ["imnIMN", "imnIMN", "naN", "a", "M", "a"]),
+        (Holder::dismissal(&shop.key(), &listed(&rows[0])), ["imnIMN", "imnIMN", "mnMN", "a", "M", "a"]),
         (Holder::request(&shop, &node(1)), ["imnIMN", "imnIMN", "imnIMN", "a", "M", "a"]),
         (Holder::request(&shop, &node(4)), ["mM", "mM", "mM", "mM", "mM", "M"]),
         (of_version_1, ["imnIMN", "imnIMN", "imnIMN", "mM", "mM", "M"]),

@@ -32,7 +32,7 @@ pub(crate) enum Meaning {
 pub(crate) enum Chosen {
     /// A run has retained it by request, or someone has saved its leftover.
     Named,
-    /// Someone has saved it while a state recorded it, or as a leftover whose unique ID may be stale.
+    /// Someone has saved it while a state recorded it.
     WhileDeployed,
     /// Someone has saved the nested stack that recorded it.
     WithItsStack,

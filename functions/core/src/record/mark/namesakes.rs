@@ -1,10 +1,11 @@
-//! Tells the resource that a person has chosen to retain from a later one with its name, if no unique ID does.
+//! Tells the resource that a person has chosen to retain from a later one with its name, by their dates.
 //!
 //! For example, someone deletes a table by hand, dismisses its entry, and deploys again. AWS dates the new table after the last
 //! write of the mark, so the dismissal was not about this table.
 
 use super::Holder;
 use crate::cdkd::state::{Proof, Remnant};
+use crate::record::leftovers::LOG_GROUP;
 use crate::{Current, Millis, Node, Row};
 
 /// S3 dates an object in whole seconds.
@@ -35,6 +36,12 @@ impl Node {
 }
 
 impl Holder {
+    /// Whether it is a choice for data that someone may have restored under its name before. States and lists then still have
+    /// the old unique ID, so only the date in AWS can show that a resource with this name is not the chosen one.
+    pub(crate) fn may_be_for_restored(&self) -> bool {
+        self.kind.is_choice() && self.resource_type != LOG_GROUP && self.row().to_date().is_some()
+    }
+
     /// Whether it is a choice that was made before AWS created the `current` resource of `row`. `marked_at` is the last write of
     /// its mark, which no choice in it can be later than.
     #[doc(hidden)]

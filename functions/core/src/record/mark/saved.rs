@@ -32,13 +32,7 @@ impl Holder {
     /// For an entry of the list of `run`.
     #[doc(hidden)]
     pub fn saved_leftover(run: &Run, entry: &Entry) -> Holder {
-        let saved = Holder { kind: HolderKind::Request, why: SAVED.to_owned(), ..Holder::dismissal(&run.key(), entry) };
-        if entry.is_copy() || saved.unique_id.is_none() || saved.row().to_date().is_none() {
-            return saved;
-        }
-        // Someone may have restored the table under its name since the teardown. The list's ID is then as stale as a state's, so
-        // the choice counts like one for deployed data: for whatever has the name today.
-        Holder { found_as: FoundAs::Deployed, run_id: run.run_id.clone(), ..saved }
+        Holder { kind: HolderKind::Request, why: SAVED.to_owned(), ..Holder::dismissal(&run.key(), entry) }
     }
 
     /// The stack that had the resource when the choice was made. `None` in version 1.
@@ -51,16 +45,10 @@ impl Holder {
         matches!(self.meaning(), Meaning::Choice(Chosen::WhileDeployed | Chosen::WithItsStack))
     }
 
-    /// After someone has restored a table under its name, the state has the old unique ID until cdkd updates the table. So that ID
-    /// decides nothing if AWS can date the resource.
-    pub(super) fn may_have_stale_id(&self) -> bool {
-        self.is_saved_while_deployed() && self.row().to_date().is_some()
-    }
-
     /// Whether this choice may mean a later resource with the leftover's name. For example, someone deploys a new table `orders`
     /// and saves it, while the list still has the old one. The choice must then outlast that leftover.
     pub(crate) fn may_be_for_successor(&self, entry: &Entry) -> bool {
-        let have_unique_ids = self.unique_id.is_some() && entry.facts.unique_id().is_some() && !self.may_have_stale_id();
+        let have_unique_ids = self.unique_id.is_some() && entry.facts.unique_id().is_some() && !self.may_be_for_restored();
         self.is_saved_while_deployed() && !have_unique_ids && self.run_id > run_id("", entry.left_at + 1)
     }
 }
