@@ -45,15 +45,23 @@ pub(crate) struct CallLog {
     failing: Mutex<HashMap<String, (u32, BucketErrorKind)>>,
     /// A call that never ends.
     pub(crate) hanging: Mutex<Option<String>>,
+    /// What someone else does right before the call with this number.
+    pub(crate) meanwhile: Mutex<Option<(usize, Change)>>,
 }
+
+type Change = Box<dyn FnOnce(&MemoryBucket) + Send>;
 
 impl FaultRules for CallLog {
     async fn meet<T: Send>(
         &self,
-        _: &MemoryBucket,
+        memory: &MemoryBucket,
         call: Call<'_>,
         request: impl Future<Output = Result<T, BucketError>> + Send,
     ) -> Result<T, BucketError> {
+        let number = self.calls.lock().unwrap().len();
+        if let Some((_, change)) = self.meanwhile.lock().unwrap().take_if(|(before, _)| *before == number) {
+            change(memory);
+        }
         self.calls.lock().unwrap().push(call.to_string());
         if let Some((left, kind)) = self.failing.lock().unwrap().get_mut(&call.to_string())
             && *left > 0

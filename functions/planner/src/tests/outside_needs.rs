@@ -149,3 +149,38 @@ async fn a_password_is_marked_by_its_arn_before_any_stack_records_it() {
     deploy(&fixture, "Importer", json!({"Secret": secret, "Api": function("api", json!({}))}));
     assert_eq!(deleted(&tear_down(&fixture, run_of("Importer"), &[]).await), ["Api"]);
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_parent_is_marked_whenever_its_own_teardown_moves_it_from_a_state_to_a_list() {
+    const TOPIC: &str = "arn:aws:sns:us-east-1:123456789012:news";
+    let topics = json!({"News": retained(row("AWS::SNS::Topic", TOPIC, json!({}), &[]))});
+    let key = "arn:aws:kms:us-east-1:123456789012:key/1234abcd-12ab-34cd-56ef-1234567890ab";
+    // The table makes the teardown read all lists before it looks for the subscription's topic.
+    let data = json!({
+        "Orders": retained(row(TABLE, "orders", json!({"SSESpecification": {"KMSMasterKeyId": key}}), &[])),
+        "Mail": retained(row("AWS::SNS::Subscription", &format!("{TOPIC}:1"), json!({"TopicArn": TOPIC}), &[])),
+    });
+    let other = Fixture::new();
+    deploy(&other, "Topics", topics.clone());
+    let record = tear_down(&other, run_of("Topics"), &[]).await;
+    ebb_store::leftovers::write(&other.bucket.memory, &*other.deps.services.clock, &record).await.unwrap();
+    for before in 0.. {
+        let fixture = Fixture::new();
+        deploy(&fixture, "Topics", topics.clone());
+        deploy(&fixture, "Data", data.clone());
+        let left = other.everything();
+        let finish = move |memory: &ebb_testing::MemoryBucket| {
+            for (key, body) in left.into_iter().filter(|(key, _)| key.starts_with("ebb/")) {
+                memory.raw_put(&key, body);
+            }
+            memory.raw_delete(&run_of("Topics").key().state());
+        };
+        *fixture.bucket.rules.meanwhile.lock().unwrap() = Some((before, Box::new(finish)));
+        tear_down(&fixture, run_of("Data"), &[]).await;
+        let is_mark = |(key, body): &(String, String)| key.starts_with("ebb/retained/") && body.contains("Data/Mail");
+        assert!(fixture.everything().iter().any(is_mark), "before call {before} of {:#?}", fixture.calls());
+        if fixture.bucket.rules.meanwhile.lock().unwrap().is_some() {
+            break;
+        }
+    }
+}
