@@ -248,7 +248,7 @@ def test_if_the_planner_fails_for_a_location_the_report_names_the_account_and_th
     (location,) = found["output"]["locations"]
     assert (location["account"], location["regions"], location["error"]) == (ACCOUNT, [REGION], "Lambda.KMSDisabledException")
     wording = "the planner failed while it read the location, with Lambda.KMSDisabledException; see the log group /aws/lambda/ebb-planner"
-    assert location["message"] == wording and message(found) == f"no stacks could be read in account {ACCOUNT}, region {REGION}, prefix cdkd: {wording}"
+    assert location["message"] == wording and message(found) == f"no stacks could be chosen in account {ACCOUNT}, region {REGION}, prefix cdkd: {wording}"
     _, place, why = fast_app.notification(found["executionArn"])["text"].split("\nCould not be read")[1].splitlines()[:3]
     assert place == f"  account {ACCOUNT}, region {REGION}, prefix cdkd" and why.endswith("(Lambda.KMSDisabledException).")
 

@@ -289,7 +289,7 @@ async fn a_denied_location_is_reported_and_a_busy_bucket_is_an_error_that_is_ret
     let end = check(&fixture, json!({"action": "summarize", "sweep": sweep, "selected": [denied]})).await;
     assert_eq!(end["error"], "AccessDenied");
     let message = end["output"]["message"].as_str().unwrap();
-    assert!(message.starts_with("no stacks could be read in account 123456789012, prefix cdkd: "), "{message}");
+    assert!(message.starts_with("no stacks could be chosen in account 123456789012, prefix cdkd: "), "{message}");
 
     fixture.fail("LIST cdkd/".into(), 4, BucketErrorKind::Unavailable);
     let payload = json!({"action": "select", "sweep": sweep, "location": 0});

@@ -206,10 +206,10 @@ fn a_sweep_is_partial_if_one_location_cannot_be_read_and_fails_if_none_can() {
     let output = SweepOutput::of(&sweep, &[unreadable(RunResult::BucketNotFound)]);
     assert_eq!(
         (output.result, output.message.as_str()),
-        (RunResult::BucketNotFound, "no stacks could be read in account 123456789012: no")
+        (RunResult::BucketNotFound, "no stacks could be chosen in account 123456789012: no")
     );
     let output = SweepOutput::of(&sweep, &[unreadable(RunResult::AccessDenied), unreadable(RunResult::AccessDenied)]);
-    assert_eq!(output.message, "no stacks could be read in 2 locations; the first is account 123456789012: no");
+    assert_eq!(output.message, "no stacks could be chosen in 2 locations; the first is account 123456789012: no");
 }
 
 /// The values come from the request.

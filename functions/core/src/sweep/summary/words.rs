@@ -184,12 +184,12 @@ fn step_for_chosen(sweep: &Sweep, result: RunResult, unreadable: usize, plans: P
     }
 }
 
-/// No location could be read. The message has the first error.
+/// The choice has failed in every location. The message has the first error.
 fn nothing_read(unreadable: &[LocationReport]) -> String {
     let Some(first) = unreadable.first() else { return RunResult::Error.meaning().to_owned() };
     let why = format!("{}: {}", first.place(), first.message.as_deref().unwrap_or_default());
     match unreadable.len() {
-        1 => format!("no stacks could be read in {why}"),
-        n => format!("no stacks could be read in {n} locations; the first is {why}"),
+        1 => format!("no stacks could be chosen in {why}"),
+        n => format!("no stacks could be chosen in {n} locations; the first is {why}"),
     }
 }
