@@ -13,7 +13,7 @@ use ebb_core::sweep::select::Problem;
 use ebb_core::sweep::{Location, Sweep};
 use ebb_core::tell::client::Next;
 use ebb_core::{ListedObject, Millis, Result, RunError, RunResult, StackRef};
-use ebb_planner::forecast::{Due, Rehearsal, Round, Subject, Verdict};
+use ebb_planner::forecast::{Backlog, Due, Rehearsal, Round, Subject, Verdict};
 use ebb_planner::{Announcement, Forecaster};
 
 use super::fates::{Fates, left_because};
@@ -57,6 +57,7 @@ struct Track<'a> {
     last: Option<Millis>,
     /// What a later start may still choose.
     dues: Vec<Due>,
+    backlog: Backlog,
     /// The note about the first start that `MaxStacks` refuses.
     too_many: Option<String>,
 }
@@ -175,7 +176,8 @@ impl<'a> Timeline<'a> {
                 Err(refusal) => refusal.message,
                 Ok(()) => {
                     let locations = self.locate(&start.sweep).await?;
-                    let track = Track { stored, name, locations, first, last: None, dues: Vec::new(), too_many: None };
+                    let backlog = Backlog::default();
+                    let track = Track { stored, name, locations, first, last: None, dues: Vec::new(), backlog, too_many: None };
                     return Ok(Some(track).filter(|track| !track.locations.is_empty()));
                 }
             },
@@ -213,32 +215,24 @@ impl<'a> Timeline<'a> {
         for track in tracks.iter_mut() {
             track.dues.retain(|due| gone.binary_search(&due.subject).is_err());
         }
-        let is_alone = tracks.len() == 1 && self.leaving.is_empty();
         let track = &mut tracks[n];
         let mut start = Start::at(at, &track.stored.definition, self.deps)?;
         start.sweep.locations.clone_from(&track.locations);
-        let (now, is_first) = (start.sweep.timestamp, track.last.replace(at).is_none());
+        let mut lists = track.due_lists(start.sweep.timestamp);
         // A list that waits in a notice is chosen again, and counts against the limits.
-        let due = track.dues.iter().filter(|due| due.at <= now).map(|due| &due.subject);
-        let lists: BTreeSet<StackRef> =
-            due.chain(self.leaving.iter().map(|(_, subject)| subject)).map(|of| of.stack.clone()).collect();
-        let round = self.rehearsal.start(start.sweep.clone(), now, (!is_first).then_some(&lists)).await?;
+        lists.extend(self.leaving.iter().map(|(_, subject)| subject.stack.clone()));
+        let is_first = track.last.replace(at).is_none();
+        let round = track.backlog.start(&mut self.rehearsal, &start.sweep, (!is_first).then_some(lists)).await?;
         if is_first {
             (track.dues, self.ends_of_keeps) =
                 tokio::try_join!(self.rehearsal.dues(&start.sweep), self.rehearsal.ends_of_keeps())?;
             self.fates.note_pushes(&track.name, &track.dues);
         }
-        let mut refused = BTreeSet::new();
-        if is_alone && round.too_many.is_some() && start.sweep.is_of_leftovers() {
-            let chosen = round.verdicts.iter().filter(|(_, verdict)| matches!(verdict, Verdict::Chosen));
-            refused.extend(chosen.map(|(subject, _)| subject.stack.clone()));
-        }
         self.record(round, at, &start, track);
-        track.forget_surplus(&refused, self.deps.guardrails.max_stacks);
         Ok(())
     }
 
-    fn record(&mut self, Round { verdicts, too_many }: Round, at: Millis, start: &Start, track: &mut Track<'_>) {
+    fn record(&mut self, Round { verdicts, too_many, .. }: Round, at: Millis, start: &Start, track: &mut Track<'_>) {
         let (name, is_first) = (&track.name, at == track.first);
         let nothing = |why: &str| match is_first {
             true => format!("the next start of the schedule {name} deletes nothing: {why}"),
@@ -257,6 +251,7 @@ impl<'a> Timeline<'a> {
         let refusal = track.too_many.as_ref().filter(|_| too_many.is_some());
         track.dues.retain(|due| match verdicts.get(&due.subject) {
             Some(Verdict::Chosen) => refusal.is_some(),
+            None if track.backlog.has(&due.subject.stack) => true,
             Some(Verdict::Barred { .. }) | None => due.at > start.sweep.timestamp,
             Some(Verdict::Excluded { .. } | Verdict::Needed { .. }) => true,
         });
@@ -307,12 +302,18 @@ async fn within<T>(time: Duration, work: impl Future<Output = Result<T>>) -> Res
 }
 
 impl Track<'_> {
-    /// After `MaxStacks` has refused to delete the lists `chosen`, and if nothing else deletes them, every later start is refused,
-    /// too. One list more than `allowed` shows that, so the later starts need not look at thousands again.
-    fn forget_surplus(&mut self, chosen: &BTreeSet<StackRef>, allowed: usize) {
-        let surplus: BTreeSet<&StackRef> = chosen.iter().skip(allowed + 1).collect();
+    /// The lists with something that is due at `now`. What has become due since the last start needs a new verdict, so its list
+    /// leaves the backlog.
+    fn due_lists(&mut self, now: Millis) -> BTreeSet<StackRef> {
         let judged = self.judged_until();
-        self.dues.retain(|due| due.at > judged || !surplus.contains(&due.subject.stack));
+        let mut lists = BTreeSet::new();
+        for due in self.dues.iter().filter(|due| due.at <= now) {
+            lists.insert(&due.subject.stack);
+            if due.at > judged {
+                self.backlog.take_out(&due.subject.stack);
+            }
+        }
+        lists.into_iter().cloned().collect()
     }
 
     /// The time with which its last start has compared ages and keeps.

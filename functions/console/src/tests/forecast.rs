@@ -393,3 +393,32 @@ async fn a_forecast_that_takes_too_long_still_lists_the_leftovers_and_promises_n
     assert_eq!(fixture.deps.services.clock.now() - T, 45_000);
     assert!(fixture.call(json!({"action": "leftovers"}), json!({})).await.contains("raise the parameter FunctionMemory"));
 }
+
+#[tokio::test(start_paused = true)]
+async fn the_dates_of_a_long_backlog_are_those_of_the_real_sweeps() {
+    let mut late = 0;
+    for seed in 0..12 {
+        let fixture = Fixture::new();
+        let rng = &mut Rng::with_seed(seed);
+        for stack in ('a'..='l').flat_map(|letter| [format!("A{letter}"), format!("B{letter}")]) {
+            let entries = [0, 1].map(|n| table(&stack, &format!("{stack}-orders-{n}"), T - rng.u64(..10) * DAY));
+            leave(&fixture, &stack, &entries);
+            if rng.u8(..3) == 0 {
+                keep(&fixture, &stack, T + rng.u64(1..200) * HOUR);
+            }
+        }
+        let limited = |mut select: Value| {
+            select["limit"] = 2.into();
+            tidy(select)
+        };
+        let schedules: Vec<_> = (0..rng.usize(1..3)).map(|n| schedule(rng, n, limited, false)).collect();
+        fixture.schedule(schedules.iter().map(|one| one.stored.clone()));
+        let said = forecast(&fixture, "leftovers").await;
+        let real = live(&fixture, &schedules, true).await;
+        for (name, next) in said {
+            assert_eq!(next.deletes_at(), real.get(&name).copied(), "{name} with seed {seed}: {next:?}");
+            late += usize::from(next.deletes_at() > Some(T + 8 * DAY));
+        }
+    }
+    assert!(late > 50, "the backlogs are too short: {late} late");
+}

@@ -171,7 +171,8 @@ pub fn pick(trees: &[Tree], select: &Select, now: Millis) -> (Vec<usize>, Vec<Ex
             Some(why) => excluded.push(why),
         }
     }
-    for stack in select.stacks.iter().filter(|stack| !trees.iter().any(|tree| tree.stack == **stack)) {
+    let found: BTreeSet<&String> = trees.iter().map(|tree| &tree.stack).collect();
+    for stack in select.stacks.iter().filter(|stack| !found.contains(stack)) {
         let tree = Tree::named(stack, "");
         excluded.push(Excluded::new(&tree, RunResult::StackNotFound.name(), RunResult::StackNotFound.meaning()));
     }

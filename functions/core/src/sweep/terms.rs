@@ -78,7 +78,9 @@ pub(crate) fn chosen_in_words(locations: &[Location], is_of_leftovers: bool) -> 
 
 impl Select {
     pub(super) fn unmatched(&self, trees: &[Tree]) -> Vec<Term> {
-        self.terms().filter(|term| !term.matches(trees)).collect()
+        // A forecast names thousands of stacks, and must not compare each with all trees.
+        let found: BTreeSet<Term> = trees.iter().map(|tree| Term::Stack(tree.stack.clone())).collect();
+        self.terms().filter(|term| !found.contains(term) && !term.matches(trees)).collect()
     }
 
     fn terms(&self) -> impl Iterator<Item = Term> {

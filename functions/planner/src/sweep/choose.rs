@@ -99,6 +99,8 @@ pub(super) struct Examined {
     pub(super) selection: Selection,
     /// In a sweep of leftovers: what the run for each list would do, also if the list is not chosen.
     pub(super) leftovers: BTreeMap<StackRef, LeftoverFates>,
+    /// The due lists that came after the limits were reached, in their order.
+    pub(super) waiting: Vec<super::leftovers::Turn>,
 }
 
 pub(super) async fn examine(
@@ -159,7 +161,7 @@ pub(super) async fn examine(
         }
     }
     Problems { sweep, prefix: &location.prefix, bucket, deps }.drop_held(&mut selection.excluded, &trees).await;
-    Ok(Examined { selection, leftovers: BTreeMap::new() })
+    Ok(Examined { selection, leftovers: BTreeMap::new(), waiting: Vec::new() })
 }
 
 /// The sets of stacks of which the last one should follow the others. Teardowns at the same time would all leave a shared folder.

@@ -1,6 +1,7 @@
 //! What a sweep would choose at a later time. It runs the code of a sweep with a clock that shows that time, and stores no
 //! selection.
 
+mod backlog;
 mod moments;
 mod notice;
 mod rehearsal;
@@ -18,6 +19,8 @@ use ebb_core::sweep::{Location, Selection, Sweep};
 use ebb_core::{Clock, Guardrails, Millis, Result};
 use ebb_store::{StateIndex, at_once};
 
+#[doc(hidden)]
+pub use self::backlog::Backlog;
 #[doc(hidden)]
 pub use self::moments::Due;
 #[doc(hidden)]

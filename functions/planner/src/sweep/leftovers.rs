@@ -30,6 +30,7 @@ use ebb_store::leftovers::{self, unusable};
 use ebb_store::still_left::StillLeft;
 use tokio::sync::OnceCell;
 
+pub(super) use self::forecast::Turn;
 use self::look::Prospect;
 use super::choose::{Examined, Purpose};
 use super::problems::Problems;
@@ -78,8 +79,8 @@ pub(super) async fn in_time<T>(sweep: &Sweep, spent: Millis, choice: impl Future
     // It is refused like any sweep of too many stacks. Only the result and the message of a location reach a person.
     let too_long = |_| {
         Err(Refusal::MaxStacks.because(format!(
-            "it has more leftovers than Ebb can choose among in {} seconds. Sweep them in parts, with narrower patterns, or raise the \
-             parameter FunctionMemory",
+            "the choice among its leftovers has taken more than {} seconds. If that happens again, raise the parameter \
+             FunctionMemory, or sweep them in parts, with narrower patterns",
             LONGEST_CHOICE.as_secs()
         )))
     };
@@ -142,7 +143,7 @@ pub(super) async fn select(
     let looked = all.into_iter().filter_map(|listed| Some((listed.stack, listed.fates?)));
     let mut leftovers: BTreeMap<StackRef, LeftoverFates> = looked.collect();
     leftovers.extend(forecasts.fates);
-    Ok(Examined { selection, leftovers })
+    Ok(Examined { selection, leftovers, waiting: forecasts.waiting })
 }
 
 /// Reads again which leftovers need attention in the lists for which the sweep has started a run. A list that cannot be read

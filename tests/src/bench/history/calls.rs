@@ -15,11 +15,11 @@ use serde_json::{Value, json};
 use super::super::lock::failure;
 use super::super::scale::{App, ask};
 
-fn console(app: &App) -> Result<ebb_console::Deps, Failure> {
+fn console(app: &App, tidy: Tidy) -> Result<ebb_console::Deps, Failure> {
     let mut settings = Settings::from_vars(|_| Some("arn:aws:lambda:us-east-1:123456789012:function:ebb-query".to_owned()))?;
     settings.sweep_machine = "arn:aws:states:us-east-1:123456789012:stateMachine:ebb-sweep".to_owned();
     let deps = ebb_console::Deps::new(app.services.clone(), app.guardrails.clone(), Arc::new(NoMachines), settings);
-    Ok(deps.with_scheduler(Arc::new(Tidy)))
+    Ok(deps.with_scheduler(Arc::new(tidy)))
 }
 
 /// A forecast that has stopped early would seem cheap.
@@ -29,15 +29,24 @@ fn check_whole(answer: &str) -> Result<(), Failure> {
 }
 
 pub(super) async fn leftovers(app: &App, stack: Option<&str>, dates: Dates) -> Result<Leftovers, Failure> {
+    leftovers_with(app, Tidy::default(), stack, dates).await
+}
+
+/// The schedule works the lists off night by night.
+pub(super) async fn backlog(app: &App) -> Result<Leftovers, Failure> {
+    leftovers_with(app, Tidy::limited(app), None, Dates::Exact).await
+}
+
+async fn leftovers_with(app: &App, tidy: Tidy, stack: Option<&str>, dates: Dates) -> Result<Leftovers, Failure> {
     let question = json!({"question": "leftovers", "place": {}, "stack": stack, "dates": dates});
-    let reply = Box::pin(ebb_console::query::handle(question, &Installation::default(), &console(app)?)).await;
+    let reply = Box::pin(ebb_console::query::handle(question, &Installation::default(), &console(app, tidy)?)).await;
     let answer: Leftovers = serde_json::from_value(reply["answer"].clone()).map_err(|_| failure(&reply.to_string()))?;
     check_whole(&answer.notes.concat())?;
     if answer.leftovers.is_empty() { Err(failure(&format!("nothing is listed: {reply}"))) } else { Ok(answer) }
 }
 
 pub(super) async fn widget(app: &App) -> Result<(), Failure> {
-    let page = Box::pin(ebb_console::handle(json!({"action": "leftovers"}), &console(app)?)).await.to_string();
+    let page = Box::pin(ebb_console::handle(json!({"action": "leftovers"}), &console(app, Tidy::default())?)).await.to_string();
     check_whole(&page)?;
     if page.contains("schedule tidy") { Ok(()) } else { Err(failure("the widget has no forecast")) }
 }
@@ -57,9 +66,7 @@ pub(super) async fn dismiss(app: &App, stack: &str) -> Result<(), Failure> {
 
 /// Chooses the lists as the guide's schedule does with `--total-limit`, which a team with so many due lists needs.
 pub(super) async fn tidy(app: &App, expected: usize) -> Result<(), Failure> {
-    let mut input = Tidy::input();
-    input["totalLimit"] = app.guardrails.max_stacks.into();
-    app.executes(&input);
+    app.executes(&Tidy::limited(app).input());
     let (planner, arn) = (app.planner(), "arn:aws:states:us-east-1:123456789012:execution:ebb-sweep:tidy");
     let SweepAnswer { sweep, .. } = ask(&planner, json!({"action": "sweep", "execution": arn})).await?;
     let selected: Selected = ask(&planner, json!({"action": "select", "sweep": sweep, "location": 0})).await?;
@@ -69,14 +76,25 @@ pub(super) async fn tidy(app: &App, expected: usize) -> Result<(), Failure> {
 }
 
 /// The guide's schedule.
-struct Tidy;
+#[derive(Clone, Copy, Default)]
+struct Tidy {
+    total_limit: Option<usize>,
+}
 
 impl Tidy {
-    fn input() -> Value {
-        json!({
+    fn limited(app: &App) -> Tidy {
+        Tidy { total_limit: Some(app.guardrails.max_stacks) }
+    }
+
+    fn input(self) -> Value {
+        let mut input = json!({
             "name": "tidy", "confirm": "tidy", "select": {"names": ["Preview-*"], "olderThan": "14d"},
             "onlyLeftovers": true, "deleteRetained": true, "deleteData": true,
-        })
+        });
+        if let Some(limit) = self.total_limit {
+            input["totalLimit"] = limit.into();
+        }
+        input
     }
 }
 
@@ -84,7 +102,7 @@ impl Tidy {
 impl Scheduler for Tidy {
     async fn find(&self) -> Result<Found, RunError> {
         let definition =
-            Definition { expression: "cron(0 4 * * ? *)".into(), input: Tidy::input().to_string(), ..Definition::default() };
+            Definition { expression: "cron(0 4 * * ? *)".into(), input: self.input().to_string(), ..Definition::default() };
         let tidy = Stored { name: "tidy".into(), group: "ebb".into(), definition, enabled: true, ..Stored::default() };
         Ok(Found { schedules: vec![tidy], is_incomplete: false })
     }

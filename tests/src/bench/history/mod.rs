@@ -96,6 +96,7 @@ impl Meter<'_> {
         app.services.clock.sleep(Duration::from_millis(15 * DAY)).await;
         self.one("tidy, all due", calls::tidy(app, self.lists.min(app.guardrails.max_stacks))).await?;
         self.one("leftovers, all due", calls::leftovers(app, None, Dates::Exact)).await?;
+        self.one("leftovers, all due, with a limit", calls::backlog(app)).await?;
         self.one("widget, all due", calls::widget(app)).await?;
         self.one("leftovers dismiss STACK", calls::dismiss(app, DEAD_STACK)).await?;
 
@@ -139,6 +140,7 @@ mod tests {
             ("leftovers STACK", 31, 31),
             ("tidy, all due", 162, 270),
             ("leftovers, all due", 103, 182),
+            ("leftovers, all due, with a limit", 103, 182),
             ("widget, all due", 103, 182),
             ("leftovers dismiss STACK", 23, 23),
             ("plan", 55, 55),

@@ -1,5 +1,7 @@
 //! Says which stacks a sweep means by their names and tags, whether they are due or not.
 
+use std::collections::BTreeSet;
+
 use globset::GlobSet;
 
 use super::Candidate;
@@ -11,13 +13,15 @@ use crate::{Millis, root_of};
 /// The patterns of a sweep. Each is `None` if it cannot be read.
 pub(crate) struct Names<'a> {
     select: &'a Select,
+    stacks: BTreeSet<&'a str>,
     names: Option<GlobSet>,
     exclude: Option<GlobSet>,
 }
 
 impl<'a> Names<'a> {
     pub(crate) fn of(select: &'a Select) -> Self {
-        Names { select, names: glob::exact(&select.names).ok(), exclude: glob::any_case(&select.exclude).ok() }
+        let stacks = select.stacks.iter().map(String::as_str).collect();
+        Names { select, stacks, names: glob::exact(&select.names).ok(), exclude: glob::any_case(&select.exclude).ok() }
     }
 
     pub(crate) fn unmet(&self, tree: &Tree) -> Option<Excluded> {
@@ -25,7 +29,7 @@ impl<'a> Names<'a> {
         let own = [tree.stack.as_str(), root_of(&tree.stack)];
         let matches = |names: &GlobSet| own.iter().any(|name| names.is_match(name));
         let means_all = self.select.stacks.is_empty() && self.select.names.is_empty();
-        let is_listed = self.select.stacks.iter().any(|name| own.contains(&name.as_str()));
+        let is_listed = own.iter().any(|name| self.stacks.contains(name));
         if !(means_all || is_listed || self.names.as_ref().is_some_and(matches)) {
             return Some(Excluded::why(tree, ExclusionReason::NotNamed, "neither `stacks` lists it nor `names` matches it"));
         }

@@ -23,6 +23,7 @@ use crate::Deps;
 use crate::buckets::overlay::Overlay;
 use crate::sweep::authorize::check_sweep;
 use crate::sweep::choose::{Examined, Purpose, examine, find};
+use crate::sweep::leftovers::Turn;
 use crate::sweep::problems::Problems;
 
 /// What a sweep can choose: a stack, or one of its leftovers.
@@ -57,6 +58,7 @@ pub struct Round {
     pub verdicts: BTreeMap<Subject, Verdict>,
     /// Set if `MaxStacks` refuses the start, which then deletes nothing.
     pub too_many: Option<RunError>,
+    pub(super) waiting: Vec<Turn>,
 }
 
 impl Round {
@@ -134,7 +136,8 @@ impl<'a> Rehearsal<'a> {
         let demands: Vec<_> = all.iter().map(|examined| sweep.demand(&examined.selection)).collect();
         let shares = sweep.shares_within(&demands, self.guardrails.max_stacks);
         let mut round = Round { too_many: self.guardrails.check_sweep(shares.iter().sum()).err(), ..Round::default() };
-        for (Examined { mut selection, leftovers }, share) in all.into_iter().zip(shares) {
+        for (Examined { mut selection, leftovers, waiting }, share) in all.into_iter().zip(shares) {
+            round.waiting.extend(waiting);
             selection.cut(share);
             for (stack, verdict) in verdicts(selection) {
                 match leftovers.get(&stack) {

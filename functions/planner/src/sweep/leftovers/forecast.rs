@@ -10,7 +10,7 @@ use ebb_core::sweep::room::Room;
 use ebb_core::sweep::select::{Earlier, Excluded, Forecast};
 use ebb_core::sweep::{Losses, Tree, losses_of_leftovers};
 use ebb_core::teardown::plan::{LeftoverFate, LeftoverFates, expect_last_answers, leftover_fates, leftovers_that_may_go};
-use ebb_core::{Graph, Result, RunRecord, StackRef};
+use ebb_core::{Graph, Millis, Result, RunRecord, StackKey, StackRef};
 use ebb_store::at_once;
 use ebb_store::leftovers::check_stack;
 
@@ -27,6 +27,16 @@ pub(super) struct Forecasts {
     pub(super) lost_data: BTreeMap<StackRef, Vec<String>>,
     pub(super) losses: BTreeMap<StackRef, Losses>,
     pub(super) fates: BTreeMap<StackRef, LeftoverFates>,
+    pub(super) waiting: Vec<Turn>,
+}
+
+/// The place of a list in the order in which a sweep takes them. Deletes can only move a list back.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Turn {
+    rank: (Option<Millis>, Option<Millis>),
+    /// S3 lists by this key.
+    key: String,
+    pub(crate) stack: StackRef,
 }
 
 /// What the run with a first record would delete.
@@ -92,7 +102,7 @@ impl Lists<'_> {
         let mut examination = Examination { lists: self, all, trees, earlier, found: Forecasts::default() };
         let mut candidates: Vec<Candidate> =
             picked.iter().filter_map(|&at| examination.candidate(at, to_check.contains(&at))).collect();
-        candidates.sort_by_cached_key(|candidate| (earlier.rank(&trees[candidate.at]), candidate.at));
+        candidates.sort_by_cached_key(|candidate| examination.turn(candidate.at));
         let (working, idle): (Vec<_>, Vec<_>) = candidates.into_iter().partition(|candidate| candidate.entries > 0);
         let room = Room::of(self.sweep, &self.location.select, self.deps.guardrails.max_stacks);
         let taken = examination.examine(&working, room.working).await;
@@ -122,6 +132,12 @@ impl Lists<'_> {
 }
 
 impl Examination<'_> {
+    fn turn(&self, at: usize) -> Turn {
+        let stack = self.all[at].stack.clone();
+        let key = StackKey::new(&self.lists.location.prefix, &stack.stack, &stack.region).leftovers();
+        Turn { rank: self.earlier.rank(&self.trees[at]), key, stack }
+    }
+
     /// `None` if the list is excluded without a forecast.
     fn candidate(&mut self, at: usize, is_checked: bool) -> Option<Candidate> {
         let (listed, tree, guardrails) = (&self.all[at], &self.trees[at], &self.lists.deps.guardrails);
@@ -151,9 +167,12 @@ impl Examination<'_> {
             // If many fall out, one after the other would take too long.
             least = least.saturating_mul(2);
         }
-        let unexamined =
-            |candidate: &Candidate| (candidate.at, Ok(Forecast { resources: candidate.entries, ..Forecast::default() }));
-        self.found.verdicts.extend(candidates.iter().map(unexamined));
+        for &Candidate { at, entries, .. } in candidates {
+            self.found.verdicts.push((at, Ok(Forecast { resources: entries, ..Forecast::default() })));
+            if entries > 0 {
+                self.found.waiting.push(self.turn(at));
+            }
+        }
         taken
     }
 

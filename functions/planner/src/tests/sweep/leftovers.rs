@@ -193,7 +193,7 @@ async fn a_choice_that_takes_too_long_is_refused_with_a_remedy_that_works() {
     let ended = night(&fixture, 0, tidy(json!({"names": ["Pr-*"]})), |_| deleting(1)).await;
     assert_eq!((ended.result(), ended.started()), ("Refused", vec![]));
     assert!(
-        ended.output["message"].as_str().unwrap().contains("Sweep them in parts, with narrower patterns"),
+        ended.output["message"].as_str().unwrap().contains("sweep them in parts, with narrower patterns"),
         "{}",
         ended.output
     );
