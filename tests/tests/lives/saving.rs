@@ -147,7 +147,7 @@ fn a_table_that_was_restored_before_the_choice_is_saved_and_a_later_one_is_not()
 
 #[test]
 fn every_choice_for_a_leftover_covers_a_table_that_was_restored_before_it_and_no_later_one() {
-    for how in ["retainResources", "retain", "dismiss"] {
+    for how in ["retainResources", "retain", "retain again", "dismiss"] {
         for is_restored_first in [true, false] {
             let mut story = Story::default();
             let old = table("Orders").retained();
@@ -156,13 +156,16 @@ fn every_choice_for_a_leftover_covers_a_table_that_was_restored_before_it_and_no
             if how != "retainResources" {
                 story.tear_down("Preview1", json!({}));
             }
+            if how == "retain again" {
+                story.retain("Preview1", &["Orders"]);
+            }
             story.pass_days(1);
             if is_restored_first {
                 story.delete_by_hand(&old);
                 story.create_by_hand(&restored);
             }
             match how {
-                "retain" => _ = story.retain("Preview1", &["Orders"]),
+                "retain" | "retain again" => _ = story.retain("Preview1", &["Orders"]),
                 "dismiss" => story.dismiss("Preview1", &old),
                 _ => _ = story.tear_down("Preview1", retaining("Orders")),
             }
@@ -173,6 +176,10 @@ fn every_choice_for_a_leftover_covers_a_table_that_was_restored_before_it_and_no
             story.deploy("Preview2", &[&restored]);
             sweep_and_tidy(&mut story);
             story.check(story.exists(&restored) == is_restored_first, &format!("{how} is for the table that existed then"));
+            if is_restored_first {
+                story.delete_leftovers("Preview2", and(all(), "confirmResources", json!(["Orders"])));
+                story.is_gone(&[&restored]);
+            }
         }
     }
 }

@@ -32,7 +32,13 @@ impl Holder {
     /// For an entry of the list of `run`.
     #[doc(hidden)]
     pub fn saved_leftover(run: &Run, entry: &Entry) -> Holder {
-        Holder { kind: HolderKind::Request, why: SAVED.to_owned(), ..Holder::dismissal(&run.key(), entry) }
+        // With the new run ID, each save writes the mark again, and so covers a table that someone has restored since the last one.
+        Holder {
+            kind: HolderKind::Request,
+            why: SAVED.to_owned(),
+            run_id: run.run_id.clone(),
+            ..Holder::dismissal(&run.key(), entry)
+        }
     }
 
     /// The stack that had the resource when the choice was made. `None` in version 1.

@@ -68,7 +68,8 @@ impl<'a> Choices<'a> {
             }
             // This state may be out of date, and the choice may be for a leftover of that stack.
             if !holder.is(row, &self.run.region) {
-                self.stays_saved = Some(format!("a choice in {stack} may be for it, or for another resource with its name"));
+                let why = format!("a choice in {stack} may be for it, or for another resource with its name");
+                self.stays_saved = Some(format!("{why}. To delete it, name it in --confirm-resource"));
                 return;
             }
         }
