@@ -64,7 +64,7 @@ runs:
         cd "$GITHUB_ACTION_PATH/../../.."
         # Older versions of macOS have only shasum, which prints the same.
         if command -v sha256sum >/dev/null; then sum=(sha256sum); else sum=(shasum -a 256); fi
-        echo "hash=$(find Cargo.toml Cargo.lock functions -type f -print0 | sort -z | xargs -0 "${sum[@]}" | "${sum[@]}" | cut -c1-32)" >>"$GITHUB_OUTPUT"
+        echo "hash=$(find Cargo.toml Cargo.lock functions .ci/rustc .ci/aws_client.py -type f -print0 | sort -z | xargs -0 "${sum[@]}" | "${sum[@]}" | cut -c1-32)" >>"$GITHUB_OUTPUT"
     - id: release
       name: Download ebb
       if: steps.source.outputs.hash

@@ -196,7 +196,7 @@ impl Entry {
             _ if self.dismissed && self.is_begun_create() => never(Code::RetainedByRequest, "someone has dismissed it"),
             _ if self.dismissed => requested("someone has dismissed it"),
             _ if self.is_saved() => requested("someone has saved it"),
-            Some(LeftBy::RetainResources) => requested("retainResources has named it, or someone has dismissed it"),
+            Some(LeftBy::RetainResources) => requested("someone has chosen to retain it, or data that it could empty"),
             Some(LeftBy::SparedLogs) if self.facts.is_only_retained => None,
             Some(LeftBy::SparedLogs) if self.facts.confirmable => {
                 Some(WhyEntryStays::new(Code::Retained, format!("{ONLY_IF_CONFIRMED}: deleteLogs spares it")))

@@ -70,7 +70,10 @@ impl WaysBack {
         if self.saved.is_empty() || self.comeback == Comeback::Imported {
             return None;
         }
-        let title = format!("{} has saved data, which will outlast it", text::display(&self.stack));
+        let title = format!(
+            "{} has saved data, which will outlast it unless it was restored or replaced since",
+            text::display(&self.stack)
+        );
         let mut group = ProblemGroup::list(&title, Tone::Note, Vec::new());
         if self.is_undo_denied {
             group.entries.extend(self.saved.values().map(|what| Entry::plain(text::display(what))));
