@@ -210,13 +210,17 @@ fn run() -> Run {
 pub(super) struct RequestCounter {
     calls: Mutex<Vec<String>>,
     bytes: AtomicU64,
-    /// How long each request takes.
-    takes: Millis,
+    /// How many milliseconds each request takes.
+    takes: AtomicU64,
 }
 
 impl RequestCounter {
     pub(super) fn taking(takes: Millis) -> Self {
-        RequestCounter { takes, ..RequestCounter::default() }
+        RequestCounter { takes: takes.into(), ..RequestCounter::default() }
+    }
+
+    pub(super) fn set_latency(&self, takes: Millis) {
+        self.takes.store(takes, Ordering::Relaxed);
     }
 
     fn calls(&self) -> MutexGuard<'_, Vec<String>> {
@@ -242,7 +246,7 @@ impl FaultRules for RequestCounter {
     ) -> Result<T, BucketError> {
         self.calls().push(call.to_string());
         #[allow(clippy::disallowed_methods, reason = "the runtime's time is paused")]
-        tokio::time::sleep(Duration::from_millis(self.takes)).await;
+        tokio::time::sleep(Duration::from_millis(self.takes.load(Ordering::Relaxed))).await;
         request.await
     }
 

@@ -96,7 +96,10 @@ impl Meter<'_> {
         app.services.clock.sleep(Duration::from_millis(15 * DAY)).await;
         self.one("tidy, all due", calls::tidy(app, self.lists.min(app.guardrails.max_stacks))).await?;
         self.one("leftovers, all due", calls::leftovers(app, None, Dates::Exact)).await?;
+        // The waits for S3 would end the forecast of the longest backlog early, and hide what its last nights cost.
+        app.bucket.rules.set_latency(0);
         self.one("leftovers, all due, with a limit", calls::backlog(app)).await?;
+        app.bucket.rules.set_latency(S3_REQUEST);
         self.one("widget, all due", calls::widget(app)).await?;
         self.one("leftovers dismiss STACK", calls::dismiss(app, DEAD_STACK)).await?;
 
@@ -140,7 +143,7 @@ mod tests {
             ("leftovers STACK", 31, 31),
             ("tidy, all due", 162, 270),
             ("leftovers, all due", 103, 182),
-            ("leftovers, all due, with a limit", 103, 182),
+            ("leftovers, all due, with a limit", 103, 244),
             ("widget, all due", 103, 182),
             ("leftovers dismiss STACK", 23, 23),
             ("plan", 55, 55),
