@@ -26,6 +26,8 @@ use crate::widget::numbers;
 const MAX_NAMES: usize = 12;
 /// As many as a stack of CloudFormation can have, because only a row that is shown has its button.
 const MAX_DATA: usize = 500;
+/// The page knows only names. It takes a run to ask AWS whether a resource is newer than the choice.
+const NOT_COVERED: &str = "Saving does not cover a table or a database that is restored or replaced later. Save that again with ";
 
 pub(crate) struct Contents {
     stack: StackRef,
@@ -151,6 +153,7 @@ impl Contents {
         html! {
             @if let Some(warning) = warning { (warning) }
             (list(title_of_saved, all.filter(|row| saved.contains(&row.id)), |_| html! {}))
+            @if !saved.is_empty() { p.small.soft { (NOT_COVERED) code { "ebb retain" } "." } }
             @for (title, rows) in lists {
                 (list(title, rows.iter().filter(|row| !saved.contains(&row.id)), |row| self.button(row, widget)))
             }
