@@ -1,5 +1,7 @@
 //! The forecast against the planner's own steps, which run at every start of every schedule. It is Thursday, 13:31.
 
+mod backlog;
+
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -28,7 +30,11 @@ fn state_key(stack: &str) -> String {
 }
 
 fn list_key(stack: &str) -> String {
-    format!("ebb/leftovers/cdkd/{stack}/us-east-1.json")
+    list_key_in(stack, "us-east-1")
+}
+
+fn list_key_in(stack: &str, region: &str) -> String {
+    format!("ebb/leftovers/cdkd/{stack}/{region}.json")
 }
 
 fn queue_url(stack: &str) -> String {
@@ -170,12 +176,13 @@ async fn live(fixture: &Fixture, schedules: &[Generated], of_leftovers: bool) ->
     let mut starts: Vec<_> = schedules.iter().flat_map(|one| one.starts.iter().map(move |at| (*at, one))).collect();
     starts.sort_by_key(|(at, _)| *at);
     let mut deleted: BTreeMap<String, Millis> = BTreeMap::new();
+    let mut lists: BTreeMap<String, String> = BTreeMap::new();
     for (at, schedule) in starts {
         for (name, _) in deleted.iter().filter(|(_, time)| **time < at) {
             fixture.bucket.memory.raw_delete(&state_key(name));
-            if let Some(mut list) = fixture.object(&list_key(&name[..2])).await {
+            if let Some(mut list) = fixture.object(&lists[name]).await {
                 list["entries"].as_array_mut().unwrap().retain(|entry| entry["physicalId"] != **name);
-                fixture.put(&list_key(&name[..2]), &list);
+                fixture.put(&lists[name], &list);
             }
         }
         for chosen in really_chosen(fixture, &schedule.input, &schedule.stored.name, at).await {
@@ -184,7 +191,9 @@ async fn live(fixture: &Fixture, schedules: &[Generated], of_leftovers: bool) ->
             } else {
                 vec![chosen["stack"].clone()]
             };
+            let list = list_key_in(chosen["stack"].as_str().unwrap(), chosen["region"].as_str().unwrap());
             for name in names {
+                lists.insert(name.as_str().unwrap().to_owned(), list.clone());
                 let time = deleted.entry(name.as_str().unwrap().to_owned()).or_insert(Millis::MAX);
                 *time = (at + schedule.notice).min(*time);
             }
@@ -392,33 +401,4 @@ async fn a_forecast_that_takes_too_long_still_lists_the_leftovers_and_promises_n
     assert_eq!(forecast(&fixture, "leftovers").await["orders"], Next::Unknown);
     assert_eq!(fixture.deps.services.clock.now() - T, 45_000);
     assert!(fixture.call(json!({"action": "leftovers"}), json!({})).await.contains("raise the parameter FunctionMemory"));
-}
-
-#[tokio::test(start_paused = true)]
-async fn the_dates_of_a_long_backlog_are_those_of_the_real_sweeps() {
-    let mut late = 0;
-    for seed in 0..12 {
-        let fixture = Fixture::new();
-        let rng = &mut Rng::with_seed(seed);
-        for stack in ('a'..='l').flat_map(|letter| [format!("A{letter}"), format!("B{letter}")]) {
-            let entries = [0, 1].map(|n| table(&stack, &format!("{stack}-orders-{n}"), T - rng.u64(..10) * DAY));
-            leave(&fixture, &stack, &entries);
-            if rng.u8(..3) == 0 {
-                keep(&fixture, &stack, T + rng.u64(1..200) * HOUR);
-            }
-        }
-        let limited = |mut select: Value| {
-            select["limit"] = 2.into();
-            tidy(select)
-        };
-        let schedules: Vec<_> = (0..rng.usize(1..3)).map(|n| schedule(rng, n, limited, false)).collect();
-        fixture.schedule(schedules.iter().map(|one| one.stored.clone()));
-        let said = forecast(&fixture, "leftovers").await;
-        let real = live(&fixture, &schedules, true).await;
-        for (name, next) in said {
-            assert_eq!(next.deletes_at(), real.get(&name).copied(), "{name} with seed {seed}: {next:?}");
-            late += usize::from(next.deletes_at() > Some(T + 8 * DAY));
-        }
-    }
-    assert!(late > 50, "the backlogs are too short: {late} late");
 }
