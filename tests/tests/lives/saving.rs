@@ -479,3 +479,16 @@ fn the_plan_of_saved_leftovers_confirms_them_with_their_key_unless_other_data_ne
         story.check(story.exists(&key) == (other != "none"), other);
     }
 }
+
+#[test]
+fn the_helper_of_a_saved_bucket_names_no_option_that_no_one_has_used() {
+    let mut story = Story::default();
+    let uploads = bucket("Uploads");
+    let handler = function("Handler");
+    story.deploy("Preview1", &[&uploads, &handler, &emptier(&uploads, &handler)]);
+    story.retain("Preview1", &["Uploads"]);
+    story.tear_down("Preview1", data());
+    let helper = story.listed("Preview1").into_iter().find(|entry| entry.resource_type.starts_with("Custom::"));
+    let why = helper.unwrap_or_else(|| panic!("{story}")).never().unwrap().why;
+    assert!(why.contains("data that it could empty") && !why.contains("retainResources"), "{why}");
+}

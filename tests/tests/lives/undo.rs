@@ -174,6 +174,21 @@ fn the_choice_of_a_stack_that_still_records_the_data_ends_only_there() {
     story.stores_nothing();
 }
 
+#[test]
+fn another_stacks_choice_for_a_restored_table_yields_only_to_a_confirmation() {
+    let mut story = Story::default();
+    let old = table("Orders").retained();
+    let restored = old.namesake().policy("Delete");
+    leave(&mut story, "Preview1", &[&old]);
+    story.delete_by_hand(&old);
+    story.create_by_hand(&restored);
+    story.retain("Preview1", &["Orders"]);
+    push(&mut story, "Preview2", &[&restored]);
+    is_refused(&mut story, "Preview2", &["Orders"], "To delete it, name it in --confirm-resource");
+    story.tear_down("Preview2", and(all(), "confirmResources", json!(["Orders"])));
+    story.is_gone(&[&restored]);
+}
+
 fn with_saved_nested_stack(mut story: Story) -> Story {
     story.deploy("Preview1~Store", &[&table("Orders"), &table("Carts")]);
     push(&mut story, "Preview1", &[&nested_stack("Preview1", "Store")]);

@@ -80,12 +80,31 @@ async fn a_dropped_log_group_that_the_stack_still_writes_to_needs_a_confirmation
     assert!(!preview.has(LOG_GROUP));
 }
 
-#[tokio::test(start_paused = true)]
-async fn a_candidate_that_is_gone_ends_only_its_own_dismissal() {
-    let mut history = RecordedHistory::read("log-group-removed").unwrap();
+/// Only cdkd's events then tell of an orphan, so its entry has no record.
+async fn without_old_states(name: &str) -> Preview {
+    let mut history = RecordedHistory::read(name).unwrap();
     let state = history.versions.iter().rfind(|version| version.key.ends_with("/state.json")).unwrap().clone();
     history.versions.retain(|version| version.key != state.key || version.body == state.body);
-    let mut preview = Preview::of(history).await;
+    Preview::of(history).await
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_dismissal_of_a_table_without_a_record_outlasts_its_entry() {
+    let mut preview = without_old_states("renamed").await;
+    preview.tear_down(all_options()).await;
+    let table = preview.entry(TABLE).await;
+    preview.dismiss(TABLE).await;
+    // The worker gives the same answer if someone has restored a table under this name.
+    preview.aws.clear();
+    let record = preview.delete_leftovers(all_options(), &[]).await;
+    assert!(preview.list().await.iter().all(|entry| entry.physical_id != table.physical_id));
+    assert!(!record.has_outlived(&Holder::dismissal(&preview.key(), &table)));
+    assert!(preview.stored_in("ebb/retained/").contains(r#""kind":"dismissal""#));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_candidate_that_is_gone_ends_only_its_own_dismissal() {
+    let mut preview = without_old_states("log-group-removed").await;
     preview.tear_down(all_options()).await;
     let own = preview.entry(LOG_GROUP).await;
     let namesake = Entry { id: "Staging/Logs".into(), ..own.clone() };
