@@ -13,11 +13,12 @@ pub(super) fn head(rows: &[Row<'_>]) -> &'static str {
 }
 
 pub(super) fn of(left: &Leftover) -> Statement {
-    if left.entry.is_saved() {
+    if left.entry.is_saved() && left.next != Some(Next::Unknown) {
         return Statement { what: "never: it is saved".to_owned(), why: String::new(), ..left.outlook(&clock::when) };
     }
     let what = match &left.next {
         Some(Next::Announced { at, .. } | Next::Scheduled { at, .. }) => day(*at, clock::now()),
+        _ if left.entry.is_saved() => "not known, although it is saved".to_owned(),
         _ if left.entry.stuck().is_some() => "needs attention".to_owned(),
         Some(Next::Needed { .. }) => "once it is unused".to_owned(),
         Some(Next::Stays { is_problem: true, .. }) => "cannot be swept".to_owned(),

@@ -13,7 +13,7 @@ use ebb_core::{Millis, Result, RunResult, StackRef};
 use ebb_planner::Choice;
 use ebb_store::at_once;
 
-use super::start::Start;
+use super::start::{NAMES_RESOURCES, Start};
 use super::when::When;
 use crate::Deps;
 use crate::history::Latest;
@@ -65,7 +65,9 @@ pub(crate) async fn preview(definition: &Definition, installation: &Installation
             preview.warnings.extend(unmatched(&start.sweep, &choices).into_iter().filter(|_| start.starts == Starts::Sweep));
             too_old.extend(choices.iter().flat_map(|choice| &choice.selection).flat_map(|one| one.may_hide_protection.clone()));
             let failures = open_failures(&start.sweep, &choices, deps).await;
-            choices.into_iter().zip(failures).for_each(|(choice, failures)| add(&mut preview, &mut staying, choice, &failures));
+            for (choice, failures) in choices.into_iter().zip(failures) {
+                add(&mut preview, &mut staying, choice, &failures, &start);
+            }
         }
         Err(refusal) => preview.warnings.push(format!("the {} would be refused: {}", start.starts, refusal.message)),
     }
@@ -85,6 +87,8 @@ pub(crate) async fn preview(definition: &Definition, installation: &Installation
         preview.deletes.clear();
     } else if start.is_of_nested_stack() {
         lines.push("It tears down a nested stack. A dry run of its input shows what that deletes.".to_owned());
+    } else if preview.deletes.is_empty() && start.may_delete_more() {
+        lines.push(format!("It {NAMES_RESOURCES}."));
     } else if preview.deletes.is_empty() {
         lines.push(format!("If nothing changes until then, it chooses {of}no stack."));
     } else {
@@ -147,7 +151,13 @@ fn line(one: &ChosenStack, width: usize, start: Millis) -> String {
 }
 
 /// `staying` gets a line for each stack that meets the conditions, but is not chosen.
-fn add(preview: &mut Preview, staying: &mut Vec<String>, Choice { account, selection }: Choice, failures: &Failures) {
+fn add(
+    preview: &mut Preview,
+    staying: &mut Vec<String>,
+    Choice { account, selection }: Choice,
+    failures: &Failures,
+    start: &Start,
+) {
     let selection = match selection {
         Ok(selection) => selection,
         Err(error) => return preview.warnings.push(format!("the stacks of account {account} cannot be read: {}", error.message)),
@@ -172,6 +182,8 @@ fn add(preview: &mut Preview, staying: &mut Vec<String>, Choice { account, selec
     // A teardown means one stack, so every reason why that one stays is news.
     let is_meant = |code: &str| preview.starts == Starts::Teardown && !["NotNamed", "OtherRegion"].contains(&code);
     let notable = selection.excluded.iter().filter(|excluded| excluded.problem.is_some() || is_meant(&excluded.code));
-    let warnings: Vec<String> = notable.map(|one| format!("{} of account {account} stays: {}", one.stack, one.reason)).collect();
+    let stays = if start.may_delete_more() { "may stay" } else { "stays" };
+    let warnings: Vec<String> =
+        notable.map(|one| format!("{} of account {account} {stays}: {}", one.stack, one.reason)).collect();
     preview.warnings.extend(warnings);
 }

@@ -10,6 +10,8 @@ use crate::Deps;
 
 /// Scheduler starts within the minute.
 const PRECISION: Millis = 60_000;
+/// What a person reads about a schedule for which [`Start::may_delete_more`] is true.
+pub(super) const NAMES_RESOURCES: &str = "confirms or retains resources, so only a dry run of its input shows what it deletes";
 
 pub(super) struct Start {
     pub(super) starts: Starts,
@@ -79,6 +81,13 @@ impl Start {
         Some(format!(
             "`confirmResources` lets every start delete {names}, even if someone saves that data later: take the field out"
         ))
+    }
+
+    /// Whether the teardown may delete what its sweep leaves, because no sweep names resources. A confirmation deletes saved
+    /// data, and a stack that a neighbour needs can be deleted if the needed resource is retained.
+    pub(super) fn may_delete_more(&self) -> bool {
+        let Some(request) = &self.request else { return false };
+        !request.confirm_resources.is_empty() || !request.retain_resources.is_empty() && !self.sweep.is_of_leftovers()
     }
 
     /// Whether it tears down a nested stack alone, which no sweep does.

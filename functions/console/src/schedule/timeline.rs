@@ -17,7 +17,7 @@ use ebb_planner::forecast::{Backlog, Due, Rehearsal, Round, Subject, Verdict};
 use ebb_planner::{Announcement, Forecaster};
 
 use super::fates::{Fates, left_because};
-use super::start::{Start, lateness};
+use super::start::{NAMES_RESOURCES, Start, lateness};
 use super::{Found, INCOMPLETE, Stored};
 use crate::Deps;
 use crate::site::Site;
@@ -248,6 +248,9 @@ impl<'a> Timeline<'a> {
             track.too_many = Some(format!("{}. {fix}", nothing(&refusal.message)));
             self.fates.notes.extend(track.too_many.clone());
         }
+        if is_first && start.may_delete_more() && verdicts.values().any(|verdict| !matches!(verdict, Verdict::Chosen)) {
+            self.fates.notes.push(format!("the schedule {name} {NAMES_RESOURCES}"));
+        }
         let refusal = track.too_many.as_ref().filter(|_| too_many.is_some());
         track.dues.retain(|due| match verdicts.get(&due.subject) {
             Some(Verdict::Chosen) => refusal.is_some(),
@@ -268,6 +271,7 @@ impl<'a> Timeline<'a> {
                     continue;
                 }
                 (Verdict::Chosen, Some(why)) => Next::Stays { why: why.clone(), is_problem: true },
+                _ if start.may_delete_more() => Next::Unknown,
                 (Verdict::Excluded { problem: Some(Problem::UnreadableState), .. }, _) if !is_first => Next::Unknown,
                 // A problem needs attention when the sweep reports it, and not while the stack is young or kept.
                 (Verdict::Excluded { why, problem }, _) => {
