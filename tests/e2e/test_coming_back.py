@@ -18,7 +18,7 @@ from reference_preview import days_ago, deploy_platform, deploy_preview
 @pytest.fixture(scope="module")
 def app():
     with Emulator(iam=True, wait_scale=0.02) as emulator:
-        yield App.with_its_own_rights(emulator, AllowDeleteRetained="Shop*")
+        yield App.with_its_own_rights(emulator, AllowDeleteRetained="Shop*,Preview-7-*")
 
 
 def deployed(app, name):
@@ -85,6 +85,10 @@ def test_a_preview_with_a_saved_bucket_and_a_saved_pool(app, ebb):
     swept = ebb("sweep", "Preview-7-*", "--yes")
     assert swept.code == 0 and "push can delete the saved bucket" in swept.out
     assert {"Data/Uploads: file", "Data/Users: membership"} <= preview.contents.left()
+    plan = ["leftovers", "delete", "Preview-7-Data", "--dry-run", "--delete-data", "--delete-retained", "--confirm-resource"]
+    assert "memberships are lost" in ebb(*plan, "UsersAdmins").out
+    with_pool = ebb(*plan, "UsersAdmins,Users").out
+    assert "Lost for good" in with_pool and "memberships are lost" not in with_pool
     shown = ebb("leftovers", "Preview-7-*")
     [first], [second] = shown.blocks("1. "), shown.blocks("2. ")
     assert "A push can delete bucket Uploads" in shown.out and "|admins" in first and "LogGroup" not in first

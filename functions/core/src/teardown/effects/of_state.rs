@@ -26,11 +26,12 @@ pub fn note(record: &mut RunRecord, graph: &Graph, states: &BTreeMap<&str, &Stat
         states.iter().map(|(stack, state)| (*stack, state.member("stackInstanceId"))).collect();
     let links = Links::of(graph, &record.run.region);
     for (n, node) in graph.nodes().iter().enumerate() {
+        let loses_memberships = leaves_its_pool(n, record, graph, &links);
         if let Some(row) = record.resources.get_mut(&node.id) {
             let life = lives.get(node.stack.as_str()).and_then(Option::as_ref);
             row.foreseen.identity = identity(node, &record.run.region, life);
             row.foreseen.effects.extend(effects(node, &record.run));
-            if leaves_its_pool(n, graph, &links) {
+            if loses_memberships {
                 row.foreseen.effects.insert(Effect::DataLost);
             }
             if empties_folder_elsewhere(node, graph) {
@@ -54,10 +55,12 @@ pub fn note(record: &mut RunRecord, graph: &Graph, states: &BTreeMap<&str, &Stat
 }
 
 /// Whether it is a group or a user that is deleted from a pool that stays. A deleted pool has an effect of its own.
-fn leaves_its_pool(node: usize, graph: &Graph, links: &Links<'_>) -> bool {
+fn leaves_its_pool(node: usize, record: &RunRecord, graph: &Graph, links: &Links<'_>) -> bool {
     let nodes = graph.nodes();
     let is_deleted_item = nodes[node].fate.is_deleted() && ebb_types::parts::is_item_of_pool(&nodes[node].row.resource_type);
-    is_deleted_item && !links.from(node, Link::Parent).iter().any(|&pool| nodes[pool].fate.is_deleted())
+    // Among leftovers, only the record says that a pool stays.
+    let is_deleted = |pool: &Node| pool.fate.is_deleted() && record.resources.get(&pool.id).is_none_or(|row| !row.is_retained());
+    is_deleted_item && !links.from(node, Link::Parent).iter().any(|&pool| is_deleted(&nodes[pool]))
 }
 
 /// A bucket of the run has effects of its own, which say what becomes of its files.
