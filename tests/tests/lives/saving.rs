@@ -481,7 +481,7 @@ fn the_plan_of_saved_leftovers_confirms_them_with_their_key_unless_other_data_ne
 }
 
 #[test]
-fn the_helper_of_a_saved_bucket_names_no_option_that_no_one_has_used() {
+fn the_helper_of_a_saved_bucket_advises_no_confirmation() {
     let mut story = Story::default();
     let uploads = bucket("Uploads");
     let handler = function("Handler");
@@ -489,6 +489,8 @@ fn the_helper_of_a_saved_bucket_names_no_option_that_no_one_has_used() {
     story.retain("Preview1", &["Uploads"]);
     story.tear_down("Preview1", data());
     let helper = story.listed("Preview1").into_iter().find(|entry| entry.resource_type.starts_with("Custom::"));
-    let why = helper.unwrap_or_else(|| panic!("{story}")).never().unwrap().why;
-    assert!(why.contains("data that it could empty") && !why.contains("retainResources"), "{why}");
+    let mut helper = helper.unwrap_or_else(|| panic!("{story}"));
+    assert!(helper.never().unwrap().why.starts_with("Ebb never deletes it: it calls no handler"), "{story}");
+    helper.dismissed = true;
+    assert_eq!(helper.never().unwrap().why, "Ebb never deletes it: someone has dismissed it");
 }

@@ -192,11 +192,17 @@ impl Entry {
     pub fn never(&self) -> Option<WhyEntryStays> {
         let never = |code, why: &str| Some(WhyEntryStays::new(code, format!("Ebb never deletes it: {why}")));
         let requested = |why: &str| Some(WhyEntryStays::new(Code::RetainedByRequest, format!("{ONLY_IF_CONFIRMED}: {why}")));
+        let is_custom = ebb_types::is_custom_resource(&self.resource_type);
+        let no_handler = "it calls no handler, which may belong to a later deployment";
         match self.cause {
-            _ if self.dismissed && self.is_begun_create() => never(Code::RetainedByRequest, "someone has dismissed it"),
+            // No confirmation deletes these, so their reasons advise none.
+            _ if self.dismissed && (self.is_begun_create() || is_custom) => {
+                never(Code::RetainedByRequest, "someone has dismissed it")
+            }
+            Some(LeftBy::RetainResources) if is_custom => never(Code::RetainedByRequest, no_handler),
             _ if self.dismissed => requested("someone has dismissed it"),
             _ if self.is_saved() => requested("someone has saved it"),
-            Some(LeftBy::RetainResources) => requested("someone has chosen to retain it, or data that it could empty"),
+            Some(LeftBy::RetainResources) => requested("someone has chosen to retain it"),
             Some(LeftBy::SparedLogs) if self.facts.is_only_retained => None,
             Some(LeftBy::SparedLogs) if self.facts.confirmable => {
                 Some(WhyEntryStays::new(Code::Retained, format!("{ONLY_IF_CONFIRMED}: deleteLogs spares it")))
@@ -219,9 +225,7 @@ impl Entry {
             _ if self.saved_row == Some(SavedRow::Missing) => {
                 never(Code::MissingAddress, "it could not save or read its row. Delete it by hand, or dismiss it")
             }
-            _ if ebb_types::is_custom_resource(&self.resource_type) => {
-                never(Code::MissingAddress, "it calls no handler, which may belong to a later deployment")
-            }
+            _ if is_custom => never(Code::MissingAddress, no_handler),
             _ if self.address().is_none() => never(Code::MissingAddress, "its ID is not enough for that"),
             _ => spared_by_type(&self.row()).map(|spared| WhyEntryStays::new(Code::Retained, spared.message())),
         }
