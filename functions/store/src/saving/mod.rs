@@ -49,7 +49,7 @@ impl Wish {
 }
 
 impl Saver<'_> {
-    /// Repeating it changes nothing.
+    /// It is safe to repeat. A new request dates the choice anew, and so covers a table that someone has restored since the last one.
     pub async fn save(self, wish: &Wish) -> Result<Saving> {
         let Wish { run, records, named } = wish;
         let chosen = records.describe(run, named);

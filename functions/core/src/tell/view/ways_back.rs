@@ -71,7 +71,7 @@ impl WaysBack {
             return None;
         }
         let title = format!(
-            "{} has saved data, which will outlast it unless it was restored or replaced since",
+            "{} has saved data, which will outlast the stack unless that data was restored or replaced since",
             text::display(&self.stack)
         );
         let mut group = ProblemGroup::list(&title, Tone::Note, Vec::new());

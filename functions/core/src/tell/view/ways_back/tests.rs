@@ -84,7 +84,7 @@ fn in_another_account_cdkd_never_takes_the_profile_of_ebb() {
 fn saved_data_has_its_undo_unless_that_is_denied() {
     let saved = [("orders".to_owned(), "table Orders".to_owned())].into();
     let living = WaysBack { saved, ..stack("Shop", Comeback::Deployed, &[]) };
-    assert!(living.in_words(&Ebb::default(), &json!({}))[0].title.contains("unless it was restored or replaced"));
+    assert!(living.in_words(&Ebb::default(), &json!({}))[0].title.contains("unless that data was restored or replaced"));
     assert_eq!(blocks(&[WaysBack { is_undo_denied: true, ..living.clone() }], "Shop"), [""; 0]);
     assert_eq!(blocks(&[living], "Shop"), ["ebb retain Shop orders --undo"]);
 }
