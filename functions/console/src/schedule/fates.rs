@@ -1,17 +1,24 @@
 //! What the schedules do with each stack or leftover of a site, and the words for that.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_core::Millis;
+use ebb_core::base::nesting;
 use ebb_core::base::page::sentence;
 use ebb_core::sweep::select::Problem;
 use ebb_core::tell::client::Next;
 use ebb_planner::forecast::{Due, Subject};
 
+use super::start::MAY_DELETE_MORE;
+
 #[derive(Default)]
 pub(crate) struct Fates {
     /// The earliest deletion.
     deletions: BTreeMap<Subject, Next>,
+    /// The first start of a scheduled teardown that may delete a subject, although a sweep would leave it.
+    risks: BTreeMap<Subject, Millis>,
+    /// The nested stacks that a schedule tears down without their parents.
+    nested: BTreeSet<String>,
     /// Why each schedule that names a subject leaves it.
     reasons: BTreeMap<Subject, BTreeMap<String, Next>>,
     /// By schedule, the time from which it counts the age of each stack.
@@ -31,13 +38,38 @@ impl Fates {
         let reasons = || reasons.into_iter().flat_map(BTreeMap::values);
         let problem = reasons().find(|next| matches!(next, Next::Stays { is_problem: true, .. }));
         let doubt = reasons().find(|next| !matches!(next, Next::Stays { .. }));
-        if let Some(next) = self.deletions.get(subject).or(problem).or(self.is_uncertain.then_some(&Next::Unknown)).or(doubt) {
+        let risk = self.risks.get(subject).or(self.risks.get(&whole));
+        let deletion = self.deletions.get(subject).filter(|deletion| !comes_too_late(deletion, risk));
+        let unknown = (self.is_uncertain || risk.is_some()).then_some(&Next::Unknown);
+        if let Some(next) = deletion.or(problem).or(unknown).or(doubt) {
             return next.clone();
         }
         let whys: Vec<&str> =
             reasons().filter_map(|next| if let Next::Stays { why, .. } = next { Some(why.as_str()) } else { None }).collect();
         let why = if whys.is_empty() { "no schedule deletes it".to_owned() } else { whys.join("; ") };
         Next::Stays { why, is_problem: false }
+    }
+
+    /// Whether a schedule tears down this nested stack, or one inside it.
+    pub(crate) fn reaches_into(&self, stack: &str) -> bool {
+        self.nested.iter().any(|nested| nesting::is_within(nested, stack))
+    }
+
+    pub(super) fn may_delete(&mut self, subject: Subject, schedule: &str, at: Millis) {
+        self.risks.entry(subject).or_insert(at);
+        self.note_once(schedule);
+    }
+
+    pub(super) fn may_delete_nested(&mut self, stack: &str, schedule: &str) {
+        self.nested.insert(stack.to_owned());
+        self.note_once(schedule);
+    }
+
+    fn note_once(&mut self, schedule: &str) {
+        let note = format!("the schedule {schedule} {MAY_DELETE_MORE}");
+        if !self.notes.contains(&note) {
+            self.notes.push(note);
+        }
     }
 
     /// The time from which the schedule that deletes the stack counts its age.
@@ -73,6 +105,12 @@ impl Fates {
             reasons.insert(schedule.to_owned(), reason);
         }
     }
+}
+
+/// Whether a teardown at `risk` may delete the subject before a schedule's date. The date of a notice stands, because people
+/// have got it by mail.
+fn comes_too_late(deletion: &Next, risk: Option<&Millis>) -> bool {
+    matches!((deletion, risk), (Next::Scheduled { at, .. }, Some(risk)) if risk < at)
 }
 
 pub(super) fn left_because(schedule: &str, why: &str, problem: Option<Problem>) -> String {

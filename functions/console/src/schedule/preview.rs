@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use ebb_core::base::page::{age, count};
 use ebb_core::base::text;
 use ebb_core::sweep::leftovers::{self, choice_in_words};
+use ebb_core::sweep::select::ByItself;
 use ebb_core::sweep::terms::unmatched_everywhere;
 use ebb_core::sweep::{Chosen, Location, Sweep, note_of_hidden_protection};
 use ebb_core::tell::client::{HistoryRun, Installation, LastTeardown, Place};
@@ -13,7 +14,7 @@ use ebb_core::{Millis, Result, RunResult, StackRef};
 use ebb_planner::Choice;
 use ebb_store::at_once;
 
-use super::start::{NAMES_RESOURCES, Start};
+use super::start::{MAY_DELETE_MORE, Start};
 use super::when::When;
 use crate::Deps;
 use crate::history::Latest;
@@ -54,16 +55,20 @@ pub(crate) async fn preview(definition: &Definition, installation: &Installation
         starts: start.starts,
         next_start: at,
         deletes: Vec::new(),
-        warnings: Vec::from_iter(start.warning_of_confirmations()),
+        warnings: start.warnings_of_confirmations(),
         lines: Vec::new(),
         lines_of_deletes: None,
     };
     let mut staying = Vec::new();
     let mut too_old = Vec::new();
+    // A list in which all is saved has no exclusion to ask.
+    let mut may_delete_more = start.sweep.is_of_leftovers() && start.may_delete(ByItself::NeedsMore);
     match start.choices(|_| !start.is_of_nested_stack(), deps).await {
         Ok(choices) => {
             preview.warnings.extend(unmatched(&start.sweep, &choices).into_iter().filter(|_| start.starts == Starts::Sweep));
             too_old.extend(choices.iter().flat_map(|choice| &choice.selection).flat_map(|one| one.may_hide_protection.clone()));
+            let mut excluded = choices.iter().flat_map(|choice| &choice.selection).flat_map(|one| &one.excluded);
+            may_delete_more |= excluded.any(|one| start.may_delete(one.by_itself()));
             let failures = open_failures(&start.sweep, &choices, deps).await;
             for (choice, failures) in choices.into_iter().zip(failures) {
                 add(&mut preview, &mut staying, choice, &failures, &start);
@@ -87,8 +92,8 @@ pub(crate) async fn preview(definition: &Definition, installation: &Installation
         preview.deletes.clear();
     } else if start.is_of_nested_stack() {
         lines.push("It tears down a nested stack. A dry run of its input shows what that deletes.".to_owned());
-    } else if preview.deletes.is_empty() && start.may_delete_more() {
-        lines.push(format!("It {NAMES_RESOURCES}."));
+    } else if preview.deletes.is_empty() && may_delete_more {
+        lines.push(format!("It {MAY_DELETE_MORE}."));
     } else if preview.deletes.is_empty() {
         lines.push(format!("If nothing changes until then, it chooses {of}no stack."));
     } else {
@@ -182,8 +187,10 @@ fn add(
     // A teardown means one stack, so every reason why that one stays is news.
     let is_meant = |code: &str| preview.starts == Starts::Teardown && !["NotNamed", "OtherRegion"].contains(&code);
     let notable = selection.excluded.iter().filter(|excluded| excluded.problem.is_some() || is_meant(&excluded.code));
-    let stays = if start.may_delete_more() { "may stay" } else { "stays" };
-    let warnings: Vec<String> =
-        notable.map(|one| format!("{} of account {account} {stays}: {}", one.stack, one.reason)).collect();
+    let mut warnings = Vec::new();
+    for one in notable {
+        let stays = if start.may_delete(one.by_itself()) { "may stay" } else { "stays" };
+        warnings.push(format!("{} of account {account} {stays}: {}", one.stack, one.reason));
+    }
     preview.warnings.extend(warnings);
 }

@@ -1,6 +1,7 @@
 //! One start of a schedule. A teardown is forecast as a sweep that names its stack, so both have the same checks.
 
 use ebb_core::base::{nesting, text};
+use ebb_core::sweep::select::ByItself;
 use ebb_core::sweep::{Location, Select, Sweep, SweepRequest};
 use ebb_core::tell::schedule::{Definition, Starts};
 use ebb_core::{Millis, Request, Result, RunResult};
@@ -10,8 +11,9 @@ use crate::Deps;
 
 /// Scheduler starts within the minute.
 const PRECISION: Millis = 60_000;
-/// What a person reads about a schedule for which [`Start::may_delete_more`] is true.
-pub(super) const NAMES_RESOURCES: &str = "confirms or retains resources, so only a dry run of its input shows what it deletes";
+/// What a person reads about a schedule for which [`Start::may_delete`] is true.
+pub(super) const MAY_DELETE_MORE: &str =
+    "may delete more than Ebb can forecast: only a dry run of its input shows what it deletes";
 
 pub(super) struct Start {
     pub(super) starts: Starts,
@@ -74,20 +76,44 @@ impl Start {
         Ok(())
     }
 
-    /// A confirmation is meant for one teardown. A schedule repeats it, also after someone has saved that data.
-    pub(super) fn warning_of_confirmations(&self) -> Option<String> {
-        let request = self.request.as_ref().filter(|request| !request.dry_run && !request.confirm_resources.is_empty())?;
-        let names = text::display(&text::first(&request.confirm_resources, 5, ", "));
-        Some(format!(
-            "`confirmResources` lets every start delete {names}, even if someone saves that data later: take the field out"
-        ))
+    /// A confirmation is meant for one teardown. A schedule repeats it, also after someone has saved that data. The teardown of a
+    /// nested stack confirms that stack.
+    pub(super) fn warnings_of_confirmations(&self) -> Vec<String> {
+        let mut warnings = Vec::new();
+        let Some(request) = self.request.as_ref().filter(|request| !request.dry_run) else { return warnings };
+        if !request.confirm_resources.is_empty() {
+            let names = text::display(&text::first(&request.confirm_resources, 5, ", "));
+            warnings.push(format!(
+                "`confirmResources` lets every start delete {names}, even if someone saves that data later: take the field out"
+            ));
+        }
+        if let Some(nested) = self.nested_stack() {
+            warnings.push(format!(
+                "every start can delete the data of {}, even if someone saves that nested stack: save the data itself",
+                text::display(nested)
+            ));
+        }
+        warnings
     }
 
-    /// Whether the teardown may delete what its sweep leaves, because no sweep names resources. A confirmation deletes saved
-    /// data, and a stack that a neighbour needs can be deleted if the needed resource is retained.
-    pub(super) fn may_delete_more(&self) -> bool {
+    /// Whether the teardown may delete something that its sweep leaves. For example, a sweep waits while a neighbour needs one table
+    /// of a stack, but a teardown retains that table and deletes the stack.
+    pub(super) fn may_delete(&self, by_itself: ByItself) -> bool {
         let Some(request) = &self.request else { return false };
-        !request.confirm_resources.is_empty() || !request.retain_resources.is_empty() && !self.sweep.is_of_leftovers()
+        // Retaining one leftover lets no other one be deleted.
+        let retains = !request.retain_resources.is_empty() && !self.sweep.is_of_leftovers();
+        let names_more = retains || !request.confirm_resources.is_empty() || !request.goes_with.is_empty();
+        match by_itself {
+            ByItself::Leaves => false,
+            ByItself::NeedsMore => names_more || self.nested_stack().is_some(),
+            ByItself::MayRun => true,
+        }
+    }
+
+    /// The nested stack that it may tear down without its parent.
+    pub(super) fn nested_stack(&self) -> Option<&str> {
+        let request = self.request.as_ref()?;
+        (self.is_of_nested_stack() && request.options.allow_nested_child).then_some(&request.stack)
     }
 
     /// Whether it tears down a nested stack alone, which no sweep does.

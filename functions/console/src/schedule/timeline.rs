@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use ebb_core::base::page::in_utc;
 use ebb_core::base::text;
-use ebb_core::sweep::select::Problem;
+use ebb_core::sweep::select::{ByItself, Problem};
 use ebb_core::sweep::{Location, Sweep};
 use ebb_core::tell::client::Next;
 use ebb_core::{ListedObject, Millis, Result, RunError, RunResult, StackRef};
@@ -17,7 +17,7 @@ use ebb_planner::forecast::{Backlog, Due, Rehearsal, Round, Subject, Verdict};
 use ebb_planner::{Announcement, Forecaster};
 
 use super::fates::{Fates, left_because};
-use super::start::{NAMES_RESOURCES, Start, lateness};
+use super::start::{Start, lateness};
 use super::{Found, INCOMPLETE, Stored};
 use crate::Deps;
 use crate::site::Site;
@@ -158,6 +158,14 @@ impl<'a> Timeline<'a> {
         let (name, now) = (text::display(&stored.name), self.deps.services.clock.now());
         let start = Start::at(now, &stored.definition, self.deps);
         let is_of_leftovers = start.as_ref().is_ok_and(|start| start.sweep.is_of_leftovers());
+        if let Ok(start) = &start
+            && let Some(nested) = start.nested_stack()
+            && !start.sweep.dry_run
+            && stored.next(now)?.is_some()
+            && !self.locate(&start.sweep).await?.is_empty()
+        {
+            self.fates.may_delete_nested(nested, &name);
+        }
         // The list of stacks tells of every schedule that is off or broken.
         if subjects == Subjects::Leftovers && !is_of_leftovers {
             return Ok(None);
@@ -248,9 +256,6 @@ impl<'a> Timeline<'a> {
             track.too_many = Some(format!("{}. {fix}", nothing(&refusal.message)));
             self.fates.notes.extend(track.too_many.clone());
         }
-        if is_first && start.may_delete_more() && verdicts.values().any(|verdict| !matches!(verdict, Verdict::Chosen)) {
-            self.fates.notes.push(format!("the schedule {name} {NAMES_RESOURCES}"));
-        }
         let refusal = track.too_many.as_ref().filter(|_| too_many.is_some());
         track.dues.retain(|due| match verdicts.get(&due.subject) {
             Some(Verdict::Chosen) => refusal.is_some(),
@@ -271,10 +276,13 @@ impl<'a> Timeline<'a> {
                     continue;
                 }
                 (Verdict::Chosen, Some(why)) => Next::Stays { why: why.clone(), is_problem: true },
-                _ if start.may_delete_more() => Next::Unknown,
+                (verdict, _) if start.may_delete(by_itself(&verdict)) => {
+                    self.fates.may_delete(subject, name, at);
+                    continue;
+                }
                 (Verdict::Excluded { problem: Some(Problem::UnreadableState), .. }, _) if !is_first => Next::Unknown,
                 // A problem needs attention when the sweep reports it, and not while the stack is young or kept.
-                (Verdict::Excluded { why, problem }, _) => {
+                (Verdict::Excluded { why, problem, .. }, _) => {
                     Next::Stays { why: left_because(name, &why, problem), is_problem: is_first && problem.is_some() }
                 }
                 (Verdict::Barred { why }, _) => {
@@ -295,6 +303,11 @@ impl<'a> Timeline<'a> {
     fn cannot_tell(&mut self, stored: &Stored, error: &RunError) {
         self.fates.doubt(format!("Ebb cannot tell what the schedule {} deletes: {}", text::display(&stored.name), error.message));
     }
+}
+
+/// For a subject that the start does not choose.
+fn by_itself(verdict: &Verdict) -> ByItself {
+    if let Verdict::Excluded { by_itself, .. } = verdict { *by_itself } else { ByItself::NeedsMore }
 }
 
 async fn within<T>(time: Duration, work: impl Future<Output = Result<T>>) -> Result<T> {

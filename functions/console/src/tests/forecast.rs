@@ -1,7 +1,7 @@
 //! The forecast against the planner's own steps, which run at every start of every schedule. It is Thursday, 13:31.
 
 mod backlog;
-mod named_resources;
+mod teardowns;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_core::sweep::Sweep;
-use ebb_core::tell::client::{Dates, Leftover};
+use ebb_core::tell::client::{Dates, Leftover, Next};
 use ebb_planner::forecast::Subject;
 use ebb_store::{at_once, listed_under};
 
@@ -43,7 +43,10 @@ pub(crate) async fn forecast_leftovers(
     }
     let fates = timeline.fates;
     for left in leftovers {
-        let next = fates.of(&Subject { stack: left.stack.clone(), entry: Some(left.entry.key()) });
+        let mut next = fates.of(&Subject { stack: left.stack.clone(), entry: Some(left.entry.key()) });
+        if left.entry.nested_stack().is_some_and(|stack| fates.reaches_into(&stack)) {
+            next = Next::Unknown;
+        }
         if let Some(why) = held.get(&left.stack) {
             left.refusal = Some(text::brief(why, MAX_REFUSAL));
             left.entry.notes.stuck = None;

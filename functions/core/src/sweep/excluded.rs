@@ -118,6 +118,18 @@ pub(crate) enum ExclusionReason {
     NotInPlan,
 }
 
+/// What the teardown of one stack does, where a sweep that names only this stack leaves it.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ByItself {
+    /// A guardrail or a keep refuses it, or it does not mean this stack. No field of a request changes that.
+    Leaves,
+    /// It is refused like the sweep, unless its request has a field that no sweep has, such as `retainResources`.
+    NeedsMore,
+    /// A sweep waits for a neighbour. A teardown can retain the data that the neighbour needs, and delete the rest.
+    MayRun,
+}
+
 impl Excluded {
     pub(super) fn new(tree: &Tree, code: &str, reason: &str) -> Excluded {
         let (stack, region) = (text::display(&tree.stack), text::display(&tree.region));
@@ -182,6 +194,20 @@ impl Excluded {
     /// Whether it meets every condition, and stays only because another stack does.
     pub fn waits(&self) -> bool {
         self.code == RunResult::ActiveImports.name()
+    }
+
+    #[doc(hidden)]
+    pub fn by_itself(&self) -> ByItself {
+        let is_held = self.code == RunResult::Refused.name() && self.problem.is_none();
+        let is_another =
+            [ExclusionReason::NotNamed, ExclusionReason::OtherRegion].iter().any(|why| self.code == format!("{why:?}"));
+        if is_held || is_another || self.code == RunResult::StackNotFound.name() {
+            ByItself::Leaves
+        } else if self.waits() {
+            ByItself::MayRun
+        } else {
+            ByItself::NeedsMore
+        }
     }
 
     /// Whether a person expects it among the chosen stacks: it stays because of a problem, a guardrail, a keep, another stack or

@@ -11,6 +11,8 @@ use serde::{Deserialize, Serialize};
 
 use super::conditions::Candidate;
 use super::conditions::names::Names;
+#[doc(hidden)]
+pub use super::excluded::ByItself;
 use super::excluded::ExclusionReason;
 pub use super::excluded::{Excluded, Problem};
 use super::failures::Failures;

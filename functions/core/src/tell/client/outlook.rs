@@ -138,7 +138,7 @@ impl Leftover {
                 Statement::new(None, "AWS deletes it", "after its waiting period of 7 to 30 days")
             }
             _ if self.entry.is_saved() && self.next == Some(Next::Unknown) => {
-                Statement::new(Some(Tone::Note), "is saved", "a schedule with confirmResources may still delete it")
+                Statement::new(Some(Tone::Note), "is saved", "the forecast cannot rule out a schedule that confirms its delete")
             }
             _ if self.entry.is_saved() => {
                 Statement::new(Some(Tone::Good), "is saved", "Ebb deletes it only if --confirm-resource names it")

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use ebb_core::base::nesting;
 use ebb_core::ports::Services;
 use ebb_core::sweep::leftovers::{pick_lists, tree};
-use ebb_core::sweep::select::{Excluded, Problem};
+use ebb_core::sweep::select::{ByItself, Problem};
 use ebb_core::sweep::{Location, Select, Selection, Sweep, Tree};
 use ebb_core::teardown::plan::{LeftoverFate, LeftoverFates};
 use ebb_core::{Bucket, Guardrails, ListedObject, Millis, Put, Result, RunError, StackKey, StackRef, When};
@@ -42,6 +42,7 @@ pub enum Verdict {
     Excluded {
         why: String,
         problem: Option<Problem>,
+        by_itself: ByItself,
     },
     /// The run for the list would delete the leftover if nothing else needed it.
     Needed {
@@ -157,7 +158,11 @@ impl<'a> Rehearsal<'a> {
                     self.with_copies.extend(leaves_copy.then(|| subject.clone()));
                     of_list.clone()
                 }
-                LeftoverFate::Deferred => Verdict::Excluded { why: "its run reaches MaxResources".to_owned(), problem: None },
+                LeftoverFate::Deferred => Verdict::Excluded {
+                    why: "its run reaches MaxResources".to_owned(),
+                    problem: None,
+                    by_itself: ByItself::NeedsMore,
+                },
                 LeftoverFate::Needed { why } => Verdict::Needed { why },
                 LeftoverFate::Stays { why } => Verdict::Barred { why },
             };
@@ -259,8 +264,12 @@ fn narrow(select: &mut Select, lists: &BTreeSet<StackRef>) -> bool {
 
 fn verdicts(Selection { chosen, excluded, .. }: Selection) -> impl Iterator<Item = (StackRef, Verdict)> {
     let named = excluded.into_iter().filter(|one| one.code != "NotNamed");
-    let left = named.map(|Excluded { stack, region, reason, problem, .. }| {
-        (StackRef { stack, region }, Verdict::Excluded { why: reason, problem })
+    let left = named.map(|one| {
+        let by_itself = one.by_itself();
+        (
+            StackRef { stack: one.stack, region: one.region },
+            Verdict::Excluded { why: one.reason, problem: one.problem, by_itself },
+        )
     });
     left.chain(chosen.into_iter().map(|one| (StackRef { stack: one.stack, region: one.region }, Verdict::Chosen)))
 }

@@ -1,0 +1,113 @@
+//! The forecast for a scheduled teardown, which can delete what a sweep would leave.
+
+use super::*;
+use crate::schedule::preview;
+
+/// Makes this the only schedule, and returns what `ebb schedule add` says.
+async fn add(fixture: &Fixture, input: &Value) -> String {
+    let schedule = nightly(input);
+    fixture.schedule([schedule.clone()]);
+    preview(&schedule.definition, &Installation::default(), &fixture.deps).await.unwrap().lines.join("\n")
+}
+
+#[tokio::test(start_paused = true)]
+async fn saved_data_is_not_said_to_stay_if_a_schedule_confirms_leftovers_of_its_stack() {
+    for (field, is_known) in [("confirmResources", false), ("retainResources", true)] {
+        let fixture = Fixture::new();
+        for (stack, name) in [("Shop", "orders"), ("Other", "carts")] {
+            let mut saved = table(stack, name, T - DAY);
+            saved["cause"] = "retainResources".into();
+            leave(&fixture, stack, &[saved]);
+        }
+        let input = json!({"stack": "Shop", "confirm": "Shop", "onlyLeftovers": true, "deleteData": true, field: ["Table"]});
+        let added = add(&fixture, &input).await;
+        assert_eq!(added.contains("no stack"), is_known, "{added}");
+        assert_eq!(added.contains(" stays: "), is_known, "{added}");
+
+        let said = forecast(&fixture, "leftovers").await;
+        assert_eq!(said["orders"] == Next::Unknown, !is_known, "{said:?}");
+        assert_eq!(forecast_of_one(&fixture, "leftovers", "Shop").await["orders"], said["orders"]);
+        assert!(matches!(said["carts"], Next::Stays { .. }), "{said:?}");
+        let page = fixture.call(json!({"action": "leftovers"}), json!({})).await;
+        assert_eq!(page.contains("only a dry run of its input"), !is_known, "{page}");
+        assert_eq!(page.contains("cannot rule out a schedule"), !is_known, "{page}");
+    }
+}
+
+/// `Reader` needs `Shop` if `is_needed`.
+fn shop_and_reader(is_needed: bool) -> Fixture {
+    let fixture = Fixture::new();
+    deploy(&fixture, "Shop", T - DAY, &json!({}));
+    deploy(&fixture, "Reader", T - DAY, &json!({"QueueUrl": is_needed.then(|| queue_url("Shop"))}));
+    fixture
+}
+
+fn teardown_of_shop() -> Value {
+    json!({"stack": "Shop", "confirm": "Shop"})
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_needed_stack_is_not_said_to_stay() {
+    for is_needed in [true, false] {
+        let fixture = shop_and_reader(is_needed);
+        let added = add(&fixture, &teardown_of_shop()).await;
+        assert_eq!(added.contains("only a dry run of its input"), is_needed, "{added}");
+        assert_eq!(added.contains("may stay: "), is_needed, "{added}");
+        let said = forecast(&fixture, "stacks").await;
+        assert_eq!(said["Shop"] == Next::Unknown, is_needed, "{said:?}");
+        assert_eq!(said["Shop"].deletes_at().is_some(), !is_needed, "{said:?}");
+        assert_eq!(forecast_of_one(&fixture, "stacks", "Shop").await["Shop"], said["Shop"]);
+        assert!(matches!(said["Reader"], Next::Stays { .. }), "{said:?}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_date_stands_only_if_no_teardown_can_come_before_it() {
+    for (age, is_known) in [("5d", false), ("1h", true)] {
+        let fixture = shop_and_reader(true);
+        let mut earlier = nightly(&sweep(json!({"names": ["*"], "olderThan": age})));
+        earlier.name = "earlier".into();
+        earlier.definition.expression = "cron(0 20 * * ? *)".into();
+        fixture.schedule([earlier, nightly(&teardown_of_shop())]);
+        let said = forecast(&fixture, "stacks").await;
+        assert!(said["Reader"].deletes_at().is_some(), "{said:?}");
+        let expected = if is_known { &said["Reader"] } else { &Next::Unknown };
+        assert_eq!(&said["Shop"], expected);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn no_field_of_a_schedule_overrides_a_keep_or_a_guardrail() {
+    for field in ["retainResources", "confirmResources", "goesWith"] {
+        let mut input = teardown_of_shop();
+        input[field] = json!(["Jobs"]);
+        let fixture = shop_and_reader(false);
+        keep(&fixture, "Shop", T + DAY);
+        let added = add(&fixture, &input).await;
+        assert!(added.contains("no stack") && added.contains(" stays: "), "{added}");
+        assert_eq!(forecast(&fixture, "stacks").await["Shop"].deletes_at(), Some(TONIGHT + DAY));
+
+        deploy(&fixture, "Shop", T - DAY, &json!({"Tags": [{"Key": "ebb:protect", "Value": "true"}]}));
+        let said = forecast(&fixture, "stacks").await;
+        assert!(matches!(said["Shop"], Next::Stays { is_problem: false, .. }), "{said:?}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_saved_nested_stack_is_not_said_to_stay_if_a_schedule_tears_it_down() {
+    for (nested, is_allowed, is_known) in [("Shop~Store", true, false), ("Shop~Store", false, true), ("Shop~Other", true, true)] {
+        let fixture = Fixture::new();
+        let mut saved = table("Shop", "store", T - DAY);
+        saved["id"] = "Shop/Store".into();
+        saved["type"] = "AWS::CloudFormation::Stack".into();
+        saved["cause"] = "retainResources".into();
+        leave(&fixture, "Shop", &[saved, table("Shop", "orders", T - DAY)]);
+        deploy(&fixture, "Shop~Store", T - DAY, &json!({}));
+        let added = add(&fixture, &json!({"stack": nested, "confirm": nested, "allowNestedChild": is_allowed})).await;
+        assert_eq!(added.contains("even if someone saves that nested stack"), is_allowed, "{added}");
+
+        let said = forecast(&fixture, "leftovers").await;
+        assert_eq!(said["store"] == Next::Unknown, !is_known, "{said:?}");
+        assert!(matches!(said["orders"], Next::Stays { .. }), "{said:?}");
+    }
+}

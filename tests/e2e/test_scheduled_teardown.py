@@ -1,0 +1,77 @@
+"""What the command says of things that a scheduled teardown deletes, although a sweep would not. The tests of functions/console have the rule."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+
+from app import REGION, App
+from emulator import Emulator, seed
+
+
+@pytest.fixture(scope="module")
+def app():
+    with Emulator(iam=True, wait_scale=0.02) as emulator:
+        yield App.with_its_own_rights(emulator)
+
+
+def add(ebb, folder, name, stack, **fields):
+    request = folder / "request.json"
+    request.write_text(json.dumps({"stack": stack, "confirm": stack, **fields}))
+    added = ebb("schedule", "add", name, "--input", str(request), "--when", "rate(1 day)", "--yes")
+    assert added.code == 0, added
+    return added.out + added.err
+
+
+def test_the_list_does_not_say_never_of_what_the_schedule_deletes(app, ebb, tmp_path):
+    stack = seed.StackBuilder(app.emulator, "Shop")
+    seed.table(stack, "Orders")
+    stack.write()
+    assert ebb("destroy", "Shop", "--retain-resource", "Orders", "--yes").code == 0
+    app.wait_for_keepers()
+    assert "never: it is saved" in ebb("leftovers", "Shop").out
+
+    add(ebb, tmp_path, "orders", stack="Shop", onlyLeftovers=True, deleteData=True, confirmResources=["Orders"])
+    for shown in (ebb("leftovers", "Shop"), ebb("leftovers")):
+        assert "not known" in shown.out and "never: it is saved" not in shown.out, shown
+        assert "schedule orders may delete more" in shown.out + shown.err, shown
+
+    app.emulator.wait(app.emulator.fire_schedule("orders", "ebb"))
+    assert stack.survivors() == []
+
+
+def test_the_list_gives_no_later_date_for_a_stack_whose_table_a_kept_neighbour_may_read(app, ebb, tmp_path):
+    data, reader = seed.StackBuilder(app.emulator, "Data"), seed.StackBuilder(app.emulator, "Reader")
+    seed.table(data, "Orders")
+    seed.table(data, "Carts")
+    data.write()
+    seed.role(reader, "Role")
+    seed.policy(reader, "Policy", "Role", ["dynamodb:GetItem"], data.arn("Orders"))
+    reader.write()
+    assert ebb("keep", "Reader", "--for", "30d").code == 0
+
+    assert "only a dry run of its input" in add(ebb, tmp_path, "data", stack="Data")
+    shown = ebb("list", "Data")
+    assert "is not known" in shown.out and "teardown starts" not in shown.out, shown
+    app.emulator.wait(app.emulator.fire_schedule("data", "ebb"))
+    assert data.survivors() == ["Orders"]
+
+
+def test_a_schedule_deletes_a_saved_nested_stack_but_no_data_that_is_saved_itself(app, ebb, tmp_path):
+    parent, child = seed.StackBuilder(app.emulator, "Site"), seed.StackBuilder(app.emulator, "Site-Store")
+    seed.table(child, "Orders")
+    seed.table(child, "Carts")
+    child.name = "Site~Store"
+    child.write(parentStack="Site", parentLogicalId="Store", parentRegion=REGION)
+    parent.add("Store", "AWS::CloudFormation::Stack", f"arn:cdkd-local:{REGION}:000000000000:nested-stack/Site/Store", {})
+    parent.write()
+    assert "save the data itself" in add(ebb, tmp_path, "store", stack=child.name, allowNestedChild=True)
+    assert ebb("retain", "Site", "Site~Store/Orders").code == 0
+    assert ebb("destroy", "Site", "--retain-resource", "Store", "--yes").code == 0
+    app.wait_for_keepers()
+
+    for shown in (ebb("leftovers", "Site"), ebb("list", "Site*")):
+        assert "not known" in shown.out and "schedule store may delete more" in shown.out + shown.err, shown
+    app.emulator.wait(app.emulator.fire_schedule("store", "ebb"))
+    assert child.survivors() == ["Orders"]
