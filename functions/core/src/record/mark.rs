@@ -37,7 +37,7 @@ use crate::record::same::{Known, Sameness};
 use crate::{CallbackContext, Node, ProvisionedBy, RequestOption, Row, Run, StackKey, TaskResult, root_of};
 
 pub const MARK_VERSION: u64 = 4;
-/// The reason of a request, also in version 1.
+/// The `why` of an entry for `retainResources`. Do not reword it: in a mark of version 1, only this text identifies such an entry.
 const REQUESTED: &str = "retainResources named it";
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -54,7 +54,7 @@ pub enum HolderKind {
     Request,
     /// Someone has dismissed the marked resource in a list of leftovers.
     Dismissal,
-    /// A resource that stays, and whose data is deleted with it.
+    /// A resource whose data needs the marked one, such as a retained table in the mark of its key. Its data is deleted with it.
     Resource,
     /// A resource of a stack that is gone. It stays, and does not work without the marked one.
     Dependent,
@@ -100,7 +100,7 @@ pub struct Holder {
     pub is_inside: bool,
     /// In the mark of an alias: the ID of the key that had the alias, once a teardown has seen it.
     pub key: Option<String>,
-    /// In the mark of an alias: the regions in which it may mean one. Empty before version 4.
+    /// In the mark of an alias: the regions in which the holder may use an alias of that name. Empty before version 4.
     alias_regions: BTreeSet<String>,
     /// The type of the resource that it needs. `None` for a key, and before version 4.
     marked_type: Option<String>,
@@ -282,7 +282,7 @@ impl Holder {
         self.addressed().filter(|_| ends_with_it && self.region == region)
     }
 
-    /// Whether it is this resource of the run, and its data is deleted with it.
+    /// Whether the holder is the resource `node`, and leaves no data behind that would still need the marked resource.
     pub fn ends_with(&self, run: &Run, node: &Node) -> bool {
         self.kind == HolderKind::Resource
             && self.id == node.id
@@ -322,7 +322,7 @@ impl Holder {
     /// Identifies this entry in [`Gone`]. One run gives a holder the same fingerprint in all marks, so one answer of AWS ends the
     /// entry in all of them.
     fn fingerprint(&self) -> String {
-        // A database can be gone while its snapshot is not.
+        // `kind` and `found_as` count, because the entry for a database can end while that for its snapshot does not.
         let which = json!([
             self.kind,
             self.found_as,

@@ -1,6 +1,6 @@
-//! Tells the keys of Ebb's stacks from those that AWS manages, among the keys that only `observedProperties` name. The ARN of
-//! `aws/rds` looks like that of any other key, so only a state or a list that has a key shows that it needs a mark. While Ebb
-//! cannot read one of them, every such key gets a mark.
+//! Decides whether a key that only `observedProperties` name needs a mark. A key that AWS manages, such as `aws/rds`, needs none,
+//! but its ARN looks like any other. So Ebb marks only a key that a state or a list has. While it cannot read all states and
+//! lists, it marks every such key.
 
 use std::collections::BTreeSet;
 

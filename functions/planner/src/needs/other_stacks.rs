@@ -16,7 +16,7 @@ use ebb_store::{IndexedState, marks, retained, saved_rows, try_at_once};
 
 use crate::neighbours::{Neighbourhood, Others};
 
-/// An entry for the mark `path`. If it cannot be written, Ebb must not forget the run's resource `id`.
+/// An entry for the mark `path`. If it cannot be written, the run's resource `id` must stay in its state or list.
 pub(crate) struct MarkEntry {
     pub(crate) id: String,
     pub(crate) path: String,
@@ -55,7 +55,8 @@ async fn prune(at: Neighbourhood<'_>, paths: Vec<&str>) -> Result<()> {
     if paths.is_empty() {
         return Ok(());
     }
-    // A teardown writes its list before it deletes its state, so this order misses none that began before this run.
+    // Read the states first. A teardown writes its list before it deletes its state, so a stack that is deleted meanwhile appears
+    // in one of the two.
     let states = at.index.stacks(at.bucket, &at.run.prefix).await?;
     let lists = at.index.leftovers.all(at.bucket, &at.run.prefix).await?;
     let mut stacks: BTreeSet<&str> = states.iter().map(|state| state.listed.stack.as_str()).collect();

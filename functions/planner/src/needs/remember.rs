@@ -26,9 +26,10 @@ type Unmarked = BTreeMap<String, String>;
 /// The kind of these warnings.
 const UNMARKED: WarningKind = WarningKind::LostData;
 
-/// For a sweep: marks all that the first record of a list shows. It reads from `at.bucket`, which may remember what it has read, and
-/// writes to `bucket`. Afterwards the record has only those entries as `adopted` that may leave the list, and its `traces.marks`
-/// has the marks that name the entries. Returns warnings.
+/// For a sweep of leftovers: marks what the entries of one list need, and notes the paths of those marks in `traces.marks`. An
+/// entry that a stack has adopted stays in the list if its marks cannot be written. Returns warnings.
+///
+/// It reads from `at.bucket`, which may answer from its memory, and writes to `bucket`.
 pub(crate) async fn of_list(
     at: Neighbourhood<'_>,
     others: &Others,
@@ -62,7 +63,7 @@ pub(crate) async fn of_neighbours(at: Neighbourhood<'_>, record: &mut RunRecord,
     Ok(())
 }
 
-/// For a run with `onlyLeftovers`: marks what stays with the entries that it would remove as adopted.
+/// For a run with `onlyLeftovers`: marks what the leftovers need that a stack has adopted, before their entries leave the list.
 pub(crate) async fn of_adoptions(at: Neighbourhood<'_>, record: &mut RunRecord, graph: &Graph) -> Result<()> {
     if at.run.dry_run {
         return Ok(());

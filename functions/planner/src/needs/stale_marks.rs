@@ -14,7 +14,8 @@ use ebb_core::stays::marks::{key_marks, some_to_ask};
 use ebb_core::{Bucket, Code, Fate, Graph, Node, ResourceRecord, Result, Retention, RunRecord, Status, Task, TaskMode};
 use ebb_store::{marks, retained, try_at_once};
 
-/// For how many resources a run asks, and in how many marks of each. Their keys have to fit into the payload of a wave.
+/// A run checks at most this many marked resources, and this many marks of each, because the paths of the marks have to fit into
+/// the payload of a wave.
 const MOST_RESOURCES: usize = 10;
 const MOST_MARKS: usize = 6;
 
@@ -68,7 +69,7 @@ pub(crate) fn add_marks(tasks: &mut [Task], record: &RunRecord, graph: &Graph) {
 }
 
 fn add_marks_of_states(tasks: &mut [Task], record: &RunRecord, graph: &Graph) {
-    // A dry run removes nothing from a mark. If it asked again after beginning again, it would never end.
+    // Ask only in the first wave. A dry run removes no holder that is gone, so it would find that again after each restart.
     for task in tasks.iter_mut().filter(|task| record.wave == 1 && task.mode == TaskMode::CheckRetained) {
         let is_chosen = |node: &Node| node.fate.is_retained_by_request() && record.traces.marked.contains(&node.id);
         let may_be_marked = |node: &Node| is_asked_for(node) || node.fate.is_deleted() || is_chosen(node);

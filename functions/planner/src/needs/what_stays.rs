@@ -88,7 +88,7 @@ async fn mark_for_orphans(
     kms_keys::add(at, graph, &orphans, orphan_key_holders(record, states.into_iter())).await?;
     let holders = candidates::key_holders(record, records);
     if !holders.is_empty() {
-        // A candidate without a record can have the key of the resource that has replaced it.
+        // Without a record of an earlier resource, Ebb assumes the key of its replacement. So the stack's own rows count, too.
         kms_keys::add(at, graph, &[graph.nodes(), &orphans, &gone].concat(), holders).await?;
     }
     other_stacks::write_for_orphans(at, orphans, &of_stack).await

@@ -14,7 +14,8 @@ use crate::record::same::{Known, Likeness, Sameness, main_type};
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum About {
     It,
-    /// A resource with its name, which may have been restored before the choice. Only its age in AWS tells.
+    /// A resource with the chosen name and another unique ID. Someone may have restored it before the choice, which only its date in
+    /// AWS can rule out.
     MaybeRestored,
     /// A resource with its name and another unique ID.
     Namesake,
@@ -90,7 +91,8 @@ impl Holder {
     }
 
     /// Whether it is a choice that has nothing to do with this resource, although both have the same mark: the resource has another
-    /// parent, or AWS has given the name to a new one. Only a worker can tell that [by its age](super::namesakes).
+    /// parent or another unique ID. For data that may have been restored, the answer is no, and a worker
+    /// [compares dates](super::namesakes).
     #[doc(hidden)]
     pub fn is_about_another(&self, row: &Row, region: &str) -> bool {
         match self.about(&Known::of_row(row, region)) {

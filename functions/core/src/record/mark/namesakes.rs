@@ -1,4 +1,4 @@
-//! Tells the resource that a person has chosen to retain from a later one with its name, by their dates.
+//! Compares dates to find out whether a choice is for the resource that has its name today, or for an earlier one.
 //!
 //! For example, someone deletes a table by hand, dismisses its entry, and deploys again. AWS dates the new table after the last
 //! write of the mark, so the dismissal was not about this table.
@@ -22,13 +22,13 @@ impl Row {
         if !can_be_dated || !ebb_types::parts::is_store(name) || Remnant::has_unique_id(name) {
             return None;
         }
-        // Only for a leftover does the provider read the date of a log group with one of AWS's names.
+        // The row passes as a leftover, because only then does the provider date a log group that AWS has named.
         Some(Row { remnant: Some(Remnant::leftover(&self.logical_id, 0, Proof::NotNeeded)), ..self.clone() })
     }
 }
 
 impl Node {
-    /// Whether it stays for a choice that AWS may show to be older than the resource.
+    /// Whether an earlier choice retains it, and AWS can date it. If it turns out to be newer than the choice, that does not apply.
     #[doc(hidden)]
     pub fn may_be_newer_than_choice(&self) -> bool {
         self.is_adopted_after_choice() && self.row.to_date().is_some()

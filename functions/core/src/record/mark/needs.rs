@@ -6,7 +6,8 @@
 //!
 //! An entry stays while AWS does not answer, and while the run that wrote it is not over. A `Table` that a later stack records as
 //! a `GlobalTable` is the same resource. The final snapshots of two deployments are not, so each key stays only for its own. If
-//! Ebb cannot tell whether an entry means a resource, the marked one stays. A run that deletes both deletes the marked one last.
+//! Ebb cannot tell whether an entry means a resource, the marked one stays. A run that deletes the holder and the marked
+//! resource deletes the holder first.
 
 use std::borrow::Cow;
 use std::collections::BTreeSet;
@@ -33,7 +34,7 @@ pub(super) enum FoundAs {
     Copy,
     /// A resource that stays, and whose replicas or backups can outlive it.
     Outlived,
-    /// Data of a stack that is deployed.
+    /// Data of a stack that is deployed. In a choice, it says that someone saved the data while a state recorded it.
     Deployed,
     /// A resource that a stack has adopted, and that needs the marked one only to continue working.
     InUse,
@@ -65,7 +66,8 @@ pub(super) fn replica_regions(row: &Row, region: &str) -> BTreeSet<String> {
 }
 
 impl Mark {
-    /// Lets the entries count that have waited for the dismissal of `entry` in the list `list`.
+    /// Clears `awaits_dismissal` wherever the holder may be the leftover `entry` of `list`, because someone has now saved or
+    /// dismissed that leftover.
     #[doc(hidden)]
     pub fn note_dismissal(&mut self, entry: &Entry, list: &StackKey) {
         for mut holder in std::mem::take(&mut self.holders) {
@@ -117,8 +119,8 @@ impl Holder {
         Holder { key: None, alias_regions: BTreeSet::new(), ..self }
     }
 
-    /// Whether its new data may get the key that its alias means then. Databases and volumes resolve an alias once, but S3, for
-    /// example, does so with each write: <https://docs.aws.amazon.com/AmazonS3/latest/API/API_ServerSideEncryptionByDefault.html>
+    /// Whether the holder looks its alias up with each write, and so also needs a key that the alias gets later. Databases and volumes
+    /// resolve an alias once, but S3 does not: <https://docs.aws.amazon.com/AmazonS3/latest/API/API_ServerSideEncryptionByDefault.html>
     #[doc(hidden)]
     pub fn follows_alias(&self) -> bool {
         !ebb_types::copies::share_key_with(&self.resource_type) && !ebb_types::copies::is_copy(&self.resource_type)
@@ -290,7 +292,7 @@ impl Holder {
             (Some((own, of_source)), _) => *own == of_source.value,
             _ if self.found_as == FoundAs::Outlived => copy.run_id >= self.run_id,
             (_, Some(first)) => (first..=&self.run_id).contains(&&copy.run_id),
-            // Version 3 has only the last of the runs that wrote the entry.
+            // Version 3 stores only the last run that wrote the entry, so the copy of an earlier run may or may not be its own.
             (_, None) if copy.run_id < self.run_id => return Sameness::Unknown,
             (_, None) => copy.run_id == self.run_id,
         };
@@ -307,7 +309,7 @@ impl Holder {
         (!self.identities.is_empty() && self.identities == identity_hashes(&row, &self.region)).then_some(row)
     }
 
-    /// The stack whose teardown would list it. `None` before version 3.
+    /// The stack whose list of leftovers has the holder, or would get it in a teardown. `None` before version 3.
     #[doc(hidden)]
     pub fn stack(&self) -> Option<StackKey> {
         Some(StackKey::new(self.prefix.as_ref()?, self.list.as_ref()?, &self.region))

@@ -64,7 +64,8 @@ impl Holder {
         [&self.region].into_iter().chain(&self.replicas).map(String::as_str).collect()
     }
 
-    /// Whether it may be data in the mark of a key, and so stands for the copies of that data, too.
+    /// Whether the holder is data, and the marked resource may be its key. The entry then also stands for that data's snapshots and
+    /// backups.
     pub(crate) fn may_need_a_key(&self) -> bool {
         self.is_resource() && self.kind != HolderKind::Dependent && self.marked_type.is_none()
     }

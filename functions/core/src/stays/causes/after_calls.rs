@@ -4,8 +4,8 @@ use super::plan_state::PlanState;
 use crate::record::leftovers::WhyLogsStay;
 use crate::{Code, ResourceRecord, RunRecord, Status, TaskOutcome, TaskResult, WarningKind};
 
-/// Retains a remnant that its provider has skipped. As in cdkd, a signal receiver that Ebb must not delete, and a request that
-/// Cloud Control has forgotten, are only named, and do not block the delete of the state. Returns whether it is such a remnant.
+/// Retains two kinds of remnants if their provider skips them: cdkd's stack for `cfn-signal`, and a create request that Cloud
+/// Control has forgotten. Like cdkd, Ebb warns, and still deletes the state. Returns whether the node is such a remnant.
 pub(crate) fn retain_skipped_remnant(state: &mut PlanState<'_>, node: usize, result: &TaskResult) -> bool {
     let resource_type = state.graph.nodes()[node].row.resource_type.as_str();
     if result.outcome != TaskOutcome::Skipped || ![ebb_types::SIGNAL_RECEIVER, ebb_types::PENDING_CREATE].contains(&resource_type)

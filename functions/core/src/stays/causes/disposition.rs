@@ -114,7 +114,7 @@ fn staying(nodes: &[Node], run: &Run, released: &[usize], chosen: &Reasons) -> V
         _ => (stay.node, Retention::With(nodes[stay.with].id.clone())),
     };
     let mut stays = walk(&links, &survivors, Effect::Fate, |_| true);
-    // `spare_contents` decides about the handlers of what an earlier choice retains, because a confirmation can let one run.
+    // Leave the handlers that could empty the data of an earlier choice to `spare_contents`, which lets a confirmed handler run.
     let is_chosen = |node: &Node| matches!(node.fate, Fate::Retain(Retention::Marked(_))) && chosen.contains_key(&node.id);
     stays.retain(|stay| stay.link != Link::MayEmpty || !is_chosen(&nodes[stay.with]));
     let mut staying: Vec<(usize, Retention)> = stays.into_iter().map(with).collect();

@@ -37,7 +37,8 @@ pub(crate) fn apply(state: &mut PlanState<'_>, asked: u64, results: &[TaskResult
     }
     let mut has_retained = false;
     for (id, found) in state.record.traces.key_uses.clone() {
-        // The answer for a shared key counts once the other stack has given it up.
+        // The run does not delete a key that another stack records, too. AWS's answer is stored, in case that record is removed
+        // during the run.
         let Some(key) = position(state, &id).filter(|&key| !is_shared(state, key)) else { continue };
         if state.status(key) == Some(Status::Waiting) {
             has_retained |= retain(state, key, &found);
@@ -63,7 +64,7 @@ fn position(state: &PlanState<'_>, id: &str) -> Option<usize> {
 fn outliving_data(state: &PlanState<'_>, key: usize) -> Option<KeyUse> {
     let holds = &state.record.traces.listed.holds;
     for (n, data) in state.graph.nodes().iter().enumerate() {
-        // The rule for leftovers decides about one that stays or is gone.
+        // A run for leftovers skips data that already stays or is gone: `leftovers::settle` decides about its key.
         let is_decided = state.record.run.is_of_leftovers() && state.status(n) != Some(Status::Waiting);
         if is_decided || !holds.get(&data.id).is_some_and(|held| held.contains(state.id(key))) {
             continue;

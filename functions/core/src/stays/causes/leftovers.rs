@@ -1,5 +1,5 @@
-//! A teardown with `onlyLeftovers` refuses nothing. What would refuse another teardown only lets that one leftover stay. Such a
-//! leftover is a survivor, and the table of what stays says what stays with it.
+//! In a run with `onlyLeftovers`, a check such as that for deletion protection does not refuse the run. Only that one leftover
+//! stays, together with what it needs according to `stays::rule`.
 //!
 //! For example, a list has a table with deletion protection, its key, and a log group. The table and the key stay in the list,
 //! and the log group is deleted.
@@ -139,7 +139,7 @@ fn causes(state: &PlanState<'_>, node: usize) -> Vec<Cause> {
         Some(code) => causes_of(code),
         None => &[],
     };
-    // During the time to undo, a leftover retains all that it retained while a state used it.
+    // For the period of `olderThan` after a stack has last used it, a leftover still retains all that it needs to work.
     let is_used = row.needs_outside || entry(state, node).is_some_and(|entry| entry.was_used_lately(&state.record.run));
     own.iter().copied().chain(is_used.then_some(Cause::Neighbour)).chain([Cause::Policy]).collect()
 }
@@ -234,7 +234,7 @@ pub(crate) fn staying_with(
     // A cluster without instances serves no one, whatever it stays for.
     staying.extend(state.links.from(node, Link::Member).into_iter().map(|member| (member, None)));
     staying.extend(super::key_uses::needed_aliases(state, node).into_iter().map(|alias| (alias, None)));
-    // A part without a row, which Ebb cannot delete by itself, goes with its whole.
+    // A part that Ebb cannot delete by itself does not retain the resource that it belongs to, because AWS deletes it with that.
     let (id, listed) = (state.id(node), &state.record.traces.listed);
     let goes_with_whole = row.has_reason(Code::MissingAddress) || row.has_reason(Code::Unproven);
     let held = listed.holds.get(id).into_iter().flatten().filter(|held| !(goes_with_whole && listed.is_part(id, held)));

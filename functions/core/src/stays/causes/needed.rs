@@ -63,7 +63,8 @@ pub fn retain_for_others(record: &mut RunRecord, graph: &Graph, needed: &BTreeMa
         ending.give(record, id, why);
         staying.push((NeededSurvivor { survivor: Survivor { node, cause }, why }, ending));
     }
-    // A record in the state is better than a leftover, so what stays in the state comes first.
+    // What stays in the state comes first. A resource that is needed both by that and by a retained one then stays in the state,
+    // too, and does not become a leftover.
     staying.sort_by_key(|(_, ending)| *ending != Ending::OCCUPIED);
     // Only the first wave of a run asks whether retained resources still exist.
     let asks = !staying.is_empty() && record.step == 0;

@@ -14,7 +14,8 @@ pub(crate) fn apply(state: &mut PlanState<'_>, asked: u64, results: &[TaskResult
     state.record.traces.other_copies.extend(answers.filter_map(|result| Some((result.id.clone(), result.other_copies?))));
     let mut has_retained = false;
     for (id, found) in state.record.traces.other_copies.clone() {
-        // The answer for a shared resource counts once the other stack has given it up.
+        // The run does not delete data that another stack records, too. AWS's answer is stored, in case that record is removed
+        // during the run.
         if let Some(data) = state.graph.nodes().iter().position(|node| node.id == id).filter(|&data| !is_shared(state, data)) {
             has_retained |= retain_keys(state, data, found);
         }

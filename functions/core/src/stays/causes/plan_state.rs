@@ -56,7 +56,7 @@ impl<'a> PlanState<'a> {
         let is_in_use = self.row(node).and_then(|row| row.callback_context.error.as_ref()).is_some_and(|error| error.in_use);
         let timeout = |own| if is_in_use { given.while_in_use(resource_type, own) } else { given.of(resource_type, own) };
         let own = timeout(self.critical_path.timeout(node));
-        // The worker ends the wait for blockers, and the delete itself comes after it.
+        // A delete that has waited for blockers gets the time of that wait on top of its own.
         let has_waited = self.row(node).and_then(|row| row.callback_context.blockers.as_ref()).is_some_and(|done| done.waited);
         if has_waited { own + timeout(LONGEST_WAIT) } else { own }
     }

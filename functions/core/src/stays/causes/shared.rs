@@ -33,7 +33,7 @@ pub fn share(record: &mut RunRecord, graph: &Graph, critical_path: &CriticalPath
     }
     let is_recorded = |&node: &usize| is_shared(&state, node) && found.contains_key(state.id(node));
     let shared: Vec<usize> = graph.by_id().iter().copied().filter(is_recorded).collect();
-    // What is retained anyway is never given up, but the other stack continues to use it.
+    // A resource that is retained for another cause is not handed over. But the other stack uses it, so what it needs stays, too.
     let is_retained = |&node: &usize| state.row(node).is_some_and(|row| row.is_retained() && row.shared.is_none());
     let retained: Vec<usize> = graph.by_id().iter().copied().filter(is_retained).collect();
     shared.iter().for_each(|&whole| hand_over_parts(&mut state, whole));
