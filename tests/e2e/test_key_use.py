@@ -7,6 +7,7 @@ import pytest
 from app import App, outcome
 from emulator import Emulator, seed
 from encrypted import database, volume
+from linked_stacks import encrypted_table
 from outcomes import DELETED
 
 TIDY = {"onlyLeftovers": True, "deleteData": True, "deleteRetained": True}
@@ -77,3 +78,17 @@ def test_a_role_that_may_list_nothing_deletes_a_key_and_a_queue_without_a_warnin
     ended = app.tear_down("Older")
     app.emulator.remove_faults()
     assert (outcome(ended), stack.survivors()) == (DELETED, []) and "encrypt" not in str(ended)
+
+
+def test_a_table_that_aws_does_not_delete_has_the_key_that_it_names_by_an_alias(app, name):
+    stack = seed.StackBuilder(app.emulator, name("Shop"))
+    seed.key_alias(stack, "Alias", seed.key(stack, "Key"))
+    encrypted_table(stack, stack.physical("Alias"))
+    stack.write()
+    app.emulator.add_faults({"service": "dynamodb", "action": "DeleteTable", "code": "AccessDeniedException", "forever": True})
+    try:
+        assert outcome(app.tear_down(stack.name)) != DELETED
+    finally:
+        app.emulator.remove_faults()
+    assert enabled(stack) == ["Key"] and stack.survivors() == ["Key", "Alias", "Orders"]
+    assert outcome(app.tear_down(stack.name)) == DELETED and stack.survivors() == []

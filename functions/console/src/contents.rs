@@ -8,7 +8,7 @@ use ebb_core::cdkd::state::Journal;
 use ebb_core::record::mark::Gone;
 use ebb_core::request::{label, short_id};
 use ebb_core::stays::neighbours::Tie;
-use ebb_core::stays::rule::graph_with_handler_needs;
+use ebb_core::stays::rule::graph_with_named_needs;
 use ebb_core::sweep::Tree;
 use ebb_core::teardown::effects::functions_with_interfaces;
 use ebb_core::{CriticalPath, Graph, Node, Run, StateDoc};
@@ -102,7 +102,7 @@ impl Contents {
             with_data: deleted.into_iter().filter(can_have_data).map(named).collect(),
             retained: retained.into_iter().map(named).collect(),
             too_new: docs.iter().find_map(|(_, doc)| deps.guardrails.schemas.why_not("its state", doc.newer_schema())),
-            time: Graph::build(nodes).map(|graph| usual_time(&graph_with_handler_needs(graph, &stack.region), deps)),
+            time: Graph::build(nodes).map(|graph| usual_time(&graph_with_named_needs(graph, &stack.region), deps)),
             docs,
         })
     }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use ebb_core::stays::leftovers;
 use ebb_core::stays::marks::graph_with_holders;
-use ebb_core::stays::rule::graph_with_handler_needs;
+use ebb_core::stays::rule::graph_with_named_needs;
 use ebb_core::teardown::plan::disposition;
 use ebb_core::{Graph, Node, Result, RunRecord, StateDoc};
 use ebb_store::reconcile::Files;
@@ -15,9 +15,9 @@ pub(crate) fn states(files: &Files) -> BTreeMap<&str, &StateDoc> {
     files.all().map(|file| (file.key.stack.as_str(), &file.doc)).collect()
 }
 
-/// Adds what data needs by a mark, and then what handlers work with, which gives way to every other order.
+/// Adds what data needs by a mark, and then what data and handlers name, which gives way to every other order.
 pub(crate) fn with_all_needs(graph: Graph, record: &RunRecord) -> Result<Graph> {
-    Ok(graph_with_handler_needs(graph_with_holders(graph, record)?, &record.run.region))
+    Ok(graph_with_named_needs(graph_with_holders(graph, record)?, &record.run.region))
 }
 
 /// The graph of the resources that the run has not deleted yet. `files` must match the record.

@@ -152,7 +152,7 @@ pub async fn graph(bucket: &dyn Bucket, record: &RunRecord) -> Option<Graph> {
     }
     ebb_core::teardown::plan::disposition::restore(&mut nodes, record);
     let graph = Graph::build(nodes).ok()?;
-    Some(ebb_core::stays::rule::graph_with_handler_needs(graph, &record.run.region))
+    Some(ebb_core::stays::rule::graph_with_named_needs(graph, &record.run.region))
 }
 
 /// Reads the part of a state that `span` describes. `None` if the state was changed or deleted.

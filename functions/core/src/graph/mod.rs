@@ -7,7 +7,7 @@ mod depends_on;
 mod execution_roles;
 pub mod fate;
 pub mod final_snapshot;
-mod handler_needs;
+mod late_needs;
 mod log_order;
 pub(crate) mod log_writers;
 mod references;

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_core::request::label::{Named, ShortNames};
 use ebb_core::stays::neighbours::{Seen, Tie, fillers, names_of_others, sharers};
-use ebb_core::stays::rule::graph_with_handler_needs;
+use ebb_core::stays::rule::graph_with_named_needs;
 use ebb_core::sweep::select::Forecast;
 use ebb_core::sweep::waiting::{Claim, Prospect, is_picked_in_time};
 use ebb_core::sweep::{BucketLocation, Location, Losses, Sweep, Tree, is_cut, losses, lost_data};
@@ -109,7 +109,7 @@ impl Candidates<'_> {
             strays: survey.remains.stray_stacks.iter().cloned().collect(),
         };
         let resources = survey.files.values().map(|file| file.doc.resource_count()).sum();
-        let graph = graph_with_handler_needs(survey.graph, &run.region);
+        let graph = graph_with_named_needs(survey.graph, &run.region);
         let forecast =
             Forecast { resources, waves: graph.waves(|_| true).len(), seconds: usual_seconds(&graph, &run, self.deps).await };
         Ok(Checked { forecast, ties, inside })

@@ -24,14 +24,8 @@ const FUNCTION: &str = "AWS::Lambda::Function";
 const GROUP: &str = "AWS::EC2::SecurityGroup";
 const ROLE: &str = "AWS::IAM::Role";
 
-/// The graph in which each custom resource also needs what its handler works with.
-pub fn graph_with_handler_needs(mut graph: Graph, region: &str) -> Graph {
-    let edges = edges(&graph, region);
-    graph.add_handler_needs(edges);
-    graph
-}
-
-fn edges(graph: &Graph, region: &str) -> Vec<(usize, usize)> {
+/// Each edge leads from a custom resource to something that its handler works with.
+pub(super) fn edges(graph: &Graph, region: &str) -> Vec<(usize, usize)> {
     let links = Links::of(graph, region);
     let own = OwnNames::of(graph);
     let mut known_steps = BTreeMap::new();

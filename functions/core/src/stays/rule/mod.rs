@@ -18,6 +18,7 @@ mod handlers;
 mod keys;
 mod links;
 mod network;
+mod order;
 mod other_copies;
 pub(crate) mod references;
 mod retain;
@@ -32,13 +33,13 @@ pub use emptied_elsewhere::emptied_by_helper;
 #[doc(hidden)]
 pub use emptied_elsewhere::{EmptiedElsewhere, emptied_elsewhere};
 pub(crate) use emptiers::{emptiers, emptiers_among};
-#[doc(hidden)]
-pub use handlers::graph_with_handler_needs;
 pub(crate) use keys::{add_to_keys, key_id, keys_named_by, why_copy_stays};
 #[doc(hidden)]
 pub use keys::{aliases, keys_of_deleted_databases, orphan_key_holders, unwritten_key_holders, written_key_holders};
 pub use keys::{data_holders, key_holders, own_keys};
 pub(crate) use links::{ATTACHMENT, Link, Links, SECRET};
+#[doc(hidden)]
+pub use order::graph_with_named_needs;
 #[doc(hidden)]
 pub use other_copies::other_copy_holders;
 pub(crate) use other_copies::{asks_for_copies, keys_of_copies};

@@ -5,6 +5,7 @@ mod admitted;
 mod contents;
 mod items;
 mod logins;
+mod order;
 mod replicas;
 mod writers;
 
