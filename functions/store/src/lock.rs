@@ -13,6 +13,7 @@ use ebb_core::lock::{
     Renewed, fence,
 };
 use ebb_core::{Bucket, BucketError, Clock, Millis, Result, Run, RunError, RunResult, StackKey};
+pub(crate) use foreign::is_held;
 #[doc(hidden)]
 pub use foreign::{in_the_way, locked_parent};
 pub(crate) use tree::with_journals;

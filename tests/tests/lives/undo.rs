@@ -98,7 +98,12 @@ fn it_waits_for_a_deployment_that_succeeds_after_the_import() {
     push(&mut story, "Preview1", &[&orders, &table("Control")]);
     story.begin_deployment("Preview1");
     is_refused(&mut story, "Preview1", &["Orders"], "has the lock");
+    // The lock expires, but its holder has just written an event.
+    story.pass_days(1);
+    story.record_push("Preview1", "killed-in-data");
+    is_refused(&mut story, "Preview1", &["Orders"], "has the lock");
     story.end_deployment("Preview1");
+    push(&mut story, "Preview1", &[&orders, &table("Control")]);
     is_refused(&mut story, "Preview1", &["Orders", "Control"], "is not saved");
     let answer = story.undo("Preview1", &["Orders"]);
     assert!(answer.is_undone && answer.data[0].next_teardown.contains("retains it by its DeletionPolicy"), "{story}");

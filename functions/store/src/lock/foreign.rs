@@ -46,6 +46,11 @@ pub async fn locked_parent(
     Ok(None)
 }
 
+/// Whether the lock of this one stack would refuse a teardown.
+pub(crate) async fn is_held(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey) -> Result<bool, BucketError> {
+    Ok(contention(bucket, clock, key, any).await?.is_some())
+}
+
 fn any(_: &LockInfo) -> bool {
     true
 }

@@ -4,12 +4,11 @@ use std::collections::BTreeSet;
 
 use ebb_core::base::nesting;
 use ebb_core::cdkd::history::{PastRun, StateNow};
-use ebb_core::lock::Reading;
 use ebb_core::{Result, StackKey, root_of};
 
 use super::Saver;
 use crate::stack_history::Events;
-use crate::{listed_under, state_file};
+use crate::{listed_under, lock, state_file};
 
 impl Saver<'_> {
     /// Why one of these `stacks` in the tree of `key`, or a stack around it, may not be as a deployment has left it.
@@ -22,7 +21,7 @@ impl Saver<'_> {
         let root = key.sibling(root_of(&key.stack));
         let events = Events::read(self.bucket, &root, StateNow::MayExist).await?;
         for stack in all {
-            if self.is_locked(&key.sibling(stack)).await? {
+            if lock::is_held(self.bucket, self.clock, &key.sibling(stack)).await? {
                 return Ok(Some(format!("a deployment or a teardown has the lock of {stack}. Try again when that has ended")));
             }
             if let Some((parent, logical_id)) = nesting::split_nested(stack) {
@@ -41,12 +40,6 @@ impl Saver<'_> {
             }
         }
         Ok(None)
-    }
-
-    async fn is_locked(self, key: &StackKey) -> Result<bool> {
-        let Some(object) = self.bucket.get(&key.lock()).await? else { return Ok(false) };
-        let Reading::Lock(lock) = Reading::of(&object.body) else { return Ok(true) };
-        Ok(!lock.expired(self.clock.now(), object.date))
     }
 
     async fn is_deployed_by(self, key: &StackKey, runs: &[PastRun]) -> Result<bool> {
