@@ -7,7 +7,7 @@ import pytest
 from app import App
 from emulator import Emulator, seed, until
 from examples import Example
-from linked_stacks import imports
+from linked_stacks import imports, link
 from several_runs import lines, lock
 
 SAVE_NOW = "Anyone with Ebb's operator policy can save the data now"
@@ -102,6 +102,20 @@ def test_yes_saves_the_data_of_a_stack_that_waits_for_a_refused_one(app, ebb, st
     ran = ebb("destroy", shop.name, web.name, "--yes", "--retain-resource", "Results", "--json")
     assert ran.code == 2 and [len(line["saving"]["chosen"]) for line in lines(ran)] == [1, 1]
     assert survivors_of_all_deletes(app, web) == survivors_of_all_deletes(app, shop) == ["Results"]
+
+
+def test_yes_saves_the_data_of_each_member_of_a_refused_cycle(app, ebb, stack):
+    ping, pong = stack("Ping"), stack("Pong")
+    link(ping, "Other", pong.arn(seed.queue(pong, "Jobs")))
+    link(pong, "Other", ping.arn(seed.queue(ping, "Jobs")))
+    seed.bucket(pong, "Uploads", objects=1)
+    ping.write()
+    pong.write()
+    ran = ebb("destroy", ping.name, pong.name, "--yes", "--retain-resource", "Results", "--json")
+    assert ran.code != 0 and [len(line["saving"]["chosen"]) for line in lines(ran)] == [1, 1]
+    app.wait_for_keepers()
+    assert ebb("destroy", ping.name, pong.name, "--yes", "--delete-data").code == 0
+    assert ping.survivors() == pong.survivors() == ["Results"]
 
 
 @pytest.mark.parametrize(("words", "code"), [

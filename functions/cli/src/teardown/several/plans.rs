@@ -238,6 +238,8 @@ impl Several<'_> {
             return plan.ended;
         }
         let mut ended = self.not_started(n, RunResult::Refused, NOT_CLEAN);
+        // With `--yes`, the command saves the data of a refused stack if its end says that some is unsaved.
+        set(&mut ended.json, "saving", &plan.ended.json["saving"]);
         // The plan's own commands are for this stack alone, and would be refused.
         let inputs = plan.ended.read::<RunOutput>().next_inputs;
         let mut options = vec![RequestOption::DeleteData.field(), RequestOption::RemoveProtection.field()];
