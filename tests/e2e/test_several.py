@@ -291,3 +291,21 @@ def test_when_the_wait_runs_out_only_a_stack_without_a_store_goes(fast_app: App,
     release()
     ran = ebb(*command)
     assert ran.code == 0 and data.survivors() == api.survivors() == []
+
+
+@pytest.mark.parametrize("is_imported", [False, True])
+def test_a_wait_that_runs_out_needs_attention(fast_app, ebb, stacks, is_imported):
+    data, api = stacks("Data", "Api")
+    seed.table(api, "Sessions")
+    write(api)
+    if is_imported:
+        imports(data, api)
+    release = lock(fast_app, data)
+    command = ["destroy", data.name, api.name, "--yes", "--lock-wait", "1"]
+    ran = ebb(*command, "--json")
+    assert ran.code == 1 and [line["result"] for line in lines(ran)] == ["LockHeld", "LockHeld"]
+    assert is_whole(fast_app, data) and is_whole(fast_app, api)
+    assert "1 stack needs attention" in ebb("list", data.name).out
+    assert data.name in ebb("history", "--failed").out
+    release()
+    assert ebb(*command).code == 0 and data.survivors() == api.survivors() == []

@@ -9,10 +9,11 @@ use ebb_core::base::refusal::Locked;
 use ebb_core::{Millis, RequestOption, RunOutput, RunResult, WarningKind, is_store};
 use serde_json::{Value, json};
 
-use super::{Planned, result_of};
+use super::{Planned, Stack, result_of};
 use crate::clock;
 use crate::ended::Ended;
 use crate::error::Result;
+use crate::request::set;
 use crate::teardown::route::Plan;
 use crate::teardown::stack_of;
 use crate::teardown::steps::{Mode, Ready, Steps};
@@ -77,17 +78,32 @@ pub(super) fn refusal(stack: &str, plan: &Plan, locked: &[&str]) -> Option<Ended
     Some(Ended::new(json!(output), plan.ended.json["execution"].as_str().unwrap_or_default()))
 }
 
-/// With `--yes` and no wait, the teardown of a locked stack starts and is refused, so that Ebb's administrator hears of it. Where
+/// With `--yes`, the teardown of a stack that is still locked starts and is refused, so that Ebb's administrator hears of it. Where
 /// teardowns have plans, it is bound to that of its stack `alone`, in case the lock is released just then. No teardown follows a refused plan.
 pub(super) fn to_refuse(steps: &Steps<'_>, request: &Value, alone: Option<&Planned>) -> Option<Ready> {
-    if steps.mode == Mode::Ask || deadline(steps, request).is_some() {
+    if steps.mode == Mode::Ask {
         return None;
     }
     let mut request = request.clone();
+    if deadline(steps, &request).is_some() {
+        // The command has waited already.
+        request[RequestOption::LockWait] = 0.into();
+    }
     if !steps.is_blind() {
         alone?.plan.bind(&mut request).ok()?;
     }
     Some(Ready { request, is_silent: true })
+}
+
+/// The end of the teardown that [`to_refuse`] has started. A teardown checks the imports before the lock, but after a wait it is
+/// the lock that has stopped the command: the importers may be among its stacks.
+pub(super) fn end_of_refused(steps: &Steps<'_>, stack: &Stack<'_>, ended: Ended) -> Ended {
+    let has_waited = deadline(steps, stack.request).is_some();
+    let Some(mut refusal) = stack.lock_refusal.clone().filter(|_| has_waited && ended.is(RunResult::ActiveImports)) else {
+        return ended;
+    };
+    set(&mut refusal.json, "saving", &ended.json["saving"]);
+    refusal
 }
 
 /// For the stacks that start all the same.

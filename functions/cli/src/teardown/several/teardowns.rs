@@ -4,7 +4,7 @@ use ebb_core::base::json::items;
 use ebb_core::teardown::commands::outlasting_lock;
 
 use super::cycle::Cycle;
-use super::{Several, result_of};
+use super::{Several, locks, result_of};
 use crate::ended::Ended;
 use crate::error::{ExitCode, Result};
 use crate::teardown::ends::Ends;
@@ -22,7 +22,7 @@ impl Several<'_> {
             if let Some(ready) = &stack.to_refuse
                 && let Some(ended) = ends.run(n, ready, Wait::UntilEnded).await?
             {
-                ends.end(n, ended).await;
+                ends.end(n, locks::end_of_refused(self.steps, stack, ended)).await;
             }
         }
         self.check_producers().await?;
