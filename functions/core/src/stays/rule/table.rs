@@ -86,6 +86,8 @@ pub(crate) fn follows(cause: Cause, link: Link) -> Option<Follow> {
 
         // AWS would delete it with its container, or refuse the container's delete.
         (_, Container) => only(Held),
+        // The data may still exist, and the next run may be asked to retain it.
+        (Skipped, Key | Alias | Password) => only(Held),
         (Skipped, _) => None,
         // AWS refuses these deletes. A person can delete the survivor by hand, and the next run then deletes them.
         (_, Network | OptionGroup) => only(Held),

@@ -81,8 +81,8 @@ fn pair(link: Link) -> Vec<Node> {
 fn expected(link: Link) -> &'static str {
     match link {
         //           Policy Request Copy Rotation Spared Guard Neighbour Occupied Shared Skipped
-        Link::Key => "R R R R F H R H H -",
-        Link::Alias | Link::Password => "R R - R F H R H H -",
+        Link::Key => "R R R R F H R H H H",
+        Link::Alias | Link::Password => "R R - R F H R H H H",
         Link::SecretPart => "R R - R - H R H R -",
         Link::Network | Link::Store => "H H - H F H H H H -",
         Link::OptionGroup => "H H R H F H H H H -",
