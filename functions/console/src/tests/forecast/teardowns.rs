@@ -111,3 +111,15 @@ async fn a_saved_nested_stack_is_not_said_to_stay_if_a_schedule_tears_it_down() 
         assert!(matches!(said["orders"], Next::Stays { .. }), "{said:?}");
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn an_imported_stack_stays() {
+    let fixture = shop_and_reader(false);
+    let mut reader = fixture.object(&state_key("Reader")).await.unwrap();
+    reader["imports"] = json!([{"sourceStack": "Shop", "sourceRegion": "us-east-1", "exportName": "Jobs"}]);
+    fixture.put(&state_key("Reader"), &reader);
+    let added = add(&fixture, &teardown_of_shop()).await;
+    assert!(added.contains("no stack") && added.contains(" stays: Reader"), "{added}");
+    let said = forecast(&fixture, "stacks").await;
+    assert!(matches!(&said["Shop"], Next::Stays { why, .. } if why.contains("imports from it")), "{said:?}");
+}
