@@ -6,6 +6,7 @@ import http.client
 import json
 import threading
 from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from urllib.parse import urlsplit
@@ -309,3 +310,24 @@ def test_a_wait_that_runs_out_needs_attention(fast_app, ebb, stacks, is_imported
     assert data.name in ebb("history", "--failed").out
     release()
     assert ebb(*command).code == 0 and data.survivors() == api.survivors() == []
+
+
+@pytest.mark.parametrize("wait", [[], ["--lock-wait", "1"]])
+def test_a_lock_that_is_released_too_late_lets_no_key_be_deleted_beside_a_locked_stack(fast_app, ebb, stacks, wait):
+    data, api = stacks("Data", "Api")
+    seed.key(data, "Key")
+    for stack in (data, api):
+        seed.table(stack, "Orders")
+    write(data, api)
+    release = lock(fast_app, data)
+    lock(fast_app, api)
+    # A teardown saves its data before it looks at the lock, and a dry run saves nothing. So the first mark comes between the two.
+    command = ["destroy", api.name, data.name, "--yes", "--retain-resource", "Orders", "--json", *wait]
+    with ThreadPoolExecutor() as pool:
+        with fast_app.emulator.hold(service="s3", action="PutObject", match="ebb/retained/") as held:
+            running = pool.submit(ebb, *command)
+            until(held.calls)
+            release()
+        ran = running.result()
+    assert ran.code == 1 and [line["result"] for line in lines(ran)] == ["LockHeld", "LockHeld"]
+    assert is_whole(fast_app, data) and is_whole(fast_app, api)

@@ -71,7 +71,7 @@ pub struct Risk {
     pub lock_owner: Option<String>,
 }
 
-/// The ID of a plan that does not exist. A teardown that is bound to it saves its data, and can delete nothing.
+/// The ID of a plan that does not exist. A teardown that is bound to it saves its data and is recorded, but can delete nothing.
 pub fn plan_that_only_saves() -> String {
     crate::run_id("", 0)
 }

@@ -14,6 +14,7 @@ mod short_names;
 use ebb_core::base::warning::WarningKind;
 use ebb_core::cdkd::owner::owner_of;
 use ebb_core::request::refuse_name_of_dry_run;
+use ebb_core::request::saving::plan_that_only_saves;
 use ebb_core::teardown::plan;
 use ebb_core::tell::answer::{Address, Answer};
 use ebb_core::tell::objection::is_objection;
@@ -21,8 +22,8 @@ use ebb_core::tell::payload::{CheckAnswer, RefusalNotes};
 use ebb_core::{Bucket, Execution, Millis, Refusal, Request, Result, Run, RunError, RunResult};
 use ebb_runtime::runs::{parse_arn, requested_run, started, with_region};
 use ebb_runtime::{Failure, answers};
-use ebb_store::not_found;
 use ebb_store::resource_names::with_exact_ids;
+use ebb_store::{lock, not_found};
 
 use crate::buckets::read_once::ReadOnce;
 use crate::first_record::earlier_runs::{EarlierRuns, Life};
@@ -147,6 +148,12 @@ async fn judge(run: &Run, request: &Request, deps: &Deps, began: Millis) -> Resu
         return Ok(CheckAnswer::go(run.clone(), 0));
     }
     let Some(survey) = survey? else { return without_resources(run, request, &*bucket, deps).await };
+    // Such a request is always refused. If a lock is why the command has sent it, that is the reason to record.
+    if run.plan == Some(plan_that_only_saves())
+        && let Ok(Some((key, contention))) = lock::in_the_way(&*bucket, clock, run).await
+    {
+        return Err(contention.error(run, &key, clock.now()));
+    }
     let plan = plan?;
     let mut run = run.clone();
     // A leftover for which a right is missing stays, and refuses nothing.

@@ -6,6 +6,7 @@
 //! A deployment can also create another of the named stacks, so the command finds out only afterwards which of them exist.
 
 use ebb_core::base::refusal::Locked;
+use ebb_core::request::saving::plan_that_only_saves;
 use ebb_core::{Millis, RequestOption, RunOutput, RunResult, WarningKind, is_store};
 use serde_json::{Value, json};
 
@@ -78,30 +79,31 @@ pub(super) fn refusal(stack: &str, plan: &Plan, locked: &[&str]) -> Option<Ended
     Some(Ended::new(json!(output), plan.ended.json["execution"].as_str().unwrap_or_default()))
 }
 
-/// With `--yes`, the teardown of a stack that is still locked starts and is refused, so that Ebb's administrator hears of it. Where
-/// teardowns have plans, it is bound to that of its stack `alone`, in case the lock is released just then. No teardown follows a refused plan.
+/// With `--yes`, the teardown of a stack that is still locked starts and is refused, so that Ebb's administrator hears of it. Its
+/// plan lets it delete nothing: its own lock can be released just then, while another of the stacks is still locked. No teardown
+/// follows a refused plan of the stack `alone`, because that is in the history already.
 pub(super) fn to_refuse(steps: &Steps<'_>, request: &Value, alone: Option<&Planned>) -> Option<Ready> {
     if steps.mode == Mode::Ask {
         return None;
     }
     let mut request = request.clone();
+    if !steps.is_blind() {
+        alone?.plan.bind(&mut request).ok()?;
+    }
+    request["plan"] = plan_that_only_saves().into();
     if deadline(steps, &request).is_some() {
         // The command has waited already.
         request[RequestOption::LockWait] = 0.into();
     }
-    if !steps.is_blind() {
-        alone?.plan.bind(&mut request).ok()?;
-    }
     Some(Ready { request, is_silent: true })
 }
 
-/// The end of the teardown that [`to_refuse`] has started. A teardown checks the imports before the lock, but after a wait it is
-/// the lock that has stopped the command: the importers may be among its stacks.
+/// The end of a stack for which [`to_refuse`] has started a teardown. After a wait, and if only its plan has refused that teardown,
+/// the command's own refusal tells better why the stack stays.
 pub(super) fn end_of_refused(steps: &Steps<'_>, stack: &Stack<'_>, ended: Ended) -> Ended {
     let has_waited = deadline(steps, stack.request).is_some();
-    let Some(mut refusal) = stack.lock_refusal.clone().filter(|_| has_waited && ended.is(RunResult::ActiveImports)) else {
-        return ended;
-    };
+    let is_as_alone = ended.is(RunResult::LockHeld) || ended.is(RunResult::ActiveImports);
+    let Some(mut refusal) = stack.lock_refusal.clone().filter(|_| has_waited || !is_as_alone) else { return ended };
     set(&mut refusal.json, "saving", &ended.json["saving"]);
     refusal
 }
