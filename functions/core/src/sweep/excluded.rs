@@ -36,10 +36,6 @@ pub struct Excluded {
     pub cause: Option<String>,
     /// The value of its tag `owner`.
     pub owner: Option<String>,
-    /// Whether it waits for a stack that imports from it. Only the forecast asks, so no selection stores it.
-    #[doc(hidden)]
-    #[serde(skip)]
-    pub is_imported: bool,
 }
 
 /// Why a stack needs attention.
@@ -126,7 +122,7 @@ pub(crate) enum ExclusionReason {
 #[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ByItself {
-    /// A guardrail, a keep or an import refuses it, or it does not mean this stack. No field of a request changes that.
+    /// A guardrail or a keep refuses it, or it does not mean this stack. No field of a request changes that.
     Leaves,
     /// It is refused like the sweep, unless its request has a field that no sweep has, such as `retainResources`.
     NeedsMore,
@@ -147,7 +143,6 @@ impl Excluded {
             location: None,
             cause: None,
             owner: tree.owner(),
-            is_imported: false,
         }
     }
 
@@ -157,18 +152,7 @@ impl Excluded {
 
     pub(super) fn over_limit(Chosen { stack, region, owner, .. }: Chosen, reason: String) -> Excluded {
         let code = format!("{:?}", ExclusionReason::OverLimit);
-        Excluded {
-            stack,
-            region,
-            code,
-            reason,
-            problem: None,
-            account: None,
-            location: None,
-            cause: None,
-            owner,
-            is_imported: false,
-        }
+        Excluded { stack, region, code, reason, problem: None, account: None, location: None, cause: None, owner }
     }
 
     pub(super) fn problem(tree: &Tree, problem: Problem, reason: &str) -> Excluded {
@@ -217,7 +201,7 @@ impl Excluded {
         let is_held = self.code == RunResult::Refused.name() && self.problem.is_none();
         let is_another =
             [ExclusionReason::NotNamed, ExclusionReason::OtherRegion].iter().any(|why| self.code == format!("{why:?}"));
-        if is_held || is_another || self.is_imported || self.code == RunResult::StackNotFound.name() {
+        if is_held || is_another || self.code == RunResult::StackNotFound.name() {
             ByItself::Leaves
         } else if self.waits() {
             ByItself::MayRun

@@ -164,7 +164,6 @@ fn why(trees: &[Tree], n: usize, mut holding: Vec<&Link>) -> Excluded {
         (_, None) => "another stack imports from it, and is not deleted".to_owned(),
     };
     let reason = text::first(&Vec::from_iter(holding.iter().map(says)), 3, "; ");
-    let is_imported = holding.iter().any(|link| link.hold == Hold::Import);
-    let excluded = Excluded { is_imported, ..Excluded::refused(&trees[n], &RunResult::ActiveImports.because(reason)) };
+    let excluded = Excluded::refused(&trees[n], &RunResult::ActiveImports.because(reason));
     if holding.iter().any(|link| is_for_good(link)) { excluded.with(Problem::StillNeeded) } else { excluded }
 }

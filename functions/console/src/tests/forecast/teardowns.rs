@@ -112,14 +112,16 @@ async fn a_saved_nested_stack_is_not_said_to_stay_if_a_schedule_tears_it_down() 
     }
 }
 
+/// The forecast may not foresee the importer's delete, and a teardown ignores an import from a nested stack that is gone.
 #[tokio::test(start_paused = true)]
-async fn an_imported_stack_stays() {
-    let fixture = shop_and_reader(false);
-    let mut reader = fixture.object(&state_key("Reader")).await.unwrap();
-    reader["imports"] = json!([{"sourceStack": "Shop", "sourceRegion": "us-east-1", "exportName": "Jobs"}]);
-    fixture.put(&state_key("Reader"), &reader);
-    let added = add(&fixture, &teardown_of_shop()).await;
-    assert!(added.contains("no stack") && added.contains(" stays: Reader"), "{added}");
-    let said = forecast(&fixture, "stacks").await;
-    assert!(matches!(&said["Shop"], Next::Stays { why, .. } if why.contains("imports from it")), "{said:?}");
+async fn an_imported_stack_is_not_said_to_stay() {
+    for source in ["Shop", "Shop~Old"] {
+        let fixture = shop_and_reader(false);
+        let mut reader = fixture.object(&state_key("Reader")).await.unwrap();
+        reader["imports"] = json!([{"sourceStack": source, "sourceRegion": "us-east-1", "exportName": "Jobs"}]);
+        fixture.put(&state_key("Reader"), &reader);
+        let added = add(&fixture, &teardown_of_shop()).await;
+        assert!(added.contains("may stay: Reader"), "{added}");
+        assert_eq!(forecast(&fixture, "stacks").await["Shop"], Next::Unknown);
+    }
 }
