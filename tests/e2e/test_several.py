@@ -305,6 +305,7 @@ def test_a_wait_that_runs_out_needs_attention(fast_app, ebb, stacks, is_imported
     command = ["destroy", data.name, api.name, "--yes", "--lock-wait", "1"]
     ran = ebb(*command, "--json")
     assert ran.code == 1 and [line["result"] for line in lines(ran)] == ["LockHeld", "LockHeld"]
+    assert is_imported or lines(ran)[0]["refusal"] == "LockedByOther", "it has the output of the recorded teardown"
     assert is_whole(fast_app, data) and is_whole(fast_app, api)
     assert "1 stack needs attention" in ebb("list", data.name).out
     assert data.name in ebb("history", "--failed").out
@@ -331,3 +332,6 @@ def test_a_lock_that_is_released_too_late_lets_no_key_be_deleted_beside_a_locked
         ran = running.result()
     assert ran.code == 1 and [line["result"] for line in lines(ran)] == ["LockHeld", "LockHeld"]
     assert is_whole(fast_app, data) and is_whole(fast_app, api)
+    history = " ".join(ebb("history", data.name, "--failed").out.split())
+    assert "ebb destroy had already refused this stack" in history, history
+    assert f"ebb destroy {data.name}" not in history, "alone, it would not wait for the other stack"

@@ -11,6 +11,7 @@ use crate::base::warning::WarningKind;
 use crate::request::by_age::is_chosen_for_age;
 use crate::request::command::{Command, Ebb, NextCommand, Verb, option_flags, without_hint};
 use crate::request::label::ShortNames;
+use crate::request::saving::plan_that_only_saves;
 use crate::request::{is_of_leftovers, short_id};
 use crate::teardown::output::NextInput;
 use crate::{Refusal, RequestOption, Run, RunOutput, RunResult, StackKey, is_stack_name, root_of};
@@ -254,6 +255,8 @@ impl<'a> Ways<'a> {
                 at_home("To remove the lock, if its holder does not run any more", Verb::Unlock, locked_stack)
             }
             (Some(Refusal::DeployedAgain), _) if is_chosen_for_age(&self.request) => None,
+            // Its command may have named other stacks. Alone, it would not wait for their locks.
+            (Some(Refusal::PlanNotValid), _) if self.request["plan"] == plan_that_only_saves() => None,
             (Some(Refusal::BeyondPlan | Refusal::DeployedAgain | Refusal::PlanNotValid), _) => {
                 again("To tear it down as it is now")
             }

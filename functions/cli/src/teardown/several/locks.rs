@@ -98,12 +98,13 @@ pub(super) fn to_refuse(steps: &Steps<'_>, request: &Value, alone: Option<&Plann
     Some(Ready { request, is_silent: true })
 }
 
-/// The end of a stack for which [`to_refuse`] has started a teardown. After a wait, and if only its plan has refused that teardown,
-/// the command's own refusal tells better why the stack stays.
+/// The end of a stack for which [`to_refuse`] has started a teardown. Any result but `LockHeld` can hide the lock, which is what has
+/// stopped the command: an older installation refuses the plan first. A teardown also checks the imports before the lock, but
+/// after a wait the importers may be among the command's stacks.
 pub(super) fn end_of_refused(steps: &Steps<'_>, stack: &Stack<'_>, ended: Ended) -> Ended {
     let has_waited = deadline(steps, stack.request).is_some();
-    let is_as_alone = ended.is(RunResult::LockHeld) || ended.is(RunResult::ActiveImports);
-    let Some(mut refusal) = stack.lock_refusal.clone().filter(|_| has_waited || !is_as_alone) else { return ended };
+    let is_as_alone = ended.is(RunResult::LockHeld) || ended.is(RunResult::ActiveImports) && !has_waited;
+    let Some(mut refusal) = stack.lock_refusal.clone().filter(|_| !is_as_alone) else { return ended };
     set(&mut refusal.json, "saving", &ended.json["saving"]);
     refusal
 }
