@@ -148,18 +148,21 @@ async fn judge(run: &Run, request: &Request, deps: &Deps, began: Millis) -> Resu
         return Ok(CheckAnswer::go(run.clone(), 0));
     }
     let Some(survey) = survey? else { return without_resources(run, request, &*bucket, deps).await };
+    let mut run = run.clone();
+    if !run.is_of_leftovers() {
+        run.stack_owner = owner_of(survey.files.values().map(|file| &file.doc));
+    }
     // Such a request is always refused. If a lock is why the command has sent it, that is the reason to record.
     if run.plan == Some(plan_that_only_saves())
-        && let Ok(Some((key, contention))) = lock::in_the_way(&*bucket, clock, run).await
+        && let Ok(Some((key, contention))) = lock::in_the_way(&*bucket, clock, &run).await
     {
-        return Err(contention.error(run, &key, clock.now()));
+        let locked = contention.error(&run, &key, clock.now());
+        return Ok(Box::pin(refuse_with_notes(&locked, &run, deps)).await);
     }
     let plan = plan?;
-    let mut run = run.clone();
     // A leftover for which a right is missing stays, and refuses nothing.
     if !run.is_of_leftovers() {
         extended_rights::check(survey.graph.nodes(), &run, deps).await?;
-        run.stack_owner = owner_of(survey.files.values().map(|file| &file.doc));
     }
     tracing::info!(stack = %run.stack, region = %run.region, run = %run.run_id, dry_run = run.dry_run, "check passed");
     let answer = CheckAnswer::go(run.clone(), plan::workers_to_warm_up(&survey.graph));
