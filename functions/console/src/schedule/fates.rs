@@ -15,7 +15,8 @@ use super::start::MAY_DELETE_MORE;
 pub(crate) struct Fates {
     /// The earliest deletion.
     deletions: BTreeMap<Subject, Next>,
-    /// The first start of a scheduled teardown that may delete a subject, although a sweep would leave it.
+    /// The first time at which a subject may be deleted: by a scheduled teardown although a sweep would leave it, or by a sweep
+    /// that waits for such a subject.
     risks: BTreeMap<Subject, Millis>,
     /// The nested stacks that a schedule tears down without their parents.
     nested: BTreeSet<String>,
@@ -25,8 +26,8 @@ pub(crate) struct Fates {
     pushes: BTreeMap<String, BTreeMap<Subject, Millis>>,
     /// Schedules that are off, or whose start would be refused.
     pub(crate) notes: Vec<String>,
-    /// Whether a schedule may delete something, and Ebb could not find out.
-    is_uncertain: bool,
+    /// Set if a schedule may delete something, and Ebb could not find out. It is one of the notes.
+    doubt: Option<String>,
 }
 
 impl Fates {
@@ -40,7 +41,7 @@ impl Fates {
         let doubt = reasons().find(|next| !matches!(next, Next::Stays { .. }));
         let risk = self.risks.get(subject).or(self.risks.get(&whole));
         let deletion = self.deletions.get(subject).filter(|deletion| !comes_too_late(deletion, risk));
-        let unknown = (self.is_uncertain || risk.is_some()).then_some(&Next::Unknown);
+        let unknown = (self.doubt.is_some() || risk.is_some()).then_some(&Next::Unknown);
         if let Some(next) = deletion.or(problem).or(unknown).or(doubt) {
             return next.clone();
         }
@@ -58,6 +59,27 @@ impl Fates {
     pub(super) fn may_delete(&mut self, subject: Subject, schedule: &str, at: Millis) {
         self.risks.entry(subject).or_insert(at);
         self.note_once(schedule);
+    }
+
+    pub(super) fn has_risks(&self) -> bool {
+        !self.risks.is_empty()
+    }
+
+    /// `with_most` are the fates if every risk comes true. What is deleted earlier there is at risk, too.
+    pub(super) fn allow_for(&mut self, with_most: Fates) {
+        for (subject, deletion) in with_most.deletions {
+            if let Some(at) = deletion.deletes_at()
+                && !self.is_deleted_by(&subject, at)
+            {
+                let risk = self.risks.entry(subject).or_insert(at);
+                *risk = at.min(*risk);
+            }
+        }
+        if let Some(why) = with_most.doubt
+            && self.doubt.is_none()
+        {
+            self.doubt(why);
+        }
     }
 
     pub(super) fn may_delete_nested(&mut self, stack: &str, schedule: &str) {
@@ -84,8 +106,8 @@ impl Fates {
     }
 
     pub(crate) fn doubt(&mut self, why: String) {
-        self.notes.push(why);
-        self.is_uncertain = true;
+        self.notes.push(why.clone());
+        self.doubt = Some(why);
     }
 
     pub(super) fn is_deleted_by(&self, subject: &Subject, time: Millis) -> bool {

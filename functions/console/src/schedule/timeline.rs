@@ -3,8 +3,12 @@
 //!
 //! For example, a nightly sweep takes what is older than three days, and a preview is one day old. Tonight's start leaves it.
 //! Tomorrow's is passed over, and the one after that chooses it.
+//!
+//! A scheduled teardown may delete what a sweep would leave, and the rehearsal cannot tell whether it does. Then the starts are
+//! rehearsed twice: first as if it deleted nothing, then as if it deleted all. What goes earlier the second time has no known fate.
 
 use std::collections::BTreeSet;
+use std::pin::Pin;
 use std::time::Duration;
 
 use ebb_core::base::page::in_utc;
@@ -41,6 +45,8 @@ pub(crate) struct Timeline<'a> {
     /// The times of all teardowns.
     teardowns: BTreeSet<Millis>,
     ends_of_keeps: BTreeSet<Millis>,
+    /// Whether a scheduled teardown deletes all that it may delete.
+    assumes_most: bool,
     /// When the function got its question.
     began: Millis,
     site: &'a Site,
@@ -78,6 +84,7 @@ impl<'a> Timeline<'a> {
             leaving: Vec::new(),
             teardowns: BTreeSet::new(),
             ends_of_keeps: BTreeSet::new(),
+            assumes_most: false,
             began,
             site,
             deps,
@@ -105,6 +112,30 @@ impl<'a> Timeline<'a> {
 
     /// Fills [`Self::fates`]. With `wanted`, it ends as soon as these have theirs, and the others are not reliable.
     pub(crate) async fn follow(&mut self, schedules: &Result<Found>, subjects: Subjects, wanted: Option<&BTreeSet<Subject>>) {
+        let deadline = self.deps.services.clock.now() + MAX_TIME;
+        let mut with_most = Timeline {
+            rehearsal: self.rehearsal.fork(),
+            fates: Fates::default(),
+            leaving: self.leaving.clone(),
+            teardowns: self.teardowns.clone(),
+            ends_of_keeps: BTreeSet::new(),
+            assumes_most: true,
+            ..*self
+        };
+        boxed(self.follow_once(schedules, subjects, wanted, deadline)).await;
+        if self.fates.has_risks() {
+            boxed(with_most.follow_once(schedules, subjects, wanted, deadline)).await;
+            self.fates.allow_for(with_most.fates);
+        }
+    }
+
+    async fn follow_once(
+        &mut self,
+        schedules: &Result<Found>,
+        subjects: Subjects,
+        wanted: Option<&BTreeSet<Subject>>,
+        deadline: Millis,
+    ) {
         let mut tracks = Vec::new();
         match schedules {
             Ok(found) => {
@@ -120,7 +151,6 @@ impl<'a> Timeline<'a> {
             }
             Err(error) => self.fates.doubt(format!("the schedules cannot be read: {}", error.message)),
         }
-        let deadline = self.deps.services.clock.now() + MAX_TIME;
         while let Some((at, n)) = self.earliest(&tracks) {
             if wanted.is_some_and(|wanted| self.are_settled(wanted, at, &tracks)) {
                 break;
@@ -277,6 +307,10 @@ impl<'a> Timeline<'a> {
                 }
                 (Verdict::Chosen, Some(why)) => Next::Stays { why: why.clone(), is_problem: true },
                 (verdict, _) if start.may_delete(by_itself(&verdict)) => {
+                    // A list that could not be judged has no entry, and must not be taken for its stack.
+                    if self.assumes_most && subject.entry.is_some() == start.sweep.is_of_leftovers() {
+                        self.remove_at(subject.clone(), at);
+                    }
                     self.fates.may_delete(subject, name, at);
                     continue;
                 }
@@ -295,9 +329,13 @@ impl<'a> Timeline<'a> {
     }
 
     fn delete(&mut self, subject: Subject, at: Millis, deletion: Next) {
-        self.teardowns.insert(at);
-        self.leaving.push((at, subject.clone()));
+        self.remove_at(subject.clone(), at);
         self.fates.deletes(subject, deletion);
+    }
+
+    fn remove_at(&mut self, subject: Subject, at: Millis) {
+        self.teardowns.insert(at);
+        self.leaving.push((at, subject));
     }
 
     fn cannot_tell(&mut self, stored: &Stored, error: &RunError) {
@@ -308,6 +346,11 @@ impl<'a> Timeline<'a> {
 /// For a subject that the start does not choose.
 fn by_itself(verdict: &Verdict) -> ByItself {
     if let Verdict::Excluded { by_itself, .. } = verdict { *by_itself } else { ByItself::NeedsMore }
+}
+
+/// Hides the type of a future. Otherwise a crate that calls the console reaches the compiler's recursion limit.
+fn boxed<'f>(work: impl Future<Output = ()> + Send + 'f) -> Pin<Box<dyn Future<Output = ()> + Send + 'f>> {
+    Box::pin(work)
 }
 
 async fn within<T>(time: Duration, work: impl Future<Output = Result<T>>) -> Result<T> {

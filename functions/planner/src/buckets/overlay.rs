@@ -29,6 +29,11 @@ impl<B: ?Sized> Overlay<B> {
         Overlay { bucket, changes: Mutex::default() }
     }
 
+    /// A copy whose later changes are its own.
+    pub(crate) fn fork(&self) -> Self {
+        Overlay { bucket: self.bucket.clone(), changes: Mutex::new(self.changes().clone()) }
+    }
+
     pub(crate) fn write(&self, key: &str, body: Vec<u8>, kms_key: Option<String>) {
         self.changes().insert(key.to_owned(), Some(Object { kms_key, ..object(Put::json(body)) }));
     }

@@ -76,6 +76,33 @@ async fn a_date_stands_only_if_no_teardown_can_come_before_it() {
     }
 }
 
+/// The sweep takes `Base` and `Other`. `Base` waits for `Shop`, whose teardown may be refused because of `Reader`.
+#[tokio::test(start_paused = true)]
+async fn a_stack_that_waits_for_one_of_unknown_fate_has_none_either() {
+    for names in [json!(["Base", "Other"]), json!(["*"])] {
+        for has_teardown in [true, false] {
+            let fixture = Fixture::new();
+            for (stack, age) in [("Base", 9 * DAY), ("Other", DAY), ("Shop", DAY), ("Reader", DAY)] {
+                deploy(&fixture, stack, T - age, &json!({}));
+            }
+            for (importer, source) in [("Shop", "Base"), ("Reader", "Shop")] {
+                let mut state = fixture.object(&state_key(importer)).await.unwrap();
+                state["imports"] = json!([{"sourceStack": source, "sourceRegion": "us-east-1", "exportName": "Jobs"}]);
+                fixture.put(&state_key(importer), &state);
+            }
+            let mut previews = nightly(&sweep(json!({"names": names, "olderThan": "5d"})));
+            previews.name = "previews".into();
+            let teardown = has_teardown.then(|| nightly(&teardown_of_shop()));
+            fixture.schedule([previews].into_iter().chain(teardown).collect::<Vec<_>>());
+
+            let said = forecast(&fixture, "stacks").await;
+            assert_eq!(said["Base"] == Next::Unknown, has_teardown, "{said:?}");
+            assert_eq!(forecast_of_one(&fixture, "stacks", "Base").await["Base"], said["Base"]);
+            assert_eq!(said["Other"].deletes_at(), Some(TONIGHT + 4 * DAY), "{said:?}");
+        }
+    }
+}
+
 #[tokio::test(start_paused = true)]
 async fn no_field_of_a_schedule_overrides_a_keep_or_a_guardrail() {
     for field in ["retainResources", "confirmResources", "goesWith"] {

@@ -98,6 +98,18 @@ impl<'a> Rehearsal<'a> {
         Rehearsal { services, guardrails, index: index.clone(), bucket, prefix, with_copies: BTreeSet::new(), lists }
     }
 
+    /// A copy that can take another course. It does not read again what this one has read.
+    #[must_use]
+    pub fn fork(&self) -> Self {
+        Rehearsal {
+            index: self.index.clone(),
+            bucket: self.bucket.fork(),
+            with_copies: self.with_copies.clone(),
+            lists: self.lists.clone(),
+            ..*self
+        }
+    }
+
     pub fn hides_lists(&self) -> bool {
         self.lists.is_some()
     }
