@@ -46,7 +46,8 @@ pub(super) fn run_of(stack: &str) -> Run {
     run(stack, REGION, json!({"deleteData": true, "removeProtection": true}))
 }
 
-/// Every delete succeeds, except that of a resource `Stuck`. AWS says that the holders with the IDs in `gone` do not exist.
+/// Every delete succeeds, except that of a resource `Stuck`, and the worker skips one named `Skipped`. AWS says that the holders
+/// with the IDs in `gone` do not exist.
 pub(super) async fn tear_down(fixture: &Fixture, run: Run, gone: &[&str]) -> RunRecord {
     tear_down_while(fixture, run, gone, async || {}).await
 }
@@ -79,6 +80,7 @@ pub(super) async fn tear_down_while(fixture: &Fixture, run: Run, gone: &[&str], 
             let outcome = match task.is_preflight() {
                 true => TaskOutcome::Checked(Preflight::Clear),
                 false if task.id.ends_with("/Stuck") => TaskOutcome::Failed,
+                false if task.id.ends_with("/Skipped") => TaskOutcome::Skipped,
                 false => TaskOutcome::Deleted,
             };
             let result = TaskResult { callback_context: found.to_context(), ..TaskResult::new(&task.id, task.step, outcome) };

@@ -38,6 +38,8 @@ pub(crate) enum Cause {
     Shared,
     /// Ebb could not delete it, or does not know whether it exists.
     Skipped,
+    /// The same for a store, such as a table. A policy can name a key, too, but has no data that needs it.
+    SkippedData,
 }
 
 /// How a resource stays with a survivor.
@@ -62,7 +64,7 @@ pub(crate) struct Follow {
 
 /// `None` if the resource at the end of the link is deleted.
 pub(crate) fn follows(cause: Cause, link: Link) -> Option<Follow> {
-    use Cause::{Copy, Guard, Neighbour, Occupied, Policy, Request, Rotation, Shared, Skipped, Spared};
+    use Cause::{Copy, Guard, Neighbour, Occupied, Policy, Request, Rotation, Shared, Skipped, SkippedData, Spared};
     use Effect::{Fate, HandedOver, Held, Retained};
     use Link::{
         Alias, Configures, Container, Contents, Grants, Handler, Item, Key, MayEmpty, Member, Network, Notifications, OldCopy,
@@ -87,8 +89,8 @@ pub(crate) fn follows(cause: Cause, link: Link) -> Option<Follow> {
         // AWS would delete it with its container, or refuse the container's delete.
         (_, Container) => only(Held),
         // The data may still exist, and the next run may be asked to retain it.
-        (Skipped, Key | Alias | Password) => only(Held),
-        (Skipped, _) => None,
+        (SkippedData, Key | Alias | Password) => only(Held),
+        (Skipped | SkippedData, _) => None,
         // AWS refuses these deletes. A person can delete the survivor by hand, and the next run then deletes them.
         (_, Network | OptionGroup) => only(Held),
         // Its data is in there, so that stays whole meanwhile.

@@ -129,7 +129,9 @@ fn held(state: &PlanState<'_>) -> BTreeMap<usize, Vec<Stay>> {
         // `shared` has decided what else stays with a resource that another stack records.
         Some(Cause::Shared) => Some(Cause::Skipped),
         None if row.has_reason(Code::Guarded) => Some(Cause::Guard),
-        None if row.status == Status::Skipped && row.resource_type != "AWS::CloudFormation::Stack" => Some(Cause::Skipped),
+        None if row.status != Status::Skipped || row.resource_type == "AWS::CloudFormation::Stack" => None,
+        None if ebb_types::parts::is_store(&row.resource_type) => Some(Cause::SkippedData),
+        None => Some(Cause::Skipped),
         retained => retained,
     };
     let survivors: Vec<Survivor> = state.rows().filter_map(|(node, row)| Some(Survivor { node, cause: cause(row)? })).collect();
@@ -140,13 +142,6 @@ fn held(state: &PlanState<'_>) -> BTreeMap<usize, Vec<Stay>> {
     let stays = [walk(&state.links, &others, Effect::Held, is_held), walk(&state.links, &guarded, Effect::Held, exists)];
     let mut held: BTreeMap<usize, Vec<Stay>> = BTreeMap::new();
     for stay in stays.concat() {
-        // Only skipped data needs its key and its password. A skipped policy can name them, too.
-        let Survivor { node, cause } = stay.survivor;
-        let is_data = ebb_types::parts::is_store(&state.graph.nodes()[node].row.resource_type);
-        let is_skipped_data = is_data && state.status(node) == Some(Status::Skipped);
-        if cause == Cause::Skipped && stay.link != Link::Container && !is_skipped_data {
-            continue;
-        }
         held.entry(stay.node).or_default().push(stay);
     }
     held

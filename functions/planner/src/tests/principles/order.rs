@@ -62,11 +62,10 @@ async fn its_key_also_waits_in_another_nested_stack() {
 
 #[tokio::test(start_paused = true)]
 async fn skipped_data_has_its_key_until_someone_decides_about_it() {
-    let masked = |resource: Value| with(credentials(), "Masked", with(resource, "physicalId", "***".into()));
-    let fixture = with_stack(masked(table(ALIAS)));
+    let fixture = with_stack(with(credentials(), "Skipped", table(ALIAS)));
     assert_eq!(deleted(&tear_down(&fixture, run_of("S"), &[]).await), ["Password"]);
-    assert_eq!(left_by_teardown(&fixture, &["Masked"]).await, ["Alias", "Key", "Masked"]);
+    assert_eq!(left_by_teardown(&fixture, &["Skipped"]).await, ["Alias", "Key", "Skipped"]);
 
-    let fixture = with_stack(masked(grant(KEY)));
+    let fixture = with_stack(with(credentials(), "Skipped", grant(KEY)));
     assert_eq!(deleted(&tear_down(&fixture, run_of("S"), &[]).await), ["Alias", "Key", "Password"]);
 }

@@ -11,7 +11,7 @@ use crate::{Graph, Layout, Node, Options, Run, StateDoc};
 const KEY: &str = "0a1b2c3d-0a1b-0a1b-0a1b-0a1b2c3d4e5f";
 const SECRET: &str = "arn:aws:secretsmanager:us-east-1:123456789012:secret:login-a1b2c3";
 const TABLE: &str = "arn:aws:dynamodb:us-east-1:123456789012:table/orders";
-const CAUSES: [Cause; 10] = [
+const CAUSES: [Cause; 11] = [
     Cause::Policy,
     Cause::Request,
     Cause::Copy,
@@ -22,6 +22,7 @@ const CAUSES: [Cause; 10] = [
     Cause::Occupied,
     Cause::Shared,
     Cause::Skipped,
+    Cause::SkippedData,
 ];
 
 /// A survivor and one other resource, which is `link` to it.
@@ -80,25 +81,25 @@ fn pair(link: Link) -> Vec<Node> {
 /// goes (`-`).
 fn expected(link: Link) -> &'static str {
     match link {
-        //           Policy Request Copy Rotation Spared Guard Neighbour Occupied Shared Skipped
-        Link::Key => "R R R R F H R H H H",
-        Link::Alias | Link::Password => "R R - R F H R H H H",
-        Link::SecretPart => "R R - R - H R H R -",
-        Link::Network | Link::Store => "H H - H F H H H H -",
-        Link::OptionGroup => "H H R H F H H H H -",
-        Link::Container => "H H - H - H H H H H",
-        Link::Contents => "- F - - F H R H - -",
-        Link::Parent => "- F - - F H R H H -",
-        Link::RunsWith => "- - - R F H R H H -",
-        Link::Uses => "- - - - F H R H H -",
-        Link::Grants => "- - - - F - - - H -",
-        Link::Setting => "- - - R F H R H O -",
-        Link::Configures | Link::Handler => "- - - - - H R H R -",
-        Link::Member => "- - - - F H R H R -",
-        Link::MayEmpty => "- F - - - H R H R -",
-        Link::Notifications => "- - - - - H - - O -",
-        Link::Item => "- R - - - - - - - -",
-        Link::OldCopy => "- F - - - - - - - -",
+        //           Policy Request Copy Rotation Spared Guard Neighbour Occupied Shared Skipped SkippedData
+        Link::Key => "R R R R F H R H H - H",
+        Link::Alias | Link::Password => "R R - R F H R H H - H",
+        Link::SecretPart => "R R - R - H R H R - -",
+        Link::Network | Link::Store => "H H - H F H H H H - -",
+        Link::OptionGroup => "H H R H F H H H H - -",
+        Link::Container => "H H - H - H H H H H H",
+        Link::Contents => "- F - - F H R H - - -",
+        Link::Parent => "- F - - F H R H H - -",
+        Link::RunsWith => "- - - R F H R H H - -",
+        Link::Uses => "- - - - F H R H H - -",
+        Link::Grants => "- - - - F - - - H - -",
+        Link::Setting => "- - - R F H R H O - -",
+        Link::Configures | Link::Handler => "- - - - - H R H R - -",
+        Link::Member => "- - - - F H R H R - -",
+        Link::MayEmpty => "- F - - - H R H R - -",
+        Link::Notifications => "- - - - - H - - O - -",
+        Link::Item => "- R - - - - - - - - -",
+        Link::OldCopy => "- F - - - - - - - - -",
     }
 }
 
