@@ -13,7 +13,7 @@ mod tests;
 use std::sync::Arc;
 
 use ebb_core::base::text;
-use ebb_core::request::saving::plan_that_only_saves;
+use ebb_core::request::saving::only_saves;
 use ebb_core::tell::client::{Attention, DESCRIBES_AT_ONCE, History, HistoryFilter, HistoryRun, PLAN_OF_TEARDOWN, Position};
 use ebb_core::tell::notification::{Finished, Subject, notification};
 use ebb_core::tell::objection::is_objection;
@@ -171,7 +171,7 @@ fn is_no_run(execution: &Execution) -> bool {
 
 /// Whether the command has started `run` to save the data of its refused `plan`. That run meets the same refusal, and has the caller.
 fn saves_after(run: &HistoryRun, plan: &HistoryRun) -> bool {
-    run.request["plan"] == plan_that_only_saves()
+    only_saves(run.request["plan"].as_str())
         && run.started_at >= plan.started_at
         && run.result == plan.result
         && run.stack.as_ref().zip(plan.stack.as_ref()).is_some_and(|(one, other)| one.may_be(other))

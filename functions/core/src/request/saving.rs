@@ -76,6 +76,12 @@ pub fn plan_that_only_saves() -> String {
     crate::run_id("", 0)
 }
 
+/// Whether a request or a run with this `plan` is bound to [`plan_that_only_saves`].
+#[doc(hidden)]
+pub fn only_saves(plan: Option<&str>) -> bool {
+    plan == Some(&plan_that_only_saves())
+}
+
 impl Saving {
     /// In bytes of JSON. A run is in every payload, beside a wave and its results.
     pub const ROOM_IN_RUN: usize = 2048;

@@ -11,7 +11,7 @@ use crate::base::warning::WarningKind;
 use crate::request::by_age::is_chosen_for_age;
 use crate::request::command::{Command, Ebb, NextCommand, Verb, option_flags, without_hint};
 use crate::request::label::ShortNames;
-use crate::request::saving::plan_that_only_saves;
+use crate::request::saving::only_saves;
 use crate::request::{is_of_leftovers, short_id};
 use crate::teardown::output::NextInput;
 use crate::{Refusal, RequestOption, Run, RunOutput, RunResult, StackKey, is_stack_name, root_of};
@@ -256,7 +256,7 @@ impl<'a> Ways<'a> {
             }
             (Some(Refusal::DeployedAgain), _) if is_chosen_for_age(&self.request) => None,
             // Its command may have named other stacks. Alone, it would not wait for their locks.
-            (Some(Refusal::PlanNotValid), _) if self.request["plan"] == plan_that_only_saves() => None,
+            (Some(Refusal::PlanNotValid), _) if only_saves(self.request["plan"].as_str()) => None,
             (Some(Refusal::BeyondPlan | Refusal::DeployedAgain | Refusal::PlanNotValid), _) => {
                 again("To tear it down as it is now")
             }
@@ -418,6 +418,15 @@ mod tests {
         assert_eq!(of("LockedByOther", json!({"stack": "S~Child"})), ["ebb unlock 'S~Child'"]);
         assert_eq!(of("LockedByTeardown", json!({"stack": "S", "teardown": "S-1a2b"})), ["ebb watch S-1a2b"]);
         assert_eq!(of("LockedByTeardown", json!({"stack": "S"})), [""; 0], "another app's teardown");
+    }
+
+    #[test]
+    fn no_command_repeats_a_request_that_only_saves() {
+        let of = |plan: String| {
+            commands(&json!({"stack": "S", "plan": plan}), json!({"result": "Refused", "refusal": "PlanNotValid"}))
+        };
+        assert_eq!(of(crate::request::saving::plan_that_only_saves()), [""; 0]);
+        assert_eq!(of(crate::run_id("plan", 1)), ["ebb destroy S"]);
     }
 
     #[test]

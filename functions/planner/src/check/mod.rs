@@ -14,7 +14,7 @@ mod short_names;
 use ebb_core::base::warning::WarningKind;
 use ebb_core::cdkd::owner::owner_of;
 use ebb_core::request::refuse_name_of_dry_run;
-use ebb_core::request::saving::plan_that_only_saves;
+use ebb_core::request::saving::only_saves;
 use ebb_core::teardown::plan;
 use ebb_core::tell::answer::{Address, Answer};
 use ebb_core::tell::objection::is_objection;
@@ -153,7 +153,7 @@ async fn judge(run: &Run, request: &Request, deps: &Deps, began: Millis) -> Resu
         run.stack_owner = owner_of(survey.files.values().map(|file| &file.doc));
     }
     // Such a request is always refused. If a lock is why the command has sent it, that is the reason to record.
-    if run.plan == Some(plan_that_only_saves())
+    if only_saves(run.plan.as_deref())
         && let Ok(Some((key, contention))) = lock::in_the_way(&*bucket, clock, &run).await
     {
         let locked = contention.error(&run, &key, clock.now());

@@ -1,7 +1,8 @@
 //! A dry run warns of every lock that would stop its teardown. `ebb destroy A B --lock-wait` starts nothing while one of them does.
 
+use ebb_core::request::saving::plan_that_only_saves;
 use ebb_core::{BucketErrorKind, RunOutput, WarningKind};
-use serde_json::json;
+use serde_json::{Value, json};
 
 use super::scene::{REGION, deploy, row};
 use crate::testing::{Fixture, Segment, T, run};
@@ -71,4 +72,23 @@ async fn a_lock_that_cannot_be_read_counts() {
         fixture.fail(format!("GET {ROOT}"), 99, kind);
         assert!(warning(&fixture).await.unwrap().contains(words));
     }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_request_that_only_saves_is_refused_for_the_lock_and_also_without_one() {
+    let fixture = Fixture::new();
+    let tags = json!({"Tags": [{"Key": "owner", "Value": "orders-team"}]});
+    deploy(&fixture, "Shop", json!({"Orders": row("AWS::DynamoDB::Table", "orders", tags, &[])}));
+    let request = json!({"stack": "Shop", "region": REGION, "confirm": "Shop", "plan": plan_that_only_saves()});
+    let refusal = async || -> Value {
+        let answer = Box::pin(fixture.check(request.clone())).await;
+        serde_json::from_str(&answer.fail.cause.expect("a refusal")).unwrap()
+    };
+    let unlocked = refusal().await;
+    assert_eq!(unlocked["refusal"], "PlanNotValid");
+    assert!(unlocked["message"].as_str().unwrap().contains("Repeat that command, with all its stacks"), "{unlocked}");
+
+    fixture.put(ROOT, &lock_until(T + 600_000));
+    let locked = refusal().await;
+    assert_eq!((&locked["refusal"], &locked["owner"]), (&json!("LockedByOther"), &json!("orders-team")), "{locked}");
 }

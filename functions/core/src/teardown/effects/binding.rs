@@ -12,7 +12,7 @@
 use crate::base::text;
 use crate::record::foreseen::{Beyond, Binding, Effect};
 use crate::record::mark::OtherCopies;
-use crate::request::saving::plan_that_only_saves;
+use crate::request::saving::only_saves;
 use crate::request::split_id;
 use crate::stays::guardrails::DENIABLE;
 use crate::{Refusal, ResourceRecord, Result, Run, RunError, RunRecord, RunResult};
@@ -37,7 +37,7 @@ fn named(run: &Run) -> String {
 
 /// The stored dry run, if it can bind `run`. `body` is the object under the plan's key.
 pub fn read(run: &Run, body: Option<&[u8]>) -> Result<RunRecord> {
-    if run.plan == Some(plan_that_only_saves()) {
+    if only_saves(run.plan.as_deref()) {
         return Err(Refusal::PlanNotValid.because(
             "nothing was deleted: ebb destroy had already refused this stack, for example because of a lock. It has sent this \
              request only to record that, and to save data. Repeat that command, with all its stacks",
