@@ -313,6 +313,22 @@ def test_a_wait_that_runs_out_needs_attention(fast_app, ebb, stacks, is_imported
     assert ebb(*command).code == 0 and data.survivors() == api.survivors() == []
 
 
+def test_no_printed_command_tears_down_one_of_two_locked_stacks_alone(fast_app, ebb, stacks):
+    data, api = stacks("Data", "Api")
+    seed.key(data, "Key")
+    write(data, api)
+    releases = [lock(fast_app, stack) for stack in (data, api)]
+    for line, other in zip(lines(ebb("destroy", api.name, data.name, "--yes", "--json")), (data, api), strict=True):
+        assert line["locked"]["others"] == [other.name] and "name all these stacks" in line["nextStep"]
+        assert [next["command"].split()[1] for next in line["nextCommands"]] == ["unlock"]
+    ran = ebb("destroy", api.name, data.name, "--yes")
+    assert (ran.out + ran.err).count("ebb destroy") == 1, ran.out + ran.err
+    for release in releases:
+        release()
+    command = ran.command("To tear them down together when the lock is free")
+    assert ebb.shell(f"{command} --yes").code == 0 and data.survivors() == api.survivors() == []
+
+
 @pytest.mark.parametrize("wait", [[], ["--lock-wait", "1"]])
 def test_a_lock_that_is_released_too_late_lets_no_key_be_deleted_beside_a_locked_stack(fast_app, ebb, stacks, wait):
     data, api = stacks("Data", "Api")

@@ -38,7 +38,7 @@ pub async fn lock_warning(bucket: &dyn Bucket, clock: &dyn Clock, run: &Run) -> 
     match lock::in_the_way(bucket, clock, run).await {
         Ok(None) => None,
         Ok(Some((key, contention))) => {
-            let of_other = (key.stack != run.stack).then(|| Locked { stack: text::brief(&key.stack, 255), teardown: None });
+            let of_other = (key.stack != run.stack).then(|| Locked { stack: text::brief(&key.stack, 255), ..Locked::default() });
             Some(LockWarning { text: contention.warning(run, &key), of_other })
         }
         Err(error) => {

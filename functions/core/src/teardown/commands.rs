@@ -269,7 +269,9 @@ impl<'a> Ways<'a> {
             (_, RunResult::Interrupted) => again("To continue, once the lock is released"),
             _ => None,
         };
-        [wait.filter(|_| output.result == RunResult::LockHeld), of_cause]
+        // Alone, it would not wait for the locks of the other stacks of its command.
+        let is_only_lock = locked.is_none_or(|locked| locked.others.is_empty());
+        [wait.filter(|_| output.result == RunResult::LockHeld && is_only_lock), of_cause]
     }
 
     /// By the stack's name, `watch` would show the refusal itself once the holder has ended. An older app names no holder.
@@ -418,6 +420,16 @@ mod tests {
         assert_eq!(of("LockedByOther", json!({"stack": "S~Child"})), ["ebb unlock 'S~Child'"]);
         assert_eq!(of("LockedByTeardown", json!({"stack": "S", "teardown": "S-1a2b"})), ["ebb watch S-1a2b"]);
         assert_eq!(of("LockedByTeardown", json!({"stack": "S"})), [""; 0], "another app's teardown");
+    }
+
+    #[test]
+    fn no_command_tears_down_one_of_several_locked_stacks_alone() {
+        let of = |others: Value| {
+            let locked = json!({"stack": "S", "others": others});
+            commands(&json!({"stack": "S"}), json!({"result": "LockHeld", "refusal": "LockedByOther", "locked": locked}))
+        };
+        assert_eq!(of(json!(["Api"])), ["ebb unlock S"]);
+        assert_eq!(of(json!([])), ["ebb destroy S --lock-wait 1800", "ebb unlock S"]);
     }
 
     #[test]
