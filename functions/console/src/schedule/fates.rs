@@ -15,9 +15,10 @@ use super::start::MAY_DELETE_MORE;
 pub(crate) struct Fates {
     /// The earliest deletion.
     deletions: BTreeMap<Subject, Next>,
-    /// The first time at which a subject may be deleted: by a scheduled teardown although a sweep would leave it, or by a sweep
-    /// that waits for such a subject.
+    /// The first start of a scheduled teardown that may delete a subject, although a sweep would leave it.
     risks: BTreeMap<Subject, Millis>,
+    /// The subjects whose dates depend on what such a teardown does.
+    undecided: BTreeSet<Subject>,
     /// The nested stacks that a schedule tears down without their parents.
     nested: BTreeSet<String>,
     /// Why each schedule that names a subject leaves it.
@@ -33,6 +34,9 @@ pub(crate) struct Fates {
 impl Fates {
     /// The earliest deletion counts, then a problem, then a doubt. Only what all schedules leave for good stays.
     pub(crate) fn of(&self, subject: &Subject) -> Next {
+        if self.undecided.contains(subject) {
+            return Next::Unknown;
+        }
         // A list that could not be judged has one reason for all its entries.
         let whole = Subject { stack: subject.stack.clone(), entry: None };
         let reasons = self.reasons.get(subject).or(self.reasons.get(&whole));
@@ -65,14 +69,14 @@ impl Fates {
         !self.risks.is_empty()
     }
 
-    /// `with_most` are the fates if every risk comes true. What is deleted earlier there is at risk, too.
-    pub(super) fn allow_for(&mut self, with_most: Fates) {
-        for (subject, deletion) in with_most.deletions {
-            if let Some(at) = deletion.deletes_at()
-                && !self.is_deleted_by(&subject, at)
-            {
-                let risk = self.risks.entry(subject).or_insert(at);
-                *risk = at.min(*risk);
+    /// `with_most` are the fates if every risk comes true. A subject can go earlier there, because what it waits for is gone. It can
+    /// also go later, because another one takes its place within a limit.
+    pub(super) fn compare(&mut self, with_most: Fates) {
+        for subject in self.deletions.keys().chain(with_most.deletions.keys()) {
+            let (own, other) = (self.deletions.get(subject), with_most.deletions.get(subject));
+            let is_announced = matches!(own, Some(Next::Announced { .. }));
+            if !is_announced && own.and_then(Next::deletes_at) != other.and_then(Next::deletes_at) {
+                self.undecided.insert(subject.clone());
             }
         }
         if let Some(why) = with_most.doubt

@@ -5,7 +5,7 @@
 //! Tomorrow's is passed over, and the one after that chooses it.
 //!
 //! A scheduled teardown may delete what a sweep would leave, and the rehearsal cannot tell whether it does. Then the starts are
-//! rehearsed twice: first as if it deleted nothing, then as if it deleted all. What goes earlier the second time has no known fate.
+//! rehearsed twice: first as if it deleted nothing, then as if it deleted all. A date on which these differ is not known.
 
 use std::collections::BTreeSet;
 use std::pin::Pin;
@@ -125,7 +125,7 @@ impl<'a> Timeline<'a> {
         boxed(self.follow_once(schedules, subjects, wanted, deadline)).await;
         if self.fates.has_risks() {
             boxed(with_most.follow_once(schedules, subjects, wanted, deadline)).await;
-            self.fates.allow_for(with_most.fates);
+            self.fates.compare(with_most.fates);
         }
     }
 

@@ -54,28 +54,7 @@ pub(super) async fn wait(steps: &Steps<'_>, locked: &Planned, deadline: Millis) 
 
 /// The end of a stack that may not start, because the stacks in `locked` are still locked. `plan` is its first dry run.
 pub(super) fn refusal(stack: &str, plan: &Plan, locked: &[&str]) -> Option<Ended> {
-    let mut ended = refusal_by(stack, plan, locked.first()?)?;
-    if locked.contains(&stack) {
-        let others = locked.iter().filter(|other| **other != stack).map(ToString::to_string).collect();
-        name_other_locks(&mut ended, stack, others);
-    }
-    Some(ended)
-}
-
-/// With these names in its end, no printed command tears down the locked `stack` alone.
-fn name_other_locks(ended: &mut Ended, stack: &str, others: Vec<String>) {
-    if others.is_empty() || !ended.is(RunResult::LockHeld) {
-        return;
-    }
-    // An older installation names no lock.
-    let own =
-        ended.read::<RunOutput>().locked.map_or_else(|| Locked { stack: stack.to_owned(), ..Locked::default() }, |own| *own);
-    ended.json["locked"] = json!(Locked { others, ..own });
-    ended.json["nextStep"] = AGAIN.into();
-}
-
-/// `other` is a stack that is locked.
-fn refusal_by(stack: &str, plan: &Plan, other: &str) -> Option<Ended> {
+    let other = *locked.first()?;
     if result_of(&plan.ended).is_gone() {
         return None;
     }
@@ -93,7 +72,7 @@ fn refusal_by(stack: &str, plan: &Plan, other: &str) -> Option<Ended> {
     let output = RunOutput {
         region,
         account,
-        locked: Some(Box::new(Locked { stack: holder.to_owned(), ..Locked::default() })),
+        locked: Some(Box::new(Locked { stack: holder.to_owned(), teardown: None })),
         next_step: Some(AGAIN.to_owned()),
         ..RunOutput::new(RunResult::LockHeld, why)
     };
@@ -122,15 +101,10 @@ pub(super) fn to_refuse(steps: &Steps<'_>, request: &Value, alone: Option<&Plann
 /// The end of a stack for which [`to_refuse`] has started a teardown. Any result but `LockHeld` can hide the lock, which is what has
 /// stopped the command: an older installation refuses the plan first. A teardown also checks the imports before the lock, but
 /// after a wait the importers may be among the command's stacks.
-pub(super) fn end_of_refused(steps: &Steps<'_>, stack: &Stack<'_>, mut ended: Ended) -> Ended {
+pub(super) fn end_of_refused(steps: &Steps<'_>, stack: &Stack<'_>, ended: Ended) -> Ended {
     let has_waited = deadline(steps, stack.request).is_some();
     let is_as_alone = ended.is(RunResult::LockHeld) || ended.is(RunResult::ActiveImports) && !has_waited;
-    let Some(mut refusal) = stack.lock_refusal.clone() else { return ended };
-    if is_as_alone {
-        let others = refusal.read::<RunOutput>().locked.unwrap_or_default().others;
-        name_other_locks(&mut ended, stack_of(stack.request), others);
-        return ended;
-    }
+    let Some(mut refusal) = stack.lock_refusal.clone().filter(|_| !is_as_alone) else { return ended };
     set(&mut refusal.json, "saving", &ended.json["saving"]);
     refusal
 }
@@ -162,17 +136,6 @@ mod tests {
             assert!(refusal("Data", &plan, &[]).is_none());
         }
         assert!(refusal("Docs", &plan(&["AWS::IAM::Role"]), &["Api"]).is_none());
-    }
-
-    #[test]
-    fn a_locked_stack_names_the_other_locked_ones() {
-        let warned = json!({"result": "DryRun", "warningKinds": {"Locked": "it is locked"}});
-        for json in [warned, json!({"result": "LockHeld"})] {
-            let plan = Plan { ended: Ended { json }, ..plan(&[]) };
-            let lock = |locked: &[&str]| refusal("Data", &plan, locked).unwrap().json["locked"].clone();
-            assert_eq!(lock(&["Api", "Data"]), json!({"stack": "Data", "others": ["Api"]}));
-            assert_eq!(lock(&["Data"])["others"], Value::Null);
-        }
     }
 
     #[test]

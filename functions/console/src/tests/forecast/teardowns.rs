@@ -93,12 +93,35 @@ async fn a_stack_that_waits_for_one_of_unknown_fate_has_none_either() {
             let mut previews = nightly(&sweep(json!({"names": names, "olderThan": "5d"})));
             previews.name = "previews".into();
             let teardown = has_teardown.then(|| nightly(&teardown_of_shop()));
-            fixture.schedule([previews].into_iter().chain(teardown).collect::<Vec<_>>());
+            fixture.schedule([previews].into_iter().chain(teardown));
 
             let said = forecast(&fixture, "stacks").await;
             assert_eq!(said["Base"] == Next::Unknown, has_teardown, "{said:?}");
             assert_eq!(forecast_of_one(&fixture, "stacks", "Base").await["Base"], said["Base"]);
             assert_eq!(said["Other"].deletes_at(), Some(TONIGHT + 4 * DAY), "{said:?}");
+        }
+    }
+}
+
+/// Without the teardown, the sweep could never delete `Base`. With it, `Base` may take the place of `Other` within the limit.
+#[tokio::test(start_paused = true)]
+async fn neither_a_problem_nor_a_date_stands_if_a_teardown_can_change_it() {
+    for has_teardown in [true, false] {
+        let fixture = shop_and_reader(true);
+        deploy(&fixture, "Shop", T - DAY, &json!({"QueueUrl": queue_url("Base")}));
+        deploy(&fixture, "Base", T - 9 * DAY, &json!({}));
+        deploy(&fixture, "Other", T - 4 * DAY, &json!({}));
+        let mut previews = nightly(&sweep(json!({"names": ["Base", "Other"], "olderThan": "5d", "limit": 1})));
+        previews.name = "previews".into();
+        let teardown = has_teardown.then(|| nightly(&teardown_of_shop()));
+        fixture.schedule([previews].into_iter().chain(teardown));
+
+        let said = forecast(&fixture, "stacks").await;
+        if has_teardown {
+            assert_eq!((&said["Base"], &said["Other"]), (&Next::Unknown, &Next::Unknown));
+        } else {
+            assert!(matches!(said["Base"], Next::Stays { is_problem: true, .. }), "{said:?}");
+            assert_eq!(said["Other"].deletes_at(), Some(TONIGHT + DAY));
         }
     }
 }
