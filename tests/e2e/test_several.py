@@ -323,10 +323,25 @@ def test_no_printed_command_tears_down_one_of_two_locked_stacks_alone(fast_app, 
         assert [next["command"].split()[1] for next in line["nextCommands"]] == ["unlock"]
     ran = ebb("destroy", api.name, data.name, "--yes")
     assert (ran.out + ran.err).count("ebb destroy") == 1, ran.out + ran.err
+    assert ebb("keep", data.name, "--for", "1d").code == 0
+    with ebb.on_terminal("destroy", api.name, data.name) as terminal:
+        kept = terminal.end()
+    assert "To wait for the lock" not in kept.out + kept.err
+    assert ebb("release", data.name).code == 0
     for release in releases:
         release()
     command = ran.command("To tear them down together when the lock is free")
     assert ebb.shell(f"{command} --yes").code == 0 and data.survivors() == api.survivors() == []
+
+
+def test_the_plan_of_a_locked_cycle_names_the_lock_as_its_cause(fast_app, ebb, stacks):
+    keys, store = keys_and_store(stacks, is_cycle=True)
+    release = lock(fast_app, keys)
+    ran = ebb("plan", keys.name, store.name, "--json")
+    assert [line["result"] for line in lines(ran)] == ["Refused", "ActiveImports"]
+    assert lines(ran)[0]["nextStep"].startswith("when the lock is free")
+    release()
+    assert ebb("plan", keys.name, store.name).code == 0
 
 
 @pytest.mark.parametrize("wait", [[], ["--lock-wait", "1"]])

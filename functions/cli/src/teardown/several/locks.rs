@@ -15,11 +15,11 @@ use crate::clock;
 use crate::ended::Ended;
 use crate::error::Result;
 use crate::request::set;
+use crate::teardown::ends::WHEN_FREE;
 use crate::teardown::route::Plan;
 use crate::teardown::stack_of;
 use crate::teardown::steps::{Mode, Ready, Steps};
 
-const AGAIN: &str = "when the lock is free, name all these stacks in one command again";
 pub(super) const IN_PLAN: &str = "while one of these stacks is locked, ebb destroy also refuses those that have a key or data";
 
 /// When the wait ends. `None` if the command does not wait.
@@ -72,8 +72,8 @@ pub(super) fn refusal(stack: &str, plan: &Plan, locked: &[&str]) -> Option<Ended
     let output = RunOutput {
         region,
         account,
-        locked: Some(Box::new(Locked { stack: holder.to_owned(), teardown: None })),
-        next_step: Some(AGAIN.to_owned()),
+        locked: Some(Box::new(Locked { stack: holder.to_owned(), ..Locked::default() })),
+        next_step: Some(WHEN_FREE.to_owned()),
         ..RunOutput::new(RunResult::LockHeld, why)
     };
     Some(Ended::new(json!(output), plan.ended.json["execution"].as_str().unwrap_or_default()))
@@ -111,9 +111,12 @@ pub(super) fn end_of_refused(steps: &Steps<'_>, stack: &Stack<'_>, ended: Ended)
 
 /// For the stacks that start all the same.
 pub(super) fn warning(locked: &[&str]) -> Option<String> {
-    let names = locked.join(" and ");
-    (!locked.is_empty())
-        .then(|| format!("the lock of {names} is held, so Ebb does not know what a running deployment needs of the other stacks"))
+    let held = match locked {
+        [] => return None,
+        [one] => format!("the lock of {one} is held"),
+        [first @ .., last] => format!("the locks of {} and {last} are held", first.join(", ")),
+    };
+    Some(format!("{held}, so Ebb does not know what a running deployment needs of the other stacks"))
 }
 
 #[cfg(test)]
@@ -136,6 +139,13 @@ mod tests {
             assert!(refusal("Data", &plan, &[]).is_none());
         }
         assert!(refusal("Docs", &plan(&["AWS::IAM::Role"]), &["Api"]).is_none());
+    }
+
+    #[test]
+    fn the_warning_names_each_locked_stack() {
+        assert_eq!(warning(&[]), None);
+        assert!(warning(&["A"]).unwrap().starts_with("the lock of A is held, so"));
+        assert!(warning(&["A", "B", "C"]).unwrap().starts_with("the locks of A, B and C are held, so"));
     }
 
     #[test]

@@ -72,6 +72,8 @@ pub(super) struct Several<'a> {
     stacks: Vec<Stack<'a>>,
     /// Before any stack has started.
     group: Group,
+    /// The stacks that are still locked after the wait.
+    locked: Vec<String>,
     /// Set if the wait for a lock has run out.
     lock_warning: Option<String>,
     /// Whether the installation has named every tie, and can plan a stack before the earlier ones are deleted.
@@ -81,7 +83,9 @@ pub(super) struct Several<'a> {
 impl<'a> Several<'a> {
     fn ends(&self) -> Ends<'a> {
         let stacks = self.stacks.iter().enumerate().map(|(n, stack)| (stack.request, self.consumers(n).to_vec()));
-        Ends::in_order(self.steps, stacks)
+        let mut ends = Ends::in_order(self.steps, stacks);
+        ends.locked.clone_from(&self.locked);
+        ends
     }
 
     /// The stacks that have to be deleted before the stack `n`.

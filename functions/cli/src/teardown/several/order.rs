@@ -174,7 +174,9 @@ impl<'a> FirstPlans<'a> {
                 planned: RefCell::new(first.into_plan().filter(|_| plans_ahead && !steps.is_blind())),
             });
         }
-        Some(Several { steps, stacks, group, lock_warning: locks::warning(&locked), plans_ahead })
+        let lock_warning = locks::warning(&locked);
+        let locked = locked.into_iter().map(str::to_owned).collect();
+        Some(Several { steps, stacks, group, locked, lock_warning, plans_ahead })
     }
 }
 

@@ -17,7 +17,7 @@ use crate::advice;
 use crate::ended::Ended;
 use crate::error::{ExitCode, Result};
 use crate::request::set;
-use crate::teardown::ends::Ends;
+use crate::teardown::ends::{Ends, WHEN_FREE};
 use crate::teardown::route::Plan;
 use crate::teardown::steps::{Layout, Prepared};
 use crate::teardown::{show, stack_of};
@@ -248,6 +248,8 @@ impl Several<'_> {
             let flags = options.join(" and ");
             ended.json["nextStep"] =
                 format!("remove the cause or set {flags}, and name all stacks of the cycle in one command again").into();
+        } else if locks::is_locked(&plan.ended.read(), false) {
+            ended.json["nextStep"] = WHEN_FREE.into();
         }
         ended
     }
