@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import http.client
 import json
+import re
 import threading
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
@@ -313,25 +314,42 @@ def test_a_wait_that_runs_out_needs_attention(fast_app, ebb, stacks, is_imported
     assert ebb(*command).code == 0 and data.survivors() == api.survivors() == []
 
 
+def teardowns_in(text):
+    """The stacks of each `ebb destroy` that the text advises."""
+    return [set(names.split()) for names in re.findall(r"ebb destroy((?: [A-Z][\w-]*)+)", text)]
+
+
 def test_no_printed_command_tears_down_one_of_two_locked_stacks_alone(fast_app, ebb, stacks):
     data, api = stacks("Data", "Api")
     seed.key(data, "Key")
     write(data, api)
-    releases = [lock(fast_app, stack) for stack in (data, api)]
-    for line, other in zip(lines(ebb("destroy", api.name, data.name, "--yes", "--json")), (data, api), strict=True):
-        assert line["locked"]["others"] == [other.name] and "name all these stacks" in line["nextStep"]
-        assert [next["command"].split()[1] for next in line["nextCommands"]] == ["unlock"]
+    release_data, release_api = [lock(fast_app, stack) for stack in (data, api)]
+    assert not teardowns_in(ebb("plan", api.name, data.name, "--json").out)
     ran = ebb("destroy", api.name, data.name, "--yes")
-    assert (ran.out + ran.err).count("ebb destroy") == 1, ran.out + ran.err
-    assert ebb("keep", data.name, "--for", "1d").code == 0
-    with ebb.on_terminal("destroy", api.name, data.name) as terminal:
-        kept = terminal.end()
-    assert "To wait for the lock" not in kept.out + kept.err
-    assert ebb("release", data.name).code == 0
-    for release in releases:
-        release()
-    command = ran.command("To tear them down together when the lock is free")
+    in_json = ebb("destroy", api.name, data.name, "--yes", "--json")
+    mail = fast_app.notification(lines(in_json)[0]["execution"])["text"]
+    release_data()
+    listed = ebb("list", data.name)
+    for text in (ran.out + ran.err, in_json.out, mail, listed.out, ebb("history", data.name).out, ebb("watch", data.name).out):
+        advised = teardowns_in(text)
+        assert advised and all(names == {api.name, data.name} for names in advised), text
+    command = listed.command("To start again, and wait for the locks of all these stacks")
+    assert ebb.shell(f"{command.replace('1800', '1')} --yes").code == 1 and is_whole(fast_app, data)
+    release_api()
     assert ebb.shell(f"{command} --yes").code == 0 and data.survivors() == api.survivors() == []
+
+
+def test_a_refusal_beside_a_locked_stack_has_its_command_only_when_the_lock_is_free(fast_app, ebb, stacks):
+    data, api = stacks("Data", "Api")
+    seed.key(data, "Key")
+    data.write(terminationProtection=True)
+    release = lock(fast_app, api)
+    for verb in (["plan"], ["destroy", "--yes"]):
+        ran = ebb(*verb, api.name, data.name)
+        assert {data.name} not in teardowns_in(ran.out + ran.err) and "--remove-protection" in ran.out + ran.err, ran.out + ran.err
+    release()
+    ran = ebb("plan", api.name, data.name)
+    assert {data.name} in teardowns_in(ran.out + ran.err)
 
 
 def test_the_plan_of_a_locked_cycle_names_the_lock_as_its_cause(fast_app, ebb, stacks):
@@ -365,4 +383,4 @@ def test_a_lock_that_is_released_too_late_lets_no_key_be_deleted_beside_a_locked
     assert is_whole(fast_app, data) and is_whole(fast_app, api)
     history = " ".join(ebb("history", data.name, "--failed").out.split())
     assert "ebb destroy had already refused this stack" in history, history
-    assert f"ebb destroy {data.name}" not in history, "alone, it would not wait for the other stack"
+    assert teardowns_in(history) == [{api.name, data.name}] and "new plan" not in history, history

@@ -108,7 +108,7 @@ pub fn commands(stack: &ListedStack, place: &Place, ebb: &Ebb) -> Vec<NextComman
     if was_due && stack.lock().is_some() {
         commands.push(next(STILL_DUE, Verb::List));
     } else if is_unfinished {
-        let mut offered = after(ebb, &request, &ways_on(stack));
+        let mut offered = beside_other_locks(stack, place, ebb).unwrap_or_else(|| after(ebb, &request, &ways_on(stack)));
         if offered.is_empty() {
             offered.push(plan);
         }
@@ -117,6 +117,17 @@ pub fn commands(stack: &ListedStack, place: &Place, ebb: &Ebb) -> Vec<NextComman
         commands.push(plan);
     }
     commands
+}
+
+/// The command for all stacks, if the last teardown was one of several that were locked.
+fn beside_other_locks(stack: &ListedStack, place: &Place, ebb: &Ebb) -> Option<Vec<NextCommand>> {
+    let last = stack.last_teardown.as_ref()?;
+    let mut request = last.request_beside_locks.clone()?;
+    set_place(&mut request, place);
+    // The list has its own advice for the lock as it is now.
+    let refusal = last.output.refusal.filter(|refusal| *refusal == Refusal::PlanNotValid);
+    let output = RunOutput { refusal, region: last.output.region.clone(), ..RunOutput::new(last.output.result, "") };
+    Some(after(ebb, &request, &output))
 }
 
 /// The teardowns that nothing in the list would refuse.

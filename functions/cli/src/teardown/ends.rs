@@ -3,11 +3,10 @@
 
 use std::cell::{Cell, RefCell};
 
+use ebb_core::Millis;
 use ebb_core::base::page::count;
-use ebb_core::base::refusal::Locked;
 use ebb_core::tell::view::Outcome;
-use ebb_core::{Millis, RunOutput, RunResult};
-use serde_json::{Value, json};
+use serde_json::Value;
 
 use super::deleted::{self, Deleted};
 use super::progress::Voice;
@@ -19,8 +18,6 @@ use crate::error::{ExitCode, Result, worse};
 use crate::screen::Tone;
 use crate::table::{Kind, Status, Table};
 use crate::{clock, problems};
-
-pub(super) const WHEN_FREE: &str = "when the lock is free, name all these stacks in one command again";
 
 enum Stage {
     NotStarted,
@@ -46,8 +43,6 @@ pub(super) struct Ends<'a> {
     entries: Vec<Entry<'a>>,
     /// For `ebb plan`: how many stacks need no more than their rows in the plan that follows.
     pub(super) rows_in_overview: Cell<usize>,
-    /// The named stacks that were locked when the command put them in order.
-    pub(super) locked: Vec<String>,
 }
 
 impl Entry<'_> {
@@ -74,7 +69,7 @@ impl<'a> Ends<'a> {
             is_printed: false.into(),
             took: Cell::new(0),
         };
-        Ends { steps, entries: stacks.map(entry).collect(), rows_in_overview: Cell::new(0), locked: Vec::new() }
+        Ends { steps, entries: stacks.map(entry).collect(), rows_in_overview: Cell::new(0) }
     }
 
     /// Runs a teardown of the stack `n`. `None` if the command does not wait for it.
@@ -127,25 +122,9 @@ impl<'a> Ends<'a> {
         self.set(n, Stage::Ended(ended));
     }
 
-    /// With these names in its end, no printed command waits for the lock of this `stack` alone.
-    fn name_other_locks(&self, stack: &str, ended: &mut Ended) {
-        let others: Vec<String> = self.locked.iter().filter(|other| *other != stack).cloned().collect();
-        let is_locked = self.locked.iter().any(|locked| locked == stack);
-        if others.is_empty() || !is_locked || !ended.is(RunResult::LockHeld) {
-            return;
-        }
-        let own = match ended.read::<RunOutput>().locked {
-            Some(own) => *own,
-            None => Locked { stack: stack.to_owned(), ..Locked::default() },
-        };
-        ended.json["locked"] = json!(Locked { others, ..own });
-        ended.json["nextStep"] = WHEN_FREE.into();
-    }
-
-    fn tell(&self, n: usize, mut ended: Ended) -> Ended {
+    fn tell(&self, n: usize, ended: Ended) -> Ended {
         let Steps { global, screen, .. } = self.steps;
         let entry = &self.entries[n];
-        self.name_other_locks(stack_of(entry.request), &mut ended);
         screen.unsaved(stack_of(entry.request), Vec::new());
         if self.entries.len() == 1 {
             return show::end_in_words(ended, entry.request, global, screen);

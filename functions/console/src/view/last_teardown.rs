@@ -1,7 +1,10 @@
 //! How a teardown ended, from its record. The deployment events of a stack name the runs that have one.
 
+use ebb_core::request::other_locks;
+use ebb_core::teardown::commands::for_others;
 use ebb_core::tell::client::LastTeardown;
 use ebb_core::{RunOutput, RunRecord};
+use serde_json::Value;
 
 use crate::prelude::*;
 use crate::site::Site;
@@ -23,9 +26,44 @@ fn of_record(record: &RunRecord) -> Option<LastTeardown> {
     let ended_at = record.ended.as_ref()?.at;
     let has_begun = record.has_begun() || record.counts().failed > 0;
     let output = in_short(ebb_finalizer::output_of(record)?);
-    Some(LastTeardown { execution: record.run.execution.clone(), ended_at, has_begun, timed_out: false, due_state: None, output })
+    Some(LastTeardown {
+        execution: record.run.execution.clone(),
+        ended_at,
+        has_begun,
+        timed_out: false,
+        due_state: None,
+        request_beside_locks: None,
+        output,
+    })
+}
+
+/// The role is left out, because it can have an external ID. Whoever lists the stacks has named a role already.
+pub(super) fn request_beside_locks(request: &Value) -> Option<Value> {
+    if other_locks::of(request).is_empty() {
+        return None;
+    }
+    let mut request = for_others(request);
+    request.as_object_mut()?.shift_remove("target");
+    Some(request)
 }
 
 pub(super) fn in_short(output: RunOutput) -> RunOutput {
     RunOutput { report: None, effects: Vec::new(), warnings: Vec::new(), ..output }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn the_list_gets_neither_the_external_id_nor_what_only_the_sender_has_decided() {
+        let target = json!({"roleArn": "arn:aws:iam::222222222222:role/ebb-target", "externalId": "s3cret"});
+        let request = json!({"stack": "Data", "target": target, "deleteRetained": true, "retainResources": ["Orders"]});
+        assert_eq!(request_beside_locks(&request), None);
+        let locked = [StackRef { stack: "Api".into(), region: "us-east-1".into() }];
+        let expected = other_locks::with(&json!({"stack": "Data", "retainResources": ["Orders"]}), &locked);
+        assert_eq!(request_beside_locks(&other_locks::with(&request, &locked)), Some(expected));
+    }
 }

@@ -246,6 +246,7 @@ impl<'a> Today<'a> {
             has_begun,
             timed_out: run.timed_out,
             due_state: by_age::due_state(&run.request),
+            request_beside_locks: last_teardown::request_beside_locks(&run.request),
             output,
         })
     }

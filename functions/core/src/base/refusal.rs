@@ -163,10 +163,6 @@ pub struct Locked {
     /// The name of the execution that holds the lock, if that is a teardown of the same app.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub teardown: Option<String>,
-    /// The other stacks of the same `ebb destroy` that are locked, too. Only that command sets it, so no output or event has it.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    #[cfg_attr(test, schemars(skip))]
-    pub others: Vec<String>,
 }
 
 /// The stacks because of which a teardown ends `ActiveImports`.

@@ -60,7 +60,7 @@ impl Contention {
         let holder = self.info.as_ref().and_then(|info| info.owner.rsplit_once('/'));
         let own_machine = run.owner.rsplit_once('/').map(|(machine, _)| machine);
         let teardown = holder.filter(|(machine, _)| Some(*machine) == own_machine).map(|(_, name)| text::brief(name, 80));
-        let locked = Some(Box::new(Locked { stack: text::brief(&key.stack, 255), teardown, others: Vec::new() }));
+        let locked = Some(Box::new(Locked { stack: text::brief(&key.stack, 255), teardown }));
         RunError { locked, ..self.refusal().because(self.message(&ForceUnlockInput::new(run, key), now)) }
     }
 

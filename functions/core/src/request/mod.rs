@@ -13,6 +13,8 @@ pub mod label;
 mod names;
 mod only_leftovers;
 mod options;
+#[doc(hidden)]
+pub mod other_locks;
 mod resource_ids;
 #[doc(hidden)]
 pub mod resource_names;

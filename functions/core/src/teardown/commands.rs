@@ -9,12 +9,12 @@ use crate::base::refusal::{Choice, Locked, UsedBy, User};
 use crate::base::text;
 use crate::base::warning::WarningKind;
 use crate::request::by_age::is_chosen_for_age;
-use crate::request::command::{Command, Ebb, NextCommand, Verb, option_flags, without_hint};
+use crate::request::command::{Command, Ebb, InTerminal, NextCommand, Verb, option_flags, without_hint};
 use crate::request::label::ShortNames;
 use crate::request::saving::only_saves;
-use crate::request::{is_of_leftovers, short_id};
+use crate::request::{is_of_leftovers, other_locks, short_id};
 use crate::teardown::output::NextInput;
-use crate::{Refusal, RequestOption, Run, RunOutput, RunResult, StackKey, is_stack_name, root_of};
+use crate::{Refusal, RequestOption, Run, RunOutput, RunResult, StackKey, StackRef, is_stack_name, root_of};
 
 /// As long as cdkd's lock lasts without a renewal, in seconds.
 const LOCK_WAIT: u64 = 1800;
@@ -85,6 +85,9 @@ pub fn request_of(run: &Run) -> Value {
 /// What can follow a teardown or a dry run that had this `request`, the most likely first.
 pub fn after(ebb: &Ebb, request: &Value, output: &RunOutput) -> Vec<NextCommand> {
     let Some(ways) = Ways::new(ebb, request, output) else { return Vec::new() };
+    if let Some(commands) = ways.beside_other_locks(output) {
+        return commands;
+    }
     let mut commands = ways.of_next_inputs(output.next_inputs.iter().collect(), output);
     commands.extend(ways.of_cause(output).into_iter().flatten());
     let mut for_users = Vec::from_iter(output.used_by.iter().flat_map(|used_by| ways.for_users(used_by)));
@@ -101,6 +104,9 @@ pub fn after(ebb: &Ebb, request: &Value, output: &RunOutput) -> Vec<NextCommand>
 /// The commands below a refusal: the usual one first, and those that leave something in AWS for good last.
 pub(crate) fn after_refusal(ebb: &Ebb, request: &Value, output: &RunOutput) -> Vec<NextCommand> {
     let Some(ways) = Ways::new(ebb, request, output) else { return Vec::new() };
+    if let Some(commands) = ways.beside_other_locks(output) {
+        return commands;
+    }
     let mut commands = Vec::new();
     if let Some(used_by) = output.used_by.as_deref() {
         commands = ways.for_all_at_once(used_by).map_or_else(|| ways.for_users(used_by), |all| vec![all]);
@@ -231,47 +237,93 @@ impl<'a> Ways<'a> {
     }
 
     fn of_cause(&self, output: &RunOutput) -> [Option<NextCommand>; 2] {
-        let again = |effect| self.destroy(&with_retained(effect, &self.request), &self.request);
-        // From another account, only plan and destroy work.
-        let at_home = |effect, verb: Verb, stack: &str| {
-            self.ebb.advise(effect, verb.alone(), &self.with("stack", stack)).filter(|_| self.ebb.app_account.is_none())
-        };
-        let locked = output.locked.as_deref();
-        let locked_stack = locked.map_or(self.stack(), |locked| locked.stack.as_str());
-        // Alone, a stack that stays for the lock of another one would not wait for it. That stack's result has the commands.
-        if root_of(locked_stack) != root_of(self.stack()) {
+        if self.stays_for_other_lock(output) {
             return [None, None];
         }
+        [self.wait(output), self.remedy(output).or_else(|| self.again(output))]
+    }
+
+    /// Alone, a stack that stays for the lock of another one would not wait for it. That stack's result has the commands.
+    fn stays_for_other_lock(&self, output: &RunOutput) -> bool {
+        output.locked.as_ref().is_some_and(|locked| root_of(&locked.stack) != root_of(self.stack()))
+    }
+
+    /// The only commands for a stack whose command has found [`other_locks`]. Any other teardown would not wait for these.
+    fn beside_other_locks(&self, output: &RunOutput) -> Option<Vec<NextCommand>> {
+        if other_locks::of(&self.request).is_empty() {
+            return None;
+        }
+        if self.stays_for_other_lock(output) {
+            return Some(Vec::new());
+        }
+        Some(self.wait_for_all(output).into_iter().chain(self.remedy(output)).collect())
+    }
+
+    /// `None` if more than a lock has stopped the stack. The flag that would help it is not meant for the others.
+    fn wait_for_all(&self, output: &RunOutput) -> Option<NextCommand> {
+        // A request that only saves is refused for its plan if its own lock was released just before.
+        if output.result != RunResult::LockHeld && output.refusal != Some(Refusal::PlanNotValid) {
+            return None;
+        }
+        let mut others = Vec::new();
+        for StackRef { stack, region } in other_locks::of(&self.request) {
+            others.push(User { stack, region, ..User::default() });
+        }
+        let mut stacks = self.and_own(&others);
+        stacks.sort_by(|one, other| one.stack.cmp(&other.stack));
+        let effect = with_retained("To start again, and wait for the locks of all these stacks", &self.request);
+        self.destroy_all(&effect, &stacks, &outlasting_lock(&self.request))
+    }
+
+    fn wait(&self, output: &RunOutput) -> Option<NextCommand> {
+        if output.result != RunResult::LockHeld {
+            return None;
+        }
+        if is_chosen_for_age(&self.request) {
+            return self.at_home(STILL_DUE, Verb::List, self.stack());
+        }
         let effect = if output.refusal.is_some() { "To wait for the lock" } else { "To start again, and wait if it is locked" };
-        let wait = if is_chosen_for_age(&self.request) {
-            at_home(STILL_DUE, Verb::List, self.stack())
-        } else {
-            self.destroy(&with_retained(effect, &self.request), &outlasting_lock(&self.request))
-        };
-        let of_cause = match (output.refusal, output.result) {
+        self.destroy(&with_retained(effect, &self.request), &outlasting_lock(&self.request))
+    }
+
+    /// The command that deals with the cause, and tears nothing down.
+    fn remedy(&self, output: &RunOutput) -> Option<NextCommand> {
+        let locked = output.locked.as_deref();
+        let locked_stack = locked.map_or(self.stack(), |locked| locked.stack.as_str());
+        match (output.refusal, output.result) {
             // `unlock` refuses the valid lock of a teardown.
             (Some(Refusal::LockedByTeardown), _) => self.watch(locked),
             (Some(Refusal::LockedByOther | Refusal::FirstDeployment), _) => {
-                at_home("To remove the lock, if its holder does not run any more", Verb::Unlock, locked_stack)
-            }
-            (Some(Refusal::DeployedAgain), _) if is_chosen_for_age(&self.request) => None,
-            // Its command may have named other stacks. Alone, it would not wait for their locks.
-            (Some(Refusal::PlanNotValid), _) if only_saves(self.request["plan"].as_str()) => None,
-            (Some(Refusal::BeyondPlan | Refusal::DeployedAgain | Refusal::PlanNotValid), _) => {
-                again("To tear it down as it is now")
+                self.at_home("To remove the lock, if its holder does not run any more", Verb::Unlock, locked_stack)
             }
             (Some(Refusal::InCloudFormation), _) => self.orphan(output),
             (Some(Refusal::Kept), _) if output.is_keep_misnamed => None,
-            (Some(Refusal::Kept), _) => at_home("To release it", Verb::Release, root_of(self.stack())),
-            (Some(Refusal::Paused), _) => again("To start again after the pause"),
-            (_, RunResult::LockError) => at_home("To remove the lock, if the message advises that", Verb::Unlock, locked_stack),
-            _ if !output.next_inputs.is_empty() || self.request["dryRun"] == true => None,
-            (_, RunResult::Interrupted) => again("To continue, once the lock is released"),
+            (Some(Refusal::Kept), _) => self.at_home("To release it", Verb::Release, root_of(self.stack())),
+            (_, RunResult::LockError) => {
+                self.at_home("To remove the lock, if the message advises that", Verb::Unlock, locked_stack)
+            }
             _ => None,
+        }
+    }
+
+    /// The same request again, where that can end differently.
+    fn again(&self, output: &RunOutput) -> Option<NextCommand> {
+        let effect = match (output.refusal, output.result) {
+            (Some(Refusal::DeployedAgain), _) if is_chosen_for_age(&self.request) => return None,
+            // Its command may have named other stacks, of which the request does not know.
+            (Some(Refusal::PlanNotValid), _) if only_saves(self.request["plan"].as_str()) => return None,
+            (Some(Refusal::BeyondPlan | Refusal::DeployedAgain | Refusal::PlanNotValid), _) => "To tear it down as it is now",
+            (Some(Refusal::Paused), _) => "To start again after the pause",
+            _ if !output.next_inputs.is_empty() || self.request["dryRun"] == true => return None,
+            (_, RunResult::Interrupted) => "To continue, once the lock is released",
+            _ => return None,
         };
-        // Alone, it would not wait for the locks of the other stacks of its command.
-        let is_only_lock = locked.is_none_or(|locked| locked.others.is_empty());
-        [wait.filter(|_| output.result == RunResult::LockHeld && is_only_lock), of_cause]
+        self.destroy(&with_retained(effect, &self.request), &self.request)
+    }
+
+    /// From another account, only plan and destroy work.
+    fn at_home(&self, effect: &str, verb: Verb, stack: &str) -> Option<NextCommand> {
+        self.ebb.advise(effect, verb.alone(), &self.with("stack", stack)).filter(|_| self.ebb.app_account.is_none())
     }
 
     /// By the stack's name, `watch` would show the refusal itself once the holder has ended. An older app names no holder.
@@ -396,162 +448,14 @@ impl<'a> Ways<'a> {
         }
         let mut command = Verb::Destroy.with_options(options).names(others.iter().map(|user| &user.stack));
         // Otherwise it would delete the others, and leave this one.
-        if self.is_locked && names.contains(self.stack()) {
+        if self.is_locked && names.contains(self.stack()) && options[RequestOption::LockWait].is_null() {
             command = command.option(RequestOption::LockWait, &self.request[RequestOption::LockWait]);
         }
-        self.ebb.advise(effect, command, &place)
+        // Another of the stacks can need the region, although the first one does not.
+        let ebb = Ebb { in_terminal: self.ebb.in_terminal.as_ref().map(|_| InTerminal::default()), ..self.ebb.clone() };
+        ebb.advise(effect, command, &place)
     }
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn commands(request: &Value, output: Value) -> Vec<String> {
-        let ebb = Ebb { name: "ebb".into(), ..Ebb::default() };
-        after(&ebb, request, &serde_json::from_value(output).unwrap()).into_iter().map(|next| next.command).collect()
-    }
-
-    #[test]
-    fn a_held_lock_has_commands_for_the_stack_that_is_locked_and_for_its_holder() {
-        let of = |refusal: &str, locked: Value| {
-            commands(&json!({"stack": "S"}), json!({"result": "LockHeld", "refusal": refusal, "locked": locked}))[1..].to_vec()
-        };
-        assert_eq!(of("LockedByOther", json!({"stack": "S~Child"})), ["ebb unlock 'S~Child'"]);
-        assert_eq!(of("LockedByTeardown", json!({"stack": "S", "teardown": "S-1a2b"})), ["ebb watch S-1a2b"]);
-        assert_eq!(of("LockedByTeardown", json!({"stack": "S"})), [""; 0], "another app's teardown");
-    }
-
-    #[test]
-    fn no_command_tears_down_one_of_several_locked_stacks_alone() {
-        let of = |others: Value| {
-            let locked = json!({"stack": "S", "others": others});
-            commands(&json!({"stack": "S"}), json!({"result": "LockHeld", "refusal": "LockedByOther", "locked": locked}))
-        };
-        assert_eq!(of(json!(["Api"])), ["ebb unlock S"]);
-        assert_eq!(of(json!([])), ["ebb destroy S --lock-wait 1800", "ebb unlock S"]);
-    }
-
-    #[test]
-    fn no_command_repeats_a_request_that_only_saves() {
-        let of = |plan: String| {
-            commands(&json!({"stack": "S", "plan": plan}), json!({"result": "Refused", "refusal": "PlanNotValid"}))
-        };
-        assert_eq!(of(crate::request::saving::plan_that_only_saves()), [""; 0]);
-        assert_eq!(of(crate::run_id("plan", 1)), ["ebb destroy S"]);
-    }
-
-    #[test]
-    fn each_teardown_after_the_plan_of_a_locked_stack_waits_for_the_lock() {
-        let of = |request: Value, warning_kinds: Value| {
-            let inputs = json!([{"effect": "To delete the stack", "input": request}]);
-            let choices = json!([{"effect": "To also delete it", "set": {"confirmResources": ["Orders"]}}]);
-            commands(
-                &request,
-                json!({"result": "DryRun", "nextInputs": inputs, "choices": choices, "warningKinds": warning_kinds}),
-            )
-        };
-        let locked = json!({"Locked": "the stack is locked by ci@runner:4242"});
-        assert_eq!(of(json!({"stack": "S"}), json!({})), ["ebb destroy S", "ebb destroy S --confirm-resource Orders"]);
-        for (request, flag) in
-            [(json!({"stack": "S"}), "--lock-wait 1800"), (json!({"stack": "S", "lockWait": 60}), "--lock-wait 60")]
-        {
-            assert_eq!(
-                of(request, locked.clone()),
-                [format!("ebb destroy S {flag}"), format!("ebb destroy S {flag} --confirm-resource Orders")]
-            );
-        }
-    }
-
-    #[test]
-    fn a_command_for_several_stacks_waits_if_it_names_the_locked_one() {
-        let of = |list: &str, warning_kinds: Value| {
-            let used_by = json!({list: [{"stack": "A", "region": "r"}]});
-            let output = json!({"result": "ActiveImports", "region": "r", "usedBy": used_by, "warningKinds": warning_kinds});
-            commands(&json!({"stack": "S", "lockWait": 60}), output).join("; ").replace(" --stack-region r", "")
-        };
-        let locked = json!({"Locked": "the stack is locked by ci@runner:4242"});
-        assert_eq!(of("stacks", locked.clone()), "ebb destroy A; ebb destroy A S --lock-wait 60");
-        assert_eq!(of("together", locked), "ebb destroy A S --lock-wait 60");
-        assert_eq!(of("stacks", json!({})), "ebb destroy A; ebb destroy A S");
-    }
-
-    #[test]
-    fn a_stack_that_only_has_an_equal_name_is_not_the_first_to_go() {
-        let of = |by_name: bool| {
-            let stacks = json!([{"stack": "Db", "region": "us-east-1", "byName": by_name}]);
-            let choices = json!([{"effect": "To leave it", "set": {"retainResources": ["Admin"]}}]);
-            commands(&json!({"stack": "S"}), json!({"result": "ActiveImports", "usedBy": {"stacks": stacks}, "choices": choices}))
-        };
-        assert!(of(false)[0].starts_with("ebb destroy Db"), "{:?}", of(false));
-        assert_eq!(of(true)[0], "ebb destroy S --retain-resource Admin");
-        assert_eq!(of(true).len(), of(false).len());
-    }
-
-    #[test]
-    fn the_command_of_a_next_input_has_the_stack_of_that_input() {
-        let inputs =
-            json!([{"effect": "To delete it", "input": {"stack": "S~Stray", "allowNestedChild": true, "prefix": "cdkd"}}]);
-        let output = json!({"result": "Deleted", "nextInputs": inputs});
-        let request = json!({"stack": "S", "deleteRetained": true});
-        assert_eq!(commands(&request, output), ["ebb destroy 'S~Stray' --allow-nested-child"]);
-    }
-
-    #[test]
-    fn a_retry_comes_before_a_choice_that_lasts() {
-        let input = |more: Value| json!({"effect": "", "input": more});
-        let inputs = [
-            input(json!({"stack": "S", "retainResources": ["Old", "Role", "Table"]})),
-            input(json!({"stack": "S", "retainResources": ["Old"], "removeProtection": true})),
-            input(json!({"stack": "S", "retainResources": ["Old"]})),
-        ];
-        let found = commands(&json!({"stack": "S"}), json!({"result": "Partial", "nextInputs": inputs}));
-        assert_eq!(
-            found[..2],
-            ["ebb destroy S --retain-resource Old", "ebb destroy S --remove-protection --retain-resource Old"]
-        );
-        assert!(found[2].contains("Role"), "{found:?}");
-    }
-
-    #[test]
-    fn a_command_repeats_a_typed_confirmation_unless_it_retains_that_resource() {
-        let request = json!({"stack": "S", "confirmResources": ["Orders", "Users"]});
-        let inputs = json!([
-            {"effect": "", "input": {"stack": "S"}},
-            {"effect": "", "input": {"stack": "S", "retainResources": ["OrdersA9B65338"]}},
-        ]);
-        let choices = json!([{"effect": "", "set": {"retainResources": ["S/Users"]}}]);
-        for result in ["Partial", "DryRun"] {
-            let names = json!({"OrdersA9B65338": "Orders"});
-            let output = json!({"result": result, "nextInputs": inputs, "choices": choices, "shortNames": names});
-            let expected = [
-                "ebb destroy S --confirm-resource Orders --confirm-resource Users",
-                "ebb destroy S --retain-resource OrdersA9B65338 --confirm-resource Users",
-                "ebb destroy S --retain-resource S/Users --confirm-resource Orders",
-            ];
-            assert_eq!(commands(&request, output), expected);
-        }
-    }
-
-    #[test]
-    fn a_reader_does_not_repeat_what_only_the_sender_has_decided() {
-        let request = json!({"stack": "S", "deleteData": true, "deleteRetained": true, "goesWith": ["A"], "confirmResources": ["B"],
-            "retainResources": ["C"]});
-        let stopped = commands(&for_others(&request), json!({"result": "Interrupted"}));
-        assert_eq!(stopped, ["ebb destroy S --delete-data --retain-resource C"]);
-    }
-
-    #[test]
-    fn no_command_for_several_stacks_drops_a_flag_of_the_request() {
-        let of = |request: Value, list: &str| {
-            let used_by = json!({list: [{"stack": "A", "region": "r"}]});
-            let found = commands(&request, json!({"result": "ActiveImports", "region": "r", "usedBy": used_by}));
-            found.join("; ").replace(" --stack-region r", "")
-        };
-        let retaining = || json!({"stack": "S", "retainResources": ["Orders"]});
-        assert_eq!(of(json!({"stack": "S"}), "stacks"), "ebb destroy A; ebb destroy A S");
-        assert_eq!(of(retaining(), "stacks"), "ebb destroy A; ebb destroy S --retain-resource Orders");
-        assert_eq!(of(retaining(), "together"), "ebb destroy S --retain-resource Orders --goes-with r/A; ebb destroy A");
-        assert_eq!(of(json!({"stack": "S", "deleteData": true}), "together"), "ebb destroy A S --delete-data");
-    }
-}
+mod tests;

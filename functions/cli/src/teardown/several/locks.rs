@@ -6,8 +6,9 @@
 //! A deployment can also create another of the named stacks, so the command finds out only afterwards which of them exist.
 
 use ebb_core::base::refusal::Locked;
+use ebb_core::request::other_locks;
 use ebb_core::request::saving::plan_that_only_saves;
-use ebb_core::{Millis, RequestOption, RunOutput, RunResult, WarningKind, is_store};
+use ebb_core::{Millis, RequestOption, RunOutput, RunResult, StackRef, WarningKind, is_store};
 use serde_json::{Value, json};
 
 use super::{Planned, Stack, result_of};
@@ -15,11 +16,11 @@ use crate::clock;
 use crate::ended::Ended;
 use crate::error::Result;
 use crate::request::set;
-use crate::teardown::ends::WHEN_FREE;
 use crate::teardown::route::Plan;
 use crate::teardown::stack_of;
 use crate::teardown::steps::{Mode, Ready, Steps};
 
+pub(super) const WHEN_FREE: &str = "when the lock is free, name all these stacks in one command again";
 pub(super) const IN_PLAN: &str = "while one of these stacks is locked, ebb destroy also refuses those that have a key or data";
 
 /// When the wait ends. `None` if the command does not wait.
@@ -79,11 +80,17 @@ pub(super) fn refusal(stack: &str, plan: &Plan, locked: &[&str]) -> Option<Ended
     Some(Ended::new(json!(output), plan.ended.json["execution"].as_str().unwrap_or_default()))
 }
 
+/// The `request` of a stack that may not start. It names the other stacks that are `locked`, so that no command repeats it alone.
+pub(super) fn beside(request: &Value, locked: &[StackRef]) -> Value {
+    let others = Vec::from_iter(locked.iter().filter(|other| other.stack != stack_of(request)).cloned());
+    other_locks::with(request, &others)
+}
+
 /// With `--yes`, the teardown of a stack that is still locked starts and is refused, so that Ebb's administrator hears of it. Its
 /// plan lets it delete nothing: its own lock can be released just then, while another of the stacks is still locked. No teardown
 /// follows a refused plan of the stack `alone`, because that is in the history already.
 pub(super) fn to_refuse(steps: &Steps<'_>, request: &Value, alone: Option<&Planned>) -> Option<Ready> {
-    if steps.mode == Mode::Ask {
+    if matches!(steps.mode, Mode::Ask | Mode::OnlyPlan) {
         return None;
     }
     let mut request = request.clone();
@@ -139,6 +146,14 @@ mod tests {
             assert!(refusal("Data", &plan, &[]).is_none());
         }
         assert!(refusal("Docs", &plan(&["AWS::IAM::Role"]), &["Api"]).is_none());
+    }
+
+    #[test]
+    fn a_request_names_only_the_other_locked_stacks() {
+        let locked = ["Api", "Data"].map(|stack| StackRef { stack: stack.into(), region: "us-east-1".into() });
+        let request = json!({"stack": "Data"});
+        assert_eq!(other_locks::of(&beside(&request, &locked)), locked[..1]);
+        assert_eq!(beside(&request, &locked[1..]), request);
     }
 
     #[test]

@@ -37,6 +37,8 @@ const AT_ONCE: usize = 5;
 
 struct Stack<'a> {
     request: &'a Value,
+    /// The same for its end and for the commands below that. If it may not start, this names the other locked stacks.
+    told: Value,
     named: NamedStack,
     /// The stacks that end before it starts, whether or not they are deleted.
     follows: Vec<usize>,
@@ -72,20 +74,16 @@ pub(super) struct Several<'a> {
     stacks: Vec<Stack<'a>>,
     /// Before any stack has started.
     group: Group,
-    /// The stacks that are still locked after the wait.
-    locked: Vec<String>,
-    /// Set if the wait for a lock has run out.
-    lock_warning: Option<String>,
+    /// The stacks that are still locked after the wait, or that `ebb plan` has found locked.
+    locked: Vec<&'a str>,
     /// Whether the installation has named every tie, and can plan a stack before the earlier ones are deleted.
     pub(super) plans_ahead: bool,
 }
 
-impl<'a> Several<'a> {
-    fn ends(&self) -> Ends<'a> {
-        let stacks = self.stacks.iter().enumerate().map(|(n, stack)| (stack.request, self.consumers(n).to_vec()));
-        let mut ends = Ends::in_order(self.steps, stacks);
-        ends.locked.clone_from(&self.locked);
-        ends
+impl Several<'_> {
+    fn ends(&self) -> Ends<'_> {
+        let stacks = self.stacks.iter().enumerate().map(|(n, stack)| (&stack.told, self.consumers(n).to_vec()));
+        Ends::in_order(self.steps, stacks)
     }
 
     /// The stacks that have to be deleted before the stack `n`.

@@ -7,7 +7,7 @@ use std::cell::{Cell, RefCell};
 use ebb_core::base::json::items;
 use ebb_core::sweep::named::{self, NamedStack};
 use ebb_core::sweep::order::{self, Edge};
-use ebb_core::{RequestOption, RunOutput, RunResult};
+use ebb_core::{RequestOption, RunOutput, RunResult, StackRef};
 use futures::stream::{self, FuturesUnordered, StreamExt, TryStreamExt};
 use serde_json::Value;
 
@@ -32,7 +32,7 @@ pub(in crate::teardown) struct FirstPlans<'a> {
     all: Vec<FirstPlan<'a>>,
     /// Whether the command has waited for a lock.
     has_waited: bool,
-    /// The stacks that were still locked when the wait ran out.
+    /// The stacks that were still locked when the wait ran out. `ebb plan` does not wait.
     locked: Vec<&'a str>,
 }
 
@@ -108,9 +108,6 @@ impl<'a> FirstPlans<'a> {
         loop {
             let dry_runs = stream::iter(requests).map(|request: &'a Value| FirstPlan::make(steps, request, requests));
             plans.all = dry_runs.buffered(AT_ONCE).try_collect().await?;
-            if steps.mode == Mode::OnlyPlan {
-                return Ok(plans);
-            }
             let earlier = std::mem::take(&mut plans.locked);
             let mut awaited = None;
             for (n, first) in plans.all.iter().enumerate() {
@@ -158,13 +155,21 @@ impl<'a> FirstPlans<'a> {
         let waits_for_locks = all.first().is_some_and(|first| locks::deadline(steps, first.request).is_some());
         let turns = pairs(&all[..group.stacks.len()], steps.is_blind(), waits_for_locks);
         let follows = order::of_sharers(&edges.collect::<Vec<Edge>>(), &turns);
+        let mut locked_at = Vec::new();
+        for NamedStack { stack, region, .. } in named.into_iter().filter(|named| locked.contains(&named.stack.as_str())) {
+            locked_at.push(StackRef { stack, region });
+        }
         let mut stacks = Vec::new();
         for (n, first) in all.into_iter().enumerate() {
-            let lock_refusal = locks::refusal(stack_of(first.request), &first.planned.plan, &locked);
+            let refusal = locks::refusal(stack_of(first.request), &first.planned.plan, &locked);
+            let told = if refusal.is_some() { locks::beside(first.request, &locked_at) } else { first.request.clone() };
+            // A plan shows what a teardown would do once the locks are free.
+            let lock_refusal = refusal.filter(|_| steps.mode != Mode::OnlyPlan);
             let is_locked = locked.contains(&stack_of(first.request));
             stacks.push(Stack {
-                to_refuse: locks::to_refuse(steps, first.request, first.alone.as_ref()).filter(|_| is_locked),
+                to_refuse: locks::to_refuse(steps, &told, first.alone.as_ref()).filter(|_| is_locked),
                 request: first.request,
+                told,
                 named: first.named(),
                 follows: follows.iter().filter(|(_, later)| *later == n).map(|(earlier, _)| *earlier).collect(),
                 agreed: RefCell::default(),
@@ -174,9 +179,7 @@ impl<'a> FirstPlans<'a> {
                 planned: RefCell::new(first.into_plan().filter(|_| plans_ahead && !steps.is_blind())),
             });
         }
-        let lock_warning = locks::warning(&locked);
-        let locked = locked.into_iter().map(str::to_owned).collect();
-        Some(Several { steps, stacks, group, locked, lock_warning, plans_ahead })
+        Some(Several { steps, stacks, group, locked, plans_ahead })
     }
 }
 

@@ -17,7 +17,7 @@ use crate::advice;
 use crate::ended::Ended;
 use crate::error::{ExitCode, Result};
 use crate::request::set;
-use crate::teardown::ends::{Ends, WHEN_FREE};
+use crate::teardown::ends::Ends;
 use crate::teardown::route::Plan;
 use crate::teardown::steps::{Layout, Prepared};
 use crate::teardown::{show, stack_of};
@@ -30,7 +30,7 @@ impl Several<'_> {
         let ends = self.ends();
         self.check_producers().await?;
         let plans = self.plan_all().await?;
-        let is_any_locked = plans.iter().any(|(_, planned)| locks::is_locked(&planned.plan.ended.read(), false));
+        let is_any_locked = !self.locked.is_empty();
         let is_one_command_enough = !self.steps.screen.is_json && self.stacks.iter().all(|stack| !stack.stays.get());
         for (n, Planned { plan, .. }) in plans {
             let request = self.stacks[n].request;
@@ -249,7 +249,7 @@ impl Several<'_> {
             ended.json["nextStep"] =
                 format!("remove the cause or set {flags}, and name all stacks of the cycle in one command again").into();
         } else if locks::is_locked(&plan.ended.read(), false) {
-            ended.json["nextStep"] = WHEN_FREE.into();
+            ended.json["nextStep"] = locks::WHEN_FREE.into();
         }
         ended
     }

@@ -15,7 +15,7 @@ impl Several<'_> {
     /// `ebb destroy`.
     pub(in crate::teardown) async fn tear_down(&self) -> Result<ExitCode> {
         let ends = self.ends();
-        if let Some(warning) = &self.lock_warning {
+        if let Some(warning) = locks::warning(&self.locked) {
             self.steps.screen.warn(warning);
         }
         for (n, stack) in self.stacks.iter().enumerate() {
@@ -42,7 +42,7 @@ impl Several<'_> {
         let code = ends.exit_code();
         drop(ends);
         let staying: Vec<_> = self.stacks.iter().filter(|stack| stack.stays.get()).collect();
-        if self.lock_warning.is_some() && staying.len() > 1 {
+        if !self.locked.is_empty() && staying.len() > 1 {
             let request = outlasting_lock(staying[0].request);
             self.offer_teardown("To tear them down together when the lock is free", &request, &staying[1..]);
         }
@@ -73,10 +73,10 @@ impl Several<'_> {
     }
 
     pub(super) async fn end(&self, n: usize, mut ended: Ended, ends: &Ends<'_>) {
-        if let Some(warning) = &self.lock_warning {
+        if let Some(warning) = locks::warning(&self.locked) {
             // It comes last, so that the others keep their kinds.
             let mut warnings = items(&ended.json["warnings"]).to_vec();
-            warnings.push(warning.as_str().into());
+            warnings.push(warning.into());
             ended.json["warnings"] = warnings.into();
         }
         self.stacks[n].stays.set(!result_of(&ended).is_gone());

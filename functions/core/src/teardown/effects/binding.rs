@@ -39,8 +39,8 @@ fn named(run: &Run) -> String {
 pub fn read(run: &Run, body: Option<&[u8]>) -> Result<RunRecord> {
     if only_saves(run.plan.as_deref()) {
         return Err(Refusal::PlanNotValid.because(
-            "nothing was deleted: ebb destroy had already refused this stack, for example because of a lock. It has sent this \
-             request only to record that, and to save data. Repeat that command, with all its stacks",
+            "the command ebb destroy had already refused this stack, for example because of a lock, so nothing was deleted. It has \
+             sent this request only to record that, and to save data. Repeat that command, with all its stacks",
         ));
     }
     let refuse = |why: &str| Err(not_valid(run, why));
