@@ -324,7 +324,8 @@ def test_no_printed_command_tears_down_one_of_two_locked_stacks_alone(fast_app, 
     seed.key(data, "Key")
     write(data, api)
     release_data, release_api = [lock(fast_app, stack) for stack in (data, api)]
-    assert not teardowns_in(ebb("plan", api.name, data.name, "--json").out)
+    planned = ebb("plan", api.name, data.name, "--json")
+    assert not teardowns_in(planned.out) and all("one of these stacks is locked" in line["warnings"][-1] for line in lines(planned))
     ran = ebb("destroy", api.name, data.name, "--yes")
     in_json = ebb("destroy", api.name, data.name, "--yes", "--json")
     mail = fast_app.notification(lines(in_json)[0]["execution"])["text"]
@@ -333,20 +334,41 @@ def test_no_printed_command_tears_down_one_of_two_locked_stacks_alone(fast_app, 
     for text in (ran.out + ran.err, in_json.out, mail, listed.out, ebb("history", data.name).out, ebb("watch", data.name).out):
         advised = teardowns_in(text)
         assert advised and all(names == {api.name, data.name} for names in advised), text
+    assert len(teardowns_in(ebb("list", api.name, data.name).out)) == 1
     command = listed.command("To start again, and wait for the locks of all these stacks")
     assert ebb.shell(f"{command.replace('1800', '1')} --yes").code == 1 and is_whole(fast_app, data)
     release_api()
     assert ebb.shell(f"{command} --yes").code == 0 and data.survivors() == api.survivors() == []
 
 
-def test_a_refusal_beside_a_locked_stack_has_its_command_only_when_the_lock_is_free(fast_app, ebb, stacks):
+@pytest.mark.parametrize("locked", ["Data", "Api"])
+def test_beside_a_lock_the_history_advises_tied_stacks_only_together(fast_app, ebb, stacks, locked):
     data, api = stacks("Data", "Api")
     seed.key(data, "Key")
-    data.write(terminationProtection=True)
+    seed.table(api, "Orders")
+    imports(data, api)
+    release = lock(fast_app, data if locked == "Data" else api)
+    ran = ebb("destroy", api.name, data.name, "--yes", "--json")
+    assert [line["result"] for line in lines(ran)] == ["LockHeld", "LockHeld"]
+    history = ebb("history", data.name)
+    for text in (history.out, ebb("list", data.name).out):
+        assert teardowns_in(text) == [{api.name, data.name}], text
+    release()
+    assert ebb("destroy", api.name, "--yes").code == 0
+    command = history.command("To start again, and wait for the locks of all these stacks")
+    assert ebb.shell(f"{command} --yes").code == 0 and data.survivors() == []
+
+
+@pytest.mark.parametrize("flag", ["--remove-protection", "--delete-data"])
+def test_a_refusal_beside_a_locked_stack_has_its_command_only_when_the_lock_is_free(fast_app, ebb, stacks, flag):
+    data, api = stacks("Data", "Api")
+    seed.bucket(data, "Uploads", objects=1)
+    data.write(terminationProtection=flag == "--remove-protection")
     release = lock(fast_app, api)
-    for verb in (["plan"], ["destroy", "--yes"]):
-        ran = ebb(*verb, api.name, data.name)
-        assert {data.name} not in teardowns_in(ran.out + ran.err) and "--remove-protection" in ran.out + ran.err, ran.out + ran.err
+    ran = ebb("plan", api.name, data.name)
+    assert {data.name} not in teardowns_in(ran.out + ran.err) and flag in ran.out + ran.err, ran.out + ran.err
+    ran = ebb("destroy", api.name, data.name, "--yes")
+    assert {data.name} not in teardowns_in(ran.out + ran.err), ran.out + ran.err
     release()
     ran = ebb("plan", api.name, data.name)
     assert {data.name} in teardowns_in(ran.out + ran.err)

@@ -119,7 +119,7 @@ pub fn commands(stack: &ListedStack, place: &Place, ebb: &Ebb) -> Vec<NextComman
     commands
 }
 
-/// The command for all stacks, if the last teardown was one of several that were locked.
+/// The command for all stacks, if the last teardown was one of several that a lock has stopped.
 fn beside_other_locks(stack: &ListedStack, place: &Place, ebb: &Ebb) -> Option<Vec<NextCommand>> {
     let last = stack.last_teardown.as_ref()?;
     let mut request = last.request_beside_locks.clone()?;

@@ -44,16 +44,19 @@ pub(crate) async fn plan(stacks: &[String], flags: &TeardownFlags, global: &Glob
         has_started: false.into(),
         shown: RefCell::default(),
     };
-    if let Some(several) = in_order(&steps, &requests).await?.filter(|several| several.plans_ahead) {
-        return several.show_plans().await;
-    }
-    let ends = Ends::of(&steps, &requests);
+    let told = match in_order(&steps, &requests).await? {
+        Some(several) if several.plans_ahead => return several.show_plans().await,
+        Some(several) => requests.iter().map(|request| several.told(request)).collect(),
+        None => requests.clone(),
+    };
+    let ends = Ends::of(&steps, &told);
     for (n, request) in requests.iter().enumerate() {
         let mut plan = steps.plan(request).await?;
         if requests.len() > 1 {
             plan.warn(PLANNED_ALONE);
         }
-        ends.end(n, steps.show(plan, request, Layout::Alone)).await;
+        several::warn_in_plan(&mut plan, &told[n]);
+        ends.end(n, steps.show(plan, &told[n], Layout::Alone)).await;
     }
     Ok(ends.exit_code())
 }

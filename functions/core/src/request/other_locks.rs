@@ -1,4 +1,4 @@
-//! How a request says that `ebb destroy` has found other stacks of its command locked.
+//! How a request says that other stacks of its `ebb destroy` are locked, or stay because of a lock.
 //!
 //! For example, `ebb destroy Api Data` finds both locked. A later `ebb destroy Data` would not wait for `Api`, whose deployment may
 //! be adding a table with a key of `Data`. So the history, the list and the mails must not advise it, and they learn that from here.
@@ -9,7 +9,7 @@ use serde_json::Value;
 
 use crate::StackRef;
 
-const LEAD: &str = "The same command found these stacks locked: ";
+const LEAD: &str = "A lock has also stopped these stacks of the same command: ";
 
 /// The `request` with a comment that names the `others`, if there are any. A region is empty if it is not known.
 pub fn with(request: &Value, others: &[StackRef]) -> Value {

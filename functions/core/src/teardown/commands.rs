@@ -248,7 +248,7 @@ impl<'a> Ways<'a> {
         output.locked.as_ref().is_some_and(|locked| root_of(&locked.stack) != root_of(self.stack()))
     }
 
-    /// The only commands for a stack whose command has found [`other_locks`]. Any other teardown would not wait for these.
+    /// The only commands for a request with [`other_locks`]. Any other teardown would not wait for those locks.
     fn beside_other_locks(&self, output: &RunOutput) -> Option<Vec<NextCommand>> {
         if other_locks::of(&self.request).is_empty() {
             return None;
@@ -259,10 +259,11 @@ impl<'a> Ways<'a> {
         Some(self.wait_for_all(output).into_iter().chain(self.remedy(output)).collect())
     }
 
-    /// `None` if more than a lock has stopped the stack. The flag that would help it is not meant for the others.
+    /// Repeats the command with all these stacks. `None` for a plan, and for a refusal that would only come again, such as a keep.
     fn wait_for_all(&self, output: &RunOutput) -> Option<NextCommand> {
         // A request that only saves is refused for its plan if its own lock was released just before.
-        if output.result != RunResult::LockHeld && output.refusal != Some(Refusal::PlanNotValid) {
+        let is_freed_late = output.refusal == Some(Refusal::PlanNotValid);
+        if !matches!(output.result, RunResult::LockHeld | RunResult::ActiveImports) && !is_freed_late {
             return None;
         }
         let mut others = Vec::new();
@@ -272,7 +273,10 @@ impl<'a> Ways<'a> {
         let mut stacks = self.and_own(&others);
         stacks.sort_by(|one, other| one.stack.cmp(&other.stack));
         let effect = with_retained("To start again, and wait for the locks of all these stacks", &self.request);
-        self.destroy_all(&effect, &stacks, &outlasting_lock(&self.request))
+        let mut options = outlasting_lock(&self.request);
+        // The history has the command for days, and someone may tear one of the stacks down meanwhile.
+        options[RequestOption::IfExists] = true.into();
+        self.destroy_all(&effect, &stacks, &options)
     }
 
     fn wait(&self, output: &RunOutput) -> Option<NextCommand> {

@@ -5,9 +5,11 @@
 //!
 //! A deployment can also create another of the named stacks, so the command finds out only afterwards which of them exist.
 
+use ebb_core::base::json::items;
 use ebb_core::base::refusal::Locked;
 use ebb_core::request::other_locks;
 use ebb_core::request::saving::plan_that_only_saves;
+use ebb_core::sweep::group::Row;
 use ebb_core::{Millis, RequestOption, RunOutput, RunResult, StackRef, WarningKind, is_store};
 use serde_json::{Value, json};
 
@@ -80,21 +82,34 @@ pub(super) fn refusal(stack: &str, plan: &Plan, locked: &[&str]) -> Option<Ended
     Some(Ended::new(json!(output), plan.ended.json["execution"].as_str().unwrap_or_default()))
 }
 
-/// The `request` of a stack that may not start. It names the other stacks that are `locked`, so that no command repeats it alone.
-pub(super) fn beside(request: &Value, locked: &[StackRef]) -> Value {
-    let others = Vec::from_iter(locked.iter().filter(|other| other.stack != stack_of(request)).cloned());
+/// For each stack, whether it has one of the `refusals`, or has to wait for a stack that has one.
+pub(super) fn staying(refusals: &[Option<Ended>], rows: &[Row]) -> Vec<bool> {
+    let mut staying = Vec::from_iter(refusals.iter().map(Option::is_some));
+    while let Some(row) = rows.iter().find(|row| !staying[row.n] && row.after.iter().chain(&row.goes_with).any(|n| staying[*n])) {
+        staying[row.n] = true;
+    }
+    staying
+}
+
+/// The `request` of a stack that stays. It names the others of these `stacks`, so that no printed command repeats it without them.
+pub(super) fn beside(request: &Value, stacks: &[StackRef]) -> Value {
+    let others = Vec::from_iter(stacks.iter().filter(|other| other.stack != stack_of(request)).cloned());
     other_locks::with(request, &others)
 }
 
 /// With `--yes`, the teardown of a stack that is still locked starts and is refused, so that Ebb's administrator hears of it. Its
-/// plan lets it delete nothing: its own lock can be released just then, while another of the stacks is still locked. No teardown
-/// follows a refused plan of the stack `alone`, because that is in the history already.
-pub(super) fn to_refuse(steps: &Steps<'_>, request: &Value, alone: Option<&Planned>) -> Option<Ready> {
-    if matches!(steps.mode, Mode::Ask | Mode::OnlyPlan) {
+/// plan lets it delete nothing: its own lock can be released just then, while another of the stacks is still locked.
+///
+/// No teardown follows a refused plan of the stack `alone`, because that is in the history already. The exception is a plan that
+/// has found users of the stack. Its advice knows of no lock, so this teardown takes its place, also if the stack is not locked.
+pub(super) fn to_refuse(steps: &Steps<'_>, request: &Value, alone: Option<&Planned>, is_locked: bool) -> Option<Ready> {
+    let has_users = alone.is_some_and(|alone| alone.plan.ended.is(RunResult::ActiveImports));
+    let replaces_plan = has_users && !other_locks::of(request).is_empty();
+    if matches!(steps.mode, Mode::Ask | Mode::OnlyPlan) || !is_locked && !replaces_plan {
         return None;
     }
     let mut request = request.clone();
-    if !steps.is_blind() {
+    if !steps.is_blind() && !replaces_plan {
         alone?.plan.bind(&mut request).ok()?;
     }
     request["plan"] = plan_that_only_saves().into();
@@ -107,13 +122,22 @@ pub(super) fn to_refuse(steps: &Steps<'_>, request: &Value, alone: Option<&Plann
 
 /// The end of a stack for which [`to_refuse`] has started a teardown. Any result but `LockHeld` can hide the lock, which is what has
 /// stopped the command: an older installation refuses the plan first. A teardown also checks the imports before the lock, but
-/// after a wait the importers may be among the command's stacks.
+/// after a wait or a plan the importers may be among the command's stacks.
 pub(super) fn end_of_refused(steps: &Steps<'_>, stack: &Stack<'_>, ended: Ended) -> Ended {
     let has_waited = deadline(steps, stack.request).is_some();
-    let is_as_alone = ended.is(RunResult::LockHeld) || ended.is(RunResult::ActiveImports) && !has_waited;
+    let is_as_alone = ended.is(RunResult::LockHeld) || ended.is(RunResult::ActiveImports) && steps.is_blind() && !has_waited;
     let Some(mut refusal) = stack.lock_refusal.clone().filter(|_| !is_as_alone) else { return ended };
     set(&mut refusal.json, "saving", &ended.json["saving"]);
     refusal
+}
+
+/// Says why the plan of a stack with this `told` request has no command.
+pub(in crate::teardown) fn warn_in_plan(plan: &mut Plan, told: &Value) {
+    if !other_locks::of(told).is_empty() {
+        // It comes last, so that the others keep their kinds.
+        let warnings = [items(&plan.ended.json["warnings"]), &[json!(IN_PLAN)]].concat();
+        plan.ended.json["warnings"] = warnings.into();
+    }
 }
 
 /// For the stacks that start all the same.
@@ -146,6 +170,18 @@ mod tests {
             assert!(refusal("Data", &plan, &[]).is_none());
         }
         assert!(refusal("Docs", &plan(&["AWS::IAM::Role"]), &["Api"]).is_none());
+    }
+
+    #[test]
+    fn a_stack_stays_with_its_consumers_and_with_its_cycle() {
+        let row = |n: usize, after: &[usize], goes_with: &[usize]| -> Row {
+            let row = json!({"n": n, "stack": "S", "region": "r", "after": after, "goesWith": goes_with, "written": {},
+                "status": "waiting"});
+            serde_json::from_value(row).unwrap()
+        };
+        let rows = [row(0, &[], &[1]), row(1, &[], &[0]), row(2, &[0], &[]), row(3, &[], &[])];
+        let refusals = [None, refusal("Data", &plan(&[]), &["Api"]), None, None];
+        assert_eq!(staying(&refusals, &rows), [true, true, true, false]);
     }
 
     #[test]

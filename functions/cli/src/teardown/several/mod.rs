@@ -23,6 +23,7 @@ use ebb_core::sweep::Group;
 use ebb_core::sweep::group::Row;
 use ebb_core::sweep::named::NamedStack;
 use ebb_core::sweep::payload::{ReadResultRequest, StackResult};
+pub(super) use locks::warn_in_plan;
 pub(super) use order::FirstPlans;
 use serde_json::Value;
 
@@ -37,7 +38,7 @@ const AT_ONCE: usize = 5;
 
 struct Stack<'a> {
     request: &'a Value,
-    /// The same for its end and for the commands below that. If it may not start, this names the other locked stacks.
+    /// The same, from which the printed commands are made. If the stack stays while one is locked, this names the others.
     told: Value,
     named: NamedStack,
     /// The stacks that end before it starts, whether or not they are deleted.
@@ -51,7 +52,7 @@ struct Stack<'a> {
     grants_count: Cell<bool>,
     /// Its end, if it may not start because the wait for a lock has run out.
     lock_refusal: Option<Ended>,
-    /// The teardown that its own lock is to refuse.
+    /// The teardown that only records its refusal.
     to_refuse: Option<Ready>,
 }
 
@@ -84,6 +85,11 @@ impl Several<'_> {
     fn ends(&self) -> Ends<'_> {
         let stacks = self.stacks.iter().enumerate().map(|(n, stack)| (&stack.told, self.consumers(n).to_vec()));
         Ends::in_order(self.steps, stacks)
+    }
+
+    /// [`Stack::told`] for one of the command's requests.
+    pub(super) fn told(&self, request: &Value) -> Value {
+        self.stacks.iter().find(|stack| stack.request == request).map_or(request, |stack| &stack.told).clone()
     }
 
     /// The stacks that have to be deleted before the stack `n`.

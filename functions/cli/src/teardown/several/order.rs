@@ -155,19 +155,17 @@ impl<'a> FirstPlans<'a> {
         let waits_for_locks = all.first().is_some_and(|first| locks::deadline(steps, first.request).is_some());
         let turns = pairs(&all[..group.stacks.len()], steps.is_blind(), waits_for_locks);
         let follows = order::of_sharers(&edges.collect::<Vec<Edge>>(), &turns);
-        let mut locked_at = Vec::new();
-        for NamedStack { stack, region, .. } in named.into_iter().filter(|named| locked.contains(&named.stack.as_str())) {
-            locked_at.push(StackRef { stack, region });
-        }
+        let refusals =
+            Vec::from_iter(all.iter().map(|first| locks::refusal(stack_of(first.request), &first.planned.plan, &locked)));
+        let told = told(&all, &locked, &locks::staying(&refusals, &group.stacks));
         let mut stacks = Vec::new();
-        for (n, first) in all.into_iter().enumerate() {
-            let refusal = locks::refusal(stack_of(first.request), &first.planned.plan, &locked);
-            let told = if refusal.is_some() { locks::beside(first.request, &locked_at) } else { first.request.clone() };
+        for (n, ((first, refusal), told)) in all.into_iter().zip(refusals).zip(told).enumerate() {
             // A plan shows what a teardown would do once the locks are free.
             let lock_refusal = refusal.filter(|_| steps.mode != Mode::OnlyPlan);
             let is_locked = locked.contains(&stack_of(first.request));
+            let to_refuse = locks::to_refuse(steps, &told, first.alone.as_ref(), is_locked);
             stacks.push(Stack {
-                to_refuse: locks::to_refuse(steps, &told, first.alone.as_ref()).filter(|_| is_locked),
+                to_refuse: to_refuse.filter(|_| is_locked || lock_refusal.is_some()),
                 request: first.request,
                 told,
                 named: first.named(),
@@ -181,6 +179,29 @@ impl<'a> FirstPlans<'a> {
         }
         Some(Several { steps, stacks, group, locked, plans_ahead })
     }
+}
+
+/// The request of each stack, as [`Stack::told`] has it. A later teardown of a stack has to wait for the locked ones. If others
+/// need it, it can only be deleted after these, so it names all that are `staying`.
+fn told(all: &[FirstPlan<'_>], locked: &[&str], staying: &[bool]) -> Vec<Value> {
+    let mut locked_ones = Vec::new();
+    let mut staying_ones = Vec::new();
+    for (first, stays) in all.iter().zip(staying) {
+        let NamedStack { stack, region, .. } = first.named();
+        let at = StackRef { stack, region };
+        if locked.contains(&at.stack.as_str()) {
+            locked_ones.push(at.clone());
+        }
+        if *stays {
+            staying_ones.push(at);
+        }
+    }
+    let mut told = Vec::new();
+    for (first, stays) in all.iter().zip(staying) {
+        let others = if first.output.needed_by.is_empty() { &locked_ones } else { &staying_ones };
+        told.push(if *stays { locks::beside(first.request, others) } else { first.request.clone() });
+    }
+    told
 }
 
 /// The stacks that do not run at the same time. Without a plan, a teardown also starts after a refused dry run. Any other stack may

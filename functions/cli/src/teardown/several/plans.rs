@@ -32,8 +32,12 @@ impl Several<'_> {
         let plans = self.plan_all().await?;
         let is_any_locked = !self.locked.is_empty();
         let is_one_command_enough = !self.steps.screen.is_json && self.stacks.iter().all(|stack| !stack.stays.get());
-        for (n, Planned { plan, .. }) in plans {
-            let request = self.stacks[n].request;
+        for (n, Planned { mut plan, .. }) in plans {
+            let request = &self.stacks[n].told;
+            // A person reads it once, below the overview.
+            if self.steps.screen.is_json {
+                locks::warn_in_plan(&mut plan, request);
+            }
             let ended = if self.stops_its_cycle(n, &plan) {
                 self.not_clean(n, plan)
             } else {
@@ -233,7 +237,7 @@ impl Several<'_> {
 
     /// Shows a plan with which a cycle cannot be deleted, and returns the end of its stack.
     pub(super) fn not_clean(&self, n: usize, plan: Plan) -> Ended {
-        show::plan(&plan, self.stacks[n].request, self.steps.global, self.steps.screen);
+        show::plan(&plan, &self.stacks[n].told, self.steps.global, self.steps.screen);
         if !plan.ended.is(RunResult::DryRun) {
             return plan.ended;
         }

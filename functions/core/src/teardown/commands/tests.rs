@@ -29,18 +29,20 @@ fn beside_a_lock(region: &str, mut output: Value) -> Vec<String> {
 
 #[test]
 fn one_command_waits_for_all_locked_stacks() {
-    let all = "ebb destroy Api S --lock-wait 1800 --retain-resource Orders --stack-region us-east-1";
+    let all = "ebb destroy Api S --lock-wait 1800 --retain-resource Orders --if-exists --stack-region us-east-1";
     let locked = json!({"result": "LockHeld", "refusal": "LockedByOther", "locked": {"stack": "S"}});
     assert_eq!(beside_a_lock("us-east-1", locked), [all, "ebb unlock S --stack-region us-east-1"]);
     assert_eq!(beside_a_lock("us-east-1", json!({"result": "Refused", "refusal": "PlanNotValid"})), [all]);
     assert_eq!(beside_a_lock("us-east-1", json!({"result": "LockHeld", "warningKinds": {"Locked": "by ci"}})), [all]);
+    let used = json!({"result": "ActiveImports", "usedBy": {"stacks": [{"stack": "Api", "region": "us-east-1"}]}});
+    assert_eq!(beside_a_lock("us-east-1", used), [all]);
 }
 
 #[test]
 fn the_command_for_all_has_no_region_that_would_miss_a_locked_stack() {
     for region in ["eu-west-1", ""] {
         let found = beside_a_lock(region, json!({"result": "LockHeld"}));
-        assert_eq!(found, ["ebb destroy Api S --lock-wait 1800 --retain-resource Orders"]);
+        assert_eq!(found, ["ebb destroy Api S --lock-wait 1800 --retain-resource Orders --if-exists"]);
     }
 }
 
@@ -50,7 +52,7 @@ fn the_command_for_all_has_the_region_also_if_its_first_stack_needs_none() {
     let ebb = Ebb { name: "ebb".into(), in_terminal: Some(InTerminal { in_one_region: [at("Api")].into() }), ..Ebb::default() };
     let request = other_locks::with(&json!({"stack": "Api", "region": "us-east-1"}), &[at("Data")]);
     let found = after(&ebb, &request, &RunOutput::new(RunResult::LockHeld, ""));
-    assert_eq!(found[0].command, "ebb destroy Api Data --lock-wait 1800 --stack-region us-east-1");
+    assert_eq!(found[0].command, "ebb destroy Api Data --lock-wait 1800 --if-exists --stack-region us-east-1");
 }
 
 #[test]
@@ -61,7 +63,6 @@ fn beside_a_lock_no_other_end_has_a_teardown() {
         json!({"result": "DryRun", "nextInputs": inputs}),
         json!({"result": "Refused", "refusal": "TerminationProtection", "choices": choices}),
         json!({"result": "Refused", "refusal": "Paused"}),
-        json!({"result": "ActiveImports", "usedBy": {"stacks": [{"stack": "Web", "region": "us-east-1"}]}}),
     ] {
         assert_eq!(beside_a_lock("us-east-1", output.clone()), [""; 0]);
         assert!(commands(&json!({"stack": "S"}), output)[0].starts_with("ebb destroy"));

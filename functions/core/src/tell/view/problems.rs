@@ -218,6 +218,13 @@ impl Group<'_> {
         if self.size() > most && self.problems.iter().all(|problem| without_name(problem) == without_name(first)) {
             return Way { effect: format!("{effect} (the same for each of these stacks)"), commands: vec![command] };
         }
-        Way { effect, commands: self.problems.iter().map(|problem| problem.commands[n].command.clone()).collect() }
+        // One command can name several of the stacks.
+        let mut commands = Vec::new();
+        for problem in &self.problems {
+            if !commands.contains(&problem.commands[n].command) {
+                commands.push(problem.commands[n].command.clone());
+            }
+        }
+        Way { effect, commands }
     }
 }
