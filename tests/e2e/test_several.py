@@ -359,6 +359,23 @@ def test_beside_a_lock_the_history_advises_tied_stacks_only_together(fast_app, e
     assert ebb.shell(f"{command} --yes").code == 0 and data.survivors() == []
 
 
+def test_the_history_of_a_stack_that_only_waits_names_the_locked_one_too(fast_app, ebb, stacks):
+    data, api = stacks("Data", "Api")
+    roles = seed.StackBuilder(fast_app.emulator, f"Roles{data.name}")
+    seed.key(data, "Key")
+    link(data, "Runs", roles.arn(seed.role(roles, "Role")))
+    write(data, roles)
+    release = lock(fast_app, api)
+    ran = ebb("destroy", roles.name, api.name, data.name, "--yes", "--json")
+    assert {line["stack"]: line["result"] for line in lines(ran)} == {api.name: "LockHeld", data.name: "LockHeld", roles.name: "ActiveImports"}
+    history = ebb("history", roles.name)
+    assert teardowns_in(history.out) == [{api.name, data.name, roles.name}], history.out
+    assert is_whole(fast_app, data) and is_whole(fast_app, roles)
+    release()
+    command = history.command("To start again, and wait for the locks of all these stacks")
+    assert ebb.shell(f"{command} --yes").code == 0 and data.survivors() == roles.survivors() == []
+
+
 @pytest.mark.parametrize("flag", ["--remove-protection", "--delete-data"])
 def test_a_refusal_beside_a_locked_stack_has_its_command_only_when_the_lock_is_free(fast_app, ebb, stacks, flag):
     data, api = stacks("Data", "Api")

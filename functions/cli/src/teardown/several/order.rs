@@ -163,9 +163,8 @@ impl<'a> FirstPlans<'a> {
             // A plan shows what a teardown would do once the locks are free.
             let lock_refusal = refusal.filter(|_| steps.mode != Mode::OnlyPlan);
             let is_locked = locked.contains(&stack_of(first.request));
-            let to_refuse = locks::to_refuse(steps, &told, first.alone.as_ref(), is_locked);
             stacks.push(Stack {
-                to_refuse: to_refuse.filter(|_| is_locked || lock_refusal.is_some()),
+                to_refuse: locks::to_refuse(steps, &told, first.alone.as_ref(), is_locked),
                 request: first.request,
                 told,
                 named: first.named(),
