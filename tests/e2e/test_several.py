@@ -326,6 +326,7 @@ def test_no_printed_command_tears_down_one_of_two_locked_stacks_alone(fast_app, 
     release_data, release_api = [lock(fast_app, stack) for stack in (data, api)]
     planned = ebb("plan", api.name, data.name, "--json")
     assert not teardowns_in(planned.out) and all("one of these stacks is locked" in line["warnings"][-1] for line in lines(planned))
+    assert not any("nextInputs" in line for line in lines(planned))
     ran = ebb("destroy", api.name, data.name, "--yes")
     in_json = ebb("destroy", api.name, data.name, "--yes", "--json")
     mail = fast_app.notification(lines(in_json)[0]["execution"])["text"]
@@ -338,6 +339,7 @@ def test_no_printed_command_tears_down_one_of_two_locked_stacks_alone(fast_app, 
     command = listed.command("To start again, and wait for the locks of all these stacks")
     assert ebb.shell(f"{command.replace('1800', '1')} --yes").code == 1 and is_whole(fast_app, data)
     release_api()
+    assert all(line["nextInputs"] for line in lines(ebb("plan", api.name, data.name, "--json")))
     assert ebb.shell(f"{command} --yes").code == 0 and data.survivors() == api.survivors() == []
 
 

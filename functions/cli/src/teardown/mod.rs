@@ -44,19 +44,19 @@ pub(crate) async fn plan(stacks: &[String], flags: &TeardownFlags, global: &Glob
         has_started: false.into(),
         shown: RefCell::default(),
     };
-    let told = match in_order(&steps, &requests).await? {
+    let for_advice = match in_order(&steps, &requests).await? {
         Some(several) if several.plans_ahead => return several.show_plans().await,
-        Some(several) => requests.iter().map(|request| several.told(request)).collect(),
+        Some(several) => requests.iter().map(|request| several.request_for_advice(request)).collect(),
         None => requests.clone(),
     };
-    let ends = Ends::of(&steps, &told);
+    let ends = Ends::of(&steps, &for_advice);
     for (n, request) in requests.iter().enumerate() {
         let mut plan = steps.plan(request).await?;
         if requests.len() > 1 {
             plan.warn(PLANNED_ALONE);
         }
-        several::warn_in_plan(&mut plan, &told[n]);
-        ends.end(n, steps.show(plan, &told[n], Layout::Alone)).await;
+        several::withhold_teardown(&mut plan, &for_advice[n]);
+        ends.end(n, steps.show(plan, &for_advice[n], Layout::Alone)).await;
     }
     Ok(ends.exit_code())
 }

@@ -131,9 +131,13 @@ pub(super) fn end_of_refused(steps: &Steps<'_>, stack: &Stack<'_>, ended: Ended)
     refusal
 }
 
-/// Says why the plan of a stack with this `told` request has no command.
-pub(in crate::teardown) fn warn_in_plan(plan: &mut Plan, told: &Value) {
-    if !other_locks::of(told).is_empty() {
+/// If the `request` names other stacks that a lock has stopped, its plan offers no teardown, and a warning says why. The installation
+/// has made `nextInputs` for this stack alone, so a program that followed them would not wait for the lock.
+pub(in crate::teardown) fn withhold_teardown(plan: &mut Plan, request: &Value) {
+    if !other_locks::of(request).is_empty() {
+        if let Some(fields) = plan.ended.json.as_object_mut() {
+            fields.shift_remove("nextInputs");
+        }
         // It comes last, so that the others keep their kinds.
         let warnings = [items(&plan.ended.json["warnings"]), &[json!(IN_PLAN)]].concat();
         plan.ended.json["warnings"] = warnings.into();

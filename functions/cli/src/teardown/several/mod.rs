@@ -23,7 +23,7 @@ use ebb_core::sweep::Group;
 use ebb_core::sweep::group::Row;
 use ebb_core::sweep::named::NamedStack;
 use ebb_core::sweep::payload::{ReadResultRequest, StackResult};
-pub(super) use locks::warn_in_plan;
+pub(super) use locks::withhold_teardown;
 pub(super) use order::FirstPlans;
 use serde_json::Value;
 
@@ -39,7 +39,7 @@ const AT_ONCE: usize = 5;
 struct Stack<'a> {
     request: &'a Value,
     /// The same, from which the printed commands are made. If the stack stays while one is locked, this names the others.
-    told: Value,
+    for_advice: Value,
     named: NamedStack,
     /// The stacks that end before it starts, whether or not they are deleted.
     follows: Vec<usize>,
@@ -83,13 +83,13 @@ pub(super) struct Several<'a> {
 
 impl Several<'_> {
     fn ends(&self) -> Ends<'_> {
-        let stacks = self.stacks.iter().enumerate().map(|(n, stack)| (&stack.told, self.consumers(n).to_vec()));
+        let stacks = self.stacks.iter().enumerate().map(|(n, stack)| (&stack.for_advice, self.consumers(n).to_vec()));
         Ends::in_order(self.steps, stacks)
     }
 
-    /// [`Stack::told`] for one of the command's requests.
-    pub(super) fn told(&self, request: &Value) -> Value {
-        self.stacks.iter().find(|stack| stack.request == request).map_or(request, |stack| &stack.told).clone()
+    /// [`Stack::for_advice`] for one of the command's requests.
+    pub(super) fn request_for_advice(&self, request: &Value) -> Value {
+        self.stacks.iter().find(|stack| stack.request == request).map_or(request, |stack| &stack.for_advice).clone()
     }
 
     /// The stacks that have to be deleted before the stack `n`.

@@ -157,16 +157,16 @@ impl<'a> FirstPlans<'a> {
         let follows = order::of_sharers(&edges.collect::<Vec<Edge>>(), &turns);
         let refusals =
             Vec::from_iter(all.iter().map(|first| locks::refusal(stack_of(first.request), &first.planned.plan, &locked)));
-        let told = told(&all, &locked, &locks::staying(&refusals, &group.stacks));
+        let for_advice = requests_for_advice(&all, &locked, &locks::staying(&refusals, &group.stacks));
         let mut stacks = Vec::new();
-        for (n, ((first, refusal), told)) in all.into_iter().zip(refusals).zip(told).enumerate() {
+        for (n, ((first, refusal), for_advice)) in all.into_iter().zip(refusals).zip(for_advice).enumerate() {
             // A plan shows what a teardown would do once the locks are free.
             let lock_refusal = refusal.filter(|_| steps.mode != Mode::OnlyPlan);
             let is_locked = locked.contains(&stack_of(first.request));
             stacks.push(Stack {
-                to_refuse: locks::to_refuse(steps, &told, first.alone.as_ref(), is_locked),
+                to_refuse: locks::to_refuse(steps, &for_advice, first.alone.as_ref(), is_locked),
                 request: first.request,
-                told,
+                for_advice,
                 named: first.named(),
                 follows: follows.iter().filter(|(_, later)| *later == n).map(|(earlier, _)| *earlier).collect(),
                 agreed: RefCell::default(),
@@ -180,9 +180,9 @@ impl<'a> FirstPlans<'a> {
     }
 }
 
-/// The request of each stack, as [`Stack::told`] has it. A later teardown of a stack has to wait for the locked ones. If others
+/// The request of each stack, as [`Stack::for_advice`] has it. A later teardown of a stack has to wait for the locked ones. If others
 /// need it, it can only be deleted after these, so it names all that are `staying`.
-fn told(all: &[FirstPlan<'_>], locked: &[&str], staying: &[bool]) -> Vec<Value> {
+fn requests_for_advice(all: &[FirstPlan<'_>], locked: &[&str], staying: &[bool]) -> Vec<Value> {
     let mut locked_ones = Vec::new();
     let mut staying_ones = Vec::new();
     for (first, stays) in all.iter().zip(staying) {
@@ -195,12 +195,12 @@ fn told(all: &[FirstPlan<'_>], locked: &[&str], staying: &[bool]) -> Vec<Value> 
             staying_ones.push(at);
         }
     }
-    let mut told = Vec::new();
+    let mut for_advice = Vec::new();
     for (first, stays) in all.iter().zip(staying) {
         let others = if first.output.needed_by.is_empty() { &locked_ones } else { &staying_ones };
-        told.push(if *stays { locks::beside(first.request, others) } else { first.request.clone() });
+        for_advice.push(if *stays { locks::beside(first.request, others) } else { first.request.clone() });
     }
-    told
+    for_advice
 }
 
 /// The stacks that do not run at the same time. Without a plan, a teardown also starts after a refused dry run. Any other stack may

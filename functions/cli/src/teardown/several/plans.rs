@@ -33,10 +33,10 @@ impl Several<'_> {
         let is_any_locked = !self.locked.is_empty();
         let is_one_command_enough = !self.steps.screen.is_json && self.stacks.iter().all(|stack| !stack.stays.get());
         for (n, Planned { mut plan, .. }) in plans {
-            let request = &self.stacks[n].told;
-            // A person reads it once, below the overview.
+            let request = &self.stacks[n].for_advice;
+            // A person gets no next inputs, and reads the warning once, below the overview.
             if self.steps.screen.is_json {
-                locks::warn_in_plan(&mut plan, request);
+                locks::withhold_teardown(&mut plan, request);
             }
             let ended = if self.stops_its_cycle(n, &plan) {
                 self.not_clean(n, plan)
@@ -237,7 +237,7 @@ impl Several<'_> {
 
     /// Shows a plan with which a cycle cannot be deleted, and returns the end of its stack.
     pub(super) fn not_clean(&self, n: usize, plan: Plan) -> Ended {
-        show::plan(&plan, &self.stacks[n].told, self.steps.global, self.steps.screen);
+        show::plan(&plan, &self.stacks[n].for_advice, self.steps.global, self.steps.screen);
         if !plan.ended.is(RunResult::DryRun) {
             return plan.ended;
         }
