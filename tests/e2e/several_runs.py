@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Callable
 
 from app import REGION, STATE_BUCKET, App
@@ -11,6 +12,11 @@ from emulator import seed
 
 def lines(ran):
     return [json.loads(line) for line in ran.out.splitlines()]
+
+
+def teardowns_in(text):
+    """The stacks of each `ebb destroy` that the text advises."""
+    return [set(names.split()) for names in re.findall(r"ebb destroy((?: [A-Z][\w-]*)+)", text)]
 
 
 def executions(app, *of):

@@ -12,6 +12,7 @@ from emulator import Emulator, seed
 from emulator.command import Command
 from mails import commands
 from render import render
+from several_runs import teardowns_in
 
 OTHER = "210987654321"
 ROLE = f"arn:aws:iam::{OTHER}:role/ebb-target"
@@ -167,6 +168,32 @@ def test_another_account_asks_by_event_and_gets_the_answer(app, tmp_path):
     assert (first.code, first.json["result"], theirs.parameters(), ours.survivors()) == (0, "Deleted", ["Retained"], ["Home"])
     assert sender("destroy", theirs.name, "--yes", "--if-exists", "--json").json["result"] == "NothingToDo"
     assert "only plan, destroy, keep, retain" in " ".join(sender("list").err.split())
+
+
+def test_no_mail_advises_one_of_the_senders_stacks_while_the_other_is_locked(app, tmp_path):
+    data, api = OtherStack(app.emulator, "BesideData"), OtherStack(app.emulator, "BesideApi")
+    seed.table(data, "Orders")
+    for stack in (data, api):
+        seed.parameter(stack, "Setting")
+        stack.deploy()
+    place = {"Bucket": STATE, "Key": f"cdkd/{api.name}/{REGION}/lock.json"}
+    held = {"owner": "maria@build-7:1", "operation": "deploy", "timestamp": 1, "expiresAt": 32503680000000}
+    api.client("s3").put_object(**place, Body=json.dumps(held).encode())
+    sender = signed_in(app, tmp_path, OTHER, "ebb-target-sender").having(EBB_APP_ACCOUNT=ACCOUNT)
+    sender("plan", data.name, api.name)
+    refused = sender("destroy", data.name, api.name, "--yes")
+    assert refused.code == 1 and data.parameters() == api.parameters() == ["Setting"]
+    plans = []
+    for execution in app.emulator.executions(app.outputs["TeardownStateMachineArn"]):
+        request = app.emulator.describe(execution["executionArn"])["input"].get("request", {})
+        if request.get("stack") == data.name and request.get("dryRun"):
+            plans.append(app.notification(execution["executionArn"])["text"])
+    assert plans and all("one of several stacks" in mail and not teardowns_in(mail) for mail in plans), plans
+    api.client("s3").delete_object(**place)
+    alone = sender("plan", data.name, "--json").json["execution"]
+    assert teardowns_in(app.notification(alone)["text"]) == [{data.name}]
+    assert sender.shell(refused.command("To tear them down together when the lock is free") + " --yes").code == 0
+    assert data.parameters() == api.parameters() == []
 
 
 def test_without_an_answer_the_sender_gets_the_likely_causes(app, tmp_path):

@@ -14,13 +14,13 @@ from urllib.parse import urlsplit
 
 import pytest
 
-from app import REGION, App
+from app import REGION, STATE_BUCKET, App
 from emulator import seed
 from emulator.command import Command
 from emulator.until import until
 from github_action import action
 from linked_stacks import asked, encrypted_table, imports, is_whole, keys_and_store, link, write
-from several_runs import executions, lines, lock
+from several_runs import executions, lines, lock, teardowns_in
 
 Stacks = Callable[..., list[seed.StackBuilder]]
 
@@ -314,11 +314,6 @@ def test_a_wait_that_runs_out_needs_attention(fast_app, ebb, stacks, is_imported
     assert ebb(*command).code == 0 and data.survivors() == api.survivors() == []
 
 
-def teardowns_in(text):
-    """The stacks of each `ebb destroy` that the text advises."""
-    return [set(names.split()) for names in re.findall(r"ebb destroy((?: [A-Z][\w-]*)+)", text)]
-
-
 def test_no_printed_command_tears_down_one_of_two_locked_stacks_alone(fast_app, ebb, stacks):
     data, api = stacks("Data", "Api")
     seed.key(data, "Key")
@@ -391,6 +386,31 @@ def test_a_refusal_beside_a_locked_stack_has_its_command_only_when_the_lock_is_f
     release()
     ran = ebb("plan", api.name, data.name)
     assert {data.name} in teardowns_in(ran.out + ran.err)
+
+
+def test_the_report_of_a_dry_run_advises_its_stack_only_if_the_command_has_no_other(fast_app, ebb, stacks):
+    data, api = stacks("Data", "Api")
+    seed.key(data, "Key")
+    write(data)
+    release = lock(fast_app, api)
+
+    def reports():
+        s3 = fast_app.emulator.direct_client("s3")
+        keys = [key for key in fast_app.keys(f"ebb/runs/cdkd/{data.name}/") if key.endswith(".html")]
+        return [re.sub("<.*?>", "", s3.get_object(Bucket=STATE_BUCKET, Key=key)["Body"].read().decode()) for key in sorted(keys)]
+
+    assert ebb("destroy", api.name, data.name, "--yes").code == 1
+    assert reports() and all("one of several stacks" in page and not teardowns_in(page) for page in reports())
+    release()
+    assert ebb("plan", data.name).code == 0
+    assert teardowns_in(reports()[-1]) == [{data.name}]
+
+
+def test_without_a_lock_the_history_has_the_way_out_for_one_refused_stack_of_several(ebb, stacks):
+    data, api, docs = stacks("Data", "Api", "Docs")
+    imports(data, api)
+    assert ebb("destroy", docs.name, data.name, "--yes").code == 2 and docs.survivors() == []
+    assert teardowns_in(ebb("history", data.name).out) == [{api.name, data.name}]
 
 
 def test_the_plan_of_a_locked_cycle_names_the_lock_as_its_cause(fast_app, ebb, stacks):

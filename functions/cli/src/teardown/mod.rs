@@ -39,6 +39,7 @@ pub(crate) async fn plan(stacks: &[String], flags: &TeardownFlags, global: &Glob
         route,
         mode: Mode::OnlyPlan,
         wait: Wait::UntilEnded,
+        has_several: are_several(&requests),
         global,
         screen,
         has_started: false.into(),
@@ -74,7 +75,8 @@ pub(crate) async fn destroy(args: &DestroyArgs, global: &Global, screen: &Screen
         true => Mode::Yes,
     };
     let wait = if args.no_wait { Wait::UntilStarted } else { Wait::UntilEnded };
-    let steps = Steps { route, mode, wait, global, screen, has_started: false.into(), shown: RefCell::default() };
+    let has_several = are_several(&requests);
+    let steps = Steps { route, mode, wait, has_several, global, screen, has_started: false.into(), shown: RefCell::default() };
     for request in &requests {
         steps.note_unsaved(request, false);
     }
@@ -96,6 +98,11 @@ async fn requests(stacks: &[String], flags: &TeardownFlags, global: &Global) -> 
         route.complete(request, &flags.at.place)?;
     }
     Ok((route, requests))
+}
+
+/// Whether there are stacks to put in order. Leftovers import nothing from each other.
+fn are_several(requests: &[Value]) -> bool {
+    requests.len() > 1 && !requests.iter().any(is_of_leftovers)
 }
 
 /// `None` for one stack, for leftovers, and if an older installation does not say which stacks need each other.

@@ -24,7 +24,7 @@ impl Steps<'_> {
         }
         let names_ids = |request: &&Value| requests.len() > 1 && IDS.iter().any(|field| request.get(field).is_some());
         for request in requests.iter().filter(names_ids).filter(|request| !first.accept(request)) {
-            let ended = self.route.plan(request, self.screen).await?.ended;
+            let ended = self.dry_run(request.clone()).await?.ended;
             if ended.is(RunResult::InvalidRequest) {
                 let (stack, why) = (stack_of(request), advice::with_flags(&ended.read::<RunOutput>().message));
                 return Err(Error::invalid(format!(
@@ -42,7 +42,7 @@ impl Steps<'_> {
             fields.retain(|field, _| !IDS.contains(&field.as_str()));
         }
         request[RequestOption::RetainResources] = json!([id]);
-        let ended = self.route.plan(&request, self.screen).await?.ended;
+        let ended = self.dry_run(request).await?.ended;
         let has_several = ended.read::<RunOutput>().refusal == Some(Refusal::AmbiguousName);
         Ok(has_several || ended.is(RunResult::DryRun) || ended.is(RunResult::ActiveImports))
     }

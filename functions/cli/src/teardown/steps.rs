@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 
 use ebb_core::base::page::count;
 use ebb_core::base::warning::WarningKind;
+use ebb_core::request::one_of_several;
 use ebb_core::tell::client::PLAN_OF_TEARDOWN;
 use ebb_core::tell::view::Outcome;
 use ebb_core::{RequestOption, RunOutput, RunResult};
@@ -40,6 +41,8 @@ pub(super) struct Steps<'a> {
     pub(super) route: Route,
     pub(super) mode: Mode,
     pub(super) wait: Wait,
+    /// Whether the command puts several stacks in order.
+    pub(super) has_several: bool,
     pub(super) global: &'a Global,
     pub(super) screen: &'a Screen,
     /// Whether the command has started a teardown.
@@ -69,6 +72,16 @@ impl Steps<'_> {
         let mut request = request.clone();
         if self.mode == Mode::Yes {
             request["Comment"] = PLAN_OF_TEARDOWN.into();
+        }
+        self.dry_run(request).await
+    }
+
+    /// Unlike that of a [plan](Self::plan), its refusal does not count as that of a teardown.
+    pub(super) async fn dry_run(&self, mut request: Value) -> Result<Plan> {
+        // The history of an older installation would miss a refused plan with a longer comment.
+        let is_older = matches!(&self.route, Route::Direct(app) if !app.installation.knows_one_of_several);
+        if self.has_several && !is_older {
+            one_of_several::add_to(&mut request);
         }
         self.route.plan(&request, self.screen).await
     }

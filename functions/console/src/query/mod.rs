@@ -60,7 +60,8 @@ pub async fn handle(payload: Value, installation: &Installation, deps: &Deps) ->
 async fn answer(question: Question, installation: &Installation, deps: &Deps) -> Result<Value> {
     Ok(match question {
         Question::Installation => {
-            json!(Installation { may_lack_bucket: deps.guardrails.may_lack_bucket(), ..installation.clone() })
+            let may_lack_bucket = deps.guardrails.may_lack_bucket();
+            json!(Installation { may_lack_bucket, knows_one_of_several: true, ..installation.clone() })
         }
         Question::Stacks { place, dates_for } => json!(stacks::all(&place, dates_for.as_deref(), deps).await?),
         Question::Stack { place, stack, region } => json!(stacks::one(&place, &stack, region.as_deref(), deps).await?),

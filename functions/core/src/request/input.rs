@@ -31,6 +31,7 @@ pub(crate) struct Input<'a> {
     known: Vec<&'static str>,
     example: &'static str,
     pub(crate) caller: Option<String>,
+    pub(crate) is_one_of_several: bool,
 }
 
 impl<'a> Input<'a> {
@@ -38,7 +39,9 @@ impl<'a> Input<'a> {
     pub(crate) fn parse(json: &'a str, example: &'static str) -> Result<Self> {
         let mut members = Members::parse(json).map_err(|_| not_an_object(json, example))?;
         members.entries.shift_remove(STARTED_BY);
-        let caller = members.string("Comment").and_then(|comment| super::caller::in_comment(&comment));
+        let comment = members.string("Comment").unwrap_or_default();
+        let caller = super::caller::in_comment(&comment);
+        let is_one_of_several = super::one_of_several::is_in_comment(&comment);
         for note in NOTES {
             let is_text = members.entries.shift_remove(note).is_none_or(|value| value.get().starts_with('"'));
             require(is_text, note, "must be a string")?;
@@ -47,7 +50,7 @@ impl<'a> Input<'a> {
         if members.entries.is_empty() {
             return Err(invalid(format!("the input is empty. The smallest one is {example}")));
         }
-        Ok(Input { members, known: Vec::new(), example, caller })
+        Ok(Input { members, known: Vec::new(), example, caller, is_one_of_several })
     }
 
     /// Refuses an input that is meant for another state machine or function, and says for which.

@@ -11,6 +11,8 @@ pub(crate) mod input;
 #[doc(hidden)]
 pub mod label;
 mod names;
+#[doc(hidden)]
+pub mod one_of_several;
 mod only_leftovers;
 mod options;
 #[doc(hidden)]
@@ -129,6 +131,10 @@ pub struct Request {
     #[doc(hidden)]
     #[serde(skip)]
     pub caller: Option<String>,
+    /// Whether it is a dry run that is [one of several](one_of_several).
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub is_one_of_several: bool,
 }
 
 /// What the rule for `Ebb Teardown Requested` events adds to a request.
@@ -159,7 +165,9 @@ impl Request {
     fn read(mut input: Input<'_>, requested_by: Option<String>) -> Result<Self> {
         input.refuse_misplaced(Kind::Teardown)?;
         let options: Options = input.part()?;
-        let request = Request { options, requested_by, caller: input.caller.take(), ..input.rest()? };
+        let is_one_of_several = input.is_one_of_several;
+        let mut request = Request { options, requested_by, caller: input.caller.take(), ..input.rest()? };
+        request.is_one_of_several = is_one_of_several && request.dry_run;
         let Request { stack, region, bucket, prefix, target, .. } = &request;
         names::check_stack(stack, region.as_deref(), bucket.as_deref(), prefix.as_deref(), target.as_ref())?;
         check_confirm(request.confirm.as_deref(), request.dry_run, stack, "stack")?;

@@ -4,6 +4,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use crate::base::execution::{ExecutionArn, run_id};
+use crate::base::json::is_default;
 use crate::base::page;
 use crate::base::refusal::Choice;
 use crate::request::saving::Saving;
@@ -79,6 +80,10 @@ pub struct Run {
     /// For a dry run: the plans that it takes as carried out, as the request has them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub after_plans: Vec<String>,
+    /// For a dry run: its command has named other stacks, too, so its report advises no teardown.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub is_one_of_several: bool,
     /// What the check has saved of the data in `retain_resources`. Every end of the run tells that.
     #[doc(hidden)]
     pub saving: Option<Box<Saving>>,

@@ -12,7 +12,7 @@ use crate::request::by_age::is_chosen_for_age;
 use crate::request::command::{Command, Ebb, InTerminal, NextCommand, Verb, option_flags, without_hint};
 use crate::request::label::ShortNames;
 use crate::request::saving::only_saves;
-use crate::request::{is_of_leftovers, other_locks, short_id};
+use crate::request::{is_of_leftovers, one_of_several, other_locks, short_id};
 use crate::teardown::output::NextInput;
 use crate::{Refusal, RequestOption, Run, RunOutput, RunResult, StackKey, StackRef, is_stack_name, root_of};
 
@@ -79,13 +79,22 @@ pub fn request_of(run: &Run) -> Value {
         RequestOption::RetainResources.field(): run.retain_resources,
     });
     run.options.given().for_each(|(name, value)| request[name] = value);
+    if run.is_one_of_several {
+        request["dryRun"] = true.into();
+        one_of_several::add_to(&mut request);
+    }
     for_others(&request)
+}
+
+/// Whether a teardown of this stack alone may be advised. It would not wait for the locks of the other stacks of its command.
+pub(crate) fn may_advise_alone(request: &Value) -> bool {
+    other_locks::of(request).is_empty() && !one_of_several::is_noted(request)
 }
 
 /// What can follow a teardown or a dry run that had this `request`, the most likely first.
 pub fn after(ebb: &Ebb, request: &Value, output: &RunOutput) -> Vec<NextCommand> {
     let Some(ways) = Ways::new(ebb, request, output) else { return Vec::new() };
-    if let Some(commands) = ways.beside_other_locks(output) {
+    if let Some(commands) = ways.among_other_stacks(output) {
         return commands;
     }
     let mut commands = ways.of_next_inputs(output.next_inputs.iter().collect(), output);
@@ -104,7 +113,7 @@ pub fn after(ebb: &Ebb, request: &Value, output: &RunOutput) -> Vec<NextCommand>
 /// The commands below a refusal: the usual one first, and those that leave something in AWS for good last.
 pub(crate) fn after_refusal(ebb: &Ebb, request: &Value, output: &RunOutput) -> Vec<NextCommand> {
     let Some(ways) = Ways::new(ebb, request, output) else { return Vec::new() };
-    if let Some(commands) = ways.beside_other_locks(output) {
+    if let Some(commands) = ways.among_other_stacks(output) {
         return commands;
     }
     let mut commands = Vec::new();
@@ -248,9 +257,9 @@ impl<'a> Ways<'a> {
         output.locked.as_ref().is_some_and(|locked| root_of(&locked.stack) != root_of(self.stack()))
     }
 
-    /// The only commands for a request with [`other_locks`]. Any other teardown would not wait for those locks.
-    fn beside_other_locks(&self, output: &RunOutput) -> Option<Vec<NextCommand>> {
-        if other_locks::of(&self.request).is_empty() {
+    /// The only commands for a request that fails [`may_advise_alone`].
+    fn among_other_stacks(&self, output: &RunOutput) -> Option<Vec<NextCommand>> {
+        if may_advise_alone(&self.request) {
             return None;
         }
         if self.stays_for_other_lock(output) {
@@ -269,6 +278,9 @@ impl<'a> Ways<'a> {
         let mut others = Vec::new();
         for StackRef { stack, region } in other_locks::of(&self.request) {
             others.push(User { stack, region, ..User::default() });
+        }
+        if others.is_empty() {
+            return None;
         }
         let mut stacks = self.and_own(&others);
         stacks.sort_by(|one, other| one.stack.cmp(&other.stack));

@@ -16,6 +16,7 @@ use ebb_core::base::compatibility::Compatibility;
 use ebb_core::base::{links, text};
 use ebb_core::record::Counts;
 use ebb_core::request::command::{Defaults, Ebb, NextCommand};
+use ebb_core::request::one_of_several;
 use ebb_core::teardown::commands::request_of;
 use ebb_core::teardown::effects::EffectGroup;
 use ebb_core::teardown::output::NextInput;
@@ -121,7 +122,10 @@ impl Report {
     fn with_defaults(record: &RunRecord, forecast: Option<&Forecast>, defaults: Option<&Defaults>) -> Report {
         let (result, ended_at, message) = end_of(record);
         let run = &record.run;
-        let advice = Advice::of(record, result);
+        let mut advice = Advice::of(record, result);
+        if run.is_one_of_several {
+            advice.steps.push(one_of_several::STEP.to_owned());
+        }
         let output = whole_output(record, forecast, text::MAX_TEXT);
         let view =
             ResultView::of_teardown(&output, &request_of(run), &run.execution, &Ebb::of_execution(&run.execution, defaults));

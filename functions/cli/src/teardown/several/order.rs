@@ -14,8 +14,8 @@ use serde_json::Value;
 use super::{AT_ONCE, Planned, Several, Stack, going_with, locks, result_of};
 use crate::clock;
 use crate::error::Result;
+use crate::teardown::stack_of;
 use crate::teardown::steps::{Mode, Steps};
-use crate::teardown::{is_of_leftovers, stack_of};
 
 /// The dry run of a stack with all the others in `goesWith`.
 struct FirstPlan<'a> {
@@ -98,8 +98,7 @@ impl<'a> FirstPlan<'a> {
 
 impl<'a> FirstPlans<'a> {
     pub(in crate::teardown) async fn make(steps: &Steps<'_>, requests: &'a [Value]) -> Result<FirstPlans<'a>> {
-        // Leftovers import nothing from each other.
-        if requests.len() < 2 || requests.iter().any(is_of_leftovers) {
+        if !steps.has_several {
             return Ok(FirstPlans::default());
         }
         let deadline = locks::deadline(steps, &requests[0]).unwrap_or(0);

@@ -73,6 +73,24 @@ fn beside_a_lock_no_other_end_has_a_teardown() {
 }
 
 #[test]
+fn a_dry_run_that_is_one_of_several_has_no_teardown() {
+    let alone = Run { stack: "S".into(), region: "us-east-1".into(), dry_run: true, ..Run::default() };
+    let among_others = Run { is_one_of_several: true, ..alone.clone() };
+    for output in [
+        json!({"result": "DryRun", "nextInputs": [{"effect": "To delete the stack", "input": {"stack": "S"}}]}),
+        json!({"result": "Refused", "choices": [{"effect": "To delete it anyway", "set": {"removeProtection": true}}]}),
+        json!({"result": "ActiveImports", "usedBy": {"stacks": [{"stack": "Api", "region": "us-east-1"}]}}),
+        json!({"result": "LockHeld"}),
+    ] {
+        assert_eq!(commands(&request_of(&among_others), output.clone()), [""; 0]);
+        assert!(commands(&request_of(&alone), output)[0].starts_with("ebb destroy"));
+    }
+    assert!(
+        commands(&request_of(&among_others), json!({"result": "Refused", "refusal": "Kept"}))[0].starts_with("ebb release S")
+    );
+}
+
+#[test]
 fn a_comment_with_an_invalid_name_gives_no_command() {
     let other = StackRef { stack: "Api; rm -r".into(), region: "us-east-1".into() };
     assert_eq!(commands(&other_locks::with(&json!({"stack": "S"}), &[other]), json!({"result": "LockHeld"})), [""; 0]);

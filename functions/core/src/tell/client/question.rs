@@ -135,6 +135,10 @@ pub struct Installation {
     #[doc(hidden)]
     #[serde(skip_serializing_if = "is_default")]
     pub may_lack_bucket: bool,
+    /// Whether it understands the note of a dry run that is [one of several](crate::request::one_of_several).
+    #[doc(hidden)]
+    #[serde(skip_serializing_if = "is_default")]
+    pub knows_one_of_several: bool,
 }
 
 /// The parameters that decide how many workers run at once.

@@ -9,6 +9,7 @@ use crate::base::text;
 use crate::record::leftovers::{WAYS_BACK, WAYS_BACK_IN_GUIDE};
 use crate::request::command::{Ebb, NextCommand, Verb, with_flags};
 use crate::request::label::{self, Named, ShortNames};
+use crate::request::one_of_several;
 use crate::teardown::commands::after;
 use crate::teardown::output::{LeftResource, hint_at_protect_tag};
 use crate::{Code, Refusal, RunOutput, RunResult, WarningKind, root_of};
@@ -56,6 +57,9 @@ impl ResultView {
             way_back: way_back(output, request, ebb).filter(|_| can_list_ways),
             name,
         };
+        if let Some(step) = view.next_step.as_mut().filter(|_| one_of_several::is_noted(request)) {
+            *step = format!("{step} {}", said(one_of_several::STEP));
+        }
         view.add_problems(output, request, names);
         view
     }
