@@ -382,10 +382,40 @@ def test_a_refusal_beside_a_locked_stack_has_its_command_only_when_the_lock_is_f
     ran = ebb("plan", api.name, data.name)
     assert {data.name} not in teardowns_in(ran.out + ran.err) and flag in ran.out + ran.err, ran.out + ran.err
     ran = ebb("destroy", api.name, data.name, "--yes")
-    assert {data.name} not in teardowns_in(ran.out + ran.err), ran.out + ran.err
+    for text in (ran.out + ran.err, ebb("history", data.name).out, ebb("list", data.name).out):
+        assert data.name in text and {data.name} not in teardowns_in(text), text
     release()
     ran = ebb("plan", api.name, data.name)
     assert {data.name} in teardowns_in(ran.out + ran.err)
+
+
+@pytest.mark.parametrize("wait", [[], ["--lock-wait", "1"]])
+def test_a_stack_that_stays_for_the_first_deployment_of_another_needs_attention(fast_app, ebb, stacks, name, wait):
+    (data,) = stacks("Data")
+    api = seed.StackBuilder(fast_app.emulator, name("Api"))
+    seed.key(data, "Key")
+    write(data)
+    release = lock(fast_app, api)
+    ran = ebb("destroy", api.name, data.name, "--yes", "--json", *wait)
+    assert [line["result"] for line in lines(ran)] == ["LockHeld", "LockHeld"] and is_whole(fast_app, data)
+    for stack, result in ((data, "Refused"), (api, "LockHeld")):
+        assert [run["result"] for run in ebb("history", stack.name, "--json").json["runs"]] == [result]
+    listed = ebb("list", data.name)
+    assert "1 stack needs attention" in listed.out and teardowns_in(listed.out) == [{api.name, data.name}], listed.out
+    release()
+    command = listed.command("To start again, and wait for the locks of all these stacks")
+    assert ebb.shell(f"{command} --yes").code == 0 and data.survivors() == []
+
+
+def test_a_refusal_that_cannot_be_recorded_is_told_and_stops_no_other_stack(fast_app, ebb, stacks):
+    data, api, docs = stacks("Data", "Api", "Docs")
+    seed.key(data, "Key")
+    write(data)
+    lock(fast_app, api)
+    fast_app.emulator.add_faults({"action": "StartExecution", "match": "A lock has also stopped", "code": "AccessDeniedException"})
+    ran = ebb("destroy", api.name, data.name, docs.name, "--yes", "--json")
+    assert [line["result"] for line in lines(ran)] == ["LockHeld", "LockHeld", "Deleted"] and is_whole(fast_app, data)
+    assert f"records the refusal of {data.name} and saves its data has failed" in " ".join(ran.err.split())
 
 
 def test_the_report_of_a_dry_run_advises_its_stack_only_if_the_command_has_no_other(fast_app, ebb, stacks):

@@ -104,7 +104,7 @@ impl<'a> Ends<'a> {
 
     pub(super) async fn end(&self, n: usize, mut ended: Ended) {
         if self.entries[n].is_untouched() {
-            Box::pin(self.steps.save_after_plan(self.entries[n].request, &mut ended)).await;
+            Box::pin(self.steps.record_refusal(self.entries[n].request, &mut ended)).await;
         }
         self.set(n, Stage::Ended(self.tell(n, ended)));
     }

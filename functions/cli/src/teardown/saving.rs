@@ -1,5 +1,7 @@
-//! Makes sure that a command with `--retain-resource` either saves the data, or says that it has not.
+//! Makes sure that a command with `--retain-resource` either saves the data, or says that it has not. The request that saves also
+//! records that a stack has stayed for the lock of another one.
 
+use ebb_core::request::other_locks;
 use ebb_core::request::saving::{Saving, plan_that_only_saves};
 use ebb_core::tell::client::Question;
 use ebb_core::tell::view::SavingWords;
@@ -25,19 +27,37 @@ impl Steps<'_> {
 
     /// `--yes` has confirmed the request, so its data is saved although its plan has `ended` the command. A pipeline may not run
     /// `ebb retain`, but it may start a teardown.
-    pub(super) async fn save_after_plan(&self, request: &Value, ended: &mut Ended) {
+    ///
+    /// A stack that stays beside a locked one gets that teardown also without data to save. It then needs attention, and the advice
+    /// of this refusal, which knows of the lock, replaces that of its plans in the history.
+    pub(super) async fn record_refusal(&self, request: &Value, ended: &mut Ended) {
         let is_confirmed = matches!(self.mode, Mode::Yes | Mode::Blind);
-        if !is_confirmed || request[RequestOption::RetainResources].is_null() || !would_save(&ended.read()) {
+        let has_unsaved = !request[RequestOption::RetainResources].is_null() && would_save(&ended.read());
+        let is_beside_lock = !other_locks::of(request).is_empty();
+        if !is_confirmed || !(has_unsaved || is_beside_lock) {
             return;
         }
         let mut harmless = request.clone();
         harmless["plan"] = plan_that_only_saves().into();
         harmless[RequestOption::LockWait] = 0.into();
         match self.route.run(&harmless, Wait::UntilEnded, Voice::Silent, self.screen).await {
-            Ok(Followed::Ended(saved)) => crate::request::set(&mut ended.json, "saving", &saved.json["saving"]),
+            Ok(Followed::Ended(recorded)) => self.add_recorded(request, &recorded, ended),
             Ok(Followed::Running(_)) => {}
-            Err(error) => self.screen.warn(format!("the request that saves the data has failed: {error}")),
+            Err(error) => self.warn_of_failure(request, &error.to_string()),
         }
+    }
+
+    /// The command's own `refusal` stands, with what the teardown that has `recorded` it has saved.
+    pub(super) fn add_recorded(&self, request: &Value, recorded: &Ended, refusal: &mut Ended) {
+        crate::request::set(&mut refusal.json, "saving", &recorded.json["saving"]);
+        if recorded.is(RunResult::Error) {
+            self.warn_of_failure(request, &recorded.read::<RunOutput>().message);
+        }
+    }
+
+    fn warn_of_failure(&self, request: &Value, why: &str) {
+        let stack = stack_of(request);
+        self.screen.warn(format!("the request that records the refusal of {stack} and saves its data has failed: {why}"));
     }
 }
 

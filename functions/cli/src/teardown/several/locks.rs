@@ -10,14 +10,13 @@ use ebb_core::base::refusal::Locked;
 use ebb_core::request::other_locks;
 use ebb_core::request::saving::plan_that_only_saves;
 use ebb_core::sweep::group::Row;
-use ebb_core::{Millis, RequestOption, RunOutput, RunResult, StackRef, WarningKind, is_store};
+use ebb_core::{Millis, Refusal, RequestOption, RunOutput, RunResult, StackRef, WarningKind, is_store};
 use serde_json::{Value, json};
 
 use super::{Planned, Stack, result_of};
 use crate::clock;
 use crate::ended::Ended;
 use crate::error::Result;
-use crate::request::set;
 use crate::teardown::route::Plan;
 use crate::teardown::stack_of;
 use crate::teardown::steps::{Mode, Ready, Steps};
@@ -100,16 +99,17 @@ pub(super) fn beside(request: &Value, stacks: &[StackRef]) -> Value {
 /// With `--yes`, the teardown of a stack that is still locked starts and is refused, so that Ebb's administrator hears of it. Its
 /// plan lets it delete nothing: its own lock can be released just then, while another of the stacks is still locked.
 ///
-/// No teardown follows a refused plan of the stack `alone`, because that is in the history already. The exception is a plan that
-/// has found users of the stack. Its advice knows of no lock, so this teardown takes its place, also if the stack is not locked.
-pub(super) fn to_refuse(steps: &Steps<'_>, request: &Value, alone: Option<&Planned>, is_locked: bool) -> Option<Ready> {
-    let has_users = alone.is_some_and(|alone| alone.plan.ended.is(RunResult::ActiveImports));
-    let replaces_plan = has_users && !other_locks::of(request).is_empty();
-    if matches!(steps.mode, Mode::Ask | Mode::OnlyPlan) || !is_locked && !replaces_plan {
+/// A refused plan of the stack `alone` is in the history already, so it leaves the matter to [`Steps::record_refusal`]. But the
+/// history shows no plan of a stack whose first deployment holds the lock, because that has no state.
+pub(super) fn to_refuse(steps: &Steps<'_>, request: &Value, first: &RunOutput, alone: Option<&Planned>) -> Option<Ready> {
+    if matches!(steps.mode, Mode::Ask | Mode::OnlyPlan) {
         return None;
     }
     let mut request = request.clone();
-    if !steps.is_blind() && !replaces_plan {
+    if first.refusal == Some(Refusal::FirstDeployment) {
+        // Otherwise the installation may record a missing stack, and not its lock.
+        request[RequestOption::IfExists] = true.into();
+    } else if !steps.is_blind() {
         alone?.plan.bind(&mut request).ok()?;
     }
     request["plan"] = plan_that_only_saves().into();
@@ -127,7 +127,7 @@ pub(super) fn end_of_refused(steps: &Steps<'_>, stack: &Stack<'_>, ended: Ended)
     let has_waited = deadline(steps, stack.request).is_some();
     let is_as_alone = ended.is(RunResult::LockHeld) || ended.is(RunResult::ActiveImports) && steps.is_blind() && !has_waited;
     let Some(mut refusal) = stack.lock_refusal.clone().filter(|_| !is_as_alone) else { return ended };
-    set(&mut refusal.json, "saving", &ended.json["saving"]);
+    steps.add_recorded(stack.request, &ended, &mut refusal);
     refusal
 }
 

@@ -52,7 +52,7 @@ struct Stack<'a> {
     grants_count: Cell<bool>,
     /// Its end, if it may not start because the wait for a lock has run out.
     lock_refusal: Option<Ended>,
-    /// The teardown that only records its refusal.
+    /// If it is locked: the teardown that only records its refusal.
     to_refuse: Option<Ready>,
 }
 

@@ -163,7 +163,7 @@ impl<'a> FirstPlans<'a> {
             let lock_refusal = refusal.filter(|_| steps.mode != Mode::OnlyPlan);
             let is_locked = locked.contains(&stack_of(first.request));
             stacks.push(Stack {
-                to_refuse: locks::to_refuse(steps, &for_advice, first.alone.as_ref(), is_locked),
+                to_refuse: locks::to_refuse(steps, &for_advice, &first.output, first.alone.as_ref()).filter(|_| is_locked),
                 request: first.request,
                 for_advice,
                 named: first.named(),

@@ -8,7 +8,6 @@ use super::{Several, locks, result_of};
 use crate::ended::Ended;
 use crate::error::{ExitCode, Result};
 use crate::teardown::ends::Ends;
-use crate::teardown::progress::Voice;
 use crate::teardown::route::Wait;
 use crate::teardown::steps::Prepared;
 
@@ -21,10 +20,7 @@ impl Several<'_> {
         }
         for (n, stack) in self.stacks.iter().enumerate() {
             let Some(ready) = &stack.to_refuse else { continue };
-            if stack.lock_refusal.is_none() && !self.locked.contains(&stack.named.stack.as_str()) {
-                // It only waits for a stack that stays, and its end says so when its turn comes.
-                self.steps.route.run(&ready.request, Wait::UntilEnded, Voice::Silent, self.steps.screen).await?;
-            } else if let Some(ended) = ends.run(n, ready, Wait::UntilEnded).await? {
+            if let Some(ended) = ends.run(n, ready, Wait::UntilEnded).await? {
                 ends.end(n, locks::end_of_refused(self.steps, stack, ended)).await;
             }
         }
