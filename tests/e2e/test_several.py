@@ -322,6 +322,7 @@ def test_no_printed_command_tears_down_one_of_two_locked_stacks_alone(fast_app, 
     planned = ebb("plan", api.name, data.name, "--json")
     assert not teardowns_in(planned.out) and all("one of these stacks is locked" in line["warnings"][-1] for line in lines(planned))
     assert not any("nextInputs" in line for line in lines(planned))
+    assert all(line["nextStep"].startswith("when the lock is free") for line in lines(planned))
     ran = ebb("destroy", api.name, data.name, "--yes")
     in_json = ebb("destroy", api.name, data.name, "--yes", "--json")
     mail = fast_app.notification(lines(in_json)[0]["execution"])["text"]
@@ -451,6 +452,15 @@ def test_the_plan_of_a_locked_cycle_names_the_lock_as_its_cause(fast_app, ebb, s
     assert lines(ran)[0]["nextStep"].startswith("when the lock is free")
     release()
     assert ebb("plan", keys.name, store.name).code == 0
+
+
+def test_beside_a_lock_the_plan_of_a_cycle_still_names_the_flag_that_it_needs(fast_app, ebb, stacks):
+    keys, store = keys_and_store(stacks, is_cycle=True)
+    seed.bucket(keys, "Uploads", objects=1)
+    write(keys)
+    lock(fast_app, store)
+    (of_keys,) = [line for line in lines(ebb("plan", keys.name, store.name, "--json")) if line["stack"] == keys.name]
+    assert "set deleteData" in of_keys["nextStep"] and "nextInputs" not in of_keys
 
 
 @pytest.mark.parametrize("wait", [[], ["--lock-wait", "1"]])

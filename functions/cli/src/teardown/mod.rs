@@ -56,7 +56,7 @@ pub(crate) async fn plan(stacks: &[String], flags: &TeardownFlags, global: &Glob
         if requests.len() > 1 {
             plan.warn(PLANNED_ALONE);
         }
-        several::withhold_teardown(&mut plan, &for_advice[n]);
+        several::withhold_teardown(&mut plan.ended, &for_advice[n]);
         ends.end(n, steps.show(plan, &for_advice[n], Layout::Alone)).await;
     }
     Ok(ends.exit_code())

@@ -10,6 +10,7 @@ use ebb_core::base::refusal::Locked;
 use ebb_core::request::other_locks;
 use ebb_core::request::saving::plan_that_only_saves;
 use ebb_core::sweep::group::Row;
+use ebb_core::tell::view::Outcome;
 use ebb_core::{Millis, Refusal, RequestOption, RunOutput, RunResult, StackRef, WarningKind, is_store};
 use serde_json::{Value, json};
 
@@ -133,14 +134,17 @@ pub(super) fn end_of_refused(steps: &Steps<'_>, stack: &Stack<'_>, ended: Ended)
 
 /// If the `request` names other stacks that a lock has stopped, its plan offers no teardown, and a warning says why. The installation
 /// has made `nextInputs` for this stack alone, so a program that followed them would not wait for the lock.
-pub(in crate::teardown) fn withhold_teardown(plan: &mut Plan, request: &Value) {
+pub(in crate::teardown) fn withhold_teardown(plan: &mut Ended, request: &Value) {
     if !other_locks::of(request).is_empty() {
-        if let Some(fields) = plan.ended.json.as_object_mut() {
+        if Outcome::of_teardown(&plan.read(), request, "") == Outcome::Deleted {
+            plan.json["nextStep"] = WHEN_FREE.into();
+        }
+        if let Some(fields) = plan.json.as_object_mut() {
             fields.shift_remove("nextInputs");
         }
         // It comes last, so that the others keep their kinds.
-        let warnings = [items(&plan.ended.json["warnings"]), &[json!(IN_PLAN)]].concat();
-        plan.ended.json["warnings"] = warnings.into();
+        let warnings = [items(&plan.json["warnings"]), &[json!(IN_PLAN)]].concat();
+        plan.json["warnings"] = warnings.into();
     }
 }
 

@@ -32,17 +32,17 @@ impl Several<'_> {
         let plans = self.plan_all().await?;
         let is_any_locked = !self.locked.is_empty();
         let is_one_command_enough = !self.steps.screen.is_json && self.stacks.iter().all(|stack| !stack.stays.get());
-        for (n, Planned { mut plan, .. }) in plans {
+        for (n, Planned { plan, .. }) in plans {
             let request = &self.stacks[n].for_advice;
-            // A person gets no next inputs, and reads the warning once, below the overview.
-            if self.steps.screen.is_json {
-                locks::withhold_teardown(&mut plan, request);
-            }
-            let ended = if self.stops_its_cycle(n, &plan) {
+            let mut ended = if self.stops_its_cycle(n, &plan) {
                 self.not_clean(n, plan)
             } else {
                 self.steps.show(plan, request, Layout::InOverview)
             };
+            // A person gets no next inputs, and reads the warning once, below the overview.
+            if self.steps.screen.is_json {
+                locks::withhold_teardown(&mut ended, request);
+            }
             let is_tied = self.before(n).next().is_some() || self.is_in_cycle(n);
             // The command for one such stack would not do what this plan shows.
             if ended.exit_code() == 0 && (is_tied || is_one_command_enough) {
