@@ -52,6 +52,7 @@ def test_a_person_with_only_the_dashboard(app):
         kept = dashboard.press(dashboard.press(stacks, "Keep", "Board-1-Web"), "Keep", days="7", who="Ana", why="demo")
         assert f"(account {ACCOUNT})" in kept.text and "3 stacks will be deleted" in dashboard.show("Running").text
         saved = agree(dashboard, dashboard.press(stacks, "Board-2-Web"), "Save Sessions")
+        assert "or ebb retain --undo lets" in " ".join(saved.text.split())
         assert "Saved for good Sessions" in " ".join(dashboard.press(saved, "Back to the stack").text.split())
     with night.notice(tidy=True):
         assert "The leftovers of 3 stacks will be deleted tomorrow" in dashboard.show("Running").text

@@ -11,7 +11,7 @@ use crate::request::command::{Ebb, Verb};
 use crate::request::saving::{ChosenData, Risk, Saving};
 use crate::{RequestOption, RunOutput, RunResult};
 
-const HOW_IT_ENDS: &str = "Only --confirm-resource or `ebb retain --undo` lets Ebb delete or empty it.";
+const HOW_IT_ENDS: &str = "Only --confirm-resource or ebb retain --undo lets Ebb delete or empty it.";
 const ONLY_EBB: &str = "The choice binds only Ebb: cdkd still follows the template.";
 
 /// Writes for the stack of `request`.
