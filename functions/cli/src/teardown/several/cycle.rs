@@ -58,14 +58,15 @@ impl<'a> Cycle<'a> {
     /// Makes the plans of those members that have none yet. A plan to which someone has agreed is clean.
     async fn check(&mut self, turn: &[usize]) -> Result<()> {
         self.begin(turn);
-        let (Several { stacks, steps, .. }, mut results) = (self.several, Vec::new());
+        let stacks = &self.several.stacks;
+        let mut results = Vec::new();
         for &n in turn {
             if stacks[n].agreed.borrow().is_some() {
                 results.push(StackResult::of(n, self.group.step, RunResult::DryRun, ""));
                 continue;
             }
             let asked = self.request(n);
-            let plan = steps.plan(&asked).await?;
+            let plan = self.several.plan(&asked).await?;
             results.push(self.result(n, &plan.ended));
             stacks[n].planned.replace(Some(Planned { asked, plan }));
         }
@@ -89,7 +90,7 @@ impl<'a> Cycle<'a> {
                 Some(request) => Prepared::Ready(Ready { request, is_silent: false }),
                 // A second teardown without a plan could not tell a new deployment from what the first one has left.
                 None if self.last.contains_key(&n) => Prepared::Ended(self.last[&n].clone()),
-                None => self.several.steps.prepare(&self.request(n), None).await?,
+                None => self.several.prepare(&self.request(n)).await?,
             };
             match prepared {
                 Prepared::Ready(ready) => starts.push((n, ready)),

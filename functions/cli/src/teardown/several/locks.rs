@@ -82,6 +82,14 @@ pub(super) fn refusal(stack: &str, plan: &Plan, locked: &[&str]) -> Option<Ended
     Some(Ended::new(json!(output), plan.ended.json["execution"].as_str().unwrap_or_default()))
 }
 
+/// Judges a later `plan` as [`refusal`] has judged the first one: the deployment may since have created the stack, or given it a key.
+pub(super) fn judge_again(stack: &str, plan: Plan, locked: &[&str]) -> Plan {
+    match refusal(stack, &plan, locked) {
+        Some(ended) if plan.ended.is(RunResult::DryRun) => Plan { ended, resources: Vec::new(), effects: Vec::new() },
+        _ => plan,
+    }
+}
+
 /// For each stack, whether it has one of the `refusals`, or has to wait for a stack that has one.
 pub(super) fn staying(refusals: &[Option<Ended>], rows: &[Row]) -> Vec<bool> {
     let mut staying = Vec::from_iter(refusals.iter().map(Option::is_some));
@@ -126,8 +134,16 @@ pub(super) fn to_refuse(steps: &Steps<'_>, request: &Value, first: &RunOutput, a
 /// after a wait or a plan the importers may be among the command's stacks.
 pub(super) fn end_of_refused(steps: &Steps<'_>, stack: &Stack<'_>, ended: Ended) -> Ended {
     let has_waited = deadline(steps, stack.request).is_some();
-    let is_as_alone = ended.is(RunResult::LockHeld) || ended.is(RunResult::ActiveImports) && steps.is_blind() && !has_waited;
-    let Some(mut refusal) = stack.lock_refusal.clone().filter(|_| !is_as_alone) else { return ended };
+    let Some(mut refusal) = stack.lock_refusal.clone() else { return ended };
+    let is_as_alone = if steps.is_blind() && !has_waited {
+        ended.is(RunResult::LockHeld) || ended.is(RunResult::ActiveImports)
+    } else {
+        // Only a dry run tells a first deployment from any other holder.
+        ended.is(RunResult::LockHeld) && refusal.read::<RunOutput>().refusal != Some(Refusal::FirstDeployment)
+    };
+    if is_as_alone {
+        return ended;
+    }
     steps.add_recorded(stack.request, &ended, &mut refusal);
     refusal
 }
@@ -178,6 +194,15 @@ mod tests {
             assert!(refusal("Data", &plan, &[]).is_none());
         }
         assert!(refusal("Docs", &plan(&["AWS::IAM::Role"]), &["Api"]).is_none());
+    }
+
+    #[test]
+    fn a_later_plan_with_a_key_is_refused_only_beside_a_lock() {
+        assert!(judge_again("Data", plan(&["AWS::KMS::Key"]), &["Api"]).ended.is(RunResult::LockHeld));
+        assert!(judge_again("Data", plan(&["AWS::KMS::Key"]), &[]).ended.is(RunResult::DryRun));
+        assert!(judge_again("Docs", plan(&["AWS::IAM::Role"]), &["Api"]).ended.is(RunResult::DryRun));
+        let imported = Plan { ended: Ended { json: json!({"result": "ActiveImports"}) }, ..plan(&[]) };
+        assert!(judge_again("Docs", imported, &["Api"]).ended.is(RunResult::ActiveImports));
     }
 
     #[test]

@@ -19,7 +19,7 @@ use crate::error::{ExitCode, Result};
 use crate::request::set;
 use crate::teardown::ends::Ends;
 use crate::teardown::route::Plan;
-use crate::teardown::steps::{Layout, Prepared};
+use crate::teardown::steps::{Layout, Mode, Prepared};
 use crate::teardown::{show, stack_of};
 
 const NOT_CLEAN: &str = "it can only be deleted together with stacks that need it, and its plan is not clean";
@@ -128,6 +128,28 @@ impl Several<'_> {
         Ok(())
     }
 
+    /// Makes a plan after the order is known.
+    pub(super) async fn plan(&self, request: &Value) -> Result<Plan> {
+        Ok(self.heeding_locks(request, self.steps.plan(request).await?))
+    }
+
+    /// `ebb plan` shows what a teardown would do once the locks are free.
+    fn heeding_locks(&self, request: &Value, plan: Plan) -> Plan {
+        if self.steps.mode == Mode::OnlyPlan { plan } else { locks::judge_again(stack_of(request), plan, &self.locked) }
+    }
+
+    /// For a stack to which no one has agreed ahead. Beside a lock, no teardown starts without a plan, because only that shows a key.
+    pub(super) async fn prepare(&self, request: &Value) -> Result<Prepared> {
+        if self.locked.is_empty() {
+            return self.steps.prepare(request, None).await;
+        }
+        let plan = self.plan(request).await?;
+        if self.steps.is_blind() {
+            return self.steps.review(request, plan, Layout::InOverview);
+        }
+        self.steps.prepare(request, Some(plan)).await
+    }
+
     /// Shows the plan, and says whether a teardown can follow.
     pub(super) fn review(&self, n: usize, plan: Plan, layout: Layout) -> Result<Prepared> {
         if self.stops_its_cycle(n, &plan) {
@@ -165,8 +187,8 @@ impl Several<'_> {
         let stack = &self.stacks[n];
         let asked = self.assuming(self.request_with(n, []), self.before(n));
         let planned = match stack.planned.take().filter(|_| asked == *stack.request) {
-            Some(first) => first,
-            None => Planned { plan: self.steps.plan(&asked).await?, asked },
+            Some(first) => Planned { plan: self.heeding_locks(&asked, first.plan), ..first },
+            None => Planned { plan: self.plan(&asked).await?, asked },
         };
         stack.stays.set(!self.steps.would_delete(&planned.plan, stack.request) && !result_of(&planned.plan.ended).is_gone());
         stack.planned.replace(Some(planned));
@@ -195,7 +217,7 @@ impl Several<'_> {
         let plan = |&n: &usize| async move {
             let request = self.request_with(n, self.group.stacks[n].goes_with.iter().map(|other| &self.group.stacks[*other]));
             let asked = self.assuming(request, self.before(n).chain(assumed.iter().copied().filter(|other| *other != n)));
-            let plan = self.steps.plan(&asked).await;
+            let plan = self.plan(&asked).await;
             plan.map(|plan| Planned { asked, plan })
         };
         for (&n, planned) in members.iter().zip(try_join_all(members.iter().map(plan)).await?) {

@@ -51,7 +51,7 @@ impl Several<'_> {
     async fn tear_down_stack(&self, n: usize, ends: &Ends<'_>) -> Result<()> {
         let prepared = match self.stacks[n].agreed.take() {
             Some(agreed) => Prepared::Ready(agreed.ready),
-            None => self.steps.prepare(&self.request_with(n, []), None).await?,
+            None => self.prepare(&self.request_with(n, [])).await?,
         };
         let is_awaited = (0..self.stacks.len()).any(|later| self.before(later).any(|other| other == n));
         let ended = match prepared {
