@@ -4,6 +4,7 @@ use ebb_core::base::duration::{DAY, HOUR};
 use ebb_core::base::page::{self, count};
 use ebb_core::base::text;
 use ebb_core::request::command::{Ebb, Flag, InTerminal, NextCommand, Verb, hiding_external_id};
+use ebb_core::request::other_locks;
 use ebb_core::sweep::commands::Commands;
 use ebb_core::sweep::stuck::{Call, StuckLeftover};
 use ebb_core::teardown::commands::{for_others, with_retained};
@@ -197,7 +198,7 @@ fn problems_of(
         ..about(left, places)
     };
     let length = problems::length(screen);
-    let ways = ways_out(run, ebb, length);
+    let ways = ways_out(run, runs, ebb, length);
     let message = run.message.as_deref().unwrap_or_default();
     let mut details = match run.output.as_deref().filter(|output| output.result.is_refusal() || !output.left.is_empty()) {
         _ if screen.is_verbose => whole_causes(&name(run), &run.left, message),
@@ -238,7 +239,7 @@ fn untold<'a>(sweep: &'a HistoryRun, runs: &[HistoryRun]) -> Vec<&'a LeftStack> 
 
 /// All commands of a run, for its JSON.
 fn commands(run: &HistoryRun, runs: &[HistoryRun], ebb: &Ebb) -> Vec<NextCommand> {
-    let mut commands = ways_out(run, ebb, Length::Whole);
+    let mut commands = ways_out(run, runs, ebb, Length::Whole);
     for left in untold(run, runs) {
         let named =
             |next: NextCommand| NextCommand { effect: format!("{} ({})", next.effect, text::display(&left.stack.stack)), ..next };
@@ -254,7 +255,10 @@ fn view(run: &HistoryRun, ebb: &Ebb, length: Length) -> Option<ResultView> {
 }
 
 /// None for a failure that a later run has overtaken, because they may not fit the stack any more.
-fn ways_out(run: &HistoryRun, ebb: &Ebb, length: Length) -> Vec<NextCommand> {
+fn ways_out(run: &HistoryRun, runs: &[HistoryRun], ebb: &Ebb, length: Length) -> Vec<NextCommand> {
+    if runs.iter().any(|later| has_met_other_lock_since(later, run)) {
+        return Vec::new();
+    }
     let Some(view) = view(run, ebb, length).filter(|_| run.is_open() && run.request.is_object()) else { return Vec::new() };
     let request = for_others(&run.request);
     let mut commands = view.commands;
@@ -262,6 +266,12 @@ fn ways_out(run: &HistoryRun, ebb: &Ebb, length: Length) -> Vec<NextCommand> {
         commands.extend(ebb.advise("To see what stops it", Verb::Plan.with_options(&request), &request));
     }
     commands
+}
+
+/// The commands of the `earlier` teardown would not wait for that lock, so only those of the `later` one are advised.
+fn has_met_other_lock_since(later: &HistoryRun, earlier: &HistoryRun) -> bool {
+    let is_same_stack = later.stack.as_ref().zip(earlier.stack.as_ref()).is_some_and(|(one, other)| one.may_be(other));
+    is_same_stack && later.is_open() && later.started_at > earlier.started_at && !other_locks::of(&later.request).is_empty()
 }
 
 fn commands_for_stack(left: &LeftStack, sweep: &HistoryRun, ebb: &Ebb) -> Vec<NextCommand> {

@@ -119,14 +119,16 @@ pub fn commands(stack: &ListedStack, place: &Place, ebb: &Ebb) -> Vec<NextComman
     commands
 }
 
-/// The command for all stacks, if the last teardown was one of several that a lock has stopped.
+/// The command for all stacks, if the last teardown, or a later refusal, was one of several that a lock has stopped.
 fn beside_other_locks(stack: &ListedStack, place: &Place, ebb: &Ebb) -> Option<Vec<NextCommand>> {
     let last = stack.last_teardown.as_ref()?;
     let mut request = last.request_beside_locks.clone()?;
     set_place(&mut request, place);
     // The list has its own advice for the lock as it is now.
     let refusal = last.output.refusal.filter(|refusal| *refusal == Refusal::PlanNotValid);
-    let output = RunOutput { refusal, region: last.output.region.clone(), ..RunOutput::new(last.output.result, "") };
+    // The list keeps the causes of a teardown that has deleted something, also if a lock has stopped a later one.
+    let result = if last.output.result.is_refusal() { last.output.result } else { RunResult::LockHeld };
+    let output = RunOutput { refusal, region: last.output.region.clone(), ..RunOutput::new(result, "") };
     Some(after(ebb, &request, &output))
 }
 

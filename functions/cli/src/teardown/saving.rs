@@ -57,7 +57,8 @@ impl Steps<'_> {
 
     fn warn_of_failure(&self, request: &Value, why: &str) {
         let stack = stack_of(request);
-        self.screen.warn(format!("the request that records the refusal of {stack} and saves its data has failed: {why}"));
+        let saves = if request[RequestOption::RetainResources].is_null() { "" } else { " and saves its data" };
+        self.screen.warn(format!("the request that records the refusal of {stack}{saves} has failed: {why}"));
     }
 }
 

@@ -141,7 +141,8 @@ async fn describe(arn: &str, ended_at: Millis, deps: &Deps) -> Result<Option<(Kn
         return Ok(None);
     }
     let stamp = Stamp::read(&execution.input);
-    let mut teardown = as_teardown(&run);
+    let is_confirmed = run.dry_run && one_of_several::own_comment(&run.request) == PLAN_OF_TEARDOWN;
+    let mut teardown = is_confirmed.then(|| HistoryRun { dry_run: false, ..run.clone() });
     let (digest, finished) = (text::digest(execution.input.as_bytes()), Finished::of(arn, execution));
     let (mut knowledge, mut owners) = (Knowledge::Pending, Vec::new());
     if let Some(finished) = finished
@@ -162,17 +163,6 @@ async fn describe(arn: &str, ended_at: Millis, deps: &Deps) -> Result<Option<(Kn
         }
     }
     Ok(Some((Known { run, digest, stamp, teardown, owners }, knowledge)))
-}
-
-/// The plan of a confirmed teardown, as if it were that teardown. It has its commands also as one of several: if a lock had stopped
-/// the stack, the command would have recorded a later refusal, which takes its place.
-fn as_teardown(run: &HistoryRun) -> Option<HistoryRun> {
-    if !run.dry_run || one_of_several::own_comment(&run.request) != PLAN_OF_TEARDOWN {
-        return None;
-    }
-    let mut teardown = HistoryRun { dry_run: false, ..run.clone() };
-    teardown.request["Comment"] = PLAN_OF_TEARDOWN.into();
-    Some(teardown)
 }
 
 /// An objection is no teardown, so the history shows it only if it has failed.

@@ -1,6 +1,6 @@
 //! What the bucket says about the stacks of a site. It takes two listings, and reads the locks, the keeps and the changed states.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_core::cdkd::keys::kept_folder;
 use ebb_core::stays::guardrails::Protection;
@@ -28,6 +28,8 @@ pub(super) struct Stored {
     protections: BTreeMap<StackRef, Protection>,
     /// Without the expired ones.
     locks: BTreeMap<StackRef, HeldLock>,
+    /// The object keys of these locks, and of those whose stack has no state.
+    pub(super) held_keys: BTreeSet<String>,
     /// Those that have not expired. `None` for an object that cannot be read, which keeps its stack, too.
     keeps: BTreeMap<StackRef, Option<Kept>>,
     pub(super) runs: RunFiles,
@@ -56,6 +58,7 @@ impl Stored {
             protections,
             trees: trees_of(states, None, deps.guardrails.schemas),
             locks: BTreeMap::new(),
+            held_keys: locks.iter().filter(|(_, lock)| !HeldLock::of(lock, now).is_expired).map(|(key, _)| key.clone()).collect(),
             keeps: BTreeMap::new(),
             runs,
             objects,

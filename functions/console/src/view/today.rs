@@ -37,12 +37,19 @@ impl<'a> Today<'a> {
     }
 
     pub(crate) fn is_locked(&self, stack: &StackAt) -> bool {
-        self.trees_of(stack).any(|tree| self.stored.lock(&tree.stack_ref()).is_some())
+        self.has_own_lock(stack) || self.trees_of(stack).any(|tree| self.stored.lock(&tree.stack_ref()).is_some())
+    }
+
+    /// A first deployment holds the lock before the stack has a state.
+    fn has_own_lock(&self, stack: &StackAt) -> bool {
+        let Some(region) = stack.region.clone() else { return false };
+        self.stored.held_keys.contains(&self.site.key(&StackRef { stack: stack.stack.clone(), region }).lock())
     }
 
     /// What has become of a stack that a run has left. The run is its teardown, or a sweep that names it.
     pub(crate) async fn attention(&self, stack: &StackAt, run: &HistoryRun) -> Attention {
-        let mut found = Attention::Gone;
+        let is_still_refused = run.result == Some(RunResult::LockHeld) && self.has_own_lock(stack);
+        let mut found = if is_still_refused { Attention::Open } else { Attention::Gone };
         for tree in Vec::from_iter(self.trees_of(stack)) {
             found = match self.of_execution(run, tree).await {
                 Some(failure) => self.judge(&failure, tree).await,
@@ -150,7 +157,10 @@ impl<'a> Today<'a> {
         let outside_sweeps = failures.iter().find(|failure| start_of_sweep(&failure.execution).is_none());
         for failure in Vec::from_iter(in_order.into_iter().flatten().chain(named).chain(outside_sweeps)) {
             if self.judge(failure, tree).await == Attention::Open {
-                return Some(failure.clone());
+                // If a later command has met the lock of another stack, the commands of this run would not wait for that lock.
+                let mut since = failures.iter().filter(|other| other.ended_at >= failure.ended_at);
+                let request_beside_locks = since.find_map(|other| other.request_beside_locks.clone());
+                return Some(LastTeardown { request_beside_locks, ..failure.clone() });
             }
         }
         None

@@ -7,9 +7,12 @@
 
 use serde_json::Value;
 
-use crate::StackRef;
+use crate::base::text;
+use crate::{StackRef, is_stack_name};
 
 const LEAD: &str = "A lock has also stopped these stacks of the same command: ";
+/// How many stacks a warning names.
+const MAX_NAMES: usize = 5;
 
 /// The `request` with a comment that names the `others`, if there are any. A region is empty if it is not known.
 pub fn with(request: &Value, others: &[StackRef]) -> Value {
@@ -32,6 +35,19 @@ pub fn of(request: &Value) -> Vec<StackRef> {
         others.push(StackRef { stack: stack.to_owned(), region: region.to_owned() });
     }
     others
+}
+
+/// For a mail, whose reader has not seen the command.
+pub(crate) fn warning(request: &Value) -> Option<String> {
+    let names: Vec<String> = of(request).into_iter().map(|other| other.stack).filter(|name| is_stack_name(name)).collect();
+    if names.is_empty() {
+        return None;
+    }
+    Some(format!(
+        "A lock has also stopped {} in the same command. A teardown of this stack alone does not wait for that lock, so name all of \
+         them in one command.",
+        text::first(&names, MAX_NAMES, ", ")
+    ))
 }
 
 #[cfg(test)]
@@ -57,5 +73,12 @@ mod tests {
         let request = json!({"stack": "Data", "Comment": "For ticket 7."});
         assert_eq!(with(&request, &[]), request);
         assert_eq!(of(&request), []);
+        assert_eq!(warning(&request), None);
+    }
+
+    #[test]
+    fn the_warning_has_only_valid_names() {
+        let others = ["Api", "see https://example"].map(|stack| StackRef { stack: stack.into(), region: "us-east-1".into() });
+        assert!(warning(&with(&json!({}), &others)).unwrap().starts_with("A lock has also stopped Api in the same command."));
     }
 }

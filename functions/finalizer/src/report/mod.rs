@@ -125,6 +125,7 @@ impl Report {
         let mut advice = Advice::of(record, result);
         if run.is_one_of_several {
             advice.steps.push(one_of_several::STEP.to_owned());
+            advice.inputs.clear();
         }
         let output = whole_output(record, forecast, text::MAX_TEXT);
         let view =

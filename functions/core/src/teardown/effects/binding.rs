@@ -40,7 +40,7 @@ pub fn read(run: &Run, body: Option<&[u8]>) -> Result<RunRecord> {
     if only_saves(run.plan.as_deref()) {
         return Err(Refusal::PlanNotValid.because(
             "the command ebb destroy had already refused this stack, for example because of a lock, so nothing was deleted. It has \
-             sent this request only to record that, and to save data. Repeat that command, with all its stacks",
+             sent this request only to record that, and to save any data that it names. Repeat that command, with all its stacks",
         ));
     }
     let refuse = |why: &str| Err(not_valid(run, why));

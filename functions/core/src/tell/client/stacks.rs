@@ -123,7 +123,7 @@ pub struct LastTeardown {
     #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub due_state: Option<Millis>,
-    /// Its request, if that names [other stacks that a lock has stopped](crate::request::other_locks).
+    /// Its request, or that of a later refusal, if that names [other stacks that a lock has stopped](crate::request::other_locks).
     #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub request_beside_locks: Option<serde_json::Value>,
