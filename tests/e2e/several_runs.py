@@ -1,4 +1,4 @@
-"""Reads what a command for several stacks has printed and started, and locks one of the stacks."""
+"""Makes and locks the stacks of a command for several, and reads what that has printed and started."""
 
 from __future__ import annotations
 
@@ -8,6 +8,19 @@ from collections.abc import Callable
 
 from app import REGION, STATE_BUCKET, App
 from emulator import seed
+from linked_stacks import write
+
+
+def stack_maker(app, name):
+    """Returns the function that deploys a stack with one parameter for each of its titles."""
+    def make(*titles):
+        made = [seed.StackBuilder(app.emulator, name(title)) for title in titles]
+        for stack in made:
+            seed.parameter(stack, "Setting")
+        write(*made)
+        return made
+
+    return make
 
 
 def lines(ran):
