@@ -23,6 +23,13 @@ def stacks(fast_app, name):
     return stack_maker(fast_app, name)
 
 
+def reports(app, stack, suffix=".html"):
+    """The text of each report of the stack, the oldest first."""
+    s3 = app.emulator.direct_client("s3")
+    keys = [key for key in app.keys(f"ebb/runs/cdkd/{stack.name}/") if key.endswith(suffix)]
+    return [re.sub("<.*?>", "", s3.get_object(Bucket=STATE_BUCKET, Key=key)["Body"].read().decode()) for key in sorted(keys)]
+
+
 def test_order_and_existence_are_found_when_the_locks_are_free(fast_app: App, ebb: Command, stacks: Stacks, name: Callable[[str], str]) -> None:
     data, api = stacks("Data", "Api")
     seed.key(data, "Key")
@@ -188,18 +195,12 @@ def test_the_report_of_a_dry_run_advises_its_stack_only_if_the_command_has_no_ot
     seed.key(data, "Key")
     write(data)
     release = lock(fast_app, api)
-
-    def reports(suffix=".html"):
-        s3 = fast_app.emulator.direct_client("s3")
-        keys = [key for key in fast_app.keys(f"ebb/runs/cdkd/{data.name}/") if key.endswith(suffix)]
-        return [re.sub("<.*?>", "", s3.get_object(Bucket=STATE_BUCKET, Key=key)["Body"].read().decode()) for key in sorted(keys)]
-
     assert ebb("destroy", api.name, data.name, "--yes").code == 1
-    assert reports() and all("one of several stacks" in page and not teardowns_in(page) for page in reports())
-    assert not any("nextInputs" in report for report in reports(".report.json"))
+    assert reports(fast_app, data) and all("one of several stacks" in page and not teardowns_in(page) for page in reports(fast_app, data))
+    assert not any("nextInputs" in report for report in reports(fast_app, data, ".report.json"))
     release()
     assert ebb("plan", data.name).code == 0
-    assert teardowns_in(reports()[-1]) == [{data.name}] and "nextInputs" in reports(".report.json")[-1]
+    assert teardowns_in(reports(fast_app, data)[-1]) == [{data.name}] and "nextInputs" in reports(fast_app, data, ".report.json")[-1]
 
 
 def test_for_a_refused_plan_of_several_stacks_the_history_advises_a_plan(ebb, stacks):
@@ -231,8 +232,8 @@ def test_beside_a_lock_a_partly_deleted_stack_has_only_the_command_for_all(fast_
     assert ebb.shell(f"{command} --yes").code == 0 and data.survivors() == []
 
 
-@pytest.mark.parametrize("gets_key", [True, False])
-def test_beside_a_lock_a_stack_that_is_created_after_its_dry_run_stays_if_it_has_a_key(fast_app, ebb, stacks, name, gets_key):
+@pytest.mark.parametrize("late_has", ["no key", "key", "key and lock", "key and protection"])
+def test_beside_a_lock_a_stack_that_is_created_after_its_dry_run_stays_if_it_has_a_key(fast_app, ebb, stacks, name, late_has):
     api, docs = stacks("Api", "Docs")
     late = seed.StackBuilder(fast_app.emulator, name("Late"))
     lock(fast_app, api)
@@ -241,12 +242,41 @@ def test_beside_a_lock_a_stack_that_is_created_after_its_dry_run_stays_if_it_has
         with fast_app.hold_delete(docs, "Setting") as held:
             running = pool.submit(ebb, "destroy", api.name, late.name, docs.name, "--yes", "--json", "--if-exists", "--lock-wait", "1")
             until(held.calls)
-            made = seed.key(late, "Key") if gets_key else seed.parameter(late, "Setting")
-            write(late)
+            made = seed.parameter(late, "Setting") if late_has == "no key" else seed.key(late, "Key")
+            late.write(terminationProtection="protection" in late_has)
+            if "lock" in late_has:
+                lock(fast_app, late)
         ran = running.result()
-    results = {line["stack"]: line["result"] for line in lines(ran)}
-    assert results == {api.name: "LockHeld", docs.name: "Deleted", late.name: "LockHeld" if gets_key else "Deleted"}
-    assert late.survivors() == ([made] if gets_key else []) and {late.name} not in teardowns_in(ran.out)
+    assert docs.survivors() == [] and late.survivors() == ([] if late_has == "no key" else [made])
+    (run,) = ebb("history", late.name, "--json").json["runs"]
+    mail = " ".join(fast_app.notification(run["execution"])["text"].split())
+    assert (f"A lock has also stopped {api.name}" in mail) == (late_has != "no key"), mail
+    listed = ebb("list").out
+    for text in (ran.out, mail, ebb("history", late.name).out, listed):
+        assert {late.name} not in teardowns_in(text), text
+    assert ({api.name, late.name} in teardowns_in(listed)) == (late_has in ("key", "key and lock")), listed
+
+
+def test_beside_a_lock_a_stack_that_gets_a_key_after_its_plan_is_not_advised_alone(fast_app, ebb, stacks):
+    api, web, docs, base = stacks("Api", "Web", "Docs", "Base")
+    link(web, "Reads", docs.arn(seed.role(docs, "Role")))
+    link(docs, "Reads", base.arn(seed.role(base, "Role")))
+    write(web, docs, base)
+    release = lock(fast_app, api)
+    with ThreadPoolExecutor() as pool:
+        with fast_app.hold_delete(web, "Setting") as held:
+            running = pool.submit(ebb, "destroy", api.name, web.name, docs.name, base.name, "--yes")
+            until(held.calls)
+            seed.key(docs, "Key")
+            write(docs)
+        ran = running.result()
+    assert web.survivors() == [] and is_whole(fast_app, docs) and is_whole(fast_app, base)
+    for text in (ran.out + ran.err, ebb("history", docs.name).out, ebb("history", base.name).out, *reports(fast_app, docs)):
+        assert all(api.name in names for names in teardowns_in(text)), text
+    assert "needs attention" in ebb("list", base.name).out
+    release()
+    assert ebb.shell(ran.command("To tear them down together when the lock is free") + " --yes").code == 0
+    assert docs.survivors() == base.survivors() == []
 
 
 def test_the_plan_of_a_locked_cycle_names_the_lock_as_its_cause(fast_app, ebb, stacks):

@@ -271,7 +271,8 @@ fn ways_out(run: &HistoryRun, runs: &[HistoryRun], ebb: &Ebb, length: Length) ->
 /// The commands of the `earlier` teardown would not wait for that lock, so only those of the `later` one are advised.
 fn has_met_other_lock_since(later: &HistoryRun, earlier: &HistoryRun) -> bool {
     let is_same_stack = later.stack.as_ref().zip(earlier.stack.as_ref()).is_some_and(|(one, other)| one.may_be(other));
-    is_same_stack && later.is_open() && later.started_at > earlier.started_at && !other_locks::of(&later.request).is_empty()
+    let has_met_lock = later.result.is_some_and(|result| other_locks::matter(&later.request, result));
+    is_same_stack && has_met_lock && later.is_open() && later.started_at > earlier.started_at
 }
 
 fn commands_for_stack(left: &LeftStack, sweep: &HistoryRun, ebb: &Ebb) -> Vec<NextCommand> {

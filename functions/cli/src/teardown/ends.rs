@@ -5,6 +5,7 @@ use std::cell::{Cell, RefCell};
 
 use ebb_core::Millis;
 use ebb_core::base::page::count;
+use ebb_core::request::other_locks;
 use ebb_core::tell::view::Outcome;
 use serde_json::Value;
 
@@ -84,7 +85,9 @@ impl<'a> Ends<'a> {
         let before = self.set(n, Stage::Started);
         self.steps.note_unsaved(self.entries[n].request, true);
         let began = clock::now();
-        let followed = route.run(&ready.request, wait, voice, screen).await;
+        // If the stack has changed since its plan, the advice of that refusal must know of the other stacks' locks.
+        let request = other_locks::with(&ready.request, &other_locks::of(self.entries[n].request));
+        let followed = route.run(&request, wait, voice, screen).await;
         self.entries[n].took.update(|took| took + clock::since(began));
         match followed {
             Ok(Followed::Ended(ended)) => Ok(Some(ended)),

@@ -10,6 +10,7 @@ use ebb_core::tell::client::{Attention, HistoryRun, LastTeardown, LeftStack, Nex
 use ebb_core::{RequestOption, run_id};
 use ebb_planner::conditions_of_sweep;
 use ebb_store::at_once;
+use serde_json::Value;
 
 use super::stored::Stored;
 use super::{is_spared, last_teardown};
@@ -157,13 +158,19 @@ impl<'a> Today<'a> {
         let outside_sweeps = failures.iter().find(|failure| start_of_sweep(&failure.execution).is_none());
         for failure in Vec::from_iter(in_order.into_iter().flatten().chain(named).chain(outside_sweeps)) {
             if self.judge(failure, tree).await == Attention::Open {
-                // If a later command has met the lock of another stack, the commands of this run would not wait for that lock.
-                let mut since = failures.iter().filter(|other| other.ended_at >= failure.ended_at);
-                let request_beside_locks = since.find_map(|other| other.request_beside_locks.clone());
+                let request_beside_locks = self.request_beside_locks(failure, tree, runs);
                 return Some(LastTeardown { request_beside_locks, ..failure.clone() });
             }
         }
         None
+    }
+
+    /// If this or a later command has met the lock of another stack, the commands of the `failure` would not wait for that lock.
+    fn request_beside_locks(&self, failure: &LastTeardown, tree: &Tree, runs: &[HistoryRun]) -> Option<Value> {
+        let is_since = |run: &HistoryRun| run.execution == failure.execution || run.ended_at > Some(failure.ended_at);
+        let mut since = Vec::from_iter(runs.iter().filter(|run| self.is_run_of(run, tree) && is_since(run)));
+        since.sort_by_key(|run| Reverse(run.ended_at));
+        since.iter().find_map(|run| last_teardown::request_beside_locks(&run.request, run.result?))
     }
 
     async fn judge(&self, failure: &LastTeardown, tree: &Tree) -> Attention {
@@ -256,7 +263,7 @@ impl<'a> Today<'a> {
             has_begun,
             timed_out: run.timed_out,
             due_state: by_age::due_state(&run.request),
-            request_beside_locks: last_teardown::request_beside_locks(&run.request),
+            request_beside_locks: None,
             output,
         })
     }

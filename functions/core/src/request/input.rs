@@ -32,6 +32,7 @@ pub(crate) struct Input<'a> {
     example: &'static str,
     pub(crate) caller: Option<String>,
     pub(crate) is_one_of_several: bool,
+    pub(crate) names_other_locks: bool,
 }
 
 impl<'a> Input<'a> {
@@ -42,6 +43,7 @@ impl<'a> Input<'a> {
         let comment = members.string("Comment").unwrap_or_default();
         let caller = super::caller::in_comment(&comment);
         let is_one_of_several = super::one_of_several::is_in_comment(&comment);
+        let names_other_locks = super::other_locks::is_in_comment(&comment);
         for note in NOTES {
             let is_text = members.entries.shift_remove(note).is_none_or(|value| value.get().starts_with('"'));
             require(is_text, note, "must be a string")?;
@@ -50,7 +52,7 @@ impl<'a> Input<'a> {
         if members.entries.is_empty() {
             return Err(invalid(format!("the input is empty. The smallest one is {example}")));
         }
-        Ok(Input { members, known: Vec::new(), example, caller, is_one_of_several })
+        Ok(Input { members, known: Vec::new(), example, caller, is_one_of_several, names_other_locks })
     }
 
     /// Refuses an input that is meant for another state machine or function, and says for which.

@@ -131,7 +131,7 @@ pub struct Request {
     #[doc(hidden)]
     #[serde(skip)]
     pub caller: Option<String>,
-    /// Whether it is a dry run that is [one of several](one_of_several).
+    /// Whether it is a dry run that is [one of several](one_of_several), or names [`other_locks`].
     #[doc(hidden)]
     #[serde(skip)]
     pub is_one_of_several: bool,
@@ -165,9 +165,9 @@ impl Request {
     fn read(mut input: Input<'_>, requested_by: Option<String>) -> Result<Self> {
         input.refuse_misplaced(Kind::Teardown)?;
         let options: Options = input.part()?;
-        let is_one_of_several = input.is_one_of_several;
+        let Input { is_one_of_several, names_other_locks, .. } = input;
         let mut request = Request { options, requested_by, caller: input.caller.take(), ..input.rest()? };
-        request.is_one_of_several = is_one_of_several && request.dry_run;
+        request.is_one_of_several = is_one_of_several && request.dry_run || names_other_locks;
         let Request { stack, region, bucket, prefix, target, .. } = &request;
         names::check_stack(stack, region.as_deref(), bucket.as_deref(), prefix.as_deref(), target.as_ref())?;
         check_confirm(request.confirm.as_deref(), request.dry_run, stack, "stack")?;

@@ -11,7 +11,7 @@ const NOTE: &str = "(one of several stacks)";
 
 /// What its readers get in place of a command.
 pub const STEP: &str =
-    "this plan is for one of several stacks, so name all of them in one command, which heeds their order and their locks";
+    "this run is for one of several stacks, so name all of them in one command, which heeds their order and their locks";
 
 /// Adds the note to a dry run, after a comment that it has already.
 pub fn add_to(request: &mut Value) {

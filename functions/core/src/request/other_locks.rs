@@ -8,7 +8,7 @@
 use serde_json::Value;
 
 use crate::base::text;
-use crate::{StackRef, is_stack_name};
+use crate::{RunResult, StackRef, is_stack_name};
 
 const LEAD: &str = "A lock has also stopped these stacks of the same command: ";
 /// How many stacks a warning names.
@@ -37,10 +37,24 @@ pub fn of(request: &Value) -> Vec<StackRef> {
     others
 }
 
+pub(crate) fn is_in_comment(comment: &str) -> bool {
+    comment.starts_with(LEAD)
+}
+
+/// Whether the `request` names other locks, and the advice after its `result` has to heed them.
+pub fn matter(request: &Value, result: RunResult) -> bool {
+    !of(request).is_empty() && can_matter(result)
+}
+
+/// Beside a lock, a teardown runs to its end only if its plan has no key and no data. It may therefore continue alone.
+pub fn can_matter(result: RunResult) -> bool {
+    result == RunResult::DryRun || !result.succeeds() && result != RunResult::Partial
+}
+
 /// For a mail, whose reader has not seen the command.
-pub(crate) fn warning(request: &Value) -> Option<String> {
+pub(crate) fn warning(request: &Value, result: RunResult) -> Option<String> {
     let names: Vec<String> = of(request).into_iter().map(|other| other.stack).filter(|name| is_stack_name(name)).collect();
-    if names.is_empty() {
+    if names.is_empty() || !can_matter(result) {
         return None;
     }
     Some(format!(
@@ -73,12 +87,14 @@ mod tests {
         let request = json!({"stack": "Data", "Comment": "For ticket 7."});
         assert_eq!(with(&request, &[]), request);
         assert_eq!(of(&request), []);
-        assert_eq!(warning(&request), None);
+        assert_eq!(warning(&request, RunResult::LockHeld), None);
     }
 
     #[test]
     fn the_warning_has_only_valid_names() {
         let others = ["Api", "see https://example"].map(|stack| StackRef { stack: stack.into(), region: "us-east-1".into() });
-        assert!(warning(&with(&json!({}), &others)).unwrap().starts_with("A lock has also stopped Api in the same command."));
+        let request = with(&json!({}), &others);
+        assert!(warning(&request, RunResult::Refused).unwrap().starts_with("A lock has also stopped Api in the same command."));
+        assert_eq!(warning(&request, RunResult::Deleted), None);
     }
 }

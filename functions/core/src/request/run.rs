@@ -80,7 +80,7 @@ pub struct Run {
     /// For a dry run: the plans that it takes as carried out, as the request has them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub after_plans: Vec<String>,
-    /// For a dry run: its command has named other stacks, too, so its report advises no teardown.
+    /// Its command has named other stacks, which are or may be locked. So its report advises no teardown of this one alone.
     #[doc(hidden)]
     #[serde(default, skip_serializing_if = "is_default")]
     pub is_one_of_several: bool,

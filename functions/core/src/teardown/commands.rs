@@ -79,16 +79,12 @@ pub fn request_of(run: &Run) -> Value {
         RequestOption::RetainResources.field(): run.retain_resources,
     });
     run.options.given().for_each(|(name, value)| request[name] = value);
-    if run.is_one_of_several {
-        request["dryRun"] = true.into();
-        one_of_several::add_to(&mut request);
-    }
     for_others(&request)
 }
 
 /// Whether a teardown of this stack alone may be advised. It would not wait for the locks of the other stacks of its command.
-pub(crate) fn may_advise_alone(request: &Value) -> bool {
-    other_locks::of(request).is_empty() && !one_of_several::is_noted(request)
+pub(crate) fn may_advise_alone(request: &Value, result: RunResult) -> bool {
+    !other_locks::matter(request, result) && !one_of_several::is_noted(request)
 }
 
 /// What can follow a teardown or a dry run that had this `request`, the most likely first.
@@ -259,7 +255,7 @@ impl<'a> Ways<'a> {
 
     /// The only commands for a request that fails [`may_advise_alone`].
     fn among_other_stacks(&self, output: &RunOutput) -> Option<Vec<NextCommand>> {
-        if may_advise_alone(&self.request) {
+        if may_advise_alone(&self.request, output.result) {
             return None;
         }
         if self.stays_for_other_lock(output) {
@@ -270,9 +266,9 @@ impl<'a> Ways<'a> {
 
     /// Repeats the command with all these stacks. `None` for a plan, and for a refusal that would only come again, such as a keep.
     fn wait_for_all(&self, output: &RunOutput) -> Option<NextCommand> {
-        // A request that only saves is refused for its plan if its own lock was released just before.
-        let is_freed_late = output.refusal == Some(Refusal::PlanNotValid);
-        if !matches!(output.result, RunResult::LockHeld | RunResult::ActiveImports) && !is_freed_late {
+        // A request that only saves is refused for its plan, too, unless its own lock is held.
+        let needs_new_plan = matches!(output.refusal, Some(Refusal::PlanNotValid | Refusal::BeyondPlan | Refusal::DeployedAgain));
+        if !matches!(output.result, RunResult::LockHeld | RunResult::ActiveImports | RunResult::Interrupted) && !needs_new_plan {
             return None;
         }
         let mut others = Vec::new();

@@ -16,7 +16,7 @@ use ebb_core::base::compatibility::Compatibility;
 use ebb_core::base::{links, text};
 use ebb_core::record::Counts;
 use ebb_core::request::command::{Defaults, Ebb, NextCommand};
-use ebb_core::request::one_of_several;
+use ebb_core::request::{one_of_several, other_locks};
 use ebb_core::teardown::commands::request_of;
 use ebb_core::teardown::effects::EffectGroup;
 use ebb_core::teardown::output::NextInput;
@@ -123,13 +123,14 @@ impl Report {
         let (result, ended_at, message) = end_of(record);
         let run = &record.run;
         let mut advice = Advice::of(record, result);
-        if run.is_one_of_several {
+        let output = whole_output(record, forecast, text::MAX_TEXT);
+        let mut view =
+            ResultView::of_teardown(&output, &request_of(run), &run.execution, &Ebb::of_execution(&run.execution, defaults));
+        if run.is_one_of_several && other_locks::can_matter(result) {
             advice.steps.push(one_of_several::STEP.to_owned());
             advice.inputs.clear();
+            view.commands.clear();
         }
-        let output = whole_output(record, forecast, text::MAX_TEXT);
-        let view =
-            ResultView::of_teardown(&output, &request_of(run), &run.execution, &Ebb::of_execution(&run.execution, defaults));
         Report {
             next_commands: view.commands.clone(),
             view,

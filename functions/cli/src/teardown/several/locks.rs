@@ -99,7 +99,7 @@ pub(super) fn staying(refusals: &[Option<Ended>], rows: &[Row]) -> Vec<bool> {
     staying
 }
 
-/// The `request` of a stack that stays. It names the others of these `stacks`, so that no printed command repeats it without them.
+/// The `request` of a stack that may stay. It names the others of these `stacks`, so that no printed command repeats it without them.
 pub(super) fn beside(request: &Value, stacks: &[StackRef]) -> Value {
     let others = Vec::from_iter(stacks.iter().filter(|other| other.stack != stack_of(request)).cloned());
     other_locks::with(request, &others)

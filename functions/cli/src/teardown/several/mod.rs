@@ -38,7 +38,7 @@ const AT_ONCE: usize = 5;
 
 struct Stack<'a> {
     request: &'a Value,
-    /// The same, from which the printed commands are made. If the stack stays while one is locked, this names the others.
+    /// The same, from which the printed commands are made. If the stack may stay while one is locked, this names the others.
     for_advice: Value,
     named: NamedStack,
     /// The stacks that end before it starts, whether or not they are deleted.

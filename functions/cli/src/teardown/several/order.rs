@@ -156,7 +156,7 @@ impl<'a> FirstPlans<'a> {
         let follows = order::of_sharers(&edges.collect::<Vec<Edge>>(), &turns);
         let refusals =
             Vec::from_iter(all.iter().map(|first| locks::refusal(stack_of(first.request), &first.planned.plan, &locked)));
-        let for_advice = requests_for_advice(&all, &locked, &locks::staying(&refusals, &group.stacks));
+        let for_advice = requests_for_advice(&all, &locked, &locks::staying(&refusals, &group.stacks), steps.mode);
         let mut stacks = Vec::new();
         for (n, ((first, refusal), for_advice)) in all.into_iter().zip(refusals).zip(for_advice).enumerate() {
             // A plan shows what a teardown would do once the locks are free.
@@ -181,7 +181,7 @@ impl<'a> FirstPlans<'a> {
 
 /// The request of each stack, as [`Stack::for_advice`] has it. A later teardown of a stack has to wait for the locked ones. If others
 /// need it, it can only be deleted after these, so it names all that are `staying`.
-fn requests_for_advice(all: &[FirstPlan<'_>], locked: &[&str], staying: &[bool]) -> Vec<Value> {
+fn requests_for_advice(all: &[FirstPlan<'_>], locked: &[&str], staying: &[bool], mode: Mode) -> Vec<Value> {
     let mut locked_ones = Vec::new();
     let mut staying_ones = Vec::new();
     for (first, stays) in all.iter().zip(staying) {
@@ -197,7 +197,9 @@ fn requests_for_advice(all: &[FirstPlan<'_>], locked: &[&str], staying: &[bool])
     let mut for_advice = Vec::new();
     for (first, stays) in all.iter().zip(staying) {
         let others = if first.output.needed_by.is_empty() { &locked_ones } else { &staying_ones };
-        for_advice.push(if *stays { locks::beside(first.request, others) } else { first.request.clone() });
+        // Any stack can get a key before its teardown starts, and stay after all.
+        let may_stay = *stays || mode != Mode::OnlyPlan;
+        for_advice.push(if may_stay { locks::beside(first.request, others) } else { first.request.clone() });
     }
     for_advice
 }

@@ -32,7 +32,10 @@ fn one_command_waits_for_all_locked_stacks() {
     let all = "ebb destroy Api S --lock-wait 1800 --retain-resource Orders --if-exists --stack-region us-east-1";
     let locked = json!({"result": "LockHeld", "refusal": "LockedByOther", "locked": {"stack": "S"}});
     assert_eq!(beside_a_lock("us-east-1", locked), [all, "ebb unlock S --stack-region us-east-1"]);
-    assert_eq!(beside_a_lock("us-east-1", json!({"result": "Refused", "refusal": "PlanNotValid"})), [all]);
+    for refusal in ["PlanNotValid", "BeyondPlan", "DeployedAgain"] {
+        assert_eq!(beside_a_lock("us-east-1", json!({"result": "Refused", "refusal": refusal})), [all]);
+    }
+    assert_eq!(beside_a_lock("us-east-1", json!({"result": "Interrupted"})), [all]);
     assert_eq!(beside_a_lock("us-east-1", json!({"result": "LockHeld", "warningKinds": {"Locked": "by ci"}})), [all]);
     let used = json!({"result": "ActiveImports", "usedBy": {"stacks": [{"stack": "Api", "region": "us-east-1"}]}});
     assert_eq!(beside_a_lock("us-east-1", used), [all]);
@@ -73,21 +76,26 @@ fn beside_a_lock_no_other_end_has_a_teardown() {
 }
 
 #[test]
+fn a_teardown_that_has_run_beside_a_lock_continues_alone() {
+    let partial = json!({"result": "Partial", "nextInputs": [{"effect": "To continue", "input": {"stack": "S"}}]});
+    assert_eq!(beside_a_lock("us-east-1", partial), ["ebb destroy S --stack-region us-east-1"]);
+}
+
+#[test]
 fn a_dry_run_that_is_one_of_several_has_no_teardown() {
-    let alone = Run { stack: "S".into(), region: "us-east-1".into(), dry_run: true, ..Run::default() };
-    let among_others = Run { is_one_of_several: true, ..alone.clone() };
+    let alone = json!({"stack": "S", "dryRun": true});
+    let mut among_others = alone.clone();
+    one_of_several::add_to(&mut among_others);
     for output in [
         json!({"result": "DryRun", "nextInputs": [{"effect": "To delete the stack", "input": {"stack": "S"}}]}),
         json!({"result": "Refused", "choices": [{"effect": "To delete it anyway", "set": {"removeProtection": true}}]}),
         json!({"result": "ActiveImports", "usedBy": {"stacks": [{"stack": "Api", "region": "us-east-1"}]}}),
         json!({"result": "LockHeld"}),
     ] {
-        assert_eq!(commands(&request_of(&among_others), output.clone()), [""; 0]);
-        assert!(commands(&request_of(&alone), output)[0].starts_with("ebb destroy"));
+        assert_eq!(commands(&among_others, output.clone()), [""; 0]);
+        assert!(commands(&alone, output)[0].starts_with("ebb destroy"));
     }
-    assert!(
-        commands(&request_of(&among_others), json!({"result": "Refused", "refusal": "Kept"}))[0].starts_with("ebb release S")
-    );
+    assert!(commands(&among_others, json!({"result": "Refused", "refusal": "Kept"}))[0].starts_with("ebb release S"));
 }
 
 #[test]
