@@ -13,7 +13,7 @@ from emulator import seed
 from emulator.command import Command
 from emulator.until import until
 from linked_stacks import encrypted_table, imports, is_whole, keys_and_store, link, write
-from several_runs import lines, lock, stack_maker, teardowns_in
+from several_runs import executions, lines, lock, stack_maker, teardowns_in
 
 Stacks = Callable[..., list[seed.StackBuilder]]
 
@@ -171,7 +171,7 @@ def test_a_stack_that_stays_for_the_first_deployment_of_another_needs_attention(
         runs = ebb("history", stack.name, "--json").json["runs"]
         assert [(run["result"], run["attention"]["is"]) for run in runs] == [(result, "open")]
     mail = fast_app.notification(ebb("history", data.name, "--json").json["runs"][0]["execution"])["text"]
-    assert f"A lock has also stopped {api.name} in the same command" in " ".join(mail.split()), mail
+    assert f"Tear it down in one command with {api.name}." in " ".join(mail.split()), mail
     listed = ebb("list", data.name)
     assert "1 stack needs attention" in listed.out and teardowns_in(listed.out) == [{api.name, data.name}], listed.out
     release()
@@ -184,7 +184,7 @@ def test_a_refusal_that_cannot_be_recorded_is_told_and_stops_no_other_stack(fast
     seed.key(data, "Key")
     write(data)
     lock(fast_app, api)
-    fast_app.emulator.add_faults({"action": "StartExecution", "match": "A lock has also stopped", "code": "AccessDeniedException"})
+    fast_app.emulator.add_faults({"action": "StartExecution", "match": "The command has met a lock", "code": "AccessDeniedException"})
     ran = ebb("destroy", api.name, data.name, docs.name, "--yes", "--json")
     assert [line["result"] for line in lines(ran)] == ["LockHeld", "LockHeld", "Deleted"] and is_whole(fast_app, data)
     assert f"records the refusal of {data.name} has failed" in " ".join(ran.err.split())
@@ -250,7 +250,7 @@ def test_beside_a_lock_a_stack_that_is_created_after_its_dry_run_stays_if_it_has
     assert docs.survivors() == [] and late.survivors() == ([] if late_has == "no key" else [made])
     (run,) = ebb("history", late.name, "--json").json["runs"]
     mail = " ".join(fast_app.notification(run["execution"])["text"].split())
-    assert (f"A lock has also stopped {api.name}" in mail) == (late_has != "no key"), mail
+    assert (f"in one command with {api.name}" in mail) == (late_has != "no key"), mail
     listed = ebb("list").out
     for text in (ran.out, mail, ebb("history", late.name).out, listed):
         assert {late.name} not in teardowns_in(text), text
@@ -273,10 +273,23 @@ def test_beside_a_lock_a_stack_that_gets_a_key_after_its_plan_is_not_advised_alo
     assert web.survivors() == [] and is_whole(fast_app, docs) and is_whole(fast_app, base)
     for text in (ran.out + ran.err, ebb("history", docs.name).out, ebb("history", base.name).out, *reports(fast_app, docs)):
         assert all(api.name in names for names in teardowns_in(text)), text
-    assert "needs attention" in ebb("list", base.name).out
+    assert teardowns_in(ebb("list", docs.name).out) == [{api.name, web.name, docs.name}]
+    assert teardowns_in(ebb("list", base.name).out) == [{api.name, web.name, docs.name, base.name}]
     release()
     assert ebb.shell(ran.command("To tear them down together when the lock is free") + " --yes").code == 0
     assert docs.survivors() == base.survivors() == []
+
+
+def test_beside_a_lock_a_missing_stack_gets_no_teardown_and_a_guarded_one_keeps_its_commands(fast_app, ebb, stacks, name):
+    api, docs = stacks("Api", "Docs")
+    gone = seed.StackBuilder(fast_app.emulator, name("Gone"))
+    docs.rows["Odd"] = {**docs.rows["Setting"], "resourceType": "Example::Unknown::Type", "physicalId": "odd"}
+    write(docs)
+    lock(fast_app, api)
+    ran = ebb("destroy", api.name, gone.name, docs.name, "--yes", "--json")
+    assert {line["stack"]: line["result"] for line in lines(ran)} == {api.name: "LockHeld", gone.name: "StackNotFound", docs.name: "Refused"}
+    assert all(request["dryRun"] for request in executions(fast_app, gone))
+    assert f"ebb destroy {docs.name} --skip-guarded" in ebb("list", docs.name).out
 
 
 def test_the_plan_of_a_locked_cycle_names_the_lock_as_its_cause(fast_app, ebb, stacks):

@@ -271,7 +271,7 @@ fn ways_out(run: &HistoryRun, runs: &[HistoryRun], ebb: &Ebb, length: Length) ->
 /// The commands of the `earlier` teardown would not wait for that lock, so only those of the `later` one are advised.
 fn has_met_other_lock_since(later: &HistoryRun, earlier: &HistoryRun) -> bool {
     let is_same_stack = later.stack.as_ref().zip(earlier.stack.as_ref()).is_some_and(|(one, other)| one.may_be(other));
-    let has_met_lock = later.result.is_some_and(|result| other_locks::matter(&later.request, result));
+    let has_met_lock = later.output.as_deref().is_some_and(|output| other_locks::matter(&later.request, output));
     is_same_stack && has_met_lock && later.is_open() && later.started_at > earlier.started_at
 }
 

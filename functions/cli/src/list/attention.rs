@@ -3,7 +3,7 @@
 use ebb_core::base::page::{self, sentence};
 use ebb_core::base::warning::WarningKind;
 use ebb_core::request::command::{Ebb, Verb};
-use ebb_core::teardown::commands::{STILL_DUE, after};
+use ebb_core::teardown::commands::{STILL_DUE, after, needs_new_plan};
 use ebb_core::teardown::output::NextInput;
 use ebb_core::tell::client::{HeldLock, ListedStack, Place, Standing, Statement};
 use ebb_core::tell::view;
@@ -125,7 +125,7 @@ fn beside_other_locks(stack: &ListedStack, place: &Place, ebb: &Ebb) -> Option<V
     let mut request = last.request_beside_locks.clone()?;
     set_place(&mut request, place);
     // The list has its own advice for the lock as it is now.
-    let refusal = last.output.refusal.filter(|refusal| matches!(refusal, Refusal::PlanNotValid | Refusal::BeyondPlan));
+    let refusal = last.output.refusal.filter(|refusal| needs_new_plan(*refusal));
     // The list keeps the causes of a teardown that has deleted something, also if a lock has stopped a later one.
     let result = if last.output.result.is_refusal() { last.output.result } else { RunResult::LockHeld };
     let output = RunOutput { refusal, region: last.output.region.clone(), ..RunOutput::new(result, "") };

@@ -33,7 +33,7 @@ impl Steps<'_> {
     pub(super) async fn record_refusal(&self, request: &Value, ended: &mut Ended) {
         let is_confirmed = matches!(self.mode, Mode::Yes | Mode::Blind);
         let has_unsaved = !request[RequestOption::RetainResources].is_null() && would_save(&ended.read());
-        let is_beside_lock = other_locks::matter(request, ended.read::<RunOutput>().result);
+        let is_beside_lock = other_locks::matter(request, &ended.read());
         if !is_confirmed || !(has_unsaved || is_beside_lock) {
             return;
         }

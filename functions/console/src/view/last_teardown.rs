@@ -38,8 +38,8 @@ fn of_record(record: &RunRecord) -> Option<LastTeardown> {
 }
 
 /// The role is left out, because it can have an external ID. Whoever lists the stacks has named a role already.
-pub(super) fn request_beside_locks(request: &Value, result: RunResult) -> Option<Value> {
-    if !other_locks::matter(request, result) {
+pub(super) fn request_beside_locks(request: &Value, output: &RunOutput) -> Option<Value> {
+    if !other_locks::matter(request, output) {
         return None;
     }
     let mut request = for_others(request);
@@ -61,9 +61,10 @@ mod tests {
     fn the_list_gets_neither_the_external_id_nor_what_only_the_sender_has_decided() {
         let target = json!({"roleArn": "arn:aws:iam::222222222222:role/ebb-target", "externalId": "s3cret"});
         let request = json!({"stack": "Data", "target": target, "deleteRetained": true, "retainResources": ["Orders"]});
-        assert_eq!(request_beside_locks(&request, RunResult::LockHeld), None);
+        let refusal = RunOutput::new(RunResult::LockHeld, "");
+        assert_eq!(request_beside_locks(&request, &refusal), None);
         let locked = [StackRef { stack: "Api".into(), region: "us-east-1".into() }];
         let expected = other_locks::with(&json!({"stack": "Data", "retainResources": ["Orders"]}), &locked);
-        assert_eq!(request_beside_locks(&other_locks::with(&request, &locked), RunResult::LockHeld), Some(expected));
+        assert_eq!(request_beside_locks(&other_locks::with(&request, &locked), &refusal), Some(expected));
     }
 }

@@ -170,7 +170,7 @@ impl<'a> Today<'a> {
         let is_since = |run: &HistoryRun| run.execution == failure.execution || run.ended_at > Some(failure.ended_at);
         let mut since = Vec::from_iter(runs.iter().filter(|run| self.is_run_of(run, tree) && is_since(run)));
         since.sort_by_key(|run| Reverse(run.ended_at));
-        since.iter().find_map(|run| last_teardown::request_beside_locks(&run.request, run.result?))
+        since.iter().find_map(|run| last_teardown::request_beside_locks(&run.request, run.output.as_deref()?))
     }
 
     async fn judge(&self, failure: &LastTeardown, tree: &Tree) -> Attention {

@@ -68,6 +68,12 @@ pub fn outlasting_lock(request: &Value) -> Value {
     request
 }
 
+/// Whether only the plan was in the way. That includes a request that only saves, because its plan does not exist.
+#[doc(hidden)]
+pub fn needs_new_plan(refusal: Refusal) -> bool {
+    matches!(refusal, Refusal::PlanNotValid | Refusal::BeyondPlan | Refusal::DeployedAgain)
+}
+
 fn has_found_lock(output: &RunOutput) -> bool {
     output.warning_kinds.contains_key(&WarningKind::Locked)
 }
@@ -83,8 +89,8 @@ pub fn request_of(run: &Run) -> Value {
 }
 
 /// Whether a teardown of this stack alone may be advised. It would not wait for the locks of the other stacks of its command.
-pub(crate) fn may_advise_alone(request: &Value, result: RunResult) -> bool {
-    !other_locks::matter(request, result) && !one_of_several::is_noted(request)
+pub(crate) fn may_advise_alone(request: &Value, output: &RunOutput) -> bool {
+    !other_locks::matter(request, output) && !one_of_several::is_noted(request)
 }
 
 /// What can follow a teardown or a dry run that had this `request`, the most likely first.
@@ -255,7 +261,7 @@ impl<'a> Ways<'a> {
 
     /// The only commands for a request that fails [`may_advise_alone`].
     fn among_other_stacks(&self, output: &RunOutput) -> Option<Vec<NextCommand>> {
-        if may_advise_alone(&self.request, output.result) {
+        if may_advise_alone(&self.request, output) {
             return None;
         }
         if self.stays_for_other_lock(output) {
@@ -266,9 +272,8 @@ impl<'a> Ways<'a> {
 
     /// Repeats the command with all these stacks. `None` for a plan, and for a refusal that would only come again, such as a keep.
     fn wait_for_all(&self, output: &RunOutput) -> Option<NextCommand> {
-        // A request that only saves is refused for its plan, too, unless its own lock is held.
-        let needs_new_plan = matches!(output.refusal, Some(Refusal::PlanNotValid | Refusal::BeyondPlan | Refusal::DeployedAgain));
-        if !matches!(output.result, RunResult::LockHeld | RunResult::ActiveImports | RunResult::Interrupted) && !needs_new_plan {
+        let can_end = matches!(output.result, RunResult::LockHeld | RunResult::ActiveImports | RunResult::Interrupted);
+        if !can_end && !output.refusal.is_some_and(needs_new_plan) {
             return None;
         }
         let mut others = Vec::new();
@@ -324,7 +329,7 @@ impl<'a> Ways<'a> {
             (Some(Refusal::DeployedAgain), _) if is_chosen_for_age(&self.request) => return None,
             // Its command may have named other stacks, of which the request does not know.
             (Some(Refusal::PlanNotValid), _) if only_saves(self.request["plan"].as_str()) => return None,
-            (Some(Refusal::BeyondPlan | Refusal::DeployedAgain | Refusal::PlanNotValid), _) => "To tear it down as it is now",
+            (Some(refusal), _) if needs_new_plan(refusal) => "To tear it down as it is now",
             (Some(Refusal::Paused), _) => "To start again after the pause",
             _ if !output.next_inputs.is_empty() || self.request["dryRun"] == true => return None,
             (_, RunResult::Interrupted) => "To continue, once the lock is released",

@@ -126,7 +126,7 @@ impl Report {
         let output = whole_output(record, forecast, text::MAX_TEXT);
         let mut view =
             ResultView::of_teardown(&output, &request_of(run), &run.execution, &Ebb::of_execution(&run.execution, defaults));
-        if run.is_one_of_several && other_locks::can_matter(result) {
+        if run.is_one_of_several && other_locks::can_matter(&output) {
             advice.steps.push(one_of_several::STEP.to_owned());
             advice.inputs.clear();
             view.commands.clear();

@@ -5,6 +5,8 @@
 //!
 //! A deployment can also create another of the named stacks, so the command finds out only afterwards which of them exist.
 
+use std::collections::BTreeSet;
+
 use ebb_core::base::json::items;
 use ebb_core::base::refusal::Locked;
 use ebb_core::request::other_locks;
@@ -97,6 +99,21 @@ pub(super) fn staying(refusals: &[Option<Ended>], rows: &[Row]) -> Vec<bool> {
         staying[row.n] = true;
     }
     staying
+}
+
+/// The stacks that have to be deleted before or with the stack `n`, directly or through others.
+pub(super) fn all_consumers(n: usize, rows: &[Row]) -> BTreeSet<usize> {
+    let mut found = BTreeSet::new();
+    let mut open = vec![n];
+    while let Some(next) = open.pop() {
+        let Some(row) = rows.get(next) else { continue };
+        for other in row.after.iter().chain(&row.goes_with) {
+            if found.insert(*other) {
+                open.push(*other);
+            }
+        }
+    }
+    found
 }
 
 /// The `request` of a stack that may stay. It names the others of these `stacks`, so that no printed command repeats it without them.
@@ -215,6 +232,8 @@ mod tests {
         let rows = [row(0, &[], &[1]), row(1, &[], &[0]), row(2, &[0], &[]), row(3, &[], &[])];
         let refusals = [None, refusal("Data", &plan(&[]), &["Api"]), None, None];
         assert_eq!(staying(&refusals, &rows), [true, true, true, false]);
+        assert_eq!(all_consumers(2, &rows), [0, 1].into());
+        assert!(all_consumers(3, &rows).is_empty());
     }
 
     #[test]

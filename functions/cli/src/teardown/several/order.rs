@@ -5,6 +5,7 @@
 use std::cell::{Cell, RefCell};
 
 use ebb_core::base::json::items;
+use ebb_core::sweep::group::Row;
 use ebb_core::sweep::named::{self, NamedStack};
 use ebb_core::sweep::order::{self, Edge};
 use ebb_core::{RequestOption, RunOutput, RunResult, StackRef};
@@ -156,7 +157,8 @@ impl<'a> FirstPlans<'a> {
         let follows = order::of_sharers(&edges.collect::<Vec<Edge>>(), &turns);
         let refusals =
             Vec::from_iter(all.iter().map(|first| locks::refusal(stack_of(first.request), &first.planned.plan, &locked)));
-        let for_advice = requests_for_advice(&all, &locked, &locks::staying(&refusals, &group.stacks), steps.mode);
+        let staying = locks::staying(&refusals, &group.stacks);
+        let for_advice = requests_for_advice(&all, &group.stacks, &locked, &staying, steps.mode);
         let mut stacks = Vec::new();
         for (n, ((first, refusal), for_advice)) in all.into_iter().zip(refusals).zip(for_advice).enumerate() {
             // A plan shows what a teardown would do once the locks are free.
@@ -180,26 +182,26 @@ impl<'a> FirstPlans<'a> {
 }
 
 /// The request of each stack, as [`Stack::for_advice`] has it. A later teardown of a stack has to wait for the locked ones. If others
-/// need it, it can only be deleted after these, so it names all that are `staying`.
-fn requests_for_advice(all: &[FirstPlan<'_>], locked: &[&str], staying: &[bool], mode: Mode) -> Vec<Value> {
-    let mut locked_ones = Vec::new();
-    let mut staying_ones = Vec::new();
-    for (first, stays) in all.iter().zip(staying) {
-        let NamedStack { stack, region, .. } = first.named();
-        let at = StackRef { stack, region };
-        if locked.contains(&at.stack.as_str()) {
-            locked_ones.push(at.clone());
-        }
-        if *stays {
-            staying_ones.push(at);
-        }
-    }
+/// need it, it can only be deleted after these, so it also names its consumers and all that are `staying`.
+fn requests_for_advice(all: &[FirstPlan<'_>], rows: &[Row], locked: &[&str], staying: &[bool], mode: Mode) -> Vec<Value> {
     let mut for_advice = Vec::new();
-    for (first, stays) in all.iter().zip(staying) {
-        let others = if first.output.needed_by.is_empty() { &locked_ones } else { &staying_ones };
+    for (n, first) in all.iter().enumerate() {
         // Any stack can get a key before its teardown starts, and stay after all.
-        let may_stay = *stays || mode != Mode::OnlyPlan;
-        for_advice.push(if may_stay { locks::beside(first.request, others) } else { first.request.clone() });
+        let may_stay = !locked.is_empty() && (staying[n] || mode != Mode::OnlyPlan);
+        if !may_stay {
+            for_advice.push(first.request.clone());
+            continue;
+        }
+        let is_needed = !first.output.needed_by.is_empty();
+        let consumers = locks::all_consumers(n, rows);
+        let mut others = Vec::new();
+        for (other, its_first) in all.iter().enumerate() {
+            let NamedStack { stack, region, .. } = its_first.named();
+            if locked.contains(&stack.as_str()) || is_needed && (staying[other] || consumers.contains(&other)) {
+                others.push(StackRef { stack, region });
+            }
+        }
+        for_advice.push(locks::beside(first.request, &others));
     }
     for_advice
 }

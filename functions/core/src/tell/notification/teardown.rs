@@ -107,7 +107,7 @@ pub(super) fn notification(finished: &Finished, ebb: &Ebb, input: &Value, known:
     if let Some(n) = of_names.filter(|n| view.way_back.is_some() && *n < output.warnings.len().min(view.warnings.len())) {
         in_mail.warnings.remove(n);
     }
-    in_mail.warnings.extend(other_locks::warning(request(input), output.result));
+    in_mail.warnings.extend(other_locks::warning(request(input), &output));
     let detail = Detail::new(finished, &ebb.name, output, report, Subject::Teardown(detail), view);
     Notification {
         detail_type: "Ebb Teardown Ended",

@@ -109,7 +109,7 @@ pub(crate) fn gist(output: &RunOutput) -> Option<String> {
 /// Below a refused plan, a command has the option that deletes a resource. Its advice then needs only the other way.
 fn with_advice_by_hand(output: &RunOutput, request: &Value) -> RunOutput {
     let mut output = output.clone();
-    let has_commands = request.is_object() && may_advise_alone(request, output.result);
+    let has_commands = request.is_object() && may_advise_alone(request, &output);
     let Some(plan) = output.plan.as_mut().filter(|_| has_commands) else { return output };
     for resource in &mut plan.guarded {
         let Some(code) = Code::ALL.iter().find(|code| Some(code.name()) == resource.code.as_deref()) else { continue };
