@@ -4,9 +4,9 @@ use ebb_core::base::duration::{DAY, HOUR};
 use ebb_core::base::page::{self, count};
 use ebb_core::base::text;
 use ebb_core::request::command::{Ebb, Flag, InTerminal, NextCommand, Verb, hiding_external_id};
-use ebb_core::request::other_locks;
 use ebb_core::sweep::commands::Commands;
 use ebb_core::sweep::stuck::{Call, StuckLeftover};
+use ebb_core::teardown::beside_locks;
 use ebb_core::teardown::commands::{for_others, with_retained};
 use ebb_core::tell::client::{Attention, HistoryFilter, HistoryRun, LeftStack, RunKind, Shown, StackAt, SweepEntry};
 use ebb_core::tell::view::{Length, Outcome, ResultView, causes, causes_above_commands, said, whole_causes};
@@ -271,7 +271,7 @@ fn ways_out(run: &HistoryRun, runs: &[HistoryRun], ebb: &Ebb, length: Length) ->
 /// The commands of the `earlier` teardown would not wait for that lock, so only those of the `later` one are advised.
 fn has_met_other_lock_since(later: &HistoryRun, earlier: &HistoryRun) -> bool {
     let is_same_stack = later.stack.as_ref().zip(earlier.stack.as_ref()).is_some_and(|(one, other)| one.may_be(other));
-    let has_met_lock = later.output.as_deref().is_some_and(|output| other_locks::matter(&later.request, output));
+    let has_met_lock = later.output.as_deref().is_some_and(|output| beside_locks::matter(&later.request, output));
     is_same_stack && has_met_lock && later.is_open() && later.started_at > earlier.started_at
 }
 

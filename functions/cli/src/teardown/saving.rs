@@ -1,8 +1,8 @@
 //! Makes sure that a command with `--retain-resource` either saves the data, or says that it has not. The request that saves also
 //! records that a stack has stayed for the lock of another one.
 
-use ebb_core::request::other_locks;
 use ebb_core::request::saving::{Saving, plan_that_only_saves};
+use ebb_core::teardown::beside_locks;
 use ebb_core::tell::client::Question;
 use ebb_core::tell::view::SavingWords;
 use ebb_core::{RequestOption, RunOutput, RunResult};
@@ -33,7 +33,7 @@ impl Steps<'_> {
     pub(super) async fn record_refusal(&self, request: &Value, ended: &mut Ended) {
         let is_confirmed = matches!(self.mode, Mode::Yes | Mode::Blind);
         let has_unsaved = !request[RequestOption::RetainResources].is_null() && would_save(&ended.read());
-        let is_beside_lock = other_locks::matter(request, &ended.read());
+        let is_beside_lock = beside_locks::matter(request, &ended.read());
         if !is_confirmed || !(has_unsaved || is_beside_lock) {
             return;
         }

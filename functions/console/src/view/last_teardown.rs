@@ -1,6 +1,6 @@
 //! How a teardown ended, from its record. The deployment events of a stack name the runs that have one.
 
-use ebb_core::request::other_locks;
+use ebb_core::teardown::beside_locks;
 use ebb_core::teardown::commands::for_others;
 use ebb_core::tell::client::LastTeardown;
 use ebb_core::{RunOutput, RunRecord};
@@ -39,7 +39,7 @@ fn of_record(record: &RunRecord) -> Option<LastTeardown> {
 
 /// The role is left out, because it can have an external ID. Whoever lists the stacks has named a role already.
 pub(super) fn request_beside_locks(request: &Value, output: &RunOutput) -> Option<Value> {
-    if !other_locks::matter(request, output) {
+    if !beside_locks::matter(request, output) {
         return None;
     }
     let mut request = for_others(request);
@@ -53,6 +53,7 @@ pub(super) fn in_short(output: RunOutput) -> RunOutput {
 
 #[cfg(test)]
 mod tests {
+    use ebb_core::request::other_locks;
     use serde_json::json;
 
     use super::*;

@@ -7,12 +7,9 @@
 
 use serde_json::Value;
 
-use crate::base::text;
-use crate::{Refusal, RunOutput, RunResult, StackRef, is_stack_name};
+use crate::StackRef;
 
 const LEAD: &str = "The command has met a lock. Tear this stack down in one command with ";
-/// How many stacks a warning names.
-const MAX_NAMES: usize = 5;
 
 /// The `request` with a comment that names the `others`, if there are any. A region is empty if it is not known.
 pub fn with(request: &Value, others: &[StackRef]) -> Value {
@@ -41,33 +38,6 @@ pub(crate) fn is_in_comment(comment: &str) -> bool {
     comment.starts_with(LEAD)
 }
 
-/// Whether the `request` names other locks, and the advice after its `output` has to heed them.
-pub fn matter(request: &Value, output: &RunOutput) -> bool {
-    !of(request).is_empty() && can_matter(output)
-}
-
-/// Not for a stack that is gone. Nor for a teardown that has reached its resources: beside a lock, only one without a key and
-/// without data gets so far, and that may continue alone.
-pub fn can_matter(output: &RunOutput) -> bool {
-    match output.result {
-        RunResult::DryRun => true,
-        RunResult::StackNotFound | RunResult::Partial => false,
-        result => !result.succeeds() && output.refusal != Some(Refusal::Guarded),
-    }
-}
-
-/// For a mail, whose reader has not seen the command.
-pub(crate) fn warning(request: &Value, output: &RunOutput) -> Option<String> {
-    let names: Vec<String> = of(request).into_iter().map(|other| other.stack).filter(|name| is_stack_name(name)).collect();
-    if names.is_empty() || !can_matter(output) {
-        return None;
-    }
-    Some(format!(
-        "The command has met a lock, for which a teardown of this stack alone would not wait. Tear it down in one command with {}.",
-        text::first(&names, MAX_NAMES, ", ")
-    ))
-}
-
 #[cfg(test)]
 mod tests {
     use serde_json::json;
@@ -91,25 +61,5 @@ mod tests {
         let request = json!({"stack": "Data", "Comment": "For ticket 7."});
         assert_eq!(with(&request, &[]), request);
         assert_eq!(of(&request), []);
-        assert_eq!(warning(&request, &RunOutput::new(RunResult::LockHeld, "")), None);
-    }
-
-    #[test]
-    fn the_warning_has_only_valid_names() {
-        let others = ["Api", "see https://example"].map(|stack| StackRef { stack: stack.into(), region: "us-east-1".into() });
-        let request = with(&json!({}), &others);
-        assert!(warning(&request, &RunOutput::new(RunResult::Refused, "")).unwrap().ends_with("in one command with Api."));
-        assert_eq!(warning(&request, &RunOutput::new(RunResult::Deleted, "")), None);
-    }
-
-    #[test]
-    fn the_locks_matter_only_while_the_stack_may_have_a_key() {
-        for result in [RunResult::DryRun, RunResult::LockHeld, RunResult::Refused, RunResult::Interrupted, RunResult::Error] {
-            assert!(can_matter(&RunOutput::new(result, "")), "{result}");
-        }
-        for result in [RunResult::Deleted, RunResult::NothingToDo, RunResult::StackNotFound, RunResult::Partial] {
-            assert!(!can_matter(&RunOutput::new(result, "")), "{result}");
-        }
-        assert!(!can_matter(&RunOutput { refusal: Some(Refusal::Guarded), ..RunOutput::new(RunResult::Refused, "") }));
     }
 }

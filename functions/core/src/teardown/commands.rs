@@ -13,6 +13,7 @@ use crate::request::command::{Command, Ebb, InTerminal, NextCommand, Verb, optio
 use crate::request::label::ShortNames;
 use crate::request::saving::only_saves;
 use crate::request::{is_of_leftovers, one_of_several, other_locks, short_id};
+use crate::teardown::beside_locks;
 use crate::teardown::output::NextInput;
 use crate::{Refusal, RequestOption, Run, RunOutput, RunResult, StackKey, StackRef, is_stack_name, root_of};
 
@@ -90,7 +91,7 @@ pub fn request_of(run: &Run) -> Value {
 
 /// Whether a teardown of this stack alone may be advised. It would not wait for the locks of the other stacks of its command.
 pub(crate) fn may_advise_alone(request: &Value, output: &RunOutput) -> bool {
-    !other_locks::matter(request, output) && !one_of_several::is_noted(request)
+    !beside_locks::matter(request, output) && !one_of_several::is_noted(request)
 }
 
 /// What can follow a teardown or a dry run that had this `request`, the most likely first.

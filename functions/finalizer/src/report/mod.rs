@@ -16,7 +16,8 @@ use ebb_core::base::compatibility::Compatibility;
 use ebb_core::base::{links, text};
 use ebb_core::record::Counts;
 use ebb_core::request::command::{Defaults, Ebb, NextCommand};
-use ebb_core::request::{one_of_several, other_locks};
+use ebb_core::request::one_of_several;
+use ebb_core::teardown::beside_locks;
 use ebb_core::teardown::commands::request_of;
 use ebb_core::teardown::effects::EffectGroup;
 use ebb_core::teardown::output::NextInput;
@@ -126,7 +127,7 @@ impl Report {
         let output = whole_output(record, forecast, text::MAX_TEXT);
         let mut view =
             ResultView::of_teardown(&output, &request_of(run), &run.execution, &Ebb::of_execution(&run.execution, defaults));
-        if run.is_one_of_several && other_locks::can_matter(&output) {
+        if run.is_one_of_several && beside_locks::can_matter(&output) {
             advice.steps.push(one_of_several::STEP.to_owned());
             advice.inputs.clear();
             view.commands.clear();

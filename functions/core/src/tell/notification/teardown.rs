@@ -10,8 +10,9 @@ use crate::base::json::is_default;
 use crate::record::Counts;
 use crate::record::leftovers::Tally;
 use crate::request::command::Ebb;
+use crate::request::is_of_leftovers;
 use crate::request::saving::Saving;
-use crate::request::{is_of_leftovers, other_locks};
+use crate::teardown::beside_locks;
 use crate::teardown::commands::for_others;
 use crate::teardown::output::LeftResource;
 use crate::tell::view::{ResultView, gist};
@@ -107,7 +108,7 @@ pub(super) fn notification(finished: &Finished, ebb: &Ebb, input: &Value, known:
     if let Some(n) = of_names.filter(|n| view.way_back.is_some() && *n < output.warnings.len().min(view.warnings.len())) {
         in_mail.warnings.remove(n);
     }
-    in_mail.warnings.extend(other_locks::warning(request(input), &output));
+    in_mail.warnings.extend(beside_locks::warning(request(input), &output));
     let detail = Detail::new(finished, &ebb.name, output, report, Subject::Teardown(detail), view);
     Notification {
         detail_type: "Ebb Teardown Ended",
