@@ -94,9 +94,11 @@ def test_without_a_wait_a_lock_spares_the_stacks_with_data(fast_app, ebb, stack,
     results = {line["stack"]: line["result"] for line in lines(ran)}
     assert (ran.code, results) == (1, {api.name: "LockHeld", data.name: "LockHeld", docs.name: "Deleted"})
     assert is_whole(fast_app, data) and docs.survivors() == []
-    teardowns = {one["stack"]: "plan" in one for one in executions(fast_app, api, data, docs) if not one.get("dryRun")}
-    assert teardowns == {docs.name: True} | ({api.name: True} if has_state else {})
-    assert "LockHeld" in ebb("history", api.name, "--json", *[] if has_state else ["--plans"]).out
+    # A teardown that only records a refusal is bound to a plan of 1970, which does not exist.
+    teardowns = [one for one in executions(fast_app, api, data, docs) if not one.get("dryRun")]
+    only_records = sorted((one["stack"], one["plan"].startswith("1970")) for one in teardowns)
+    assert only_records == [(api.name, True), (data.name, True), (docs.name, False)]
+    assert "LockHeld" in ebb("history", api.name, "--json").out
 
     write(api)
     release()
