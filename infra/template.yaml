@@ -10688,7 +10688,7 @@ Resources:
 Outputs:
   EbbVersion:
     Description: The version of Ebb that is installed
-    Value: 0.8.0
+    Value: 0.9.0
   DashboardName:
     Description: The CloudWatch dashboard for operators. The one for viewers has the same name without -operate
     Value:
