@@ -107,7 +107,7 @@ def test_a_download_that_is_not_verified_never_runs(runner: Runner, fault: str) 
     assert log.startswith("::warning::The released ebb is not used") and runner.has_nothing()
 
 
-@pytest.mark.parametrize("release", ["1f67e34", "2b5cde8", "dc5b215", "5835f0a", "f4f3730", "9f4a7f7", "c2ee4aa"])
+@pytest.mark.parametrize("release", ["1f67e34", "2b5cde8", "dc5b215", "5835f0a", "f4f3730", "9f4a7f7", "c2ee4aa", "9b44c52"])
 def test_the_summary_reads_what_the_ebb_of_a_release_prints(release: str) -> None:
     summary = runpy.run_path(str(ACTION / "teardown.py"))["summary"]
     recorded = json.loads((ROOT / "tests/released" / release / "command/outputs.json").read_text()).values()

@@ -32,7 +32,7 @@ def replayed(request):
 def test_every_release_and_execution_is_replayed():
     found = {folder.parent.name: {file.stem for file in folder.iterdir()} for folder in RELEASED.glob("*/executions")}
     # Each of these has a file of tests, because commands run between its executions.
-    del found["2b5cde8"], found["dc5b215"], found["5835f0a"], found["f4f3730"], found["9f4a7f7"], found["c2ee4aa"]
+    del found["2b5cde8"], found["dc5b215"], found["5835f0a"], found["f4f3730"], found["9f4a7f7"], found["c2ee4aa"], found["9b44c52"]
     assert found == {release: set(names) for release, names in EXECUTIONS.items()}
 
 

@@ -59,6 +59,12 @@ def test_the_notices_of_0_7_0_have_the_words_that_it_has_uploaded() -> None:
     assert hashlib.sha256("\n".join(released).encode()).hexdigest() == "8f84be7132831f61ae36f28fa6d8bd318928fe39dc503bf9fea0658e03440cae"
 
 
+def test_the_notices_of_0_8_0_have_the_words_that_it_has_uploaded() -> None:
+    """The hash is that of the list "Since 0.7.0" at 9b44c52."""
+    released = entries(NOTICES.read_text().partition("### Since 0.8.0")[0], "0.7.0")
+    assert hashlib.sha256("\n".join(released).encode()).hexdigest() == "6202e088097d7b3989a870da934be269da6af7a0b80cec922fd19ad4ccfeac46"
+
+
 def test_a_printed_notice_names_only_pages_that_exist() -> None:
     pages = re.findall(r"[\w/-]+\.md", " ".join(map(readable, entries(NOTICES.read_text(), "cfb42a1"))))
     assert pages and [page for page in pages if not (ROOT / page).exists()] == []

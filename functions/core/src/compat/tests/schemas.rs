@@ -55,10 +55,17 @@ fn required(schema: &Value) -> impl Iterator<Item = &Value> {
     schema["required"].as_array().into_iter().flatten()
 }
 
+/// `events/` has no schema for a sweep's notice, or for the answer to an objection. End-to-end tests compare their fields.
+fn has_schema(written: &Value) -> bool {
+    let is_other_event = ["Ebb Sweep Announced", "Ebb Objection Answered"].iter().any(|name| written["detailType"] == *name);
+    !is_other_event && written["output"].get("objection").is_none()
+}
+
 #[test]
 fn the_events_since_the_second_release_have_what_the_schema_requires() {
     let schema = today("ended.schema.json");
-    for (file, body) in released("notifications").into_iter().filter(|(file, _)| !file.starts_with("cfb42a1")) {
+    let events = released("notifications").into_iter().filter(|(_, body)| has_schema(&parsed(body)));
+    for (file, body) in events.filter(|(file, _)| !file.starts_with("cfb42a1")) {
         let detail = &parsed(&body)["detail"];
         let fits = |part: &Value| required(part).all(|field| detail.get(field.as_str().unwrap()).is_some());
         assert!(fits(&schema) && schema["anyOf"].as_array().unwrap().iter().any(fits), "{file}");
@@ -67,7 +74,8 @@ fn the_events_since_the_second_release_have_what_the_schema_requires() {
 
 #[test]
 fn the_schemas_name_every_field_that_a_release_wrote() {
-    for (file, body) in released("executions").into_iter().chain(released("notifications")) {
+    let files = released("executions").into_iter().chain(released("notifications"));
+    for (file, body) in files.filter(|(_, body)| has_schema(&parsed(body))) {
         let written = parsed(&body);
         let (value, schema) = match ["detail", "output", "cause"].iter().find_map(|name| written.get(name)).unwrap() {
             detail if file.contains("/notifications/") => (detail, "ended.schema.json"),

@@ -87,7 +87,7 @@ async fn neither_a_reader_of_some_lists_nor_a_rehearsal_writes_the_index() {
 
 #[test]
 fn the_form_is_that_of_its_fixture() {
-    let fixture = include_str!("../../../../../tests/released/next/indexes/leftovers-1.json");
+    let fixture = include_str!("../../../../../tests/released/9b44c52/indexes/leftovers-1.json");
     let key = "ebb/leftovers/cdkd/Keys/us-east-1.json";
     let etag = "\"cdf6af6ecf63b6ec02ceb828a816a7ae\"";
     assert_eq!(Stored::parse(fixture.as_bytes()).text(key, etag), Some(OF_0_7_0.trim()));
