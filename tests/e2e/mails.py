@@ -12,13 +12,14 @@ from emulator import Emulator
 
 
 class Mailbox:
-    """A queue that subscribes to a topic, with SNS's own filter if `owner` is given."""
+    """A queue that subscribes to a topic, with SNS's own filter if `owner` or a whole filter `policy` is given."""
 
-    def __init__(self, emulator: Emulator, topic: str, owner: str = "") -> None:
+    def __init__(self, emulator: Emulator, topic: str, owner: str = "", *, name: str = "", policy: dict[str, list[str]] | None = None) -> None:
         self.sqs = emulator.client("sqs")
-        self.url = self.sqs.create_queue(QueueName=f"mails-{owner or 'all'}")["QueueUrl"]
+        self.url = self.sqs.create_queue(QueueName=f"mails-{name or owner or 'all'}")["QueueUrl"]
         arn = self.sqs.get_queue_attributes(QueueUrl=self.url, AttributeNames=["QueueArn"])["Attributes"]["QueueArn"]
-        attributes = {"FilterPolicy": json.dumps({"owner": [owner]})} if owner else {}
+        policy = (policy or {}) | ({"owner": [owner]} if owner else {})
+        attributes = {"FilterPolicy": json.dumps(policy)} if policy else {}
         emulator.client("sns").subscribe(TopicArn=topic, Protocol="sqs", Endpoint=arn, Attributes=attributes)
 
     def take(self) -> dict[str, dict[str, Any]]:
