@@ -63,14 +63,14 @@ def test_scheduled(app: App) -> None:
 
 
 def test_a_sweep_after_its_dry_run(app: App) -> None:
-    old = [fleet.stack(app.emulator, f"Preview-{n}") for n in range(2)]
-    demo = fleet.stack(app.emulator, "Preview-demo")
-    young = fleet.stack(app.emulator, "Preview-young", hours_old=2)
+    old = [fleet.stack(app.emulator, f"Shop-pr-{n}", hours_old=31 * 24) for n in range(2)]
+    demo = fleet.stack(app.emulator, "Shop-pr-demo", hours_old=31 * 24)
+    young = fleet.stack(app.emulator, "Shop-pr-young", hours_old=29 * 24)
     planned = app.sweep(event("sweep-dry-run"))
     assert outcome(planned) == ("SUCCEEDED", "DryRun")
-    assert fleet.results(planned) == {"Preview-0": "DryRun", "Preview-1": "DryRun", "Preview-demo": "DryRun"}
+    assert fleet.results(planned) == {"Shop-pr-0": "DryRun", "Shop-pr-1": "DryRun", "Shop-pr-demo": "DryRun"}
     assert outcome(app.sweep(event("sweep"))) == ("SUCCEEDED", "Deleted")
-    assert fleet.deleted([*old, demo, young]) == ["Preview-0", "Preview-1"]
+    assert fleet.deleted([*old, demo, young]) == ["Shop-pr-0", "Shop-pr-1"]
 
 
 def test_a_sweep_of_due_stacks(app: App) -> None:
