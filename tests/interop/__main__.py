@@ -34,13 +34,13 @@ from interop.ordinary.coming_back import COMING_BACK, come_back  # noqa: E402
 from interop.ordinary.guide import GUIDE, follow_guide  # noqa: E402
 from interop.ordinary.nights import ORDINARY, Nights  # noqa: E402
 from interop.ordinary.team import Team  # noqa: E402
-from interop.reference.month import MONTH, play_month  # noqa: E402
+from interop.reference.by_age import BY_AGE, play_by_age  # noqa: E402
 from interop.reference.recording import REFERENCE, record  # noqa: E402
 from interop.tidy import TIDY, Tidy  # noqa: E402
 from mails import Mailbox  # noqa: E402
 
 OF_APPS_JS = [*APPS, TIDY]
-ALL_APPS = [*OF_APPS_JS, GUIDE, ORDINARY, COMING_BACK, CONSTRUCT, REFERENCE, MONTH]
+ALL_APPS = [*OF_APPS_JS, GUIDE, ORDINARY, COMING_BACK, CONSTRUCT, REFERENCE, BY_AGE]
 
 
 def main(chosen: list[str], folder: Path) -> int:
@@ -84,8 +84,8 @@ def main(chosen: list[str], folder: Path) -> int:
                     done = install_both_ways(cdkd, folder)
                 elif name == REFERENCE:
                     done = record(cdkd)
-                elif name == MONTH:
-                    done = play_month(cdkd)
+                elif name == BY_AGE:
+                    done = play_by_age(cdkd)
                 elif name == ORDINARY:
                     mailbox = Mailbox(emulator, topic)
                     done = Nights(Team(ebb, command, account, cdkd), mailbox).run()

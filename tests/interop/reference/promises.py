@@ -12,7 +12,7 @@ from ..deployment import require
 from ..ordinary.team import Team
 from .pipeline import Pipeline
 
-_PERIOD, _TIDY_AFTER = timedelta(days=3), timedelta(days=14)
+PERIOD, TIDY_AFTER = timedelta(days=3), timedelta(days=14)
 
 
 def contents_of(pipeline: Pipeline) -> Contents:
@@ -62,7 +62,7 @@ class Watched:
         if not self._gone or self.is_tidied:
             return
         left = self._contents.left()
-        waiting = [part for part in self._due if now - self._gone.get(part, now) < _TIDY_AFTER]
+        waiting = [part for part in self._due if now - self._gone.get(part, now) < TIDY_AFTER]
         for part in waiting:
             require(not (lost := _of(part, RETAINED - left)), f"{self._name} must have its retained data for two weeks", sorted(lost))
         if waiting:
@@ -73,7 +73,7 @@ class Watched:
         self.is_tidied = True
 
     def _is_in_use(self, now: datetime) -> bool:
-        return now - max(self._reached.values()) <= _PERIOD and now - min(self._reached.values()) <= 2 * _PERIOD
+        return now - max(self._reached.values()) <= PERIOD and now - min(self._reached.values()) <= 2 * PERIOD
 
     def _require_whole_if_in_use(self, now: datetime) -> None:
         if self._is_in_use(now):

@@ -1,4 +1,4 @@
-"""What a team pushes in a month. Day 0 is a Monday."""
+"""What a team pushes in a month in which only their age ends previews. Day 0 is a Monday."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ class Push:
 
 
 DAYS = 31
-# On this day, the team replaces the README's schedule with the one of the guide, which has a notice.
+# On this day, the team gives its schedule a notice.
 NOTICE_FROM = 11
 _PLAIN = Push()
 
