@@ -15,7 +15,7 @@ DIGESTS = {
     "f4f3730": "cbc6cfad586be2ed0a7a4ef890d14d81",
     "9f4a7f7": "8d8ac31fc9e54ed02bb34fe61baffd7c",
     "c2ee4aa": "00cc2321f4cfbc74c035c9afeb473b6a",
-    "9b44c52": "9ac15559868c1b6416f99813b0a1c420",
+    "9b44c52": "a24726bb5cdb18d1032326bc70849337",
 }
 
 

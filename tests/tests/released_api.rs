@@ -39,6 +39,11 @@ mod release_c2ee4aa {
     include!("../released/c2ee4aa/api.rs.in");
 }
 
+#[allow(warnings, clippy::all, reason = "generated")]
+mod release_9b44c52 {
+    include!("../released/9b44c52/api.rs.in");
+}
+
 #[test]
 fn the_api_of_every_release_is_included() -> std::io::Result<()> {
     let mut recorded = 0;
