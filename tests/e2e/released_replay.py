@@ -11,13 +11,15 @@ from released_recordings import RELEASED, UNIQUE, differences, ending, load, rep
 
 # Parts of names that come from chance or from the clock.
 RANDOM = re.compile(
-    r"((?<=emulator-)|(?<=@left-)|(?<=/Key@seen-))[0-9a-f]{12}|(?<=-final-)\d{8}-\d{6}|\d{4}-\d\d-\d\dT[\d:.]+Z|(?<=localhost%3A)\d+")
+    r"((?<=emulator-)|(?<=@left-)|(?<=/Key@seen-))[0-9a-f]{12}|(?<=-final-)\d{8}-\d{6}|\d{4}-\d\d-\d\dT[\d:.]+Z|(?<=localhost%3A)\d+"
+    r"|(?<=creationTime<`)\d+|\w{3}, \d+ \w{3} \d{4} at \d\d:\d\d UTC")
 # The ID of a leftover in a command. It depends on the run that has listed it.
 ENTRY = re.compile(r"\w+@left-[0-9a-f]{12}")
-TIMES = {"awsDeletesAt", "createdBefore", "deletedAt", "deployedAt", "endedAt", "expectedLastModified", "unusedSince", "wantedAt"}
+TIMES = {"awsDeletesAt", "createdBefore", "deletedAt", "deployedAt", "endedAt", "expectedLastModified", "lastPushAt", "unusedSince", "wantedAt"}
 # The field of each object that has sentences for people. Elsewhere, such a name can have data.
 SENTENCE_OF = {
     "next": "why", "stuck": "why", "risks": "why", "saving": "problems", "chosen": "limit", "withoutData": "obstacles", "request": "overrides",
+    "data": "nextTeardown", "json": "problems",
 }
 
 
@@ -34,7 +36,7 @@ def comparable(value, name=""):
         items = [comparable(item, name) for item in value]
         # The teardowns of a sweep end in any order.
         return sorted(items, key=lambda run: (run.get("stack", ""), run.get("sweep", ""))) if name == "runs" else items
-    if name in TIMES | {"described"}:
+    if name in TIMES | {"described", "digest"}:
         return type(value).__name__
     if name == "executionName" and isinstance(value, str):
         value = re.sub(r"-[0-9a-f]{10}$", "-", value)  # `ebb` has started it.
