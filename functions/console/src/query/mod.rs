@@ -1,6 +1,7 @@
 //! The function `ebb-query`: answers the questions of the command `ebb` as JSON. It has the lock-keeper's role, which the target roles
 //! trust. So it is a function of its own: those who may look at the dashboard must not see other accounts.
 
+mod keeps;
 mod leftovers;
 mod progress;
 mod report;
@@ -66,6 +67,9 @@ async fn answer(question: Question, installation: &Installation, deps: &Deps) ->
         Question::Stacks { place, dates_for } => json!(stacks::all(&place, dates_for.as_deref(), deps).await?),
         Question::Stack { place, stack, region } => json!(stacks::one(&place, &stack, region.as_deref(), deps).await?),
         Question::DueUsers { place, kept, ms } => json!(due_users(&kept, ms, &Site::open(&place, deps).await?, deps).await?),
+        Question::Keeps { place } => {
+            json!(keeps::kept_stacks(&Site::open(&place, deps).await?, deps.services.clock.now()).await?)
+        }
         Question::Progress { execution } => json!(progress::of_teardown(&execution, deps).await?),
         Question::Plan { place, stack, run_id } => json!(progress::of_dry_run(&place, &stack, &run_id, deps).await?),
         Question::Leftovers { place, stack, region, filter, dates, knows_previews } => {

@@ -29,6 +29,9 @@ pub enum Question {
     /// Each [`StackRef`] that uses one of the `kept` stacks, also through others, and that may be deleted within `ms`.
     #[doc(hidden)]
     DueUsers { place: Place, kept: Vec<StackRef>, ms: crate::Millis },
+    /// Each [`StackRef`] that is kept, also if the stack is gone.
+    #[doc(hidden)]
+    Keeps { place: Place },
     /// The [`super::RunProgress`] of a teardown. `null` until it has made its first plan.
     Progress { execution: String },
     /// The [`super::RunProgress`] of a dry run. `null` if it left no record.
