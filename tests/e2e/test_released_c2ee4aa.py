@@ -59,6 +59,11 @@ for with_import in ("saved", "ways-back", "after-failed-push"):
 # "Saved" did not say in which account.
 saved = RECORDED.answers["command destroy-kept-but-saved"]["json"][0]["view"]["saving"][0]["entries"]
 saved.append(saved[-1] | {"text": "The data is in account 000000000000."})
+# That release refused every pattern of `ebb keep`. A pattern in the wrong case still gets an error with the command that lists the stacks.
+RECORDED.outputs["error-with-command"]["arguments"][1] = "old*"
+(no_match,) = RECORDED.answers["command error-with-command"]["json"]
+no_match["result"] = "StackNotFound"
+no_match["nextCommands"][0]["command"] = "ebb list 'old*'"
 
 
 def retain(app, replay):

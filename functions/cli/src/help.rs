@@ -33,9 +33,9 @@ const PAGES: &[Page] = &[
     page(
         "keep",
         &["for", "until", "why", "who", "account"],
-        ["keep Preview-42 --for 7d --why 'load test'", "keep Preview-42 Preview-43 --for 36h"],
+        ["keep Preview-42 --for 7d --why 'load test'", "keep 'Shop-pr-42-*' --for 36h"],
     ),
-    page("release", &["account", "stack-region"], ["release Preview-42", "release Preview-42 --account 210987654321"]),
+    page("release", &["account", "stack-region"], ["release Preview-42", "release 'Shop-pr-42-*' --account 210987654321"]),
     page(
         "retain",
         &["undo", "account", "stack-region", "json"],

@@ -1,9 +1,10 @@
 //! `ebb keep` and `ebb release`.
 
 mod by_event;
+mod find;
+mod pattern;
 mod users;
 
-use ebb_core::request::command::Verb;
 use ebb_core::tell::client::{
     Dates, KeepAnswer, KeepRequest, Keeping, LeftoverFilter, Leftovers, MAX_KEEP, NO_REASON, Place, Question, ReleaseRequest,
     Released, Stacks, end_of_keep,
@@ -14,17 +15,21 @@ use ebb_core::tell::view::actions::{StackWords, way_to_stop, with_account};
 use ebb_core::{Millis, StackRef};
 use serde_json::{Value, json};
 
+use self::find::Purpose;
+use self::pattern::{Taken, is_pattern};
 use crate::app::App;
-use crate::args::{Global, OneStack, StackFlags};
+use crate::args::{Global, StackFlags};
 use crate::error::{Error, ExitCode, Result, worse};
-use crate::request::{quoting_stack, set_place};
 use crate::screen::{Screen, Tone};
 use crate::teardown::route::{ANSWER_TIMEOUT, Route};
 use crate::{advice, aws, clock, times};
 
+const STACK_REGION: &str = "Only stacks in this region. A name needs it if the stack has state in more than one";
+
 #[derive(clap::Args)]
+#[command(mut_arg("stack_region", |flag| flag.help(STACK_REGION)))]
 pub(crate) struct NamedStacks {
-    /// The names of the stacks, as cdkd shows them
+    /// Names of stacks, or patterns with * and ? in quotes. A pattern takes its stacks in every region, and case matters
     #[arg(value_name = "STACK", required = true)]
     stacks: Vec<String>,
     #[command(flatten)]
@@ -58,39 +63,8 @@ fn keep_date(text: &str) -> Result<Millis, String> {
     end_of_keep(text, clock::now())
 }
 
-fn refuse_pattern(pattern: &str, place: &Place, global: &Global) -> Error {
-    let mut request = json!({});
-    set_place(&mut request, place);
-    let list = advice::ebb(global).write_at(Verb::List.of(pattern), &request);
-    Error::invalid("name each stack, without a pattern").with_command("To see the names", list)
-}
-
 impl NamedStacks {
-    /// Every stack once. One wrong name stops the command before it has changed anything, and the error names all of them.
-    async fn find(&self, app: &App) -> Result<Vec<StackRef>> {
-        let (mut found, mut errors): (Vec<StackRef>, Vec<Error>) = (Vec::new(), Vec::new());
-        for stack in &self.stacks {
-            if stack.contains(['*', '?']) {
-                errors.push(refuse_pattern(stack, &self.at.place.place(app.home())?, &app.global));
-                continue;
-            }
-            let one = OneStack { stack: stack.clone(), at: self.at.clone() };
-            let stack = match app.one_stack(&one).await {
-                Ok((stack, _)) => Ok(stack),
-                // A keep also protects the leftovers of a stack.
-                Err(error) => crate::leftovers::only_list(&one, app).await.ok_or_else(|| quoting_stack(error, stack)),
-            };
-            match stack {
-                Ok(stack) if !found.contains(&stack) => found.push(stack),
-                Err(error) if !errors.contains(&error) => errors.push(error),
-                _ => {}
-            }
-        }
-        self.refuse_wrong_names(&errors, &Vec::from_iter(found.iter().map(|one| one.stack.clone())))?;
-        Ok(found)
-    }
-
-    /// `others` are the names without an error.
+    /// `others` are the words without an error.
     fn refuse_wrong_names(&self, errors: &[Error], others: &[String]) -> Result<()> {
         let Some(first) = errors.first() else { return Ok(()) };
         let mut all: Vec<String> = errors.iter().map(|error| error.message.clone()).collect();
@@ -104,9 +78,9 @@ impl NamedStacks {
         Err(Error { commands, ..Error::of(first.result, message) })
     }
 
-    /// With several stacks, one that fails does not stop the others.
+    /// With several stacks or a pattern, one that fails does not stop the others.
     fn failed(&self, words: StackWords<'_>, error: Error, screen: &Screen) -> Result<ExitCode> {
-        if self.stacks.len() == 1 {
+        if self.stacks.len() == 1 && !is_pattern(&self.stacks[0]) {
             return Err(Error { message: with_account(&error.message, words.account), ..error });
         }
         let (code, message) = (error.result.exit_code(), format!("{}: {}", words.title(), error.message));
@@ -135,7 +109,8 @@ pub(crate) async fn keep(
         Route::Direct(app) => app,
         Route::ByEvent(sender) => return by_event::keep(named, wish, &place, sender, global, screen).await,
     };
-    let requests: Vec<KeepRequest> = named.find(app).await?.into_iter().map(|stack| wish.request(stack, &place)).collect();
+    let Taken { stacks, misses } = named.find(Purpose::Keep, &place, app, screen).await?;
+    let requests: Vec<KeepRequest> = stacks.into_iter().map(|stack| wish.request(stack, &place)).collect();
     requests.iter().try_for_each(KeepRequest::check)?;
     let (mut code, mut kept) = (0, Vec::new());
     for request in &requests {
@@ -155,7 +130,16 @@ pub(crate) async fn keep(
     if !kept.is_empty() {
         users::offer_keeps(&kept, ms, why, &place, app, screen).await;
     }
-    Ok(code)
+    Ok(worse(code, tell_misses(&misses, screen)))
+}
+
+/// They come last, so that a long list of stacks does not hide them.
+fn tell_misses(misses: &[Error], screen: &Screen) -> ExitCode {
+    let mut code = 0;
+    for miss in misses {
+        code = worse(code, screen.fail(miss));
+    }
+    code
 }
 
 /// A sweep looks for a keep when its notice ends. What it still has announced is not saved.
@@ -199,11 +183,7 @@ fn tell(answer: &KeepAnswer, words: StackWords<'_>, global: &Global, screen: &Sc
 
 pub(crate) async fn release(named: &NamedStacks, app: &App, screen: &Screen) -> Result<ExitCode> {
     let place = named.at.place.place(app.home())?;
-    // A keep outlives a stack that cdkd has destroyed.
-    let stacks: Vec<StackRef> = match &named.at.stack_region {
-        Some(region) => named.stacks.iter().map(|stack| StackRef { stack: stack.clone(), region: region.clone() }).collect(),
-        None => named.find(app).await?,
-    };
+    let Taken { stacks, misses } = named.find(Purpose::Release, &place, app, screen).await?;
     stacks.iter().try_for_each(|stack| place.check_stack(&stack.stack, Some(&stack.region)))?;
     let mut code = 0;
     for stack in &stacks {
@@ -221,7 +201,7 @@ pub(crate) async fn release(named: &NamedStacks, app: &App, screen: &Screen) -> 
         screen.text("", words.sentence(&message));
         screen.json(&with_stack(json!({ "result": result }), words, 0, &message));
     }
-    Ok(code)
+    Ok(worse(code, tell_misses(&misses, screen)))
 }
 
 pub(crate) fn with_stack(mut json: Value, StackWords { stack, account }: StackWords<'_>, code: ExitCode, message: &str) -> Value {
@@ -241,12 +221,5 @@ mod tests {
         for wrong in ["3m", "120m", "3M", "0d", "7", "53w", "9999999999999w"] {
             assert!(keep_time(wrong).is_err(), "{wrong}");
         }
-    }
-
-    #[test]
-    fn a_pattern_gets_the_command_that_lists_its_stacks_in_the_same_place() {
-        let place = Place { prefix: Some("team".into()), ..Place::default() };
-        let error = refuse_pattern("Preview-*", &place, &crate::testing::global());
-        assert!(error.commands[0].command.starts_with("ebb list 'Preview-*' --state-prefix team"), "{error}");
     }
 }

@@ -1,10 +1,12 @@
 //! `ebb keep --app-account`. A sender may ask no query, so the installation also finds the stacks.
 
 use ebb_core::StackRef;
+use ebb_core::base::text;
 use ebb_core::tell::client::{Next, Place};
 use ebb_core::tell::objection::{KeepOfStack, KeepWish, MAX_STACKS, Notice, Objection, Trouble};
 use ebb_core::tell::view::actions::StackWords;
 
+use super::pattern::is_pattern;
 use super::{NamedStacks, tell};
 use crate::advice::with_flags;
 use crate::args::Global;
@@ -58,8 +60,11 @@ fn check_names(stacks: &[String], place: &Place) -> Result<()> {
         )));
     }
     for stack in stacks {
-        if stack.contains(['*', '?']) {
-            return Err(Error::invalid("name each stack, without a pattern"));
+        if is_pattern(stack) {
+            return Err(Error::invalid(format!(
+                "nothing was changed: with --app-account, Ebb cannot list the stacks that match {}: name each stack, without a pattern",
+                text::escaped(stack)
+            )));
         }
         place.check_stack(stack, None).map_err(|error| quoting_stack(error.into(), stack))?;
     }

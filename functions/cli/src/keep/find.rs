@@ -1,0 +1,199 @@
+//! Finds the stacks that the words of `ebb keep` and `ebb release` mean. It asks the installation, and changes nothing.
+
+use ebb_core::base::text;
+use ebb_core::tell::client::{Dates, LeftoverFilter, Leftovers, Place, Question, Stacks};
+use ebb_core::{StackRef, root_of};
+
+use super::NamedStacks;
+use super::pattern::{Candidates, MOST_NAMES, Pattern, Taken, is_pattern};
+use crate::advice;
+use crate::app::App;
+use crate::args::OneStack;
+use crate::error::{Error, Result};
+use crate::request::quoting_stack;
+use crate::screen::Screen;
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Purpose {
+    Keep,
+    Release,
+}
+
+enum Word {
+    Name(StackRef),
+    Pattern(Pattern),
+}
+
+impl NamedStacks {
+    /// A pattern takes the stacks that `ebb list` shows. For a release, it also takes those that are gone and still kept.
+    pub(super) async fn find(&self, purpose: Purpose, place: &Place, app: &App, screen: &Screen) -> Result<Taken> {
+        let words = self.read_words(purpose, app).await?;
+        let mut taken = Taken::default();
+        let mut candidates = Candidates {
+            stacks: Vec::new(),
+            region: self.at.stack_region.as_deref(),
+            place,
+            account: app.account_of(place),
+            ebb: advice::ebb(&app.global),
+        };
+        if self.stacks.iter().any(|word| is_pattern(word)) {
+            let _busy = screen.busy("Reading the states");
+            candidates.stacks = listed_stacks(place, app).await?;
+            if purpose == Purpose::Release {
+                match app.ask(&Question::Keeps { place: place.clone() }).await {
+                    Ok(kept) => add_gone(kept, &mut candidates.stacks),
+                    Err(error) => taken.miss(keeps_unknown(error)),
+                }
+            }
+        }
+        let mut patterns = Vec::new();
+        for word in words {
+            match word {
+                Word::Name(stack) => taken.add(stack),
+                Word::Pattern(pattern) => {
+                    pattern.take(&candidates, &mut taken);
+                    patterns.push(pattern);
+                }
+            }
+        }
+        if purpose == Purpose::Keep {
+            for pattern in &patterns {
+                warn_of_leftovers(pattern, &taken, &candidates, app, screen).await;
+            }
+        }
+        Ok(taken)
+    }
+
+    /// One wrong word stops the command before it has changed anything, and the error names all of them.
+    async fn read_words(&self, purpose: Purpose, app: &App) -> Result<Vec<Word>> {
+        let mut words = Vec::new();
+        let mut errors = Vec::new();
+        let mut right_words = Vec::new();
+        for typed in &self.stacks {
+            match self.read_word(typed, purpose, app).await {
+                Ok(word) => {
+                    words.push(word);
+                    let quoted = if is_pattern(typed) { format!("'{typed}'") } else { typed.clone() };
+                    if !right_words.contains(&quoted) {
+                        right_words.push(quoted);
+                    }
+                }
+                Err(error) if !errors.contains(&error) => errors.push(error),
+                Err(_) => {}
+            }
+        }
+        self.refuse_wrong_names(&errors, &right_words)?;
+        Ok(words)
+    }
+
+    async fn read_word(&self, typed: &str, purpose: Purpose, app: &App) -> Result<Word> {
+        if is_pattern(typed) {
+            return Pattern::parse(typed).map(Word::Pattern);
+        }
+        // A keep outlives a stack that cdkd has destroyed.
+        if let (Purpose::Release, Some(region)) = (purpose, &self.at.stack_region) {
+            return Ok(Word::Name(StackRef { stack: typed.to_owned(), region: region.clone() }));
+        }
+        let one = OneStack { stack: typed.to_owned(), at: self.at.clone() };
+        match app.one_stack(&one).await {
+            Ok((stack, _)) => Ok(Word::Name(stack)),
+            // A keep also protects the leftovers of a stack.
+            Err(error) => crate::leftovers::only_list(&one, app).await.map(Word::Name).ok_or_else(|| quoting_stack(error, typed)),
+        }
+    }
+}
+
+/// The list has a stack even if its state cannot be read, and it fails as a whole if the bucket cannot be listed.
+async fn listed_stacks(place: &Place, app: &App) -> Result<Vec<StackRef>> {
+    // With no word to search for, the installation makes no forecast.
+    let question = Question::Stacks { place: place.clone(), dates_for: Some(Vec::new()) };
+    match app.ask::<Stacks>(&question).await {
+        Ok(list) => Ok(list.stacks.into_iter().map(|row| StackRef { stack: row.stack, region: row.region }).collect()),
+        Err(error) => {
+            let message = format!("nothing was changed, because Ebb cannot list the stacks for a pattern: {}", error.message);
+            Err(Error { message, ..error })
+        }
+    }
+}
+
+/// Adds the `kept` stacks that the list lacks. A nested stack has the keep of its root.
+fn add_gone(kept: Vec<StackRef>, stacks: &mut Vec<StackRef>) {
+    for one in kept {
+        if !stacks.iter().any(|listed| root_of(&listed.stack) == one.stack && listed.region == one.region) {
+            stacks.push(one);
+        }
+    }
+}
+
+fn keeps_unknown(error: Error) -> Error {
+    let fix = "To release such a stack, give its name and --stack-region";
+    let message = format!("Ebb cannot tell whether a matching stack is gone and still kept: {}. {fix}", error.message);
+    Error { message, ..error }
+}
+
+/// A pattern keeps no deleted stack: that would look as if the stack were saved, and would stop the delete of the leftovers that
+/// block its next deployment. A name does keep leftovers, so the person has to learn of the difference.
+async fn warn_of_leftovers(pattern: &Pattern, taken: &Taken, candidates: &Candidates<'_>, app: &App, screen: &Screen) {
+    let question = Question::Leftovers {
+        place: candidates.place.clone(),
+        stack: None,
+        region: candidates.region.map(str::to_owned),
+        filter: LeftoverFilter { stacks: Some(pattern.word.clone()), ..LeftoverFilter::default() },
+        dates: Dates::Omitted,
+        knows_previews: false,
+    };
+    match app.ask::<Leftovers>(&question).await {
+        Ok(answer) => {
+            let with_leftovers: Vec<StackRef> = answer.leftovers.into_iter().map(|left| left.stack).collect();
+            // An older installation ignores the filter.
+            if let Some(warning) = warning_of_leftovers(&pattern.matching(&with_leftovers), &taken.stacks) {
+                screen.warn(warning);
+            }
+        }
+        Err(error) => screen.warn(format!("Ebb cannot tell whether a deleted stack matches, too: {}", error.message)),
+    }
+}
+
+fn warning_of_leftovers(with_leftovers: &[&StackRef], kept: &[StackRef]) -> Option<String> {
+    let mut gone = Vec::new();
+    for left in with_leftovers {
+        let is_kept = kept.iter().any(|one| root_of(&one.stack) == root_of(&left.stack) && one.region == left.region);
+        let name = text::display(&format!("{} in {}", left.stack, left.region));
+        if !is_kept && !gone.contains(&name) {
+            gone.push(name);
+        }
+    }
+    if gone.is_empty() {
+        return None;
+    }
+    let names = text::first(&gone, MOST_NAMES, ", ");
+    Some(format!("a pattern keeps no deleted stack, such as {names}. To keep the leftovers of one, name it"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn stack(name: &str, region: &str) -> StackRef {
+        StackRef { stack: name.to_owned(), region: region.to_owned() }
+    }
+
+    #[test]
+    fn a_keep_adds_a_stack_only_if_no_listed_one_has_it() {
+        let mut stacks = vec![stack("Api", "us-east-1"), stack("Gone~Db", "us-east-1")];
+        add_gone(vec![stack("Api", "us-east-1"), stack("Api", "eu-west-1"), stack("Gone", "us-east-1")], &mut stacks);
+        assert_eq!(stacks[2..], [stack("Api", "eu-west-1")]);
+    }
+
+    #[test]
+    fn only_the_leftovers_that_the_command_does_not_keep_cause_a_warning() {
+        let here = stack("Api", "us-east-1");
+        let there = stack("Api", "eu-west-1");
+        let kept = [here.clone()];
+        assert_eq!(warning_of_leftovers(&[&here, &stack("Api~Db", "us-east-1")], &kept), None);
+        assert_eq!(
+            warning_of_leftovers(&[&here, &there, &there], &kept).unwrap(),
+            "a pattern keeps no deleted stack, such as Api in eu-west-1. To keep the leftovers of one, name it"
+        );
+    }
+}
