@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import time
 
 import pytest
 
@@ -92,6 +93,13 @@ def test_a_pattern_takes_only_the_stacks_of_the_named_prefix(app, operator):
     seed.StackBuilder(app.emulator, "Team-Web").write(prefix="team")
     assert operator("keep", "Team-*", "--for", "1d", "--state-prefix", "team").code == 0
     assert (app.keys("ebb/kept/team/"), keeps(app, "Team")) == ([f"ebb/kept/team/Team-Web/{REGION}.json"], [])
+
+
+def test_a_pattern_keeps_a_first_deployment_that_has_only_its_lock(app, operator):
+    now = int(time.time() * 1000)
+    app.put(f"cdkd/New-Api/{REGION}/lock.json", {"owner": "runner@ci:1", "timestamp": now, "expiresAt": now + 3_600_000, "operation": "deploy"})
+    assert operator("keep", "New-*", "--for", "1d").code == 0
+    assert keeps(app, "New") == [f"New-Api/{REGION}"]
 
 
 def test_a_release_finds_the_keep_of_a_stack_that_cdkd_has_destroyed(app, operator):

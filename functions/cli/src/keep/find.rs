@@ -25,7 +25,7 @@ enum Word {
 }
 
 impl NamedStacks {
-    /// A pattern takes the stacks that `ebb list` shows. For a release, it also takes those that are gone and still kept.
+    /// A pattern takes the stacks that exist or are being deployed. For a release, it also takes those that are gone and still kept.
     pub(super) async fn find(&self, purpose: Purpose, place: &Place, app: &App, screen: &Screen) -> Result<Taken> {
         let words = self.read_words(purpose, app).await?;
         let mut taken = Taken::default();
@@ -41,7 +41,7 @@ impl NamedStacks {
             candidates.stacks = listed_stacks(place, app).await?;
             if purpose == Purpose::Release {
                 match app.ask(&Question::Keeps { place: place.clone() }).await {
-                    Ok(kept) => add_gone(kept, &mut candidates.stacks),
+                    Ok(kept) => add_unlisted(kept, &mut candidates.stacks),
                     Err(error) => taken.miss(keeps_unknown(error)),
                 }
             }
@@ -108,7 +108,7 @@ async fn listed_stacks(place: &Place, app: &App) -> Result<Vec<StackRef>> {
     // With no word to search for, the installation makes no forecast.
     let question = Question::Stacks { place: place.clone(), dates_for: Some(Vec::new()) };
     match app.ask::<Stacks>(&question).await {
-        Ok(list) => Ok(list.stacks.into_iter().map(|row| StackRef { stack: row.stack, region: row.region }).collect()),
+        Ok(list) => Ok(stacks_in(list)),
         Err(error) => {
             let message = format!("nothing was changed, because Ebb cannot list the stacks for a pattern: {}", error.message);
             Err(Error { message, ..error })
@@ -116,9 +116,22 @@ async fn listed_stacks(place: &Place, app: &App) -> Result<Vec<StackRef>> {
     }
 }
 
-/// Adds the `kept` stacks that the list lacks. A nested stack has the keep of its root.
-fn add_gone(kept: Vec<StackRef>, stacks: &mut Vec<StackRef>) {
-    for one in kept {
+/// A first deployment can have only a lock. If Ebb holds such a lock, the stack is already deleted.
+fn stacks_in(list: Stacks) -> Vec<StackRef> {
+    let mut stacks = list.stacks.into_iter().map(|row| StackRef { stack: row.stack, region: row.region }).collect();
+    let mut deploying = Vec::new();
+    for other in list.other_locks {
+        if !other.lock.is_of_ebb {
+            deploying.push(StackRef { stack: root_of(&other.stack).to_owned(), region: other.region });
+        }
+    }
+    add_unlisted(deploying, &mut stacks);
+    stacks
+}
+
+/// Adds the `roots` that the list lacks. A nested stack has the keep of its root.
+fn add_unlisted(roots: Vec<StackRef>, stacks: &mut Vec<StackRef>) {
+    for one in roots {
         if !stacks.iter().any(|listed| root_of(&listed.stack) == one.stack && listed.region == one.region) {
             stacks.push(one);
         }
@@ -172,6 +185,9 @@ fn warning_of_leftovers(with_leftovers: &[&StackRef], kept: &[StackRef]) -> Opti
 
 #[cfg(test)]
 mod tests {
+    use ebb_core::tell::client::HeldLock;
+    use serde_json::json;
+
     use super::*;
 
     fn stack(name: &str, region: &str) -> StackRef {
@@ -181,8 +197,18 @@ mod tests {
     #[test]
     fn a_keep_adds_a_stack_only_if_no_listed_one_has_it() {
         let mut stacks = vec![stack("Api", "us-east-1"), stack("Gone~Db", "us-east-1")];
-        add_gone(vec![stack("Api", "us-east-1"), stack("Api", "eu-west-1"), stack("Gone", "us-east-1")], &mut stacks);
+        add_unlisted(vec![stack("Api", "us-east-1"), stack("Api", "eu-west-1"), stack("Gone", "us-east-1")], &mut stacks);
         assert_eq!(stacks[2..], [stack("Api", "eu-west-1")]);
+    }
+
+    #[test]
+    fn a_first_deployment_counts_once_and_a_delete_of_leftovers_does_not() {
+        let mut locks = Vec::new();
+        for (name, is_of_ebb) in [("Gone", true), ("New", false), ("New~Db", false)] {
+            locks.push(json!({"stack": name, "region": "us-east-1", "lock": HeldLock { is_of_ebb, ..HeldLock::default() }}));
+        }
+        let list = json!({"account": "", "bucket": "", "prefix": "", "stacks": [], "otherLocks": locks});
+        assert_eq!(stacks_in(serde_json::from_value(list).unwrap()), [stack("New", "us-east-1")]);
     }
 
     #[test]
