@@ -6,7 +6,7 @@ import re
 from collections import Counter
 
 from app import ROOT
-from pages import commands
+from pages import commands, commands_in
 from render import render
 from type_cases import CASES
 
@@ -24,6 +24,13 @@ def test_the_readme_installs_as_the_tested_page_and_the_installer_do() -> None:
     deploy, install, _ = commands("README.md", "Install")
     assert [deploy] == commands("docs/guide/installation.md", "From a clone")
     assert install in (ROOT / "infra/next_steps.py").read_text()
+
+
+def test_the_manual_adds_one_set_of_schedules_for_previews() -> None:
+    """A second schedule with a shorter age would delete what the first one promises to spare."""
+    added = [(page.name, command.split()[3]) for page in [ROOT / "README.md", *ROOT.glob("docs/**/*.md")] if page.name != "upgrading.md"
+             for command in commands_in(page.read_text()) if re.match(r"ebb schedule add .*(-pr-|preview)", command, re.I)]
+    assert added == [("README.md", "previews"), ("team.md", "tidy")]
 
 
 def test_the_docs_count_what_a_first_installation_creates_and_costs() -> None:

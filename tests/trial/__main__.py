@@ -45,7 +45,6 @@ def main(release: Path, older: Path | None = None) -> None:
         readme = [shown.get(step.command, step) for step in from_install if not step.command.startswith(("make ", "cargo "))]
         *guide, remove = steps_in((folder / "docs/guide/team.md").read_text())
         accounts = steps_in(section(folder / "docs/guide/accounts.md", "Add a second account"))
-        previews = steps_in(section(folder / "docs/guide/pipelines.md", "Sweep the previews that are left"))
 
         seed.state_bucket(emulator)
         if older:
@@ -59,7 +58,7 @@ def main(release: Path, older: Path | None = None) -> None:
             upgrade.check(folder)
         story = Story(reader, folder)
         # After an upgrade, the screens also show the older version's stacks and schedules.
-        story.follow([link, *readme, *guide, *accounts, *previews], compares_output=not upgrade)
+        story.follow([link, *readme, *guide, *accounts], compares_output=not upgrade)
         story.end()
 
         shop = seed.mixed_stack(emulator, RESOURCES, "Shop")

@@ -17,6 +17,9 @@ from mails import Mailbox
 from transcripts import Step
 
 MACHINES = ("TeardownStateMachineArn", "SweepStateMachineArn", "KeeperStateMachineArn", "NotifyStateMachineArn")
+RESULTS, ALARMS = (f"arn:aws:sns:{REGION}:{ACCOUNT}:ebb-{name}" for name in ("results", "alarms"))
+FORGOTTEN_HOURS = 35 * 24
+QUIET = ("Shop-pr-41", "Shop-pr-42-Api", "Shop-pr-42-Data", "Shop-pr-43")
 
 
 class OtherStack(seed.StackBuilder):
@@ -46,42 +49,46 @@ def with_leftovers(emulator: Emulator, name: str) -> tuple[seed.StackBuilder, Ca
 class Story:
     def __init__(self, reader: Reader, folder: Path) -> None:
         self.reader, self.folder, self.emulator = reader, folder, reader.emulator
-        emulator, days_ago = self.emulator, int(time.time() * 1000) - 100 * fleet.HOUR
+        emulator, days_ago = self.emulator, int(time.time() * 1000) - FORGOTTEN_HOURS * fleet.HOUR
         self.orders, self.has_logs = with_leftovers(emulator, "OrdersApi")
-        self.old = fleet.stack(emulator, "Preview-39")
-        self.full = seed.StackBuilder(emulator, "Preview-40")
-        seed.bucket(self.full, "Uploads", objects=2)
-        seed.table(self.full, "Carts", deletionPolicy="Retain")
-        self.full.rows["Uploads"]["properties"]["Tags"] = [{"Key": "owner", "Value": "ana"}]
-        self.full.write(lastModified=days_ago)
-        young = [fleet.stack(emulator, f"Preview-{number}", hours_old=1) for number in (41, 42, 43)]
-        self.untouched = [*young, fleet.stack(emulator, "ProdDb"), fleet.stack(emulator, "Scratch", tags={"ttl": "3d"})]
+        # The backstop has to empty its bucket.
+        self.old = seed.StackBuilder(emulator, "Shop-pr-39")
+        seed.bucket(self.old, "Uploads", objects=2)
+        self.old.write(lastModified=days_ago)
+        self.guarded = seed.StackBuilder(emulator, "Shop-pr-40")
+        seed.table(self.guarded, "Users", protected=True)
+        seed.table(self.guarded, "Carts", deletionPolicy="Retain")
+        self.guarded.rows["Users"]["properties"]["Tags"] = [{"Key": "owner", "Value": "ana"}]
+        self.guarded.write(lastModified=days_ago)
+        # These are due after the guide's keeps have expired, so that `ebb list` has the same order on each day of the week.
+        quiet = [fleet.stack(emulator, name, hours_old=10 * 24) for name in QUIET]
+        self.untouched = [*quiet, fleet.stack(emulator, "ProdDb"), fleet.stack(emulator, "Scratch", tags={"ttl": "3d"})]
 
-        theirs = OtherStack(emulator, "Preview-7")
+        theirs = OtherStack(emulator, "Shop-pr-7")
         seed.parameter(theirs, "Setting")
         state = {"version": 11, "stackName": theirs.name, "region": REGION, "resources": theirs.rows, "outputs": {}, "lastModified": days_ago}
         theirs.client("s3").create_bucket(Bucket=f"cdkd-state-{OTHER_ACCOUNT}")
-        theirs.client("s3").put_object(Bucket=f"cdkd-state-{OTHER_ACCOUNT}", Key=f"cdkd/Preview-7/{REGION}/state.json", Body=json.dumps(state))
+        theirs.client("s3").put_object(Bucket=f"cdkd-state-{OTHER_ACCOUNT}", Key=f"cdkd/Shop-pr-7/{REGION}/state.json", Body=json.dumps(state))
         self.their_parameters = lambda: theirs.client("ssm").describe_parameters()["Parameters"]
 
         # By the start of a command. Each is used once, in this order.
         self.checks: list[tuple[str, Callable[[str], None]]] = [
             ("ebb plan OrdersApi", lambda _: expect(len(self.orders.survivors()) == 3, "the plan has deleted something")),
             ("ebb destroy OrdersApi", lambda _: expect(self.orders.survivors() == ["Orders"], "OrdersApi is not torn down")),
-            ("ebb schedule add previews", self.first_night),
-            ("ebb history", lambda said: expect("Preview-40" in said and "Preview-39" not in said, "the history names other failures")),
-            ('infra/configure "ResultTopicArn', self.open_mailbox),
+            ("ebb schedule add previews", self.first_week),
+            ("ebb history", lambda said: expect("Shop-pr-40" in said and "Shop-pr-39" not in said, "the history names other failures")),
+            ('infra/configure "ResultTopicArn', self.alarms_are_heard),
             ("ebb schedule disable", lambda _: expect(self.schedule()["State"] == "DISABLED", "the schedule is not disabled")),
-            ("ebb schedule enable", self.has_notice),
-            ("ebb release", self.two_are_kept),
-            ("ebb list 'Preview-*'", lambda said: expect("Preview-40" in said.partition("attention")[2], "Preview-40 needs no attention")),
-            ("ebb report", lambda _: expect("Uploads" in next(folder.glob("Preview-40*.html")).read_text(), "the report lacks the bucket")),
-            ("ebb destroy Preview-40", self.the_owner_hears_of_it),
+            ("ebb schedule enable", self.second_week),
+            ("ebb release", self.three_are_kept),
+            ("ebb list 'Shop-pr-*'", lambda said: expect("Shop-pr-40" in said.partition("attention")[2], "Shop-pr-40 needs no attention")),
+            ("ebb report", lambda _: expect("Users" in next(folder.glob("Shop-pr-40*.html")).read_text(), "the report lacks the table")),
+            ("ebb destroy Shop-pr-40", self.nobody_hears_of_routine),
             ("ebb sweep --lifetime-tag", lambda said: expect("Scratch" in said, "the sweep does not choose Scratch")),
             ("ebb leftovers delete OrdersApi", lambda _: expect(not self.has_logs(), "the log group of OrdersApi is left")),
-            ("ebb leftovers delete Preview-40", lambda _: expect(self.full.survivors() == [], "the table of Preview-40 is left")),
-            ("ebb list --account", lambda said: expect("Preview-7" in said and self.their_parameters(), "Preview-7 is not listed")),
-            ("ebb sweep 'Preview-*'", lambda _: expect(self.their_parameters() == [], "Preview-7 is not torn down")),
+            ("ebb leftovers delete Shop-pr-40", lambda _: expect(self.guarded.survivors() == [], "the table of Shop-pr-40 is left")),
+            ("ebb list --account", lambda said: expect("Shop-pr-7" in said and self.their_parameters(), "Shop-pr-7 is not listed")),
+            ("ebb sweep 'Shop-pr-*'", lambda _: expect(self.their_parameters() == [], "Shop-pr-7 is not torn down")),
         ]
 
     def follow(self, steps: list[Step], *, compares_output: bool) -> None:
@@ -102,22 +109,49 @@ class Story:
     def schedule(self) -> dict[str, Any]:
         return self.emulator.client("scheduler").get_schedule(Name="previews", GroupName="ebb")
 
-    def first_night(self, _: str) -> None:
-        self.emulator.wait(self.emulator.fire_schedule("previews", "ebb"))
-        expect(self.old.survivors() == [] and self.full.survivors() == ["Uploads", "Carts"], "the first night has deleted other things")
+    def sweep_after_notice(self) -> None:
+        notice = self.emulator.hold_wait("Wait for the end of the notice")
+        sweep = self.emulator.fire_schedule("previews", "ebb")
+        notice.wait()
+        notice.release()
+        self.emulator.wait(sweep)
         wait_until_idle(self.emulator)
 
-    def open_mailbox(self, _: str) -> None:
-        self.mailbox = Mailbox(self.emulator, f"arn:aws:sns:{REGION}:{ACCOUNT}:ebb-results", "ana")
+    def first_week(self, _: str) -> None:
+        self.sweep_after_notice()
+        expect(self.old.survivors() == [] and self.guarded.survivors() == ["Users", "Carts"], "the first week has deleted other things")
 
-    def has_notice(self, _: str) -> None:
-        schedule = self.schedule()
-        expect((schedule["State"], json.loads(schedule["Target"]["Input"])["noticeHours"]) == ("ENABLED", 24), "the schedule has no notice")
+    def filters(self, topic: str) -> dict[str, dict[str, list[str]]]:
+        """The filter policies of the subscriptions that the guide has made, by address."""
+        sns = self.emulator.client("sns")
+        found = sns.list_subscriptions_by_topic(TopicArn=topic)["Subscriptions"]
+        attributes = {one["Endpoint"]: sns.get_subscription_attributes(SubscriptionArn=one["SubscriptionArn"])["Attributes"] for one in found}
+        return {address: json.loads(one.get("FilterPolicy") or "{}") for address, one in attributes.items()}
 
-    def two_are_kept(self, _: str) -> None:
-        codes = [self.reader.tries(self.folder, f"ebb plan Preview-{number}").code for number in (41, 42, 43)]
-        expect(codes == [1, 1, 0], "other stacks are kept")
+    def alarms_are_heard(self, _: str) -> None:
+        alarms = self.emulator.client("cloudwatch").describe_alarms(AlarmNamePrefix="ebb-")["MetricAlarms"]
+        expect({tuple(one["AlarmActions"]) for one in alarms} == {(ALARMS,)}, "an alarm does not notify the guide's topic")
+        expect(self.filters(ALARMS) == {"you@example.com": {}}, "the alarms have no subscription without a filter")
 
-    def the_owner_hears_of_it(self, _: str) -> None:
-        expect(self.full.survivors() == ["Carts"], "Preview-40 is not torn down")
-        expect(any("Preview-40" in subject for subject in until(self.mailbox.take)), "the owner has no mail")
+    def second_week(self, _: str) -> None:
+        expect(self.schedule()["State"] == "ENABLED", "the schedule is not enabled")
+        # The emulator sends no mail, so a queue with the same filter stands in for each address.
+        self.mailboxes = {address: Mailbox(self.emulator, RESULTS, name=address.partition("@")[0], policy=policy)
+                          for address, policy in self.filters(RESULTS).items()}
+        expect(set(self.mailboxes) == {"you@example.com", "ana@example.com"}, "the results have other subscriptions")
+        self.sweep_after_notice()
+        for address, mailbox in self.mailboxes.items():
+            kinds = [kind for _, kind in mailbox.take_kinds()]
+            expect(sorted(kinds, key=str) == ["attention", "notice"], f"for a stack that is announced and then refused, {address} has got {kinds}")
+        self.unfiltered = Mailbox(self.emulator, RESULTS)
+
+    def three_are_kept(self, _: str) -> None:
+        codes = [self.reader.tries(self.folder, f"ebb plan {name}").code for name in QUIET]
+        expect(codes == [1, 1, 1, 0], "other stacks are kept")
+
+    def nobody_hears_of_routine(self, _: str) -> None:
+        expect(self.guarded.survivors() == ["Carts"], "Shop-pr-40 is not torn down")
+        wait_until_idle(self.emulator)
+        expect(any("Shop-pr-40" in subject for subject in until(self.unfiltered.take)), "the teardown has sent no message")
+        mailed = [subject for mailbox in self.mailboxes.values() for subject in mailbox.take()]
+        expect(not mailed, f"the guide's filters let {mailed} pass")
