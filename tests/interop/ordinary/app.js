@@ -30,6 +30,7 @@ function preview(stack, { table = 'Orders', functions = ['Api'], code = 1, ...ha
   if (has.refused) new cdk.aws_ssm.StringParameter(stack, 'Refused', { stringValue: 'on' }).node.addDependency(...others);
   if (has.carts) newTable('Carts').node.addDependency(...others);
   if (has.disposable) leaveNothing(cdk, stack);
+  if (has.branch) cdk.Tags.of(stack).add('preview', `shop/${has.branch}`);
   cdk.Tags.of(stack).add('owner', 'checkout');
 }
 

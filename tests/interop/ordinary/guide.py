@@ -1,6 +1,8 @@
-"""Deploys the removal policy of docs/guide/pipelines.md, and runs that page's commands for a preview of several stacks."""
+"""Deploys the removal policy of docs/guide/pipelines.md, and runs that page's commands for another CI system."""
 
 from __future__ import annotations
+
+import re
 
 from app import ROOT
 
@@ -9,7 +11,8 @@ from .team import Options, Team, synthesize
 
 GUIDE = "guide"
 _STACKS: dict[str, Options] = {
-    "Preview-42-Data": {"bucket": True, "database": True}, "Preview-42-Api": {"api": True}, "Preview-42-WafF2ECE401": {}, "Preview-420": {},
+    "Shop-pr-42-Data": {"bucket": True, "database": True}, "Shop-pr-42-Api": {"api": True}, "Shop-pr-420-Api": {},
+    "Shop-fix-Api": {"branch": "fix"}, "Shop-fix-login-Api": {"branch": "fix-login"},
 }
 
 
@@ -21,15 +24,38 @@ def follow_guide(team: Team) -> str:
     made = team.existing()
     account.client("s3").put_object(Bucket=next(one.id for one in made if one.has("Uploads")), Key="used.txt", Body=b"used")
 
-    page = (ROOT / "docs/guide/pipelines.md").read_text(encoding="utf-8").splitlines()
-    for start in ("ebb destroy Preview-42-", "ebb sweep 'Preview-42-"):
-        team.paste(next(line for line in page if line.startswith(start)))
-    # Without --if-exists, this fails if the sweep has deleted the stack.
-    team.paste("ebb destroy Preview-420 --yes")
+    listed = team.paste(_command("ebb list --json '")).json["stacks"]
+    pushed = {one["stack"] for one in listed if one.get("lastPushAt")}
+    require(pushed == {"Shop-pr-42-Data", "Shop-pr-42-Api"}, "the list must have the stacks of the preview, with their last pushes", listed)
+    # The stacks have just been deployed, so the age of this sweep spares them.
+    _delete(team, _command("ebb sweep Shop-pr-42-"), set())
+    _delete(team, _command("ebb destroy Shop-pr-42-"), pushed)
+    _delete(team, _command("ebb destroy Shop-pr-42-"), set())
+    _delete(team, _command("ebb sweep --tag "), {"Shop-fix-Api"})
+    team.paste("ebb destroy Shop-pr-420-Api Shop-fix-login-Api --yes")
 
     role = account.client("apigateway").get_account().get("cloudwatchRoleArn", "").rpartition("/")[2]
     left = [one.id for one in team.existing()] + list(account.listed("apigateway", "get_rest_apis", "items[?name=='Rest'].id"))
     require(left == [role], f"only API Gateway's role ({role}) may be left", left)
-    listed = [one["type"] for one in team.paste("ebb leftovers 'Preview-42*' --json").json["leftovers"] if one["kind"] == "retained"]
-    require(sorted(listed) == ["AWS::ApiGateway::Account", "AWS::IAM::Role"], "only the setting and its role may be retained", listed)
+    types = [one["type"] for one in team.paste("ebb leftovers 'Shop-pr-42*' --json").json["leftovers"] if one["kind"] == "retained"]
+    require(sorted(types) == ["AWS::ApiGateway::Account", "AWS::IAM::Role"], "only the setting and its role may be retained", types)
     return f"{len(made)} resources, and only API Gateway's setting and its role are left"
+
+
+def _command(start: str) -> str:
+    """The first command of the page that begins so, in a block or in a sentence."""
+    page = (ROOT / "docs/guide/pipelines.md").read_text(encoding="utf-8")
+    commands: list[str] = re.findall(rf"(?:^|`)({re.escape(start)}[^`\n]*)", page, re.MULTILINE)
+    require(commands, f"pipelines.md must have a command that begins with `{start}`", commands)
+    return commands[0]
+
+
+def _delete(team: Team, command: str, stacks: set[str]) -> None:
+    before = _deployed(team)
+    team.paste(command)
+    deleted = before - _deployed(team)
+    require(deleted == stacks, f"`{command}` must delete exactly {sorted(stacks)}", sorted(deleted))
+
+
+def _deployed(team: Team) -> set[str]:
+    return {stack for stack in _STACKS if team.app.state(stack)}
