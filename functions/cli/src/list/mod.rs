@@ -56,6 +56,7 @@ pub(crate) async fn list(args: &Args, app: &App, screen: &Screen) -> Result<Exit
     for of in &mut answers.found {
         of.answer.stacks.retain(|one| is_meant(&one.stack, one.owner.as_deref(), &one.region));
         of.answer.stuck.retain(|one| is_meant(&one.stack, one.owner.as_deref(), &one.region));
+        of.answer.other_locks.retain(|one| is_meant(&one.stack, None, &one.region));
     }
     let rows = rows(&answers);
     if screen.is_json {

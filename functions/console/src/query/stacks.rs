@@ -29,6 +29,7 @@ fn without_bucket(place: &Place, deps: &Deps) -> Stacks {
         warnings: Vec::new(),
         notes: vec![NO_BUCKET.to_owned()],
         stuck: Vec::new(),
+        other_locks: Vec::new(),
     }
 }
 

@@ -276,3 +276,16 @@ async fn the_page_of_a_stack_has_the_table_of_its_journal_and_a_user_without_an_
     let used = page().await;
     assert!(used.contains("Web in us-east-1 uses Orders"), "{used}");
 }
+
+#[tokio::test(start_paused = true)]
+async fn the_list_has_the_lock_of_a_first_deployment_that_has_written_nothing_else() {
+    let fixture = shop();
+    for (stack, expires_at) in [("Shop", T + DAY), ("New", T + DAY), ("Cancelled", T - DAY)] {
+        let lock = json!({"owner": "runner@ci:1", "timestamp": T - 2 * DAY, "expiresAt": expires_at, "operation": "deploy"});
+        fixture.put(&format!("cdkd/{stack}/us-east-1/lock.json"), &lock);
+    }
+    let reply = query::handle(json!({"question": "stacks", "place": {}}), &Installation::default(), &fixture.deps).await;
+    let [other] = &reply["answer"]["otherLocks"].as_array().unwrap()[..] else { panic!("{reply}") };
+    assert_eq!([&other["stack"], &other["region"], &other["lock"]["owner"]], ["New", "us-east-1", "runner@ci:1"]);
+    assert_eq!(reply["answer"]["stacks"][0]["status"][0]["is"], "locked");
+}

@@ -17,7 +17,7 @@ pub(crate) use due_users::due_users;
 use ebb_core::stays::guardrails::Protection;
 use ebb_core::stays::kept::refuse_kept;
 use ebb_core::sweep::{Chosen, Sweep, SweepRequest, Tree};
-use ebb_core::tell::client::{HistoryRun, ListedStack, Next, StackSearch, Stacks, Standing};
+use ebb_core::tell::client::{HistoryRun, ListedStack, Next, OtherLock, StackSearch, Stacks, Standing};
 use ebb_planner::Announcement;
 use ebb_planner::forecast::Subject;
 use ebb_store::at_once;
@@ -109,8 +109,13 @@ pub(crate) async fn stacks(site: &Site, dates_for: Option<&[String]>, deps: &Dep
             last_teardown,
         });
     }
+    let mut other_locks = Vec::new();
+    for (stack, lock) in stored.other_locks() {
+        other_locks.push(OtherLock { stack: shown(&stack.stack), region: shown(&stack.region), lock });
+    }
+    let warnings = stored.warnings.clone();
     let (account, bucket, prefix) = (site.account.clone(), site.bucket.name().to_owned(), site.prefix.clone());
-    Ok(Stacks { account, bucket, prefix, stacks, warnings: stored.warnings.clone(), notes: fates.notes, stuck: Vec::new() })
+    Ok(Stacks { account, bucket, prefix, stacks, warnings, notes: fates.notes, stuck: Vec::new(), other_locks })
 }
 
 /// The stacks that `ebb list` may show for these words.

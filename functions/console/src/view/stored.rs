@@ -1,8 +1,8 @@
 //! What the bucket says about the stacks of a site. It takes two listings, and reads the locks, the keeps and the changed states.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
-use ebb_core::cdkd::keys::kept_folder;
+use ebb_core::cdkd::keys::{StateKey, kept_folder, parse_state_key};
 use ebb_core::stays::guardrails::Protection;
 use ebb_core::stays::kept::{Kept, is_meant_for};
 use ebb_core::sweep::{Select, Tree};
@@ -26,10 +26,8 @@ pub(super) struct Stored {
     /// All objects under the prefix.
     pub(super) objects: Vec<ListedObject>,
     protections: BTreeMap<StackRef, Protection>,
-    /// Without the expired ones.
+    /// Without the expired ones, but also those whose stack has no state.
     locks: BTreeMap<StackRef, HeldLock>,
-    /// The object keys of these locks, and of those whose stack has no state.
-    pub(super) held_keys: BTreeSet<String>,
     /// Those that have not expired. `None` for an object that cannot be read, which keeps its stack, too.
     keeps: BTreeMap<StackRef, Option<Kept>>,
     pub(super) runs: RunFiles,
@@ -57,19 +55,16 @@ impl Stored {
             without_state: states.iter().filter_map(without_state).collect(),
             protections,
             trees: trees_of(states, None, deps.guardrails.schemas),
-            locks: BTreeMap::new(),
-            held_keys: locks.iter().filter(|(_, lock)| !HeldLock::of(lock, now).is_expired).map(|(key, _)| key.clone()).collect(),
+            locks: held_locks(&locks, &site.prefix, now),
             keeps: BTreeMap::new(),
             runs,
             objects,
         };
         for stack in stored.trees.iter().map(Tree::stack_ref) {
             let key = site.key(&stack);
-            let lock = locks.get(&key.lock()).map(|lock| HeldLock::of(lock, now)).filter(|lock| !lock.is_expired);
             let meant = keeps.iter().filter(|(name, _)| is_meant_for(name, &key)).map(|(_, keep)| Kept::parse(&keep.body));
             let end = |kept: &Option<Kept>| kept.as_ref().map_or(Millis::MAX, |kept| kept.until);
-            stored.keeps.extend(meant.max_by_key(end).filter(|kept| end(kept) > now).map(|kept| (stack.clone(), kept)));
-            stored.locks.extend(lock.map(|lock| (stack, lock)));
+            stored.keeps.extend(meant.max_by_key(end).filter(|kept| end(kept) > now).map(|kept| (stack, kept)));
         }
         Ok(stored)
     }
@@ -81,6 +76,15 @@ impl Stored {
 
     pub(super) fn lock(&self, stack: &StackRef) -> Option<&HeldLock> {
         self.locks.get(stack)
+    }
+
+    /// The locks of the stacks that are not among the `trees`.
+    pub(super) fn other_locks(&self) -> BTreeMap<StackRef, HeldLock> {
+        let mut others = self.locks.clone();
+        for tree in &self.trees {
+            others.remove(&tree.stack_ref());
+        }
+        others
     }
 
     /// The keep that lasts longest.
@@ -123,6 +127,21 @@ async fn read_all(site: &Site, keys: Vec<String>) -> Result<BTreeMap<String, Obj
     let reads =
         keys.into_iter().map(|key| async move { Ok::<_, RunError>(site.bucket.get(&key).await?.map(|object| (key, object))) });
     Ok(try_at_once(reads).await?.into_iter().flatten().collect())
+}
+
+/// A lock lies where the state of its stack is, or will be.
+fn held_locks(objects: &BTreeMap<String, Object>, prefix: &str, now: Millis) -> BTreeMap<StackRef, HeldLock> {
+    let mut held = BTreeMap::new();
+    for (key, object) in objects {
+        let lock = HeldLock::of(object, now);
+        if let Some(folder) = key.strip_suffix("lock.json")
+            && let Some(StateKey::Regional(stack)) = parse_state_key(prefix, &format!("{folder}state.json"))
+            && !lock.is_expired
+        {
+            held.insert(stack, lock);
+        }
+    }
+    held
 }
 
 fn without_state(IndexedState { listed, .. }: &IndexedState) -> Option<StackRef> {

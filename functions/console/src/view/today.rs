@@ -44,7 +44,7 @@ impl<'a> Today<'a> {
     /// A first deployment holds the lock before the stack has a state.
     fn has_own_lock(&self, stack: &StackAt) -> bool {
         let Some(region) = stack.region.clone() else { return false };
-        self.stored.held_keys.contains(&self.site.key(&StackRef { stack: stack.stack.clone(), region }).lock())
+        self.stored.lock(&StackRef { stack: stack.stack.clone(), region }).is_some()
     }
 
     /// What has become of a stack that a run has left. The run is its teardown, or a sweep that names it.

@@ -43,9 +43,9 @@ pub use question::{
 pub use retain::{RetainAnswer, RetainRequest, UndoAnswer, UndoRequest};
 #[doc(hidden)]
 pub use search::StackSearch;
-#[doc(hidden)]
-pub use stacks::PLAN_OF_TEARDOWN;
 pub use stacks::{Deleting, FoundStack, HeldLock, HowFar, LastTeardown, ListedStack, Next, Stacks, Standing};
+#[doc(hidden)]
+pub use stacks::{OtherLock, PLAN_OF_TEARDOWN};
 pub use unlock::{ForceUnlockAnswer, Unlocked};
 pub use waits::{ChosenBySweep, SweepChoice, Wait};
 

@@ -23,6 +23,20 @@ pub struct Stacks {
     /// The leftovers for which a sweep has called a person, and that still need attention.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub stuck: Vec<StuckLeftover>,
+    /// The locks that no entry of `stacks` shows. An installation before 0.9.0 does not say.
+    #[doc(hidden)]
+    #[serde(rename = "otherLocks", default, skip_serializing_if = "Vec::is_empty")]
+    pub other_locks: Vec<OtherLock>,
+}
+
+/// A lock that has not expired, of a stack without an entry of its own. For example, a first deployment takes its lock before it
+/// writes a state or any event.
+#[doc(hidden)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct OtherLock {
+    pub stack: String,
+    pub region: String,
+    pub lock: HeldLock,
 }
 
 #[serde_with::skip_serializing_none]
