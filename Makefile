@@ -270,6 +270,7 @@ cdk: wrapper ## test the CDK construct of infra/cdk and synthesize its example (
 workflows: .ci/node/node_modules ## check the GitHub workflows and the action with actionlint and zizmor (needs Node 20)
 	@.ci/setup $(CHECKERS)
 	node .ci/node/workflows.mjs
+	node .ci/node/previews.mjs
 	$(EBB_VENV)/bin/zizmor --offline --quiet --strict-collection .github/workflows .github/actions/teardown/action.yml
 
 .PHONY: rights

@@ -9,7 +9,7 @@ const folder = new URL("../../.github/workflows/", import.meta.url);
 const NEWER = /^(label "(ubuntu-24\.04(-arm)?|macos-15)" is unknown|unknown permission scope "attestations"|undefined variable "vars")/;
 const found = readdirSync(folder).flatMap((name) => lint(readFileSync(new URL(name, folder), "utf8"), `.github/workflows/${name}`));
 const problems = found.filter(({ message }) => !NEWER.test(message));
-for (const name of ["docs/guide/pipelines.md", ".github/actions/teardown/README.md"]) {
+for (const name of ["README.md", "docs/guide/pipelines.md"]) {
   const page = readFileSync(new URL(`../../${name}`, import.meta.url), "utf8");
   for (const [, example] of page.matchAll(/```yaml\n(.*?)```/gs)) problems.push(...lint(example, name));
 }

@@ -1,4 +1,4 @@
-"""How the GitHub Action gets `ebb`, with a local server for the releases and a stand-in for `gh`. And the workflow of the docs."""
+"""How the GitHub Action gets `ebb`, with a local server for the releases and a stand-in for `gh`."""
 
 from __future__ import annotations
 
@@ -7,7 +7,6 @@ import html
 import json
 import os
 import platform
-import re
 import runpy
 import subprocess
 import sys
@@ -123,21 +122,8 @@ def test_the_summary_reads_what_the_ebb_of_a_release_prints(release: str) -> Non
         assert [fact for fact in facts if fact not in shown] == []
 
 
-def documented_workflows() -> list[dict]:
-    pages = "".join(page.read_text() for page in [ROOT / "README.md", ROOT / ".github/actions/teardown/README.md", *ROOT.glob("docs/**/*.md")])
-    return [yaml.load(text, yaml.BaseLoader) for text in re.findall(r"^```yaml\n(.*?)^```", pages, re.M | re.S) if "actions/teardown" in text]
-
-
-def test_the_documented_workflow_runs_in_a_public_repository_and_checks_out_nothing() -> None:
-    """GitHub blocks `pull_request_target` there: https://github.com/radius-project/radius/issues/13085"""
-    workflows = documented_workflows()
-    assert {"pull_request": {"types": ["closed"]}} in [workflow["on"] for workflow in workflows]
-    for workflow in workflows:
-        assert "pull_request_target" not in workflow["on"] and "role-duration-seconds" in str(workflow)
-        assert [step for job in workflow["jobs"].values() for step in job["steps"] if "run" in step or "checkout" in step["uses"]] == []
-
-
-def test_the_documented_workflow_that_fills_the_cache_deletes_nothing() -> None:
-    """Only a cache of the default branch serves every pull request."""
-    (workflow,) = (workflow for workflow in documented_workflows() if "push" in workflow["on"])
-    assert [step["with"]["dry-run"] for job in workflow["jobs"].values() for step in job["steps"] if "actions/teardown" in step["uses"]] == ["true"]
+def test_the_built_command_is_cached_before_a_teardown_can_fail_the_job() -> None:
+    steps = yaml.safe_load((ACTION / "action.yml").read_text())["runs"]["steps"]
+    restore, build, save, teardown = steps[-4:]
+    assert (restore["uses"].split("@")[0], save["uses"].split("@")[0]) == ("actions/cache/restore", "actions/cache/save")
+    assert save["if"] == build["if"] and save["with"]["path"] == restore["with"]["path"] and teardown["id"] == "teardown"

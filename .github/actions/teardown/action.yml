@@ -1,12 +1,15 @@
 name: Tear down stacks with Ebb
-description: Runs `ebb destroy`, waits for the result, and writes it into the job summary. The job must be signed in to AWS.
+description: Deletes the previews of closed pull requests, or the stacks that you name, and writes the result into the job summary. The job must be signed in to AWS.
 
 inputs:
+  previews:
+    description: >-
+      The names of a pull request's stacks, as a pattern such as Shop-pr-{number}-*. Several are separated by spaces or line breaks.
+      Set either this or stack.
   stack:
     description: The stack's name. Several are separated by spaces or line breaks.
-    required: true
   stack-region:
-    description: The stack's region, if it has state in more than one.
+    description: The stack's region, if it has state in more than one. With previews, only the stacks in this region count.
   if-exists:
     description: Succeed if the stack is already gone.
     default: "true"
@@ -44,13 +47,13 @@ inputs:
 
 outputs:
   result:
-    description: How the teardown ended, such as Deleted or Refused. For several stacks, the first result that is no success.
+    description: How the teardown ended, such as Deleted or Refused. For several stacks or previews, the first result that is no success.
     value: ${{ steps.teardown.outputs.result }}
   exit-code:
     description: The exit code of ebb.
     value: ${{ steps.teardown.outputs.exit-code }}
   json:
-    description: A JSON list with the output of each teardown.
+    description: A JSON list with the output of each teardown, or with an entry for each preview.
     value: ${{ steps.teardown.outputs.json }}
 
 runs:
@@ -78,7 +81,7 @@ runs:
     # A job of a pull request can read a cache of the default branch, but its own cache serves no other pull request.
     - id: cache
       if: steps.source.outputs.hash && !steps.release.outputs.downloaded
-      uses: actions/cache@0057852bfaa89a56745cba8c7296529d2fc39830 # v4.3.0
+      uses: actions/cache/restore@0057852bfaa89a56745cba8c7296529d2fc39830 # v4.3.0
       with:
         path: ${{ runner.temp }}/ebb
         key: ebb-cli-${{ runner.os }}-${{ runner.arch }}-${{ steps.source.outputs.hash }}
@@ -97,6 +100,13 @@ runs:
           profile=dev
         fi
         cargo +stable install --locked --profile "$profile" --path functions/cli --root "$RUNNER_TEMP/ebb"
+    # actions/cache would save only after a job that succeeds, and one preview that stays fails the job of every night.
+    - name: Save ebb
+      if: steps.source.outputs.hash && !steps.release.outputs.downloaded && steps.cache.outputs.cache-hit != 'true'
+      uses: actions/cache/save@0057852bfaa89a56745cba8c7296529d2fc39830 # v4.3.0
+      with:
+        path: ${{ runner.temp }}/ebb
+        key: ${{ steps.cache.outputs.cache-primary-key }}
     - id: teardown
       name: Tear down
       shell: bash
@@ -104,3 +114,5 @@ runs:
       env:
         # No input becomes a part of a script.
         EBB_INPUTS: ${{ toJSON(inputs) }}
+        # With previews, the action asks GitHub whether a pull request is closed.
+        GH_TOKEN: ${{ github.token }}

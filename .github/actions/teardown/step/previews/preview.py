@@ -1,0 +1,143 @@
+"""Deletes one preview, if its pull request is closed.
+
+The order matters. The action lists the stacks, then asks GitHub, and then at once starts a sweep of exactly these stacks, with the
+age that they have. So whatever a reopened pull request deploys is newer than the list, and the sweep spares it. After each wait,
+the action lists and asks again. The sweep itself waits for no lock, because it would then delete on an old answer.
+"""
+
+from __future__ import annotations
+
+import time
+from dataclasses import dataclass, replace
+
+from ..command import Ended, Json, message_of, run
+from ..inputs import Inputs
+from . import github, rules
+from .listing import NotListed, Stack, list_stacks
+from .patterns import Patterns
+from .verdict import Verdict, failed
+
+_LONGEST_PAUSE = 30
+
+
+@dataclass
+class Preview:
+    number: int
+    # The stacks that were judged last.
+    stacks: list[Stack]
+    patterns: Patterns
+    inputs: Inputs
+    # Whether the close of this pull request has started the job.
+    is_close: bool
+
+    def delete(self) -> Verdict:
+        try:
+            # Most previews of a night are open, and GitHub answers faster than `ebb list`.
+            if not self.is_close and github.ask(self.number).closed_at is None:
+                return rules.OPEN
+            return self._judge_and_sweep()
+        except github.NoAnswer as error:
+            return failed("Error", str(error))
+        except NotListed as error:
+            return failed(error.result, str(error))
+
+    def _judge_and_sweep(self) -> Verdict:
+        deadline = time.monotonic() + (self.inputs.lock_wait_seconds() if self.is_close else 0)
+        has_let_age = False
+        while True:
+            self.stacks = self._list_when_unlocked(deadline)
+            if not self.stacks:
+                return self._gone()
+            if stays := rules.reason_to_stay(self.stacks, github.ask(self.number), is_close=self.is_close):
+                return stays
+            own = rules.own_stacks(self.stacks)
+            minutes = rules.age_in_minutes(own, time.time())
+            if minutes >= 1:
+                return self._sweep(own, minutes)
+            pause = rules.last_push_at(own) + rules.SHORTEST_AGE - time.time()
+            if has_let_age or pause > 2 * rules.SHORTEST_AGE:
+                return rules.busy(f"A stack was deployed on {rules.in_words(rules.last_push_at(own))}", is_close=self.is_close)
+            print(f"The preview of pull request {self.number} was deployed just now. Waiting for {pause:.0f} seconds.", flush=True)
+            time.sleep(max(pause, 0) + 1)
+            has_let_age = True
+
+    def _list_when_unlocked(self, deadline: float) -> list[Stack]:
+        pause = 1.0
+        while True:
+            stacks = self._list()
+            is_locked = any(stack.lock for stack in stacks)
+            is_kept = any(stack.keep for stack in stacks)
+            left = deadline - time.monotonic()
+            if not is_locked or is_kept or left <= 0:
+                return stacks
+            print(f"Waiting for a lock in the preview of pull request {self.number}.", flush=True)
+            time.sleep(min(pause, left))
+            pause = min(2 * pause, _LONGEST_PAUSE)
+
+    def _list(self) -> list[Stack]:
+        return list_stacks(self.patterns, self.number, self.inputs)
+
+    def _gone(self) -> Verdict:
+        if self.is_close and not self.inputs.is_on("if-exists"):
+            return replace(failed("StackNotFound", "No stack fits the patterns with this number."), headline="has no stack")
+        return Verdict("gone", "has nothing to delete")
+
+    def _sweep(self, stacks: list[Stack], minutes: int) -> Verdict:
+        is_dry_run = self.inputs.is_on("dry-run")
+        flags = [f"--name=pull-request-{self.number}", f"--older-than={minutes}min", *self.inputs.option_flags(), *self.inputs.place_flags()]
+        names = sorted({stack.name for stack in stacks})
+        ended = run(["sweep", "--dry-run" if is_dry_run else "--yes", "--json", *flags, "--", *names], self.inputs)
+        try:
+            verdict = self._after_dry_run(ended) if is_dry_run else self._after_sweep(ended)
+        except NotListed as error:
+            verdict = replace(failed(error.result, f"{message_of(ended.outputs[0])} {error}"), headline="may not be deleted")
+        return replace(verdict, sweep=ended.outputs[0])
+
+    def _after_dry_run(self, ended: Ended) -> Verdict:
+        if ended.code == 0 and ended.outputs[0]["counts"]["chosen"] == len(self.stacks):
+            return Verdict("wouldBeDeleted", "would be deleted", result="DryRun")
+        return replace(self._left(ended, self.stacks), headline="would stay, and needs attention")
+
+    def _after_sweep(self, ended: Ended) -> Verdict:
+        """A sweep also succeeds if it has spared a stack, so only a new list shows that the preview is gone."""
+        left = self._list()
+        if not left and ended.code == 0:
+            return Verdict("deleted", "is deleted", result="Deleted")
+        if self._is_reopened():
+            message = "The sweep has spared what was deployed again, and may have deleted the rest. Deploy the whole preview again."
+            return Verdict("reopened", "was reopened during its teardown", message, "warning")
+        if ended.code == 0 and (kept := rules.reason_of_keep(left)):
+            return kept
+        return self._left(ended, left)
+
+    def _is_reopened(self) -> bool:
+        try:
+            return github.ask(self.number).closed_at is None
+        except github.NoAnswer:
+            # The job then fails with the reason why the stacks stay, which helps more than this error.
+            return False
+
+    def _left(self, ended: Ended, left: list[Stack]) -> Verdict:
+        output = ended.outputs[0]
+        sentences = [message_of(output)] if ended.code else []
+        sentences += _why_not_deleted(output, left)
+        sentences.append(rules.ambiguities(left))
+        judged = {str(stack) for stack in self.stacks}
+        sentences += [f"{stack} was created meanwhile." for stack in left if str(stack) not in judged]
+        message = " ".join(filter(None, sentences)) or f"Still there: {', '.join(map(str, left))}."
+        if ended.code:
+            return failed(output["result"], message, ended.code)
+        return failed("Refused", message)
+
+
+def _why_not_deleted(output: Json, stacks: list[Stack]) -> list[str]:
+    """Why the sweep has not chosen, or has spared, some of these stacks. That is no failure for a sweep, so its message does not say."""
+    places = {(stack.name, stack.region) for stack in stacks}
+    reasons = [(one, one["reason"]) for one in output.get("excluded", []) if one["code"] != "NotNamed"]
+    if not output.get("exitCode"):
+        reasons += [(one, one["message"]) for one in output.get("stacks", []) if one.get("refusal") and one.get("message")]
+    sentences = []
+    for one, reason in reasons:
+        if (one["stack"].partition("~")[0], one["region"]) in places:
+            sentences.append(f"{one['stack']} ({one['region']}) stays: {reason.rstrip('.')}.")
+    return sentences

@@ -1,0 +1,81 @@
+"""Runs the job of the guide's workflow as GitHub's runner would, against the emulator and a stand-in for GitHub."""
+
+from __future__ import annotations
+
+import json
+import re
+import subprocess
+import sys
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+import yaml
+
+from app import ARTIFACTS, ROOT, App
+from emulator.command import Command
+from github_api import REPOSITORY, GitHub
+
+ACTION = ROOT / ".github/actions/teardown"
+
+
+@dataclass(frozen=True)
+class Job:
+    code: int
+    outputs: dict[str, str]
+    summary: str
+    log: str
+
+    @property
+    def previews(self) -> dict[int, dict[str, Any]]:
+        return {entry["number"]: entry for entry in json.loads(self.outputs["json"]) if "number" in entry}
+
+    @property
+    def outcomes(self) -> dict[int, str]:
+        return {number: entry["outcome"] for number, entry in self.previews.items()}
+
+    def annotations(self, level: str) -> list[str]:
+        return re.findall(rf"^::{level}::(.*)", self.log, re.MULTILINE)
+
+
+def workflows_in(page: Path) -> list[dict[str, Any]]:
+    """The examples that use the action. All their values are texts, as they are for an action."""
+    examples = re.findall(r"^```yaml\n(.*?)^```", page.read_text(encoding="utf-8"), re.MULTILINE | re.DOTALL)
+    return [yaml.load(example, yaml.BaseLoader) for example in examples if "actions/teardown" in example and "jobs:" in example]
+
+
+def guide_workflow() -> dict[str, Any]:
+    return workflows_in(ROOT / "docs/guide/pipelines.md")[0]
+
+
+def guide_inputs() -> dict[str, str]:
+    """The inputs of the action, once the reader has removed the dry run."""
+    [inputs] = [step["with"] for step in guide_workflow()["jobs"]["teardown"]["steps"] if "actions/teardown" in step["uses"]]
+    return {name: value for name, value in inputs.items() if name != "dry-run"}
+
+
+def run_job(app: App, folder: Path, github: GitHub, event: str, number: int | None = None, variables: dict[str, str] | None = None,
+            **inputs: str) -> Job:
+    """`inputs` replace those of the guide, and `variables` those of the runner. `number` is the pull request that was closed."""
+    command = Command(ARTIFACTS / "ebb", app.emulator.endpoint, folder).having(**(variables or {}))
+    return run_step(command, github, event, number, **inputs)
+
+
+def run_step(command: Command, github: GitHub, event: str, number: int | None = None, **inputs: str) -> Job:
+    action = yaml.safe_load((ACTION / "action.yml").read_text(encoding="utf-8"))
+    given = {name: one.get("default", "") for name, one in action["inputs"].items()} | guide_inputs()
+    given |= {name.replace("_", "-"): value for name, value in inputs.items()}
+    context = {"${{ toJSON(inputs) }}": json.dumps(given), "${{ github.token }}": github.token(guide_workflow()["permissions"])}
+    [step] = [step for step in action["runs"]["steps"] if step.get("id") == "teardown"]
+    # https://docs.github.com/en/webhooks/webhook-events-and-payloads?actionType=closed#pull_request
+    payload = {} if number is None else {"action": "closed", "number": number, "pull_request": {"number": number, "state": "closed"}}
+    files = {"GITHUB_EVENT_PATH": json.dumps(payload), "GITHUB_STEP_SUMMARY": "", "GITHUB_OUTPUT": ""}
+    for name, content in files.items():
+        (command.home / name).write_text(content)
+    environment = {name: context[value] for name, value in step["env"].items()} | {name: str(command.home / name) for name in files}
+    environment |= {"GITHUB_EVENT_NAME": event, "GITHUB_REPOSITORY": REPOSITORY, "GITHUB_API_URL": github.url}
+    done = subprocess.run([sys.executable, "-B", ACTION / "teardown.py"], env=environment | command.environment(), cwd=command.home,
+                          stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=3600, check=False)
+    outputs = dict(line.split("=", 1) for line in (command.home / "GITHUB_OUTPUT").read_text().splitlines())
+    assert outputs, f"the action has crashed:\n{done.stdout}"
+    return Job(done.returncode, outputs, (command.home / "GITHUB_STEP_SUMMARY").read_text(), done.stdout)
