@@ -14,7 +14,7 @@ from emulator import Emulator
 class Mailbox:
     """A queue that subscribes to a topic, with SNS's own filter if `owner` or a whole filter `policy` is given."""
 
-    def __init__(self, emulator: Emulator, topic: str, owner: str = "", *, name: str = "", policy: dict[str, list[str]] | None = None) -> None:
+    def __init__(self, emulator: Emulator, topic: str, owner: str = "", *, name: str = "", policy: dict[str, Any] | None = None) -> None:
         self.sqs = emulator.client("sqs")
         self.url = self.sqs.create_queue(QueueName=f"mails-{name or owner or 'all'}")["QueueUrl"]
         arn = self.sqs.get_queue_attributes(QueueUrl=self.url, AttributeNames=["QueueArn"])["Attributes"]["QueueArn"]
@@ -24,13 +24,25 @@ class Mailbox:
 
     def take(self) -> dict[str, dict[str, Any]]:
         """The messages since the last call, by subject."""
-        mails = {}
+        return {mail["Subject"]: mail for mail in self.take_all()}
+
+    def take_kinds(self) -> list[tuple[str, str | None]]:
+        """The subject and the kind of each message since the last call, sorted by subject."""
+        return sorted(((mail["Subject"], kind(mail)) for mail in self.take_all()), key=str)
+
+    def take_all(self) -> list[dict[str, Any]]:
+        """The messages since the last call, also those that have the same subject."""
+        mails = []
         while messages := self.sqs.receive_message(QueueUrl=self.url, MaxNumberOfMessages=10).get("Messages"):
             for message in messages:
-                mail = json.loads(message["Body"])
-                mails[mail["Subject"]] = mail
+                mails.append(json.loads(message["Body"]))
                 self.sqs.delete_message(QueueUrl=self.url, ReceiptHandle=message["ReceiptHandle"])
         return mails
+
+
+def kind(mail: dict[str, Any]) -> str | None:
+    """The attribute `kind` of a message."""
+    return mail.get("MessageAttributes", {}).get("kind", {}).get("Value")
 
 
 def commands(text: str) -> dict[str, str]:
