@@ -45,7 +45,6 @@ RETRIED = {
     ("notify", "Write the notification"): {"States.ALL"},
     ("notify", "Send the event"): {"States.ALL"},
     ("notify", "Publish to the topic"): {"States.ALL"},
-    ("notify", "Publish with the owner"): {"States.ALL"},
 }
 SYNC = "states:startExecution.sync:2"
 CONTEXT = {"$$.Execution", "$$.Execution.Id", "$$.Execution.Name", "$$.Execution.RedriveCount", "$$.State.RetryCount", "$$.Map.Item.Value"}

@@ -255,6 +255,7 @@ Parameters:
     Description: >-
       The ARN of the SNS topic that gets a message when a teardown or a sweep has ended. It must be a standard topic in the region in which Ebb
       runs: a FIFO topic or a topic in another region never gets a message. If this is empty, Ebb sends only an EventBridge event.
+      A subscription can filter the messages by their attributes kind and owner.
     Default: ""
     AllowedPattern: ^$|^arn:[a-z-]+:sns:[a-z0-9-]+:[0-9]{12}:[A-Za-z0-9_-]{1,256}$
     ConstraintDescription: the ARN of a standard SNS topic, not a FIFO topic, such as arn:aws:sns:us-east-1:123456789012:ebb
@@ -269,7 +270,7 @@ Parameters:
     Type: String
     Description: >-
       The ARN of the SNS topic that gets Ebb's CloudWatch alarms. It must be a standard topic in the region in which Ebb runs. If this is empty, the
-      alarms show only in the CloudWatch console.
+      alarms show only in the CloudWatch console. An alarm has no attribute kind or owner, so a subscription that filters by one gets no alarms.
     Default: ""
     AllowedPattern: ^$|^arn:[a-z-]+:sns:[a-z0-9-]+:[0-9]{12}:[A-Za-z0-9_-]{1,256}$
     ConstraintDescription: the ARN of a standard SNS topic, not a FIFO topic, such as arn:aws:sns:us-east-1:123456789012:ebb

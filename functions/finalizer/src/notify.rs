@@ -20,7 +20,9 @@ pub(crate) async fn notify(execution_arn: &str, sweep_mails: SweepMails, deps: &
     let finished =
         finished.ok_or(RunResult::Error.because("DescribeExecution does not know yet that the execution has ended"))?;
     let invalid = RunResult::InvalidRequest.because("`execution` is not the ARN of an execution");
-    let known = Known { defaults: deps.services.defaults.clone(), ..Known::default() };
+    let is_look = is_only_a_look(&finished);
+    let is_in_mail_of_sweep = !is_look && is_in_mail_of_sweep(&finished, deps).await;
+    let known = Known { defaults: deps.services.defaults.clone(), is_in_mail_of_sweep, ..Known::default() };
     let mut notification = notification_with(&finished, &deps.app, &known).ok_or(invalid)?;
     if let Some(sender) = deps.guardrails.as_ref().and_then(|guardrails| Address::of(&finished.input, guardrails)) {
         answers::send(&deps.services, &sender, &run_id(execution_arn, finished.started_at), &Answer::ended(&finished)).await;
@@ -32,7 +34,7 @@ pub(crate) async fn notify(execution_arn: &str, sweep_mails: SweepMails, deps: &
         notification = notification_with(&finished, &deps.app, &known).unwrap_or(notification);
     }
     tracing::info!(execution = %execution_arn, outcome = %notification.detail.result, "notification written");
-    let skips_mail = is_only_a_look(&finished) || sweep_mails == SweepMails::One && is_in_mail_of_sweep(&finished, deps).await;
+    let skips_mail = is_look || sweep_mails == SweepMails::One && is_in_mail_of_sweep;
     write(&Notification { skips_mail, ..notification })
 }
 

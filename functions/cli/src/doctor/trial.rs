@@ -6,6 +6,7 @@ use std::cell::Cell;
 use aws_config::SdkConfig;
 use ebb_core::base::page::duration;
 use ebb_core::request::command::Ebb;
+use ebb_core::request::doctor_trial;
 use ebb_core::{Millis, RequestOption, RunOutput, RunResult, StackKey};
 use futures::FutureExt;
 use serde_json::{Map, Value, json};
@@ -73,6 +74,7 @@ impl<'a> Trial<'a> {
         };
         (place.bucket, place.prefix) = (Some(bucket.name.clone()), Some(prefix.clone()));
         let mut request = json!({"stack": stack, "confirm": stack, "region": region, RequestOption::PurgeEvents.field(): true});
+        request["Comment"] = doctor_trial::COMMENT.into();
         set_place(&mut request, &place);
         route.complete(&mut request, &args.place)?;
         let (key, samples) = (StackKey::new(&prefix, &stack, region), Samples::new(&stack, config));

@@ -15,12 +15,14 @@ use crate::{Execution, ExecutionArn, Millis, RunOutput, RunResult, compat};
 mod announced_stacks;
 mod announcement;
 mod calls;
+mod kind;
 mod mail;
 mod one_mail;
 mod owners;
 mod quiet_sweep;
 mod sweep;
 mod teardown;
+mod verdict;
 
 pub use announcement::{Announced, announce, announcement, announcement_within};
 pub use one_mail::SweepMails;
@@ -64,7 +66,7 @@ pub struct Notification {
     /// The subject of the mail: one line, plain ASCII.
     pub subject: String,
     pub text: String,
-    /// The message attributes of the mail, if it has some.
+    /// The message attributes of the mail: its `kind`, and its `owner` if it has one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub attributes: Option<Value>,
     /// Whether only the event is sent, because the mail of a sweep has the result.
@@ -153,6 +155,9 @@ pub struct Known {
     /// The link to the report that the keeper writes for a stopped teardown.
     #[doc(hidden)]
     pub coming_report: Option<String>,
+    /// Whether the mail of the sweep that has started a teardown has its result.
+    #[doc(hidden)]
+    pub is_in_mail_of_sweep: bool,
 }
 
 /// The same with what the app knows.
@@ -245,6 +250,8 @@ fn subject(what: &str, detail: &Detail) -> String {
     subject_line(&format!("{}: {what}", detail.app), &detail.in_short())
 }
 
+#[cfg(test)]
+mod kind_tests;
 #[cfg(test)]
 mod objecting_tests;
 #[cfg(test)]

@@ -5,8 +5,9 @@ use std::collections::BTreeSet;
 use serde_json::{Value, json};
 
 use super::announced_stacks::{self, Room};
+use super::kind::{MailKind, Occasion};
 use super::mail::filled;
-use super::{DETAIL_VERSION, MAX_SUBJECT, owners};
+use super::{DETAIL_VERSION, MAX_SUBJECT};
 use crate::base::page::{count, day_and_time};
 use crate::base::{links, text};
 use crate::request::command::{Ebb, Verb};
@@ -124,8 +125,9 @@ fn naming(room: Room, sweep: &Sweep, ebb: &Ebb, until: Millis, stacks: &[Announc
         announcement["detail"][crate::RequestOption::OnlyLeftovers] = true.into();
     }
     let all_owners: BTreeSet<&String> = stacks.iter().filter_map(|one| one.chosen.owner.as_ref()).collect();
-    if let Some(attributes) = owners::attributes(all_owners.iter().copied()) {
-        announcement["attributes"] = attributes;
+    let kind = MailKind::for_occasion(Occasion::Announcement { stacks: stacks.len() });
+    announcement["attributes"] = kind.attributes(all_owners.iter().copied());
+    if announcement["attributes"].get("owner").is_some() {
         announcement["detail"]["owners"] = json!(all_owners);
     }
     announcement

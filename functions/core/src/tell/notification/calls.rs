@@ -27,6 +27,10 @@ impl<'a> Calls<'a> {
         calls
     }
 
+    pub(super) fn is_empty(&self) -> bool {
+        self.all == 0
+    }
+
     pub(super) fn has(&self, one: &StackReport) -> bool {
         self.listed.iter().any(|left| place(left) == [&one.stack, &one.region, &one.account])
     }

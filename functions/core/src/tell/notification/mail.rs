@@ -2,8 +2,9 @@
 //! missing entries.
 
 use super::Detail;
+use super::verdict::Verdict;
 use crate::RunResult;
-use crate::base::page::{Tone, sentence};
+use crate::base::page::sentence;
 use crate::record::leftovers::Tally;
 use crate::tell::view::{ProblemGroup, ResultView};
 
@@ -20,7 +21,7 @@ pub(super) struct Mail {
 
 impl Mail {
     /// Begins with what happened and whether that needs attention, and continues with the problems, the warnings and the commands.
-    pub(super) fn new(what: &str, detail: &Detail) -> Self {
+    pub(super) fn new(what: &str, detail: &Detail, verdict: Verdict) -> Self {
         let view = &detail.view;
         // To correct a request, a person needs the names of its fields.
         let (message, step) = match detail.result {
@@ -29,7 +30,7 @@ impl Mail {
             }
             _ => (view.message.clone(), view.next_step.clone()),
         };
-        let verdict = if view.is_plan { String::new() } else { format!("{}\n", verdict(view)) };
+        let verdict = if view.is_plan { String::new() } else { format!("{}\n", verdict.words()) };
         let mut mail = Mail::beginning(format!("{what}: {}. {verdict}{message}", view.title()));
         mail.lines.extend(step.map(|step| format!("\nWhat to do: {step}")));
         let mut bytes = 0;
@@ -113,20 +114,6 @@ impl Mail {
 
     pub(super) fn end(self) -> String {
         self.lines.join("\n")
-    }
-}
-
-/// Whether the result needs attention.
-pub(super) fn verdict(view: &ResultView) -> &'static str {
-    let has_failed = view.outcome.tone() == Tone::Bad || view.problems.iter().any(|group| group.tone == Some(Tone::Bad));
-    let can_continue = view.outcome.tone() != Tone::Good && !view.commands.is_empty();
-    let has_unsaved = view.saving.iter().any(|group| group.tone != Some(Tone::Good));
-    if has_failed || has_unsaved || can_continue || view.next_step.is_some() {
-        "This needs attention."
-    } else if view.warnings.is_empty() {
-        "You have nothing to do."
-    } else {
-        "Nothing has failed, but read the warnings below."
     }
 }
 

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use serde_json::{Value, json};
 
-/// `MessageAttributes` for `Publish`. `None` without an owner, because SNS refuses an empty value.
+/// The owner's part of `MessageAttributes`. `None` without an owner, because SNS refuses an empty value.
 pub(super) fn attributes<'a>(owners: impl IntoIterator<Item = &'a String>) -> Option<Value> {
     let owners: BTreeSet<&String> = owners.into_iter().filter(|owner| !owner.trim().is_empty()).collect();
     let (data_type, value) = match owners.len() {

@@ -3,7 +3,8 @@
 use std::collections::BTreeMap;
 
 use super::calls::Calls;
-use super::mail::{Mail, filled, verdict};
+use super::mail::{Mail, filled};
+use super::verdict::Verdict;
 use crate::Refusal;
 use crate::base::page::{Tone, count};
 use crate::base::text;
@@ -18,9 +19,9 @@ pub(super) fn is_quiet(view: &ResultView) -> bool {
     !view.is_plan && view.next_step.is_none() && view.problems.iter().all(|group| group.tone != Some(Tone::Bad))
 }
 
-pub(super) fn mail(what: &str, view: &ResultView, output: &SweepOutput, calls: &Calls<'_>) -> Mail {
+pub(super) fn mail(what: &str, view: &ResultView, output: &SweepOutput, calls: &Calls<'_>, verdict: Verdict) -> Mail {
     let call = calls.verdict();
-    let mut mail = Mail::beginning(format!("The {what} {}. {}", deeds(view, output), call.as_deref().unwrap_or(verdict(view))));
+    let mut mail = Mail::beginning(format!("The {what} {}. {}", deeds(view, output), call.as_deref().unwrap_or(verdict.words())));
     calls.write(&mut mail);
     mail.warnings(view);
     // The first line counts the lists that are tidied. Their names would bury the calls.

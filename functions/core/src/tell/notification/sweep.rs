@@ -4,18 +4,21 @@ use serde::Serialize;
 use serde_json::Value;
 
 use super::calls::Calls;
+use super::kind::{MailKind, Occasion, is_serious};
 use super::mail::Mail;
+use super::verdict::Verdict;
 use super::{Detail, Finished, Known, Notification, Subject, interrupted, output, owners, quiet_sweep, request, subject};
 use crate::base::json::is_default;
+use crate::base::subject::subject_line;
 use crate::base::text;
 use crate::record::leftovers::Tally;
 use crate::request::command::Ebb;
-use crate::request::is_of_leftovers;
+use crate::request::{is_name_of_command, is_of_leftovers};
 use crate::sweep::commands::Commands;
 use crate::sweep::select::UNORDERED;
-use crate::sweep::summary::{Counts, LocationReport, SweepOutput};
-use crate::tell::view::{Length, ResultView, StackLine};
-use crate::{RunOutput, RunResult, WarningKind, run_id};
+use crate::sweep::summary::{Counts, LocationReport, StackEnd, SweepOutput, WarningGroup};
+use crate::tell::view::{Length, Outcome, ResultView, StackLine};
+use crate::{ExecutionArn, RunOutput, RunResult, WarningKind, run_id};
 
 /// The next step after a sweep that did not finish.
 const START_AGAIN: &str = "wait until its teardowns have ended, then start the sweep again with the same input";
@@ -119,14 +122,51 @@ pub(super) fn notification(finished: &Finished, ebb: &Ebb, input: &Value, known:
         output.stacks.retain(|stack| !stack.is_unchanged || stack.has_only_ended_entries);
     }
     let view = ResultView::of_sweep(&output, request(input), commands.as_ref(), Length::Mail);
+    let gone = already_gone(&output);
+    output.counts.deleted = output.counts.deleted.saturating_sub(gone);
+    let has_deleted = output.counts.deleted > 0 && !output.dry_run;
+    let verdict = if calls.is_empty() { Verdict::from_view(&view) } else { Verdict::NeedsAttention };
+    let kind = MailKind::for_occasion(Occasion::End {
+        verdict,
+        has_serious_warning: has_serious_warning(&output),
+        has_swept: has_deleted && !is_started_by_command(finished, request(input)),
+    });
+    let subject = if gone > 0 && !has_deleted && !view.is_plan && verdict != Verdict::NeedsAttention {
+        subject_line(&format!("{}: {what}", detail.app), Outcome::NothingToDelete.words(false))
+    } else {
+        subject(&what, &detail)
+    };
     Notification {
         detail_type: "Ebb Sweep Ended",
-        subject: subject(&what, &detail),
-        text: mail(&what, &Detail { view, ..detail.clone() }, &output, &calls),
+        subject,
+        text: mail(&what, &Detail { view, ..detail.clone() }, &output, &calls, verdict),
         detail,
-        attributes: owners::attributes(output.owners.iter().chain(&known.owners)),
+        attributes: Some(kind.attributes(output.owners.iter().chain(&known.owners))),
         skips_mail: false,
     }
+}
+
+/// How many stacks the sweep counts as deleted although it has found them gone, for example because another sweep came first. A stack
+/// for which the output has no room is not among them, because the sweep may have deleted it.
+fn already_gone(output: &SweepOutput) -> usize {
+    let gone = [StackEnd::Teardown(RunResult::NothingToDo), StackEnd::Teardown(RunResult::StackNotFound)];
+    output.stacks.iter().filter(|stack| gone.contains(&stack.result)).count()
+}
+
+/// Only the name that `ebb` gives an execution rules a schedule out. A schedule that is made in Scheduler or in the parameters need
+/// not leave a trace in its input, and it can have the copied input of a person's sweep.
+fn is_started_by_command(finished: &Finished, request: &Value) -> bool {
+    let Some(arn) = ExecutionArn::parse(&finished.execution) else { return false };
+    request["name"].as_str().is_some_and(|sweep| is_name_of_command(arn.name, sweep))
+}
+
+fn has_serious_warning(output: &SweepOutput) -> bool {
+    if output.warning_groups.is_empty() {
+        // An older installation does not say what its warnings are about.
+        return !output.warnings.is_empty() || output.more.contains_key("warnings");
+    }
+    let is_cut = output.more.contains_key(WarningGroup::MORE_VITAL) || output.more.contains_key(WarningGroup::MORE_OTHERS);
+    is_cut || output.warning_groups.iter().any(|group| is_serious(group.kind))
 }
 
 /// Retained names need no attention, so the mail has the way back in place of their warnings. The order within a cycle matters
@@ -144,16 +184,16 @@ fn drop_notes(output: &mut SweepOutput) {
     output.more.remove("warnings");
 }
 
-fn mail(what: &str, detail: &Detail, output: &SweepOutput, calls: &Calls<'_>) -> String {
+fn mail(what: &str, detail: &Detail, output: &SweepOutput, calls: &Calls<'_>, verdict: Verdict) -> String {
     let more = |name: &str| output.more.get(name).copied().unwrap_or(0);
     let (unread, read): (Vec<&LocationReport>, Vec<&LocationReport>) =
         output.locations.iter().partition(|location| location.error.is_some());
     let is_quiet = quiet_sweep::is_quiet(&detail.view);
     let mut mail;
     if is_quiet {
-        mail = quiet_sweep::mail(what, &detail.view, output, calls);
+        mail = quiet_sweep::mail(what, &detail.view, output, calls, verdict);
     } else {
-        mail = Mail::new(what, detail);
+        mail = Mail::new(what, detail, verdict);
         calls.write(&mut mail);
         mail.list("Stacks", &detail.view.stacks, output.stacks.len() + more("stacks"), stack_line);
         mail.still_in_aws("", &output.still_in_aws);

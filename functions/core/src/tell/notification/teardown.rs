@@ -3,21 +3,25 @@
 use serde::Serialize;
 use serde_json::Value;
 
+use super::kind::{MailKind, Occasion, is_serious};
 use super::mail::Mail;
-use super::{Detail, Finished, Known, Notification, Subject, interrupted, output, owners, request, subject};
+use super::verdict::Verdict;
+use super::{Detail, Finished, Known, Notification, Subject, interrupted, output, request, subject};
 use crate::base::fit::More;
 use crate::base::json::is_default;
+use crate::base::warning::with_kinds;
 use crate::record::Counts;
 use crate::record::leftovers::Tally;
 use crate::request::command::Ebb;
-use crate::request::is_of_leftovers;
 use crate::request::saving::Saving;
+use crate::request::{NameInSweep, caller, doctor_trial, is_of_leftovers};
 use crate::teardown::beside_locks;
 use crate::teardown::commands::for_others;
 use crate::teardown::output::LeftResource;
-use crate::tell::view::{ResultView, gist};
+use crate::tell::view::{Outcome, ResultView, gist};
 use crate::{
-    ReportFiles, Request, RunOutput, RunResult, WarningKind, account_of_role, is_account, is_region, is_stack_name, run_id,
+    ExecutionArn, ReportFiles, Request, RunOutput, RunResult, WarningKind, account_of_role, is_account, is_region, is_stack_name,
+    run_id,
 };
 
 /// The members that only the event of a teardown has.
@@ -100,7 +104,6 @@ pub(super) fn notification(finished: &Finished, ebb: &Ebb, input: &Value, known:
         _ => "a request that names no stack".to_owned(),
     };
     let report = output.report.as_ref().and_then(|report| report.url.clone());
-    let attributes = owners::attributes(&output.owner);
     let left = output.still_in_aws.clone();
     // Retained names need no attention, so the mail has the way back in place of their warning.
     let mut in_mail = view.clone();
@@ -108,16 +111,40 @@ pub(super) fn notification(finished: &Finished, ebb: &Ebb, input: &Value, known:
     if let Some(n) = of_names.filter(|n| view.way_back.is_some() && *n < output.warnings.len().min(view.warnings.len())) {
         in_mail.warnings.remove(n);
     }
-    in_mail.warnings.extend(beside_locks::warning(request(input), &output));
+    let of_locks = beside_locks::warning(request(input), &output);
+    let has_serious_warning = of_locks.is_some() || has_serious_warning(&output);
+    in_mail.warnings.extend(of_locks);
+    let verdict = verdict(&in_mail, request(input));
+    let has_deleted = !view.is_plan && matches!(view.outcome, Outcome::Deleted | Outcome::LeftoversDeleted);
+    // The mail of a sweep tells of its deletes, unless the sweep was stopped or has crashed.
+    let has_swept = has_deleted && !known.is_in_mail_of_sweep && may_be_in_scheduled_sweep(finished, request(input));
+    let kind = MailKind::for_occasion(Occasion::End { verdict, has_serious_warning, has_swept });
+    let attributes = Some(kind.attributes(&output.owner));
     let detail = Detail::new(finished, &ebb.name, output, report, Subject::Teardown(detail), view);
     Notification {
         detail_type: "Ebb Teardown Ended",
         subject: subject(&what, &detail),
-        text: mail(&what, &Detail { view: in_mail, ..detail.clone() }, &left, known),
+        text: mail(&what, &Detail { view: in_mail, ..detail.clone() }, &left, known, verdict),
         detail,
         attributes,
         skips_mail: false,
     }
+}
+
+fn verdict(view: &ResultView, request: &Value) -> Verdict {
+    let verdict = Verdict::from_view(view);
+    if verdict != Verdict::NeedsAttention && doctor_trial::is_trial(request) { Verdict::Trial } else { verdict }
+}
+
+fn has_serious_warning(output: &RunOutput) -> bool {
+    let mut warnings = with_kinds(&output.warnings, &output.kinds_of_warnings);
+    output.more.contains_key("warnings") || warnings.any(|(kind, _)| is_serious(kind))
+}
+
+/// A sweep passes its caller on to its teardowns only if the command has started it.
+fn may_be_in_scheduled_sweep(finished: &Finished, request: &Value) -> bool {
+    let is_in_sweep = ExecutionArn::parse(&finished.execution).is_some_and(|arn| NameInSweep::parse(arn.name).is_some());
+    is_in_sweep && request["Comment"].as_str().and_then(caller::in_comment).is_none()
 }
 
 /// How a teardown ended, also if its execution has no output.
@@ -135,8 +162,8 @@ fn repeatable(finished: &Finished, ebb: &Ebb, input: &Value, output: &RunOutput)
     }
 }
 
-fn mail(what: &str, detail: &Detail, left: &Tally, known: &Known) -> String {
-    let mut mail = Mail::new(what, detail);
+fn mail(what: &str, detail: &Detail, left: &Tally, known: &Known, verdict: Verdict) -> String {
+    let mut mail = Mail::new(what, detail, verdict);
     if let Subject::Teardown(teardown) = &detail.subject {
         mail.gap();
         mail.still_in_aws("", left);
