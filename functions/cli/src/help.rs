@@ -16,7 +16,7 @@ const fn page(command: &'static str, flags: &'static [&'static str], examples: [
 }
 
 const PAGES: &[Page] = &[
-    page("", &[], ["destroy Preview-42", "sweep 'Preview-*' --older-than 3d --dry-run"]),
+    page("", &[], ["destroy Preview-42", "sweep 'Demo-*' --older-than 3d --dry-run"]),
     page("list", &["account", "stack-region", "json", "verbose"], ["list 'Preview-*'", "list ana --account 210987654321"]),
     page(
         "plan",
@@ -45,18 +45,14 @@ const PAGES: &[Page] = &[
     page(
         "sweep",
         &["dry-run", "yes", "older-than", "lifetime-tag", "tag", "exclude", "delete-data", "account"],
-        ["sweep 'Preview-*' --older-than 3d --dry-run", "sweep --lifetime-tag ttl --exclude 'Demo*'"],
+        ["sweep 'Demo-*' --older-than 3d --dry-run", "sweep --lifetime-tag ttl --exclude 'Shop*'"],
     ),
-    page(
-        "schedule",
-        &[],
-        ["schedule add previews 'Preview-*' --older-than 3d --when 'rate(1 day)'", "schedule disable previews"],
-    ),
+    page("schedule", &[], ["schedule add demos 'Demo-*' --older-than 3d --when 'rate(1 day)'", "schedule disable demos"]),
     page(
         "schedule add",
         &["when", "timezone", "replace", "older-than", "exclude", "notice-hours"],
         [
-            "schedule add previews 'Preview-*' --older-than 3d --when 'rate(1 day)'",
+            "schedule add demos 'Demo-*' --older-than 3d --when 'rate(1 day)'",
             "schedule add due --lifetime-tag ttl --when 'cron(0 22 * * ? *)' --dry-run",
         ],
     ),

@@ -64,7 +64,7 @@ pub(super) async fn dismiss(app: &App, stack: &str) -> Result<(), Failure> {
     }
 }
 
-/// Chooses the lists as the guide's schedule does with `--total-limit`, which a team with so many due lists needs.
+/// Chooses the lists as the guide's schedule `tidy` does with `--total-limit`, which a team with so many due lists needs.
 pub(super) async fn tidy(app: &App, expected: usize) -> Result<(), Failure> {
     app.executes(&Tidy::limited(app).input());
     let (planner, arn) = (app.planner(), "arn:aws:states:us-east-1:123456789012:execution:ebb-sweep:tidy");
@@ -75,7 +75,7 @@ pub(super) async fn tidy(app: &App, expected: usize) -> Result<(), Failure> {
     if is_as_expected { Ok(()) } else { Err(failure(&format!("the sweep has chosen otherwise: {selected:?}"))) }
 }
 
-/// The guide's schedule.
+/// The guide's schedule `tidy`, but for every night.
 #[derive(Clone, Copy, Default)]
 struct Tidy {
     total_limit: Option<usize>,
