@@ -1,4 +1,4 @@
-"""Lets a real cdkd deploy the apps of `apps.js`, `ordinary` and `reference`, and play the `histories` on the emulator, and Ebb tear the stacks down.
+"""Lets a real cdkd deploy the apps of `apps.js` and of the folders here, and play the `histories` on the emulator, and Ebb tear the stacks down.
 
     CDKD=<command> SEED=<that of the first random history> python tests/interop [app or history…]
 
@@ -30,6 +30,7 @@ from interop.histories import choice  # noqa: E402
 from interop.histories.play import Play  # noqa: E402
 from interop.histories.preview import Preview  # noqa: E402
 from interop.lives import Lives  # noqa: E402
+from interop.month.play import MONTH, play_month  # noqa: E402
 from interop.ordinary.coming_back import COMING_BACK, come_back  # noqa: E402
 from interop.ordinary.guide import GUIDE, follow_guide  # noqa: E402
 from interop.ordinary.nights import ORDINARY, Nights  # noqa: E402
@@ -40,7 +41,7 @@ from interop.tidy import TIDY, Tidy  # noqa: E402
 from mails import Mailbox  # noqa: E402
 
 OF_APPS_JS = [*APPS, TIDY]
-ALL_APPS = [*OF_APPS_JS, GUIDE, ORDINARY, COMING_BACK, CONSTRUCT, REFERENCE, BY_AGE]
+ALL_APPS = [*OF_APPS_JS, GUIDE, ORDINARY, COMING_BACK, CONSTRUCT, REFERENCE, MONTH, BY_AGE]
 
 
 def main(chosen: list[str], folder: Path) -> int:
@@ -84,6 +85,8 @@ def main(chosen: list[str], folder: Path) -> int:
                     done = install_both_ways(cdkd, folder)
                 elif name == REFERENCE:
                     done = record(cdkd)
+                elif name == MONTH:
+                    done = play_month(cdkd)
                 elif name == BY_AGE:
                     done = play_by_age(cdkd)
                 elif name == ORDINARY:

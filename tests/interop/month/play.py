@@ -1,0 +1,166 @@
+"""Plays the month of `story` with the real cdkd, the GitHub Action and the manual's set-up. It ends at the first broken promise."""
+
+from __future__ import annotations
+
+from collections import Counter
+from concurrent.futures import ThreadPoolExecutor
+from datetime import UTC, datetime, time, timedelta
+
+from emulator import until
+from emulator.clock import Clock
+from github_api import GitHub
+from github_workflow import Job, run_job
+
+from ..cdkd import Cdkd
+from ..deployment import require
+from ..ordinary.team import Team
+from . import story
+from .days import Days, Sweep, installed
+from .deployed import Deployed
+from .inbox import Inbox
+from .manual import BACKSTOP, TIDY, Manual, time_of_nightly_job
+from .promises import Watched
+from .shop import Preview, Shop
+from .story import Close, Keep, Night, Push
+
+MONTH = "month"
+_TOO_MANY_MAILS = 10
+# No other mail may arrive, because it would ask a person to act.
+_HARMLESS = {"notice", "swept"}
+
+
+def play_month(cdkd: Cdkd) -> str:
+    """Returns what was done."""
+    manual = Manual()
+    with installed(cdkd, manual.set_up_mails) as (team, clock), GitHub(clock.now) as github:
+        return _Month(manual, team, clock, github).run()
+
+
+class _Month:
+    def __init__(self, manual: Manual, team: Team, clock: Clock, github: GitHub) -> None:
+        self._manual, self._team, self._clock, self._github = manual, team, clock, github
+        self._days = Days(team.app, clock, self._after_sweep)
+        self._inbox = Inbox(team.app, manual.mailboxes)
+        pushes = [event.preview for event in story.EVENTS.values() if isinstance(event, Push)]
+        pushes += [night.reopens[0] for night in story.NIGHTS.values() if night.reopens]
+        self._shop = Shop(team.account, team.cdkd, Counter(pushes))
+        self._watched: dict[Preview, Watched] = {}
+        self._jobs = 0
+
+    def run(self) -> str:
+        today = self._clock.now().date()
+        monday = datetime.combine(today + timedelta(days=7 - today.weekday()), time(), UTC)
+        self._days.pass_until(monday + story.FIRST_DAY)
+        for command in self._manual.schedules.values():
+            self._team.paste(f"{command} --yes")
+        days = [timedelta(days=number) for number in range(story.FIRST_DAY.days, story.END.days + 1)]
+        nightly = time_of_nightly_job()
+        nights = [(datetime.combine(monday + day, nightly), story.NIGHTS.get(day, Night())) for day in days]
+        events = [(monday + offset, event) for offset, event in story.EVENTS.items()]
+        for moment, event in sorted([*nights, *events], key=lambda one: one[0]):
+            self._days.pass_until(moment)
+            self._play(event)
+            self._judge()
+        self._days.pass_until(monday + story.END)
+        return f"in {len(days)} days with {self._jobs} jobs, {self._judge_end()}"
+
+    def _play(self, event: story.Event | Night) -> None:
+        match event:
+            case Push(preview, skipped):
+                self._push(preview, skipped)
+            case Close(preview, is_missed):
+                self._close(preview, is_missed)
+            case Keep(preview, days):
+                self._team.paste(f"ebb keep '{preview.name}-*' --for {days}d")
+                self._watched[preview].kept_until = self._clock.now() + timedelta(days=days)
+            case Night(is_github_down=True):
+                self._night_without_github()
+            case Night(reopens=(first, second)):
+                self._require_good(self._night_that_reopens(first, second), *self._watched)
+            case Night():
+                self._require_good(self._job("schedule"), *self._watched)
+
+    def _push(self, preview: Preview, skipped: tuple[str, ...] = ()) -> None:
+        is_first = preview not in self._watched
+        if is_first and preview.has_pull_request:
+            self._github.open(preview.number)
+        self._shop.push(preview, skipped)
+        if is_first:
+            self._watched[preview] = Watched(preview.name, Deployed(self._team.account, preview.name), self._clock.now())
+        self._watched[preview].pushed = self._clock.now()
+
+    def _close(self, preview: Preview, is_missed: bool) -> None:
+        self._github.close(preview.number)
+        self._watched[preview].is_closed = True
+        if not is_missed:
+            self._require_good(self._job("pull_request", preview.number), preview)
+
+    def _night_without_github(self) -> None:
+        self._github.is_down = True
+        job = self._job("schedule")
+        self._github.is_down = False
+        require(job.code != 0, "the job must fail if GitHub does not answer", job.log)
+
+    def _night_that_reopens(self, first: Preview, second: Preview) -> Job:
+        """The request that starts the first sweep waits in the emulator meanwhile, so the job acts on an answer that is out of date."""
+        emulator, sweeps = self._team.app.emulator, self._team.app.outputs["SweepStateMachineArn"]
+        with ThreadPoolExecutor(1) as runner, emulator.hold(service="stepfunctions", action="StartExecution", agent="cli", match=sweeps) as start:
+            job = runner.submit(self._job, "schedule")
+            until(lambda: start.calls() or job.done())
+            require(f'"{first.name}"' in "".join(call["parameters"]["input"] for call in start.calls()),
+                    f"the job must begin with {first.name}", job.result().log if job.done() else start.calls())
+            for preview in (first, second):
+                self._github.reopen(preview.number)
+                self._watched[preview].is_closed = False
+            self._push(first)
+        return job.result()
+
+    def _job(self, event: str, number: int | str | None = None) -> Job:
+        self._jobs += 1
+        folder = self._team.cdkd.folder / f"job-{self._jobs}"
+        folder.mkdir()
+        job = run_job(self._team.app, folder, self._github, event, number, variables=self._clock.variables)
+        self._team.app.wait_for_keepers()
+        return job
+
+    def _require_good(self, job: Job, *previews: Preview) -> None:
+        """`previews` are those for which the job has run."""
+        require(job.code == 0, "the job must be green", job.log + job.summary)
+        for preview in previews:
+            self._watched[preview].note_good_job(self._clock.now())
+
+    def _after_sweep(self, sweep: Sweep) -> None:
+        """Only a job may delete the preview of a pull request, whatever age the manual gives its backstop."""
+        for preview, one in self._watched.items():
+            if sweep.schedule == TIDY:
+                one.note_tidy(sweep.started, self._manual.age(TIDY))
+            elif sweep.schedule == BACKSTOP and not preview.has_pull_request and one.is_due(sweep.started, self._manual.age(BACKSTOP)):
+                self._require_announced(one)
+                one.deleted = self._clock.now()
+        self._judge()
+
+    def _require_announced(self, one: Watched) -> None:
+        latest = self._clock.now() - self._manual.notice(BACKSTOP)
+        notices = [mail for mail in self._inbox.mails() if mail.kind == "notice" and mail.sent <= latest]
+        for stack in one.deployed.stacks:
+            require(any(stack in mail.text for mail in notices), f"a mail must have announced {stack} in time", self._inbox.mails())
+
+    def _judge(self) -> None:
+        for one in self._watched.values():
+            one.judge()
+        asking = [mail for mail in self._inbox.mails() if mail.kind not in _HARMLESS]
+        require(not asking, "no mail may need a person", asking)
+
+    def _judge_end(self) -> str:
+        self._judge()
+        whole = {preview for preview, one in self._watched.items() if not one.deleted}
+        still_open = {preview for preview, one in self._watched.items() if preview.has_pull_request and not one.is_closed}
+        require(whole == still_open, "only the previews of open pull requests may be left", whole ^ still_open)
+        tidied = sum(one.is_tidied for one in self._watched.values())
+        require(tidied, "the month must be long enough for tidy", self._manual.schedules[TIDY])
+        kinds = Counter(mail.kind for mail in self._inbox.mails())
+        require(kinds.keys() == _HARMLESS and kinds.total() < _TOO_MANY_MAILS,
+                f"people must hear of notices and sweeps, in fewer than {_TOO_MANY_MAILS} mails", [mail.subject for mail in self._inbox.mails()])
+        mails = ", ".join(f"{count} {kind}" for kind, count in sorted(kinds.items()))
+        return (f"no open pull request has lost anything, {len(self._watched) - len(whole)} previews went on time, "
+                f"{tidied} of them have left nothing, and people got {kinds.total()} mails ({mails})")
