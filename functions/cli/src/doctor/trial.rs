@@ -6,7 +6,6 @@ use std::cell::Cell;
 use aws_config::SdkConfig;
 use ebb_core::base::page::duration;
 use ebb_core::request::command::Ebb;
-use ebb_core::request::doctor_trial;
 use ebb_core::{Millis, RequestOption, RunOutput, RunResult, StackKey};
 use futures::FutureExt;
 use serde_json::{Map, Value, json};
@@ -25,6 +24,7 @@ use crate::{aws, clock};
 const DISAPPEARS: Millis = 75_000;
 const CHECK: &str = "teardown";
 
+/// The installation knows the trial by these 12 digits and by `purgeEvents`, and lets its mail pass a filter.
 pub(super) fn new_name(prefix: &str) -> String {
     format!("{prefix}-{:012x}", fastrand::u64(..1 << 48))
 }
@@ -74,7 +74,6 @@ impl<'a> Trial<'a> {
         };
         (place.bucket, place.prefix) = (Some(bucket.name.clone()), Some(prefix.clone()));
         let mut request = json!({"stack": stack, "confirm": stack, "region": region, RequestOption::PurgeEvents.field(): true});
-        request["Comment"] = doctor_trial::COMMENT.into();
         set_place(&mut request, &place);
         route.complete(&mut request, &args.place)?;
         let (key, samples) = (StackKey::new(&prefix, &stack, region), Samples::new(&stack, config));

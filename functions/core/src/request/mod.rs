@@ -5,8 +5,6 @@ pub(crate) mod by_age;
 #[doc(hidden)]
 pub mod caller;
 pub mod command;
-#[doc(hidden)]
-pub mod doctor_trial;
 mod execution_name;
 mod force_unlock;
 pub(crate) mod input;

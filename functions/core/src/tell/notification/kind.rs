@@ -24,6 +24,8 @@ pub(super) enum Occasion {
     Announcement {
         stacks: usize,
     },
+    /// The trial of `ebb doctor` has ended, and a person waits for its mail.
+    Trial,
     End {
         verdict: Verdict,
         /// Whether one of its warnings [is serious](is_serious), or is missing for lack of room.
@@ -38,7 +40,8 @@ impl MailKind {
         match occasion {
             Occasion::Announcement { stacks: 0 } => MailKind::Routine,
             Occasion::Announcement { .. } => MailKind::Notice,
-            Occasion::End { verdict: Verdict::NeedsAttention | Verdict::Trial, .. }
+            Occasion::Trial
+            | Occasion::End { verdict: Verdict::NeedsAttention, .. }
             | Occasion::End { verdict: Verdict::HasWarnings, has_serious_warning: true, .. } => MailKind::Attention,
             Occasion::End { has_swept: true, .. } => MailKind::Swept,
             Occasion::End { .. } => MailKind::Routine,

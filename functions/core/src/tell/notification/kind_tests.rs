@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 
 use super::*;
-use crate::request::{caller, doctor_trial, name_of_command};
+use crate::request::{caller, name_of_command};
 use crate::sweep::{Sweep, SweepRequest};
 use crate::teardown::output::Plan;
 
@@ -224,17 +224,18 @@ fn a_teardown_of_a_scheduled_sweep_is_swept_only_if_no_summary_has_it() {
 
 #[test]
 fn the_trial_of_the_doctor_passes_the_filter() {
-    let mut trial = json!({"stack": "Sandbox-0123456789ab", "Comment": doctor_trial::COMMENT});
-    caller::add_to(&mut trial, "ana");
+    let trial = json!({"stack": "Sandbox-0123456789ab", "purgeEvents": true});
     let by_event = json!({"requestedBy": "210987654321", "request": trial});
     for (input, expected) in [
         (trial, "attention"),
         (by_event, "attention"),
-        (json!({"stack": "EbbDoctor-0123456789ab"}), "attention"),
-        (json!({"stack": "EbbDoctor-0123456789ab", "dryRun": true}), "routine"),
+        (json!({"stack": "EbbDoctor-0123456789ab", "purgeEvents": true, "dryRun": true}), "routine"),
+        (json!({"stack": "Shop-pr-42", "purgeEvents": true}), "routine"),
         (json!({"stack": "Sandbox-0123456789ab"}), "routine"),
     ] {
-        assert_eq!(kind(&ended("teardown", UNNAMED, &input, &json!({"result": "NothingToDo"}))), expected, "{input}");
+        let finished = ended("teardown", UNNAMED, &input, &json!({"result": "NothingToDo"}));
+        let attributes = notification(&finished, "ebb").unwrap().attributes.unwrap();
+        assert_eq!(attributes["kind"]["StringValue"], expected, "{input}");
     }
 }
 

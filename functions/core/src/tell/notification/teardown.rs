@@ -14,14 +14,14 @@ use crate::record::Counts;
 use crate::record::leftovers::Tally;
 use crate::request::command::Ebb;
 use crate::request::saving::Saving;
-use crate::request::{NameInSweep, caller, doctor_trial, is_of_leftovers};
+use crate::request::{NameInSweep, caller, is_of_leftovers};
 use crate::teardown::beside_locks;
 use crate::teardown::commands::for_others;
 use crate::teardown::output::LeftResource;
 use crate::tell::view::{Outcome, ResultView, gist};
 use crate::{
-    ExecutionArn, ReportFiles, Request, RunOutput, RunResult, WarningKind, account_of_role, is_account, is_region, is_stack_name,
-    run_id,
+    ExecutionArn, ReportFiles, Request, RequestOption, RunOutput, RunResult, WarningKind, account_of_role, is_account, is_region,
+    is_stack_name, run_id,
 };
 
 /// The members that only the event of a teardown has.
@@ -114,11 +114,13 @@ pub(super) fn notification(finished: &Finished, ebb: &Ebb, input: &Value, known:
     let of_locks = beside_locks::warning(request(input), &output);
     let has_serious_warning = of_locks.is_some() || has_serious_warning(&output);
     in_mail.warnings.extend(of_locks);
-    let verdict = verdict(&in_mail, request(input));
+    let verdict = Verdict::from_view(&in_mail);
     let has_deleted = !view.is_plan && matches!(view.outcome, Outcome::Deleted | Outcome::LeftoversDeleted);
     // The mail of a sweep tells of its deletes, unless the sweep was stopped or has crashed.
     let has_swept = has_deleted && !known.is_in_mail_of_sweep && may_be_in_scheduled_sweep(finished, request(input));
-    let kind = MailKind::for_occasion(Occasion::End { verdict, has_serious_warning, has_swept });
+    let occasion =
+        if is_trial(request(input)) { Occasion::Trial } else { Occasion::End { verdict, has_serious_warning, has_swept } };
+    let kind = MailKind::for_occasion(occasion);
     let attributes = Some(kind.attributes(&output.owner));
     let detail = Detail::new(finished, &ebb.name, output, report, Subject::Teardown(detail), view);
     Notification {
@@ -131,9 +133,13 @@ pub(super) fn notification(finished: &Finished, ebb: &Ebb, input: &Value, known:
     }
 }
 
-fn verdict(view: &ResultView, request: &Value) -> Verdict {
-    let verdict = Verdict::from_view(view);
-    if verdict != Verdict::NeedsAttention && doctor_trial::is_trial(request) { Verdict::Trial } else { verdict }
+/// Every version of `ebb doctor` ends the name of its stack with 12 random digits, and purges its events. If a person's request
+/// looks the same, that only costs a mail.
+fn is_trial(request: &Value) -> bool {
+    let stack = request["stack"].as_str().unwrap_or_default();
+    let digits = stack.rsplit('-').next().unwrap_or_default();
+    let has_digits = digits.len() == 12 && digits.bytes().all(|digit| digit.is_ascii_hexdigit());
+    has_digits && request[RequestOption::PurgeEvents] == true && request["dryRun"] != true
 }
 
 fn has_serious_warning(output: &RunOutput) -> bool {

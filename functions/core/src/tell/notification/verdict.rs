@@ -6,8 +6,6 @@ use crate::tell::view::ResultView;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Verdict {
     NeedsAttention,
-    /// The trial of `ebb doctor` has succeeded, and a person waits for its mail.
-    Trial,
     HasWarnings,
     NothingToDo,
 }
@@ -31,7 +29,6 @@ impl Verdict {
     pub(super) fn words(self) -> &'static str {
         match self {
             Verdict::NeedsAttention => "This needs attention.",
-            Verdict::Trial => "With this mail, `ebb doctor` tests that Ebb can reach you.",
             Verdict::HasWarnings => "Nothing has failed, but read the warnings below.",
             Verdict::NothingToDo => "You have nothing to do.",
         }
