@@ -6,6 +6,8 @@ mod drive;
 mod foreign;
 mod tree;
 
+#[doc(hidden)]
+pub use activity::is_active;
 use drive::drive;
 use ebb_core::base::text;
 use ebb_core::lock::{

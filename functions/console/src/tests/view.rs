@@ -289,3 +289,18 @@ async fn the_list_has_the_lock_of_a_first_deployment_that_has_written_nothing_el
     assert_eq!([&other["stack"], &other["region"], &other["lock"]["owner"]], ["New", "us-east-1", "runner@ci:1"]);
     assert_eq!(reply["answer"]["stacks"][0]["status"][0]["is"], "locked");
 }
+
+#[tokio::test(start_paused = true)]
+async fn an_expired_lock_counts_while_its_holder_waits_for_a_resource() {
+    const MINUTE: u64 = 60_000;
+    for (started_at, is_locked) in [(T - 35 * MINUTE, true), (T - DAY, false)] {
+        let fixture = Fixture::new();
+        let lock = json!({"owner": "runner@ci:1", "timestamp": started_at, "expiresAt": started_at + 30 * MINUTE, "operation": "deploy"});
+        fixture.put("cdkd/New/us-east-1/lock.json", &lock);
+        let event =
+            json!({"timestamp": ebb_core::base::text::iso(started_at), "eventType": "RESOURCE_STARTED", "logicalId": "Db"});
+        fixture.put("cdkd/New/us-east-1/deployments/20260815T093012123Z-1a2b3c4d.jsonl", &event);
+        let reply = query::handle(json!({"question": "stacks", "place": {}}), &Installation::default(), &fixture.deps).await;
+        assert_eq!(reply["answer"]["otherLocks"][0]["stack"] == "New", is_locked, "{reply}");
+    }
+}

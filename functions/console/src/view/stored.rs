@@ -9,8 +9,9 @@ use ebb_core::sweep::{Select, Tree};
 use ebb_core::tell::client::HeldLock;
 use ebb_core::{ListedObject, Object, StateSummary, root_of};
 use ebb_store::index::trees_of;
+use ebb_store::lock::is_active;
 use ebb_store::stack_history::RunFiles;
-use ebb_store::{Content, IndexedState, keys_under, listed_under};
+use ebb_store::{Content, IndexedState, at_once, keys_under, listed_under};
 
 use super::own_resources;
 use crate::prelude::*;
@@ -26,7 +27,7 @@ pub(super) struct Stored {
     /// All objects under the prefix.
     pub(super) objects: Vec<ListedObject>,
     protections: BTreeMap<StackRef, Protection>,
-    /// Without the expired ones, but also those whose stack has no state.
+    /// Those that would refuse a teardown, also if their stack has no state.
     locks: BTreeMap<StackRef, HeldLock>,
     /// Those that have not expired. `None` for an object that cannot be read, which keeps its stack, too.
     keeps: BTreeMap<StackRef, Option<Kept>>,
@@ -55,7 +56,7 @@ impl Stored {
             without_state: states.iter().filter_map(without_state).collect(),
             protections,
             trees: trees_of(states, None, deps.guardrails.schemas),
-            locks: held_locks(&locks, &site.prefix, now),
+            locks: held_locks(&locks, site, deps).await,
             keeps: BTreeMap::new(),
             runs,
             objects,
@@ -129,15 +130,26 @@ async fn read_all(site: &Site, keys: Vec<String>) -> Result<BTreeMap<String, Obj
     Ok(try_at_once(reads).await?.into_iter().flatten().collect())
 }
 
-/// A lock lies where the state of its stack is, or will be.
-fn held_locks(objects: &BTreeMap<String, Object>, prefix: &str, now: Millis) -> BTreeMap<StackRef, HeldLock> {
+/// The locks that would refuse a teardown. A lock lies where the state of its stack is, or will be.
+async fn held_locks(objects: &BTreeMap<String, Object>, site: &Site, deps: &Deps) -> BTreeMap<StackRef, HeldLock> {
+    let clock = &*deps.services.clock;
     let mut held = BTreeMap::new();
+    let mut expired = Vec::new();
     for (key, object) in objects {
-        let lock = HeldLock::of(object, now);
-        if let Some(folder) = key.strip_suffix("lock.json")
-            && let Some(StateKey::Regional(stack)) = parse_state_key(prefix, &format!("{folder}state.json"))
-            && !lock.is_expired
-        {
+        let Some(folder) = key.strip_suffix("lock.json") else { continue };
+        let Some(StateKey::Regional(stack)) = parse_state_key(&site.prefix, &format!("{folder}state.json")) else { continue };
+        let lock = HeldLock::of(object, clock.now());
+        if lock.is_expired {
+            expired.push((stack, lock, folder));
+        } else {
+            held.insert(stack, lock);
+        }
+    }
+    // cdkd does not renew its lock while it waits for a slow resource. If Ebb cannot tell whether it still works, the lock counts.
+    let reads: Vec<_> = expired.iter().map(|(_, _, folder)| is_active(&*site.bucket, clock, folder)).collect();
+    let answers = at_once(reads).await;
+    for ((stack, lock, _), still_works) in expired.into_iter().zip(answers) {
+        if still_works.unwrap_or(true) {
             held.insert(stack, lock);
         }
     }

@@ -19,7 +19,7 @@ const LONGEST_WAIT: Millis = 60 * 60_000;
 const JUST_WRITTEN: Millis = 5 * 60_000;
 
 /// Whether the holder of the lock in the folder `{prefix}/{stack}/{region}/` still works.
-pub(super) async fn is_active(bucket: &dyn Bucket, clock: &dyn Clock, folder: &str) -> Result<bool, BucketError> {
+pub async fn is_active(bucket: &dyn Bucket, clock: &dyn Clock, folder: &str) -> Result<bool, BucketError> {
     let (stack, region) = folder.trim_end_matches('/').rsplit_once('/').unwrap_or_default();
     // While cdkd deploys a nested stack, it writes only the files of that stack.
     let mut keys = keys_under(bucket, &nesting::start_of_nested(stack)).await?;

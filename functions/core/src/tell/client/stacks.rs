@@ -29,7 +29,7 @@ pub struct Stacks {
     pub other_locks: Vec<OtherLock>,
 }
 
-/// A lock that has not expired, of a stack without an entry of its own. For example, a first deployment takes its lock before it
+/// A lock that is held, of a stack without an entry of its own. For example, a first deployment takes its lock before it
 /// writes a state or any event.
 #[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
