@@ -21,12 +21,13 @@ const cases = [
   { name: "pull_request", event: closed(420, repository), runs: "true", group: "preview-420" },
   { name: "pull_request", event: closed(42, "ana/shop"), runs: "false", group: "preview-42" },
   { name: "pull_request", event: closed(42, null), runs: "false", group: "preview-42" },
+  { name: "pull_request", event: closed(42, repository), actor: "dependabot[bot]", runs: "false", group: "preview-42" },
   { name: "pull_request_target", event: closed(42, "ana/shop"), runs: "true", group: "preview-42" },
   { name: "schedule", event: { schedule: workflow.on.schedule[0].cron }, runs: "true", group: "preview-all" },
   { name: "workflow_dispatch", event: { ref: "refs/heads/main", inputs: null }, runs: "true", group: "preview-all" },
 ];
-for (const { name, event, runs, group } of cases) {
-  const github = { event_name: name, repository, event };
+for (const { name, event, actor = "ana", runs, group } of cases) {
+  const github = { event_name: name, repository, actor, event };
   const found = {
     runs: evaluate(workflow.jobs.teardown.if, github),
     group: workflow.concurrency.group.replace(/\$\{\{(.*?)\}\}/g, (_, expression) => evaluate(expression, github)),

@@ -8,6 +8,7 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 
+import recorded_history
 from app import REGION, STATE_BUCKET, App
 from emulator import Emulator, seed
 from far_platform import add_other_account
@@ -108,6 +109,17 @@ def test_a_pull_request_that_is_reopened_during_the_night_loses_nothing(team):
     assert (job.result().code, job.result().outcomes, exist(first, second)) == (0, {1: "deleted", 2: "open"}, [False, True])
 
 
+def test_a_reopening_during_the_teardown_is_reported(team):
+    stack = team.deploy("42-Api")
+    team.pull(42, closed_days_ago=0)
+    with ThreadPoolExecutor() as pool, team.app.hold_delete(stack, "Setting") as delete:
+        job = pool.submit(team.run, "pull_request", 42)
+        delete.wait()
+        team.github.reopen(42)
+    [warning] = job.result().annotations("warning")
+    assert job.result().outcomes == {42: "reopened"} and f"has deleted {stack.name} (us-east-1). Deploy the whole preview again" in warning
+
+
 def test_a_close_of_a_pull_request_that_is_open_again_deletes_nothing(team):
     stack = team.deploy("42-Api")
     team.pull(42)
@@ -188,6 +200,52 @@ def test_a_keep_of_one_stack_saves_the_whole_preview_until_it_ends(team, ebb):
     assert team.run("schedule").outcomes == {42: "deleted"} and exist(data, api) == [False, False]
 
 
+def test_a_keep_that_comes_after_the_list_says_what_is_deleted_already(team, ebb):
+    data, api = team.deploy("42-Data"), team.deploy("42-Api")
+    team.pull(42, closed_days_ago=0)
+    team.github.before_answer = lambda _: ebb("keep", api.name, "--for", "7d")
+    job = team.run("pull_request", 42)
+    assert (job.code, job.outcomes, exist(data, api)) == (0, {42: "kept"}, [False, True])
+    assert f"has deleted {data.name}" in job.annotations("warning")[0] and "whole preview stays" not in job.summary
+
+
+def test_a_deployment_that_outlasts_its_lock_still_saves_the_preview(team):
+    data, api = team.deploy("42-Data"), team.deploy("42-Api", days=2 / 1440)
+    team.pull(42, closed_days_ago=0)
+    expired = {"owner": "runner@ci:1", "operation": "deploy", "timestamp": days_ago(35 / 1440), "expiresAt": days_ago(5 / 1440)}
+    team.app.put(f"cdkd/{api.name}/{REGION}/lock.json", expired)
+    assert team.run("schedule").outcomes == {42: "busy"} and exist(data, api) == [True, True]
+
+
+def test_termination_protection_fails_the_job_and_names_the_input_that_helps(team):
+    stack = team.deploy("42-Api")
+    stack.write(lastModified=days_ago(2), terminationProtection=True)
+    team.pull(42, closed_days_ago=1)
+    job = team.run("schedule")
+    assert job.code == 1 and stack.name in job.annotations("error")[0] and "remove-protection" in job.annotations("error")[0]
+    assert team.run("schedule", remove_protection="true").code == 0 and exist(stack) == [False]
+
+
+def test_a_nested_stack_that_outlives_its_parent_is_named_until_it_is_deleted(team, ebb):
+    parent, nested = team.deploy("42"), team.deploy("42~Search")
+    nested.write(parentStack=parent.name, parentLogicalId="Search", parentRegion=REGION, lastModified=days_ago(2))
+    arn = f"arn:cdkd-local:{REGION}:000000000000:nested-stack/{parent.name}/Search"
+    parent.add("Search", "AWS::CloudFormation::Stack", arn, {"TemplateURL": "local"}, deletionPolicy="Retain")
+    parent.write(lastModified=days_ago(2))
+    del parent.rows["Search"]
+    team.pull(42, closed_days_ago=1)
+    for job in (team.run("schedule"), team.run("schedule")):
+        assert job.code != 0 and nested.name in job.annotations("error")[0] and exist(parent, nested) == [False, True]
+    assert ebb("destroy", nested.name, "--allow-nested-child", "--yes").code == 0 and team.run("schedule").code == 0
+
+
+def test_the_job_warns_of_a_table_that_a_cancelled_first_deployment_has_left(team):
+    recorded_history.replay(team.app, "first-cancelled-no-flags", f"{team.name}-pr-42-App", 3 * 86400)
+    team.pull(42, closed_days_ago=0)
+    job = team.run("pull_request", 42)
+    assert (job.code, job.outcomes) == (0, {42: "deleted"}) and "something stays in AWS" in job.annotations("warning")[0]
+
+
 def test_a_protected_stack_and_one_that_fits_two_numbers_fail_the_job(team):
     guarded, beside_guarded = team.deploy("1-Guarded"), team.deploy("1-Api")
     shared, beside_shared = team.deploy("2-Worker-3"), team.deploy("2-Api")
@@ -209,7 +267,7 @@ def test_a_partial_teardown_long_after_the_close_does_not_strand_the_preview(tea
     team.app.emulator.add_faults(role | {"forever": True, "code": "UnmodifiableEntity"})
     partial = team.run("schedule")
     assert (partial.code, partial.outputs["result"]) == (2, "Partial") and "UnmodifiableEntity" in partial.summary
-    assert f"<code>ebb destroy {preview.name}-Api " in partial.summary
+    assert f"<code>ebb destroy {preview.name}-Api " in partial.summary and f"{preview.name}-Api" in partial.annotations("error")[0]
     team.app.emulator.remove_faults()
     team.app.wait_for_keepers()
     assert team.run("schedule").outcomes == {42: "deleted"} and preview.contents.left() == RETAINED

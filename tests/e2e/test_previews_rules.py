@@ -134,7 +134,7 @@ def test_only_the_list_of_0_8_0_or_later_has_the_dates(release, has_dates):
     recorded = json.loads((ROOT / "tests/released" / release / "command/outputs.json").read_text()).values()
     entries = [entry for command in recorded if command["arguments"][0] == "list" for entry in command["lines"][0]["stacks"]]
     stacks = read_stacks({"stacks": [entry | {"stack": "Shop-pr-42~Nested"} for entry in entries]}, Patterns("Shop-pr-{number}"))
-    assert {(stack.name, stack.last_push_at is not None) for stack in stacks} == {("Shop-pr-42", has_dates)}
+    assert {(*stack.numbers, stack.last_push_at is not None) for stack in stacks} == {(42, has_dates)}
 
 
 @pytest.fixture

@@ -89,10 +89,13 @@ def _table(rows: list[_Row]) -> str:
 
 
 def _details(row: _Row) -> str:
-    """The sweep's own headline would say "deleted" also if it has not chosen a stack of the preview."""
-    if row.verdict.sweep is None:
+    """The row has the headline and the next step. Those of the sweep know neither of the preview's other stacks nor of the job."""
+    sweep = row.verdict.sweep
+    if sweep is None:
         return ""
-    return summary(row.verdict.sweep, f"The preview of pull request {row.number} {row.verdict.headline}")
+    if "view" in sweep:
+        sweep = sweep | {"view": sweep["view"] | {"nextStep": None}}
+    return summary(sweep, f"The preview of pull request {row.number} {row.verdict.headline}")
 
 
 def _entry(row: _Row) -> Json:

@@ -22,6 +22,7 @@ class Lock:
     holder: str
     # False if Ebb cannot read it. Only a person removes such a lock.
     expires: bool
+    is_of_ebb: bool = False
 
 
 @dataclass(frozen=True)
@@ -35,7 +36,6 @@ class Keep:
 class Stack:
     """A stack in one region. The times are in seconds since 1970."""
 
-    # For a nested stack, the name of its outermost parent, with which a sweep finds it.
     name: str
     region: str
     # The pull requests whose patterns it fits.
@@ -68,17 +68,22 @@ def read_stacks(listing: Json, patterns: Patterns) -> list[Stack]:
 
 
 def _read_stack(entry: Json, patterns: Patterns) -> Stack:
-    name = entry["stack"].partition("~")[0]
+    name = entry["stack"]
     status = {one["is"]: one for one in entry["status"]}
     lock = None
     if "locked" in status:
         held = status["locked"]["lock"]
-        lock = Lock(held["owner"], expires="expiresAt" in held)
+        lock = Lock(held["owner"], expires=held["isExpired"] or "expiresAt" in held, is_of_ebb=held["isOfEbb"])
     keep = None
     if "kept" in status:
         kept = status["kept"].get("kept") or {}
         keep = Keep(_seconds(kept.get("until")), kept.get("who", ""))
-    return Stack(name, entry["region"], patterns.numbers(name), _seconds(entry.get("lastPushAt")), lock, keep)
+    return Stack(name, entry["region"], patterns.numbers(root_of(name)), _seconds(entry.get("lastPushAt")), lock, keep)
+
+
+def root_of(name: str) -> str:
+    """cdkd calls a nested stack `Parent~Child`. Patterns and sweeps go by the outermost parent, also if that is gone."""
+    return name.partition("~")[0]
 
 
 def _seconds(milliseconds: int | None) -> float | None:

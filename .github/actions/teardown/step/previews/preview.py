@@ -10,11 +10,12 @@ from __future__ import annotations
 import time
 from dataclasses import dataclass, replace
 
-from ..command import Ended, Json, message_of, run
+from ..command import run
 from ..inputs import Inputs
 from . import github, rules
-from .listing import NotListed, Stack, list_stacks
+from .listing import NotListed, Stack, list_stacks, root_of
 from .patterns import Patterns
+from .swept import Swept
 from .verdict import Verdict, failed
 
 _LONGEST_PAUSE = 30
@@ -85,59 +86,19 @@ class Preview:
     def _sweep(self, stacks: list[Stack], minutes: int) -> Verdict:
         is_dry_run = self.inputs.is_on("dry-run")
         flags = [f"--name=pull-request-{self.number}", f"--older-than={minutes}min", *self.inputs.option_flags(), *self.inputs.place_flags()]
-        names = sorted({stack.name for stack in stacks})
+        names = sorted({root_of(stack.name) for stack in stacks})
         ended = run(["sweep", "--dry-run" if is_dry_run else "--yes", "--json", *flags, "--", *names], self.inputs)
+        swept = Swept(self.stacks, ended.code, ended.outputs[0])
         try:
-            verdict = self._after_dry_run(ended) if is_dry_run else self._after_sweep(ended)
+            # A sweep also succeeds if it has spared a stack, so only a new list shows that the preview is gone.
+            verdict = swept.as_planned() if is_dry_run else swept.as_found(self._list(), is_reopened=self._is_reopened())
         except NotListed as error:
-            verdict = replace(failed(error.result, f"{message_of(ended.outputs[0])} {error}"), headline="may not be deleted")
-        return replace(verdict, sweep=ended.outputs[0])
-
-    def _after_dry_run(self, ended: Ended) -> Verdict:
-        if ended.code == 0 and ended.outputs[0]["counts"]["chosen"] == len(self.stacks):
-            return Verdict("wouldBeDeleted", "would be deleted", result="DryRun")
-        return replace(self._left(ended, self.stacks), headline="would stay, and needs attention")
-
-    def _after_sweep(self, ended: Ended) -> Verdict:
-        """A sweep also succeeds if it has spared a stack, so only a new list shows that the preview is gone."""
-        left = self._list()
-        if not left and ended.code == 0:
-            return Verdict("deleted", "is deleted", result="Deleted")
-        if self._is_reopened():
-            message = "The sweep has spared what was deployed again, and may have deleted the rest. Deploy the whole preview again."
-            return Verdict("reopened", "was reopened during its teardown", message, "warning")
-        if ended.code == 0 and (kept := rules.reason_of_keep(left)):
-            return kept
-        return self._left(ended, left)
+            verdict = replace(failed(error.result, str(error)), headline="may not be deleted")
+        return replace(verdict, sweep=swept.output)
 
     def _is_reopened(self) -> bool:
         try:
             return github.ask(self.number).closed_at is None
         except github.NoAnswer:
-            # The job then fails with the reason why the stacks stay, which helps more than this error.
+            # This answer would decide no delete, and the result of the sweep helps more than its error.
             return False
-
-    def _left(self, ended: Ended, left: list[Stack]) -> Verdict:
-        output = ended.outputs[0]
-        sentences = [message_of(output)] if ended.code else []
-        sentences += _why_not_deleted(output, left)
-        sentences.append(rules.ambiguities(left))
-        judged = {str(stack) for stack in self.stacks}
-        sentences += [f"{stack} was created meanwhile." for stack in left if str(stack) not in judged]
-        message = " ".join(filter(None, sentences)) or f"Still there: {', '.join(map(str, left))}."
-        if ended.code:
-            return failed(output["result"], message, ended.code)
-        return failed("Refused", message)
-
-
-def _why_not_deleted(output: Json, stacks: list[Stack]) -> list[str]:
-    """Why the sweep has not chosen, or has spared, some of these stacks. That is no failure for a sweep, so its message does not say."""
-    places = {(stack.name, stack.region) for stack in stacks}
-    reasons = [(one, one["reason"]) for one in output.get("excluded", []) if one["code"] != "NotNamed"]
-    if not output.get("exitCode"):
-        reasons += [(one, one["message"]) for one in output.get("stacks", []) if one.get("refusal") and one.get("message")]
-    sentences = []
-    for one, reason in reasons:
-        if (one["stack"].partition("~")[0], one["region"]) in places:
-            sentences.append(f"{one['stack']} ({one['region']}) stays: {reason.rstrip('.')}.")
-    return sentences

@@ -69,15 +69,16 @@ def _reason_of_lock(stacks: list[Stack], *, is_close: bool) -> Verdict | None:
             return failed("LockHeld", f"The lock of {stack} never expires. If no deployment runs, remove it with ebb unlock.")
     for stack in stacks:
         if stack.lock:
-            return busy(f"{stack.lock.holder or 'Someone'} holds the lock of {stack}", is_close=is_close)
+            holder = "A teardown of Ebb" if stack.lock.is_of_ebb else stack.lock.holder or "Someone"
+            return busy(f"{holder} holds the lock of {stack}", is_close=is_close)
     return None
 
 
 def busy(cause: str, *, is_close: bool) -> Verdict:
     """A close has waited in vain. A run for all previews does not wait, and the next one comes by itself."""
     if is_close:
-        return failed("LockHeld", f"{cause}, so no stack was deleted. Run the job again when that deployment has ended.")
-    return Verdict("busy", "is skipped: it is being deployed", f"{cause}. The next run tries again.", "warning")
+        return failed("LockHeld", f"{cause}, so no stack was deleted. Run the job again when that has ended.")
+    return Verdict("busy", "is skipped: it is being changed", f"{cause}. The next run tries again.", "warning")
 
 
 def _reason_of_dates(stacks: list[Stack], opened_at: float, closed_at: float) -> Verdict | None:
