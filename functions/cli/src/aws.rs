@@ -26,8 +26,18 @@ const SIGN_IN: Duration = Duration::from_secs(120);
 const READ: Duration = Duration::from_secs(70);
 const SIGN_IN_AGAIN: &str = "sign in (`aws login` or `aws sso login`), or name a profile with --profile";
 
+#[cfg(test)]
+thread_local! {
+    /// A test of a whole command sends the calls to an installation in memory.
+    pub(crate) static STAND_IN: std::cell::RefCell<Option<SdkConfig>> = const { std::cell::RefCell::new(None) };
+}
+
 /// Finds credentials and region as the AWS CLI does. The credentials are read at the first call.
 pub(crate) async fn config(global: &Global) -> Result<SdkConfig> {
+    #[cfg(test)]
+    if let Some(config) = STAND_IN.with_borrow(Clone::clone) {
+        return Ok(config);
+    }
     let http = aws_smithy_http_client::Builder::new().build_with_connector_fn(|settings, components| {
         let mut connector = Connector::builder().tls_provider(tls::Provider::Rustls(tls::rustls_provider::CryptoMode::Ring));
         connector.set_connector_settings(settings.cloned()).set_sleep_impl(components.and_then(|of| of.sleep_impl()));

@@ -59,9 +59,13 @@ pub(crate) struct Screen {
 
 /// Stands in for a terminal.
 #[cfg(test)]
+#[derive(Default)]
 struct Recording {
     width: usize,
     text: RefCell<String>,
+    json: RefCell<Vec<serde_json::Value>>,
+    /// Whether a person types what each question asks for.
+    agrees: bool,
 }
 
 /// What the command waits for.
@@ -113,9 +117,23 @@ impl Screen {
 
     #[cfg(test)]
     pub(crate) fn recorded(self, width: usize, print: impl FnOnce(&Screen)) -> String {
-        let screen = Screen { recording: Some(Recording { width, text: RefCell::default() }), ..self };
+        let screen = Screen { recording: Some(Recording { width, ..Recording::default() }), ..self };
         print(&screen);
-        console::strip_ansi_codes(&screen.recording.unwrap().text.into_inner()).into_owned()
+        screen.into_recorded().0
+    }
+
+    /// Records a whole command, on a terminal that wraps no line. The person agrees to each question.
+    #[cfg(test)]
+    #[allow(dead_code, reason = "the tests of whole commands follow")]
+    pub(crate) fn with_agreeing_person(self) -> Screen {
+        Screen { recording: Some(Recording { width: 10_000, agrees: true, ..Recording::default() }), ..self }
+    }
+
+    /// The text without colours, and the lines of JSON.
+    #[cfg(test)]
+    pub(crate) fn into_recorded(self) -> (String, Vec<serde_json::Value>) {
+        let Recording { text, json, .. } = self.recording.unwrap();
+        (console::strip_ansi_codes(&text.into_inner()).into_owned(), json.into_inner())
     }
 
     pub(crate) fn paint(&self, tone: Tone, text: impl AsRef<str>) -> String {
@@ -234,6 +252,10 @@ impl Screen {
     /// With `--json`, prints a result as one line.
     pub(crate) fn json(&self, result: &impl Serialize) {
         if self.is_json {
+            #[cfg(test)]
+            if let Some(recording) = &self.recording {
+                return recording.json.borrow_mut().push(json!(result));
+            }
             self.above_live(|| drop(writeln!(std::io::stdout(), "{}", json!(result))));
         }
     }
@@ -297,6 +319,10 @@ impl Screen {
 
     /// Whether a person can answer.
     pub(crate) fn can_ask(&self) -> bool {
+        #[cfg(test)]
+        if let Some(recording) = &self.recording {
+            return recording.agrees;
+        }
         std::io::stdin().is_terminal() && std::io::stderr().is_terminal() && (self.is_json || self.lines.is_term())
     }
 
@@ -317,6 +343,11 @@ impl Screen {
             return refused(format!("to {purpose} without a terminal, add --yes"));
         }
         self.line("");
+        #[cfg(test)]
+        if self.recording.is_some() {
+            self.line(self.question(purpose, name));
+            return Ok(name.to_owned());
+        }
         self.lines.write_str(&self.question(purpose, name)).ok();
         let typed = tokio::task::spawn_blocking(|| std::io::stdin().lines().next()?.ok()).await;
         self.follows_text.set(true);
@@ -397,9 +428,17 @@ impl Screen {
                 group.ways.iter().map(|way| format!("{}:\n  {}", way.effect, paint(Tone::Strong, &way.commands.join("\n  ")))),
             );
         }
-        Term::stderr().write_line(&lines.join("\n")).ok();
+        self.write_error(&lines.join("\n"));
         self.json(&json);
         error.result.exit_code()
+    }
+
+    fn write_error(&self, text: &str) {
+        #[cfg(test)]
+        if self.recording.is_some() {
+            return self.line(text);
+        }
+        Term::stderr().write_line(text).ok();
     }
 }
 
