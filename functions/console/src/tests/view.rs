@@ -1,5 +1,7 @@
 //! The dashboard and the command get the same view, and it comes from the bucket.
 
+mod pushed_since;
+
 use std::collections::BTreeMap;
 
 use ebb_core::record::{Ended, RECORD_VERSION};

@@ -7,6 +7,7 @@ mod last_teardown;
 mod leftovers;
 mod notice;
 mod own_resources;
+mod pushes;
 mod still_chosen;
 mod stored;
 mod today;

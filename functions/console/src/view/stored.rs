@@ -2,6 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use ebb_core::base::execution::start_of_run;
+use ebb_core::cdkd::history::{Push, PushEnd};
 use ebb_core::cdkd::keys::{StateKey, kept_folder, parse_state_key};
 use ebb_core::stays::guardrails::Protection;
 use ebb_core::stays::kept::{Kept, is_meant_for};
@@ -91,6 +93,18 @@ impl Stored {
     /// The keep that lasts longest.
     pub(super) fn keep(&self, stack: &StackRef) -> Option<&Option<Kept>> {
         self.keeps.get(stack)
+    }
+
+    /// When a push has last written its events. One that still has the lock has no end yet.
+    pub(super) fn end_of_push(&self, stack: &StackRef, push: &Push, site: &Site) -> Millis {
+        if push.end != PushEnd::Succeeded && self.lock(stack).is_some_and(|lock| !lock.is_of_ebb) {
+            return Millis::MAX;
+        }
+        let Some(file) = self.runs.of(stack).iter().find(|file| start_of_run(&file.id) == Some(push.started_at)) else {
+            return 0;
+        };
+        let key = site.key(stack).events(&file.id);
+        self.objects.binary_search_by(|object| object.key.cmp(&key)).map_or(0, |n| self.objects[n].written_at)
     }
 
     /// When the stack itself was last pushed. Without events, that is the date of its state.

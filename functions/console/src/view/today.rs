@@ -2,16 +2,16 @@
 
 use std::cmp::Reverse;
 
-use ebb_core::request::start_of_sweep;
+use ebb_core::request::{other_locks, start_of_sweep};
 use ebb_core::sweep::summary::{NoResult, StackEnd};
 use ebb_core::sweep::{Tree, by_age};
 use ebb_core::teardown::output::NextInput;
 use ebb_core::tell::client::{Attention, HistoryRun, LastTeardown, LeftStack, Next, Place, StackAt, SweepEntry};
 use ebb_core::{RequestOption, run_id};
-use ebb_planner::conditions_of_sweep;
 use ebb_store::at_once;
 use serde_json::Value;
 
+use super::pushes::Pushes;
 use super::stored::Stored;
 use super::{is_spared, last_teardown};
 use crate::history::is_about_its_stack;
@@ -24,13 +24,14 @@ const MAX_RUNS: usize = 3;
 /// The stacks of a site as they are now.
 pub(crate) struct Today<'a> {
     pub(super) stored: Stored,
+    pushes: Pushes<'a>,
     site: &'a Site,
     deps: &'a Deps,
 }
 
 impl<'a> Today<'a> {
     pub(crate) async fn read(site: &'a Site, deps: &'a Deps) -> Result<Today<'a>> {
-        Ok(Today { stored: Stored::read(site, deps).await?, site, deps })
+        Ok(Today { stored: Stored::read(site, deps).await?, pushes: Pushes::new(site, deps), site, deps })
     }
 
     pub(crate) fn stacks(&self) -> impl Iterator<Item = StackRef> {
@@ -77,21 +78,14 @@ impl<'a> Today<'a> {
         }
     }
 
-    /// Whether the stack was deployed after this time, in a way that counts for the sweep.
+    /// Whether the stack was deployed after this time, was pushed after the sweep, or has become too young for it.
     async fn is_renewed(&self, sweep: &HistoryRun, tree: &Tree, since: Millis) -> bool {
-        is_deployed_after(tree, since) || sweep.counts_pushes() && self.is_pushed_after(tree, since).await
-    }
-
-    /// Whether the sweep of this teardown would no longer choose the stack, because of a push that has changed nothing.
-    async fn is_pushed_since_choice(&self, failure: &LastTeardown, tree: &Tree) -> bool {
-        let Some(chosen_at) = start_of_sweep(&failure.execution) else { return false };
-        self.is_pushed_after(tree, chosen_at).await
-            && matches!(conditions_of_sweep(&*self.site.bucket, &self.site.prefix, &failure.execution).await, Ok(Some(_)))
-    }
-
-    async fn is_pushed_after(&self, tree: &Tree, time: Millis) -> bool {
-        let is_whole = tree.facts.as_ref().is_ok_and(|facts| !facts.is_trimmed);
-        is_whole && self.stored.last_push_at(tree, self.site, self.deps).await > Some(time)
+        if !is_whole(tree) {
+            return false;
+        }
+        is_deployed_after(tree, since)
+            || self.pushes.has_new(&self.stored, &[tree.stack_ref()], sweep.ended_at.unwrap_or(Millis::MAX)).await
+            || self.pushes.spare_from_sweep(&self.stored, sweep, tree).await
     }
 
     /// Whether the stack has waited for others that are all no longer due. The next sweep lets it wait without a failure.
@@ -144,6 +138,9 @@ impl<'a> Today<'a> {
                 || known.output.result != RunResult::Interrupted
                 || runs.iter().all(|run| run.execution != known.execution)
         });
+        for known in &mut failures {
+            known.request_beside_locks = runs.iter().find(|run| run.execution == known.execution).and_then(request_beside_locks);
+        }
         for run in runs {
             if self.is_run_of(run, tree) && failures.iter().all(|known| known.execution != run.execution) {
                 failures.extend(self.of_execution(run, tree).await);
@@ -158,7 +155,7 @@ impl<'a> Today<'a> {
         let outside_sweeps = failures.iter().find(|failure| start_of_sweep(&failure.execution).is_none());
         for failure in Vec::from_iter(in_order.into_iter().flatten().chain(named).chain(outside_sweeps)) {
             if self.judge(failure, tree).await == Attention::Open {
-                let request_beside_locks = self.request_beside_locks(failure, tree, runs);
+                let request_beside_locks = self.request_for_all(failure, &failures, tree).await;
                 return Some(LastTeardown { request_beside_locks, ..failure.clone() });
             }
         }
@@ -166,21 +163,26 @@ impl<'a> Today<'a> {
     }
 
     /// If this or a later command has met the lock of another stack, the commands of the `failure` would not wait for that lock.
-    fn request_beside_locks(&self, failure: &LastTeardown, tree: &Tree, runs: &[HistoryRun]) -> Option<Value> {
-        let is_since = |run: &HistoryRun| run.execution == failure.execution || run.ended_at > Some(failure.ended_at);
-        let mut since = Vec::from_iter(runs.iter().filter(|run| self.is_run_of(run, tree) && is_since(run)));
-        since.sort_by_key(|run| Reverse(run.ended_at));
-        since.iter().find_map(|run| last_teardown::request_beside_locks(&run.request, run.output.as_deref()?))
+    /// But once someone has pushed one of these stacks, no advice may take them all. `failures` has the latest first.
+    async fn request_for_all(&self, failure: &LastTeardown, failures: &[LastTeardown], tree: &Tree) -> Option<Value> {
+        let latest = failures.iter().find(|later| later.ended_at >= failure.ended_at && later.request_beside_locks.is_some())?;
+        if self.is_pushed_since(latest, tree).await { None } else { latest.request_beside_locks.clone() }
     }
 
     async fn judge(&self, failure: &LastTeardown, tree: &Tree) -> Attention {
-        let is_whole = tree.facts.as_ref().is_ok_and(|facts| !facts.is_trimmed);
+        let is_whole = is_whole(tree);
         // Until the keeper has released the lock, nothing says how far a stopped teardown has come.
         let is_ending = self.stored.lock(&tree.stack_ref()).is_some_and(|lock| lock.is_of_ebb);
         match Attention::of_failure(&failure.execution, &failure.output) {
             Attention::Open if is_whole && self.is_deployed_since(failure, tree) => Attention::DeployedAgain,
             Attention::Open if failure.has_begun => Attention::Open,
-            Attention::Open if self.is_pushed_since_choice(failure, tree).await => Attention::DeployedAgain,
+            // If a part of the stack is deleted, the teardown that has deleted it still needs attention.
+            Attention::Open if (is_whole || failure.output.result.is_refusal()) && self.is_pushed_since(failure, tree).await => {
+                Attention::DeployedAgain
+            }
+            Attention::Open if is_whole && self.pushes.spare_from_teardown(&self.stored, &failure.execution, tree).await => {
+                Attention::DeployedAgain
+            }
             Attention::Open if failure.output.result == RunResult::Interrupted && !failure.timed_out => {
                 if is_whole && !is_ending { Attention::Settled } else { Attention::Open }
             }
@@ -193,16 +195,31 @@ impl<'a> Today<'a> {
         is_spared(&tree.stack_ref(), &self.stored, self.deps.services.clock.now())
     }
 
-    /// The deployment that held the lock does not count: it is why the stack is still there. But it ends what a sweep by age has
-    /// wanted, also if it wrote the state just before the refusal.
+    /// Whether the stack has a new state. After a lock, that may be the work of the lock's holder, so only a new push counts. But the
+    /// holder ends what a sweep by age has wanted, also if it wrote the state just before the refusal.
     fn is_deployed_since(&self, failure: &LastTeardown, tree: &Tree) -> bool {
-        if let Some(due) = failure.due_state.filter(|_| failure.output.result == RunResult::LockHeld) {
+        let is_lock_held = failure.output.result == RunResult::LockHeld;
+        if is_lock_held && let Some(due) = failure.due_state {
             return tree.written.get(&tree.stack).copied().flatten() > Some(due) || is_deployed_after(tree, failure.ended_at);
         }
-        // An ID begins with the start of its run.
-        let has_later_run =
-            || self.stored.runs.of(&tree.stack_ref()).last().is_some_and(|file| file.id > run_id("", failure.ended_at));
-        is_deployed_after(tree, failure.ended_at) && (failure.output.result != RunResult::LockHeld || has_later_run())
+        let has_met_lock = is_lock_held || failure.request_beside_locks.is_some();
+        is_deployed_after(tree, failure.ended_at) && (failure.has_begun || !has_met_lock)
+    }
+
+    /// Whether a new push has begun in the stack, or in another one that the advised command would delete with it.
+    async fn is_pushed_since(&self, failure: &LastTeardown, tree: &Tree) -> bool {
+        let mut stacks = vec![tree.stack_ref()];
+        if let Some(request) = &failure.request_beside_locks {
+            stacks.extend(other_locks::of(request));
+        }
+        if let Some(used_by) = &failure.output.used_by {
+            for user in used_by.stacks.iter().chain(&used_by.together) {
+                if !user.is_held && user.prefix.is_none() {
+                    stacks.push(StackRef { stack: user.stack.clone(), region: user.region.clone() });
+                }
+            }
+        }
+        self.pushes.has_new(&self.stored, &stacks, failure.ended_at).await
     }
 
     fn trees_of(&self, stack: &StackAt) -> impl Iterator<Item = &Tree> {
@@ -242,7 +259,7 @@ impl<'a> Today<'a> {
             && self.stored.runs.of(&stack).iter().any(|file| file.id == run.run_id)
             && let Ok(Some(recorded)) = last_teardown::read(&stack, &run.run_id, self.site, self.deps).await
         {
-            return Some(LastTeardown { timed_out: run.timed_out, ..recorded });
+            return Some(LastTeardown { timed_out: run.timed_out, request_beside_locks: request_beside_locks(run), ..recorded });
         }
         let mut output = last_teardown::in_short(run.output.as_deref()?.clone());
         let retained = &run.request[RequestOption::RetainResources];
@@ -263,10 +280,18 @@ impl<'a> Today<'a> {
             has_begun,
             timed_out: run.timed_out,
             due_state: by_age::due_state(&run.request),
-            request_beside_locks: None,
+            request_beside_locks: request_beside_locks(run),
             output,
         })
     }
+}
+
+fn request_beside_locks(run: &HistoryRun) -> Option<Value> {
+    last_teardown::request_beside_locks(&run.request, run.output.as_deref()?)
+}
+
+fn is_whole(tree: &Tree) -> bool {
+    tree.facts.as_ref().is_ok_and(|facts| !facts.is_trimmed)
 }
 
 fn is_deployed_after(tree: &Tree, time: Millis) -> bool {
