@@ -121,6 +121,17 @@ def test_a_sender_gets_the_truth_and_causes_no_alarm(app, sender, ebb):
         Person(app.emulator, "ebb-target-sender", account=OTHER).client("s3").put_object(Bucket=STATE, Key=f"ebb/kept/cdkd/Truth/{REGION}.json")
 
 
+def test_a_sender_learns_that_the_stack_is_already_deleted(app, sender):
+    sender = sender.having(EBB_APP_ACCOUNT=ACCOUNT)
+    stack = OtherStack(app.emulator, "Swept")
+    seed.parameter(stack, "Setting", deletionPolicy="Retain")
+    stack.write()
+    assert sender("destroy", "Swept", "--yes").code == 0
+    kept = sender("keep", "Swept", "--for", "1d")
+    said = " ".join((kept.out + kept.err).split())
+    assert kept.code == 0 and "is already deleted, so only its leftovers are kept" in said and "ask an operator" in said
+
+
 def test_a_late_sender_gets_the_stop_for_that_very_teardown(app, sender, ebb):
     sender = sender.having(EBB_APP_ACCOUNT=ACCOUNT)
     stack = OtherStack(app.emulator, "Late")

@@ -52,6 +52,15 @@ def test_the_example_of_the_page(app, stack, tmp_path):
         assert deleted.code == 0 and trial.survivors() == []
 
 
+def test_the_overviews_name_the_saved_data_of_a_deployed_stack(ebb, stack):
+    shop, blog = stack(), stack("Blog")
+    assert ebb("retain", shop.name, "Results", "--yes").code == 0
+    line = f"{shop.name} in {shop.region} (table Results)"
+    for command in (["list", shop.name], ["leftovers"]):
+        assert line in " ".join(ebb(*command).out.split()), command
+    assert "Saved data" not in ebb("list", blog.name).out
+
+
 def test_a_wrong_name_exits_with_1_and_saves_nothing(app, ebb, stack):
     shop = stack()
     for words, said in [

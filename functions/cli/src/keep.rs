@@ -6,7 +6,7 @@ mod pattern;
 mod users;
 
 use ebb_core::tell::client::{
-    Dates, KeepAnswer, KeepRequest, Keeping, LeftoverFilter, Leftovers, MAX_KEEP, NO_REASON, Place, Question, ReleaseRequest,
+    Dates, KeepReply, KeepRequest, Keeping, LeftoverFilter, Leftovers, MAX_KEEP, NO_REASON, Place, Question, ReleaseRequest,
     Released, Stacks, end_of_keep,
 };
 use ebb_core::tell::objection::KeepWish;
@@ -20,6 +20,7 @@ use self::pattern::{Taken, is_pattern};
 use crate::app::App;
 use crate::args::{Global, StackFlags};
 use crate::error::{Error, ExitCode, Result, worse};
+use crate::request::set_place;
 use crate::screen::{Screen, Tone};
 use crate::teardown::route::{ANSWER_TIMEOUT, Route};
 use crate::{advice, aws, clock, times};
@@ -116,7 +117,7 @@ pub(crate) async fn keep(
     for request in &requests {
         let words = StackWords { stack: &request.stack, account: app.account_of(&place) };
         let ended = match app.change(json!(KeeperRequest::Keep(request.clone()))).await {
-            Ok(answer) => tell(&answer, words, &app.global, screen),
+            Ok(reply) => tell(&reply, words, &place, &app.global, screen),
             Err(error) => named.failed(words, error, screen)?,
         };
         code = worse(code, ended);
@@ -169,15 +170,23 @@ async fn warn_of_notices(kept: &[&StackRef], place: &Place, app: &App, screen: &
     Ok(())
 }
 
-fn tell(answer: &KeepAnswer, words: StackWords<'_>, global: &Global, screen: &Screen) -> ExitCode {
+fn tell(reply: &KeepReply, words: StackWords<'_>, place: &Place, global: &Global, screen: &Screen) -> ExitCode {
+    let answer = &reply.answer;
     let code = ExitCode::from(matches!(answer.keeping, Keeping::TooLate(_)));
-    let message = words.kept(&answer.keeping, &clock::when);
+    let message = words.reply_to_keep(reply, &clock::when);
     screen.text("", screen.paint(Tone::of(code), words.sentence(&message)));
     if code != 0 {
         let stop = way_to_stop(&advice::ebb(global), answer.lock_owner.as_deref());
         screen.command(&stop.effect, &stop.command);
     }
-    screen.json(&with_stack(json!(answer), words, code, &message));
+    if reply.is_deleted {
+        let mut request = json!({});
+        set_place(&mut request, place);
+        if let Some(next) = words.way_back(&advice::ebb(global), request) {
+            screen.command(&next.effect, &next.command);
+        }
+    }
+    screen.json(&with_stack(json!(reply), words, code, &message));
     code
 }
 

@@ -1,6 +1,6 @@
 //! The widget with the list of all stacks. It renders the view that `ebb list` shows, too.
 
-use ebb_core::tell::client::{LastTeardown, ListedStack, Stacks, Statement};
+use ebb_core::tell::client::{LastTeardown, ListedStack, SavedInStack, Stacks, Statement};
 use ebb_core::tell::view::actions::RunToStop;
 use ebb_core::tell::view::causes;
 use ebb_core::{is_region, is_stack_name};
@@ -18,7 +18,7 @@ const MAX_ROWS: usize = 300;
 pub(crate) async fn stacks(show: Show, context: &Context, widget: &Widget<'_>, deps: &Deps) -> Result<Markup> {
     let paused = html! { @if let Err(paused) = deps.guardrails.check_start() { (widget.message(Tone::Note, &paused.message)) } };
     let Some(site) = deps.location_if_any().await? else { return Ok(html! { (paused) p.soft { (sentence(NO_BUCKET)) } }) };
-    let Stacks { stacks: mut all, notes, .. } = view::stacks(site, None, deps).await?;
+    let Stacks { stacks: mut all, notes, saved_data, .. } = view::stacks(site, None, deps).await?;
     all.sort_by_cached_key(ListedStack::urgency);
     let find = context.field("find").to_lowercase();
     let is_found = |row: &ListedStack| {
@@ -53,6 +53,7 @@ pub(crate) async fn stacks(show: Show, context: &Context, widget: &Widget<'_>, d
             }
             @if rows.len() > MAX_ROWS { p.soft { (count(rows.len() - MAX_ROWS, "more stack")) ". Find them by name, owner or region." } }
         }
+        @if let Some(line) = SavedInStack::line(&saved_data) { p.small.soft { (line) "." } }
     })
 }
 

@@ -163,7 +163,7 @@ async fn the_list_of_300_stacks_needs_few_requests() {
 
     let page = fixture.call(list(), json!({})).await;
     assert!(page.contains(">New</a>") && !page.contains(">Stack7</a>"));
-    let listings = ["ListObjectsV2 cdkd/", "ListObjectsV2 ebb/kept/cdkd/"];
+    let listings = ["ListObjectsV2 cdkd/", "ListObjectsV2 ebb/kept/cdkd/", "ListObjectsV2 ebb/retained/"];
     assert_eq!(fixture.requests(), [&["GetObject cdkd/New/us-east-1/state.json"], &listings[..]].concat());
     fixture.call(list(), json!({})).await;
     assert_eq!(fixture.requests(), listings);
@@ -176,6 +176,7 @@ async fn the_list_of_300_stacks_needs_few_requests() {
 #[tokio::test(start_paused = true)]
 async fn a_stack_is_kept_by_name_and_reason_and_released() {
     let fixture = Fixture::new();
+    fixture.stack("Shop", &json!([]));
     let key = "ebb/kept/cdkd/Shop/us-east-1.json";
     let form = fixture.call(stack("askKeep", "Shop"), json!({})).await;
     let [keep] = &actions(&form)[..] else { panic!("{form}") };
@@ -195,6 +196,7 @@ async fn a_stack_is_kept_by_name_and_reason_and_released() {
 #[tokio::test(start_paused = true)]
 async fn a_person_learns_if_a_stack_is_kept_for_longer_or_is_torn_down() {
     let fixture = Fixture::new();
+    fixture.stack("Shop", &json!([]));
     let keep = |who: &str, days: &str| fixture.call(stack("keep", "Shop"), json!({"days": days, "who": who, "why": "x"}));
     keep("Ana", "30").await;
     let page = keep("Ben", "1").await;
@@ -436,7 +438,10 @@ fn after(action: &Action) -> Option<Action> {
         Action::ShowPlan { .. } => Action::TearDown { name: "console-plan-1".to_owned() },
         Action::TearDown { .. } => Action::AskKeep(stack("Shop")),
         Action::AskKeep(_) => Action::Keep(stack("Shop")),
-        Action::Keep(_) => Action::AskUnlock(stack("Locked")),
+        Action::Keep(_) => {
+            Action::KeepToo(crate::keep::SameKeep { stack: stack("Part"), until: T + 1000, who: EVIL.into(), why: EVIL.into() })
+        }
+        Action::KeepToo(_) => Action::AskUnlock(stack("Locked")),
         Action::AskUnlock(_) => Action::Unlock { stack: stack("Locked"), seen: String::new() },
         Action::Unlock { .. } => Action::Stop { execution: EVIL.to_owned() },
         Action::Stop { .. } => Action::Release(stack("Shop")),

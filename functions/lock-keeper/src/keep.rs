@@ -1,14 +1,14 @@
 //! `keep`, `release` and `dismiss`, for the command `ebb`. The dashboard's function cannot do them for another account, because no target role
 //! trusts it.
 
-use ebb_core::tell::client::{DismissRequest, Dismissed, KeepAnswer, KeepRequest, Place, ReleaseRequest, Released};
+use ebb_core::tell::client::{DismissRequest, Dismissed, KeepReply, KeepRequest, Place, ReleaseRequest, Released};
 use ebb_core::{Result, StackRef};
 use ebb_runtime::places::OpenPlace;
 use ebb_store::kept_file::{self, UnreadKeep};
 
 use crate::Deps;
 
-pub(crate) async fn keep(request: &KeepRequest, unread: UnreadKeep, deps: &Deps) -> Result<KeepAnswer> {
+pub(crate) async fn keep(request: &KeepRequest, unread: UnreadKeep, deps: &Deps) -> Result<KeepReply> {
     request.check()?;
     let KeepRequest { place, stack, .. } = request;
     let (place, clock) = (open(place, stack, "keep", deps).await?, &*deps.services.clock);
@@ -31,4 +31,37 @@ pub(crate) async fn dismiss(DismissRequest { place, stack, entries }: &DismissRe
 async fn open(place: &Place, stack: &StackRef, session: &str, deps: &Deps) -> Result<OpenPlace> {
     place.check_stack(&stack.stack, Some(&stack.region))?;
     OpenPlace::of(place, Some(&stack.region), session, &deps.services, &deps.guardrails).await
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::{Value, json};
+
+    use crate::testing::{Fixture, T, foreign};
+
+    async fn keep(stack: &str, ms: u64, fixture: &Fixture) -> Option<Value> {
+        let stack = json!({"stack": stack, "region": "us-west-2"});
+        let request = json!({"action": "keep", "place": {}, "stack": stack, "ms": ms, "who": "Ana", "why": "demo"});
+        crate::handle(crate::read(request).ok()?, &fixture.deps).await.ok()
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn only_a_stack_without_a_state_and_a_lock_counts_as_deleted() {
+        let fixture = Fixture::new();
+        fixture.put_state("Unreadable");
+        fixture.put_lock("FirstDeployment", &foreign(T + 1000));
+        for (stack, is_deleted) in [("Gone", json!(true)), ("Unreadable", Value::Null), ("FirstDeployment", Value::Null)] {
+            for (ms, result) in [(7_200_000, "Kept"), (3_600_000, "KeptLonger")] {
+                let answer = keep(stack, ms, &fixture).await.unwrap();
+                assert_eq!((&answer["result"], &answer["isDeleted"]), (&json!(result), &is_deleted), "{stack}");
+            }
+        }
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_keep_of_ten_minutes_writes_nothing() {
+        let fixture = Fixture::new();
+        assert_eq!(keep("Shop", 604_800, &fixture).await, None);
+        assert!(fixture.bucket.memory.snapshot().is_empty());
+    }
 }

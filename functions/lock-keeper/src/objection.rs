@@ -2,6 +2,7 @@
 //! state machine. It deletes nothing, so only `AllowedTargetRoles` limits it.
 
 use ebb_core::tell::objection::{KeepOfStack, KeepWish, ObjectionAnswer, ObjectionRequest, Trouble};
+use ebb_core::tell::view::actions::StackWords;
 use ebb_core::{Refusal, Result, Run, RunResult, StackRef};
 use ebb_runtime::places::OpenPlace;
 use ebb_store::kept_file::UnreadKeep;
@@ -48,7 +49,11 @@ async fn keep_all(wish: &KeepWish, request: &ObjectionRequest, place: &OpenPlace
         // To replace a keep that cannot be read would shorten it.
         let kept = keep::keep(&wish.request(one.clone(), &request.place()), UnreadKeep::Leave, deps).await;
         let error = kept.clone().err().map(Trouble::from);
-        all.keeps.push(KeepOfStack { stack: one.stack, region: one.region, answer: kept.ok(), error, notice: None });
+        if kept.as_ref().is_ok_and(|reply| reply.is_deleted) {
+            all.warnings.push(StackWords { stack: &one, account: &place.account }.deleted_for_sender());
+        }
+        let answer = kept.ok().map(|reply| reply.answer);
+        all.keeps.push(KeepOfStack { stack: one.stack, region: one.region, answer, error, notice: None });
     }
     Ok(all)
 }

@@ -3,10 +3,10 @@
 use ebb_core::cdkd::keys::kept_folder;
 use ebb_core::lock::Reading;
 use ebb_core::stays::kept::{Kept, is_meant_for, refuse_kept_by};
-use ebb_core::tell::client::{HeldLock, KeepAnswer, Keeping, Released};
+use ebb_core::tell::client::{HeldLock, KeepAnswer, KeepReply, Keeping, Released};
 use ebb_core::{Bucket, Clock, Refusal, Result, StackKey, When};
 
-use crate::{if_unchanged, keys_under};
+use crate::{if_unchanged, keys_under, state_file};
 
 /// Refuses a stack that a person keeps. If the object cannot be read, the error says so, and the stack is not deleted either.
 pub async fn check_kept(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey) -> Result<()> {
@@ -37,16 +37,16 @@ pub enum UnreadKeep {
 
 /// Keeps a stack, unless someone already keeps it for longer.
 pub async fn keep(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey, kept: Kept) -> Result<Keeping> {
-    Ok(write(bucket, clock, key, kept, UnreadKeep::Replace).await?.keeping)
+    Ok(write(bucket, clock, key, kept, UnreadKeep::Replace).await?.answer.keeping)
 }
 
 /// [`keep`] with the whole answer.
 #[doc(hidden)]
-pub async fn write(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey, kept: Kept, unread: UnreadKeep) -> Result<KeepAnswer> {
+pub async fn write(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey, kept: Kept, unread: UnreadKeep) -> Result<KeepReply> {
     let before = bucket.get(&key.kept()).await?;
     match before.as_ref().map(|object| Kept::parse(&object.body)) {
         Some(Some(longer)) if longer.until > kept.until => {
-            return unless_too_late(Keeping::KeptLonger(longer), bucket, clock, key).await;
+            return reply(Keeping::KeptLonger(longer), bucket, clock, key).await;
         }
         Some(None) if unread == UnreadKeep::Leave => {
             return Err(Refusal::Kept.because(format!(
@@ -60,15 +60,18 @@ pub async fn write(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey, kept:
     let written = if_unchanged::write_json(bucket, clock, &key.kept(), &kept, etag.as_deref()).await;
     written.map_err(|error| error.run_error(&key.kept()))?;
     tracing::info!(stack = %key.stack, region = %key.region, until = kept.until, "kept");
-    unless_too_late(Keeping::Kept(kept), bucket, clock, key).await
+    reply(Keeping::Kept(kept), bucket, clock, key).await
 }
 
 /// The longer keep of someone else may have come too late as well.
-async fn unless_too_late(keeping: Keeping, bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey) -> Result<KeepAnswer> {
+async fn reply(keeping: Keeping, bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey) -> Result<KeepReply> {
     let lock = bucket.get(&key.lock()).await?;
+    // A first deployment has only its lock at first. A state that cannot be read is no proof of a delete.
+    let is_deleted = lock.is_none() && matches!(state_file::read_only(bucket, key).await, Ok(None));
     let lock = lock.filter(|lock| Reading::of(&lock.body).is_of_a_teardown(clock.now(), lock.date));
     let keeping = if lock.is_some() { Keeping::TooLate(keeping.kept().clone()) } else { keeping };
-    Ok(KeepAnswer { keeping, lock_owner: lock.map(|lock| HeldLock::of(&lock, clock.now()).owner) })
+    let answer = KeepAnswer { keeping, lock_owner: lock.map(|lock| HeldLock::of(&lock, clock.now()).owner) };
+    Ok(KeepReply { answer, is_deleted })
 }
 
 /// Removes a keep. Fails if an object that someone wrote under another name still keeps the stack, and names that object.

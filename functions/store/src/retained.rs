@@ -19,7 +19,7 @@ pub use crate::old_paths::of_retained::*;
 use crate::stacks::PAGE;
 use crate::{marks, try_at_once};
 
-const FOLDER: &str = "ebb/retained/";
+pub(crate) const FOLDER: &str = "ebb/retained/";
 
 /// Entries that count as if their marks had them, by the key of the mark.
 #[doc(hidden)]

@@ -2,7 +2,7 @@
 
 use ebb_core::StackRef;
 use ebb_core::base::text;
-use ebb_core::tell::client::{Next, Place};
+use ebb_core::tell::client::{KeepReply, Next, Place};
 use ebb_core::tell::objection::{KeepOfStack, KeepWish, MAX_STACKS, Notice, Objection, Trouble};
 use ebb_core::tell::view::actions::StackWords;
 
@@ -38,7 +38,8 @@ pub(super) async fn keep(
         let stack = StackRef { stack, region };
         let words = StackWords { stack: &stack, account };
         let ended = match (answer, error) {
-            (Some(answer), _) => tell(&answer, words, global, screen),
+            // The warnings below name the stacks that are deleted.
+            (Some(answer), _) => tell(&KeepReply { answer, is_deleted: false }, words, place, global, screen),
             (None, Some(error)) => named.failed(words, Error::of(error.result, with_flags(&error.message)), screen)?,
             (None, None) => return Err(Error::new("Ebb's answer cannot be read: update this command")),
         };

@@ -210,8 +210,12 @@ async fn list(Args { stack, filter, .. }: &Args, app: &App, screen: &Screen) -> 
         let hint = "The leftovers of other stacks can put a delete off. `ebb leftovers` without a name allows for them.";
         screen.text("", screen.paint(Tone::Soft, hint));
     }
-    let has_none =
-        answers.found.iter().all(|of| of.answer.leftovers.is_empty() && of.answer.hidden == 0 && of.answer.ways_back.is_empty());
+    let has_none = answers.found.iter().all(|of| {
+        of.answer.leftovers.is_empty()
+            && of.answer.hidden == 0
+            && of.answer.ways_back.is_empty()
+            && of.answer.saved_data.is_empty()
+    });
     if let Some(word) = stack.as_ref().filter(|_| has_none && code == 0 && !screen.is_json)
         && let Some(names) = similar_stacks(word, filter, app).await
     {
@@ -229,6 +233,7 @@ async fn list(Args { stack, filter, .. }: &Args, app: &App, screen: &Screen) -> 
             ways_back::print_keys(of, &ebb, screen);
         }
         problems::print_from_top(&ways_back::in_words(of, pattern, &ebb), screen);
+        crate::list::show_saved(&of.answer.saved_data, of.account.as_deref(), screen);
     }
     let deletable = answers.found.iter().filter(|of| !ways_back::needs_no_delete(&of.answer, is_one_stack)).find_map(|of| {
         // A stack that calls gets a command of its own below.

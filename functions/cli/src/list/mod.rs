@@ -6,7 +6,9 @@ mod table;
 mod tests;
 
 use ebb_core::base::text;
-use ebb_core::tell::client::{ListedStack, Next, Place, Question, StackSearch, Stacks};
+use ebb_core::root_of;
+use ebb_core::tell::client::{ListedStack, Next, Place, Question, SavedInStack, StackSearch, Stacks};
+use ebb_core::tell::view::actions::with_account;
 use serde_json::json;
 
 use crate::accounts::{self, Answers, OfPlace};
@@ -57,12 +59,19 @@ pub(crate) async fn list(args: &Args, app: &App, screen: &Screen) -> Result<Exit
         of.answer.stacks.retain(|one| is_meant(&one.stack, one.owner.as_deref(), &one.region));
         of.answer.stuck.retain(|one| is_meant(&one.stack, one.owner.as_deref(), &one.region));
         of.answer.other_locks.retain(|one| is_meant(&one.stack, None, &one.region));
+        let Stacks { stacks, saved_data, .. } = &mut of.answer;
+        saved_data.retain(|saved| {
+            stacks.iter().any(|one| root_of(&one.stack) == saved.stack.stack && one.region == saved.stack.region)
+        });
     }
     let rows = rows(&answers);
     if screen.is_json {
         answers.found.iter().for_each(|of| print_json(of, app, screen));
     } else if !rows.is_empty() {
         table::show(&rows, screen);
+        for of in &answers.found {
+            show_saved(&of.answer.saved_data, of.account.as_deref(), screen);
+        }
         attention::show(&rows, &ebb, screen);
     } else if !answers.found.is_empty() {
         let place = searched(&answers);
@@ -86,6 +95,16 @@ pub(crate) async fn list(args: &Args, app: &App, screen: &Screen) -> Result<Exit
     }
     warnings.iter().for_each(|warning| screen.warn(warning));
     Ok(answers.tell_refusals(screen))
+}
+
+/// `account` is `None` without `--account`.
+pub(crate) fn show_saved(saved: &[SavedInStack], account: Option<&str>, screen: &Screen) {
+    let Some(mut line) = SavedInStack::line(saved) else { return };
+    if let Some(account) = account {
+        line = with_account(&line, account);
+    }
+    screen.gap();
+    screen.text("", format!("{line}. For details, name a stack in `ebb leftovers`."));
 }
 
 fn show_calls(answers: &Answers<Stacks>, app: &App, screen: &Screen) {

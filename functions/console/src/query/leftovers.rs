@@ -8,7 +8,7 @@ use ebb_core::{Result, StackRef};
 
 use crate::Deps;
 use crate::site::Site;
-use crate::view::forecast_leftovers;
+use crate::view::{forecast_leftovers, saved_data};
 
 /// The most leftovers in an answer, which can have 6 MB.
 const MAX_LEFTOVERS: usize = 3000;
@@ -34,8 +34,9 @@ pub(super) async fn of(
     answer.leftovers = Leftover::all(left.clone(), lists.iter().filter_map(ebb_store::leftovers::StackList::if_read));
     filter.apply(&mut answer)?;
     let is_named = stack.is_some() || knows_previews && filter.stacks.is_some();
+    let is_whole_list = dates != Dates::Omitted && filter.kinds.is_empty() && filter.left_until.is_none();
     let ways_back = async {
-        if !is_named || dates == Dates::Omitted || !filter.kinds.is_empty() || filter.left_until.is_some() {
+        if !is_named || !is_whole_list {
             return Ok(Vec::new());
         }
         let stacks = super::ways_back::stacks(&lists, &start, is_meant, site).await?;
@@ -46,6 +47,10 @@ pub(super) async fn of(
     match ways_back {
         Ok(ways_back) => answer.ways_back = ways_back,
         Err(error) => answer.notes.push(format!("Ebb cannot tell how to get the stack back: {}", error.message)),
+    }
+    if is_whole_list && stack.is_none() && answer.ways_back.is_empty() {
+        answer.saved_data = saved_data(site, &mut answer.notes, deps).await;
+        answer.saved_data.retain(|saved| is_meant(&saved.stack));
     }
     // What needs attention is old, and must not be cut off.
     answer.leftovers.sort_by_cached_key(|left| (left.entry.stuck().is_none(), Reverse(left.entry.run_id.clone())));

@@ -30,6 +30,7 @@ fn without_bucket(place: &Place, deps: &Deps) -> Stacks {
         notes: vec![NO_BUCKET.to_owned()],
         stuck: Vec::new(),
         other_locks: Vec::new(),
+        saved_data: Vec::new(),
     }
 }
 

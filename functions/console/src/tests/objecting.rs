@@ -159,6 +159,69 @@ async fn the_page_of_a_stack_shows_what_is_saved_and_offers_to_save_the_rest() {
     assert!(page.contains(AT_RISK) && !page.contains("Saved for good"), "{page}");
 }
 
+async fn saved_data(fixture: &Fixture, mut question: Value) -> Value {
+    question["place"] = json!({});
+    crate::query::handle(question, &Installation::default(), &fixture.deps).await["answer"]["savedData"].take()
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_overviews_have_the_saved_data_of_deployed_stacks() {
+    let fixture = Fixture::new();
+    let table = "AWS::DynamoDB::Table";
+    deploy(&fixture, "Shop", &[("Orders", table), ("Carts", table)]);
+    deploy(&fixture, "Blog", &[("Posts", table)]);
+    let overviews = [json!({"question": "stacks"}), json!({"question": "leftovers"})];
+    assert!(!show(&fixture, "stacks").await.contains("Saved data"));
+    save(&fixture, &["Orders"]).await;
+    for question in &overviews {
+        let expected = json!([{"stack": "Shop", "region": "us-east-1", "data": ["table Orders"]}]);
+        assert_eq!(saved_data(&fixture, question.clone()).await, expected);
+    }
+    assert!(show(&fixture, "stacks").await.contains("Saved data in deployed stacks: Shop in us-east-1 (table Orders)."));
+    assert_eq!(saved_data(&fixture, json!({"question": "leftovers", "region": "eu-west-1"})).await, Value::Null);
+
+    // The choice follows the table into another stack.
+    deploy(&fixture, "Shop", &[("Carts", table)]);
+    deploy(&fixture, "Blog", &[("Orders", table)]);
+    assert_eq!(saved_data(&fixture, overviews[0].clone()).await[0]["stack"], "Blog");
+    deploy(&fixture, "Blog", &[("Posts", table)]);
+    assert_eq!(saved_data(&fixture, overviews[0].clone()).await, Value::Null);
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_saved_data_costs_no_request_for_each_stack_or_for_each_mark() {
+    for (stacks, marks) in [(100, 0), (0, 100)] {
+        let mut fixture = Fixture::new();
+        deploy(&fixture, "Shop", &[("Orders", "AWS::DynamoDB::Table")]);
+        for n in 0..stacks {
+            deploy(&fixture, &format!("Other{n}"), &[(&format!("Table{n}"), "AWS::DynamoDB::Table")]);
+        }
+        for n in 0..marks {
+            fixture.put(&format!("ebb/retained/us-east-1/{n}.json"), &json!({"markVersion": 4, "holders": []}));
+        }
+        save(&fixture, &["Orders"]).await;
+        show(&fixture, "stacks").await;
+        fixture.restart();
+        fixture.requests();
+        assert!(show(&fixture, "stacks").await.contains("(table Orders)"));
+        let requests = fixture.requests();
+        assert!(requests.len() <= 10, "{requests:?}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_keep_in_a_form_that_was_open_during_the_teardown_points_to_the_way_back() {
+    let fixture = Fixture::new();
+    fixture.stack("Blog", &json!([]));
+    for (stack, is_deleted) in [("Shop", true), ("Blog", false)] {
+        let keep = json!({"action": "keep", "stack": stack, "region": "us-east-1"});
+        let page = fixture.call(keep, json!({"days": "7", "who": "Ana", "why": "demo"})).await;
+        assert_eq!(page.contains("is already deleted, so only its leftovers are kept until Thu, 24 Dec"), is_deleted, "{page}");
+        assert_eq!(page.contains(&format!("ebb leftovers {stack} --stack-region us-east-1")), is_deleted, "{page}");
+        assert_eq!(page.contains("is kept until"), !is_deleted, "{page}");
+    }
+}
+
 #[tokio::test(start_paused = true)]
 async fn a_viewer_cannot_save_and_an_unreadable_answer_is_not_saved() {
     let save = json!({"action": "save", "stack": "Shop", "region": "us-east-1", "resource": "Orders"});

@@ -120,3 +120,23 @@ async fn a_keep_names_the_users_that_are_deleted_before_it_expires() {
         assert_eq!(ask(&fixture, question).await, Value::from_iter(users.iter().map(in_region)));
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn the_keep_that_is_offered_for_a_user_has_the_same_end_name_and_reason() {
+    let fixture = preview();
+    fixture.schedule([nightly(&by_age())]);
+    let keep = json!({"action": "keep", "stack": API, "region": "us-east-1"});
+    let page = fixture.call(keep, json!({"days": "14", "who": "Ana", "why": "<demo> & \"test\""})).await;
+    let [offer] = &super::actions(&page)[..] else { panic!("{page}") };
+    let key = format!("ebb/kept/cdkd/{WEB}/us-east-1.json");
+
+    let mut too_long = offer.clone();
+    too_long["until"] = json!(T + 400 * DAY);
+    fixture.call(too_long, json!({})).await;
+    assert_eq!(fixture.object(&key).await, None);
+
+    fixture.deps.services.clock.sleep(std::time::Duration::from_secs(90)).await;
+    let page = fixture.call(offer.clone(), json!({})).await;
+    let kept = fixture.object(&key).await.unwrap_or_default();
+    assert_eq!(json!([kept["until"], kept["who"], kept["why"]]), json!([T + 14 * DAY, "Ana", "<demo> & \"test\""]), "{page}");
+}

@@ -18,7 +18,7 @@ pub(crate) use due_users::due_users;
 use ebb_core::stays::guardrails::Protection;
 use ebb_core::stays::kept::refuse_kept;
 use ebb_core::sweep::{Chosen, Sweep, SweepRequest, Tree};
-use ebb_core::tell::client::{HistoryRun, ListedStack, Next, OtherLock, StackSearch, Stacks, Standing};
+use ebb_core::tell::client::{HistoryRun, ListedStack, Next, OtherLock, SavedInStack, StackSearch, Stacks, Standing};
 use ebb_planner::Announcement;
 use ebb_planner::forecast::Subject;
 use ebb_store::at_once;
@@ -114,9 +114,21 @@ pub(crate) async fn stacks(site: &Site, dates_for: Option<&[String]>, deps: &Dep
     for (stack, lock) in stored.other_locks() {
         other_locks.push(OtherLock { stack: shown(&stack.stack), region: shown(&stack.region), lock });
     }
+    let saved_data = saved_data(site, &mut fates.notes, deps).await;
     let warnings = stored.warnings.clone();
     let (account, bucket, prefix) = (site.account.clone(), site.bucket.name().to_owned(), site.prefix.clone());
-    Ok(Stacks { account, bucket, prefix, stacks, warnings, notes: fates.notes, stuck: Vec::new(), other_locks })
+    Ok(Stacks { account, bucket, prefix, stacks, warnings, notes: fates.notes, stuck: Vec::new(), other_locks, saved_data })
+}
+
+/// An overview is useful without it, so an error becomes one of its `notes`.
+pub(crate) async fn saved_data(site: &Site, notes: &mut Vec<String>, deps: &Deps) -> Vec<SavedInStack> {
+    match Box::pin(ebb_store::saving::in_deployed_stacks(&*site.bucket, &deps.index, &site.prefix)).await {
+        Ok(saved) => saved,
+        Err(error) => {
+            notes.push(format!("Ebb cannot tell which deployed data is saved: {}", error.message));
+            Vec::new()
+        }
+    }
 }
 
 /// The stacks that `ebb list` may show for these words.

@@ -123,3 +123,18 @@ async fn an_ambiguous_name_offers_the_deployed_data_beside_the_leftovers() {
     let problems = object(&fixture, retain("Jobs")).await["retain"]["saving"]["problems"].to_string();
     assert!(problems.contains("JobsDF1CC2D4") && problems.contains("Jobs79114B6B"), "{problems}");
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_sender_learns_that_only_the_leftovers_of_a_deleted_stack_are_kept() {
+    let fixture = shop();
+    let table = json!({"kind": "retained", "id": "Gone/Orders", "type": "AWS::DynamoDB::Table", "physicalId": "gone-orders",
+        "why": "", "leftAt": 1, "runId": "1"});
+    for stack in ["Shop", "Gone"] {
+        fixture.put(&key(stack).leftovers(), &json!({"version": 3, "entries": [table]}).to_string());
+    }
+    let answer = object(&fixture, keep(&["Shop", "Gone"], 1)).await;
+    assert_eq!(answer["keeps"][1]["answer"]["result"], "Kept");
+    let warning = "Gone in us-east-1 is already deleted, so only its leftovers are kept. To get the stack back, ask an operator \
+                   of Ebb, who can run `ebb leftovers` for it";
+    assert_eq!(answer["warnings"], json!([warning]));
+}

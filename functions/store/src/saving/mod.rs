@@ -1,6 +1,7 @@
 //! Writes a person's choice to save data, and then looks for the teardowns that run. [`ebb_core::stays::saving`] has the rule.
 
 mod deployed;
+mod overview;
 mod records;
 mod running;
 mod undo;
@@ -14,6 +15,7 @@ use ebb_core::stays::neighbours::prefixes::IgnoredPrefixes;
 use ebb_core::stays::saving::{Among, NamedData, SavedData, StackRecords};
 use ebb_core::tell::client::Dismissed;
 use ebb_core::{Bucket, Clock, Result, Run, RunResult, StackKey};
+pub use overview::in_deployed_stacks;
 use records::read;
 pub use records::with_region;
 

@@ -3,6 +3,7 @@
 use super::needs::FoundAs;
 use super::{Chosen, Holder, HolderKind, Meaning};
 use crate::base::execution::run_id;
+use crate::cdkd::identity::Hash;
 use crate::record::leftovers::Entry;
 use crate::request::split_id;
 use crate::{Node, Run, StackKey};
@@ -45,6 +46,12 @@ impl Holder {
     #[doc(hidden)]
     pub fn chosen_in(&self) -> Option<StackKey> {
         Some(StackKey::new(self.prefix.as_ref()?, split_id("", &self.id).0, &self.region))
+    }
+
+    /// Whether it may be about a resource of the run's stack, which records these `identities`. A resource can have moved since.
+    #[doc(hidden)]
+    pub fn may_be_in_stack(&self, run: &Run, identities: &[Hash]) -> bool {
+        self.is_of_stack(run) || self.identities.iter().any(|hash| identities.contains(hash))
     }
 
     pub(crate) fn is_saved_while_deployed(&self) -> bool {

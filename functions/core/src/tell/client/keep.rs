@@ -4,6 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use super::Place;
 use crate::base::date::{NoDate, end_of};
+use crate::base::duration::HOUR;
 use crate::base::page::count;
 use crate::request::input::require;
 use crate::stays::kept::Kept;
@@ -30,10 +31,13 @@ pub struct KeepRequest {
 impl KeepRequest {
     pub fn check(&self) -> Result<()> {
         self.place.check_stack(&self.stack.stack, Some(&self.stack.region))?;
-        KeepRequest::check_terms(self.ms, &self.who, &self.why)
+        KeepRequest::check_terms(self.ms, self.until, &self.who, &self.why)
     }
 
-    pub(crate) fn check_terms(ms: Millis, who: &str, why: &str) -> Result<()> {
+    pub(crate) fn check_terms(ms: Millis, until: Option<Millis>, who: &str, why: &str) -> Result<()> {
+        // A week in seconds would last ten minutes. With `until`, the command sends the time that is left, however short.
+        let rule = format_args!("is in milliseconds, and must be at least an hour: write {HOUR} or more, or add `until`");
+        require(ms >= HOUR || until.is_some(), "ms", rule)?;
         require((1..=MAX_KEEP).contains(&ms), "ms", "must be a time of at most a year")?;
         require((1..=100).contains(&who.trim().chars().count()), "who", "must have 1 to 100 characters")?;
         require((1..=300).contains(&why.trim().chars().count()), "why", "must have 1 to 300 characters")
@@ -100,6 +104,18 @@ pub struct KeepAnswer {
     /// For `TooLate`: the `owner` in the lock of that teardown. An installation before 0.8.0 does not say.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub lock_owner: Option<String>,
+}
+
+/// What the lock-keeper replies to the command. The answer to an event is a stored form, which has only the [`KeepAnswer`] and
+/// says the rest in a warning.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct KeepReply {
+    #[serde(flatten)]
+    pub answer: KeepAnswer,
+    /// Whether Ebb knows that the stack is gone, so that the keep protects only leftovers. An installation before 0.9.0 does not say.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_deleted: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

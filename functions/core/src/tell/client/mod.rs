@@ -14,6 +14,7 @@ mod outlook;
 mod progress;
 mod question;
 mod retain;
+mod saved;
 mod search;
 mod stacks;
 mod unlock;
@@ -25,7 +26,7 @@ pub use history::{
     RunKind, Shown, StackAt, StartedBy, SweepEntry,
 };
 #[doc(hidden)]
-pub use keep::{KeepAnswer, warning_of_due_users};
+pub use keep::{KeepAnswer, KeepReply, warning_of_due_users};
 pub use keep::{KeepRequest, Keeping, MAX_KEEP, NO_REASON, ReleaseRequest, Released, end_of_keep};
 #[doc(hidden)]
 pub use leftover_filter::{LeftoverFilter, StackPattern};
@@ -41,6 +42,8 @@ pub use question::{
 };
 #[doc(hidden)]
 pub use retain::{RetainAnswer, RetainRequest, UndoAnswer, UndoRequest};
+#[doc(hidden)]
+pub use saved::SavedInStack;
 #[doc(hidden)]
 pub use search::StackSearch;
 pub use stacks::{Deleting, FoundStack, HeldLock, HowFar, LastTeardown, ListedStack, Next, Stacks, Standing};

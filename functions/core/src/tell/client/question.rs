@@ -138,7 +138,7 @@ pub struct Installation {
     #[doc(hidden)]
     #[serde(skip_serializing_if = "is_default")]
     pub may_lack_bucket: bool,
-    /// Whether it understands the note of a dry run that is [one of several](crate::request::one_of_several).
+    /// Whether it understands the note of a dry run that is [one of several](crate::request::notes::Notes).
     #[doc(hidden)]
     #[serde(skip_serializing_if = "is_default")]
     pub knows_one_of_several: bool,
@@ -174,6 +174,10 @@ pub struct Leftovers {
     #[doc(hidden)]
     #[serde(rename = "waysBack", skip_serializing_if = "Vec::is_empty")]
     pub ways_back: Vec<super::WaysBack>,
+    /// For an overview, which has no `ways_back` to name it.
+    #[doc(hidden)]
+    #[serde(rename = "savedData", skip_serializing_if = "Vec::is_empty")]
+    pub saved_data: Vec<super::SavedInStack>,
 }
 
 /// An entry of a kind that only a newer release knows must not hide the others.
@@ -188,15 +192,17 @@ struct SentLeftovers {
     notes: Vec<String>,
     #[serde(default, rename = "waysBack")]
     ways_back: Vec<super::WaysBack>,
+    #[serde(default, rename = "savedData")]
+    saved_data: Vec<super::SavedInStack>,
 }
 
 impl From<SentLeftovers> for Leftovers {
-    fn from(SentLeftovers { leftovers: sent, more, mut errors, hidden, notes, ways_back }: SentLeftovers) -> Self {
+    fn from(SentLeftovers { leftovers: sent, more, mut errors, hidden, notes, ways_back, saved_data }: SentLeftovers) -> Self {
         let leftovers = Vec::from_iter(sent.iter().filter_map(|one| Leftover::deserialize(one).ok()));
         if let unread @ 1.. = sent.len() - leftovers.len() {
             errors.push(format!("only a newer `ebb` can read {}", count(unread, "leftover")));
         }
-        Leftovers { leftovers, more, errors, hidden, notes, ways_back }
+        Leftovers { leftovers, more, errors, hidden, notes, ways_back, saved_data }
     }
 }
 

@@ -27,6 +27,10 @@ pub struct Stacks {
     #[doc(hidden)]
     #[serde(rename = "otherLocks", default, skip_serializing_if = "Vec::is_empty")]
     pub other_locks: Vec<OtherLock>,
+    /// An installation before 0.9.0 does not say.
+    #[doc(hidden)]
+    #[serde(rename = "savedData", default, skip_serializing_if = "Vec::is_empty")]
+    pub saved_data: Vec<super::SavedInStack>,
 }
 
 /// A lock that is held, of a stack without an entry of its own. For example, a first deployment takes its lock before it
@@ -137,7 +141,7 @@ pub struct LastTeardown {
     #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub due_state: Option<Millis>,
-    /// Its request, or that of a later refusal, if that names [other stacks that a lock has stopped](crate::request::other_locks).
+    /// Its request, or that of a later refusal, if that names [other stacks that a lock has stopped](crate::request::notes::Origin).
     #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub request_beside_locks: Option<serde_json::Value>,

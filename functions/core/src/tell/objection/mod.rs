@@ -91,7 +91,7 @@ impl ObjectionRequest {
                 "objection.keep.stacks",
                 format_args!("must be a list of at most {MAX_STACKS}"),
             )?;
-            KeepRequest::check_terms(keep.ms, &keep.who, &keep.why)?;
+            KeepRequest::check_terms(keep.ms, keep.until, &keep.who, &keep.why)?;
         }
         for stack in keep.iter().flat_map(|keep| &keep.stacks).chain(retain.iter().map(|retain| &retain.stack)) {
             self.place().check_stack(stack, self.region.as_deref())?;

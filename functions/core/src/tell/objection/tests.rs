@@ -26,7 +26,7 @@ fn no_objection_is_a_teardown() {
 
 #[test]
 fn it_can_ask_for_nothing_but_one_keep_or_one_retain() {
-    let keep = json!({"stacks": ["Shop"], "ms": 1, "who": "Ana", "why": "demo"});
+    let keep = json!({"stacks": ["Shop"], "ms": 3_600_000, "who": "Ana", "why": "demo"});
     for (request, cause) in [
         (json!({"objection": {"release": keep}}), "`objection.release` is not a field"),
         (json!({"objection": {"action": "force-unlock"}}), "`objection.action` is not a field"),
@@ -41,6 +41,22 @@ fn it_can_ask_for_nothing_but_one_keep_or_one_retain() {
         let error = ObjectionRequest::parse(&event(request)).unwrap_err();
         assert!(error.run_result == RunResult::InvalidRequest && error.message.contains(cause), "{error}");
     }
+}
+
+#[test]
+fn a_keep_of_less_than_an_hour_needs_its_end() {
+    let parse = |ms: u64, until: Option<u64>| {
+        let keep = json!({"stacks": ["Shop"], "ms": ms, "until": until, "who": "Ana", "why": "demo"});
+        ObjectionRequest::parse(&event(json!({"objection": {"keep": keep}})))
+    };
+    for ms in [7, 604_800, 3_599_999] {
+        let error = parse(ms, None).unwrap_err();
+        assert_eq!(error.run_result, RunResult::InvalidRequest);
+        assert!(error.message.contains("`ms` is in milliseconds") && error.message.contains("3600000"), "{error}");
+    }
+    assert!(parse(3_600_000, None).is_ok());
+    // `ebb keep --until` sends the time that is left until then.
+    assert!(parse(7, Some(1_797_552_000_000)).is_ok());
 }
 
 #[test]

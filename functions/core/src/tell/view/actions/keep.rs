@@ -1,8 +1,13 @@
 //! The answers to a keep and to a release.
 
+use serde_json::Value;
+
 use super::{StackWords, When, with_account};
 use crate::base::text;
-use crate::tell::client::{Keeping, Released};
+use crate::request::command::{Ebb, NextCommand, Verb};
+use crate::tell::client::{KeepReply, Keeping, Released};
+
+const DELETED: &str = "is already deleted, so only its leftovers are kept";
 
 impl StackWords<'_> {
     pub fn kept(self, keeping: &Keeping, when: When<'_>) -> String {
@@ -20,6 +25,31 @@ impl StackWords<'_> {
             }
         };
         with_account(&message, self.account)
+    }
+
+    /// [`StackWords::kept`], unless the stack is deleted.
+    #[doc(hidden)]
+    pub fn reply_to_keep(self, reply: &KeepReply, when: When<'_>) -> String {
+        let keeping = &reply.answer.keeping;
+        if reply.is_deleted {
+            self.says(&format!("{DELETED} until {}", when(keeping.kept().last_minute())))
+        } else {
+            self.kept(keeping, when)
+        }
+    }
+
+    /// What follows that reply for a deleted stack. `place` is a request with its bucket, prefix and role.
+    #[doc(hidden)]
+    pub fn way_back(self, ebb: &Ebb, mut place: Value) -> Option<NextCommand> {
+        place["stack"] = self.stack.stack.as_str().into();
+        place["region"] = self.stack.region.as_str().into();
+        ebb.advise("To see how to get the stack back", Verb::Leftovers.alone(), &place)
+    }
+
+    /// Both for the sender of an event, who may not run that command.
+    #[doc(hidden)]
+    pub fn deleted_for_sender(self) -> String {
+        format!("{} {DELETED}. To get the stack back, ask an operator of Ebb, who can run `ebb leftovers` for it", self.name())
     }
 
     pub fn released(self, released: &Released) -> String {
