@@ -30,7 +30,8 @@ pub(crate) struct Args {
     #[arg(long)]
     undo: bool,
     /// Do not ask before an undo
-    #[arg(long, short, requires = "undo")]
+    // A save takes the flag, too. Otherwise the error would tell the person to add `--undo`, which does the opposite.
+    #[arg(long, short)]
     yes: bool,
     #[command(flatten)]
     at: StackFlags,
@@ -119,4 +120,19 @@ pub(crate) fn in_words(request: &RetainRequest, answer: &RetainAnswer, global: &
     set_place(&mut place, &request.place);
     let ebb = advice::brief(global, home, None);
     SavingWords { ebb: &ebb, request: &place }.of(&answer.saving)
+}
+
+#[cfg(test)]
+mod tests {
+    use clap::Parser;
+
+    use crate::commands::{Args, Command};
+
+    #[test]
+    fn a_save_takes_yes_and_stays_a_save() {
+        for (flags, is_undo) in [(&["--yes"][..], false), (&["--yes", "--undo"], true)] {
+            let args = Args::try_parse_from([&["ebb", "retain", "Shop", "Orders"][..], flags].concat()).unwrap();
+            assert!(matches!(args.command, Command::Retain(retain) if retain.undo == is_undo));
+        }
+    }
 }
