@@ -21,7 +21,7 @@ fn a_plan_that_would_be_refused_begins_with_the_cause() {
     let stack = preview(0);
     let guarded = json!({
         "id": format!("{stack}/Photos4F2A"), "constructPath": format!("{stack}/Gallery/Photos/Resource"), "code": "DataGuard",
-        "reason": "the bucket is not empty", "nextStep": "Save its data. Then empty it, or set deleteData",
+        "reason": "the bucket is not empty", "nextStep": "Copy its data elsewhere. Then empty it, or set deleteData",
     });
     let ended = dry_run(&json!({
         "plan": {"id": "p", "resources": 3, "longestPathSeconds": 10, "guarded": [guarded]},

@@ -74,7 +74,7 @@ codes! {
     /// AWS created the resource after the stack's last deployment, so it is another one with the same name.
     CreatedAgain => "Find out who created it. If it belongs to the stack, name it in confirmResources. If not, name it in retainResources" if [ConfirmResources] else "Find out who created it. If it belongs to the stack, delete it by hand. If not, name it in retainResources",
     /// The resource contains data, such as objects in a bucket, and the request does not have `deleteData`.
-    DataGuard => "Save its data. Then empty it, or set deleteData" if [DeleteData] else "Save its data, then empty it. To leave it in AWS, name it in retainResources",
+    DataGuard => "Copy its data elsewhere. Then empty it, or set deleteData" if [DeleteData] else "Copy its data elsewhere, then empty it. To leave it in AWS, name it in retainResources",
     /// A property of the resource tells CloudFormation to preserve something during the delete, and Ebb cannot pass that on.
     DeleteOptionUnsupported => "Delete it by hand with the option that the reason names, then name it in retainResources",
     /// Ebb's role has no permission to delete the resource.
@@ -206,7 +206,7 @@ impl Code {
     /// [`Code::advice`] without its option.
     pub(crate) fn advice_by_hand(self) -> Option<&'static str> {
         match self {
-            Code::DataGuard => Some("Save its data. Then empty it"),
+            Code::DataGuard => Some("Copy its data elsewhere. Then empty it"),
             Code::Protected => Some("Switch its deletion protection off"),
             _ => None,
         }
