@@ -33,6 +33,11 @@ pub fn logical_id<'a>(stack: &'a str, id: &'a str) -> &'a str {
     without_digits(short_id(stack, id))
 }
 
+/// Whether a printed command can have this name. `ebb` reads `-old` as a flag, and trims its arguments.
+pub(crate) fn is_argument(name: &str) -> bool {
+    is_name(name) && !name.starts_with('-') && name.trim() == name
+}
+
 /// `Jobs` for `JobsDF1CC2D4`.
 fn without_hash(id: &str) -> &str {
     let Some((name, hash)) = id.split_at_checked(id.len().saturating_sub(HASH)) else { return id };
@@ -159,7 +164,7 @@ impl ShortNames {
     /// misread the name, and for a leftover, because one resource can leave several.
     pub fn in_flag(&self, stack: &str, item: &str) -> String {
         match self.0.get(short_id(stack, item)) {
-            Some(name) if is_name(name) && !name.contains(',') && !name.starts_with('-') => name.clone(),
+            Some(name) if is_argument(name) && !name.contains(',') => name.clone(),
             _ => item.to_owned(),
         }
     }

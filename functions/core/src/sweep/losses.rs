@@ -6,6 +6,7 @@ use crate::base::page::count;
 use crate::base::text;
 use crate::record::leftovers::{Entry, LOG_GROUP, Sort, noun};
 use crate::request::label::{Named, ShortNames};
+use crate::request::short_id;
 use crate::stays::rule::{Link, Links};
 use crate::teardown::effects::{EffectGroup, EffectKind};
 use crate::{Graph, Run, RunRecord, Status};
@@ -49,7 +50,7 @@ pub fn losses(run: &Run, graph: &Graph, effects: &[EffectGroup]) -> Losses {
                 list.push(loss);
             }
             if let Some(store) = stores.get(one.id.as_str()) {
-                losses.offer(names.of(stack, store));
+                losses.offer(names.in_flag(stack, short_id(stack, store)));
             }
         }
     }
@@ -133,5 +134,25 @@ mod tests {
         let losses = losses_of_leftovers("S", &all, &all[1..]);
         assert_eq!(losses.in_words, expected);
         assert_eq!(losses.to_save, Vec::from_iter(all[1..].iter().map(Entry::name_in_run)));
+    }
+
+    #[test]
+    fn a_name_that_the_command_would_misread_gives_way_to_the_logical_id() {
+        for (construct, expected) in [
+            ("Old orders", "Old orders"),
+            ("-old", "Orders"),
+            ("--undo", "Orders"),
+            ("a\"b", "Orders"),
+            ("a\\b", "Orders"),
+            ("a,b", "Orders"),
+            (" old", "Orders"),
+        ] {
+            let mut row = crate::cdkd::state::bare_row("Orders", "AWS::DynamoDB::Table", "orders");
+            row.construct_path = Some(format!("S/{construct}/Resource"));
+            let graph = Graph::build(vec![crate::Node::new("S", row)]).unwrap();
+            let lost = json!([{"kind": "dataLost", "what": "", "count": 1, "resources": [{"id": "S/Orders"}]}]);
+            let effects: Vec<EffectGroup> = serde_json::from_value(lost).unwrap();
+            assert_eq!(losses(&Run { stack: "S".into(), ..Run::default() }, &graph, &effects).to_save, [expected]);
+        }
     }
 }

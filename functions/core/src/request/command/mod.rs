@@ -104,9 +104,13 @@ impl Ebb {
         self.about(command.words(), request)
     }
 
-    /// The same, with the stack of `request` as its first name, and with a label. [`Ebb::next`] says when there is none.
+    /// The same, with the stack of `request` as its first name, and with a label. There is none if `ebb` would misread
+    /// a name, or for the causes of [`Ebb::next`].
     #[doc(hidden)]
     pub fn advise(&self, effect: &str, command: Command, request: &Value) -> Option<NextCommand> {
+        if !command.has_plain_names() {
+            return None;
+        }
         self.next(effect, &command.verb(), command.arguments(), request)
     }
 

@@ -4,6 +4,7 @@ use serde_json::Value;
 
 use super::flags::{flag, flags_of, option_flags};
 use crate::RequestOption;
+use crate::request::label::is_argument;
 
 /// The commands that Ebb prints.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, derive_more::Display)]
@@ -114,6 +115,11 @@ impl Command {
     pub fn settings(mut self, words: Vec<String>) -> Command {
         self.flags.extend(words);
         self
+    }
+
+    /// Whether `ebb` would take each name as it is written.
+    pub(super) fn has_plain_names(&self) -> bool {
+        self.names.iter().all(|name| is_argument(name))
     }
 
     pub(super) fn verb(&self) -> String {

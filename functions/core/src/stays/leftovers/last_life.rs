@@ -11,7 +11,7 @@ use super::Since;
 use crate::cdkd::history::BUCKET;
 use crate::is_custom_resource;
 use crate::record::leftovers::{Entry, Kind, LOG_GROUP, LeftBy, Sort, Undeployed};
-use crate::request::label::ShortNames;
+use crate::request::label::{ShortNames, is_argument};
 use crate::request::ways_back::{Comeback, LastPush, OldLogs, WithData};
 
 pub struct LastLife<'a> {
@@ -82,7 +82,7 @@ impl<'a> LastLife<'a> {
                 way.two_copies.extend(is_data.then(|| self.name_of(entry)));
             } else {
                 way.import.insert(entry.origin().1.to_owned(), entry.physical_id.clone());
-                way.undo.extend(needs_saving.then(|| entry.physical_id.clone()));
+                way.undo.extend(needs_saving.then(|| name_to_undo(entry)));
                 way.has_saved |= entry.is_saved();
                 let was_pushed = self.last_push == LastPush::RolledBack || entry.notes.wanted_at.is_some();
                 if was_pushed && entry.resource_type == BUCKET && !entry.facts.needs.is_empty() {
@@ -181,6 +181,11 @@ impl<'a> LastLife<'a> {
         let has_namesake = self.has_new_copy(entry) || self.all.iter().any(|other| other.id == entry.id && other != entry);
         if has_namesake || !is_of_template(entry, self.stack) { entry.name_in_run() } else { entry.origin().1.to_owned() }
     }
+}
+
+/// The name in AWS cannot mean other data. If `ebb` would misread it, the import has given the data its logical ID.
+fn name_to_undo(entry: &Entry) -> String {
+    if is_argument(&entry.physical_id) { entry.physical_id.clone() } else { entry.origin().1.to_owned() }
 }
 
 /// Whether the last template of the outermost stack had it. Only the ID of a replaced or half-created resource has an `@`.

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use crate::cdkd::history::PastRun;
 use crate::record::leftovers::{Entry, Kind, noun};
-use crate::request::label::{Named, ShortNames};
+use crate::request::label::{Named, ShortNames, is_argument};
 use crate::request::ways_back::{Comeback, LastPush};
 use crate::request::{short_id, split_id};
 use crate::stays::marks::Spared;
@@ -85,7 +85,8 @@ impl Since {
         let mut saved = BTreeMap::new();
         for Node { id, row, .. } in data {
             if spared.is_saved(id) {
-                let name = row.address().ok().filter(|_| !row.is_nested_stack()).unwrap_or(short_id(stack, id));
+                let name = row.address().ok().filter(|name| is_argument(name) && !row.is_nested_stack());
+                let name = name.unwrap_or(short_id(stack, id));
                 saved.insert(name.to_owned(), format!("{} {}", noun(&row.resource_type), names.of(stack, id)));
             }
         }
@@ -111,4 +112,21 @@ fn has_failed_at(run: &PastRun, entries: &[&Entry]) -> bool {
         }
     }
     false
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::cdkd::state::bare_row;
+
+    #[test]
+    fn an_undo_has_the_logical_id_if_the_name_in_aws_looks_like_a_flag() {
+        for (in_aws, expected) in [("orders", "orders"), ("-orders", "Orders")] {
+            let node = Node::new("S", bare_row("Orders", "AWS::DynamoDB::Table", in_aws));
+            let mut spared = Spared::default();
+            spared.chosen.insert(node.id.clone(), String::new());
+            spared.requested.insert(node.id.clone(), String::new());
+            assert_eq!(Vec::from_iter(Since::saved_among("S", &[node], &spared).into_keys()), [expected]);
+        }
+    }
 }
