@@ -11,7 +11,11 @@ use crate::request::command::{Ebb, Verb};
 use crate::request::saving::{ChosenData, Risk, Saving};
 use crate::{RequestOption, RunOutput, RunResult};
 
-const HOW_IT_ENDS: &str = "Only --confirm-resource or ebb retain --undo lets Ebb delete or empty it.";
+// `ebb retain --undo` refuses a leftover.
+const END_IF_DEPLOYED: &str = "Only --confirm-resource or ebb retain --undo lets Ebb delete or empty it.";
+const END_IF_LEFT: &str = "Only --confirm-resource lets Ebb delete or empty it.";
+const END_IF_EITHER: &str =
+    "Only --confirm-resource lets Ebb delete or empty it, or ebb retain --undo while its stack still has it.";
 const ONLY_EBB: &str = "The choice binds only Ebb: cdkd still follows the template.";
 
 /// Writes for the stack of `request`.
@@ -32,7 +36,7 @@ impl SavingWords<'_> {
         let has_deleted = output.counts.is_some_and(|counts| counts.deleted > 0);
         match (&output.saving, output.result) {
             (Some(saving), _) => {
-                let mut groups = words.of(saving);
+                let mut groups = words.groups(saving, end_of_choice(saving, Some(output.result)));
                 if !saving.risks.is_empty() && (output.counts.is_some() || output.result.succeeds()) {
                     groups[0] = words.was_at_risk(&saving.risks);
                 }
@@ -50,11 +54,15 @@ impl SavingWords<'_> {
     }
 
     pub fn of(self, saving: &Saving) -> Vec<ProblemGroup> {
+        self.groups(saving, end_of_choice(saving, None))
+    }
+
+    fn groups(self, saving: &Saving, how_it_ends: &str) -> Vec<ProblemGroup> {
         let mut groups = Vec::new();
         if !saving.risks.is_empty() {
             groups.push(self.at_risk(&saving.risks));
         } else if !saving.chosen.is_empty() {
-            groups.push(saved(saving));
+            groups.push(saved(saving, how_it_ends));
         }
         if !saving.unsaved.is_empty() || !saving.problems.is_empty() {
             let title = if saving.chosen.is_empty() { "Nothing was saved this time" } else { "The rest was not saved" };
@@ -130,14 +138,28 @@ impl SavingWords<'_> {
     }
 }
 
-fn saved(saving: &Saving) -> ProblemGroup {
+/// `teardown` is the result of the one that has saved the data. It does that while the data is deployed, and then makes a
+/// leftover of it.
+fn end_of_choice(saving: &Saving, teardown: Option<RunResult>) -> &'static str {
+    let has_all_names = !saving.more.contains_key("chosen");
+    let leftovers = saving.chosen.iter().filter(|data| data.is_leftover).count();
+    if teardown == Some(RunResult::Deleted) || has_all_names && leftovers == saving.chosen.len() {
+        END_IF_LEFT
+    } else if teardown.is_none_or(RunResult::is_refusal) && has_all_names && leftovers == 0 {
+        END_IF_DEPLOYED
+    } else {
+        END_IF_EITHER
+    }
+}
+
+fn saved(saving: &Saving, how_it_ends: &str) -> ProblemGroup {
     let mut lines: Vec<String> = saving.chosen.iter().map(describe).collect();
     lines.extend(saving.keys.iter().map(|key| format!("with the key {key}")));
     let more: usize = ["chosen", "keys"].iter().filter_map(|list| saving.more.get(*list)).sum();
     if more > 0 {
         lines.push(format!("and {more} more"));
     }
-    lines.extend([HOW_IT_ENDS.to_owned(), ONLY_EBB.to_owned()]);
+    lines.extend([how_it_ends.to_owned(), ONLY_EBB.to_owned()]);
     let mut entries: Vec<Entry> = lines.iter().map(|line| Entry::plain(text::display(line))).collect();
     for (entry, data) in entries.iter_mut().zip(&saving.chosen) {
         entry.details.extend(data.limit.as_deref().map(said));
@@ -148,4 +170,44 @@ fn saved(saving: &Saving) -> ProblemGroup {
 fn describe(ChosenData { what, physical_id, is_leftover, .. }: &ChosenData) -> String {
     let leftover = if *is_leftover { "leftover " } else { "" };
     if physical_id.is_empty() { format!("{leftover}{what}") } else { format!("{leftover}{what} ({physical_id})") }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    fn how_it_ends(groups: &[ProblemGroup]) -> &str {
+        &groups[0].entries.iter().find(|entry| entry.text.starts_with("Only ")).unwrap().text
+    }
+
+    fn saving(are_leftovers: &[bool]) -> Saving {
+        let chosen = are_leftovers.iter().map(|&is_leftover| ChosenData { is_leftover, ..ChosenData::default() });
+        Saving { chosen: chosen.collect(), ..Saving::default() }
+    }
+
+    #[test]
+    fn the_undo_is_named_only_for_data_that_is_deployed() {
+        let with_undo = "Only --confirm-resource or ebb retain --undo lets Ebb delete or empty it.";
+        let without = "Only --confirm-resource lets Ebb delete or empty it.";
+        let perhaps = "Only --confirm-resource lets Ebb delete or empty it, or ebb retain --undo while its stack still has it.";
+        let words = SavingWords { ebb: &Ebb::default(), request: &json!({"stack": "Shop"}) };
+        for (are_leftovers, expected) in [(&[false][..], with_undo), (&[true], without), (&[false, true], perhaps)] {
+            assert_eq!(how_it_ends(&words.of(&saving(are_leftovers))), expected);
+        }
+        for (result, expected) in [("Refused", with_undo), ("Deleted", without), ("Partial", perhaps), ("Interrupted", perhaps)] {
+            let output = serde_json::from_value(json!({"result": result, "saving": saving(&[false])})).unwrap();
+            assert_eq!(how_it_ends(&words.of_output(&output)), expected, "{result}");
+        }
+    }
+
+    #[test]
+    fn no_command_repeats_a_name_that_it_would_misread() {
+        for (name, commands) in [("Orders", 1), ("--undo", 0), ("a\"b", 0)] {
+            let request = json!({"stack": "Shop", "retainResources": [name]});
+            let groups = SavingWords { ebb: &Ebb::default(), request: &request }.nothing_saved();
+            assert_eq!(groups[0].ways.len(), commands, "{name}");
+        }
+    }
 }
