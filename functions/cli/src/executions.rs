@@ -6,7 +6,8 @@ use aws_sdk_sfn::types::ExecutionStatus;
 use aws_smithy_types::DateTime;
 use ebb_core::base::text;
 use ebb_core::request::command::Verb;
-use ebb_core::request::{PLAN_PREFIX, caller, name_of_command};
+use ebb_core::request::notes::Notes;
+use ebb_core::request::{PLAN_PREFIX, name_of_command};
 use ebb_core::tell::notification::Finished;
 use ebb_core::{ExecutionArn, Millis, RunResult, run_id};
 use serde_json::Value;
@@ -100,7 +101,7 @@ impl Execution {
         if self.request["dryRun"] != true
             && let Some(name) = app.caller().await
         {
-            caller::add_to(&mut input, name);
+            Notes::add_caller(&mut input, name);
         }
         let call = app.sfn.start_execution().state_machine_arn(app.machine(self.machine));
         let answer = call.name(self.name()).input(input.to_string()).send().await;

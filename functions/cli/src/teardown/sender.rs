@@ -6,6 +6,7 @@ use aws_sdk_eventbridge::types::PutEventsRequestEntry;
 use ebb_core::base::page::{duration, sentence};
 use ebb_core::base::text;
 use ebb_core::request::command::Verb;
+use ebb_core::request::notes::Notes;
 use ebb_core::tell::answer::{self, Answer};
 use ebb_core::tell::client::{Place, RunProgress};
 use ebb_core::tell::objection::{Objection, ObjectionAnswer, ObjectionRequest};
@@ -150,7 +151,7 @@ impl Sender {
         let mut detail = request.clone();
         detail["answerId"] = id.into();
         if request["dryRun"] != true {
-            ebb_core::request::caller::add_to(&mut detail, &self.caller.name);
+            Notes::add_caller(&mut detail, &self.caller.name);
         }
         let stack = request["stack"].as_str().unwrap_or_default();
         let says = |goes_on: bool| {

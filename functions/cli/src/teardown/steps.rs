@@ -5,8 +5,7 @@ use std::collections::BTreeMap;
 
 use ebb_core::base::page::count;
 use ebb_core::base::warning::WarningKind;
-use ebb_core::request::one_of_several;
-use ebb_core::tell::client::PLAN_OF_TEARDOWN;
+use ebb_core::request::notes::{Notes, Origin};
 use ebb_core::tell::view::Outcome;
 use ebb_core::{RequestOption, RunOutput, RunResult};
 use serde_json::Value;
@@ -71,7 +70,7 @@ impl Steps<'_> {
     pub(super) async fn plan(&self, request: &Value) -> Result<Plan> {
         let mut request = request.clone();
         if self.mode == Mode::Yes {
-            request["Comment"] = PLAN_OF_TEARDOWN.into();
+            Notes::set_origin(&mut request, Origin::PlanOfTeardown);
         }
         self.dry_run(request).await
     }
@@ -81,7 +80,7 @@ impl Steps<'_> {
         // The history of an older installation would miss a refused plan with a longer comment.
         let is_older = matches!(&self.route, Route::Direct(app) if !app.installation.knows_one_of_several);
         if self.has_several && !is_older {
-            one_of_several::add_to(&mut request);
+            Notes::add_one_of_several(&mut request);
         }
         self.route.plan(&request, self.screen).await
     }

@@ -13,9 +13,9 @@ mod tests;
 use std::sync::Arc;
 
 use ebb_core::base::text;
-use ebb_core::request::one_of_several;
+use ebb_core::request::notes::{Notes, Origin};
 use ebb_core::request::saving::only_saves;
-use ebb_core::tell::client::{Attention, DESCRIBES_AT_ONCE, History, HistoryFilter, HistoryRun, PLAN_OF_TEARDOWN, Position};
+use ebb_core::tell::client::{Attention, DESCRIBES_AT_ONCE, History, HistoryFilter, HistoryRun, Position};
 use ebb_core::tell::notification::{Finished, Subject, notification};
 use ebb_core::tell::objection::is_objection;
 use ebb_core::tell::schedule::Stamp;
@@ -141,7 +141,7 @@ async fn describe(arn: &str, ended_at: Millis, deps: &Deps) -> Result<Option<(Kn
         return Ok(None);
     }
     let stamp = Stamp::read(&execution.input);
-    let is_confirmed = run.dry_run && one_of_several::own_comment(&run.request) == PLAN_OF_TEARDOWN;
+    let is_confirmed = run.dry_run && Notes::read(&run.request).origin == Some(Origin::PlanOfTeardown);
     let mut teardown = is_confirmed.then(|| HistoryRun { dry_run: false, ..run.clone() });
     let (digest, finished) = (text::digest(execution.input.as_bytes()), Finished::of(arn, execution));
     let (mut knowledge, mut owners) = (Knowledge::Pending, Vec::new());

@@ -7,6 +7,7 @@ use serde::de::{DeserializeOwned, Deserializer, Error, Expected, IntoDeserialize
 use serde::forward_to_deserialize_any;
 use serde_json::value::RawValue;
 
+use super::notes::{self, Notes};
 use crate::base::members::Members;
 use crate::base::nearest::nearest;
 use crate::base::text;
@@ -15,8 +16,8 @@ use crate::{Result, RunError, RunResult};
 /// Step Functions asks state machines to add this field when they start an execution. The console then links the two executions.
 pub(crate) const STARTED_BY: &str = "AWS_STEP_FUNCTIONS_STARTED_BY_EXECUTION_ID";
 
-/// Fields that every input may have, for people and for editors. They change nothing that a run does.
-pub(crate) const NOTES: [&str; 2] = ["Comment", "$schema"];
+/// Fields that every input may have, for people and for editors. They do not change what a run deletes.
+pub(crate) const NOTES: [&str; 2] = [notes::FIELD, "$schema"];
 
 /// Which state machine has got an input.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -30,9 +31,7 @@ pub(crate) struct Input<'a> {
     members: Members<'a>,
     known: Vec<&'static str>,
     example: &'static str,
-    pub(crate) caller: Option<String>,
-    pub(crate) is_one_of_several: bool,
-    pub(crate) names_other_locks: bool,
+    pub(crate) notes: Notes,
 }
 
 impl<'a> Input<'a> {
@@ -40,10 +39,7 @@ impl<'a> Input<'a> {
     pub(crate) fn parse(json: &'a str, example: &'static str) -> Result<Self> {
         let mut members = Members::parse(json).map_err(|_| not_an_object(json, example))?;
         members.entries.shift_remove(STARTED_BY);
-        let comment = members.string("Comment").unwrap_or_default();
-        let caller = super::caller::in_comment(&comment);
-        let is_one_of_several = super::one_of_several::is_in_comment(&comment);
-        let names_other_locks = super::other_locks::is_in_comment(&comment);
+        let notes = Notes::parse(&members.string(notes::FIELD).unwrap_or_default());
         for note in NOTES {
             let is_text = members.entries.shift_remove(note).is_none_or(|value| value.get().starts_with('"'));
             require(is_text, note, "must be a string")?;
@@ -52,7 +48,7 @@ impl<'a> Input<'a> {
         if members.entries.is_empty() {
             return Err(invalid(format!("the input is empty. The smallest one is {example}")));
         }
-        Ok(Input { members, known: Vec::new(), example, caller, is_one_of_several, names_other_locks })
+        Ok(Input { members, known: Vec::new(), example, notes })
     }
 
     /// Refuses an input that is meant for another state machine or function, and says for which.

@@ -1,16 +1,16 @@
 //! The input of the teardown machine. It is read strictly, because a misspelt field that is ignored can cost a database.
 
 mod after_plans;
-pub(crate) mod by_age;
-#[doc(hidden)]
-pub mod caller;
 pub mod command;
 mod execution_name;
 mod force_unlock;
 pub(crate) mod input;
+mod json;
 #[doc(hidden)]
 pub mod label;
 mod names;
+#[doc(hidden)]
+pub mod notes;
 #[doc(hidden)]
 pub mod one_of_several;
 mod only_leftovers;
@@ -28,12 +28,15 @@ pub(crate) mod ways_back;
 
 #[doc(hidden)]
 pub use after_plans::PlanName;
+pub(crate) use execution_name::is_first_hand;
 pub use execution_name::{
     DASHBOARD_PREFIX, NameInSweep, SWEEP_DRY_RUN_PREFIX, is_dry_run_name, is_name_of_command, name_of_command,
 };
 #[doc(hidden)]
 pub use execution_name::{refuse_name_of_dry_run, start_of_sweep};
 pub use force_unlock::ForceUnlockRequest;
+#[doc(hidden)]
+pub use json::RequestJson;
 #[doc(hidden)]
 pub use names::fault_of_stack_name;
 pub(crate) use names::{check_location, check_stack, check_target};
@@ -131,7 +134,7 @@ pub struct Request {
     #[doc(hidden)]
     #[serde(skip)]
     pub caller: Option<String>,
-    /// Whether it is a dry run that is [one of several](one_of_several), or names [`other_locks`].
+    /// Whether it is a dry run that is one of several, or names other locks. Both are [`notes`].
     #[doc(hidden)]
     #[serde(skip)]
     pub is_one_of_several: bool,
@@ -159,15 +162,15 @@ impl Request {
     /// Who says that they have started this execution of the request.
     #[doc(hidden)]
     pub fn caller_in(&self, execution: &str) -> Option<String> {
-        self.caller.clone().filter(|_| self.requested_by.is_some() || caller::is_first_hand(execution, &self.stack))
+        self.caller.clone().filter(|_| self.requested_by.is_some() || is_first_hand(execution, &self.stack))
     }
 
     fn read(mut input: Input<'_>, requested_by: Option<String>) -> Result<Self> {
         input.refuse_misplaced(Kind::Teardown)?;
         let options: Options = input.part()?;
-        let Input { is_one_of_several, names_other_locks, .. } = input;
-        let mut request = Request { options, requested_by, caller: input.caller.take(), ..input.rest()? };
-        request.is_one_of_several = is_one_of_several && request.dry_run || names_other_locks;
+        let notes = std::mem::take(&mut input.notes);
+        let mut request = Request { options, requested_by, caller: notes.shown_caller(), ..input.rest()? };
+        request.is_one_of_several = notes.is_one_of_several && request.dry_run || !notes.other_locks().is_empty();
         let Request { stack, region, bucket, prefix, target, .. } = &request;
         names::check_stack(stack, region.as_deref(), bucket.as_deref(), prefix.as_deref(), target.as_ref())?;
         check_confirm(request.confirm.as_deref(), request.dry_run, stack, "stack")?;

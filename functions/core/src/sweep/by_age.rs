@@ -7,7 +7,7 @@ use serde_json::Value;
 
 use super::Location;
 use crate::Millis;
-use crate::request::by_age::{COMMENT, is_chosen_for_age};
+use crate::request::notes::{Notes, Origin};
 
 impl Location {
     pub(crate) fn chooses_by_age(&self) -> bool {
@@ -25,14 +25,14 @@ impl super::Sweep {
     /// A deployment does not make leftovers younger.
     pub(crate) fn note_age(&self, location: usize, request: &mut Value) {
         if !self.is_of_leftovers() && self.locations.get(location).is_some_and(Location::chooses_by_age) {
-            request["Comment"] = COMMENT.into();
+            Notes::set_origin(request, Origin::ChosenForAge);
         }
     }
 }
 
 /// The `lastModified` of the state that was old enough.
 pub fn due_state(request: &Value) -> Option<Millis> {
-    request["expectedLastModified"].as_u64().filter(|_| is_chosen_for_age(request))
+    if Notes::read(request).is_chosen_for_age() { request["expectedLastModified"].as_u64() } else { None }
 }
 
 /// What spares an announced stack. `counts_pushes` is that of its sweep.

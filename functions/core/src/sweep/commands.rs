@@ -10,9 +10,9 @@ use super::stuck::{Call, StuckLeftover};
 use super::summary::{NoResult, Outlook, StackEnd, StackReport};
 use super::{Sweep, SweepRequest};
 use crate::base::duration::DAY;
-use crate::request::by_age::is_chosen_for_age;
 use crate::request::command::{Command, Ebb, Flag, NextCommand, Verb};
 use crate::request::in_requests;
+use crate::request::notes::Notes;
 use crate::teardown::commands::{STILL_DUE, after, for_others, with_retained};
 use crate::{Millis, Refusal, RequestOption, RunOutput, RunResult, is_stack_name};
 
@@ -63,11 +63,11 @@ impl Commands {
             _ if stack.stays_with.is_some() => [None, None],
             StackEnd::NoResult(NoResult::NotStarted) => [None, None],
             // The deployment that has stopped the other stack can go on to this one.
-            StackEnd::NoResult(NoResult::Blocked) if is_chosen_for_age(&request) => [None, None],
+            StackEnd::NoResult(NoResult::Blocked) if Notes::read(&request).is_chosen_for_age() => [None, None],
             StackEnd::NoResult(NoResult::Blocked) => [destroy("To tear it down after the stack that blocks it"), None],
             StackEnd::Teardown(RunResult::DryRun) if stack.plan.outlook == Some(Outlook::Waits) => [None, None],
             // The check of a cycle has met a deployment. A plan would advise a teardown by name.
-            StackEnd::Teardown(RunResult::Refused) if stack.locked.is_some() && is_chosen_for_age(&request) => {
+            StackEnd::Teardown(RunResult::Refused) if stack.locked.is_some() && Notes::read(&request).is_chosen_for_age() => {
                 [self.ebb.advise(STILL_DUE, Verb::List.alone(), &request), None]
             }
             StackEnd::Teardown(result) if result == RunResult::LockHeld || stack.refusal == Some(Refusal::Kept) => {

@@ -25,6 +25,7 @@ use super::together::Check;
 use super::{RECORD_VERSION, Sweep, Tree, together};
 use crate::base::text;
 use crate::request::input::STARTED_BY;
+use crate::request::notes::Notes;
 use crate::request::run::deployed_again;
 use crate::request::{PLAN_PREFIX, PlanName, SWEEP_DRY_RUN_PREFIX};
 use crate::sweep::Chosen;
@@ -312,7 +313,7 @@ impl Row {
         }
         sweep.note_age(location, &mut request);
         if let Some(caller) = &sweep.caller {
-            crate::request::caller::add_to(&mut request, caller);
+            Notes::add_caller(&mut request, caller);
         }
         // Other stacks count on a clean check, so it has to be refused if the teardown would be.
         if let Some(Binding::DryRun(run_id)) = self.plan.as_ref().filter(|_| !sweep.dry_run) {

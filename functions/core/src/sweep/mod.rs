@@ -58,7 +58,7 @@ pub use tree::{Tree, trees};
 
 use crate::base::text;
 pub use crate::old_paths::of_sweep::*;
-use crate::request::{NameInSweep, caller};
+use crate::request::{NameInSweep, is_first_hand};
 use crate::{ExecutionArn, Millis, Options, Result, RunError, RunResult, Target, account_of_role, run_id};
 
 /// The format of a sweep's objects in the bucket. A newer one is refused.
@@ -209,7 +209,7 @@ impl Sweep {
             total_limit: request.total_limit,
             lists_accounts: request.lists_accounts(),
             locations: request.locations(default_prefix)?,
-            caller: request.caller.filter(|_| caller::is_first_hand(execution, &request.name)),
+            caller: request.caller.filter(|_| is_first_hand(execution, &request.name)),
             name: request.name,
             plan: request.plan,
             options: request.options,

@@ -8,9 +8,9 @@ use crate::base::json::items;
 use crate::base::refusal::{Choice, Locked, UsedBy, User};
 use crate::base::text;
 use crate::base::warning::WarningKind;
-use crate::request::by_age::is_chosen_for_age;
 use crate::request::command::{Command, Ebb, InTerminal, NextCommand, Verb, option_flags, without_hint};
 use crate::request::label::ShortNames;
+use crate::request::notes::Notes;
 use crate::request::saving::only_saves;
 use crate::request::{is_of_leftovers, one_of_several, other_locks, short_id};
 use crate::teardown::beside_locks;
@@ -297,7 +297,7 @@ impl<'a> Ways<'a> {
         if output.result != RunResult::LockHeld {
             return None;
         }
-        if is_chosen_for_age(&self.request) {
+        if Notes::read(&self.request).is_chosen_for_age() {
             return self.at_home(STILL_DUE, Verb::List, self.stack());
         }
         let effect = if output.refusal.is_some() { "To wait for the lock" } else { "To start again, and wait if it is locked" };
@@ -327,7 +327,7 @@ impl<'a> Ways<'a> {
     /// The same request again, where that can end differently.
     fn again(&self, output: &RunOutput) -> Option<NextCommand> {
         let effect = match (output.refusal, output.result) {
-            (Some(Refusal::DeployedAgain), _) if is_chosen_for_age(&self.request) => return None,
+            (Some(Refusal::DeployedAgain), _) if Notes::read(&self.request).is_chosen_for_age() => return None,
             // Its command may have named other stacks, of which the request does not know.
             (Some(Refusal::PlanNotValid), _) if only_saves(self.request["plan"].as_str()) => return None,
             (Some(refusal), _) if needs_new_plan(refusal) => "To tear it down as it is now",

@@ -61,7 +61,7 @@ fn input<T: JsonSchema>() -> Value {
     let mut schema = schema::<T>();
     forbid_null(&mut schema);
     let meanings = [
-        "A note for people. It does not change what Ebb does.",
+        "A note for people. It does not change what Ebb deletes. Ebb also writes notes here, such as who has started the run, and reads them for the history and for its advice.",
         "The address of the JSON schema, for your editor. Ebb does not read it.",
     ];
     for (note, meaning) in NOTES.into_iter().zip(meanings) {

@@ -3,7 +3,8 @@
 use serde_json::{Value, json};
 
 use super::*;
-use crate::request::{caller, name_of_command};
+use crate::request::name_of_command;
+use crate::request::notes::Notes;
 use crate::sweep::{Sweep, SweepRequest};
 use crate::teardown::output::Plan;
 
@@ -160,7 +161,7 @@ fn a_sweep_that_deletes_is_swept_unless_the_command_has_started_it() {
     let mut stamped = sweep_request();
     stamped["Comment"] = "arn:aws:scheduler:us-east-1:123456789012:schedule/ebb/old 2026-08-15T09:30:00Z".into();
     let mut copied = sweep_request();
-    caller::add_to(&mut copied, "ana");
+    Notes::add_caller(&mut copied, "ana");
     let with_notice = json!({"noticeHours": 24, "request": sweep_request()});
     for input in [&sweep_request(), &stamped, &copied, &with_notice] {
         assert_eq!(kind(&ended("sweep", UNNAMED, input, &one_deleted())), "swept", "{input}");
@@ -218,7 +219,7 @@ fn a_teardown_of_a_scheduled_sweep_is_swept_only_if_no_summary_has_it() {
     assert_eq!(kind(&scheduled), "swept");
     assert_eq!(kind(&ended("teardown", IN_SWEEP, &teardown_request(), &json!({"result": "StackNotFound"}))), "routine");
     let mut by_command = teardown_request();
-    caller::add_to(&mut by_command, "ana");
+    Notes::add_caller(&mut by_command, "ana");
     assert_eq!(kind(&ended("teardown", IN_SWEEP, &by_command, &deleted)), "routine");
 }
 

@@ -1,6 +1,5 @@
 //! An execution does not say which schedule has started it. So `ebb schedule add` ends the input's `Comment`, which installations
 //! accept and ignore, with two keywords that Scheduler replaces at each start.
-//! <https://docs.aws.amazon.com/scheduler/latest/UserGuide/managing-schedule-context-attributes.html>
 //!
 //! The CDK construct adds them, too, and `ebb schedule show` hides them. CloudFormation cannot add them to `ScheduleInput`.
 
@@ -8,8 +7,7 @@ use serde_json::Value;
 
 use crate::Millis;
 use crate::base::date::end_of;
-
-const KEYWORDS: &str = "<aws.scheduler.schedule-arn> <aws.scheduler.scheduled-time>";
+use crate::request::notes::{Notes, SCHEDULE_KEYWORDS};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Stamp {
@@ -21,28 +19,25 @@ impl Stamp {
     /// The input for Scheduler.
     pub fn add_to(input: &str) -> String {
         let Ok(mut input @ Value::Object(_)) = serde_json::from_str(input) else { return input.to_owned() };
-        Stamp::remove_from(&mut input);
-        input["Comment"] =
-            input["Comment"].as_str().map_or_else(|| KEYWORDS.to_owned(), |own| format!("{own} {KEYWORDS}")).into();
+        Notes { schedule: Some(SCHEDULE_KEYWORDS.to_owned()), ..Notes::read(&input) }.write(&mut input);
         input.to_string()
     }
 
     /// Leaves the input that the person gave.
     pub(super) fn remove_from(input: &mut Value) {
-        let own = input["Comment"].as_str().and_then(|comment| comment.strip_suffix(KEYWORDS));
-        let Some((own, fields)) = own.map(|own| own.trim_end().to_owned()).zip(input.as_object_mut()) else { return };
-        match own.is_empty() {
-            true => fields.shift_remove("Comment"),
-            false => fields.insert("Comment".to_owned(), own.into()),
-        };
+        let notes = Notes::read(input);
+        if notes.schedule.as_deref() == Some(SCHEDULE_KEYWORDS) {
+            Notes { schedule: None, ..notes }.write(input);
+        }
     }
 
     /// From the input of an execution.
     pub fn read(input: &str) -> Option<Stamp> {
         let input: Value = serde_json::from_str(input).ok()?;
-        let mut words = input["Comment"].as_str()?.rsplit(' ');
-        let scheduled_at = end_of(words.next()?).ok()?;
-        let (_group, name) = words.next()?.split_once(":schedule/")?.1.split_once('/')?;
+        let schedule = Notes::read(&input).schedule?;
+        let (arn, time) = schedule.split_once(' ')?;
+        let scheduled_at = end_of(time).ok()?;
+        let (_group, name) = arn.split_once(":schedule/")?.1.split_once('/')?;
         Some(Stamp { schedule: name.to_owned(), scheduled_at })
     }
 }

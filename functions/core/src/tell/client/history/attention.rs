@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{HistoryRun, LeftStack, RunKind, StackAt};
 use crate::request::NameInSweep;
-use crate::request::by_age::is_chosen_for_age;
+use crate::request::notes::Notes;
 use crate::sweep::excluded::is_meant_to_stay;
 use crate::{ExecutionArn, Refusal, RunOutput, RunResult};
 
@@ -123,7 +123,9 @@ fn mended(later: &[&HistoryRun]) -> Option<Attention> {
 
 /// The next deployment settles a sweep by age that has met a lock, but not a teardown by name.
 fn asks_for_less(later: &HistoryRun, run: &HistoryRun) -> bool {
-    later.result == Some(RunResult::LockHeld) && is_chosen_for_age(&later.request) && !is_chosen_for_age(&run.request)
+    later.result == Some(RunResult::LockHeld)
+        && Notes::read(&later.request).is_chosen_for_age()
+        && !Notes::read(&run.request).is_chosen_for_age()
 }
 
 fn is_refusal(run: &HistoryRun) -> bool {

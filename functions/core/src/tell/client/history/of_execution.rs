@@ -6,7 +6,8 @@ use super::{Attention, HistoryRun, LeftStack, RunKind, StackAt, StartedBy, Sweep
 use crate::base::page::count;
 use crate::base::text;
 use crate::request::is_of_leftovers;
-use crate::request::{DASHBOARD_PREFIX, NameInSweep, PLAN_PREFIX, caller, is_name_of_command};
+use crate::request::notes::Notes;
+use crate::request::{DASHBOARD_PREFIX, NameInSweep, PLAN_PREFIX, is_name_of_command};
 use crate::sweep::select::Excluded;
 use crate::sweep::stuck::StuckLeftover;
 use crate::sweep::summary::{StackReport, SweepOutput};
@@ -62,7 +63,7 @@ impl HistoryRun {
             run.accounts.push(parts.account.to_owned());
         }
         if run.started_by.is_some() {
-            run.caller = request["Comment"].as_str().and_then(caller::in_comment);
+            run.caller = Notes::read(request).shown_caller();
         }
         if is_valid {
             run.request = request.clone();
