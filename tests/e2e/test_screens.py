@@ -175,7 +175,7 @@ CASES = [
     Case(objected, "deleted", "deleted 1 of 3 stacks", ["2 stay on purpose", *OBJECTIONS],
          in_mail="deleted 1 stack, and 2 stay on purpose. You have nothing to do.",
          in_history=" (stays on purpose: Objected-a, Objected-b)"),
-    Case(mixed, "partial", "2 of 4 stacks are left",
+    Case(mixed, "partial", "2 refused, 2 stay on purpose",
          ["2 refused, 2 stay on purpose", "Refused: 2 stacks", "bucket is not empty", *OBJECTIONS],
          ("ebb plan Mixed-c", "ebb plan Mixed-d")),
     Case(young, "nothingToDelete", "nothing to delete", ["only what is older than 3 days"], in_mail="deleted nothing. You have nothing to do."),

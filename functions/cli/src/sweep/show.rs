@@ -9,7 +9,7 @@ use ebb_core::sweep::leftovers::choice_in_words;
 use ebb_core::sweep::select::Excluded;
 use ebb_core::sweep::summary::SweepOutput;
 use ebb_core::sweep::{Location, Safeguards, SweepRequest};
-use ebb_core::tell::view::{Length, Outcome, ResultView, StackLine};
+use ebb_core::tell::view::{Entry, Length, Outcome, ResultView, StackLine};
 use ebb_core::{RunResult, StackRef};
 use serde_json::{Value, json};
 
@@ -69,14 +69,9 @@ pub(crate) fn end(end: SweepEnd, request: &Value, global: &Global, screen: &Scre
 
 /// With `--yes`, no plan has named it.
 fn deleted_data(output: &SweepOutput, screen: &Screen) {
-    let places = Places::among(output.stacks.iter().map(|one| [one.region.as_str(), one.account.as_str()]));
     let mut rows = Vec::new();
-    for one in output.stacks.iter().filter(|one| !one.deleted_data.is_empty()) {
-        let stack = format!("{}{}", one.stack, places.of(&one.region, &one.account));
-        rows.push(vec![text::display(&stack), text::display(&one.deleted_data.join(", "))]);
-    }
-    if let Some(stacks) = output.more.get("deletedData") {
-        rows.push(vec![format!("The report names that of {}.", count(*stacks, "stack"))]);
+    for Entry { stacks, text, .. } in output.deleted_data() {
+        rows.push(if stacks.is_empty() { vec![text] } else { vec![stacks, text] });
     }
     if !rows.is_empty() {
         screen.heading(Tone::Note, "Deleted data");

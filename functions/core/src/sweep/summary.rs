@@ -14,6 +14,7 @@ use crate::base::fit::{More, fit, limit, shorten_longest};
 use crate::record::leftovers::Tally;
 use crate::request::label::ShortNames;
 
+mod finer_counts;
 mod location;
 mod outlook;
 mod short_names;
@@ -21,6 +22,8 @@ mod stack;
 mod warnings;
 mod words;
 
+#[doc(hidden)]
+pub use finer_counts::FinerCounts;
 pub use location::{LocationOutcome, LocationReport};
 pub use outlook::Outlook;
 pub use stack::{NoResult, StackEnd, StackPlan, StackReport};
@@ -58,6 +61,10 @@ pub struct SweepOutput {
     /// How many stacks ended how.
     #[serde(default)]
     pub counts: Counts,
+    /// Parts of these counts, for screens.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "crate::base::json::is_default")]
+    pub finer_counts: FinerCounts,
     /// How many locations could not be read.
     #[serde(default)]
     pub unreadable: usize,
@@ -236,6 +243,7 @@ impl SweepOutput {
             dry_run: sweep.dry_run,
             plan: (result == RunResult::DryRun).then(|| sweep.sweep_id.clone()),
             counts,
+            finer_counts: plans.finer,
             unreadable,
             would_wait: plans.waiting,
             warnings: warnings.iter().map(WarningGroup::in_words).collect(),
@@ -264,11 +272,7 @@ impl SweepOutput {
         output.warning_groups = warnings::cut(warnings::joined(warnings), &mut output.more);
         (output.locations, output.stacks) = (reports, stacks);
         fit(&mut output, MAX_OUTPUT, |o, _| {
-            // The reports have these names, and they must not displace a stack.
-            let with_data = o.stacks.iter().filter(|stack| !stack.deleted_data.is_empty()).count();
-            if with_data > 0 {
-                o.stacks.iter_mut().for_each(|stack| stack.deleted_data.clear());
-                o.more.insert("deletedData".to_owned(), with_data);
+            if o.shorten_for_deleted_data() {
                 return true;
             }
             let lists: &mut [(&str, &mut dyn crate::base::fit::List)] = &mut [
@@ -282,6 +286,26 @@ impl SweepOutput {
         });
         output.add_short_names(locations);
         output
+    }
+
+    /// The names of deleted data matter more than the stacks that the sweep did not mean, but they must not displace a chosen stack.
+    /// Returns `false` if no such name is left.
+    fn shorten_for_deleted_data(&mut self) -> bool {
+        let with_data = Vec::from_iter(self.stacks.iter_mut().filter(|stack| !stack.deleted_data.is_empty()));
+        if with_data.is_empty() {
+            return false;
+        }
+        let unimportant = self.excluded.extract_if(.., |stack| !stack.is_notable()).count();
+        if unimportant > 0 {
+            *self.more.entry("excluded".to_owned()).or_default() += unimportant;
+            return true;
+        }
+        let quarter = with_data.len().div_ceil(4);
+        for stack in with_data.into_iter().rev().take(quarter) {
+            stack.deleted_data.clear();
+        }
+        *self.more.entry("deletedData".to_owned()).or_default() += quarter;
+        true
     }
 
     pub fn new(result: RunResult, message: impl Into<String>) -> Self {
@@ -409,10 +433,7 @@ struct Plans {
     waiting: usize,
     /// Lists of leftovers of which nothing can be deleted.
     idle: usize,
-    /// Of the stacks that count as failed, those whose teardown has refused.
-    refusals: usize,
-    /// Of the blocked stacks, those that stay with one that stays on purpose.
-    with_spared: usize,
+    finer: FinerCounts,
 }
 
 impl Plans {
@@ -421,18 +442,12 @@ impl Plans {
         let count = |outlook| planned().filter(|stack| stack.plan.outlook == Some(outlook)).count();
         let is_idle = |stack: &&StackReport| stack.plan.outlook == Some(Outlook::Goes) && stack.plan.forecast.resources == 0;
         let idle = if sweep.is_of_leftovers() { planned().filter(is_idle).count() } else { 0 };
-        let has_refused = |stack: &&StackReport| {
-            matches!(stack.result, StackEnd::Teardown(result) if result.is_refusal()) && !stack.is_done() && !stack.is_spared()
-        };
-        let refusals = stacks.iter().filter(has_refused).count();
-        let with_spared = stacks.iter().filter(|stack| stack.stays_with.is_some()).count();
         Plans {
             refused: count(Outlook::Refused),
             partly: count(Outlook::Partly),
             waiting: count(Outlook::Waits),
             idle,
-            refusals,
-            with_spared,
+            finer: FinerCounts::from_stacks(stacks),
         }
     }
 }

@@ -255,4 +255,6 @@ mod kind_tests;
 #[cfg(test)]
 mod objecting_tests;
 #[cfg(test)]
+mod sweep_tests;
+#[cfg(test)]
 mod tests;

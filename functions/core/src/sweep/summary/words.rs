@@ -43,6 +43,11 @@ impl MessageParts {
         MessageParts { results, ..MessageParts::default() }
     }
 
+    /// For a screen whose headline has the results.
+    pub(crate) fn drop_results(&mut self) {
+        self.results = format!("the sweep has chosen {}", std::mem::take(&mut self.subject));
+    }
+
     pub(crate) fn message(&self, counts: &Counts, calls: &[stuck::StuckLeftover], over_max_stacks: Option<usize>) -> String {
         let mut all = Vec::from_iter((counts.problems > 0).then(|| need_attention(counts.problems)));
         all.extend(
@@ -88,9 +93,10 @@ fn about_chosen(counts: &Counts, result: RunResult, plans: Plans, unreadable: &[
     };
     let locations =
         (unreadable.len(), if unreadable.len() == 1 { "location could not be read" } else { "locations could not be read" });
-    let on_purpose = counts.spared + plans.with_spared;
+    let finer = plans.finer;
+    let on_purpose = finer.on_purpose(counts);
     let spared = (on_purpose, if on_purpose == 1 { "stays on purpose" } else { "stay on purpose" });
-    let is_whole = counts.spared + counts.unchanged == 0;
+    let is_whole = counts.spared + counts.unchanged + finer.gone == 0;
     let parts = match result {
         RunResult::Deleted if counts.excluded > 0 && is_whole => {
             return MessageParts::plain(format!("{} deleted, {} not chosen", count(counts.chosen, "stack"), counts.excluded));
@@ -110,12 +116,13 @@ fn about_chosen(counts: &Counts, result: RunResult, plans: Plans, unreadable: &[
             locations,
         ],
         RunResult::Partial | RunResult::Deleted | RunResult::NothingToDo => vec![
-            (counts.deleted, "deleted"),
+            (finer.own_deletes(counts), "deleted"),
+            (finer.gone, "already gone"),
             (counts.unchanged, "checked, with nothing to delete"),
-            (plans.refusals, "refused"),
-            (counts.failed.saturating_sub(plans.refusals), "failed"),
+            (finer.refused, "refused"),
+            (counts.failed.saturating_sub(finer.refused), "failed"),
             spared,
-            (counts.blocked.saturating_sub(plans.with_spared), "blocked by a stack that is not deleted"),
+            (counts.blocked.saturating_sub(finer.with_spared), "blocked by a stack that is not deleted"),
             (counts.waiting, "not started, or without a known result"),
             locations,
         ],

@@ -110,7 +110,7 @@ fn naming(room: Room, sweep: &Sweep, ebb: &Ebb, until: Millis, stacks: &[Announc
         link(&execution)
     );
     mail.extend(ExecutionArn::parse(&sweep.execution).map(|arn| format!("  {}\n", ebb.write(Verb::Stop.of(arn.name)))));
-    let subject = format!("{app}: {stacks_in_words} will be deleted on {when} UTC (sweep {})", sweep.name);
+    let subject = format!("{app}: {stacks_in_words} will be deleted on {} (sweep {})", first_delete(stacks, until), sweep.name);
     let mut announcement = json!({
         "detailType": "Ebb Sweep Announced",
         "subject": text::ascii(&subject).chars().take(MAX_SUBJECT).collect::<String>(),
@@ -131,6 +131,13 @@ fn naming(room: Room, sweep: &Sweep, ebb: &Ebb, until: Millis, stacks: &[Announc
         announcement["detail"]["owners"] = json!(all_owners);
     }
     announcement
+}
+
+/// Whoever reads only the subject must not learn a date after the one on which another sweep deletes the stack.
+fn first_delete(stacks: &[Announced], until: Millis) -> String {
+    let times: BTreeSet<Millis> = stacks.iter().map(|one| one.earlier.unwrap_or(until)).collect();
+    let first = day_and_time(times.first().copied().unwrap_or(until));
+    if times.len() > 1 { format!("{first} UTC or later") } else { format!("{first} UTC") }
 }
 
 fn stack(Announced { account, chosen, earlier, .. }: &Announced) -> Value {

@@ -6,7 +6,7 @@ use super::verdict::Verdict;
 use crate::RunResult;
 use crate::base::page::sentence;
 use crate::record::leftovers::Tally;
-use crate::tell::view::{ProblemGroup, ResultView};
+use crate::tell::view::{Entry, ProblemGroup, ResultView};
 
 /// How many entries of a list a mail has. The report has all of them.
 pub(super) const MAX_ENTRIES: usize = 20;
@@ -65,6 +65,17 @@ impl Mail {
     pub(super) fn still_in_aws(&mut self, indent: &str, left: &Tally) {
         if !left.is_empty() {
             self.lines.push(filled(indent, &format!("Still in AWS: {}", left.in_aws())));
+        }
+    }
+
+    /// Names every stack. The size of a sweep's output limits this list.
+    pub(super) fn deleted_data(&mut self, entries: &[Entry]) {
+        if !entries.is_empty() {
+            self.lines.push("\nDeleted data".to_owned());
+        }
+        for Entry { stacks, text, .. } in entries {
+            let colon = if stacks.is_empty() { "" } else { ": " };
+            self.lines.push(filled("  ", &format!("{stacks}{colon}{text}")).replace('\n', "\n  "));
         }
     }
 

@@ -5,7 +5,6 @@ use std::collections::BTreeMap;
 use super::calls::Calls;
 use super::mail::{Mail, filled};
 use super::verdict::Verdict;
-use crate::Refusal;
 use crate::base::page::{Tone, count};
 use crate::base::text;
 use crate::sweep::select::Excluded;
@@ -28,6 +27,7 @@ pub(super) fn mail(what: &str, view: &ResultView, output: &SweepOutput, calls: &
     if call.is_none() || view.outcome != Outcome::LeftoversDeleted {
         deleted(&mut mail, view, output, calls);
     }
+    mail.deleted_data(&output.deleted_data());
     // The groups without a tone are about stacks that were not chosen, and would be the same every night.
     for group in view.problems.iter().filter(|group| group.tone.is_some()) {
         mail.gap();
@@ -64,21 +64,22 @@ fn waiting(mail: &mut Mail, output: &SweepOutput) {
 /// `deleted 3 stacks, and 3 are kept`.
 fn deeds(view: &ResultView, output: &SweepOutput) -> String {
     let counts = &output.counts;
-    let deleted = match counts.deleted {
+    let finer = output.finer();
+    let own_deletes = finer.own_deletes(counts);
+    let deleted = match own_deletes {
         0 => "deleted nothing".to_owned(),
         n if view.outcome == Outcome::LeftoversDeleted => format!("deleted leftovers of {}", count(n, "stack")),
         n => format!("deleted {}", count(n, "stack")),
     };
-    let staying = counts.spared + counts.blocked;
-    let kept = output.stacks.iter().filter(|stack| stack.refusal == Some(Refusal::Kept)).count();
-    let stay = match (staying, kept == counts.spared) {
+    let staying = finer.on_purpose(counts);
+    let stay = match (staying, finer.kept == counts.spared) {
         (0, _) => return deleted,
         (1, true) => "is kept",
         (_, true) => "are kept",
         (1, false) => "stays on purpose",
         (_, false) => "stay on purpose",
     };
-    let staying = if counts.deleted == 0 { count(staying, "stack") } else { staying.to_string() };
+    let staying = if own_deletes == 0 { count(staying, "stack") } else { staying.to_string() };
     format!("{deleted}, and {staying} {stay}")
 }
 

@@ -9,15 +9,14 @@ use super::mail::Mail;
 use super::verdict::Verdict;
 use super::{Detail, Finished, Known, Notification, Subject, interrupted, output, owners, quiet_sweep, request, subject};
 use crate::base::json::is_default;
-use crate::base::subject::subject_line;
 use crate::base::text;
 use crate::record::leftovers::Tally;
 use crate::request::command::Ebb;
 use crate::request::{is_name_of_command, is_of_leftovers};
 use crate::sweep::commands::Commands;
 use crate::sweep::select::UNORDERED;
-use crate::sweep::summary::{Counts, LocationReport, StackEnd, SweepOutput, WarningGroup};
-use crate::tell::view::{Length, Outcome, ResultView, StackLine};
+use crate::sweep::summary::{Counts, LocationReport, SweepOutput, WarningGroup};
+use crate::tell::view::{Length, ResultView, StackLine};
 use crate::{ExecutionArn, RunOutput, RunResult, WarningKind, run_id};
 
 /// The next step after a sweep that did not finish.
@@ -59,6 +58,10 @@ pub struct SweepDetail {
     #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Tally::is_empty")]
     pub still_in_aws: Tally,
+    /// How many stacks it has deleted itself. `counts` includes those that were already gone.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub own_deletes: usize,
 }
 
 impl Finished {
@@ -97,6 +100,7 @@ pub(super) fn notification(finished: &Finished, ebb: &Ebb, input: &Value, known:
     let only_leftovers = is_of_leftovers(request(input));
     let mut reports: Vec<String> = locations.iter().filter_map(|location| location.report.as_ref()?.url.clone()).collect();
     let only_report = reports.pop().filter(|_| reports.is_empty());
+    let own_deletes = output.finer().own_deletes(&counts);
     let detail = SweepDetail {
         sweep_id,
         name,
@@ -109,6 +113,7 @@ pub(super) fn notification(finished: &Finished, ebb: &Ebb, input: &Value, known:
         warnings,
         still_in_aws,
         more_warnings,
+        own_deletes,
     };
     let end = RunOutput { next_step, crash, ..RunOutput::new(result, message) };
     let commands = Commands::of_input(ebb.clone(), &finished.input, &finished.execution, finished.started_at);
@@ -122,35 +127,21 @@ pub(super) fn notification(finished: &Finished, ebb: &Ebb, input: &Value, known:
         output.stacks.retain(|stack| !stack.is_unchanged || stack.has_only_ended_entries);
     }
     let view = ResultView::of_sweep(&output, request(input), commands.as_ref(), Length::Mail);
-    let gone = already_gone(&output);
-    output.counts.deleted = output.counts.deleted.saturating_sub(gone);
-    let has_deleted = output.counts.deleted > 0 && !output.dry_run;
+    let has_deleted = own_deletes > 0 && !output.dry_run;
     let verdict = if calls.is_empty() { Verdict::from_view(&view) } else { Verdict::NeedsAttention };
     let kind = MailKind::for_occasion(Occasion::End {
         verdict,
         has_serious_warning: has_serious_warning(&output),
         has_swept: has_deleted && !is_started_by_command(finished, request(input)),
     });
-    let subject = if gone > 0 && !has_deleted && !view.is_plan && verdict != Verdict::NeedsAttention {
-        subject_line(&format!("{}: {what}", detail.app), Outcome::NothingToDelete.words(false))
-    } else {
-        subject(&what, &detail)
-    };
     Notification {
         detail_type: "Ebb Sweep Ended",
-        subject,
+        subject: subject(&what, &detail),
         text: mail(&what, &Detail { view, ..detail.clone() }, &output, &calls, verdict),
         detail,
         attributes: Some(kind.attributes(output.owners.iter().chain(&known.owners))),
         skips_mail: false,
     }
-}
-
-/// How many stacks the sweep counts as deleted although it has found them gone, for example because another sweep came first. A stack
-/// for which the output has no room is not among them, because the sweep may have deleted it.
-fn already_gone(output: &SweepOutput) -> usize {
-    let gone = [StackEnd::Teardown(RunResult::NothingToDo), StackEnd::Teardown(RunResult::StackNotFound)];
-    output.stacks.iter().filter(|stack| gone.contains(&stack.result)).count()
 }
 
 /// Only the name that `ebb` gives an execution rules a schedule out. A schedule that is made in Scheduler or in the parameters need
@@ -198,6 +189,7 @@ fn mail(what: &str, detail: &Detail, output: &SweepOutput, calls: &Calls<'_>, ve
         mail.list("Stacks", &detail.view.stacks, output.stacks.len() + more("stacks"), stack_line);
         mail.still_in_aws("", &output.still_in_aws);
         mail.way_back(&detail.view);
+        mail.deleted_data(&output.deleted_data());
     }
     mail.all("Nothing to do, because they have no state bucket of cdkd", &output.accounts_without_bucket);
     let unread_more = output.unreadable.saturating_sub(unread.len());

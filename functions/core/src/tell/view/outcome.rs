@@ -75,7 +75,13 @@ impl Outcome {
 
     pub fn of_sweep(output: &SweepOutput, request: &Value) -> Outcome {
         let counts = &output.counts;
-        match output.result {
+        // Another sweep may have come first.
+        let has_only_found_gone = counts.deleted > 0 && output.finer().own_deletes(counts) == 0;
+        let result = match output.result {
+            RunResult::Deleted | RunResult::LeftoversDeleted if has_only_found_gone => RunResult::NothingToDo,
+            result => result,
+        };
+        match result {
             _ if output.over_max_stacks.is_some() => Outcome::Refused,
             RunResult::DryRun if output.left() + counts.problems + output.unreadable > 0 => Outcome::Partial,
             RunResult::DryRun if counts.planned == 0 => Outcome::NothingToDelete,

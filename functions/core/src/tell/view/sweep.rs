@@ -10,7 +10,7 @@ use crate::request::label;
 use crate::sweep::commands::Commands;
 use crate::sweep::select::Excluded;
 use crate::sweep::stuck::{self, StuckLeftover};
-use crate::sweep::summary::{Outlook, StackReport, SweepOutput, WarningGroup, need_attention};
+use crate::sweep::summary::{Counts, FinerCounts, Outlook, StackReport, SweepOutput, WarningGroup, need_attention};
 
 /// A stack that the sweep has chosen.
 #[derive(Clone, Debug, PartialEq)]
@@ -48,19 +48,40 @@ impl ResultView {
     }
 }
 
+impl SweepOutput {
+    /// For each stack, the names of the data that the sweep has deleted. A last entry may count the stacks that have had no room.
+    #[doc(hidden)]
+    pub fn deleted_data(&self) -> Vec<Entry> {
+        let places = Places::among(self.stacks.iter().map(|one| [one.region.as_str(), one.account.as_str()]));
+        let mut entries = Vec::new();
+        for one in self.stacks.iter().filter(|one| !one.deleted_data.is_empty()) {
+            let stacks = text::display(&format!("{}{}", one.stack, places.of(&one.region, &one.account)));
+            entries.push(Entry { stacks, ..Entry::plain(text::display(&one.deleted_data.join(", "))) });
+        }
+        if let Some(stacks) = self.more.get("deletedData") {
+            let noun = if entries.is_empty() { "stack" } else { "more stack" };
+            entries.push(Entry::plain(format!("The report names the deleted data of {}.", count(*stacks, noun))));
+        }
+        entries
+    }
+}
+
 /// The number that a headline has, and that the message need not repeat.
 #[derive(Clone, Copy)]
 enum InHeadline {
     Nothing,
     Chosen,
+    Results,
     Problems,
     Stuck,
 }
 
 fn headline(outcome: Outcome, output: &SweepOutput, request: &Value) -> (String, InHeadline) {
     let counts = &output.counts;
-    let with_spared = output.stacks.iter().filter(|stack| stack.stays_with.is_some()).map(|stack| 1 + stack.more_alike);
-    let left = output.left().saturating_sub(with_spared.sum());
+    let finer = output.finer();
+    let left = output.left().saturating_sub(finer.with_spared);
+    let deleted = finer.own_deletes(counts);
+    let on_purpose = finer.on_purpose(counts);
     let chosen = count(counts.chosen, "stack");
     match outcome {
         _ if output.result == RunResult::DryRun => match left + counts.problems {
@@ -76,15 +97,40 @@ fn headline(outcome: Outcome, output: &SweepOutput, request: &Value) -> (String,
         Outcome::Partial if left > 0 && is_of_leftovers(request) => {
             (format!("leftovers of {left} of {chosen} are left"), InHeadline::Chosen)
         }
+        // The stacks that stay on purpose are left, too, so one number would not do.
+        Outcome::Partial if left > 0 && on_purpose > 0 => (results(counts, finer), InHeadline::Results),
         Outcome::Partial if left > 0 => (are_left(left, counts.chosen, "stack"), InHeadline::Chosen),
         Outcome::Partial if counts.problems > 0 => (need_attention(counts.problems), InHeadline::Problems),
-        Outcome::Deleted if counts.deleted < counts.chosen => {
-            (format!("deleted {} of {chosen}", counts.deleted), InHeadline::Chosen)
-        }
-        Outcome::StaysOnPurpose if counts.spared == 1 => ("1 stack stays on purpose".to_owned(), InHeadline::Nothing),
-        Outcome::StaysOnPurpose => (format!("{} stacks stay on purpose", counts.spared), InHeadline::Nothing),
+        Outcome::Deleted if deleted < counts.chosen => (format!("deleted {deleted} of {chosen}"), InHeadline::Chosen),
+        Outcome::StaysOnPurpose if on_purpose == 1 => ("1 stack stays on purpose".to_owned(), InHeadline::Nothing),
+        Outcome::StaysOnPurpose => (format!("{on_purpose} stacks stay on purpose"), InHeadline::Nothing),
         _ => (outcome.words(false).to_owned(), InHeadline::Nothing),
     }
+}
+
+/// `3 deleted, 1 refused, 6 kept`. Each chosen stack is in one of these numbers.
+fn results(counts: &Counts, finer: FinerCounts) -> String {
+    let on_purpose = finer.on_purpose(counts);
+    let stay = match on_purpose {
+        _ if finer.kept == counts.spared => "kept",
+        1 => "stays on purpose",
+        _ => "stay on purpose",
+    };
+    let mut parts = Vec::new();
+    for (stacks, end) in [
+        (finer.own_deletes(counts), "deleted"),
+        (finer.gone, "already gone"),
+        (finer.refused, "refused"),
+        (counts.failed.saturating_sub(finer.refused), "failed"),
+        (counts.blocked.saturating_sub(finer.with_spared), "blocked"),
+        (counts.waiting, "without a result"),
+        (on_purpose, stay),
+    ] {
+        if stacks > 0 {
+            parts.push(format!("{stacks} {end}"));
+        }
+    }
+    parts.join(", ")
 }
 
 /// A refusal, and the output of an older installation, have only the whole message.
@@ -93,6 +139,7 @@ fn news(output: &SweepOutput, in_headline: InHeadline, length: Length) -> String
     let mut counts = output.counts;
     match in_headline {
         InHeadline::Chosen if length == Length::Mail => parts.subject.clear(),
+        InHeadline::Results => parts.drop_results(),
         InHeadline::Problems => counts.problems = 0,
         InHeadline::Stuck => counts.stuck = 0,
         InHeadline::Chosen | InHeadline::Nothing => {}
@@ -163,9 +210,13 @@ impl Problems<'_> {
         problems.extend(output.stuck.iter().map(|left| self.stuck(left)));
         let has_cause =
             |line: &&StackLine| line.outcome.tone() != Tone::Good && (!line.stack.is_done() || line.stack.message.is_some());
+        let has_needed = stacks.iter().any(|line| line.stack.stays_with.is_some());
+        let mut spared = Vec::new();
         for line in stacks.iter().filter(has_cause) {
-            // The stack with which it stays tells of it.
-            if !output.stacks.iter().any(|other| line.stack.is_staying_with(other)) {
+            if has_needed && line.stack.is_spared() {
+                spared.push(self.not_deleted(line, length));
+            } else if !output.stacks.iter().any(|other| line.stack.is_staying_with(other)) {
+                // Otherwise the stack with which it stays tells of it.
                 problems.push(self.not_deleted(line, length));
             }
         }
@@ -173,7 +224,13 @@ impl Problems<'_> {
 
         let mut groups = group(&effects.concat(), Length::Whole);
         groups.extend(self.unreadable());
+        let not_chosen = problems.split_off(problems.partition_point(|problem| problem.tone.is_some()));
         groups.extend(group(&problems, length));
+        for told in group(&spared, length) {
+            // A number in this title would lack the stacks that stay with these, and so differ from the one in the message.
+            groups.push(ProblemGroup { title: super::title(Outcome::StaysOnPurpose.words(false)), ..told });
+        }
+        groups.extend(group(&not_chosen, length));
         groups.extend(self.unlisted());
         groups
     }

@@ -48,7 +48,11 @@ fn a_run_for_leftovers_never_calls_the_stack_deleted() {
 #[test]
 fn the_headline_of_a_sweep_counts_no_objection_as_left_and_calls_nothing_deleted_that_is_not() {
     for (output, headline) in [
-        (json!({"result": "Partial", "counts": {"chosen": 9, "deleted": 3, "failed": 5, "spared": 1}}), "5 of 9 stacks are left"),
+        (
+            json!({"result": "Partial", "counts": {"chosen": 9, "deleted": 3, "failed": 5, "spared": 1}}),
+            "3 deleted, 5 failed, 1 stays on purpose",
+        ),
+        (json!({"result": "Partial", "counts": {"chosen": 8, "deleted": 3, "failed": 5}}), "5 of 8 stacks are left"),
         (json!({"result": "Deleted", "counts": {"chosen": 3, "deleted": 1, "spared": 2}}), "deleted 1 of 3 stacks"),
         (json!({"result": "NothingToDo", "counts": {"chosen": 2, "spared": 2}}), "2 stacks stay on purpose"),
         (json!({"result": "Partial", "unreadable": 1}), "not finished"),
@@ -111,8 +115,7 @@ fn a_refusal_loses_only_the_sentences_that_a_command_repeats() {
 #[test]
 fn a_refused_plan_names_a_flag_only_if_no_command_has_it() {
     for (option, end) in [("deleteData", "Then empty it."), ("skipGuarded", "Then empty it, or set --delete-data.")] {
-        let guarded =
-            json!({"id": "S/Photos", "code": "DataGuard", "nextStep": "Save its data. Then empty it, or set deleteData"});
+        let guarded = json!({"id": "S/Photos", "code": "DataGuard", "nextStep": "Copy its data elsewhere. Then empty it, or set deleteData"});
         let output = json!({
             "result": "DryRun", "plan": {"id": "p", "resources": 1, "guarded": [guarded]},
             "nextInputs": [{"effect": "To continue", "input": {"stack": "S", option: true}}],

@@ -85,9 +85,9 @@ impl HistoryRun {
             Subject::Teardown(teardown) => self.end_teardown(teardown, teardown_output(finished)),
             Subject::Sweep(sweep) => {
                 self.reports = sweep.locations.iter().filter_map(|location| location.report.as_ref()?.html.clone()).collect();
-                if !has_failed && !self.dry_run && sweep.counts.deleted > 0 && sweep.counts.stuck == 0 {
+                if !has_failed && !self.dry_run && sweep.own_deletes > 0 && sweep.counts.stuck == 0 {
                     let of = if self.only_leftovers { "the leftovers of " } else { "" };
-                    self.summary = format!("deleted {of}{} of {}", sweep.counts.deleted, count(sweep.counts.chosen, "stack"));
+                    self.summary = format!("deleted {of}{} of {}", sweep.own_deletes, count(sweep.counts.chosen, "stack"));
                 }
                 let cause = finished.cause.as_deref().filter(|_| detail.result == RunResult::Partial);
                 let said = cause
