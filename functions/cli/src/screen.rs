@@ -124,7 +124,6 @@ impl Screen {
 
     /// Records a whole command, on a terminal that wraps no line. The person agrees to each question.
     #[cfg(test)]
-    #[allow(dead_code, reason = "the tests of whole commands follow")]
     pub(crate) fn with_agreeing_person(self) -> Screen {
         Screen { recording: Some(Recording { width: 10_000, agrees: true, ..Recording::default() }), ..self }
     }

@@ -1,6 +1,7 @@
 //! The everyday screens, for a preview that the real cdkd has deployed. `INSTA_UPDATE=always` renews the snapshots.
 
 mod advice;
+mod several;
 mod tidy;
 
 use ebb_core::sweep::summary::SweepOutput;

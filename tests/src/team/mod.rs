@@ -1,7 +1,13 @@
 //! A platform and two previews as the real cdkd wrote them, with the real functions and state machines, for the snapshots of the
 //! screens. AWS deletes everything at once.
+//!
+//! For tests of whole commands, a [`Preview`] has three stacks with their pushes, and [`InstalledEbb`] serves it.
 
 #![allow(clippy::unwrap_used, clippy::panic, reason = "it is a part of tests")]
+
+mod installed;
+mod obstacle;
+mod preview;
 
 use std::path::Path;
 use std::sync::Arc;
@@ -12,6 +18,9 @@ use ebb_console::{ListedExecution, Machine, Machines, Settings};
 use ebb_core::tell::client::Installation;
 use ebb_core::{Clock, Millis, Result};
 use ebb_testing::{ACCOUNT, MemoryBucket, RecordedHistory, VirtualClock};
+pub use installed::InstalledEbb;
+pub use obstacle::Obstacle;
+pub use preview::{API, DATA, Deployment, LockHolder, Preview, STACKS, Ties, WEB};
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
@@ -21,7 +30,7 @@ use crate::sim::machine::Fault;
 
 /// Thu, 31 Dec 2026 at 00:00 UTC, four days after the deployments.
 const START: Millis = 1_798_675_200_000;
-const STACKS: [&str; 7] =
+const TEAM_STACKS: [&str; 7] =
     ["Platform", "Preview-1-Web", "Preview-1-Api", "Preview-1-Data", "Preview-7-Web", "Preview-7-Api", "Preview-7-Data"];
 /// By logical ID. cdkd 0.284.40 records no paths. Each of these has the hash with which CDK has ended that ID.
 const PATHS: &str = include_str!("construct-paths.json");
@@ -43,7 +52,7 @@ impl Team {
     pub fn deployed(paths: Paths) -> Team {
         let clock = Arc::new(VirtualClock::starting_at(START));
         let bucket = MemoryBucket::versioned(&format!("cdkd-state-{ACCOUNT}"), clock.clone());
-        for stack in STACKS {
+        for stack in TEAM_STACKS {
             bucket.raw_put(&format!("cdkd/{stack}/us-east-1/state.json"), state(stack, paths).to_string());
         }
         let app = App::new(Organization::at_home(bucket.clone(), clock.clone())).unwrap();
@@ -109,18 +118,23 @@ impl Team {
 
     /// What the installation answers the command.
     pub async fn ask<T: DeserializeOwned>(&self, question: Value) -> T {
-        let machine = |name: &str| format!("arn:aws:states:us-east-1:{ACCOUNT}:stateMachine:ebb-{name}");
-        let settings = Settings {
-            operates: false,
-            endpoint: format!("arn:aws:lambda:us-east-1:{ACCOUNT}:function:ebb-query"),
-            account: ACCOUNT.to_owned(),
-            teardown_machine: machine("teardown"),
-            sweep_machine: machine("sweep"),
-            lock_keeper: "ebb-lock-keeper".to_owned(),
-        };
+        let settings = settings("ebb-query");
         let deps = ebb_console::Deps::new(self.app.services(), self.app.guardrails.clone(), Arc::new(NothingRuns), settings);
         let reply = Box::pin(ebb_console::query::handle(question, &Installation::default(), &deps)).await;
         serde_json::from_value(reply["answer"].clone()).unwrap_or_else(|error| panic!("{error}: {reply}"))
+    }
+}
+
+/// For a function of the console.
+fn settings(function: &str) -> Settings {
+    let machine = |name: &str| format!("arn:aws:states:us-east-1:{ACCOUNT}:stateMachine:ebb-{name}");
+    Settings {
+        operates: function == "ebb-operator",
+        endpoint: format!("arn:aws:lambda:us-east-1:{ACCOUNT}:function:{function}"),
+        account: ACCOUNT.to_owned(),
+        teardown_machine: machine("teardown"),
+        sweep_machine: machine("sweep"),
+        lock_keeper: "ebb-lock-keeper".to_owned(),
     }
 }
 

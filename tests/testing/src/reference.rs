@@ -1,8 +1,11 @@
 //! Replays what the real cdkd has written for the reference preview: the files in `tests/reference`.
 
+mod runs;
+
 use ebb_core::base::execution::{is_run_id, start_of_run};
 use ebb_core::base::text::iso;
 use ebb_core::{Millis, StackKey};
+pub use runs::Deployment;
 
 use crate::recorded_history::versions_in;
 use crate::{MemoryBucket, RecordedVersion};
@@ -36,13 +39,9 @@ fn run_of(version: &RecordedVersion) -> Option<&str> {
 
 fn recorded(name: &str, at: Millis) -> Vec<RecordedVersion> {
     let mut versions = versions_in(&format!("../reference/{name}.jsonl")).unwrap();
-    let shift = Shift { from: versions.iter().find_map(run_of).and_then(start_of_run).unwrap(), to: at };
+    let shift = Shift { from: versions.iter().find_map(run_of).and_then(start_of_run).unwrap(), to: at, delay: 0 };
     for version in &mut versions {
-        if let Some(id) = run_of(version) {
-            version.key = version.key.replace(id, &shift.word(id));
-        }
-        version.body = version.body.as_deref().map(|body| shift.json(body));
-        version.at = shift.time(version.at);
+        shift.apply(version);
     }
     versions
 }
@@ -50,11 +49,24 @@ fn recorded(name: &str, at: Millis) -> Vec<RecordedVersion> {
 struct Shift {
     from: Millis,
     to: Millis,
+    /// How much later everything happens that follows the start of the run.
+    delay: Millis,
 }
 
 impl Shift {
+    fn apply(&self, version: &mut RecordedVersion) {
+        if let Some(id) = run_of(version) {
+            version.key = version.key.replace(id, &self.word(id));
+        }
+        version.body = version.body.as_deref().map(|body| self.json(body));
+        version.at = self.time(version.at);
+    }
+
     fn time(&self, at: Millis) -> Millis {
-        at + self.to - self.from
+        /// cdkd reads the clock several times for the start of one run.
+        const START: Millis = 50;
+        let moved = at + self.to - self.from;
+        if at > self.from + START { moved + self.delay } else { moved }
     }
 
     fn json(&self, body: &str) -> String {

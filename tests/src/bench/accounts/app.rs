@@ -7,11 +7,13 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use async_trait::async_trait;
+use ebb_console::ListedExecution;
 use ebb_core::base::compatibility::Compatibility;
 use ebb_core::ports::Services;
 use ebb_core::{Clock, End, Execution, Executions, Guardrails, Millis, RunError};
 use ebb_runtime::Failure;
 use ebb_runtime::lambda::read;
+use ebb_worker::ProviderFactory;
 use serde_json::{Value, json};
 use tokio::task::JoinHandle;
 
@@ -27,6 +29,7 @@ const TOPIC: &str = "arn:aws:sns:us-east-1:123456789012:ebb-results";
 pub(crate) struct App {
     pub(super) organization: Arc<Organization>,
     pub(crate) guardrails: Guardrails,
+    providers: Arc<dyn ProviderFactory>,
     /// These two send mails, which the simulation's machines do not.
     sweep: Machine,
     notify: Machine,
@@ -38,10 +41,18 @@ pub(crate) struct App {
 struct Counted {
     execution: Execution,
     events: u64,
+    ended_at: Option<Millis>,
 }
 
 impl App {
     pub(crate) fn new(organization: Arc<Organization>) -> Result<Arc<App>, Box<dyn Error>> {
+        App::with_providers(organization, Arc::new(InstantProvider))
+    }
+
+    pub(crate) fn with_providers(
+        organization: Arc<Organization>,
+        providers: Arc<dyn ProviderFactory>,
+    ) -> Result<Arc<App>, Box<dyn Error>> {
         let machine = |definition: &str| {
             let values = [("${ResultTopicArn}", TOPIC), ("${EventBusName}", "ebb"), ("${SweepMails}", "one")];
             asl::read(&values.into_iter().fold(definition.to_owned(), |text, (name, value)| text.replace(name, value)))
@@ -56,6 +67,7 @@ impl App {
         Ok(Arc::new(App {
             organization,
             guardrails: Guardrails::from_vars(var)?,
+            providers,
             sweep: machine(include_str!("../../../../infra/sweep.asl.json"))?,
             notify: machine(include_str!("../../../../infra/notify.asl.json"))?,
             executions: Mutex::default(),
@@ -95,7 +107,7 @@ impl App {
         let arn = format!("arn:aws:states:us-east-1:123456789012:execution:ebb-{machine}:{name}");
         let started_at = self.organization.clock.now();
         let execution = Execution { input: input.to_string(), started_at, running: true, redriven: false, end: None };
-        executions.insert(arn.clone(), Counted { execution, events: 0 });
+        executions.insert(arn.clone(), Counted { execution, events: 0, ended_at: None });
         let runner = Runner { host: Running { app: self.clone(), arn: arn.clone(), name } };
         let machine = machine.to_owned();
         let task = tokio::spawn(async move {
@@ -124,7 +136,8 @@ impl App {
             Err(Fault::Runtime(cause)) => ("FAILED", None, Some("States.Runtime".to_owned()), Some(cause)),
         };
         self.note(|most| &mut most.cause_bytes, cause.as_ref().map_or(0, String::len));
-        if let Some(Counted { execution, .. }) = held(&self.executions).get_mut(arn) {
+        if let Some(Counted { execution, ended_at, .. }) = held(&self.executions).get_mut(arn) {
+            *ended_at = Some(self.organization.clock.now());
             (execution.running, execution.end) = (false, Some(End { status: status.to_owned(), output, error, cause }));
         }
     }
@@ -140,6 +153,23 @@ impl App {
         std::mem::take(&mut *held(&self.mails))
     }
 
+    /// The executions of a machine, the newest first.
+    pub(crate) fn listed(&self, machine: &str) -> Vec<ListedExecution> {
+        let mut listed = Vec::new();
+        for (arn, Counted { execution, ended_at, .. }) in held(&self.executions).iter() {
+            let Some((_, name)) = arn.split_once(&format!(":ebb-{machine}:")) else { continue };
+            listed.push(ListedExecution {
+                execution: arn.clone(),
+                name: name.to_owned(),
+                started_at: execution.started_at,
+                ended_at: *ended_at,
+                failed: execution.end.as_ref().is_some_and(|end| end.error.is_some()),
+            });
+        }
+        listed.sort_by(|one, other| (other.started_at, &other.name).cmp(&(one.started_at, &one.name)));
+        listed
+    }
+
     /// What a new container has.
     pub(crate) fn services(self: &Arc<Self>) -> Services {
         let clock = self.organization.clock.clone();
@@ -153,14 +183,14 @@ impl App {
         }
     }
 
-    async fn function(self: &Arc<Self>, name: &str, payload: Value) -> Result<Value, Failure> {
+    pub(crate) async fn function(self: &Arc<Self>, name: &str, payload: Value) -> Result<Value, Failure> {
         let services = self.services();
         let (clock, compatibility) = (self.organization.clock.clone(), services.compatibility);
         let (guardrails, began) = (self.guardrails.clone(), clock.now());
         let answer = match name {
             "planner" => ebb_planner::handle(read(payload)?, &ebb_planner::Deps::new(services, guardrails)).await,
             "worker" => {
-                let deps = ebb_worker::Deps { services, providers: Arc::new(InstantProvider), guardrails };
+                let deps = ebb_worker::Deps { services, providers: self.providers.clone(), guardrails };
                 ebb_worker::answer(read(payload)?, &deps).await
             }
             "lock-keeper" => {
