@@ -24,8 +24,8 @@ use crate::{clock, leftovers};
 const PREVIEW: [&str; 3] = ["Preview-1-Web", "Preview-1-Api", "Preview-1-Data"];
 const LINES_TO_THE_QUESTION: usize = 30;
 const LINES_OF_A_REFUSAL: usize = 14;
-/// Two of them point to the ways back.
-const LINES_ABOVE_THE_LINKS: usize = 13;
+/// Two of them point to the ways back, and three are for the deleted data.
+const LINES_ABOVE_THE_LINKS: usize = 16;
 const ANY_LENGTH: usize = usize::MAX;
 
 /// The text of a snapshot, and what is too long or too wide in it.
