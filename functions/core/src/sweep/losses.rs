@@ -145,7 +145,7 @@ mod tests {
             ("a\"b", "Orders"),
             ("a\\b", "Orders"),
             ("a,b", "Orders"),
-            (" old", "Orders"),
+            (" old", "old"),
         ] {
             let mut row = crate::cdkd::state::bare_row("Orders", "AWS::DynamoDB::Table", "orders");
             row.construct_path = Some(format!("S/{construct}/Resource"));

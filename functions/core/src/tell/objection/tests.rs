@@ -46,7 +46,7 @@ fn it_can_ask_for_nothing_but_one_keep_or_one_retain() {
 #[test]
 fn a_keep_of_less_than_an_hour_needs_its_end() {
     let parse = |ms: u64, until: Option<u64>| {
-        let keep = json!({"stacks": ["Shop"], "ms": ms, "until": until, "who": "Ana", "why": "demo"});
+        let keep = KeepWish { stacks: vec!["Shop".into()], ms, until, who: "Ana".into(), why: "demo".into() };
         ObjectionRequest::parse(&event(json!({"objection": {"keep": keep}})))
     };
     for ms in [7, 604_800, 3_599_999] {
