@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import re
 import sys
 
@@ -11,10 +12,11 @@ import fleet
 from app import ACCOUNT, REGION, ROOT, App, outcome
 from emulator import Emulator
 from far_platform import add_other_account
-from other_account import OTHER, TARGET
+from other_account import OTHER, STATE, TARGET
 from outcomes import DELETED
 from reference_preview import days_ago, deploy_platform, deploy_preview
 from reference_preview.contents import RETAINED
+from several_runs import teardowns_in
 
 sys.path.append(str(ROOT / "tests/console"))
 from cloudwatch import Dashboard
@@ -127,3 +129,23 @@ def test_the_list_and_the_dashboard_show_the_last_push(app, ebb):
     page = Dashboard(app.emulator, app.outputs["DashboardName"]).call({"action": "stacks"}, {"find": "Shown"}, {})
     assert re.search(r"Shown-Web.*?(\d+ \w+ ago)", page.text)[1] == "2 days ago"
     assert "pushed 2 days ago" in ebb("list", "Shown-*").out
+
+
+def test_in_another_account_only_its_own_push_ends_the_advice_after_a_lock(app, ebb):
+    preview = old_preview(app, "Reopened", OTHER)
+    namesake = old_preview(app, "Reopened")
+    there = ["--account", OTHER]
+    s3 = app.emulator.client("s3", account=OTHER)
+    place = {"Bucket": STATE, "Key": f"cdkd/Reopened-Data/{REGION}/lock.json"}
+    lock = {"owner": "runner@ci:1", "timestamp": days_ago(0), "expiresAt": days_ago(0) + 1_800_000, "operation": "deploy"}
+    s3.put_object(**place, Body=json.dumps(lock).encode())
+    assert ebb("destroy", *preview.stacks, "--yes", *there).code == 1
+    s3.delete_object(**place)
+
+    def advised():
+        return [teardowns_in(ebb(screen, "Reopened-*", *there).out) for screen in ("list", "history")]
+
+    namesake.push("unchanged")
+    assert all(set(preview.stacks) in commands for commands in advised())
+    preview.push("failed-in-data")
+    assert advised() == [[], []]
