@@ -1,13 +1,18 @@
 //! How an execution ended. The command passes the installation's JSON on as it is, so that members of a newer installation reach a program.
 
+use ebb_core::base::json::items;
 use ebb_core::base::text;
 use ebb_core::compat::{self, words};
+use ebb_core::record::leftovers::Tally;
+use ebb_core::teardown::advice::Advice;
 use ebb_core::tell::notification::{Finished, notification};
-use ebb_core::{ExecutionArn, RunOutput, RunResult};
+use ebb_core::tell::view::ResultView;
+use ebb_core::{ExecutionArn, Refusal, RunOutput, RunResult};
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
 use crate::error::{Error, ExitCode, Result};
+use crate::request::set;
 
 #[derive(Clone, Debug)]
 pub(crate) struct Ended {
@@ -30,9 +35,14 @@ impl Ended {
         Ended { json }
     }
 
+    /// Empty if no execution has run.
+    pub(crate) fn execution(&self) -> &str {
+        self.json["execution"].as_str().unwrap_or_default()
+    }
+
     /// The account of the installation. Empty if no execution has run.
     pub(crate) fn home(&self) -> &str {
-        self.json["execution"].as_str().and_then(ExecutionArn::parse).map_or("", |arn| arn.account)
+        ExecutionArn::parse(self.execution()).map_or("", |arn| arn.account)
     }
 
     pub(crate) fn exit_code(&self) -> ExitCode {
@@ -45,6 +55,69 @@ impl Ended {
 
     pub(crate) fn is(&self, result: RunResult) -> bool {
         self.json["result"] == result.name()
+    }
+
+    pub(crate) fn set_exit_code(&mut self, code: ExitCode) {
+        self.json["exitCode"] = code.into();
+    }
+
+    pub(crate) fn set_next_step(&mut self, step: &str) {
+        self.json["nextStep"] = step.into();
+    }
+
+    pub(crate) fn set_still_in_aws(&mut self, left: &Tally) {
+        set(&mut self.json, "stillInAws", left);
+    }
+
+    pub(crate) fn copy_saving(&mut self, other: &Ended) {
+        set(&mut self.json, "saving", &other.json["saving"]);
+    }
+
+    /// An empty list is copied, too, because it shows that the installation knows the field.
+    pub(crate) fn copy_shares_with(&mut self, other: &Ended) {
+        if let Some(stacks) = other.json.get("sharesWith") {
+            self.json["sharesWith"] = stacks.clone();
+        }
+    }
+
+    /// The warning comes last, so that the others keep their kinds.
+    pub(crate) fn add_warning(&mut self, warning: &str) {
+        self.json["warnings"] = [items(&self.json["warnings"]), &[json!(warning)]].concat().into();
+    }
+
+    pub(crate) fn add_first_warning(&mut self, warning: &str) {
+        self.json["warnings"] = [&[json!(warning)], items(&self.json["warnings"])].concat().into();
+    }
+
+    /// Turns a dry run into the refusal that its guarded resources would cause.
+    pub(crate) fn into_refusal(mut self) -> Ended {
+        if let Value::Object(refusal) = Error::of(RunResult::Refused, self.read::<RunOutput>().message).json() {
+            for (name, value) in refusal {
+                self.json[name] = value;
+            }
+            self.json["refusal"] = json!(Refusal::Guarded);
+        }
+        self
+    }
+
+    /// Gives a program the advice and the view. The installation has made its step and its next inputs for the stack alone.
+    pub(crate) fn add_advice(&mut self, advice: Advice, view: &ResultView) {
+        let output: RunOutput = self.read();
+        if !advice.is_alone {
+            if let Some(fields) = self.json.as_object_mut() {
+                fields.shift_remove("nextInputs");
+            }
+            if output.plan.is_some() {
+                set(&mut self.json, "nextStep", advice.step);
+            }
+        } else if advice.next_inputs != output.next_inputs {
+            self.json["nextInputs"] = json!(advice.next_inputs);
+        }
+        set(&mut self.json, "nextCommands", advice.commands);
+        self.json["view"] = json!(view);
+        if self.json.get("stack").is_none() {
+            self.json["stack"] = json!(view.name);
+        }
     }
 
     /// The end of a dry run, unless it has succeeded with a plan that this version cannot read. That would look like a plan with
@@ -71,7 +144,7 @@ impl Ended {
             json["refusal"] = json!(output.refusal);
             json["warningKinds"] = json!(output.warning_kinds);
         }
-        compat::output(&json.to_string(), self.json["execution"].as_str().unwrap_or_default())
+        compat::output(&json.to_string(), self.execution())
     }
 }
 

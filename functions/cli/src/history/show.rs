@@ -1,15 +1,17 @@
 //! Prints the history: a line for each run, then the causes of the failures that need attention.
 
+use std::collections::BTreeSet;
+
 use ebb_core::base::duration::{DAY, HOUR};
 use ebb_core::base::page::{self, count};
 use ebb_core::base::text;
 use ebb_core::request::command::{Ebb, Flag, InTerminal, NextCommand, Verb, hiding_external_id};
 use ebb_core::sweep::commands::Commands;
 use ebb_core::sweep::stuck::{Call, StuckLeftover};
-use ebb_core::teardown::beside_locks;
-use ebb_core::teardown::commands::{for_others, with_retained};
+use ebb_core::teardown::advice::{Occasion, with_retained};
+use ebb_core::teardown::commands::for_others;
 use ebb_core::tell::client::{Attention, HistoryFilter, HistoryRun, LeftStack, RunKind, Shown, StackAt, SweepEntry};
-use ebb_core::tell::view::{Length, Outcome, ResultView, causes, causes_above_commands, said, whole_causes};
+use ebb_core::tell::view::{Length, Outcome, ResultView, TeardownEnd, causes, causes_above_commands, said, whole_causes};
 use ebb_core::{Millis, RunResult};
 use serde_json::{Value, json};
 
@@ -22,6 +24,8 @@ use crate::{advice, clock, schedule};
 
 /// Step Functions stores an execution so many days after its end.
 const STORED_DAYS: Millis = 90;
+/// So many columns have room for every fact of a run.
+const WIDE_TERMINAL: usize = 120;
 
 pub(super) fn history(shown: &Shown, filter: &HistoryFilter, ebb: &Ebb, screen: &Screen) {
     let runs = &shown.runs[..];
@@ -71,11 +75,16 @@ fn table(runs: &[HistoryRun], screen: &Screen) {
         [one] => one.clone(),
         several => count(several.len(), "account"),
     };
+    let regions = BTreeSet::from_iter(runs.iter().filter_map(|run| run.stack.as_ref()?.region.as_ref()));
+    let has_both_columns = regions.len() > 1 && runs.iter().any(|run| run.accounts != runs[0].accounts);
+    // Beside a region and an account, a time of day would push the result onto a second line.
+    let is_narrow = has_both_columns && screen.width() < WIDE_TERMINAL && !screen.is_verbose;
+    let ended = if is_narrow { clock::ago } else { clock::when };
     Table::new(runs)
         .column(Kind::Name, "STACK", |run| Some(name(run)))
         .column(Kind::Place, "REGION", |run| run.stack.as_ref()?.region.clone())
         .column(Kind::Fact, "ACCOUNT", |run| Some(accounts(run)))
-        .column(Kind::Fact, "ENDED", |run| run.ended_at.map(clock::when))
+        .column(Kind::Fact, "ENDED", |run| run.ended_at.map(ended))
         .column(if screen.is_verbose { Kind::Fact } else { Kind::Extra }, "STARTED BY", HistoryRun::starter)
         .column(Kind::Fact, "RUN", |run| screen.is_verbose.then(|| run.run_id.clone()))
         .print(&count(runs.len(), "run"), "RESULT", |run| result(run, screen), screen);
@@ -197,8 +206,8 @@ fn problems_of(
         commands: commands_for_stack(left, run, ebb),
         ..about(left, places)
     };
-    let length = problems::length(screen);
-    let ways = ways_out(run, runs, ebb, length);
+    let view = view(run, runs, ebb, problems::length(screen));
+    let ways = view.as_ref().map(|view| view.commands.clone()).unwrap_or_default();
     let message = run.message.as_deref().unwrap_or_default();
     let mut details = match run.output.as_deref().filter(|output| output.result.is_refusal() || !output.left.is_empty()) {
         _ if screen.is_verbose => whole_causes(&name(run), &run.left, message),
@@ -206,7 +215,7 @@ fn problems_of(
         None => causes(&name(run), &run.left, message),
     };
     details.extend((run.more > 0).then(|| format!("The report lists {} more.", run.more)));
-    let step = view(run, ebb, length).map_or(run.next_step.as_deref().map(said), |view| view.next_step);
+    let step = view.map_or(run.next_step.as_deref().map(said), |view| view.next_step);
     // The step of a teardown introduces its commands.
     details.extend(step.filter(|_| run.is_open() && (has_commands || run.kind == RunKind::Sweep)));
     let title = match run.outcome() {
@@ -239,7 +248,7 @@ fn untold<'a>(sweep: &'a HistoryRun, runs: &[HistoryRun]) -> Vec<&'a LeftStack> 
 
 /// All commands of a run, for its JSON.
 fn commands(run: &HistoryRun, runs: &[HistoryRun], ebb: &Ebb) -> Vec<NextCommand> {
-    let mut commands = ways_out(run, runs, ebb, Length::Whole);
+    let mut commands = view(run, runs, ebb, Length::Whole).map(|view| view.commands).unwrap_or_default();
     for left in untold(run, runs) {
         let named =
             |next: NextCommand| NextCommand { effect: format!("{} ({})", next.effect, text::display(&left.stack.stack)), ..next };
@@ -249,30 +258,27 @@ fn commands(run: &HistoryRun, runs: &[HistoryRun], ebb: &Ebb) -> Vec<NextCommand
 }
 
 /// `None` unless it is a teardown that has failed.
-fn view(run: &HistoryRun, ebb: &Ebb, length: Length) -> Option<ResultView> {
-    let make = if matches!(length, Length::Whole) { ResultView::of_teardown } else { ResultView::in_brief };
-    Some(make(run.output.as_deref()?, &for_others(&run.request), &run.execution, ebb))
+fn view(run: &HistoryRun, runs: &[HistoryRun], ebb: &Ebb, length: Length) -> Option<ResultView> {
+    let later = later_run_beside_lock(run, runs);
+    let mut end = TeardownEnd::new(run.output.as_deref()?, &for_others(&run.request), &run.execution, ebb);
+    end.situation.reader.occasion = Occasion::History;
+    end.situation.now.is_overtaken = !run.is_open();
+    end.situation.now.request_beside_locks = later.map(|later| for_others(&later.request).into());
+    let mut view = if matches!(length, Length::Whole) { end.whole_view() } else { end.brief_view() };
+    // A later run that needs attention has its own commands.
+    if later.is_some_and(HistoryRun::is_open) || !run.request.is_object() {
+        view.commands.clear();
+    }
+    Some(view)
 }
 
-/// None for a failure that a later run has overtaken, because they may not fit the stack any more.
-fn ways_out(run: &HistoryRun, runs: &[HistoryRun], ebb: &Ebb, length: Length) -> Vec<NextCommand> {
-    if runs.iter().any(|later| has_met_other_lock_since(later, run)) {
-        return Vec::new();
-    }
-    let Some(view) = view(run, ebb, length).filter(|_| run.is_open() && run.request.is_object()) else { return Vec::new() };
-    let request = for_others(&run.request);
-    let mut commands = view.commands;
-    if commands.is_empty() {
-        commands.extend(ebb.advise("To see what stops it", Verb::Plan.with_options(&request), &request));
-    }
-    commands
-}
-
-/// The commands of the `earlier` teardown would not wait for that lock, so only those of the `later` one are advised.
-fn has_met_other_lock_since(later: &HistoryRun, earlier: &HistoryRun) -> bool {
-    let is_same_stack = later.stack.as_ref().zip(earlier.stack.as_ref()).is_some_and(|(one, other)| one.may_be(other));
-    let has_met_lock = later.output.as_deref().is_some_and(|output| beside_locks::matter(&later.request, output));
-    is_same_stack && has_met_lock && later.is_open() && later.started_at > earlier.started_at
+fn later_run_beside_lock<'a>(run: &HistoryRun, runs: &'a [HistoryRun]) -> Option<&'a HistoryRun> {
+    let stack = run.stack.as_ref()?;
+    let of_stack = runs.iter().filter(|other| other.stack.as_ref().is_some_and(|other| other.may_be(stack)));
+    let last = HistoryRun::last_beside_lock(of_stack, run.started_at)?;
+    // A new deployment has ended what that command wanted.
+    let is_over = last.attention == Some(Attention::DeployedAgain);
+    (!is_over && last.execution != run.execution).then_some(last)
 }
 
 fn commands_for_stack(left: &LeftStack, sweep: &HistoryRun, ebb: &Ebb) -> Vec<NextCommand> {
@@ -301,7 +307,7 @@ fn sweep_again(run: &HistoryRun, ebb: &Ebb) -> Option<NextCommand> {
     let input = SweepInput { request, notice_hours: run.notice_hours }.json();
     let settings = hiding_external_id(schedule::again::flags(name, &input)?);
     Some(NextCommand {
-        effect: with_retained("To start the same sweep again", &for_others(&run.request)),
+        effect: with_retained("To start the same sweep again", &for_others(&run.request).into()),
         command: ebb.write(Verb::Sweep.alone().settings(settings).flags([Flag::Name(name)])),
     })
 }

@@ -68,3 +68,13 @@ fn verbose_has_the_long_name_of_a_resource() {
         assert_eq!(text.contains("Api/Queue (Jobs): "), is_verbose, "{text}");
     }
 }
+
+#[test]
+fn a_run_takes_one_line_of_100_columns_also_among_two_regions_and_accounts() {
+    let elsewhere = teardown(0, json!({"region": "ap-southeast-2", "accounts": ["210987654321"], "endedAt": NOW - HOUR}));
+    let shown = Shown { runs: vec![elsewhere, denied(1)], more_until: None };
+    let text = Screen::record(100, |screen| show::history(&shown, &HistoryFilter::default(), &advice::ebb(&global()), screen));
+    let row = text.lines().find(|line| line.starts_with(&preview(1))).unwrap();
+    assert!(row.contains(ACCOUNT), "{text}");
+    assert!(row.ends_with(" ago  1 of 2 resources is left"), "{text}");
+}

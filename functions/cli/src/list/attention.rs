@@ -1,13 +1,11 @@
 //! The stacks that stay as they are until a person acts, with the reasons and the commands that help.
 
+use ebb_core::Refusal;
 use ebb_core::base::page::{self, sentence};
-use ebb_core::base::warning::WarningKind;
-use ebb_core::request::command::{Ebb, Verb};
-use ebb_core::teardown::commands::{STILL_DUE, after, needs_new_plan};
-use ebb_core::teardown::output::NextInput;
-use ebb_core::tell::client::{HeldLock, ListedStack, Place, Standing, Statement};
+use ebb_core::request::command::Ebb;
+use ebb_core::teardown::advice::{End, Keep, Lock, Now, Situation, advise};
+use ebb_core::tell::client::{ListedStack, Place, Standing, Statement};
 use ebb_core::tell::view;
-use ebb_core::{Refusal, RequestOption, RunOutput, RunResult};
 use serde_json::json;
 
 use super::Row;
@@ -89,62 +87,25 @@ pub fn commands(stack: &ListedStack, place: &Place, ebb: &Ebb) -> Vec<NextComman
     }
     let mut request = json!({"stack": stack.stack, "region": Some(&stack.region).filter(|region| !region.is_empty())});
     set_place(&mut request, place);
-    let next = |effect: &str, verb: Verb| NextCommand {
-        effect: effect.to_owned(),
-        command: ebb.write_at(verb.of(&stack.stack), &request),
-    };
-    let mut commands = Vec::new();
-    if stack.lock().is_some_and(HeldLock::never_expires) {
-        commands.push(next("To remove the lock, if its holder does not run any more", Verb::Unlock));
-    }
-    let is_unfinished = stack.is_deleted_in_part() || stack.last_teardown.is_some();
-    if stack.status.contains(&Standing::Kept { kept: None }) {
-        commands.push(next("To release it", Verb::Release));
-    } else if stack.is_kept() && is_unfinished {
-        commands.push(next("To release it, which a teardown needs first", Verb::Release));
-    }
-    let plan = next("To see what stops it, and the ways out", Verb::Plan);
-    let was_due = stack.last_teardown.as_ref().is_some_and(|last| last.due_state.is_some() && !last.has_begun);
-    if was_due && stack.lock().is_some() {
-        commands.push(next(STILL_DUE, Verb::List));
-    } else if is_unfinished {
-        let mut offered = beside_other_locks(stack, place, ebb).unwrap_or_else(|| after(ebb, &request, &ways_on(stack)));
-        if offered.is_empty() {
-            offered.push(plan);
-        }
-        commands.extend(offered);
-    } else if stack.status.iter().any(|standing| matches!(standing, Standing::Unreadable { .. })) {
-        commands.push(plan);
-    }
-    commands
-}
-
-/// The command for all stacks, if the last teardown, or a later refusal, was one of several that a lock has stopped.
-fn beside_other_locks(stack: &ListedStack, place: &Place, ebb: &Ebb) -> Option<Vec<NextCommand>> {
-    let last = stack.last_teardown.as_ref()?;
-    let mut request = last.request_beside_locks.clone()?;
-    set_place(&mut request, place);
-    // The list has its own advice for the lock as it is now.
-    let refusal = last.output.refusal.filter(|refusal| needs_new_plan(*refusal));
-    // The list keeps the causes of a teardown that has deleted something, also if a lock has stopped a later one.
-    let result = if last.output.result.is_refusal() { last.output.result } else { RunResult::LockHeld };
-    let output = RunOutput { refusal, region: last.output.region.clone(), ..RunOutput::new(result, "") };
-    Some(after(ebb, &request, &output))
-}
-
-/// The teardowns that nothing in the list would refuse.
-fn ways_on(stack: &ListedStack) -> RunOutput {
     let last = stack.last_teardown.as_ref().map(|last| &last.output);
-    // Only the next inputs have the options of that teardown, such as the resources that it was to retain.
-    let mut next_inputs = last.map(|last| last.next_inputs.clone()).unwrap_or_default();
-    let is_refused_again = last.is_some_and(|last| last.result.is_refusal() && last.result != RunResult::LockHeld);
-    if next_inputs.is_empty() && !is_refused_again {
-        let input = json!({"stack": last.and_then(|last| last.stack.as_ref()).unwrap_or(&stack.stack)});
-        next_inputs.push(NextInput { effect: "To see the plan for what is left, and to continue".to_owned(), input });
+    advise(&Situation { now: now(stack, place), ..Situation::new(ebb, request.into(), End::Listed(last)) }).commands
+}
+
+fn now(stack: &ListedStack, place: &Place) -> Now {
+    let last = stack.last_teardown.as_ref();
+    let mut beside_locks = last.and_then(|last| last.request_beside_locks.clone());
+    if let Some(request) = &mut beside_locks {
+        set_place(request, place);
     }
-    next_inputs.retain(|next| !stack.is_protected() || next.input[RequestOption::RemoveProtection] == true);
-    let is_locked = stack.lock().is_some_and(|lock| !lock.never_expires());
-    let warning_kinds = is_locked.then(|| (WarningKind::Locked, String::new())).into_iter().collect();
-    let short_names = last.map(|last| last.short_names.clone()).unwrap_or_default();
-    RunOutput { next_inputs, warning_kinds, short_names, ..RunOutput::default() }
+    let is_keep_unreadable = stack.status.contains(&Standing::Kept { kept: None });
+    Now {
+        lock: stack.lock().map(|lock| if lock.never_expires() { Lock::NeverExpires } else { Lock::Expires }),
+        keep: if is_keep_unreadable { Some(Keep::Unreadable) } else { stack.is_kept().then_some(Keep::Readable) },
+        is_protected: stack.is_protected(),
+        is_deleted_in_part: stack.is_deleted_in_part(),
+        is_state_unreadable: stack.status.iter().any(|standing| matches!(standing, Standing::Unreadable { .. })),
+        was_due: last.is_some_and(|last| last.due_state.is_some() && !last.has_begun),
+        request_beside_locks: beside_locks.map(Into::into),
+        ..Now::default()
+    }
 }

@@ -3,6 +3,7 @@
 use ebb_core::base::page::{count, duration};
 use ebb_core::record::leftovers::Tally;
 use ebb_core::request::command::{Ebb, Verb};
+use ebb_core::request::is_of_leftovers;
 use ebb_core::tell::view::{Outcome, ResultView};
 use ebb_core::{Millis, RunOutput};
 use serde_json::Value;
@@ -73,7 +74,7 @@ pub(crate) fn print_what_stays(all: &[Deleted], named: usize, global: &Global, s
     }
     let names: Vec<&str> = leaving.iter().map(|one| one.view.name.as_str()).collect();
     let command = first.ebb.write_at(Verb::Leftovers.of(&pattern(&names)), &first.request);
-    print_tally(&tally, all.len() == named || super::is_of_leftovers(&first.request), screen);
+    print_tally(&tally, all.len() == named || is_of_leftovers(&first.request), screen);
     if tally.is_empty() {
         screen.gap();
         screen.text("", "An earlier teardown has listed leftovers.");

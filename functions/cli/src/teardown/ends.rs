@@ -5,15 +5,15 @@ use std::cell::{Cell, RefCell};
 
 use ebb_core::Millis;
 use ebb_core::base::page::count;
-use ebb_core::request::other_locks;
+use ebb_core::request::RequestJson;
+use ebb_core::teardown::advice::Occasion;
 use ebb_core::tell::view::Outcome;
-use serde_json::Value;
 
 use super::deleted::{self, Deleted};
 use super::progress::Voice;
 use super::route::{Followed, Wait};
+use super::show;
 use super::steps::{Mode, Ready, Steps};
-use super::{show, stack_of};
 use crate::ended::Ended;
 use crate::error::{ExitCode, Result, worse};
 use crate::screen::Tone;
@@ -24,12 +24,12 @@ enum Stage {
     NotStarted,
     Started,
     /// It runs, and the command does not wait. This is its line of JSON.
-    LeftRunning(Value),
+    LeftRunning(serde_json::Value),
     Ended(Ended),
 }
 
 struct Entry<'a> {
-    request: &'a Value,
+    request: &'a RequestJson,
     /// The stacks that have to be deleted first.
     consumers: Vec<usize>,
     stage: RefCell<Stage>,
@@ -57,12 +57,12 @@ impl Entry<'_> {
 }
 
 impl<'a> Ends<'a> {
-    pub(super) fn of(steps: &'a Steps<'a>, requests: &'a [Value]) -> Self {
+    pub(super) fn of(steps: &'a Steps<'a>, requests: &'a [RequestJson]) -> Self {
         Ends::in_order(steps, requests.iter().map(|request| (request, Vec::new())))
     }
 
     /// Each request has the numbers of its stack's consumers.
-    pub(super) fn in_order(steps: &'a Steps<'a>, stacks: impl Iterator<Item = (&'a Value, Vec<usize>)>) -> Self {
+    pub(super) fn in_order(steps: &'a Steps<'a>, stacks: impl Iterator<Item = (&'a RequestJson, Vec<usize>)>) -> Self {
         let entry = |(request, consumers)| Entry {
             request,
             consumers,
@@ -86,18 +86,18 @@ impl<'a> Ends<'a> {
         self.steps.note_unsaved(self.entries[n].request, true);
         let began = clock::now();
         // If the stack has changed since its plan, the advice of that refusal must know of the other stacks' locks.
-        let request = other_locks::with(&ready.request, &other_locks::of(self.entries[n].request));
-        let followed = route.run(&request, wait, voice, screen).await;
+        let request = ready.request.with_other_locks(self.entries[n].request.notes().other_locks());
+        let followed = route.run(request.json(), wait, voice, screen).await;
         self.entries[n].took.update(|took| took + clock::since(began));
         match followed {
             Ok(Followed::Ended(ended)) => Ok(Some(ended)),
             Ok(Followed::Running(json)) => {
-                problems::print_from_top(&screen.unsaved(stack_of(&ready.request), Vec::new()), screen);
+                problems::print_from_top(&screen.unsaved(ready.request.stack(), Vec::new()), screen);
                 self.set(n, Stage::LeftRunning(json));
                 Ok(None)
             }
             Err(error) => {
-                if !screen.may_go_on(stack_of(&ready.request)) {
+                if !screen.may_go_on(ready.request.stack()) {
                     self.set(n, before);
                 }
                 Err(error)
@@ -109,43 +109,35 @@ impl<'a> Ends<'a> {
         if self.entries[n].is_untouched() {
             Box::pin(self.steps.record_refusal(self.entries[n].request, &mut ended)).await;
         }
-        self.set(n, Stage::Ended(self.tell(n, ended)));
+        let has_nothing_to_start = self.steps.has_nothing_to_start(&ended, self.entries[n].request);
+        self.end_on(if has_nothing_to_start { Occasion::NothingToStart } else { Occasion::End }, n, ended);
     }
 
-    /// The same, but no command is made of the installation's `nextInputs`.
-    pub(super) fn end_without_commands(&self, n: usize, mut ended: Ended) {
-        let inputs = ended.json.as_object_mut().and_then(|members| members.remove("nextInputs"));
-        // A program has always got these, and a person would read them before the plan.
-        let members = ended.json.as_object_mut().filter(|_| !self.steps.screen.is_json);
-        if let Some(members) = members {
-            members.remove("choices");
-        }
-        let mut ended = self.tell(n, ended);
-        crate::request::set(&mut ended.json, "nextInputs", inputs);
-        self.set(n, Stage::Ended(ended));
+    pub(super) fn end_on(&self, occasion: Occasion, n: usize, ended: Ended) {
+        self.set(n, Stage::Ended(self.tell(n, ended, occasion)));
     }
 
-    fn tell(&self, n: usize, ended: Ended) -> Ended {
+    fn tell(&self, n: usize, ended: Ended, occasion: Occasion) -> Ended {
         let Steps { global, screen, .. } = self.steps;
         let entry = &self.entries[n];
-        screen.unsaved(stack_of(entry.request), Vec::new());
+        screen.unsaved(entry.request.stack(), Vec::new());
         if self.entries.len() == 1 {
-            return show::end_in_words(ended, entry.request, global, screen);
+            return show::end_in_words(ended, entry.request.json(), occasion, global, screen);
         }
         if let Some(deleted) = self.deleted(entry, &ended).filter(|deleted| deleted.is_row_enough(screen)) {
-            let width = self.entries.iter().map(|other| stack_of(other.request).len()).max().unwrap_or(0);
+            let width = self.entries.iter().map(|other| other.request.stack().len()).max().unwrap_or(0);
             deleted.print_row(width, entry.took.get(), screen);
-            return show::for_programs(ended, entry.request, global);
+            return show::for_programs(ended, entry.request.json(), occasion, global);
         }
         screen.gap();
-        let ended = show::end_in_words(ended, entry.request, global, screen);
+        let ended = show::end_in_words(ended, entry.request.json(), occasion, global, screen);
         screen.gap();
         ended
     }
 
     fn deleted(&self, entry: &Entry<'_>, ended: &Ended) -> Option<Deleted> {
         let shown = self.steps.shown.borrow();
-        Deleted::of(ended, entry.request, shown.get(stack_of(entry.request)), self.steps.global)
+        Deleted::of(ended, entry.request.json(), shown.get(entry.request.stack()), self.steps.global)
     }
 
     pub(super) fn has_ended(&self, n: usize) -> bool {
@@ -197,14 +189,14 @@ impl<'a> Ends<'a> {
                 Stage::NotStarted => screen.paint(Tone::Soft, Outcome::NotStarted.words(is_plan)),
                 Stage::Started | Stage::LeftRunning(_) => screen.paint(Tone::Note, "started"),
                 Stage::Ended(ended) => {
-                    let view = show::view(ended, entry.request, global);
+                    let view = show::view(ended, entry.request.json(), global);
                     // The output of a refusal does not tell whether it is that of a plan.
                     let words = if is_plan == view.is_plan { view.headline.as_str() } else { view.outcome.words(is_plan) };
                     screen.paint(view.outcome.tone().into(), words)
                 }
             })
         };
-        let table = Table::new(&self.entries).column(Kind::Name, "STACK", |entry| Some(stack_of(entry.request).to_owned()));
+        let table = Table::new(&self.entries).column(Kind::Name, "STACK", |entry| Some(entry.request.stack().to_owned()));
         table.print(&count(self.entries.len(), "stack"), "RESULT", status, screen);
     }
 }

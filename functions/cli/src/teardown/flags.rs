@@ -1,6 +1,7 @@
 //! The arguments of `ebb plan` and `ebb destroy`, and the request that they make.
 
 use ebb_core::request::command::{Flag, Verb};
+use ebb_core::request::is_of_leftovers;
 use ebb_core::tell::view::SavingWords;
 use ebb_core::{Request, RequestOption};
 use serde_json::{Value, json};
@@ -117,7 +118,7 @@ const OF_SWEEPS: [RequestOption; 7] = [
 
 /// The advice repeats all that narrows the request: without `--only-leftovers`, the sweep would tear down stacks that are in use.
 fn refuse_pattern(pattern: &str, request: &Value, at: &PlaceFlags, global: &Global) -> Error {
-    let of = if super::is_of_leftovers(request) { "the leftovers of " } else { "" };
+    let of = if is_of_leftovers(request) { "the leftovers of " } else { "" };
     let error = Error::invalid("STACK is one name, not a pattern");
     // From another account, there is no sweep.
     if global.app_account.is_some() {

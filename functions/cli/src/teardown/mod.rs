@@ -18,11 +18,10 @@ use std::cell::RefCell;
 use std::collections::VecDeque;
 
 use ebb_core::RunResult;
-use ebb_core::request::is_of_leftovers;
+use ebb_core::request::RequestJson;
 use ends::Ends;
 pub(crate) use flags::{DestroyArgs, PlanArgs, TeardownFlags};
 use route::{Route, Wait};
-use serde_json::Value;
 use several::{FirstPlans, Several};
 use steps::{Layout, Mode, Prepared, Steps};
 
@@ -54,9 +53,9 @@ pub(crate) async fn plan(stacks: &[String], flags: &TeardownFlags, global: &Glob
     for (n, request) in requests.iter().enumerate() {
         let mut plan = steps.plan(request).await?;
         if requests.len() > 1 {
-            plan.warn(PLANNED_ALONE);
+            plan.ended.add_first_warning(PLANNED_ALONE);
         }
-        several::withhold_teardown(&mut plan.ended, &for_advice[n]);
+        several::warn_of_locks(&mut plan.ended, &for_advice[n]);
         ends.end(n, steps.show(plan, &for_advice[n], Layout::Alone)).await;
     }
     Ok(ends.exit_code())
@@ -90,30 +89,30 @@ pub(crate) async fn destroy(args: &DestroyArgs, global: &Global, screen: &Screen
 }
 
 /// The way to the installation, and one request for each stack.
-async fn requests(stacks: &[String], flags: &TeardownFlags, global: &Global) -> Result<(Route, Vec<Value>)> {
+async fn requests(stacks: &[String], flags: &TeardownFlags, global: &Global) -> Result<(Route, Vec<RequestJson>)> {
     let named = stacks.iter().enumerate().filter(|(n, stack)| !stacks[..*n].contains(stack));
-    let mut requests = named.map(|(_, stack)| flags.request(stack, global)).collect::<Result<Vec<Value>>>()?;
+    let mut requests = named.map(|(_, stack)| flags.request(stack, global)).collect::<Result<Vec<_>>>()?;
     let route = Route::find(global, flags.answer_timeout).await?;
     for request in &mut requests {
         route.complete(request, &flags.at.place)?;
     }
-    Ok((route, requests))
+    Ok((route, requests.into_iter().map(RequestJson::from).collect()))
 }
 
 /// Whether there are stacks to put in order. Leftovers import nothing from each other.
-fn are_several(requests: &[Value]) -> bool {
-    requests.len() > 1 && !requests.iter().any(is_of_leftovers)
+fn are_several(requests: &[RequestJson]) -> bool {
+    requests.len() > 1 && !requests.iter().any(RequestJson::is_of_leftovers)
 }
 
 /// `None` for one stack, for leftovers, and if an older installation does not say which stacks need each other.
-async fn in_order<'a>(steps: &'a Steps<'a>, requests: &'a [Value]) -> Result<Option<Several<'a>>> {
+async fn in_order<'a>(steps: &'a Steps<'a>, requests: &'a [RequestJson]) -> Result<Option<Several<'a>>> {
     let first = FirstPlans::make(steps, requests).await?;
     steps.refuse_slips(requests, &first).await?;
     Ok(first.in_order(steps))
 }
 
 /// Plans, asks for and tears down one stack after the other. Only refusals give an order.
-async fn one_by_one(steps: &Steps<'_>, requests: &[Value]) -> Result<ExitCode> {
+async fn one_by_one(steps: &Steps<'_>, requests: &[RequestJson]) -> Result<ExitCode> {
     let ends = Ends::of(steps, requests);
     let (mut open, mut put_off): (VecDeque<usize>, usize) = ((0..requests.len()).collect(), 0);
     while let Some(n) = open.pop_front() {
@@ -135,8 +134,4 @@ async fn one_by_one(steps: &Steps<'_>, requests: &[Value]) -> Result<ExitCode> {
         put_off = 0;
     }
     Ok(ends.exit_code())
-}
-
-fn stack_of(request: &Value) -> &str {
-    request["stack"].as_str().unwrap_or_default()
 }

@@ -6,9 +6,10 @@ use std::collections::HashMap;
 use ebb_core::base::page::{duration, roughly, sentence};
 use ebb_core::base::text;
 use ebb_core::record::Counts;
+use ebb_core::request::RequestJson;
 use ebb_core::request::label::{self, ShortNames};
 use ebb_core::tell::client::{Question, ResourceProgress, RunProgress};
-use ebb_core::{Millis, RequestOption, RunOutput, Status};
+use ebb_core::{Millis, RunOutput, Status};
 use serde_json::Value;
 
 use crate::app::App;
@@ -51,9 +52,10 @@ pub(crate) struct Progress<'a> {
 
 impl<'a> Progress<'a> {
     pub(crate) fn new(request: &Value, started_at: Millis, screen: &'a Screen) -> Self {
-        let lock_wait = request[RequestOption::LockWait].as_u64().filter(|seconds| *seconds > 0);
+        let request = RequestJson::from(request);
+        let lock_wait = Some(request.lock_wait()).filter(|seconds| *seconds > 0);
         Progress {
-            stack: text::display(request["stack"].as_str().unwrap_or_default()),
+            stack: text::display(request.stack()),
             names: ShortNames::default(),
             voice: Voice::Alone,
             lock_until: lock_wait.map(|seconds| started_at.saturating_add(seconds.saturating_mul(1000))),

@@ -1,7 +1,7 @@
 //! The two ways of a request to the installation: an execution in the caller's own account, or an event from another one.
 
-use ebb_core::base::json::items;
 use ebb_core::base::page::sentence;
+use ebb_core::request::{RequestJson, is_of_leftovers};
 use ebb_core::teardown::effects::EffectGroup;
 use ebb_core::tell::client::{Place, Question, ResourceProgress, RunProgress};
 use ebb_core::{RunOutput, RunResult, StackRef};
@@ -9,7 +9,6 @@ use serde_json::{Value, json};
 
 use super::progress::{Progress, Voice};
 use super::sender::Sender;
-use super::stack_of;
 use crate::app::{App, INSTALLER, Machine};
 use crate::args::{Global, Home, PlaceFlags};
 use crate::aws;
@@ -104,7 +103,7 @@ impl Route {
     }
 
     pub(crate) async fn plan(&self, request: &Value, screen: &Screen) -> Result<Plan> {
-        let _busy = screen.busy(format!("Making the plan for {}", request["stack"].as_str().unwrap_or_default()));
+        let _busy = screen.busy(format!("Making the plan for {}", RequestJson::from(request).stack()));
         let request = dry_run(request);
         let ended = match self {
             Route::Direct(app) => {
@@ -158,29 +157,22 @@ impl Route {
 }
 
 impl Plan {
-    /// Adds a warning of the command to those of the installation, so that a program gets it, too.
-    pub(super) fn warn(&mut self, warning: &str) {
-        self.ended.json["warnings"] = [&[json!(warning)], items(&self.ended.json["warnings"])].concat().into();
-    }
-
     /// Makes the teardown refuse if the stack is deployed after this plan, or if it would delete more. An older installation gives its plans
     /// no ID, and knows only the first.
-    pub(super) fn bind(&self, request: &mut Value) -> Result<()> {
+    pub(super) fn bind(&self, request: &RequestJson) -> Result<RequestJson> {
         let RunOutput { region, plan, .. } = self.ended.read();
-        if super::is_of_leftovers(request)
-            && let Some((region, id)) = region.clone().zip(plan.as_ref().and_then(|plan| plan.id.clone()))
-        {
-            (request["region"], request["plan"]) = (region.into(), id.into());
-            return Ok(());
+        let id = plan.as_ref().and_then(|plan| plan.id.as_deref());
+        let last_modified = plan.as_ref().and_then(|plan| plan.last_modified);
+        let in_region = request.with_region(region.as_deref());
+        if request.is_of_leftovers() && region.is_some() && id.is_some() {
+            return Ok(in_region.with_plan(id));
         }
-        let Some((region, at)) = region.zip(plan.as_ref().and_then(|plan| plan.last_modified)) else {
+        if region.is_none() || last_modified.is_none() {
             return Err(Error::new(format!(
                 "nothing was changed: the plan does not say which state it is for, so update Ebb with {INSTALLER}"
             )));
-        };
-        (request["region"], request["expectedLastModified"]) = (region.into(), at.into());
-        set(request, "plan", plan.and_then(|plan| plan.id));
-        Ok(())
+        }
+        Ok(in_region.with_expected_last_modified(last_modified).with_plan(id.or(request.plan())))
     }
 }
 
@@ -200,7 +192,8 @@ pub(crate) async fn start(execution: &Execution, wait: Wait, app: &App, screen: 
 }
 
 async fn begin(execution: &Execution, app: &App, screen: &Screen) -> Result<()> {
-    let stack = stack_of(&execution.request);
+    let request = RequestJson::from(&execution.request);
+    let stack = request.stack();
     screen.goes_on_for(stack, Some(execution.goes_on(app)));
     let started = execution.start(app).await;
     // Without an answer of AWS, it may have started.
@@ -212,7 +205,7 @@ async fn begin(execution: &Execution, app: &App, screen: &Screen) -> Result<()> 
 
 fn say_started(execution: &Execution, wait: Wait, app: &App, screen: &Screen) {
     let what = match execution.machine {
-        Machine::Teardown if super::is_of_leftovers(&execution.request) => {
+        Machine::Teardown if is_of_leftovers(&execution.request) => {
             format!("to delete the leftovers of {}", execution.subject())
         }
         _ => execution.title(),
@@ -236,7 +229,8 @@ pub(crate) async fn follow(execution: &Execution, app: &App, screen: &Screen) ->
 }
 
 async fn follow_with(voice: Voice, execution: &Execution, app: &App, screen: &Screen) -> Result<Ended> {
-    let stack = stack_of(&execution.request);
+    let request = RequestJson::from(&execution.request);
+    let stack = request.stack();
     screen.goes_on_for(stack, Some(execution.goes_on(app)));
     let mut progress = Progress::new(&execution.request, execution.started_at, screen).with_voice(voice);
     let mut knows_risks = false;
@@ -258,9 +252,8 @@ mod tests {
 
     fn bound(plan: Value) -> Value {
         let ended = Ended { json: json!({"result": "DryRun", "region": "us-east-1", "plan": plan}) };
-        let mut request = json!({"stack": "S"});
-        assert!(Plan { ended, resources: Vec::new(), effects: Vec::new() }.bind(&mut request).is_ok());
-        request
+        let plan = Plan { ended, resources: Vec::new(), effects: Vec::new() };
+        plan.bind(&json!({"stack": "S"}).into()).ok().unwrap().into_json()
     }
 
     /// An older installation refuses a request with a field that it does not know.

@@ -1,16 +1,15 @@
 //! Makes sure that a command with `--retain-resource` either saves the data, or says that it has not. The request that saves also
 //! records that a stack has stayed for the lock of another one.
 
+use ebb_core::request::RequestJson;
 use ebb_core::request::saving::{Saving, plan_that_only_saves};
-use ebb_core::teardown::beside_locks;
+use ebb_core::teardown::advice::OtherStacks;
 use ebb_core::tell::client::Question;
 use ebb_core::tell::view::SavingWords;
 use ebb_core::{RequestOption, RunOutput, RunResult};
-use serde_json::Value;
 
 use super::progress::Voice;
 use super::route::{Followed, Wait};
-use super::stack_of;
 use super::steps::{Mode, Steps};
 use crate::app::App;
 use crate::ended::Ended;
@@ -20,9 +19,9 @@ use crate::{advice, problems};
 
 impl Steps<'_> {
     /// Sets what the command says if it ends before the stack's teardown has started, or after that but without its answer.
-    pub(super) fn note_unsaved(&self, request: &Value, has_started: bool) {
-        let words = SavingWords { ebb: &advice::ebb(self.global), request };
-        self.screen.unsaved(stack_of(request), if has_started { words.not_known() } else { words.nothing_saved() });
+    pub(super) fn note_unsaved(&self, request: &RequestJson, has_started: bool) {
+        let words = SavingWords { ebb: &advice::ebb(self.global), request: request.json() };
+        self.screen.unsaved(request.stack(), if has_started { words.not_known() } else { words.nothing_saved() });
     }
 
     /// `--yes` has confirmed the request, so its data is saved although its plan has `ended` the command. A pipeline may not run
@@ -30,17 +29,15 @@ impl Steps<'_> {
     ///
     /// A stack that stays beside a locked one gets that teardown also without data to save. It then needs attention, and the advice
     /// of this refusal, which knows of the lock, replaces that of its plans in the history.
-    pub(super) async fn record_refusal(&self, request: &Value, ended: &mut Ended) {
+    pub(super) async fn record_refusal(&self, request: &RequestJson, ended: &mut Ended) {
         let is_confirmed = matches!(self.mode, Mode::Yes | Mode::Blind);
-        let has_unsaved = !request[RequestOption::RetainResources].is_null() && would_save(&ended.read());
-        let is_beside_lock = beside_locks::matter(request, &ended.read());
+        let has_unsaved = request.has(RequestOption::RetainResources) && would_save(&ended.read());
+        let is_beside_lock = OtherStacks::named_in(request).has_met_lock(&ended.read());
         if !is_confirmed || !(has_unsaved || is_beside_lock) {
             return;
         }
-        let mut harmless = request.clone();
-        harmless["plan"] = plan_that_only_saves().into();
-        harmless[RequestOption::LockWait] = 0.into();
-        match self.route.run(&harmless, Wait::UntilEnded, Voice::Silent, self.screen).await {
+        let harmless = request.with_plan(Some(&plan_that_only_saves())).with(RequestOption::LockWait, 0);
+        match self.route.run(harmless.json(), Wait::UntilEnded, Voice::Silent, self.screen).await {
             Ok(Followed::Ended(recorded)) => self.add_recorded(request, &recorded, ended),
             Ok(Followed::Running(_)) => {}
             Err(error) => self.warn_of_failure(request, &error.to_string()),
@@ -48,16 +45,16 @@ impl Steps<'_> {
     }
 
     /// The command's own `refusal` stands, with what the teardown that has `recorded` it has saved.
-    pub(super) fn add_recorded(&self, request: &Value, recorded: &Ended, refusal: &mut Ended) {
-        crate::request::set(&mut refusal.json, "saving", &recorded.json["saving"]);
+    pub(super) fn add_recorded(&self, request: &RequestJson, recorded: &Ended, refusal: &mut Ended) {
+        refusal.copy_saving(recorded);
         if recorded.is(RunResult::Error) {
             self.warn_of_failure(request, &recorded.read::<RunOutput>().message);
         }
     }
 
-    fn warn_of_failure(&self, request: &Value, why: &str) {
-        let stack = stack_of(request);
-        let saves = if request[RequestOption::RetainResources].is_null() { "" } else { " and saves its data" };
+    fn warn_of_failure(&self, request: &RequestJson, why: &str) {
+        let stack = request.stack();
+        let saves = if request.has(RequestOption::RetainResources) { " and saves its data" } else { "" };
         self.screen.warn(format!("the request that records the refusal of {stack}{saves} has failed: {why}"));
     }
 }
@@ -72,7 +69,7 @@ fn would_save(plan: &RunOutput) -> bool {
 
 /// Tells of another teardown at once, because the end of this one can come too late for a stop. Returns whether it has the answer.
 pub(super) async fn warn_of_risks(execution: &Execution, app: &App, screen: &Screen) -> bool {
-    if execution.request[RequestOption::RetainResources].is_null() {
+    if !RequestJson::from(&execution.request).has(RequestOption::RetainResources) {
         return true;
     }
     match app.ask::<Option<Saving>>(&Question::Saving { execution: execution.arn.clone() }).await {

@@ -5,6 +5,7 @@ use aws_config::SdkConfig;
 use aws_sdk_eventbridge::types::PutEventsRequestEntry;
 use ebb_core::base::page::{duration, sentence};
 use ebb_core::base::text;
+use ebb_core::request::RequestJson;
 use ebb_core::request::command::Verb;
 use ebb_core::request::notes::Notes;
 use ebb_core::tell::answer::{self, Answer};
@@ -99,7 +100,9 @@ impl Sender {
     }
 
     pub(super) async fn run(&self, request: &Value, wait: Wait, voice: Voice, screen: &Screen) -> Result<Followed> {
-        let (stack, began) = (request["stack"].as_str().unwrap_or_default(), clock::now());
+        let typed = RequestJson::from(request);
+        let stack = typed.stack();
+        let began = clock::now();
         let busy = screen.busy(format!("Waiting for the answer of account {}", self.app_account));
         let asked = self.ask(request, Some(screen)).await?;
         drop(busy);
@@ -137,7 +140,8 @@ impl Sender {
 
     /// Sends the request, and waits for the first answer. With a `screen`, an early end says that the teardown may continue.
     async fn ask(&self, request: &Value, screen: Option<&Screen>) -> Result<Asked> {
-        let role = request["target"]["roleArn"].as_str().unwrap_or_default();
+        let typed = RequestJson::from(request);
+        let role = typed.role_arn().unwrap_or_default();
         if account_of_role(role) != self.caller.account {
             let account = &self.caller.account;
             return Err(Error::invalid(format!(
@@ -148,12 +152,11 @@ impl Sender {
         let (key, mut buckets) = (answer::key(&id), self.buckets(request).await?);
         // Nothing is sent if its answer could not be read.
         find(&buckets, &key).await?;
-        let mut detail = request.clone();
-        detail["answerId"] = id.into();
-        if request["dryRun"] != true {
+        let mut detail = typed.with_answer_id(&id).into_json();
+        if !typed.is_dry_run() {
             Notes::add_caller(&mut detail, &self.caller.name);
         }
-        let stack = request["stack"].as_str().unwrap_or_default();
+        let stack = typed.stack();
         let says = |goes_on: bool| {
             screen.into_iter().for_each(|screen| screen.goes_on_for(stack, goes_on.then(|| self.goes_on(stack, None))))
         };
@@ -173,7 +176,8 @@ impl Sender {
     }
 
     async fn buckets(&self, request: &Value) -> Result<Vec<OwnBucket>> {
-        let region = request["region"].as_str().unwrap_or(aws::region(&self.config));
+        let typed = RequestJson::from(request);
+        let region = typed.region().unwrap_or(aws::region(&self.config));
         OwnBucket::of_states(&self.config, &self.caller.account, place_of(request).bucket, region, GRANT).await
     }
 

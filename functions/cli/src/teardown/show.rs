@@ -1,11 +1,12 @@
 //! Prints the plan and the end of a teardown.
 
 use ebb_core::base::text;
+use ebb_core::request::RequestJson;
 use ebb_core::request::command::{Ebb, Verb};
-use ebb_core::teardown::commands::{after, waiting_for_lock};
-use ebb_core::tell::view::{Outcome, ResultView};
+use ebb_core::teardown::advice::{End, Occasion, Situation, advise, waiting_for_lock};
+use ebb_core::tell::view::{Outcome, ResultView, TeardownEnd};
 use ebb_core::{RequestOption, RunOutput, RunResult};
-use serde_json::{Value, json};
+use serde_json::Value;
 
 use super::deleted::{self, Deleted};
 use super::route::Plan;
@@ -24,8 +25,9 @@ pub(crate) fn stack_plan(plan: &Plan, request: &Value, global: &Global) -> Optio
         return None;
     }
     let mut known = StackPlan::of_output(&output, view(&plan.ended, request, global));
-    known.is_of_leftovers = super::is_of_leftovers(request);
-    known.confirms = request[RequestOption::ConfirmResources].is_array();
+    let request = RequestJson::from(request);
+    known.is_of_leftovers = request.is_of_leftovers();
+    known.confirms = request.has(RequestOption::ConfirmResources);
     Some(known.with_record(&plan.resources, &plan.effects))
 }
 
@@ -44,7 +46,7 @@ pub(crate) fn plan(plan: &Plan, request: &Value, global: &Global, screen: &Scree
     let output: RunOutput = plan.ended.read();
     let ebb = in_terminal(&plan.ended, &output, request, global);
     if known.is_of_leftovers && !screen.is_verbose && !known.resources.is_empty() {
-        return crate::plan::leftovers::print(&known, &waiting_for_lock(request, &output), &ebb, screen);
+        return crate::plan::leftovers::print(&known, waiting_for_lock(&request.into(), &output).json(), &ebb, screen);
     }
     crate::plan::print_one(&known, screen);
     // From another account, there is no list of leftovers.
@@ -53,27 +55,24 @@ pub(crate) fn plan(plan: &Plan, request: &Value, global: &Global, screen: &Scree
     }
 }
 
-/// For a plan that a teardown follows: the commands that only a person may choose. The end of that teardown does not have them.
+/// For a plan that a teardown follows: the commands that only a person may choose.
 pub(super) fn choices(dry_run: &Ended, request: &Value, global: &Global, screen: &Screen) {
-    let output = RunOutput { next_inputs: Vec::new(), used_by: None, ..dry_run.read() };
-    for next in after(&in_terminal(dry_run, &output, request, global), request, &output) {
+    for next in view_on(Occasion::BeforeTeardown, dry_run, request, global).commands {
         screen.command(&next.effect, &next.command);
     }
 }
 
 /// How a teardown or its plan ended, with the commands for a terminal.
 pub(crate) fn view(ended: &Ended, request: &Value, global: &Global) -> ResultView {
-    let output: RunOutput = ended.read();
-    let ebb = in_terminal(ended, &output, request, global);
-    if global.verbose {
-        ResultView::of_teardown(&output, request, execution(ended), &ebb)
-    } else {
-        ResultView::in_brief(&output, request, execution(ended), &ebb)
-    }
+    view_on(Occasion::End, ended, request, global)
 }
 
-fn execution(ended: &Ended) -> &str {
-    ended.json["execution"].as_str().unwrap_or_default()
+fn view_on(occasion: Occasion, ended: &Ended, request: &Value, global: &Global) -> ResultView {
+    let output: RunOutput = ended.read();
+    let ebb = in_terminal(ended, &output, request, global);
+    let mut end = TeardownEnd::new(&output, request, ended.execution(), &ebb);
+    end.situation.reader.occasion = occasion;
+    if global.verbose { end.whole_view() } else { end.brief_view() }
 }
 
 /// How the commands after a teardown or its plan are printed.
@@ -95,16 +94,16 @@ fn warnings(view: &ResultView, screen: &Screen) {
 
 /// Prints how a teardown or a dry run ended, and what can follow. Returns the exit code.
 pub(crate) fn end(ended: Ended, request: &Value, global: &Global, screen: &Screen) -> ExitCode {
-    let ended = end_in_words(ended, request, global, screen);
+    let ended = end_in_words(ended, request, Occasion::End, global, screen);
     deleted::print_what_stays(Deleted::of(&ended, request, None, global).as_slice(), 1, global, screen);
     screen.json(&ended.json);
     ended.exit_code()
 }
 
 /// The same, but it returns the complete JSON instead of printing it.
-pub(crate) fn end_in_words(ended: Ended, request: &Value, global: &Global, screen: &Screen) -> Ended {
+pub(crate) fn end_in_words(ended: Ended, request: &Value, occasion: Occasion, global: &Global, screen: &Screen) -> Ended {
     let (output, code) = (ended.read::<RunOutput>(), ended.exit_code());
-    let view = view(&ended, request, global);
+    let view = view_on(occasion, &ended, request, global);
     // The plan above says the same.
     if output.plan.is_none() {
         if output.result == RunResult::NothingToDo && output.counts.is_none() {
@@ -128,19 +127,18 @@ pub(crate) fn end_in_words(ended: Ended, request: &Value, global: &Global, scree
     }
     problems::print_from_top(&view.saving, screen);
     screen.forget_warnings();
-    for_programs(ended, request, global)
+    for_programs(ended, request, occasion, global)
 }
 
 /// Adds the commands and the view to the JSON.
-pub(super) fn for_programs(mut ended: Ended, request: &Value, global: &Global) -> Ended {
+pub(super) fn for_programs(mut ended: Ended, request: &Value, occasion: Occasion, global: &Global) -> Ended {
     let output: RunOutput = ended.read();
     let ebb = advice::ebb(global);
-    let view = ResultView::of_teardown(&output, request, execution(&ended), &ebb);
-    crate::request::set(&mut ended.json, "nextCommands", after(&ebb, request, &output));
-    ended.json["view"] = json!(view);
-    if ended.json.get("stack").is_none() {
-        ended.json["stack"] = json!(view.name);
-    }
+    let mut end = TeardownEnd::new(&output, request, ended.execution(), &ebb);
+    end.situation.reader.occasion = occasion;
+    // Unlike the view, `nextCommands` has a way to continue also if the stack stays on purpose.
+    let situation = Situation { reader: end.situation.reader, ..Situation::new(&ebb, request.into(), End::Output(&output)) };
+    ended.add_advice(advise(&situation), &end.whole_view());
     ended
 }
 

@@ -5,18 +5,20 @@ use std::collections::BTreeMap;
 
 use ebb_core::base::page::count;
 use ebb_core::base::warning::WarningKind;
+use ebb_core::request::RequestJson;
 use ebb_core::request::notes::{Notes, Origin};
 use ebb_core::tell::view::Outcome;
 use ebb_core::{RequestOption, RunOutput, RunResult};
-use serde_json::Value;
 
 use super::route::{Plan, Route, Wait};
-use super::{is_of_leftovers, show, stack_of};
+use super::show;
 use crate::args::Global;
 use crate::ended::Ended;
-use crate::error::{Error, ExitCode, Result};
+use crate::error::{ExitCode, Result};
 use crate::plan::StackPlan;
 use crate::screen::Screen;
+
+const NOTHING_TO_START: &str = "With your flags, nothing can be deleted.";
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Mode {
@@ -57,7 +59,7 @@ pub(super) enum Prepared {
 
 pub(super) struct Ready {
     /// It is bound to its plan.
-    pub(super) request: Value,
+    pub(super) request: RequestJson,
     /// The teardown will be refused, so only its end is shown.
     pub(super) is_silent: bool,
 }
@@ -67,16 +69,17 @@ impl Steps<'_> {
         self.mode == Mode::Blind
     }
 
-    pub(super) async fn plan(&self, request: &Value) -> Result<Plan> {
-        let mut request = request.clone();
+    pub(super) async fn plan(&self, request: &RequestJson) -> Result<Plan> {
+        let mut request = request.json().clone();
         if self.mode == Mode::Yes {
             Notes::set_origin(&mut request, Origin::PlanOfTeardown);
         }
-        self.dry_run(request).await
+        self.dry_run(request.into()).await
     }
 
     /// Unlike that of a [plan](Self::plan), its refusal does not count as that of a teardown.
-    pub(super) async fn dry_run(&self, mut request: Value) -> Result<Plan> {
+    pub(super) async fn dry_run(&self, request: RequestJson) -> Result<Plan> {
+        let mut request = request.into_json();
         // The history of an older installation would miss a refused plan with a longer comment.
         let is_older = matches!(&self.route, Route::Direct(app) if !app.installation.knows_one_of_several);
         if self.has_several && !is_older {
@@ -90,30 +93,36 @@ impl Steps<'_> {
         plan.view.outcome == Outcome::Deleted && !self.screen.is_verbose
     }
 
-    fn print(&self, plan: &Plan, request: &Value, layout: Layout) {
-        let Some(known) = show::stack_plan(plan, request, self.global) else { return };
+    fn print(&self, plan: &Plan, request: &RequestJson, layout: Layout) {
+        let Some(known) = show::stack_plan(plan, request.json(), self.global) else { return };
         if layout == Layout::Alone || !self.is_row_enough(&known) {
-            show::plan(plan, request, self.global, self.screen);
+            show::plan(plan, request.json(), self.global, self.screen);
         }
         if known.view.outcome != Outcome::Refused {
-            self.shown.borrow_mut().insert(stack_of(request).to_owned(), known);
+            self.shown.borrow_mut().insert(request.stack().to_owned(), known);
         }
     }
 
     /// Shows a plan that no teardown follows. Its end has the exit code that the teardown would have.
-    pub(super) fn show(&self, plan: Plan, request: &Value, layout: Layout) -> Ended {
+    pub(super) fn show(&self, plan: Plan, request: &RequestJson, layout: Layout) -> Ended {
         self.print(&plan, request, layout);
         let mut ended = plan.ended;
-        // A program may follow the first of `nextInputs` whatever the plan says.
-        if !self.screen.is_json && is_of_leftovers(request) && deletes_nothing(&ended) {
-            ended = without_a_start(ended, request, self.screen);
+        if self.has_nothing_to_start(&ended, request) {
+            self.screen.text("", NOTHING_TO_START);
         }
-        ended.json["exitCode"] = foreseen(&ended, request).into();
+        ended.set_exit_code(foreseen(&ended, request));
         ended
     }
 
+    /// Whether the command ends at a plan in which every leftover stays.
+    pub(super) fn has_nothing_to_start(&self, ended: &Ended, request: &RequestJson) -> bool {
+        // After `ebb plan`, a program may follow the first of `nextInputs` whatever the plan says.
+        let is_for_person = self.mode == Mode::Ask || self.mode == Mode::OnlyPlan && !self.screen.is_json;
+        is_for_person && request.is_of_leftovers() && ended.is(RunResult::DryRun) && deletes_nothing(ended)
+    }
+
     /// Makes the `plan` unless there is one, shows it, and asks.
-    pub(super) async fn prepare(&self, request: &Value, plan: Option<Plan>) -> Result<Prepared> {
+    pub(super) async fn prepare(&self, request: &RequestJson, plan: Option<Plan>) -> Result<Prepared> {
         let prepared = match plan {
             _ if self.is_blind() => Prepared::Ready(Ready { request: request.clone(), is_silent: false }),
             Some(plan) => self.review(request, plan, Layout::Alone)?,
@@ -127,7 +136,7 @@ impl Steps<'_> {
     }
 
     /// Shows the plan, and says whether a teardown can follow.
-    pub(super) fn review(&self, request: &Value, plan: Plan, layout: Layout) -> Result<Prepared> {
+    pub(super) fn review(&self, request: &RequestJson, plan: Plan, layout: Layout) -> Result<Prepared> {
         if let Some(refusal) = self.lock_refusal(&plan, request) {
             return Ok(Prepared::Ended(refusal));
         }
@@ -142,47 +151,48 @@ impl Steps<'_> {
             self.print(&plan, request, layout);
         }
         if asks && is_refused {
-            return Ok(Prepared::Ended(refused(plan.ended)));
+            return Ok(Prepared::Ended(plan.ended.into_refusal()));
         }
-        if asks && is_of_leftovers(request) && deletes_nothing(&plan.ended) {
-            return Ok(Prepared::Ended(without_a_start(plan.ended, request, self.screen)));
+        if self.has_nothing_to_start(&plan.ended, request) {
+            self.screen.text("", NOTHING_TO_START);
+            let mut ended = plan.ended;
+            ended.set_exit_code(foreseen(&ended, request));
+            return Ok(Prepared::Ended(ended));
         }
-        if !is_silent && is_of_leftovers(request) {
-            show::choices(&plan.ended, request, self.global, self.screen);
+        if !is_silent && request.is_of_leftovers() {
+            show::choices(&plan.ended, request.json(), self.global, self.screen);
         }
-        let mut request = request.clone();
-        plan.bind(&mut request)?;
-        Ok(Prepared::Ready(Ready { request, is_silent }))
+        Ok(Prepared::Ready(Ready { request: plan.bind(request)?, is_silent }))
     }
 
     /// Nobody should type the name for a teardown that the lock will refuse.
-    pub(super) fn lock_refusal(&self, plan: &Plan, request: &Value) -> Option<Ended> {
+    pub(super) fn lock_refusal(&self, plan: &Plan, request: &RequestJson) -> Option<Ended> {
         refused_by_lock(&plan.ended, request).filter(|_| self.mode == Mode::Ask)
     }
 
     /// Whether the command would leave nothing of the stack's state.
-    pub(super) fn would_delete(&self, plan: &Plan, request: &Value) -> bool {
+    pub(super) fn would_delete(&self, plan: &Plan, request: &RequestJson) -> bool {
         foreseen(&plan.ended, request) == 0 && self.lock_refusal(plan, request).is_none()
     }
 
-    pub(super) async fn confirm(&self, request: &Value) -> Result<()> {
+    pub(super) async fn confirm(&self, request: &RequestJson) -> Result<()> {
         if self.mode != Mode::Ask {
             return Ok(());
         }
-        let stack = stack_of(request);
-        let purpose = if is_of_leftovers(request) { "continue".to_owned() } else { format!("tear down {stack}") };
+        let stack = request.stack();
+        let purpose = if request.is_of_leftovers() { "continue".to_owned() } else { format!("tear down {stack}") };
         let unchanged = if self.has_started.get() { "nothing more" } else { "nothing" };
         self.screen.confirm_or_change(unchanged, &purpose, stack).await
     }
 
     /// Asks one question for all. Whoever answers with the name of one stack is asked for each of the others.
-    pub(super) async fn confirm_all(&self, requests: &[&Value]) -> Result<()> {
+    pub(super) async fn confirm_all(&self, requests: &[&RequestJson]) -> Result<()> {
         let mut open = requests.to_vec();
         if self.mode == Mode::Ask && requests.len() > 1 {
             let all = count(requests.len(), "stack");
-            let names: Vec<&str> = requests.iter().copied().map(stack_of).collect();
+            let names: Vec<&str> = requests.iter().copied().map(RequestJson::stack).collect();
             let typed = self.screen.ask("nothing", &format!("tear down {all}"), &all, &names).await?;
-            open.retain(|request| typed != all && typed != stack_of(request));
+            open.retain(|request| typed != all && typed != request.stack());
         }
         for request in open {
             self.confirm(request).await?;
@@ -191,17 +201,17 @@ impl Steps<'_> {
     }
 
     /// Lets an early end of `ebb destroy` name the stacks of these requests.
-    pub(super) fn note_unstarted<'r>(&self, requests: impl Iterator<Item = &'r Value>) {
+    pub(super) fn note_unstarted<'r>(&self, requests: impl Iterator<Item = &'r RequestJson>) {
         if self.mode != Mode::OnlyPlan {
-            self.screen.never_started(requests.map(|request| stack_of(request).to_owned()).collect());
+            self.screen.never_started(requests.map(|request| request.stack().to_owned()).collect());
         }
     }
 }
 
 /// The exit code of the teardown that would follow a dry run.
-fn foreseen(dry_run: &Ended, request: &Value) -> ExitCode {
+fn foreseen(dry_run: &Ended, request: &RequestJson) -> ExitCode {
     let output: RunOutput = dry_run.read();
-    if output.plan.is_some() { Outcome::of_teardown(&output, request, "").exit_code() } else { dry_run.exit_code() }
+    if output.plan.is_some() { Outcome::of_teardown(&output, request.json(), "").exit_code() } else { dry_run.exit_code() }
 }
 
 /// Whether a dry run has found that every resource stays. There is then nothing to agree to.
@@ -210,34 +220,14 @@ fn deletes_nothing(dry_run: &Ended) -> bool {
     plan.zip(counts).is_some_and(|(plan, counts)| counts.retained + counts.left() == plan.resources)
 }
 
-/// The end of a plan that deletes nothing. It offers only the inputs that have another option.
-fn without_a_start(mut dry_run: Ended, request: &Value, screen: &Screen) -> Ended {
-    screen.text("", "With your flags, nothing can be deleted.");
-    dry_run.json["exitCode"] = foreseen(&dry_run, request).into();
-    let is_new = |(name, value): (&String, &Value)| *value == true && request[name].is_null();
-    if let Some(Value::Array(inputs)) = dry_run.json.get_mut("nextInputs") {
-        inputs.retain(|next| next["input"].as_object().into_iter().flatten().any(is_new));
-    }
-    dry_run
-}
-
 /// How the teardown would end, if its dry run has found the stack locked and the request does not wait.
-pub(super) fn refused_by_lock(dry_run: &Ended, request: &Value) -> Option<Ended> {
+pub(super) fn refused_by_lock(dry_run: &Ended, request: &RequestJson) -> Option<Ended> {
     // The teardown checks the imports before it tries to take the lock.
-    if dry_run.is(RunResult::ActiveImports) {
+    if dry_run.is(RunResult::ActiveImports) || request.has(RequestOption::LockWait) {
         return None;
     }
     let RunOutput { stack, region, account, locked, saving, mut warning_kinds, .. } = dry_run.read();
-    let holder = warning_kinds.remove(&WarningKind::Locked).filter(|_| request[RequestOption::LockWait].is_null())?;
+    let holder = warning_kinds.remove(&WarningKind::Locked)?;
     let output = RunOutput { stack, region, account, locked, saving, ..RunOutput::new(RunResult::LockHeld, holder) };
-    Some(Ended::new(serde_json::json!(output), dry_run.json["execution"].as_str().unwrap_or_default()))
-}
-
-fn refused(mut dry_run: Ended) -> Ended {
-    let Value::Object(refusal) = Error::of(RunResult::Refused, dry_run.read::<RunOutput>().message).json() else {
-        return dry_run;
-    };
-    refusal.into_iter().for_each(|(name, value)| dry_run.json[name] = value);
-    dry_run.json["refusal"] = serde_json::json!(ebb_core::Refusal::Guarded);
-    dry_run
+    Some(Ended::new(serde_json::json!(output), dry_run.execution()))
 }

@@ -1,6 +1,6 @@
 use ebb_core::Status;
 use ebb_core::base::warning::WarningKind;
-use serde_json::json;
+use serde_json::{Value, json};
 
 use super::route::Plan;
 use super::steps::refused_by_lock;
@@ -44,12 +44,12 @@ fn a_lock_refuses_before_the_question_unless_the_request_waits() {
     );
     let mut imported = locked.clone();
     imported.json["result"] = "ActiveImports".into();
-    assert!(refused_by_lock(&imported, &json!({})).is_none());
-    let refusal = refused_by_lock(&locked, &json!({})).unwrap();
+    assert!(refused_by_lock(&imported, &json!({}).into()).is_none());
+    let refusal = refused_by_lock(&locked, &json!({}).into()).unwrap();
     assert_eq!((refusal.result().as_str(), refusal.exit_code()), ("LockHeld", 1));
     assert!(
-        refused_by_lock(&locked, &json!({"lockWait": 60})).is_none()
-            && refused_by_lock(&dry_run(&json!({})), &json!({})).is_none()
+        refused_by_lock(&locked, &json!({"lockWait": 60}).into()).is_none()
+            && refused_by_lock(&dry_run(&json!({})), &json!({}).into()).is_none()
     );
 }
 

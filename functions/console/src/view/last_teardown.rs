@@ -1,6 +1,6 @@
 //! How a teardown ended, from its record. The deployment events of a stack name the runs that have one.
 
-use ebb_core::teardown::beside_locks;
+use ebb_core::teardown::advice::OtherStacks;
 use ebb_core::teardown::commands::for_others;
 use ebb_core::tell::client::LastTeardown;
 use ebb_core::{RunOutput, RunRecord};
@@ -39,7 +39,7 @@ fn of_record(record: &RunRecord) -> Option<LastTeardown> {
 
 /// The role is left out, because it can have an external ID. Whoever lists the stacks has named a role already.
 pub(super) fn request_beside_locks(request: &Value, output: &RunOutput) -> Option<Value> {
-    if !beside_locks::matter(request, output) {
+    if !OtherStacks::named_in(&request.into()).has_met_lock(output) {
         return None;
     }
     let mut request = for_others(request);
@@ -53,7 +53,7 @@ pub(super) fn in_short(output: RunOutput) -> RunOutput {
 
 #[cfg(test)]
 mod tests {
-    use ebb_core::request::other_locks;
+    use ebb_core::request::RequestJson;
     use serde_json::json;
 
     use super::*;
@@ -65,7 +65,10 @@ mod tests {
         let refusal = RunOutput::new(RunResult::LockHeld, "");
         assert_eq!(request_beside_locks(&request, &refusal), None);
         let locked = [StackRef { stack: "Api".into(), region: "us-east-1".into() }];
-        let expected = other_locks::with(&json!({"stack": "Data", "retainResources": ["Orders"]}), &locked);
-        assert_eq!(request_beside_locks(&other_locks::with(&request, &locked), &refusal), Some(expected));
+        let expected = RequestJson::from(json!({"stack": "Data", "retainResources": ["Orders"]})).with_other_locks(&locked);
+        assert_eq!(
+            request_beside_locks(RequestJson::from(request).with_other_locks(&locked).json(), &refusal),
+            Some(expected.into_json())
+        );
     }
 }

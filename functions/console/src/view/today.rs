@@ -2,7 +2,8 @@
 
 use std::cmp::Reverse;
 
-use ebb_core::request::{other_locks, start_of_sweep};
+use ebb_core::request::notes::Notes;
+use ebb_core::request::start_of_sweep;
 use ebb_core::sweep::summary::{NoResult, StackEnd};
 use ebb_core::sweep::{Tree, by_age};
 use ebb_core::teardown::output::NextInput;
@@ -155,7 +156,7 @@ impl<'a> Today<'a> {
         let outside_sweeps = failures.iter().find(|failure| start_of_sweep(&failure.execution).is_none());
         for failure in Vec::from_iter(in_order.into_iter().flatten().chain(named).chain(outside_sweeps)) {
             if self.judge(failure, tree).await == Attention::Open {
-                let request_beside_locks = self.request_for_all(failure, &failures, tree).await;
+                let request_beside_locks = self.request_for_all(failure, &failures, runs, tree).await;
                 return Some(LastTeardown { request_beside_locks, ..failure.clone() });
             }
         }
@@ -163,9 +164,18 @@ impl<'a> Today<'a> {
     }
 
     /// If this or a later command has met the lock of another stack, the commands of the `failure` would not wait for that lock.
-    /// But once someone has pushed one of these stacks, no advice may take them all. `failures` has the latest first.
-    async fn request_for_all(&self, failure: &LastTeardown, failures: &[LastTeardown], tree: &Tree) -> Option<Value> {
-        let latest = failures.iter().find(|later| later.ended_at >= failure.ended_at && later.request_beside_locks.is_some())?;
+    /// But once someone has pushed one of these stacks, no advice may take them all.
+    async fn request_for_all(
+        &self,
+        failure: &LastTeardown,
+        failures: &[LastTeardown],
+        runs: &[HistoryRun],
+        tree: &Tree,
+    ) -> Option<Value> {
+        let own = runs.iter().find(|run| run.execution == failure.execution);
+        let since = own.map_or(failure.ended_at, |run| run.started_at);
+        let last = HistoryRun::last_beside_lock(runs.iter().filter(|run| self.is_run_of(run, tree)), since)?;
+        let latest = failures.iter().find(|known| known.execution == last.execution)?;
         if self.is_pushed_since(latest, tree).await { None } else { latest.request_beside_locks.clone() }
     }
 
@@ -210,7 +220,7 @@ impl<'a> Today<'a> {
     async fn is_pushed_since(&self, failure: &LastTeardown, tree: &Tree) -> bool {
         let mut stacks = vec![tree.stack_ref()];
         if let Some(request) = &failure.request_beside_locks {
-            stacks.extend(other_locks::of(request));
+            stacks.extend_from_slice(Notes::read(request).other_locks());
         }
         if let Some(used_by) = &failure.output.used_by {
             for user in used_by.stacks.iter().chain(&used_by.together) {

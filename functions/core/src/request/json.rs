@@ -136,6 +136,11 @@ impl RequestJson {
         if plans.is_empty() { self.clone() } else { self.with_field("afterPlans", plans.into()) }
     }
 
+    #[must_use]
+    pub fn with_answer_id(&self, id: &str) -> Self {
+        self.with_field("answerId", id.into())
+    }
+
     /// Replaces its comment with the note that names these stacks, if there are any.
     #[must_use]
     pub fn with_other_locks(&self, others: &[StackRef]) -> Self {

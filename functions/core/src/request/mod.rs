@@ -11,12 +11,8 @@ pub mod label;
 mod names;
 #[doc(hidden)]
 pub mod notes;
-#[doc(hidden)]
-pub mod one_of_several;
 mod only_leftovers;
 mod options;
-#[doc(hidden)]
-pub mod other_locks;
 mod resource_ids;
 #[doc(hidden)]
 pub mod resource_names;

@@ -12,15 +12,14 @@ use super::{Sweep, SweepRequest};
 use crate::base::duration::DAY;
 use crate::request::command::{Command, Ebb, Flag, NextCommand, Verb};
 use crate::request::in_requests;
-use crate::request::notes::Notes;
-use crate::teardown::commands::{STILL_DUE, after, for_others, with_retained};
-use crate::{Millis, Refusal, RequestOption, RunOutput, RunResult, is_stack_name};
+use crate::teardown::advice::{End, Situation, Swept, advise};
+use crate::teardown::commands::for_others;
+use crate::{Millis, RunResult, is_stack_name};
 
 /// Stands for the installation's default prefix where that is not known. No request can name a prefix in this folder.
 const UNNAMED: &str = "ebb/";
 /// How long the keep in a notice lasts after the notice has ended.
 const KEEP_DAYS: u64 = 7;
-const TO_SEE: &str = "To see what stops it, and the ways out";
 
 pub struct Commands {
     ebb: Ebb,
@@ -57,53 +56,33 @@ impl Commands {
     pub fn for_stack(&self, stack: &StackReport) -> Vec<NextCommand> {
         let which = Which { stack: &stack.stack, region: &stack.region, account: &stack.account, location: stack.location };
         let Some(request) = self.request(which).filter(|_| !stack.is_done()) else { return Vec::new() };
-        let with_options = |effect: &str, verb: Verb| self.ebb.advise(effect, verb.with_options(&request), &request);
-        let destroy = |effect: &str| with_options(&with_retained(effect, &request), Verb::Destroy);
-        let commands = match stack.result {
-            _ if stack.stays_with.is_some() => [None, None],
-            StackEnd::NoResult(NoResult::NotStarted) => [None, None],
-            // The deployment that has stopped the other stack can go on to this one.
-            StackEnd::NoResult(NoResult::Blocked) if Notes::read(&request).is_chosen_for_age() => [None, None],
-            StackEnd::NoResult(NoResult::Blocked) => [destroy("To tear it down after the stack that blocks it"), None],
-            StackEnd::Teardown(RunResult::DryRun) if stack.plan.outlook == Some(Outlook::Waits) => [None, None],
-            // The check of a cycle has met a deployment. A plan would advise a teardown by name.
-            StackEnd::Teardown(RunResult::Refused) if stack.locked.is_some() && Notes::read(&request).is_chosen_for_age() => {
-                [self.ebb.advise(STILL_DUE, Verb::List.alone(), &request), None]
-            }
-            StackEnd::Teardown(result) if result == RunResult::LockHeld || stack.refusal == Some(Refusal::Kept) => {
-                let output = RunOutput { refusal: stack.refusal, locked: stack.locked.clone(), ..RunOutput::new(result, "") };
-                return after(&self.ebb, &request, &output);
-            }
-            StackEnd::Teardown(result) if result != RunResult::DryRun && !result.is_refusal() => {
-                let run = stack.run_id.as_deref().filter(|_| stack.report.is_some());
-                let report = self.ebb.advise("To save its report", Verb::Report.alone().flags(run.map(Flag::Run)), &request);
-                if let Some(ids) = stack.to_retain.as_ref().filter(|_| !self.sweep.is_of_leftovers()) {
-                    let again = destroy("To continue after you have removed the causes");
-                    return [again, self.retaining(ids, &request), run.and(report)].into_iter().flatten().collect();
-                }
-                [destroy("To continue"), run.and(report)]
-            }
-            StackEnd::Teardown(_) | StackEnd::NoResult(NoResult::ResultUnknown) => [with_options(TO_SEE, Verb::Plan), None],
+        let swept = match stack.result {
+            _ if stack.stays_with.is_some() => return Vec::new(),
+            StackEnd::NoResult(NoResult::NotStarted) => return Vec::new(),
+            StackEnd::Teardown(RunResult::DryRun) if stack.plan.outlook == Some(Outlook::Waits) => return Vec::new(),
+            StackEnd::NoResult(NoResult::Blocked) => Swept::Blocked,
+            StackEnd::NoResult(NoResult::ResultUnknown) => Swept::ResultUnknown,
+            StackEnd::Teardown(result) => Swept::Ended {
+                result,
+                refusal: stack.refusal,
+                locked: stack.locked.as_deref(),
+                report: stack.report.as_ref().and(stack.run_id.as_deref()),
+                to_retain: if self.sweep.is_of_leftovers() { None } else { stack.to_retain.as_deref() },
+            },
         };
-        commands.into_iter().flatten().collect()
-    }
-
-    /// Finishes a teardown that would fail every night, for example at the subnets of a saved database.
-    fn retaining(&self, ids: &[String], request: &Value) -> Option<NextCommand> {
-        if ids.is_empty() {
-            return self.ebb.advise(TO_SEE, Verb::List.alone(), request);
-        }
-        let command = Verb::Destroy.with_options(request).option(RequestOption::RetainResources, &json!(ids));
-        self.ebb.advise("To leave in AWS for good what is left, and delete the stack", command, request)
+        advise(&Situation::new(&self.ebb, request.into(), End::Swept(swept))).commands
     }
 
     /// For a stack that needs attention. The sweep has not chosen it, so its options are not meant for it.
     pub fn for_problem(&self, stack: &Excluded) -> Vec<NextCommand> {
         let account = stack.account.as_deref().unwrap_or_default();
         let which = Which { stack: &stack.stack, region: &stack.region, account, location: stack.location };
-        let Some(request) = self.request(which).filter(|_| stack.problem.is_some()) else { return Vec::new() };
-        let plan = Verb::Plan.alone().option(RequestOption::OnlyLeftovers, &request[RequestOption::OnlyLeftovers]);
-        Vec::from_iter(self.ebb.advise("To see what its teardown would do", plan, &request))
+        match self.request(which) {
+            Some(request) if stack.problem.is_some() => {
+                advise(&Situation::new(&self.ebb, request.into(), End::Swept(Swept::NotChosen))).commands
+            }
+            _ => Vec::new(),
+        }
     }
 
     #[doc(hidden)]
@@ -181,6 +160,7 @@ impl Commands {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::RunOutput;
     use crate::sweep::payload::{ReadResultRequest, StackResult};
     use crate::teardown::output::NextInput;
 

@@ -1,7 +1,7 @@
-//! The teardown of one stack: the plan of its waves, the call that deletes one resource, and its output.
+//! The teardown of one stack: the plan of its waves, the call that deletes one resource, its output, and the advice after it.
 
 #[doc(hidden)]
-pub mod beside_locks;
+pub mod advice;
 pub mod call;
 pub mod commands;
 pub mod effects;

@@ -16,12 +16,11 @@ use ebb_core::base::compatibility::Compatibility;
 use ebb_core::base::{links, text};
 use ebb_core::record::Counts;
 use ebb_core::request::command::{Defaults, Ebb, NextCommand};
-use ebb_core::request::one_of_several;
-use ebb_core::teardown::beside_locks;
+use ebb_core::teardown::advice::{OtherStacks, advise};
 use ebb_core::teardown::commands::request_of;
 use ebb_core::teardown::effects::EffectGroup;
 use ebb_core::teardown::output::NextInput;
-use ebb_core::tell::view::ResultView;
+use ebb_core::tell::view::{ResultView, TeardownEnd};
 use ebb_core::{Bucket, BucketErrorKind, Millis, Options, Put, Refusal, ReportFiles, RunRecord, RunResult, When};
 pub use leftovers::Leftover;
 pub use resource::ResourceReport;
@@ -123,25 +122,27 @@ impl Report {
     fn with_defaults(record: &RunRecord, forecast: Option<&Forecast>, defaults: Option<&Defaults>) -> Report {
         let (result, ended_at, message) = end_of(record);
         let run = &record.run;
-        let mut advice = Advice::of(record, result);
         let output = whole_output(record, forecast, text::MAX_TEXT);
-        let mut view =
-            ResultView::of_teardown(&output, &request_of(run), &run.execution, &Ebb::of_execution(&run.execution, defaults));
-        if run.is_one_of_several && beside_locks::can_matter(&output) {
-            advice.steps.push(one_of_several::STEP.to_owned());
-            advice.inputs.clear();
-            view.commands.clear();
+        let ebb = Ebb::of_execution(&run.execution, defaults);
+        let mut end = TeardownEnd::new(&output, &request_of(run), &run.execution, &ebb);
+        end.situation.others = OtherStacks::recorded_in(run);
+        let advice = advise(&end.situation);
+        let view = end.whole_view();
+        // The output has joined these into one step.
+        let mut next_steps = Advice::of(record, result).steps;
+        if !next_steps.is_empty() {
+            next_steps.extend(advice.caveat.map(str::to_owned));
         }
         Report {
-            next_commands: view.commands.clone(),
+            next_commands: advice.commands,
             view,
             refusal: output.refusal,
             report_version: REPORT_VERSION,
             result,
             exit_code: result.exit_code(),
             message: text::display(message),
-            next_steps: advice.steps,
-            next_inputs: advice.inputs,
+            next_steps,
+            next_inputs: advice.next_inputs,
             counts: record.counts(),
             run: RunInfo {
                 run_id: text::display(&run.run_id),

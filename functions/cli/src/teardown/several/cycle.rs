@@ -2,17 +2,16 @@
 
 use std::collections::BTreeMap;
 
+use ebb_core::request::RequestJson;
 use ebb_core::sweep::Group;
 use ebb_core::sweep::group::Status;
 use ebb_core::sweep::payload::StackResult;
 use ebb_core::{RunOutput, RunResult};
 use futures::future::try_join_all;
-use serde_json::Value;
 
 use super::{Agreed, Planned, Several, result_of};
 use crate::ended::Ended;
 use crate::error::Result;
-use crate::request::set;
 use crate::teardown::ends::Ends;
 use crate::teardown::route::Wait;
 use crate::teardown::steps::{Layout, Prepared, Ready};
@@ -109,7 +108,7 @@ impl<'a> Cycle<'a> {
                 // A second teardown does not know what the first one has retained.
                 let mut left = ended.read::<RunOutput>().still_in_aws;
                 left.include(&first.read::<RunOutput>().still_in_aws);
-                set(&mut ended.json, "stillInAws", left);
+                ended.set_still_in_aws(&left);
             }
             results.push(self.result(n, &ended));
             self.last.insert(n, ended);
@@ -145,7 +144,7 @@ impl<'a> Cycle<'a> {
             Some((n, self.bound(n, asked)?))
         };
         let whole = self.with_status(Status::Waiting).into_iter().filter(|n| !self.last.contains_key(n));
-        let requests: Vec<(usize, Value)> = whole.filter_map(again).collect();
+        let requests: Vec<(usize, RequestJson)> = whole.filter_map(again).collect();
         let plans = try_join_all(requests.iter().map(|(_, request)| self.several.steps.plan(request))).await?;
         let changed = requests.iter().zip(plans).find(|(_, plan)| !result_of(&plan.ended).is_clean_plan());
         let Some((&(n, _), plan)) = changed else { return Ok(true) };
@@ -154,12 +153,15 @@ impl<'a> Cycle<'a> {
     }
 
     /// The `request`, bound to the plan to which the person has agreed, and to the deployment that this plan has seen.
-    fn bound(&self, n: usize, mut request: Value) -> Option<Value> {
+    fn bound(&self, n: usize, request: RequestJson) -> Option<RequestJson> {
         let agreed = self.several.stacks[n].agreed.borrow();
-        for field in ["region", "plan", "expectedLastModified"] {
-            set(&mut request, field, &agreed.as_ref()?.ready.request[field]);
-        }
-        Some(request)
+        let bound = &agreed.as_ref()?.ready.request;
+        Some(
+            request
+                .with_region(bound.region())
+                .with_plan(bound.plan())
+                .with_expected_last_modified(bound.expected_last_modified()),
+        )
     }
 
     fn with_status(&self, status: Status) -> Vec<usize> {
@@ -180,7 +182,7 @@ impl<'a> Cycle<'a> {
         StackResult { n, step: self.group.step, ..result_of(ended) }
     }
 
-    fn request(&self, n: usize) -> Value {
+    fn request(&self, n: usize) -> RequestJson {
         let row = self.group.stacks.iter().filter(|row| row.n == n);
         self.several.request_with(n, row.flat_map(|row| self.group.going_with(row)))
     }

@@ -7,29 +7,29 @@
 
 use std::collections::BTreeSet;
 
-use ebb_core::base::json::items;
 use ebb_core::base::refusal::Locked;
-use ebb_core::request::other_locks;
+use ebb_core::request::RequestJson;
 use ebb_core::request::saving::plan_that_only_saves;
 use ebb_core::sweep::group::Row;
-use ebb_core::tell::view::Outcome;
+use ebb_core::teardown::advice::step::WHEN_FREE;
 use ebb_core::{Millis, Refusal, RequestOption, RunOutput, RunResult, StackRef, WarningKind, is_store};
-use serde_json::{Value, json};
+use serde_json::json;
 
 use super::{Planned, Stack, result_of};
 use crate::clock;
 use crate::ended::Ended;
 use crate::error::Result;
 use crate::teardown::route::Plan;
-use crate::teardown::stack_of;
 use crate::teardown::steps::{Mode, Ready, Steps};
 
-pub(super) const WHEN_FREE: &str = "when the lock is free, name all these stacks in one command again";
 pub(super) const IN_PLAN: &str = "while one of these stacks is locked, ebb destroy also refuses those that have a key or data";
 
 /// When the wait ends. `None` if the command does not wait.
-pub(super) fn deadline(steps: &Steps<'_>, request: &Value) -> Option<Millis> {
-    let seconds = request[RequestOption::LockWait].as_u64().filter(|seconds| *seconds > 0 && steps.mode != Mode::OnlyPlan)?;
+pub(super) fn deadline(steps: &Steps<'_>, request: &RequestJson) -> Option<Millis> {
+    let seconds = request.lock_wait();
+    if seconds == 0 || steps.mode == Mode::OnlyPlan {
+        return None;
+    }
     Some(clock::now().saturating_add(seconds.saturating_mul(1000)))
 }
 
@@ -41,7 +41,7 @@ pub(super) fn is_locked(dry_run: &RunOutput, was_locked: bool) -> bool {
 
 /// Repeats the dry run of a locked stack until it finds no lock, or until the `deadline`.
 pub(super) async fn wait(steps: &Steps<'_>, locked: &Planned, deadline: Millis) -> Result<()> {
-    let waiting = format!("Waiting for the lock of {}, at most until {}", stack_of(&locked.asked), clock::when(deadline));
+    let waiting = format!("Waiting for the lock of {}, at most until {}", locked.asked.stack(), clock::when(deadline));
     steps.screen.text("", format!("{waiting}. No teardown starts meanwhile."));
     let _busy = steps.screen.busy(waiting);
     let began = clock::now();
@@ -81,7 +81,7 @@ pub(super) fn refusal(stack: &str, plan: &Plan, locked: &[&str]) -> Option<Ended
         next_step: Some(WHEN_FREE.to_owned()),
         ..RunOutput::new(RunResult::LockHeld, why)
     };
-    Some(Ended::new(json!(output), plan.ended.json["execution"].as_str().unwrap_or_default()))
+    Some(Ended::new(json!(output), plan.ended.execution()))
 }
 
 /// Judges a later `plan` as [`refusal`] has judged the first one: the deployment may since have created the stack, or given it a key.
@@ -117,9 +117,9 @@ pub(super) fn all_consumers(n: usize, rows: &[Row]) -> BTreeSet<usize> {
 }
 
 /// The `request` of a stack that may stay. It names the others of these `stacks`, so that no printed command repeats it without them.
-pub(super) fn beside(request: &Value, stacks: &[StackRef]) -> Value {
-    let others = Vec::from_iter(stacks.iter().filter(|other| other.stack != stack_of(request)).cloned());
-    other_locks::with(request, &others)
+pub(super) fn naming_others(request: &RequestJson, stacks: &[StackRef]) -> RequestJson {
+    let others = Vec::from_iter(stacks.iter().filter(|other| other.stack != request.stack()).cloned());
+    request.with_other_locks(&others)
 }
 
 /// With `--yes`, the teardown of a stack that is still locked starts and is refused, so that Ebb's administrator hears of it. Its
@@ -127,21 +127,21 @@ pub(super) fn beside(request: &Value, stacks: &[StackRef]) -> Value {
 ///
 /// A refused plan of the stack `alone` is in the history already, so it leaves the matter to [`Steps::record_refusal`]. But the
 /// history shows no plan of a stack whose first deployment holds the lock, because that has no state.
-pub(super) fn to_refuse(steps: &Steps<'_>, request: &Value, first: &RunOutput, alone: Option<&Planned>) -> Option<Ready> {
+pub(super) fn to_refuse(steps: &Steps<'_>, request: &RequestJson, first: &RunOutput, alone: Option<&Planned>) -> Option<Ready> {
     if matches!(steps.mode, Mode::Ask | Mode::OnlyPlan) {
         return None;
     }
     let mut request = request.clone();
     if first.refusal == Some(Refusal::FirstDeployment) {
         // Otherwise the installation may record a missing stack, and not its lock.
-        request[RequestOption::IfExists] = true.into();
+        request = request.with(RequestOption::IfExists, true);
     } else if !steps.is_blind() {
-        alone?.plan.bind(&mut request).ok()?;
+        request = alone?.plan.bind(&request).ok()?;
     }
-    request["plan"] = plan_that_only_saves().into();
+    request = request.with_plan(Some(&plan_that_only_saves()));
     if deadline(steps, &request).is_some() {
         // The command has waited already.
-        request[RequestOption::LockWait] = 0.into();
+        request = request.with(RequestOption::LockWait, 0);
     }
     Some(Ready { request, is_silent: true })
 }
@@ -165,19 +165,10 @@ pub(super) fn end_of_refused(steps: &Steps<'_>, stack: &Stack<'_>, ended: Ended)
     refusal
 }
 
-/// If the `request` names other stacks that a lock has stopped, its plan offers no teardown, and a warning says why. The installation
-/// has made `nextInputs` for this stack alone, so a program that followed them would not wait for the lock.
-pub(in crate::teardown) fn withhold_teardown(plan: &mut Ended, request: &Value) {
-    if !other_locks::of(request).is_empty() {
-        if Outcome::of_teardown(&plan.read(), request, "") == Outcome::Deleted {
-            plan.json["nextStep"] = WHEN_FREE.into();
-        }
-        if let Some(fields) = plan.json.as_object_mut() {
-            fields.shift_remove("nextInputs");
-        }
-        // It comes last, so that the others keep their kinds.
-        let warnings = [items(&plan.json["warnings"]), &[json!(IN_PLAN)]].concat();
-        plan.json["warnings"] = warnings.into();
+/// Says why the plan offers no teardown, if its `request` names other stacks that a lock has stopped.
+pub(in crate::teardown) fn warn_of_locks(plan: &mut Ended, request: &RequestJson) {
+    if !request.notes().other_locks().is_empty() {
+        plan.add_warning(IN_PLAN);
     }
 }
 
@@ -239,9 +230,9 @@ mod tests {
     #[test]
     fn a_request_names_only_the_other_locked_stacks() {
         let locked = ["Api", "Data"].map(|stack| StackRef { stack: stack.into(), region: "us-east-1".into() });
-        let request = json!({"stack": "Data"});
-        assert_eq!(other_locks::of(&beside(&request, &locked)), locked[..1]);
-        assert_eq!(beside(&request, &locked[1..]), request);
+        let request = RequestJson::default().with_stack("Data");
+        assert_eq!(naming_others(&request, &locked).notes().other_locks(), &locked[..1]);
+        assert_eq!(naming_others(&request, &locked[1..]), request);
     }
 
     #[test]

@@ -18,28 +18,26 @@ use std::cell::{Cell, RefCell};
 
 use ebb_core::RequestOption;
 use ebb_core::base::nesting;
-use ebb_core::request::{MAX_ID_BYTES, MAX_IDS};
+use ebb_core::request::{MAX_ID_BYTES, MAX_IDS, RequestJson};
 use ebb_core::sweep::Group;
 use ebb_core::sweep::group::Row;
 use ebb_core::sweep::named::NamedStack;
 use ebb_core::sweep::payload::{ReadResultRequest, StackResult};
-pub(super) use locks::withhold_teardown;
+pub(super) use locks::warn_of_locks;
 pub(super) use order::FirstPlans;
-use serde_json::Value;
 
 use super::ends::Ends;
 use super::route::Plan;
 use super::steps::{Ready, Steps};
 use crate::ended::Ended;
-use crate::request::set;
 
 /// How many stacks are planned or torn down at the same time, unless a cycle has more.
 const AT_ONCE: usize = 5;
 
 struct Stack<'a> {
-    request: &'a Value,
+    request: &'a RequestJson,
     /// The same, from which the printed commands are made. If the stack may stay while one is locked, this names the others.
-    for_advice: Value,
+    for_advice: RequestJson,
     named: NamedStack,
     /// The stacks that end before it starts, whether or not they are deleted.
     follows: Vec<usize>,
@@ -58,14 +56,14 @@ struct Stack<'a> {
 
 struct Planned {
     /// The request of the dry run.
-    asked: Value,
+    asked: RequestJson,
     plan: Plan,
 }
 
 /// A plan that the command has shown. A wrong answer to its question ends the command.
 struct Agreed {
     /// The request of the dry run.
-    asked: Value,
+    asked: RequestJson,
     ready: Ready,
 }
 
@@ -88,7 +86,7 @@ impl Several<'_> {
     }
 
     /// [`Stack::for_advice`] for one of the command's requests.
-    pub(super) fn request_for_advice(&self, request: &Value) -> Value {
+    pub(super) fn request_for_advice(&self, request: &RequestJson) -> RequestJson {
         self.stacks.iter().find(|stack| stack.request == request).map_or(request, |stack| &stack.for_advice).clone()
     }
 
@@ -112,7 +110,7 @@ impl Several<'_> {
 
     /// The request of the stack `n`, with these members of its cycle in `goesWith`. So is a stack that has access to it, and can only
     /// be deleted after it.
-    fn request_with<'r>(&'r self, n: usize, others: impl IntoIterator<Item = &'r Row>) -> Value {
+    fn request_with<'r>(&'r self, n: usize, others: impl IntoIterator<Item = &'r Row>) -> RequestJson {
         let name = |other: &Row| match other.region.as_str() {
             "" => other.stack.clone(),
             region => format!("{region}/{}", other.stack),
@@ -130,17 +128,15 @@ fn result_of(ended: &Ended) -> StackResult {
 }
 
 /// The request with as many more stacks in `goesWith` as it has room for. A nested stack cannot be named there.
-fn going_with(request: &Value, others: impl Iterator<Item = String>) -> Value {
-    let list = |field: &str| request[field].as_array().into_iter().flatten().filter_map(Value::as_str).map(str::to_owned);
-    let used: usize = list(RequestOption::RetainResources.field())
-        .chain(list(RequestOption::ConfirmResources.field()))
-        .map(|id| id.len())
-        .sum();
-    let mut room = MAX_ID_BYTES.saturating_sub(used);
-    let names = list(RequestOption::GoesWith.field()).chain(others.filter(|name| !nesting::is_nested(name))).take(MAX_IDS);
-    let names: Vec<String> =
-        names.take_while(|name| room.checked_sub(name.len()).inspect(|rest| room = *rest).is_some()).collect();
-    let mut request = request.clone();
-    set(&mut request, RequestOption::GoesWith.field(), names);
-    request
+fn going_with(request: &RequestJson, others: impl Iterator<Item = String>) -> RequestJson {
+    let ids = [request.list(RequestOption::RetainResources), request.list(RequestOption::ConfirmResources)].concat();
+    let mut room = MAX_ID_BYTES.saturating_sub(ids.iter().map(|id| id.len()).sum());
+    let own = request.list(RequestOption::GoesWith).into_iter().map(str::to_owned);
+    let mut names = Vec::new();
+    for name in own.chain(others.filter(|name| !nesting::is_nested(name))).take(MAX_IDS) {
+        let Some(rest) = room.checked_sub(name.len()) else { break };
+        room = rest;
+        names.push(name);
+    }
+    if names.is_empty() { request.clone() } else { request.with(RequestOption::GoesWith, names) }
 }

@@ -4,23 +4,21 @@
 
 use std::cell::{Cell, RefCell};
 
-use ebb_core::base::json::items;
+use ebb_core::request::RequestJson;
 use ebb_core::sweep::group::Row;
 use ebb_core::sweep::named::{self, NamedStack};
 use ebb_core::sweep::order::{self, Edge};
 use ebb_core::{RequestOption, RunOutput, RunResult, StackRef};
 use futures::stream::{self, FuturesUnordered, StreamExt, TryStreamExt};
-use serde_json::Value;
 
 use super::{AT_ONCE, Planned, Several, Stack, going_with, locks, result_of};
 use crate::clock;
 use crate::error::Result;
-use crate::teardown::stack_of;
 use crate::teardown::steps::{Mode, Steps};
 
 /// The dry run of a stack with all the others in `goesWith`.
 struct FirstPlan<'a> {
-    request: &'a Value,
+    request: &'a RequestJson,
     planned: Planned,
     output: RunOutput,
     /// The dry run without them. The other one is no plan to show, because it has counted on later stacks, too.
@@ -38,14 +36,14 @@ pub(in crate::teardown) struct FirstPlans<'a> {
 }
 
 impl<'a> FirstPlan<'a> {
-    async fn make(steps: &Steps<'_>, request: &'a Value, requests: &[Value]) -> Result<FirstPlan<'a>> {
-        let others = requests.iter().map(stack_of).filter(|other| *other != stack_of(request));
+    async fn make(steps: &Steps<'_>, request: &'a RequestJson, requests: &[RequestJson]) -> Result<FirstPlan<'a>> {
+        let others = requests.iter().map(RequestJson::stack).filter(|other| *other != request.stack());
         let mut asked = going_with(request, others.map(str::to_owned));
         // Most stacks come after no other, so their plans need not wait for the order. But each dry run by event sends a mail.
         let plans_alone = !steps.is_blind() && !steps.route.is_by_event();
         if steps.mode != Mode::OnlyPlan {
             // Only then does a dry run look for the lock of a stack that has nothing else in the bucket yet.
-            asked[RequestOption::IfExists] = true.into();
+            asked = asked.with(RequestOption::IfExists, true);
         }
         let alone = async { if plans_alone { steps.plan(request).await.map(Some) } else { Ok(None) } };
         let (mut plan, mut alone) = futures::future::try_join(steps.plan(&asked), alone).await?;
@@ -56,22 +54,22 @@ impl<'a> FirstPlan<'a> {
             plan = missing;
         } else if !plans_alone
             && !steps.is_blind()
-            && request[RequestOption::IfExists] != true
+            && !request.is_on(RequestOption::IfExists)
             && plan.ended.is(RunResult::NothingToDo)
         {
             plan = steps.plan(request).await?;
         }
         let mut alone = alone.map(|plan| Planned { asked: request.clone(), plan });
         // Programs read this field in the plans of several stacks.
-        if let Some((alone, shares_with)) = alone.as_mut().zip(plan.ended.json.get("sharesWith")) {
-            alone.plan.ended.json["sharesWith"] = shares_with.clone();
+        if let Some(alone) = &mut alone {
+            alone.plan.ended.copy_shares_with(&plan.ended);
         }
         Ok(FirstPlan { request, output: plan.ended.read(), planned: Planned { asked, plan }, alone })
     }
 
     fn named(&self) -> NamedStack {
         let RunOutput { region, needed_by, .. } = self.output.clone();
-        NamedStack { stack: stack_of(self.request).to_owned(), region: region.unwrap_or_default(), needed_by }
+        NamedStack { stack: self.request.stack().to_owned(), region: region.unwrap_or_default(), needed_by }
     }
 
     /// Any other dry run has ended before it looked at the other stacks.
@@ -84,7 +82,7 @@ impl<'a> FirstPlan<'a> {
     }
 
     fn shares_with(&self, other: &FirstPlan<'_>) -> bool {
-        let name = format!("{}/{}", other.output.region.as_deref().unwrap_or_default(), stack_of(other.request));
+        let name = format!("{}/{}", other.output.region.as_deref().unwrap_or_default(), other.request.stack());
         self.output.shares_with.iter().flatten().any(|one| *one == name)
     }
 
@@ -98,7 +96,7 @@ impl<'a> FirstPlan<'a> {
 }
 
 impl<'a> FirstPlans<'a> {
-    pub(in crate::teardown) async fn make(steps: &Steps<'_>, requests: &'a [Value]) -> Result<FirstPlans<'a>> {
+    pub(in crate::teardown) async fn make(steps: &Steps<'_>, requests: &'a [RequestJson]) -> Result<FirstPlans<'a>> {
         if !steps.has_several {
             return Ok(FirstPlans::default());
         }
@@ -106,12 +104,12 @@ impl<'a> FirstPlans<'a> {
         let mut plans = FirstPlans::default();
         // The holder of a lock can change every tie, and go on to another stack. So all dry runs are made again after a wait.
         loop {
-            let dry_runs = stream::iter(requests).map(|request: &'a Value| FirstPlan::make(steps, request, requests));
+            let dry_runs = stream::iter(requests).map(|request: &'a RequestJson| FirstPlan::make(steps, request, requests));
             plans.all = dry_runs.buffered(AT_ONCE).try_collect().await?;
             let earlier = std::mem::take(&mut plans.locked);
             let mut awaited = None;
             for (n, first) in plans.all.iter().enumerate() {
-                let stack = stack_of(first.request);
+                let stack = first.request.stack();
                 if locks::is_locked(&first.output, earlier.contains(&stack)) {
                     plans.locked.push(stack);
                     awaited = Some(n);
@@ -126,15 +124,15 @@ impl<'a> FirstPlans<'a> {
     }
 
     /// Whether the installation has found nothing wrong with the fields of the request.
-    pub(in crate::teardown) fn accept(&self, request: &Value) -> bool {
+    pub(in crate::teardown) fn accept(&self, request: &RequestJson) -> bool {
         self.all.iter().any(|first| first.request == request && first.output.result != RunResult::InvalidRequest)
     }
 
     /// An older installation does not say which stacks share a resource, and the oldest refuse `goesWith`.
     fn show_every_tie(&self) -> bool {
         let names_all = |first: &FirstPlan<'_>| {
-            items(&first.planned.asked[RequestOption::GoesWith]).len() + 1
-                == items(&first.request[RequestOption::GoesWith]).len() + self.all.len()
+            first.planned.asked.list(RequestOption::GoesWith).len() + 1
+                == first.request.list(RequestOption::GoesWith).len() + self.all.len()
         };
         let is_answered = |first: &FirstPlan<'_>| !first.has_ties() || first.output.shares_with.is_some();
         let is_understood = self.all.iter().any(|first| first.output.result != RunResult::InvalidRequest);
@@ -150,20 +148,20 @@ impl<'a> FirstPlans<'a> {
             return None;
         }
         let group = named::in_order(&named);
-        all.sort_by_key(|first| group.stacks.iter().position(|row| row.stack == stack_of(first.request)).unwrap_or(usize::MAX));
+        all.sort_by_key(|first| group.stacks.iter().position(|row| row.stack == first.request.stack()).unwrap_or(usize::MAX));
         let edges = group.stacks.iter().flat_map(|row| row.after.iter().chain(&row.goes_with).map(|other| (*other, row.n)));
         let waits_for_locks = all.first().is_some_and(|first| locks::deadline(steps, first.request).is_some());
         let turns = pairs(&all[..group.stacks.len()], steps.is_blind(), waits_for_locks);
         let follows = order::of_sharers(&edges.collect::<Vec<Edge>>(), &turns);
         let refusals =
-            Vec::from_iter(all.iter().map(|first| locks::refusal(stack_of(first.request), &first.planned.plan, &locked)));
+            Vec::from_iter(all.iter().map(|first| locks::refusal(first.request.stack(), &first.planned.plan, &locked)));
         let staying = locks::staying(&refusals, &group.stacks);
         let for_advice = requests_for_advice(&all, &group.stacks, &locked, &staying, steps.mode);
         let mut stacks = Vec::new();
         for (n, ((first, refusal), for_advice)) in all.into_iter().zip(refusals).zip(for_advice).enumerate() {
             // A plan shows what a teardown would do once the locks are free.
             let lock_refusal = refusal.filter(|_| steps.mode != Mode::OnlyPlan);
-            let is_locked = locked.contains(&stack_of(first.request));
+            let is_locked = locked.contains(&first.request.stack());
             stacks.push(Stack {
                 to_refuse: locks::to_refuse(steps, &for_advice, &first.output, first.alone.as_ref()).filter(|_| is_locked),
                 request: first.request,
@@ -183,7 +181,7 @@ impl<'a> FirstPlans<'a> {
 
 /// The request of each stack, as [`Stack::for_advice`] has it. A later teardown of a stack has to wait for the locked ones. If others
 /// need it, it can only be deleted after these, so it also names its consumers and all that are `staying`.
-fn requests_for_advice(all: &[FirstPlan<'_>], rows: &[Row], locked: &[&str], staying: &[bool], mode: Mode) -> Vec<Value> {
+fn requests_for_advice(all: &[FirstPlan<'_>], rows: &[Row], locked: &[&str], staying: &[bool], mode: Mode) -> Vec<RequestJson> {
     let mut for_advice = Vec::new();
     for (n, first) in all.iter().enumerate() {
         // Any stack can get a key before its teardown starts, and stay after all.
@@ -201,7 +199,7 @@ fn requests_for_advice(all: &[FirstPlan<'_>], rows: &[Row], locked: &[&str], sta
                 others.push(StackRef { stack, region });
             }
         }
-        for_advice.push(locks::beside(first.request, &others));
+        for_advice.push(locks::naming_others(first.request, &others));
     }
     for_advice
 }

@@ -5,22 +5,19 @@
 
 use std::collections::BTreeSet;
 
-use ebb_core::request::PlanName;
-use ebb_core::request::command::Verb;
-use ebb_core::teardown::commands::{with_lock_wait, with_retained};
-use ebb_core::{RequestOption, RunOutput, RunResult};
+use ebb_core::request::{PlanName, RequestJson};
+use ebb_core::teardown::advice::{End, Lock, Occasion, Situation, advise, step};
+use ebb_core::{RunOutput, RunResult};
 use futures::future::try_join_all;
-use serde_json::Value;
 
 use super::{Agreed, Planned, Several, Stack, locks, result_of};
 use crate::advice;
 use crate::ended::Ended;
 use crate::error::{ExitCode, Result};
-use crate::request::set;
 use crate::teardown::ends::Ends;
 use crate::teardown::route::Plan;
+use crate::teardown::show;
 use crate::teardown::steps::{Layout, Mode, Prepared};
-use crate::teardown::{show, stack_of};
 
 const NOT_CLEAN: &str = "it can only be deleted together with stacks that need it, and its plan is not clean";
 
@@ -39,14 +36,13 @@ impl Several<'_> {
             } else {
                 self.steps.show(plan, request, Layout::InOverview)
             };
-            // A person gets no next inputs, and reads the warning once, below the overview.
+            // A person reads the warning once, below the overview.
             if self.steps.screen.is_json {
-                locks::withhold_teardown(&mut ended, request);
+                locks::warn_of_locks(&mut ended, request);
             }
             let is_tied = self.before(n).next().is_some() || self.is_in_cycle(n);
-            // The command for one such stack would not do what this plan shows.
             if ended.exit_code() == 0 && (is_tied || is_one_command_enough) {
-                ends.end_without_commands(n, ended);
+                ends.end_on(Occasion::InPlanOfSeveral, n, ended);
             } else {
                 ends.end(n, ended).await;
             }
@@ -58,9 +54,10 @@ impl Several<'_> {
         if is_any_locked {
             self.steps.screen.warn(locks::IN_PLAN);
         }
-        if let Some(first) = self.stacks.first().filter(|_| code == 0) {
-            let request = if is_any_locked { with_lock_wait(first.request) } else { first.request.clone() };
-            self.offer_teardown("To tear all of them down", &request, &Vec::from_iter(&self.stacks[1..]));
+        if code == 0
+            && let Some((first, others)) = self.stacks.split_first()
+        {
+            self.offer_teardown(first, End::PlanOfSeveral(others.iter().map(|other| other.request.stack()).collect()));
         }
         Ok(code)
     }
@@ -73,7 +70,7 @@ impl Several<'_> {
         let mut left_out = Vec::new();
         let mut seconds = Vec::new();
         for stack in &self.stacks {
-            let name = stack_of(stack.request);
+            let name = stack.request.stack();
             seconds.push(shown.get(name).map_or(Some(0), |plan| plan.seconds));
             match shown.get(name) {
                 Some(plan) => plans.push(plan.clone()),
@@ -96,11 +93,12 @@ impl Several<'_> {
         seconds.into_iter().max().unwrap_or(0)
     }
 
-    /// Prints one command for the stack of the `request` and the `others`.
-    pub(super) fn offer_teardown(&self, effect: &str, request: &Value, others: &[&Stack<'_>]) {
-        let destroy = Verb::Destroy.with_options(request).names(others.iter().map(|other| &other.named.stack));
+    /// Prints one command for the `first` stack and those that the `end` names.
+    pub(super) fn offer_teardown(&self, first: &Stack<'_>, end: End<'_>) {
         let ebb = advice::brief(self.steps.global, "", []);
-        if let Some(next) = ebb.advise(&with_retained(effect, request), destroy, request) {
+        let mut situation = Situation::new(&ebb, first.request.clone(), end);
+        situation.now.lock = (!self.locked.is_empty()).then_some(Lock::Expires);
+        for next in advise(&situation).commands {
             self.steps.screen.gap();
             self.steps.screen.command(&next.effect, &next.command);
         }
@@ -120,7 +118,7 @@ impl Several<'_> {
             }
         }
         self.print_overview();
-        let starting: Vec<&Value> =
+        let starting: Vec<&RequestJson> =
             self.stacks.iter().filter(|stack| stack.agreed.borrow().is_some()).map(|stack| stack.request).collect();
         self.steps.confirm_all(&starting).await?;
         self.steps.screen.gap();
@@ -129,17 +127,17 @@ impl Several<'_> {
     }
 
     /// Makes a plan after the order is known.
-    pub(super) async fn plan(&self, request: &Value) -> Result<Plan> {
+    pub(super) async fn plan(&self, request: &RequestJson) -> Result<Plan> {
         Ok(self.heeding_locks(request, self.steps.plan(request).await?))
     }
 
     /// `ebb plan` shows what a teardown would do once the locks are free.
-    fn heeding_locks(&self, request: &Value, plan: Plan) -> Plan {
-        if self.steps.mode == Mode::OnlyPlan { plan } else { locks::judge_again(stack_of(request), plan, &self.locked) }
+    fn heeding_locks(&self, request: &RequestJson, plan: Plan) -> Plan {
+        if self.steps.mode == Mode::OnlyPlan { plan } else { locks::judge_again(request.stack(), plan, &self.locked) }
     }
 
     /// For a stack to which no one has agreed ahead. Beside a lock, no teardown starts without a plan, because only that shows a key.
-    pub(super) async fn prepare(&self, request: &Value) -> Result<Prepared> {
+    pub(super) async fn prepare(&self, request: &RequestJson) -> Result<Prepared> {
         if self.locked.is_empty() {
             return self.steps.prepare(request, None).await;
         }
@@ -237,7 +235,7 @@ impl Several<'_> {
     }
 
     /// The request with the plans of those `earlier` stacks that would start.
-    pub(super) fn assuming(&self, mut request: Value, earlier: impl Iterator<Item = usize>) -> Value {
+    pub(super) fn assuming(&self, request: RequestJson, earlier: impl Iterator<Item = usize>) -> RequestJson {
         let name = |n: usize| {
             let (stack, planned) = (&self.stacks[n], self.stacks[n].planned.borrow());
             let plan = &planned.as_ref()?.plan;
@@ -245,8 +243,8 @@ impl Several<'_> {
             let id = plan.ended.read::<RunOutput>().plan?.id.filter(|_| starts && self.plans_ahead)?;
             Some(PlanName { region: &stack.named.region, stack: &stack.named.stack, id: &id }.to_string())
         };
-        set(&mut request, "afterPlans", earlier.filter_map(name).collect::<BTreeSet<String>>());
-        request
+        let plans: BTreeSet<String> = earlier.filter_map(name).collect();
+        request.with_after_plans(plans.into_iter().collect())
     }
 
     pub(super) fn is_in_cycle(&self, n: usize) -> bool {
@@ -259,24 +257,14 @@ impl Several<'_> {
 
     /// Shows a plan with which a cycle cannot be deleted, and returns the end of its stack.
     pub(super) fn not_clean(&self, n: usize, plan: Plan) -> Ended {
-        show::plan(&plan, &self.stacks[n].for_advice, self.steps.global, self.steps.screen);
+        show::plan(&plan, self.stacks[n].for_advice.json(), self.steps.global, self.steps.screen);
         if !plan.ended.is(RunResult::DryRun) {
             return plan.ended;
         }
         let mut ended = self.not_started(n, RunResult::Refused, NOT_CLEAN);
         // With `--yes`, the command saves the data of a refused stack if its end says that some is unsaved.
-        set(&mut ended.json, "saving", &plan.ended.json["saving"]);
-        // The plan's own commands are for this stack alone, and would be refused.
-        let inputs = plan.ended.read::<RunOutput>().next_inputs;
-        let mut options = vec![RequestOption::DeleteData.field(), RequestOption::RemoveProtection.field()];
-        options.retain(|option| self.stacks[n].request[option] != true && inputs.iter().any(|next| next.input[option] == true));
-        if !options.is_empty() {
-            let flags = options.join(" and ");
-            ended.json["nextStep"] =
-                format!("remove the cause or set {flags}, and name all stacks of the cycle in one command again").into();
-        } else if locks::is_locked(&plan.ended.read(), false) {
-            ended.json["nextStep"] = locks::WHEN_FREE.into();
-        }
+        ended.copy_saving(&plan.ended);
+        ended.set_next_step(&step::for_unclean_plan(self.stacks[n].request, &plan.ended.read()));
         ended
     }
 }

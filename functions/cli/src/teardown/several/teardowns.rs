@@ -1,7 +1,6 @@
 //! Tears the stacks down in their order. A stack to which no one has agreed ahead gets its plan and its question when its turn comes.
 
-use ebb_core::base::json::items;
-use ebb_core::teardown::commands::outlasting_lock;
+use ebb_core::teardown::advice::End;
 
 use super::cycle::Cycle;
 use super::{Several, locks, result_of};
@@ -42,8 +41,8 @@ impl Several<'_> {
         drop(ends);
         let staying: Vec<_> = self.stacks.iter().filter(|stack| stack.stays.get()).collect();
         if !self.locked.is_empty() && staying.len() > 1 {
-            let request = outlasting_lock(staying[0].request);
-            self.offer_teardown("To tear them down together when the lock is free", &request, &staying[1..]);
+            let others = staying[1..].iter().map(|other| other.request.stack()).collect();
+            self.offer_teardown(staying[0], End::SeveralStay(others));
         }
         Ok(code)
     }
@@ -73,10 +72,7 @@ impl Several<'_> {
 
     pub(super) async fn end(&self, n: usize, mut ended: Ended, ends: &Ends<'_>) {
         if let Some(warning) = locks::warning(&self.locked) {
-            // It comes last, so that the others keep their kinds.
-            let mut warnings = items(&ended.json["warnings"]).to_vec();
-            warnings.push(warning.into());
-            ended.json["warnings"] = warnings.into();
+            ended.add_warning(&warning);
         }
         self.stacks[n].stays.set(!result_of(&ended).is_gone());
         ends.end(n, ended).await;

@@ -1,6 +1,7 @@
 //! The end of a stack that does not start, because another one stays.
 
 use ebb_core::base::refusal::Choice;
+use ebb_core::teardown::advice::step;
 use ebb_core::{RunOutput, RunResult};
 use serde_json::json;
 
@@ -63,7 +64,7 @@ impl Several<'_> {
         let region = Some(self.stacks[n].named.region.clone()).filter(|region| !region.is_empty());
         let mut output = RunOutput { region, ..RunOutput::new(result, why) };
         if self.is_in_cycle(n) {
-            output.next_step = Some("remove the cause, and then name all stacks of the cycle in one command again".to_owned());
+            output.next_step = Some(step::IN_CYCLE.to_owned());
         } else {
             output.choices.push(Choice { effect: "To tear it down after that".to_owned(), set: Default::default() });
         }

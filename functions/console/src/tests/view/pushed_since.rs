@@ -1,6 +1,6 @@
 //! Which pushes of the reference preview end the attention that a refusal has asked for. Each refusal ends a second after `T`.
 
-use ebb_core::request::other_locks;
+use ebb_core::request::RequestJson;
 use ebb_core::tell::client::{Attention, HistoryFilter, Installation, Stacks};
 use ebb_core::{Bucket, End, Millis, Put, StackKey, StackRef, When, run_id};
 use ebb_testing::reference::{self, API, DATA, WEB};
@@ -40,7 +40,13 @@ fn refusal(stack: &str, result: &str) -> Value {
 fn refuse_both(fixture: &Fixture, ends: [(&str, &str); 2]) {
     for (n, (stack, result)) in ends.into_iter().enumerate() {
         let other = StackRef { stack: ends[1 - n].0.into(), region: "us-east-1".into() };
-        fail(fixture, "teardown", stack, &other_locks::with(&request(stack), &[other]), &refusal(stack, result));
+        fail(
+            fixture,
+            "teardown",
+            stack,
+            RequestJson::from(request(stack)).with_other_locks(&[other]).json(),
+            &refusal(stack, result),
+        );
     }
 }
 

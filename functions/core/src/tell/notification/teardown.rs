@@ -16,7 +16,7 @@ use crate::request::command::Ebb;
 use crate::request::notes::Notes;
 use crate::request::saving::Saving;
 use crate::request::{NameInSweep, is_of_leftovers};
-use crate::teardown::beside_locks;
+use crate::teardown::advice::OtherStacks;
 use crate::teardown::commands::for_others;
 use crate::teardown::output::LeftResource;
 use crate::tell::view::{Outcome, ResultView, gist};
@@ -112,7 +112,7 @@ pub(super) fn notification(finished: &Finished, ebb: &Ebb, input: &Value, known:
     if let Some(n) = of_names.filter(|n| view.way_back.is_some() && *n < output.warnings.len().min(view.warnings.len())) {
         in_mail.warnings.remove(n);
     }
-    let of_locks = beside_locks::warning(request(input), &output);
+    let of_locks = OtherStacks::named_in(&request(input).into()).warning(&output);
     let has_serious_warning = of_locks.is_some() || has_serious_warning(&output);
     in_mail.warnings.extend(of_locks);
     let verdict = Verdict::from_view(&in_mail);

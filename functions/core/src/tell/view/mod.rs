@@ -22,6 +22,8 @@ pub(crate) use refusal::gist;
 pub use saving::SavingWords;
 use serde::Serialize;
 pub use sweep::StackLine;
+#[doc(hidden)]
+pub use teardown::TeardownEnd;
 pub use teardown::{causes, whole_causes, why_left};
 
 use crate::RunResult;

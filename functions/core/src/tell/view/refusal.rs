@@ -2,14 +2,13 @@
 
 use serde_json::Value;
 
-use super::teardown::{Names, why_all_left};
+use super::teardown::{Names, TeardownEnd, why_all_left};
 use super::{Entry, Outcome, ProblemGroup, ResultView, said};
+use crate::RunOutput;
 use crate::base::page::{Tone, count, sentence};
 use crate::base::refusal::{Used, UsedBy};
 use crate::base::text;
 use crate::request::command::Ebb;
-use crate::teardown::commands::{after_refusal, may_advise_alone};
-use crate::{Code, RunOutput};
 
 const MAX_STACKS: usize = 20;
 const MAX_IN_A_LIST: usize = 3;
@@ -17,22 +16,23 @@ const MAX_RESOURCES: usize = 6;
 /// CDK's name for an export fills a line.
 const MAX_EXPORTS: usize = 1;
 
+impl TeardownEnd<'_> {
+    pub fn brief_view(mut self) -> ResultView {
+        let is_refused = self.outcome == Outcome::Refused;
+        self.situation.reader.is_below_refusal = is_refused;
+        let mut view = ResultView::with_names(&self, Names::Short(&self.output.short_names));
+        if is_refused {
+            view.tell_once(self.output);
+        }
+        view.with_short_names(self.output)
+    }
+}
+
 impl ResultView {
     /// [`ResultView::of_teardown`] with the short names of resources, and without what a refusal would say twice.
     #[doc(hidden)]
     pub fn in_brief(output: &RunOutput, request: &Value, execution: &str, ebb: &Ebb) -> ResultView {
-        let mut view = ResultView::with_names(
-            &with_advice_by_hand(output, request),
-            request,
-            execution,
-            ebb,
-            Names::Short(&output.short_names),
-        );
-        if view.outcome == Outcome::Refused {
-            view.commands = after_refusal(ebb, request, output);
-            view.tell_once(output);
-        }
-        view.with_short_names(output)
+        TeardownEnd::new(output, request, execution, ebb).brief_view()
     }
 
     /// Puts the short names of resources into the message, the warnings and the next step.
@@ -47,13 +47,10 @@ impl ResultView {
 
     fn tell_once(&mut self, output: &RunOutput) {
         // Without a command, only the sentences have the ways out.
-        if !self.commands.is_empty() {
-            if let Some(rest) = output.rest_of_step.as_deref().filter(|_| self.next_step.is_some()) {
-                self.next_step = (!rest.is_empty()).then(|| said(rest));
-            }
-            if let Some(gist) = gist(output) {
-                self.message = gist;
-            }
+        if !self.commands.is_empty()
+            && let Some(gist) = gist(output)
+        {
+            self.message = gist;
         }
         if let Some(used_by) = users(output) {
             self.tell_users(used_by, output);
@@ -77,11 +74,6 @@ impl ResultView {
         }
         rows.extend(has_more.then(|| Entry::plain("and more".to_owned())));
         self.problems = vec![ProblemGroup::list(title, Tone::Note, rows)];
-
-        // No command deploys a stack that cannot be torn down.
-        if !self.commands.is_empty() && !used_by.stacks.iter().any(|user| user.is_held) {
-            self.next_step = None;
-        }
     }
 }
 
@@ -104,21 +96,6 @@ pub(crate) fn gist(output: &RunOutput) -> Option<String> {
     let words = text::display(output.gist.as_ref()?);
     let begins_with_stack = output.stack.as_ref().is_some_and(|stack| words.starts_with(&format!("{stack} ")));
     Some(if begins_with_stack && !words.ends_with('.') { words + "." } else { sentence(&words) })
-}
-
-/// Below a refused plan, a command has the option that deletes a resource. Its advice then needs only the other way.
-fn with_advice_by_hand(output: &RunOutput, request: &Value) -> RunOutput {
-    let mut output = output.clone();
-    let has_commands = request.is_object() && may_advise_alone(request, &output);
-    let Some(plan) = output.plan.as_mut().filter(|_| has_commands) else { return output };
-    for resource in &mut plan.guarded {
-        let Some(code) = Code::ALL.iter().find(|code| Some(code.name()) == resource.code.as_deref()) else { continue };
-        let is_offered = code.option().is_some_and(|option| output.next_inputs.iter().any(|next| next.input[option] == true));
-        if let Some(step) = code.advice_by_hand().filter(|_| is_offered) {
-            resource.next_step = Some(step.to_owned());
-        }
-    }
-    output
 }
 
 /// An older installation has the uses only as sentences.

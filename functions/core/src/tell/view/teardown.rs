@@ -9,10 +9,9 @@ use crate::base::text;
 use crate::record::leftovers::{WAYS_BACK, WAYS_BACK_IN_GUIDE};
 use crate::request::command::{Ebb, NextCommand, Verb, with_flags};
 use crate::request::label::{self, Named, ShortNames};
-use crate::request::one_of_several;
-use crate::teardown::commands::after;
-use crate::teardown::output::{LeftResource, hint_at_protect_tag};
-use crate::{Code, Refusal, RunOutput, RunResult, WarningKind, root_of};
+use crate::teardown::advice::{Advice, End, Situation, advise};
+use crate::teardown::output::{LeftResource, NextInput, hint_at_protect_tag};
+use crate::{Code, RunOutput, RunResult, WarningKind, root_of};
 
 /// How a view names resources.
 #[derive(Clone, Copy)]
@@ -22,23 +21,45 @@ pub(super) enum Names<'a> {
     Short(&'a ShortNames),
 }
 
+/// A teardown that has ended, before its view is made. A screen adds to the `situation` what else it knows.
+#[doc(hidden)]
+pub struct TeardownEnd<'a> {
+    pub situation: Situation<'a>,
+    pub(super) output: &'a RunOutput,
+    pub(super) outcome: Outcome,
+}
+
+impl<'a> TeardownEnd<'a> {
+    pub fn new(output: &'a RunOutput, request: &Value, execution: &str, ebb: &'a Ebb) -> Self {
+        let outcome = Outcome::of_teardown(output, request, execution);
+        let mut situation = Situation::new(ebb, request.into(), End::Output(output));
+        situation.is_in_sweep = is_in_sweep(execution);
+        situation.now.stays_on_purpose = outcome == Outcome::StaysOnPurpose;
+        TeardownEnd { situation, output, outcome }
+    }
+
+    pub fn whole_view(&self) -> ResultView {
+        ResultView::with_names(self, Names::Long)
+    }
+}
+
 impl ResultView {
     /// The whole view, for JSON and `--verbose`. It has no commands if `request` is null.
     pub fn of_teardown(output: &RunOutput, request: &Value, execution: &str, ebb: &Ebb) -> ResultView {
-        ResultView::with_names(output, request, execution, ebb, Names::Long)
+        TeardownEnd::new(output, request, execution, ebb).whole_view()
     }
 
-    pub(super) fn with_names(output: &RunOutput, request: &Value, execution: &str, ebb: &Ebb, names: Names<'_>) -> ResultView {
-        let name = text::display(output.stack.as_deref().or(request["stack"].as_str()).unwrap_or_default());
-        let outcome = Outcome::of_teardown(output, request, execution);
+    pub(super) fn with_names(end: &TeardownEnd<'_>, names: Names<'_>) -> ResultView {
+        let TeardownEnd { ref situation, output, outcome } = *end;
+        let request = situation.request.json();
+        let ebb = situation.reader.ebb;
+        let name = text::display(output.stack.as_deref().unwrap_or(situation.request.stack()));
         let is_plan = output.result == RunResult::DryRun;
-        // Only a person who has named the stack learns how to continue. For all others, an objection is the end of the matter.
-        let is_settled = match outcome {
-            Outcome::StaysOnPurpose => ebb.in_terminal.is_none() || is_in_sweep(execution),
-            Outcome::NothingToDelete => !output.result.succeeds(),
-            _ => false,
-        };
-        let commands = if is_settled { Vec::new() } else { after(ebb, request, output) };
+        let Advice { step, caveat, commands, next_inputs, .. } = advise(situation);
+        let next_step = step.map(|step| match caveat {
+            Some(caveat) => format!("{} {}", said(&step), said(caveat)),
+            None => said(&step),
+        });
         let more = output.more.get("warnings").map(|more| format!("The report has {}.", count(*more, "more warning")));
         // `ebb leftovers` does not work from another account, and prints no way back for a nested stack.
         let can_list_ways = ebb.app_account.is_none() && root_of(&name) == name.as_str();
@@ -51,20 +72,19 @@ impl ResultView {
             stacks: Vec::new(),
             problems: Vec::new(),
             warnings: output.warnings.iter().map(|warning| said(warning).replace(WAYS_BACK, pointer)).chain(more).collect(),
-            next_step: next_step(output, &commands).filter(|_| !is_settled).map(said),
+            next_step,
             commands,
             saving: SavingWords { ebb, request }.of_output(output),
             way_back: way_back(output, request, ebb).filter(|_| can_list_ways),
             name,
         };
-        if let Some(step) = view.next_step.as_mut().filter(|_| one_of_several::is_noted(request)) {
-            *step = format!("{step} {}", said(one_of_several::STEP));
-        }
-        view.add_problems(output, request, names);
+        let is_brief = matches!(names, Names::Short(_)) && situation.request.is_known();
+        view.add_problems(output, request, if is_brief { &next_inputs } else { &[] }, names);
         view
     }
 
-    fn add_problems(&mut self, output: &RunOutput, request: &Value, names: Names<'_>) {
+    /// The view has a command for each of the `offered` inputs.
+    fn add_problems(&mut self, output: &RunOutput, request: &Value, offered: &[NextInput], names: Names<'_>) {
         // The message has room for only a few uses.
         if let Some(used_by) = output.used_by.as_ref().filter(|used_by| used_by.uses.len() > 1) {
             let more = used_by.more.get("uses").map(|more| format!("and {more} more"));
@@ -74,13 +94,14 @@ impl ResultView {
         self.add_resources("Not deleted", &output.left, output.more.get("left"), names);
         let Some(plan) = &output.plan else { return };
         let more = plan.more.get("guarded");
-        match plan.guarded.first().filter(|_| self.outcome == Outcome::Refused) {
-            None => self.add_resources("These stay in the stack, with everything that they need", &plan.guarded, more, names),
+        let guarded = Vec::from_iter(plan.guarded.iter().map(|resource| beside_offers(resource, offered)));
+        match guarded.first().filter(|_| self.outcome == Outcome::Refused) {
+            None => self.add_resources("These stay in the stack, with everything that they need", &guarded, more, names),
             Some(first) => {
-                let cause = match plan.guarded.len() + more.unwrap_or(&0) {
+                let cause = match guarded.len() + more.unwrap_or(&0) {
                     1 => [why_left_as(first, &self.name, names), said(first.next_step.as_deref().unwrap_or_default())].join(" "),
                     all => {
-                        self.add_resources("These stop the teardown", &plan.guarded, more, names);
+                        self.add_resources("These stop the teardown", &guarded, more, names);
                         format!("{all} resources.")
                     }
                 };
@@ -123,18 +144,15 @@ fn headline(outcome: Outcome, is_plan: bool, output: &RunOutput, request: &Value
     }
 }
 
-/// The next step, unless it only puts `commands` into words.
-fn next_step<'a>(output: &'a RunOutput, commands: &[NextCommand]) -> Option<&'a str> {
-    let is_repeated = match (output.result, output.refusal) {
-        // With counts, the step can also warn of deletes that AWS has not finished.
-        (RunResult::Interrupted, _) => output.counts.is_none(),
-        (RunResult::LockHeld, refusal) => refusal != Some(Refusal::FirstDeployment),
-        (_, refusal) => {
-            matches!(refusal, Some(Refusal::Kept | Refusal::BeyondPlan | Refusal::DeployedAgain | Refusal::PlanNotValid))
-        }
-    };
-    let usual = (!output.result.succeeds()).then(|| output.result.next_step());
-    output.next_step.as_deref().or(usual).filter(|_| commands.is_empty() || !is_repeated)
+/// If a command has the option that deletes the resource, its own advice needs only the other way.
+fn beside_offers(resource: &LeftResource, offered: &[NextInput]) -> LeftResource {
+    let code = Code::ALL.iter().find(|code| Some(code.name()) == resource.code.as_deref());
+    let is_offered =
+        code.and_then(|code| code.option()).is_some_and(|option| offered.iter().any(|next| next.input[option] == true));
+    match code.and_then(|code| code.advice_by_hand()) {
+        Some(step) if is_offered => LeftResource { next_step: Some(step.to_owned()), ..resource.clone() },
+        _ => resource.clone(),
+    }
 }
 
 /// For a list of runs or stacks: a line for each resource that a run has `left`, or else its message.

@@ -6,7 +6,8 @@ use super::{HistoryRun, LeftStack, RunKind, StackAt};
 use crate::request::NameInSweep;
 use crate::request::notes::Notes;
 use crate::sweep::excluded::is_meant_to_stay;
-use crate::{ExecutionArn, Refusal, RunOutput, RunResult};
+use crate::teardown::advice::OtherStacks;
+use crate::{ExecutionArn, Millis, Refusal, RunOutput, RunResult};
 
 /// What has become of a failure.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -106,6 +107,19 @@ fn settle_sweep(run: &mut HistoryRun, later: &[HistoryRun], earlier: &[HistoryRu
 fn has_swept_again(later: &HistoryRun, run: &HistoryRun) -> bool {
     let has_looked = later.result.is_some_and(|result| result.succeeds() || result == RunResult::Partial);
     later.kind == RunKind::Sweep && !later.dry_run && is_same_sweep(later, run) && (has_looked || later.result == run.result)
+}
+
+impl HistoryRun {
+    /// Of these `runs` of a stack, the last one that has met the lock of another stack. It counts for a failure that has begun at
+    /// `since`, unless it had ended by then. That can be the failure itself.
+    #[doc(hidden)]
+    pub fn last_beside_lock<'a>(runs: impl Iterator<Item = &'a HistoryRun>, since: Millis) -> Option<&'a HistoryRun> {
+        runs.filter(|run| run.ended_at >= Some(since) && run.has_met_other_lock()).max_by_key(|run| run.ended_at)
+    }
+
+    fn has_met_other_lock(&self) -> bool {
+        self.output.as_deref().is_some_and(|output| OtherStacks::named_in(&(&self.request).into()).has_met_lock(output))
+    }
 }
 
 /// The real teardowns of a stack among `runs`. One of its leftovers does not touch the stack, nor the other way round.

@@ -1,4 +1,14 @@
+use serde_json::{Value, json};
+
 use super::*;
+use crate::StackRef;
+use crate::request::command::{Ebb, InTerminal};
+use crate::request::notes::Notes;
+use crate::teardown::commands::{after, for_others};
+
+fn with_locks(request: &Value, others: &[StackRef]) -> Value {
+    RequestJson::from(request).with_other_locks(others).into_json()
+}
 
 fn commands(request: &Value, output: Value) -> Vec<String> {
     let ebb = Ebb { name: "ebb".into(), ..Ebb::default() };
@@ -18,11 +28,14 @@ fn a_held_lock_has_commands_for_the_stack_that_is_locked_and_for_its_holder() {
 /// The commands for the stack `S` in us-east-1, whose command has found `Api` locked in `region`.
 fn beside_a_lock(region: &str, mut output: Value) -> Vec<String> {
     let request = json!({"stack": "S", "retainResources": ["Orders"], "lockWait": 0});
-    let request = for_others(&other_locks::with(&request, &[StackRef { stack: "Api".into(), region: region.into() }]));
+    let request = for_others(&with_locks(&request, &[StackRef { stack: "Api".into(), region: region.into() }]));
     output["region"] = "us-east-1".into();
     let found = commands(&request, output.clone());
     let ebb = Ebb { name: "ebb".into(), ..Ebb::default() };
-    let in_brief = after_refusal(&ebb, &request, &serde_json::from_value(output).unwrap());
+    let output = serde_json::from_value(output).unwrap();
+    let mut situation = Situation::new(&ebb, request.into(), End::Output(&output));
+    situation.reader.is_below_refusal = true;
+    let in_brief = advise(&situation).commands;
     assert_eq!(found, Vec::from_iter(in_brief.into_iter().map(|next| next.command)));
     found
 }
@@ -53,7 +66,7 @@ fn the_command_for_all_has_no_region_that_would_miss_a_locked_stack() {
 fn the_command_for_all_has_the_region_also_if_its_first_stack_needs_none() {
     let at = |stack: &str| StackRef { stack: stack.into(), region: "us-east-1".into() };
     let ebb = Ebb { name: "ebb".into(), in_terminal: Some(InTerminal { in_one_region: [at("Api")].into() }), ..Ebb::default() };
-    let request = other_locks::with(&json!({"stack": "Api", "region": "us-east-1"}), &[at("Data")]);
+    let request = with_locks(&json!({"stack": "Api", "region": "us-east-1"}), &[at("Data")]);
     let found = after(&ebb, &request, &RunOutput::new(RunResult::LockHeld, ""));
     assert_eq!(found[0].command, "ebb destroy Api Data --lock-wait 1800 --if-exists --stack-region us-east-1");
 }
@@ -85,7 +98,7 @@ fn a_teardown_that_has_run_beside_a_lock_continues_alone() {
 fn a_dry_run_that_is_one_of_several_has_no_teardown() {
     let alone = json!({"stack": "S", "dryRun": true});
     let mut among_others = alone.clone();
-    one_of_several::add_to(&mut among_others);
+    Notes::add_one_of_several(&mut among_others);
     for output in [
         json!({"result": "DryRun", "nextInputs": [{"effect": "To delete the stack", "input": {"stack": "S"}}]}),
         json!({"result": "Refused", "choices": [{"effect": "To delete it anyway", "set": {"removeProtection": true}}]}),
@@ -101,7 +114,7 @@ fn a_dry_run_that_is_one_of_several_has_no_teardown() {
 #[test]
 fn a_comment_with_an_invalid_name_gives_no_command() {
     let other = StackRef { stack: "Api; rm -r".into(), region: "us-east-1".into() };
-    assert_eq!(commands(&other_locks::with(&json!({"stack": "S"}), &[other]), json!({"result": "LockHeld"})), [""; 0]);
+    assert_eq!(commands(&with_locks(&json!({"stack": "S"}), &[other]), json!({"result": "LockHeld"})), [""; 0]);
 }
 
 #[test]
@@ -217,4 +230,32 @@ fn no_command_for_several_stacks_drops_a_flag_of_the_request() {
     assert_eq!(of(retaining(), "stacks"), "ebb destroy A; ebb destroy S --retain-resource Orders");
     assert_eq!(of(retaining(), "together"), "ebb destroy S --retain-resource Orders --goes-with r/A; ebb destroy A");
     assert_eq!(of(json!({"stack": "S", "deleteData": true}), "together"), "ebb destroy A S --delete-data");
+}
+
+#[test]
+fn beside_a_lock_a_program_gets_no_input_for_the_stack_alone() {
+    let ebb = Ebb { name: "ebb".into(), ..Ebb::default() };
+    let inputs = json!([{"effect": "To continue", "input": {"stack": "S"}}]);
+    let output = serde_json::from_value(json!({"result": "Interrupted", "nextInputs": inputs})).unwrap();
+    let alone = RequestJson::default().with_stack("S");
+    let beside_lock = alone.with_other_locks(&[StackRef { stack: "Api".into(), region: String::new() }]);
+    assert_eq!(advise(&Situation::new(&ebb, alone, End::Output(&output))).next_inputs, output.next_inputs);
+    assert_eq!(advise(&Situation::new(&ebb, beside_lock, End::Output(&output))).next_inputs, []);
+}
+
+#[test]
+fn after_a_later_lock_neither_the_history_nor_the_list_advises_the_stack_alone() {
+    let ebb = Ebb { name: "ebb".into(), ..Ebb::default() };
+    let inputs = json!([{"effect": "To continue", "input": {"stack": "S"}}]);
+    let partial = serde_json::from_value(json!({"result": "Partial", "nextInputs": inputs})).unwrap();
+    let request = RequestJson::default().with_stack("S");
+    let for_all = "ebb destroy Api S --lock-wait 1800 --if-exists";
+    for (end, expected) in [(End::Output(&partial), "ebb plan S"), (End::Listed(Some(&partial)), for_all)] {
+        let mut situation = Situation::new(&ebb, request.clone(), end);
+        assert_eq!(advise(&situation).commands[0].command, "ebb destroy S");
+        situation.now.request_beside_locks =
+            Some(request.with_other_locks(&[StackRef { stack: "Api".into(), region: String::new() }]));
+        let commands = Vec::from_iter(advise(&situation).commands.into_iter().map(|next| next.command));
+        assert_eq!(commands, [expected]);
+    }
 }

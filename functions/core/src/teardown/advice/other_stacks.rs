@@ -1,0 +1,154 @@
+//! The advice for a stack whose command has named other stacks, too.
+//!
+//! For example, `ebb destroy Api Data` finds both locked. A later `ebb destroy Data` would not wait for `Api`, whose deployment may
+//! be adding a table with a key of `Data`. So no screen advises a teardown of `Data` alone.
+
+use super::ways::{Cause, Ways, needs_new_plan};
+use super::{Situation, outlasting_lock, with_lock_wait, with_retained};
+use crate::base::refusal::User;
+use crate::base::text;
+use crate::request::RequestJson;
+use crate::request::command::{Ebb, NextCommand, Verb};
+use crate::{Refusal, RequestOption, Run, RunOutput, RunResult, StackRef, is_stack_name};
+
+const CAVEAT: &str =
+    "this run is for one of several stacks, so name all of them in one command, which heeds their order and their locks";
+/// How many stacks a warning names.
+const MAX_NAMES: usize = 5;
+
+/// What is known of the other stacks of a request's command.
+#[derive(Clone, Debug, Default)]
+pub struct OtherStacks {
+    /// The request is a dry run of one of them. It cannot know which others are locked, or have to be deleted first.
+    pub(super) is_one_of_several_plans: bool,
+    /// Whether any of them is locked, or may stay because of a lock.
+    pub(super) is_any_locked: bool,
+    /// Those stacks, if their names are known.
+    pub(super) locked: Vec<StackRef>,
+}
+
+impl OtherStacks {
+    pub fn named_in(request: &RequestJson) -> Self {
+        let notes = request.notes();
+        let locked = notes.other_locks().to_vec();
+        let is_one_of_several_plans = notes.is_one_of_several && request.is_dry_run();
+        OtherStacks { is_one_of_several_plans, is_any_locked: !locked.is_empty(), locked }
+    }
+
+    /// A run does not record their names.
+    pub fn recorded_in(run: &Run) -> Self {
+        let is_one_of_several_plans = run.is_one_of_several && run.dry_run;
+        OtherStacks { is_one_of_several_plans, is_any_locked: run.is_one_of_several && !run.dry_run, locked: Vec::new() }
+    }
+
+    /// Whether the advice after `output` has to heed their locks. It need not if the stack is gone. Nor need it if the teardown has
+    /// reached its resources: beside a lock, only a stack without a key and without data gets so far, and that may continue alone.
+    pub fn has_met_lock(&self, output: &RunOutput) -> bool {
+        let may_have_key = match output.result {
+            RunResult::DryRun => true,
+            RunResult::StackNotFound | RunResult::Partial => false,
+            result => !result.succeeds() && output.refusal != Some(Refusal::Guarded),
+        };
+        self.is_any_locked && may_have_key
+    }
+
+    /// For a mail, whose reader has not seen the command.
+    pub(crate) fn warning(&self, output: &RunOutput) -> Option<String> {
+        let names = Vec::from_iter(self.locked.iter().map(|other| other.stack.clone()).filter(|name| is_stack_name(name)));
+        if names.is_empty() || !self.has_met_lock(output) {
+            return None;
+        }
+        Some(format!(
+            "The command has met a lock, for which a teardown of this stack alone would not wait. Tear it down in one command with {}.",
+            text::first(&names, MAX_NAMES, ", ")
+        ))
+    }
+
+    pub(super) fn caveat(&self) -> Option<&'static str> {
+        let lacks_names = self.is_one_of_several_plans || self.is_any_locked && self.locked.is_empty();
+        lacks_names.then_some(CAVEAT)
+    }
+}
+
+impl Ways<'_> {
+    /// The only commands for a stack that is not alone.
+    pub(super) fn among_other_stacks(&self, locked: &[StackRef]) -> Vec<NextCommand> {
+        if self.stays_for_other_lock() {
+            return Vec::new();
+        }
+        self.wait_for_all(locked).into_iter().chain(self.remedy()).collect()
+    }
+
+    /// Repeats the command with all these stacks. `None` for a plan, and for a refusal that would only come again, such as a keep.
+    fn wait_for_all(&self, locked: &[StackRef]) -> Option<NextCommand> {
+        let can_end = matches!(self.cause.result, RunResult::LockHeld | RunResult::ActiveImports | RunResult::Interrupted);
+        if locked.is_empty() || !can_end && !self.cause.refusal.is_some_and(needs_new_plan) {
+            return None;
+        }
+        let mut others = Vec::new();
+        for StackRef { stack, region } in locked.iter().cloned() {
+            others.push(User { stack, region, ..User::default() });
+        }
+        let mut stacks = self.and_own(&others);
+        stacks.sort_by(|one, other| one.stack.cmp(&other.stack));
+        let effect = with_retained("To start again, and wait for the locks of all these stacks", &self.request);
+        // The history has the command for days, and someone may tear one of the stacks down meanwhile.
+        let options = outlasting_lock(&self.request).with(RequestOption::IfExists, true);
+        self.destroy_all(&effect, &stacks, &options)
+    }
+}
+
+/// The commands after `failure`, if its own `request` or that of a later run has met the lock of another stack.
+pub(super) fn after_later_lock(ebb: &Ebb, request: &RequestJson, failure: &RunOutput) -> Vec<NextCommand> {
+    // If the failure was no refusal, only the lock has stopped the later run.
+    let result = if failure.result.is_refusal() { failure.result } else { RunResult::LockHeld };
+    // The holder that the failure names may have ended since.
+    let refusal = failure.refusal.filter(|refusal| needs_new_plan(*refusal));
+    let ways = Ways::new(ebb, request, Cause { result, refusal, region: failure.region.as_deref(), ..Cause::default() });
+    ways.among_other_stacks(&OtherStacks::named_in(request).locked)
+}
+
+pub(super) fn after_plans(situation: &Situation<'_>, others: &[&str]) -> Vec<NextCommand> {
+    let request = if situation.now.lock.is_some() { with_lock_wait(&situation.request) } else { situation.request.clone() };
+    together(situation.reader.ebb, "To tear all of them down", &request, others)
+}
+
+pub(super) fn after_lock(situation: &Situation<'_>, others: &[&str]) -> Vec<NextCommand> {
+    let request = outlasting_lock(&situation.request);
+    together(situation.reader.ebb, "To tear them down together when the lock is free", &request, others)
+}
+
+fn together(ebb: &Ebb, effect: &str, request: &RequestJson, others: &[&str]) -> Vec<NextCommand> {
+    let destroy = Verb::Destroy.with_options(request.json()).names(others.iter().copied());
+    Vec::from_iter(ebb.advise(&with_retained(effect, request), destroy, request.json()))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn locked(stacks: &[&str]) -> OtherStacks {
+        let others = Vec::from_iter(stacks.iter().map(|stack| StackRef { stack: (*stack).into(), region: "us-east-1".into() }));
+        OtherStacks::named_in(&RequestJson::default().with_other_locks(&others))
+    }
+
+    #[test]
+    fn the_warning_has_only_valid_names() {
+        let others = locked(&["Api", "see https://example"]);
+        assert!(others.warning(&RunOutput::new(RunResult::Refused, "")).unwrap().ends_with("in one command with Api."));
+        assert_eq!(others.warning(&RunOutput::new(RunResult::Deleted, "")), None);
+        assert_eq!(locked(&[]).warning(&RunOutput::new(RunResult::LockHeld, "")), None);
+    }
+
+    #[test]
+    fn the_locks_matter_only_while_the_stack_may_have_a_key() {
+        let others = locked(&["Api"]);
+        for result in [RunResult::DryRun, RunResult::LockHeld, RunResult::Refused, RunResult::Interrupted, RunResult::Error] {
+            assert!(others.has_met_lock(&RunOutput::new(result, "")), "{result}");
+        }
+        for result in [RunResult::Deleted, RunResult::NothingToDo, RunResult::StackNotFound, RunResult::Partial] {
+            assert!(!others.has_met_lock(&RunOutput::new(result, "")), "{result}");
+        }
+        assert!(!others.has_met_lock(&RunOutput { refusal: Some(Refusal::Guarded), ..RunOutput::new(RunResult::Refused, "") }));
+    }
+}
