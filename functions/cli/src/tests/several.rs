@@ -1,6 +1,8 @@
 //! The advice after a command for three stacks, on every screen. The real command, functions and state machines run in memory.
 //! `INSTA_UPDATE=always` renews the tables.
 
+mod later;
+mod properties;
 mod screens;
 mod session;
 mod situation;

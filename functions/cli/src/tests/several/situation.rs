@@ -40,7 +40,6 @@ pub(super) struct Played {
     pub(super) session: Session,
     pub(super) ran: Ran,
     /// They still work.
-    #[allow(dead_code, reason = "the tests of later events follow")]
     pub(super) holders: Vec<LockHolder>,
     pub(super) mails: Vec<String>,
     /// The ARNs of the teardowns and dry runs that came before the command.
