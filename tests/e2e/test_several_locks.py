@@ -1,4 +1,7 @@
-"""While one of its stacks is locked, `ebb destroy A B` deletes no key and no data, and nothing advises a teardown that would."""
+"""While one of its stacks is locked, `ebb destroy A B` deletes no key and no data, and nothing advises a teardown that would.
+
+The tables in `functions/cli/src/tests` have the advice for each set of locks and ties. These tests have what needs the emulator.
+"""
 
 from __future__ import annotations
 
@@ -62,25 +65,6 @@ def test_when_the_wait_runs_out_only_a_stack_without_a_store_goes(fast_app: App,
     assert ran.code == 0 and data.survivors() == api.survivors() == []
 
 
-@pytest.mark.parametrize("is_imported", [False, True])
-def test_a_wait_that_runs_out_needs_attention(fast_app, ebb, stacks, is_imported):
-    data, api = stacks("Data", "Api")
-    seed.table(api, "Sessions")
-    write(api)
-    if is_imported:
-        imports(data, api)
-    release = lock(fast_app, data)
-    command = ["destroy", data.name, api.name, "--yes", "--lock-wait", "1"]
-    ran = ebb(*command, "--json")
-    assert ran.code == 1 and [line["result"] for line in lines(ran)] == ["LockHeld", "LockHeld"]
-    assert is_imported or lines(ran)[0]["refusal"] == "LockedByOther", "it has the output of the recorded teardown"
-    assert is_whole(fast_app, data) and is_whole(fast_app, api)
-    assert "1 stack needs attention" in ebb("list", data.name).out
-    assert data.name in ebb("history", "--failed").out
-    release()
-    assert ebb(*command).code == 0 and data.survivors() == api.survivors() == []
-
-
 def test_no_printed_command_tears_down_one_of_two_locked_stacks_alone(fast_app, ebb, stacks):
     data, api = stacks("Data", "Api")
     seed.key(data, "Key")
@@ -104,41 +88,6 @@ def test_no_printed_command_tears_down_one_of_two_locked_stacks_alone(fast_app, 
     release_api()
     assert all(line["nextInputs"] for line in lines(ebb("plan", api.name, data.name, "--json")))
     assert ebb.shell(f"{command} --yes").code == 0 and data.survivors() == api.survivors() == []
-
-
-@pytest.mark.parametrize("locked", ["Data", "Api"])
-def test_beside_a_lock_the_history_advises_tied_stacks_only_together(fast_app, ebb, stacks, locked):
-    data, api = stacks("Data", "Api")
-    seed.key(data, "Key")
-    seed.table(api, "Orders")
-    imports(data, api)
-    release = lock(fast_app, data if locked == "Data" else api)
-    ran = ebb("destroy", api.name, data.name, "--yes", "--json")
-    assert [line["result"] for line in lines(ran)] == ["LockHeld", "LockHeld"]
-    history = ebb("history", data.name)
-    for text in (history.out, ebb("list", data.name).out):
-        assert teardowns_in(text) == [{api.name, data.name}], text
-    release()
-    assert ebb("destroy", api.name, "--yes").code == 0
-    command = history.command("To start again, and wait for the locks of all these stacks")
-    assert ebb.shell(f"{command} --yes").code == 0 and data.survivors() == []
-
-
-def test_the_history_of_a_stack_that_only_waits_names_the_locked_one_too(fast_app, ebb, stacks):
-    data, api = stacks("Data", "Api")
-    roles = seed.StackBuilder(fast_app.emulator, f"Roles{data.name}")
-    seed.key(data, "Key")
-    link(data, "Runs", roles.arn(seed.role(roles, "Role")))
-    write(data, roles)
-    release = lock(fast_app, api)
-    ran = ebb("destroy", roles.name, api.name, data.name, "--yes", "--json")
-    assert {line["stack"]: line["result"] for line in lines(ran)} == {api.name: "LockHeld", data.name: "LockHeld", roles.name: "ActiveImports"}
-    history = ebb("history", roles.name)
-    assert teardowns_in(history.out) == [{api.name, data.name, roles.name}], history.out
-    assert is_whole(fast_app, data) and is_whole(fast_app, roles)
-    release()
-    command = history.command("To start again, and wait for the locks of all these stacks")
-    assert ebb.shell(f"{command} --yes").code == 0 and data.survivors() == roles.survivors() == []
 
 
 @pytest.mark.parametrize("flag", ["--remove-protection", "--delete-data"])
@@ -213,25 +162,6 @@ def test_for_a_refused_plan_of_several_stacks_the_history_advises_a_plan(ebb, st
     assert {api.name, data.name} in teardowns_in(planned.out + planned.err)
 
 
-def test_beside_a_lock_a_partly_deleted_stack_has_only_the_command_for_all(fast_app, ebb, stacks):
-    data, api = stacks("Data", "Api")
-    encrypted_table(data, data.arn(seed.key(data, "Key")), dependencies=["Key"])
-    write(data)
-    for action in ("DeleteTable", "DeleteResource"):
-        fast_app.emulator.add_faults({"action": action, "match": data.physical("Orders"), "code": "AccessDeniedException"})
-    assert ebb("destroy", data.name, "--yes").code == 2
-    fast_app.emulator.remove_faults()
-    fast_app.wait_for_keepers()
-    assert {data.name} in teardowns_in(ebb("list", data.name).out)
-    release = lock(fast_app, api)
-    assert ebb("destroy", api.name, data.name, "--yes").code == 1
-    listed = ebb("list", data.name)
-    assert teardowns_in(listed.out) == teardowns_in(ebb("history", data.name).out) == [{api.name, data.name}]
-    release()
-    command = listed.command("To start again, and wait for the locks of all these stacks")
-    assert ebb.shell(f"{command} --yes").code == 0 and data.survivors() == []
-
-
 @pytest.mark.parametrize("late_has", ["no key", "key", "key and lock", "key and protection"])
 def test_beside_a_lock_a_stack_that_is_created_after_its_dry_run_stays_if_it_has_a_key(fast_app, ebb, stacks, name, late_has):
     api, docs = stacks("Api", "Docs")
@@ -290,16 +220,6 @@ def test_beside_a_lock_a_missing_stack_gets_no_teardown_and_a_guarded_one_keeps_
     assert {line["stack"]: line["result"] for line in lines(ran)} == {api.name: "LockHeld", gone.name: "StackNotFound", docs.name: "Refused"}
     assert all(request["dryRun"] for request in executions(fast_app, gone))
     assert f"ebb destroy {docs.name} --skip-guarded" in ebb("list", docs.name).out
-
-
-def test_the_plan_of_a_locked_cycle_names_the_lock_as_its_cause(fast_app, ebb, stacks):
-    keys, store = keys_and_store(stacks, is_cycle=True)
-    release = lock(fast_app, keys)
-    ran = ebb("plan", keys.name, store.name, "--json")
-    assert [line["result"] for line in lines(ran)] == ["Refused", "ActiveImports"]
-    assert lines(ran)[0]["nextStep"].startswith("when the lock is free")
-    release()
-    assert ebb("plan", keys.name, store.name).code == 0
 
 
 def test_beside_a_lock_the_plan_of_a_cycle_still_names_the_flag_that_it_needs(fast_app, ebb, stacks):
