@@ -46,9 +46,9 @@ pub use retain::{RetainAnswer, RetainRequest, UndoAnswer, UndoRequest};
 pub use saved::SavedInStack;
 #[doc(hidden)]
 pub use search::StackSearch;
-pub use stacks::{Deleting, FoundStack, HeldLock, HowFar, LastTeardown, ListedStack, Next, Stacks, Standing};
 #[doc(hidden)]
-pub use stacks::{OtherLock, PLAN_OF_TEARDOWN};
+pub use stacks::OtherLock;
+pub use stacks::{Deleting, FoundStack, HeldLock, HowFar, LastTeardown, ListedStack, Next, Stacks, Standing};
 pub use unlock::{ForceUnlockAnswer, Unlocked};
 pub use waits::{ChosenBySweep, SweepChoice, Wait};
 

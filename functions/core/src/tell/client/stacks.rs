@@ -122,10 +122,6 @@ pub struct HowFar {
     pub left_ms: Option<Millis>,
 }
 
-/// The `Comment` of a dry run whose teardown someone has already confirmed. If it is refused, no teardown follows that could tell of
-/// the refusal.
-pub const PLAN_OF_TEARDOWN: &str = "ebb destroy --yes";
-
 /// A teardown that has left the stack.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
