@@ -10,12 +10,14 @@ import pytest
 
 import fleet
 from app import ACCOUNT, REGION, ROOT, App, outcome
-from emulator import Emulator
+from emulator import Emulator, seed
 from far_platform import add_other_account
+from linked_stacks import link
 from other_account import OTHER, STATE, TARGET
 from outcomes import DELETED
 from reference_preview import days_ago, deploy_platform, deploy_preview
 from reference_preview.contents import RETAINED
+from several_runs import lock as lock_stack
 from several_runs import teardowns_in
 
 sys.path.append(str(ROOT / "tests/console"))
@@ -149,3 +151,44 @@ def test_in_another_account_only_its_own_push_ends_the_advice_after_a_lock(app, 
     assert all(set(preview.stacks) in commands for commands in advised())
     preview.push("failed-in-data")
     assert advised() == [[], []]
+
+
+def test_after_a_push_of_the_locked_stack_a_half_deleted_one_gets_only_a_plan(app, ebb):
+    """Alone, its teardown could delete a key under the next deployment. With the other stack, it would take one that is in use."""
+    preview = old_preview(app, "Pushed")
+    keys = seed.StackBuilder(app.emulator, "HalfDeleted")
+    seed.key(keys, "Key")
+    link(keys, "Setting", keys.arn("Key"))
+    keys.rows["Setting"]["dependencies"] = ["Key"]
+    keys.write()
+    with_fault = {"service": "ssm", "action": "DeleteParameter", "match": keys.name, "code": "ValidationException", "forever": True}
+    app.emulator.add_faults(with_fault)
+    assert ebb("destroy", keys.name, "--yes").code == 2
+    app.emulator.remove_faults()
+    release = lock_stack(app, seed.StackBuilder(app.emulator, "Pushed-Data"))
+    assert ebb("destroy", keys.name, "Pushed-Data", "--yes").code != 0
+    release()
+    assert teardowns_in(ebb("list", keys.name).out) == [{keys.name, "Pushed-Data"}]
+
+    preview.push("failed-in-data")
+    for screen in ("list", "history"):
+        shown = ebb(screen, keys.name).out
+        assert teardowns_in(shown) == [] and f"ebb plan {keys.name}" in shown
+    assert "Key" in keys.survivors()
+    assert ebb.shell(ebb("plan", keys.name).command("To delete") + " --yes").code == 0 and keys.survivors() == []
+
+
+def test_after_a_push_of_its_importer_a_refused_stack_still_needs_attention(app, ebb):
+    preview = old_preview(app, "Importer")
+    shared = seed.StackBuilder(app.emulator, "Imported")
+    seed.parameter(shared, "Setting")
+    shared.write(outputs={"Url": "value"}, exportNames=["Url"])
+    key = f"cdkd/Importer-Data/{REGION}/state.json"
+    app.put(key, json.loads(app.read(key)) | {"imports": [{"sourceStack": shared.name, "sourceRegion": REGION, "exportName": "Url"}]})
+    assert ebb("destroy", shared.name, "--yes").code == 2
+    assert any("Importer-Data" in stacks for stacks in teardowns_in(ebb("history", shared.name).out))
+
+    preview.push("failed-in-data")
+    for screen in ("list", "history"):
+        shown = ebb(screen, shared.name).out
+        assert teardowns_in(shown) == [] and "needs attention" in shown and f"ebb plan {shared.name}" in shown

@@ -263,6 +263,7 @@ fn view(run: &HistoryRun, runs: &[HistoryRun], ebb: &Ebb, length: Length) -> Opt
     let mut end = TeardownEnd::new(run.output.as_deref()?, &for_others(&run.request), &run.execution, ebb);
     end.situation.reader.occasion = Occasion::History;
     end.situation.now.is_overtaken = !run.is_open();
+    end.situation.now.is_other_deployed = run.is_other_deployed;
     end.situation.now.request_beside_locks = later.map(|later| for_others(&later.request).into());
     let mut view = if matches!(length, Length::Whole) { end.whole_view() } else { end.brief_view() };
     // A later run that needs attention has its own commands.
@@ -276,9 +277,7 @@ fn later_run_beside_lock<'a>(run: &HistoryRun, runs: &'a [HistoryRun]) -> Option
     let stack = run.stack.as_ref()?;
     let of_stack = runs.iter().filter(|other| other.stack.as_ref().is_some_and(|other| other.may_be(stack)));
     let last = HistoryRun::last_beside_lock(of_stack, run.started_at)?;
-    // A new deployment has ended what that command wanted.
-    let is_over = last.attention == Some(Attention::DeployedAgain);
-    (!is_over && last.execution != run.execution).then_some(last)
+    (last.execution != run.execution).then_some(last)
 }
 
 fn commands_for_stack(left: &LeftStack, sweep: &HistoryRun, ebb: &Ebb) -> Vec<NextCommand> {

@@ -106,6 +106,7 @@ fn now(stack: &ListedStack, place: &Place) -> Now {
         is_state_unreadable: stack.status.iter().any(|standing| matches!(standing, Standing::Unreadable { .. })),
         was_due: last.is_some_and(|last| last.due_state.is_some() && !last.has_begun),
         request_beside_locks: beside_locks.map(Into::into),
+        is_other_deployed: last.is_some_and(|last| last.is_other_deployed),
         ..Now::default()
     }
 }

@@ -51,6 +51,7 @@ fn open_places(run: &HistoryRun) -> Vec<Place> {
 async fn close(run: &mut HistoryRun, place: &Place, today: &Today<'_>) {
     if let Some(stack) = run.stack.clone().filter(|_| run.is_open() && run.place().as_ref() == Some(place)) {
         run.attention = Some(today.attention(&stack, run).await);
+        run.is_other_deployed = run.is_open() && today.is_other_deployed(run).await;
         if run.result == Some(RunResult::LockHeld) && run.is_open() && !is_locked(run, today) {
             run.next_step = Some("the lock is gone: start again".to_owned());
             // Released commands learn only from a missing holder that there is no lock to remove or to watch.

@@ -33,6 +33,7 @@ fn of_record(record: &RunRecord) -> Option<LastTeardown> {
         timed_out: false,
         due_state: None,
         request_beside_locks: None,
+        is_other_deployed: false,
         output,
     })
 }

@@ -156,27 +156,29 @@ impl<'a> Today<'a> {
         let outside_sweeps = failures.iter().find(|failure| start_of_sweep(&failure.execution).is_none());
         for failure in Vec::from_iter(in_order.into_iter().flatten().chain(named).chain(outside_sweeps)) {
             if self.judge(failure, tree).await == Attention::Open {
-                let request_beside_locks = self.request_for_all(failure, &failures, runs, tree).await;
-                return Some(LastTeardown { request_beside_locks, ..failure.clone() });
+                let mut open = LastTeardown { request_beside_locks: None, ..failure.clone() };
+                if let Some(latest) = self.last_beside_lock(failure, &failures, runs, tree) {
+                    open.request_beside_locks.clone_from(&latest.request_beside_locks);
+                    open.is_other_deployed = self.is_pushed_since(latest, tree).await;
+                }
+                return Some(open);
             }
         }
         None
     }
 
     /// If this or a later command has met the lock of another stack, the commands of the `failure` would not wait for that lock.
-    /// But once someone has pushed one of these stacks, no advice may take them all.
-    async fn request_for_all(
+    fn last_beside_lock<'f>(
         &self,
         failure: &LastTeardown,
-        failures: &[LastTeardown],
+        failures: &'f [LastTeardown],
         runs: &[HistoryRun],
         tree: &Tree,
-    ) -> Option<Value> {
+    ) -> Option<&'f LastTeardown> {
         let own = runs.iter().find(|run| run.execution == failure.execution);
         let since = own.map_or(failure.ended_at, |run| run.started_at);
         let last = HistoryRun::last_beside_lock(runs.iter().filter(|run| self.is_run_of(run, tree)), since)?;
-        let latest = failures.iter().find(|known| known.execution == last.execution)?;
-        if self.is_pushed_since(latest, tree).await { None } else { latest.request_beside_locks.clone() }
+        failures.iter().find(|known| known.execution == last.execution)
     }
 
     async fn judge(&self, failure: &LastTeardown, tree: &Tree) -> Attention {
@@ -216,20 +218,31 @@ impl<'a> Today<'a> {
         is_deployed_after(tree, failure.ended_at) && (failure.has_begun || !has_met_lock)
     }
 
-    /// Whether a new push has begun in the stack, or in another one that the advised command would delete with it.
+    /// Whether a new push has begun in the stack, or in another one that its command has left for a lock.
     async fn is_pushed_since(&self, failure: &LastTeardown, tree: &Tree) -> bool {
         let mut stacks = vec![tree.stack_ref()];
         if let Some(request) = &failure.request_beside_locks {
             stacks.extend_from_slice(Notes::read(request).other_locks());
         }
-        if let Some(used_by) = &failure.output.used_by {
+        self.pushes.has_new(&self.stored, &stacks, failure.ended_at).await
+    }
+
+    /// Whether a new push has begun in another stack that the advice for this teardown would delete. The teardown still needs
+    /// attention: for example, that push may have removed the import that has refused it.
+    pub(crate) async fn is_other_deployed(&self, run: &HistoryRun) -> bool {
+        let Some(output) = run.output.as_deref() else { return false };
+        let mut stacks = Vec::new();
+        if let Some(request) = request_beside_locks(run) {
+            stacks.extend_from_slice(Notes::read(&request).other_locks());
+        }
+        if let Some(used_by) = &output.used_by {
             for user in used_by.stacks.iter().chain(&used_by.together) {
                 if !user.is_held && user.prefix.is_none() {
                     stacks.push(StackRef { stack: user.stack.clone(), region: user.region.clone() });
                 }
             }
         }
-        self.pushes.has_new(&self.stored, &stacks, failure.ended_at).await
+        self.pushes.has_new(&self.stored, &stacks, run.ended_at.unwrap_or(Millis::MAX)).await
     }
 
     fn trees_of(&self, stack: &StackAt) -> impl Iterator<Item = &Tree> {
@@ -291,6 +304,7 @@ impl<'a> Today<'a> {
             timed_out: run.timed_out,
             due_state: by_age::due_state(&run.request),
             request_beside_locks: request_beside_locks(run),
+            is_other_deployed: false,
             output,
         })
     }

@@ -144,14 +144,16 @@ async fn a_push_of_another_stack_of_the_command_ends_the_refusal() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_push_of_an_importer_ends_the_refusal_if_the_advice_takes_that_importer() {
-    for (is_held, expected) in [(false, &NONE[..]), (true, &[DATA])] {
+async fn a_push_of_an_importer_ends_only_the_advice_that_takes_that_importer() {
+    for is_held in [false, true] {
         let fixture = preview(DAY);
         let mut output = refusal(DATA, "ActiveImports");
         output["usedBy"] = json!({"stacks": [{"stack": API, "region": "us-east-1", "isHeld": is_held}]});
         fail(&fixture, "teardown", "by-hand", &request(DATA), &output);
         push_only(&fixture, API, T + MINUTE, T + 2 * MINUTE);
-        assert_eq!(in_need(&fixture).await, expected, "{is_held}");
+        assert_eq!(in_need(&fixture).await, [DATA], "{is_held}");
+        let history = Box::pin(page(&HistoryFilter::default(), None, Reach::AllAccounts, &fixture.deps)).await.unwrap();
+        assert_eq!(history.runs[0].is_other_deployed, !is_held);
     }
 }
 
@@ -177,12 +179,13 @@ async fn a_stack_that_is_deleted_in_part_still_needs_attention_but_its_advice_sp
     fixture.bucket.put(&key, Put { metadata, ..Put::json(body) }, When::Always).await.unwrap();
     fail(&fixture, "teardown", "earlier", &request(DATA), &refusal(DATA, "Partial"));
     refuse_both(&fixture, [(DATA, "LockHeld"), (WEB, "Refused")]);
-    let is_advised_with_web = async || {
-        let data = list(&fixture).await.stacks.into_iter().find(|row| row.stack == DATA).unwrap();
-        data.last_teardown.unwrap().request_beside_locks.is_some()
+    let is_web_deployed = async || {
+        let last = list(&fixture).await.stacks.into_iter().find(|row| row.stack == DATA).unwrap().last_teardown.unwrap();
+        assert!(last.request_beside_locks.is_some(), "without it, a released command would advise this stack alone");
+        last.is_other_deployed
     };
-    assert!(is_advised_with_web().await);
+    assert!(!is_web_deployed().await);
     push_only(&fixture, WEB, T + MINUTE, T + 2 * MINUTE);
     assert_eq!(in_need(&fixture).await, [DATA]);
-    assert!(!is_advised_with_web().await);
+    assert!(is_web_deployed().await);
 }

@@ -42,6 +42,9 @@ fn command(situation: &Situation<'_>, effect: &str, verb: Verb) -> NextCommand {
 /// The teardowns that nothing in the list would refuse.
 fn teardowns(situation: &Situation<'_>, last: Option<&RunOutput>) -> Vec<NextCommand> {
     let Situation { request, now, reader, .. } = situation;
+    if now.is_other_deployed {
+        return Vec::new();
+    }
     if let Some((beside_locks, last)) = now.request_beside_locks.as_ref().zip(last) {
         return other_stacks::after_later_lock(reader.ebb, beside_locks, last);
     }

@@ -99,8 +99,8 @@ fn for_output(situation: &Situation<'_>, output: &RunOutput, next_inputs: &[Next
     }
     let reader = &situation.reader;
     let ways = Ways::after_output(reader.ebb, &situation.request, output);
-    if situation.now.request_beside_locks.is_some() {
-        // That run has the command for all stacks. Only the list can know whether one of them was pushed since.
+    // A later run beside a lock has the command for all stacks. Only the list can know whether one of them was pushed since.
+    if situation.now.is_other_deployed || situation.now.request_beside_locks.is_some() {
         return to_see_the_plan(situation);
     }
     if !situation.is_alone() {

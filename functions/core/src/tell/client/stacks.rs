@@ -141,6 +141,10 @@ pub struct LastTeardown {
     #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub request_beside_locks: Option<serde_json::Value>,
+    /// Whether someone has since pushed one of the stacks of that request.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_other_deployed: bool,
     /// Its output, without effects and warnings.
     pub output: RunOutput,
 }

@@ -112,6 +112,10 @@ pub struct HistoryRun {
     /// Whether Step Functions has ended it, and no person.
     #[serde(default, skip_serializing_if = "is_default")]
     pub timed_out: bool,
+    /// Whether someone has since pushed another stack that the advice for this failure would delete.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub is_other_deployed: bool,
     /// How it ended, in a few words.
     pub summary: String,
     pub message: Option<String>,
