@@ -4,6 +4,7 @@ pub(crate) mod calls;
 mod dates;
 mod dismiss;
 mod overview;
+pub(crate) mod saved;
 mod table;
 mod ways_back;
 
@@ -233,7 +234,7 @@ async fn list(Args { stack, filter, .. }: &Args, app: &App, screen: &Screen) -> 
             ways_back::print_keys(of, &ebb, screen);
         }
         problems::print_from_top(&ways_back::in_words(of, pattern, &ebb), screen);
-        crate::list::show_saved(&of.answer.saved_data, of.account.as_deref(), screen);
+        saved::show(&of.answer.saved_data, of.account.as_deref(), screen);
     }
     let deletable = answers.found.iter().filter(|of| !ways_back::needs_no_delete(&of.answer, is_one_stack)).find_map(|of| {
         // A stack that calls gets a command of its own below.

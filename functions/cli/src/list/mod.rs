@@ -7,8 +7,7 @@ mod tests;
 
 use ebb_core::base::text;
 use ebb_core::root_of;
-use ebb_core::tell::client::{ListedStack, Next, Place, Question, SavedInStack, StackSearch, Stacks};
-use ebb_core::tell::view::actions::with_account;
+use ebb_core::tell::client::{ListedStack, Next, Place, Question, StackSearch, Stacks};
 use serde_json::json;
 
 use crate::accounts::{self, Answers, OfPlace};
@@ -16,7 +15,7 @@ use crate::advice::{self, with_flags};
 use crate::app::{App, INSTALLER};
 use crate::args::{PlaceFlags, WHERE, region, several_accounts};
 use crate::error::{ExitCode, Result};
-use crate::leftovers::calls;
+use crate::leftovers::{calls, saved};
 use crate::screen::Screen;
 
 #[derive(clap::Args)]
@@ -70,7 +69,7 @@ pub(crate) async fn list(args: &Args, app: &App, screen: &Screen) -> Result<Exit
     } else if !rows.is_empty() {
         table::show(&rows, screen);
         for of in &answers.found {
-            show_saved(&of.answer.saved_data, of.account.as_deref(), screen);
+            saved::show(&of.answer.saved_data, of.account.as_deref(), screen);
         }
         attention::show(&rows, &ebb, screen);
     } else if !answers.found.is_empty() {
@@ -95,16 +94,6 @@ pub(crate) async fn list(args: &Args, app: &App, screen: &Screen) -> Result<Exit
     }
     warnings.iter().for_each(|warning| screen.warn(warning));
     Ok(answers.tell_refusals(screen))
-}
-
-/// `account` is `None` without `--account`.
-pub(crate) fn show_saved(saved: &[SavedInStack], account: Option<&str>, screen: &Screen) {
-    let Some(mut line) = SavedInStack::line(saved) else { return };
-    if let Some(account) = account {
-        line = with_account(&line, account);
-    }
-    screen.gap();
-    screen.text("", format!("{line}. For details, name a stack in `ebb leftovers`."));
 }
 
 fn show_calls(answers: &Answers<Stacks>, app: &App, screen: &Screen) {
