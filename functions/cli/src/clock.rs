@@ -1,22 +1,27 @@
 //! The only module that reads the time or sleeps.
 #![allow(clippy::disallowed_methods, reason = "the command runs in no simulation")]
 
-use std::time::{Duration, SystemTime, UNIX_EPOCH};
+use std::time::Duration;
 
 use ebb_core::Millis;
 use ebb_core::base::page::{self, day_and_hour};
 
 #[cfg(test)]
 thread_local! {
-    /// A test of a screen sets the time.
-    pub(crate) static FROZEN: std::cell::Cell<Option<Millis>> = const { std::cell::Cell::new(None) };
+    /// The time in a test, which may set another one.
+    pub(crate) static FROZEN: std::cell::Cell<Millis> = const { std::cell::Cell::new(crate::testing::NOW) };
 }
 
+/// No test reads the real time, or it could pass on one day and fail on the next.
+#[cfg(test)]
 pub(crate) fn now() -> Millis {
-    #[cfg(test)]
-    if let Some(now) = FROZEN.get() {
-        return now;
-    }
+    FROZEN.get()
+}
+
+#[cfg(not(test))]
+pub(crate) fn now() -> Millis {
+    use std::time::{SystemTime, UNIX_EPOCH};
+
     Millis::try_from(SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_millis()).unwrap_or(Millis::MAX)
 }
 

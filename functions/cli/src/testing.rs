@@ -27,7 +27,7 @@ pub(crate) fn global() -> Global {
 
 /// What `print` shows at [`NOW`], on a terminal of 80 columns and on one of 100. No line may be longer, except a command.
 pub(crate) fn on_terminals(print: impl Fn(&Screen)) -> String {
-    clock::FROZEN.set(Some(NOW));
+    clock::FROZEN.set(NOW);
     let on = |width: usize| {
         let text = Screen::record(width, &print);
         let too_long = text.lines().find(|line| line.chars().count() > width && !line.starts_with("  ebb "));

@@ -126,7 +126,7 @@ async fn by_hand(paths: Paths) -> Screens {
         deleted::print_what_stays(&all, PREVIEW.len(), &global(), screen);
     });
 
-    clock::FROZEN.set(Some(team.now() + 2 * crate::testing::HOUR));
+    clock::FROZEN.set(team.now() + 2 * crate::testing::HOUR);
     for stacks in ["Preview-1-*", PREVIEW[2]] {
         let left: Leftovers = team.ask(json!({"question": "leftovers", "place": {}, "filter": {"stacks": stacks}})).await;
         assert!(!left.leftovers.is_empty());
@@ -147,7 +147,7 @@ async fn plan_of_a_sweep(paths: Paths) -> Screens {
         plans.push(sweep::plans::of_report(one).with_record(&record.resources, &record.effects));
     }
     assert_eq!(plans.len(), 2 * PREVIEW.len(), "{ended:?}");
-    clock::FROZEN.set(Some(team.now()));
+    clock::FROZEN.set(team.now());
     let mut screens = Screens::default();
     screens.terminal("the plan of a sweep", ANY_LENGTH, |screen| {
         let end = SweepEnd { ended: ended.clone(), output: output.clone(), plans: plans.clone() };

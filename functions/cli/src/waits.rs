@@ -74,7 +74,7 @@ mod tests {
 
     #[test]
     fn a_use_is_told_once_with_its_holder_its_end_and_what_helps() {
-        clock::FROZEN.set(Some(0));
+        clock::FROZEN.set(0);
         let mut resources = [waiting("Queue", Awaited::EndOfError, 1_000), waiting("Group", Awaited::EndOfUse, 0)];
         let mut printed_waits = PrintedWaits::default();
         let group = "Group cannot be deleted yet (sg-0db names it). Ebb waits at most until today at 00:30 UTC. If you remove what uses it \

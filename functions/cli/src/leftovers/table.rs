@@ -200,7 +200,7 @@ mod tests {
             left(1, "logGroup", "AWS::Logs::LogGroup", "Outbox", &next),
             left(1, "retained", "AWS::DynamoDB::Table", "Orders", &next),
         ];
-        clock::FROZEN.set(Some(NOW));
+        clock::FROZEN.set(NOW);
         let several = Screen::record(80, |screen| show(&rows_of(&all), Purpose::List, screen));
         let expected = "4 leftovers of 2 stacks (region us-east-1, owner ana@example.com)\n\
                         STACK                         LEFTOVERS                   DELETE STARTS\n\

@@ -48,7 +48,7 @@ async fn five_calls() {
     assert!(again.starts_with("The sweep tidy deleted nothing. 5 stacks need attention."), "{again}");
     screens.mail("the next night", LINES_OF_FIVE_CALLS, &again);
 
-    clock::FROZEN.set(Some(team.now()));
+    clock::FROZEN.set(team.now());
     for stacks in ["*", "Preview-203"] {
         let left: Leftovers = team.ask(json!({"question": "leftovers", "place": {}, "filter": {"stacks": stacks}})).await;
         screens.add(
@@ -134,7 +134,7 @@ async fn a_verbose_list_has_the_reason_of_a_call_once() {
     let team = Team::deployed(Paths::Missing);
     team.play("first-cancelled", "Preview-2").await;
     team.run(request("Preview-2")).await;
-    clock::FROZEN.set(Some(team.now()));
+    clock::FROZEN.set(team.now());
     let mut left: Leftovers = team.ask(json!({"question": "leftovers", "place": {}, "filter": {}})).await;
     left.leftovers.retain(|left| left.entry.resource_type == "AWS::DynamoDB::Table");
     let reason = left.leftovers[0].entry.stuck().unwrap().why[..40].to_lowercase();

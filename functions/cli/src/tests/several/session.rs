@@ -57,7 +57,7 @@ impl Session {
         });
         let mut command = Box::pin(crate::command(&args, &screen));
         let in_virtual_time = poll_fn(move |context| {
-            clock::FROZEN.set(Some(self.preview.now()));
+            clock::FROZEN.set(self.preview.now());
             command.as_mut().poll(context)
         });
         let ended = tokio::select! {
