@@ -1,7 +1,7 @@
 //! Whether someone has pushed a stack since a teardown has left it. Ebb then no longer advises that teardown.
 //!
 //! For example, `ebb destroy Data Api` meets the lock of a deployment in `Data`. That deployment continues with `Api` after the
-//! refusal, but it is why both stacks are still there, so it does not count. The next push of either stack does.
+//! refusal, but it is why both stacks are still there, so it does not count. The next push does.
 
 use std::collections::BTreeMap;
 
@@ -41,8 +41,8 @@ impl<'a> Pushes<'a> {
         Pushes { site, deps, conditions: Mutex::default(), aged: Mutex::default() }
     }
 
-    /// Whether a deployment has begun in one of these stacks after this `time`. An empty region means every region.
-    pub(super) async fn has_new(&self, stored: &Stored, stacks: &[StackRef], time: Millis) -> bool {
+    /// Those of these stacks in which a deployment has begun after this `time`. An empty region means every region.
+    pub(super) async fn pushed_since(&self, stored: &Stored, stacks: &[StackRef], time: Millis) -> Vec<StackRef> {
         let mut pushes = Vec::new();
         for stack in stored.runs.stacks() {
             if stacks.iter().any(|named| may_mean(named, stack)) {
@@ -55,17 +55,18 @@ impl<'a> Pushes<'a> {
 
         // Only the latest push of each stack is here. So a second push of the locked stack leaves nothing that it could continue.
         let mut continues_until = 0;
+        let mut pushed = Vec::new();
         for (stack, push) in pushes {
             let is_new = push.started_at > time && push.started_at > continues_until;
             if is_new && !matches!(push.end, PushEnd::Unread(_)) {
-                return true;
+                pushed.push(stack.clone());
             }
             let ended_at = stored.end_of_push(stack, &push, self.site);
             if !is_new && ended_at.saturating_add(SECOND) > time {
                 continues_until = continues_until.max(ended_at.saturating_add(LONGEST_PAUSE));
             }
         }
-        false
+        pushed
     }
 
     /// Whether the sweep that has started this teardown would no longer choose the stack, because a push has made it young.
@@ -112,6 +113,6 @@ impl<'a> Pushes<'a> {
     }
 }
 
-fn may_mean(named: &StackRef, stack: &StackRef) -> bool {
+pub(super) fn may_mean(named: &StackRef, stack: &StackRef) -> bool {
     root_of(&named.stack) == stack.stack && (named.region.is_empty() || named.region == stack.region)
 }

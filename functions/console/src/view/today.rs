@@ -12,7 +12,7 @@ use ebb_core::{RequestOption, run_id};
 use ebb_store::at_once;
 use serde_json::Value;
 
-use super::pushes::Pushes;
+use super::pushes::{Pushes, may_mean};
 use super::stored::Stored;
 use super::{is_spared, last_teardown};
 use crate::history::is_about_its_stack;
@@ -84,8 +84,9 @@ impl<'a> Today<'a> {
         if !is_whole(tree) {
             return false;
         }
+        let ended_at = sweep.ended_at.unwrap_or(Millis::MAX);
         is_deployed_after(tree, since)
-            || self.pushes.has_new(&self.stored, &[tree.stack_ref()], sweep.ended_at.unwrap_or(Millis::MAX)).await
+            || !self.pushes.pushed_since(&self.stored, &[tree.stack_ref()], ended_at).await.is_empty()
             || self.pushes.spare_from_sweep(&self.stored, sweep, tree).await
     }
 
@@ -159,7 +160,7 @@ impl<'a> Today<'a> {
                 let mut open = LastTeardown { request_beside_locks: None, ..failure.clone() };
                 if let Some(latest) = self.last_beside_lock(failure, &failures, runs, tree) {
                     open.request_beside_locks.clone_from(&latest.request_beside_locks);
-                    open.is_other_deployed = self.is_pushed_since(latest, tree).await;
+                    open.is_other_deployed = !self.pushed_since(latest, tree).await.is_empty();
                 }
                 return Some(open);
             }
@@ -218,23 +219,24 @@ impl<'a> Today<'a> {
         is_deployed_after(tree, failure.ended_at) && (failure.has_begun || !has_met_lock)
     }
 
-    /// Whether a new push has begun in the stack, or in another one that its command has left for a lock.
+    /// Only a push of the stack itself counts: one command can name the stacks of several previews.
     async fn is_pushed_since(&self, failure: &LastTeardown, tree: &Tree) -> bool {
-        let mut stacks = vec![tree.stack_ref()];
-        if let Some(request) = &failure.request_beside_locks {
-            stacks.extend_from_slice(Notes::read(request).other_locks());
-        }
-        self.pushes.has_new(&self.stored, &stacks, failure.ended_at).await
+        self.pushed_since(failure, tree).await.iter().any(|pushed| may_mean(&tree.stack_ref(), pushed))
+    }
+
+    /// Where a new push has begun, among the stack and the others that its command has left for a lock.
+    async fn pushed_since(&self, failure: &LastTeardown, tree: &Tree) -> Vec<StackRef> {
+        let stacks = with_other_locks(tree.stack_ref(), failure.request_beside_locks.as_ref());
+        self.pushes.pushed_since(&self.stored, &stacks, failure.ended_at).await
     }
 
     /// Whether a new push has begun in another stack that the advice for this teardown would delete. The teardown still needs
     /// attention: for example, that push may have removed the import that has refused it.
     pub(crate) async fn is_other_deployed(&self, run: &HistoryRun) -> bool {
-        let Some(output) = run.output.as_deref() else { return false };
-        let mut stacks = Vec::new();
-        if let Some(request) = request_beside_locks(run) {
-            stacks.extend_from_slice(Notes::read(&request).other_locks());
-        }
+        let Some((output, at)) = run.output.as_deref().zip(run.stack.as_ref()) else { return false };
+        let own = StackRef { stack: at.stack.clone(), region: at.region.clone().unwrap_or_default() };
+        // The deployment that had the lock of this stack may have continued in the others.
+        let mut stacks = with_other_locks(own.clone(), request_beside_locks(run).as_ref());
         if let Some(used_by) = &output.used_by {
             for user in used_by.stacks.iter().chain(&used_by.together) {
                 if !user.is_held && user.prefix.is_none() {
@@ -242,7 +244,11 @@ impl<'a> Today<'a> {
                 }
             }
         }
-        self.pushes.has_new(&self.stored, &stacks, run.ended_at.unwrap_or(Millis::MAX)).await
+        if stacks.len() == 1 {
+            return false;
+        }
+        let pushed = self.pushes.pushed_since(&self.stored, &stacks, run.ended_at.unwrap_or(Millis::MAX)).await;
+        pushed.iter().any(|stack| !may_mean(&own, stack))
     }
 
     fn trees_of(&self, stack: &StackAt) -> impl Iterator<Item = &Tree> {
@@ -312,6 +318,14 @@ impl<'a> Today<'a> {
 
 fn request_beside_locks(run: &HistoryRun) -> Option<Value> {
     last_teardown::request_beside_locks(&run.request, run.output.as_deref()?)
+}
+
+fn with_other_locks(stack: StackRef, request_beside_locks: Option<&Value>) -> Vec<StackRef> {
+    let mut stacks = vec![stack];
+    if let Some(request) = request_beside_locks {
+        stacks.extend_from_slice(Notes::read(request).other_locks());
+    }
+    stacks
 }
 
 fn is_whole(tree: &Tree) -> bool {

@@ -133,13 +133,16 @@ async fn a_push_that_changes_nothing_ends_a_refusal_if_it_begins_afterwards() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_push_of_another_stack_of_the_command_ends_the_refusal() {
-    for (pushed, expected) in [(WEB, &NONE[..]), (API, &[DATA, WEB])] {
+async fn a_push_of_another_stack_of_the_command_ends_the_advice_but_hides_no_stack() {
+    for (pushed, expected) in [(WEB, &[DATA][..]), (DATA, &[WEB]), (API, &[DATA, WEB])] {
         let fixture = preview(DAY);
         push_only(&fixture, DATA, T - MINUTE, T + MINUTE);
         refuse_both(&fixture, [(DATA, "LockHeld"), (WEB, "Refused")]);
         push_only(&fixture, pushed, T + 60 * MINUTE, T + 61 * MINUTE);
         assert_eq!(in_need(&fixture).await, expected, "{pushed}");
+        for last in list(&fixture).await.stacks.into_iter().filter_map(|row| row.last_teardown) {
+            assert_eq!(last.is_other_deployed, pushed != API, "{pushed}");
+        }
     }
 }
 
