@@ -107,11 +107,11 @@ impl Ended {
             if let Some(fields) = self.json.as_object_mut() {
                 fields.shift_remove("nextInputs");
             }
-            if output.plan.is_some() {
-                set(&mut self.json, "nextStep", advice.step);
-            }
         } else if advice.next_inputs != output.next_inputs {
             self.json["nextInputs"] = json!(advice.next_inputs);
+        }
+        if let Some(step) = advice.corrected_step {
+            self.set_next_step(step);
         }
         set(&mut self.json, "nextCommands", advice.commands);
         self.json["view"] = json!(view);

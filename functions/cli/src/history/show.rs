@@ -8,7 +8,7 @@ use ebb_core::base::text;
 use ebb_core::request::command::{Ebb, Flag, InTerminal, NextCommand, Verb, hiding_external_id};
 use ebb_core::sweep::commands::Commands;
 use ebb_core::sweep::stuck::{Call, StuckLeftover};
-use ebb_core::teardown::advice::{Occasion, with_retained};
+use ebb_core::teardown::advice::{Occasion, advise, with_retained};
 use ebb_core::teardown::commands::for_others;
 use ebb_core::tell::client::{Attention, HistoryFilter, HistoryRun, LeftStack, RunKind, Shown, StackAt, SweepEntry};
 use ebb_core::tell::view::{Length, Outcome, ResultView, TeardownEnd, causes, causes_above_commands, said, whole_causes};
@@ -259,18 +259,19 @@ fn commands(run: &HistoryRun, runs: &[HistoryRun], ebb: &Ebb) -> Vec<NextCommand
 
 /// `None` unless it is a teardown that has failed.
 fn view(run: &HistoryRun, runs: &[HistoryRun], ebb: &Ebb, length: Length) -> Option<ResultView> {
+    let end = teardown_end(run, runs, ebb)?;
+    Some(if matches!(length, Length::Whole) { end.whole_view() } else { end.brief_view() })
+}
+
+fn teardown_end<'a>(run: &'a HistoryRun, runs: &[HistoryRun], ebb: &'a Ebb) -> Option<TeardownEnd<'a>> {
     let later = later_run_beside_lock(run, runs);
     let mut end = TeardownEnd::new(run.output.as_deref()?, &for_others(&run.request), &run.execution, ebb);
     end.situation.reader.occasion = Occasion::History;
-    end.situation.now.is_overtaken = !run.is_open();
+    // A later run that needs attention has its own commands.
+    end.situation.now.is_overtaken = !run.is_open() || later.is_some_and(HistoryRun::is_open);
     end.situation.now.is_other_deployed = run.is_other_deployed;
     end.situation.now.request_beside_locks = later.map(|later| for_others(&later.request).into());
-    let mut view = if matches!(length, Length::Whole) { end.whole_view() } else { end.brief_view() };
-    // A later run that needs attention has its own commands.
-    if later.is_some_and(HistoryRun::is_open) || !run.request.is_object() {
-        view.commands.clear();
-    }
-    Some(view)
+    Some(end)
 }
 
 fn later_run_beside_lock<'a>(run: &HistoryRun, runs: &'a [HistoryRun]) -> Option<&'a HistoryRun> {
@@ -319,5 +320,8 @@ fn as_json(run: &HistoryRun, runs: &[HistoryRun], ebb: &Ebb) -> Value {
     json["executionName"] = run.execution_name().into();
     json["exitCode"] = json!(run.result.map(RunResult::exit_code));
     json["nextCommands"] = json!(commands(run, runs, ebb));
+    if let Some(step) = teardown_end(run, runs, ebb).and_then(|end| advise(&end.situation).corrected_step) {
+        json["nextStep"] = step.into();
+    }
     json
 }

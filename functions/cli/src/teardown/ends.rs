@@ -44,6 +44,8 @@ pub(super) struct Ends<'a> {
     entries: Vec<Entry<'a>>,
     /// For `ebb plan`: how many stacks need no more than their rows in the plan that follows.
     pub(super) rows_in_overview: Cell<usize>,
+    /// When people read the advice for a stack.
+    pub(super) occasion: Occasion,
 }
 
 impl Entry<'_> {
@@ -70,7 +72,7 @@ impl<'a> Ends<'a> {
             is_printed: false.into(),
             took: Cell::new(0),
         };
-        Ends { steps, entries: stacks.map(entry).collect(), rows_in_overview: Cell::new(0) }
+        Ends { steps, entries: stacks.map(entry).collect(), rows_in_overview: Cell::new(0), occasion: Occasion::End }
     }
 
     /// Runs a teardown of the stack `n`. `None` if the command does not wait for it.
@@ -110,7 +112,7 @@ impl<'a> Ends<'a> {
             Box::pin(self.steps.record_refusal(self.entries[n].request, &mut ended)).await;
         }
         let has_nothing_to_start = self.steps.has_nothing_to_start(&ended, self.entries[n].request);
-        self.end_on(if has_nothing_to_start { Occasion::NothingToStart } else { Occasion::End }, n, ended);
+        self.end_on(if has_nothing_to_start { Occasion::NothingToStart } else { self.occasion }, n, ended);
     }
 
     pub(super) fn end_on(&self, occasion: Occasion, n: usize, ended: Ended) {

@@ -156,7 +156,7 @@ impl<'a> FirstPlans<'a> {
         let refusals =
             Vec::from_iter(all.iter().map(|first| locks::refusal(first.request.stack(), &first.planned.plan, &locked)));
         let staying = locks::staying(&refusals, &group.stacks);
-        let for_advice = requests_for_advice(&all, &group.stacks, &locked, &staying, steps.mode);
+        let for_advice = requests_for_advice(&all, &group.stacks, &locked, &staying);
         let mut stacks = Vec::new();
         for (n, ((first, refusal), for_advice)) in all.into_iter().zip(refusals).zip(for_advice).enumerate() {
             // A plan shows what a teardown would do once the locks are free.
@@ -180,13 +180,12 @@ impl<'a> FirstPlans<'a> {
 }
 
 /// The request of each stack, as [`Stack::for_advice`] has it. A later teardown of a stack has to wait for the locked ones. If others
-/// need it, it can only be deleted after these, so it also names its consumers and all that are `staying`.
-fn requests_for_advice(all: &[FirstPlan<'_>], rows: &[Row], locked: &[&str], staying: &[bool], mode: Mode) -> Vec<RequestJson> {
+/// need it, it can only be deleted after these, so it also names its consumers and all that are `staying`. That also holds for a
+/// stack without a key, because the running deployment can still give it one.
+fn requests_for_advice(all: &[FirstPlan<'_>], rows: &[Row], locked: &[&str], staying: &[bool]) -> Vec<RequestJson> {
     let mut for_advice = Vec::new();
     for (n, first) in all.iter().enumerate() {
-        // Any stack can get a key before its teardown starts, and stay after all.
-        let may_stay = !locked.is_empty() && (staying[n] || mode != Mode::OnlyPlan);
-        if !may_stay {
+        if locked.is_empty() {
             for_advice.push(first.request.clone());
             continue;
         }

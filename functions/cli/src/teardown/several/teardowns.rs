@@ -1,9 +1,9 @@
 //! Tears the stacks down in their order. A stack to which no one has agreed ahead gets its plan and its question when its turn comes.
 
-use ebb_core::teardown::advice::End;
+use ebb_core::teardown::advice::{End, Occasion};
 
 use super::cycle::Cycle;
-use super::{Several, locks, result_of};
+use super::{Several, Stack, locks, result_of};
 use crate::ended::Ended;
 use crate::error::{ExitCode, Result};
 use crate::teardown::ends::Ends;
@@ -13,7 +13,10 @@ use crate::teardown::steps::Prepared;
 impl Several<'_> {
     /// `ebb destroy`.
     pub(in crate::teardown) async fn tear_down(&self) -> Result<ExitCode> {
-        let ends = self.ends();
+        let mut ends = self.ends();
+        if self.staying_together().is_some() {
+            ends.occasion = Occasion::AboveCommandForAll;
+        }
         if let Some(warning) = locks::warning(&self.locked) {
             self.steps.screen.warn(warning);
         }
@@ -39,12 +42,18 @@ impl Several<'_> {
         self.for_each_free(tear_down).await?;
         let code = ends.exit_code();
         drop(ends);
-        let staying: Vec<_> = self.stacks.iter().filter(|stack| stack.stays.get()).collect();
-        if !self.locked.is_empty() && staying.len() > 1 {
-            let others = staying[1..].iter().map(|other| other.request.stack()).collect();
-            self.offer_teardown(staying[0], End::SeveralStay(others));
+        if let Some((first, others)) = self.staying_together() {
+            self.offer_teardown(first, End::SeveralStay(others));
         }
         Ok(code)
+    }
+
+    /// If several stacks stay beside a lock: the first of them, and the names of the others.
+    fn staying_together(&self) -> Option<(&Stack<'_>, Vec<&str>)> {
+        let mut staying = self.stacks.iter().filter(|stack| stack.stays.get());
+        let first = staying.next()?;
+        let others = Vec::from_iter(staying.map(|other| other.request.stack()));
+        if self.locked.is_empty() || others.is_empty() { None } else { Some((first, others)) }
     }
 
     async fn tear_down_stack(&self, n: usize, ends: &Ends<'_>) -> Result<()> {

@@ -53,12 +53,16 @@ fn teardowns(view: &View) -> BTreeSet<Teardown> {
     view.advice.iter().filter_map(Teardown::from_advice).collect()
 }
 
+fn steps(view: &View) -> BTreeSet<&Advice> {
+    view.advice.iter().filter(|advice| matches!(advice, Advice::Step(_))).collect()
+}
+
 /// Whether one of the sets has all that the others have.
 fn are_parts_of_one<T: Ord>(sets: &[BTreeSet<T>]) -> bool {
     sets.is_empty() || sets.iter().any(|whole| sets.iter().all(|part| part.is_subset(whole)))
 }
 
-/// A screen about a stack may leave out a teardown that another one advises, but never alter it.
+/// A screen about a stack may leave out a teardown or a step that another one advises, but never alter it.
 fn disagreements(views: &[View]) -> Vec<String> {
     let mut faults = Vec::new();
     for stack in STACKS {
@@ -66,6 +70,9 @@ fn disagreements(views: &[View]) -> Vec<String> {
         let own = Vec::from_iter(views.iter().filter(|view| view.subject == stack && view.source != Source::PlanReport));
         if !are_parts_of_one(&Vec::from_iter(own.iter().copied().map(teardowns))) {
             faults.push(format!("the screens advise different teardowns for {stack}"));
+        }
+        if !are_parts_of_one(&Vec::from_iter(own.iter().copied().map(steps))) {
+            faults.push(format!("the screens give different steps for {stack}"));
         }
         let calls = own.iter().filter(|view| view.advice.contains(&Advice::Attention)).count();
         if calls != 0 && calls != [Source::History, Source::List, Source::Dashboard].len() {
@@ -81,6 +88,18 @@ fn teardowns_with(deployed: &[&str], views: &[View]) -> Vec<String> {
         for teardown in teardowns(view) {
             if let Some(stack) = deployed.iter().find(|stack| teardown.stacks.contains(**stack)) {
                 faults.push(format!("{:?} advises {teardown:?}, although {stack} was deployed since", view.source));
+            }
+        }
+    }
+    faults
+}
+
+fn teardowns_without(locked: &[&str], views: &[View]) -> Vec<String> {
+    let mut faults = Vec::new();
+    for view in views {
+        for teardown in teardowns(view) {
+            if let Some(stack) = locked.iter().find(|stack| !teardown.stacks.contains(**stack)) {
+                faults.push(format!("{:?} advises {teardown:?}, which does not wait for {stack}", view.source));
             }
         }
     }
@@ -128,11 +147,20 @@ fn situations_with_history() -> Vec<Situation> {
 
 #[tokio::test(start_paused = true)]
 #[ignore = "make test-slow runs it"]
-async fn all_screens_about_a_stack_advise_the_same_teardowns() {
+async fn all_screens_advise_the_same_and_no_teardown_leaves_out_a_locked_stack() {
     let mut findings = Findings::default();
     for situation in all_situations() {
         let views = Seen::play(&situation).await.views;
-        findings.add(&situation.to_string(), &disagreements(&views), &views);
+        let mut faults = disagreements(&views);
+        if situation.mode != Mode::SweepByAge {
+            faults.extend(teardowns_without(situation.locked, &views));
+        }
+        for terminal in views.iter().filter(|view| view.source == Source::Terminal && !situation.locked.is_empty()) {
+            if teardowns(terminal).len() > 1 {
+                faults.push("beside a lock, the terminal has more than one teardown".to_owned());
+            }
+        }
+        findings.add(&situation.to_string(), &faults, &views);
     }
     findings.assert_none();
 }
@@ -152,7 +180,7 @@ async fn the_end_of_a_lock_ends_no_call_for_attention() {
             later.happen(preview, played.holders).await;
 
             let views = current_views(&played.session).await;
-            let mut faults = Vec::new();
+            let mut faults = disagreements(&views);
             if situation.mode != Mode::SweepByAge {
                 let forgotten = waiting.iter().filter(|stack| !needs_attention(stack, &views));
                 faults.extend(forgotten.map(|stack| format!("{stack} no longer needs attention")));
@@ -175,7 +203,7 @@ async fn no_advised_teardown_takes_a_stack_that_was_deployed_since() {
             let played = situation.play("").await;
             later.happen(&played.session.preview, played.holders).await;
             let views = current_views(&played.session).await;
-            let faults = teardowns_with(pushed, &views);
+            let faults = [teardowns_with(pushed, &views), disagreements(&views)].concat();
             findings.add(&format!("{situation}, then {later:?}"), &faults, &views);
         }
     }

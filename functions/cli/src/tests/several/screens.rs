@@ -110,7 +110,7 @@ pub(super) async fn current_views(session: &Session) -> Vec<View> {
     for stack in STACKS {
         let history = session.run(&format!("ebb history {stack} --json")).await.json;
         let mut view = View::new(Source::History, stack, &session.run(&format!("ebb history {stack}")).await.text, &[]);
-        for run in history[0]["runs"].as_array().unwrap().iter().filter(|run| run["attention"]["is"] == "open") {
+        for run in history[0]["runs"].as_array().unwrap().iter().filter(|run| is_open_for(stack, run)) {
             view.advice.insert(Advice::Attention);
             add_advice_in_json(run, &mut view.advice);
         }
@@ -133,6 +133,13 @@ pub(super) async fn current_views(session: &Session) -> Vec<View> {
         views.push(view);
     }
     views
+}
+
+/// A sweep can still need attention for its other stacks.
+fn is_open_for(stack: &str, run: &Value) -> bool {
+    let is_open = |entry: &Value| entry["attention"]["is"] == "open";
+    let mut left = run["stacks"].as_array().into_iter().flatten();
+    is_open(run) && !left.any(|entry| entry["stack"] == stack && !is_open(entry))
 }
 
 impl View {

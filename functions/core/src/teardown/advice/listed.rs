@@ -2,7 +2,7 @@
 //! are now, and not as its last teardown found them.
 
 use super::ways::{Cause, TO_RELEASE, TO_UNLOCK, Ways};
-use super::{Keep, Lock, STILL_DUE, Situation, TO_SEE, other_stacks};
+use super::{Keep, Lock, STILL_DUE, Situation, TO_CHECK, TO_SEE, other_stacks};
 use crate::request::RequestJson;
 use crate::request::command::{NextCommand, Verb};
 use crate::teardown::output::NextInput;
@@ -25,7 +25,7 @@ pub(super) fn commands(situation: &Situation<'_>, last: Option<&RunOutput>) -> V
     } else if is_unfinished {
         let teardowns = teardowns(situation, last);
         if teardowns.is_empty() {
-            commands.push(command(situation, TO_SEE, Verb::Plan));
+            commands.push(command(situation, if now.is_other_deployed { TO_CHECK } else { TO_SEE }, Verb::Plan));
         }
         commands.extend(teardowns);
     } else if now.is_state_unreadable {
@@ -59,7 +59,9 @@ fn teardowns(situation: &Situation<'_>, last: Option<&RunOutput>) -> Vec<NextCom
     if now.is_protected {
         inputs.retain(|next| next.input[RequestOption::RemoveProtection] == true);
     }
-    let cause = Cause { has_found_lock: now.lock == Some(Lock::Expires), ..Cause::default() };
+    // As in the history, a teardown that a lock has refused waits the next time.
+    let was_locked = last.is_some_and(|last| last.result == RunResult::LockHeld);
+    let cause = Cause { has_found_lock: was_locked || now.lock == Some(Lock::Expires), ..Cause::default() };
     let ways = Ways { names: last.map(|last| &last.short_names), ..Ways::new(reader.ebb, request, cause) };
     ways.for_next_inputs(&inputs)
 }

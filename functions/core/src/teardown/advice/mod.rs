@@ -28,11 +28,14 @@ use crate::{RequestOption, RunOutput, RunResult};
 const LOCK_WAIT: u64 = 1800;
 const STILL_DUE: &str = "To see whether it is still due, once the lock is gone";
 const TO_SEE: &str = "To see what stops it, and the ways out";
+const TO_CHECK: &str = "To see its plan, because another stack that its teardown would take was deployed since";
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Advice {
     /// What to do, in the words of an output. `None` if there is nothing to do, or if the commands say it all.
     pub step: Option<String>,
+    /// For JSON, which always has a step. It replaces that of the output, which knows neither the other stacks nor later events.
+    pub corrected_step: Option<&'static str>,
     /// It follows the step if that is true only of a stack alone, and no command can name the other stacks.
     pub caveat: Option<&'static str>,
     /// The most likely comes first.
@@ -57,11 +60,16 @@ pub fn advise(situation: &Situation<'_>) -> Advice {
 fn after_output(situation: &Situation<'_>, output: &RunOutput) -> Advice {
     let is_alone = situation.is_alone();
     let next_inputs = if is_alone { next_inputs(situation, output) } else { Vec::new() };
+    let corrected_step = step::corrected(situation, output);
     let mut step = None;
     let mut commands = Vec::new();
     if !is_settled(situation, output) {
         commands = for_output(situation, output, &next_inputs);
-        step = step::beside_commands(situation, output, &commands);
+        step = match corrected_step {
+            Some(corrected) if commands.is_empty() => Some(corrected.to_owned()),
+            Some(_) => None,
+            None => step::beside_commands(situation, output, &commands),
+        };
     }
     let caveat = if is_alone { None } else { situation.others.caveat() };
     if situation.now.is_overtaken {
@@ -69,7 +77,7 @@ fn after_output(situation: &Situation<'_>, output: &RunOutput) -> Advice {
     } else if situation.reader.occasion == Occasion::History && commands.is_empty() {
         commands = to_see_the_plan(situation);
     }
-    Advice { step, caveat, commands, next_inputs, is_alone }
+    Advice { step, corrected_step, caveat, commands, next_inputs, is_alone }
 }
 
 /// Only a person who has named the stack learns how to continue. For all others, an objection is the end of the matter.
@@ -103,6 +111,10 @@ fn for_output(situation: &Situation<'_>, output: &RunOutput, next_inputs: &[Next
     if situation.now.is_other_deployed || situation.now.request_beside_locks.is_some() {
         return to_see_the_plan(situation);
     }
+    let is_above_command = reader.occasion == Occasion::AboveCommandForAll && reader.ebb.in_terminal.is_some();
+    if is_above_command && (output.result == RunResult::LockHeld || !situation.is_alone()) {
+        return ways.without_teardown();
+    }
     if !situation.is_alone() {
         return ways.among_other_stacks(&situation.others.locked);
     }
@@ -118,8 +130,12 @@ fn for_output(situation: &Situation<'_>, output: &RunOutput, next_inputs: &[Next
 }
 
 fn to_see_the_plan(situation: &Situation<'_>) -> Vec<NextCommand> {
+    if !situation.request.is_known() {
+        return Vec::new();
+    }
     let request = situation.request.json();
-    Vec::from_iter(situation.reader.ebb.advise("To see what stops it", Verb::Plan.with_options(request), request))
+    let effect = if situation.now.is_other_deployed { TO_CHECK } else { "To see what stops it" };
+    Vec::from_iter(situation.reader.ebb.advise(effect, Verb::Plan.with_options(request), request))
 }
 
 fn likeliest_first(ways: &Ways<'_>, output: &RunOutput, inputs: &[NextInput], choices: Vec<NextCommand>) -> Vec<NextCommand> {

@@ -79,10 +79,14 @@ impl Ways<'_> {
         self.wait_for_all(locked).into_iter().chain(self.remedy()).collect()
     }
 
-    /// Repeats the command with all these stacks. `None` for a plan, and for a refusal that would only come again, such as a keep.
+    /// For a stack whose teardown is in the command for all stacks.
+    pub(super) fn without_teardown(&self) -> Vec<NextCommand> {
+        if self.stays_for_other_lock() { Vec::new() } else { Vec::from_iter(self.remedy()) }
+    }
+
+    /// Repeats the command with all these stacks.
     fn wait_for_all(&self, locked: &[StackRef]) -> Option<NextCommand> {
-        let can_end = matches!(self.cause.result, RunResult::LockHeld | RunResult::ActiveImports | RunResult::Interrupted);
-        if locked.is_empty() || !can_end && !self.cause.refusal.is_some_and(needs_new_plan) {
+        if locked.is_empty() || !self.cause.can_end_with_locks() {
             return None;
         }
         let mut others = Vec::new();

@@ -101,6 +101,8 @@ pub enum Occasion {
     BeforeTeardown,
     /// The plan is a part of one for several stacks, which a command for all of them carries out.
     InPlanOfSeveral,
+    /// The command has met a lock, and ends with one teardown for all stacks that stay.
+    AboveCommandForAll,
     /// The plan deletes nothing, so the same request would not help.
     NothingToStart,
     /// They look up a failure later, and always get a way to continue.

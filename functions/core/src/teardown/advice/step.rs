@@ -11,6 +11,8 @@ pub const WHEN_FREE: &str = "when the lock is free, name all these stacks in one
 /// For a stack that the command does not start, because its cycle stays.
 pub const IN_CYCLE: &str = "remove the cause, and then name all stacks of the cycle in one command again";
 
+const OTHER_DEPLOYED: &str = "another stack that its teardown would take was deployed since, so check that it is still unwanted";
+
 /// For the stack whose `plan` stops its cycle. The plan's own inputs are for this stack alone, and would be refused.
 pub fn for_unclean_plan(request: &RequestJson, plan: &RunOutput) -> String {
     let mut fields = Vec::new();
@@ -28,9 +30,25 @@ pub fn for_unclean_plan(request: &RequestJson, plan: &RunOutput) -> String {
     if Cause::from_output(plan).has_found_lock { WHEN_FREE.to_owned() } else { IN_CYCLE.to_owned() }
 }
 
+/// The step in place of that of the `output`, if that would mislead.
+pub(super) fn corrected(situation: &Situation<'_>, output: &RunOutput) -> Option<&'static str> {
+    let Situation { others, now, .. } = situation;
+    if now.is_other_deployed {
+        return Some(OTHER_DEPLOYED);
+    }
+    if others.locked.is_empty() {
+        return None;
+    }
+    let is_clean_plan = output.plan.as_ref().is_some_and(|plan| plan.guarded.is_empty() && plan.left.is_empty());
+    // These two have more to say: what AWS has not finished, and that the stack may not exist yet.
+    let has_own_step = output.counts.is_some() || output.refusal == Some(Refusal::FirstDeployment);
+    let only_waits = Cause::from_output(output).can_end_with_locks() && !has_own_step;
+    if is_clean_plan || only_waits { Some(WHEN_FREE) } else { None }
+}
+
 /// The step, without what only puts the `commands` into words.
 pub(super) fn beside_commands(situation: &Situation<'_>, output: &RunOutput, commands: &[NextCommand]) -> Option<String> {
-    let step = whole_step(situation, output)?;
+    let step = whole_step(output)?;
     if commands.is_empty() {
         return Some(step.to_owned());
     }
@@ -51,11 +69,7 @@ pub(super) fn beside_commands(situation: &Situation<'_>, output: &RunOutput, com
     }
 }
 
-fn whole_step<'a>(situation: &Situation<'_>, output: &'a RunOutput) -> Option<&'a str> {
-    let is_clean_plan = output.plan.as_ref().is_some_and(|plan| plan.guarded.is_empty() && plan.left.is_empty());
-    if is_clean_plan && !situation.others.locked.is_empty() {
-        return Some(WHEN_FREE);
-    }
+fn whole_step(output: &RunOutput) -> Option<&str> {
     let usual = (!output.result.succeeds()).then(|| output.result.next_step());
     output.next_step.as_deref().or(usual)
 }

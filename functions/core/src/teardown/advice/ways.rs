@@ -39,6 +39,12 @@ impl<'a> Cause<'a> {
             output: Some(output),
         }
     }
+
+    /// Whether one command for all stacks can succeed once their locks are free. A keep, for example, would refuse it again.
+    pub(super) fn can_end_with_locks(&self) -> bool {
+        matches!(self.result, RunResult::LockHeld | RunResult::ActiveImports | RunResult::Interrupted)
+            || self.refusal.is_some_and(needs_new_plan)
+    }
 }
 
 pub(super) struct Ways<'a> {
