@@ -63,6 +63,10 @@ impl Ended {
 
     pub(crate) fn set_next_step(&mut self, step: &str) {
         self.json["nextStep"] = step.into();
+        // The older name of the same field.
+        if self.json.get("todo").is_some() {
+            self.json["todo"] = step.into();
+        }
     }
 
     pub(crate) fn set_still_in_aws(&mut self, left: &Tally) {

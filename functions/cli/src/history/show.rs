@@ -320,7 +320,9 @@ fn as_json(run: &HistoryRun, runs: &[HistoryRun], ebb: &Ebb) -> Value {
     json["executionName"] = run.execution_name().into();
     json["exitCode"] = json!(run.result.map(RunResult::exit_code));
     json["nextCommands"] = json!(commands(run, runs, ebb));
-    if let Some(step) = teardown_end(run, runs, ebb).and_then(|end| advise(&end.situation).corrected_step) {
+    if run.is_open()
+        && let Some(step) = teardown_end(run, runs, ebb).and_then(|end| advise(&end.situation).corrected_step)
+    {
         json["nextStep"] = step.into();
     }
     json

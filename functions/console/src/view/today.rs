@@ -160,7 +160,8 @@ impl<'a> Today<'a> {
                 let mut open = LastTeardown { request_beside_locks: None, ..failure.clone() };
                 if let Some(latest) = self.last_beside_lock(failure, &failures, runs, tree) {
                     open.request_beside_locks.clone_from(&latest.request_beside_locks);
-                    open.is_other_deployed = !self.pushed_since(latest, tree).await.is_empty();
+                    let pushed = self.pushed_since(latest, tree).await;
+                    open.is_other_deployed = pushed.iter().any(|stack| !may_mean(&tree.stack_ref(), stack));
                 }
                 return Some(open);
             }

@@ -46,6 +46,8 @@ struct Stack<'a> {
     agreed: RefCell<Option<Agreed>>,
     /// First by its plan, and then by its teardown.
     stays: Cell<bool>,
+    /// Whether the first plans show that a lock stops it, or a stack for which it has to wait.
+    stays_for_lock: bool,
     /// A plan has shown that it would stay, so its grants count for the stacks that import from it.
     grants_count: Cell<bool>,
     /// Its end, if it may not start because the wait for a lock has run out.

@@ -170,6 +170,7 @@ impl<'a> FirstPlans<'a> {
                 follows: follows.iter().filter(|(_, later)| *later == n).map(|(earlier, _)| *earlier).collect(),
                 agreed: RefCell::default(),
                 stays: Cell::new(n >= group.stacks.len() || lock_refusal.is_some()),
+                stays_for_lock: staying[n],
                 grants_count: Cell::new(false),
                 lock_refusal,
                 planned: RefCell::new(first.into_plan().filter(|_| plans_ahead && !steps.is_blind())),
@@ -179,9 +180,9 @@ impl<'a> FirstPlans<'a> {
     }
 }
 
-/// The request of each stack, as [`Stack::for_advice`] has it. A later teardown of a stack has to wait for the locked ones. If others
-/// need it, it can only be deleted after these, so it also names its consumers and all that are `staying`. That also holds for a
-/// stack without a key, because the running deployment can still give it one.
+/// The request of each stack, as [`Stack::for_advice`] has it. Beside a lock, it names all stacks that are `staying`, so
+/// that each gets the same advice, and its consumers, which have to be deleted first. That also holds for a stack without a key,
+/// because the running deployment can still give it one.
 fn requests_for_advice(all: &[FirstPlan<'_>], rows: &[Row], locked: &[&str], staying: &[bool]) -> Vec<RequestJson> {
     let mut for_advice = Vec::new();
     for (n, first) in all.iter().enumerate() {
@@ -189,12 +190,14 @@ fn requests_for_advice(all: &[FirstPlan<'_>], rows: &[Row], locked: &[&str], sta
             for_advice.push(first.request.clone());
             continue;
         }
-        let is_needed = !first.output.needed_by.is_empty();
-        let consumers = locks::all_consumers(n, rows);
+        let mut consumers = locks::all_consumers(n, rows);
+        for other in (0..all.len()).filter(|other| staying[*other]) {
+            consumers.extend(locks::all_consumers(other, rows));
+        }
         let mut others = Vec::new();
         for (other, its_first) in all.iter().enumerate() {
             let NamedStack { stack, region, .. } = its_first.named();
-            if locked.contains(&stack.as_str()) || is_needed && (staying[other] || consumers.contains(&other)) {
+            if locked.contains(&stack.as_str()) || staying[other] || consumers.contains(&other) {
                 others.push(StackRef { stack, region });
             }
         }

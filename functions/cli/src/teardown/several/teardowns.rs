@@ -13,6 +13,15 @@ use crate::teardown::steps::Prepared;
 impl Several<'_> {
     /// `ebb destroy`.
     pub(in crate::teardown) async fn tear_down(&self) -> Result<ExitCode> {
+        let ended = self.tear_down_in_order().await;
+        // Also after an error, because the stacks that have ended have left their teardown to this command.
+        if let Some((first, others)) = self.staying_together() {
+            self.offer_teardown(first, End::SeveralStay(others));
+        }
+        ended
+    }
+
+    async fn tear_down_in_order(&self) -> Result<ExitCode> {
         let mut ends = self.ends();
         if self.staying_together().is_some() {
             ends.occasion = Occasion::AboveCommandForAll;
@@ -40,17 +49,12 @@ impl Several<'_> {
             }
         };
         self.for_each_free(tear_down).await?;
-        let code = ends.exit_code();
-        drop(ends);
-        if let Some((first, others)) = self.staying_together() {
-            self.offer_teardown(first, End::SeveralStay(others));
-        }
-        Ok(code)
+        Ok(ends.exit_code())
     }
 
     /// If several stacks stay beside a lock: the first of them, and the names of the others.
     fn staying_together(&self) -> Option<(&Stack<'_>, Vec<&str>)> {
-        let mut staying = self.stacks.iter().filter(|stack| stack.stays.get());
+        let mut staying = self.stacks.iter().filter(|stack| stack.stays.get() || stack.stays_for_lock);
         let first = staying.next()?;
         let others = Vec::from_iter(staying.map(|other| other.request.stack()));
         if self.locked.is_empty() || others.is_empty() { None } else { Some((first, others)) }

@@ -25,7 +25,8 @@ pub(super) fn commands(situation: &Situation<'_>, last: Option<&RunOutput>) -> V
     } else if is_unfinished {
         let teardowns = teardowns(situation, last);
         if teardowns.is_empty() {
-            commands.push(command(situation, if now.is_other_deployed { TO_CHECK } else { TO_SEE }, Verb::Plan));
+            let effect = if now.is_other_deployed { TO_CHECK } else { TO_SEE };
+            commands.push(other_stacks::plan_of_all(situation, effect).unwrap_or_else(|| command(situation, effect, Verb::Plan)));
         }
         commands.extend(teardowns);
     } else if now.is_state_unreadable {

@@ -28,13 +28,14 @@ use crate::{RequestOption, RunOutput, RunResult};
 const LOCK_WAIT: u64 = 1800;
 const STILL_DUE: &str = "To see whether it is still due, once the lock is gone";
 const TO_SEE: &str = "To see what stops it, and the ways out";
-const TO_CHECK: &str = "To see its plan, because another stack that its teardown would take was deployed since";
+const TO_CHECK: &str = "To check whether you still want this teardown, because another of its stacks was deployed since";
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Advice {
     /// What to do, in the words of an output. `None` if there is nothing to do, or if the commands say it all.
     pub step: Option<String>,
-    /// For JSON, which always has a step. It replaces that of the output, which knows neither the other stacks nor later events.
+    /// The step in place of that of the output, which knows neither the other stacks nor later events. Unlike `step`, it is also
+    /// set beside commands, because JSON always has a step.
     pub corrected_step: Option<&'static str>,
     /// It follows the step if that is true only of a stack alone, and no command can name the other stacks.
     pub caveat: Option<&'static str>,
@@ -107,7 +108,7 @@ fn for_output(situation: &Situation<'_>, output: &RunOutput, next_inputs: &[Next
     }
     let reader = &situation.reader;
     let ways = Ways::after_output(reader.ebb, &situation.request, output);
-    // A later run beside a lock has the command for all stacks. Only the list can know whether one of them was pushed since.
+    // If a later run has met a lock, its own entry in the history has the teardown of all stacks.
     if situation.now.is_other_deployed || situation.now.request_beside_locks.is_some() {
         return to_see_the_plan(situation);
     }
@@ -135,6 +136,9 @@ fn to_see_the_plan(situation: &Situation<'_>) -> Vec<NextCommand> {
     }
     let request = situation.request.json();
     let effect = if situation.now.is_other_deployed { TO_CHECK } else { "To see what stops it" };
+    if let Some(plan) = other_stacks::plan_of_all(situation, effect) {
+        return vec![plan];
+    }
     Vec::from_iter(situation.reader.ebb.advise(effect, Verb::Plan.with_options(request), request))
 }
 

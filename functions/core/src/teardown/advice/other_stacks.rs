@@ -4,7 +4,7 @@
 //! be adding a table with a key of `Data`. So no screen advises a teardown of `Data` alone.
 
 use super::ways::{Cause, Ways, needs_new_plan};
-use super::{Situation, outlasting_lock, with_lock_wait, with_retained};
+use super::{End, Situation, outlasting_lock, with_lock_wait, with_retained};
 use crate::base::refusal::User;
 use crate::base::text;
 use crate::request::RequestJson;
@@ -89,17 +89,39 @@ impl Ways<'_> {
         if locked.is_empty() || !self.cause.can_end_with_locks() {
             return None;
         }
-        let mut others = Vec::new();
-        for StackRef { stack, region } in locked.iter().cloned() {
-            others.push(User { stack, region, ..User::default() });
-        }
-        let mut stacks = self.and_own(&others);
-        stacks.sort_by(|one, other| one.stack.cmp(&other.stack));
         let effect = with_retained("To start again, and wait for the locks of all these stacks", &self.request);
         // The history has the command for days, and someone may tear one of the stacks down meanwhile.
         let options = outlasting_lock(&self.request).with(RequestOption::IfExists, true);
-        self.destroy_all(&effect, &stacks, &options)
+        self.destroy_all(&effect, &self.with_others(locked), &options)
     }
+
+    /// This stack and the `others`, by name.
+    fn with_others(&self, others: &[StackRef]) -> Vec<User> {
+        let mut users = Vec::new();
+        for StackRef { stack, region } in others.iter().cloned() {
+            users.push(User { stack, region, ..User::default() });
+        }
+        let mut stacks = self.and_own(&users);
+        stacks.sort_by(|one, other| one.stack.cmp(&other.stack));
+        stacks
+    }
+}
+
+/// The plan of this stack alone would not see the locks of the others, and would end with its teardown alone. `None` if its command
+/// has met no lock.
+pub(super) fn plan_of_all(situation: &Situation<'_>, effect: &str) -> Option<NextCommand> {
+    let request = situation.now.request_beside_locks.as_ref().unwrap_or(&situation.request);
+    let others = OtherStacks::named_in(request).locked;
+    if others.is_empty() {
+        return None;
+    }
+    let region = match situation.end {
+        End::Output(output) => output.region.as_deref(),
+        _ => situation.request.region(),
+    };
+    let ways = Ways::new(situation.reader.ebb, request, Cause { region, ..Cause::default() });
+    let options = request.without(RequestOption::LockWait).with(RequestOption::IfExists, true);
+    ways.for_all(Verb::Plan, effect, &ways.with_others(&others), &options)
 }
 
 /// The commands after `failure`, if its own `request` or that of a later run has met the lock of another stack.
@@ -118,7 +140,8 @@ pub(super) fn after_plans(situation: &Situation<'_>, others: &[&str]) -> Vec<Nex
 }
 
 pub(super) fn after_lock(situation: &Situation<'_>, others: &[&str]) -> Vec<NextCommand> {
-    let request = outlasting_lock(&situation.request);
+    // The lock may be that of a first deployment, which can end without a state.
+    let request = outlasting_lock(&situation.request).with(RequestOption::IfExists, true);
     together(situation.reader.ebb, "To tear them down together when the lock is free", &request, others)
 }
 

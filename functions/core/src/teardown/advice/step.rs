@@ -42,7 +42,9 @@ pub(super) fn corrected(situation: &Situation<'_>, output: &RunOutput) -> Option
     let is_clean_plan = output.plan.as_ref().is_some_and(|plan| plan.guarded.is_empty() && plan.left.is_empty());
     // These two have more to say: what AWS has not finished, and that the stack may not exist yet.
     let has_own_step = output.counts.is_some() || output.refusal == Some(Refusal::FirstDeployment);
-    let only_waits = Cause::from_output(output).can_end_with_locks() && !has_own_step;
+    let mut users = output.used_by.iter().flat_map(|used_by| &used_by.stacks);
+    let has_outside_user = users.any(|user| others.locked.iter().all(|other| other.stack != user.stack));
+    let only_waits = Cause::from_output(output).can_end_with_locks() && !has_own_step && !has_outside_user;
     if is_clean_plan || only_waits { Some(WHEN_FREE) } else { None }
 }
 

@@ -244,13 +244,39 @@ fn beside_a_lock_a_program_gets_no_input_for_the_stack_alone() {
 }
 
 #[test]
+fn the_end_of_a_lock_is_no_step_against_an_importer_outside_the_command() {
+    let ebb = Ebb { name: "ebb".into(), ..Ebb::default() };
+    let request =
+        RequestJson::default().with_stack("S").with_other_locks(&[StackRef { stack: "Api".into(), region: "r".into() }]);
+    for (importer, expected) in [("Api", Some(step::WHEN_FREE)), ("Outside", None)] {
+        let output = json!({"result": "ActiveImports", "usedBy": {"stacks": [{"stack": importer, "region": "r"}]}});
+        let output = serde_json::from_value(output).unwrap();
+        assert_eq!(advise(&Situation::new(&ebb, request.clone(), End::Output(&output))).corrected_step, expected);
+    }
+}
+
+#[test]
+fn after_a_deployment_of_another_stack_the_plan_has_all_stacks() {
+    let ebb = Ebb { name: "ebb".into(), ..Ebb::default() };
+    let refused = RunOutput::new(RunResult::LockHeld, "");
+    let request =
+        RequestJson::default().with_stack("S").with_other_locks(&[StackRef { stack: "Api".into(), region: String::new() }]);
+    for end in [End::Output(&refused), End::Listed(Some(&refused))] {
+        let mut situation = Situation::new(&ebb, request.clone(), end);
+        situation.now.is_other_deployed = true;
+        let commands = Vec::from_iter(advise(&situation).commands.into_iter().map(|next| next.command));
+        assert_eq!(commands, ["ebb plan Api S --if-exists"]);
+    }
+}
+
+#[test]
 fn after_a_later_lock_neither_the_history_nor_the_list_advises_the_stack_alone() {
     let ebb = Ebb { name: "ebb".into(), ..Ebb::default() };
     let inputs = json!([{"effect": "To continue", "input": {"stack": "S"}}]);
     let partial = serde_json::from_value(json!({"result": "Partial", "nextInputs": inputs})).unwrap();
     let request = RequestJson::default().with_stack("S");
     let for_all = "ebb destroy Api S --lock-wait 1800 --if-exists";
-    for (end, expected) in [(End::Output(&partial), "ebb plan S"), (End::Listed(Some(&partial)), for_all)] {
+    for (end, expected) in [(End::Output(&partial), "ebb plan Api S --if-exists"), (End::Listed(Some(&partial)), for_all)] {
         let mut situation = Situation::new(&ebb, request.clone(), end);
         assert_eq!(advise(&situation).commands[0].command, "ebb destroy S");
         situation.now.request_beside_locks =

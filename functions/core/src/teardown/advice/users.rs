@@ -112,8 +112,12 @@ impl Ways<'_> {
         self.destroy_all(effect, stacks, &RequestJson::default())
     }
 
-    /// One command finds the order itself, also for stacks that use each other. It has one prefix, and one region or none.
     pub(super) fn destroy_all(&self, effect: &str, stacks: &[User], options: &RequestJson) -> Option<NextCommand> {
+        self.for_all(Verb::Destroy, effect, stacks, options)
+    }
+
+    /// One command finds the order itself, also for stacks that use each other. It has one prefix, and one region or none.
+    pub(super) fn for_all(&self, verb: Verb, effect: &str, stacks: &[User], options: &RequestJson) -> Option<NextCommand> {
         let (first, others) = stacks.split_first()?;
         let names: BTreeSet<&str> = stacks.iter().map(|user| user.stack.as_str()).filter(|name| is_stack_name(name)).collect();
         if names.len() < stacks.len() || others.iter().any(|user| user.prefix != first.prefix) {
@@ -121,7 +125,7 @@ impl Ways<'_> {
         }
         let has_region =
             others.iter().all(|user| user.region == first.region) && stacks.iter().any(|user| self.needs_region(user));
-        let mut command = Verb::Destroy.with_options(options.json()).names(others.iter().map(|user| &user.stack));
+        let mut command = verb.with_options(options.json()).names(others.iter().map(|user| &user.stack));
         // Otherwise it would delete the others, and leave this one.
         if self.cause.has_found_lock && names.contains(self.request.stack()) && !options.has(RequestOption::LockWait) {
             command = command.option(RequestOption::LockWait, self.request.get(RequestOption::LockWait));
