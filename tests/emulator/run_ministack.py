@@ -17,6 +17,7 @@ from . import (
     ministack_refusals,
     ministack_sharing,
     ministack_traces,
+    ministack_types,
 )
 from .reuse import in_ministack as reuse
 from .speed import in_ministack as speed
@@ -34,6 +35,7 @@ ministack_copies.apply()
 ministack_dates.apply()
 ministack_sharing.apply()
 ministack_traces.apply()
+ministack_types.apply()
 speed.apply()
 ministack_races.apply()
 ministack_connections.apply()
