@@ -50,6 +50,9 @@ pub(crate) enum Link {
     Parent,
     /// The function, role or log group with which it runs.
     RunsWith,
+    /// A role that it must not outlive. Without its role, the group of a user pool cannot be imported: cdkd would replace it, which
+    /// removes its members.
+    OwnRole,
     /// Anything else that it needs.
     Uses,
     /// What its policy gives access to.
@@ -71,7 +74,7 @@ pub(crate) enum Link {
 }
 
 impl Link {
-    pub(crate) const ALL: [Link; 21] = [
+    pub(crate) const ALL: [Link; 22] = [
         Link::Key,
         Link::Alias,
         Link::Password,
@@ -84,6 +87,7 @@ impl Link {
         Link::Item,
         Link::Parent,
         Link::RunsWith,
+        Link::OwnRole,
         Link::Uses,
         Link::Grants,
         Link::Setting,
@@ -192,6 +196,7 @@ impl<'a> Links<'a> {
                 None => Vec::new(),
             },
             Link::RunsWith => self.needed(node, runs_with),
+            Link::OwnRole if of == "AWS::Cognito::UserPoolGroup" => self.needed(node, |used, _| used == "AWS::IAM::Role"),
             // The subnet of a NAT gateway is also its way to the internet, and a distribution works with all that it blocks.
             Link::Uses => {
                 let uses_all = !is_holder(of) || matches!(of, "AWS::EC2::NatGateway" | "AWS::CloudFront::Distribution");
@@ -208,9 +213,14 @@ impl<'a> Links<'a> {
             Link::Handler if !ebb_types::has_contents(of) && may_be_changed(of) => self.handlers(node),
             Link::Notifications => self.needing(node, |part, at| part == NOTIFICATIONS && at == "BucketName"),
             Link::OldCopy => self.old_copies(node),
-            Link::SecretPart | Link::Network | Link::OptionGroup | Link::Store | Link::Item | Link::MayEmpty | Link::Handler => {
-                Vec::new()
-            }
+            Link::SecretPart
+            | Link::Network
+            | Link::OptionGroup
+            | Link::Store
+            | Link::OwnRole
+            | Link::Item
+            | Link::MayEmpty
+            | Link::Handler => Vec::new(),
         };
         found.sort_unstable_by_key(|&other| &self.nodes[other].id);
         found.dedup();

@@ -68,11 +68,15 @@ pub(crate) fn follows(cause: Cause, link: Link) -> Option<Follow> {
     use Effect::{Fate, HandedOver, Held, Retained};
     use Link::{
         Alias, Configures, Container, Contents, Grants, Handler, Item, Key, MayEmpty, Member, Network, Notifications, OldCopy,
-        OptionGroup, Parent, Password, RunsWith, SecretPart, Setting, Store, Uses,
+        OptionGroup, OwnRole, Parent, Password, RunsWith, SecretPart, Setting, Store, Uses,
     };
     let on = |effect, then| Some(Follow { effect, then: Some(then) });
     let only = |effect| Some(Follow { effect, then: None });
     match (cause, link) {
+        (Policy | Request | Rotation, OwnRole) => only(Retained),
+        // For the other causes, it is a role like any other with which the survivor runs.
+        (_, OwnRole) => None,
+
         // The templates say what is retained, so `deleteRetained` only leaves what that would stop working without.
         (Spared, Key | Alias | Password | Network | OptionGroup | Store | Parent | RunsWith | Uses | Grants | Setting) => {
             on(Fate, Spared)

@@ -57,6 +57,10 @@ fn pair(link: Link) -> Vec<Node> {
             of(("AWS::ApiGateway::Stage", "prod", json!({"RestApiId": "abc"})), ("AWS::ApiGateway::RestApi", "abc", none()))
         }
         Link::RunsWith => of(function(json!({"Role": "arn:aws:iam::123456789012:role/app"})), ("AWS::IAM::Role", "app", none())),
+        Link::OwnRole => of(
+            ("AWS::Cognito::UserPoolGroup", "pool|admins", json!({"RoleArn": "arn:aws:iam::123456789012:role/app"})),
+            ("AWS::IAM::Role", "app", none()),
+        ),
         Link::Uses => of(function(json!({"Environment": {"Variables": {"TABLE": "orders"}}})), table()),
         Link::Grants => of(("AWS::IAM::Role", "app", json!({"Policies": [{"Statement": [{"Resource": TABLE}]}]})), table()),
         Link::Setting => of(bucket(), ("AWS::S3::BucketPolicy", "photos", json!({"Bucket": "photos"}))),
@@ -91,6 +95,7 @@ fn expected(link: Link) -> &'static str {
         Link::Contents => "- F - - F H R H - - -",
         Link::Parent => "- F - - F H R H H - -",
         Link::RunsWith => "- - - R F H R H H - -",
+        Link::OwnRole => "R R - R - - - - - - -",
         Link::Uses => "- - - - F H R H H - -",
         Link::Grants => "- - - - F - - - H - -",
         Link::Setting => "- - - R F H R H O - -",
