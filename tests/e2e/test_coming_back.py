@@ -9,8 +9,7 @@ import time
 
 import pytest
 
-from app import REGION, STATE_BUCKET, App
-from aws_cli import aws_cli
+from app import REGION, App
 from emulator import Emulator, seed
 from reference_preview import days_ago, deploy_platform, deploy_preview
 
@@ -46,15 +45,12 @@ def test_the_morning_after_a_sweep(app, ebb):
         report = json.loads(app.read(page.replace(".html", ".json")))
         assert report.get("run", report)["caller"] == caller and f"<dt>Started by</dt><dd>{caller}</dd>" in str(app.read(page))
 
-    bucket = f"--state-bucket {STATE_BUCKET}"
-    shown = ebb.shell(re.findall(r"^  (ebb leftovers .*)", swept.out, re.MULTILINE)[0])
-    assert re.findall(r"^  ((?:aws|AWS_|ebb retain).*)", shown.out, re.MULTILINE) == [
+    assert re.findall(r"^  (ebb restore .*)", swept.out, re.MULTILINE) == ["ebb restore Shop-1"]
+    shown = ebb("leftovers", stack.name)
+    assert re.findall(r"^  ((?:aws|AWS_|ebb re).*)", shown.out, re.MULTILINE) == [
         f"aws kms cancel-key-deletion --key-id {stack.physical('Key')} --region {REGION}",
         f"aws kms enable-key --key-id {stack.physical('Key')} --region {REGION}",
-        f"ebb retain Shop-1 Orders Uploads --stack-region {REGION} &&",
-        f"AWS_REGION={REGION} cdkd import Shop-1 --resource 'Orders=Shop-1-Orders' --resource 'Uploads={stack.physical('Uploads')}' {bucket} &&",
-        *[f"AWS_REGION={REGION} cdkd deploy Shop-1 --exclusively --no-rollback {bucket} &&"] * 2,
-        f"ebb retain Shop-1 Shop-1-Orders {stack.physical('Uploads')} --undo --stack-region {REGION}",
+        f"ebb restore Shop-1 --stack-region {REGION}",
     ]
     [key] = [one for one in ebb("leftovers", stack.name, "--json").json["leftovers"] if one["kind"] == "pendingDeletion"]
     in_aws = stack.client("kms").describe_key(KeyId=key["physicalId"])["KeyMetadata"]["DeletionDate"]
@@ -69,9 +65,9 @@ def test_no_command_frees_a_name_against_a_choice_or_a_guardrail(app, ebb, title
     stack = deployed(app, title)
     assert ebb("destroy", stack.name, "--yes").code == 0
     app.wait_for_keepers()
-    assert ebb.shell(ebb("leftovers", stack.name).command("1. Save the data").removesuffix("&&")).code == 0
+    assert ebb("retain", stack.name, "Orders", "Uploads").code == 0
     shown = ebb("leftovers", stack.name).out
-    assert cause in shown and "cdkd import" in shown and "ebb retain" not in shown and "  ebb leftovers delete" not in shown
+    assert cause in shown and "ebb restore" in shown and "  ebb leftovers delete" not in shown
 
 
 def test_a_preview_with_a_saved_bucket_and_a_saved_pool(app, ebb):
@@ -89,32 +85,15 @@ def test_a_preview_with_a_saved_bucket_and_a_saved_pool(app, ebb):
     assert "memberships are lost" in ebb(*plan, "UsersAdmins").out
     with_pool = ebb(*plan, "UsersAdmins,Users").out
     assert "Lost for good" in with_pool and "memberships are lost" not in with_pool
-    shown = ebb("leftovers", "Preview-7-*")
-    [first], [second] = shown.blocks("1. "), shown.blocks("2. ")
-    assert "A push can delete bucket Uploads" in shown.out and "|admins" in first and "LogGroup" not in first
+    assert "A push can delete bucket Uploads" in ebb("leftovers", "Preview-7-*").out
+    first, second = (step["command"] for step in ebb("leftovers", "Preview-7-*", "--json").json["nextCommands"])
+    assert "|admins" in first and "LogGroup" not in first
     assert "deploy Preview-7-Api Preview-7-Data Preview-7-Web --exclusively" in second
     assert {name for name in preview.contents.rows if f" {preview.contents.physical(name)} " in second} == {"Data/Key", "Data/Orders", "Web/Pages"}
+    summary = ebb("restore", "Preview-7-*", "--json").json
+    assert summary["empty"] == ["Preview-7-Data: secret Token", "Preview-7-Web: table Sessions"]
+    assert summary["staysSaved"] == ["Preview-7-Data: bucket Uploads, user pool Users"]
     assert ebb("destroy", "Platform", "--yes").code == 0
-
-
-def test_the_delete_of_old_logs_spares_a_newer_group_and_is_not_for_a_saved_one(app, ebb):
-    stack, name, label = deployed(app, "Logs"), "/aws/lambda/api", "The deployment needs the name"
-    seed.log_group(stack, "ApiLogs", name)
-    stack.rows["ApiLogs"]["deletionPolicy"] = "Retain"
-    stack.write(version=14)
-    assert ebb("destroy", stack.name, "--yes").code == 0
-    shown = ebb("leftovers", stack.name)
-    [delete] = shown.blocks(label)
-    assert "ApiLogs" not in shown.blocks("1. ")[0]
-    with aws_cli() as folder:
-        shell = ebb.having(PATH=f"{folder}:/usr/bin:/bin").shell
-        assert shell(delete.replace(":000000000000:", ":222222222222:")).code == 1 and "ApiLogs" in stack.survivors()
-        assert shell(delete).code == 0 and "ApiLogs" not in stack.survivors()
-        stack.client("logs").create_log_group(logGroupName=name)
-        assert shell(delete).code == 1 and "ApiLogs" in stack.survivors()
-    assert ebb("retain", stack.name, "ApiLogs").code == 0
-    shown = ebb("leftovers", stack.name)
-    assert not shown.blocks(label) and "until you rename or delete log group ApiLogs" in shown.out
 
 
 def test_only_a_newer_state_shows_that_a_key_is_rescued(app, ebb):

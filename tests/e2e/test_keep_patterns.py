@@ -121,7 +121,7 @@ def test_only_a_name_keeps_leftovers_and_a_pattern_releases_them(app, operator):
     assert (ran.code, keeps(app, "Left")) == (1, []) and f"no deleted stack, such as Left-Data in {REGION}" in ran.out
     kept = operator("keep", "Left-Data", "--for", "1d")
     assert kept.code == 0 and f"Left-Data in {REGION} is already deleted, so only its leftovers are kept until" in kept.out
-    assert "Setting" in operator.shell(kept.command("To see how to get the stack back")).out
+    assert "Wrote restore-" in operator.shell(kept.command("To restore the stack")).out
     assert results(operator("release", "Left-*", "--json")) == [("Left-Data", REGION, "Released")] and keeps(app, "Left") == []
 
 

@@ -249,7 +249,7 @@ def test_one_keep_saves_stacks_that_use_each_other_and_what_a_kept_stack_needs_s
     assert [len(stack.survivors()) for stack in (web, data, other)] == [2, 3, 1]
     mail = scene.mail("sweep pair: deleted 1 of 3 stacks")
     assert mail.startswith("The sweep pair deleted 1 stack, and 2 are kept. You have nothing to do.\n")
-    assert list(commands(mail)) == ["A retained name will fail the next deployment. To get the stack back"]
+    assert list(commands(mail)) == ["A retained name will fail the next deployment. To restore what can come back"]
     assert "  Still in AWS: 1 table\n" in mail and "It needs Pair-data, which stays with it." in mail
     assert mail.splitlines().index("Reports:") <= 14, "two lines point to the ways back"
     history = reader("history", "pair", *there).out

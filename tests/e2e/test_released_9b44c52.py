@@ -20,11 +20,14 @@ from released_objections import RELEASE, back, id_of_now, push_unchanged, undone
 from released_orphans import ORDERS
 from released_recordings import load, without_one_field
 from released_replay import Recordings, Replay, key_of_report, missed
+from released_restores import without_a_terminal
 from released_saving import with_orders
 from released_stacks import LONG_AGO, lock
 
 RECORDED = Recordings(RELEASE)
 # If that release has recorded a wrong result, correct it here in `RECORDED.answers`, and say why.
+for with_import in ("two-steps", "pattern", "imported"):
+    without_a_terminal(RECORDED.answers[f"command leftovers-{with_import}"]["json"][0])
 
 FOR_SENDER = load(RELEASE, "answers.json")
 FORM_VERSIONS = {name: answer.pop("formVersion") for name, answer in FOR_SENDER.items()}

@@ -19,6 +19,7 @@ from released_notes import retaining
 from released_orphans import ORDERS
 from released_recordings import load, without_one_field
 from released_replay import Recordings, Replay, key_of_report, missed
+from released_restores import without_a_terminal
 from released_saving import (
     RELEASE,
     back,
@@ -56,6 +57,7 @@ def in_two_blocks(answer):
 
 for with_import in ("saved", "ways-back", "after-failed-push"):
     in_two_blocks(RECORDED.answers[f"command leftovers-{with_import}"]["json"][0])
+    without_a_terminal(RECORDED.answers[f"command leftovers-{with_import}"]["json"][0])
 # "Saved" did not say in which account.
 saved = RECORDED.answers["command destroy-kept-but-saved"]["json"][0]["view"]["saving"][0]["entries"]
 saved.append(saved[-1] | {"text": "The data is in account 000000000000."})

@@ -34,10 +34,6 @@ class Ran:
         lines = (self.out + self.err).splitlines()
         return next(lines[n + 1].strip() for n, line in enumerate(lines) if line.startswith(effect))
 
-    def blocks(self, effect: str) -> list[str]:
-        """For each line that begins with `effect`, the lines below it that `&&` joins."""
-        return re.findall(rf"^{re.escape(effect)}.*\n((?:.* &&\n)*.*)", self.out, re.MULTILINE)
-
 
 @dataclass(frozen=True)
 class Command:

@@ -3,10 +3,10 @@
 use clap::{Parser, Subcommand};
 
 use crate::args::Global;
-use crate::{doctor, history, keep, leftovers, list, report, retain, schedule, stop, sweep, teardown, unlock, watch};
+use crate::{doctor, history, keep, leftovers, list, report, restore, retain, schedule, stop, sweep, teardown, unlock, watch};
 
 const AFTER_HELP: &str = "\
-A flag that can be repeated also takes commas, except --tag. A time is a number and a unit: 90s, 45min, 1.5h, 7d, 2w.
+A flag that can be repeated also takes commas, except --tag and -c. A time is a number and a unit: 90s, 45min, 1.5h, 7d, 2w.
 Exit codes: 0 done, 1 refused or failed, 2 a part is left or another stack uses it, 130 interrupted.";
 
 /// Tears down stacks that cdkd deployed, with your installation of Ebb in AWS
@@ -48,6 +48,8 @@ pub(crate) enum Command {
     Schedule(schedule::Command),
     /// List, delete or dismiss what teardowns have left in AWS
     Leftovers(leftovers::Args),
+    /// Write a script that restores deleted stacks with their data
+    Restore(restore::Args),
     /// List past teardowns and sweeps, and what needs attention
     History(history::Args),
     /// Save the report of a teardown or a sweep as a page

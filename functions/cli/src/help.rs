@@ -72,6 +72,11 @@ const PAGES: &[Page] = &[
         &["name", "yes", "older-than", "account"],
         ["leftovers dismiss Preview-42 --name Orders", "leftovers dismiss 'Preview-*' --kind log-group"],
     ),
+    page(
+        "restore",
+        &["context", "account", "stack-region"],
+        ["restore 'Shop-pr-42-*' -c pr=42", "restore Shop --account 210987654321"],
+    ),
     page("history", &["since", "failed", "plans", "account", "verbose"], ["history --since 1d --failed", "history Preview-42"]),
     page("report", &["output", "account"], ["report Preview-42", "report previews --output last-night.html"]),
     page("doctor", &["teardown", "account", "json"], ["doctor --teardown", "doctor --account 210987654321"]),
@@ -122,8 +127,8 @@ pub(crate) fn short(definition: &Command, words: &[String]) -> Option<Command> {
         let first_sentence = help.split(". ").next().unwrap_or_default().to_owned();
         arg.hide(!is_shown).help_heading(None).help(first_sentence)
     };
-    // Ebb prints the whole `unlock` command when someone needs it.
-    let rare = ["help", "completions", "unlock"].into_iter().filter(|name| command.find_subcommand(name).is_some());
+    // Ebb prints the whole `unlock` and `report` commands when someone needs them.
+    let rare = ["help", "completions", "unlock", "report"].into_iter().filter(|name| command.find_subcommand(name).is_some());
     let command =
         Vec::from_iter(rare).into_iter().fold(command, |command, name| command.mut_subcommand(name, |sub| sub.hide(true)));
     let more = format!("`{} --help` has the rest.", below("ebb", &path).trim_end());

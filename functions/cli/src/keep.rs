@@ -156,6 +156,7 @@ async fn warn_of_notices(kept: &[&StackRef], place: &Place, app: &App, screen: &
             filter: LeftoverFilter::default(),
             dates: Dates::Earliest,
             knows_previews: false,
+            is_for_restore: false,
         };
         let left: Leftovers = app.ask(&of_leftovers).await?;
         let rows = stacks.stacks.iter().filter(|row| row.stack == stack.stack && row.region == stack.region);

@@ -26,6 +26,7 @@ mod plan;
 mod problems;
 mod report;
 mod request;
+mod restore;
 mod retain;
 mod schedule;
 mod screen;
@@ -92,6 +93,7 @@ async fn command(Args { global, command }: &Args, screen: &Screen) -> Result<Exi
         Command::Sweep(args) => sweep::sweep(args, global, screen).await,
         Command::Schedule(command) => schedule::schedule(command, &app().await?, screen).await,
         Command::Leftovers(args) => leftovers::leftovers(args, global, screen).await,
+        Command::Restore(args) => restore::restore(args, &app().await?, screen).await,
         Command::History(args) => history::history(args, &app().await?, screen).await,
         Command::Report(args) => report::report(args, &app().await?, screen).await,
         Command::Doctor(args) => doctor::doctor(args, global, screen).await,

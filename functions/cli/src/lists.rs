@@ -21,10 +21,14 @@ fn is_list(arg: &Arg) -> bool {
     !arg.is_positional() && matches!(arg.get_action(), ArgAction::Append)
 }
 
-/// Lets every list flag take commas. The value of a tag can have a comma of its own.
+/// Their values can have commas of their own.
+const WITHOUT_COMMAS: [&str; 3] = ["tag", "context", "check"];
+
+/// Lets the list flags take commas.
 pub(crate) fn with_commas(command: Command) -> Command {
     let names: Vec<String> = command.get_subcommands().map(|sub| sub.get_name().to_owned()).collect();
-    let command = command.mut_args(|arg| if is_list(&arg) && arg.get_id() != "tag" { arg.value_delimiter(',') } else { arg });
+    let takes_commas = |arg: &Arg| is_list(arg) && !WITHOUT_COMMAS.contains(&arg.get_id().as_str());
+    let command = command.mut_args(|arg| if takes_commas(&arg) { arg.value_delimiter(',') } else { arg });
     names.iter().fold(command, |command, name| command.mut_subcommand(name, with_commas))
 }
 

@@ -57,7 +57,7 @@ fn teardowns(Args { command, global }: Args) -> crate::error::Result<Vec<Value>>
 #[cfg(test)]
 mod tests {
     use ebb_core::RequestOption;
-    use ebb_core::request::command::{Command, Ebb, Flag, Verb};
+    use ebb_core::request::command::{Check, Command, Ebb, Flag, Verb};
     use serde_json::json;
 
     use super::*;
@@ -82,6 +82,7 @@ mod tests {
             Verb::List | Verb::Release | Verb::Unlock => (named, true),
             Verb::Keep => (named.names(["Api"]).flags([Flag::ForDays(8)]), true),
             Verb::Retain => (named.names(["Orders", "Store/Old Files"]), true),
+            Verb::Restore => (named.flags([Flag::Check(Check::Imported, &["Orders=a,b".to_owned()])]), true),
             Verb::Leftovers => (named.flags([Flag::Verbose]), true),
             Verb::DismissLeftovers => (named.flags([Flag::Name("-orders"), Flag::Name("files")]), true),
             Verb::Report => (named.flags([Flag::Run("20261130T180000000Z-0123abcd")]), true),
@@ -103,7 +104,8 @@ mod tests {
         use Verb::*;
         let ebb = Ebb { profile: Some("my team".to_owned()), ..Ebb::new("tidy", "eu-west-1") };
         let place = json!({"region": "us-west-2", "bucket": "states", "prefix": "team/a", "target": {"roleArn": ROLE}});
-        let of_stacks = [List, Plan, Destroy, Keep, Release, Retain, Unlock, Leftovers, DeleteLeftovers, DismissLeftovers];
+        let of_stacks =
+            [List, Plan, Destroy, Keep, Release, Retain, Unlock, Leftovers, DeleteLeftovers, DismissLeftovers, Restore];
         let others = [Watch, Stop, Sweep, AddSchedule, EnableSchedule, DisableSchedule, History, Report, Doctor];
         for verb in of_stacks.into_iter().chain(others) {
             let (command, has_place) = fullest(verb);

@@ -263,11 +263,11 @@ fn card(teardown: &Teardown<'_>, show: Tab, widget: &Widget<'_>, deps: &Deps) ->
     }
 }
 
-/// The way back needs cdkd and the CDK app, so it needs a terminal anyway.
+/// A restore needs cdkd and the CDK app, so it needs a terminal anyway.
 fn way_back(stack: &StackRef, deps: &Deps) -> Markup {
     let execution = format!("{}:any", deps.settings.teardown_machine.replacen(":stateMachine:", ":execution:", 1));
     let ebb = Ebb::of_execution(&execution, deps.services.defaults.as_ref());
-    let next = ebb.advise("To see the ways to get the stack back", Verb::Leftovers.alone(), &serde_json::json!(stack));
+    let next = ebb.advise("To restore the stack", Verb::Restore.alone(), &serde_json::json!(stack));
     html! {
         @if let Some(next) = next.filter(|_| root_of(&stack.stack) == stack.stack) {
             p.small.soft.back { (next.effect) ": " code { (next.command) } }

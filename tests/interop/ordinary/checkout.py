@@ -1,19 +1,17 @@
-"""`Checkout`: a shell in the folder of a CDK app, into which a person pastes what `ebb leftovers` prints."""
+"""`Checkout`: a shell in the folder of a CDK app, in which a person runs `ebb restore` and its script."""
 
 from __future__ import annotations
 
 import shlex
+import tempfile
 from collections.abc import Callable
-from contextlib import nullcontext
-from dataclasses import dataclass
+from dataclasses import dataclass, field
+from pathlib import Path
 
 from aws_cli import aws_cli
-from emulator.command import Ran
 
 from ..cdkd import run
 from .team import Team
-
-IMPORT, OLD_LOGS, DEPLOY = "1. ", "The deployment needs the name", "2. "
 
 
 @dataclass
@@ -21,22 +19,38 @@ class Checkout:
     team: Team
     # A stack or a pattern.
     stacks: str
-    # The flags with which cdkd finds the app, and asks nothing.
+    # The flags with which cdkd finds the app. With `--yes`, they answer its questions as the person would.
     options: Callable[[], list[str]]
+    folder: Path = field(init=False)
 
-    def look(self) -> Ran:
-        return self.team.paste(f"ebb leftovers '{self.stacks}'")
+    def __post_init__(self) -> None:
+        self.folder = Path(tempfile.mkdtemp(dir=self.team.cdkd.folder))
 
-    def paste(self, block: str) -> str:
-        """The person answers each question with yes."""
-        folder, variables = self.team.cdkd.folder, self.team.account.variables
-        cdkd = f'cdkd() {{ command {shlex.join(self.team.cdkd.command)} "$@" {shlex.join(self.options())}; }}'
-        with aws_cli() if "aws logs" in block else nullcontext(folder) as tools:
+    @property
+    def script(self) -> Path:
+        [script] = self.folder.glob("restore-*.sh")
+        return script
+
+    def shell(self, line: str) -> str:
+        """cdkd is a package of the app, as after `npm install`."""
+        cdkd = self.folder / "node_modules/.bin/cdkd"
+        cdkd.parent.mkdir(parents=True, exist_ok=True)
+        cdkd.write_text(f'#!/bin/sh\nexec {shlex.join(self.team.cdkd.command)} "$@" {shlex.join(self.options())}\n')
+        cdkd.chmod(0o755)
+        variables = self.team.account.variables | {"CDK_VALIDATION": "false"}
+        with aws_cli() as tools:
             path = f"{self.team.command.program.parent}:{tools}:{variables['PATH']}"
-            return run(["bash", "-c", f"{cdkd}\n{block.replace(' --undo', ' --undo --yes')}"], variables | {"PATH": path}, folder)
+            return run(["sh", "-c", line], variables | {"PATH": path}, self.folder)
 
-    def follow(self, screen: Ran, *steps: str) -> str:
-        return "".join(self.paste(block) for step in steps for block in screen.blocks(step))
+    def write_script(self, flags: str = "") -> str:
+        """Replaces an earlier script, and returns what `ebb restore` has said."""
+        for script in self.folder.glob("restore-*.sh"):
+            script.unlink()
+        return self.shell(f"ebb restore '{self.stacks}' {flags}")
+
+    def run_script(self) -> str:
+        return self.shell(f"sh {self.script.name}")
 
     def come_back(self) -> str:
-        return self.follow(self.look(), IMPORT, OLD_LOGS, DEPLOY)
+        self.write_script()
+        return self.run_script()

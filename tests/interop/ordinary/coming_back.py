@@ -16,7 +16,7 @@ from .checkout import Checkout
 from .team import Team
 
 COMING_BACK = "coming-back"
-_GUIDE = Path(__file__).resolve().parents[3] / "docs/guide/get-a-stack-back.md"
+_GUIDE = Path(__file__).resolve().parents[3] / "docs/reference/restore.md"
 _ALL = {"item", "file", "user"}
 
 
@@ -25,6 +25,7 @@ class _Shop:
     team: Team
     stack: str
     has_fixed_names: bool
+    has_group: bool = False
 
     @property
     def app(self) -> str:
@@ -49,9 +50,22 @@ class _Shop:
         """The commands of `ebb leftovers` that begin with this pattern."""
         return re.findall(rf"^  ((?:{start}).*)", self.team.paste(f"ebb leftovers {self.stack}").out, re.MULTILINE)
 
-    def come_back(self) -> None:
-        said = Checkout(self.team, self.stack, lambda: ["--yes", "--app", self.app]).come_back()
-        require("No import remains" in said, "the first step must say that it is done", said)
+    def come_back(self) -> str:
+        checkout = self.checkout()
+        checkout.write_script()
+        try:
+            said = checkout.run_script()
+        except FailedError as error:
+            # A newer cdkd takes no old log group over.
+            deletes = re.findall(r"^  (aws logs .*)", str(error), re.MULTILINE)
+            require(bool(deletes), "only a log group may stop the script", error)
+            checkout.shell("\n".join(deletes))
+            said = checkout.run_script()
+        require(f"Restored {self.stack}" in said, "the script must say that it is done", said)
+        return said
+
+    def checkout(self) -> Checkout:
+        return Checkout(self.team, self.stack, lambda: ["--yes", "--app", self.app])
 
     def recorded(self, resource_type: str) -> str:
         state = json.loads(self.team.account.read(f"cdkd/{self.stack}/{self.team.account.region}/state.json"))
@@ -113,7 +127,11 @@ def _with_data(shop: _Shop, pushes_first: bool) -> None:
     if pushes_first and shop.push():
         shop.return_to_old_copies(key)
         return
-    shop.come_back()
+    said = shop.come_back()
+    for repair in re.findall(r"^  (aws s3api .*)", said, re.MULTILINE):
+        shop.checkout().shell(repair)
+    encryption = shop.team.account.client("s3").get_bucket_encryption(Bucket=shop.used()["BUCKET"])
+    require(key in str(encryption), "the bucket must have its old key", encryption)
     shop.paste(f"cdkd deploy {shop.stack}")
     shop.require_all_data(key)
 
@@ -141,8 +159,22 @@ def _from_two_copies(shop: _Shop) -> None:
     shop.return_to_old_copies(key)
 
 
+def _with_members(shop: _Shop) -> None:
+    """The group has a role. Without it, cdkd would want to replace the group."""
+    shop.paste(f"cdkd deploy {shop.stack}")
+    shop.fill()
+    cognito, pool = shop.team.account.client("cognito-idp"), shop.used()["POOL"]
+    cognito.admin_add_user_to_group(UserPoolId=pool, Username="ana", GroupName="admins")
+    shop.paste(f"ebb retain {shop.stack} Users")
+    shop.sweep()
+    shop.come_back()
+    shop.paste(f"cdkd deploy {shop.stack}")
+    members = cognito.list_users_in_group(UserPoolId=pool, GroupName="admins")["Users"]
+    require([user["Username"] for user in members] == ["ana"], "the group must have its member", members)
+
+
 def _synthesize(shops: list[_Shop]) -> None:
-    assemblies = {shop.app: [shop.stack, shop.has_fixed_names] for shop in shops}
+    assemblies = {shop.app: [shop.stack, shop.has_fixed_names, shop.has_group] for shop in shops}
     run(["node", "shop.js", json.dumps(assemblies)], environment(NOWHERE), Path(__file__).parent)
 
 
@@ -151,7 +183,8 @@ def come_back(team: Team) -> str:
     cases = [(way, is_fixed, variant) for way in (_with_data, _without_data) for is_fixed in (False, True) for variant in (False, True)]
     shops = [_Shop(team, f"Back-{number}", is_fixed) for number, (_, is_fixed, _) in enumerate(cases)]
     last = _Shop(team, "Back-twice", has_fixed_names=False)
-    _synthesize([*shops, last])
+    with_group = _Shop(team, "Back-members", has_fixed_names=False, has_group=True)
+    _synthesize([*shops, last, with_group])
     failures = []
     for shop, (way, _, variant) in zip(shops, cases, strict=True):
         try:
@@ -160,5 +193,6 @@ def come_back(team: Team) -> str:
             failures.append(f"{shop.stack}: {error}")
     require(not failures, "each preview must come back", "\n".join(failures))
     _from_two_copies(last)
+    _with_members(with_group)
     bring_previews_back(team)
-    return f"{len(shops) + 1} stacks and the reference preview have come back"
+    return f"{len(shops) + 2} stacks and the reference preview have come back"

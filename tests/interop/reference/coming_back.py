@@ -1,4 +1,4 @@
-"""The reference preview is swept, and comes back with only what Ebb prints."""
+"""The reference preview is swept, and comes back with the script of `ebb restore`."""
 
 from __future__ import annotations
 
@@ -8,9 +8,9 @@ from collections.abc import Iterator
 
 from ..cdkd import FailedError
 from ..deployment import require
-from ..ordinary.checkout import DEPLOY, IMPORT, OLD_LOGS, Checkout
+from ..ordinary.checkout import Checkout
 from ..ordinary.team import Team
-from .pipeline import Pipeline
+from .pipeline import APP, Pipeline
 from .promises import contents_of
 
 _RETAINED = {"Data/Key", "Data/Orders: item", "Data/Users: user", "Web/Pages: file"}
@@ -56,20 +56,35 @@ class _Swept:
     def refusing(self, **call: str) -> Iterator[None]:
         emulator = self.team.app.emulator
         rules = emulator.add_faults(call | {"code": "AccessDenied", "status": 403, "forever": True})
-        with contextlib.suppress(FailedError):
-            yield
+        yield
         require(any(fault["id"] in rules for fault in emulator.fired()), "a step must have failed", call)
         emulator.remove_faults(rules)
+
+
+def _failure(checkout: Checkout) -> str:
+    try:
+        said = checkout.run_script()
+    except FailedError as error:
+        return str(error)
+    raise FailedError(f"the script must fail:\n{said}")
 
 
 def _is_ordinary_again(team: Team) -> None:
     before = set(team.existing())
     preview = _Swept(team, 1, "Orders")
-    checkout, screen = preview.checkout, preview.checkout.look()
-    between = checkout.follow(screen, IMPORT)
-    require("No import remains" in between, "the first step must say that it is done", between)
-    last = checkout.follow(screen, OLD_LOGS, DEPLOY)
-    require(re.findall(r"decide about (.*) again:", last) == ["table Orders"], "only the table may still be saved", last)
+    # Here cdkd gets its context only from the script.
+    checkout = Checkout(team, preview.checkout.stacks, lambda: ["--yes", "--app", APP])
+    checkout.write_script()
+    failure = _failure(checkout)
+    require("Nothing was changed" in failure and "-c KEY=VALUE" in failure, "a forgotten -c must stop the script", failure)
+    saved = [one["id"] for one in team.paste(f"ebb leftovers '{checkout.stacks}' --json").json["leftovers"] if one["cause"] == "retainResources"]
+    require(len(saved) == 1, "only the colleague's table may be saved", saved)
+
+    said = checkout.write_script("-c pr=1")
+    empty = said.partition("Comes back empty")[2].partition("\n\n")[0]
+    require(all(name in empty for name in ("bucket Uploads", "secret Token", "table Sessions")), "the lost data must be named", said)
+    last = checkout.run_script()
+    require(re.findall(r"needs:\n  (.*)\nTo see", last) == ["Preview-1-Data: table Orders"], "only the table may still be saved", last)
     preview.require_working(_RETAINED)
     for part in preview.pipeline.stacks:
         preview.pipeline.change(part)
@@ -77,6 +92,8 @@ def _is_ordinary_again(team: Team) -> None:
     preview.tidy()
     preview.require_working(_RETAINED)
     preview.sweep()
+    again = checkout.run_script()
+    require("does nothing" in again and not preview.pipeline.files.keys("/state.json"), "a second run must do nothing", again)
     preview.tidy()
     left = {one.id for one in set(team.existing()) - before}
     require(left == {preview.contents.physical(name) for name in ("Data/Orders", "Data/Key")}, "only the saved table and its key may be left", left)
@@ -84,36 +101,33 @@ def _is_ordinary_again(team: Team) -> None:
 
 
 def _outlasts_each_failure(team: Team) -> None:
+    """One script meets all failures."""
     preview = _Swept(team, 2, "Uploads Users")
     checkout = preview.checkout
+    checkout.write_script()
     with preview.refusing(service="s3", action="PutObject", match="ebb/retained/"):
-        checkout.follow(checkout.look(), IMPORT)
+        _failure(checkout)
     require(not (states := preview.pipeline.files.keys("/state.json")), "no import may follow a failed saving", states)
 
     for service, action in (("dynamodb", "DescribeTable"), ("cloudcontrol", "GetResource"), ("cognito-idp", "DescribeUserPool")):
         with preview.refusing(service=service, action=action):
-            checkout.follow(checkout.look(), IMPORT)
-        require(checkout.look().blocks(IMPORT), "an import must remain", action)
+            failure = _failure(checkout)
+        require("cdkd has not imported" in failure, "an import must remain", failure)
         preview.outlast_sweeps(f"an import without {action}")
-    for at in ("first", "last"):
-        with preview.pipeline.failing("Data", at):
-            checkout.come_back()
-        preview.outlast_sweeps(f"a deployment that has failed at its {at} resource")
+    for part, at in (("Data", "first"), ("Data", "last"), ("Web", "last")):
+        with preview.pipeline.failing(part, at):
+            checkout.run_script()
+        preview.outlast_sweeps(f"a deployment of {part} that has failed at its {at} resource")
+    with preview.refusing(service="s3", action="DeleteObject", match="ebb/retained/"):
+        failure = _failure(checkout)
+    require("is not finished" in failure, "a failed undo must not end the restore", failure)
+    preview.tidy()
 
-    screen = checkout.look()
-    with preview.pipeline.failing("Web", "last"):
-        checkout.follow(screen, IMPORT, OLD_LOGS, DEPLOY)
-    # cdkd refuses to import anything twice.
-    with contextlib.suppress(FailedError):
-        checkout.follow(screen, IMPORT)
-    checkout.follow(screen, DEPLOY)
+    checkout.run_script()
     preview.tidy()
     preview.require_working(_SAVED)
-
-    [undo] = checkout.look().blocks("To let the template decide about table Orders")
-    with preview.refusing(service="s3", action="GetObject", match="ebb/retained/"):
-        checkout.paste(undo)
-    preview.outlast_sweeps("a failed undo")
+    saved = re.findall(r"decide about (.*) again:", team.paste(f"ebb leftovers '{checkout.stacks}'").out)
+    require(saved == ["bucket Uploads", "user pool Users"], "only what was saved before may be saved", saved)
 
 
 def _is_pushed_first(team: Team) -> None:
@@ -123,13 +137,22 @@ def _is_pushed_first(team: Team) -> None:
     # A newer cdkd takes no bucket over.
     is_deleted = "Data/Uploads" in preview.contents.lost()
     for _ in ("before the next sweep", "after it"):
-        screen = preview.checkout.look()
-        is_imported = preview.contents.physical("Data/Uploads") in "".join(screen.blocks(IMPORT))
-        require(not (is_deleted and is_imported), "no import may have a deleted bucket", screen.out)
+        preview.checkout.write_script()
+        script = preview.checkout.script.read_text(encoding="utf-8")
+        require(not (is_deleted and preview.contents.physical("Data/Uploads") in script), "no import may have a deleted bucket", script)
         preview.sweep()
+
+
+def _serves_a_program(team: Team) -> None:
+    preview = _Swept(team, 4, "Uploads Users")
+    # No terminal, and no answer to any question.
+    checkout = Checkout(team, preview.checkout.stacks, lambda: [word for word in preview.pipeline.options() if word != "--yes"])
+    for step in team.paste(f"ebb leftovers '{checkout.stacks}' --json").json["nextCommands"]:
+        checkout.shell(f"PATH=node_modules/.bin:$PATH; {step['command']}")
+    preview.require_working(_SAVED)
 
 
 def bring_previews_back(team: Team) -> None:
     Pipeline(team.app.emulator, team.account, team.cdkd).push()
-    for story in (_is_ordinary_again, _outlasts_each_failure, _is_pushed_first):
+    for story in (_is_ordinary_again, _outlasts_each_failure, _is_pushed_first, _serves_a_program):
         story(team)

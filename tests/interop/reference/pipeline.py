@@ -22,7 +22,7 @@ from ..histories.preview import ANONYMOUS
 PLATFORM = "Platform"
 PARTS = ("Data", "Api", "Web")
 Resource = Literal["first", "last"]
-_APP = shlex.join(["node", str(Path(__file__).with_name("app.js"))])
+APP = shlex.join(["node", str(Path(__file__).with_name("app.js"))])
 # The first resource of a new stack is a role, and that of a changed one is its function. Platform has neither.
 _CALLS: dict[Resource, list[tuple[str, str]]] = {
     "first": [("iam", "CreateRole"), ("lambda", "UpdateFunctionCode")],
@@ -91,4 +91,4 @@ class Pipeline:
         assembly = self._cdkd.folder / "out" / "-".join(context)
         if (assembly / "manifest.json").exists():
             return ["--yes", "--app", str(assembly)]
-        return ["--yes", "--app", _APP, "--output", str(assembly), *(word for one in context for word in ("-c", one))]
+        return ["--yes", "--app", APP, "--output", str(assembly), *(word for one in context for word in ("-c", one))]

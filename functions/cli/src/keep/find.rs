@@ -154,6 +154,7 @@ async fn warn_of_leftovers(pattern: &Pattern, taken: &Taken, candidates: &Candid
         filter: LeftoverFilter { stacks: Some(pattern.word.clone()), ..LeftoverFilter::default() },
         dates: Dates::Omitted,
         knows_previews: false,
+        is_for_restore: false,
     };
     match app.ask::<Leftovers>(&question).await {
         Ok(answer) => {

@@ -163,6 +163,7 @@ async fn find(pattern: Option<&String>, names: &[String], flags: &Filter, dates:
             filter: sent,
             dates,
             knows_previews: true,
+            is_for_restore: false,
         };
         let mut answer: Leftovers = app.ask(&question).await?;
         // An older installation ignores the filter.
@@ -184,6 +185,7 @@ pub(crate) async fn only_list(OneStack { stack, at }: &OneStack, app: &App) -> O
         filter: LeftoverFilter::default(),
         dates: Dates::Omitted,
         knows_previews: false,
+        is_for_restore: false,
     };
     let found: Leftovers = app.ask(&question).await.ok()?;
     let first = &found.leftovers.first()?.stack;

@@ -46,7 +46,7 @@ pub(super) fn show(rows: &[Row<'_>], screen: &Screen) {
         .column(table::Kind::Owner, "OWNER", |line| line.rows[0].newest.owner.clone())
         .column(table::Kind::Name, "LEFTOVERS", |line| Some(contents(&line.rows, room)))
         .print(&heading, head, |line| Status::new(painted(&line.fate, screen)), screen);
-    screen.text("", screen.paint(Tone::Soft, "Name one stack to see each entry and its way back, or a pattern for a preview."));
+    screen.text("", screen.paint(Tone::Soft, "Name one stack to see each entry and its restore, or a pattern for a preview."));
 }
 
 fn by_fate<'a>(of_stack: &'a [Row<'a>]) -> Vec<Line<'a>> {

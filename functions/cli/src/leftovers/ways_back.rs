@@ -1,4 +1,4 @@
-//! Below the leftovers of a stack or a preview: how to rescue its keys, and how to deploy it again.
+//! Below the leftovers of a stack or a preview: how to rescue its keys, to restore it, and to free its names.
 
 use std::cmp::Reverse;
 

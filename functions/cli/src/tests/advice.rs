@@ -20,7 +20,7 @@ async fn if_exists_is_advised_for_a_deleted_stack_and_not_for_a_misspelt_one() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_retained_name_points_to_the_guide_where_ebb_leftovers_has_no_way_back() {
+async fn a_retained_name_points_to_the_guide_where_ebb_restore_does_not_work() {
     let team = Team::deployed(Paths::Missing);
     for stack in &PREVIEW[..2] {
         team.run(request(stack)).await;
@@ -34,7 +34,7 @@ async fn a_retained_name_points_to_the_guide_where_ebb_leftovers_has_no_way_back
         let view = ResultView::of_teardown(&output, &request(stack), "", ebb);
         let warnings = view.warnings.join(" ");
         assert_eq!(view.way_back.is_some(), has_command, "{stack}");
-        assert_eq!(warnings.contains("`ebb leftovers` shows the ways back"), has_command, "{warnings}");
+        assert_eq!(warnings.contains("`ebb restore` says what can come back"), has_command, "{warnings}");
         assert_eq!(warnings.contains("docs/guide/get-a-stack-back.md"), !has_command, "{warnings}");
     }
 }

@@ -13,15 +13,20 @@ use crate::view::{forecast_leftovers, saved_data};
 /// The most leftovers in an answer, which can have 6 MB.
 const MAX_LEFTOVERS: usize = 3000;
 
-pub(super) async fn of(
-    site: &Site,
-    stack: Option<&str>,
-    region: Option<&str>,
-    filter: &LeftoverFilter,
-    dates: Dates,
-    knows_previews: bool,
-    deps: &Deps,
-) -> Result<Leftovers> {
+/// The fields of the question.
+pub(super) struct Asked<'a> {
+    pub(super) stack: Option<&'a str>,
+    pub(super) region: Option<&'a str>,
+    pub(super) filter: &'a LeftoverFilter,
+    pub(super) dates: Dates,
+    pub(super) knows_previews: bool,
+    pub(super) is_for_restore: bool,
+}
+
+pub(super) async fn of(site: &Site, asked: Asked<'_>, deps: &Deps) -> Result<Leftovers> {
+    let Asked { stack, region, filter, dates, knows_previews, is_for_restore } = asked;
+    // A restore asks for dates only because an older installation has no ways back without them.
+    let dates = if is_for_restore { Dates::Omitted } else { dates };
     let (mut answer, stacks) = (Leftovers::default(), filter.stack_pattern()?);
     let is_meant = |of: &StackRef| {
         stack.is_none_or(|stack| stack == of.stack) && region.is_none_or(|region| region == of.region) && stacks.has(&of.stack)
@@ -36,16 +41,17 @@ pub(super) async fn of(
     let is_named = stack.is_some() || knows_previews && filter.stacks.is_some();
     let is_whole_list = dates != Dates::Omitted && filter.kinds.is_empty() && filter.left_until.is_none();
     let ways_back = async {
-        if !is_named || !is_whole_list {
+        if !is_named || !is_whole_list && !is_for_restore {
             return Ok(Vec::new());
         }
         let stacks = super::ways_back::stacks(&lists, &start, is_meant, site).await?;
-        super::ways_back::of(&stacks, &lists, &left, site, deps).await
+        super::ways_back::of(&stacks, &lists, &left, is_for_restore, site, deps).await
     };
     let (notes, ways_back) = tokio::join!(forecast_leftovers(&mut answer.leftovers, dates, began, site, deps), ways_back);
     answer.notes = notes?;
     match ways_back {
         Ok(ways_back) => answer.ways_back = ways_back,
+        Err(error) if is_for_restore => return Err(error),
         Err(error) => answer.notes.push(format!("Ebb cannot tell how to get the stack back: {}", error.message)),
     }
     if is_whole_list && stack.is_none() && answer.ways_back.is_empty() {

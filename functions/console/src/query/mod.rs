@@ -72,12 +72,14 @@ async fn answer(question: Question, installation: &Installation, deps: &Deps) ->
         }
         Question::Progress { execution } => json!(progress::of_teardown(&execution, deps).await?),
         Question::Plan { place, stack, run_id } => json!(progress::of_dry_run(&place, &stack, &run_id, deps).await?),
-        Question::Leftovers { place, stack, region, filter, dates, knows_previews } => {
+        Question::Leftovers { place, stack, region, filter, dates, knows_previews, is_for_restore } => {
             let Some(opened) = unless_hub(open(&place, region.as_deref(), deps).await, &place, deps)? else {
                 return Ok(json!(Leftovers { notes: vec![NO_BUCKET.to_owned()], ..Leftovers::default() }));
             };
             let site = Site::of(&place, opened, deps);
-            json!(leftovers::of(&site, stack.as_deref(), region.as_deref(), &filter, dates, knows_previews, deps).await?)
+            let (stack, region) = (stack.as_deref(), region.as_deref());
+            let asked = leftovers::Asked { stack, region, filter: &filter, dates, knows_previews, is_for_restore };
+            json!(leftovers::of(&site, asked, deps).await?)
         }
         Question::SweepPlan { input, sweep_id } => json!(sweep_plan::stacks(&input, &sweep_id, deps).await?),
         Question::SweepChoice { execution } => json!(sweep_choice::of(&execution, deps).await?),

@@ -48,6 +48,7 @@ pub(super) async fn of(
     stacks: &BTreeSet<StackRef>,
     lists: &[StackList],
     open: &[(StackRef, Entry)],
+    is_for_restore: bool,
     site: &Site,
     deps: &Deps,
 ) -> Result<Vec<WaysBack>> {
@@ -69,10 +70,10 @@ pub(super) async fn of(
             dry_run: true,
             ..Run::default()
         };
-        all.push(Box::pin(forecaster.ways_back(&*site.bucket, &run, list, &left)).await?);
+        all.push(Box::pin(forecaster.ways_back(&*site.bucket, &run, list, &left, is_for_restore)).await?);
     }
     let regions: BTreeSet<String> = all.iter().filter(|ways| ways.has_advice()).map(|ways| ways.region.clone()).collect();
-    all.retain(|ways| regions.contains(&ways.region));
+    all.retain(|ways| is_for_restore || regions.contains(&ways.region));
     Ok(all)
 }
 

@@ -217,7 +217,7 @@ async fn a_keep_in_a_form_that_was_open_during_the_teardown_points_to_the_way_ba
         let keep = json!({"action": "keep", "stack": stack, "region": "us-east-1"});
         let page = fixture.call(keep, json!({"days": "7", "who": "Ana", "why": "demo"})).await;
         assert_eq!(page.contains("is already deleted, so only its leftovers are kept until Thu, 24 Dec"), is_deleted, "{page}");
-        assert_eq!(page.contains(&format!("ebb leftovers {stack} --stack-region us-east-1")), is_deleted, "{page}");
+        assert_eq!(page.contains(&format!("ebb restore {stack} --stack-region us-east-1")), is_deleted, "{page}");
         assert_eq!(page.contains("is kept until"), !is_deleted, "{page}");
     }
 }

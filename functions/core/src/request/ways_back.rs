@@ -27,12 +27,39 @@ pub struct WaysBack {
     pub exposed: Vec<String>,
     /// Those that cdkd has taken over and has dropped again.
     pub deleted_since: Vec<String>,
-    /// The log groups of functions whose names the deployment needs, and that no one has saved.
+    /// The log groups of functions whose names the deployment needs, and that a person may delete.
     pub old_logs: Vec<OldLogs>,
+    /// Those that are saved or needed. They have a list of their own, because the command of 0.8.0 prints a delete for the others.
+    #[doc(hidden)]
+    pub held_logs: Vec<OldLogs>,
     /// The saved data that the stack records: what people read, by the name for `ebb retain --undo`.
     pub saved: BTreeMap<String, String>,
     /// Whether the parameter `DenyOptions` refuses each undo.
     pub is_undo_denied: bool,
+    /// Only if the question asks for it.
+    #[doc(hidden)]
+    pub for_restore: Option<ForRestore>,
+}
+
+#[serde_with::apply(_ => #[serde(skip_serializing_if = "is_default")])]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
+#[doc(hidden)]
+pub struct ForRestore {
+    /// What the stack's state records today, by logical ID.
+    pub recorded: BTreeMap<String, Recorded>,
+    /// The data that is deleted. `None` if the records of the teardown are gone.
+    pub empty: Option<Vec<String>>,
+    /// 0 if it is not known.
+    pub torn_down_at: Millis,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
+#[doc(hidden)]
+pub struct Recorded {
+    pub resource_type: String,
+    pub physical_id: String,
 }
 
 /// How far the stack has come back.
@@ -56,13 +83,17 @@ pub struct OldLogs {
     pub what: String,
     pub name: String,
     pub left_at: Millis,
+    #[doc(hidden)]
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub why_it_stays: Option<String>,
 }
 
 impl WaysBack {
     /// Without this, the stack matters only as a part of a preview.
     pub fn has_advice(&self) -> bool {
         let has_way = self.with_data.is_some() || self.without_data.is_some() || self.comeback == Comeback::Imported;
-        let has_note = !self.saved.is_empty() || !self.deleted_since.is_empty() || !self.old_logs.is_empty();
+        let has_logs = !self.old_logs.is_empty() || !self.held_logs.is_empty();
+        let has_note = !self.saved.is_empty() || !self.deleted_since.is_empty() || has_logs;
         has_way || has_note || self.last_push == LastPush::RolledBack
     }
 }
@@ -102,6 +133,19 @@ pub struct WithData {
     pub with_other_key: Vec<String>,
     /// What fails the deployment also after the import.
     pub still_in_the_way: Vec<String>,
+    /// The data among the imports.
+    #[doc(hidden)]
+    pub restored: Vec<String>,
+    /// The data that is saved after the undo.
+    #[doc(hidden)]
+    pub stays_saved: Vec<String>,
+    /// For each of `withOtherKey`: the ID of its old key, by the bucket's name in AWS.
+    #[doc(hidden)]
+    pub old_keys: BTreeMap<String, String>,
+    /// The imports that have depended on a resource which is in no import. cdkd then records their properties unresolved, and may
+    /// want to replace them. Only an answer with `forRestore` has this.
+    #[doc(hidden)]
+    pub refers_to_deleted: Vec<String>,
 }
 
 #[serde_with::apply(_ => #[serde(skip_serializing_if = "is_default")])]

@@ -95,15 +95,13 @@ impl Commands {
     pub(crate) fn way_back(&self, stacks: &[StackReport]) -> Option<NextCommand> {
         let blocked: Vec<&StackReport> = stacks.iter().filter(|stack| stack.has_retained_names).collect();
         let StackReport { stack, region, account, location, .. } = blocked.first()?;
-        let mut request = self.request(Which { stack, region, account, location: *location })?;
-        if blocked.len() == 1 {
-            let effect = "A retained name will fail the next deployment. To get the stack back";
-            return self.ebb.advise(effect, Verb::Leftovers.alone(), &request);
-        }
-        // The others can be in other regions.
-        request["region"] = Value::Null;
-        let effect = "Retained names will fail the next deployments. To see how to get stacks back".to_owned();
-        Some(NextCommand { effect, command: self.ebb.write_at(Verb::Leftovers.alone(), &request) })
+        let request = self.request(Which { stack, region, account, location: *location })?;
+        let effect = if blocked.len() == 1 {
+            "A retained name will fail the next deployment. To restore what can come back"
+        } else {
+            "Retained names will fail the next deployments. To restore one of the stacks"
+        };
+        self.ebb.advise(effect, Verb::Restore.alone(), &request)
     }
 
     /// The keep outlasts the notice, which ends at `until`.

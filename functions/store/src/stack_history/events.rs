@@ -36,6 +36,25 @@ impl Events {
         Ok(runs)
     }
 
+    /// The IDs of Ebb's teardowns after the stack's last successful deployment, the latest first.
+    pub async fn teardowns_since_deployment(bucket: &dyn Bucket, key: &StackKey) -> Result<Vec<String>, BucketError> {
+        let folder = key.deployments();
+        let mut gaps = Gaps::default();
+        let mut ids = Vec::new();
+        for file in gaps.unless_withheld(listed_under(bucket, &folder).await, WITHHELD)?.iter().rev().take(MOST_RUNS) {
+            let Some(id) = file.key.strip_prefix(&folder).and_then(|name| name.strip_suffix(".jsonl")) else { continue };
+            let Some(object) = gaps.unless_withheld(bucket.get(&file.key).await, WITHHELD)? else { continue };
+            let run = PastRun::parse(id, file.written_at, &object.body);
+            if run.is_successful_deployment() {
+                break;
+            }
+            if run.is_of_ebb() {
+                ids.push(run.id);
+            }
+        }
+        Ok(ids)
+    }
+
     pub async fn read(bucket: &dyn Bucket, key: &StackKey, state: StateNow) -> Result<Events, BucketError> {
         let mut events = Events::default();
         let folder = key.deployments();

@@ -63,7 +63,7 @@ impl Story {
                 }
             }
             "list" => shown.commands = self.offers_of_list(&stack),
-            "leftovers" => shown.commands = self.offers_of_leftovers(&stack),
+            "leftovers" | "restore" => shown.commands = self.offers_of_leftovers(&stack),
             "retain" => _ = self.retain(&stack, &Vec::from_iter(typed.values("resources").iter().map(String::as_str))),
             "release" => self.change(json!({"action": "release", "place": place, "stack": key.stack_ref()})),
             "unlock" => self.change(json!({"action": "force-unlock", "prefix": key.prefix, "stack": key.stack, "region": HOME})),
@@ -102,6 +102,7 @@ impl Story {
             filter,
             dates: Dates::Earliest,
             knows_previews: true,
+            is_for_restore: false,
         };
         self.runtime.block_on(console::ask(&self.sim, &question))
     }
@@ -111,10 +112,13 @@ impl Story {
         let (key, answer) = (key_of(stack), self.leftovers(stack, Vec::new()));
         let request = json!({"stack": key.stack, "region": HOME, "prefix": key.prefix});
         let mut commands = Vec::new();
-        for way in answer.ways_back.iter().flat_map(|ways| ways.in_words(&terminal(), &request)).flat_map(|group| group.ways) {
-            // What follows a command of cdkd in a block runs only after it.
-            let own = way.commands.iter().take_while(|command| command.starts_with("ebb "));
-            let own = own.map(|command| command.trim_end_matches(" &&").to_owned());
+        // A program gets the steps of the restore script as commands.
+        let ebb = Ebb { in_terminal: None, ..terminal() };
+        for way in answer.ways_back.iter().flat_map(|ways| ways.in_words(&ebb, &request)).flat_map(|group| group.ways) {
+            // What follows a command of cdkd, or the check of its work, runs only after it.
+            let all = way.commands.iter().flat_map(|command| command.split(" && "));
+            let own = all.take_while(|command| command.starts_with("ebb ") && !command.starts_with("ebb restore"));
+            let own = own.map(str::to_owned);
             commands.extend(own.map(|command| NextCommand { effect: way.effect.clone(), command }));
         }
         let entries: Vec<&Entry> = answer.leftovers.iter().map(|left| &left.entry).collect();

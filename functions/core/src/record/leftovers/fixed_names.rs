@@ -12,6 +12,7 @@ use super::{Entry, Kind, LeftBy, Update};
 use crate::base::{nesting, text};
 use crate::cdkd::history::BUCKET;
 use crate::cdkd::state::{Origin, Remnant, sets_name};
+use crate::request::split_id;
 use crate::{Row, RunRecord, StateDoc};
 
 /// An older cdkd takes an existing resource of these types for the one that it wanted to create.
@@ -92,22 +93,28 @@ pub fn push_warning(record: &RunRecord) -> Option<String> {
     }
     let listed = text::first(&names, MAX_NAMED, ", ");
     (!names.is_empty())
-        .then(|| format!("a push can delete the saved bucket {listed}: {EXPOSED_TO_PUSH}. `ebb leftovers` shows the import"))
+        .then(|| format!("a push can delete the saved bucket {listed}: {EXPOSED_TO_PUSH}. `ebb restore` imports it"))
 }
 
-/// Every warning about retained names ends with this sentence.
-pub const WAYS_BACK: &str = "`ebb leftovers` shows the ways back";
-/// A view says this instead if that command would show its reader no way back.
-pub const WAYS_BACK_IN_GUIDE: &str = "See docs/guide/get-a-stack-back.md for the ways back";
+/// Every warning about retained names ends with this sentence. It promises nothing, because no import restores nested data.
+pub const WAYS_BACK: &str = "`ebb restore` says what can come back";
+/// The same in the outputs of 0.7.0 and 0.8.0.
+pub(crate) const OLDER_WAYS_BACK: &str = "`ebb leftovers` shows the ways back";
+/// A view says this instead if that command does not work for its reader.
+pub const WAYS_BACK_IN_GUIDE: &str = "See docs/guide/get-a-stack-back.md for what can come back";
 
 /// The warning for a run after which no state records its retained resources.
 pub fn name_warning(record: &RunRecord) -> Option<String> {
     let is_left = |id: &&String| record.resources.get(*id).is_some_and(|row| row.is_retained() && row.shared.is_none());
     let orphans = record.traces.candidates.iter().filter(|it| it.has_entry() && it.facts.takes_name == Some(true));
     let mut names = Vec::new();
+    let mut nested = "";
     for id in record.traces.fixed_names.iter().filter(is_left).chain(orphans.map(|orphan| &orphan.id)) {
+        if nesting::is_nested(split_id(&record.run.stack, id).0) {
+            nested = " No import restores the data of a nested stack.";
+        }
         names.push(text::brief(nesting::logical_id_of(id), 40));
     }
     let listed = text::first(&names, MAX_NAMED, ", ");
-    (!names.is_empty()).then(|| format!("the next deployment will fail at the name of {listed}. {WAYS_BACK}"))
+    (!names.is_empty()).then(|| format!("the next deployment will fail at the name of {listed}.{nested} {WAYS_BACK}"))
 }

@@ -39,6 +39,7 @@ pub use entry::{Entry, Kind};
 #[doc(hidden)]
 pub use facts::Undeployed;
 pub use facts::{Facts, Identifier, LeftBy, UniqueId};
+pub(crate) use fixed_names::OLDER_WAYS_BACK;
 pub use fixed_names::name_warning;
 #[doc(hidden)]
 pub use fixed_names::{EXPOSED_TO_PUSH, WAYS_BACK, WAYS_BACK_IN_GUIDE, blocks_deployment, push_warning};

@@ -18,7 +18,7 @@ use maud::{Markup, html};
 #[doc(hidden)]
 pub use other_tools::quoted_whole;
 #[doc(hidden)]
-pub use parts::{Command, Flag, Verb};
+pub use parts::{Check, Command, Flag, Verb};
 use serde::Serialize;
 use serde_json::Value;
 

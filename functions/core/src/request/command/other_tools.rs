@@ -2,10 +2,18 @@
 
 use std::collections::BTreeMap;
 
+use serde_json::json;
+
 use super::{DEFAULT_APP, Ebb, flag, quoted};
 use crate::base::text;
 use crate::request::ways_back::{OldLogs, WaysBack};
 use crate::{StackKey, is_stack_name};
+
+/// A command that prints ARNs, and the part of the ARN that shows the wanted log group among them.
+pub(crate) struct LogSearch {
+    pub(crate) command: String,
+    pub(crate) quoted_arn: String,
+}
 
 impl Ebb {
     /// It names each resource, so cdkd neither guesses one nor overwrites a record.
@@ -25,37 +33,60 @@ impl Ebb {
 
     /// For a stack without an `env`, cdkd takes the region from the environment. It refuses the bucket of another account.
     fn cdkd(&self, verb: &str, arguments: Vec<String>, ways: &WaysBack) -> String {
-        let bucket = flag("--state-bucket", Some(&ways.bucket));
-        let prefix = flag("--state-prefix", Some(&ways.prefix).filter(|prefix| *prefix != "cdkd"));
-        let words = self.with_profile(&[arguments, bucket, prefix].concat(), &ways.account);
-        format!("AWS_REGION={} cdkd {verb} {words}", quoted(&ways.region))
+        format!("AWS_REGION={} cdkd {verb} {} {}", quoted(&ways.region), joined(&arguments), self.cdkd_flags(ways))
     }
 
-    /// The delete takes only a name. So the first command fails in another account, and for the group of a later deployment:
+    /// The flags with which cdkd finds the state.
+    pub(crate) fn cdkd_flags(&self, ways: &WaysBack) -> String {
+        let bucket = flag("--state-bucket", Some(&ways.bucket));
+        let prefix = flag("--state-prefix", Some(&ways.prefix).filter(|prefix| *prefix != "cdkd"));
+        joined(&[bucket, prefix].concat()) + &self.profile_flag(&ways.account)
+    }
+
+    /// It finds nothing in another account, and not the group of a later deployment:
     /// <https://docs.aws.amazon.com/AmazonCloudWatchLogs/latest/APIReference/API_LogGroup.html>
-    pub(crate) fn delete_old_logs(&self, logs: &OldLogs, ways: &WaysBack) -> Vec<String> {
-        let place = self.with_profile(&flag("--region", Some(&ways.region)), &ways.account);
-        let name = quoted(&logs.name);
+    pub(crate) fn find_old_logs(&self, logs: &OldLogs, ways: &WaysBack) -> LogSearch {
+        let (name, place) = (quoted(&logs.name), self.aws_flags(ways));
         let query = quoted_whole(&format!("logGroups[?creationTime<`{}`].[arn]", logs.left_at));
-        let arn = quoted(&format!(":{}:log-group:{}:", ways.account, logs.name));
-        vec![
-            format!(
-                "aws logs describe-log-groups --log-group-name-prefix {name} {place} --query {query} --output text | grep -F {arn}"
-            ),
-            format!("aws logs delete-log-group --log-group-name {name} {place}"),
+        LogSearch {
+            command: format!("aws logs describe-log-groups --log-group-name-prefix {name} {place} --query {query} --output text"),
+            quoted_arn: quoted_whole(&format!(":{}:log-group:{}:", ways.account, logs.name)),
+        }
+    }
+
+    /// The delete takes only a name, so it runs only if the search has found the old group.
+    pub(crate) fn delete_old_logs(&self, logs: &OldLogs, ways: &WaysBack) -> String {
+        let LogSearch { command, quoted_arn } = self.find_old_logs(logs, ways);
+        let delete = format!("aws logs delete-log-group --log-group-name {} {}", quoted(&logs.name), self.aws_flags(ways));
+        format!("{command} | grep -F {quoted_arn} && {delete}")
+    }
+
+    /// The commands that read the default encryption of a bucket, and that set it to this key:
+    /// <https://docs.aws.amazon.com/AmazonS3/latest/API/API_PutBucketEncryption.html>
+    pub(crate) fn bucket_key_commands(&self, bucket: &str, key: &str, ways: &WaysBack) -> [String; 2] {
+        let place = format!("--bucket {} {}", quoted(bucket), self.aws_flags(ways));
+        let rule = json!({"ApplyServerSideEncryptionByDefault": {"SSEAlgorithm": "aws:kms", "KMSMasterKeyID": key}});
+        let configuration = quoted_whole(&json!({"Rules": [rule]}).to_string());
+        [
+            format!("aws s3api get-bucket-encryption {place}"),
+            format!("aws s3api put-bucket-encryption {place} --server-side-encryption-configuration {configuration}"),
         ]
     }
 
-    /// In one block, `ebb` needs its own account and cdkd that of the stack. This variable has the profile of the latter.
+    fn aws_flags(&self, ways: &WaysBack) -> String {
+        joined(&flag("--region", Some(&ways.region))) + &self.profile_flag(&ways.account)
+    }
+
+    /// In one script, `ebb` needs its own account and cdkd that of the stack. This variable has the profile of the latter.
     pub(crate) fn profile_variable(&self, account: &str) -> Option<String> {
         (account != self.home).then(|| format!("PROFILE_{}", account.replace(|c: char| !c.is_ascii_digit(), "")))
     }
 
-    /// The shell stops if the variable is not set.
-    fn with_profile(&self, words: &[String], account: &str) -> String {
+    /// It begins with a space, unless it is empty. The shell stops if the variable is not set.
+    pub(crate) fn profile_flag(&self, account: &str) -> String {
         match self.profile_variable(account) {
-            Some(variable) => format!("{} --profile \"${{{variable}:?}}\"", joined(words)),
-            None => joined(&[words, &self.profile_in(account)].concat()),
+            Some(variable) => format!(" --profile \"${{{variable}:?}}\""),
+            None => String::from_iter(self.profile_in(account).iter().map(|word| format!(" {}", quoted(word)))),
         }
     }
 

@@ -31,6 +31,7 @@ pub enum Verb {
     DeleteLeftovers,
     #[display("leftovers dismiss")]
     DismissLeftovers,
+    Restore,
     History,
     Report,
     Doctor,
@@ -43,6 +44,8 @@ pub enum Flag<'a> {
     DryRun,
     Replace,
     Undo,
+    Yes,
+    Check(Check, &'a [String]),
     ForDays(u64),
     Run(&'a str),
     Name(&'a str),
@@ -50,6 +53,18 @@ pub enum Flag<'a> {
     Account(&'a str),
     RoleName(&'a str),
     RoleArn(&'a str),
+}
+
+/// What a restore script asks with `ebb restore --check`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, derive_more::Display)]
+#[display(rename_all = "lowercase")]
+pub enum Check {
+    /// Whether a new script would have the steps with this digest.
+    Steps,
+    /// Whether the state records these imports.
+    Imported,
+    /// Whether a deployment has succeeded since.
+    Deployed,
 }
 
 #[derive(Clone, Debug)]
@@ -83,6 +98,8 @@ impl Flag<'_> {
             Flag::DryRun => vec!["--dry-run".to_owned()],
             Flag::Replace => vec!["--replace".to_owned()],
             Flag::Undo => vec!["--undo".to_owned()],
+            Flag::Yes => vec!["--yes".to_owned()],
+            Flag::Check(check, values) => [&["--check".to_owned(), check.to_string()], values].concat(),
             Flag::ForDays(days) => flag("--for", Some(format!("{days}d"))),
             Flag::Run(id) => flag("--run", Some(id)),
             Flag::Name(name) => flag("--name", Some(name)),

@@ -10,8 +10,9 @@ use ebb_types::parts::is_item_of_pool;
 use super::Since;
 use crate::cdkd::history::BUCKET;
 use crate::is_custom_resource;
-use crate::record::leftovers::{Entry, Kind, LOG_GROUP, LeftBy, Sort, Undeployed};
+use crate::record::leftovers::{Entry, Kind, LOG_GROUP, LeftBy, Lives, Sort, Undeployed};
 use crate::request::label::{ShortNames, is_argument};
+use crate::request::split_id;
 use crate::request::ways_back::{Comeback, LastPush, OldLogs, WithData};
 
 pub struct LastLife<'a> {
@@ -84,9 +85,11 @@ impl<'a> LastLife<'a> {
                 way.import.insert(entry.origin().1.to_owned(), entry.physical_id.clone());
                 way.undo.extend(needs_saving.then(|| name_to_undo(entry)));
                 way.has_saved |= entry.is_saved();
+                way.restored.extend((entry.sort() == Sort::Data).then(|| self.name_of(entry)));
                 let was_pushed = self.last_push == LastPush::RolledBack || entry.notes.wanted_at.is_some();
                 if was_pushed && entry.resource_type == BUCKET && !entry.facts.needs.is_empty() {
                     way.with_other_key.push(self.name_of(entry));
+                    way.old_keys.extend(old_key(entry, &own).map(|key| (entry.physical_id.clone(), key)));
                 }
             }
             if needs_saving {
@@ -104,6 +107,39 @@ impl<'a> LastLife<'a> {
         Some(way)
     }
 
+    /// The data of the `way` that is saved after its undo.
+    pub fn stays_saved(&self, way: &WithData) -> Vec<String> {
+        let mut names = Vec::new();
+        for entry in self.own() {
+            let is_saved = entry.is_saved() || way.retain.contains(&self.name_to_retain(entry));
+            let is_undone = self.is_in_import(entry) && way.undo.contains(&name_to_undo(entry));
+            if is_saved && !is_undone {
+                names.push(self.name_of(entry));
+            }
+        }
+        names
+    }
+
+    /// The imports of the `way` that have depended on something that is neither imported nor deployed.
+    pub fn referring_to_deleted(&self, way: &WithData, lives: &Lives) -> Vec<String> {
+        let state = self.since.states.get(self.stack);
+        let exists = |id: &String| way.import.contains_key(id) || state.is_some_and(|state| state.contains(id));
+        let mut names = Vec::new();
+        for entry in self.own().into_iter().filter(|entry| self.is_in_import(entry)) {
+            if lives.saved_row(entry).is_some_and(|row| !row.dependencies.iter().all(exists)) {
+                names.push(self.name_of(entry));
+            }
+        }
+        names
+    }
+
+    /// Whether the resource with this `stack/LogicalId` is left, or has left a snapshot, or is in a state again.
+    pub(super) fn has_data_of(&self, id: &str) -> bool {
+        let (stack, logical_id) = split_id(self.stack, id);
+        self.own().iter().any(|entry| entry.id == id)
+            || self.since.states.get(stack).is_some_and(|state| state.contains(logical_id))
+    }
+
     /// The data that is neither of this life nor of another one.
     pub fn left_out(&self) -> Vec<String> {
         self.other_data().into_iter().filter(|entry| !self.is_of_other_life(entry)).map(|entry| self.name_of(entry)).collect()
@@ -118,7 +154,7 @@ impl<'a> LastLife<'a> {
         self.all.iter().filter(|entry| self.since.has_deleted(entry)).map(|entry| self.name_of(entry)).collect()
     }
 
-    /// The log groups of functions that are in the way, and that stay only for their policy.
+    /// The log groups of functions that are in the way. One has a cause unless the list shows that it stays only for its policy.
     pub fn old_logs(&self, comeback: Comeback) -> Vec<OldLogs> {
         let mut groups = Vec::new();
         if !matches!(comeback, Comeback::Undeployed | Comeback::Imported) {
@@ -129,10 +165,24 @@ impl<'a> LastLife<'a> {
             let Some(function) = function_of(entry) else { continue };
             // A deployment that has failed at the group has created its function, which hides the entry.
             let is_hidden = self.since.has_id(entry, function) && !self.since.has_id(entry, &entry.physical_id);
-            let is_free = in_the_way.contains(&entry) && entry.notes.used_by.is_empty();
-            if entry.cause == Some(LeftBy::DeletionPolicy) && !entry.dismissed && (is_free || is_hidden) {
-                groups.push(OldLogs { what: self.name_of(entry), name: entry.physical_id.clone(), left_at: entry.left_at });
+            if !in_the_way.contains(&entry) && !is_hidden {
+                continue;
             }
+            let why_it_stays = if entry.dismissed || entry.is_saved() {
+                Some("someone has saved it".to_owned())
+            } else if entry.cause != Some(LeftBy::DeletionPolicy) {
+                Some(entry.why.clone())
+            } else if !is_hidden && !entry.notes.used_by.is_empty() {
+                Some("a stack has used it lately".to_owned())
+            } else {
+                None
+            };
+            groups.push(OldLogs {
+                what: self.name_of(entry),
+                name: entry.physical_id.clone(),
+                left_at: entry.left_at,
+                why_it_stays,
+            });
         }
         groups
     }
@@ -162,6 +212,10 @@ impl<'a> LastLife<'a> {
         is_of_template(entry, self.stack) && has_id && entry.nested_stack().is_none() && function_of(entry).is_none()
     }
 
+    fn is_in_import(&self, entry: &Entry) -> bool {
+        self.can_be_imported(entry) && !self.has_new_copy(entry)
+    }
+
     fn has_new_copy(&self, entry: &Entry) -> bool {
         let (stack, logical_id) = entry.origin();
         self.since.states.get(stack).is_some_and(|state| state.contains(logical_id))
@@ -176,11 +230,22 @@ impl<'a> LastLife<'a> {
         self.name_of(entry) + why
     }
 
-    /// A logical ID would also save the copies of other lives, for good.
+    /// A logical ID would also save the copies of other lives, for good. The name of an entry ends with its import, but a restore may
+    /// save its data again after that.
     fn name_to_retain(&self, entry: &Entry) -> String {
         let has_namesake = self.has_new_copy(entry) || self.all.iter().any(|other| other.id == entry.id && other != entry);
+        if has_namesake && self.is_in_import(entry) && is_argument(&entry.physical_id) {
+            return entry.physical_id.clone();
+        }
         if has_namesake || !is_of_template(entry, self.stack) { entry.name_in_run() } else { entry.origin().1.to_owned() }
     }
+}
+
+/// The key of a bucket among the entries of its life.
+fn old_key(bucket: &Entry, life: &[&Entry]) -> Option<String> {
+    let is_its_key =
+        |entry: &&&Entry| ebb_types::is_kms_key(&entry.resource_type) && bucket.facts.needs.contains(&entry.physical_id);
+    life.iter().find(is_its_key).map(|key| key.physical_id.clone())
 }
 
 /// The name in AWS cannot mean other data. If `ebb` would misread it, the import has given the data its logical ID.

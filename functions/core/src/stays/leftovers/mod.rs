@@ -7,6 +7,7 @@
 
 mod all_lists;
 mod choice;
+mod comes_back_empty;
 mod facts;
 mod last_life;
 mod parts;

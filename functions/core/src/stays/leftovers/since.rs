@@ -2,10 +2,11 @@
 
 use std::collections::BTreeMap;
 
+use crate::base::text;
 use crate::cdkd::history::PastRun;
 use crate::record::leftovers::{Entry, Kind, noun};
 use crate::request::label::{Named, ShortNames, is_argument};
-use crate::request::ways_back::{Comeback, LastPush};
+use crate::request::ways_back::{Comeback, LastPush, Recorded};
 use crate::request::{short_id, split_id};
 use crate::stays::marks::Spared;
 use crate::{Node, StateDoc};
@@ -68,6 +69,16 @@ impl Since {
     pub(super) fn has_deleted(&self, entry: &Entry) -> bool {
         let later = self.runs_of_all_lives.iter().filter(|run| run.id > entry.run_id);
         entry.is_exposed_to_push() && PastRun::has_dropped(later, &entry.resource_type, &entry.physical_id)
+    }
+
+    /// What the state of this stack records, by logical ID.
+    pub fn recorded(&self, stack: &str) -> BTreeMap<String, Recorded> {
+        let mut recorded = BTreeMap::new();
+        for row in self.states.get(stack).into_iter().flat_map(StateDoc::rows) {
+            let physical_id = text::display(row.physical_id.as_deref().unwrap_or_default());
+            recorded.insert(row.logical_id, Recorded { resource_type: row.resource_type, physical_id });
+        }
+        recorded
     }
 
     /// What the states record, and a person can save.

@@ -312,7 +312,7 @@ fn warnings_are_grouped_before_they_are_cut_and_one_about_another_stack_is_first
         })
     };
     let names = "M10 in us-east-1, M11 in us-east-1, M12 in us-east-1 and 9 more: the next deployment of each will fail at a retained \
-                 name. `ebb leftovers` shows the ways back.";
+                 name. `ebb restore` says what can come back.";
     assert_eq!(after(WarningKind::RetainedNames), ["M22 in us-east-1: Reporting names it.", names]);
     let different = after(WarningKind::General);
     assert_eq!([&different[0], &different[11]], ["M22 in us-east-1: Reporting names it.", "The report has 2 more warnings."]);

@@ -58,6 +58,10 @@ pub enum Question {
         #[doc(hidden)]
         #[serde(default, skip_serializing_if = "is_default")]
         knows_previews: bool,
+        /// Whether each stack gets its ways back, also without leftovers, and with what only `ebb restore` needs.
+        #[doc(hidden)]
+        #[serde(default, skip_serializing_if = "is_default")]
+        is_for_restore: bool,
     },
     /// A page of the [`super::History`]: the first, or the one after a position.
     History { filter: super::HistoryFilter, after: Option<super::Position> },

@@ -7,6 +7,8 @@ mod outcome;
 mod page;
 mod problems;
 mod refusal;
+#[doc(hidden)]
+pub mod restore;
 mod saving;
 mod sweep;
 mod teardown;
@@ -58,7 +60,7 @@ pub struct ResultView {
     #[doc(hidden)]
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub saving: Vec<ProblemGroup>,
-    /// The command that shows the ways back, if a retained name will fail the next deployment.
+    /// The command that writes the script for a restore, if a retained name will fail the next deployment.
     #[doc(hidden)]
     #[serde(skip)]
     pub way_back: Option<NextCommand>,

@@ -6,7 +6,7 @@ use super::outcome::is_in_sweep;
 use super::{Entry, Outcome, ProblemGroup, ResultView, SavingWords, are_left, is_of_leftovers, message, said};
 use crate::base::page::{Tone, count};
 use crate::base::text;
-use crate::record::leftovers::{WAYS_BACK, WAYS_BACK_IN_GUIDE};
+use crate::record::leftovers::{OLDER_WAYS_BACK, WAYS_BACK, WAYS_BACK_IN_GUIDE};
 use crate::request::command::{Ebb, NextCommand, Verb, with_flags};
 use crate::request::label::{self, Named, ShortNames};
 use crate::teardown::advice::{Advice, End, Situation, advise};
@@ -61,7 +61,7 @@ impl ResultView {
             None => said(&step),
         });
         let more = output.more.get("warnings").map(|more| format!("The report has {}.", count(*more, "more warning")));
-        // `ebb leftovers` does not work from another account, and prints no way back for a nested stack.
+        // `ebb restore` works neither from another account nor for a nested stack.
         let can_list_ways = ebb.app_account.is_none() && root_of(&name) == name.as_str();
         let pointer = if can_list_ways { WAYS_BACK } else { WAYS_BACK_IN_GUIDE };
         let mut view = ResultView {
@@ -71,7 +71,12 @@ impl ResultView {
             message: message(output.result, &output.message, output.crash.as_ref()),
             stacks: Vec::new(),
             problems: Vec::new(),
-            warnings: output.warnings.iter().map(|warning| said(warning).replace(WAYS_BACK, pointer)).chain(more).collect(),
+            warnings: output
+                .warnings
+                .iter()
+                .map(|warning| said(warning).replace(OLDER_WAYS_BACK, WAYS_BACK).replace(WAYS_BACK, pointer))
+                .chain(more)
+                .collect(),
             next_step,
             commands,
             saving: SavingWords { ebb, request }.of_output(output),
@@ -131,7 +136,7 @@ impl ResultView {
 
 fn way_back(output: &RunOutput, request: &Value, ebb: &Ebb) -> Option<NextCommand> {
     output.warning_kinds.get(&WarningKind::RetainedNames)?;
-    ebb.advise("A retained name will fail its next deployment. To get it back", Verb::Leftovers.alone(), request)
+    ebb.advise("A retained name will fail its next deployment. To restore what can come back", Verb::Restore.alone(), request)
 }
 
 fn headline(outcome: Outcome, is_plan: bool, output: &RunOutput, request: &Value) -> String {

@@ -2,13 +2,12 @@
 
 #[cfg(test)]
 mod tests;
-mod with_data;
 
 use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
 
-use self::with_data::Preview;
+use super::restore::{NO_UNDO, Restore};
 use super::{Entry, ProblemGroup, Way, said};
 use crate::RequestOption;
 use crate::base::page::Tone;
@@ -16,7 +15,6 @@ use crate::base::text;
 use crate::request::command::{Ebb, Flag, NextCommand, Verb};
 use crate::tell::client::{Comeback, LastPush, WaysBack, WithoutData};
 
-const NO_UNDO: &str = "Saved data stays saved, because the parameter DenyOptions forbids an undo.";
 const MORE_NAMES: &str = "A failed push may have left more names";
 
 impl WaysBack {
@@ -33,7 +31,7 @@ impl WaysBack {
         }
         let mut groups = Vec::new();
         for stacks in by_region.values() {
-            groups.extend(Preview { stacks, pattern, ebb, place }.in_words());
+            groups.extend(Restore { stacks: stacks.clone(), names: &[pattern.to_owned()], ebb, place }.in_words());
             for ways in stacks {
                 let request = ways.request(place);
                 // The way without data deletes, so a person has to name its stack.
@@ -47,7 +45,7 @@ impl WaysBack {
         groups
     }
 
-    fn request(&self, place: &Value) -> Value {
+    pub(super) fn request(&self, place: &Value) -> Value {
         let mut request = place.clone();
         request["stack"] = json!(self.stack);
         request["region"] = json!(self.region);
@@ -118,7 +116,7 @@ impl WaysBack {
     }
 }
 
-fn listed(names: &[String]) -> String {
+pub(super) fn listed(names: &[String]) -> String {
     let once: indexmap::IndexSet<String> = names.iter().map(|name| text::display(name)).collect();
     Vec::from_iter(once).join(", ")
 }

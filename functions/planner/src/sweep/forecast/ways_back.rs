@@ -1,6 +1,9 @@
 //! How a deleted stack can come back. The request that frees its names is tried first, with the survey of a run. Otherwise it could
 //! delete the bucket and the user pool, and leave the table that is in the way.
 
+mod for_restore;
+mod old_logs;
+
 use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_core::base::page::count;
@@ -27,7 +30,14 @@ use crate::survey::only_leftovers::{Around, first_record, survey_of};
 impl Forecaster<'_> {
     /// `run` says where the stack is. `left` are those entries of its `list` that no state records.
     #[doc(hidden)]
-    pub async fn ways_back(&self, bucket: &dyn Bucket, run: &Run, list: &List, left: &[Entry]) -> Result<WaysBack> {
+    pub async fn ways_back(
+        &self,
+        bucket: &dyn Bucket,
+        run: &Run,
+        list: &List,
+        left: &[Entry],
+        is_for_restore: bool,
+    ) -> Result<WaysBack> {
         let bucket = &ReadOnce::of(bucket);
         let since = read_since(bucket, run, left).await?;
         let life = LastLife::of(&run.stack, left, &list.entries, &since);
@@ -38,16 +48,16 @@ impl Forecaster<'_> {
             saved = Since::saved_among(&run.stack, &data, &spared);
         }
         let comeback = since.comeback(&run.stack, &list.entries, !saved.is_empty());
-        let mut old_logs = life.old_logs(comeback);
-        let names = old_logs.iter().map(|logs| logs.name.as_str()).collect();
-        let marked = ListedMarks::default().log_groups(bucket, run, names).await?;
-        old_logs.retain(|logs| !marked.chosen.contains(&logs.name));
+        let deps = self.deps_at(0);
         let in_the_way = life.in_the_way();
+        let freeing_run = with_options(run, &in_the_way);
+        let mut logs = life.old_logs(comeback);
+        Box::pin(old_logs::add_causes(&mut logs, list, deps.neighbourhood(bucket, &freeing_run))).await?;
+        let (old_logs, held_logs) = logs.into_iter().partition(|logs| logs.why_it_stays.is_none());
         let mut without_data = None;
         if !in_the_way.is_empty() {
-            let deps = self.deps_at(0);
             let freeing = Freeing { life: &life, list, left, in_the_way: &in_the_way };
-            let found = Box::pin(freeing.find(deps.neighbourhood(bucket, &with_options(run, &in_the_way)))).await;
+            let found = Box::pin(freeing.find(deps.neighbourhood(bucket, &freeing_run))).await;
             let way = found.unwrap_or_else(|refusal| WithoutData { obstacles: vec![refusal.message], ..WithoutData::default() });
             without_data = Some(WithoutData { in_the_way: in_the_way.iter().map(|entry| life.name_of(entry)).collect(), ..way });
         }
@@ -58,13 +68,14 @@ impl Forecaster<'_> {
             if is_undo_denied {
                 way.undo.clear();
             }
+            way.stays_saved = life.stays_saved(way);
         }
-        let Run { stack, region, account, bucket, prefix, .. } = run.clone();
-        Ok(WaysBack {
+        let Run { stack, region, account, prefix, .. } = run.clone();
+        let mut ways = WaysBack {
             stack,
             region,
             account,
-            bucket,
+            bucket: run.bucket.clone(),
             prefix,
             last_push: life.last_push,
             with_data,
@@ -74,9 +85,15 @@ impl Forecaster<'_> {
             exposed: life.exposed(),
             deleted_since: life.deleted_since(),
             old_logs,
+            held_logs,
             saved,
             is_undo_denied,
-        })
+            for_restore: None,
+        };
+        if is_for_restore {
+            Box::pin(for_restore::add_facts(&mut ways, &life, &since, left, bucket, run)).await?;
+        }
+        Ok(ways)
     }
 }
 

@@ -45,7 +45,7 @@ impl Preview {
         let forecaster = Forecaster { services: &deps.services, guardrails: &installation.deps.guardrails, index: &deps.index };
         let list = leftovers::read(&bucket.memory, &self.key()).await.unwrap();
         let run = Run { timestamp: deps.services.clock.now() + HOUR, ..run(&self.stack, REGION, json!({"dryRun": true})) };
-        forecaster.ways_back(&bucket.memory, &run, &list, &list.entries).await.unwrap()
+        forecaster.ways_back(&bucket.memory, &run, &list, &list.entries, true).await.unwrap()
     }
 
     async fn free_names(&mut self, ways: &WaysBack) {
@@ -364,4 +364,33 @@ async fn no_undo_is_offered_that_the_installation_refuses() {
     let ways = preview.ways_back_in(&Fixture::with(&[("EBB_DENY_OPTIONS", "confirmResources")])).await;
     assert!(ways.is_undo_denied);
     assert_eq!(ways.with_data.map(|way| (way.retain.len(), way.undo.len())), Some((3, 0)));
+}
+
+#[tokio::test(start_paused = true)]
+async fn data_that_a_sweep_of_leftovers_has_deleted_comes_back_empty() {
+    let (mut preview, _) = swept().await;
+    let ways = preview.ways_back().await;
+    assert_eq!(ways.for_restore.unwrap().empty, Some(Vec::new()));
+    assert_eq!(ways.with_data.unwrap().restored, ["key Key", "table Legacy", "bucket Uploads"]);
+
+    preview.tidy_before(preview.fixture.deps.services.clock.now() + 1).await;
+    let ways = preview.ways_back().await;
+    assert_eq!(ways.for_restore.unwrap().empty.unwrap(), ["table Legacy", "bucket Uploads"]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_import_refers_to_something_deleted_if_its_key_is_in_no_import() {
+    let (preview, _) = swept().await;
+    assert_eq!(preview.ways_back().await.with_data.unwrap().refers_to_deleted, [""; 0]);
+    preview.change_list(|list| list.entries.retain(|entry| entry.resource_type != "AWS::KMS::Key")).await;
+    assert!(preview.ways_back().await.with_data.unwrap().refers_to_deleted.contains(&"bucket Uploads".to_owned()));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_bucket_that_a_failed_push_has_met_has_its_old_key() {
+    let (preview, push) = swept().await;
+    assert_eq!(preview.ways_back().await.with_data.unwrap().old_keys, [].into());
+    preview.pushed(&push).await;
+    let expected = [(preview.entry(BUCKET).await.physical_id, preview.entry("AWS::KMS::Key").await.physical_id)];
+    assert_eq!(preview.ways_back().await.with_data.unwrap().old_keys, expected.into());
 }

@@ -41,11 +41,10 @@ pub(super) enum Promise {
 }
 
 /// The first of these words that a label has.
-const PROMISES: [(&str, Promise); 26] = [
+const PROMISES: [(&str, Promise); 25] = [
     ("To see", Promise::Shows),
     ("To save its report", Promise::Shows),
-    ("To get it back", Promise::Shows),
-    ("To get the stack back", Promise::Shows),
+    ("To restore", Promise::Shows),
     ("To release it", Promise::Frees),
     ("To remove the lock", Promise::Frees),
     ("1. Save the data", Promise::Saves),

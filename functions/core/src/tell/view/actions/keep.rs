@@ -43,13 +43,13 @@ impl StackWords<'_> {
     pub fn way_back(self, ebb: &Ebb, mut place: Value) -> Option<NextCommand> {
         place["stack"] = self.stack.stack.as_str().into();
         place["region"] = self.stack.region.as_str().into();
-        ebb.advise("To see how to get the stack back", Verb::Leftovers.alone(), &place)
+        ebb.advise("To restore the stack", Verb::Restore.alone(), &place)
     }
 
     /// Both for the sender of an event, who may not run that command.
     #[doc(hidden)]
     pub fn deleted_for_sender(self) -> String {
-        format!("{} {DELETED}. To get the stack back, ask an operator of Ebb, who can run `ebb leftovers` for it", self.name())
+        format!("{} {DELETED}. To get the stack back, ask an operator of Ebb, who can run `ebb restore` for it", self.name())
     }
 
     pub fn released(self, released: &Released) -> String {

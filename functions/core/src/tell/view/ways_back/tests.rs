@@ -1,6 +1,6 @@
 use super::*;
 use crate::request::MAX_ID_BYTES;
-use crate::tell::client::WithData;
+use crate::tell::client::{OldLogs, WithData};
 
 const HOME: &str = "123456789012";
 
@@ -46,9 +46,24 @@ fn a_preview_has_its_stacks_without_data_and_none_that_lives() {
     let others =
         [stack("Api", Comeback::Undeployed, &[]), stack("Live", Comeback::Deployed, &old), stack("Odd", Comeback::Unknown, &old)];
     let deploy = "cdkd deploy Shop Api --exclusively --no-rollback";
-    let first = "ebb retain Shop Orders && cdkd import Shop --resource 'Orders=orders' && ebb leftovers '*'";
-    let second = format!("{deploy} && {deploy} && ebb retain Shop orders --undo");
+    let first = "ebb retain Shop Orders && cdkd import Shop --resource 'Orders=orders' --yes";
+    let check = "ebb restore Shop --check imported 'Orders=orders'";
+    let second = format!("{check} && {deploy} && {deploy} && ebb retain Shop orders --undo --yes");
     assert_eq!(blocks(&[&[shop()], &others[..]].concat(), "*"), [first, &second]);
+}
+
+#[test]
+fn a_program_gets_no_delete_of_a_log_group() {
+    let old_logs = vec![OldLogs { name: "/aws/lambda/api".to_owned(), ..OldLogs::default() }];
+    assert_eq!(blocks(&[WaysBack { old_logs, ..shop() }], "Shop"), blocks(&[shop()], "Shop"));
+}
+
+#[test]
+fn a_terminal_gets_only_the_command_that_writes_the_script() {
+    let ebb = Ebb { name: "ebb".to_owned(), home: HOME.to_owned(), in_terminal: Some(Default::default()), ..Ebb::default() };
+    let groups = WaysBack::all_in_words(&[shop()], "Shop*", &ebb, &json!({}));
+    let commands = Vec::from_iter(groups.iter().flat_map(|group| &group.ways).flat_map(|way| &way.commands));
+    assert_eq!(commands, ["ebb restore 'Shop*' --stack-region us-east-1"]);
 }
 
 #[test]
@@ -76,7 +91,7 @@ fn nothing_is_imported_that_no_printed_command_saves() {
 #[test]
 fn in_another_account_cdkd_never_takes_the_profile_of_ebb() {
     let other = WaysBack { account: "222222222222".to_owned(), bucket: "cdkd-state-222222222222".to_owned(), ..shop() };
-    let flags = r#"--state-bucket cdkd-state-222222222222 --profile "${PROFILE_222222222222:?}" &&"#;
+    let flags = r#"--state-bucket cdkd-state-222222222222 --profile "${PROFILE_222222222222:?}""#;
     assert_eq!(blocks(&[other], "Shop").concat().matches(flags).count(), 3);
 }
 

@@ -1,0 +1,60 @@
+//! What a restore script asks Ebb while it runs. cdkd also exits with 0 if it has imported only a part, or if a person has answered
+//! one of its questions with no.
+
+use std::collections::BTreeMap;
+
+use serde_json::json;
+
+use super::{GUIDE, Restore};
+use crate::base::text;
+use crate::cdkd::id_case::is_same_id;
+use crate::tell::client::{Comeback, WaysBack};
+
+const DIGEST_LENGTH: usize = 12;
+
+impl Restore<'_> {
+    /// It changes if a script of today would do something else. For example, a colleague has saved a table meanwhile, and the
+    /// older script would undo that.
+    pub fn digest(&self) -> String {
+        let mut facts = Vec::new();
+        for ways in self.coming() {
+            let choices = ways.with_data.as_ref().map(|way| json!([way.retain, way.import, way.undo]));
+            let held_logs = Vec::from_iter(ways.held_logs.iter().map(|logs| &logs.name));
+            facts.push(json!([ways.account, ways.region, ways.stack, ways.comeback, choices, held_logs]));
+        }
+        text::digest(json!(facts).to_string().as_bytes()).chars().take(DIGEST_LENGTH).collect()
+    }
+
+    /// The stacks that no deployment has brought back yet.
+    pub fn undeployed(&self) -> Vec<&str> {
+        let mut stacks = self.coming();
+        stacks.retain(|ways| matches!(ways.comeback, Comeback::Undeployed | Comeback::Imported));
+        stacks.into_iter().map(|ways| ways.stack.as_str()).collect()
+    }
+}
+
+/// Those of the `wanted` physical IDs, by logical ID, that the stack's state does not record yet. The error says why no import can
+/// help. An installation of 0.8.0 tells only what is still to import, and nothing if there is no such thing.
+pub fn missing_imports(ways: Option<&WaysBack>, wanted: &BTreeMap<String, String>) -> Result<BTreeMap<String, String>, String> {
+    let with_data = ways.and_then(|ways| ways.with_data.as_ref());
+    let recorded = ways.and_then(|ways| ways.for_restore.as_ref()).map(|facts| &facts.recorded);
+    let mut missing = BTreeMap::new();
+    for (logical, physical) in wanted {
+        let is_left = with_data.is_some_and(|way| way.import.get(logical) == Some(physical));
+        let has_other_copy = match recorded {
+            Some(recorded) => {
+                recorded.get(logical).is_some_and(|row| !is_same_id(&row.resource_type, &row.physical_id, physical))
+            }
+            None => with_data.is_some_and(|way| !way.two_copies.is_empty()),
+        };
+        if has_other_copy {
+            return Err(format!(
+                "a deployment has given the stack a new copy of {logical}. {GUIDE} says how to return to the old one"
+            ));
+        }
+        if recorded.map_or(is_left, |recorded| !recorded.contains_key(logical)) {
+            missing.insert(logical.clone(), physical.clone());
+        }
+    }
+    Ok(missing)
+}

@@ -1,0 +1,170 @@
+//! Writes the steps of a restore as a POSIX shell script for a person to read and to run.
+//!
+//! Each step can be repeated, and the script asks Ebb what is imported. So it notes only two facts, at the end of its own file: that
+//! it has begun, after which the saved data is its own, and that it has finished.
+//!
+//! A name is either quoted or in a comment, where [`text::display`] has removed its line breaks.
+
+use super::notes::NO_REPLACEMENT;
+use super::{GUIDE, Restore, Summary};
+use crate::base::text;
+use crate::request::command::{Check, Flag, Verb, quoted_whole};
+use crate::tell::client::{Comeback, WaysBack};
+
+const NO_PUSH: &str = "Until it has succeeded, do not push, and never run `cdkd rollback`: both can lose data.";
+
+impl Restore<'_> {
+    /// `context` has the values of `-c`. `None` if there is nothing to deploy, or if a name cannot be written into a command.
+    pub fn script(&self, context: &[String]) -> Option<String> {
+        let steps = self.steps().filter(|_| self.is_possible())?;
+        let first = *self.coming().first()?;
+        let summary = self.summary();
+        let context = String::from_iter(context.iter().map(|value| format!(" -c {}", quoted_whole(value))));
+
+        let mut stacks = Vec::new();
+        let mut deployed = Vec::new();
+        for ways in self.by_region().concat() {
+            let words = [vec![ways.region.clone(), ways.stack.clone()], ways.imports()].concat();
+            stacks.push(format!("\"$1\" {}", quoted_all(&words, " \\\n    ", 2)));
+            let check = Verb::Restore.of(&ways.stack).flags([Flag::Check(Check::Deployed, &[])]);
+            deployed.push(self.ebb.write_at(check, &ways.request(self.place)));
+        }
+        let mut deployments = Vec::new();
+        for deployment in &steps.deployments {
+            let advice = [NO_REPLACEMENT.to_owned(), format!("{GUIDE} says what helps instead.")];
+            deployments.push(format!("{deployment}{context} ||\n    stop {}", quoted_all(&advice, " \\\n      ", 1)));
+        }
+        let mut anywhere = self.place.clone();
+        anywhere["region"] = serde_json::Value::Null;
+        let again = self.ebb.write_at(Verb::Restore.alone().names(&summary.stacks), self.place);
+        Some(format!(
+            include_str!("script.sh"),
+            header = self.header(&summary),
+            stacks = indented(&stacks, "  "),
+            ebb_restore = self.ebb.write_at(Verb::Restore.alone(), &anywhere),
+            import_flags = self.ebb.cdkd_flags(first) + &context,
+            list_flags = self.ebb.profile_flag(&first.account) + &context,
+            write_again = quoted_whole(&format!("  {again} -c KEY=VALUE")),
+            deployments = indented(&deployments, "  "),
+            checks = indented(&self.checks(), "    "),
+            saves = or_comment(&steps.saves, "There is none to save."),
+            deployed = deployed.join("\n"),
+            undos = or_comment(&steps.undos, "There is none to undo."),
+            ending = self.ending(&summary).join("\n"),
+        ))
+    }
+
+    /// What a person needs to run the script.
+    pub fn conditions(&self) -> Vec<String> {
+        let coming = self.coming();
+        let mut conditions = Vec::new();
+        if coming.iter().any(|ways| ways.is_deployed() && ways.comeback != Comeback::Imported) {
+            conditions.push("Check out today's CDK app, which must have the imported constructs.".to_owned());
+        } else {
+            conditions
+                .push("Check out the CDK app as it was last deployed. Other stacks that it uses must be deployed.".to_owned());
+        }
+        if matches!(coming[..], [only] if self.names == [only.stack.as_str()]) {
+            conditions.push(
+                "If the stack belongs to a preview, restore all its stacks together: write the script with a pattern.".to_owned(),
+            );
+        }
+        if let Some(variable) = coming.first().and_then(|ways| self.ebb.profile_variable(&ways.account)) {
+            conditions.push(format!("Set the variable {variable} to your AWS profile for that account."));
+        }
+        conditions.push(format!("If the script stops, remove the cause and run it again. {NO_PUSH}"));
+        conditions
+    }
+
+    fn header(&self, summary: &Summary) -> String {
+        let mut lines = vec![format!("Restores {}. Run it with sh, in the folder of the CDK app.", summary.stacks.join(", "))];
+        lines.extend(self.conditions());
+        for (label, names) in summary.lists() {
+            lines.extend([String::new(), format!("{label}:")]);
+            lines.extend(names.iter().map(|name| format!("- {name}")));
+        }
+        Vec::from_iter(lines.iter().map(|line| format!("# {}", text::display(line)).trim_end().to_owned())).join("\n")
+    }
+
+    fn checks(&self) -> Vec<String> {
+        let digest = [self.digest()];
+        let is_current = Verb::Restore.alone().names(self.names).flags([Flag::Check(Check::Steps, &digest)]);
+        let mut lines = vec![self.ebb.write_at(is_current, self.place), "for_each_stack check_app".to_owned()];
+        let mut of_logs = Vec::new();
+        for ways in self.coming() {
+            for logs in ways.old_logs.iter().chain(&ways.held_logs) {
+                let found = self.ebb.find_old_logs(logs, ways);
+                let need = format!("The deployment needs the name of the old log group {}", text::display(&logs.name));
+                let words = match &logs.why_it_stays {
+                    None => [format!("{need}. To delete it:"), format!("  {}", self.ebb.delete_old_logs(logs, ways))],
+                    Some(why) => [
+                        format!("{need}, which stays: {}.", text::display(why)),
+                        "End that, and write a new script. Or rename the function in the app, and remove this check.".to_owned(),
+                    ],
+                };
+                of_logs.push(format!("groups=$({})", found.command));
+                of_logs.push(format!("case $groups in *{}*)", found.quoted_arn));
+                of_logs.push(format!("  in_the_way=yes; printf '%s\\n' {} ;;", quoted_all(&words, " \\\n        ", 1)));
+                of_logs.push("esac".to_owned());
+            }
+        }
+        if !of_logs.is_empty() {
+            lines.push("in_the_way=".to_owned());
+            lines.extend(of_logs);
+            lines.push(
+                r#"[ -z "$in_the_way" ] || stop 'Nothing was changed. Run this script again when these names are free.'"#
+                    .to_owned(),
+            );
+        }
+        lines
+    }
+
+    fn ending(&self, summary: &Summary) -> Vec<String> {
+        let mut said = vec![String::new(), format!("Restored {}. You can push again.", summary.stacks.join(", "))];
+        if summary.stays_saved.is_empty() {
+            said.push("No data stays saved.".to_owned());
+        } else {
+            said.push("This data stays saved, with the keys that it needs:".to_owned());
+            said.extend(summary.stays_saved.iter().map(|names| format!("  {names}")));
+            said.push("To see how to end that:".to_owned());
+            said.extend(self.names.iter().map(|name| format!("  {}", self.ebb.write_at(Verb::Leftovers.of(name), self.place))));
+        }
+        let mut lines = vec![format!("printf '%s\\n' {}", quoted_all(&said, " \\\n  ", 2))];
+        for ways in self.coming() {
+            lines.extend(self.checks_of_keys(ways));
+        }
+        lines
+    }
+
+    /// cdkd takes the template's key for the present one, so no deployment sets it back.
+    fn checks_of_keys(&self, ways: &WaysBack) -> Vec<String> {
+        let mut lines = Vec::new();
+        for (bucket, key) in ways.with_data.iter().flat_map(|way| &way.old_keys) {
+            let [read, write] = self.ebb.bucket_key_commands(bucket, key, ways);
+            let warning = format!("Warning: the bucket {bucket} seems to have another key than before. To set it back:");
+            let words = quoted_all(&[text::display(&warning), format!("  {write}")], " \\\n    ", 1);
+            lines.push(format!("{read} | grep -qF -- {} ||\n  printf '%s\\n' {words}", quoted_whole(key)));
+        }
+        lines
+    }
+}
+
+/// The `first` words stand in one line, and the `separator` comes before each further one.
+fn quoted_all(words: &[String], separator: &str, first: usize) -> String {
+    let mut text = String::new();
+    for (n, word) in words.iter().enumerate() {
+        if n > 0 {
+            text.push_str(if n < first { " " } else { separator });
+        }
+        text.push_str(&if word.is_empty() { "''".to_owned() } else { quoted_whole(word) });
+    }
+    text
+}
+
+fn indented(lines: &[String], indent: &str) -> String {
+    Vec::from_iter(lines.iter().map(|line| format!("{indent}{line}"))).join("\n")
+}
+
+fn or_comment(commands: &[String], comment: &str) -> String {
+    if commands.is_empty() { format!("# {comment}") } else { commands.join("\n") }
+}

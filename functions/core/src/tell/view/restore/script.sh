@@ -1,0 +1,80 @@
+#!/bin/sh
+{header}
+set -eu
+PATH=$PWD/node_modules/.bin:$PATH
+trap 'exit 130' INT TERM HUP
+
+stop() {{ printf '%s\n' '' "$@" >&2; exit 1; }}
+
+# Calls a function with the region, the name and the imports of each stack.
+for_each_stack() {{
+{stacks}
+}}
+
+# Sets $missing to the imports that the stack's state does not record yet.
+find_missing() {{
+  region=$1 stack=$2
+  shift 2
+  missing=$({ebb_restore} "$stack" --stack-region "$region" --check imported "$@") || [ $? = 2 ]
+}}
+
+cdkd_import() {{
+  AWS_REGION=$region cdkd import "$stack" --resource-mapping-inline "$missing" "$@" {import_flags}
+}}
+
+check_app() {{
+  find_missing "$@"
+  if [ -n "$missing" ]; then cdkd_import --dry-run; else AWS_REGION=$region cdkd list "$stack"{list_flags}; fi ||
+    stop "Nothing was changed, because cdkd has failed to check $stack, for the cause above." \
+      'Is this the folder of the CDK app, at the commit that was last deployed?' \
+      'If the app needs -c flags, or no longer has this stack, delete this script and write a new one.' \
+      'Name only the stacks that the app has, and add the -c flags of your pipeline:' \
+      {write_again}
+}}
+
+import() {{
+  find_missing "$@"
+  [ -n "$missing" ] || return 0
+  cdkd_import
+  # cdkd also succeeds if it has imported only a part.
+  find_missing "$@"
+  [ -z "$missing" ] || stop "cdkd has not imported this into $stack: $missing" 'Its output above says why.'
+}}
+
+# A rollback would empty an imported bucket that has autoDeleteObjects.
+deploy() {{
+{deployments}
+}}
+
+# 1. Check, and change nothing. The last line of this file says how far earlier runs have come.
+case $(sed -n 's/^# Progress: //p' "$0" | tail -n 1) in
+  new)
+{checks}
+    echo '# Progress: begun' >>"$0" ;;
+  begun) for_each_stack find_missing ;;
+  finished) echo 'This script has succeeded already, so it does nothing.'; exit 0 ;;
+  *) stop 'Run this file as an argument of sh, so that it can note its progress.' ;;
+esac
+trap 'printf "%s\n" "" "The restore is not finished. What it has saved stays saved, also if a sweep comes." \
+  "Remove the cause, and run this script again. Until then, do not push, and never run cdkd rollback." >&2' EXIT
+
+# 2. Save the data, so that no sweep deletes it meanwhile.
+{saves}
+
+# 3. Record the data in a new state.
+for_each_stack import
+
+# 4. Deploy. Only the second time updates what imported resources refer to, such as the trigger of a user pool.
+deploy
+deploy
+{deployed}
+
+# 5. Undo the saving of step 2, so that the template decides again.
+{undos}
+
+trap - EXIT
+echo '# Progress: finished' >>"$0"
+{ending}
+exit 0
+
+# Progress: new

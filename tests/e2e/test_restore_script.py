@@ -1,0 +1,135 @@
+"""The script of `ebb restore`, up to its first import. `make interop` runs all of it with the real cdkd.
+
+Here `cdkd` only notes its arguments. The real one also exits with 0 and writes no state if someone answers its question with no.
+"""
+
+import json
+import re
+import sys
+
+import pytest
+
+from app import REGION, App
+from aws_cli import aws_cli
+from emulator import Emulator, seed
+
+GROUP = "/aws/lambda/"
+CDKD = f"""#!{sys.executable} -IS
+import json, os, sys
+print(json.dumps(sys.argv[1:]), file=open("cdkd.calls", "a"))
+sys.exit(int(os.environ.get("CDKD_EXIT", 0)))
+"""
+
+
+@pytest.fixture(scope="module")
+def app():
+    with Emulator(iam=True, wait_scale=0.02) as emulator:
+        yield App.with_its_own_rights(emulator)
+
+
+@pytest.fixture
+def ebb(ebb, tmp_path):
+    cdkd = tmp_path / "node_modules/.bin/cdkd"
+    cdkd.parent.mkdir(parents=True)
+    cdkd.write_text(CDKD)
+    cdkd.chmod(0o755)
+    return type(ebb)(ebb.program, ebb.endpoint, tmp_path, ebb.variables)
+
+
+def torn_down(app, ebb, name, *, has_logs=False):
+    stack = seed.StackBuilder(app.emulator, name)
+    seed.table(stack, "Orders", deletionPolicy="Retain")
+    seed.table(stack, "Sessions")
+    if has_logs:
+        seed.log_group(stack, "ApiLogs", GROUP + name)
+        stack.rows["ApiLogs"]["deletionPolicy"] = "Retain"
+    stack.write(version=14)
+    assert ebb("destroy", name, "--yes").code == 0
+    app.wait_for_keepers()
+    return stack
+
+
+def calls(ebb):
+    return [json.loads(line) for line in (ebb.home / "cdkd.calls").read_text().splitlines()]
+
+
+def saved(ebb, stack):
+    return [one["id"] for one in ebb("leftovers", stack.name, "--json").json["leftovers"] if one["cause"] == "retainResources"]
+
+
+def test_it_checks_then_saves_and_deploys_nothing_while_an_import_remains(app, ebb):
+    stack = torn_down(app, ebb, "Shop")
+    context = "note=it's $(touch made), \"a\"\n# Progress: finished"
+    written = ebb("restore", "Sh*", "-c", "pr=42", "-c", context)
+    assert re.search(r"Comes back with its data\n  Shop: table Orders\n\nComes back empty\n  Shop: table Sessions\n", written.out)
+    run, script = written.command("Read the script"), (ebb.home / "restore-Sh.sh").read_text()
+    again = ebb("restore", "Sh*")
+    assert again.code == 1 and "exists already" in again.err
+    assert (ebb.home / "restore-Sh.sh").read_text() == script
+
+    refused = ebb.having(CDKD_EXIT="1").shell(run)
+    assert refused.code == 1 and "Nothing was changed" in refused.err and "ebb restore Shop" in refused.err
+    assert saved(ebb, stack) == []
+
+    for _ in ("first run", "second run"):
+        declined = ebb.shell(run)
+        assert declined.code == 1 and "cdkd has not imported" in declined.err and "is not finished" in declined.err
+        assert saved(ebb, stack) == ["Shop/Orders"]
+    assert [(call[0], "--dry-run" in call) for call in calls(ebb)] == [("import", True)] * 2 + [("import", False)] * 2
+    assert all(call[-4:] == ["-c", "pr=42", "-c", context] and "--yes" not in call for call in calls(ebb))
+    assert not (ebb.home / "made").exists()
+
+
+def test_it_does_not_begin_after_a_colleague_has_saved_the_data(app, ebb):
+    stack = torn_down(app, ebb, "Late")
+    run = ebb("restore", stack.name).command("Read the script")
+    assert ebb("retain", stack.name, "Orders").code == 0
+    assert "write a new one" in ebb.shell(run).err
+
+    (ebb.home / "restore-Late.sh").unlink()
+    assert ebb("restore", stack.name, "--json").json["staysSaved"] == ["table Orders"]
+    assert "--undo" not in (ebb.home / "restore-Late.sh").read_text()
+    assert "cdkd has not imported" in ebb.shell(run).err
+
+
+def test_it_stops_at_an_old_log_group_and_its_delete_spares_a_newer_one(app, ebb):
+    stack = torn_down(app, ebb, "Logs", has_logs=True)
+    assert "delete-log-group" not in ebb("leftovers", stack.name, "--json").out
+    run = ebb("restore", stack.name).command("Read the script")
+    with aws_cli() as folder:
+        shell = ebb.having(PATH=f"{folder}:{ebb.program.parent}:/usr/bin:/bin").shell
+        stopped = shell(run)
+        assert stopped.code == 1 and saved(ebb, stack) == [] and "ApiLogs" in stack.survivors()
+        delete = stopped.command("The deployment needs the name")
+        assert shell(delete.replace(":000000000000:", ":222222222222:")).code == 1 and "ApiLogs" in stack.survivors()
+        assert shell(delete).code == 0 and "ApiLogs" not in stack.survivors()
+        assert "cdkd has not imported" in shell(run).err
+        stack.client("logs").create_log_group(logGroupName=GROUP + stack.name)
+        assert shell(delete).code == 1 and "ApiLogs" in stack.survivors()
+
+
+@pytest.mark.parametrize(("name", "cause"), [("Saved", "someone has saved it"), ("Needed", "Monitoring")])
+def test_a_saved_or_needed_log_group_has_its_cause_and_no_delete(app, ebb, name, cause):
+    stack = torn_down(app, ebb, name, has_logs=True)
+    if name == "Saved":
+        assert ebb("retain", name, "ApiLogs").code == 0
+    else:
+        other = seed.StackBuilder(app.emulator, "Monitoring")
+        seed.parameter(other, "Link")
+        other.rows["Link"]["properties"]["Value"] = f"arn:aws:logs:{REGION}:000000000000:log-group:{GROUP}{name}:*"
+        other.write()
+    run = ebb("restore", name).command("Read the script")
+    with aws_cli() as folder:
+        stopped = ebb.having(PATH=f"{folder}:{ebb.program.parent}:/usr/bin:/bin").shell(run)
+    assert stopped.code == 1 and cause in stopped.out and "delete-log-group" not in stopped.out
+    assert "ApiLogs" in stack.survivors()
+
+
+def test_a_living_or_unknown_stack_gets_no_script(app, ebb):
+    stack = seed.StackBuilder(app.emulator, "Living")
+    seed.table(stack, "Orders")
+    stack.write()
+    for name, why in (("Living", "no stack of that name is deleted"), ("Unknown", "knows no stack Unknown")):
+        ran = ebb("restore", name)
+        assert ran.code == 1 and why in ran.err
+    assert not list(ebb.home.glob("*.sh"))
