@@ -156,7 +156,7 @@ impl<'a> FirstPlans<'a> {
         let refusals =
             Vec::from_iter(all.iter().map(|first| locks::refusal(first.request.stack(), &first.planned.plan, &locked)));
         let staying = locks::staying(&refusals, &group.stacks);
-        let for_advice = requests_for_advice(&all, &group.stacks, &locked, &staying);
+        let for_advice = requests_for_advice(&all, &group.stacks, &locked, &staying, steps.mode);
         let mut stacks = Vec::new();
         for (n, ((first, refusal), for_advice)) in all.into_iter().zip(refusals).zip(for_advice).enumerate() {
             // A plan shows what a teardown would do once the locks are free.
@@ -183,7 +183,7 @@ impl<'a> FirstPlans<'a> {
 /// The request of each stack, as [`Stack::for_advice`] has it. Beside a lock, it names all stacks that are `staying`, so
 /// that each gets the same advice, and its consumers, which have to be deleted first. That also holds for a stack without a key,
 /// because the running deployment can still give it one.
-fn requests_for_advice(all: &[FirstPlan<'_>], rows: &[Row], locked: &[&str], staying: &[bool]) -> Vec<RequestJson> {
+fn requests_for_advice(all: &[FirstPlan<'_>], rows: &[Row], locked: &[&str], staying: &[bool], mode: Mode) -> Vec<RequestJson> {
     let mut for_advice = Vec::new();
     for (n, first) in all.iter().enumerate() {
         if locked.is_empty() {
@@ -194,10 +194,13 @@ fn requests_for_advice(all: &[FirstPlan<'_>], rows: &[Row], locked: &[&str], sta
         for other in (0..all.len()).filter(|other| staying[*other]) {
             consumers.extend(locks::all_consumers(other, rows));
         }
+        // A program may follow the plan of the only locked stack, unless others have to be deleted first.
+        let has_only_locked = mode == Mode::OnlyPlan && first.output.needed_by.is_empty();
         let mut others = Vec::new();
         for (other, its_first) in all.iter().enumerate() {
             let NamedStack { stack, region, .. } = its_first.named();
-            if locked.contains(&stack.as_str()) || staying[other] || consumers.contains(&other) {
+            let is_named = !has_only_locked && (staying[other] || consumers.contains(&other));
+            if locked.contains(&stack.as_str()) || is_named {
                 others.push(StackRef { stack, region });
             }
         }
