@@ -92,6 +92,17 @@ def test_it_does_not_begin_after_a_colleague_has_saved_the_data(app, ebb):
     assert "cdkd has not imported" in ebb.shell(run).err
 
 
+def test_it_undoes_no_saving_of_a_colleague_after_its_own_has_failed(app, ebb):
+    stack = torn_down(app, ebb, "Denied")
+    run = ebb("restore", stack.name).command("Read the script")
+    saving = {"service": "s3", "action": "PutObject", "match": "ebb/retained/"}
+    rules = app.emulator.add_faults({**saving, "code": "AccessDenied", "status": 403, "forever": True})
+    assert "is not finished" in ebb.shell(run).err
+    app.emulator.remove_faults(rules)
+    assert ebb("retain", stack.name, "Orders").code == 0
+    assert "write a new one" in ebb.shell(run).err
+
+
 def test_it_stops_at_an_old_log_group_and_its_delete_spares_a_newer_one(app, ebb):
     stack = torn_down(app, ebb, "Logs", has_logs=True)
     assert "delete-log-group" not in ebb("leftovers", stack.name, "--json").out

@@ -15,7 +15,7 @@ pub(super) fn check(what: &str, values: &[String], restore: &Restore<'_>, screen
         ("steps", [digest]) if *digest == restore.digest() => Ok(0),
         ("steps", [_]) => Err(Error::of(
             RunResult::Refused,
-            "nothing was changed: since this script was written, someone has deployed a stack, or has saved or deleted its data. \
+            "since this script was written, someone has deployed a stack, or has saved or deleted its data. \
              Delete the script, and write a new one",
         )),
         ("imported", imports) => imported(imports, restore, screen),

@@ -78,7 +78,7 @@ pub(crate) async fn restore(args: &Args, app: &App, screen: &Screen) -> Result<E
         };
         return Err(Error::of(RunResult::Refused, format!("no script was written: {why}. See docs/guide/get-a-stack-back.md")));
     };
-    let file = file_name(&args.stacks);
+    let file = file_name(&[args.stacks.as_slice(), args.at.stack_region.as_slice()].concat());
     write_new(&file, &script)?;
     show(&restore, &file, screen);
     Ok(0)

@@ -136,6 +136,9 @@ pub struct WithData {
     /// The data among the imports.
     #[doc(hidden)]
     pub restored: Vec<String>,
+    /// The logical IDs of the imports that no one can save, such as a role. A sweep can delete them during the restore.
+    #[doc(hidden)]
+    pub replaceable: Vec<String>,
     /// The data that is saved after the undo.
     #[doc(hidden)]
     pub stays_saved: Vec<String>,

@@ -85,6 +85,9 @@ impl<'a> LastLife<'a> {
                 way.import.insert(entry.origin().1.to_owned(), entry.physical_id.clone());
                 way.undo.extend(needs_saving.then(|| name_to_undo(entry)));
                 way.has_saved |= entry.is_saved();
+                if !is_data && !is_item_of_pool(&entry.resource_type) {
+                    way.replaceable.push(entry.origin().1.to_owned());
+                }
                 way.restored.extend((entry.sort() == Sort::Data).then(|| self.name_of(entry)));
                 let was_pushed = self.last_push == LastPush::RolledBack || entry.notes.wanted_at.is_some();
                 if was_pushed && entry.resource_type == BUCKET && !entry.facts.needs.is_empty() {

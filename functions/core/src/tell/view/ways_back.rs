@@ -3,8 +3,6 @@
 #[cfg(test)]
 mod tests;
 
-use std::collections::BTreeMap;
-
 use serde_json::{Value, json};
 
 use super::restore::{NO_UNDO, Restore};
@@ -25,22 +23,16 @@ impl WaysBack {
 
     /// For the stacks of one account that `pattern` matches. `place` has their bucket, prefix and role.
     pub fn all_in_words(all: &[WaysBack], pattern: &str, ebb: &Ebb, place: &Value) -> Vec<ProblemGroup> {
-        let mut by_region: BTreeMap<&str, Vec<&WaysBack>> = BTreeMap::new();
+        let restore = Restore { stacks: all.iter().collect(), names: &[pattern.to_owned()], ebb, place };
+        let mut groups = Vec::from_iter(restore.in_words());
         for ways in all {
-            by_region.entry(&ways.region).or_default().push(ways);
-        }
-        let mut groups = Vec::new();
-        for stacks in by_region.values() {
-            groups.extend(Restore { stacks: stacks.clone(), names: &[pattern.to_owned()], ebb, place }.in_words());
-            for ways in stacks {
-                let request = ways.request(place);
-                // The way without data deletes, so a person has to name its stack.
-                if ways.stack == pattern {
-                    groups.extend(ways.empty_stack(ebb, &request));
-                    groups.extend(ways.without_data.iter().map(|way| ways.without(way, ebb, &request)));
-                }
-                groups.extend(ways.saved_data(ebb, &request));
+            let request = ways.request(place);
+            // The way without data deletes, so a person has to name its stack.
+            if ways.stack == pattern {
+                groups.extend(ways.empty_stack(ebb, &request));
+                groups.extend(ways.without_data.iter().map(|way| ways.without(way, ebb, &request)));
             }
+            groups.extend(ways.saved_data(ebb, &request));
         }
         groups
     }

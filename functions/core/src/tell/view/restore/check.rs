@@ -11,6 +11,8 @@ use crate::cdkd::id_case::is_same_id;
 use crate::tell::client::{Comeback, WaysBack};
 
 const DIGEST_LENGTH: usize = 12;
+/// It follows the logical ID of an import that is no data. If Ebb has deleted that resource, the deployment creates it again.
+pub(super) const REPLACEABLE: char = '?';
 
 impl Restore<'_> {
     /// It changes if a script of today would do something else. For example, a colleague has saved a table meanwhile, and the
@@ -18,7 +20,7 @@ impl Restore<'_> {
     pub fn digest(&self) -> String {
         let mut facts = Vec::new();
         for ways in self.coming() {
-            let choices = ways.with_data.as_ref().map(|way| json!([way.retain, way.import, way.undo]));
+            let choices = ways.with_data.as_ref().map(|way| json!([way.retain, way.import, way.undo, way.old_keys]));
             let held_logs = Vec::from_iter(ways.held_logs.iter().map(|logs| &logs.name));
             facts.push(json!([ways.account, ways.region, ways.stack, ways.comeback, choices, held_logs]));
         }
@@ -39,7 +41,8 @@ pub fn missing_imports(ways: Option<&WaysBack>, wanted: &BTreeMap<String, String
     let with_data = ways.and_then(|ways| ways.with_data.as_ref());
     let recorded = ways.and_then(|ways| ways.for_restore.as_ref()).map(|facts| &facts.recorded);
     let mut missing = BTreeMap::new();
-    for (logical, physical) in wanted {
+    for (marked, physical) in wanted {
+        let logical = marked.trim_end_matches(REPLACEABLE);
         let is_left = with_data.is_some_and(|way| way.import.get(logical) == Some(physical));
         let has_other_copy = match recorded {
             Some(recorded) => {
@@ -47,13 +50,16 @@ pub fn missing_imports(ways: Option<&WaysBack>, wanted: &BTreeMap<String, String
             }
             None => with_data.is_some_and(|way| !way.two_copies.is_empty()),
         };
+        if marked.ends_with(REPLACEABLE) && !is_left {
+            continue;
+        }
         if has_other_copy {
             return Err(format!(
                 "a deployment has given the stack a new copy of {logical}. {GUIDE} says how to return to the old one"
             ));
         }
         if recorded.map_or(is_left, |recorded| !recorded.contains_key(logical)) {
-            missing.insert(logical.clone(), physical.clone());
+            missing.insert(logical.to_owned(), physical.clone());
         }
     }
     Ok(missing)

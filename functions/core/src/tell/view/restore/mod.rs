@@ -136,7 +136,8 @@ impl<'a> Restore<'a> {
             title = format!("{title} of {}", in_utc(at));
         }
         let dangers = coming.iter().filter_map(|ways| ways.danger_of_push()).map(Entry::plain).collect();
-        let command = self.ebb.write_at(Verb::Restore.alone().names(self.names), &first.request(self.place));
+        let place = if self.has_several_regions() { self.place.clone() } else { first.request(self.place) };
+        let command = self.ebb.write_at(Verb::Restore.alone().names(self.names), &place);
         let way = Way { effect: effect.to_owned(), commands: vec![command] };
         ProblemGroup { ways: vec![way], ..ProblemGroup::list(&title, Tone::Good, dangers) }
     }
@@ -164,6 +165,10 @@ impl<'a> Restore<'a> {
         ways
     }
 
+    fn has_several_regions(&self) -> bool {
+        self.by_region().len() > 1
+    }
+
     fn shown_names(&self) -> String {
         text::display(&self.names.join(", "))
     }
@@ -181,7 +186,13 @@ impl WaysBack {
 
     /// Each as `LogicalId=physical ID`.
     fn imports(&self) -> Vec<String> {
-        self.with_data.iter().flat_map(|way| &way.import).map(|(logical, physical)| format!("{logical}={physical}")).collect()
+        let Some(way) = &self.with_data else { return Vec::new() };
+        let mut imports = Vec::new();
+        for (logical, physical) in &way.import {
+            let mark = if way.replaceable.contains(logical) { check::REPLACEABLE.to_string() } else { String::new() };
+            imports.push(format!("{logical}{mark}={physical}"));
+        }
+        imports
     }
 
     fn torn_down_at(&self) -> crate::Millis {

@@ -42,7 +42,7 @@ impl Restore<'_> {
     pub fn summary(&self) -> Summary {
         let mut summary = Summary { warnings: self.warnings(), ..Summary::default() };
         for ways in self.coming() {
-            summary.stacks.push(text::display(&ways.stack));
+            summary.stacks.push(self.label(ways));
             let way = ways.with_data.clone().unwrap_or_default();
             // An installation of 0.8.0 has only the logical IDs.
             let restored = if ways.for_restore.is_some() { way.restored } else { way.import.into_keys().collect() };
@@ -73,7 +73,12 @@ impl Restore<'_> {
     }
 
     fn lead(&self, ways: &WaysBack) -> String {
-        if self.names == [ways.stack.as_str()] { String::new() } else { format!("{}: ", text::display(&ways.stack)) }
+        let is_alone = self.names == [ways.stack.as_str()] && !self.has_several_regions();
+        if is_alone { String::new() } else { format!("{}: ", self.label(ways)) }
+    }
+
+    fn label(&self, ways: &WaysBack) -> String {
+        text::display(&if self.has_several_regions() { format!("{} in {}", ways.stack, ways.region) } else { ways.stack.clone() })
     }
 
     pub(super) fn warnings(&self) -> Vec<String> {
@@ -125,13 +130,7 @@ impl WaysBack {
             warnings.push(format!("Left out, as from a failed or earlier deployment: {}.", listed(&self.left_out)));
         }
         warnings.extend(self.with_data.iter().flat_map(WithData::warnings));
-        let mut in_the_way = match (&self.with_data, &self.without_data) {
-            (Some(way), _) => way.still_in_the_way.clone(),
-            (None, Some(way)) => way.in_the_way.clone(),
-            (None, None) => Vec::new(),
-        };
         for logs in self.old_logs.iter().chain(&self.held_logs) {
-            in_the_way.retain(|what| *what != logs.what);
             warnings.push(text::display(&match &logs.why_it_stays {
                 Some(why) => format!("The deployment needs the name of {}, which stays: {why}.", logs.what),
                 None => {
@@ -139,10 +138,22 @@ impl WaysBack {
                 }
             }));
         }
-        if !in_the_way.is_empty() {
-            warnings.push(format!("The deployment fails until you rename or delete {}.", listed(&in_the_way)));
-        }
+        warnings.extend(self.names_in_the_way());
         warnings
+    }
+
+    /// Apart from the log groups, for which the script has a check.
+    pub(super) fn names_in_the_way(&self) -> Option<String> {
+        let mut in_the_way = match (&self.with_data, &self.without_data) {
+            (Some(way), _) => way.still_in_the_way.clone(),
+            (None, Some(way)) => way.in_the_way.clone(),
+            (None, None) => Vec::new(),
+        };
+        in_the_way.retain(|what| self.old_logs.iter().chain(&self.held_logs).all(|logs| logs.what != *what));
+        if in_the_way.is_empty() {
+            return None;
+        }
+        Some(format!("The deployment fails until you rename or delete {}.", listed(&in_the_way)))
     }
 }
 

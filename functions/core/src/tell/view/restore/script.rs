@@ -1,9 +1,11 @@
 //! Writes the steps of a restore as a POSIX shell script for a person to read and to run.
 //!
-//! Each step can be repeated, and the script asks Ebb what is imported. So it notes only two facts, at the end of its own file: that
-//! it has begun, after which the saved data is its own, and that it has finished.
+//! Each step can be repeated, and the script asks Ebb what is imported. So it notes little, at the end of its own file: that its
+//! checks have passed, whose data it has saved, and that it has finished.
 //!
 //! A name is either quoted or in a comment, where [`text::display`] has removed its line breaks.
+
+use std::collections::BTreeSet;
 
 use super::notes::NO_REPLACEMENT;
 use super::{GUIDE, Restore, Summary};
@@ -31,12 +33,14 @@ impl Restore<'_> {
         }
         let mut deployments = Vec::new();
         for deployment in &steps.deployments {
-            let advice = [NO_REPLACEMENT.to_owned(), format!("{GUIDE} says what helps instead.")];
+            let mut advice = Vec::from_iter(self.coming().iter().filter_map(|ways| ways.names_in_the_way()));
+            advice.extend([NO_REPLACEMENT.to_owned(), format!("{GUIDE} says what helps instead.")]);
             deployments.push(format!("{deployment}{context} ||\n    stop {}", quoted_all(&advice, " \\\n      ", 1)));
         }
         let mut anywhere = self.place.clone();
         anywhere["region"] = serde_json::Value::Null;
-        let again = self.ebb.write_at(Verb::Restore.alone().names(&summary.stacks), self.place);
+        let names = BTreeSet::from_iter(self.coming().into_iter().map(|ways| &ways.stack));
+        let again = self.ebb.write_at(Verb::Restore.alone().names(names), self.place);
         Some(format!(
             include_str!("script.sh"),
             header = self.header(&summary),
@@ -47,7 +51,7 @@ impl Restore<'_> {
             write_again = quoted_whole(&format!("  {again} -c KEY=VALUE")),
             deployments = indented(&deployments, "  "),
             checks = indented(&self.checks(), "    "),
-            saves = or_comment(&steps.saves, "There is none to save."),
+            saves = or_comment(&self.saves()?, "There is none to save."),
             deployed = deployed.join("\n"),
             undos = or_comment(&steps.undos, "There is none to undo."),
             ending = self.ending(&summary).join("\n"),
@@ -83,7 +87,27 @@ impl Restore<'_> {
             lines.extend([String::new(), format!("{label}:")]);
             lines.extend(names.iter().map(|name| format!("- {name}")));
         }
+        for warning in &summary.warnings {
+            lines.extend([String::new(), format!("Warning: {warning}")]);
+        }
         Vec::from_iter(lines.iter().map(|line| format!("# {}", text::display(line)).trim_end().to_owned())).join("\n")
+    }
+
+    /// Until it has saved a stack's data, the script checks that no one else has. Otherwise it would undo their choice.
+    fn saves(&self) -> Option<Vec<String>> {
+        let mut lines = Vec::new();
+        for ways in self.coming() {
+            let Some(way) = ways.with_data.as_ref().filter(|way| !way.retain.is_empty()) else { continue };
+            let (names, request) = ([ways.stack.clone()], ways.request(self.place));
+            let digest = [Restore { stacks: vec![ways], names: &names, ..*self }.digest()];
+            let is_current =
+                self.ebb.write_at(Verb::Restore.of(&ways.stack).flags([Flag::Check(Check::Steps, &digest)]), &request);
+            let note = quoted_whole(&format!("# Saved: {} in {}", ways.stack, ways.region));
+            lines.push(format!("grep -qxF {note} \"$0\" || {is_current}"));
+            lines.extend(self.retain(ways, &way.retain, &[])?);
+            lines.push(format!("echo {note} >>\"$0\""));
+        }
+        Some(lines)
     }
 
     fn checks(&self) -> Vec<String> {

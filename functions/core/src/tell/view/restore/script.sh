@@ -6,7 +6,7 @@ trap 'exit 130' INT TERM HUP
 
 stop() {{ printf '%s\n' '' "$@" >&2; exit 1; }}
 
-# Calls a function with the region, the name and the imports of each stack.
+# Calls a function with the region, the name and the imports of each stack. An import with a ? has no data, and may be gone.
 for_each_stack() {{
 {stacks}
 }}
@@ -38,7 +38,8 @@ import() {{
   cdkd_import
   # cdkd also succeeds if it has imported only a part.
   find_missing "$@"
-  [ -z "$missing" ] || stop "cdkd has not imported this into $stack: $missing" 'Its output above says why.'
+  [ -z "$missing" ] || stop "cdkd has not imported this into $stack: $missing" 'Its output above says why.' \
+    'If a resource no longer exists, remove it from for_each_stack in this script, and from steps 2 and 5.'
 }}
 
 # A rollback would empty an imported bucket that has autoDeleteObjects.
@@ -46,7 +47,7 @@ deploy() {{
 {deployments}
 }}
 
-# 1. Check, and change nothing. The last line of this file says how far earlier runs have come.
+# 1. Check, and change nothing. The last lines of this file say how far earlier runs have come.
 case $(sed -n 's/^# Progress: //p' "$0" | tail -n 1) in
   new)
 {checks}
@@ -58,7 +59,7 @@ esac
 trap 'printf "%s\n" "" "The restore is not finished. What it has saved stays saved, also if a sweep comes." \
   "Remove the cause, and run this script again. Until then, do not push, and never run cdkd rollback." >&2' EXIT
 
-# 2. Save the data, so that no sweep deletes it meanwhile.
+# 2. Save the data, so that no sweep deletes it meanwhile. The check stops if someone else has saved it, which step 5 would undo.
 {saves}
 
 # 3. Record the data in a new state.

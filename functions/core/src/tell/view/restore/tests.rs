@@ -88,6 +88,16 @@ fn the_region_that_was_torn_down_last_is_deployed_first() {
 }
 
 #[test]
+fn a_preview_in_two_regions_has_one_script_that_names_them() {
+    let stacks = [shop(), WaysBack { region: "eu-west-1".into(), ..shop() }];
+    let ebb = Ebb { home: HOME.into(), in_terminal: Some(Default::default()), ..Ebb::new("ebb", "us-east-1") };
+    let groups = WaysBack::all_in_words(&stacks, "Shop-*", &ebb, &json!({}));
+    let commands = Vec::from_iter(groups.iter().flat_map(|group| &group.ways).flat_map(|way| &way.commands));
+    assert_eq!(commands, ["ebb restore 'Shop-*' --region us-east-1"]);
+    assert_eq!(with_restore(&stacks, |restore| restore.summary().stacks), ["Shop-Data in us-east-1", "Shop-Data in eu-west-1"]);
+}
+
+#[test]
 fn an_unknown_teardown_is_not_taken_for_one_that_has_deleted_nothing() {
     let unknown = WaysBack { for_restore: Some(ForRestore::default()), ..shop() };
     let warnings = with_restore(&[unknown], |restore| restore.summary().warnings);
@@ -118,6 +128,9 @@ fn an_import_is_missing_until_the_state_records_that_very_resource() {
     assert_eq!(missing_imports(Some(&without_data("Shop-Data")), &wanted), Ok(wanted.clone()), "someone has deleted it");
     assert_eq!(missing_imports(Some(&recording("shop-orders")), &wanted), Ok(BTreeMap::new()));
     assert!(missing_imports(Some(&recording("shop-orders-2")), &wanted).unwrap_err().contains("a new copy of Orders"));
+    let role = BTreeMap::from([("Orders?".to_owned(), "shop-orders".to_owned())]);
+    assert_eq!(missing_imports(Some(&shop()), &role), Ok(wanted.clone()));
+    assert_eq!(missing_imports(Some(&without_data("Shop-Data")), &role), Ok(BTreeMap::new()), "a sweep has deleted it");
     let of_older_installation = WaysBack { for_restore: None, ..shop() };
     assert_eq!(missing_imports(Some(&of_older_installation), &wanted), Ok(wanted));
 }
