@@ -19,7 +19,7 @@ sys.path.append(str(ROOT / "tests/console"))
 from cloudwatch import Dashboard
 
 ORPHAN = "To leave the whole stack to CloudFormation"
-RETAIN = "To leave that data in AWS"
+RETAIN = "To leave that in AWS"
 QUESTION = {"service": "cloudformation", "action": "DescribeStackResources"}
 
 

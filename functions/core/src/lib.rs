@@ -34,6 +34,8 @@ pub use cdkd::resource::{ProvisionedBy, Resource, is_masked};
 pub use cdkd::state::{Layout, Policy, Row, StateDoc};
 pub use ebb_types::is_custom_resource;
 #[doc(hidden)]
+#[doc(hidden)]
+pub use ebb_types::parts::is_deployment;
 pub use ebb_types::parts::is_store;
 pub use graph::fate::{Fate, Retention};
 pub use graph::{Graph, Node};

@@ -17,6 +17,7 @@ use crate::testing::{Bench, Script, in_progress};
 
 /// Types with an error for "in use" that have no case, and why.
 const WITHOUT_A_CASE: &[(&str, &[&str])] = &[
+    ("a stage that serves it stops no teardown", &["AWS::ApiGateway::Deployment"]),
     (
         "the delete itself removes all that is attached",
         &[

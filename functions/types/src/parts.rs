@@ -94,6 +94,12 @@ pub fn is_item_of_pool(name: &str) -> bool {
     matches!(name, "AWS::Cognito::UserPoolGroup" | "AWS::Cognito::UserPoolUser" | "AWS::Cognito::UserPoolUserToGroupAttachment")
 }
 
+/// Whether it is a version of an API, which AWS does not delete while a stage serves it.
+#[doc(hidden)]
+pub fn is_deployment(name: &str) -> bool {
+    matches!(name, "AWS::ApiGateway::Deployment" | "AWS::ApiGatewayV2::Deployment")
+}
+
 /// Whether a resource of the type can lead from the zone, the bus or the group that it is in to another resource.
 #[doc(hidden)]
 pub fn is_route(name: &str) -> bool {

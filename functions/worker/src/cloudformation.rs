@@ -1,7 +1,7 @@
 //! Asks whether a CloudFormation stack owns the data that a delete would remove. The planner decides which tasks ask.
 
 use ebb_core::base::text;
-use ebb_core::record::wave::{EmptiedStore, OwnerDoubt};
+use ebb_core::record::wave::{EmptiedStore, Owned, OwnerDoubt, RetainedStore};
 use ebb_core::stays::rule::emptied_by_helper;
 use ebb_core::teardown::call;
 use ebb_core::{Code, ErrorKind, Preflight, Resource, Row};
@@ -10,12 +10,44 @@ use crate::delete::Subject;
 
 /// The name of a stack has up to 128 characters.
 const LONGEST_CLAIM: usize = 160;
+/// A result has no room for more fingerprints. One is enough to refuse the run.
+const MOST_OWNED: usize = 30;
 
 #[derive(Default)]
 pub(crate) struct Answer {
     /// Why the delete must not begin.
     pub(crate) stop: Option<Preflight>,
     pub(crate) doubt: Option<OwnerDoubt>,
+    pub(crate) owned: Option<Box<Owned>>,
+}
+
+/// Asks what the CloudFormation stack of a retained store owns. No data is at stake, so an error only causes a warning.
+pub(crate) async fn ask_about_store(Subject { provider, resource, ctx }: Subject<'_>, store: &RetainedStore) -> Answer {
+    let RetainedStore { resource_type, logical_id, physical_id, going, parts, spared, has_more } = store.clone();
+    let data = Resource { resource_type, logical_id, physical_id, attributes: Default::default(), ..resource.clone() };
+    let unclear = |why: &str| Answer { doubt: Some(OwnerDoubt::Unclear(text::brief(why, LONGEST_CLAIM))), ..Answer::default() };
+    let standing = match provider.in_cloudformation(&data, &ctx).await {
+        Ok(standing) => standing,
+        Err(error) if error.kind == ErrorKind::Denied => return Answer { doubt: Some(OwnerDoubt::Denied), ..Answer::default() },
+        Err(error) => return unclear(&error.message),
+    };
+    let Some(claim) = standing.claim else { return Answer::default() };
+    let is_owned = |one: &String| standing.of_same_stack.contains(one);
+    let mut resources = Vec::from_iter(going.into_iter().filter(is_owned));
+    if !resources.is_empty() || spared.iter().any(is_owned) {
+        resources.extend(parts.into_iter().filter(is_owned));
+    }
+    resources.truncate(MOST_OWNED);
+    if !resources.is_empty() {
+        return Answer {
+            owned: Some(Box::new(Owned { claim: text::brief(&claim, LONGEST_CLAIM), resources })),
+            ..Answer::default()
+        };
+    }
+    if standing.is_stack_cut_off || has_more || !standing.is_in_cloudformation {
+        return unclear(&format!("the ID of {} suggests that {claim}", data.logical_id));
+    }
+    Answer::default()
 }
 
 /// The fence must be closed.
@@ -29,14 +61,20 @@ pub(crate) async fn ask(subject: Subject<'_>, row: &Row, may_empty: &[EmptiedSto
     }
     let mut doubt = None;
     for EmptiedStore { resource_type, physical_id } in stores {
-        let store = Resource { resource_type, physical_id, locations: Vec::new(), ..subject.resource.clone() };
+        let store = Resource {
+            resource_type,
+            physical_id,
+            locations: Vec::new(),
+            attributes: Default::default(),
+            ..subject.resource.clone()
+        };
         let answer = about(subject, Some(&store)).await;
         if answer.stop.is_some() {
             return answer;
         }
         doubt = doubt.or(answer.doubt);
     }
-    Answer { stop: None, doubt }
+    Answer { doubt, ..Answer::default() }
 }
 
 /// Asks about what the subject's handler empties, or else about the subject itself.
@@ -44,12 +82,12 @@ async fn about(Subject { provider, resource, ctx }: Subject<'_>, emptied: Option
     let data = emptied.unwrap_or(resource);
     let standing = match provider.in_cloudformation(data, &ctx).await {
         Ok(standing) => standing,
-        Err(error) if error.kind == ErrorKind::Denied => return Answer { stop: None, doubt: Some(OwnerDoubt::Denied) },
+        Err(error) if error.kind == ErrorKind::Denied => return Answer { doubt: Some(OwnerDoubt::Denied), ..Answer::default() },
         Err(mut error) => {
             error.message = format!("CloudFormation did not say whether it owns the data: {}", error.message);
             return match call::after_error(error) {
                 Preflight::Clear => Answer::default(),
-                stop => Answer { stop: Some(stop), doubt: Some(OwnerDoubt::NoAnswer) },
+                stop => Answer { stop: Some(stop), doubt: Some(OwnerDoubt::NoAnswer), owned: None },
             };
         }
     };
@@ -59,8 +97,8 @@ async fn about(Subject { provider, resource, ctx }: Subject<'_>, emptied: Option
         return Answer::default();
     }
     if !standing.is_in_cloudformation {
-        return Answer { stop: None, doubt: Some(OwnerDoubt::Claim(text::brief(&claim, LONGEST_CLAIM))) };
+        return Answer { doubt: Some(OwnerDoubt::Claim(text::brief(&claim, LONGEST_CLAIM))), ..Answer::default() };
     }
     let message = if emptied.is_some() { format!("its handler can remove data, and {claim}") } else { claim };
-    Answer { stop: Some(Preflight::Refuses { reason: Code::InCloudFormation, message }), doubt: None }
+    Answer { stop: Some(Preflight::Refuses { reason: Code::InCloudFormation, message }), ..Answer::default() }
 }

@@ -91,7 +91,7 @@ impl Job<'_> {
                 Polling { task, subject, fence, is_read_only: self.is_read_only(), started }.delete(self.blank()).await
             }
         };
-        Ok(TaskResult { owner_doubt: owner.doubt, ..result })
+        Ok(TaskResult { owner_doubt: owner.doubt, owned: owner.owned, ..result })
     }
 
     /// Asks the resource's own service for all that can stop the delete.
@@ -115,6 +115,10 @@ impl Job<'_> {
     async fn ask_for_owner(&self, subject: Subject<'_>, row: &Row, ended: Option<&TaskResult>) -> cloudformation::Answer {
         let outcome = ended.map(|ended| &ended.outcome);
         let matters = matches!(outcome, None | Some(TaskOutcome::Checked(Preflight::Clear | Preflight::Refuses { .. })));
+        // This question is for the other resources as well, which can be deleted even if this check never gets an answer.
+        if let Some(store) = &self.task.retained_store {
+            return with_fence(Arc::new(ReadOnly), Box::pin(cloudformation::ask_about_store(subject, store))).await;
+        }
         if self.task.owner.is_none() || !matters {
             return cloudformation::Answer::default();
         }

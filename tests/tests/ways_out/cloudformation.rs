@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use ebb_core::cdkd::cloudformation_id::fingerprint;
 use ebb_core::ports::standing::Standing;
 use ebb_core::request::command::Ebb;
 use ebb_core::teardown::commands::after;
@@ -129,9 +130,9 @@ async fn the_command_of_cdkd_names_the_nested_stacks_and_one_region() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn ebb_asks_once_and_only_about_data_that_it_would_remove() {
+async fn ebb_asks_once_about_data_that_it_would_remove_or_else_about_retained_data() {
     for (app, questions) in [
-        (stack(json!({"It": row(TABLE, json!({"deletionPolicy": "Retain"}))})), 0),
+        (stack(json!({"It": row(TABLE, json!({"deletionPolicy": "Retain"}))})), 1),
         (with_one(QUEUE), 0),
         (stack(json!({"Helper": deployment("preview-42")})), 0),
         (with_own_handler(), 1),
@@ -141,6 +142,55 @@ async fn ebb_asks_once_and_only_about_data_that_it_would_remove() {
     ] {
         assert_eq!(app.tear_down(json!({})).await.result, RunResult::Deleted);
         assert_eq!(*app.aws.asked_for_owner.lock().unwrap(), vec!["It"; questions]);
+    }
+}
+
+fn with_retained_table(answer: Result<Standing, DeleteError>) -> App {
+    answering(stack(json!({"It": row(TABLE, json!({"deletionPolicy": "Retain"}))})), vec![answer])
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_retained_table_refuses_the_stack_only_if_its_owner_has_what_would_be_deleted() {
+    for (other, refusal) in [("Other", Some(Refusal::InCloudFormation)), ("Another", None)] {
+        let app = with_retained_table(Ok(Standing { of_same_stack: vec![fingerprint(QUEUE, "Other", other)], ..owned() }));
+        for fields in [json!({"dryRun": true}), json!({"skipGuarded": true})] {
+            let output = app.tear_down(fields).await;
+            assert_eq!(output.refusal, refusal, "{output:?}");
+            assert!(!output.warnings.concat().contains("CloudFormation"), "{output:?}");
+        }
+        assert_eq!(app.existing().len(), 1 + usize::from(refusal.is_some()));
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_policy_is_cloudformations_if_its_role_is_too() {
+    const ROLE: &str = "AWS::IAM::Role";
+    const POLICY: &str = "AWS::IAM::Policy";
+    // The second role is that of another deployment of the same template, to which only the table has moved.
+    for (role, refusal) in [("Role", Some(Refusal::InCloudFormation)), ("Shop-Role-1A2B", None)] {
+        let table = row(TABLE, json!({"deletionPolicy": "Retain"}));
+        let app = App::with(json!({"It": table, "Role": row(ROLE, json!({})), "Grant": row(POLICY, json!({}))}));
+        let of_same_stack = vec![fingerprint(ROLE, "Role", role), fingerprint(POLICY, "Grant", "Shop-Grant-3C4D")];
+        let app = answering(app, vec![Ok(Standing { of_same_stack, ..owned() })]);
+        assert_eq!(app.tear_down(json!({"dryRun": true, "retainResources": ["Role"]})).await.refusal, refusal);
+        assert_eq!(app.tear_down(json!({"retainResources": ["Role", "Grant"]})).await.result, RunResult::Deleted);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_answer_for_a_nested_stack_does_not_clear_its_parent() {
+    let app = stack(json!({"Child": row(STACK, json!({}))}));
+    app.deploy("S~Child", json!({"It": row(TABLE, json!({"deletionPolicy": "Retain"}))}));
+    let output = answering(app, vec![Ok(owned())]).tear_down(json!({"dryRun": true})).await;
+    assert!(output.warnings.concat().contains("cannot tell whether a CloudFormation stack has"), "{output:?}");
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_unclear_answer_about_a_retained_table_only_warns() {
+    for answer in [Ok(claimed()), Ok(Standing { is_stack_cut_off: true, ..owned() }), Err(throttle())] {
+        let output = with_retained_table(answer).tear_down(json!({})).await;
+        assert_eq!(output.result, RunResult::Deleted);
+        assert!(output.warnings.concat().contains("cannot tell whether a CloudFormation stack has"), "{output:?}");
     }
 }
 

@@ -22,6 +22,7 @@ pub(super) fn of(left: &Leftover) -> Statement {
         _ if left.entry.stuck().is_some() => "needs attention".to_owned(),
         Some(Next::Needed { .. }) => "once it is unused".to_owned(),
         Some(Next::Stays { is_problem: true, .. }) => "cannot be swept".to_owned(),
+        Some(Next::Stays { .. }) if ebb_core::is_deployment(&left.entry.resource_type) => "never: goes with its API".to_owned(),
         Some(Next::Stays { .. }) if left.entry.cause == Some(LeftBy::NeededByStack) => "never: left for another stack".to_owned(),
         Some(Next::Stays { .. }) => "never".to_owned(),
         Some(Next::Unknown) | None => "not known".to_owned(),

@@ -43,3 +43,11 @@ pub(crate) fn loses_backups(resource: &Resource) -> bool {
     let has_backups = resource.properties.get(property).map_or(is_on_by_default, |days| *days != 0 && *days != "0");
     has_backups && !keeps_backups(&resource.properties)
 }
+
+/// AWS takes no snapshot of a member of a cluster, or of a read replica. The state does not show that someone has promoted a replica,
+/// so the delete itself still asks AWS.
+pub(crate) fn has_own_data(row: &crate::Row) -> bool {
+    let is_set = |property: &&str| row.properties.get(*property).is_some_and(|of| !of.is_null() && *of != "");
+    let sources = ["DBClusterIdentifier", "SourceDBClusterIdentifier", "SourceDBInstanceIdentifier"];
+    !row.resource_type.ends_with("::DBInstance") || !sources.iter().any(is_set)
+}

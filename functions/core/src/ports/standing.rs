@@ -14,6 +14,13 @@ pub struct Standing {
     /// When a CloudFormation stack last retained this very resource and let go of it, if CloudFormation still tells.
     #[doc(hidden)]
     pub let_go_at: Option<crate::Millis>,
+    /// The [fingerprints](crate::cdkd::cloudformation_id::fingerprint) of what that stack owns.
+    #[doc(hidden)]
+    #[debug(skip)]
+    pub of_same_stack: Vec<String>,
+    /// Whether the stack may own more, for which the answer had no room.
+    #[doc(hidden)]
+    pub is_stack_cut_off: bool,
     /// What its delete would leave in AWS without an entry, for people.
     #[doc(hidden)]
     pub unlisted_copies: Option<String>,

@@ -46,6 +46,36 @@ pub struct EmptiedStore {
     pub physical_id: String,
 }
 
+/// The question of a run that deletes no data: does the CloudFormation stack of this retained store own something that it deletes?
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+#[doc(hidden)]
+pub struct RetainedStore {
+    pub resource_type: String,
+    pub logical_id: String,
+    /// As CloudFormation would have it.
+    pub physical_id: String,
+    /// The [fingerprints](crate::cdkd::cloudformation_id::fingerprint) of what the run deletes.
+    pub going: Vec<String>,
+    /// Those of what it deletes, but can only compare by its logical ID. A second deployment of the same template has these IDs,
+    /// too. So they count only if CloudFormation also has one of `going` or of `spared`.
+    pub parts: Vec<String>,
+    /// Those of the resources without data that the request retains.
+    pub spared: Vec<String>,
+    /// Whether the run deletes more than the answer can cover, such as resources of another nested stack.
+    pub has_more: bool,
+}
+
+/// A yes to that question.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[doc(hidden)]
+pub struct Owned {
+    /// It names the stack, for people.
+    pub claim: String,
+    /// The first of [`RetainedStore::going`] and [`RetainedStore::parts`] that the stack owns.
+    pub resources: Vec<String>,
+}
+
 /// Why that question has neither a yes nor a no.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -53,6 +83,8 @@ pub struct EmptiedStore {
 pub enum OwnerDoubt {
     /// A stack has something with the same ID. The text says which, for people.
     Claim(String),
+    /// Why the question about a [`RetainedStore`] has no clear answer, for people.
+    Unclear(String),
     /// Ebb's role may not ask.
     Denied,
     /// The call has failed. Only this doubt stops the delete.
@@ -114,6 +146,9 @@ pub struct Task {
     #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub may_empty: Vec<EmptiedStore>,
+    /// One task of a run asks this in place of the question about its own resource.
+    #[doc(hidden)]
+    pub retained_store: Option<Box<RetainedStore>>,
     /// For a resource that no state records: what to ask AWS about. Such a task never deletes.
     #[doc(hidden)]
     pub probe: Option<super::leftovers::Probe>,
@@ -176,6 +211,8 @@ pub struct TaskResult {
     pub list_error: Option<Reason>,
     #[doc(hidden)]
     pub owner_doubt: Option<OwnerDoubt>,
+    #[doc(hidden)]
+    pub owned: Option<Box<Owned>>,
     /// Why. For a delete in progress: the error after which Ebb has to try again.
     pub reason: Option<Reason>,
     /// For people; sanitized.

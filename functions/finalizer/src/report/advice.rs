@@ -186,7 +186,7 @@ fn retaining<'a>(record: &'a RunRecord, same: &NextRequest<'a>, ids: impl Iterat
 fn retaining_owned<'a>(record: &'a RunRecord, same: &NextRequest<'a>, obstacles: &[Obstacle<'a>]) -> Option<Choice> {
     let owned = obstacles.iter().filter(|obstacle| code_of(obstacle.row) == Some(Code::InCloudFormation));
     let mut next = retaining(record, same, owned.map(|obstacle| obstacle.id))?;
-    let effect = "To leave that data in AWS and delete the rest, whoever owns that";
+    let effect = "To leave that in AWS and delete the rest, unless CloudFormation has more";
     Some(Choice::new(effect, RequestOption::RetainResources.field(), next.input[RequestOption::RetainResources].take()))
 }
 

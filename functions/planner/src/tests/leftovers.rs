@@ -241,6 +241,10 @@ async fn the_state_of_a_nested_stack_waits_for_the_list() {
     put_state(&fixture, "S~Child", "us-east-1", json!({"Photos": row("AWS::S3::Bucket", "photos", "Retain")}));
     fixture.fail(format!("PUT {LIST}"), 1, BucketErrorKind::Unavailable);
     let mut segment = Segment::of(&fixture, locked(&fixture, "1", json!({})));
+    // The check of the queue asks CloudFormation about the bucket.
+    assert!(segment.plan().await.tasks[0].is_preflight());
+    assert!(fixture.object("cdkd/S~Child/us-east-1/state.json").is_some());
+    segment.all(TaskOutcome::Checked(ebb_core::Preflight::Clear), &[]);
     assert_eq!(segment.plan().await.next, PlanNext::Wait);
     assert!(fixture.object("cdkd/S~Child/us-east-1/state.json").is_some());
     assert_eq!(segment.plan().await.tasks[0].id, "S/Queue");

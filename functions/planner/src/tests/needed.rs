@@ -371,3 +371,20 @@ async fn a_preview_goes_beside_its_protected_platform_and_another_preview() {
         assert!(!record.resources.values().any(|row| row.has_reason(Code::StillNeeded)));
     }
 }
+
+/// AWS deletes all paths below a path: <https://docs.aws.amazon.com/apigateway/latest/api/API_DeleteResource.html>
+#[tokio::test(start_paused = true)]
+async fn a_path_stays_while_another_stack_has_one_below_it() {
+    let path = |id: &str, api: &str, parent: &str| {
+        state(json!({"Path": row("AWS::ApiGateway::Resource", id, json!({"RestApiId": api, "ParentId": parent}), &[])}))
+    };
+    for (api, parent, is_refused) in
+        [("a1b2c3d4e5", "ord3rs", true), ("a1b2c3d4e5", "r00tr00t00", false), ("z9y8x7w6v5", "ord3rs", false)]
+    {
+        let fixture = Fixture::new();
+        put(&fixture, "cdkd/Orders", path("ord3rs", "a1b2c3d4e5", "r00tr00t00"));
+        put(&fixture, "cdkd/Admin", path("adm1ns", api, parent));
+        let cause = refusal(&fixture, "Orders", json!({})).await;
+        assert_eq!(cause.is_some_and(|cause| cause.contains("Admin")), is_refused, "{api} {parent}");
+    }
+}

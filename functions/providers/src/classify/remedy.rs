@@ -19,6 +19,7 @@ pub(crate) const OF_ALL_TYPES: &[(&str, WayOut)] = &[
     ("SnapshotQuotaExceededFault", WayOut::SkipFinalSnapshot),
     ("UnmodifiableEntity", WayOut::Retain),
     ("already being deleted", WayOut::Wait(USUAL_WAIT)),
+    ("active stages pointing to this deployment", WayOut::EndUse),
     ("because it is in use", WayOut::EndUse),
     ("can't be deleted since it has", WayOut::EndUse),
     ("composite alarm", WayOut::EndUse),

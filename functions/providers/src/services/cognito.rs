@@ -7,6 +7,8 @@ use aws_sdk_cognitoidentityprovider::types::{DeletionProtectionType, UserPoolTyp
 
 use crate::prelude::*;
 
+const SMS_ROLE_ERRORS: &[&str] = &["InvalidSmsRoleAccessPolicyException", "InvalidSmsRoleTrustRelationshipException"];
+
 pub(crate) async fn user_pool(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let pool = physical_id(r, "a user pool id")?;
     let answer = cx.aws.cognito().delete_user_pool().user_pool_id(pool).send().await;
@@ -37,8 +39,9 @@ pub(crate) async fn set_protection(r: &Resource, cx: &Cx<'_>, to: Option<&str>) 
         }
         admin
     });
+    let sms_role = found.sms_configuration.as_ref().map(|sms| sms.sns_caller_arn().to_owned());
     let update = cx.aws.cognito().update_user_pool().user_pool_id(pool).deletion_protection(to);
-    update
+    let answer = update
         .set_account_recovery_setting(found.account_recovery_setting)
         .set_acr_configuration(found.acr_configuration)
         .set_admin_create_user_config(admin)
@@ -62,8 +65,20 @@ pub(crate) async fn set_protection(r: &Resource, cx: &Cx<'_>, to: Option<&str>) 
         .set_user_pool_tier(found.user_pool_tier)
         .set_verification_message_template(found.verification_message_template)
         .send()
-        .await?;
+        .await;
+    answer.map_err(|error| naming_role(error.into(), sms_role.as_deref()))?;
     Ok(())
+}
+
+/// Cognito blames the trust policy also if the role is deleted: <https://github.com/awslabs/nx-plugin-for-aws/pull/631>
+fn naming_role(mut error: CallError, sms_role: Option<&str>) -> CallError {
+    if let Some(role) = sms_role.filter(|_| error.is(SMS_ROLE_ERRORS)) {
+        error.message = format!(
+            "Cognito changes the pool's protection only if it can use the SMS role {role}, which may be deleted. Create that role \
+             again with its trust policy and sns:Publish, or give the pool another SMS role"
+        );
+    }
+    error
 }
 
 #[cfg(test)]

@@ -19,7 +19,9 @@ pub(super) const TYPES: &[Type] = &[
         .provider(ACTIONS)
         .duration(1, 6)
         .gone(GONE)
-        .retry(&[("ConflictException", 2, 2 * MINUTE), ("BadRequestException~stage", 5, 2 * MINUTE)]),
+        .retry(BUSY)
+        // The wait is short, because the deployment then goes with its API, or stays without a failure.
+        .in_use(&[("BadRequestException~stage", 5, 30)]),
     Type::new("AWS::ApiGateway::DomainName").duration(10, MINUTE).rate_limit("DeleteDomainName", 1, 30),
     Type::new("AWS::ApiGateway::Method").provider(ACTIONS).duration(1, 8).gone(GONE).retry(BUSY),
     Type::new("AWS::ApiGateway::Resource").provider(ACTIONS).duration(1, 10).gone(GONE).retry(BUSY).rate_limit(

@@ -14,6 +14,7 @@ pub(super) const TYPES: &[Type] = &[
         .retry(&[("UserImportInProgressException", 30, 10 * MINUTE), ("ConcurrentModificationException", 2, MINUTE)])
         .in_use(&[("InvalidParameterException~domain", 5, 2 * MINUTE)])
         .ways_out(&[("InvalidParameterException~domain", crate::WayOut::DeleteData)])
+        .fatal(&["InvalidSmsRoleAccessPolicyException", "InvalidSmsRoleTrustRelationshipException"])
         .protected(&["InvalidParameterException~deletion protection"])
         .note("with `deleteData`, a domain that no state records is deleted first"),
     Type::new("AWS::Cognito::UserPoolDomain").duration(5, 5 * MINUTE),

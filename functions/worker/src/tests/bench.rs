@@ -174,6 +174,7 @@ pub(crate) fn fixture() -> Fixture {
     }))
     .unwrap();
     let task = Task {
+        retained_store: None,
         id: "Orders/Queue".into(),
         resource_type: "AWS::SQS::Queue".into(),
         step: 4,

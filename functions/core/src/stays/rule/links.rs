@@ -51,7 +51,7 @@ pub(crate) enum Link {
     /// The function, role or log group with which it runs.
     RunsWith,
     /// A role that it must not outlive. Without its role, the group of a user pool cannot be imported: cdkd would replace it, which
-    /// removes its members.
+    /// removes its members. A protected user pool needs its SMS role to lose its protection.
     OwnRole,
     /// Anything else that it needs.
     Uses,
@@ -196,7 +196,7 @@ impl<'a> Links<'a> {
                 None => Vec::new(),
             },
             Link::RunsWith => self.needed(node, runs_with),
-            Link::OwnRole if of == "AWS::Cognito::UserPoolGroup" => self.needed(node, |used, _| used == "AWS::IAM::Role"),
+            Link::OwnRole if needs_its_role(self.row(node)) => self.needed(node, |used, _| used == "AWS::IAM::Role"),
             // The subnet of a NAT gateway is also its way to the internet, and a distribution works with all that it blocks.
             Link::Uses => {
                 let uses_all = !is_holder(of) || matches!(of, "AWS::EC2::NatGateway" | "AWS::CloudFront::Distribution");
@@ -468,6 +468,11 @@ fn may_be_changed(resource_type: &str) -> bool {
 fn runs_with(used: &str, property: &str) -> bool {
     let is_log_group = used == "AWS::Logs::LogGroup" && property == "LoggingConfig";
     is_log_group || property != "Environment" && ["AWS::IAM::", "AWS::Lambda::"].iter().any(|service| used.starts_with(service))
+}
+
+fn needs_its_role(row: &Row) -> bool {
+    let is_protected = row.properties.get("DeletionProtection").is_some_and(|value| value == "ACTIVE");
+    row.resource_type == "AWS::Cognito::UserPoolGroup" || row.resource_type == "AWS::Cognito::UserPool" && is_protected
 }
 
 /// What is only in a container, such as a DNS record, does not configure it. A policy does.

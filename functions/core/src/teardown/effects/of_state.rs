@@ -102,7 +102,7 @@ fn effects(node: &Node, run: &Run) -> BTreeSet<Effect> {
         (Effect::Emptied, is_emptied(&resource, run)),
         (Effect::SecretLost, name == "AWS::SecretsManager::Secret"),
         (Effect::KeyDeleted, ebb_types::is_kms_key(name)),
-        (Effect::FinalSnapshot, has_snapshot),
+        (Effect::FinalSnapshot, has_snapshot && final_snapshot::has_own_data(row)),
         (Effect::Backups, has_backups),
     ];
     all.into_iter().filter(|(_, applies)| *applies).map(|(effect, _)| effect).collect()

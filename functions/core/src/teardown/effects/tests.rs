@@ -30,3 +30,16 @@ fn an_effect_of_a_newer_release_is_shown_as_harmful_and_its_text_stays_text() {
     let page = page(&[group], "S").into_string();
     assert!(page.contains("&lt;b&gt;melted") && page.contains("&lt;i&gt;") && page.contains("&lt;u&gt;"), "{page}");
 }
+
+#[test]
+fn a_read_replica_is_promised_no_snapshot() {
+    let rows = json!([
+        ["Db", "AWS::RDS::DBInstance", "db"],
+        ["Replica", "AWS::RDS::DBInstance", "replica", {"SourceDBInstanceIdentifier": "db"}],
+    ]);
+    let mut nodes = crate::graph::testing::rows(rows);
+    nodes.iter_mut().for_each(|node| node.set_policy("Snapshot"));
+    let groups = of_graph(&Run { stack: "S".into(), ..Run::default() }, &crate::Graph::build(nodes).unwrap());
+    let [snapshots] = &groups[..] else { panic!("{groups:?}") };
+    assert_eq!((snapshots.kind, snapshots.count, snapshots.resources[0].id.as_str()), (EffectKind::FinalSnapshot, 1, "S/Db"));
+}

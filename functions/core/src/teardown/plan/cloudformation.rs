@@ -4,13 +4,21 @@
 //! The wave of checks asks about all data that the run would delete or empty. One yes refuses the run, and its dry run, too.
 //! `skipGuarded` does not help, because CloudFormation probably has the other resources as well, about which Ebb does not ask.
 //! A delete without a recent answer asks again. By then, a yes can only skip the resource, as any guard does.
+//!
+//! Today's `cdkd import` records `Retain`, so the run may delete no data at all. Then one check asks about one retained store. Its
+//! answer lists the resources of that store's CloudFormation stack, and the run is refused if it would delete one of them.
 
 use super::plan_state::PlanState;
 use super::{frontier, guarded, helpers};
 use crate::cdkd::bucket_folder::Folder;
-use crate::record::wave::{EmptiedStore, OwnerDoubt, OwnerQuestion};
+use crate::cdkd::cloudformation_id::{fingerprint, other_id};
+use crate::record::leftovers::{LOG_GROUP, is_whole_address};
+use crate::record::wave::{EmptiedStore, Owned, OwnerDoubt, OwnerQuestion, RetainedStore};
 use crate::stays::rule::{Links, emptied_by_helper, emptiers_among};
-use crate::{Code, Graph, Refusal, ResourceRecord, Run, RunError, RunRecord, TaskResult, WarningKind};
+use crate::{Code, Graph, Preflight, Refusal, ResourceRecord, Row, Run, RunError, RunRecord, TaskResult, WarningKind};
+
+/// The most resources that one question compares. CloudFormation's answer lists no more than these.
+const MOST_COMPARED: usize = 100;
 
 /// Whether the delete of the node removes data. The check of a leftover has its own question.
 fn removes_data(run: &Run, graph: &Graph, node: usize) -> bool {
@@ -23,9 +31,99 @@ fn removes_data(run: &Run, graph: &Graph, node: usize) -> bool {
         return folder.may_be_whole_bucket() || graph.nodes().iter().any(|other| folder.is_in(&other.row));
     }
     let name = row.resource_type.as_str();
-    let is_data = ebb_types::can_hold_data(name) && ebb_types::parts::is_store(name);
     let container = ebb_types::containers::of(name, row.physical_id.as_deref().unwrap_or_default(), run.options.delete_data);
-    is_data || container.is_some() || emptied_by_helper(row).is_some()
+    is_data(row) || container.is_some() || emptied_by_helper(row).is_some()
+}
+
+fn is_data(row: &Row) -> bool {
+    ebb_types::can_hold_data(&row.resource_type) && ebb_types::parts::is_store(&row.resource_type)
+}
+
+/// `None` if that ID could also mean another resource, as `prod` does for a stage.
+fn id_in_cloudformation(row: &Row, run: &Run) -> Option<String> {
+    let id = row.address().ok().filter(|_| is_whole_address(&row.resource_type))?;
+    Some(other_id(&row.resource_type, id, &row.attributes, run).unwrap_or_else(|| id.to_owned()))
+}
+
+fn fingerprint_of(row: &Row, run: &Run) -> Option<String> {
+    let recorded = row.address().ok()?;
+    let id = id_in_cloudformation(row, run);
+    Some(fingerprint(&row.resource_type, &row.logical_id, id.as_deref().unwrap_or(recorded)))
+}
+
+/// The question about a retained store, and the node whose check asks it. A retained resource has no task of its own.
+pub(super) fn about_retained_store<'r>(
+    run: &Run,
+    graph: &Graph,
+    links: &Links<'_>,
+    row_of: impl Fn(usize) -> Option<&'r ResourceRecord>,
+) -> Option<(usize, RetainedStore)> {
+    let nodes = graph.nodes();
+    let mut stores = graph.by_id().to_vec();
+    stores.retain(|&node| row_of(node).is_some_and(ResourceRecord::is_retained) && is_data(&nodes[node].row));
+    if stores.is_empty() || run.is_of_leftovers() {
+        return None;
+    }
+    // A log group says least, because a later deployment of cdkd may have created it. A nested stack has an answer of its own.
+    stores.sort_by_key(|&node| (nodes[node].row.resource_type == LOG_GROUP, nodes[node].stack != run.stack));
+    let (store, physical_id) =
+        stores.into_iter().find_map(|node| Some((&nodes[node], id_in_cloudformation(&nodes[node].row, run)?)))?;
+    let mut question = RetainedStore {
+        resource_type: store.row.resource_type.clone(),
+        logical_id: store.row.logical_id.clone(),
+        physical_id,
+        ..RetainedStore::default()
+    };
+
+    let mut asker = None;
+    for &node in graph.by_id() {
+        let (row, Some(record)) = (&nodes[node].row, row_of(node)) else { continue };
+        let is_whole = is_whole_address(&row.resource_type);
+        if record.has_reason(Code::RetainedByRequest) && is_whole && !is_data(row) {
+            question.spared.extend(fingerprint_of(row, run));
+        }
+        if !record.is_open() || record.shared.is_some() {
+            continue;
+        }
+        if removes_data(run, graph, node) || !may_empty(run, graph, links, &row_of, node).is_empty() {
+            return None;
+        }
+        let Some(fingerprint) = fingerprint_of(row, run).filter(|_| !row.is_nested_stack() && !record.goes_with_target) else {
+            continue;
+        };
+        let is_of_same_stack = nodes[node].stack == store.stack;
+        question.has_more |= !is_of_same_stack;
+        if is_whole {
+            question.going.push(fingerprint);
+        } else if is_of_same_stack {
+            question.parts.push(fingerprint);
+        }
+        // A result that comes from the state takes the place of a check.
+        if asker.is_none() && (record.preflight_result.is_none() || record.checked_at > 0) {
+            asker = Some(node);
+        }
+    }
+    // No answer could show that CloudFormation has the parts.
+    if question.going.is_empty() && question.spared.is_empty() {
+        return None;
+    }
+    for list in [&mut question.going, &mut question.parts, &mut question.spared] {
+        question.has_more |= list.len() > MOST_COMPARED;
+        list.truncate(MOST_COMPARED);
+    }
+    Some((asker?, question))
+}
+
+/// Gives each of the `owned` resources the result that a question about itself would have had.
+pub(super) fn refuse_owned(state: &mut PlanState<'_>, owned: &Owned) {
+    for node in 0..state.graph.nodes().len() {
+        let Some(fingerprint) = fingerprint_of(&state.graph.nodes()[node].row, &state.record.run) else { continue };
+        if owned.resources.contains(&fingerprint)
+            && let Some(record) = state.row_mut(node)
+        {
+            record.preflight_result = Some(Preflight::Refuses { reason: Code::InCloudFormation, message: owned.claim.clone() });
+        }
+    }
 }
 
 /// What a plan shows as lost if the team's own handler empties it. The data that the run deletes answers for itself.
@@ -67,9 +165,13 @@ pub(super) fn question(
     links: &Links<'_>,
     rows: &[Option<&ResourceRecord>],
     node: usize,
+    asks_about_store: bool,
 ) -> Option<OwnerQuestion> {
     let row = rows[node].filter(|row| !row.status.is_settled())?;
-    if !removes_data(&record.run, graph, node) && may_empty(&record.run, graph, links, |n| rows[n], node).is_empty() {
+    if !asks_about_store
+        && !removes_data(&record.run, graph, node)
+        && may_empty(&record.run, graph, links, |n| rows[n], node).is_empty()
+    {
         return None;
     }
     let is_emptier = helpers::is_emptier(graph, node);
@@ -90,6 +192,9 @@ pub(super) fn note_doubt(state: &mut PlanState<'_>, node: usize, result: &TaskRe
     let warning = match &result.owner_doubt {
         Some(OwnerDoubt::Claim(claim)) => {
             format!("Ebb does not spare {}, although its ID suggests that {claim}", state.id(node))
+        }
+        Some(OwnerDoubt::Unclear(why)) => {
+            format!("Ebb cannot tell whether a CloudFormation stack has resources of this stack, and does not spare them: {why}")
         }
         Some(OwnerDoubt::Denied) => "Ebb may not call cloudformation:DescribeStackResources, so it does not spare data that a \
             CloudFormation stack owns. Deploy the current template of its role, or allow that action"

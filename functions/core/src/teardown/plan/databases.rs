@@ -1,5 +1,6 @@
 //! What the delete of a database must know about the other databases of the run. A worker reads only its own resource.
 
+use crate::graph::final_snapshot;
 use crate::ports::progress::StartedCluster;
 use crate::{Fate, Graph, Node, ResourceRecord, RunRecord, Status};
 
@@ -38,11 +39,7 @@ pub(super) fn snapshots(graph: &Graph, rows: &[Option<&ResourceRecord>], node: u
     let quota = |n: usize| {
         let Node { row, fate, .. } = &graph.nodes()[n];
         let goes = rows[n].is_some_and(|row| row.is_open() && row.shared.is_none());
-        // AWS takes no snapshot of a member of a cluster, or of a read replica.
-        let has_own_data = !row.resource_type.ends_with("::DBInstance")
-            || ["DBClusterIdentifier", "SourceDBClusterIdentifier", "SourceDBInstanceIdentifier"]
-                .iter()
-                .all(|property| row.properties.get(*property).is_none_or(|of| of.is_null() || *of == ""));
+        let has_own_data = final_snapshot::has_own_data(row);
         ebb_types::find(&row.resource_type).snapshot_quota.filter(|_| *fate == Fate::Snapshot && goes && has_own_data)
     };
     quota(node).map_or(0, |own| (0..rows.len()).filter(|&other| quota(other) == Some(own)).count())

@@ -1,5 +1,5 @@
 //! Some resources disappear with another one, their *target*, without a call of their own. They wait for it and block nothing.
-//! There are two kinds:
+//! There are three kinds:
 //!
 //! - CDK's `Custom::S3AutoDeleteObjects` empties a bucket, and a similar helper empties a repository. If its handler fails, Ebb
 //!   still deletes the bucket: the preflight check has found that it is empty, or that Ebb may empty it. The helper then counts
@@ -7,6 +7,8 @@
 //!   `Custom::VpcRestrictDefaultSG`, whose security group AWS deletes with the VPC.
 //! - The version of a function has the policy `Retain`, but AWS deletes it with the function. It counts as retained only if the
 //!   function stays.
+//! - AWS refuses to delete a part because it is in use, as when a stage that no state records serves the deployment of a
+//!   REST API. The part counts as deleted when its whole is gone, and has failed if that stays.
 
 use ebb_types::helpers::Helper;
 
@@ -14,7 +16,7 @@ use super::plan_state::PlanState;
 use crate::base::text;
 use crate::stays::causes::after_calls;
 use crate::stays::rule::{Link, Links};
-use crate::{Code, Graph, Millis, Reason, ResourceRecord, Row, Status, TaskOutcome, TaskResult};
+use crate::{Code, Graph, Millis, Reason, Remedy, ResourceRecord, Row, Status, TaskOutcome, TaskResult, WarningKind};
 
 /// How long the run waits for a handler whose work Ebb can do itself.
 const PATIENCE: Millis = 5 * 60_000;
@@ -98,6 +100,32 @@ pub(super) fn defer(state: &mut PlanState<'_>, helper: usize, result: &TaskResul
     true
 }
 
+/// Handles a part whose delete has failed because it is in use. Returns whether that is no failure yet, or none at all.
+pub(super) fn defer_part(state: &mut PlanState<'_>, part: usize, result: &TaskResult) -> bool {
+    if result.outcome != TaskOutcome::Failed || result.remedy != Some(Remedy::EndUse) || is_helper(state.graph, part) {
+        return false;
+    }
+    let whole = target(state.graph, &state.links, part).and_then(|whole| state.row(whole));
+    if whole.is_some_and(goes) {
+        state.set(part, Status::Waiting);
+        if let Some(row) = state.row_mut(part) {
+            row.goes_with_target = true;
+        }
+        return true;
+    }
+    // If the whole stays in the state, a later teardown deletes both.
+    let whole_outlives_stack = whole.is_none_or(|whole| whole.is_retained() || whole.shared.is_some());
+    if !whole_outlives_stack || !ebb_types::parts::is_deployment(&state.graph.nodes()[part].row.resource_type) {
+        return false;
+    }
+    let why = "a stage of its API still serves it";
+    state.set(part, Status::Waiting);
+    state.settle(part, Status::Retained, Code::StillNeeded, why);
+    let warning = format!("{} stays, because {why}", state.id(part));
+    state.record.warn(WarningKind::NotDeleted, &warning);
+    true
+}
+
 /// Settles the resources whose targets are settled. Returns whether there was one.
 pub(super) fn settle(state: &mut PlanState<'_>) -> bool {
     let waiting: Vec<usize> =
@@ -105,19 +133,26 @@ pub(super) fn settle(state: &mut PlanState<'_>) -> bool {
     let mut has_settled = false;
     for helper in waiting {
         let (target, is_helper) = (target(state.graph, &state.links, helper), is_helper(state.graph, helper));
+        let is_in_use = !is_helper && state.row(helper).is_some_and(|row| row.remedy == Some(Remedy::EndUse));
         match target.and_then(|target| Some((target, state.status(target)?))) {
             Some((_, status)) if !status.is_settled() => continue,
             Some((target, Status::Deleted)) => {
-                let note = text::display(&match is_helper {
-                    true => format!("its handler did not delete it, but nothing is left of it without {}", state.id(target)),
-                    false => format!("AWS deleted it with {}, in spite of its DeletionPolicy", state.id(target)),
+                let whole = state.id(target);
+                let note = text::display(&if is_helper {
+                    format!("its handler did not delete it, but nothing is left of it without {whole}")
+                } else if is_in_use {
+                    format!("it was in use, and AWS deleted it with {whole}")
+                } else {
+                    format!("AWS deleted it with {whole}, in spite of its DeletionPolicy")
                 });
                 state.set(helper, Status::Deleted);
                 if let Some(row) = state.row_mut(helper) {
                     (row.reason, row.message) = (None, Some(note));
+                    row.remedy = None;
                 }
             }
             _ if is_helper => state.set(helper, Status::Skipped),
+            _ if is_in_use => state.set(helper, Status::Failed),
             _ => after_calls::retain_as_noted(state, helper),
         }
         has_settled = true;

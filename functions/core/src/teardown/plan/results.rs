@@ -22,6 +22,7 @@ pub(super) fn apply(state: &mut PlanState<'_>, asked: u64, results: &[TaskResult
     let answers: HashMap<&str, &TaskResult> = results.iter().filter(|r| r.step == asked).map(|r| (r.id.as_str(), r)).collect();
     let in_flight: Vec<usize> = state.with_status(Status::InFlight).map(|(n, _)| n).collect();
     let mut in_progress = Vec::new();
+    let mut owned = Vec::new();
     for node in in_flight {
         let id = state.id(node);
         // If the wave ended without a result for it, it is unknown what its worker did.
@@ -30,6 +31,11 @@ pub(super) fn apply(state: &mut PlanState<'_>, asked: u64, results: &[TaskResult
         cloudformation::note_doubt(state, node, result);
         in_progress.extend(apply_one(state, node, result));
         set_end(state, node, result.ended_at);
+        owned.extend(result.owned.clone());
+    }
+    // Only now, because the own checks of these resources can be in the same wave.
+    for owned in &owned {
+        cloudformation::refuse_owned(state, owned);
     }
     in_progress
 }
@@ -81,7 +87,10 @@ fn apply_one(state: &mut PlanState<'_>, node: usize, result: &TaskResult) -> Opt
     if let Some(context) = &result.callback_context {
         resource.callback_context.clone_from(context);
     }
-    if helpers::defer(state, node, result) || after_calls::retain_skipped_remnant(state, node, result) {
+    if helpers::defer(state, node, result)
+        || helpers::defer_part(state, node, result)
+        || after_calls::retain_skipped_remnant(state, node, result)
+    {
         return None;
     }
     match result.outcome {

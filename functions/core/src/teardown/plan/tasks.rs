@@ -52,11 +52,16 @@ pub(super) fn in_flight(
     let mut wave: Vec<usize> = (0..rows.len()).filter(in_flight).collect();
     critical_path.sort(&mut wave);
     let links = Links::of(graph, &record.run.region);
+    let has_checks = rows.iter().flatten().any(|row| row.preflight);
+    let about_store =
+        if has_checks { cloudformation::about_retained_store(&record.run, graph, &links, |n| rows[n]) } else { None };
     let tasks = wave.iter().filter_map(|&n| {
         let row = rows[n]?;
         let entry = record.traces.listed.entries.get(&graph.nodes()[n].id);
         let probe = entry.and_then(|entry| entry.probe());
         let is_of_copies = probe.is_some() && entry.is_some_and(|entry| entry.is_copy());
+        let retained_store =
+            about_store.as_ref().filter(|(asker, _)| *asker == n && row.preflight).map(|(_, store)| Box::new(store.clone()));
         Some(Task {
             parent_stays: parents::parent_stays(graph, &rows, n),
             mode: match row.preflight {
@@ -78,7 +83,8 @@ pub(super) fn in_flight(
             probe,
             asks_for_copies: is_of_copies || (row.preflight || row.status.is_settled()) && asks_for_copies(record, &links, n),
             asks_for_key_use: row.preflight && can_encrypt(&graph.nodes()[n].row),
-            owner: cloudformation::question(record, graph, &links, &rows, n),
+            owner: cloudformation::question(record, graph, &links, &rows, n, retained_store.is_some()),
+            retained_store,
             may_empty: cloudformation::may_empty(&record.run, graph, &links, |n| rows[n], n),
             max_wait_ms: row.max_wait_ms,
             ..task(record, &graph.nodes()[n].id, row)

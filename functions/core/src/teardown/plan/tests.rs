@@ -21,6 +21,7 @@ mod limits;
 mod nested;
 mod other_copies;
 mod parts;
+mod parts_in_use;
 mod polling;
 mod preflights;
 mod props;

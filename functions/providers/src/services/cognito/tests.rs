@@ -198,3 +198,19 @@ async fn the_protection_of_a_pool_is_switched() {
     let sets = |script: Script, on: bool| reads(script, !on).json(if on { ON } else { OFF }, 200, json!({}));
     assert_protection(pool, &reads, &sets, &|script| script.json_error(DELETE, "NotAuthorizedException", "no")).await;
 }
+
+/// The error is that of <https://github.com/awslabs/nx-plugin-for-aws/pull/631>.
+#[tokio::test]
+async fn a_deleted_sms_role_is_named_and_needs_a_change() {
+    let role = "arn:aws:iam::123456789012:role/Shop-UserssmsRole";
+    let mut settings = described("ACTIVE");
+    settings["UserPool"]["SmsConfiguration"] = json!({ "SnsCallerArn": role });
+    let read = |script: Script| script.json(DESCRIBE, 200, settings.clone());
+    let mut bench = unprotecting();
+    in_progress_for(bench.delete(&read(Script::new())).await, 0);
+    let message = "Role does not have a trust relationship allowing Cognito to assume the role";
+    let refusal = json!({ "__type": "InvalidSmsRoleTrustRelationshipException", "message": message });
+    let error = bench.delete(&read(read(Script::new())).json(OFF, 400, refusal)).await.unwrap_err();
+    assert!(error.message.contains(role), "{error:?}");
+    assert_eq!(error.remedy, Some(ebb_core::Remedy::Change));
+}

@@ -14,6 +14,7 @@ pub(crate) mod volume_snapshot;
 use aws_sdk_cloudformation::operation::describe_stack_resources::builders::DescribeStackResourcesFluentBuilder;
 use aws_sdk_cloudformation::types::{ResourceStatus, StackResource};
 use ebb_core::base::text;
+use ebb_core::cdkd::cloudformation_id::{fingerprint, other_id};
 use ebb_core::cdkd::id_case::folded;
 use ebb_core::cdkd::state::Origin;
 use ebb_core::ports::standing::{Standing, Tags};
@@ -59,14 +60,19 @@ fn shared_with(accounts: &[String]) -> Option<String> {
 /// a deleted one: https://docs.aws.amazon.com/sdk-for-python/v4/reference/clients/cloudformation/operations/describe_stack_resources/
 pub(crate) async fn in_cloudformation(r: &Resource, cx: &Cx<'_>) -> Result<Standing> {
     let id = unmasked_id(r)?;
+    let mut ids = Vec::from_iter(other_id(&r.resource_type, id, &r.attributes, cx.run));
     // CloudFormation may have the ID as the service stores it.
-    let stored = folded(&r.resource_type, id);
-    let found = stack_with(r, id, cx).await?;
-    if found.claim.is_some() || stored == id {
-        return Ok(found);
+    ids.extend([id.to_owned(), folded(&r.resource_type, id).to_string()]);
+    ids.dedup();
+    let mut standing = Standing::default();
+    for id in &ids {
+        let found = stack_with(r, id, cx).await?;
+        standing = Standing { let_go_at: found.let_go_at.max(standing.let_go_at), ..found };
+        if standing.claim.is_some() {
+            break;
+        }
     }
-    let other = stack_with(r, &stored, cx).await?;
-    Ok(Standing { let_go_at: other.let_go_at.max(found.let_go_at), ..other })
+    Ok(standing)
 }
 
 async fn described(request: DescribeStackResourcesFluentBuilder) -> Result<Vec<StackResource>> {
@@ -86,7 +92,8 @@ async fn stack_with(r: &Resource, id: &str, cx: &Cx<'_>) -> Result<Standing> {
     let has_id = |found: &&StackResource| found.physical_resource_id() == Some(id);
     let is_it = |found: &&StackResource| has_id(found) && is_same_resource(r, found);
     // cdkd and CloudFormation deploy the same template, so the logical ID finds what the answer had no room for.
-    let is_cut_off = resources.len() >= MOST_DESCRIBED && !resources.iter().any(|found| is_it(&found));
+    let is_stack_cut_off = resources.len() >= MOST_DESCRIBED;
+    let is_cut_off = is_stack_cut_off && !resources.iter().any(|found| is_it(&found));
     if is_cut_off && r.logical_id.chars().all(|c| c.is_ascii_alphanumeric()) {
         let by_name = request.set_stack_name(resources[0].stack_id.clone()).logical_resource_id(&r.logical_id);
         resources.extend(described(by_name).await?);
@@ -97,21 +104,31 @@ async fn stack_with(r: &Resource, id: &str, cx: &Cx<'_>) -> Result<Standing> {
     let has_let_go = matches!(status, Some(ResourceStatus::DeleteComplete | ResourceStatus::DeleteSkipped));
     let stack = resources.first().filter(|_| !has_let_go).map(|any| any.stack_name().unwrap_or("without a name"));
     let retained = own.filter(|own| status == Some(&ResourceStatus::DeleteSkipped) && is_same_resource(r, own));
+    let mut of_same_stack = Vec::new();
+    for found in resources.iter().filter(|found| is_settled(found)) {
+        if let (Some(name), Some(logical_id), Some(id)) =
+            (found.resource_type(), found.logical_resource_id(), found.physical_resource_id())
+        {
+            of_same_stack.push(fingerprint(name, logical_id, id));
+        }
+    }
     Ok(Standing {
+        of_same_stack,
+        is_stack_cut_off,
         claim: stack.map(|stack| format!("the CloudFormation stack {stack} has it")),
-        is_in_cloudformation: own.is_some_and(|own| is_owned(r, own)),
+        is_in_cloudformation: own.is_some_and(|own| is_settled(own) && is_same_resource(r, own)),
         let_go_at: retained.and_then(StackResource::timestamp).and_then(millis),
         ..Standing::default()
     })
 }
 
 /// A resource that CloudFormation is creating, importing or deleting may still drop out of the stack.
-fn is_owned(r: &Resource, found: &StackResource) -> bool {
+fn is_settled(found: &StackResource) -> bool {
     use ResourceStatus::{
         CreateComplete, ImportComplete, UpdateComplete, UpdateFailed, UpdateInProgress, UpdateRollbackComplete,
         UpdateRollbackFailed, UpdateRollbackInProgress,
     };
-    let is_settled = matches!(
+    matches!(
         found.resource_status(),
         Some(
             CreateComplete
@@ -123,8 +140,7 @@ fn is_owned(r: &Resource, found: &StackResource) -> bool {
                 | UpdateRollbackFailed
                 | UpdateRollbackInProgress
         )
-    );
-    is_settled && is_same_resource(r, found)
+    )
 }
 
 /// CloudFormation looks an ID up without its type, so a queue and a table with one name find the same stack.

@@ -128,3 +128,13 @@ async fn a_leftover_whose_tags_cannot_be_read_stays_until_it_is_confirmed() {
     bench.run.confirm_resources = vec![format!("{}/{}", bench.resource.stack, bench.resource.logical_id)];
     assert_eq!(bench.standing(&in_no_stack()).await.unwrap().claim, None);
 }
+
+#[tokio::test]
+async fn a_table_of_s3_tables_is_looked_up_by_its_arn() {
+    let (name, arn) = ("AWS::S3Tables::Table", "arn:aws:s3tables:us-east-1:123456789012:bucket/lake/table/0a1b");
+    let mut bench = Bench::new(name, "arn:aws:s3tables:us-east-1:123456789012:bucket/lake|shop|orders", json!({}));
+    bench.resource.attributes.insert("TableARN".into(), arn.into());
+    let script =
+        Script::new().query(&["DescribeStackResources", "table%2F0a1b"], "DescribeStackResources", &stack_of(&[(name, arn)]));
+    assert!(bench.standing(&script).await.unwrap().is_in_cloudformation);
+}

@@ -67,7 +67,9 @@ pub(super) fn of(row: &Row) -> Vec<Text<'_>> {
     for (property, value) in row.properties.iter().filter(|(property, _)| !is_own_name(row, property)) {
         let admits = row.resource_type == "AWS::Lambda::Permission" && property != "FunctionName";
         let sense = if admits || is_of_metric(&row.properties, property) { Sense::Watches } else { Sense::Needs };
-        add_member(Text { property, key: key_of(&row.properties, property), text: "", sense }, value, &mut found);
+        // A bare `ParentId` names a resource of the same type, as that of an API's path names another path.
+        let key = if property == "ParentId" { kind_of(&row.resource_type) } else { key_of(&row.properties, property) };
+        add_member(Text { property, key, text: "", sense }, value, &mut found);
     }
     let providers = row.properties.get(TRUST_POLICY).map(identity_providers).unwrap_or_default();
     found.extend(providers.into_iter().map(|text| Text { property: TRUST_POLICY, key: "Federated", text, sense: Sense::Needs }));

@@ -128,3 +128,17 @@ fn a_retained_nested_stack_keeps_the_key_that_it_depends_on() {
         rows(json!([["N", NESTED, null, {}, ["Key"]], ["Key", "AWS::KMS::ReplicaKey", KEY_ID], ["Other", KEY, "other-key"]]));
     assert_eq!(retained(retaining(nodes, &["N"])), ["Key", "N"]);
 }
+
+#[test]
+fn only_a_protected_user_pool_is_retained_with_its_sms_role() {
+    for (protection, expected) in [("ACTIVE", &["Sms", "Users"][..]), ("INACTIVE", &["Users"])] {
+        let sms = json!({"SnsCallerArn": "arn:aws:iam::123456789012:role/Shop-UserssmsRole"});
+        let pool = json!({"DeletionProtection": protection, "SmsConfiguration": sms});
+        let mut nodes = crate::graph::testing::rows(json!([
+            ["Users", "AWS::Cognito::UserPool", "us-east-1_AbCdEfGhI", pool, ["Sms"]],
+            ["Sms", "AWS::IAM::Role", "Shop-UserssmsRole"],
+        ]));
+        nodes[0].set_policy("Retain");
+        assert_eq!(retained(nodes), expected, "{protection}");
+    }
+}
