@@ -24,6 +24,7 @@ from interop.deployment import HERE as INTEROP
 
 from .installation import FUNCTION_MEMORY
 from .ledger import path_of
+from .sweep_logs import FailureLogs
 
 
 def rehearse(variables: Mapping[str, str]) -> int:
@@ -48,9 +49,13 @@ def rehearse(variables: Mapping[str, str]) -> int:
                 _complete(emulator)
             installed.release()
             originals = make_client("stepfunctions", emulator.ministack)
-            _wait(program, lambda: not _machines(originals))
-            # CloudFormation has deleted the state machines, but not their copies on the strict engine.
             copies = emulator.direct_client("stepfunctions")
+            logs = FailureLogs(copies, emulator.direct_client("logs"))
+            while program.poll() is None and (machines := _machines(originals)):
+                for machine in (one for one in machines if one.endswith("-teardown")):
+                    logs.write_new(machine)
+                time.sleep(1)
+            # CloudFormation has deleted the state machines, but not their copies on the strict engine.
             for machine in _machines(copies):
                 copies.delete_state_machine(stateMachineArn=machine)
         return program.returncode

@@ -15,7 +15,7 @@ from interop.account import Account
 from interop.cdkd import Cdkd
 from interop.deployment import APPS, LOG_GROUP, Deployment, Expected, names, require, require_deleted, types
 
-from . import bootstrap_key, installation
+from . import bootstrap_key, installation, sweep_logs
 from .installation import PATIENCE
 from .ledger import Ledger
 from .probes import Probes
@@ -72,6 +72,7 @@ class Steps:
             "record a failed delete of Cloud Control": self.probes.failed_delete,
             "record conditional deletes of S3": self.probes.conditional_delete,
             "record a failed child execution": self.probes.failed_child,
+            "a sweep's teardown is logged": self._log_sweep,
             "add a schedule": self._add_schedule,
             "stop a run": self._stop,
             "the schedule fires": self._await_schedule,
@@ -130,15 +131,19 @@ class Steps:
             require_deleted(stack, self._ebb("destroy", stack, "--yes"))
         app.judge(app.expected.retained)
 
-    def _add_schedule(self) -> None:
+    def _log_sweep(self) -> None:
         (stack,) = self._deploy("scheduled").stacks
+        sweep_logs.check(self.account, stack)
+
+    def _add_schedule(self) -> None:
+        (stack,) = (self._deployed.get("scheduled") or self._deploy("scheduled")).stacks
         self._ebb("schedule", "add", self.ledger.mark, stack, "--when", f"at({datetime.now(UTC) + _LEAD:%Y-%m-%dT%H:%M:%S})", "--yes")
 
     def _await_schedule(self) -> None:
         require(any(one.step == "add a schedule" and one.result == "passed" for one in self.results), "no schedule", "it could not be added")
         app = self._deployed["scheduled"]
         (stack,) = app.stacks
-        found = self.account.settled(lambda: reports(self.account, stack), bool, PATIENCE)
+        found = self.account.settled(lambda: [one for one in reports(self.account, stack) if one["result"] != "LockHeld"], bool, PATIENCE)
         require(found, "the schedule has started no teardown", f"no report after {PATIENCE} s")
         require_deleted(stack, found[-1])
         app.judge(())
