@@ -6,10 +6,14 @@ use std::time::Duration;
 use ebb_core::Millis;
 use ebb_core::base::page::{self, day_and_hour};
 
+/// Thu, 17 Dec 2026 at 13:31 UTC.
+#[cfg(test)]
+pub(crate) const IN_TESTS: Millis = 1_797_514_260_000;
+
 #[cfg(test)]
 thread_local! {
     /// The time in a test, which may set another one.
-    pub(crate) static FROZEN: std::cell::Cell<Millis> = const { std::cell::Cell::new(crate::testing::NOW) };
+    pub(crate) static FROZEN: std::cell::Cell<Millis> = const { std::cell::Cell::new(IN_TESTS) };
 }
 
 /// No test reads the real time, or it could pass on one day and fail on the next.

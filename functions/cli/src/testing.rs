@@ -6,8 +6,7 @@ use crate::args::{DEFAULT_APP, Global};
 use crate::clock;
 use crate::screen::Screen;
 
-/// Thu, 17 Dec 2026 at 13:31 UTC.
-pub(crate) const NOW: Millis = 1_797_514_260_000;
+pub(crate) const NOW: Millis = clock::IN_TESTS;
 pub(crate) const HOUR: Millis = 3_600_000;
 pub(crate) const ACCOUNT: &str = "123456789012";
 pub(crate) const REGION: &str = "us-east-1";
