@@ -28,6 +28,10 @@ RECORDED = Recordings(RELEASE)
 # If that release has recorded a wrong result, correct it here in `RECORDED.answers`, and say why.
 for with_import in ("two-steps", "pattern", "imported"):
     without_a_terminal(RECORDED.answers[f"command leftovers-{with_import}"]["json"][0])
+# The command that waits for the lock left out the stack which that lock had refused, so that one stayed.
+BESIDE_A_LOCK = RECORDED.answers["command destroy-beside-a-lock"]["json"][0]
+for commands in (BESIDE_A_LOCK["nextCommands"], BESIDE_A_LOCK["view"]["commands"]):
+    commands[0]["command"] = "ebb destroy OldKeys OldLocked --lock-wait 1800 --if-exists --stack-region us-east-1"
 
 FOR_SENDER = load(RELEASE, "answers.json")
 FORM_VERSIONS = {name: answer.pop("formVersion") for name, answer in FOR_SENDER.items()}
