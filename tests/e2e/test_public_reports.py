@@ -70,7 +70,7 @@ def test_a_retained_table_shows_that_cloudformation_owns_the_queue(app, ebb):
     for words in (["plan", stack.name], ["destroy", stack.name, "--yes", "--skip-guarded"]):
         ran = ebb(*words)
         assert ran.code == 1 and "Jobs: the CloudFormation stack Tried has it" in " ".join(ran.out.split())
-        assert ran.command("To leave the whole stack to CloudFormation").startswith("cdkd state orphan Tried")
+        assert " Tried --stack-region us-east-1" in ran.command("To leave the whole stack to CloudFormation")
     assert stack.survivors() == ["Orders", "Jobs", "Config"]
     assert ebb.shell(ran.command("To leave that in AWS") + " --yes").code == 0
     assert stack.survivors() == ["Orders", "Jobs"]

@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use ebb_core::cdkd::cloudformation_id::fingerprint;
 use ebb_core::ports::standing::Standing;
+use ebb_core::record::cloudformation_id::fingerprint;
 use ebb_core::request::command::Ebb;
 use ebb_core::teardown::commands::after;
 use ebb_core::{Code, DeleteError, ErrorKind, Reason, Refusal, RunResult};

@@ -1,8 +1,6 @@
 //! cdkd's formats: the keys of its bucket, its states and what lies beside them, and what a recorded resource means in AWS.
 
 pub(crate) mod bucket_folder;
-#[doc(hidden)]
-pub mod cloudformation_id;
 pub mod deployment;
 #[doc(hidden)]
 pub mod destroy;

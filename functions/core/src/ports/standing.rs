@@ -14,7 +14,7 @@ pub struct Standing {
     /// When a CloudFormation stack last retained this very resource and let go of it, if CloudFormation still tells.
     #[doc(hidden)]
     pub let_go_at: Option<crate::Millis>,
-    /// The [fingerprints](crate::cdkd::cloudformation_id::fingerprint) of what that stack owns.
+    /// The [fingerprints](crate::record::cloudformation_id::fingerprint) of what that stack owns.
     #[doc(hidden)]
     #[debug(skip)]
     pub of_same_stack: Vec<String>,

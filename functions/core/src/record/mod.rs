@@ -1,6 +1,8 @@
 //! The run record: what a run stores between two calls. The planner writes it before the plan takes effect, so that each plan
 //! counts once. The report and the event log are made from it. It has names, types, ids and errors, but no property values.
 
+#[doc(hidden)]
+pub mod cloudformation_id;
 pub(crate) mod critical_path;
 pub mod foreseen;
 mod journal;

@@ -55,7 +55,7 @@ pub struct RetainedStore {
     pub logical_id: String,
     /// As CloudFormation would have it.
     pub physical_id: String,
-    /// The [fingerprints](crate::cdkd::cloudformation_id::fingerprint) of what the run deletes.
+    /// The [fingerprints](crate::record::cloudformation_id::fingerprint) of what the run deletes.
     pub going: Vec<String>,
     /// Those of what it deletes, but can only compare by its logical ID. A second deployment of the same template has these IDs,
     /// too. So they count only if CloudFormation also has one of `going` or of `spared`.

@@ -11,7 +11,7 @@
 use super::plan_state::PlanState;
 use super::{frontier, guarded, helpers};
 use crate::cdkd::bucket_folder::Folder;
-use crate::cdkd::cloudformation_id::{fingerprint, other_id};
+use crate::record::cloudformation_id::{fingerprint, other_id};
 use crate::record::leftovers::{LOG_GROUP, is_whole_address};
 use crate::record::wave::{EmptiedStore, Owned, OwnerDoubt, OwnerQuestion, RetainedStore};
 use crate::stays::rule::{Links, emptied_by_helper, emptiers_among};

@@ -14,10 +14,10 @@ pub(crate) mod volume_snapshot;
 use aws_sdk_cloudformation::operation::describe_stack_resources::builders::DescribeStackResourcesFluentBuilder;
 use aws_sdk_cloudformation::types::{ResourceStatus, StackResource};
 use ebb_core::base::text;
-use ebb_core::cdkd::cloudformation_id::{fingerprint, other_id};
 use ebb_core::cdkd::id_case::folded;
 use ebb_core::cdkd::state::Origin;
 use ebb_core::ports::standing::{Standing, Tags};
+use ebb_core::record::cloudformation_id::{fingerprint, other_id};
 use ebb_core::record::leftovers::is_whole_address;
 use ebb_types::copies::VOLUME;
 

@@ -2,9 +2,10 @@
 
 use serde_json::{Map, Value};
 
-use super::id_case::folded;
+use super::leftovers::is_whole_address;
 use crate::base::text;
-use crate::record::leftovers::is_whole_address;
+use crate::cdkd::id_case::folded;
+use crate::cdkd::resource::is_masked;
 use crate::{ExecutionArn, Run};
 
 const VECTOR_BUCKET: &str = "AWS::S3Vectors::VectorBucket";
@@ -14,7 +15,7 @@ const VECTOR_BUCKET: &str = "AWS::S3Vectors::VectorBucket";
 pub fn other_id(resource_type: &str, physical_id: &str, attributes: &Map<String, Value>, run: &Run) -> Option<String> {
     let [identifier] = &ebb_types::registry::find(resource_type)?.identifier[..] else { return None };
     if let Some(id) = attributes.get(*identifier).and_then(Value::as_str).filter(|id| !id.is_empty()) {
-        return if id == physical_id || super::resource::is_masked(id) { None } else { Some(id.to_owned()) };
+        return if id == physical_id || is_masked(id) { None } else { Some(id.to_owned()) };
     }
     // `cdkd import` records no attribute of it.
     // https://docs.aws.amazon.com/AmazonS3/latest/userguide/s3-vectors-buckets-naming.html
