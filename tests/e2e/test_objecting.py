@@ -58,7 +58,7 @@ def test_a_person_with_only_the_dashboard(app):
         assert "The leftovers of 3 stacks will be deleted tomorrow" in dashboard.show("Running").text
         agree(dashboard, dashboard.show("Leftovers"), f"Save {night.swept.contents.physical('Data/Orders')} ")
         left = dashboard.show("Leftovers", find="Board").text
-        assert left.count("Is saved") == 2 and "ebb leftovers Board-2-Data " in left
+        assert left.count("Is saved") == 2 and "ebb restore Board-2-Data " in left
     night.check()
     with deleting_sweep(app, "pressed"):
         assert "starts no more teardowns" in agree(dashboard, dashboard.show("Running"), "Stop the sweep pressed").text

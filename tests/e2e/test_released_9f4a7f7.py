@@ -35,6 +35,10 @@ from released_steps import another_account, missed_in_answer, tear_down
 
 RECORDED = Recordings(RELEASE)
 # If that release has recorded a wrong result, correct it here in `RECORDED.answers`, and say why.
+# The command that waits for the lock left out the stack which that lock had refused, so that one stayed.
+ONE_LOCKED = RECORDED.answers["command destroy-one-locked"]["json"][0]
+for commands in (ONE_LOCKED["nextCommands"], ONE_LOCKED["view"]["commands"]):
+    commands[0]["command"] = "ebb destroy OldGranted OldReader --lock-wait 1800 --if-exists --stack-region us-east-1"
 
 
 def choices(app, replay):

@@ -46,7 +46,7 @@ def test_seven_lives_fit_one_screen_and_the_command_below_a_plan_deletes_what_th
         lives.append(stack)
     with Terminal(["sh", "-c", f"stty cols 80; {ARTIFACTS}/ebb leftovers Preview-PR-1201"], ebb.environment()) as terminal:
         shown = terminal.end().out
-    assert "35 leftovers" in shown and "7 × Orders" in shown and "cdkd import" in shown
+    assert "35 leftovers" in shown and "7 × Orders" in shown and "ebb restore Preview-PR-1201" in shown
     assert sum(max(-(-len(line) // 80), 1) for line in shown.splitlines()) <= 41, shown
 
     plan = ebb("leftovers", "delete", "Preview-PR-1201", "--dry-run", "--delete-retained", "--delete-data")

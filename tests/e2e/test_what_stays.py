@@ -113,7 +113,8 @@ def test_plan_and_refusal_print_one_command_that_waits_for_the_lock(fast_app, eb
     plan = ebb("plan", data.name, api.name)
     assert "also refuses" in plan.out + plan.err
     command = ebb("destroy", data.name, api.name, "--yes").command("To tear them down together when the lock is free")
-    assert command == plan.command("To tear all of them down") and "--lock-wait" in command
+    # The refusal stays in the history for days, in which someone may delete one of the stacks.
+    assert command == plan.command("To tear all of them down") + " --if-exists" and "--lock-wait" in command
     assert "--lock-wait 7200" in ebb("plan", data.name, api.name, "--lock-wait", "2h").command("To tear all of them down")
     release()
     assert ebb.shell(f"{command} --yes").code == 0 and data.survivors() == api.survivors() == []
