@@ -34,9 +34,7 @@ pub use cdkd::resource::{ProvisionedBy, Resource, is_masked};
 pub use cdkd::state::{Layout, Policy, Row, StateDoc};
 pub use ebb_types::is_custom_resource;
 #[doc(hidden)]
-#[doc(hidden)]
-pub use ebb_types::parts::is_deployment;
-pub use ebb_types::parts::is_store;
+pub use ebb_types::parts::{is_deployment, is_store};
 pub use graph::fate::{Fate, Retention};
 pub use graph::{Graph, Node};
 pub use old_paths::of_root::*;

@@ -25,7 +25,7 @@ impl LastLife<'_> {
     }
 }
 
-/// Nobody misses a key without its data, or expects old logs.
+/// Whether a person needs to know that such a resource comes back empty. A new KMS key or log group is no surprise.
 fn is_data(resource_type: &str) -> bool {
     let is_store = ebb_types::parts::is_store(resource_type) && ebb_types::can_hold_data(resource_type);
     is_store && resource_type != LOG_GROUP && !resource_type.starts_with("AWS::KMS::") || resource_type == GROUP_OF_USERS

@@ -52,7 +52,7 @@ pub use stacks::{Deleting, FoundStack, HeldLock, HowFar, LastTeardown, ListedSta
 pub use unlock::{ForceUnlockAnswer, Unlocked};
 pub use waits::{ChosenBySweep, SweepChoice, Wait};
 
-pub use crate::request::ways_back::{Comeback, FreeingRequest, LastPush, OldLogs, WaysBack, WithData, WithoutData};
 #[doc(hidden)]
+pub use crate::request::ways_back::{Comeback, FreeingRequest, LastPush, OldLogs, WaysBack, WithData, WithoutData};
 #[doc(hidden)]
 pub use crate::request::ways_back::{ForRestore, Recorded};
