@@ -76,6 +76,31 @@ def test_a_retained_table_shows_that_cloudformation_owns_the_queue(app, ebb):
     assert stack.survivors() == ["Orders", "Jobs"]
 
 
+@pytest.mark.parametrize("table_is_nested", [True, False])
+def test_a_retained_table_answers_for_its_parent_and_its_nested_stack(app, ebb, table_is_nested):
+    name = f"Tree{table_is_nested}"
+    parent, child = seed.StackBuilder(app.emulator, name), seed.StackBuilder(app.emulator, f"{name}-Child")
+    of_table, of_queue = (child, parent) if table_is_nested else (parent, child)
+    seed.table(of_table, "Orders", deletionPolicy="Retain")
+    seed.queue(of_queue, "Jobs")
+    parent.client("dynamodb").delete_table(TableName=of_table.physical("Orders"))
+    parent.client("sqs").delete_queue(QueueUrl=of_queue.physical("Jobs"))
+    outer, inner = ({id: {"Type": row["resourceType"], "Properties": row["properties"]} for id, row in one.rows.items()} for one in (parent, child))
+    parent.client("s3").create_bucket(Bucket=name.lower())
+    parent.client("s3").put_object(Bucket=name.lower(), Key="child.json", Body=json.dumps({"Resources": inner}))
+    outer["Child"] = {"Type": "AWS::CloudFormation::Stack", "Properties": {"TemplateURL": f"https://s3.amazonaws.com/{name.lower()}/child.json"}}
+    cloudformation = parent.client("cloudformation")
+    cloudformation.create_stack(StackName=name, TemplateBody=json.dumps({"Resources": outer}))
+    cloudformation.get_waiter("stack_create_complete").wait(StackName=name, WaiterConfig={"Delay": 1})
+    parent.add("Child", "AWS::CloudFormation::Stack", f"arn:cdkd-local:us-east-1:000000000000:nested-stack/{name}/Child", {})
+    child.name = f"{name}~Child"
+    child.write()
+    parent.write()
+    refused = ebb("destroy", name, "--yes", "--json").json
+    assert refused["refusal"] == "InCloudFormation" and f"Jobs: the CloudFormation stack {name} has it" in json.dumps(refused)
+    assert "Jobs" in of_queue.survivors()
+
+
 def test_a_table_that_has_only_moved_stops_nothing(app):
     stack = imported(app, "Moved", has_queue=False)
     ended = app.tear_down(stack.name)

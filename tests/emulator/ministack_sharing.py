@@ -10,6 +10,7 @@ from ministack.services.cloudformation import handlers, helpers
 
 def apply() -> None:
     _search_by_physical_id()
+    _tell_root_ids()
     rds._ACTION_MAP["DescribeDBSnapshotAttributes"] = _describe_attributes
     rds._ACTION_MAP["ModifyDBSnapshotAttribute"] = _modify_attribute
 
@@ -28,6 +29,21 @@ def _search_by_physical_id() -> None:
         return helpers._error("ValidationError", f"Stack for {wanted} does not exist")
 
     handlers._ACTION_HANDLERS["DescribeStackResources"] = searching
+
+
+def _tell_root_ids() -> None:
+    """MiniStack stores the `RootId` of a nested stack, but omits it: https://docs.aws.amazon.com/AWSCloudFormation/latest/APIReference/API_Stack.html"""
+    describe = handlers._ACTION_HANDLERS["DescribeStacks"]
+
+    def with_root_ids(given: dict[str, Any]) -> Any:
+        status, headers, body = describe(given)
+        for stack in cloudformation._stacks.values():
+            if root := stack.get("RootId"):
+                own = f"<StackId>{stack['StackId']}</StackId>".encode()
+                body = body.replace(own, own + f"<RootId>{root}</RootId>".encode())
+        return status, headers, body
+
+    handlers._ACTION_HANDLERS["DescribeStacks"] = with_root_ids
 
 
 def _modify_attribute(given: dict[str, Any]) -> Any:

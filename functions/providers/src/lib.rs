@@ -129,7 +129,14 @@ impl Provider for Providers {
     async fn in_cloudformation(&self, resource: &Resource, ctx: &Context<'_>) -> Result<Standing, DeleteError> {
         self.check_location(resource, ctx)?;
         let cx = self.cx(resource, ctx);
-        let found = services::leftovers::in_cloudformation(resource, &cx).await;
+        let found = services::leftovers::cloudformation::owner(resource, &cx).await;
+        found.map_err(|error| classified(error.of_another_resource(), cx.known))
+    }
+
+    async fn cloudformation_tree(&self, stack_id: &str, at: &Resource, ctx: &Context<'_>) -> Result<Standing, DeleteError> {
+        self.check_location(at, ctx)?;
+        let cx = self.cx(at, ctx);
+        let found = services::leftovers::cloudformation::tree(stack_id, &cx).await;
         found.map_err(|error| classified(error.of_another_resource(), cx.known))
     }
 

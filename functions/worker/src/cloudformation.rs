@@ -23,15 +23,27 @@ pub(crate) struct Answer {
 
 /// Asks what the CloudFormation stack of a retained store owns. No data is at stake, so an error only causes a warning.
 pub(crate) async fn ask_about_store(Subject { provider, resource, ctx }: Subject<'_>, store: &RetainedStore) -> Answer {
-    let RetainedStore { resource_type, logical_id, physical_id, going, parts, spared, has_more } = store.clone();
+    let RetainedStore { resource_type, logical_id, physical_id, going, parts, spared, has_more, has_other_stacks } =
+        store.clone();
     let data = Resource { resource_type, logical_id, physical_id, attributes: Default::default(), ..resource.clone() };
     let unclear = |why: &str| Answer { doubt: Some(OwnerDoubt::Unclear(text::brief(why, LONGEST_CLAIM))), ..Answer::default() };
-    let standing = match provider.in_cloudformation(&data, &ctx).await {
+    let mut standing = match provider.in_cloudformation(&data, &ctx).await {
         Ok(standing) => standing,
         Err(error) if error.kind == ErrorKind::Denied => return Answer { doubt: Some(OwnerDoubt::Denied), ..Answer::default() },
         Err(error) => return unclear(&error.message),
     };
-    let Some(claim) = standing.claim else { return Answer::default() };
+    let Some(mut claim) = standing.claim else { return Answer::default() };
+    if has_other_stacks {
+        match provider.cloudformation_tree(&standing.stack_id.unwrap_or_default(), &data, &ctx).await {
+            Ok(tree) => {
+                claim = tree.claim.unwrap_or(claim);
+                standing.of_same_stack.extend(tree.of_same_stack);
+                standing.is_stack_cut_off |= tree.is_stack_cut_off;
+            }
+            // The first answer can still refuse the run.
+            Err(_) => standing.is_stack_cut_off = true,
+        }
+    }
     let is_owned = |one: &String| standing.of_same_stack.contains(one);
     let mut resources = Vec::from_iter(going.into_iter().filter(is_owned));
     if !resources.is_empty() || spared.iter().any(is_owned) {

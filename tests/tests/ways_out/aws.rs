@@ -115,6 +115,11 @@ impl Provider for Aws {
         }
     }
 
+    async fn cloudformation_tree(&self, stack_id: &str, _: &Resource, _: &Context<'_>) -> Result<Standing, DeleteError> {
+        self.asked_for_owner.lock().unwrap().push(stack_id.to_owned());
+        self.owners.lock().unwrap().get(stack_id).map_or(Ok(Standing::default()), |answers| answers[0].clone())
+    }
+
     async fn has_lasting_copies(&self, _: &Resource, _: &Context<'_>) -> Result<bool, DeleteError> {
         Ok(false)
     }

@@ -178,11 +178,27 @@ async fn a_policy_is_cloudformations_if_its_role_is_too() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn the_answer_for_a_nested_stack_does_not_clear_its_parent() {
+async fn a_retained_table_in_a_nested_stack_answers_for_its_parent() {
+    let tree = |queue| Ok(Standing { of_same_stack: vec![fingerprint(QUEUE, "Other", queue)], ..Standing::default() });
+    for (tree, refusal, warns) in
+        [(tree("Other"), Some(Refusal::InCloudFormation), false), (tree("Another"), None, false), (Err(throttle()), None, true)]
+    {
+        let app = stack(json!({"Child": row(STACK, json!({}))}));
+        app.deploy("S~Child", json!({"It": row(TABLE, json!({"deletionPolicy": "Retain"}))}));
+        app.aws.owners.lock().unwrap().insert("id-of-child".into(), vec![tree]);
+        let app = answering(app, vec![Ok(Standing { stack_id: Some("id-of-child".into()), ..owned() })]);
+        let output = app.tear_down(json!({})).await;
+        assert_eq!((output.refusal, app.existing().len()), (refusal, 1 + usize::from(refusal.is_some())), "{output:?}");
+        assert_eq!(output.warnings.concat().contains("cannot tell whether a CloudFormation stack has"), warns, "{output:?}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn nested_stacks_cost_no_further_question_if_cloudformation_lacks_the_table() {
     let app = stack(json!({"Child": row(STACK, json!({}))}));
     app.deploy("S~Child", json!({"It": row(TABLE, json!({"deletionPolicy": "Retain"}))}));
-    let output = answering(app, vec![Ok(owned())]).tear_down(json!({"dryRun": true})).await;
-    assert!(output.warnings.concat().contains("cannot tell whether a CloudFormation stack has"), "{output:?}");
+    assert_eq!(app.tear_down(json!({})).await.result, RunResult::Deleted);
+    assert_eq!(*app.aws.asked_for_owner.lock().unwrap(), ["It"]);
 }
 
 #[tokio::test(start_paused = true)]

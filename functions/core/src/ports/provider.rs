@@ -136,6 +136,12 @@ pub trait Provider: Send + Sync {
         Ok(Standing::default())
     }
 
+    /// What the CloudFormation stack with this ID owns, together with the stacks around it and inside it. The resource only says where.
+    #[doc(hidden)]
+    async fn cloudformation_tree(&self, _stack_id: &str, _at: &Resource, _ctx: &Context<'_>) -> Result<Standing, DeleteError> {
+        Ok(Standing { is_stack_cut_off: true, ..Standing::default() })
+    }
+
     /// Reads the tags that a container has in AWS. A provider that empties nothing needs none.
     async fn tags(&self, _resource: &Resource, _ctx: &Context<'_>) -> Result<Tags, DeleteError> {
         Ok(Tags::new())

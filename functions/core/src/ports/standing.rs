@@ -18,6 +18,9 @@ pub struct Standing {
     #[doc(hidden)]
     #[debug(skip)]
     pub of_same_stack: Vec<String>,
+    /// The ID of that stack.
+    #[doc(hidden)]
+    pub stack_id: Option<String>,
     /// Whether the stack may own more, for which the answer had no room.
     #[doc(hidden)]
     pub is_stack_cut_off: bool,

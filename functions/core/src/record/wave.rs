@@ -62,8 +62,10 @@ pub struct RetainedStore {
     pub parts: Vec<String>,
     /// Those of the resources without data that the request retains.
     pub spared: Vec<String>,
-    /// Whether the run deletes more than the answer can cover, such as resources of another nested stack.
+    /// Whether the run deletes more than these lists have room for.
     pub has_more: bool,
+    /// Whether some of it is in a parent or a nested stack of the store's stack. CloudFormation lists each of them on its own.
+    pub has_other_stacks: bool,
 }
 
 /// A yes to that question.

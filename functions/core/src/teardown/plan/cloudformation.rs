@@ -6,7 +6,8 @@
 //! A delete without a recent answer asks again. By then, a yes can only skip the resource, as any guard does.
 //!
 //! Today's `cdkd import` records `Retain`, so the run may delete no data at all. Then one check asks about one retained store. Its
-//! answer lists the resources of that store's CloudFormation stack, and the run is refused if it would delete one of them.
+//! answer lists the resources of that store's CloudFormation stack, with those of its parents and nested stacks. The run is refused
+//! if it would delete one of them.
 
 use super::plan_state::PlanState;
 use super::{frontier, guarded, helpers};
@@ -64,7 +65,7 @@ pub(super) fn about_retained_store<'r>(
     if stores.is_empty() || run.is_of_leftovers() {
         return None;
     }
-    // A log group says least, because a later deployment of cdkd may have created it. A nested stack has an answer of its own.
+    // A log group says least, because a later deployment of cdkd may have created it.
     stores.sort_by_key(|&node| (nodes[node].row.resource_type == LOG_GROUP, nodes[node].stack != run.stack));
     let (store, physical_id) =
         stores.into_iter().find_map(|node| Some((&nodes[node], id_in_cloudformation(&nodes[node].row, run)?)))?;
@@ -91,11 +92,10 @@ pub(super) fn about_retained_store<'r>(
         let Some(fingerprint) = fingerprint_of(row, run).filter(|_| !row.is_nested_stack() && !record.goes_with_target) else {
             continue;
         };
-        let is_of_same_stack = nodes[node].stack == store.stack;
-        question.has_more |= !is_of_same_stack;
+        question.has_other_stacks |= nodes[node].stack != store.stack;
         if is_whole {
             question.going.push(fingerprint);
-        } else if is_of_same_stack {
+        } else {
             question.parts.push(fingerprint);
         }
         // A result that comes from the state takes the place of a check.
