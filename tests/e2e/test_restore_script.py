@@ -103,6 +103,21 @@ def test_it_undoes_no_saving_of_a_colleague_after_its_own_has_failed(app, ebb):
     assert "write a new one" in ebb.shell(run).err
 
 
+@pytest.mark.parametrize(("name", "command"), [("Again", "retain Again Orders"), ("Hidden", "leftovers dismiss Hidden --name Orders --yes")])
+def test_it_can_tell_its_own_saving_from_a_later_one(app, ebb, name, command):
+    stack = torn_down(app, ebb, name)
+    run = ebb("restore", name).command("Read the script")
+
+    def is_own():
+        saving = ebb("restore", name, "--check", "saved", stack.physical("Orders")).out.strip()
+        return f"# Saving: {saving}" in (ebb.home / f"restore-{name}.sh").read_text().splitlines()
+
+    for _ in ("first run", "second run"):
+        assert "cdkd has not imported" in ebb.shell(run).err and is_own()
+    assert ebb(*command.split()).code == 0
+    assert "cdkd has not imported" in ebb.shell(run).err and not is_own()
+
+
 def test_it_stops_at_an_old_log_group_and_its_delete_spares_a_newer_one(app, ebb):
     stack = torn_down(app, ebb, "Logs", has_logs=True)
     assert "delete-log-group" not in ebb("leftovers", stack.name, "--json").out

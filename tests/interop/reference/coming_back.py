@@ -130,6 +130,20 @@ def _outlasts_each_failure(team: Team) -> None:
     require(saved == ["bucket Uploads", "user pool Users"], "only what was saved before may be saved", saved)
 
 
+def _spares_a_later_saving(team: Team) -> None:
+    preview = _Swept(team, 5, "Uploads")
+    preview.checkout.write_script()
+    with preview.refusing(service="dynamodb", action="DescribeTable"):
+        _failure(preview.checkout)
+    team.paste(f"ebb retain {preview.pipeline.stacks['Data']} Orders")
+    last = preview.checkout.run_script()
+    require("The data of Preview-5-Data stays saved" in last and "Preview-5-Web stays" not in last, "the script must tell of it", last)
+    preview.sweep()
+    preview.tidy()
+    preview.require_data({"Data/Orders: item"}, "that a colleague has saved during the restore")
+    require("Web/Pages: file" not in preview.contents.left(), "the script must undo its saving in the other stack", last)
+
+
 def _is_pushed_first(team: Team) -> None:
     preview = _Swept(team, 3, "Uploads")
     with contextlib.suppress(FailedError):
@@ -154,5 +168,5 @@ def _serves_a_program(team: Team) -> None:
 
 def bring_previews_back(team: Team) -> None:
     Pipeline(team.app.emulator, team.account, team.cdkd).push()
-    for story in (_is_ordinary_again, _outlasts_each_failure, _is_pushed_first, _serves_a_program):
+    for story in (_is_ordinary_again, _outlasts_each_failure, _spares_a_later_saving, _is_pushed_first, _serves_a_program):
         story(team)

@@ -19,8 +19,12 @@ pub(super) fn check(what: &str, values: &[String], restore: &Restore<'_>, screen
              Delete the script, and write a new one",
         )),
         ("imported", imports) => imported(imports, restore, screen),
+        ("saved", names) if restore.stacks.len() <= 1 => {
+            screen.line(restore.saving(names).unwrap_or_else(|| "unknown".to_owned()));
+            Ok(0)
+        }
         ("deployed", []) => deployed(restore),
-        _ => Err(Error::invalid("--check takes `steps DIGEST`, `imported ID=NAME…` or `deployed`")),
+        _ => Err(Error::invalid("--check takes `steps DIGEST`, `imported ID=NAME…`, `deployed`, or for one stack `saved NAME…`")),
     }
 }
 

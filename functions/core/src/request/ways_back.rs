@@ -48,6 +48,8 @@ pub struct WaysBack {
 pub struct ForRestore {
     /// What the stack's state records today, by logical ID.
     pub recorded: BTreeMap<String, Recorded>,
+    /// For each piece of saved data, by its name in an undo: a digest that changes whenever someone saves or dismisses it.
+    pub savings: BTreeMap<String, String>,
     /// The data that is deleted. `None` if the records of the teardown are gone.
     pub empty: Option<Vec<String>>,
     /// 0 if it is not known.

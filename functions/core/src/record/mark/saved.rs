@@ -3,6 +3,7 @@
 use super::needs::FoundAs;
 use super::{Chosen, Holder, HolderKind, Meaning};
 use crate::base::execution::run_id;
+use crate::base::text;
 use crate::cdkd::identity::Hash;
 use crate::record::leftovers::Entry;
 use crate::request::split_id;
@@ -40,6 +41,18 @@ impl Holder {
             run_id: run.run_id.clone(),
             ..Holder::dismissal(&run.key(), entry)
         }
+    }
+
+    /// A digest of the choices among the entries of a mark, or `None` if there is none. Each save writes its own run ID into its
+    /// entry, so the digest also changes if someone saves what is saved already.
+    #[doc(hidden)]
+    pub fn digest_of_choices(holders: &[Holder]) -> Option<String> {
+        let mut choices = Vec::new();
+        for holder in holders.iter().filter(|holder| holder.kind.is_choice() || holder.is_unread) {
+            choices.push(format!("{:?} {} {}", holder.kind, holder.id, holder.run_id));
+        }
+        choices.sort();
+        (!choices.is_empty()).then(|| text::digest(choices.join("\n").as_bytes()))
     }
 
     /// The stack that had the resource when the choice was made. `None` in version 1.

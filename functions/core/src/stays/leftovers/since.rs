@@ -94,14 +94,16 @@ impl Since {
     pub fn saved_among(stack: &str, data: &[Node], spared: &Spared) -> BTreeMap<String, String> {
         let names = ShortNames::among(stack, data.iter().map(|node| Named::new(&node.id, node.row.construct_path.as_deref())));
         let mut saved = BTreeMap::new();
-        for Node { id, row, .. } in data {
-            if spared.is_saved(id) {
-                let name = row.address().ok().filter(|name| is_argument(name) && !row.is_nested_stack());
-                let name = name.unwrap_or(short_id(stack, id));
-                saved.insert(name.to_owned(), format!("{} {}", noun(&row.resource_type), names.of(stack, id)));
-            }
+        for node in data.iter().filter(|node| spared.is_saved(&node.id)) {
+            let what = format!("{} {}", noun(&node.row.resource_type), names.of(stack, &node.id));
+            saved.insert(Since::name_to_undo(stack, node).to_owned(), what);
         }
         saved
+    }
+
+    pub fn name_to_undo<'n>(stack: &'n str, Node { id, row, .. }: &'n Node) -> &'n str {
+        let name = row.address().ok().filter(|name| is_argument(name) && !row.is_nested_stack());
+        name.unwrap_or(short_id(stack, id))
     }
 }
 

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use serde_json::json;
+use serde_json::{Value, json};
 
 use super::{GUIDE, Restore};
 use crate::base::text;
@@ -24,7 +24,18 @@ impl Restore<'_> {
             let held_logs = Vec::from_iter(ways.held_logs.iter().map(|logs| &logs.name));
             facts.push(json!([ways.account, ways.region, ways.stack, ways.comeback, choices, held_logs]));
         }
-        text::digest(json!(facts).to_string().as_bytes()).chars().take(DIGEST_LENGTH).collect()
+        short_digest(&json!(facts))
+    }
+
+    /// A word that changes whenever someone saves or dismisses one of the data `names`, and is empty if none of them is saved.
+    /// `None` for an installation of 0.8.0, which does not tell.
+    pub fn saving(&self, names: &[String]) -> Option<String> {
+        let savings = &self.stacks.first()?.for_restore.as_ref()?.savings;
+        let digests = Vec::from_iter(names.iter().filter_map(|name| savings.get(name)));
+        if digests.is_empty() {
+            return Some(String::new());
+        }
+        Some(short_digest(&json!(digests)))
     }
 
     /// The stacks that no deployment has brought back yet.
@@ -33,6 +44,10 @@ impl Restore<'_> {
         stacks.retain(|ways| matches!(ways.comeback, Comeback::Undeployed | Comeback::Imported));
         stacks.into_iter().map(|ways| ways.stack.as_str()).collect()
     }
+}
+
+fn short_digest(facts: &Value) -> String {
+    text::digest(facts.to_string().as_bytes()).chars().take(DIGEST_LENGTH).collect()
 }
 
 /// Those of the `wanted` physical IDs, by logical ID, that the stack's state does not record yet. The error says why no import can

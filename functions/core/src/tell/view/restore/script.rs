@@ -1,7 +1,7 @@
 //! Writes the steps of a restore as a POSIX shell script for a person to read and to run.
 //!
 //! Each step can be repeated, and the script asks Ebb what is imported. So it notes little, at the end of its own file: that its
-//! checks have passed, whose data it has saved, and that it has finished.
+//! checks have passed, whose data it has saved, how Ebb tells that saving from a later one, and that it has finished.
 //!
 //! A name is either quoted or in a comment, where [`text::display`] has removed its line breaks.
 
@@ -14,6 +14,7 @@ use crate::request::command::{Check, Flag, Verb, quoted_whole};
 use crate::tell::client::{Comeback, WaysBack};
 
 const NO_PUSH: &str = "Until it has succeeded, do not push, and never run `cdkd rollback`: both can lose data.";
+const SAVED_BY_OTHERS: &str = r#"for stack in $saved_by_others; do echo "The data of $stack stays saved, because someone else may have saved it, too."; done"#;
 
 impl Restore<'_> {
     /// `context` has the values of `-c`. `None` if there is nothing to deploy, or if a name cannot be written into a command.
@@ -53,7 +54,7 @@ impl Restore<'_> {
             checks = indented(&self.checks(), "    "),
             saves = or_comment(&self.saves()?, "There is none to save."),
             deployed = deployed.join("\n"),
-            undos = or_comment(&steps.undos, "There is none to undo."),
+            undos = or_comment(&self.undos()?, "There is none to undo."),
             ending = self.ending(&summary).join("\n"),
         ))
     }
@@ -103,11 +104,32 @@ impl Restore<'_> {
             let is_current =
                 self.ebb.write_at(Verb::Restore.of(&ways.stack).flags([Flag::Check(Check::Steps, &digest)]), &request);
             let note = quoted_whole(&format!("# Saved: {} in {}", ways.stack, ways.region));
-            lines.push(format!("grep -qxF {note} \"$0\" || {is_current}"));
-            lines.extend(self.retain(ways, &way.retain, &[])?);
-            lines.push(format!("echo {note} >>\"$0\""));
+            let mut save = vec![is_current];
+            save.extend(self.retain(ways, &way.retain, &[])?);
+            save.push(format!("echo {note} >>\"$0\""));
+            if !way.undo.is_empty() {
+                save.extend([self.find_saving(ways, &way.undo), r##"echo "# Saving: $saving" >>"$0""##.to_owned()]);
+            }
+            lines.extend([format!("if ! grep -qxF {note} \"$0\"; then"), indented(&save, "  "), "fi".to_owned()]);
         }
         Some(lines)
+    }
+
+    fn undos(&self) -> Option<Vec<String>> {
+        let mut lines = Vec::new();
+        for ways in self.coming() {
+            let Some(way) = ways.with_data.as_ref().filter(|way| !way.undo.is_empty()) else { continue };
+            lines.push(self.find_saving(ways, &way.undo));
+            lines.push(format!("if is_own_saving {}; then", quoted_whole(&ways.stack)));
+            lines.push(indented(&self.retain(ways, &way.undo, &[Flag::Undo, Flag::Yes])?, "  "));
+            lines.push("fi".to_owned());
+        }
+        Some(lines)
+    }
+
+    fn find_saving(&self, ways: &WaysBack, names: &[String]) -> String {
+        let check = Verb::Restore.of(&ways.stack).flags([Flag::Check(Check::Saved, names)]);
+        format!("saving=$({})", self.ebb.write_at(check, &ways.request(self.place)))
     }
 
     fn checks(&self) -> Vec<String> {
@@ -145,15 +167,17 @@ impl Restore<'_> {
 
     fn ending(&self, summary: &Summary) -> Vec<String> {
         let mut said = vec![String::new(), format!("Restored {}. You can push again.", summary.stacks.join(", "))];
-        if summary.stays_saved.is_empty() {
-            said.push("No data stays saved.".to_owned());
-        } else {
+        if !summary.stays_saved.is_empty() {
             said.push("This data stays saved, with the keys that it needs:".to_owned());
             said.extend(summary.stays_saved.iter().map(|names| format!("  {names}")));
-            said.push("To see how to end that:".to_owned());
-            said.extend(self.names.iter().map(|name| format!("  {}", self.ebb.write_at(Verb::Leftovers.of(name), self.place))));
         }
-        let mut lines = vec![format!("printf '%s\\n' {}", quoted_all(&said, " \\\n  ", 2))];
+        let mut how = vec!["To see how to end that:".to_owned()];
+        how.extend(self.names.iter().map(|name| format!("  {}", self.ebb.write_at(Verb::Leftovers.of(name), self.place))));
+        let mut how = format!("printf '%s\\n' {}", quoted_all(&how, " \\\n  ", 1));
+        if summary.stays_saved.is_empty() {
+            how = format!(r#"[ -z "$saved_by_others" ] && echo 'No data stays saved.' || {how}"#);
+        }
+        let mut lines = vec![format!("printf '%s\\n' {}", quoted_all(&said, " \\\n  ", 2)), SAVED_BY_OTHERS.to_owned(), how];
         for ways in self.coming() {
             lines.extend(self.checks_of_keys(ways));
         }

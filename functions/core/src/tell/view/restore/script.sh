@@ -18,6 +18,14 @@ find_missing() {{
   missing=$({ebb_restore} "$stack" --stack-region "$region" --check imported "$@") || [ $? = 2 ]
 }}
 
+# An undo ends everyone's saving of the data. So it may follow only if Ebb still reports the $saving that step 2 has noted.
+is_own_saving() {{
+  [ -n "$saving" ] || return 1
+  [ "$saving" != unknown ] && grep -qxF "# Saving: $saving" "$0" && return 0
+  saved_by_others="$saved_by_others $1"
+  return 1
+}}
+
 cdkd_import() {{
   AWS_REGION=$region cdkd import "$stack" --resource-mapping-inline "$missing" "$@" {import_flags}
 }}
@@ -70,7 +78,8 @@ deploy
 deploy
 {deployed}
 
-# 5. Undo the saving of step 2, so that the template decides again.
+# 5. Undo the saving of step 2, so that the template decides again. If someone else has saved the data since, it stays saved.
+saved_by_others=
 {undos}
 
 trap - EXIT

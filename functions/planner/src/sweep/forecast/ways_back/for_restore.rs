@@ -1,11 +1,14 @@
 //! What only `ebb restore` needs to know. It costs several reads, which a list of leftovers does without.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use ebb_core::record::leftovers::{Entry, Lives};
+use ebb_core::record::mark::Holder;
 use ebb_core::stays::leftovers::{LastLife, Since};
 use ebb_core::tell::client::{ForRestore, WaysBack};
-use ebb_core::{Bucket, Result, Run, RunRecord};
-use ebb_store::saved_rows;
+use ebb_core::{Bucket, Node, Result, Run, RunRecord};
 use ebb_store::stack_history::Events;
+use ebb_store::{marks, retained, saved_rows};
 
 pub(super) async fn add_facts(
     ways: &mut WaysBack,
@@ -17,6 +20,7 @@ pub(super) async fn add_facts(
 ) -> Result<()> {
     let key = run.key();
     let mut facts = ForRestore { recorded: since.recorded(&run.stack), ..ForRestore::default() };
+    facts.savings = savings(since, left, bucket, run).await?;
     let ids = Events::teardowns_since_deployment(bucket, &key).await?;
     let mut teardowns = Vec::new();
     for id in &ids {
@@ -35,4 +39,26 @@ pub(super) async fn add_facts(
         way.refers_to_deleted = life.referring_to_deleted(way, &lives);
     }
     Ok(())
+}
+
+/// A resource has the same mark before and after its import, so an import changes no digest.
+async fn savings(since: &Since, left: &[Entry], bucket: &dyn Bucket, run: &Run) -> Result<BTreeMap<String, String>> {
+    let mut data = since.data();
+    for entry in left.iter().filter(|entry| entry.is_data_for_choices()) {
+        data.push(Node { id: entry.id.clone(), ..Node::new(&run.stack, entry.row()) });
+    }
+    // A table and a bucket can have the same name.
+    let mut holders: BTreeMap<&str, Vec<Holder>> = BTreeMap::new();
+    let mut paths = BTreeSet::new();
+    for node in &data {
+        let path = retained::key_of(run, node);
+        if paths.insert(path.clone()) {
+            holders.entry(Since::name_to_undo(&run.stack, node)).or_default().extend(marks::holders(bucket, &path).await?);
+        }
+    }
+    let mut savings = BTreeMap::new();
+    for (name, holders) in holders {
+        savings.extend(Holder::digest_of_choices(&holders).map(|digest| (name.to_owned(), digest)));
+    }
+    Ok(savings)
 }
