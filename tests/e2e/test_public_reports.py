@@ -98,7 +98,7 @@ def test_a_retained_table_answers_for_its_parent_and_its_nested_stack(app, ebb, 
     parent.write()
     refused = ebb("destroy", name, "--yes", "--json").json
     assert refused["refusal"] == "InCloudFormation" and f"Jobs: the CloudFormation stack {name} has it" in json.dumps(refused)
-    assert "Jobs" in of_queue.survivors()
+    assert of_queue.physical("Jobs") in parent.client("sqs").list_queues()["QueueUrls"]
 
 
 def test_a_table_that_has_only_moved_stops_nothing(app):
