@@ -20,9 +20,9 @@ class Example:
     At the end of a `with`, every command must have run, so a page cannot gain a command that no test checks.
     """
 
-    def __init__(self, page: str, app: App, home: Path) -> None:
+    def __init__(self, page: str, app: App, home: Path, heading: str = "Example") -> None:
         self.ebb = Command(ARTIFACTS / "ebb", app.emulator.endpoint, home)
-        self._commands = pages.commands(page, "Example")
+        self._commands = pages.commands(page, heading)
 
     def __enter__(self) -> Example:
         return self

@@ -26,7 +26,7 @@ from aws_cli import aws_cli
 from pages import commands
 from shell import Run, described, installed, on, refused, succeeded
 
-INSTALLATION, WITHOUT = "docs/guide/installation.md", "docs/guide/without-the-command.md"
+INSTALLATION, WITHOUT = "docs/reference/installation.md", "docs/reference/without-the-command.md"
 # Environment variables with which the AWS CLI finds no credentials.
 SIGNED_OUT = {
     "AWS_ACCESS_KEY_ID": "", "AWS_SECRET_ACCESS_KEY": "", "AWS_CONFIG_FILE": "/dev/null", "AWS_SHARED_CREDENTIALS_FILE": "/dev/null",
@@ -285,7 +285,7 @@ def test_the_inputs_for_the_console_and_the_schedule_in_the_parameters_work(depl
 
 def test_the_commands_for_the_aws_cli_and_for_events_work(deploy: Run, tmp_path: Path) -> None:
     machine, look, delete = commands(WITHOUT, "With the AWS CLI")
-    target, roles, accounts, *_ = commands("docs/guide/accounts.md", "From another account")
+    target, roles, accounts, *_ = commands("docs/reference/accounts.md", "From another account")
     (asks,) = commands(WITHOUT, "By event")
     with Emulator() as emulator:
         run = on(emulator)

@@ -132,7 +132,7 @@ def test_failed_deployments(app, tmp_path):
                "failedOperations": [create]}
     journal = f"cdkd/Network/{REGION}/rollback-journal.json"
     app.put(journal, {"journalVersion": 1, "stackName": "Network", "region": REGION, "segments": [segment]})
-    with Example("docs/reference/failed-deployments.md", app, tmp_path) as example:
+    with Example("docs/rules/earlier-deployments.md", app, tmp_path, "Example of a failed deployment") as example:
         assert example.run_next().code == 0
     assert subnet not in [one["SubnetId"] for one in ec2.describe_subnets()["Subnets"]]
     assert is_deleted(app, network) and app.read(journal) is None

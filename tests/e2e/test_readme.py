@@ -22,7 +22,7 @@ def test_the_readme_counts_the_types_that_ebb_and_its_tests_delete() -> None:
 def test_the_readme_installs_as_the_tested_page_and_the_installer_do() -> None:
     """`test_commands.py` runs the command of installation.md."""
     deploy, install, _ = commands("README.md", "Install")
-    assert [deploy] == commands("docs/guide/installation.md", "From a clone")
+    assert [deploy] == commands("docs/reference/installation.md", "From a clone")
     assert install in (ROOT / "infra/next_steps.py").read_text()
 
 
@@ -37,7 +37,7 @@ def test_the_docs_count_what_a_first_installation_creates_and_costs() -> None:
     resources = render("template.yaml")["Resources"].values()
     count = Counter(one["Type"].split("::", 1)[1] for one in resources if one.get("Condition") in (None, "HasNewFormsOnly"))
     alarms, dashboards = count["CloudWatch::Alarm"], count["CloudWatch::Dashboard"]
-    page = (ROOT / "docs/guide/installation.md").read_text()
+    page = (ROOT / "docs/reference/installation.md").read_text()
     in_both = [f"{count['Lambda::Function']} Lambda functions, {count['StepFunctions::StateMachine']} state machines",
                f"{count['IAM::Role']} IAM roles", f"{alarms * 0.10 + dashboards * 3:.2f} USD a month"]
     in_page = [f"{alarms} CloudWatch alarms", f"{dashboards} CloudWatch dashboards", f"{count['Logs::LogGroup']} log groups",

@@ -1,4 +1,4 @@
-"""The wiring of docs/rules/will-it-be-deleted.md: the command, the dates of S3 and AWS, and locks. tests/tests/lives has the rules."""
+"""The wiring of docs/guide/what-gets-deleted.md: the command, the dates of S3 and AWS, and locks. tests/tests/lives has the rules."""
 
 from __future__ import annotations
 

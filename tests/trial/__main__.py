@@ -38,13 +38,13 @@ def main(release: Path, older: Path | None = None) -> None:
         folder = Path(shutil.copytree(release, Path(empty) / release.name))
         reader = Reader(emulator, Path(empty), tools)
         # The README installs from a clone. The folder has its own commands for that.
-        install, link = steps_in(section(folder / "docs/guide/installation.md", "From a built version"))
+        install, link = steps_in(section(folder / "docs/reference/installation.md", "From a built version"))
         top, from_install = map(steps_in, (folder / "README.md").read_text().split("\n## Install\n"))
         # The README begins with the output of a command that the reader runs after the installation.
         shown = {step.command: step for step in top}
         readme = [shown.get(step.command, step) for step in from_install if not step.command.startswith(("make ", "cargo "))]
         *guide, remove = steps_in((folder / "docs/guide/team.md").read_text())
-        accounts = steps_in(section(folder / "docs/guide/accounts.md", "Add a second account"))
+        accounts = steps_in(section(folder / "docs/reference/accounts.md", "Add a second account"))
 
         seed.state_bucket(emulator)
         if older:

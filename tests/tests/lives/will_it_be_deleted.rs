@@ -1,4 +1,4 @@
-//! The table of `docs/rules/will-it-be-deleted.md`: each row alone, and each pair of rows that one resource can fit. The page has the
+//! The table of `docs/guide/what-gets-deleted.md`: each row alone, and each pair of rows that one resource can fit. The page has the
 //! expected results.
 
 use std::collections::BTreeSet;
@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 
 use crate::leave;
 
-const PAGE: &str = include_str!("../../../docs/rules/will-it-be-deleted.md");
+const PAGE: &str = include_str!("../../../docs/guide/what-gets-deleted.md");
 const STACK: &str = "Preview1";
 
 /// What makes a resource fit a row.

@@ -4,7 +4,7 @@ pub(super) const TYPES: &[Type] = &[
         .always()
         .physical_id(PhysicalId::Nothing)
         .note(
-            "a create that a [failed deployment](failed-deployments.md) stopped waiting for: Ebb waits, and names what it made",
+            "a create that a [failed deployment](../rules/earlier-deployments.md) stopped waiting for: Ebb waits, and names what it made",
         ),
     // The templates allow CancelUpdateStack and DeleteStack only for stacks with cdkd's tag.
     Type::new(SIGNAL_RECEIVER)

@@ -1,5 +1,5 @@
 //! Decides which resources of a run stay for a cause of their own, and which cause wins. What has to stay *with* such a resource
-//! is the question of [`super::rule`], which most causes call. `docs/rules/will-it-be-deleted.md` tells users the results.
+//! is the question of [`super::rule`], which most causes call. `docs/guide/what-gets-deleted.md` tells users the results.
 //!
 //! A resource has one status and one reason, so the first cause that fits wins. These are all causes, in their order:
 //!
