@@ -97,7 +97,7 @@ def test_a_retained_table_answers_for_its_parent_and_its_nested_stack(app, ebb, 
     child.write()
     parent.write()
     refused = ebb("destroy", name, "--yes", "--json").json
-    assert refused["refusal"] == "InCloudFormation" and f"Jobs: the CloudFormation stack {name} has it" in json.dumps(refused)
+    assert refused["refusal"] == "InCloudFormation" and f": the CloudFormation stack {name} has it" in refused["message"]
     assert of_queue.physical("Jobs") in parent.client("sqs").list_queues()["QueueUrls"]
 
 

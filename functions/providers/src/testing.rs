@@ -285,6 +285,11 @@ impl Bench {
         ebb_core::Provider::standing(&self.providers(script), &self.resource, &self.context()).await
     }
 
+    /// Asks `script` what the tree of this CloudFormation stack owns.
+    pub(crate) async fn tree(&self, stack_id: &str, script: &Script) -> ebb_core::ports::standing::Standing {
+        ebb_core::Provider::cloudformation_tree(&self.providers(script), stack_id, &self.resource, &self.context()).await.unwrap()
+    }
+
     /// Asks `script` for its tags, with a closed fence.
     pub(crate) async fn tags(&self, script: &Script) -> Result<ebb_core::ports::standing::Tags, DeleteError> {
         self.fence(false);

@@ -23,8 +23,7 @@ pub(crate) struct Answer {
 
 /// Asks what the CloudFormation stack of a retained store owns. No data is at stake, so an error only causes a warning.
 pub(crate) async fn ask_about_store(Subject { provider, resource, ctx }: Subject<'_>, store: &RetainedStore) -> Answer {
-    let RetainedStore { resource_type, logical_id, physical_id, going, parts, spared, has_more, has_other_stacks } =
-        store.clone();
+    let RetainedStore { resource_type, logical_id, physical_id, going, parts, spared, has_more } = store.clone();
     let data = Resource { resource_type, logical_id, physical_id, attributes: Default::default(), ..resource.clone() };
     let unclear = |why: &str| Answer { doubt: Some(OwnerDoubt::Unclear(text::brief(why, LONGEST_CLAIM))), ..Answer::default() };
     let mut standing = match provider.in_cloudformation(&data, &ctx).await {
@@ -33,16 +32,15 @@ pub(crate) async fn ask_about_store(Subject { provider, resource, ctx }: Subject
         Err(error) => return unclear(&error.message),
     };
     let Some(mut claim) = standing.claim else { return Answer::default() };
-    if has_other_stacks {
-        match provider.cloudformation_tree(&standing.stack_id.unwrap_or_default(), &data, &ctx).await {
-            Ok(tree) => {
-                claim = tree.claim.unwrap_or(claim);
-                standing.of_same_stack.extend(tree.of_same_stack);
-                standing.is_stack_cut_off |= tree.is_stack_cut_off;
-            }
-            // The first answer can still refuse the run.
-            Err(_) => standing.is_stack_cut_off = true,
+    // CloudFormation lists each nested stack on its own, and may nest what cdkd's older state does not.
+    match provider.cloudformation_tree(&standing.stack_id.unwrap_or_default(), &data, &ctx).await {
+        Ok(tree) => {
+            claim = tree.claim.unwrap_or(claim);
+            standing.of_same_stack.extend(tree.of_same_stack);
+            standing.is_stack_cut_off |= tree.is_stack_cut_off;
         }
+        // The first answer can still refuse the run.
+        Err(_) => standing.is_stack_cut_off = true,
     }
     let is_owned = |one: &String| standing.of_same_stack.contains(one);
     let mut resources = Vec::from_iter(going.into_iter().filter(is_owned));

@@ -64,8 +64,6 @@ pub struct RetainedStore {
     pub spared: Vec<String>,
     /// Whether the run deletes more than these lists have room for.
     pub has_more: bool,
-    /// Whether some of it is in a parent or a nested stack of the store's stack. CloudFormation lists each of them on its own.
-    pub has_other_stacks: bool,
 }
 
 /// A yes to that question.

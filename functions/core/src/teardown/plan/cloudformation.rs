@@ -92,7 +92,6 @@ pub(super) fn about_retained_store<'r>(
         let Some(fingerprint) = fingerprint_of(row, run).filter(|_| !row.is_nested_stack() && !record.goes_with_target) else {
             continue;
         };
-        question.has_other_stacks |= nodes[node].stack != store.stack;
         if is_whole {
             question.going.push(fingerprint);
         } else {

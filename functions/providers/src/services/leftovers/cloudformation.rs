@@ -60,7 +60,7 @@ async fn stack_with(r: &Resource, id: &str, cx: &Cx<'_>) -> Result<Standing> {
     // Several resources of a stack can have one ID, as a secret and its attachment do.
     let own = resources.iter().find(is_it).or_else(|| resources.iter().find(has_id));
     let status = own.and_then(|own| own.resource_status());
-    let has_let_go = matches!(status, Some(ResourceStatus::DeleteComplete | ResourceStatus::DeleteSkipped));
+    let has_let_go = own.is_some_and(has_let_go);
     let stack = resources.first().filter(|_| !has_let_go).map(|any| any.stack_name().unwrap_or("without a name"));
     let retained = own.filter(|own| status == Some(&ResourceStatus::DeleteSkipped) && is_same_resource(r, own));
     Ok(Standing {
@@ -84,18 +84,23 @@ pub(crate) async fn tree(stack_id: &str, cx: &Cx<'_>) -> Result<Standing> {
     let mut tree = Standing::default();
     for _ in 0..MOST_STACKS {
         let Some(stack) = unread.pop() else { break };
-        let resources = described(client.describe_stack_resources().stack_name(stack)).await?;
+        // What the other stacks of the tree own can still refuse the run.
+        let resources = described(client.describe_stack_resources().stack_name(stack)).await.unwrap_or_default();
         if tree.claim.is_none() {
             tree.claim = resources.first().and_then(StackResource::stack_name).map(claim_of);
         }
-        tree.is_stack_cut_off |= resources.len() >= MOST_DESCRIBED;
+        tree.is_stack_cut_off |= resources.is_empty() || resources.len() >= MOST_DESCRIBED;
         tree.of_same_stack.extend(fingerprints(&resources));
-        for nested in resources.iter().filter(|found| is_settled(found) && found.resource_type() == Some(NESTED_STACK)) {
+        for nested in resources.iter().filter(|found| found.resource_type() == Some(NESTED_STACK) && !has_let_go(found)) {
             unread.extend(nested.physical_resource_id.clone());
         }
     }
     tree.is_stack_cut_off |= !unread.is_empty();
     Ok(tree)
+}
+
+fn has_let_go(found: &StackResource) -> bool {
+    matches!(found.resource_status(), Some(ResourceStatus::DeleteComplete | ResourceStatus::DeleteSkipped))
 }
 
 fn claim_of(stack: &str) -> String {

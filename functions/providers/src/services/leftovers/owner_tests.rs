@@ -1,6 +1,7 @@
 //! When CloudFormation owns a leftover, and how Ebb reads the tags of one without a recorded ARN.
 
 use ebb_core::Code;
+use ebb_core::record::cloudformation_id::fingerprint;
 use ebb_core::record::leftovers::Entry;
 use serde_json::json;
 
@@ -42,6 +43,7 @@ fn stack_of(resources: &[(&str, &str)]) -> String {
     let member = |(resource_type, id): &(&str, &str)| {
         format!(
             "<member><StackName>Prod</StackName><StackId>id-of-prod</StackId><ResourceType>{resource_type}</ResourceType>\
+             <LogicalResourceId>Any</LogicalResourceId>\
              <PhysicalResourceId>{id}</PhysicalResourceId><ResourceStatus>CREATE_COMPLETE</ResourceStatus></member>"
         )
     };
@@ -80,6 +82,30 @@ async fn the_logical_id_finds_data_behind_the_first_hundred_resources() {
         );
         let standing = Bench::new(table, "orders", json!({})).standing(&script).await.unwrap();
         assert_eq!((standing.claim.is_some(), standing.is_in_cloudformation), (true, is_owned), "{found:?}");
+    }
+}
+
+/// The fields are those of https://docs.aws.amazon.com/AWSCloudFormation/latest/APIReference/API_Stack.html
+#[tokio::test]
+async fn a_tree_has_its_root_and_the_siblings_that_answer() {
+    let (queue, nested) = ("AWS::SQS::Queue", "AWS::CloudFormation::Stack");
+    let root = stack_of(&[(queue, "of-root"), (nested, "left"), (nested, "right")]);
+    for has_answer in [true, false] {
+        let script = Script::new()
+            .query(
+                &["Action=DescribeStacks&", "StackName=left"],
+                "DescribeStacks",
+                "<Stacks><member><RootId>root</RootId></member></Stacks>",
+            )
+            .query(&["StackName=root"], "DescribeStackResources", &root);
+        let script = match has_answer {
+            true => script.query(&["StackName=right"], "DescribeStackResources", &stack_of(&[(queue, "of-right")])),
+            false => script.query_error(&["StackName=right"], "AccessDenied", "no"),
+        };
+        let script = script.query(&["StackName=left"], "DescribeStackResources", &stack_of(&[(queue, "of-left")]));
+        let tree = Bench::new(queue, "any", json!({})).tree("left", &script).await;
+        let owned = ["of-root", "of-left", "of-right"].map(|id| tree.of_same_stack.contains(&fingerprint(queue, "Any", id)));
+        assert_eq!((owned, tree.is_stack_cut_off), ([true, true, has_answer], !has_answer));
     }
 }
 
