@@ -12,6 +12,7 @@ import pytest
 from app import REGION, App
 from aws_cli import aws_cli
 from emulator import Emulator, seed
+from pages import sh_commands
 
 GROUP = "/aws/lambda/"
 CDKD = f"""#!{sys.executable} -IS
@@ -60,12 +61,12 @@ def saved(ebb, stack):
 def test_it_checks_then_saves_and_deploys_nothing_while_an_import_remains(app, ebb):
     stack = torn_down(app, ebb, "Shop")
     context = "note=it's $(touch made), \"a\"\n# Progress: finished"
-    written = ebb("restore", "Sh*", "-c", "pr=42", "-c", context)
+    written = ebb("restore", "Sh*p", "-c", "pr=42", "-c", context)
     assert re.search(r"Comes back with its data\n  Shop: table Orders\n\nComes back empty\n  Shop: table Sessions\n", written.out)
-    run, script = written.command("Read the script"), (ebb.home / "restore-Sh.sh").read_text()
-    again = ebb("restore", "Sh*")
+    run, script = written.command("Read the script"), (ebb.home / "restore-Sh-p.sh").read_text()
+    again = ebb("restore", "Sh*p")
     assert again.code == 1 and "exists already" in again.err
-    assert (ebb.home / "restore-Sh.sh").read_text() == script
+    assert (ebb.home / "restore-Sh-p.sh").read_text() == script
 
     refused = ebb.having(CDKD_EXIT="1").shell(run)
     assert refused.code == 1 and "Nothing was changed" in refused.err and "ebb restore Shop" in refused.err
@@ -80,6 +81,14 @@ def test_it_checks_then_saves_and_deploys_nothing_while_an_import_remains(app, e
     assert not (ebb.home / "made").exists()
 
 
+def test_the_commands_of_the_guide_write_and_run_the_script(app, ebb):
+    stack = torn_down(app, ebb, "Shop-pr-42-Data")
+    listed, written, ran = (ebb.shell(command) for command in sh_commands("docs/guide/get-a-stack-back.md"))
+    assert listed.code == 0 and "Orders" in listed.out and written.code == 0
+    assert "cdkd has not imported" in ran.err and saved(ebb, stack) == ["Shop-pr-42-Data/Orders"]
+    assert calls(ebb)[-1][-2:] == ["-c", "pr=42"]
+
+
 def test_it_does_not_begin_after_a_colleague_has_saved_the_data(app, ebb):
     stack = torn_down(app, ebb, "Late")
     run = ebb("restore", stack.name).command("Read the script")
@@ -92,7 +101,7 @@ def test_it_does_not_begin_after_a_colleague_has_saved_the_data(app, ebb):
     assert "cdkd has not imported" in ebb.shell(run).err
 
 
-def test_it_undoes_no_saving_of_a_colleague_after_its_own_has_failed(app, ebb):
+def test_it_takes_no_saving_of_a_colleague_for_its_own_after_a_failure(app, ebb):
     stack = torn_down(app, ebb, "Denied")
     run = ebb("restore", stack.name).command("Read the script")
     saving = {"service": "s3", "action": "PutObject", "match": "ebb/retained/"}
@@ -100,7 +109,8 @@ def test_it_undoes_no_saving_of_a_colleague_after_its_own_has_failed(app, ebb):
     assert "is not finished" in ebb.shell(run).err
     app.emulator.remove_faults(rules)
     assert ebb("retain", stack.name, "Orders").code == 0
-    assert "write a new one" in ebb.shell(run).err
+    assert "cdkd has not imported" in ebb.shell(run).err
+    assert "\n# Saving: " not in (ebb.home / "restore-Denied.sh").read_text()
 
 
 @pytest.mark.parametrize(("name", "command"), [("Again", "retain Again Orders"), ("Hidden", "leftovers dismiss Hidden --name Orders --yes")])

@@ -53,7 +53,7 @@ class _Swept:
         require(pool["LambdaConfig"]["PostConfirmation"].endswith(now.physical("Data/Welcome")), "the pool must have its trigger", pool)
 
     @contextlib.contextmanager
-    def refusing(self, **call: str) -> Iterator[None]:
+    def refusing(self, **call: str | int) -> Iterator[None]:
         emulator = self.team.app.emulator
         rules = emulator.add_faults(call | {"code": "AccessDenied", "status": 403, "forever": True})
         yield
@@ -118,10 +118,15 @@ def _outlasts_each_failure(team: Team) -> None:
         with preview.pipeline.failing(part, at):
             checkout.run_script()
         preview.outlast_sweeps(f"a deployment of {part} that has failed at its {at} resource")
-    with preview.refusing(service="s3", action="DeleteObject", match="ebb/retained/"):
+    with preview.refusing(service="s3", action="DeleteObject", match="ebb/retained/", skip=1):
         failure = _failure(checkout)
     require("is not finished" in failure, "a failed undo must not end the restore", failure)
     preview.tidy()
+    # One saving is undone by now, so the script has to save that data again before it imports it.
+    preview.sweep()
+    with preview.pipeline.failing("Data", "first"):
+        checkout.run_script()
+    preview.outlast_sweeps("an undo that has failed halfway, and a failed deployment")
 
     checkout.run_script()
     preview.tidy()
@@ -137,11 +142,12 @@ def _spares_a_later_saving(team: Team) -> None:
         _failure(preview.checkout)
     team.paste(f"ebb retain {preview.pipeline.stacks['Data']} Orders")
     last = preview.checkout.run_script()
-    require("The data of Preview-5-Data stays saved" in last and "Preview-5-Web stays" not in last, "the script must tell of it", last)
+    others = re.findall(r"saved it, too:\n  .*: (.*)\nTo see", last)
+    require(others == [preview.contents.physical("Data/Orders")], "the script must name the colleague's table, and no other", last)
     preview.sweep()
     preview.tidy()
     preview.require_data({"Data/Orders: item"}, "that a colleague has saved during the restore")
-    require("Web/Pages: file" not in preview.contents.left(), "the script must undo its saving in the other stack", last)
+    require(not {"Web/Pages: file", "Data/Users: user"} & preview.contents.left(), "the script must undo its other savings", last)
 
 
 def _is_pushed_first(team: Team) -> None:

@@ -19,13 +19,16 @@ pub(super) fn check(what: &str, values: &[String], restore: &Restore<'_>, screen
              Delete the script, and write a new one",
         )),
         ("imported", imports) => imported(imports, restore, screen),
-        ("saved", names) if restore.stacks.len() <= 1 => {
-            screen.line(restore.saving(names).unwrap_or_else(|| "unknown".to_owned()));
-            Ok(0)
-        }
+        ("saved", [name]) => saved(name, restore, screen),
         ("deployed", []) => deployed(restore),
-        _ => Err(Error::invalid("--check takes `steps DIGEST`, `imported ID=NAME…`, `deployed`, or for one stack `saved NAME…`")),
+        _ => Err(Error::invalid("--check takes `steps DIGEST`, `saved NAME`, `imported ID=NAME…` or `deployed`")),
     }
+}
+
+fn saved(name: &str, restore: &Restore<'_>, screen: &Screen) -> Result<ExitCode> {
+    let why = "--check saved needs one stack that Ebb knows, its --stack-region, and an installation of 0.9.0 or newer";
+    screen.line(restore.saving(name).ok_or_else(|| Error::invalid(why))?);
+    Ok(0)
 }
 
 /// Prints the missing imports as the JSON that `cdkd import --resource-mapping-inline` takes.

@@ -48,7 +48,9 @@ pub struct WaysBack {
 pub struct ForRestore {
     /// What the stack's state records today, by logical ID.
     pub recorded: BTreeMap<String, Recorded>,
-    /// For each piece of saved data, by its name in an undo: a digest that changes whenever someone saves or dismisses it.
+    /// The data whose saving a restore undoes: its name in `undo`, by its name in `retain`.
+    pub undone: BTreeMap<String, String>,
+    /// For each piece of saved data, by its name in an undo in lower case: a digest that changes whenever someone saves or dismisses it.
     pub savings: BTreeMap<String, String>,
     /// The data that is deleted. `None` if the records of the teardown are gone.
     pub empty: Option<Vec<String>>,

@@ -65,8 +65,6 @@ pub enum Check {
     Imported,
     /// Whether a deployment has succeeded since.
     Deployed,
-    /// Who has last saved this data.
-    Saved,
 }
 
 #[derive(Clone, Debug)]

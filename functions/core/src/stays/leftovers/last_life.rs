@@ -110,6 +110,18 @@ impl<'a> LastLife<'a> {
         Some(way)
     }
 
+    /// For the data whose saving the `way` undoes: its name in the undo, by its name in the save.
+    pub fn undone(&self, way: &WithData) -> BTreeMap<String, String> {
+        let mut names = BTreeMap::new();
+        for entry in self.own() {
+            if self.is_in_import(entry) && way.undo.contains(&name_to_undo(entry)) {
+                names.insert(self.name_to_retain(entry), name_to_undo(entry));
+            }
+        }
+        names.retain(|name, _| way.retain.contains(name));
+        names
+    }
+
     /// The data of the `way` that is saved after its undo.
     pub fn stays_saved(&self, way: &WithData) -> Vec<String> {
         let mut names = Vec::new();

@@ -27,15 +27,12 @@ impl Restore<'_> {
         short_digest(&json!(facts))
     }
 
-    /// A word that changes whenever someone saves or dismisses one of the data `names`, and is empty if none of them is saved.
-    /// `None` for an installation of 0.8.0, which does not tell.
-    pub fn saving(&self, names: &[String]) -> Option<String> {
-        let savings = &self.stacks.first()?.for_restore.as_ref()?.savings;
-        let digests = Vec::from_iter(names.iter().filter_map(|name| savings.get(name)));
-        if digests.is_empty() {
-            return Some(String::new());
-        }
-        Some(short_digest(&json!(digests)))
+    /// A word that changes whenever someone saves or dismisses this data, and is empty if it is not saved. `None` for an
+    /// installation of 0.8.0, which does not tell.
+    pub fn saving(&self, name: &str) -> Option<String> {
+        let [ways] = self.stacks[..] else { return None };
+        let digest = ways.for_restore.as_ref()?.savings.get(&name.to_lowercase());
+        Some(digest.map(|digest| short_digest(&json!(digest))).unwrap_or_default())
     }
 
     /// The stacks that no deployment has brought back yet.

@@ -11,6 +11,8 @@ use crate::tell::view::ways_back::listed;
 pub(super) const NO_REPLACEMENT: &str =
     "If cdkd advises --replace or --force-stateful-recreation for an imported resource, do not follow: that deletes its data.";
 
+const NO_OWN_UNDO: &str = "The script undoes no saving, because this installation cannot tell it from a colleague's. Update Ebb.";
+
 /// Each list has names for people, such as `table Orders`. Among several stacks, they begin with the stack.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
@@ -58,6 +60,10 @@ impl Restore<'_> {
                 summary
                     .warnings
                     .push(format!("{lead}Ebb cannot tell what its teardown has deleted. All other data comes back empty."));
+            }
+            if ways.for_restore.is_none() && !way.undo.is_empty() {
+                summary.warnings.push(format!("{lead}{NO_OWN_UNDO}"));
+                summary.stays_saved.extend(self.of_stack(ways, &way.undo));
             }
             if ways.comeback == Comeback::Imported {
                 summary
@@ -112,7 +118,7 @@ impl WaysBack {
         if self.exposed.is_empty() {
             None
         } else {
-            Some(format!("A push can delete {}: {EXPOSED_TO_PUSH}.", listed(&self.exposed)))
+            Some(format!("A deployment can delete {}: {EXPOSED_TO_PUSH}.", listed(&self.exposed)))
         }
     }
 
@@ -120,8 +126,9 @@ impl WaysBack {
         let mut warnings = Vec::from_iter(self.danger_of_push());
         if !self.deleted_since.is_empty() {
             let names = listed(&self.deleted_since);
-            warnings
-                .push(format!("cdkd has since deleted {names}, unless that push retained it. It is in no import: see {GUIDE}."));
+            warnings.push(format!(
+                "cdkd has since deleted {names}, unless that deployment retained it. It is in no import: see {GUIDE}."
+            ));
         }
         if !deploys && self.with_data.is_none() {
             return warnings;
@@ -181,7 +188,7 @@ impl WithData {
         }
         if !self.with_other_key.is_empty() {
             warnings.push(format!(
-                "A failed push may have given {} a new key. The script checks that.",
+                "A failed deployment may have given {} a new key. The script checks that.",
                 listed(&self.with_other_key)
             ));
         }

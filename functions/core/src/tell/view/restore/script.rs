@@ -1,7 +1,7 @@
 //! Writes the steps of a restore as a POSIX shell script for a person to read and to run.
 //!
 //! Each step can be repeated, and the script asks Ebb what is imported. So it notes little, at the end of its own file: that its
-//! checks have passed, whose data it has saved, how Ebb tells that saving from a later one, and that it has finished.
+//! checks have passed, how Ebb tells each of its savings from a later one, and that it has finished.
 //!
 //! A name is either quoted or in a comment, where [`text::display`] has removed its line breaks.
 
@@ -13,8 +13,9 @@ use crate::base::text;
 use crate::request::command::{Check, Flag, Verb, quoted_whole};
 use crate::tell::client::{Comeback, WaysBack};
 
-const NO_PUSH: &str = "Until it has succeeded, do not push, and never run `cdkd rollback`: both can lose data.";
-const SAVED_BY_OTHERS: &str = r#"for stack in $saved_by_others; do echo "The data of $stack stays saved, because someone else may have saved it, too."; done"#;
+const NO_PUSH: &str =
+    "Until it has succeeded, do not let your pipeline deploy, and never run `cdkd rollback`: both can lose data.";
+const SAVED_BY_OTHERS: &str = r#"[ -z "$saved_by_others" ] || printf '%s\n' "This data stays saved, because someone else may have saved it, too:$saved_by_others""#;
 
 impl Restore<'_> {
     /// `context` has the values of `-c`. `None` if there is nothing to deploy, or if a name cannot be written into a command.
@@ -47,14 +48,15 @@ impl Restore<'_> {
             header = self.header(&summary),
             stacks = indented(&stacks, "  "),
             ebb_restore = self.ebb.write_at(Verb::Restore.alone(), &anywhere),
+            ebb_retain = self.ebb.write_at(Verb::Retain.alone(), &anywhere),
             import_flags = self.ebb.cdkd_flags(first) + &context,
             list_flags = self.ebb.profile_flag(&first.account) + &context,
             write_again = quoted_whole(&format!("  {again} -c KEY=VALUE")),
             deployments = indented(&deployments, "  "),
             checks = indented(&self.checks(), "    "),
-            saves = or_comment(&self.saves()?, "There is none to save."),
+            savings = indented(&self.savings(), "  "),
+            saves = self.saves()?.join("\n"),
             deployed = deployed.join("\n"),
-            undos = or_comment(&self.undos()?, "There is none to undo."),
             ending = self.ending(&summary).join("\n"),
         ))
     }
@@ -94,42 +96,30 @@ impl Restore<'_> {
         Vec::from_iter(lines.iter().map(|line| format!("# {}", text::display(line)).trim_end().to_owned())).join("\n")
     }
 
-    /// Until it has saved a stack's data, the script checks that no one else has. Otherwise it would undo their choice.
-    fn saves(&self) -> Option<Vec<String>> {
+    /// The lines of `for_each_saving`.
+    fn savings(&self) -> Vec<String> {
         let mut lines = Vec::new();
         for ways in self.coming() {
-            let Some(way) = ways.with_data.as_ref().filter(|way| !way.retain.is_empty()) else { continue };
-            let (names, request) = ([ways.stack.clone()], ways.request(self.place));
-            let digest = [Restore { stacks: vec![ways], names: &names, ..*self }.digest()];
-            let is_current =
-                self.ebb.write_at(Verb::Restore.of(&ways.stack).flags([Flag::Check(Check::Steps, &digest)]), &request);
-            let note = quoted_whole(&format!("# Saved: {} in {}", ways.stack, ways.region));
-            let mut save = vec![is_current];
-            save.extend(self.retain(ways, &way.retain, &[])?);
-            save.push(format!("echo {note} >>\"$0\""));
-            if !way.undo.is_empty() {
-                save.extend([self.find_saving(ways, &way.undo), r##"echo "# Saving: $saving" >>"$0""##.to_owned()]);
+            for (to_save, to_undo) in ways.for_restore.iter().flat_map(|facts| &facts.undone) {
+                let words = [&ways.region, &ways.stack, to_save, to_undo].map(String::clone);
+                lines.push(format!("\"$1\" {}", quoted_all(&words, " ", words.len())));
             }
-            lines.extend([format!("if ! grep -qxF {note} \"$0\"; then"), indented(&save, "  "), "fi".to_owned()]);
         }
-        Some(lines)
+        if lines.is_empty() {
+            lines.push(":".to_owned());
+        }
+        lines
     }
 
-    fn undos(&self) -> Option<Vec<String>> {
-        let mut lines = Vec::new();
+    /// The commands of step 2. Data that no import restores stays saved.
+    fn saves(&self) -> Option<Vec<String>> {
+        let mut lines = vec!["for_each_saving save".to_owned()];
         for ways in self.coming() {
-            let Some(way) = ways.with_data.as_ref().filter(|way| !way.undo.is_empty()) else { continue };
-            lines.push(self.find_saving(ways, &way.undo));
-            lines.push(format!("if is_own_saving {}; then", quoted_whole(&ways.stack)));
-            lines.push(indented(&self.retain(ways, &way.undo, &[Flag::Undo, Flag::Yes])?, "  "));
-            lines.push("fi".to_owned());
+            let mut lasting = ways.with_data.as_ref().map(|way| way.retain.clone()).unwrap_or_default();
+            lasting.retain(|name| ways.for_restore.as_ref().is_none_or(|facts| !facts.undone.contains_key(name)));
+            lines.extend(self.retain(ways, &lasting, &[])?);
         }
         Some(lines)
-    }
-
-    fn find_saving(&self, ways: &WaysBack, names: &[String]) -> String {
-        let check = Verb::Restore.of(&ways.stack).flags([Flag::Check(Check::Saved, names)]);
-        format!("saving=$({})", self.ebb.write_at(check, &ways.request(self.place)))
     }
 
     fn checks(&self) -> Vec<String> {
@@ -166,7 +156,7 @@ impl Restore<'_> {
     }
 
     fn ending(&self, summary: &Summary) -> Vec<String> {
-        let mut said = vec![String::new(), format!("Restored {}. You can push again.", summary.stacks.join(", "))];
+        let mut said = vec![String::new(), format!("Restored {}. Your pipeline can deploy again.", summary.stacks.join(", "))];
         if !summary.stays_saved.is_empty() {
             said.push("This data stays saved, with the keys that it needs:".to_owned());
             said.extend(summary.stays_saved.iter().map(|names| format!("  {names}")));
@@ -211,8 +201,4 @@ fn quoted_all(words: &[String], separator: &str, first: usize) -> String {
 
 fn indented(lines: &[String], indent: &str) -> String {
     Vec::from_iter(lines.iter().map(|line| format!("{indent}{line}"))).join("\n")
-}
-
-fn or_comment(commands: &[String], comment: &str) -> String {
-    if commands.is_empty() { format!("# {comment}") } else { commands.join("\n") }
 }

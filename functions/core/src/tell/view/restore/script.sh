@@ -11,6 +11,11 @@ for_each_stack() {{
 {stacks}
 }}
 
+# Calls a function with the region, the stack and the two names of the data that is saved only during the restore.
+for_each_saving() {{
+{savings}
+}}
+
 # Sets $missing to the imports that the stack's state does not record yet.
 find_missing() {{
   region=$1 stack=$2
@@ -18,12 +23,28 @@ find_missing() {{
   missing=$({ebb_restore} "$stack" --stack-region "$region" --check imported "$@") || [ $? = 2 ]
 }}
 
-# An undo ends everyone's saving of the data. So it may follow only if Ebb still reports the $saving that step 2 has noted.
-is_own_saving() {{
-  [ -n "$saving" ] || return 1
-  [ "$saving" != unknown ] && grep -qxF "# Saving: $saving" "$0" && return 0
-  saved_by_others="$saved_by_others $1"
-  return 1
+# Sets $saving to a word that changes whenever someone saves this data. It is empty if the data is not saved.
+find_saving() {{
+  saving=$({ebb_restore} "$2" --stack-region "$1" --check saved "$4")
+}}
+
+save() {{
+  find_saving "$@"
+  [ -z "$saving" ] || return 0
+  {ebb_retain} "$2" "$3" --stack-region "$1"
+  find_saving "$@"
+  echo "# Saving: $saving" >>"$0"
+}}
+
+# An undo ends everyone's saving of the data. So it follows only if no one has saved the data since this script.
+undo() {{
+  find_saving "$@"
+  [ -n "$saving" ] || return 0
+  if grep -qxF "# Saving: $saving" "$0"; then
+    {ebb_retain} "$2" "$4" --stack-region "$1" --undo --yes
+  else
+    saved_by_others="$saved_by_others$(printf '\n  %s in %s: %s' "$2" "$1" "$4")"
+  fi
 }}
 
 cdkd_import() {{
@@ -47,7 +68,7 @@ import() {{
   # cdkd also succeeds if it has imported only a part.
   find_missing "$@"
   [ -z "$missing" ] || stop "cdkd has not imported this into $stack: $missing" 'Its output above says why.' \
-    'If a resource no longer exists, remove it from for_each_stack in this script, and from steps 2 and 5.'
+    'If a resource no longer exists, remove it from for_each_stack and for_each_saving in this script.'
 }}
 
 # A rollback would empty an imported bucket that has autoDeleteObjects.
@@ -65,9 +86,9 @@ case $(sed -n 's/^# Progress: //p' "$0" | tail -n 1) in
   *) stop 'Run this file as an argument of sh, so that it can note its progress.' ;;
 esac
 trap 'printf "%s\n" "" "The restore is not finished. What it has saved stays saved, also if a sweep comes." \
-  "Remove the cause, and run this script again. Until then, do not push, and never run cdkd rollback." >&2' EXIT
+  "Remove the cause, and run this script again. Until then, do not let your pipeline deploy, and never run cdkd rollback." >&2' EXIT
 
-# 2. Save the data, so that no sweep deletes it meanwhile. The check stops if someone else has saved it, which step 5 would undo.
+# 2. Save the data, so that no sweep deletes it meanwhile.
 {saves}
 
 # 3. Record the data in a new state.
@@ -80,7 +101,7 @@ deploy
 
 # 5. Undo the saving of step 2, so that the template decides again. If someone else has saved the data since, it stays saved.
 saved_by_others=
-{undos}
+for_each_saving undo
 
 trap - EXIT
 echo '# Progress: finished' >>"$0"

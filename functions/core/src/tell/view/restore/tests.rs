@@ -23,7 +23,11 @@ fn shop() -> WaysBack {
         prefix: "cdkd".into(),
         comeback: Comeback::Undeployed,
         with_data: Some(way),
-        for_restore: Some(ForRestore { empty: Some(vec!["table Sessions".into()]), ..ForRestore::default() }),
+        for_restore: Some(ForRestore {
+            empty: Some(vec!["table Sessions".into()]),
+            undone: [("Orders".into(), "shop-orders".into())].into(),
+            ..ForRestore::default()
+        }),
         ..WaysBack::default()
     }
 }
@@ -73,7 +77,16 @@ fn a_living_stack_is_not_deployed_unless_someone_names_it() {
 fn a_stack_without_leftovers_is_only_deployed() {
     let script = script(&[without_data("Shop-Api")]).unwrap();
     assert!(script.contains("cdkd deploy Shop-Api"), "{script}");
-    assert!(!script.contains("ebb retain"), "{script}");
+    assert!(!script.contains("\nebb retain") && script.contains("for_each_saving() {\n  :\n}"), "{script}");
+}
+
+#[test]
+fn with_an_installation_that_cannot_tell_savings_apart_the_data_stays_saved() {
+    let older = [WaysBack { for_restore: None, ..shop() }];
+    let script = script(&older).unwrap();
+    assert!(script.contains("\nebb retain Shop-Data Orders Db@") && script.contains("for_each_saving() {\n  :\n}"), "{script}");
+    assert!(with_restore(&older, |restore| restore.summary().stays_saved).contains(&"Shop-Data: shop-orders".to_owned()));
+    assert_eq!(with_restore(&older, |restore| restore.saving("shop-orders")), None);
 }
 
 #[test]

@@ -21,6 +21,7 @@ pub(super) async fn add_facts(
     let key = run.key();
     let mut facts = ForRestore { recorded: since.recorded(&run.stack), ..ForRestore::default() };
     facts.savings = savings(since, left, bucket, run).await?;
+    facts.undone = ways.with_data.as_ref().map(|way| life.undone(way)).unwrap_or_default();
     let ids = Events::teardowns_since_deployment(bucket, &key).await?;
     let mut teardowns = Vec::new();
     for id in &ids {
@@ -47,18 +48,21 @@ async fn savings(since: &Since, left: &[Entry], bucket: &dyn Bucket, run: &Run) 
     for entry in left.iter().filter(|entry| entry.is_data_for_choices()) {
         data.push(Node { id: entry.id.clone(), ..Node::new(&run.stack, entry.row()) });
     }
-    // A table and a bucket can have the same name.
-    let mut holders: BTreeMap<&str, Vec<Holder>> = BTreeMap::new();
+    // A table and a bucket can have the same name, and an import can record a database's name in another case.
+    let mut holders: BTreeMap<String, Vec<Holder>> = BTreeMap::new();
     let mut paths = BTreeSet::new();
     for node in &data {
         let path = retained::key_of(run, node);
         if paths.insert(path.clone()) {
-            holders.entry(Since::name_to_undo(&run.stack, node)).or_default().extend(marks::holders(bucket, &path).await?);
+            holders
+                .entry(Since::name_to_undo(&run.stack, node).to_lowercase())
+                .or_default()
+                .extend(marks::holders(bucket, &path).await?);
         }
     }
     let mut savings = BTreeMap::new();
     for (name, holders) in holders {
-        savings.extend(Holder::digest_of_choices(&holders).map(|digest| (name.to_owned(), digest)));
+        savings.extend(Holder::digest_of_choices(&holders).map(|digest| (name, digest)));
     }
     Ok(savings)
 }
