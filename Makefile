@@ -180,8 +180,8 @@ bench-release: setup ## measure size, start, memory and overhead of the function
 	@$(if $(CDKD),CDKD="$(CDKD)" $(PY) tests/overhead/beside_cdkd.py "$(RELEASED)")
 
 .PHONY: mutants
-mutants: wrapper setup ## break rules of a teardown on purpose, one by one, and check that a test fails; ONLY=<names from tests/mutants/mutants.toml>
-	@$(PY) tests/mutants $(ONLY)
+mutants: wrapper setup ## break rules of a teardown on purpose, one by one, and check that a test fails; ONLY=<names from tests/mutants/mutants.toml>; PART=2/16
+	@$(PY) tests/mutants $(if $(PART),--part $(PART)) $(ONLY)
 
 .PHONY: lint
 lint: wrapper setup python ## check formatting, clippy, Python, state machines, templates, policies, events
@@ -191,7 +191,7 @@ lint: wrapper setup python ## check formatting, clippy, Python, state machines, 
 	@$(PY) .ci/aws_client.py
 	cargo clippy --quiet --locked --workspace --all-targets -- --deny warnings
 	$(PY) infra/check.py
-	@$(PY) tests/mutants --check
+	@$(PY) tests/mutants --check > /dev/null
 
 .PHONY: python
 python: ## check the Python files with ruff and mypy, in seconds; FLAGS=--fix lets ruff correct what it can

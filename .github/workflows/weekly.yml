@@ -1,5 +1,6 @@
-# Finds what breaks without a commit: a new Rust, Python or macOS, new advisories, and new resource types.
-name: Newest tools and advisories
+# Finds what breaks without a commit: a new Rust, Python or macOS, new advisories, and new resource types. It also runs the
+# mutants, which take too long for each commit.
+name: Weekly checks
 on:
   schedule:
     - cron: "43 5 * * 1"
@@ -63,6 +64,21 @@ jobs:
       - run: ebb --version
       - run: cargo install --force --locked --path functions/cli
       - run: ebb --version
+
+  # Each mutant needs a build of its own, and GitHub ends a job after six hours.
+  mutants:
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16]
+    runs-on: ubuntu-latest
+    timeout-minutes: 350
+    steps:
+      - uses: actions/checkout@11d5960a326750d5838078e36cf38b85af677262 # v4.4.0
+        with:
+          persist-credentials: false
+      - run: rustup toolchain install --no-self-update --profile minimal "$RUSTUP_TOOLCHAIN"
+      - run: make mutants PART=${{ matrix.part }}/${{ strategy.job-total }}
 
   dependencies:
     runs-on: ubuntu-latest

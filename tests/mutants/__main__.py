@@ -9,6 +9,7 @@ from __future__ import annotations
 import argparse
 import fcntl
 import os
+import re
 import subprocess
 import sys
 import time
@@ -71,21 +72,33 @@ def read(path: Path) -> list[Mutant]:
     return sorted(mutants, key=lambda m: (PACKAGES.index(m.package), m.file))
 
 
+def part(text: str) -> slice:
+    """Every n-th mutant, so that each part has about as many of the slow ones."""
+    found = re.fullmatch(r"(\d+)/(\d+)", text)
+    if not found or not 1 <= int(found[1]) <= int(found[2]):
+        raise argparse.ArgumentTypeError(f"write the part and the number of parts, such as 2/12, not {text}")
+    return slice(int(found[1]) - 1, None, int(found[2]))
+
+
 def main() -> int:
     parser = argparse.ArgumentParser(prog="make mutants", description=__doc__)
     parser.add_argument("names", nargs="*", metavar="NAME", help="only these")
     parser.add_argument("--revision", metavar="REV", help="of this commit, not of the checkout as it is")
-    parser.add_argument("--check", action="store_true", help="only check that the files contain the texts to replace")
+    parser.add_argument("--check", action="store_true", help="only name them, and check that the files contain the texts to replace")
+    parser.add_argument("--part", type=part, default="1/1", metavar="N/PARTS", help="only this part of them")
     arguments = parser.parse_args()
     mutants = read(HERE / "mutants.toml")
-    if arguments.check:
-        for mutant in mutants:
-            mutant.applied((ROOT / mutant.file).read_text())
-        return 0
     wanted = {name for names in arguments.names for name in names.replace(",", " ").split()}
     if unknown := wanted - {mutant.name for mutant in mutants}:
         sys.exit(f"no such mutant: {', '.join(sorted(unknown))}")
-    mutants = [mutant for mutant in mutants if not wanted or mutant.name in wanted]
+    mutants = [mutant for mutant in mutants if not wanted or mutant.name in wanted][arguments.part]
+    if arguments.check:
+        for mutant in mutants:
+            mutant.applied((ROOT / mutant.file).read_text())
+            print(mutant.name)
+        return 0
+    if not mutants:
+        sys.exit("this part has no mutant: choose fewer parts")
 
     target = Path(os.environ.get("CARGO_TARGET_DIR") or ROOT / "target").resolve()
     place = target / "mutants"
