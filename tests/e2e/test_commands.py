@@ -266,7 +266,7 @@ def test_the_aws_cli_of_the_tests_sends_every_service_to_the_emulator(emulator: 
 
 
 def test_the_inputs_for_the_console_and_the_schedule_in_the_parameters_work(deploy: Run) -> None:
-    inputs = [json.loads(text) for text in re.findall(r"^```json\n(.*?)^```$", (ROOT / WITHOUT).read_text(), re.M | re.S)]
+    inputs = [json.loads(text) for text in re.findall(r"^```json\n(.*?)^```$", (ROOT / "docs/guide/team.md").read_text(), re.M | re.S)]
     sweep, teardown = commands(WITHOUT, "The schedule in the parameters")
     with Emulator() as emulator:
         run = on(emulator)

@@ -222,9 +222,9 @@ def test_the_action_takes_the_same_lock_wait_as_the_command(tmp_path, text, seco
         assert inputs.lock_wait_seconds() == seconds
 
 
-def test_every_page_has_the_same_workflow_and_begins_with_a_dry_run():
+def test_one_page_has_the_workflow_and_it_begins_with_a_dry_run():
     copies = [workflow for page in [ROOT / "README.md", ACTION / "README.md", *ROOT.glob("docs/**/*.md")] for workflow in workflows_in(page)]
-    assert len(copies) >= 2 and all(workflow == guide_workflow() for workflow in copies)
+    assert copies == [guide_workflow()]
     assert guide_workflow()["jobs"]["teardown"]["steps"][-1]["with"] == guide_inputs() | {"dry-run": "true"}
 
 

@@ -14,7 +14,7 @@ import pytest
 from app import ROOT
 from aws_cli import aws_cli
 from emulator import Emulator
-from pages import commands_in
+from pages import GUIDES, commands_in
 from shell import on, refused, succeeded
 
 
@@ -38,7 +38,7 @@ def release(printed: str) -> Path:
 
 def test_a_release_follows_the_readme_and_the_guide_without_a_checkout(printed: str) -> None:
     assert "installs Ebb, follows the guide, tears down 84 resources" in printed, printed
-    written = commands_in((ROOT / "README.md").read_text() + (ROOT / "docs/guide/team.md").read_text())
+    written = commands_in("".join((ROOT / page).read_text() for page in ["README.md", *GUIDES]))
     for_a_clone = [["make", "demo"], ["make", "test"], ["make", "deploy"], ["make", "install"]]
     assert [command.split()[:2] for command in written if f"\n$ {command}" not in printed] == for_a_clone
 

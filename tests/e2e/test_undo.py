@@ -8,6 +8,7 @@ from app import ACCOUNT, App
 from emulator import Emulator
 from far_platform import add_other_account
 from other_account import OTHER, TARGET
+from pages import sh_commands
 from reference_preview import days_ago, deploy_platform, deploy_preview
 
 
@@ -35,7 +36,8 @@ def test_an_undo_frees_the_bucket_and_the_printed_confirmation_deletes_the_rest(
     assert unasked.code == 1 and "deletes it for good" in unasked.out and "--yes" in unasked.err
     wrong = ebb("retain", "--undo", data, bucket, "Users", "--yes", "--json", *there)
     assert (wrong.code, wrong.json["result"]) == (1, "NotUndone")
-    with ebb.on_terminal("retain", "--undo", data, bucket, *there) as terminal:
+    (of_guide,) = sh_commands("docs/guide/protect.md")
+    with ebb.on_terminal(*of_guide.replace("OrdersApi Orders", f"{data} {bucket}").split()[1:], *there) as terminal:
         terminal.shows(f"type {data}:")
         terminal.type(f"{data}\n")
         assert terminal.end().code == 0
@@ -43,6 +45,6 @@ def test_an_undo_frees_the_bucket_and_the_printed_confirmation_deletes_the_rest(
 
     assert ebb("destroy", *preview.stacks, "--delete-data", "--delete-retained", "--yes", *there).code == 0
     assert "Data/Uploads" in preview.contents.lost() and {"Data/Key", "Data/Orders: item"} <= preview.contents.left()
-    printed = ebb("leftovers", "delete", data, "--dry-run", *there).command("To also delete the data that an earlier choice retains")
+    printed = ebb("leftovers", "delete", data, "--dry-run", *there).command("To also delete the saved data")
     assert ebb.shell(f"{printed} --yes").code == 0
     assert {"Data/Key", "Data/Orders"} <= preview.contents.lost()

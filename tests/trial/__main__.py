@@ -22,8 +22,8 @@ from upgrade import PARAMETERS, Upgrade  # noqa: E402
 
 from aws_cli import aws_cli  # noqa: E402
 from emulator import Emulator, seed  # noqa: E402
-from pages import section  # noqa: E402
-from transcripts import steps_in  # noqa: E402
+from pages import GUIDES, section  # noqa: E402
+from transcripts import Step, steps_in  # noqa: E402
 
 ARCHITECTURE = "arm64" if platform.machine() in ("arm64", "aarch64") else "x86_64"
 RESOURCES = 84
@@ -43,8 +43,8 @@ def main(release: Path, older: Path | None = None) -> None:
         # The README begins with the output of a command that the reader runs after the installation.
         shown = {step.command: step for step in top}
         readme = [shown.get(step.command, step) for step in from_install if not step.command.startswith(("make ", "cargo "))]
-        *guide, remove = steps_in((folder / "docs/guide/team.md").read_text())
-        accounts = steps_in(section(folder / "docs/reference/accounts.md", "Add a second account"))
+        guide = [step for page in GUIDES for step in steps_in((folder / page).read_text())]
+        remove = guide.pop(guide.index(Step("infra/undeploy")))
 
         seed.state_bucket(emulator)
         if older:
@@ -58,7 +58,7 @@ def main(release: Path, older: Path | None = None) -> None:
             upgrade.check(folder)
         story = Story(reader, folder)
         # After an upgrade, the screens also show the older version's stacks and schedules.
-        story.follow([link, *readme, *guide, *accounts], compares_output=not upgrade)
+        story.follow([link, *readme, *guide], compares_output=not upgrade)
         story.end()
 
         shop = seed.mixed_stack(emulator, RESOURCES, "Shop")

@@ -18,6 +18,7 @@ from transcripts import Step
 
 MACHINES = ("TeardownStateMachineArn", "SweepStateMachineArn", "KeeperStateMachineArn", "NotifyStateMachineArn")
 RESULTS, ALARMS = (f"arn:aws:sns:{REGION}:{ACCOUNT}:ebb-{name}" for name in ("results", "alarms"))
+ROLE, GITHUB = "github-previews", f"arn:aws:iam::{ACCOUNT}:oidc-provider/token.actions.githubusercontent.com"
 FORGOTTEN_HOURS = 35 * 24
 QUIET = ("Shop-pr-41", "Shop-pr-42-Api", "Shop-pr-42-Data", "Shop-pr-43")
 
@@ -64,6 +65,10 @@ class Story:
         quiet = [fleet.stack(emulator, name, hours_old=10 * 24) for name in QUIET]
         self.untouched = [*quiet, fleet.stack(emulator, "ProdDb"), fleet.stack(emulator, "Scratch", tags={"ttl": "3d"})]
 
+        self.closed = [fleet.stack(emulator, "Shop-pr-38-Data"), fleet.stack(emulator, "Shop-pr-38-Api", imports=["Shop-pr-38-Data"])]
+        trust = {"Effect": "Allow", "Action": "sts:AssumeRoleWithWebIdentity", "Principal": {"Federated": GITHUB}}
+        emulator.client("iam").create_role(RoleName=ROLE, AssumeRolePolicyDocument=json.dumps({"Version": "2012-10-17", "Statement": [trust]}))
+
         theirs = OtherStack(emulator, "Shop-pr-7")
         seed.parameter(theirs, "Setting")
         state = {"version": 11, "stackName": theirs.name, "region": REGION, "resources": theirs.rows, "outputs": {}, "lastModified": days_ago}
@@ -75,20 +80,24 @@ class Story:
         self.checks: list[tuple[str, Callable[[str], None]]] = [
             ("ebb plan OrdersApi", lambda _: expect(len(self.orders.survivors()) == 3, "the plan has deleted something")),
             ("ebb destroy OrdersApi", lambda _: expect(self.orders.survivors() == ["Orders"], "OrdersApi is not torn down")),
-            ("ebb schedule add previews", self.first_week),
-            ("ebb history", lambda said: expect("Shop-pr-40" in said and "Shop-pr-39" not in said, "the history names other failures")),
+            ("aws iam attach-role-policy", self.github_has_its_policy),
+            ("ebb destroy Shop-pr-38", lambda _: expect(not any(one.survivors() for one in self.closed), "the closed preview is left")),
             ('infra/configure "ResultTopicArn', self.alarms_are_heard),
+            ("ebb schedule add previews", self.first_week),
+            ("ebb sweep --lifetime-tag", lambda said: expect("Scratch" in said, "the sweep does not choose Scratch")),
             ("ebb schedule disable", lambda _: expect(self.schedule()["State"] == "DISABLED", "the schedule is not disabled")),
-            ("ebb schedule enable", self.second_week),
-            ("ebb release", self.three_are_kept),
+            ("ebb schedule enable", lambda _: expect(self.schedule()["State"] == "ENABLED", "the schedule is not enabled")),
+            ("ebb history", lambda said: expect("Shop-pr-40" in said and "Shop-pr-39" not in said, "the history names other failures")),
             ("ebb list 'Shop-pr-*'", lambda said: expect("Shop-pr-40" in said.partition("attention")[2], "Shop-pr-40 needs no attention")),
             ("ebb report", lambda _: expect("Users" in next(folder.glob("Shop-pr-40*.html")).read_text(), "the report lacks the table")),
             ("ebb destroy Shop-pr-40", self.nobody_hears_of_routine),
-            ("ebb sweep --lifetime-tag", lambda said: expect("Scratch" in said, "the sweep does not choose Scratch")),
             ("ebb leftovers delete OrdersApi", lambda _: expect(not self.has_logs(), "the log group of OrdersApi is left")),
             ("ebb leftovers delete Shop-pr-40", lambda _: expect(self.guarded.survivors() == [], "the table of Shop-pr-40 is left")),
             ("ebb list --account", lambda said: expect("Shop-pr-7" in said and self.their_parameters(), "Shop-pr-7 is not listed")),
             ("ebb sweep 'Shop-pr-*'", lambda _: expect(self.their_parameters() == [], "Shop-pr-7 is not torn down")),
+            ("ebb release", self.three_are_kept),
+            ('infra/configure "AllowDeleteRetained=Shop-pr-*,OrdersApi"', self.only_a_confirmation_deletes_the_saved_table),
+            ("ebb leftovers delete OrdersApi", lambda _: expect(self.orders.survivors() == [], "the confirmed table is left")),
         ]
 
     def follow(self, steps: list[Step], *, compares_output: bool) -> None:
@@ -104,7 +113,15 @@ class Story:
     def end(self) -> None:
         expect(not self.checks, f"the manual no longer has {[start for start, _ in self.checks]}")
         expect(all(len(stack.survivors()) == 2 for stack in self.untouched), "a stack that no command names has lost a resource")
-        expect(self.orders.survivors() == ["Orders"], "the table of OrdersApi is gone without permission")
+
+    def github_has_its_policy(self, _: str) -> None:
+        iam = self.emulator.client("iam")
+        (attached,) = iam.list_attached_role_policies(RoleName=ROLE)["AttachedPolicies"]
+        expect(iam.get_policy(PolicyArn=attached["PolicyArn"])["Policy"]["PolicyName"] == f"ebb-{REGION}-pipeline", "GitHub has another policy")
+
+    def only_a_confirmation_deletes_the_saved_table(self, _: str) -> None:
+        self.reader.runs(self.folder, "ebb leftovers delete OrdersApi --delete-retained --delete-data --yes")
+        expect(self.orders.survivors() == ["Orders"], "the saved table is gone without a confirmation")
 
     def schedule(self) -> dict[str, Any]:
         return self.emulator.client("scheduler").get_schedule(Name="previews", GroupName="ebb")
@@ -116,10 +133,6 @@ class Story:
         notice.release()
         self.emulator.wait(sweep)
         wait_until_idle(self.emulator)
-
-    def first_week(self, _: str) -> None:
-        self.sweep_after_notice()
-        expect(self.old.survivors() == [] and self.guarded.survivors() == ["Users", "Carts"], "the first week has deleted other things")
 
     def filters(self, topic: str) -> dict[str, dict[str, list[str]]]:
         """The filter policies of the subscriptions that the guide has made, by address."""
@@ -133,13 +146,13 @@ class Story:
         expect({tuple(one["AlarmActions"]) for one in alarms} == {(ALARMS,)}, "an alarm does not notify the guide's topic")
         expect(self.filters(ALARMS) == {"you@example.com": {}}, "the alarms have no subscription without a filter")
 
-    def second_week(self, _: str) -> None:
-        expect(self.schedule()["State"] == "ENABLED", "the schedule is not enabled")
+    def first_week(self, _: str) -> None:
         # The emulator sends no mail, so a queue with the same filter stands in for each address.
         self.mailboxes = {address: Mailbox(self.emulator, RESULTS, name=address.partition("@")[0], policy=policy)
                           for address, policy in self.filters(RESULTS).items()}
         expect(set(self.mailboxes) == {"you@example.com", "ana@example.com"}, "the results have other subscriptions")
         self.sweep_after_notice()
+        expect(self.old.survivors() == [] and self.guarded.survivors() == ["Users", "Carts"], "the first week has deleted other things")
         for address, mailbox in self.mailboxes.items():
             kinds = [kind for _, kind in mailbox.take_kinds()]
             expect(sorted(kinds, key=str) == ["attention", "notice"], f"for a stack that is announced and then refused, {address} has got {kinds}")

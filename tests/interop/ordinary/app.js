@@ -6,7 +6,7 @@ const cdk = require('aws-cdk-lib');
 const flags = require('aws-cdk-lib/recommended-feature-flags.json');
 
 const { aws_dynamodb: dynamodb, aws_ec2: ec2, aws_lambda: lambda, aws_rds: rds } = cdk;
-const guide = fs.readFileSync(path.join(__dirname, '../../../docs/guide/pipelines.md'), 'utf8');
+const guide = fs.readFileSync(path.join(__dirname, '../../../docs/reference/pipelines.md'), 'utf8');
 const leaveNothing = new Function('cdk', 'stack', guide.match(/## Let previews leave nothing.*?```ts\n(.*?)```/s)[1]);
 
 function preview(stack, { table = 'Orders', functions = ['Api'], code = 1, ...has }) {

@@ -130,7 +130,7 @@ fn arrange(story: &mut Story, subject: &Part, facts: [&Fact; 2]) -> Value {
 fn result_of(story: &Story, subject: &Part) -> &'static str {
     match (story.exists(subject), story.has_state(STACK), story.exists(&topic("Control"))) {
         (true, true, true) => "refusal",
-        (true, true, false) => "stays in the stack",
+        (true, true, false) => "left in the stack",
         (true, false, false) => "retained",
         (false, false, false) => "deleted",
         _ => "none of the page's results",
@@ -138,7 +138,7 @@ fn result_of(story: &Story, subject: &Part) -> &'static str {
 }
 
 fn results_of_page() -> Vec<&'static str> {
-    let rows = PAGE.lines().filter(|line| line.starts_with('|')).skip(2);
+    let rows = PAGE.lines().skip_while(|line| !line.starts_with("| Row |")).take_while(|line| line.starts_with('|')).skip(2);
     rows.map(|row| row.split('|').nth(3).unwrap().trim()).collect()
 }
 
