@@ -85,7 +85,7 @@ def test_a_preview_with_a_saved_bucket_and_a_saved_pool(app, ebb):
     assert "memberships are lost" in ebb(*plan, "UsersAdmins").out
     with_pool = ebb(*plan, "UsersAdmins,Users").out
     assert "Lost for good" in with_pool and "memberships are lost" not in with_pool
-    assert "A push can delete bucket Uploads" in ebb("leftovers", "Preview-7-*").out
+    assert "A deployment can delete bucket Uploads" in ebb("leftovers", "Preview-7-*").out
     first, second = (step["command"] for step in ebb("leftovers", "Preview-7-*", "--json").json["nextCommands"])
     assert "|admins" in first and "LogGroup" not in first
     assert "deploy Preview-7-Api Preview-7-Data Preview-7-Web --exclusively" in second

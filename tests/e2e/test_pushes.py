@@ -130,7 +130,7 @@ def test_the_list_and_the_dashboard_show_the_last_push(app, ebb):
     assert {one["lastModified"] for one in after} == {one["lastModified"] for one in before}
     page = Dashboard(app.emulator, app.outputs["DashboardName"]).call({"action": "stacks"}, {"find": "Shown"}, {})
     assert re.search(r"Shown-Web.*?(\d+ \w+ ago)", page.text)[1] == "2 days ago"
-    assert "pushed 2 days ago" in ebb("list", "Shown-*").out
+    assert "deployed 2 days ago" in ebb("list", "Shown-*").out
 
 
 def test_in_another_account_only_its_own_push_ends_the_advice_after_a_lock(app, ebb):

@@ -135,7 +135,7 @@ def test_a_schedule_is_read_back_disabled_and_made_again(app, ebb, tmp_path):
     added = ebb(*add, "--exclude", "Pr-demo", "--timezone", "Europe/Berlin", "--window-minutes", "15", "--notice-hours", "24", "--delete-logs")
     assert "Warning: no mail announces" in added.out, added
     shown = " ".join(ebb("schedule", "show", "old").out.split())
-    for words in ("the stacks named Pr-* that were last pushed more than 3 days ago, except Pr-demo", "--notice-hours 24", "No mail announces"):
+    for words in ("the stacks named Pr-* that were last deployed more than 3 days ago, except Pr-demo", "--notice-hours 24", "No mail announces"):
         assert words in shown, shown
 
     enabled, first = stored(), scheduler.get_schedule(Name="old", GroupName="ebb")["StartDate"]

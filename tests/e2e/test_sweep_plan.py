@@ -51,7 +51,7 @@ def test_the_question_says_what_is_lost_and_counts_only_what_goes(app, ebb):
         terminal.type("2 stacks\n")
         ended = terminal.end()
     said = " ".join(ended.out.split())
-    for words in ("more than 3 minutes ago", "The exclusion Aks-Demo matches no stack", "pushed 4 days ago", "Ask-Data ana ",
+    for words in ("more than 3 minutes ago", "The exclusion Aks-Demo matches no stack", "deployed 4 days ago", "Ask-Data ana ",
                   "Lost for good Ask-Data Orders DynamoDB::Table, with its contents", "ebb plan Ask-Locked"):
         assert words in said, said
     assert ended.code == 2 and fleet.deleted([data, web, locked, odd]) == [data.name, web.name]
@@ -124,7 +124,7 @@ def test_the_plan_shows_the_stacks_for_which_its_output_has_no_room(app, ebb):
 def test_a_schedule_says_its_selection_and_takes_no_plan(app, ebb, tmp_path):
     with_table(app, "Night-Data", tags={"owner": "ana"})
     shown = ebb("schedule", "add", "Staging", "--older-than", "3d", "--exclude", "Nihgt", "--when", "rate(1 day)", "--dry-run")
-    for words in ("It chooses all stacks that were last pushed more than 3 days ago", "the exclusion Nihgt matches no stack"):
+    for words in ("It chooses all stacks that were last deployed more than 3 days ago", "the exclusion Nihgt matches no stack"):
         assert words in shown.out, shown
     (row,) = (line for line in shown.out.splitlines() if line.startswith("Night-Data "))
     assert row.endswith("loses data (Orders)") and "ana" in shown.out and "5 days" in shown.out, shown

@@ -39,7 +39,7 @@ def test_the_plan_names_an_earlier_choice_and_the_command_that_ends_it(ebb, stac
     shop.write()
     plan = ebb("plan", shop.name)
     assert plan.code == 0 and words in plan.out
-    assert ebb.shell(plan.command("To also delete the data that an earlier choice retains") + " --yes").code == 0
+    assert ebb.shell(plan.command("To also delete the saved data") + " --yes").code == 0
     assert shop.survivors() == []
 
 

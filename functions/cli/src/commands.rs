@@ -36,7 +36,8 @@ pub(crate) enum Command {
     Keep(keep::KeepArgs),
     /// Release kept stacks before their date
     Release(keep::NamedStacks),
-    /// Save data for good, so that no teardown or sweep deletes it
+    /// Save data, so that no teardown or sweep deletes it
+    #[command(visible_alias = "save")]
     Retain(retain::Args),
     /// Remove the lock of a process that does not run any more
     #[command(alias = "force-unlock")]

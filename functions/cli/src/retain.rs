@@ -129,6 +129,12 @@ mod tests {
     use crate::commands::{Args, Command};
 
     #[test]
+    fn save_is_another_name_of_retain() {
+        let args = Args::try_parse_from(["ebb", "save", "--undo", "Shop", "Orders"]).unwrap();
+        assert!(matches!(args.command, Command::Retain(retain) if retain.undo));
+    }
+
+    #[test]
     fn a_save_takes_yes_and_stays_a_save() {
         for (flags, is_undo) in [(&["--yes"][..], false), (&["--yes", "--undo"], true)] {
             let args = Args::try_parse_from([&["ebb", "retain", "Shop", "Orders"][..], flags].concat()).unwrap();

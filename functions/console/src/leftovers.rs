@@ -284,7 +284,7 @@ fn outlook(left: &Leftover, widget: &Widget<'_>) -> Markup {
             // For a deleted key, both say the same.
             @if left.entry.kind != Kind::PendingDeletion { (sentence(&why)) " Its teardown said: " }
             (said(&left.entry.why))
-            @if left.entry.is_exposed_to_push() { " A push can delete it: " (EXPOSED_TO_PUSH) "." }
+            @if left.entry.is_exposed_to_push() { " A deployment can delete it: " (EXPOSED_TO_PUSH) "." }
             @if left.entry.unverified { " Ebb has not checked that it exists." }
         }
     }

@@ -35,7 +35,7 @@ pub(crate) async fn stacks(show: Show, context: &Context, widget: &Widget<'_>, d
         @else {
             table.stacks {
                 thead { tr {
-                    th { "Stack" } @if owners { th { "Owner" } } th { "Pushed" } th.number { "Resources" } th { "What happens next" }
+                    th { "Stack" } @if owners { th { "Owner" } } th { "Deployed" } th.number { "Resources" } th { "What happens next" }
                     @if widget.settings.operates { th {} }
                 } }
                 tbody {

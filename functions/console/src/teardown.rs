@@ -145,7 +145,7 @@ async fn plan(name: &str, dry_run: &DryRun, form: &Form<'_>, widget: &Widget<'_>
         h2 { "Tear down " (stack) "?" }
         (contents.subtitle(widget))
         @if !form.wrong.is_empty() { (widget.wrong(form.wrong)) }
-        @if !chosen.is_empty() { div.card.note { p { "Nothing was deleted yet. This is the plan with your choice: " (with_flags(&chosen.join(", "))) "." } } }
+        @if !chosen.is_empty() { div.card.note { p { "Nothing was deleted yet. This is the plan with your options: " (with_flags(&chosen.join(", "))) "." } } }
         (numbers(&facts.into_iter().flatten().collect::<Vec<_>>()))
         form {
             @if guarded > 0 {

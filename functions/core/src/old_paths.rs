@@ -241,7 +241,7 @@ pub(crate) mod of_terms {
     use crate::sweep::Location;
     use crate::sweep::terms::chosen_in_words;
 
-    /// What the locations choose, such as `all stacks that were last pushed more than 3 minutes ago`.
+    /// What the locations choose, such as `all stacks that were last deployed more than 3 minutes ago`.
     pub fn selection_in_words(locations: &[Location]) -> String {
         chosen_in_words(locations, false)
     }

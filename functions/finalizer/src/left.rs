@@ -64,7 +64,7 @@ pub(crate) async fn end_marks(bucket: &dyn Bucket, record: &RunRecord) -> Vec<St
         Some(graph) => retained::end_requests(bucket, record, &graph).await.map_err(|error| error.message),
         None => Err("the state could not be read".to_owned()),
     };
-    ended.err().map(|why| format!("marks of deleted resources may stay: {why}")).into_iter().collect()
+    ended.err().map(|why| format!("notes on deleted resources may stay in the state bucket: {why}")).into_iter().collect()
 }
 
 /// For a run with `onlyLeftovers`: settles `retained.json` if the run still `has_lock`, and removes deleted data from the marks.
@@ -82,7 +82,7 @@ pub(crate) async fn settle_leftovers(bucket: &dyn Bucket, clock: &dyn Clock, rec
         let put_back = put_back
             .map_err(|why| format!("retained.json may lack what stays, so the next deployment may not know of it: {why}"));
         let ended = retained::end_for_leftovers(bucket, record).await;
-        let ended = ended.map_err(|error| format!("marks may still protect keys for data that is deleted: {}", error.message));
+        let ended = ended.map_err(|error| format!("Ebb may still retain keys for data that is deleted: {}", error.message));
         warnings = put_back.err().into_iter().chain(ended.err()).collect();
         if warnings.is_empty() {
             break;

@@ -27,7 +27,7 @@ pub enum LeftoversError {
     List { key: String, error: ListError },
     #[error("others keep changing {key}")]
     Contended { key: String },
-    #[error("the dismissal was not stored, because its mark could not be written: {0}")]
+    #[error("the dismissal was not stored, because its note could not be written: {0}")]
     NotMarked(String),
     #[error(transparent)]
     Bucket(#[from] BucketError),

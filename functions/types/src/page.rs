@@ -55,7 +55,7 @@ deletes its cluster.
 [supported-types.txt](supported-types.txt) has one line for each type that Ebb has a way to delete, so you can search it for a name
 such as `AWS::SQS::Queue`. After a name, `(special rules)` refers to the first table above. `(deletion protection)` means that the
 type can have deletion protection, which Ebb checks first. `(data)` marks the keys and data stores, which
-[stay for a choice or a grant](../guide/what-gets-deleted.md).
+[Ebb retains if they are saved, or if another stack has a grant](../guide/what-gets-deleted.md).
 
 Cloud Control also deletes types of third parties, with the permissions in `ExtraDeletePolicyArn`. The same holds for a type of AWS
 that is too new for this page, if cdkd has created the resource through Cloud Control. Ebb checks neither kind for data or deletion

@@ -76,7 +76,7 @@ async fn it_never_deletes_what_a_request_has_retained() {
     deploy(&app);
     let output = delete_retained(&app).await;
     assert_eq!((output.result, app.existing()), (RunResult::Deleted, vec!["Carts".to_owned(), "Orders".to_owned()]));
-    let why = "retained for an earlier choice in S: retainResources named it. With confirmResources, deleteRetained and deleteData, a teardown deletes it";
+    let why = "retained for an earlier saving in S: retainResources named it. With confirmResources, deleteRetained and deleteData, a teardown deletes it";
     assert_eq!(app.record(&output).resources["S/Adopted"].message.as_deref(), Some(why));
 
     // Without that option, the way out is to delete the mark.

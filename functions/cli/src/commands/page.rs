@@ -57,7 +57,9 @@ impl Reference {
             let name = format!("{name} {}", child.get_name()).trim().to_owned();
             if !child.is_subcommand_required_set() {
                 let words: String = child.get_positionals().map(|arg| format!(" {}", positional(arg))).collect();
-                self.commands += &format!("| `ebb {name}{words}` | {} |\n", cell(&child.get_about().unwrap().to_string()));
+                let aliases: String = child.get_visible_aliases().map(|alias| format!(". `ebb {alias}` is the same")).collect();
+                let about = cell(&child.get_about().unwrap().to_string());
+                self.commands += &format!("| `ebb {name}{words}` | {about}{aliases} |\n");
             }
             self.add(child, &name);
         }

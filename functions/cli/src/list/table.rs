@@ -14,7 +14,7 @@ pub(super) fn show(rows: &[Row<'_>], screen: &Screen) {
         .column(Kind::Fact, "REGION", |row| Some(row.stack.region.clone()))
         .column(Kind::Fact, "ACCOUNT", |row| row.account.map(str::to_owned))
         .column(Kind::Owner, "OWNER", |row| row.stack.owner.clone())
-        .column(Kind::Extra, "PUSHED", |row| row.stack.last_push_at.or(row.stack.last_modified).map(clock::ago))
+        .column(Kind::Extra, "DEPLOYED", |row| row.stack.last_push_at.or(row.stack.last_modified).map(clock::ago))
         .column(Kind::Extra, "RESOURCES", |row| row.stack.resources.map(|resources| resources.to_string()))
         .print(&count(rows.len(), "stack"), "WHAT HAPPENS NEXT", |row| status(row, screen), screen);
 }

@@ -19,13 +19,13 @@ pub(crate) struct Choice {
     /// Names of stacks; * stands for any characters, ? for one
     #[arg(value_name = "PATTERN")]
     patterns: Vec<String>,
-    /// Only stacks last pushed longer ago: 72h, 3d
+    /// Only stacks last deployed longer ago: 72h, 3d
     #[arg(long, value_name = "AGE", value_parser = times::older_than, help_heading = WHICH)]
     older_than: Option<String>,
     /// Only stacks whose date in this tag is over
     #[arg(long, value_name = "KEY", help_heading = WHICH)]
     due_tag: Option<String>,
-    /// Only stacks older than the time in this tag. The tag has a value such as 3d, which counts from the last push
+    /// Only stacks older than the time in this tag. The tag has a value such as 3d, which counts from the last deployment
     #[arg(long, value_name = "KEY", help_heading = WHICH)]
     lifetime_tag: Option<String>,
     /// Only stacks with this tag. Without a value, any value counts

@@ -171,7 +171,10 @@ impl<'a> Progress<'a> {
             _ => {}
         }
         if unread > 0 {
-            self.screen.warn(format!("the choice in {} is not known, and may add stacks", count(unread, "account")));
+            self.screen.warn(format!(
+                "Ebb does not know what the sweep has chosen in {}, which may add stacks",
+                count(unread, "account")
+            ));
         }
         self.choice = Choice::Made(stacks);
     }

@@ -159,7 +159,7 @@ fn table(view: &ResultView, screen: &Screen) {
         .column(Kind::Fact, "REGION", |line| Some(line.stack.region.clone()))
         .column(Kind::Fact, "ACCOUNT", |line| Some(line.stack.account.clone()))
         .column(Kind::Owner, "OWNER", |line| line.stack.owner.clone())
-        .column(Kind::Extra, "PUSHED", |line| {
+        .column(Kind::Extra, "DEPLOYED", |line| {
             line.stack.last_push_at.or(line.stack.deployed_at).filter(|_| view.is_plan).map(clock::ago)
         })
         .column(Kind::Extra, "RESOURCES", |line| Some(line.stack.plan.forecast.resources.to_string()))

@@ -81,7 +81,7 @@ pub(crate) async fn preview(definition: &Definition, installation: &Installation
         lines.push(format!("It chooses {}.", choice_in_words(&start.sweep.options, &start.sweep.locations)));
     }
     if start.notice > 0 {
-        lines.push(format!("It announces its choice then, and deletes from {}.", when.show(at + start.notice)));
+        lines.push(format!("It announces what it has chosen then, and deletes from {}.", when.show(at + start.notice)));
         if !installation.has_result_topic {
             preview.warnings.insert(0, NOTICE_WITHOUT_TOPIC.to_owned());
         }

@@ -132,9 +132,9 @@ struct Version1 {
 /// Why Ebb cannot use a mark. Its resource then stays, and Ebb never rewrites the mark.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum UnreadMark {
-    #[error("a newer version of Ebb has marked it")]
+    #[error("a newer version of Ebb has noted that it must stay")]
     Newer,
-    #[error("it has a mark that cannot be read")]
+    #[error("Ebb cannot read its note on why it must stay")]
     Malformed,
 }
 

@@ -149,7 +149,7 @@ pub struct Select {
     /// stack, as for `dueTag`.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub tags: BTreeMap<String, String>,
-    /// Only stacks that were last pushed longer ago than this, such as `3 days`, `90 minutes`, `72h`, `3d` or `2w`.
+    /// Only stacks that were last deployed longer ago than this, such as `3 days`, `90 minutes`, `72h`, `3d` or `2w`.
     /// `3m` means three minutes, not months. Each `cdkd deploy` counts, even one that changes nothing or fails.
     #[serde(with = "crate::base::age", skip_serializing_if = "Option::is_none")]
     #[cfg_attr(test, schemars(with = "Option::<String>"))]
@@ -165,7 +165,7 @@ pub struct Select {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub due_tag: Option<String>,
     /// Only stacks whose lifetime in this tag is over, for example `ttl` with the value `3d` or `12 hours`. It counts from the
-    /// last push, like `olderThan`. Tag the whole stack, as for `dueTag`.
+    /// last deployment, like `olderThan`. Tag the whole stack, as for `dueTag`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub lifetime_tag: Option<String>,
     /// Never stacks that match one of these patterns, in upper or lower case.

@@ -64,7 +64,7 @@ pub fn unmatched_everywhere(locations: &[(&Select, &[Term])]) -> Vec<String> {
     unmatched.into_iter().filter(|term| !matched.contains(term)).map(Term::warning).collect()
 }
 
-/// What the locations choose, such as `all stacks that were last pushed more than 3 minutes ago`.
+/// What the locations choose, such as `all stacks that were last deployed more than 3 minutes ago`.
 pub(crate) fn chosen_in_words(locations: &[Location], is_of_leftovers: bool) -> String {
     let mut selections: Vec<String> = Vec::new();
     for words in locations.iter().map(|location| location.select.in_words(is_of_leftovers)) {
@@ -102,7 +102,7 @@ impl Select {
         }
         let mut conditions: Vec<String> =
             self.tags.iter().map(|(key, value)| format!("have the tag {}", tag(key, value))).collect();
-        let aged = if is_of_leftovers { dated } else { "last pushed" };
+        let aged = if is_of_leftovers { dated } else { "last deployed" };
         conditions.extend(self.older_than.map(|age| format!("were {aged} more than {} ago", in_words(age))));
         conditions.extend(self.deployed_before.map(|at| format!("were {dated} before {} UTC", day_and_time(at))));
         conditions.extend(self.due_tag.iter().map(|key| format!("are past the date in their tag {key}")));
@@ -136,7 +136,7 @@ mod tests {
     #[test]
     fn the_words_spell_out_an_age_and_a_missing_pattern() {
         for (json, words) in [
-            (json!({"olderThan": "3m"}), "all stacks that were last pushed more than 3 minutes ago"),
+            (json!({"olderThan": "3m"}), "all stacks that were last deployed more than 3 minutes ago"),
             (json!({"names": ["*"], "limit": 2}), "all stacks, at most 2"),
             (
                 json!({"stacks": ["Shop"], "names": ["Pr-*"], "regions": ["eu-west-1"], "exclude": ["Pr-demo"]}),

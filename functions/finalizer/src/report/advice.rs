@@ -257,8 +257,7 @@ fn ending_choices(record: &RunRecord) -> Option<Choice> {
         }
     }
     let more = if is_any_retained { ", and all that a DeletionPolicy retains" } else { "" };
-    let mut choice =
-        record.run.choice_to_confirm(&format!("To also delete the data that an earlier choice retains{more}"), ids)?;
+    let mut choice = record.run.choice_to_confirm(&format!("To also delete the saved data{more}"), ids)?;
     if record.run.allows(RequestOption::DeleteData) {
         choice = choice.and(RequestOption::DeleteData.field(), true);
     }

@@ -118,7 +118,7 @@ async fn write_mark(read: &dyn Bucket, bucket: &dyn Bucket, path: &str, seen: &[
             let warning = |need: &MarkEntry| {
                 let (holder, why) = (&need.holder.id, &denied.message);
                 text::display(&format!(
-                    "Ebb could not write the mark {path} for {holder}, so it leaves what records that dependency: {why}"
+                    "Ebb could not write the note {path} for {holder}, so it leaves what records that dependency: {why}"
                 ))
             };
             Ok(seen.iter().map(|need| (need.id.clone(), warning(need))).collect())

@@ -79,7 +79,7 @@ pub(super) async fn in_time<T>(sweep: &Sweep, spent: Millis, choice: impl Future
     // It is refused like any sweep of too many stacks. Only the result and the message of a location reach a person.
     let too_long = |_| {
         Err(Refusal::MaxStacks.because(format!(
-            "the choice among its leftovers has taken more than {} seconds. If that happens again, raise the parameter \
+            "choosing among its leftovers has taken more than {} seconds. If that happens again, raise the parameter \
              FunctionMemory, or sweep them in parts, with narrower patterns",
             LONGEST_CHOICE.as_secs()
         )))

@@ -143,7 +143,7 @@ async fn add_choice(bucket: &dyn Bucket, path: &str, choice: Holder) -> Result<(
     marks::add(bucket, path, &[choice]).await?;
     if marks::holders(bucket, path).await?.iter().any(Holder::is_unread) {
         let why =
-            format!("Ebb cannot add the choice to the mark {path}, which it cannot read: update Ebb, or delete that object");
+            format!("Ebb cannot add the saving to the note {path}, which it cannot read: update Ebb, or delete that object");
         return Err(RunResult::MalformedState.because(text::display(&why)));
     }
     Ok(())

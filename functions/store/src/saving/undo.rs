@@ -15,7 +15,7 @@ use super::{Saver, read, saved_stack};
 use crate::leftovers::{self, Lists};
 use crate::{marks, retained, state_file, try_at_once};
 
-const CHANGED: &str = "the stack or its choices have changed since Ebb showed them. Run the command again";
+const CHANGED: &str = "the stack or its saved data have changed since Ebb showed them. Run the command again";
 
 impl Saver<'_> {
     /// For the names in the run's `retain_resources`. It changes something only if the answer has the digest that was `agreed`.

@@ -93,7 +93,7 @@ pub fn push_warning(record: &RunRecord) -> Option<String> {
     }
     let listed = text::first(&names, MAX_NAMED, ", ");
     (!names.is_empty())
-        .then(|| format!("a push can delete the saved bucket {listed}: {EXPOSED_TO_PUSH}. `ebb restore` imports it"))
+        .then(|| format!("a deployment can delete the saved bucket {listed}: {EXPOSED_TO_PUSH}. `ebb restore` imports it"))
 }
 
 /// Every warning about retained names ends with this sentence. It promises nothing, because no import restores nested data.

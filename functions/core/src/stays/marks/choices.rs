@@ -40,9 +40,9 @@ pub(super) fn describe(holder: &Holder, path: &str, run: &Run) -> String {
     let why = holder.reason(path, run);
     match nesting::parts_of(&holder.id) {
         Some((stack, _)) if holder.kind == HolderKind::Request => {
-            format!("an earlier choice in {}: {why}", text::brief(stack, 200))
+            format!("an earlier saving in {}: {why}", text::brief(stack, 200))
         }
-        Some(_) => format!("an earlier choice: {why}"),
+        Some(_) => format!("an earlier saving: {why}"),
         None => format!("another stack: {why}"),
     }
 }

@@ -9,7 +9,7 @@
 //! A *survivor* is a resource that stays for a [`Cause`] of its own, such as its `DeletionPolicy`. [`references`] finds which
 //! resource names which, in one stack or in two. Inside a stack, [`Links`] says what each reference means, [`table`] says which
 //! links count for which cause, and [`walk`] follows them. [`between`] is the table for references from other stacks.
-//! `docs/rules/neighbours.md` has both tables for users.
+//! `docs/guide/what-gets-deleted.md` and `docs/rules/neighbours.md` tell users the results.
 
 pub(crate) mod between;
 mod emptied_elsewhere;

@@ -26,7 +26,7 @@ pub(super) fn of_leftover(entry: &Entry) -> Option<String> {
 fn of_any(stack: &str, resource_type: &str, has_policy_delete: bool) -> Vec<String> {
     let mut limits = Vec::new();
     if resource_type == "AWS::S3::Bucket" && has_policy_delete {
-        limits.push(format!("after a teardown, a push can delete the bucket: {EXPOSED_TO_PUSH}"));
+        limits.push(format!("after a teardown, a deployment can delete the bucket: {EXPOSED_TO_PUSH}"));
     }
     if resource_type == "AWS::CloudFormation::Stack" {
         limits.push("a teardown that names this nested stack itself also counts as a confirmation".to_owned());

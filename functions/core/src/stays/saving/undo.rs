@@ -55,7 +55,7 @@ impl<'a> Choices<'a> {
         let FoundChoice { path, holder } = &found;
         let row = &self.node.row;
         if holder.is_unread() {
-            self.stays_saved = Some(format!("Ebb cannot read its mark {path}. Update Ebb, or delete that object"));
+            self.stays_saved = Some(format!("Ebb cannot read its note {path}. Update Ebb, or delete that object"));
         }
         let is_of_saved_stack = holder.yields_to_stack_of(self.run, self.node) && self.stays_saved.is_some();
         if !holder.kind.is_choice() || !holder.may_be(row, &self.run.region) || is_of_saved_stack {
@@ -68,7 +68,7 @@ impl<'a> Choices<'a> {
             }
             // This state may be out of date, and the choice may be for a leftover of that stack.
             if !holder.is(row, &self.run.region) {
-                let why = format!("a choice in {stack} may be for it, or for another resource with its name");
+                let why = format!("a saving in {stack} may be for it, or for another resource with its name");
                 self.stays_saved = Some(format!("{why}. To delete it, name it in --confirm-resource"));
                 return;
             }

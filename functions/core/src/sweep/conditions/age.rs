@@ -64,7 +64,7 @@ impl Start<'_> {
     pub(super) fn push_of_needed(&self) -> Option<String> {
         let Cause::PushOfNeeded(push) = self.cause else { return None };
         let stack = text::brief(&push.stack, 128);
-        Some(format!("it needs {stack}, whose push of {} UTC has failed or has not ended", day_and_time(push.started_at)))
+        Some(format!("it needs {stack}, whose deployment of {} UTC has failed or has not ended", day_and_time(push.started_at)))
     }
 }
 
@@ -79,7 +79,7 @@ impl Facts {
         }
         self.pushes.own.iter().chain(&self.pushes.of_needed).find_map(|push| {
             let PushEnd::Unread(why) = &push.end else { return None };
-            Some(why.run_result.because(format!("Ebb cannot tell when it was last pushed: {}", why.message)))
+            Some(why.run_result.because(format!("Ebb cannot tell when it was last deployed: {}", why.message)))
         })
     }
 
@@ -125,7 +125,10 @@ impl Tree {
         Err(Refusal::DeployedAgain.because(match start.push_of_needed() {
             Some(push) => format!("the stack is no longer due: {push}"),
             None => {
-                format!("the stack was deployed again after it was chosen: that push began on {} UTC", day_and_time(start.at))
+                format!(
+                    "the stack was deployed again after it was chosen: that deployment began on {} UTC",
+                    day_and_time(start.at)
+                )
             }
         }))
     }

@@ -16,7 +16,7 @@ const END_IF_DEPLOYED: &str = "Only --confirm-resource or ebb retain --undo lets
 const END_IF_LEFT: &str = "Only --confirm-resource lets Ebb delete or empty it.";
 const END_IF_EITHER: &str =
     "Only --confirm-resource lets Ebb delete or empty it, or ebb retain --undo while its stack still has it.";
-const ONLY_EBB: &str = "The choice binds only Ebb: cdkd still follows the template.";
+const ONLY_EBB: &str = "Only Ebb spares saved data: cdkd still follows the template.";
 
 /// Writes for the stack of `request`.
 #[derive(Clone, Copy)]
@@ -88,18 +88,18 @@ impl SavingWords<'_> {
     pub fn at_risk(self, risks: &[Risk]) -> ProblemGroup {
         let mut entries: Vec<Entry> = risks.iter().map(|risk| Entry::plain(said(&risk.why))).collect();
         entries.push(Entry::plain(
-            "Every later teardown follows the choice. AWS finishes a delete that it has accepted. If that leaves a final \
+            "Every later teardown spares the data. AWS finishes a delete that it has accepted. If that leaves a final \
              snapshot, save the snapshot, too."
                 .to_owned(),
         ));
-        let group = ProblemGroup::list("The choice is recorded, but the data is not safe yet", Tone::Bad, entries);
+        let group = ProblemGroup::list("The saving is recorded, but the data is not safe yet", Tone::Bad, entries);
         ProblemGroup { ways: self.stops(risks.iter(), "before you check the data in AWS"), ..group }
     }
 
     /// At the end of a teardown, which can be hours after its check has found the risks.
     fn was_at_risk(self, risks: &[Risk]) -> ProblemGroup {
         let entries = risks.iter().map(|risk| Entry::plain(said(&format!("when the request came: {}", risk.why)))).collect();
-        let mut group = ProblemGroup::list("The choice is recorded, but check the data in AWS", Tone::Bad, entries);
+        let mut group = ProblemGroup::list("The saving is recorded, but check the data in AWS", Tone::Bad, entries);
         group.ways = self.stops(risks.iter().filter(|risk| risk.lock_owner.is_some()), "if it still runs");
         group
     }

@@ -13,7 +13,7 @@ use crate::base::text;
 use crate::request::command::{Ebb, Flag, NextCommand, Verb};
 use crate::tell::client::{Comeback, LastPush, WaysBack, WithoutData};
 
-const MORE_NAMES: &str = "A failed push may have left more names";
+const MORE_NAMES: &str = "A failed deployment may have left more names";
 
 impl WaysBack {
     /// `request` says where the stack is.

@@ -71,7 +71,7 @@ async fn failed_pushes_of_a_needed_stack_count_until_twice_the_period() {
         let fixture = preview(5);
         reference::push(&fixture.bucket.memory, "failed-in-data", T - HOUR);
         let spared = tonight(&fixture, input.clone()).await;
-        let reason = "it needs Preview-42-Data, whose push of Sat, 6 Dec 2025 at 04:46 UTC has failed or has not ended, so it is due on \
+        let reason = "it needs Preview-42-Data, whose deployment of Sat, 6 Dec 2025 at 04:46 UTC has failed or has not ended, so it is due on \
                       Sun, 7 Dec 2025 at 04:46 UTC";
         assert_eq!(spared.of(WEB)["reason"], reason);
         assert_eq!(night(&fixture, 1, input, clean).await.started(), [WEB, API]);

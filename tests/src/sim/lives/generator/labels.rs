@@ -64,7 +64,7 @@ const PROMISES: [(&str, Promise); 25] = [
     ("To delete the leftovers", Promise::Deletes),
     ("To delete it", Promise::Deletes),
     ("To delete the orphans", Promise::AlsoDeletes),
-    ("To also delete the data that an earlier choice retains", Promise::AlsoDeletes),
+    ("To also delete the saved data", Promise::AlsoDeletes),
     ("To also delete what has deletion protection", Promise::Deletes),
     (" for good", Promise::Deletes),
 ];
@@ -153,7 +153,7 @@ impl Generator {
         let names_its_losses = label.starts_with("To delete") && label.contains(" for good");
         let covers_retained =
             names_its_losses || label.contains("DeletionPolicy retains") || label.contains("that the plan shows");
-        if self.oracle.known.get(id).is_some_and(|known| known.is_spared) && !label.contains("earlier choice") {
+        if self.oracle.known.get(id).is_some_and(|known| known.is_spared) && !label.contains("the saved data") {
             Some("someone has saved it")
         } else if part.deletion_policy() == "Retain" && !covers_retained {
             Some("its DeletionPolicy retains it")
