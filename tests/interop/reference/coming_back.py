@@ -53,7 +53,7 @@ class _Swept:
         require(pool["LambdaConfig"]["PostConfirmation"].endswith(now.physical("Data/Welcome")), "the pool must have its trigger", pool)
 
     @contextlib.contextmanager
-    def refusing(self, **call: str | int) -> Iterator[None]:
+    def refusing(self, **call: str) -> Iterator[None]:
         emulator = self.team.app.emulator
         rules = emulator.add_faults(call | {"code": "AccessDenied", "status": 403, "forever": True})
         yield
@@ -118,11 +118,12 @@ def _outlasts_each_failure(team: Team) -> None:
         with preview.pipeline.failing(part, at):
             checkout.run_script()
         preview.outlast_sweeps(f"a deployment of {part} that has failed at its {at} resource")
-    with preview.refusing(service="s3", action="DeleteObject", match="ebb/retained/", skip=1):
+    with preview.refusing(service="s3", action="DeleteObject", match="ebb/retained/"):
         failure = _failure(checkout)
     require("is not finished" in failure, "a failed undo must not end the restore", failure)
     preview.tidy()
-    # One saving is undone by now, so the script has to save that data again before it imports it.
+    # The script has to save the table again before it imports it.
+    require(re.search(r"table Orders .*\n.*\s+Undone", failure), "the undo must have failed after that of the table", failure)
     preview.sweep()
     with preview.pipeline.failing("Data", "first"):
         checkout.run_script()
