@@ -97,7 +97,7 @@ def test_it_does_not_begin_after_a_colleague_has_saved_the_data(app, ebb):
 
     (ebb.home / "restore-Late.sh").unlink()
     assert ebb("restore", stack.name, "--json").json["staysSaved"] == ["table Orders"]
-    assert "--undo" not in (ebb.home / "restore-Late.sh").read_text()
+    assert "for_each_saving() {\n  :\n}" in (ebb.home / "restore-Late.sh").read_text()
     assert "cdkd has not imported" in ebb.shell(run).err
 
 
@@ -119,13 +119,30 @@ def test_it_can_tell_its_own_saving_from_a_later_one(app, ebb, name, command):
     run = ebb("restore", name).command("Read the script")
 
     def is_own():
-        saving = ebb("restore", name, "--check", "saved", stack.physical("Orders")).out.strip()
-        return f"# Saving: {saving}" in (ebb.home / f"restore-{name}.sh").read_text().splitlines()
+        script = (ebb.home / f"restore-{name}.sh").read_text()
+        (id,) = re.findall(rf"{stack.physical('Orders')} (\w+)$", script, re.M)
+        return f"# Saving: {ebb('restore', name, '--check', 'saved', id).out.strip()}" in script.splitlines()
 
     for _ in ("first run", "second run"):
         assert "cdkd has not imported" in ebb.shell(run).err and is_own()
     assert ebb(*command.split()).code == 0
     assert "cdkd has not imported" in ebb.shell(run).err and not is_own()
+
+
+def test_it_saves_a_table_and_a_bucket_that_share_their_name(app, ebb):
+    stack = seed.StackBuilder(app.emulator, "Twins")
+    seed.table(stack, "Orders", deletionPolicy="Retain")
+    seed.bucket(stack, "Files", deletionPolicy="Retain")
+    table, name = stack.rows["Orders"], stack.physical("Files")
+    table["physicalId"] = table["properties"]["TableName"] = name
+    table["attributes"] = {"Arn": stack.client("dynamodb").create_table(**table["properties"])["TableDescription"]["TableArn"]}
+    stack.write(version=14)
+    assert ebb("destroy", stack.name, "--yes").code == 0
+    app.wait_for_keepers()
+    assert "cdkd has not imported" in ebb.shell(ebb("restore", stack.name).command("Read the script")).err
+    assert sorted(saved(ebb, stack)) == ["Twins/Files", "Twins/Orders"]
+    script = (ebb.home / "restore-Twins.sh").read_text()
+    assert " Twins Files Files " in script and " Twins Orders Orders " in script and script.count("\n# Saving: ") == 2
 
 
 def test_it_stops_at_an_old_log_group_and_its_delete_spares_a_newer_one(app, ebb):

@@ -98,7 +98,8 @@ pub async fn may_be_chosen(bucket: &dyn Bucket, key: &StackKey, entry: &Entry) -
 }
 
 /// [`key_of`] for an entry of the list `key`.
-pub(crate) fn key_of_entry(key: &StackKey, entry: &Entry) -> String {
+#[doc(hidden)]
+pub fn key_of_entry(key: &StackKey, entry: &Entry) -> String {
     let place = Run { prefix: key.prefix.clone(), region: key.region.clone(), ..Run::default() };
     key_of(&place, &Node { id: entry.id.clone(), ..Node::new(&key.stack, entry.row()) })
 }

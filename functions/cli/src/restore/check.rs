@@ -19,15 +19,15 @@ pub(super) fn check(what: &str, values: &[String], restore: &Restore<'_>, screen
              Delete the script, and write a new one",
         )),
         ("imported", imports) => imported(imports, restore, screen),
-        ("saved", [name]) => saved(name, restore, screen),
+        ("saved", [id]) => saved(id, restore, screen),
         ("deployed", []) => deployed(restore),
-        _ => Err(Error::invalid("--check takes `steps DIGEST`, `saved NAME`, `imported ID=NAME…` or `deployed`")),
+        _ => Err(Error::invalid("--check takes `steps DIGEST`, `saved ID`, `imported ID=NAME…` or `deployed`")),
     }
 }
 
-fn saved(name: &str, restore: &Restore<'_>, screen: &Screen) -> Result<ExitCode> {
+fn saved(id: &str, restore: &Restore<'_>, screen: &Screen) -> Result<ExitCode> {
     let why = "--check saved needs one stack that Ebb knows, its --stack-region, and an installation of 0.9.0 or newer";
-    screen.line(restore.saving(name).ok_or_else(|| Error::invalid(why))?);
+    screen.line(restore.saving(id).ok_or_else(|| Error::invalid(why))?);
     Ok(0)
 }
 

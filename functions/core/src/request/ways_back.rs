@@ -48,14 +48,27 @@ pub struct WaysBack {
 pub struct ForRestore {
     /// What the stack's state records today, by logical ID.
     pub recorded: BTreeMap<String, Recorded>,
-    /// The data whose saving a restore undoes: its name in `undo`, by its name in `retain`.
-    pub undone: BTreeMap<String, String>,
-    /// For each piece of saved data, by its name in an undo in lower case: a digest that changes whenever someone saves or dismisses it.
+    /// The data whose saving a restore undoes.
+    pub undone: Vec<SavedForRestore>,
+    /// For each piece of saved data, by its [ID](SavedForRestore::id): a digest that changes whenever someone saves or dismisses it.
     pub savings: BTreeMap<String, String>,
     /// The data that is deleted. `None` if the records of the teardown are gone.
     pub empty: Option<Vec<String>>,
     /// 0 if it is not known.
     pub torn_down_at: Millis,
+}
+
+/// Data that is saved only during a restore.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
+#[doc(hidden)]
+pub struct SavedForRestore {
+    /// It stands for the resource before and after its import. A name would not do, because a table and a bucket can share one.
+    pub id: String,
+    /// Its name for `ebb retain`.
+    pub to_save: String,
+    /// Its name for `ebb retain --undo`.
+    pub to_undo: String,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -13,7 +13,7 @@ use crate::is_custom_resource;
 use crate::record::leftovers::{Entry, Kind, LOG_GROUP, LeftBy, Lives, Sort, Undeployed};
 use crate::request::label::{ShortNames, is_argument};
 use crate::request::split_id;
-use crate::request::ways_back::{Comeback, LastPush, OldLogs, WithData};
+use crate::request::ways_back::{Comeback, LastPush, OldLogs, SavedForRestore, WithData};
 
 pub struct LastLife<'a> {
     stack: &'a str,
@@ -110,16 +110,17 @@ impl<'a> LastLife<'a> {
         Some(way)
     }
 
-    /// For the data whose saving the `way` undoes: its name in the undo, by its name in the save.
-    pub fn undone(&self, way: &WithData) -> BTreeMap<String, String> {
-        let mut names = BTreeMap::new();
-        for entry in self.own() {
-            if self.is_in_import(entry) && way.undo.contains(&name_to_undo(entry)) {
-                names.insert(self.name_to_retain(entry), name_to_undo(entry));
-            }
+    /// The data whose saving the `way` undoes.
+    pub fn undone(&self, way: &WithData, id_of: impl Fn(&Entry) -> String) -> Vec<SavedForRestore> {
+        let own = self.own();
+        let mut undone = Vec::new();
+        for entry in own.iter().filter(|entry| self.is_in_import(entry) && way.undo.contains(&name_to_undo(entry))) {
+            let is_name_shared = own.iter().any(|other| other.id != entry.id && other.physical_id == entry.physical_id);
+            let to_undo = if is_name_shared { entry.origin().1.to_owned() } else { name_to_undo(entry) };
+            undone.push(SavedForRestore { id: id_of(entry), to_save: self.name_to_retain(entry), to_undo });
         }
-        names.retain(|name, _| way.retain.contains(name));
-        names
+        undone.retain(|data| way.retain.contains(&data.to_save));
+        undone
     }
 
     /// The data of the `way` that is saved after its undo.

@@ -101,7 +101,7 @@ impl Since {
         saved
     }
 
-    pub fn name_to_undo<'n>(stack: &'n str, Node { id, row, .. }: &'n Node) -> &'n str {
+    fn name_to_undo<'n>(stack: &'n str, Node { id, row, .. }: &'n Node) -> &'n str {
         let name = row.address().ok().filter(|name| is_argument(name) && !row.is_nested_stack());
         name.unwrap_or(short_id(stack, id))
     }

@@ -27,11 +27,11 @@ impl Restore<'_> {
         short_digest(&json!(facts))
     }
 
-    /// A word that changes whenever someone saves or dismisses this data, and is empty if it is not saved. `None` for an
+    /// A word that changes whenever someone saves or dismisses the data with this ID, and is empty if it is not saved. `None` for an
     /// installation of 0.8.0, which does not tell.
-    pub fn saving(&self, name: &str) -> Option<String> {
+    pub fn saving(&self, id: &str) -> Option<String> {
         let [ways] = self.stacks[..] else { return None };
-        let digest = ways.for_restore.as_ref()?.savings.get(&name.to_lowercase());
+        let digest = ways.for_restore.as_ref()?.savings.get(id);
         Some(digest.map(|digest| short_digest(&json!(digest))).unwrap_or_default())
     }
 

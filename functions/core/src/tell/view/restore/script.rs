@@ -100,8 +100,8 @@ impl Restore<'_> {
     fn savings(&self) -> Vec<String> {
         let mut lines = Vec::new();
         for ways in self.coming() {
-            for (to_save, to_undo) in ways.for_restore.iter().flat_map(|facts| &facts.undone) {
-                let words = [&ways.region, &ways.stack, to_save, to_undo].map(String::clone);
+            for data in ways.for_restore.iter().flat_map(|facts| &facts.undone) {
+                let words = [&ways.region, &ways.stack, &data.to_save, &data.to_undo, &data.id].map(String::clone);
                 lines.push(format!("\"$1\" {}", quoted_all(&words, " ", words.len())));
             }
         }
@@ -116,7 +116,9 @@ impl Restore<'_> {
         let mut lines = vec!["for_each_saving save".to_owned()];
         for ways in self.coming() {
             let mut lasting = ways.with_data.as_ref().map(|way| way.retain.clone()).unwrap_or_default();
-            lasting.retain(|name| ways.for_restore.as_ref().is_none_or(|facts| !facts.undone.contains_key(name)));
+            lasting.retain(|name| {
+                ways.for_restore.as_ref().is_none_or(|facts| facts.undone.iter().all(|data| data.to_save != *name))
+            });
             lines.extend(self.retain(ways, &lasting, &[])?);
         }
         Some(lines)

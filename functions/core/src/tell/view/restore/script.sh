@@ -11,7 +11,7 @@ for_each_stack() {{
 {stacks}
 }}
 
-# Calls a function with the region, the stack and the two names of the data that is saved only during the restore.
+# Calls a function with the region, the stack, two names and Ebb's ID of the data that is saved only during the restore.
 for_each_saving() {{
 {savings}
 }}
@@ -25,7 +25,7 @@ find_missing() {{
 
 # Sets $saving to a word that changes whenever someone saves this data. It is empty if the data is not saved.
 find_saving() {{
-  saving=$({ebb_restore} "$2" --stack-region "$1" --check saved "$4")
+  saving=$({ebb_restore} "$2" --stack-region "$1" --check saved "$5")
 }}
 
 save() {{

@@ -1,6 +1,7 @@
 use serde_json::json;
 
 use super::*;
+use crate::request::ways_back::SavedForRestore;
 use crate::tell::client::{ForRestore, OldLogs, Recorded, WithData};
 
 const HOME: &str = "123456789012";
@@ -25,7 +26,7 @@ fn shop() -> WaysBack {
         with_data: Some(way),
         for_restore: Some(ForRestore {
             empty: Some(vec!["table Sessions".into()]),
-            undone: [("Orders".into(), "shop-orders".into())].into(),
+            undone: vec![SavedForRestore { id: "0a1b2c3d4e5f".into(), to_save: "Orders".into(), to_undo: "shop-orders".into() }],
             ..ForRestore::default()
         }),
         ..WaysBack::default()
@@ -86,7 +87,7 @@ fn with_an_installation_that_cannot_tell_savings_apart_the_data_stays_saved() {
     let script = script(&older).unwrap();
     assert!(script.contains("\nebb retain Shop-Data Orders Db@") && script.contains("for_each_saving() {\n  :\n}"), "{script}");
     assert!(with_restore(&older, |restore| restore.summary().stays_saved).contains(&"Shop-Data: shop-orders".to_owned()));
-    assert_eq!(with_restore(&older, |restore| restore.saving("shop-orders")), None);
+    assert_eq!(with_restore(&older, |restore| restore.saving("0a1b2c3d4e5f")), None);
 }
 
 #[test]

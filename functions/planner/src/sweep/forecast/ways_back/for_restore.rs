@@ -2,13 +2,16 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use ebb_core::base::text;
 use ebb_core::record::leftovers::{Entry, Lives};
 use ebb_core::record::mark::Holder;
 use ebb_core::stays::leftovers::{LastLife, Since};
 use ebb_core::tell::client::{ForRestore, WaysBack};
-use ebb_core::{Bucket, Node, Result, Run, RunRecord};
+use ebb_core::{Bucket, Result, Run, RunRecord};
 use ebb_store::stack_history::Events;
 use ebb_store::{marks, retained, saved_rows};
+
+const ID_LENGTH: usize = 12;
 
 pub(super) async fn add_facts(
     ways: &mut WaysBack,
@@ -21,7 +24,9 @@ pub(super) async fn add_facts(
     let key = run.key();
     let mut facts = ForRestore { recorded: since.recorded(&run.stack), ..ForRestore::default() };
     facts.savings = savings(since, left, bucket, run).await?;
-    facts.undone = ways.with_data.as_ref().map(|way| life.undone(way)).unwrap_or_default();
+    if let Some(way) = &ways.with_data {
+        facts.undone = life.undone(way, |entry| id_of(&retained::key_of_entry(&key, entry)));
+    }
     let ids = Events::teardowns_since_deployment(bucket, &key).await?;
     let mut teardowns = Vec::new();
     for id in &ids {
@@ -42,27 +47,18 @@ pub(super) async fn add_facts(
     Ok(())
 }
 
-/// A resource has the same mark before and after its import, so an import changes no digest.
 async fn savings(since: &Since, left: &[Entry], bucket: &dyn Bucket, run: &Run) -> Result<BTreeMap<String, String>> {
-    let mut data = since.data();
-    for entry in left.iter().filter(|entry| entry.is_data_for_choices()) {
-        data.push(Node { id: entry.id.clone(), ..Node::new(&run.stack, entry.row()) });
-    }
-    // A table and a bucket can have the same name, and an import can record a database's name in another case.
-    let mut holders: BTreeMap<String, Vec<Holder>> = BTreeMap::new();
-    let mut paths = BTreeSet::new();
-    for node in &data {
-        let path = retained::key_of(run, node);
-        if paths.insert(path.clone()) {
-            holders
-                .entry(Since::name_to_undo(&run.stack, node).to_lowercase())
-                .or_default()
-                .extend(marks::holders(bucket, &path).await?);
-        }
-    }
+    let mut marks = BTreeSet::from_iter(since.data().iter().map(|node| retained::key_of(run, node)));
+    marks.extend(left.iter().filter(|entry| entry.is_data_for_choices()).map(|entry| retained::key_of_entry(&run.key(), entry)));
     let mut savings = BTreeMap::new();
-    for (name, holders) in holders {
-        savings.extend(Holder::digest_of_choices(&holders).map(|digest| (name, digest)));
+    for mark in marks {
+        let holders = marks::holders(bucket, &mark).await?;
+        savings.extend(Holder::digest_of_choices(&holders).map(|digest| (id_of(&mark), digest)));
     }
     Ok(savings)
+}
+
+/// A resource has the same mark before and after its import, so the mark's path identifies it.
+fn id_of(mark: &str) -> String {
+    text::digest(mark.as_bytes()).chars().take(ID_LENGTH).collect()
 }
