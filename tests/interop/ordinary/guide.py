@@ -25,7 +25,8 @@ def follow_guide(team: Team) -> str:
     account.client("s3").put_object(Bucket=next(one.id for one in made if one.has("Uploads")), Key="used.txt", Body=b"used")
 
     listed = team.paste(_command("ebb list --json '")).json["stacks"]
-    pushed = {one["stack"] for one in listed if one.get("lastPushAt")}
+    # The pattern also lists the preview 420, so the page says to take only these names.
+    pushed = {one["stack"] for one in listed if one.get("lastPushAt") and re.fullmatch(r"Shop-pr-42(-.*)?", one["stack"])}
     require(pushed == {"Shop-pr-42-Data", "Shop-pr-42-Api"}, "the list must have the stacks of the preview, with their last pushes", listed)
     # The stacks have just been deployed, so the age of this sweep spares them.
     _delete(team, _command("ebb sweep Shop-pr-42-"), set())
