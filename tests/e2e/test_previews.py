@@ -77,6 +77,7 @@ def test_a_close_deletes_its_preview_in_all_regions_and_no_other(team):
     assert (job.code, job.outputs["result"], job.outputs["exit-code"], job.outcomes) == (0, "Deleted", "0", {42: "deleted"})
     assert exist(*own, *others) == [False] * 3 + [True] * 3 and set(team.github.asked) == {42}
     assert f"{team.name}-pr-42-Api (eu-west-1)" in job.summary and "ghs_" not in job.log + job.summary
+    assert "not chosen" not in job.summary
 
     again = team.run("pull_request_target", 42)
     assert (again.code, again.outputs["result"], again.outcomes, again.annotations("warning")) == (0, "NothingToDo", {42: "gone"}, [])

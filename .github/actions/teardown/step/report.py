@@ -38,7 +38,9 @@ def summary(output: Json, title: str = "") -> str:
     """HTML for one teardown or sweep. GitHub reads no Markdown inside of HTML that has no empty line."""
     view = output.get("view") or _plain_view(output)
     title = title or ": ".join(filter(None, (output.get("stack"), view["headline"])))
-    lines = [f"<h3>{text(title)}</h3>", f"<p>{text(view['message'])}</p>"]
+    lines = [f"<h3>{text(title)}</h3>"]
+    if view["message"]:
+        lines.append(f"<p>{text(view['message'])}</p>")
     for group in view.get("problems", []) + view.get("saving", []):
         entries = ("<br>".join(map(text, [one["stacks"] + one["text"], *one["details"]])) for one in group["entries"])
         lines.append(f"<h4>{text(group['title'])}</h4><ul>{''.join(f'<li>{entry}</li>' for entry in entries)}</ul>")

@@ -94,7 +94,9 @@ def _details(row: _Row) -> str:
     if sweep is None:
         return ""
     if "view" in sweep:
-        sweep = sweep | {"view": sweep["view"] | {"nextStep": None}}
+        # After a success, the message would only count the stacks of other previews, and name an age that no one has set.
+        message = "" if row.verdict.outcome in ("deleted", "wouldBeDeleted") else sweep["view"]["message"]
+        sweep = sweep | {"view": sweep["view"] | {"nextStep": None, "message": message}}
     return summary(sweep, f"The preview of pull request {row.number} {row.verdict.headline}")
 
 
