@@ -78,7 +78,9 @@ jobs:
         with:
           persist-credentials: false
       - run: rustup toolchain install --no-self-update --profile minimal "$RUSTUP_TOOLCHAIN"
-      - run: make mutants PART=${{ matrix.part }}/${{ strategy.job-total }}
+      - run: make mutants
+        env:
+          PART: ${{ matrix.part }}/${{ strategy.job-total }}
 
   dependencies:
     runs-on: ubuntu-latest
