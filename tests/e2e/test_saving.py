@@ -44,7 +44,7 @@ def test_the_example_of_the_page(app, stack, tmp_path):
     trial = stack("Trial", exact=True)
     with Example("docs/rules/saving.md", app, tmp_path) as example:
         saved = example.run_next()
-        assert saved.code == 0 and all(words in saved.out for words in ("table Results", "--confirm-resource", "only Ebb"))
+        assert saved.code == 0 and all(words in saved.out for words in ("table Results", "--confirm-resource", "Only Ebb"))
         assert example.run_next().code == 0 and trial.survivors() == ["Results"]
         assert "it is saved" in example.ebb("leftovers", "Trial").out
         deleted = example.run_next()
