@@ -79,7 +79,7 @@ def test_a_preview_with_a_saved_bucket_and_a_saved_pool(app, ebb):
     assert re.findall(r"decide about (.*) again:", ebb("leftovers", "Preview-7-Data").out) == ["bucket Uploads", "user pool Users"]
 
     swept = ebb("sweep", "Preview-7-*", "--yes")
-    assert swept.code == 0 and "push can delete the saved bucket" in swept.out
+    assert swept.code == 0 and "deployment can delete the saved bucket" in swept.out
     assert {"Data/Uploads: file", "Data/Users: membership"} <= preview.contents.left()
     plan = ["leftovers", "delete", "Preview-7-Data", "--dry-run", "--delete-data", "--delete-retained", "--confirm-resource"]
     assert "memberships are lost" in ebb(*plan, "UsersAdmins").out
