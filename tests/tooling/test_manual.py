@@ -9,7 +9,7 @@ from pathlib import Path
 
 from scripts import ROOT
 
-from pages import MAPS
+from pages import GUIDES, MAPS
 from render import render
 from transcripts import steps_in
 
@@ -44,6 +44,13 @@ def test_the_readme_links_the_index_and_the_index_every_page():
     assert (index, "") in links(ROOT / "README.md")
     assert {page.parent.name for page in MANUAL} >= {"guide", "rules", "reference", "development"}
     assert set(MANUAL) - {file for file, _ in links(index)} == {index}
+
+
+def test_a_team_reads_six_short_pages_without_the_words_of_the_reference():
+    assert sorted(ROOT.glob("docs/guide/*")) == sorted(ROOT / page for page in GUIDES)
+    text = "".join((ROOT / page).read_text() for page in ["README.md", *GUIDES])
+    assert len(text.split()) <= 8000
+    assert re.findall(r"\b(?:marks?|life|lives|remnants?|candidates?|choices?|pushed|ways? back)\b", text, re.I) == []
 
 
 def test_the_page_of_parameters_is_up_to_date_and_has_all():
