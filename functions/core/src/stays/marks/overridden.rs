@@ -28,7 +28,7 @@ pub fn note_overridden_choices(record: &mut RunRecord, ids: &BTreeSet<String>) {
     }
     // Only a plan shows effects.
     if !names.is_empty() && !record.run.dry_run && record.run.plan.is_none() {
-        let warning = format!("the request overrides that someone has saved or dismissed {}", text::first(&names, NAMED, ", "));
+        let warning = format!("the request overrides the saving or dismissal of {}", text::first(&names, NAMED, ", "));
         record.warn(WarningKind::LostData, &warning);
     }
 }
@@ -52,6 +52,6 @@ pub fn warn_of_overridden(record: &mut RunRecord, graph: &Graph, node: &Node, ho
     let path = record.resources.get(&node.id).and_then(|row| row.construct_path.as_deref());
     let name = label::resource(&run.stack, &node.id, path);
     // Another rule can still retain it, so this does not promise its delete.
-    let warning = format!("confirmResources overrides that {name} is still needed: {reasons}");
+    let warning = format!("confirmResources overrides the need for {name}: {reasons}");
     record.warn(if is_of_data { WarningKind::LostData } else { WarningKind::OtherStack }, &warning);
 }
