@@ -5,12 +5,10 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-OLD_PATHS = re.compile(r"^pub use (crate::)?old_paths::\w+::\*;", re.MULTILINE)
-
 
 def code(text: str) -> str:
     text = re.split(r"^#\[cfg\(test\)\]\nmod \w+ \{", text, flags=re.MULTILINE)[0]
-    return OLD_PATHS.sub("", re.sub(r"//.*", "", text))
+    return re.sub(r"//.*", "", text)
 
 
 def first_names(text: str, depth: int) -> Iterator[str]:

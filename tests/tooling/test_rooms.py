@@ -40,7 +40,7 @@ def forbidden(text: str, room: str, depth: int) -> set[str]:
 
 
 def test_every_file_of_core_is_in_a_room_that_the_docs_draw():
-    assert sorted(path.name for path in CORE.iterdir()) == sorted([*drawn(), "lib.rs", "old_paths.rs"])
+    assert sorted(path.name for path in CORE.iterdir()) == sorted([*drawn(), "lib.rs"])
     arrows = re.search(r"### The rooms of core.*?flowchart \w+\n(.*?)```", (ROOT / "functions/README.md").read_text(), re.DOTALL)
     assert re.findall(r"\w{2,}", arrows[1]) == drawn()
 

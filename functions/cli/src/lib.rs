@@ -39,7 +39,6 @@ mod testing;
 #[cfg(test)]
 mod tests;
 mod times;
-#[doc(hidden)]
 pub mod typed;
 mod unlock;
 mod usage;

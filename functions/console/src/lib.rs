@@ -44,8 +44,6 @@ use ebb_core::tell::client::{LastTeardown, Place};
 use ebb_core::{Guardrails, Refusal, Result, Run};
 use ebb_store::StateIndex;
 use ebb_store::still_left::StillLeft;
-/// Its name in earlier versions.
-pub use machines::ListedExecution as Listed;
 pub use machines::{AwsMachines, ListedExecution, ListedPage, Machine, Machines};
 use maud::Markup;
 pub use schedule::{AwsScheduler, Found, Scheduler, Stored};

@@ -8,7 +8,6 @@ pub mod cdkd;
 pub mod compat;
 pub mod graph;
 pub mod lock;
-mod old_paths;
 pub mod ports;
 pub mod record;
 pub mod request;
@@ -21,7 +20,6 @@ pub use base::arn::Arn;
 pub use base::clock::{Clock, Millis};
 pub use base::execution::{ExecutionArn, run_id};
 pub use base::names::{account_of_role, is_account, is_region, is_stack_name};
-#[doc(inline)]
 pub use base::nesting::root_of;
 pub use base::option_names::RequestOption;
 pub use base::reason::{Code, Reason};
@@ -33,12 +31,9 @@ pub use cdkd::keys::{StackKey, StackRef};
 pub use cdkd::resource::{ProvisionedBy, Resource, is_masked};
 pub use cdkd::state::{Layout, Policy, Row, StateDoc};
 pub use ebb_types::is_custom_resource;
-#[doc(hidden)]
 pub use ebb_types::parts::{is_deployment, is_store};
 pub use graph::fate::{Fate, Retention};
 pub use graph::{Graph, Node};
-pub use old_paths::of_root::*;
-#[doc(hidden)]
 pub use ports::ListedObject;
 pub use ports::Span;
 pub use ports::current::Current;

@@ -303,7 +303,7 @@ impl<'a> Finisher<'a> {
                 record.stacks.values_mut().for_each(|digests| digests.before.clone_from(&digests.after));
                 set_digests(record, &files);
                 if !deleted.is_empty() {
-                    let warnings = Box::pin(left::end_marks(self.bucket, record)).await;
+                    let warnings = Box::pin(left::end_marks(self.bucket, self.clock, record)).await;
                     record.warn_all(WarningKind::General, warnings);
                 }
             }

@@ -56,12 +56,12 @@ fn may_change_rows(record: &RunRecord) -> bool {
 
 /// Ends the marks of what a stopped teardown has deleted after its last plan, while the states still have these rows. Otherwise a
 /// mark would protect the next resource of that name. Returns warnings.
-pub(crate) async fn end_marks(bucket: &dyn Bucket, record: &RunRecord) -> Vec<String> {
+pub(crate) async fn end_marks(bucket: &dyn Bucket, clock: &dyn Clock, record: &RunRecord) -> Vec<String> {
     if record.run.is_of_leftovers() {
         return Vec::new();
     }
     let ended = match state_file::graph(bucket, record).await {
-        Some(graph) => retained::end_requests(bucket, record, &graph).await.map_err(|error| error.message),
+        Some(graph) => retained::end_requests(bucket, clock, record, &graph).await.map_err(|error| error.message),
         None => Err("the state could not be read".to_owned()),
     };
     ended.err().map(|why| format!("notes on deleted resources may stay in the state bucket: {why}")).into_iter().collect()
@@ -81,7 +81,7 @@ pub(crate) async fn settle_leftovers(bucket: &dyn Bucket, clock: &dyn Clock, rec
         };
         let put_back = put_back
             .map_err(|why| format!("retained.json may lack what stays, so the next deployment may not know of it: {why}"));
-        let ended = retained::end_for_leftovers(bucket, record).await;
+        let ended = retained::end_for_leftovers(bucket, clock, record).await;
         let ended = ended.map_err(|error| format!("Ebb may still retain keys for data that is deleted: {}", error.message));
         warnings = put_back.err().into_iter().chain(ended.err()).collect();
         if warnings.is_empty() {

@@ -26,10 +26,8 @@ use ebb_core::{Guardrails, ReportFiles, RunOutput, RunRecord};
 use ebb_runtime::Failure;
 use ebb_runtime::lambda::write;
 use ebb_store::history::delete_old;
-#[doc(hidden)]
 pub use finish::finish_dry_run;
 pub use finish::{finish, finish_planned, mark_removed};
-#[doc(hidden)]
 pub use forecast::{LockWarning, lock_warning};
 use serde_json::Value;
 use verdict::ReportedError;

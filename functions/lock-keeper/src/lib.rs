@@ -22,7 +22,6 @@ use ebb_runtime::lambda::write;
 use ebb_runtime::{Failure, lambda};
 use ebb_store::kept_file::UnreadKeep;
 use ebb_store::saving::Saver;
-#[doc(hidden)]
 pub use objection::object;
 use serde_json::Value;
 

@@ -8,7 +8,6 @@ use ebb_core::{Bucket, Guardrails, Millis, Result, RunError, compat};
 use ebb_store::try_at_once;
 
 /// The sweeps of these executions, without dry runs and requests that are not valid.
-#[doc(hidden)]
 pub async fn running_sweeps(executions: Vec<String>, services: &Services, guardrails: &Guardrails) -> Result<Vec<Sweep>> {
     let reads = executions.into_iter().map(|arn| async move {
         let execution = services.executions.describe(&arn).await?.filter(|execution| execution.running);
@@ -22,7 +21,6 @@ pub async fn running_sweeps(executions: Vec<String>, services: &Services, guardr
 
 /// The other sweeps that delete the same kind of thing as `sweep`, and whose notices end before its own. None if Step Functions
 /// does not say: each of them has sent its own announcement, so that must not fail this sweep.
-#[doc(hidden)]
 pub async fn earlier_sweeps(sweep: &Sweep, services: &Services, guardrails: &Guardrails) -> Vec<Sweep> {
     find_earlier(sweep, services, guardrails).await.unwrap_or_else(|run_error| {
         tracing::warn!(sweep = %sweep.sweep_id, cause = %run_error.message, "other sweeps not read");
@@ -40,7 +38,6 @@ async fn find_earlier(sweep: &Sweep, services: &Services, guardrails: &Guardrail
 }
 
 /// What a sweep has announced in one bucket.
-#[doc(hidden)]
 pub struct Announcement {
     pub execution: String,
     pub name: String,

@@ -27,7 +27,6 @@ mod waves;
 
 use std::sync::{Arc, Mutex};
 
-#[doc(hidden)]
 pub use announced::{Announcement, earlier_sweeps, running_sweeps};
 use ebb_core::ports::Services;
 use ebb_core::sweep::payload::{Selected, StackResult};
@@ -37,10 +36,8 @@ use ebb_runtime::Failure;
 use ebb_runtime::lambda::write;
 use ebb_store::StateIndex;
 use neighbours::Neighbourhood;
-#[doc(hidden)]
 pub use pushes::conditions_of_sweep;
 use serde_json::Value;
-#[doc(hidden)]
 pub use sweep::forecast;
 pub use sweep::forecast::{Choice, Forecaster};
 

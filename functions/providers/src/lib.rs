@@ -39,7 +39,6 @@ mod unrecorded;
 use std::sync::Arc;
 
 use async_trait::async_trait;
-#[doc(hidden)]
 pub use blockers::with_shared_reads;
 pub use call::{CallError, DeleteResult, ProviderError};
 use classify::classify;

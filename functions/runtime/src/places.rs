@@ -16,7 +16,6 @@ pub struct OpenPlace {
 }
 
 /// Whether the error of opening `place` says only that an installation for other accounts has no bucket of its own.
-#[doc(hidden)]
 pub fn is_only_for_others(error: &RunError, place: &Place, guardrails: &Guardrails) -> bool {
     error.run_result == RunResult::BucketNotFound
         && place.target.is_none()
@@ -53,7 +52,6 @@ impl OpenPlace {
     }
 
     /// Where the stack has a state or a lock. A first deployment has only a lock.
-    #[doc(hidden)]
     pub async fn regions_of(&self, stack: &str) -> Result<BTreeSet<String>> {
         let (bucket, folder) = (&*self.bucket, format!("{}/{stack}/", self.prefix));
         let (states, keys) = tokio::try_join!(regions_of(bucket, &self.prefix, stack), keys_under(bucket, &folder))?;

@@ -25,7 +25,6 @@ pub async fn checks(bucket: &dyn Bucket, prefix: &str) -> Checked<Vec<(&'static 
 
 /// Whether the bucket stores old versions. Without versioning, or while it is suspended, S3 gives a new object the version `null`:
 /// <https://docs.aws.amazon.com/AmazonS3/latest/userguide/AddingObjectstoVersionSuspendedBuckets.html>
-#[doc(hidden)]
 pub async fn is_versioned(bucket: &dyn Bucket, prefix: &str) -> Result<bool, BucketError> {
     let key = format!("{prefix}/versioned");
     bucket.put(&key, Put::json("{}"), When::Always).await?;

@@ -5,7 +5,7 @@ use ebb_core::base::text;
 use ebb_core::cdkd::state::exports_index::without_stack;
 use ebb_core::{Bucket, Clock, StackKey};
 
-use crate::if_unchanged::{ChangeError, Edit, TRIES, Timer, Update};
+use crate::if_unchanged::{ChangeError, Edit, TRIES, Update};
 use crate::{at_once, keys_under};
 
 /// The indexes that may list exports of a stack. cdkd writes them into the index of the region in which its command runs, which can
@@ -47,7 +47,7 @@ async fn remove_from(bucket: &dyn Bucket, index: &str, key: &StackKey, clock: &d
         Some(Ok(Some(body))) => (Edit::Write(body.into()), Ok(())),
         Some(Err(why)) => (Edit::Leave, Err(why.to_owned())),
     };
-    match Update::of(bucket, Timer::Of(clock), index).run(edit).await {
+    match Update::of(bucket, clock, index).run(edit).await {
         Ok(removed) => removed,
         Err(ChangeError::Changed) => Err(format!("other writers changed it {TRIES} times in the meantime")),
         Err(ChangeError::Failed(error)) => Err(error.to_string()),

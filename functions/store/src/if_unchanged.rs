@@ -13,24 +13,6 @@ pub(crate) use update::{Edit, TRIES, Update};
 pub(crate) const WAITS: [Duration; 4] =
     [Duration::from_millis(200), Duration::from_millis(400), Duration::from_millis(800), Duration::from_millis(1600)];
 
-/// What waits between two tries.
-#[derive(Clone, Copy)]
-pub(crate) enum Timer<'a> {
-    Of(&'a dyn Clock),
-    /// For the released functions that take no clock. Every clock of Ebb sleeps like this, also in a simulation.
-    OfRuntime,
-}
-
-impl Timer<'_> {
-    #[allow(clippy::disallowed_methods, reason = "a released signature has no clock")]
-    async fn sleep(self, pause: Duration) {
-        match self {
-            Timer::Of(clock) => clock.sleep(pause).await,
-            Timer::OfRuntime => tokio::time::sleep(pause).await,
-        }
-    }
-}
-
 /// Why an object was not written or deleted.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ChangeError {
@@ -60,16 +42,6 @@ pub async fn write(
     put: Put,
     etag: Option<&str>,
 ) -> Result<String, ChangeError> {
-    write_with(bucket, Timer::Of(clock), key, put, etag).await
-}
-
-async fn write_with(
-    bucket: &dyn Bucket,
-    timer: Timer<'_>,
-    key: &str,
-    put: Put,
-    etag: Option<&str>,
-) -> Result<String, ChangeError> {
     let when = etag.map_or(When::Absent, |etag| When::Unchanged(etag.to_owned()));
     let mut waits = WAITS.into_iter();
     loop {
@@ -89,7 +61,7 @@ async fn write_with(
             }
             _ => return Err(error.into()),
         }
-        timer.sleep(waits.next().ok_or(error)?).await;
+        clock.sleep(waits.next().ok_or(error)?).await;
     }
 }
 
@@ -107,10 +79,6 @@ pub async fn write_json(
 
 /// Deletes the object with this ETag. Succeeds if it does not exist any more.
 pub async fn delete(bucket: &dyn Bucket, clock: &dyn Clock, key: &str, etag: &str) -> Result<(), ChangeError> {
-    delete_with(bucket, Timer::Of(clock), key, etag).await
-}
-
-async fn delete_with(bucket: &dyn Bucket, timer: Timer<'_>, key: &str, etag: &str) -> Result<(), ChangeError> {
     let mut waits = WAITS.into_iter();
     loop {
         let error = match bucket.delete(key, When::Unchanged(etag.to_owned())).await {
@@ -127,6 +95,6 @@ async fn delete_with(bucket: &dyn Bucket, timer: Timer<'_>, key: &str, etag: &st
             },
             _ => return Err(error.into()),
         }
-        timer.sleep(waits.next().ok_or(error)?).await;
+        clock.sleep(waits.next().ok_or(error)?).await;
     }
 }

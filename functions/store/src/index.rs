@@ -22,7 +22,6 @@ use serde::{Deserialize, Serialize};
 
 use self::fetched::FetchedStates;
 use self::file::{FEW, IndexFile};
-pub use crate::old_paths::of_index::*;
 use crate::pieces::{self, Outline};
 use crate::stack_history::KnownRuns;
 use crate::state_file::of_journal;
@@ -46,7 +45,6 @@ pub struct IndexedState {
 impl IndexedState {
     /// `None` if the state is *unreadable*: it is malformed, too large, in another encoding, or the bucket does not give it out.
     /// Its text may be only a part, so a name that is missing there proves nothing.
-    #[doc(hidden)]
     pub fn summary(&self) -> Option<&StateSummary> {
         match &self.content {
             Content::Summary(entry) => Some(&entry.summary),
@@ -55,7 +53,6 @@ impl IndexedState {
     }
 
     /// What can still be recognised in a malformed state.
-    #[doc(hidden)]
     pub fn recognised(&self) -> Option<StateDoc> {
         let Content::Unparsed(body) = &self.content else { return None };
         StateDoc::recognised_in(body)
@@ -89,7 +86,6 @@ pub struct StateIndex {
     known: Mutex<HashMap<String, Entries>>,
     fetched: FetchedStates,
     pub leftovers: crate::leftovers::Lists,
-    #[doc(hidden)]
     pub runs: KnownRuns,
     is_read_only: bool,
 }
@@ -101,7 +97,6 @@ impl StateIndex {
     }
 
     /// A copy of what it knows, for a caller whose listings leave out states that exist.
-    #[doc(hidden)]
     pub fn fork(&self) -> Self {
         StateIndex {
             known: Mutex::new(self.known().clone()),
@@ -112,7 +107,6 @@ impl StateIndex {
     }
 
     /// The object that a listing has just shown with this ETag, from memory if it is there.
-    #[doc(hidden)]
     pub async fn listed_object(&self, bucket: &dyn Bucket, key: &str, etag: &str) -> Result<Option<Object>, BucketError> {
         self.fetched.get(bucket, key, etag).await
     }
@@ -185,13 +179,11 @@ impl StateIndex {
     }
 
     /// All stacks under `prefix`: the [`Self::states`], and those that have only a journal or events.
-    #[doc(hidden)]
     pub async fn stacks(&self, bucket: &dyn Bucket, prefix: &str) -> Result<Vec<IndexedState>, BucketError> {
         Ok(self.stacks_among(crate::listed_under(bucket, &format!("{prefix}/")).await?, bucket, prefix).await)
     }
 
     /// The same from a listing of all objects under `prefix`.
-    #[doc(hidden)]
     pub async fn stacks_among(&self, objects: Vec<ListedObject>, bucket: &dyn Bucket, prefix: &str) -> Vec<IndexedState> {
         let mut unfinished = of_journal::unfinished(prefix, &objects);
         let objects = objects.into_iter().map(|object| (object.key, object.etag)).collect();
@@ -207,7 +199,6 @@ impl StateIndex {
 
     /// The whole of a state that the caller has just listed. It is as new as that listing, and is fetched only if this container does
     /// not have it with the same ETag. `None` if it does not exist any more.
-    #[doc(hidden)]
     pub async fn object(&self, bucket: &dyn Bucket, state: &IndexedState) -> Result<Option<Object>, BucketError> {
         match &state.content {
             Content::Summary(entry) => self.fetched.get(bucket, &state.listed.key, &entry.etag).await,
@@ -275,15 +266,14 @@ fn stack_of(state: StateKey, key: String, content: &Content) -> ListedStack {
 }
 
 /// The states as a sweep sees them, in an installation that accepts these schemas. `due_tag` is the key of the tag with the due date.
-#[doc(hidden)]
-pub fn listed_states_accepting(states: Vec<IndexedState>, due_tag: Option<&str>, schemas: Schemas) -> Vec<ListedState> {
+pub fn listed_states(states: Vec<IndexedState>, due_tag: Option<&str>, schemas: Schemas) -> Vec<ListedState> {
     let summaries = states.iter().map(|state| match &state.content {
         Content::Summary(entry) => Some((state.listed.stack.as_str(), state.listed.region.as_deref()?, &entry.summary)),
         _ => None,
     });
     let uses = reads_by_use(&summaries.collect::<Vec<_>>());
     let listed = states.into_iter().zip(uses).map(|(state, uses)| {
-        let mut state = listed_state_accepting(state, due_tag, schemas);
+        let mut state = listed_state(state, due_tag, schemas);
         state.reads.known.extend(uses);
         state
     });
@@ -291,18 +281,12 @@ pub fn listed_states_accepting(states: Vec<IndexedState>, due_tag: Option<&str>,
 }
 
 /// The stacks of these states. Their reads are only those that the states record.
-#[doc(hidden)]
 pub fn trees_of(states: impl IntoIterator<Item = IndexedState>, due_tag: Option<&str>, schemas: Schemas) -> Vec<Tree> {
-    trees(states.into_iter().map(|state| listed_state_accepting(state, due_tag, schemas)).collect())
+    trees(states.into_iter().map(|state| listed_state(state, due_tag, schemas)).collect())
 }
 
 /// One state as a sweep sees it, without the weak reads that the hashes of the others suggest.
-#[doc(hidden)]
-pub fn listed_state_accepting(
-    IndexedState { listed, content }: IndexedState,
-    due_tag: Option<&str>,
-    schemas: Schemas,
-) -> ListedState {
+pub fn listed_state(IndexedState { listed, content }: IndexedState, due_tag: Option<&str>, schemas: Schemas) -> ListedState {
     let layout = if listed.legacy { Layout::Legacy } else { Layout::Regional };
     match content {
         Content::Summary(entry) => ListedState::accepting(schemas, listed.stack, listed.region, &entry.summary, due_tag),

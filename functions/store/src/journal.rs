@@ -3,7 +3,7 @@
 use ebb_core::cdkd::state::Journal;
 use ebb_core::{Bucket, Clock, Result, RunRecord, RunResult, StackKey, StateDoc};
 
-use crate::if_unchanged::{Edit, Timer, Update};
+use crate::if_unchanged::{Edit, Update};
 
 /// The state with the resources of its journal.
 pub async fn add_to(bucket: &dyn Bucket, key: &StackKey, state: StateDoc) -> Result<StateDoc> {
@@ -32,7 +32,7 @@ pub(crate) async fn reconcile(
         }
         (Edit::Write(after.to_body().into()), Ok(Some(after)))
     };
-    Update::of(bucket, Timer::Of(clock), &path).run(edit).await.map_err(|error| error.run_error(&path))?
+    Update::of(bucket, clock, &path).run(edit).await.map_err(|error| error.run_error(&path))?
 }
 
 /// The journal and its ETag.

@@ -27,7 +27,6 @@ pub async fn check_kept_among(objects: &[String], bucket: &dyn Bucket, clock: &d
 }
 
 /// What a new keep does with one that cannot be read. That one keeps the stack without an end.
-#[doc(hidden)]
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum UnreadKeep {
     /// For a person who could release the stack anyway.
@@ -41,7 +40,6 @@ pub async fn keep(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey, kept: 
 }
 
 /// [`keep`] with the whole answer.
-#[doc(hidden)]
 pub async fn write(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey, kept: Kept, unread: UnreadKeep) -> Result<KeepReply> {
     let before = bucket.get(&key.kept()).await?;
     match before.as_ref().map(|object| Kept::parse(&object.body)) {

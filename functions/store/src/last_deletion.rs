@@ -59,7 +59,6 @@ fn run_of<'a>(name: &'a str, run: &Run) -> Option<&'a str> {
 
 /// Where the deletes of a stack's state show. The bucket's versions also show those by cdkd, and Ebb's run records show its own even
 /// if the bucket has or lists no versions.
-#[doc(hidden)]
 pub struct DeletionTraces {
     versions: Vec<Version>,
     /// The keys of the run records.

@@ -13,10 +13,9 @@ use ebb_core::{
 };
 use futures::future::join3;
 
-use crate::if_unchanged::{self, ChangeError, Edit, Timer};
+use crate::if_unchanged::{self, ChangeError, Edit};
 pub use crate::index::lists::Lists;
 use crate::kept_file::check_kept;
-pub use crate::old_paths::of_leftovers::*;
 use crate::patient::Patient;
 use crate::state_file::tree;
 use crate::{keys_under, retained, saved_rows, try_at_once};
@@ -35,7 +34,6 @@ pub enum LeftoversError {
 
 impl LeftoversError {
     /// Whether another try can help.
-    #[doc(hidden)]
     pub fn can_pass(&self) -> bool {
         match self {
             LeftoversError::List { .. } | LeftoversError::NotMarked(_) => false,
@@ -69,7 +67,7 @@ pub async fn write(bucket: &dyn Bucket, clock: &dyn Clock, record: &RunRecord) -
 }
 
 /// Writes what a later run must know before this one deletes anything. Returns whether the list has it now.
-pub async fn try_write_ahead(bucket: &dyn Bucket, clock: &dyn Clock, record: &RunRecord) -> Result<bool> {
+pub async fn write_ahead(bucket: &dyn Bucket, clock: &dyn Clock, record: &RunRecord) -> Result<bool> {
     Ok(apply(bucket, clock, &record.run.key(), &Update::ahead_of(record)).await?.is_empty())
 }
 
@@ -122,7 +120,7 @@ pub async fn dismiss(
     // The marks come first: they count in every list and for every later deployment, and the entry is only hidden.
     let mut marked = read(bucket, key).await?.entries;
     marked.retain(|entry| is_meant(entry) && retained::needs_mark(entry));
-    let writes: Vec<_> = marked.iter().map(|entry| retained::mark_dismissal(bucket, key, entry)).collect();
+    let writes: Vec<_> = marked.iter().map(|entry| retained::mark_dismissal(bucket, clock, key, entry)).collect();
     try_at_once(writes).await.map_err(|error| LeftoversError::NotMarked(error.message))?;
     let marked: BTreeSet<String> = marked.iter().map(Entry::key).collect();
     let edit = |list: &mut List| {
@@ -133,7 +131,6 @@ pub async fn dismiss(
 }
 
 /// Writes what a sweep has seen of the list `seen`, without a lock, and removes the rows of the entries that end. Returns warnings.
-#[doc(hidden)]
 pub async fn note(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey, seen: &List, update: &Update) -> Result<Vec<String>> {
     if !update.is_needed() && !seen.has_closed(clock.now()) {
         return Ok(Vec::new());
@@ -199,7 +196,7 @@ pub(crate) async fn change(
             (Edit::Write(serde_json::json!(list.in_todays_version()).to_string().into()), Ok(()))
         }
     };
-    match if_unchanged::Update::of(bucket, Timer::Of(clock), key).run(edited).await {
+    match if_unchanged::Update::of(bucket, clock, key).run(edited).await {
         Ok(changed) => changed,
         Err(ChangeError::Changed) => Err(LeftoversError::Contended { key: key.to_owned() }),
         Err(ChangeError::Failed(error)) => Err(error.into()),
@@ -220,7 +217,6 @@ pub struct StackList {
 }
 
 impl StackList {
-    #[doc(hidden)]
     pub fn if_read(&self) -> Option<(&StackRef, &List)> {
         Some((&self.stack, self.list.as_deref().ok()?))
     }

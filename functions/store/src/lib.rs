@@ -4,7 +4,6 @@
 pub mod adoptable;
 pub mod at_once;
 pub mod conformance;
-#[doc(hidden)]
 pub mod earlier_plans;
 pub mod event_log;
 mod exports;
@@ -17,23 +16,17 @@ pub mod last_deletion;
 pub mod leftovers;
 pub mod lock;
 pub mod marks;
-mod old_paths;
-#[doc(hidden)]
 pub mod patient;
 pub mod pieces;
 pub mod prefixes;
 pub mod reconcile;
 pub mod record_file;
-#[doc(hidden)]
 pub mod resource_names;
 pub mod results;
 pub mod retained;
 pub mod s3;
-#[doc(hidden)]
 pub mod saved_rows;
-#[doc(hidden)]
 pub mod saving;
-#[doc(hidden)]
 pub mod stack_history;
 pub mod stacks;
 pub mod state_file;
@@ -45,7 +38,6 @@ pub use at_once::{at_once, try_at_once};
 pub use event_log::{Counts, Event, EventError, EventResult, EventType, RunEvents};
 pub use index::{Content, IndexedState, StateIndex};
 pub use s3::S3Bucket;
-#[doc(hidden)]
 pub use stacks::listed_under;
 pub use stacks::{ListedStack, keys_under, not_found, objects_under, regions_of};
 pub use versions::purge;

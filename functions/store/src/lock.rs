@@ -6,7 +6,6 @@ mod drive;
 mod foreign;
 mod tree;
 
-#[doc(hidden)]
 pub use activity::is_active;
 use drive::drive;
 use ebb_core::base::text;
@@ -16,7 +15,6 @@ use ebb_core::lock::{
 };
 use ebb_core::{Bucket, BucketError, Clock, Millis, Result, Run, RunError, RunResult, StackKey};
 pub(crate) use foreign::is_held;
-#[doc(hidden)]
 pub use foreign::{in_the_way, locked_parent};
 pub(crate) use tree::with_journals;
 pub use tree::{locks, tree};

@@ -2,9 +2,9 @@
 
 use ebb_core::base::text;
 use ebb_core::record::mark::{Holder, Mark};
-use ebb_core::{Bucket, Result, RunResult};
+use ebb_core::{Bucket, Clock, Result, RunResult};
 
-use crate::if_unchanged::{ChangeError, Edit, Timer, Update};
+use crate::if_unchanged::{ChangeError, Edit, Update};
 
 /// The entries of a mark. A mark that cannot be read has one entry, which Ebb never removes.
 pub async fn holders(bucket: &dyn Bucket, path: &str) -> Result<Vec<Holder>> {
@@ -13,13 +13,13 @@ pub async fn holders(bucket: &dyn Bucket, path: &str) -> Result<Vec<Holder>> {
 }
 
 /// Adds entries. Repeating it changes nothing.
-pub async fn add(bucket: &dyn Bucket, path: &str, holders: &[Holder]) -> Result<()> {
-    change(bucket, path, |mark| holders.iter().for_each(|holder| mark.add(holder))).await
+pub async fn add(bucket: &dyn Bucket, clock: &dyn Clock, path: &str, holders: &[Holder]) -> Result<()> {
+    change(bucket, clock, path, |mark| holders.iter().for_each(|holder| mark.add(holder))).await
 }
 
 /// Changes a mark, and deletes it with its last entry. One that cannot be read stays as it is.
-pub async fn change(bucket: &dyn Bucket, path: &str, edit: impl Fn(&mut Mark)) -> Result<()> {
-    match Update::of(bucket, Timer::OfRuntime, path).run(|body| (edited(path, body, &edit), ())).await {
+pub async fn change(bucket: &dyn Bucket, clock: &dyn Clock, path: &str, edit: impl Fn(&mut Mark)) -> Result<()> {
+    match Update::of(bucket, clock, path).run(|body| (edited(path, body, &edit), ())).await {
         Ok(()) => Ok(()),
         // The whole plan is tried again.
         Err(ChangeError::Changed) => {

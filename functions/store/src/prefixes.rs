@@ -30,25 +30,20 @@ pub struct AllStates {
     /// What Ebb could not read under other prefixes.
     pub warnings: Vec<String>,
     /// The states under other prefixes that Ebb may not read. They are not among `states`, because they refuse no teardown.
-    #[doc(hidden)]
     pub denied: Vec<(String, IndexedState)>,
     /// Whether Ebb has not listed every folder, so that it does not even know all names.
-    #[doc(hidden)]
     pub has_unlisted: bool,
     /// The files of events under the stack's own prefix.
-    #[doc(hidden)]
     pub events: Vec<ListedObject>,
 }
 
 impl AllStates {
     /// The states whose summaries pass the `test`, and all unreadable ones, because unknown is never no.
-    #[doc(hidden)]
     pub fn that_may(&self, test: impl Fn(&StateSummary) -> bool) -> Vec<&(String, IndexedState)> {
         self.states.iter().chain(&self.denied).filter(|(_, state)| state.summary().is_none_or(&test)).collect()
     }
 
     /// Whether `states` has every state of the bucket.
-    #[doc(hidden)]
     pub fn is_whole(&self) -> bool {
         self.denied.is_empty() && !self.has_unlisted
     }

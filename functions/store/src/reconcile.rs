@@ -23,16 +23,13 @@ pub struct Files {
     known: BTreeMap<String, (String, StateFile)>,
     removed: BTreeSet<String>,
     /// What a run with `onlyLeftovers` has in place of states.
-    #[doc(hidden)]
     pub lives: Lives,
     /// What the last plan has read ahead. Only the first try to delete the files uses it.
-    #[doc(hidden)]
     pub last: Option<LastFiles>,
 }
 
 /// The state and the ledgers of a stack, right before they are deleted. The state is read again, because another container may have
 /// written or deleted it.
-#[doc(hidden)]
 #[derive(Debug)]
 pub struct LastFiles {
     key: StackKey,
@@ -243,7 +240,7 @@ impl OneState<'_> {
             }
         }
         if let Some(file) = file {
-            warnings.extend(state_file::delete_state_of(Some(self.record), bucket, clock, &file).await?);
+            warnings.extend(state_file::delete_state(Some(self.record), bucket, clock, &file).await?);
         }
         files.known.remove(&key.stack);
         Ok(warnings)

@@ -14,13 +14,11 @@ pub async fn write(bucket: &dyn Bucket, run: &Run, result: &TaskResult) -> Resul
 }
 
 /// Writes a result whose list of what the delete leaves behind is too long for a payload.
-#[doc(hidden)]
 pub async fn write_uncut(bucket: &dyn Bucket, run: &Run, result: &TaskResult) -> Result<(), BucketError> {
     write_first(bucket, &uncut_key(run, result), result).await
 }
 
 /// Gives a result the blockers that its payload had no room for, if its worker has written them.
-#[doc(hidden)]
 pub async fn complete(bucket: &dyn Bucket, run: &Run, result: TaskResult) -> Result<TaskResult, BucketError> {
     let result = ebb_core::compat::words::complete_result(result);
     if run.dry_run || result.blockers.as_ref().is_none_or(|found| found.more == 0) {
@@ -64,7 +62,6 @@ pub async fn remove(bucket: &dyn Bucket, run: &Run) -> Option<String> {
 }
 
 /// Deletes what the checks of a sweep have shared. Returns a warning if it cannot.
-#[doc(hidden)]
 pub async fn remove_hints(bucket: &dyn Bucket, prefix: &str, sweep_id: &str) -> Option<String> {
     remove_folder(bucket, &sweep_hints(prefix, sweep_id)).await
 }

@@ -9,30 +9,29 @@ use ebb_core::cdkd::keys::{needed_key, retained_mark};
 use ebb_core::record::leftovers::{Entry, Kind};
 use ebb_core::record::mark::{Gone, Holder};
 use ebb_core::stays::causes::disposition::Reasons;
-#[doc(inline)]
 pub use ebb_core::stays::marks::Spared;
 use ebb_core::stays::marks::{self as rule, FoundMark, MarkedLogs, choices, key_marks, own_key_mark};
 use ebb_core::stays::rule::{data_holders, emptied_elsewhere, keys_of_deleted_databases};
-use ebb_core::{Bucket, BucketErrorKind, Code, Graph, Node, ResourceRecord, Result, Run, RunRecord, StackKey, Status, root_of};
+use ebb_core::{
+    Bucket, BucketErrorKind, Clock, Code, Graph, Node, ResourceRecord, Result, Run, RunRecord, StackKey, Status, root_of,
+};
 
-pub use crate::old_paths::of_retained::*;
 use crate::stacks::PAGE;
 use crate::{marks, try_at_once};
 
 pub(crate) const FOLDER: &str = "ebb/retained/";
 
 /// Entries that count as if their marks had them, by the key of the mark.
-#[doc(hidden)]
 pub type Unwritten = BTreeMap<String, Vec<Holder>>;
 
 /// Marks what the run retains by request, and what it retains for the data of other resources. Repeating it changes nothing.
-pub async fn write(bucket: &dyn Bucket, record: &RunRecord, graph: &Graph) -> Result<()> {
+pub async fn write(bucket: &dyn Bucket, clock: &dyn Clock, record: &RunRecord, graph: &Graph) -> Result<()> {
     let (run, for_data) = (&record.run, &data_holders(record, graph));
     let retained = graph.nodes().iter().filter_map(|node| Some((node, record.resources.get(&node.id)?)));
     let writes = retained.filter(|(_, row)| row.is_retained()).map(|(node, row)| async move {
         let path = key_of(run, node);
         if row.has_reason(Code::RetainedByRequest) {
-            marks::change(bucket, &path, |mark| choices::note_request(mark, run, node)).await?;
+            marks::change(bucket, clock, &path, |mark| choices::note_request(mark, run, node)).await?;
         }
         let Some(mut holders) = for_data.get(&node.id).cloned() else { return Ok(()) };
         // The aliases of a key may be deleted before the next run, and the way to their marks with them.
@@ -44,29 +43,28 @@ pub async fn write(bucket: &dyn Bucket, record: &RunRecord, graph: &Graph) -> Re
             }
         }
         // Without a holder, it stays for a mark that exists already.
-        if holders.is_empty() { Ok(()) } else { marks::add(bucket, &path, &holders).await }
+        if holders.is_empty() { Ok(()) } else { marks::add(bucket, clock, &path, &holders).await }
     });
     try_at_once(writes).await.map(drop)
 }
 
 /// In a run with `onlyLeftovers`, marks the leftovers that `retainResources` names, and those that someone has dismissed with an
 /// earlier release.
-#[doc(hidden)]
-pub async fn write_requests(bucket: &dyn Bucket, record: &RunRecord, graph: &Graph) -> Result<()> {
+pub async fn write_requests(bucket: &dyn Bucket, clock: &dyn Clock, record: &RunRecord, graph: &Graph) -> Result<()> {
     let (run, listed) = (&record.run, &record.traces.listed);
     let is_named = |node: &&Node| listed.entries.get(&node.id).is_some_and(|entry| entry.is_named_by(run) && !entry.is_copy());
     let named = graph.nodes().iter().filter(is_named).filter(|node| !record.is_leftover_gone(&node.id));
-    let writes = named
-        .map(|node| async move { marks::add(bucket, &key_of(run, node), &[Holder::request(run, node).as_listed(listed)]).await });
+    let writes = named.map(|node| async move {
+        marks::add(bucket, clock, &key_of(run, node), &[Holder::request(run, node).as_listed(listed)]).await
+    });
     try_at_once(Vec::from_iter(writes)).await?;
     let stays = |id: &str| record.resources.get(id).is_some_and(ResourceRecord::is_retained) && !record.is_leftover_gone(id);
     let dismissed = listed.entries.iter().filter(|(id, entry)| lacks_dismissal_mark(entry) && stays(id));
     let key = run.key();
-    try_at_once(Vec::from_iter(dismissed.map(|(_, entry)| mark_dismissal(bucket, &key, entry)))).await.map(drop)
+    try_at_once(Vec::from_iter(dismissed.map(|(_, entry)| mark_dismissal(bucket, clock, &key, entry)))).await.map(drop)
 }
 
 /// Whether someone has dismissed the entry with a version of Ebb that wrote no mark for that.
-#[doc(hidden)]
 pub fn lacks_dismissal_mark(entry: &Entry) -> bool {
     entry.dismissed && !entry.has_dismissal_mark && needs_mark(entry)
 }
@@ -76,29 +74,27 @@ pub(crate) fn needs_mark(entry: &Entry) -> bool {
     !entry.is_copy() && entry.kind != Kind::PendingDeletion && !entry.is_begun_create()
 }
 
-pub(crate) async fn mark_dismissal(bucket: &dyn Bucket, key: &StackKey, entry: &Entry) -> Result<()> {
-    note_choice_in_needs(bucket, key, entry).await?;
-    marks::add(bucket, &key_of_entry(key, entry), &[Holder::dismissal(key, entry)]).await
+pub(crate) async fn mark_dismissal(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey, entry: &Entry) -> Result<()> {
+    note_choice_in_needs(bucket, clock, key, entry).await?;
+    marks::add(bucket, clock, &key_of_entry(key, entry), &[Holder::dismissal(key, entry)]).await
 }
 
 /// A leftover that a person has chosen needs more of other stacks than one that only its policy retains.
-pub(crate) async fn note_choice_in_needs(bucket: &dyn Bucket, key: &StackKey, entry: &Entry) -> Result<()> {
+pub(crate) async fn note_choice_in_needs(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey, entry: &Entry) -> Result<()> {
     for path in &entry.facts.marks {
-        marks::change(bucket, path, |mark| mark.note_dismissal(entry, key)).await?;
+        marks::change(bucket, clock, path, |mark| mark.note_dismissal(entry, key)).await?;
     }
     Ok(())
 }
 
 /// Whether the mark of this entry of the list `key` may have a choice. The entry lacks one that was made during its teardown, or in
 /// another stack.
-#[doc(hidden)]
 pub async fn may_be_chosen(bucket: &dyn Bucket, key: &StackKey, entry: &Entry) -> Result<bool> {
     let holders = marks::holders(bucket, &key_of_entry(key, entry)).await?;
     Ok(holders.iter().any(|holder| holder.kind.is_choice() || holder.is_unread()))
 }
 
 /// [`key_of`] for an entry of the list `key`.
-#[doc(hidden)]
 pub fn key_of_entry(key: &StackKey, entry: &Entry) -> String {
     let place = Run { prefix: key.prefix.clone(), region: key.region.clone(), ..Run::default() };
     key_of(&place, &Node { id: entry.id.clone(), ..Node::new(&key.stack, entry.row()) })
@@ -119,7 +115,6 @@ impl ListedMarks {
         listed.add_page(bucket).await.map(|()| listed)
     }
 
-    #[doc(hidden)]
     #[must_use]
     pub fn with_unwritten(self, unwritten: Unwritten) -> ListedMarks {
         ListedMarks { unwritten, ..self }
@@ -143,13 +138,11 @@ impl ListedMarks {
     }
 
     /// Whether this object has to be read, because the listing has it or does not tell.
-    #[doc(hidden)]
     pub fn may_have(&self, path: &str) -> bool {
         !path.starts_with(FOLDER) || self.paths.contains(path) || !self.has_passed(path)
     }
 
     /// Reads the marks of the log groups `names`.
-    #[doc(hidden)]
     pub async fn log_groups(&self, bucket: &dyn Bucket, run: &Run, names: Vec<&str>) -> Result<MarkedLogs> {
         let paths = names.into_iter().map(|name| (name, retained_mark(&run.region, &format!("AWS::Logs\n{name}"))));
         let paths: Vec<(&str, String)> = paths.filter(|(_, path)| self.may_have(path)).collect();
@@ -163,7 +156,6 @@ impl ListedMarks {
 
     /// The handlers among `nodes` that would empty a resource of no node, which someone has dismissed or has named in
     /// `retainResources`. A handler that `confirmResources` names is not among them.
-    #[doc(hidden)]
     pub async fn chosen_elsewhere(&self, bucket: &dyn Bucket, run: &Run, nodes: &[Node]) -> Result<Reasons> {
         let mut emptied = emptied_elsewhere(nodes, &run.region);
         emptied.retain(|one| keys_of(run, &one.store).iter().any(|path| self.may_have(path)));
@@ -207,7 +199,7 @@ pub(crate) async fn read_among(
 
 /// Ends the choices and needs for the resources that the run has deleted in spite of their marks, and what its deleted data
 /// needed.
-pub async fn end_requests(bucket: &dyn Bucket, record: &RunRecord, graph: &Graph) -> Result<()> {
+pub async fn end_requests(bucket: &dyn Bucket, clock: &dyn Clock, record: &RunRecord, graph: &Graph) -> Result<()> {
     let run = &record.run;
     let is_deleted = |node: &&Node| record.resources.get(&node.id).is_some_and(|row| row.status == Status::Deleted);
     let may_be_marked = |node: &&Node| {
@@ -217,13 +209,13 @@ pub async fn end_requests(bucket: &dyn Bucket, record: &RunRecord, graph: &Graph
     let ends = graph.nodes().iter().filter(|_| !run.dry_run).filter(may_be_marked).filter(is_deleted).map(|node| async move {
         let is_over = |holder: &Holder| choices::ends_with_delete(holder, record, node);
         for path in keys_of(run, node).into_iter().chain(own_key_mark(&node.row)) {
-            marks::change(bucket, &path, |mark| mark.holders.retain(|holder| !is_over(holder))).await?;
+            marks::change(bucket, clock, &path, |mark| mark.holders.retain(|holder| !is_over(holder))).await?;
         }
         Ok::<(), ebb_core::RunError>(())
     });
     try_at_once(ends).await?;
     if let Some(id) = choices::ended_nested_stack(record) {
-        marks::change(bucket, &key_by_id(run, &id), |mark| mark.holders.retain(|holder| !holder.kind.is_choice())).await?;
+        marks::change(bucket, clock, &key_by_id(run, &id), |mark| mark.holders.retain(|holder| !holder.kind.is_choice())).await?;
     }
     // An earlier run may have retained the database. Its final snapshot has an entry of its own in the mark.
     let mut deleted: BTreeMap<String, Vec<&Node>> = BTreeMap::new();
@@ -234,7 +226,7 @@ pub async fn end_requests(bucket: &dyn Bucket, record: &RunRecord, graph: &Graph
     }
     let ends = deleted.iter().map(|(path, nodes)| async move {
         let is_over = |holder: &Holder| nodes.iter().any(|node| holder.is_known_to_end_with(run, node));
-        marks::change(bucket, path, |mark| mark.holders.retain(|holder| !is_over(holder))).await
+        marks::change(bucket, clock, path, |mark| mark.holders.retain(|holder| !is_over(holder))).await
     });
     try_at_once(Vec::from_iter(ends)).await.map(drop)
 }
@@ -266,7 +258,6 @@ fn key_with(run: &Run, Node { id, row, .. }: &Node, spelling: impl Fn(&str) -> S
 }
 
 /// The mark of a resource (`stack/LogicalId`) that has no identity in AWS, such as a nested stack.
-#[doc(hidden)]
 pub fn key_by_id(run: &Run, id: &str) -> String {
     retained_mark(&run.region, &format!("{}\n{id}", run.prefix))
 }
@@ -277,14 +268,13 @@ pub fn mark_of_key(region: &str, key_id: &str) -> String {
 }
 
 /// The mark of a whole stack with its nested stacks. It has the leftovers whose run could not read the stack's state or list.
-#[doc(hidden)]
 pub fn mark_of_unread(key: &StackKey) -> String {
     retained_mark(&key.region, &format!("Ebb::Unread\n{}/{}", key.prefix, root_of(&key.stack)))
 }
 
 /// Removes from the marks the entries whose data a teardown with `onlyLeftovers` has deleted, or has found gone. Repeating it
 /// changes nothing.
-pub async fn end_for_leftovers(bucket: &dyn Bucket, record: &RunRecord) -> Result<()> {
+pub async fn end_for_leftovers(bucket: &dyn Bucket, clock: &dyn Clock, record: &RunRecord) -> Result<()> {
     let listed = &record.traces.listed;
     if !listed.entries.keys().any(|id| record.is_leftover_gone(id)) {
         return Ok(());
@@ -304,7 +294,7 @@ pub async fn end_for_leftovers(bucket: &dyn Bucket, record: &RunRecord) -> Resul
             true => record.has_ended_retention(holder),
             false => record.has_ended(holder) || record.has_outlived(holder) || is_for_gone(holder),
         };
-        marks::change(bucket, &path, |mark| mark.holders.retain(|holder| !is_over(holder))).await
+        marks::change(bucket, clock, &path, |mark| mark.holders.retain(|holder| !is_over(holder))).await
     };
     let gone = listed.entries.iter().filter(|(id, _)| record.is_leftover_gone(id));
     let of_gone = gone.flat_map(|(id, entry)| entry.facts.marks.iter().chain(record.traces.marks.get(id).into_iter().flatten()));

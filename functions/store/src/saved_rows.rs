@@ -5,9 +5,9 @@ use std::collections::BTreeSet;
 
 use ebb_core::base::text;
 use ebb_core::record::leftovers::{Entry, Life, Lives};
-use ebb_core::{Bucket, BucketError, BucketErrorKind, Put, Result, RunError, RunResult, StackKey, When};
+use ebb_core::{Bucket, BucketError, BucketErrorKind, Clock, Put, Result, RunError, RunResult, StackKey, When};
 
-use crate::if_unchanged::{ChangeError, Edit, Timer, Update};
+use crate::if_unchanged::{ChangeError, Edit, Update};
 use crate::versions::purge_listed;
 use crate::{keys_under, leftovers, purge, try_at_once};
 
@@ -37,13 +37,13 @@ fn unless_final<T>(answer: std::result::Result<T, BucketError>) -> Result<Option
 }
 
 /// Adds rows to the life of the run `run_id`. Returns whether it has them now. Repeating it changes nothing.
-pub async fn save(bucket: &dyn Bucket, key: &StackKey, run_id: &str, rows: &Life) -> Result<bool> {
+pub async fn save(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey, run_id: &str, rows: &Life) -> Result<bool> {
     let path = key.saved_rows(run_id);
     let edit = |body: Option<&[u8]>| {
         let Some(mut life) = body.map_or(Some(Life::default()), Life::parse) else { return (Edit::Leave, false) };
         (if life.add_all(rows) { Edit::Write(life.to_json().into()) } else { Edit::Leave }, true)
     };
-    match Update::of(bucket, Timer::OfRuntime, &path).probably_new().run(edit).await {
+    match Update::of(bucket, clock, &path).probably_new().run(edit).await {
         Ok(has_rows) => Ok(has_rows),
         Err(ChangeError::Changed) => Err(RunResult::Error.because(text::display(&format!("others keep changing {path}")))),
         Err(ChangeError::Failed(error)) => Ok(unless_final::<()>(Err(error))?.is_some()),
@@ -87,7 +87,6 @@ async fn prune_life(bucket: &dyn Bucket, path: String, run_id: &str, entries: &[
 
 /// Deletes the old versions that a [`prune`] has left because S3 did not answer. It changes no current object, so it needs no lock.
 /// Returns warnings.
-#[doc(hidden)]
 pub async fn purge_old_versions(bucket: &dyn Bucket, key: &StackKey) -> Vec<String> {
     let folder = key.saved_rows_folder();
     let versions = match bucket.versions_under(&folder).await {

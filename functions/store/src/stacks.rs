@@ -117,7 +117,6 @@ pub async fn objects_under(bucket: &dyn Bucket, prefix: &str) -> Result<Vec<(Str
 }
 
 /// The same with the time of each.
-#[doc(hidden)]
 pub async fn listed_under(bucket: &dyn Bucket, prefix: &str) -> Result<Vec<ListedObject>, BucketError> {
     bucket.list_all(prefix).await
 }

@@ -5,9 +5,7 @@
 mod after_end;
 mod end;
 mod legacy;
-#[doc(hidden)]
 pub mod of_journal;
-#[doc(hidden)]
 pub mod tree;
 
 pub use after_end::{delete_marker, write_retained};
@@ -21,10 +19,9 @@ use ebb_core::{
     RunResult, Span, StackKey, StateDoc,
 };
 pub use end::{delete_journal, delete_ledger, ledgers, may_have_journal, read_ledger};
-pub(crate) use end::{delete_state_of, read_at_end};
+pub(crate) use end::{delete_state, read_at_end};
 
 use crate::if_unchanged::{self, ChangeError};
-pub use crate::old_paths::of_state_file::*;
 
 /// A state below this size, in bytes, is always read whole: reading a part of it is not faster.
 const LARGE: usize = 256 << 10;
@@ -89,7 +86,6 @@ pub async fn read(bucket: &dyn Bucket, key: &StackKey) -> Result<Option<StateFil
 }
 
 /// Like [`read`], for a state of one of these schemas.
-#[doc(hidden)]
 pub async fn read_accepting(bucket: &dyn Bucket, key: &StackKey, schemas: Schemas) -> Result<Option<StateFile>> {
     if let Some(file) = read_stored(bucket, key, schemas).await? {
         return Ok(Some(file));
@@ -115,7 +111,6 @@ pub async fn read_only(bucket: &dyn Bucket, key: &StackKey) -> Result<Option<Sta
 }
 
 /// The same, but `None` for a stack that has only a journal or events.
-#[doc(hidden)]
 pub async fn read_written(bucket: &dyn Bucket, key: &StackKey) -> Result<Option<StateDoc>> {
     match get(bucket, &key.state()).await? {
         Some(object) => StateDoc::parse_to_read(&object.body, Layout::Regional).map(Some),
@@ -195,7 +190,6 @@ fn parsed(key: &StackKey, layout: Layout, object: Object, schemas: Schemas) -> R
 }
 
 /// When cdkd wrote a state, by the clock of S3.
-#[doc(hidden)]
 pub fn deployed_at(object: &Object) -> Option<Millis> {
     object.metadata.get(DEPLOYED_AT).and_then(|at| at.parse().ok()).or(object.last_modified)
 }

@@ -69,7 +69,6 @@ impl StillLeft<'_> {
 }
 
 /// What those `states` record that may have one of the `wanted` resources. Each of these has its region.
-#[doc(hidden)]
 pub async fn recorded_among(
     bucket: &dyn Bucket,
     index: &StateIndex,

@@ -36,7 +36,6 @@ impl Unfinished {
         }
     }
 
-    #[doc(hidden)]
     pub fn journal(&self) -> Option<&Journal> {
         self.journal.as_ref()
     }

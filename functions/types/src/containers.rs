@@ -57,7 +57,6 @@ pub fn of(name: &str, physical_id: &str, delete_data: bool) -> Option<Container>
 }
 
 /// Whether it is a FIFO topic. No other topic has blockers, so no other needs a check.
-#[doc(hidden)]
 pub fn may_have_archive(name: &str, physical_id: &str) -> bool {
     name == "AWS::SNS::Topic" && physical_id.ends_with(".fifo")
 }

@@ -54,7 +54,6 @@ pub fn snapshot_of(name: &str) -> Option<&'static str> {
 
 /// Whether anyone can take snapshots or backups of the type that outlive the resource, and that its key encrypts. The backups of a
 /// bucket or of EFS have the key of their vault instead: <https://docs.aws.amazon.com/aws-backup/latest/devguide/encryption.html>
-#[doc(hidden)]
 pub fn share_key_with(name: &str) -> bool {
     const WITHOUT_FINAL_SNAPSHOT: &[&str] = &[
         "AWS::DocDBElastic::Cluster",
@@ -70,7 +69,6 @@ pub fn share_key_with(name: &str) -> bool {
 }
 
 /// The service in whose lists the data of this type is, by its name in CloudFormation's types. `None` if the type has no data.
-#[doc(hidden)]
 pub fn service_of(name: &str) -> Option<&str> {
     let has_data = crate::can_hold_data(name) || share_key_with(name) || name == "AWS::EKS::Nodegroup";
     match name.split("::").nth(1).filter(|_| has_data)? {

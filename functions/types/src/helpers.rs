@@ -12,7 +12,6 @@ pub struct Target {
 
 /// What Ebb knows about one of these custom resources.
 #[derive(Clone, Copy)]
-#[doc(hidden)]
 pub struct Helper {
     /// The resource with which all its work disappears.
     pub target: Option<Target>,
@@ -23,7 +22,6 @@ pub struct Helper {
 }
 
 /// `None` for every other type.
-#[doc(hidden)]
 pub fn find(name: &str) -> Option<Helper> {
     let plain = Helper { target: None, attribute: None, has_files: false };
     let of = |resource_type, property| Helper { target: Some(Target { resource_type, property }), ..plain };

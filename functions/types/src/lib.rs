@@ -25,7 +25,6 @@ pub mod parts;
 pub mod registry;
 pub mod rights;
 mod services;
-#[doc(hidden)]
 pub mod unique_ids;
 pub mod way_out;
 
@@ -33,7 +32,6 @@ use std::collections::HashMap;
 use std::sync::LazyLock;
 
 pub use lasting::{is_account_setting, is_retained_by_default};
-#[doc(hidden)]
 pub use never_read::is_never_read;
 use serde_json::{Map, Value};
 pub use way_out::WayOut;
@@ -308,7 +306,6 @@ impl Type {
     }
 
     /// Whether all its blockers are other resources that use it.
-    #[doc(hidden)]
     pub fn has_only_holders(&self) -> bool {
         self.has_holders && !self.has_blockers
     }
@@ -382,7 +379,6 @@ pub fn is_third_party(name: &str) -> bool {
 
 /// Whether a type of AWS is newer than Ebb's registry. If Cloud Control has created a resource of it, additional rights allow its
 /// delete, as for a third party's type, despite [`cannot_delete`].
-#[doc(hidden)]
 pub fn is_unknown(name: &str) -> bool {
     name.starts_with("AWS::") && find(name).method == Method::CloudControl && registry::has_delete_handler(name).is_none()
 }

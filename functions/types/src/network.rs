@@ -105,7 +105,6 @@ const ONLY_IN_NETWORKS: &[&str] = &[
 
 /// Whether a resource of the type may also have created other things, such as a role, a database or a rule of a security group.
 /// A custom resource may, unless it is one of CDK's helpers.
-#[doc(hidden)]
 pub fn may_create_anything(name: &str) -> bool {
     may_launch(name) && !ONLY_IN_NETWORKS.iter().any(|start| name.starts_with(start))
 }

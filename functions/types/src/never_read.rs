@@ -34,7 +34,6 @@ const NEVER_READ: &[&str] = &[
 ];
 
 /// It leaves [parts](crate::parts::is_part) out.
-#[doc(hidden)]
 pub fn is_never_read(name: &str) -> bool {
     NEVER_READ.contains(&name)
 }

@@ -61,7 +61,6 @@ pub fn set_in(name: &str) -> Option<Vec<&'static str>> {
 }
 
 /// Whether a resource of the type is a setting or a part of another one, and no thing of its own.
-#[doc(hidden)]
 pub fn is_part(name: &str) -> bool {
     // `deleted_with` takes whole services, and these have no such property. A managed policy outlives its roles.
     const WHOLES: [&str; 13] = [
@@ -83,25 +82,21 @@ pub fn is_part(name: &str) -> bool {
 }
 
 /// Whether a resource of the type `part` has data of the `whole` that it is in, as a namespace and a table of a table bucket do.
-#[doc(hidden)]
 pub fn has_data_of(part: &str, whole: &str) -> bool {
     find(whole).contains.contains(&part) && (is_store(part) || find(part).contains.iter().any(|inner| is_store(inner)))
 }
 
 /// Whether it is a group, a user or a membership in a user pool. No deployment restores a group's other members, or a password.
-#[doc(hidden)]
 pub fn is_item_of_pool(name: &str) -> bool {
     matches!(name, "AWS::Cognito::UserPoolGroup" | "AWS::Cognito::UserPoolUser" | "AWS::Cognito::UserPoolUserToGroupAttachment")
 }
 
 /// Whether it is a version of an API, which AWS does not delete while a stage serves it.
-#[doc(hidden)]
 pub fn is_deployment(name: &str) -> bool {
     matches!(name, "AWS::ApiGateway::Deployment" | "AWS::ApiGatewayV2::Deployment")
 }
 
 /// Whether a resource of the type can lead from the zone, the bus or the group that it is in to another resource.
-#[doc(hidden)]
 pub fn is_route(name: &str) -> bool {
     name.starts_with("AWS::Route53::") || matches!(name, "AWS::Events::Rule" | "AWS::Scheduler::Schedule")
 }

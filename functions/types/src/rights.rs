@@ -1,7 +1,6 @@
 //! Which IAM actions Ebb needs: those of the worker, and those of the delete roles that Cloud Control works with.
 //! `infra/policies/delete-policies.json` is made here, from the types and from its own last content.
 
-#[doc(hidden)]
 pub mod roles;
 
 use std::collections::{BTreeMap, BTreeSet};

@@ -28,7 +28,7 @@ impl Provider for SimProvider {
         if masked(resource) {
             return Ok(Progress::skipped(Code::MaskedAddress, "a recorded property is masked"));
         }
-        if ebb_core::ports::provider::is_custom_resource(&resource.resource_type) {
+        if ebb_core::is_custom_resource(&resource.resource_type) {
             let answer = custom::delete(self, &id, resource, ctx).await;
             let target = self.sim.aws.resources().get(&id).and_then(|helper| helper.row.target.clone());
             return match answer {

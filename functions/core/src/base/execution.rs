@@ -46,7 +46,6 @@ pub fn run_id(execution_arn: &str, started_at: Millis) -> String {
 }
 
 /// When the run with this ID started.
-#[doc(hidden)]
 pub fn start_of_run(id: &str) -> Option<Millis> {
     let format = format_description!("[year][month][day]T[hour][minute][second][subsecond digits:3]Z");
     let start = PrimitiveDateTime::parse(id.split_once('-')?.0, &format).ok()?.assume_utc();

@@ -16,7 +16,6 @@ pub mod links;
 pub mod members;
 pub mod names;
 pub mod nearest;
-#[doc(hidden)]
 pub mod nesting;
 pub(crate) mod option_names;
 pub mod page;

@@ -75,7 +75,6 @@ pub fn sentence(message: &str) -> String {
     first.into_iter().chain(chars).chain(end.chars()).collect()
 }
 
-#[doc(hidden)]
 pub fn it_or_them(n: usize) -> &'static str {
     if n == 1 { "it" } else { "them" }
 }
@@ -113,7 +112,6 @@ pub fn day_and_hour(at: Millis, now: Millis, offset: i32) -> String {
 }
 
 /// The same without the hour, in UTC: `tomorrow`, `Sat, 23 Jan`.
-#[doc(hidden)]
 pub fn day(at: Millis, now: Millis) -> String {
     text::instant(at).zip(text::instant(now)).map_or_else(|| text::iso(at), |(at, now)| day_from(at.date(), now.date()))
 }
@@ -149,13 +147,11 @@ pub fn day_and_time(at: Millis) -> String {
 }
 
 /// A time within a message: `Thu, 17 Dec 2026 at 13:31 UTC`.
-#[doc(hidden)]
 pub fn in_utc(at: Millis) -> String {
     format!("{} UTC", day_and_time(at))
 }
 
 /// How old something is: `5 min`, `30 h`, `3 days`.
-#[doc(hidden)]
 pub fn age(ms: Millis) -> String {
     match ms / 60_000 {
         minutes @ 0..60 => format!("{minutes} min"),
@@ -165,7 +161,6 @@ pub fn age(ms: Millis) -> String {
 }
 
 /// `just now`, `5 min ago`, `3 days ago`.
-#[doc(hidden)]
 pub fn ago(at: Millis, now: Millis) -> String {
     match now.saturating_sub(at) {
         0..60_000 => "just now".to_owned(),

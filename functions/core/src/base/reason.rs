@@ -197,7 +197,6 @@ impl WayOut {
 
 /// Whether a resource of this type can work on a bucket of another account. No right and no retry lets Ebb read the tags of that
 /// bucket, so only `confirmResources` helps after `NotChecked`.
-#[doc(hidden)]
 pub fn may_empty_foreign_bucket(resource_type: &str) -> bool {
     resource_type == "Custom::CDKBucketDeployment"
 }
@@ -295,7 +294,6 @@ impl Reason {
     }
 
     /// `Code: message`, with one code: the message of a denial begins with that of AWS, which says the same.
-    #[doc(hidden)]
     pub fn with_message(&self, message: &str) -> String {
         if *self == Code::Denied { message.to_owned() } else { format!("{self}: {message}") }
     }

@@ -209,7 +209,6 @@ impl UsedBy {
     }
 
     /// Adds one of the `notes`, unless it is there.
-    #[doc(hidden)]
     pub fn note(&mut self, note: &str) {
         let note = text::display(note);
         if !self.notes.contains(&note) {
@@ -260,7 +259,6 @@ pub struct User {
 }
 
 impl User {
-    #[doc(hidden)]
     pub fn is_same(&self, other: &User) -> bool {
         (&self.stack, &self.region, &self.prefix) == (&other.stack, &other.region, &other.prefix)
     }

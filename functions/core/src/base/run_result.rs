@@ -89,7 +89,6 @@ impl RunResult {
     }
 
     /// Whether Ebb has decided not to start, so that nothing was deleted.
-    #[doc(hidden)]
     pub fn is_refusal(self) -> bool {
         self.outcome() == "refused"
     }
@@ -139,7 +138,6 @@ pub struct RunError {
     /// The details for people, display-safe.
     pub message: String,
     /// The cause alone, for a screen that has a title and commands. It names flags in place of fields.
-    #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub gist: Option<String>,
     /// The cause, if the result has several.
@@ -155,7 +153,6 @@ pub struct RunError {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_keep_misnamed: bool,
     /// For `StackNotFound`: Ebb has deleted a stack of that name.
-    #[doc(hidden)]
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub was_deleted: bool,
     /// Ways out for a person. The message names no option that Ebb's administrator can forbid: these do.
@@ -176,14 +173,12 @@ impl RunError {
         self
     }
 
-    #[doc(hidden)]
     #[must_use]
     pub fn with_gist(self, gist: &str) -> Self {
         RunError { gist: Some(text::display(gist)), ..self }
     }
 
     /// What [`Self::advice`] adds to the cause and the commands, unless that is all of it.
-    #[doc(hidden)]
     pub fn rest_of_step(&self) -> Option<&'static str> {
         match self.refusal {
             Some(Refusal::DenyOptions | Refusal::ExtendedRights | Refusal::Guarded | Refusal::TerminationProtection) => Some(""),

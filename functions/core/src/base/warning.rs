@@ -55,14 +55,12 @@ impl WarningKind {
     }
 
     /// Whether the warning can be all that stands between a run and harm to another stack or to data.
-    #[doc(hidden)]
     pub fn is_vital(self) -> bool {
         self.rank() == 0
     }
 }
 
 /// Warnings as an output has them: the most important first, and the kind of each at the same position.
-#[doc(hidden)]
 pub struct SortedWarnings {
     pub texts: Vec<String>,
     /// Empty if all are general.

@@ -102,7 +102,6 @@ fn unique_id_among<'a>(resource_type: &str, attributes: &'a serde_json::Map<Stri
 
 impl crate::Resource {
     /// The ID that AWS never uses again, if the record has it.
-    #[doc(hidden)]
     pub fn unique_id(&self) -> Option<&str> {
         unique_id_among(&self.resource_type, &self.attributes)
     }

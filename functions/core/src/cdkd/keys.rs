@@ -1,6 +1,5 @@
 //! Keys of the state bucket (cdkd's layout) and of Ebb's own objects beside it.
 
-#[doc(inline)]
 pub use crate::base::nesting::root_of;
 use serde::{Deserialize, Serialize};
 
@@ -112,12 +111,10 @@ impl StackKey {
         format!("{}{}/{}.json", leftovers_folder(&self.prefix), self.stack, self.region)
     }
     /// The folder with the rows of these leftovers: one object for each run that has left some.
-    #[doc(hidden)]
     pub fn saved_rows_folder(&self) -> String {
         format!("ebb/rows/{}", self.at(""))
     }
 
-    #[doc(hidden)]
     pub fn saved_rows(&self, run_id: &str) -> String {
         format!("{}{run_id}.json", self.saved_rows_folder())
     }
@@ -135,7 +132,6 @@ pub fn states_index(prefix: &str) -> String {
     format!("ebb/index/{prefix}/states.json")
 }
 
-#[doc(hidden)]
 pub fn leftovers_index(prefix: &str) -> String {
     format!("ebb/index/{prefix}/leftovers.json")
 }
@@ -147,7 +143,6 @@ pub fn own_folder(folder: &str, prefix: &str) -> String {
 
 /// The folder in which the checks of a sweep share what they have read. It lies among the results, because workers may write only
 /// there. The sweep's ID is as deep as that of a run, so the folder of a stopped sweep is deleted with the old history.
-#[doc(hidden)]
 pub fn sweep_hints(prefix: &str, sweep_id: &str) -> String {
     format!("{}_sweeps/hints/{sweep_id}/", own_folder("results", prefix))
 }

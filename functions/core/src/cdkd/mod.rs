@@ -2,14 +2,11 @@
 
 pub(crate) mod bucket_folder;
 pub mod deployment;
-#[doc(hidden)]
 pub mod destroy;
 pub mod encoding;
-#[doc(hidden)]
 pub mod history;
 pub mod id_case;
 pub mod identity;
-#[doc(hidden)]
 pub mod inline_policy;
 pub mod keys;
 pub(crate) mod kms;

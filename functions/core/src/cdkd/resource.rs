@@ -40,7 +40,6 @@ pub struct Resource {
     /// See [`crate::Row::locations`].
     pub locations: Vec<Location>,
     /// See [`crate::Row::observed_secrets`].
-    #[doc(hidden)]
     pub observed_secrets: Vec<String>,
 }
 

@@ -13,7 +13,6 @@ const ADDRESSES: &[&str] = &["servicetoken", "secretid", "secretarn"];
 
 impl Resource {
     /// The secrets in its properties, attributes and observed properties.
-    #[doc(hidden)]
     pub fn secrets(&self) -> Vec<&str> {
         let mut secrets = among(&self.properties);
         secrets.extend(among(&self.attributes));

@@ -5,7 +5,6 @@ use serde::Deserialize;
 use serde_json::Value;
 
 use crate::base::{json, text};
-pub use crate::old_paths::of_unfinished::*;
 use crate::{Refusal, Result, RunError, StackKey, StateDoc, root_of};
 
 const MOVING: &str = "`cdkd refactor` has not finished moving resources to another stack. Run it again";

@@ -16,8 +16,6 @@ pub(crate) mod schemas;
 pub(crate) mod tests;
 pub mod words;
 
-pub use crate::old_paths::of_compat::*;
-#[doc(hidden)]
 pub use read::output;
 pub use read::{group, selection};
 pub use request_id::earlier_response_key;

@@ -13,7 +13,6 @@ use crate::request::ForceUnlockRequest;
 use crate::sweep::{Group, RECORD_VERSION, Selection};
 
 /// The output or the Cause of `execution`. Step Functions stores it for 90 days, so an earlier release may have written it.
-#[doc(hidden)]
 pub fn output<T: DeserializeOwned>(text: &str, execution: &str) -> Option<T> {
     let mut output: Value = serde_json::from_str(text).ok()?;
     rename_old_fields(Some(&mut output), RESULT);

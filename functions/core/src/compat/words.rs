@@ -41,7 +41,6 @@ pub fn refusal(result: RunResult, message: &str) -> Option<Refusal> {
 }
 
 /// Whether this is how a release up to 0.7.0 refuses a sender's keep or retain.
-#[doc(hidden)]
 pub fn knows_no_objections(message: &str) -> bool {
     message.starts_with("`objection` is not a field")
 }

@@ -102,7 +102,6 @@ impl Retention {
 
 impl Row {
     /// Whether a choice to retain it outlasts the next deployment. People also save data by naming the nested stack that has it.
-    #[doc(hidden)]
     pub fn is_data_for_choices(&self) -> bool {
         is_store(&self.resource_type) || self.is_nested_stack()
     }

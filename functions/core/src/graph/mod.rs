@@ -42,7 +42,6 @@ pub struct Node {
     /// What the state says, until [`crate::teardown::plan::disposition`] adds what the request says.
     pub fate: Fate,
     /// For a leftover database: the IDs of the secrets that were attached to it. No list has the attachments themselves.
-    #[doc(hidden)]
     pub attached_secrets: BTreeSet<String>,
 }
 

@@ -44,7 +44,6 @@ impl Contention {
     }
 
     /// The warning of a dry run that has found the lock of `key`.
-    #[doc(hidden)]
     pub fn warning(&self, run: &Run, key: &StackKey) -> String {
         match &self.info {
             Some(info) if key.stack == run.stack => info.warning_of_holder(),

@@ -7,8 +7,7 @@ use async_trait::async_trait;
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 
-use super::Millis;
-use crate::{RunError, RunResult};
+use crate::{Millis, RunError, RunResult};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum When {
@@ -55,7 +54,6 @@ pub struct Listing {
     /// The ETag of each key. Empty when the store does not return it.
     pub etags: Vec<String>,
     /// When each key was written. Empty when the store does not return it.
-    #[doc(hidden)]
     pub written_at: Vec<Millis>,
     /// Pass it back for the next page.
     pub next: Option<String>,
@@ -63,13 +61,11 @@ pub struct Listing {
 
 impl Listing {
     /// Each key with its ETag and the time when it was written, which is 0 if that is unknown.
-    #[doc(hidden)]
     pub fn into_objects(self) -> impl Iterator<Item = ListedObject> {
         let times = self.written_at.into_iter().chain(std::iter::repeat(0));
         self.keys.into_iter().zip(self.etags).zip(times).map(|((key, etag), written_at)| ListedObject { key, etag, written_at })
     }
 
-    #[doc(hidden)]
     pub fn of(objects: impl IntoIterator<Item = ListedObject>, next: Option<String>) -> Listing {
         let mut listing = Listing { next, ..Listing::default() };
         for object in objects {
@@ -81,7 +77,6 @@ impl Listing {
     }
 }
 
-#[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ListedObject {
     pub key: String,
@@ -97,10 +92,8 @@ pub struct Version {
     /// For a delete marker: when the object was deleted.
     pub deleted_at: Option<Millis>,
     /// When the version or the delete marker was written. 0 if that is unknown.
-    #[doc(hidden)]
     pub written_at: Millis,
     /// In bytes.
-    #[doc(hidden)]
     pub size: u64,
 }
 
@@ -195,12 +188,10 @@ pub trait Bucket: Send + Sync {
     async fn list(&self, prefix: &str, next: Option<&str>, limit: usize) -> Result<Listing, BucketError>;
 
     /// All pages of [`Bucket::list`]. A bucket around another one passes this on, because S3 has a faster way.
-    #[doc(hidden)]
     async fn list_all(&self, prefix: &str) -> Result<Vec<ListedObject>, BucketError> {
         self.list_page_by_page(prefix).await
     }
 
-    #[doc(hidden)]
     async fn list_page_by_page(&self, prefix: &str) -> Result<Vec<ListedObject>, BucketError> {
         let mut objects = Vec::new();
         let mut next: Option<String> = None;
@@ -237,13 +228,11 @@ pub trait Bucket: Send + Sync {
     async fn versions_under(&self, prefix: &str) -> Result<Vec<Version>, BucketError>;
 
     /// Like [`Bucket::versions_under`], but it may stop once it has `enough`. S3 lists the newest versions of a key first.
-    #[doc(hidden)]
     async fn first_versions(&self, prefix: &str, _enough: usize) -> Result<Vec<Version>, BucketError> {
         self.versions_under(prefix).await
     }
 
     /// One version of an object. `None` if it does not exist any more, as in a store without versions.
-    #[doc(hidden)]
     async fn get_version(&self, _key: &str, _id: &str) -> Result<Option<Object>, BucketError> {
         Ok(None)
     }

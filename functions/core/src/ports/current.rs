@@ -20,7 +20,6 @@ pub struct Current {
     /// An id that AWS never uses again, with the name of the attribute that records it.
     pub unique_id: Option<(&'static str, String)>,
     /// For a table or a database: the ARN of its key.
-    #[doc(hidden)]
     pub key: Option<String>,
     /// For a setting: its value in each place where it is set, in the form of the recorded properties.
     pub values: Vec<Value>,
@@ -36,14 +35,12 @@ impl Current {
     }
 
     /// `id` is the value of the type's attribute in [`ebb_types::unique_ids`].
-    #[doc(hidden)]
     pub fn identified(resource: &Resource, at: Option<Millis>, id: Option<&str>) -> Self {
         let attribute = ebb_types::unique_ids::attribute(&resource.resource_type);
         Current { unique_id: attribute.zip(id.map(str::to_owned)), ..Current::created(at) }
     }
 
     /// For a type whose unique ID is its time of creation in whole seconds: `2026-11-21T03:04:05Z`.
-    #[doc(hidden)]
     pub fn identified_by_time(resource: &Resource, at: Option<Millis>) -> Self {
         let id = at.map(|at| text::iso(at - at % 1000).replace(".000Z", "Z"));
         Current::identified(resource, at, id.as_deref())
@@ -87,7 +84,6 @@ impl Current {
     }
 
     /// Refuses a resource that has another unique ID, or that AWS has created after `deployed_at`.
-    #[doc(hidden)]
     pub fn check_age(&self, resource: &Resource, deployed_at: Millis) -> Result<(), DeleteError> {
         let recorded = |(attribute, id): &(&str, String)| {
             let recorded = resource.attributes.get(*attribute)?.as_str().filter(|id| !id.is_empty() && !is_masked(id))?;

@@ -2,8 +2,7 @@
 
 use async_trait::async_trait;
 
-use super::Millis;
-use crate::RunError;
+use crate::{Millis, RunError};
 
 #[derive(Clone, PartialEq, Eq)]
 pub struct Execution {
@@ -35,7 +34,6 @@ pub trait Executions: Send + Sync {
     async fn describe(&self, execution_arn: &str) -> Result<Option<Execution>, RunError>;
 
     /// The ARNs of the latest running executions of the state machine that `execution_arn` belongs to.
-    #[doc(hidden)]
     async fn running_beside(&self, _execution_arn: &str) -> Result<Vec<String>, RunError> {
         Ok(Vec::new())
     }

@@ -5,7 +5,6 @@ mod accounts;
 pub mod blockers;
 mod bucket;
 pub mod current;
-#[doc(hidden)]
 pub mod encrypted;
 mod executions;
 pub mod progress;
@@ -15,14 +14,13 @@ pub mod standing;
 use std::sync::Arc;
 
 pub use accounts::{Accounts, Caller, StateBucket};
-#[doc(hidden)]
 pub use bucket::ListedObject;
 pub use bucket::{Bucket, BucketError, BucketErrorKind, Listing, Object, Put, Span, Version, When};
 pub use executions::{End, Execution, Executions};
 pub use provider::{Context, Fence, Provider};
 
+use crate::Clock;
 use crate::base::compatibility::Compatibility;
-pub use crate::old_paths::of_ports::*;
 use crate::request::command::Defaults;
 
 #[derive(Clone)]

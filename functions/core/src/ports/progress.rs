@@ -35,7 +35,6 @@ pub enum Progress {
 
 impl Progress {
     /// The only note of a delete with `own_entries_only` on which no one has to act. Any other becomes a warning.
-    #[doc(hidden)]
     pub const OWN_ENTRIES_REMOVED: &'static str =
         "its handler was not called: Ebb removed only this stack's entries from the bucket's notifications";
 
@@ -76,7 +75,6 @@ impl Progress {
     }
 
     /// The same progress after an error, with the time at which the provider stops waiting for the end of that error.
-    #[doc(hidden)]
     #[must_use]
     pub fn at_most_until(mut self, until: Option<Millis>) -> Progress {
         if let Progress::InProgress { context: CallbackContext { error: Some(error), .. }, .. } = &mut self {
@@ -86,7 +84,6 @@ impl Progress {
     }
 
     /// The same progress after an error, with whether that error says that the resource is in use.
-    #[doc(hidden)]
     #[must_use]
     pub fn in_use(mut self, in_use: bool) -> Progress {
         if let Progress::InProgress { context: CallbackContext { error: Some(error), .. }, .. } = &mut self {

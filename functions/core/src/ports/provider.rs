@@ -7,9 +7,8 @@ use async_trait::async_trait;
 use super::encrypted::EncryptedData;
 use super::standing::{Standing, Tags};
 use crate::base::text;
-pub use crate::old_paths::of_provider::*;
 use crate::ports::blockers::{Checked, Inventory};
-use crate::{CallbackContext, Clock, Current, DeleteError, Millis, Preflight, Progress, Run};
+use crate::{CallbackContext, Clock, Current, DeleteError, Millis, Preflight, Progress, Resource, Run};
 
 /// The check before every mutating call that the lock is ours and open.
 #[async_trait]
@@ -114,13 +113,11 @@ pub trait Provider: Send + Sync {
 
     /// Like [`Self::has_copies`], for a resource that may still exist. It leaves out what AWS deletes with the resource, and the
     /// copies of an earlier database with the same name.
-    #[doc(hidden)]
     async fn has_lasting_copies(&self, resource: &Resource, ctx: &Context<'_>) -> Result<bool, DeleteError> {
         self.has_copies(resource, ctx).await
     }
 
     /// Reads which data in the region of a KMS key reports that key. A provider without such services finds none.
-    #[doc(hidden)]
     async fn encrypted_by(&self, _key: &Resource, _ctx: &Context<'_>) -> Result<EncryptedData, DeleteError> {
         Ok(EncryptedData::default())
     }
@@ -131,13 +128,11 @@ pub trait Provider: Send + Sync {
     }
 
     /// The part of [`Self::standing`] that CloudFormation tells. A provider without that service finds no stack.
-    #[doc(hidden)]
     async fn in_cloudformation(&self, _resource: &Resource, _ctx: &Context<'_>) -> Result<Standing, DeleteError> {
         Ok(Standing::default())
     }
 
     /// What the CloudFormation stack with this ID owns, together with the stacks around it and inside it. The resource only says where.
-    #[doc(hidden)]
     async fn cloudformation_tree(&self, _stack_id: &str, _at: &Resource, _ctx: &Context<'_>) -> Result<Standing, DeleteError> {
         Ok(Standing { is_stack_cut_off: true, ..Standing::default() })
     }

@@ -12,20 +12,15 @@ pub struct Standing {
     /// Whether CloudFormation says that one of its stacks has this very resource. A claim alone can also mean that it may.
     pub is_in_cloudformation: bool,
     /// When a CloudFormation stack last retained this very resource and let go of it, if CloudFormation still tells.
-    #[doc(hidden)]
     pub let_go_at: Option<crate::Millis>,
     /// The [fingerprints](crate::record::cloudformation_id::fingerprint) of what that stack owns.
-    #[doc(hidden)]
     #[debug(skip)]
     pub of_same_stack: Vec<String>,
     /// The ID of that stack.
-    #[doc(hidden)]
     pub stack_id: Option<String>,
     /// Whether the stack may own more, for which the answer had no room.
-    #[doc(hidden)]
     pub is_stack_cut_off: bool,
     /// What its delete would leave in AWS without an entry, for people.
-    #[doc(hidden)]
     pub unlisted_copies: Option<String>,
     /// Its tags in AWS. With a claim, they may be missing.
     #[debug(skip)]

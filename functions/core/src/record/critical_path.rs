@@ -32,7 +32,6 @@ impl CriticalPath {
     }
 
     /// With the time that Lambda needs to release the network interfaces of the functions that are `is_late`.
-    #[doc(hidden)]
     pub fn with_late_interfaces(graph: &Graph, is_late: impl Fn(&Node) -> bool) -> Self {
         Self::with(graph, |node| {
             let (entry, times) = known(node);

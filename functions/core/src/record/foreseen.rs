@@ -23,7 +23,6 @@ pub struct Foreseen {
     /// For a function: Ebb may not take it out of its VPC, so the deletes of its network or its role wait for its interfaces.
     pub leaves_interfaces: bool,
     /// For a database: AWS deletes its automated backups with it.
-    #[doc(hidden)]
     pub loses_backups: bool,
     /// For a resource that stays: whether an option would delete it.
     pub offer: Option<Offer>,
@@ -120,13 +119,11 @@ impl ResourceRecord {
 
 impl RunRecord {
     /// In a dry run that has ended: whether the teardown would pass its checks.
-    #[doc(hidden)]
     pub fn would_begin(&self) -> bool {
         self.run.options.skip_guarded || self.resources.values().all(|row| row.guard().is_none())
     }
 
     /// Gives the resources of a dry run the statuses that they have when every delete has succeeded.
-    #[doc(hidden)]
     pub fn delete_as_planned(&mut self) -> Result<()> {
         for (id, row) in self.resources.iter_mut().filter(|(_, row)| row.would_be_deleted()) {
             row.change(Status::Deleted, self.at).map_err(|illegal| RunResult::Error.because(format!("{id}: {illegal}")))?;

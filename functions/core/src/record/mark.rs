@@ -19,10 +19,8 @@ mod saved;
 use std::collections::BTreeSet;
 
 pub(crate) use meaning::{Chosen, Meaning};
-#[doc(hidden)]
 pub use needs::Question;
 use needs::{FoundAs, replica_regions};
-#[doc(hidden)]
 pub use other_copies::OtherCopies;
 pub(crate) use retention::outlasts_other_stacks;
 use serde::{Deserialize, Serialize};
@@ -65,7 +63,6 @@ pub enum HolderKind {
 
 impl HolderKind {
     /// Whether a person has chosen that the marked resource stays. Otherwise another resource needs it.
-    #[doc(hidden)]
     pub fn is_choice(self) -> bool {
         matches!(self, HolderKind::Request | HolderKind::Dismissal)
     }
@@ -164,7 +161,6 @@ impl Mark {
     }
 
     /// The mark as this release writes it.
-    #[doc(hidden)]
     pub fn in_todays_version(self) -> Mark {
         Mark { mark_version: MARK_VERSION, ..self }
     }
@@ -211,7 +207,6 @@ impl Holder {
     }
 
     /// `key` is that of the entry's list.
-    #[doc(hidden)]
     pub fn dismissal(key: &StackKey, entry: &Entry) -> Holder {
         let is_identified = !entry.facts.identities.is_empty() || entry.can_be_asked();
         Holder {
@@ -231,7 +226,6 @@ impl Holder {
     }
 
     /// A run with `onlyLeftovers` has other IDs for its resources. The mark gets the ID that the list of leftovers has.
-    #[doc(hidden)]
     pub fn as_listed(self, listed: &LeftoversOfRun) -> Holder {
         let Some(entry) = listed.entries.get(&self.id) else { return self };
         Holder { why: self.why.replace(&self.id, &entry.id), id: entry.id.clone(), ..self }
@@ -313,7 +307,6 @@ impl Holder {
     }
 
     /// Why the marked resource stays in `run`. It names the mark's object `path` only if deleting that is the only way out.
-    #[doc(hidden)]
     pub fn reason(&self, path: &str, run: &Run) -> String {
         let why = text::brief(&self.why, 400);
         if self.is_unread || !run.allows(RequestOption::ConfirmResources) { format!("{why} (see {path})") } else { why }

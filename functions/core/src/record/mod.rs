@@ -1,22 +1,18 @@
 //! The run record: what a run stores between two calls. The planner writes it before the plan takes effect, so that each plan
 //! counts once. The report and the event log are made from it. It has names, types, ids and errors, but no property values.
 
-#[doc(hidden)]
 pub mod cloudformation_id;
 pub(crate) mod critical_path;
 pub mod foreseen;
 mod journal;
-#[doc(hidden)]
 pub mod key_use;
 pub mod leftovers;
 pub mod mark;
 mod remains;
-#[doc(hidden)]
 pub mod same;
 mod settle;
 pub mod status;
 pub mod wave;
-#[doc(hidden)]
 pub mod written_bucket;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -194,7 +190,6 @@ pub struct ResourceRecord {
     pub preflight: bool,
     pub preflight_result: Option<Preflight>,
     /// CloudFormation has not answered the last question whether it owns the data.
-    #[doc(hidden)]
     pub is_owner_unknown: bool,
     /// What blocked it when a worker last asked.
     pub blockers: Findings,
@@ -240,7 +235,6 @@ pub struct ResourceRecord {
     /// A state needs it, so it must continue to work, also with what it needs outside the run.
     pub needs_outside: bool,
     /// It is retained for a choice from before its deployment. The mark has that choice, so the state keeps the template's policy.
-    #[doc(hidden)]
     pub is_chosen_earlier: bool,
     /// For a retained resource that blocks the deletes of others: whether it still exists.
     pub existence: Option<Existence>,
@@ -325,7 +319,6 @@ impl Counts {
     }
 
     /// For a run for leftovers that has succeeded. It also retains entries that stand for nothing, such as a dismissed create.
-    #[doc(hidden)]
     pub fn had_nothing_to_delete(&self, still_in_aws: &crate::record::leftovers::Tally) -> bool {
         *self == Counts::default() || (self.deleted == 0 && still_in_aws.is_empty())
     }
@@ -398,7 +391,6 @@ impl RunRecord {
     }
 
     /// Returns whether one of them is new.
-    #[doc(hidden)]
     pub fn warn_all(&mut self, kind: WarningKind, messages: impl IntoIterator<Item = String>) -> bool {
         let before = self.warnings.len();
         for message in messages {
@@ -408,7 +400,6 @@ impl RunRecord {
     }
 
     /// All warnings, each cut to `max` bytes.
-    #[doc(hidden)]
     pub fn sorted_warnings(&self, max: usize) -> SortedWarnings {
         let kind = |warning: &String| self.kinds_of_warnings.get(warning).copied().unwrap_or(WarningKind::General);
         self.warnings.iter().map(|warning| (kind(warning), text::brief(warning, max))).collect()
@@ -440,7 +431,6 @@ impl RunRecord {
     }
 
     /// Whether `row` is a leftover that was gone before this run. The run neither deletes nor retains it, and removes its entry.
-    #[doc(hidden)]
     pub fn has_found_gone(&self, row: &ResourceRecord) -> bool {
         self.run.is_of_leftovers() && row.status == Status::Retained && !row.is_retained()
     }

@@ -26,7 +26,6 @@ impl ResourceRecord {
 
 impl RunRecord {
     /// Settles the resource `stack/LogicalId`, whose delete has not begun.
-    #[doc(hidden)]
     pub fn settle(&mut self, id: &str, to: Status, code: Code, why: &str) {
         let Some(row) = self.resources.get_mut(id) else { return };
         let changed = row.forget_check().and_then(|()| row.settle(to, code.into(), why, self.at));

@@ -29,7 +29,6 @@ pub enum TaskMode {
 /// How a task asks whether a CloudFormation stack owns the data that its delete would remove.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-#[doc(hidden)]
 pub enum OwnerQuestion {
     /// Beside its other checks, or before its delete.
     Also,
@@ -40,7 +39,6 @@ pub enum OwnerQuestion {
 /// A retained bucket or repository that the handler of a custom resource could empty.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-#[doc(hidden)]
 pub struct EmptiedStore {
     pub resource_type: String,
     pub physical_id: String,
@@ -49,7 +47,6 @@ pub struct EmptiedStore {
 /// The question of a run that deletes no data: does the CloudFormation stack of this retained store own something that it deletes?
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-#[doc(hidden)]
 pub struct RetainedStore {
     pub resource_type: String,
     pub logical_id: String,
@@ -68,7 +65,6 @@ pub struct RetainedStore {
 
 /// A yes to that question.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[doc(hidden)]
 pub struct Owned {
     /// It names the stack, for people.
     pub claim: String,
@@ -79,7 +75,6 @@ pub struct Owned {
 /// Why that question has neither a yes nor a no.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-#[doc(hidden)]
 pub enum OwnerDoubt {
     /// A stack has something with the same ID. The text says which, for people.
     Claim(String),
@@ -133,24 +128,18 @@ pub struct Task {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub marks: Vec<String>,
     /// For the check of data with a key: the worker also asks whether snapshots or backups outlive it.
-    #[doc(hidden)]
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub asks_for_copies: bool,
     /// For the check of a key: the worker also asks what it encrypts.
-    #[doc(hidden)]
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub asks_for_key_use: bool,
-    #[doc(hidden)]
     pub owner: Option<OwnerQuestion>,
     /// For a custom resource that is none of CDK's: the data that this question is about.
-    #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub may_empty: Vec<EmptiedStore>,
     /// One task of a run asks this in place of the question about its own resource.
-    #[doc(hidden)]
     pub retained_store: Option<Box<RetainedStore>>,
     /// For a resource that no state records: what to ask AWS about. Such a task never deletes.
-    #[doc(hidden)]
     pub probe: Option<super::leftovers::Probe>,
     #[serde(default, skip_serializing_if = "CallbackContext::is_empty")]
     pub callback_context: CallbackContext,
@@ -198,20 +187,14 @@ pub struct TaskResult {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_adopted: bool,
     /// When AWS has created a candidate, if its probe asks for that.
-    #[doc(hidden)]
     pub created_at: Option<Millis>,
     /// The answer to [`Task::asks_for_copies`].
-    #[doc(hidden)]
     pub other_copies: Option<OtherCopies>,
     /// The answer to [`Task::asks_for_key_use`].
-    #[doc(hidden)]
     pub key_use: Option<Box<super::key_use::KeyUse>>,
     /// An error that can pass, and for which one of these two answers is unknown. The planner decides whether to ask again.
-    #[doc(hidden)]
     pub list_error: Option<Reason>,
-    #[doc(hidden)]
     pub owner_doubt: Option<OwnerDoubt>,
-    #[doc(hidden)]
     pub owned: Option<Box<Owned>>,
     /// Why. For a delete in progress: the error after which Ebb has to try again.
     pub reason: Option<Reason>,

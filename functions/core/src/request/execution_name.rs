@@ -15,7 +15,6 @@ pub fn is_dry_run_name(name: &str) -> bool {
 
 /// Refuses a teardown or a sweep that would delete under the name of a dry run. Ebb sends no mail about such an execution, and
 /// leaves it out of the history.
-#[doc(hidden)]
 pub fn refuse_name_of_dry_run(execution: &str, dry_run: bool) -> Result<()> {
     if dry_run || !ExecutionArn::parse(execution).is_some_and(|arn| is_dry_run_name(arn.name)) {
         return Ok(());
@@ -83,7 +82,6 @@ impl<'a> NameInSweep<'a> {
 }
 
 /// For the execution of a teardown: when the sweep started that has chosen its stack.
-#[doc(hidden)]
 pub fn start_of_sweep(execution: &str) -> Option<crate::Millis> {
     start_of_run(NameInSweep::parse(ExecutionArn::parse(execution)?.name)?.sweep_id)
 }
@@ -96,13 +94,11 @@ impl Run {
     }
 
     /// Whether a sweep has started it, and has not begun to delete the stack before.
-    #[doc(hidden)]
     pub fn is_first_in_sweep(&self) -> bool {
         ExecutionArn::parse(&self.execution).and_then(|arn| NameInSweep::parse(arn.name)).is_some_and(|name| !name.is_second)
     }
 
     /// The ID of the sweep that has started it.
-    #[doc(hidden)]
     pub fn sweep_id(&self) -> Option<&str> {
         Some(NameInSweep::parse(ExecutionArn::parse(&self.execution)?.name)?.sweep_id)
     }

@@ -52,7 +52,6 @@ pub fn short_path<'a>(stack: &str, path: &'a str) -> &'a str {
 }
 
 /// `SQS::Queue` for `AWS::SQS::Queue`. Snapshots and backups have types of Ebb's own, which people need not tell from AWS's.
-#[doc(hidden)]
 pub fn short_type(resource_type: &str) -> &str {
     ["AWS::", "Ebb::"].iter().find_map(|vendor| resource_type.strip_prefix(vendor)).unwrap_or(resource_type)
 }

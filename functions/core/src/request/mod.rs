@@ -6,38 +6,29 @@ mod execution_name;
 mod force_unlock;
 pub(crate) mod input;
 mod json;
-#[doc(hidden)]
 pub mod label;
 mod names;
-#[doc(hidden)]
 pub mod notes;
 mod only_leftovers;
 mod options;
 mod resource_ids;
-#[doc(hidden)]
 pub mod resource_names;
 mod resource_timeout;
 pub mod run;
-#[doc(hidden)]
 pub mod saving;
 pub(crate) mod ways_back;
 
-#[doc(hidden)]
 pub use after_plans::PlanName;
 pub(crate) use execution_name::is_first_hand;
 pub use execution_name::{
     DASHBOARD_PREFIX, NameInSweep, SWEEP_DRY_RUN_PREFIX, is_dry_run_name, is_name_of_command, name_of_command,
 };
-#[doc(hidden)]
 pub use execution_name::{refuse_name_of_dry_run, start_of_sweep};
 pub use force_unlock::ForceUnlockRequest;
-#[doc(hidden)]
 pub use json::RequestJson;
-#[doc(hidden)]
 pub use names::fault_of_stack_name;
 pub(crate) use names::{check_location, check_stack, check_target};
 pub use only_leftovers::OnlyLeftovers;
-#[doc(hidden)]
 pub use only_leftovers::is_of_leftovers;
 pub use options::{MAX_LOCK_WAIT, Options};
 pub(crate) use resource_ids::in_requests;
@@ -46,9 +37,8 @@ pub use resource_timeout::ResourceTimeout;
 use serde::Deserialize;
 
 use crate::base::execution::is_run_id;
-pub use crate::old_paths::of_request::*;
 use crate::request::input::{Input, Kind, invalid, require};
-use crate::{Millis, RequestOption, Result, Target};
+use crate::{Millis, RequestOption, Result, Target, is_account};
 
 pub const EXAMPLE: &str = r#"{"stack": "OrdersApi", "region": "us-west-2", "confirm": "OrdersApi"}"#;
 /// The largest `expectedLastModified`: JavaScript writes no larger whole number exactly (`Number.MAX_SAFE_INTEGER`).
@@ -127,11 +117,9 @@ pub struct Request {
     #[serde(skip)]
     pub requested_by: Option<String>,
     /// The caller that its `Comment` names.
-    #[doc(hidden)]
     #[serde(skip)]
     pub caller: Option<String>,
     /// Whether it is a dry run that is one of several, or names other locks. Both are [`notes`].
-    #[doc(hidden)]
     #[serde(skip)]
     pub is_one_of_several: bool,
 }
@@ -156,7 +144,6 @@ impl Request {
     }
 
     /// Who says that they have started this execution of the request.
-    #[doc(hidden)]
     pub fn caller_in(&self, execution: &str) -> Option<String> {
         self.caller.clone().filter(|_| self.requested_by.is_some() || is_first_hand(execution, &self.stack))
     }

@@ -28,14 +28,12 @@ impl OnlyLeftovers {
 
 impl Options {
     /// Whether a run deletes the entries of a list of leftovers, and not the resources of a state.
-    #[doc(hidden)]
     pub fn is_of_leftovers(&self) -> bool {
         self.only_leftovers.is_some()
     }
 }
 
 impl Run {
-    #[doc(hidden)]
     pub fn is_of_leftovers(&self) -> bool {
         self.options.is_of_leftovers()
     }

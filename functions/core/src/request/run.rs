@@ -81,11 +81,9 @@ pub struct Run {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub after_plans: Vec<String>,
     /// Its command has named other stacks, which are or may be locked. So its report advises no teardown of this one alone.
-    #[doc(hidden)]
     #[serde(default, skip_serializing_if = "is_default")]
     pub is_one_of_several: bool,
     /// What the check has saved of the data in `retain_resources`. Every end of the run tells that.
-    #[doc(hidden)]
     pub saving: Option<Box<Saving>>,
 }
 
@@ -109,7 +107,6 @@ impl Run {
     }
 
     /// Whether the run's advice may name the option.
-    #[doc(hidden)]
     pub fn allows(&self, option: RequestOption) -> bool {
         !option.can_be_denied() || self.may_offer(option.field())
     }
@@ -152,7 +149,6 @@ impl Run {
     }
 
     /// The run of the same request with this choice.
-    #[doc(hidden)]
     pub fn with_choice(&self, choice: &Choice) -> Option<Run> {
         let mut run = json!(self);
         // A field belongs either to the run or to its options, and the other one ignores it.

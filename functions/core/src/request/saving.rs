@@ -77,7 +77,6 @@ pub fn plan_that_only_saves() -> String {
 }
 
 /// Whether a request or a run with this `plan` is bound to [`plan_that_only_saves`].
-#[doc(hidden)]
 pub fn only_saves(plan: Option<&str>) -> bool {
     plan == Some(&plan_that_only_saves())
 }

@@ -2,7 +2,7 @@ use proptest::prelude::*;
 use serde_json::{Value, json};
 
 use super::*;
-use crate::RunResult;
+use crate::{RunResult, is_region, is_stack_name};
 
 fn run_error(input: &str) -> String {
     let run_error = Request::parse(input).expect_err(input);

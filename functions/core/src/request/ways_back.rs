@@ -30,21 +30,18 @@ pub struct WaysBack {
     /// The log groups of functions whose names the deployment needs, and that a person may delete.
     pub old_logs: Vec<OldLogs>,
     /// Those that are saved or needed. They have a list of their own, because the command of 0.8.0 prints a delete for the others.
-    #[doc(hidden)]
     pub held_logs: Vec<OldLogs>,
     /// The saved data that the stack records: what people read, by the name for `ebb retain --undo`.
     pub saved: BTreeMap<String, String>,
     /// Whether the parameter `DenyOptions` refuses each undo.
     pub is_undo_denied: bool,
     /// Only if the question asks for it.
-    #[doc(hidden)]
     pub for_restore: Option<ForRestore>,
 }
 
 #[serde_with::apply(_ => #[serde(skip_serializing_if = "is_default")])]
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
-#[doc(hidden)]
 pub struct ForRestore {
     /// What the stack's state records today, by logical ID.
     pub recorded: BTreeMap<String, Recorded>,
@@ -61,7 +58,6 @@ pub struct ForRestore {
 /// Data that is saved only during a restore.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
-#[doc(hidden)]
 pub struct SavedForRestore {
     /// It stands for the resource before and after its import. A name would not do, because a table and a bucket can share one.
     pub id: String,
@@ -73,7 +69,6 @@ pub struct SavedForRestore {
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
-#[doc(hidden)]
 pub struct Recorded {
     pub resource_type: String,
     pub physical_id: String,
@@ -100,7 +95,6 @@ pub struct OldLogs {
     pub what: String,
     pub name: String,
     pub left_at: Millis,
-    #[doc(hidden)]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub why_it_stays: Option<String>,
 }
@@ -151,20 +145,15 @@ pub struct WithData {
     /// What fails the deployment also after the import.
     pub still_in_the_way: Vec<String>,
     /// The data among the imports.
-    #[doc(hidden)]
     pub restored: Vec<String>,
     /// The logical IDs of the imports that no one can save, such as a role. A sweep can delete them during the restore.
-    #[doc(hidden)]
     pub replaceable: Vec<String>,
     /// The data that is saved after the undo.
-    #[doc(hidden)]
     pub stays_saved: Vec<String>,
     /// For each of `withOtherKey`: the ID of its old key, by the bucket's name in AWS.
-    #[doc(hidden)]
     pub old_keys: BTreeMap<String, String>,
     /// The imports that have depended on a resource which is in no import. cdkd then records their properties unresolved, and may
     /// want to replace them. Only an answer with `forRestore` has this.
-    #[doc(hidden)]
     pub refers_to_deleted: Vec<String>,
 }
 

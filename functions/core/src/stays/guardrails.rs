@@ -177,7 +177,6 @@ impl Guardrails {
     }
 
     /// Whether the installation may serve only other accounts, so that its own needs no state bucket.
-    #[doc(hidden)]
     pub fn may_lack_bucket(&self) -> bool {
         !self.target_roles.is_empty() && self.bucket(None, None).is_none()
     }

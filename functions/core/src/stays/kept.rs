@@ -62,7 +62,6 @@ impl Kept {
     }
 
     /// The time that people are shown as its last.
-    #[doc(hidden)]
     pub fn last_minute(&self) -> Millis {
         last_minute(self.until)
     }

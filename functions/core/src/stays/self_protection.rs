@@ -6,7 +6,6 @@ mod name_starts;
 mod names;
 mod old_names;
 
-#[doc(hidden)]
 pub use name_starts::NameStarts;
 use names::Names;
 use serde_json::Value;

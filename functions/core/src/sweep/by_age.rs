@@ -17,7 +17,6 @@ impl Location {
 
 impl super::Sweep {
     /// Whether even a push that changes nothing spares each stack that it has chosen.
-    #[doc(hidden)]
     pub fn counts_pushes(&self) -> bool {
         !self.is_of_leftovers() && self.locations.iter().all(|location| location.select.counts_pushes())
     }

@@ -47,7 +47,6 @@ impl Commands {
         Some(Commands { ebb, sweep })
     }
 
-    #[doc(hidden)]
     pub fn sweep(&self) -> &Sweep {
         &self.sweep
     }
@@ -85,7 +84,6 @@ impl Commands {
         }
     }
 
-    #[doc(hidden)]
     pub fn for_stuck(&self, left: &StuckLeftover) -> Call {
         let which = Which { stack: &left.stack, region: &left.region, account: &left.account, location: left.location };
         self.request(which).map(|request| left.call(&self.ebb, &request)).unwrap_or_default()

@@ -7,9 +7,9 @@
 use std::collections::BTreeMap;
 use std::fmt::{Debug, Display};
 
-use super::Deployment;
 use super::excluded::Problem;
 use crate::base::text;
+use crate::cdkd::deployment::Deployment;
 use crate::cdkd::tag_values::{TagValues, ValueHash};
 use crate::stays::neighbours::state_summary::{MAX_NAMED, TagSummary};
 use crate::{Millis, StateDoc, StateSummary};

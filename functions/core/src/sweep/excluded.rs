@@ -119,7 +119,6 @@ pub(crate) enum ExclusionReason {
 }
 
 /// What the teardown of one stack does, where a sweep that names only this stack leaves it.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ByItself {
     /// A guardrail or a keep refuses it, or it does not mean this stack. No field of a request changes that.
@@ -196,7 +195,6 @@ impl Excluded {
         self.code == RunResult::ActiveImports.name()
     }
 
-    #[doc(hidden)]
     pub fn by_itself(&self) -> ByItself {
         let is_held = self.code == RunResult::Refused.name() && self.problem.is_none();
         let is_another =

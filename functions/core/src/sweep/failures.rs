@@ -23,7 +23,6 @@ pub struct Failures {
     version: u64,
     stacks: Vec<Failure>,
     /// The stacks for whose leftovers a sweep has called a person. With it, `ebb list` need not read every list of leftovers.
-    #[doc(hidden)]
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub called: BTreeSet<StackRef>,
 }
@@ -55,7 +54,6 @@ impl Failures {
         Failures::key_in(prefix, sweep.is_of_leftovers())
     }
 
-    #[doc(hidden)]
     pub fn key_in(prefix: &str, is_of_leftovers: bool) -> String {
         format!("ebb/index/{prefix}/failures{}.json", if is_of_leftovers { "-of-leftovers" } else { "" })
     }

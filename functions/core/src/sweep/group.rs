@@ -14,9 +14,7 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-#[doc(hidden)]
 pub use self::spared::staying_with;
-#[doc(hidden)]
 pub use self::wave::Turn;
 use super::payload::StackResult;
 use super::plan::Binding;
@@ -66,11 +64,9 @@ pub struct Row {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub needed_by: Vec<usize>,
     /// Numbers of the stacks that record one of its resources, too, and end before it starts. They need not be deleted.
-    #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub follows: Vec<usize>,
     /// The stacks from which it imports, and that have access to it, as `region/Stack`. They are deleted after it.
-    #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub granted_to: Vec<String>,
     /// Its first teardown left what others of its cycle still had in use. `result` is that one's until the second has ended.
@@ -79,10 +75,8 @@ pub struct Row {
     /// Its dry run. A stack of a cycle has one before the first of them is torn down.
     pub check: Option<Check>,
     /// The ID of that dry run, if it was clean.
-    #[doc(hidden)]
     pub check_id: Option<String>,
     /// Set if it has entered a wave behind the stacks that start at once.
-    #[doc(hidden)]
     pub turn: Option<Turn>,
     /// `lastModified` of its state, and of its nested stacks' states, when the stack was chosen.
     pub written: BTreeMap<String, Option<Millis>>,
@@ -174,7 +168,6 @@ impl Group {
     }
 
     /// For a caller that takes one stack after the other: the first that can start now, with the others of its cycle that can.
-    #[doc(hidden)]
     pub fn next_turn(&self) -> Vec<&Row> {
         let mut free = self.all_free(false);
         let Some(first) = free.next() else { return Vec::new() };
@@ -182,13 +175,11 @@ impl Group {
     }
 
     /// The stacks that the next execution of `row` names in `goesWith`.
-    #[doc(hidden)]
     pub fn going_with<'a>(&'a self, row: &'a Row) -> Vec<&'a Row> {
         together::going_with(row, &self.stacks, false)
     }
 
     /// Whether the next execution of `row` is its dry run.
-    #[doc(hidden)]
     pub fn needs_check(&self, row: &Row) -> bool {
         together::needs_check(row, &self.stacks)
     }
@@ -234,7 +225,6 @@ impl Group {
 
     /// The stacks whose states must be checked before those of [`Group::free`] start: these, and the others of their cycles that
     /// have not begun. A stack of a cycle deletes what the others need, so it starts only while they can follow.
-    #[doc(hidden)]
     pub fn to_check(&self, dry_run: bool) -> Vec<&Row> {
         let free = self.free(dry_run);
         let follows = |row: &Row| !dry_run && row.status == Status::Waiting && !row.is_repeated && !row.is_being_checked();
@@ -244,7 +234,6 @@ impl Group {
 
     /// Whether the sweep counts on the delete of `other` for `row`. A stack that it has deleted and that is deployed again is a
     /// neighbour like any other.
-    #[doc(hidden)]
     pub fn counts_on(&self, row: &Row, other: &Tree) -> bool {
         let mut tied = self.stacks.iter().filter(|one| row.after.contains(&one.n) || row.goes_with.contains(&one.n));
         tied.any(|one| one.stack == other.stack && one.region == other.region && (!one.is_gone() || one.written == other.written))
@@ -252,7 +241,6 @@ impl Group {
 
     /// Lets a stack stay whole for a neighbour that came after the choice. That is a failure only if no later sweep can delete
     /// that neighbour.
-    #[doc(hidden)]
     pub fn let_wait(&mut self, n: usize, why: &Excluded) {
         let Some(row) = self.stacks.iter_mut().find(|row| row.n == n) else { return };
         row.status = if why.problem.is_some() { Status::Ended } else { Status::Blocked };
@@ -386,7 +374,6 @@ impl Row {
         self.result.as_ref().is_some_and(StackResult::is_spared)
     }
 
-    #[doc(hidden)]
     pub fn stays(&self) -> bool {
         self.status == Status::Blocked || (self.status == Status::Ended && !self.is_gone())
     }

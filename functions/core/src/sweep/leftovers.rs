@@ -65,7 +65,6 @@ pub fn pick_lists(trees: &[Tree], select: &Select, now: Millis) -> (Vec<usize>, 
 /// Whether a sweep asks AWS about a list of which nothing can be deleted. Someone may have deleted an entry by hand, or what
 /// needs it. A list that stays only because of the options waits a week for the first time, and one that is too young is not
 /// asked about.
-#[doc(hidden)]
 pub fn is_time_to_ask(run: &Run, tree: &Tree, choice: &ChosenLeftovers, failures: &Failures) -> bool {
     let Some(left_at) = choice.listed.entries.values().map(|entry| entry.left_at).min() else { return false };
     // A run that has deleted the rest of the list is not among the failures.
@@ -76,7 +75,6 @@ pub fn is_time_to_ask(run: &Run, tree: &Tree, choice: &ChosenLeftovers, failures
 }
 
 /// Why a list is not chosen whose entries are due, but needed.
-#[doc(hidden)]
 pub fn all_needed(tree: &Tree) -> Excluded {
     Excluded::why(
         tree,
@@ -86,7 +84,6 @@ pub fn all_needed(tree: &Tree) -> Excluded {
 }
 
 /// Why a list is not chosen whose due entries stayed for an answer of AWS.
-#[doc(hidden)]
 pub fn refused_by_aws(tree: &Tree) -> Excluded {
     let reason = "a check in AWS has refused the delete of its due leftovers, and a sweep tries again about once a week. \
                   `ebb leftovers delete` tries at once";
@@ -94,7 +91,6 @@ pub fn refused_by_aws(tree: &Tree) -> Excluded {
 }
 
 /// What a sweep has chosen in one location.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Demand {
     pub chosen: usize,
@@ -103,14 +99,12 @@ pub struct Demand {
 }
 
 impl Sweep {
-    #[doc(hidden)]
     pub fn demand(&self, selection: &Selection) -> Demand {
         let idle = selection.chosen.iter().filter(|chosen| self.is_of_leftovers() && chosen.forecast.resources == 0);
         Demand { chosen: selection.chosen.len(), idle: idle.count() }
     }
 
     /// Like [`Sweep::shares`]. Idle lists only get the room that `max_stacks` and `totalLimit` leave, so they never refuse a sweep.
-    #[doc(hidden)]
     pub fn shares_within(&self, demands: &[Demand], max_stacks: usize) -> Vec<usize> {
         let mut shares = self.shares(&Vec::from_iter(demands.iter().map(|demand| demand.chosen.saturating_sub(demand.idle))));
         let mut room = self.total_limit.map_or(max_stacks, |limit| limit.min(max_stacks)).saturating_sub(shares.iter().sum());
@@ -136,7 +130,6 @@ pub fn lost_data(choice: &ChosenLeftovers) -> Vec<String> {
 }
 
 /// The same for entries that are deleted.
-#[doc(hidden)]
 pub fn with_data<'a>(entries: impl Iterator<Item = &'a Entry>) -> Vec<String> {
     let with_data = entries.filter(|entry| entry.kind != Kind::LogGroup && ebb_types::can_hold_data(&entry.resource_type));
     let mut names = Vec::from_iter(with_data.map(|entry| text::brief(&entry.physical_id, 80)));

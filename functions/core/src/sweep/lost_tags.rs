@@ -44,7 +44,6 @@ impl<'a> Untagged<'a> {
 
     /// Whether it is due by the tags that it had before a teardown deleted a part of it. A write of cdkd removes them from the
     /// state's metadata, but the run record still has them. `records` are those of the stack, the newest first.
-    #[doc(hidden)]
     pub fn is_due_by_records(&self, records: &[RunRecord]) -> bool {
         let is_of_this_life = |record: &&RunRecord| {
             !record.ended.as_ref().is_some_and(|ended| matches!(ended.result, RunResult::Deleted | RunResult::Empty))
@@ -67,7 +66,6 @@ impl<'a> Untagged<'a> {
     }
 
     /// For a stack that has a rollback journal or events, and no state.
-    #[doc(hidden)]
     pub fn warning_of_journal(&self) -> String {
         let place = super::group::place(&self.tree.stack, &self.tree.region);
         format!(
@@ -76,7 +74,6 @@ impl<'a> Untagged<'a> {
     }
 
     /// For a stack whose run records cannot be read.
-    #[doc(hidden)]
     pub fn warning_of_records(&self) -> String {
         let place = super::group::place(&self.tree.stack, &self.tree.region);
         format!("Ebb cannot read the run records of {place}, so it does not know whether a teardown has deleted its tags")

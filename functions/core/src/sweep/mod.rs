@@ -2,7 +2,6 @@
 //! among them ([`select`]), their order ([`order`]), the progress of connected stacks ([`group`]), and the summary ([`summary`]).
 //! There is no I/O here: the planner reads and writes, and the state machine starts the teardowns.
 
-#[doc(hidden)]
 pub mod by_age;
 pub mod commands;
 mod conditions;
@@ -17,16 +16,13 @@ mod locations;
 mod losses;
 mod lost_data;
 pub mod lost_tags;
-#[doc(hidden)]
 pub mod named;
 pub mod order;
 pub mod payload;
 pub mod plan;
 pub mod request;
-#[doc(hidden)]
 pub mod room;
 pub mod select;
-#[doc(hidden)]
 pub mod stuck;
 pub mod summary;
 pub mod terms;
@@ -40,24 +36,20 @@ mod testing;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-#[doc(hidden)]
 pub use conditions::age::Pushes;
 pub use group::Group;
-#[doc(hidden)]
 pub use losses::{Losses, deleted_data, losses, losses_of_leftovers};
-#[doc(hidden)]
 pub use lost_data::is_cut;
 pub use lost_data::{Safeguards, lost_data};
 pub use request::SweepRequest;
 pub use select::{Chosen, Selection};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
-#[doc(hidden)]
 pub use tree::note_of_hidden_protection;
 pub use tree::{Tree, trees};
 
+use crate::base::age::in_words;
 use crate::base::text;
-pub use crate::old_paths::of_sweep::*;
 use crate::request::{NameInSweep, is_first_hand};
 use crate::{ExecutionArn, Millis, Options, Result, RunError, RunResult, Target, account_of_role, run_id};
 
@@ -135,7 +127,7 @@ pub struct BucketLocation {
 pub struct Select {
     /// The stacks' exact names.
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    #[cfg_attr(test, schemars(length(min = 1, max = request::MAX_STACKS)))]
+    #[cfg_attr(test, schemars(length(min = 1, max = crate::request::MAX_STACKS)))]
     pub stacks: Vec<String>,
     /// Patterns: `*` stands for any characters, `?` for one. A stack is meant if `stacks` or `names` names it.
     #[serde(skip_serializing_if = "Vec::is_empty")]
@@ -174,7 +166,7 @@ pub struct Select {
     pub exclude: Vec<String>,
     /// At most so many stacks of each account: first those that need others, then the oldest. Stacks that failed before go last.
     #[serde(skip_serializing_if = "Option::is_none")]
-    #[cfg_attr(test, schemars(range(min = 1, max = request::MAX_STACKS)))]
+    #[cfg_attr(test, schemars(range(min = 1, max = crate::request::MAX_STACKS)))]
     pub limit: Option<usize>,
 }
 
@@ -274,7 +266,6 @@ fn folder_of(prefix: &str, sweep_id: &str, location: usize) -> String {
 }
 
 /// The key of the selection in which a sweep has chosen the stack of a teardown. `None` if no sweep has started that `execution`.
-#[doc(hidden)]
 pub fn selection_key_of(prefix: &str, execution: &str) -> Option<String> {
     let name = NameInSweep::parse(ExecutionArn::parse(execution)?.name)?;
     Some(folder_of(prefix, name.sweep_id, name.location) + SELECTION)

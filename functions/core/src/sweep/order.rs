@@ -37,7 +37,6 @@ impl Reach {
 
 /// The further edges that let one stack of each of these `sets` come after the others, so that its plan can say that it deletes
 /// what they share. That is the last one of its set, unless the `edges` say otherwise. They make no new cycle.
-#[doc(hidden)]
 pub fn of_sharers(edges: &[Edge], sets: &[Vec<usize>]) -> BTreeSet<Edge> {
     let (mut reach, mut added) = (Reach::of(edges), BTreeSet::new());
     for set in sets {

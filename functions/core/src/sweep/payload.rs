@@ -156,7 +156,6 @@ fn without_missed_turns<'de, D: Deserializer<'de>>(outputs: D) -> Result<Vec<Sta
 }
 
 /// Asks whether a queued stack can start now. The answer is its item, with a request only if it can.
-#[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct TurnRequest {
     pub sweep: Sweep,
@@ -228,7 +227,6 @@ pub struct StackResult {
     /// What happened, if something went wrong. Display-safe.
     pub message: Option<String>,
     /// For a stack that is kept: the message without its code.
-    #[doc(hidden)]
     pub gist: Option<String>,
     /// For a dry run: whether it found no guard, no lock, no resource that Ebb could not delete, and nothing that stays and needs
     /// another stack of its cycle. Exactly then it has no `message`.
@@ -245,29 +243,23 @@ pub struct StackResult {
     /// The resources whose data would be lost, according to a dry run.
     pub lost_data: Option<Vec<String>>,
     /// Whether the output of its dry run has had no room for all of these.
-    #[doc(hidden)]
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub lacks_lost_data: bool,
     /// The protections and final snapshots that a dry run has found.
     #[serde(default, skip_serializing_if = "crate::base::json::is_default")]
     pub safeguards: Safeguards,
     /// The data that its teardown has deleted, in words for people.
-    #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub deleted_data: Vec<String>,
     /// Whether its next deployment will fail at the name of a retained resource.
-    #[doc(hidden)]
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub has_retained_names: bool,
     /// If the same teardown would leave the same resources again: their IDs for `retainResources`. It is empty if they do not fit.
-    #[doc(hidden)]
     pub to_retain: Option<Vec<String>>,
     /// What its teardown has left in AWS.
-    #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Tally::is_empty")]
     pub still_in_aws: Tally,
     /// For the IDs in its message and its warnings.
-    #[doc(hidden)]
     #[serde(default, skip_serializing_if = "ShortNames::is_empty")]
     pub short_names: ShortNames,
     /// The first warnings of its teardown.

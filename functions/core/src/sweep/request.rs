@@ -7,9 +7,8 @@ use serde::Deserialize;
 use super::conditions::ANY_VALUE;
 use super::{Location, Select, locations};
 use crate::base::execution::is_run_id;
-pub use crate::old_paths::of_sweep_request::*;
 use crate::request::input::{Input, Kind, invalid, require};
-use crate::request::{check_confirm, check_location, check_target};
+use crate::request::{MAX_STACKS, check_confirm, check_location, check_target};
 use crate::{Options, RequestOption, Result, Target, account_of_role, is_account, is_region, is_stack_name};
 
 pub const EXAMPLE: &str =

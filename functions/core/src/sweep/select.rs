@@ -11,7 +11,6 @@ use serde::{Deserialize, Serialize};
 
 use super::conditions::Candidate;
 use super::conditions::names::Names;
-#[doc(hidden)]
 pub use super::excluded::ByItself;
 use super::excluded::ExclusionReason;
 pub use super::excluded::{Excluded, Problem};
@@ -52,7 +51,6 @@ pub struct Selection {
     /// ARN of the sweep's execution, which the selection belongs to.
     pub execution: String,
     /// The conditions, if pushes count for them. Each teardown asks them again when it has the lock.
-    #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub by_pushes: Option<Select>,
     /// The chosen stacks, with consumers before their producers.
@@ -61,7 +59,6 @@ pub struct Selection {
     /// Warnings for the report, about cycles of reads and about states that could not be read.
     pub warnings: Vec<String>,
     /// The kinds of the warnings that are not general, by their texts.
-    #[doc(hidden)]
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub kinds_of_warnings: BTreeMap<String, WarningKind>,
     /// The names, patterns, exclusions and tags of `select` that match no stack here.
@@ -71,11 +68,9 @@ pub struct Selection {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub stuck: Vec<StuckLeftover>,
     /// By stack, for the IDs in the reasons of `excluded`.
-    #[doc(hidden)]
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub short_names: BTreeMap<String, ShortNames>,
     /// For the preview of a schedule: the stacks that it may choose one day, and whose states may hide `terminationProtection`.
-    #[doc(hidden)]
     #[serde(skip)]
     pub may_hide_protection: Vec<String>,
 }
@@ -90,13 +85,11 @@ pub struct Earlier {
 
 impl Earlier {
     /// Among stacks that do not wait for each other, the lowest comes first: those that no sweep has tried, then the longest untried.
-    #[doc(hidden)]
     pub fn rank(&self, tree: &Tree) -> (Option<Millis>, Option<Millis>) {
         (self.failures.last(tree), tree.last_push_at(&Select::default()))
     }
 
     /// Whether the request's plan lets the sweep choose the stack.
-    #[doc(hidden)]
     pub fn allows(&self, tree: &Tree) -> bool {
         self.plan.as_ref().is_none_or(|plan| plan.binding(tree).is_ok())
     }
@@ -128,11 +121,9 @@ pub struct Chosen {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub needed_by: Vec<usize>,
     /// Numbers of the stacks that record one of its resources, too, and end before it starts. They need not be deleted.
-    #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub follows: Vec<usize>,
     /// The stacks from which it imports, and that have access to it, as `region/Stack`. They are deleted after it.
-    #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub granted_to: Vec<String>,
     /// When each of its states was last written, by stack. If a state is written later, the stack is not torn down.
@@ -151,11 +142,9 @@ pub struct Chosen {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub lost_data: Vec<String>,
     /// For a sweep with a notice, or if `lost_data` is cut: all of them in words, such as `bucket Uploads`.
-    #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub losses: Vec<String>,
     /// The names with which `ebb retain` saves the `losses`.
-    #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub to_save: Vec<String>,
     /// What the sweep's `plan` allows for it.
@@ -352,7 +341,6 @@ pub(super) fn settle_links(
 }
 
 impl Selection {
-    #[doc(hidden)]
     pub fn warn(&mut self, kind: WarningKind, message: String) {
         if kind != WarningKind::General {
             self.kinds_of_warnings.insert(message.clone(), kind);
@@ -362,7 +350,6 @@ impl Selection {
 
     /// Each of the `sharers` has the stacks that record one resource or fill one folder. The last one that can gets to follow the
     /// others, and its teardown deletes what they share.
-    #[doc(hidden)]
     pub fn order_sharers(&mut self, sharers: &[Vec<StackRef>]) {
         let number = |of: &StackRef| self.chosen.iter().position(|one| one.stack == of.stack && one.region == of.region);
         // A resource that another stack records stays in any order.

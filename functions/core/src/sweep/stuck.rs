@@ -3,10 +3,8 @@
 mod call;
 mod words;
 
-#[doc(hidden)]
 pub use call::Call;
 use serde::{Deserialize, Serialize};
-#[doc(hidden)]
 pub use words::in_few_words;
 
 use crate::base::json::is_default;
@@ -49,19 +47,15 @@ pub struct StuckLeftover {
     #[serde(default, skip_serializing_if = "crate::base::json::is_default")]
     pub more: usize,
     /// All that it stands for, in a few words.
-    #[doc(hidden)]
     #[serde(default, skip_serializing_if = "is_default")]
     pub what: String,
     /// If it stands for orphans: their IDs. The lists are empty if there is no room for them.
-    #[doc(hidden)]
     pub orphans: Option<Orphans>,
     /// When a later teardown has left more. The printed delete spares that, because it may still have its time to undo.
-    #[doc(hidden)]
     pub left_before: Option<Millis>,
 }
 
 /// The IDs of orphans, by what ends their call.
-#[doc(hidden)]
 #[serde_with::apply(_ => #[serde(skip_serializing_if = "is_default")])]
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
@@ -134,7 +128,6 @@ impl StuckLeftover {
         })
     }
 
-    #[doc(hidden)]
     pub fn stack_ref(&self) -> StackRef {
         StackRef { stack: self.stack.clone(), region: self.region.clone() }
     }
@@ -149,7 +142,6 @@ impl StuckLeftover {
     }
 
     /// Those of the entries of one list that need attention.
-    #[doc(hidden)]
     pub fn of_stack<'a>(stack: &StackRef, entries: impl IntoIterator<Item = &'a Entry>) -> Vec<StuckLeftover> {
         StuckLeftover::of_calling(stack, &Vec::from_iter(entries), |entry| entry.stuck().is_some())
     }

@@ -22,13 +22,11 @@ mod stack;
 mod warnings;
 mod words;
 
-#[doc(hidden)]
 pub use finer_counts::FinerCounts;
 pub use location::{LocationOutcome, LocationReport};
 pub use outlook::Outlook;
 pub use stack::{NoResult, StackEnd, StackPlan, StackReport};
 pub use warnings::WarningGroup;
-#[doc(hidden)]
 pub use words::MessageParts;
 pub(crate) use words::need_attention;
 
@@ -62,7 +60,6 @@ pub struct SweepOutput {
     #[serde(default)]
     pub counts: Counts,
     /// Parts of these counts, for screens.
-    #[doc(hidden)]
     #[serde(default, skip_serializing_if = "crate::base::json::is_default")]
     pub finer_counts: FinerCounts,
     /// How many locations could not be read.
@@ -97,7 +94,6 @@ pub struct SweepOutput {
     #[serde(default)]
     pub message: String,
     /// The same in parts, for screens.
-    #[doc(hidden)]
     pub message_parts: Option<MessageParts>,
     /// What to do next.
     #[serde(default)]
@@ -118,7 +114,6 @@ pub struct SweepOutput {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub stuck: Vec<StuckLeftover>,
     /// What the deleted stacks have left in AWS.
-    #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Tally::is_empty")]
     pub still_in_aws: Tally,
     /// The most important warnings: what of `select` matches no stack, and those of the teardowns.

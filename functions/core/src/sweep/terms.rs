@@ -11,7 +11,6 @@ use crate::base::age::in_words;
 use crate::base::page::{count, day_and_time};
 use crate::base::{glob, text};
 use crate::cdkd::tag_values::hash;
-pub use crate::old_paths::of_terms::*;
 use crate::root_of;
 
 /// How many entries of a list the words name.
@@ -29,7 +28,6 @@ pub enum Term {
 }
 
 impl Term {
-    #[doc(hidden)]
     pub fn matches(&self, trees: &[Tree]) -> bool {
         let mut names = trees.iter().flat_map(|tree| [tree.stack.as_str(), root_of(&tree.stack)]);
         let mut any = |set: Result<globset::GlobSet, _>| set.is_ok_and(|set| names.any(|name| set.is_match(name)));
@@ -147,7 +145,7 @@ mod tests {
                 "all stacks that have the tag env=pr and have the tag team and are past the lifetime in their tag ttl",
             ),
         ] {
-            assert_eq!(selection_in_words(&sweep(select(json), true).locations), words);
+            assert_eq!(chosen_in_words(&sweep(select(json), true).locations, false), words);
         }
     }
 

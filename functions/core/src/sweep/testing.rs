@@ -7,7 +7,8 @@ use serde_json::{Value, json};
 use super::group::Group;
 use super::select::{Forecast, Selection, pick, settle};
 use super::tree::{ListedState, Tree, trees};
-use super::{BucketLocation, Deployment, Location, Select, Sweep};
+use super::{BucketLocation, Location, Select, Sweep};
+use crate::cdkd::deployment::Deployment;
 use crate::{Layout, RunError, RunResult, StateDoc, StateSummary};
 
 pub(super) const NOW: u64 = 1_786_786_212_123;

@@ -8,8 +8,8 @@ use crate::base::{nesting, text};
 use crate::cdkd::owner::only_owner;
 use crate::cdkd::state::{Schemas, imports_of};
 use crate::cdkd::unfinished;
-pub use crate::old_paths::of_tree::*;
 use crate::stays::neighbours::importers::imports_in_text;
+use crate::stays::neighbours::read::Read;
 use crate::{Layout, Millis, Result, RunError, StackRef, StateDoc, StateSummary, root_of};
 
 #[derive(Clone, Debug)]
@@ -28,13 +28,11 @@ pub struct Facts {
     pub nested: bool,
     pub termination_protection: bool,
     /// Whether its cdkd may be too old to record `terminationProtection`.
-    #[doc(hidden)]
     pub may_hide_protection: bool,
     pub last_modified: Option<Millis>,
     /// When it was last deployed. A teardown in part changes `last_modified`, but not this.
     pub deployed_at: Option<Millis>,
     /// They count for its age, but never raise `deployed_at`, which says how old its resources can be.
-    #[doc(hidden)]
     pub pushes: Pushes,
     /// Whether a teardown has deleted a part of it since.
     pub is_trimmed: bool,
@@ -87,7 +85,6 @@ impl ListedState {
     }
 
     /// Like [`Self::new`] in an installation that accepts these schemas.
-    #[doc(hidden)]
     pub fn accepting(
         schemas: Schemas,
         stack: String,
@@ -162,12 +159,10 @@ impl Tree {
         Tree { stack, region, facts: Ok(Facts::default()), reads: Reads::default(), written }
     }
 
-    #[doc(hidden)]
     pub fn stack_ref(&self) -> StackRef {
         StackRef { stack: self.stack.clone(), region: self.region.clone() }
     }
 
-    #[doc(hidden)]
     pub fn deployed_at(&self) -> Option<Millis> {
         self.facts.as_ref().ok()?.deployed_at
     }
@@ -179,7 +174,6 @@ impl Tree {
 }
 
 /// What a person has to know of stacks whose states may be too old to show `terminationProtection`. `None` without any.
-#[doc(hidden)]
 pub fn note_of_hidden_protection(stacks: &[String]) -> Option<String> {
     let names = text::display(&text::first(stacks, 3, ", "));
     (!stacks.is_empty()).then(|| {

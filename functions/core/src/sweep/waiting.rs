@@ -91,7 +91,6 @@ pub(super) fn reads(trees: &[Tree], strong: bool) -> Vec<Link> {
 }
 
 /// The imports and the weak reads that the states record, each from a consumer to its producer.
-#[doc(hidden)]
 pub fn recorded_reads(trees: &[Tree]) -> Vec<Edge> {
     [reads(trees, true), reads(trees, false)].concat().iter().filter_map(Link::edge).collect()
 }
@@ -136,7 +135,6 @@ pub(super) fn take_waiting(trees: &[Tree], links: &[Link], chosen: &mut BTreeMap
 }
 
 /// The ties between the stacks when a sweep is about to start some of them.
-#[doc(hidden)]
 pub struct TiesNow<'a> {
     trees: &'a [Tree],
     links: Vec<Link>,

@@ -10,7 +10,6 @@ use std::time::Duration;
 use ebb_types::{Guard, registry};
 
 use crate::base::text;
-pub use crate::old_paths::of_call::*;
 use crate::ports::blockers::Checked;
 use crate::ports::progress::{PassingError, Protection};
 use crate::record::foreseen::{Beyond, Effect};
@@ -261,7 +260,6 @@ pub async fn check(provider: &dyn Provider, resource: &Resource, ctx: &Context<'
 }
 
 /// The result of a check that has failed.
-#[doc(hidden)]
 pub fn after_error(error: DeleteError) -> Preflight {
     match error.reason.code() {
         _ if error.kind == ErrorKind::AlreadyGone => Preflight::Clear,

@@ -1,6 +1,5 @@
 //! The teardown of one stack: the plan of its waves, the call that deletes one resource, its output, and the advice after it.
 
-#[doc(hidden)]
 pub mod advice;
 pub mod call;
 pub mod commands;

@@ -46,7 +46,6 @@ pub struct RunOutput {
     #[serde(default)]
     pub message: String,
     /// The cause alone, for a screen that has a title and commands. It names flags in place of fields.
-    #[doc(hidden)]
     pub gist: Option<String>,
     /// The cause of a refusal whose result has several.
     pub refusal: Option<Refusal>,
@@ -58,12 +57,10 @@ pub struct RunOutput {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_keep_misnamed: bool,
     /// For `InCloudFormation`: the states that cdkd has to forget if CloudFormation has the whole stack.
-    #[doc(hidden)]
     pub states_to_orphan: Option<Box<StatesToOrphan>>,
     /// What to do next.
     pub next_step: Option<String>,
     /// What that step adds to the cause, the next inputs and the choices, unless that is all of it. It can be empty.
-    #[doc(hidden)]
     pub rest_of_step: Option<String>,
     /// Inputs for a new start. If there are several, choose one.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -100,23 +97,18 @@ pub struct RunOutput {
     #[serde(default, skip_serializing_if = "ShortNames::is_empty")]
     pub short_names: ShortNames,
     /// What the request has saved of the data in its `retainResources`.
-    #[doc(hidden)]
     pub saving: Option<Box<Saving>>,
     /// The data that the teardown has deleted, in words for people.
-    #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub deleted_data: Vec<String>,
     /// What the teardown has left in AWS.
-    #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Tally::is_empty")]
     pub still_in_aws: Tally,
     /// Whether the teardown has left nothing itself, but the list of leftovers has what an earlier one has left.
-    #[doc(hidden)]
     #[serde(default, skip_serializing_if = "crate::base::json::is_default")]
     pub has_earlier_leftovers: bool,
     /// Whether a run for leftovers had nothing to delete, and leaves nothing in AWS. In the output of an older installation, a
     /// missing `stillInAws` does not show that.
-    #[doc(hidden)]
     #[serde(default, skip_serializing_if = "crate::base::json::is_default")]
     pub has_only_ended_entries: bool,
     /// How many entries `left` and `warnings` lack. The report has them all.
@@ -131,14 +123,12 @@ impl RunOutput {
         RunOutput { result, exit_code: result.exit_code(), message: message.into(), ..RunOutput::default() }
     }
 
-    #[doc(hidden)]
     pub fn nothing_to_delete(why: &str) -> Self {
         RunOutput { gist: Some(why.to_owned()), ..RunOutput::new(RunResult::NothingToDo, format!("nothing to delete: {why}")) }
     }
 
     /// The output of a run that `error` has ended. This and [`RunOutput::into_error`] name every field of an error, so the
     /// compiler asks for a new one in both.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_error(self, error: RunError) -> Self {
         let next_step = Some(error.advice());
@@ -162,7 +152,6 @@ impl RunOutput {
         }
     }
 
-    #[doc(hidden)]
     pub fn into_error(self) -> RunError {
         let RunOutput { result: run_result, message, gist, refusal, used_by, locked, is_keep_misnamed, choices, .. } = self;
         RunError { was_deleted: false, run_result, message, gist, refusal, used_by, locked, is_keep_misnamed, choices }
@@ -172,7 +161,6 @@ impl RunOutput {
 /// The states of a stack in its region.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
-#[doc(hidden)]
 pub struct StatesToOrphan {
     /// The state bucket.
     pub bucket: String,
@@ -215,7 +203,6 @@ pub struct NextInput {
 
 impl NextInput {
     /// The end of the effect if the last request had `deleteRetained`, which no next input has.
-    #[doc(hidden)]
     pub const WITHOUT_RETAINED: &str = " (add deleteRetained again, or what a DeletionPolicy retains stays)";
 }
 

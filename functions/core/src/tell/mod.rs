@@ -5,11 +5,9 @@ pub mod client;
 #[cfg(test)]
 mod names;
 pub mod notification;
-#[doc(hidden)]
 pub mod objection;
 pub mod payload;
 pub mod schedule;
 #[cfg(test)]
 pub(crate) mod schemas;
-#[doc(hidden)]
 pub mod view;

@@ -150,13 +150,10 @@ pub struct Known {
     /// The owner of a teardown's stack, if its output names none.
     pub owner: Option<String>,
     /// The owners of a sweep's stacks, if its output does not name them all.
-    #[doc(hidden)]
     pub owners: Vec<String>,
     /// The link to the report that the keeper writes for a stopped teardown.
-    #[doc(hidden)]
     pub coming_report: Option<String>,
     /// Whether the mail of the sweep that has started a teardown has its result.
-    #[doc(hidden)]
     pub is_in_mail_of_sweep: bool,
 }
 

@@ -40,7 +40,6 @@ pub enum PlannerRequest {
     /// Choose the stacks of a group that can be torn down now.
     Wave(Box<sweep::WaveRequest>),
     /// Check a stack that has waited for a place in its wave.
-    #[doc(hidden)]
     Turn(Box<sweep::TurnRequest>),
     ReadResult(Box<sweep::ReadResultRequest>),
     Summarize(Box<sweep::SelectedSweep>),
@@ -95,7 +94,6 @@ pub enum CheckNext {
 }
 
 /// The members of a [`RunOutput`] that the check adds to a refusal.
-#[doc(hidden)]
 #[serde_with::apply(_ => #[serde(skip_serializing_if = "crate::base::json::is_default")])]
 #[derive(Default, Serialize)]
 #[serde(rename_all = "camelCase")]
@@ -128,7 +126,6 @@ impl CheckAnswer {
         CheckAnswer::succeed_with(serde_json::json!(output))
     }
 
-    #[doc(hidden)]
     pub fn succeed_with(output: Value) -> Self {
         let (output, fail) = (Some(output), FailState::default());
         CheckAnswer {
@@ -158,7 +155,6 @@ impl CheckAnswer {
         CheckAnswer::failing(run_error, fail, dry_run)
     }
 
-    #[doc(hidden)]
     pub fn refuse_with(run_error: &RunError, run: &Run, notes: &RefusalNotes) -> Self {
         #[derive(Serialize)]
         struct Whose<'a> {
@@ -172,7 +168,6 @@ impl CheckAnswer {
     }
 
     /// For a request whose stack has no state, and that may still have saved its leftovers.
-    #[doc(hidden)]
     pub fn refuse_without_run(run_error: &RunError, saving: &Saving, dry_run: bool) -> Self {
         let mut whose = summary(None);
         whose["saving"] = serde_json::json!(saving);
@@ -272,10 +267,8 @@ pub enum KeeperRequest {
     /// Dismiss leftovers. Only an operator requests this.
     Dismiss(crate::tell::client::DismissRequest),
     /// Save data without a teardown. Only an operator requests this.
-    #[doc(hidden)]
     Retain(crate::tell::client::RetainRequest),
     /// End such a choice. As a field of `Retain`, an older installation would ignore this, and save the data.
-    #[doc(hidden)]
     UndoRetain(crate::tell::client::UndoRequest),
 }
 

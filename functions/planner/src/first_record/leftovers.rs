@@ -58,7 +58,7 @@ pub(crate) async fn note(
     }
     record.traces = traces;
     if !states.is_empty() && !at.run.dry_run {
-        if !leftovers::try_write_ahead(at.bucket, at.clock, record).await? {
+        if !leftovers::write_ahead(at.bucket, at.clock, record).await? {
             record.retain_log_retentions();
         }
         note_facts(record, graph);

@@ -10,7 +10,7 @@ use ebb_core::cdkd::keys::needed_key;
 use ebb_core::record::mark::{Gone, Holder, Mark};
 use ebb_core::stays::marks::{Marked, MarkedNeed, key_marks, key_of, warn_of_overridden};
 use ebb_core::stays::rule;
-use ebb_core::{Bucket, Graph, Node, Result, Row, Run, RunRecord};
+use ebb_core::{Bucket, Clock, Graph, Node, Result, Row, Run, RunRecord};
 use ebb_store::{marks, retained, try_at_once};
 
 use crate::needs::{foreign_aliases, observed_keys};
@@ -23,11 +23,11 @@ pub(crate) type KeyHolders = BTreeMap<String, Vec<Holder>>;
 /// because the run may delete the alias, and a new key can then get its name.
 pub(crate) async fn write(at: Neighbourhood<'_>, next: &RunRecord, graph: &Graph) -> Result<()> {
     add(at, graph, graph.nodes(), rule::key_holders(next, graph)).await?;
-    follow_aliases(at.bucket, next, graph).await?;
+    follow_aliases(at.bucket, at.clock, next, graph).await?;
     let is_retained = |key: &Node| next.resources.get(&key.id).is_some_and(|row| row.is_retained());
     let aliases = rule::own_keys(graph).into_iter().filter(|(key, name)| name.starts_with("alias/") && is_retained(key));
     let binds: Vec<_> =
-        aliases.filter_map(|(key, alias)| Some(bind(at.bucket, alias, key_of(&key.row)?, &next.run.region))).collect();
+        aliases.filter_map(|(key, alias)| Some(bind(at.bucket, at.clock, alias, key_of(&key.row)?, &next.run.region))).collect();
     try_at_once(binds).await.map(drop)
 }
 
@@ -37,7 +37,8 @@ pub(crate) async fn add(at: Neighbourhood<'_>, graph: &Graph, data: &[Node], mut
     let foreign = observed_keys::foreign(at, graph, &rows, |key| needed.contains_key(key)).await?;
     needed.retain(|key, _| !foreign.contains(key));
     Box::pin(resolve_aliases(at, graph, &mut needed)).await?;
-    let writes = needed.into_iter().map(|(id, holders)| async move { marks::add(at.bucket, &needed_key(&id), &holders).await });
+    let writes =
+        needed.into_iter().map(|(id, holders)| async move { marks::add(at.bucket, at.clock, &needed_key(&id), &holders).await });
     try_at_once(writes).await.map(drop)
 }
 
@@ -64,20 +65,20 @@ async fn resolve_aliases(at: Neighbourhood<'_>, graph: &Graph, needed: &mut KeyH
 
 /// Copies the entries of an alias's mark into the mark of its key, if this stack has the alias but not the key. The teardown of
 /// the key's stack does not know the alias, so it would miss them.
-pub(crate) async fn follow_aliases(bucket: &dyn Bucket, record: &RunRecord, graph: &Graph) -> Result<()> {
+pub(crate) async fn follow_aliases(bucket: &dyn Bucket, clock: &dyn Clock, record: &RunRecord, graph: &Graph) -> Result<()> {
     let (own, region) = (rule::own_keys(graph), &record.run.region);
     for (alias, key_id) in rule::aliases(graph).into_iter().filter(|(_, key_id)| own.iter().all(|(_, name)| name != key_id)) {
         let found = marks::holders(bucket, &needed_key(alias)).await?.into_iter();
         let holders: Vec<Holder> = found.filter(|holder| holder.needs_key(key_id, region)).map(Holder::behind_alias).collect();
         if !holders.is_empty() {
-            marks::add(bucket, &needed_key(key_id), &holders).await?;
-            bind(bucket, alias, key_id, region).await?;
+            marks::add(bucket, clock, &needed_key(key_id), &holders).await?;
+            bind(bucket, clock, alias, key_id, region).await?;
         }
     }
     Ok(())
 }
 
-async fn bind(bucket: &dyn Bucket, alias: &str, key_id: &str, region: &str) -> Result<()> {
+async fn bind(bucket: &dyn Bucket, clock: &dyn Clock, alias: &str, key_id: &str, region: &str) -> Result<()> {
     let edit = |mark: &mut Mark| {
         for mut holder in std::mem::take(&mut mark.holders) {
             if holder.region == region {
@@ -86,7 +87,7 @@ async fn bind(bucket: &dyn Bucket, alias: &str, key_id: &str, region: &str) -> R
             mark.add(&holder);
         }
     };
-    marks::change(bucket, &needed_key(alias), edit).await
+    marks::change(bucket, clock, &needed_key(alias), edit).await
 }
 
 /// What the marks of the run's keys and aliases say that data needs, with the entries that the run has not written yet.

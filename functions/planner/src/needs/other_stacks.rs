@@ -42,7 +42,7 @@ async fn write_entries(at: Neighbourhood<'_>, seen: Vec<MarkEntry>) -> Result<Wr
     for need in &seen {
         by_path.entry(&need.path).or_default().push(need.holder.clone());
     }
-    try_at_once(Vec::from_iter(by_path.iter().map(|(path, holders)| marks::add(at.bucket, path, holders)))).await?;
+    try_at_once(Vec::from_iter(by_path.iter().map(|(path, holders)| marks::add(at.bucket, at.clock, path, holders)))).await?;
     by_path.retain(|_, holders| holders.iter().any(Holder::is_for_unread_stack));
     Box::pin(prune(at, by_path.into_keys().collect())).await?;
     Ok(seen.into_iter().map(|need| (need.id, need.path)).collect())
@@ -67,7 +67,7 @@ async fn prune(at: Neighbourhood<'_>, paths: Vec<&str>) -> Result<()> {
     };
     let mut changes = Vec::new();
     for path in paths {
-        changes.push(marks::change(at.bucket, path, |mark| mark.holders.retain(|holder| !is_over(holder))));
+        changes.push(marks::change(at.bucket, at.clock, path, |mark| mark.holders.retain(|holder| !is_over(holder))));
     }
     try_at_once(changes).await.map(drop)
 }

@@ -47,14 +47,14 @@ pub(crate) async fn of_list(
     }
     let mut seen = of_data(record, graph, data);
     seen.extend(of_adopted(record, graph).into_iter().chain(outside));
-    let unmarked = write(at.bucket, bucket, seen).await?;
+    let unmarked = write(at, bucket, seen).await?;
     leave_listed(record, &unmarked);
     Ok(BTreeSet::from_iter(unmarked.into_values()).into_iter().map(|warning| (UNMARKED, warning)).collect())
 }
 
 /// For a run that has looked at its neighbours: marks the keys that their data names.
 pub(crate) async fn of_neighbours(at: Neighbourhood<'_>, record: &mut RunRecord, graph: &Graph, data: &DataKeys) -> Result<()> {
-    for (id, warning) in write(at.bucket, at.bucket, of_data(record, graph, data)).await? {
+    for (id, warning) in write(at, at.bucket, of_data(record, graph, data)).await? {
         if !at.run.is_of_leftovers() {
             record.block_unmarked(&id, &warning);
         }
@@ -68,7 +68,7 @@ pub(crate) async fn of_adoptions(at: Neighbourhood<'_>, record: &mut RunRecord, 
     if at.run.dry_run {
         return Ok(());
     }
-    let unmarked = write(at.bucket, at.bucket, of_adopted(record, graph)).await?;
+    let unmarked = write(at, at.bucket, of_adopted(record, graph)).await?;
     leave_listed(record, &unmarked);
     record.warn_all(UNMARKED, unmarked.into_values());
     Ok(())
@@ -94,22 +94,22 @@ fn of_adopted(record: &RunRecord, graph: &Graph) -> Vec<MarkEntry> {
 
 /// Writes the entries that the marks still lack, and returns the resources for which that was refused. It fails only if another
 /// try can help.
-async fn write(read: &dyn Bucket, bucket: &dyn Bucket, seen: Vec<MarkEntry>) -> Result<Unmarked> {
+async fn write(at: Neighbourhood<'_>, bucket: &dyn Bucket, seen: Vec<MarkEntry>) -> Result<Unmarked> {
     let mut by_path: BTreeMap<String, Vec<MarkEntry>> = BTreeMap::new();
     for one in seen {
         by_path.entry(one.path.clone()).or_default().push(one);
     }
-    let writes: Vec<_> = by_path.iter().map(|(path, seen)| write_mark(read, bucket, path, seen)).collect();
+    let writes: Vec<_> = by_path.iter().map(|(path, seen)| write_mark(at, bucket, path, seen)).collect();
     Ok(try_at_once(writes).await?.into_iter().flatten().collect())
 }
 
-async fn write_mark(read: &dyn Bucket, bucket: &dyn Bucket, path: &str, seen: &[MarkEntry]) -> Result<Unmarked> {
+async fn write_mark(at: Neighbourhood<'_>, bucket: &dyn Bucket, path: &str, seen: &[MarkEntry]) -> Result<Unmarked> {
     let written = async {
-        let known = marks::holders(read, path).await?;
+        let known = marks::holders(at.bucket, path).await?;
         if seen.iter().all(|new| known.iter().any(|holder| holder.covers(&new.holder))) {
             return Ok(());
         }
-        marks::change(bucket, path, |mark| seen.iter().for_each(|new| mark.note(&new.holder))).await
+        marks::change(bucket, at.clock, path, |mark| seen.iter().for_each(|new| mark.note(&new.holder))).await
     };
     match written.await {
         Ok(()) => Ok(Unmarked::new()),

@@ -11,7 +11,7 @@ use ebb_core::record::Existence;
 use ebb_core::record::mark::Gone;
 use ebb_core::stays::leftovers::ChosenLeftovers;
 use ebb_core::stays::marks::{key_marks, some_to_ask};
-use ebb_core::{Bucket, Code, Fate, Graph, Node, ResourceRecord, Result, Retention, RunRecord, Status, Task, TaskMode};
+use ebb_core::{Bucket, Clock, Code, Fate, Graph, Node, ResourceRecord, Result, Retention, RunRecord, Status, Task, TaskMode};
 use ebb_store::{marks, retained, try_at_once};
 
 /// A run checks at most this many marked resources, and this many marks of each, because the paths of the marks have to fit into
@@ -97,13 +97,13 @@ fn add_marks_of_leftovers(tasks: &mut [Task], record: &RunRecord, graph: &Graph)
 }
 
 /// Removes what is `gone` from the marks of the run's retained resources. A dry run writes nothing.
-pub(crate) async fn remove(bucket: &dyn Bucket, record: &RunRecord, graph: &Graph, gone: &Gone) -> Result<()> {
+pub(crate) async fn remove(bucket: &dyn Bucket, clock: &dyn Clock, record: &RunRecord, graph: &Graph, gone: &Gone) -> Result<()> {
     let is_marked = |node: &&Node| !record.run.dry_run && record.resources.get(&node.id).is_some_and(stays);
     let all: BTreeSet<String> = graph.nodes().iter().filter(is_marked).flat_map(|node| paths(record, graph, node)).collect();
-    let changes: Vec<_> = all.iter().map(|path| remove_from(bucket, path, gone)).collect();
+    let changes: Vec<_> = all.iter().map(|path| remove_from(bucket, clock, path, gone)).collect();
     try_at_once(changes).await.map(drop)
 }
 
-async fn remove_from(bucket: &dyn Bucket, path: &str, gone: &Gone) -> Result<()> {
-    marks::change(bucket, path, |mark| mark.holders.retain(|holder| !gone.contains(holder))).await
+async fn remove_from(bucket: &dyn Bucket, clock: &dyn Clock, path: &str, gone: &Gone) -> Result<()> {
+    marks::change(bucket, clock, path, |mark| mark.holders.retain(|holder| !gone.contains(holder))).await
 }

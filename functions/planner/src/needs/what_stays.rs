@@ -26,7 +26,7 @@ pub(crate) async fn write(
     if !next.takes_effect() {
         return Ok(());
     }
-    let (bucket, states) = (at.bucket, states(files));
+    let (bucket, clock, states) = (at.bucket, at.clock, states(files));
     let mut rows = rows_to_save(next, graph, &states);
     if !has_changed && rows.is_empty() {
         return Ok(());
@@ -39,20 +39,20 @@ pub(crate) async fn write(
         kms_keys::add(at, graph, graph.nodes(), other_copy_holders(record, graph)).await?;
         if at.run.is_of_leftovers() {
             kms_keys::add(at, graph, graph.nodes(), copy_holders(record, graph)).await?;
-            kms_keys::follow_aliases(bucket, record, graph).await?;
-            retained::write_requests(bucket, record, graph).await?;
+            kms_keys::follow_aliases(bucket, clock, record, graph).await?;
+            retained::write_requests(bucket, clock, record, graph).await?;
             adoptable::take_out(bucket, at.clock, record).await?;
             Ok(Written::new())
         } else {
             // These two writes come first, because the mark that `retained::write` makes for a key copies their entries.
             Box::pin(kms_keys::add(at, graph, &[], written_key_holders(record))).await?;
             let of_orphans = Box::pin(mark_for_orphans(at, record, graph, files, &records)).await?;
-            tokio::try_join!(kms_keys::write(at, record, graph), retained::write(bucket, record, graph))?;
+            tokio::try_join!(kms_keys::write(at, record, graph), retained::write(bucket, clock, record, graph))?;
             Ok::<Written, RunError>(of_orphans)
         }
     };
     let key = at.run.key();
-    let save = saved_rows::save(bucket, &key, &at.run.run_id, &rows);
+    let save = saved_rows::save(bucket, clock, &key, &at.run.run_id, &rows);
     let (is_saved, outside, of_orphans) = tokio::try_join!(save, other_stacks::write(at, record, graph), marks)?;
     next.traces.saved_rows.extend(rows.names().map(|name| (name.to_owned(), is_saved)));
     for (id, path) in outside.into_iter().chain(of_orphans) {

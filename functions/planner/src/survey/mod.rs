@@ -154,7 +154,7 @@ async fn give_fates(
     let marks = marks.with_unwritten(unwritten);
     let chosen_elsewhere = Box::pin(marks.chosen_elsewhere(bucket, run, nodes)).await?;
     let marks = marks.spared(bucket, run, nodes, gone).await?;
-    disposition::decide_with_marks(nodes, run, &marks, &chosen_elsewhere);
+    disposition::decide(nodes, run, &marks, &chosen_elsewhere);
     Ok(marks)
 }
 

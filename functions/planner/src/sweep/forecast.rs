@@ -19,13 +19,9 @@ use ebb_core::sweep::{Location, Selection, Sweep};
 use ebb_core::{Clock, Guardrails, Millis, Result};
 use ebb_store::{StateIndex, at_once};
 
-#[doc(hidden)]
 pub use self::backlog::Backlog;
-#[doc(hidden)]
 pub use self::moments::Due;
-#[doc(hidden)]
 pub use self::notice::StacksNow;
-#[doc(hidden)]
 pub use self::rehearsal::{Rehearsal, Round, Subject, Verdict};
 use super::authorize::check_sweep;
 use super::choose::{Purpose, examine, find};

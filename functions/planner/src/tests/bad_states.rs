@@ -52,7 +52,13 @@ async fn its_imports_count_for_a_teardown_and_a_sweep() {
         let cause = refusal(&fixture, json!(["Other"])).await.unwrap();
         assert!(cause.contains("Other in us-east-1 imports Name"), "{cause}");
         let states = fixture.deps.index.states(&*fixture.bucket, "cdkd", |_| false).await.unwrap();
-        assert!(listed_states(states, None)[0].reads.known.iter().any(|read| read.stack == "S" && read.strong));
+        assert!(
+            listed_states(states, None, ebb_core::cdkd::state::Schemas::KNOWN)[0]
+                .reads
+                .known
+                .iter()
+                .any(|read| read.stack == "S" && read.strong)
+        );
     }
 }
 

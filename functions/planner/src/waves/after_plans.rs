@@ -45,17 +45,18 @@ fn take_first(plans: &mut Vec<RunRecord>) -> Vec<RunRecord> {
 
 async fn carry_out(mut record: RunRecord, overlay: &Overlay, deps: &Deps) -> Result<()> {
     let Some(files) = earlier_plans::states(overlay, &record).await? else { return Ok(()) };
+    let clock = &*deps.services.clock;
     record.run.dry_run = false;
     let (run, graph) = (record.run.clone(), run_scope::graph(&record, &files)?);
     what_stays::write(deps.neighbourhood(overlay, &run), &mut record, &graph, &files, true).await?;
     let mut writes = Vec::new();
     for (node, holder) in retained_elsewhere::of_planned(&run, &graph) {
         let path = retained::key_of(&run, node);
-        writes.push(async move { marks::add(overlay, &path, &[holder]).await });
+        writes.push(async move { marks::add(overlay, clock, &path, &[holder]).await });
     }
     try_at_once(writes).await?;
     record.delete_as_planned()?;
-    retained::end_requests(overlay, &record, &graph).await?;
+    retained::end_requests(overlay, clock, &record, &graph).await?;
     let states: Vec<&StateFile> = files.all().collect();
     for file in states {
         if record.counts().is_clean() {

@@ -34,7 +34,7 @@ impl Planner<'_> {
         }
         let has_changed = !had_begun || other_stacks::count(&next) > marked;
         Box::pin(what_stays::write(self.at(), &mut next, graph, files, has_changed)).await?;
-        retained::end_requests(self.bucket, &next, graph).await?;
+        retained::end_requests(self.bucket, &*self.deps.services.clock, &next, graph).await?;
         Ok(next)
     }
 

@@ -237,7 +237,7 @@ impl Planner<'_> {
     }
 
     async fn begin_again(&self, again: Again<'_>, graph: &Graph, request: &PlanRequest, files: &mut Files) -> Result<PlanAnswer> {
-        stale_marks::remove(self.bucket, again.earlier, graph, again.gone).await?;
+        stale_marks::remove(self.bucket, &*self.deps.services.clock, again.earlier, graph, again.gone).await?;
         let surveyed = Box::pin(self.survey(again.gone)).await?;
         Box::pin(self.begin(self.at(), surveyed, Some(again), request, files)).await
     }

@@ -18,7 +18,6 @@ tokio::task_local! {
 }
 
 /// Runs `checks`, which share their reads. They have to be of one run, and so of one account and region.
-#[doc(hidden)]
 pub async fn with_shared_reads<T>(checks: impl Future<Output = T>) -> T {
     OF_CHECKS.scope(SharedReads::default(), checks).await
 }

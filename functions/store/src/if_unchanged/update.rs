@@ -4,9 +4,9 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 use std::time::Duration;
 
 use bytes::Bytes;
-use ebb_core::{Bucket, BucketError, Put};
+use ebb_core::{Bucket, BucketError, Clock, Put};
 
-use super::{ChangeError, Timer, delete_with, write_with};
+use super::{ChangeError, delete, write};
 
 /// The pauses between them take at most five seconds together. A function ends after a minute.
 pub(crate) const TRIES: u32 = 8;
@@ -23,14 +23,14 @@ pub(crate) enum Edit {
 #[derive(Clone, Copy)]
 pub(crate) struct Update<'a> {
     bucket: &'a dyn Bucket,
-    timer: Timer<'a>,
+    clock: &'a dyn Clock,
     key: &'a str,
     is_probably_new: bool,
 }
 
 impl<'a> Update<'a> {
-    pub(crate) fn of(bucket: &'a dyn Bucket, timer: Timer<'a>, key: &'a str) -> Self {
-        Update { bucket, timer, key, is_probably_new: false }
+    pub(crate) fn of(bucket: &'a dyn Bucket, clock: &'a dyn Clock, key: &'a str) -> Self {
+        Update { bucket, clock, key, is_probably_new: false }
     }
 
     /// The first try reads nothing.
@@ -41,17 +41,17 @@ impl<'a> Update<'a> {
     /// `edit` gets the body, or `None` if there is no object, and also returns the caller's result. It can get a body that already
     /// has its change. The error is `Changed` if someone else was faster each time.
     pub(crate) async fn run<T>(self, edit: impl Fn(Option<&[u8]>) -> (Edit, T)) -> Result<T, ChangeError> {
-        let Update { bucket, timer, key, .. } = self;
+        let Update { bucket, clock, key, .. } = self;
         for tried in 1..=TRIES {
             let object = self.read(tried).await?;
             let (edit, result) = edit(object.as_ref().map(|object| &*object.body));
             let changed = match (&edit, object.as_ref().map(|object| object.etag.as_str())) {
                 (Edit::Leave, _) | (Edit::Delete, None) => Ok(()),
-                (Edit::Delete, Some(etag)) => delete_with(bucket, timer, key, etag).await,
-                (Edit::Write(body), etag) => write_with(bucket, timer, key, Put::json(body.clone()), etag).await.map(drop),
+                (Edit::Delete, Some(etag)) => delete(bucket, clock, key, etag).await,
+                (Edit::Write(body), etag) => write(bucket, clock, key, Put::json(body.clone()), etag).await.map(drop),
             };
             match changed {
-                Err(ChangeError::Changed) if tried < TRIES => timer.sleep(pause(tried, &edit)).await,
+                Err(ChangeError::Changed) if tried < TRIES => clock.sleep(pause(tried, &edit)).await,
                 changed => return changed.map(|()| result),
             }
         }
@@ -100,8 +100,8 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn thirty_writers_that_begin_together_all_succeed() {
         let clock = Arc::new(VirtualClock::starting_at(0));
-        let bucket = FaultyBucket { memory: MemoryBucket::plain("b", clock.clone()), rules: Slow(clock) };
-        let update = Update::of(&bucket, Timer::OfRuntime, "k");
+        let bucket = FaultyBucket { memory: MemoryBucket::plain("b", clock.clone()), rules: Slow(clock.clone()) };
+        let update = Update::of(&bucket, &*clock, "k");
         let add = |n: usize| {
             update.run(move |body| (Edit::Write(format!("{} {n}", String::from_utf8_lossy(body.unwrap_or_default())).into()), ()))
         };
@@ -114,7 +114,7 @@ mod tests {
         let clock = Arc::new(VirtualClock::starting_at(0));
         let bucket = MemoryBucket::plain("b", clock.clone());
         let overtaken = |_: Option<&[u8]>| (Edit::Write("mine".into()), bucket.raw_put("k", clock.now().to_string()));
-        assert_eq!(Update::of(&bucket, Timer::Of(&*clock), "k").run(overtaken).await, Err(ChangeError::Changed));
+        assert_eq!(Update::of(&bucket, &*clock, "k").run(overtaken).await, Err(ChangeError::Changed));
         assert!((2_000..5_000).contains(&clock.now()) && bucket.snapshot()["k"] != "mine");
     }
 }

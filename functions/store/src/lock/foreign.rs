@@ -12,7 +12,6 @@ use super::tree::tree;
 use crate::try_at_once;
 
 /// The lock that would refuse the run now: that of a stack around it, its own, or that of a nested stack.
-#[doc(hidden)]
 pub async fn in_the_way(
     bucket: &dyn Bucket,
     clock: &dyn Clock,
@@ -31,7 +30,6 @@ pub async fn in_the_way(
 
 /// The stack around the run's of which someone other than Ebb has the lock. Ebb's own locks do not count: a teardown adopts nothing,
 /// and a sweep deletes the leftovers of a parent and of its nested stacks at the same time.
-#[doc(hidden)]
 pub async fn locked_parent(
     bucket: &dyn Bucket,
     clock: &dyn Clock,

@@ -60,15 +60,16 @@ impl Saver<'_> {
         }
         let saved = records.saved_with(run, named);
         for node in &named.nodes {
-            add_choice(self.bucket, &retained::key_of(run, node), Holder::saved(run, node)).await?;
+            add_choice(self.bucket, self.clock, &retained::key_of(run, node), Holder::saved(run, node)).await?;
         }
         let inside = saved.nodes.iter().filter(|node| !node.row.is_nested_stack());
         for node in inside.filter(|node| named.nodes.iter().all(|one| one.id != node.id)) {
-            add_choice(self.bucket, &retained::key_of(run, node), Holder::saved_with_its_stack(run, node)).await?;
+            add_choice(self.bucket, self.clock, &retained::key_of(run, node), Holder::saved_with_its_stack(run, node)).await?;
         }
         self.save_leftovers(run, &named.entries).await?;
         for (key, holders) in records.key_holders(run, &saved.nodes) {
-            marks::change(self.bucket, &needed_key(&key), |mark| holders.iter().for_each(|holder| mark.note(holder))).await?;
+            marks::change(self.bucket, self.clock, &needed_key(&key), |mark| holders.iter().for_each(|holder| mark.note(holder)))
+                .await?;
         }
         let mut risks = self.risks(&saved).await;
         // A teardown that has ended since the first reading has no lock any more.
@@ -86,8 +87,8 @@ impl Saver<'_> {
             return Ok(());
         }
         for entry in entries.iter().filter(|entry| retained::needs_mark(entry)) {
-            retained::note_choice_in_needs(self.bucket, key, entry).await?;
-            add_choice(self.bucket, &retained::key_of_entry(key, entry), Holder::saved_leftover(run, entry)).await?;
+            retained::note_choice_in_needs(self.bucket, self.clock, key, entry).await?;
+            add_choice(self.bucket, self.clock, &retained::key_of_entry(key, entry), Holder::saved_leftover(run, entry)).await?;
         }
         Ok(leftovers::change(self.bucket, self.clock, &key.leftovers(), |list| list.save(entries)).await?)
     }
@@ -139,8 +140,8 @@ fn just_gone() -> Risk {
 }
 
 /// Ebb never rewrites a mark that it cannot read, so the choice would be lost with the repair.
-async fn add_choice(bucket: &dyn Bucket, path: &str, choice: Holder) -> Result<()> {
-    marks::add(bucket, path, &[choice]).await?;
+async fn add_choice(bucket: &dyn Bucket, clock: &dyn Clock, path: &str, choice: Holder) -> Result<()> {
+    marks::add(bucket, clock, path, &[choice]).await?;
     if marks::holders(bucket, path).await?.iter().any(Holder::is_unread) {
         let why =
             format!("Ebb cannot add the saving to the note {path}, which it cannot read: update Ebb, or delete that object");

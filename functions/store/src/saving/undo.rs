@@ -135,7 +135,7 @@ impl Saver<'_> {
     }
 
     async fn free_item(self, path: String, choices: &Choices<'_>) -> Result<()> {
-        marks::change(self.bucket, &path, |mark| mark.holders.retain(|holder| !choices.holds_item(holder))).await
+        marks::change(self.bucket, self.clock, &path, |mark| mark.holders.retain(|holder| !choices.holds_item(holder))).await
     }
 
     async fn end(self, all: &[Choices<'_>]) -> Result<()> {
@@ -144,7 +144,7 @@ impl Saver<'_> {
                 leftovers::change(self.bucket, self.clock, &key.leftovers(), |list| list.undo_choices(entries)).await?;
             }
             for FoundChoice { path, holder } in &choices.in_marks {
-                marks::change(self.bucket, path, |mark| mark.holders.retain(|other| other != holder)).await?;
+                marks::change(self.bucket, self.clock, path, |mark| mark.holders.retain(|other| other != holder)).await?;
             }
         }
         Ok(())

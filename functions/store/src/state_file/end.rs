@@ -53,7 +53,7 @@ pub(crate) async fn read_at_end(bucket: &dyn Bucket, key: &StackKey) -> Result<O
 
 /// Deletes the state that was read, and a legacy state of the same region. The old versions stay, so that the user can restore
 /// them. Returns warnings. At the end of a run, a legacy state stays if it lists resources that the run does not know.
-pub(crate) async fn delete_state_of(
+pub(crate) async fn delete_state(
     record: Option<&RunRecord>,
     bucket: &dyn Bucket,
     clock: &dyn Clock,

@@ -16,7 +16,6 @@ use crate::stack_history::{Events, Versions};
 
 impl StateFile {
     /// Whether no object has this state: the stack has only a rollback journal or events.
-    #[doc(hidden)]
     pub fn is_of_journal(&self) -> bool {
         self.etag.is_empty()
     }
@@ -107,7 +106,6 @@ pub(crate) fn unfinished(prefix: &str, objects: &[ListedObject]) -> Vec<StackKey
 
 /// Call it before the `lock` is removed by force. If a later command has failed at that lock, the index is newer than the events of
 /// the cancelled deployment, and only the lock makes it [`unfinished`]. So this writes the newest events again, unchanged.
-#[doc(hidden)]
 pub async fn stay_unfinished(bucket: &dyn Bucket, lock: &str) -> Result<(), BucketError> {
     let Some(folder) = lock.strip_suffix("lock.json") else { return Ok(()) };
     let Some(key) = stack_at(&format!("{folder}rollback-journal.json")) else { return Ok(()) };
@@ -126,7 +124,6 @@ pub async fn stay_unfinished(bucket: &dyn Bucket, lock: &str) -> Result<(), Buck
 }
 
 /// Why Ebb may have missed a cancelled deployment of `stack`, for people.
-#[doc(hidden)]
 pub async fn gaps(bucket: &dyn Bucket, prefix: &str, stack: &str) -> Result<Vec<String>, BucketError> {
     let mut gaps = Vec::new();
     for key in unfinished(prefix, &crate::listed_under(bucket, &format!("{prefix}/{stack}/")).await?) {
@@ -152,7 +149,6 @@ fn stack_of(prefix: &str, object: &str) -> Option<StackKey> {
 }
 
 /// The same under any prefix.
-#[doc(hidden)]
 pub fn stack_at(object: &str) -> Option<StackKey> {
     stack_of(prefix_of(&format!("{}/state.json", object.strip_suffix("/rollback-journal.json")?))?, object)
 }
@@ -163,7 +159,6 @@ pub async fn regions(bucket: &dyn Bucket, prefix: &str, keys: &[String]) -> Resu
 }
 
 /// The stacks of which the listing `keys` has only such a journal or such events.
-#[doc(hidden)]
 pub async fn stacks(bucket: &dyn Bucket, prefix: &str, keys: &[String]) -> Result<Vec<StackKey>, BucketError> {
     let mut stacks = Vec::new();
     let traces = keys.iter().filter_map(|key| split(prefix, key));

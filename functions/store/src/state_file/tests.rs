@@ -256,18 +256,18 @@ async fn the_state_is_deleted_if_unchanged_and_its_versions_stay() {
         let fixture = Fixture::exporter();
         let file = fixture.file().await;
         fixture.next(&faults);
-        assert_eq!(delete_state(&fixture.bucket, fixture.clock.as_ref(), &file).await, Ok(vec![]));
+        assert_eq!(delete_state(None, &fixture.bucket, fixture.clock.as_ref(), &file).await, Ok(vec![]));
         assert!(fixture.keys().is_empty());
         assert!(fixture.bucket.versions(&fixture.key.state()).await.unwrap().len() >= 2, "the user can restore the state");
     }
     let fixture = Fixture::exporter();
     let file = fixture.file().await;
     fixture.next(&[Overtaken]);
-    let error = delete_state(&fixture.bucket, fixture.clock.as_ref(), &file).await.unwrap_err();
+    let error = delete_state(None, &fixture.bucket, fixture.clock.as_ref(), &file).await.unwrap_err();
     assert_eq!(error.run_result, RunResult::StateConflict);
     assert_eq!(fixture.keys(), [fixture.key.state()]);
     fixture.next(&[Refused(BucketErrorKind::Denied)]);
-    let error = delete_state(&fixture.bucket, fixture.clock.as_ref(), &fixture.file_as_is().await).await.unwrap_err();
+    let error = delete_state(None, &fixture.bucket, fixture.clock.as_ref(), &fixture.file_as_is().await).await.unwrap_err();
     assert_eq!(error.run_result, RunResult::AccessDenied);
 }
 
@@ -290,12 +290,12 @@ async fn a_legacy_state_of_the_same_region_is_deleted_with_the_state() {
     ] {
         let fixture = Fixture::exporter();
         fixture.bucket.memory.raw_put(&fixture.key.legacy_state(), legacy);
-        let warnings = delete_state(&fixture.bucket, fixture.clock.as_ref(), &fixture.file().await).await.unwrap();
+        let warnings = delete_state(None, &fixture.bucket, fixture.clock.as_ref(), &fixture.file().await).await.unwrap();
         assert_eq!((fixture.holds(&fixture.key.legacy_state()).is_some(), !warnings.is_empty()), (left, warned), "{legacy}");
         assert!(fixture.holds(&fixture.key.state()).is_none());
     }
     let fixture = Fixture::legacy(LEGACY);
-    assert_eq!(delete_state(&fixture.bucket, fixture.clock.as_ref(), &fixture.file().await).await, Ok(vec![]));
+    assert_eq!(delete_state(None, &fixture.bucket, fixture.clock.as_ref(), &fixture.file().await).await, Ok(vec![]));
     assert!(fixture.keys().is_empty());
 }
 
@@ -308,12 +308,12 @@ async fn a_legacy_state_that_outlived_its_move_goes_before_the_state() {
     fixture.write(&fixture.file().await).await.unwrap();
 
     fixture.next(&[Refused(BucketErrorKind::Denied)]);
-    let error = delete_state(&fixture.bucket, fixture.clock.as_ref(), &fixture.file().await).await.unwrap_err();
+    let error = delete_state(None, &fixture.bucket, fixture.clock.as_ref(), &fixture.file().await).await.unwrap_err();
     assert_eq!(error.run_result, RunResult::AccessDenied);
     assert!(error.to_string().contains("cdkd/LegacyMailer/state.json"), "{error}");
     assert_eq!(fixture.keys().len(), 2, "the old object must not become the state again");
 
-    assert_eq!(delete_state(&fixture.bucket, fixture.clock.as_ref(), &fixture.file().await).await, Ok(vec![]));
+    assert_eq!(delete_state(None, &fixture.bucket, fixture.clock.as_ref(), &fixture.file().await).await, Ok(vec![]));
     assert!(fixture.keys().is_empty());
 }
 

@@ -93,7 +93,6 @@ impl PastRun {
 
     /// Whether it is a deployment that has ended in success since a state was `written_at`, by the clock of S3. cdkd writes its
     /// last event after its last state. Within one of S3's whole seconds, the state's own `last_modified` tells the order.
-    #[doc(hidden)]
     pub fn has_deployed_since(&self, written_at: Millis, last_modified: Option<Millis>) -> bool {
         let is_later_in_that_second = self.written_at == written_at && last_modified.is_some_and(|at| at <= self.last_event_at());
         let is_later = written_at > 0 && (self.written_at > written_at || is_later_in_that_second);

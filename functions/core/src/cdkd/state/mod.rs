@@ -53,7 +53,6 @@ use serde_json::value::RawValue;
 pub use size::MAX_BYTES;
 pub use typed_leaves::{Step, TypedLeaves};
 pub use unparsed::imports_of_unparsed;
-#[doc(hidden)]
 pub use version::NewerSchema;
 pub use version::{NEWEST_VERSION, Schemas, is_read_only};
 
@@ -269,7 +268,6 @@ pub(crate) fn producer(import: &Import) -> String {
 }
 
 /// `region/Stack` of the outermost stack around `stack`.
-#[doc(hidden)]
 pub fn tree(stack: &str, region: &str) -> String {
     format!("{}/{}", region.trim().to_lowercase(), crate::root_of(stack))
 }

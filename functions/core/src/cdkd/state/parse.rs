@@ -36,7 +36,6 @@ impl StateDoc {
     }
 
     /// A state of one of these schemas, which a teardown may change.
-    #[doc(hidden)]
     pub fn parse_accepting(body: &[u8], layout: Layout, schemas: Schemas) -> Result<Self> {
         let doc = Self::parse_to_read(body, layout)?;
         schemas.check(doc.newer_schema()).map(|()| doc)
@@ -53,7 +52,6 @@ impl StateDoc {
 
     /// An old version of a state, which Ebb never writes. A history has hundreds, so each resource is parsed only once, when it is
     /// read. One that cannot be read is left out then.
-    #[doc(hidden)]
     pub fn parse_old_version(body: &[u8]) -> Result<Self> {
         size::check_one(body)?;
         let (_, root) = unmeasured_root(body)?;

@@ -61,7 +61,6 @@ impl RetainedFile {
     }
 
     /// When the resource was last retained.
-    #[doc(hidden)]
     pub fn retained_at(&self, resource_type: &str, physical_id: &str) -> Option<Millis> {
         self.entries_of(resource_type, physical_id).iter().filter_map(|found| found["keptAt"].as_u64()).max()
     }

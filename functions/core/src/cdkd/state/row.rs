@@ -42,7 +42,6 @@ pub struct Row {
     /// For a data store: the KMS keys in its `observedProperties`, as they are written there.
     pub observed_keys: Vec<String>,
     /// The secrets in its `observedProperties`, which Ebb masks in the texts of AWS.
-    #[doc(hidden)]
     pub observed_secrets: Vec<String>,
     /// For a resource that is not among the `resources` of its state.
     pub remnant: Option<super::Remnant>,

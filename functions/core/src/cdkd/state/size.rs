@@ -19,7 +19,6 @@ const FULL_MEMORY: usize = 1024;
 static MEMORY: OnceLock<usize> = OnceLock::new();
 
 /// For the start of a function that holds whole states. `var` reads its environment.
-#[doc(hidden)]
 pub fn fit_into_memory(var: impl Fn(&str) -> Option<String>) {
     if let Some(megabytes) = var("AWS_LAMBDA_FUNCTION_MEMORY_SIZE").and_then(|text| text.parse().ok()) {
         MEMORY.get_or_init(|| FULL_MEMORY.min(megabytes));
@@ -31,7 +30,6 @@ fn scaled(limit: usize) -> usize {
 }
 
 /// [`MAX_BYTES`] for the memory of this function.
-#[doc(hidden)]
 pub fn max_bytes() -> usize {
     scaled(MAX_BYTES)
 }

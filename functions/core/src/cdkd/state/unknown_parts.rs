@@ -27,7 +27,6 @@ impl StateDoc {
     /// What can be recognised in a state of a newer schema that fails a check of structure: each object with a type and a physical ID
     /// is a resource, and all the rest is an unknown part. `None` for any other body, and if it has no such object. The result is only
     /// good for a comparison with another stack.
-    #[doc(hidden)]
     pub fn recognised_in(body: &[u8]) -> Option<StateDoc> {
         let mut rest: Map<String, Value> = serde_json::from_slice(body).ok()?;
         rest.get("version")?.as_u64().filter(|version| *version > NEWEST_VERSION)?;

@@ -17,7 +17,6 @@ const WITH_INSTANCE_ID: u64 = 13;
 const SURE_TO_SHOW_PROTECTION: u64 = 14;
 
 /// The schema of a state that a newer cdkd wrote.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct NewerSchema {
@@ -37,17 +36,14 @@ impl Schemas {
     pub const KNOWN: Schemas = Schemas { newest: NEWEST_VERSION };
     /// For a state that a run has already been allowed to change. It must be able to record its deletes there, whatever the
     /// parameter says by now.
-    #[doc(hidden)]
     pub const ALL: Schemas = Schemas { newest: u64::MAX };
 
     /// A lower number takes nothing away, so the parameter can stay as it is when an update knows that schema.
-    #[doc(hidden)]
     pub fn up_to(version: u64) -> Schemas {
         Schemas { newest: version.max(NEWEST_VERSION) }
     }
 
     /// Refuses a change of a state with this schema. `None` is a schema that Ebb knows.
-    #[doc(hidden)]
     pub fn check(self, schema: Option<NewerSchema>) -> Result<()> {
         match schema.filter(|schema| schema.version > self.newest) {
             None => Ok(()),
@@ -66,7 +62,6 @@ impl Schemas {
     }
 
     /// Why Ebb does not delete what has this schema, and what a person can do. `whose` is, for example, "its state".
-    #[doc(hidden)]
     pub fn why_not(self, whose: &str, schema: Option<NewerSchema>) -> Option<String> {
         let version = schema.filter(|_| self.check(schema).is_err())?.version;
         Some(format!(
@@ -127,7 +122,6 @@ fn whole(raw: &RawValue) -> Option<u64> {
 
 impl StateDoc {
     /// `None` if Ebb knows its schema.
-    #[doc(hidden)]
     pub fn newer_schema(&self) -> Option<NewerSchema> {
         let version = self.version.filter(|version| *version > NEWEST_VERSION)?;
         let oldest_reader = self.top.get("minReaderVersion").and_then(|raw| whole(raw));

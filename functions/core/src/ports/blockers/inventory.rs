@@ -47,20 +47,17 @@ pub trait Inventory: Send + Sync {
     async fn recorded(&self) -> Result<&[Recorded], DeleteError>;
 
     /// What the deletes of the run have left behind so far.
-    #[doc(hidden)]
     async fn left_behind(&self) -> Result<&[Identity], DeleteError> {
         Ok(&[])
     }
 
     /// The resources that stay only because another one blocks them, with their IDs as recorded.
-    #[doc(hidden)]
     async fn blocked(&self) -> Result<&[Identity], DeleteError> {
         Ok(&[])
     }
 
     /// The rows of the recorded resources, for their properties. Some have none: a state loses the row of a deleted resource,
     /// and has none for a leftover.
-    #[doc(hidden)]
     async fn rows(&self) -> Result<&[Row], DeleteError> {
         Ok(&[])
     }

@@ -173,13 +173,11 @@ impl Candidate {
 
 impl Entry {
     /// Whether it stands for a create that has only begun. No one can ask AWS about that, so a dismissal ends what it needs.
-    #[doc(hidden)]
     pub fn is_begun_create(&self) -> bool {
         self.facts.was_candidate && self.physical_id.is_empty()
     }
 
     /// Whether no answer of AWS can end its entry.
-    #[doc(hidden)]
     pub fn ends_only_by_dismissal(&self) -> bool {
         self.facts.was_candidate && !self.can_be_asked() && self.probe().is_none()
     }
@@ -200,7 +198,6 @@ impl Entry {
     }
 
     /// When its stack has stopped recording it. A candidate is listed long after that, and another stack may have had it in between.
-    #[doc(hidden)]
     pub fn left_state_at(&self) -> Millis {
         match &self.facts.identifier {
             Some(identifier) if self.facts.was_candidate && identifier.created_before > 0 => identifier.created_before,
@@ -218,7 +215,6 @@ impl Entry {
 
 impl RunRecord {
     /// [`Entry::are_needs_overridden`] for any resource of the run.
-    #[doc(hidden)]
     pub fn overrides_needs_of(&self, node: &Node) -> bool {
         match self.traces.listed.entries.get(&node.id) {
             Some(entry) => entry.are_needs_overridden(&self.run),

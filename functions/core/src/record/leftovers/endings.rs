@@ -13,7 +13,6 @@ use crate::base::nesting;
 
 impl Entry {
     /// Whether it is the DNS record that a deleted certificate has left. ACM begins its name with an underscore.
-    #[doc(hidden)]
     pub fn is_validation_record(&self) -> bool {
         let has_its_name = self.physical_id.contains("|_") && self.physical_id.ends_with("|CNAME");
         self.cause == Some(LeftBy::LeftBehind) && self.resource_type == "AWS::Route53::RecordSet" && has_its_name
@@ -25,7 +24,6 @@ impl Entry {
     }
 
     /// For a retained nested stack: the name under which cdkd has its state.
-    #[doc(hidden)]
     pub fn nested_stack(&self) -> Option<String> {
         let (parent, logical_id) = self.origin();
         let is_nested = self.kind == Kind::Retained && self.resource_type == "AWS::CloudFormation::Stack";
@@ -35,7 +33,6 @@ impl Entry {
 
     /// Why a deployed stack is the trace of this log group now. `None` if the entry says more than that stack's teardown would,
     /// such as that someone has dismissed or retained the group.
-    #[doc(hidden)]
     pub fn why_handed_over(&self, run: &Run, states: &NamedLogs) -> Option<&'static str> {
         let is_free = self.cause == Some(LeftBy::MadeByAws);
         let needs_confirmation = self.cause == Some(LeftBy::SparedLogs) && self.facts.confirmable && !self.facts.is_only_retained;

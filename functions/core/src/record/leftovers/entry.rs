@@ -82,7 +82,6 @@ impl Entry {
     }
 
     /// The names that lists print and flags take.
-    #[doc(hidden)]
     pub fn named(&self) -> Named<'_> {
         Named { id: &self.id, construct_path: self.facts.construct_path.as_deref(), name_in_aws: Some(&self.physical_id) }
     }
@@ -203,14 +202,12 @@ impl Entry {
     }
 
     /// Whether a person can save it.
-    #[doc(hidden)]
     pub fn is_data_for_choices(&self) -> bool {
         let is_data = self.is_copy() || ebb_types::parts::is_store(&self.resource_type) || self.nested_stack().is_some();
         is_data && self.kind != Kind::PendingDeletion
     }
 
     /// Whether it is data that someone has saved.
-    #[doc(hidden)]
     pub fn is_saved(&self) -> bool {
         self.cause == Some(LeftBy::RetainResources) && self.is_data_for_choices()
     }

@@ -68,26 +68,19 @@ pub struct Facts {
     pub confirmable: bool,
     /// For a log group that `deleteLogs` spares: whether it is a writer's own, and only a template has retained it. Then
     /// `deleteRetained` deletes it, too. The entries of earlier releases do not have this.
-    #[doc(hidden)]
     pub is_only_retained: bool,
     /// Whether its own teardown would have deleted it, although its cause is `deletionPolicy`: for example, that policy is another
     /// stack's. Lists before version 7 do not have this.
-    #[doc(hidden)]
     pub is_retained_for_others: bool,
     /// Whether no state recorded it at its teardown, which has found it in the stack's history.
-    #[doc(hidden)]
     pub was_candidate: bool,
     /// For such an entry: how it has left its state. Lists before version 6 do not have this.
-    #[doc(hidden)]
     pub last_seen: Option<LastSeen>,
     /// Whether a deployment of its template fails while it exists. Lists before version 7 do not have this, nor the next two.
-    #[doc(hidden)]
     pub takes_name: Option<bool>,
     /// Set unless cdkd's events show a successful deployment of the life that has left it.
-    #[doc(hidden)]
     pub undeployed: Option<Undeployed>,
     /// For a key in its waiting period: the earliest time at which AWS deletes it.
-    #[doc(hidden)]
     pub aws_deletes_at: Option<Millis>,
     /// For an entry of an earlier release: the properties that follow from its `needs`. They have only IDs.
     pub inferred: BTreeMap<String, serde_json::Value>,
@@ -130,7 +123,6 @@ pub struct UniqueId {
 impl Facts {
     /// Whether a cancelled deployment has left it. That needs attention at once: no template has retained it, and it may cost money
     /// by the hour.
-    #[doc(hidden)]
     pub fn is_of_cancelled_deployment(&self) -> bool {
         self.last_seen.is_some_and(LastSeen::is_cancelled)
     }

@@ -13,7 +13,6 @@ use crate::record::same::main_type;
 impl List {
     /// Restarts the time to undo of each entry whose name this create has asked for, and of all that its teardown has retained with
     /// it: a stack is no use with only a part of its data. Returns whether that is news.
-    #[doc(hidden)]
     pub fn note_tried(&mut self, create: &TriedCreate) -> bool {
         let met = self.entries.iter().filter(|entry| entry.is_met_by(create));
         let lives: Vec<String> = met.map(|entry| entry.run_id.clone()).collect();

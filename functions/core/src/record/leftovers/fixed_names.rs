@@ -73,7 +73,6 @@ impl Entry {
     }
 
     /// Whether it is a bucket that an older cdkd takes over, and that its template lets a rollback delete.
-    #[doc(hidden)]
     pub fn is_exposed_to_push(&self) -> bool {
         let is_only_needed = matches!(self.facts.usual_cause.or(self.cause), Some(LeftBy::NeededByStack | LeftBy::NeededByData));
         let has_delete = is_only_needed || self.facts.is_retained_for_others;

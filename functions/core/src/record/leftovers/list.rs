@@ -39,7 +39,6 @@ impl Default for List {
 
 impl List {
     /// Whether an entry needs attention, as far as the list tells.
-    #[doc(hidden)]
     pub fn may_call(&self) -> bool {
         self.entries.iter().any(|entry| entry.stuck().is_some())
     }
@@ -111,7 +110,6 @@ impl List {
     }
 
     /// Notes that someone has saved the resources of these entries. A teardown may have listed one again since.
-    #[doc(hidden)]
     pub fn save(&mut self, saved: &[Entry]) {
         for entry in &mut self.entries {
             let is_meant =
@@ -127,7 +125,6 @@ impl List {
     }
 
     /// Ends the choices in the entries with these keys. Each gets its usual cause back, so that its stack's `Retain` still counts.
-    #[doc(hidden)]
     pub fn undo_choices(&mut self, keys: &[String]) {
         for entry in self.entries.iter_mut().filter(|entry| keys.contains(&entry.key())) {
             if entry.is_saved() {
@@ -150,13 +147,11 @@ impl List {
     }
 
     /// Removes the entries of keys that AWS has deleted by now, and the dismissed ones that hold nothing and would never end.
-    #[doc(hidden)]
     pub fn drop_closed(&mut self, now: Millis) {
         self.entries.retain(|entry| !is_closed(entry, now));
     }
 
     /// Whether it has such an entry.
-    #[doc(hidden)]
     pub fn has_closed(&self, now: Millis) -> bool {
         self.entries.iter().any(|entry| is_closed(entry, now))
     }

@@ -139,7 +139,6 @@ impl RunRecord {
     }
 
     /// The option that would delete this leftover, if it stays only because the request lacks that.
-    #[doc(hidden)]
     pub fn option_that_deletes(&self, id: &str) -> Option<&'static str> {
         let entry = self.traces.listed.entries.get(id).filter(|_| !self.traces.listed.stay_anyway.contains(id))?;
         let entry = entry.after_confirmation(&self.run);
@@ -150,7 +149,6 @@ impl RunRecord {
     }
 
     /// The due orphans that stay only because the request does not confirm them. No one has chosen to retain these.
-    #[doc(hidden)]
     pub fn orphans_to_confirm(&self) -> Vec<&str> {
         let mut ids = Vec::new();
         // If a check in AWS has refused its delete, an orphan has a call of its own, with the flag that helps.
@@ -182,7 +180,6 @@ impl RunRecord {
     }
 
     /// Whether this is a request or a dismissal, and its resource is gone.
-    #[doc(hidden)]
     pub fn has_outlived(&self, holder: &Holder) -> bool {
         let region = &self.run.region;
         let shows_it = |(id, entry): (&String, &Entry)| {

@@ -124,7 +124,6 @@ impl Lives {
     }
 
     /// Why the entry stays, if its row has a schema that is not among these.
-    #[doc(hidden)]
     pub fn schema_bar(&self, entry: &Entry, schemas: Schemas) -> Option<WhyEntryStays> {
         let life = entry.row_name().and(self.0.get(&entry.run_id)?.as_ref())?;
         let version = life.newer_schema().filter(|schema| schemas.check(Some(*schema)).is_err())?.version;
@@ -136,7 +135,6 @@ impl Lives {
     }
 
     /// The lives of a newer schema that Ebb may delete from.
-    #[doc(hidden)]
     pub fn of_accepted_schemas(&self, schemas: Schemas) -> impl Iterator<Item = &StateDoc> {
         self.0.values().flatten().filter(move |life| life.newer_schema().is_some() && schemas.check(life.newer_schema()).is_ok())
     }
@@ -150,7 +148,6 @@ impl Lives {
 
 impl Entry {
     /// The name of its row in the life of its run. `None` if it has no row.
-    #[doc(hidden)]
     pub fn row_name(&self) -> Option<&str> {
         match self.saved_row.as_ref()? {
             SavedRow::Under(name) => Some(name),

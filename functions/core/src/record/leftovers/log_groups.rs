@@ -31,7 +31,6 @@ pub struct LogGroup {
     /// The resource of the run whose delete deletes it: the recorded group, or a `Custom::LogRetention` that destroys it.
     pub deleted_with: Option<String>,
     /// Whether only the stack's history has the resource that wrote to it.
-    #[doc(hidden)]
     pub is_of_earlier_deployment: bool,
 }
 
@@ -193,7 +192,6 @@ impl LogGroup {
     }
 
     /// Whether the run has deleted this group, which is named `name`: as one of its resources, or for `deleteLogs`.
-    #[doc(hidden)]
     pub fn is_deleted(&self, record: &RunRecord, name: &str) -> bool {
         let recorded = self.deleted_with.as_ref().and_then(|id| record.resources.get(id));
         let asked_for = record.traces.log_deletes.get(&LogGroup::task_id(&record.run, name));

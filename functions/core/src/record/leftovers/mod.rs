@@ -29,46 +29,33 @@ mod update;
 #[cfg(test)]
 mod tests;
 
-#[doc(hidden)]
 pub use candidate::{Candidate, Probe, Treatment};
-#[doc(hidden)]
 pub use earlier_logs::{earlier_log_groups, log_groups_of};
-#[doc(hidden)]
 pub use entry::is_whole_address;
 pub use entry::{Entry, Kind};
-#[doc(hidden)]
 pub use facts::Undeployed;
 pub use facts::{Facts, Identifier, LeftBy, UniqueId};
 pub(crate) use fixed_names::OLDER_WAYS_BACK;
 pub use fixed_names::name_warning;
-#[doc(hidden)]
 pub use fixed_names::{EXPOSED_TO_PUSH, WAYS_BACK, WAYS_BACK_IN_GUIDE, blocks_deployment, push_warning};
 pub use link::is_console_link;
 pub use list::{LIST_VERSION, List, ListError};
 pub use listed::LeftoversOfRun;
-#[doc(hidden)]
 pub use listed::Whole;
 pub(crate) use lives::orphan_key;
-#[doc(hidden)]
 pub use lives::{Life, Lives, SavedRow};
 pub use log_groups::{LogFate, LogGroup, WhyLogsStay};
 pub(crate) use named_logs::log_ties;
 pub use named_logs::{NamedLogs, log_hashes};
-#[doc(hidden)]
 pub use notes::{Notes, RefusedByAws, Stuck};
-#[doc(hidden)]
 pub use retained_logs::{retained_logs_to_mark, stacks_in_log_name};
 pub(crate) use row::ONLY_IF_CONFIRMED;
 pub use row::WhyEntryStays;
 pub(crate) use row::waiting_period;
-#[doc(hidden)]
 pub use row::why_key_waits;
 pub(crate) use tally::counted;
-#[doc(hidden)]
 pub use tally::{Sort, Tally, noun};
 pub use traces::{Address, Behind, Traces};
 pub use update::Update;
 
 pub use crate::graph::log_writers::{LOG_GROUP, LogContents, LogOwner};
-
-pub use crate::old_paths::of_leftovers::*;

@@ -76,7 +76,6 @@ pub struct NamedLogs {
 }
 
 impl NamedLogs {
-    #[doc(hidden)]
     pub fn add_ties(&mut self, ties: &BTreeSet<u64>) {
         self.ties.extend(ties);
     }

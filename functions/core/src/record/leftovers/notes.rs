@@ -33,10 +33,8 @@ pub struct Notes {
     /// Set if it stayed when it was last due, although no one has chosen that.
     pub stuck: Option<Stuck>,
     /// For a key: the services that have, or may have, data that it encrypts. A later run needs their answers.
-    #[doc(hidden)]
     pub data_in: BTreeSet<String>,
     /// For a key: whether a later run may find its data only by its aliases.
-    #[doc(hidden)]
     pub needs_aliases: bool,
 }
 
@@ -97,7 +95,6 @@ impl RefusedByAws {
 
 impl Entry {
     /// Why it is too young for the request, for people. `None` if it is old enough.
-    #[doc(hidden)]
     pub fn too_young(&self, run: &Run) -> Option<String> {
         if run.options.only_leftovers.is_none_or(|only| !only.takes(self.left_at)) {
             return Some(format!("it is too young: it was left on {}", page::in_utc(self.left_at)));
@@ -112,7 +109,6 @@ impl Entry {
     }
 
     /// When its time to undo has last begun.
-    #[doc(hidden)]
     pub fn last_wanted(&self) -> Millis {
         self.notes.unused_since.max(self.notes.wanted_at).unwrap_or(0).max(self.left_at)
     }
@@ -133,13 +129,11 @@ impl Entry {
     }
 
     /// Whether a sweep with this request calls a person for it.
-    #[doc(hidden)]
     pub fn calls_in(&self, run: &Run) -> bool {
         self.stuck().is_some() && (self.too_young(run).is_none() || self.facts.is_of_cancelled_deployment())
     }
 
     /// Why it needs attention. A choice or a use that came after the note ends that.
-    #[doc(hidden)]
     pub fn stuck(&self) -> Option<&Stuck> {
         let is_chosen = self.dismissed || self.cause == Some(LeftBy::RetainResources);
         self.notes.stuck.as_ref().filter(|_| !is_chosen && self.notes.used_by.is_empty() && !self.is_routine())

@@ -37,7 +37,6 @@ pub(super) fn waiting_days(row: &Row) -> Option<u64> {
 }
 
 /// Why a key that this run has deleted is still there.
-#[doc(hidden)]
 pub fn why_key_waits(run: &Run) -> String {
     format!("AWS deletes the key after a waiting period of {}. Until then you can cancel that", waiting_period(run))
 }
@@ -99,7 +98,6 @@ impl Entry {
     }
 
     /// The resource of a run, from its saved row. Its policy is `Delete` or `Snapshot`: [`Entry::bar`] says whether it stays.
-    #[doc(hidden)]
     pub fn row_in(&self, lives: &Lives) -> Row {
         self.row_from(lives.saved_row(self))
     }
@@ -175,7 +173,6 @@ impl Entry {
     }
 
     /// Whether `confirmResources` names it. That lifts a dismissal and an earlier `retainResources`.
-    #[doc(hidden)]
     pub fn is_confirmed_by(&self, run: &Run) -> bool {
         !run.confirm_resources.is_empty() && run.confirms_id(&run.stack, &self.name_in_run())
     }

@@ -34,7 +34,6 @@ pub enum Sort {
 }
 
 impl Entry {
-    #[doc(hidden)]
     pub fn sort(&self) -> Sort {
         if self.resource_type == LOG_GROUP {
             Sort::Logs
@@ -46,7 +45,6 @@ impl Entry {
     }
 
     /// `table Orders`, or `snapshot of Db`.
-    #[doc(hidden)]
     pub fn with_noun(&self, name: &str) -> String {
         match self.kind {
             Kind::FinalSnapshot => format!("snapshot of {name}"),
@@ -56,7 +54,6 @@ impl Entry {
         }
     }
 
-    #[doc(hidden)]
     pub fn noun(&self) -> String {
         match self.kind {
             Kind::FinalSnapshot => "final snapshot".to_owned(),

@@ -32,21 +32,16 @@ pub struct Traces {
     /// The retained resources and the data whose names the next deployment needs.
     pub fixed_names: BTreeSet<String>,
     /// For the keys: how many days AWS waits before it deletes each.
-    #[doc(hidden)]
     pub waiting_days: BTreeMap<String, u64>,
     /// Set unless cdkd's events show a successful deployment of this life: the resources that its failed ones have created.
-    #[doc(hidden)]
     pub created_in_vain: Option<BTreeSet<String>>,
     /// The creates of failed deployments that may have met a leftover.
-    #[doc(hidden)]
     pub tried_creates: Vec<TriedCreate>,
     /// Resources of which AWS retains backups that are no final snapshot.
     pub backups: BTreeSet<String>,
     /// Resources of which AWS has snapshots or backups that the run has not made.
-    #[doc(hidden)]
     pub other_copies: BTreeMap<String, OtherCopies>,
     /// What the keys of the run encrypt, as far as AWS has anything to say.
-    #[doc(hidden)]
     pub key_uses: BTreeMap<String, KeyUse>,
     pub orphans: Vec<Address>,
     /// The log groups that AWS makes for the resources, by name.
@@ -57,16 +52,12 @@ pub struct Traces {
     /// What a later delete needs, for the resources that are retained or can leave a snapshot or backups.
     pub facts: BTreeMap<String, Facts>,
     /// What the stack has had, and no state records.
-    #[doc(hidden)]
     pub candidates: Vec<Candidate>,
     /// The keys that only old versions of the states name for the recorded data.
-    #[doc(hidden)]
     pub earlier_keys: EarlierKeys,
     /// The buckets outside the run into which its resources have written with a key of their own.
-    #[doc(hidden)]
     pub written_buckets: Vec<WrittenBucket>,
     /// Whether the stack's first deployment has written no state.
-    #[doc(hidden)]
     pub is_without_state: bool,
     /// Only in a record of an earlier release: what deployments have dropped from the states. Now `candidates` has them.
     pub dropped: Vec<Behind>,
@@ -77,7 +68,6 @@ pub struct Traces {
     /// The keys of the marks that say which resources of other stacks each resource needs.
     pub marks: BTreeMap<String, BTreeSet<String>>,
     /// For the resources of other stacks that reasons and warnings name.
-    #[doc(hidden)]
     pub names_of_others: ShortNames,
     /// The resources that had a mark when the run began.
     pub marked: BTreeSet<String>,
@@ -144,7 +134,6 @@ impl Traces {
 
     /// The orphans that need an entry of their own, such as custom resources and the doubtful rows of a journal. The others are
     /// candidates.
-    #[doc(hidden)]
     pub fn other_orphans(&self) -> impl Iterator<Item = &Address> {
         self.orphans.iter().filter(|orphan| !self.candidates.iter().any(|candidate| candidate.stands_for(orphan)))
     }
@@ -169,7 +158,6 @@ impl Traces {
     }
 
     /// Retains the groups that an earlier deployment has retained, as the stack's list or its history says.
-    #[doc(hidden)]
     pub fn retain_earlier_logs(&mut self, list: &List) {
         let mut retained = list.retained_logs.clone();
         for entry in list.entries.iter().filter(|entry| entry.retains_log_group()) {

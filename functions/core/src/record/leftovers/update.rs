@@ -102,7 +102,6 @@ impl Update {
 
     /// What the bucket alone tells of a list: its adoptions, its uses and its new marks. A sweep writes that without a run, and
     /// without a lock. It adds no entry.
-    #[doc(hidden)]
     pub fn of_look(record: &RunRecord) -> Update {
         let listed = &record.traces.listed;
         let new_marks = |(id, paths): (&String, &BTreeSet<String>)| {
@@ -147,13 +146,11 @@ impl Update {
     }
 
     /// Whether the run looks for the entries of what it has deleted or found gone.
-    #[doc(hidden)]
     pub fn may_end_entries(&self) -> bool {
         !self.ended.is_empty() || self.cleans_up && !self.deleted.is_empty()
     }
 
     /// Whether the run has deleted what an entry names. A deleted key has an entry for its waiting period.
-    #[doc(hidden)]
     pub fn removes(&self, entry: &Entry) -> bool {
         let is_deleted = self.deleted.iter().any(|gone| entry.is_of(&gone.id, &gone.resource_type, &gone.physical_id));
         // A log group that comes back is another one, so what has retained the deleted one does not count for it.

@@ -14,7 +14,6 @@ const S3_ROUNDING: Millis = 1_000;
 impl Row {
     /// Returns the row with which a provider can ask AWS when it created this resource. There is none if the date could not tell
     /// the resource from a namesake that someone has chosen to retain.
-    #[doc(hidden)]
     pub fn to_date(&self) -> Option<Row> {
         let name = self.resource_type.as_str();
         // The date of a bucket moves, for example with its policy: https://docs.aws.amazon.com/AmazonS3/latest/API/API_Bucket.html
@@ -29,7 +28,6 @@ impl Row {
 
 impl Node {
     /// Whether an earlier choice retains it, and AWS can date it. If it turns out to be newer than the choice, that does not apply.
-    #[doc(hidden)]
     pub fn may_be_newer_than_choice(&self) -> bool {
         self.is_adopted_after_choice() && self.row.to_date().is_some()
     }
@@ -44,7 +42,6 @@ impl Holder {
 
     /// Whether it is a choice that was made before AWS created the `current` resource of `row`. `marked_at` is the last write of
     /// its mark, which no choice in it can be later than.
-    #[doc(hidden)]
     pub fn is_choice_before(&self, row: &Row, region: &str, current: &Current, marked_at: Millis) -> bool {
         let has_its_id = current.unique_id.as_ref().is_some_and(|(_, id)| Some(id) == self.unique_id.as_ref());
         let margin = S3_ROUNDING + 1000 * Millis::from(ebb_types::find(&row.resource_type).dated_late);

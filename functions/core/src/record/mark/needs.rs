@@ -47,7 +47,6 @@ pub(super) enum FoundAs {
 }
 
 /// What AWS has to say before an entry ends.
-#[doc(hidden)]
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Question {
     /// AWS must say that none of these resources exists. Each comes with the region in which to ask.
@@ -68,7 +67,6 @@ pub(super) fn replica_regions(row: &Row, region: &str) -> BTreeSet<String> {
 impl Mark {
     /// Clears `awaits_dismissal` wherever the holder may be the leftover `entry` of `list`, because someone has now saved or
     /// dismissed that leftover.
-    #[doc(hidden)]
     pub fn note_dismissal(&mut self, entry: &Entry, list: &StackKey) {
         for mut holder in std::mem::take(&mut self.holders) {
             if holder.compare_entry(entry, list) != Sameness::Different {
@@ -79,7 +77,6 @@ impl Mark {
     }
 
     /// Adds an entry unless the mark says the same already, whichever run has written that.
-    #[doc(hidden)]
     pub fn note(&mut self, new: &Holder) {
         if !self.holders.iter().any(|known| known.covers(new)) {
             self.holders.push(new.clone());
@@ -114,14 +111,12 @@ impl Holder {
     }
 
     /// Turns an entry of an alias's mark into one for the mark of the key behind that alias.
-    #[doc(hidden)]
     pub fn behind_alias(self) -> Holder {
         Holder { key: None, alias_regions: BTreeSet::new(), ..self }
     }
 
     /// Whether the holder looks its alias up with each write, and so also needs a key that the alias gets later. Databases and volumes
     /// resolve an alias once, but S3 does not: <https://docs.aws.amazon.com/AmazonS3/latest/API/API_ServerSideEncryptionByDefault.html>
-    #[doc(hidden)]
     pub fn follows_alias(&self) -> bool {
         !ebb_types::copies::share_key_with(&self.resource_type) && !ebb_types::copies::is_copy(&self.resource_type)
     }
@@ -131,26 +126,22 @@ impl Holder {
         Holder { marked_type: Some(UNREAD_STACK.to_owned()), ..self }
     }
 
-    #[doc(hidden)]
     pub fn is_for_unread_stack(&self) -> bool {
         self.meaning() == Meaning::UnreadStack
     }
 
     /// Makes the entry for the mark of a retained log group. Nothing needs the group: the entry only tells other runs which
     /// stack's list has it.
-    #[doc(hidden)]
     pub fn of_retained_logs(run: &Run, group: &Node) -> Holder {
         let holder = Holder::of(HolderKind::Dependent, run, group, "a deployment has retained it");
         Holder { marked_type: Some(RETAINED_LOGS.to_owned()), ..holder }
     }
 
-    #[doc(hidden)]
     pub fn is_of_retained_logs(&self) -> bool {
         self.meaning() == Meaning::RetainedLogs
     }
 
     /// Whether the last run that has written it began before `run`. The ID of a run begins with its start.
-    #[doc(hidden)]
     pub fn is_older_than(&self, run: &Run) -> bool {
         self.run_id < run.run_id
     }
@@ -161,12 +152,10 @@ impl Holder {
 
     /// Whether the holder and the marked resource were left in the same list. Such an entry is for another stack that imports one
     /// of them. A run that has both resources decides by their rows instead.
-    #[doc(hidden)]
     pub fn is_left_with_it(&self) -> bool {
         self.found_as == FoundAs::LeftWithIt
     }
 
-    #[doc(hidden)]
     pub fn if_dismissed(self) -> Holder {
         Holder { awaits_dismissal: true, ..self }
     }
@@ -180,7 +169,6 @@ impl Holder {
     }
 
     /// Whether it needs the marked resource only while a stack records or uses it.
-    #[doc(hidden)]
     pub fn is_only_for_use(&self) -> bool {
         self.found_as == FoundAs::InUse
     }
@@ -192,7 +180,6 @@ impl Holder {
 
     /// Whether this entry ends when Ebb deletes a resource of this type that has the mark. The type matters because resources can
     /// share a mark: a secret's policy has the ID of the secret, but its delete must not end a need for the secret.
-    #[doc(hidden)]
     pub fn ends_with_marked(&self, resource_type: &str) -> bool {
         match self.meaning() {
             Meaning::Choice(_) | Meaning::UnreadStack => false,
@@ -212,7 +199,6 @@ impl Holder {
 
     /// Whether this entry already protects all that `new` would, so that Ebb can skip the write. The stand-in for an unreadable
     /// mark covers everything, because that mark retains its resource anyway.
-    #[doc(hidden)]
     pub fn covers(&self, new: &Holder) -> bool {
         let says_as_much = (self.kind, self.found_as, self.is_inside) == (new.kind, new.found_as, new.is_inside)
             && (self.marked_type.is_none() || self.marked_type == new.marked_type)
@@ -249,7 +235,6 @@ impl Holder {
     /// Says whether `other` is the holder. Usually the name decides: a later resource with that name shows that the holder is
     /// gone, and inherits the entry. For data that can leave a snapshot, the unique ID counts, too, because the snapshot of the
     /// earlier database may still need the marked key.
-    #[doc(hidden)]
     pub fn compare(&self, other: &Known<'_>) -> Sameness {
         if self.leaves_copies() && self.kind != HolderKind::Dependent {
             self.known().compare(other)
@@ -310,13 +295,11 @@ impl Holder {
     }
 
     /// The stack whose list of leftovers has the holder, or would get it in a teardown. `None` before version 3.
-    #[doc(hidden)]
     pub fn stack(&self) -> Option<StackKey> {
         Some(StackKey::new(self.prefix.as_ref()?, self.list.as_ref()?, &self.region))
     }
 
     /// Whether a run that started at this time has written it. The ID of a run begins with its start.
-    #[doc(hidden)]
     pub fn is_of_run_started_at(&self, time: Millis) -> bool {
         self.run_id.split('-').next() == run_id("", time).split('-').next()
     }
@@ -330,13 +313,11 @@ impl Holder {
     }
 
     /// Whether AWS may be able to tell this run that the need has ended.
-    #[doc(hidden)]
     pub fn may_end_in(&self, run: &Run) -> bool {
         !self.kind.is_choice() && !self.waits_for_leftovers(run) && (self.stack().is_some() || self.addressed().is_some())
     }
 
     /// The entries in the list of [`Holder::stack`] that it may stand for.
-    #[doc(hidden)]
     pub fn entries_among<'a>(&self, entries: &'a [Entry]) -> Vec<&'a Entry> {
         let Some(list) = self.stack() else { return Vec::new() };
         entries.iter().filter(|entry| self.compare_entry(entry, &list) != Sameness::Different).collect()
@@ -344,7 +325,6 @@ impl Holder {
 
     /// Returns what `run` has to ask AWS before it can remove this entry, or `None` if no answer would allow that. The caller
     /// gets `listed` from [`Holder::entries_among`].
-    #[doc(hidden)]
     pub fn question(&self, run: &Run, listed: &[&Entry], lives: &Lives) -> Option<Question> {
         if !self.may_end_in(run) {
             return None;
@@ -380,7 +360,6 @@ impl Holder {
 
     /// Whether this entry could end because a new resource has taken the holder's name. That never applies to a database or a
     /// table: someone may have restored it under its old name, and then it still needs the old key.
-    #[doc(hidden)]
     pub fn may_have_namesake(&self) -> bool {
         let can_be_restored = self.leaves_copies() || self.may_have_backups();
         self.unique_id.is_some() && !can_be_restored && self.replicas.is_empty() && is_run_id(&self.run_id)
@@ -389,7 +368,6 @@ impl Holder {
     /// Whether the `current` resource with the holder's name is a new one, which proves that the holder is gone. Another unique
     /// ID is not enough, because the state's ID can be out of date. AWS must also have created the resource after this entry's
     /// run began.
-    #[doc(hidden)]
     pub fn is_replaced_by(&self, current: &Current) -> bool {
         let has_other_id = current.unique_id.as_ref().zip(self.unique_id.as_ref()).is_some_and(|((_, now), own)| now != own);
         self.may_have_namesake() && has_other_id && current.created_at.is_some_and(|at| run_id("", at) > self.run_id)
@@ -398,7 +376,6 @@ impl Holder {
     /// Whether Ebb can remove this entry once it has deleted `node`. A snapshot that this delete leaves gets an entry of its own.
     /// For a database, the unique IDs must match: otherwise the entry may mean an earlier namesake, of which someone has a
     /// snapshot.
-    #[doc(hidden)]
     pub fn is_known_to_end_with(&self, run: &Run, node: &Node) -> bool {
         let deleted = Known::of_row(&node.row, &run.region);
         let is_certain = !self.leaves_copies() || self.unique_id.is_some() && deleted.unique_id.is_some();

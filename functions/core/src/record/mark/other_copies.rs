@@ -30,7 +30,6 @@ impl OtherCopies {
 }
 
 impl Holder {
-    #[doc(hidden)]
     pub fn other_copies(run: &Run, node: &Node, found: OtherCopies) -> Holder {
         Holder {
             found_as: if found == OtherCopies::Exist { FoundAs::OtherCopies } else { FoundAs::UnknownCopies },
@@ -39,7 +38,6 @@ impl Holder {
         }
     }
 
-    #[doc(hidden)]
     pub fn is_for_other_copies(&self) -> bool {
         matches!(self.found_as, FoundAs::OtherCopies | FoundAs::UnknownCopies)
     }
@@ -50,7 +48,6 @@ impl Holder {
     }
 
     /// The resource of which these are copies.
-    #[doc(hidden)]
     pub fn source(&self) -> Row {
         let mut row = self.row();
         let unique_id = ebb_types::unique_ids::attribute(&self.resource_type).zip(self.unique_id.as_deref());
@@ -59,7 +56,6 @@ impl Holder {
     }
 
     /// The regions in which its resource has data.
-    #[doc(hidden)]
     pub fn regions(&self) -> Vec<&str> {
         [&self.region].into_iter().chain(&self.replicas).map(String::as_str).collect()
     }

@@ -32,7 +32,6 @@ impl Holder {
         Holder { marked_type: Some(RETAINED_DATA.to_owned()), ..Holder::of(HolderKind::Dependent, run, node, WHY) }
     }
 
-    #[doc(hidden)]
     pub fn is_retention(&self) -> bool {
         self.meaning() == Meaning::RetainedData
     }
@@ -47,7 +46,6 @@ impl RunRecord {
     /// Whether this run for leftovers has shown that the retained data of `holder` is gone. If the run itself has deleted a
     /// resource of that name, the name is enough. Otherwise the unique IDs must not differ, because the leftover may be an
     /// earlier namesake.
-    #[doc(hidden)]
     pub fn has_ended_retention(&self, holder: &Holder) -> bool {
         self.traces.listed.entries.iter().any(|(id, entry)| {
             let listed = Known::of_entry(entry, &self.run.region);

@@ -13,14 +13,12 @@ const SAVED: &str = "someone has saved it";
 
 impl Holder {
     /// For data that a state records.
-    #[doc(hidden)]
     pub fn saved(run: &Run, node: &Node) -> Holder {
         Holder { found_as: FoundAs::Deployed, ..Holder::of(HolderKind::Request, run, node, SAVED) }
     }
 
     /// Makes the entry for one data store of a saved nested stack. The mark of the stack is not enough: another stack that
     /// imports the data, or whose handler could empty it, reads only the mark of the data.
-    #[doc(hidden)]
     pub fn saved_with_its_stack(run: &Run, node: &Node) -> Holder {
         Holder { is_inside: true, why: "someone has saved its nested stack".to_owned(), ..Holder::saved(run, node) }
     }
@@ -32,7 +30,6 @@ impl Holder {
     }
 
     /// For an entry of the list of `run`.
-    #[doc(hidden)]
     pub fn saved_leftover(run: &Run, entry: &Entry) -> Holder {
         // With the new run ID, each save writes the mark again, and so covers a table that someone has restored since the last one.
         Holder {
@@ -45,7 +42,6 @@ impl Holder {
 
     /// A digest of the choices among the entries of a mark, or `None` if there is none. Each save writes its own run ID into its
     /// entry, so the digest also changes if someone saves what is saved already.
-    #[doc(hidden)]
     pub fn digest_of_choices(holders: &[Holder]) -> Option<String> {
         let mut choices = Vec::new();
         for holder in holders.iter().filter(|holder| holder.kind.is_choice() || holder.is_unread) {
@@ -56,13 +52,11 @@ impl Holder {
     }
 
     /// The stack that had the resource when the choice was made. `None` in version 1.
-    #[doc(hidden)]
     pub fn chosen_in(&self) -> Option<StackKey> {
         Some(StackKey::new(self.prefix.as_ref()?, split_id("", &self.id).0, &self.region))
     }
 
     /// Whether it may be about a resource of the run's stack, which records these `identities`. A resource can have moved since.
-    #[doc(hidden)]
     pub fn may_be_in_stack(&self, run: &Run, identities: &[Hash]) -> bool {
         self.is_of_stack(run) || self.identities.iter().any(|hash| identities.contains(hash))
     }

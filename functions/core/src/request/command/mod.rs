@@ -10,14 +10,11 @@ mod parts;
 
 use std::collections::BTreeSet;
 
-#[doc(hidden)]
 pub use flags::verbatim;
 pub(crate) use flags::without_hint;
 pub use flags::{flag, option_flags, with_flags};
 use maud::{Markup, html};
-#[doc(hidden)]
 pub use other_tools::quoted_whole;
-#[doc(hidden)]
 pub use parts::{Check, Command, Flag, Verb};
 use serde::Serialize;
 use serde_json::Value;
@@ -27,7 +24,6 @@ use crate::{ExecutionArn, RequestOption, StackRef, account_of_role, is_account, 
 
 pub const DEFAULT_APP: &str = "ebb";
 /// The name that `infra/target-role.yaml` gives the role.
-#[doc(hidden)]
 pub const DEFAULT_ROLE: &str = "ebb-target";
 const ONLY_LEFTOVERS: &str = RequestOption::OnlyLeftovers.flag();
 /// A command ends up in mails and logs, so the shell puts the external ID in.
@@ -68,13 +64,11 @@ pub struct Ebb {
     /// Without them, a command names every bucket and prefix that its request names.
     pub defaults: Option<Defaults>,
     /// `None` for a mail, a report or JSON. Their commands are run later and by others, so they have every flag that says where.
-    #[doc(hidden)]
     pub in_terminal: Option<InTerminal>,
 }
 
 /// What lets a command in the terminal do with fewer flags.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[doc(hidden)]
 pub struct InTerminal {
     /// The stacks that have no namesake in another region, and so need no `--stack-region`.
     pub in_one_region: BTreeSet<StackRef>,
@@ -93,20 +87,17 @@ impl Ebb {
     }
 
     /// The command, with the flags that find the installation.
-    #[doc(hidden)]
     pub fn write(&self, command: Command) -> String {
         self.command(command.words())
     }
 
     /// The same, with the region, bucket, prefix and role of `request`.
-    #[doc(hidden)]
     pub fn write_at(&self, command: Command, request: &Value) -> String {
         self.about(command.words(), request)
     }
 
     /// The same, with the stack of `request` as its first name, and with a label. There is none if `ebb` would misread
     /// a name, or for the causes of [`Ebb::next`].
-    #[doc(hidden)]
     pub fn advise(&self, effect: &str, command: Command, request: &Value) -> Option<NextCommand> {
         if !command.has_plain_names() {
             return None;
@@ -205,7 +196,6 @@ fn quoted(word: &str) -> String {
 }
 
 /// The words of a command, with the shell's variable in place of an external ID.
-#[doc(hidden)]
 pub fn hiding_external_id(words: Vec<String>) -> Vec<String> {
     let (mut hidden, mut words) = (Vec::new(), words.into_iter());
     while let Some(word) = words.next() {

@@ -92,21 +92,18 @@ impl Ebb {
 
     /// A key is disabled after the first command, so its data would stay unreadable:
     /// <https://docs.aws.amazon.com/kms/latest/APIReference/API_CancelKeyDeletion.html>
-    #[doc(hidden)]
     pub fn rescue_key(&self, id: &str, region: &str, account: &str) -> [String; 2] {
         let key = joined(&[flag("--key-id", Some(id)), flag("--region", Some(region)), self.profile_in(account)].concat());
         [format!("aws kms cancel-key-deletion {key}"), format!("aws kms enable-key {key}")]
     }
 
     /// Its last word is an example of an address.
-    #[doc(hidden)]
     pub fn subscribe(&self, topic: &str, region: &str) -> String {
         let place = [flag("--region", Some(region)), flag("--profile", self.profile.as_ref()), flag("--topic-arn", Some(topic))];
         format!("aws sns subscribe {} --protocol email --notification-endpoint you@example.com", joined(&place.concat()))
     }
 
     /// It needs no CDK app.
-    #[doc(hidden)]
     pub fn cdkd_state_destroy(&self, bucket: &str, key: &StackKey) -> String {
         let place = [flag("--state-bucket", Some(bucket)), flag("--state-prefix", Some(&key.prefix))].concat();
         let words = [vec![key.stack.clone()], place, flag("--profile", self.profile.as_ref())].concat();
@@ -128,7 +125,6 @@ impl Ebb {
     }
 
     /// Sets parameters of the installation, each written as `Name=value`. A schedule's input can be longer than a message.
-    #[doc(hidden)]
     pub fn configure(&self, settings: &[String]) -> String {
         let name = Some(&self.name).filter(|name| *name != DEFAULT_APP);
         let mut words = Vec::new();
@@ -141,7 +137,6 @@ impl Ebb {
     }
 
     /// The words for a label, if a person has to sign in to another account than Ebb's.
-    #[doc(hidden)]
     pub fn signed_in_to(&self, account: &str) -> String {
         if account == self.home { String::new() } else { format!(", signed in to account {}", quoted(account)) }
     }

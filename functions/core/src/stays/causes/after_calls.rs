@@ -43,7 +43,6 @@ impl RunRecord {
 
     /// For a retained key whose mark Ebb may not write. It stays in its state instead of becoming a leftover, so that a later
     /// teardown writes the mark.
-    #[doc(hidden)]
     pub fn block_unmarked(&mut self, id: &str, why: &str) {
         if self.resources.get(id).is_some_and(|row| row.status == Status::Retained) {
             self.reopen(id);

@@ -7,7 +7,6 @@
 use std::collections::BTreeMap;
 
 use crate::graph::fate::{Fate, Retention, spared_by_type};
-pub use crate::old_paths::of_disposition::*;
 use crate::stays::marks::Spared;
 use crate::stays::rule::{Cause, Effect, Link, Links, Stay, Survivor, walk};
 use crate::{Code, Node, Run, RunRecord, Status};
@@ -16,8 +15,7 @@ use crate::{Code, Node, Run, RunRecord, Status};
 pub type Reasons = BTreeMap<String, String>;
 
 /// Gives each node its fate, before the first plan. `emptiers` are the handlers that could empty a chosen resource outside the run.
-#[doc(hidden)]
-pub fn decide_with_marks(nodes: &mut [Node], run: &Run, marks: &Spared, emptiers: &Reasons) {
+pub fn decide(nodes: &mut [Node], run: &Run, marks: &Spared, emptiers: &Reasons) {
     let Spared { released: despite_delete_retained, requested, chosen, .. } = marks;
     for node in nodes.iter_mut() {
         node.fate = Fate::of(run, &node.stack, &node.row);
@@ -76,7 +74,7 @@ fn emptiers_of(nodes: &[Node], run: &Run, chosen: &Reasons) -> Vec<(usize, Strin
     handlers
 }
 
-/// Gives each node the fate that [`decide_with_marks`] gave it at the beginning of the run.
+/// Gives each node the fate that [`decide`] gave it at the beginning of the run.
 pub fn restore(nodes: &mut [Node], record: &RunRecord) {
     for node in nodes {
         let retained = record.resources.get(&node.id).filter(|row| row.status == Status::Retained);

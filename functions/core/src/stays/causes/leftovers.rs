@@ -19,7 +19,7 @@ use crate::{Code, Millis, Preflight, Reason, RequestOption, ResourceRecord, RunR
 const S3_ROUNDING: Millis = 1_000;
 
 /// Retains what the states of the bucket record or need. A delete that has begun does not change.
-pub fn retain_for_states(record: &mut RunRecord, verdict: &Verdict) {
+pub(crate) fn retain_for_states(record: &mut RunRecord, verdict: &Verdict) {
     note_users(record, verdict);
     for (id, need) in &verdict.needed {
         let Need::Retain(why) = need else { continue };
@@ -309,7 +309,6 @@ pub fn leftovers_that_may_go(mut record: RunRecord, graph: &crate::Graph) -> Vec
 
 /// Fills a first record with the refusals that AWS gave last time, so that a forecast can expect them again without asking AWS.
 /// Returns whether there are any.
-#[doc(hidden)]
 pub fn expect_last_answers(record: &mut RunRecord) -> bool {
     let mut has_any = false;
     for (id, entry) in &record.traces.listed.entries {

@@ -37,7 +37,6 @@ pub(crate) mod leftovers;
 pub(crate) mod needed;
 mod other_copies;
 pub(crate) mod plan_state;
-#[doc(hidden)]
 pub mod retained_elsewhere;
 pub(crate) mod shared;
 mod whole;
@@ -52,7 +51,6 @@ use crate::record::critical_path::CriticalPath;
 use crate::{Graph, RunRecord, TaskResult};
 
 /// What the state bucket says about the resources of a run, apart from their own records.
-#[doc(hidden)]
 pub struct Causes<'a> {
     /// For a run with `onlyLeftovers`.
     pub choice: Option<ChosenLeftovers>,

@@ -17,13 +17,11 @@ const WARNED: usize = 12;
 
 impl Verdict {
     /// Of several needs for one resource, the first wins. The neighbours' own uses come first.
-    #[doc(hidden)]
     pub fn add_need(&mut self, id: &str, need: Need) {
         self.needed.entry(id.to_owned()).or_insert(need);
     }
 
     /// Adds what the leftovers of other stacks need, and then what an earlier teardown has left on purpose.
-    #[doc(hidden)]
     pub fn add_marked(&mut self, marks: &Spared) {
         for (id, why) in &marks.occupied {
             self.add_need(id, Need::Hold(why.clone()));
@@ -37,7 +35,7 @@ impl Verdict {
 /// Lets the resources in `needed` (by `stack/LogicalId`) stay, with all that they need in order to work. It skips a resource
 /// whose delete has begun, or that another stack records. It does not skip one that its policy retains: a retained table that
 /// another stack uses also keeps its auto scaling.
-pub fn retain_for_others(record: &mut RunRecord, graph: &Graph, needed: &BTreeMap<String, Need>) {
+pub(crate) fn retain_for_others(record: &mut RunRecord, graph: &Graph, needed: &BTreeMap<String, Need>) {
     let (links, mut warnings, mut staying) = (Links::of(graph, &record.run.region), Vec::new(), Vec::new());
     for &node in graph.by_id() {
         let id = &graph.nodes()[node].id;

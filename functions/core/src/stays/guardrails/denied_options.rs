@@ -42,7 +42,6 @@ impl Guardrails {
     }
 
     /// Checks `what` ends a choice without `confirmResources`. Otherwise that would be a way past the parameter.
-    #[doc(hidden)]
     pub fn check_ending_choice(&self, what: &str) -> Result<()> {
         if !self.denies_option(CONFIRM_RESOURCES) {
             return Ok(());

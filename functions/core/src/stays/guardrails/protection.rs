@@ -73,14 +73,12 @@ impl Guardrails {
     }
 
     /// [`Self::refusal`] for a teardown, which has read the states.
-    #[doc(hidden)]
     pub fn check_tree(&self, stack: &StackRef, states: &[(&str, &StateDoc)], remove_protection: bool) -> Result<()> {
         refuse(self.judge(stack, &self.of_states(states)), remove_protection)
     }
 
     /// Refuses to delete the leftovers of a stack that was deployed again and that somebody has protected. The types and the
     /// number of its resources say nothing about leftovers.
-    #[doc(hidden)]
     pub fn check_next_life(&self, stack: &str, states: &[(&str, &StateDoc)], remove_protection: bool) -> Result<()> {
         refuse(self.marked(stack, &self.of_states(states)), remove_protection)
     }

@@ -33,13 +33,10 @@ pub struct ChosenLeftovers {
     /// The entries that stay, by their IDs in the run.
     pub bars: BTreeMap<String, WhyEntryStays>,
     /// Those that would stay for a person's choice, if the request did not confirm them.
-    #[doc(hidden)]
     pub overridden: BTreeSet<String>,
     /// Those of which a mark says that something outside the list needs them, whatever else they stay for.
-    #[doc(hidden)]
     pub needed_outside: BTreeSet<String>,
     /// What the entries have learnt from failed deployments since the list was written.
-    #[doc(hidden)]
     pub tried_creates: Vec<TriedCreate>,
 }
 
@@ -82,7 +79,6 @@ impl ChosenLeftovers {
     }
 
     /// Applies the saved rows.
-    #[doc(hidden)]
     pub fn add_rows(&mut self, run: &Run, lives: &Lives, guardrails: &Guardrails, own: &SelfProtection<'_>) {
         let mut has_lost_any = false;
         for (id, entry) in &mut self.listed.entries {
@@ -262,7 +258,6 @@ impl ChosenLeftovers {
     }
 
     /// Applies what other stacks have retained. `marked` has the entries of the marks, by the ID of each leftover.
-    #[doc(hidden)]
     pub fn add_retainers(&mut self, retainers: Retainers<'_>, marked: &BTreeMap<String, Vec<Holder>>) {
         let run = retainers.run;
         for (id, entry) in self.listed.entries.iter().filter(|(_, entry)| outlasts_other_stacks(&entry.resource_type)) {

@@ -15,20 +15,12 @@ mod rows;
 mod saving;
 mod since;
 
-#[doc(hidden)]
 pub use all_lists::AllLists;
 pub use choice::ChosenLeftovers;
 pub use facts::note_facts;
 pub(crate) use facts::{identifier, words};
-#[doc(hidden)]
 pub use last_life::LastLife;
-#[doc(hidden)]
 pub use parts::whole_of;
-#[doc(hidden)]
 pub use rows::graph;
-#[doc(hidden)]
 pub use saving::{copy_holders, rows_to_save};
-#[doc(hidden)]
 pub use since::Since;
-
-pub use crate::old_paths::of_stays_leftovers::*;

@@ -109,7 +109,6 @@ impl Since {
 
 impl Spared {
     /// Whether a person has saved the deployed data with this ID.
-    #[doc(hidden)]
     pub fn is_saved(&self, id: &str) -> bool {
         self.chosen.contains_key(id) && self.requested.contains_key(id)
     }

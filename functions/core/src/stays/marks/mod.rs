@@ -13,9 +13,7 @@ mod spared;
 
 pub use in_teardown::{MarkedNeed, OwnHolders, graph_with_holders, retain_for_holders, retain_for_marks};
 pub(crate) use in_teardown::{reaches, retain};
-#[doc(hidden)]
 pub use inside::needs_inside;
-#[doc(hidden)]
 pub use overridden::{note_overridden_choices, warn_of_overridden};
 pub use spared::{FoundMark, MarkedLogs, Spared};
 

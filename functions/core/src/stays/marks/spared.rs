@@ -29,20 +29,16 @@ pub struct Spared {
     /// Those that are the network or the container of such a resource. They stay in the state.
     pub occupied: Reasons,
     /// The resources of a rollback journal that a list of leftovers or `retained.json` names. They have no mark.
-    #[doc(hidden)]
     pub left_on_purpose: Reasons,
     /// What other data needs, or a resource that the run records itself. The first record decides about these.
-    #[doc(hidden)]
     pub for_data: Vec<MarkedNeed>,
     /// Those that someone has dismissed, or has named in `retainResources`, in any stack and life.
-    #[doc(hidden)]
     pub chosen: Reasons,
     /// All that have a mark.
     pub marked: BTreeSet<String>,
 }
 
 /// What the marks say about the log groups of a run's writers.
-#[doc(hidden)]
 #[derive(Debug, Default)]
 pub struct MarkedLogs {
     /// Those that someone has dismissed, or has named in `retainResources`.
@@ -53,7 +49,6 @@ pub struct MarkedLogs {
 
 impl Spared {
     /// What is `gone` does not count in a mark.
-    #[doc(hidden)]
     pub fn of(run: &Run, nodes: &[Node], found: Vec<FoundMark>, gone: &Gone) -> Spared {
         let released = released(nodes, run);
         let own = OwnHolders::among(nodes, &run.region);

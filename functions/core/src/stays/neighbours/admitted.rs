@@ -141,7 +141,6 @@ impl Judge<'_> {
 
 impl Verdict {
     /// Warns of the `admitted` data that the run deletes. The record must already say what stays.
-    #[doc(hidden)]
     pub fn warn_of_admitted(&self, record: &mut RunRecord) {
         let is_deleted = |id: &str| record.resources.get(id).is_some_and(|row| row.would_be_deleted() && row.shared.is_none());
         let deleted = Vec::from_iter(self.admitted.iter().filter(|(id, _)| is_deleted(id)));

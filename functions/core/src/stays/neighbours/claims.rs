@@ -48,13 +48,10 @@ pub struct Overlap {
     /// The resources of the stack that it lists under `orphans`. Its next deployment may adopt them.
     pub orphans: BTreeSet<String>,
     /// The resources of the stack whose deletes would remove files that the neighbour has deployed, each with its logical id.
-    #[doc(hidden)]
     pub filled: BTreeMap<String, String>,
     /// The data to which the stack's own policies give access, each with the logical id of such a principal of the neighbour.
-    #[doc(hidden)]
     pub admitted: BTreeMap<String, String>,
     /// For the neighbour's logical ids above.
-    #[doc(hidden)]
     pub short_names: ShortNames,
 }
 
@@ -109,7 +106,6 @@ impl Claims {
     }
 
     /// Without the outputs, a neighbour that reads one may mean any resource by its name.
-    #[doc(hidden)]
     pub fn with_outputs(mut self, exports: &Exports) -> Claims {
         self.needable.set_outputs(exports.outputs.clone());
         self
@@ -149,7 +145,6 @@ impl Claims {
 
     /// Compares what only a rollback journal records. It shares nothing: a journal is no proof that a resource is still its own, so
     /// its stack could not take one over.
-    #[doc(hidden)]
     pub fn overlap_of_journal(&self, journal: &Journal, state: Option<&StateDoc>, region: &str) -> Overlap {
         let made = [journal.created_besides(&[]), journal.finished_besides(&[])].concat();
         let filled = made.iter().flat_map(|row| self.filled_by(row)).collect();
@@ -174,7 +169,6 @@ impl Claims {
 
     /// Compares a state that cannot be parsed. What can be recognised of a newer schema counts as in a parsed state. In the text alone,
     /// a use of a resource looks like a record of it, which spares only that resource and not the rest of the stack.
-    #[doc(hidden)]
     pub fn search_body(&self, body: &[u8], region: &str) -> Overlap {
         let in_text = self.search(&String::from_utf8_lossy(body));
         let Some(recognised) = StateDoc::recognised_in(body) else { return in_text };

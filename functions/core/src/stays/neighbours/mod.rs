@@ -24,7 +24,6 @@ mod users;
 mod verdict;
 
 pub use claims::{Claims, Overlap, reads_by_use};
-#[doc(hidden)]
 pub use data_keys::{DataKeys, KeyNeed, NeighbourData};
 pub use needs::{How, Needable, Retained, Use, Uses, Word};
 pub use of_leftovers::judge_leftovers;
@@ -32,10 +31,7 @@ pub use outside::Outside;
 pub use refusal::{refusal_of_cycle, refusal_of_stuck_cycle};
 pub use search::Search;
 pub use ties::{Tie, TieKind, ties};
-#[doc(hidden)]
 pub use ties::{fillers, sharers};
-#[doc(hidden)]
 pub use users::Users;
-#[doc(hidden)]
 pub use verdict::names_of_others;
 pub use verdict::{Need, Neighbour, Seen, Verdict, judge, shown_prefix};

@@ -45,12 +45,10 @@ pub struct Use {
     /// If only a name that a person chose shows it, which may mean something else there.
     pub word: Option<Word>,
     /// Of all resources of the neighbour that name it in this way, the one that stays longest counts.
-    #[doc(hidden)]
     pub retained: Retained,
 }
 
 /// Whether a resource of a neighbour outlasts that neighbour's teardown. A later variant stays longer.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Retained {
     No,
@@ -61,7 +59,6 @@ pub enum Retained {
 
 impl Use {
     /// By something in the neighbour that Ebb cannot name.
-    #[doc(hidden)]
     pub fn of(how: How) -> Use {
         Use { how, by: String::new(), word: None, retained: Retained::No }
     }
@@ -84,7 +81,6 @@ impl Retained {
 }
 
 /// The name of a resource, where a neighbour has it.
-#[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Word {
     pub name: String,

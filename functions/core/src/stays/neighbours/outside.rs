@@ -49,7 +49,6 @@ impl<'a> Outside<'a> {
 
     /// The same as if someone had dismissed the retained parts whose parents the run does not record. The parent is all that a
     /// dismissed resource needs of another stack beyond what its `DeletionPolicy` protects.
-    #[doc(hidden)]
     pub fn if_dismissed(record: &'a RunRecord, graph: &'a Graph) -> Option<Self> {
         let (nodes, links) = (graph.nodes(), Links::of(graph, &record.run.region));
         let has_parent_outside = |&node: &usize| {
@@ -84,14 +83,12 @@ impl<'a> Outside<'a> {
 
     /// Whether the lists of other stacks have to be read. If the survivors are orphans,
     /// `of_stack` are the other resources of their stack.
-    #[doc(hidden)]
     pub fn may_need_a_leftover(&self, of_stack: &[Node]) -> bool {
         let has_needs = !self.needing(self.nodes).is_empty();
         has_needs && (of_stack.is_empty() || !self.needing(&[self.nodes, of_stack].concat()).is_empty())
     }
 
     /// The entries for the mark of a stack whose state or list Ebb cannot read.
-    #[doc(hidden)]
     pub fn holders_of_unread(&self) -> Vec<Holder> {
         let holder = |node: usize| {
             let node = self.standing_for(&self.nodes[node]);
@@ -125,7 +122,6 @@ impl<'a> Outside<'a> {
 
     /// The secrets that retained data names by their whole ARNs, each with its region. As the ID of a key does, that ARN leads to
     /// the mark without a state or a list, which Ebb may be unable to read.
-    #[doc(hidden)]
     pub fn passwords_by_arn(&self) -> Vec<(String, Node)> {
         let rows = self.survivors.iter().map(|survivor| &self.nodes[survivor.node].row).filter(|row| is_data(&row.resource_type));
         let texts: BTreeSet<&str> = rows.flat_map(|row| row.properties.values()).filter_map(|value| value.as_str()).collect();
@@ -156,7 +152,6 @@ impl<'a> Outside<'a> {
     }
 
     /// The entries of a list in `region` that they may need. Their rows decide.
-    #[doc(hidden)]
     pub fn candidates(&self, list: &List, region: &str) -> LeftoversOfRun {
         let may_be_named = |entry: &Entry| {
             let words = Outside::words_of_entry(entry, region);
@@ -172,7 +167,6 @@ impl<'a> Outside<'a> {
     }
 
     /// Like [`Outside::needed_in`], for these entries of the list of `stack`.
-    #[doc(hidden)]
     pub fn needed_among(&self, listed: &LeftoversOfRun, lives: &Lives, stack: &str, region: &str) -> Vec<(Node, Vec<Holder>)> {
         let nodes = listed.unordered_nodes(stack, lives);
         self.needed_in(&nodes, region).into_iter().map(|(node, holders)| (node.clone(), holders)).collect()

@@ -120,7 +120,6 @@ fn use_of(judge: &Judge<'_>, other: &Seen, id: &str) -> Used {
 
 /// The `refusal` of a stack in a cycle. It advises one teardown of the stack and the `others`, because none can be torn down
 /// first.
-#[doc(hidden)]
 pub fn refusal_of_cycle(mut refusal: RunError, run: &Run, others: Vec<User>) -> RunError {
     let Some(used_by) = &mut refusal.used_by else { return refusal };
     let uses = uses_in_words(run, used_by);
@@ -132,7 +131,6 @@ pub fn refusal_of_cycle(mut refusal: RunError, run: &Run, others: Vec<User>) -> 
 }
 
 /// The `refusal` of a stack that waits for a cycle which no order tears down. `why` ends with the way out.
-#[doc(hidden)]
 pub fn refusal_of_stuck_cycle(mut refusal: RunError, run: &Run, why: &str) -> RunError {
     let Some(used_by) = &mut refusal.used_by else { return refusal };
     let note = format!("No order deletes these stacks, because {why}");

@@ -43,10 +43,8 @@ pub struct StateSummary {
     pub nested: bool,
     pub termination_protection: bool,
     /// Whether its cdkd may be too old to record `terminationProtection`.
-    #[doc(hidden)]
     pub may_hide_protection: bool,
     /// The index has the schema, and not whether Ebb accepts it, because the parameter can change while the state does not.
-    #[doc(hidden)]
     pub newer_schema: Option<NewerSchema>,
     /// What cdkd has not finished, as far as the state itself says so.
     pub needs_cdkd: Option<String>,
@@ -57,7 +55,6 @@ pub struct StateSummary {
     /// The types of its resources.
     pub types: BTreeSet<String>,
     /// They tell whether it may record one of Ebb's own resources.
-    #[doc(hidden)]
     pub name_starts: NameStarts,
     /// Hashes of the names of its resources that its outputs export.
     pub exported: BTreeSet<Hash>,
@@ -82,7 +79,6 @@ pub struct StateSummary {
     /// The log groups with AWS's default names that it records or uses.
     pub log_groups: BTreeSet<Hash>,
     /// Digests of the log groups that it records, retains or writes to.
-    #[doc(hidden)]
     pub log_ties: BTreeSet<u64>,
 }
 

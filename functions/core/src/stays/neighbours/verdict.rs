@@ -46,7 +46,6 @@ pub struct Seen {
     /// When cdkd last wrote it, if Ebb has read it for a run with `onlyLeftovers`.
     pub deployed_at: Option<crate::Millis>,
     /// Its data that names a key of the run.
-    #[doc(hidden)]
     pub data: NeighbourData,
 }
 
@@ -57,7 +56,6 @@ pub struct Verdict {
     /// The resources that a neighbour needs.
     pub needed: BTreeMap<String, Need>,
     /// The data that another stack has retained, and that the run may not delete, each with the reason.
-    #[doc(hidden)]
     pub retained: BTreeMap<String, String>,
     /// For leftovers: when cdkd last wrote a state that records each of `shared`.
     pub recorded_at: BTreeMap<String, crate::Millis>,
@@ -65,10 +63,8 @@ pub struct Verdict {
     pub users: Option<super::Users>,
     pub warnings: Vec<String>,
     /// The stacks that have something in a container of the run, and could be torn down before it.
-    #[doc(hidden)]
     pub occupants: BTreeSet<User>,
     /// The keys and data stores to which the run's own policies give access, each with such a principal of a neighbour, for people.
-    #[doc(hidden)]
     pub admitted: BTreeMap<String, String>,
 }
 

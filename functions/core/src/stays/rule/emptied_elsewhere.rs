@@ -56,7 +56,6 @@ pub(super) fn is_of_cdk(row: &Row) -> bool {
 }
 
 /// The bucket, repository or log group whose data the delete of this helper of CDK removes.
-#[doc(hidden)]
 pub fn emptied_by_helper(row: &Row) -> Option<Row> {
     emptied_by_cdk(row).filter(|_| is_of_cdk(row)).map(|store| store.row())
 }

@@ -117,7 +117,6 @@ pub fn written_key_holders(record: &RunRecord) -> BTreeMap<String, Vec<Holder>> 
 
 /// The data stores that the run has deleted, each with the ID or an alias of a key that it named. A database counts only if the run
 /// itself has deleted it. If someone else deleted it before, they may have taken a snapshot that needs the key.
-#[doc(hidden)]
 pub fn keys_of_deleted_databases<'a>(record: &RunRecord, graph: &'a Graph) -> Vec<(&'a Node, &'a str)> {
     let is_deleted = |node: &&Node| {
         let leaves_copies = ebb_types::find(&node.row.resource_type).snapshot.is_some();

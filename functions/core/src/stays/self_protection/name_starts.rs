@@ -68,7 +68,6 @@ impl NameStarts {
 
 impl SelfProtection<'_> {
     /// If not, [`Self::reason`] has none for any of these resources.
-    #[doc(hidden)]
     pub fn may_be_among(&self, starts: &NameStarts) -> bool {
         let mut own = vec![self.app, self.bucket, CODE_BUCKET, STATE_KEY];
         own.extend([self.code_bucket, self.state_key, self.target_role].into_iter().flatten());

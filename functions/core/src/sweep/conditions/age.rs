@@ -94,7 +94,6 @@ impl Facts {
 
 impl Select {
     /// A fixed date and `deployedBefore` depend on the state alone.
-    #[doc(hidden)]
     pub fn counts_pushes(&self) -> bool {
         self.older_than.is_some() || self.lifetime_tag.is_some()
     }
@@ -102,14 +101,12 @@ impl Select {
 
 impl Tree {
     /// The moment from which `select` counts its age. Without a period, only its own pushes count.
-    #[doc(hidden)]
     pub fn last_push_at(&self, select: &Select) -> Option<Millis> {
         let facts = self.facts.as_ref().ok()?;
         Some(facts.pushes.certain().start(facts.deployed_at?, facts.period(select).unwrap_or(0)).at)
     }
 
     /// Refuses a stack that a sweep has chosen at `chosen_at`, and would not have chosen with the pushes that it has now.
-    #[doc(hidden)]
     pub fn refuse_pushed(&self, select: &Select, chosen_at: Millis) -> Result<()> {
         let Ok(facts) = &self.facts else { return Ok(()) };
         let Some(period) = facts.period(select) else { return Ok(()) };

@@ -40,7 +40,6 @@ impl<'a> Names<'a> {
 
 impl Select {
     /// The numbers of the trees that match its names and tags, in any region. One whose state cannot be read may have the tags.
-    #[doc(hidden)]
     pub fn matching(&self, trees: &[Tree]) -> Vec<usize> {
         let names = Names::of(self);
         let mut matching = Vec::new();

@@ -30,7 +30,6 @@ impl Group {
 
     /// The stacks that have not begun, and that have to be deleted if the `starting` ones ignore the grants of their producers.
     /// Someone can deploy one of them after its dry run.
-    #[doc(hidden)]
     pub fn counted_on_for_grants(&self, starting: &[usize]) -> BTreeSet<usize> {
         let importers = self.stacks.iter().filter(|row| starting.contains(&row.n));
         let mut open: Vec<&Row> = importers.flat_map(|row| row.producers_with_access(&self.stacks)).collect();
@@ -60,7 +59,6 @@ impl Row {
     }
 
     /// The stacks of `granted_to` that the `group` is still going to delete.
-    #[doc(hidden)]
     pub fn producers_with_access<'a>(&'a self, group: &'a [Row]) -> impl Iterator<Item = &'a Row> {
         let is_named =
             |other: &&Row| self.granted_to.iter().any(|name| name.split_once('/') == Some((&other.region, &other.stack)));

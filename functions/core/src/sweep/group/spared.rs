@@ -7,7 +7,6 @@ use super::{Group, Status};
 use crate::sweep::{Chosen, Selection};
 
 /// For each of the `chosen` stacks that one of the `spared` ones blocks, the first of those. Stacks are given by their numbers.
-#[doc(hidden)]
 pub fn staying_with(chosen: &[Chosen], spared: &BTreeSet<usize>) -> BTreeMap<usize, usize> {
     let selection = Selection { chosen: chosen.to_vec(), ..Selection::default() };
     let mut staying = BTreeMap::new();

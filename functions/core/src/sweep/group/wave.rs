@@ -75,7 +75,6 @@ impl Group {
     }
 
     /// Queues the free stacks behind those that have started, as many as the payload has room for with their results.
-    #[doc(hidden)]
     pub fn queue_rest(&mut self, sweep: &Sweep, location: usize) {
         if !sweep.dry_run && self.is_planning_ahead() {
             return;
@@ -90,7 +89,6 @@ impl Group {
     }
 
     /// The group in which a queued stack waits for its check, like one that starts at once. `None` if this step has not queued it.
-    #[doc(hidden)]
     pub fn at_turn_of(mut self, n: usize, step: u64) -> Option<Group> {
         let row = self.stacks.iter_mut().find(|row| row.n == n && row.is_queued())?;
         (row.status, row.turn) = (Status::Waiting, None);

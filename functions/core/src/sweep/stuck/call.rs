@@ -44,7 +44,6 @@ struct Writer<'a> {
 
 impl StuckLeftover {
     /// What stays, why, and what a person has to do in AWS.
-    #[doc(hidden)]
     pub fn in_words(&self) -> String {
         let Some(orphans) = &self.orphans else {
             let what = if self.what.is_empty() { self.name.clone() } else { format!("{} ({})", self.what, self.name) };
@@ -74,7 +73,6 @@ impl StuckLeftover {
         self.call(ebb, request).all()
     }
 
-    #[doc(hidden)]
     pub fn call(&self, ebb: &Ebb, request: &Value) -> Call {
         if !is_stack_name(&self.stack) {
             return Call::default();

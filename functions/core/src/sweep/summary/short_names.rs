@@ -41,7 +41,6 @@ impl SweepOutput {
     }
 
     /// The output for a mail or the terminal.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_short_names(mut self) -> SweepOutput {
         for (stack, names) in &self.short_names {

@@ -43,22 +43,18 @@ pub struct StackReport {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub lost_data: Vec<String>,
     /// Whether the output of its dry run has had no room for all of these.
-    #[doc(hidden)]
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub lacks_lost_data: bool,
     /// If that list is cut, and the stack has no plan of its own: all of them in words, as far as its states tell.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub losses: Vec<String>,
     /// The data that its teardown has deleted, in words for people.
-    #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub deleted_data: Vec<String>,
     /// Whether its next deployment will fail at the name of a retained resource.
-    #[doc(hidden)]
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub has_retained_names: bool,
     /// If the same teardown would leave the same resources again: their IDs for `retainResources`. It is empty if they do not fit.
-    #[doc(hidden)]
     pub to_retain: Option<Vec<String>>,
     /// For a dry run: the protections that would be switched off, and the final snapshots.
     #[serde(default, skip_serializing_if = "crate::base::json::is_default")]
@@ -77,7 +73,6 @@ pub struct StackReport {
     /// What happened, if something went wrong.
     pub message: Option<String>,
     /// For a stack that is kept: the message without its code.
-    #[doc(hidden)]
     pub gist: Option<String>,
     /// The cause of a refusal.
     pub refusal: Option<Refusal>,
@@ -181,7 +176,6 @@ impl StackReport {
     }
 
     /// Whether it was refused because someone has decided that it stays, for example with a keep.
-    #[doc(hidden)]
     pub fn is_spared(&self) -> bool {
         self.refusal.is_some_and(is_meant_to_stay)
     }

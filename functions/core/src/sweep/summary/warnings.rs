@@ -102,7 +102,6 @@ pub(super) fn cut(groups: Vec<WarningGroup>, more: &mut More) -> Vec<WarningGrou
 
 impl WarningGroup {
     /// The members of `more` that count the missing groups.
-    #[doc(hidden)]
     pub const MORE_VITAL: &str = "vitalWarningGroups";
     pub(crate) const MORE_OTHERS: &str = "otherWarningGroups";
 

@@ -325,13 +325,13 @@ fn a_resource_that_disappears_after_the_delete_request_counts_as_deleted() {
 #[test]
 fn a_preflight_check_refuses_a_protection_that_ebb_may_not_remove() {
     let bench = Bench::protected("AWS::DynamoDB::Table");
-    assert_eq!(now(preflight(&bench.provider, &bench.resource, &bench.ctx())), Preflight::Clear, "it will be removed");
+    assert_eq!(now(check(&bench.provider, &bench.resource, &bench.ctx())).preflight, Preflight::Clear, "it will be removed");
     let mut bench = Bench::new("AWS::DynamoDB::Table", json!({}));
     *bench.provider.protection.lock().unwrap() = Some("on".into());
     let refuses = Preflight::Refuses { reason: Code::Protected, message: PROTECTED.into() };
-    assert_eq!(now(preflight(&bench.provider, &bench.resource, &bench.ctx())), refuses);
+    assert_eq!(now(check(&bench.provider, &bench.resource, &bench.ctx())).preflight, refuses);
     bench.resource.resource_type = "AWS::SQS::Queue".into();
-    assert_eq!(now(preflight(&bench.provider, &bench.resource, &bench.ctx())), Preflight::Clear);
+    assert_eq!(now(check(&bench.provider, &bench.resource, &bench.ctx())).preflight, Preflight::Clear);
 }
 
 // The delete itself reports errors that happen before it calls AWS.
@@ -355,7 +355,7 @@ fn a_preflight_check_that_fails_is_repeated_only_if_the_error_can_pass() {
     ] {
         let bench = Bench::new("AWS::S3::Bucket", json!({}));
         bench.provider.refuses.lock().unwrap().push_back(fails);
-        assert_eq!(now(preflight(&bench.provider, &bench.resource, &bench.ctx())), says);
+        assert_eq!(now(check(&bench.provider, &bench.resource, &bench.ctx())).preflight, says);
     }
 }
 
@@ -371,7 +371,7 @@ fn another_resource_with_the_recorded_name_is_not_touched() {
     assert_eq!(bench.delete(Ok(Progress::DELETED)).unwrap_err().reason, Code::CreatedAgain);
     assert_eq!(bench.provider.calls(), ["compare"], "its protection stays on");
     *bench.provider.current.lock().unwrap() = created_again();
-    let checked = now(preflight(&bench.provider, &bench.resource, &bench.ctx()));
+    let checked = now(check(&bench.provider, &bench.resource, &bench.ctx())).preflight;
     assert!(matches!(checked, Preflight::Refuses { reason: Code::CreatedAgain, .. }), "{checked:?}");
 }
 

@@ -13,7 +13,6 @@ mod page;
 mod tests;
 
 pub use interfaces::functions_in_network;
-#[doc(hidden)]
 pub use interfaces::functions_with_interfaces;
 pub use list::{of, of_graph, shorten};
 pub use of_aws::complete;

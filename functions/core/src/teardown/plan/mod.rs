@@ -44,29 +44,22 @@ mod tests;
 
 use std::time::Duration;
 
-#[doc(hidden)]
 pub use adoption::{AdoptedNeed, adopted_needs, with_all_survivors};
 pub use begin::begin;
 pub use contents::count_within;
 pub use critical_path::CriticalPath;
 pub use frontier::MAX_TASKS;
-#[doc(hidden)]
 pub use key_uses::order_keys;
-#[doc(hidden)]
 pub use leftover_fates::{LeftoverFate, LeftoverFates, leftover_fates};
-#[doc(hidden)]
 pub use leftovers::expect_last_answers;
-#[doc(hidden)]
 pub use leftovers::leftovers_that_may_go;
 pub use log_deletes::begins_log_delete;
 use plan_state::PlanState;
 pub use shared::share;
-#[doc(hidden)]
 pub use tasks::share_reads;
 pub use tasks::{existence_checks, tasks};
 pub use warm_up::workers_to_warm_up;
 
-pub use crate::old_paths::of_plan::*;
 use crate::record::{PlanNext, critical_path};
 pub use crate::stays::causes::disposition;
 use crate::stays::causes::{self, key_uses, leftovers, plan_state, shared};

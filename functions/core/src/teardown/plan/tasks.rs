@@ -32,7 +32,6 @@ pub fn tasks(record: &RunRecord, graph: &Graph, critical_path: &CriticalPath) ->
 }
 
 /// Whether the tasks are checks of which several read the same list, as those of an API and of its stage do.
-#[doc(hidden)]
 pub fn share_reads(tasks: &[Task]) -> bool {
     let sharing = tasks
         .iter()

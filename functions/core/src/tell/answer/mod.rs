@@ -37,7 +37,6 @@ pub struct Answer {
     /// When the execution has ended: its output, or its Cause if it failed.
     pub output: Option<RunOutput>,
     /// In place of `output`: what Ebb has kept or saved for a request with `objection`.
-    #[doc(hidden)]
     pub objection: Option<ObjectionAnswer>,
 }
 

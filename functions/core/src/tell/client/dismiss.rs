@@ -21,7 +21,6 @@ pub struct Dismissed {
     /// How many of them were still open.
     pub dismissed: usize,
     /// The teardowns that were running, and that may still delete one of them.
-    #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub risks: Vec<Risk>,
 }

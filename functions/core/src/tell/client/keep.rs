@@ -87,7 +87,6 @@ pub enum Keeping {
 
 impl Keeping {
     /// The keep that the stack has now.
-    #[doc(hidden)]
     pub fn kept(&self) -> &Kept {
         let (Keeping::Kept(kept) | Keeping::KeptLonger(kept) | Keeping::TooLate(kept)) = self;
         kept

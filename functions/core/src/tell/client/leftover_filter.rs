@@ -76,7 +76,6 @@ fn is_of_kind(entry: &Entry, kind: Kind) -> bool {
 
 impl Leftover {
     /// Whether `name` is its name in AWS, its construct path, its logical ID or its whole ID.
-    #[doc(hidden)]
     pub fn has_name(&self, name: &str) -> bool {
         self.entry.named().answers_to(&self.stack.stack, name.trim()) || self.entry.name_in_run() == name.trim()
     }

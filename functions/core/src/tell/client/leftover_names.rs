@@ -10,7 +10,6 @@ use crate::request::label::ShortNames;
 
 impl Leftover {
     /// A flag looks for a name in the whole of the `lists`, so a name must not be that of a dismissed or filtered entry either.
-    #[doc(hidden)]
     pub fn all<'a>(entries: Vec<(StackRef, Entry)>, lists: impl Iterator<Item = (&'a StackRef, &'a List)>) -> Vec<Leftover> {
         let mut names = BTreeMap::new();
         for (stack, list) in lists {
@@ -28,7 +27,6 @@ impl Leftover {
     }
 
     /// What people read. It is safe to display.
-    #[doc(hidden)]
     pub fn name(&self) -> String {
         match &self.short_name {
             Some(name) => text::display(name),

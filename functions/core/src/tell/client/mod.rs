@@ -25,34 +25,24 @@ pub use history::{
     Attention, DESCRIBES_A_SECOND, DESCRIBES_AT_ONCE, History, HistoryFilter, HistoryRun, LATEST_RUNS, LeftStack, Position,
     RunKind, Shown, StackAt, StartedBy, SweepEntry,
 };
-#[doc(hidden)]
 pub use keep::{KeepAnswer, KeepReply, warning_of_due_users};
 pub use keep::{KeepRequest, Keeping, MAX_KEEP, NO_REASON, ReleaseRequest, Released, end_of_keep};
-#[doc(hidden)]
 pub use leftover_filter::{LeftoverFilter, StackPattern};
 pub use outlook::Statement;
-#[doc(hidden)]
 pub use progress::{Awaited, ResourceWait};
 pub use progress::{ResourceProgress, RunProgress};
-#[doc(hidden)]
 pub use question::Dates;
 pub use question::{
     BucketCheck, Concurrency, FailedCheck, Installation, Leftover, Leftovers, Page, Place, PlannedStacks, Question, Reply,
     ReportOf,
 };
-#[doc(hidden)]
 pub use retain::{RetainAnswer, RetainRequest, UndoAnswer, UndoRequest};
-#[doc(hidden)]
 pub use saved::SavedInStack;
-#[doc(hidden)]
 pub use search::StackSearch;
-#[doc(hidden)]
 pub use stacks::OtherLock;
 pub use stacks::{Deleting, FoundStack, HeldLock, HowFar, LastTeardown, ListedStack, Next, Stacks, Standing};
 pub use unlock::{ForceUnlockAnswer, Unlocked};
 pub use waits::{ChosenBySweep, SweepChoice, Wait};
 
-#[doc(hidden)]
 pub use crate::request::ways_back::{Comeback, FreeingRequest, LastPush, OldLogs, WaysBack, WithData, WithoutData};
-#[doc(hidden)]
 pub use crate::request::ways_back::{ForRestore, Recorded};

@@ -130,7 +130,6 @@ impl ListedStack {
 
 impl Leftover {
     /// What happens next to it.
-    #[doc(hidden)]
     pub fn outlook(&self, when: When<'_>) -> Statement {
         let next = self.next.as_ref().unwrap_or(&Next::Unknown);
         match self.entry.stuck() {
@@ -153,7 +152,6 @@ impl Leftover {
 
 impl Next {
     /// The warning for a person who has just kept `what`, if a sweep still deletes it as announced.
-    #[doc(hidden)]
     pub fn despite_keep(&self, what: &str, when: When<'_>) -> Option<String> {
         let Next::Announced { sweep, at } = self else { return None };
         Some(text::display(&format!(
@@ -201,7 +199,6 @@ impl LastTeardown {
         Statement { is_of_last_teardown: true, ..Statement::new(Some(Tone::Bad), self.in_short(), self.in_words(when)) }
     }
 
-    #[doc(hidden)]
     pub fn in_short(&self) -> &'static str {
         match Outcome::of_result(self.output.result, self.output.refusal, false) {
             _ if self.timed_out => "its last teardown timed out",

@@ -40,12 +40,10 @@ pub struct ResourceProgress {
     /// Why it is not deleted.
     pub why: Option<String>,
     /// For a delete that AWS has not finished, or a check that Ebb repeats.
-    #[doc(hidden)]
     pub wait: Option<ResourceWait>,
 }
 
 /// What a resource waits for, and until when. `why` has the details.
-#[doc(hidden)]
 #[serde_with::skip_serializing_none]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -56,7 +54,6 @@ pub struct ResourceWait {
     pub until: Option<Millis>,
 }
 
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Awaited {

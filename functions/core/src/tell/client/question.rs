@@ -27,10 +27,8 @@ pub enum Question {
     /// A [`super::FoundStack`] for each region in which the stack has a state or a lock.
     Stack { place: Place, stack: String, region: Option<String> },
     /// Each [`StackRef`] that uses one of the `kept` stacks, also through others, and that may be deleted within `ms`.
-    #[doc(hidden)]
     DueUsers { place: Place, kept: Vec<StackRef>, ms: crate::Millis },
     /// Each [`StackRef`] that is kept, also if the stack is gone.
-    #[doc(hidden)]
     Keeps { place: Place },
     /// The [`super::RunProgress`] of a teardown. `null` until it has made its first plan.
     Progress { execution: String },
@@ -43,7 +41,6 @@ pub enum Question {
     /// The [`super::Wait`] of a teardown. `null` if nothing but AWS holds it up.
     Wait { execution: String },
     /// What the check of a teardown has saved. `null` until it has passed that.
-    #[doc(hidden)]
     Saving { execution: String },
     /// [`Leftovers`] of all stacks, or of those with this name or region, as far as the filter means them.
     Leftovers {
@@ -55,11 +52,9 @@ pub enum Question {
         #[serde(default, skip_serializing_if = "is_default")]
         dates: Dates,
         /// Whether a pattern gets ways back, too. The command of 0.7.0 would print a delete for each of its stacks.
-        #[doc(hidden)]
         #[serde(default, skip_serializing_if = "is_default")]
         knows_previews: bool,
         /// Whether each stack gets its ways back, also without leftovers, and with what only `ebb restore` needs.
-        #[doc(hidden)]
         #[serde(default, skip_serializing_if = "is_default")]
         is_for_restore: bool,
     },
@@ -109,7 +104,6 @@ pub struct Place {
 
 impl Place {
     /// `home` is the account of the installation.
-    #[doc(hidden)]
     pub fn account<'a>(&'a self, home: &'a str) -> &'a str {
         self.target.as_ref().map_or(home, |target| crate::account_of_role(&target.role_arn))
     }
@@ -139,11 +133,9 @@ pub struct Installation {
     /// 0.1.0 does not say it.
     pub concurrency: Option<Concurrency>,
     /// Whether it is healthy without a state bucket in its own account.
-    #[doc(hidden)]
     #[serde(skip_serializing_if = "is_default")]
     pub may_lack_bucket: bool,
     /// Whether it understands the note of a dry run that is [one of several](crate::request::notes::Notes).
-    #[doc(hidden)]
     #[serde(skip_serializing_if = "is_default")]
     pub knows_one_of_several: bool,
 }
@@ -175,11 +167,9 @@ pub struct Leftovers {
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub notes: Vec<String>,
     /// For a question about all leftovers of one stack, or of a few.
-    #[doc(hidden)]
     #[serde(rename = "waysBack", skip_serializing_if = "Vec::is_empty")]
     pub ways_back: Vec<super::WaysBack>,
     /// For an overview, which has no `ways_back` to name it.
-    #[doc(hidden)]
     #[serde(rename = "savedData", skip_serializing_if = "Vec::is_empty")]
     pub saved_data: Vec<super::SavedInStack>,
 }
@@ -223,7 +213,6 @@ pub struct Leftover {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub refusal: Option<String>,
     /// Its name among all leftovers of its stack, if the entry alone would have another one.
-    #[doc(hidden)]
     #[serde(default, rename = "shortName", skip_serializing_if = "Option::is_none")]
     pub short_name: Option<String>,
 }

@@ -24,18 +24,15 @@ pub struct Stacks {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub stuck: Vec<StuckLeftover>,
     /// The locks that no entry of `stacks` shows. An installation before 0.9.0 does not say.
-    #[doc(hidden)]
     #[serde(rename = "otherLocks", default, skip_serializing_if = "Vec::is_empty")]
     pub other_locks: Vec<OtherLock>,
     /// An installation before 0.9.0 does not say.
-    #[doc(hidden)]
     #[serde(rename = "savedData", default, skip_serializing_if = "Vec::is_empty")]
     pub saved_data: Vec<super::SavedInStack>,
 }
 
 /// A lock that is held, of a stack without an entry of its own. For example, a first deployment takes its lock before it
 /// writes a state or any event.
-#[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct OtherLock {
     pub stack: String,
@@ -134,15 +131,12 @@ pub struct LastTeardown {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub timed_out: bool,
     /// If a sweep has chosen the stack for its age: the `lastModified` of its state at that time.
-    #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub due_state: Option<Millis>,
     /// Its request, or that of a later refusal, if that names [other stacks that a lock has stopped](crate::request::notes::Origin).
-    #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub request_beside_locks: Option<serde_json::Value>,
     /// Whether someone has since pushed one of the stacks of that request.
-    #[doc(hidden)]
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_other_deployed: bool,
     /// Its output, without effects and warnings.

@@ -8,7 +8,6 @@ use crate::request::ForceUnlockRequest;
 use crate::tell::payload::KeeperRequest;
 
 impl KeeperRequest {
-    #[doc(hidden)]
     pub fn unlock(stack: &StackRef, Place { bucket, prefix, target }: Place) -> Self {
         let StackRef { stack, region } = stack.clone();
         KeeperRequest::ForceUnlock(ForceUnlockRequest { stack, region: Some(region), bucket, prefix, target })

@@ -19,7 +19,6 @@ pub enum Wait {
 
 impl Wait {
     /// The words stay the same while the wait does, so that they are printed once.
-    #[doc(hidden)]
     pub fn in_words(&self, when: &dyn Fn(Millis) -> String) -> String {
         let Wait::Lock { stack, lock: HeldLock { owner, operation, is_of_ebb, .. }, until } = self else {
             return "Waiting because Ebb is paused, until someone sets its parameter Paused to false".to_owned();
@@ -36,7 +35,6 @@ impl Wait {
 
 impl ResourceProgress {
     /// Why a resource of `stack` waits, until when, and what a person can do. `None` if it does not wait.
-    #[doc(hidden)]
     pub fn wait_in_words(&self, stack: &str, when: &dyn Fn(Millis) -> String) -> Option<String> {
         let (wait, name) = (self.wait?, label::logical_id(stack, &self.id));
         let what = match wait.awaited {
@@ -86,9 +84,7 @@ pub struct ChosenBySweep {
     /// The number of its location in the request.
     pub location: usize,
     /// The earlier time for which another sweep has announced it.
-    #[doc(hidden)]
     pub earlier: Option<Millis>,
     /// During a notice: a few words that say why the sweep will not delete it after all.
-    #[doc(hidden)]
     pub spared: Option<String>,
 }

@@ -55,18 +55,15 @@ pub struct SweepDetail {
     /// How many entries `warnings` lacks.
     pub more_warnings: Option<usize>,
     /// What it has left in AWS.
-    #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Tally::is_empty")]
     pub still_in_aws: Tally,
     /// How many stacks it has deleted itself. `counts` includes those that were already gone.
-    #[doc(hidden)]
     #[serde(skip)]
     pub own_deletes: usize,
 }
 
 impl Finished {
     /// For a sweep: whether it can have stacks whose owners its output does not name.
-    #[doc(hidden)]
     pub fn may_lack_owners(&self) -> bool {
         output::<SweepOutput>(self).is_none_or(|output| output.crash.is_some() || output.more.contains_key("owners"))
     }

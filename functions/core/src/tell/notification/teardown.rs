@@ -64,14 +64,12 @@ pub struct TeardownDetail {
     /// How many entries `warnings` lacks.
     pub more_warnings: Option<usize>,
     /// What it has left in AWS.
-    #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Tally::is_empty")]
     pub still_in_aws: Tally,
     /// The kind of each warning, in the same order. It is left out if all are general.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub kinds_of_warnings: Vec<WarningKind>,
     /// What the request has saved of the data in its `retainResources`.
-    #[doc(hidden)]
     pub saving: Option<Box<Saving>>,
 }
 

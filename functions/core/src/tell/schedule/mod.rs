@@ -6,12 +6,10 @@ use std::ops::Range;
 
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
-#[doc(hidden)]
 pub use stamp::Stamp;
 
 use crate::base::page::{in_utc, sentence};
 use crate::base::text;
-pub use crate::old_paths::of_schedule::*;
 use crate::request::command::{Ebb, Verb};
 use crate::sweep::Sweep;
 use crate::{ExecutionArn, Millis};
@@ -131,14 +129,12 @@ pub struct Schedules {
     pub warnings: Vec<String>,
     /// The sweeps that run, and go on without their schedules. `None` if the app cannot tell, or is older than 0.3.0.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[doc(hidden)]
     pub sweeps: Option<Vec<RunningSweep>>,
 }
 
 #[serde_with::skip_serializing_none]
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-#[doc(hidden)]
 pub struct RunningSweep {
     pub name: String,
     pub execution: String,
@@ -185,7 +181,6 @@ pub struct Preview {
     pub lines: Vec<String>,
     /// Which of the lines list `deletes`, beginning with their heading. The command prints a table in their place.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[doc(hidden)]
     pub lines_of_deletes: Option<Range<usize>>,
 }
 
@@ -196,18 +191,13 @@ pub struct ChosenStack {
     pub account: String,
     pub stack: String,
     pub region: String,
-    #[doc(hidden)]
     pub owner: Option<String>,
-    #[doc(hidden)]
     pub deployed_at: Option<Millis>,
-    #[doc(hidden)]
     pub last_push_at: Option<Millis>,
     /// The first resources whose data would be lost.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    #[doc(hidden)]
     pub lost_data: Vec<String>,
     /// How its last teardown has failed, in a few words, if that still needs attention.
-    #[doc(hidden)]
     pub last_teardown: Option<String>,
 }
 

@@ -1,13 +1,11 @@
 //! The result of a teardown, a sweep or a plan, as people read it. The terminal, the mails, the reports, the dashboard and the
 //! GitHub Action only lay it out, so they all say the same. It is computed from an output, and never stored.
 
-#[doc(hidden)]
 pub mod actions;
 mod outcome;
 mod page;
 mod problems;
 mod refusal;
-#[doc(hidden)]
 pub mod restore;
 mod saving;
 mod sweep;
@@ -20,11 +18,9 @@ pub use outcome::Outcome;
 pub use problems::{Entry, Length, Places, Problem, ProblemGroup, Way, group};
 pub use refusal::causes_above_commands;
 pub(crate) use refusal::gist;
-#[doc(hidden)]
 pub use saving::SavingWords;
 use serde::Serialize;
 pub use sweep::StackLine;
-#[doc(hidden)]
 pub use teardown::TeardownEnd;
 pub use teardown::{causes, whole_causes, why_left};
 
@@ -57,11 +53,9 @@ pub struct ResultView {
     pub next_step: Option<String>,
     pub commands: Vec<NextCommand>,
     /// What has become of the data in `retainResources`.
-    #[doc(hidden)]
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub saving: Vec<ProblemGroup>,
     /// The command that writes the script for a restore, if a retained name will fail the next deployment.
-    #[doc(hidden)]
     #[serde(skip)]
     pub way_back: Option<NextCommand>,
 }

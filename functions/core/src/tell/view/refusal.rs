@@ -30,13 +30,11 @@ impl TeardownEnd<'_> {
 
 impl ResultView {
     /// [`ResultView::of_teardown`] with the short names of resources, and without what a refusal would say twice.
-    #[doc(hidden)]
     pub fn in_brief(output: &RunOutput, request: &Value, execution: &str, ebb: &Ebb) -> ResultView {
         TeardownEnd::new(output, request, execution, ebb).brief_view()
     }
 
     /// Puts the short names of resources into the message, the warnings and the next step.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_short_names(mut self, output: &RunOutput) -> ResultView {
         for words in self.warnings.iter_mut().chain(self.next_step.as_mut()).chain([&mut self.message]) {
@@ -78,7 +76,6 @@ impl ResultView {
 }
 
 /// [`causes`](super::causes) in brief, for a list that prints the commands of the teardown, too.
-#[doc(hidden)]
 pub fn causes_above_commands(stack: &str, output: &RunOutput) -> Vec<String> {
     if !output.left.is_empty() {
         return why_all_left(&output.left, stack, Names::Short(&output.short_names));

@@ -50,7 +50,6 @@ impl ResultView {
 
 impl SweepOutput {
     /// For each stack, the names of the data that the sweep has deleted. A last entry may count the stacks that have had no room.
-    #[doc(hidden)]
     pub fn deleted_data(&self) -> Vec<Entry> {
         let places = Places::among(self.stacks.iter().map(|one| [one.region.as_str(), one.account.as_str()]));
         let mut entries = Vec::new();

@@ -22,7 +22,6 @@ pub(super) enum Names<'a> {
 }
 
 /// A teardown that has ended, before its view is made. A screen adds to the `situation` what else it knows.
-#[doc(hidden)]
 pub struct TeardownEnd<'a> {
     pub situation: Situation<'a>,
     pub(super) output: &'a RunOutput,
@@ -166,7 +165,6 @@ pub fn causes(stack: &str, left: &[LeftResource], message: &str) -> Vec<String> 
 }
 
 /// [`causes`] with the long names of resources, for `--verbose`.
-#[doc(hidden)]
 pub fn whole_causes(stack: &str, left: &[LeftResource], message: &str) -> Vec<String> {
     if left.is_empty() { vec![said(message)] } else { why_all_left(left, stack, Names::Long) }
 }

@@ -21,7 +21,7 @@ async fn the_mark_of_a_resource_ends_if_its_delete_has_ended_after_a_stop() {
         let state = StateDoc::parse_to_read(fixture.body(&key("S").state()).unwrap().as_bytes(), Layout::Regional).unwrap();
         let queue = Node::all([("S", &state)]).into_iter().find(|node| node.id == "S/Queue").unwrap();
         let mark = retained::key_of(&record.run, &queue);
-        marks::add(bucket, &mark, &[Holder::request(&record.run, &queue)]).await.unwrap();
+        marks::add(bucket, fixture.clock(), &mark, &[Holder::request(&record.run, &queue)]).await.unwrap();
         let deleted = if is_deleted { "S/Queue" } else { "S~Child/Topic" };
         results::write(bucket, &record.run, &TaskResult::new(deleted, record.step, TaskOutcome::Deleted)).await.unwrap();
 

@@ -20,7 +20,6 @@ pub struct StacksNow<'a> {
 
 impl Forecaster<'_> {
     /// The stacks, each with the pushes that count for its age. It lacks the pushes that Ebb cannot read.
-    #[doc(hidden)]
     pub async fn with_pushes(&self, now: &StacksNow<'_>, select: &Select) -> Vec<Tree> {
         let deps = self.deps_at(0);
         let pushes = PushReader { at: deps.neighbourhood(now.bucket, now.place), select, files: now.files };
@@ -31,7 +30,6 @@ impl Forecaster<'_> {
     }
 
     /// A stack whose pushes cannot be read is not among them, because the sweep may be able to read them later.
-    #[doc(hidden)]
     pub async fn pushed_since(
         &self,
         now: &StacksNow<'_>,

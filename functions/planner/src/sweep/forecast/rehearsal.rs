@@ -254,7 +254,6 @@ impl<'a> Rehearsal<'a> {
 
 impl Forecaster<'_> {
     /// Why a keep or a guardrail now refuses every run for the leftovers of a stack.
-    #[doc(hidden)]
     pub async fn why_held(&self, bucket: &dyn Bucket, prefix: &str, stack: &StackRef) -> Option<String> {
         let problems = Problems { sweep: &Sweep::default(), prefix, bucket, deps: &self.deps_at(0) };
         problems.why_held(&tree(stack, Ok(&[]))).await

@@ -13,7 +13,6 @@ use crate::sweep::claims::all_states;
 
 impl Forecaster<'_> {
     /// The other stacks under the prefix of `place` that use one of the `used` ones, also through others.
-    #[doc(hidden)]
     pub async fn all_users(&self, bucket: &dyn Bucket, place: &Run, used: &[StackRef]) -> Result<BTreeSet<StackRef>> {
         let bucket = &ReadOnce::of(bucket);
         let trees = trees_of(self.index.stacks(bucket, &place.prefix).await?, None, self.guardrails.schemas);
@@ -24,7 +23,6 @@ impl Forecaster<'_> {
     }
 
     /// `docs` are the states of the run's stack, by name. It also answers for a stack that is kept or protected.
-    #[doc(hidden)]
     pub async fn users(&self, bucket: &dyn Bucket, run: &Run, docs: &[(String, StateDoc)]) -> Result<Vec<Tie>> {
         let deps = self.deps_at(0);
         let states = all_states(bucket, &run.key(), false, &deps).await?;

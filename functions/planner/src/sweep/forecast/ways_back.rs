@@ -29,7 +29,6 @@ use crate::survey::only_leftovers::{Around, first_record, survey_of};
 
 impl Forecaster<'_> {
     /// `run` says where the stack is. `left` are those entries of its `list` that no state records.
-    #[doc(hidden)]
     pub async fn ways_back(
         &self,
         bucket: &dyn Bucket,

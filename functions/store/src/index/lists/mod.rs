@@ -63,7 +63,6 @@ impl Lists {
     }
 
     /// The same for the stacks that `is_meant` takes, whose names all begin with `start`. It reads no other list.
-    #[doc(hidden)]
     pub async fn among(
         &self,
         bucket: &dyn Bucket,
@@ -80,13 +79,11 @@ impl Lists {
     }
 
     /// The lists under all prefixes that can be read. A leftover can need a resource, or be needed, under any prefix.
-    #[doc(hidden)]
     pub async fn everywhere(&self, bucket: &dyn Bucket) -> Result<Vec<(StackKey, Arc<List>)>> {
         Ok(self.with_unreadable(bucket).await?.into_iter().filter_map(|(key, list)| Some((key, list?))).collect())
     }
 
     /// The same, with `None` for each list that cannot be read.
-    #[doc(hidden)]
     pub async fn with_unreadable(&self, bucket: &dyn Bucket) -> Result<Vec<(StackKey, Option<Arc<List>>)>> {
         let by_prefix = list(bucket, FOLDER).await?;
         let reads: Vec<_> = by_prefix.iter().map(|(prefix, listed)| self.read(bucket, prefix, listed, Extent::All)).collect();

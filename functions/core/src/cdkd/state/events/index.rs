@@ -52,7 +52,6 @@ pub fn with_run(old: &[u8], key: &StackKey, run: &RunEvents) -> Result<NewIndex,
 }
 
 /// The IDs of Ebb's teardowns that have failed since the stack was last deleted, the newest first.
-#[doc(hidden)]
 pub fn failed_teardowns(index: &[u8]) -> Vec<String> {
     let runs: Vec<Value> = member(index, "runs").unwrap_or_default();
     let failed = runs.iter().filter(|run| run["command"] == "destroy").take_while(|run| run["result"] != "SUCCEEDED");

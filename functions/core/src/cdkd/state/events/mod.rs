@@ -4,12 +4,10 @@ mod event;
 mod index;
 
 pub use event::{Counts, Event, EventError, EventResult, EventType};
-#[doc(hidden)]
 pub use index::failed_teardowns;
 pub use index::{NewIndex, with_run};
 
 use crate::Millis;
-pub use crate::old_paths::of_events::*;
 
 /// The value of `cdkdVersion` in events and in the index.
 pub const VERSION: &str = concat!("ebb/", env!("CARGO_PKG_VERSION"));

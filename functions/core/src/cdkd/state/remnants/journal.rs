@@ -113,20 +113,17 @@ impl Journal {
         finished.filter(|row| !recorded.iter().any(|other| other.is_same_resource(row))).collect()
     }
 
-    #[doc(hidden)]
     pub fn has_finished_creates(&self) -> bool {
         !self.finished().is_empty()
     }
 
     /// Whether a failed create has made a resource or still may, also if a newer cdkd has recorded that.
-    #[doc(hidden)]
     pub fn names_resources(&self) -> bool {
         !self.creates().is_empty()
     }
 
     /// The state of a stack that has only this journal: no resources, and the time of its last failed deployment. `None` if the
     /// journal names no resource. It has the oldest version that can say that. A teardown does not change what it is made of.
-    #[doc(hidden)]
     pub fn empty_state(&self, key: &crate::StackKey) -> Option<String> {
         let mut state = json!({"version": 2, "stackName": key.stack, "region": key.region, "resources": {}, "outputs": {}});
         if let Some((parent, logical_id)) = nesting::split_nested(&key.stack) {
@@ -189,14 +186,12 @@ impl Journal {
     }
 
     /// The IDs of the runs that have written it, the newest first.
-    #[doc(hidden)]
     pub fn run_ids(&self) -> impl Iterator<Item = &str> {
         self.segments().iter().rev().filter_map(|segment| segment["runId"].as_str())
     }
 
     /// The journal without the failed creates that have made nothing. `is_refused` gets the ID of a run and a logical ID, and says
     /// whether AWS has refused that create.
-    #[doc(hidden)]
     #[must_use]
     pub fn without_refused(mut self, is_refused: impl Fn(&str, &str) -> bool) -> Journal {
         for segment in self.0["segments"].as_array_mut().into_iter().flatten() {

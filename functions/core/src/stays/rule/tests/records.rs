@@ -7,7 +7,6 @@ use serde_json::json;
 use crate::graph::testing::graph;
 use crate::record::mark::HolderKind;
 use crate::record::{Shared, SharedStage};
-use crate::stays::rule::keep_key;
 use crate::stays::rule::keys::key_holders;
 use crate::stays::rule::retain::Ending;
 use crate::teardown::plan::begin;
@@ -43,9 +42,10 @@ fn a_delete_that_has_begun_is_not_called_retained() {
     for (status, expected) in
         [(Status::Waiting, Status::Retained), (Status::InFlight, Status::InFlight), (Status::InProgress, Status::InProgress)]
     {
-        let mut resources = BTreeMap::from([("S/Key".to_owned(), ResourceRecord { status, wave: 3, ..Default::default() })]);
-        keep_key(&mut resources, "S/Key", "a table needs it", 1);
-        let key = &resources["S/Key"];
+        let resources = BTreeMap::from([("S/Key".to_owned(), ResourceRecord { status, wave: 3, ..Default::default() })]);
+        let mut record = crate::RunRecord { resources, at: 1, ..Default::default() };
+        Ending::FOR_DATA.give(&mut record, "S/Key", "a table needs it");
+        let key = &record.resources["S/Key"];
         assert_eq!(key.status, expected);
         assert_eq!(key.wave == 3, status != Status::Waiting, "the answer of its wave still counts");
     }

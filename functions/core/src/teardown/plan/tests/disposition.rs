@@ -3,7 +3,8 @@
 use serde_json::{Value, json};
 
 use super::{Bench, QUEUE, TABLE, TOKEN, run};
-use crate::stays::rule::needed_keys;
+use crate::stays::marks::Spared;
+use crate::stays::rule::key_holders;
 use crate::teardown::plan::disposition::{Reasons, decide, restore};
 use crate::{Fate, Graph, Layout, Node, Retention, Run, StateDoc, Status};
 
@@ -29,13 +30,13 @@ fn deleting_retained() -> Run {
 
 fn bench(rows: &Value, run: Run) -> Bench {
     let mut nodes = nodes(&[("S", rows)]);
-    decide(&mut nodes, &run, &Reasons::new());
+    decide(&mut nodes, &run, &Spared::default(), &Reasons::new());
     Bench::of(Graph::build(nodes).unwrap(), run)
 }
 
 /// The IDs of the resources that stay.
 fn retained(mut nodes: Vec<Node>, run: &Run, marks: &Reasons) -> Vec<String> {
-    decide(&mut nodes, run, marks);
+    decide(&mut nodes, run, &Spared { released: marks.clone(), ..Spared::default() }, &Reasons::new());
     nodes.into_iter().filter(|node| node.fate.is_retained()).map(|node| node.id).collect()
 }
 
@@ -64,7 +65,7 @@ fn retained_data_keeps_its_key_and_a_retained_custom_resource_does_not() {
             "User": row(user, "u", "Delete", json!({"ServiceToken": TOKEN, "KmsKeyId": KEY}), &["Key"]),
         });
         let mut bench = bench(&rows, retaining(&["User"]));
-        let is_needed = !needed_keys(&bench.record, &bench.graph).is_empty();
+        let is_needed = !key_holders(&bench.record, &bench.graph).is_empty();
         bench.plan(&[]);
         (bench.wave(), is_needed)
     };
@@ -132,7 +133,8 @@ fn later_plans_have_the_fates_of_the_first() {
         "Table": row(TABLE, "orders", "Retain", json!({}), &[]),
     });
     let (mut first, mut later) = (nodes(&[("S", &rows)]), nodes(&[("S", &rows)]));
-    decide(&mut first, &deleting_retained(), &Reasons::from([("S/Marked".to_owned(), "why".to_owned())]));
+    let marks = Spared { released: Reasons::from([("S/Marked".to_owned(), "why".to_owned())]), ..Spared::default() };
+    decide(&mut first, &deleting_retained(), &marks, &Reasons::new());
     let bench = Bench::of(Graph::build(first).unwrap(), deleting_retained());
     assert_eq!((bench.status("Marked"), bench.message("Marked")), (Status::Retained, "retained in spite of deleteRetained: why"));
     restore(&mut later, &bench.record);

@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 use super::Bench;
 use super::defaults::{API, AURORA, DATABASE, KEY_AND_LOGS, retaining, sample, succeeds};
 use crate::graph::testing::{rows, rows_in};
-use crate::stays::rule::needed_keys;
+use crate::stays::rule::key_holders;
 use crate::{Node, Status};
 
 const KEY_ID: &str = "0a1b2c3d-0a1b-0a1b-0a1b-0a1b2c3d4e5f";
@@ -76,7 +76,7 @@ fn the_key_of_a_password_that_stays_is_recorded_for_the_teardown_of_another_stac
     };
     for (retains, expected) in [(&["Db"][..], &[KEY_ID][..]), (&[], &[])] {
         let bench = Bench::of_nodes(retaining(nodes(), retains), json!({}));
-        assert_eq!(Vec::from_iter(needed_keys(&bench.record, &bench.graph).into_keys()), expected);
+        assert_eq!(Vec::from_iter(key_holders(&bench.record, &bench.graph).into_keys()), expected);
     }
 }
 

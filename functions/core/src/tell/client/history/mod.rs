@@ -113,7 +113,6 @@ pub struct HistoryRun {
     #[serde(default, skip_serializing_if = "is_default")]
     pub timed_out: bool,
     /// Whether someone has since pushed another stack that the advice for this failure would delete.
-    #[doc(hidden)]
     #[serde(default, skip_serializing_if = "is_default")]
     pub is_other_deployed: bool,
     /// How it ended, in a few words.
@@ -135,7 +134,6 @@ pub struct HistoryRun {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub stuck: Vec<StuckLeftover>,
     /// Whether the sweep's output has had no room for all of these.
-    #[doc(hidden)]
     #[serde(skip)]
     pub has_more_stuck: bool,
     /// How many entries `left` or `stacks` lack. The report has them all.
@@ -197,7 +195,6 @@ pub struct LeftStack {
     pub code: String,
     pub message: Option<String>,
     /// For the logical IDs in the message.
-    #[doc(hidden)]
     #[serde(default, skip_serializing_if = "ShortNames::is_empty")]
     pub short_names: ShortNames,
     /// Its teardown.
@@ -318,7 +315,6 @@ impl HistoryRun {
     }
 
     /// Who or what has started it, for people.
-    #[doc(hidden)]
     pub fn starter(&self) -> Option<String> {
         Some(match (self.started_by.as_ref()?, &self.caller) {
             (by, None) => by.to_string(),

@@ -100,14 +100,12 @@ impl HistoryRun {
     }
 
     /// `None` while it runs.
-    #[doc(hidden)]
     pub fn outcome(&self) -> Option<Outcome> {
         let of_output = self.output.as_ref().map(|output| Outcome::of_teardown(output, &self.request, &self.execution));
         of_output.or(self.result.map(|result| Outcome::of_result(result, None, false)))
     }
 
     /// How it ended, for people. For a refusal or a failure, `summary` has a code, which programs read.
-    #[doc(hidden)]
     pub fn headline(&self) -> String {
         match self.outcome() {
             Some(outcome @ (Outcome::Refused | Outcome::Failed | Outcome::StaysOnPurpose)) => {
@@ -199,21 +197,18 @@ impl HistoryRun {
     }
 
     /// For a sweep: whether a deployment makes each of its stacks too young.
-    #[doc(hidden)]
     pub fn chooses_by_age(&self) -> bool {
         let locations = locations(&self.request.to_string(), &self.execution, "cdkd");
         !locations.is_empty() && locations.iter().all(Location::chooses_by_age)
     }
 
     /// For a sweep: whether even a push that changes nothing makes its stacks young again.
-    #[doc(hidden)]
     pub fn counts_pushes(&self) -> bool {
         let locations = locations(&self.request.to_string(), &self.execution, "cdkd");
         !self.only_leftovers && !locations.is_empty() && locations.iter().all(|location| location.select.counts_pushes())
     }
 
     /// For a sweep: its places in the order of its request, each with its account.
-    #[doc(hidden)]
     pub fn places(&self, default_prefix: &str) -> Vec<(Place, String)> {
         let home = ExecutionArn::parse(&self.execution).map_or("", |arn| arn.account);
         let locations = locations(&self.request.to_string(), &self.execution, default_prefix);
@@ -221,7 +216,6 @@ impl HistoryRun {
     }
 
     /// Where the list of one of a sweep's calls is.
-    #[doc(hidden)]
     pub fn place_of_call(&self, call: &StuckLeftover, default_prefix: &str) -> Option<Place> {
         let places = self.places(default_prefix);
         let number = call.location.or((places.len() == 1).then_some(0))?;

@@ -28,7 +28,6 @@ impl StackWords<'_> {
     }
 
     /// [`StackWords::kept`], unless the stack is deleted.
-    #[doc(hidden)]
     pub fn reply_to_keep(self, reply: &KeepReply, when: When<'_>) -> String {
         let keeping = &reply.answer.keeping;
         if reply.is_deleted {
@@ -39,7 +38,6 @@ impl StackWords<'_> {
     }
 
     /// What follows that reply for a deleted stack. `place` is a request with its bucket, prefix and role.
-    #[doc(hidden)]
     pub fn way_back(self, ebb: &Ebb, mut place: Value) -> Option<NextCommand> {
         place["stack"] = self.stack.stack.as_str().into();
         place["region"] = self.stack.region.as_str().into();
@@ -47,7 +45,6 @@ impl StackWords<'_> {
     }
 
     /// Both for the sender of an event, who may not run that command.
-    #[doc(hidden)]
     pub fn deleted_for_sender(self) -> String {
         format!("{} {DELETED}. To get the stack back, ask an operator of Ebb, who can run `ebb restore` for it", self.name())
     }
