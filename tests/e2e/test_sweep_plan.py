@@ -77,7 +77,7 @@ def test_a_yes_ends_as_the_flag_does_and_each_stack_that_stays_has_a_command(app
 
 
 def test_a_failed_sweep_has_commands_for_the_stacks_for_which_its_output_has_no_room(app, ebb):
-    names = [f"Held-{number}-{'x' * 110}" for number in range(14)]
+    names = [f"Held-{number}-{'x' * 110}" for number in range(22)]
     chain(app, names)
     app.put(f"cdkd/{max(names)}/{REGION}/lock.json", {"owner": "maria@build-7:1", "timestamp": 1, "expiresAt": 32503680000000, "operation": "deploy"})
     ended = ebb("sweep", "Held-*", "--yes", "--json", "--verbose")
@@ -112,7 +112,7 @@ def test_a_stack_that_would_lose_more_than_its_plan_is_left(app):
 
 
 def test_the_plan_shows_the_stacks_for_which_its_output_has_no_room(app, ebb):
-    names = [f"Long-{number}-{'x' * 110}" for number in range(14)]
+    names = [f"Long-{number}-{'x' * 110}" for number in range(22)]
     chain(app, names)
     shown = ebb("sweep", "Long-*", "--dry-run")
     assert shown.code == 0 and "which the report lists" not in shown.out, shown

@@ -14,8 +14,8 @@ use ebb_core::ports::Services;
 use ebb_core::record::RECORD_VERSION;
 use ebb_core::record::leftovers::{List, SavedRow};
 use ebb_core::{
-    Bucket, Context, Current, DeleteError, Guardrails, Preflight, Progress, Provider, Put, Resource, Run, RunError, RunRecord,
-    RunResult, When,
+    Bucket, Context, Current, DeleteError, Guardrails, Preflight, Progress, Provider, Put, Resource, Run, RunError, RunResult,
+    When, migrate,
 };
 use ebb_testing::{MemoryBucket, SingleAccount, VirtualClock};
 use ebb_worker::ProviderFactory;
@@ -42,7 +42,7 @@ async fn the_keeper_settles_the_run_of_d5b45fc_after_a_stop() {
     // A worker of d5b45fc has deleted `Quick`, and only its result in the bucket says so.
     assert_eq!(app.recorded_resources(), ["Archive", "Carts", "Jobs", "Slow"].map(str::to_owned).into());
     assert_eq!(app.lock(), None);
-    let record = RunRecord::parse(app.record().to_string().as_bytes()).unwrap();
+    let record = migrate::run_record(app.record().to_string().as_bytes()).unwrap();
     assert_eq!((record.ended.as_ref().unwrap().result, record.counts().deleted), (RunResult::Interrupted, 2));
 }
 
@@ -112,7 +112,7 @@ async fn finish_with_saved_rows(release: &str, run_id: &str) -> List {
     assert_eq!((app.state(), app.lock()), (None, None));
     assert_eq!(app.record()["recordVersion"], RECORD_VERSION);
 
-    let list = List::parse(app.object(LIST).unwrap().to_string().as_bytes()).unwrap();
+    let list = migrate::leftovers(app.object(LIST).unwrap().to_string().as_bytes()).unwrap();
     let [entry, ..] = &list.entries[..] else { panic!("{list:?}") };
     assert_eq!((&*entry.physical_id, &*entry.run_id), ("OldUnfinished-Archive", run_id));
     assert_eq!(entry.saved_row, Some(SavedRow::Under("OldUnfinished/Archive".into())));
@@ -153,7 +153,7 @@ async fn assert_settles_with_the_table(release: &str) {
     assert_eq!(app.recorded_resources(), ["Archive", "Carts", "Slow"].map(str::to_owned).into());
     assert_eq!(app.state().unwrap()["resources"]["Archive"], before["resources"]["Archive"]);
     assert_eq!(app.lock(), None);
-    let record = RunRecord::parse(app.record().to_string().as_bytes()).unwrap();
+    let record = migrate::run_record(app.record().to_string().as_bytes()).unwrap();
     assert_eq!((record.ended.as_ref().unwrap().result, record.counts().deleted), (RunResult::Interrupted, 1));
 }
 

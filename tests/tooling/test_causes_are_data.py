@@ -1,4 +1,4 @@
-"""No code decides by the words of Ebb's own messages, because command and app are updated separately. Only `compat` reads them."""
+"""No code decides by the words of Ebb's own messages, because these change freely. Only `migrate` reads those of old records."""
 
 import re
 
@@ -30,7 +30,7 @@ def sources():
     """The path and the text of each file, without tests and comments."""
     for file in sorted(FUNCTIONS.glob("*/src/**/*.rs")):
         name = str(file.relative_to(FUNCTIONS))
-        if not re.search(r"tests?(/|\.rs)|testing|fuzz|compat", name):
+        if not re.search(r"tests?(/|\.rs)|testing|fuzz|migrate", name):
             code = re.split(r"#\[cfg\(test\)\]\nmod \w+ \{", file.read_text())[0]
             yield name, re.sub(r"^\s*//.*", "", code, flags=re.MULTILINE)
 
@@ -42,7 +42,7 @@ def test_no_code_searches_a_message():
         if not name.startswith(READS_OTHERS + ONLY_PRINTS)
         for match in [*SEARCHED.finditer(code), *COMPARED.finditer(code)]
     ]
-    assert found == FILLS_IN, "give the cause a Refusal or a WarningKind; sentences of earlier releases belong in core's compat/words.rs"
+    assert found == FILLS_IN, "give the cause a Refusal or a WarningKind; sentences of earlier releases belong in core's migrate/words.rs"
 
 
 def test_every_refusal_has_a_cause():

@@ -2,7 +2,6 @@
 
 use ebb_core::base::json::items;
 use ebb_core::base::text;
-use ebb_core::compat::{self, words};
 use ebb_core::record::leftovers::Tally;
 use ebb_core::teardown::advice::Advice;
 use ebb_core::tell::notification::{Finished, notification};
@@ -63,10 +62,6 @@ impl Ended {
 
     pub(crate) fn set_next_step(&mut self, step: &str) {
         self.json["nextStep"] = step.into();
-        // The older name of the same field.
-        if self.json.get("todo").is_some() {
-            self.json["todo"] = step.into();
-        }
     }
 
     pub(crate) fn set_still_in_aws(&mut self, left: &Tally) {
@@ -141,14 +136,7 @@ impl Ended {
     }
 
     fn whole<T: DeserializeOwned>(&self) -> Option<T> {
-        let mut json = self.json.clone();
-        // An older installation has its causes only in words.
-        if let Ok(mut output) = serde_json::from_value::<RunOutput>(json.clone()) {
-            words::complete_output(&mut output);
-            json["refusal"] = json!(output.refusal);
-            json["warningKinds"] = json!(output.warning_kinds);
-        }
-        compat::output(&json.to_string(), self.execution())
+        T::deserialize(&self.json).ok()
     }
 }
 

@@ -5,9 +5,9 @@
 
 pub mod base;
 pub mod cdkd;
-pub mod compat;
 pub mod graph;
 pub mod lock;
+pub mod migrate;
 pub mod ports;
 pub mod record;
 pub mod request;

@@ -7,6 +7,7 @@ use std::time::Duration;
 use ebb_core::base::text;
 use ebb_core::ports::Services;
 use ebb_core::record::Ended;
+use ebb_core::request::command::Defaults;
 use ebb_core::tell::payload::FinishAnswer;
 use ebb_core::{
     Bucket, Clock, FailState, ReportFiles, ResourceRecord, Run, RunError, RunRecord, RunResult, StackKey, WarningKind,
@@ -145,7 +146,7 @@ struct Finisher<'a> {
     bucket: &'a dyn Bucket,
     clock: &'a dyn Clock,
     run: &'a Run,
-    settings: report::Settings<'a>,
+    defaults: Option<&'a Defaults>,
     caller: Caller,
     /// The run's locks, if they are listed already.
     locks: Option<Vec<StackKey>>,
@@ -157,7 +158,7 @@ impl<'a> Finisher<'a> {
             bucket,
             clock: services.clock.as_ref(),
             run,
-            settings: report::Settings { compatibility: services.compatibility, defaults: services.defaults.as_ref() },
+            defaults: services.defaults.as_ref(),
             caller: Caller::Other,
             locks: None,
         }
@@ -378,7 +379,7 @@ impl<'a> Finisher<'a> {
         if let Some(warning) = &prospect.lock_warning {
             record.warn(WarningKind::Locked, &warning.text);
         }
-        let files = report::write(self.bucket, &record, prospect.forecast.as_ref(), self.settings).await;
+        let files = report::write(self.bucket, &record, prospect.forecast.as_ref(), self.defaults).await;
         log_end(&record, repeated);
         let mut answer = answer::of_record(&record, files, prospect.forecast.as_ref());
         if let Some(locked) = prospect.lock_warning.and_then(|warning| warning.of_other) {
@@ -390,12 +391,12 @@ impl<'a> Finisher<'a> {
     /// Releases the locks and writes the report. The report is written again if it has to name a lock that is left.
     async fn release_and_report(&self, mut record: RunRecord, etag: &str, repeated: bool) -> (RunRecord, ReportFiles) {
         let ((mut released, warnings), mut files) =
-            tokio::join!(self.release(), report::write(self.bucket, &record, None, self.settings));
+            tokio::join!(self.release(), report::write(self.bucket, &record, None, self.defaults));
         if !repeated && record.warn_all(WarningKind::General, warnings) {
             if self.write(&record, etag).await.is_err() {
                 tracing::warn!(run = %self.run.run_id, "could not add the warnings of the release to the run's record");
             }
-            files = report::replace(self.bucket, &record, self.settings).await;
+            files = report::replace(self.bucket, &record, self.defaults).await;
         }
         if self.caller == Caller::LastPlan {
             // The keeper deletes the old versions of the root's lock after the execution has ended. Those of nested stacks are

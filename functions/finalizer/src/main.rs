@@ -13,5 +13,5 @@ async fn main() -> Result<(), lambda_runtime::Error> {
     let history_days = std::env::var("EBB_HISTORY_DAYS").map_or(Ok(365), |days| days.parse())?;
     let guardrails = Guardrails::from_vars(|name| std::env::var(name).ok()).ok();
     let deps = Deps { services, app, history_days, guardrails };
-    serve(async |payload| Ok(deps.services.compatibility.answer(handle(read(payload)?, &deps).await?))).await
+    serve(async |payload| handle(read(payload)?, &deps).await).await
 }

@@ -7,7 +7,7 @@ use ebb_core::cdkd::owner::owner_of;
 use ebb_core::sweep::{Selection, Sweep, SweepRequest};
 use ebb_core::tell::client::Place;
 use ebb_core::tell::notification::Finished;
-use ebb_core::{Request, account_of_role, compat};
+use ebb_core::{Request, account_of_role, migrate};
 use ebb_runtime::places::OpenPlace;
 use ebb_runtime::runs::new_run;
 use ebb_store::at_once;
@@ -37,7 +37,7 @@ async fn selection(sweep: &Sweep, n: usize, deps: &Deps) -> Option<Selection> {
     let place = Place { bucket: location.bucket.clone(), prefix: Some(location.prefix.clone()), target: location.target.clone() };
     let region = location.select.regions.first().map(String::as_str);
     let open = OpenPlace::of(&place, region, &sweep.sweep_id, &deps.services, deps.guardrails.as_ref()?).await.ok()?;
-    compat::selection(&open.bucket.get(&sweep.selection_key(n)).await.ok()??.body)
+    migrate::selection(&open.bucket.get(&sweep.selection_key(n)).await.ok()??.body)
 }
 
 /// The owner of a stack whose teardown was refused before it had read the states.

@@ -3,8 +3,7 @@
 
 use ebb_core::base::{nesting, text};
 use ebb_core::cdkd::state::wait_signals;
-use ebb_core::compat::earlier_response_key;
-use ebb_core::ports::provider::{DELIVERIES, response_keys};
+use ebb_core::ports::provider::response_keys;
 use ebb_core::{Bucket, ResourceRecord, RunRecord, Status, When, is_custom_resource};
 use ebb_store::purge;
 
@@ -14,35 +13,25 @@ pub(crate) async fn remove_responses(bucket: &dyn Bucket, record: &RunRecord) ->
     let is_called = |row: &ResourceRecord| row.started_at > 0 && is_custom_resource(&row.resource_type);
     for (id, _) in record.resources.iter().filter(|(_, row)| is_called(row)) {
         let (stack, logical_id) = nesting::parts_of(id).unwrap_or((id, ""));
-        let mut existed = Vec::new();
         for key in response_keys(&record.run, stack, logical_id) {
-            existed.push(remove(bucket, &key, &mut warnings).await);
-        }
-        // Without an object for the first request, an earlier release may have sent it.
-        if existed.first() == Some(&false) {
-            for delivery in 0..DELIVERIES {
-                remove(bucket, &earlier_response_key(&record.run, stack, logical_id, delivery), &mut warnings).await;
-            }
+            warnings.extend(remove(bucket, &key).await);
         }
     }
     warnings
 }
 
-/// Returns whether the object may have existed.
-async fn remove(bucket: &dyn Bucket, key: &str, warnings: &mut Vec<String>) -> bool {
+/// Returns a warning if the object or an old version of it stays.
+async fn remove(bucket: &dyn Bucket, key: &str) -> Option<String> {
     // In a versioned bucket, the delete of a missing object would create a delete marker.
     let deleted = match bucket.get(key).await {
-        Ok(None) => Ok(false),
-        Ok(Some(_)) => bucket.delete(key, When::Always).await.map(|()| true),
+        Ok(None) => Ok(()),
+        Ok(Some(_)) => bucket.delete(key, When::Always).await,
         Err(error) => Err(error),
     };
-    match &deleted {
-        Ok(_) => warnings.extend(purge(bucket, key).await),
-        Err(error) => {
-            warnings.push(text::display(&format!("could not delete the answer of a custom resource at {key}: {error}")))
-        }
+    match deleted {
+        Ok(()) => purge(bucket, key).await,
+        Err(error) => Some(text::display(&format!("could not delete the answer of a custom resource at {key}: {error}"))),
     }
-    deleted.unwrap_or(true)
 }
 
 /// Deletes every version of the signals of each deleted handle. No lifecycle rule of cdkd covers them. Returns warnings.
@@ -87,15 +76,6 @@ mod tests {
             // Only the delete marker is left, and nothing if there was no answer.
             assert_eq!(fixture.bucket.versions(key).await.unwrap().len(), usize::from(n > 0), "{key}");
         }
-    }
-
-    #[tokio::test(start_paused = true)]
-    async fn the_answer_to_a_request_of_an_earlier_release_is_deleted() {
-        let (fixture, mut record) = (Fixture::new(), record());
-        record.resources.insert("S/Done".into(), resource("Custom::Emptier", Status::Deleted));
-        fixture.put(&earlier_response_key(&record.run, "S", "Done", 0), r#"{"Data":{"Password":"hunter2"}}"#);
-        assert_eq!(remove_responses(&*fixture.bucket, &record).await, Vec::<String>::new());
-        assert_eq!(fixture.keys(), [""; 0]);
     }
 
     #[tokio::test(start_paused = true)]

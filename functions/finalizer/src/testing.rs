@@ -9,7 +9,7 @@ use ebb_core::record::{Answer, Ended, RECORD_VERSION, StateDigests};
 use ebb_core::tell::payload::{FinalizerRequest, PlanNext};
 use ebb_core::{
     BucketError, BucketErrorKind, Clock, Code, Execution, Millis, Preflight, Reason, ResourceRecord, Run, RunRecord, RunResult,
-    Status, When,
+    Status, When, migrate,
 };
 use ebb_runtime::Failure;
 pub(crate) use ebb_testing::run;
@@ -316,7 +316,7 @@ impl Fixture {
     /// The record as it is stored.
     pub(crate) fn stored(&self) -> Option<RunRecord> {
         let body = self.body(&self.run.key().run_record(&self.run.run_id))?;
-        Some(RunRecord::parse(body.as_bytes()).unwrap())
+        Some(migrate::run_record(body.as_bytes()).unwrap())
     }
 
     pub(crate) fn store(&self, record: &RunRecord) {

@@ -8,5 +8,5 @@ async fn main() -> Result<(), lambda_runtime::Error> {
     let (services, _) = aws::services().await;
     let home_region = std::env::var("AWS_REGION").ok();
     let deps = Deps { services, guardrails, home_region };
-    serve(async |payload| Ok(deps.services.compatibility.answer(handle(read(payload)?, &deps).await?))).await
+    serve(async |payload| handle(read(payload)?, &deps).await).await
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use ebb_core::ports::Services;
 use ebb_core::sweep::{Chosen, Sweep, SweepRequest, Tree};
-use ebb_core::{Bucket, Guardrails, Millis, Result, RunError, compat};
+use ebb_core::{Bucket, Guardrails, Millis, Result, RunError, migrate};
 use ebb_store::try_at_once;
 
 /// The sweeps of these executions, without dry runs and requests that are not valid.
@@ -65,7 +65,7 @@ impl Announcement {
         let (mut stacks, mut unlisted) = (Vec::new(), Vec::new());
         for (n, location) in sweep.locations.iter().enumerate() {
             if sweep.account(n) == account {
-                let selection = bucket.get(&sweep.selection_key(n)).await?.and_then(|object| compat::selection(&object.body));
+                let selection = bucket.get(&sweep.selection_key(n)).await?.and_then(|object| migrate::selection(&object.body));
                 let list = if location.prefix == prefix { &mut stacks } else { &mut unlisted };
                 append(list, selection.map(|selection| selection.chosen).unwrap_or_default());
             }

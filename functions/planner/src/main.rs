@@ -8,8 +8,7 @@ async fn main() -> Result<(), lambda_runtime::Error> {
     size::fit_into_memory(|name| std::env::var(name).ok());
     let guardrails = Guardrails::from_vars(|name| std::env::var(name).ok())?;
     let (services, _) = aws::services().await;
-    let compatibility = services.compatibility;
     let deps = Deps::new(services, guardrails);
     // Without the box, the future is nested more deeply than rustc allows.
-    serve(async |payload| Ok(compatibility.answer(Box::pin(handle(lambda::read(payload)?, &deps)).await?))).await
+    serve(async |payload| Box::pin(handle(lambda::read(payload)?, &deps)).await).await
 }

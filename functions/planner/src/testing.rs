@@ -8,7 +8,7 @@ use ebb_core::lock::{Identity, LockBody};
 use ebb_core::tell::payload::{CheckAnswer, PlanAnswer, PlanRequest, PlannerRequest};
 use ebb_core::{
     Bucket, BucketError, BucketErrorKind, Execution, Guardrails, Millis, Object, Run, RunError, RunRecord, StackKey, TaskOutcome,
-    TaskResult, run_id,
+    TaskResult, migrate, run_id,
 };
 use ebb_testing::{Call, FaultRules, FaultyBucket, MemoryBucket, SingleAccount, VirtualClock};
 use serde_json::{Value, json};
@@ -180,7 +180,7 @@ impl Fixture {
     }
 
     pub(crate) fn record(&self, run: &Run) -> RunRecord {
-        RunRecord::parse(self.object(&run.key().run_record(&run.run_id)).expect("a record").as_bytes()).unwrap()
+        migrate::run_record(self.object(&run.key().run_record(&run.run_id)).expect("a record").as_bytes()).unwrap()
     }
 
     pub(crate) async fn wait(&self, millis: Millis) {

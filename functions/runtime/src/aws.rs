@@ -3,7 +3,6 @@
 use std::sync::Arc;
 
 use ebb_core::Clock;
-use ebb_core::base::compatibility::Compatibility;
 use ebb_core::ports::Services;
 use ebb_core::request::command::Defaults;
 
@@ -15,7 +14,6 @@ pub async fn services() -> (Services, Arc<Sessions>) {
     let sessions = Arc::new(Sessions::load(clock.clone()).await);
     let executions = Arc::new(SfnExecutions::new(sessions.own()));
     let accounts = Arc::new(AwsAccounts::new(sessions.clone()));
-    let compatibility = Compatibility::from_vars(|name| std::env::var(name).ok());
     let defaults = Defaults::from_vars(|name| std::env::var(name).ok());
-    (Services { clock, executions, accounts, compatibility, defaults }, sessions)
+    (Services { clock, executions, accounts, defaults }, sessions)
 }

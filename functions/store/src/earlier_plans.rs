@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use ebb_core::base::text::digest;
 use ebb_core::cdkd::state::Schemas;
 use ebb_core::request::PlanName;
-use ebb_core::{Bucket, Refusal, Result, Run, RunRecord, RunResult, StackKey};
+use ebb_core::{Bucket, Refusal, Result, Run, RunRecord, RunResult, StackKey, migrate};
 
 use crate::reconcile::Files;
 use crate::{journal, state_file, try_at_once};
@@ -40,7 +40,7 @@ async fn read_one(bucket: &dyn Bucket, run: &Run, name: &str) -> Result<RunRecor
         has_plan && plan.run.key() == key && !plan.run.is_of_leftovers()
     };
     let object = bucket.get(&key.run_record(id)).await?;
-    object.and_then(|object| RunRecord::parse(&object.body).ok()).filter(is_meant).ok_or_else(not_valid)
+    object.and_then(|object| migrate::run_record(&object.body).ok()).filter(is_meant).ok_or_else(not_valid)
 }
 
 /// The states that a plan was made from. `None` if the stack was deployed or torn down since, so that the plan says nothing about it.

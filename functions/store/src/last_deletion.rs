@@ -4,7 +4,7 @@ use std::fmt;
 
 use ebb_core::base::{page, text};
 use ebb_core::cdkd::keys::own_folder;
-use ebb_core::{Bucket, BucketError, BucketErrorKind, Millis, Run, RunRecord, RunResult, StackKey, Version};
+use ebb_core::{Bucket, BucketError, BucketErrorKind, Millis, Run, RunResult, StackKey, Version, migrate};
 
 use crate::{keys_under, try_at_once};
 
@@ -36,7 +36,7 @@ pub async fn last_deletion(bucket: &dyn Bucket, run: &Run) -> Option<Deletion> {
     // The IDs of runs sort by time.
     records.sort_unstable();
     for (_, key) in records.into_iter().rev().take(MAX_RECORDS) {
-        let record = RunRecord::parse(&bucket.get(key).await.ok()??.body).ok()?;
+        let record = migrate::run_record(&bucket.get(key).await.ok()??.body).ok()?;
         match record.ended? {
             ended if matches!(ended.result, RunResult::Deleted | RunResult::Empty) => {
                 return Some(Deletion { at: ended.at, region: record.run.region, run_id: record.run.run_id });
@@ -89,7 +89,7 @@ impl DeletionTraces {
             id.is_some_and(|id| !id.contains(['.', '/']) && id > plan.run_id.as_str())
         };
         let records = try_at_once(Vec::from_iter(records.iter().filter(is_later).map(|key| bucket.get(key)))).await?;
-        let mut ends = records.iter().flatten().filter_map(|object| RunRecord::parse(&object.body).ok()?.ended);
+        let mut ends = records.iter().flatten().filter_map(|object| migrate::run_record(&object.body).ok()?.ended);
         Ok(ends.any(|ended| matches!(ended.result, RunResult::Deleted | RunResult::Empty)))
     }
 }

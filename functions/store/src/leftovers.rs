@@ -9,7 +9,7 @@ use ebb_core::cdkd::keys::leftovers_folder;
 use ebb_core::record::leftovers::{Entry, List, ListError, Update};
 use ebb_core::{
     Bucket, BucketError, BucketErrorKind, Clock, Guardrails, Layout, Result, Run, RunError, RunRecord, RunResult, StackKey,
-    StackRef, StateDoc, is_region, root_of,
+    StackRef, StateDoc, is_region, migrate, root_of,
 };
 use futures::future::join3;
 
@@ -119,7 +119,7 @@ pub async fn dismiss(
 ) -> Result<(), LeftoversError> {
     // The marks come first: they count in every list and for every later deployment, and the entry is only hidden.
     let mut marked = read(bucket, key).await?.entries;
-    marked.retain(|entry| is_meant(entry) && retained::needs_mark(entry));
+    marked.retain(|entry| is_meant(entry) && entry.needs_mark());
     let writes: Vec<_> = marked.iter().map(|entry| retained::mark_dismissal(bucket, clock, key, entry)).collect();
     try_at_once(writes).await.map_err(|error| LeftoversError::NotMarked(error.message))?;
     let marked: BTreeSet<String> = marked.iter().map(Entry::key).collect();
@@ -206,7 +206,7 @@ pub(crate) async fn change(
 /// Without an object, the list is empty.
 pub(crate) fn parse(key: &str, body: Option<&[u8]>) -> Result<List, LeftoversError> {
     let Some(body) = body else { return Ok(List::default()) };
-    List::parse(body).map_err(|error| LeftoversError::List { key: key.to_owned(), error })
+    migrate::leftovers(body).map_err(|error| LeftoversError::List { key: key.to_owned(), error })
 }
 
 /// The list of a stack, or why it cannot be read.

@@ -2,14 +2,14 @@
 
 use ebb_core::base::text;
 use ebb_core::record::mark::{Holder, Mark};
-use ebb_core::{Bucket, Clock, Result, RunResult};
+use ebb_core::{Bucket, Clock, Result, RunResult, migrate};
 
 use crate::if_unchanged::{ChangeError, Edit, Update};
 
 /// The entries of a mark. A mark that cannot be read has one entry, which Ebb never removes.
 pub async fn holders(bucket: &dyn Bucket, path: &str) -> Result<Vec<Holder>> {
     let Some(object) = bucket.get(path).await? else { return Ok(Vec::new()) };
-    Ok(Mark::parse(path, &object.body).map_or_else(|why| vec![Holder::unread(why)], |mark| mark.holders))
+    Ok(migrate::mark(path, &object.body).map_or_else(|why| vec![Holder::unread(why)], |mark| mark.holders))
 }
 
 /// Adds entries. Repeating it changes nothing.
@@ -30,7 +30,7 @@ pub async fn change(bucket: &dyn Bucket, clock: &dyn Clock, path: &str, edit: im
 }
 
 fn edited(path: &str, body: Option<&[u8]>, edit: impl Fn(&mut Mark)) -> Edit {
-    let Ok(old) = body.map_or(Ok(Mark::default()), |body| Mark::parse(path, body)) else { return Edit::Leave };
+    let Ok(old) = body.map_or(Ok(Mark::default()), |body| migrate::mark(path, body)) else { return Edit::Leave };
     let mut new = old.clone();
     edit(&mut new);
     if new == old {

@@ -2,7 +2,7 @@
 //! called twice for the same step, one call writes the record, and the other reads it and returns the same answer.
 
 use ebb_core::record::RecordError;
-use ebb_core::{Bucket, Clock, Result, Run, RunRecord, RunResult};
+use ebb_core::{Bucket, Clock, Result, Run, RunRecord, RunResult, migrate};
 
 use crate::if_unchanged::{self, ChangeError};
 
@@ -19,7 +19,7 @@ pub async fn read(bucket: &dyn Bucket, run: &Run) -> Result<Option<Recorded>> {
     let object = bucket.get(&key).await?;
     let Some(object) = object else { return Ok(None) };
     let lost = |why: String| RunResult::RunRecordLost.because(format!("{key}: {why}"));
-    let record = RunRecord::parse(&object.body).map_err(|error: RecordError| lost(error.to_string()))?;
+    let record = migrate::run_record(&object.body).map_err(|error: RecordError| lost(error.to_string()))?;
     if record.run.execution != run.execution {
         return Err(lost("it belongs to another execution".into()));
     }

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use ebb_core::record::leftovers::{Entry, Kind, List, Lives};
 use ebb_core::request::resource_names::{Candidate, LeftoverNames, are_known, refuse_inherited_confirmation, resolve};
 use ebb_core::request::split_id;
-use ebb_core::{Bucket, Result, Run, RunRecord};
+use ebb_core::{Bucket, Result, Run, migrate};
 
 use crate::state_file::tree;
 use crate::{keys_under, leftovers, lock, saved_rows};
@@ -55,7 +55,7 @@ async fn add_settled(bucket: &dyn Bucket, run: &Run, candidates: &mut Vec<Candid
     let mut known: BTreeSet<String> = candidates.iter().map(|one| one.id.clone()).collect();
     let mut accepted = BTreeSet::new();
     for key in record_keys(bucket, run).await? {
-        let record = bucket.get(&key).await?.and_then(|object| RunRecord::parse(&object.body).ok());
+        let record = bucket.get(&key).await?.and_then(|object| migrate::run_record(&object.body).ok());
         let Some(record) = record.filter(|record| !record.run.dry_run && !record.run.is_of_leftovers()) else {
             continue;
         };
@@ -109,7 +109,7 @@ pub(crate) async fn of_list(bucket: &dyn Bucket, run: &Run, list: &List) -> Resu
 async fn confirmed_earlier(bucket: &dyn Bucket, run: &Run) -> Result<Vec<Candidate>> {
     let mut confirmed = Vec::new();
     for key in record_keys(bucket, run).await? {
-        let record = bucket.get(&key).await?.and_then(|object| RunRecord::parse(&object.body).ok());
+        let record = bucket.get(&key).await?.and_then(|object| migrate::run_record(&object.body).ok());
         let Some(record) = record.filter(|record| !record.run.dry_run) else { continue };
         for (id, entry) in record.traces.listed.entries {
             if entry.is_confirmed_by(&record.run) {

@@ -20,7 +20,6 @@ pub async fn write_uncut(bucket: &dyn Bucket, run: &Run, result: &TaskResult) ->
 
 /// Gives a result the blockers that its payload had no room for, if its worker has written them.
 pub async fn complete(bucket: &dyn Bucket, run: &Run, result: TaskResult) -> Result<TaskResult, BucketError> {
-    let result = ebb_core::compat::words::complete_result(result);
     if run.dry_run || result.blockers.as_ref().is_none_or(|found| found.more == 0) {
         return Ok(result);
     }

@@ -6,14 +6,14 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_core::cdkd::id_case::folded;
 use ebb_core::cdkd::keys::{needed_key, retained_mark};
-use ebb_core::record::leftovers::{Entry, Kind};
+use ebb_core::record::leftovers::Entry;
 use ebb_core::record::mark::{Gone, Holder};
 use ebb_core::stays::causes::disposition::Reasons;
 pub use ebb_core::stays::marks::Spared;
 use ebb_core::stays::marks::{self as rule, FoundMark, MarkedLogs, choices, key_marks, own_key_mark};
 use ebb_core::stays::rule::{data_holders, emptied_elsewhere, keys_of_deleted_databases};
 use ebb_core::{
-    Bucket, BucketErrorKind, Clock, Code, Graph, Node, ResourceRecord, Result, Run, RunRecord, StackKey, Status, root_of,
+    Bucket, BucketErrorKind, Clock, Code, Graph, Node, ResourceRecord, Result, Run, RunRecord, StackKey, Status, migrate, root_of,
 };
 
 use crate::stacks::PAGE;
@@ -59,19 +59,9 @@ pub async fn write_requests(bucket: &dyn Bucket, clock: &dyn Clock, record: &Run
     });
     try_at_once(Vec::from_iter(writes)).await?;
     let stays = |id: &str| record.resources.get(id).is_some_and(ResourceRecord::is_retained) && !record.is_leftover_gone(id);
-    let dismissed = listed.entries.iter().filter(|(id, entry)| lacks_dismissal_mark(entry) && stays(id));
+    let dismissed = listed.entries.iter().filter(|(id, entry)| entry.lacks_dismissal_mark() && stays(id));
     let key = run.key();
     try_at_once(Vec::from_iter(dismissed.map(|(_, entry)| mark_dismissal(bucket, clock, &key, entry)))).await.map(drop)
-}
-
-/// Whether someone has dismissed the entry with a version of Ebb that wrote no mark for that.
-pub fn lacks_dismissal_mark(entry: &Entry) -> bool {
-    entry.dismissed && !entry.has_dismissal_mark && needs_mark(entry)
-}
-
-/// No state can record a copy, a key in its waiting period or a create without an ID, so their entries say enough.
-pub(crate) fn needs_mark(entry: &Entry) -> bool {
-    !entry.is_copy() && entry.kind != Kind::PendingDeletion && !entry.is_begun_create()
 }
 
 pub(crate) async fn mark_dismissal(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey, entry: &Entry) -> Result<()> {
@@ -233,22 +223,22 @@ pub async fn end_requests(bucket: &dyn Bucket, clock: &dyn Clock, record: &RunRe
 
 /// The mark belongs to the resource in AWS, whichever stack records it later. Stored marks depend on this rule.
 pub fn key_of(run: &Run, node: &Node) -> String {
-    key_with(run, node, |id| folded(&node.row.resource_type, id))
+    key_with(run, node, folded)
 }
 
-/// Where a mark of the resource can be. 0.1.0 named it after the ID as the state spells it.
+/// Where a mark of the resource can be.
 pub fn keys_of(run: &Run, node: &Node) -> Vec<String> {
-    let mut keys = vec![key_of(run, node), key_with(run, node, str::to_owned)];
+    let mut keys = Vec::from(migrate::spellings_in_marks().map(|spelling| key_with(run, node, spelling)));
     keys.dedup();
     keys
 }
 
-fn key_with(run: &Run, Node { id, row, .. }: &Node, spelling: impl Fn(&str) -> String) -> String {
+fn key_with(run: &Run, Node { id, row, .. }: &Node, spelling: fn(&str, &str) -> String) -> String {
     // Two types of a service can record the same resource, such as `Table` and `GlobalTable`.
     let service = row.resource_type.rsplit_once("::").map_or(&*row.resource_type, |(service, _)| service);
     // A handler can choose any id, and cdkd makes up that of a nested stack.
     let has_own_id = !ebb_core::is_custom_resource(&row.resource_type) && !row.is_nested_stack();
-    match row.address().ok().filter(|_| has_own_id).map(spelling) {
+    match row.address().ok().filter(|_| has_own_id).map(|id| spelling(&row.resource_type, id)) {
         Some(physical_id) if ebb_types::is_global(&row.resource_type) => {
             retained_mark("global", &format!("{service}\n{physical_id}"))
         }

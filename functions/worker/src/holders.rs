@@ -6,8 +6,8 @@ use std::sync::Arc;
 use ebb_core::base::nesting;
 use ebb_core::lock::Reading;
 use ebb_core::record::leftovers::{List, Lives};
-use ebb_core::record::mark::{Gone, Holder, HolderKind, Mark, Question};
-use ebb_core::{Bucket, BucketErrorKind, Context, Provider, Resource, Row, StackKey};
+use ebb_core::record::mark::{Gone, Holder, HolderKind, Question};
+use ebb_core::{Bucket, BucketErrorKind, Context, Provider, Resource, Row, StackKey, migrate};
 use ebb_providers::with_fence;
 use ebb_store::{leftovers, marks, saved_rows};
 
@@ -54,7 +54,7 @@ impl Holders<'_> {
         let region = &self.ctx.run.region;
         let object = self.bucket.get(path).await.ok()??;
         let marked_at = object.last_modified?;
-        let mut holders = Mark::parse(path, &object.body).ok()?.holders;
+        let mut holders = migrate::mark(path, &object.body).ok()?.holders;
         let choice = holders.iter().find(|holder| holder.kind.is_choice())?;
         let (provider, resource) = self.provider_of(choice, region, row).await?;
         let current = with_fence(Arc::new(ReadOnly), provider.current(&resource, self.ctx)).await.ok()?;

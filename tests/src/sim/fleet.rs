@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use ebb_core::stays::kept::Kept;
-use ebb_core::{Millis, RunRecord};
+use ebb_core::{Millis, RunRecord, migrate};
 use serde_json::{Value, json};
 
 use super::executions::{ExecutionStatus, Kind};
@@ -185,7 +185,7 @@ fn check_order(sim: &Sim) {
     let snapshot = sim.bucket.snapshot();
     let runs = snapshot.iter().filter(|(key, _)| key.starts_with("ebb/runs/") && !key.ends_with(".report.json"));
     let runs: BTreeMap<String, RunRecord> = runs
-        .filter_map(|(_, body)| RunRecord::parse(body).ok())
+        .filter_map(|(_, body)| migrate::run_record(body).ok())
         .filter(|record| !record.run.dry_run)
         .map(|record| (record.run.stack.clone(), record))
         .collect();

@@ -8,7 +8,6 @@ use std::task::{Context, Poll};
 use std::time::Duration;
 
 use async_trait::async_trait;
-use ebb_core::base::compatibility::Compatibility;
 use ebb_core::ports::Services;
 use ebb_core::{
     Accounts, Bucket, Caller, Clock, Execution, Executions, Guardrails, Millis, Provider, Run, RunError, RunResult, StateBucket,
@@ -211,7 +210,6 @@ impl Functions {
             clock: Arc::new(SkewedClock::new(self.time, by)),
             executions: self.sim_services.clone(),
             accounts: self.sim_services.clone(),
-            compatibility: Compatibility::Current,
             defaults: None,
         }
     }

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use ebb_core::base::text;
-use ebb_core::{RunRecord, RunResult, StackKey};
+use ebb_core::{RunResult, StackKey, migrate};
 use serde_json::{Value, json};
 
 use super::estate::{Estate, Thing, is_key};
@@ -216,7 +216,7 @@ impl Lives {
 pub(super) fn has_settled(sim: &Sim) -> bool {
     let objects = sim.bucket.snapshot();
     let records = objects.iter().filter(|(key, _)| key.starts_with("ebb/runs/") && !key.contains(".report."));
-    records.filter_map(|(_, body)| RunRecord::parse(body).ok()).all(|record| {
+    records.filter_map(|(_, body)| migrate::run_record(body).ok()).all(|record| {
         let has_warned = record
             .warnings
             .iter()

@@ -1,5 +1,6 @@
 //! Runs the simulation of one seed and checks the result.
 
+use ebb_core::migrate;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -164,7 +165,7 @@ pub(super) fn check_reports(sim: &Arc<Sim>) {
     let records: Vec<RunRecord> = snapshot
         .iter()
         .filter(|(key, _)| key.starts_with("ebb/runs/") && key.ends_with(".json") && !key.ends_with(".report.json"))
-        .filter_map(|(_, body)| RunRecord::parse(body).ok())
+        .filter_map(|(_, body)| migrate::run_record(body).ok())
         .collect();
     let without_faults = sim.log.notes().faults.is_empty();
     for execution in sim.executions.all().iter().filter(|e| e.kind == Kind::Teardown && e.redrives == 0) {

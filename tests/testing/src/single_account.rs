@@ -3,7 +3,6 @@
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use async_trait::async_trait;
-use ebb_core::base::compatibility::Compatibility;
 use ebb_core::ports::Services;
 use ebb_core::{Accounts, Bucket, Caller, Clock, Execution, Executions, Run, RunError, StateBucket, Target};
 use serde_json::json;
@@ -27,13 +26,7 @@ impl SingleAccount {
 
     /// The services for a function, with this clock.
     pub fn services(self: &Arc<Self>, clock: Arc<dyn Clock>) -> Services {
-        Services {
-            clock,
-            executions: self.clone(),
-            accounts: self.clone(),
-            compatibility: Compatibility::Current,
-            defaults: None,
-        }
+        Services { clock, executions: self.clone(), accounts: self.clone(), defaults: None }
     }
 
     /// Sets the answer of DescribeExecution.

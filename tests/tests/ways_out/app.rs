@@ -8,7 +8,7 @@ use ebb_core::ports::Services;
 use ebb_core::tell::payload::{
     CheckAnswer, DeleteRequest, FinalizerRequest, FinishAnswer, KeeperRequest, PlanAnswer, PlanNext, PlanRequest, PlannerRequest,
 };
-use ebb_core::{Code, Execution, Guardrails, Run, RunOutput, RunRecord, Task, TaskOutcome, TaskResult};
+use ebb_core::{Code, Execution, Guardrails, Run, RunOutput, RunRecord, Task, TaskOutcome, TaskResult, migrate};
 use ebb_testing::{MemoryBucket, SingleAccount, VirtualClock};
 use futures::future::LocalBoxFuture;
 use serde::de::DeserializeOwned;
@@ -98,7 +98,7 @@ impl App {
 
     pub(crate) fn record(&self, output: &RunOutput) -> RunRecord {
         let key = format!("ebb/runs/cdkd/S/{REGION}/{}.json", output.run_id.as_deref().unwrap());
-        RunRecord::parse(&self.bucket.snapshot()[&key]).unwrap()
+        migrate::run_record(&self.bucket.snapshot()[&key]).unwrap()
     }
 
     /// Tears the stack `S` down with these fields in the request.

@@ -11,12 +11,11 @@ use ebb_core::request::notes::Notes;
 use ebb_core::tell::answer::{self, Answer};
 use ebb_core::tell::client::{Place, RunProgress};
 use ebb_core::tell::objection::{Objection, ObjectionAnswer, ObjectionRequest};
-use ebb_core::{Millis, RunOutput, RunRecord, RunResult, account_of_role};
+use ebb_core::{Millis, RunOutput, RunResult, account_of_role, migrate};
 use serde_json::{Value, json};
 
 use super::progress::{Progress, Voice};
 use super::route::{Followed, Wait, started_json};
-use crate::app::INSTALLER;
 use crate::aws::{self, Caller};
 use crate::bucket::OwnBucket;
 use crate::clock;
@@ -78,16 +77,7 @@ impl Sender {
         if let Some(objection) = answer.objection {
             return Ok(objection);
         }
-        let refusal = answer.output.unwrap_or_default().into_error();
-        if ebb_core::compat::words::knows_no_objections(&refusal.message) {
-            let account = &self.app_account;
-            return Err(Error::new(format!(
-                "the Ebb in account {account} is too old to keep or save for another account: let its administrator update it with \
-                 {INSTALLER}. Until then, an operator there can run this command with either --role-arn or --account {}",
-                self.caller.account
-            )));
-        }
-        Err(refusal.into())
+        Err(answer.output.unwrap_or_default().into_error().into())
     }
 
     /// Reads the record of a dry run, which lies beside its report.
@@ -96,7 +86,7 @@ impl Sender {
         let Some((name, key)) = report else { return Ok(None) };
         let Some(bucket) = self.buckets(request).await?.into_iter().find(|bucket| bucket.name == name) else { return Ok(None) };
         let record = bucket.get(&format!("{}.json", key.trim_end_matches(".report.json"))).await?;
-        Ok(record.and_then(|body| RunRecord::parse(&body).ok()).map(|record| RunProgress::of(&record, None, record.at)))
+        Ok(record.and_then(|body| migrate::run_record(&body).ok()).map(|record| RunProgress::of(&record, None, record.at)))
     }
 
     pub(super) async fn run(&self, request: &Value, wait: Wait, voice: Voice, screen: &Screen) -> Result<Followed> {
@@ -117,7 +107,7 @@ impl Sender {
         let (mut progress, record) = (Progress::new(request, began, screen).with_voice(voice), asked.answer.run_record.clone());
         let mut update = async |bucket: &OwnBucket| {
             let Some(key) = &record else { return };
-            let record = bucket.get(key).await.map(|body| RunRecord::parse(&body?).ok());
+            let record = bucket.get(key).await.map(|body| migrate::run_record(&body?).ok());
             progress.update(record.map(|record| record.map(|record| RunProgress::of(&record, None, clock::now()))));
         };
         let ended = asked.end(&mut update).await?;

@@ -1,7 +1,7 @@
 //! The resources of a run, how far each is, and what the run waits for.
 
 use ebb_core::tell::client::{Place, RunProgress, Wait};
-use ebb_core::{ExecutionArn, Result, Run, RunRecord, RunResult, StackRef};
+use ebb_core::{ExecutionArn, Result, Run, RunResult, StackRef, migrate};
 use ebb_runtime::runs::run_in;
 use ebb_store::{record_file, state_file};
 
@@ -39,6 +39,6 @@ pub(super) async fn of_dry_run(place: &Place, stack: &StackRef, run_id: &str, de
     }
     let place = open(place, Some(&stack.region), deps).await?;
     let object = place.bucket.get(&place.key(&stack.stack, &stack.region).run_record(run_id)).await?;
-    let record = object.and_then(|object| RunRecord::parse(&object.body).ok());
+    let record = object.and_then(|object| migrate::run_record(&object.body).ok());
     Ok(record.map(|record| RunProgress::of(&record, None, record.at)))
 }

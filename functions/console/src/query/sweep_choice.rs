@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use ebb_core::base::text;
 use ebb_core::sweep::{Selection, Sweep, SweepRequest};
 use ebb_core::tell::client::{ChosenBySweep, Place, SweepChoice};
-use ebb_core::{ExecutionArn, Result, RunResult, StackRef, compat};
+use ebb_core::{ExecutionArn, Result, RunResult, StackRef, migrate};
 use ebb_planner::{Announcement, earlier_sweeps};
 use ebb_store::at_once;
 
@@ -68,7 +68,7 @@ async fn read(sweep: &Sweep, n: usize, others: &[Sweep], deps: &Deps) -> Option<
     };
     let object = place.bucket.get(&sweep.selection_key(n)).await.ok()??;
     let earlier = Announcement::all(others, &place.account, &*place.bucket, &place.prefix).await.ok()?;
-    let selection = compat::selection(&object.body)?;
+    let selection = migrate::selection(&object.body)?;
     let site = Site::of(&Place { bucket: location.bucket.clone(), prefix: None, target: location.target.clone() }, place, deps);
     // If that cannot be read, each stack still counts as announced.
     let spared = Box::pin(spared_since(sweep, &selection.chosen, &site, deps)).await.unwrap_or_default();

@@ -3,7 +3,7 @@
 use ebb_core::teardown::advice::OtherStacks;
 use ebb_core::teardown::commands::for_others;
 use ebb_core::tell::client::LastTeardown;
-use ebb_core::{RunOutput, RunRecord};
+use ebb_core::{RunOutput, RunRecord, migrate};
 use serde_json::Value;
 
 use crate::prelude::*;
@@ -16,7 +16,7 @@ pub(super) async fn read(stack: &StackRef, run_id: &str, site: &Site, deps: &Dep
     if let Some(known) = deps.last_teardowns.get(&name) {
         return Ok(known);
     }
-    let record = site.bucket.get(&key).await?.and_then(|object| RunRecord::parse(&object.body).ok());
+    let record = site.bucket.get(&key).await?.and_then(|object| migrate::run_record(&object.body).ok());
     let last = record.as_ref().and_then(of_record);
     deps.last_teardowns.insert(&name, last.clone());
     Ok(last)

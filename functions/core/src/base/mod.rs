@@ -3,7 +3,6 @@
 pub mod age;
 pub(crate) mod arn;
 pub mod clock;
-pub mod compatibility;
 pub mod crash;
 pub(crate) mod date;
 pub mod duration;

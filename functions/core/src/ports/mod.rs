@@ -20,7 +20,6 @@ pub use executions::{End, Execution, Executions};
 pub use provider::{Context, Fence, Provider};
 
 use crate::Clock;
-use crate::base::compatibility::Compatibility;
 use crate::request::command::Defaults;
 
 #[derive(Clone)]
@@ -28,7 +27,6 @@ pub struct Services {
     pub clock: Arc<dyn Clock>,
     pub executions: Arc<dyn Executions>,
     pub accounts: Arc<dyn Accounts>,
-    pub compatibility: Compatibility,
     /// Printed commands leave these out.
     pub defaults: Option<Defaults>,
 }

@@ -35,7 +35,7 @@ use crate::record::same::{Known, Sameness};
 use crate::{CallbackContext, Node, ProvisionedBy, RequestOption, Row, Run, StackKey, TaskResult, root_of};
 
 pub const MARK_VERSION: u64 = 4;
-/// The `why` of an entry for `retainResources`. Do not reword it: in a mark of version 1, only this text identifies such an entry.
+/// The `why` of an entry for `retainResources`.
 const REQUESTED: &str = "retainResources named it";
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -81,10 +81,10 @@ pub struct Holder {
     /// The state prefix of the holder's stack. Only entries of version 1 lack it, so `None` also identifies those.
     prefix: Option<String>,
     pub region: String,
-    run_id: String,
+    pub(crate) run_id: String,
     #[serde(rename = "type")]
-    resource_type: String,
-    physical_id: String,
+    pub(crate) resource_type: String,
+    pub(crate) physical_id: String,
     provisioned_by: ProvisionedBy,
     /// Tells it from another resource with the same ID, such as the stage `prod` of another API.
     identities: BTreeSet<Hash>,
@@ -115,17 +115,6 @@ pub struct Holder {
     is_unread: bool,
 }
 
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct Version1 {
-    id: String,
-    #[serde(rename = "type")]
-    resource_type: String,
-    physical_id: String,
-    run_id: String,
-    why: String,
-}
-
 /// Why Ebb cannot use a mark. Its resource then stays, and Ebb never rewrites the mark.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum UnreadMark {
@@ -142,24 +131,6 @@ impl Default for Mark {
 }
 
 impl Mark {
-    /// `path` is the key of the object.
-    pub fn parse(path: &str, body: &[u8]) -> Result<Mark, UnreadMark> {
-        let holder = match json::member(body, "markVersion") {
-            // Later versions have only added to version 2.
-            Some(2..=MARK_VERSION) => return serde_json::from_slice(body).map_err(|_| UnreadMark::Malformed),
-            Some(version) if version > MARK_VERSION => return Err(UnreadMark::Newer),
-            // Version 1 of a needed key is a sentence.
-            None if path.ends_with(".txt") => Holder::lasting(&text::cut(&String::from_utf8_lossy(body), 400)),
-            _ => {
-                let Version1 { id, resource_type, physical_id, run_id, why } =
-                    serde_json::from_slice(body).map_err(|_| UnreadMark::Malformed)?;
-                let kind = if why == REQUESTED { HolderKind::Request } else { HolderKind::Lasting };
-                Holder { kind, why, id, run_id, resource_type, physical_id, ..Holder::default() }
-            }
-        };
-        Ok(Mark { holders: vec![holder], ..Mark::default() })
-    }
-
     /// The mark as this release writes it.
     pub fn in_todays_version(self) -> Mark {
         Mark { mark_version: MARK_VERSION, ..self }

@@ -1,3 +1,4 @@
+use crate::migrate;
 use std::collections::BTreeMap;
 
 use proptest::prelude::*;
@@ -54,7 +55,7 @@ fn config(cases: u32) -> ProptestConfig {
 #[test]
 fn a_record_reads_back_as_written() {
     let body = serde_json::to_vec(&full()).unwrap();
-    let again = RunRecord::parse(&body).unwrap();
+    let again = migrate::run_record(&body).unwrap();
     assert_eq!(again, full());
     assert_eq!(serde_json::to_vec(&again).unwrap(), body);
 }
@@ -62,9 +63,9 @@ fn a_record_reads_back_as_written() {
 #[test]
 fn a_newer_record_is_refused_by_its_version() {
     let newer = json!({"recordVersion": RECORD_VERSION + 1, "run": "of another shape"}).to_string();
-    assert_eq!(RunRecord::parse(newer.as_bytes()), Err(RecordError::Newer(RECORD_VERSION + 1)));
+    assert_eq!(migrate::run_record(newer.as_bytes()), Err(RecordError::Newer(RECORD_VERSION + 1)));
     for junk in ["", "{", "null", "[]", "{}", r#"{"recordVersion": "1"}"#, r#"{"recordVersion": 1}"#, "\u{feff}{}"] {
-        assert_eq!(RunRecord::parse(junk.as_bytes()), Err(RecordError::Unreadable), "{junk}");
+        assert_eq!(migrate::run_record(junk.as_bytes()), Err(RecordError::Unreadable), "{junk}");
     }
 }
 
@@ -97,7 +98,7 @@ proptest! {
 
     #[test]
     fn any_bytes_can_be_read(body in prop::collection::vec(any::<u8>(), 0..200)) {
-        prop_assert!(RunRecord::parse(&body).is_err());
+        prop_assert!(migrate::run_record(&body).is_err());
     }
 
     /// Ebb reads a changed record or refuses it, but never panics.
@@ -106,9 +107,9 @@ proptest! {
         let mut body = serde_json::to_vec(&full()).unwrap();
         let at = at.index(body.len());
         body.splice(at..(at + cut).min(body.len()), put.bytes());
-        if let Ok(record) = RunRecord::parse(&body) {
+        if let Ok(record) = migrate::run_record(&body) {
             let written = serde_json::to_vec(&record).unwrap();
-            prop_assert_eq!(RunRecord::parse(&written), Ok(record.clone()));
+            prop_assert_eq!(migrate::run_record(&written), Ok(record.clone()));
             let _ = (record.counts(), record.deleted_in("S").count());
         }
     }
@@ -120,9 +121,9 @@ proptest! {
         let names: Vec<String> = body.as_object().unwrap().keys().cloned().collect();
         let values = [json!(null), json!(-1), json!(u64::MAX), json!("x"), json!([{}]), json!({"S/A": {"status": "gone"}})];
         body[&names[at.index(names.len())]] = values[with].clone();
-        if let Ok(record) = RunRecord::parse(body.to_string().as_bytes()) {
+        if let Ok(record) = migrate::run_record(body.to_string().as_bytes()) {
             let again: Value = serde_json::to_value(&record).unwrap();
-            prop_assert_eq!(RunRecord::parse(again.to_string().as_bytes()), Ok(record));
+            prop_assert_eq!(migrate::run_record(again.to_string().as_bytes()), Ok(record));
         }
     }
 }

@@ -27,9 +27,9 @@ pub struct ForceUnlockRequest {
 }
 
 impl ForceUnlockRequest {
-    /// Reads today's form. [`ForceUnlockRequest::parse`] also takes that of earlier releases.
-    pub(crate) fn read(json: &str) -> Result<Self> {
-        let mut input = Input::parse(json, EXAMPLE)?;
+    pub fn parse(payload: &serde_json::Value) -> Result<Self> {
+        let json = payload.to_string();
+        let mut input = Input::parse(&json, EXAMPLE)?;
         input.take("action");
         let request: ForceUnlockRequest = input.rest()?;
         let ForceUnlockRequest { stack, region, bucket, prefix, target } = &request;

@@ -4,7 +4,6 @@
 
 mod name_starts;
 mod names;
-mod old_names;
 
 pub use name_starts::NameStarts;
 use names::Names;

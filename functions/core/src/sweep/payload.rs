@@ -144,9 +144,6 @@ pub struct WaveRequest {
     pub step: u64,
     #[serde(default, deserialize_with = "without_missed_turns")]
     pub results: Vec<StackResult>,
-    /// Whether the state machine can ask for the turn of a queued stack. A sweep that began before an update has the old definition.
-    #[serde(default, rename = "canQueue")]
-    pub can_queue: bool,
 }
 
 /// A Map state has an output for each item, but a queued stack that did not start has no result.

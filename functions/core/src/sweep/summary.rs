@@ -31,7 +31,9 @@ pub use words::MessageParts;
 pub(crate) use words::need_attention;
 
 /// The largest output in bytes of JSON. A Cause has at most 32 KiB, and the reports have everything.
-const MAX_OUTPUT: usize = 16 * 1024;
+const MAX_OUTPUT: usize = 28 * 1024;
+/// The version of a stored [`SweepReport`]. Up to 9, it was that of the sweep's records.
+pub(crate) const REPORT_VERSION: u64 = 10;
 /// How much of it the owners may take.
 const MAX_OWNERS: usize = 6 * 1024;
 const MAX_WARNINGS: usize = 10;
@@ -325,7 +327,7 @@ impl SweepReport {
         let stuck = stuck(sweep, std::slice::from_ref(location));
         let message_parts = MessageParts::of(sweep, &counts, result, plans, &[]);
         Some(SweepReport {
-            record_version: super::RECORD_VERSION,
+            record_version: REPORT_VERSION,
             caller: sweep.caller.clone(),
             sweep_id: sweep.sweep_id.clone(),
             name: sweep.name.clone(),

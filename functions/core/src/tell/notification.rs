@@ -10,7 +10,7 @@ use crate::base::{links, text};
 use crate::request::command::{Defaults, Ebb};
 use crate::teardown::output::NextInput;
 use crate::tell::view::{Outcome, ResultView};
-use crate::{Execution, ExecutionArn, Millis, RunOutput, RunResult, compat};
+use crate::{Execution, ExecutionArn, Millis, RunOutput, RunResult};
 
 mod announced_stacks;
 mod announcement;
@@ -225,7 +225,7 @@ fn output<T: DeserializeOwned>(finished: &Finished) -> Option<T> {
         "ABORTED" | "TIMED_OUT" => None,
         _ => finished.cause.as_deref(),
     };
-    compat::output(output?, &finished.execution)
+    serde_json::from_str(output?).ok()
 }
 
 /// How an execution without an output was interrupted. If it failed, the error is a message about that.

@@ -10,7 +10,6 @@ use schemars::JsonSchema;
 use schemars::generate::SchemaSettings;
 use serde_json::{Value, json};
 
-use crate::compat::schemas::with_old_names;
 use crate::request::ForceUnlockRequest;
 use crate::request::input::NOTES;
 use crate::sweep::SweepRequest;
@@ -30,9 +29,9 @@ fn schemas_and_tables_are_up_to_date() {
         ("events/teardown.schema.json", format!("{teardown:#}\n")),
         ("events/sweep.schema.json", format!("{sweep:#}\n")),
         ("events/force-unlock.schema.json", format!("{force_unlock:#}\n")),
-        ("events/teardown-output.schema.json", format!("{:#}\n", with_old_names(schema::<RunOutput>()))),
-        ("events/sweep-output.schema.json", format!("{:#}\n", with_old_names(schema::<SweepOutput>()))),
-        ("events/ended.schema.json", format!("{:#}\n", with_old_names(schema::<Detail>()))),
+        ("events/teardown-output.schema.json", format!("{:#}\n", schema::<RunOutput>())),
+        ("events/sweep-output.schema.json", format!("{:#}\n", schema::<SweepOutput>())),
+        ("events/ended.schema.json", format!("{:#}\n", schema::<Detail>())),
         ("docs/reference/fields.md", pages::fields(&teardown, &sweep)),
         ("docs/reference/results.md", pages::results()),
     ];

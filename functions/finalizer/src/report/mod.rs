@@ -12,7 +12,6 @@ mod resource;
 mod timeline;
 
 pub(crate) use advice::Advice;
-use ebb_core::base::compatibility::Compatibility;
 use ebb_core::base::{links, text};
 use ebb_core::record::Counts;
 use ebb_core::request::command::{Defaults, Ebb, NextCommand};
@@ -31,7 +30,7 @@ use crate::answer::whole_output;
 pub use crate::forecast::Forecast;
 use crate::verdict::end_of;
 
-const REPORT_VERSION: u32 = 5;
+const REPORT_VERSION: u32 = 6;
 
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
@@ -190,13 +189,6 @@ fn file(report: &Value) -> Vec<u8> {
     format!("{report:#}\n").into_bytes()
 }
 
-/// What the app's parameters change in a report.
-#[derive(Clone, Copy)]
-pub(crate) struct Settings<'a> {
-    pub(crate) compatibility: Compatibility,
-    pub(crate) defaults: Option<&'a Defaults>,
-}
-
 /// What happens to a file of the report that exists.
 #[derive(Clone, Copy)]
 enum Existing {
@@ -209,14 +201,14 @@ pub(crate) async fn write(
     bucket: &dyn Bucket,
     record: &RunRecord,
     forecast: Option<&Forecast>,
-    settings: Settings<'_>,
+    defaults: Option<&Defaults>,
 ) -> ReportFiles {
-    write_files(Existing::Stays, bucket, record, forecast, settings).await
+    write_files(Existing::Stays, bucket, record, forecast, defaults).await
 }
 
 /// Writes the report of a teardown again, after its record got a warning.
-pub(crate) async fn replace(bucket: &dyn Bucket, record: &RunRecord, settings: Settings<'_>) -> ReportFiles {
-    write_files(Existing::IsReplaced, bucket, record, None, settings).await
+pub(crate) async fn replace(bucket: &dyn Bucket, record: &RunRecord, defaults: Option<&Defaults>) -> ReportFiles {
+    write_files(Existing::IsReplaced, bucket, record, None, defaults).await
 }
 
 async fn write_files(
@@ -224,12 +216,12 @@ async fn write_files(
     bucket: &dyn Bucket,
     record: &RunRecord,
     forecast: Option<&Forecast>,
-    settings: Settings<'_>,
+    defaults: Option<&Defaults>,
 ) -> ReportFiles {
-    let report = Report::with_defaults(record, forecast, settings.defaults);
+    let report = Report::with_defaults(record, forecast, defaults);
     let (run, key, id) = (&record.run, record.run.key(), &record.run.run_id);
     let page = Put { content_type: "text/html; charset=utf-8", ..Put::json(report.page()) };
-    let json = put(bucket, key.report_json(id), Put::json(file(&settings.compatibility.report(json!(report), record))), existing);
+    let json = put(bucket, key.report_json(id), Put::json(file(&json!(report))), existing);
     let (json, html) = tokio::join!(json, put(bucket, key.report_html(id), page, existing));
     let url = html.as_ref().and_then(|html| links::object(&run.execution, &run.bucket_region, html));
     ReportFiles { json, html, url }

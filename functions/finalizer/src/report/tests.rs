@@ -4,20 +4,18 @@ use serde_json::{Value, json};
 use super::*;
 use crate::testing::{Fixture, SECRET, dry, partial, record, resource};
 
-const SETTINGS: Settings<'static> = Settings { compatibility: Compatibility::Current, defaults: None };
-
 /// Both files are beside the run record, and an earlier finish's files stay.
 #[tokio::test(start_paused = true)]
 async fn both_files_are_written_once() {
     let fixture = Fixture::new();
     let record = partial();
-    let written = write(&*fixture.bucket, &record, None, SETTINGS).await;
+    let written = write(&*fixture.bucket, &record, None, None).await;
     let (json, html) = (record.run.key().report_json(&record.run.run_id), record.run.key().report_html(&record.run.run_id));
     let url = format!("https://us-east-1.console.aws.amazon.com/s3/object/state?region=us-east-1&prefix={html}");
     let files = [format!("s3://state/{json}"), format!("s3://state/{html}"), url].map(Some);
     assert_eq!([&written.json, &written.html, &written.url], files.each_ref());
     fixture.put(&json, "{}");
-    assert_eq!(write(&*fixture.bucket, &record, None, SETTINGS).await, written);
+    assert_eq!(write(&*fixture.bucket, &record, None, None).await, written);
     assert_eq!(fixture.body(&json).unwrap(), "{}");
     assert_eq!(fixture.bucket.rules.content_type(&html).as_deref(), Some("text/html; charset=utf-8"));
 }
@@ -27,10 +25,7 @@ async fn a_report_that_cannot_be_written_is_no_failure() {
     let fixture = Fixture::new();
     let record = partial();
     fixture.bucket.rules.deny("PutObject", &record.run.key().report_html(&record.run.run_id));
-    assert!(matches!(
-        write(&*fixture.bucket, &record, None, SETTINGS).await,
-        ReportFiles { json: Some(_), html: None, url: None }
-    ));
+    assert!(matches!(write(&*fixture.bucket, &record, None, None).await, ReportFiles { json: Some(_), html: None, url: None }));
 }
 
 fn forecast() -> Forecast {

@@ -9,7 +9,7 @@ use ebb_core::cdkd::state::Journal;
 use ebb_core::record::leftovers::{blocks_deployment, earlier_log_groups, log_groups_of};
 use ebb_core::record::written_bucket::WrittenKeys;
 use ebb_core::stays::candidates::{describe, is_settled_in_list, is_settled_in_run};
-use ebb_core::{Graph, Result, RunRecord, StateDoc, WarningKind, root_of};
+use ebb_core::{Graph, Result, RunRecord, StateDoc, WarningKind, migrate, root_of};
 use ebb_store::reconcile::Files;
 use ebb_store::stack_history::{Events, Versions};
 use ebb_store::still_left::recorded_among;
@@ -122,7 +122,7 @@ async fn drop_settled(at: Neighbourhood<'_>, runs: &[PastRun], candidates: &mut 
     for run in runs.iter().filter(|run| run.is_of_ebb() && run.has_deleted()).take(MOST_TEARDOWNS) {
         if !candidates.is_empty()
             && let Ok(Some(object)) = at.bucket.get(&at.run.key().run_record(&run.id)).await
-            && let Ok(earlier) = RunRecord::parse(&object.body)
+            && let Ok(earlier) = migrate::run_record(&object.body)
         {
             candidates.retain(|seen| !is_settled_in_run(seen, &earlier));
         }

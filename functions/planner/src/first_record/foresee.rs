@@ -10,7 +10,8 @@ use ebb_core::stays::rule::unwritten_key_holders;
 use ebb_core::teardown::effects::{self, binding};
 use ebb_core::teardown::plan;
 use ebb_core::{
-    Bucket, BucketError, Code, Graph, Options, RequestOption, ResourceRecord, Result, Run, RunError, RunRecord, RunResult, Status,
+    Bucket, BucketError, Code, Graph, Options, RequestOption, ResourceRecord, Result, Run, RunError, RunRecord, RunResult,
+    Status, migrate,
 };
 use ebb_store::last_deletion::DeletionTraces;
 use ebb_store::reconcile::Files;
@@ -37,7 +38,7 @@ pub(crate) async fn read_plan(bucket: &dyn Bucket, run: &Run) -> Result<Option<R
     let traces = async { if !run.is_of_leftovers() { Some(DeletionTraces::list(bucket, &key).await) } else { None } };
     let (object, traces) = tokio::join!(bucket.get(&path), traces);
     let object = object.map_err(unread)?;
-    let plan = binding::read(run, object.as_ref().map(|object| &*object.body))?;
+    let plan = binding::read(run, object.map(|object| migrate::run_record(&object.body)))?;
     // The next life of a stack can have the same names, and no ID or age that tells its resources from those of the plan.
     if let Some(traces) = traces.transpose().map_err(unread)?
         && traces.is_deleted_since(bucket, &plan.run).await.map_err(unread)?

@@ -7,7 +7,7 @@
 use ebb_core::base::{page, text};
 use ebb_core::cdkd::state::events::failed_teardowns;
 use ebb_core::request::label;
-use ebb_core::{Bucket, ResourceRecord, Run, RunRecord, Status, WarningKind};
+use ebb_core::{Bucket, ResourceRecord, Run, RunRecord, Status, WarningKind, migrate};
 use ebb_store::at_once;
 
 /// How many failed teardowns are read. The newest one may have been refused or stopped before it reached the resource.
@@ -32,7 +32,7 @@ impl FailedRuns {
         let paths: Vec<String> = failed_teardowns(index).iter().take(MOST_RUNS).map(|id| key.run_record(id)).collect();
         let reads: Vec<_> = paths.iter().map(|path| bucket.get(path)).collect();
         let objects = at_once(reads).await.into_iter().flatten().flatten();
-        FailedRuns(objects.filter_map(|object| RunRecord::parse(&object.body).ok()).collect())
+        FailedRuns(objects.filter_map(|object| migrate::run_record(&object.body).ok()).collect())
     }
 
     /// Warns of the resources that the `plan` would delete, and whose delete has failed before.

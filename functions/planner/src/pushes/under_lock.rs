@@ -4,7 +4,7 @@
 use ebb_core::cdkd::history::MOST_SKEW;
 use ebb_core::request::start_of_sweep;
 use ebb_core::sweep::{Select, selection_key_of};
-use ebb_core::{Bucket, Result, RunResult, compat};
+use ebb_core::{Bucket, Result, RunResult, migrate};
 use ebb_store::index::trees_of;
 use ebb_store::stack_history::RunFiles;
 use ebb_store::{at_once, listed_under};
@@ -36,6 +36,6 @@ pub async fn conditions_of_sweep(bucket: &dyn Bucket, prefix: &str, execution: &
     let Some(key) = selection_key_of(prefix, execution) else { return Ok(None) };
     let Some(object) = bucket.get(&key).await? else { return Ok(None) };
     let selection =
-        compat::selection(&object.body).ok_or_else(|| RunResult::RunRecordLost.because(format!("{key} cannot be read")))?;
+        migrate::selection(&object.body).ok_or_else(|| RunResult::RunRecordLost.because(format!("{key} cannot be read")))?;
     Ok(selection.by_pushes)
 }

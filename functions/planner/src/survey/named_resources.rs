@@ -7,7 +7,7 @@ use ebb_core::base::nearest::nearest;
 use ebb_core::base::text;
 use ebb_core::cdkd::state::Schemas;
 use ebb_core::request::{label, short_id, split_id};
-use ebb_core::{Bucket, Node, RequestOption, Result, Run, RunError, RunRecord, RunResult};
+use ebb_core::{Bucket, Node, RequestOption, Result, Run, RunError, RunRecord, RunResult, migrate};
 use ebb_store::resource_names::record_keys;
 use ebb_store::state_file;
 use ebb_store::state_file::tree::is_invalid_state;
@@ -49,7 +49,7 @@ pub(crate) async fn check(bucket: &dyn Bucket, run: &Run, nodes: &[Node]) -> Res
         return Ok(());
     }
     for key in record_keys(bucket, run).await? {
-        let earlier = bucket.get(&key).await?.and_then(|object| RunRecord::parse(&object.body).ok());
+        let earlier = bucket.get(&key).await?.and_then(|object| migrate::run_record(&object.body).ok());
         if let Some(earlier) = earlier.filter(|earlier| is_of_same_resources(earlier, nodes)) {
             unknown.retain(|named| !has_settled(&earlier, named));
         }

@@ -62,7 +62,7 @@ pub(crate) async fn survey(at: Neighbourhood<'_>, guardrails: &Guardrails, gone:
     let takes_dismissed = run.dry_run || run.plan.is_some() || !run.confirm_resources.is_empty() || run.is_in_sweep();
     let is_open = |entry: &Entry| entry.kind != Kind::PendingDeletion && (takes_dismissed || !entry.dismissed);
     // Only a run writes the mark with which an older dismissal counts against `deleteRetained`.
-    if !list.entries.iter().any(|entry| is_open(entry) || retained::lacks_dismissal_mark(entry)) {
+    if !list.entries.iter().any(|entry| is_open(entry) || entry.lacks_dismissal_mark()) {
         return Ok(None);
     }
     let (state_key, around) = (state_key?, around?);

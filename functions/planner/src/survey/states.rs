@@ -6,7 +6,7 @@ use ebb_core::base::{nesting, text};
 use ebb_core::cdkd::state::{RegionNote, is_read_only, size};
 use ebb_core::stays::causes::disposition::Reasons;
 use ebb_core::{
-    Fate, Guardrails, Node, Refusal, RequestOption, Result, Row, Run, RunError, RunResult, StackKey, StateDoc, root_of,
+    Fate, Guardrails, Node, Refusal, RequestOption, Result, Row, Run, RunError, RunResult, StackKey, StateDoc, migrate, root_of,
 };
 use ebb_store::kept_file::check_kept;
 use ebb_store::state_file::tree::is_invalid_state;
@@ -135,7 +135,7 @@ async fn is_deployed_since_plan(at: Neighbourhood<'_>, files: &BTreeMap<String, 
     // That time is the outermost state's. After a cancelled deployment a nested state is newer, which only the plan has noted.
     let Some(id) = &at.run.plan else { return Ok(true) };
     let object = at.bucket.get(&at.run.key().run_record(id)).await?;
-    let plan = object.and_then(|object| ebb_core::RunRecord::parse(&object.body).ok());
+    let plan = object.and_then(|object| migrate::run_record(&object.body).ok());
     Ok(newest > plan.and_then(|plan| plan.deployment).map(|deployment| deployment.at))
 }
 

@@ -8,7 +8,7 @@ use ebb_core::sweep::payload::{AuthorizeAnswer, GroupRef, Notice, Selected, Sele
 use ebb_core::sweep::request::refuse_overlap;
 use ebb_core::sweep::{Chosen, Selection, Sweep, SweepRequest};
 use ebb_core::tell::notification::{Announced, announce};
-use ebb_core::{Execution, FailState, Millis, Result, RunError, RunResult, compat};
+use ebb_core::{Execution, FailState, Millis, Result, RunError, RunResult, migrate};
 use ebb_runtime::Failure;
 use ebb_runtime::runs::{parse_arn, started};
 use ebb_store::if_unchanged::{self, ChangeError};
@@ -157,7 +157,7 @@ async fn announced_by(others: &[Sweep], sweep: &Sweep, location: usize, deps: &D
 async fn cut_selection(sweep: &Sweep, location: usize, share: usize, deps: &Deps) -> Result<Selection> {
     let bucket = bucket_of(deps, sweep, location).await?;
     let key = sweep.selection_key(location);
-    let selection = read(&*bucket, sweep, &key, compat::selection).await?;
+    let selection = read(&*bucket, sweep, &key, migrate::selection).await?;
     let (mut selection, etag) = selection.ok_or_else(|| RunResult::RunRecordLost.because(format!("{key} was deleted")))?;
     if selection.chosen.len() <= share {
         return Ok(selection);

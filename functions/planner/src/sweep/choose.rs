@@ -8,7 +8,7 @@ use ebb_core::sweep::payload::{SelectRequest, Selected};
 use ebb_core::sweep::select::{Judged, pick, settle_claims, stray};
 use ebb_core::sweep::{BucketLocation, Location, Selection, Sweep, Tree};
 use ebb_core::teardown::plan::LeftoverFates;
-use ebb_core::{Bucket, Caller, Millis, Result, RunResult, StackRef, WarningKind, compat};
+use ebb_core::{Bucket, Caller, Millis, Result, RunResult, StackRef, WarningKind, migrate};
 use ebb_runtime::Failure;
 use ebb_store::if_unchanged::{self, ChangeError};
 use ebb_store::index::trees_of;
@@ -61,7 +61,7 @@ async fn chosen(sweep: &Sweep, n: usize, deps: &Deps) -> Result<(BucketLocation,
     let bucket_location = within(FIRST_CALLS, find(sweep, location, deps)).await?;
     let bucket = within(FIRST_CALLS, open(deps, sweep, location, &bucket_location)).await?;
     let key = sweep.selection_key(n);
-    if let Some((selection, _)) = within(FIRST_CALLS, read(&*bucket, sweep, &key, compat::selection)).await? {
+    if let Some((selection, _)) = within(FIRST_CALLS, read(&*bucket, sweep, &key, migrate::selection)).await? {
         return Ok((bucket_location, selection));
     }
     let choice = Box::pin(examine(sweep, n, &bucket_location, &*bucket, Purpose::Sweep, deps));
@@ -70,7 +70,7 @@ async fn chosen(sweep: &Sweep, n: usize, deps: &Deps) -> Result<(BucketLocation,
     match if_unchanged::write_json(&*bucket, &*deps.services.clock, &key, &selection, None).await {
         Ok(_) => Ok((bucket_location, selection)),
         // Another call has written its selection first. Use that one, because the stacks may have changed in between.
-        Err(ChangeError::Changed) => match read(&*bucket, sweep, &key, compat::selection).await? {
+        Err(ChangeError::Changed) => match read(&*bucket, sweep, &key, migrate::selection).await? {
             Some((selection, _)) => Ok((bucket_location, selection)),
             None => Err(RunResult::Error.because(format!("{key} was deleted"))),
         },

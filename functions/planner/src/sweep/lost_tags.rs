@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use ebb_core::sweep::failures::Failures;
 use ebb_core::sweep::lost_tags::{LostTags, Untagged};
 use ebb_core::sweep::select::Excluded;
-use ebb_core::{Result, RunRecord, RunResult, StackKey, StateDoc};
+use ebb_core::{Result, RunRecord, RunResult, StackKey, StateDoc, migrate};
 use ebb_store::unfinished::Unfinished;
 use ebb_store::{at_once, keys_under, state_file, try_at_once};
 
@@ -67,7 +67,7 @@ impl Candidates<'_> {
         let stored = keys_under(self.bucket, &key.run_records()).await?;
         let reads = Vec::from_iter(stored.iter().rev().filter(|path| possible.contains(*path)).map(|path| self.bucket.get(path)));
         let objects = try_at_once(reads).await?;
-        let parse = |body: &[u8]| RunRecord::parse(body).map_err(|why| RunResult::RunRecordLost.because(why.to_string()));
+        let parse = |body: &[u8]| migrate::run_record(body).map_err(|why| RunResult::RunRecordLost.because(why.to_string()));
         objects.iter().flatten().map(|object| parse(&object.body)).collect()
     }
 

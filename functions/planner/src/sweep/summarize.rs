@@ -4,7 +4,7 @@ use ebb_core::sweep::payload::{Selected, SelectedSweep};
 use ebb_core::sweep::summary::{LocationOutcome, SweepOutput, SweepReport};
 use ebb_core::sweep::{Group, Selection, Sweep};
 use ebb_core::tell::payload::FinishAnswer;
-use ebb_core::{Bucket, Clock, Put, Result, RunError, RunResult, When, compat};
+use ebb_core::{Bucket, Clock, Put, Result, RunError, RunResult, When, migrate};
 use ebb_runtime::Failure;
 use ebb_store::{results, try_at_once};
 use futures::future::join;
@@ -61,11 +61,11 @@ async fn remove_hints(sweep: &Sweep, selected: &Selected, bucket: &dyn Bucket) {
 
 async fn gathered(sweep: &Sweep, location: usize, bucket: &dyn Bucket, clock: &dyn Clock) -> Result<(Selection, Vec<Group>)> {
     let key = sweep.selection_key(location);
-    let selection = retry_transient(clock, || read(bucket, sweep, &key, compat::selection)).await?;
+    let selection = retry_transient(clock, || read(bucket, sweep, &key, migrate::selection)).await?;
     let (selection, _) = selection.ok_or_else(|| RunResult::RunRecordLost.because(format!("{key} was deleted")))?;
     let one = |group| async move {
         let key = sweep.group_key(location, group);
-        retry_transient(clock, || read(bucket, sweep, &key, compat::group)).await
+        retry_transient(clock, || read(bucket, sweep, &key, migrate::group)).await
     };
     // If a group's record cannot be read, the location's result is unknown. A group without a record has not started.
     let groups = try_at_once((0..selection.groups()).map(one)).await?;
@@ -77,7 +77,7 @@ async fn write_reports(sweep: &Sweep, outcome: &LocationOutcome, bucket: &dyn Bu
     let location = outcome.selected.location;
     let Some(report) = SweepReport::of(sweep, outcome) else { return false };
     let page = Put { content_type: "text/html; charset=utf-8", ..Put::json(report.page_with(deps.services.defaults.as_ref())) };
-    let json = deps.services.compatibility.sweep_report(json!(report));
+    let json = json!(report);
     let files = [(sweep.report_key(location), Put::json(json.to_string())), (sweep.report_page_key(location), page)];
     for (key, file) in files {
         let put = || async { bucket.put(&key, file.clone(), When::Always).await.map_err(RunError::from) };

@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 use ebb_core::sweep::group::Row;
 use ebb_core::sweep::payload::{Item, TurnRequest, WaveAnswer, WaveNext, WaveRequest};
 use ebb_core::sweep::{Group, Location, Sweep};
-use ebb_core::{Bucket, Millis, Result, RunResult, StackKey, compat};
+use ebb_core::{Bucket, Millis, Result, RunResult, StackKey, migrate};
 use ebb_runtime::Failure;
 use ebb_store::if_unchanged::{self, ChangeError};
 use ebb_store::kept_file::check_kept;
@@ -23,16 +23,16 @@ use crate::Deps;
 use crate::retry::retry_transient;
 
 pub(crate) async fn wave(request: &WaveRequest, deps: &Deps) -> Result<WaveAnswer, Failure> {
-    let WaveRequest { sweep, group, step, results, can_queue } = request;
+    let WaveRequest { sweep, group, step, results } = request;
     let bucket = within(FIRST_CALLS, bucket_of(deps, sweep, group.location)).await?;
     let key = sweep.group_key(group.location, group.group);
     let lost = |why: &str| RunResult::RunRecordLost.because(format!("{key} {why}"));
-    let (record, etag) = match within(FIRST_CALLS, read(&*bucket, sweep, &key, compat::group)).await? {
+    let (record, etag) = match within(FIRST_CALLS, read(&*bucket, sweep, &key, migrate::group)).await? {
         Some((record, etag)) => (record, Some(etag)),
         None if *step == 0 => {
             let selection = sweep.selection_key(group.location);
             let (selection, _) =
-                read(&*bucket, sweep, &selection, compat::selection).await?.ok_or_else(|| lost("has no selection"))?;
+                read(&*bucket, sweep, &selection, migrate::selection).await?.ok_or_else(|| lost("has no selection"))?;
             (Group::begin(&selection, group.group), None)
         }
         None => return Err(lost("does not exist any more").into()),
@@ -44,13 +44,11 @@ pub(crate) async fn wave(request: &WaveRequest, deps: &Deps) -> Result<WaveAnswe
             let location = location_of(sweep, group.location)?;
             let mut next =
                 Box::pin(start_unchanged(record.advance(results, sweep.dry_run), sweep, location, &*bucket, deps)).await;
-            if *can_queue {
-                next.queue_rest(sweep, group.location);
-            }
+            next.queue_rest(sweep, group.location);
             match if_unchanged::write_json(&*bucket, &*deps.services.clock, &key, &next, etag.as_deref()).await {
                 Ok(_) => next,
                 // Another call has written this step: return its stacks.
-                Err(ChangeError::Changed) => match read(&*bucket, sweep, &key, compat::group).await? {
+                Err(ChangeError::Changed) => match read(&*bucket, sweep, &key, migrate::group).await? {
                     Some((taken, _)) if taken.step > *step => taken,
                     _ => return Err(lost("was changed by someone else").into()),
                 },
@@ -70,7 +68,7 @@ pub(crate) async fn turn(request: &TurnRequest, deps: &Deps) -> Result<Item, Fai
     let TurnRequest { sweep, at, item } = request;
     let bucket = within(FIRST_CALLS, bucket_of(deps, sweep, at.location)).await?;
     let key = sweep.group_key(at.location, at.group);
-    let record = within(FIRST_CALLS, read(&*bucket, sweep, &key, compat::group)).await?;
+    let record = within(FIRST_CALLS, read(&*bucket, sweep, &key, migrate::group)).await?;
     let Some(group) = record.and_then(|(group, _)| group.at_turn_of(item.n, item.step)) else { return Ok(item.clone()) };
     let round = Round { checked: vec![item.n], free: vec![item.n] };
     let group = check_and_start(group, round, sweep, location_of(sweep, at.location)?, &*bucket, deps).await;

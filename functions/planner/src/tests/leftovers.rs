@@ -2,7 +2,7 @@
 
 use ebb_core::record::leftovers::List;
 use ebb_core::tell::payload::PlanNext;
-use ebb_core::{BucketErrorKind, Code, Preflight, Run, TaskOutcome};
+use ebb_core::{BucketErrorKind, Code, Preflight, Run, TaskOutcome, migrate};
 use serde_json::{Value, json};
 
 use crate::testing::*;
@@ -69,7 +69,7 @@ async fn go_on(mut segment: Segment<'_>, but: &[(&str, TaskOutcome)]) -> Ended {
 }
 
 fn listed(fixture: &Fixture) -> Vec<String> {
-    let list = fixture.object(LIST).map(|body| List::parse(body.as_bytes()).unwrap()).unwrap_or_default();
+    let list = fixture.object(LIST).map(|body| migrate::leftovers(body.as_bytes()).unwrap()).unwrap_or_default();
     list.open(T).map(|entry| format!("{}: {}", entry.physical_id, entry.why)).collect()
 }
 

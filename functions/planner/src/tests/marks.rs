@@ -3,8 +3,8 @@
 mod seen;
 
 use ebb_core::cdkd::keys::{needed_key, retained_mark};
-use ebb_core::record::mark::{Holder, Mark};
-use ebb_core::{BucketErrorKind, Run};
+use ebb_core::record::mark::Holder;
+use ebb_core::{BucketErrorKind, Run, migrate};
 use serde_json::{Value, json};
 
 use super::scene::{REGION, TABLE, deleted, deploy, row, run_of, tear_down};
@@ -205,7 +205,7 @@ async fn a_stored_request_of_the_first_release_keeps_its_table_from_another_stac
 #[test]
 fn a_stored_mark_of_version_2_opens_whole() {
     let body = include_str!("../../../../tests/released/2b5cde8/marks/mark-2.json");
-    let mark = Mark::parse("alias.txt", body.as_bytes()).unwrap();
+    let mark = migrate::mark("alias.txt", body.as_bytes()).unwrap();
     assert_eq!(json!(mark), serde_json::from_str::<Value>(body).unwrap());
     assert_eq!(mark.holders[0], Holder::lasting("is used by OldData/Orders, which is retained"));
     assert!(mark.holders[1].to_ask(REGION).is_some(), "its hashes still mean the same");
@@ -214,7 +214,7 @@ fn a_stored_mark_of_version_2_opens_whole() {
 #[test]
 fn a_stored_mark_of_version_3_opens_whole() {
     let body = include_str!("../../../../tests/released/dc5b215/marks/mark-3.json");
-    let mark = Mark::parse("mark.json", body.as_bytes()).unwrap();
+    let mark = migrate::mark("mark.json", body.as_bytes()).unwrap();
     assert_eq!(json!(mark), serde_json::from_str::<Value>(body).unwrap());
     assert!(mark.holders[0].kind.is_choice() && mark.holders[1].is_inside && mark.holders[1].may_end_in(&run_of("Any")));
 }
@@ -222,7 +222,7 @@ fn a_stored_mark_of_version_3_opens_whole() {
 #[test]
 fn a_stored_mark_of_version_4_opens_whole() {
     let body = include_str!("../../../../tests/released/5835f0a/marks/mark-4.json");
-    let mark = Mark::parse("mark.json", body.as_bytes()).unwrap();
+    let mark = migrate::mark("mark.json", body.as_bytes()).unwrap();
     assert_eq!(json!(mark), serde_json::from_str::<Value>(body).unwrap());
     assert!(!mark.holders[0].needs_key(KEY, "eu-west-1") && mark.holders[2].is_only_for_use());
 }

@@ -1,8 +1,7 @@
 //! Teardowns with `onlyLeftovers`, after whole teardowns that leave something.
 
-use ebb_core::record::leftovers::List;
 use ebb_core::tell::payload::PlanNext;
-use ebb_core::{BucketErrorKind, Code, Preflight, RunRecord, RunResult, Status, TaskMode, TaskOutcome, TaskResult};
+use ebb_core::{BucketErrorKind, Code, Preflight, RunRecord, RunResult, Status, TaskMode, TaskOutcome, TaskResult, migrate};
 use serde_json::{Value, json};
 
 use super::scene::{REGION, TABLE, deploy, row, tear_down};
@@ -123,7 +122,7 @@ async fn tidy(fixture: &Fixture, options: Value) -> Ended {
 
 /// Physical ID and cause.
 fn listed(fixture: &Fixture) -> Vec<String> {
-    let list = fixture.object(LIST).map(|body| List::parse(body.as_bytes()).unwrap()).unwrap_or_default();
+    let list = fixture.object(LIST).map(|body| migrate::leftovers(body.as_bytes()).unwrap()).unwrap_or_default();
     let mut all: Vec<String> = list
         .entries
         .iter()

@@ -86,7 +86,7 @@ impl Saver<'_> {
         if entries.is_empty() {
             return Ok(());
         }
-        for entry in entries.iter().filter(|entry| retained::needs_mark(entry)) {
+        for entry in entries.iter().filter(|entry| entry.needs_mark()) {
             retained::note_choice_in_needs(self.bucket, self.clock, key, entry).await?;
             add_choice(self.bucket, self.clock, &retained::key_of_entry(key, entry), Holder::saved_leftover(run, entry)).await?;
         }

@@ -5,10 +5,10 @@
 
 use std::collections::BTreeMap;
 
-use ebb_core::record::mark::{Gone, Holder, Mark};
+use ebb_core::record::mark::{Gone, Holder};
 use ebb_core::stays::leftovers::Since;
 use ebb_core::tell::client::SavedInStack;
-use ebb_core::{Bucket, Layout, Node, Result, Run, StackRef, StateDoc, root_of};
+use ebb_core::{Bucket, Layout, Node, Result, Run, StackRef, StateDoc, migrate, root_of};
 
 use crate::retained::{FOLDER, Unwritten, keys_of, read_among};
 use crate::{IndexedState, StateIndex, objects_under, try_at_once};
@@ -45,7 +45,7 @@ async fn read_choices(bucket: &dyn Bucket, index: &StateIndex, marks: &Marks) ->
     let reads: Vec<_> = marks.iter().map(|(path, etag)| index.listed_object(bucket, path, etag)).collect();
     let mut choices = Vec::new();
     for (path, object) in marks.keys().zip(try_at_once(reads).await?) {
-        if let Some(mark) = object.and_then(|object| Mark::parse(path, &object.body).ok()) {
+        if let Some(mark) = object.and_then(|object| migrate::mark(path, &object.body).ok()) {
             choices.extend(mark.holders.into_iter().filter(|holder| holder.kind.is_choice()));
         }
     }

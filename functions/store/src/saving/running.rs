@@ -7,7 +7,7 @@ use ebb_core::base::text;
 use ebb_core::lock::{LockInfo, Reading};
 use ebb_core::request::saving::Risk;
 use ebb_core::stays::saving::{RunningTeardown, SavedData};
-use ebb_core::{Node, Result, RunRecord, StackKey, run_id};
+use ebb_core::{Node, Result, RunRecord, StackKey, migrate, run_id};
 
 use super::Saver;
 use super::records::state_with_journal;
@@ -94,7 +94,7 @@ impl Saver<'_> {
         let mut keys = keys_under(self.bucket, &format!("{}{start}", stack.run_records())).await?;
         keys.retain(|key| key.ends_with(".json") && !key.ends_with(".report.json"));
         for key in keys {
-            let record = self.bucket.get(&key).await?.and_then(|object| RunRecord::parse(&object.body).ok());
+            let record = self.bucket.get(&key).await?.and_then(|object| migrate::run_record(&object.body).ok());
             if record.as_ref().is_some_and(|record| record.run.owner == lock.owner) {
                 return Ok(record);
             }

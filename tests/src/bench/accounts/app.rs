@@ -8,7 +8,6 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use ebb_console::ListedExecution;
-use ebb_core::base::compatibility::Compatibility;
 use ebb_core::ports::Services;
 use ebb_core::{Clock, End, Execution, Executions, Guardrails, Millis, RunError};
 use ebb_runtime::Failure;
@@ -174,18 +173,12 @@ impl App {
     pub(crate) fn services(self: &Arc<Self>) -> Services {
         let clock = self.organization.clock.clone();
         let accounts = Arc::new(Sessions::new(self.organization.clone()));
-        Services {
-            clock,
-            executions: self.clone(),
-            accounts,
-            compatibility: Compatibility::Current,
-            defaults: self.organization.defaults.clone(),
-        }
+        Services { clock, executions: self.clone(), accounts, defaults: self.organization.defaults.clone() }
     }
 
     pub(crate) async fn function(self: &Arc<Self>, name: &str, payload: Value) -> Result<Value, Failure> {
         let services = self.services();
-        let (clock, compatibility) = (self.organization.clock.clone(), services.compatibility);
+        let clock = self.organization.clock.clone();
         let (guardrails, began) = (self.guardrails.clone(), clock.now());
         let answer = match name {
             "planner" => ebb_planner::handle(read(payload)?, &ebb_planner::Deps::new(services, guardrails)).await,
@@ -204,7 +197,7 @@ impl App {
             }
         };
         self.note(|most| &mut most.function_ms, clock.now() - began);
-        answer.map(|answer| compatibility.answer(answer))
+        answer
     }
 }
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use ebb_core::{Millis, RunRecord, RunResult, Status};
+use ebb_core::{Millis, RunRecord, RunResult, Status, migrate};
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 
@@ -234,7 +234,7 @@ impl Truth {
             self.facts().ended.insert(key.to_owned());
         }
         if progress.ended.is_some()
-            && let Some(record) = after.and_then(|body| RunRecord::parse(body).ok())
+            && let Some(record) = after.and_then(|body| migrate::run_record(body).ok())
         {
             self.run_ended(sim, &record);
         }

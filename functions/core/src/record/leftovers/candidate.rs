@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Address, Behind, Entry, Facts, Kind, UniqueId};
+use super::{Address, Entry, Facts, Kind, UniqueId};
 use crate::base::json::is_default;
 use crate::base::text;
 use crate::cdkd::history::{LastSeen, Period, RecordAt};
@@ -161,13 +161,6 @@ impl Candidate {
         let (stack, logical_id) = split_id("", &self.id);
         let row = record.cloned().unwrap_or_else(|| self.probe().row(logical_id, &self.resource_type));
         Node { fate: Fate::Retain(Retention::Policy), ..Node::new(stack, row) }
-    }
-
-    /// From the record of an earlier version, which did not ask AWS. `keys` are those that its run retains.
-    pub(crate) fn unasked(Behind { id, resource_type, physical_id, why }: Behind, keys: &BTreeSet<String>) -> Candidate {
-        let needs = if crate::cdkd::kms::is_data(&resource_type) { keys.clone() } else { BTreeSet::new() };
-        let facts = Facts { needs, ..Facts::default() };
-        Candidate { id, resource_type, physical_id, why, facts, existence: Some(Existence::Unknown), ..Candidate::default() }
     }
 }
 

@@ -196,9 +196,10 @@ impl Entry {
         self.kind == Kind::Orphan && self.row_name().is_none() && has_data
     }
 
-    /// Whether only this entry says that a person wants its resource to stay, because an earlier release has listed it.
-    pub(crate) fn has_choice_without_mark(&self) -> bool {
-        self.dismissed && !self.has_dismissal_mark || self.cause == Some(LeftBy::RetainResources) && self.saved_row.is_none()
+    /// Whether a person's choice about it gets a mark. No state can record a copy, a key in its waiting period or a create without
+    /// an ID, so their entries say enough.
+    pub fn needs_mark(&self) -> bool {
+        !self.is_copy() && self.kind != Kind::PendingDeletion && !self.is_begun_create()
     }
 
     /// Whether a person can save it.

@@ -11,12 +11,12 @@ use super::entry::is_whole_address;
 use super::{Entry, Kind, LeftBy, Update};
 use crate::base::{nesting, text};
 use crate::cdkd::history::BUCKET;
-use crate::cdkd::state::{Origin, Remnant, sets_name};
+use crate::cdkd::state::{Origin, sets_name};
 use crate::request::split_id;
 use crate::{Row, RunRecord, StateDoc};
 
 /// An older cdkd takes an existing resource of these types for the one that it wanted to create.
-pub(super) const ADOPTED: [&str; 4] = ["AWS::Logs::LogGroup", "AWS::S3::Bucket", "AWS::SNS::Topic", "AWS::SQS::Queue"];
+pub(crate) const ADOPTED: [&str; 4] = ["AWS::Logs::LogGroup", "AWS::S3::Bucket", "AWS::SNS::Topic", "AWS::SQS::Queue"];
 /// Several resources of these types can have the same name.
 const LABELS: [&str; 3] = ["AWS::Cognito::UserPool", "AWS::Cognito::IdentityPool", "AWS::Route53::HostedZone"];
 /// cdkd shortens a long name, but not to fewer letters and digits than this.
@@ -45,7 +45,7 @@ pub fn blocks_deployment(stack: &str, row: &Row, state: &StateDoc) -> bool {
     !ADOPTED.contains(&row.resource_type.as_str()) && (is_generated || sets_name(row, id))
 }
 
-fn has_unique_name(resource_type: &str) -> bool {
+pub(crate) fn has_unique_name(resource_type: &str) -> bool {
     !LABELS.contains(&resource_type) && is_whole_address(resource_type)
 }
 
@@ -64,12 +64,9 @@ fn letters(name: &str) -> impl Iterator<Item = char> {
 }
 
 impl Entry {
-    /// Whether a deployment of its template fails while it exists. An entry of an earlier release does not say, so its type decides.
+    /// Whether a deployment of its template fails while it exists.
     pub(crate) fn takes_name(&self) -> bool {
-        let of = self.resource_type.as_str();
-        let is_named = has_unique_name(of) && (!Remnant::has_unique_id(of) || of == "AWS::SecretsManager::Secret");
-        let is_likely = self.kind == Kind::Retained && is_named && !ADOPTED.contains(&of) && self.nested_stack().is_none();
-        self.facts.takes_name.unwrap_or(is_likely)
+        self.facts.takes_name.unwrap_or_else(|| self.likely_takes_name())
     }
 
     /// Whether it is a bucket that an older cdkd takes over, and that its template lets a rollback delete.
@@ -97,8 +94,6 @@ pub fn push_warning(record: &RunRecord) -> Option<String> {
 
 /// Every warning about retained names ends with this sentence. It promises nothing, because no import restores nested data.
 pub const WAYS_BACK: &str = "`ebb restore` says what can come back";
-/// The same in the outputs of 0.7.0 and 0.8.0.
-pub(crate) const OLDER_WAYS_BACK: &str = "`ebb leftovers` shows the ways back";
 /// A view says this instead if that command does not work for its reader.
 pub const WAYS_BACK_IN_GUIDE: &str = "See docs/guide/get-a-stack-back.md for what can come back";
 

@@ -142,17 +142,17 @@ impl Entry {
 
 #[cfg(test)]
 mod tests {
+    use crate::migrate;
     use std::fs;
 
     use super::*;
-    use crate::record::leftovers::List;
 
     #[test]
     fn a_stored_list_opens_with_its_notes() {
         let releases = fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/released")).unwrap();
         let body =
             releases.filter_map(|release| fs::read(release.unwrap().path().join("lists/list-4.json")).ok()).next().unwrap();
-        let list = List::parse(&body).unwrap();
+        let list = migrate::leftovers(&body).unwrap();
         assert_eq!(json!(list), serde_json::from_slice::<serde_json::Value>(&body).unwrap());
         let young = |before: Millis| {
             let options = Options { only_leftovers: Some(OnlyLeftovers::Before(before)), ..Options::default() };

@@ -8,7 +8,7 @@ use super::link::{resource_link, snapshot_link};
 use super::*;
 use crate::FinalSnapshot;
 use crate::teardown::plan;
-use crate::{Graph, Layout, Node, Run, RunRecord, StateDoc, Status};
+use crate::{Graph, Layout, Node, Run, RunRecord, StateDoc, Status, migrate};
 
 mod later_lives;
 mod log_groups;
@@ -165,9 +165,9 @@ fn a_list_of_version_one_opens_and_a_newer_one_is_refused() {
     }]});
     let mut opened = stored.clone();
     opened["entries"][0]["cause"] = json!("finalSnapshot");
-    assert_eq!(json!(List::parse(stored.to_string().as_bytes()).unwrap()), opened);
-    assert_eq!(List::parse(br#"{"version": 8, "entries": []}"#), Err(ListError::Newer(8)));
-    assert_eq!(List::parse(br#"{"entries": []}"#), Err(ListError::Unreadable));
+    assert_eq!(json!(migrate::leftovers(stored.to_string().as_bytes()).unwrap()), opened);
+    assert_eq!(migrate::leftovers(br#"{"version": 8, "entries": []}"#), Err(ListError::Newer(8)));
+    assert_eq!(migrate::leftovers(br#"{"entries": []}"#), Err(ListError::Unreadable));
 }
 
 #[test]

@@ -2,12 +2,12 @@
 
 use serde_json::json;
 
-use super::{Holder, HolderKind, Mark, UnreadMark};
+use super::{Holder, HolderKind, UnreadMark};
 use crate::cdkd::state::bare_row;
 use crate::record::leftovers::{Entry, LOG_GROUP};
 use crate::record::mark::Gone;
 use crate::stays::marks::{FoundMark, Spared};
-use crate::{Node, Row, Run};
+use crate::{Node, Row, Run, migrate};
 
 const REGION: &str = "us-east-1";
 const TABLE: &str = "AWS::DynamoDB::Table";
@@ -63,7 +63,7 @@ fn which_resource_an_entry_is_about() {
     ];
     let node = |n: usize| Node::new("Shop", rows[n].clone());
     let first = json!({"id": "Shop/It", "type": TABLE, "physicalId": "orders", "runId": "r", "why": super::REQUESTED});
-    let of_version_1 = Mark::parse("mark.json", first.to_string().as_bytes()).unwrap().holders.remove(0);
+    let of_version_1 = migrate::mark("mark.json", first.to_string().as_bytes()).unwrap().holders.remove(0);
     for (holder, expected) in [
         (Holder::request(&shop, &node(0)), ["imnIMN", "imnIMN", "mnMN", "a", "M", "a"]),
         (Holder::saved(&shop, &node(0)), ["imnIMN", "imnIMN", "mnMN", "a", "M", "a"]),

@@ -83,7 +83,7 @@ mod tests {
     #[test]
     fn a_search_finds_every_list_that_a_comparison_with_all_would_find() {
         let mut lists = Vec::new();
-        for (file, body) in crate::compat::tests::released("bucket/ebb/leftovers") {
+        for (file, body) in crate::migrate::tests::released("bucket/ebb/leftovers") {
             lists.push((
                 StackKey::new("cdkd", &file, "us-east-1"),
                 Some(Arc::new(serde_json::from_slice::<List>(&body).unwrap())),

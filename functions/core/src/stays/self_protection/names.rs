@@ -1,7 +1,7 @@
 //! The exact names of the installation's resources. They all begin with `{app}-`, but so do those of a stack `ebb-test`, because
 //! cdkd names resources after their stack. The statement `KeepApp` in `infra/parts.yaml` denies the same names.
 
-use super::{PARTS, old_names};
+use super::PARTS;
 use crate::{is_account, is_region};
 
 const MACHINES: [&str; 5] = ["teardown", "segment", "keeper", "sweep", "notify"];
@@ -21,16 +21,12 @@ impl Names<'_> {
             let of_machine = part.strip_suffix("-machine").is_some_and(|machine| MACHINES.contains(&machine));
             of_machine || PARTS.contains(&part) || ROLES.contains(&part) || is_delete_role(part)
         };
-        self.regional_part(name).is_some_and(is_part)
-            || self.part(name).is_some_and(|part| old_names::ROLES.contains(&part))
-            || is_role_of_target(name, &format!("{}-target", self.app))
+        self.regional_part(name).is_some_and(is_part) || is_role_of_target(name, &format!("{}-target", self.app))
     }
 
     /// CloudFormation names the other managed policies, after their logical IDs. The name is in lower case.
     pub(super) fn is_policy(self, name: &str) -> bool {
-        let is_part = |part: &str| {
-            old_names::POLICIES.contains(&part) || part.starts_with("workerrolepolicy") || part.starts_with("deleterole")
-        };
+        let is_part = |part: &str| part.starts_with("workerrolepolicy") || part.starts_with("deleterole");
         self.regional_part(name).is_some_and(|part| POLICIES.contains(&part)) || self.part(name).is_some_and(is_part)
     }
 

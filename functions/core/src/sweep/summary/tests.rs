@@ -382,7 +382,7 @@ fn hostile_names_are_escaped() {
     }
     assert!(page.contains("&quot;&gt;&lt;script&gt;alert(1)"));
     let json: Value = serde_json::to_value(&report).unwrap();
-    assert_eq!(json["recordVersion"], json!(crate::sweep::RECORD_VERSION));
+    assert_eq!(json["recordVersion"], json!(REPORT_VERSION));
 }
 
 #[test]

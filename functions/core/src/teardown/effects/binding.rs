@@ -10,6 +10,7 @@
 //! count.
 
 use crate::base::text;
+use crate::record::RecordError;
 use crate::record::foreseen::{Beyond, Binding, Effect};
 use crate::record::mark::OtherCopies;
 use crate::request::saving::only_saves;
@@ -36,7 +37,7 @@ fn named(run: &Run) -> String {
 }
 
 /// The stored dry run, if it can bind `run`. `body` is the object under the plan's key.
-pub fn read(run: &Run, body: Option<&[u8]>) -> Result<RunRecord> {
+pub fn read(run: &Run, stored: Option<Result<RunRecord, RecordError>>) -> Result<RunRecord> {
     if only_saves(run.plan.as_deref()) {
         return Err(Refusal::PlanNotValid.because(
             "the command ebb destroy had already refused this stack, for example because of a lock, so nothing was deleted. It has \
@@ -44,12 +45,12 @@ pub fn read(run: &Run, body: Option<&[u8]>) -> Result<RunRecord> {
         ));
     }
     let refuse = |why: &str| Err(not_valid(run, why));
-    let Some(body) = body else {
+    let Some(stored) = stored else {
         return refuse(
             "this stack has no such dry run in this account, region, bucket and prefix, or has had it for more than HistoryDays",
         );
     };
-    let plan = match RunRecord::parse(body) {
+    let plan = match stored {
         Ok(plan) => plan,
         Err(error) => return refuse(&error.to_string()),
     };

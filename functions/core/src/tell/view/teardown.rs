@@ -6,7 +6,7 @@ use super::outcome::is_in_sweep;
 use super::{Entry, Outcome, ProblemGroup, ResultView, SavingWords, are_left, is_of_leftovers, message, said};
 use crate::base::page::{Tone, count};
 use crate::base::text;
-use crate::record::leftovers::{OLDER_WAYS_BACK, WAYS_BACK, WAYS_BACK_IN_GUIDE};
+use crate::record::leftovers::{WAYS_BACK, WAYS_BACK_IN_GUIDE};
 use crate::request::command::{Ebb, NextCommand, Verb, with_flags};
 use crate::request::label::{self, Named, ShortNames};
 use crate::teardown::advice::{Advice, End, Situation, advise};
@@ -70,12 +70,7 @@ impl ResultView {
             message: message(output.result, &output.message, output.crash.as_ref()),
             stacks: Vec::new(),
             problems: Vec::new(),
-            warnings: output
-                .warnings
-                .iter()
-                .map(|warning| said(warning).replace(OLDER_WAYS_BACK, WAYS_BACK).replace(WAYS_BACK, pointer))
-                .chain(more)
-                .collect(),
+            warnings: output.warnings.iter().map(|warning| said(warning).replace(WAYS_BACK, pointer)).chain(more).collect(),
             next_step,
             commands,
             saving: SavingWords { ebb, request }.of_output(output),

@@ -1,13 +1,14 @@
 //! Tests that `finish` writes the list of leftovers.
 
+use ebb_core::migrate;
 use std::time::Duration;
 
-use ebb_core::record::leftovers::{List, LogGroup};
+use ebb_core::record::leftovers::LogGroup;
 
 use super::*;
 
 fn listed(fixture: &Fixture) -> Vec<String> {
-    let list = fixture.body(&key("S").leftovers()).map(|body| List::parse(body.as_bytes()).unwrap()).unwrap_or_default();
+    let list = fixture.body(&key("S").leftovers()).map(|body| migrate::leftovers(body.as_bytes()).unwrap()).unwrap_or_default();
     list.entries.into_iter().map(|entry| entry.id).collect()
 }
 
@@ -66,7 +67,7 @@ async fn a_denied_write_of_the_list_is_a_warning() {
 async fn a_teardown_that_leaves_nothing_tells_of_what_an_earlier_one_has_left() {
     let first = retaining();
     first.finish().await.unwrap();
-    let mut list = List::parse(first.body(&key("S").leftovers()).unwrap().as_bytes()).unwrap();
+    let mut list = migrate::leftovers(first.body(&key("S").leftovers()).unwrap().as_bytes()).unwrap();
     list.entries.truncate(1);
     list.entries[0].id = "S/Earlier".into();
     list.entries[0].physical_id = "earlier".into();

@@ -6,8 +6,8 @@
 use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use ebb_core::record::mark::{Holder, Mark};
-use ebb_core::{Bucket, BucketError, Listing, Object};
+use ebb_core::record::mark::Holder;
+use ebb_core::{Bucket, BucketError, Listing, Object, migrate};
 
 /// It has the lists of all prefixes.
 pub(super) const FOLDER: &str = "ebb/leftovers/";
@@ -38,7 +38,7 @@ impl SomeLists {
 
     /// Takes every object that the forecast reads, and looks for the marks of uses among them.
     pub(super) fn notice(&self, key: &str, object: &Object) {
-        if Mark::parse(key, &object.body).is_ok_and(|mark| mark.holders.iter().any(Holder::is_only_for_use)) {
+        if migrate::mark(key, &object.body).is_ok_and(|mark| mark.holders.iter().any(Holder::is_only_for_use)) {
             self.has_met_a_use.store(true, Ordering::Relaxed);
         }
     }

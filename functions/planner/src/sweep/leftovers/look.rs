@@ -11,7 +11,7 @@ use ebb_core::sweep::Tree;
 use ebb_core::sweep::leftovers::pick_lists;
 use ebb_core::teardown::plan::LeftoverFates;
 use ebb_core::{Graph, Result, Run, RunRecord, RunResult, WarningKind};
-use ebb_store::{at_once, leftovers, retained};
+use ebb_store::{at_once, leftovers};
 
 use super::forecast::Going;
 use super::{ListOfStack, Lists, let_time_run_out};
@@ -108,7 +108,7 @@ impl Lists<'_> {
         }
         // Such an entry is the only trace of its dismissal, until a run has written the mark.
         let listed = &mut record.traces.listed;
-        listed.adopted.retain(|id| !listed.entries.get(id).is_some_and(retained::lacks_dismissal_mark));
+        listed.adopted.retain(|id| !listed.entries.get(id).is_some_and(|entry| entry.lacks_dismissal_mark()));
         Ok((record, graph))
     }
 }

@@ -1,7 +1,7 @@
 //! Which candidates a teardown finds, and what stays for them.
 
 use ebb_core::record::leftovers::Kind;
-use ebb_core::{BucketErrorKind, RunResult, WarningKind};
+use ebb_core::{BucketErrorKind, RunResult, WarningKind, migrate};
 
 use super::*;
 
@@ -266,7 +266,7 @@ async fn the_record_of_a_teardown_that_runs_during_an_update_keeps_its_orphans_a
     let mut stored = serde_json::to_value(&record).unwrap();
     stored["recordVersion"] = 5.into();
     stored["traces"] = json!({"dropped": [{"id": table.id, "type": TABLE, "physicalId": table.physical_id, "why": table.why}]});
-    let opened = RunRecord::parse(stored.to_string().as_bytes()).unwrap().traces.candidates.remove(0);
+    let opened = migrate::run_record(stored.to_string().as_bytes()).unwrap().traces.candidates.remove(0);
     assert!(opened.has_entry());
     assert_eq!((&opened.physical_id, &opened.facts.needs), (&table.physical_id, &table.facts.needs));
 }

@@ -19,7 +19,7 @@ async fn a_queued_stack_stays_for_what_has_happened_while_it_waited() {
     }
     let (sweep, selected) = begun(&fixture).await;
     let wave = async |step: u64, results: &[Value]| -> WaveAnswer {
-        let payload = json!({"action": "wave", "sweep": sweep, "location": 0, "group": 0, "step": step, "results": results, "canQueue": true});
+        let payload = json!({"action": "wave", "sweep": sweep, "location": 0, "group": 0, "step": step, "results": results});
         serde_json::from_value(check(&fixture, payload).await).unwrap()
     };
     let turn = async |item: &Item| {

@@ -18,7 +18,6 @@ use ebb_core::base::text;
 use ebb_core::cdkd::destroy::WITH_NO_ECHO;
 use ebb_core::cdkd::keys;
 use ebb_core::cdkd::resource::holds_mask;
-use ebb_core::compat::earlier_response_key;
 use ebb_core::ports::provider::{DELIVERIES, request_id};
 use ebb_types::THROTTLES;
 use handler::{Handler, Readiness};
@@ -111,11 +110,7 @@ async fn by_handler(r: &Resource, cx: &Cx<'_>, log_group: &mut Option<String>) -
     let state: HandlerState = callback_context::read(cx).unwrap_or_default();
     let id = request_id(cx.run, &r.stack, &r.logical_id, state.delivery);
     let key = keys::custom_resource_response(&id);
-    let found = match response::find(cx.bucket, &key).await {
-        Ok(None) => response::find(cx.bucket, &earlier_response_key(cx.run, &r.stack, &r.logical_id, state.delivery)).await,
-        found => found,
-    };
-    match found {
+    match response::find(cx.bucket, &key).await {
         Ok(Some(ResponseObject { answer: Some(answer), .. })) => conclude(r, cx, state, answer),
         Ok(Some(found)) => poll(r, cx, state, state.delivered.or(found.mark.map(|mark| mark.at))),
         // The handler was invoked, even if its response object is missing or cannot be read now.

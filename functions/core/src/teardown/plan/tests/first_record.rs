@@ -5,7 +5,7 @@ use super::{QUEUE, T, run};
 use crate::cdkd::state::samples::{LATEST, NESTED_PARENT, POLICIES, changed, doc};
 use crate::graph::testing::nodes;
 use crate::record::{RECORD_VERSION, RecordError};
-use crate::{Code, Graph, Layout, RunRecord, StateDoc, Status};
+use crate::{Code, Graph, Layout, RunRecord, StateDoc, Status, migrate};
 
 fn record(doc: &StateDoc) -> RunRecord {
     let graph = Graph::build(nodes("S", doc)).unwrap();
@@ -110,16 +110,20 @@ fn a_record_holds_no_property_values() {
 fn a_record_is_read_back_as_it_was_written() {
     let written = record(&doc(POLICIES, Layout::Regional));
     let body = serde_json::to_vec(&written).unwrap();
-    assert_eq!(RunRecord::parse(&body).unwrap(), written);
+    assert_eq!(migrate::run_record(&body).unwrap(), written);
     let mut value: Value = serde_json::from_slice(&body).unwrap();
     assert_eq!(value["recordVersion"], json!(RECORD_VERSION));
     value["fromTomorrow"] = json!(1);
-    assert_eq!(RunRecord::parse(value.to_string().as_bytes()).unwrap(), written, "unknown fields of the same version are fine");
+    assert_eq!(
+        migrate::run_record(value.to_string().as_bytes()).unwrap(),
+        written,
+        "unknown fields of the same version are fine"
+    );
     value["recordVersion"] = json!(RECORD_VERSION + 1);
     value["resources"] = json!("another shape");
-    assert_eq!(RunRecord::parse(value.to_string().as_bytes()), Err(RecordError::Newer(RECORD_VERSION + 1)));
+    assert_eq!(migrate::run_record(value.to_string().as_bytes()), Err(RecordError::Newer(RECORD_VERSION + 1)));
     for body in ["", "[]", "{}", r#"{"recordVersion": 1}"#] {
-        assert_eq!(RunRecord::parse(body.as_bytes()), Err(RecordError::Unreadable), "{body}");
+        assert_eq!(migrate::run_record(body.as_bytes()), Err(RecordError::Unreadable), "{body}");
     }
 }
 

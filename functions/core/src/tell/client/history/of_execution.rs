@@ -16,7 +16,7 @@ use crate::tell::client::Place;
 use crate::tell::notification::{Detail, Finished, Subject, TeardownDetail, teardown_output};
 use crate::tell::view::Outcome;
 use crate::{
-    Execution, ExecutionArn, Guardrails, Millis, Request, RunOutput, RunResult, account_of_role, compat, is_account, is_region,
+    Execution, ExecutionArn, Guardrails, Millis, Request, RunOutput, RunResult, account_of_role, is_account, is_region,
     is_stack_name, run_id,
 };
 
@@ -92,7 +92,7 @@ impl HistoryRun {
                 let cause = finished.cause.as_deref().filter(|_| detail.result == RunResult::Partial);
                 let said = cause
                     .or(finished.output.as_deref().filter(|_| sweep.counts.spared + sweep.counts.stuck > 0 && !self.dry_run));
-                if let Some(output) = said.and_then(|said| compat::output::<SweepOutput>(said, &finished.execution)) {
+                if let Some(output) = said.and_then(|said| serde_json::from_str::<SweepOutput>(said).ok()) {
                     self.leave_stacks(&output, finished, &guardrails.default_prefix);
                 }
             }

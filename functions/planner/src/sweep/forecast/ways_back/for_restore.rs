@@ -7,7 +7,7 @@ use ebb_core::record::leftovers::{Entry, Lives};
 use ebb_core::record::mark::Holder;
 use ebb_core::stays::leftovers::{LastLife, Since};
 use ebb_core::tell::client::{ForRestore, WaysBack};
-use ebb_core::{Bucket, Result, Run, RunRecord};
+use ebb_core::{Bucket, Result, Run, migrate};
 use ebb_store::stack_history::Events;
 use ebb_store::{marks, retained, saved_rows};
 
@@ -31,7 +31,7 @@ pub(super) async fn add_facts(
     let mut teardowns = Vec::new();
     for id in &ids {
         let object = bucket.get(&key.run_record(id)).await?;
-        teardowns.extend(object.and_then(|object| RunRecord::parse(&object.body).ok()));
+        teardowns.extend(object.and_then(|object| migrate::run_record(&object.body).ok()));
     }
     facts.torn_down_at = teardowns.iter().map(|record| record.at).min().unwrap_or(0);
     if !ids.is_empty() && teardowns.len() == ids.len() {

@@ -155,11 +155,3 @@ async fn stars_inside_a_text_are_no_mask() {
     let mut seed = custom(json!({ "ServiceToken": FUNCTION, "Sql": "/*** seed ***/ select 1" }));
     assert_eq!(seed.delete(&returns(r#"{"Status":"SUCCESS"}"#)).await, Ok(ebb_core::Progress::DELETED));
 }
-
-#[tokio::test]
-async fn a_handler_that_an_earlier_release_has_invoked_is_not_invoked_again() {
-    let mut custom = with_function();
-    let key = ebb_core::compat::earlier_response_key(&custom.bench.run, "Stack", "Logical", 0);
-    custom.bucket.memory.raw_put(&key, r#"{"Status":"SUCCESS"}"#);
-    assert_eq!(custom.poll().await, Ok(ebb_core::Progress::DELETED));
-}

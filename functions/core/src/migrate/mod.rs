@@ -1,0 +1,19 @@
+//! Opens what any release has stored. Each form that has changed its meaning has one function here, from the stored bytes to today's
+//! type. So all other code knows only today's forms.
+//!
+//! Keeps, saved rows, answers and the failures of sweeps have only gained fields, so their own `parse` reads every version. The
+//! indexes and the hint of mappings are caches: Ebb builds them again. Ebb never reads a report.
+
+mod leftovers;
+mod mark;
+mod names;
+mod run_record;
+mod sweep;
+#[cfg(test)]
+pub(crate) mod tests;
+mod words;
+
+pub use leftovers::leftovers;
+pub use mark::{mark, spellings_in_marks};
+pub use run_record::run_record;
+pub use sweep::{group, selection};
