@@ -18,8 +18,8 @@ from shared_fixtures import ebb  # noqa: F401
 # The files that take longest. They run first, so that the processes of a tier end at about the same time.
 LONGEST = (
     "test_several.py", "test_release.py", "test_commands.py", "test_stacks_wait.py", "test_only_leftovers.py", "test_types.py", "test_sweep.py",
-    "test_cli.py", "test_holders_of_services.py", "test_update.py", "test_released_command.py", "test_released_2b5cde8.py", "test_sweep_plan.py",
-    "test_released.py", "test_state_size.py", "test_schedules.py", "test_undeploy.py", "test_sweep_turns.py", "test_upgrade.py", "test_stop.py",
+    "test_cli.py", "test_holders_of_services.py", "test_update.py", "test_sweep_plan.py",
+    "test_state_size.py", "test_schedules.py", "test_undeploy.py", "test_sweep_turns.py", "test_upgrade.py", "test_stop.py",
 )
 
 

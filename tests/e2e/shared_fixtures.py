@@ -10,7 +10,7 @@ from app import ARTIFACTS
 from emulator.command import Command
 
 # Otherwise a failed assertion in these support modules would not show its values.
-pytest.register_assert_rewrite("paused_teardown", "released_objects", "released_steps")
+pytest.register_assert_rewrite("paused_teardown", "stored_objects", "stored_states")
 
 
 @pytest.fixture

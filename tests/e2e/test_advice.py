@@ -8,13 +8,13 @@ import sys
 
 import pytest
 
-import released_stacks as stacks
+import stored_stacks as stacks
 from app import ARTIFACTS, REGION, ROOT, App
 from aws_cli import aws_cli
 from emulator import Emulator, seed, until
 from emulator.command import Command
-from released_stacks import LONG_AGO
 from shell import on, refused
+from stored_stacks import LONG_AGO
 
 sys.path.append(str(ROOT / "tests/console"))
 from cloudwatch import Dashboard

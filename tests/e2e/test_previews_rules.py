@@ -129,12 +129,10 @@ def test_a_stack_that_was_deployed_just_now_has_no_age_for_a_sweep():
     assert rules.age_in_minutes([DATA, replace(API, last_push_at=CLOSED)], CLOSED + rules.SHORTEST_AGE - 1) == 0
 
 
-@pytest.mark.parametrize(("release", "has_dates"), [("1f67e34", False), ("9b44c52", True)])
-def test_only_the_list_of_0_8_0_or_later_has_the_dates(release, has_dates):
-    recorded = json.loads((ROOT / "tests/released" / release / "command/outputs.json").read_text()).values()
-    entries = [entry for command in recorded if command["arguments"][0] == "list" for entry in command["lines"][0]["stacks"]]
-    stacks = read_stacks({"stacks": [entry | {"stack": "Shop-pr-42~Nested"} for entry in entries]}, Patterns("Shop-pr-{number}"))
-    assert {(*stack.numbers, stack.last_push_at is not None) for stack in stacks} == {(42, has_dates)}
+def test_a_listed_nested_stack_has_the_number_of_its_root_and_its_own_date():
+    entry = {"stack": "Shop-pr-42~Nested", "region": "us-east-1", "status": []}
+    stacks = read_stacks({"stacks": [entry | {"lastPushAt": CLOSED * 1000}, entry]}, Patterns("Shop-pr-{number}"))
+    assert [(*stack.numbers, stack.last_push_at) for stack in stacks] == [(42, CLOSED), (42, None)]
 
 
 @pytest.fixture

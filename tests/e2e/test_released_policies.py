@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 
 from render import ROLES, render
+from templates import Evaluated
 
 RECORDED = Path(__file__).resolve().parents[1] / "released/policies.json"
 
@@ -68,9 +69,22 @@ def test_an_update_from_the_last_version_moves_no_action_to_another_policy(name)
 @pytest.mark.parametrize(("name", "role"), ROLES.items())
 def test_a_move_is_noticed(name, role):
     now = policies(render(name))
-    now[role]["DeleteApplicationsPolicy"].remove("sqs:deletequeue")
-    now[role]["DeleteAnalyticsPolicy"].add("sqs:deletequeue")
+    source = next(actions for key, actions in now[role].items() if key != role and "sqs:deletequeue" in actions)
+    target = next(actions for key, actions in now[role].items() if key != role and "sqs:deletequeue" not in actions)
+    source.remove("sqs:deletequeue")
+    target.add("sqs:deletequeue")
     assert moved(recorded(name), now) == {f"{role} sqs:deletequeue"}
+
+
+@pytest.mark.parametrize("name", ROLES)
+def test_during_an_update_the_old_and_new_policies_fit_on_each_role(name):
+    """CloudFormation detaches the old ones last. IAM allows ten, and one is for ExtraDeletePolicyArn."""
+    template = render(name)
+    now = Evaluated(template)
+    # The template's conditions leave out some of the recorded policies, and the role's own entry stands for its inline policies.
+    left_out = template["Resources"].keys() - now.existing.keys()
+    counts = {role: len(now.policies_of(role) | (old.keys() - {role} - left_out)) for role, old in recorded(name).items()}
+    assert 0 < max(counts.values()) <= 9, counts
 
 
 if __name__ == "__main__":

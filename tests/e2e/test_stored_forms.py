@@ -7,10 +7,11 @@ import shutil
 
 import pytest
 
+from app import App
 from emulator import Emulator, seed
 from other_account import OTHER, STATE, TARGET, OtherStack, answer_to, with_parameter
-from released_executions import EXECUTIONS, replay
-from released_recordings import RELEASED, differences
+from stored_objects import RELEASED
+from stored_states import run_executions
 
 # Names of stacks and resources are keys of these objects.
 MAPS = {"resources", "stacks", "written", "logGroups", "arns", "states", "outputs"}
@@ -36,7 +37,8 @@ def objects():
     """What the executions of d5b45fc store today, a teardown that retains a resource, a sweep that fails after its plan, and two
     teardowns for another account."""
     with Emulator() as emulator:
-        app = replay(emulator, "d5b45fc", EXECUTIONS["d5b45fc"], AllowedTargetRoles=TARGET["roleArn"], EventAccounts=OTHER).app
+        app = App.deployed(emulator, AllowedTargetRoles=TARGET["roleArn"], EventAccounts=OTHER)
+        run_executions(app)
         stack = seed.StackBuilder(emulator, "Retaining")
         seed.queue(stack, "Jobs")
         stack.write()
@@ -96,14 +98,6 @@ def test_a_stored_form_that_changes_gets_a_new_version_and_a_fixture(objects):
     # The fields of a record depend on the timing of its run. `forms/` has them all.
     for key, stored in ((key, stored) for key, stored in today.items() if form(key, stored)[:2] != ("runs", "")):
         assert fields(stored) - known.get(form(key, stored), set()) == set(), f"{key}: tests/released/README.md says what to do"
-
-
-def test_an_answer_has_what_the_ebb_of_a_release_reads(objects):
-    (now,) = (json.loads(body) for key, body in objects.items() if key.startswith("ebb/answers/") and b"neededBy" not in body)
-    (path,) = RELEASED.glob("1f67e34/bucket/ebb/answers/*.json")
-    # An event gives its execution a random name.
-    then = json.loads(re.sub(r"emulator-[0-9a-f]{12}", now["execution"].rpartition(":")[2], path.read_text()))
-    assert list(differences(then, now)) == []
 
 
 def test_recording_neither_deletes_nor_widens_a_released_form(tmp_path):

@@ -8,9 +8,9 @@ from datetime import UTC, datetime
 from app import REGION
 from emulator import seed
 from encrypted import database, volume
-from released_lives import owned
-from released_notes import retaining, using
-from released_stacks import LONG_AGO
+from stored_lives import owned
+from stored_notes import retaining, using
+from stored_stacks import LONG_AGO
 
 RELEASE = "f4f3730"
 ORDERS, JOBS = "OrdersA9B65338", "JobsDF1CC2D4"
@@ -53,26 +53,6 @@ def write_night_stacks(emulator):
     seed.table(data, ORDERS)
     stacks = using(emulator, "OldNight-api", data.arn(seed.queue(data, JOBS))), data, retaining(emulator, "OldNight-other", ORDERS)
     return [owned(stack, version=11, lastModified=LONG_AGO) for stack in stacks]
-
-
-def deploy_without(app, stack, *removed):
-    """Writes the state, and then what cdkd writes when a deployment removes these resources and retains them."""
-    stack.write()
-    events = [event for logical in removed for event in operation(stack, "DELETE", logical)]
-    write_events(app, stack, *events, {"eventType": "RUN_FINISHED", "result": "SUCCEEDED"})
-    stack.write(resources={logical: row for logical, row in stack.rows.items() if logical not in removed})
-
-
-def cancel_deployment(app, stack, *created):
-    """Writes the events of a deployment that has created these resources, and was cancelled in the create of a table."""
-    events = [event for logical in created for event in operation(stack, "CREATE", logical, physicalId=stack.physical(logical))]
-    begun = {"eventType": "RESOURCE_STARTED", "operation": "CREATE", "logicalId": ORDERS, "resourceType": "AWS::DynamoDB::Table"}
-    write_events(app, stack, *events, begun)
-
-
-def operation(stack, verb, logical, **result):
-    event = {"operation": verb, "logicalId": logical, "resourceType": stack.rows[logical]["resourceType"], "provisionedBy": "sdk"}
-    return event | {"eventType": "RESOURCE_STARTED"}, event | {"eventType": "RESOURCE_SUCCEEDED"} | result
 
 
 def write_events(app, stack, *events):

@@ -7,11 +7,9 @@ import pytest
 from app import App, outcome
 from emulator import Emulator, seed
 from outcomes import DELETED
-from released_notes import RELEASE, SETTINGS, data_and_api, named, protect, retaining, write_sharing_stacks
-from released_objects import ALL, delete_leftovers, left_by, put, stored
-from released_recordings import load
-from released_stacks import LONG_AGO, plain
-from released_steps import create_schedule
+from stored_notes import RELEASE, SETTINGS, data_and_api, named, protect, retaining, write_sharing_stacks
+from stored_objects import ALL, create_schedule, delete_leftovers, left_by, load, put, stored
+from stored_stacks import LONG_AGO, plain
 
 RECORDED_KEY = "63bbf8cd-5562-4e0a-ad2f-88d40abb2909"
 

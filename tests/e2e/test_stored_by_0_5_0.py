@@ -9,11 +9,10 @@ import pytest
 from app import REGION, STATE_BUCKET, App, outcome
 from emulator import Emulator, seed
 from outcomes import DELETED
-from released_notes import retaining
-from released_objects import ALL, delete_leftovers, put, put_leftovers, stored, survivors_of_a_delete
-from released_orphans import JOBS, ORDERS, RELEASE, copied, key_and_volume, pushed, with_key, write_night_stacks
-from released_recordings import load
-from released_stacks import LONG_AGO, PARAMETERS, plain
+from stored_notes import retaining
+from stored_objects import ALL, delete_leftovers, load, put, put_leftovers, stored, survivors_of_a_delete
+from stored_orphans import JOBS, ORDERS, RELEASE, copied, key_and_volume, pushed, with_key, write_night_stacks
+from stored_stacks import LONG_AGO, PARAMETERS, plain
 
 
 @pytest.fixture(scope="module")

@@ -12,13 +12,12 @@ import pytest
 from app import REGION, App, outcome
 from emulator import Emulator
 from outcomes import DELETED
-from released_choices import SETTINGS
-from released_lives import owned
-from released_notes import retaining
-from released_objects import ALL, left_by, put, put_leftovers, stored, survivors_of_a_delete, survivors_of_another_life
-from released_orphans import ORDERS
-from released_recordings import load
-from released_saving import RELEASE, back, nested, pushed, rolled, staging_and_preview, taking_over, trial, with_orders, write_with_parent
+from stored_choices import SETTINGS
+from stored_lives import owned
+from stored_notes import retaining
+from stored_objects import ALL, left_by, load, put, put_leftovers, stored, survivors_of_a_delete, survivors_of_another_life
+from stored_orphans import ORDERS
+from stored_saving import RELEASE, back, nested, pushed, rolled, staging_and_preview, taking_over, trial, with_orders, write_with_parent
 
 
 @pytest.fixture(scope="module")

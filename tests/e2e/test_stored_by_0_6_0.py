@@ -7,12 +7,11 @@ import pytest
 from app import REGION, App, outcome
 from emulator import Emulator, seed
 from outcomes import DELETED
-from released_choices import RELEASE, SETTINGS, cancelled, dismissed, failed, rekeyed, saved, table_and_reader, write_pair
-from released_notes import retaining
-from released_objects import put, put_leftovers, stored, survivors_of_a_delete, survivors_of_another_life
-from released_orphans import ORDERS
-from released_recordings import load
-from released_stacks import LONG_AGO, plain
+from stored_choices import RELEASE, SETTINGS, cancelled, dismissed, failed, rekeyed, saved, table_and_reader, write_pair
+from stored_notes import retaining
+from stored_objects import load, put, put_leftovers, stored, survivors_of_a_delete, survivors_of_another_life
+from stored_orphans import ORDERS
+from stored_stacks import LONG_AGO, plain
 
 COMMANDS = load(RELEASE, "command/outputs.json")
 

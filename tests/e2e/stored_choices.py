@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from app import REGION
 from emulator import seed
-from released_lives import owned
-from released_orphans import ORDERS, operation, with_key, write_events
-from released_stacks import LONG_AGO, PARAMETERS
+from stored_lives import owned
+from stored_orphans import ORDERS, with_key
+from stored_stacks import LONG_AGO, PARAMETERS
 
 RELEASE = "9f4a7f7"
 SETTINGS = PARAMETERS | {"AllowDeleteRetained": "*"}
@@ -58,24 +58,7 @@ def failed(emulator):
     return stack
 
 
-def roll_back(app, stack):
-    """Writes what cdkd writes when a first deployment creates all these resources and fails, and its rollback retains them."""
-    stack.write()
-    created = [event for logical in stack.rows for event in operation(stack, "CREATE", logical, physicalId=stack.physical(logical))]
-    retained = [event | {"eventType": "ROLLBACK_RESOURCE_SUCCEEDED"} for event in created if event["eventType"] == "RESOURCE_STARTED"]
-    write_events(app, stack, *created, {"eventType": "ROLLBACK_STARTED"}, *retained, {"eventType": "RUN_FINISHED", "result": "FAILED"})
-    stack.write(resources={})
-
-
 def cancelled(emulator):
     stack = with_key(emulator, "OldCall-cancelled")
     seed.table(stack, "Carts")
     return stack
-
-
-def cancel_in_two_creates(app, stack):
-    """The state has only the key. The deployment has then created `Carts`, and begun a table and a load balancer."""
-    stack.write(resources={"Key": stack.rows["Key"]})
-    types = {ORDERS: "AWS::DynamoDB::Table", "Alb16C2F182": "AWS::ElasticLoadBalancingV2::LoadBalancer"}
-    begun = [{"eventType": "RESOURCE_STARTED", "operation": "CREATE", "logicalId": logical, "resourceType": kind} for logical, kind in types.items()]
-    write_events(app, stack, *operation(stack, "CREATE", "Carts", physicalId=stack.physical("Carts")), *begun)

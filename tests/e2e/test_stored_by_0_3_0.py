@@ -10,9 +10,8 @@ import pytest
 from app import REGION, App, outcome
 from emulator import Emulator
 from outcomes import DELETED
-from released_lives import Lives, owned
-from released_objects import ALL, DATA, delete_leftovers
-from released_recordings import RELEASED, UNIQUE, load
+from stored_lives import Lives, owned
+from stored_objects import ALL, DATA, RELEASED, UNIQUE, delete_leftovers, load
 
 RELEASE = "dc5b215"
 BUCKET = RELEASED / RELEASE / "bucket"

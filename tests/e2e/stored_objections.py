@@ -6,10 +6,10 @@ import time
 
 from emulator import seed
 from other_account import OtherStack
-from released_notes import retaining, using
-from released_orphans import ORDERS, write_events
-from released_saving import with_encrypted_orders, with_orders
-from released_stacks import LONG_AGO, other_bucket
+from stored_notes import retaining, using
+from stored_orphans import ORDERS, write_events
+from stored_saving import with_encrypted_orders, with_orders
+from stored_stacks import LONG_AGO, other_bucket
 
 RELEASE = "9b44c52"
 
@@ -53,13 +53,3 @@ def write_old_preview(emulator):
     for stack in (api, web):
         stack.write(lastModified=LONG_AGO)
     return api, web
-
-
-def write_key_and_neighbour(emulator):
-    """Returns the stack with the key, and then the one whose lock stops its teardown."""
-    keys, locked = (seed.StackBuilder(emulator, name) for name in ("OldKeys", "OldLocked"))
-    seed.key(keys, "Key")
-    seed.table(locked, "Carts")
-    for stack in (keys, locked):
-        stack.write()
-    return keys, locked

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from emulator import seed
-from released_lives import owned
-from released_stacks import LONG_AGO, PARAMETERS
+from stored_lives import owned
+from stored_stacks import LONG_AGO, PARAMETERS
 
 RELEASE = "5835f0a"
 SETTINGS = PARAMETERS | {"AcceptSchemaUpTo": "19"}

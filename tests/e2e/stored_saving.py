@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from app import REGION
 from emulator import seed
-from released_choices import with_uploads
-from released_notes import retaining
-from released_orphans import ORDERS, operation, with_key, write_events
+from stored_choices import with_uploads
+from stored_notes import retaining
+from stored_orphans import ORDERS, with_key
 
 RELEASE = "c2ee4aa"
 
@@ -46,14 +46,6 @@ def write_with_parent(child):
     parent.write()
 
 
-def late(emulator):
-    """A teardown deletes `Carts` after `Slow`."""
-    stack = seed.StackBuilder(emulator, "OldLate")
-    seed.table(stack, "Archive")
-    seed.parameter(stack, "Slow", needs=[seed.table(stack, "Carts")])
-    return stack
-
-
 def back(emulator):
     return with_uploads(with_encrypted_orders(emulator, "OldBack", "Retain"), "Retain")
 
@@ -62,23 +54,6 @@ def pushed(emulator):
     stack = with_key(emulator, "OldPushed")
     seed.table(stack, ORDERS, deletionPolicy="Retain")
     return stack
-
-
-def fail_at_the_name(app, stack):
-    """Writes what cdkd writes when a first deployment fails at the name of the table. The error is from `histories/name-taken.jsonl`."""
-    message = f"Failed to create DynamoDB table {ORDERS}: Table already exists: {stack.physical(ORDERS)}"
-    error = {"name": "ProvisioningError", "message": message, "awsErrorCode": "ResourceInUseException"}
-    create = operation(stack, "CREATE", ORDERS, eventType="RESOURCE_FAILED", error=error)
-    write_events(app, stack, *create, {"eventType": "RUN_FINISHED", "result": "FAILED"})
-    stack.write(resources={})
-
-
-def push_with_another_table(app, old):
-    stack = with_orders(app.emulator, f"{old.name}-new")
-    stack.name = old.name
-    create = operation(stack, "CREATE", ORDERS, physicalId=stack.physical(ORDERS))
-    write_events(app, stack, *create, {"eventType": "RUN_FINISHED", "result": "SUCCEEDED"})
-    stack.write()
 
 
 def rolled(emulator):

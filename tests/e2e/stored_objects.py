@@ -2,16 +2,35 @@
 
 from __future__ import annotations
 
+import json
 import re
 import time
 
-from app import REGION, outcome
+from app import REGION, ROOT, outcome
 from outcomes import DELETED, DONE
-from released_recordings import RELEASED, load
 
+RELEASED = ROOT / "tests/released"
+# The ID of a run or a sweep, or a UUID.
+UNIQUE = re.compile(r"\d{8}T\d{9}Z-[0-9a-f]{8}|[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}")
 DAY = 86_400_000
 DATA = {"deleteData": True}
 ALL = DATA | {"deleteRetained": True}
+
+
+def load(release, path):
+    return json.loads((RELEASED / release / path).read_text())
+
+
+def releases_with(path):
+    found = sorted(folder.name for folder in RELEASED.iterdir() if (folder / path).exists())
+    assert found, f"no release has {path}"
+    return found
+
+
+def create_schedule(app, recorded):
+    """As the release wrote it."""
+    fields = {key: value for key, value in recorded.items() if key not in ("Arn", "CreationDate", "LastModificationDate")}
+    app.emulator.client("scheduler").create_schedule(**fields)
 
 
 def stored(*patterns, release):

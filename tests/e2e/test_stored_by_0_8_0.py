@@ -1,4 +1,4 @@
-"""The keep, marks, lists and the selection that 0.8.0 has stored bind today's functions, and so does a request of its command.
+"""The keep, marks, lists and the selection that 0.8.0 has stored bind today's functions.
 
 AWS's APIs judge the result. S3's date of a mark dates the choice, so each test makes its resources first.
 """
@@ -15,12 +15,11 @@ from app import REGION, App, outcome
 from emulator import Emulator
 from other_account import OTHER, STATE, TARGET
 from outcomes import DELETED
-from released_choices import SETTINGS
-from released_objections import RELEASE, back, id_of_now, push_unchanged, undone, write_key_and_neighbour, write_old_preview, write_sent
-from released_objects import ALL, DAY, left_by, put, put_leftovers, stored, survivors_of_a_delete, survivors_of_another_life
-from released_orphans import ORDERS
-from released_recordings import RELEASED, UNIQUE, load
-from released_stacks import LONG_AGO
+from stored_choices import SETTINGS
+from stored_objections import RELEASE, back, id_of_now, push_unchanged, undone, write_old_preview, write_sent
+from stored_objects import ALL, DAY, RELEASED, UNIQUE, left_by, load, put, put_leftovers, stored, survivors_of_a_delete, survivors_of_another_life
+from stored_orphans import ORDERS
+from stored_stacks import LONG_AGO
 
 
 @pytest.fixture(scope="module")
@@ -57,7 +56,7 @@ def test_an_undone_table_is_deleted_and_the_other_stays_with_the_key_until_its_o
     del stack.rows[ORDERS]
     stack.write()
     push_unchanged(app, stack)
-    assert ebb("retain", "--undo", stack.name, "Carts", "--yes").code == 0
+    assert ebb("save", "--undo", stack.name, "Carts", "--yes").code == 0
     assert survivors_of_another_life(app, stack) == []
 
 
@@ -97,18 +96,6 @@ def test_a_copy_in_the_index_counts_only_while_its_list_is_unchanged(app, ebb):
     causes = {entry["id"]: entry["cause"] for text in lists.values() for entry in json.loads(text)["entries"]}
     shown = {one["id"]: one.get("cause") for one in ebb("leftovers", "--json").json["leftovers"]}
     assert causes["OldIndexed1/Archive"] == "retainResources" and shown.items() >= causes.items()
-
-
-def test_the_request_that_records_a_refusal_deletes_nothing_and_the_advice_names_both_stacks(app, ebb):
-    """No stack is locked here, so only the request's `plan` stops the teardown, and only its `Comment` names the other stack."""
-    keys, other = write_key_and_neighbour(app.emulator)
-    then = load(RELEASE, "executions/beside-a-lock.json")
-    found = app.run(then["input"], then["executionArn"].rpartition(":")[2])
-    assert (found["error"], keys.survivors()) == ("Refused", ["Key"])
-    assert other.name in app.notification(found["executionArn"])["text"]
-    (listed,) = ebb("list", keys.name, "--json").json["stacks"]
-    teardowns = [one["command"].split() for one in listed["nextCommands"] if one["command"].startswith("ebb destroy ")]
-    assert teardowns and all({keys.name, other.name} <= set(words) for words in teardowns)
 
 
 @pytest.mark.parametrize(("pattern", "words"), [
