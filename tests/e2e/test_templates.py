@@ -7,7 +7,7 @@ import yaml
 
 import render
 from app import ROOT
-from settings import is_allowed, read_parameters
+from settings import is_allowed
 from templates import Evaluated
 
 FILES = ("template.yaml", "target-role.yaml")
@@ -64,7 +64,7 @@ def test_the_files_are_todays_templates_and_need_no_other_file(file: str) -> Non
 
 @pytest.mark.parametrize("template", ACCEPTED)
 def test_each_pattern_takes_the_values_that_installations_have(template: str) -> None:
-    rules = read_parameters(template)
+    rules = render.render(f"{template}.yaml")["Parameters"]
     assert [f"{name}={value}" for name, values in ACCEPTED[template].items() for value in values if not is_allowed(value, rules[name])] == []
 
 
@@ -74,7 +74,7 @@ def test_each_pattern_takes_the_values_that_installations_have(template: str) ->
     ("DenyTypes", ["AWS::RDS::* AWS::S3::*"]),
 ])
 def test_a_parameter_refuses_what_is_beyond_its_limits(name: str, refused: list[str]) -> None:
-    rules = read_parameters("template")[name]
+    rules = render.render("template.yaml")["Parameters"][name]
     assert [value for value in refused if is_allowed(value, rules)] == []
 
 
