@@ -2,13 +2,8 @@
 
 from __future__ import annotations
 
-import http.client
 import json
-import threading
 from collections.abc import Callable
-from dataclasses import replace
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
-from urllib.parse import urlsplit
 
 import pytest
 
@@ -193,37 +188,6 @@ def test_without_plans_a_stack_whose_dry_run_fails_comes_last(fast_app, ebb, sta
         delete.release()
         assert terminal.end().code == 0
     assert data.survivors() == api.survivors() == []
-
-
-@pytest.fixture
-def older(fast_app, ebb):
-    """The command with an installation whose dry runs have no `sharesWith`."""
-
-    class Relay(BaseHTTPRequestHandler):
-        def do_POST(self):
-            emulator = http.client.HTTPConnection(urlsplit(fast_app.emulator.endpoint).netloc)
-            emulator.request("POST", self.path, self.rfile.read(int(self.headers["Content-Length"])), dict(self.headers))
-            answer = emulator.getresponse()
-            body = answer.read().replace(b"sharesWith", b"otherField")
-            emulator.close()
-            self.send_response_only(answer.status)
-            self.send_header("Content-Length", str(len(body)))
-            self.end_headers()
-            self.wfile.write(body)
-
-    with ThreadingHTTPServer(("127.0.0.1", 0), Relay) as server:
-        threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
-        yield replace(ebb, endpoint=f"http://127.0.0.1:{server.server_port}")
-        server.shutdown()
-
-
-@pytest.mark.parametrize("tie", [variable, shared, cycle])
-def test_an_older_installation_plans_each_stack_alone(fast_app, older, stacks, tie):
-    data, api = stacks("Data", "Api")
-    staying = tie(data, api)
-    assert "planned each stack alone" in older("plan", data.name, api.name).out
-    assert older("destroy", data.name, api.name, "--yes").code == 0 and {*data.survivors(), *api.survivors()} == staying
-    assert not any("afterPlans" in one for one in executions(fast_app, data, api))
 
 
 @pytest.mark.parametrize("tie", [key, imports, shared])

@@ -117,12 +117,9 @@ mod tests {
     }
 
     #[test]
-    fn the_refusal_of_an_older_app_has_its_commands() {
-        let of = |result: &str, message: &str| commands(json!({"stack": "S"}), json!({"result": result, "message": message}));
-        let wait = "ebb destroy S --lock-wait 1800";
-        assert_eq!(of("LockHeld", "the lock of S in x is held by jo@build:7"), [wait, "ebb unlock S"]);
-        assert_eq!(of("LockHeld", "the lock of S in x is held by ebb@1:x/ebb-teardown/S"), [wait, "ebb watch S"]);
-        assert_eq!(of("Refused", "the stack was deployed again, or torn down in part, after it was chosen"), ["ebb destroy S"]);
+    fn a_lock_that_only_a_dry_run_has_seen_can_be_awaited_or_removed() {
+        let output = json!({"result": "LockHeld", "locked": {"stack": "S"}});
+        assert_eq!(commands(json!({"stack": "S"}), output), ["ebb destroy S --lock-wait 1800", "ebb unlock S"]);
     }
 
     #[test]

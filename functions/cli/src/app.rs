@@ -6,6 +6,7 @@ use aws_smithy_runtime_api::client::orchestrator::HttpResponse;
 use aws_smithy_runtime_api::client::result::SdkError;
 use aws_smithy_types::error::metadata::ProvideErrorMetadata;
 use ebb_core::tell::client::{FoundStack, Installation, Place, Question, Reply};
+use ebb_core::tell::payload::KeeperRequest;
 use ebb_core::{RunResult, StackRef};
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
@@ -179,8 +180,8 @@ impl App {
         self.invoke("query", "pipeline", json!(question)).await
     }
 
-    /// Keeps, releases or unlocks a stack. `change` is a request to the lock-keeper.
-    pub(crate) async fn change<T: DeserializeOwned>(&self, change: Value) -> Result<T> {
+    /// Keeps, releases or unlocks a stack, or saves data.
+    pub(crate) async fn change<T: DeserializeOwned>(&self, change: &KeeperRequest) -> Result<T> {
         self.invoke("operator", "operator", json!({ "change": change })).await
     }
 

@@ -72,7 +72,7 @@ impl Ended {
         set(&mut self.json, "saving", &other.json["saving"]);
     }
 
-    /// An empty list is copied, too, because it shows that the installation knows the field.
+    /// An empty list is copied, too: it says that the stack shares nothing.
     pub(crate) fn copy_shares_with(&mut self, other: &Ended) {
         if let Some(stacks) = other.json.get("sharesWith") {
             self.json["sharesWith"] = stacks.clone();

@@ -6,7 +6,7 @@ use aws_sdk_sfn::types::ExecutionStatus;
 use aws_smithy_types::DateTime;
 use ebb_core::base::text;
 use ebb_core::request::command::Verb;
-use ebb_core::request::notes::Notes;
+use ebb_core::request::context::RequestContext;
 use ebb_core::request::{PLAN_PREFIX, name_of_command};
 use ebb_core::tell::notification::Finished;
 use ebb_core::{ExecutionArn, Millis, RunResult, run_id};
@@ -101,7 +101,7 @@ impl Execution {
         if self.request["dryRun"] != true
             && let Some(name) = app.caller().await
         {
-            Notes::add_caller(&mut input, name);
+            RequestContext::add_caller(&mut input, name);
         }
         let call = app.sfn.start_execution().state_machine_arn(app.machine(self.machine));
         let answer = call.name(self.name()).input(input.to_string()).send().await;
@@ -179,7 +179,7 @@ pub(crate) async fn describe(app: &App, arn: &str) -> Result<Option<Execution>> 
         started_at,
     });
     let input: Value = serde_json::from_str(input).unwrap_or_default();
-    let request = request_in(&input).clone();
+    let request = ebb_core::migrate::request(request_in(&input));
     let machine = if answer.state_machine_arn() == app.machine(Machine::Sweep) { Machine::Sweep } else { Machine::Teardown };
     Ok(Some(Execution { arn: arn.to_owned(), machine, request, input, started_at, end }))
 }

@@ -116,7 +116,7 @@ pub(crate) async fn keep(
     let (mut code, mut kept) = (0, Vec::new());
     for request in &requests {
         let words = StackWords { stack: &request.stack, account: app.account_of(&place) };
-        let ended = match app.change(json!(KeeperRequest::Keep(request.clone()))).await {
+        let ended = match app.change(&KeeperRequest::Keep(request.clone())).await {
             Ok(reply) => tell(&reply, words, &place, &app.global, screen),
             Err(error) => named.failed(words, error, screen)?,
         };
@@ -155,7 +155,6 @@ async fn warn_of_notices(kept: &[&StackRef], place: &Place, app: &App, screen: &
             region: None,
             filter: LeftoverFilter::default(),
             dates: Dates::Earliest,
-            knows_previews: false,
             is_for_restore: false,
         };
         let left: Leftovers = app.ask(&of_leftovers).await?;
@@ -199,7 +198,7 @@ pub(crate) async fn release(named: &NamedStacks, app: &App, screen: &Screen) -> 
     for stack in &stacks {
         let request = ReleaseRequest { place: place.clone(), stack: stack.clone() };
         let words = StackWords { stack, account: app.account_of(&place) };
-        let released: Released = match app.change(json!(KeeperRequest::Release(request))).await {
+        let released: Released = match app.change(&KeeperRequest::Release(request)).await {
             Ok(released) => released,
             Err(error) => {
                 code = worse(code, named.failed(words, error, screen)?);

@@ -66,11 +66,7 @@ impl OptionFlags {
             ..Options::default()
         };
         options.given().for_each(|(name, value)| request[name] = value);
-        set(
-            request,
-            RequestOption::ResourceTimeout.field(),
-            Vec::from_iter(self.resource_timeout.iter().map(|value| times::resource_timeout(value))),
-        );
+        set(request, RequestOption::ResourceTimeout.field(), &self.resource_timeout);
     }
 }
 

@@ -2,16 +2,14 @@
 
 mod undo;
 
-use ebb_core::RunResult;
 use ebb_core::tell::client::{RetainAnswer, RetainRequest, UndoRequest};
 use ebb_core::tell::objection::{Objection, RetainWish};
 use ebb_core::tell::payload::KeeperRequest;
 use ebb_core::tell::view::actions::with_account;
 use ebb_core::tell::view::{ProblemGroup, SavingWords};
-use serde::de::DeserializeOwned;
 use serde_json::json;
 
-use crate::app::{App, INSTALLER};
+use crate::app::App;
 use crate::args::{Global, StackFlags};
 use crate::error::{Error, ExitCode, Result};
 use crate::request::{quoting_stack, set_place};
@@ -101,18 +99,7 @@ fn check_name(request: &RetainRequest) -> Result<()> {
 
 pub(crate) async fn ask(request: &RetainRequest, app: &App) -> Result<RetainAnswer> {
     check_name(request)?;
-    send(KeeperRequest::Retain(request.clone()), "ebb retain", app).await
-}
-
-async fn send<T: DeserializeOwned>(request: KeeperRequest, command: &str, app: &App) -> Result<T> {
-    match app.change(json!(request)).await {
-        // The function for operators has this result only for an action that it does not know.
-        Err(error) if error.result == RunResult::InvalidRequest => {
-            Err(Error::new(format!("the installed Ebb is too old for `{command}`, so update it with {INSTALLER}")))
-        }
-        Err(error) if error.is("ResourceNotFoundException") => Err(app.missing().await),
-        answer => answer,
-    }
+    app.change(&KeeperRequest::Retain(request.clone())).await
 }
 
 pub(crate) fn in_words(request: &RetainRequest, answer: &RetainAnswer, global: &Global, home: &str) -> Vec<ProblemGroup> {

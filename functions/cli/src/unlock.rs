@@ -40,7 +40,7 @@ pub(crate) async fn unlock(Args { one, yes }: &Args, app: &App, screen: &Screen)
         let Some(now) = app.one_stack(one).await?.1.lock else { return done("NothingToDo", words.not_locked_any_more()) };
         check(&now, &lock.etag, words.account)?;
     }
-    let answer = app.change(json!(KeeperRequest::unlock(&stack, place.clone()))).await?;
+    let answer = app.change(&KeeperRequest::unlock(&stack, place.clone())).await?;
     done("Unlocked", words.unlocked(&answer)?)
 }
 

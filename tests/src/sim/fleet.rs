@@ -246,7 +246,7 @@ fn check_report(sim: &Sim, output: &Value, report: &Value, before: &BTreeMap<Str
     let reported: BTreeMap<&str, &Value> =
         report["stacks"].as_array().into_iter().flatten().filter_map(|row| Some((row["stack"].as_str()?, row))).collect();
     // If a state cannot be read, its stack and that stack's producers are left for another sweep.
-    let left = report["left"].as_array().into_iter().flatten();
+    let left = report["excluded"].as_array().into_iter().flatten();
     let left = left.filter(|row| row["stack"].as_str().is_some_and(|stack| stack.starts_with("Fleet"))).count();
     sim.check(Invariant::Truth, reported.len() + left == shape.fleet.len(), || {
         format!("{} and {left} stacks are reported", reported.len())

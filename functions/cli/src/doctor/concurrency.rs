@@ -11,8 +11,6 @@ use crate::{advice, aws};
 const CHECK: &str = "concurrency";
 /// Step Functions runs at most so many items of an inline Map at the same time.
 const MAP_CONCURRENCY: u32 = 40;
-/// The template's defaults, for an older installation that does not report its settings.
-const DEFAULTS: Concurrency = Concurrency { resources: 40, stacks: 10, reserved: None };
 
 pub(super) async fn check(app: &App, findings: &mut Findings<'_>) {
     let limit = match limit(app).await {
@@ -20,20 +18,19 @@ pub(super) async fn check(app: &App, findings: &mut Findings<'_>) {
         Err(error) => return findings.add(CHECK, Health::Warning, format!("not checked: {error}")),
     };
     let found = format!("the account may run {limit} Lambda functions at once");
-    let Some(Concurrency { resources, stacks, .. }) = proposal(app.installation.concurrency.unwrap_or(DEFAULTS), limit) else {
+    let Some(Concurrency { resources, stacks, .. }) = proposal(app.installation.concurrency, limit) else {
         return findings.add(
             CHECK,
             Health::Ok,
             format!("{found}, and Ebb's settings leave enough of them for your own functions"),
         );
     };
-    let uses = if app.installation.concurrency.is_some() { "Ebb" } else { "with its default settings, Ebb" };
     let settings = [format!("MaxConcurrency={resources}"), format!("SweepConcurrency={stacks}")];
     findings.add_with_command(
         CHECK,
         Health::Warning,
         format!(
-            "{found}, and {uses} can take more than half of them. Lambda then throttles your other functions. Raise Lambda's \
+            "{found}, and Ebb can take more than half of them. Lambda then throttles your other functions. Raise Lambda's \
              quota \"Concurrent executions\", or lower two parameters, in the CDK construct or with:"
         ),
         &advice::ebb(&app.global).configure(&settings),
@@ -60,6 +57,9 @@ fn proposal(now: Concurrency, limit: u32) -> Option<Concurrency> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    /// The template's defaults.
+    const DEFAULTS: Concurrency = Concurrency { resources: 40, stacks: 10, reserved: None };
 
     #[test]
     fn settings_are_proposed_only_if_the_workers_can_take_more_than_half_of_the_limit() {

@@ -1,7 +1,7 @@
 //! Whether the results of teardowns and Ebb's alarms reach a person.
 //!
 //! The command reads the topic for results from the EventBridge rule that passes it to each notification. So it checks the ARN that
-//! is really used, also in an installation of an older version.
+//! is really used.
 
 use aws_sdk_eventbridge::types::Target;
 use ebb_core::Arn;

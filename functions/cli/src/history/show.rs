@@ -303,7 +303,7 @@ fn commands_for_run(run: &HistoryRun, ebb: &Ebb) -> Vec<NextCommand> {
 fn sweep_again(run: &HistoryRun, ebb: &Ebb) -> Option<NextCommand> {
     let mut request = for_others(&run.request);
     let name = run.sweep.as_deref().filter(|_| run.is_open() && run.request.is_object())?;
-    request.as_object_mut()?.retain(|field, _| field != "plan" && field != "Comment");
+    request.as_object_mut()?.retain(|field, _| !["plan", "Comment", "context"].contains(&field.as_str()));
     let input = SweepInput { request, notice_hours: run.notice_hours }.json();
     let settings = hiding_external_id(schedule::again::flags(name, &input)?);
     Some(NextCommand {

@@ -153,14 +153,12 @@ async fn warn_of_leftovers(pattern: &Pattern, taken: &Taken, candidates: &Candid
         region: candidates.region.map(str::to_owned),
         filter: LeftoverFilter { stacks: Some(pattern.word.clone()), ..LeftoverFilter::default() },
         dates: Dates::Omitted,
-        knows_previews: false,
         is_for_restore: false,
     };
     match app.ask::<Leftovers>(&question).await {
         Ok(answer) => {
             let with_leftovers: Vec<StackRef> = answer.leftovers.into_iter().map(|left| left.stack).collect();
-            // An older installation ignores the filter.
-            if let Some(warning) = warning_of_leftovers(&pattern.matching(&with_leftovers), &taken.stacks) {
+            if let Some(warning) = warning_of_leftovers(&Vec::from_iter(&with_leftovers), &taken.stacks) {
                 screen.warn(warning);
             }
         }

@@ -103,7 +103,7 @@ async fn send(answers: &Answers<Leftovers>, app: &App, screen: &Screen) -> Resul
         for (stack, leftovers) in by_stack(answer) {
             let entries = leftovers.iter().map(|left| left.entry.key()).collect();
             let request = DismissRequest { place: place.clone(), stack: stack.clone(), entries };
-            let mut answer: Dismissed = app.change(json!(KeeperRequest::Dismiss(request))).await?;
+            let mut answer: Dismissed = app.change(&KeeperRequest::Dismiss(request)).await?;
             answer.risks.retain(|risk| !risks.contains(risk));
             if !answer.risks.is_empty() {
                 let words = SavingWords { ebb: &advice::ebb(&app.global), request: &json!(stack) };

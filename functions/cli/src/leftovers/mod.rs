@@ -15,8 +15,8 @@ use ebb_core::base::nearest::nearest;
 use ebb_core::base::page::count;
 use ebb_core::base::text;
 use ebb_core::record::leftovers::Kind;
+use ebb_core::request::OnlyLeftovers;
 use ebb_core::request::command::{Ebb, Verb};
-use ebb_core::request::{OnlyLeftovers, label};
 use ebb_core::tell::client::{Dates, FoundStack, Leftover, LeftoverFilter, Leftovers, Next, Place, Question, StackSearch};
 use ebb_core::{Millis, StackRef};
 use serde_json::json;
@@ -151,24 +151,8 @@ async fn find(pattern: Option<&String>, names: &[String], flags: &Filter, dates:
     filter.stack_pattern().map_err(|error| Error::invalid(error.message))?;
     let (stack, region) = (pattern.filter(|pattern| !pattern.contains(['*', '?'])), &flags.at.stack_region);
     let ask = async |place: Place| -> Result<Leftovers> {
-        let mut sent = filter.clone();
-        // An installation before 0.6.0 finds no entry by its whole ID.
-        if names.iter().any(|name| label::is_leftover(name)) {
-            sent.names.clear();
-        }
-        let question = Question::Leftovers {
-            place,
-            stack: stack.cloned(),
-            region: region.clone(),
-            filter: sent,
-            dates,
-            knows_previews: true,
-            is_for_restore: false,
-        };
-        let mut answer: Leftovers = app.ask(&question).await?;
-        // An older installation ignores the filter.
-        filter.apply(&mut answer).map_err(|error| Error::invalid(error.message))?;
-        Ok(answer)
+        let (stack, region, filter) = (stack.cloned(), region.clone(), filter.clone());
+        app.ask(&Question::Leftovers { place, stack, region, filter, dates, is_for_restore: false }).await
     };
     accounts::ask(&flags.at.place, app, ask).await
 }
@@ -184,7 +168,6 @@ pub(crate) async fn only_list(OneStack { stack, at }: &OneStack, app: &App) -> O
         region,
         filter: LeftoverFilter::default(),
         dates: Dates::Omitted,
-        knows_previews: false,
         is_for_restore: false,
     };
     let found: Leftovers = app.ask(&question).await.ok()?;

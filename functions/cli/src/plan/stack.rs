@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use ebb_core::base::text;
 use ebb_core::base::warning::WarningKind;
 use ebb_core::request::label::{self, Named, ShortNames};
-use ebb_core::teardown::effects::{Affected, EffectGroup, EffectKind};
+use ebb_core::teardown::effects::{EffectGroup, EffectKind};
 use ebb_core::tell::client::ResourceProgress;
 use ebb_core::tell::view::{Places, ResultView};
 use ebb_core::{RunOutput, Status};
@@ -42,23 +42,7 @@ impl StackPlan {
     pub(crate) fn of_output(output: &RunOutput, view: ResultView) -> StackPlan {
         let found = output.plan.clone().unwrap_or_default();
         let gone = count_of(&output.effects, EffectKind::Gone);
-        let mut effects = output.effects.clone();
-        if found.id.is_none() {
-            // An older installation does not list the effects.
-            for (kind, what, ids, list) in [
-                (
-                    EffectKind::DataLost,
-                    "These are deleted with their contents",
-                    &found.deleted_with_contents,
-                    "deletedWithContents",
-                ),
-                (EffectKind::Retained, "These stay in AWS", &found.retained, "retained"),
-            ] {
-                let resources: Vec<Affected> = ids.iter().map(|id| Affected { id: id.clone(), ..Affected::default() }).collect();
-                let count = ids.len() + found.more.get(list).copied().unwrap_or(0);
-                effects.push(EffectGroup { kind, what: what.to_owned(), count, resources });
-            }
-        }
+        let effects = output.effects.clone();
         // The view has the warnings of the output, in the same order.
         let warnings = view.warnings.iter().take(output.warnings.len()).cloned();
         let kinds_of_warnings = warnings.zip(output.kinds_of_warnings.iter().copied()).collect();

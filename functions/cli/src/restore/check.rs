@@ -26,7 +26,7 @@ pub(super) fn check(what: &str, values: &[String], restore: &Restore<'_>, screen
 }
 
 fn saved(id: &str, restore: &Restore<'_>, screen: &Screen) -> Result<ExitCode> {
-    let why = "--check saved needs one stack that Ebb knows, its --stack-region, and an installation of 0.9.0 or newer";
+    let why = "--check saved needs one stack that Ebb knows, and its --stack-region";
     screen.line(restore.saving(id).ok_or_else(|| Error::invalid(why))?);
     Ok(0)
 }

@@ -92,8 +92,7 @@ async fn ask(name: &str, place: &Place, args: &Args, app: &App) -> Result<Vec<Wa
         stack: is_stack_name(name).then(|| name.to_owned()),
         region: args.at.stack_region.clone(),
         filter,
-        dates: Dates::Earliest,
-        knows_previews: true,
+        dates: Dates::Omitted,
         is_for_restore: true,
     };
     let answer: Leftovers = app.ask(&question).await?;

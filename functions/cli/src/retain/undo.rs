@@ -8,26 +8,23 @@ use ebb_core::tell::view::actions::with_account;
 use ebb_core::tell::view::said;
 use serde_json::json;
 
-use super::send;
 use crate::app::App;
 use crate::error::{Error, ExitCode, Result};
 use crate::request::quoting_stack;
 use crate::screen::{Screen, Tone};
 
-const COMMAND: &str = "ebb retain --undo";
-
 pub(super) async fn undo(request: UndoRequest, is_agreed: bool, app: &App, screen: &Screen) -> Result<ExitCode> {
     let stack = request.stack.clone();
     let account = app.account_of(&request.place).to_owned();
     request.place.check_stack(&stack, request.region.as_deref()).map_err(|error| quoting_stack(error.into(), &stack))?;
-    let mut answer: UndoAnswer = send(KeeperRequest::UndoRetain(request.clone()), COMMAND, app).await?;
+    let mut answer: UndoAnswer = app.change(&KeeperRequest::UndoRetain(request.clone())).await?;
     if answer.problems.is_empty() {
         print_data(&answer.data, &account, screen);
         if !is_agreed {
             screen.confirm("stop saving this data", &stack).await?;
         }
         let agreed = UndoRequest { region: answer.region, agreed: Some(answer.digest), ..request };
-        let sent = send(KeeperRequest::UndoRetain(agreed), COMMAND, app).await;
+        let sent = app.change(&KeeperRequest::UndoRetain(agreed)).await;
         answer =
             sent.map_err(|error| Error { message: format!("some of the data may not be saved any more: {error}"), ..error })?;
     }

@@ -130,7 +130,7 @@ async fn changes(old: &ListedSchedule, new: &Definition, app: &App, screen: &Scr
 }
 
 async fn difference(listed: &ListedSchedule, new: &Definition, app: &App) -> Result<Vec<Change>> {
-    let old = Schedule::read(listed, app).await?;
+    let old = Schedule::listed(listed);
     let mut changes = old.changes(&Schedule::of(new));
     // The installation never tells an external ID, so the caller's own rights read it.
     if old.all().iter().any(Setting::is_hidden) {

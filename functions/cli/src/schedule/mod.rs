@@ -153,12 +153,8 @@ fn print_chosen(preview: &Preview, heading: &str, screen: &Screen) {
 async fn list(app: &App, screen: &Screen) -> Result<()> {
     let listed = all(app).await?;
     let starts = |one: &ListedSchedule| {
-        let input = one.settings.as_ref().map(|settings| settings.input.get("request").unwrap_or(&settings.input));
-        format!(
-            "{}{}",
-            if input.is_some_and(|input| input["dryRun"] == true) { "only a dry run of a " } else { "a " },
-            one.starts
-        )
+        let input = one.settings.input.get("request").unwrap_or(&one.settings.input);
+        format!("{}{}", if input["dryRun"] == true { "only a dry run of a " } else { "a " }, one.starts)
     };
     match &listed.schedules[..] {
         [] => screen.line("No schedule starts Ebb. `ebb schedule add -h` says how to add one."),

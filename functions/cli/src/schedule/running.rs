@@ -10,10 +10,10 @@ use crate::app::App;
 use crate::clock;
 use crate::screen::Screen;
 
-/// The name of the sweeps that a schedule starts. An installation of 0.1.0 does not say its input.
+/// The name of the sweeps that a schedule starts.
 pub(super) fn sweep_name(schedule: &ListedSchedule) -> &str {
-    let request = schedule.settings.as_ref().map(|settings| settings.input.get("request").unwrap_or(&settings.input));
-    request.and_then(|request| request["name"].as_str()).unwrap_or(&schedule.name)
+    let input = &schedule.settings.input;
+    input.get("request").unwrap_or(input)["name"].as_str().unwrap_or(&schedule.name)
 }
 
 /// Asks after the change, so that a sweep counts that has started just before it. Adds the sweeps of this `name` to `json`.

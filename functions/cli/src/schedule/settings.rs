@@ -6,10 +6,6 @@ use ebb_core::tell::schedule::{Definition, HIDDEN_ID, ListedSchedule, Settings, 
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use super::switch;
-use crate::app::App;
-use crate::error::Result;
-
 pub(super) struct Schedule {
     pub(super) expression: String,
     pub(super) timezone: String,
@@ -42,13 +38,9 @@ impl Schedule {
         }
     }
 
-    /// An older installation does not list the settings. Then the caller's own rights read them.
-    pub(super) async fn read(listed: &ListedSchedule, app: &App) -> Result<Schedule> {
+    pub(super) fn listed(listed: &ListedSchedule) -> Schedule {
         let ListedSchedule { expression, timezone, starts, settings, .. } = listed.clone();
-        match settings {
-            Some(settings) => Ok(Schedule { expression, timezone, starts, settings }),
-            None => Ok(Schedule::of(&switch::definition(&switch::get(listed, app).await?, starts))),
-        }
+        Schedule { expression, timezone, starts, settings }
     }
 
     /// The settings of the schedule itself. A default is none.
@@ -94,7 +86,7 @@ pub(super) fn changed_ids(old: &Definition, new: &Definition) -> Vec<Change> {
 pub(super) fn of_input(input: &Value) -> Vec<Setting> {
     let mut request = input.get("request").unwrap_or(input).clone();
     let Some(fields) = request.as_object_mut() else { return Vec::new() };
-    fields.retain(|field, _| !["confirm", "Comment", "$schema"].contains(&field.as_str()));
+    fields.retain(|field, _| !["confirm", "Comment", "context", "$schema"].contains(&field.as_str()));
     if input.get("request").is_some() {
         fields.insert("noticeHours".to_owned(), input["noticeHours"].clone());
     }

@@ -16,7 +16,7 @@ const OF_PARAMETERS: &str =
     "This is the schedule of Ebb's parameters. If you use the CDK construct, change the schedule in your CDK app.";
 
 pub(super) async fn show(listed: &ListedSchedule, app: &App, screen: &Screen) -> Result<()> {
-    let schedule = Schedule::read(listed, app).await?;
+    let schedule = Schedule::listed(listed);
     let (input, starts) = (schedule.settings.input.to_string(), schedule.starts);
     let name = screen.paint(Tone::Strong, shown(listed, app));
     screen.text("", format!("The schedule {name} starts a {starts}. Next start: {}.", next_start(listed)));
@@ -51,7 +51,7 @@ pub(super) async fn show(listed: &ListedSchedule, app: &App, screen: &Screen) ->
         let with_id = if input.contains(HIDDEN_ID) { format!(", with the real one for {HIDDEN_ID}") } else { String::new() };
         screen.command(&format!("To make it again{with_id}"), command);
     }
-    let mut json = json!(ListedSchedule { settings: Some(schedule.settings), ..listed.clone() });
+    let mut json = json!(listed);
     (json["warnings"], json["command"]) = (json!(warnings), json!(command));
     screen.json(&json);
     Ok(())

@@ -3,14 +3,14 @@
 use aws_sdk_scheduler::operation::get_schedule::GetScheduleOutput;
 use aws_sdk_scheduler::primitives::DateTime;
 use aws_sdk_scheduler::types::ScheduleState;
+use ebb_core::Millis;
 use ebb_core::request::command::Verb;
 use ebb_core::tell::client::Question;
 use ebb_core::tell::schedule::{Definition, ListedSchedule, Preview, Starts};
-use ebb_core::{Millis, RunResult};
 use serde_json::json;
 
 use super::{Maker, again, print_preview, running, shown};
-use crate::app::{App, INSTALLER};
+use crate::app::App;
 use crate::error::{Error, Result};
 use crate::screen::Screen;
 use crate::{advice, clock};
@@ -64,13 +64,7 @@ pub(super) async fn to(state: ScheduleState, listed: &ListedSchedule, app: &App,
 
 pub(super) async fn get(listed: &ListedSchedule, app: &App) -> Result<GetScheduleOutput> {
     let call = aws_sdk_scheduler::Client::new(&app.config).get_schedule().group_name(&listed.group).name(&listed.name);
-    call.send().await.map_err(|error| match app.failed("scheduler:GetSchedule", &error) {
-        // The policy of an older installation lacks this right.
-        denied if denied.result == RunResult::AccessDenied && listed.settings.is_none() => {
-            Error { message: format!("{denied}, and update Ebb with {INSTALLER}"), ..denied }
-        }
-        error => error,
-    })
+    call.send().await.map_err(|error| app.failed("scheduler:GetSchedule", &error))
 }
 
 fn millis(at: &DateTime) -> Option<Millis> {

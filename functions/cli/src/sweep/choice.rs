@@ -20,7 +20,7 @@ pub(crate) struct Choice {
     #[arg(value_name = "PATTERN")]
     patterns: Vec<String>,
     /// Only stacks last deployed longer ago: 72h, 3d
-    #[arg(long, value_name = "AGE", value_parser = times::older_than, help_heading = WHICH)]
+    #[arg(long, value_name = "AGE", help_heading = WHICH)]
     older_than: Option<String>,
     /// Only stacks whose date in this tag is over
     #[arg(long, value_name = "KEY", help_heading = WHICH)]

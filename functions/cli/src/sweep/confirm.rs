@@ -1,19 +1,14 @@
 //! Ties a sweep to the dry run that a person has read.
 
-use std::collections::BTreeSet;
-
+use ebb_core::RunResult;
 use ebb_core::sweep::summary::{Outlook, SweepOutput, WarningGroup};
 use ebb_core::tell::client::{PlannedStacks, Question};
-use ebb_core::{Millis, RunResult};
-use serde_json::{Value, json};
+use serde_json::Value;
 
 use crate::app::App;
 use crate::error::{Error, Result};
 
-/// The most names in `select.stacks`.
-const MAX_NAMES: usize = 100;
-
-/// Adds the stacks and the vital warnings for which the output of a sweep has no room. An older installation does not answer with them.
+/// Adds the stacks and the vital warnings for which the output of a sweep has no room.
 pub(super) async fn complete(output: &mut SweepOutput, request: &Value, app: &App) -> Result<()> {
     let is_cut =
         ["stacks", "excluded", "deletedData", WarningGroup::MORE_VITAL].iter().any(|list| output.more.contains_key(*list));
@@ -46,11 +41,8 @@ fn add_vital(output: &mut SweepOutput, all: Vec<WarningGroup>) {
     }
 }
 
-/// How many stacks the sweep tears down after a yes. An older installation also tries those that its dry run found refused.
+/// How many stacks the sweep tears down after a yes.
 pub(super) fn to_delete(plan: &SweepOutput) -> Result<usize> {
-    if plan.plan.is_none() {
-        return Ok(plan.counts.chosen);
-    }
     if plan.stacks.len() < plan.counts.chosen {
         let (known, all) = (plan.stacks.len(), plan.counts.chosen);
         return Err(Error::new(format!(
@@ -60,33 +52,17 @@ pub(super) fn to_delete(plan: &SweepOutput) -> Result<usize> {
     Ok(plan.stacks.iter().filter(|stack| stack.plan.outlook.is_some_and(Outlook::is_torn_down)).count())
 }
 
-/// Lets the request delete only what its plan shows. Returns whether that is possible.
-pub(super) fn bind(request: &mut Value, plan: &SweepOutput, planned_at: Millis) -> bool {
-    match &plan.plan {
-        Some(id) => {
-            request["plan"] = id.as_str().into();
-            true
-        }
-        None => narrow(request, plan, planned_at),
-    }
-}
-
-/// For an installation without the field `plan`: the request names the stacks, and the time of the plan.
-fn narrow(request: &mut Value, plan: &SweepOutput, planned_at: Millis) -> bool {
-    let names: BTreeSet<&str> = plan.stacks.iter().map(|stack| stack.stack.as_str()).collect();
-    let has_own_select = request["accounts"].as_array().into_iter().flatten().any(|account| account.get("select").is_some());
-    let is_possible = plan.stacks.len() == plan.counts.chosen && names.len() <= MAX_NAMES && !has_own_select;
-    let Some(select) = request["select"].as_object_mut().filter(|_| is_possible) else { return false };
-    // With several accounts or regions, a name that is chosen in one can also be that of a stack in another. The other conditions stay.
-    select.remove("names");
-    select.insert("stacks".to_owned(), json!(names));
-    let given = select.get("deployedBefore").and_then(Value::as_u64);
-    select.insert("deployedBefore".to_owned(), given.map_or(planned_at, |given| given.min(planned_at)).into());
-    true
+/// Lets the request delete only what its plan shows.
+pub(super) fn bind(request: &mut Value, plan: &SweepOutput) -> Result<()> {
+    let id = plan.plan.as_deref().ok_or_else(|| Error::new("nothing was deleted, because the plan has no ID: try again"))?;
+    request["plan"] = id.into();
+    Ok(())
 }
 
 #[cfg(test)]
 mod tests {
+    use serde_json::json;
+
     use super::*;
 
     fn plan(id: Option<&str>, chosen: usize, outlooks: &[&str]) -> SweepOutput {
@@ -100,7 +76,6 @@ mod tests {
         let outlooks = ["Goes", "Partly", "Refused", "Waits"];
         assert_eq!(to_delete(&plan(Some("id"), 4, &outlooks)), Ok(2));
         assert!(to_delete(&plan(Some("id"), 5, &outlooks)).is_err());
-        assert_eq!(to_delete(&plan(None, 5, &outlooks)), Ok(5));
     }
 
     #[test]
@@ -120,14 +95,10 @@ mod tests {
     }
 
     #[test]
-    fn an_older_app_gets_names_and_a_time_instead_of_the_plan() {
-        for (id, expected) in [
-            (Some("id"), json!({"select": {"names": ["*"]}, "plan": "id"})),
-            (None, json!({"select": {"stacks": ["Goes"], "deployedBefore": 7}})),
-        ] {
-            let mut request = json!({"select": {"names": ["*"]}});
-            assert!(bind(&mut request, &plan(id, 1, &["Goes"]), 7));
-            assert_eq!(request, expected);
-        }
+    fn a_sweep_is_bound_to_its_plan_or_does_not_start() {
+        let mut request = json!({"select": {"names": ["*"]}});
+        assert!(bind(&mut request, &plan(None, 1, &["Goes"])).is_err());
+        assert_eq!(bind(&mut request, &plan(Some("id"), 1, &["Goes"])), Ok(()));
+        assert_eq!(request, json!({"select": {"names": ["*"]}, "plan": "id"}));
     }
 }

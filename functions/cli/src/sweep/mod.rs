@@ -22,7 +22,6 @@ use serde_json::Value;
 
 use crate::app::{App, Machine};
 use crate::args::Global;
-use crate::clock;
 use crate::ended::Ended;
 use crate::error::{ExitCode, Result};
 use crate::executions::{Execution, MANUAL};
@@ -58,9 +57,7 @@ pub(crate) async fn sweep(args: &Args, global: &Global, screen: &Screen) -> Resu
     if input.notice_hours > 0 && !app.installation.has_result_topic {
         screen.warn(NOTICE_WITHOUT_TOPIC);
     }
-    let mut unseen_problems = 0;
     if only_plans || !args.yes {
-        let planned_at = clock::now();
         show::selection(&input.request, screen);
         let mut ended = plan(&input.request, app, screen).await?;
         let mut output: SweepOutput = ended.read();
@@ -75,13 +72,8 @@ pub(crate) async fn sweep(args: &Args, global: &Global, screen: &Screen) -> Resu
             return Ok(show::end(SweepEnd { ended, output, plans }, &input.request, global, screen));
         }
         let view = show::view(&output, &ended, &input.request, global, screen);
-        show::stacks(&view, &output, &input.request, screen);
-        if !confirm::bind(&mut input.request, &output, planned_at) {
-            screen.warn("the sweep chooses again when it starts, so it also deletes a stack that meets the conditions by then");
-        } else if output.plan.is_none() {
-            // The request now names the chosen stacks, so the sweep of an older installation no longer sees the others.
-            unseen_problems = output.counts.problems;
-        }
+        show::stacks(&view, &output, screen);
+        confirm::bind(&mut input.request, &output)?;
         crate::plan::print_of_sweep(&plans, screen);
         let stacks = count(to_delete, "stack");
         let of = ebb_core::sweep::leftovers::of(&show::options(&input.request));
@@ -99,11 +91,7 @@ pub(crate) async fn sweep(args: &Args, global: &Global, screen: &Screen) -> Resu
     if wait == Wait::UntilStarted {
         return Ok(0);
     }
-    let mut end = follow(&execution, app, screen).await?;
-    if unseen_problems > 0 && end.ended.exit_code() == 0 {
-        screen.warn(format!("the plan has named {} to look after", count(unseen_problems, "stack")));
-        end.ended.json["exitCode"] = RunResult::Partial.exit_code().into();
-    }
+    let end = follow(&execution, app, screen).await?;
     Ok(show::end(end, &input.request, global, screen))
 }
 

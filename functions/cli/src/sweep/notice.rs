@@ -17,7 +17,7 @@ use crate::{advice, clock};
 
 const MAX_NAMES: usize = 5;
 
-/// The wait in one line. An older installation does not say its `stacks`.
+/// The wait in one line. `stacks` is empty until the sweep has chosen.
 pub(super) fn waiting(stacks: &[ChosenBySweep], until: Millis) -> String {
     let names = Vec::from_iter(stacks.iter().filter(|one| one.spared.is_none()).map(|one| text::display(&one.stack)));
     let of = if names.is_empty() { String::new() } else { format!(", for {}", text::first(&names, MAX_NAMES, ", ")) };

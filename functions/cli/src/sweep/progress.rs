@@ -9,7 +9,7 @@ use ebb_core::request::SWEEP_DRY_RUN_PREFIX;
 use ebb_core::sweep::payload::{ReadResultRequest, StackResult};
 use ebb_core::tell::client::{ChosenBySweep, Question, SweepChoice};
 use ebb_core::tell::view::Outcome;
-use ebb_core::{Millis, RequestOption, RunResult, run_id};
+use ebb_core::{Millis, RequestOption, run_id};
 use futures::future::join_all;
 
 use super::notice;
@@ -32,7 +32,8 @@ pub(super) struct Progress<'a> {
     live: Live<'a>,
     /// `None` until Step Functions knows the execution.
     started: Option<Started>,
-    choice: Choice,
+    /// `None` until the sweep has chosen.
+    choice: Option<Vec<ChosenBySweep>>,
     /// The executions whose end is shown.
     ended: HashSet<String>,
     /// A line for each of them, the latest last.
@@ -44,13 +45,6 @@ pub(super) struct Progress<'a> {
 struct Started {
     sweep_id: String,
     notice_until: Option<Millis>,
-}
-
-enum Choice {
-    Open,
-    Made(Vec<ChosenBySweep>),
-    /// The installation is older than the question.
-    Unknown,
 }
 
 /// An execution that the sweep has started.
@@ -85,7 +79,7 @@ impl<'a> Progress<'a> {
             screen,
             live: screen.busy("Choosing the stacks"),
             started: None,
-            choice: Choice::Open,
+            choice: None,
             ended: HashSet::new(),
             ends: Vec::new(),
             waits: Waits::new(),
@@ -104,7 +98,7 @@ impl<'a> Progress<'a> {
         let Some(Started { sweep_id, notice_until }) = self.started.clone() else { return };
         let notice_until = notice_until.filter(|until| *until > clock::now());
         let teardowns = self.teardowns(&sweep_id).await;
-        if matches!(self.choice, Choice::Open) {
+        if self.choice.is_none() {
             self.read_choice(!teardowns.is_empty(), notice_until).await;
         }
         let (running, ended): (Vec<Teardown>, Vec<Teardown>) =
@@ -113,7 +107,7 @@ impl<'a> Progress<'a> {
         self.show_waits(&running).await;
         match notice_until {
             Some(until) if running.is_empty() && ended.is_empty() => self.live.says(notice::waiting(self.chosen(), until)),
-            _ if matches!(self.choice, Choice::Open) && running.is_empty() && ended.is_empty() => {}
+            _ if self.choice.is_none() && running.is_empty() && ended.is_empty() => {}
             _ => self.show_running(&running),
         }
     }
@@ -141,22 +135,12 @@ impl<'a> Progress<'a> {
     }
 
     fn chosen(&self) -> &[ChosenBySweep] {
-        if let Choice::Made(stacks) = &self.choice { stacks } else { &[] }
+        self.choice.as_deref().unwrap_or_default()
     }
 
     async fn read_choice(&mut self, has_begun: bool, notice_until: Option<Millis>) {
         let question = Question::SweepChoice { execution: self.execution.arn.clone() };
-        let SweepChoice { stacks, unread } = match self.app.ask::<SweepChoice>(&question).await {
-            Ok(choice) => choice,
-            Err(error) if error.result == RunResult::InvalidRequest => {
-                self.choice = Choice::Unknown;
-                if let Some(until) = notice_until {
-                    self.screen.text("", sentence(&notice::waiting(&[], until)));
-                }
-                return;
-            }
-            Err(_) => return,
-        };
+        let Ok(SweepChoice { stacks, unread }) = self.app.ask(&question).await else { return };
         let is_late = !stacks.is_empty() && clock::since(self.execution.started_at) > PATIENCE;
         if unread > 0 && !has_begun && !is_late {
             return;
@@ -176,7 +160,7 @@ impl<'a> Progress<'a> {
                 count(unread, "account")
             ));
         }
-        self.choice = Choice::Made(stacks);
+        self.choice = Some(stacks);
     }
 
     async fn show_ends(&mut self, ended: &[Teardown]) {

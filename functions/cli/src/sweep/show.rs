@@ -6,7 +6,6 @@ use ebb_core::base::text;
 use ebb_core::request::command::{Ebb, Verb};
 use ebb_core::sweep::commands::Commands;
 use ebb_core::sweep::leftovers::choice_in_words;
-use ebb_core::sweep::select::Excluded;
 use ebb_core::sweep::summary::SweepOutput;
 use ebb_core::sweep::{Location, Safeguards, SweepRequest};
 use ebb_core::tell::view::{Entry, Length, Outcome, ResultView, StackLine};
@@ -49,7 +48,7 @@ pub(crate) fn end(end: SweepEnd, request: &Value, global: &Global, screen: &Scre
     if !output.stacks.is_empty() {
         screen.line("");
     }
-    stacks(&view, output, request, screen);
+    stacks(&view, output, screen);
     crate::plan::print_of_sweep(plans, screen);
     deleted_data(output, screen);
     deleted::print_tally(&output.still_in_aws, output.counts.deleted == output.counts.chosen, screen);
@@ -62,7 +61,7 @@ pub(crate) fn end(end: SweepEnd, request: &Value, global: &Global, screen: &Scre
     step.into_iter().for_each(|step| screen.text("", step));
     report.into_iter().for_each(|id| screen.command("To save the report", &advice::command(global, Verb::Report.of(id))));
     let mut json = ended.json.clone();
-    json["view"] = json!(for_programs(output, ended, request, global));
+    json["view"] = json!(view_for(advice::ebb(global), Length::Whole, output, ended, request));
     screen.json(&json);
     code
 }
@@ -90,16 +89,6 @@ pub(super) fn view(output: &SweepOutput, ended: &Ended, request: &Value, global:
     view_for(ebb, problems::length(screen), &output, ended, request)
 }
 
-/// The `problems` in JSON keep their released values, also for a stack of which people read that it is no problem.
-pub(super) fn for_programs(output: &SweepOutput, ended: &Ended, request: &Value, global: &Global) -> ResultView {
-    let mut output = output.clone();
-    for stack in &mut output.stacks {
-        stack.stays_with = None;
-        stack.has_only_ended_entries = false;
-    }
-    view_for(advice::ebb(global), Length::Whole, &output, ended, request)
-}
-
 fn view_for(ebb: Ebb, length: Length, output: &SweepOutput, ended: &Ended, request: &Value) -> ResultView {
     let execution = ended.json["execution"].as_str().unwrap_or_default();
     // The age of leftovers counts from the sweep's start. From now, a command would cover those that were too young for it.
@@ -118,7 +107,7 @@ fn in_one_region(output: &SweepOutput, request: &Value) -> Vec<StackRef> {
 }
 
 /// The chosen stacks, and why stacks stay.
-pub(super) fn stacks(view: &ResultView, output: &SweepOutput, request: &Value, screen: &Screen) {
+pub(super) fn stacks(view: &ResultView, output: &SweepOutput, screen: &Screen) {
     let more = |list: &str| {
         if let Some(more) = output.more.get(list) {
             screen.line(format!("and {more} more, which the report lists"));
@@ -129,7 +118,7 @@ pub(super) fn stacks(view: &ResultView, output: &SweepOutput, request: &Value, s
         more("stacks");
     }
     problems::print_groups(&view.problems, screen);
-    let excluded = Vec::from_iter(output.excluded.iter().filter(|stack| screen.is_verbose || is_worth_a_line(stack, request)));
+    let excluded = Vec::from_iter(output.excluded.iter().filter(|stack| screen.is_verbose || stack.is_notable()));
     let places = Places::among(excluded.iter().map(|one| [one.region.as_str(), ""]));
     let usual: Vec<_> = excluded.iter().filter(|one| !one.is_notable()).map(|one| Problem::not_chosen(one, places)).collect();
     problems::print(&usual, screen);
@@ -145,11 +134,6 @@ pub(super) fn stacks(view: &ResultView, output: &SweepOutput, request: &Value, s
     } else if counts_others {
         screen.text("", format!("Not chosen: {}. --verbose says why.", count(others, "other stack")));
     }
-}
-
-fn is_worth_a_line(stack: &Excluded, request: &Value) -> bool {
-    // For an older version of Ebb, the command has narrowed the request to its plan. A stack that is too young was then deployed since.
-    stack.is_notable() || request["select"].get("deployedBefore").is_some() && stack.code == "TooYoung"
 }
 
 fn table(view: &ResultView, screen: &Screen) {

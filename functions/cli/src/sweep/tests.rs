@@ -38,11 +38,3 @@ fn a_stack_without_a_plan_of_its_own_names_all_its_lost_data() {
     let text = Screen::record(80, |screen| crate::plan::print_of_sweep(&[plan], screen));
     assert!(stack.losses.iter().all(|loss| text.contains(loss)) && !text.contains("more"), "{text}");
 }
-
-#[test]
-fn a_stack_that_stays_with_another_is_still_blocked_for_programs() {
-    let row = json!({"stack": "Api", "region": REGION, "result": "Blocked", "staysWith": "Web in us-east-1"});
-    let ended = Ended { json: json!({"result": "Deleted", "counts": {"chosen": 1, "blocked": 1}, "stacks": [row]}) };
-    let view = show::for_programs(&ended.read(), &ended, &json!({}), &global());
-    assert_eq!(json!(view)["problems"][0]["title"].as_str().unwrap().to_lowercase(), Outcome::Blocked.words(false));
-}

@@ -37,12 +37,10 @@ impl Deleted {
         Some(Deleted { request: request.clone(), output, view, ebb })
     }
 
-    /// Whether [`Deleted::print_row`] and [`print_what_stays`] say all that matters. An older installation has what stays only in
-    /// its message.
+    /// Whether [`Deleted::print_row`] and [`print_what_stays`] say all that matters.
     pub(crate) fn is_row_enough(&self, screen: &Screen) -> bool {
-        let has_tally = self.output.counts.unwrap_or_default().retained == 0 || !self.output.still_in_aws.is_empty();
         let is_plain = self.view.outcome == Outcome::Deleted && self.view.commands.is_empty() && self.view.problems.is_empty();
-        has_tally && is_plain && self.view.saving.is_empty() && !screen.is_verbose
+        is_plain && self.view.saving.is_empty() && !screen.is_verbose
     }
 
     /// `width` is that of the longest name.

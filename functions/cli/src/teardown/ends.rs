@@ -88,7 +88,7 @@ impl<'a> Ends<'a> {
         self.steps.note_unsaved(self.entries[n].request, true);
         let began = clock::now();
         // If the stack has changed since its plan, the advice of that refusal must know of the other stacks' locks.
-        let request = ready.request.with_other_locks(self.entries[n].request.notes().other_locks());
+        let request = ready.request.with_other_locks(&self.entries[n].request.context().other_locks);
         let followed = route.run(request.json(), wait, voice, screen).await;
         self.entries[n].took.update(|took| took + clock::since(began));
         match followed {

@@ -104,7 +104,7 @@ fn are_several(requests: &[RequestJson]) -> bool {
     requests.len() > 1 && !requests.iter().any(RequestJson::is_of_leftovers)
 }
 
-/// `None` for one stack, for leftovers, and if an older installation does not say which stacks need each other.
+/// `None` for one stack, for leftovers, and if the dry runs do not show which stacks need each other.
 async fn in_order<'a>(steps: &'a Steps<'a>, requests: &'a [RequestJson]) -> Result<Option<Several<'a>>> {
     let first = FirstPlans::make(steps, requests).await?;
     steps.refuse_slips(requests, &first).await?;

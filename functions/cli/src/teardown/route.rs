@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 
 use super::progress::{Progress, Voice};
 use super::sender::Sender;
-use crate::app::{App, INSTALLER, Machine};
+use crate::app::{App, Machine};
 use crate::args::{Global, Home, PlaceFlags};
 use crate::aws;
 use crate::ended::Ended;
@@ -157,22 +157,16 @@ impl Route {
 }
 
 impl Plan {
-    /// Makes the teardown refuse if the stack is deployed after this plan, or if it would delete more. An older installation gives its plans
-    /// no ID, and knows only the first.
+    /// Makes the teardown refuse if the stack is deployed after this plan, or if it would delete more.
     pub(super) fn bind(&self, request: &RequestJson) -> Result<RequestJson> {
         let RunOutput { region, plan, .. } = self.ended.read();
         let id = plan.as_ref().and_then(|plan| plan.id.as_deref());
         let last_modified = plan.as_ref().and_then(|plan| plan.last_modified);
-        let in_region = request.with_region(region.as_deref());
-        if request.is_of_leftovers() && region.is_some() && id.is_some() {
-            return Ok(in_region.with_plan(id));
+        if region.is_none() || id.is_none() || last_modified.is_none() && !request.is_of_leftovers() {
+            return Err(Error::new("nothing was changed, because the plan does not say which state it is for: try again"));
         }
-        if region.is_none() || last_modified.is_none() {
-            return Err(Error::new(format!(
-                "nothing was changed: the plan does not say which state it is for, so update Ebb with {INSTALLER}"
-            )));
-        }
-        Ok(in_region.with_expected_last_modified(last_modified).with_plan(id.or(request.plan())))
+        let bound = request.with_region(region.as_deref()).with_plan(id);
+        Ok(if request.is_of_leftovers() { bound } else { bound.with_expected_last_modified(last_modified) })
     }
 }
 
@@ -250,18 +244,17 @@ async fn follow_with(voice: Voice, execution: &Execution, app: &App, screen: &Sc
 mod tests {
     use super::*;
 
-    fn bound(plan: Value) -> Value {
+    fn bound(plan: Value) -> Result<Value> {
         let ended = Ended { json: json!({"result": "DryRun", "region": "us-east-1", "plan": plan}) };
         let plan = Plan { ended, resources: Vec::new(), effects: Vec::new() };
-        plan.bind(&json!({"stack": "S"}).into()).ok().unwrap().into_json()
+        plan.bind(&json!({"stack": "S"}).into()).map(RequestJson::into_json)
     }
 
-    /// An older installation refuses a request with a field that it does not know.
     #[test]
-    fn only_an_app_whose_plans_have_an_id_gets_the_field_plan() {
-        let mut expected = json!({"stack": "S", "region": "us-east-1", "expectedLastModified": 7});
-        assert_eq!(bound(json!({"lastModified": 7})), expected);
-        expected["plan"] = "20260815T093012123Z-1a2b3c4d".into();
-        assert_eq!(bound(json!({"lastModified": 7, "id": "20260815T093012123Z-1a2b3c4d"})), expected);
+    fn a_teardown_is_bound_to_the_plan_and_its_state_or_does_not_start() {
+        let id = "20260815T093012123Z-1a2b3c4d";
+        let expected = json!({"stack": "S", "region": "us-east-1", "expectedLastModified": 7, "plan": id});
+        assert_eq!(bound(json!({"lastModified": 7, "id": id})), Ok(expected));
+        assert!(bound(json!({"lastModified": 7})).is_err() && bound(json!({"id": id})).is_err());
     }
 }

@@ -7,7 +7,7 @@ use ebb_core::base::page::{duration, sentence};
 use ebb_core::base::text;
 use ebb_core::request::RequestJson;
 use ebb_core::request::command::Verb;
-use ebb_core::request::notes::Notes;
+use ebb_core::request::context::RequestContext;
 use ebb_core::tell::answer::{self, Answer};
 use ebb_core::tell::client::{Place, RunProgress};
 use ebb_core::tell::objection::{Objection, ObjectionAnswer, ObjectionRequest};
@@ -144,7 +144,7 @@ impl Sender {
         find(&buckets, &key).await?;
         let mut detail = typed.with_answer_id(&id).into_json();
         if !typed.is_dry_run() {
-            Notes::add_caller(&mut detail, &self.caller.name);
+            RequestContext::add_caller(&mut detail, &self.caller.name);
         }
         let stack = typed.stack();
         let says = |goes_on: bool| {
@@ -191,7 +191,6 @@ impl Sender {
             format!("Ebb's parameter AllowedTargetRoles does not name {role}"),
             "that role does not exist, trusts another Ebb, or asks for another --external-id".to_owned(),
             format!("that role may not write to {buckets}: see its parameter StateBucket"),
-            "that Ebb is older than this command".to_owned(),
         ];
         let causes: String = causes.iter().map(|cause| format!("\n  - {}", sentence(&text::display(cause)))).collect();
         let message = format!("Ebb has not answered within {}. The likely causes:{causes}", duration(self.answer_timeout));

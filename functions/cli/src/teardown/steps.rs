@@ -4,9 +4,10 @@ use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
 
 use ebb_core::base::page::count;
+use ebb_core::base::refusal::Locked;
 use ebb_core::base::warning::WarningKind;
 use ebb_core::request::RequestJson;
-use ebb_core::request::notes::{Notes, Origin};
+use ebb_core::request::context::RequestContext;
 use ebb_core::tell::view::Outcome;
 use ebb_core::{RequestOption, RunOutput, RunResult};
 
@@ -70,21 +71,18 @@ impl Steps<'_> {
     }
 
     pub(super) async fn plan(&self, request: &RequestJson) -> Result<Plan> {
-        let mut request = request.json().clone();
-        if self.mode == Mode::Yes {
-            Notes::set_origin(&mut request, Origin::PlanOfTeardown);
-        }
-        self.dry_run(request.into()).await
+        self.dry_run_with(request.clone(), self.mode == Mode::Yes).await
     }
 
     /// Unlike that of a [plan](Self::plan), its refusal does not count as that of a teardown.
     pub(super) async fn dry_run(&self, request: RequestJson) -> Result<Plan> {
+        self.dry_run_with(request, false).await
+    }
+
+    async fn dry_run_with(&self, request: RequestJson, is_plan_of_teardown: bool) -> Result<Plan> {
+        let context = RequestContext { is_plan_of_teardown, is_one_of_several: self.has_several, ..request.context() };
         let mut request = request.into_json();
-        // The history of an older installation would miss a refused plan with a longer comment.
-        let is_older = matches!(&self.route, Route::Direct(app) if !app.installation.knows_one_of_several);
-        if self.has_several && !is_older {
-            Notes::add_one_of_several(&mut request);
-        }
+        context.write(&mut request);
         self.route.plan(&request, self.screen).await
     }
 
@@ -145,8 +143,7 @@ impl Steps<'_> {
         }
         let (asks, is_refused) = (self.mode == Mode::Ask, foreseen(&plan.ended, request) == RunResult::Refused.exit_code());
         // With --yes the teardown itself refuses, so that Ebb's administrator hears of it. Its plan lets it delete nothing.
-        let has_id = plan.ended.read::<RunOutput>().plan.is_some_and(|plan| plan.id.is_some());
-        let is_silent = is_refused && has_id && !asks && self.wait == Wait::UntilEnded;
+        let is_silent = is_refused && !asks && self.wait == Wait::UntilEnded;
         if !is_silent {
             self.print(&plan, request, layout);
         }
@@ -228,6 +225,7 @@ pub(super) fn refused_by_lock(dry_run: &Ended, request: &RequestJson) -> Option<
     }
     let RunOutput { stack, region, account, locked, saving, mut warning_kinds, .. } = dry_run.read();
     let holder = warning_kinds.remove(&WarningKind::Locked)?;
+    let locked = locked.or_else(|| Some(Box::new(Locked { stack: request.stack().to_owned(), teardown: None })));
     let output = RunOutput { stack, region, account, locked, saving, ..RunOutput::new(RunResult::LockHeld, holder) };
     Some(Ended::new(serde_json::json!(output), dry_run.execution()))
 }

@@ -13,7 +13,7 @@ mod tests;
 use std::sync::Arc;
 
 use ebb_core::base::text;
-use ebb_core::request::notes::{Notes, Origin};
+use ebb_core::request::context::RequestContext;
 use ebb_core::request::saving::only_saves;
 use ebb_core::tell::client::{Attention, DESCRIBES_AT_ONCE, History, HistoryFilter, HistoryRun, Position};
 use ebb_core::tell::notification::{Finished, Subject, notification};
@@ -141,7 +141,7 @@ async fn describe(arn: &str, ended_at: Millis, deps: &Deps) -> Result<Option<(Kn
         return Ok(None);
     }
     let stamp = Stamp::read(&execution.input);
-    let is_confirmed = run.dry_run && Notes::read(&run.request).origin == Some(Origin::PlanOfTeardown);
+    let is_confirmed = run.dry_run && RequestContext::read(&run.request).is_plan_of_teardown;
     let mut teardown = is_confirmed.then(|| HistoryRun { dry_run: false, ..run.clone() });
     let (digest, finished) = (text::digest(execution.input.as_bytes()), Finished::of(arn, execution));
     let (mut knowledge, mut owners) = (Knowledge::Pending, Vec::new());

@@ -54,7 +54,7 @@ async fn close(run: &mut HistoryRun, place: &Place, today: &Today<'_>) {
         run.is_other_deployed = run.is_open() && today.is_other_deployed(run).await;
         if run.result == Some(RunResult::LockHeld) && run.is_open() && !is_locked(run, today) {
             run.next_step = Some("the lock is gone: start again".to_owned());
-            // Released commands learn only from a missing holder that there is no lock to remove or to watch.
+            // Without a holder, the advice names no lock to remove or to watch.
             run.output.iter_mut().for_each(|output| (output.refusal, output.locked) = (None, None));
         }
     }

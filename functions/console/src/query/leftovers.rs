@@ -19,14 +19,11 @@ pub(super) struct Asked<'a> {
     pub(super) region: Option<&'a str>,
     pub(super) filter: &'a LeftoverFilter,
     pub(super) dates: Dates,
-    pub(super) knows_previews: bool,
     pub(super) is_for_restore: bool,
 }
 
 pub(super) async fn of(site: &Site, asked: Asked<'_>, deps: &Deps) -> Result<Leftovers> {
-    let Asked { stack, region, filter, dates, knows_previews, is_for_restore } = asked;
-    // A restore asks for dates only because an older installation has no ways back without them.
-    let dates = if is_for_restore { Dates::Omitted } else { dates };
+    let Asked { stack, region, filter, dates, is_for_restore } = asked;
     let (mut answer, stacks) = (Leftovers::default(), filter.stack_pattern()?);
     let is_meant = |of: &StackRef| {
         stack.is_none_or(|stack| stack == of.stack) && region.is_none_or(|region| region == of.region) && stacks.has(&of.stack)
@@ -38,7 +35,7 @@ pub(super) async fn of(site: &Site, asked: Asked<'_>, deps: &Deps) -> Result<Lef
     let left = deps.still_left(&*site.bucket, &site.prefix).among(&lists, deps.services.clock.now()).await?;
     answer.leftovers = Leftover::all(left.clone(), lists.iter().filter_map(ebb_store::leftovers::StackList::if_read));
     filter.apply(&mut answer)?;
-    let is_named = stack.is_some() || knows_previews && filter.stacks.is_some();
+    let is_named = stack.is_some() || filter.stacks.is_some();
     let is_whole_list = dates != Dates::Omitted && filter.kinds.is_empty() && filter.left_until.is_none();
     let ways_back = async {
         if !is_named || !is_whole_list && !is_for_restore {

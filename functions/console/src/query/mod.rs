@@ -38,7 +38,7 @@ pub fn installation(var: impl Fn(&str) -> Option<String>) -> Option<Installation
         target_roles: roles.iter().flat_map(|roles| roles.split(',')).map(|role| role.trim().to_owned()).collect(),
         has_result_topic: text("EBB_HAS_RESULT_TOPIC").as_deref() == Some("1"),
         has_alarm_topic: text("EBB_HAS_ALARM_TOPIC").as_deref() == Some("1"),
-        concurrency: text("EBB_AT_ONCE").as_deref().and_then(concurrency),
+        concurrency: text("EBB_AT_ONCE").as_deref().and_then(concurrency).unwrap_or_default(),
         ..Installation::default()
     })
 }
@@ -62,7 +62,7 @@ async fn answer(question: Question, installation: &Installation, deps: &Deps) ->
     Ok(match question {
         Question::Installation => {
             let may_lack_bucket = deps.guardrails.may_lack_bucket();
-            json!(Installation { may_lack_bucket, knows_one_of_several: true, ..installation.clone() })
+            json!(Installation { may_lack_bucket, ..installation.clone() })
         }
         Question::Stacks { place, dates_for } => json!(stacks::all(&place, dates_for.as_deref(), deps).await?),
         Question::Stack { place, stack, region } => json!(stacks::one(&place, &stack, region.as_deref(), deps).await?),
@@ -72,13 +72,13 @@ async fn answer(question: Question, installation: &Installation, deps: &Deps) ->
         }
         Question::Progress { execution } => json!(progress::of_teardown(&execution, deps).await?),
         Question::Plan { place, stack, run_id } => json!(progress::of_dry_run(&place, &stack, &run_id, deps).await?),
-        Question::Leftovers { place, stack, region, filter, dates, knows_previews, is_for_restore } => {
+        Question::Leftovers { place, stack, region, filter, dates, is_for_restore } => {
             let Some(opened) = unless_hub(open(&place, region.as_deref(), deps).await, &place, deps)? else {
                 return Ok(json!(Leftovers { notes: vec![NO_BUCKET.to_owned()], ..Leftovers::default() }));
             };
             let site = Site::of(&place, opened, deps);
             let (stack, region) = (stack.as_deref(), region.as_deref());
-            let asked = leftovers::Asked { stack, region, filter: &filter, dates, knows_previews, is_for_restore };
+            let asked = leftovers::Asked { stack, region, filter: &filter, dates, is_for_restore };
             json!(leftovers::of(&site, asked, deps).await?)
         }
         Question::SweepPlan { input, sweep_id } => json!(sweep_plan::stacks(&input, &sweep_id, deps).await?),

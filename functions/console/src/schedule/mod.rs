@@ -34,7 +34,7 @@ pub(crate) async fn list(deps: &Deps) -> Result<Schedules> {
         };
         let Stored { name, group, definition, enabled, .. } = stored;
         schedules.push(ListedSchedule {
-            settings: Some(Settings::of(&definition)),
+            settings: Settings::of(&definition),
             starts: definition.starts.unwrap_or_else(|| Starts::of(&definition.input)),
             expression: definition.expression,
             timezone: definition.timezone,

@@ -31,9 +31,6 @@ impl Start {
         let execution = format!("{}:forecast", deps.settings.sweep_machine.replacen(":stateMachine:", ":execution:", 1));
         let prefix = &deps.guardrails.default_prefix;
         refuse_plan(&definition.input)?;
-        if starts == Starts::Unknown {
-            return Err(RunResult::InvalidRequest.because("`starts` must be teardown or sweep"));
-        }
         if starts == Starts::Sweep {
             let sweep = Sweep::begin(SweepRequest::parse(&definition.input)?, &execution, latest, prefix)?;
             let notice = sweep.notice_until.map_or(0, |until| until - latest);

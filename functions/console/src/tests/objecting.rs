@@ -262,7 +262,7 @@ async fn a_schedule_with_a_confirmation_gets_a_warning() {
 async fn a_refused_command_that_saves_is_one_run() {
     let refusal = Some(json!({"result": "Refused", "refusal": "Kept", "stack": "Shop", "region": "us-east-1"}).to_string());
     let end = |status: &str| Some(End { status: status.into(), output: refusal.clone(), error: None, cause: refusal.clone() });
-    let plan = json!({"stack": "Shop", "dryRun": true, "retainResources": ["Orders"], "Comment": "ebb destroy --yes"});
+    let plan = json!({"stack": "Shop", "dryRun": true, "retainResources": ["Orders"], "context": {"isPlanOfTeardown": true}});
     let saving = json!({"stack": "Shop", "confirm": "Shop", "retainResources": ["Orders"], "plan": plan_that_only_saves()});
     let both = [("console-plan-Shop-1a2b3c4d5e", plan, end("SUCCEEDED")), ("Shop-5e4d3c2b1a", saving, end("FAILED"))];
     for executions in [&both[..], &both[..1], &both[1..]] {

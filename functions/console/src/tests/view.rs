@@ -206,11 +206,6 @@ async fn a_keep_under_another_name_is_shown_and_its_release_does_not_claim_succe
     assert!(page.contains("ebb/kept/cdkd/shop.json") && !page.contains("not kept any more"), "{page}");
 }
 
-#[test]
-fn a_forecast_that_only_a_newer_app_knows_is_unknown() {
-    assert_eq!(serde_json::from_value::<Next>(json!({"is": "archived", "at": 1})).unwrap(), Next::Unknown);
-}
-
 fn end(status: &str, cause: Option<Value>) -> Option<End> {
     Some(End { status: status.into(), output: None, error: None, cause: cause.map(|cause| cause.to_string()) })
 }
@@ -231,12 +226,12 @@ async fn before_the_first_delete_only_a_stop_by_a_person_needs_no_attention() {
 
 #[tokio::test(start_paused = true)]
 async fn a_refused_plan_needs_attention_only_if_its_teardown_was_confirmed() {
-    for (comment, needs_attention) in [("ebb destroy --yes", true), ("", false)] {
-        let (fixture, input) = (shop(), json!({"stack": "Shop", "dryRun": true, "Comment": comment}));
+    for is_confirmed in [true, false] {
+        let (fixture, input) = (shop(), json!({"stack": "Shop", "dryRun": true, "context": {"isPlanOfTeardown": is_confirmed}}));
         let output = json!({"result": "ActiveImports", "exitCode": 2, "message": "Web imports from it"});
         let end = End { status: "SUCCEEDED".into(), output: Some(output.to_string()), error: None, cause: None };
         fixture.machines.add("teardown", "console-plan-Shop-a9aa6947d4", &input, Some(end));
-        assert_eq!(listed(&fixture).await.needs_attention(), needs_attention, "{comment}");
+        assert_eq!(listed(&fixture).await.needs_attention(), is_confirmed);
     }
 }
 

@@ -2,7 +2,7 @@
 
 use std::cmp::Reverse;
 
-use ebb_core::request::notes::Notes;
+use ebb_core::request::context::RequestContext;
 use ebb_core::request::start_of_sweep;
 use ebb_core::sweep::summary::{NoResult, StackEnd};
 use ebb_core::sweep::{Tree, by_age};
@@ -324,7 +324,7 @@ fn request_beside_locks(run: &HistoryRun) -> Option<Value> {
 fn with_other_locks(stack: StackRef, request_beside_locks: Option<&Value>) -> Vec<StackRef> {
     let mut stacks = vec![stack];
     if let Some(request) = request_beside_locks {
-        stacks.extend_from_slice(Notes::read(request).other_locks());
+        stacks.extend(RequestContext::read(request).other_locks);
     }
     stacks
 }

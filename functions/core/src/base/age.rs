@@ -30,15 +30,25 @@ pub enum NoDuration {
 /// The unit `m` is refused, because people mean minutes as well as months by it. So are fractions and seconds: a stack with such a
 /// tag has never been due, and must not become due without a deployment.
 pub(crate) fn seconds(text: &str) -> Result<u64, NoDuration> {
-    let written = duration::parse(text, Reading::LONG).map_err(|why| match why {
-        Unreadable::AmbiguousUnit => NoDuration::AmbiguousUnit,
-        Unreadable::UnevenUnit => NoDuration::UnevenUnit,
-        Unreadable::NotADuration => NoDuration::NotADuration,
-    })?;
+    let written = duration::parse(text, Reading::LONG)?;
     if written.has_fraction || written.unit == SECOND {
         return Err(NoDuration::NotADuration);
     }
-    Some(written.millis / SECOND).filter(|seconds| (1..=MAX).contains(seconds)).ok_or(NoDuration::OutOfRange)
+    in_range(written.millis / SECOND)
+}
+
+fn in_range(seconds: u64) -> Result<u64, NoDuration> {
+    if (1..=MAX).contains(&seconds) { Ok(seconds) } else { Err(NoDuration::OutOfRange) }
+}
+
+impl From<Unreadable> for NoDuration {
+    fn from(why: Unreadable) -> NoDuration {
+        match why {
+            Unreadable::AmbiguousUnit => NoDuration::AmbiguousUnit,
+            Unreadable::UnevenUnit => NoDuration::UnevenUnit,
+            Unreadable::NotADuration => NoDuration::NotADuration,
+        }
+    }
 }
 
 /// In the largest unit that leaves no rest: `3 days`, `36 hours`, `1 minute`.
@@ -53,13 +63,24 @@ pub(crate) fn serialize<S: Serializer>(seconds: &Option<u64>, serializer: S) -> 
     serializer.serialize_str(&format!("{}m", seconds.unwrap_or_default() / MINUTE))
 }
 
-/// In `olderThan`, `90m` means minutes: requests rely on it.
+/// In `olderThan`, `90m` means minutes: requests and stored selections rely on it.
 pub(crate) fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<u64>, D::Error> {
     let mut age = String::deserialize(deserializer)?;
     if age.strip_suffix('m').is_some_and(|number| number.bytes().all(|byte| byte.is_ascii_digit())) {
         age.push_str("in");
     }
-    seconds(&age).map(Some).map_err(D::Error::custom)
+    let millis = match duration::millis(&age, Reading::LONG) {
+        Ok(millis) => millis,
+        Err(Unreadable::NotADuration) => {
+            return Err(D::Error::custom("must be one number and its unit, such as 90min, 1.5h, 3d or 2 weeks"));
+        }
+        Err(why) => return Err(D::Error::custom(NoDuration::from(why))),
+    };
+    let seconds = in_range(millis / SECOND).map_err(D::Error::custom)?;
+    if !millis.is_multiple_of(duration::MINUTE) {
+        return Err(D::Error::custom("must be a whole number of minutes"));
+    }
+    Ok(Some(seconds))
 }
 
 #[cfg(test)]

@@ -197,7 +197,7 @@ impl UsedBy {
     const ROOM_OF_USED: usize = 4 * 1024;
 
     pub(crate) fn fit(&mut self) {
-        // This list has a room of its own, because an older command prints only the others.
+        // Screens show this list, so the others must not take its room.
         let mut used = std::mem::take(&mut self.used);
         fit(&mut used, Self::ROOM_OF_USED, |used, _| shorten_longest(&mut [("used", used)], &mut self.more));
         fit(self, Self::ROOM, |used_by, _| {

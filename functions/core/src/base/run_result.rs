@@ -181,11 +181,13 @@ impl RunError {
     /// What [`Self::advice`] adds to the cause and the commands, unless that is all of it.
     pub fn rest_of_step(&self) -> Option<&'static str> {
         match self.refusal {
-            Some(Refusal::DenyOptions | Refusal::ExtendedRights | Refusal::Guarded | Refusal::TerminationProtection) => Some(""),
-            // An older `ebb` prints no command of cdkd, so its only way out would delete the rest of CloudFormation's stack.
-            Some(Refusal::InCloudFormation) => {
-                Some("if CloudFormation has the whole stack, remove only cdkd's state in this region, and delete nothing")
-            }
+            Some(
+                Refusal::DenyOptions
+                | Refusal::ExtendedRights
+                | Refusal::Guarded
+                | Refusal::InCloudFormation
+                | Refusal::TerminationProtection,
+            ) => Some(""),
             None if self.run_result == RunResult::NestedChild => Some(""),
             _ => (!self.choices.is_empty()).then(|| self.next_step()),
         }

@@ -7,6 +7,7 @@
 mod leftovers;
 mod mark;
 mod names;
+mod request;
 mod run_record;
 mod sweep;
 #[cfg(test)]
@@ -15,5 +16,6 @@ mod words;
 
 pub use leftovers::leftovers;
 pub use mark::{mark, spellings_in_marks};
+pub use request::request;
 pub use run_record::run_record;
 pub use sweep::{group, selection};

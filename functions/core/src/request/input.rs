@@ -7,7 +7,7 @@ use serde::de::{DeserializeOwned, Deserializer, Error, Expected, IntoDeserialize
 use serde::forward_to_deserialize_any;
 use serde_json::value::RawValue;
 
-use super::notes::{self, Notes};
+use super::context::{self, RequestContext};
 use crate::base::members::Members;
 use crate::base::nearest::nearest;
 use crate::base::text;
@@ -16,8 +16,9 @@ use crate::{Result, RunError, RunResult};
 /// Step Functions asks state machines to add this field when they start an execution. The console then links the two executions.
 pub(crate) const STARTED_BY: &str = "AWS_STEP_FUNCTIONS_STARTED_BY_EXECUTION_ID";
 
+pub(crate) const COMMENT: &str = "Comment";
 /// Fields that every input may have, for people and for editors. They do not change what a run deletes.
-pub(crate) const NOTES: [&str; 2] = [notes::FIELD, "$schema"];
+pub(crate) const NOTES: [&str; 2] = [COMMENT, "$schema"];
 
 /// Which state machine has got an input.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -31,7 +32,7 @@ pub(crate) struct Input<'a> {
     members: Members<'a>,
     known: Vec<&'static str>,
     example: &'static str,
-    pub(crate) notes: Notes,
+    pub(crate) context: RequestContext,
 }
 
 impl<'a> Input<'a> {
@@ -39,7 +40,9 @@ impl<'a> Input<'a> {
     pub(crate) fn parse(json: &'a str, example: &'static str) -> Result<Self> {
         let mut members = Members::parse(json).map_err(|_| not_an_object(json, example))?;
         members.entries.shift_remove(STARTED_BY);
-        let notes = Notes::parse(&members.string(notes::FIELD).unwrap_or_default());
+        let context = members.entries.shift_remove(context::FIELD).map_or("{}", RawValue::get);
+        let context =
+            serde_json::from_str(context).map_err(|_| invalid("`context` is not as Ebb writes it: take it out of the input"))?;
         for note in NOTES {
             let is_text = members.entries.shift_remove(note).is_none_or(|value| value.get().starts_with('"'));
             require(is_text, note, "must be a string")?;
@@ -48,7 +51,7 @@ impl<'a> Input<'a> {
         if members.entries.is_empty() {
             return Err(invalid(format!("the input is empty. The smallest one is {example}")));
         }
-        Ok(Input { members, known: Vec::new(), example, notes })
+        Ok(Input { members, known: Vec::new(), example, context })
     }
 
     /// Refuses an input that is meant for another state machine or function, and says for which.

@@ -1,12 +1,9 @@
 //! The request for a teardown as JSON, for code that passes it on or repeats it.
-//!
-//! [`Request`](crate::Request) refuses a field that it does not know. This type keeps such a field, so a command can repeat the
-//! request of a newer version.
 
 use serde_json::Value;
 
+use super::context::RequestContext;
 use super::is_of_leftovers;
-use super::notes::{Notes, Origin};
 use crate::base::json::items;
 use crate::{Millis, RequestOption, StackRef};
 
@@ -92,8 +89,8 @@ impl RequestJson {
         items(&self.0[option]).iter().filter_map(Value::as_str).collect()
     }
 
-    pub fn notes(&self) -> Notes {
-        Notes::read(&self.0)
+    pub fn context(&self) -> RequestContext {
+        RequestContext::read(&self.0)
     }
 
     #[must_use]
@@ -141,12 +138,12 @@ impl RequestJson {
         self.with_field("answerId", id.into())
     }
 
-    /// Replaces its comment with the note that names these stacks, if there are any.
+    /// Replaces its context with one that names these stacks, if there are any.
     #[must_use]
     pub fn with_other_locks(&self, others: &[StackRef]) -> Self {
         let mut request = self.clone();
         if !others.is_empty() {
-            Notes::set_origin(&mut request.0, Origin::OtherLocks(others.to_vec()));
+            RequestContext { other_locks: others.to_vec(), ..RequestContext::default() }.write(&mut request.0);
         }
         request
     }

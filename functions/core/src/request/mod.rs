@@ -2,13 +2,13 @@
 
 mod after_plans;
 pub mod command;
+pub mod context;
 mod execution_name;
 mod force_unlock;
 pub(crate) mod input;
 mod json;
 pub mod label;
 mod names;
-pub mod notes;
 mod only_leftovers;
 mod options;
 mod resource_ids;
@@ -116,10 +116,10 @@ pub struct Request {
     /// The account that an event came from; `None` when no event started the execution.
     #[serde(skip)]
     pub requested_by: Option<String>,
-    /// The caller that its `Comment` names.
+    /// The caller that its [`context`] names.
     #[serde(skip)]
     pub caller: Option<String>,
-    /// Whether it is a dry run that is one of several, or names other locks. Both are [`notes`].
+    /// Whether it is a dry run that is one of several, or names other locks, as its [`context`] says.
     #[serde(skip)]
     pub is_one_of_several: bool,
 }
@@ -151,9 +151,9 @@ impl Request {
     fn read(mut input: Input<'_>, requested_by: Option<String>) -> Result<Self> {
         input.refuse_misplaced(Kind::Teardown)?;
         let options: Options = input.part()?;
-        let notes = std::mem::take(&mut input.notes);
-        let mut request = Request { options, requested_by, caller: notes.shown_caller(), ..input.rest()? };
-        request.is_one_of_several = notes.is_one_of_several && request.dry_run || !notes.other_locks().is_empty();
+        let context = std::mem::take(&mut input.context);
+        let mut request = Request { options, requested_by, caller: context.shown_caller(), ..input.rest()? };
+        request.is_one_of_several = context.is_one_of_several && request.dry_run || !context.other_locks.is_empty();
         let Request { stack, region, bucket, prefix, target, .. } = &request;
         names::check_stack(stack, region.as_deref(), bucket.as_deref(), prefix.as_deref(), target.as_ref())?;
         check_confirm(request.confirm.as_deref(), request.dry_run, stack, "stack")?;

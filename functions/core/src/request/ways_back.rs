@@ -29,7 +29,7 @@ pub struct WaysBack {
     pub deleted_since: Vec<String>,
     /// The log groups of functions whose names the deployment needs, and that a person may delete.
     pub old_logs: Vec<OldLogs>,
-    /// Those that are saved or needed. They have a list of their own, because the command of 0.8.0 prints a delete for the others.
+    /// Those that are saved or needed. No screen prints a delete for them.
     pub held_logs: Vec<OldLogs>,
     /// The saved data that the stack records: what people read, by the name for `ebb retain --undo`.
     pub saved: BTreeMap<String, String>,

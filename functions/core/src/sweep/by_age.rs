@@ -1,13 +1,13 @@
 //! A sweep by age or due time means a stack only until its next deployment. If a deployment holds the lock, a teardown by name
 //! would wait for it, and then delete what someone has just deployed. So no advice names that teardown.
 //!
-//! The sweep says so in the `Comment` of each teardown, where a mail or the history finds it without the sweep.
+//! The sweep says so in the `context` of each teardown, where a mail or the history finds it without the sweep.
 
 use serde_json::Value;
 
 use super::Location;
 use crate::Millis;
-use crate::request::notes::{Notes, Origin};
+use crate::request::context::RequestContext;
 
 impl Location {
     pub(crate) fn chooses_by_age(&self) -> bool {
@@ -24,14 +24,14 @@ impl super::Sweep {
     /// A deployment does not make leftovers younger.
     pub(crate) fn note_age(&self, location: usize, request: &mut Value) {
         if !self.is_of_leftovers() && self.locations.get(location).is_some_and(Location::chooses_by_age) {
-            Notes::set_origin(request, Origin::ChosenForAge);
+            RequestContext { is_chosen_for_age: true, ..RequestContext::read(request) }.write(request);
         }
     }
 }
 
 /// The `lastModified` of the state that was old enough.
 pub fn due_state(request: &Value) -> Option<Millis> {
-    if Notes::read(request).is_chosen_for_age() { request["expectedLastModified"].as_u64() } else { None }
+    if RequestContext::read(request).is_chosen_for_age { request["expectedLastModified"].as_u64() } else { None }
 }
 
 /// What spares an announced stack. `counts_pushes` is that of its sweep.

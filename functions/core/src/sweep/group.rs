@@ -22,8 +22,8 @@ use super::select::{Excluded, Selection};
 use super::together::Check;
 use super::{RECORD_VERSION, Sweep, Tree, together};
 use crate::base::text;
+use crate::request::context::RequestContext;
 use crate::request::input::STARTED_BY;
-use crate::request::notes::Notes;
 use crate::request::run::deployed_again;
 use crate::request::{PLAN_PREFIX, PlanName, SWEEP_DRY_RUN_PREFIX};
 use crate::sweep::Chosen;
@@ -301,7 +301,7 @@ impl Row {
         }
         sweep.note_age(location, &mut request);
         if let Some(caller) = &sweep.caller {
-            Notes::add_caller(&mut request, caller);
+            RequestContext::add_caller(&mut request, caller);
         }
         // Other stacks count on a clean check, so it has to be refused if the teardown would be.
         if let Some(Binding::DryRun(run_id)) = self.plan.as_ref().filter(|_| !sweep.dry_run) {

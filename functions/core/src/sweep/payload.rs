@@ -273,7 +273,8 @@ pub struct StackResult {
 impl StackResult {
     pub fn of(n: usize, step: u64, result: RunResult, message: &str) -> Self {
         let message = Some(text::display(message)).filter(|m| !m.is_empty());
-        StackResult { n, step, result, message, ..StackResult::default() }.fitted()
+        let is_clean = (result == RunResult::DryRun).then_some(message.is_none());
+        StackResult { n, step, result, message, is_clean, ..StackResult::default() }.fitted()
     }
 
     /// Of a stack whose teardown does not start.
@@ -421,10 +422,9 @@ impl StackResult {
         self.result == RunResult::Refused && self.refusal.is_some_and(is_meant_to_stay)
     }
 
-    /// Whether it is a dry run after which its cycle can be torn down. In the result of an older installation, only the message
-    /// tells.
+    /// Whether it is a dry run after which its cycle can be torn down.
     pub fn is_clean_plan(&self) -> bool {
-        self.result == RunResult::DryRun && self.is_clean.unwrap_or(self.message.is_none())
+        self.result == RunResult::DryRun && self.is_clean == Some(true)
     }
 
     /// Whether no delete failed, and resources stayed all the same. After a clean plan, they wait for a stack of `goesWith`.
@@ -508,7 +508,6 @@ mod tests {
             let result = ended(Some(found), None, None);
             assert_eq!((result.is_clean, result.is_clean_plan(), result.message.is_none()), (Some(is_clean), is_clean, is_clean));
             assert_eq!(StackResult { message: None, ..result.clone() }.is_clean_plan(), is_clean);
-            assert_eq!(StackResult { is_clean: None, ..result }.is_clean_plan(), is_clean, "of an older app");
         }
     }
 

@@ -130,7 +130,7 @@ impl SweepRequest {
         );
         require(input.take("noticeHours").is_none(), "noticeHours", rule)?;
         let options: Options = input.part()?;
-        let request = SweepRequest { options, caller: input.notes.shown_caller(), ..input.rest()? };
+        let request = SweepRequest { options, caller: input.context.shown_caller(), ..input.rest()? };
         let rule = "must be 1 to 64 letters, digits, dots, hyphens and underscores, and begin with a letter or digit";
         require(is_sweep_name(&request.name), "name", rule)?;
         check_confirm(request.confirm.as_deref(), request.dry_run, &request.name, "sweep")?;

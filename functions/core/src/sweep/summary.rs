@@ -353,6 +353,7 @@ impl SweepReport {
         let Plans { refused: guarded, partly, waiting: would_wait, .. } = Plans::of(&self.sweep, &self.stacks);
         let SweepReport { result, message, next_step, counts, stacks, excluded, stuck, warning_groups, sweep, .. } = self.clone();
         let output = SweepOutput {
+            finer_counts: FinerCounts::from_stacks(&stacks),
             next_step: Some(next_step),
             message_parts: Some(self.message_parts.clone()),
             over_max_stacks: sweep.over_max_stacks,

@@ -107,8 +107,7 @@ pub struct RunOutput {
     /// Whether the teardown has left nothing itself, but the list of leftovers has what an earlier one has left.
     #[serde(default, skip_serializing_if = "crate::base::json::is_default")]
     pub has_earlier_leftovers: bool,
-    /// Whether a run for leftovers had nothing to delete, and leaves nothing in AWS. In the output of an older installation, a
-    /// missing `stillInAws` does not show that.
+    /// Whether a run for leftovers had nothing to delete, and leaves nothing in AWS.
     #[serde(default, skip_serializing_if = "crate::base::json::is_default")]
     pub has_only_ended_entries: bool,
     /// How many entries `left` and `warnings` lack. The report has them all.

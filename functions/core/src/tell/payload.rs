@@ -268,7 +268,7 @@ pub enum KeeperRequest {
     Dismiss(crate::tell::client::DismissRequest),
     /// Save data without a teardown. Only an operator requests this.
     Retain(crate::tell::client::RetainRequest),
-    /// End such a choice. As a field of `Retain`, an older installation would ignore this, and save the data.
+    /// End such a choice.
     UndoRetain(crate::tell::client::UndoRequest),
 }
 

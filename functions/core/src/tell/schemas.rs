@@ -10,8 +10,8 @@ use schemars::JsonSchema;
 use schemars::generate::SchemaSettings;
 use serde_json::{Value, json};
 
-use crate::request::ForceUnlockRequest;
 use crate::request::input::NOTES;
+use crate::request::{ForceUnlockRequest, context};
 use crate::sweep::SweepRequest;
 use crate::sweep::summary::SweepOutput;
 use crate::tell::notification::Detail;
@@ -23,6 +23,7 @@ fn schemas_and_tables_are_up_to_date() {
     sweep["properties"].as_object_mut().unwrap().shift_remove("allowNestedChild");
     let mut force_unlock = input::<ForceUnlockRequest>();
     force_unlock["properties"]["action"] = json!({"const": "force-unlock"});
+    force_unlock["properties"].as_object_mut().unwrap().shift_remove(context::FIELD);
     force_unlock["required"] = json!(["action", "stack"]);
 
     let files = [
@@ -60,12 +61,14 @@ fn input<T: JsonSchema>() -> Value {
     let mut schema = schema::<T>();
     forbid_null(&mut schema);
     let meanings = [
-        "A note for people. It does not change what Ebb deletes. Ebb also writes notes here, such as who has started the run, and reads them for the history and for its advice.",
+        "A note for people. It does not change what Ebb deletes.",
         "The address of the JSON schema, for your editor. Ebb does not read it.",
     ];
     for (note, meaning) in NOTES.into_iter().zip(meanings) {
         schema["properties"][note] = json!({"description": meaning, "type": "string"});
     }
+    let of_context = "The command and sweeps write here what the history and the advice need, such as who has started the run. It does not change what Ebb deletes. Leave it out of your own requests.";
+    schema["properties"][context::FIELD] = json!({"description": of_context, "type": "object"});
     schema
 }
 

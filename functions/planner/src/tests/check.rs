@@ -425,7 +425,7 @@ async fn a_denied_read_is_not_a_missing_stack() {
 async fn a_stack_that_contains_resources_of_ebb_is_refused() {
     for (kind, id) in [
         ("AWS::Lambda::Function", "ebb-planner"),
-        ("AWS::IAM::Role", "ebb-worker"),
+        ("AWS::IAM::Role", "ebb-us-east-1-worker"),
         ("AWS::StepFunctions::StateMachine", "arn:aws:states:us-east-1:123456789012:stateMachine:ebb-teardown"),
         ("AWS::S3::Bucket", BUCKET),
     ] {

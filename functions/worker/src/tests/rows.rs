@@ -76,7 +76,7 @@ async fn resources_that_ebb_needs_to_run_are_not_deleted() {
     for recorded in [
         row("AWS::Lambda::Function", "ebb-worker", json!({})),
         row("AWS::S3::Bucket", "state", json!({})),
-        row("AWS::IAM::Role", "ebb-planner", json!({})),
+        row("AWS::IAM::Role", "ebb-us-east-1-planner", json!({})),
     ] {
         let fixture = fixture();
         fixture.state("Orders", json!({ "Queue": recorded }));

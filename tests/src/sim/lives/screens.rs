@@ -101,7 +101,6 @@ impl Story {
             region: None,
             filter,
             dates: Dates::Earliest,
-            knows_previews: true,
             is_for_restore: false,
         };
         self.runtime.block_on(console::ask(&self.sim, &question))

@@ -147,7 +147,7 @@ pub(super) fn to_refuse(steps: &Steps<'_>, request: &RequestJson, first: &RunOut
 }
 
 /// The end of a stack for which [`to_refuse`] has started a teardown. Any result but `LockHeld` can hide the lock, which is what has
-/// stopped the command: an older installation refuses the plan first. A teardown also checks the imports before the lock, but
+/// stopped the command. A teardown checks the imports before the lock, but
 /// after a wait or a plan the importers may be among the command's stacks.
 pub(super) fn end_of_refused(steps: &Steps<'_>, stack: &Stack<'_>, ended: Ended) -> Ended {
     let has_waited = deadline(steps, stack.request).is_some();
@@ -167,7 +167,7 @@ pub(super) fn end_of_refused(steps: &Steps<'_>, stack: &Stack<'_>, ended: Ended)
 
 /// Says why the plan offers no teardown, if its `request` names other stacks that a lock has stopped.
 pub(in crate::teardown) fn warn_of_locks(plan: &mut Ended, request: &RequestJson) {
-    if !request.notes().other_locks().is_empty() {
+    if !request.context().other_locks.is_empty() {
         plan.add_warning(IN_PLAN);
     }
 }
@@ -231,7 +231,7 @@ mod tests {
     fn a_request_names_only_the_other_locked_stacks() {
         let locked = ["Api", "Data"].map(|stack| StackRef { stack: stack.into(), region: "us-east-1".into() });
         let request = RequestJson::default().with_stack("Data");
-        assert_eq!(naming_others(&request, &locked).notes().other_locks(), &locked[..1]);
+        assert_eq!(naming_others(&request, &locked).context().other_locks, &locked[..1]);
         assert_eq!(naming_others(&request, &locked[1..]), request);
     }
 

@@ -128,15 +128,14 @@ impl<'a> FirstPlans<'a> {
         self.all.iter().any(|first| first.request == request && first.output.result != RunResult::InvalidRequest)
     }
 
-    /// An older installation does not say which stacks share a resource, and the oldest refuse `goesWith`.
+    /// They do not if a request cannot name all other stacks, or is invalid.
     fn show_every_tie(&self) -> bool {
         let names_all = |first: &FirstPlan<'_>| {
             first.planned.asked.list(RequestOption::GoesWith).len() + 1
                 == first.request.list(RequestOption::GoesWith).len() + self.all.len()
         };
-        let is_answered = |first: &FirstPlan<'_>| !first.has_ties() || first.output.shares_with.is_some();
         let is_understood = self.all.iter().any(|first| first.output.result != RunResult::InvalidRequest);
-        is_understood && self.all.iter().all(|first| names_all(first) && is_answered(first))
+        is_understood && self.all.iter().all(names_all)
     }
 
     /// `None` if they show neither an order nor that there is none.

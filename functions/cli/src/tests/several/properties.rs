@@ -23,7 +23,7 @@ impl Teardown {
     fn from_advice(advice: &Advice) -> Option<Teardown> {
         /// These say which stack it is, and who has asked.
         const NO_OPTIONS: [&str; 8] =
-            ["stack", "region", "bucket", "prefix", "confirm", "plan", "expectedLastModified", "Comment"];
+            ["stack", "region", "bucket", "prefix", "confirm", "plan", "expectedLastModified", "context"];
         let requests: Vec<Value> = match advice {
             Advice::Command { line, .. } if line.starts_with("ebb destroy") => Typed::parse(line).unwrap().teardowns,
             Advice::Input(input) => vec![serde_json::from_str(input).unwrap()],

@@ -38,7 +38,7 @@ const FIELDS: [(&str, &str); 28] = [
 ];
 
 /// How the ends of messages begin that offer JSON for the console. The words before them, or a command after them, say the same.
-/// Earlier releases write these sentences, too. One that is not known here is shown as it is.
+/// One that is not known here is shown as it is.
 const ENDS_IN_JSON: [&str; 2] = [r#" Then start again with "stack":"#, ". If the holder is dead, "];
 
 /// A message of the app for a person who uses the command: with flags in place of the fields of a request. It is safe to display,

@@ -140,7 +140,7 @@ fn every_bad_field_is_named_with_what_to_write_instead() {
         let message = run_error(&input);
         assert!(message.starts_with(expected), "{message}");
     }
-    for age in ["", "72", "h", "m", "-1h", "1.5h", "0h", "521w", "99999999999h"] {
+    for age in ["", "72", "h", "m", "-1h", "90s", "0h", "521w", "99999999999h"] {
         assert!(run_error(&selecting(json!({"olderThan": age}))).starts_with("`select.olderThan` must be "), "{age}");
     }
     let mut both = with("accounts", json!([{"account": "210987654321", "roleArn": "arn:aws:iam::210987654321:role/t"}]));

@@ -5,7 +5,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{Counts, StackEnd, StackReport, SweepOutput};
+use super::{Counts, StackEnd, StackReport};
 use crate::{Refusal, RunResult};
 
 /// Parts of the counts, for screens.
@@ -47,12 +47,5 @@ impl FinerCounts {
     /// How many of the chosen stacks stay on purpose.
     pub(crate) fn on_purpose(&self, counts: &Counts) -> usize {
         counts.spared + self.with_spared
-    }
-}
-
-impl SweepOutput {
-    /// In the output of an older installation, only the listed stacks tell.
-    pub(crate) fn finer(&self) -> FinerCounts {
-        if self.finer_counts == FinerCounts::default() { FinerCounts::from_stacks(&self.stacks) } else { self.finer_counts }
     }
 }

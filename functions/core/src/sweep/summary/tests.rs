@@ -287,7 +287,7 @@ fn many_stacks_with_one_problem_are_all_counted_and_hide_no_other_problem() {
     let stacks: Vec<Stack> = (0..200).map(|n| stack(&format!("Preview-{n:03}"))).collect();
     let ends = |name: &str| if name == "Preview-199" { RunResult::Error } else { RunResult::Refused };
     let output = SweepOutput::of(&sweep(everything(), false), &[swept(&stacks, ends, false)]);
-    assert!(output.more["stacks"] > 100);
+    assert!(output.more["stacks"] > 50);
     let view = ResultView::of_sweep(&output, &json!({}), None, Length::Mail);
     assert_eq!(view.problems.iter().map(|group| &group.title).collect::<Vec<_>>(), ["Refused: 199 stacks", "Failed"]);
     assert_eq!(view.problems[0].entries[0].text, " and 179 more, which the report lists");
@@ -411,24 +411,24 @@ fn a_run_that_has_only_ended_entries_had_nothing_to_delete() {
 
 #[test]
 fn stacks_that_were_gone_are_no_deletes_also_if_the_output_cannot_list_them() {
-    let stacks: Vec<Stack> = (0..200).map(|n| stack(&format!("Preview-{n:03}"))).collect();
+    let stacks: Vec<Stack> = (0..400).map(|n| stack(&format!("Preview-{n:03}"))).collect();
     let location = swept(&stacks, |_| RunResult::StackNotFound, false);
     let sweep = sweep(everything(), false);
     let page = SweepReport::of(&sweep, &location).unwrap().page();
-    assert!(page.contains("Nothing to delete") && page.contains("200 stacks: 200 already gone."), "{page}");
+    assert!(page.contains("Nothing to delete") && page.contains("400 stacks: 400 already gone."), "{page}");
     let output = SweepOutput::of(&sweep, &[location]);
     assert!(output.more.contains_key("stacks"));
-    assert_eq!((output.result, output.counts.deleted), (RunResult::Deleted, 200), "programs get what was released");
+    assert_eq!((output.result, output.counts.deleted), (RunResult::Deleted, 400));
     let view = ResultView::of_sweep(&output, &json!({}), None, Length::Terminal);
-    assert_eq!((view.headline.as_str(), view.message.as_str()), ("nothing to delete", "200 stacks: 200 already gone."));
+    assert_eq!((view.headline.as_str(), view.message.as_str()), ("nothing to delete", "400 stacks: 400 already gone."));
 }
 
 #[test]
 fn the_deleted_data_displaces_the_stacks_that_the_sweep_did_not_mean_but_no_chosen_one() {
     let deleted_data = vec![format!("table {}", "x".repeat(100)); 5];
     let ends = |_: &str| StackResult { deleted_data: deleted_data.clone(), ..StackResult::of(0, 0, RunResult::Deleted, "") };
-    for (previews, has_all) in [(3, true), (30, false)] {
-        let mut stacks: Vec<Stack> = (0..200).map(|n| stack(&format!("Other-{n:03}"))).collect();
+    for (previews, has_all) in [(3, true), (60, false)] {
+        let mut stacks: Vec<Stack> = (0..400).map(|n| stack(&format!("Other-{n:03}"))).collect();
         let names: Vec<String> = (0..previews).map(|n| format!("Preview-{n}")).collect();
         stacks.extend(names.iter().map(|name| stack(name)));
         let select = Select { stacks: names, ..Select::default() };
@@ -437,6 +437,6 @@ fn the_deleted_data_displaces_the_stacks_that_the_sweep_did_not_mean_but_no_chos
         let counted = output.more.get("deletedData").copied().unwrap_or(0);
         assert_eq!((output.stacks.len(), named + counted, counted == 0), (previews, previews, has_all));
         assert!(named > 0 && serde_json::to_string(&output).unwrap().len() <= MAX_OUTPUT);
-        assert_eq!(output.excluded.len() + output.more["excluded"], 200);
+        assert_eq!(output.excluded.len() + output.more["excluded"], 400);
     }
 }

@@ -9,6 +9,7 @@ use crate::base::refusal::User;
 use crate::base::text;
 use crate::request::RequestJson;
 use crate::request::command::{Ebb, NextCommand, Verb};
+use crate::request::context::RequestContext;
 use crate::{Refusal, RequestOption, Run, RunOutput, RunResult, StackRef, is_stack_name};
 
 const CAVEAT: &str =
@@ -29,9 +30,8 @@ pub struct OtherStacks {
 
 impl OtherStacks {
     pub fn named_in(request: &RequestJson) -> Self {
-        let notes = request.notes();
-        let locked = notes.other_locks().to_vec();
-        let is_one_of_several_plans = notes.is_one_of_several && request.is_dry_run();
+        let RequestContext { other_locks: locked, is_one_of_several, .. } = request.context();
+        let is_one_of_several_plans = is_one_of_several && request.is_dry_run();
         OtherStacks { is_one_of_several_plans, is_any_locked: !locked.is_empty(), locked }
     }
 

@@ -9,7 +9,7 @@ use crate::{Refusal, RequestOption, RunResult};
 
 pub(super) fn commands(situation: &Situation<'_>, swept: &Swept<'_>) -> Vec<NextCommand> {
     let request = &situation.request;
-    let is_by_age = request.notes().is_chosen_for_age();
+    let is_by_age = request.context().is_chosen_for_age;
     match *swept {
         // The deployment that has stopped the other stack can go on to this one.
         Swept::Blocked if is_by_age => Vec::new(),

@@ -3,7 +3,7 @@ use serde_json::{Value, json};
 use super::*;
 use crate::StackRef;
 use crate::request::command::{Ebb, InTerminal};
-use crate::request::notes::Notes;
+use crate::request::context::RequestContext;
 use crate::teardown::commands::{after, for_others};
 
 fn with_locks(request: &Value, others: &[StackRef]) -> Value {
@@ -98,7 +98,7 @@ fn a_teardown_that_has_run_beside_a_lock_continues_alone() {
 fn a_dry_run_that_is_one_of_several_has_no_teardown() {
     let alone = json!({"stack": "S", "dryRun": true});
     let mut among_others = alone.clone();
-    Notes::add_one_of_several(&mut among_others);
+    RequestContext { is_one_of_several: true, ..RequestContext::default() }.write(&mut among_others);
     for output in [
         json!({"result": "DryRun", "nextInputs": [{"effect": "To delete the stack", "input": {"stack": "S"}}]}),
         json!({"result": "Refused", "choices": [{"effect": "To delete it anyway", "set": {"removeProtection": true}}]}),

@@ -160,7 +160,7 @@ impl<'a> Ways<'a> {
         if self.cause.result != RunResult::LockHeld {
             return None;
         }
-        if self.request.notes().is_chosen_for_age() {
+        if self.request.context().is_chosen_for_age {
             return self.at_home(STILL_DUE, Verb::List, self.request.stack());
         }
         let effect =
@@ -175,6 +175,8 @@ impl<'a> Ways<'a> {
             // `unlock` refuses the valid lock of a teardown.
             (Some(Refusal::LockedByTeardown), _) => self.watch(),
             (Some(Refusal::LockedByOther | Refusal::FirstDeployment), _) => self.at_home(TO_UNLOCK, Verb::Unlock, locked_stack),
+            // The command has seen the lock only in a dry run, which does not tell what kind of holder it has.
+            (None, _) if self.cause.locked.is_some() => self.at_home(TO_UNLOCK, Verb::Unlock, locked_stack),
             (Some(Refusal::InCloudFormation), _) => self.orphan(),
             (Some(Refusal::Kept), _) if self.cause.output.is_some_and(|output| output.is_keep_misnamed) => None,
             (Some(Refusal::Kept), _) => self.at_home(TO_RELEASE, Verb::Release, root_of(self.request.stack())),
@@ -189,7 +191,7 @@ impl<'a> Ways<'a> {
     fn again(&self) -> Option<NextCommand> {
         let has_next_inputs = self.cause.output.is_some_and(|output| !output.next_inputs.is_empty());
         let effect = match (self.cause.refusal, self.cause.result) {
-            (Some(Refusal::DeployedAgain), _) if self.request.notes().is_chosen_for_age() => return None,
+            (Some(Refusal::DeployedAgain), _) if self.request.context().is_chosen_for_age => return None,
             // Its command may have named other stacks, of which the request does not know.
             (Some(Refusal::PlanNotValid), _) if only_saves(self.request.plan()) => return None,
             (Some(refusal), _) if needs_new_plan(refusal) => "To tear it down as it is now",
@@ -219,7 +221,7 @@ impl<'a> Ways<'a> {
         self.ebb.advise(effect, verb.alone(), self.request.with_stack(stack).json())
     }
 
-    /// By the stack's name, `watch` would show the refusal itself once the holder has ended. An older app names no holder.
+    /// By the stack's name, `watch` would show the refusal itself once the holder has ended.
     fn watch(&self) -> Option<NextCommand> {
         let name = self.cause.locked.map_or(Some(self.request.stack()), |locked| locked.teardown.as_deref())?;
         let effect = "To follow the teardown that holds it".to_owned();

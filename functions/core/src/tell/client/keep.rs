@@ -21,7 +21,7 @@ pub struct KeepRequest {
     pub stack: StackRef,
     /// For how long, from now on. The clock of the caller may be wrong.
     pub ms: Millis,
-    /// The end, if a person has named a date. An app of 0.1.0 knows only `ms`.
+    /// The end, if a person has named a date.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub until: Option<Millis>,
     pub who: String,
@@ -100,7 +100,7 @@ impl Keeping {
 pub struct KeepAnswer {
     #[serde(flatten)]
     pub keeping: Keeping,
-    /// For `TooLate`: the `owner` in the lock of that teardown. An installation before 0.8.0 does not say.
+    /// For `TooLate`: the `owner` in the lock of that teardown.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub lock_owner: Option<String>,
 }
@@ -112,7 +112,7 @@ pub struct KeepAnswer {
 pub struct KeepReply {
     #[serde(flatten)]
     pub answer: KeepAnswer,
-    /// Whether Ebb knows that the stack is gone, so that the keep protects only leftovers. An installation before 0.9.0 does not say.
+    /// Whether Ebb knows that the stack is gone, so that the keep protects only leftovers.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_deleted: bool,
 }

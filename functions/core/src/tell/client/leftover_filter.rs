@@ -1,5 +1,4 @@
-//! Which leftovers a question is about. The installation applies this before it cuts its answer. The command applies it again,
-//! because an older installation ignores it.
+//! Which leftovers a question is about. The installation applies this before it cuts its answer.
 
 use globset::GlobSet;
 use serde::{Deserialize, Serialize};

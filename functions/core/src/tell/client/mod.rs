@@ -2,8 +2,7 @@
 //! answers questions and changes no stack. `{app}-operator` takes the requests that keep, release and unlock one,
 //! and those that save data.
 //!
-//! The command and the app are updated separately: add members, with a default, and rename none. A member keeps the
-//! values that it has in 0.2.0, whose command refuses others. Today's command accepts values that it does not know.
+//! Both sides have the same [protocol](crate::base::protocol), so these types change freely.
 
 mod dismiss;
 mod history;

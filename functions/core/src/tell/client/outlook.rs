@@ -110,7 +110,6 @@ impl ListedStack {
                 let why = self.last_teardown.as_ref().map(|last| last.in_words(when));
                 Statement { is_of_last_teardown: true, ..Statement::new(bad, "deleted in part", why.unwrap_or_default()) }
             }
-            Standing::Unknown => Statement::new(Some(Tone::Note), "has a status that this command does not know", "update `ebb`"),
         })
     }
 

@@ -30,7 +30,6 @@ pub struct ResourceProgress {
     pub physical_id: Option<String>,
     pub construct_path: Option<String>,
     /// `Waiting` also during its preflight check.
-    #[serde(deserialize_with = "crate::base::json::or_default")]
     pub status: Status,
     /// How long its delete has taken, or takes so far.
     pub ms: Option<Millis>,
@@ -65,8 +64,7 @@ pub enum Awaited {
     EndOfError,
     /// The check has had no answer.
     Check,
-    /// AWS or a handler is deleting it. A kind of a newer release counts as this one.
-    #[serde(other)]
+    /// AWS or a handler is deleting it.
     Delete,
 }
 

@@ -3,7 +3,6 @@
 use serde::{Deserialize, Serialize};
 
 use crate::base::json::is_default;
-use crate::base::page::count;
 use crate::record::leftovers::Entry;
 use crate::request::{check_location, check_stack, check_target};
 use crate::sweep::select::Excluded;
@@ -51,9 +50,6 @@ pub enum Question {
         filter: super::LeftoverFilter,
         #[serde(default, skip_serializing_if = "is_default")]
         dates: Dates,
-        /// Whether a pattern gets ways back, too. The command of 0.7.0 would print a delete for each of its stacks.
-        #[serde(default, skip_serializing_if = "is_default")]
-        knows_previews: bool,
         /// Whether each stack gets its ways back, also without leftovers, and with what only `ebb restore` needs.
         #[serde(default, skip_serializing_if = "is_default")]
         is_for_restore: bool,
@@ -72,7 +68,7 @@ pub enum Question {
     PreviewSchedule(Definition),
 }
 
-/// Which forecast a question about leftovers needs. An installation of 0.4.0 always makes the exact one.
+/// Which forecast a question about leftovers needs.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Dates {
@@ -81,7 +77,6 @@ pub enum Dates {
     /// As if no other stack had leftovers, so that their lists are not read.
     Earliest,
     #[default]
-    #[serde(other)]
     Exact,
 }
 
@@ -130,18 +125,14 @@ pub struct Installation {
     pub target_roles: Vec<String>,
     pub has_result_topic: bool,
     pub has_alarm_topic: bool,
-    /// 0.1.0 does not say it.
-    pub concurrency: Option<Concurrency>,
+    pub concurrency: Concurrency,
     /// Whether it is healthy without a state bucket in its own account.
     #[serde(skip_serializing_if = "is_default")]
     pub may_lack_bucket: bool,
-    /// Whether it understands the note of a dry run that is [one of several](crate::request::notes::Notes).
-    #[serde(skip_serializing_if = "is_default")]
-    pub knows_one_of_several: bool,
 }
 
 /// The parameters that decide how many workers run at once.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Concurrency {
     /// `MaxConcurrency`.
@@ -153,7 +144,7 @@ pub struct Concurrency {
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(from = "SentLeftovers")]
+#[serde(default)]
 pub struct Leftovers {
     /// The newest first.
     pub leftovers: Vec<Leftover>,
@@ -174,39 +165,13 @@ pub struct Leftovers {
     pub saved_data: Vec<super::SavedInStack>,
 }
 
-/// An entry of a kind that only a newer release knows must not hide the others.
-#[derive(Deserialize)]
-struct SentLeftovers {
-    leftovers: Vec<serde_json::Value>,
-    more: usize,
-    errors: Vec<String>,
-    #[serde(default)]
-    hidden: usize,
-    #[serde(default)]
-    notes: Vec<String>,
-    #[serde(default, rename = "waysBack")]
-    ways_back: Vec<super::WaysBack>,
-    #[serde(default, rename = "savedData")]
-    saved_data: Vec<super::SavedInStack>,
-}
-
-impl From<SentLeftovers> for Leftovers {
-    fn from(SentLeftovers { leftovers: sent, more, mut errors, hidden, notes, ways_back, saved_data }: SentLeftovers) -> Self {
-        let leftovers = Vec::from_iter(sent.iter().filter_map(|one| Leftover::deserialize(one).ok()));
-        if let unread @ 1.. = sent.len() - leftovers.len() {
-            errors.push(format!("only a newer `ebb` can read {}", count(unread, "leftover")));
-        }
-        Leftovers { leftovers, more, errors, hidden, notes, ways_back, saved_data }
-    }
-}
-
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Leftover {
     #[serde(flatten)]
     pub stack: StackRef,
     #[serde(flatten)]
     pub entry: Entry,
-    /// What sweeps and schedules do with it. An installation before 0.4.0 does not say.
+    /// What sweeps and schedules do with it. `None` if the question has asked for no dates.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub next: Option<super::Next>,
     /// The message with which a keep or a guardrail refuses its delete today.

@@ -23,10 +23,9 @@ pub struct Stacks {
     /// The leftovers for which a sweep has called a person, and that still need attention.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub stuck: Vec<StuckLeftover>,
-    /// The locks that no entry of `stacks` shows. An installation before 0.9.0 does not say.
+    /// The locks that no entry of `stacks` shows.
     #[serde(rename = "otherLocks", default, skip_serializing_if = "Vec::is_empty")]
     pub other_locks: Vec<OtherLock>,
-    /// An installation before 0.9.0 does not say.
     #[serde(rename = "savedData", default, skip_serializing_if = "Vec::is_empty")]
     pub saved_data: Vec<super::SavedInStack>,
 }
@@ -51,7 +50,7 @@ pub struct ListedStack {
     /// `None` if its state cannot be read.
     pub resources: Option<usize>,
     pub last_modified: Option<Millis>,
-    /// The time from which its age counts. An installation before 0.8.0 does not say.
+    /// The time from which its age counts.
     pub last_push_at: Option<Millis>,
     /// Everything that a teardown would meet, the most important first. Empty for an ordinary stack.
     pub status: Vec<Standing>,
@@ -61,7 +60,7 @@ pub struct ListedStack {
     /// Whether its cdkd may be too old to record `terminationProtection`, and nothing else protects it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub may_hide_protection: bool,
-    /// What sweeps and schedules do with it. An app of 0.1.0 does not say.
+    /// What sweeps and schedules do with it.
     pub next: Option<Next>,
     /// A sweep has announced it, but spares it with this stack, which needs it and stays on purpose.
     pub stays_with: Option<String>,
@@ -89,8 +88,7 @@ pub enum Next {
     Needed { schedule: String, why: String },
     /// No schedule will choose it. `is_problem` if a sweep leaves it although nobody has decided that.
     Stays { why: String, is_problem: bool },
-    /// Ebb cannot tell what a schedule does, or a newer app says something else.
-    #[serde(other)]
+    /// Ebb cannot tell what a schedule does.
     Unknown,
 }
 
@@ -133,7 +131,7 @@ pub struct LastTeardown {
     /// If a sweep has chosen the stack for its age: the `lastModified` of its state at that time.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub due_state: Option<Millis>,
-    /// Its request, or that of a later refusal, if that names [other stacks that a lock has stopped](crate::request::notes::Origin).
+    /// Its request, or that of a later refusal, if that names [other stacks that a lock has stopped](crate::request::context::RequestContext::other_locks).
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub request_beside_locks: Option<serde_json::Value>,
     /// Whether someone has since pushed one of the stacks of that request.
@@ -146,7 +144,6 @@ pub struct LastTeardown {
 // An output comes from JSON, which has no NaN.
 impl Eq for LastTeardown {}
 
-/// A command of 0.1.0 cannot read a list with any other variant.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "is", rename_all = "camelCase")]
 pub enum Standing {
@@ -171,9 +168,6 @@ pub enum Standing {
     },
     /// A teardown has deleted a part of it.
     DeletedInPart,
-    /// What only a newer release knows.
-    #[serde(other)]
-    Unknown,
 }
 
 /// A stack in one region.

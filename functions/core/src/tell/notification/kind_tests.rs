@@ -3,8 +3,8 @@
 use serde_json::{Value, json};
 
 use super::*;
+use crate::request::context::RequestContext;
 use crate::request::name_of_command;
-use crate::request::notes::Notes;
 use crate::sweep::{Sweep, SweepRequest};
 use crate::teardown::output::Plan;
 
@@ -131,8 +131,8 @@ fn only_a_warning_that_is_a_matter_of_course_leaves_a_mail_routine() {
 
 #[test]
 fn a_warning_of_an_unknown_kind_or_without_room_needs_attention() {
-    let of_older_release = json!({"result": "NothingToDo", "warnings": ["beware"]});
-    assert_eq!([kind(&teardown(&of_older_release)), kind(&sweep(&of_older_release))], ["attention", "attention"]);
+    let without_kind = json!({"result": "NothingToDo", "warnings": ["beware"]});
+    assert_eq!(kind(&teardown(&without_kind)), "attention");
     let cut = json!({"result": "Deleted", "warnings": ["beware"], "kindsOfWarnings": ["Unmatched"], "more": {"warnings": 1}});
     assert_eq!(kind(&teardown(&cut)), "attention");
     let group = json!({"kind": "Unmatched", "text": "beware", "stacks": [], "count": 0});
@@ -161,7 +161,7 @@ fn a_sweep_that_deletes_is_swept_unless_the_command_has_started_it() {
     let mut stamped = sweep_request();
     stamped["Comment"] = "arn:aws:scheduler:us-east-1:123456789012:schedule/ebb/old 2026-08-15T09:30:00Z".into();
     let mut copied = sweep_request();
-    Notes::add_caller(&mut copied, "ana");
+    RequestContext::add_caller(&mut copied, "ana");
     let with_notice = json!({"noticeHours": 24, "request": sweep_request()});
     for input in [&sweep_request(), &stamped, &copied, &with_notice] {
         assert_eq!(kind(&ended("sweep", UNNAMED, input, &one_deleted())), "swept", "{input}");
@@ -186,7 +186,8 @@ fn a_sweep_with_a_problem_needs_attention_whatever_it_has_deleted() {
 #[test]
 fn a_sweep_that_finds_its_stacks_gone_has_deleted_nothing() {
     let stacks = [row("Pr-1", "StackNotFound"), row("Pr-2", "NothingToDo")];
-    let mut output = json!({"result": "Deleted", "counts": {"chosen": 2, "deleted": 2}, "stacks": stacks});
+    let mut output =
+        json!({"result": "Deleted", "counts": {"chosen": 2, "deleted": 2}, "finerCounts": {"gone": 2}, "stacks": stacks});
     assert_eq!(kind(&sweep(&output)), "routine");
     let sent = notification(&sweep(&output), "ebb").unwrap();
     assert!(sent.text.starts_with("The sweep old deleted nothing. You have nothing to do."), "{}", sent.text);
@@ -219,7 +220,7 @@ fn a_teardown_of_a_scheduled_sweep_is_swept_only_if_no_summary_has_it() {
     assert_eq!(kind(&scheduled), "swept");
     assert_eq!(kind(&ended("teardown", IN_SWEEP, &teardown_request(), &json!({"result": "StackNotFound"}))), "routine");
     let mut by_command = teardown_request();
-    Notes::add_caller(&mut by_command, "ana");
+    RequestContext::add_caller(&mut by_command, "ana");
     assert_eq!(kind(&ended("teardown", IN_SWEEP, &by_command, &deleted)), "routine");
 }
 

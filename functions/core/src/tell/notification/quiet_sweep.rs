@@ -64,7 +64,7 @@ fn waiting(mail: &mut Mail, output: &SweepOutput) {
 /// `deleted 3 stacks, and 3 are kept`.
 fn deeds(view: &ResultView, output: &SweepOutput) -> String {
     let counts = &output.counts;
-    let finer = output.finer();
+    let finer = output.finer_counts;
     let own_deletes = finer.own_deletes(counts);
     let deleted = match own_deletes {
         0 => "deleted nothing".to_owned(),

@@ -97,7 +97,7 @@ pub(super) fn notification(finished: &Finished, ebb: &Ebb, input: &Value, known:
     let only_leftovers = is_of_leftovers(request(input));
     let mut reports: Vec<String> = locations.iter().filter_map(|location| location.report.as_ref()?.url.clone()).collect();
     let only_report = reports.pop().filter(|_| reports.is_empty());
-    let own_deletes = output.finer().own_deletes(&counts);
+    let own_deletes = output.finer_counts.own_deletes(&counts);
     let detail = SweepDetail {
         sweep_id,
         name,
@@ -149,10 +149,6 @@ fn is_started_by_command(finished: &Finished, request: &Value) -> bool {
 }
 
 fn has_serious_warning(output: &SweepOutput) -> bool {
-    if output.warning_groups.is_empty() {
-        // An older installation does not say what its warnings are about.
-        return !output.warnings.is_empty() || output.more.contains_key("warnings");
-    }
     let is_cut = output.more.contains_key(WarningGroup::MORE_VITAL) || output.more.contains_key(WarningGroup::MORE_OTHERS);
     is_cut || output.warning_groups.iter().any(|group| is_serious(group.kind))
 }
@@ -160,16 +156,13 @@ fn has_serious_warning(output: &SweepOutput) -> bool {
 /// Retained names need no attention, so the mail has the way back in place of their warnings. The order within a cycle matters
 /// only after a failure.
 fn drop_notes(output: &mut SweepOutput) {
-    if output.dry_run || output.warning_groups.is_empty() {
+    if output.dry_run {
         return;
     }
     output.warning_groups.retain(|group| group.kind != WarningKind::RetainedNames);
     if output.result.succeeds() {
         output.warning_groups.retain(|group| !group.text.starts_with(UNORDERED));
     }
-    // Without any group, the view would show the same warnings ungrouped.
-    output.warnings.clear();
-    output.more.remove("warnings");
 }
 
 fn mail(what: &str, detail: &Detail, output: &SweepOutput, calls: &Calls<'_>, verdict: Verdict) -> String {

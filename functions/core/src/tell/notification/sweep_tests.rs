@@ -52,7 +52,7 @@ fn the_mail_names_the_deleted_data_whether_or_not_something_has_failed() {
 
 #[test]
 fn each_chosen_stack_is_in_one_number_of_the_headline() {
-    for (refusal, stay) in [("Kept", "kept"), ("DeployedAgain", "stay on purpose")] {
+    for (refusal, kept, stay) in [("Kept", 2, "kept"), ("DeployedAgain", 0, "stay on purpose")] {
         let mut stacks = vec![refused("Pr-1", "Guarded"), row("Pr-2", "Deleted"), row("Pr-3", "StackNotFound")];
         for preview in ["Pr-4", "Pr-5"] {
             let mut needed = row(&format!("{preview}-Data"), "Blocked");
@@ -61,7 +61,9 @@ fn each_chosen_stack_is_in_one_number_of_the_headline() {
         }
         let counts = json!({"chosen": 7, "deleted": 2, "failed": 1, "spared": 2, "blocked": 2});
         let parts = json!({"subject": "7 stacks", "results": "4 stay on purpose"});
-        let sent = sent(&json!({"result": "Partial", "counts": counts, "stacks": stacks, "messageParts": parts}));
+        let finer = json!({"gone": 1, "refused": 1, "kept": kept, "withSpared": 2});
+        let sent =
+            sent(&json!({"result": "Partial", "counts": counts, "finerCounts": finer, "stacks": stacks, "messageParts": parts}));
         assert_eq!(sent.subject, format!("ebb: sweep old: 1 deleted, 1 already gone, 1 refused, 4 {stay}"));
         assert_eq!(sent.text.lines().nth(1), Some("The sweep has chosen 7 stacks."));
         assert!(sent.text.contains("\nStays on purpose\n") && !sent.text.contains("2 stacks"), "{}", sent.text);
@@ -77,9 +79,11 @@ fn the_longest_headline_fits_into_a_subject() {
 
 #[test]
 fn the_subject_counts_only_the_deletes_of_the_sweep_itself() {
-    for (other, subject) in [("Deleted", "deleted"), ("StackNotFound", "deleted 1 of 2 stacks")] {
+    for (other, gone, subject) in [("Deleted", 0, "deleted"), ("StackNotFound", 1, "deleted 1 of 2 stacks")] {
         let stacks = [row("Pr-1", "Deleted"), row("Pr-2", other)];
-        let sent = sent(&json!({"result": "Deleted", "counts": {"chosen": 2, "deleted": 2}, "stacks": stacks}));
+        let sent = sent(
+            &json!({"result": "Deleted", "counts": {"chosen": 2, "deleted": 2}, "finerCounts": {"gone": gone}, "stacks": stacks}),
+        );
         assert_eq!(sent.subject, format!("ebb: sweep old: {subject}"));
     }
 }

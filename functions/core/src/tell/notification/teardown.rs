@@ -13,7 +13,7 @@ use crate::base::warning::with_kinds;
 use crate::record::Counts;
 use crate::record::leftovers::Tally;
 use crate::request::command::Ebb;
-use crate::request::notes::Notes;
+use crate::request::context::RequestContext;
 use crate::request::saving::Saving;
 use crate::request::{NameInSweep, is_of_leftovers};
 use crate::teardown::advice::OtherStacks;
@@ -149,7 +149,7 @@ fn has_serious_warning(output: &RunOutput) -> bool {
 /// A sweep passes its caller on to its teardowns only if the command has started it.
 fn may_be_in_scheduled_sweep(finished: &Finished, request: &Value) -> bool {
     let is_in_sweep = ExecutionArn::parse(&finished.execution).is_some_and(|arn| NameInSweep::parse(arn.name).is_some());
-    is_in_sweep && Notes::read(request).shown_caller().is_none()
+    is_in_sweep && RequestContext::read(request).shown_caller().is_none()
 }
 
 /// How a teardown ended, also if its execution has no output.

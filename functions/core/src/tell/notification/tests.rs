@@ -437,7 +437,7 @@ fn night_with_a_keep(warning: &str) -> Value {
     }
     stacks.extend(["Preview-102-Web", "Preview-102-Api", "Preview-102-Data"].map(|name| row(name, "search", "Deleted")));
     json!({"result": "Deleted", "counts": {"chosen": 6, "deleted": 3, "spared": 1, "blocked": 2}, "stacks": stacks,
-        "stillInAws": {"table": 1, "bucket": 1, "log group": 6},
+        "finerCounts": {"kept": 1, "withSpared": 2}, "stillInAws": {"table": 1, "bucket": 1, "log group": 6},
         "warnings": ["beware"], "warningGroups": [{"kind": warning, "text": "beware", "stacks": [], "count": 0}]})
 }
 

@@ -1,5 +1,5 @@
 //! An *objection* is an `ebb keep` or an `ebb retain` from another account. It travels in the event that asks for teardowns, because
-//! that is all a sender may do. It has no field `stack` or `confirm` of a teardown, so an older installation can only refuse it.
+//! that is all a sender may do. It has no field `stack` or `confirm` of a teardown, so it can never be taken for one.
 
 mod answer;
 #[cfg(test)]

@@ -22,10 +22,6 @@ pub enum Starts {
     Teardown,
     #[display("sweep")]
     Sweep,
-    /// A machine that only a newer release has.
-    #[serde(other)]
-    #[display("unknown")]
-    Unknown,
 }
 
 impl Starts {
@@ -116,8 +112,7 @@ pub struct ListedSchedule {
     pub next_start: Option<Millis>,
     /// Why its next start will be refused.
     pub problem: Option<String>,
-    /// 0.1.0 does not say them.
-    pub settings: Option<Settings>,
+    pub settings: Settings,
 }
 
 /// All schedules that start the app.
@@ -127,7 +122,7 @@ pub struct Schedules {
     pub schedules: Vec<ListedSchedule>,
     /// Why the list may be incomplete.
     pub warnings: Vec<String>,
-    /// The sweeps that run, and go on without their schedules. `None` if the app cannot tell, or is older than 0.3.0.
+    /// The sweeps that run, and go on without their schedules. `None` if the app cannot tell.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub sweeps: Option<Vec<RunningSweep>>,
 }

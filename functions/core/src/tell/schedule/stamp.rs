@@ -1,5 +1,5 @@
-//! An execution does not say which schedule has started it. So `ebb schedule add` ends the input's `Comment`, which installations
-//! accept and ignore, with two keywords that Scheduler replaces at each start.
+//! An execution does not say which schedule has started it. So `ebb schedule add` ends the input's `Comment`
+//! with two keywords that Scheduler replaces at each start.
 //!
 //! The CDK construct adds them, too, and `ebb schedule show` hides them. CloudFormation cannot add them to `ScheduleInput`.
 
@@ -7,7 +7,10 @@ use serde_json::Value;
 
 use crate::Millis;
 use crate::base::date::end_of;
-use crate::request::notes::{Notes, SCHEDULE_KEYWORDS};
+use crate::request::input::COMMENT;
+
+/// <https://docs.aws.amazon.com/scheduler/latest/UserGuide/managing-schedule-context-attributes.html>
+const KEYWORDS: &str = "<aws.scheduler.schedule-arn> <aws.scheduler.scheduled-time>";
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Stamp {
@@ -19,26 +22,43 @@ impl Stamp {
     /// The input for Scheduler.
     pub fn add_to(input: &str) -> String {
         let Ok(mut input @ Value::Object(_)) = serde_json::from_str(input) else { return input.to_owned() };
-        Notes { schedule: Some(SCHEDULE_KEYWORDS.to_owned()), ..Notes::read(&input) }.write(&mut input);
+        let words = split(input[COMMENT].as_str().unwrap_or_default()).0;
+        input[COMMENT] = format!("{words} {KEYWORDS}").trim_start().into();
         input.to_string()
     }
 
     /// Leaves the input that the person gave.
     pub(super) fn remove_from(input: &mut Value) {
-        let notes = Notes::read(input);
-        if notes.schedule.as_deref() == Some(SCHEDULE_KEYWORDS) {
-            Notes { schedule: None, ..notes }.write(input);
+        let Some(words) = input[COMMENT].as_str().and_then(|comment| comment.strip_suffix(KEYWORDS)) else { return };
+        if !words.trim_end().is_empty() {
+            input[COMMENT] = words.trim_end().into();
+        } else if let Some(fields) = input.as_object_mut() {
+            fields.shift_remove(COMMENT);
         }
     }
 
     /// From the input of an execution.
     pub fn read(input: &str) -> Option<Stamp> {
         let input: Value = serde_json::from_str(input).ok()?;
-        let schedule = Notes::read(&input).schedule?;
-        let (arn, time) = schedule.split_once(' ')?;
-        let scheduled_at = end_of(time).ok()?;
+        split(input[COMMENT].as_str()?).1
+    }
+
+    fn parse(arn: &str, time: &str) -> Option<Stamp> {
         let (_group, name) = arn.split_once(":schedule/")?.1.split_once('/')?;
-        Some(Stamp { schedule: name.to_owned(), scheduled_at })
+        Some(Stamp { schedule: name.to_owned(), scheduled_at: end_of(time).ok()? })
+    }
+}
+
+/// A person's words in a comment, and the stamp after them if Scheduler has filled it in.
+fn split(comment: &str) -> (&str, Option<Stamp>) {
+    if let Some(words) = comment.strip_suffix(KEYWORDS) {
+        return (words.trim_end(), None);
+    }
+    let Some((rest, time)) = comment.rsplit_once(' ') else { return (comment, None) };
+    let (words, arn) = rest.rsplit_once(' ').unwrap_or(("", rest));
+    match Stamp::parse(arn, time) {
+        Some(stamp) => (words, Some(stamp)),
+        None => (comment, None),
     }
 }
 

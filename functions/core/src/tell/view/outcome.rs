@@ -76,7 +76,7 @@ impl Outcome {
     pub fn of_sweep(output: &SweepOutput, request: &Value) -> Outcome {
         let counts = &output.counts;
         // Another sweep may have come first.
-        let has_only_found_gone = counts.deleted > 0 && output.finer().own_deletes(counts) == 0;
+        let has_only_found_gone = counts.deleted > 0 && output.finer_counts.own_deletes(counts) == 0;
         let result = match output.result {
             RunResult::Deleted | RunResult::LeftoversDeleted if has_only_found_gone => RunResult::NothingToDo,
             result => result,

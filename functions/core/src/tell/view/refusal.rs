@@ -95,7 +95,6 @@ pub(crate) fn gist(output: &RunOutput) -> Option<String> {
     Some(if begins_with_stack && !words.ends_with('.') { words + "." } else { sentence(&words) })
 }
 
-/// An older installation has the uses only as sentences.
 fn users(output: &RunOutput) -> Option<&UsedBy> {
     output.used_by.as_deref().filter(|used_by| !used_by.used.is_empty())
 }

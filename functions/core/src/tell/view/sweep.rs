@@ -77,7 +77,7 @@ enum InHeadline {
 
 fn headline(outcome: Outcome, output: &SweepOutput, request: &Value) -> (String, InHeadline) {
     let counts = &output.counts;
-    let finer = output.finer();
+    let finer = output.finer_counts;
     let left = output.left().saturating_sub(finer.with_spared);
     let deleted = finer.own_deletes(counts);
     let on_purpose = finer.on_purpose(counts);
@@ -132,7 +132,7 @@ fn results(counts: &Counts, finer: FinerCounts) -> String {
     parts.join(", ")
 }
 
-/// A refusal, and the output of an older installation, have only the whole message.
+/// A refusal has only the whole message.
 fn news(output: &SweepOutput, in_headline: InHeadline, length: Length) -> String {
     let Some(mut parts) = output.message_parts.clone() else { return output.message.clone() };
     let mut counts = output.counts;
@@ -150,10 +150,6 @@ fn warnings(output: &SweepOutput) -> Vec<String> {
     let more = |list: &str, about: &str| {
         output.more.get(list).map(|more| format!("The report has {}{about}.", count(*more, "more warning")))
     };
-    if output.warning_groups.is_empty() {
-        // An older installation does not group them.
-        return output.warnings.iter().map(|warning| said(warning)).chain(more("warnings", "")).collect();
-    }
     let those = |are_vital: bool| {
         output.warning_groups.iter().filter(move |group| group.kind.is_vital() == are_vital).map(|group| said(&group.in_words()))
     };

@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{HistoryRun, LeftStack, RunKind, StackAt};
 use crate::request::NameInSweep;
-use crate::request::notes::Notes;
+use crate::request::context::RequestContext;
 use crate::sweep::excluded::is_meant_to_stay;
 use crate::teardown::advice::OtherStacks;
 use crate::{ExecutionArn, Millis, Refusal, RunOutput, RunResult};
@@ -25,8 +25,7 @@ pub enum Attention {
     DeployedAgain,
     /// None of the stacks that a sweep has left needs attention, or a teardown was stopped before its first delete.
     Settled,
-    /// It needs attention. So does what only a newer release knows.
-    #[serde(other)]
+    /// It needs attention.
     Open,
 }
 
@@ -136,8 +135,8 @@ fn mended(later: &[&HistoryRun]) -> Option<Attention> {
 /// The next deployment settles a sweep by age that has met a lock, but not a teardown by name.
 fn asks_for_less(later: &HistoryRun, run: &HistoryRun) -> bool {
     later.result == Some(RunResult::LockHeld)
-        && Notes::read(&later.request).is_chosen_for_age()
-        && !Notes::read(&run.request).is_chosen_for_age()
+        && RequestContext::read(&later.request).is_chosen_for_age
+        && !RequestContext::read(&run.request).is_chosen_for_age
 }
 
 fn is_refusal(run: &HistoryRun) -> bool {

@@ -17,7 +17,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::Place;
-use crate::base::json::{is_default, or_default};
+use crate::base::json::is_default;
 use crate::record::Counts;
 use crate::request::label::ShortNames;
 use crate::sweep::select::Excluded;
@@ -73,7 +73,6 @@ impl Position {
 pub enum RunKind {
     Sweep,
     #[default]
-    #[serde(other)]
     Teardown,
 }
 
@@ -101,7 +100,7 @@ pub struct HistoryRun {
     #[serde(default, skip_serializing_if = "is_default")]
     pub only_leftovers: bool,
     /// `None` if the execution does not show it.
-    #[serde(default, deserialize_with = "or_default")]
+    #[serde(default)]
     pub started_by: Option<StartedBy>,
     /// Who says that they have started it, or its sweep, with the command.
     pub caller: Option<String>,
@@ -203,7 +202,7 @@ pub struct LeftStack {
     /// What a request for the stack says of its place. `None` if the sweep has several places in its account.
     pub place: Option<Place>,
     /// What its commands are made from.
-    #[serde(default, deserialize_with = "or_default")]
+    #[serde(default)]
     pub entry: Option<SweepEntry>,
 }
 

@@ -5,8 +5,8 @@ use serde_json::Value;
 use super::{Attention, HistoryRun, LeftStack, RunKind, StackAt, StartedBy, SweepEntry};
 use crate::base::page::count;
 use crate::base::text;
+use crate::request::context::RequestContext;
 use crate::request::is_of_leftovers;
-use crate::request::notes::Notes;
 use crate::request::{DASHBOARD_PREFIX, NameInSweep, PLAN_PREFIX, is_name_of_command};
 use crate::sweep::select::Excluded;
 use crate::sweep::stuck::StuckLeftover;
@@ -17,7 +17,7 @@ use crate::tell::notification::{Detail, Finished, Subject, TeardownDetail, teard
 use crate::tell::view::Outcome;
 use crate::{
     Execution, ExecutionArn, Guardrails, Millis, Request, RunOutput, RunResult, account_of_role, is_account, is_region,
-    is_stack_name, run_id,
+    is_stack_name, migrate, run_id,
 };
 
 impl HistoryRun {
@@ -25,7 +25,7 @@ impl HistoryRun {
     pub fn begun(arn: &str, execution: &Execution, guardrails: &Guardrails) -> Option<HistoryRun> {
         let parts = ExecutionArn::parse(arn)?;
         let input: Value = serde_json::from_str(&execution.input).unwrap_or_default();
-        let request = input.get("request").unwrap_or(&input);
+        let request = &migrate::request(input.get("request").unwrap_or(&input));
         let mut run = HistoryRun {
             run_id: run_id(arn, execution.started_at),
             execution: arn.to_owned(),
@@ -63,7 +63,7 @@ impl HistoryRun {
             run.accounts.push(parts.account.to_owned());
         }
         if run.started_by.is_some() {
-            run.caller = Notes::read(request).shown_caller();
+            run.caller = RequestContext::read(request).shown_caller();
         }
         if is_valid {
             run.request = request.clone();

@@ -27,8 +27,8 @@ impl Restore<'_> {
         short_digest(&json!(facts))
     }
 
-    /// A word that changes whenever someone saves or dismisses the data with this ID, and is empty if it is not saved. `None` for an
-    /// installation of 0.8.0, which does not tell.
+    /// A word that changes whenever someone saves or dismisses the data with this ID, and is empty if it is not saved. `None` unless
+    /// the restore has exactly one stack.
     pub fn saving(&self, id: &str) -> Option<String> {
         let [ways] = self.stacks[..] else { return None };
         let digest = ways.for_restore.as_ref()?.savings.get(id);
@@ -48,7 +48,7 @@ fn short_digest(facts: &Value) -> String {
 }
 
 /// Those of the `wanted` physical IDs, by logical ID, that the stack's state does not record yet. The error says why no import can
-/// help. An installation of 0.8.0 tells only what is still to import, and nothing if there is no such thing.
+/// help.
 pub fn missing_imports(ways: Option<&WaysBack>, wanted: &BTreeMap<String, String>) -> Result<BTreeMap<String, String>, String> {
     let with_data = ways.and_then(|ways| ways.with_data.as_ref());
     let recorded = ways.and_then(|ways| ways.for_restore.as_ref()).map(|facts| &facts.recorded);
@@ -56,12 +56,8 @@ pub fn missing_imports(ways: Option<&WaysBack>, wanted: &BTreeMap<String, String
     for (marked, physical) in wanted {
         let logical = marked.trim_end_matches(REPLACEABLE);
         let is_left = with_data.is_some_and(|way| way.import.get(logical) == Some(physical));
-        let has_other_copy = match recorded {
-            Some(recorded) => {
-                recorded.get(logical).is_some_and(|row| !is_same_id(&row.resource_type, &row.physical_id, physical))
-            }
-            None => with_data.is_some_and(|way| !way.two_copies.is_empty()),
-        };
+        let row = recorded.and_then(|recorded| recorded.get(logical));
+        let has_other_copy = row.is_some_and(|row| !is_same_id(&row.resource_type, &row.physical_id, physical));
         if marked.ends_with(REPLACEABLE) && !is_left {
             continue;
         }
@@ -70,7 +66,7 @@ pub fn missing_imports(ways: Option<&WaysBack>, wanted: &BTreeMap<String, String
                 "a deployment has given the stack a new copy of {logical}. {GUIDE} says how to return to the old one"
             ));
         }
-        if recorded.map_or(is_left, |recorded| !recorded.contains_key(logical)) {
+        if row.is_none() {
             missing.insert(logical.to_owned(), physical.clone());
         }
     }

@@ -11,8 +11,6 @@ use crate::tell::view::ways_back::listed;
 pub(super) const NO_REPLACEMENT: &str =
     "If cdkd advises --replace or --force-stateful-recreation for an imported resource, do not follow: that deletes its data.";
 
-const NO_OWN_UNDO: &str = "The script undoes no saving, because this installation cannot tell it from a colleague's. Update Ebb.";
-
 /// Each list has names for people, such as `table Orders`. Among several stacks, they begin with the stack.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
@@ -46,11 +44,9 @@ impl Restore<'_> {
         for ways in self.coming() {
             summary.stacks.push(self.label(ways));
             let way = ways.with_data.clone().unwrap_or_default();
-            // An installation of 0.8.0 has only the logical IDs.
-            let restored = if ways.for_restore.is_some() { way.restored } else { way.import.into_keys().collect() };
             let empty = ways.for_restore.as_ref().and_then(|facts| facts.empty.clone()).unwrap_or_default();
             let saved = [way.stays_saved, ways.saved.values().cloned().collect()].concat();
-            summary.with_data.extend(self.of_stack(ways, &restored));
+            summary.with_data.extend(self.of_stack(ways, &way.restored));
             summary.empty.extend(self.of_stack(ways, &empty));
             summary.not_restored.extend(self.of_stack(ways, &way.not_restored));
             summary.stays_saved.extend(self.of_stack(ways, &saved));
@@ -60,10 +56,6 @@ impl Restore<'_> {
                 summary
                     .warnings
                     .push(format!("{lead}Ebb cannot tell what its teardown has deleted. All other data comes back empty."));
-            }
-            if ways.for_restore.is_none() && !way.undo.is_empty() {
-                summary.warnings.push(format!("{lead}{NO_OWN_UNDO}"));
-                summary.stays_saved.extend(self.of_stack(ways, &way.undo));
             }
             if ways.comeback == Comeback::Imported {
                 summary
@@ -109,7 +101,6 @@ impl Restore<'_> {
 }
 
 impl WaysBack {
-    /// An installation of 0.7.0 tells only of the last push.
     pub(super) fn is_deployed(&self) -> bool {
         self.comeback == Comeback::Deployed || self.last_push == LastPush::Succeeded
     }

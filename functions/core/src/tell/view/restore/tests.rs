@@ -82,15 +82,6 @@ fn a_stack_without_leftovers_is_only_deployed() {
 }
 
 #[test]
-fn with_an_installation_that_cannot_tell_savings_apart_the_data_stays_saved() {
-    let older = [WaysBack { for_restore: None, ..shop() }];
-    let script = script(&older).unwrap();
-    assert!(script.contains("\nebb retain Shop-Data Orders Db@") && script.contains("for_each_saving() {\n  :\n}"), "{script}");
-    assert!(with_restore(&older, |restore| restore.summary().stays_saved).contains(&"Shop-Data: shop-orders".to_owned()));
-    assert_eq!(with_restore(&older, |restore| restore.saving("0a1b2c3d4e5f")), None);
-}
-
-#[test]
 fn the_region_that_was_torn_down_last_is_deployed_first() {
     let at = |region: &str, torn_down_at| WaysBack {
         region: region.into(),
