@@ -62,9 +62,16 @@ def run_job(app: App, folder: Path, github: GitHub, event: str, number: int | No
 
 
 def run_step(command: Command, github: GitHub, event: str, number: int | None = None, **inputs: str) -> Job:
+    return run_as_typed(command, github, event, number, guide_inputs() | {name.replace("_", "-"): value for name, value in inputs.items()})
+
+
+def run_as_typed(command: Command, github: GitHub, event: str, number: int | None, typed: dict[str, str]) -> Job:
+    """The runner passes on each name as it was typed, and adds the default of an input that is missing in every letter case.
+
+    https://github.com/actions/runner/blob/main/src/Runner.Worker/ActionRunner.cs
+    """
     action = yaml.safe_load((ACTION / "action.yml").read_text(encoding="utf-8"))
-    given = {name: one.get("default", "") for name, one in action["inputs"].items()} | guide_inputs()
-    given |= {name.replace("_", "-"): value for name, value in inputs.items()}
+    given = typed | {name: one.get("default", "") for name, one in action["inputs"].items() if name not in map(str.lower, typed)}
     context = {"${{ toJSON(inputs) }}": json.dumps(given), "${{ github.token }}": github.token(guide_workflow()["permissions"])}
     [step] = [step for step in action["runs"]["steps"] if step.get("id") == "teardown"]
     # https://docs.github.com/en/webhooks/webhook-events-and-payloads?actionType=closed#pull_request

@@ -9,14 +9,15 @@ from dataclasses import replace
 from datetime import UTC, datetime
 
 import pytest
+import yaml
 
 from app import ARTIFACTS, ROOT
 from emulator.command import Command
 from github_api import REPOSITORY, GitHub
-from github_workflow import ACTION, guide_inputs, guide_workflow, run_step, workflows_in
+from github_workflow import ACTION, guide_inputs, guide_workflow, run_as_typed, run_step, workflows_in
 
 sys.path.append(str(ACTION))
-from step.inputs import InputError, Inputs
+from step.inputs import NAMES, InputError, Inputs
 from step.previews import github as client
 from step.previews import rules
 from step.previews.listing import Keep, Lock, Stack, read_stacks
@@ -202,6 +203,43 @@ def test_a_wrong_input_fails_before_ebb_or_github_is_asked(github, tmp_path, inp
     assert (job.code, job.outputs["result"], github.asked) == (1, "InvalidRequest", [])
     [error] = job.annotations("error")
     assert words in error and "<b>" not in job.summary and "::stop-commands::" not in job.log
+
+
+@pytest.fixture
+def noting(tmp_path):
+    """A stand-in for `ebb`, which writes its arguments into the file `called`."""
+    (tmp_path / "ebb").write_text(f'#!/bin/sh\necho "$*" >>{tmp_path}/called\n')
+    (tmp_path / "ebb").chmod(0o755)
+    return Command(tmp_path / "ebb", NOWHERE, tmp_path)
+
+
+@pytest.mark.parametrize("stacks", [{"stack": "Shop"}, {"previews": "Shop-pr-{number}"}])
+@pytest.mark.parametrize(("typed", "words"), [
+    ({"dry_run": "true"}, "no input dry_run. Did you mean dry-run?"),
+    ({"dryRun": "true"}, "no input dryRun. Did you mean dry-run?"),
+    ({"DRY_RUN": ""}, "no input DRY_RUN. Did you mean dry-run?"),
+    ({"region": "eu-west-1"}, "no input region. Did you mean app-region or stack-region?"),
+    ({"what-if": "true"}, "no input what-if. Its inputs are previews, stack, "),
+    ({"Dry-Run": "true", "dry-run": "false"}, "The inputs Dry-Run and dry-run are the same input, and have different values."),
+    ({"dry-run": "true", "DRY-RUN": ""}, "The inputs dry-run and DRY-RUN are the same input"),
+])
+def test_a_misspelt_input_fails_before_ebb_or_github_is_asked(github, noting, stacks, typed, words):
+    job = run_as_typed(noting, github, "pull_request", 42, stacks | typed)
+    assert (job.code, job.outputs["result"], github.asked, (noting.home / "called").exists()) == (1, "InvalidRequest", [], False)
+    [error] = job.annotations("error")
+    assert words in error
+
+
+@pytest.mark.parametrize(("typed", "command"), [
+    ({"Dry-Run": "true"}, "plan"), ({"DRY-RUN": "true", "dry-run": "true"}, "plan"), ({"dry-run": "true"}, "plan"), ({}, "destroy --yes"),
+])
+def test_the_name_of_an_input_can_have_any_letter_case(github, noting, typed, command):
+    run_as_typed(noting, github, "push", None, {"Stack": "Api Data", "Stack-Region": "eu-west-1", **typed})
+    assert (noting.home / "called").read_text() == f"{command} --json --stack-region=eu-west-1 --if-exists -- Api Data\n"
+
+
+def test_the_step_knows_exactly_the_inputs_that_the_action_declares():
+    assert list(NAMES) == list(yaml.safe_load((ACTION / "action.yml").read_text())["inputs"])
 
 
 @pytest.mark.parametrize(("text", "seconds"), [("600", 600), ("90s", 90), ("10m", 600), ("30min", 1800), ("1.5h", 5400), ("2 Hours", 7200),

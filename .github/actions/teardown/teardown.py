@@ -19,8 +19,8 @@ __all__ = ["main", "summary"]
 
 
 def main() -> int:
-    inputs = Inputs(os.environ["EBB_INPUTS"])
     try:
+        inputs = Inputs(os.environ["EBB_INPUTS"])
         if inputs.text("previews"):
             return delete_previews(inputs)
         return tear_down_stacks(inputs)
