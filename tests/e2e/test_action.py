@@ -3,11 +3,8 @@
 from __future__ import annotations
 
 import hashlib
-import html
-import json
 import os
 import platform
-import runpy
 import subprocess
 import sys
 import threading
@@ -104,22 +101,6 @@ def test_a_download_that_is_not_verified_never_runs(runner: Runner, fault: str) 
         (runner.home / "bin/gh").unlink()
     log = runner.download(EBB_REF="2b" * 20 if fault == "of another commit" else COMMIT)
     assert log.startswith("::warning::The released ebb is not used") and runner.has_nothing()
-
-
-@pytest.mark.parametrize("release", ["1f67e34", "2b5cde8", "dc5b215", "5835f0a", "f4f3730", "9f4a7f7", "c2ee4aa", "9b44c52"])
-def test_the_summary_reads_what_the_ebb_of_a_release_prints(release: str) -> None:
-    summary = runpy.run_path(str(ACTION / "teardown.py"))["summary"]
-    recorded = json.loads((ROOT / "tests/released" / release / "command/outputs.json").read_text()).values()
-    outputs = [line for command in recorded if command["arguments"][0] in ("plan", "destroy") for line in command["lines"]]
-    assert outputs
-    for output in outputs:
-        shown = html.unescape(summary(output))
-        if "view" in output:
-            assert f"{output['view']['headline']}</h3>" in shown
-            continue
-        left = [*output.get("left", []), *output.get("plan", {}).get("guarded", [])]
-        facts = [f"{output['result']}</h3>", *output.get("warnings", []), *(one[key] for one in left for key in ("id", "reason"))]
-        assert [fact for fact in facts if fact not in shown] == []
 
 
 def test_the_built_command_is_cached_before_a_teardown_can_fail_the_job() -> None:

@@ -12,10 +12,8 @@ sys.path.insert(0, str(Path(__file__).resolve().parent))
 from step.command import Ended
 from step.inputs import InputError, Inputs
 from step.previews.job import delete_previews
-from step.report import report_teardowns, summary
+from step.report import report_teardowns
 from step.stacks import tear_down_stacks
-
-__all__ = ["main", "summary"]
 
 
 def main() -> int:

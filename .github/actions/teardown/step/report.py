@@ -57,14 +57,10 @@ def summary(output: Json, title: str = "") -> str:
 
 
 def _plain_view(output: Json) -> Json:
-    """An ebb before 0.4.0 prints no view, and neither does an error before the first execution."""
-    plan = output.get("plan") or {}
-    left = [*output.get("left", []), *plan.get("guarded", []), *plan.get("left", [])]
-    entries = [{"stacks": "", "text": f"{one.get('id', '')}: {one.get('code', '')}", "details": [one.get("reason", "")]} for one in left]
+    """An error before the first execution has no view."""
     return {
         "headline": output.get("result", "failed"),
         "message": output.get("message", ""),
-        "problems": [{"title": "Not deleted", "entries": entries}] if entries else [],
         "warnings": output.get("warnings", []),
         "nextStep": output.get("nextStep"),
         "commands": output.get("nextCommands", []),

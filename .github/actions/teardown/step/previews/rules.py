@@ -85,8 +85,7 @@ def _reason_of_dates(stacks: list[Stack], opened_at: float, closed_at: float) ->
     doubt = None
     for stack in stacks:
         if stack.last_push_at is None:
-            return failed("Refused", f"Ebb does not say when {stack} was last deployed. Update Ebb and the command if they are older "
-                                     "than 0.8.0. Otherwise ebb list says what is wrong with its state.")
+            return failed("Refused", f"Ebb does not say when {stack} was last deployed. Run ebb list, which says what is wrong with its state.")
         deployed = f"{stack} was last deployed on {in_words(stack.last_push_at)}"
         if stack.last_push_at < opened_at:
             doubt = f"{deployed}, before the pull request was opened. It may be another repository's."
