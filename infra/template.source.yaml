@@ -1031,7 +1031,7 @@ Outputs:
   # Not `Version`: the CDK construct adds these outputs to a stack that may have one of that name.
   EbbVersion:
     Description: The version of Ebb that is installed
-    Value: 0.9.0
+    Value: 0.10.0
   DashboardName:
     Description: The CloudWatch dashboard for operators. The one for viewers has the same name without -operate
     Value: !Ref OperatorDashboard

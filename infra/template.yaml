@@ -10689,7 +10689,7 @@ Resources:
 Outputs:
   EbbVersion:
     Description: The version of Ebb that is installed
-    Value: 0.9.0
+    Value: 0.10.0
   DashboardName:
     Description: The CloudWatch dashboard for operators. The one for viewers has the same name without -operate
     Value:
