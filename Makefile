@@ -306,11 +306,10 @@ schemas: wrapper ## update the JSON schemas of the inputs (events/*.schema.json)
 fixtures: binaries ## after a stored form got a new version: record what the functions store, in tests/released/next
 	EBB_WRITE_FIXTURES=1 $(PYTEST) -q tests/e2e/test_stored_forms.py
 
-.PHONY: types policies
+.PHONY: types
 types: ## update docs/reference/supported-types.md, the delete policies and the templates from the resource types
 	@cargo run --quiet --package ebb-types --bin types
 	@$(MAKE) templates
-policies: types
 
 .PHONY: templates
 templates: setup ## update infra/template.yaml, infra/target-role.yaml and docs/reference/parameters.md from infra/*.source.yaml and the delete policies

@@ -19,8 +19,6 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parent.parent
 TARGET = ROOT / os.environ.get("CARGO_TARGET_DIR", "target")
-# The copies are in TARGET/clients. Up to 0.3.0, they lay between Cargo's files, where the clients of such a build still have their sources.
-PLACES = ("clients", "*/clients", "*/*/clients", "*/build/aws-sdk-*/*/clients", "*/*/build/aws-sdk-*/*/clients")
 # An item in one of these files is left out if it needs a module that is left out. All other modules are kept or left out whole.
 LISTS = ("client", "error_meta", "lens", "operation", "protocol_serde", "serde_util", "type_registry", "types", "types::builders", "types::error",
          "types::error::builders", "waiters")
@@ -118,7 +116,7 @@ def copy_used(source: Path, copy: Path, wanted: set[str]) -> None:
 
 def forget_outdated() -> None:
     """Make cargo compile those clients again of which this repository now uses more. It does so when a source file is missing."""
-    for file in [file for place in PLACES for file in TARGET.glob(f"{place}/*/left-out")]:
+    for file in list(TARGET.glob("clients/*/left-out")):
         copy = file.parent
         if used(copy.name.partition("@")[0]).intersection(file.read_text().split()):
             # First, or an interruption could leave the sources without their list.

@@ -6,8 +6,8 @@ import re
 
 from settings import configure_command, read_parameters
 
-# They say where the code is and how the stack was made, and only infra/deploy sets them.
-OF_INSTALLER = ("ArtifactBucket", "ArtifactPrefix", "BusLogicalId")
+# They say where the code is, and only infra/deploy sets them.
+OF_INSTALLER = ("ArtifactBucket", "ArtifactPrefix")
 HIDDEN = "(hidden)"
 EXTERNAL_ID = re.compile(r'("externalId"\s*:\s*")(?:\\.|[^"\\])*', re.IGNORECASE)
 

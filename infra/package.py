@@ -19,7 +19,6 @@ import dependencies
 import deny_types
 import render
 import upgrade_notice
-from compat import installer as compat
 
 HERE = pathlib.Path(__file__).resolve().parent
 FUNCTIONS = ("planner", "worker", "lock-keeper", "finalizer", "console")
@@ -79,7 +78,6 @@ def main(folder, *patterns):
     (folder / "DEPENDENCIES.md").write_text(dependencies.page())
     sums = [f"{hashlib.sha256(path.read_bytes()).hexdigest()}  {path.name}\n" for path in sorted(folder.iterdir()) if path.name != "SHA256SUMS"]
     (folder / "SHA256SUMS").write_text("".join(sums))
-    compat.copy_zips(folder)
     print(f"packed in {folder}")
 
 

@@ -229,7 +229,6 @@ x-function: &function
       EBB_HISTORY_DAYS: !Ref HistoryDays
       EBB_ALLOWED_TARGET_ROLES: !Join [",", !Ref AllowedTargetRoles]
       EBB_TRUSTED_REQUESTERS: !Join [",", !Ref TrustedRequesters]
-      EBB_COMPATIBLE_WITH: !Ref CompatibleWith
       EBB_EXTENDED_RIGHTS: !Ref ExtendedRights
       EBB_EXTRA_DELETE_POLICY: !If [HasExtraDeletePolicy, "1", "0"]
       # The ARN of a delete role of this account, without the number at its end. In a target account it is

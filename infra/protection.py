@@ -29,8 +29,6 @@ def ask(app: str, before: dict[str, str]) -> Json:
         request.write_text(json.dumps({"action": "protected", "before": before or None}))
         aws("lambda", "invoke", "--function-name", f"{app}-planner", "--payload", f"fileb://{request}", str(answer))
         answered: Json = json.loads(answer.read_text(encoding="utf-8"))
-    if answered.get("errorType") == "InvalidRequest":
-        raise AwsError("the installed version is too old for that. Update it with infra/deploy.")
     if "stacks" not in answered:
         raise AwsError(str(answered.get("errorMessage")))
     return answered

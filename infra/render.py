@@ -6,7 +6,7 @@
 
 The sources are YAML with two additions: the files in PARTS hold what the sources insert with a *, and policies/delete-policies.json
 lists the actions that deletes need. Each of its inner lists becomes a managed policy of the worker or of a delete role.
-protect_tag.py adds the Deny for resources with the protect tag, and compat/templates.py adds what installations of older releases need.
+protect_tag.py adds the Deny for resources with the protect tag.
 """
 import copy
 import json
@@ -16,12 +16,14 @@ import sys
 import yaml
 
 import protect_tag
-from compat import templates as compat
 
 HERE = pathlib.Path(__file__).resolve().parent
 PARTS = ("parts.yaml", "schedules.yaml", "console.yaml")
 # Each template, and the role in it that deletes resources without a delete role.
 ROLES = {"template.yaml": "WorkerRole", "target-role.yaml": "TargetRole"}
+# The logical IDs and names of the target role's first policies have these words, which say nothing about their actions. With other
+# IDs, an update would replace the policies of every target role.
+TARGET_POLICIES = ("analytics", "applications", "compute")
 
 
 class Loader(getattr(yaml, "CSafeLoader", yaml.SafeLoader)):
@@ -70,7 +72,8 @@ def render(name):
         # Inline and only for the role's own actions, because IAM limits both the number and the size of its policies.
         allowed = {action for listed in policies for action in listed}
         role["Properties"]["Policies"].append({"PolicyName": "keep-protected", "PolicyDocument": protect_tag.for_delete_role(allowed)})
-    (compat.extend_app if name == "template.yaml" else compat.extend_target_role)(template)
+    if name == "target-role.yaml":
+        name_target_policies(resources)
     return template
 
 
@@ -101,6 +104,13 @@ def add_policies(resources, role, documents):
             "Type": "AWS::IAM::ManagedPolicy",
             "Properties": {"Roles": [{"Ref": role}], "PolicyDocument": document},
         }
+
+
+def name_target_policies(resources: dict) -> None:
+    role = resources["TargetRole"]["Properties"]["RoleName"]
+    for number, word in enumerate(TARGET_POLICIES, 1):
+        policy = resources[f"Delete{word.capitalize()}Policy"] = resources.pop(f"TargetRolePolicy{number}")
+        policy["Properties"]["ManagedPolicyName"] = {"Fn::Sub": ["${Role}-delete-" + word, {"Role": role}]}
 
 
 def main(directory=None):

@@ -132,7 +132,7 @@ def invoke(app: str, payload: dict[str, Any]) -> dict[str, Any]:
         try:
             aws("lambda", "invoke", "--function-name", f"{app}-query", "--payload", f"fileb://{request}", str(answer))
         except AwsError as error:
-            raise NoAnswer("the installed Ebb is too old for this check" if "ResourceNotFound" in str(error) else str(error)) from error
+            raise NoAnswer(str(error)) from error
         reply: dict[str, Any] = json.loads(answer.read_text())
     if not reply.keys() & {"answer", "error"}:
         raise NoAnswer(f"{app}-query failed: {reply.get('errorMessage')}")

@@ -293,14 +293,6 @@ Resources:
                     - HasAppRegion
                     - Ref: AppRegion
                     - Ref: AWS::Region
-              - Fn::Sub: arn:${AWS::Partition}:iam::${AppAccount}:role/${AppName}-planner
-              - Fn::Sub: arn:${AWS::Partition}:iam::${AppAccount}:role/${AppName}-worker
-              - Fn::Sub: arn:${AWS::Partition}:iam::${AppAccount}:role/${AppName}-lock-keeper
-              - Fn::Sub: arn:${AWS::Partition}:iam::${AppAccount}:role/${AppName}-finalizer
-              - Fn::Sub: arn:${AWS::Partition}:sts::${AppAccount}:assumed-role/${AppName}-planner/*
-              - Fn::Sub: arn:${AWS::Partition}:sts::${AppAccount}:assumed-role/${AppName}-worker/*
-              - Fn::Sub: arn:${AWS::Partition}:sts::${AppAccount}:assumed-role/${AppName}-lock-keeper/*
-              - Fn::Sub: arn:${AWS::Partition}:sts::${AppAccount}:assumed-role/${AppName}-finalizer/*
             StringEquals:
               sts:ExternalId:
                 Fn::If:

@@ -24,8 +24,6 @@ Metadata:
         Parameters: [MaxConcurrency, SweepConcurrency, WorkerReservedConcurrency, FunctionMemory, HistoryDays, LogRetentionDays]
       - Label: {default: Permissions}
         Parameters: [ExtendedRights, PermissionsBoundaryArn, ExtraDeletePolicyArn]
-      - Label: {default: Upgrades - filled in by make deploy}
-        Parameters: [CompatibleWith, BusLogicalId]
       - Label: {default: Code - filled in by make deploy}
         Parameters: [ArtifactBucket, ArtifactPrefix, Architecture]
 
@@ -274,19 +272,6 @@ Parameters:
     Default: ""
     AllowedPattern: ^$|^arn:[a-z-]+:sns:[a-z0-9-]+:[0-9]{12}:[A-Za-z0-9_-]{1,256}$
     ConstraintDescription: the ARN of a standard SNS topic, not a FIFO topic, such as arn:aws:sns:us-east-1:123456789012:ebb
-  CompatibleWith:
-    Type: String
-    Description: >-
-      Set this to an older version to continue using its role names, result values and mail subjects. For these, see
-      docs/reference/older-versions.md. Change it only while no execution of Ebb is running. A new installation leaves it empty.
-    Default: ""
-    AllowedValues: ["", cfb42a1]
-  BusLogicalId:
-    Type: String
-    Description: >-
-      The logical ID of the event bus in this CloudFormation stack. Never change it, because CloudFormation cannot move a bus to another ID.
-    Default: RequestBus
-    AllowedValues: [RequestBus, EventBus]
   ArtifactBucket:
     Type: String
     Description: The S3 bucket that has the code of Ebb's functions and the definitions of its state machines. It must be in this region.
@@ -1053,3 +1038,33 @@ Outputs:
   NotifyStateMachineArn:
     Description: The state machine that sends the results of teardowns and sweeps
     Value: !Ref NotifyStateMachine
+  EventBusArn:
+    Description: Ebb's event bus, for requests and results
+    Value: !Sub "arn:${AWS::Partition}:events:${AWS::Region}:${AWS::AccountId}:event-bus/${AWS::StackName}"
+  UndeliveredQueueUrl:
+    Description: Events and schedules that could not start their state machine
+    Value: !Ref UndeliveredQueue
+  PlannerFunctionArn:
+    Description: The planner function
+    Value: !GetAtt PlannerFunction.Arn
+  PlannerRoleArn:
+    Description: The role of the planner function
+    Value: !GetAtt PlannerRole.Arn
+  WorkerFunctionArn:
+    Description: The worker function
+    Value: !GetAtt WorkerFunction.Arn
+  WorkerRoleArn:
+    Description: The role of the worker function
+    Value: !GetAtt WorkerRole.Arn
+  LockKeeperFunctionArn:
+    Description: The lock-keeper function
+    Value: !GetAtt LockKeeperFunction.Arn
+  LockKeeperRoleArn:
+    Description: The role of the lock-keeper function
+    Value: !GetAtt LockKeeperRole.Arn
+  FinalizerFunctionArn:
+    Description: The finalizer function
+    Value: !GetAtt FinalizerFunction.Arn
+  FinalizerRoleArn:
+    Description: The role of the finalizer function
+    Value: !GetAtt FinalizerRole.Arn

@@ -64,11 +64,6 @@ Metadata:
       - PermissionsBoundaryArn
       - ExtraDeletePolicyArn
     - Label:
-        default: Upgrades - filled in by make deploy
-      Parameters:
-      - CompatibleWith
-      - BusLogicalId
-    - Label:
         default: Code - filled in by make deploy
       Parameters:
       - ArtifactBucket
@@ -337,21 +332,6 @@ Parameters:
     Default: ''
     AllowedPattern: ^$|^arn:[a-z-]+:sns:[a-z0-9-]+:[0-9]{12}:[A-Za-z0-9_-]{1,256}$
     ConstraintDescription: the ARN of a standard SNS topic, not a FIFO topic, such as arn:aws:sns:us-east-1:123456789012:ebb
-  CompatibleWith:
-    Type: String
-    Description: Set this to an older version to continue using its role names, result values and mail subjects. For these, see docs/reference/older-versions.md.
-      Change it only while no execution of Ebb is running. A new installation leaves it empty.
-    Default: ''
-    AllowedValues:
-    - ''
-    - cfb42a1
-  BusLogicalId:
-    Type: String
-    Description: The logical ID of the event bus in this CloudFormation stack. Never change it, because CloudFormation cannot move a bus to another ID.
-    Default: RequestBus
-    AllowedValues:
-    - RequestBus
-    - EventBus
   ArtifactBucket:
     Type: String
     Description: The S3 bucket that has the code of Ebb's functions and the definitions of its state machines. It must be in this region.
@@ -532,20 +512,6 @@ Conditions:
                       - - Ref: ProtectTag
                         - ==
         - 'TRUE'
-  KeepsOldForms:
-    Fn::Equals:
-    - Ref: CompatibleWith
-    - cfb42a1
-  HasNewFormsOnly:
-    Fn::Not:
-    - Condition: KeepsOldForms
-  BusHasOldId:
-    Fn::Equals:
-    - Ref: BusLogicalId
-    - EventBus
-  BusHasNewId:
-    Fn::Not:
-    - Condition: BusHasOldId
 Resources:
   ScheduleGroup:
     Type: AWS::Scheduler::ScheduleGroup
@@ -665,8 +631,6 @@ Resources:
             Fn::Join:
             - ','
             - Ref: TrustedRequesters
-          EBB_COMPATIBLE_WITH:
-            Ref: CompatibleWith
           EBB_EXTENDED_RIGHTS:
             Ref: ExtendedRights
           EBB_EXTRA_DELETE_POLICY:
@@ -873,8 +837,6 @@ Resources:
             Fn::Join:
             - ','
             - Ref: TrustedRequesters
-          EBB_COMPATIBLE_WITH:
-            Ref: CompatibleWith
           EBB_EXTENDED_RIGHTS:
             Ref: ExtendedRights
           EBB_EXTRA_DELETE_POLICY:
@@ -1137,8 +1099,6 @@ Resources:
             Fn::Join:
             - ','
             - Ref: TrustedRequesters
-          EBB_COMPATIBLE_WITH:
-            Ref: CompatibleWith
           EBB_EXTENDED_RIGHTS:
             Ref: ExtendedRights
           EBB_EXTRA_DELETE_POLICY:
@@ -1342,8 +1302,6 @@ Resources:
             Fn::Join:
             - ','
             - Ref: TrustedRequesters
-          EBB_COMPATIBLE_WITH:
-            Ref: CompatibleWith
           EBB_EXTENDED_RIGHTS:
             Ref: ExtendedRights
           EBB_EXTRA_DELETE_POLICY:
@@ -1394,10 +1352,7 @@ Resources:
             Service: lambda.amazonaws.com
           Action: sts:AssumeRole
       RoleName:
-        Fn::If:
-        - KeepsOldForms
-        - Fn::Sub: ${AWS::StackName}-planner
-        - Fn::Sub: ${AWS::StackName}-${AWS::Region}-planner
+        Fn::Sub: ${AWS::StackName}-${AWS::Region}-planner
       Policies:
       - PolicyName: manage-runs
         PolicyDocument:
@@ -1560,8 +1515,6 @@ Resources:
             Fn::Join:
             - ','
             - Ref: TrustedRequesters
-          EBB_COMPATIBLE_WITH:
-            Ref: CompatibleWith
           EBB_EXTENDED_RIGHTS:
             Ref: ExtendedRights
           EBB_EXTRA_DELETE_POLICY:
@@ -1616,21 +1569,14 @@ Resources:
             Service: lambda.amazonaws.com
           Action: sts:AssumeRole
       RoleName:
-        Fn::If:
-        - KeepsOldForms
-        - Fn::Sub: ${AWS::StackName}-worker
-        - Fn::Sub: ${AWS::StackName}-${AWS::Region}-worker
+        Fn::Sub: ${AWS::StackName}-${AWS::Region}-worker
       ManagedPolicyArns:
       - Fn::If:
         - HasExtraDeletePolicy
         - Ref: ExtraDeletePolicyArn
         - Ref: AWS::NoValue
       Policies:
-      - PolicyName:
-          Fn::If:
-          - KeepsOldForms
-          - own
-          - worker
+      - PolicyName: worker
         PolicyDocument:
           Version: '2012-10-17'
           Statement:
@@ -1860,16 +1806,6 @@ Resources:
             - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-trigger
             - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-schedule
             - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-delete-?
-            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-planner
-            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-worker
-            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-lock-keeper
-            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-finalizer
-            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-teardown-machine
-            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-keeper-machine
-            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-sweep-machine
-            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-trigger
-            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-drive-machine
-            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-announce-machine
   LockKeeperFunction:
     Type: AWS::Lambda::Function
     Properties:
@@ -1940,8 +1876,6 @@ Resources:
             Fn::Join:
             - ','
             - Ref: TrustedRequesters
-          EBB_COMPATIBLE_WITH:
-            Ref: CompatibleWith
           EBB_EXTENDED_RIGHTS:
             Ref: ExtendedRights
           EBB_EXTRA_DELETE_POLICY:
@@ -1992,10 +1926,7 @@ Resources:
             Service: lambda.amazonaws.com
           Action: sts:AssumeRole
       RoleName:
-        Fn::If:
-        - KeepsOldForms
-        - Fn::Sub: ${AWS::StackName}-lock-keeper
-        - Fn::Sub: ${AWS::StackName}-${AWS::Region}-lock-keeper
+        Fn::Sub: ${AWS::StackName}-${AWS::Region}-lock-keeper
       Policies:
       - PolicyName: manage-runs
         PolicyDocument:
@@ -2154,8 +2085,6 @@ Resources:
             Fn::Join:
             - ','
             - Ref: TrustedRequesters
-          EBB_COMPATIBLE_WITH:
-            Ref: CompatibleWith
           EBB_EXTENDED_RIGHTS:
             Ref: ExtendedRights
           EBB_EXTRA_DELETE_POLICY:
@@ -2206,10 +2135,7 @@ Resources:
             Service: lambda.amazonaws.com
           Action: sts:AssumeRole
       RoleName:
-        Fn::If:
-        - KeepsOldForms
-        - Fn::Sub: ${AWS::StackName}-finalizer
-        - Fn::Sub: ${AWS::StackName}-${AWS::Region}-finalizer
+        Fn::Sub: ${AWS::StackName}-${AWS::Region}-finalizer
       Policies:
       - PolicyName: manage-runs
         PolicyDocument:
@@ -2348,10 +2274,7 @@ Resources:
               aws:SourceArn:
                 Fn::Sub: arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${AWS::StackName}-*
       RoleName:
-        Fn::If:
-        - KeepsOldForms
-        - Fn::Sub: ${AWS::StackName}-teardown-machine
-        - Fn::Sub: ${AWS::StackName}-${AWS::Region}-teardown-machine
+        Fn::Sub: ${AWS::StackName}-${AWS::Region}-teardown-machine
       Policies:
       - PolicyName: teardown-machine
         PolicyDocument:
@@ -2440,14 +2363,9 @@ Resources:
         MaxConcurrency:
           Ref: MaxConcurrency
       RoleArn:
-        Fn::If:
-        - KeepsOldForms
-        - Fn::GetAtt:
-          - DriveMachineRole
-          - Arn
-        - Fn::GetAtt:
-          - SegmentMachineRole
-          - Arn
+        Fn::GetAtt:
+        - SegmentMachineRole
+        - Arn
   SegmentMachineRole:
     Type: AWS::IAM::Role
     Properties:
@@ -2501,7 +2419,6 @@ Resources:
             - Fn::GetAtt:
               - WorkerFunction
               - Arn
-    Condition: HasNewFormsOnly
   KeeperStateMachine:
     Type: AWS::StepFunctions::StateMachine
     Properties:
@@ -2562,10 +2479,7 @@ Resources:
               aws:SourceArn:
                 Fn::Sub: arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${AWS::StackName}-*
       RoleName:
-        Fn::If:
-        - KeepsOldForms
-        - Fn::Sub: ${AWS::StackName}-keeper-machine
-        - Fn::Sub: ${AWS::StackName}-${AWS::Region}-keeper-machine
+        Fn::Sub: ${AWS::StackName}-${AWS::Region}-keeper-machine
       Policies:
       - PolicyName: keeper-machine
         PolicyDocument:
@@ -2660,10 +2574,7 @@ Resources:
               aws:SourceArn:
                 Fn::Sub: arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${AWS::StackName}-*
       RoleName:
-        Fn::If:
-        - KeepsOldForms
-        - Fn::Sub: ${AWS::StackName}-sweep-machine
-        - Fn::Sub: ${AWS::StackName}-${AWS::Region}-sweep-machine
+        Fn::Sub: ${AWS::StackName}-${AWS::Region}-sweep-machine
       Policies:
       - PolicyName: sweep-machine
         PolicyDocument:
@@ -2740,21 +2651,13 @@ Resources:
           - FinalizerFunction
           - Arn
         EventBusName:
-          Fn::If:
-          - BusHasOldId
-          - Ref: EventBus
-          - Ref: RequestBus
+          Ref: RequestBus
         SweepMails:
           Ref: SweepMails
       RoleArn:
-        Fn::If:
-        - KeepsOldForms
-        - Fn::GetAtt:
-          - AnnounceMachineRole
-          - Arn
-        - Fn::GetAtt:
-          - NotifyMachineRole
-          - Arn
+        Fn::GetAtt:
+        - NotifyMachineRole
+        - Arn
   NotifyMachineRole:
     Type: AWS::IAM::Role
     Properties:
@@ -2831,7 +2734,6 @@ Resources:
                 StringLike:
                   kms:ViaService: sns.*.amazonaws.com
             - Ref: AWS::NoValue
-    Condition: HasNewFormsOnly
   MachineLogs:
     Type: AWS::Logs::LogGroup
     Properties:
@@ -3013,7 +2915,6 @@ Resources:
                   events:detail-type: Ebb Teardown Requested
             - Ref: AWS::NoValue
         - Ref: AWS::NoValue
-    Condition: BusHasNewId
   RequestedRule:
     Type: AWS::Events::Rule
     Condition: TakesRequestsByEvent
@@ -3022,10 +2923,7 @@ Resources:
         Fn::Sub: ${AWS::StackName}-requested
       Description: Starts a teardown for an event that asks for one
       EventBusName:
-        Fn::If:
-        - BusHasOldId
-        - Ref: EventBus
-        - Ref: RequestBus
+        Ref: RequestBus
       EventPattern:
         detail-type:
         - Ebb Teardown Requested
@@ -3070,10 +2968,7 @@ Resources:
         - Ref: PermissionsBoundaryArn
         - Ref: AWS::NoValue
       RoleName:
-        Fn::If:
-        - KeepsOldForms
-        - Fn::Sub: ${AWS::StackName}-trigger
-        - Fn::Sub: ${AWS::StackName}-${AWS::Region}-trigger
+        Fn::Sub: ${AWS::StackName}-${AWS::Region}-trigger
       AssumeRolePolicyDocument:
         Version: '2012-10-17'
         Statement:
@@ -3601,7 +3496,6 @@ Resources:
           - redshift-serverless:ListNamespaces
           - redshift-serverless:ListSnapshots
           Resource: '*'
-    Condition: HasNewFormsOnly
   WorkerRolePolicy2:
     Type: AWS::IAM::ManagedPolicy
     Properties:
@@ -3804,7 +3698,6 @@ Resources:
           - timestream:DescribeEndpoints
           - timestream:ListTables
           Resource: '*'
-    Condition: HasNewFormsOnly
   WorkerRolePolicy3:
     Type: AWS::IAM::ManagedPolicy
     Properties:
@@ -3893,7 +3786,6 @@ Resources:
                               - ''
                               - - Ref: ProtectTag
                                 - ==
-    Condition: HasNewFormsOnly
   WorkerRolePolicy4:
     Type: AWS::IAM::ManagedPolicy
     Properties:
@@ -3988,7 +3880,6 @@ Resources:
           - Fn::Sub: arn:${AWS::Partition}:s3:::${ArtifactBucket}
           - Fn::Sub: arn:${AWS::Partition}:s3:::${ArtifactBucket}/${ArtifactPrefix}*.zip
           - Fn::Sub: arn:${AWS::Partition}:s3:::${ArtifactBucket}/${ArtifactPrefix}*.asl.json
-    Condition: HasNewFormsOnly
   DeleteRole1:
     Type: AWS::IAM::Role
     Properties:
@@ -4099,16 +3990,6 @@ Resources:
             - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-trigger
             - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-schedule
             - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-delete-?
-            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-planner
-            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-worker
-            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-lock-keeper
-            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-finalizer
-            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-teardown-machine
-            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-keeper-machine
-            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-sweep-machine
-            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-trigger
-            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-drive-machine
-            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-announce-machine
           - Sid: KeepApp
             Effect: Deny
             Action:
@@ -6150,16 +6031,6 @@ Resources:
             - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-trigger
             - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-schedule
             - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-delete-?
-            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-planner
-            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-worker
-            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-lock-keeper
-            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-finalizer
-            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-teardown-machine
-            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-keeper-machine
-            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-sweep-machine
-            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-trigger
-            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-drive-machine
-            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-announce-machine
           - Sid: KeepApp
             Effect: Deny
             Action:
@@ -8156,16 +8027,6 @@ Resources:
             - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-trigger
             - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-schedule
             - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-delete-?
-            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-planner
-            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-worker
-            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-lock-keeper
-            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-finalizer
-            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-teardown-machine
-            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-keeper-machine
-            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-sweep-machine
-            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-trigger
-            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-drive-machine
-            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-announce-machine
           - Sid: KeepApp
             Effect: Deny
             Action:
@@ -9899,793 +9760,6 @@ Resources:
           - xray:UpdateIndexingRule
           - xray:UpdateTraceSegmentDestination
           Resource: '*'
-  DriveMachineRole:
-    Type: AWS::IAM::Role
-    Properties:
-      PermissionsBoundary:
-        Fn::If:
-        - HasPermissionsBoundary
-        - Ref: PermissionsBoundaryArn
-        - Ref: AWS::NoValue
-      AssumeRolePolicyDocument:
-        Version: '2012-10-17'
-        Statement:
-        - Effect: Allow
-          Principal:
-            Service: states.amazonaws.com
-          Action: sts:AssumeRole
-          Condition:
-            StringEquals:
-              aws:SourceAccount:
-                Ref: AWS::AccountId
-            ArnLike:
-              aws:SourceArn:
-                Fn::Sub: arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${AWS::StackName}-*
-      RoleName:
-        Fn::Sub: ${AWS::StackName}-drive-machine
-      Policies:
-      - PolicyName: segment-machine
-        PolicyDocument:
-          Version: '2012-10-17'
-          Statement:
-          - Sid: DeliverLogs
-            Effect: Allow
-            Action:
-            - logs:CreateLogDelivery
-            - logs:CreateLogStream
-            - logs:DeleteLogDelivery
-            - logs:DescribeLogGroups
-            - logs:DescribeResourcePolicies
-            - logs:GetLogDelivery
-            - logs:ListLogDeliveries
-            - logs:PutLogEvents
-            - logs:PutResourcePolicy
-            - logs:UpdateLogDelivery
-            Resource: '*'
-          - Sid: CallFunctions
-            Effect: Allow
-            Action: lambda:InvokeFunction
-            Resource:
-            - Fn::GetAtt:
-              - PlannerFunction
-              - Arn
-            - Fn::GetAtt:
-              - WorkerFunction
-              - Arn
-    Condition: KeepsOldForms
-  AnnounceMachineRole:
-    Type: AWS::IAM::Role
-    Properties:
-      PermissionsBoundary:
-        Fn::If:
-        - HasPermissionsBoundary
-        - Ref: PermissionsBoundaryArn
-        - Ref: AWS::NoValue
-      AssumeRolePolicyDocument:
-        Version: '2012-10-17'
-        Statement:
-        - Effect: Allow
-          Principal:
-            Service: states.amazonaws.com
-          Action: sts:AssumeRole
-          Condition:
-            StringEquals:
-              aws:SourceAccount:
-                Ref: AWS::AccountId
-            ArnLike:
-              aws:SourceArn:
-                Fn::Sub: arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${AWS::StackName}-*
-      RoleName:
-        Fn::Sub: ${AWS::StackName}-announce-machine
-      Policies:
-      - PolicyName: notify-machine
-        PolicyDocument:
-          Version: '2012-10-17'
-          Statement:
-          - Sid: DeliverLogs
-            Effect: Allow
-            Action:
-            - logs:CreateLogDelivery
-            - logs:CreateLogStream
-            - logs:DeleteLogDelivery
-            - logs:DescribeLogGroups
-            - logs:DescribeResourcePolicies
-            - logs:GetLogDelivery
-            - logs:ListLogDeliveries
-            - logs:PutLogEvents
-            - logs:PutResourcePolicy
-            - logs:UpdateLogDelivery
-            Resource: '*'
-          - Sid: CallFunction
-            Effect: Allow
-            Action: lambda:InvokeFunction
-            Resource:
-              Fn::GetAtt:
-              - FinalizerFunction
-              - Arn
-          - Sid: SendEvents
-            Effect: Allow
-            Action: events:PutEvents
-            Resource:
-            - Fn::Sub: arn:${AWS::Partition}:events:${AWS::Region}:${AWS::AccountId}:event-bus/default
-            - Fn::Sub: arn:${AWS::Partition}:events:${AWS::Region}:${AWS::AccountId}:event-bus/${AWS::StackName}
-          - Fn::If:
-            - HasResultTopic
-            - Sid: PublishResults
-              Effect: Allow
-              Action: sns:Publish
-              Resource:
-                Ref: ResultTopicArn
-            - Ref: AWS::NoValue
-          - Fn::If:
-            - HasResultTopic
-            - Sid: UseTopicKey
-              Effect: Allow
-              Action:
-              - kms:Decrypt
-              - kms:GenerateDataKey
-              Resource: '*'
-              Condition:
-                StringLike:
-                  kms:ViaService: sns.*.amazonaws.com
-            - Ref: AWS::NoValue
-    Condition: KeepsOldForms
-  DeleteAnalyticsPolicy:
-    Type: AWS::IAM::ManagedPolicy
-    Properties:
-      Roles:
-      - Ref: WorkerRole
-      PolicyDocument:
-        Version: '2012-10-17'
-        Statement:
-        - Sid: Delete
-          Effect: Allow
-          Action:
-          - acm:DeleteCertificate
-          - acm:DescribeCertificate
-          - apigateway:DELETE
-          - apigateway:GET
-          - apigateway:PATCH
-          - appconfig:DeleteConfigurationProfile
-          - appconfig:DeleteEnvironment
-          - appconfig:DeleteHostedConfigurationVersion
-          - appconfig:GetAccountSettings
-          - appconfig:ListHostedConfigurationVersions
-          - appsync:DeleteApiKey
-          - appsync:DeleteDataSource
-          - appsync:DeleteGraphqlApi
-          - appsync:DeleteResolver
-          - appsync:GetApi
-          - appsync:GetGraphqlApi
-          - athena:DeleteWorkGroup
-          - athena:ListNamedQueries
-          - athena:ListNotebookMetadata
-          - athena:ListPreparedStatements
-          - athena:ListQueryExecutions
-          - athena:ListTagsForResource
-          - autoscaling:DeleteAutoScalingGroup
-          - autoscaling:DescribeAutoScalingGroups
-          - autoscaling:UpdateAutoScalingGroup
-          - backup:DeleteRecoveryPoint
-          - backup:DescribeBackupVault
-          - backup:ListBackupVaults
-          - backup:ListRecoveryPointsByBackupVault
-          - backup:ListRecoveryPointsByResource
-          - backup:ListTags
-          - budgets:ModifyBudget
-          - cloudformation:DeleteResource
-          - cloudformation:DescribeStackResources
-          - cloudformation:DescribeStacks
-          - cloudformation:GetResource
-          - cloudformation:GetResourceRequestStatus
-          - cloudformation:ListResourceRequests
-          - cloudformation:ListResources
-          - cloudformation:UpdateResource
-          - cloudfront:DeleteCloudFrontOriginAccessIdentity
-          - cloudfront:DeleteDistribution
-          - cloudfront:DeleteOriginAccessControl
-          - cloudfront:GetCloudFrontOriginAccessIdentity
-          - cloudfront:GetDistribution
-          - cloudfront:GetDistributionConfig
-          - cloudfront:GetOriginAccessControl
-          - cloudfront:ListDistributions
-          - cloudfront:UpdateDistribution
-          - cloudwatch:DeleteAlarms
-          - cloudwatch:DeleteAnomalyDetector
-          - cloudwatch:DeleteDashboards
-          - codeartifact:ListRepositories
-          - codebuild:BatchGetProjects
-          - codebuild:BatchGetReportGroups
-          - codebuild:DeleteProject
-          - codebuild:DeleteReportGroup
-          - codebuild:ListReportsForReportGroup
-          - cognito-idp:DeleteUserPool
-          - cognito-idp:DeleteUserPoolDomain
-          - cognito-idp:DescribeUserPool
-          - cognito-idp:DescribeUserPoolDomain
-          - cognito-idp:UpdateUserPool
-          - docdb-elastic:GetCluster
-          - docdb-elastic:GetClusterSnapshot
-          - docdb-elastic:ListClusters
-          - docdb-elastic:ListClusterSnapshots
-          - dynamodb:DeleteTable
-          - dynamodb:DeleteTableReplica
-          - dynamodb:DescribeBackup
-          - dynamodb:DescribeTable
-          - dynamodb:GetResourcePolicy
-          - dynamodb:ListBackups
-          - dynamodb:UpdateTable
-          - ec2:CreateSnapshot
-          - ec2:CreateTags
-          - ec2:DeleteFlowLogs
-          - ec2:DeleteInternetGateway
-          - ec2:DeleteNatGateway
-          - ec2:DeleteNetworkAcl
-          - ec2:DeleteNetworkAclEntry
-          - ec2:DeleteNetworkInterface
-          - ec2:DeleteRoute
-          - ec2:DeleteRouteTable
-          - ec2:DeleteSecurityGroup
-          - ec2:DeleteSnapshot
-          - ec2:DeleteSubnet
-          - ec2:DeleteVolume
-          - ec2:DeleteVpc
-          - ec2:DeleteVpcEndpoints
-          - ec2:DescribeAddresses
-          - ec2:DescribeImages
-          - ec2:DescribeInstanceAttribute
-          - ec2:DescribeInstances
-          - ec2:DescribeInternetGateways
-          - ec2:DescribeNatGateways
-          - ec2:DescribeNetworkAcls
-          - ec2:DescribeNetworkInterfaces
-          - ec2:DescribeRouteTables
-          - ec2:DescribeSecurityGroupRules
-          - ec2:DescribeSecurityGroups
-          - ec2:DescribeSnapshotAttribute
-          - ec2:DescribeSnapshots
-          - ec2:DescribeSubnets
-          - ec2:DescribeVolumes
-          - ec2:DescribeVpcEndpointConnections
-          - ec2:DescribeVpcEndpoints
-          - ec2:DescribeVpcs
-          - ec2:DescribeVpnGateways
-          - ec2:DetachInternetGateway
-          - ec2:DetachVpnGateway
-          - ec2:DisassociateAddress
-          - ec2:DisassociateRouteTable
-          - ec2:ModifyInstanceAttribute
-          - ec2:RejectVpcEndpointConnections
-          - ec2:ReleaseAddress
-          - ec2:ReplaceNetworkAclAssociation
-          - ec2:RevokeSecurityGroupEgress
-          - ec2:RevokeSecurityGroupIngress
-          - ec2:TerminateInstances
-          - ecr-public:DescribeImages
-          - ecr:DeleteRepository
-          - ecr:DescribeRepositories
-          - ecr:ListImages
-          - ecr:ListTagsForResource
-          - ecs:DeleteCluster
-          - ecs:DeleteService
-          - ecs:DeregisterTaskDefinition
-          - ecs:DescribeClusters
-          - ecs:DescribeContainerInstances
-          - ecs:DescribeServices
-          - ecs:DescribeTasks
-          - ecs:ListContainerInstances
-          - ecs:ListServices
-          - ecs:ListTasks
-          - ecs:StopTask
-          - ecs:UpdateService
-          - elasticache:CreateServerlessCacheSnapshot
-          - elasticache:CreateSnapshot
-          - elasticache:DeleteCacheCluster
-          - elasticache:DeleteCacheSubnetGroup
-          - elasticache:DeleteServerlessCache
-          - elasticache:DeleteServerlessCacheSnapshot
-          - elasticache:DeleteSnapshot
-          - elasticache:DescribeCacheClusters
-          - elasticache:DescribeReplicationGroups
-          - elasticache:DescribeServerlessCaches
-          - elasticache:DescribeServerlessCacheSnapshots
-          - elasticache:DescribeSnapshots
-          - elasticloadbalancing:DeleteListener
-          - elasticloadbalancing:DeleteLoadBalancer
-          - elasticloadbalancing:DeleteTargetGroup
-          - elasticloadbalancing:DescribeListenerCertificates
-          - elasticloadbalancing:DescribeListeners
-          - elasticloadbalancing:DescribeLoadBalancerAttributes
-          - elasticloadbalancing:DescribeLoadBalancers
-          - elasticloadbalancing:DescribeTags
-          - elasticloadbalancing:DescribeTargetGroups
-          - elasticloadbalancing:ModifyLoadBalancerAttributes
-          - elasticmapreduce:DescribeCluster
-          - elasticmapreduce:ModifyInstanceFleet
-          - elasticmapreduce:ModifyInstanceGroups
-          - elasticmapreduce:SetTerminationProtection
-          - elasticmapreduce:TerminateJobFlows
-          - events:DeleteEventBus
-          - events:DeleteRule
-          - events:DescribeEventBus
-          - events:ListRules
-          - events:ListTagsForResource
-          - events:ListTargetsByRule
-          - events:RemoveTargets
-          - firehose:DeleteDeliveryStream
-          - firehose:DescribeDeliveryStream
-          - fsx:CreateBackup
-          - fsx:DeleteFileSystem
-          - fsx:DescribeBackups
-          - fsx:DescribeFileSystems
-          - fsx:TagResource
-          - glue:DeleteConnection
-          - glue:DeleteCrawler
-          - glue:DeleteDatabase
-          - glue:DeleteJob
-          - glue:DeleteSecurityConfiguration
-          - glue:DeleteTable
-          - glue:DeleteTrigger
-          - glue:DeleteWorkflow
-          - glue:GetCrawler
-          - glue:GetDatabase
-          - glue:GetJob
-          - glue:GetTable
-          - glue:GetTables
-          - glue:GetTags
-          - glue:GetTrigger
-          - glue:ListSchemas
-          - glue:StopCrawler
-          - glue:StopTrigger
-          - memorydb:DescribeClusters
-          - memorydb:DescribeSnapshots
-          - neptune-graph:ListGraphs
-          - neptune-graph:ListGraphSnapshots
-          - redshift-serverless:ListNamespaces
-          - redshift-serverless:ListSnapshots
-          Resource: '*'
-      ManagedPolicyName:
-        Fn::Sub: ${AWS::StackName}-delete-analytics
-    Condition: KeepsOldForms
-  DeleteApplicationsPolicy:
-    Type: AWS::IAM::ManagedPolicy
-    Properties:
-      Roles:
-      - Ref: WorkerRole
-      PolicyDocument:
-        Version: '2012-10-17'
-        Statement:
-        - Sid: Delete
-          Effect: Allow
-          Action:
-          - iam:DeactivateMFADevice
-          - iam:DeleteAccessKey
-          - iam:DeleteGroup
-          - iam:DeleteGroupPolicy
-          - iam:DeleteInstanceProfile
-          - iam:DeleteLoginProfile
-          - iam:DeletePolicy
-          - iam:DeletePolicyVersion
-          - iam:DeleteRole
-          - iam:DeleteRolePolicy
-          - iam:DeleteServiceSpecificCredential
-          - iam:DeleteSigningCertificate
-          - iam:DeleteSSHPublicKey
-          - iam:DeleteUser
-          - iam:DeleteUserPermissionsBoundary
-          - iam:DeleteUserPolicy
-          - iam:DeleteVirtualMFADevice
-          - iam:DetachGroupPolicy
-          - iam:DetachRolePolicy
-          - iam:DetachUserPolicy
-          - iam:GetAccessKeyLastUsed
-          - iam:GetGroup
-          - iam:GetGroupPolicy
-          - iam:GetInstanceProfile
-          - iam:GetPolicy
-          - iam:GetRole
-          - iam:GetRolePolicy
-          - iam:GetUser
-          - iam:GetUserPolicy
-          - iam:ListAccessKeys
-          - iam:ListAttachedGroupPolicies
-          - iam:ListAttachedRolePolicies
-          - iam:ListAttachedUserPolicies
-          - iam:ListEntitiesForPolicy
-          - iam:ListGroupPolicies
-          - iam:ListGroupsForUser
-          - iam:ListInstanceProfilesForRole
-          - iam:ListMFADevices
-          - iam:ListPolicyVersions
-          - iam:ListRolePolicies
-          - iam:ListServiceSpecificCredentials
-          - iam:ListSigningCertificates
-          - iam:ListSSHPublicKeys
-          - iam:ListUserPolicies
-          - iam:RemoveRoleFromInstanceProfile
-          - iam:RemoveUserFromGroup
-          - iot:DetachPolicy
-          - iot:ListTargetsForPolicy
-          - kinesis:DeleteStream
-          - kinesis:DeregisterStreamConsumer
-          - kinesis:DescribeStreamSummary
-          - kms:DeleteAlias
-          - kms:GetKeyPolicy
-          - kms:ListAliases
-          - kms:ListGrants
-          - kms:ScheduleKeyDeletion
-          - lambda:DeleteAlias
-          - lambda:DeleteEventSourceMapping
-          - lambda:DeleteFunction
-          - lambda:DeleteFunctionEventInvokeConfig
-          - lambda:DeleteFunctionUrlConfig
-          - lambda:DeleteLayerVersion
-          - lambda:GetEventSourceMapping
-          - lambda:GetFunction
-          - lambda:InvokeFunction
-          - lambda:ListFunctions
-          - lambda:RemovePermission
-          - Fn::If:
-            - HasExtendedRights
-            - lambda:UpdateFunctionConfiguration
-            - Ref: AWS::NoValue
-          - logs:DeleteLogDelivery
-          - logs:DeleteLogGroup
-          - logs:DeleteMetricFilter
-          - logs:DeleteSubscriptionFilter
-          - logs:DescribeLogGroups
-          - logs:PutLogGroupDeletionProtection
-          - medical-imaging:SearchImageSets
-          - omics:ListReadSets
-          - omics:ListReferences
-          - rds:AddTagsToResource
-          - rds:CreateDBClusterSnapshot
-          - rds:CreateDBSnapshot
-          - rds:DeleteDBCluster
-          - rds:DeleteDBClusterAutomatedBackup
-          - rds:DeleteDBClusterSnapshot
-          - rds:DeleteDBInstance
-          - rds:DeleteDBInstanceAutomatedBackup
-          - rds:DeleteDBProxy
-          - rds:DeleteDBProxyEndpoint
-          - rds:DeleteDBSnapshot
-          - rds:DeleteDBSubnetGroup
-          - rds:DeregisterDBProxyTargets
-          - rds:DescribeAccountAttributes
-          - rds:DescribeDBClusterAutomatedBackups
-          - rds:DescribeDBClusters
-          - rds:DescribeDBClusterSnapshotAttributes
-          - rds:DescribeDBClusterSnapshots
-          - rds:DescribeDBInstanceAutomatedBackups
-          - rds:DescribeDBInstances
-          - rds:DescribeDBProxies
-          - rds:DescribeDBProxyEndpoints
-          - rds:DescribeDBSnapshotAttributes
-          - rds:DescribeDBSnapshots
-          - rds:DescribeGlobalClusters
-          - rds:ModifyDBCluster
-          - rds:ModifyDBInstance
-          - rds:RemoveFromGlobalCluster
-          - rds:StartDBCluster
-          - rds:StopDBCluster
-          - redshift:CreateClusterSnapshot
-          - redshift:DeleteClusterSnapshot
-          - redshift:DescribeClusters
-          - redshift:DescribeClusterSnapshots
-          - route53:ChangeResourceRecordSets
-          - route53:DeleteHostedZone
-          - route53:DeleteQueryLoggingConfig
-          - route53:GetDNSSEC
-          - route53:GetHostedZone
-          - route53:ListHostedZonesByName
-          - route53:ListQueryLoggingConfigs
-          - route53:ListResourceRecordSets
-          - route53:ListTagsForResource
-          - route53:UpdateHostedZoneFeatures
-          - s3:DeleteBucket
-          - s3:DeleteBucketPolicy
-          - s3:DeleteObject
-          - s3:DeleteObjectVersion
-          - s3:GetBucketLocation
-          - s3:GetBucketNotification
-          - s3:GetBucketPolicy
-          - s3:GetBucketTagging
-          - s3:GetObjectLegalHold
-          - s3:GetObjectRetention
-          - s3:ListAllMyBuckets
-          - s3:ListBucketVersions
-          - s3:PutBucketNotification
-          - s3express:CreateSession
-          - s3express:DeleteBucket
-          - s3tables:DeleteNamespace
-          - s3tables:DeleteTable
-          - s3tables:DeleteTableBucket
-          - s3tables:GetNamespace
-          - s3tables:GetTable
-          - s3tables:GetTableBucket
-          - s3tables:ListNamespaces
-          - s3tables:ListTables
-          - s3tables:ListTagsForResource
-          - s3vectors:DeleteIndex
-          - s3vectors:DeleteVectorBucket
-          - s3vectors:GetVectorBucket
-          - s3vectors:ListIndexes
-          - s3vectors:ListTagsForResource
-          - scheduler:DeleteSchedule
-          - scheduler:GetSchedule
-          - scheduler:ListSchedules
-          - scheduler:ListTagsForResource
-          - secretsmanager:DeleteSecret
-          - secretsmanager:DescribeSecret
-          - secretsmanager:GetResourcePolicy
-          - secretsmanager:RemoveRegionsFromReplication
-          - servicediscovery:DeleteNamespace
-          - servicediscovery:DeleteService
-          - servicediscovery:DeregisterInstance
-          - servicediscovery:GetNamespace
-          - servicediscovery:GetOperation
-          - servicediscovery:GetService
-          - servicediscovery:ListInstances
-          - servicediscovery:ListServices
-          - servicediscovery:ListTagsForResource
-          - sns:DeleteTopic
-          - sns:GetTopicAttributes
-          - sns:ListSubscriptionsByTopic
-          - sns:Publish
-          - sns:SetTopicAttributes
-          - sns:Unsubscribe
-          - sqs:DeleteQueue
-          - sqs:GetQueueAttributes
-          - sqs:SetQueueAttributes
-          - ssm:DeleteParameter
-          - ssm:ListTagsForResource
-          - states:DeleteActivity
-          - states:DeleteStateMachine
-          - states:DescribeActivity
-          - states:DescribeStateMachine
-          - states:ListExecutions
-          - states:StopExecution
-          - tag:GetResources
-          - timestream:DescribeEndpoints
-          - timestream:ListTables
-          Resource: '*'
-      ManagedPolicyName:
-        Fn::Sub: ${AWS::StackName}-delete-applications
-    Condition: KeepsOldForms
-  DeleteComputePolicy:
-    Type: AWS::IAM::ManagedPolicy
-    Properties:
-      Roles:
-      - Ref: WorkerRole
-      PolicyDocument:
-        Fn::Sub:
-        - '{"Version":"2012-10-17","Statement":[{"Effect":"Deny","Action":["acm-pca:DeleteCertificateAuthority","aoss:DeleteCollection","assurance:DeleteEnvironment","backup:DeleteBackupVault","backup:DeleteRecoveryPoint","cassandra:Drop","codeartifact:DeleteRepository","codecommit:DeleteRepository","cognito-idp:DeleteUserPool","docdb-elastic:DeleteCluster","dsql:DeleteCluster","dynamodb:DeleteTable","dynamodb:DeleteTableReplica","ec2:DeleteSnapshot","ec2:DeleteVolume","ecr-public:DeletePremiumRepository","ecr:DeleteRepository","elasticache:DeleteCacheCluster","elasticache:DeleteReplicationGroup","elasticache:DeleteServerlessCache","elasticfilesystem:DeleteFileSystem","es:DeleteDomain","es:DeleteElasticsearchDomain","fsx:DeleteFileSystem","fsx:DeleteVolume","kafka:DeleteCluster","kinesis:DeleteQueue","kinesis:DeleteStream","kinesisanalytics:DeleteSnapshot","kms:DisableKey","kms:ScheduleKeyDeletion","logs:DeleteLogGroup","memorydb:DeleteCluster","neptune-graph:DeleteGraph","odb:DeleteAutonomousDatabase","odb:DeleteAutonomousDatabaseBackup","osm:DeleteSpace","rds:DeleteDBCluster","rds:DeleteDBClusterSnapshot","rds:DeleteDBInstance","rds:DeleteDBSnapshot","redshift-serverless:DeleteNamespace","redshift:DeleteCluster","s3:DeleteBucket","s3express:CreateSession","s3express:DeleteBucket","s3tables:DeleteTable","s3tables:DeleteTableBucket","s3vectors:DeleteIndex","s3vectors:DeleteVectorBucket","secretsmanager:DeleteSecret","secretsmanager:RemoveRegionsFromReplication","sqs:DeleteQueue","ssm:DeleteParameter","timestream-influxdb:DeleteDbInstance","timestream:DeleteDatabase","timestream:DeleteTable"],"Resource":"*","Condition":{"Null":{"aws:ResourceTag/ebb:protect":"false"},"StringNotEqualsIgnoreCase":{"aws:ResourceTag/ebb:protect":"false"}}},{"Effect":"Deny","Action":["s3:DeleteObject","s3:DeleteObjectVersion"],"NotResource":"arn:${AWS::Partition}:s3:::${Bucket}/*","Condition":{"Null":{"aws:ResourceTag/ebb:protect":"false"},"StringNotEqualsIgnoreCase":{"aws:ResourceTag/ebb:protect":"false"}}},{"Effect":"Deny","Action":["acm-pca:DeleteCertificateAuthority","aoss:DeleteCollection","assurance:DeleteEnvironment","backup:DeleteBackupVault","backup:DeleteRecoveryPoint","cassandra:Drop","codeartifact:DeleteRepository","codecommit:DeleteRepository","cognito-idp:DeleteUserPool","docdb-elastic:DeleteCluster","dsql:DeleteCluster","dynamodb:DeleteTable","dynamodb:DeleteTableReplica","ec2:DeleteSnapshot","ec2:DeleteVolume","ecr-public:DeletePremiumRepository","ecr:DeleteRepository","elasticache:DeleteCacheCluster","elasticache:DeleteReplicationGroup","elasticache:DeleteServerlessCache","elasticfilesystem:DeleteFileSystem","es:DeleteDomain","es:DeleteElasticsearchDomain","fsx:DeleteFileSystem","fsx:DeleteVolume","kafka:DeleteCluster","kinesis:DeleteQueue","kinesis:DeleteStream","kinesisanalytics:DeleteSnapshot","kms:DisableKey","kms:ScheduleKeyDeletion","logs:DeleteLogGroup","memorydb:DeleteCluster","neptune-graph:DeleteGraph","odb:DeleteAutonomousDatabase","odb:DeleteAutonomousDatabaseBackup","osm:DeleteSpace","rds:DeleteDBCluster","rds:DeleteDBClusterSnapshot","rds:DeleteDBInstance","rds:DeleteDBSnapshot","redshift-serverless:DeleteNamespace","redshift:DeleteCluster","s3:DeleteBucket","s3express:CreateSession","s3express:DeleteBucket","s3tables:DeleteTable","s3tables:DeleteTableBucket","s3vectors:DeleteIndex","s3vectors:DeleteVectorBucket","secretsmanager:DeleteSecret","secretsmanager:RemoveRegionsFromReplication","sqs:DeleteQueue","ssm:DeleteParameter","timestream-influxdb:DeleteDbInstance","timestream:DeleteDatabase","timestream:DeleteTable"],"Resource":"*","Condition":${OwnTag}},{"Effect":"Deny","Action":["s3:DeleteObject","s3:DeleteObjectVersion"],"NotResource":"arn:${AWS::Partition}:s3:::${Bucket}/*","Condition":${OwnTag}}]}'
-        - Bucket:
-            Fn::If:
-            - HasStateBucket
-            - Ref: StateBucket
-            - Fn::Sub: cdkd-state-${AWS::AccountId}*
-          OwnTag:
-            Fn::If:
-            - ProtectTagHasValue
-            - Fn::Sub:
-              - '{"StringEqualsIgnoreCase":{"aws:ResourceTag/${Key}":["${Value}","${Value}=${Rest}"]}}'
-              - Key:
-                  Fn::Select:
-                  - 0
-                  - Fn::Split:
-                    - '='
-                    - Fn::Join:
-                      - '='
-                      - Fn::Split:
-                        - '= '
-                        - Fn::Join:
-                          - '='
-                          - Fn::Split:
-                            - ' ='
-                            - Fn::Join:
-                              - ''
-                              - - Ref: ProtectTag
-                                - ==
-                Value:
-                  Fn::Select:
-                  - 1
-                  - Fn::Split:
-                    - '='
-                    - Fn::Join:
-                      - '='
-                      - Fn::Split:
-                        - '= '
-                        - Fn::Join:
-                          - '='
-                          - Fn::Split:
-                            - ' ='
-                            - Fn::Join:
-                              - ''
-                              - - Ref: ProtectTag
-                                - ==
-                Rest:
-                  Fn::Select:
-                  - 2
-                  - Fn::Split:
-                    - '='
-                    - Fn::Join:
-                      - '='
-                      - Fn::Split:
-                        - '= '
-                        - Fn::Join:
-                          - '='
-                          - Fn::Split:
-                            - ' ='
-                            - Fn::Join:
-                              - ''
-                              - - Ref: ProtectTag
-                                - ==
-            - Fn::Sub:
-              - '{"Null":{"aws:ResourceTag/${Key}":"false"},"StringNotEqualsIgnoreCase":{"aws:ResourceTag/${Key}":"false"}}'
-              - Key:
-                  Fn::Select:
-                  - 0
-                  - Fn::Split:
-                    - '='
-                    - Fn::Join:
-                      - '='
-                      - Fn::Split:
-                        - '= '
-                        - Fn::Join:
-                          - '='
-                          - Fn::Split:
-                            - ' ='
-                            - Fn::Join:
-                              - ''
-                              - - Ref: ProtectTag
-                                - ==
-      ManagedPolicyName:
-        Fn::Sub: ${AWS::StackName}-delete-compute
-    Condition: KeepsOldForms
-  DeleteEdgePolicy:
-    Type: AWS::IAM::ManagedPolicy
-    Properties:
-      Roles:
-      - Ref: WorkerRole
-      PolicyDocument:
-        Version: '2012-10-17'
-        Statement:
-        - Sid: KeepApp
-          Effect: Deny
-          Action:
-          - cloudformation:DeleteStack
-          - cloudformation:RollbackStack
-          - cloudformation:UpdateStack
-          - events:DeleteEventBus
-          - events:DeleteRule
-          - events:RemoveTargets
-          - lambda:DeleteFunction
-          - lambda:InvokeFunction
-          - lambda:PutResourcePolicy
-          - lambda:UpdateFunctionConfiguration
-          - logs:DeleteLogGroup
-          - scheduler:DeleteSchedule
-          - scheduler:DeleteScheduleGroup
-          - sqs:DeleteQueue
-          - states:DeleteStateMachine
-          Resource:
-          - Fn::Sub: arn:*:cloudformation:${AWS::Region}:*:stack/${AWS::StackName}/*
-          - Fn::Sub: arn:*:cloudformation:${AWS::Region}:*:stack/ebb-artifacts/*
-          - Fn::Sub: arn:*:events:${AWS::Region}:*:event-bus/${AWS::StackName}
-          - Fn::Sub: arn:*:events:${AWS::Region}:*:rule/${AWS::StackName}-ended
-          - Fn::Sub: arn:*:events:${AWS::Region}:*:rule/${AWS::StackName}-ended-badly
-          - Fn::Sub: arn:*:events:${AWS::Region}:*:rule/${AWS::StackName}/${AWS::StackName}-requested
-          - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-planner
-          - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-planner:*
-          - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-worker
-          - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-worker:*
-          - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-lock-keeper
-          - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-lock-keeper:*
-          - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-finalizer
-          - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-finalizer:*
-          - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-console
-          - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-console:*
-          - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-operator
-          - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-operator:*
-          - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-query
-          - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-query:*
-          - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-planner
-          - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-planner:*
-          - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-worker
-          - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-worker:*
-          - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-lock-keeper
-          - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-lock-keeper:*
-          - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-finalizer
-          - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-finalizer:*
-          - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-console
-          - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-console:*
-          - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-operator
-          - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-operator:*
-          - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-query
-          - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-query:*
-          - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/vendedlogs/states/${AWS::StackName}
-          - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/vendedlogs/states/${AWS::StackName}:*
-          - Fn::Sub: arn:*:scheduler:${AWS::Region}:*:schedule/default/${AWS::StackName}-nightly
-          - Fn::Sub: arn:*:scheduler:${AWS::Region}:*:schedule/${AWS::StackName}/*
-          - Fn::Sub: arn:*:scheduler:${AWS::Region}:*:schedule-group/${AWS::StackName}
-          - Fn::Sub: arn:*:sqs:${AWS::Region}:*:${AWS::StackName}-undelivered
-          - Fn::Sub: arn:*:states:${AWS::Region}:*:stateMachine:${AWS::StackName}-teardown
-          - Fn::Sub: arn:*:states:${AWS::Region}:*:stateMachine:${AWS::StackName}-segment
-          - Fn::Sub: arn:*:states:${AWS::Region}:*:stateMachine:${AWS::StackName}-keeper
-          - Fn::Sub: arn:*:states:${AWS::Region}:*:stateMachine:${AWS::StackName}-sweep
-          - Fn::Sub: arn:*:states:${AWS::Region}:*:stateMachine:${AWS::StackName}-notify
-        - Sid: KeepRuns
-          Effect: Deny
-          Action: states:StopExecution
-          Resource:
-          - Fn::Sub: arn:*:states:${AWS::Region}:*:execution:${AWS::StackName}-teardown:*
-          - Fn::Sub: arn:*:states:${AWS::Region}:*:execution:${AWS::StackName}-segment:*
-          - Fn::Sub: arn:*:states:${AWS::Region}:*:execution:${AWS::StackName}-keeper:*
-          - Fn::Sub: arn:*:states:${AWS::Region}:*:execution:${AWS::StackName}-sweep:*
-          - Fn::Sub: arn:*:states:${AWS::Region}:*:execution:${AWS::StackName}-notify:*
-        - Sid: KeepCode
-          Effect: Deny
-          Action:
-          - s3:DeleteBucket
-          - s3:DeleteBucketPolicy
-          - s3:DeleteObject
-          - s3:DeleteObjectVersion
-          - s3:PutBucketPolicy
-          - s3:PutObject
-          Resource:
-          - Fn::Sub: arn:${AWS::Partition}:s3:::${ArtifactBucket}
-          - Fn::Sub: arn:${AWS::Partition}:s3:::${ArtifactBucket}/${ArtifactPrefix}*.zip
-          - Fn::Sub: arn:${AWS::Partition}:s3:::${ArtifactBucket}/${ArtifactPrefix}*.asl.json
-      ManagedPolicyName:
-        Fn::Sub: ${AWS::StackName}-delete-edge
-    Condition: KeepsOldForms
-  EventBus:
-    Type: AWS::Events::EventBus
-    Properties:
-      Name:
-        Ref: AWS::StackName
-      Policy:
-        Fn::If:
-        - TakesRequestsByEvent
-        - Version: '2012-10-17'
-          Statement:
-          - Fn::If:
-            - HasEventOrganization
-            - Sid: AcceptOrganization
-              Effect: Allow
-              Principal: '*'
-              Action: events:PutEvents
-              Resource:
-                Fn::Sub: arn:${AWS::Partition}:events:${AWS::Region}:${AWS::AccountId}:event-bus/${AWS::StackName}
-              Condition:
-                StringEquals:
-                  aws:PrincipalOrgID:
-                    Ref: EventOrganizationId
-                  events:detail-type: Ebb Teardown Requested
-            - Ref: AWS::NoValue
-          - Fn::If:
-            - HasEventAccounts
-            - Sid: AcceptAccounts
-              Effect: Allow
-              Principal:
-                AWS:
-                  Fn::Split:
-                  - ','
-                  - Fn::Join:
-                    - ''
-                    - Fn::Split:
-                      - ' '
-                      - Ref: EventAccounts
-              Action: events:PutEvents
-              Resource:
-                Fn::Sub: arn:${AWS::Partition}:events:${AWS::Region}:${AWS::AccountId}:event-bus/${AWS::StackName}
-              Condition:
-                StringEquals:
-                  events:detail-type: Ebb Teardown Requested
-            - Ref: AWS::NoValue
-        - Ref: AWS::NoValue
-    Condition: BusHasOldId
 Outputs:
   EbbVersion:
     Description: The version of Ebb that is installed
@@ -10726,14 +9800,6 @@ Outputs:
     Description: Events and schedules that could not start their state machine
     Value:
       Ref: UndeliveredQueue
-  DriveStateMachineArn:
-    Description: Deprecated. The same as SegmentStateMachineArn
-    Value:
-      Ref: SegmentStateMachine
-  AnnounceStateMachineArn:
-    Description: Deprecated. The same as NotifyStateMachineArn
-    Value:
-      Ref: NotifyStateMachine
   PlannerFunctionArn:
     Description: The planner function
     Value:

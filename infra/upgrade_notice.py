@@ -8,9 +8,9 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from aws import AwsError, aws, outputs, parameters
-from compat.installer import FIRST, VERSION_OUTPUT
 from printed import command
 
+FIRST, VERSION_OUTPUT = "cfb42a1", "EbbVersion"
 NOTICES = Path(__file__).with_name("upgrade_notices.txt")
 # The name of their copy in a release and in the code bucket. Installers of all versions look for it there.
 PAGE = "upgrading.md"

@@ -106,7 +106,7 @@ export class Ebb extends Construct {
     // An installation may have such a value, and an error would stop its upgrade. `cdk deploy --strict` refuses it.
     const warnings = [...keepDenials(props, given), ...idleTypes(props.release, given.DenyTypes)];
     for (const warning of warnings) Annotations.of(this).addWarningV2("ebb:guardrails", warning);
-    if (!given.CompatibleWith) checkName(Stack.of(this));
+    checkName(Stack.of(this));
     for (const name of ["ResultTopicArn", "AlarmTopicArn"]) checkTopic(name, given[name], Stack.of(this));
     this.template = include(this, readFileSync(join(props.release, "template.json"), "utf8"), given);
 

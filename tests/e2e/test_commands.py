@@ -122,14 +122,6 @@ def test_install_run_a_teardown_and_remove(tmp_path: Path) -> None:
         assert "There is no stack ebb" in succeeded(run("bash", "-c", remove))
 
 
-def test_the_build_has_the_files_of_all_releases(release: Path) -> None:
-    architecture = (release.parent / "architecture").read_text()
-    for path in ROOT.glob("tests/released/*/installation.json"):
-        names = [name.format(architecture=architecture) for name in json.loads(path.read_text())["built"]]
-        assert [name for name in names if not (release.parent / name).exists()] == []
-    assert (release.parent / "lock-keeper.zip").read_bytes() == (release / f"lock-keeper-{architecture}.zip").read_bytes()
-
-
 def test_missing_settings_are_reported_before_the_build(emulator: Emulator, tmp_path: Path) -> None:
     run = partial(on(emulator), "make", "deploy", CARGO_TARGET_DIR=str(tmp_path))
     assert "No region is set" in refused(run(AWS_REGION="", AWS_DEFAULT_REGION="", AWS_CONFIG_FILE="/dev/null"))

@@ -35,7 +35,7 @@ def test_the_manual_adds_one_set_of_schedules_for_previews() -> None:
 
 def test_the_docs_count_what_a_first_installation_creates_and_costs() -> None:
     resources = render("template.yaml")["Resources"].values()
-    count = Counter(one["Type"].split("::", 1)[1] for one in resources if one.get("Condition") in (None, "HasNewFormsOnly"))
+    count = Counter(one["Type"].split("::", 1)[1] for one in resources if "Condition" not in one)
     alarms, dashboards = count["CloudWatch::Alarm"], count["CloudWatch::Dashboard"]
     page = (ROOT / "docs/reference/installation.md").read_text()
     in_both = [f"{count['Lambda::Function']} Lambda functions, {count['StepFunctions::StateMachine']} state machines",

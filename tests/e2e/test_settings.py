@@ -91,7 +91,7 @@ def test_configure_prints_the_parameters_as_commands_without_secrets(app: App, r
     assert [name for name in before if name != "status" and f"{name}=" not in printed] == []
     lines = [line for line in printed.splitlines() if line and not line.startswith("#")]
     shown = dict(pair.split("=", 1) for _, pair in map(shlex.split, lines))
-    assert shown == {name: before[name] for name in before.keys() - {"status", "ScheduleInput", "ArtifactBucket", "ArtifactPrefix", "BusLogicalId"}}
+    assert shown == {name: before[name] for name in before.keys() - {"status", "ScheduleInput", "ArtifactBucket", "ArtifactPrefix"}}
     assert printed.index("IgnorePrefixes=") < printed.index("Default values") < printed.index("Paused=false")
 
     (line,) = (line for line in lines if "IgnorePrefixes=" in line)

@@ -18,7 +18,7 @@ from shell import Run, described, on, refused, succeeded
 
 sys.path.append(str(ROOT / "infra"))
 from settings import read_settings
-from topics import check_topics, refuse_installed_topics
+from topics import check_topics
 
 ARNS = json.loads((ROOT / "tests/topic-arns.json").read_text())
 ELSEWHERE, FIFO = ARNS["elsewhere"][0], ARNS["malformed"][0]
@@ -67,16 +67,6 @@ def test_only_a_standard_topic_in_the_region_of_ebb_can_be_set(parameter: str) -
         with pytest.raises(SystemExit, match=f"{parameter}.*standard SNS topic"):
             set_to(arn)
     check_topics({parameter: "arn:aws-cn:sns:cn-north-1:000000000000:results"}, {}, "cn-north-1")
-
-
-def test_an_update_names_the_way_out_if_the_new_template_would_refuse_the_installed_topic() -> None:
-    installed = {"ResultTopicArn": FIFO}
-    with pytest.raises(SystemExit, match="Add ResultTopicArn="):
-        refuse_installed_topics({"MaxStacks": "9"}, installed)
-    for corrected in ("", ARNS["usable"][0]):
-        refuse_installed_topics({"ResultTopicArn": corrected}, installed)
-    # infra/configure uses the installed template, so the emergency stop still works.
-    check_topics({"Paused": "true"}, installed, ARNS["region"])
 
 
 @pytest.mark.parametrize("command", ["infra/deploy", "infra/configure"])

@@ -14,7 +14,6 @@ from templates import Evaluated
 
 sys.path.append(str(ROOT / "infra"))
 import render
-from compat.installer import installed_release
 from upgrade_notice import NOTICES, entries, readable
 
 
@@ -70,18 +69,15 @@ def test_a_printed_notice_names_only_pages_that_exist() -> None:
     assert pages and [page for page in pages if not (ROOT / page).exists()] == []
 
 
-def test_the_installer_tells_the_releases_apart_that_call_themselves_0_1_0() -> None:
-    for folder, release in (("cfb42a1", "cfb42a1"), ("d5b45fc", "d5b45fc"), ("1f67e34", "0.1.0")):
-        names = json.loads((ROOT / "tests/released" / folder / "installation.json").read_text())["app"]["outputs"]
-        assert installed_release({"Outputs": [{"OutputKey": name, "OutputValue": "any"} for name in names]}) == release
-    assert installed_release({}) is None
-
-
-def test_the_installer_reads_the_version_of_0_3_0() -> None:
-    outputs = json.loads((ROOT / "tests/released/dc5b215/installation.json").read_text())["app"]["outputs"]
-    assert installed_release({"Outputs": [{"OutputKey": name, "OutputValue": value} for name, value in outputs.items()]}) == "0.3.0"
-
-
 def test_an_installation_says_its_version() -> None:
-    outputs = Evaluated(render.render("template.yaml")).outputs()
-    assert installed_release({"Outputs": [{"OutputKey": name, "OutputValue": value} for name, value in outputs.items()]}) == NEWEST
+    assert Evaluated(render.render("template.yaml")).outputs()["EbbVersion"] == NEWEST
+
+
+def test_an_update_replaces_none_of_the_policies_of_a_target_role() -> None:
+    """These are the logical IDs and names that they have in 0.9.0."""
+    role = Evaluated(render.render("target-role.yaml"))
+    assert {key: role.name(key) for key in role.policies_of("TargetRole")} == {
+        "DeleteAnalyticsPolicy": "ebb-target-delete-analytics",
+        "DeleteApplicationsPolicy": "ebb-target-delete-applications",
+        "DeleteComputePolicy": "ebb-target-delete-compute",
+    }

@@ -76,19 +76,3 @@ def test_a_new_call_compiles_the_client_again_for_each_kind_of_build(project: Pr
     assert [project.compiles_the_client(verb) for verb in ("check", "build", "check", "build")] == [True, True, False, False]
     project.calls("list_things")
     assert not project.compiles_the_client("build")
-
-
-# Where 0.3.0 has put a copy: with Cargo 1.95 and 1.100, for this machine and for Lambda.
-@pytest.mark.parametrize("place", ["debug", "aarch64-unknown-linux-gnu/release", "debug/build/aws-sdk-tiny/1a2b",
-                                   "aarch64-unknown-linux-gnu/release/build/aws-sdk-tiny/1a2b"])
-def test_a_copy_of_an_older_ebb_is_used_until_it_is_outdated(project: Project, place: str) -> None:
-    copy = project.root / "built" / place / "clients" / CLIENT
-    copy.mkdir(parents=True)
-    (copy / "lib.rs").touch()
-    (copy / "left-out").write_text("list_things")
-    project.calls("delete_thing")
-    project.forget_outdated()
-    assert (copy / "lib.rs").exists()
-    project.calls("list_things")
-    project.forget_outdated()
-    assert not copy.exists()
