@@ -10,8 +10,8 @@ import re
 import shlex
 import sys
 
+from interface import PARAMETERS
 from listing import without_secrets
-from settings import read_parameters
 
 PARAMETER = "FunctionMemory"
 REFUSAL = re.compile(r"'MemorySize' value failed to satisfy constraint: Member must have value less than or equal to (\d+)")
@@ -24,7 +24,7 @@ def memory_advice(words: list[str], error: str) -> str:
     refusal = REFUSAL.search(error)
     if not refusal:
         return ""
-    limit, least = int(refusal[1]), int(read_parameters("template")[PARAMETER]["MinValue"])
+    limit, least = int(refusal[1]), PARAMETERS["template"][PARAMETER]["MinValue"]
     cause = f"\n\nLambda allows a function only {limit} MB of memory in this account."
     if limit < least:
         return f"{cause} Ebb needs {least} MB. Ask AWS Support for a higher limit."

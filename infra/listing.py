@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import re
 
-from settings import configure_command, read_parameters
+from interface import PARAMETERS
+from settings import configure_command
 
 # They say where the code is, and only infra/deploy sets them.
 OF_INSTALLER = ("ArtifactBucket", "ArtifactPrefix")
@@ -19,7 +20,7 @@ def without_secrets(name: str, value: str) -> str:
 def print_parameters(app: str, place: str, installed: dict[str, str]) -> None:
     """Every line is a command or a comment. A line that hides a secret is a comment, because it would replace the secret."""
     is_role = "AppAccount" in installed
-    known = read_parameters("target-role" if is_role else "template")
+    known = PARAMETERS["target-role" if is_role else "template"]
     changed, usual, fixed = [], [], []
     for name in [name for name in known if name in installed] + sorted(installed.keys() - known.keys()):
         value, shown = installed[name], without_secrets(name, installed[name])
@@ -28,7 +29,7 @@ def print_parameters(app: str, place: str, installed: dict[str, str]) -> None:
             changed.append(f"# {' '.join(line.split())}")
         elif name in OF_INSTALLER or name not in known:
             fixed.append(f"# {name}={' '.join(value.split())}")
-        elif value == known[name].get("Default", "").strip('"'):
+        elif value == str(known[name].get("Default", "")):
             usual.append(line)
         else:
             changed.append(line)

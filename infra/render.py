@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Renders the CloudFormation templates from the sources beside this file: template.source.yaml, target-role.source.yaml.
 
-    render.py               writes template.yaml and target-role.yaml beside this file
+    render.py               writes template.yaml, target-role.yaml and interface.json beside this file
     render.py DIRECTORY     writes DIRECTORY/template.json and DIRECTORY/target-role.json
 
 The sources are YAML with two additions: the files in PARTS hold what the sources insert with a *, and policies/delete-policies.json
@@ -19,6 +19,7 @@ import protect_tag
 
 HERE = pathlib.Path(__file__).resolve().parent
 PARTS = ("parts.yaml", "schedules.yaml", "console.yaml")
+INTERFACE = "interface.json"
 # Each template, and the role in it that deletes resources without a delete role.
 ROLES = {"template.yaml": "WorkerRole", "target-role.yaml": "TargetRole"}
 # The logical IDs and names of the target role's first policies have these words, which say nothing about their actions. With other
@@ -87,9 +88,22 @@ def as_yaml(name: str) -> str:
     return note + yaml.dump(render(name), Dumper=Dumper, sort_keys=False, width=160)
 
 
+def interface() -> dict:
+    """What the installer has to know of the templates before they are built. It cannot read YAML."""
+    templates = {name.removesuffix(".yaml"): render(name) for name in ROLES}
+    outputs = templates["template"]["Outputs"]
+    return {
+        "version": outputs["EbbVersion"]["Value"],
+        "parameters": {
+            name: {key: {rule: value for rule, value in rules.items() if rule != "Description"} for key, rules in template["Parameters"].items()}
+            for name, template in templates.items()},
+    }
+
+
 def outdated() -> list[str]:
-    """The templates whose files differ from what their sources give."""
-    return [name for name in ROLES if yaml.load((HERE / name).read_text(), Loader) != render(name)]
+    """The generated files that differ from what their sources give."""
+    names = [name for name in ROLES if yaml.load((HERE / name).read_text(), Loader) != render(name)]
+    return names if json.loads((HERE / INTERFACE).read_text()) == interface() else [*names, INTERFACE]
 
 
 def allowing(actions: list[str], extended: set[str]) -> dict[str, object]:
@@ -117,6 +131,7 @@ def main(directory=None):
     if directory is None:
         for name in ROLES:
             (HERE / name).write_text(as_yaml(name))
+        (HERE / INTERFACE).write_text(json.dumps(interface(), indent=1) + "\n")
         return
     directory = pathlib.Path(directory)
     directory.mkdir(parents=True, exist_ok=True)

@@ -1,17 +1,17 @@
 """Reads the parameters of a template that a person gives as Parameter=value."""
 import difflib
 import os
-import pathlib
 import re
 import shlex
 
 from aws import stop
+from interface import PARAMETERS
 from texts import from_shell
 
 
 def read_settings(pairs, template):
     """Rejects unknown names: the AWS CLI ignores them, so a misspelt guardrail would have no effect. Checks the values as CloudFormation would."""
-    known = read_parameters(template)
+    known = PARAMETERS[template]
     settings = {}
     for pair in pairs:
         name, equals, value = pair.partition("=")
@@ -49,20 +49,11 @@ def refuse_variables(known, settings):
             print(f"Warning: {problem}", flush=True)
 
 
-def read_parameters(template):
-    """The rules of each parameter, as texts. Regular expressions read them, because Python comes without a YAML parser."""
-    parts, source = (pathlib.Path(__file__).with_name(name).read_text() for name in ("parts.yaml", f"{template}.source.yaml"))
-    section = re.search(r"^Parameters:\n((?: .*\n|\n)+)", source, re.MULTILINE)[1]
-    blocks = re.findall(r"^  (?:- &)?(\w+):?\n((?:    .*\n)+)", parts + section, re.MULTILINE)
-    rules = {name: dict(re.findall(r"^    (\w+): (.+)$", block, re.MULTILINE)) for name, block in blocks}
-    return {name: rules[name] for name in re.findall(r"^  (\w+):", section, re.MULTILINE)}
-
-
 def is_allowed(value, rules):
     if "AllowedValues" in rules:
-        return value in (one.strip(' "') for one in rules["AllowedValues"].strip("[]").split(","))
+        return value in map(str, rules["AllowedValues"])
     if "MinValue" in rules:
-        return value.isdecimal() and int(rules["MinValue"]) <= int(value) <= int(rules["MaxValue"])
+        return value.isdecimal() and rules["MinValue"] <= int(value) <= rules["MaxValue"]
     values = value.split(",") if rules["Type"] == "CommaDelimitedList" else [value]
     return all(re.fullmatch(rules.get("AllowedPattern", ".*"), one.strip()) for one in values)
 
@@ -70,4 +61,4 @@ def is_allowed(value, rules):
 def describe(rules):
     if "MinValue" in rules:
         return f"a number from {rules['MinValue']} to {rules['MaxValue']}"
-    return rules.get("ConstraintDescription") or rules.get("AllowedValues") or rules.get("AllowedPattern")
+    return rules.get("ConstraintDescription") or " or ".join(map(str, rules.get("AllowedValues", []))) or rules.get("AllowedPattern")

@@ -66,6 +66,7 @@ def test_a_setting_that_would_be_dropped_changes_nothing(app: App, run: Run) -> 
     for command, why in {
         "infra/configure 'DenyStacks=Prod*' 'DenyStacks=Live*'": "Write DenyStacks=Prod*,Live*",
         "infra/configure 'DenyStacks=Prod* Live*'": "separated by commas",
+        "infra/configure Paused=yes": "It must be: true or false",
         "infra/configure denystacks=Prod": "Did you mean DenyStacks?",
         "infra/configure DenyTypes=RDS,AWS::SQS": "so it would protect nothing. All types of that service are AWS::SQS::*",
         "infra/configure DenyOptions=delete-data": "some of removeProtection,deleteData",

@@ -73,6 +73,10 @@ def test_an_installation_says_its_version() -> None:
     assert Evaluated(render.render("template.yaml")).outputs()["EbbVersion"] == NEWEST
 
 
+def test_the_generated_files_fit_their_sources() -> None:
+    assert render.outdated() == [], "run `make templates`"
+
+
 def test_an_update_replaces_none_of_the_policies_of_a_target_role() -> None:
     """These are the logical IDs and names that they have in 0.9.0."""
     role = Evaluated(render.render("target-role.yaml"))
