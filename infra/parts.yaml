@@ -1,6 +1,10 @@
 # Parts that the templates share. render.py reads this file before each *.source.yaml, replaces
 # each *name there with the part that is called &name here, and leaves out the keys that begin with x-.
 
+# The protocol number. Commands, the installer and the state machines send it, and the functions refuse a call with another one.
+# Raise it once in each version that changes these calls or their answers.
+x-protocol: &protocol 1
+
 # ------------------------------------------------------------------ parameters
 
 x-parameters:

@@ -58,6 +58,8 @@ def render(name):
     text = "".join((HERE / source).read_text() for source in (*PARTS, source_of(name)))
     template = {key: value for key, value in yaml.load(text, Loader).items() if not key.startswith("x-")}
     template["Conditions"] |= protect_tag.conditions()
+    if protocol := template["Outputs"].get("EbbProtocol"):
+        protocol["Value"] = str(protocol["Value"])  # an output is a text
     resources = template["Resources"]
     actions = json.loads((HERE / "policies/delete-policies.json").read_text())
     extended = set(actions["extended"])
@@ -94,6 +96,7 @@ def interface() -> dict:
     outputs = templates["template"]["Outputs"]
     return {
         "version": outputs["EbbVersion"]["Value"],
+        "protocol": int(outputs["EbbProtocol"]["Value"]),
         "parameters": {
             name: {key: {rule: value for rule, value in rules.items() if rule != "Description"} for key, rules in template["Parameters"].items()}
             for name, template in templates.items()},

@@ -8,6 +8,7 @@ from pathlib import Path
 from typing import Any
 
 from aws import AwsError, aws, stop
+from interface import CALLER
 
 Settings = dict[str, str]
 # They decide whether the schedule deletes something, and what.
@@ -20,11 +21,14 @@ NO_INPUT = "{}"
 
 
 class NoAnswer(Exception):
-    """The app cannot be asked: it is older, or not installed yet, or the caller may not call it."""
+    """The app cannot be asked: its function is missing or fails, or the caller may not call it."""
 
 
-def checked(app: str, installed: Settings, given: Settings) -> Settings:
-    """The given settings, with the ScheduleStarts that their input needs. Ends the program if what they change could never work."""
+def checked(app: str, installed: Settings, given: Settings, *, can_ask: bool) -> Settings:
+    """The given settings, with the ScheduleStarts that their input needs. Ends the program if what they change could never work.
+
+    Only an app with this protocol number can be asked. Without one, `print_preview` warns of mistakes after the deployment.
+    """
     settings = with_machine(installed, given)
     values = installed | settings
     if not is_on(values) or changes(installed, given).isdisjoint(NAMES):
@@ -33,6 +37,8 @@ def checked(app: str, installed: Settings, given: Settings) -> Settings:
         refuse("only a sweep can announce what it will delete: add ScheduleNoticeHours=0")
     if not is_on(installed) and values.get("ScheduleInput", NO_INPUT) == NO_INPUT:
         refuse("the schedule has no input, so each start would fail: add ScheduleInput, or ScheduleState=DISABLED until you have one")
+    if not can_ask:
+        return settings
     try:
         reply = ask(app, "checkSchedule", values | stand_ins(installed, given))
     except NoAnswer:
@@ -128,7 +134,7 @@ def ask(app: str, question: str, values: Settings) -> dict[str, Any]:
 def invoke(app: str, payload: dict[str, Any]) -> dict[str, Any]:
     with tempfile.TemporaryDirectory() as folder:
         request, answer = Path(folder, "question.json"), Path(folder, "answer.json")
-        request.write_text(json.dumps(payload))
+        request.write_text(json.dumps(payload | CALLER))
         try:
             aws("lambda", "invoke", "--function-name", f"{app}-query", "--payload", f"fileb://{request}", str(answer))
         except AwsError as error:

@@ -9764,6 +9764,9 @@ Outputs:
   EbbVersion:
     Description: The version of Ebb that is installed
     Value: 0.10.0
+  EbbProtocol:
+    Description: The protocol number. The command ebb and the installer work only with an installation that has the same number as they have
+    Value: '1'
   DashboardName:
     Description: The CloudWatch dashboard for operators. The one for viewers has the same name without -operate
     Value:

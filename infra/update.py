@@ -5,7 +5,8 @@ from __future__ import annotations
 import re
 from typing import Any
 
-from aws import outputs, parameters, stop
+from aws import outputs, parameters, running_executions, stop
+from interface import PROTOCOL, VERSION
 from printed import command
 
 Stack = dict[str, Any]
@@ -24,6 +25,15 @@ def installed_version(stack: Stack | None) -> str | None:
 def in_order(version: str) -> list[int]:
     """The key by which versions are compared. A text that begins with no number is the oldest."""
     return [int(number) for number in re.split(r"[^0-9.]", version)[0].split(".") if number]
+
+
+def has_this_protocol(stack: Stack | None) -> bool:
+    return bool(outputs(stack or {}).get("EbbProtocol") == str(PROTOCOL))
+
+
+def has_other_protocol(stack: Stack | None) -> bool:
+    """Whether the stack is an installation with another protocol number, or with none."""
+    return bool(installed_version(stack)) and not has_this_protocol(stack)
 
 
 def refuse_old_installation(stack: Stack | None) -> None:
@@ -48,6 +58,54 @@ def refuse_old_installation(stack: Stack | None) -> None:
              "Nothing was changed.\n"
              f'In the folder of {OLDEST} (commit {OLDEST_COMMIT}), follow "Leave the switch" in its page about older versions. '
              f"That ends with this command, after which you can update:{command(app, 'infra/configure', 'CompatibleWith=')}")
+
+
+def refuse_while_running(stack: Stack | None) -> None:
+    """An execution keeps its definition, and with it the protocol number that the new functions would refuse."""
+    if not stack or not has_other_protocol(stack):
+        return
+    app = stack["StackName"]
+    if running := running_executions(app):
+        name = () if app == "ebb" else ("--app-name", app)
+        stop(f"Executions of {app} still run:\n{running}\n"
+             f"They could not continue after the update from {installed_version(stack)} to {VERSION}, because it changes the protocol number.\n"
+             "Nothing was changed. Wait until they have ended, then try again.\n"
+             f"An execution of {app}-keeper ends a few minutes after its teardown, but a sweep can wait in its notice for days.\n"
+             "To stop a teardown or a sweep, give the name of its execution:"
+             f"{command('ebb', 'ebb', 'stop', 'NAME', *name)}\n"
+             "Schedules can start new ones. `ebb schedule disable NAME` switches one off, and this switches off the one in the parameters:"
+             f"{command(app, 'infra/configure', 'ScheduleState=DISABLED')}\n"
+             "A paused Ebb refuses all new teardowns, but a teardown that it pauses ends only if you stop it. To pause it:"
+             f"{command(app, 'infra/configure', 'Paused=true')}\n"
+             "The update does not switch these settings back.")
+
+
+def print_commands_to_update(stack: Stack | None) -> None:
+    """`stack` describes the installation before the update."""
+    if has_other_protocol(stack):
+        print(f"\nUpdate every ebb command to {VERSION}, and the commit of the GitHub Action in every workflow. In a checkout: make install\n"
+              f"The protocol number has changed, so Ebb refuses those of {installed_version(stack)}. Only `ebb stop` still works.", flush=True)
+
+
+def refuse_other_configure(stack: Stack, settings: Settings) -> None:
+    """The installation could not check the settings. Those that help to end its executions before an update need no check."""
+    switches_off = {("ScheduleState", "DISABLED"), ("ScheduleExpression", "")}
+    if not has_other_protocol(stack) or all(name == "Paused" or (name, value) in switches_off for name, value in settings.items()):
+        return
+    version = installed_version(stack) or ""
+    update = ", or give these parameters to infra/deploy, which updates Ebb" if in_order(version) < in_order(VERSION) else ""
+    stop(f"The installed Ebb is {version}, and this infra/configure is of {VERSION}, which has another protocol number. Nothing was changed.\n"
+         f"Use the infra/configure of that version{update}.\n"
+         "Only Paused and ScheduleState=DISABLED work with every version.")
+
+
+def refuse_other_release(template: dict[str, Any]) -> None:
+    """This installer could neither check the functions of such a release, nor know what an update to it needs."""
+    declared = {name: output["Value"] for name, output in template["Outputs"].items()}
+    if declared.get("EbbProtocol") != str(PROTOCOL):
+        version = declared.get("EbbVersion", "another version")
+        stop(f"The folder or URL in --release has {version}, and this infra/deploy is of {VERSION}, which has another protocol number.\n"
+             f"Nothing was deployed. Use the infra/deploy of {version}.")
 
 
 def refuse_missing_parameters(known: set[str], settings: Settings) -> None:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import hashlib
 import json
 import os
+import shlex
 import shutil
 import subprocess
 import sys
@@ -19,6 +20,7 @@ from emulator import Emulator, seed, until
 from emulator.command import Command
 from emulator.deploy import ARTIFACTS as CODE_BUCKET
 from emulator.deploy import FUNCTIONS, function_zip, upload
+from interface import PROTOCOL, VERSION
 from shell import Run, described, installed, on, refused, succeeded
 
 TEARDOWNS = f"arn:aws:states:{REGION}:{ACCOUNT}:stateMachine:ebb-teardown"
@@ -134,6 +136,103 @@ def test_an_installation_with_the_old_bus_is_removed_and_installed_again(emulato
     succeeded(on(emulator)("bash", "-c", remove))
     succeeded(deploy("--release", str(build), "--bucket", "my-code", "HistoryDays=0"))
     assert (described(emulator)["status"], described(emulator)["HistoryDays"]) == ("CREATE_COMPLETE", "0")
+
+
+def before_each_call(folder: Path, script: str) -> str:
+    """A PATH whose AWS CLI runs `script` first."""
+    (folder / "aws").write_text(f'#!/bin/bash\n{script}\nexec {shutil.which("aws")} "$@"\n')
+    (folder / "aws").chmod(0o755)
+    return f"{folder}:{os.environ['PATH']}"
+
+
+def test_another_protocol_number_is_installed_only_while_nothing_runs(emulator: Emulator, deploy: Run, build: Path, tmp_path: Path) -> None:
+    outputs = install(emulator, build)
+    inputs = {"Teardown": {"stack": "Shop", "confirm": "Shop"}, "Sweep": {"name": "old", "confirm": "old", "select": {"names": ["*"]}},
+              "Segment": {}, "Keeper": {}, "Notify": {}}
+    for name, request in inputs.items():
+        emulator.start(outputs[f"{name}StateMachineArn"], request, f"busy-{name}")
+    # Without --release the command would build, and a test that builds fails.
+    why = refused(deploy())
+    assert [name for name in inputs if f"ebb-{name.lower()} busy-{name}" not in why] == []
+    assert f"from 0.9.0 to {VERSION}" in why and described(emulator)["status"] == "CREATE_COMPLETE"
+
+    stop, switch_off, pause = (line for line in why.splitlines() if line.startswith("  ") and "busy-" not in line)
+    for line in (switch_off, pause):
+        succeeded(on(emulator)("bash", "-c", line))
+    ebb = Command(ARTIFACTS / "ebb", emulator.endpoint, tmp_path)
+    for name in ("Teardown", "Sweep"):
+        assert ebb.shell(stop.replace("NAME", f"busy-{name}")).code == 0
+    # Their ends start one more keeper and two notifications.
+    for name, count in (("Segment", 1), ("Keeper", 2), ("Notify", 3)):
+        machine = outputs[f"{name}StateMachineArn"]
+        until(lambda machine=machine, count=count: len(emulator.executions(machine)) == count)
+        assert f"ebb-{name.lower()} busy-{name}" in refused(deploy("--release", str(build)))
+        for one in emulator.executions(machine):
+            emulator.stop(one["executionArn"])
+
+    printed = succeeded(deploy("--release", str(build)))
+    assert "Update every ebb command" in printed.partition("ebb is installed")[2]
+    assert installed(emulator).outputs["EbbProtocol"] == str(PROTOCOL)
+
+
+def test_an_execution_that_starts_during_the_upload_stops_the_update(emulator: Emulator, build: Path, tmp_path: Path) -> None:
+    install(emulator, build, protocol=str(PROTOCOL + 1))
+    start = f"{shutil.which('aws')} stepfunctions start-execution --state-machine-arn {TEARDOWNS} --name late >/dev/null"
+    path = before_each_call(tmp_path, f'[ "$1 $2 $3" != "s3 cp --recursive" ] || {start}')
+    assert "ebb-teardown late" in refused(on(emulator)("infra/deploy", "--release", str(build), PATH=path))
+    assert described(emulator)["status"] == "CREATE_COMPLETE"
+
+
+def test_an_update_with_the_same_protocol_number_does_not_wait(emulator: Emulator, deploy: Run, build: Path) -> None:
+    install(emulator, build, VERSION, str(PROTOCOL))
+    running = emulator.start(TEARDOWNS, {}, "busy")
+    printed = succeeded(deploy("--release", str(build)))
+    assert (described(emulator)["status"], emulator.describe(running)["status"]) == ("UPDATE_COMPLETE", "RUNNING")
+    assert "Update every ebb command" not in printed
+
+
+def test_each_call_of_a_function_has_the_protocol_number_unless_it_is_a_documented_one(emulator: Emulator, build: Path, tmp_path: Path) -> None:
+    calls = tmp_path / "calls"
+    path = before_each_call(tmp_path, f'[ "$1 $2" != "lambda invoke" ] || echo "$4 $(cat "${{6#fileb://}}")" >>{shlex.quote(str(calls))}')
+    run = on(emulator)
+    succeeded(run("infra/deploy", "--release", str(build), "--bucket", "my-code", PATH=path))
+    succeeded(run("infra/configure", "ScheduleExpression=at(2099-01-31T22:00:00)", 'ScheduleInput={"stack": "Shop", "dryRun": true}', PATH=path))
+    succeeded(run("infra/configure", "ScheduleState=DISABLED", PATH=path))
+    sent = [(name, json.loads(payload)) for name, payload in (line.split(" ", 1) for line in calls.read_text().splitlines())]
+    questions = {(one["question"], one.get("protocol"), one.get("version")) for name, one in sent if name == "ebb-query"}
+    assert questions == {(name, PROTOCOL, VERSION) for name in ("installation", "checkSchedule", "previewSchedule", "schedules")}
+    assert {(name, one.get("action")) for name, one in sent if one.get("protocol") != PROTOCOL} == {
+        ("ebb-planner", "protected"), ("ebb-console", None), ("ebb-operator", None)}
+
+
+def test_a_schedule_is_checked_after_an_update_that_changes_the_protocol_number(emulator: Emulator, deploy: Run, build: Path) -> None:
+    install(emulator, build)
+    script = ("--release", str(build), 'ScheduleInput={"stack": "Shop", "dryRun": true}')
+    assert "Warning: the schedule at(2020" in succeeded(deploy(*script, "ScheduleExpression=at(2020-01-31T22:00:00)"))
+    assert "never starts" in refused(deploy(*script, "ScheduleExpression=at(2021-01-31T22:00:00)"))
+
+
+@pytest.mark.parametrize(("version", "protocol"), [("0.9.0", None), ("99.0.0", str(PROTOCOL + 1))])
+def test_configure_of_another_protocol_number_only_pauses_and_switches_the_schedule_off(
+        emulator: Emulator, build: Path, version: str, protocol: str | None) -> None:
+    install(emulator, build, version, protocol, ScheduleExpression="at(2099-01-31T22:00:00)")
+    before, run = described(emulator), on(emulator)
+    for setting in ("MaxStacks=7", "ScheduleState=ENABLED"):
+        why = refused(run("infra/configure", setting))
+        assert f"is {version}, and this infra/configure is of {VERSION}" in why and "Use the infra/configure of that version" in why
+        assert ("infra/deploy" in why) == (version == "0.9.0")
+    assert described(emulator) == before and "infra/configure MaxStacks=50" in succeeded(run("infra/configure"))
+    for settings in ({"Paused": "true", "ScheduleState": "DISABLED"}, {"Paused": "false"}, {"ScheduleExpression": ""}):
+        succeeded(run("infra/configure", *(f"{name}={value}" for name, value in settings.items())))
+        assert described(emulator).items() >= settings.items()
+
+
+@pytest.mark.parametrize("protocol", [None, {"Value": str(PROTOCOL + 1)}])
+def test_a_release_of_another_protocol_number_needs_its_own_installer(emulator: Emulator, deploy: Run, build: Path, protocol: object) -> None:
+    change_template(build, "Outputs", "EbbProtocol", protocol)
+    change_template(build, "Outputs", "EbbVersion", {"Value": "7.0.0"})
+    assert "Use the infra/deploy of 7.0.0" in refused(deploy("--release", str(build)))
+    assert emulator.client("cloudformation").describe_stacks()["Stacks"] == []
 
 
 def test_a_first_target_role_gets_no_extended_rights_and_an_update_keeps_them(emulator: Emulator, deploy: Run, build: Path) -> None:
