@@ -80,8 +80,11 @@ Resources:
       RoleName: *role-name
       Description: Ebb uses this role to tear down stacks of this account
       MaxSessionDuration: 3600
-      # The app cannot see this template's parameters. Its check reads the tag.
-      Tags: [{Key: "ebb:extended-rights", Value: !Ref ExtendedRights}]
+      # The app cannot see this template or its parameters, so it reads these tags.
+      Tags:
+        - {Key: "ebb:extended-rights", Value: !Ref ExtendedRights}
+        # Raise this number when the rights of this template change.
+        - {Key: "ebb:rights-version", Value: "1"}
       AssumeRolePolicyDocument:
         Version: "2012-10-17"
         Statement:

@@ -224,6 +224,8 @@ Resources:
       - Key: ebb:extended-rights
         Value:
           Ref: ExtendedRights
+      - Key: ebb:rights-version
+        Value: '1'
       AssumeRolePolicyDocument:
         Version: '2012-10-17'
         Statement:

@@ -240,6 +240,7 @@ def test_a_first_target_role_gets_no_extended_rights_and_an_update_keeps_them(em
         succeeded(deploy("--target-role", "--release", str(build), f"AppAccount={ACCOUNT}", *given))
         tags = emulator.client("iam").get_role(RoleName="ebb-target")["Role"]["Tags"]
         assert {"Key": "ebb:extended-rights", "Value": value} in tags
+        assert [tag["Value"].isdecimal() for tag in tags if tag["Key"] == "ebb:rights-version"] == [True]
 
 
 def test_a_deployment_can_repeat_a_schedule_whose_time_is_past(emulator: Emulator, deploy: Run, build: Path) -> None:
