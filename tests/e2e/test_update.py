@@ -9,6 +9,7 @@ import shlex
 import shutil
 import subprocess
 import sys
+import time
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -54,7 +55,17 @@ def build(emulator: Emulator, without_functions: Path, tmp_path: Path) -> Path:
 
 @pytest.fixture
 def deploy(emulator: Emulator, build: Path) -> Run:
-    return lambda *arguments: on(emulator)("infra/deploy", *arguments, CARGO_TARGET_DIR=str(build.parents[1]))
+    last_second = 0
+
+    def run(*arguments: str) -> subprocess.CompletedProcess[str]:
+        nonlocal last_second
+        # The AWS CLI names a change set after the second, and the emulator can deploy twice in one.
+        until(lambda: int(time.time()) > last_second)
+        done = on(emulator)("infra/deploy", *arguments, CARGO_TARGET_DIR=str(build.parents[1]))
+        last_second = int(time.time())
+        return done
+
+    return run
 
 
 def write_sums(folder: Path) -> None:
