@@ -48,8 +48,6 @@ def main(folder: Path, commands: list[Path]) -> None:
     shutil.copytree(HERE, folder / "infra", ignore=shutil.ignore_patterns(*NOT_INSTALLER))
     shutil.copytree(HERE.parent / "events", folder / "events")
     shutil.copytree(HERE.parent / "docs", folder / "docs")
-    # docs/upgrading.md links to it.
-    shutil.copy(HERE / "upgrade_notices.txt", folder / "infra")
     for name in (*DOCUMENTS, *CONSTRUCT):
         (folder / name).parent.mkdir(parents=True, exist_ok=True)
         shutil.copy(HERE.parent / name, folder / name)

@@ -4,9 +4,10 @@
     package.py FOLDER 'DIRECTORY/{}' …     each DIRECTORY holds the functions, built for one architecture
 
 The folder gets {function}-{architecture}.zip, the state machines, the rendered templates, the list of dependencies,
-the notices for an update, and SHA256SUMS over all of them. The names have the architecture that the executables really have.
+the upgrade steps of the changelog, and SHA256SUMS over all of them. The names have the architecture that the executables really have.
 """
 import hashlib
+import json
 import os
 import pathlib
 import platform
@@ -18,7 +19,7 @@ import zipfile
 import dependencies
 import deny_types
 import render
-import upgrade_notice
+import upgrade_steps
 
 HERE = pathlib.Path(__file__).resolve().parent
 FUNCTIONS = ("planner", "worker", "lock-keeper", "finalizer", "console")
@@ -73,7 +74,8 @@ def main(folder, *patterns):
     for definition in HERE.glob("*.asl.json"):
         shutil.copy(definition, folder)
     render.main(folder)
-    shutil.copy(upgrade_notice.NOTICES, folder / upgrade_notice.PAGE)
+    steps = upgrade_steps.steps_in((HERE.parent / "CHANGELOG.md").read_text(encoding="utf-8"))
+    (folder / upgrade_steps.FILE).write_text(json.dumps(steps, indent=1))
     (folder / deny_types.FILE).write_text("\n".join(deny_types.known_types()) + "\n")
     (folder / "DEPENDENCIES.md").write_text(dependencies.page())
     sums = [f"{hashlib.sha256(path.read_bytes()).hexdigest()}  {path.name}\n" for path in sorted(folder.iterdir()) if path.name != "SHA256SUMS"]

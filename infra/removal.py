@@ -9,15 +9,16 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from typing import Any, NamedTuple
 
-from aws import AwsError, aws, existing_resources, parameters, stop
-from upgrade_notice import schedules_of
+from aws import AwsError, aws, existing_resources, outputs, parameters, stop
 
 Json = dict[str, Any]
 KINDS = ("Role", "User", "Group")
-# The only rule that any release has on its bus.
+# The only rule that Ebb has on its bus.
 OWN_RULE = "RequestedRule"
 # Only IAM Identity Center may change the roles of permission sets: https://repost.aws/knowledge-center/identity-center-aws-reserved-sso
 SSO_ROLE = "AWSReservedSSO_"
+# An account can have millions of schedules.
+MOST_SCHEDULES = 1000
 
 
 class Attachment(NamedTuple):
@@ -135,15 +136,26 @@ def detached(attached: list[Attachment]) -> Iterator[None]:
 
 def what_stays(stack: Json) -> list[str]:
     """Sentences about what works with the app and is not a part of it. Ask before the stack is deleted."""
-    values, app = parameters(stack), stack["StackName"]
+    values = parameters(stack)
     if "AppAccount" in values:
         return [f"In account {values['AppAccount']}, take the role out of Ebb's parameter AllowedTargetRoles."]
     lines = []
-    # Scheduler deletes the schedules of the app's own group with it. Their names have no group here.
-    if others := [name for name in schedules_of(stack).names if "/" in name and name != f"default/{app}-nightly"]:
+    if others := foreign_schedules(stack):
         lines.append(f"These schedules stay, and can start nothing any more: {', '.join(others)}.")
     if topics := sorted({values.get(name, "") for name in ("ResultTopicArn", "AlarmTopicArn")} - {""}):
         lines.append(f"Your topics stay, with their subscriptions: {', '.join(topics)}.")
     if values.get("AllowedTargetRoles"):
         lines.append("Target roles stay. Remove each, signed in to its account and region:\n  infra/undeploy ebb-target")
     return lines
+
+
+def foreign_schedules(stack: Json) -> list[str]:
+    """The schedules that start the app, except the one in its parameters and those of its own group, which are deleted with it."""
+    app = stack["StackName"]
+    machines = {arn for name, arn in outputs(stack).items() if name in ("TeardownStateMachineArn", "SweepStateMachineArn")}
+    try:
+        found = aws("scheduler", "list-schedules", "--max-items", str(MOST_SCHEDULES))["Schedules"]
+    except AwsError:
+        return []
+    names = {f"{one['GroupName']}/{one['Name']}" for one in found if one["Target"]["Arn"] in machines and one["GroupName"] != app}
+    return sorted(names - {f"default/{app}-nightly"})

@@ -108,6 +108,12 @@ def refuse_other_release(template: dict[str, Any]) -> None:
              f"Nothing was deployed. Use the infra/deploy of {version}.")
 
 
+def print_if_going_back(installed: str, template: dict[str, Any]) -> None:
+    version = template["Outputs"]["EbbVersion"]["Value"]
+    if in_order(version) < in_order(installed):
+        print(f"Warning: this replaces Ebb {installed} with the older {version}, which may not open all that {installed} has stored.", flush=True)
+
+
 def refuse_missing_parameters(known: set[str], settings: Settings) -> None:
     """The AWS CLI would ignore a parameter that the version in --release lacks, so a guardrail would have no effect."""
     if missing := [name for name, value in settings.items() if value and name not in known]:

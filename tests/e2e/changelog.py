@@ -1,4 +1,4 @@
-"""The versions in CHANGELOG.md, from the newest to the oldest."""
+"""The newest version in CHANGELOG.md."""
 
 from __future__ import annotations
 
@@ -6,4 +6,5 @@ import re
 
 from app import ROOT
 
-NEWEST, *RELEASED = re.findall(r"^## (.+)$", (ROOT / "CHANGELOG.md").read_text(), re.MULTILINE)
+CHANGELOG = (ROOT / "CHANGELOG.md").read_text()
+NEWEST = re.findall(r"^## (.+)$", CHANGELOG, re.MULTILINE)[0]

@@ -28,7 +28,7 @@ def test_the_readme_installs_as_the_tested_page_and_the_installer_do() -> None:
 
 def test_the_manual_adds_one_set_of_schedules_for_previews() -> None:
     """A second schedule with a shorter age would delete what the first one promises to spare."""
-    added = [(page.name, command.split()[3]) for page in [ROOT / "README.md", *ROOT.glob("docs/**/*.md")] if page.name != "upgrading.md"
+    added = [(page.name, command.split()[3]) for page in [ROOT / "README.md", *ROOT.glob("docs/**/*.md")]
              for command in commands_in(page.read_text()) if re.match(r"ebb schedule add .*(-pr-|preview)", command, re.I)]
     assert added == [("team.md", "previews"), ("team.md", "tidy")]
 

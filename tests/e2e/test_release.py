@@ -48,8 +48,7 @@ def test_the_programs_of_the_tests_do_not_replace_a_real_release(release: Path) 
 
 
 def test_a_release_has_its_licence_and_the_pages_that_its_installer_names(release: Path) -> None:
-    # test_versions.py checks the notices as the installer prints them.
-    installer = "".join(path.read_text() for path in (release / "infra").iterdir() if path.is_file() and path.name != "upgrade_notices.txt")
+    installer = "".join(path.read_text() for path in (release / "infra").iterdir() if path.is_file())
     pages = set(re.findall(r"docs/[a-z/-]+\.md", installer))
     assert pages and [name for name in ("LICENSE", "README.md", "infra/cdk/ebb.ts", *pages) if not (release / name).exists()] == []
     assert "AWS::SQS::Queue" in (release / "docs/reference/supported-types.txt").read_text().split()
@@ -59,9 +58,7 @@ def test_links_and_checksums_cover_the_folder(release: Path) -> None:
     files = [path for path in release.rglob("*") if path.is_file() and path != release / "SHA256SUMS-all"]
     sums = {f"{hashlib.sha256(path.read_bytes()).hexdigest()}  {path.relative_to(release)}" for path in files}
     assert set((release / "SHA256SUMS-all").read_text().splitlines()) == sums
-    # The upgrading.md beside the README is no page: it has the installer's notices.
-    pages = [page for page in release.rglob("*.md") if page != release / "upgrading.md"]
-    links = [page.parent / link for page in pages for link in re.findall(r"\]\((?!https?:)([^)#]+)", page.read_text())]
+    links = [page.parent / link for page in release.rglob("*.md") for link in re.findall(r"\]\((?!https?:)([^)#]+)", page.read_text())]
     assert links and [link for link in links if not link.exists()] == []
 
 

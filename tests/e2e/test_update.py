@@ -106,7 +106,9 @@ def change_template(build: Path, section: str, name: str, value: object) -> None
 
 def test_an_update_from_0_9_0_keeps_its_settings_and_tears_a_stack_down(emulator: Emulator, deploy: Run, build: Path) -> None:
     install(emulator, build, CompatibleWith="", BusLogicalId="RequestBus", DenyStacks="Prod*")
-    succeeded(deploy("--release", str(build)))
+    before_the_update = succeeded(deploy("--release", str(build))).partition("CloudFormation creates")[0]
+    assert "Upgrade steps of 0.10.0" in before_the_update and "`DriveStateMachineArn`" in before_the_update
+    assert "Upgrade steps of 0.9.0" not in before_the_update
     after = described(emulator)
     assert (after["status"], after["DenyStacks"], after["ExtendedRights"]) == ("UPDATE_COMPLETE", "Prod*", "true")
 
@@ -206,7 +208,8 @@ def test_each_call_of_a_function_has_the_protocol_number_unless_it_is_a_document
     calls = tmp_path / "calls"
     path = before_each_call(tmp_path, f'[ "$1 $2" != "lambda invoke" ] || echo "$4 $(cat "${{6#fileb://}}")" >>{shlex.quote(str(calls))}')
     run = on(emulator)
-    succeeded(run("infra/deploy", "--release", str(build), "--bucket", "my-code", PATH=path))
+    first = succeeded(run("infra/deploy", "--release", str(build), "--bucket", "my-code", PATH=path))
+    assert "Upgrade steps" not in first and "Update every ebb command" not in first
     succeeded(run("infra/configure", "ScheduleExpression=at(2099-01-31T22:00:00)", 'ScheduleInput={"stack": "Shop", "dryRun": true}', PATH=path))
     succeeded(run("infra/configure", "ScheduleState=DISABLED", PATH=path))
     sent = [(name, json.loads(payload)) for name, payload in (line.split(" ", 1) for line in calls.read_text().splitlines())]
@@ -244,6 +247,19 @@ def test_a_release_of_another_protocol_number_needs_its_own_installer(emulator: 
     change_template(build, "Outputs", "EbbVersion", {"Value": "7.0.0"})
     assert "Use the infra/deploy of 7.0.0" in refused(deploy("--release", str(build)))
     assert emulator.client("cloudformation").describe_stacks()["Stacks"] == []
+
+
+@pytest.mark.parametrize(("version", "steps", "goes_back"), [
+    ("0.9.5", ["Ten.", "Eleven.", "Hundred."], False), ("0.11.0", ["Hundred."], False), ("0.100.0", [], False), ("0.101.0", [], True),
+])
+def test_an_update_prints_the_steps_of_all_later_versions(
+        emulator: Emulator, deploy: Run, build: Path, version: str, steps: list[str], goes_back: bool) -> None:
+    install(emulator, build, version, str(PROTOCOL))
+    (build / "upgrade-steps.json").write_text(json.dumps({"0.100.0": ["- Hundred."], "0.11.0": ["- Eleven."], "0.10.0": ["- Ten."]}))
+    change_template(build, "Outputs", "EbbVersion", {"Value": "0.100.0"})
+    printed = succeeded(deploy("--release", str(build)))
+    assert [line.removeprefix("  - ") for line in printed.splitlines() if line.startswith("  - ")] == steps
+    assert (f"replaces Ebb {version} with the older 0.100.0" in printed) == goes_back
 
 
 def test_a_first_target_role_gets_no_extended_rights_and_an_update_keeps_them(emulator: Emulator, deploy: Run, build: Path) -> None:

@@ -17,8 +17,7 @@ sys.path.append(str(ROOT / ".ci"))
 import parameters_page
 
 MANUAL = [ROOT / "README.md", *sorted(ROOT.glob("docs/**/*.md"))]
-# These name what older releases had.
-TODAY = [page for page in MANUAL if page.name not in ("upgrading.md", "older-versions.md")] + [ROOT / page for page in MAPS]
+TODAY = MANUAL + [ROOT / page for page in MAPS]
 
 
 def anchors(page: Path) -> set[str]:
