@@ -55,15 +55,11 @@ def build(emulator: Emulator, without_functions: Path, tmp_path: Path) -> Path:
 
 @pytest.fixture
 def deploy(emulator: Emulator, build: Path) -> Run:
-    last_second = 0
-
     def run(*arguments: str) -> subprocess.CompletedProcess[str]:
-        nonlocal last_second
         # The AWS CLI names a change set after the second, and the emulator can deploy twice in one.
-        until(lambda: int(time.time()) > last_second)
-        done = on(emulator)("infra/deploy", *arguments, CARGO_TARGET_DIR=str(build.parents[1]))
-        last_second = int(time.time())
-        return done
+        second = int(time.time())
+        until(lambda: int(time.time()) > second)
+        return on(emulator)("infra/deploy", *arguments, CARGO_TARGET_DIR=str(build.parents[1]))
 
     return run
 
