@@ -52,7 +52,7 @@ CONTEXT = {"$$.Execution", "$$.Execution.Id", "$$.Execution.Name", "$$.Execution
 MEMBERS = {
     "teardown": {"workers", "run", "segment", "plan", "next", "error", "cause", "output", "lock", "lastSegment", "crash", "report", "closing",
                  "firstWave", "results"},
-    "segment": {"run", "segment", "plan", "results", "task", "crash"},
+    "segment": {"run", "segment", "plan", "results", "task", "crash", "teardownProtocol"},
     "keeper": {"workers", "execution", "run", "answer", "closed", "task", "end"},
     "sweep": {"sweep", "location", "locations", "next", "error", "cause", "selected", "authorized", "at", "wave", "results", "item", "ended", "end", "crash", "wording", "report"},
     "notify": {"execution", "topic", "notification", "crash"},
@@ -68,7 +68,7 @@ def definition(name):
     """The machine with an example value for every substitution, and the names of the substitutions."""
     text = (HERE / f"{name}.asl.json").read_text()
     names = set(re.findall(r"\$\{(\w+)\}", text))
-    values = {"Partition": "aws", "MaxConcurrency": "40", "SweepConcurrency": "10", "ResultTopicArn": ""}
+    values = {"Partition": "aws", "Protocol": "1", "MaxConcurrency": "40", "SweepConcurrency": "10", "ResultTopicArn": ""}
     for key in names:
         text = text.replace("${%s}" % key, values.get(key, f"arn:aws:lambda:us-east-1:123456789012:function:{key}"))
     return json.loads(text), names

@@ -514,6 +514,7 @@ Resources:
       StateMachineName: !Sub "${AWS::StackName}-teardown"
       DefinitionS3Location: {Bucket: !Ref ArtifactBucket, Key: !Sub "${ArtifactPrefix}teardown.asl.json"}
       DefinitionSubstitutions:
+        Protocol: *protocol
         Partition: !Ref AWS::Partition
         PlannerArn: !GetAtt PlannerFunction.Arn
         LockKeeperArn: !GetAtt LockKeeperFunction.Arn
@@ -562,6 +563,7 @@ Resources:
       StateMachineName: !Sub "${AWS::StackName}-segment"
       DefinitionS3Location: {Bucket: !Ref ArtifactBucket, Key: !Sub "${ArtifactPrefix}segment.asl.json"}
       DefinitionSubstitutions:
+        Protocol: *protocol
         PlannerArn: !GetAtt PlannerFunction.Arn
         WorkerArn: !GetAtt WorkerFunction.Arn
         MaxConcurrency: !Ref MaxConcurrency
@@ -592,6 +594,7 @@ Resources:
       StateMachineName: !Sub "${AWS::StackName}-keeper"
       DefinitionS3Location: {Bucket: !Ref ArtifactBucket, Key: !Sub "${ArtifactPrefix}keeper.asl.json"}
       DefinitionSubstitutions:
+        Protocol: *protocol
         LockKeeperArn: !GetAtt LockKeeperFunction.Arn
         FinalizerArn: !GetAtt FinalizerFunction.Arn
         WorkerArn: !GetAtt WorkerFunction.Arn
@@ -623,6 +626,7 @@ Resources:
       StateMachineName: !Sub "${AWS::StackName}-sweep"
       DefinitionS3Location: {Bucket: !Ref ArtifactBucket, Key: !Sub "${ArtifactPrefix}sweep.asl.json"}
       DefinitionSubstitutions:
+        Protocol: *protocol
         Partition: !Ref AWS::Partition
         PlannerArn: !GetAtt PlannerFunction.Arn
         TeardownMachineArn: !Ref TeardownStateMachine
@@ -665,6 +669,7 @@ Resources:
       StateMachineName: !Sub "${AWS::StackName}-notify"
       DefinitionS3Location: {Bucket: !Ref ArtifactBucket, Key: !Sub "${ArtifactPrefix}notify.asl.json"}
       DefinitionSubstitutions:
+        Protocol: *protocol
         Partition: !Ref AWS::Partition
         FinalizerArn: !GetAtt FinalizerFunction.Arn
         EventBusName: !Ref RequestBus

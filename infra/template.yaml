@@ -2225,6 +2225,7 @@ Resources:
         Key:
           Fn::Sub: ${ArtifactPrefix}teardown.asl.json
       DefinitionSubstitutions:
+        Protocol: 1
         Partition:
           Ref: AWS::Partition
         PlannerArn:
@@ -2352,6 +2353,7 @@ Resources:
         Key:
           Fn::Sub: ${ArtifactPrefix}segment.asl.json
       DefinitionSubstitutions:
+        Protocol: 1
         PlannerArn:
           Fn::GetAtt:
           - PlannerFunction
@@ -2440,6 +2442,7 @@ Resources:
         Key:
           Fn::Sub: ${ArtifactPrefix}keeper.asl.json
       DefinitionSubstitutions:
+        Protocol: 1
         LockKeeperArn:
           Fn::GetAtt:
           - LockKeeperFunction
@@ -2533,6 +2536,7 @@ Resources:
         Key:
           Fn::Sub: ${ArtifactPrefix}sweep.asl.json
       DefinitionSubstitutions:
+        Protocol: 1
         Partition:
           Ref: AWS::Partition
         PlannerArn:
@@ -2644,6 +2648,7 @@ Resources:
         Key:
           Fn::Sub: ${ArtifactPrefix}notify.asl.json
       DefinitionSubstitutions:
+        Protocol: 1
         Partition:
           Ref: AWS::Partition
         FinalizerArn:

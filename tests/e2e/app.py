@@ -24,6 +24,7 @@ MISNAMED = {
     "lambda:ListEventSourceMappings": "lambda:GetEventSourceMapping",
 }
 FUNCTIONS = ("ebb-planner", "ebb-worker", "ebb-lock-keeper", "ebb-finalizer", "ebb-console", "ebb-operator", "ebb-query")
+PROTOCOL = json.loads((ROOT / "infra/interface.json").read_text())["protocol"]
 
 
 @dataclass
@@ -46,6 +47,10 @@ class App:
         document = json.dumps({"Version": "2012-10-17", "Statement": [statement]})
         extra = emulator.client("iam").create_policy(PolicyName="extra", PolicyDocument=document)["Policy"]["Arn"]
         return App.deployed(emulator, ExtraDeletePolicyArn=extra, **parameters)
+
+    def call(self, function: str, payload: dict[str, Any]) -> Any:
+        """Invoke a function as a state machine or the command does, with the protocol number."""
+        return self.emulator.invoke(f"ebb-{function}", payload | {"protocol": PROTOCOL})
 
     # ---- teardowns
 

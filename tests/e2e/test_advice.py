@@ -71,7 +71,7 @@ def test_a_held_lock_needs_a_person_and_the_commands_wait_for_it(app, ebb):
     (command,) = listed_commands(ebb, stack.name)
     assert ebb("plan", stack.name).command("To delete the stack") + f" --stack-region {REGION}" == command
     execution = ebb.shell(f"{command} --yes --no-wait --json").json["execution"]
-    until(lambda: app.emulator.invoke("ebb-query", {"question": "wait", "execution": execution})["answer"])
+    until(lambda: app.call("query", {"question": "wait", "execution": execution})["answer"])
     unlock(app, stack.name)
     assert (app.emulator.wait(execution)["status"], stack.survivors()) == ("SUCCEEDED", [])
 

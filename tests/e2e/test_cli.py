@@ -298,11 +298,6 @@ def test_each_common_error_is_one_sentence_with_the_fix(app, ebb):
     assert error(nobody("list")) == "no AWS credentials were found: sign in (`aws login` or `aws sso login`), or name a profile with --profile"
     assert error(ebb.having(AWS_REGION=None)("list")).startswith("no AWS region is set: ")
     assert error(ebb("list", "--app-name", "other")).startswith("there is no Ebb named other in account 000000000000 and region us-east-1: install")
-    # Every release has this state machine, and the released ones have no function for questions.
-    definition = json.dumps({"StartAt": "End", "States": {"End": {"Type": "Succeed"}}})
-    role = "arn:aws:iam::000000000000:role/old"
-    app.emulator.client("stepfunctions").create_state_machine(name="old-teardown", definition=definition, roleArn=role)
-    assert error(ebb("list", "--app-name", "old")).endswith("is older than this command: update it with `infra/deploy` of a release or a checkout")
     app.emulator.add_faults({"service": "stepfunctions", "action": "StartExecution", "agent": "cli", "code": "AccessDeniedException"})
     denied = error(ebb("destroy", "Any", "--yes"))
     assert denied == "you may not call states:StartExecution: attach the policy ebb-us-east-1-pipeline to your user or role"

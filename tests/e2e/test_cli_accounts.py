@@ -151,7 +151,7 @@ def test_a_viewer_gains_nothing(app, tmp_path):
     viewer = signed_in(app, tmp_path, ACCOUNT, f"ebb-{REGION}-viewer")
     assert "you may not call lambda:InvokeFunction on ebb-query" in viewer("list", "--role-arn", ROLE).err
     place = {"target": {"roleArn": ROLE, "externalId": EXTERNAL_ID}}
-    assert "asks for something unknown" in app.emulator.invoke("ebb-console", {"question": "stacks", "place": place})
+    assert "only shows" in app.call("console", {"question": "stacks", "place": place})["error"]["message"]
 
 
 def test_another_account_asks_by_event_and_gets_the_answer(app, tmp_path):

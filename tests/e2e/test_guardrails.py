@@ -99,7 +99,7 @@ def test_the_lock_keeper_and_the_worker_check_for_themselves(app: App) -> None:
     run = json.loads(entered[0]["stateEnteredEventDetails"]["input"])["run"]
 
     def acquire(**changed: str) -> Any:
-        return app.emulator.invoke("ebb-lock-keeper", {"action": "acquire", "run": run | changed})
+        return app.call("lock-keeper", {"action": "acquire", "run": run | changed})
 
     assert "DenyStacks" in acquire(stack=denied.name)["cause"]
     assert "not the one that its execution asked for" in acquire(stack=other.name)["cause"]
@@ -112,7 +112,7 @@ def test_the_lock_keeper_and_the_worker_check_for_themselves(app: App) -> None:
         app.put(f"cdkd/{held.name}/{REGION}/lock.json",
                 {"owner": run["owner"], "timestamp": run["timestamp"], "expiresAt": now + 1_800_000, "operation": "destroy"})
         task = {"id": f"{held.name}/Config", "type": "AWS::SSM::Parameter", "step": 1, "startedAt": now, "mode": "delete"}
-        result = app.emulator.invoke("ebb-worker", {"action": "delete", "run": run | {"stack": held.name}, "task": task})
+        result = app.call("worker", {"action": "delete", "run": run | {"stack": held.name}, "task": task})
         assert result["reason"] == {"ebb": "Guardrail"} and held.survivors() == ["Config"], result
 
     app.emulator.direct_client("s3").delete_object(Bucket=STATE_BUCKET, Key=lock)

@@ -53,7 +53,7 @@ class Worker:
         """Call the worker once for a resource; returns its result."""
         task = {"id": f"{self.stack.name}/{logical}", "type": self.stack.rows[logical]["resourceType"], "step": 1,
                 "startedAt": self.started, "mode": "check" if preflight else "delete", "callbackContext": context or {}}
-        return self.app.emulator.invoke("ebb-worker", {"action": "delete", "run": self.run, "task": task, "retry": 0})
+        return self.app.call("worker", {"action": "delete", "run": self.run, "task": task, "retry": 0})
 
     def settle(self, logical: str) -> dict[str, Any]:
         """Call the worker until the delete has ended, without waits, because only Cloud Control takes time here."""

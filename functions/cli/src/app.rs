@@ -5,6 +5,7 @@ use aws_sdk_lambda::primitives::Blob;
 use aws_smithy_runtime_api::client::orchestrator::HttpResponse;
 use aws_smithy_runtime_api::client::result::SdkError;
 use aws_smithy_types::error::metadata::ProvideErrorMetadata;
+use ebb_core::base::protocol;
 use ebb_core::tell::client::{FoundStack, Installation, Place, Question, Reply};
 use ebb_core::tell::payload::KeeperRequest;
 use ebb_core::{RunResult, StackRef};
@@ -66,8 +67,14 @@ impl App {
 
     /// For an installation that was found [`App::without_functions`].
     pub(crate) async fn check_installed(&self) -> Result<()> {
-        // Another error may not matter: who has the ARN of an execution needs no right to list them.
-        if self.has_machine().await == Some(false) { Err(self.not_installed()) } else { Ok(()) }
+        let listed = self.sfn.list_executions().state_machine_arn(self.machine(Machine::Teardown)).max_results(1).send().await;
+        match listed {
+            Err(error) if self.failed("states:ListExecutions", &error).is("StateMachineDoesNotExist") => {
+                Err(self.not_installed())
+            }
+            // Another error may not matter: who has the ARN of an execution needs no right to list them.
+            _ => Ok(()),
+        }
     }
 
     pub(crate) async fn with(config: SdkConfig, global: &Global) -> Result<App> {
@@ -76,7 +83,7 @@ impl App {
             Ok(installation) => Ok(App { installation, ..app }),
             Err(error) if error.is("ResourceNotFoundException") => {
                 let caller = aws::caller(&app.config).await?;
-                Err(app.in_account_of(caller).missing().await)
+                Err(app.in_account_of(caller).not_installed())
             }
             Err(error) => Err(error),
         }
@@ -102,28 +109,6 @@ impl App {
 
     pub(crate) fn in_account_of(self, Caller { partition, account, .. }: Caller) -> App {
         App { installation: Installation { partition, account, ..Installation::default() }, ..self }
-    }
-
-    /// Every version has the state machine for teardowns. `None` if Step Functions does not say.
-    async fn has_machine(&self) -> Option<bool> {
-        let listed = self.sfn.list_executions().state_machine_arn(self.machine(Machine::Teardown)).max_results(1).send().await;
-        match listed {
-            Ok(_) => Some(true),
-            Err(error) => self.failed("states:ListExecutions", &error).is("StateMachineDoesNotExist").then_some(false),
-        }
-    }
-
-    /// Why a function of the installation does not exist.
-    pub(crate) async fn missing(&self) -> Error {
-        let (name, at) = (&self.name, self.place());
-        match self.has_machine().await {
-            Some(true) => Error::new(format!("the Ebb in {at} is older than this command: update it with {INSTALLER}")),
-            Some(false) => self.not_installed(),
-            None => Error::new(format!(
-                "there is no Ebb named {name} in {at}, or an older one than this command: {}",
-                self.ways_to_an_app()
-            )),
-        }
     }
 
     fn not_installed(&self) -> Error {
@@ -182,12 +167,17 @@ impl App {
 
     /// Keeps, releases or unlocks a stack, or saves data.
     pub(crate) async fn change<T: DeserializeOwned>(&self, change: &KeeperRequest) -> Result<T> {
-        self.invoke("operator", "operator", json!({ "change": change })).await
+        match self.invoke("operator", "operator", json!({ "request": change })).await {
+            // `ebb save` asks no question first.
+            Err(error) if error.is("ResourceNotFoundException") => Err(self.not_installed()),
+            answer => answer,
+        }
     }
 
     async fn invoke<T: DeserializeOwned>(&self, part: &str, policy: &str, payload: Value) -> Result<T> {
         let function = format!("{}-{part}", self.name);
-        let answer = self.lambda.invoke().function_name(&function).payload(Blob::new(payload.to_string())).send().await;
+        let payload = Blob::new(protocol::signed(payload).to_string());
+        let answer = self.lambda.invoke().function_name(&function).payload(payload).send().await;
         let action = format!("lambda:InvokeFunction on {function}");
         let grant = format!("{}. If Ebb is in another account, add --app-account instead", self.grant(policy));
         let answer = answer.map_err(|error| match aws::failed(&action, &grant, &error) {
@@ -203,13 +193,7 @@ impl App {
             let why = crash["errorMessage"].as_str().unwrap_or("it gave no reason");
             return Err(Error::new(format!("the function {function} failed ({why}): read its log, /aws/lambda/{function}")));
         }
-        match serde_json::from_slice(body) {
-            Ok(Reply::Answer(answer)) => Ok(answer),
-            Ok(Reply::Error(error)) => Err(error.into()),
-            Err(_) => Err(Error::new(format!(
-                "the answer of {function} cannot be read: install Ebb and this command of the same version"
-            ))),
-        }
+        read_reply(serde_json::from_slice(body).unwrap_or_default(), &function)
     }
 
     /// The one stack that the arguments name.
@@ -233,9 +217,44 @@ impl App {
     }
 }
 
+/// An installation with another number refuses the call, and says why. One without any number may have answered it.
+fn read_reply<T: DeserializeOwned>(mut reply: Value, function: &str) -> Result<T> {
+    if let Err(other) = protocol::verify(&mut reply)
+        && reply["error"]["runResult"] != RunResult::Refused.name()
+    {
+        return Err(Error::of(RunResult::Refused, other.of_installation()));
+    }
+    match serde_json::from_value(reply) {
+        Ok(Reply::Answer(answer)) => Ok(answer),
+        Ok(Reply::Error(error)) => Err(error.into()),
+        Err(_) => {
+            Err(Error::new(format!("the answer of {function} cannot be read: install Ebb and this command of the same version")))
+        }
+    }
+}
+
 fn refuse_other_account(caller: &Caller, global: &Global) -> Result<()> {
     let Some(account) = global.app_account.as_ref().filter(|account| **account != caller.account) else { return Ok(()) };
     let only =
         "from another account than Ebb's, only plan, destroy, keep, retain (without --undo), leftovers delete and doctor work";
     Err(Error::invalid(format!("{only}: sign in to account {account}, and name your stacks' account with --account")))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_reply_with_the_commands_number_is_an_answer() {
+        let read = |reply| read_reply::<u8>(reply, "ebb-query");
+        assert_eq!(read(protocol::signed(json!({"answer": 7}))), Ok(7));
+        // 0.9.0 answers a question, and takes a request to its operator's function for that of a widget.
+        for reply in [json!({"answer": 7}), json!("<div>the widget asks for something unknown</div>")] {
+            let error = read(reply).unwrap_err();
+            assert_eq!(error.result, RunResult::Refused);
+            assert!(error.message.contains("the installation is Ebb 0.9.0 or older"), "{error}");
+        }
+        let of_newer = json!({"error": {"runResult": "Refused", "message": "the installation is Ebb 7.0.0"}});
+        assert_eq!(read(of_newer).unwrap_err().message, "the installation is Ebb 7.0.0");
+    }
 }

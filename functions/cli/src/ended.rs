@@ -1,4 +1,4 @@
-//! How an execution ended. The command passes the installation's JSON on as it is, so that members of a newer installation reach a program.
+//! How an execution ended. The command passes the installation's JSON on as it is: by event, that can be of another version.
 
 use ebb_core::base::json::items;
 use ebb_core::base::text;

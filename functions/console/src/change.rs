@@ -1,7 +1,6 @@
 //! Passes `ebb keep`, `ebb release`, `ebb unlock`, `ebb retain` and `ebb leftovers dismiss` on to the lock-keeper. So an operator
 //! needs no right to call the lock-keeper, whose other actions are for state machines.
 
-use ebb_core::tell::client::Reply;
 use ebb_core::tell::payload::KeeperRequest;
 use ebb_core::{Result, RunResult};
 use serde::de::DeserializeOwned;
@@ -11,15 +10,14 @@ use crate::Deps;
 
 const ACTIONS: [&str; 6] = ["keep", "release", "force-unlock", "dismiss", "retain", "undo-retain"];
 
-pub(crate) async fn pass_on(change: &Value, deps: &Deps) -> Value {
-    let answer = if !deps.settings.operates {
+pub(crate) async fn pass_on(change: &Value, deps: &Deps) -> Result<Value> {
+    if !deps.settings.operates {
         Err(ebb_core::Refusal::ShowsOnly.because("nothing was changed: this function only shows"))
     } else if !ACTIONS.iter().any(|action| change["action"] == *action) {
-        Err(RunResult::InvalidRequest.because(format!("`change.action` must be one of {}", ACTIONS.join(", "))))
+        Err(RunResult::InvalidRequest.because(format!("`request.action` must be one of {}", ACTIONS.join(", "))))
     } else {
         deps.machines.call_lock_keeper(change).await
-    };
-    json!(answer.map_or_else(Reply::Error, Reply::Answer))
+    }
 }
 
 /// For a button that does what one of these commands does.

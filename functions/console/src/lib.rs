@@ -6,6 +6,7 @@ mod action;
 mod announced;
 mod cache;
 mod change;
+mod command;
 mod contents;
 mod ended;
 mod history;
@@ -114,8 +115,9 @@ pub async fn handle(payload: Value, deps: &Deps) -> Value {
     if payload["describe"] == json!(true) {
         return json!({ "markdown": DESCRIPTION });
     }
-    if let Some(change) = payload.get("change") {
-        return change::pass_on(change, deps).await;
+    // Only the command calls without a widget's action.
+    if payload.get("action").is_none() && payload.get("widgetContext").is_none() {
+        return command::reply(payload, async |call| change::pass_on(&call["request"], deps).await).await;
     }
     let call = Call::read(payload);
     let (dark, offset) = call.as_ref().map_or((false, 0), |call| (call.context.dark, call.context.offset));

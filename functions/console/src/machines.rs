@@ -6,6 +6,7 @@ use aws_sdk_sfn::error::ProvideErrorMetadata;
 use aws_sdk_sfn::operation::list_executions::builders::ListExecutionsFluentBuilder;
 use aws_sdk_sfn::types::{ExecutionListItem, ExecutionStatus};
 use aws_types::SdkConfig;
+use ebb_core::base::protocol;
 use ebb_core::{Millis, Result, RunError, RunResult};
 use ebb_runtime::executions::millis;
 use ebb_store::s3::code_and_message;
@@ -110,6 +111,7 @@ impl Machines for AwsMachines {
     }
 
     async fn call_lock_keeper(&self, payload: &Value) -> Result<Value> {
+        let payload = protocol::signed(payload.clone());
         let call = self.lambda.invoke().function_name(&self.settings.lock_keeper).payload(Blob::new(payload.to_string()));
         let answer = call.send().await;
         let answer = answer.map_err(|error| failed("Invoke", &error))?;

@@ -2,7 +2,7 @@ use ebb_core::Guardrails;
 use ebb_core::cdkd::state::size;
 use ebb_finalizer::{Deps, handle};
 use ebb_runtime::aws::services;
-use ebb_runtime::lambda::read;
+use ebb_runtime::lambda::{read, verified};
 use ebb_runtime::serve;
 
 #[tokio::main(flavor = "current_thread")]
@@ -13,5 +13,5 @@ async fn main() -> Result<(), lambda_runtime::Error> {
     let history_days = std::env::var("EBB_HISTORY_DAYS").map_or(Ok(365), |days| days.parse())?;
     let guardrails = Guardrails::from_vars(|name| std::env::var(name).ok()).ok();
     let deps = Deps { services, app, history_days, guardrails };
-    serve(async |payload| handle(read(payload)?, &deps).await).await
+    serve(async |payload| handle(read(verified(payload)?)?, &deps).await).await
 }

@@ -147,7 +147,7 @@ mod tests {
             let fixture = Fixture::new();
             fixture.executes(true, None);
             let request = json!({"action": "acquire", "run": run(), "execution": {"Name": "a", "RedriveCount": redrives}});
-            let answer = crate::handle(crate::read(request).unwrap(), &fixture.deps).await.unwrap();
+            let answer = crate::answer(ebb_core::base::protocol::signed(request), &fixture.deps).await.unwrap();
             assert_eq!((&answer["next"], fixture.lock("S").is_some()), (&json!(next), redrives == 0));
         }
     }

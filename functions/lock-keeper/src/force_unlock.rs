@@ -229,10 +229,7 @@ mod tests {
         ] {
             let mut payload = json!({"action": "force-unlock", "stack": "S"});
             payload[field] = value;
-            let failure = match crate::read(payload) {
-                Ok(request) => crate::handle(request, &fixture.deps).await.unwrap_err(),
-                Err(failure) => failure,
-            };
+            let failure = crate::answer(payload, &fixture.deps).await.unwrap_err();
             assert!(failure.name == name && failure.message.contains(expected), "{failure:?}");
         }
         assert!(fixture.lock("S").is_some());

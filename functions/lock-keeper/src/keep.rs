@@ -42,7 +42,7 @@ mod tests {
     async fn keep(stack: &str, ms: u64, fixture: &Fixture) -> Option<Value> {
         let stack = json!({"stack": stack, "region": "us-west-2"});
         let request = json!({"action": "keep", "place": {}, "stack": stack, "ms": ms, "who": "Ana", "why": "demo"});
-        crate::handle(crate::read(request).ok()?, &fixture.deps).await.ok()
+        crate::answer(ebb_core::base::protocol::signed(request), &fixture.deps).await.ok()
     }
 
     #[tokio::test(start_paused = true)]

@@ -13,10 +13,11 @@ mod undo;
 #[cfg(test)]
 mod testing;
 
+use ebb_core::base::protocol;
 use ebb_core::ports::Services;
 use ebb_core::request::ForceUnlockRequest;
 pub use ebb_core::tell::client::{ForceUnlockAnswer, Unlocked};
-use ebb_core::tell::payload::{AcquireAnswer, KeeperRequest};
+use ebb_core::tell::payload::{AcquireAnswer, KeeperRequest, RenewAnswer};
 use ebb_core::{Bucket, Guardrails, RunError};
 use ebb_runtime::lambda::write;
 use ebb_runtime::{Failure, lambda};
@@ -39,11 +40,19 @@ impl Deps {
     }
 }
 
-/// Parses a payload. A person writes the one of `force-unlock`, so its errors name the wrong field and how to correct it.
-pub fn read(payload: Value) -> Result<KeeperRequest, Failure> {
-    match payload["action"] == "force-unlock" {
-        true => Ok(KeeperRequest::ForceUnlock(ForceUnlockRequest::parse(&payload)?)),
-        false => lambda::read(payload),
+/// Answers a payload of Lambda.
+pub async fn answer(mut payload: Value, deps: &Deps) -> Result<Value, Failure> {
+    if payload["action"] == "force-unlock" {
+        // A person writes this documented request, so it needs no number, and its errors say how to correct it.
+        protocol::verify(&mut payload).ok();
+        return handle(KeeperRequest::ForceUnlock(ForceUnlockRequest::parse(&payload)?), deps).await;
+    }
+    let is_renewal = payload["action"] == "renew";
+    match lambda::verified(payload) {
+        Ok(payload) => handle(lambda::read(payload)?, deps).await,
+        // A keeper repeats a failed renewal for two days. When its teardown has failed, a new keeper settles the run.
+        Err(_) if is_renewal => write(&RenewAnswer::End),
+        Err(failure) => Err(failure),
     }
 }
 

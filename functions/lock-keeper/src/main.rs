@@ -1,5 +1,5 @@
 use ebb_core::Guardrails;
-use ebb_lock_keeper::{Deps, handle, read};
+use ebb_lock_keeper::{Deps, answer};
 use ebb_runtime::{aws, serve};
 
 #[tokio::main(flavor = "current_thread")]
@@ -8,5 +8,5 @@ async fn main() -> Result<(), lambda_runtime::Error> {
     let (services, _) = aws::services().await;
     let home_region = std::env::var("AWS_REGION").ok();
     let deps = Deps { services, guardrails, home_region };
-    serve(async |payload| handle(read(payload)?, &deps).await).await
+    serve(async |payload| answer(payload, &deps).await).await
 }

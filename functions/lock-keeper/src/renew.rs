@@ -54,6 +54,24 @@ mod tests {
         }
     }
 
+    #[tokio::test(start_paused = true)]
+    async fn an_execution_of_another_protocol_gets_no_lock_and_its_keeper_ends() {
+        let fixture = Fixture::new();
+        fixture.executes(true, Some(run()));
+        let acquire = serde_json::json!({"action": "acquire", "run": run()});
+        assert_eq!(crate::answer(acquire, &fixture.deps).await.unwrap_err().name, "OtherProtocol");
+        assert_eq!(fixture.lock("S"), None);
+
+        crate::acquire::acquire(&run(), &fixture.deps).await.unwrap();
+        let lock = fixture.lock("S");
+        fixture.wait(120_000).await;
+        let renew = serde_json::json!({"action": "renew", "execution": EXECUTION, "run": run()});
+        assert_eq!(crate::answer(renew.clone(), &fixture.deps).await.unwrap()["next"], "end");
+        assert_eq!(fixture.lock("S"), lock);
+        assert_eq!(crate::answer(ebb_core::base::protocol::signed(renew), &fixture.deps).await.unwrap()["next"], "held");
+        assert_ne!(fixture.lock("S"), lock);
+    }
+
     /// cdkd's `force-unlock` removes only the lock of the parent. The next deployment needs the others.
     #[tokio::test(start_paused = true)]
     async fn without_the_root_lock_those_of_nested_stacks_are_closed_and_the_run_is_settled() {

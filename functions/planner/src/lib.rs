@@ -33,7 +33,7 @@ use ebb_core::sweep::payload::{Selected, StackResult};
 use ebb_core::tell::payload::PlannerRequest;
 use ebb_core::{Bucket, Guardrails, Run};
 use ebb_runtime::Failure;
-use ebb_runtime::lambda::write;
+use ebb_runtime::lambda::{self, write};
 use ebb_store::StateIndex;
 use neighbours::Neighbourhood;
 pub use pushes::conditions_of_sweep;
@@ -57,6 +57,11 @@ impl Deps {
     fn neighbourhood<'a>(&'a self, bucket: &'a dyn Bucket, run: &'a Run) -> Neighbourhood<'a> {
         Neighbourhood { bucket, clock: &*self.services.clock, index: &self.index, guardrails: &self.guardrails, run }
     }
+}
+
+/// Parses a payload. `protected` is a documented request, so it needs no protocol number.
+pub fn read(payload: Value) -> Result<PlannerRequest, Failure> {
+    lambda::read(if payload["action"] == "protected" { payload } else { lambda::verified(payload)? })
 }
 
 pub async fn handle(request: PlannerRequest, deps: &Deps) -> Result<Value, Failure> {

@@ -1,7 +1,7 @@
 use ebb_core::Guardrails;
 use ebb_core::cdkd::state::size;
-use ebb_planner::{Deps, handle};
-use ebb_runtime::{aws, lambda, serve};
+use ebb_planner::{Deps, handle, read};
+use ebb_runtime::{aws, serve};
 
 #[tokio::main(flavor = "current_thread")]
 async fn main() -> Result<(), lambda_runtime::Error> {
@@ -10,5 +10,5 @@ async fn main() -> Result<(), lambda_runtime::Error> {
     let (services, _) = aws::services().await;
     let deps = Deps::new(services, guardrails);
     // Without the box, the future is nested more deeply than rustc allows.
-    serve(async |payload| Box::pin(handle(lambda::read(payload)?, &deps)).await).await
+    serve(async |payload| Box::pin(handle(read(payload)?, &deps)).await).await
 }

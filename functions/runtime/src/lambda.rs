@@ -1,7 +1,7 @@
 //! Connects a function to the Lambda runtime: JSON requests, JSON answers, and errors with stable names that the state machines
 //! match on. A function's `main` calls [`serve`].
 
-use ebb_core::base::text;
+use ebb_core::base::{protocol, text};
 use ebb_core::{RunError, RunResult};
 use lambda_runtime::{Diagnostic, LambdaEvent, service_fn};
 use serde::de::DeserializeOwned;
@@ -40,6 +40,15 @@ impl<E: Into<RunError>> From<E> for Failure {
 impl From<Failure> for Diagnostic {
     fn from(failure: Failure) -> Self {
         Diagnostic { error_type: failure.name, error_message: failure.message }
+    }
+}
+
+/// Refuses a payload of another protocol, before anything is read or changed. An execution keeps the definition with which it
+/// began, and that has the number, so this stops one that an update has overtaken.
+pub fn verified(mut payload: Value) -> Result<Value, Failure> {
+    match protocol::verify(&mut payload) {
+        Ok(()) => Ok(payload),
+        Err(other) => Err(Failure::new("OtherProtocol", &other.of_execution())),
     }
 }
 

@@ -12,5 +12,5 @@ async fn main() -> Result<(), lambda_runtime::Error> {
     let delete_roles = std::env::var("EBB_DELETE_ROLE").ok();
     let providers = AwsProviders::new(sessions, extra, delete_roles);
     let deps = Deps { services, providers: Arc::new(providers), guardrails };
-    serve(async |payload| answer(lambda::read(payload)?, &deps).await).await
+    serve(async |payload| answer(lambda::read(lambda::verified(payload)?)?, &deps).await).await
 }

@@ -119,6 +119,7 @@ pub struct Rule {
     pub string_equals: Option<String>,
     pub boolean_equals: Option<bool>,
     pub numeric_greater_than: Option<u64>,
+    pub numeric_equals: Option<u64>,
     pub is_present: Option<bool>,
     pub and: Option<Vec<Rule>>,
     pub next: Option<String>,
@@ -223,6 +224,7 @@ pub fn read(definition: &str) -> Result<Machine, String> {
         ("${NotifyMachineArn}", "notify"),
         ("${ResultTopicArn}", ""),
         ("${SweepConcurrency}", "10"),
+        ("${Protocol}", &ebb_core::base::protocol::PROTOCOL.to_string()),
         ("${Partition}", "aws"),
         ("${MaxConcurrency}", "40"),
     ] {
@@ -277,7 +279,7 @@ mod tests {
             r#"{"Type": "Pass", "End": true, "ResultPath": "$.a.b"}"#,
             r#"{"Type": "Parallel", "End": true}"#,
             r#"{"Type": "Wait", "Timestamp": "2026-01-01T00:00:00Z", "Next": "A"}"#,
-            r#"{"Type": "Choice", "Choices": [{"Variable": "$.x", "NumericEquals": 1, "Next": "A"}], "Default": "A"}"#,
+            r#"{"Type": "Choice", "Choices": [{"Variable": "$.x", "NumericLessThan": 1, "Next": "A"}], "Default": "A"}"#,
             r#"{"Type": "Pass", "End": true, "Result": "${Unknown}"}"#,
         ] {
             assert!(with(state).is_err(), "{state}");

@@ -31,7 +31,7 @@ pub(super) async fn ask<T: DeserializeOwned>(sim: &Arc<Sim>, question: &Question
     let services = Services { executions: runs.clone(), ..sim.functions().services(sim, 0) };
     let deps = ebb_console::Deps::new(services, sim.functions().guardrails.clone(), runs, settings);
     let installation = Installation::default();
-    let work = Box::pin(ebb_console::query::handle(json!(question), &installation, &deps));
+    let work = Box::pin(ebb_console::query::handle(ebb_core::base::protocol::signed(json!(question)), &installation, &deps));
     let reply = ACTOR.scope(Actor { name: "operator", invocation: 0, run: None }, work).await;
     serde_json::from_value(reply["answer"].clone()).unwrap_or_else(|error| panic!("{error}: {reply}"))
 }

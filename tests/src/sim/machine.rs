@@ -296,10 +296,11 @@ fn holds(rule: &Rule, input: &Value, context: &Value) -> Result<bool, RuntimeErr
         return Ok(found.is_some() == present);
     }
     let found = found.ok_or_else(|| format!("the choice's variable {variable} does not exist"))?;
-    match (&rule.string_equals, rule.boolean_equals, rule.numeric_greater_than) {
-        (Some(text), None, None) => Ok(found.as_str() == Some(text)),
-        (None, Some(value), None) => Ok(found.as_bool() == Some(value)),
-        (None, None, Some(limit)) => Ok(found.as_u64().is_some_and(|number| number > limit)),
+    match (&rule.string_equals, rule.boolean_equals, rule.numeric_greater_than, rule.numeric_equals) {
+        (Some(text), None, None, None) => Ok(found.as_str() == Some(text)),
+        (None, Some(value), None, None) => Ok(found.as_bool() == Some(value)),
+        (None, None, Some(limit), None) => Ok(found.as_u64().is_some_and(|number| number > limit)),
+        (None, None, None, Some(number)) => Ok(found.as_u64() == Some(number)),
         _ => Err("a rule needs exactly one comparison".to_owned()),
     }
 }

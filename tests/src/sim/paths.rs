@@ -164,7 +164,8 @@ mod tests {
 
     #[test]
     fn a_sweep_that_is_redriven_in_the_start_of_a_teardown_has_no_input_for_it() {
-        let definition = include_str!("../../../infra/sweep.asl.json").replace("${SweepConcurrency}", "1");
+        let definition =
+            include_str!("../../../infra/sweep.asl.json").replace("${SweepConcurrency}", "1").replace("${Protocol}", "1");
         let machine: Value = serde_json::from_str(&definition).unwrap();
         let start = machine
             .pointer("/States/Tear the groups down/ItemProcessor/States/Tear a wave down/ItemProcessor/States/Tear a stack down")

@@ -120,7 +120,9 @@ impl Team {
     pub async fn ask<T: DeserializeOwned>(&self, question: Value) -> T {
         let settings = settings("ebb-query");
         let deps = ebb_console::Deps::new(self.app.services(), self.app.guardrails.clone(), Arc::new(NothingRuns), settings);
-        let reply = Box::pin(ebb_console::query::handle(question, &Installation::default(), &deps)).await;
+        let reply =
+            Box::pin(ebb_console::query::handle(ebb_core::base::protocol::signed(question), &Installation::default(), &deps))
+                .await;
         serde_json::from_value(reply["answer"].clone()).unwrap_or_else(|error| panic!("{error}: {reply}"))
     }
 }

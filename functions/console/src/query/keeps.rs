@@ -52,7 +52,12 @@ mod tests {
         fixture.put("ebb/kept/cdkd/Gone/eu-west-1.json", &json!({"until": T + 3_600_000}));
         fixture.put("ebb/kept/cdkd/Unreadable/us-east-1.json", &json!({"until": "soon"}));
         fixture.put("ebb/kept/cdkd/team/Other/us-east-1.json", &json!({"until": T + 3_600_000}));
-        let reply = handle(json!({"question": "keeps", "place": {}}), &Installation::default(), &fixture.deps).await;
+        let reply = handle(
+            ebb_core::base::protocol::signed(json!({"question": "keeps", "place": {}})),
+            &Installation::default(),
+            &fixture.deps,
+        )
+        .await;
         let expected = json!([{"stack": "Gone", "region": "eu-west-1"}, {"stack": "Unreadable", "region": "us-east-1"}]);
         assert_eq!(reply["answer"], expected);
     }

@@ -89,7 +89,7 @@ mod tests {
 
     async fn ask(fixture: &Fixture, mut question: Value) -> Value {
         (question["question"], question["place"]) = ("leftovers".into(), json!({}));
-        handle(question, &Installation::default(), &fixture.deps).await["answer"].take()
+        handle(ebb_core::base::protocol::signed(question), &Installation::default(), &fixture.deps).await["answer"].take()
     }
 
     #[tokio::test(start_paused = true)]

@@ -14,7 +14,7 @@ mod tests;
 mod ways_back;
 
 use ebb_core::base::text;
-use ebb_core::tell::client::{BucketCheck, Concurrency, FailedCheck, Installation, Leftovers, Place, Question, Reply};
+use ebb_core::tell::client::{BucketCheck, Concurrency, FailedCheck, Installation, Leftovers, Place, Question};
 use ebb_core::{Arn, Result, RunResult};
 use ebb_runtime::lambda::read;
 use ebb_runtime::places::OpenPlace;
@@ -24,7 +24,7 @@ use serde_json::{Value, json};
 use crate::history::{self, Reach};
 use crate::site::{NO_BUCKET, Site, unless_hub};
 use crate::view::due_users;
-use crate::{Deps, schedule};
+use crate::{Deps, command, schedule};
 
 /// What the template tells the function. `None` for the functions of the dashboards.
 pub fn installation(var: impl Fn(&str) -> Option<String>) -> Option<Installation> {
@@ -49,13 +49,11 @@ fn concurrency(text: &str) -> Option<Concurrency> {
 }
 
 pub async fn handle(payload: Value, installation: &Installation, deps: &Deps) -> Value {
-    let answer = match read::<Question>(payload) {
-        Ok(question) => answer(question, installation, deps).await,
-        Err(_) => {
-            Err(RunResult::InvalidRequest.because("the installed Ebb is older than this command: update it with `infra/deploy`"))
-        }
-    };
-    json!(answer.map_or_else(Reply::Error, Reply::Answer))
+    command::reply(payload, async |question| {
+        let question = read(question).map_err(|failure| RunResult::InvalidRequest.because(failure.message))?;
+        answer(question, installation, deps).await
+    })
+    .await
 }
 
 async fn answer(question: Question, installation: &Installation, deps: &Deps) -> Result<Value> {

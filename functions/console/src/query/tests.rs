@@ -5,7 +5,7 @@ use super::{handle, installation};
 use crate::testing::{Fixture, SECRET, T};
 
 async fn ask(fixture: &Fixture, question: Value) -> Value {
-    let reply = handle(question, &Installation::default(), &fixture.deps).await;
+    let reply = handle(ebb_core::base::protocol::signed(question), &Installation::default(), &fixture.deps).await;
     assert!(!reply.to_string().contains(SECRET), "{reply}");
     reply
 }
@@ -88,12 +88,27 @@ async fn the_report_is_the_latest_page_of_that_stack() {
 async fn only_an_operator_passes_a_change_on_and_only_these_three() {
     for (operates, action, is_passed_on) in [(true, "release", true), (false, "release", false), (true, "acquire", false)] {
         let fixture = Fixture::with(operates);
-        let reply = crate::handle(json!({"change": {"action": action}}), &fixture.deps).await;
+        let reply = crate::handle(ebb_core::base::protocol::signed(json!({"request": {"action": action}})), &fixture.deps).await;
         assert_eq!(
             (reply.get("answer").is_some(), fixture.machines.calls.lock().unwrap().len()),
             (is_passed_on, is_passed_on.into())
         );
     }
+}
+
+/// The payloads are those of the command of 0.9.0.
+#[tokio::test(start_paused = true)]
+async fn a_command_without_a_number_gets_only_a_refusal_that_it_can_read() {
+    let fixture = Fixture::with(true);
+    let asked = handle(json!({"question": "installation"}), &Installation::default(), &fixture.deps).await;
+    let changed = crate::handle(json!({"change": {"action": "release"}}), &fixture.deps).await;
+    assert_eq!(asked, changed);
+    let ebb_core::tell::client::Reply::<Value>::Error(refusal) = serde_json::from_value(asked).unwrap() else {
+        panic!("{changed}")
+    };
+    assert_eq!(refusal.run_result, ebb_core::RunResult::Refused);
+    assert!(refusal.message.starts_with("this command is Ebb 0.9.0 or older"), "{refusal}");
+    assert!(fixture.machines.calls.lock().unwrap().is_empty());
 }
 
 #[tokio::test(start_paused = true)]

@@ -85,7 +85,9 @@ async fn forecast_of_one(fixture: &Fixture, of: &str, stack: &str) -> BTreeMap<S
 }
 
 async fn ask(fixture: &Fixture, of: &str, question: Value) -> BTreeMap<String, Next> {
-    let answer = Box::pin(query::handle(question, &Installation::default(), &fixture.deps)).await["answer"].take();
+    let answer = Box::pin(query::handle(ebb_core::base::protocol::signed(question), &Installation::default(), &fixture.deps))
+        .await["answer"]
+        .take();
     if of == "stacks" {
         return serde_json::from_value::<Stacks>(answer)
             .unwrap()
@@ -372,7 +374,8 @@ async fn the_forecast_ends_when_the_named_stack_has_its_date() {
     fixture.schedule([nightly(&sweep(json!({"olderThan": "3d"})))]);
     for (word, reaches_the_refused_start) in [("old", false), ("young-1", true)] {
         let question = json!({"question": "stacks", "place": {}, "datesFor": [word]});
-        let reply = Box::pin(query::handle(question, &Installation::default(), &fixture.deps)).await;
+        let reply =
+            Box::pin(query::handle(ebb_core::base::protocol::signed(question), &Installation::default(), &fixture.deps)).await;
         assert_eq!(reply["answer"]["notes"].to_string().contains("MaxStacks"), reaches_the_refused_start, "{reply}");
     }
 }

@@ -161,7 +161,7 @@ async fn the_page_of_a_stack_shows_what_is_saved_and_offers_to_save_the_rest() {
 
 async fn saved_data(fixture: &Fixture, mut question: Value) -> Value {
     question["place"] = json!({});
-    crate::query::handle(question, &Installation::default(), &fixture.deps).await["answer"]["savedData"].take()
+    crate::query::handle(ebb_core::base::protocol::signed(question), &Installation::default(), &fixture.deps).await["answer"]["savedData"].take()
 }
 
 #[tokio::test(start_paused = true)]

@@ -28,7 +28,8 @@ fn preview() -> Fixture {
 }
 
 async fn ask(fixture: &Fixture, question: Value) -> Value {
-    Box::pin(query::handle(question, &Installation::default(), &fixture.deps)).await["answer"].take()
+    Box::pin(query::handle(ebb_core::base::protocol::signed(question), &Installation::default(), &fixture.deps)).await["answer"]
+        .take()
 }
 
 async fn listed(fixture: &Fixture, stack: &str) -> ListedStack {

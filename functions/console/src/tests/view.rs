@@ -56,7 +56,12 @@ fn sweep_all(fixture: &Fixture) {
 }
 
 async fn listed(fixture: &Fixture) -> ListedStack {
-    let mut reply = query::handle(json!({"question": "stacks", "place": {}}), &Installation::default(), &fixture.deps).await;
+    let mut reply = query::handle(
+        ebb_core::base::protocol::signed(json!({"question": "stacks", "place": {}})),
+        &Installation::default(),
+        &fixture.deps,
+    )
+    .await;
     serde_json::from_value::<Stacks>(reply["answer"].take()).unwrap().stacks.remove(0)
 }
 
@@ -146,7 +151,7 @@ async fn the_command_gets_the_forecast_of_the_place_that_it_names() {
         Some(Next::Scheduled { schedule: "nightly".into(), at: tonight, announced_at: None, is_earliest: false })
     );
     let question = json!({"question": "stacks", "place": {"prefix": "team"}});
-    let reply = query::handle(question, &Installation::default(), &fixture.deps).await;
+    let reply = query::handle(ebb_core::base::protocol::signed(question), &Installation::default(), &fixture.deps).await;
     assert_eq!(reply["answer"]["stacks"][0]["next"]["is"], "stays", "{reply}");
 }
 
@@ -281,7 +286,12 @@ async fn the_list_has_the_lock_of_a_first_deployment_that_has_written_nothing_el
         let lock = json!({"owner": "runner@ci:1", "timestamp": T - 2 * DAY, "expiresAt": expires_at, "operation": "deploy"});
         fixture.put(&format!("cdkd/{stack}/us-east-1/lock.json"), &lock);
     }
-    let reply = query::handle(json!({"question": "stacks", "place": {}}), &Installation::default(), &fixture.deps).await;
+    let reply = query::handle(
+        ebb_core::base::protocol::signed(json!({"question": "stacks", "place": {}})),
+        &Installation::default(),
+        &fixture.deps,
+    )
+    .await;
     let [other] = &reply["answer"]["otherLocks"].as_array().unwrap()[..] else { panic!("{reply}") };
     assert_eq!([&other["stack"], &other["region"], &other["lock"]["owner"]], ["New", "us-east-1", "runner@ci:1"]);
     assert_eq!(reply["answer"]["stacks"][0]["status"][0]["is"], "locked");
@@ -297,7 +307,12 @@ async fn an_expired_lock_counts_while_its_holder_waits_for_a_resource() {
         let event =
             json!({"timestamp": ebb_core::base::text::iso(started_at), "eventType": "RESOURCE_STARTED", "logicalId": "Db"});
         fixture.put("cdkd/New/us-east-1/deployments/20260815T093012123Z-1a2b3c4d.jsonl", &event);
-        let reply = query::handle(json!({"question": "stacks", "place": {}}), &Installation::default(), &fixture.deps).await;
+        let reply = query::handle(
+            ebb_core::base::protocol::signed(json!({"question": "stacks", "place": {}})),
+            &Installation::default(),
+            &fixture.deps,
+        )
+        .await;
         assert_eq!(reply["answer"]["otherLocks"][0]["stack"] == "New", is_locked, "{reply}");
     }
 }

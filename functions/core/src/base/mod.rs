@@ -18,6 +18,7 @@ pub mod nearest;
 pub mod nesting;
 pub(crate) mod option_names;
 pub mod page;
+pub mod protocol;
 pub mod reason;
 pub mod refusal;
 pub mod remedy;

@@ -19,7 +19,7 @@ fn fixture() -> Fixture {
 }
 
 async fn call(fixture: &Fixture, payload: Value) -> Result<Value, Failure> {
-    crate::handle(crate::read(payload).unwrap(), &fixture.deps).await
+    crate::answer(ebb_core::base::protocol::signed(payload), &fixture.deps).await
 }
 
 async fn acquire(fixture: &Fixture, run: &Run) -> Result<Value, Failure> {

@@ -39,7 +39,12 @@ pub(super) async fn backlog(app: &App) -> Result<Leftovers, Failure> {
 
 async fn leftovers_with(app: &App, tidy: Tidy, stack: Option<&str>, dates: Dates) -> Result<Leftovers, Failure> {
     let question = json!({"question": "leftovers", "place": {}, "stack": stack, "dates": dates});
-    let reply = Box::pin(ebb_console::query::handle(question, &Installation::default(), &console(app, tidy)?)).await;
+    let reply = Box::pin(ebb_console::query::handle(
+        ebb_core::base::protocol::signed(question),
+        &Installation::default(),
+        &console(app, tidy)?,
+    ))
+    .await;
     let answer: Leftovers = serde_json::from_value(reply["answer"].clone()).map_err(|_| failure(&reply.to_string()))?;
     check_whole(&answer.notes.concat())?;
     if answer.leftovers.is_empty() { Err(failure(&format!("nothing is listed: {reply}"))) } else { Ok(answer) }

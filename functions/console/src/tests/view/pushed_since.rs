@@ -58,7 +58,8 @@ fn push_only(fixture: &Fixture, stack: &str, started_at: Millis, ended_at: Milli
 
 async fn list(fixture: &Fixture) -> Stacks {
     let question = json!({"question": "stacks", "place": {}});
-    let mut reply = Box::pin(query::handle(question, &Installation::default(), &fixture.deps)).await;
+    let mut reply =
+        Box::pin(query::handle(ebb_core::base::protocol::signed(question), &Installation::default(), &fixture.deps)).await;
     serde_json::from_value(reply["answer"].take()).unwrap()
 }
 

@@ -5,7 +5,8 @@ use super::super::DRAIN;
 // Between close and finish, the keeper waits longer than any function can run.
 #[test]
 fn the_keeper_waits_until_no_call_can_be_running() {
-    let keeper: Value = serde_json::from_str(include_str!("../../../../../../infra/keeper.asl.json")).unwrap();
+    let definition = include_str!("../../../../../../infra/keeper.asl.json").replace("${Protocol}", "1");
+    let keeper: Value = serde_json::from_str(&definition).unwrap();
     let states = &keeper["States"];
     assert_eq!(states["Close"]["Next"], "Drain");
     assert_eq!((&states["Drain"]["Type"], &states["Drain"]["Next"]), (&"Wait".into(), &"Look for deleted resources".into()));
