@@ -1,5 +1,5 @@
-//! Today's functions finish a run that a release began. `tests/released/*/unfinished` has the bucket in the middle of a
-//! wave, and what the state machine had sent by then. An execution keeps the definition with which it started.
+//! A run that an update has cut off is not lost. `tests/released/*/unfinished` has the bucket in the middle of a wave. Either a new
+//! keeper settles the run from its record, or its lock expires, and the next teardown ends it and finishes the stack.
 
 #![allow(clippy::unwrap_used, clippy::panic, reason = "a test fails by panicking")]
 
@@ -10,156 +10,103 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use async_trait::async_trait;
+use ebb_core::lock::TTL;
 use ebb_core::ports::Services;
 use ebb_core::record::RECORD_VERSION;
-use ebb_core::record::leftovers::{List, SavedRow};
+use ebb_core::record::leftovers::{Entry, Kind, List, SavedRow};
+use ebb_core::tell::payload::{DeleteRequest, PlanAnswer, PlanRequest, PlannerRequest, WorkerRequest};
 use ebb_core::{
     Bucket, Context, Current, DeleteError, Guardrails, Preflight, Progress, Provider, Put, Resource, Run, RunError, RunResult,
     When, migrate,
 };
+use ebb_core::{ExecutionArn, RunRecord, run_id};
 use ebb_testing::{MemoryBucket, SingleAccount, VirtualClock};
 use ebb_worker::ProviderFactory;
 use serde_json::{Value, from_value, json};
 
 const LIST: &str = "ebb/leftovers/cdkd/OldUnfinished/us-east-1.json";
 
+/// Each has retained the table `Archive`, and saved its row.
+const WITH_SAVED_ROWS: [&str; 5] = ["dc5b215", "5835f0a", "f4f3730", "9f4a7f7", "c2ee4aa"];
+
 #[tokio::test(start_paused = true)]
-async fn the_segment_of_d5b45fc_goes_on_to_the_end() {
+async fn the_next_teardown_ends_the_run_of_d5b45fc_with_the_result_that_only_the_bucket_has() {
     let app = Upgraded::new("d5b45fc").await;
-    let output = app.finish().await;
+    let output = app.tear_down_again().await;
     assert_eq!(output["result"], "Deleted", "{output}");
-    assert_eq!(output["counts"], json!({"deleted": 5, "retained": 1, "skipped": 0, "failed": 0, "blocked": 0}));
-    assert_eq!(*app.aws.deleted.lock().unwrap(), ["Carts", "Jobs", "Quick", "Slow"].map(str::to_owned).into());
     assert_eq!((app.state(), app.lock()), (None, None));
-    assert_eq!(app.record()["recordVersion"], RECORD_VERSION);
+    // A worker has deleted `Quick` after the last plan.
+    let record = app.record();
+    assert_eq!((record.ended.as_ref().unwrap().result, record.counts().deleted), (RunResult::LockLost, 2));
+    assert_eq!(app.object(&app.run.key().run_record(&app.run.run_id)).unwrap()["recordVersion"], RECORD_VERSION);
+    assert!(!app.bucket.snapshot().keys().any(|key| key.starts_with("ebb/results/")));
 }
 
 #[tokio::test(start_paused = true)]
-async fn the_keeper_settles_the_run_of_d5b45fc_after_a_stop() {
+async fn the_keeper_settles_the_run_of_d5b45fc() {
     let app = Upgraded::new("d5b45fc").await;
     app.settle().await;
 
-    // A worker of d5b45fc has deleted `Quick`, and only its result in the bucket says so.
     assert_eq!(app.recorded_resources(), ["Archive", "Carts", "Jobs", "Slow"].map(str::to_owned).into());
     assert_eq!(app.lock(), None);
-    let record = migrate::run_record(app.record().to_string().as_bytes()).unwrap();
+    let record = app.record();
     assert_eq!((record.ended.as_ref().unwrap().result, record.counts().deleted), (RunResult::Interrupted, 2));
 }
 
 #[tokio::test(start_paused = true)]
-async fn the_table_whose_row_dc5b215_has_saved_is_listed_with_that_row() {
-    assert_lists_the_saved_row("dc5b215", "20261228T132307275Z-f5bab62a").await;
+async fn the_next_teardown_finishes_the_stack_and_lists_the_retained_table_with_its_row() {
+    for release in WITH_SAVED_ROWS {
+        let app = Upgraded::new(release).await;
+        let table = app.state().unwrap()["resources"]["Archive"].take();
+        let list = app.finish_stack().await;
+        let entry = list.entries.iter().find(|entry| entry.physical_id == "OldUnfinished-Archive").unwrap();
+        assert_eq!(app.saved_row(entry)["properties"], table["properties"], "{release}");
+        assert!(app.aws.deleted.lock().unwrap().contains("Slow") && app.record().ended.is_some(), "{release}");
+    }
+}
+
+/// The bucket has no events of cdkd any more, so only the old record tells of these two.
+#[tokio::test(start_paused = true)]
+async fn the_next_teardown_lists_what_only_the_old_run_has_found() {
+    let app = Upgraded::new("f4f3730").await;
+    let list = app.finish_stack().await;
+    let orphan = list.entries.iter().find(|entry| entry.kind == Kind::Orphan).unwrap();
+    assert_eq!(orphan.physical_id, "OldUnfinished-OrdersA9B65338");
+    assert_eq!(app.saved_row(orphan)["physicalId"], "OldUnfinished-OrdersA9B65338");
+
+    let list = Upgraded::new("9f4a7f7").await.finish_stack().await;
+    let begun = json!(list.entries.iter().find(|entry| entry.kind == Kind::Orphan).unwrap());
+    assert_eq!([&begun["id"], &begun["lastSeen"]], ["OldUnfinished/Alb16C2F182", "begun"]);
 }
 
 #[tokio::test(start_paused = true)]
-async fn the_table_whose_row_5835f0a_has_saved_is_listed_with_that_row() {
-    assert_lists_the_saved_row("5835f0a", "20261229T172052822Z-f5bab62a").await;
-}
-
-#[tokio::test(start_paused = true)]
-async fn the_orphan_that_f4f3730_has_found_is_listed_with_its_saved_row() {
-    let list = finish_with_saved_rows("f4f3730", "20261231T015201933Z-f5bab62a").await;
-    let [_, orphan] = &list.entries[..] else { panic!("{list:?}") };
-    assert_eq!(orphan.saved_row, Some(SavedRow::Under("OldUnfinished/OrdersA9B65338@seen-420651d8336e".into())));
-    let orphan = json!(orphan);
-    assert_eq!([&orphan["kind"], &orphan["physicalId"]], ["orphan", "OldUnfinished-OrdersA9B65338"]);
-    assert_eq!([&orphan["wasCandidate"], &orphan["confirmable"]], [true, true]);
-}
-
-#[tokio::test(start_paused = true)]
-async fn the_begun_create_that_9f4a7f7_has_found_is_listed() {
-    let list = finish_with_saved_rows("9f4a7f7", "20270101T025351361Z-f5bab62a").await;
-    let [_, begun] = &list.entries[..] else { panic!("{list:?}") };
-    let begun = json!(begun);
-    assert_eq!([&begun["kind"], &begun["id"], &begun["lastSeen"]], ["orphan", "OldUnfinished/Alb16C2F182", "begun"]);
-}
-
-#[tokio::test(start_paused = true)]
-async fn the_table_that_c2ee4aa_has_saved_stays_and_the_record_names_the_caller() {
+async fn the_table_that_c2ee4aa_has_saved_stays_although_the_next_teardown_does_not_name_it() {
     let app = Upgraded::new("c2ee4aa").await;
-    let output = app.finish().await;
-    assert_eq!(output["result"], "Deleted", "{output}");
-    assert_eq!(output["saving"]["chosen"][0]["physicalId"], "OldUnfinished-Carts", "{output}");
+    let list = app.finish_stack().await;
     assert_eq!(*app.aws.deleted.lock().unwrap(), ["Slow".to_owned()].into());
-    assert_eq!((app.state(), app.lock()), (None, None));
-    assert_eq!(app.record()["recordVersion"], RECORD_VERSION);
-    assert_eq!(app.record()["run"]["caller"], "root");
-
-    let list = app.object(LIST).unwrap();
-    let [archive, carts] = &list["entries"].as_array().unwrap()[..] else { panic!("{list}") };
-    assert_eq!([&archive["savedRow"]["under"], &archive["cause"]], ["OldUnfinished/Archive", "deletionPolicy"]);
-    assert_eq!([&carts["savedRow"]["under"], &carts["cause"]], ["OldUnfinished/Carts", "retainResources"]);
-    let mark = app.object("ebb/retained/us-east-1/a9ce3350c2d3eff37fa72767137882bb.json").unwrap();
-    assert_eq!([&mark["holders"][0]["kind"], &mark["holders"][0]["id"]], ["request", "OldUnfinished/Carts"]);
-}
-
-async fn assert_lists_the_saved_row(release: &str, run_id: &str) {
-    let list = finish_with_saved_rows(release, run_id).await;
-    assert_eq!(list.entries.len(), 1, "{list:?}");
-}
-
-/// Returns the list of leftovers, which has to begin with the retained table.
-async fn finish_with_saved_rows(release: &str, run_id: &str) -> List {
-    let app = Upgraded::new(release).await;
-    let rows = format!("ebb/rows/cdkd/OldUnfinished/us-east-1/{run_id}.json");
-    let saved = app.object(&rows).unwrap();
-    assert_eq!(app.object(LIST), None);
-
-    let output = app.finish().await;
-    assert_eq!(output["result"], "Deleted", "{output}");
-    assert_eq!(output["counts"], json!({"deleted": 3, "retained": 1, "skipped": 0, "failed": 0, "blocked": 0}));
-    assert_eq!(*app.aws.deleted.lock().unwrap(), ["Carts", "Slow"].map(str::to_owned).into());
-    assert_eq!((app.state(), app.lock()), (None, None));
-    assert_eq!(app.record()["recordVersion"], RECORD_VERSION);
-
-    let list = migrate::leftovers(app.object(LIST).unwrap().to_string().as_bytes()).unwrap();
-    let [entry, ..] = &list.entries[..] else { panic!("{list:?}") };
-    assert_eq!((&*entry.physical_id, &*entry.run_id), ("OldUnfinished-Archive", run_id));
-    assert_eq!(entry.saved_row, Some(SavedRow::Under("OldUnfinished/Archive".into())));
-    assert_eq!(app.object(&rows).unwrap()["resources"], saved["resources"]);
-    list
+    assert!(list.entries.iter().any(|entry| entry.physical_id == "OldUnfinished-Carts" && entry.is_saved()), "{list:?}");
+    assert_eq!(app.record().run.caller.as_deref(), Some("root"));
 }
 
 #[tokio::test(start_paused = true)]
-async fn the_keeper_settles_the_run_of_dc5b215_and_the_state_still_has_the_table() {
-    assert_settles_with_the_table("dc5b215").await;
-}
+async fn the_keeper_settles_the_run_and_the_state_still_has_the_table() {
+    for release in WITH_SAVED_ROWS {
+        let app = Upgraded::new(release).await;
+        let before = app.state().unwrap();
+        app.settle().await;
 
-#[tokio::test(start_paused = true)]
-async fn the_keeper_settles_the_run_of_5835f0a_and_the_state_still_has_the_table() {
-    assert_settles_with_the_table("5835f0a").await;
-}
-
-#[tokio::test(start_paused = true)]
-async fn the_keeper_settles_the_run_of_f4f3730_and_the_state_still_has_the_table() {
-    assert_settles_with_the_table("f4f3730").await;
-}
-
-#[tokio::test(start_paused = true)]
-async fn the_keeper_settles_the_run_of_9f4a7f7_and_the_state_still_has_the_table() {
-    assert_settles_with_the_table("9f4a7f7").await;
-}
-
-#[tokio::test(start_paused = true)]
-async fn the_keeper_settles_the_run_of_c2ee4aa_and_the_state_still_has_the_table() {
-    assert_settles_with_the_table("c2ee4aa").await;
-}
-
-async fn assert_settles_with_the_table(release: &str) {
-    let app = Upgraded::new(release).await;
-    let before = app.state().unwrap();
-    app.settle().await;
-
-    assert_eq!(app.recorded_resources(), ["Archive", "Carts", "Slow"].map(str::to_owned).into());
-    assert_eq!(app.state().unwrap()["resources"]["Archive"], before["resources"]["Archive"]);
-    assert_eq!(app.lock(), None);
-    let record = migrate::run_record(app.record().to_string().as_bytes()).unwrap();
-    assert_eq!((record.ended.as_ref().unwrap().result, record.counts().deleted), (RunResult::Interrupted, 1));
+        assert_eq!(app.recorded_resources(), ["Archive", "Carts", "Slow"].map(str::to_owned).into(), "{release}");
+        assert_eq!(app.state().unwrap()["resources"]["Archive"], before["resources"]["Archive"]);
+        assert_eq!(app.lock(), None);
+        let record = app.record();
+        assert_eq!((record.ended.as_ref().unwrap().result, record.counts().deleted), (RunResult::Interrupted, 1));
+    }
 }
 
 /// Today's functions on the bucket of the unfinished run, at the time at which it was copied.
 struct Upgraded {
-    machine: Value,
+    /// The run that was cut off.
+    run: Run,
     bucket: Arc<MemoryBucket>,
     services: Services,
     aws: Aws,
@@ -177,73 +124,89 @@ impl Upgraded {
             bucket.put(key, Put { metadata, ..Put::json(fs::read(&file).unwrap()) }, When::Absent).await.unwrap();
         }
         let services = SingleAccount::new(bucket.clone()).services(clock);
-        Upgraded { machine, bucket, services, aws: Aws::default() }
+        let snapshot = bucket.snapshot();
+        let records =
+            snapshot.iter().filter(|(key, _)| key.starts_with("ebb/runs/")).map(|(_, body)| migrate::run_record(body).unwrap());
+        let run = records.map(|record| record.run).find(|run| !run.dry_run).unwrap();
+        Upgraded { run, bucket, services, aws: Aws::default() }
     }
 
-    /// Does what the segment does from the recorded wave on, and returns the output.
-    async fn finish(&self) -> Value {
+    /// Returns the list of leftovers after the next teardown.
+    async fn finish_stack(&self) -> List {
+        let output = self.tear_down_again().await;
+        assert_eq!((&output["result"], self.state(), self.lock()), (&json!("Deleted"), None, None), "{output}");
+        migrate::leftovers(self.object(LIST).unwrap().to_string().as_bytes()).unwrap()
+    }
+
+    /// Waits until the lock has expired, does what the state machines do for a plain request, and returns the output.
+    async fn tear_down_again(&self) -> Value {
+        let clock = &*self.services.clock;
+        clock.sleep(Duration::from_millis(2 * TTL)).await;
+        let (execution, timestamp) = (format!("{}-again", self.run.execution), clock.now());
+        let Run { account, bucket, bucket_region, prefix, stack, region, .. } = self.run.clone();
+        let (run_id, owner) = (run_id(&execution, timestamp), ExecutionArn::parse(&execution).unwrap().owner());
+        let run =
+            Run { run_id, execution, owner, timestamp, account, bucket, bucket_region, prefix, stack, region, ..Run::default() };
+        ebb_store::lock::acquire_all(&*self.bucket, clock, &run).await.unwrap();
+
         let planner = ebb_planner::Deps::new(self.services.clone(), guardrails());
-        let mut request = self.machine["lastPlanRequest"].clone();
-        let mut workers = self.machine["workerRequests"].as_array().unwrap().clone();
-        request["step"] = workers[0]["task"]["step"].clone();
+        let mut request = PlanRequest { run: run.clone(), segment: 1, step: 0, errors_since: None, results: Vec::new() };
         for _ in 0..10 {
-            let mut results = Vec::new();
-            for worker in workers {
-                results.push(self.worker(worker).await);
+            let plan = ebb_planner::handle(PlannerRequest::Plan(Box::new(request.clone())), &planner);
+            let plan: PlanAnswer = from_value(Box::pin(plan).await.unwrap()).unwrap();
+            if let Some(output) = plan.output {
+                return output;
             }
-            request["results"] = results.into();
-            let mut plan = Box::pin(ebb_planner::handle(from_value(request.clone()).unwrap(), &planner)).await.unwrap();
-            if plan["next"] == "finish" {
-                return plan["output"].take();
+            clock.sleep(Duration::from_secs(plan.seconds.unwrap_or(0))).await;
+            (request.step, request.results) = (plan.step, Vec::new());
+            for task in plan.tasks {
+                let result = self.worker(DeleteRequest { run: run.clone(), task, retry: 0 }).await;
+                request.results.push(from_value(result).unwrap());
             }
-            self.services.clock.sleep(Duration::from_secs(plan["seconds"].as_u64().unwrap_or(0))).await;
-            request["step"] = plan["step"].clone();
-            let tasks = plan["tasks"].as_array().into_iter().flatten();
-            workers = tasks.map(|task| json!({"action": "delete", "run": request["run"], "task": task, "retry": 0})).collect();
         }
-        panic!("the run does not end: {}", self.record());
+        panic!("the run does not end: {:?}", self.object(&run.key().run_record(&run.run_id)));
     }
 
-    /// Does what the keeper does after a stop.
+    /// Does what the keeper does after its teardown has failed.
     async fn settle(&self) {
         let deps =
             ebb_finalizer::Deps { services: self.services.clone(), app: "ebb".into(), history_days: 365, guardrails: None };
         let finalizer = async |request: Value| ebb_finalizer::handle(from_value(request).unwrap(), &deps).await.unwrap();
-        let run = &self.machine["lastPlanRequest"]["run"];
+        let run = &self.run;
         finalizer(json!({"action": "close", "run": run})).await;
         self.services.clock.sleep(Duration::from_secs(75)).await;
         finalizer(json!({"action": "finish", "run": run, "last": true})).await;
     }
 
-    async fn worker(&self, request: Value) -> Value {
+    async fn worker(&self, request: DeleteRequest) -> Value {
         let deps =
             ebb_worker::Deps { services: self.services.clone(), providers: Arc::new(self.aws.clone()), guardrails: guardrails() };
-        ebb_worker::answer(from_value(request).unwrap(), &deps).await.unwrap()
+        ebb_worker::answer(WorkerRequest::Delete(Box::new(request)), &deps).await.unwrap()
     }
 
     fn object(&self, key: &str) -> Option<Value> {
         self.bucket.snapshot().get(key).map(|body| serde_json::from_slice(body).unwrap())
     }
 
-    fn run(&self) -> Run {
-        from_value(self.machine["lastPlanRequest"]["run"].clone()).unwrap()
+    fn saved_row(&self, entry: &Entry) -> Value {
+        let Some(SavedRow::Under(name)) = &entry.saved_row else { panic!("{entry:?}") };
+        self.object(&self.run.key().saved_rows(&entry.run_id)).unwrap()["resources"][name].take()
     }
 
     fn state(&self) -> Option<Value> {
-        self.object(&format!("cdkd/{}/us-east-1/state.json", self.run().stack))
+        self.object(&format!("cdkd/{}/us-east-1/state.json", self.run.stack))
     }
 
     fn lock(&self) -> Option<Value> {
-        self.object(&format!("cdkd/{}/us-east-1/lock.json", self.run().stack))
+        self.object(&format!("cdkd/{}/us-east-1/lock.json", self.run.stack))
     }
 
     fn recorded_resources(&self) -> BTreeSet<String> {
         self.state().unwrap()["resources"].as_object().unwrap().keys().cloned().collect()
     }
 
-    fn record(&self) -> Value {
-        let run = self.run();
-        self.object(&run.key().run_record(&run.run_id)).unwrap()
+    fn record(&self) -> RunRecord {
+        migrate::run_record(&self.bucket.snapshot()[&self.run.key().run_record(&self.run.run_id)]).unwrap()
     }
 }
 

@@ -18,7 +18,7 @@ use ebb_store::lock::{locks, purge_locks, read_fence, release_all, release_liste
 use ebb_store::patient::Patient;
 use ebb_store::reconcile::{Files, reconcile, set_digests};
 use ebb_store::record_file::{self, Recorded};
-use ebb_store::{results, state_file};
+use ebb_store::{leftovers, results, state_file};
 
 use crate::responses::remove_responses;
 use crate::settle::{may_settle, settle};
@@ -71,6 +71,23 @@ pub async fn finish_planned(planned: Recorded, files: &mut Files, services: &Ser
         // Another call ends the run, too.
         None => finish(&run, services).await,
     }
+}
+
+/// Ends an earlier teardown that no keeper has ended, for example because an update has cut it off. The caller holds the stack's lock
+/// now. So this changes no state, and lists what the deletes have left, such as a final snapshot, which no state names any more.
+pub async fn finish_abandoned(abandoned: Recorded, bucket: &dyn Bucket, services: &Services) -> Result<(), Failure> {
+    let run = abandoned.record.run.clone();
+    match leftovers::read(bucket, &run.key()).await {
+        // What it has deleted long ago must not end the entries of later resources with the same names.
+        Ok(list) if list.entries.iter().any(|entry| entry.left_at > abandoned.record.at) => return Ok(()),
+        Err(error) if error.can_pass() => return Err(error.into()),
+        _ => {}
+    }
+    let finisher = Finisher::new(bucket, services, &run);
+    if let Some(ended) = finisher.end(abandoned, None).await? {
+        finisher.publish(ended, false).await;
+    }
+    Ok(())
 }
 
 /// Ends a dry run with its last plan. It has nothing to settle between that plan and its result, so one write records both. `etag`
@@ -222,6 +239,10 @@ impl<'a> Finisher<'a> {
                 mark_removed_unless(&mut record, reported);
                 let Some(written) = self.write(&record, &etag).await? else { return Ok(None) };
                 etag = written;
+            } else if self.add_results_without_lock(&mut record).await? {
+                // The results are deleted next, so the record has to have them first.
+                let Some(written) = self.write(&record, &etag).await? else { return Ok(None) };
+                etag = written;
             }
         }
         self.settle_and_end(Recorded { record, etag }, reported, problem, &mut Files::default()).await
@@ -312,6 +333,29 @@ impl<'a> Finisher<'a> {
                 record.warn(WarningKind::General, &format!("the state may list deleted resources: {}", run_error.message));
             }
         }
+    }
+
+    /// The same for a run that may not change its states any more. The list of leftovers still needs what these deletes have left.
+    /// Returns whether there were any.
+    async fn add_results_without_lock(&self, record: &mut RunRecord) -> Result<bool, Failure> {
+        if !record.resources.values().any(ResourceRecord::is_being_deleted) {
+            return Ok(false);
+        }
+        let deleted = match results::deleted(self.bucket, record).await.map_err(RunError::from) {
+            Ok(deleted) => deleted,
+            Err(passing) if passing.run_result == RunResult::Error => return Err(passing.into()),
+            Err(run_error) => {
+                record.warn(
+                    WarningKind::General,
+                    &format!("the list of leftovers may lack what its last deletes have left: {}", run_error.message),
+                );
+                return Ok(false);
+            }
+        };
+        for result in &deleted {
+            record.was_deleted(result);
+        }
+        Ok(!deleted.is_empty())
     }
 
     async fn settled(&self, record: &RunRecord, reported: Option<&ReportedError>, files: &mut Files) -> Result<Settled, Failure> {

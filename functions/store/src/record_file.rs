@@ -1,10 +1,14 @@
 //! The run record in the bucket. A write succeeds only if the record is still the one that was read. So if the planner is
 //! called twice for the same step, one call writes the record, and the other reads it and returns the same answer.
 
+use std::collections::BTreeSet;
+
+use ebb_core::base::execution::is_run_id;
 use ebb_core::record::RecordError;
 use ebb_core::{Bucket, Clock, Result, Run, RunRecord, RunResult, migrate};
 
 use crate::if_unchanged::{self, ChangeError};
+use crate::{keys_under, try_at_once};
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct Recorded {
@@ -24,6 +28,30 @@ pub async fn read(bucket: &dyn Bucket, run: &Run) -> Result<Option<Recorded>> {
         return Err(lost("it belongs to another execution".into()));
     }
     Ok(Some(Recorded { record, etag: object.etag }))
+}
+
+/// The teardowns of the same stack that have no result, the oldest first. While `run` holds the lock, none of them can continue.
+pub async fn unended(bucket: &dyn Bucket, run: &Run) -> Result<Vec<Recorded>> {
+    let (key, folder) = (run.key(), run.key().run_records());
+    let paths = BTreeSet::from_iter(keys_under(bucket, &folder).await?);
+    let mut unreported = Vec::new();
+    for path in &paths {
+        let Some(id) = path.strip_prefix(&folder).and_then(|name| name.strip_suffix(".json")) else { continue };
+        // The end of a run writes its report.
+        if is_run_id(id) && id != run.run_id && !paths.contains(&key.report_json(id)) {
+            unreported.push(bucket.get(path));
+        }
+    }
+    let mut unended = Vec::new();
+    for object in try_at_once(unreported).await?.into_iter().flatten() {
+        if let Ok(record) = migrate::run_record(&object.body)
+            && record.ended.is_none()
+            && !record.run.dry_run
+        {
+            unended.push(Recorded { record, etag: object.etag });
+        }
+    }
+    Ok(unended)
 }
 
 /// Writes the record: replaces the one that was read (`etag`), or creates it. Returns the new ETag.

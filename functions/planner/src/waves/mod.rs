@@ -22,7 +22,7 @@ use ebb_core::teardown::plan;
 use ebb_core::teardown::plan::PlanContext;
 use ebb_core::tell::payload::{FinishAnswer, PlanAnswer, PlanNext, PlanRequest};
 use ebb_core::{Bucket, CriticalPath, FailState, Graph, Millis, Refusal, Result, Run, RunError, RunRecord, RunResult};
-use ebb_finalizer::{finish, finish_dry_run, finish_planned, mark_removed};
+use ebb_finalizer::{finish, finish_abandoned, finish_dry_run, finish_planned, mark_removed};
 use ebb_runtime::Failure;
 use ebb_store::if_unchanged::ChangeError;
 use ebb_store::reconcile::{Files, LastFiles, reconcile, set_digests};
@@ -197,13 +197,18 @@ impl Planner<'_> {
     async fn read_record_and_locks(&self, request: &PlanRequest) -> Result<Progress> {
         let first = request.step == 0 && request.segment == 1;
         let survey = async { if first { Some(Box::pin(self.survey(&Gone::default())).await) } else { None } };
+        let unended =
+            async { if first && !self.run.dry_run { record_file::unended(self.bucket, self.run).await } else { Ok(Vec::new()) } };
         // All at the same time: a decision is written only if the record has not changed, and a worker reads the lock again
         // before it deletes.
-        let (recorded, lock, surveyed) =
-            tokio::join!(record_file::read(self.bucket, self.run), self.fence(vec![self.run.key()]), survey);
+        let (recorded, lock, surveyed, unended) =
+            tokio::join!(record_file::read(self.bucket, self.run), self.fence(vec![self.run.key()]), survey, unended);
         let Some(recorded) = recorded? else {
-            let surveyed = surveyed.ok_or_else(|| lost("does not exist any more"))?;
+            let mut surveyed = surveyed.ok_or_else(|| lost("does not exist any more"))?;
             lock?;
+            if Box::pin(self.finish_earlier_runs(unended?)).await? {
+                surveyed = Box::pin(self.survey(&Gone::default())).await;
+            }
             return Ok(Progress::NotBegun(Box::new(surveyed?)));
         };
         let record = &recorded.record;
@@ -219,6 +224,16 @@ impl Planner<'_> {
             return Err(lost("is older than the segment's last step"));
         }
         Ok(Progress::Running(Box::new(recorded)))
+    }
+
+    /// Ends the stack's teardowns that nothing else has ended. Returns whether there were any, because that changes its leftovers.
+    async fn finish_earlier_runs(&self, unended: Vec<Recorded>) -> Result<bool> {
+        let has_any = !unended.is_empty();
+        for abandoned in unended {
+            let finished = finish_abandoned(abandoned, self.bucket, &self.deps.services).await;
+            finished.map_err(|failure| RunResult::Error.because(failure.message))?;
+        }
+        Ok(has_any)
     }
 
     /// Writes the states that a crash has left behind the record. Returns the answer if another call has decided this step already.

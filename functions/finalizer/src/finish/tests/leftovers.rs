@@ -80,3 +80,57 @@ async fn a_teardown_that_leaves_nothing_tells_of_what_an_earlier_one_has_left() 
         assert!(output["stillInAws"].is_null(), "{output}");
     }
 }
+
+/// A worker has deleted a database and written its result. Then the run was cut off, and another one has taken its lock.
+async fn abandoned_after_a_snapshot() -> Fixture {
+    let fixture = prepare(|record| {
+        record.resources.insert("S/Queue".into(), resource("AWS::RDS::DBInstance", Status::InFlight));
+    });
+    let record = fixture.stored().unwrap();
+    let final_snapshot = Some(ebb_core::FinalSnapshot::taken("db-final"));
+    let result = TaskResult { final_snapshot, ..TaskResult::new("S/Queue", record.step, TaskOutcome::Deleted) };
+    results::write(&*fixture.bucket, &record.run, &result).await.unwrap();
+    fixture.put(&key("S").lock(), &foreign_lock());
+    fixture
+}
+
+async fn finish_as_next_teardown(fixture: &Fixture) -> usize {
+    let next = Run { run_id: "next".into(), ..fixture.run.clone() };
+    let unended = record_file::unended(&*fixture.bucket, &next).await.unwrap();
+    let found = unended.len();
+    for abandoned in unended {
+        finish_abandoned(abandoned, &*fixture.bucket, &fixture.deps.services).await.unwrap();
+    }
+    found
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_run_without_its_lock_still_lists_the_final_snapshot_that_only_a_result_names() {
+    for is_keeper in [true, false] {
+        let fixture = abandoned_after_a_snapshot().await;
+        let state = fixture.body(&key("S").state());
+        if is_keeper {
+            fixture.finish().await.unwrap();
+        } else {
+            assert_eq!(finish_as_next_teardown(&fixture).await, 1);
+        }
+        let list = migrate::leftovers(fixture.body(&key("S").leftovers()).unwrap().as_bytes()).unwrap();
+        assert_eq!(
+            Vec::from_iter(list.entries.iter().map(|entry| (&*entry.physical_id, entry.unverified))),
+            [("db-final", false)]
+        );
+        assert_eq!((fixture.body(&key("S").state()), fixture.lock("S")), (state, Some(foreign_lock())));
+        assert_eq!((ended(&fixture), finish_as_next_teardown(&fixture).await), (RunResult::LockLost, 0));
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_abandoned_run_does_not_change_a_list_that_a_later_run_has_written() {
+    let fixture = abandoned_after_a_snapshot().await;
+    let entry = json!({"kind": "retained", "id": "S/Queue", "type": "AWS::RDS::DBInstance", "physicalId": "db", "why": "",
+        "leftAt": fixture.stored().unwrap().at + 1, "runId": "later"});
+    let list = json!({"version": 3, "entries": [entry]}).to_string();
+    fixture.put(&key("S").leftovers(), &list);
+    finish_as_next_teardown(&fixture).await;
+    assert_eq!(fixture.body(&key("S").leftovers()), Some(list));
+}
