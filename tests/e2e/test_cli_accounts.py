@@ -218,6 +218,30 @@ def test_the_doctor_fails_if_a_target_role_refuses_ebb(app, tmp_path):
     assert pipeline("doctor", "--role-arn", ROLE, "--external-id", EXTERNAL_ID).code == 0
 
 
+def test_the_plan_and_the_doctor_say_to_deploy_an_older_role_again_and_a_teardown_still_works(app, tmp_path):
+    theirs, _ = twins(app, "OldRole")
+    iam, tag = app.emulator.client("iam", account=OTHER), "ebb:rights-version"
+    current = [one for one in iam.list_role_tags(RoleName="ebb-target")["Tags"] if one["Key"] == tag]
+    pipeline = signed_in(app, tmp_path, ACCOUNT, f"ebb-{REGION}-pipeline")
+    sender = Command(ARTIFACTS / "ebb", app.emulator.endpoint, tmp_path).having(AWS_ACCESS_KEY_ID=OTHER, EBB_EXTERNAL_ID=EXTERNAL_ID)
+
+    def advised():
+        ran = [pipeline("plan", theirs.name, "--account", OTHER, "--json"), pipeline("doctor", "--json"),
+               pipeline("doctor", "--account", OTHER, "--json"), sender("doctor", "--app-account", ACCOUNT, "--json")]
+        assert [one.code for one in ran] == [0] * 4, ran
+        return ["infra/deploy --target-role" in one.out for one in ran]
+
+    assert advised() == [False] * 4
+    try:
+        iam.tag_role(RoleName="ebb-target", Tags=[{"Key": tag, "Value": "0"}])
+        assert advised() == [True] * 4
+        iam.untag_role(RoleName="ebb-target", TagKeys=[tag])
+        assert advised() == [True] * 4
+        assert (pipeline("destroy", theirs.name, "--account", OTHER, "--yes").code, theirs.parameters()) == (0, ["Retained"])
+    finally:
+        iam.tag_role(RoleName="ebb-target", Tags=current)
+
+
 def test_the_doctor_passes_when_each_call_takes_200_ms(app, tmp_path):
     app.emulator.client("s3", account=OTHER).put_bucket_versioning(Bucket=STATE, VersioningConfiguration={"Status": "Enabled"})
     app.emulator.add_faults({"agent": "rust", "delay_ms": 200, "forever": True})

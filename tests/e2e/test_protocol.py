@@ -15,7 +15,7 @@ sys.path.insert(0, str(ROOT / "infra"))
 import render
 
 # The version of a target role's rights, and their digest.
-RIGHTS = ("1", "DIGEST")
+RIGHTS = ("1", "d2d01884dd277a99")
 
 
 def tasks(states):

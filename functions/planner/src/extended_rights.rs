@@ -4,6 +4,7 @@
 use ebb_core::base::text;
 use ebb_core::teardown::effects::{functions_in_network, functions_with_interfaces};
 use ebb_core::{CriticalPath, Graph, Node, Refusal, Result, Run, RunRecord, RunResult};
+use ebb_runtime::role_rights;
 use ebb_types::extended_rights::needed_by;
 
 use crate::Deps;
@@ -49,6 +50,12 @@ pub(crate) async fn foresee(record: &mut RunRecord, graph: &Graph, deps: &Deps) 
         }
     }
     Ok(())
+}
+
+/// For the plan of a stack in another account. This is only advice, so a role whose tags cannot be read gets none.
+pub(crate) async fn advice_for_role(run: &Run, deps: &Deps) -> Option<String> {
+    let target = run.target.as_ref().filter(|_| run.dry_run)?;
+    role_rights::advice(&*deps.services.accounts, target, &run.run_id).await.ok()?
 }
 
 /// The typical seconds of a run that has no record yet, with the wait for Lambda's network interfaces.

@@ -6,6 +6,7 @@ pub mod aws;
 pub mod executions;
 pub mod lambda;
 pub mod places;
+pub mod role_rights;
 pub mod runs;
 pub mod session;
 pub mod system_clock;

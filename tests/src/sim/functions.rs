@@ -105,6 +105,10 @@ impl Executions for SimServices {
 
 #[async_trait]
 impl Accounts for SimServices {
+    async fn role_tag(&self, _: &Target, _: &str, key: &str) -> Result<Option<String>, RunError> {
+        Ok(ebb_testing::tag_of_current_role(key))
+    }
+
     async fn account(&self, _: Option<&Target>, _: &str) -> Result<String, RunError> {
         Ok(ACCOUNT.to_owned())
     }

@@ -19,5 +19,5 @@ pub use recorded_history::{
 };
 pub use replay::{Answer, Replay, Sent, answer};
 pub use run::run;
-pub use single_account::{ACCOUNT, SingleAccount};
+pub use single_account::{ACCOUNT, SingleAccount, tag_of_current_role};
 pub use virtual_clock::VirtualClock;

@@ -65,8 +65,17 @@ impl Executions for SingleAccount {
     }
 }
 
+/// The tags of a target role that has all rights of this version and any later one.
+pub fn tag_of_current_role(key: &str) -> Option<String> {
+    (key == "ebb:rights-version").then(|| u64::MAX.to_string())
+}
+
 #[async_trait]
 impl Accounts for SingleAccount {
+    async fn role_tag(&self, _: &Target, _: &str, key: &str) -> Result<Option<String>, RunError> {
+        Ok(tag_of_current_role(key))
+    }
+
     async fn account(&self, _: Option<&Target>, _: &str) -> Result<String, RunError> {
         self.reach().map(|()| ACCOUNT.to_owned())
     }

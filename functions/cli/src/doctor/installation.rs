@@ -37,6 +37,8 @@ pub(super) async fn check(app: &App, place: &Place, flags: &PlaceFlags, findings
     }
     if place.target.is_none() {
         target_roles(app, flags, findings).await;
+    } else if bucket.is_some() {
+        report_rights(role_advice(app, place).await, findings);
     }
     schedules(app, findings).await;
     topics::check(app, findings).await;
@@ -136,10 +138,13 @@ async fn target_roles(app: &App, flags: &PlaceFlags, findings: &mut Findings<'_>
     }
     let ask = async |role: &String| {
         let place = Place { target: Some(flags.target(role)), ..Place::default() };
-        (role.clone(), app.ask::<BucketCheck>(&Question::Bucket { place }).await)
+        let question = Question::Bucket { place: place.clone() };
+        let (bucket, advice) = tokio::join!(app.ask::<BucketCheck>(&question), role_advice(app, &place));
+        (role.clone(), bucket, advice)
     };
     let mut answers = std::pin::pin!(stream::iter(roles).map(ask).buffered(8));
-    while let Some((role, answer)) = answers.next().await {
+    while let Some((role, answer, advice)) = answers.next().await {
+        let is_usable = answer.is_ok();
         let again = advice::command(&app.global, Verb::Doctor.alone().flags([Flag::RoleArn(&role)]));
         match answer.map(|checked| (failures(&checked), checked.bucket)) {
             Ok((None, bucket)) => findings.add(CHECK, Good, format!("Ebb can use {role} and the state bucket {bucket}")),
@@ -156,6 +161,9 @@ async fn target_roles(app: &App, flags: &PlaceFlags, findings: &mut Findings<'_>
             }
             Err(error) => findings.add(CHECK, Failed, format!("{role}: {error}")),
         }
+        if is_usable {
+            report_rights(advice, findings);
+        }
     }
     for pattern in patterns {
         findings.add(
@@ -163,6 +171,21 @@ async fn target_roles(app: &App, flags: &PlaceFlags, findings: &mut Findings<'_>
             Warning,
             format!("{pattern} is a pattern, so it was not checked: to check one of its roles, add --role-arn"),
         );
+    }
+}
+
+async fn role_advice(app: &App, place: &Place) -> Result<Option<String>> {
+    app.ask(&Question::RoleRights { place: place.clone() }).await
+}
+
+fn report_rights(advice: Result<Option<String>>, findings: &mut Findings<'_>) {
+    const CHECK: &str = "target roles";
+    match advice {
+        Ok(None) => {}
+        Ok(Some(advice)) => findings.add(CHECK, Warning, advice),
+        Err(error) => {
+            findings.add(CHECK, Warning, format!("Ebb cannot tell whether the role has the rights of this version: {error}"))
+        }
     }
 }
 

@@ -163,7 +163,10 @@ async fn check_answer(args: &Args, route: &Route, findings: &mut Findings<'_>) -
     route.complete(&mut request, &args.place)?;
     let role = request["target"]["roleArn"].as_str().unwrap_or_default();
     let (status, message) = match route.plan(&request, findings.screen).await.map(|plan| plan.ended.read::<RunOutput>()) {
-        Ok(RunOutput { result: RunResult::NothingToDo, .. }) => {
+        Ok(RunOutput { result: RunResult::NothingToDo, warnings, .. }) => {
+            for warning in warnings {
+                findings.add("requests by event", Health::Warning, with_flags(&warning));
+            }
             (Health::Ok, format!("Ebb accepts events from this account, and answers through the role {role}"))
         }
         // A guardrail for the made-up name.

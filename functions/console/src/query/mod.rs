@@ -18,6 +18,7 @@ use ebb_core::tell::client::{BucketCheck, Concurrency, FailedCheck, Installation
 use ebb_core::{Arn, Result, RunResult};
 use ebb_runtime::lambda::read;
 use ebb_runtime::places::OpenPlace;
+use ebb_runtime::role_rights;
 use ebb_store::conformance;
 use serde_json::{Value, json};
 
@@ -88,12 +89,20 @@ async fn answer(question: Question, installation: &Installation, deps: &Deps) ->
         Question::Schedules => json!(schedule::list(deps).await?),
         Question::CheckSchedule(definition) => json!(schedule::check(&definition, deps)?),
         Question::PreviewSchedule(definition) => json!(schedule::preview(&definition, installation, deps).await?),
+        Question::RoleRights { place } => json!(role_advice(&place, deps).await?),
         Question::Bucket { place } => json!(check_bucket(open(&place, None, deps).await?).await),
     })
 }
 
 async fn open(place: &Place, region: Option<&str>, deps: &Deps) -> Result<OpenPlace> {
     OpenPlace::of(place, region, "query", &deps.services, &deps.guardrails).await
+}
+
+async fn role_advice(place: &Place, deps: &Deps) -> Result<Option<String>> {
+    let Some(target) = &place.target else { return Ok(None) };
+    place.check()?;
+    deps.guardrails.check_target(Some(target))?;
+    role_rights::advice(&*deps.services.accounts, target, "query").await
 }
 
 async fn check_bucket(OpenPlace { mut found, bucket, prefix, .. }: OpenPlace) -> BucketCheck {

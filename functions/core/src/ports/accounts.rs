@@ -36,9 +36,7 @@ pub trait Accounts: Send + Sync {
     async fn open_bucket(&self, at: Caller<'_>, name: &str, region: &str) -> Result<Arc<dyn Bucket>>;
 
     /// The value of a tag of the target role itself. `None` if the role has no such tag.
-    async fn role_tag(&self, _target: &Target, _run_id: &str, _key: &str) -> Result<Option<String>> {
-        Ok(None)
-    }
+    async fn role_tag(&self, target: &Target, run_id: &str, key: &str) -> Result<Option<String>>;
 
     async fn bucket(&self, run: &Run) -> Result<Arc<dyn Bucket>> {
         let at = Caller { target: run.target.as_ref(), run_id: &run.run_id, account: &run.account };

@@ -12,17 +12,25 @@ use ebb_store::stacks::no_state;
 use ebb_store::state_file::of_journal;
 use ebb_store::{keys_under, regions_of};
 
-use crate::Deps;
 use crate::retry::retry_transient;
 use crate::survey::first_deployment::FirstDeployment;
+use crate::{Deps, extended_rights};
 
 /// The run's region is empty if the request names none.
 pub(crate) async fn without_state(run: &Run, request: &Request, deps: &Deps) -> Result<CheckAnswer> {
     let (bucket, clock) = (deps.services.accounts.bucket(run).await?, &*deps.services.clock);
-    retry_transient(clock, || answer(&*bucket, clock, run, request)).await
+    // From another account, `ebb doctor` checks the role with such a dry run.
+    let of_role = extended_rights::advice_for_role(run, deps).await;
+    retry_transient(clock, || answer(&*bucket, clock, run, request, of_role.clone())).await
 }
 
-async fn answer(bucket: &dyn Bucket, clock: &dyn Clock, run: &Run, request: &Request) -> Result<CheckAnswer> {
+async fn answer(
+    bucket: &dyn Bucket,
+    clock: &dyn Clock,
+    run: &Run,
+    request: &Request,
+    of_role: Option<String>,
+) -> Result<CheckAnswer> {
     // The locks first: a deployment writes its state before it releases its lock.
     let (deployments, deletion) = tokio::join!(deployments(bucket, clock, run), last_deletion(bucket, run));
     let (deployments, states) = (deployments?, regions_of(bucket, &run.prefix, &run.stack).await?);
@@ -45,7 +53,7 @@ async fn answer(bucket: &dyn Bucket, clock: &dyn Clock, run: &Run, request: &Req
     refuse_nested(bucket, run, &other_regions).await?;
     let warning = if request.prefix.is_some() { None } else { refuse_marked(bucket, run).await? };
     let elsewhere = other_regions.iter().map(|region| format!("the stack still has a state in {}", text::ascii(region)));
-    let warnings = Vec::from_iter(elsewhere.chain(warning));
+    let warnings = Vec::from_iter(elsewhere.chain(warning).chain(of_role));
     let when = deletion.map_or_else(|| "Ebb has no record of deleting it".to_owned(), |deletion| deletion.to_string());
     tracing::info!(stack = %run.stack, region = %run.region, "stack is gone");
     Ok(CheckAnswer::succeed(&RunOutput {

@@ -21,7 +21,9 @@ use ebb_core::record::mark::Gone;
 use ebb_core::teardown::plan;
 use ebb_core::teardown::plan::PlanContext;
 use ebb_core::tell::payload::{FinishAnswer, PlanAnswer, PlanNext, PlanRequest};
-use ebb_core::{Bucket, CriticalPath, FailState, Graph, Millis, Refusal, Result, Run, RunError, RunRecord, RunResult};
+use ebb_core::{
+    Bucket, CriticalPath, FailState, Graph, Millis, Refusal, Result, Run, RunError, RunRecord, RunResult, WarningKind,
+};
 use ebb_finalizer::{finish, finish_abandoned, finish_dry_run, finish_planned, mark_removed};
 use ebb_runtime::Failure;
 use ebb_store::if_unchanged::ChangeError;
@@ -29,7 +31,6 @@ use ebb_store::reconcile::{Files, LastFiles, reconcile, set_digests};
 use ebb_store::record_file::{self, Recorded};
 use ebb_store::{lock, saved_rows};
 
-use crate::Deps;
 use crate::first_record::earlier_runs::EarlierRuns;
 use crate::first_record::{self, Again, old_versions};
 use crate::needs::{remember, stale_marks, what_stays};
@@ -38,6 +39,7 @@ use crate::pushes::check_under_lock;
 use crate::run_scope;
 use crate::stack_order::needed_by;
 use crate::survey::{Survey, survey_without};
+use crate::{Deps, extended_rights};
 
 /// What a warm container remembers of the last run. The digests in the run record show whether it is still valid.
 #[derive(Default)]
@@ -364,7 +366,10 @@ impl Planner<'_> {
         // The states that an earlier try has read may be out of date.
         *files = Files::default();
         let context = PlanContext { now: at.clock.now(), segment: request.segment, paused: self.deps.guardrails.paused };
-        let (mut record, graph) = Box::pin(first_record::make(at, self.deps, survey, earlier_runs, again, files)).await?;
+        let made = Box::pin(first_record::make(at, self.deps, survey, earlier_runs, again, files));
+        let (made, advice) = tokio::join!(made, extended_rights::advice_for_role(self.run, self.deps));
+        let (mut record, graph) = made?;
+        record.warn_all(WarningKind::MayFail, advice);
         let critical_path = CriticalPath::of(&graph);
         record = plan::advance(record, &graph, &critical_path, &[], context);
         Box::pin(remember::of_adoptions(at, &mut record, &graph)).await?;

@@ -121,6 +121,10 @@ impl Sessions {
 
 #[async_trait]
 impl Accounts for Sessions {
+    async fn role_tag(&self, _: &Target, _: &str, key: &str) -> Result<Option<String>> {
+        Ok(ebb_testing::tag_of_current_role(key))
+    }
+
     async fn account(&self, target: Option<&Target>, _: &str) -> Result<String> {
         self.assume(target).await?;
         self.organization.call(CALL).await;

@@ -60,6 +60,8 @@ pub enum Question {
     Report { place: Place, of: ReportOf },
     /// [`BucketCheck`]. The checks write objects under `ebb/selftest/`, and delete them.
     Bucket { place: Place },
+    /// How to update the target role of the place. `null` if it has the rights of this version.
+    RoleRights { place: Place },
     /// [`crate::tell::schedule::Schedules`].
     Schedules,
     /// The [`crate::tell::schedule::Starts`] of a schedule that is valid. It reads no state.
