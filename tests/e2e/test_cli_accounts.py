@@ -167,7 +167,7 @@ def test_another_account_asks_by_event_and_gets_the_answer(app, tmp_path):
     first = sender("destroy", theirs.name, "--yes", "--if-exists", "--json")
     assert (first.code, first.json["result"], theirs.parameters(), ours.survivors()) == (0, "Deleted", ["Retained"], ["Home"])
     assert sender("destroy", theirs.name, "--yes", "--if-exists", "--json").json["result"] == "NothingToDo"
-    assert "only plan, destroy, keep, retain" in " ".join(sender("list").err.split())
+    assert "only plan, destroy, keep, save" in " ".join(sender("list").err.split())
 
 
 def test_no_mail_advises_one_of_the_senders_stacks_while_the_other_is_locked(app, tmp_path):

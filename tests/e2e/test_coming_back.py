@@ -65,7 +65,7 @@ def test_no_command_frees_a_name_against_a_choice_or_a_guardrail(app, ebb, title
     stack = deployed(app, title)
     assert ebb("destroy", stack.name, "--yes").code == 0
     app.wait_for_keepers()
-    assert ebb("retain", stack.name, "Orders", "Uploads").code == 0
+    assert ebb("save", stack.name, "Orders", "Uploads").code == 0
     shown = ebb("leftovers", stack.name).out
     assert cause in shown and "ebb restore" in shown and "  ebb leftovers delete" not in shown
 
@@ -74,7 +74,7 @@ def test_a_preview_with_a_saved_bucket_and_a_saved_pool(app, ebb):
     deploy_platform(app.emulator, at=days_ago(9))
     preview = deploy_preview(app.emulator, "Preview-7", at=days_ago(5))
     assert "memberships are lost" in ebb("plan", *preview.stacks).out
-    assert ebb("retain", "Preview-7-Data", "Uploads", "Users").code == 0
+    assert ebb("save", "Preview-7-Data", "Uploads", "Users").code == 0
     assert "memberships are lost" not in ebb("plan", *preview.stacks).out
     assert re.findall(r"decide about (.*) again:", ebb("leftovers", "Preview-7-Data").out) == ["bucket Uploads", "user pool Users"]
 

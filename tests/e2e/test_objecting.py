@@ -52,7 +52,7 @@ def test_a_person_with_only_the_dashboard(app):
         kept = dashboard.press(dashboard.press(stacks, "Keep", "Board-1-Web"), "Keep", days="7", who="Ana", why="demo")
         assert f"(account {ACCOUNT})" in kept.text and "3 stacks will be deleted" in dashboard.show("Running").text
         saved = agree(dashboard, dashboard.press(stacks, "Board-2-Web"), "Save Sessions")
-        assert "or ebb retain --undo lets" in " ".join(saved.text.split())
+        assert "or ebb save --undo lets" in " ".join(saved.text.split())
         assert "Saved for good Sessions" in " ".join(dashboard.press(saved, "Back to the stack").text.split())
     with night.notice(tidy=True):
         assert "The leftovers of 3 stacks will be deleted tomorrow" in dashboard.show("Running").text
@@ -70,12 +70,12 @@ def test_an_operator_in_ebbs_account(app, tmp_path):
     only_operator = Person(app.emulator, OPERATOR).terminal(tmp_path)
     with night.notice() as notice:
         assert ebb.shell(night.command(notice, "keep", "1-Api")).code == 0
-        assert only_operator.shell(night.command(notice, "retain", "2-Web")).out.startswith(f"Saved (account {ACCOUNT})")
-        of_data = night.command(notice, "retain", "1-Data")
-        assert of_data.startswith("ebb retain Home-1-Data Users Uploads Token --"), "only its pool saves a group"
+        assert only_operator.shell(night.command(notice, "save", "2-Web")).out.startswith(f"Saved (account {ACCOUNT})")
+        of_data = night.command(notice, "save", "1-Data")
+        assert of_data.startswith("ebb save Home-1-Data Users Uploads Token --"), "only its pool saves a group"
         assert only_operator.shell(of_data).code == 0
     with night.notice(tidy=True) as notice:
-        assert only_operator.shell(night.command(notice, "retain", "2-Data", only="Orders")).code == 0
+        assert only_operator.shell(night.command(notice, "save", "2-Data", only="Orders")).code == 0
     night.check()
     with deleting_sweep(app, "typed"):
         assert ebb("stop", "typed", "--json").json["accounts"] == [ACCOUNT]
@@ -92,12 +92,12 @@ def test_a_sender_in_another_account_beside_a_namesake(app, sender, ebb):
         assert short.code == 0 and "keep expires before" in short.out + short.err
         kept = sender.shell(night.command(notice, "keep", "1-Api", OTHER) + " --json")
         assert [(one["result"], one["account"]) for one in map(json.loads, kept.out.splitlines())] == [("Kept", OTHER)] * 3
-        save = night.command(notice, "retain", "2-Web", OTHER)
+        save = night.command(notice, "save", "2-Web", OTHER)
         assert sender.shell(save).out.startswith(f"Saved (account {OTHER})")
         assert ebb.shell(f"{save} --json").json["account"] == OTHER, "the same command works in Ebb's account"
     with night.notice(tidy=True) as notice:
         assert notice["detail"]["onlyLeftovers"] is True
-        assert sender.shell(night.command(notice, "retain", "2-Data", OTHER, only="Orders")).code == 0
+        assert sender.shell(night.command(notice, "save", "2-Data", OTHER, only="Orders")).code == 0
     night.check()
     assert namesake.contents.left() == set()
 
@@ -110,8 +110,8 @@ def test_a_sender_gets_the_truth_and_causes_no_alarm(app, sender, ebb):
     wrong = sender("keep", "Truth", "Truht", "--for", "9d", "--json").json
     assert (wrong["result"], wrong["exitCode"]) == ("StackNotFound", 1) and "nothing was changed" in wrong["message"]
     assert [sender("keep", "Truth", "--for", time, "--json").json["result"] for time in ("3d", "1d")] == ["Kept", "KeptLonger"]
-    assert sender("retain", "Truth", "Orders", "--json").json["result"] == "NotSaved"
-    for command in (["release", "Truth"], ["retain", "--undo", "Truth", "Orders", "--yes"]):
+    assert sender("save", "Truth", "Orders", "--json").json["result"] == "NotSaved"
+    for command in (["release", "Truth"], ["save", "--undo", "Truth", "Orders", "--yes"]):
         assert "rom another account than Ebb's" in sender(*command).err
     sent = {one["executionArn"]: one["status"] for one in app.emulator.executions(machine) if one["executionArn"] not in before}
     assert list(sent.values()) == ["SUCCEEDED"] * 4
@@ -144,7 +144,7 @@ def test_a_late_sender_gets_the_stop_for_that_very_teardown(app, sender, ebb):
     with app.hold_delete(stack, "Setting") as delete:
         teardown = app.start({"stack": "Late", "confirm": "Late", "target": TARGET})
         delete.wait()
-        late, at_risk = sender("keep", "Late", "--for", "1d"), sender("retain", "Late", "Orders")
+        late, at_risk = sender("keep", "Late", "--for", "1d"), sender("save", "Late", "Orders")
         stop = late.command(f"To stop the teardown in account {ACCOUNT}")
         assert (late.code, at_risk.code) == (1, 1) and stop in at_risk.out and "not safe yet" in at_risk.out
         assert ebb.shell(f"{stop} --json").json["execution"] == teardown

@@ -92,7 +92,7 @@ def test_the_commands_of_the_guide_write_and_run_the_script(app, ebb):
 def test_it_does_not_begin_after_a_colleague_has_saved_the_data(app, ebb):
     stack = torn_down(app, ebb, "Late")
     run = ebb("restore", stack.name).command("Read the script")
-    assert ebb("retain", stack.name, "Orders").code == 0
+    assert ebb("save", stack.name, "Orders").code == 0
     assert "write a new one" in ebb.shell(run).err
 
     (ebb.home / "restore-Late.sh").unlink()
@@ -108,7 +108,7 @@ def test_it_takes_no_saving_of_a_colleague_for_its_own_after_a_failure(app, ebb)
     rules = app.emulator.add_faults({**saving, "code": "AccessDenied", "status": 403, "forever": True})
     assert "is not finished" in ebb.shell(run).err
     app.emulator.remove_faults(rules)
-    assert ebb("retain", stack.name, "Orders").code == 0
+    assert ebb("save", stack.name, "Orders").code == 0
     assert "cdkd has not imported" in ebb.shell(run).err
     assert "\n# Saving: " not in (ebb.home / "restore-Denied.sh").read_text()
 
@@ -165,7 +165,7 @@ def test_it_stops_at_an_old_log_group_and_its_delete_spares_a_newer_one(app, ebb
 def test_a_saved_or_needed_log_group_has_its_cause_and_no_delete(app, ebb, name, cause):
     stack = torn_down(app, ebb, name, has_logs=True)
     if name == "Saved":
-        assert ebb("retain", name, "ApiLogs").code == 0
+        assert ebb("save", name, "ApiLogs").code == 0
     else:
         other = seed.StackBuilder(app.emulator, "Monitoring")
         seed.parameter(other, "Link")

@@ -54,7 +54,7 @@ def test_the_example_of_the_page(app, stack, tmp_path):
 
 def test_the_overviews_name_the_saved_data_of_a_deployed_stack(ebb, stack):
     shop, blog = stack(), stack("Blog")
-    assert ebb("retain", shop.name, "Results", "--yes").code == 0
+    assert ebb("save", shop.name, "Results", "--yes").code == 0
     line = f"{shop.name} in {shop.region} (table Results)"
     for command in (["list", shop.name], ["leftovers"]):
         assert line in " ".join(ebb(*command).out.split()), command
@@ -68,7 +68,7 @@ def test_a_wrong_name_exits_with_1_and_saves_nothing(app, ebb, stack):
         ((shop.name, "Results,Setting"), "is not data"),
         ((shop.name.lower(), "Results"), f"Did you mean {shop.name}"),
     ]:
-        ran = ebb("retain", *words, "--json")
+        ran = ebb("save", *words, "--json")
         assert (ran.code, ran.json["result"]) == (1, "NotSaved") and said in ran.json["saving"]["problems"][0]
     assert survivors_of_all_deletes(app, shop) == []
 
@@ -150,7 +150,7 @@ def test_a_guardrail_and_a_mistyped_dismissal_say_that_nothing_is_saved(app, ebb
     deployed = ebb("leftovers", "dismiss", prod.name, "--yes")
     assert (refused.code, mistyped.code, deployed.code, app.keys("ebb/retained/")) == (1, 0, 0, marks)
     assert "Nothing was saved" in mistyped.out and "Did you mean ProdShop?" in " ".join(mistyped.out.split())
-    assert deployed.command(SAVE_NOW) == "ebb retain ProdShop Results Sessions"
+    assert deployed.command(SAVE_NOW) == "ebb save ProdShop Results Sessions"
     assert ebb.shell(refused.command(SAVE_NOW)).code == 0
 
 
@@ -159,7 +159,7 @@ def test_during_a_teardown_the_printed_stop_saves_the_table(app, ebb, stack):
     with app.hold_delete(shop, "Setting") as delete:
         execution = app.start({"stack": shop.name, "confirm": shop.name})
         delete.wait()
-        late = ebb("retain", shop.name, "Results")
+        late = ebb("save", shop.name, "Results")
         assert late.code == 1 and "Saved" not in late.out
         # The command must not wait for the lock before it tells.
         with ebb.on_terminal("destroy", shop.name, "--yes", "--lock-wait", "1h", "--retain-resource", "Results") as waiting:
@@ -177,7 +177,7 @@ def test_during_a_teardown_the_printed_stop_saves_the_table(app, ebb, stack):
 def test_an_early_error_and_an_unconfirmed_dismissal_say_that_nothing_is_saved(app, ebb, stack):
     shop = stack()
     lost = ebb("destroy", shop.name, "--yes", "--retain-resource", "Results", "--app-name", "nope")
-    assert lost.code == 1 and f"ebb retain {shop.name} Results" in lost.err
+    assert lost.code == 1 and f"ebb save {shop.name} Results" in lost.err
     shop.rows["Results"]["deletionPolicy"] = "Retain"
     shop.write()
     app.tear_down(shop.name)

@@ -1,4 +1,4 @@
-"""The wiring of `ebb retain --undo` and of the plans around it, with only the rights of Ebb's roles. tests/tests/lives has the rules."""
+"""The wiring of `ebb save --undo` and of the plans around it, with only the rights of Ebb's roles. tests/tests/lives has the rules."""
 
 from __future__ import annotations
 
@@ -27,14 +27,14 @@ def test_an_undo_frees_the_bucket_and_the_printed_confirmation_deletes_the_rest(
     preview = deploy_preview(app.emulator, name("Undo"), days_ago(5), account)
     there = ["--account", account] if account == OTHER else []
     data, bucket = f"{preview.name}-Data", preview.contents.physical("Data/Uploads")
-    saved = ebb("retain", data, bucket, "Orders", "Key", *there)
+    saved = ebb("save", data, bucket, "Orders", "Key", *there)
     assert saved.code == 0 and "rollback" in saved.out
     plan = ebb("plan", *preview.stacks, "--delete-data", *there)
-    assert plan.out.lstrip().startswith("Plan for 3 stacks") and "`ebb retain` saves" in plan.out
+    assert plan.out.lstrip().startswith("Plan for 3 stacks") and "`ebb save` saves" in plan.out
 
-    unasked = ebb("retain", "--undo", data, bucket, *there)
+    unasked = ebb("save", "--undo", data, bucket, *there)
     assert unasked.code == 1 and "deletes it for good" in unasked.out and "--yes" in unasked.err
-    wrong = ebb("retain", "--undo", data, bucket, "Users", "--yes", "--json", *there)
+    wrong = ebb("save", "--undo", data, bucket, "Users", "--yes", "--json", *there)
     assert (wrong.code, wrong.json["result"]) == (1, "NotUndone")
     (of_guide,) = sh_commands("docs/guide/protect.md")
     with ebb.on_terminal(*of_guide.replace("OrdersApi Orders", f"{data} {bucket}").split()[1:], *there) as terminal:

@@ -236,7 +236,7 @@ fn read_reply<T: DeserializeOwned>(mut reply: Value, function: &str) -> Result<T
 fn refuse_other_account(caller: &Caller, global: &Global) -> Result<()> {
     let Some(account) = global.app_account.as_ref().filter(|account| **account != caller.account) else { return Ok(()) };
     let only =
-        "from another account than Ebb's, only plan, destroy, keep, retain (without --undo), leftovers delete and doctor work";
+        "from another account than Ebb's, only plan, destroy, keep, save (without --undo), leftovers delete and doctor work";
     Err(Error::invalid(format!("{only}: sign in to account {account}, and name your stacks' account with --account")))
 }
 

@@ -23,7 +23,7 @@ pub(crate) struct Global {
     #[arg(long, global = true, value_name = "NAME", env = "EBB_APP", default_value = DEFAULT_APP, value_parser = app_name)]
     pub(crate) app_name: String,
     /// The account in which Ebb is installed, if you are signed in to another one.
-    /// From there, only plan, destroy, keep, retain, leftovers delete and doctor work
+    /// From there, only plan, destroy, keep, save, leftovers delete and doctor work
     #[arg(long, global = true, value_name = "ID", env = "EBB_APP_ACCOUNT", value_parser = account)]
     pub(crate) app_account: Option<String>,
     /// Print the result as JSON. Everything else is printed to standard error

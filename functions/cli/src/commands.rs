@@ -3,7 +3,7 @@
 use clap::{Parser, Subcommand};
 
 use crate::args::Global;
-use crate::{doctor, history, keep, leftovers, list, report, restore, retain, schedule, stop, sweep, teardown, unlock, watch};
+use crate::{doctor, history, keep, leftovers, list, report, restore, save, schedule, stop, sweep, teardown, unlock, watch};
 
 const AFTER_HELP: &str = "\
 A flag that can be repeated also takes commas, except --tag and -c. A time is a number and a unit: 90s, 45min, 1.5h, 7d, 2w.
@@ -37,8 +37,8 @@ pub(crate) enum Command {
     /// Release kept stacks before their date
     Release(keep::NamedStacks),
     /// Save data, so that no teardown or sweep deletes it
-    #[command(visible_alias = "save")]
-    Retain(retain::Args),
+    #[command(visible_alias = "retain")]
+    Save(save::Args),
     /// Remove the lock of a process that does not run any more
     #[command(alias = "force-unlock")]
     Unlock(unlock::Args),

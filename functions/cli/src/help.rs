@@ -37,9 +37,9 @@ const PAGES: &[Page] = &[
     ),
     page("release", &["account", "stack-region"], ["release Preview-42", "release 'Shop-pr-42-*' --account 210987654321"]),
     page(
-        "retain",
+        "save",
         &["undo", "account", "stack-region", "json"],
-        ["retain Preview-42 Orders Uploads", "retain --undo Preview-42 Orders"],
+        ["save Preview-42 Orders Uploads", "save --undo Preview-42 Orders"],
     ),
     page("unlock", &["yes", "account", "stack-region"], ["unlock Preview-42", "unlock Preview-42 --stack-region eu-west-1"]),
     page(

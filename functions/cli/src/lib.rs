@@ -27,7 +27,7 @@ mod problems;
 mod report;
 mod request;
 mod restore;
-mod retain;
+mod save;
 mod schedule;
 mod screen;
 mod stop;
@@ -87,7 +87,7 @@ async fn command(Args { global, command }: &Args, screen: &Screen) -> Result<Exi
         Command::Stop(args) => stop::stop(args, global, screen).await,
         Command::Keep(args) => keep::keep(args, global, screen).await,
         Command::Release(args) => keep::release(args, &app().await?, screen).await,
-        Command::Retain(args) => retain::retain(args, global, screen).await,
+        Command::Save(args) => save::save(args, global, screen).await,
         Command::Unlock(args) => unlock::unlock(args, &app().await?, screen).await,
         Command::Sweep(args) => sweep::sweep(args, global, screen).await,
         Command::Schedule(command) => schedule::schedule(command, &app().await?, screen).await,

@@ -81,7 +81,7 @@ mod tests {
             Verb::DeleteLeftovers => (named.option(RequestOption::OnlyLeftovers, &json!("2026-11-30T18:00:00Z")), true),
             Verb::List | Verb::Release | Verb::Unlock => (named, true),
             Verb::Keep => (named.names(["Api"]).flags([Flag::ForDays(8)]), true),
-            Verb::Retain => (named.names(["Orders", "Store/Old Files"]), true),
+            Verb::Save => (named.names(["Orders", "Store/Old Files"]), true),
             Verb::Restore => (named.flags([Flag::Check(Check::Imported, &["Orders=a,b".to_owned()])]), true),
             Verb::Leftovers => (named.flags([Flag::Verbose]), true),
             Verb::DismissLeftovers => (named.flags([Flag::Name("-orders"), Flag::Name("files")]), true),
@@ -104,8 +104,7 @@ mod tests {
         use Verb::*;
         let ebb = Ebb { profile: Some("my team".to_owned()), ..Ebb::new("tidy", "eu-west-1") };
         let place = json!({"region": "us-west-2", "bucket": "states", "prefix": "team/a", "target": {"roleArn": ROLE}});
-        let of_stacks =
-            [List, Plan, Destroy, Keep, Release, Retain, Unlock, Leftovers, DeleteLeftovers, DismissLeftovers, Restore];
+        let of_stacks = [List, Plan, Destroy, Keep, Release, Save, Unlock, Leftovers, DeleteLeftovers, DismissLeftovers, Restore];
         let others = [Watch, Stop, Sweep, AddSchedule, EnableSchedule, DisableSchedule, History, Report, Doctor];
         for verb in of_stacks.into_iter().chain(others) {
             let (command, has_place) = fullest(verb);

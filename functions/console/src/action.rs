@@ -49,7 +49,7 @@ pub(crate) enum Action {
     Save {
         #[serde(flatten)]
         stack: StackRef,
-        /// Its ID, as `ebb retain` takes it.
+        /// Its ID, as `ebb save` takes it.
         resource: String,
     },
     AskUnlock(StackRef),

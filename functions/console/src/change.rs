@@ -1,4 +1,4 @@
-//! Passes `ebb keep`, `ebb release`, `ebb unlock`, `ebb retain` and `ebb leftovers dismiss` on to the lock-keeper. So an operator
+//! Passes `ebb keep`, `ebb release`, `ebb unlock`, `ebb save` and `ebb leftovers dismiss` on to the lock-keeper. So an operator
 //! needs no right to call the lock-keeper, whose other actions are for state machines.
 
 use ebb_core::tell::payload::KeeperRequest;

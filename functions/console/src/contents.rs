@@ -153,7 +153,7 @@ impl Contents {
         html! {
             @if let Some(warning) = warning { (warning) }
             (list(title_of_saved, all.filter(|row| saved.contains(&row.id)), |_| html! {}))
-            @if !saved.is_empty() { p.small.soft { (NOT_COVERED) code { "ebb retain" } "." } }
+            @if !saved.is_empty() { p.small.soft { (NOT_COVERED) code { "ebb save" } "." } }
             @for (title, rows) in lists {
                 (list(title, rows.iter().filter(|row| !saved.contains(&row.id)), |row| self.button(row, widget)))
             }

@@ -115,7 +115,7 @@ pub(crate) async fn dismiss(what: &Dismissal, context: &Context, widget: &Widget
             (widget.message(Tone::Bad, &format!("the dismissal is recorded, but {}. Stop that teardown in the dashboard", risk.why)))
         }
         @if answer.dismissed == 0 {
-            (widget.message(Tone::Bad, "nothing was dismissed, so nothing was saved: the list has changed. `ebb retain` also saves deployed data"))
+            (widget.message(Tone::Bad, "nothing was dismissed, so nothing was saved: the list has changed. `ebb save` also saves deployed data"))
         }
         (leftovers(what.show, context, widget, deps).await?)
     })

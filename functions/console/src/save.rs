@@ -1,4 +1,4 @@
-//! Saves data for good, as `ebb retain` does. The lock-keeper writes the choice.
+//! Saves data for good, as `ebb save` does. The lock-keeper writes the choice.
 
 use ebb_core::request::command::Ebb;
 use ebb_core::tell::client::{Place, RetainAnswer, RetainRequest};

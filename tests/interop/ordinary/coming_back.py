@@ -34,7 +34,7 @@ class _Shop:
     def paste(self, line: str) -> None:
         """The person answers each question with yes, and is in the folder of the CDK app."""
         if line.startswith("ebb "):
-            self.team.paste(line if line.startswith("ebb retain") else f"{line} --yes")
+            self.team.paste(line if line.startswith("ebb save") else f"{line} --yes")
             return
         settings, _, arguments = line.partition("cdkd ")
         variables = dict(setting.split("=", 1) for setting in settings.split())
@@ -113,7 +113,7 @@ class _Shop:
 
     def return_to_old_copies(self, key: str) -> None:
         """As the guide says."""
-        for line in self.printed("ebb retain"):
+        for line in self.printed("ebb save"):
             self.paste(line)
         [orphan] = re.findall(r"^cdkd orphan Shop/.*", _GUIDE.read_text(encoding="utf-8"), re.MULTILINE)
         self.paste(orphan.replace("Shop", self.stack))
@@ -165,7 +165,7 @@ def _with_members(shop: _Shop) -> None:
     shop.fill()
     cognito, pool = shop.team.account.client("cognito-idp"), shop.used()["POOL"]
     cognito.admin_add_user_to_group(UserPoolId=pool, Username="ana", GroupName="admins")
-    shop.paste(f"ebb retain {shop.stack} Users")
+    shop.paste(f"ebb save {shop.stack} Users")
     shop.sweep()
     shop.come_back()
     shop.paste(f"cdkd deploy {shop.stack}")

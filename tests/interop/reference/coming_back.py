@@ -25,7 +25,7 @@ class _Swept:
         self.pipeline.push()
         self.contents = contents_of(self.pipeline)
         self.contents.fill()
-        team.paste(f"ebb retain {self.pipeline.stacks['Data']} {saved}")
+        team.paste(f"ebb save {self.pipeline.stacks['Data']} {saved}")
         self.sweep()
 
     def sweep(self, flags: str = "") -> None:
@@ -141,7 +141,7 @@ def _spares_a_later_saving(team: Team) -> None:
     preview.checkout.write_script()
     with preview.refusing(service="dynamodb", action="DescribeTable"):
         _failure(preview.checkout)
-    team.paste(f"ebb retain {preview.pipeline.stacks['Data']} Orders")
+    team.paste(f"ebb save {preview.pipeline.stacks['Data']} Orders")
     last = preview.checkout.run_script()
     others = re.findall(r"saved it, too:\n  .*: (.*)\nTo see", last)
     require(others == [preview.contents.physical("Data/Orders")], "the script must name the colleague's table, and no other", last)

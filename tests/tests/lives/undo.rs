@@ -1,4 +1,4 @@
-//! `ebb retain --undo` ends the choice for deployed data, and nothing else.
+//! `ebb save --undo` ends the choice for deployed data, and nothing else.
 
 use ebb_tests::sim::lives::parts::{bucket, database, emptier, function, glue_database, glue_table, key, nested_stack, table};
 use ebb_tests::sim::lives::{Part, Story};

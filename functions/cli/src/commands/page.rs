@@ -40,7 +40,7 @@ impl Reference {
             let (written, meaning) = (written(arg), meaning(arg));
             let of = match arg.get_long() {
                 // The other commands take the flag, but refuse a caller from another account.
-                Some("app-account") => "plan, destroy, keep, retain, leftovers delete, doctor",
+                Some("app-account") => "plan, destroy, keep, save, leftovers delete, doctor",
                 _ if arg.is_global_set() => "all commands",
                 _ => name,
             }

@@ -17,7 +17,7 @@ use crate::app::App;
 use crate::error::{Error, ExitCode, Result};
 use crate::request::{set, set_place};
 use crate::screen::Screen;
-use crate::{advice, problems, retain};
+use crate::{advice, problems, save};
 
 #[derive(clap::Args)]
 pub(super) struct Args {
@@ -132,8 +132,8 @@ async fn tell_nothing_saved(args: &Args, answers: &Answers<Leftovers>, app: &App
         let region = args.filter.at.stack_region.clone();
         let request =
             RetainRequest { place: place.clone(), stack: stack.to_owned(), region, resources: resources.clone(), dry_run: true };
-        if let Ok(answer) = retain::ask(&request, app).await {
-            groups.extend(retain::in_words(&request, &answer, &app.global, &app.installation.account));
+        if let Ok(answer) = save::ask(&request, app).await {
+            groups.extend(save::in_words(&request, &answer, &app.global, &app.installation.account));
         }
     }
     groups.dedup();
@@ -141,7 +141,6 @@ async fn tell_nothing_saved(args: &Args, answers: &Answers<Leftovers>, app: &App
     if groups.is_empty() {
         let similar = similar_stacks(stack, &args.filter, app).await.filter(|names| names != stack);
         let hint = similar.map(|names| format!(" Did you mean {names}?")).unwrap_or_default();
-        screen
-            .text("", format!("Nothing was saved by this command.{hint} `ebb retain` also saves the data of a deployed stack."));
+        screen.text("", format!("Nothing was saved by this command.{hint} `ebb save` also saves the data of a deployed stack."));
     }
 }

@@ -78,7 +78,7 @@ pub(super) fn print_what_is_lost(plans: &[StackPlan], detail: Detail, screen: &S
 pub(super) fn print_how_to_save(plans: &[StackPlan], screen: &Screen) {
     let has_data = |effect: &Effect<'_>| effect.group.resources.iter().any(|one| !is_log_group(effect.group.kind, one));
     if effects(plans, Part::Lost).iter().any(has_data) && effects(plans, Part::Overridden).is_empty() {
-        screen.text("", screen.paint(Tone::Soft, "Before a teardown, `ebb retain` saves the data that you name."));
+        screen.text("", screen.paint(Tone::Soft, "Before a teardown, `ebb save` saves the data that you name."));
     }
 }
 

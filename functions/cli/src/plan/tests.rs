@@ -24,7 +24,7 @@ fn lost_data_is_never_cut_and_comes_last() {
         printed(&[with_tables("A", &tables("Lost"), Status::Waiting), with_tables("B", &tables("Safe"), Status::Retained)]);
     assert_eq!(shown.matches("DynamoDB::Table, with its contents\n").count(), 30, "{shown}");
     assert!(shown.contains("  B  Safe17  DynamoDB::Table\n  and 22 more, which --verbose lists\n\nLost for good\n"), "{shown}");
-    assert!(shown.contains("its contents\n\nBefore a teardown, `ebb retain` saves"), "{shown}");
+    assert!(shown.contains("its contents\n\nBefore a teardown, `ebb save` saves"), "{shown}");
     assert!(shown.ends_with("\n30 to delete, 30 to retain, about 7 min. --verbose lists all.\n"), "{shown}");
 }
 

@@ -25,7 +25,7 @@ impl Steps<'_> {
     }
 
     /// `--yes` has confirmed the request, so its data is saved although its plan has `ended` the command. A pipeline may not run
-    /// `ebb retain`, but it may start a teardown.
+    /// `ebb save`, but it may start a teardown.
     ///
     /// A stack that stays beside a locked one gets that teardown also without data to save. It then needs attention, and the advice
     /// of this refusal, which knows of the lock, replaces that of its plans in the history.

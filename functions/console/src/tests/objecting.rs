@@ -150,7 +150,7 @@ async fn the_page_of_a_stack_shows_what_is_saved_and_offers_to_save_the_rest() {
     let page = show(&fixture, "showStack").await;
     let (saved, deleted) = page.split_once("Saved for good").unwrap().1.split_once("Deleted with their contents").unwrap();
     assert!(saved.contains("Orders") && saved.contains("Bills") && !saved.contains("Carts"), "{saved}");
-    assert!(saved.contains("restored or replaced later. Save that again with <code>ebb retain</code>"), "{saved}");
+    assert!(saved.contains("restored or replaced later. Save that again with <code>ebb save</code>"), "{saved}");
     assert!(deleted.contains("Save Carts of Shop in us-east-1 (account 123456789012) for good?"), "{deleted}");
     assert_eq!(page.matches(">Save<").count(), 1);
 

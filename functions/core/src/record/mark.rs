@@ -48,7 +48,7 @@ pub struct Mark {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum HolderKind {
-    /// `retainResources` or `ebb retain` has named the marked resource itself.
+    /// `retainResources` or `ebb save` has named the marked resource itself.
     Request,
     /// Someone has dismissed the marked resource in a list of leftovers.
     Dismissal,

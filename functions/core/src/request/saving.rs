@@ -1,4 +1,4 @@
-//! What has become of a person's wish to save data. `ebb retain`, a dismissal and a request with `retainResources` all answer
+//! What has become of a person's wish to save data. `ebb save`, a dismissal and a request with `retainResources` all answer
 //! with this, so that none of them can fail in silence.
 
 use serde::{Deserialize, Serialize};
@@ -19,7 +19,7 @@ pub struct Saving {
     pub keys: Vec<String>,
     /// The teardowns that were running, and that do not know of the choice.
     pub risks: Vec<Risk>,
-    /// The IDs of the data that is not saved, as `ebb retain` takes them.
+    /// The IDs of the data that is not saved, as `ebb save` takes them.
     pub unsaved: Vec<String>,
     /// Why a name cannot be saved: for example, it is unknown, or is not that of data.
     pub problems: Vec<String>,

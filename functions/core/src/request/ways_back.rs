@@ -31,7 +31,7 @@ pub struct WaysBack {
     pub old_logs: Vec<OldLogs>,
     /// Those that are saved or needed. No screen prints a delete for them.
     pub held_logs: Vec<OldLogs>,
-    /// The saved data that the stack records: what people read, by the name for `ebb retain --undo`.
+    /// The saved data that the stack records: what people read, by the name for `ebb save --undo`.
     pub saved: BTreeMap<String, String>,
     /// Whether the parameter `DenyOptions` refuses each undo.
     pub is_undo_denied: bool,
@@ -61,9 +61,9 @@ pub struct ForRestore {
 pub struct SavedForRestore {
     /// It stands for the resource before and after its import. A name would not do, because a table and a bucket can share one.
     pub id: String,
-    /// Its name for `ebb retain`.
+    /// Its name for `ebb save`.
     pub to_save: String,
-    /// Its name for `ebb retain --undo`.
+    /// Its name for `ebb save --undo`.
     pub to_undo: String,
 }
 
@@ -129,11 +129,11 @@ pub struct WithData {
     /// When the life ended whose data this is.
     pub deleted_at: Millis,
     pub has_other_lives: bool,
-    /// For `ebb retain`.
+    /// For `ebb save`.
     pub retain: Vec<String>,
     /// For `cdkd import`: the physical IDs, by logical ID.
     pub import: BTreeMap<String, String>,
-    /// For `ebb retain --undo`: the physical IDs of what is both in `retain` and in `import`, unless it was saved before.
+    /// For `ebb save --undo`: the physical IDs of what is both in `retain` and in `import`, unless it was saved before.
     pub undo: Vec<String>,
     /// Whether the import has data that is saved already.
     pub has_saved: bool,

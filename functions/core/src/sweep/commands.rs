@@ -120,7 +120,7 @@ impl Commands {
     /// The commands that save the data with these names.
     pub(crate) fn retain(&self, which: Which<'_>, names: &[String]) -> Vec<String> {
         let lists = in_requests(names).into_iter().filter(|names| !names.is_empty());
-        lists.filter_map(|names| self.for_owner(Verb::Retain.alone().names(names), which)).collect()
+        lists.filter_map(|names| self.for_owner(Verb::Save.alone().names(names), which)).collect()
     }
 
     /// With both the role and `--app-account`, one command works in the stack's account and in Ebb's, and fails in any other.

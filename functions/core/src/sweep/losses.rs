@@ -19,7 +19,7 @@ const MAX_DELETED_BYTES: usize = 600;
 pub struct Losses {
     /// Such as `bucket Uploads`.
     pub in_words: Vec<String>,
-    /// The names for `ebb retain`. One name that is not that of data would make it save nothing. No one needs it for logs.
+    /// The names for `ebb save`. One name that is not that of data would make it save nothing. No one needs it for logs.
     pub to_save: Vec<String>,
 }
 

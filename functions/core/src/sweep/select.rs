@@ -144,7 +144,7 @@ pub struct Chosen {
     /// For a sweep with a notice, or if `lost_data` is cut: all of them in words, such as `bucket Uploads`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub losses: Vec<String>,
-    /// The names with which `ebb retain` saves the `losses`.
+    /// The names with which `ebb save` saves the `losses`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub to_save: Vec<String>,
     /// What the sweep's `plan` allows for it.

@@ -48,7 +48,7 @@ impl Meanwhile {
     }
 }
 
-/// What the output of a teardown, or the answer to `ebb retain`, says is saved.
+/// What the output of a teardown, or the answer to `ebb save`, says is saved.
 pub fn saving_in(output: &Value) -> Saving {
     serde_json::from_value(output["saving"].clone()).unwrap_or_default()
 }
@@ -65,7 +65,7 @@ fn undo_request(stack: &str, names: &[&str]) -> Value {
 }
 
 impl Story {
-    /// `ebb retain --undo --yes`. The answer is empty after an error.
+    /// `ebb save --undo --yes`. The answer is empty after an error.
     pub fn undo(&mut self, stack: &str, names: &[&str]) -> UndoAnswer {
         let now = Meanwhile { after: Duration::ZERO, request: undo_request(stack, names) };
         self.heard = self.runtime.block_on(now.ask(&self.sim));
@@ -98,7 +98,7 @@ impl Story {
         now
     }
 
-    /// `ebb retain`. The answer is empty after an error.
+    /// `ebb save`. The answer is empty after an error.
     pub fn retain(&mut self, stack: &str, names: &[&str]) -> Saving {
         let now = Meanwhile { after: Duration::ZERO, request: retain_request(stack, names) };
         let heard = self.runtime.block_on(now.ask(&self.sim));
@@ -107,7 +107,7 @@ impl Story {
         saving_in(&heard.answer)
     }
 
-    /// Someone runs `ebb retain` this long after the start of the next execution. [`Story::heard`] then has the answer.
+    /// Someone runs `ebb save` this long after the start of the next execution. [`Story::heard`] then has the answer.
     pub fn retain_after(&mut self, after: Duration, stack: &str, part: &Part) {
         self.retain_name_after(after, stack, &part.logical_id);
     }

@@ -64,7 +64,7 @@ impl Story {
             }
             "list" => shown.commands = self.offers_of_list(&stack),
             "leftovers" | "restore" => shown.commands = self.offers_of_leftovers(&stack),
-            "retain" => _ = self.retain(&stack, &Vec::from_iter(typed.values("resources").iter().map(String::as_str))),
+            "save" => _ = self.retain(&stack, &Vec::from_iter(typed.values("resources").iter().map(String::as_str))),
             "release" => self.change(json!({"action": "release", "place": place, "stack": key.stack_ref()})),
             "unlock" => self.change(json!({"action": "force-unlock", "prefix": key.prefix, "stack": key.stack, "region": HOME})),
             "leftovers dismiss" => {

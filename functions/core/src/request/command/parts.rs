@@ -17,7 +17,7 @@ pub enum Verb {
     Stop,
     Keep,
     Release,
-    Retain,
+    Save,
     Unlock,
     Sweep,
     #[display("schedule add")]

@@ -90,7 +90,7 @@ impl Since {
         nodes
     }
 
-    /// For each of the `data` that is saved: its name for `ebb retain --undo`, and that for people.
+    /// For each of the `data` that is saved: its name for `ebb save --undo`, and that for people.
     pub fn saved_among(stack: &str, data: &[Node], spared: &Spared) -> BTreeMap<String, String> {
         let names = ShortNames::among(stack, data.iter().map(|node| Named::new(&node.id, node.row.construct_path.as_deref())));
         let mut saved = BTreeMap::new();

@@ -1,4 +1,4 @@
-//! A *choice* is an entry of a mark which says that a person wants the resource to stay: `retainResources` or `ebb retain` has named it,
+//! A *choice* is an entry of a mark which says that a person wants the resource to stay: `retainResources` or `ebb save` has named it,
 //! or someone has dismissed it. For a data store or a key, it binds every later run until `confirmResources` names the resource.
 //!
 //! For example, someone saves the bucket of a preview, and the pull request is reopened. cdkd takes the bucket over, with the policy

@@ -27,7 +27,7 @@ pub enum Among {
     States,
     /// As in a teardown with `onlyLeftovers`.
     Leftovers,
-    /// `ebb retain` cannot know which copy a person wants, so it saves each.
+    /// `ebb save` cannot know which copy a person wants, so it saves each.
     Both,
 }
 
@@ -82,7 +82,7 @@ impl StackRecords {
     /// The data of the run's `retain_resources`. An ambiguous name is an error.
     pub fn find(&self, run: &Run, among: Among) -> Result<NamedData> {
         let run = Run { confirm_resources: Vec::new(), ..run.clone() };
-        let command = (among == Among::Both).then_some("ebb retain");
+        let command = (among == Among::Both).then_some("ebb save");
         let for_states = resolve_typed_in(&run, &self.in_states, command);
         let for_list = resolve_typed_in(&run, &self.in_list, command);
         if among == Among::Both && for_list.is_err() {
@@ -119,7 +119,7 @@ impl StackRecords {
 
     /// For each of the run's `retain_resources`: the data with that name that a state itself records, and not only a journal.
     pub fn find_deployed(&self, run: &Run) -> Result<Vec<Vec<&Node>>> {
-        let resolved = resolve_typed_in(run, &self.in_states, Some("ebb retain"));
+        let resolved = resolve_typed_in(run, &self.in_states, Some("ebb save"));
         let mut all = Vec::new();
         for (n, typed) in run.retain_resources.iter().enumerate() {
             let mut candidates = [meant(&resolved, n, &self.in_states)?, self.with_name_in_aws(typed)].concat();

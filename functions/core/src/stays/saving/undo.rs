@@ -1,4 +1,4 @@
-//! Says which choices `ebb retain --undo` ends. A choice belongs to its resource, so the stack that records the resource now can end
+//! Says which choices `ebb save --undo` ends. A choice belongs to its resource, so the stack that records the resource now can end
 //! it, in whichever stack it was made. Needs and another stack's `Retain` are no choices, and stay.
 //!
 //! For example, someone has saved the leftover bucket of `Old`, and `New` has imported it. The undo in `New` ends the choice in the

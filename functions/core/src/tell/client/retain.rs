@@ -1,4 +1,4 @@
-//! The requests of `ebb retain`. The lock-keeper carries them out, because it can reach every account.
+//! The requests of `ebb save`. The lock-keeper carries them out, because it can reach every account.
 
 use serde::{Deserialize, Serialize};
 
@@ -26,7 +26,7 @@ pub struct RetainAnswer {
     pub saving: Saving,
 }
 
-/// `ebb retain --undo`.
+/// `ebb save --undo`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct UndoRequest {

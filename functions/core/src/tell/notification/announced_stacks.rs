@@ -1,4 +1,4 @@
-//! The stacks in the mail of a notice. Those that use each other have one block, and one `ebb keep`. Each has its own `ebb retain`.
+//! The stacks in the mail of a notice. Those that use each other have one block, and one `ebb keep`. Each has its own `ebb save`.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,7 +12,7 @@ use crate::sweep::order;
 use crate::tell::objection::MAX_STACKS;
 
 /// How many stacks an announcement names, and how many of its blocks have their lost data, their `ebb keep` (`commands`) and their
-/// `ebb retain` (`saves`).
+/// `ebb save` (`saves`).
 #[derive(Clone, Copy)]
 pub(super) struct Room {
     pub(super) names: usize,
@@ -65,7 +65,7 @@ pub(super) fn list(stacks: &[Announced], room: Room, commands: &Commands, until:
         lines.push(format!("\nThis mail has no room for every command. {rest}"));
     }
     if blocks.iter().skip(room.saves).flatten().any(|one| !one.chosen.to_save.is_empty()) {
-        lines.push("\nWhere `ebb retain` is missing, write it with the stack, the data, and the flags after `--for`.".to_owned());
+        lines.push("\nWhere `ebb save` is missing, write it with the stack, the data, and the flags after `--for`.".to_owned());
     }
     lines.join("\n")
 }

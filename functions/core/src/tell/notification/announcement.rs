@@ -41,7 +41,7 @@ pub struct Announced {
     pub chosen: Chosen,
 }
 
-/// The announcement in at most `bytes` of JSON. It leaves out each `ebb retain` first, then the keeps, down to one as an example,
+/// The announcement in at most `bytes` of JSON. It leaves out each `ebb save` first, then the keeps, down to one as an example,
 /// then lost data, and then names.
 pub fn announce(bytes: usize, sweep: &Sweep, ebb: &Ebb, until: Millis, stacks: &[Announced]) -> Value {
     let mut room = Room { names: stacks.len(), losses: stacks.len(), commands: stacks.len(), saves: stacks.len() };

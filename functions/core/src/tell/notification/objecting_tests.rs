@@ -67,8 +67,7 @@ fn each_command_of_a_notice_is_bound_to_its_account() {
         let notice = notice(request.clone(), 1);
         let mail = notice["text"].as_str().unwrap();
         for flags in [&in_hub, &in_spoke] {
-            let block =
-                format!("table Old Orders\n  ebb keep Shop-0 --for 8d {flags}\n  ebb retain Shop-0 'Old Orders' {flags}\n");
+            let block = format!("table Old Orders\n  ebb keep Shop-0 --for 8d {flags}\n  ebb save Shop-0 'Old Orders' {flags}\n");
             assert!(mail.contains(&block), "{mail}");
         }
         assert_eq!(notice["detail"]["onlyLeftovers"], request["onlyLeftovers"]);
@@ -80,5 +79,5 @@ fn a_long_notice_gives_up_a_retain_before_a_keep() {
     let notice = notice(json!({}), 175);
     let mail = notice["text"].as_str().unwrap();
     assert_eq!(mail.matches("\n  ebb keep ").count(), 350);
-    assert!(mail.matches("\n  ebb retain ").count() < 350 && mail.contains("Where `ebb retain` is missing"));
+    assert!(mail.matches("\n  ebb save ").count() < 350 && mail.contains("Where `ebb save` is missing"));
 }

@@ -1,4 +1,4 @@
-//! An *objection* is an `ebb keep` or an `ebb retain` from another account. It travels in the event that asks for teardowns, because
+//! An *objection* is an `ebb keep` or an `ebb save` from another account. It travels in the event that asks for teardowns, because
 //! that is all a sender may do. It has no field `stack` or `confirm` of a teardown, so it can never be taken for one.
 
 mod answer;

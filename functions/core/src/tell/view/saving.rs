@@ -11,11 +11,11 @@ use crate::request::command::{Ebb, Verb};
 use crate::request::saving::{ChosenData, Risk, Saving};
 use crate::{RequestOption, RunOutput, RunResult};
 
-// `ebb retain --undo` refuses a leftover.
-const END_IF_DEPLOYED: &str = "Only --confirm-resource or ebb retain --undo lets Ebb delete or empty it.";
+// `ebb save --undo` refuses a leftover.
+const END_IF_DEPLOYED: &str = "Only --confirm-resource or ebb save --undo lets Ebb delete or empty it.";
 const END_IF_LEFT: &str = "Only --confirm-resource lets Ebb delete or empty it.";
 const END_IF_EITHER: &str =
-    "Only --confirm-resource lets Ebb delete or empty it, or ebb retain --undo while its stack still has it.";
+    "Only --confirm-resource lets Ebb delete or empty it, or ebb save --undo while its stack still has it.";
 const ONLY_EBB: &str = "Only Ebb spares saved data: cdkd still follows the template.";
 
 /// Writes for the stack of `request`.
@@ -126,7 +126,7 @@ impl SavingWords<'_> {
             "Anyone with Ebb's operator policy can save the data now"
         };
         if !names.is_empty()
-            && let Some(next) = self.ebb.advise(effect, Verb::Retain.alone().names(names), self.request)
+            && let Some(next) = self.ebb.advise(effect, Verb::Save.alone().names(names), self.request)
         {
             group.ways.push(Way { effect: next.effect, commands: vec![next.command] });
         }
@@ -189,9 +189,9 @@ mod tests {
 
     #[test]
     fn the_undo_is_named_only_for_data_that_is_deployed() {
-        let with_undo = "Only --confirm-resource or ebb retain --undo lets Ebb delete or empty it.";
+        let with_undo = "Only --confirm-resource or ebb save --undo lets Ebb delete or empty it.";
         let without = "Only --confirm-resource lets Ebb delete or empty it.";
-        let perhaps = "Only --confirm-resource lets Ebb delete or empty it, or ebb retain --undo while its stack still has it.";
+        let perhaps = "Only --confirm-resource lets Ebb delete or empty it, or ebb save --undo while its stack still has it.";
         let words = SavingWords { ebb: &Ebb::default(), request: &json!({"stack": "Shop"}) };
         for (are_leftovers, expected) in [(&[false][..], with_undo), (&[true], without), (&[false, true], perhaps)] {
             assert_eq!(how_it_ends(&words.of(&saving(are_leftovers))), expected);

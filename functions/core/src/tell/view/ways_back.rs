@@ -72,7 +72,7 @@ impl WaysBack {
         }
         for (name, what) in &self.saved {
             let effect = format!("To let the template decide about {} again", text::display(what));
-            let next = ebb.advise("", Verb::Retain.of(name).flags([Flag::Undo]), request);
+            let next = ebb.advise("", Verb::Save.of(name).flags([Flag::Undo]), request);
             group.ways.extend(next.map(|next| Way::from(NextCommand { effect, ..next })));
         }
         Some(group)

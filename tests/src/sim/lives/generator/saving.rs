@@ -32,7 +32,7 @@ impl Generator {
         self.oracle.record_of(id).map(|(stack, _)| stack.to_owned()).or(latest)
     }
 
-    /// While cdkd has the lock, someone runs `ebb retain`, or a teardown that the lock refuses.
+    /// While cdkd has the lock, someone runs `ebb save`, or a teardown that the lock refuses.
     pub(super) fn save_during_deployment(&mut self, stack: &str, life: &Life) {
         let Some(part) = self.data_of(life) else { return };
         let wanted = Wanted { part, stack: stack.to_owned(), is_deployed: true };

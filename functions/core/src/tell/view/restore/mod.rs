@@ -94,7 +94,7 @@ impl<'a> Restore<'a> {
     fn retain(&self, ways: &WaysBack, names: &[String], flags: &[Flag<'_>]) -> Option<Vec<String>> {
         let mut commands = Vec::new();
         for names in in_requests(names) {
-            let command = Verb::Retain.alone().names(names).flags(flags.iter().copied());
+            let command = Verb::Save.alone().names(names).flags(flags.iter().copied());
             commands.push(self.ebb.advise("", command, &ways.request(self.place))?.command);
         }
         Some(commands)

@@ -48,7 +48,7 @@ impl Restore<'_> {
             header = self.header(&summary),
             stacks = indented(&stacks, "  "),
             ebb_restore = self.ebb.write_at(Verb::Restore.alone(), &anywhere),
-            ebb_retain = self.ebb.write_at(Verb::Retain.alone(), &anywhere),
+            ebb_save = self.ebb.write_at(Verb::Save.alone(), &anywhere),
             import_flags = self.ebb.cdkd_flags(first) + &context,
             list_flags = self.ebb.profile_flag(&first.account) + &context,
             write_again = quoted_whole(&format!("  {again} -c KEY=VALUE")),

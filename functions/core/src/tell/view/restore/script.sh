@@ -31,7 +31,7 @@ find_saving() {{
 save() {{
   find_saving "$@"
   [ -z "$saving" ] || return 0
-  {ebb_retain} "$2" "$3" --stack-region "$1"
+  {ebb_save} "$2" "$3" --stack-region "$1"
   find_saving "$@"
   echo "# Saving: $saving" >>"$0"
 }}
@@ -41,7 +41,7 @@ undo() {{
   find_saving "$@"
   [ -n "$saving" ] || return 0
   if grep -qxF "# Saving: $saving" "$0"; then
-    {ebb_retain} "$2" "$4" --stack-region "$1" --undo --yes
+    {ebb_save} "$2" "$4" --stack-region "$1" --undo --yes
   else
     saved_by_others="$saved_by_others$(printf '\n  %s in %s: %s' "$2" "$1" "$4")"
   fi

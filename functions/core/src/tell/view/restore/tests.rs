@@ -78,7 +78,7 @@ fn a_living_stack_is_not_deployed_unless_someone_names_it() {
 fn a_stack_without_leftovers_is_only_deployed() {
     let script = script(&[without_data("Shop-Api")]).unwrap();
     assert!(script.contains("cdkd deploy Shop-Api"), "{script}");
-    assert!(!script.contains("\nebb retain") && script.contains("for_each_saving() {\n  :\n}"), "{script}");
+    assert!(!script.contains("\nebb save") && script.contains("for_each_saving() {\n  :\n}"), "{script}");
 }
 
 #[test]

@@ -46,9 +46,9 @@ fn a_preview_has_its_stacks_without_data_and_none_that_lives() {
     let others =
         [stack("Api", Comeback::Undeployed, &[]), stack("Live", Comeback::Deployed, &old), stack("Odd", Comeback::Unknown, &old)];
     let deploy = "cdkd deploy Shop Api --exclusively --no-rollback";
-    let first = "ebb retain Shop Orders && cdkd import Shop --resource 'Orders=orders' --yes";
+    let first = "ebb save Shop Orders && cdkd import Shop --resource 'Orders=orders' --yes";
     let check = "ebb restore Shop --check imported 'Orders=orders'";
-    let second = format!("{check} && {deploy} && {deploy} && ebb retain Shop orders --undo --yes");
+    let second = format!("{check} && {deploy} && {deploy} && ebb save Shop orders --undo --yes");
     assert_eq!(blocks(&[&[shop()], &others[..]].concat(), "*"), [first, &second]);
 }
 
@@ -77,7 +77,7 @@ fn no_teardown_follows_the_way_with_data() {
 fn each_printed_choice_fits_into_a_request() {
     let tables: Vec<String> = (0..70).map(|n| format!("T{n:059}")).collect();
     for block in blocks(&[stack("Shop", Comeback::Undeployed, &tables)], "Shop") {
-        let choices = block.split(" && ").filter(|command| command.starts_with("ebb retain"));
+        let choices = block.split(" && ").filter(|command| command.starts_with("ebb save"));
         let names: Vec<usize> = choices.map(|command| command.split(' ').filter(|word| word.len() == 60).count()).collect();
         assert_eq!(names, [MAX_ID_BYTES / 60, 2]);
     }
@@ -101,7 +101,7 @@ fn saved_data_has_its_undo_unless_that_is_denied() {
     let living = WaysBack { saved, ..stack("Shop", Comeback::Deployed, &[]) };
     assert!(living.in_words(&Ebb::default(), &json!({}))[0].title.contains("unless that data was restored or replaced"));
     assert_eq!(blocks(&[WaysBack { is_undo_denied: true, ..living.clone() }], "Shop"), [""; 0]);
-    assert_eq!(blocks(&[living], "Shop"), ["ebb retain Shop orders --undo"]);
+    assert_eq!(blocks(&[living], "Shop"), ["ebb save Shop orders --undo"]);
 }
 
 #[test]

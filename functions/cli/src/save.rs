@@ -1,4 +1,4 @@
-//! `ebb retain`.
+//! `ebb save`.
 
 mod undo;
 
@@ -35,11 +35,7 @@ pub(crate) struct Args {
     at: StackFlags,
 }
 
-pub(crate) async fn retain(
-    Args { stack, resources, undo, yes, at }: &Args,
-    global: &Global,
-    screen: &Screen,
-) -> Result<ExitCode> {
+pub(crate) async fn save(Args { stack, resources, undo, yes, at }: &Args, global: &Global, screen: &Screen) -> Result<ExitCode> {
     let mut resources: Vec<String> = resources.iter().map(|name| name.trim().to_owned()).collect();
     resources.retain(|name| !name.is_empty());
     if resources.is_empty() {
@@ -116,16 +112,16 @@ mod tests {
     use crate::commands::{Args, Command};
 
     #[test]
-    fn save_is_another_name_of_retain() {
-        let args = Args::try_parse_from(["ebb", "save", "--undo", "Shop", "Orders"]).unwrap();
-        assert!(matches!(args.command, Command::Retain(retain) if retain.undo));
+    fn retain_is_another_name_of_save() {
+        let args = Args::try_parse_from(["ebb", "retain", "--undo", "Shop", "Orders"]).unwrap();
+        assert!(matches!(args.command, Command::Save(save) if save.undo));
     }
 
     #[test]
     fn a_save_takes_yes_and_stays_a_save() {
         for (flags, is_undo) in [(&["--yes"][..], false), (&["--yes", "--undo"], true)] {
-            let args = Args::try_parse_from([&["ebb", "retain", "Shop", "Orders"][..], flags].concat()).unwrap();
-            assert!(matches!(args.command, Command::Retain(retain) if retain.undo == is_undo));
+            let args = Args::try_parse_from([&["ebb", "save", "Shop", "Orders"][..], flags].concat()).unwrap();
+            assert!(matches!(args.command, Command::Save(save) if save.undo == is_undo));
         }
     }
 }

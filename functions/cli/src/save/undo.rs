@@ -1,4 +1,4 @@
-//! `ebb retain --undo`.
+//! `ebb save --undo`.
 
 use ebb_core::base::text;
 use ebb_core::request::saving::UndoneData;
