@@ -15,29 +15,10 @@ pub(crate) fn wrong(file: &Path, why: impl std::fmt::Display) -> Error {
     Error::invalid(format!("--input {}: {why}", file.display()))
 }
 
-/// JSON begins with an ASCII character, so a zero byte shows UTF-16 also without a mark.
-fn decode(bytes: &[u8]) -> Result<String, String> {
-    let text = match bytes {
-        [0xff, 0xfe, 0, 0, ..] | [0, 0, ..] | [_, 0, 0, 0, ..] => Err(1),
-        [0xff, 0xfe, ..] | [_, 0, ..] => utf16(bytes, u16::from_le_bytes),
-        [0xfe, 0xff, ..] | [0, ..] => utf16(bytes, u16::from_be_bytes),
-        _ => std::str::from_utf8(bytes)
-            .map(str::to_owned)
-            .map_err(|error| bytes[..error.valid_up_to()].split(|byte| *byte == b'\n').count()),
-    };
-    let text = text.map_err(|line| format!("line {line} is neither UTF-8 nor UTF-16: save the file as UTF-8"))?;
-    Ok(text.trim_start_matches('\u{feff}').to_owned())
-}
-
-/// The error is the number of the line.
-fn utf16(bytes: &[u8], unit: fn([u8; 2]) -> u16) -> Result<String, usize> {
-    let (pairs, rest) = bytes.as_chunks::<2>();
-    let mut text = String::new();
-    for decoded in char::decode_utf16(pairs.iter().map(|pair| unit(*pair))) {
-        let Ok(character) = decoded else { return Err(text.split('\n').count()) };
-        text.push(character);
-    }
-    if rest.is_empty() { Ok(text) } else { Err(text.split('\n').count()) }
+/// A byte order mark chooses the encoding. Without one, it is UTF-8.
+fn decode(bytes: &[u8]) -> Result<String, &'static str> {
+    let (text, _, has_errors) = encoding_rs::UTF_8.decode(bytes);
+    if has_errors { Err("it is neither UTF-8 nor UTF-16: save the file as UTF-8") } else { Ok(text.into_owned()) }
 }
 
 #[cfg(test)]
@@ -47,21 +28,17 @@ mod tests {
     const TEXT: &str = "{\r\n\"Comment\": \"Grüße 🌊\"}";
 
     #[test]
-    fn each_encoding_gives_the_same_text_with_and_without_its_mark() {
-        for text in [TEXT.to_owned(), format!("\u{feff}{TEXT}")] {
-            let little = Vec::from_iter(text.encode_utf16().flat_map(u16::to_le_bytes));
-            let big = Vec::from_iter(text.encode_utf16().flat_map(u16::to_be_bytes));
-            for bytes in [text.into_bytes(), little, big] {
-                assert_eq!(decode(&bytes).as_deref(), Ok(TEXT));
-            }
+    fn each_encoding_gives_the_same_text_without_its_mark() {
+        let marked = format!("\u{feff}{TEXT}");
+        let little = Vec::from_iter(marked.encode_utf16().flat_map(u16::to_le_bytes));
+        let big = Vec::from_iter(marked.encode_utf16().flat_map(u16::to_be_bytes));
+        for bytes in [TEXT.into(), marked.into_bytes(), little, big] {
+            assert_eq!(decode(&bytes).as_deref(), Ok(TEXT));
         }
     }
 
     #[test]
-    fn another_encoding_is_refused_with_its_line() {
-        let line = |bytes: &[u8]| decode(bytes).unwrap_err();
-        assert_eq!(line(b"{\n\"Gr\xfc\xdfe\""), "line 2 is neither UTF-8 nor UTF-16: save the file as UTF-8");
-        assert!(line(b"\xff\xfe{\0\n\0\0\xd8}\0").starts_with("line 2 "));
-        assert!(line(b"\xff\xfe\0\0{\0\0\0").starts_with("line 1 "));
+    fn another_encoding_is_refused() {
+        assert_eq!(decode(b"{\n\"Gr\xfc\xdfe\""), Err("it is neither UTF-8 nor UTF-16: save the file as UTF-8"));
     }
 }

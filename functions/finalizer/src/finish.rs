@@ -2,8 +2,6 @@
 //! the state, writes the result into the record, and then releases the locks. So if it is killed, the next call continues from
 //! there, and two calls at the same time return the same result.
 
-use std::time::Duration;
-
 use ebb_core::base::text;
 use ebb_core::ports::Services;
 use ebb_core::record::Ended;
@@ -18,6 +16,7 @@ use ebb_store::lock::{locks, purge_locks, read_fence, release_all, release_liste
 use ebb_store::patient::Patient;
 use ebb_store::reconcile::{Files, reconcile, set_digests};
 use ebb_store::record_file::{self, Recorded};
+use ebb_store::retry::retry_while;
 use ebb_store::{leftovers, results, state_file};
 
 use crate::responses::remove_responses;
@@ -27,8 +26,6 @@ use crate::{Deps, answer, events, forecast, left, report, unprotected};
 
 /// The name of the error after which the keeper tries again.
 const LOCK_NOT_RELEASED: &str = "LockNotReleased";
-/// The pauses before the tries to release the locks, in seconds. Without a second try, a lock could stay until it expires.
-const RELEASE_PAUSES: [u64; 3] = [0, 1, 3];
 /// How often `finish` starts again if other calls change the record.
 const ROUNDS: u32 = 6;
 
@@ -463,17 +460,18 @@ impl<'a> Finisher<'a> {
 
     /// Releases the locks. Returns the stacks whose locks are gone, and warnings.
     async fn release(&self) -> (Vec<StackKey>, Vec<String>) {
-        let (mut released, mut warnings) = (Vec::new(), Vec::new());
-        for pause in RELEASE_PAUSES.into_iter().filter(|_| !self.run.dry_run) {
-            self.clock.sleep(Duration::from_secs(pause)).await;
-            (released, warnings) = match self.locks.clone() {
+        if self.run.dry_run {
+            return (Vec::new(), Vec::new());
+        }
+        let release = || async {
+            match self.locks.clone() {
                 Some(locks) => release_listed(self.bucket, self.clock, self.run, locks).await,
                 None => release_all(self.bucket, self.clock, self.run).await,
-            };
-            if warnings.is_empty() {
-                break;
             }
-        }
+        };
+        // Without another try, a lock could stay until it expires.
+        let (released, warnings) =
+            retry_while(self.clock, |(_, warnings): &(_, Vec<String>)| !warnings.is_empty(), release).await;
         for warning in &warnings {
             tracing::warn!(run = %self.run.run_id, stack = %self.run.stack, %warning, "lock not released");
         }

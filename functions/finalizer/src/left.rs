@@ -1,32 +1,20 @@
 //! Tells what a run leaves: writes the list of leftovers if the run does not delete the stack's state, and makes the warnings.
 
-use std::time::Duration;
-
 use ebb_core::base::text;
 use ebb_core::record::leftovers::{
     Kind, LogFate, LogGroup, Tally, Treatment, Update, WhyLogsStay, name_warning, noun, push_warning,
 };
 use ebb_core::request::label;
 use ebb_core::{Bucket, Clock, RequestOption, RunRecord, Status, WarningKind};
+use ebb_store::retry::retry_while;
 use ebb_store::{adoptable, leftovers, retained, saved_rows, state_file};
 
-/// The pauses before the tries, in seconds. No state can wait for the list, and a lock must not.
-const PAUSES: [u64; 3] = [0, 1, 3];
 const MAX_NAMED: usize = 3;
 
 /// Returns warnings.
 pub(crate) async fn write_list(bucket: &dyn Bucket, clock: &dyn Clock, record: &RunRecord) -> Vec<String> {
-    let mut warnings = Vec::new();
-    for pause in PAUSES {
-        if pause > 0 {
-            clock.sleep(Duration::from_secs(pause)).await;
-        }
-        match leftovers::write(bucket, clock, record).await {
-            Ok(warnings) => return warnings,
-            Err(run_error) => warnings = vec![run_error.message],
-        }
-    }
-    warnings
+    let written = retry_while(clock, Result::is_err, || leftovers::write(bucket, clock, record)).await;
+    written.unwrap_or_else(|run_error| vec![run_error.message])
 }
 
 /// Removes the saved rows that the list does not need, after the run has changed that. Returns warnings.
@@ -70,25 +58,23 @@ pub(crate) async fn end_marks(bucket: &dyn Bucket, clock: &dyn Clock, record: &R
 /// For a run with `onlyLeftovers`: settles `retained.json` if the run still `has_lock`, and removes deleted data from the marks.
 /// Returns warnings.
 pub(crate) async fn settle_leftovers(bucket: &dyn Bucket, clock: &dyn Clock, record: &RunRecord, has_lock: bool) -> Vec<String> {
-    let mut warnings = Vec::new();
-    for pause in PAUSES.into_iter().filter(|_| record.run.is_of_leftovers()) {
-        if pause > 0 {
-            clock.sleep(Duration::from_secs(pause)).await;
-        }
-        let put_back = match has_lock || record.traces.listed.adoptable.is_empty() {
-            true => adoptable::settle(bucket, clock, record).await.map_err(|error| error.message),
-            false => Err("the run has lost its lock".to_owned()),
-        };
-        let put_back = put_back
-            .map_err(|why| format!("retained.json may lack what stays, so the next deployment may not know of it: {why}"));
-        let ended = retained::end_for_leftovers(bucket, clock, record).await;
-        let ended = ended.map_err(|error| format!("Ebb may still retain keys for data that is deleted: {}", error.message));
-        warnings = put_back.err().into_iter().chain(ended.err()).collect();
-        if warnings.is_empty() {
-            break;
-        }
+    if !record.run.is_of_leftovers() {
+        return Vec::new();
     }
-    warnings
+    retry_while(clock, |warnings: &Vec<String>| !warnings.is_empty(), || try_to_settle_leftovers(bucket, clock, record, has_lock))
+        .await
+}
+
+async fn try_to_settle_leftovers(bucket: &dyn Bucket, clock: &dyn Clock, record: &RunRecord, has_lock: bool) -> Vec<String> {
+    let put_back = match has_lock || record.traces.listed.adoptable.is_empty() {
+        true => adoptable::settle(bucket, clock, record).await.map_err(|error| error.message),
+        false => Err("the run has lost its lock".to_owned()),
+    };
+    let put_back =
+        put_back.map_err(|why| format!("retained.json may lack what stays, so the next deployment may not know of it: {why}"));
+    let ended = retained::end_for_leftovers(bucket, clock, record).await;
+    let ended = ended.map_err(|error| format!("Ebb may still retain keys for data that is deleted: {}", error.message));
+    put_back.err().into_iter().chain(ended.err()).collect()
 }
 
 /// For a run with `onlyLeftovers`: how many entries stay for lack of an option.

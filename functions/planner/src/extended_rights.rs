@@ -8,7 +8,7 @@ use ebb_runtime::role_rights;
 use ebb_types::extended_rights::needed_by;
 
 use crate::Deps;
-use crate::retry::retry_transient;
+use ebb_store::retry::retry_transient;
 
 /// The tag in which a target role shows its parameter `ExtendedRights`. A role without it has these rights.
 const ROLE_TAG: &str = "ebb:extended-rights";

@@ -14,7 +14,6 @@ mod needs;
 mod neighbours;
 mod protected;
 mod pushes;
-mod retry;
 mod run_scope;
 mod stack_order;
 mod survey;

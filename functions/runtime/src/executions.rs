@@ -6,7 +6,7 @@ use aws_sdk_sfn::error::ProvideErrorMetadata;
 use aws_sdk_sfn::types::ExecutionStatus;
 use aws_smithy_types::DateTime;
 use aws_types::SdkConfig;
-use ebb_core::{End, Execution, Executions, Millis, RunError, RunResult};
+use ebb_core::{Arn, End, Execution, ExecutionArn, Executions, Millis, RunError, RunResult};
 use ebb_store::s3::code_and_message;
 
 /// Each of them then takes a call of DescribeExecution.
@@ -52,7 +52,10 @@ impl Executions for SfnExecutions {
     }
 
     async fn running_beside(&self, execution_arn: &str) -> Result<Vec<String>, RunError> {
-        let machine = execution_arn.rsplit_once(':').unwrap_or_default().0.replacen(":execution:", ":stateMachine:", 1);
+        let Some((arn, execution)) = Arn::parse(execution_arn).zip(ExecutionArn::parse(execution_arn)) else {
+            return Err(RunResult::Error.because("the ARN of the execution is not valid"));
+        };
+        let machine = format!("arn:{}:states:{}:{}:stateMachine:{}", arn.partition, arn.region, arn.account, execution.machine);
         let call = self.client.list_executions().state_machine_arn(machine).status_filter(ExecutionStatus::Running);
         let answer = call.max_results(MAX_RUNNING).send().await;
         let answer = answer.map_err(|error| RunResult::Error.because(format!("ListExecutions: {}", code_and_message(&error))))?;

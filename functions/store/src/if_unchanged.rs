@@ -10,7 +10,7 @@ use serde::Serialize;
 pub(crate) use update::{Edit, TRIES, Update};
 
 /// The waits between tries. They are few, because a function ends after a minute.
-pub(crate) const WAITS: [Duration; 4] =
+const WAITS: [Duration; 4] =
     [Duration::from_millis(200), Duration::from_millis(400), Duration::from_millis(800), Duration::from_millis(1600)];
 
 /// Why an object was not written or deleted.

@@ -24,6 +24,7 @@ pub mod record_file;
 pub mod resource_names;
 pub mod results;
 pub mod retained;
+pub mod retry;
 pub mod s3;
 pub mod saved_rows;
 pub mod saving;

@@ -7,7 +7,7 @@ use async_trait::async_trait;
 use bytes::Bytes;
 use ebb_core::{Bucket, BucketError, BucketErrorKind, Clock, ListedObject, Listing, Millis, Object, Put, Span, Version, When};
 
-use crate::if_unchanged::WAITS;
+use crate::retry::retry_while;
 
 /// No request is repeated after this time, because a function ends after a minute, and has yet to release the lock.
 const PATIENCE: Millis = 15_000;
@@ -45,14 +45,12 @@ impl<'a> Patient<'a> {
         let may_pass = |error: &BucketError| {
             error.kind == BucketErrorKind::Unavailable || error.kind == BucketErrorKind::Unknown && twice == Twice::IsHarmless
         };
-        for wait in WAITS {
-            match request().await {
-                Err(error) if may_pass(&error) && self.clock.now() < self.until => {}
-                answer => return answer,
-            }
-            self.clock.sleep(wait).await;
-        }
-        request().await
+        retry_while(
+            self.clock,
+            |answer: &Result<T, _>| answer.as_ref().is_err_and(may_pass) && self.clock.now() < self.until,
+            request,
+        )
+        .await
     }
 }
 

@@ -1,13 +1,17 @@
 //! Reads the date in a tag. A date with more than one meaning is never guessed, because a wrong guess deletes a stack early.
 
+use jiff::civil::{Date, Time};
+use jiff::fmt::strtime;
+use jiff::tz::Offset;
 use serde::{Deserialize, Serialize};
-use time::format_description::well_known::Rfc3339;
-use time::{Date, Month, OffsetDateTime, Time, UtcOffset};
 
 use super::age::{self, NoDuration};
+use super::duration::DAY;
+use super::text;
 use crate::Millis;
 
-const DAY: Millis = 86_400_000;
+/// No time zone is further from UTC.
+const MAX_OFFSET_SECONDS: i32 = 15 * 3600;
 const MONTHS: [&str; 12] =
     ["january", "february", "march", "april", "may", "june", "july", "august", "september", "october", "november", "december"];
 const WEEKDAYS: [&str; 7] = ["monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday"];
@@ -34,9 +38,6 @@ pub enum NoDate {
 /// The end of a day, in UTC unless a zone follows, or an instant with a zone.
 pub(crate) fn end_of(value: &str) -> Result<Millis, NoDate> {
     let value = value.trim();
-    if let Some(end) = end_of_rfc_3339(value) {
-        return Ok(end);
-    }
     if age::seconds(value) != Err(NoDuration::NotADuration) {
         return Err(NoDate::Duration);
     }
@@ -48,53 +49,36 @@ pub(crate) fn end_of(value: &str) -> Result<Millis, NoDate> {
     let (local, zone) = split_zone(&value)?;
     let (day, time) = split_time(local);
     let day = day_of(day)?;
-    let (instant, rest) = match (time, zone) {
-        (None, zone) => (day.midnight().assume_offset(zone.unwrap_or(UtcOffset::UTC)), DAY),
+    let (time, zone, rest) = match (time, zone) {
+        (None, zone) => (Time::midnight(), zone.unwrap_or(Offset::UTC), DAY),
         (Some(_), None) => return Err(NoDate::NoZone),
-        (Some(time), Some(zone)) => (day.with_time(time_of(time)?).assume_offset(zone), 0),
+        (Some(time), Some(zone)) => (time_of(time)?, zone, 0),
     };
-    millis(instant, rest).ok_or(NoDate::NoSuchDate)
-}
-
-/// `2026-11-30`, `2026-11-30+01:00` or `2026-11-30T18:00:00Z`.
-fn end_of_rfc_3339(value: &str) -> Option<Millis> {
-    let (date, zone) = value.split_at_checked("2026-11-30".len())?;
-    let (instant, rest) = match zone {
-        "" => (format!("{date}T00:00:00Z"), DAY),
-        zone if zone.starts_with(['T', 't', ' ']) => (value.to_owned(), 0),
-        zone => (format!("{date}T00:00:00{zone}"), DAY),
-    };
-    millis(OffsetDateTime::parse(&instant, &Rfc3339).ok()?, rest)
-}
-
-fn millis(instant: OffsetDateTime, later_by: Millis) -> Option<Millis> {
-    Millis::try_from(instant.unix_timestamp_nanos() / 1_000_000).ok()?.checked_add(later_by)
+    let start = zone.to_timestamp(day.to_datetime(time)).ok().and_then(text::millis);
+    Ok(start.ok_or(NoDate::NoSuchDate)? + rest)
 }
 
 /// Takes `z`, `utc`, `gmt` or an offset from the end. Other names of zones, such as IST, have several meanings.
-fn split_zone(value: &str) -> Result<(&str, Option<UtcOffset>), NoDate> {
+fn split_zone(value: &str) -> Result<(&str, Option<Offset>), NoDate> {
     fn without_utc(text: &str) -> Option<&str> {
         ["utc", "gmt", "z"].into_iter().find_map(|name| text.trim_end().strip_suffix(name))
     }
     if let Some(local) = without_utc(value) {
-        return Ok((local, Some(UtcOffset::UTC)));
+        return Ok((local, Some(Offset::UTC)));
     }
     let Some(at) = value.rfind(['+', '-']) else { return Ok((value, None)) };
-    let (local, sign, offset) = (&value[..at], &value[at..=at], &value[at + 1..]);
+    let (local, offset) = value.split_at(at);
     // A hyphen also stands between the parts of a day.
-    let has_colon = offset.len() == "01:00".len() && offset.contains(':');
-    if sign == "-" && !has_colon && !local.contains(':') {
+    let has_colon = offset.len() == "-01:00".len() && offset.contains(':');
+    if offset.starts_with('-') && !has_colon && !local.contains(':') {
         return Ok((value, None));
     }
-    let digits = offset.replacen(':', "", 1);
-    let (hours, minutes) = match digits.len() {
-        2 if !offset.contains(':') => (number(&digits), Some(0)),
-        4 => (number(&digits[..2]), number(&digits[2..])),
-        _ => (None, None),
-    };
-    let (hours, minutes): (i8, i8) = hours.zip(minutes).ok_or(NoDate::NotADate)?;
-    let east = UtcOffset::from_hms(hours, minutes, 0).ok().filter(|_| hours <= 14).ok_or(NoDate::NoSuchDate)?;
-    Ok((without_utc(local).unwrap_or(local), Some(if sign == "-" { -east } else { east })))
+    let offset =
+        ["%z", "%:::z"].into_iter().find_map(|format| strtime::parse(format, offset).ok()?.offset()).ok_or(NoDate::NotADate)?;
+    if offset.seconds().abs() >= MAX_OFFSET_SECONDS {
+        return Err(NoDate::NoSuchDate);
+    }
+    Ok((without_utc(local).unwrap_or(local), Some(offset)))
 }
 
 /// The time begins with the digits before the first colon.
@@ -104,16 +88,12 @@ fn split_time(local: &str) -> (&str, Option<&str>) {
     (day.strip_suffix('t').unwrap_or(day), Some(local[day.len()..].trim_end()))
 }
 
-/// `18:00` or `18:00:00`. A fraction of a second is dropped.
+/// `18:00`, `18:00:00` or `18:00:00.5`.
 fn time_of(text: &str) -> Result<Time, NoDate> {
-    let (whole, fraction) = text.split_once('.').unwrap_or((text, "0"));
-    let parts: Option<Vec<u8>> = whole.split(':').map(number).collect();
-    let time = match parts.filter(|_| number::<u64>(fraction).is_some()).as_deref() {
-        Some(&[hour, minute]) => Time::from_hms(hour, minute, 0),
-        Some(&[hour, minute, second]) => Time::from_hms(hour, minute, second),
-        _ => return Err(NoDate::NotADate),
-    };
-    time.map_err(|_| NoDate::NoSuchDate)
+    if !text.bytes().all(|byte| byte.is_ascii_digit() || b":.".contains(&byte)) {
+        return Err(NoDate::NotADate);
+    }
+    ["%H:%M", "%H:%M:%S%.f"].into_iter().find_map(|format| Time::strptime(format, text).ok()).ok_or(NoDate::NoSuchDate)
 }
 
 /// A weekday may come first. It has to be the right one.
@@ -136,13 +116,15 @@ fn day_of(text: &str) -> Result<Date, NoDate> {
         }
         _ => Err(NoDate::NotADate),
     }?;
-    Some(day).filter(|day| weekday.is_none_or(|n| n == day.weekday().number_from_monday())).ok_or(NoDate::NoSuchDate)
+    Some(day)
+        .filter(|day| weekday.is_none_or(|n| n == day.weekday().to_monday_one_offset().unsigned_abs()))
+        .ok_or(NoDate::NoSuchDate)
 }
 
 fn date(year: &str, month: &str, day: &str) -> Result<Date, NoDate> {
     let ((year, month), day) = number(year).zip(month_of(month)).zip(day_number(day)).ok_or(NoDate::NotADate)?;
-    let month = Month::try_from(month).map_err(|_| NoDate::NoSuchDate)?;
-    Date::from_calendar_date(year, month, day).map_err(|_| NoDate::NoSuchDate)
+    let (Ok(month), Ok(day)) = (i8::try_from(month), i8::try_from(day)) else { return Err(NoDate::NoSuchDate) };
+    Date::new(year, month, day).map_err(|_| NoDate::NoSuchDate)
 }
 
 fn is_year(part: &str) -> bool {

@@ -1,7 +1,7 @@
 //! The ARN of an execution, and the ID of the run that it is.
 
-use time::PrimitiveDateTime;
-use time::macros::format_description;
+use jiff::civil::DateTime;
+use jiff::tz::Offset;
 
 use super::text;
 use crate::{Arn, Millis};
@@ -47,9 +47,8 @@ pub fn run_id(execution_arn: &str, started_at: Millis) -> String {
 
 /// When the run with this ID started.
 pub fn start_of_run(id: &str) -> Option<Millis> {
-    let format = format_description!("[year][month][day]T[hour][minute][second][subsecond digits:3]Z");
-    let start = PrimitiveDateTime::parse(id.split_once('-')?.0, &format).ok()?.assume_utc();
-    (start.unix_timestamp_nanos() / 1_000_000).try_into().ok()
+    let start = DateTime::strptime("%Y%m%dT%H%M%S%3fZ", id.split_once('-')?.0).ok()?;
+    text::millis(Offset::UTC.to_timestamp(start).ok()?)
 }
 
 /// Whether `id` has the format of cdkd's run IDs, which sort by time. Files with other names are never deleted for their age.

@@ -1,8 +1,9 @@
 //! The parts that all HTML pages have in common: the frame, the style, and how times are written. A page is one file without
 //! scripts, fonts or requests. `maud` escapes every text in it.
 
+use jiff::civil::{Date, DateTime};
+use jiff::tz::Offset;
 use maud::{DOCTYPE, Markup, PreEscaped, html};
-use time::macros::format_description;
 
 use crate::Millis;
 use crate::base::text;
@@ -105,28 +106,29 @@ pub fn roughly(ms: Millis) -> String {
 /// A time as people say it: `today at 13:31`, `tomorrow at 13:31`, `Thu, 24 Dec at 13:31`. `offset` is the time zone's distance
 /// from UTC in minutes.
 pub fn day_and_hour(at: Millis, now: Millis, offset: i32) -> String {
-    let local = |at: Millis| text::instant(at)?.checked_add(time::Duration::minutes(offset.into()));
-    let (Some(at_there), Some(now_there)) = (local(at), local(now)) else { return text::iso(at) };
+    let (Some(at_there), Some(now_there)) = (local(at, offset), local(now, offset)) else { return text::iso(at) };
     let zone = if offset == 0 { " UTC" } else { "" };
     format!("{} at {:02}:{:02}{zone}", day_from(at_there.date(), now_there.date()), at_there.hour(), at_there.minute())
 }
 
 /// The same without the hour, in UTC: `tomorrow`, `Sat, 23 Jan`.
 pub fn day(at: Millis, now: Millis) -> String {
-    text::instant(at).zip(text::instant(now)).map_or_else(|| text::iso(at), |(at, now)| day_from(at.date(), now.date()))
+    local(at, 0).zip(local(now, 0)).map_or_else(|| text::iso(at), |(at, now)| day_from(at.date(), now.date()))
 }
 
-fn day_from(day: time::Date, today: time::Date) -> String {
-    let words = match day.to_julian_day() - today.to_julian_day() {
-        -1 => Ok("yesterday".to_owned()),
-        0 => Ok("today".to_owned()),
-        1 => Ok("tomorrow".to_owned()),
-        _ if day.year() == today.year() => {
-            day.format(format_description!("[weekday repr:short], [day padding:none] [month repr:short]"))
-        }
-        _ => day.format(format_description!("[day padding:none] [month repr:short] [year]")),
-    };
-    words.unwrap_or_default()
+/// The date and the time in a zone that is `offset` minutes ahead of UTC.
+fn local(at: Millis, offset: i32) -> Option<DateTime> {
+    Some(Offset::from_seconds(offset.checked_mul(60)?).ok()?.to_datetime(text::instant(at)?))
+}
+
+fn day_from(day: Date, today: Date) -> String {
+    match (day - today).get_days() {
+        -1 => "yesterday".to_owned(),
+        0 => "today".to_owned(),
+        1 => "tomorrow".to_owned(),
+        _ if day.year() == today.year() => day.strftime("%a, %-d %b").to_string(),
+        _ => day.strftime("%-d %b %Y").to_string(),
+    }
 }
 
 /// From when to when: `Thu, 17 Dec 2026 at 13:31 to 13:38 UTC`.
@@ -142,8 +144,7 @@ pub fn period(from: Millis, to: Millis) -> String {
 
 /// `Thu, 17 Dec 2026 at 13:31`, in UTC. It is the form of [`day_and_hour`] for a text that is read on another day.
 pub fn day_and_time(at: Millis) -> String {
-    let format = format_description!("[weekday repr:short], [day padding:none] [month repr:short] [year] at [hour]:[minute]");
-    text::instant(at).and_then(|instant| instant.format(&format).ok()).unwrap_or_else(|| text::iso(at))
+    local(at, 0).map_or_else(|| text::iso(at), |time| time.strftime("%a, %-d %b %Y at %H:%M").to_string())
 }
 
 /// A time within a message: `Thu, 17 Dec 2026 at 13:31 UTC`.

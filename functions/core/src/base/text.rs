@@ -3,10 +3,9 @@
 
 use std::borrow::Cow;
 
+use jiff::Timestamp;
 use serde_json::Value;
 use sha2::{Digest, Sha256};
-use time::OffsetDateTime;
-use time::macros::format_description;
 
 use crate::Millis;
 
@@ -116,16 +115,20 @@ pub fn escaped(name: &str) -> String {
 
 /// A time as cdkd writes it: ISO 8601, UTC, milliseconds (`2026-08-15T09:30:12.123Z`).
 pub fn iso(at: Millis) -> String {
-    let format = format_description!("[year]-[month]-[day]T[hour]:[minute]:[second].[subsecond digits:3]Z");
-    instant(at).and_then(|instant| instant.format(&format).ok()).unwrap_or_else(|| format!("{at}ms"))
+    instant(at).map_or_else(|| format!("{at}ms"), |instant| format!("{instant:.3}"))
 }
 
 fn is_hostile(c: char) -> bool {
     matches!(c, '\u{0}'..='\u{1f}' | '\u{7f}'..='\u{9f}' | '\u{2028}' | '\u{2029}' | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
 }
 
-pub(crate) fn instant(at: Millis) -> Option<OffsetDateTime> {
-    OffsetDateTime::from_unix_timestamp_nanos(i128::from(at) * 1_000_000).ok()
+pub(crate) fn instant(at: Millis) -> Option<Timestamp> {
+    Timestamp::from_millisecond(at.try_into().ok()?).ok()
+}
+
+/// `None` before 1970.
+pub(crate) fn millis(instant: Timestamp) -> Option<Millis> {
+    instant.as_millisecond().try_into().ok()
 }
 
 #[cfg(test)]

@@ -4,10 +4,10 @@
 use serde_json::{Map, Value};
 
 use crate::base::text;
-use crate::{Code, is_masked, is_region};
+use crate::{Arn, Code, is_masked, is_region};
 
 pub fn region(token: &str) -> Option<&str> {
-    token.strip_prefix("arn:")?.split(':').nth(2)
+    Arn::parse(token).map(|arn| arn.region)
 }
 
 /// The token in a custom resource's properties, or why there is no handler to call.

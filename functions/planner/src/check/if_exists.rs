@@ -12,9 +12,9 @@ use ebb_store::stacks::no_state;
 use ebb_store::state_file::of_journal;
 use ebb_store::{keys_under, regions_of};
 
-use crate::retry::retry_transient;
 use crate::survey::first_deployment::FirstDeployment;
 use crate::{Deps, extended_rights};
+use ebb_store::retry::retry_transient;
 
 /// The run's region is empty if the request names none.
 pub(crate) async fn without_state(run: &Run, request: &Request, deps: &Deps) -> Result<CheckAnswer> {

@@ -28,10 +28,10 @@ use ebb_store::{lock, not_found};
 use crate::buckets::read_once::ReadOnce;
 use crate::first_record::earlier_runs::{EarlierRuns, Life};
 use crate::first_record::foresee;
-use crate::retry::retry_transient;
 use crate::stack_order::needed_by;
 use crate::waves::{after_plans, first_of_dry_run};
 use crate::{Deps, advice, extended_rights};
+use ebb_store::retry::retry_transient;
 
 /// The run, or the error and cause with which the state machine fails.
 pub(crate) async fn check(execution: &str, deps: &Deps) -> Result<CheckAnswer, Failure> {

@@ -7,7 +7,7 @@ use ebb_runtime::places::OpenPlace;
 
 use crate::Deps;
 use crate::announced::{Announcement, running_sweeps};
-use crate::retry::retry_transient;
+use ebb_store::retry::retry_transient;
 
 pub(super) async fn answer(input: &str, execution: &str, deps: &Deps) -> Result<CheckAnswer> {
     let request = ObjectionRequest::parse(input)?;

@@ -9,7 +9,7 @@ use ebb_store::saving::{self, Saver, Wish};
 use ebb_store::state_file::tree;
 
 use crate::Deps;
-use crate::retry::retry_transient;
+use ebb_store::retry::retry_transient;
 
 /// The run with what it has saved. Its region is empty if the request names none, and the stack has no state.
 pub(super) async fn with_saving(run: Run, deps: &Deps) -> Run {

@@ -18,8 +18,8 @@ pub(crate) use under_lock::check_under_lock;
 pub use under_lock::conditions_of_sweep;
 
 use crate::neighbours::Neighbourhood;
-use crate::retry::retry_while;
 use crate::stack_order::users::Users;
+use ebb_store::retry::retry_while;
 
 /// The pushes under one prefix, for the conditions of one sweep. The run of `at` only says where.
 #[derive(Clone, Copy)]

@@ -10,9 +10,9 @@ use ebb_store::state_file::of_journal;
 use serde_json::{Value, json};
 
 use crate::Deps;
-use crate::retry::retry_transient;
 use crate::stack_order::{ordering, see_states};
 use crate::survey::tree;
+use ebb_store::retry::retry_transient;
 
 #[derive(Default)]
 pub(crate) struct Ties {

@@ -14,8 +14,8 @@ use ebb_store::{state_file, try_at_once};
 use super::ties_to;
 use crate::buckets::read_once::ReadOnce;
 use crate::neighbours::Neighbourhood;
-use crate::retry::retry_transient;
 use crate::survey::Survey;
+use ebb_store::retry::retry_transient;
 
 /// For each tree that was asked about, the numbers of those that use it directly.
 #[derive(Default)]

@@ -17,7 +17,7 @@ use serde_json::{Value, json};
 use super::{bucket_of, location_of, patience, read};
 use crate::Deps;
 use crate::announced::{Announcement, earlier_sweeps};
-use crate::retry::retry_transient;
+use ebb_store::retry::retry_transient;
 
 /// How many selections the execution's `Cause` names. Its limit is 32 KiB.
 const MOST_SELECTIONS: usize = 20;

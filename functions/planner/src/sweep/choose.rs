@@ -22,7 +22,7 @@ use super::{earlier, location_of, open, read, run_of};
 use crate::Deps;
 use crate::buckets::read_once::ReadOnce;
 use crate::pushes::PushReader;
-use crate::retry::retry_transient;
+use ebb_store::retry::retry_transient;
 
 /// Chooses the stacks and returns their number. If the location cannot be read, the answer says why. If the bucket does not
 /// respond, the state machine tries again.

@@ -16,9 +16,9 @@ use ebb_store::{Content, at_once};
 use super::run_of;
 use crate::Deps;
 use crate::extended_rights::usual_seconds;
-use crate::retry::retry_transient;
 use crate::stack_order::{ordering, see_states};
 use crate::survey::{Survey, tree};
+use ebb_store::retry::retry_transient;
 
 #[derive(Clone, Copy)]
 pub(super) struct Candidates<'a> {

@@ -10,7 +10,7 @@ use ebb_store::if_unchanged::{self, ChangeError};
 use ebb_store::{at_once, leftovers};
 
 use super::location_of;
-use crate::retry::retry_transient;
+use ebb_store::retry::retry_transient;
 
 /// Fails if the request's `plan` cannot bind the location.
 pub(super) async fn read(sweep: &Sweep, location: usize, bucket: &dyn Bucket, clock: &dyn Clock) -> Result<Earlier> {

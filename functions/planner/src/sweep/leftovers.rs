@@ -38,8 +38,8 @@ use super::{location_of, run_of};
 use crate::Deps;
 use crate::buckets::read_once::ReadOnce;
 use crate::neighbours::Others;
-use crate::retry::retry_transient;
 use crate::survey::only_leftovers::Around;
+use ebb_store::retry::retry_transient;
 
 /// Before it calls a person, a sweep asks AWS about at most so many lists. Each costs a run.
 const MOST_CHECKED: usize = 10;

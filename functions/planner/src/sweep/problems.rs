@@ -11,7 +11,7 @@ use ebb_store::saving::is_saved_stack;
 use ebb_store::{at_once, state_file};
 
 use crate::Deps;
-use crate::retry::retry_transient;
+use ebb_store::retry::retry_transient;
 
 /// The states under one prefix.
 pub(super) struct Problems<'a> {

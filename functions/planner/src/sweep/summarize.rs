@@ -12,7 +12,7 @@ use serde_json::json;
 
 use super::{bucket_of, earlier, patience, read};
 use crate::Deps;
-use crate::retry::retry_transient;
+use ebb_store::retry::retry_transient;
 
 /// Summarizes all locations. One whose objects cannot be read is reported as unreadable.
 pub(crate) async fn summarize(request: &SelectedSweep, deps: &Deps) -> Result<FinishAnswer, Failure> {

@@ -20,7 +20,7 @@ use ebb_store::{at_once, state_file};
 use super::patience::{FIRST_CALLS, within};
 use super::{bucket_of, location_of, new_neighbours, read};
 use crate::Deps;
-use crate::retry::retry_transient;
+use ebb_store::retry::retry_transient;
 
 pub(crate) async fn wave(request: &WaveRequest, deps: &Deps) -> Result<WaveAnswer, Failure> {
     let WaveRequest { sweep, group, step, results } = request;

@@ -14,8 +14,6 @@ use std::collections::BTreeMap;
 
 use ebb_core::Millis;
 use serde_json::{Value, json};
-use time::OffsetDateTime;
-use time::format_description::well_known::Rfc3339;
 
 use super::{RecordedHistory, RecordedVersion};
 
@@ -74,8 +72,8 @@ impl Rollbacks {
                 self.created.insert(place, event["physicalId"].clone());
             } else if event["eventType"] == "ROLLBACK_RESOURCE_SUCCEEDED" && is_retained(event) {
                 event["physicalId"] = self.created[&place].clone();
-                let at = OffsetDateTime::parse(event["timestamp"].as_str().unwrap(), &Rfc3339).unwrap();
-                self.undone.push((event["physicalId"].clone(), (at.unix_timestamp_nanos() / 1_000_000).try_into().unwrap()));
+                let at: jiff::Timestamp = event["timestamp"].as_str().unwrap().parse().unwrap();
+                self.undone.push((event["physicalId"].clone(), at.as_millisecond().try_into().unwrap()));
             }
         }
         *body = events.iter().map(|event| event.to_string() + "\n").collect();

@@ -3,8 +3,6 @@
 
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
-use time::OffsetDateTime;
-use time::format_description::well_known::Rfc3339;
 
 use super::CLOCKS_DIFFER;
 use crate::base::json;
@@ -35,8 +33,7 @@ pub(super) struct Line {
 impl Line {
     /// 0 if the event has no time.
     pub(super) fn at(&self) -> Millis {
-        let Ok(time) = OffsetDateTime::parse(&self.timestamp, &Rfc3339) else { return 0 };
-        Millis::try_from(time.unix_timestamp_nanos() / 1_000_000).unwrap_or(0)
+        self.timestamp.parse().ok().and_then(crate::base::text::millis).unwrap_or(0)
     }
 }
 

@@ -152,6 +152,5 @@ fn joined(words: &[String]) -> String {
 
 /// One word for a shell, with all its characters.
 pub fn quoted_whole(word: &str) -> String {
-    let is_plain = word.chars().all(|c| c.is_ascii_alphanumeric() || "=/._-".contains(c));
-    if is_plain { word.to_owned() } else { format!("'{}'", word.replace('\'', r"'\''")) }
+    shlex::try_quote(word).map(Into::into).unwrap_or_default()
 }

@@ -130,14 +130,8 @@ impl Mail {
 
 /// Breaks `text` into lines between its words, never inside one.
 pub(super) fn filled(indent: &str, text: &str) -> String {
-    let mut lines: Vec<String> = Vec::new();
-    for word in text.split_whitespace() {
-        match lines.last_mut() {
-            Some(line) if line.chars().count() + word.chars().count() < WIDTH => line.extend([" ", word]),
-            _ => lines.push(format!("{indent}{word}")),
-        }
-    }
-    lines.join("\n")
+    let options = textwrap::Options::new(WIDTH).initial_indent(indent).subsequent_indent(indent);
+    textwrap::fill(text.trim(), options.break_words(false).word_splitter(textwrap::WordSplitter::NoHyphenation))
 }
 
 /// A command has a line of its own, so that a person can copy it.

@@ -17,8 +17,8 @@ use ebb_store::leftovers::check_stack;
 use super::look::Prospect;
 use super::{ListOfStack, Lists, let_time_run_out};
 use crate::extended_rights::usual_seconds;
-use crate::retry::retry_transient;
 use crate::survey::only_leftovers::{Around, first_record, survey_of};
+use ebb_store::retry::retry_transient;
 
 #[derive(Default)]
 pub(super) struct Forecasts {

@@ -16,8 +16,8 @@ use ebb_store::{at_once, leftovers};
 use super::forecast::Going;
 use super::{ListOfStack, Lists, let_time_run_out};
 use crate::needs::remember;
-use crate::retry::retry_transient;
 use crate::survey::only_leftovers::{first_record, survey_of_states};
+use ebb_store::retry::retry_transient;
 
 /// What a teardown of a list can delete at most. Marks and other lists can let more stay.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -36,7 +36,7 @@ impl<'a> Handler<'a> {
             Code::BadServiceToken => ProviderError::refuse(reason, why),
             _ => ProviderError::Skip { reason, message: format!("{why} — Delete handler not invoked") },
         })?;
-        let is_topic = token.starts_with("arn:aws") && token.split(':').nth(2) == Some("sns");
+        let is_topic = ebb_core::Arn::parse(token).is_some_and(|arn| arn.service == "sns");
         Ok(Handler { is_topic, token, region: service_token::region(token) })
     }
 

@@ -273,7 +273,7 @@ impl<'a, 'p> Owners<'a, 'p> {
     #[cfg(feature = "all-services")]
     async fn balancer(&self, name: &str) -> Result<FoundBlocker<'a>> {
         let (run, region) = (self.cx.run, self.cx.aws.region());
-        let partition = run.execution.split(':').nth(1).unwrap_or("aws");
+        let partition = ebb_core::Arn::parse(&run.execution).map_or("aws", |arn| arn.partition);
         let arn = format!("arn:{partition}:elasticloadbalancing:{region}:{}:loadbalancer/{name}", run.account);
         let answer = self.cx.aws.elb().describe_load_balancer_attributes().load_balancer_arn(&arn).send().await;
         Ok(match answer.ignore(ebb_types::find(BALANCER).gone)? {

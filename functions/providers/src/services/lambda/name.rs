@@ -1,5 +1,7 @@
 //! The forms in which a state identifies a function.
 
+use ebb_core::Arn;
+
 use crate::arn::check_region;
 use crate::prelude::*;
 
@@ -16,15 +18,16 @@ impl<'a> FunctionName<'a> {
     /// which would count as deleted.
     pub(super) fn parse(text: &'a str, region: &str) -> Result<Self> {
         let malformed = || ProviderError::malformed_id("a function's name or ARN");
-        let parts: Vec<&str> = text.split(':').collect();
-        let qualifier = match parts[..] {
-            _ if parts.contains(&"") => return Err(malformed()),
-            ["arn", _, "lambda", arn_region, _, "function", _, ref rest @ ..] if rest.len() < 2 => {
-                check_region(arn_region, region)?;
+        let arn = Arn::parse(text).filter(|arn| arn.service == "lambda");
+        let parts: Vec<&str> = arn.map_or(text, |arn| arn.resource).split(':').collect();
+        let qualifier = match (arn, &parts[..]) {
+            _ if text.split(':').any(str::is_empty) => return Err(malformed()),
+            (Some(arn), ["function", _, rest @ ..]) if rest.len() < 2 => {
+                check_region(arn.region, region)?;
                 rest.first().copied()
             }
-            [_, "function", _, ref rest @ ..] if rest.len() < 2 => rest.first().copied(),
-            [name, ref rest @ ..] if name != "arn" && rest.len() < 2 => rest.first().copied(),
+            (None, [_, "function", _, rest @ ..]) if rest.len() < 2 => rest.first().copied(),
+            (None, [name, rest @ ..]) if *name != "arn" && rest.len() < 2 => rest.first().copied(),
             _ => return Err(malformed()),
         };
         let function = qualifier.map_or(text, |qualifier| &text[..text.len() - qualifier.len() - 1]);

@@ -196,7 +196,7 @@ fn quoted_all(words: &[String], separator: &str, first: usize) -> String {
         if n > 0 {
             text.push_str(if n < first { " " } else { separator });
         }
-        text.push_str(&if word.is_empty() { "''".to_owned() } else { quoted_whole(word) });
+        text.push_str(&quoted_whole(word));
     }
     text
 }

@@ -61,7 +61,7 @@ fn the_script_of_a_preview() {
 fn only_a_log_group_that_may_go_has_a_delete_and_that_is_only_printed() {
     let free = script(&[WaysBack { old_logs: logs("/aws/lambda/api", None), ..shop() }]).unwrap();
     let deletes = Vec::from_iter(free.lines().filter(|line| line.contains("delete-log-group")));
-    assert!(matches!(deletes[..], [line] if line.trim_start().starts_with("'  aws logs describe")), "{free}");
+    assert!(matches!(deletes[..], [line] if line.trim_start().starts_with("\"  aws logs describe")), "{free}");
     let held = script(&[WaysBack { held_logs: logs("/aws/lambda/api", Some("Monitoring uses it")), ..shop() }]).unwrap();
     assert!(!held.contains("delete-log-group"), "{held}");
     assert!(held.contains("which stays: Monitoring uses it."), "{held}");
