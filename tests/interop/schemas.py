@@ -18,7 +18,7 @@ NUMBERS = re.compile(r"\s*\[\s*\d+(\s*,\s*\d+)*\s*,?\s*\]\s*")
 
 def problem(package: Path) -> str | None:
     """Why Ebb may not know every schema of the cdkd in the folder `package`."""
-    known = re.search(r"^pub const NEWEST_VERSION: u64 = (\d+);", VERSION_RS.read_text(encoding="utf-8"), re.MULTILINE)
+    known = re.search(r"\bconst NEWEST_VERSION: u64 = (\d+);", VERSION_RS.read_text(encoding="utf-8"))
     if not known:
         return f"{VERSION_RS} does not define NEWEST_VERSION. Correct tests/interop/schemas.py."
     files = [file for file in package.glob("dist/**/*") if file.suffix in (".js", ".mjs", ".cjs")]

@@ -45,7 +45,7 @@ use ebb_core::tell::client::{LastTeardown, Place};
 use ebb_core::{Guardrails, Refusal, Result, Run};
 use ebb_store::StateIndex;
 use ebb_store::still_left::StillLeft;
-pub use machines::{AwsMachines, ListedExecution, ListedPage, Machine, Machines};
+pub use machines::{AwsMachines, ListedExecution, Machine, Machines};
 use maud::Markup;
 pub use schedule::{AwsScheduler, Found, Scheduler, Stored};
 use serde_json::{Value, json};

@@ -27,7 +27,7 @@ use ebb_runtime::Failure;
 use ebb_runtime::lambda::write;
 use ebb_store::history::delete_old;
 pub use finish::{finish, finish_abandoned, finish_dry_run, finish_planned, mark_removed};
-pub use forecast::{LockWarning, lock_warning};
+pub use forecast::lock_warning;
 use serde_json::Value;
 use verdict::ReportedError;
 

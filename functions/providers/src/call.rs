@@ -35,43 +35,43 @@ pub enum ProviderError {
 
 impl ProviderError {
     /// The recorded id cannot be parsed: Ebb makes no call and leaves the record.
-    pub fn malformed_id(expected: &str) -> Self {
+    pub(crate) fn malformed_id(expected: &str) -> Self {
         Self::skip(Code::MalformedPhysicalId, format!("malformed physicalId in state (expected {expected})"))
     }
 
     /// Ebb cannot address the resource, so it stays in the state.
-    pub fn skip(reason: Code, why: impl std::fmt::Display) -> Self {
+    pub(crate) fn skip(reason: Code, why: impl std::fmt::Display) -> Self {
         ProviderError::Skip { reason, message: format!("{why}: no delete issued") }
     }
 
-    pub fn refuse(code: Code, message: impl Into<String>) -> Self {
+    pub(crate) fn refuse(code: Code, message: impl Into<String>) -> Self {
         ProviderError::Ours(DeleteError::fatal(code, message))
     }
 
     /// The recorded id cannot be parsed, and its type is one for which cdkd reports a failure.
-    pub fn unreadable_id(expected: &str) -> Self {
+    pub(crate) fn unreadable_id(expected: &str) -> Self {
         Self::refuse(Code::MalformedPhysicalId, format!("malformed physicalId in state (expected {expected}): no delete issued"))
     }
 
     /// The service's answer lacks what the next call needs.
-    pub fn invalid_response(what: &str) -> Self {
+    pub(crate) fn invalid_response(what: &str) -> Self {
         ProviderError::refuse(Code::InvalidResponse, what)
     }
 
-    pub fn missing(property: &str) -> Self {
+    pub(crate) fn missing(property: &str) -> Self {
         Self::skip(Code::MissingAddress, format!("no {property} in state"))
     }
 
     /// A final error with the service's own code.
-    pub fn fatal(code: &str, message: impl Into<String>) -> Self {
+    pub(crate) fn fatal(code: &str, message: impl Into<String>) -> Self {
         DeleteError::fatal(Reason::aws(code), message).into()
     }
 
-    pub fn aws_code(&self) -> Option<&str> {
+    pub(crate) fn aws_code(&self) -> Option<&str> {
         if let ProviderError::Call(call) = self { Some(&call.code) } else { None }
     }
 
-    pub fn of_another_resource(self) -> Self {
+    pub(crate) fn of_another_resource(self) -> Self {
         if let ProviderError::Call(call) = self { call.of_another_resource().into() } else { self }
     }
 }
@@ -106,22 +106,22 @@ pub struct CallError {
 }
 
 impl CallError {
-    pub fn is(&self, codes: &[&str]) -> bool {
+    pub(crate) fn is(&self, codes: &[&str]) -> bool {
         codes.contains(&self.code.as_str())
     }
 
     /// Only sets the names. Providers do not call it: they report blockers, so that the check finds the same.
-    pub fn in_use_by(self, dependents: Vec<String>) -> Self {
+    pub(crate) fn in_use_by(self, dependents: Vec<String>) -> Self {
         CallError { in_use_by: dependents, ..self }
     }
 
     /// An error inside a successful answer, about one item of it.
-    pub fn inside(code: impl Into<String>, message: impl Into<String>) -> Self {
+    pub(crate) fn inside(code: impl Into<String>, message: impl Into<String>) -> Self {
         CallError { code: code.into(), message: message.into(), status: Some(400), ..CallError::default() }
     }
 
     /// The same error, about another resource than the one that Ebb deletes.
-    pub fn of_another_resource(self) -> Self {
+    pub(crate) fn of_another_resource(self) -> Self {
         CallError { of_another_resource: true, ..self }
     }
 }

@@ -103,7 +103,7 @@ impl Clients {
     }
 
     /// The same account in another region (a subscription's topic, a custom resource's function).
-    pub fn in_region(&self, region: &str) -> Arc<Clients> {
+    pub(crate) fn in_region(&self, region: &str) -> Arc<Clients> {
         let mut other_region = self.other_region.lock().unwrap_or_else(PoisonError::into_inner);
         let config = || self.config.to_builder().region(Region::new(region.to_owned())).build();
         other_region.entry(region.to_owned()).or_insert_with(|| Arc::new(Clients::new(config()))).clone()

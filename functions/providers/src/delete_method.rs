@@ -11,7 +11,7 @@ const ALLOW_IT: &str = "set the stack parameter ExtraDeletePolicyArn to a manage
 
 /// What deletes a resource, or why nothing can delete it. With `extra_policy`, the worker has more permissions than the
 /// installation gives it, so it may delete unknown types and those of third parties. No option of the request changes the method.
-pub fn delete_method(resource: &Resource, _options: &Options, extra_policy: bool) -> Result<Method, DeleteError> {
+pub(crate) fn delete_method(resource: &Resource, _options: &Options, extra_policy: bool) -> Result<Method, DeleteError> {
     let name = resource.resource_type.as_str();
     if let Some(why) = final_snapshot::unsupported(resource) {
         return Err(DeleteError::fatal(Code::FinalSnapshotUnsupported, why));

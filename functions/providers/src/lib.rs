@@ -40,10 +40,11 @@ use std::sync::Arc;
 
 use async_trait::async_trait;
 pub use blockers::with_shared_reads;
-pub use call::{CallError, DeleteResult, ProviderError};
+pub use call::DeleteResult;
+pub(crate) use call::ProviderError;
 use classify::classify;
 pub use clients::Clients;
-pub use delete_method::delete_method;
+pub(crate) use delete_method::delete_method;
 use ebb_core::cdkd::state::Proof;
 use ebb_core::ports::blockers::Checked;
 use ebb_core::ports::encrypted::EncryptedData;
@@ -58,7 +59,7 @@ use crate::services::cloud_control;
 
 /// What a delete function gets: the run's context, the clients of the resource's region and the state bucket.
 #[derive(derive_more::Deref)]
-pub struct Cx<'a> {
+pub(crate) struct Cx<'a> {
     #[deref]
     pub ctx: &'a Context<'a>,
     /// Clients of the stack's account and region. Every mutating call needs an open fence.

@@ -33,7 +33,7 @@ fn key_of(target: Option<&Target>) -> TargetKey {
     target.map(|target| (target.role_arn.clone(), target.external_id.clone()))
 }
 
-pub struct AwsAccounts {
+pub(crate) struct AwsAccounts {
     sessions: Arc<Sessions>,
     accounts: Mutex<HashMap<TargetKey, String>>,
     regions: Mutex<HashMap<(String, String), String>>,
@@ -44,7 +44,7 @@ pub struct AwsAccounts {
 }
 
 impl AwsAccounts {
-    pub fn new(sessions: Arc<Sessions>) -> Self {
+    pub(crate) fn new(sessions: Arc<Sessions>) -> Self {
         AwsAccounts {
             sessions,
             accounts: Mutex::default(),

@@ -13,13 +13,13 @@ use ebb_store::s3::code_and_message;
 const MAX_RUNNING: i32 = 50;
 
 #[derive(Clone)]
-pub struct SfnExecutions {
+pub(crate) struct SfnExecutions {
     client: Client,
 }
 
 impl SfnExecutions {
     /// `config` must have the installation's region.
-    pub fn new(config: &SdkConfig) -> Self {
+    pub(crate) fn new(config: &SdkConfig) -> Self {
         SfnExecutions { client: Client::new(config) }
     }
 }

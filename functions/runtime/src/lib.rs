@@ -12,8 +12,8 @@ pub mod session;
 pub mod system_clock;
 pub mod telemetry;
 
-pub use accounts::AwsAccounts;
-pub use executions::SfnExecutions;
+pub(crate) use accounts::AwsAccounts;
+pub(crate) use executions::SfnExecutions;
 pub use lambda::{Failure, serve};
 pub use session::Sessions;
-pub use system_clock::SystemClock;
+pub(crate) use system_clock::SystemClock;

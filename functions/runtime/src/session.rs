@@ -21,14 +21,14 @@ use ebb_store::s3::text_of;
 use tokio::sync::{Mutex, OnceCell};
 
 /// The version of the SDK's default behavior. It is fixed, so that an upgrade of the SDK does not change it.
-pub fn behavior() -> BehaviorVersion {
+pub(crate) fn behavior() -> BehaviorVersion {
     BehaviorVersion::v2026_01_12()
 }
 
-pub const ATTEMPTS: u32 = 3;
+pub(crate) const ATTEMPTS: u32 = 3;
 /// The longest time of an SDK operation, including retries. The fence relies on it.
 pub const OPERATION_TIMEOUT: Duration = Duration::from_secs(20);
-pub const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
+pub(crate) const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
 /// How long a session of a target role lasts. AWS allows no more when a role assumes another role.
 const SESSION: Duration = Duration::from_secs(3600);
 /// A session that ends within this time is not used any more.
@@ -54,7 +54,7 @@ struct Session {
 
 impl Sessions {
     /// Uses the function's role and region from the environment, and `AWS_ENDPOINT_URL` if it is set.
-    pub async fn load(clock: Arc<dyn Clock>) -> Self {
+    pub(crate) async fn load(clock: Arc<dyn Clock>) -> Self {
         Sessions::of(loader().load().await, clock)
     }
 
@@ -70,7 +70,7 @@ impl Sessions {
         self.clock.now()
     }
 
-    pub fn home_region(&self) -> &str {
+    pub(crate) fn home_region(&self) -> &str {
         self.own.region().map_or("us-east-1", Region::as_ref)
     }
 
@@ -86,7 +86,7 @@ impl Sessions {
 
     /// Credentials that start a new session of the target role for each use, so that a URL that they sign is valid for a whole
     /// session. `None` without a target, because the function's credentials cannot be renewed on demand.
-    pub fn fresh(self: &Arc<Self>, target: Option<&Target>, run_id: &str) -> Option<SharedCredentialsProvider> {
+    pub(crate) fn fresh(self: &Arc<Self>, target: Option<&Target>, run_id: &str) -> Option<SharedCredentialsProvider> {
         Some(self.credentials(target?, run_id, true))
     }
 

@@ -6,7 +6,7 @@ use async_trait::async_trait;
 use ebb_core::{Clock, Millis};
 
 #[derive(Clone, Copy, Debug, Default)]
-pub struct SystemClock;
+pub(crate) struct SystemClock;
 
 #[async_trait]
 #[allow(clippy::disallowed_methods, reason = "this is the clock that everything else is given")]

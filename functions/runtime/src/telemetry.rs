@@ -9,10 +9,10 @@ use tracing_subscriber::layer::SubscriberExt;
 use tracing_subscriber::util::SubscriberInitExt;
 
 /// The environment variable with the level: `error`, `warn`, `info` (default), `debug`, `trace` or `off`.
-pub const LEVEL_VARIABLE: &str = "EBB_LOG";
+pub(crate) const LEVEL_VARIABLE: &str = "EBB_LOG";
 
 /// Starts the log. Only the first call has an effect.
-pub fn init() {
+pub(crate) fn init() {
     let _ = subscriber(level(std::env::var(LEVEL_VARIABLE).ok().as_deref()), std::io::stdout).try_init();
 }
 

@@ -26,7 +26,7 @@ pub enum ChangeError {
 
 impl ChangeError {
     /// The run's error for a file that only the holder of the lock may change.
-    pub fn run_error(self, key: &str) -> RunError {
+    pub(crate) fn run_error(self, key: &str) -> RunError {
         match self {
             ChangeError::Changed => RunResult::StateConflict.because(format!("{key}: {self}")),
             ChangeError::Failed(error) => error.into(),

@@ -124,7 +124,7 @@ impl StateIndex {
     }
 
     /// The same from a listing of all objects under `prefix`, each with its ETag.
-    pub async fn states_among(
+    pub(crate) async fn states_among(
         &self,
         objects: Vec<(String, String)>,
         bucket: &dyn Bucket,
@@ -286,7 +286,11 @@ pub fn trees_of(states: impl IntoIterator<Item = IndexedState>, due_tag: Option<
 }
 
 /// One state as a sweep sees it, without the weak reads that the hashes of the others suggest.
-pub fn listed_state(IndexedState { listed, content }: IndexedState, due_tag: Option<&str>, schemas: Schemas) -> ListedState {
+pub(crate) fn listed_state(
+    IndexedState { listed, content }: IndexedState,
+    due_tag: Option<&str>,
+    schemas: Schemas,
+) -> ListedState {
     let layout = if listed.legacy { Layout::Legacy } else { Layout::Regional };
     match content {
         Content::Summary(entry) => ListedState::accepting(schemas, listed.stack, listed.region, &entry.summary, due_tag),

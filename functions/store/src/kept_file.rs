@@ -35,11 +35,6 @@ pub enum UnreadKeep {
 }
 
 /// Keeps a stack, unless someone already keeps it for longer.
-pub async fn keep(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey, kept: Kept) -> Result<Keeping> {
-    Ok(write(bucket, clock, key, kept, UnreadKeep::Replace).await?.answer.keeping)
-}
-
-/// [`keep`] with the whole answer.
 pub async fn write(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey, kept: Kept, unread: UnreadKeep) -> Result<KeepReply> {
     let before = bucket.get(&key.kept()).await?;
     match before.as_ref().map(|object| Kept::parse(&object.body)) {

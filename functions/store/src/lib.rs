@@ -40,5 +40,6 @@ pub use event_log::{Counts, Event, EventError, EventResult, EventType, RunEvents
 pub use index::{Content, IndexedState, StateIndex};
 pub use s3::S3Bucket;
 pub use stacks::listed_under;
-pub use stacks::{ListedStack, keys_under, not_found, objects_under, regions_of};
+pub(crate) use stacks::objects_under;
+pub use stacks::{ListedStack, keys_under, not_found, regions_of};
 pub use versions::purge;

@@ -14,8 +14,9 @@ use ebb_core::lock::{
     Renewed, fence,
 };
 use ebb_core::{Bucket, BucketError, Clock, Millis, Result, Run, RunError, RunResult, StackKey};
+pub use foreign::in_the_way;
 pub(crate) use foreign::is_held;
-pub use foreign::{in_the_way, locked_parent};
+pub(crate) use foreign::locked_parent;
 pub(crate) use tree::with_journals;
 pub use tree::{locks, tree};
 
@@ -30,7 +31,7 @@ pub struct Held {
 
 /// Takes the lock of `key` for `run`. Never waits, and never takes a lock that another holder still has. Fails with `LockHeld`,
 /// `LockError` or `LockLost`.
-pub async fn acquire(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey, run: &Run) -> Result<Held> {
+pub(crate) async fn acquire(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey, run: &Run) -> Result<Held> {
     let path = key.lock();
     let (acquired, error) = drive(bucket, clock, &path, Acquire::new(Identity::of(run), clock.now())).await;
     match acquired {
@@ -85,7 +86,7 @@ async fn known_locks(bucket: &dyn Bucket, run: &Run) -> (Vec<StackKey>, Option<R
     }
 }
 
-pub async fn renew(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey, run: &Run) -> (Renewed, Option<BucketError>) {
+pub(crate) async fn renew(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey, run: &Run) -> (Renewed, Option<BucketError>) {
     drive(bucket, clock, &key.lock(), Renew::new(Identity::of(run))).await
 }
 
@@ -123,7 +124,7 @@ pub async fn renew_all(bucket: &dyn Bucket, clock: &dyn Clock, run: &Run) -> Res
     problem.map_or(Ok(Renewals { locks: renewed, root_lost }), Err)
 }
 
-pub async fn close(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey, run: &Run) -> Result<Closed> {
+pub(crate) async fn close(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey, run: &Run) -> Result<Closed> {
     match drive(bucket, clock, &key.lock(), Close::new(Identity::of(run))).await {
         (Closed::Failed(cause), error) => Err(lock_error("close", key, cause, error.as_ref())),
         (closed, _) => Ok(closed),

@@ -248,7 +248,7 @@ fn key_with(run: &Run, Node { id, row, .. }: &Node, spelling: fn(&str, &str) -> 
 }
 
 /// The mark of a resource (`stack/LogicalId`) that has no identity in AWS, such as a nested stack.
-pub fn key_by_id(run: &Run, id: &str) -> String {
+pub(crate) fn key_by_id(run: &Run, id: &str) -> String {
     retained_mark(&run.region, &format!("{}\n{id}", run.prefix))
 }
 

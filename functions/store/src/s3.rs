@@ -45,12 +45,12 @@ pub struct S3Bucket {
 }
 
 impl S3Bucket {
-    /// The bucket `name`, which the account `owner` must own. `config` must have the bucket's region.
-    pub fn new(config: &SdkConfig, name: &str, owner: &str) -> Self {
+    #[cfg(test)]
+    pub(crate) fn new(config: &SdkConfig, name: &str, owner: &str) -> Self {
         S3Bucket::of(client(config), name, owner)
     }
 
-    /// Like [`S3Bucket::new`], with an existing client.
+    /// The bucket `name`, which the account `owner` must own. The client must be for the bucket's region.
     pub fn of(client: Client, name: &str, owner: &str) -> Self {
         S3Bucket { client, name: name.to_owned(), owner: owner.to_owned(), presigner: None }
     }

@@ -112,7 +112,7 @@ pub async fn keys_under(bucket: &dyn Bucket, prefix: &str) -> Result<Vec<String>
 }
 
 /// Every key under `prefix`, each with its ETag.
-pub async fn objects_under(bucket: &dyn Bucket, prefix: &str) -> Result<Vec<(String, String)>, BucketError> {
+pub(crate) async fn objects_under(bucket: &dyn Bucket, prefix: &str) -> Result<Vec<(String, String)>, BucketError> {
     Ok(listed_under(bucket, prefix).await?.into_iter().map(|object| (object.key, object.etag)).collect())
 }
 

@@ -8,7 +8,7 @@ mod legacy;
 pub mod of_journal;
 pub mod tree;
 
-pub use after_end::{delete_marker, write_retained};
+pub(crate) use after_end::{delete_marker, write_retained};
 use bytes::Bytes;
 use ebb_core::base::text;
 use ebb_core::cdkd::deployment::{DEPLOYED_AT, Deployment};
@@ -18,7 +18,8 @@ use ebb_core::{
     Bucket, BucketError, BucketErrorKind, Clock, Graph, Layout, Millis, Node, Object, Put, Result, RunError, RunRecord,
     RunResult, Span, StackKey, StateDoc,
 };
-pub use end::{delete_journal, delete_ledger, ledgers, may_have_journal, read_ledger};
+pub use end::delete_journal;
+pub(crate) use end::{delete_ledger, ledgers, may_have_journal, read_ledger};
 pub(crate) use end::{delete_state, read_at_end};
 
 use crate::if_unchanged::{self, ChangeError};
@@ -48,7 +49,7 @@ pub struct StateFile {
 }
 
 impl StateFile {
-    pub fn object_key(&self) -> String {
+    pub(crate) fn object_key(&self) -> String {
         match self.layout {
             Layout::Regional => self.key.state(),
             Layout::Legacy => self.key.legacy_state(),
@@ -157,7 +158,7 @@ pub async fn read_span(bucket: &dyn Bucket, key: &StackKey, span: &Span) -> Resu
 
 /// Writes `body`, which `StateDoc::trim` made from `file`. A legacy state is written to the regional key, which must not exist;
 /// then the legacy object is deleted. If that delete fails, it is only a warning: the end of the stack tries again.
-pub async fn write_trimmed(
+pub(crate) async fn write_trimmed(
     bucket: &dyn Bucket,
     clock: &dyn Clock,
     file: &StateFile,

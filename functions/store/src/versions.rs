@@ -9,7 +9,7 @@ pub async fn purge(bucket: &dyn Bucket, key: &str) -> Option<String> {
     purge_listed(bucket, key, bucket.versions(key).await).await
 }
 
-pub async fn purge_listed(bucket: &dyn Bucket, key: &str, versions: Result<Vec<Version>, BucketError>) -> Option<String> {
+pub(crate) async fn purge_listed(bucket: &dyn Bucket, key: &str, versions: Result<Vec<Version>, BucketError>) -> Option<String> {
     let warn = |what: String| Some(text::display(&format!("old versions of {key} stay: {what}")));
     let noncurrent: Vec<Version> = match versions {
         // The bucket filters by key already; a mistake here would delete the versions of other objects.

@@ -22,7 +22,7 @@ pub enum Effect {
 use Effect::{DeletesMore, Keeps, NamesSnapshot, OfSnapshot, PassedOn};
 
 /// Type, property and effect, sorted.
-pub const ALL: &[(&str, &str, Effect)] = &[
+pub(crate) const ALL: &[(&str, &str, Effect)] = &[
     ("AWS::AppConfig::ConfigurationProfile", "DeletionProtectionCheck", PassedOn),
     ("AWS::AppConfig::Environment", "DeletionProtectionCheck", PassedOn),
     ("AWS::Athena::WorkGroup", "RecursiveDeleteOption", PassedOn),
@@ -56,7 +56,7 @@ pub fn of(name: &str) -> impl Iterator<Item = (&'static str, Effect)> {
 }
 
 /// Whether a property of the type can make Ebb refuse its delete.
-pub fn can_keep(name: &str) -> bool {
+pub(crate) fn can_keep(name: &str) -> bool {
     of(name).any(|(_, effect)| matches!(effect, Keeps(_)))
 }
 

@@ -281,27 +281,34 @@ impl Type {
     }
 
     /// Neither a provider nor Cloud Control deletes it.
-    pub const fn method(self, method: Method) -> Self {
+    pub(crate) const fn method(self, method: Method) -> Self {
         Type { method, ..self }.duration(0, 0)
     }
 
     /// Seconds until half of the deletes, and until nine in ten, no longer block others.
-    pub const fn duration(self, p50: u32, p90: u32) -> Self {
+    pub(crate) const fn duration(self, p50: u32, p90: u32) -> Self {
         Type { times: Times { p50, p90, ..self.times }, ..self }
     }
 
     /// Seconds after which the delete has failed.
-    pub const fn timeout(self, timeout: u32) -> Self {
+    pub(crate) const fn timeout(self, timeout: u32) -> Self {
         Type { times: Times { timeout, ..self.times }, ..self }
     }
 
     /// Another duration and timeout for resources with that property, or with that value of it.
-    pub const fn variant(self, property: &'static str, value: Option<&'static str>, p50: u32, p90: u32, timeout: u32) -> Self {
+    pub(crate) const fn variant(
+        self,
+        property: &'static str,
+        value: Option<&'static str>,
+        p50: u32,
+        p90: u32,
+        timeout: u32,
+    ) -> Self {
         Type { variant: Some(Variant { property, value, times: Times { p50, p90, timeout } }), ..self }
     }
 
     /// An account's quota: `deletes` of all types with this key begin within `seconds`.
-    pub const fn rate_limit(self, key: &'static str, deletes: usize, seconds: u32) -> Self {
+    pub(crate) const fn rate_limit(self, key: &'static str, deletes: usize, seconds: u32) -> Self {
         Type { rate_limit: Some(RateLimit { key, deletes, seconds }), ..self }
     }
 

@@ -9,7 +9,7 @@ use serde_json::Value;
 
 pub static TEXT: &str = include_str!("../registry.json");
 /// The types whose L1 construct `Tags.of` does not reach, one on each line. `make untaggable` writes them from aws-cdk-lib.
-pub static UNTAGGABLE: &str = include_str!("../untaggable.txt");
+pub(crate) static UNTAGGABLE: &str = include_str!("../untaggable.txt");
 
 /// What the CloudFormation registry says about a type.
 #[derive(Clone, Debug, Default, PartialEq, Deserialize)]

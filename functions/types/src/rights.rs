@@ -31,7 +31,7 @@ const POLICY: usize = 6_000;
 /// Managed policies, as lists of IAM actions. A role can have ten; each leaves one free for `ExtraDeletePolicyArn`.
 #[derive(Debug, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
-pub struct DeletePolicies {
+pub(crate) struct DeletePolicies {
     /// Those of the worker's role and of the role in a target account.
     pub worker: Vec<Vec<&'static str>>,
     /// Those of each delete role, the first role first.
@@ -59,7 +59,7 @@ pub fn delete_role(name: &str) -> Option<u8> {
     roles::of(name)
 }
 
-pub fn policies() -> DeletePolicies {
+pub(crate) fn policies() -> DeletePolicies {
     policies_after(&serde_json::from_str(COMMITTED).unwrap_or_default())
 }
 
@@ -83,7 +83,7 @@ fn policies_after(before: &Placement<'_>) -> DeletePolicies {
 }
 
 /// The actions that a type's delete needs and its role lacks.
-pub fn missing(roles: &[Vec<Vec<&str>>], name: &str) -> Vec<&'static str> {
+pub(crate) fn missing(roles: &[Vec<Vec<&str>>], name: &str) -> Vec<&'static str> {
     let Some(role) = delete_role(name) else { return Vec::new() };
     let held = |action: &str| roles[usize::from(role) - 1].iter().flatten().any(|one| one.eq_ignore_ascii_case(action));
     handler_actions(name).into_iter().flatten().filter(|action| !held(action)).collect()

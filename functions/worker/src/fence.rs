@@ -11,7 +11,7 @@ use ebb_store::lock::read_fence;
 /// If the last reading is older than this, `check` reads the lock again, although the reading may still be valid.
 const FRESH: Millis = 5_000;
 
-pub struct LockFence {
+pub(crate) struct LockFence {
     bucket: Arc<dyn Bucket>,
     clock: Arc<dyn Clock>,
     key: StackKey,
@@ -21,7 +21,7 @@ pub struct LockFence {
 
 impl LockFence {
     /// The fence is closed until the first check.
-    pub fn new(bucket: Arc<dyn Bucket>, clock: Arc<dyn Clock>, key: StackKey, run: Run) -> Self {
+    pub(crate) fn new(bucket: Arc<dyn Bucket>, clock: Arc<dyn Clock>, key: StackKey, run: Run) -> Self {
         LockFence { bucket, clock, key, run, last: Mutex::default() }
     }
 

@@ -32,7 +32,6 @@ use ebb_core::{Bucket, Guardrails, Provider, Result, Run, RunError, RunResult, S
 use ebb_providers::with_shared_reads;
 use ebb_runtime::Failure;
 use ebb_store::results;
-pub use fence::LockFence;
 use serde_json::{Value, json};
 
 /// Creates providers: for AWS in the Lambda function, for a model of AWS in the simulation.

@@ -9,8 +9,9 @@ use ebb_core::{End, Execution, Executions, Millis, RunError};
 use serde_json::{Value, json};
 
 use super::{Reach, listing, page};
+use crate::machines::ListedPage;
 use crate::testing::{Fixture, T, nightly};
-use crate::{ListedExecution, ListedPage, Machine, Machines};
+use crate::{ListedExecution, Machine, Machines};
 
 const SWEEP: &str = "20261217T000000000Z-1a2b3c4d";
 const HOUR: Millis = 3_600_000;

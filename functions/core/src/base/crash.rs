@@ -28,12 +28,12 @@ pub struct Crash {
 
 impl Crash {
     /// The error's name, display-safe.
-    pub fn name(&self) -> String {
+    pub(crate) fn name(&self) -> String {
         self.of_nested().map_or_else(|| text::cut(&text::ascii(&self.error), 64), |nested| nested.name())
     }
 
     /// The message of the function, display-safe.
-    pub fn message(&self) -> Option<String> {
+    pub(crate) fn message(&self) -> Option<String> {
         if let Some(nested) = self.of_nested() {
             return nested.message();
         }

@@ -7,7 +7,7 @@ pub const SECOND: Millis = 1_000;
 pub const MINUTE: Millis = 60 * SECOND;
 pub const HOUR: Millis = 60 * MINUTE;
 pub const DAY: Millis = 24 * HOUR;
-pub const WEEK: Millis = 7 * DAY;
+pub(crate) const WEEK: Millis = 7 * DAY;
 
 /// What the two texts mean that are not clear by themselves.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -50,7 +50,7 @@ pub struct Written {
     pub has_fraction: bool,
 }
 
-pub fn parse(text: &str, reading: Reading) -> Result<Written, Unreadable> {
+pub(crate) fn parse(text: &str, reading: Reading) -> Result<Written, Unreadable> {
     let text = text.trim();
     let (number, unit) = text.split_at(text.find(|c: char| !c.is_ascii_digit() && c != '.').unwrap_or(text.len()));
     if !number.splitn(2, '.').all(|digits| !digits.is_empty() && !digits.contains('.')) {

@@ -3,7 +3,7 @@
 use globset::{Error, GlobBuilder, GlobSet, GlobSetBuilder};
 
 /// Matches the names that one of the patterns matches. For names that may be deleted.
-pub fn exact(patterns: &[String]) -> Result<GlobSet, Error> {
+pub(crate) fn exact(patterns: &[String]) -> Result<GlobSet, Error> {
     set(patterns, false)
 }
 

@@ -10,7 +10,7 @@ pub struct Shape {
     pub len: usize,
 }
 
-pub fn indent(json: &str) -> Vec<u8> {
+pub(crate) fn indent(json: &str) -> Vec<u8> {
     indent_parts(&[json])
 }
 
@@ -25,13 +25,13 @@ pub(crate) fn indent_parts(parts: &[impl AsRef<str>]) -> Vec<u8> {
 }
 
 /// A file of cdkd, indented. A text that is nested too deeply stays as it is, because it could fill the memory.
-pub fn file(document: &impl serde::Serialize) -> Result<Vec<u8>, String> {
+pub(crate) fn file(document: &impl serde::Serialize) -> Result<Vec<u8>, String> {
     let json = serde_json::to_string(document).map_err(|error| error.to_string())?;
     Ok(if measure(&json).depth > 16 { json.into_bytes() } else { indent(&json) })
 }
 
 /// Measures `json` without indenting it: a short, deep text could fill the memory.
-pub fn measure(json: &str) -> Shape {
+pub(crate) fn measure(json: &str) -> Shape {
     let mut len = 0_usize;
     let depth = lay_out(tokens(json.as_bytes()), |token, spaces| len = len.saturating_add(token.len() + spaces));
     Shape { depth, len }

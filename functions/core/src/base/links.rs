@@ -17,7 +17,7 @@ pub fn execution(arn: &str) -> Option<String> {
 }
 
 /// The dashboard for operators. The ARN `execution` has the region.
-pub fn dashboard(execution: &str, app: &str) -> Option<String> {
+pub(crate) fn dashboard(execution: &str, app: &str) -> Option<String> {
     let execution = ExecutionArn::parse(execution)?;
     let (host, region) = (host(execution.partition, execution.region)?, execution.region);
     Some(format!("https://{host}/cloudwatch/home?region={region}#dashboards/dashboard/{}-{region}-operate", encode(app, NAME)))

@@ -8,7 +8,7 @@ use serde::de::{Deserialize, Deserializer, MapAccess, Visitor};
 use serde_json::value::RawValue;
 
 /// The members of an object in order. If a name occurs twice, the last value counts, as in JavaScript.
-pub struct Members<'a> {
+pub(crate) struct Members<'a> {
     pub entries: IndexMap<String, &'a RawValue>,
     /// The first name that occurs twice.
     pub duplicate: Option<String>,
@@ -19,7 +19,7 @@ pub(crate) struct Pairs<'a>(pub(crate) Vec<(Cow<'a, str>, &'a RawValue)>);
 
 impl<'a> Members<'a> {
     /// Reads one level of an object's text. The error may quote the text: never show it.
-    pub fn parse(json: &'a str) -> Result<Self, serde_json::Error> {
+    pub(crate) fn parse(json: &'a str) -> Result<Self, serde_json::Error> {
         let Pairs(pairs) = serde_json::from_str(json)?;
         let mut members = Members { entries: IndexMap::with_capacity(pairs.len()), duplicate: None };
         for (name, value) in pairs {
@@ -30,11 +30,11 @@ impl<'a> Members<'a> {
         Ok(members)
     }
 
-    pub fn get(&self, name: &str) -> Option<&'a RawValue> {
+    pub(crate) fn get(&self, name: &str) -> Option<&'a RawValue> {
         self.entries.get(name).copied()
     }
 
-    pub fn string(&self, name: &str) -> Option<String> {
+    pub(crate) fn string(&self, name: &str) -> Option<String> {
         self.get(name).and_then(|raw| serde_json::from_str(raw.get()).ok())
     }
 

@@ -30,14 +30,14 @@ pub fn is_region(name: &str) -> bool {
 }
 
 /// S3's general rule for names.
-pub fn is_bucket_name(name: &str) -> bool {
+pub(crate) fn is_bucket_name(name: &str) -> bool {
     let inner = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '.' || c == '-';
     let edge = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit();
     (3..=63).contains(&name.len()) && name.chars().all(inner) && name.starts_with(edge) && name.ends_with(edge)
 }
 
 /// A prefix may be empty and may contain slashes, but it must not be the folder that Ebb uses in the bucket.
-pub fn check_prefix(prefix: &str) -> Result<(), &'static str> {
+pub(crate) fn check_prefix(prefix: &str) -> Result<(), &'static str> {
     match prefix {
         p if p.chars().any(char::is_control) => Err("holds control characters"),
         p if p.len() > 256 => Err("is longer than 256 bytes"),
@@ -48,7 +48,7 @@ pub fn check_prefix(prefix: &str) -> Result<(), &'static str> {
     }
 }
 
-pub fn is_role_arn(arn: &str) -> bool {
+pub(crate) fn is_role_arn(arn: &str) -> bool {
     let name = |name: &str| !name.is_empty() && name.chars().all(|c| c.is_ascii_alphanumeric() || "_+=,.@-/".contains(c));
     let Some(Arn { partition, service: "iam", region: "", account, resource }) = Arn::parse(arn) else { return false };
     (partition == "aws" || partition.starts_with("aws-"))

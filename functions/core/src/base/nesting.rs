@@ -65,7 +65,7 @@ pub fn stack_of(id: &str) -> &str {
 }
 
 /// A text without a slash counts as a logical ID.
-pub fn logical_id_of(id: &str) -> &str {
+pub(crate) fn logical_id_of(id: &str) -> &str {
     parts_of(id).map_or(id, |(_, logical_id)| logical_id)
 }
 

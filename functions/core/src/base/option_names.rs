@@ -22,7 +22,7 @@ macro_rules! options {
                 }
             }
 
-            pub const fn flag(self) -> &'static str {
+            pub(crate) const fn flag(self) -> &'static str {
                 match self {
                     $(RequestOption::$name => $flag,)*
                 }
@@ -54,7 +54,7 @@ options! {
 impl RequestOption {
     /// The options with which a request deletes more. `skipGuarded` and `retainResources` cannot be denied: they delete less, and
     /// with them a teardown can delete a stack's state whatever else is denied.
-    pub const DENIABLE: &[RequestOption] = &[
+    pub(crate) const DENIABLE: &[RequestOption] = &[
         Self::RemoveProtection,
         Self::DeleteData,
         Self::DeleteRetained,
@@ -67,11 +67,11 @@ impl RequestOption {
         Self::ConfirmResources,
     ];
 
-    pub fn of_field(field: &str) -> Option<RequestOption> {
+    pub(crate) fn of_field(field: &str) -> Option<RequestOption> {
         Self::ALL.iter().copied().find(|option| option.field() == field)
     }
 
-    pub fn can_be_denied(self) -> bool {
+    pub(crate) fn can_be_denied(self) -> bool {
         Self::DENIABLE.contains(&self)
     }
 }

@@ -143,7 +143,7 @@ pub fn period(from: Millis, to: Millis) -> String {
 }
 
 /// `Thu, 17 Dec 2026 at 13:31`, in UTC. It is the form of [`day_and_hour`] for a text that is read on another day.
-pub fn day_and_time(at: Millis) -> String {
+pub(crate) fn day_and_time(at: Millis) -> String {
     local(at, 0).map_or_else(|| text::iso(at), |time| time.strftime("%a, %-d %b %Y at %H:%M").to_string())
 }
 

@@ -49,7 +49,7 @@ macro_rules! codes {
             }
 
             /// What a person does about a resource with this code before the next teardown.
-            pub fn advice(self) -> Option<Advice> {
+            pub(crate) fn advice(self) -> Option<Advice> {
                 match self {
                     $(Code::$name => [$([$(Advice::with(&[$(RequestOption::$option),+], $advice, $plain),)? Advice::plain($advice)][0])?].first().copied(),)*
                 }
@@ -298,11 +298,6 @@ impl Reason {
         if *self == Code::Denied { message.to_owned() } else { format!("{self}: {message}") }
     }
 
-    /// What a person does about the resource before the next teardown.
-    pub fn advice(&self) -> Option<&'static str> {
-        Some(self.choice_of_advice()?.text)
-    }
-
     /// The same, with and without the options that Ebb's administrator can forbid.
     pub fn choice_of_advice(&self) -> Option<Advice> {
         match self {
@@ -370,7 +365,7 @@ mod tests {
         let found: Vec<Code> = Code::ALL.iter().copied().filter(|code| code.advice().is_none()).collect();
         assert_eq!(found, without);
         assert_eq!(Reason::aws("AccessDenied").choice_of_advice(), Denied.advice());
-        assert_eq!(Reason::aws("Throttling").advice(), None);
+        assert_eq!(Reason::aws("Throttling").choice_of_advice(), None);
     }
 
     #[test]

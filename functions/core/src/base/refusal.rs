@@ -19,7 +19,8 @@ macro_rules! refusals {
         }
 
         impl Refusal {
-            pub const ALL: &[Refusal] = &[$(Refusal::$name),*];
+            #[cfg(test)]
+            pub(crate) const ALL: &[Refusal] = &[$(Refusal::$name),*];
 
             /// What a person does next. It names no option that the parameter `DenyOptions` can forbid.
             pub fn next_step(self) -> &'static str {
@@ -145,7 +146,7 @@ impl Choice {
 }
 
 /// `step`, and a sentence for each choice that switches something on.
-pub fn with_choices(step: &str, choices: &[Choice]) -> String {
+pub(crate) fn with_choices(step: &str, choices: &[Choice]) -> String {
     let sentence = |choice: &Choice| {
         let options = Vec::from_iter(choice.options());
         (!options.is_empty()).then(|| format!(". {}, set {}", choice.effect, options.join(" and ")))

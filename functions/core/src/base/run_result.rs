@@ -18,7 +18,7 @@ macro_rules! results {
 
         impl RunResult {
             /// All results.
-            pub const ALL: &[RunResult] = &[$(RunResult::$name),*];
+            pub(crate) const ALL: &[RunResult] = &[$(RunResult::$name),*];
 
             /// The stable name.
             pub fn name(self) -> &'static str {
@@ -199,7 +199,7 @@ impl RunError {
     }
 
     /// What a person does next.
-    pub fn next_step(&self) -> &'static str {
+    pub(crate) fn next_step(&self) -> &'static str {
         if self.was_deleted {
             return "if that is the stack that you mean, it needs no other teardown";
         }
@@ -223,7 +223,7 @@ impl RunError {
 
     /// The Cause of the failed execution: JSON text with what happened and what to do. `whose` identifies the run
     /// ([`crate::request::run::summary`]) or the sweep.
-    pub fn cause(&self, whose: Value) -> String {
+    pub(crate) fn cause(&self, whose: Value) -> String {
         let mut cause = json!({"result": self.run_result.name(), "exitCode": self.run_result.exit_code()});
         if let (Some(members), Value::Object(whose)) = (cause.as_object_mut(), whose) {
             members.extend(whose);

@@ -10,7 +10,7 @@ use sha2::{Digest, Sha256};
 use crate::Millis;
 
 /// What is shown when nothing printable is left.
-pub const UNRENDERABLE: &str = "<unrenderable>";
+pub(crate) const UNRENDERABLE: &str = "<unrenderable>";
 /// Longest text that is displayed, in bytes.
 pub const MAX_TEXT: usize = 1024;
 
@@ -71,7 +71,7 @@ pub fn display_value(value: Option<&Value>) -> String {
 }
 
 /// The kind of a JSON text, for messages that must not show the value.
-pub fn kind(json: &str) -> &'static str {
+pub(crate) fn kind(json: &str) -> &'static str {
     match json.trim_start().bytes().next() {
         Some(b'{') => "an object",
         Some(b'[') => "an array",

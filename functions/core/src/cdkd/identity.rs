@@ -118,7 +118,7 @@ pub(crate) fn unique_with(resource_type: &str) -> Vec<&'static str> {
 }
 
 /// The bucket that a custom resource of CDK's `autoDeleteObjects` empties.
-pub fn emptied_bucket(row: &Row) -> Option<Identity> {
+pub(crate) fn emptied_bucket(row: &Row) -> Option<Identity> {
     let bucket = row.properties.get("BucketName").and_then(Value::as_str).filter(|name| !is_masked(name));
     bucket.filter(|_| row.resource_type == "Custom::S3AutoDeleteObjects").map(|name| Identity {
         resource_type: "AWS::S3::Bucket".into(),
@@ -140,7 +140,7 @@ impl Identity {
     }
 
     /// Whether a state that cannot be parsed may record this resource: its text contains all the names.
-    pub fn is_in(&self, text: &str) -> bool {
+    pub(crate) fn is_in(&self, text: &str) -> bool {
         self.names_in(text).count() == self.names.len()
     }
 

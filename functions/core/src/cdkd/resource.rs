@@ -65,7 +65,7 @@ impl Resource {
     }
 
     /// Whether this is a database instance of a cluster: its data is the cluster's.
-    pub fn is_cluster_member(&self) -> bool {
+    pub(crate) fn is_cluster_member(&self) -> bool {
         names_cluster(&self.properties)
     }
 
@@ -78,7 +78,7 @@ impl Resource {
     }
 }
 
-pub fn names_cluster(properties: &Map<String, Value>) -> bool {
+pub(crate) fn names_cluster(properties: &Map<String, Value>) -> bool {
     properties.get("DBClusterIdentifier").is_some_and(|cluster| !cluster.is_null() && cluster != "")
 }
 

@@ -11,7 +11,7 @@ use crate::base::date::{self, NoDate};
 use crate::base::json::is_default;
 
 /// A hash of a tag's key and value.
-pub type ValueHash = u64;
+pub(crate) type ValueHash = u64;
 /// Stands for the hash if the resources have different values, or a masked one.
 pub(crate) const NO_SINGLE_VALUE: ValueHash = 0;
 
@@ -34,7 +34,7 @@ pub struct TagValues {
 
 impl TagValues {
     /// The tag of one resource. CloudFormation makes a text of a number or a boolean.
-    pub fn of(key: &str, value: Option<&Value>) -> TagValues {
+    pub(crate) fn of(key: &str, value: Option<&Value>) -> TagValues {
         let text = match value {
             Some(Value::String(text)) => text.clone(),
             Some(value @ (Value::Number(_) | Value::Bool(_))) => value.to_string(),
@@ -53,7 +53,7 @@ impl TagValues {
         TagValues { no_date: Some(no_date), no_lifetime: Some(no_lifetime), hash: Some(NO_SINGLE_VALUE), ..TagValues::default() }
     }
 
-    pub fn and(self, other: TagValues) -> TagValues {
+    pub(crate) fn and(self, other: TagValues) -> TagValues {
         TagValues {
             date: self.date.max(other.date),
             no_date: self.no_date.into_iter().chain(other.no_date).min(),
@@ -64,7 +64,7 @@ impl TagValues {
     }
 
     /// Whether the tag looks like one of the whole stack. Others, such as `Name`, differ from resource to resource.
-    pub fn may_choose_a_stack(&self) -> bool {
+    pub(crate) fn may_choose_a_stack(&self) -> bool {
         self.date.is_some() || self.lifetime.is_some() || self.hash != Some(NO_SINGLE_VALUE)
     }
 }

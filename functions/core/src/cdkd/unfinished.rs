@@ -17,11 +17,11 @@ pub fn refuse(key: &StackKey, state: &StateDoc, moves: Option<&[u8]>, _journal: 
 }
 
 /// Why only cdkd can delete a stack, as far as its state says so. A state of any version can have the field.
-pub fn in_state(state: &StateDoc) -> Option<&'static str> {
+pub(crate) fn in_state(state: &StateDoc) -> Option<&'static str> {
     state.member("pendingMovesOut").filter(|moves| *moves != Value::Array(Vec::new())).map(|_| MOVING)
 }
 
-pub fn refusal(stack: &str, why: &str) -> RunError {
+pub(crate) fn refusal(stack: &str, why: &str) -> RunError {
     Refusal::NeedsCdkd.because(format!("only cdkd can delete {} completely: {why}", text::brief(stack, 255)))
 }
 

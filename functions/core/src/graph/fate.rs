@@ -115,7 +115,7 @@ impl Node {
 
     /// Whether it is retained and goes on using what its properties name, such as a key or a network. A custom resource does not:
     /// no one calls its handler again.
-    pub fn holds(&self) -> bool {
+    pub(crate) fn holds(&self) -> bool {
         self.fate.is_retained() && !ebb_types::is_custom_resource(&self.row.resource_type)
     }
 }

@@ -216,7 +216,7 @@ impl Graph {
     }
 
     /// The nodes that must be deleted before this one.
-    pub fn needed_by(&self, node: usize) -> &[usize] {
+    pub(crate) fn needed_by(&self, node: usize) -> &[usize] {
         &self.needed_by[node]
     }
 

@@ -100,11 +100,7 @@ impl Reading {
 }
 
 impl LockInfo {
-    /// The warning of a dry run. `None` if the lock has expired.
-    pub fn warning(&self, now: Millis, date: Option<Millis>) -> Option<String> {
-        (!self.expired(now, date)).then(|| self.warning_of_holder())
-    }
-
+    /// The warning of a dry run.
     pub(super) fn warning_of_holder(&self) -> String {
         let owner = if self.named { verbatim(&text::brief(&self.owner, 150)) } else { "another process".to_owned() };
         format!("{LOCKED} {owner}. A teardown that starts now ends LockHeld, unless it has lockWait")
@@ -124,7 +120,7 @@ impl LockInfo {
         self.owner.starts_with("ebb@") && self.owner.contains('/')
     }
 
-    pub fn is_exactly(&self, body: &LockBody) -> bool {
+    pub(crate) fn is_exactly(&self, body: &LockBody) -> bool {
         self.is(&Identity { owner: body.owner.clone(), timestamp: body.timestamp })
             && self.expires_at == Some(body.expires_at)
             && self.operation == body.operation
@@ -142,7 +138,7 @@ impl LockInfo {
     }
 
     /// How long the lease still lasts, by the later of the two clocks.
-    pub fn lease_left(&self, now: Millis, date: Option<Millis>) -> Millis {
+    pub(crate) fn lease_left(&self, now: Millis, date: Option<Millis>) -> Millis {
         self.expires_at.unwrap_or(0).saturating_sub(now.max(date.unwrap_or(0)))
     }
 }

@@ -35,7 +35,7 @@ pub struct Contention {
 }
 
 impl Contention {
-    pub fn refusal(&self) -> Refusal {
+    pub(crate) fn refusal(&self) -> Refusal {
         match &self.info {
             Some(info) if self.reason == ContentionReason::Held && info.operation == CLOSED => Refusal::LockClosing,
             Some(info) if info.is_held_by_ebb() => Refusal::LockedByTeardown,
@@ -64,7 +64,7 @@ impl Contention {
     }
 
     /// The message: holder, operation, expiry, and how to remove the lock if its holder does not run any more.
-    pub fn message(&self, unlock: &ForceUnlockInput, now: Millis) -> String {
+    pub(crate) fn message(&self, unlock: &ForceUnlockInput, now: Millis) -> String {
         let mut message = format!("the lock of {} in {} ", text::ascii(&unlock.stack), text::ascii(&unlock.region));
         match (&self.info, self.reason) {
             (_, ContentionReason::NotAnObject) => message += "is not one that cdkd or Ebb writes, and cannot be taken over",
@@ -113,7 +113,7 @@ impl Contention {
 
 /// An input for the lock-keeper that removes exactly this lock.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct ForceUnlockInput {
+pub(crate) struct ForceUnlockInput {
     action: &'static str,
     pub stack: String,
     pub region: String,
@@ -125,13 +125,13 @@ pub struct ForceUnlockInput {
 }
 
 impl ForceUnlockInput {
-    pub fn new(run: &Run, key: &StackKey) -> Self {
+    pub(crate) fn new(run: &Run, key: &StackKey) -> Self {
         let (StackKey { prefix, stack, region }, target) = (key.clone(), run.target.as_ref().map(Target::without_external_id));
         ForceUnlockInput { action: "force-unlock", stack, region, bucket: run.bucket.clone(), prefix, target }
     }
 
     /// The JSON to copy. `None` when a name in it must be sanitised, because the input would then be wrong or hostile.
-    pub fn to_json(&self) -> Option<String> {
+    pub(crate) fn to_json(&self) -> Option<String> {
         let clean = |text: &str| text.is_empty() || text::ascii(text) == text;
         let is_clean = [&self.stack, &self.region, &self.bucket, &self.prefix].iter().all(|text| clean(text));
         serde_json::to_string(self).ok().filter(|_| is_clean)

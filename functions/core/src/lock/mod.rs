@@ -20,7 +20,7 @@ use std::time::Duration;
 pub use crate::lock::body::{Identity, LockBody, LockInfo, Reading};
 pub use acquire::{Acquire, Acquired, AcquiredBy, LockError};
 pub use close::{Close, Closed};
-pub use contention::{Contention, ContentionReason, ForceUnlockInput};
+pub use contention::{Contention, ContentionReason};
 pub use fence::{FenceView, ReadAt, Shut, fence};
 pub use release::{Release, Released};
 pub use renew::{Renew, Renewed};
@@ -37,7 +37,7 @@ pub const FENCE_AGE: Millis = 10 * 1000;
 pub const CLOSE_LEASE: Millis = 5 * 60 * 1000;
 pub const OPEN: &str = "destroy";
 /// The operation of a closed lock. It is not renewed or opened again.
-pub const CLOSED: &str = "destroy-stopping";
+pub(crate) const CLOSED: &str = "destroy-stopping";
 
 /// How often a machine reads our lock again after another process changed it.
 pub(crate) const REREADS: u8 = 3;

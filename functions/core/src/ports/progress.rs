@@ -113,12 +113,12 @@ impl FinalSnapshot {
         FinalSnapshot { name: text::display(name), unverified: false }
     }
 
-    pub fn unsure(name: &str) -> Self {
+    pub(crate) fn unsure(name: &str) -> Self {
         FinalSnapshot { unverified: true, ..FinalSnapshot::taken(name) }
     }
 
     /// The same for people.
-    pub fn note(&self) -> String {
+    pub(crate) fn note(&self) -> String {
         match self.unverified {
             false => format!("final snapshot: {}", self.name),
             true => format!("it did not exist any more: check whether its final snapshot {} exists", self.name),
@@ -156,7 +156,7 @@ impl CallbackContext {
 
     /// The context for the next call: `new`, and the old value of each field that `new` does not set. An old error is removed.
     #[must_use]
-    pub fn updated(&self, new: CallbackContext) -> CallbackContext {
+    pub(crate) fn updated(&self, new: CallbackContext) -> CallbackContext {
         let CallbackContext {
             requested_at,
             protection,
@@ -227,7 +227,7 @@ pub struct StartedCluster {
 
 impl StartedCluster {
     /// Whether `id` names the cluster. It can be an ARN, and RDS ignores its case.
-    pub fn is(&self, id: &str) -> bool {
+    pub(crate) fn is(&self, id: &str) -> bool {
         id.rsplit(':').next().is_some_and(|name| name.eq_ignore_ascii_case(&self.name))
     }
 }
@@ -292,7 +292,7 @@ impl DeleteError {
 
     /// The same with a message that fits the callback context.
     #[must_use]
-    pub fn shortened(self) -> Self {
+    pub(crate) fn shortened(self) -> Self {
         const LONGEST: usize = 100;
         DeleteError { message: text::brief(&self.message, LONGEST), ..self }
     }

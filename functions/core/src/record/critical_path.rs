@@ -77,7 +77,7 @@ impl CriticalPath {
     }
 
     /// The same for a graph in which some deletes are in progress. `elapsed` is the number of seconds that a node has taken so far.
-    pub fn left(&self, elapsed: impl Fn(usize) -> f64) -> f64 {
+    pub(crate) fn left(&self, elapsed: impl Fn(usize) -> f64) -> f64 {
         let mut nodes: Vec<usize> = (0..self.entries.len()).collect();
         self.sort(&mut nodes);
         let mut begun: HashMap<&str, usize> = HashMap::new();

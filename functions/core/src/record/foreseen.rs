@@ -131,7 +131,7 @@ impl RunRecord {
         Ok(())
     }
 
-    pub fn binding(&self) -> Option<&Binding> {
+    pub(crate) fn binding(&self) -> Option<&Binding> {
         self.foresight.as_ref()?.binding.as_ref()
     }
 }

@@ -31,10 +31,10 @@ use crate::cdkd::identity::{Hash, identity_hashes as hashes, unique_id};
 use crate::cdkd::state::bare_row;
 use crate::graph::final_snapshot;
 use crate::record::leftovers::{Entry, LeftoversOfRun};
-use crate::record::same::{Known, Sameness};
+use crate::record::same::Sameness;
 use crate::{CallbackContext, Node, ProvisionedBy, RequestOption, Row, Run, StackKey, TaskResult, root_of};
 
-pub const MARK_VERSION: u64 = 4;
+pub(crate) const MARK_VERSION: u64 = 4;
 /// The `why` of an entry for `retainResources`.
 const REQUESTED: &str = "retainResources named it";
 
@@ -247,19 +247,12 @@ impl Holder {
         self.addressed().filter(|_| ends_with_it && self.region == region)
     }
 
-    /// Whether the holder is the resource `node`, and leaves no data behind that would still need the marked resource.
-    pub fn ends_with(&self, run: &Run, node: &Node) -> bool {
-        self.kind == HolderKind::Resource
-            && self.id == node.id
-            && self.compare(&Known::of_row(&node.row, &run.region)) == Sameness::Same
-    }
-
     /// Whether it may be the resource or the snapshot of this entry of the run's list. It can stand for several snapshots.
-    pub fn stands_for(&self, entry: &Entry, run: &Run) -> bool {
+    pub(crate) fn stands_for(&self, entry: &Entry, run: &Run) -> bool {
         self.compare_entry(entry, &run.key()) != Sameness::Different
     }
 
-    pub fn is_of_stack(&self, run: &Run) -> bool {
+    pub(crate) fn is_of_stack(&self, run: &Run) -> bool {
         let stack = nesting::stack_of(&self.id);
         root_of(stack) == root_of(&run.stack)
             && self.prefix.as_ref().is_none_or(|prefix| *prefix == run.prefix && self.region == run.region)
@@ -271,14 +264,8 @@ impl Holder {
         may_mean_region && (self.region != region || self.key.as_ref().is_none_or(|key| key == key_id))
     }
 
-    /// The reason with its run, for people.
-    pub fn describe(&self) -> String {
-        let run = if self.run_id.is_empty() { String::new() } else { format!(" in the run {}", self.run_id) };
-        text::brief(&format!("{}{run}", self.why), 400)
-    }
-
     /// Why the marked resource stays in `run`. It names the mark's object `path` only if deleting that is the only way out.
-    pub fn reason(&self, path: &str, run: &Run) -> String {
+    pub(crate) fn reason(&self, path: &str, run: &Run) -> String {
         let why = text::brief(&self.why, 400);
         if self.is_unread || !run.allows(RequestOption::ConfirmResources) { format!("{why} (see {path})") } else { why }
     }

@@ -326,7 +326,7 @@ impl Counts {
 
 impl ResourceRecord {
     /// Whether its preflight check has no result yet and is repeated.
-    pub fn is_unchecked(&self) -> bool {
+    pub(crate) fn is_unchecked(&self) -> bool {
         matches!(self.preflight_result, Some(Preflight::Unknown { .. }))
     }
 
@@ -340,7 +340,7 @@ impl ResourceRecord {
     }
 
     /// Every change of a status but a reopening goes through here. `status.rs` has the legal changes of both.
-    pub fn change(&mut self, to: Status, now: Millis) -> Result<(), IllegalTransition> {
+    pub(crate) fn change(&mut self, to: Status, now: Millis) -> Result<(), IllegalTransition> {
         self.status = transition(self.status, to)?;
         if to.is_settled() {
             (self.ended_at, self.waits_until) = (now, 0);
@@ -353,7 +353,7 @@ impl ResourceRecord {
         Ok(())
     }
 
-    pub fn is_in_wave(&self) -> bool {
+    pub(crate) fn is_in_wave(&self) -> bool {
         self.status == Status::InFlight || self.existence == Some(Existence::Asked)
     }
 

@@ -98,13 +98,13 @@ impl<'a> Known<'a> {
         Likeness { name, has_other_unique_id: self.unique_id.zip(other.unique_id).is_some_and(|(own, others)| own != others) }
     }
 
-    pub fn compare(&self, other: &Known<'_>) -> Sameness {
+    pub(crate) fn compare(&self, other: &Known<'_>) -> Sameness {
         if self.likeness(other).has_other_unique_id { Sameness::Different } else { self.compare_names(other) }
     }
 
     /// Compares like [`Known::compare`], but ignores the unique IDs of resources. So a new table `orders` counts as the deleted
     /// table `orders`. Use it where only the name matters, which one resource can have at a time.
-    pub fn compare_names(&self, other: &Known<'_>) -> Sameness {
+    pub(crate) fn compare_names(&self, other: &Known<'_>) -> Sameness {
         // Backups have the name of their database, and those of two databases with one name exist side by side.
         let are_other_backups = self.copy == Some(Kind::Backups) && self.unique_id != other.unique_id;
         if self.resource_type != other.resource_type || self.copy != other.copy || are_other_backups {

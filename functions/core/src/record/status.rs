@@ -40,12 +40,12 @@ impl Status {
 /// A change that must not happen.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("a resource that is {from:?} cannot become {to:?}")]
-pub struct IllegalTransition {
+pub(crate) struct IllegalTransition {
     pub from: Status,
     pub to: Status,
 }
 
-pub fn transition(from: Status, to: Status) -> Result<Status, IllegalTransition> {
+pub(crate) fn transition(from: Status, to: Status) -> Result<Status, IllegalTransition> {
     use Status::{Blocked, Deleted, Failed, InFlight, InProgress, Retained, Skipped, Waiting};
     match (from, to) {
         // Without a call: by its policy, by its address, by what blocks it, or by its nested resources.

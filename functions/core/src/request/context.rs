@@ -9,7 +9,7 @@ use crate::StackRef;
 use crate::base::json::is_default;
 use crate::base::text;
 
-pub const FIELD: &str = "context";
+pub(crate) const FIELD: &str = "context";
 /// The longest name of an IAM user or a session.
 const MAX_CALLER: usize = 64;
 

@@ -32,7 +32,7 @@ impl RequestJson {
         self.0
     }
 
-    pub fn is_known(&self) -> bool {
+    pub(crate) fn is_known(&self) -> bool {
         self.0.is_object()
     }
 
@@ -71,7 +71,7 @@ impl RequestJson {
     }
 
     /// Null if the request lacks the option.
-    pub fn get(&self, option: RequestOption) -> &Value {
+    pub(crate) fn get(&self, option: RequestOption) -> &Value {
         &self.0[option]
     }
 
@@ -114,7 +114,7 @@ impl RequestJson {
     }
 
     #[must_use]
-    pub fn with_prefix(&self, prefix: &str) -> Self {
+    pub(crate) fn with_prefix(&self, prefix: &str) -> Self {
         self.with_field("prefix", prefix.into())
     }
 

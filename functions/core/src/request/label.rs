@@ -89,12 +89,12 @@ impl<'a> Named<'a> {
     }
 
     /// Whether `typed` is one of the names under which Ebb shows it. Several resources can answer to the same one.
-    pub fn answers_to(&self, stack: &str, typed: &str) -> bool {
+    pub(crate) fn answers_to(&self, stack: &str, typed: &str) -> bool {
         self.has_name(stack, typed) || is_among(typed, &self.aliases(stack))
     }
 
     /// The same without the aliases. An alias counts only if no resource has that name.
-    pub fn has_name(&self, stack: &str, typed: &str) -> bool {
+    pub(crate) fn has_name(&self, stack: &str, typed: &str) -> bool {
         is_among(typed, &self.names(stack))
     }
 

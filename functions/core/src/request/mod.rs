@@ -40,9 +40,9 @@ use crate::base::execution::is_run_id;
 use crate::request::input::{Input, Kind, invalid, require};
 use crate::{Millis, RequestOption, Result, Target, is_account};
 
-pub const EXAMPLE: &str = r#"{"stack": "OrdersApi", "region": "us-west-2", "confirm": "OrdersApi"}"#;
+pub(crate) const EXAMPLE: &str = r#"{"stack": "OrdersApi", "region": "us-west-2", "confirm": "OrdersApi"}"#;
 /// The largest `expectedLastModified`: JavaScript writes no larger whole number exactly (`Number.MAX_SAFE_INTEGER`).
-pub const MAX_LAST_MODIFIED: Millis = (1 << 53) - 1;
+pub(crate) const MAX_LAST_MODIFIED: Millis = (1 << 53) - 1;
 
 /// The names of the dry runs that a person asks for begin like this. No mail is sent about their end.
 pub const PLAN_PREFIX: &str = "console-plan-";

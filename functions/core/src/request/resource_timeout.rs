@@ -35,7 +35,7 @@ struct Setting<'a> {
 }
 
 impl ResourceTimeout {
-    pub fn is_empty(&self) -> bool {
+    pub(crate) fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 

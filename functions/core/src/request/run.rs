@@ -205,7 +205,7 @@ pub fn deployed_again(last_modified: Option<Millis>) -> RunError {
 }
 
 /// The fields of a run in outputs and Causes: id, stack, region, account, owner and what it has saved. Without a run, the id is null.
-pub fn summary(run: Option<&Run>) -> Value {
+pub(crate) fn summary(run: Option<&Run>) -> Value {
     let Some(run) = run else { return json!({"runId": null}) };
     let mut summary = json!({"runId": run.run_id, "stack": run.stack, "region": run.region, "account": run.account});
     if let Some(owner) = &run.stack_owner {

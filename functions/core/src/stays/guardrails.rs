@@ -13,7 +13,7 @@ use std::fmt;
 pub use denied_options::DENIABLE;
 use denied_types::DeniedTypes;
 use globset::GlobSet;
-pub use protect_tags::ProtectTags;
+pub(crate) use protect_tags::ProtectTags;
 pub use protection::Protection;
 
 use crate::base::names::{check_prefix, is_bucket_name};
@@ -22,9 +22,7 @@ use crate::cdkd::state::Schemas;
 use crate::request::MAX_STACKS;
 use crate::stays::neighbours::prefixes::IgnoredPrefixes;
 use crate::stays::self_protection::SelfProtection;
-use crate::{
-    Options, Refusal, Request, Result, Row, Run, RunError, RunResult, StateDoc, Target, account_of_role, is_account, is_region,
-};
+use crate::{Options, Refusal, Request, Result, Row, Run, RunError, RunResult, Target, account_of_role, is_account, is_region};
 
 /// The tag that always protects, whatever the parameter `ProtectTag` adds.
 const DEFAULT_PROTECT_TAG: &str = "ebb:protect";
@@ -231,15 +229,6 @@ impl Guardrails {
         Guardrails { delete_retained: glob::exact(&["*".to_owned()]).unwrap_or_default(), ..self.clone() }
     }
 
-    /// Checks the recorded resources of a stack and its nested stacks: their number, their types, and the protecting tag.
-    pub fn check_state(&self, states: &[&StateDoc]) -> Result<()> {
-        let resources = states.iter().map(|state| state.resource_count()).sum::<usize>();
-        if resources > self.max_resources {
-            return Err(too_many(resources, self.max_resources));
-        }
-        states.iter().flat_map(|state| state.rows()).try_for_each(|row| self.check_row(&row))
-    }
-
     /// Checks the type and the tags of one resource.
     pub fn check_row(&self, row: &Row) -> Result<()> {
         if !self.denies_type(&row.resource_type) {
@@ -248,7 +237,7 @@ impl Guardrails {
         Err(denied_type(&shown(&row.logical_id), &row.resource_type))
     }
 
-    pub fn check_tags(&self, row: &Row) -> Result<()> {
+    pub(crate) fn check_tags(&self, row: &Row) -> Result<()> {
         self.protect_tags.on(row).map_or(Ok(()), |tag| Err(tagged(&shown(&row.logical_id), &tag)))
     }
 
@@ -461,14 +450,20 @@ mod tests {
         }
     }
 
+    /// The first state is that of the stack, and the second that of a nested one.
+    fn check(guardrails: &Guardrails, states: &[&crate::StateDoc]) -> Result<()> {
+        let tree = Vec::from_iter(["S", "S~Child"].into_iter().zip(states.iter().copied()));
+        guardrails.check_tree(&crate::StackRef { stack: "S".into(), region: "us-east-1".into() }, &tree, true)
+    }
+
     #[test]
     fn the_number_of_resources_includes_nested_stacks() {
         let parent = samples::doc(samples::NESTED_PARENT, Layout::Regional);
         let child = samples::doc(samples::NESTED_CHILD, Layout::Regional);
-        guardrails(&[("EBB_MAX_RESOURCES", "8")]).unwrap().check_state(&[&parent, &child]).unwrap();
+        check(&guardrails(&[("EBB_MAX_RESOURCES", "8")]).unwrap(), &[&parent, &child]).unwrap();
         let seven = guardrails(&[("EBB_MAX_RESOURCES", "7")]).unwrap();
-        seven.check_state(&[&parent]).unwrap();
-        names_its_parameter(seven.check_state(&[&parent, &child]), "MaxResources");
+        check(&seven, &[&parent]).unwrap();
+        names_its_parameter(check(&seven, &[&parent, &child]), "MaxResources");
     }
 
     #[test]
@@ -488,9 +483,9 @@ mod tests {
         let with = |resource_type: &str| {
             samples::changed(samples::EXPORTER, |state| state["resources"]["Bus0A"]["resourceType"] = json!(resource_type))
         };
-        guardrails.check_state(&[&with("AWS::RDSX::Thing")]).unwrap();
-        names_its_parameter(guardrails.check_state(&[&with("AWS::RDS::DBCluster")]), "DenyTypes");
-        names_its_parameter(guardrails.check_state(&[&child, &with("AWS::SQS::Queue")]), "DenyTypes");
+        check(&guardrails, &[&with("AWS::RDSX::Thing")]).unwrap();
+        names_its_parameter(check(&guardrails, &[&with("AWS::RDS::DBCluster")]), "DenyTypes");
+        names_its_parameter(check(&guardrails, &[&child, &with("AWS::SQS::Queue")]), "DenyTypes");
     }
 
     /// EventBridge reports which account sent an event.
@@ -549,7 +544,7 @@ mod tests {
             ("HostedZoneTags", json!([{"Key": "ebb:protect"}])),
         ] {
             let state = with(property, tags);
-            let run_error = guardrails.check_state(&[&state]).expect_err(property);
+            let run_error = check(&guardrails, &[&state]).expect_err(property);
             assert!(run_error.message.starts_with("ProtectTag: Bus0A has the tag ebb:protect"), "{}", run_error.message);
         }
         for (property, tags) in [
@@ -558,7 +553,7 @@ mod tests {
             ("Tags", json!([{"Key": "other", "Value": "ebb:protect"}, "ebb:protect", 7])),
             ("Name", json!({"ebb:protect": "true"})),
         ] {
-            guardrails.check_state(&[&with(property, tags)]).unwrap();
+            check(&guardrails, &[&with(property, tags)]).unwrap();
         }
     }
 }

@@ -5,7 +5,7 @@
 mod name_starts;
 mod names;
 
-pub use name_starts::NameStarts;
+pub(crate) use name_starts::NameStarts;
 use names::Names;
 use serde_json::Value;
 
@@ -13,7 +13,7 @@ use crate::Row;
 use crate::cdkd::id_case::folded;
 
 /// The installation's functions, `{app}-{part}`.
-pub const PARTS: [&str; 7] = ["planner", "worker", "lock-keeper", "finalizer", "console", "operator", "query"];
+pub(crate) const PARTS: [&str; 7] = ["planner", "worker", "lock-keeper", "finalizer", "console", "operator", "query"];
 const ROLE: &str = "AWS::IAM::Role";
 const FUNCTION_PARTS: [&str; 5] = ["Alias", "EventInvokeConfig", "Permission", "Url", "Version"];
 

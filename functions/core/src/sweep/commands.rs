@@ -37,7 +37,7 @@ pub struct Which<'a> {
 }
 
 impl Commands {
-    pub fn new(ebb: Ebb, sweep: &Sweep) -> Self {
+    pub(crate) fn new(ebb: Ebb, sweep: &Sweep) -> Self {
         Commands { ebb, sweep: sweep.clone() }
     }
 

@@ -48,7 +48,7 @@ struct Remembered {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Verdict {
+pub(crate) enum Verdict {
     /// No resource has the tag.
     Untagged,
     /// The date, the lifetime or the hash of the whole stack.
@@ -58,7 +58,7 @@ pub enum Verdict {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Unknown {
+pub(crate) struct Unknown {
     pub problem: Problem,
     /// Why the tag cannot be read, for machines.
     pub cause: Option<String>,
@@ -67,7 +67,7 @@ pub struct Unknown {
 
 impl StackTags {
     /// `prefix` stands before the logical IDs of the state's resources.
-    pub fn of(state: &StateSummary, prefix: &str) -> StackTags {
+    pub(crate) fn of(state: &StateSummary, prefix: &str) -> StackTags {
         StackTags(vec![StateTags {
             prefix: prefix.to_owned(),
             tagged: state.tagged,
@@ -94,12 +94,12 @@ impl StackTags {
         self.0.iter().flat_map(|state| state.tags.values()).any(|tag| tag.values == TagValues::default())
     }
 
-    pub fn and(mut self, other: StackTags) -> StackTags {
+    pub(crate) fn and(mut self, other: StackTags) -> StackTags {
         self.0.extend(other.0);
         self
     }
 
-    pub fn get(&self, tag: &str) -> Due {
+    pub(crate) fn get(&self, tag: &str) -> Due {
         self.0.iter().map(|state| Due::of(state, tag)).fold(Due::default(), Due::and)
     }
 }
@@ -118,7 +118,7 @@ impl Due {
         }
     }
 
-    pub fn and(self, other: Due) -> Due {
+    pub(crate) fn and(self, other: Due) -> Due {
         let newer = |one: Remembered, other: Remembered| match one.deployed_at.cmp(&other.deployed_at) {
             std::cmp::Ordering::Less => other,
             std::cmp::Ordering::Equal => Remembered { values: one.values.and(other.values), ..one },
@@ -134,7 +134,7 @@ impl Due {
     }
 
     /// When the stack is due. `deployed_at` is the time of its last deployment.
-    pub fn date(&self, tag: &str, deployed_at: Option<Millis>) -> Verdict {
+    pub(crate) fn date(&self, tag: &str, deployed_at: Option<Millis>) -> Verdict {
         let values = self.values(deployed_at);
         match values.no_date {
             Some(cause) => unreadable(Problem::UnreadableDate, tag, cause),
@@ -143,7 +143,7 @@ impl Due {
     }
 
     /// How many seconds the stack lives after its last deployment.
-    pub fn lifetime(&self, tag: &str, deployed_at: Option<Millis>) -> Verdict {
+    pub(crate) fn lifetime(&self, tag: &str, deployed_at: Option<Millis>) -> Verdict {
         let values = self.values(deployed_at);
         match values.no_lifetime {
             Some(cause) => unreadable(Problem::UnreadableLifetime, tag, cause),
@@ -152,7 +152,7 @@ impl Due {
     }
 
     /// The hash of the value of those resources that have the tag.
-    pub fn hash(&self, deployed_at: Option<Millis>) -> Option<ValueHash> {
+    pub(crate) fn hash(&self, deployed_at: Option<Millis>) -> Option<ValueHash> {
         self.values(deployed_at).hash
     }
 
@@ -162,12 +162,12 @@ impl Due {
     }
 
     /// Why the tag does not count for the whole stack.
-    pub fn partly(&self, tag: &str) -> Option<Unknown> {
+    pub(crate) fn partly(&self, tag: &str) -> Option<Unknown> {
         (self.lacking > 0).then(|| Unknown { problem: Problem::PartlyTagged, cause: None, reason: self.lacks(tag) })
     }
 
     /// Says that a key is only similar.
-    pub fn other_key(&self, tag: &str) -> Option<String> {
+    pub(crate) fn other_key(&self, tag: &str) -> Option<String> {
         let key = self.similar_key.as_ref()?;
         Some(format!(r#"the key of its tag is "{}", but the sweep reads "{tag}""#, text::brief(key, 128)))
     }

@@ -31,7 +31,7 @@ use crate::{Millis, Refusal, RequestOption, Result, RunResult};
 
 /// How many teardowns a wave starts at once: as many as the state machine runs at the same time. A stack that has to wait there
 /// could be deployed again meanwhile, so it is checked when its turn comes.
-pub const MOST_ITEMS: usize = 5;
+pub(crate) const MOST_ITEMS: usize = 5;
 /// An execution's name has at most 80 characters.
 const MOST_NAME: usize = 80;
 
@@ -374,7 +374,7 @@ impl Row {
         self.result.as_ref().is_some_and(StackResult::is_spared)
     }
 
-    pub fn stays(&self) -> bool {
+    pub(crate) fn stays(&self) -> bool {
         self.status == Status::Blocked || (self.status == Status::Ended && !self.is_gone())
     }
 }

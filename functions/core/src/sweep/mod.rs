@@ -172,7 +172,7 @@ pub struct Select {
 
 impl Location {
     /// Whether both could choose the same stack: account, bucket, prefix and region are the same, as far as they are known.
-    pub fn overlaps(&self, other: &Location) -> bool {
+    pub(crate) fn overlaps(&self, other: &Location) -> bool {
         let account = |location: &Location| location.target.as_ref().map(|target| account_of_role(&target.role_arn).to_owned());
         let bucket = match (&self.bucket_location, &other.bucket_location) {
             (Some(one), Some(two)) => one == two,
@@ -223,7 +223,7 @@ impl Sweep {
     }
 
     /// The age that `olderThan` asks for, in words. Several, if accounts have their own.
-    pub fn age_in_words(&self) -> Option<String> {
+    pub(crate) fn age_in_words(&self) -> Option<String> {
         let ages: BTreeSet<u64> = self.locations.iter().filter_map(|location| location.select.older_than).collect();
         (!ages.is_empty()).then(|| text::first(&Vec::from_iter(ages.into_iter().map(in_words)), 5, " or "))
     }
@@ -238,7 +238,7 @@ impl Sweep {
     }
 
     /// The folder for the selection, the groups and the report of a location. It is not under the state prefix, like run records.
-    pub fn folder(&self, location: usize) -> String {
+    pub(crate) fn folder(&self, location: usize) -> String {
         let prefix = self.locations.get(location).map_or("", |location| location.prefix.as_str());
         folder_of(prefix, &self.sweep_id, location)
     }

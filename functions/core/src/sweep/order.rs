@@ -14,7 +14,7 @@ use petgraph::unionfind::UnionFind;
 pub type Edge = (usize, usize);
 
 /// The cycles: sets of two or more nodes that all reach each other. Sorted by their first nodes.
-pub fn cycles(edges: &[Edge]) -> Vec<Vec<usize>> {
+pub(crate) fn cycles(edges: &[Edge]) -> Vec<Vec<usize>> {
     let graph = DiGraphMap::<usize, ()>::from_edges(edges);
     let mut cycles: Vec<Vec<usize>> = kosaraju_scc(&graph).into_iter().filter(|nodes| nodes.len() > 1).collect();
     cycles.iter_mut().for_each(|cycle| cycle.sort_unstable());
@@ -54,7 +54,7 @@ pub fn of_sharers(edges: &[Edge], sets: &[Vec<usize>]) -> BTreeSet<Edge> {
 
 /// The nodes in an order that fits every edge. If several nodes can come next, the one with the smallest key does. Nodes of a
 /// cycle are left out, so callers must break cycles first.
-pub fn sorted<K: Ord>(nodes: &[usize], edges: &[Edge], key: impl Fn(usize) -> K) -> Vec<usize> {
+pub(crate) fn sorted<K: Ord>(nodes: &[usize], edges: &[Edge], key: impl Fn(usize) -> K) -> Vec<usize> {
     let mut before: BTreeMap<usize, usize> = nodes.iter().map(|n| (*n, 0)).collect();
     let graph = DiGraphMap::<usize, ()>::from_edges(edges);
     before.iter_mut().for_each(|(node, count)| *count = graph.neighbors_directed(*node, petgraph::Incoming).count());
@@ -72,7 +72,7 @@ pub fn sorted<K: Ord>(nodes: &[usize], edges: &[Edge], key: impl Fn(usize) -> K)
 }
 
 /// The number of each node's group. Edges in any direction connect a group. `after` lists earlier nodes only.
-pub fn groups(after: &[Vec<usize>]) -> Vec<usize> {
+pub(crate) fn groups(after: &[Vec<usize>]) -> Vec<usize> {
     let mut sets = UnionFind::new(after.len());
     for (node, consumers) in after.iter().enumerate() {
         for &consumer in consumers {
@@ -88,7 +88,7 @@ pub fn groups(after: &[Vec<usize>]) -> Vec<usize> {
 }
 
 /// 0 for a node that comes after no other, otherwise one more than the highest level before it. `after` lists earlier nodes only.
-pub fn levels(after: &[Vec<usize>]) -> Vec<usize> {
+pub(crate) fn levels(after: &[Vec<usize>]) -> Vec<usize> {
     let mut levels: Vec<usize> = Vec::with_capacity(after.len());
     for consumers in after {
         levels.push(consumers.iter().map(|consumer| levels[*consumer] + 1).max().unwrap_or(0));

@@ -11,7 +11,7 @@ use crate::request::input::{Input, Kind, invalid, require};
 use crate::request::{MAX_STACKS, check_confirm, check_location, check_target};
 use crate::{Options, RequestOption, Result, Target, account_of_role, is_account, is_region, is_stack_name};
 
-pub const EXAMPLE: &str =
+pub(crate) const EXAMPLE: &str =
     r#"{"name": "old-previews", "select": {"names": ["Preview-*"], "olderThan": "72h"}, "confirm": "old-previews"}"#;
 /// The most accounts of a sweep.
 const MAX_ACCOUNTS: usize = 200;

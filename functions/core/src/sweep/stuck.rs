@@ -196,6 +196,6 @@ pub(crate) fn calls_in_words(calls: usize, listed: &[StuckLeftover]) -> String {
 }
 
 /// For a message.
-pub fn need_attention(leftovers: usize) -> String {
+pub(crate) fn need_attention(leftovers: usize) -> String {
     format!("{} {} attention", count(leftovers, "leftover"), if leftovers == 1 { "needs" } else { "need" })
 }

@@ -22,12 +22,13 @@ mod stack;
 mod warnings;
 mod words;
 
-pub use finer_counts::FinerCounts;
-pub use location::{LocationOutcome, LocationReport};
+pub(crate) use finer_counts::FinerCounts;
+pub use location::LocationOutcome;
+pub(crate) use location::LocationReport;
 pub use outlook::Outlook;
 pub use stack::{NoResult, StackEnd, StackPlan, StackReport};
 pub use warnings::WarningGroup;
-pub use words::MessageParts;
+pub(crate) use words::MessageParts;
 pub(crate) use words::need_attention;
 
 /// The largest output in bytes of JSON. A Cause has at most 32 KiB, and the reports have everything.
@@ -305,7 +306,7 @@ impl SweepOutput {
         true
     }
 
-    pub fn new(result: RunResult, message: impl Into<String>) -> Self {
+    pub(crate) fn new(result: RunResult, message: impl Into<String>) -> Self {
         SweepOutput { result, exit_code: result.exit_code(), message: message.into(), ..SweepOutput::default() }
     }
 

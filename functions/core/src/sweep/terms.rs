@@ -44,7 +44,7 @@ impl Term {
         }
     }
 
-    pub fn warning(&self) -> String {
+    pub(crate) fn warning(&self) -> String {
         text::display(&match self {
             Term::Stack(name) => format!("no stack has the name {name}"),
             Term::Pattern(pattern) => format!("the pattern {pattern} matches no stack"),

@@ -13,7 +13,7 @@ const DAY: u64 = 86_400_000;
 impl Sweep {
     /// How many of its `chosen` stacks each location may tear down. The locations take turns. Each day another one begins, so
     /// that stacks that fail again and again do not use up the limit for good.
-    pub fn shares(&self, chosen: &[usize]) -> Vec<usize> {
+    pub(crate) fn shares(&self, chosen: &[usize]) -> Vec<usize> {
         let Some(limit) = self.total_limit.filter(|limit| chosen.iter().sum::<usize>() > *limit) else { return chosen.to_vec() };
         let mut waiting: Vec<usize> = (0..chosen.len()).filter(|n| chosen[*n] > 0).collect();
         let first = usize::try_from(self.timestamp / DAY).unwrap_or_default() % waiting.len();

@@ -80,7 +80,7 @@ impl ListedState {
         }
     }
 
-    pub fn new(stack: String, region: Option<String>, summary: &StateSummary, due_tag: Option<&str>) -> ListedState {
+    pub(crate) fn new(stack: String, region: Option<String>, summary: &StateSummary, due_tag: Option<&str>) -> ListedState {
         ListedState::accepting(Schemas::KNOWN, stack, region, summary, due_tag)
     }
 

@@ -24,14 +24,14 @@ mod sweep;
 mod teardown;
 mod verdict;
 
-pub use announcement::{Announced, announce, announcement, announcement_within};
+pub use announcement::{Announced, announce};
 pub use one_mail::SweepMails;
-pub use sweep::SweepDetail;
-pub use teardown::TeardownDetail;
+pub(crate) use sweep::SweepDetail;
+pub(crate) use teardown::TeardownDetail;
 pub(crate) use teardown::teardown_output;
 
 /// The version of the detail. Members may be added under the same version; none is renamed or removed.
-pub const DETAIL_VERSION: u64 = 1;
+pub(crate) const DETAIL_VERSION: u64 = 1;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Finished {
@@ -198,7 +198,7 @@ impl Detail {
 
     /// The end of the mail's subject: `deleted`, `2 of 84 resources are left`, `not deleted (LockHeld)`. It is the headline, except
     /// that mail filters look for the code of a failure.
-    pub fn in_short(&self) -> String {
+    pub(crate) fn in_short(&self) -> String {
         match self.view.outcome {
             _ if self.view.is_plan => "dry run, nothing was changed".to_owned(),
             Outcome::Refused => format!("not deleted ({})", self.result),

@@ -22,7 +22,7 @@ use ebb_core::teardown::output::NextInput;
 use ebb_core::tell::view::{ResultView, TeardownEnd};
 use ebb_core::{Bucket, BucketErrorKind, Millis, Options, Put, Refusal, ReportFiles, RunRecord, RunResult, When};
 pub use leftovers::Leftover;
-pub use resource::ResourceReport;
+pub(crate) use resource::ResourceReport;
 use serde::{Serialize, Serializer};
 use serde_json::{Value, json};
 

@@ -30,7 +30,7 @@ pub async fn in_the_way(
 
 /// The stack around the run's of which someone other than Ebb has the lock. Ebb's own locks do not count: a teardown adopts nothing,
 /// and a sweep deletes the leftovers of a parent and of its nested stacks at the same time.
-pub async fn locked_parent(
+pub(crate) async fn locked_parent(
     bucket: &dyn Bucket,
     clock: &dyn Clock,
     run: &Run,

@@ -16,7 +16,8 @@ use ebb_core::record::leftovers::Candidate;
 use ebb_core::stays::candidates::Records;
 use ebb_core::{Bucket, BucketError, BucketErrorKind, Result, Row, StackKey, StateDoc};
 pub use events::Events;
-pub use pushes::{KnownRuns, RunFile, RunFiles};
+pub(crate) use pushes::KnownRuns;
+pub use pushes::RunFiles;
 pub use versions::Versions;
 
 /// Why the history is not whole, for people.

@@ -20,7 +20,7 @@ enum NotWritten {
 }
 
 /// Adds the stack's retained resources to its `retained.json`, which exists afterwards even without one. Returns a warning.
-pub async fn write_retained(bucket: &dyn Bucket, clock: &dyn Clock, record: &RunRecord, key: &StackKey) -> Option<String> {
+pub(crate) async fn write_retained(bucket: &dyn Bucket, clock: &dyn Clock, record: &RunRecord, key: &StackKey) -> Option<String> {
     let why = try_write_retained(bucket, clock, record, key).await.err()?;
     let effect = "so the next deployment may not name or adopt what the stack has retained";
     Some(text::display(&format!("{} was not written, {effect}: {why}", key.retained())))
@@ -71,7 +71,7 @@ async fn create_empty(bucket: &dyn Bucket, clock: &dyn Clock, path: &str) -> Res
 }
 
 /// Deletes the registry marker of a stack that is not nested, if it names the stack's prefix. Returns a warning.
-pub async fn delete_marker(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey) -> Option<String> {
+pub(crate) async fn delete_marker(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey) -> Option<String> {
     if root_of(&key.stack) != key.stack {
         return None;
     }

@@ -14,12 +14,12 @@ use crate::versions::purge_listed;
 
 /// What cdkd needs to make the tokens and the names of a stack's resources. These files must not outlive the state: a later
 /// deployment could reuse a token or a name, and take a deleted resource for an existing one.
-pub fn ledgers(key: &StackKey) -> [String; 2] {
+pub(crate) fn ledgers(key: &StackKey) -> [String; 2] {
     [key.create_tokens(), key.stack_instance()]
 }
 
 /// The ETag of a ledger. `None` if there is none.
-pub async fn read_ledger(bucket: &dyn Bucket, ledger: &str) -> Result<Option<String>> {
+pub(crate) async fn read_ledger(bucket: &dyn Bucket, ledger: &str) -> Result<Option<String>> {
     match bucket.get(ledger).await {
         Ok(object) => Ok(object.map(|object| object.etag)),
         Err(error) if error.kind == BucketErrorKind::Denied => {
@@ -30,7 +30,7 @@ pub async fn read_ledger(bucket: &dyn Bucket, ledger: &str) -> Result<Option<Str
 }
 
 /// Deletes the ledger that was read. If this fails, the state must stay, too.
-pub async fn delete_ledger(bucket: &dyn Bucket, clock: &dyn Clock, ledger: &str, etag: &str) -> Result<()> {
+pub(crate) async fn delete_ledger(bucket: &dyn Bucket, clock: &dyn Clock, ledger: &str, etag: &str) -> Result<()> {
     if_unchanged::delete(bucket, clock, ledger, etag).await.map_err(|error| match error {
         ChangeError::Failed(error) if error.kind == BucketErrorKind::Denied => not_deletable(ledger, &error.to_string()),
         // After a change by someone who does not hold the lock, nothing more is deleted. Another error may pass.
@@ -91,7 +91,7 @@ pub(crate) async fn delete_state(
 }
 
 /// Whether a rollback journal or an old version of it may exist.
-pub async fn may_have_journal(bucket: &dyn Bucket, key: &StackKey) -> bool {
+pub(crate) async fn may_have_journal(bucket: &dyn Bucket, key: &StackKey) -> bool {
     let journal = key.rollback_journal();
     !matches!(join(bucket.get(&journal), bucket.versions(&journal)).await, (Ok(None), Ok(versions)) if versions.iter().all(|version| version.latest))
 }

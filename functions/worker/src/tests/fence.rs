@@ -7,7 +7,7 @@ use ebb_core::lock::{FENCE_MARGIN, LockBody};
 use ebb_core::{BucketErrorKind, Clock, Code, Fence, Progress, TaskOutcome};
 
 use super::bench::{Fixture, T, fixture};
-use crate::LockFence;
+use crate::fence::LockFence;
 
 #[track_caller]
 fn assert_closed(fixture: &Fixture, result: &ebb_core::TaskResult) {

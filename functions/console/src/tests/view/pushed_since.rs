@@ -185,7 +185,7 @@ async fn a_stack_that_is_deleted_in_part_still_needs_attention_but_its_advice_sp
     refuse_both(&fixture, [(DATA, "LockHeld"), (WEB, "Refused")]);
     let is_web_deployed = async || {
         let last = list(&fixture).await.stacks.into_iter().find(|row| row.stack == DATA).unwrap().last_teardown.unwrap();
-        assert!(last.request_beside_locks.is_some(), "without it, a released command would advise this stack alone");
+        assert!(last.request_beside_locks.is_some(), "without it, the command would advise this stack alone");
         last.is_other_deployed
     };
     assert!(!is_web_deployed().await);

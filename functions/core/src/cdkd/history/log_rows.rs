@@ -6,7 +6,7 @@ use super::Unrecorded;
 use crate::{Millis, Row};
 
 /// The names of the log groups that a resource is, retains or writes to.
-pub type LogGroupsOf = fn(&Row) -> Vec<String>;
+pub(crate) type LogGroupsOf = fn(&Row) -> Vec<String>;
 
 #[derive(Default)]
 pub(super) struct LogRows {

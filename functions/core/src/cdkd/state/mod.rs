@@ -38,23 +38,28 @@ use std::ops::Range;
 pub use fields::warn_of_unknown_fields;
 use indexmap::IndexMap;
 pub use location::Location;
-pub use parse::{MAX_DEPTH, MAX_INDENTED, imports_of, peek_region};
-pub use region::{Belonging, BodyRegion, RegionNote};
+pub(crate) use parse::imports_of;
+pub use parse::{MAX_DEPTH, peek_region};
+pub(crate) use region::BodyRegion;
+pub use region::{Belonging, RegionNote};
 pub use registry_marker::marked_prefix;
 pub(crate) use remnants::KeptBy;
 pub use remnants::{Doubtful, Journal, Origin, Proof, Remnant, is_journal_id};
+pub use retained_file::RetainedFile;
+pub(crate) use retained_file::RetainedResource;
 pub(crate) use retained_file::sets_name;
-pub use retained_file::{RetainedFile, RetainedResource};
+pub(crate) use row::NoAddress;
 pub(crate) use row::bare_row;
-pub use row::{NoAddress, Policy, Row};
+pub use row::{Policy, Row};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use serde_json::value::RawValue;
 pub use size::MAX_BYTES;
 pub use typed_leaves::{Step, TypedLeaves};
 pub use unparsed::imports_of_unparsed;
-pub use version::NewerSchema;
-pub use version::{NEWEST_VERSION, Schemas, is_read_only};
+pub(crate) use version::NEWEST_VERSION;
+pub(crate) use version::NewerSchema;
+pub use version::{Schemas, is_read_only};
 
 use crate::base::members::Members;
 use crate::base::refusal::Choice;
@@ -104,7 +109,7 @@ pub struct Import {
 
 impl Import {
     /// Whether it reads `stack` in `region`. Regions are compared trimmed and in lower case, names exactly.
-    pub fn reads(&self, stack: &str, region: &str) -> bool {
+    pub(crate) fn reads(&self, stack: &str, region: &str) -> bool {
         let normal = |r: &str| r.trim().to_lowercase();
         self.source_stack == stack && normal(&self.source_region) == normal(region)
     }
@@ -169,12 +174,12 @@ impl StateDoc {
     }
 
     /// Names of the outputs. If there are any, other stacks may import from this one.
-    pub fn output_names(&self) -> Vec<String> {
+    pub(crate) fn output_names(&self) -> Vec<String> {
         self.top.get("outputs").and_then(|o| Members::parse(o.get()).ok()).map_or(Vec::new(), |m| m.entries.into_keys().collect())
     }
 
     /// The values of the outputs that other stacks may import.
-    pub fn exported_values(&self) -> impl Iterator<Item = Value> {
+    pub(crate) fn exported_values(&self) -> impl Iterator<Item = Value> {
         let names = self.export_names();
         let is_exported = move |name: &String| names.as_ref().is_none_or(|names| names.contains(name));
         self.outputs().filter(move |(name, _)| is_exported(name)).map(|(_, value)| value)
@@ -194,18 +199,18 @@ impl StateDoc {
 
     /// The exported outputs. `None` when the state does not tell: then every output may be exported. A value that is not an
     /// array counts as none.
-    pub fn export_names(&self) -> Option<Vec<String>> {
+    pub(crate) fn export_names(&self) -> Option<Vec<String>> {
         let names = self.top.get("exportNames")?;
         Some(parse::elements(names).into_iter().filter_map(|e| serde_json::from_str(e.get()).ok()).collect())
     }
 
     /// Strong reads of other stacks' exports.
-    pub fn imports(&self) -> Vec<Import> {
+    pub(crate) fn imports(&self) -> Vec<Import> {
         parse::reads(self.top.get("imports").map(Box::as_ref), "exportName")
     }
 
     /// Weak reads of other stacks' outputs: they order teardowns and never refuse one.
-    pub fn output_reads(&self) -> Vec<Import> {
+    pub(crate) fn output_reads(&self) -> Vec<Import> {
         parse::reads(self.top.get("outputReads").map(Box::as_ref), "outputName")
     }
 
@@ -214,7 +219,7 @@ impl StateDoc {
         self.member("stackName")?.as_str().map(str::to_owned)
     }
 
-    pub fn parent(&self) -> Option<Parent> {
+    pub(crate) fn parent(&self) -> Option<Parent> {
         let stack = self.member("parentStack").filter(|v| !v.is_null() && v.as_str() != Some(""))?;
         let logical_id = text::display_value(self.member("parentLogicalId").as_ref());
         Some(Parent { stack: text::display_value(Some(&stack)), logical_id })
@@ -232,7 +237,7 @@ impl StateDoc {
 
     /// Whether the CDK app sets `terminationProtection`. Older releases of cdkd do not record it, so people add it by hand: the
     /// name counts in any case, and every value except `false` and `null` protects.
-    pub fn has_termination_protection(&self) -> bool {
+    pub(crate) fn has_termination_protection(&self) -> bool {
         let mut values = self.top.iter().filter(|(name, _)| name.trim().eq_ignore_ascii_case("terminationProtection"));
         values.any(|(_, value)| value.get() != "null" && !value.get().trim_matches(['"', ' ']).eq_ignore_ascii_case("false"))
     }
@@ -244,10 +249,6 @@ impl StateDoc {
         let why = format!("this is the nested stack {id} of {parent}; tear {parent} down");
         let alone = Choice::new("To tear it down alone", RequestOption::AllowNestedChild.field(), true);
         Err(RunResult::NestedChild.because(format!("NESTED_STACK_CHILD_DIRECT_DESTROY: {why}")).with_gist(&why).or_choose(alone))
-    }
-
-    pub fn protected_by(&self, tag: &str) -> Option<String> {
-        self.rows().find(|row| row.protected_by(tag)).map(|row| row.logical_id)
     }
 }
 

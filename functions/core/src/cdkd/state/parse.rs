@@ -18,7 +18,7 @@ use crate::base::members::Members;
 use crate::base::text;
 
 /// The largest state after indentation, in bytes. Ebb indents it as cdkd does, and must be able to read what it writes.
-pub const MAX_INDENTED: usize = MAX_BYTES;
+pub(crate) const MAX_INDENTED: usize = MAX_BYTES;
 /// The deepest nesting. Every JSON parser can read it, and no template needs as much.
 pub const MAX_DEPTH: usize = 120;
 
@@ -93,7 +93,7 @@ pub fn peek_region(body: &[u8]) -> Result<BodyRegion> {
 }
 
 /// The imports of a state that may have defects. Its resources are not checked, so that no import is missed.
-pub fn imports_of(body: &[u8]) -> Result<Vec<Import>> {
+pub(crate) fn imports_of(body: &[u8]) -> Result<Vec<Import>> {
     let root = root(body)?;
     version::read(&root)?;
     Ok(reads(root.get("imports"), "exportName"))

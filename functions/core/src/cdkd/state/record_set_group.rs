@@ -5,7 +5,7 @@ use serde_json::{Map, Value};
 
 use super::Row;
 
-pub const GROUP: &str = "AWS::Route53::RecordSetGroup";
+pub(crate) const GROUP: &str = "AWS::Route53::RecordSetGroup";
 pub const RECORD_SET: &str = "AWS::Route53::RecordSet";
 const ZONE: [&str; 2] = ["HostedZoneId", "HostedZoneName"];
 
@@ -43,7 +43,7 @@ pub fn members(logical_id: &str, physical_id: &str, properties: &Map<String, Val
 
 impl Row {
     /// For a group: each of its records, with the group's logical id. Nothing for another type.
-    pub fn records_of_group(&self) -> Vec<Row> {
+    pub(crate) fn records_of_group(&self) -> Vec<Row> {
         let id = self.physical_id.as_deref().filter(|_| self.resource_type == GROUP);
         let members = id.and_then(|id| members(&self.logical_id, id, &self.properties)).unwrap_or_default();
         if members.is_empty() {

@@ -98,7 +98,7 @@ fn is_entry_of(entry: &Value, resource_type: &str, physical_id: &str) -> bool {
 
 impl Row {
     /// Whether cdkd lists the resource in `retained.json` when it is retained: its name is not the template's.
-    pub fn belongs_in_retained_file(&self) -> bool {
+    pub(crate) fn belongs_in_retained_file(&self) -> bool {
         let name = self.resource_type.as_str();
         let is_in_aws =
             !is_custom_resource(name) && !self.is_nested_stack() && ebb_types::find(name).method != ebb_types::Method::RecordOnly;

@@ -68,11 +68,12 @@ pub struct NoAddress {
 }
 
 impl NoAddress {
-    pub const MISSING: Self =
+    pub(crate) const MISSING: Self =
         Self { code: Code::MalformedPhysicalId, reason: "the state records no physical id for it", is_skipped: false };
-    pub const UNREADABLE: Self =
+    pub(crate) const UNREADABLE: Self =
         Self { code: Code::MissingAddress, reason: "cdkd's entry for it cannot be read", is_skipped: true };
-    pub const MASKED: Self = Self { code: Code::MaskedAddress, reason: "the recorded physical id is masked", is_skipped: true };
+    pub(crate) const MASKED: Self =
+        Self { code: Code::MaskedAddress, reason: "the recorded physical id is masked", is_skipped: true };
 }
 
 /// Checks a resource. The error names fields, but no values. Properties that JavaScript cannot have written (a number beyond a
@@ -153,7 +154,7 @@ impl Row {
 
     /// The effective policy. Databases without one take a snapshot by default, as CloudFormation and newer cdkd do, and so does
     /// a resource with a `FinalSnapshotName`. A request can override it: [`crate::Fate`] says what a teardown does.
-    pub fn policy(&self) -> Policy {
+    pub(crate) fn policy(&self) -> Policy {
         match self.recorded_policy() {
             Policy::Delete if delete_options::naming_snapshot(&self.resource_type, &self.properties).is_some() => {
                 Policy::Snapshot
@@ -227,7 +228,7 @@ impl Row {
 
     /// Whether it has the tag `tag` with any value except `false`. A masked value protects, too, because too much protection
     /// can be undone.
-    pub fn protected_by(&self, tag: &str) -> bool {
+    pub(crate) fn protected_by(&self, tag: &str) -> bool {
         self.tags().filter(|(key, _)| *key == tag).any(|(_, value)| match value {
             Some(Value::Bool(value)) => *value,
             Some(Value::String(value)) => !value.trim().eq_ignore_ascii_case("false"),
@@ -237,7 +238,7 @@ impl Row {
 
     /// Key and value of each tag, from every property whose name ends in `Tags`: lists of pairs, and maps. A global table has
     /// its tags in its replicas.
-    pub fn tags(&self) -> impl Iterator<Item = (&str, Option<&Value>)> {
+    pub(crate) fn tags(&self) -> impl Iterator<Item = (&str, Option<&Value>)> {
         let replicas = self.properties.get("Replicas").and_then(Value::as_array).into_iter().flatten();
         let properties = self.properties.iter().chain(replicas.filter_map(Value::as_object).flatten());
         let tags = properties.filter(|(name, _)| name.to_ascii_lowercase().ends_with("tags"));

@@ -10,7 +10,7 @@ use crate::base::text;
 use crate::cdkd::destroy::ONE_STACK;
 use crate::{Refusal, Result, RunError, RunResult};
 
-pub const NEWEST_VERSION: u64 = 18;
+pub(crate) const NEWEST_VERSION: u64 = 18;
 /// The schema of cdkd 0.302.0, which has brought the `stackInstanceId`.
 const WITH_INSTANCE_ID: u64 = 13;
 /// cdkd records `terminationProtection` since 0.303.0. It writes the schema before this one since 0.302.0.
@@ -44,7 +44,7 @@ impl Schemas {
     }
 
     /// Refuses a change of a state with this schema. `None` is a schema that Ebb knows.
-    pub fn check(self, schema: Option<NewerSchema>) -> Result<()> {
+    pub(crate) fn check(self, schema: Option<NewerSchema>) -> Result<()> {
         match schema.filter(|schema| schema.version > self.newest) {
             None => Ok(()),
             Some(NewerSchema { version, is_for_older_readers: true }) => Err(Refusal::ReadOnlyState.because(unsupported(
@@ -137,11 +137,6 @@ impl StateDoc {
     pub(crate) fn may_hide_protection(&self) -> bool {
         self.version < Some(SURE_TO_SHOW_PROTECTION) && self.member("terminationProtection").is_none()
     }
-
-    /// Why Ebb only reads this state unless its schema is accepted, and what a person can do. `None` if its version is known.
-    pub fn too_new(&self) -> Option<String> {
-        Schemas::KNOWN.why_not("its state", self.newer_schema())
-    }
 }
 
 #[cfg(test)]
@@ -201,6 +196,6 @@ mod tests {
     #[test]
     fn neither_the_oldest_reader_nor_a_lower_parameter_means_anything_at_a_known_version() {
         let body = state(json!(NEWEST_VERSION), json!(999));
-        assert_eq!(StateDoc::parse_accepting(&body, Layout::Regional, Schemas::up_to(3)).unwrap().too_new(), None);
+        assert_eq!(StateDoc::parse_accepting(&body, Layout::Regional, Schemas::up_to(3)).unwrap().newer_schema(), None);
     }
 }

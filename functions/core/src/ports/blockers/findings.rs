@@ -43,7 +43,7 @@ pub struct Finding {
 
 impl Finding {
     /// What the plan says about it, after the name of the resource that it blocks.
-    pub fn sentence(&self) -> String {
+    pub(crate) fn sentence(&self) -> String {
         let name = &self.name;
         match self.action {
             Action::Nothing => format!("{name} is deleted with the stack"),

@@ -69,25 +69,6 @@ pub trait Inventory: Send + Sync {
     fn is_guarded(&self, resource_type: &str, tags: &[(String, String)]) -> bool;
 }
 
-/// For a call that asks for no blockers.
-pub struct NoInventory;
-
-#[async_trait]
-impl Inventory for NoInventory {
-    async fn recorded(&self) -> Result<&[Recorded], DeleteError> {
-        Ok(&[])
-    }
-
-    async fn other_stack(&self, _: &Identity) -> Result<Option<String>, DeleteError> {
-        Ok(None)
-    }
-
-    /// Without the guardrails, nothing may be removed.
-    fn is_guarded(&self, _: &str, _: &[(String, String)]) -> bool {
-        true
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -10,7 +10,7 @@ mod tests;
 use std::time::Duration;
 
 pub use findings::{Checked, Finding, Findings};
-pub use inventory::{Course, Inventory, NoInventory, Recorded};
+pub use inventory::{Course, Inventory, Recorded};
 use serde::{Deserialize, Serialize};
 pub use table::{Action, LONGEST_WAIT, Permits, Step, action, check, step};
 

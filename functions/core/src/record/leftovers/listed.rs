@@ -111,7 +111,7 @@ impl LeftoversOfRun {
     }
 
     /// Whether the entry `part` has no row, and says that it configures the entry `whole`.
-    pub fn is_part(&self, part: &str, whole: &str) -> bool {
+    pub(crate) fn is_part(&self, part: &str, whole: &str) -> bool {
         let both = self.entries.get(part).zip(self.entries.get(whole)).filter(|(of, _)| part != whole && of.row_name().is_none());
         both.is_some_and(|(part, whole)| whole.facts.part_of.is_none() && part.facts.part_of.as_ref() == Some(&whole.physical_id))
     }

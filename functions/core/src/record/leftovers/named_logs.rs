@@ -61,7 +61,7 @@ pub(super) fn names_of(row: &Row) -> BTreeSet<&str> {
 }
 
 /// The same for the index of states. `region` is empty if the state has none.
-pub fn log_hashes(row: &Row, region: &str) -> Vec<Hash> {
+pub(crate) fn log_hashes(row: &Row, region: &str) -> Vec<Hash> {
     let region = region_of_group(row, region);
     names_of(row).into_iter().map(|name| hash([region, name])).collect()
 }

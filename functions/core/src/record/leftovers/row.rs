@@ -292,7 +292,7 @@ impl Entry {
     }
 
     /// That option, unless the request has it.
-    pub fn missing_option(&self, run: &Run) -> Option<&'static str> {
+    pub(crate) fn missing_option(&self, run: &Run) -> Option<&'static str> {
         self.option().filter(|&option| {
             if option == RequestOption::DeleteData.field() { !run.options.delete_data } else { !run.options.delete_retained }
         })

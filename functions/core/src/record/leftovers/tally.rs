@@ -54,7 +54,7 @@ impl Entry {
         }
     }
 
-    pub fn noun(&self) -> String {
+    pub(crate) fn noun(&self) -> String {
         match self.kind {
             Kind::FinalSnapshot => "final snapshot".to_owned(),
             Kind::Backups => "backup".to_owned(),

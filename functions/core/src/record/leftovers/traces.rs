@@ -134,7 +134,7 @@ impl Traces {
 
     /// The orphans that need an entry of their own, such as custom resources and the doubtful rows of a journal. The others are
     /// candidates.
-    pub fn other_orphans(&self) -> impl Iterator<Item = &Address> {
+    pub(crate) fn other_orphans(&self) -> impl Iterator<Item = &Address> {
         self.orphans.iter().filter(|orphan| !self.candidates.iter().any(|candidate| candidate.stands_for(orphan)))
     }
 
@@ -187,7 +187,7 @@ fn own_arn(row: &Row) -> Option<String> {
 
 impl RunRecord {
     /// Whether the run deletes the state that has the resource `stack/LogicalId`.
-    pub fn is_state_removed(&self, id: &str) -> bool {
+    pub(crate) fn is_state_removed(&self, id: &str) -> bool {
         nesting::parts_of(id).and_then(|(stack, _)| self.stacks.get(stack)).is_some_and(|state| state.removed)
     }
 }

@@ -53,7 +53,7 @@ impl Holder {
     }
 
     /// Whether a record in `region` means the same resource.
-    pub fn is(&self, row: &Row, region: &str) -> bool {
+    pub(crate) fn is(&self, row: &Row, region: &str) -> bool {
         self.about(&Known::of_row(row, region)) == About::It
     }
 
@@ -63,7 +63,7 @@ impl Holder {
 
     /// Whether the holder has the name of `row`, whatever their unique IDs are. Only one resource can have a name at a time, so
     /// once Ebb has deleted `row`, its earlier namesakes are gone, too.
-    pub fn has_name_of(&self, row: &Row, region: &str) -> bool {
+    pub(crate) fn has_name_of(&self, row: &Row, region: &str) -> bool {
         matches!(self.about(&Known::of_row(row, region)), About::It | About::MaybeRestored | About::Namesake)
     }
 
@@ -92,7 +92,7 @@ impl Holder {
     /// Whether it is a choice that has nothing to do with this resource, although both have the same mark: the resource has another
     /// parent or another unique ID. For data that may have been restored, the answer is no, and a worker
     /// [compares dates](super::namesakes).
-    pub fn is_about_another(&self, row: &Row, region: &str) -> bool {
+    pub(crate) fn is_about_another(&self, row: &Row, region: &str) -> bool {
         match self.about(&Known::of_row(row, region)) {
             About::Namesake | About::Another | About::OtherName => self.kind.is_choice(),
             About::It | About::MaybeRestored | About::EntryUnclear | About::RecordUnclear => false,

@@ -137,7 +137,7 @@ impl Holder {
         Holder { marked_type: Some(RETAINED_LOGS.to_owned()), ..holder }
     }
 
-    pub fn is_of_retained_logs(&self) -> bool {
+    pub(crate) fn is_of_retained_logs(&self) -> bool {
         self.meaning() == Meaning::RetainedLogs
     }
 
@@ -152,7 +152,7 @@ impl Holder {
 
     /// Whether the holder and the marked resource were left in the same list. Such an entry is for another stack that imports one
     /// of them. A run that has both resources decides by their rows instead.
-    pub fn is_left_with_it(&self) -> bool {
+    pub(crate) fn is_left_with_it(&self) -> bool {
         self.found_as == FoundAs::LeftWithIt
     }
 

@@ -52,7 +52,7 @@ impl Holder {
     }
 
     /// The stack that had the resource when the choice was made. `None` in version 1.
-    pub fn chosen_in(&self) -> Option<StackKey> {
+    pub(crate) fn chosen_in(&self) -> Option<StackKey> {
         Some(StackKey::new(self.prefix.as_ref()?, split_id("", &self.id).0, &self.region))
     }
 

@@ -106,7 +106,7 @@ impl Ebb {
     }
 
     /// `ebb` with `words` and the flags that find the app.
-    pub fn command(&self, words: impl IntoIterator<Item = impl Into<String>>) -> String {
+    pub(crate) fn command(&self, words: impl IntoIterator<Item = impl Into<String>>) -> String {
         let mut all: Vec<String> = words.into_iter().map(Into::into).collect();
         all.extend(flag("--profile", self.profile.as_ref()));
         all.extend(flag("--region", self.region.as_ref()));
@@ -120,7 +120,7 @@ impl Ebb {
     }
 
     /// The same, with the flags that find the stack of `request`.
-    pub fn about(&self, words: impl IntoIterator<Item = impl Into<String>>, request: &Value) -> String {
+    pub(crate) fn about(&self, words: impl IntoIterator<Item = impl Into<String>>, request: &Value) -> String {
         let region = flag("--stack-region", request["region"].as_str().filter(|region| self.needs_region(region, request)));
         self.command(
             words.into_iter().map(Into::into).chain(region).chain(self.place_flags(request)).chain(self.own_account(request)),
@@ -153,7 +153,7 @@ impl Ebb {
 
     /// `verb` and `more` for the stack of `request`. `None` if a name in it cannot be printed as it is, because the command would
     /// then mean another stack.
-    pub fn next(&self, effect: &str, verb: &str, more: Vec<String>, request: &Value) -> Option<NextCommand> {
+    pub(crate) fn next(&self, effect: &str, verb: &str, more: Vec<String>, request: &Value) -> Option<NextCommand> {
         let stack = request["stack"].as_str().filter(|stack| is_stack_name(stack))?;
         let place = ["region", "bucket", "prefix"].into_iter().filter_map(|field| request[field].as_str());
         let is_printable = place.chain(more.iter().map(String::as_str)).all(|word| text::display(word) == word);
@@ -173,7 +173,7 @@ impl Ebb {
     }
 
     /// The flags for the bucket, the prefix and the role of a request, unless the app takes the same without them.
-    pub fn place_flags(&self, request: &Value) -> Vec<String> {
+    pub(crate) fn place_flags(&self, request: &Value) -> Vec<String> {
         let role = request["target"]["roleArn"].as_str();
         let usual_bucket = self.defaults.as_ref().map(|defaults| match (role, &defaults.bucket) {
             (None, Some(bucket)) => bucket.clone(),

@@ -87,7 +87,7 @@ pub fn restore(nodes: &mut [Node], record: &RunRecord) {
 }
 
 /// The nodes that only `deleteRetained` lets a run delete: their policy retains them, or that of a stack around them does.
-pub fn released(nodes: &[Node], run: &Run) -> Vec<usize> {
+pub(crate) fn released(nodes: &[Node], run: &Run) -> Vec<usize> {
     if !run.options.delete_retained {
         return Vec::new();
     }

@@ -39,7 +39,7 @@ impl ProtectTags {
     }
 
     /// The tag of a resource that protects its stack, if it has one.
-    pub fn on(&self, row: &Row) -> Option<String> {
+    pub(crate) fn on(&self, row: &Row) -> Option<String> {
         row.tags().find_map(|(key, value)| match self.pair_of(key) {
             _ if self.is_key(key) && row.protected_by(key) => Some(key.to_owned()),
             Some(pair) if [&*pair.value, UNKNOWN].contains(&&*plain_value(value)) => Some(format!("{key}={}", pair.value)),
@@ -54,7 +54,7 @@ impl ProtectTags {
     }
 
     /// The same for any resource of a state.
-    pub fn among(&self, state: &StateSummary) -> Option<String> {
+    pub(crate) fn among(&self, state: &StateSummary) -> Option<String> {
         state.tags.iter().find_map(|(key, tag)| match self.pair_of(key) {
             _ if self.is_key(key) && tag.protects => Some(key.clone()),
             Some(pair) if [&*pair.value, UNKNOWN].iter().any(|value| tag.plain_values.contains(&hash([*value]))) => {

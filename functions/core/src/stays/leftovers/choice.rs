@@ -115,7 +115,7 @@ impl ChosenLeftovers {
     }
 
     /// Whether any entry may be deleted.
-    pub fn has_any(&self) -> bool {
+    pub(crate) fn has_any(&self) -> bool {
         self.bars.len() < self.listed.entries.len()
     }
 
@@ -281,7 +281,7 @@ impl ChosenLeftovers {
     }
 
     /// Writes it into the first record. The first wave asks AWS whether what stays still exists.
-    pub fn apply(self, record: &mut RunRecord) {
+    pub(crate) fn apply(self, record: &mut RunRecord) {
         for (id, bar) in self.bars {
             // What `begin` has found about its delete does not count, such as a missing ID.
             record.reopen(&id);

@@ -17,19 +17,19 @@ pub struct MarkedNeed {
 }
 
 /// Finds the entries of marks among the resources of a run.
-pub struct OwnHolders<'a> {
+pub(crate) struct OwnHolders<'a> {
     nodes: &'a [Node],
     region: &'a str,
     known: OnceCell<Vec<Known<'a>>>,
 }
 
 impl<'a> OwnHolders<'a> {
-    pub fn among(nodes: &'a [Node], region: &'a str) -> OwnHolders<'a> {
+    pub(crate) fn among(nodes: &'a [Node], region: &'a str) -> OwnHolders<'a> {
         OwnHolders { nodes, region, known: OnceCell::new() }
     }
 
     /// The position of the resource with whose delete the need would end.
-    pub fn find(&self, holder: &Holder) -> Option<usize> {
+    pub(crate) fn find(&self, holder: &Holder) -> Option<usize> {
         if !matches!(holder.kind, HolderKind::Resource | HolderKind::Dependent) {
             return None;
         }
@@ -40,7 +40,7 @@ impl<'a> OwnHolders<'a> {
 
 /// Retains what the `needs` say, in the first record. A resource whose holder the run deletes is noted instead, so that it waits for
 /// that delete. Returns the retained resources whose marks may end if AWS is asked.
-pub fn retain_for_marks(record: &mut RunRecord, graph: &Graph, needs: &[MarkedNeed]) -> Vec<String> {
+pub(crate) fn retain_for_marks(record: &mut RunRecord, graph: &Graph, needs: &[MarkedNeed]) -> Vec<String> {
     let (nodes, run) = (graph.nodes(), &record.run);
     let own = OwnHolders::among(nodes, &run.region);
     let mut staying: BTreeMap<usize, Vec<&MarkedNeed>> = BTreeMap::new();
@@ -72,7 +72,7 @@ pub fn retain_for_marks(record: &mut RunRecord, graph: &Graph, needs: &[MarkedNe
 }
 
 /// Retains what a resource needs by a mark, if that resource stays after all, for example for a neighbour.
-pub fn retain_for_holders(record: &mut RunRecord, graph: &Graph) {
+pub(crate) fn retain_for_holders(record: &mut RunRecord, graph: &Graph) {
     for (holder, needed) in record.traces.listed.holds.clone() {
         if stays(record, &holder) {
             for marked in (0..graph.nodes().len()).filter(|&node| needed.contains(&graph.nodes()[node].id)) {

@@ -11,7 +11,8 @@ mod inside;
 mod overridden;
 mod spared;
 
-pub use in_teardown::{MarkedNeed, OwnHolders, graph_with_holders, retain_for_holders, retain_for_marks};
+pub use in_teardown::{MarkedNeed, graph_with_holders};
+pub(crate) use in_teardown::{OwnHolders, retain_for_holders, retain_for_marks};
 pub(crate) use in_teardown::{reaches, retain};
 pub use inside::needs_inside;
 pub use overridden::{note_overridden_choices, warn_of_overridden};

@@ -24,8 +24,9 @@ mod users;
 mod verdict;
 
 pub use claims::{Claims, Overlap, reads_by_use};
-pub use data_keys::{DataKeys, KeyNeed, NeighbourData};
-pub use needs::{How, Needable, Retained, Use, Uses, Word};
+pub use data_keys::{DataKeys, NeighbourData};
+pub(crate) use needs::Needable;
+pub use needs::{How, Retained, Use, Uses, Word};
 pub use of_leftovers::judge_leftovers;
 pub use outside::Outside;
 pub use refusal::{refusal_of_cycle, refusal_of_stuck_cycle};

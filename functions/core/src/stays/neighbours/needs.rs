@@ -130,7 +130,7 @@ struct Resource {
 }
 
 impl Needable {
-    pub fn of(nodes: &[Node], region: &str) -> Needable {
+    pub(crate) fn of(nodes: &[Node], region: &str) -> Needable {
         let mut identifiers = IdentifierIndex::of(nodes.iter().map(|node| &node.row), region);
         for (values, reader) in nodes.iter().filter_map(|node| written_by(&node.row)) {
             identifiers.in_value("", values, region).into_iter().for_each(|target| identifiers.share_with(target, reader));

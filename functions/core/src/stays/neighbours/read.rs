@@ -13,7 +13,7 @@ pub struct Read {
 
 impl Read {
     /// A read that sets the order of two stacks and blocks neither.
-    pub fn weak(stack: &str, region: &str) -> Read {
+    pub(crate) fn weak(stack: &str, region: &str) -> Read {
         Read { stack: stack.to_owned(), region: normal(region), strong: false }
     }
 

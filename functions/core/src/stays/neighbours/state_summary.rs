@@ -160,7 +160,7 @@ impl StateSummary {
     }
 
     /// Only the time and the tags, which is much faster.
-    pub fn of_tags(doc: &StateDoc) -> StateSummary {
+    pub(crate) fn of_tags(doc: &StateDoc) -> StateSummary {
         StateSummary::read_tags(doc, |_| {})
     }
 

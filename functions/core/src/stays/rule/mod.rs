@@ -28,8 +28,9 @@ mod walk;
 #[cfg(test)]
 mod tests;
 
+pub(crate) use emptied_elsewhere::EmptiedElsewhere;
 pub use emptied_elsewhere::emptied_by_helper;
-pub use emptied_elsewhere::{EmptiedElsewhere, emptied_elsewhere};
+pub use emptied_elsewhere::emptied_elsewhere;
 pub(crate) use emptiers::{emptiers, emptiers_among};
 pub(crate) use keys::{add_to_keys, key_id, keys_named_by, why_copy_stays};
 pub use keys::{aliases, keys_of_deleted_databases, orphan_key_holders, unwritten_key_holders, written_key_holders};
@@ -38,7 +39,6 @@ pub(crate) use links::{ATTACHMENT, Link, Links, SECRET};
 pub use order::graph_with_named_needs;
 pub use other_copies::other_copy_holders;
 pub(crate) use other_copies::{asks_for_copies, keys_of_copies};
-pub use references::Id;
 pub(crate) use retain::{Ending, NeededSurvivor, retain_with, retain_with_survivors};
 pub(crate) use table::{Cause, Effect, follows};
 pub(crate) use walk::{Stay, Survivor, steps, walk, with_all_causes};

@@ -77,7 +77,7 @@ impl LocationReport {
     }
 
     /// Where it is: account, regions, bucket and prefix.
-    pub fn place(&self) -> String {
+    pub(crate) fn place(&self) -> String {
         let account = if self.account.is_empty() { "unknown" } else { &self.account };
         let regions = match self.regions.len() {
             0 => String::new(),

@@ -176,7 +176,7 @@ impl StackReport {
     }
 
     /// Whether it was refused because someone has decided that it stays, for example with a keep.
-    pub fn is_spared(&self) -> bool {
+    pub(crate) fn is_spared(&self) -> bool {
         self.refusal.is_some_and(is_meant_to_stay)
     }
 

@@ -6,6 +6,7 @@ use async_trait::async_trait;
 use serde_json::json;
 
 use super::*;
+use crate::ports::blockers::{Identity, Inventory, Recorded};
 use crate::ports::progress::Protection;
 use crate::{Clock, Current, Fence, ProvisionedBy, Reason, Run};
 
@@ -148,7 +149,7 @@ impl Bench {
             own_entries_only: false,
             protection_stays: self.protection_stays,
             own_workloads: None,
-            inventory: &crate::ports::blockers::NoInventory,
+            inventory: &NoInventory,
             snapshots: 0,
             callback_context,
             fence: &Open,
@@ -441,5 +442,23 @@ fn a_protection_that_the_plan_does_not_show_stays_on_however_late_it_is_set() {
         assert_eq!(bench.provider.calls(), ["read"]);
         *bench.provider.protection.lock().unwrap() = None;
         assert_eq!(bench.delete(Ok(Progress::DELETED)), Ok(Progress::DELETED));
+    }
+}
+
+/// For a call that asks for no blockers.
+struct NoInventory;
+
+#[async_trait]
+impl Inventory for NoInventory {
+    async fn recorded(&self) -> Result<&[Recorded], DeleteError> {
+        Ok(&[])
+    }
+
+    async fn other_stack(&self, _: &Identity) -> Result<Option<String>, DeleteError> {
+        Ok(None)
+    }
+
+    fn is_guarded(&self, _: &str, _: &[(String, String)]) -> bool {
+        true
     }
 }

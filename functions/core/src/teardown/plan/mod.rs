@@ -44,7 +44,7 @@ mod tests;
 
 use std::time::Duration;
 
-pub use adoption::{AdoptedNeed, adopted_needs, with_all_survivors};
+pub use adoption::{adopted_needs, with_all_survivors};
 pub use begin::begin;
 pub use contents::count_within;
 pub use critical_path::CriticalPath;
@@ -67,7 +67,7 @@ use crate::stays::leftovers::note_facts;
 use crate::{Graph, Millis, RunRecord, TaskResult};
 
 /// A Lambda function's timeout plus a margin: how long a call that crashed or was retried may still be running.
-pub const DRAIN: Duration = Duration::from_secs(75);
+pub(crate) const DRAIN: Duration = Duration::from_secs(75);
 /// After this many events (estimated), a new segment continues. Step Functions allows 25,000 in the history of an execution.
 pub const EVENT_BUDGET: u64 = 15_000;
 

@@ -26,7 +26,7 @@ pub use history::{
 };
 pub use keep::{KeepAnswer, KeepReply, warning_of_due_users};
 pub use keep::{KeepRequest, Keeping, MAX_KEEP, NO_REASON, ReleaseRequest, Released, end_of_keep};
-pub use leftover_filter::{LeftoverFilter, StackPattern};
+pub use leftover_filter::LeftoverFilter;
 pub use outlook::Statement;
 pub use progress::{Awaited, ResourceWait};
 pub use progress::{ResourceProgress, RunProgress};

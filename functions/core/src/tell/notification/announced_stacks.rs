@@ -106,7 +106,6 @@ fn names(block: &[&Announced]) -> String {
 fn lost(block: &[&Announced]) -> Option<String> {
     let mut all: Vec<&str> = Vec::new();
     for Announced { chosen, .. } in block {
-        // The choice of an older release has no `losses`.
         let names = if chosen.losses.is_empty() { &chosen.lost_data } else { &chosen.losses };
         all.extend(names.iter().map(String::as_str));
     }

@@ -19,18 +19,6 @@ use crate::{ExecutionArn, Millis};
 /// The state machine that sends it answers with its input and its output, and that answer has at most 256 KiB.
 const MAX_BYTES: usize = 110 * 1024;
 
-/// The announcement of a sweep that waits `until` then. `stacks` are the chosen ones, with their accounts.
-pub fn announcement(sweep: &Sweep, app: &str, until: Millis, stacks: &[(String, Chosen)]) -> Value {
-    announcement_within(MAX_BYTES, sweep, app, until, stacks)
-}
-
-/// The same in at most `bytes` of JSON.
-pub fn announcement_within(bytes: usize, sweep: &Sweep, app: &str, until: Millis, stacks: &[(String, Chosen)]) -> Value {
-    let announced = |(account, chosen): (String, Chosen)| Announced { account, location: None, earlier: None, chosen };
-    let ebb = Ebb { name: app.to_owned(), ..Ebb::of_execution(&sweep.execution, None) };
-    announce(bytes, sweep, &ebb, until, &Vec::from_iter(stacks.iter().cloned().map(announced)))
-}
-
 /// A stack that a sweep will delete.
 pub struct Announced {
     pub account: String,

@@ -2,6 +2,7 @@
 
 use serde_json::{Value, json};
 
+use super::tests::announcement;
 use super::*;
 use crate::request::context::RequestContext;
 use crate::request::name_of_command;

@@ -1,7 +1,9 @@
 use serde_json::{Value, json};
 
 use super::*;
+use crate::request::command::Ebb;
 use crate::run_id;
+use crate::sweep::select::Chosen;
 use crate::sweep::{Sweep, SweepRequest};
 
 const TEARDOWN: &str = "arn:aws:states:us-east-1:123456789012:execution:ebb-teardown:x";
@@ -498,4 +500,16 @@ fn an_event_keeps_the_words_that_its_mail_shortens() {
     );
     assert!(sent.text.contains("\n1 deleted, 2 failed."), "{}", sent.text);
     assert_eq!(json!(sent.detail)["message"], message);
+}
+
+/// The announcement of a sweep that waits `until` then. `stacks` are the chosen ones, with their accounts.
+pub(super) fn announcement(sweep: &Sweep, app: &str, until: Millis, stacks: &[(String, Chosen)]) -> Value {
+    announcement_within(usize::MAX, sweep, app, until, stacks)
+}
+
+/// The same in at most `bytes` of JSON.
+fn announcement_within(bytes: usize, sweep: &Sweep, app: &str, until: Millis, stacks: &[(String, Chosen)]) -> Value {
+    let announced = |(account, chosen): (String, Chosen)| Announced { account, location: None, earlier: None, chosen };
+    let ebb = Ebb { name: app.to_owned(), ..Ebb::of_execution(&sweep.execution, None) };
+    announce(bytes, sweep, &ebb, until, &Vec::from_iter(stacks.iter().cloned().map(announced)))
 }

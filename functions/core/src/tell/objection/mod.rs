@@ -14,7 +14,7 @@ use crate::base::execution::is_run_id;
 use crate::request::input::{Input, require};
 use crate::{Millis, Refusal, Result, StackRef, Target, account_of_role};
 
-pub const FIELD: &str = "objection";
+pub(crate) const FIELD: &str = "objection";
 /// The answer for so many stacks fits into an event.
 pub const MAX_STACKS: usize = 40;
 const EXAMPLE: &str = r#"{"objection": {"retain": {"stack": "Shop", "resources": ["Orders"]}}, "target": {"roleArn": "…"}}"#;

@@ -46,7 +46,6 @@ impl SavingWords<'_> {
                 groups
             }
             (None, RunResult::DryRun | RunResult::NothingToDo) => words.nothing_saved(),
-            // A teardown of an older installation writes its choices before its first delete.
             (None, result) if result.succeeds() || result == RunResult::Partial || has_deleted => Vec::new(),
             (None, RunResult::Interrupted | RunResult::Error) => words.not_known(),
             (None, _) => words.nothing_saved(),

@@ -177,7 +177,6 @@ fn why_left_as(resource: &LeftResource, stack: &str, names: Names<'_>) -> String
     let path = resource.construct_path.as_deref();
     let name = match names {
         Names::Long => label::resource(stack, &resource.id, path),
-        // An older installation has no short names.
         Names::Short(short) if short.is_empty() => Named::new(&resource.id, path).name(stack),
         Names::Short(short) => short.of(stack, &resource.id),
     };

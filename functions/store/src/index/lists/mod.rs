@@ -79,7 +79,7 @@ impl Lists {
     }
 
     /// The lists under all prefixes that can be read. A leftover can need a resource, or be needed, under any prefix.
-    pub async fn everywhere(&self, bucket: &dyn Bucket) -> Result<Vec<(StackKey, Arc<List>)>> {
+    pub(crate) async fn everywhere(&self, bucket: &dyn Bucket) -> Result<Vec<(StackKey, Arc<List>)>> {
         Ok(self.with_unreadable(bucket).await?.into_iter().filter_map(|(key, list)| Some((key, list?))).collect())
     }
 

@@ -5,7 +5,7 @@ mod index;
 
 pub use event::{Counts, Event, EventError, EventResult, EventType};
 pub use index::failed_teardowns;
-pub use index::{NewIndex, with_run};
+pub use index::with_run;
 
 use crate::Millis;
 

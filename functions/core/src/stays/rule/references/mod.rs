@@ -6,7 +6,6 @@
 //! counts in any property.
 
 mod folders;
-mod id;
 mod mentions;
 mod nouns;
 mod replicas;
@@ -16,7 +15,6 @@ mod words;
 use std::cell::LazyCell;
 use std::collections::{BTreeSet, HashMap};
 
-pub use id::Id;
 pub(super) use mentions::is_host_of_resource;
 use mentions::{Form, Mention};
 use serde_json::Value;

@@ -61,7 +61,7 @@ pub struct Position {
 
 impl Position {
     /// Later than any end, and exact in JSON.
-    pub const RUNNING: Millis = (1 << 53) - 1;
+    pub(crate) const RUNNING: Millis = (1 << 53) - 1;
 
     pub fn of(execution: &str, ended_at: Option<Millis>) -> Position {
         Position { at: ended_at.unwrap_or(Position::RUNNING), execution: execution.to_owned() }
@@ -268,7 +268,7 @@ impl History {
     }
 
     /// Whether it has as many runs as `filter` asks for.
-    pub fn has_enough(&self, filter: &HistoryFilter) -> bool {
+    pub(crate) fn has_enough(&self, filter: &HistoryFilter) -> bool {
         filter.most.is_some_and(|most| self.runs.iter().filter(|run| run.ended_at.is_some() && filter.shows(run)).count() >= most)
     }
 
@@ -303,14 +303,6 @@ fn name_sweeps(runs: &mut [HistoryRun]) {
 impl HistoryRun {
     pub fn execution_name(&self) -> &str {
         ExecutionArn::parse(&self.execution).map_or(&self.execution, |arn| arn.name)
-    }
-
-    /// How it ended, and what has become of a failure that needs nobody.
-    pub fn in_short(&self) -> String {
-        match self.attention.as_ref().filter(|_| !self.is_open()) {
-            Some(attention) => format!("{}; {}", self.summary, attention.in_words()),
-            None => self.summary.clone(),
-        }
     }
 
     /// Who or what has started it, for people.

@@ -10,7 +10,7 @@ use crate::tell::client::{KeepReply, Keeping, Released};
 const DELETED: &str = "is already deleted, so only its leftovers are kept";
 
 impl StackWords<'_> {
-    pub fn kept(self, keeping: &Keeping, when: When<'_>) -> String {
+    pub(crate) fn kept(self, keeping: &Keeping, when: When<'_>) -> String {
         let name = self.name();
         let until = when(keeping.kept().last_minute());
         let message = match keeping {
