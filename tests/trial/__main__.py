@@ -50,10 +50,11 @@ def main(release: Path, older: Path | None = None) -> None:
         if older:
             reader.runs(older, f"infra/deploy Architecture={ARCHITECTURE} {PARAMETERS}")
         upgrade = Upgrade(reader, older) if older else None
-        if upgrade:
-            upgrade.check_new_command(folder)
         # The emulator runs the functions on this machine.
-        reader.runs(folder, f"{install.command} Architecture={ARCHITECTURE}")
+        installer = f"{install.command} Architecture={ARCHITECTURE}"
+        if upgrade:
+            upgrade.prepare(folder, installer)
+        reader.runs(folder, installer)
         if upgrade:
             upgrade.check(folder)
         story = Story(reader, folder)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from pathlib import Path
 
 from orphans import Orphans
@@ -16,11 +17,18 @@ PARAMETERS = "'AllowDeleteRetained=Earlier*'"
 WITH_DATA = "--delete-retained --delete-data --yes"
 
 
+def protocol(folder: Path) -> int | None:
+    """The protocol number of a built version. Those before 0.10.0 have none."""
+    interface = folder / "infra/interface.json"
+    return json.loads(interface.read_text())["protocol"] if interface.exists() else None
+
+
 class Upgrade:
-    """Lets the installed older version make leftovers, orphans, dismissals, marks, a schedule, an announced sweep and a running teardown."""
+    """Lets the installed older version make leftovers, orphans, dismissals, marks, a saving, a keep, schedules, an announced sweep and
+    a running teardown."""
 
     def __init__(self, reader: Reader, older: Path) -> None:
-        self.reader, self.emulator = reader, reader.emulator
+        self.reader, self.emulator, self.older = reader, reader.emulator, older
         self._leave_data(older)
         self.orphans = Orphans(reader, older)
         self._announce(older)
@@ -38,6 +46,11 @@ class Upgrade:
         self.data.write()
         self.reader.runs(older, "./ebb destroy Earlier --retain-resource Named --yes")
         self.reader.runs(older, f"./ebb leftovers dismiss Earlier --name {self.data.physical('Dismissed')} --yes")
+        self.saved = seed.StackBuilder(self.emulator, "Saving")
+        seed.table(self.saved, "Results")
+        seed.queue(self.saved, "Jobs")
+        self.saved.write()
+        self.reader.runs(older, "./ebb retain Saving Results")
         wait_until_idle(self.emulator)
 
     def _announce(self, older: Path) -> None:
@@ -46,7 +59,7 @@ class Upgrade:
         self.reader.runs(older, "./ebb schedule add older 'Dev-*' --exclude Dev-2 --older-than 3d --when 'cron(0 1 * * ? *)' --yes")
         self.reader.runs(older, "./ebb schedule add announced 'Test-*' --older-than 3d --notice-hours 24 --when 'cron(0 2 * * ? *)' --yes")
         self.notice = self.emulator.hold_wait("Wait for the end of the notice")
-        self.sweep = self.emulator.fire_schedule("announced", "ebb")
+        self.emulator.fire_schedule("announced", "ebb")
         self.notice.wait()
         self.reader.runs(older, "./ebb keep Test-2 --for 3d --why demo")
 
@@ -58,32 +71,56 @@ class Upgrade:
         self.pause.wait()
         expect(self.running.survivors() == ["Jobs"], "the older teardown has not stopped halfway")
 
-    def check_new_command(self, folder: Path) -> None:
-        """Runs before the upgrade. An installation without `ebb retain` must not seem to have saved anything."""
-        ran = self.reader.tries(folder, "./ebb retain Earlier Named")
-        expect("Saved" in ran.out if ran.code == 0 else "update it" in ran.out, "`ebb retain` neither saves nor asks for an update")
+    def prepare(self, folder: Path, install: str) -> None:
+        """Runs before the upgrade, with the folder of the new version and the command that installs it."""
+        if protocol(folder) != protocol(self.older):
+            self._expect_refusals(folder, self.older)
+            ran = self.reader.tries(folder, install)
+            expect(ran.code != 0 and "ebb stop" in ran.out, "the installer changes the protocol number while executions run")
+        # The command of each version can stop them.
+        self.reader.runs(folder, "./ebb stop Running")
+        self.reader.runs(self.older, "./ebb stop announced")
+        self.emulator.remove_faults(self.throttle)
+        self.pause.release()
+        self.notice.release()
+        wait_until_idle(self.emulator)
 
     def check(self, folder: Path) -> None:
         """Runs after the upgrade, with the folder of the new version."""
+        if protocol(folder) != protocol(self.older):
+            self._expect_refusals(self.older, folder)
         self._check_teardown(folder)
+        self._check_saving(folder)
         self._check_sweeps(folder)
         self._check_leftovers(folder)
         self.orphans.check(folder)
         wait_until_idle(self.emulator)
 
+    def _expect_refusals(self, of_command: Path, of_installation: Path) -> None:
+        versions = [folder.name.split("-")[1] for folder in (of_command, of_installation)]
+        for words in ("destroy Saving --yes", "sweep Saving --yes", "retain --undo Saving Results --yes", "release Test-2", "list"):
+            ran = self.reader.tries(of_command, f"./ebb {words}")
+            expect(ran.code == 1 and all(version in ran.out for version in versions), f"`ebb {words}` of the other version is not refused")
+        expect(self.saved.survivors() == ["Results", "Jobs"], "the command of the other version has deleted something")
+
     def _check_teardown(self, folder: Path) -> None:
-        self.emulator.remove_faults(self.throttle)
-        self.pause.release()
-        self.reader.runs(folder, "./ebb watch Running")
-        expect(self.running.survivors() == [], "the running teardown does not end")
+        expect("deleted in part" in self.reader.runs(folder, "./ebb list Running"), "the list does not know the half-deleted stack")
+        self.reader.runs(folder, "./ebb sweep Running --older-than 3d --yes")
+        expect(self.running.survivors() == [], "the half-deleted stack has lost its age, or is not finished")
+
+    def _check_saving(self, folder: Path) -> None:
+        expect("Results" in self.reader.runs(folder, "./ebb leftovers Saving"), "the older saving is not shown")
+        self.reader.runs(folder, "./ebb destroy Saving --yes")
+        expect(self.saved.survivors() == ["Results"], "the older saving is not obeyed")
 
     def _check_sweeps(self, folder: Path) -> None:
-        expect("announced by the sweep" in self.reader.runs(folder, "./ebb list Test-1"), "the list does not know the announced sweep")
-        late = fleet.stack(self.emulator, "Test-3")
-        self.notice.release()
-        expect(self.emulator.wait(self.sweep)["status"] == "SUCCEEDED", "the announced sweep fails")
-        survivors = [stack.survivors() for stack in (*self.announced, late)]
-        expect(survivors == [[], ["Jobs", "First"], ["Jobs", "First"]], "the announced sweep deletes other stacks")
+        expect("kept" in self.reader.runs(folder, "./ebb list Test-2"), "the list does not know the older keep")
+        notice = self.emulator.hold_wait("Wait for the end of the notice")
+        sweep = self.emulator.fire_schedule("announced", "ebb")
+        notice.wait()
+        notice.release()
+        expect(self.emulator.wait(sweep)["status"] == "SUCCEEDED", "the older schedule with a notice fails")
+        expect([stack.survivors() for stack in self.announced] == [[], ["Jobs", "First"]], "the sweep does not obey the older keep")
 
         expect("--exclude Dev-2" in self.reader.runs(folder, "./ebb schedule show older"), "the older schedule is not shown whole")
         self.emulator.wait(self.emulator.fire_schedule("older", "ebb"))
