@@ -1,5 +1,6 @@
 //! Stored data opens, whole: these tests read what the releases in `tests/released` wrote.
 
+mod executions;
 mod forms;
 mod stored;
 
