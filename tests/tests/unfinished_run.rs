@@ -37,7 +37,7 @@ async fn the_next_teardown_ends_the_run_of_d5b45fc_with_the_result_that_only_the
     assert_eq!((app.state(), app.lock()), (None, None));
     // A worker has deleted `Quick` after the last plan.
     let record = app.record();
-    assert_eq!((record.ended.as_ref().unwrap().result, record.counts().deleted), (RunResult::LockLost, 2));
+    assert_eq!((record.ended.as_ref().unwrap().result, record.counts().deleted), (RunResult::Interrupted, 2));
     assert_eq!(app.object(&app.run.key().run_record(&app.run.run_id)).unwrap()["recordVersion"], RECORD_VERSION);
     assert!(!app.bucket.snapshot().keys().any(|key| key.starts_with("ebb/results/")));
 }

@@ -10,6 +10,8 @@ use ebb_store::retry::retry_while;
 use ebb_store::{adoptable, leftovers, retained, saved_rows, state_file};
 
 const MAX_NAMED: usize = 3;
+const NOT_PUT_BACK: &str = "retained.json may lack what stays, so the next deployment may not know of it";
+const MARKS_STAY: &str = "Ebb may still retain keys for data that is deleted";
 
 /// Returns warnings.
 pub(crate) async fn write_list(bucket: &dyn Bucket, clock: &dyn Clock, record: &RunRecord) -> Vec<String> {
@@ -55,25 +57,30 @@ pub(crate) async fn end_marks(bucket: &dyn Bucket, clock: &dyn Clock, record: &R
     ended.err().map(|why| format!("notes on deleted resources may stay in the state bucket: {why}")).into_iter().collect()
 }
 
-/// For a run with `onlyLeftovers`: settles `retained.json` if the run still `has_lock`, and removes deleted data from the marks.
-/// Returns warnings.
+/// For a run with `onlyLeftovers`: settles `retained.json`, and removes deleted data from the marks. Returns warnings.
 pub(crate) async fn settle_leftovers(bucket: &dyn Bucket, clock: &dyn Clock, record: &RunRecord, has_lock: bool) -> Vec<String> {
     if !record.run.is_of_leftovers() {
         return Vec::new();
     }
-    retry_while(clock, |warnings: &Vec<String>| !warnings.is_empty(), || try_to_settle_leftovers(bucket, clock, record, has_lock))
-        .await
+    // Without the lock, a deployment may have made a new table with the name of a deleted one, and someone may have saved that.
+    if !has_lock {
+        let listed = &record.traces.listed;
+        let mut warnings = Vec::new();
+        if !listed.adoptable.is_empty() {
+            warnings.push(format!("{NOT_PUT_BACK}: the run has lost its lock"));
+        }
+        if listed.entries.keys().any(|id| record.is_leftover_gone(id)) {
+            warnings.push(format!("{MARKS_STAY}: the run has lost its lock"));
+        }
+        return warnings;
+    }
+    retry_while(clock, |warnings: &Vec<String>| !warnings.is_empty(), || try_to_settle_leftovers(bucket, clock, record)).await
 }
 
-async fn try_to_settle_leftovers(bucket: &dyn Bucket, clock: &dyn Clock, record: &RunRecord, has_lock: bool) -> Vec<String> {
-    let put_back = match has_lock || record.traces.listed.adoptable.is_empty() {
-        true => adoptable::settle(bucket, clock, record).await.map_err(|error| error.message),
-        false => Err("the run has lost its lock".to_owned()),
-    };
-    let put_back =
-        put_back.map_err(|why| format!("retained.json may lack what stays, so the next deployment may not know of it: {why}"));
+async fn try_to_settle_leftovers(bucket: &dyn Bucket, clock: &dyn Clock, record: &RunRecord) -> Vec<String> {
+    let put_back = adoptable::settle(bucket, clock, record).await.map_err(|error| format!("{NOT_PUT_BACK}: {}", error.message));
     let ended = retained::end_for_leftovers(bucket, clock, record).await;
-    let ended = ended.map_err(|error| format!("Ebb may still retain keys for data that is deleted: {}", error.message));
+    let ended = ended.map_err(|error| format!("{MARKS_STAY}: {}", error.message));
     put_back.err().into_iter().chain(ended.err()).collect()
 }
 

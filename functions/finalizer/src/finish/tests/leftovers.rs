@@ -3,7 +3,10 @@
 use ebb_core::migrate;
 use std::time::Duration;
 
-use ebb_core::record::leftovers::LogGroup;
+use ebb_core::record::leftovers::{Entry, LogGroup};
+use ebb_core::record::mark::Holder;
+use ebb_core::request::OnlyLeftovers;
+use ebb_store::{marks, retained};
 
 use super::*;
 
@@ -133,4 +136,34 @@ async fn an_abandoned_run_does_not_change_a_list_that_a_later_run_has_written() 
     fixture.put(&key("S").leftovers(), &list);
     finish_as_next_teardown(&fixture).await;
     assert_eq!(fixture.body(&key("S").leftovers()), Some(list));
+}
+
+/// The run has deleted the leftover table `orders`. After it has lost its lock, a deployment can make a table of that name.
+#[tokio::test(start_paused = true)]
+async fn a_run_of_leftovers_ends_a_saving_only_while_it_has_its_lock() {
+    for has_lock in [true, false] {
+        let entry = json!({"kind": "retained", "id": "S/Orders", "type": "AWS::DynamoDB::Table", "physicalId": "orders", "why": "",
+            "leftAt": 1, "runId": "earlier"});
+        let entry: Entry = serde_json::from_value(entry).unwrap();
+        let (id, path) = (format!("S/{}", entry.name_in_run()), retained::key_of_entry(&key("S"), &entry));
+        let mut record = record();
+        record.run.options.only_leftovers = Some(OnlyLeftovers::All);
+        record.stacks.clear();
+        record.resources.insert(id.clone(), resource(&entry.resource_type, Status::Deleted));
+        record.traces.listed.entries.insert(id, entry.clone());
+        record.traces.listed.marks.insert(path.clone());
+        let mut fixture = Fixture::new();
+        fixture.run = record.run.clone();
+        fixture.store(&record);
+        let saving = Holder::request(&record.run, &ebb_core::Node::new("S", entry.row()));
+        marks::add(&*fixture.bucket, &*fixture.deps.services.clock, &path, &[saving]).await.unwrap();
+        if has_lock {
+            fixture.take_locks(&["S"]);
+            fixture.finish().await.unwrap();
+        } else {
+            fixture.put(&key("S").lock(), &foreign_lock());
+            assert_eq!(finish_as_next_teardown(&fixture).await, 1);
+        }
+        assert_eq!(marks::holders(&*fixture.bucket, &path).await.unwrap().is_empty(), has_lock);
+    }
 }
