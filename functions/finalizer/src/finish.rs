@@ -17,7 +17,7 @@ use ebb_store::patient::Patient;
 use ebb_store::reconcile::{Files, reconcile, set_digests};
 use ebb_store::record_file::{self, Recorded};
 use ebb_store::retry::retry_while;
-use ebb_store::{leftovers, results, state_file};
+use ebb_store::{results, state_file};
 
 use crate::responses::remove_responses;
 use crate::settle::{may_settle, settle};
@@ -72,17 +72,17 @@ pub async fn finish_planned(planned: Recorded, files: &mut Files, services: &Ser
 
 /// Ends an earlier teardown that no keeper has ended, for example because an update has cut it off. The caller holds the stack's lock
 /// now. So this changes no state, and lists what the deletes have left, such as a final snapshot, which no state names any more.
-pub async fn finish_abandoned(abandoned: Recorded, bucket: &dyn Bucket, services: &Services) -> Result<(), Failure> {
+/// It writes no events, because cdkd would show them as the latest deployment.
+pub async fn finish_abandoned(mut abandoned: Recorded, bucket: &dyn Bucket, services: &Services) -> Result<(), Failure> {
     let run = abandoned.record.run.clone();
-    match leftovers::read(bucket, &run.key()).await {
-        // What it has deleted long ago must not end the entries of later resources with the same names.
-        Ok(list) if list.entries.iter().any(|entry| entry.left_at > abandoned.record.at) => return Ok(()),
-        Err(error) if error.can_pass() => return Err(error.into()),
-        _ => {}
-    }
     let finisher = Finisher::new(bucket, services, &run);
-    if let Some(ended) = finisher.end(abandoned, None).await? {
-        finisher.publish(ended, false).await;
+    // No one could save these leftovers before they were listed, so their age counts from now.
+    abandoned.record.at = finisher.clock.now();
+    let cause = "the run was cut off, and the next teardown of the stack has ended it".to_owned();
+    let cut_off = ReportedError { error: RunResult::Interrupted.name().to_owned(), cause: Some(cause) };
+    if let Some(Recorded { record, .. }) = finisher.end(abandoned, Some(&cut_off)).await? {
+        report::write(bucket, &record, None, finisher.defaults).await;
+        log_end(&record, false);
     }
     Ok(())
 }

@@ -8,6 +8,7 @@ use ebb_core::record::RecordError;
 use ebb_core::{Bucket, Clock, Result, Run, RunRecord, RunResult, migrate};
 
 use crate::if_unchanged::{self, ChangeError};
+use crate::saved_rows::unless_final;
 use crate::{keys_under, try_at_once};
 
 #[derive(Clone, Debug, PartialEq)]
@@ -39,11 +40,12 @@ pub async fn unended(bucket: &dyn Bucket, run: &Run) -> Result<Vec<Recorded>> {
         let Some(id) = path.strip_prefix(&folder).and_then(|name| name.strip_suffix(".json")) else { continue };
         // The end of a run writes its report.
         if is_run_id(id) && id != run.run_id && !paths.contains(&key.report_json(id)) {
-            unreported.push(bucket.get(path));
+            // A record that Ebb can never read, for example because its KMS key is gone, must not refuse every later teardown.
+            unreported.push(async { unless_final(bucket.get(path).await) });
         }
     }
     let mut unended = Vec::new();
-    for object in try_at_once(unreported).await?.into_iter().flatten() {
+    for object in try_at_once(unreported).await?.into_iter().flatten().flatten() {
         if let Ok(record) = migrate::run_record(&object.body)
             && record.ended.is_none()
             && !record.run.dry_run

@@ -29,7 +29,7 @@ pub async fn read<'a>(
 }
 
 /// `None` after an error that another try would get, too.
-fn unless_final<T>(answer: std::result::Result<T, BucketError>) -> Result<Option<T>> {
+pub(crate) fn unless_final<T>(answer: std::result::Result<T, BucketError>) -> Result<Option<T>> {
     match answer.map_err(RunError::from) {
         Err(passing) if passing.run_result == RunResult::Error => Err(passing),
         answer => Ok(answer.ok()),

@@ -199,8 +199,9 @@ impl Planner<'_> {
     async fn read_record_and_locks(&self, request: &PlanRequest) -> Result<Progress> {
         let first = request.step == 0 && request.segment == 1;
         let survey = async { if first { Some(Box::pin(self.survey(&Gone::default())).await) } else { None } };
-        let unended =
-            async { if first && !self.run.dry_run { record_file::unended(self.bucket, self.run).await } else { Ok(Vec::new()) } };
+        // A run of leftovers would delete what the earlier runs have left before anyone has seen it.
+        let ends_earlier = first && !self.run.dry_run && !self.run.is_of_leftovers();
+        let unended = async { if ends_earlier { record_file::unended(self.bucket, self.run).await } else { Ok(Vec::new()) } };
         // All at the same time: a decision is written only if the record has not changed, and a worker reads the lock again
         // before it deletes.
         let (recorded, lock, surveyed, unended) =

@@ -123,19 +123,30 @@ async fn a_run_without_its_lock_still_lists_the_final_snapshot_that_only_a_resul
             [("db-final", false)]
         );
         assert_eq!((fixture.body(&key("S").state()), fixture.lock("S")), (state, Some(foreign_lock())));
-        assert_eq!((ended(&fixture), finish_as_next_teardown(&fixture).await), (RunResult::LockLost, 0));
+        let result = if is_keeper { RunResult::LockLost } else { RunResult::Interrupted };
+        assert_eq!((ended(&fixture), finish_as_next_teardown(&fixture).await), (result, 0));
     }
 }
 
 #[tokio::test(start_paused = true)]
-async fn an_abandoned_run_does_not_change_a_list_that_a_later_run_has_written() {
+async fn what_an_abandoned_run_has_left_is_new_when_it_is_listed_and_later_entries_stay() {
     let fixture = abandoned_after_a_snapshot().await;
-    let entry = json!({"kind": "retained", "id": "S/Queue", "type": "AWS::RDS::DBInstance", "physicalId": "db", "why": "",
-        "leftAt": fixture.stored().unwrap().at + 1, "runId": "later"});
-    let list = json!({"version": 3, "entries": [entry]}).to_string();
-    fixture.put(&key("S").leftovers(), &list);
+    let entry = json!({"kind": "retained", "id": "S/Queue", "type": "AWS::RDS::DBInstance", "why": "", "leftAt": 1, "runId": "later",
+        "physicalId": fixture.stored().unwrap().resources["S/Queue"].physical_id});
+    fixture.put(&key("S").leftovers(), &json!({"version": 3, "entries": [entry]}).to_string());
+    fixture.wait(30 * 86_400_000).await;
+    let now = fixture.deps.services.clock.now();
     finish_as_next_teardown(&fixture).await;
-    assert_eq!(fixture.body(&key("S").leftovers()), Some(list));
+    let list = migrate::leftovers(fixture.body(&key("S").leftovers()).unwrap().as_bytes()).unwrap();
+    assert_eq!(Vec::from_iter(list.entries.iter().map(|entry| entry.left_at)), [1, now]);
+    assert_eq!(fixture.deps.services.clock.now(), now, "it does not wait for a lock that is not its own");
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_record_that_ebb_may_not_read_does_not_stop_the_next_teardown() {
+    let fixture = abandoned_after_a_snapshot().await;
+    fixture.bucket.rules.deny("GetObject", &key("S").run_record(&fixture.run.run_id));
+    assert_eq!(finish_as_next_teardown(&fixture).await, 0);
 }
 
 /// The run has deleted the leftover table `orders`. After it has lost its lock, a deployment can make a table of that name.
