@@ -73,7 +73,8 @@ def refuse_while_running(stack: Stack | None) -> None:
              f"An execution of {app}-keeper ends a few minutes after its teardown, but a sweep can wait in its notice for days.\n"
              "To stop a teardown or a sweep, give the name of its execution:"
              f"{command('ebb', 'ebb', 'stop', 'NAME', *name)}\n"
-             "Schedules can start new ones. `ebb schedule disable NAME` switches one off, and this switches off the one in the parameters:"
+             "Schedules can start new ones. `ebb schedule disable NAME` of the installed version switches one off,\n"
+             "and this switches off the one in the parameters:"
              f"{command(app, 'infra/configure', 'ScheduleState=DISABLED')}\n"
              "A paused Ebb refuses all new teardowns, but a teardown that it pauses ends only if you stop it. To pause it:"
              f"{command(app, 'infra/configure', 'Paused=true')}\n"
@@ -84,7 +85,8 @@ def print_commands_to_update(stack: Stack | None) -> None:
     """`stack` describes the installation before the update."""
     if has_other_protocol(stack):
         print(f"\nUpdate every ebb command to {VERSION}, and the commit of the GitHub Action in every workflow. In a checkout: make install\n"
-              f"The protocol number has changed, so Ebb refuses those of {installed_version(stack)}. Only `ebb stop` still works.", flush=True)
+              f"The protocol number has changed, so Ebb refuses those of {installed_version(stack)}.\n"
+              "Only `ebb stop` and the commands with --app-account still work.", flush=True)
 
 
 def refuse_other_configure(stack: Stack, settings: Settings) -> None:

@@ -5,9 +5,10 @@ import json
 import re
 import sys
 
+import boto3
 import pytest
 
-from app import ARTIFACTS, PROTOCOL, ROOT, App
+from app import ARTIFACTS, PROTOCOL, REGION, ROOT, App
 from emulator import Emulator, seed, until
 
 sys.path.insert(0, str(ROOT / "infra"))
@@ -53,7 +54,7 @@ def own_app():
 @pytest.fixture
 def redefine(own_app):
     """Gives a state machine the definition that an execution of another version has, until the test ends."""
-    sfn, before = own_app.emulator.ministack.client("stepfunctions"), {}
+    sfn, before = boto3.client("stepfunctions", endpoint_url=own_app.emulator.ministack, region_name=REGION), {}
 
     def define(arn, definition):
         sfn.update_state_machine(stateMachineArn=arn, definition=definition)
@@ -111,4 +112,4 @@ def test_the_functions_refuse_a_command_of_another_protocol_and_the_documented_c
     assert own_app.call("query", {"question": "installation"})["answer"]["account"]
     stack = with_queue(own_app, "Documented")
     assert own_app.emulator.invoke("ebb-lock-keeper", {"action": "force-unlock", "stack": stack.name})["exitCode"] == 0
-    assert own_app.emulator.invoke("ebb-planner", {"action": "protected"})["stacks"] == []
+    assert stack.name in json.dumps(own_app.emulator.invoke("ebb-planner", {"action": "protected"})["stacks"])

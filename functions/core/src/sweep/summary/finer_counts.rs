@@ -1,4 +1,4 @@
-//! What the released [`Counts`] of a sweep do not tell apart. Every screen takes its numbers from here, so that they add up.
+//! What the [`Counts`] of a sweep do not tell apart. Every screen takes its numbers from here, so that they add up.
 //!
 //! For example, two sweeps have chosen `Web`, and the first one deletes it. The second one counts `Web` as `deleted`, too, because
 //! programs rely on that. People read that it was already gone.

@@ -12,7 +12,10 @@ pub const BEFORE_UNLOCK: &str =
 pub fn why_not_unlock(lock: &HeldLock, seen: &str) -> Option<&'static str> {
     // The keeper can update the state of a stopped teardown only while the lock exists.
     if lock.is_of_ebb && !lock.is_expired {
-        return Some("a teardown holds this lock, so use `ebb stop` or the dashboard's Stop, and Ebb releases it within minutes");
+        return Some(
+            "a teardown holds this lock, so use `ebb stop` or the dashboard's Stop, and Ebb releases it within minutes. If an update \
+             of Ebb has cut that teardown off, the lock expires within 30 minutes",
+        );
     }
     // A holder that still runs renews its lock, and someone else may have taken it in the meantime.
     (lock.etag != seen).then_some("the lock has changed since you saw it, so its holder still runs")
