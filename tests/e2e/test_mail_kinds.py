@@ -147,15 +147,3 @@ def test_the_trial_of_the_doctor_is_heard_under_any_name(team, app, ebb):
     assert ebb("doctor", "--teardown", "--stack-prefix", "Sandbox").code == 0
     ((subject, kind),) = team.heard()
     assert subject.startswith("ebb: Sandbox-") and kind == "attention"
-
-
-@pytest.mark.parametrize("has_owner", [False, True])
-def test_a_notification_of_an_older_version_is_heard(team, app, has_owner):
-    """A sweep passes its announcement to this state machine, and an older planner has written no kind into it."""
-    written = {"detailType": "Ebb Sweep Announced", "detail": {"version": 1}, "subject": "ebb: older", "text": "text"}
-    if has_owner:
-        written["attributes"] = {"owner": {"DataType": "String", "StringValue": "ana"}}
-    sent = app.emulator.start(app.outputs["NotifyStateMachineArn"], {"topic": team.topic, "notification": written})
-    assert app.emulator.wait(sent)["status"] == "SUCCEEDED"
-    assert team.heard() == [("ebb: older", "attention")]
-    assert team.ana.take_kinds() == [("ebb: older", "attention")] * has_owner

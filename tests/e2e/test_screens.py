@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import html
 import re
-import runpy
+import sys
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from pathlib import Path
@@ -18,7 +18,9 @@ from emulator import Emulator, seed, until
 from emulator.command import Command
 from nights import Dashboard
 
-ACTION = runpy.run_path(str(ROOT / ".github/actions/teardown/teardown.py"))
+sys.path.append(str(ROOT / ".github/actions/teardown"))
+from step.report import summary  # noqa: E402
+
 KEEP = {"until": "2099-01-31", "who": "Jo", "why": "load test"}
 
 
@@ -226,7 +228,7 @@ def test_every_screen_says_the_same(installed: App, tmp_path: Path, case: Case) 
         screens["report"] = text_of(until(lambda: app.read(files["html"].removeprefix(f"s3://{STATE_BUCKET}/"))).decode())
         assert f"{name} {title} " in words(screens["report"])
     if not is_sweep:
-        screens["action"] = text_of(ACTION["summary"](ran.json))
+        screens["action"] = text_of(summary(ran.json))
         assert f"{name}: {case.headline}\n" in screens["action"]
     for screen, text in screens.items():
         assert {said: words(text).count(said) for said in case.once} == dict.fromkeys(case.once, 1), text

@@ -133,7 +133,8 @@ def test_a_refusal_that_cannot_be_recorded_is_told_and_stops_no_other_stack(fast
     seed.key(data, "Key")
     write(data)
     lock(fast_app, api)
-    fast_app.emulator.add_faults({"action": "StartExecution", "match": f"in one command with {REGION}/{api.name}", "code": "AccessDeniedException"})
+    # The first such start is that of the locked stack itself.
+    fast_app.emulator.add_faults({"action": "StartExecution", "match": "otherLocks", "skip": 1, "code": "AccessDeniedException"})
     ran = ebb("destroy", api.name, data.name, docs.name, "--yes", "--json")
     assert [line["result"] for line in lines(ran)] == ["LockHeld", "LockHeld", "Deleted"] and is_whole(fast_app, data)
     assert f"records the refusal of {data.name} has failed" in " ".join(ran.err.split())

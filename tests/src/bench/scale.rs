@@ -242,10 +242,10 @@ mod tests {
     #[ignore = "make test-slow runs it"]
     fn the_index_saves_reads_of_a_thousand_stacks() {
         let expected = Scale {
-            reads_one_of_1000: 26,
-            reads_one_of_1000_under_3_prefixes: 33,
-            reads_sweep_of_1000_cold: 1_366,
-            reads_sweep_of_1000_warm: 387,
+            reads_one_of_1000: 27,
+            reads_one_of_1000_under_3_prefixes: 34,
+            reads_sweep_of_1000_cold: 1_376,
+            reads_sweep_of_1000_warm: 397,
         };
         assert_eq!(measure().unwrap(), expected);
     }

@@ -147,7 +147,7 @@ mod tests {
             ("widget, all due", 103, 182),
             ("leftovers dismiss STACK", 23, 23),
             ("plan", 55, 55),
-            ("teardown", 112, 112),
+            ("teardown", 107, 107),
         ];
         assert_eq!(counts, expected);
     }

@@ -132,7 +132,11 @@ impl Ebb {
             words.extend(value.map(|value| format!("{variable}={}", quoted_whole(value))));
         }
         words.push("infra/configure".to_owned());
-        words.extend(settings.iter().map(|setting| quoted_whole(setting)));
+        for setting in settings {
+            // shlex quotes each `=`, which a shell reads only before the command.
+            let is_plain = setting.split('=').all(|part| quoted_whole(part) == part);
+            words.push(if is_plain { setting.clone() } else { quoted_whole(setting) });
+        }
         words.join(" ")
     }
 
