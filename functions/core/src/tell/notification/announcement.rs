@@ -69,7 +69,7 @@ fn naming(room: Room, sweep: &Sweep, ebb: &Ebb, until: Millis, stacks: &[Announc
         format!("To keep a stack, run its keep command or press Keep in the dashboard before {when} UTC, or {deploy}.")
     };
     if stacks.iter().any(|one| !one.chosen.to_save.is_empty()) {
-        to_keep += " To save data for good, press Save in the dashboard, or run its retain command with the names that you need.";
+        to_keep += " To save data for good, press Save in the dashboard, or run its save command with the names that you need.";
     }
     to_keep += &elsewhere(sweep, ebb, stacks);
     let earlier = stacks.iter().filter_map(|one| one.earlier);
