@@ -139,6 +139,8 @@ def test_the_advice_for_a_pattern_of_leftovers_deletes_only_leftovers(app, ebb):
 
 def test_a_preview_shows_the_last_refusal_and_the_dry_run_that_asks_aws(app, ebb):
     full, plain = stacks.guarded(app, "Night-full"), stacks.plain(app, "Night-plain")
+    for stack in (full, plain):
+        stack.write(lastModified=LONG_AGO)
     app.tear_down(full.name)
     shown = ebb("schedule", "add", "night", "Night-*", *NEVER, "--notice-hours", "24", "--dry-run")
     assert "it chooses 2 stacks" in shown.out

@@ -10,7 +10,6 @@ import pytest
 from app import ACCOUNT, REGION
 from emulator import seed
 from emulator.seed.builder import STATE_BUCKET
-from linked_stacks import imports
 from objecting import Person, installed
 from other_account import OTHER, STATE, TARGET, OtherStack, with_parameter
 
@@ -153,17 +152,6 @@ def test_a_stack_that_cannot_be_kept_stops_no_other(app, operator):
     ran = operator("keep", "Half-*", "--for", "1d", "--json")
     assert [(stack, result == "Kept") for stack, _, result in results(ran)] == [("Half-Api", False), ("Half-Web", True)]
     assert (ran.code, keeps(app, "Half")) == (1, [f"Half-Web/{REGION}"])
-
-
-def test_the_advice_names_only_the_users_that_the_pattern_does_not_keep(app, operator, ebb):
-    data, api, web = (deploy(app, name) for name in ("Tied-1-Data", "Tied-1-Api", "Tied-Web"))
-    imports(data, api)
-    imports(data, web)
-    assert ebb("schedule", "add", "tied", "Tied-*", "--when", "cron(0 22 * * ? *)", "--yes").code == 0
-    advice = operator("keep", "Tied-1-*", "--for", "7d").command("To keep it, too:")
-    assert advice.startswith("ebb keep Tied-Web --")
-    whole = operator("keep", "Tied-*", "--for", "8d")
-    assert whole.code == 0 and "To keep" not in whole.out
 
 
 def test_a_sender_has_to_name_its_stacks(app, tmp_path):

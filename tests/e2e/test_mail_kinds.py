@@ -91,13 +91,13 @@ def test_a_schedule_with_a_notice_is_heard_before_and_after_it_deletes(team, app
 
 
 def test_a_pipeline_closes_a_preview_quietly_also_beside_a_kept_and_a_fresh_stack(team, app, ebb):
-    stacks = [fleet.stack(app.emulator, "Pr-1-Api"), fleet.stack(app.emulator, "Pr-1-Kept"), fleet.stack(app.emulator, "Pr-1-Fresh", hours_old=0)]
+    stacks = [fleet.stack(app.emulator, "Pr-1-Api"), fleet.stack(app.emulator, "Pr-2-Kept"), fleet.stack(app.emulator, "Pr-3-Fresh", hours_old=0)]
     retaining = seed.StackBuilder(app.emulator, "Pr-1-Data")
     seed.table(retaining, "Carts")
     retaining.rows["Carts"]["deletionPolicy"] = "Retain"
     retaining.write(lastModified=1_700_000_000_000)
-    assert ebb("keep", "Pr-1-Kept", "--for", "7d").code == 0
-    assert ebb("sweep", "Pr-1-*", "Pr-1-Missing", "--older-than", "1h", "--yes").code == 0
+    assert ebb("keep", "Pr-2-Kept", "--for", "7d").code == 0
+    assert ebb("sweep", "Pr-*", "Pr-1-Missing", "--older-than", "1h", "--yes").code == 0
     assert fleet.deleted(stacks) == ["Pr-1-Api"]
     assert app.state("Pr-1-Data") is None and retaining.survivors() == ["Carts"]
     assert team.heard() == []

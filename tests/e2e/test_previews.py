@@ -201,13 +201,13 @@ def test_a_keep_of_one_stack_saves_the_whole_preview_until_it_ends(team, ebb):
     assert team.run("schedule").outcomes == {42: "deleted"} and exist(data, api) == [False, False]
 
 
-def test_a_keep_that_comes_after_the_list_says_what_is_deleted_already(team, ebb):
+def test_a_keep_that_comes_after_the_list_still_spares_the_whole_preview(team, ebb):
     data, api = team.deploy("42-Data"), team.deploy("42-Api")
     team.pull(42, closed_days_ago=0)
     team.github.before_answer = lambda _: ebb("keep", api.name, "--for", "7d")
     job = team.run("pull_request", 42)
-    assert (job.code, job.outcomes, exist(data, api)) == (0, {42: "kept"}, [False, True])
-    assert f"has deleted {data.name}" in job.annotations("warning")[0] and "whole preview stays" not in job.summary
+    assert (job.code, job.outcomes, exist(data, api)) == (0, {42: "kept"}, [True, True])
+    assert "whole preview stays" in job.summary
 
 
 def test_a_deployment_that_outlasts_its_lock_still_saves_the_preview(team):

@@ -108,16 +108,14 @@ def test_in_another_account_only_its_own_pushes_count(app):
 
 
 @pytest.mark.parametrize("account", [ACCOUNT, OTHER])
-def test_the_keep_of_one_stack_prints_the_keep_that_saves_the_whole_preview(app, ebb, name, account):
-    preview = old_preview(app, name("Kept"), account)
+def test_the_keep_of_one_stack_spares_the_whole_preview(app, ebb, name, account):
+    preview = old_preview(app, name("Kept-"), account)
     there = ["--account", account] if account == OTHER else []
     assert ebb("schedule", "add", preview.name, f"{preview.name}-*", "--older-than", "3d", "--when", "cron(0 22 * * ? *)", "--yes", *there).code == 0
-    printed = ebb("keep", f"{preview.name}-Api", "--for", "7d", "--why", "Ana's demo", *there).command("To keep it, too:")
-    assert printed.startswith(f"ebb keep {preview.name}-Web ") and ebb.shell(printed).code == 0
-    assert "Ana's demo" in str(ebb("list", f"{preview.name}-Web", "--json", *there).json)
+    assert ebb("keep", f"{preview.name}-Api", "--for", "7d", *there).code == 0
     found = app.emulator.wait(app.emulator.fire_schedule(preview.name, "ebb"))
     assert preview.contents.lost() == set() and found["status"] == "SUCCEEDED"
-    assert fleet.left(found)[f"{preview.name}-Web"] == "Refused"
+    assert fleet.left(found)[f"{preview.name}-Web"] == "PreviewInUse"
 
 
 def test_the_list_and_the_dashboard_show_the_last_push(app, ebb):

@@ -3,7 +3,6 @@
 mod by_event;
 mod find;
 mod pattern;
-mod users;
 
 use ebb_core::tell::client::{
     Dates, KeepReply, KeepRequest, Keeping, LeftoverFilter, Leftovers, MAX_KEEP, NO_REASON, Place, Question, ReleaseRequest,
@@ -127,9 +126,6 @@ pub(crate) async fn keep(
         && let Err(error) = warn_of_notices(&kept, &place, app, screen).await
     {
         screen.warn(format!("Ebb cannot tell whether the keep outlasts the notice of a sweep: {}", error.message));
-    }
-    if !kept.is_empty() {
-        users::offer_keeps(&kept, ms, why, &place, app, screen).await;
     }
     Ok(worse(code, tell_misses(&misses, screen)))
 }

@@ -6,7 +6,6 @@ use ebb_core::{Result, RunResult, StackRef, is_region, is_stack_name};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use crate::keep::SameKeep;
 use crate::leftovers::{Deletion, Dismissal, Tab};
 
 pub(crate) struct Call {
@@ -44,7 +43,6 @@ pub(crate) enum Action {
     },
     AskKeep(StackRef),
     Keep(StackRef),
-    KeepToo(SameKeep),
     Release(StackRef),
     Save {
         #[serde(flatten)]
@@ -98,7 +96,6 @@ impl Action {
             | Action::AskTeardown(stack)
             | Action::AskKeep(stack)
             | Action::Keep(stack)
-            | Action::KeepToo(SameKeep { stack, .. })
             | Action::Release(stack)
             | Action::AskUnlock(stack)
             | Action::Dismiss(Dismissal { stack, .. })

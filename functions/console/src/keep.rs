@@ -4,30 +4,18 @@ use ebb_core::Arn;
 use ebb_core::request::command::{self, Ebb};
 use ebb_core::stays::kept::Kept;
 use ebb_core::sweep::leftovers;
-use ebb_core::tell::client::{KeepRequest, Keeping, Next, Place, warning_of_due_users};
+use ebb_core::tell::client::{Keeping, Next};
 use ebb_store::kept_file::{self, UnreadKeep};
-use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use crate::announced::sweeps;
 use crate::prelude::*;
 use crate::site::Site;
-use crate::view::{due_users, still_chosen};
+use crate::view::still_chosen;
 
 const DAYS: [u64; 5] = [1, 3, 7, 14, 30];
-const MAX_USERS: usize = 12;
 const USUAL: u64 = 7;
 const DAY: Millis = 86_400_000;
-
-/// A keep that a person has just set, for a further stack.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub(crate) struct SameKeep {
-    #[serde(flatten)]
-    pub(crate) stack: StackRef,
-    pub(crate) until: Millis,
-    pub(crate) who: String,
-    pub(crate) why: String,
-}
 
 /// The form, with what the person has already entered. `wrong` says what was wrong with it.
 pub(crate) fn ask(stack: &StackRef, wrong: &str, context: &Context, widget: &Widget<'_>) -> Markup {
@@ -64,16 +52,6 @@ pub(crate) async fn keep(stack: &StackRef, context: &Context, widget: &Widget<'_
     write(stack, &Kept::new(widget.now + days * DAY, who, why, widget.now), widget, deps).await
 }
 
-/// The button can be old, and anyone who may press it can send other values.
-pub(crate) async fn keep_too(same: &SameKeep, widget: &Widget<'_>, deps: &Deps) -> Result<Markup> {
-    let SameKeep { stack, until, who, why } = same.clone();
-    let request =
-        KeepRequest { place: Place::default(), stack, ms: until.saturating_sub(widget.now), until: Some(until), who, why };
-    let kept = request.kept(widget.now)?;
-    request.check()?;
-    write(&request.stack, &kept, widget, deps).await
-}
-
 async fn write(stack: &StackRef, kept: &Kept, widget: &Widget<'_>, deps: &Deps) -> Result<Markup> {
     let location = deps.location().await?;
     let key = location.key(stack);
@@ -87,9 +65,7 @@ async fn write(stack: &StackRef, kept: &Kept, widget: &Widget<'_>, deps: &Deps) 
         Keeping::TooLate(_) => widget.message(Tone::Bad, &format!("{message}. {}", crate::stop::HOW)),
     };
     let warning = despite_keep(stack, location, widget, deps).await;
-    let users = due_users(std::slice::from_ref(stack), kept.until - widget.now, location, deps).await;
-    let offers = offer_keeps(users, kept, widget);
-    Ok(html! { (done) @if let Some(warning) = warning { (widget.message(Tone::Bad, &warning)) } (offers) })
+    Ok(html! { (done) @if let Some(warning) = warning { (widget.message(Tone::Bad, &warning)) } })
 }
 
 fn way_back(stack: &StackRef, widget: &Widget<'_>) -> Markup {
@@ -97,24 +73,6 @@ fn way_back(stack: &StackRef, widget: &Widget<'_>) -> Markup {
     let app = machine.resource.trim_start_matches("stateMachine:").strip_suffix("-teardown").unwrap_or(command::DEFAULT_APP);
     let ebb = Ebb { home: widget.settings.account.clone(), ..Ebb::new(app, machine.region) };
     command::markup(widget.words(stack).way_back(&ebb, json!({})).as_slice())
-}
-
-fn keep_button(stack: &StackRef, kept: &Kept, widget: &Widget<'_>) -> Markup {
-    let question =
-        format!("Keep {} until {}, with the same name and reason?", widget.words(stack).title(), widget.when(kept.last_minute()));
-    let same = SameKeep { stack: stack.clone(), until: kept.until, who: kept.who.clone(), why: kept.why.clone() };
-    widget.after_question(&format!("Keep {}", stack.stack), "", &Action::KeepToo(same), &question)
-}
-
-fn offer_keeps(users: Result<Vec<StackRef>>, kept: &Kept, widget: &Widget<'_>) -> Markup {
-    match users {
-        Ok(users) if users.is_empty() => html! {},
-        Ok(users) => html! {
-            (widget.message(Tone::Note, &warning_of_due_users(users.len())))
-            (bullets(&users, MAX_USERS, |user| keep_button(user, kept, widget)))
-        },
-        Err(error) => widget.message(Tone::Note, &format!("Ebb cannot tell which stacks use it: {}", error.message)),
-    }
 }
 
 async fn despite_keep(stack: &StackRef, site: &Site, widget: &Widget<'_>, deps: &Deps) -> Option<String> {

@@ -438,10 +438,7 @@ fn after(action: &Action) -> Option<Action> {
         Action::ShowPlan { .. } => Action::TearDown { name: "console-plan-1".to_owned() },
         Action::TearDown { .. } => Action::AskKeep(stack("Shop")),
         Action::AskKeep(_) => Action::Keep(stack("Shop")),
-        Action::Keep(_) => {
-            Action::KeepToo(crate::keep::SameKeep { stack: stack("Part"), until: T + 1000, who: EVIL.into(), why: EVIL.into() })
-        }
-        Action::KeepToo(_) => Action::AskUnlock(stack("Locked")),
+        Action::Keep(_) => Action::AskUnlock(stack("Locked")),
         Action::AskUnlock(_) => Action::Unlock { stack: stack("Locked"), seen: String::new() },
         Action::Unlock { .. } => Action::Stop { execution: EVIL.to_owned() },
         Action::Stop { .. } => Action::Release(stack("Shop")),

@@ -35,6 +35,8 @@ pub struct AllStates {
     pub has_unlisted: bool,
     /// The files of events under the stack's own prefix.
     pub events: Vec<ListedObject>,
+    /// The stacks under that prefix that have a lock.
+    pub locked: Vec<StackRef>,
 }
 
 impl AllStates {
@@ -89,13 +91,14 @@ impl Prefixes<'_> {
     async fn under_own_folder(self, is_own: impl Fn(&StackRef) -> bool) -> Result<AllStates, BucketError> {
         let prefix = &self.key.prefix;
         let mut listed = listed_under(self.bucket, &format!("{prefix}/")).await?;
+        let locked = locked_among(&listed, prefix);
         let events = listed.extract_if(.., |object| object.key.ends_with(".jsonl")).collect();
         let objects: Vec<(String, String)> = listed.into_iter().map(|object| (object.key, object.etag)).collect();
         let is_deeper = |key: &str| prefix_of(key).is_some() && parse_state_key(prefix, key).is_none();
         let deeper = objects.iter().filter(|(key, _)| is_deeper(key) || is_journal(key)).cloned().collect();
         let (own, mut all) = join(self.index.states_among(objects, self.bucket, prefix, is_own), self.read(deeper)).await;
         all.states.splice(0..0, own.into_iter().map(|state| (prefix.clone(), state)));
-        Ok(AllStates { events, ..all })
+        Ok(AllStates { events, locked, ..all })
     }
 
     /// The stacks of the bucket that have a lock. It reads no object.
@@ -218,6 +221,12 @@ fn is_of_a_stack((key, _): &(String, String)) -> bool {
 }
 
 /// Ebb's locks are never in the legacy layout.
+/// The stacks under `prefix` of which the listing has a lock.
+pub fn locked_among(listed: &[ListedObject], prefix: &str) -> Vec<StackRef> {
+    let locked = listed.iter().filter_map(|object| stack_of_lock(&object.key));
+    locked.filter(|key| key.prefix == prefix).map(|key| key.stack_ref()).collect()
+}
+
 fn stack_of_lock(key: &str) -> Option<StackKey> {
     let state = format!("{}/state.json", key.strip_suffix("/lock.json")?);
     let prefix = prefix_of(&state)?;

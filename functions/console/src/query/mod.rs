@@ -24,7 +24,6 @@ use serde_json::{Value, json};
 
 use crate::history::{self, Reach};
 use crate::site::{NO_BUCKET, Site, unless_hub};
-use crate::view::due_users;
 use crate::{Deps, command, schedule};
 
 /// What the template tells the function. `None` for the functions of the dashboards.
@@ -65,7 +64,6 @@ async fn answer(question: Question, installation: &Installation, deps: &Deps) ->
         }
         Question::Stacks { place, dates_for } => json!(stacks::all(&place, dates_for.as_deref(), deps).await?),
         Question::Stack { place, stack, region } => json!(stacks::one(&place, &stack, region.as_deref(), deps).await?),
-        Question::DueUsers { place, kept, ms } => json!(due_users(&kept, ms, &Site::open(&place, deps).await?, deps).await?),
         Question::Keeps { place } => {
             json!(keeps::kept_stacks(&Site::open(&place, deps).await?, deps.services.clock.now()).await?)
         }

@@ -107,37 +107,29 @@ async fn an_unchanged_push_ends_the_attention_that_a_sweep_by_age_has_asked_for(
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_keep_names_the_users_that_are_deleted_before_it_expires() {
-    for (kept, days, users) in [(DATA, 7, &[API, WEB][..]), (API, 7, &[WEB]), (WEB, 7, &[]), (DATA, 1, &[])] {
-        let fixture = preview();
-        fixture.schedule([nightly(&by_age())]);
-        reference::push(&fixture.bucket.memory, "unchanged", T - HOUR);
-        let keep = json!({"action": "keep", "stack": kept, "region": "us-east-1"});
-        let page = fixture.call(keep, json!({"days": days.to_string(), "who": "Ana", "why": "demo"})).await;
-        assert_eq!(Vec::from_iter([DATA, API, WEB].into_iter().filter(|one| page.contains(&format!("Keep {one}")))), users);
-
-        let in_region = |stack: &&str| json!({"stack": stack, "region": "us-east-1"});
-        let question = json!({"question": "dueUsers", "place": {}, "kept": [in_region(&kept)], "ms": days * DAY});
-        assert_eq!(ask(&fixture, question).await, Value::from_iter(users.iter().map(in_region)));
-    }
+async fn the_forecast_of_a_preview_waits_for_the_keep_of_one_stack() {
+    let fixture = preview();
+    fixture.schedule([nightly(&by_age())]);
+    assert_eq!(listed(&fixture, WEB).await.goes_at(), Some(TONIGHT));
+    keep(&fixture, DATA, 7).await;
+    assert_eq!(listed(&fixture, WEB).await.goes_at(), Some(TONIGHT + 7 * DAY));
 }
 
 #[tokio::test(start_paused = true)]
-async fn the_keep_that_is_offered_for_a_user_has_the_same_end_name_and_reason() {
-    let fixture = preview();
-    fixture.schedule([nightly(&by_age())]);
-    let keep = json!({"action": "keep", "stack": API, "region": "us-east-1"});
-    let page = fixture.call(keep, json!({"days": "14", "who": "Ana", "why": "<demo> & \"test\""})).await;
-    let [offer] = &super::actions(&page)[..] else { panic!("{page}") };
-    let key = format!("ebb/kept/cdkd/{WEB}/us-east-1.json");
+async fn a_keep_that_outlasts_the_notice_ends_the_announcement_of_its_whole_preview() {
+    for (days, is_spared) in [(1, false), (7, true)] {
+        let fixture = preview();
+        let input = json!({"noticeHours": 48, "request": by_age()});
+        fixture.machines.add("sweep", "tonight", &input, None);
+        assert_eq!(really_chosen(&fixture, &input, "tonight", T).await.len(), 3);
+        keep(&fixture, DATA, days).await;
+        let web = listed(&fixture, WEB).await;
+        assert_eq!(matches!(web.next, Some(Next::Announced { .. })), !is_spared);
+        assert_eq!(web.stays_with.as_deref(), is_spared.then_some(DATA));
+    }
+}
 
-    let mut too_long = offer.clone();
-    too_long["until"] = json!(T + 400 * DAY);
-    fixture.call(too_long, json!({})).await;
-    assert_eq!(fixture.object(&key).await, None);
-
-    fixture.deps.services.clock.sleep(std::time::Duration::from_secs(90)).await;
-    let page = fixture.call(offer.clone(), json!({})).await;
-    let kept = fixture.object(&key).await.unwrap_or_default();
-    assert_eq!(json!([kept["until"], kept["who"], kept["why"]]), json!([T + 14 * DAY, "Ana", "<demo> & \"test\""]), "{page}");
+async fn keep(fixture: &Fixture, stack: &str, days: u64) {
+    let action = json!({"action": "keep", "stack": stack, "region": "us-east-1"});
+    fixture.call(action, json!({"days": days.to_string(), "who": "Ana", "why": "demo"})).await;
 }

@@ -2,7 +2,6 @@
 //! will run, and the teardowns that have left no record.
 
 pub(crate) mod calls;
-mod due_users;
 mod last_teardown;
 mod leftovers;
 mod notice;
@@ -14,7 +13,6 @@ mod today;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-pub(crate) use due_users::due_users;
 use ebb_core::stays::guardrails::Protection;
 use ebb_core::stays::kept::refuse_kept;
 use ebb_core::sweep::{Chosen, Sweep, SweepRequest, Tree};

@@ -19,7 +19,7 @@ use crate::site::Site;
 pub(super) struct SinceNotice {
     /// A push has made them young again.
     pub(super) pushed: BTreeSet<StackRef>,
-    /// Each with the name of the stack that needs it.
+    /// Each with the name of a stack that needs it, or that is in use and of the same preview.
     pub(super) needed: BTreeMap<StackRef, String>,
 }
 
@@ -28,13 +28,16 @@ impl SinceNotice {
         let Some(until) = sweep.notice_until.filter(|_| !sweep.is_of_leftovers()) else { return SinceNotice::default() };
         let forecaster = Forecaster { services: &deps.services, guardrails: &deps.guardrails, index: &deps.index };
         let now = StacksNow { bucket: &*site.bucket, place: &site.place(), trees: &stored.trees, files: &stored.runs };
-        let mut pushed = BTreeSet::new();
+        let (mut pushed, mut in_use) = (BTreeSet::new(), BTreeMap::new());
         for location in &sweep.locations {
             if site.lists(location.target.as_ref(), location.bucket.as_deref(), &location.prefix) {
                 pushed.extend(Box::pin(forecaster.pushed_since(&now, &location.select, chosen, sweep.timestamp)).await);
+                in_use.extend(Box::pin(forecaster.in_used_previews(&now, sweep, &location.select, chosen)).await);
             }
         }
-        SinceNotice { needed: needed_by_spared(chosen, until, &pushed, stored), pushed }
+        let mut needed = needed_by_spared(chosen, until, &pushed, &in_use, stored);
+        needed.extend(in_use.into_iter().map(|(stack, other)| (stack, text::display(&other.stack))));
+        SinceNotice { pushed, needed }
     }
 
     /// The stacks that the sweep deletes when its notice ends, if nothing else changes.
@@ -53,6 +56,7 @@ fn needed_by_spared(
     chosen: &[Chosen],
     until: Millis,
     pushed: &BTreeSet<StackRef>,
+    in_use: &BTreeMap<StackRef, StackRef>,
     stored: &Stored,
 ) -> BTreeMap<StackRef, String> {
     let mut spared = BTreeSet::new();
@@ -61,7 +65,8 @@ fn needed_by_spared(
         let stack = tree.stack_ref();
         // The sweep's own teardown changes the states, too.
         let is_untouched = tree.facts.as_ref().is_ok_and(|facts| !facts.is_trimmed) && stored.lock(&stack).is_none();
-        if is_spared(&stack, stored, until) || pushed.contains(&stack) || (is_untouched && tree.written != one.written) {
+        let is_deployed = pushed.contains(&stack) || (is_untouched && tree.written != one.written);
+        if is_spared(&stack, stored, until) || is_deployed || in_use.contains_key(&stack) {
             spared.insert(n);
         }
     }

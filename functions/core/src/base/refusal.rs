@@ -86,6 +86,8 @@ refusals! {
     Paused => "start again when Ebb's administrator has set the parameter Paused to false",
     /// The plan is not ready, is too old, or is no dry run of this stack.
     PlanNotValid => "make a new plan, and wait until it is ready",
+    /// A sweep spares the stack, because another stack of its preview was deployed, kept or locked.
+    PreviewInUse => "wait for a later sweep, or tear the stack down by its name",
     /// A resource of the stack has a tag that protects it.
     ProtectTag => "deploy the stack without the tag, then start again",
     /// A newer cdkd wrote the state. Ebb can read it, but does not change it.

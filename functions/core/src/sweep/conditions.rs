@@ -2,6 +2,7 @@
 
 pub(super) mod age;
 pub(super) mod names;
+mod ttl;
 
 use super::Select;
 use super::due::Verdict;
@@ -33,7 +34,7 @@ impl Candidate<'_> {
         }
         let other_tags = select.tags.iter().filter_map(|(tag, value)| self.other_value(tag, value));
         let not_due = select.due_tag.as_ref().and_then(|tag| self.not_due(tag));
-        let alive = select.lifetime_tag.as_ref().and_then(|tag| self.alive(tag));
+        let alive = select.lifetime_tag.as_ref().and_then(|tag| self.alive(tag)).or_else(|| self.within_ttl(select));
         other_tags.chain(too_young).chain(not_due).chain(alive).min_by_key(|unmet| unmet.problem.is_some())
     }
 
@@ -92,6 +93,10 @@ impl Candidate<'_> {
             Verdict::Unknown(unknown) => return Some(Excluded::unknown(self.tree, unknown)),
             Verdict::Untagged => return Some(self.stays(ExclusionReason::NotDue, &self.untagged(tag))),
         };
+        self.within_lifetime(seconds)
+    }
+
+    fn within_lifetime(&self, seconds: u64) -> Option<Excluded> {
         self.younger_than(seconds, ExclusionReason::NotDue, |start| {
             format!("it is due on {} UTC, {} after its last deployment", day_and_time(start.due(seconds)), in_words(seconds))
         })

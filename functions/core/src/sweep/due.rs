@@ -102,6 +102,15 @@ impl StackTags {
     pub(crate) fn get(&self, tag: &str) -> Due {
         self.0.iter().map(|state| Due::of(state, tag)).fold(Due::default(), Due::and)
     }
+
+    /// Like [`Self::get`], as if all resources had the tag that one of them has, in any letter case.
+    pub(super) fn of_any_resource(&self, tag: &str) -> Due {
+        let mut due = self.get(tag);
+        if let Some(key) = due.similar_key.clone() {
+            due = due.and(self.get(&key));
+        }
+        Due { similar_key: None, lacking: 0, ..due }
+    }
 }
 
 impl Due {

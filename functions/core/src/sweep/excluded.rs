@@ -54,6 +54,8 @@ pub enum Problem {
     NeedsCdkd,
     /// The stack meets every condition, but waits for a stack that the sweep never chooses.
     StillNeeded,
+    /// The stack has been due for twice the sweep's age, but another stack of its preview is still in use.
+    PreviewInUse,
     /// The stack meets every condition, but is in a cycle of stacks that this sweep can never tear down.
     Cycle,
     /// The stack meets the conditions or did so before, but a sweep cannot delete it. A teardown of this one stack can.
@@ -86,6 +88,7 @@ impl Problem {
                 "tear down or change the stack that the reason names, or tear the waiting stack down by itself: its dry run says \
                  what stays"
             }
+            Problem::PreviewInUse => "tear the stack down by its name if no one needs it. Otherwise deploy it again, or keep it",
             Problem::Cycle => "do what the reason says; the next sweep then deletes the rest of the cycle",
             Problem::NeedsTeardown => "tear the stack down by its name; its dry run says which options it needs",
             Problem::RetainedNotAllowed => {
@@ -112,6 +115,8 @@ pub(crate) enum ExclusionReason {
     TooYoung,
     /// The stack's date or its lifetime is not over, or it has no such tag.
     NotDue,
+    /// Another stack of the same preview is too young, kept, locked or not due.
+    PreviewInUse,
     /// The sweep has reached `select.limit` or `totalLimit`, so the stack waits for the next sweep.
     OverLimit,
     /// The sweep is bound to a dry run that did not choose the stack, or the stack was deployed since.
@@ -192,13 +197,16 @@ impl Excluded {
 
     /// Whether it meets every condition, and stays only because another stack does.
     pub fn waits(&self) -> bool {
-        self.code == RunResult::ActiveImports.name()
+        self.code == RunResult::ActiveImports.name() || self.is_for(ExclusionReason::PreviewInUse)
+    }
+
+    pub(super) fn is_for(&self, why: ExclusionReason) -> bool {
+        self.code == format!("{why:?}")
     }
 
     pub fn by_itself(&self) -> ByItself {
         let is_held = self.code == RunResult::Refused.name() && self.problem.is_none();
-        let is_another =
-            [ExclusionReason::NotNamed, ExclusionReason::OtherRegion].iter().any(|why| self.code == format!("{why:?}"));
+        let is_another = self.is_for(ExclusionReason::NotNamed) || self.is_for(ExclusionReason::OtherRegion);
         if is_held || is_another || self.code == RunResult::StackNotFound.name() {
             ByItself::Leaves
         } else if self.waits() {
@@ -211,7 +219,7 @@ impl Excluded {
     /// Whether a person expects it among the chosen stacks: it stays because of a problem, a guardrail, a keep, another stack or
     /// the plan.
     pub fn is_notable(&self) -> bool {
-        let is_not_planned = self.code == format!("{:?}", ExclusionReason::NotInPlan);
+        let is_not_planned = self.is_for(ExclusionReason::NotInPlan);
         self.problem.is_some() || self.waits() || self.code == RunResult::Refused.name() || is_not_planned
     }
 
@@ -231,5 +239,5 @@ impl Excluded {
 /// Whether someone has decided that the stack stays: with a keep, a guardrail, a new deployment or a plan. Ebb's own stack counts, too.
 pub(crate) fn is_meant_to_stay(refusal: Refusal) -> bool {
     refusal.is_guardrail()
-        || matches!(refusal, Refusal::Kept | Refusal::DeployedAgain | Refusal::BeyondPlan | Refusal::OwnResource)
+        || matches!(refusal, Refusal::Kept | Refusal::DeployedAgain | Refusal::PreviewInUse | Refusal::BeyondPlan | Refusal::OwnResource)
 }

@@ -20,6 +20,7 @@ pub mod named;
 pub mod order;
 pub mod payload;
 pub mod plan;
+pub mod previews;
 pub mod request;
 pub mod room;
 pub mod select;
@@ -54,7 +55,7 @@ use crate::request::{NameInSweep, is_first_hand};
 use crate::{ExecutionArn, Millis, Options, Result, RunError, RunResult, Target, account_of_role, run_id};
 
 /// The format of a sweep's objects in the bucket. A newer one is refused.
-pub const RECORD_VERSION: u64 = 9;
+pub const RECORD_VERSION: u64 = 10;
 
 const SELECTION: &str = "selection.json";
 
@@ -157,7 +158,8 @@ pub struct Select {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub due_tag: Option<String>,
     /// Only stacks whose lifetime in this tag is over, for example `ttl` with the value `3d` or `12 hours`. It counts from the
-    /// last deployment, like `olderThan`. Tag the whole stack, as for `dueTag`.
+    /// last deployment, like `olderThan`. Tag the whole stack, as for `dueTag`. Without this field, a sweep spares a stack within
+    /// the lifetime in its tag `ttl`, unless the sweep has only exact names.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub lifetime_tag: Option<String>,
     /// Never stacks that match one of these patterns, in upper or lower case.

@@ -1,6 +1,7 @@
 //! The order of stacks that a person names, as in `ebb destroy A B`. A sweep of the same stacks has the same one, because both
 //! get it from the same selection and use the same [`Group`].
 
+use super::previews::Previews;
 use super::select::{Earlier, Forecast, Judged, Problem, settle_links};
 use super::waiting::{self, Claim, Hold, Link, Prospect};
 use super::{Group, Select, Selection, Sweep, Tree};
@@ -61,7 +62,8 @@ fn selection(stacks: &[NamedStack]) -> Selection {
         }
     }
     let trees = Vec::from_iter(stacks.iter().map(|stack| Tree::named(&stack.stack, &stack.region)));
-    let judged = Judged { verdicts: (0..trees.len()).map(|n| (n, Ok(Forecast::default()))).collect(), excluded: Vec::new() };
+    let verdicts = (0..trees.len()).map(|n| (n, Ok(Forecast::default()))).collect();
+    let judged = Judged { verdicts, excluded: Vec::new(), previews: Previews::default() };
     let links = waiting::with_claims(imports, claims);
     settle_links(&Sweep::default(), &Select::default(), &trees, judged, &links, &Earlier::default())
 }

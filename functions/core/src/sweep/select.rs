@@ -17,6 +17,7 @@ pub use super::excluded::{Excluded, Problem};
 use super::failures::Failures;
 use super::order::{self, Edge};
 use super::plan::{Binding, SweepPlan};
+use super::previews::{InUse, Previews};
 use super::stuck::StuckLeftover;
 use super::terms::Term;
 use super::tree::Tree;
@@ -100,6 +101,8 @@ pub struct Judged {
     /// For each picked tree, the forecast of its teardown or why it would be refused.
     pub verdicts: Vec<(usize, Result<Forecast>)>,
     pub excluded: Vec<Excluded>,
+    /// Empty for leftovers, and for stacks that a person names in `ebb destroy`.
+    pub previews: Previews,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -110,6 +113,9 @@ pub struct Chosen {
     pub region: String,
     /// The group of stacks that are connected by reads.
     pub group: usize,
+    /// The same number for all stacks of a preview, so that a limit takes all or none. `None` for a stack that stands alone.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub preview: Option<usize>,
     /// 0 for a stack without consumers, otherwise one more than the highest level of its consumers.
     pub level: usize,
     /// Numbers of its consumers among the chosen stacks. They are torn down first.
@@ -215,11 +221,12 @@ pub fn settle(
     excluded: Vec<Excluded>,
 ) -> Selection {
     let links = [waiting::reads(trees, true), waiting::reads(trees, false)].concat();
-    settle_links(sweep, select, trees, Judged { verdicts: judged, excluded }, &links, &Earlier::default())
+    let previews = Previews::find(trees, &[], select, sweep.timestamp);
+    settle_links(sweep, select, trees, Judged { verdicts: judged, excluded, previews }, &links, &Earlier::default())
 }
 
-/// Puts the picked trees in order. Leaves out those that `judged` refuses, that are in a cycle that cannot be torn down, that
-/// wait for a stack that stays, that the plan does not have, or that come after `limit`.
+/// Puts the picked trees in order. Leaves out those that `judged` refuses, whose preview is in use, that are in a cycle that cannot
+/// be torn down, that wait for a stack that stays, that the plan does not have, or that come after `limit`.
 pub fn settle_claims(
     sweep: &Sweep,
     select: &Select,
@@ -239,7 +246,7 @@ pub(super) fn settle_links(
     links: &[Link],
     earlier: &Earlier,
 ) -> Selection {
-    let Judged { verdicts: judged, mut excluded } = judged;
+    let Judged { verdicts: judged, mut excluded, mut previews } = judged;
     let mut forecasts: BTreeMap<usize, Forecast> = BTreeMap::new();
     for (n, verdict) in judged {
         match verdict {
@@ -258,11 +265,15 @@ pub(super) fn settle_links(
         excluded.extend(left.into_iter().filter(|(n, _)| forecasts.remove(n).is_some()).map(|(_, why)| why));
         excluded.extend(waiting::take_waiting(trees, links, forecasts));
     };
+    let in_use = |previews: &Previews, forecasts: &BTreeMap<usize, Forecast>| {
+        Vec::from_iter(forecasts.keys().filter_map(|&n| Some((n, previews.exclusion(&trees[n], select, sweep.timestamp)?))))
+    };
     let mut left = cycles::of_imports(trees, &among(&strong, &forecasts));
     // A stack whose state could not be read may need any stack. Its teardown would retain what the sweep has to wait for.
     if let Some(run_error) = withheld(trees) {
         left.extend(forecasts.keys().map(|&n| (n, Excluded::unreadable(&trees[n], &run_error))));
     }
+    left.extend(in_use(&previews, &forecasts));
     leave(&mut forecasts, left);
     let left = cycles::stuck(trees, &among(&strong, &forecasts), &among(&needs, &forecasts), select.limit);
     leave(&mut forecasts, left);
@@ -271,9 +282,13 @@ pub(super) fn settle_links(
     for (plan, &n) in earlier.plan.iter().flat_map(|plan| forecasts.keys().map(move |n| (plan, n))) {
         match plan.binding(&trees[n]) {
             Ok(binding) => drop(bindings.insert(n, binding)),
-            Err(why) => left.push((n, *why)),
+            Err(why) => {
+                previews.note(&trees[n].stack_ref(), InUse::NotInPlan);
+                left.push((n, *why));
+            }
         }
     }
+    left.extend(in_use(&previews, &forecasts));
     leave(&mut forecasts, left);
 
     // Every link sets the order. In a cycle, only imports do.
@@ -308,6 +323,7 @@ pub(super) fn settle_links(
             stack: trees[n].stack.clone(),
             region: trees[n].region.clone(),
             group: 0,
+            preview: previews.number(&trees[n].stack_ref()),
             level: 0,
             after,
             goes_with,

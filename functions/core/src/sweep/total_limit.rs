@@ -64,21 +64,37 @@ impl Selection {
         }
     }
 
-    /// The first stacks that fit, each with all that it waits for. A cycle without room leaves its places to later stacks.
+    /// The first stacks that fit, each with its preview and with all that it waits for. A preview or a cycle without room leaves its
+    /// places to later stacks. A preview that is larger than the limit is taken in parts, because it would otherwise stay for good.
     fn first(&self, most: usize) -> BTreeSet<usize> {
+        let mut previews: BTreeMap<usize, Vec<usize>> = BTreeMap::new();
+        for (n, chosen) in self.chosen.iter().enumerate() {
+            if let Some(preview) = chosen.preview {
+                previews.entry(preview).or_default().push(n);
+            }
+        }
+        previews.retain(|_, stacks| self.going_with(stacks.clone(), &BTreeSet::new(), &BTreeMap::new()).len() <= most);
         let mut taken = BTreeSet::new();
         for n in 0..self.chosen.len() {
-            let (mut with, mut open) = (BTreeSet::new(), vec![n]);
-            while let Some(next) = open.pop().filter(|_| taken.len() + with.len() <= most) {
-                if let Some(chosen) = self.chosen.get(next).filter(|_| !taken.contains(&next) && with.insert(next)) {
-                    open.extend(chosen.after.iter().chain(&chosen.needed_by));
-                }
-            }
+            let with = self.going_with(vec![n], &taken, &previews);
             if taken.len() + with.len() <= most {
                 taken.extend(with);
             }
         }
         taken
+    }
+
+    /// The `open` stacks, those that they wait for, and the others of their `previews`, without those that are `taken`.
+    fn going_with(&self, mut open: Vec<usize>, taken: &BTreeSet<usize>, previews: &BTreeMap<usize, Vec<usize>>) -> BTreeSet<usize> {
+        let mut with = BTreeSet::new();
+        while let Some(n) = open.pop() {
+            if !taken.contains(&n) && with.insert(n) {
+                let chosen = &self.chosen[n];
+                open.extend(chosen.after.iter().chain(&chosen.needed_by));
+                open.extend(chosen.preview.and_then(|preview| previews.get(&preview)).into_iter().flatten());
+            }
+        }
+        with
     }
 }
 

@@ -41,17 +41,22 @@ impl PushReader<'_> {
     /// For each of the `chosen` trees, the refusal if a push has made it young again.
     pub(crate) async fn check_chosen(self, trees: &[Tree], chosen: &[usize], chosen_at: Millis) -> Vec<Result<()>> {
         let mut trees = trees.to_vec();
-        // The choice has seen the earlier pushes of the other stacks.
-        let noted = self.note(&mut trees, chosen, chosen_at.saturating_sub(MOST_SKEW)).await;
+        let noted = self.note_since(&mut trees, chosen, chosen_at).await;
         chosen.iter().map(|&n| noted.clone().and_then(|()| trees[n].refuse_pushed(self.select, chosen_at))).collect()
+    }
+
+    /// Gives the `chosen` trees their pushes. The others get only those since the choice, which has seen the earlier ones.
+    pub(crate) async fn note_since(self, trees: &mut [Tree], chosen: &[usize], chosen_at: Millis) -> Result<()> {
+        self.note(trees, chosen, chosen_at.saturating_sub(MOST_SKEW)).await
     }
 
     /// Gives the `asked` trees their own pushes, and the unfinished ones of needed stacks that have started `after` this time.
     async fn note(self, trees: &mut [Tree], asked: &[usize], after: Millis) -> Result<()> {
-        if !self.select.counts_pushes() {
+        let matching = self.select.matching(trees);
+        if !self.select.counts_pushes() && !matching.iter().any(|&n| trees[n].has_ttl(self.select)) {
             return Ok(());
         }
-        let mut earliest: BTreeMap<usize, Millis> = self.select.matching(trees).into_iter().map(|n| (n, after)).collect();
+        let mut earliest: BTreeMap<usize, Millis> = matching.into_iter().map(|n| (n, after)).collect();
         earliest.extend(asked.iter().map(|&n| (n, after.min(trees[n].deployed_at().unwrap_or(0)))));
         let reads: Vec<_> =
             earliest.iter().map(|(&n, &after)| last_push(self.at, self.files, trees[n].stack_ref(), after)).collect();

@@ -12,11 +12,13 @@ use ebb_core::{Bucket, Caller, Millis, Result, RunResult, StackRef, WarningKind,
 use ebb_runtime::Failure;
 use ebb_store::if_unchanged::{self, ChangeError};
 use ebb_store::index::trees_of;
+use ebb_store::prefixes::locked_among;
 use ebb_store::stack_history::RunFiles;
 use ebb_store::{Content, IndexedState, listed_under};
 
 use super::claims::{Candidates, Compared, Inside};
 use super::patience::{FIRST_CALLS, within};
+use super::previews::PreviewReader;
 use super::problems::Problems;
 use super::{earlier, location_of, open, read, run_of};
 use crate::Deps;
@@ -93,6 +95,8 @@ pub(super) enum Purpose {
     Sweep,
     /// To show what a later sweep would choose. That changes nothing.
     Preview,
+    /// The same for one of several later starts, on a copy of the bucket that takes its notes.
+    Rehearsal,
 }
 
 pub(super) struct Examined {
@@ -116,7 +120,7 @@ pub(super) async fn examine(
     if sweep.is_of_leftovers() {
         return Box::pin(super::leftovers::select(sweep, n, found, &earlier, bucket, purpose, deps)).await;
     }
-    let Listing { keys, runs, states } = listing(bucket, &location.prefix, deps).await?;
+    let Listing { keys, runs, states, mut locked } = listing(bucket, &location.prefix, deps).await?;
     let mut trees = trees_of(states, location.select.due_tag.as_deref(), deps.guardrails.schemas);
     let place = run_of(sweep, location, found, "", "");
     let pushes = PushReader { at: deps.neighbourhood(bucket, &place), select: &location.select, files: &runs };
@@ -124,10 +128,18 @@ pub(super) async fn examine(
     let (picked, mut excluded) = pick(&trees, &location.select, sweep.timestamp);
     let candidates = Candidates { sweep, location, found, trees: &trees, bucket, deps };
     let warnings = candidates.report_lost_tags(&keys, &earlier.failures, &mut excluded).await;
-    let states = candidates.neighbours(&picked).await?;
+    if purpose != Purpose::Sweep {
+        // A deployment that runs now has ended before a later start.
+        locked.clear();
+    }
+    let (clock, prefix, select) = (&*deps.services.clock, &location.prefix, &location.select);
+    let reader = PreviewReader { bucket, clock, prefix, select, began: sweep.timestamp, locked: &locked };
+    let due = Vec::from_iter(picked.iter().map(|&n| trees[n].stack_ref()));
+    let (states, previews) = tokio::join!(candidates.neighbours(&picked), reader.read(&trees, &due));
+    let states = states?;
     let bucket = &ReadOnce::of(bucket);
     let Compared { verdicts, claims, mut insides } = Candidates { bucket, ..candidates }.compare(&picked, &states).await;
-    let mut selection = settle_claims(sweep, &location.select, &trees, Judged { verdicts, excluded }, claims, &earlier);
+    let mut selection = settle_claims(sweep, &location.select, &trees, Judged { verdicts, excluded, previews }, claims, &earlier);
     for warning in warnings {
         selection.warn(WarningKind::NotDeleted, warning);
     }
@@ -192,6 +204,7 @@ struct Listing {
     keys: BTreeSet<String>,
     runs: RunFiles,
     states: Vec<IndexedState>,
+    locked: Vec<StackRef>,
 }
 
 /// Tries again if the bucket cannot return some of the states for the moment.
@@ -200,13 +213,13 @@ async fn listing(bucket: &dyn Bucket, prefix: &str, deps: &Deps) -> Result<Listi
     let list = || async {
         let objects = listed_under(bucket, &format!("{prefix}/")).await?;
         let keys = objects.iter().map(|object| object.key.clone()).collect();
-        let runs = RunFiles::among(&objects, prefix);
+        let (runs, locked) = (RunFiles::among(&objects, prefix), locked_among(&objects, prefix));
         let states = deps.index.stacks_among(objects, bucket, prefix).await;
         let busy = states.iter().find_map(|state| match &state.content {
             Content::Withheld(why) if why.run_result == RunResult::Error => Some(why.clone()),
             _ => None,
         });
-        *last.lock().unwrap_or_else(PoisonError::into_inner) = Some(Listing { keys, runs, states });
+        *last.lock().unwrap_or_else(PoisonError::into_inner) = Some(Listing { keys, runs, states, locked });
         busy.map_or(Ok(()), Err)
     };
     let result = retry_transient(&*deps.services.clock, list).await;

@@ -18,6 +18,7 @@ use std::time::Duration;
 use ebb_core::record::leftovers::{Entry, Kind, List};
 use ebb_core::sweep::leftovers::{pick_lists, tree};
 use ebb_core::sweep::payload::StackResult;
+use ebb_core::sweep::previews::Previews;
 use ebb_core::sweep::select::{Earlier, Judged, settle_claims};
 use ebb_core::sweep::stuck::StuckLeftover;
 use ebb_core::sweep::summary::LocationOutcome;
@@ -101,7 +102,7 @@ pub(super) async fn select(
     purpose: Purpose,
     deps: &Deps,
 ) -> Result<Examined> {
-    let (location, writable) = (location_of(sweep, n)?, (purpose == Purpose::Sweep && !sweep.dry_run).then_some(bucket));
+    let (location, writable) = (location_of(sweep, n)?, (purpose != Purpose::Preview && !sweep.dry_run).then_some(bucket));
     let (others, around) = (Others::default(), OnceCell::new());
     let lists = Lists { sweep, n, location, found, bucket: &ReadOnce::of(bucket), writable, deps, others, around };
     let mut all = lists.read().await?;
@@ -123,7 +124,7 @@ pub(super) async fn select(
     to_check.truncate(MOST_CHECKED);
     let mut forecasts = Box::pin(lists.forecast(&all, &trees, &picked, &to_check, earlier)).await;
     excluded.append(&mut forecasts.excluded);
-    let judged = Judged { verdicts: forecasts.verdicts, excluded };
+    let judged = Judged { verdicts: forecasts.verdicts, excluded, previews: Previews::default() };
     let mut selection = settle_claims(sweep, &location.select, &trees, judged, Vec::new(), earlier);
     selection.unmatched = lists.slips(selection.unmatched).await?;
     for (kind, warning) in warnings {

@@ -14,6 +14,7 @@ mod leftovers;
 mod lost_tags;
 mod new_neighbours;
 mod patience;
+mod previews;
 mod problems;
 mod summarize;
 mod wave;

@@ -1,5 +1,6 @@
 //! Asks again whether the stacks that a sweep is about to start wait for a neighbour. One may have been deployed since the choice,
-//! above all during a notice. The same listing shows whether a push has made them young again. The questions are those of the choice.
+//! above all during a notice. The same listing shows whether a push has made them young again, and whether their previews are in use
+//! now. The questions are those of the choice.
 //!
 //! The needed stack is reported as `Blocked`. It is `ActiveImports` if the new neighbour needs it without an import, and no later
 //! sweep would choose that neighbour.
@@ -15,6 +16,7 @@ use ebb_store::index::trees_of;
 use ebb_store::stack_history::RunFiles;
 
 use super::claims::{Candidates, Compared, all_states};
+use super::previews::PreviewReader;
 use super::run_of;
 use crate::Deps;
 use crate::buckets::read_once::ReadOnce;
@@ -38,6 +40,7 @@ pub(super) async fn ask(
     };
     let own = states.states.iter().filter(|(prefix, _)| *prefix == location.prefix);
     let mut trees = trees_of(own.map(|(_, state)| state.clone()), location.select.due_tag.as_deref(), deps.guardrails.schemas);
+    let with_state = trees.len();
     // The sweep can also count on a stack that has only a journal.
     for row in &group.stacks {
         if states.journals.contains(&StackKey::new(&location.prefix, &row.stack, &row.region).rollback_journal()) {
@@ -49,16 +52,23 @@ pub(super) async fn ask(
     let place = run_of(sweep, location, found, "", "");
     let files = &RunFiles::among(&states.events, &location.prefix);
     let pushes = PushReader { at: deps.neighbourhood(bucket, &place), select: &location.select, files };
-    let ages = pushes.check_chosen(&trees, &picked, sweep.timestamp).await;
+    if let Err(run_error) = pushes.note_since(&mut trees, &picked, sweep.timestamp).await {
+        return vec![Err(run_error); rows.len()];
+    }
+    let (clock, prefix, select) = (&*deps.services.clock, &location.prefix, &location.select);
+    let reader = PreviewReader { bucket, clock, prefix, select, began: sweep.timestamp, locked: &states.locked };
+    let asked = Vec::from_iter(picked.iter().map(|&n| trees[n].stack_ref()));
 
     let to_compare = Vec::from_iter(rows.iter().zip(&picked).filter(|(row, _)| starting.contains(&row.n)).map(|(_, n)| *n));
     let candidates = Candidates { sweep, location, found, trees: &trees, bucket, deps };
-    let Compared { verdicts, claims, .. } = candidates.compare(&to_compare, &states).await;
+    let (compared, previews) = tokio::join!(candidates.compare(&to_compare, &states), reader.read(&trees[..with_state], &asked));
+    let Compared { verdicts, claims, .. } = compared;
     let mut verdicts = BTreeMap::from_iter(verdicts);
     let ties = TiesNow::of(&trees, claims);
     let mut answers = Vec::new();
-    for ((row, n), age) in rows.iter().zip(picked).zip(ages) {
-        answers.push(age.and(match verdicts.remove(&n) {
+    for (row, n) in rows.iter().zip(picked) {
+        let is_due = trees[n].refuse_pushed(select, sweep.timestamp).and_then(|()| previews.check(&trees[n].stack_ref()));
+        answers.push(is_due.and(match verdicts.remove(&n) {
             Some(Err(unknown)) if unknown.run_result == RunResult::Error => Err(unknown),
             // The teardown meets the same refusal, and reports it.
             Some(Err(_)) | None => Ok(None),

@@ -6,6 +6,7 @@ mod lost_tags;
 mod newer_schemas;
 mod night;
 mod plan;
+mod previews;
 mod problems;
 mod pushes;
 mod reads;

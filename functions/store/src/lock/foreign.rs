@@ -49,6 +49,11 @@ pub(crate) async fn is_held(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackK
     Ok(contention(bucket, clock, key, any).await?.is_some())
 }
 
+/// The same for the lock of someone other than Ebb.
+pub async fn is_held_by_other(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey) -> Result<bool, BucketError> {
+    Ok(contention(bucket, clock, key, |holder| !holder.is_held_by_ebb()).await?.is_some())
+}
+
 fn any(_: &LockInfo) -> bool {
     true
 }

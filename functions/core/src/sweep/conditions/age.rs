@@ -6,6 +6,7 @@
 //! Wednesday, a push fails in `Data`, which `Web` needs. `Web` is now due on Saturday. However often `Data` fails, `Web` is due on
 //! Sunday at the latest, which is twice the period after its own push. Otherwise a broken shared stack would hold all its users.
 
+use super::ttl::Ttl;
 use crate::base::page::day_and_time;
 use crate::base::text;
 use crate::cdkd::history::{Push, PushEnd};
@@ -85,8 +86,9 @@ impl Facts {
 
     /// The longer of `olderThan` and the stack's lifetime, in seconds. A stack has to meet both.
     fn period(&self, select: &Select) -> Option<u64> {
-        match select.lifetime_tag.as_ref().map(|tag| self.tags.get(tag).lifetime(tag, self.deployed_at)) {
-            Some(Verdict::Is(lifetime)) => select.older_than.max(Some(lifetime)),
+        let named = select.lifetime_tag.as_ref().map(|tag| self.tags.get(tag).lifetime(tag, self.deployed_at));
+        match (named, self.ttl(select)) {
+            (Some(Verdict::Is(lifetime)), _) | (_, Some(Ttl::Seconds(lifetime))) => select.older_than.max(Some(lifetime)),
             _ => select.older_than,
         }
     }
@@ -104,6 +106,13 @@ impl Tree {
     pub fn last_push_at(&self, select: &Select) -> Option<Millis> {
         let facts = self.facts.as_ref().ok()?;
         Some(facts.pushes.certain().start(facts.deployed_at?, facts.period(select).unwrap_or(0)).at)
+    }
+
+    /// Whether it has been due for twice the age at which the sweep takes it.
+    pub(crate) fn is_long_overdue(&self, select: &Select, now: Millis) -> bool {
+        let period = self.facts.as_ref().ok().and_then(|facts| facts.period(select));
+        let (Some(period), Some(pushed_at)) = (period, self.last_push_at(select)) else { return false };
+        select.counts_pushes() && now >= pushed_at.saturating_add(3 * period * 1000)
     }
 
     /// Refuses a stack that a sweep has chosen at `chosen_at`, and would not have chosen with the pushes that it has now.

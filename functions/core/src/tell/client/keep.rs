@@ -5,7 +5,6 @@ use serde::{Deserialize, Serialize};
 use super::Place;
 use crate::base::date::{NoDate, end_of};
 use crate::base::duration::HOUR;
-use crate::base::page::count;
 use crate::request::input::require;
 use crate::stays::kept::Kept;
 pub use crate::stays::kept::NO_REASON;
@@ -65,12 +64,6 @@ pub fn end_of_keep(date: &str, now: Millis) -> Result<Millis, String> {
         Err(NoDate::NotADate | NoDate::Masked) => Err("write a date such as 2026-11-30 or 2026-11-30T18:00+01:00".to_owned()),
         Err(why) => Err(format!("it {why}")),
     }
-}
-
-/// What a person has to know if so many stacks use those that they have just kept, and are due.
-pub fn warning_of_due_users(users: usize) -> String {
-    let verb = if users == 1 { "uses" } else { "use" };
-    format!("{} {verb} what you keep, and may be deleted before your keep expires", count(users, "other stack"))
 }
 
 /// What became of a keep.

@@ -24,7 +24,7 @@ pub use history::{
     Attention, DESCRIBES_A_SECOND, DESCRIBES_AT_ONCE, History, HistoryFilter, HistoryRun, LATEST_RUNS, LeftStack, Position,
     RunKind, Shown, StackAt, StartedBy, SweepEntry,
 };
-pub use keep::{KeepAnswer, KeepReply, warning_of_due_users};
+pub use keep::{KeepAnswer, KeepReply};
 pub use keep::{KeepRequest, Keeping, MAX_KEEP, NO_REASON, ReleaseRequest, Released, end_of_keep};
 pub use leftover_filter::LeftoverFilter;
 pub use outlook::Statement;

@@ -25,8 +25,6 @@ pub enum Question {
     },
     /// A [`super::FoundStack`] for each region in which the stack has a state or a lock.
     Stack { place: Place, stack: String, region: Option<String> },
-    /// Each [`StackRef`] that uses one of the `kept` stacks, also through others, and that may be deleted within `ms`.
-    DueUsers { place: Place, kept: Vec<StackRef>, ms: crate::Millis },
     /// Each [`StackRef`] that is kept, also if the stack is gone.
     Keeps { place: Place },
     /// The [`super::RunProgress`] of a teardown. `null` until it has made its first plan.

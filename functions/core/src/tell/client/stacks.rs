@@ -62,7 +62,7 @@ pub struct ListedStack {
     pub may_hide_protection: bool,
     /// What sweeps and schedules do with it.
     pub next: Option<Next>,
-    /// A sweep has announced it, but spares it with this stack, which needs it and stays on purpose.
+    /// A sweep has announced it, but spares it with this stack, which stays on purpose. That needs it, or is of the same preview.
     pub stays_with: Option<String>,
     /// The teardown that runs now.
     pub deleting: Option<Deleting>,

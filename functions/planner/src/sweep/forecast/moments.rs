@@ -65,9 +65,12 @@ impl Rehearsal<'_> {
         let trees = self.trees(sweep, location).await?;
         let Select { stacks, names, exclude, regions, .. } = select.clone();
         let by_name = Select { stacks, names, exclude, regions, ..Select::default() };
-        let conditions = Select { stacks: Vec::new(), names: Vec::new(), exclude: Vec::new(), ..select.clone() };
+        let mut conditions = Select { stacks: Vec::new(), names: Vec::new(), exclude: Vec::new(), ..select.clone() };
         let (mut dues, mut files) = (Vec::new(), Vec::new());
-        for n in pick(&trees, &by_name, from).0 {
+        for n in pick(&trees, &by_name, Millis::MAX).0 {
+            if select.is_of_exact_names() {
+                conditions.stacks = vec![trees[n].stack.clone()];
+            }
             let Some(at) = last_change(&trees[n], &conditions, from) else { continue };
             let stack = StackRef { stack: trees[n].stack.clone(), region: trees[n].region.clone() };
             files.extend(self.files_of(&stack).await?);

@@ -1,13 +1,14 @@
-//! Which announced stacks a push has spared so far. The sweep asks the same question when its notice ends.
+//! Which announced stacks a push or the use of their preview has spared so far. The sweep asks the same questions when its notice ends.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
-use ebb_core::sweep::{Chosen, Select, Tree};
+use ebb_core::sweep::{Chosen, Select, Sweep, Tree};
 use ebb_core::{Bucket, Millis, Refusal, Run, StackRef};
 use ebb_store::stack_history::RunFiles;
 
 use super::Forecaster;
 use crate::pushes::PushReader;
+use crate::sweep::previews::PreviewReader;
 
 /// What lies under one prefix now.
 pub struct StacksNow<'a> {
@@ -53,5 +54,30 @@ impl Forecaster<'_> {
             }
         }
         pushed
+    }
+
+    /// The `chosen` stacks whose preview is in use when the notice ends, each with another stack that is the cause. Locks do not
+    /// count, because a deployment that runs now has ended by then.
+    pub async fn in_used_previews(
+        &self,
+        now: &StacksNow<'_>,
+        sweep: &Sweep,
+        select: &Select,
+        chosen: &[Chosen],
+    ) -> BTreeMap<StackRef, StackRef> {
+        let deps = self.deps_at(sweep.notice_until.unwrap_or(0));
+        let trees = self.with_pushes(now, select).await;
+        let (bucket, clock, prefix) = (now.bucket, &*deps.services.clock, &now.place.prefix);
+        let reader = PreviewReader { bucket, clock, prefix, select, began: sweep.timestamp, locked: &[] };
+        let mut asked = Vec::from_iter(chosen.iter().map(|one| StackRef { stack: one.stack.clone(), region: one.region.clone() }));
+        asked.retain(|stack| select.regions.is_empty() || select.regions.contains(&stack.region));
+        let previews = reader.read(&trees, &asked).await;
+        let mut waiting = BTreeMap::new();
+        for stack in asked {
+            if let Some(other) = previews.waits_for(&stack) {
+                waiting.insert(stack, other.clone());
+            }
+        }
+        waiting
     }
 }

@@ -143,7 +143,7 @@ impl<'a> Rehearsal<'a> {
         let (deps, mut all) = (self.deps(now), Vec::new());
         for (n, location) in sweep.locations.iter().enumerate() {
             if let Some(found) = &location.bucket_location {
-                all.push(Box::pin(examine(&sweep, n, found, &self.bucket, Purpose::Sweep, &deps)).await?);
+                all.push(Box::pin(examine(&sweep, n, found, &self.bucket, Purpose::Rehearsal, &deps)).await?);
             }
         }
         let demands: Vec<_> = all.iter().map(|examined| sweep.demand(&examined.selection)).collect();
