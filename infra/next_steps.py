@@ -7,6 +7,8 @@ import shlex
 import shutil
 from pathlib import Path
 
+from printed import command
+
 STEPS = (
     ("Check the installation, and let Ebb delete a small test stack", "doctor --teardown"),
     ("List your stacks", "list"),
@@ -14,8 +16,11 @@ STEPS = (
 )
 
 
-def print_next_steps(app: str, region: str, release: Path | None) -> None:
+def print_next_steps(app: str, region: str, release: Path | None, allowed_stacks: str) -> None:
     """`release` is the folder of which the installer is a part. Its command fits the app, and an `ebb` in the PATH may be older."""
+    if not allowed_stacks.strip(", "):
+        print("\nEbb may delete nothing yet. Name the stacks that it may delete, separated by commas. A * stands for any characters:"
+              + command(app, "infra/configure", "AllowStacks=Shop-pr-*,YourStack"))
     program = "ebb"
     if release:
         program = "./ebb" if release.samefile(os.curdir) else shlex.quote(str(release / "ebb"))

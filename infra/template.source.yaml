@@ -53,8 +53,10 @@ Parameters:
     AllowedValues: ["true", "false"]
   AllowStacks:
     Type: CommaDelimitedList
-    Description: The stacks that Ebb may delete, for example Dev*,Preview-*. Separate the names with commas; * and ? are wildcards.
-    Default: "*"
+    Description: >-
+      The stacks that Ebb may delete, for example Dev*,Preview-*. Separate the names with commas; * and ? are wildcards. While it is empty,
+      Ebb deletes nothing.
+    Default: ""
     AllowedPattern: ^[A-Za-z0-9*?~_-]*$
     ConstraintDescription: names of stacks, with * and ?, separated by commas, such as Shop-*,*-live
   DenyStacks:

@@ -9,6 +9,8 @@ const file = (path) => fileURLToPath(new URL(`../../${path}`, import.meta.url));
 const ACCOUNTS = { APP: "123456789012", TARGET: "210987654321" };
 const REGION = "us-east-1";
 const EXTRA = "arn:aws:iam::123456789012:policy/extra";
+// What the roles may not do with extended rights, they may not do without them either.
+const WIDEST = { ExtendedRights: "true" };
 const GROUPS = { deleting: ["worker", "delete", "target", "target-delete"], managing: ["planner", "lock-keeper", "finalizer"] };
 const document = (statement) => ({ Version: "2012-10-17", Statement: [statement] });
 const EVERYTHING = document({ Effect: "Allow", Action: "*", Resource: "*" });
@@ -23,7 +25,7 @@ function readRows() {
     const pairs = when.map((pair) => pair.split(/=(.*)/s).slice(0, 2));
     const having = (isKey) => Object.fromEntries(pairs.filter(([name]) => name.includes(":") === isKey));
     // A Deny has to hold whatever else the role is allowed.
-    const parameters = { ...(must === "deny" && { ExtraDeletePolicyArn: EXTRA }), ...having(false) };
+    const parameters = { ...WIDEST, ...(must === "deny" && { ExtraDeletePolicyArn: EXTRA }), ...having(false) };
     return { must, who, actions, resources, context: having(true), parameters };
   });
 }
@@ -41,7 +43,7 @@ async function protectedRows(worker) {
     const type = resourceTypes.find((one) => one.required) ?? resourceTypes.find((one) => one.name === "object") ?? resourceTypes[0];
     const known = { Partition: "aws", Region: REGION, Account: "OWN", Vendor: service };
     const arn = (await iamResourceTypeDetails(service, type.name)).arn.replace(/\$\{(\w+)\}/g, (_, part) => known[part] ?? "orders").replaceAll("*", "OWN");
-    rows.push({ must: "not allow", who: ["deleting"], actions: [action], resources: [arn], context, parameters: {} });
+    rows.push({ must: "not allow", who: ["deleting"], actions: [action], resources: [arn], context, parameters: WIDEST });
   }
   return rows;
 }
@@ -103,7 +105,7 @@ async function* problemsOf({ must, who, actions, resources, context, parameters 
 }
 
 const rows = readRows();
-const settings = [...new Set(["{}", ...rows.map((row) => JSON.stringify(row.parameters))])];
+const settings = [...new Set([JSON.stringify(WIDEST), ...rows.map((row) => JSON.stringify(row.parameters))])];
 const printed = execFileSync(process.argv[2], ["-B", file("tests/e2e/role_policies.py"), `[${settings}]`], { maxBuffer: 1 << 28 });
 const installations = JSON.parse(printed);
 const tagged = await protectedRows(installations[0].identities[`ebb-${REGION}-worker`]);

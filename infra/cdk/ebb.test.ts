@@ -9,7 +9,7 @@ const release = process.env.RELEASE ?? "";
 
 function template(props: Omit<EbbProps, "release">): Template {
   const stack = new Stack(new App(), "ebb");
-  new Ebb(stack, "Ebb", { release, ...props });
+  new Ebb(stack, "Ebb", { release, guardrails: { allowStacks: ["Dev*"] }, ...props });
   return Template.fromStack(stack);
 }
 
@@ -47,7 +47,7 @@ test("each schedule of the list is in Ebb's group and starts the machine of its 
 });
 
 test("deleteRetained and a history without end reach the functions", () => {
-  const ebb = template({ guardrails: { allowDeleteRetained: ["Preview-*"] }, parameters: { HistoryDays: 0 } });
+  const ebb = template({ guardrails: { allowStacks: ["Preview-*"], allowDeleteRetained: ["Preview-*"] }, parameters: { HistoryDays: 0 } });
   const variables = { EBB_ALLOW_DELETE_RETAINED: { "Fn::Join": [",", ["Preview-*"]] }, EBB_HISTORY_DAYS: "0" };
   ebb.hasResourceProperties("AWS::Lambda::Function", { Environment: { Variables: Match.objectLike(variables) } });
   assert.throws(() => template({ parameters: { HistoryDays: 7 } }), /HistoryDays: "7" is not allowed/);
@@ -61,7 +61,7 @@ test("functionMemory fits all functions into an account that allows 512 MB", () 
 });
 
 test("a setting that the template does not allow is an error", () => {
-  assert.throws(() => template({ guardrails: { denyStacks: ["Prod stacks"] } }), /DenyStacks: "Prod stacks" is not allowed/);
+  assert.throws(() => template({ guardrails: { allowStacks: ["*"], denyStacks: ["Prod stacks"] } }), /DenyStacks: "Prod stacks" is not allowed/);
   assert.throws(() => template({ parameters: { MaxStack: 3 } }), /MaxStack is not a parameter/);
 });
 
@@ -70,7 +70,7 @@ test("settings can refer to the stack and to its resources", () => {
   const topic = new Topic(stack, "Results");
   new Ebb(stack, "Ebb", {
     release,
-    guardrails: { allowedRegions: [stack.region] },
+    guardrails: { allowStacks: ["Dev*"], allowedRegions: [stack.region] },
     parameters: { ResultTopicArn: topic.topicArn, StateBucket: `state-${stack.account}` },
   });
   const ebb = Template.fromStack(stack);
@@ -84,20 +84,26 @@ test("settings can refer to the stack and to its resources", () => {
   assert.ok(!JSON.stringify(Conditions).includes(arn.Ref), "CloudFormation refuses a condition that refers to a resource");
 });
 
-test("the roles keep their extended rights unless the construct switches them off, and never delete the code", () => {
+test("the synthesis fails until the construct is told what Ebb may delete", () => {
+  assert.throws(() => template({ guardrails: { denyStacks: ["Prod*"] } }), /allowStacks/);
+  template({ guardrails: {}, parameters: { AllowStacks: ["*"] } });
+});
+
+test("the roles get extended rights only on request, and never delete the code", () => {
   const condition = (props: Omit<EbbProps, "release">) => template(props).toJSON().Conditions.HasExtendedRights["Fn::Equals"];
-  assert.deepEqual(condition({ extendedRights: false }), ["false", "true"]);
+  assert.deepEqual(condition({ extendedRights: true }), ["true", "true"]);
   const { Parameters, Resources } = template({}).toJSON();
-  assert.equal(Parameters.ExtendedRights.Default, "true");
+  assert.equal(Parameters.ExtendedRights.Default, "false");
   const keepCode = Resources.DeleteRole1.Properties.Policies[0].PolicyDocument.Statement.find((one: { Sid: string }) => one.Sid === "KeepCode");
   assert.deepEqual(keepCode.Resource[0]["Fn::Sub"][1].ArtifactBucket, Resources.PlannerFunction.Properties.Code.S3Bucket);
 });
 
 test("a name or a list that AWS would refuse is an error", () => {
-  const named = (length: number, region?: string) => new Ebb(new Stack(new App(), "x".repeat(length), { env: { region } }), "Ebb", { release });
+  const props = { release, guardrails: { allowStacks: ["Dev*"] } };
+  const named = (length: number, region?: string) => new Ebb(new Stack(new App(), "x".repeat(length), { env: { region } }), "Ebb", props);
   assert.throws(() => named(38), /at most 37 characters/);
   assert.throws(() => named(33, "ap-southeast-2"), /at most 32 characters/);
   assert.ok(named(37));
   const roles = Array.from({ length: 90 }, (_, n) => `arn:aws:iam::${210987654321 + n}:role/ebb-target`);
-  assert.throws(() => template({ guardrails: { allowedTargetRoles: roles } }), /Use a pattern/);
+  assert.throws(() => template({ guardrails: { allowStacks: ["Dev*"], allowedTargetRoles: roles } }), /Use a pattern/);
 });

@@ -14,7 +14,7 @@ import { Construct } from "constructs";
 export interface Guardrails {
   /** Refuses new teardowns and pauses running ones. */
   readonly paused?: boolean;
-  /** Patterns of the stacks that may be torn down, such as `Dev*`. Default: all. */
+  /** Patterns of the stacks that may be torn down, such as `Dev*`. It has no default: `*` allows all. */
   readonly allowStacks?: string[];
   /** Patterns of the stacks that are never torn down. */
   readonly denyStacks?: string[];
@@ -71,7 +71,7 @@ export interface EbbProps {
   readonly schedule?: Schedule;
   /** More schedules. An input that names a `stack` starts a teardown, and any other a sweep. */
   readonly schedules?: NamedSchedule[];
-  /** Whether the roles get the permissions that govern an account, and broad permissions that only rare types need. Default: true. */
+  /** Whether the roles get the permissions that govern an account, and broad permissions that only rare types need. Default: false. */
   readonly extendedRights?: boolean;
   /** The memory in MB of Ebb's six larger functions, at least 512. Below 1024, the limits of a state shrink in proportion. Default: 1024. */
   readonly functionMemory?: number;
@@ -103,6 +103,9 @@ export class Ebb extends Construct {
     const asset = (file: string) => (this.node.tryFindChild(file) as Asset | undefined) ?? new Asset(this, file, { path: join(props.release, file) });
     const code = { ArtifactBucket: asset(`planner-${architecture}.zip`).s3BucketName, ArtifactPrefix: "" };
     const given: Settings = { ...settings(props), Architecture: architecture, ...code };
+    if (given.AllowStacks === undefined) {
+      throw new Error('Say which stacks Ebb may delete, such as guardrails: { allowStacks: ["Shop-pr-*"] }. To allow all, write ["*"]');
+    }
     // An installation may have such a value, and an error would stop its upgrade. `cdk deploy --strict` refuses it.
     const warnings = [...keepDenials(props, given), ...idleTypes(props.release, given.DenyTypes)];
     for (const warning of warnings) Annotations.of(this).addWarningV2("ebb:guardrails", warning);

@@ -10,7 +10,7 @@ const release = process.env.RELEASE ?? "";
 
 function stack(props: Omit<EbbProps, "release">): Stack {
   const made = new Stack(new App(), "ebb");
-  new Ebb(made, "Ebb", { release, ...props });
+  new Ebb(made, "Ebb", { release, ...props, guardrails: { allowStacks: ["Dev*"], ...props.guardrails } });
   return made;
 }
 
@@ -64,7 +64,7 @@ test("a protectTag that only the deployment knows is in no condition", () => {
 test("a topic that can never get a message is refused", () => {
   const { region, usable, malformed, elsewhere } = JSON.parse(readFileSync(join(__dirname, "../../tests/topic-arns.json"), "utf8"));
   const add = (parameters: EbbProps["parameters"], env: { region?: string } = { region }) =>
-    new Ebb(new Stack(new App(), "ebb", { env }), "Ebb", { release, parameters });
+    new Ebb(new Stack(new App(), "ebb", { env }), "Ebb", { release, parameters, guardrails: { allowStacks: ["Dev*"] } });
   add({ ResultTopicArn: usable[0], AlarmTopicArn: usable[1] });
   // Without a fixed region, only the deployment knows where Ebb runs.
   add({ ResultTopicArn: elsewhere[0] }, {});

@@ -113,7 +113,7 @@ class Steps:
         bootstrap_key.record(self.account, self.ledger)
         say("          infra/deploy builds the functions, which takes about ten minutes the first time")
         try:
-            installation.infra(self.account, "deploy", f"FunctionMemory={installation.FUNCTION_MEMORY}")
+            installation.infra(self.account, "deploy", f"AllowStacks={self.ledger.mark}*", f"FunctionMemory={installation.FUNCTION_MEMORY}")
         finally:
             stacks = [installation.find_stack(self.account, name) for name in installation.STACKS]
             self.ledger.stacks = [stack["StackId"] for stack in stacks if stack]
@@ -121,7 +121,7 @@ class Steps:
         self.roles = installation.resources(self.account, "AWS::IAM::Role")
 
     def _doctor(self) -> None:
-        self._ebb("doctor", "--teardown", "--stack-prefix", f"{self.ledger.mark}Doctor")
+        self._ebb("doctor", "--teardown")
 
     def _tear_down(self, name: str) -> None:
         self._destroy(self._deploy(name))

@@ -20,6 +20,8 @@ from screen import Screen
 
 ROOT = Path(__file__).resolve().parents[2]
 TARGET = Path(os.environ.get("CARGO_TARGET_DIR", ROOT / "target"))
+# The stacks of all scenarios. The pattern also has room for the name of the doctor's test stack.
+ALLOWED = "Shop*,Defaults"
 RESOURCES = 84
 
 
@@ -64,9 +66,10 @@ def stage(screen: Screen, wait_scale: float, make: Callable[[Emulator], seed.Sta
         if wait_scale != 1:
             screen.line(f"  deletes are fast here, so waits are shortened, to as little as {wait_scale:.0%}")
         screen.headline("Deploying Ebb with CloudFormation: infra/template.yaml, unchanged")
+        screen.line(f"  AllowStacks={ALLOWED}")
         began = time.monotonic()
         seed.state_bucket(emulator)
-        outputs = emulator.deploy(ROOT / "infra/template.yaml", {}, functions)
+        outputs = emulator.deploy(ROOT / "infra/template.yaml", {"AllowStacks": ALLOWED}, functions)
         machines = dict.fromkeys(arn.rpartition(":")[2] for key, arn in outputs.items() if key.endswith("StateMachineArn"))
         screen.line(f"  7 functions, {len(machines)} state machines ({', '.join(machines)})   {time.monotonic() - began:.1f} s")
 

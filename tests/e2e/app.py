@@ -36,7 +36,7 @@ class App:
 
     @staticmethod
     def deployed(emulator: Emulator, **parameters: str) -> App:
-        """Deploy the app and the state bucket to `emulator`, by default without parameters, as `make deploy` does."""
+        """Deploy the app and the state bucket to `emulator`. By default, it may delete everything."""
         seed.state_bucket(emulator)
         return App(emulator, emulator.deploy(ROOT / "infra/template.yaml", parameters, ARTIFACTS))
 

@@ -82,7 +82,8 @@ def test_install_run_a_teardown_and_remove(tmp_path: Path) -> None:
         (install,), (remove,) = commands(INSTALLATION, "From a clone"), commands(INSTALLATION, "Remove")
         printed = succeeded(run("bash", "-c", install))
         assert f"account {ACCOUNT}, region {REGION}" in printed
-        assert (described(emulator)["DenyStacks"], described(emulator)["ExtendedRights"]) == ("*prod*", "false")
+        assert (described(emulator)["AllowStacks"], described(emulator)["ExtendedRights"]) == ("Shop-pr-*,OrdersApi", "false")
+        assert "may delete nothing yet" not in printed
         s3, code = emulator.client("s3"), f"ebb-artifacts-{ACCOUNT}-{REGION}"
         assert set(s3.get_public_access_block(Bucket=code)["PublicAccessBlockConfiguration"].values()) == {True}
         assert s3.get_bucket_encryption(Bucket=code)["ServerSideEncryptionConfiguration"]["Rules"]
@@ -91,21 +92,21 @@ def test_install_run_a_teardown_and_remove(tmp_path: Path) -> None:
 
         app = installed(emulator)
         seed.state_bucket(emulator)
-        shop = seed.StackBuilder(emulator, "Shop")
+        shop = seed.StackBuilder(emulator, "OrdersApi")
         seed.parameter(shop, "First")
         seed.parameter(shop, "Second", needs=["First"])
         shop.write()
 
         # The command that `make deploy` prints, with the name of a stack.
-        dry_run = printed.strip().splitlines()[-1].replace("YourStack", "Shop")
+        dry_run = printed.strip().splitlines()[-1].replace("YourStack", "OrdersApi")
         planned = Command(ARTIFACTS / "ebb", emulator.endpoint, tmp_path).having(AWS_REGION="eu-west-1").shell(f"{dry_run} --json")
         assert (planned.json["result"], shop.survivors()) == ("DryRun", ["First", "Second"]) and "aws stepfunctions" not in printed
 
         # The teardown runs while another process holds the lock.
-        lock = f"cdkd/Shop/{REGION}/lock.json"
+        lock = f"cdkd/OrdersApi/{REGION}/lock.json"
         now = int(time.time() * 1000)
         app.put(lock, {"owner": "maria@build-7:4242", "timestamp": now, "expiresAt": now + 3_600_000, "operation": "deploy"})
-        execution = app.start({"stack": "Shop", "region": REGION, "confirm": "Shop", "lockWait": 3600}, "running")
+        execution = app.start({"stack": "OrdersApi", "region": REGION, "confirm": "OrdersApi", "lockWait": 3600}, "running")
         keepers = app.outputs["KeeperStateMachineArn"]
         until(lambda: emulator.executions(keepers))
         why = refused(run("bash", "-c", remove))
@@ -262,7 +263,7 @@ def test_the_inputs_for_the_console_and_the_schedule_in_the_parameters_work(depl
     sweep, teardown = commands(WITHOUT, "The schedule in the parameters")
     with Emulator() as emulator:
         run = on(emulator)
-        succeeded(deploy(run))
+        succeeded(deploy(run, "AllowStacks=*"))
         app = installed(emulator)
         seed.state_bucket(emulator)
         stack = orders(emulator)
@@ -281,7 +282,7 @@ def test_the_commands_for_the_aws_cli_and_for_events_work(deploy: Run, tmp_path:
     (asks,) = commands(WITHOUT, "By event")
     with Emulator() as emulator:
         run = on(emulator)
-        succeeded(deploy(run))
+        succeeded(deploy(run, "AllowStacks=*"))
         installed(emulator)
         seed.state_bucket(emulator)
         stack = orders(emulator)
@@ -323,7 +324,7 @@ def test_the_documented_command_to_pause_refuses_new_teardowns_and_keeps_the_oth
     assert "update-stack --stack-name ebb" in pause and "ParameterValue=true" in pause
     with Emulator(wait_scale=0.05) as emulator:
         run = on(emulator)
-        succeeded(deploy(run, "DenyStacks=Prod*,*-live", "MaxResources=40", "AllowedRegions=us-east-1,eu-west-1"))
+        succeeded(deploy(run, "AllowStacks=*", "DenyStacks=Prod*,*-live", "MaxResources=40", "AllowedRegions=us-east-1,eu-west-1"))
         app = installed(emulator)
         seed.state_bucket(emulator)
         shop = seed.StackBuilder(emulator, "Shop")

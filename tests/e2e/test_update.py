@@ -101,7 +101,7 @@ def change_template(build: Path, section: str, name: str, value: object) -> None
 
 
 def test_an_update_from_0_9_0_keeps_its_settings_and_tears_a_stack_down(emulator: Emulator, deploy: Run, build: Path) -> None:
-    install(emulator, build, CompatibleWith="", BusLogicalId="RequestBus", DenyStacks="Prod*")
+    install(emulator, build, CompatibleWith="", BusLogicalId="RequestBus", DenyStacks="Prod*", AllowStacks="*", ExtendedRights="true")
     before_the_update = succeeded(deploy("--release", str(build))).partition("CloudFormation creates")[0]
     assert "Upgrade steps of 0.10.0" in before_the_update and "`DriveStateMachineArn`" in before_the_update
     assert "Upgrade steps of 0.9.0" not in before_the_update
@@ -256,6 +256,29 @@ def test_an_update_prints_the_steps_of_all_later_versions(
     printed = succeeded(deploy("--release", str(build)))
     assert [line.removeprefix("  - ") for line in printed.splitlines() if line.startswith("  - ")] == steps
     assert (f"replaces Ebb {version} with the older 0.100.0" in printed) == goes_back
+
+
+def test_a_first_installation_deletes_nothing_until_the_printed_command_allows_it(emulator, deploy, build, tmp_path):
+    script, ebb = ("--release", str(build), "--bucket", "my-code"), Command(ARTIFACTS / "ebb", emulator.endpoint, tmp_path)
+    seed.state_bucket(emulator)
+    assert "infra/configure 'AllowStacks=Shop-pr-*,YourStack'" in succeeded(deploy(*script))
+    emulator.mirror()
+    doctor = ebb("doctor", "--teardown")
+    assert doctor.code == 1 and "AllowStacks is empty" in doctor.out and "AllowStacks=EbbDoctor-*" in doctor.out
+    stacks = [seed.StackBuilder(emulator, name) for name in ("Shop-pr-1", "Shop-live")]
+    for stack in stacks:
+        seed.queue(stack, "Jobs")
+        stack.write()
+    assert ebb("sweep", "Shop-*", "--yes").code == 0
+    succeeded(on(emulator)("infra/configure", "AllowStacks=Dev-*"))
+    emulator.mirror()
+    denied = ebb("destroy", "Shop-pr-1", "--yes", "--json")
+    assert (denied.json["refusal"], [stack.survivors() for stack in stacks]) == ("AllowStacks", [["Jobs"], ["Jobs"]])
+    succeeded(on(emulator)("bash", "-c", denied.json["nextCommands"][0]["command"]))
+    assert "may delete nothing yet" not in succeeded(deploy(*script)) and described(emulator)["AllowStacks"] == "Dev-*,Shop-pr-1"
+    emulator.mirror()
+    assert ebb("sweep", "Shop-*", "--yes").code == 0 and [stack.survivors() for stack in stacks] == [[], ["Jobs"]]
+    assert "Ebb deleted Dev-EbbDoctor-" in ebb("doctor", "--teardown").out
 
 
 def test_a_first_target_role_gets_no_extended_rights_and_an_update_keeps_them(emulator: Emulator, deploy: Run, build: Path) -> None:

@@ -29,6 +29,8 @@ if TYPE_CHECKING:
 ARTIFACTS = "ebb-emulator-artifacts"
 FUNCTIONS = ("planner", "worker", "lock-keeper", "finalizer", "console")
 _ARCHITECTURE = "arm64" if platform.machine() in ("arm64", "aarch64") else "x86_64"
+# Unless a test says otherwise, Ebb may delete every stack and every type.
+_EVERYTHING = {"AllowStacks": "*", "ExtendedRights": "true"}
 
 
 def deploy(emulator: Emulator, source: Path, parameters: dict[str, str], artifacts: Path | None, stack: str) -> dict[str, str]:
@@ -38,6 +40,8 @@ def deploy(emulator: Emulator, source: Path, parameters: dict[str, str], artifac
     if artifacts:
         prefix = upload(emulator, artifacts, source.parent)
         parameters = {"ArtifactBucket": ARTIFACTS, "ArtifactPrefix": prefix, "Architecture": _ARCHITECTURE, **parameters}
+    if source.name == "template.yaml":
+        parameters = _EVERYTHING | parameters
     s3.put_object(Bucket=ARTIFACTS, Key=source.name, Body=json.dumps(render(source.name)).encode())
     request: dict[str, Any] = {
         "StackName": stack,

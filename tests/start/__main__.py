@@ -88,6 +88,7 @@ def start(binary):
             "AWS_ACCESS_KEY_ID": "test",
             "AWS_SECRET_ACCESS_KEY": "test",
             "EBB_APP": "ebb",
+            "EBB_ALLOW_STACKS": "*",
             # Only the console needs these.
             "EBB_ENDPOINT": "arn:aws:lambda:us-east-1:123456789012:function:ebb-console",
             "EBB_TEARDOWN_MACHINE": "arn:aws:states:us-east-1:123456789012:stateMachine:ebb-teardown",

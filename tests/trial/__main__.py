@@ -50,8 +50,8 @@ def main(release: Path, older: Path | None = None) -> None:
         if older:
             reader.runs(older, f"infra/deploy Architecture={ARCHITECTURE} {PARAMETERS}")
         upgrade = Upgrade(reader, older) if older else None
-        # The emulator runs the functions on this machine.
-        installer = f"{install.command} Architecture={ARCHITECTURE}"
+        # The emulator runs the functions on this machine. An update has to keep the older version's AllowStacks.
+        installer = f"{'infra/deploy' if upgrade else install.command} Architecture={ARCHITECTURE}"
         if upgrade:
             upgrade.prepare(folder, installer)
         reader.runs(folder, installer)
@@ -62,9 +62,9 @@ def main(release: Path, older: Path | None = None) -> None:
         story.follow([link, *readme, *guide], compares_output=not upgrade)
         story.end()
 
-        shop = seed.mixed_stack(emulator, RESOURCES, "Shop")
+        shop = seed.mixed_stack(emulator, RESOURCES, "Shop-pr-99")
         shop.write()
-        reader.runs(folder, "ebb destroy Shop --yes --delete-data --remove-protection")
+        reader.runs(folder, "ebb destroy Shop-pr-99 --yes --delete-data --remove-protection")
         left = [name for name in shop.survivors() if not shop.rows[name].get("deletionPolicy", "").startswith("Retain")]
         expect(not left, f"AWS still has {', '.join(left)}")
         wait_until_idle(emulator)

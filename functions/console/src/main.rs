@@ -11,7 +11,7 @@ use ebb_runtime::{aws, serve};
 #[tokio::main(flavor = "current_thread")]
 async fn main() -> Result<(), lambda_runtime::Error> {
     size::fit_into_memory(|name| std::env::var(name).ok());
-    let guardrails = Guardrails::from_vars(|name| std::env::var(name).ok())?;
+    let guardrails = Guardrails::from_env()?;
     let settings = Settings::from_vars(|name| std::env::var(name).ok())?;
     let (services, sessions) = aws::services().await;
     let machines = Arc::new(AwsMachines::new(sessions.own(), &settings));

@@ -11,7 +11,7 @@ async fn main() -> Result<(), lambda_runtime::Error> {
     let (services, _) = services().await;
     let app = std::env::var("EBB_APP").unwrap_or_else(|_| "ebb".to_owned());
     let history_days = std::env::var("EBB_HISTORY_DAYS").map_or(Ok(365), |days| days.parse())?;
-    let guardrails = Guardrails::from_vars(|name| std::env::var(name).ok()).ok();
+    let guardrails = Guardrails::from_env().ok();
     let deps = Deps { services, app, history_days, guardrails };
     serve(async |payload| handle(read(verified(payload)?)?, &deps).await).await
 }

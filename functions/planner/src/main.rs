@@ -6,7 +6,7 @@ use ebb_runtime::{aws, serve};
 #[tokio::main(flavor = "current_thread")]
 async fn main() -> Result<(), lambda_runtime::Error> {
     size::fit_into_memory(|name| std::env::var(name).ok());
-    let guardrails = Guardrails::from_vars(|name| std::env::var(name).ok())?;
+    let guardrails = Guardrails::from_env()?;
     let (services, _) = aws::services().await;
     let deps = Deps::new(services, guardrails);
     // Without the box, the future is nested more deeply than rustc allows.

@@ -14,9 +14,9 @@ use ebb_core::lock::{
     Renewed, fence,
 };
 use ebb_core::{Bucket, BucketError, Clock, Millis, Result, Run, RunError, RunResult, StackKey};
-pub use foreign::{in_the_way, is_held_by_other};
 pub(crate) use foreign::is_held;
 pub(crate) use foreign::locked_parent;
+pub use foreign::{in_the_way, is_held_by_other};
 pub(crate) use tree::with_journals;
 pub use tree::{locks, tree};
 

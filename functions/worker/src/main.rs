@@ -6,7 +6,7 @@ use ebb_worker::{AwsProviders, Deps, answer};
 
 #[tokio::main(flavor = "current_thread")]
 async fn main() -> Result<(), lambda_runtime::Error> {
-    let guardrails = Guardrails::from_vars(|name| std::env::var(name).ok())?;
+    let guardrails = Guardrails::from_env()?;
     let (services, sessions) = aws::services().await;
     let extra = std::env::var("EBB_EXTRA_DELETE_POLICY").is_ok_and(|given| given == "1");
     let delete_roles = std::env::var("EBB_DELETE_ROLE").ok();

@@ -61,7 +61,7 @@ class Installation:
         is_old = self.tool == "cdkd" and [int(number) for number in re.findall(r"\d+", self.cdkd.version)] < READS_LISTS
         props = dict(ALL_LISTS) if is_old else {}
         props["release"] = str(self.release)
-        props["guardrails"] = props.get("guardrails", {}) | {"denyStacks": ["Prod*"], "maxResources": 200} | guardrails
+        props["guardrails"] = props.get("guardrails", {}) | {"allowStacks": ["*"], "denyStacks": ["Prod*"], "maxResources": 200} | guardrails
         props["schedule"] = {"expression": "cron(0 22 * * ? *)", "starts": "teardown", "input": {"stack": "Nightly", "confirm": "Nightly"}}
         out = str(self.folder / "cdk.out")
         variables = self.account.variables | {"PROPS": json.dumps(props), "CDK_HOME": str(self.folder)}

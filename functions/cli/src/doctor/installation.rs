@@ -31,6 +31,14 @@ pub(super) async fn check(app: &App, place: &Place, flags: &PlaceFlags, findings
             &advice::ebb(&app.global).configure(&["Paused=false".to_owned()]),
         ),
     }
+    if app.installation.allowed_stacks.is_empty() {
+        findings.add_with_command(
+            "allowed stacks",
+            Warning,
+            "Ebb may delete nothing, because AllowStacks is empty. Name your stacks, as in:",
+            &advice::ebb(&app.global).configure(&["AllowStacks=Shop-pr-*,YourStack".to_owned()]),
+        );
+    }
     let bucket = bucket(app, place, findings).await;
     if bucket.is_some() {
         states(app, place, findings).await;

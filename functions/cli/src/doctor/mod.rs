@@ -2,6 +2,7 @@
 
 mod concurrency;
 mod installation;
+mod name;
 mod samples;
 mod topics;
 mod trial;
@@ -29,8 +30,8 @@ pub(crate) struct Args {
     /// Also make a stack of four free resources, let Ebb tear it down, and check that they are gone
     #[arg(long)]
     teardown: bool,
-    /// How the name of that stack begins, if the guardrails allow only some names
-    #[arg(long, value_name = "TEXT", default_value = "EbbDoctor", requires = "teardown", value_parser = stack_prefix)]
+    /// How the name of that stack begins. In Ebb's own account, the default is put into a pattern of `AllowStacks`
+    #[arg(long, value_name = "TEXT", default_value = name::DEFAULT_PREFIX, requires = "teardown", value_parser = stack_prefix)]
     stack_prefix: String,
     /// With --app-account: how long to wait for Ebb's first answer
     #[arg(long, value_name = "TIME", value_parser = crate::times::seconds, default_value = "2m")]
@@ -39,9 +40,8 @@ pub(crate) struct Args {
     place: PlaceFlags,
 }
 
-/// The resources are named after the stack, and a schedule group's name has 64 characters.
 fn stack_prefix(text: &str) -> Result<String, &'static str> {
-    let fits = ebb_core::is_stack_name(text) && !nesting::is_nested(text) && text.len() <= 40;
+    let fits = ebb_core::is_stack_name(text) && !nesting::is_nested(text) && text.len() <= name::LONGEST_PREFIX;
     fits.then(|| text.to_owned()).ok_or("write a letter, then letters, digits and hyphens, 40 at most")
 }
 
@@ -158,7 +158,7 @@ enum States {
 
 /// From another account, one dry run proves the bus, the role, the bucket and the way back.
 async fn check_answer(args: &Args, route: &Route, findings: &mut Findings<'_>) -> Result<Option<States>> {
-    let mut request = json!({"stack": trial::new_name(&args.stack_prefix), RequestOption::IfExists.field(): true});
+    let mut request = json!({"stack": name::new(&args.stack_prefix), RequestOption::IfExists.field(): true});
     set_place(&mut request, &args.place.without_account());
     route.complete(&mut request, &args.place)?;
     let role = request["target"]["roleArn"].as_str().unwrap_or_default();

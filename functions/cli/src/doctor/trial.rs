@@ -6,12 +6,13 @@ use std::cell::Cell;
 use aws_config::SdkConfig;
 use ebb_core::base::page::duration;
 use ebb_core::request::command::Ebb;
+use ebb_core::stays::guardrails::with_allowed;
 use ebb_core::{Millis, RequestOption, RunOutput, RunResult, StackKey};
 use futures::FutureExt;
 use serde_json::{Map, Value, json};
 
 use super::samples::{GRANT, SAMPLES, Sample, Samples};
-use super::{Args, Findings, Health, States};
+use super::{Args, Findings, Health, States, name};
 use crate::advice::with_flags;
 use crate::bucket::OwnBucket;
 use crate::error::{Error, Result, until_ctrl_c};
@@ -24,14 +25,22 @@ use crate::{aws, clock};
 const DISAPPEARS: Millis = 75_000;
 const CHECK: &str = "teardown";
 
-/// The installation knows the trial by these 12 digits and by `purgeEvents`, and lets its mail pass a filter.
-pub(super) fn new_name(prefix: &str) -> String {
-    format!("{prefix}-{:012x}", fastrand::u64(..1 << 48))
-}
-
 pub(super) async fn run(args: &Args, ebb: Ebb, route: &Route, states: &States, findings: &mut Findings<'_>) -> Result<()> {
     let (screen, is_interrupted) = (findings.screen, Cell::new(false));
-    let mut trial = until_ctrl_c(Trial::new(args, ebb, route, states, &is_interrupted)).await?;
+    let stack = match route {
+        Route::Direct(app) if args.stack_prefix == name::DEFAULT_PREFIX => {
+            let allowed = &app.installation.allowed_stacks;
+            let Some(stack) = name::fitting(allowed) else {
+                let setting = format!("AllowStacks={}", with_allowed(allowed, &format!("{}-*", name::DEFAULT_PREFIX)));
+                let why = "no pattern of AllowStacks has a * with room for the name of a test stack. To allow test stacks:";
+                findings.add_with_command(CHECK, Health::Failed, why, &ebb.configure(&[setting]));
+                return Ok(());
+            };
+            stack
+        }
+        _ => name::new(&args.stack_prefix),
+    };
+    let mut trial = until_ctrl_c(Trial::new(stack, args, ebb, route, states, &is_interrupted)).await?;
     let (stack, state) = (trial.key.stack.clone(), format!("s3://{}/{}", trial.bucket.name, trial.key.state()));
     let mut work = std::pin::pin!(trial.run(findings));
     let Err(interrupted) = until_ctrl_c(work.as_mut().map(Ok)).await else { return Ok(()) };
@@ -59,12 +68,19 @@ struct Trial<'a> {
 }
 
 impl<'a> Trial<'a> {
-    async fn new(args: &Args, ebb: Ebb, route: &'a Route, states: &States, is_interrupted: &'a Cell<bool>) -> Result<Self> {
+    async fn new(
+        stack: String,
+        args: &Args,
+        ebb: Ebb,
+        route: &'a Route,
+        states: &States,
+        is_interrupted: &'a Cell<bool>,
+    ) -> Result<Self> {
         let (config, account): (&SdkConfig, &str) = match route {
             Route::Direct(app) => (&app.config, &app.installation.account),
             Route::ByEvent(sender) => (&sender.config, &sender.caller.account),
         };
-        let (stack, region, mut place) = (new_name(&args.stack_prefix), aws::region(config), args.place.without_account());
+        let (region, mut place) = (aws::region(config), args.place.without_account());
         let (bucket, prefix) = match states {
             States::Known { bucket, region, prefix } => (OwnBucket::new(config, bucket, region, account, GRANT), prefix.clone()),
             States::OfSender => {

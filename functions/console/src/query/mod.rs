@@ -60,7 +60,11 @@ async fn answer(question: Question, installation: &Installation, deps: &Deps) ->
     Ok(match question {
         Question::Installation => {
             let may_lack_bucket = deps.guardrails.may_lack_bucket();
-            json!(Installation { may_lack_bucket, ..installation.clone() })
+            json!(Installation {
+                may_lack_bucket,
+                allowed_stacks: deps.guardrails.allowed_stacks.clone(),
+                ..installation.clone()
+            })
         }
         Question::Stacks { place, dates_for } => json!(stacks::all(&place, dates_for.as_deref(), deps).await?),
         Question::Stack { place, stack, region } => json!(stacks::one(&place, &stack, region.as_deref(), deps).await?),

@@ -18,7 +18,7 @@ fn by_age() -> Value {
 }
 
 fn by_name() -> Value {
-    json!({"name": "previews", "confirm": "previews", "select": {"names": ["Preview-*"]}})
+    json!({"name": "previews", "confirm": "previews", "select": {"stacks": [DATA, API, WEB]}})
 }
 
 fn preview() -> Fixture {
@@ -43,8 +43,8 @@ fn hours_ago(at: Option<Millis>) -> u64 {
 
 #[tokio::test(start_paused = true)]
 async fn the_list_has_the_date_from_which_the_sweep_counts_and_the_start_that_follows_from_it() {
-    // The last case is capped at twice the period.
-    for (push, hours, counted, days) in [("unchanged", 2, 2, 3), ("failed-in-api", 48, 48, 1), ("failed-in-data", 2, 24, 2)] {
+    // In the last case, the age is capped at twice the period, but the stack waits for the rest of its preview.
+    for (push, hours, counted, days) in [("unchanged", 2, 2, 3), ("failed-in-api", 48, 48, 1), ("failed-in-data", 2, 24, 3)] {
         let fixture = preview();
         let mut slower = by_age();
         slower["select"]["olderThan"] = "14d".into();

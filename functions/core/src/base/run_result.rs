@@ -106,6 +106,7 @@ impl RunResult {
             used_by: None,
             locked: None,
             is_keep_misnamed: false,
+            allow_stacks: None,
             was_deleted: false,
             choices: Vec::new(),
         }
@@ -152,6 +153,9 @@ pub struct RunError {
     /// For `Kept`: the keep is an object under another name, which `ebb release` does not remove. The message names it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_keep_misnamed: bool,
+    /// For `AllowStacks`: the value of that parameter that would also allow this stack.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub allow_stacks: Option<Box<str>>,
     /// For `StackNotFound`: Ebb has deleted a stack of that name.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub was_deleted: bool,

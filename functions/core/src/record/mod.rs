@@ -33,7 +33,7 @@ use crate::{
 };
 
 /// The record's format. A newer one is refused, and an older one is converted when it is read.
-pub const RECORD_VERSION: u64 = 9;
+pub const RECORD_VERSION: u64 = 10;
 
 #[serde_with::skip_serializing_none]
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Default)]

@@ -22,7 +22,10 @@ use crate::cdkd::state::Schemas;
 use crate::request::MAX_STACKS;
 use crate::stays::neighbours::prefixes::IgnoredPrefixes;
 use crate::stays::self_protection::SelfProtection;
-use crate::{Options, Refusal, Request, Result, Row, Run, RunError, RunResult, Target, account_of_role, is_account, is_region};
+use crate::{
+    Options, Refusal, Request, Result, Row, Run, RunError, RunResult, Target, account_of_role, is_account, is_region,
+    is_stack_name, root_of,
+};
 
 /// The tag that always protects, whatever the parameter `ProtectTag` adds.
 const DEFAULT_PROTECT_TAG: &str = "ebb:protect";
@@ -54,6 +57,8 @@ pub struct Guardrails {
     /// The topics for results and alarms.
     topics: Vec<String>,
     allow: GlobSet,
+    /// The patterns of `allow`.
+    pub allowed_stacks: Vec<String>,
     deny: GlobSet,
     /// The patterns of `deny`, for warnings.
     deny_patterns: Vec<String>,
@@ -68,7 +73,12 @@ pub struct Guardrails {
 }
 
 impl Guardrails {
-    /// Reads the environment through `var`. An unset `EBB_ALLOW_STACKS` allows every stack, an empty one none.
+    /// Reads a function's environment. A function that lacks `EBB_ALLOW_STACKS` may delete nothing.
+    pub fn from_env() -> Result<Self> {
+        Guardrails::from_vars(|name| std::env::var(name).ok().or_else(|| (name == "EBB_ALLOW_STACKS").then(String::new)))
+    }
+
+    /// Reads the variables through `var`. Without `EBB_ALLOW_STACKS`, as in most tests, every stack is allowed.
     pub fn from_vars(var: impl Fn(&str) -> Option<String>) -> Result<Self> {
         let text = |name: &str| var(name).map(|v| v.trim().to_owned()).filter(|v| !v.is_empty());
         let app = text("EBB_APP").ok_or_else(|| bad("EBB_APP", "is not set: it is the name of Ebb's CloudFormation stack"))?;
@@ -117,6 +127,7 @@ impl Guardrails {
             code_bucket: text("EBB_ARTIFACT_BUCKET"),
             topics: ["EBB_RESULT_TOPIC_ARN", "EBB_ALARM_TOPIC_ARN"].into_iter().filter_map(text).collect(),
             allow: patterns("EBB_ALLOW_STACKS", "AllowStacks", "*", glob::exact)?,
+            allowed_stacks: list("EBB_ALLOW_STACKS", "*"),
             deny: patterns("EBB_DENY_STACKS", "DenyStacks", "", glob::any_case)?,
             deny_patterns: list("EBB_DENY_STACKS", ""),
             deny_types: DeniedTypes::of(&list("EBB_DENY_TYPES", ""))
@@ -205,7 +216,13 @@ impl Guardrails {
         if let Some(denied) = matching(&self.deny, stack) {
             return Err(denied_stack(stack, denied));
         }
-        if names(&self.allow, stack) { Ok(()) } else { Err(stack_not_allowed(stack)) }
+        if names(&self.allow, stack) { Ok(()) } else { Err(self.not_allowed(stack)) }
+    }
+
+    fn not_allowed(&self, stack: &str) -> RunError {
+        let refusal = refused(Refusal::AllowStacks, &format!("{} is not among the stacks that may be torn down", shown(stack)));
+        let allow_stacks = is_stack_name(stack).then(|| with_allowed(&self.allowed_stacks, root_of(stack)).into());
+        RunError { allow_stacks, ..refusal }
     }
 
     /// Checks the options that Ebb's administrator denies, or allows only for some stacks with their nested stacks.
@@ -291,8 +308,9 @@ fn denied_stack(stack: &str, denied: &str) -> RunError {
     refused(Refusal::DenyStacks, &format!("{}{parent} is never torn down", shown(stack)))
 }
 
-fn stack_not_allowed(stack: &str) -> RunError {
-    refused(Refusal::AllowStacks, &format!("{} is not among the stacks that may be torn down", shown(stack)))
+/// A new value of `AllowStacks` replaces the old one, so it has to repeat the `allowed` patterns.
+pub fn with_allowed(allowed: &[String], pattern: &str) -> String {
+    [allowed, &[pattern.to_owned()]].concat().join(",")
 }
 
 fn too_many(resources: usize, max: usize) -> RunError {

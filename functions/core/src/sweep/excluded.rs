@@ -239,5 +239,8 @@ impl Excluded {
 /// Whether someone has decided that the stack stays: with a keep, a guardrail, a new deployment or a plan. Ebb's own stack counts, too.
 pub(crate) fn is_meant_to_stay(refusal: Refusal) -> bool {
     refusal.is_guardrail()
-        || matches!(refusal, Refusal::Kept | Refusal::DeployedAgain | Refusal::PreviewInUse | Refusal::BeyondPlan | Refusal::OwnResource)
+        || matches!(
+            refusal,
+            Refusal::Kept | Refusal::DeployedAgain | Refusal::PreviewInUse | Refusal::BeyondPlan | Refusal::OwnResource
+        )
 }

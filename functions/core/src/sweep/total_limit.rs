@@ -85,7 +85,12 @@ impl Selection {
     }
 
     /// The `open` stacks, those that they wait for, and the others of their `previews`, without those that are `taken`.
-    fn going_with(&self, mut open: Vec<usize>, taken: &BTreeSet<usize>, previews: &BTreeMap<usize, Vec<usize>>) -> BTreeSet<usize> {
+    fn going_with(
+        &self,
+        mut open: Vec<usize>,
+        taken: &BTreeSet<usize>,
+        previews: &BTreeMap<usize, Vec<usize>>,
+    ) -> BTreeSet<usize> {
         let mut with = BTreeSet::new();
         while let Some(n) = open.pop() {
             if !taken.contains(&n) && with.insert(n) {

@@ -56,6 +56,8 @@ pub struct RunOutput {
     /// For `Kept`: the keep is an object under another name, which `ebb release` does not remove. The message names it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_keep_misnamed: bool,
+    /// For `AllowStacks`: the value of that parameter that would also allow this stack.
+    pub allow_stacks: Option<Box<str>>,
     /// For `InCloudFormation`: the states that cdkd has to forget if CloudFormation has the whole stack.
     pub states_to_orphan: Option<Box<StatesToOrphan>>,
     /// What to do next.
@@ -132,8 +134,18 @@ impl RunOutput {
     pub fn with_error(self, error: RunError) -> Self {
         let next_step = Some(error.advice());
         let rest_of_step = error.rest_of_step().map(str::to_owned);
-        let RunError { was_deleted: _, run_result: result, message, gist, refusal, used_by, locked, is_keep_misnamed, choices } =
-            error;
+        let RunError {
+            was_deleted: _,
+            run_result: result,
+            message,
+            gist,
+            refusal,
+            used_by,
+            locked,
+            is_keep_misnamed,
+            allow_stacks,
+            choices,
+        } = error;
         let exit_code = result.exit_code();
         RunOutput {
             result,
@@ -144,6 +156,7 @@ impl RunOutput {
             used_by,
             locked,
             is_keep_misnamed,
+            allow_stacks,
             choices,
             next_step,
             rest_of_step,
@@ -152,8 +165,30 @@ impl RunOutput {
     }
 
     pub fn into_error(self) -> RunError {
-        let RunOutput { result: run_result, message, gist, refusal, used_by, locked, is_keep_misnamed, choices, .. } = self;
-        RunError { was_deleted: false, run_result, message, gist, refusal, used_by, locked, is_keep_misnamed, choices }
+        let RunOutput {
+            result: run_result,
+            message,
+            gist,
+            refusal,
+            used_by,
+            locked,
+            is_keep_misnamed,
+            allow_stacks,
+            choices,
+            ..
+        } = self;
+        RunError {
+            was_deleted: false,
+            run_result,
+            message,
+            gist,
+            refusal,
+            used_by,
+            locked,
+            is_keep_misnamed,
+            allow_stacks,
+            choices,
+        }
     }
 }
 
@@ -294,6 +329,7 @@ mod tests {
             used_by: Some(Box::new(UsedBy { is_stuck: true, ..UsedBy::default() })),
             locked: Some(Box::new(Locked { stack: "Shop".into(), ..Locked::default() })),
             is_keep_misnamed: true,
+            allow_stacks: Some("Dev*,Shop".into()),
             choices: vec![Choice::new("To wait", "lockWait", 60)],
         };
         let output = RunOutput::default().with_error(error.clone());

@@ -30,7 +30,8 @@ impl PreviewReader<'_> {
             return previews;
         }
         let folder = kept_folder(self.prefix);
-        let keeps = retry_transient(self.clock, || async { keys_under(self.bucket, &folder).await.map_err(RunError::from) }).await;
+        let keeps =
+            retry_transient(self.clock, || async { keys_under(self.bucket, &folder).await.map_err(RunError::from) }).await;
         let reads: Vec<_> = stacks.iter().map(|stack| retry_transient(self.clock, || self.use_of(stack, &keeps))).collect();
         for (stack, found) in stacks.iter().zip(at_once(reads).await) {
             match found {

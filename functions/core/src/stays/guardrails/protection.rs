@@ -4,7 +4,7 @@
 //! For example, `Shop` has a retained nested stack with a table, and `DenyTypes` is `AWS::DynamoDB::*`. The teardown would not
 //! delete that table, but `Shop` is protected all the same.
 
-use super::{Guardrails, denied_stack, denied_type, matching, names, shown, stack_not_allowed, tagged, too_many};
+use super::{Guardrails, denied_stack, denied_type, matching, names, shown, tagged, too_many};
 use crate::base::{glob, nesting};
 use crate::cdkd::state::termination_protected;
 use crate::{Result, RunError, StackRef, StateDoc, StateSummary};
@@ -103,7 +103,7 @@ impl Guardrails {
 
     fn by_limit(&self, StackRef { stack, region }: &StackRef, tree: &[Facts<'_>]) -> Option<Finding> {
         if !names(&self.allow, stack) {
-            return Some(Finding { protection: Protection::AllowStacks, refusal: stack_not_allowed(stack) });
+            return Some(Finding { protection: Protection::AllowStacks, refusal: self.not_allowed(stack) });
         }
         if let Err(refusal) = self.check_region(region) {
             return Some(Finding { protection: Protection::AllowedRegions, refusal });

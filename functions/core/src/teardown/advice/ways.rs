@@ -178,6 +178,7 @@ impl<'a> Ways<'a> {
             // The command has seen the lock only in a dry run, which does not tell what kind of holder it has.
             (None, _) if self.cause.locked.is_some() => self.at_home(TO_UNLOCK, Verb::Unlock, locked_stack),
             (Some(Refusal::InCloudFormation), _) => self.orphan(),
+            (Some(Refusal::AllowStacks), _) => self.allow(),
             (Some(Refusal::Kept), _) if self.cause.output.is_some_and(|output| output.is_keep_misnamed) => None,
             (Some(Refusal::Kept), _) => self.at_home(TO_RELEASE, Verb::Release, root_of(self.request.stack())),
             (_, RunResult::LockError) => {
@@ -201,6 +202,13 @@ impl<'a> Ways<'a> {
             _ => return None,
         };
         self.destroy(&with_retained(effect, &self.request), &self.request)
+    }
+
+    fn allow(&self) -> Option<NextCommand> {
+        let command = self.ebb.configure(&[format!("AllowStacks={}", self.cause.output?.allow_stacks.as_ref()?)]);
+        let effect = "To allow the stack, as Ebb's administrator (with the CDK construct, set guardrails.allowStacks)".to_owned();
+        // A sender's profile is signed in to another account than Ebb's.
+        self.ebb.app_account.is_none().then_some(NextCommand { effect, command })
     }
 
     fn orphan(&self) -> Option<NextCommand> {

@@ -13,7 +13,7 @@ use crate::tell::notification::{Finished, teardown_output};
 use crate::tell::objection::ObjectionAnswer;
 use crate::{Millis, Result, Run, RunOutput, run_id};
 
-pub(crate) const VERSION: u64 = 8;
+pub(crate) const VERSION: u64 = 9;
 /// Senders refuse an answer with a newer `version`, and ignore fields that they do not know. So `version` stays as long as fields
 /// are only added, and `formVersion` tells the forms apart.
 const FIRST_VERSION: u64 = 1;

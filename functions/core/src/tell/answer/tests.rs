@@ -82,7 +82,7 @@ fn version_1_is_read_and_a_newer_one_is_refused() {
     let first = br#"{"version": 1, "execution": "arn", "runRecord": "ebb/runs/cdkd/Shop/us-east-1/r.json"}"#;
     let answer = Answer::parse(first).unwrap();
     assert_eq!((answer.run_record.as_deref(), answer.output), (Some("ebb/runs/cdkd/Shop/us-east-1/r.json"), None));
-    assert_eq!(Answer::parse(br#"{"version": 9, "execution": "arn"}"#), Err(Unreadable::Newer(9)));
+    assert_eq!(Answer::parse(br#"{"version": 99, "execution": "arn"}"#), Err(Unreadable::Newer(99)));
     for body in [&b""[..], b"{}", br#"{"version": 1}"#] {
         assert_eq!(Answer::parse(body), Err(Unreadable::Malformed));
     }

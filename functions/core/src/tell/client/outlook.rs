@@ -50,7 +50,11 @@ impl ListedStack {
         }
         all.extend(self.last_teardown.as_ref().filter(|_| !self.is_deleted_in_part()).map(|last| last.statement(when)));
         if let Some(other) = &self.stays_with {
-            all.push(Statement::new(Some(Tone::Good), format!("stays with {}", text::display(other)), "that stack needs it, or is of the same preview"));
+            all.push(Statement::new(
+                Some(Tone::Good),
+                format!("stays with {}", text::display(other)),
+                "that stack needs it, or is of the same preview",
+            ));
         }
         all.extend(self.next.as_ref().and_then(|next| self.of_next(next, when)));
         all

@@ -121,6 +121,8 @@ pub struct Installation {
     pub partition: String,
     pub account: String,
     pub paused: bool,
+    /// The patterns of `AllowStacks`.
+    pub allowed_stacks: Vec<String>,
     /// The patterns of `AllowedTargetRoles`.
     pub target_roles: Vec<String>,
     pub has_result_topic: bool,

@@ -136,8 +136,7 @@ pub(super) fn notification(finished: &Finished, ebb: &Ebb, input: &Value, known:
 /// looks the same, that only costs a mail.
 fn is_trial(request: &Value) -> bool {
     let stack = request["stack"].as_str().unwrap_or_default();
-    let digits = stack.rsplit('-').next().unwrap_or_default();
-    let has_digits = digits.len() == 12 && digits.bytes().all(|digit| digit.is_ascii_hexdigit());
+    let has_digits = stack.split('-').any(|part| part.len() == 12 && part.bytes().all(|digit| digit.is_ascii_hexdigit()));
     has_digits && request[RequestOption::PurgeEvents] == true && request["dryRun"] != true
 }
 

@@ -69,7 +69,8 @@ impl Forecaster<'_> {
         let trees = self.with_pushes(now, select).await;
         let (bucket, clock, prefix) = (now.bucket, &*deps.services.clock, &now.place.prefix);
         let reader = PreviewReader { bucket, clock, prefix, select, began: sweep.timestamp, locked: &[] };
-        let mut asked = Vec::from_iter(chosen.iter().map(|one| StackRef { stack: one.stack.clone(), region: one.region.clone() }));
+        let mut asked =
+            Vec::from_iter(chosen.iter().map(|one| StackRef { stack: one.stack.clone(), region: one.region.clone() }));
         asked.retain(|stack| select.regions.is_empty() || select.regions.contains(&stack.region));
         let previews = reader.read(&trees, &asked).await;
         let mut waiting = BTreeMap::new();

@@ -61,7 +61,7 @@ async fn an_expired_lock_and_that_of_a_teardown_hold_nothing() {
 async fn a_lock_that_ebb_may_not_read_holds_the_preview_and_needs_attention() {
     let fixture = forgotten();
     lock(&fixture, "Shop-1-New", 2);
-    fixture.fail(format!("GetObject {}", key("Shop-1-New").lock()), 99, BucketErrorKind::Denied);
+    fixture.fail(format!("GET {}", key("Shop-1-New").lock()), 99, BucketErrorKind::Denied);
     let found = night(&fixture, 0, by_age(), clean).await;
     assert_eq!((found.result(), found.started()), ("Partial", vec!["Shop-2-Api", "Shop-2-Data"]));
 }
@@ -72,7 +72,7 @@ async fn a_long_wait_needs_attention_unless_it_is_for_a_keep() {
     let found = night(&fixture, 0, by_age(), clean).await;
     assert_eq!((found.result(), &found.of("Shop-1-Data")["problem"]), ("Partial", &json!("PreviewInUse")));
     keep(&fixture, "Shop-1-Api");
-    assert_eq!(night(&fixture, 0, by_age(), clean).await.result(), "NothingToDo");
+    assert_eq!(night(&fixture, 1, by_age(), clean).await.result(), "NothingToDo");
 }
 
 /// The first group is `Shop-1-Api` and `Shop-1-Data`. While its first stack is deleted, something happens to the second preview.
@@ -99,12 +99,14 @@ async fn a_use_that_begins_after_the_choice_spares_the_whole_preview() {
 /// The real cdkd has deployed the reference preview with `ttl=3d`.
 #[tokio::test(start_paused = true)]
 async fn the_reference_preview_lives_for_its_ttl_after_each_push_unless_the_sweep_names_its_stacks() {
-    let fixture = Fixture::new();
-    reference::deploy(&fixture.bucket.memory, T - 5 * DAY);
-    reference::push(&fixture.bucket.memory, "unchanged", T - 2 * DAY - DAY / 24);
-    for select in [json!({"names": ["Preview-*"], "olderThan": "1d"}), json!({"names": ["Preview-*"]})] {
-        assert_eq!(night(&fixture, 0, request(select), clean).await.started(), NONE);
+    for (select, started) in [
+        (json!({"names": ["Preview-*"], "olderThan": "1d"}), &NONE[..]),
+        (json!({"names": ["Preview-*"]}), &NONE),
+        (json!({"stacks": [DATA, API, WEB], "olderThan": "1d"}), &[WEB, API, DATA]),
+    ] {
+        let fixture = Fixture::new();
+        reference::deploy(&fixture.bucket.memory, T - 5 * DAY);
+        reference::push(&fixture.bucket.memory, "unchanged", T - 2 * DAY);
+        assert_eq!(night(&fixture, 0, request(select), clean).await.started(), started);
     }
-    let exact = request(json!({"stacks": [DATA, API, WEB], "olderThan": "1d"}));
-    assert_eq!(night(&fixture, 0, exact, clean).await.started(), [WEB, API, DATA]);
 }

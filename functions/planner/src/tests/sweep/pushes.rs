@@ -74,7 +74,7 @@ async fn failed_pushes_of_a_needed_stack_count_until_twice_the_period() {
         let reason = "it needs Preview-42-Data, whose deployment of Sat, 6 Dec 2025 at 04:46 UTC has failed or has not ended, so it is due on \
                       Sun, 7 Dec 2025 at 04:46 UTC";
         assert_eq!(spared.of(WEB)["reason"], reason);
-        assert_eq!(night(&fixture, 1, input, clean).await.started(), [WEB, API]);
+        assert_eq!(night(&fixture, 1, input, clean).await.of(WEB)["code"], "PreviewInUse", "it is due, and waits for Data");
     }
 }
 
@@ -83,7 +83,7 @@ async fn only_the_latest_push_of_a_needed_stack_counts() {
     let fixture = preview(4);
     push_only(&fixture, DATA, "failed-in-data", T - 2 * HOUR);
     push_only(&fixture, DATA, "unchanged", T - HOUR);
-    assert_eq!(tonight(&fixture, by_age()).await.started(), [WEB, API]);
+    assert_eq!(tonight(&fixture, by_age()).await.of(WEB)["code"], "PreviewInUse", "it is due, and waits for Data");
 }
 
 #[tokio::test(start_paused = true)]
@@ -153,13 +153,13 @@ async fn events_that_cannot_be_read_postpone_the_stacks_that_they_may_spare() {
         // One passing error is no problem.
         fixture.fail(format!("GET {file}"), 1, BucketErrorKind::Unavailable);
         let read = night(&fixture, 1, by_age(), clean).await;
-        assert_eq!((read.result(), read.started()), ("Deleted", vec![WEB]));
+        assert_eq!((read.result(), &read.of(API)["code"]), ("NothingToDo", &json!("TooYoung")));
     }
 }
 
 #[tokio::test(start_paused = true)]
 async fn a_sweep_without_a_period_reads_no_events_and_ignores_pushes() {
-    for conditions in [json!({"names": ["Preview-*"]}), json!({"names": ["Preview-*"], "deployedBefore": T - DAY})] {
+    for conditions in [json!({"stacks": [DATA, API, WEB]}), json!({"stacks": [DATA, API, WEB], "deployedBefore": T - DAY})] {
         let fixture = preview(4);
         reference::push(&fixture.bucket.memory, "unchanged", T - HOUR);
         let swept = tonight(&fixture, request(conditions)).await;
