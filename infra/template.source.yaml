@@ -356,6 +356,19 @@ Resources:
                 Effect: Allow
                 Action: states:ListExecutions
                 Resource: !Sub "arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${AWS::StackName}-sweep"
+        # A sweep with a notice obeys a change of its schedule, and needs someone who gets its announcement.
+        - PolicyName: check-notices
+          PolicyDocument:
+            Version: "2012-10-17"
+            Statement:
+              - *ReadSchedules
+              - !If
+                - HasResultTopic
+                - Sid: CountSubscriptions
+                  Effect: Allow
+                  Action: sns:GetTopicAttributes
+                  Resource: !Ref ResultTopicArn
+                - !Ref AWS::NoValue
 
   WorkerFunction:
     Type: AWS::Lambda::Function

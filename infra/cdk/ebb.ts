@@ -145,6 +145,7 @@ export class Ebb extends Construct {
     if (!/^(cron|rate|at)\(.+\)$/.test(expression)) refuse("needs an expression such as cron(0 22 ? * MON-FRI *) or rate(1 day)");
     if (!input[confirmed]) refuse("needs an input with `stack` for a teardown, or with `name` for a sweep");
     if (input.dryRun !== true && input.confirm !== input[confirmed]) refuse(`needs an input whose \`confirm\` repeats its \`${confirmed}\``);
+    if (input.dryRun !== true && input.confirmResources) refuse("cannot have confirmResources, which would delete data that someone saves later");
     if (noticeHours && isTeardown) refuse("cannot have noticeHours, because only a sweep announces what it will delete");
     const resource = (logicalId: string) => this.template.getResource(logicalId);
     const outermost: Record<string, unknown> = noticeHours ? { noticeHours, request: input } : input;

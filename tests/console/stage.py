@@ -10,6 +10,7 @@ from contextlib import contextmanager
 from pathlib import Path
 
 from emulator import Emulator, seed
+from mails import heard_topic
 
 ROOT = Path(__file__).resolve().parents[2]
 TARGET = Path(os.environ.get("CARGO_TARGET_DIR", ROOT / "target"))
@@ -54,7 +55,7 @@ def stage() -> Iterator[Emulator]:
         shop.write(lastModified=int(now - 3 * DAY))
 
         parameters = {"ScheduleExpression": "cron(0 22 ? * MON-FRI *)", "ScheduleStarts": "sweep", "ScheduleNoticeHours": "24",
-                      "ScheduleInput": json.dumps(SWEEP)}
+                      "ScheduleInput": json.dumps(SWEEP), "ResultTopicArn": heard_topic(emulator)}
         outputs = emulator.deploy(ROOT / "infra/template.yaml", parameters, TARGET / "debug")
 
         def write(key: str, body: dict[str, object]) -> None:

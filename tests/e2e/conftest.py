@@ -11,6 +11,7 @@ import pytest
 from emulator import Emulator, seed
 
 from app import App
+from mails import heard_topic
 from no_cargo import NoCargo
 from shared_fixtures import ebb  # noqa: F401
 
@@ -57,7 +58,7 @@ def app() -> Iterator[App]:
 def fast_app() -> Iterator[App]:
     """The app with a fiftieth of the wait times, for tests that wait for a keeper and do not check times."""
     with Emulator(wait_scale=0.02) as emulator:
-        yield App.deployed(emulator)
+        yield App.deployed(emulator, ResultTopicArn=heard_topic(emulator))
 
 
 @pytest.fixture(scope="module")

@@ -40,6 +40,13 @@ class Mailbox:
         return mails
 
 
+def heard_topic(emulator: Emulator) -> str:
+    """A topic with a subscription, which a sweep with a notice needs in `ResultTopicArn`."""
+    topic = emulator.client("sns").create_topic(Name="notices")["TopicArn"]
+    Mailbox(emulator, topic, name="notices")
+    return topic
+
+
 def kind(mail: dict[str, Any]) -> str | None:
     """The attribute `kind` of a message."""
     return mail.get("MessageAttributes", {}).get("kind", {}).get("Value")

@@ -13,6 +13,7 @@ from app import ARTIFACTS, REGION, ROOT, App
 from aws_cli import aws_cli
 from emulator import Emulator, seed, until
 from emulator.command import Command
+from mails import Mailbox, heard_topic
 from shell import on, refused
 from stored_stacks import LONG_AGO
 
@@ -25,7 +26,7 @@ NEVER = ("--when", "cron(0 22 29 2 ? *)")
 @pytest.fixture(scope="module")
 def app():
     with Emulator(wait_scale=0.02) as emulator:
-        yield App.deployed(emulator, DenyStacks="Prod*")
+        yield App.deployed(emulator, DenyStacks="Prod*", ResultTopicArn=heard_topic(emulator))
 
 
 @pytest.fixture
@@ -150,10 +151,29 @@ def test_a_preview_shows_the_last_refusal_and_the_dry_run_that_asks_aws(app, ebb
     assert plain.survivors() == ["Setting"]
 
 
+def test_a_sweep_deletes_nothing_while_its_schedule_is_disabled_or_no_one_gets_its_notice(tmp_path):
+    with Emulator(iam=True, wait_scale=0.02) as emulator:
+        topic = emulator.client("sns").create_topic(Name="results")["TopicArn"]
+        app, ebb = App.with_its_own_rights(emulator, ResultTopicArn=topic), Command(ARTIFACTS / "ebb", emulator.endpoint, tmp_path)
+        old = stacks.plain(app, "Pr-old", lastModified=LONG_AGO)
+        assert ebb("schedule", "add", "previews", "Pr-*", *NEVER, "--notice-hours", "24", "--yes").code == 0
+        assert emulator.wait(emulator.fire_schedule("previews", "ebb"))["cause"]["refusal"] == "NoticeUnheard"
+        Mailbox(emulator, topic)
+        for change, survivors in (("disable", ["Setting"]), ("enable", [])):
+            assert ebb("schedule", "enable", "previews").code == 0
+            with emulator.hold_wait("Wait for the end of the notice") as notice:
+                sweep = emulator.fire_schedule("previews", "ebb")
+                notice.wait()
+                assert ebb("schedule", change, "previews").code == 0
+                (listed,) = ebb("list", old.name, "--json").json["stacks"]
+                assert ("announced" in str(listed["next"]).lower()) == (not survivors), listed
+            assert (emulator.wait(sweep)["status"], old.survivors()) == ("SUCCEEDED", survivors)
+
+
 def test_an_announced_sweep_is_named_with_its_time_until_the_printed_command_stops_it(tmp_path, monkeypatch):
     with Emulator(iam=True) as emulator, aws_cli() as folder:
         monkeypatch.setenv("PATH", folder, prepend=os.pathsep)
-        app, ebb = App.with_its_own_rights(emulator), Command(ARTIFACTS / "ebb", emulator.endpoint, tmp_path)
+        app, ebb = App.with_its_own_rights(emulator, ResultTopicArn=heard_topic(emulator)), Command(ARTIFACTS / "ebb", emulator.endpoint, tmp_path)
         old = stacks.plain(app, "Pr-old", lastModified=LONG_AGO)
         assert ebb("schedule", "add", "previews", "Pr-*", *NEVER, "--notice-hours", "24", "--yes").code == 0
         first = emulator.fire_schedule("previews", "ebb")
@@ -165,7 +185,7 @@ def test_an_announced_sweep_is_named_with_its_time_until_the_printed_command_sto
         assert told["text"].split("\n\n")[1].startswith("Another sweep has announced 1 stack of this list already")
 
         assert {one["execution"] for one in ebb("schedule", "disable", "previews", "--json").json["sweeps"]} == {first, second}
-        assert "deletes nothing" not in ebb("list").err and "still deletes what it has announced" in ebb("schedule", "list").out
+        assert "but nothing while its schedule is disabled" in " ".join(ebb("schedule", "list").out.split())
         stops = re.findall(r"ebb stop .*", refused(on(emulator)("infra/undeploy")))
         assert len(stops) == 2 and ebb.shell(stops[0]).code == 0
         assert ebb.shell(ebb("schedule", "remove", "previews").command("To stop it")).code == 0

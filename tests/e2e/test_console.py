@@ -17,6 +17,7 @@ from emulator import Emulator, seed, until
 
 import fleet
 from app import ACCOUNT, REGION, ROOT, App, error, message, outcome
+from mails import heard_topic
 
 sys.path.append(str(ROOT / "tests/console"))
 from cloudwatch import Answer, Dashboard  # noqa: E402
@@ -99,7 +100,8 @@ def test_a_person_removes_a_lock(app: App, operator: Dashboard, small: Callable[
 def notice_app() -> Iterator[App]:
     with Emulator() as emulator:
         request = json.dumps({"name": "due", "confirm": "due", "select": {"dueTag": "teardown-after"}})
-        yield App.deployed(emulator, ScheduleExpression="cron(0 22 * * ? *)", ScheduleStarts="sweep", ScheduleNoticeHours="1", ScheduleInput=request)
+        yield App.deployed(emulator, ScheduleExpression="cron(0 22 * * ? *)", ScheduleStarts="sweep", ScheduleNoticeHours="1", ScheduleInput=request,
+                           ResultTopicArn=heard_topic(emulator))
 
 
 def test_a_sweep_deletes_only_announced_stacks_that_were_not_kept_or_deployed_again(notice_app: App) -> None:
@@ -174,7 +176,7 @@ def test_a_viewer_can_only_look() -> None:
 
         # The operator's function has the rights that its buttons need.
         assert "is kept until" in invoke(operator, "operator", keep) and len(app.keys("ebb/kept/")) == 1
-        invoke(operator, "operator", {"action": "release", **shop})
+        invoke(operator, "operator", {"action": "release", "until": json.loads(app.read(app.keys("ebb/kept/")[0]))["until"], **shop})
         plan = invoke(operator, "operator", {"action": "askTeardown", **shop})
         while "still making the plan" in plan:
             plan = invoke(operator, "operator", Answer(plan).button("Show the plan"))

@@ -9,6 +9,7 @@ import pytest
 from app import REGION, App, outcome
 from emulator import Emulator, seed, until
 from emulator.seed.builder import STATE_BUCKET
+from mails import heard_topic
 
 DAY = 86_400_000
 
@@ -16,7 +17,7 @@ DAY = 86_400_000
 @pytest.fixture(scope="module")
 def app() -> Iterator[App]:
     with Emulator(wait_scale=0.02) as emulator:
-        yield App.deployed(emulator, AllowDeleteRetained="Shop")
+        yield App.deployed(emulator, AllowDeleteRetained="Shop", ResultTopicArn=heard_topic(emulator))
 
 
 def deploy(app, stack, **more):

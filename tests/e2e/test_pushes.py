@@ -13,6 +13,7 @@ from app import ACCOUNT, REGION, ROOT, App, outcome
 from emulator import Emulator, seed
 from far_platform import add_other_account
 from linked_stacks import link
+from mails import heard_topic
 from other_account import OTHER, STATE, TARGET
 from outcomes import DELETED
 from reference_preview import days_ago, deploy_platform, deploy_preview
@@ -28,7 +29,7 @@ from cloudwatch import Dashboard
 def app():
     with Emulator(iam=True, wait_scale=0.02) as emulator:
         emulator.cloudcontrol_seconds(0)
-        app = App.with_its_own_rights(emulator, AllowedTargetRoles=TARGET["roleArn"])
+        app = App.with_its_own_rights(emulator, AllowedTargetRoles=TARGET["roleArn"], ResultTopicArn=heard_topic(emulator))
         deploy_platform(emulator, days_ago(30))
         add_other_account(emulator)
         yield app

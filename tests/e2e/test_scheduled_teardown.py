@@ -24,7 +24,7 @@ def add(ebb, folder, name, stack, **fields):
     return added.out + added.err
 
 
-def test_the_list_does_not_say_never_of_what_the_schedule_deletes(app, ebb, tmp_path):
+def test_a_schedule_cannot_confirm_saved_data_away(app, ebb, tmp_path):
     stack = seed.StackBuilder(app.emulator, "Shop")
     seed.table(stack, "Orders")
     stack.write()
@@ -32,13 +32,18 @@ def test_the_list_does_not_say_never_of_what_the_schedule_deletes(app, ebb, tmp_
     app.wait_for_keepers()
     assert "never: it is saved" in ebb("leftovers", "Shop").out
 
-    add(ebb, tmp_path, "orders", stack="Shop", onlyLeftovers=True, deleteData=True, confirmResources=["Orders"])
-    for shown in (ebb("leftovers", "Shop"), ebb("leftovers")):
-        assert "not known" in shown.out and "never: it is saved" not in shown.out, shown
-        assert "schedule orders may delete more" in shown.out + shown.err, shown
+    request = {"stack": "Shop", "confirm": "Shop", "onlyLeftovers": True, "deleteData": True, "confirmResources": ["Orders"]}
+    (tmp_path / "orders.json").write_text(json.dumps(request))
+    added = ebb("schedule", "add", "orders", "--input", str(tmp_path / "orders.json"), "--when", "rate(1 day)", "--yes")
+    assert added.code == 1 and "not possible in a schedule" in " ".join(added.err.split())
 
-    app.emulator.wait(app.emulator.fire_schedule("orders", "ebb"))
-    assert stack.survivors() == []
+    target = {"Arn": app.outputs["TeardownStateMachineArn"], "RoleArn": app.outputs["PlannerRoleArn"], "Input": json.dumps(request)}
+    scheduler = app.emulator.client("scheduler")
+    scheduler.create_schedule(Name="by-hand", ScheduleExpression="rate(1 day)", FlexibleTimeWindow={"Mode": "OFF"}, Target=target)
+    assert "not possible in a schedule" in app.emulator.wait(app.emulator.fire_schedule("by-hand", "default"))["cause"]["message"]
+    assert "never: it is saved" in ebb("leftovers", "Shop").out and stack.survivors() == ["Orders"]
+    scheduler.delete_schedule(Name="by-hand")
+    assert app.run(request)["status"] == "SUCCEEDED" and stack.survivors() == []
 
 
 def test_the_list_gives_no_later_date_for_a_stack_whose_table_a_kept_neighbour_may_read(app, ebb, tmp_path):

@@ -16,6 +16,7 @@ import fleet
 from app import REGION, ROOT, App
 from aws_cli import aws_cli
 from emulator import Emulator, seed, until
+from mails import heard_topic
 from shell import described, on, refused, succeeded
 
 sys.path.append(str(ROOT / "tests/console"))
@@ -29,7 +30,7 @@ NIGHTLY = "cron(0 22 * * ? *)"
 def app() -> Iterator[App]:
     # This engine starts faster.
     with Emulator(strict=False) as emulator:
-        yield App.deployed(emulator, DenyStacks="Prod*")
+        yield App.deployed(emulator, DenyStacks="Prod*", ResultTopicArn=heard_topic(emulator))
 
 
 def at(**later):
@@ -133,9 +134,9 @@ def test_a_schedule_is_read_back_disabled_and_made_again(app, ebb, tmp_path):
     aged(app, "Pr-1", 80)
     add = ("schedule", "add", "old", "Pr-*", "--older-than", "3 days", "--when", "rate(1 day)", "--yes")
     added = ebb(*add, "--exclude", "Pr-demo", "--timezone", "Europe/Berlin", "--window-minutes", "15", "--notice-hours", "24", "--delete-logs")
-    assert "Warning: no mail announces" in added.out, added
+    assert added.code == 0 and "no mail can announce" not in added.out, added
     shown = " ".join(ebb("schedule", "show", "old").out.split())
-    for words in ("the stacks named Pr-* that were last deployed more than 3 days ago, except Pr-demo", "--notice-hours 24", "No mail announces"):
+    for words in ("the stacks named Pr-* that were last deployed more than 3 days ago, except Pr-demo", "--notice-hours 24"):
         assert words in shown, shown
 
     enabled, first = stored(), scheduler.get_schedule(Name="old", GroupName="ebb")["StartDate"]
@@ -185,7 +186,7 @@ def test_configure_checks_the_schedule_and_says_what_it_would_delete(app, ebb, m
         printed = succeeded(configure(f"ScheduleInput={json.dumps(sweep)}"))
         assert "22:00 UTC\nIt chooses " in printed and "If nothing changes until then, it chooses 1 stack:\n  Old" in printed, printed
         assert described(app.emulator)["ScheduleStarts"] == "sweep" and "By the schedule ebb-nightly" in forecast(app)
-        assert "Warning: no mail announces" in succeeded(configure("ScheduleNoticeHours=24"))
+        assert "would be refused: no mail can announce" in succeeded(configure("ScheduleNoticeHours=24", "ResultTopicArn="))
 
         shown = ebb("schedule", "show", "ebb-nightly")
         assert "If you use the CDK construct, change the schedule in your CDK app." in " ".join(shown.out.split())

@@ -16,10 +16,11 @@ import fleet
 from app import ARTIFACTS, REGION, ROOT, STATE_BUCKET, App
 from emulator import Emulator, seed, until
 from emulator.command import Command
+from mails import heard_topic
 from nights import Dashboard
 
 sys.path.append(str(ROOT / ".github/actions/teardown"))
-from step.report import summary  # noqa: E402
+from step.report import summary
 
 KEEP = {"until": "2099-01-31", "who": "Jo", "why": "load test"}
 
@@ -189,7 +190,7 @@ CASES = [
 @pytest.fixture(scope="module")
 def installed() -> Iterator[App]:
     with Emulator(wait_scale=0.02) as emulator:
-        yield App.deployed(emulator, AllowDeleteRetained="*")
+        yield App.deployed(emulator, AllowDeleteRetained="*", ResultTopicArn=heard_topic(emulator))
 
 
 def words(text: str) -> str:

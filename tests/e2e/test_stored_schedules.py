@@ -9,6 +9,7 @@ import pytest
 
 from app import REGION, App, outcome
 from emulator import Emulator, until
+from mails import heard_topic
 from outcomes import DELETED
 from stored_notes import retaining
 from stored_objects import DAY, create_schedule, load, releases_with
@@ -24,7 +25,7 @@ OF_LEFTOVERS = {"2b5cde8-tidy": "OldTidy-1", "5835f0a-tidy": "OldNoted"}
 @pytest.fixture(scope="module")
 def app():
     with Emulator(wait_scale=0.02) as emulator:
-        yield App.deployed(emulator, **PARAMETERS)
+        yield App.deployed(emulator, ResultTopicArn=heard_topic(emulator), **PARAMETERS)
 
 
 @pytest.fixture

@@ -9,6 +9,7 @@ import pytest
 import fleet
 from app import REGION, App, error, message, outcome
 from emulator import Emulator, seed
+from mails import heard_topic
 
 ONE, TWO, UNUSED, BROKEN = "210987654321", "310987654321", "410987654321", "510987654321"
 
@@ -21,7 +22,7 @@ def app():
             emulator.client("iam", account=account).create_role(RoleName="sweeper", AssumeRolePolicyDocument=json.dumps(trust))
             if account != UNUSED:
                 emulator.client("s3", account=account).create_bucket(Bucket=f"cdkd-state-{account}")
-        yield App.deployed(emulator, AllowedTargetRoles="arn:aws:iam::*:role/sweeper", MaxStacks="3")
+        yield App.deployed(emulator, AllowedTargetRoles="arn:aws:iam::*:role/sweeper", MaxStacks="3", ResultTopicArn=heard_topic(emulator))
 
 
 class Elsewhere(seed.StackBuilder):

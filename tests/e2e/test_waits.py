@@ -67,7 +67,7 @@ def test_a_notice_says_which_stacks_until_when_and_how_to_keep_one(fast_app: App
             in_pipe(ebb, "sweep", kept.name, gone.name, "--notice-hours", "24", "--yes") as pipe:
         pipe.shows("  ebb stop ")
         said = " ".join(pipe.text.split())
-        for words in ("Warning: No mail announces", "It announces 2 stacks, and waits until tomorrow at ",
+        for words in ("It announces 2 stacks, and waits until tomorrow at ",
                       f"(region {REGION}, account 000000000000)", f"{kept.name} ana", gone.name):
             assert words in said, said
         assert ebb.shell(Ran(0, pipe.text, "").command("To keep a stack")).code == 0

@@ -11,6 +11,7 @@ from story import wait_until_idle, with_leftovers
 
 import fleet
 from emulator import seed
+from mails import heard_topic
 
 # The installer of the new version must not lose this parameter.
 PARAMETERS = "'AllowDeleteRetained=Earlier*'"
@@ -29,6 +30,7 @@ class Upgrade:
 
     def __init__(self, reader: Reader, older: Path) -> None:
         self.reader, self.emulator, self.older = reader, reader.emulator, older
+        reader.runs(older, f"infra/configure ResultTopicArn={heard_topic(self.emulator)}")
         self._leave_data(older)
         self.orphans = Orphans(reader, older)
         self._announce(older)

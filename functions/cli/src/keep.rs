@@ -202,9 +202,9 @@ pub(crate) async fn release(named: &NamedStacks, app: &App, screen: &Screen) -> 
             }
         };
         let result = if released.was_kept { "Released" } else { "NothingToDo" };
-        let message = words.released(&released);
+        let message = words.released(&released, &clock::when);
         screen.text("", words.sentence(&message));
-        screen.json(&with_stack(json!({ "result": result }), words, 0, &message));
+        screen.json(&with_stack(json!({"result": result, "kept": released.kept}), words, 0, &message));
     }
     Ok(worse(code, tell_misses(&misses, screen)))
 }

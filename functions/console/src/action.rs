@@ -2,7 +2,7 @@
 //! the person filled in.
 
 use ebb_core::base::text;
-use ebb_core::{Result, RunResult, StackRef, is_region, is_stack_name};
+use ebb_core::{Millis, Result, RunResult, StackRef, is_region, is_stack_name};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
@@ -43,7 +43,12 @@ pub(crate) enum Action {
     },
     AskKeep(StackRef),
     Keep(StackRef),
-    Release(StackRef),
+    Release {
+        #[serde(flatten)]
+        stack: StackRef,
+        /// The end of the keep that the page has shown.
+        until: Option<Millis>,
+    },
     Save {
         #[serde(flatten)]
         stack: StackRef,
@@ -96,7 +101,7 @@ impl Action {
             | Action::AskTeardown(stack)
             | Action::AskKeep(stack)
             | Action::Keep(stack)
-            | Action::Release(stack)
+            | Action::Release { stack, .. }
             | Action::AskUnlock(stack)
             | Action::Dismiss(Dismissal { stack, .. })
             | Action::AskDeleteLeftovers(Deletion { stack, .. })

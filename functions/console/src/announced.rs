@@ -1,7 +1,9 @@
 //! The sweeps that run, and what they have announced.
 
+use ebb_core::Refusal;
 use ebb_core::sweep::Sweep;
-use ebb_planner::{Announcement, running_sweeps};
+use ebb_core::sweep::origin::Origin;
+use ebb_planner::{Announcement, check_origin, running_sweeps};
 
 use crate::prelude::*;
 use crate::progress::MAX_RUNNING;
@@ -23,5 +25,17 @@ pub(crate) async fn announced_by(mut sweeps: Vec<Sweep>, site: &Site, deps: &Dep
     for sweep in &mut sweeps {
         sweep.notice_until = sweep.notice_until.max(Some(now));
     }
-    Announcement::all(&sweeps, &site.account, &*site.bucket, &site.prefix).await
+    let mut standing = Vec::new();
+    for one in Announcement::all(&sweeps, &site.account, &*site.bucket, &site.prefix).await? {
+        if !is_called_off(one.sweep.origin.as_ref(), deps).await {
+            standing.push(one);
+        }
+    }
+    Ok(standing)
+}
+
+/// Whether the sweep of this schedule is known to start no more teardowns.
+pub(crate) async fn is_called_off(origin: Option<&Origin>, deps: &Deps) -> bool {
+    let (Some(origin), Some(scheduler)) = (origin, &deps.scheduler) else { return false };
+    check_origin(origin, &**scheduler).await.is_err_and(|error| error.is(Refusal::ScheduleChanged))
 }

@@ -5,7 +5,7 @@ use ebb_core::request::command::{self, Ebb};
 use ebb_core::stays::kept::Kept;
 use ebb_core::sweep::leftovers;
 use ebb_core::tell::client::{Keeping, Next};
-use ebb_store::kept_file::{self, UnreadKeep};
+use ebb_store::kept_file::{self, Ending, UnreadKeep};
 use serde_json::json;
 
 use crate::announced::sweeps;
@@ -87,8 +87,9 @@ async fn despite_keep(stack: &StackRef, site: &Site, widget: &Widget<'_>, deps: 
     Next::Announced { sweep: sweep.name, at: sweep.until }.despite_keep(&what, &|at| widget.when(at))
 }
 
-pub(crate) async fn release(stack: &StackRef, widget: &Widget<'_>, deps: &Deps) -> Result<Markup> {
+pub(crate) async fn release(stack: &StackRef, until: Option<Millis>, widget: &Widget<'_>, deps: &Deps) -> Result<Markup> {
     let location = deps.location().await?;
-    let released = kept_file::release(&*location.bucket, &*deps.services.clock, &location.key(stack)).await?;
-    Ok(widget.message_about(stack, Tone::Good, &widget.words(stack).released(&released)))
+    let released =
+        kept_file::release(&*location.bucket, &*deps.services.clock, &location.key(stack), Ending::Shown(until)).await?;
+    Ok(widget.message_about(stack, Tone::Good, &widget.words(stack).released(&released, &|at| widget.when(at))))
 }

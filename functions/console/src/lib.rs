@@ -153,7 +153,7 @@ async fn answer(call: &Call, widget: &Widget<'_>, deps: &Deps) -> Result<Markup>
         Action::TearDown { name } => teardown::tear_down(name, context, widget, deps).await,
         Action::AskKeep(stack) => Ok(keep::ask(stack, "", context, widget)),
         Action::Keep(stack) => keep::keep(stack, context, widget, deps).await,
-        Action::Release(stack) => keep::release(stack, widget, deps).await,
+        Action::Release { stack, until } => keep::release(stack, *until, widget, deps).await,
         Action::Save { stack, resource } => save::save(stack, resource, widget, deps).await,
         Action::AskUnlock(stack) => lock::ask(stack, "", widget, deps).await,
         Action::Unlock { stack, seen } => lock::unlock(stack, seen, context, widget, deps).await,

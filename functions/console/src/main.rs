@@ -15,7 +15,7 @@ async fn main() -> Result<(), lambda_runtime::Error> {
     let settings = Settings::from_vars(|name| std::env::var(name).ok())?;
     let (services, sessions) = aws::services().await;
     let machines = Arc::new(AwsMachines::new(sessions.own(), &settings));
-    let scheduler = Arc::new(AwsScheduler::new(sessions.own(), &guardrails.app, &settings));
+    let scheduler = Arc::new(AwsScheduler::new(sessions.own(), &guardrails.app));
     let deps = Deps::new(services, guardrails, machines, settings).with_scheduler(scheduler);
     match query::installation(|name| std::env::var(name).ok()) {
         Some(installation) => serve(async |payload| Ok(query::handle(payload, &installation, &deps).await)).await,

@@ -145,7 +145,7 @@ fn actions(row: &ListedStack, widget: &Widget<'_>) -> Markup {
     html! {
         @if row.is_kept() {
             (link("Keep longer", "", Action::AskKeep))
-            (widget.after_question("Release", "", &Action::Release(stack.clone()), &question))
+            (widget.after_question("Release", "", &Action::Release { stack: stack.clone(), until: row.kept_until() }, &question))
         } @else if !row.is_protected() || row.goes_at().is_some() {
             (link("Keep", "", Action::AskKeep))
         }

@@ -188,7 +188,8 @@ async fn a_stack_is_kept_by_name_and_reason_and_released() {
     let page = fixture.call(keep.clone(), json!({"days": "7", "who": "Ana", "why": "load test"})).await;
     assert!(page.contains("Shop in us-east-1 is kept until Thu, 24 Dec at 13:31 UTC"), "{page}");
     assert_eq!(fixture.object(key).await, Some(json!(Kept::new(T + 7 * DAY, "Ana", "load test", T))));
-    fixture.call(stack("release", "Shop"), json!({})).await;
+    let release = json!({"action": "release", "stack": "Shop", "region": "us-east-1", "until": T + 7 * DAY});
+    fixture.call(release, json!({})).await;
     assert_eq!(fixture.object(key).await, None);
 }
 
@@ -441,8 +442,8 @@ fn after(action: &Action) -> Option<Action> {
         Action::Keep(_) => Action::AskUnlock(stack("Locked")),
         Action::AskUnlock(_) => Action::Unlock { stack: stack("Locked"), seen: String::new() },
         Action::Unlock { .. } => Action::Stop { execution: EVIL.to_owned() },
-        Action::Stop { .. } => Action::Release(stack("Shop")),
-        Action::Release(_) => Action::Save { stack: stack("Shop"), resource: EVIL.to_owned() },
+        Action::Stop { .. } => Action::Release { stack: stack("Shop"), until: None },
+        Action::Release { .. } => Action::Save { stack: stack("Shop"), resource: EVIL.to_owned() },
         Action::Save { .. } => return None,
     })
 }

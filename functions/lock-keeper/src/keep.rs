@@ -4,7 +4,7 @@
 use ebb_core::tell::client::{DismissRequest, Dismissed, KeepReply, KeepRequest, Place, ReleaseRequest, Released};
 use ebb_core::{Result, StackRef};
 use ebb_runtime::places::OpenPlace;
-use ebb_store::kept_file::{self, UnreadKeep};
+use ebb_store::kept_file::{self, Ending, UnreadKeep};
 
 use crate::Deps;
 
@@ -17,7 +17,7 @@ pub(crate) async fn keep(request: &KeepRequest, unread: UnreadKeep, deps: &Deps)
 
 pub(crate) async fn release(ReleaseRequest { place, stack }: &ReleaseRequest, deps: &Deps) -> Result<Released> {
     let place = open(place, stack, "release", deps).await?;
-    kept_file::release(&*place.bucket, &*deps.services.clock, &place.key(&stack.stack, &stack.region)).await
+    kept_file::release(&*place.bucket, &*deps.services.clock, &place.key(&stack.stack, &stack.region), Ending::Any).await
 }
 
 pub(crate) async fn dismiss(DismissRequest { place, stack, entries }: &DismissRequest, deps: &Deps) -> Result<Dismissed> {

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use ebb_core::ports::Services;
-use ebb_core::sweep::{Chosen, Sweep, SweepRequest, Tree};
+use ebb_core::sweep::{Chosen, Selection, Sweep, SweepRequest, Tree};
 use ebb_core::{Bucket, Guardrails, Millis, Result, RunError, migrate};
 use ebb_store::try_at_once;
 
@@ -62,18 +62,20 @@ impl Announcement {
 
     async fn read(sweep: &Sweep, account: &str, bucket: &dyn Bucket, prefix: &str) -> Result<Option<Announcement>> {
         let Some(until) = sweep.notice_until else { return Ok(None) };
-        let (mut stacks, mut unlisted) = (Vec::new(), Vec::new());
+        let (mut stacks, mut unlisted, mut origin) = (Vec::new(), Vec::new(), None);
         for (n, location) in sweep.locations.iter().enumerate() {
             if sweep.account(n) == account {
                 let selection = bucket.get(&sweep.selection_key(n)).await?.and_then(|object| migrate::selection(&object.body));
                 let list = if location.prefix == prefix { &mut stacks } else { &mut unlisted };
-                append(list, selection.map(|selection| selection.chosen).unwrap_or_default());
+                let Selection { chosen, origin: of_selection, .. } = selection.unwrap_or_default();
+                origin = origin.or(of_selection);
+                append(list, chosen);
             }
         }
         Ok(Some(Announcement {
             execution: sweep.execution.clone(),
             name: sweep.name.clone(),
-            sweep: sweep.clone(),
+            sweep: Sweep { origin, ..sweep.clone() },
             until,
             stacks,
             unlisted,

@@ -15,6 +15,7 @@ mod neighbours;
 mod protected;
 mod pushes;
 mod run_scope;
+mod schedules;
 mod stack_order;
 mod survey;
 mod sweep;
@@ -33,9 +34,12 @@ use ebb_core::tell::payload::PlannerRequest;
 use ebb_core::{Bucket, Guardrails, Run};
 use ebb_runtime::Failure;
 use ebb_runtime::lambda::{self, write};
+use ebb_runtime::scheduler::Scheduler;
+use ebb_runtime::topics::Topics;
 use ebb_store::StateIndex;
 use neighbours::Neighbourhood;
 pub use pushes::conditions_of_sweep;
+pub use schedules::check_origin;
 use serde_json::Value;
 pub use sweep::forecast;
 pub use sweep::forecast::{Choice, Forecaster};
@@ -46,11 +50,19 @@ pub struct Deps {
     guardrails: Guardrails,
     warm: Mutex<waves::Warm>,
     index: Arc<StateIndex>,
+    /// A forecast has neither of these, because it starts nothing.
+    scheduler: Option<Arc<dyn Scheduler>>,
+    topics: Option<Arc<dyn Topics>>,
 }
 
 impl Deps {
     pub fn new(services: Services, guardrails: Guardrails) -> Self {
-        Deps { services, guardrails, warm: Mutex::default(), index: Arc::default() }
+        Deps { services, guardrails, warm: Mutex::default(), index: Arc::default(), scheduler: None, topics: None }
+    }
+
+    #[must_use]
+    pub fn asking(self, scheduler: Arc<dyn Scheduler>, topics: Arc<dyn Topics>) -> Self {
+        Deps { scheduler: Some(scheduler), topics: Some(topics), ..self }
     }
 
     fn neighbourhood<'a>(&'a self, bucket: &'a dyn Bucket, run: &'a Run) -> Neighbourhood<'a> {

@@ -8,9 +8,11 @@ pub mod lambda;
 pub mod places;
 pub mod role_rights;
 pub mod runs;
+pub mod scheduler;
 pub mod session;
 pub mod system_clock;
 pub mod telemetry;
+pub mod topics;
 
 pub(crate) use accounts::AwsAccounts;
 pub(crate) use executions::SfnExecutions;

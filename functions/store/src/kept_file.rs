@@ -4,7 +4,7 @@ use ebb_core::cdkd::keys::kept_folder;
 use ebb_core::lock::Reading;
 use ebb_core::stays::kept::{Kept, is_meant_for, refuse_kept_by};
 use ebb_core::tell::client::{HeldLock, KeepAnswer, KeepReply, Keeping, Released};
-use ebb_core::{Bucket, Clock, Refusal, Result, StackKey, When};
+use ebb_core::{Bucket, Clock, Millis, Refusal, Result, StackKey, When};
 
 use crate::{if_unchanged, keys_under, state_file};
 
@@ -67,13 +67,32 @@ async fn reply(keeping: Keeping, bucket: &dyn Bucket, clock: &dyn Clock, key: &S
     Ok(KeepReply { answer, is_deleted })
 }
 
+/// Which keep a release may end.
+#[derive(Clone, Copy)]
+pub enum Ending {
+    Any,
+    /// Only the one that a page has shown, which lasts until then. `None` for one that cannot be read.
+    Shown(Option<Millis>),
+}
+
 /// Removes a keep. Fails if an object that someone wrote under another name still keeps the stack, and names that object.
-pub async fn release(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey) -> Result<Released> {
-    let object = bucket.get(&key.kept()).await?;
-    if object.is_some() {
-        bucket.delete(&key.kept(), When::Always).await?;
-        tracing::info!(stack = %key.stack, region = %key.region, "released");
+pub async fn release(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey, ending: Ending) -> Result<Released> {
+    let mut released = Released { was_kept: false, kept: None };
+    if let Some(object) = bucket.get(&key.kept()).await? {
+        let kept = Kept::parse(&object.body);
+        released.was_kept = kept.as_ref().is_none_or(|kept| kept.holds(clock.now()));
+        let changed =
+            || Refusal::Kept.because("nothing was released: someone has changed the keep meanwhile. Look at the new one first");
+        if released.was_kept && matches!(ending, Ending::Shown(until) if until != kept.as_ref().map(|kept| kept.until)) {
+            return Err(changed());
+        }
+        match bucket.delete(&key.kept(), When::Unchanged(object.etag)).await {
+            Err(error) if error.kind.is_race() && bucket.get(&key.kept()).await?.is_some() => return Err(changed()),
+            Err(error) if !error.kind.is_race() => return Err(error.into()),
+            _ => tracing::info!(stack = %key.stack, region = %key.region, "released"),
+        }
+        released.kept = kept.filter(|_| released.was_kept);
     }
     check_kept(bucket, clock, key).await?;
-    Ok(Released { was_kept: object.is_some_and(|object| Kept::parse(&object.body).is_none_or(|kept| kept.holds(clock.now()))) })
+    Ok(released)
 }

@@ -168,6 +168,16 @@ impl ListedMarks {
     }
 }
 
+/// Whether someone has saved this data since the run began. For a custom resource, that is the data which its handler empties.
+pub async fn is_saved_meanwhile(bucket: &dyn Bucket, run: &Run, node: &Node) -> Result<bool> {
+    let mut paths = if node.row.is_data_for_choices() { keys_of(run, node) } else { Vec::new() };
+    for emptied in emptied_elsewhere(std::slice::from_ref(node), &run.region) {
+        paths.extend(keys_of(run, &emptied.store));
+    }
+    let holders = try_at_once(Vec::from_iter(paths.iter().map(|path| marks::holders(bucket, path)))).await?;
+    Ok(holders.concat().iter().any(|holder| holder.is_saved_during(run)))
+}
+
 pub(crate) async fn read_among(
     bucket: &dyn Bucket,
     run: &Run,

@@ -10,10 +10,11 @@ use ebb_core::record::wave::OwnerQuestion;
 use ebb_core::teardown::{call, effects};
 use ebb_core::tell::payload::DeleteRequest;
 use ebb_core::{
-    Bucket, CallbackContext, Context, Fence, Millis, Preflight, Provider, Resource, Row, Run, RunError, StackKey, Task, TaskMode,
-    TaskOutcome, TaskResult,
+    Bucket, CallbackContext, Code, Context, Fence, Millis, Node, Preflight, Provider, Resource, Row, Run, RunError, StackKey,
+    Task, TaskMode, TaskOutcome, TaskResult,
 };
 use ebb_providers::with_fence;
+use ebb_store::retained::is_saved_meanwhile;
 
 use crate::fence::{LockFence, ReadOnly};
 use crate::holders::Holders;
@@ -88,6 +89,7 @@ impl Job<'_> {
             (Some(stop), ended) => of_preflight(ended.unwrap_or_else(|| self.blank()), &resource, stop),
             (None, Some(ended)) => ended,
             (None, None) => {
+                self.check_saving(&row, &*bucket).await?;
                 Polling { task, subject, fence, is_read_only: self.is_read_only(), started }.delete(self.blank()).await
             }
         };
@@ -123,6 +125,20 @@ impl Job<'_> {
             return cloudformation::Answer::default();
         }
         with_fence(Arc::new(ReadOnly), Box::pin(cloudformation::ask(subject, row, &self.task.may_empty))).await
+    }
+
+    /// A saving counts until the delete begins. A failure also stops the deletes of all that the data needs, such as its key, and the
+    /// next teardown retains both.
+    async fn check_saving(&self, row: &Row, bucket: &dyn Bucket) -> Step<()> {
+        if self.is_read_only() || !self.task.callback_context.is_empty() {
+            return Ok(());
+        }
+        let node = Node::new(&self.key.stack, row.clone());
+        if !is_saved_meanwhile(bucket, self.run, &node).await.map_err(|error| self.unavailable(&error))? {
+            return Ok(());
+        }
+        let why = "someone has saved its data since this teardown began. Start the teardown again, which then retains the data";
+        Err(Box::new(TaskResult { outcome: TaskOutcome::Failed, ..self.blank() }.because(Code::RetainedByRequest, why)))
     }
 
     fn is_read_only(&self) -> bool {

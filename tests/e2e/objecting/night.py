@@ -11,6 +11,7 @@ from typing import Any
 from app import ACCOUNT, App
 from emulator import Emulator, seed
 from far_platform import add_other_account
+from mails import heard_topic
 from other_account import OTHER, TARGET, with_parameter
 from reference_preview import days_ago, deploy_platform, deploy_preview
 
@@ -21,7 +22,7 @@ def installed() -> Iterator[App]:
     with Emulator(iam=True, wait_scale=0.02) as emulator:
         emulator.cloudcontrol_seconds(0)
         app = App.with_its_own_rights(emulator, AllowedTargetRoles=TARGET["roleArn"], EventAccounts=OTHER, AllowDeleteRetained="*",
-                                      SweepConcurrency="1")
+                                      SweepConcurrency="1", ResultTopicArn=heard_topic(emulator))
         deploy_platform(emulator, days_ago(30))
         add_other_account(emulator)
         yield app

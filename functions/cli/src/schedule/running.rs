@@ -1,4 +1,4 @@
-//! The sweeps that continue although their schedule is disabled or removed.
+//! The sweeps that run when their schedule is disabled or removed. One without a notice continues.
 
 use ebb_core::base::page::sentence;
 use ebb_core::tell::schedule::{ListedSchedule, RunningSweep, Schedules};

@@ -2,7 +2,7 @@
 
 use ebb_core::sweep::SweepRequest;
 use ebb_core::sweep::leftovers::choice_in_words;
-use ebb_core::tell::schedule::{HIDDEN_ID, ListedSchedule, NOTICE_WITHOUT_TOPIC, Starts};
+use ebb_core::tell::schedule::{HIDDEN_ID, ListedSchedule, Starts};
 use serde_json::json;
 
 use super::settings::Schedule;
@@ -34,11 +34,9 @@ pub(super) async fn show(listed: &ListedSchedule, app: &App, screen: &Screen) ->
         screen,
     );
     screen.line("");
-    let has_notice = sweep.is_some_and(|sweep| sweep.notice_hours > 0 && !sweep.dry_run);
     let warnings = [
         listed.problem.as_ref().map(|problem| format!("it will be refused: {problem}")),
         schedule.settings.input.is_null().then(|| "its input is not JSON, so it is not shown".to_owned()),
-        (has_notice && !app.installation.has_result_topic).then(|| NOTICE_WITHOUT_TOPIC.to_owned()),
     ];
     let warnings: Vec<String> = warnings.into_iter().flatten().collect();
     warnings.iter().for_each(|warning| screen.warn(warning));

@@ -15,6 +15,7 @@ pub(crate) use choice::{Choice, SweepInput};
 use ebb_core::RunResult;
 use ebb_core::base::page::count;
 use ebb_core::sweep::summary::SweepOutput;
+use ebb_core::Refusal;
 use ebb_core::tell::schedule::NOTICE_WITHOUT_TOPIC;
 use ebb_core::tell::view::Outcome;
 use progress::Progress;
@@ -55,6 +56,10 @@ pub(crate) async fn sweep(args: &Args, global: &Global, screen: &Screen) -> Resu
     }
     let (app, only_plans) = (&App::find(global).await?, args.dry_run || input.request["dryRun"] == true);
     if input.notice_hours > 0 && !app.installation.has_result_topic {
+        // A plan has no notice, so only the sweep after it would be refused.
+        if !only_plans {
+            return Err(Refusal::NoticeUnheard.because(NOTICE_WITHOUT_TOPIC).into());
+        }
         screen.warn(NOTICE_WITHOUT_TOPIC);
     }
     if only_plans || !args.yes {

@@ -90,7 +90,7 @@ async fn answer(question: Question, installation: &Installation, deps: &Deps) ->
         Question::History { filter, after } => json!(history::page(&filter, after.as_ref(), Reach::AllAccounts, deps).await?),
         Question::Schedules => json!(schedule::list(deps).await?),
         Question::CheckSchedule(definition) => json!(schedule::check(&definition, deps)?),
-        Question::PreviewSchedule(definition) => json!(schedule::preview(&definition, installation, deps).await?),
+        Question::PreviewSchedule(definition) => json!(schedule::preview(&definition, deps).await?),
         Question::RoleRights { place } => json!(role_advice(&place, deps).await?),
         Question::Bucket { place } => json!(check_bucket(open(&place, None, deps).await?).await),
     })

@@ -71,6 +71,6 @@ async fn read(sweep: &Sweep, n: usize, others: &[Sweep], deps: &Deps) -> Option<
     let selection = migrate::selection(&object.body)?;
     let site = Site::of(&Place { bucket: location.bucket.clone(), prefix: None, target: location.target.clone() }, place, deps);
     // If that cannot be read, each stack still counts as announced.
-    let spared = Box::pin(spared_since(sweep, &selection.chosen, &site, deps)).await.unwrap_or_default();
+    let spared = Box::pin(spared_since(sweep, &selection, &site, deps)).await.unwrap_or_default();
     Some(LocationChoice { selection, earlier, spared })
 }

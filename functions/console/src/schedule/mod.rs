@@ -2,16 +2,15 @@
 
 mod fates;
 mod preview;
-mod scheduler;
 mod start;
 mod timeline;
 mod when;
 
 use ebb_core::tell::schedule::{ListedSchedule, RunningSweep, Schedules, Settings, Starts};
 use ebb_core::{Millis, Result};
+pub use ebb_runtime::scheduler::{AwsScheduler, Found, Scheduler, Stored};
 pub(crate) use fates::Fates;
 pub(crate) use preview::{check, preview};
-pub use scheduler::{AwsScheduler, Found, Scheduler, Stored};
 use start::Start;
 pub(crate) use start::lateness;
 pub(crate) use timeline::{Subjects, Timeline};
@@ -26,7 +25,7 @@ pub(crate) async fn list(deps: &Deps) -> Result<Schedules> {
     let found = find(deps).await?;
     let mut schedules = Vec::new();
     for stored in found.schedules {
-        let next = stored.next(deps.services.clock.now());
+        let next = next_start(&stored, deps.services.clock.now());
         let problem = match &next {
             Ok(Some(at)) => refusal(*at, &stored, deps).await.err(),
             Ok(None) => None,
@@ -61,13 +60,11 @@ pub(crate) async fn find(deps: &Deps) -> Result<Found> {
     }
 }
 
-impl Stored {
-    /// `None` if it is disabled, or does not start again.
-    pub(crate) fn next(&self, now: Millis) -> Result<Option<Millis>> {
-        if !self.enabled {
-            return Ok(None);
-        }
-        let when = When::parse(&self.definition.expression, &self.definition.timezone)?;
-        Ok(when.next(now, self.first).filter(|at| self.last.is_none_or(|last| *at <= last)))
+/// `None` if the schedule is disabled, or does not start again.
+pub(crate) fn next_start(stored: &Stored, now: Millis) -> Result<Option<Millis>> {
+    if !stored.enabled {
+        return Ok(None);
     }
+    let when = When::parse(&stored.definition.expression, &stored.definition.timezone)?;
+    Ok(when.next(now, stored.first).filter(|at| stored.last.is_none_or(|last| *at <= last)))
 }

@@ -8,8 +8,8 @@ use ebb_core::sweep::leftovers::{self, choice_in_words};
 use ebb_core::sweep::select::ByItself;
 use ebb_core::sweep::terms::unmatched_everywhere;
 use ebb_core::sweep::{Chosen, Location, Sweep, note_of_hidden_protection};
-use ebb_core::tell::client::{HistoryRun, Installation, LastTeardown, Place};
-use ebb_core::tell::schedule::{ChosenStack, Definition, NOTICE_WITHOUT_TOPIC, Preview, Starts};
+use ebb_core::tell::client::{HistoryRun, LastTeardown, Place};
+use ebb_core::tell::schedule::{ChosenStack, Definition, Preview, Starts};
 use ebb_core::{Millis, Result, RunResult, StackRef};
 use ebb_planner::Choice;
 use ebb_store::at_once;
@@ -49,7 +49,7 @@ fn checked(definition: &Definition, deps: &Deps) -> Result<Checked> {
     Ok(Checked { when, at, start })
 }
 
-pub(crate) async fn preview(definition: &Definition, installation: &Installation, deps: &Deps) -> Result<Preview> {
+pub(crate) async fn preview(definition: &Definition, deps: &Deps) -> Result<Preview> {
     let Checked { when, at, start } = checked(definition, deps)?;
     let mut preview = Preview {
         starts: start.starts,
@@ -82,9 +82,6 @@ pub(crate) async fn preview(definition: &Definition, installation: &Installation
     }
     if start.notice > 0 {
         lines.push(format!("It announces what it has chosen then, and deletes from {}.", when.show(at + start.notice)));
-        if !installation.has_result_topic {
-            preview.warnings.insert(0, NOTICE_WITHOUT_TOPIC.to_owned());
-        }
     }
     let of = leftovers::of(&start.sweep.options);
     if start.sweep.dry_run {

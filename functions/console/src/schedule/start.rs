@@ -3,7 +3,7 @@
 use ebb_core::base::{nesting, text};
 use ebb_core::sweep::select::ByItself;
 use ebb_core::sweep::{Location, Select, Sweep, SweepRequest};
-use ebb_core::tell::schedule::{Definition, Starts};
+use ebb_core::tell::schedule::{Definition, Starts, refuse_confirmations};
 use ebb_core::{Millis, Request, Result, RunResult};
 use ebb_planner::{Choice, Forecaster};
 
@@ -37,6 +37,7 @@ impl Start {
             return Ok(Start { starts, sweep, notice, request: None });
         }
         let request = Request::parse(&definition.input)?;
+        refuse_confirmations(&request)?;
         let select = Select {
             stacks: vec![request.stack.clone()],
             regions: request.region.iter().cloned().collect(),
@@ -73,16 +74,11 @@ impl Start {
         Ok(())
     }
 
-    /// A confirmation is meant for one teardown. A schedule repeats it, also after someone has saved that data. The teardown of a
-    /// nested stack confirms that stack.
+    /// The teardown of a nested stack confirms that stack, and a schedule repeats that.
     pub(super) fn warnings_of_confirmations(&self) -> Vec<String> {
         let mut warnings = Vec::new();
-        let Some(request) = self.request.as_ref().filter(|request| !request.dry_run) else { return warnings };
-        if !request.confirm_resources.is_empty() {
-            let names = text::display(&text::first(&request.confirm_resources, 5, ", "));
-            warnings.push(format!(
-                "`confirmResources` lets every start delete {names}, even if someone saves that data later: take the field out"
-            ));
+        if self.sweep.dry_run {
+            return warnings;
         }
         if let Some(nested) = self.nested_stack() {
             warnings.push(format!(
@@ -99,7 +95,7 @@ impl Start {
         let Some(request) = &self.request else { return false };
         // Retaining one leftover lets no other one be deleted.
         let retains = !request.retain_resources.is_empty() && !self.sweep.is_of_leftovers();
-        let names_more = retains || !request.confirm_resources.is_empty() || !request.goes_with.is_empty();
+        let names_more = retains || !request.goes_with.is_empty();
         match by_itself {
             ByItself::Leaves => false,
             ByItself::NeedsMore => names_more || self.nested_stack().is_some(),

@@ -191,7 +191,7 @@ impl<'a> Timeline<'a> {
         if let Ok(start) = &start
             && let Some(nested) = start.nested_stack()
             && !start.sweep.dry_run
-            && stored.next(now)?.is_some()
+            && super::next_start(stored, now)?.is_some()
             && !self.locate(&start.sweep).await?.is_empty()
         {
             self.fates.may_delete_nested(nested, &name);
@@ -200,7 +200,7 @@ impl<'a> Timeline<'a> {
         if subjects == Subjects::Leftovers && !is_of_leftovers {
             return Ok(None);
         }
-        let Some(first) = stored.next(now)? else {
+        let Some(first) = super::next_start(stored, now)? else {
             // A sweep that it has started continues.
             let why = if stored.enabled { "its last start is over" } else { "it is disabled" };
             self.fates.notes.push(format!("the schedule {name} starts nothing new: {why}"));
@@ -242,7 +242,7 @@ impl<'a> Timeline<'a> {
             changes.extend(self.ends_of_keeps.range(judged + 1..).next().map(|end| end - late));
             changes.extend(self.teardowns.range(last..).next().map(|teardown| teardown + 1));
         }
-        track.stored.next(changes.into_iter().min()?).ok()?
+        super::next_start(track.stored, changes.into_iter().min()?).ok()?
     }
 
     async fn rehearse(&mut self, at: Millis, n: usize, tracks: &mut [Track<'_>]) -> Result<()> {

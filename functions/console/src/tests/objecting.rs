@@ -248,13 +248,13 @@ async fn the_history_shows_an_objection_only_if_it_has_failed() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_schedule_with_a_confirmation_gets_a_warning() {
+async fn a_schedule_with_a_confirmation_is_refused() {
     let fixture = Fixture::new();
     fixture.stack("Shop", &json!([]));
-    for (field, warns) in [("confirmResources", true), ("retainResources", false)] {
+    for (field, is_refused) in [("confirmResources", true), ("retainResources", false)] {
         let schedule = nightly(&json!({"stack": "Shop", "confirm": "Shop", field: ["Queue"]}));
-        let lines = preview(&schedule.definition, &Installation::default(), &fixture.deps).await.unwrap().lines;
-        assert_eq!(lines.concat().contains("lets every start delete Queue, even if someone saves"), warns, "{lines:?}");
+        let refusal = preview(&schedule.definition, &fixture.deps).await.err();
+        assert_eq!(refusal.is_some_and(|why| why.message.contains("`confirmResources` is not possible")), is_refused);
     }
 }
 

@@ -133,3 +133,21 @@ async fn keep(fixture: &Fixture, stack: &str, days: u64) {
     let action = json!({"action": "keep", "stack": stack, "region": "us-east-1"});
     fixture.call(action, json!({"days": days.to_string(), "who": "Ana", "why": "demo"})).await;
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_button_releases_only_the_keep_that_its_page_has_shown() {
+    let fixture = preview();
+    let release = async || {
+        let page = fixture.call(json!({"action": "stacks"}), json!({})).await;
+        super::actions(&page).into_iter().find(|action| action["action"] == "release").unwrap()
+    };
+    keep(&fixture, DATA, 1).await;
+    let old_button = release().await;
+    keep(&fixture, DATA, 7).await;
+    assert!(fixture.call(old_button, json!({})).await.contains("someone has changed the keep"));
+    assert!(listed(&fixture, DATA).await.is_kept());
+
+    let page = fixture.call(release().await, json!({})).await;
+    assert!(page.contains("Ana had kept it until") && page.contains("for: demo"), "{page}");
+    assert!(!listed(&fixture, DATA).await.is_kept());
+}

@@ -1,7 +1,6 @@
 //! The forecast of the list, and the check of a new schedule. It is 13:31, and `nightly` starts at 22:00.
 
 use ebb_core::stays::kept::Kept;
-use ebb_core::tell::client::Installation;
 use ebb_core::tell::schedule::{Definition, Starts};
 use ebb_core::{Guardrails, RunResult};
 use serde_json::{Value, json};
@@ -150,7 +149,7 @@ async fn a_locked_stack_can_be_kept_and_an_unreadable_one_says_so() {
 async fn a_preview_names_the_next_start_and_the_stacks_and_stores_no_selection() {
     let fixture = with_stacks(&["Shop", "Web"]);
     let definition = Definition { timezone: "Europe/Berlin".into(), ..nightly(&sweep(json!({"names": ["S*"]}))).definition };
-    let preview = preview(&definition, &Installation::default(), &fixture.deps).await.unwrap();
+    let preview = preview(&definition, &fixture.deps).await.unwrap();
     let lines = [
         "Next start: Thu, 17 Dec 2026 at 21:00 UTC (22:00 in Europe/Berlin)",
         "It chooses the stacks named S*.",
@@ -168,10 +167,7 @@ async fn a_preview_names_the_next_start_and_the_stacks_and_stores_no_selection()
 #[tokio::test(start_paused = true)]
 async fn a_preview_warns_of_a_teardown_whose_stack_does_not_exist() {
     let fixture = with_stacks(&["Shop"]);
-    let preview =
-        preview(&nightly(&json!({"stack": "Shpo", "confirm": "Shpo"})).definition, &Installation::default(), &fixture.deps)
-            .await
-            .unwrap();
+    let preview = preview(&nightly(&json!({"stack": "Shpo", "confirm": "Shpo"})).definition, &fixture.deps).await.unwrap();
     assert!(preview.deletes.is_empty() && preview.warnings[0].starts_with("Shpo of account"), "{preview:?}");
 }
 
@@ -202,12 +198,12 @@ async fn the_list_of_schedules_names_the_one_that_will_be_refused() {
 
 #[tokio::test(start_paused = true)]
 async fn a_preview_warns_of_a_notice_that_no_mail_carries() {
-    let fixture = with_stacks(&["Shop"]);
-    for (hours, has_result_topic, warns) in [(24, false, true), (24, true, false), (0, false, false)] {
+    let mut fixture = with_stacks(&["Shop"]);
+    for (hours, topic, warns) in [(24, "", true), (24, "arn:aws:sns:us-east-1:123456789012:results", false), (0, "", false)] {
         let definition = nightly(&json!({"noticeHours": hours, "request": sweep(json!({"names": ["S*"]}))})).definition;
-        let installation = Installation { has_result_topic, ..Installation::default() };
-        let lines = preview(&definition, &installation, &fixture.deps).await.unwrap().lines;
-        assert_eq!(lines.iter().any(|line| line.starts_with("Warning: no mail")), warns, "{lines:?}");
+        set(&mut fixture, "EBB_RESULT_TOPIC_ARN", topic);
+        let lines = preview(&definition, &fixture.deps).await.unwrap().lines;
+        assert_eq!(lines.iter().any(|line| line.starts_with("Warning: the sweep would be refused: no mail")), warns, "{lines:?}");
     }
 }
 
@@ -217,7 +213,7 @@ async fn a_rate_that_exists_keeps_its_time_of_day() {
     let daily =
         Definition { expression: "rate(1 day)".into(), waits_first: true, ..nightly(&sweep(json!({"names": ["*"]}))).definition };
     for (first, next_start) in [(None, T + 24 * HOUR), (Some(T - 50 * HOUR), T + 22 * HOUR)] {
-        let shown = preview(&Definition { first, ..daily.clone() }, &Installation::default(), &fixture.deps).await.unwrap();
+        let shown = preview(&Definition { first, ..daily.clone() }, &fixture.deps).await.unwrap();
         assert_eq!(shown.next_start, next_start);
     }
 }

@@ -15,7 +15,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_core::stays::guardrails::Protection;
 use ebb_core::stays::kept::refuse_kept;
-use ebb_core::sweep::{Chosen, Sweep, SweepRequest, Tree};
+use ebb_core::sweep::{Selection, Sweep, SweepRequest, Tree};
 use ebb_core::tell::client::{HistoryRun, ListedStack, Next, OtherLock, SavedInStack, StackSearch, Stacks, Standing};
 use ebb_planner::Announcement;
 use ebb_planner::forecast::Subject;
@@ -27,7 +27,7 @@ use stored::Stored;
 pub(crate) use stored::root;
 pub(crate) use today::Today;
 
-use crate::announced::announced;
+use crate::announced::{announced, is_called_off};
 use crate::history::Latest;
 use crate::prelude::*;
 use crate::progress::{Teardown, teardowns};
@@ -148,7 +148,8 @@ fn found_by(words: &[String], trees: &[Tree]) -> Result<BTreeSet<Subject>> {
 
 /// The sweeps of stacks among the `runs` that no schedule repeats. For the others, the forecast knows today's problems.
 fn without_forecast<'a>(runs: &'a [HistoryRun], schedules: &Result<Found>, now: Millis) -> Vec<&'a HistoryRun> {
-    let active = schedules.iter().flat_map(|found| &found.schedules).filter(|one| matches!(one.next(now), Ok(Some(_))));
+    let active =
+        schedules.iter().flat_map(|found| &found.schedules).filter(|one| matches!(schedule::next_start(one, now), Ok(Some(_))));
     let repeated: Vec<String> = active.filter_map(|one| Some(SweepRequest::parse(&one.definition.input).ok()?.name)).collect();
     runs.iter().filter(|run| !run.only_leftovers && run.sweep.as_ref().is_some_and(|name| !repeated.contains(name))).collect()
 }
@@ -208,7 +209,7 @@ fn is_spared(stack: &StackRef, stored: &Stored, at: Millis) -> bool {
 /// The `chosen` stacks that a sweep will not delete when its notice ends, each with a few words that say why.
 pub(crate) async fn spared_since(
     sweep: &Sweep,
-    chosen: &[Chosen],
+    Selection { chosen, origin, .. }: &Selection,
     site: &Site,
     deps: &Deps,
 ) -> Result<BTreeMap<StackRef, String>> {
@@ -216,6 +217,13 @@ pub(crate) async fn spared_since(
     let Some(until) = sweep.notice_until.filter(|until| *until > deps.services.clock.now() && !sweep.dry_run) else {
         return Ok(spared);
     };
+    if is_called_off(origin.as_ref(), deps).await {
+        for one in chosen {
+            let stack = StackRef { stack: one.stack.clone(), region: one.region.clone() };
+            spared.insert(stack, "stays on purpose (the schedule has changed)".to_owned());
+        }
+        return Ok(spared);
+    }
     let stored = Stored::read(site, deps).await?;
     let SinceNotice { pushed, needed } = SinceNotice::read(sweep, chosen, &stored, site, deps).await;
     for (stack, other) in needed {

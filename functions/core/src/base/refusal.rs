@@ -80,6 +80,8 @@ refusals! {
     NoParent => "check that no one needs the nested stack any more",
     /// One of Ebb's functions was called by something other than a running teardown of this installation.
     NotAdmitted => "start a teardown with Ebb's state machine",
+    /// The sweep has a notice, but no one would get the announcement.
+    NoticeUnheard => "let Ebb's administrator set the parameter ResultTopicArn to a topic with a confirmed subscription, or sweep without a notice",
     /// The stack has a resource that Ebb needs for its own work.
     OwnResource => "if a parameter names this resource, change that with infra/configure or in the CDK construct first. Otherwise tear the stack down with cdkd or another installation, once you no longer need this one",
     /// The parameter `Paused` is true, so Ebb refuses every teardown.
@@ -94,6 +96,8 @@ refusals! {
     ReadOnlyState => "update Ebb, pin cdkd, or read what cdkd has changed and let Ebb's administrator accept it with the parameter AcceptSchemaUpTo",
     /// The state has no region, and nothing shows that its resources are in that of the request.
     RegionNotProved => "find out in which region the resources are, and name it in the request",
+    /// A sweep spares the stack, because someone has disabled, removed or changed its schedule during or after the notice.
+    ScheduleChanged => "wait for the next start of the schedule, or start a new sweep",
     /// The dashboard for viewers was asked to change something.
     ShowsOnly => "use the dashboard or the role for operators",
     /// An event from another account has no `target`.

@@ -19,7 +19,7 @@ pub mod saving;
 pub(crate) mod ways_back;
 
 pub use after_plans::PlanName;
-pub(crate) use execution_name::is_first_hand;
+pub use execution_name::is_first_hand;
 pub use execution_name::{
     DASHBOARD_PREFIX, NameInSweep, SWEEP_DRY_RUN_PREFIX, is_dry_run_name, is_name_of_command, name_of_command,
 };

@@ -54,6 +54,8 @@ pub struct Guardrails {
     pub schemas: Schemas,
     /// The bucket with the installation's code.
     code_bucket: Option<String>,
+    /// The parameter `ResultTopicArn`, which can be empty. `None` in the tests that do not set it.
+    pub result_topic: Option<String>,
     /// The topics for results and alarms.
     topics: Vec<String>,
     allow: GlobSet,
@@ -75,7 +77,8 @@ pub struct Guardrails {
 impl Guardrails {
     /// Reads a function's environment. A function that lacks `EBB_ALLOW_STACKS` may delete nothing.
     pub fn from_env() -> Result<Self> {
-        Guardrails::from_vars(|name| std::env::var(name).ok().or_else(|| (name == "EBB_ALLOW_STACKS").then(String::new)))
+        let is_empty_if_unset = |name: &str| ["EBB_ALLOW_STACKS", "EBB_RESULT_TOPIC_ARN"].contains(&name);
+        Guardrails::from_vars(|name| std::env::var(name).ok().or_else(|| is_empty_if_unset(name).then(String::new)))
     }
 
     /// Reads the variables through `var`. Without `EBB_ALLOW_STACKS`, as in most tests, every stack is allowed.
@@ -125,6 +128,7 @@ impl Guardrails {
                 &default_prefix,
             ),
             code_bucket: text("EBB_ARTIFACT_BUCKET"),
+            result_topic: var("EBB_RESULT_TOPIC_ARN"),
             topics: ["EBB_RESULT_TOPIC_ARN", "EBB_ALARM_TOPIC_ARN"].into_iter().filter_map(text).collect(),
             allow: patterns("EBB_ALLOW_STACKS", "AllowStacks", "*", glob::exact)?,
             allowed_stacks: list("EBB_ALLOW_STACKS", "*"),

@@ -241,6 +241,11 @@ pub(crate) fn is_meant_to_stay(refusal: Refusal) -> bool {
     refusal.is_guardrail()
         || matches!(
             refusal,
-            Refusal::Kept | Refusal::DeployedAgain | Refusal::PreviewInUse | Refusal::BeyondPlan | Refusal::OwnResource
+            Refusal::Kept
+                | Refusal::DeployedAgain
+                | Refusal::PreviewInUse
+                | Refusal::ScheduleChanged
+                | Refusal::BeyondPlan
+                | Refusal::OwnResource
         )
 }

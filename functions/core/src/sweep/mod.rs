@@ -18,6 +18,7 @@ mod lost_data;
 pub mod lost_tags;
 pub mod named;
 pub mod order;
+pub mod origin;
 pub mod payload;
 pub mod plan;
 pub mod previews;
@@ -31,6 +32,8 @@ mod together;
 mod total_limit;
 pub mod tree;
 pub mod waiting;
+
+pub use total_limit::OVER_TOTAL_LIMIT;
 
 #[cfg(test)]
 mod testing;
@@ -94,6 +97,9 @@ pub struct Sweep {
     /// Who says that they have started it with the command.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub caller: Option<String>,
+    /// For a sweep with a notice: the schedule that has started it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub origin: Option<origin::Origin>,
     #[serde(with = "locations")]
     pub locations: Vec<Location>,
 }
@@ -199,6 +205,7 @@ impl Sweep {
             dry_run: request.dry_run,
             notice_until: (notice > 0 && !request.dry_run).then_some(started_at + notice),
             over_max_stacks: None,
+            origin: None,
             denied_options: Vec::new(),
             total_limit: request.total_limit,
             lists_accounts: request.lists_accounts(),

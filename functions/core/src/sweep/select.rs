@@ -16,6 +16,7 @@ use super::excluded::ExclusionReason;
 pub use super::excluded::{Excluded, Problem};
 use super::failures::Failures;
 use super::order::{self, Edge};
+use super::origin::Origin;
 use super::plan::{Binding, SweepPlan};
 use super::previews::{InUse, Previews};
 use super::stuck::StuckLeftover;
@@ -54,6 +55,9 @@ pub struct Selection {
     /// The conditions, if pushes count for them. Each teardown asks them again when it has the lock.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub by_pushes: Option<Select>,
+    /// The sweep's schedule, so that a screen can tell whether the announcement still holds.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub origin: Option<Origin>,
     /// The chosen stacks, with consumers before their producers.
     pub chosen: Vec<Chosen>,
     pub excluded: Vec<Excluded>,
@@ -346,6 +350,7 @@ pub(super) fn settle_links(
         record_version: RECORD_VERSION,
         execution,
         by_pushes,
+        origin: sweep.origin.clone(),
         chosen,
         excluded,
         warnings,

@@ -159,6 +159,7 @@ pub(super) fn sweep(select: Select, dry_run: bool) -> Sweep {
         dry_run,
         notice_until: None,
         over_max_stacks: None,
+        origin: None,
         total_limit: None,
         lists_accounts: false,
         plan: None,

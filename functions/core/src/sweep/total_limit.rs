@@ -9,6 +9,7 @@ use super::select::Excluded;
 use super::{Chosen, Selection, Sweep, order};
 
 const DAY: u64 = 86_400_000;
+pub const OVER_TOTAL_LIMIT: &str = "`totalLimit` is reached";
 
 impl Sweep {
     /// How many of its `chosen` stacks each location may tear down. The locations take turns. Each day another one begins, so
@@ -28,11 +29,11 @@ impl Sweep {
 impl Selection {
     /// Cuts the selection to its first stacks. No stack that is cut off needs a chosen one.
     pub fn cut(&mut self, share: usize) {
-        self.limit(share, "`totalLimit` is reached");
+        self.limit(share, OVER_TOTAL_LIMIT);
     }
 
     /// Cuts the selection to at most so many stacks, and gives them their groups and levels.
-    pub(super) fn limit(&mut self, most: usize, reason: &str) {
+    pub fn limit(&mut self, most: usize, reason: &str) {
         let numbers: BTreeMap<usize, usize> = self.first(most).into_iter().enumerate().map(|(new, old)| (old, new)).collect();
         let renumbered =
             |old: &[usize]| old.iter().map(|n| numbers.get(n).copied()).collect::<Option<Vec<_>>>().unwrap_or_default();

@@ -13,12 +13,14 @@ mod short_names;
 
 use ebb_core::base::warning::WarningKind;
 use ebb_core::cdkd::owner::owner_of;
+use ebb_core::request::is_first_hand;
 use ebb_core::request::refuse_name_of_dry_run;
 use ebb_core::request::saving::only_saves;
 use ebb_core::teardown::plan;
 use ebb_core::tell::answer::{Address, Answer};
 use ebb_core::tell::objection::is_objection;
 use ebb_core::tell::payload::{CheckAnswer, RefusalNotes};
+use ebb_core::tell::schedule::{Starts, refuse_confirmations};
 use ebb_core::{Bucket, Execution, Millis, Refusal, Request, Result, Run, RunError, RunResult};
 use ebb_runtime::runs::{parse_arn, requested_run, started, with_region};
 use ebb_runtime::{Failure, answers};
@@ -30,7 +32,7 @@ use crate::first_record::earlier_runs::{EarlierRuns, Life};
 use crate::first_record::foresee;
 use crate::stack_order::needed_by;
 use crate::waves::{after_plans, first_of_dry_run};
-use crate::{Deps, advice, extended_rights};
+use crate::{Deps, advice, extended_rights, schedules};
 use ebb_store::retry::retry_transient;
 
 /// The run, or the error and cause with which the state machine fails.
@@ -52,6 +54,7 @@ pub(crate) async fn check(execution: &str, deps: &Deps) -> Result<CheckAnswer, F
     let run = || async {
         refuse_name_of_dry_run(execution, request.dry_run)?;
         deps.guardrails.check_request(&request, home)?;
+        refuse_scheduled_confirmations(&request, &input, execution, deps).await?;
         let run = requested_run(&deps.services, &deps.guardrails, &request, execution, started_at).await?;
         // The first check used the account in the role's ARN. This is the account that STS returned.
         deps.guardrails.check_requester(request.requested_by.as_deref(), &run.account)?;
@@ -85,6 +88,18 @@ pub(crate) async fn check(execution: &str, deps: &Deps) -> Result<CheckAnswer, F
     };
     let added = needed_by::add(answer.output.as_mut(), needed_by::ties(&run, deps)).await;
     Ok(added.map_or_else(|run_error| refuse(&run_error, Some(&run), run.dry_run), |()| answer))
+}
+
+/// The command and other accounts start no schedule's teardown, so Scheduler is not asked for them.
+async fn refuse_scheduled_confirmations(request: &Request, input: &str, execution: &str, deps: &Deps) -> Result<()> {
+    let Err(refusal) = refuse_confirmations(request) else { return Ok(()) };
+    if is_first_hand(execution, &request.stack) || request.requested_by.is_some() {
+        return Ok(());
+    }
+    // A person can copy the input of a scheduled run in the console, and add a confirmation.
+    let schedule = schedules::that_started(input, Starts::Teardown, deps).await?;
+    let of_schedule = schedule.and_then(|schedule| Request::parse(&schedule.definition.input).ok());
+    if of_schedule.is_some_and(|it| it.confirm_resources == request.confirm_resources) { Err(refusal) } else { Ok(()) }
 }
 
 /// The answer if no region has what the request would delete. The stack can still have the data that it retains.

@@ -2,20 +2,21 @@
 
 use ebb_core::base::text;
 use ebb_core::request::command::Ebb;
-use ebb_core::request::{MAX_STACKS, refuse_name_of_dry_run};
+use ebb_core::request::{MAX_STACKS, is_first_hand, refuse_name_of_dry_run};
 use ebb_core::sweep::leftovers::Demand;
 use ebb_core::sweep::payload::{AuthorizeAnswer, GroupRef, Notice, Selected, SelectedSweep, SweepAnswer, SweepNext};
 use ebb_core::sweep::request::refuse_overlap;
-use ebb_core::sweep::{Chosen, Selection, Sweep, SweepRequest};
+use ebb_core::sweep::{Chosen, OVER_TOTAL_LIMIT, Selection, Sweep, SweepRequest};
+use ebb_core::tell::schedule::{NOTICE_WITHOUT_TOPIC, Starts};
 use ebb_core::tell::notification::{Announced, announce};
-use ebb_core::{Execution, FailState, Millis, Result, RunError, RunResult, migrate};
+use ebb_core::{Execution, FailState, Millis, Refusal, Result, RunError, RunResult, migrate};
 use ebb_runtime::Failure;
 use ebb_runtime::runs::{parse_arn, started};
 use ebb_store::if_unchanged::{self, ChangeError};
 use serde_json::{Value, json};
 
 use super::{bucket_of, location_of, patience, read};
-use crate::Deps;
+use crate::{Deps, schedules};
 use crate::announced::{Announcement, earlier_sweeps};
 use ebb_store::retry::retry_transient;
 
@@ -30,7 +31,7 @@ pub(crate) async fn check(execution_arn: &str, deps: &Deps) -> Result<SweepAnswe
         return Ok(refuse(&run_error));
     }
     let Execution { input, started_at, .. } = started(&deps.services, execution_arn).await?;
-    match authorized(&input, execution_arn, started_at, deps) {
+    match authorized(&input, execution_arn, started_at, deps).await {
         Err(run_error) => Ok(refuse(&run_error)),
         Ok(sweep) => {
             tracing::info!(sweep = %sweep.sweep_id, name = %sweep.name, locations = sweep.locations.len(), dry_run = sweep.dry_run, "sweep accepted");
@@ -40,22 +41,44 @@ pub(crate) async fn check(execution_arn: &str, deps: &Deps) -> Result<SweepAnswe
     }
 }
 
-fn authorized(input: &str, execution_arn: &str, started_at: Millis, deps: &Deps) -> Result<Sweep> {
+async fn authorized(input: &str, execution_arn: &str, started_at: Millis, deps: &Deps) -> Result<Sweep> {
     let sweep = Sweep::begin(SweepRequest::parse(input)?, execution_arn, started_at, &deps.guardrails.default_prefix)?;
     refuse_name_of_dry_run(execution_arn, sweep.dry_run)?;
     check_sweep(&sweep, deps)?;
-    Ok(Sweep { denied_options: deps.guardrails.denied_options.clone(), ..sweep })
+    let mut origin = None;
+    if let Some(until) = sweep.notice_until
+        && !is_first_hand(execution_arn, &sweep.name)
+    {
+        origin = schedules::that_started(input, Starts::Sweep, deps).await?.map(|schedule| schedules::origin(&schedule, until));
+    }
+    Ok(Sweep { denied_options: deps.guardrails.denied_options.clone(), origin, ..sweep })
 }
 
 /// The guardrails that need no state.
 pub(super) fn check_sweep(sweep: &Sweep, deps: &Deps) -> Result<()> {
     deps.guardrails.check_start()?;
     deps.guardrails.check_denied_options(&sweep.options)?;
+    if sweep.notice_until.is_some() && deps.guardrails.result_topic.as_deref() == Some("") {
+        return Err(Refusal::NoticeUnheard.because(NOTICE_WITHOUT_TOPIC));
+    }
     for location in &sweep.locations {
         deps.guardrails.check_target(location.target.as_ref())?;
         location.select.regions.iter().try_for_each(|region| deps.guardrails.check_region(region))?;
     }
     Ok(())
+}
+
+/// A notice that no one gets lets no one object.
+async fn check_subscribers(sweep: &Sweep, deps: &Deps) -> Result<()> {
+    let (Some(_), Some(topics), Some(topic)) = (sweep.notice_until, &deps.topics, &deps.guardrails.result_topic) else {
+        return Ok(());
+    };
+    let why = match retry_transient(&*deps.services.clock, || topics.has_confirmed_subscription(topic)).await {
+        Ok(true) => return Ok(()),
+        Ok(false) => format!("no one would get the announcement, because {topic} has no confirmed subscription"),
+        Err(error) => format!("Ebb cannot tell whether anyone gets the announcement: {}", error.message),
+    };
+    Err(Refusal::NoticeUnheard.because(why))
 }
 
 fn refuse(run_error: &RunError) -> SweepAnswer {
@@ -82,6 +105,7 @@ pub(crate) async fn authorize(request: &SelectedSweep, deps: &Deps) -> Result<Au
         }
         allowed => allowed,
     };
+    let allowed = if allowed.is_ok() && chosen > 0 { check_subscribers(&sweep, deps).await } else { allowed };
     // Two entries of the request may have found the same bucket.
     if let Err(run_error) = refuse_overlap(&sweep.locations).and(allowed) {
         tracing::warn!(sweep = %sweep.sweep_id, cause = %run_error.message, "sweep refused");
@@ -93,10 +117,42 @@ pub(crate) async fn authorize(request: &SelectedSweep, deps: &Deps) -> Result<Au
         0 => Vec::new(),
         _ => earlier_sweeps(&sweep, &deps.services, &deps.guardrails).await,
     };
-    let parts = request.selected.iter().zip(shares).map(|(selected, share)| part(&sweep, selected, share, &others, deps));
+    let mut cut = Cut { shares, reason: OVER_TOTAL_LIMIT };
+    loop {
+        let (mut groups, announced) = parts(&sweep, &request.selected, &cut, &others, deps).await;
+        // The state machine has no room for more results of a dry run. The report still lists every stack.
+        if chosen > MAX_STACKS {
+            groups.clear();
+        }
+        let mut answer = AuthorizeAnswer { next: SweepNext::Sweep, sweep: sweep.clone(), groups, notice: None, fail: FailState::default() };
+        let Some(until) = sweep.notice_until.filter(|_| !announced.is_empty()) else { return Ok(answer) };
+        // The state machine has the request and the answer at the same time.
+        let room = PAYLOAD.saturating_sub(json!([request, answer]).to_string().len());
+        let ebb = Ebb::of_execution(&sweep.execution, deps.services.defaults.as_ref());
+        let notification = announce(room, &sweep, &ebb, until, &announced);
+        let named = notification["detail"]["stacks"].as_array().map_or(0, Vec::len);
+        if named == announced.len() {
+            (answer.next, answer.notice) = (SweepNext::Announce, Some(Notice { until: text::iso(until), notification }));
+            return Ok(answer);
+        }
+        // No one could object to the delete of a stack that the announcement does not name.
+        let shares = Sweep { total_limit: Some(named), ..sweep.clone() }.shares_within(&demands, deps.guardrails.max_stacks);
+        cut = Cut { shares, reason: "the announcement has no room for its name" };
+    }
+}
+
+/// How many stacks each location may tear down, and why not more.
+struct Cut {
+    shares: Vec<usize>,
+    reason: &'static str,
+}
+
+/// The groups of all locations, and the stacks to announce.
+async fn parts(sweep: &Sweep, selected: &[Selected], cut: &Cut, others: &[Sweep], deps: &Deps) -> (Vec<GroupRef>, Vec<Announced>) {
+    let parts = selected.iter().zip(&cut.shares).map(|(selected, share)| part(sweep, selected, *share, cut.reason, others, deps));
     let parts = patience::of_each(parts.collect()).await;
     let (mut groups, mut announced) = (Vec::new(), Vec::new());
-    for (&Selected { location, .. }, part) in request.selected.iter().zip(parts) {
+    for (&Selected { location, .. }, part) in selected.iter().zip(parts) {
         // A location that fails tears nothing down, which the summary reports, and the others continue.
         let Part { groups: number, stacks, earlier } = part.unwrap_or_else(|run_error| {
             tracing::warn!(sweep = %sweep.sweep_id, location, error = %run_error.run_result, cause = %run_error.message, "location not swept");
@@ -110,19 +166,7 @@ pub(crate) async fn authorize(request: &SelectedSweep, deps: &Deps) -> Result<Au
             chosen,
         }));
     }
-    // The state machine has no room for more results of a dry run. The report still lists every stack.
-    if chosen > MAX_STACKS {
-        groups.clear();
-    }
-    let mut answer = AuthorizeAnswer { next: SweepNext::Sweep, sweep, groups, notice: None, fail: FailState::default() };
-    if let Some(until) = answer.sweep.notice_until.filter(|_| !announced.is_empty()) {
-        // The state machine has the request and the answer at the same time.
-        let room = PAYLOAD.saturating_sub(json!([request, answer]).to_string().len());
-        let ebb = Ebb::of_execution(&answer.sweep.execution, deps.services.defaults.as_ref());
-        let notification = announce(room, &answer.sweep, &ebb, until, &announced);
-        (answer.next, answer.notice) = (SweepNext::Announce, Some(Notice { until: text::iso(until), notification }));
-    }
-    Ok(answer)
+    (groups, announced)
 }
 
 /// What a location tears down.
@@ -136,11 +180,11 @@ struct Part {
 }
 
 /// Reads the selection of a location if it has to be cut or announced.
-async fn part(sweep: &Sweep, selected: &Selected, share: usize, others: &[Sweep], deps: &Deps) -> Result<Part> {
+async fn part(sweep: &Sweep, selected: &Selected, share: usize, reason: &str, others: &[Sweep], deps: &Deps) -> Result<Part> {
     if selected.chosen == share && (share == 0 || sweep.notice_until.is_none()) {
         return Ok(Part { groups: selected.groups, ..Part::default() });
     }
-    let selection = retry_transient(&*deps.services.clock, || cut_selection(sweep, selected.location, share, deps)).await?;
+    let selection = retry_transient(&*deps.services.clock, || cut_selection(sweep, selected.location, share, reason, deps)).await?;
     let earlier = retry_transient(&*deps.services.clock, || announced_by(others, sweep, selected.location, deps)).await?;
     Ok(Part { groups: selection.groups(), stacks: selection.chosen, earlier })
 }
@@ -154,7 +198,7 @@ async fn announced_by(others: &[Sweep], sweep: &Sweep, location: usize, deps: &D
 }
 
 /// The selection with at most `share` stacks. It replaces a longer one in the bucket, which the waves and the dashboard read.
-async fn cut_selection(sweep: &Sweep, location: usize, share: usize, deps: &Deps) -> Result<Selection> {
+async fn cut_selection(sweep: &Sweep, location: usize, share: usize, reason: &str, deps: &Deps) -> Result<Selection> {
     let bucket = bucket_of(deps, sweep, location).await?;
     let key = sweep.selection_key(location);
     let selection = read(&*bucket, sweep, &key, migrate::selection).await?;
@@ -162,7 +206,7 @@ async fn cut_selection(sweep: &Sweep, location: usize, share: usize, deps: &Deps
     if selection.chosen.len() <= share {
         return Ok(selection);
     }
-    selection.cut(share);
+    selection.limit(share, reason);
     match if_unchanged::write_json(&*bucket, &*deps.services.clock, &key, &selection, Some(&etag)).await {
         Ok(_) => Ok(selection),
         // The next try reads what the other call has written.

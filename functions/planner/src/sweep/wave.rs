@@ -19,7 +19,7 @@ use ebb_store::{at_once, state_file};
 
 use super::patience::{FIRST_CALLS, within};
 use super::{bucket_of, location_of, new_neighbours, read};
-use crate::Deps;
+use crate::{Deps, check_origin};
 use ebb_store::retry::retry_transient;
 
 pub(crate) async fn wave(request: &WaveRequest, deps: &Deps) -> Result<WaveAnswer, Failure> {
@@ -107,7 +107,12 @@ async fn check_and_start(
     let rows: Vec<&Row> =
         group.stacks.iter().filter(|row| round.checked.contains(&row.n) || counted_on.contains(&row.n)).collect();
     let checks: Vec<_> = rows.iter().map(|row| check_unchanged(row, sweep, &location.prefix, bucket, deps)).collect();
-    let mut checks: BTreeMap<usize, _> = rows.iter().map(|row| row.n).zip(at_once(checks).await).collect();
+    let (checks, scheduled) = tokio::join!(at_once(checks), check_schedule(sweep, deps));
+    let mut checks: BTreeMap<usize, _> = rows.iter().map(|row| row.n).zip(checks).collect();
+    if let Err(objection) = &scheduled {
+        // A stack that has begun cannot stay whole.
+        checks.extend(rows.iter().filter(|row| !row.is_repeated).map(|row| (row.n, Err(objection.clone()))));
+    }
     // Leftovers wait for no stack, and a stack that has begun cannot stay whole.
     let may_wait = |row: &&Row| !sweep.dry_run && !sweep.is_of_leftovers() && !row.is_repeated && checks[&row.n].is_ok();
     let asked: Vec<&Row> = rows.into_iter().filter(may_wait).collect();
@@ -130,6 +135,11 @@ async fn check_and_start(
         passed.push((n, check.map(|trimmed| row.into_iter().for_each(|row| row.written.extend(trimmed.clone())))));
     }
     group.start(passed, sweep.dry_run)
+}
+
+async fn check_schedule(sweep: &Sweep, deps: &Deps) -> Result<()> {
+    let (Some(origin), Some(scheduler)) = (&sweep.origin, &deps.scheduler) else { return Ok(()) };
+    retry_transient(&*deps.services.clock, || check_origin(origin, &**scheduler)).await
 }
 
 /// Checks that a stack is not kept, and that its states have not changed since it was chosen. A missing state is no error, and

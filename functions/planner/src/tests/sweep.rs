@@ -5,6 +5,7 @@ mod leftovers;
 mod lost_tags;
 mod newer_schemas;
 mod night;
+mod objections;
 mod plan;
 mod previews;
 mod problems;

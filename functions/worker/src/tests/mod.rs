@@ -6,6 +6,7 @@ mod check_all;
 mod fence;
 mod fuzz;
 mod guardrails;
+mod late_saving;
 mod left_behind;
 mod leftovers;
 mod log_groups;

@@ -7,31 +7,7 @@ use crate::schedule::preview;
 async fn add(fixture: &Fixture, input: &Value) -> String {
     let schedule = nightly(input);
     fixture.schedule([schedule.clone()]);
-    preview(&schedule.definition, &Installation::default(), &fixture.deps).await.unwrap().lines.join("\n")
-}
-
-#[tokio::test(start_paused = true)]
-async fn saved_data_is_not_said_to_stay_if_a_schedule_confirms_leftovers_of_its_stack() {
-    for (field, is_known) in [("confirmResources", false), ("retainResources", true)] {
-        let fixture = Fixture::new();
-        for (stack, name) in [("Shop", "orders"), ("Other", "carts")] {
-            let mut saved = table(stack, name, T - DAY);
-            saved["cause"] = "retainResources".into();
-            leave(&fixture, stack, &[saved]);
-        }
-        let input = json!({"stack": "Shop", "confirm": "Shop", "onlyLeftovers": true, "deleteData": true, field: ["Table"]});
-        let added = add(&fixture, &input).await;
-        assert_eq!(added.contains("no stack"), is_known, "{added}");
-        assert_eq!(added.contains(" stays: "), is_known, "{added}");
-
-        let said = forecast(&fixture, "leftovers").await;
-        assert_eq!(said["orders"] == Next::Unknown, !is_known, "{said:?}");
-        assert_eq!(forecast_of_one(&fixture, "leftovers", "Shop").await["orders"], said["orders"]);
-        assert!(matches!(said["carts"], Next::Stays { .. }), "{said:?}");
-        let page = fixture.call(json!({"action": "leftovers"}), json!({})).await;
-        assert_eq!(page.contains("only a dry run of its input"), !is_known, "{page}");
-        assert_eq!(page.contains("cannot rule out a schedule"), !is_known, "{page}");
-    }
+    preview(&schedule.definition, &fixture.deps).await.unwrap().lines.join("\n")
 }
 
 /// `Reader` needs `Shop` if `is_needed`.
@@ -128,7 +104,7 @@ async fn neither_a_problem_nor_a_date_stands_if_a_teardown_can_change_it() {
 
 #[tokio::test(start_paused = true)]
 async fn no_field_of_a_schedule_overrides_a_keep_or_a_guardrail() {
-    for field in ["retainResources", "confirmResources", "goesWith"] {
+    for field in ["retainResources", "goesWith"] {
         let mut input = teardown_of_shop();
         input[field] = json!(["Jobs"]);
         let fixture = shop_and_reader(false);

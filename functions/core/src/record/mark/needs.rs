@@ -192,6 +192,11 @@ impl Holder {
         }
     }
 
+    /// Whether it is a saving that the plan of this run may have missed.
+    pub fn is_saved_during(&self, run: &Run) -> bool {
+        self.kind == HolderKind::Request && crate::base::execution::start_of_run(&self.run_id) > Some(run.timestamp)
+    }
+
     /// Whether it is known to be a resource, as opposed to a snapshot or backups.
     pub(crate) fn is_resource(&self) -> bool {
         matches!(self.kind, HolderKind::Resource | HolderKind::Dependent) || self.found_as == FoundAs::Outlived

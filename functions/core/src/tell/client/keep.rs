@@ -120,6 +120,8 @@ pub struct ReleaseRequest {
 #[serde(rename_all = "camelCase")]
 pub struct Released {
     pub was_kept: bool,
+    /// The keep that has ended. `None` also if it could not be read.
+    pub kept: Option<Kept>,
 }
 
 #[cfg(test)]

@@ -72,6 +72,14 @@ impl ListedStack {
         self.status.iter().any(|standing| matches!(standing, Standing::Kept { .. }))
     }
 
+    /// `None` also for a keep that cannot be read.
+    pub fn kept_until(&self) -> Option<Millis> {
+        self.status.iter().find_map(|standing| match standing {
+            Standing::Kept { kept, .. } => Some(kept.as_ref()?.until),
+            _ => None,
+        })
+    }
+
     pub fn is_protected(&self) -> bool {
         self.status.iter().any(|standing| matches!(standing, Standing::Protected { .. }))
     }

@@ -12,7 +12,7 @@ use crate::base::page::{in_utc, sentence};
 use crate::base::text;
 use crate::request::command::{Ebb, Verb};
 use crate::sweep::Sweep;
-use crate::{ExecutionArn, Millis};
+use crate::{ExecutionArn, Millis, Request, Result, RunResult};
 
 /// The state machine that a schedule starts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, derive_more::Display)]
@@ -60,7 +60,17 @@ pub struct Definition {
 }
 
 /// The warning about a sweep with a notice, if the app has no topic.
-pub const NOTICE_WITHOUT_TOPIC: &str = "no mail announces the stacks, because Ebb has no topic for mails: set ResultTopicArn to the ARN of an SNS topic, with `infra/configure` or in the CDK construct";
+pub const NOTICE_WITHOUT_TOPIC: &str = "no mail can announce the stacks, because Ebb has no topic for mails, so it refuses a sweep with a notice: set ResultTopicArn to the ARN of an SNS topic, with `infra/configure` or in the CDK construct";
+
+/// A confirmation is meant for one teardown. A schedule would repeat it, also after someone has saved that data.
+pub fn refuse_confirmations(request: &Request) -> Result<()> {
+    if request.dry_run || request.confirm_resources.is_empty() {
+        return Ok(());
+    }
+    Err(RunResult::InvalidRequest.because(
+        "`confirmResources` is not possible in a schedule, because it would delete data that someone saves later: take it out, and start that teardown yourself",
+    ))
+}
 
 /// Stands for an external ID, which nothing shows. No request takes it.
 pub const HIDDEN_ID: &str = "<external ID>";
@@ -122,7 +132,7 @@ pub struct Schedules {
     pub schedules: Vec<ListedSchedule>,
     /// Why the list may be incomplete.
     pub warnings: Vec<String>,
-    /// The sweeps that run, and go on without their schedules. `None` if the app cannot tell.
+    /// The sweeps that run. `None` if the app cannot tell.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub sweeps: Option<Vec<RunningSweep>>,
 }
@@ -135,6 +145,8 @@ pub struct RunningSweep {
     pub execution: String,
     /// The end of its notice, while it waits.
     pub until: Option<Millis>,
+    /// Such a sweep obeys a change of its schedule.
+    pub has_notice: bool,
     /// What it still does, and the command that stops it, for a client that has no words of its own.
     pub lines: Vec<String>,
 }
@@ -142,7 +154,8 @@ pub struct RunningSweep {
 impl RunningSweep {
     pub fn of(sweep: &Sweep, now: Millis) -> RunningSweep {
         let (name, execution) = (sweep.name.clone(), sweep.execution.clone());
-        let mut running = RunningSweep { name, execution, until: sweep.notice_until.filter(|at| *at > now), lines: Vec::new() };
+        let (until, has_notice) = (sweep.notice_until.filter(|at| *at > now), sweep.notice_until.is_some());
+        let mut running = RunningSweep { name, execution, until, has_notice, lines: Vec::new() };
         let what = sentence(&running.in_words(&|at| format!("on {}", in_utc(at))));
         let stop = running.stop(&Ebb::of_execution(&sweep.execution, None));
         running.lines = vec![format!("{what} To stop it:"), format!("  {stop}")];
@@ -151,8 +164,10 @@ impl RunningSweep {
 
     pub fn in_words(&self, when: &dyn Fn(Millis) -> String) -> String {
         let name = text::display(&self.name);
+        let unless = "but nothing while its schedule is disabled, removed or changed";
         match self.until {
-            Some(at) => format!("the sweep {name} still deletes what it has announced, {}", when(at)),
+            Some(at) => format!("the sweep {name} deletes what it has announced {}, {unless}", when(at)),
+            None if self.has_notice => format!("the sweep {name} still runs, and deletes what it has announced, {unless}"),
             None => format!("the sweep {name} still runs, and deletes what it has chosen"),
         }
     }

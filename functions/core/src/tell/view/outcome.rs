@@ -60,7 +60,12 @@ impl Outcome {
     /// A guardrail refuses a person who names a stack. A sweep only meets it, and is meant to leave that stack.
     pub fn of_result(result: RunResult, refusal: Option<Refusal>, is_in_sweep: bool) -> Outcome {
         match (result, result.outcome()) {
-            (_, "refused") if matches!(refusal, Some(Refusal::Kept | Refusal::DeployedAgain | Refusal::PreviewInUse)) => {
+            (_, "refused")
+                if matches!(
+                    refusal,
+                    Some(Refusal::Kept | Refusal::DeployedAgain | Refusal::PreviewInUse | Refusal::ScheduleChanged)
+                ) =>
+            {
                 Outcome::StaysOnPurpose
             }
             (_, "refused") if is_in_sweep && refusal.is_some_and(is_meant_to_stay) => Outcome::StaysOnPurpose,

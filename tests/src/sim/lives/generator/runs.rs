@@ -99,6 +99,7 @@ impl Generator {
         }
         let (executions, last_fault) = (sim.executions.all().len(), sim.log.notes().last_fault);
         let mut wanted = self.maybe_save_meanwhile(start);
+        let is_saved_meanwhile = wanted.is_some();
         let unwanted = if wanted.is_none() { self.maybe_undo_meanwhile() } else { None };
         let output = execute(&mut self.story);
         if let Some(unwanted) = &unwanted {
@@ -127,7 +128,9 @@ impl Generator {
         if let Some(wanted) = wanted {
             self.note_answer(&wanted, heard.is_saved, when);
         }
-        let is_calm = sim.log.notes().last_fault == last_fault;
+        // A saving that comes after the plan stops the delete, so that the run cannot finish.
+        let has_heeded_a_saving = is_saved_meanwhile && output.to_string().contains("RetainedByRequest");
+        let is_calm = sim.log.notes().last_fault == last_fault && !has_heeded_a_saving;
         if is_calm {
             let clusters = self.oracle.broken_clusters(&deletions);
             self.alarms.extend(clusters.iter().map(|cluster| format!("{cluster:?} stays, but has lost its writer")));

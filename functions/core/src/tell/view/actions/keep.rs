@@ -5,7 +5,7 @@ use serde_json::Value;
 use super::{StackWords, When, with_account};
 use crate::base::text;
 use crate::request::command::{Ebb, NextCommand, Verb};
-use crate::tell::client::{KeepReply, Keeping, Released};
+use crate::tell::client::{KeepReply, Keeping, NO_REASON, Released};
 
 const DELETED: &str = "is already deleted, so only its leftovers are kept";
 
@@ -49,7 +49,13 @@ impl StackWords<'_> {
         format!("{} {DELETED}. To get the stack back, ask an operator of Ebb, who can run `ebb restore` for it", self.name())
     }
 
-    pub fn released(self, released: &Released) -> String {
-        self.says(if released.was_kept { "is not kept any more" } else { "was not kept" })
+    /// The keep may be that of a colleague.
+    pub fn released(self, released: &Released, when: When<'_>) -> String {
+        let Some(kept) = &released.kept else {
+            return self.says(if released.was_kept { "is not kept any more" } else { "was not kept" });
+        };
+        let who = if kept.who.is_empty() { "someone" } else { &kept.who };
+        let why = if kept.why.is_empty() || kept.why == NO_REASON { String::new() } else { format!(", for: {}", kept.why) };
+        self.says(&text::display(&format!("is not kept any more; {who} had kept it until {}{why}", when(kept.last_minute()))))
     }
 }

@@ -4,15 +4,14 @@ use std::collections::BTreeMap;
 
 use async_trait::async_trait;
 use aws_sdk_scheduler::operation::list_schedules::builders::ListSchedulesFluentBuilder;
-use aws_sdk_scheduler::types::ScheduleState;
+use aws_sdk_scheduler::types::{ActionAfterCompletion, ScheduleState};
 use aws_types::SdkConfig;
 use ebb_core::tell::schedule::{Definition, Starts};
 use ebb_core::{Millis, Result, RunResult};
-use ebb_runtime::executions::millis;
 use ebb_store::s3::code_and_message;
 use ebb_store::try_at_once;
 
-use crate::Settings;
+use crate::executions::millis;
 
 /// An account can have millions of schedules, and a page lists a hundred.
 const MAX_PAGES: usize = 10;
@@ -27,6 +26,8 @@ pub struct Stored {
     /// No start is before this time, and a rate counts from it.
     pub first: Millis,
     pub last: Option<Millis>,
+    /// Whether Scheduler deletes it after its last start.
+    pub deletes_itself: bool,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -39,12 +40,16 @@ pub struct Found {
 #[async_trait]
 pub trait Scheduler: Send + Sync {
     async fn find(&self) -> Result<Found>;
+
+    /// One schedule that starts a sweep. `None` if it does not exist.
+    async fn of_sweep(&self, group: &str, name: &str) -> Result<Option<Stored>> {
+        Ok(self.find().await?.schedules.into_iter().find(|one| one.group == group && one.name == name))
+    }
 }
 
 pub struct AwsScheduler {
     client: aws_sdk_scheduler::Client,
     app: String,
-    settings: Settings,
 }
 
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
@@ -55,8 +60,8 @@ struct Name {
 
 impl AwsScheduler {
     /// `config` must have the installation's region.
-    pub fn new(config: &SdkConfig, app: &str, settings: &Settings) -> Self {
-        AwsScheduler { client: aws_sdk_scheduler::Client::new(config), app: app.to_owned(), settings: settings.clone() }
+    pub fn new(config: &SdkConfig, app: &str) -> Self {
+        AwsScheduler { client: aws_sdk_scheduler::Client::new(config), app: app.to_owned() }
     }
 
     /// Adds the installation's schedules of a listing to `found`. Answers whether the listing has ended.
@@ -66,9 +71,10 @@ impl AwsScheduler {
             let page = call.clone().max_results(100).set_next_token(token).send().await;
             let page = page.map_err(|error| RunResult::Error.because(format!("ListSchedules: {}", code_and_message(&error))))?;
             for schedule in page.schedules() {
-                let starts = match schedule.target().map(|target| target.arn()) {
-                    Some(arn) if arn == self.settings.teardown_machine => Starts::Teardown,
-                    Some(arn) if arn == self.settings.sweep_machine => Starts::Sweep,
+                let machine = schedule.target().and_then(|target| target.arn().split_once(":stateMachine:"));
+                let starts = match machine.and_then(|(_, name)| name.strip_prefix(&self.app)) {
+                    Some("-teardown") => Starts::Teardown,
+                    Some("-sweep") => Starts::Sweep,
                     _ => continue,
                 };
                 let (group, name) = (schedule.group_name().unwrap_or("default"), schedule.name().unwrap_or_default());
@@ -103,7 +109,8 @@ impl AwsScheduler {
         };
         let first = schedule.start_date().or(schedule.last_modification_date()).and_then(millis).unwrap_or_default();
         let enabled = schedule.state() != Some(&ScheduleState::Disabled);
-        Ok(Some(Stored { name, group, definition, enabled, first, last: schedule.end_date().and_then(millis) }))
+        let deletes_itself = schedule.action_after_completion() == Some(&ActionAfterCompletion::Delete);
+        Ok(Some(Stored { name, group, definition, enabled, first, last: schedule.end_date().and_then(millis), deletes_itself }))
     }
 }
 
@@ -118,5 +125,9 @@ impl Scheduler for AwsScheduler {
         }
         let schedules: Vec<_> = names.into_iter().map(|(name, starts)| self.get(name, starts)).collect();
         Ok(Found { schedules: try_at_once(schedules).await?.into_iter().flatten().collect(), is_incomplete })
+    }
+
+    async fn of_sweep(&self, group: &str, name: &str) -> Result<Option<Stored>> {
+        self.get(Name { group: group.to_owned(), name: name.to_owned() }, Starts::Sweep).await
     }
 }
