@@ -1,12 +1,17 @@
-"""Input that is valid, but may choose too much, gets a warning before anything is deleted."""
+"""Input that may choose more than a person means is refused."""
 
 from __future__ import annotations
+
+import os
+import sys
 
 import pytest
 
 import fleet
-from app import App
+from app import ROOT, App
+from aws_cli import aws_cli
 from emulator import Emulator
+from shell import on, succeeded
 
 
 @pytest.fixture(scope="module")
@@ -15,16 +20,33 @@ def app():
         yield App.deployed(emulator)
 
 
-def test_a_sweep_without_a_plan_warns_before_it_starts(app, ebb):
-    stacks = [fleet.stack(app.emulator, name) for name in ("Pr-demo", "Pr-main")]
-    ended = ebb("sweep", "Pr-*", "--older-than", "3m", "--exclude", "Pr-dmeo", "--exclude", "Pr-main", "--yes")
-    before, _ = " ".join(ended.out.split()).split("Started ", 1)
-    assert "The age 3m means 3 minutes" in before and "The exclusion Pr-dmeo matches no stack" in before, ended
-    assert "Pr-main" not in before
-    assert ended.code == 0 and fleet.deleted(stacks) == ["Pr-demo"]
+def test_a_near_miss_deletes_nothing_and_the_corrected_sweep_does(app, ebb):
+    stacks = [fleet.stack(app.emulator, name) for name in ("Pr-demo", "Pr-old")]
+    for age, exclusion, cause in (("3m", "Pr-demo", "minutes or months"), ("3d", "Pr-dmeo", "resembles Pr-demo")):
+        flags = ("Pr-*", "--older-than", age, "--exclude", exclusion)
+        for ran in (ebb("sweep", *flags, "--yes"), ebb("sweep", *flags, "--dry-run")):
+            assert ran.code == 1 and cause in " ".join((ran.out + ran.err).split()), ran
+        shown = ebb("schedule", "add", "old", *flags, "--when", "rate(1 day)", "--dry-run")
+        assert cause in " ".join((shown.out + shown.err).split()), shown
+    assert fleet.deleted(stacks) == []
+    assert ebb("sweep", "Pr-*", "--older-than", "3min", "--exclude", "Pr-demo", "--exclude", "Gone", "--yes").code == 0
+    assert fleet.deleted(stacks) == ["Pr-old"]
 
 
-def test_a_schedule_warns_before_it_is_added(app, ebb):
-    ended = ebb("schedule", "add", "old", "Old-*", "--older-than", "3m", "--exclude", "Odl-1", "--when", "rate(1 day)", "--yes")
-    before, _ = " ".join(ended.out.split()).split("The schedule old is added")
-    assert "The age 3m means 3 minutes" in before and "exclusion Odl-1 matches no stack" in before, ended
+def test_an_older_schedule_with_m_opens_is_refused_and_has_a_command_that_mends_it(app, ebb):
+    stack = fleet.stack(app.emulator, "Old-1")
+    assert ebb("schedule", "add", "older", "Old-*", "--older-than", "90min", "--when", "rate(1 day)", "--yes").code == 0
+    scheduler = app.emulator.client("scheduler")
+    stored = scheduler.get_schedule(Name="older", GroupName="ebb")
+    stored["Target"]["Input"] = stored["Target"]["Input"].replace("90min", "90m")
+    scheduler.update_schedule(**{field: stored[field] for field in ("Name", "GroupName", "ScheduleExpression", "FlexibleTimeWindow", "Target")})
+    with aws_cli() as folder:
+        listing = f"import old_ages; print(old_ages.ages_with_m({app.outputs['SweepStateMachineArn']!r}))"
+        found = on(app.emulator)(sys.executable, "-Bc", listing, PATH=f"{folder}:{os.environ['PATH']}", PYTHONPATH=str(ROOT / "infra"))
+        assert succeeded(found).strip() == "{'older': '90m'}"
+
+    refused = app.emulator.wait(app.emulator.fire_schedule("older", "ebb"))
+    assert "`ebb schedule show older" in refused["cause"]["message"] and fleet.deleted([stack]) == []
+    assert ebb.shell(ebb("schedule", "show", "older").command("To make it again") + " --yes").code == 0
+    app.emulator.wait(app.emulator.fire_schedule("older", "ebb"))
+    assert fleet.deleted([stack]) == ["Old-1"]

@@ -11,7 +11,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
-from app import REGION, STATE_BUCKET, App
+from app import STATE_BUCKET, App
 from emulator import seed
 from emulator.command import Command
 from emulator.until import until

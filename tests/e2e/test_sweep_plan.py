@@ -45,7 +45,7 @@ def test_the_question_says_what_is_lost_and_counts_only_what_goes(app, ebb):
     odd = fleet.stack(app.emulator, "Ask-Odd", version=99)
     lock = f"cdkd/{locked.name}/{REGION}/lock.json"
     app.put(lock, {"owner": "maria@build-7:1", "timestamp": 1, "expiresAt": 32503680000000, "operation": "deploy"})
-    with ebb.on_terminal("sweep", "Ask-*", "--older-than", "3m", "--exclude", "Aks-Demo") as terminal:
+    with ebb.on_terminal("sweep", "Ask-*", "--older-than", "3min", "--exclude", "Aks-Demo") as terminal:
         terminal.shows("type 2 stacks: ")
         app.emulator.direct_client("s3").delete_object(Bucket=STATE_BUCKET, Key=lock)
         terminal.type("2 stacks\n")
@@ -123,8 +123,8 @@ def test_the_plan_shows_the_stacks_for_which_its_output_has_no_room(app, ebb):
 
 def test_a_schedule_says_its_selection_and_takes_no_plan(app, ebb, tmp_path):
     with_table(app, "Night-Data", tags={"owner": "ana"})
-    shown = ebb("schedule", "add", "Staging", "--older-than", "3d", "--exclude", "Nihgt", "--when", "rate(1 day)", "--dry-run")
-    for words in ("It chooses all stacks that were last deployed more than 3 days ago", "the exclusion Nihgt matches no stack"):
+    shown = ebb("schedule", "add", "Staging", "--older-than", "3d", "--exclude", "Gone", "--when", "rate(1 day)", "--dry-run")
+    for words in ("It chooses all stacks that were last deployed more than 3 days ago", "the exclusion Gone matches no stack"):
         assert words in shown.out, shown
     (row,) = (line for line in shown.out.splitlines() if line.startswith("Night-Data "))
     assert row.endswith("loses data (Orders)") and "ana" in shown.out and "5 days" in shown.out, shown

@@ -89,7 +89,7 @@ def test_a_date_with_one_meaning_deletes_and_the_others_have_a_cause(app):
 
 def test_an_age_takes_words_and_the_answers_repeat_it(app):
     stacks = [fleet.stack(app.emulator, "Aged", hours_old=73), fleet.stack(app.emulator, "Young", hours_old=71)]
-    dry_run = app.sweep(asked(stacks, olderThan="3m") | {"dryRun": True})["output"]
+    dry_run = app.sweep(asked(stacks, olderThan="3min") | {"dryRun": True})["output"]
     assert dry_run["olderThan"] == "3 minutes" and "3 minutes" in dry_run["message"]
     assert "could mean minutes or months" in message(app.sweep(asked(stacks, olderThan="3M")))
     assert fleet.deleted(stacks) == []

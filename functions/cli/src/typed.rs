@@ -95,7 +95,9 @@ mod tests {
                 (named.settings(time).flags([Flag::Input("nightly.json"), Flag::Replace]), false)
             }
             Verb::Doctor => (verb.alone().flags([Flag::RoleArn(ROLE)]), false),
-            Verb::Watch | Verb::Stop | Verb::History | Verb::EnableSchedule | Verb::DisableSchedule => (named, false),
+            Verb::Watch | Verb::Stop | Verb::History | Verb::EnableSchedule | Verb::DisableSchedule | Verb::ShowSchedule => {
+                (named, false)
+            }
         }
     }
 

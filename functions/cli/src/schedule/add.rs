@@ -15,7 +15,7 @@ use super::{all, name, print_preview, switch};
 use crate::app::{App, Machine};
 use crate::error::{Error, Result};
 use crate::screen::{Screen, Tone};
-use crate::sweep::{Choice, doubts};
+use crate::sweep::Choice;
 use crate::{advice, file, table, times};
 
 #[derive(clap::Args)]
@@ -88,10 +88,6 @@ pub(super) async fn add(args: &Args, app: &App, screen: &Screen) -> Result<()> {
     // With a file, the warnings name its fields.
     print_preview(&preview, if args.choice.only_file().is_some() { str::to_owned } else { advice::with_flags }, screen);
     super::again::show_dry_run(&preview, &definition.input, app, screen);
-    let doubts = doubts::of_ages(&serde_json::from_str(&definition.input).unwrap_or_default());
-    for doubt in &doubts {
-        screen.warn(doubt);
-    }
     if !args.dry_run {
         if !args.yes {
             screen.confirm(if exists { "replace the schedule" } else { "add the schedule" }, name).await?;
@@ -103,8 +99,7 @@ pub(super) async fn add(args: &Args, app: &App, screen: &Screen) -> Result<()> {
         }
     }
     let result = if args.dry_run { "DryRun" } else { "Added" };
-    let Preview { starts, next_start, deletes, mut warnings, .. } = preview;
-    warnings.extend(doubts);
+    let Preview { starts, next_start, deletes, warnings, .. } = preview;
     let mut json = json!({
         "result": result, "exitCode": 0, "name": name, "starts": starts, "nextStart": next_start, "deletes": deletes, "warnings": warnings,
     });

@@ -2,6 +2,7 @@
 
 use clap::{Args, FromArgMatches};
 use ebb_core::base::text;
+use ebb_core::migrate::with_minutes;
 use ebb_core::request::command::{Command, Flag, Verb, hiding_external_id, quoted_whole};
 use ebb_core::tell::schedule::{ListedSchedule, Preview, Starts};
 use serde_json::Value;
@@ -15,9 +16,10 @@ use crate::{advice, lists};
 
 /// `None` if its input is not JSON.
 pub(super) fn command(listed: &ListedSchedule, schedule: &Schedule, app: &App) -> Option<String> {
-    let input = Some(&schedule.settings.input).filter(|input| !input.is_null())?;
+    // Ebb refuses the age `3m` of an older schedule, so this command mends it.
+    let input = &with_minutes(Some(&schedule.settings.input).filter(|input| !input.is_null())?);
     if Maker::of(listed, app) == Maker::Parameters {
-        return Some(advice::ebb(&app.global).configure(&parameters(listed, schedule)));
+        return Some(advice::ebb(&app.global).configure(&parameters(listed, schedule, input)));
     }
     let name = listed.name.as_str();
     let add = |command: Command| {
@@ -48,8 +50,11 @@ pub(super) fn show_dry_run(preview: &Preview, input: &str, app: &App, screen: &S
     screen.command("To check those that it would choose now", &advice::command(&app.global, dry_run));
 }
 
-fn parameters(listed: &ListedSchedule, Schedule { expression, timezone, starts, settings }: &Schedule) -> Vec<String> {
-    let input = &settings.input;
+fn parameters(
+    listed: &ListedSchedule,
+    Schedule { expression, timezone, starts, settings }: &Schedule,
+    input: &Value,
+) -> Vec<String> {
     vec![
         format!("ScheduleExpression={}", text::display(expression)),
         format!("ScheduleTimezone={}", text::display(timezone)),
@@ -113,8 +118,7 @@ mod tests {
 
     #[test]
     fn an_input_becomes_flags_only_if_they_make_it_again() {
-        let select =
-            json!({"exclude": ["Pr-a"], "names": ["Pr-*"], "olderThan": "90m", "tags": {"env": "a b"}, "regions": ["eu-west-1"]});
+        let select = json!({"exclude": ["Pr-a"], "names": ["Pr-*"], "olderThan": "90min", "tags": {"env": "a b"}, "regions": ["eu-west-1"]});
         let request = json!({"name": "n", "confirm": "n", "select": select, "deleteData": true, "resourceTimeout": "45m"});
         let expected = "Pr-*|--exclude|Pr-a|--older-than|90 minutes|--tag|env=a b|--stack-region|eu-west-1|--delete-data|\
                         --resource-timeout|45m|--notice-hours|24";

@@ -2,7 +2,6 @@
 
 mod choice;
 mod confirm;
-pub(crate) mod doubts;
 mod notice;
 pub(crate) mod plans;
 mod progress;
@@ -12,10 +11,10 @@ mod tests;
 mod waits;
 
 pub(crate) use choice::{Choice, SweepInput};
+use ebb_core::Refusal;
 use ebb_core::RunResult;
 use ebb_core::base::page::count;
 use ebb_core::sweep::summary::SweepOutput;
-use ebb_core::Refusal;
 use ebb_core::tell::schedule::NOTICE_WITHOUT_TOPIC;
 use ebb_core::tell::view::Outcome;
 use progress::Progress;
@@ -51,9 +50,6 @@ pub(crate) struct Args {
 
 pub(crate) async fn sweep(args: &Args, global: &Global, screen: &Screen) -> Result<ExitCode> {
     let mut input = args.choice.input(&args.name)?;
-    for doubt in doubts::of_ages(&input.request) {
-        screen.warn(doubt);
-    }
     let (app, only_plans) = (&App::find(global).await?, args.dry_run || input.request["dryRun"] == true);
     if input.notice_hours > 0 && !app.installation.has_result_topic {
         // A plan has no notice, so only the sweep after it would be refused.
@@ -88,7 +84,6 @@ pub(crate) async fn sweep(args: &Args, global: &Global, screen: &Screen) -> Resu
         if show::options(&input.request).remove_protection {
             screen.warn("with --remove-protection, the sweep also deletes stacks that have terminationProtection");
         }
-        doubts::warn_of_exclusions(&input.request, app, screen).await;
     }
     let execution = Execution::new(app, Machine::Sweep, &input.json());
     let wait = if args.no_wait { Wait::UntilStarted } else { Wait::UntilEnded };

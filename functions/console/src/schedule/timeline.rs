@@ -65,7 +65,7 @@ struct Track<'a> {
     dues: Vec<Due>,
     backlog: Backlog,
     /// The note about the first start that `MaxStacks` refuses.
-    too_many: Option<String>,
+    refusal: Option<String>,
 }
 
 impl<'a> Timeline<'a> {
@@ -215,7 +215,7 @@ impl<'a> Timeline<'a> {
                 Ok(()) => {
                     let locations = self.locate(&start.sweep).await?;
                     let backlog = Backlog::default();
-                    let track = Track { stored, name, locations, first, last: None, dues: Vec::new(), backlog, too_many: None };
+                    let track = Track { stored, name, locations, first, last: None, dues: Vec::new(), backlog, refusal: None };
                     return Ok(Some(track).filter(|track| !track.locations.is_empty()));
                 }
             },
@@ -270,7 +270,7 @@ impl<'a> Timeline<'a> {
         Ok(())
     }
 
-    fn record(&mut self, Round { verdicts, too_many, .. }: Round, at: Millis, start: &Start, track: &mut Track<'_>) {
+    fn record(&mut self, Round { verdicts, refusal: of_round, .. }: Round, at: Millis, start: &Start, track: &mut Track<'_>) {
         let (name, is_first) = (&track.name, at == track.first);
         let nothing = |why: &str| match is_first {
             true => format!("the next start of the schedule {name} deletes nothing: {why}"),
@@ -281,12 +281,12 @@ impl<'a> Timeline<'a> {
             self.fates.notes.push(nothing(&refusal.message));
             return track.dues.clear();
         }
-        if let Some(refusal) = too_many.as_ref().filter(|_| track.too_many.is_none()) {
+        if let Some(refusal) = of_round.as_ref().filter(|_| track.refusal.is_none()) {
             let fix = "`ebb schedule show` prints the command that replaces the schedule";
-            track.too_many = Some(format!("{}. {fix}", nothing(&refusal.message)));
-            self.fates.notes.extend(track.too_many.clone());
+            track.refusal = Some(format!("{}. {fix}", nothing(&refusal.message)));
+            self.fates.notes.extend(track.refusal.clone());
         }
-        let refusal = track.too_many.as_ref().filter(|_| too_many.is_some());
+        let refusal = track.refusal.as_ref().filter(|_| of_round.is_some());
         track.dues.retain(|due| match verdicts.get(&due.subject) {
             Some(Verdict::Chosen) => refusal.is_some(),
             None if track.backlog.has(&due.subject.stack) => true,

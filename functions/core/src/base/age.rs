@@ -60,15 +60,11 @@ pub fn in_words(seconds: u64) -> String {
 
 #[expect(clippy::ref_option, reason = "serde hands over the field")]
 pub(crate) fn serialize<S: Serializer>(seconds: &Option<u64>, serializer: S) -> Result<S::Ok, S::Error> {
-    serializer.serialize_str(&format!("{}m", seconds.unwrap_or_default() / MINUTE))
+    serializer.serialize_str(&format!("{}min", seconds.unwrap_or_default() / MINUTE))
 }
 
-/// In `olderThan`, `90m` means minutes: requests and stored selections rely on it.
 pub(crate) fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<u64>, D::Error> {
-    let mut age = String::deserialize(deserializer)?;
-    if age.strip_suffix('m').is_some_and(|number| number.bytes().all(|byte| byte.is_ascii_digit())) {
-        age.push_str("in");
-    }
+    let age = String::deserialize(deserializer)?;
     let millis = match duration::millis(&age, Reading::LONG) {
         Ok(millis) => millis,
         Err(Unreadable::NotADuration) => {

@@ -14,6 +14,7 @@ pub mod json_indent;
 pub mod links;
 pub mod members;
 pub mod names;
+pub(crate) mod near_miss;
 pub mod nearest;
 pub mod nesting;
 pub(crate) mod option_names;

@@ -74,6 +74,8 @@ refusals! {
     MaxResources => "let Ebb's administrator raise the parameter MaxResources",
     /// The sweep has chosen more stacks than the parameter `MaxStacks` allows.
     MaxStacks => "set totalLimit or choose fewer stacks, or let Ebb's administrator raise the parameter MaxStacks",
+    /// An exclusion of the sweep matches no stack, but resembles a stack that the sweep has chosen.
+    NearMiss => "correct the exclusion so that it matches the whole name, or take it out",
     /// cdkd has begun something that only cdkd can finish.
     NeedsCdkd => "let cdkd finish what the message names, then start again",
     /// The stack is a nested one, and its parent is gone or does not list it.

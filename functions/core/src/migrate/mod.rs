@@ -4,6 +4,7 @@
 //! Keeps, saved rows, answers and the failures of sweeps have only gained fields, so their own `parse` reads every version. The
 //! indexes and the hint of mappings are caches: Ebb builds them again. Ebb never reads a report.
 
+mod ages;
 mod leftovers;
 mod mark;
 mod names;
@@ -14,6 +15,7 @@ mod sweep;
 pub(crate) mod tests;
 mod words;
 
+pub use ages::with_minutes;
 pub use leftovers::leftovers;
 pub use mark::{mark, spellings_in_marks};
 pub use request::request;

@@ -8,7 +8,7 @@ use crate::request::context::{FIELD, RequestContext};
 
 /// The request with the field `context`.
 pub fn request(stored: &Value) -> Value {
-    let mut request = stored.clone();
+    let mut request = super::with_minutes(stored);
     if let Some(comment) = stored["Comment"].as_str()
         && stored.get(FIELD).is_none()
     {

@@ -9,6 +9,7 @@ use crate::sweep::{Group, RECORD_VERSION, Selection};
 pub fn selection(body: &[u8]) -> Option<Selection> {
     let mut selection: Value = serde_json::from_slice(body).ok()?;
     rename_old_fields(Some(&mut selection), SELECTION);
+    super::ages::spell_out(selection.get_mut("byPushes"));
     Some(Selection { record_version: RECORD_VERSION, ..serde_json::from_value(selection).ok()? })
 }
 

@@ -149,7 +149,7 @@ pub struct Select {
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub tags: BTreeMap<String, String>,
     /// Only stacks that were last deployed longer ago than this, such as `3 days`, `90 minutes`, `72h`, `3d` or `2w`.
-    /// `3m` means three minutes, not months. Each `cdkd deploy` counts, even one that changes nothing or fails.
+    /// `3m` is refused, because it can mean minutes or months. Each `cdkd deploy` counts, even one that changes nothing or fails.
     #[serde(with = "crate::base::age", skip_serializing_if = "Option::is_none")]
     #[cfg_attr(test, schemars(with = "Option::<String>"))]
     pub older_than: Option<u64>,

@@ -64,6 +64,8 @@ pub struct Selected {
     /// Whether it is an account of the sweep's list that does not have cdkd's default bucket. It has nothing to do.
     #[serde(skip_serializing_if = "crate::base::json::is_default")]
     pub without_bucket: bool,
+    /// Why an exclusion refuses the whole sweep.
+    pub near_miss: Option<String>,
     /// The name of the error, if the location could not be read.
     pub error: Option<String>,
     pub message: Option<String>,

@@ -6,12 +6,13 @@ use std::collections::BTreeSet;
 use serde::{Deserialize, Serialize};
 
 use super::conditions::ANY_VALUE;
-use super::{Location, Select, Tree};
+use super::{Location, Select, Selection, Tree};
 use crate::base::age::in_words;
+use crate::base::near_miss::just_misses;
 use crate::base::page::{count, day_and_time};
 use crate::base::{glob, text};
 use crate::cdkd::tag_values::hash;
-use crate::root_of;
+use crate::{Refusal, Result, root_of};
 
 /// How many entries of a list the words name.
 const NAMED: usize = 10;
@@ -30,7 +31,7 @@ pub enum Term {
 impl Term {
     pub fn matches(&self, trees: &[Tree]) -> bool {
         let mut names = trees.iter().flat_map(|tree| [tree.stack.as_str(), root_of(&tree.stack)]);
-        let mut any = |set: Result<globset::GlobSet, _>| set.is_ok_and(|set| names.any(|name| set.is_match(name)));
+        let mut any = |set: std::result::Result<globset::GlobSet, _>| set.is_ok_and(|set| names.any(|name| set.is_match(name)));
         match self {
             Term::Stack(name) | Term::Pattern(name) => any(glob::exact(std::slice::from_ref(name))),
             Term::Exclusion(pattern) => any(glob::any_case(std::slice::from_ref(pattern))),
@@ -72,6 +73,23 @@ pub(crate) fn chosen_in_words(locations: &[Location], is_of_leftovers: bool) -> 
     }
     let accounts = if locations.len() > 1 { format!(", in {}", count(locations.len(), "account")) } else { String::new() };
     text::first(&selections, NAMED, "; or ") + &accounts
+}
+
+impl Selection {
+    /// Refuses the whole sweep if an exclusion matches no stack, but was probably meant for a chosen one.
+    pub fn check_exclusions(&self) -> Result<()> {
+        for term in &self.unmatched {
+            if let Term::Exclusion(pattern) = term
+                && let Some(missed) = self.chosen.iter().find(|one| just_misses(pattern, &one.stack))
+            {
+                let (pattern, stack) = (text::brief(pattern, 128), text::brief(&missed.stack, 128));
+                let message =
+                    format!("the exclusion {pattern} matches no stack, but resembles {stack}, which the sweep would delete");
+                return Err(Refusal::NearMiss.because(message));
+            }
+        }
+        Ok(())
+    }
 }
 
 impl Select {
@@ -134,7 +152,7 @@ mod tests {
     #[test]
     fn the_words_spell_out_an_age_and_a_missing_pattern() {
         for (json, words) in [
-            (json!({"olderThan": "3m"}), "all stacks that were last deployed more than 3 minutes ago"),
+            (json!({"olderThan": "3min"}), "all stacks that were last deployed more than 3 minutes ago"),
             (json!({"names": ["*"], "limit": 2}), "all stacks, at most 2"),
             (
                 json!({"stacks": ["Shop"], "names": ["Pr-*"], "regions": ["eu-west-1"], "exclude": ["Pr-demo"]}),

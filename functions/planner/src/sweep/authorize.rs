@@ -1,14 +1,14 @@
 //! Checks the request of a sweep, and later the number of chosen stacks, which it limits and announces.
 
 use ebb_core::base::text;
-use ebb_core::request::command::Ebb;
+use ebb_core::request::command::{Ebb, Verb};
 use ebb_core::request::{MAX_STACKS, is_first_hand, refuse_name_of_dry_run};
 use ebb_core::sweep::leftovers::Demand;
 use ebb_core::sweep::payload::{AuthorizeAnswer, GroupRef, Notice, Selected, SelectedSweep, SweepAnswer, SweepNext};
 use ebb_core::sweep::request::refuse_overlap;
 use ebb_core::sweep::{Chosen, OVER_TOTAL_LIMIT, Selection, Sweep, SweepRequest};
-use ebb_core::tell::schedule::{NOTICE_WITHOUT_TOPIC, Starts};
 use ebb_core::tell::notification::{Announced, announce};
+use ebb_core::tell::schedule::{NOTICE_WITHOUT_TOPIC, Starts};
 use ebb_core::{Execution, FailState, Millis, Refusal, Result, RunError, RunResult, migrate};
 use ebb_runtime::Failure;
 use ebb_runtime::runs::{parse_arn, started};
@@ -16,8 +16,8 @@ use ebb_store::if_unchanged::{self, ChangeError};
 use serde_json::{Value, json};
 
 use super::{bucket_of, location_of, patience, read};
-use crate::{Deps, schedules};
 use crate::announced::{Announcement, earlier_sweeps};
+use crate::{Deps, schedules};
 use ebb_store::retry::retry_transient;
 
 /// How many selections the execution's `Cause` names. Its limit is 32 KiB.
@@ -42,7 +42,11 @@ pub(crate) async fn check(execution_arn: &str, deps: &Deps) -> Result<SweepAnswe
 }
 
 async fn authorized(input: &str, execution_arn: &str, started_at: Millis, deps: &Deps) -> Result<Sweep> {
-    let sweep = Sweep::begin(SweepRequest::parse(input)?, execution_arn, started_at, &deps.guardrails.default_prefix)?;
+    let request = match SweepRequest::parse(input) {
+        Ok(request) => request,
+        Err(invalid) => return Err(naming_its_schedule(invalid, input, execution_arn, deps).await),
+    };
+    let sweep = Sweep::begin(request, execution_arn, started_at, &deps.guardrails.default_prefix)?;
     refuse_name_of_dry_run(execution_arn, sweep.dry_run)?;
     check_sweep(&sweep, deps)?;
     let mut origin = None;
@@ -52,6 +56,13 @@ async fn authorized(input: &str, execution_arn: &str, started_at: Millis, deps: 
         origin = schedules::that_started(input, Starts::Sweep, deps).await?.map(|schedule| schedules::origin(&schedule, until));
     }
     Ok(Sweep { denied_options: deps.guardrails.denied_options.clone(), origin, ..sweep })
+}
+
+/// The reader of the mail has typed no request, and needs to know where it is.
+async fn naming_its_schedule(invalid: RunError, input: &str, execution_arn: &str, deps: &Deps) -> RunError {
+    let Ok(Some(schedule)) = schedules::that_started(input, Starts::Sweep, deps).await else { return invalid };
+    let show = Ebb::of_execution(execution_arn, None).write(Verb::ShowSchedule.of(schedule.name.as_str()));
+    RunError { message: format!("{}. `{show}` prints the command that replaces its schedule", invalid.message), ..invalid }
 }
 
 /// The guardrails that need no state.
@@ -105,6 +116,8 @@ pub(crate) async fn authorize(request: &SelectedSweep, deps: &Deps) -> Result<Au
         }
         allowed => allowed,
     };
+    let near_miss = request.selected.iter().find_map(|selected| selected.near_miss.as_ref());
+    let allowed = near_miss.map_or(allowed, |message| Err(Refusal::NearMiss.because(message)));
     let allowed = if allowed.is_ok() && chosen > 0 { check_subscribers(&sweep, deps).await } else { allowed };
     // Two entries of the request may have found the same bucket.
     if let Err(run_error) = refuse_overlap(&sweep.locations).and(allowed) {
@@ -124,7 +137,8 @@ pub(crate) async fn authorize(request: &SelectedSweep, deps: &Deps) -> Result<Au
         if chosen > MAX_STACKS {
             groups.clear();
         }
-        let mut answer = AuthorizeAnswer { next: SweepNext::Sweep, sweep: sweep.clone(), groups, notice: None, fail: FailState::default() };
+        let mut answer =
+            AuthorizeAnswer { next: SweepNext::Sweep, sweep: sweep.clone(), groups, notice: None, fail: FailState::default() };
         let Some(until) = sweep.notice_until.filter(|_| !announced.is_empty()) else { return Ok(answer) };
         // The state machine has the request and the answer at the same time.
         let room = PAYLOAD.saturating_sub(json!([request, answer]).to_string().len());
@@ -148,7 +162,13 @@ struct Cut {
 }
 
 /// The groups of all locations, and the stacks to announce.
-async fn parts(sweep: &Sweep, selected: &[Selected], cut: &Cut, others: &[Sweep], deps: &Deps) -> (Vec<GroupRef>, Vec<Announced>) {
+async fn parts(
+    sweep: &Sweep,
+    selected: &[Selected],
+    cut: &Cut,
+    others: &[Sweep],
+    deps: &Deps,
+) -> (Vec<GroupRef>, Vec<Announced>) {
     let parts = selected.iter().zip(&cut.shares).map(|(selected, share)| part(sweep, selected, *share, cut.reason, others, deps));
     let parts = patience::of_each(parts.collect()).await;
     let (mut groups, mut announced) = (Vec::new(), Vec::new());
@@ -184,7 +204,8 @@ async fn part(sweep: &Sweep, selected: &Selected, share: usize, reason: &str, ot
     if selected.chosen == share && (share == 0 || sweep.notice_until.is_none()) {
         return Ok(Part { groups: selected.groups, ..Part::default() });
     }
-    let selection = retry_transient(&*deps.services.clock, || cut_selection(sweep, selected.location, share, reason, deps)).await?;
+    let selection =
+        retry_transient(&*deps.services.clock, || cut_selection(sweep, selected.location, share, reason, deps)).await?;
     let earlier = retry_transient(&*deps.services.clock, || announced_by(others, sweep, selected.location, deps)).await?;
     Ok(Part { groups: selection.groups(), stacks: selection.chosen, earlier })
 }

@@ -42,6 +42,7 @@ pub(crate) async fn choose(request: &SelectRequest, deps: &Deps) -> Result<Selec
                 idle: sweep.demand(&selection).idle,
                 excluded,
                 groups,
+                near_miss: selection.check_exclusions().err().map(|refusal| refusal.message),
                 ..Selected::default()
             })
         }

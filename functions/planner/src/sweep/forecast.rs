@@ -48,6 +48,9 @@ impl Forecaster<'_> {
         let locations = sweep.locations.iter().enumerate().filter(|(_, location)| wanted(location));
         let choices: Vec<_> = locations.map(|(n, location)| choice(sweep, n, location, deps)).collect();
         let mut choices = at_once(choices).await;
+        for selection in choices.iter().flat_map(|choice| &choice.selection) {
+            selection.check_exclusions()?;
+        }
         let demands =
             choices.iter().map(|choice| choice.selection.as_ref().map(|selection| sweep.demand(selection)).unwrap_or_default());
         let shares = sweep.shares_within(&Vec::from_iter(demands), self.guardrails.max_stacks);

@@ -3,6 +3,7 @@
 mod explained;
 mod leftovers;
 mod lost_tags;
+mod near_misses;
 mod newer_schemas;
 mod night;
 mod objections;

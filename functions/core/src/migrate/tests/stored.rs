@@ -54,7 +54,11 @@ fn every_stored_object_of_every_release_opens_whole() {
         for (path, value) in leaves(&parsed(&body)).into_iter().filter(|(path, _)| path[0] != "recordVersion") {
             let path = if file.starts_with("cfb42a1/") { todays_path(&path) } else { Some(path) };
             if let Some(path) = path {
-                assert_eq!(at(&today, &path), Some(value), "{file}: {path:?}");
+                let value = match value.as_str() {
+                    Some(minutes) if path == ["byPushes", "olderThan"] && minutes.ends_with('m') => json!(format!("{minutes}in")),
+                    _ => value.clone(),
+                };
+                assert_eq!(at(&today, &path), Some(&value), "{file}: {path:?}");
             }
         }
         opened += 1;

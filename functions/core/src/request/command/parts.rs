@@ -26,6 +26,8 @@ pub enum Verb {
     EnableSchedule,
     #[display("schedule disable")]
     DisableSchedule,
+    #[display("schedule show")]
+    ShowSchedule,
     Leftovers,
     #[display("leftovers delete")]
     DeleteLeftovers,

@@ -41,7 +41,7 @@ fn a_whole_sweep_is_read() {
              "bucket": "states", "prefix": "q"},
             {"account": "310987654321", "roleArn": "arn:aws:iam::310987654321:role/ebb-target", "select": {"stacks": ["A"], "limit": 2}},
         ],
-        "select": {"names": ["Dev?"], "regions": ["us-east-1"], "dueTag": "teardown-after", "exclude": ["Dev1"], "olderThan": "90m"},
+        "select": {"names": ["Dev?"], "regions": ["us-east-1"], "dueTag": "teardown-after", "exclude": ["Dev1"], "olderThan": "90min"},
     });
     let request = SweepRequest::parse(&request.to_string()).unwrap();
     assert_eq!((request.dry_run, request.options.lock_wait, request.options.delete_data), (true, 60, true));
@@ -188,9 +188,9 @@ fn two_accounts_with_the_same_location_are_refused_and_named() {
 #[test]
 fn an_age_takes_words_and_no_error_proposes_minutes_by_their_letter() {
     let age = |age: &str| parse(&selecting(json!({"olderThan": age}))).map(|locations| locations[0].select.older_than);
-    assert_eq!(["3m", "3 minutes", "3 days"].map(|text| age(text).unwrap()), [Some(180), Some(180), Some(259_200)]);
+    assert_eq!(["3min", "3 minutes", "3 days"].map(|text| age(text).unwrap()), [Some(180), Some(180), Some(259_200)]);
     assert_eq!(
-        age("3M").unwrap_err().message,
+        age("3m").unwrap_err().message,
         "`select.olderThan` has a unit that could mean minutes or months: write words, such as 90 minutes or 90 days"
     );
     assert!(age("3 months").unwrap_err().message.ends_with("write days or weeks, such as 90 days"));

@@ -57,8 +57,8 @@ pub enum Verdict {
 #[derive(Default)]
 pub struct Round {
     pub verdicts: BTreeMap<Subject, Verdict>,
-    /// Set if `MaxStacks` refuses the start, which then deletes nothing.
-    pub too_many: Option<RunError>,
+    /// Set if `MaxStacks` or an exclusion refuses the start, which then deletes nothing.
+    pub refusal: Option<RunError>,
     pub(super) waiting: Vec<Turn>,
 }
 
@@ -148,7 +148,9 @@ impl<'a> Rehearsal<'a> {
         }
         let demands: Vec<_> = all.iter().map(|examined| sweep.demand(&examined.selection)).collect();
         let shares = sweep.shares_within(&demands, self.guardrails.max_stacks);
-        let mut round = Round { too_many: self.guardrails.check_sweep(shares.iter().sum()).err(), ..Round::default() };
+        let exclusions = all.iter().try_for_each(|examined| examined.selection.check_exclusions());
+        let mut round =
+            Round { refusal: exclusions.and(self.guardrails.check_sweep(shares.iter().sum())).err(), ..Round::default() };
         for (Examined { mut selection, leftovers, waiting }, share) in all.into_iter().zip(shares) {
             round.waiting.extend(waiting);
             selection.cut(share);

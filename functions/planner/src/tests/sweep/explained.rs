@@ -135,9 +135,9 @@ async fn what_someone_decides_after_the_choice_leaves_the_sweep_green() {
 #[tokio::test(start_paused = true)]
 async fn warnings_of_the_request_and_of_teardowns_reach_output_and_report() {
     let ends = failing(&["Shop"], json!({"result": "Deleted", "warnings": ["a journal stays"], "more": {"warnings": 2}}));
-    let night = night(&bucket(&[stack("Shop", 9, &[])]), 0, request(json!({"names": ["*"], "exclude": ["Sohp"]})), ends).await;
+    let night = night(&bucket(&[stack("Shop", 9, &[])]), 0, request(json!({"names": ["*"], "exclude": ["Gone"]})), ends).await;
     let expected = json!([
-        "the exclusion Sohp matches no stack",
+        "the exclusion Gone matches no stack",
         "Shop in us-east-1: a journal stays",
         "Shop in us-east-1: its report has 2 more warnings",
     ]);

@@ -59,9 +59,9 @@ async fn it_warns_of_an_exclusion_that_matches_neither_a_list_nor_a_stack() {
     left(&fixture, "Pr-demo", 20);
     left(&fixture, "Pr-gone", 20);
     put(&fixture, &key("Pr-live"), &stack("Pr-live", 30, &[]));
-    let select = json!({"names": ["Pr-*", "Tidy-*"], "exclude": ["Pr-dmeo", "Pr-gone", "Pr-live"]});
+    let select = json!({"names": ["Pr-*", "Tidy-*"], "exclude": ["Pr-other", "Pr-gone", "Pr-live"]});
     let ended = night(&fixture, 0, tidy(select), |_| deleting(1)).await;
-    assert_eq!(ended.output["warnings"], json!(["the exclusion Pr-dmeo matches no stack"]));
+    assert_eq!(ended.output["warnings"], json!(["the exclusion Pr-other matches no stack"]));
 }
 
 #[tokio::test(start_paused = true)]
