@@ -69,9 +69,8 @@ Parameters:
   ExtendedRights:
     Type: String
     Description: Whether Ebb's roles get the permissions that govern an account, such as closing it or deleting its trails, and broad permissions that only rare types
-      need. Ordinary stacks need none of them. With false, Ebb refuses to delete the types that docs/reference/supported-types.md lists for this parameter. A first
-      installation with infra/deploy or make deploy sets it to false.
-    Default: 'true'
+      need. Ordinary stacks need none of them. With false, Ebb refuses to delete the types that docs/reference/supported-types.md lists for this parameter.
+    Default: 'false'
     AllowedValues:
     - 'true'
     - 'false'

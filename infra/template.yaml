@@ -99,8 +99,9 @@ Parameters:
     - 'false'
   AllowStacks:
     Type: CommaDelimitedList
-    Description: The stacks that Ebb may delete, for example Dev*,Preview-*. Separate the names with commas; * and ? are wildcards.
-    Default: '*'
+    Description: The stacks that Ebb may delete, for example Dev*,Preview-*. Separate the names with commas; * and ? are wildcards. While it is empty, Ebb deletes
+      nothing.
+    Default: ''
     AllowedPattern: ^[A-Za-z0-9*?~_-]*$
     ConstraintDescription: names of stacks, with * and ?, separated by commas, such as Shop-*,*-live
   DenyStacks:
@@ -179,9 +180,8 @@ Parameters:
   ExtendedRights:
     Type: String
     Description: Whether Ebb's roles get the permissions that govern an account, such as closing it or deleting its trails, and broad permissions that only rare types
-      need. Ordinary stacks need none of them. With false, Ebb refuses to delete the types that docs/reference/supported-types.md lists for this parameter. A first
-      installation with infra/deploy or make deploy sets it to false.
-    Default: 'true'
+      need. Ordinary stacks need none of them. With false, Ebb refuses to delete the types that docs/reference/supported-types.md lists for this parameter.
+    Default: 'false'
     AllowedValues:
     - 'true'
     - 'false'
@@ -1445,6 +1445,24 @@ Resources:
             Action: states:ListExecutions
             Resource:
               Fn::Sub: arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${AWS::StackName}-sweep
+      - PolicyName: check-notices
+        PolicyDocument:
+          Version: '2012-10-17'
+          Statement:
+          - Sid: ReadSchedules
+            Effect: Allow
+            Action:
+            - scheduler:ListSchedules
+            - scheduler:GetSchedule
+            Resource: '*'
+          - Fn::If:
+            - HasResultTopic
+            - Sid: CountSubscriptions
+              Effect: Allow
+              Action: sns:GetTopicAttributes
+              Resource:
+                Ref: ResultTopicArn
+            - Ref: AWS::NoValue
   WorkerFunction:
     Type: AWS::Lambda::Function
     Properties:

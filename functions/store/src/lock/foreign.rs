@@ -37,7 +37,7 @@ pub(crate) async fn locked_parent(
 ) -> Result<Option<(StackKey, Contention)>, BucketError> {
     for stack in nesting::stacks_around(&run.stack) {
         let parent = run.key().sibling(stack);
-        if let Some(found) = contention(bucket, clock, &parent, |holder| !holder.is_held_by_ebb()).await? {
+        if let Some(found) = contention(bucket, clock, &parent, is_of_other).await? {
             return Ok(Some(found));
         }
     }
@@ -51,7 +51,11 @@ pub(crate) async fn is_held(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackK
 
 /// The same for the lock of someone other than Ebb.
 pub async fn is_held_by_other(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey) -> Result<bool, BucketError> {
-    Ok(contention(bucket, clock, key, |holder| !holder.is_held_by_ebb()).await?.is_some())
+    Ok(contention(bucket, clock, key, is_of_other).await?.is_some())
+}
+
+fn is_of_other(holder: &LockInfo) -> bool {
+    !holder.is_held_by_ebb()
 }
 
 fn any(_: &LockInfo) -> bool {
