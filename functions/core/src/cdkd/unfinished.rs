@@ -1,13 +1,16 @@
 //! What only cdkd can finish: moves between stacks. Ebb refuses such a stack, because a teardown could delete a resource that now
-//! belongs to another stack.
+//! belongs to another stack. It also refuses a state in which a newer cdkd may ask for a protection that Ebb does not know.
 
 use serde::Deserialize;
 use serde_json::Value;
 
 use crate::base::{json, text};
+use crate::cdkd::destroy;
 use crate::{Refusal, Result, RunError, StackKey, StateDoc, root_of};
 
 const MOVING: &str = "`cdkd refactor` has not finished moving resources to another stack. Run it again";
+const MAY_PROTECT: &str =
+    concat!("its state has an unknown field whose name says `protect` or `retain`. Update Ebb, or use ", destroy::one_stack!());
 
 /// Refuses a stack with something that only cdkd can finish. `moves` lists the moves of `cdkd refactor`. No journal is a reason:
 /// see [`StateDoc::with_journal`].
@@ -18,7 +21,10 @@ pub fn refuse(key: &StackKey, state: &StateDoc, moves: Option<&[u8]>, _journal: 
 
 /// Why only cdkd can delete a stack, as far as its state says so. A state of any version can have the field.
 pub(crate) fn in_state(state: &StateDoc) -> Option<&'static str> {
-    state.member("pendingMovesOut").filter(|moves| *moves != Value::Array(Vec::new())).map(|_| MOVING)
+    if state.member("pendingMovesOut").is_some_and(|moves| moves != Value::Array(Vec::new())) {
+        return Some(MOVING);
+    }
+    state.has_unknown_protection().then_some(MAY_PROTECT)
 }
 
 pub(crate) fn refusal(stack: &str, why: &str) -> RunError {

@@ -75,6 +75,14 @@ pub fn warn_of_unknown_fields<'a>(states: impl IntoIterator<Item = &'a StateDoc>
 }
 
 impl StateDoc {
+    /// Every new cdkd adds fields, so only these names refuse a stack. A field that is switched off or empty asks for nothing.
+    pub(crate) fn has_unknown_protection(&self) -> bool {
+        self.unknown_fields().iter().any(|field| {
+            let name = field.name.to_ascii_lowercase();
+            (name.contains("protect") || name.contains("retain")) && !["false", "null", "[]", "{}"].contains(&field.value.get())
+        })
+    }
+
     pub(super) fn unknown_fields(&self) -> Vec<UnknownField<'_>> {
         let of_stack = self.top.iter().filter(|(name, _)| !is_known(name, OF_STACK));
         let mut unknown: Vec<UnknownField<'_>> =
@@ -134,6 +142,22 @@ mod tests {
         let names =
             "`pendingHooks`, `resources.*.keepUntil`, `supersededResources.*.owed`, `supersededResources.*.state.keepUntil`";
         assert!(warning.starts_with(&format!("the state has fields that Ebb does not know: {names}. ")), "{warning}");
+    }
+
+    /// No cdkd has these fields yet.
+    #[test]
+    fn only_an_unknown_field_that_may_protect_something_refuses_the_stack() {
+        let row =
+            |field: &str| json!({"A": {"resourceType": "T", "physicalId": "p", "properties": {"Retain": true}, field: true}});
+        for (state, is_refused) in [
+            (json!({"resources": {}, "deletionProtection": true}), true),
+            (json!({"resources": row("retainOnDestroy")}), true),
+            (json!({"resources": {}, "deletionProtection": false, "retainedKeys": []}), false),
+            (json!({"resources": row("deployedBy"), "terminationProtection": true}), false),
+        ] {
+            let why = crate::cdkd::unfinished::in_state(&doc(&state.to_string(), Layout::Regional));
+            assert_eq!(why.is_some(), is_refused, "{state}");
+        }
     }
 
     /// Only a deployment acts on them. An old copy that a neighbour still names stays without the mark, too.
