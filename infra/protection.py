@@ -8,7 +8,7 @@ import textwrap
 from pathlib import Path
 from typing import Any
 
-from aws import AwsError, aws
+from aws import AwsError, aws, stop
 
 Json = dict[str, Any]
 # How many stacks a line of protected stacks names. Those that have lost their protection are all named.
@@ -18,15 +18,29 @@ MOST = 30
 def print_protection(app: str, before: dict[str, str]) -> None:
     """`before` has the parameters from before the change. The change is made by now, so an error here does not fail the command."""
     try:
-        print(f"\n{described(ask(app, before))}", flush=True)
+        print(f"\n{described(ask(app, {'before': before or None}))}", flush=True)
     except AwsError as error:
         print(f"\nEbb cannot tell which stacks are protected: {error}", flush=True)
 
 
-def ask(app: str, before: dict[str, str]) -> Json:
+def refuse_near_misses(app: str, installed: dict[str, str], settings: dict[str, str]) -> None:
+    """Refuses a new pattern of DenyStacks that just misses a stack. Without an answer, the list after the change still warns of it."""
+    if "DenyStacks" not in settings or settings.get("Paused") == "true":
+        return
+    try:
+        misses = ask(app, {"proposed": installed | settings})["nearMisses"]
+    except AwsError:
+        return
+    if misses:
+        stop("\n".join(f"{miss}." for miss in misses) + "\nA pattern must match the whole name, and * stands for any characters. "
+             "Nothing was changed.\n"
+             "If you mean stacks that do not exist yet, set the parameter in the CloudFormation console.")
+
+
+def ask(app: str, fields: Json) -> Json:
     with tempfile.TemporaryDirectory() as folder:
         request, answer = Path(folder, "request.json"), Path(folder, "answer.json")
-        request.write_text(json.dumps({"action": "protected", "before": before or None}))
+        request.write_text(json.dumps({"action": "protected"} | fields))
         aws("lambda", "invoke", "--function-name", f"{app}-planner", "--payload", f"fileb://{request}", str(answer))
         answered: Json = json.loads(answer.read_text(encoding="utf-8"))
     if "stacks" not in answered:

@@ -46,6 +46,7 @@ def test_configure_says_which_stacks_are_protected_and_which_no_longer_are(app: 
         seed.parameter(stack, "Config")
         stack.rows["Config"]["properties"]["Tags"] = {"EBB:PROTECT": str(name == "Platform")}
         stack.write()
+    assert "Prdo* matches no stack, but resembles ProdDb" in refused(run("infra/configure", "DenyStacks=Staging*,Prdo*"))
     printed = succeeded(run("infra/configure", "DenyStacks=Staging*,Prd*", "DenyTypes=RDS,Custom::My-Db"))
     assert printed.splitlines()[2:] == [
         "Protected: 2 of today's 4 stacks in s3://cdkd-state-000000000000/cdkd/",

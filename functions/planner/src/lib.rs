@@ -86,7 +86,9 @@ pub async fn handle(request: PlannerRequest, deps: &Deps) -> Result<Value, Failu
         PlannerRequest::Wave(request) => write(&sweep::wave(&request, deps).await?),
         PlannerRequest::Turn(request) => write(&Box::pin(sweep::turn(&request, deps)).await?),
         PlannerRequest::ReadResult(request) => write(&StackResult::read(&request)),
-        PlannerRequest::Protected { before } => write(&protected::protected(before.as_ref(), deps).await?),
+        PlannerRequest::Protected { before, proposed } => {
+            write(&protected::protected(before.as_ref(), proposed.as_ref(), deps).await?)
+        }
         PlannerRequest::Summarize(request) => write(&sweep::summarize(&request, deps).await?),
     }
 }

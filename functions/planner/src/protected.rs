@@ -16,8 +16,11 @@ use crate::Deps;
 
 const SESSION: &str = "protected-stacks";
 
+type Parameters = BTreeMap<String, String>;
+
 /// All texts are display-safe.
-#[derive(Serialize)]
+#[derive(Default, Serialize)]
+#[serde(rename_all = "camelCase")]
 pub(crate) struct ProtectedStacks {
     bucket: String,
     prefix: String,
@@ -25,6 +28,8 @@ pub(crate) struct ProtectedStacks {
     stacks: Vec<Stack>,
     /// About settings that may not do what Ebb's administrator thinks.
     warnings: Vec<String>,
+    /// Why the proposed parameters should not be set.
+    near_misses: Vec<String>,
 }
 
 #[derive(Serialize)]
@@ -38,7 +43,11 @@ struct Stack {
     no_longer_protected_by: Option<String>,
 }
 
-pub(crate) async fn protected(before: Option<&BTreeMap<String, String>>, deps: &Deps) -> Result<ProtectedStacks> {
+pub(crate) async fn protected(
+    before: Option<&Parameters>,
+    proposed: Option<&Parameters>,
+    deps: &Deps,
+) -> Result<ProtectedStacks> {
     let (guardrails, accounts, clock) = (&deps.guardrails, &deps.services.accounts, &*deps.services.clock);
     // Parameters that cannot be read let no teardown run. That must not hide today's answer.
     let before = before.and_then(|parameters| Guardrails::from_parameters(&guardrails.app, parameters).ok());
@@ -48,7 +57,7 @@ pub(crate) async fn protected(before: Option<&BTreeMap<String, String>>, deps: &
         Err(error) if is_only_for_others(&error, &Place::default(), guardrails) => {
             let prefix = text::display(&guardrails.default_prefix);
             let bucket = format!("cdkd-state-{account}");
-            return Ok(ProtectedStacks { bucket, prefix, paused: guardrails.paused, stacks: Vec::new(), warnings: Vec::new() });
+            return Ok(ProtectedStacks { bucket, prefix, paused: guardrails.paused, ..ProtectedStacks::default() });
         }
         found => found?,
     };
@@ -71,7 +80,25 @@ pub(crate) async fn protected(before: Option<&BTreeMap<String, String>>, deps: &
     }
     let names: Vec<&str> = states.iter().map(|state| state.listed.stack.as_str()).collect();
     let warnings = guardrails.warnings(&names);
-    Ok(ProtectedStacks { bucket: found.name, prefix: text::display(prefix), paused: guardrails.paused, stacks, warnings })
+    let mut near_misses = Vec::new();
+    if let Some(proposed) = proposed {
+        let proposed = Guardrails::from_parameters(&guardrails.app, proposed)?;
+        let mut unprotected = Vec::new();
+        for (root, states) in &trees {
+            if judge(root, states, false, &proposed, None).protected_by.is_none() {
+                unprotected.push(root.stack.as_str());
+            }
+        }
+        near_misses = proposed.near_misses(guardrails, &names, &unprotected);
+    }
+    Ok(ProtectedStacks {
+        bucket: found.name,
+        prefix: text::display(prefix),
+        paused: guardrails.paused,
+        stacks,
+        warnings,
+        near_misses,
+    })
 }
 
 /// The states of each stack and of the stacks nested in it.

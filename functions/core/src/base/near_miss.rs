@@ -7,6 +7,7 @@ use super::nearest::numbers;
 
 /// Whether the `name` has each fixed text of the `pattern`, or nearly has it. Case does not matter.
 pub(crate) fn just_misses(pattern: &str, name: &str) -> bool {
+    let words = words(name);
     let (pattern, name) = (pattern.to_lowercase(), name.to_lowercase());
     if numbers(&pattern).any(|number| !numbers(&name).any(|own| own == number)) {
         return false;
@@ -16,23 +17,33 @@ pub(crate) fn just_misses(pattern: &str, name: &str) -> bool {
         return false;
     }
     let is_whole_name = texts == [pattern.as_str()] && pattern.len() > 4 && numbers(&pattern).eq(numbers(&name));
-    is_whole_name && strsim::damerau_levenshtein(&pattern, &name) <= 2 || texts.iter().all(|text| nearly_has(&name, text))
+    is_whole_name && strsim::damerau_levenshtein(&pattern, &name) <= 2
+        || texts.iter().all(|text| name.contains(text) || has_slip(&words, text))
 }
 
-/// One slip counts, in whole parts of the name. With two, `Prod*` would resemble `Prev-1`, and `Shop-qa-*` every `Shop-pr-…`.
-fn nearly_has(name: &str, text: &str) -> bool {
-    if name.contains(text) {
-        return true;
-    }
-    let parts: Vec<&str> = name.split('-').collect();
-    for first in 0..parts.len() {
-        for last in first..parts.len() {
-            if text.len() > 3 && strsim::damerau_levenshtein(text, &parts[first..=last].join("-")) <= 1 {
+/// One slip counts, in whole words of the name. With two, `Prod*` would resemble `Prev-1`, and `Shop-qa-*` every `Shop-pr-…`.
+fn has_slip(words: &[String], text: &str) -> bool {
+    let text = text.replace('-', "");
+    for first in 0..words.len() {
+        for last in first..words.len() {
+            if text.len() > 3 && strsim::damerau_levenshtein(&text, &words[first..=last].concat()) <= 1 {
                 return true;
             }
         }
     }
     false
+}
+
+/// `ProdDb-eu` has `prod`, `db` and `eu`.
+fn words(name: &str) -> Vec<String> {
+    let mut spaced = String::new();
+    for letter in name.chars() {
+        if letter.is_uppercase() {
+            spaced.push('-');
+        }
+        spaced.extend(letter.to_lowercase());
+    }
+    spaced.split('-').filter(|word| !word.is_empty()).map(str::to_owned).collect()
 }
 
 #[cfg(test)]
@@ -45,6 +56,7 @@ mod tests {
             ("Prod", "Prod-Api"),
             ("Prod*", "Shop-production"),
             ("Prdo*", "Prod-Api"),
+            ("Prdo*", "ProdDb"),
             ("Shop-dmeo", "Shop-demo"),
             ("Stgng", "Staging"),
             ("Shop-pr-42", "Shop-pr-42-Api"),

@@ -48,6 +48,9 @@ pub enum PlannerRequest {
         /// The app's parameters before a change, by name. The answer then says which stacks only they protected.
         #[serde(default)]
         before: Option<BTreeMap<String, String>>,
+        /// Its parameters after a change that is not made yet. The answer then names the new patterns that just miss a stack.
+        #[serde(default)]
+        proposed: Option<BTreeMap<String, String>>,
     },
 }
 

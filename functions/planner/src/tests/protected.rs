@@ -168,3 +168,16 @@ async fn a_mark_in_any_state_of_the_next_life_protects_the_leftovers() {
         }
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_new_pattern_is_a_near_miss_only_if_it_resembles_a_stack_that_would_be_unprotected() {
+    let fixture = Fixture::with(&[("EBB_DENY_STACKS", "Shpo*")]);
+    fixture.put("cdkd/Shop-live/us-east-1/state.json", &state("AWS::SQS::Queue", json!({}), false));
+    for (allowed, denied, misses) in
+        [("*", "live", 1), ("*", "*-lvie", 1), ("*", "*-live,Shpo*,*prod*", 0), ("*", "Shpo*", 0), ("Dev-*", "live", 0)]
+    {
+        let request = json!({"action": "protected", "proposed": {"AllowStacks": allowed, "DenyStacks": denied}});
+        let answer = handle(serde_json::from_value(request).unwrap(), &fixture.deps).await.unwrap();
+        assert_eq!(answer["nearMisses"].as_array().unwrap().len(), misses, "{denied}");
+    }
+}

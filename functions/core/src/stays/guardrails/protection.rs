@@ -5,6 +5,7 @@
 //! delete that table, but `Shop` is protected all the same.
 
 use super::{Guardrails, denied_stack, denied_type, matching, names, shown, tagged, too_many};
+use crate::base::near_miss::just_misses;
 use crate::base::{glob, nesting};
 use crate::cdkd::state::termination_protected;
 use crate::{Result, RunError, StackRef, StateDoc, StateSummary};
@@ -147,12 +148,28 @@ impl Guardrails {
 
     /// Settings that may not do what Ebb's administrator thinks. `stacks` are the names of today's stacks.
     pub fn warnings(&self, stacks: &[&str]) -> Vec<String> {
-        let is_idle = |pattern: &&String| {
-            glob::any_case(std::slice::from_ref(*pattern)).is_ok_and(|set| !stacks.iter().any(|stack| names(&set, stack)))
-        };
-        let idle = self.deny_patterns.iter().filter(is_idle);
-        let idle = idle.map(|pattern| format!("DenyStacks: {} matches none of today's stacks", shown(pattern)));
+        let idle =
+            self.idle_patterns(stacks).map(|pattern| format!("DenyStacks: {} matches none of today's stacks", shown(pattern)));
         idle.chain(self.deny_types.warnings()).collect()
+    }
+
+    /// A sentence for each new pattern of `DenyStacks` that matches no stack, but resembles an `unprotected` one. A pattern that is
+    /// `installed` passes, so that it cannot stop another change.
+    pub fn near_misses(&self, installed: &Guardrails, stacks: &[&str], unprotected: &[&str]) -> Vec<String> {
+        let mut misses = Vec::new();
+        for pattern in self.idle_patterns(stacks).filter(|pattern| !installed.deny_patterns.contains(pattern)) {
+            if let Some(stack) = unprotected.iter().find(|stack| just_misses(pattern, stack)) {
+                let (pattern, stack) = (shown(pattern), shown(stack));
+                misses.push(format!("DenyStacks: {pattern} matches no stack, but resembles {stack}, which it would not protect"));
+            }
+        }
+        misses
+    }
+
+    fn idle_patterns(&self, stacks: &[&str]) -> impl Iterator<Item = &String> {
+        self.deny_patterns.iter().filter(|pattern| {
+            glob::any_case(std::slice::from_ref(*pattern)).is_ok_and(|set| !stacks.iter().any(|stack| names(&set, stack)))
+        })
     }
 }
 
