@@ -210,6 +210,17 @@ def test_a_keep_that_comes_after_the_list_still_spares_the_whole_preview(team, e
     assert "whole preview stays" in job.summary
 
 
+def test_a_lock_that_comes_after_the_list_spares_the_whole_preview_and_the_job_names_it(team):
+    data, api, releases = team.deploy("42-Data"), team.deploy("42-Api"), []
+    team.pull(42, closed_days_ago=0)
+    team.github.before_answer = lambda _: releases or releases.append(lock(team.app, api))
+    job = team.run("pull_request", 42)
+    assert (job.code, exist(data, api)) == (1, [True, True])
+    assert f"{api.name} is locked" in job.annotations("error")[0]
+    releases[0]()
+    assert team.run("pull_request", 42).code == 0 and exist(data, api) == [False, False]
+
+
 def test_a_deployment_that_outlasts_its_lock_still_saves_the_preview(team):
     data, api = team.deploy("42-Data"), team.deploy("42-Api", days=2 / 1440)
     team.pull(42, closed_days_ago=0)

@@ -22,6 +22,7 @@ from step.previews import github as client
 from step.previews import rules
 from step.previews.listing import Keep, Lock, Stack, read_stacks
 from step.previews.patterns import Patterns
+from step.previews.swept import Swept
 
 NOWHERE = "http://127.0.0.1:9"
 HOUR = 3600
@@ -128,6 +129,13 @@ def test_the_age_takes_the_judged_stacks_and_no_later_deployment(elapsed):
 
 def test_a_stack_that_was_deployed_just_now_has_no_age_for_a_sweep():
     assert rules.age_in_minutes([DATA, replace(API, last_push_at=CLOSED)], CLOSED + rules.SHORTEST_AGE - 1) == 0
+
+
+def test_a_keep_that_comes_during_the_teardown_says_what_is_deleted_already():
+    kept = replace(API, keep=Keep(CLOSED + HOUR, "Ana"))
+    verdict = Swept([DATA, API], 0, {}).as_found([kept], is_reopened=False)
+    assert (verdict.code, verdict.outcome, verdict.level) == (0, "kept", "warning")
+    assert f"has deleted {DATA}" in verdict.message and "whole preview stays" not in verdict.message
 
 
 def test_a_listed_nested_stack_has_the_number_of_its_root_and_its_own_date():

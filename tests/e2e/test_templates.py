@@ -84,6 +84,4 @@ def test_the_target_role_trusts_the_four_functions_that_use_it(region: str) -> N
     (trust,) = role.properties("TargetRole")["AssumeRolePolicyDocument"]["Statement"]
     trusted = {arn.split("/")[1] for arn in trust["Condition"]["ArnLike"]["aws:PrincipalArn"]}
     functions = ("planner", "worker", "lock-keeper", "finalizer")
-    own = {f"tide-{region or 'us-east-1'}-{name}" for name in functions}
-    # The roles of the first release have no region in their names.
-    assert own <= trusted <= own | {f"tide-{name}" for name in functions}
+    assert trusted == {f"tide-{region or 'us-east-1'}-{name}" for name in functions}

@@ -100,9 +100,15 @@ def change_template(build: Path, section: str, name: str, value: object) -> None
     write_sums(build)
 
 
-def test_an_update_from_0_9_0_keeps_its_settings_and_tears_a_stack_down(emulator: Emulator, deploy: Run, build: Path) -> None:
-    install(emulator, build, CompatibleWith="", BusLogicalId="RequestBus", DenyStacks="Prod*", AllowStacks="*", ExtendedRights="true")
+def test_an_update_from_0_9_0_keeps_its_settings_and_tears_a_stack_down(emulator: Emulator, deploy: Run, build: Path, tmp_path: Path) -> None:
+    outputs = install(emulator, build, CompatibleWith="", BusLogicalId="RequestBus", DenyStacks="Prod*", AllowStacks="*", ExtendedRights="true")
+    for name, age in (("unclear", "90m"), ("clear", "90min")):
+        request = {"name": name, "confirm": name, "select": {"names": ["Pr-*"], "olderThan": age}}
+        target = {"Arn": outputs["SweepStateMachineArn"], "RoleArn": outputs["PlannerRoleArn"], "Input": json.dumps(request)}
+        emulator.client("scheduler").create_schedule(
+            Name=name, GroupName="ebb", ScheduleExpression="at(2099-01-31T22:00:00)", FlexibleTimeWindow={"Mode": "OFF"}, Target=target)
     before_the_update = succeeded(deploy("--release", str(build))).partition("CloudFormation creates")[0]
+    (show,) = (line for line in before_the_update.splitlines() if line.startswith("  ") and "ebb schedule show " in line)
     assert "Upgrade steps of 0.10.0" in before_the_update and "`DriveStateMachineArn`" in before_the_update
     assert "Upgrade steps of 0.9.0" not in before_the_update
     after = described(emulator)
@@ -114,6 +120,8 @@ def test_an_update_from_0_9_0_keeps_its_settings_and_tears_a_stack_down(emulator
     seed.queue(shop, "Jobs")
     shop.write()
     assert outcome(app.tear_down("Shop")) == ("SUCCEEDED", "Deleted") and shop.survivors() == []
+    shown = Command(ARTIFACTS / "ebb", emulator.endpoint, tmp_path).shell(show)
+    assert "unclear" in show and "90 minutes" in shown.command("To make it again")
 
 
 @pytest.mark.parametrize(("version", "words"), [("0.8.0", "is 0.8.0"), ("", "is older than 0.3.0")])
