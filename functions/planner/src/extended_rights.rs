@@ -5,10 +5,10 @@ use ebb_core::base::text;
 use ebb_core::teardown::effects::{functions_in_network, functions_with_interfaces};
 use ebb_core::{CriticalPath, Graph, Node, Refusal, Result, Run, RunRecord, RunResult};
 use ebb_runtime::role_rights;
+use ebb_store::retry::retry_transient;
 use ebb_types::extended_rights::needed_by;
 
 use crate::Deps;
-use ebb_store::retry::retry_transient;
 
 /// The tag in which a target role shows its parameter `ExtendedRights`. A role without it has these rights.
 const ROLE_TAG: &str = "ebb:extended-rights";

@@ -220,13 +220,13 @@ fn is_of_a_stack((key, _): &(String, String)) -> bool {
     prefix_of(key).is_some() || is_journal(key) || stack_of_lock(key).is_some()
 }
 
-/// Ebb's locks are never in the legacy layout.
 /// The stacks under `prefix` of which the listing has a lock.
 pub fn locked_among(listed: &[ListedObject], prefix: &str) -> Vec<StackRef> {
     let locked = listed.iter().filter_map(|object| stack_of_lock(&object.key));
     locked.filter(|key| key.prefix == prefix).map(|key| key.stack_ref()).collect()
 }
 
+/// Ebb's locks are never in the legacy layout.
 fn stack_of_lock(key: &str) -> Option<StackKey> {
     let state = format!("{}/state.json", key.strip_suffix("/lock.json")?);
     let prefix = prefix_of(&state)?;

@@ -16,7 +16,7 @@ use crate::{advice, lists};
 
 /// `None` if its input is not JSON.
 pub(super) fn command(listed: &ListedSchedule, schedule: &Schedule, app: &App) -> Option<String> {
-    // Ebb refuses the age `3m` of an older schedule, so this command mends it.
+    // Ebb refuses the age `3m`, which a schedule of 0.9.0 can have. So the printed command has `3min`.
     let input = &with_minutes(Some(&schedule.settings.input).filter(|input| !input.is_null())?);
     if Maker::of(listed, app) == Maker::Parameters {
         return Some(advice::ebb(&app.global).configure(&parameters(listed, schedule, input)));

@@ -64,7 +64,7 @@ struct Track<'a> {
     /// What a later start may still choose.
     dues: Vec<Due>,
     backlog: Backlog,
-    /// The note about the first start that `MaxStacks` refuses.
+    /// The note about the first start that `MaxStacks` or an exclusion refuses.
     refusal: Option<String>,
 }
 

@@ -11,7 +11,7 @@ use super::text;
 pub const PROTOCOL: u64 = 1;
 pub const VERSION: &str = env!("CARGO_PKG_VERSION");
 
-/// The version of whoever sends no number.
+/// How messages name the version of a program that sends no protocol number.
 const WITHOUT_NUMBER: &str = "0.9.0 or older";
 
 /// Adds this program's number and version to a message, which is an object.

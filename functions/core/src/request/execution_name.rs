@@ -111,7 +111,7 @@ impl Run {
 }
 
 /// Whether the command or a sweep has started the execution for `subject`, which is the name of a stack or a sweep. The console
-/// copies the comment for whoever starts an execution again, so only then does its caller count.
+/// copies the input when someone starts an execution again, so only then is the caller in its `context` the real one.
 pub fn is_first_hand(execution: &str, subject: &str) -> bool {
     ExecutionArn::parse(execution)
         .is_some_and(|arn| is_name_of_command(arn.name, subject) || NameInSweep::parse(arn.name).is_some())

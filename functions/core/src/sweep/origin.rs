@@ -1,5 +1,5 @@
-//! A sweep with a notice remembers the schedule that has started it. Whoever disables, removes or changes that schedule objects to
-//! the announced deletes, also in the console of Scheduler.
+//! A sweep with a notice remembers the schedule that has started it. If someone disables, removes or changes that schedule, even
+//! in the console of EventBridge Scheduler, the sweep starts no more teardowns.
 
 use serde::{Deserialize, Serialize};
 

@@ -8,13 +8,13 @@ use ebb_core::cdkd::state::marked_prefix;
 use ebb_core::tell::payload::CheckAnswer;
 use ebb_core::{Bucket, BucketErrorKind, Clock, Request, Result, Run, RunOutput, RunResult, StackKey};
 use ebb_store::last_deletion::last_deletion;
+use ebb_store::retry::retry_transient;
 use ebb_store::stacks::no_state;
 use ebb_store::state_file::of_journal;
 use ebb_store::{keys_under, regions_of};
 
 use crate::survey::first_deployment::FirstDeployment;
 use crate::{Deps, extended_rights};
-use ebb_store::retry::retry_transient;
 
 /// The run's region is empty if the request names none.
 pub(crate) async fn without_state(run: &Run, request: &Request, deps: &Deps) -> Result<CheckAnswer> {

@@ -25,6 +25,7 @@ use ebb_core::{Bucket, Execution, Millis, Refusal, Request, Result, Run, RunErro
 use ebb_runtime::runs::{parse_arn, requested_run, started, with_region};
 use ebb_runtime::{Failure, answers};
 use ebb_store::resource_names::with_exact_ids;
+use ebb_store::retry::retry_transient;
 use ebb_store::{lock, not_found};
 
 use crate::buckets::read_once::ReadOnce;
@@ -33,7 +34,6 @@ use crate::first_record::foresee;
 use crate::stack_order::needed_by;
 use crate::waves::{after_plans, first_of_dry_run};
 use crate::{Deps, advice, extended_rights, schedules};
-use ebb_store::retry::retry_transient;
 
 /// The run, or the error and cause with which the state machine fails.
 pub(crate) async fn check(execution: &str, deps: &Deps) -> Result<CheckAnswer, Failure> {

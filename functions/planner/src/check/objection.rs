@@ -4,10 +4,10 @@ use ebb_core::Result;
 use ebb_core::tell::objection::{KeepOfStack, Notice, ObjectionRequest};
 use ebb_core::tell::payload::CheckAnswer;
 use ebb_runtime::places::OpenPlace;
+use ebb_store::retry::retry_transient;
 
 use crate::Deps;
 use crate::announced::{Announcement, running_sweeps};
-use ebb_store::retry::retry_transient;
 
 pub(super) async fn answer(input: &str, execution: &str, deps: &Deps) -> Result<CheckAnswer> {
     let request = ObjectionRequest::parse(input)?;

@@ -5,11 +5,11 @@ use ebb_core::base::nesting;
 use ebb_core::request::saving::Saving;
 use ebb_core::stays::saving::Among;
 use ebb_core::{Bucket, Guardrails, Result, Run, RunResult};
+use ebb_store::retry::retry_transient;
 use ebb_store::saving::{self, Saver, Wish};
 use ebb_store::state_file::tree;
 
 use crate::Deps;
-use ebb_store::retry::retry_transient;
 
 /// The run with what it has saved. Its region is empty if the request names none, and the stack has no state.
 pub(super) async fn with_saving(run: Run, deps: &Deps) -> Run {

@@ -13,13 +13,13 @@ use ebb_core::cdkd::history::{MOST_SKEW, Push, PushEnd};
 use ebb_core::sweep::{Select, Tree};
 use ebb_core::{Millis, Result, RunResult, StackRef};
 use ebb_store::at_once;
+use ebb_store::retry::retry_while;
 use ebb_store::stack_history::RunFiles;
 pub(crate) use under_lock::check_under_lock;
 pub use under_lock::conditions_of_sweep;
 
 use crate::neighbours::Neighbourhood;
 use crate::stack_order::users::Users;
-use ebb_store::retry::retry_while;
 
 /// The pushes under one prefix, for the conditions of one sweep. The run of `at` only says where.
 #[derive(Clone, Copy)]

@@ -6,13 +6,13 @@ use ebb_core::request::split_id;
 use ebb_core::stays::neighbours::{fillers, sharers};
 use ebb_core::teardown::output::NeededBy;
 use ebb_core::{Result, Run, RunResult};
+use ebb_store::retry::retry_transient;
 use ebb_store::state_file::of_journal;
 use serde_json::{Value, json};
 
 use crate::Deps;
 use crate::stack_order::{ordering, see_states};
 use crate::survey::tree;
-use ebb_store::retry::retry_transient;
 
 #[derive(Default)]
 pub(crate) struct Ties {

@@ -9,13 +9,13 @@ use ebb_core::sweep::order::{Edge, Reach};
 use ebb_core::sweep::waiting::recorded_reads;
 use ebb_core::{Graph, Node, Result, Run, RunResult, StateDoc};
 use ebb_store::prefixes::{AllStates, Prefixes};
+use ebb_store::retry::retry_transient;
 use ebb_store::{state_file, try_at_once};
 
 use super::ties_to;
 use crate::buckets::read_once::ReadOnce;
 use crate::neighbours::Neighbourhood;
 use crate::survey::Survey;
-use ebb_store::retry::retry_transient;
 
 /// For each tree that was asked about, the numbers of those that use it directly.
 #[derive(Default)]

@@ -13,12 +13,12 @@ use ebb_core::{Execution, FailState, Millis, Refusal, Result, RunError, RunResul
 use ebb_runtime::Failure;
 use ebb_runtime::runs::{parse_arn, started};
 use ebb_store::if_unchanged::{self, ChangeError};
+use ebb_store::retry::retry_transient;
 use serde_json::{Value, json};
 
 use super::{bucket_of, location_of, patience, read};
 use crate::announced::{Announcement, earlier_sweeps};
 use crate::{Deps, schedules};
-use ebb_store::retry::retry_transient;
 
 /// How many selections the execution's `Cause` names. Its limit is 32 KiB.
 const MOST_SELECTIONS: usize = 20;

@@ -13,6 +13,7 @@ use ebb_runtime::Failure;
 use ebb_store::if_unchanged::{self, ChangeError};
 use ebb_store::index::trees_of;
 use ebb_store::prefixes::locked_among;
+use ebb_store::retry::retry_transient;
 use ebb_store::stack_history::RunFiles;
 use ebb_store::{Content, IndexedState, listed_under};
 
@@ -24,7 +25,6 @@ use super::{earlier, location_of, open, read, run_of};
 use crate::Deps;
 use crate::buckets::read_once::ReadOnce;
 use crate::pushes::PushReader;
-use ebb_store::retry::retry_transient;
 
 /// Chooses the stacks and returns their number. If the location cannot be read, the answer says why. If the bucket does not
 /// respond, the state machine tries again.

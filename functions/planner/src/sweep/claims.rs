@@ -11,6 +11,7 @@ use ebb_core::sweep::{BucketLocation, Location, Losses, Sweep, Tree, is_cut, los
 use ebb_core::teardown::effects;
 use ebb_core::{Bucket, Graph, Result, Run, RunError, RunResult, StackKey, StackRef, root_of};
 use ebb_store::prefixes::{AllStates, Prefixes};
+use ebb_store::retry::retry_transient;
 use ebb_store::{Content, at_once};
 
 use super::run_of;
@@ -18,7 +19,6 @@ use crate::Deps;
 use crate::extended_rights::usual_seconds;
 use crate::stack_order::{ordering, see_states};
 use crate::survey::{Survey, tree};
-use ebb_store::retry::retry_transient;
 
 #[derive(Clone, Copy)]
 pub(super) struct Candidates<'a> {

@@ -7,10 +7,10 @@ use ebb_core::sweep::summary::LocationOutcome;
 use ebb_core::sweep::{Selection, Sweep};
 use ebb_core::{Bucket, Clock, Result, RunError, RunResult, StackKey};
 use ebb_store::if_unchanged::{self, ChangeError};
+use ebb_store::retry::retry_transient;
 use ebb_store::{at_once, leftovers};
 
 use super::location_of;
-use ebb_store::retry::retry_transient;
 
 /// Fails if the request's `plan` cannot bind the location.
 pub(super) async fn read(sweep: &Sweep, location: usize, bucket: &dyn Bucket, clock: &dyn Clock) -> Result<Earlier> {

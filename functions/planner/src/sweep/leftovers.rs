@@ -28,6 +28,7 @@ use ebb_core::teardown::plan::LeftoverFates;
 use ebb_core::{Bucket, Millis, Refusal, Result, Run, RunError, StackRef};
 use ebb_store::at_once;
 use ebb_store::leftovers::{self, unusable};
+use ebb_store::retry::retry_transient;
 use ebb_store::still_left::StillLeft;
 use tokio::sync::OnceCell;
 
@@ -40,7 +41,6 @@ use crate::Deps;
 use crate::buckets::read_once::ReadOnce;
 use crate::neighbours::Others;
 use crate::survey::only_leftovers::Around;
-use ebb_store::retry::retry_transient;
 
 /// Before it calls a person, a sweep asks AWS about at most so many lists. Each costs a run.
 const MOST_CHECKED: usize = 10;

@@ -7,11 +7,11 @@ use ebb_core::sweep::failures::Failures;
 use ebb_core::sweep::lost_tags::{LostTags, Untagged};
 use ebb_core::sweep::select::Excluded;
 use ebb_core::{Result, RunRecord, RunResult, StackKey, StateDoc, migrate};
+use ebb_store::retry::retry_transient;
 use ebb_store::unfinished::Unfinished;
 use ebb_store::{at_once, keys_under, state_file, try_at_once};
 
 use super::claims::Candidates;
-use ebb_store::retry::retry_transient;
 
 impl Candidates<'_> {
     /// Lets these stacks need attention. `keys` are all objects under the prefix. Returns warnings about the other stacks that

@@ -7,11 +7,11 @@ use ebb_core::sweep::select::Excluded;
 use ebb_core::sweep::{Sweep, Tree};
 use ebb_core::{Bucket, Result, RunResult, StackKey};
 use ebb_store::kept_file::check_kept;
+use ebb_store::retry::retry_transient;
 use ebb_store::saving::is_saved_stack;
 use ebb_store::{at_once, state_file};
 
 use crate::Deps;
-use ebb_store::retry::retry_transient;
 
 /// The states under one prefix.
 pub(super) struct Problems<'a> {

@@ -6,13 +6,13 @@ use ebb_core::sweep::{Group, Selection, Sweep};
 use ebb_core::tell::payload::FinishAnswer;
 use ebb_core::{Bucket, Clock, Put, Result, RunError, RunResult, When, migrate};
 use ebb_runtime::Failure;
+use ebb_store::retry::retry_transient;
 use ebb_store::{results, try_at_once};
 use futures::future::join;
 use serde_json::json;
 
 use super::{bucket_of, earlier, patience, read};
 use crate::Deps;
-use ebb_store::retry::retry_transient;
 
 /// Summarizes all locations. One whose objects cannot be read is reported as unreadable.
 pub(crate) async fn summarize(request: &SelectedSweep, deps: &Deps) -> Result<FinishAnswer, Failure> {

@@ -14,13 +14,13 @@ use ebb_core::{Bucket, Millis, Result, RunResult, StackKey, migrate};
 use ebb_runtime::Failure;
 use ebb_store::if_unchanged::{self, ChangeError};
 use ebb_store::kept_file::check_kept;
+use ebb_store::retry::retry_transient;
 use ebb_store::state_file::tree::is_invalid_state;
 use ebb_store::{at_once, state_file};
 
 use super::patience::{FIRST_CALLS, within};
 use super::{bucket_of, location_of, new_neighbours, read};
 use crate::{Deps, check_origin};
-use ebb_store::retry::retry_transient;
 
 pub(crate) async fn wave(request: &WaveRequest, deps: &Deps) -> Result<WaveAnswer, Failure> {
     let WaveRequest { sweep, group, step, results } = request;

@@ -1,4 +1,4 @@
-//! A sweep obeys the tag `ttl` even if it does not name it, because whoever has set `ttl=30d` counts on those days.
+//! A sweep obeys the tag `ttl` even if it does not name it, because the owner of a stack with `ttl=30d` expects it to last 30 days.
 //!
 //! Unlike `lifetimeTag`, this only spares stacks. So the tag of one resource is enough, in any letter case, and a date counts, too.
 
@@ -19,7 +19,7 @@ pub(super) enum Ttl {
 }
 
 impl Select {
-    /// Whoever names each stack means it, as a job does when a pull request is closed.
+    /// Whether it names each stack without a wildcard, as the job for a closed pull request does. Such a sweep ignores `ttl`.
     pub fn is_of_exact_names(&self) -> bool {
         let has_names = !self.stacks.is_empty() || !self.names.is_empty();
         has_names && !self.names.iter().any(|name| name.contains(['*', '?']))

@@ -36,7 +36,7 @@ fn named(run: &Run) -> String {
     format!("the plan {}", run.plan.as_deref().unwrap_or_default())
 }
 
-/// The stored dry run, if it can bind `run`. `body` is the object under the plan's key.
+/// The stored dry run, if it can bind `run`. `stored` is `None` if there is no object under the plan's key.
 pub fn read(run: &Run, stored: Option<Result<RunRecord, RecordError>>) -> Result<RunRecord> {
     if only_saves(run.plan.as_deref()) {
         return Err(Refusal::PlanNotValid.because(

@@ -132,7 +132,7 @@ pub(super) fn notification(finished: &Finished, ebb: &Ebb, input: &Value, known:
     }
 }
 
-/// Every version of `ebb doctor` ends the name of its stack with 12 random digits, and purges its events. If a person's request
+/// `ebb doctor` puts 12 random hexadecimal digits into the name of its stack, and purges its events. If a person's request
 /// looks the same, that only costs a mail.
 fn is_trial(request: &Value) -> bool {
     let stack = request["stack"].as_str().unwrap_or_default();

@@ -59,7 +59,7 @@ pub struct Definition {
     pub first: Option<Millis>,
 }
 
-/// The warning about a sweep with a notice, if the app has no topic.
+/// Why a sweep with a notice is refused if the app has no topic.
 pub const NOTICE_WITHOUT_TOPIC: &str = "no mail can announce the stacks, because Ebb has no topic for mails, so it refuses a sweep with a notice: set ResultTopicArn to the ARN of an SNS topic, with `infra/configure` or in the CDK construct";
 
 /// A confirmation is meant for one teardown. A schedule would repeat it, also after someone has saved that data.

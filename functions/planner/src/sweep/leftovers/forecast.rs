@@ -13,12 +13,12 @@ use ebb_core::teardown::plan::{LeftoverFate, LeftoverFates, expect_last_answers,
 use ebb_core::{Graph, Millis, Result, RunRecord, StackKey, StackRef};
 use ebb_store::at_once;
 use ebb_store::leftovers::check_stack;
+use ebb_store::retry::retry_transient;
 
 use super::look::Prospect;
 use super::{ListOfStack, Lists, let_time_run_out};
 use crate::extended_rights::usual_seconds;
 use crate::survey::only_leftovers::{Around, first_record, survey_of};
-use ebb_store::retry::retry_transient;
 
 #[derive(Default)]
 pub(super) struct Forecasts {

@@ -11,13 +11,13 @@ use ebb_core::sweep::Tree;
 use ebb_core::sweep::leftovers::pick_lists;
 use ebb_core::teardown::plan::LeftoverFates;
 use ebb_core::{Graph, Result, Run, RunRecord, RunResult, WarningKind};
+use ebb_store::retry::retry_transient;
 use ebb_store::{at_once, leftovers};
 
 use super::forecast::Going;
 use super::{ListOfStack, Lists, let_time_run_out};
 use crate::needs::remember;
 use crate::survey::only_leftovers::{first_record, survey_of_states};
-use ebb_store::retry::retry_transient;
 
 /// What a teardown of a list can delete at most. Marks and other lists can let more stay.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
