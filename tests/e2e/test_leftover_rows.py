@@ -67,6 +67,23 @@ def test_a_plan_shows_that_a_setting_in_force_is_removed(app):
     assert [one["id"] for one in effects(app, later)["settingRemoved"]] == ["Logs-2/Account"]
 
 
+def test_the_log_setting_stays_with_its_role_while_another_api_exists(app):
+    stack = with_log_role(app, "Logs-3", "Delete")
+    apigateway = stack.client("apigateway")
+    other = apigateway.create_rest_api(name="dev")["id"]
+    assert {one["id"] for one in effects(app, stack)["retained"]} == {"Logs-3/Account", "Logs-3/LogRole"}
+    assert outcome(app.tear_down(stack.name)) == DELETED
+    app.tear_down(stack.name, **ALL)
+    assert stack.survivors() == ["LogRole"] and apigateway.get_account()["cloudwatchRoleArn"] == stack.arn("LogRole")
+
+    later = with_log_role(app, "Logs-4", "Delete")
+    assert outcome(app.tear_down(stack.name, **ALL)) == DONE and stack.survivors() == []
+
+    apigateway.delete_rest_api(restApiId=other)
+    assert outcome(app.tear_down(later.name)) == DELETED
+    assert later.survivors() == [] and not apigateway.get_account().get("cloudwatchRoleArn")
+
+
 def test_a_plan_names_the_orphans(app):
     stack = StackBuilder(app.emulator, "Rolled")
     old = stack.rows.pop(seed.table(stack, "Old"))

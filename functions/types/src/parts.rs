@@ -91,6 +91,16 @@ pub fn is_item_of_pool(name: &str) -> bool {
     matches!(name, "AWS::Cognito::UserPoolGroup" | "AWS::Cognito::UserPoolUser" | "AWS::Cognito::UserPoolUserToGroupAttachment")
 }
 
+/// For what a stack puts into a store whose delete does not wait for it: the property that names that store. With a data source,
+/// Kendra deletes its documents, and with a template, Verified Permissions deletes the policies that are linked to it.
+pub fn item_in(name: &str) -> Option<&'static str> {
+    match name {
+        "AWS::Kendra::DataSource" | "AWS::Kendra::Faq" => Some("IndexId"),
+        "AWS::VerifiedPermissions::Policy" | "AWS::VerifiedPermissions::PolicyTemplate" => Some("PolicyStoreId"),
+        _ => is_item_of_pool(name).then_some("UserPoolId"),
+    }
+}
+
 /// Whether it is a version of an API, which AWS does not delete while a stage serves it.
 pub fn is_deployment(name: &str) -> bool {
     matches!(name, "AWS::ApiGateway::Deployment" | "AWS::ApiGatewayV2::Deployment")

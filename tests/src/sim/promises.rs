@@ -27,6 +27,8 @@ pub enum Link {
     Parent,
     /// A custom resource whose handler would empty it.
     Emptier,
+    /// Its delete would certainly empty the survivor, or open it to more readers. It has another link, too.
+    Harms,
     /// It configures the survivor, or is a member of it.
     Part,
     /// Anything else without which the survivor does not work.
@@ -104,10 +106,11 @@ enum Follows {
 fn follows(cause: Cause, link: Link) -> Follows {
     use Cause::{Guard, Neighbour, Policy, Request, Shared, Snapshot};
     use Follows::{Goes, Stays, Survives};
-    use Link::{Container, Credential, Emptier, Key, Parent, Part, Uses};
+    use Link::{Container, Credential, Emptier, Harms, Key, Parent, Part, Uses};
     match (cause, link) {
         (Snapshot, Key) => Stays,
-        (Snapshot, _) | (Policy, Emptier | Parent) | (Policy | Request, Part | Uses) => Goes,
+        (Policy | Request, Harms) => Stays,
+        (_, Harms) | (Snapshot, _) | (Policy, Emptier | Parent) | (Policy | Request, Part | Uses) => Goes,
         (_, Container | Emptier) | (Shared, Parent | Uses) => Stays,
         (Policy | Request | Shared, Key | Credential) => Survives(Policy),
         (Shared, Part) => Survives(Neighbour),
@@ -156,6 +159,6 @@ impl Promises {
     /// Whether the state stays as long as another stack does: that one records a resource which uses others of this stack.
     pub fn holds_the_state(&self) -> bool {
         let shared = |id: &str| self.ties.iter().any(|tie| tie.how == How::Records && tie.id == id);
-        self.links.iter().any(|noted| shared(&noted.from) && !matches!(noted.link, Link::Part | Link::Emptier))
+        self.links.iter().any(|noted| shared(&noted.from) && !matches!(noted.link, Link::Part | Link::Emptier | Link::Harms))
     }
 }

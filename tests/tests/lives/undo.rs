@@ -76,7 +76,8 @@ fn a_bucket_with_a_handler_is_deleted_after_the_undo() {
         undo(&mut story, "Preview1", &["Uploads"]);
         story.tear_down("Preview1", data());
         story.tidy_for_weeks(4);
-        story.is_gone(&parts);
+        // No one calls the handler of a retained bucket. Its entry ends with the bucket.
+        story.is_gone(if policy == "Delete" { &parts } else { &parts[..2] });
         story.check(story.listed("Preview1").is_empty(), "nothing is listed");
     }
 }

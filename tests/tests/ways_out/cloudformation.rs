@@ -59,9 +59,10 @@ fn deployment(folder: &str) -> Value {
     helper("Custom::CDKBucketDeployment", properties)
 }
 
+/// An `AwsCustomResource` of CDK, which `Retain` does not stop.
 fn with_own_handler() -> App {
     let mut resources = emptied_bucket("Retain");
-    resources["Helper"]["resourceType"] = "Custom::Emptier".into();
+    resources["Helper"] = helper("Custom::AWS", json!({"BucketName": "It", "InstallLatestAwsSdk": false}));
     stack(resources)
 }
 
@@ -80,7 +81,6 @@ async fn owned_data_refuses_every_request_until_it_is_retained() {
         ("secret", with_one(SECRET)),
         ("key", with_one("AWS::KMS::Key")),
         ("bucket", stack(emptied_bucket("Delete"))),
-        ("retained bucket", stack(emptied_bucket("Retain"))),
         ("handler of the team", with_own_handler()),
         ("whole bucket elsewhere", stack(json!({"Helper": deployment("")}))),
         ("folder of its bucket", stack(json!({"Helper": deployment("site"), "It": retained_bucket}))),
@@ -138,7 +138,6 @@ async fn ebb_asks_once_about_data_that_it_would_remove_or_else_about_retained_da
         (with_own_handler(), 1),
         (with_one(SECRET), 1),
         (stack(emptied_bucket("Delete")), 1),
-        (stack(emptied_bucket("Retain")), 1),
     ] {
         assert_eq!(app.tear_down(json!({})).await.result, RunResult::Deleted);
         assert_eq!(*app.aws.asked_for_owner.lock().unwrap(), vec!["It"; questions]);

@@ -167,7 +167,10 @@ async fn a_teardown_that_deletes_the_same_or_less_goes() {
 #[tokio::test(start_paused = true)]
 async fn a_handler_may_empty_a_retained_bucket_only_if_the_plan_shows_that_or_deletes_the_bucket() {
     let handler = "arn:aws:lambda:us-east-1:123456789012:function:handler";
-    let cleaner = |bucket: &str| row("Custom::Cleaner", "cleaner", json!({"ServiceToken": handler, "Bucket": bucket}), &[]);
+    let cleaner = |bucket: &str| {
+        let properties = json!({"ServiceToken": handler, "Bucket": bucket, "InstallLatestAwsSdk": false});
+        row("Custom::AWS", "cleaner", properties, &[])
+    };
     let rows =
         |bucket: &str, policy: &str| json!({"Site": with_policy(plain(BUCKET, "site"), policy), "Cleaner": cleaner(bucket)});
     for (earlier, is_refused) in

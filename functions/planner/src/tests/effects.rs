@@ -104,8 +104,8 @@ async fn a_handler_that_could_empty_a_retained_bucket_is_an_effect() {
     };
     let cleaner = row("Custom::Cleaner", "cleaner", json!({"ServiceToken": HANDLER, "Bucket": "site"}), &["Site"]);
     for (handler, retained, is_shown) in [
-        (cleaner.clone(), json!([]), true),
-        (cleaner, json!(["Site"]), false),
+        (cleaner, json!([]), false),
+        (deployment(json!({"RetainOnDelete": false})), json!(["Site"]), false),
         (deployment(json!({"RetainOnDelete": false})), json!([]), true),
         (deployment(json!({})), json!([]), false),
         (row("Custom::Other", "other", json!({"ServiceToken": HANDLER}), &[]), json!([]), false),

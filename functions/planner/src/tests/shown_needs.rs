@@ -323,7 +323,7 @@ async fn no_handler_empties_a_retained_resource_that_a_person_has_chosen_in_an_e
     let cases = [
         (Choice::Dismissed, "Retain", None, &[][..]),
         (Choice::Named, "Retain", None, &[]),
-        (Choice::None, "Retain", None, &["Emptier"]),
+        (Choice::None, "Retain", Some("Emptier"), &["Emptier"]),
         (Choice::Dismissed, "Retain", Some("Emptier"), &["Emptier"]),
         (Choice::Dismissed, "Delete", None, &[]),
         (Choice::Dismissed, "Delete", Some("Files"), &["Emptier", "Files"]),

@@ -1,24 +1,11 @@
 //! API Gateway, REST APIs. Its control plane has low quotas for the whole account, and an API accepts one change at a time.
 //! AWS deletes the parts of an API with the API, so a missing part counts as deleted even if its API is missing.
 
+pub(super) mod account;
 pub(super) mod mappings;
-
-use aws_sdk_apigateway::types::{Op, PatchOperation};
 
 use crate::ids::{Parent, child, parts};
 use crate::prelude::*;
-
-/// The role that API Gateway uses for logs is one setting for the account and region, shared by all stacks. Ebb clears it
-/// only while it is the role that this stack set.
-pub(crate) async fn account(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
-    let Some(role) = optional(r, "CloudWatchRoleArn")? else { return Ok(Progress::AlreadyGone) };
-    let apigateway = cx.aws.apigateway();
-    if apigateway.get_account().send().await?.cloudwatch_role_arn() != Some(role) {
-        return Ok(Progress::AlreadyGone);
-    }
-    let clear = PatchOperation::builder().op(Op::Replace).path("/cloudwatchRoleArn").value("").build();
-    apigateway.update_account().patch_operations(clear).send().await.deleted()
-}
 
 pub(crate) async fn rest_api(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let api = physical_id(r, "a REST API id")?;

@@ -224,7 +224,7 @@ functions! {
         "Ebb::EC2::Snapshot" => delete(leftovers::volume_snapshot::delete) current(leftovers::volume_snapshot::current);
     }
     #[cfg(feature = "all-services")] {
-        "AWS::ApiGateway::Account" => delete(api_gateway::account);
+        "AWS::ApiGateway::Account" => delete(api_gateway::account::delete) blockers(api_gateway::account::other_apis);
         "AWS::ApiGateway::Authorizer" => delete(api_gateway::authorizer);
         "AWS::ApiGateway::Deployment" => delete(api_gateway::deployment);
         "AWS::ApiGateway::Method" => delete(api_gateway::method);

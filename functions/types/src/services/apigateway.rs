@@ -9,11 +9,12 @@ pub(super) const TYPES: &[Type] = &[
         // A region has only one for each account. The stack owns the role that it sets there.
         .physical_id(PhysicalId::UniqueWith(&["CloudWatchRoleArn"]))
         .provider(&["apigateway:GET", "apigateway:PATCH"])
+        .has_blockers()
         .duration(1, 20)
         .gone(GONE)
         .retry(&[("TooManyRequestsException", 20, 5 * MINUTE), ("BadRequestException", 5, MINUTE)])
         .rate_limit("UpdateAccount", 1, 20)
-        .note("the account's log role is removed only if it is still the recorded one"),
+        .note("the account's log role is removed only if it is still the recorded one, and no other API needs it"),
     Type::new("AWS::ApiGateway::Authorizer").provider(ACTIONS).duration(1, 5).gone(GONE).retry(BUSY),
     Type::new("AWS::ApiGateway::Deployment")
         .provider(ACTIONS)

@@ -214,6 +214,8 @@ fn bucket(b: &mut Builder<'_>) {
         b.rows.insert(id.to_owned(), row_of(resource_type, &format!("{id}-0c5e7a19"), properties, dependencies));
         b.link("Files", Link::Emptier, id);
     }
+    b.link("Files", Link::Harms, "FilesPolicy");
+    b.link("Files", Link::Harms, "Emptier");
     b.offer_store("Files", name, &bucket);
     b.may_guard("Files");
 }

@@ -163,6 +163,11 @@ impl Row {
         }
     }
 
+    /// Whether the template has `DeletionPolicy: Delete`, as opposed to no policy.
+    pub(crate) fn says_delete(&self) -> bool {
+        self.deletion_policy.as_ref().is_some_and(|policy| policy == "Delete")
+    }
+
     fn recorded_policy(&self) -> Policy {
         match self.deletion_policy.as_ref() {
             None if self.snapshots_by_default() => Policy::Snapshot,

@@ -60,6 +60,8 @@ pub enum Class {
     /// It certainly uses the resource, it is not being deleted, and nothing in the run can remove it. Ebb need not know whose it
     /// is, and so does not list it as a leftover.
     Lasting,
+    /// AWS allows the delete, but this would then stop working. The resource is retained for it, and the run continues.
+    Relying,
 }
 
 /// What a request needs so that Ebb removes a blocker.

@@ -58,6 +58,8 @@ pub fn action(class: Class, permits: Permits) -> Action {
         Class::MadeForIt(Needs::Confirmation) => Action::Refuse(Code::HasRecoveryPoints),
         Class::Released(within) => Action::Wait { seconds: within.as_secs() },
         Class::Lasting | Class::Foreign | Class::Fixed => Action::Refuse(Code::NotEmpty),
+        Class::Relying if permits.confirmed => Action::Nothing,
+        Class::Relying => Action::Refuse(Code::StillNeeded),
         Class::Protected => Action::Refuse(Code::Protected),
         Class::SnapshotQuota => Action::Refuse(Code::SnapshotQuota),
         Class::Uncertain => Action::Warn,
@@ -121,17 +123,14 @@ struct Refusal {
 
 /// Of several reasons, the one against which an option helps least.
 fn refusal(blockers: &[Blocker], permits: Permits) -> Option<Refusal> {
-    [Code::NotEmpty, Code::SnapshotQuota, Code::HasRecoveryPoints, Code::Protected, Code::DataGuard].into_iter().find_map(
-        |code| {
-            let refusing = || blockers.iter().filter(|blocker| action(blocker.class, permits) == Action::Refuse(code));
-            let explanation = refusing().next()?.explanation.clone();
-            let why = if code == Code::NotEmpty { "which Ebb does not remove" } else { "which would be lost" };
-            Some(Refusal {
-                code,
-                message: explanation.unwrap_or_else(|| format!("it is blocked by {}, {why}", names(refusing()))),
-            })
-        },
-    )
+    let codes =
+        [Code::StillNeeded, Code::NotEmpty, Code::SnapshotQuota, Code::HasRecoveryPoints, Code::Protected, Code::DataGuard];
+    codes.into_iter().find_map(|code| {
+        let refusing = || blockers.iter().filter(|blocker| action(blocker.class, permits) == Action::Refuse(code));
+        let explanation = refusing().next()?.explanation.clone();
+        let why = if code == Code::NotEmpty { "which Ebb does not remove" } else { "which would be lost" };
+        Some(Refusal { code, message: explanation.unwrap_or_else(|| format!("it is blocked by {}, {why}", names(refusing()))) })
+    })
 }
 
 fn names<'a>(blockers: impl Iterator<Item = &'a Blocker>) -> String {

@@ -141,6 +141,8 @@ fn causes(state: &PlanState<'_>, node: usize) -> Vec<Cause> {
     };
     // For the period of `olderThan` after a stack has last used it, a leftover still retains all that it needs to work.
     let is_used = row.needs_outside || entry(state, node).is_some_and(|entry| entry.was_used_lately(&state.record.run));
+    // Everything in the account uses such a setting, for as long as it is in force.
+    let is_used = is_used || ebb_types::is_account_setting(&row.resource_type);
     own.iter().copied().chain(is_used.then_some(Cause::Neighbour)).chain([Cause::Policy]).collect()
 }
 
@@ -218,7 +220,7 @@ pub(crate) fn staying_with(
     let steps = steps(&state.links, survivor, |_| true).into_iter();
     let mut staying: Vec<_> = steps
         .filter(|step| cause != Cause::Spared || needs_delete_retained(step.node))
-        .filter(|step| step.link != Link::Item || !is_confirmed(step.node))
+        .filter(|step| !step.link.yields_to_confirmation() || !is_confirmed(step.node))
         .map(|step| (step.node, step.then))
         .collect();
     // In a state, an attachment links a secret to its database. Lists have no attachments, so the database's entry names its

@@ -18,6 +18,7 @@
 //! | after that | Ebb may not write its mark, or the list for its log group | [`after_calls`] |
 //! | when AWS has answered | what an earlier deployment has left needs it | [`super::candidates`] |
 //! | [`apply_answers`] | CloudFormation has it, or it encrypts a copy or other data | [`leftovers`], [`other_copies`], [`key_uses`] |
+//! | | its own check has found that something in AWS relies on it | [`of_checks`] |
 //! | in each plan | for a leftover: a check refuses it, another one needs it, or the run is full | [`leftovers`] |
 //! | after a delete | its provider has skipped a remnant, or its parent stays after all | [`after_calls`] |
 //!
@@ -35,6 +36,7 @@ pub mod disposition;
 pub(crate) mod key_uses;
 pub(crate) mod leftovers;
 pub(crate) mod needed;
+mod of_checks;
 mod other_copies;
 pub(crate) mod plan_state;
 pub mod retained_elsewhere;
@@ -96,10 +98,11 @@ fn retain_bucket_key(record: &mut RunRecord, graph: &Graph, key: &str) {
     needed::retain_for_others(record, graph, &keys.into_iter().map(|id| (id, need.clone())).collect());
 }
 
-/// Applies what the checks of the wave `asked` have found. Returns whether it has retained a key.
+/// Applies what the checks of the wave `asked` have found. Returns whether it has retained anything.
 pub(crate) fn apply_answers(state: &mut PlanState<'_>, asked: u64, results: &[TaskResult]) -> bool {
     leftovers::adopt(state, asked, results);
+    let for_users = of_checks::apply(state);
     let for_copies = other_copies::apply(state, asked, results);
     let for_other_data = key_uses::apply(state, asked, results);
-    for_copies || for_other_data
+    for_users || for_copies || for_other_data
 }

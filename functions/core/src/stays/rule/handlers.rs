@@ -81,7 +81,7 @@ fn needed_by(links: &Links<'_>, survivor: Survivor) -> Vec<Needed> {
     let mut needed = Vec::new();
     for link in Link::ALL {
         // These lead only to custom resources, and take long to find.
-        if matches!(link, Link::MayEmpty | Link::Handler) {
+        if matches!(link, Link::MayEmpty | Link::Empties | Link::Handler) {
             continue;
         }
         if let Some(follow) = follows(survivor.cause, link) {

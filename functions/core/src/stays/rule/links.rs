@@ -10,8 +10,8 @@ use std::collections::{BTreeSet, HashMap};
 use ebb_types::holds::{Named, held, is_holder};
 use ebb_types::{Guard, is_custom_resource, is_kms_key, parts};
 
-use super::network;
 use super::references::{IdentifierIndex, Reference, Sense, TRUST_POLICY, is_host_of_resource, says_where};
+use super::{emptiers, network, statements};
 use crate::cdkd::identity::Hash;
 use crate::cdkd::resource::holds_mask;
 use crate::cdkd::state::Origin;
@@ -57,14 +57,20 @@ pub(crate) enum Link {
     Uses,
     /// What its policy gives access to.
     Grants,
+    /// A data store among these.
+    GrantedData,
     /// A policy, a permission or another value in it.
     Setting,
+    /// The policy of a data store, if it denies someone access.
+    Restriction,
     /// What configures it, such as the client of a user pool or the auto scaling of a table.
     Configures,
     /// The instance of a cluster.
     Member,
     /// A custom resource whose handler could empty it.
     MayEmpty,
+    /// One of these that has the rights to do so, unless the template spells its delete out.
+    Empties,
     /// A custom resource whose handler could change it, if it has nothing to empty.
     Handler,
     /// The custom resource that sets the notifications of a bucket.
@@ -74,7 +80,7 @@ pub(crate) enum Link {
 }
 
 impl Link {
-    pub(crate) const ALL: [Link; 22] = [
+    pub(crate) const ALL: [Link; 25] = [
         Link::Key,
         Link::Alias,
         Link::Password,
@@ -90,10 +96,13 @@ impl Link {
         Link::OwnRole,
         Link::Uses,
         Link::Grants,
+        Link::GrantedData,
         Link::Setting,
+        Link::Restriction,
         Link::Configures,
         Link::Member,
         Link::MayEmpty,
+        Link::Empties,
         Link::Handler,
         Link::Notifications,
         Link::OldCopy,
@@ -110,6 +119,11 @@ impl Link {
             (Link::Uses, true),
         ];
         links.into_iter().filter_map(|(link, is_possible)| is_possible.then_some(link))
+    }
+
+    /// Whether `confirmResources` deletes the other resource, although it would stay with the survivor.
+    pub(crate) fn yields_to_confirmation(self) -> bool {
+        matches!(self, Link::Contents | Link::Item | Link::Restriction | Link::Empties)
     }
 
     /// Whether the other resource belongs to the survivor. Otherwise the survivor needs it.
@@ -203,6 +217,13 @@ impl<'a> Links<'a> {
                 self.needed(node, |used, at| uses_all || !network::is_held(used, at))
             }
             Link::Grants => self.named(node).iter().filter(|at| at.sense == Sense::Grants).map(|at| at.target).collect(),
+            Link::GrantedData => {
+                self.from(node, Link::Grants).into_iter().filter(|&used| parts::is_store(self.type_of(used))).collect()
+            }
+            Link::Restriction if parts::is_store(of) => {
+                let is_restriction = |policy: &Row| policy.resource_type.ends_with("Policy") && statements::restricts(policy);
+                self.from(node, Link::Setting).into_iter().filter(|&setting| is_restriction(self.row(setting))).collect()
+            }
             Link::Setting => self.needing(node, |part, at| {
                 !is_content(part, of) && parts::set_in(part).is_some_and(|set_in| set_in.contains(&at))
             }),
@@ -210,6 +231,7 @@ impl<'a> Links<'a> {
             Link::Configures => [self.needing(node, |part, at| configures(part, at, of)), self.attachments(node)].concat(),
             Link::Member => self.needing(node, |part, _| ebb_types::find(of).members.contains(&part)),
             Link::MayEmpty if ebb_types::has_contents(of) => self.handlers(node),
+            Link::Empties => emptiers::stopped_by_retain(self, node),
             Link::Handler if !ebb_types::has_contents(of) && may_be_changed(of) => self.handlers(node),
             Link::Notifications => self.needing(node, |part, at| part == NOTIFICATIONS && at == "BucketName"),
             Link::OldCopy => self.old_copies(node),
@@ -219,6 +241,7 @@ impl<'a> Links<'a> {
             | Link::Store
             | Link::OwnRole
             | Link::Item
+            | Link::Restriction
             | Link::MayEmpty
             | Link::Handler => Vec::new(),
         };
@@ -388,7 +411,7 @@ impl<'a> Links<'a> {
         let mut items =
             self.needing(store, |part, at| is_content(part, of) && !parts::has_data_of(part, of) && says_where(at, of));
         items.retain(|&item| !self.leads_elsewhere(item, store));
-        items.extend(self.needing(store, |part, at| parts::is_item_of_pool(part) && parts::deleted_with(part) == Some(at)));
+        items.extend(self.needing(store, |part, at| parts::item_in(part) == Some(at)));
         items
     }
 

@@ -22,6 +22,7 @@ mod order;
 mod other_copies;
 pub(crate) mod references;
 mod retain;
+mod statements;
 mod table;
 mod walk;
 

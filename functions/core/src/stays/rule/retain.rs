@@ -49,13 +49,15 @@ pub(crate) fn retain_with_survivors(record: &mut RunRecord, links: &Links<'_>) {
     let copies: Vec<Survivor> = (0..nodes.len()).filter_map(copied).collect();
     for survivors in [survivors, copies] {
         for Stay { node, survivor, with, link } in staying(links, &survivors, Effect::Retained, &record.resources) {
-            if link == Link::Item && record.run.confirms_id(&nodes[node].stack, &nodes[node].row.logical_id) {
+            if link.yields_to_confirmation() && record.run.confirms_id(&nodes[node].stack, &nodes[node].row.logical_id) {
                 continue;
             }
             let why = match (survivor.cause, link) {
                 (Cause::Copy, Link::Key) => why_copy_stays(&record.run, &nodes[with]).unwrap_or_default(),
                 (Cause::Copy, _) => format!("the final snapshot or the backups of {} need it", nodes[with].id),
                 (_, Link::Key | Link::Alias | Link::Password) => format!("is used by {}, which is retained", nodes[with].id),
+                (_, Link::Empties) => format!("its handler could empty {}, which is retained", nodes[with].id),
+                (_, Link::Restriction) => format!("restricts access to {}, which is retained", nodes[with].id),
                 _ => format!("stays with {}, which is retained", nodes[with].id),
             };
             Ending::FOR_DATA.give(record, &nodes[node].id, &why);

@@ -67,8 +67,8 @@ pub(crate) fn follows(cause: Cause, link: Link) -> Option<Follow> {
     use Cause::{Copy, Guard, Neighbour, Occupied, Policy, Request, Rotation, Shared, Skipped, SkippedData, Spared};
     use Effect::{Fate, HandedOver, Held, Retained};
     use Link::{
-        Alias, Configures, Container, Contents, Grants, Handler, Item, Key, MayEmpty, Member, Network, Notifications, OldCopy,
-        OptionGroup, OwnRole, Parent, Password, RunsWith, SecretPart, Setting, Store, Uses,
+        Alias, Configures, Container, Contents, Empties, GrantedData, Grants, Handler, Item, Key, MayEmpty, Member, Network,
+        Notifications, OldCopy, OptionGroup, OwnRole, Parent, Password, Restriction, RunsWith, SecretPart, Setting, Store, Uses,
     };
     let on = |effect, then| Some(Follow { effect, then: Some(then) });
     let only = |effect| Some(Follow { effect, then: None });
@@ -76,6 +76,15 @@ pub(crate) fn follows(cause: Cause, link: Link) -> Option<Follow> {
         (Policy | Request | Rotation, OwnRole) => only(Retained),
         // For the other causes, it is a role like any other with which the survivor runs.
         (_, OwnRole) => None,
+        // Without this policy, more roles may read the data. The other causes follow every setting, or none.
+        (Policy | Request, Restriction) => only(Retained),
+        (_, Restriction) => None,
+        // The other causes stop every handler that knows the store, or none.
+        (Policy, Empties) => only(Retained),
+        (_, Empties) => None,
+        // A policy that another stack attaches is a grant of that stack, and a program can have the name in its code.
+        (Neighbour, GrantedData) => on(Retained, Neighbour),
+        (_, GrantedData) => None,
 
         // The templates say what is retained, so `deleteRetained` only leaves what that would stop working without.
         (Spared, Key | Alias | Password | Network | OptionGroup | Store | Parent | RunsWith | Uses | Grants | Setting) => {
@@ -108,9 +117,10 @@ pub(crate) fn follows(cause: Cause, link: Link) -> Option<Follow> {
         // A request wants the resource as it is now: with its contents, wherever they are.
         (Request, Contents | MayEmpty | OldCopy | Parent) => on(Fate, Request),
         // An item gets no choice of its own, so it is deleted with its store when someone confirms that.
-        (Request, Item) => on(Retained, Policy),
+        (Request, Item) | (Policy, Contents | Item) => on(Retained, Policy),
         // The template has a policy for each of the others, and its author has left that at `Delete`.
-        (Policy | Rotation, Contents | Item | MayEmpty | OldCopy | Parent) | (Policy | Request, RunsWith | Setting) => None,
+        (Policy | Rotation, MayEmpty | OldCopy | Parent) | (Policy | Request, RunsWith | Setting) => None,
+        (Rotation, Contents | Item) => None,
         (Policy | Request | Rotation, Uses | Configures | Member | Handler | Notifications) => None,
 
         // It must continue to work. A guard and another stack's contents may be gone by the next run, so all stays in the state.

@@ -65,7 +65,13 @@ pub(crate) fn steps(links: &Links<'_>, survivor: Survivor, counts: impl Fn(Effec
         let Some(Follow { effect, then }) = follows(survivor.cause, link).filter(|follow| counts(follow.effect)) else {
             continue;
         };
-        steps.extend(links.from(survivor.node, link).into_iter().map(|node| Step { node, link, effect, then }));
+        for node in links.from(survivor.node, link) {
+            // The template has two policies here, and that of the part itself is the more specific one.
+            let is_part = survivor.cause == Cause::Policy && matches!(link, Link::Contents | Link::Item);
+            if !(is_part && links.row(node).says_delete()) {
+                steps.push(Step { node, link, effect, then });
+            }
+        }
     }
     steps
 }

@@ -108,7 +108,7 @@ pub fn advance(
     let in_progress = results::apply(&mut state, asked, results);
     blocked::deadlines(&mut state, in_progress);
     existence::apply(&mut state, asked, results);
-    let has_retained_a_key = causes::apply_answers(&mut state, asked, results);
+    let has_retained = causes::apply_answers(&mut state, asked, results);
     let questions = existence::ask(&mut state, context).or_else(|| candidates::ask(state.record, context));
     let answer = questions.unwrap_or_else(|| {
         leftovers::settle(&mut state);
@@ -122,8 +122,8 @@ pub fn advance(
         held_if_retained::note(&mut state);
     }
     (record.answer, record.resources) = (answer, resources);
-    // Without its facts, no later run could delete a key that this plan has retained.
-    if has_retained_a_key || has_answers {
+    // Without its facts, no later run could delete what this plan has retained.
+    if has_retained || has_answers {
         note_facts(&mut record, graph);
     }
     if record.answer.next == PlanNext::Finish && record.run.options.delete_logs {

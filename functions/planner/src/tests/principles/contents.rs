@@ -88,10 +88,17 @@ async fn retained_contents_stay_with_a_dismissed_store() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn the_policy_of_a_store_does_not_retain_its_contents() {
+async fn retain_covers_the_contents_of_a_store_unless_they_say_delete() {
     let mut resources = stores();
     resources["Lake"]["deletionPolicy"] = json!("Retain");
-    assert_eq!(left_by_teardown(&with_stack(resources), &[]).await, ["Lake"]);
+    let fixture = with_stack(resources.clone());
+    assert_eq!(left_by_teardown(&fixture, &[]).await, ["Lake", "Orders", "Sales"]);
+    let without_retained = run("S", REGION, json!({"onlyLeftovers": true, "deleteData": true}));
+    assert_eq!(not_deleted(&tear_down(&fixture, without_retained, &[]).await), ["Lake", "Orders", "Sales"]);
+    assert_eq!(left_by_tidy(&fixture).await, NOTHING);
+
+    resources["Orders"]["deletionPolicy"] = json!("Delete");
+    assert_eq!(left_by_teardown(&with_stack(resources), &[]).await, ["Lake", "Sales"]);
 }
 
 #[tokio::test(start_paused = true)]

@@ -117,11 +117,40 @@ async fn a_confirmation_deletes_one_item_of_a_saved_store() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn the_policy_of_a_store_retains_no_item_and_no_choice_retains_that_of_another_stack() {
+async fn retain_covers_the_same_items_as_a_saving_until_the_store_is_deleted() {
+    for (store, left) in STORES {
+        let mut resources = stores();
+        resources[store]["deletionPolicy"] = json!("Retain");
+        let fixture = with_stack(resources);
+        assert_eq!(left_by_teardown(&fixture, &[]).await, left);
+        assert_eq!(left_by_tidy(&fixture).await, NOTHING);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_items_own_delete_wins_over_retain_but_not_over_a_saving() {
     let mut resources = stores();
     resources["Sales"]["deletionPolicy"] = json!("Retain");
-    assert_eq!(left_by_teardown(&with_stack(resources), &[]).await, ["Sales"]);
+    resources["Items"]["deletionPolicy"] = json!("Delete");
+    assert_eq!(left_by_teardown(&with_stack(resources.clone()), &[]).await, ["Sales"]);
+    assert_eq!(left_by_teardown(&with_stack(resources), &["Sales"]).await, ["Items", "Sales"]);
+}
 
+/// AWS deletes the documents of a data source with it, and the policies that are linked to a template.
+#[tokio::test(start_paused = true)]
+async fn an_index_and_a_policy_store_stay_with_what_fills_them() {
+    let (index, store) = ("5b6c1f0e-7d2a-4c3b-9e8f-0a1b2c3d4e5f", "PSEXAMPLEabcdefg111111");
+    let fixture = with_stack(json!({
+        "Index": row("AWS::Kendra::Index", index, json!({}), &[]),
+        "Source": row("AWS::Kendra::DataSource", &format!("docs|{index}"), json!({"IndexId": index}), &["Index"]),
+        "Store": row("AWS::VerifiedPermissions::PolicyStore", store, json!({}), &[]),
+        "Template": row("AWS::VerifiedPermissions::PolicyTemplate", &format!("{store}|PT1"), json!({"PolicyStoreId": store}), &["Store"]),
+    }));
+    assert_eq!(left_by_teardown(&fixture, &["Index", "Store"]).await, ["Index", "Source", "Store", "Template"]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn no_choice_retains_the_item_of_another_stack() {
     let fixture = with_stack(json!({"Mail": with(stores()["Mail"].clone(), "dependencies", json!([]))}));
     deploy(&fixture, "Dns", json!({"Zone": stores()["Zone"]}));
     tear_down(&fixture, Run { retain_resources: ["Zone".to_owned()].into(), ..run_of("Dns") }, &[]).await;
@@ -129,7 +158,7 @@ async fn the_policy_of_a_store_retains_no_item_and_no_choice_retains_that_of_ano
 }
 
 #[tokio::test(start_paused = true)]
-async fn only_a_saved_pool_has_its_groups_and_users_afterwards() {
+async fn a_pool_that_stays_has_its_groups_and_users_afterwards() {
     let pool = "us-east-1_AbCdEfGhI";
     let part = |of: &str, name: &str| row(of, &format!("{pool}|{name}"), json!({"UserPoolId": pool}), &["Users"]);
     let resources = json!({
@@ -139,7 +168,10 @@ async fn only_a_saved_pool_has_its_groups_and_users_afterwards() {
         "AnaIsAdmin": part("AWS::Cognito::UserPoolUserToGroupAttachment", "admins|ana"),
         "Client": part("AWS::Cognito::UserPoolClient", "1example23456789"),
     });
-    assert_eq!(left_by_teardown(&with_stack(resources.clone()), &[]).await, ["Users"]);
+    let retained = with_stack(resources.clone());
+    assert_eq!(left_by_teardown(&retained, &[]).await, ["Admins", "Ana", "AnaIsAdmin", "Users"]);
+    assert_eq!(left_by_tidy(&retained).await, NOTHING);
+
     let fixture = with_stack(resources);
     assert_eq!(left_by_teardown(&fixture, &["Users"]).await, ["Admins", "Ana", "AnaIsAdmin", "Users"]);
     assert_eq!(left_by_tidy(&fixture).await, ["Admins", "Ana", "AnaIsAdmin", "Users"]);

@@ -7,6 +7,7 @@ mod items;
 mod logins;
 mod order;
 mod replicas;
+mod retained_buckets;
 mod writers;
 
 use ebb_core::{Run, RunRecord, RunResult, Status};

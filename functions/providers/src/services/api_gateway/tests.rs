@@ -1,4 +1,5 @@
-use ebb_core::{Code, Progress};
+use ebb_core::ports::blockers::Course;
+use ebb_core::{Code, Preflight, Progress};
 use serde_json::{Value, json};
 
 use crate::testing::{Bench, Script, assert_not_addressed};
@@ -147,6 +148,45 @@ async fn the_role_of_another_stack_is_kept() {
     }
     let mut unset = Bench::new("AWS::ApiGateway::Account", "ApiGatewayAccount", json!({}));
     assert_eq!(unset.delete(&Script::new()).await, Ok(Progress::AlreadyGone));
+}
+
+fn in_force() -> Script {
+    Script::new().json(&["GET", "/account"], 200, json!({ "cloudwatchRoleArn": ROLE }))
+}
+
+fn with_apis(rest: Value, others: Value) -> Script {
+    in_force().json(&["GET", "/restapis"], 200, json!({ "item": rest })).json(
+        &["GET", "/v2/apis"],
+        200,
+        json!({ "items": others }),
+    )
+}
+
+#[tokio::test]
+async fn the_setting_is_needed_by_each_api_that_outlives_the_run_and_can_use_it() {
+    let v2 = |protocol: &str| json!([{ "apiId": "chat", "protocolType": protocol }]);
+    for (script, user) in [
+        (with_apis(json!([{ "id": "own" }, { "id": "dev" }]), json!([])), Some("the REST API dev")),
+        (with_apis(json!([{ "id": "kept" }]), json!([])), Some("the REST API kept")),
+        (with_apis(json!([]), v2("WEBSOCKET")), Some("the WebSocket API chat")),
+        (in_force().json_error(&["GET", "/restapis"], "AccessDeniedException", "no"), Some("an API that Ebb could not list")),
+        (with_apis(json!([{ "id": "own" }]), v2("HTTP")), None),
+        (Script::new().json(&["GET", "/account"], 200, json!({})), None),
+    ] {
+        let mut bench = account();
+        bench.inventory.add("AWS::ApiGateway::RestApi", "own", Course::Goes);
+        bench.inventory.add("AWS::ApiGateway::RestApi", "kept", Course::Stays);
+        let needed =
+            |user| Preflight::Refuses { reason: Code::StillNeeded, message: format!("{user} may need it to write its logs") };
+        assert_eq!(bench.check(&script.may_end_early()).await.preflight, user.map_or(Preflight::Clear, needed));
+    }
+}
+
+#[tokio::test]
+async fn a_confirmation_deletes_the_setting_that_another_api_needs() {
+    let mut bench = account();
+    bench.run.confirm_resources = vec![bench.resource.logical_id.clone()];
+    assert_eq!(bench.check(&with_apis(json!([{ "id": "dev" }]), json!([])).may_end_early()).await.preflight, Preflight::Clear);
 }
 
 #[tokio::test]

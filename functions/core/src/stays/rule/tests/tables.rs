@@ -63,6 +63,12 @@ fn pair(link: Link) -> Vec<Node> {
         ),
         Link::Uses => of(function(json!({"Environment": {"Variables": {"TABLE": "orders"}}})), table()),
         Link::Grants => of(("AWS::IAM::Role", "app", json!({"Policies": [{"Statement": [{"Resource": TABLE}]}]})), table()),
+        Link::GrantedData => pair(Link::Grants),
+        Link::Restriction => {
+            let policy = json!({"Bucket": "photos", "PolicyDocument": {"Statement": [{"Effect": "Deny", "Action": "s3:*"}]}});
+            of(bucket(), ("AWS::S3::BucketPolicy", "photos", policy))
+        }
+        Link::Empties => pair(Link::MayEmpty),
         Link::Setting => of(bucket(), ("AWS::S3::BucketPolicy", "photos", json!({"Bucket": "photos"}))),
         Link::Configures => {
             of(table(), ("AWS::ApplicationAutoScaling::ScalableTarget", "t", json!({"ResourceId": "table/orders"})))
@@ -92,7 +98,7 @@ fn expected(link: Link) -> &'static str {
         Link::Network | Link::Store => "H H - H F H H H H - -",
         Link::OptionGroup => "H H R H F H H H H - -",
         Link::Container => "H H - H - H H H H H H",
-        Link::Contents => "- F - - F H R H - - -",
+        Link::Contents => "R F - - F H R H - - -",
         Link::Parent => "- F - - F H R H H - -",
         Link::RunsWith => "- - - R F H R H H - -",
         Link::OwnRole => "R R - R - - - - - - -",
@@ -103,7 +109,9 @@ fn expected(link: Link) -> &'static str {
         Link::Member => "- - - - F H R H R - -",
         Link::MayEmpty => "- F - - - H R H R - -",
         Link::Notifications => "- - - - - H - - O - -",
-        Link::Item => "- R - - - - - - - - -",
+        Link::Item | Link::Restriction => "R R - - - - - - - - -",
+        Link::Empties => "R - - - - - - - - - -",
+        Link::GrantedData => "- - - - - - R - - - -",
         Link::OldCopy => "- F - - - - - - - - -",
     }
 }
