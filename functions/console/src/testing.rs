@@ -120,6 +120,8 @@ pub(crate) struct Requests {
     calls: Mutex<Vec<String>>,
     /// A request for this key never gets an answer.
     pub(crate) hanging: Mutex<Option<String>>,
+    /// A request for a key with this end is denied.
+    pub(crate) denied: Mutex<Option<&'static str>>,
 }
 
 impl FaultRules for Requests {
@@ -132,6 +134,9 @@ impl FaultRules for Requests {
         self.calls.lock().unwrap().push(format!("{} {}", call.operation, call.key));
         if self.hanging.lock().unwrap().as_deref() == Some(call.key) {
             std::future::pending::<()>().await;
+        }
+        if self.denied.lock().unwrap().is_some_and(|end| call.key.ends_with(end)) {
+            return Err(ebb_core::BucketErrorKind::Denied.of(call.operation, call.key, "AccessDenied", "Access Denied"));
         }
         request.await
     }

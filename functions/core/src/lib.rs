@@ -26,7 +26,7 @@ pub use base::reason::{Code, Reason};
 pub use base::refusal::Refusal;
 pub use base::remedy::Remedy;
 pub use base::run_result::{FailState, Result, RunError, RunResult};
-pub use base::warning::WarningKind;
+pub use base::warning::{Caution, WarningKind};
 pub use cdkd::keys::{StackKey, StackRef};
 pub use cdkd::resource::{ProvisionedBy, Resource, is_masked};
 pub use cdkd::state::{Layout, Policy, Row, StateDoc};

@@ -277,7 +277,7 @@ mod tests {
     fn routine_warnings_do_not_displace_one_about_data() {
         let mut record = record();
         record.warnings = (0..12).map(|n| format!("routine {n}")).collect();
-        record.warn(ebb_core::WarningKind::LostData, "its protection stays off");
+        record.warn(ebb_core::Caution::LeftExposed, "its protection stays off");
         let output = of_record(&ended(record, RunResult::Partial, None), written(), None).output;
         assert_eq!([&output["warnings"][0], &output["kindsOfWarnings"][0]], ["its protection stays off", "LostData"]);
         assert_eq!([&output["warnings"][9], &output["kindsOfWarnings"][9]], ["routine 8", "General"]);

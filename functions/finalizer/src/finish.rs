@@ -7,9 +7,7 @@ use ebb_core::ports::Services;
 use ebb_core::record::Ended;
 use ebb_core::request::command::Defaults;
 use ebb_core::tell::payload::FinishAnswer;
-use ebb_core::{
-    Bucket, Clock, FailState, ReportFiles, ResourceRecord, Run, RunError, RunRecord, RunResult, StackKey, WarningKind,
-};
+use ebb_core::{Bucket, Caution, Clock, FailState, ReportFiles, ResourceRecord, Run, RunError, RunRecord, RunResult, StackKey};
 use ebb_runtime::Failure;
 use ebb_store::if_unchanged::ChangeError;
 use ebb_store::lock::{locks, purge_locks, read_fence, release_all, release_listed};
@@ -278,14 +276,11 @@ impl<'a> Finisher<'a> {
                 false => Vec::new(),
             };
             let rows = left::prune_rows(&patient, &record).await;
-            record.warn_all(WarningKind::General, [settled.warnings, of_leftovers, listed, rows, responses].concat());
-            record.warn_all(WarningKind::General, results);
-            record.warn_all(WarningKind::LostData, unprotected::warnings(&record));
+            record.warn_all(Caution::General, [settled.warnings, of_leftovers, listed, rows, responses].concat());
+            record.warn_all(Caution::General, results);
+            record.warn_all(Caution::LeftExposed, unprotected::warnings(&record));
             if let Some(run_error) = settled.not_written {
-                record.warn(
-                    WarningKind::StateNotWritten,
-                    &format!("the state still lists deleted resources: {}", run_error.message),
-                );
+                record.warn(Caution::StateNotWritten, &format!("the state still lists deleted resources: {}", run_error.message));
             }
             problem = settled.problem;
         }
@@ -323,11 +318,11 @@ impl<'a> Finisher<'a> {
                 set_digests(record, &files);
                 if !deleted.is_empty() {
                     let warnings = Box::pin(left::end_marks(self.bucket, self.clock, record)).await;
-                    record.warn_all(WarningKind::General, warnings);
+                    record.warn_all(Caution::General, warnings);
                 }
             }
             Err(run_error) => {
-                record.warn(WarningKind::General, &format!("the state may list deleted resources: {}", run_error.message));
+                record.warn(Caution::General, &format!("the state may list deleted resources: {}", run_error.message));
             }
         }
     }
@@ -343,7 +338,7 @@ impl<'a> Finisher<'a> {
             Err(passing) if passing.run_result == RunResult::Error => return Err(passing.into()),
             Err(run_error) => {
                 record.warn(
-                    WarningKind::General,
+                    Caution::General,
                     &format!("the list of leftovers may lack what its last deletes have left: {}", run_error.message),
                 );
                 return Ok(false);
@@ -418,7 +413,7 @@ impl<'a> Finisher<'a> {
 
     async fn publish_dry_run(&self, mut record: RunRecord, prospect: Prospect, repeated: bool) -> FinishAnswer {
         if let Some(warning) = &prospect.lock_warning {
-            record.warn(WarningKind::Locked, &warning.text);
+            record.warn(Caution::Locked, &warning.text);
         }
         let files = report::write(self.bucket, &record, prospect.forecast.as_ref(), self.defaults).await;
         log_end(&record, repeated);
@@ -433,7 +428,7 @@ impl<'a> Finisher<'a> {
     async fn release_and_report(&self, mut record: RunRecord, etag: &str, repeated: bool) -> (RunRecord, ReportFiles) {
         let ((mut released, warnings), mut files) =
             tokio::join!(self.release(), report::write(self.bucket, &record, None, self.defaults));
-        if !repeated && record.warn_all(WarningKind::General, warnings) {
+        if !repeated && record.warn_all(Caution::General, warnings) {
             if self.write(&record, etag).await.is_err() {
                 tracing::warn!(run = %self.run.run_id, "could not add the warnings of the release to the run's record");
             }

@@ -5,7 +5,7 @@ use ebb_core::record::leftovers::{
     Kind, LogFate, LogGroup, Tally, Treatment, Update, WhyLogsStay, name_warning, noun, push_warning,
 };
 use ebb_core::request::label;
-use ebb_core::{Bucket, Clock, RequestOption, RunRecord, Status, WarningKind};
+use ebb_core::{Bucket, Caution, Clock, RequestOption, RunRecord, Status};
 use ebb_store::retry::retry_while;
 use ebb_store::{adoptable, leftovers, retained, saved_rows, state_file};
 
@@ -124,22 +124,22 @@ pub(crate) fn still_in_aws(record: &RunRecord) -> Option<String> {
 
 pub(crate) fn warn(record: &mut RunRecord) {
     if let Some(warning) = cancelled_warning(record).filter(|_| record.run.dry_run || record.takes_effect()) {
-        record.warn(WarningKind::NotDeleted, &warning);
+        record.warn(Caution::NotDeleted, &warning);
     } else if record.traces.is_without_state && !record.traces.candidates.is_empty() {
         let place = if still_in_aws(record).is_some() { "the list of leftovers has it" } else { "the report names it" };
         let warning = format!(
             "the first deployment did not finish, and wrote no state. Ebb does not delete what it has made: after the teardown that is still in AWS, and {place}"
         );
-        record.warn(WarningKind::NotDeleted, &warning);
+        record.warn(Caution::NotDeleted, &warning);
     }
     if let Some(names) = name_warning(record).filter(|_| record.run.dry_run && record.run_error.is_none() || ends_stack(record)) {
-        record.warn(WarningKind::RetainedNames, &names);
+        record.warn(Caution::RetainedNames, &names);
     }
     if let Some(buckets) = push_warning(record).filter(|_| ends_stack(record)) {
-        record.warn(WarningKind::LostData, &buckets);
+        record.warn(Caution::LeftExposed, &buckets);
     }
     if let Some(logs) = logs_warning(record).filter(|_| record.run.options.delete_logs) {
-        record.warn(WarningKind::General, &logs);
+        record.warn(Caution::General, &logs);
     }
 }
 

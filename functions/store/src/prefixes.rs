@@ -19,7 +19,6 @@ use crate::{Content, IndexedState, StateIndex, at_once, listed_under, objects_un
 
 /// After so many objects of others and no state, a folder counts as one that cdkd does not use.
 const MOST_FOREIGN: usize = 5 * PAGE;
-const TOP_IS_DENIED: &str = "Ebb may not list the top of the bucket";
 
 #[derive(Clone, Debug, Default)]
 pub struct AllStates {
@@ -27,8 +26,8 @@ pub struct AllStates {
     pub states: Vec<(String, IndexedState)>,
     /// The keys of the rollback journals.
     pub journals: Vec<String>,
-    /// What Ebb could not read under other prefixes.
-    pub warnings: Vec<String>,
+    /// What Ebb could not read under other prefixes, for people.
+    pub unread: Vec<String>,
     /// The states under other prefixes that Ebb may not read. They are not among `states`, because they refuse no teardown.
     pub denied: Vec<(String, IndexedState)>,
     /// Whether Ebb has not listed every folder, so that it does not even know all names.
@@ -82,7 +81,7 @@ impl Prefixes<'_> {
         let (mut all, others) = try_join(self.under_own_folder(is_own), self.elsewhere()).await?;
         all.states.extend(others.states);
         all.journals.extend(others.journals);
-        all.warnings.extend(others.warnings);
+        all.unread.extend(others.unread);
         all.denied.extend(others.denied);
         all.has_unlisted = others.has_unlisted;
         Ok(all)
@@ -113,9 +112,7 @@ impl Prefixes<'_> {
         let (objects, unlisted) = self.list_elsewhere().await?;
         let mut all = self.read(objects).await;
         all.has_unlisted = !unlisted.is_empty();
-        for why in unlisted {
-            all.warnings.push(unknown(&why, if why == TOP_IS_DENIED { "under other prefixes" } else { "there" }));
-        }
+        all.unread.extend(unlisted);
         Ok(all)
     }
 
@@ -124,7 +121,7 @@ impl Prefixes<'_> {
         let mut objects = Objects::new();
         let mut unlisted = Vec::new();
         let mut folders = unless_denied(self.bucket.top_folders().await)?.unwrap_or_else(|| {
-            unlisted.push(TOP_IS_DENIED.to_owned());
+            unlisted.push("Ebb may not list the top of the bucket".to_owned());
             Vec::new()
         });
         folders.retain(|folder| can_have_states(folder) && self.is_elsewhere(folder));
@@ -207,7 +204,7 @@ impl Prefixes<'_> {
             let (denied, states): (Vec<_>, Vec<_>) = states.into_iter().partition(is_denied);
             if !denied.is_empty() {
                 let names = text::first(&Vec::from_iter(denied.iter().map(|state| text::display(&state.listed.stack))), 3, ", ");
-                all.warnings.push(unknown(&format!("Ebb may not read {names} under {}", shown_prefix(&prefix)), "there"));
+                all.unread.push(format!("Ebb may not read {names} under {}", shown_prefix(&prefix)));
             }
             all.denied.extend(denied.into_iter().map(|state| (prefix.clone(), state)));
             all.states.extend(states.into_iter().map(|state| (prefix.clone(), state)));
@@ -247,8 +244,4 @@ fn unless_denied<T>(answer: Result<T, BucketError>) -> Result<Option<T>, BucketE
         Err(error) if error.kind == BucketErrorKind::Denied => Ok(None),
         answer => answer.map(Some),
     }
-}
-
-fn unknown(why: &str, place: &str) -> String {
-    format!("{why}, so it does not know whether stacks {place} need resources of this one")
 }

@@ -4,7 +4,7 @@ use ebb_core::base::text;
 use ebb_core::record::wave::{EmptiedStore, Owned, OwnerDoubt, RetainedStore};
 use ebb_core::stays::rule::emptied_by_helper;
 use ebb_core::teardown::call;
-use ebb_core::{Code, ErrorKind, Preflight, Resource, Row};
+use ebb_core::{Code, DeleteError, ErrorKind, Preflight, Resource, Row};
 
 use crate::delete::Subject;
 
@@ -21,18 +21,32 @@ pub(crate) struct Answer {
     pub(crate) owned: Option<Box<Owned>>,
 }
 
-/// Asks what the CloudFormation stack of a retained store owns. No data is at stake, so an error only causes a warning.
-pub(crate) async fn ask_about_store(Subject { provider, resource, ctx }: Subject<'_>, store: &RetainedStore) -> Answer {
+/// Without an answer, the delete does not begin unless the request confirms the resource. Where the organization forbids
+/// CloudFormation, no stack of it exists.
+fn unanswered(Subject { resource, ctx, .. }: Subject<'_>, mut error: DeleteError) -> Answer {
+    let is_forbidden = error.kind == ErrorKind::Denied && call::is_by_service_control_policy(&error.message);
+    if is_forbidden || error.is_final() && ctx.run.confirms(resource) {
+        return Answer::default();
+    }
+    error.message = format!("CloudFormation did not say what it owns: {}", error.message);
+    match call::after_error(error) {
+        Preflight::Clear => Answer::default(),
+        stop => Answer { stop: Some(stop), doubt: Some(OwnerDoubt::NoAnswer), owned: None },
+    }
+}
+
+/// Asks what the CloudFormation stack of a retained store owns.
+pub(crate) async fn ask_about_store(subject: Subject<'_>, store: &RetainedStore) -> Answer {
+    let Subject { provider, resource, ctx } = subject;
     let RetainedStore { resource_type, logical_id, physical_id, going, parts, spared, has_more } = store.clone();
     let data = Resource { resource_type, logical_id, physical_id, attributes: Default::default(), ..resource.clone() };
-    let unclear = |why: &str| Answer { doubt: Some(OwnerDoubt::Unclear(text::brief(why, LONGEST_CLAIM))), ..Answer::default() };
     let mut standing = match provider.in_cloudformation(&data, &ctx).await {
         Ok(standing) => standing,
-        Err(error) if error.kind == ErrorKind::Denied => return Answer { doubt: Some(OwnerDoubt::Denied), ..Answer::default() },
-        Err(error) => return unclear(&error.message),
+        Err(error) => return unanswered(subject, error),
     };
     let Some(mut claim) = standing.claim else { return Answer::default() };
     // CloudFormation lists each nested stack on its own, and may nest what cdkd's older state does not.
+    let mut tree_error = None;
     match provider.cloudformation_tree(&standing.stack_id.unwrap_or_default(), &data, &ctx).await {
         Ok(tree) => {
             claim = tree.claim.unwrap_or(claim);
@@ -40,7 +54,7 @@ pub(crate) async fn ask_about_store(Subject { provider, resource, ctx }: Subject
             standing.is_stack_cut_off |= tree.is_stack_cut_off;
         }
         // The first answer can still refuse the run.
-        Err(_) => standing.is_stack_cut_off = true,
+        Err(error) => tree_error = Some(error),
     }
     let is_owned = |one: &String| standing.of_same_stack.contains(one);
     let mut resources = Vec::from_iter(going.into_iter().filter(is_owned));
@@ -54,8 +68,13 @@ pub(crate) async fn ask_about_store(Subject { provider, resource, ctx }: Subject
             ..Answer::default()
         };
     }
-    if standing.is_stack_cut_off || has_more || !standing.is_in_cloudformation {
-        return unclear(&format!("the ID of {} suggests that {claim}", data.logical_id));
+    if let Some(error) = tree_error {
+        return unanswered(subject, error);
+    }
+    if standing.is_stack_cut_off || has_more {
+        let claim = text::brief(&claim, LONGEST_CLAIM);
+        let why = format!("the ID of {} suggests that {claim}, and Ebb could not compare all of that stack", data.logical_id);
+        return unanswered(subject, DeleteError::fatal(Code::NotChecked, why));
     }
     Answer::default()
 }
@@ -88,18 +107,12 @@ pub(crate) async fn ask(subject: Subject<'_>, row: &Row, may_empty: &[EmptiedSto
 }
 
 /// Asks about what the subject's handler empties, or else about the subject itself.
-async fn about(Subject { provider, resource, ctx }: Subject<'_>, emptied: Option<&Resource>) -> Answer {
+async fn about(subject: Subject<'_>, emptied: Option<&Resource>) -> Answer {
+    let Subject { provider, resource, ctx } = subject;
     let data = emptied.unwrap_or(resource);
     let standing = match provider.in_cloudformation(data, &ctx).await {
         Ok(standing) => standing,
-        Err(error) if error.kind == ErrorKind::Denied => return Answer { doubt: Some(OwnerDoubt::Denied), ..Answer::default() },
-        Err(mut error) => {
-            error.message = format!("CloudFormation did not say whether it owns the data: {}", error.message);
-            return match call::after_error(error) {
-                Preflight::Clear => Answer::default(),
-                stop => Answer { stop: Some(stop), doubt: Some(OwnerDoubt::NoAnswer), owned: None },
-            };
-        }
+        Err(error) => return unanswered(subject, error),
     };
     let Some(claim) = standing.claim else { return Answer::default() };
     // CloudFormation still lists what someone has deleted behind its back.
@@ -107,7 +120,13 @@ async fn about(Subject { provider, resource, ctx }: Subject<'_>, emptied: Option
         return Answer::default();
     }
     if !standing.is_in_cloudformation {
-        return Answer { doubt: Some(OwnerDoubt::Claim(text::brief(&claim, LONGEST_CLAIM))), ..Answer::default() };
+        let claim = text::brief(&claim, LONGEST_CLAIM);
+        if ctx.run.confirms(resource) {
+            return Answer { doubt: Some(OwnerDoubt::Claim(claim)), ..Answer::default() };
+        }
+        let whose = if emptied.is_some() { "the ID of what its handler can empty" } else { "its ID" };
+        let message = format!("{whose} suggests that {claim}");
+        return Answer { stop: Some(Preflight::Refuses { reason: Code::Retained, message }), ..Answer::default() };
     }
     let message = if emptied.is_some() { format!("its handler can remove data, and {claim}") } else { claim };
     Answer { stop: Some(Preflight::Refuses { reason: Code::InCloudFormation, message }), ..Answer::default() }

@@ -21,6 +21,9 @@ VERSION = 16
 SINCE = {"stackIdFromInstance": 16, "stackInstanceId": 13, "exportNames": 9}
 # These fields of a resource came without a version of their own. The older forms here are from before them.
 UNVERSIONED = ("constructPath", "typedPayloadLeaves")
+# CDK's constructs give these a policy. Without one, a state that has no events looks like that of `cdkd import`.
+WITH_POLICY = ("AWS::Cognito::UserPool", "AWS::DynamoDB::GlobalTable", "AWS::DynamoDB::Table", "AWS::ECR::Repository", "AWS::KMS::Key",
+               "AWS::Logs::LogGroup", "AWS::S3::Bucket", "AWS::SecretsManager::Secret")
 STATE_BUCKET = "cdkd-state-000000000000"
 Row = dict[str, Any]
 
@@ -49,6 +52,8 @@ class StackBuilder:
         row |= {"dependencies": list(needs), "provisionedBy": by, "constructPath": f"{self.name.replace('~', '/')}/{logical}/Resource"}
         if kind.startswith("Custom::") or kind == "AWS::CloudFormation::CustomResource":
             row["typedPayloadLeaves"] = []
+        if kind in WITH_POLICY:
+            row["deletionPolicy"] = "Delete"
         row |= fields
         if logical in self.rows:
             raise ValueError(f"{self.name} already has a resource {logical}")

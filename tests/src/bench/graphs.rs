@@ -39,6 +39,7 @@ impl Template {
                 .iter()
                 .map(|(logical_id, resource)| {
                     let row = Row {
+                        may_be_imported: false,
                         typed_leaves: None,
                         observed_secrets: Vec::new(),
                         locations: Vec::new(),

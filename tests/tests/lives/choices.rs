@@ -107,7 +107,7 @@ fn without_unique_id(mut table: Part) -> Part {
 }
 
 #[test]
-fn a_resource_that_aws_dates_after_the_choice_is_not_bound_unless_it_is_a_bucket() {
+fn a_resource_that_aws_dates_after_a_dismissal_is_not_bound_unless_it_is_a_bucket() {
     let orders = without_unique_id(table("Orders"));
     for (part, is_new, stays) in [(&orders, true, false), (&orders, false, true), (&bucket("Uploads"), true, true)] {
         for choice in BOTH {
@@ -117,6 +117,7 @@ fn a_resource_that_aws_dates_after_the_choice_is_not_bound_unless_it_is_a_bucket
             }
             story.pass_days(1);
             leave(&mut story, "Preview1", &[part]);
+            let stays = stays || matches!(choice, Choice::Named);
             story.check(story.exists(part) == stays, &format!("it stays: {stays}"));
         }
     }

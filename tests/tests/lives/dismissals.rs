@@ -112,7 +112,7 @@ fn delete_logs_of_the_next_life_spares_a_group_that_was_dismissed_or_named() {
 }
 
 #[test]
-fn what_held_for_a_table_does_not_hold_for_its_namesake() {
+fn a_saving_holds_for_the_namesake_of_a_table_and_a_dismissal_does_not() {
     for (is_dismissed, stack, policy) in
         [(false, "Preview1", "Retain"), (false, "Preview2", "Delete"), (true, "Preview1", "Retain"), (true, "Preview2", "Retain")]
     {
@@ -130,6 +130,6 @@ fn what_held_for_a_table_does_not_hold_for_its_namesake() {
         leave(&mut story, stack, &[&namesake]);
         story.pass_days(15);
         story.tidy();
-        story.is_gone(&[&namesake]);
+        story.check(story.exists(&namesake) != is_dismissed, "only a saving retains it");
     }
 }

@@ -80,6 +80,12 @@ fn the_choice_for_a_table_ends_when_ebb_deletes_its_namesake() {
         story.delete_by_hand(&table);
         leave(&mut story, "Preview1", &[&table.namesake().policy(policy)]);
         story.tidy_for_weeks(4);
+        if !is_dismissed {
+            story.delete_leftovers(
+                "Preview1",
+                json!({"deleteData": true, "deleteRetained": true, "confirmResources": ["Orders"]}),
+            );
+        }
         story.stores_nothing();
     }
 }

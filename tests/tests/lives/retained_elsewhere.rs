@@ -138,15 +138,17 @@ fn an_orphan_of_another_stack_stays_and_a_new_table_with_an_old_name_does_not() 
 }
 
 #[test]
-fn a_teardown_warns_of_a_list_that_it_cannot_read() {
+fn a_teardown_retains_its_data_while_it_cannot_read_a_list() {
     let mut story = only_previews();
     leave(&mut story, "Staging", &[&bucket("Uploads").retained()]);
     story.deploy("Preview1", &[&table("Orders")]);
     let list = "ebb/leftovers/cdkd/Staging/us-east-1.json";
     story.while_damaged(list, |story| {
-        let output = story.tear_down("Preview1", data());
-        story.check(output["warningKinds"]["OtherStack"].to_string().contains(list), "it names the list");
+        story.tear_down("Preview1", data());
+        story.check(story.listed("Preview1")[0].why.contains(list), "it names the list");
     });
+    story.tidy_for_weeks(3);
+    story.is_gone(&[&table("Orders")]);
 }
 
 #[test]

@@ -127,7 +127,7 @@ fn a_name_in_aws_saves_the_deployed_table_although_the_list_has_a_dead_one() {
 }
 
 #[test]
-fn a_table_that_was_restored_before_the_choice_is_saved_and_a_later_one_is_not() {
+fn a_saving_covers_a_table_that_is_restored_before_or_after_it() {
     for is_restored_first in [true, false] {
         let mut story = Story::default();
         let old = table("Orders");
@@ -141,12 +141,12 @@ fn a_table_that_was_restored_before_the_choice_is_saved_and_a_later_one_is_not()
         story.pass_days(1);
         story.deploy("Preview1", &[&restored]);
         sweep_and_tidy(&mut story);
-        story.check(story.exists(&restored) == is_restored_first, "the choice is for the table that existed then");
+        story.stays(&[&restored]);
     }
 }
 
 #[test]
-fn every_choice_for_a_leftover_covers_a_table_that_was_restored_before_it_and_no_later_one() {
+fn every_choice_for_a_leftover_covers_a_restored_table_but_a_dismissal_no_later_one() {
     for how in ["retainResources", "retain", "retain again", "dismiss"] {
         for is_restored_first in [true, false] {
             let mut story = Story::default();
@@ -175,8 +175,9 @@ fn every_choice_for_a_leftover_covers_a_table_that_was_restored_before_it_and_no
             }
             story.deploy("Preview2", &[&restored]);
             sweep_and_tidy(&mut story);
-            story.check(story.exists(&restored) == is_restored_first, &format!("{how} is for the table that existed then"));
-            if is_restored_first {
+            let stays = is_restored_first || how != "dismiss";
+            story.check(story.exists(&restored) == stays, &format!("after {how}, it stays: {stays}"));
+            if stays {
                 story.delete_leftovers("Preview2", and(all(), "confirmResources", json!(["Orders"])));
                 story.is_gone(&[&restored]);
             }
@@ -456,7 +457,7 @@ fn deployed_data_is_saved_while_the_list_of_leftovers_is_damaged() {
 }
 
 #[test]
-fn the_plan_of_saved_leftovers_confirms_them_with_their_key_unless_other_data_needs_that() {
+fn the_plan_of_saved_leftovers_confirms_them_but_never_their_key() {
     for other in ["none", "deployed", "left", "dismissed"] {
         let mut story = Story::default();
         let key = key("Key").retained();
@@ -473,10 +474,10 @@ fn the_plan_of_saved_leftovers_confirms_them_with_their_key_unless_other_data_ne
         }
         let plan = story.delete_leftovers("Preview1", json!({"dryRun": true}));
         let options = plan["choices"][0]["set"].clone();
-        assert_eq!(options["confirmResources"].as_array().map(Vec::len), Some(1 + usize::from(other == "none")), "{plan}");
+        assert_eq!(options["confirmResources"].as_array().map(Vec::len), Some(1), "{plan}");
         story.delete_leftovers("Preview1", options);
         story.is_gone(&[&orders]);
-        story.check(story.exists(&key) == (other != "none"), other);
+        story.stays(&[&key]);
     }
 }
 

@@ -179,16 +179,14 @@ async fn a_policy_is_cloudformations_if_its_role_is_too() {
 #[tokio::test(start_paused = true)]
 async fn a_retained_table_in_a_nested_stack_answers_for_its_parent() {
     let tree = |queue| Ok(Standing { of_same_stack: vec![fingerprint(QUEUE, "Other", queue)], ..Standing::default() });
-    for (tree, refusal, warns) in
-        [(tree("Other"), Some(Refusal::InCloudFormation), false), (tree("Another"), None, false), (Err(throttle()), None, true)]
-    {
+    let refused = Some(Refusal::InCloudFormation);
+    for (tree, refusal) in [(tree("Other"), refused), (tree("Another"), None), (Err(throttle()), refused)] {
         let app = stack(json!({"Child": row(STACK, json!({}))}));
         app.deploy("S~Child", json!({"It": row(TABLE, json!({"deletionPolicy": "Retain"}))}));
         app.aws.owners.lock().unwrap().insert("id-of-child".into(), vec![tree]);
         let app = answering(app, vec![Ok(Standing { stack_id: Some("id-of-child".into()), ..owned() })]);
         let output = app.tear_down(json!({})).await;
         assert_eq!((output.refusal, app.existing().len()), (refusal, 1 + usize::from(refusal.is_some())), "{output:?}");
-        assert_eq!(output.warnings.concat().contains("cannot tell whether a CloudFormation stack has"), warns, "{output:?}");
     }
 }
 
@@ -201,25 +199,48 @@ async fn nested_stacks_cost_no_further_question_if_cloudformation_lacks_the_tabl
 }
 
 #[tokio::test(start_paused = true)]
-async fn an_unclear_answer_about_a_retained_table_only_warns() {
-    for answer in [Ok(claimed()), Ok(Standing { is_stack_cut_off: true, ..owned() }), Err(throttle())] {
-        let output = with_retained_table(answer).tear_down(json!({})).await;
-        assert_eq!(output.result, RunResult::Deleted);
-        assert!(output.warnings.concat().contains("cannot tell whether a CloudFormation stack has"), "{output:?}");
+async fn without_a_clear_answer_about_a_retained_table_only_a_confirmation_deletes_the_rest() {
+    for answer in [Ok(Standing { is_stack_cut_off: true, ..owned() }), Err(denial("no identity-based policy allows it"))] {
+        let app = with_retained_table(answer);
+        for fields in [json!({"dryRun": true}), json!({"skipGuarded": true}), json!({})] {
+            let output = app.tear_down(fields).await;
+            assert_eq!((output.refusal, app.existing().len()), (Some(Refusal::InCloudFormation), 2), "{output:?}");
+            assert!(output.message.contains("name Other in confirmResources"), "{output:?}");
+        }
+        assert_eq!(app.tear_down(json!({"confirmResources": ["Other"]})).await.result, RunResult::Deleted);
+        assert_eq!(app.existing(), ["It"]);
+    }
+    // That stack is small enough to show that it has nothing else of this one.
+    assert_eq!(with_retained_table(Ok(claimed())).tear_down(json!({})).await.result, RunResult::Deleted);
+}
+
+/// The ends of these messages are in https://docs.aws.amazon.com/IAM/latest/UserGuide/troubleshoot_access-denied.html
+fn denial(why: &str) -> DeleteError {
+    DeleteError { kind: ErrorKind::Denied, ..DeleteError::fatal(Code::Denied, format!("is not authorized, because {why}")) }
+}
+
+#[tokio::test(start_paused = true)]
+async fn data_that_cloudformation_may_own_is_retained_whole_and_the_rest_is_deleted() {
+    for (resources, left) in [(json!({"It": row(TABLE, json!({}))}), &["It"][..]), (emptied_bucket("Delete"), &["Helper", "It"])]
+    {
+        let app = answering(stack(resources.clone()), vec![Ok(claimed())]);
+        assert_eq!(app.tear_down(json!({"deleteData": true})).await.result, RunResult::Deleted);
+        assert_eq!(app.existing(), left);
+
+        let app = answering(stack(resources), vec![Ok(claimed())]);
+        let output = app.tear_down(json!({"deleteData": true, "confirmResources": ["It"]})).await;
+        assert!(app.existing().is_empty() && output.warnings[0].contains("stack Shop"), "{output:?}");
     }
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_claim_or_a_denial_only_warns() {
-    let denied = DeleteError { kind: ErrorKind::Denied, ..DeleteError::fatal(Code::Denied, "no") };
-    for (answer, words) in [(Ok(claimed()), "stack Shop"), (Err(denied), "cloudformation:DescribeStackResources")] {
-        let app = answering(with_one(TABLE), vec![answer]);
-        for fields in [json!({"dryRun": true}), json!({})] {
-            let output = app.tear_down(fields).await;
-            assert!(output.exit_code == 0 && output.warnings[0].contains(words), "{output:?}");
-        }
-        assert_eq!(app.existing(), [""; 0]);
-    }
+async fn a_denial_is_no_answer_unless_the_organization_forbids_cloudformation() {
+    let app = answering(with_one(TABLE), vec![Err(denial("no identity-based policy allows it"))]);
+    assert_eq!((app.tear_down(json!({})).await.refusal, app.existing().len()), (Some(Refusal::Guarded), 2));
+    assert_eq!(app.tear_down(json!({"confirmResources": ["It"]})).await.result, RunResult::Deleted);
+
+    let app = answering(with_one(TABLE), vec![Err(denial("no service control policy allows it"))]);
+    assert_eq!((app.tear_down(json!({})).await.result, app.existing().len()), (RunResult::Deleted, 0));
 }
 
 #[tokio::test(start_paused = true)]

@@ -195,7 +195,8 @@ fn without_region() -> App {
 
 #[tokio::test(start_paused = true)]
 async fn a_region_that_nothing_proves() {
-    let ways = [("ebb destroy S --trust-region --stack-region us-east-1", vec![])];
+    // Such an old state records no policy, so the table is retained.
+    let ways = [("ebb destroy S --trust-region --stack-region us-east-1", vec!["Orders"])];
     assert_ways(without_region, json!({"stack": "S", "region": "us-east-1"}), &ways).await;
 }
 

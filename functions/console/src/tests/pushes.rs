@@ -107,6 +107,21 @@ async fn an_unchanged_push_ends_the_attention_that_a_sweep_by_age_has_asked_for(
 }
 
 #[tokio::test(start_paused = true)]
+async fn events_that_cannot_be_read_hide_no_deployment() {
+    let fixture = preview();
+    let cause = json!({"result": "LockHeld", "exitCode": 1, "message": "it is locked", "stack": WEB, "region": "us-east-1"});
+    let end = End { status: "FAILED".into(), output: None, error: Some("LockHeld".into()), cause: Some(cause.to_string()) };
+    fixture.machines.add("teardown", "by-hand", &json!({"stack": WEB, "confirm": WEB, "region": "us-east-1"}), Some(end));
+    let before = listed(&fixture, WEB).await;
+    assert!(before.last_push_at.is_some() && !before.last_teardown.unwrap().is_other_deployed);
+
+    reference::push(&fixture.bucket.memory, "unchanged", T + HOUR);
+    *fixture.bucket.rules.denied.lock().unwrap() = Some(".jsonl");
+    let web = listed(&fixture, WEB).await;
+    assert!(web.last_push_at.is_none() && web.last_teardown.unwrap().is_other_deployed);
+}
+
+#[tokio::test(start_paused = true)]
 async fn the_forecast_of_a_preview_waits_for_the_keep_of_one_stack() {
     let fixture = preview();
     fixture.schedule([nightly(&by_age())]);

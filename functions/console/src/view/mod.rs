@@ -96,7 +96,7 @@ pub(crate) async fn stacks(site: &Site, dates_for: Option<&[String]>, deps: &Dep
             owner: tree.owner().or_else(|| last_teardown.as_ref()?.output.owner.clone()),
             resources: facts.map(|facts| facts.resources),
             last_modified: facts.and_then(|facts| facts.last_modified),
-            last_push_at: own_push.max(fates.last_push_at(&subject)),
+            last_push_at: own_push.map(|own| own.max(fates.last_push_at(&subject).unwrap_or(own))),
             status: status(tree, stored),
             is_without_state: stored.without_state.contains(&stack),
             may_hide_protection: facts.is_some_and(|facts| facts.may_hide_protection && facts.resources > 0)

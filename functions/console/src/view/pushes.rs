@@ -69,6 +69,12 @@ impl<'a> Pushes<'a> {
         pushed
     }
 
+    /// Whether the stack has a run after this `time` whose events Ebb cannot read. That may be a push.
+    pub(super) async fn is_unread_since(&self, stored: &Stored, stack: &StackRef, time: Millis) -> bool {
+        let push = self.deps.index.runs.last_push(&*self.site.bucket, &stored.runs, stack, time).await;
+        push.is_some_and(|push| matches!(push.end, PushEnd::Unread(_)))
+    }
+
     /// Whether the sweep that has started this teardown would no longer choose the stack, because a push has made it young.
     pub(super) async fn spare_from_teardown(&self, stored: &Stored, execution: &str, tree: &Tree) -> bool {
         let Some(chosen_at) = start_of_sweep(execution) else { return false };

@@ -107,9 +107,13 @@ impl Stored {
         self.objects.binary_search_by(|object| object.key.cmp(&key)).map_or(0, |n| self.objects[n].written_at)
     }
 
-    /// When the stack itself was last pushed. Without events, that is the date of its state.
+    /// When the stack itself was last pushed. Without events, that is the date of its state. `None` if Ebb cannot read a
+    /// later run, which may be a push.
     pub(super) async fn last_push_at(&self, tree: &Tree, site: &Site, deps: &Deps) -> Option<Millis> {
         let push = deps.index.runs.last_push(&*site.bucket, &self.runs, &tree.stack_ref(), tree.deployed_at()?).await;
+        if push.as_ref().is_some_and(|push| matches!(push.end, PushEnd::Unread(_))) {
+            return None;
+        }
         let mut tree = tree.clone();
         tree.facts.as_mut().ok()?.pushes.own = push;
         tree.last_push_at(&Select::default())

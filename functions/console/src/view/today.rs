@@ -163,6 +163,7 @@ impl<'a> Today<'a> {
                     let pushed = self.pushed_since(latest, tree).await;
                     open.is_other_deployed = pushed.iter().any(|stack| !may_mean(&tree.stack_ref(), stack));
                 }
+                open.is_other_deployed |= self.pushes.is_unread_since(&self.stored, &tree.stack_ref(), failure.ended_at).await;
                 return Some(open);
             }
         }
@@ -236,6 +237,9 @@ impl<'a> Today<'a> {
     pub(crate) async fn is_other_deployed(&self, run: &HistoryRun) -> bool {
         let Some((output, at)) = run.output.as_deref().zip(run.stack.as_ref()) else { return false };
         let own = StackRef { stack: at.stack.clone(), region: at.region.clone().unwrap_or_default() };
+        if self.pushes.is_unread_since(&self.stored, &own, run.ended_at.unwrap_or(Millis::MAX)).await {
+            return true;
+        }
         // The deployment that had the lock of this stack may have continued in the others.
         let mut stacks = with_other_locks(own.clone(), request_beside_locks(run).as_ref());
         if let Some(used_by) = &output.used_by {

@@ -15,7 +15,7 @@ pub enum WarningKind {
     RetainedNeedsOther,
     /// The run deletes something that another stack names, or Ebb cannot tell whether one does.
     OtherStack,
-    /// Data can be lost, for example because its key is deleted, or because its protection stays off.
+    /// Data can be lost, because the request confirms that, or because its protection stays off.
     LostData,
     /// A resource stays, because another stack needs it.
     StaysForOther,
@@ -34,6 +34,43 @@ pub enum WarningKind {
     /// A kind that only a newer release knows.
     #[serde(other)]
     Unknown,
+}
+
+/// What a run may warn of without an order. A delete that loses data is not among these: a run retains such data, unless it has a
+/// [`Confirmed`](crate::stays::marks::Confirmed). Each becomes the [`WarningKind`] with its name.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Caution {
+    Locked,
+    StateNotWritten,
+    RetainedNeedsOther,
+    /// Only for what has no data, or what the request has ordered.
+    OtherStack,
+    /// The run deletes no data, but someone else can afterwards, such as cdkd. It becomes [`WarningKind::LostData`].
+    LeftExposed,
+    StaysForOther,
+    RetainedNames,
+    UnknownState,
+    MayFail,
+    NotDeleted,
+    General,
+}
+
+impl From<Caution> for WarningKind {
+    fn from(caution: Caution) -> WarningKind {
+        match caution {
+            Caution::Locked => WarningKind::Locked,
+            Caution::StateNotWritten => WarningKind::StateNotWritten,
+            Caution::RetainedNeedsOther => WarningKind::RetainedNeedsOther,
+            Caution::OtherStack => WarningKind::OtherStack,
+            Caution::LeftExposed => WarningKind::LostData,
+            Caution::StaysForOther => WarningKind::StaysForOther,
+            Caution::RetainedNames => WarningKind::RetainedNames,
+            Caution::UnknownState => WarningKind::UnknownState,
+            Caution::MayFail => WarningKind::MayFail,
+            Caution::NotDeleted => WarningKind::NotDeleted,
+            Caution::General => WarningKind::General,
+        }
+    }
 }
 
 /// The first warning of each kind.

@@ -25,8 +25,10 @@ pub struct Encrypted {
 
 #[derive(Clone, Debug, PartialEq)]
 pub enum Gap {
-    /// AWS denies the list, or does not offer the service to this account in this region.
+    /// AWS does not offer the service to this account in this region, or the organization forbids all of it.
     Withheld,
+    /// Ebb's role may not read the list.
+    Denied,
     /// Another try can help, as after a throttle.
     Passing(Reason),
     /// The list is too long, or AWS answers with an error that Ebb does not know.

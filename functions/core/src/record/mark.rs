@@ -22,7 +22,7 @@ pub(crate) use meaning::{Chosen, Meaning};
 pub use needs::Question;
 use needs::{FoundAs, replica_regions};
 pub use other_copies::OtherCopies;
-pub(crate) use retention::outlasts_other_stacks;
+pub use retention::outlasts_other_stacks;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 

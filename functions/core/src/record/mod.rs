@@ -21,6 +21,7 @@ pub use remains::Remains;
 use serde::{Deserialize, Serialize};
 use status::{IllegalTransition, transition};
 
+use crate::Caution;
 use crate::base::json::is_default;
 use crate::base::text;
 use crate::base::warning::{SortedWarnings, WarningKind, WarningKinds};
@@ -28,6 +29,7 @@ use crate::cdkd::identity::Hash;
 use crate::ports::blockers::Findings;
 use crate::record::foreseen::{Foreseen, Foresight};
 use crate::record::leftovers::Traces;
+use crate::stays::marks::Confirmed;
 use crate::{
     CallbackContext, Code, FinalSnapshot, Millis, Preflight, Reason, Remedy, Run, RunError, RunResult, Status, TaskResult,
 };
@@ -379,7 +381,16 @@ impl ResourceRecord {
 
 impl RunRecord {
     /// Adds a warning, unless the record has it. Its kind decides whether an output has room for it.
-    pub fn warn(&mut self, kind: WarningKind, message: &str) {
+    pub fn warn(&mut self, caution: Caution, message: &str) {
+        self.add_warning(caution.into(), message);
+    }
+
+    /// Warns of a loss of data that the request has ordered.
+    pub(crate) fn warn_of_loss(&mut self, _: Confirmed, message: &str) {
+        self.add_warning(WarningKind::LostData, message);
+    }
+
+    fn add_warning(&mut self, kind: WarningKind, message: &str) {
         let message = text::display(message);
         if !self.warnings.contains(&message) {
             self.warnings.push(message.clone());
@@ -391,10 +402,10 @@ impl RunRecord {
     }
 
     /// Returns whether one of them is new.
-    pub fn warn_all(&mut self, kind: WarningKind, messages: impl IntoIterator<Item = String>) -> bool {
+    pub fn warn_all(&mut self, caution: Caution, messages: impl IntoIterator<Item = String>) -> bool {
         let before = self.warnings.len();
         for message in messages {
-            self.warn(kind, &message);
+            self.warn(caution, &message);
         }
         self.warnings.len() > before
     }

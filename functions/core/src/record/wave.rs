@@ -76,13 +76,9 @@ pub struct Owned {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum OwnerDoubt {
-    /// A stack has something with the same ID. The text says which, for people.
+    /// A stack has something with the same ID, but the request confirms the resource. The text says which, for people.
     Claim(String),
-    /// Why the question about a [`RetainedStore`] has no clear answer, for people.
-    Unclear(String),
-    /// Ebb's role may not ask.
-    Denied,
-    /// The call has failed. Only this doubt stops the delete.
+    /// The call has failed, or the question about a [`RetainedStore`] has no clear answer.
     NoAnswer,
 }
 

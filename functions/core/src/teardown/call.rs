@@ -7,6 +7,7 @@ mod started_cluster;
 
 use std::time::Duration;
 
+pub use denial::is_by_service_control_policy;
 use ebb_types::{Guard, registry};
 
 use crate::base::text;

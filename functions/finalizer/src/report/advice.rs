@@ -388,7 +388,7 @@ mod tests {
             Advice::of(record, RunResult::Partial).inputs.iter().map(|next| next.input["retainResources"][0].clone()).collect()
         };
         assert_eq!(first_ids(&record), ["Kept0", "Group"]);
-        record.warn(ebb_core::WarningKind::StateNotWritten, "denied");
+        record.warn(ebb_core::Caution::StateNotWritten, "denied");
         assert_eq!(first_ids(&record), ["Kept0"]);
     }
 

@@ -9,7 +9,9 @@ use ebb_core::cdkd::state::Journal;
 use ebb_core::record::leftovers::{blocks_deployment, earlier_log_groups, log_groups_of};
 use ebb_core::record::written_bucket::WrittenKeys;
 use ebb_core::stays::candidates::{describe, is_settled_in_list, is_settled_in_run};
-use ebb_core::{Graph, Result, RunRecord, StateDoc, WarningKind, migrate, root_of};
+use ebb_core::stays::causes::disposition::Reasons;
+use ebb_core::stays::causes::doubts;
+use ebb_core::{Caution, Graph, Millis, Node, Result, RunRecord, StateDoc, migrate, root_of};
 use ebb_store::reconcile::Files;
 use ebb_store::stack_history::{Events, Versions};
 use ebb_store::still_left::recorded_among;
@@ -41,12 +43,15 @@ pub(super) struct Found {
     lacks_success: bool,
     /// Why there may be more.
     gaps: Vec<String>,
+    /// The data and the keys that the history leaves in doubt.
+    pub(super) doubtful: Reasons,
 }
 
 pub(super) async fn find(
     at: Neighbourhood<'_>,
     deps: &Deps,
     files: &Files,
+    nodes: &[Node],
     surveyed: &Surveyed,
     events: Events,
     versions: Versions,
@@ -83,7 +88,20 @@ pub(super) async fn find(
     }
     let tried_creates = events.runs.iter().flat_map(PastRun::tried_creates).collect();
     let lacks_success = !states.is_empty() && !events.runs.iter().any(PastRun::is_successful_deployment);
-    Ok(Found { candidates, log_rows, earlier_keys, written_keys, tried_creates, lacks_success, gaps })
+    let mut doubtful = Reasons::new();
+    for file in files.all().filter(|_| !at.run.options.delete_retained) {
+        doubtful.extend(doubts::without_policy(
+            nodes,
+            &file.key.stack,
+            &file.doc,
+            file.deployed_at.unwrap_or(Millis::MAX),
+            &events.runs,
+        ));
+    }
+    if let Some(gap) = gaps.first() {
+        doubtful.extend(doubts::keys_without_history(nodes, gap));
+    }
+    Ok(Found { candidates, log_rows, earlier_keys, written_keys, tried_creates, lacks_success, gaps, doubtful })
 }
 
 impl Found {
@@ -103,15 +121,8 @@ impl Found {
         }
         record.traces.created_in_vain = self.lacks_success.then_some(created);
         record.traces.tried_creates.extend(failed.into_values());
-        let deletes_a_key =
-            record.resources.values().any(|row| row.would_be_deleted() && ebb_types::is_kms_key(&row.resource_type));
         for gap in self.gaps {
-            let warning = format!("{gap}, so it can miss what earlier deployments have left in AWS");
-            if deletes_a_key {
-                record.warn(WarningKind::LostData, &format!("{warning}, and delete the key of such data"));
-            } else {
-                record.warn(WarningKind::NotDeleted, &warning);
-            }
+            record.warn(Caution::NotDeleted, &format!("{gap}, so it can miss what earlier deployments have left in AWS"));
         }
     }
 }

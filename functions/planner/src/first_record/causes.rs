@@ -4,7 +4,7 @@ use ebb_core::record::mark::Gone;
 use ebb_core::stays::causes::Causes;
 use ebb_core::{Bucket, Graph, Result, RunRecord};
 
-use crate::needs::bucket_key::BucketKey;
+use crate::needs::bucket_key;
 use crate::needs::kms_keys::{self, KeyHolders};
 
 /// Returns the retained resources whose marks may end if AWS is asked.
@@ -17,9 +17,7 @@ pub(super) async fn apply(
     unwritten: KeyHolders,
 ) -> Result<Vec<String>> {
     let of_keys = kms_keys::needs(bucket, &record.run, graph, gone, unwritten);
-    let (bucket_key, mut marked) = tokio::try_join!(BucketKey::read(bucket, graph), of_keys)?;
+    let (bucket_key, mut marked) = tokio::try_join!(bucket_key::read(bucket, graph), of_keys)?;
     marked.extend_from_slice(surveyed.marked);
-    let askable = Causes { marked: &marked, bucket_key: bucket_key.known(), ..surveyed }.apply(record, graph);
-    bucket_key.warn_if_denied(record);
-    Ok(askable)
+    Ok(Causes { marked: &marked, bucket_key, ..surveyed }.apply(record, graph))
 }

@@ -7,7 +7,7 @@
 use ebb_core::base::{page, text};
 use ebb_core::cdkd::state::events::failed_teardowns;
 use ebb_core::request::label;
-use ebb_core::{Bucket, ResourceRecord, Run, RunRecord, Status, WarningKind, migrate};
+use ebb_core::{Bucket, Caution, ResourceRecord, Run, RunRecord, Status, migrate};
 use ebb_store::at_once;
 
 /// How many failed teardowns are read. The newest one may have been refused or stopped before it reached the resource.
@@ -46,7 +46,7 @@ impl FailedRuns {
         if more > 0 {
             warnings.push(format!("an earlier teardown also failed at {}", page::count(more, "more resource")));
         }
-        plan.warn_all(WarningKind::MayFail, warnings);
+        plan.warn_all(Caution::MayFail, warnings);
     }
 
     fn warning(&self, id: &str, planned: &ResourceRecord) -> Option<String> {

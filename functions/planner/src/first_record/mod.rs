@@ -24,7 +24,7 @@ use ebb_core::stays::leftovers::ChosenLeftovers;
 use ebb_core::stays::marks::{MarkedNeed, choices, note_overridden_choices};
 use ebb_core::stays::rule::unwritten_key_holders;
 use ebb_core::teardown::plan;
-use ebb_core::{Code, Graph, Result, RunError, RunRecord, RunResult, Status, WarningKind};
+use ebb_core::{Caution, Code, Graph, Result, RunError, RunRecord, RunResult, Status};
 use ebb_store::reconcile::Files;
 
 use self::earlier_runs::{EarlierRuns, Life};
@@ -75,18 +75,21 @@ pub(crate) async fn make(
     // 2. The history names what the stack has had and no state records, the earlier keys of its data, and the keys with which it
     //    has written into the buckets of others.
     let life = if files.all().next().is_some() { earlier_runs.life? } else { Life::default() };
-    let found = Box::pin(candidates::find(at, deps, files, &findings.for_candidates, life.events, life.versions)).await?;
+    let found =
+        Box::pin(candidates::find(at, deps, files, graph.nodes(), &findings.for_candidates, life.events, life.versions)).await?;
     record.traces.earlier_keys.clone_from(&found.earlier_keys);
     record.traces.written_buckets =
         Box::pin(written_buckets::find(at, &found.written_keys, &graph, &findings.for_candidates.inside)).await?;
 
-    // 3. What stays for other stacks and for marks.
+    // 3. What stays for other stacks, for a doubt and for marks.
     let neighbours = findings.neighbours;
     neighbours.note(&mut record);
     let gone = again.map(|again| again.gone.clone()).unwrap_or_default();
     let unwritten = unwritten_key_holders(&record, &graph, run_scope::states(files).into_iter());
     let needed_outside = findings.choice.as_ref().map(|choice| choice.needed_outside.clone()).unwrap_or_default();
-    let surveyed = Causes { choice: findings.choice, marked: &findings.for_data, ..Causes::of_neighbours(&neighbours.verdict) };
+    let doubtful = found.doubtful.clone();
+    let surveyed =
+        Causes { choice: findings.choice, marked: &findings.for_data, doubtful, ..Causes::of_neighbours(&neighbours.verdict) };
     let marked_keys = causes::apply(at.bucket, &mut record, &graph, surveyed, &gone, unwritten.clone()).await?;
     let graph = if at.run.is_of_leftovers() { graph } else { run_scope::with_all_needs(graph, &record)? };
 
@@ -133,7 +136,7 @@ pub(crate) async fn make(
     // 11. Every run warns of what still needs a resource that it deletes only because `confirmResources` names it.
     kms_keys::warn_of_confirmed(at.bucket, &mut record, &graph, &gone, &unwritten).await?;
 
-    // 12. It also warns if it deletes data to which only its own policies give another stack access.
+    // 12. It also warns if `deleteRetained` deletes data to which only its own policies give another stack access.
     neighbours.verdict.warn_of_admitted(&mut record);
     Ok((record, graph))
 }
@@ -162,8 +165,8 @@ fn of_survey(at: Neighbourhood<'_>, survey: Survey, files: &mut Files) -> Begun 
     files.lives = survey.lives;
 
     let mut record = plan::begin(at.run.clone(), &survey.graph, digests, survey.orphans, at.clock.now());
-    record.warn_all(WarningKind::UnknownState, unknown_fields);
-    record.warn_all(WarningKind::NotDeleted, survey.warnings);
+    record.warn_all(Caution::UnknownState, unknown_fields);
+    record.warn_all(Caution::NotDeleted, survey.warnings);
     record.remains = survey.remains;
     record.traces.marked = survey.marks.marked;
     record.traces.is_without_state = is_without_state;

@@ -1,5 +1,6 @@
 //! Notes in a plan of leftovers which saved ones a printed confirmation may name. A confirmation also overrides what needs a
-//! resource, so it names nothing that is known to be needed outside the list, and only what the same plan with it would delete.
+//! resource, so it names nothing that is known to be needed outside the list, and only what the same plan with it would delete. It
+//! never names a key, because this plan has not asked AWS what else that encrypts.
 
 use std::collections::BTreeSet;
 
@@ -24,7 +25,7 @@ pub(super) async fn offer(
         let Some(row) = record.resources.get(id) else { continue };
         let is_saved = row.has_reason(Code::RetainedByRequest) && !entry.dismissed && !entry.is_named_by(at.run);
         let is_used = row.needs_outside || !entry.notes.used_by.is_empty() || !entry.notes.data_in.is_empty();
-        if is_saved && !is_used && !needed_outside.contains(id) {
+        if is_saved && !is_used && !ebb_types::is_kms_key(&entry.resource_type) && !needed_outside.contains(id) {
             saved.push((id, entry));
         }
     }

@@ -8,7 +8,7 @@ use ebb_core::base::text;
 use ebb_core::cdkd::state::tree;
 use ebb_core::stays::neighbours::Outside;
 use ebb_core::stays::rule::{key_holders, own_keys};
-use ebb_core::{Graph, Node, Result, RunRecord, WarningKind, root_of};
+use ebb_core::{Caution, Graph, Node, Result, RunRecord, root_of};
 use ebb_store::state_file;
 use ebb_types::parts::is_store;
 
@@ -19,7 +19,7 @@ pub(crate) async fn note(at: Neighbourhood<'_>, record: &mut RunRecord, graph: &
         && !at.run.goes_with.is_empty()
         && let Some(warning) = first_need(at, record, graph).await?
     {
-        record.warn(WarningKind::RetainedNeedsOther, &warning);
+        record.warn(Caution::RetainedNeedsOther, &warning);
     }
     Ok(())
 }

@@ -15,7 +15,7 @@ use ebb_core::stays::causes::retained_elsewhere;
 use ebb_core::stays::marks::key_name;
 use ebb_core::stays::neighbours::DataKeys;
 use ebb_core::teardown::plan::{adopted_needs, with_all_survivors};
-use ebb_core::{Bucket, Graph, Result, RunRecord, RunResult, WarningKind};
+use ebb_core::{Bucket, Caution, Graph, Result, RunRecord, RunResult, WarningKind};
 use ebb_store::{marks, retained, try_at_once};
 
 use crate::needs::other_stacks::{self, MarkEntry};
@@ -24,7 +24,7 @@ use crate::neighbours::{Neighbourhood, Others};
 /// The resources whose marks could not be written, each with a warning.
 type Unmarked = BTreeMap<String, String>;
 /// The kind of these warnings.
-const UNMARKED: WarningKind = WarningKind::LostData;
+const UNMARKED: Caution = Caution::NotDeleted;
 
 /// For a sweep of leftovers: marks what the entries of one list need, and notes the paths of those marks in `traces.marks`. An
 /// entry that a stack has adopted stays in the list if its marks cannot be written. Returns warnings.
@@ -49,7 +49,7 @@ pub(crate) async fn of_list(
     seen.extend(of_adopted(record, graph).into_iter().chain(outside));
     let unmarked = write(at, bucket, seen).await?;
     leave_listed(record, &unmarked);
-    Ok(BTreeSet::from_iter(unmarked.into_values()).into_iter().map(|warning| (UNMARKED, warning)).collect())
+    Ok(BTreeSet::from_iter(unmarked.into_values()).into_iter().map(|warning| (UNMARKED.into(), warning)).collect())
 }
 
 /// For a run that has looked at its neighbours: marks the keys that their data names.

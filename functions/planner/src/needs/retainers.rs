@@ -4,7 +4,7 @@ use ebb_core::base::text;
 use ebb_core::record::same::Known;
 use ebb_core::stays::causes::retained_elsewhere::{Retainers, data_to_judge, emptied_to_judge};
 use ebb_core::stays::neighbours::Verdict;
-use ebb_core::{Node, Result, RunResult};
+use ebb_core::{Node, RequestOption, Result, Run, RunResult};
 use ebb_store::{marks, retained, try_at_once};
 
 use crate::neighbours::Neighbourhood;
@@ -42,7 +42,10 @@ pub(crate) async fn add(at: Neighbourhood<'_>, nodes: &[Node], verdict: &mut Ver
     let marked = try_at_once(Vec::from_iter(reads)).await?;
     let retainers = Retainers { run, guardrails, lists: &lists };
     for (node, holders) in data.iter().zip(marked) {
-        let Some(why) = retainers.why_it_stays(&Known::of_row(&node.row, &run.region), &holders) else { continue };
+        let is_own = emptied.iter().all(|one| one.store.id != node.id);
+        let is_in_doubt = !unread.is_empty() && is_own && !run.confirms_id(&node.stack, &node.row.logical_id);
+        let known = retainers.why_it_stays(&Known::of_row(&node.row, &run.region), &holders);
+        let Some(why) = known.or(is_in_doubt.then(|| why_unread(run, &unread))) else { continue };
         let Some(outside) = emptied.iter().find(|one| one.store.id == node.id) else {
             verdict.retained.insert(node.id.clone(), why);
             continue;
@@ -52,11 +55,11 @@ pub(crate) async fn add(at: Neighbourhood<'_>, nodes: &[Node], verdict: &mut Ver
             verdict.retained.insert(handler.id.clone(), format!("its handler could empty {name}: {why}"));
         }
     }
-    if !unread.is_empty() && data.iter().any(|node| node.fate.is_deleted()) {
-        let objects = text::first(&unread, 2, ", ");
-        verdict
-            .warnings
-            .push(format!("Ebb cannot read {objects}, so it does not know whether another stack has retained data of this one"));
-    }
     Ok(())
+}
+
+/// Why data stays while Ebb cannot read these lists of leftovers.
+pub(crate) fn why_unread(run: &Run, lists: &[String]) -> String {
+    let offer = run.offer(RequestOption::ConfirmResources.field(), ". With confirmResources, Ebb deletes it");
+    format!("another stack may have retained it, because Ebb cannot read {}{offer}", text::first(lists, 2, ", "))
 }

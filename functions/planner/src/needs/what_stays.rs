@@ -5,7 +5,7 @@ use ebb_core::stays::candidates::{self, Records};
 use ebb_core::stays::leftovers::{copy_holders, rows_to_save};
 use ebb_core::stays::marks::orphaned_data;
 use ebb_core::stays::rule::{orphan_key_holders, other_copy_holders, written_key_holders};
-use ebb_core::{Graph, Result, RunError, RunRecord, WarningKind};
+use ebb_core::{Caution, Graph, Result, RunError, RunRecord};
 use ebb_store::reconcile::Files;
 use ebb_store::{adoptable, retained, saved_rows, stack_history};
 
@@ -60,7 +60,7 @@ pub(crate) async fn write(
     }
     if !is_saved {
         let path = key.saved_rows(&at.run.run_id);
-        next.warn(WarningKind::NotDeleted, &format!("Ebb may not write {path}, so it will never delete what this run leaves"));
+        next.warn(Caution::NotDeleted, &format!("Ebb may not write {path}, so it will never delete what this run leaves"));
     }
     Ok(())
 }

@@ -23,12 +23,14 @@ pub(crate) struct StoredJournal<'a> {
 }
 
 impl Neighbourhood<'_> {
-    /// The journals at `paths`, except those of the stacks that the run tears down.
+    /// The journals at `paths`, except those of the stacks that the run tears down. `unread` gets those of other prefixes that Ebb
+    /// may not read.
     pub(crate) async fn read_journals<'a>(
         self,
         paths: &'a [String],
         exports: &Exports,
         warnings: &mut Vec<String>,
+        unread: &mut Vec<String>,
     ) -> Result<Vec<StoredJournal<'a>>> {
         let own: Vec<String> = exports.stacks.iter().map(|stack| self.run.key().sibling(stack).rollback_journal()).collect();
         let paths: Vec<&String> = paths.iter().filter(|path| !own.contains(path)).collect();
@@ -37,7 +39,9 @@ impl Neighbourhood<'_> {
         for (path, read) in paths.into_iter().zip(at_once(reads).await) {
             match read {
                 // Under another prefix, Ebb may be allowed to read only the states.
-                Err(error) if error.kind == BucketErrorKind::Denied && !path.starts_with(&format!("{}/", self.run.prefix)) => {}
+                Err(error) if error.kind == BucketErrorKind::Denied && !path.starts_with(&format!("{}/", self.run.prefix)) => {
+                    unread.push(format!("Ebb may not read {}", text::display(path)));
+                }
                 Err(error) => {
                     let why = RunError::from(error);
                     let key = of_journal::stack_at(path).ok_or_else(|| why.clone())?;

@@ -6,7 +6,7 @@
 //! say that the table is retained for `Api`.
 //!
 //! If a folder cannot be listed, the states under the prefix in cdkd's registry marker are still read, so that a copy of the
-//! stack there is found. While the bucket does not answer, the run tries again and deletes nothing.
+//! stack there is found. All data is then retained. While the bucket does not answer, the run tries again and deletes nothing.
 
 use std::collections::BTreeMap;
 
@@ -20,8 +20,8 @@ use ebb_core::stays::leftovers::AllLists;
 use ebb_core::stays::neighbours::importers::{imports_in_text, imports_of_unparsed, not_known};
 use ebb_core::stays::neighbours::{self, Claims, DataKeys, How, NeighbourData, Overlap, Seen, Use, Verdict, shown_prefix};
 use ebb_core::{
-    Bucket, BucketErrorKind, Clock, Guardrails, Layout, Node, Result, Run, RunError, RunRecord, RunResult, StackKey, StackRef,
-    StateDoc, StateSummary, WarningKind, root_of,
+    Bucket, BucketErrorKind, Caution, Clock, Guardrails, Layout, Node, Result, Run, RunError, RunRecord, RunResult, StackKey,
+    StackRef, StateDoc, StateSummary, root_of,
 };
 use ebb_store::kept_file::check_kept;
 use ebb_store::prefixes::{AllStates, Prefixes};
@@ -36,6 +36,8 @@ pub(crate) mod log_groups;
 mod others;
 
 pub(crate) use others::Others;
+
+const TO_ANSWER: &str = "Give Ebb access, or add the prefix to the parameter IgnorePrefixes";
 
 /// The states of the nested stacks that stay when the run ends, by stack.
 pub(crate) type Inside = BTreeMap<String, StateDoc>;
@@ -73,7 +75,7 @@ impl NeighbourFindings {
     /// Writes into the record the warnings, and the names that they and the reasons use.
     pub(crate) fn note(&self, record: &mut RunRecord) {
         for warning in &self.verdict.warnings {
-            record.warn(WarningKind::OtherStack, warning);
+            record.warn(Caution::OtherStack, warning);
         }
         record.traces.names_of_others.include(&self.names_of_others);
     }
@@ -108,7 +110,8 @@ impl Neighbourhood<'_> {
         let run = self.run;
         let has_all_states = all.is_whole();
         let mut states = Vec::from_iter(&all.states);
-        let mut warnings = all.warnings.clone();
+        let mut warnings = Vec::new();
+        let mut unread = all.unread.clone();
         let claims = &Claims::of(nodes, &run.region, &exports.ids).in_account(&run.account).with_outputs(exports);
         // A legacy state of the same stack without a region belongs to the run.
         states.retain(|(prefix, IndexedState { listed, content })| {
@@ -139,7 +142,7 @@ impl Neighbourhood<'_> {
             is_inside: true,
             ..Seen::default()
         }));
-        let journals = self.read_journals(&all.journals, exports, &mut warnings).await?;
+        let journals = self.read_journals(&all.journals, exports, &mut warnings, &mut unread).await?;
         seen.extend(self.see_journals(claims, &journals).await?);
         let mut verdict = if run.is_of_leftovers() {
             let mut verdict = neighbours::judge_leftovers(run, nodes, &seen);
@@ -150,7 +153,13 @@ impl Neighbourhood<'_> {
         } else {
             neighbours::judge(run, nodes, exports, &seen)?
         };
+        if let Some(why) = unread.first() {
+            verdict.add_unanswered(run, nodes, &format!("{why}, and stacks there may need it. {TO_ANSWER}"));
+        }
         verdict.warnings.extend(warnings);
+        for why in unread {
+            verdict.warnings.push(format!("{why}, so it retains all data, and does not know what else stacks there need"));
+        }
         let names_of_others = neighbours::names_of_others(nodes, &seen);
         let mut data_keys = DataKeys::default();
         for neighbour in seen {

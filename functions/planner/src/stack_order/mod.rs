@@ -54,7 +54,7 @@ pub(crate) async fn see_states(at: Neighbourhood<'_>, survey: &Survey, states: &
     let root = run.key().sibling(root_of(&run.stack));
     let mut paths = states.journals.clone();
     paths.retain(|path| of_journal::stack_at(path).is_some_and(|key| key.sibling(root_of(&key.stack)) != root));
-    let journals = match at.read_journals(&paths, &survey.exports, &mut Vec::new()).await {
+    let journals = match at.read_journals(&paths, &survey.exports, &mut Vec::new(), &mut Vec::new()).await {
         Err(passing) if passing.run_result == RunResult::Error => return Err(passing),
         read => read.unwrap_or_default(),
     };

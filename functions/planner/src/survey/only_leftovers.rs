@@ -9,18 +9,19 @@ use std::collections::{BTreeMap, BTreeSet};
 use ebb_core::base::{nesting, text};
 use ebb_core::cdkd::keys::needed_key;
 use ebb_core::record::leftovers::{Entry, Kind, List, Lives};
-use ebb_core::record::mark::{Gone, Holder};
+use ebb_core::record::mark::{Gone, Holder, outlasts_other_stacks};
 use ebb_core::request::split_id;
 use ebb_core::stays::causes::Causes;
 use ebb_core::stays::causes::retained_elsewhere::Retainers;
 use ebb_core::stays::leftovers::{AllLists, ChosenLeftovers, graph};
+use ebb_core::stays::neighbours::Need;
 use ebb_core::stays::self_protection::SelfProtection;
 use ebb_core::teardown::plan::{self, LeftoverFate};
 use ebb_core::{Graph, Guardrails, Millis, Node, RequestOption, Result, Run, RunRecord, RunResult, StackKey};
 use ebb_store::prefixes::AllStates;
 use ebb_store::{adoptable, leftovers, marks, retained, saved_rows, try_at_once};
 
-use crate::needs::ended_uses;
+use crate::needs::{ended_uses, retainers};
 use crate::neighbours::{Inside, Neighbourhood};
 use crate::survey::{Survey, after_repair};
 
@@ -135,7 +136,15 @@ pub(crate) async fn survey_of(
         choice.add_retained_file(run, &stack, adoptable::read(bucket, &key.sibling(&stack)).await?.as_ref());
     }
     choice.limit(guardrails.max_resources);
-    judged(at, choice, lives, &around.states).await
+    let mut survey = judged(at, choice, lives, &around.states).await?;
+    let unread = around.lists.unreadable.iter().filter(|other| **other != key);
+    let unread = Vec::from_iter(unread.map(|other| text::display(&other.leftovers())));
+    for node in survey.graph.nodes().iter().filter(|node| !unread.is_empty() && outlasts_other_stacks(&node.row.resource_type)) {
+        if !run.confirms_id(&node.stack, &node.row.logical_id) {
+            survey.found.verdict.add_need(&node.id, Need::Retain(retainers::why_unread(run, &unread)));
+        }
+    }
+    Ok(survey)
 }
 
 /// What the entries, their rows and the states say. It costs one request for each life. [`survey_of`] can only let more stay.

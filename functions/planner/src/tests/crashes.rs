@@ -107,7 +107,9 @@ async fn of_two_calls_at_the_same_time_the_slower_one_returns_the_answer_of_the_
 async fn the_first_write_moves_a_legacy_state_to_the_regional_key() {
     for cold in [false, true] {
         let mut fixture = Fixture::new();
-        let run = run("LegacyMailer", "ap-northeast-1", json!({"deleteData": true, "removeProtection": true}));
+        let mut run = run("LegacyMailer", "ap-northeast-1", json!({"deleteData": true, "removeProtection": true}));
+        run.confirm_resources =
+            Vec::from_iter(serde_json::from_str::<Value>(LEGACY).unwrap()["resources"].as_object().unwrap().keys().cloned());
         fixture.put(&run.key().legacy_state(), LEGACY);
         lock(&fixture, &run, &["LegacyMailer"]);
         let mut request = {
@@ -140,7 +142,10 @@ async fn the_first_write_moves_a_legacy_state_to_the_regional_key() {
 #[tokio::test(start_paused = true)]
 async fn the_files_of_a_nested_stack_are_deleted_before_the_parents_state_drops_it() {
     let fixture = Fixture::new();
-    let run = run("Storefront", "us-east-1", json!({"deleteData": true, "removeProtection": true}));
+    let run = ebb_core::Run {
+        confirm_resources: vec!["CatalogTable0A".into()],
+        ..run("Storefront", "us-east-1", json!({"deleteData": true, "removeProtection": true}))
+    };
     let (parent, child) = (run.key(), run.key().sibling("Storefront~SearchNested1B"));
     fixture.put(&parent.state(), PARENT);
     fixture.put(&child.state(), CHILD);
@@ -177,7 +182,10 @@ async fn the_files_of_a_nested_stack_are_deleted_before_the_parents_state_drops_
 #[tokio::test(start_paused = true)]
 async fn a_nested_stack_whose_state_cannot_be_used_fails_and_stays() {
     let fixture = Fixture::new();
-    let run = run("Storefront", "us-east-1", json!({"deleteData": true, "removeProtection": true}));
+    let run = ebb_core::Run {
+        confirm_resources: vec!["CatalogTable0A".into()],
+        ..run("Storefront", "us-east-1", json!({"deleteData": true, "removeProtection": true}))
+    };
     let child = run.key().sibling("Storefront~SearchNested1B");
     fixture.put(&run.key().state(), PARENT);
     fixture.put(&child.state(), &edit(CHILD, |state| state["version"] = json!(99)));

@@ -194,13 +194,15 @@ async fn the_key_of_a_neighbours_state_is_retained() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_role_that_may_not_ask_for_the_default_key_gets_a_warning() {
-    let fixture = Fixture::new();
-    put(&fixture, "cdkd/Data", data());
-    fixture.fail("GetBucketEncryption ".into(), 1, BucketErrorKind::Denied);
-    let record = tear_down(&fixture, run_of("Data")).await;
-    assert_eq!(record.counts().deleted, 3);
-    assert!(record.warnings[0].contains("s3:GetEncryptionConfiguration"), "{:?}", record.warnings);
+async fn a_key_stays_if_ebb_may_not_ask_for_the_default_key_of_the_bucket() {
+    for (confirm_resources, retained) in [(vec![], &["Key"][..]), (vec!["Key".to_owned()], &[])] {
+        let fixture = Fixture::new();
+        put(&fixture, "cdkd/Data", data());
+        fixture.fail("GetBucketEncryption ".into(), 1, BucketErrorKind::Denied);
+        let record = tear_down(&fixture, Run { confirm_resources, ..run_of("Data") }).await;
+        assert!(record.counts().is_clean() && with_status(&record, Status::Retained) == retained);
+        assert!(record.warnings.iter().all(|warning| warning.contains("s3:GetEncryptionConfiguration")), "{:?}", record.warnings);
+    }
 }
 
 /// A stack that exports its topic and names the topic of `other`.
@@ -308,7 +310,7 @@ async fn equal_names_under_another_prefix_refuse_nothing() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_prefix_that_ebb_may_not_read_is_a_warning_and_a_busy_one_is_not() {
+async fn a_prefix_that_ebb_may_not_read_retains_the_data_and_a_busy_one_delays_the_run() {
     for call in ["LIST ", "LIST team-b/", "GET team-b/App/us-east-1/state.json"] {
         let fixture = Fixture::new();
         put(&fixture, "cdkd/Data", data());
@@ -319,8 +321,8 @@ async fn a_prefix_that_ebb_may_not_read_is_a_warning_and_a_busy_one_is_not() {
         assert_eq!(Segment::of(&fixture, run.clone()).plan().await.next, PlanNext::Wait, "{call}");
         fixture.fail(call.into(), 99, BucketErrorKind::Denied);
         let record = tear_down(&fixture, run).await;
-        assert_eq!(record.counts().deleted, 3, "{call}");
-        assert!(record.warnings.len() == 1 && record.warnings[0].starts_with("Ebb may not"), "{:?}", record.warnings);
+        assert_eq!((with_status(&record, Status::Retained), record.counts().deleted), (vec!["Key", "Table"], 1), "{call}");
+        assert!(record.warnings[0].starts_with("Ebb may not"), "{:?}", record.warnings);
     }
 }
 

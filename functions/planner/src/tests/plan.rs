@@ -388,7 +388,10 @@ async fn a_run_that_has_ended_cannot_continue() {
 #[tokio::test(start_paused = true)]
 async fn a_dry_run_changes_no_state() {
     let fixture = Fixture::new();
-    let run = run("Storefront", "us-east-1", json!({"dryRun": true}));
+    let run = ebb_core::Run {
+        confirm_resources: vec!["CatalogTable0A".into()],
+        ..run("Storefront", "us-east-1", json!({"dryRun": true}))
+    };
     fixture.put(&run.key().state(), PARENT);
     fixture.put("cdkd/Storefront~SearchNested1B/us-east-1/state.json", &edit(CHILD, |state| state["resources"] = json!({})));
     let states = fixture.everything();

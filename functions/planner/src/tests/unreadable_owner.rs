@@ -130,7 +130,10 @@ async fn the_marks_for_a_prefix_that_is_always_denied_end_with_their_data() {
         let fixture = with_denied_prefix();
         leave(&fixture, "Preview", &data).await;
         assert!(marks(&fixture).contains("Preview/Data"), "{data}");
-        assert_eq!(not_deleted(&delete_leftovers(&fixture, "Preview").await), [""; 0]);
+        let list = ebb_store::leftovers::read(&fixture.bucket.memory, &run_of("Preview").key()).await.unwrap();
+        let confirm_resources = Vec::from_iter(list.entries.iter().map(|entry| entry.name_in_run()));
+        let tidy = run("Preview", REGION, json!({"onlyLeftovers": true, "deleteData": true, "deleteRetained": true}));
+        assert_eq!(not_deleted(&tear_down(&fixture, Run { confirm_resources, ..tidy }, &[]).await), [""; 0]);
         assert_eq!(marks(&fixture), "", "{data}");
     }
 }
@@ -144,7 +147,8 @@ async fn such_a_mark_does_not_collect_the_data_that_later_deployments_have_delet
         leave(&fixture, stack, &database).await;
     }
     deploy(&fixture, "Adopted", json!({"Data": database}));
-    tear_down(&fixture, run("Adopted", REGION, json!({"deleteData": true, "deleteRetained": true})), &[]).await;
+    let teardown = run("Adopted", REGION, json!({"deleteData": true, "deleteRetained": true}));
+    tear_down(&fixture, Run { confirm_resources: vec!["Data".into()], ..teardown }, &[]).await;
 
     database["physicalId"] = "next".into();
     leave(&fixture, "Next", &database).await;

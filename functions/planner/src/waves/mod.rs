@@ -21,9 +21,7 @@ use ebb_core::record::mark::Gone;
 use ebb_core::teardown::plan;
 use ebb_core::teardown::plan::PlanContext;
 use ebb_core::tell::payload::{FinishAnswer, PlanAnswer, PlanNext, PlanRequest};
-use ebb_core::{
-    Bucket, CriticalPath, FailState, Graph, Millis, Refusal, Result, Run, RunError, RunRecord, RunResult, WarningKind,
-};
+use ebb_core::{Bucket, Caution, CriticalPath, FailState, Graph, Millis, Refusal, Result, Run, RunError, RunRecord, RunResult};
 use ebb_finalizer::{finish, finish_abandoned, finish_dry_run, finish_planned, mark_removed};
 use ebb_runtime::Failure;
 use ebb_store::if_unchanged::ChangeError;
@@ -370,7 +368,7 @@ impl Planner<'_> {
         let made = Box::pin(first_record::make(at, self.deps, survey, earlier_runs, again, files));
         let (made, advice) = tokio::join!(made, extended_rights::advice_for_role(self.run, self.deps));
         let (mut record, graph) = made?;
-        record.warn_all(WarningKind::MayFail, advice);
+        record.warn_all(Caution::MayFail, advice);
         let critical_path = CriticalPath::of(&graph);
         record = plan::advance(record, &graph, &critical_path, &[], context);
         Box::pin(remember::of_adoptions(at, &mut record, &graph)).await?;

@@ -2,13 +2,15 @@
 //! and the origin of the data do not matter: a copy of a copy of a snapshot reports its key like any other.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use aws_sdk_ec2::types::{Filter, Instance};
 use ebb_core::ports::blockers::Identity;
 use ebb_core::ports::encrypted::{Encrypted, EncryptedData, Gap};
+use ebb_core::teardown::call::is_by_service_control_policy;
 use ebb_types::Match;
 
-use super::listings::{self, List, Stored};
+use super::listings::{self, List, Listing, Stored};
 use crate::blockers::shared_reads::Batch;
 use crate::classify::{is_throttle, matches};
 use crate::prelude::*;
@@ -54,7 +56,7 @@ pub(crate) async fn read(key: &Resource, cx: &Cx<'_>) -> Result<EncryptedData> {
         }
         if let Some(error) = &listing.error {
             // A service that has listed something exists.
-            let is_missing = listing.items.is_empty() && is_missing(list.service, error);
+            let is_missing = listing.items.is_empty() && is_missing(list.service, error) || is_forbidden(list.service, &lists);
             data.gaps.push((list.service, if is_missing { Gap::Withheld } else { gap(error) }));
         }
     }
@@ -89,16 +91,30 @@ fn is_missing(service: &str, error: &ProviderError) -> bool {
     if !OFTEN_MISSING.contains(&service) {
         return call.has_no_endpoint && !IN_EVERY_REGION.contains(&service);
     }
+    if call.message.contains("not authorized to perform") {
+        return false;
+    }
     let is_late = call.status == Some(408) || call.is(TOO_LATE);
     call.is_unresolved || matches!(call.status, Some(400..500)) && !is_throttle(call) && !is_late
+}
+
+/// Whether a service control policy denies every list of the service. One that denies only some leaves it in use.
+fn is_forbidden(service: &str, lists: &[(&List, Arc<Listing>)]) -> bool {
+    let is_by_organization = |listing: &Listing| match &listing.error {
+        Some(ProviderError::Call(call)) => is_by_service_control_policy(&call.message),
+        _ => false,
+    };
+    lists.iter().filter(|(list, _)| list.service == service).all(|(_, listing)| is_by_organization(listing))
 }
 
 fn gap(error: &ProviderError) -> Gap {
     let ProviderError::Call(call) = error else { return Gap::Unfinished };
     // The rules of the key's own type do not apply to another service.
     let error = classify(call, ebb_types::find(""));
-    if error.kind == ErrorKind::Denied || NOT_OFFERED.iter().any(|rule| matches(call, rule)) {
+    if NOT_OFFERED.iter().any(|rule| matches(call, rule)) {
         Gap::Withheld
+    } else if error.kind == ErrorKind::Denied {
+        Gap::Denied
     } else if error.is_final() {
         Gap::Unfinished
     } else {

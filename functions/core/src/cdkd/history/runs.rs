@@ -71,7 +71,7 @@ impl PastRun {
         self.lines.iter().any(|line| line.command == "destroy")
     }
 
-    pub(super) fn is_deployment(&self) -> bool {
+    pub(crate) fn is_deployment(&self) -> bool {
         self.lines.iter().any(|line| line.command == "deploy")
     }
 

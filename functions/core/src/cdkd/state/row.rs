@@ -35,6 +35,8 @@ pub struct Row {
     pub retained_by_request: bool,
     /// How it was created: `cc-api` means Cloud Control, anything else the service's own API.
     pub provisioned_by: ProvisionedBy,
+    /// `cdkd import` records every resource as `sdk`.
+    pub may_be_imported: bool,
     /// For a custom resource: the properties that its handler did not get as texts. Older releases of cdkd do not record them.
     pub typed_leaves: Option<TypedLeaves>,
     /// Where it is by its own ARNs and URLs, apart from the physical id.
@@ -134,6 +136,7 @@ fn of_fields<'a>(logical_id: &str, get: impl Fn(&str) -> Option<&'a RawValue>) -
             Some("cc-api") => ProvisionedBy::CloudControl,
             _ => ProvisionedBy::Sdk,
         },
+        may_be_imported: string("provisionedBy").as_deref() == Some("sdk"),
         remnant: None,
     })
 }
@@ -270,6 +273,7 @@ pub(crate) fn bare_row(logical_id: &str, resource_type: &str, physical_id: &str)
         dependencies: Vec::new(),
         deletion_policy: None,
         provisioned_by: ProvisionedBy::Sdk,
+        may_be_imported: false,
         retained_by_request: false,
         construct_path: None,
         typed_leaves: None,

@@ -14,8 +14,8 @@ use crate::record::same::{Known, Likeness, Sameness, main_type};
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum About {
     It,
-    /// A resource with the chosen name and another unique ID. Someone may have restored it before the choice, which only its date in
-    /// AWS can rule out.
+    /// A resource with the chosen name and another unique ID. Someone may have restored it. A saving counts for it, and so does a
+    /// dismissal unless its date in AWS is later.
     MaybeRestored,
     /// A resource with its name and another unique ID.
     Namesake,
@@ -39,7 +39,7 @@ impl Holder {
         let Likeness { name, has_other_unique_id } = own.likeness(other);
         match (name, has_other_unique_id && self.kind.is_choice()) {
             (Sameness::Same, false) => About::It,
-            (Sameness::Same, true) if self.may_be_for_restored() => About::MaybeRestored,
+            (Sameness::Same, true) if self.is_saving() || self.may_be_for_restored() => About::MaybeRestored,
             (Sameness::Same, true) => About::Namesake,
             (_, true) => About::Another,
             _ if self.identities.is_empty() => About::EntryUnclear,

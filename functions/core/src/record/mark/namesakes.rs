@@ -3,7 +3,7 @@
 //! For example, someone deletes a table by hand, dismisses its entry, and deploys again. AWS dates the new table after the last
 //! write of the mark, so the dismissal was not about this table.
 
-use super::Holder;
+use super::{Holder, HolderKind};
 use crate::cdkd::state::{Proof, Remnant};
 use crate::record::leftovers::LOG_GROUP;
 use crate::{Current, Millis, Node, Row};
@@ -40,12 +40,17 @@ impl Holder {
         self.kind.is_choice() && self.resource_type != LOG_GROUP && self.row().to_date().is_some()
     }
 
-    /// Whether it is a choice that was made before AWS created the `current` resource of `row`. `marked_at` is the last write of
+    /// Whether someone has saved data. That also covers later data under its name, such as a table that is restored from a backup.
+    pub(super) fn is_saving(&self) -> bool {
+        self.kind == HolderKind::Request && ebb_types::parts::is_store(&self.resource_type)
+    }
+
+    /// Whether it is a dismissal that was made before AWS created the `current` resource of `row`. `marked_at` is the last write of
     /// its mark, which no choice in it can be later than.
     pub fn is_choice_before(&self, row: &Row, region: &str, current: &Current, marked_at: Millis) -> bool {
         let has_its_id = current.unique_id.as_ref().is_some_and(|(_, id)| Some(id) == self.unique_id.as_ref());
         let margin = S3_ROUNDING + 1000 * Millis::from(ebb_types::find(&row.resource_type).dated_late);
         let is_newer = current.created_at.is_some_and(|at| at > marked_at + margin);
-        self.kind.is_choice() && self.may_be(row, region) && !has_its_id && is_newer
+        self.kind == HolderKind::Dismissal && self.may_be(row, region) && !has_its_id && is_newer
     }
 }

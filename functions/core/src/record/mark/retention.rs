@@ -10,7 +10,7 @@ use crate::{Node, Run, RunRecord, StackKey, Status};
 const WHY: &str = "its stack has retained it";
 
 /// Whether one stack's `Retain` counts in other stacks. Log groups have a rule of their own, and an alias has no data.
-pub(crate) fn outlasts_other_stacks(resource_type: &str) -> bool {
+pub fn outlasts_other_stacks(resource_type: &str) -> bool {
     ebb_types::parts::is_store(resource_type) && ![LOG_GROUP, "AWS::KMS::Alias"].contains(&resource_type)
 }
 

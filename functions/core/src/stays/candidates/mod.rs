@@ -14,7 +14,7 @@ pub use describe::{describe, is_settled_in_list, is_settled_in_run};
 use super::marks::{key_name, retain};
 use crate::record::leftovers::{Candidate, LOG_GROUP, Life, Treatment};
 use crate::record::mark::{Holder, HolderKind, OtherCopies};
-use crate::{Graph, Row, RunRecord, WarningKind};
+use crate::{Caution, Graph, Row, RunRecord};
 
 /// The whole records of candidates, by [`Candidate::name`].
 pub type Records = BTreeMap<String, Row>;
@@ -38,13 +38,13 @@ pub(crate) fn retain_for(record: &mut RunRecord, graph: &Graph, candidate: &Cand
         if !row.is_open() {
             continue;
         }
-        if record.run.confirms_id(&node.stack, &node.row.logical_id) {
-            record.warn(WarningKind::LostData, &format!("confirmResources deletes {}, although it {why}", node.id));
+        if let Some(confirmed) = record.confirmation(node) {
+            record.warn_of_loss(confirmed, &format!("confirmResources deletes {}, although it {why}", node.id));
             continue;
         }
         retain(record, graph, n, &why);
         if candidate.copies == Some(OtherCopies::Unknown) {
-            record.warn(WarningKind::NotDeleted, &format!("{} is retained, because it {why}", node.id));
+            record.warn(Caution::NotDeleted, &format!("{} is retained, because it {why}", node.id));
         }
     }
 }

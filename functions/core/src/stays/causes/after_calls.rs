@@ -2,7 +2,7 @@
 
 use super::plan_state::PlanState;
 use crate::record::leftovers::WhyLogsStay;
-use crate::{Code, ResourceRecord, RunRecord, Status, TaskOutcome, TaskResult, WarningKind};
+use crate::{Caution, Code, ResourceRecord, RunRecord, Status, TaskOutcome, TaskResult};
 
 /// Retains two kinds of remnants if their provider skips them: cdkd's stack for `cfn-signal`, and a create request that Cloud
 /// Control has forgotten. Like cdkd, Ebb warns, and still deletes the state. Returns whether the node is such a remnant.
@@ -15,7 +15,7 @@ pub(crate) fn retain_skipped_remnant(state: &mut PlanState<'_>, node: usize, res
     state.set(node, Status::Waiting);
     retain_as_noted(state, node);
     let warning = format!("{} stays: {}", state.id(node), result.message.as_deref().unwrap_or_default());
-    state.record.warn(WarningKind::NotDeleted, &warning);
+    state.record.warn(Caution::NotDeleted, &warning);
     true
 }
 

@@ -9,7 +9,7 @@ use crate::record::key_use::KeyUse;
 use crate::record::leftovers::Entry;
 use crate::stays::marks::{key_name, reaches};
 use crate::stays::rule::why_copy_stays;
-use crate::{Code, Node, Preflight, RequestOption, RunRecord, Status, TaskResult, WarningKind};
+use crate::{Caution, Code, Node, Preflight, RequestOption, RunRecord, Status, TaskResult};
 
 /// Orders the delete of each key after the resources whose data its check has found it to encrypt. The template may not show that
 /// dependency, so call this before the graph is built.
@@ -97,8 +97,8 @@ fn why_backup_of_volume_stays(state: &PlanState<'_>, data: &Node) -> Option<Stri
 fn retain(state: &mut PlanState<'_>, key: usize, found: &KeyUse) -> bool {
     let Some(why) = &found.why else { return false };
     let id = state.id(key);
-    if state.record.overrides_needs_of(&state.graph.nodes()[key]) {
-        state.record.warn(WarningKind::LostData, &format!("confirmResources deletes {id}, although it {why}"));
+    if let Some(confirmed) = state.record.confirmation(&state.graph.nodes()[key]) {
+        state.record.warn_of_loss(confirmed, &format!("confirmResources deletes {id}, although it {why}"));
         return false;
     }
     let mut message = why.clone();
@@ -109,7 +109,7 @@ fn retain(state: &mut PlanState<'_>, key: usize, found: &KeyUse) -> bool {
     let is_leftover = state.record.run.is_of_leftovers();
     let mut code = Code::HoldsRetained;
     if found.is_unanswered() {
-        state.record.warn(WarningKind::NotDeleted, &format!("{id} is retained, because it {message}"));
+        state.record.warn(Caution::NotDeleted, &format!("{id} is retained, because it {message}"));
         if is_leftover {
             state.record.traces.listed.unasked.insert(id.to_owned());
             code = Code::StillNeeded;

@@ -13,12 +13,13 @@
 //! | | another stack has retained it | [`retained_elsewhere`] |
 //! | | another stack needs it, or has access to it | [`needed`] |
 //! | | another stack's leftover is in it or needs it; an earlier teardown has left it | [`Verdict::add_marked`] |
+//! | | Ebb has a doubt, for example because its own policy lets others read it | [`doubts`] |
 //! | | a mark, an old record or another stack's bucket says that data needs it | [`super::marks`] |
-//! | | it encrypts the state bucket | [`needed`] |
+//! | | it encrypts the state bucket, or Ebb may not ask that | [`needed`] |
 //! | after that | Ebb may not write its mark, or the list for its log group | [`after_calls`] |
 //! | when AWS has answered | what an earlier deployment has left needs it | [`super::candidates`] |
 //! | [`apply_answers`] | CloudFormation has it, or it encrypts a copy or other data | [`leftovers`], [`other_copies`], [`key_uses`] |
-//! | | its own check has found that something in AWS relies on it | [`of_checks`] |
+//! | | its own check has found a user in AWS, or a doubt | [`of_checks`] |
 //! | in each plan | for a leftover: a check refuses it, another one needs it, or the run is full | [`leftovers`] |
 //! | after a delete | its provider has skipped a remnant, or its parent stays after all | [`after_calls`] |
 //!
@@ -33,6 +34,7 @@
 pub(crate) mod after_calls;
 pub(crate) mod blocking_survivors;
 pub mod disposition;
+pub mod doubts;
 pub(crate) mod key_uses;
 pub(crate) mod leftovers;
 pub(crate) mod needed;
@@ -43,6 +45,7 @@ pub mod retained_elsewhere;
 pub(crate) mod shared;
 mod whole;
 
+use disposition::Reasons;
 use plan_state::PlanState;
 
 use super::leftovers::ChosenLeftovers;
@@ -58,15 +61,26 @@ pub struct Causes<'a> {
     pub choice: Option<ChosenLeftovers>,
     pub neighbours: &'a Verdict,
     pub marked: &'a [MarkedNeed],
-    /// The default key of the state bucket: an ARN, an ID or an alias.
-    pub bucket_key: Option<&'a str>,
+    /// The doubts that only the stack's own history raises.
+    pub doubtful: Reasons,
+    pub bucket_key: BucketKey,
+}
+
+/// The default key of the state bucket.
+pub enum BucketKey {
+    /// The bucket has no key of its own, or the run deletes no key.
+    None,
+    /// An ARN, an ID or an alias.
+    Is(String),
+    /// Ebb's role may not ask.
+    Denied,
 }
 
 impl<'a> Causes<'a> {
     /// Makes the causes for a second look during a run. It needs only the neighbours, because only they can change under the
     /// lock.
     pub fn of_neighbours(neighbours: &'a Verdict) -> Causes<'a> {
-        Causes { choice: None, neighbours, marked: &[], bucket_key: None }
+        Causes { choice: None, neighbours, marked: &[], doubtful: Reasons::new(), bucket_key: BucketKey::None }
     }
 
     /// Writes into the record what stays. Returns the retained resources whose marks may end if AWS is asked.
@@ -82,20 +96,31 @@ impl<'a> Causes<'a> {
             needed::retain_for_others(record, graph, &self.neighbours.needed);
             retain_for_holders(record, graph);
         }
+        let mut doubtful = doubts::of_readers(&record.run, graph.nodes(), &self.neighbours.admitted);
+        doubtful.extend(self.doubtful);
+        doubts::retain(record, graph, &doubtful);
         let askable = retain_for_marks(record, graph, self.marked);
-        if let Some(key) = self.bucket_key {
-            retain_bucket_key(record, graph, key);
-        }
+        retain_bucket_key(record, graph, &self.bucket_key);
         askable
     }
 }
 
 /// Without that key, cdkd and Ebb could write nothing into the state bucket, and read nothing that was written with it.
-fn retain_bucket_key(record: &mut RunRecord, graph: &Graph, key: &str) {
+fn retain_bucket_key(record: &mut RunRecord, graph: &Graph, key: &BucketKey) {
     let run = &record.run;
-    let need = Need::Retain(format!("it is the default key of the state bucket {}", text::display(&run.bucket)));
-    let keys = Needable::of(graph.nodes(), &run.region).keys(key, &run.bucket_region);
-    needed::retain_for_others(record, graph, &keys.into_iter().map(|id| (id, need.clone())).collect());
+    let what = format!("the default key of the state bucket {}", text::display(&run.bucket));
+    let (keys, why) = match key {
+        BucketKey::None => return,
+        BucketKey::Is(key) => {
+            (Vec::from_iter(Needable::of(graph.nodes(), &run.region).keys(key, &run.bucket_region)), format!("it is {what}"))
+        }
+        BucketKey::Denied => {
+            let of_kms = graph.nodes().iter().filter(|node| node.row.resource_type.starts_with("AWS::KMS::"));
+            let keys = of_kms.filter(|node| record.confirmation(node).is_none()).map(|node| node.id.clone());
+            (keys.collect(), format!("it may be {what}. Allow s3:GetEncryptionConfiguration on the bucket"))
+        }
+    };
+    needed::retain_for_others(record, graph, &keys.into_iter().map(|id| (id, Need::Retain(why.clone()))).collect());
 }
 
 /// Applies what the checks of the wave `asked` have found. Returns whether it has retained anything.

@@ -6,7 +6,7 @@ use super::shared::is_shared;
 use crate::record::mark::OtherCopies;
 use crate::stays::marks::key_name;
 use crate::stays::rule::keys_of_copies;
-use crate::{Code, Node, RequestOption, Status, TaskResult, WarningKind};
+use crate::{Caution, Code, Node, RequestOption, Status, TaskResult};
 
 /// Records the answers of the wave `asked`. Returns whether it has retained a key.
 pub(crate) fn apply(state: &mut PlanState<'_>, asked: u64, results: &[TaskResult]) -> bool {
@@ -34,8 +34,8 @@ fn retain_keys(state: &mut PlanState<'_>, data: usize, found: OtherCopies) -> bo
         if !is_needed || state.status(key) != Some(Status::Waiting) {
             continue;
         }
-        if state.record.overrides_needs_of(node) {
-            state.record.warn(WarningKind::LostData, &format!("confirmResources deletes {id}, although it {why}"));
+        if let Some(confirmed) = state.record.confirmation(node) {
+            state.record.warn_of_loss(confirmed, &format!("confirmResources deletes {id}, although it {why}"));
             continue;
         }
         // Ebb does not offer a confirmation that the request already has. An orphan has one, because no run would delete it
@@ -45,7 +45,7 @@ fn retain_keys(state: &mut PlanState<'_>, data: usize, found: OtherCopies) -> bo
         state.settle(key, Status::Retained, if is_leftover { Code::StillNeeded } else { Code::HoldsRetained }, &why);
         has_retained = true;
         if found == OtherCopies::Unknown {
-            state.record.warn(WarningKind::NotDeleted, &format!("{id} is retained, because it {why}"));
+            state.record.warn(Caution::NotDeleted, &format!("{id} is retained, because it {why}"));
         }
     }
     has_retained

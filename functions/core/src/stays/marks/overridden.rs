@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use super::in_teardown::is_needed_by_copies;
 use super::{Marked, OwnHolders};
 use crate::base::text;
-use crate::base::warning::WarningKind;
+use crate::base::warning::Caution;
 use crate::record::foreseen::Effect;
 use crate::record::mark::{Gone, Holder, HolderKind};
 use crate::request::label;
@@ -15,6 +15,17 @@ use crate::{Graph, Node, ResourceRecord, RunRecord};
 
 /// How many needs a warning names.
 const NAMED: usize = 4;
+
+/// The proof that a request has ordered the delete of a resource in spite of what speaks against it. Only this module makes one.
+#[derive(Clone, Copy, Debug)]
+pub struct Confirmed(());
+
+impl RunRecord {
+    /// `None` unless `confirmResources` overrides the needs and the doubts about this resource.
+    pub(crate) fn confirmation(&self, node: &Node) -> Option<Confirmed> {
+        self.overrides_needs_of(node).then_some(Confirmed(()))
+    }
+}
 
 /// Notes the resources that would stay for a choice. As an effect, that also refuses a teardown whose plan is older than the choice.
 pub fn note_overridden_choices(record: &mut RunRecord, ids: &BTreeSet<String>) {
@@ -29,7 +40,7 @@ pub fn note_overridden_choices(record: &mut RunRecord, ids: &BTreeSet<String>) {
     // Only a plan shows effects.
     if !names.is_empty() && !record.run.dry_run && record.run.plan.is_none() {
         let warning = format!("the request overrides the saving or dismissal of {}", text::first(&names, NAMED, ", "));
-        record.warn(WarningKind::LostData, &warning);
+        record.warn_of_loss(Confirmed(()), &warning);
     }
 }
 
@@ -53,5 +64,9 @@ pub fn warn_of_overridden(record: &mut RunRecord, graph: &Graph, node: &Node, ho
     let name = label::resource(&run.stack, &node.id, path);
     // Another rule can still retain it, so this does not promise its delete.
     let warning = format!("confirmResources overrides the need for {name}: {reasons}");
-    record.warn(if is_of_data { WarningKind::LostData } else { WarningKind::OtherStack }, &warning);
+    if is_of_data {
+        record.warn_of_loss(Confirmed(()), &warning);
+    } else {
+        record.warn(Caution::OtherStack, &warning);
+    }
 }

@@ -2,7 +2,8 @@
 //! names that data.
 //!
 //! For example, a preview calls `table.grantReadData(Role.fromRoleName(…))` for a role of `Platform`. That role outlives every
-//! preview, so a table that stayed for it would stay for ever. Ebb deletes the table, and warns.
+//! preview, so a table that stayed for it would stay for ever. Ebb retains the table [for a doubt](crate::stays::causes::doubts), until
+//! a run has `deleteRetained`.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
@@ -16,7 +17,7 @@ use crate::cdkd::state::bare_row;
 use crate::request::label::without_digits;
 use crate::stays::rule::between::Relation;
 use crate::stays::rule::{Link, Links};
-use crate::{Arn, Node, Row, RunRecord, WarningKind};
+use crate::{Arn, Caution, Node, Row, RunRecord};
 
 const KINDS: [&str; 3] = ["Group", "Role", "User"];
 
@@ -140,19 +141,21 @@ impl Judge<'_> {
 }
 
 impl Verdict {
-    /// Warns of the `admitted` data that the run deletes. The record must already say what stays.
+    /// Warns of the `admitted` data that `deleteRetained` deletes. The record must already say what stays.
     pub fn warn_of_admitted(&self, record: &mut RunRecord) {
+        if !record.run.options.delete_retained {
+            return;
+        }
         let is_deleted = |id: &str| record.resources.get(id).is_some_and(|row| row.would_be_deleted() && row.shared.is_none());
         let deleted = Vec::from_iter(self.admitted.iter().filter(|(id, _)| is_deleted(id)));
         for (id, principal) in deleted.iter().take(NAMED) {
             let id = text::display(without_digits(id));
-            record
-                .warn(WarningKind::OtherStack, &format!("a policy of this stack gives {principal} access to {id}. {TO_RETAIN}"));
+            record.warn(Caution::OtherStack, &format!("a policy of this stack gives {principal} access to {id}. {TO_RETAIN}"));
         }
         if deleted.len() > NAMED {
             let more = deleted.len() - NAMED;
             record.warn(
-                WarningKind::OtherStack,
+                Caution::OtherStack,
                 &format!("other stacks have access to {more} more resources that this teardown deletes"),
             );
         }

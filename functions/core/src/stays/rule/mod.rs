@@ -41,5 +41,6 @@ pub use order::graph_with_named_needs;
 pub use other_copies::other_copy_holders;
 pub(crate) use other_copies::{asks_for_copies, keys_of_copies};
 pub(crate) use retain::{Ending, NeededSurvivor, retain_with, retain_with_survivors};
+pub(crate) use statements::statements;
 pub(crate) use table::{Cause, Effect, follows};
 pub(crate) use walk::{Stay, Survivor, steps, walk, with_all_causes};

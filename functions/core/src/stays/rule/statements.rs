@@ -59,7 +59,8 @@ fn before_wildcard(text: &str) -> Option<&str> {
     text.find(['*', '?', '$']).map(|at| &text[..at])
 }
 
-fn statements(row: &Row, effect: &str) -> Vec<Value> {
+/// The statements with this `Effect`, wherever the properties have them.
+pub(crate) fn statements(row: &Row, effect: &str) -> Vec<Value> {
     let mut found = Vec::new();
     // The trust policy of a role allows the role nothing.
     for (_, value) in row.properties.iter().filter(|(name, _)| *name != super::references::TRUST_POLICY) {

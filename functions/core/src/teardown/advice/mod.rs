@@ -28,7 +28,7 @@ use crate::{RequestOption, RunOutput, RunResult};
 const LOCK_WAIT: u64 = 1800;
 const STILL_DUE: &str = "To see whether it is still due, once the lock is gone";
 const TO_SEE: &str = "To see what stops it, and the ways out";
-const TO_CHECK: &str = "To check whether you still want this teardown, because another of its stacks was deployed since";
+const TO_CHECK: &str = "To check whether you still want this teardown, because one of its stacks may have been deployed since";
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Advice {

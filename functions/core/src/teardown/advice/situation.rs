@@ -67,8 +67,8 @@ pub struct Now {
     pub is_overtaken: bool,
     /// The request of the stack's latest run that has met the lock of another stack, unless that was over before this one began.
     pub request_beside_locks: Option<RequestJson>,
-    /// Someone has since deployed another stack that its teardown would have to take, too. This stack alone may not be torn down
-    /// either, so only a new plan can tell what helps.
+    /// Someone has since deployed another stack that its teardown would have to take, too, or Ebb cannot read a later run of this
+    /// one. Only a new plan can tell what helps.
     pub is_other_deployed: bool,
 }
 

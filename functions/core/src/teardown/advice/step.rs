@@ -11,7 +11,8 @@ pub const WHEN_FREE: &str = "when the lock is free, name all these stacks in one
 /// For a stack that the command does not start, because its cycle stays.
 pub const IN_CYCLE: &str = "remove the cause, and then name all stacks of the cycle in one command again";
 
-const OTHER_DEPLOYED: &str = "another stack that its teardown would take was deployed since, so check that it is still unwanted";
+const OTHER_DEPLOYED: &str =
+    "a stack that its teardown would take may have been deployed since, so check that it is still unwanted";
 
 /// For the stack whose `plan` stops its cycle. The plan's own inputs are for this stack alone, and would be refused.
 pub fn for_unclean_plan(request: &RequestJson, plan: &RunOutput) -> String {

@@ -4,14 +4,20 @@
 
 use crate::base::remedy::{Policy, Remedy};
 
+const SERVICE_CONTROL_POLICY: &str = "service control policy";
 const PHRASES: &[(&str, Policy)] = &[
-    ("service control policy", Policy::Organization),
+    (SERVICE_CONTROL_POLICY, Policy::Organization),
     ("resource control policy", Policy::Organization),
     ("permissions boundary", Policy::Boundary),
     ("resource-based policy", Policy::Resource),
     ("explicit deny in an identity-based policy", Policy::RoleDenies),
     ("no identity-based policy allows", Policy::RoleLacks),
 ];
+
+/// Whether the organization forbids the call to the whole account.
+pub fn is_by_service_control_policy(said_by_aws: &str) -> bool {
+    said_by_aws.to_lowercase().contains(SERVICE_CONTROL_POLICY)
+}
 
 /// `None` if AWS does not say.
 pub(super) fn remedy(said_by_aws: &str) -> Option<Remedy> {

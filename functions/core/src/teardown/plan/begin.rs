@@ -15,8 +15,8 @@ use crate::stays::causes::blocking_survivors;
 use crate::stays::marks::choices;
 use crate::stays::rule::{Links, retain_with_survivors};
 use crate::{
-    Code, Fate, Graph, Millis, Node, Preflight, ProvisionedBy, Resource, ResourceRecord, Row, Run, RunRecord, Status,
-    WarningKind, is_custom_resource,
+    Caution, Code, Fate, Graph, Millis, Node, Preflight, ProvisionedBy, Resource, ResourceRecord, Row, Run, RunRecord, Status,
+    is_custom_resource,
 };
 
 /// The handler of a custom resource would use a mask as data.
@@ -68,10 +68,10 @@ pub fn begin(run: Run, graph: &Graph, digests: BTreeMap<String, String>, orphans
         retain_with_survivors(&mut record, &links);
     }
     blocking_survivors::mark(graph, &links, &mut record.resources);
-    record.warn_all(WarningKind::General, unmatched);
-    record.warn_all(WarningKind::General, graph.warnings.clone());
-    record.warn_all(WarningKind::MayFail, graph.nodes().iter().filter_map(lost_option));
-    record.warn_all(WarningKind::General, snapshots);
+    record.warn_all(Caution::General, unmatched);
+    record.warn_all(Caution::General, graph.warnings.clone());
+    record.warn_all(Caution::MayFail, graph.nodes().iter().filter_map(lost_option));
+    record.warn_all(Caution::General, snapshots);
     record
 }
 

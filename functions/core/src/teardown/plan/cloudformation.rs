@@ -7,7 +7,7 @@
 //!
 //! Today's `cdkd import` records `Retain`, so the run may delete no data at all. Then one check asks about one retained store. Its
 //! answer lists the resources of that store's CloudFormation stack, with those of its parents and nested stacks. The run is refused
-//! if it would delete one of them.
+//! if it would delete one of them, or if there is no clear answer.
 
 use super::plan_state::PlanState;
 use super::{frontier, guarded, helpers};
@@ -15,8 +15,10 @@ use crate::cdkd::bucket_folder::Folder;
 use crate::record::cloudformation_id::{fingerprint, other_id};
 use crate::record::leftovers::{LOG_GROUP, is_whole_address};
 use crate::record::wave::{EmptiedStore, Owned, OwnerDoubt, OwnerQuestion, RetainedStore};
+use crate::request::command::verbatim;
+use crate::request::label;
 use crate::stays::rule::{Links, emptied_by_helper, emptiers_among};
-use crate::{Code, Graph, Preflight, Refusal, ResourceRecord, Row, Run, RunError, RunRecord, TaskResult, WarningKind};
+use crate::{Code, Graph, Preflight, Refusal, RequestOption, ResourceRecord, Row, Run, RunError, RunRecord, TaskResult};
 
 /// The most resources that one question compares. CloudFormation's answer lists no more than these.
 const MOST_COMPARED: usize = 100;
@@ -188,23 +190,27 @@ pub(super) fn note_doubt(state: &mut PlanState<'_>, node: usize, result: &TaskRe
     if let Some(row) = state.row_mut(node) {
         row.is_owner_unknown = result.owner_doubt == Some(OwnerDoubt::NoAnswer);
     }
-    let warning = match &result.owner_doubt {
-        Some(OwnerDoubt::Claim(claim)) => {
-            format!("Ebb does not spare {}, although its ID suggests that {claim}", state.id(node))
-        }
-        Some(OwnerDoubt::Unclear(why)) => {
-            format!("Ebb cannot tell whether a CloudFormation stack has resources of this stack, and does not spare them: {why}")
-        }
-        Some(OwnerDoubt::Denied) => "Ebb may not call cloudformation:DescribeStackResources, so it does not spare data that a \
-            CloudFormation stack owns. Deploy the current template of its role, or allow that action"
-            .to_owned(),
-        Some(OwnerDoubt::NoAnswer) | None => return,
-    };
-    state.record.warn(WarningKind::OtherStack, &warning);
+    let confirmed = state.record.confirmation(&state.graph.nodes()[node]);
+    if let (Some(OwnerDoubt::Claim(claim)), Some(confirmed)) = (&result.owner_doubt, confirmed) {
+        let warning = format!("confirmResources deletes {}, although its ID suggests that {claim}", state.id(node));
+        state.record.warn_of_loss(confirmed, &warning);
+    }
 }
 
 /// After the checks, and before the first delete.
 pub(super) fn refusal(state: &PlanState<'_>) -> Option<RunError> {
     let owned = guarded::causes(state, |code| code == Code::InCloudFormation);
-    (!owned.reasons.is_empty()).then(|| Refusal::InCloudFormation.because(owned.message).with_gist(&owned.gist))
+    if !owned.reasons.is_empty() {
+        return Some(Refusal::InCloudFormation.because(owned.message).with_gist(&owned.gist));
+    }
+    // This question stands for all resources, so it would not help to skip the one that has asked.
+    let (asker, _) = about_retained_store(&state.record.run, state.graph, &state.links, |n| state.row(n))?;
+    let row = state.row(asker).filter(|row| row.is_owner_unknown)?;
+    let (_, why) = row.guard()?;
+    let name = verbatim(&label::resource(&state.record.run.stack, state.id(asker), row.construct_path.as_deref()));
+    let way_out = format!(". If it does not, name {name} in confirmResources");
+    let way_out = state.record.run.offer(RequestOption::ConfirmResources.field(), &way_out);
+    let message =
+        format!("Ebb cannot tell whether CloudFormation has resources of this stack{way_out}. Nothing was deleted: {why}");
+    Some(Refusal::InCloudFormation.because(message))
 }

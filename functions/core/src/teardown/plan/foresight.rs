@@ -8,7 +8,7 @@ use super::plan_state::PlanState;
 use super::{blocked, frontier, shared};
 use crate::base::text;
 use crate::ports::blockers::Action;
-use crate::{Code, ResourceRecord, RunRecord, Status, WarningKind};
+use crate::{Caution, Code, ResourceRecord, RunRecord, Status};
 
 /// In a dry run, after its checks: settles everything that the teardown would leave. A guarded resource stays `Waiting`, with its
 /// guard.
@@ -26,7 +26,7 @@ pub(super) fn forecast(state: &mut PlanState<'_>) {
         found.map(move |found| text::display(&format!("the delete of {id} can fail: {}", found.sentence())))
     });
     let uncertain: Vec<String> = uncertain.collect();
-    state.record.warn_all(WarningKind::MayFail, uncertain);
+    state.record.warn_all(Caution::MayFail, uncertain);
 }
 
 /// Settles what its delete would leave, because it has no address or is not the recorded resource any more. A run without a plan

@@ -16,7 +16,7 @@ use super::plan_state::PlanState;
 use crate::base::text;
 use crate::stays::causes::after_calls;
 use crate::stays::rule::{Link, Links};
-use crate::{Code, Graph, Millis, Reason, Remedy, ResourceRecord, Row, Status, TaskOutcome, TaskResult, WarningKind};
+use crate::{Caution, Code, Graph, Millis, Reason, Remedy, ResourceRecord, Row, Status, TaskOutcome, TaskResult};
 
 /// How long the run waits for a handler whose work Ebb can do itself.
 const PATIENCE: Millis = 5 * 60_000;
@@ -122,7 +122,7 @@ pub(super) fn defer_part(state: &mut PlanState<'_>, part: usize, result: &TaskRe
     state.set(part, Status::Waiting);
     state.settle(part, Status::Retained, Code::StillNeeded, why);
     let warning = format!("{} stays, because {why}", state.id(part));
-    state.record.warn(WarningKind::NotDeleted, &warning);
+    state.record.warn(Caution::NotDeleted, &warning);
     true
 }
 

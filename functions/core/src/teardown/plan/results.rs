@@ -9,7 +9,7 @@ use super::{DRAIN, bound, cloudformation, helpers, last_call, stale_uses};
 use crate::base::text;
 use crate::stays::causes::after_calls;
 use crate::teardown::call::not_checked;
-use crate::{Code, Millis, Preflight, Progress, Reason, RunRecord, Status, TaskOutcome, TaskResult, WarningKind};
+use crate::{Caution, Code, Millis, Preflight, Progress, Reason, RunRecord, Status, TaskOutcome, TaskResult};
 
 /// How often the worker of a resource may crash. After one more crash, the resource has failed.
 const MAX_CRASHES: u32 = 3;
@@ -97,12 +97,12 @@ fn apply_one(state: &mut PlanState<'_>, node: usize, result: &TaskResult) -> Opt
         TaskOutcome::Deleted => {
             state.row_mut(node)?.already = result.already;
             let unlisted = state.row(node)?.blockers.warning_of_unlisted(state.id(node));
-            state.record.warn_all(WarningKind::NotDeleted, unlisted);
+            state.record.warn_all(Caution::NotDeleted, unlisted);
             if state.row(node)?.own_entries_only
                 && let Some(note) = result.message.as_deref().filter(|note| *note != Progress::OWN_ENTRIES_REMOVED)
             {
                 let warning = format!("{}: {note}", state.id(node));
-                state.record.warn(WarningKind::NotDeleted, &warning);
+                state.record.warn(Caution::NotDeleted, &warning);
             }
             state.set(node, Status::Deleted);
         }

@@ -107,21 +107,28 @@ async fn each_source_alone_finds_a_removed_table() {
         let record = preview.tear_down(json!({})).await;
         assert_nothing_is_lost(&preview).await;
         assert_eq!(preview.entry(TABLE).await.facts.confirmable, lacking == "events");
-        let warning = record.warning_kinds.get(&WarningKind::LostData);
+        let warning = record.warning_kinds.get(&WarningKind::NotDeleted);
         assert_eq!(warning.is_some_and(|warning| warning.contains("s3:GetObjectVersion")), lacking == "the right");
         assert_eq!(record.warnings.len(), usize::from(warning.is_some()), "{:?}", record.warnings);
     }
 }
 
 #[tokio::test(start_paused = true)]
-async fn an_old_version_with_too_many_values_causes_a_warning() {
+async fn a_key_stays_if_ebb_cannot_read_an_old_version_of_its_state() {
     let mut history = RecordedHistory::read("delete-key-removed").unwrap();
     let oldest = history.versions.iter_mut().find(|version| version.key.ends_with("/state.json")).unwrap();
     let mut state: Value = serde_json::from_str(oldest.body.as_ref().unwrap()).unwrap();
     state["outputs"] = json!({"Many": vec![0; ebb_core::cdkd::state::size::MAX_VALUES]});
     oldest.body = Some(state.to_string());
-    let record = Preview::of(history).await.tear_down(json!({"dryRun": true})).await;
-    assert!(record.warning_kinds[&WarningKind::LostData].contains("too large"), "{:?}", record.warnings);
+    let mut preview = Preview::of(history).await;
+    let record = preview.tear_down(json!({"dryRun": true})).await;
+    let (id, key) = record.resources.iter().find(|(_, row)| row.resource_type == "AWS::KMS::Key").unwrap();
+    assert!(key.is_retained() && key.message.as_ref().unwrap().contains("too large"), "{key:?}");
+    assert!(!record.warning_kinds.contains_key(&WarningKind::LostData), "{:?}", record.warnings);
+
+    let confirm_resources = vec![id.split_once('/').unwrap().1.to_owned()];
+    let confirmed = preview.run(Run { confirm_resources, ..record.run.clone() }).await;
+    assert!(confirmed.warning_kinds[&WarningKind::LostData].contains("too large"), "{:?}", confirmed.warnings);
 }
 
 #[tokio::test(start_paused = true)]

@@ -1,4 +1,4 @@
-//! Only the stack of the data gives a role of another stack access to it. That retains nothing, but the plan warns.
+//! Only the stack of the data gives a role of another stack access to it. The data is then retained as if it had `Retain`.
 
 use ebb_core::WarningKind;
 
@@ -23,13 +23,17 @@ fn beside_prod(resources: Value) -> Fixture {
     fixture
 }
 
+async fn plan(fixture: &Fixture, run: Run) -> RunRecord {
+    tear_down(fixture, Run { dry_run: true, ..run }, &[]).await
+}
+
 async fn warnings(fixture: &Fixture, run: Run) -> Vec<String> {
-    let record = tear_down(fixture, Run { dry_run: true, ..run }, &[]).await;
+    let record = plan(fixture, run).await;
     record.kinds_of_warnings.into_iter().filter(|(_, kind)| *kind == WarningKind::OtherStack).map(|(text, _)| text).collect()
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_plan_names_the_role_and_the_teardown_still_deletes_the_data() {
+async fn the_data_is_retained_without_its_policy_until_a_run_has_delete_retained() {
     let allowed = policy("Allow", ROLE);
     let mut by_condition = policy("Allow", "*");
     by_condition["Statement"][0]["Condition"] = json!({"ArnEquals": {"aws:PrincipalArn": [ROLE]}});
@@ -48,27 +52,63 @@ async fn a_plan_names_the_role_and_the_teardown_still_deletes_the_data() {
         (json!({"Data": bucket, "Grant": grant("arn:aws:s3:::photos/*")}), "Reader"),
     ] {
         let fixture = beside_prod(resources.clone());
-        let expected = format!(
-            "a policy of this stack gives {who} of Prod in us-east-1 access to S/Data. That does not stop its delete: to retain it, name it in retainResources"
+        let why = plan(&fixture, run_of("S")).await.resources["S/Data"].message.clone().unwrap_or_default();
+        assert!(
+            why.contains(&format!("a policy of this stack gives {who} of Prod in us-east-1 access to it")),
+            "{resources}: {why}"
         );
-        assert_eq!(warnings(&fixture, run_of("S")).await, [expected], "{resources}");
-        assert_eq!(left_by_teardown(&fixture, &[]).await, NOTHING);
+        let confirmed = plan(&fixture, Run { confirm_resources: vec!["Data".to_owned()], ..run_of("S") }).await;
+        assert!(confirmed.resources["S/Data"].would_be_deleted() && confirmed.warning_kinds.contains_key(&WarningKind::LostData));
+
+        assert_eq!(left_by_teardown(&fixture, &[]).await[0], "Data");
+        assert_eq!(left_by_tidy(&fixture).await, NOTHING);
     }
 }
 
 #[tokio::test(start_paused = true)]
-async fn there_is_no_warning_unless_a_role_that_stays_loses_data() {
+async fn so_is_data_that_another_account_may_read() {
+    let statement = |principal: &str, action: &str| json!({"Effect": "Allow", "Principal": {"AWS": principal}, "Action": action});
+    let of_organization =
+        with(statement("*", "s3:GetObject"), "Condition", json!({"StringEquals": {"aws:PrincipalOrgID": "o-a1b2c3d4e5"}}));
+    for (statement, left) in [
+        (statement("arn:aws:iam::210987654321:root", "s3:GetObject"), &["Data"][..]),
+        (statement("210987654321", "s3:*"), &["Data"]),
+        (of_organization, &["Data"]),
+        // CDK writes these two for the access logs of a load balancer, and for an origin access identity.
+        (statement("arn:aws:iam::127311923021:root", "s3:PutObject"), &[]),
+        (statement("arn:aws:iam::cloudfront:user/CloudFront Origin Access Identity E1", "s3:GetObject"), &[]),
+        (statement("arn:aws:iam::123456789012:root", "s3:GetObject"), &[]),
+    ] {
+        let policy = json!({"Bucket": "photos", "PolicyDocument": {"Statement": [statement]}});
+        let bucket = row("AWS::S3::Bucket", "photos", json!({}), &[]);
+        let fixture = with_stack(json!({"Data": bucket, "Policy": row("AWS::S3::BucketPolicy", "photos", policy, &["Data"])}));
+        assert_eq!(left_by_teardown(&fixture, &[]).await, left, "{statement}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_leftover_stays_while_its_own_policy_shares_it_with_another_account() {
+    let shared = json!({"RepositoryPolicyText": policy("Allow", "arn:aws:iam::210987654321:root")});
+    let fixture = with_stack(json!({"Data": row("AWS::ECR::Repository", "images", shared, &[])}));
+    assert_eq!(left_by_teardown(&fixture, &[]).await, ["Data"]);
+    assert_eq!(left_by_tidy(&fixture).await, ["Data"]);
+    assert_eq!(super::items::left_by_confirmed_tidy(&fixture, "Data").await, NOTHING);
+}
+
+#[tokio::test(start_paused = true)]
+async fn nothing_is_retained_unless_a_role_that_stays_would_lose_data() {
     let topic = "arn:aws:sns:us-east-1:123456789012:news";
     for resources in [
         json!({"Data": table(policy("Deny", ROLE))}),
         json!({"Data": table(policy("Allow", "arn:aws:iam::123456789012:role/unrecorded"))}),
-        json!({"Data": table(policy("Allow", "arn:aws:iam::210987654321:role/prod"))}),
         json!({"News": row("AWS::SNS::Topic", topic, json!({}), &[]), "Grant": grant(topic)}),
     ] {
-        assert_eq!(warnings(&beside_prod(resources.clone()), run_of("S")).await, NOTHING, "{resources}");
+        assert_eq!(left_by_teardown(&beside_prod(resources.clone()), &[]).await, NOTHING, "{resources}");
     }
     let fixture = beside_prod(json!({"Data": table(policy("Allow", ROLE))}));
-    assert_eq!(warnings(&fixture, Run { goes_with: ["Prod".to_owned()].into(), ..run_of("S") }).await, NOTHING);
+    assert!(
+        plan(&fixture, Run { goes_with: ["Prod".to_owned()].into(), ..run_of("S") }).await.resources["S/Data"].would_be_deleted()
+    );
 }
 
 #[tokio::test(start_paused = true)]

@@ -76,7 +76,7 @@ async fn a_saved_zone_has_no_record_that_could_dangle() {
 }
 
 /// Deletes the leftovers of `S`, and confirms the one that was `logical_id`.
-async fn left_by_confirmed_tidy(fixture: &Fixture, logical_id: &str) -> Vec<String> {
+pub(super) async fn left_by_confirmed_tidy(fixture: &Fixture, logical_id: &str) -> Vec<String> {
     let list = ebb_store::leftovers::read(&fixture.bucket.memory, &run_of("S").key()).await.unwrap();
     let entry = list.entries.iter().find(|entry| entry.origin().1 == logical_id).unwrap();
     let tidy = run("S", REGION, json!({"onlyLeftovers": true, "deleteData": true, "deleteRetained": true}));

@@ -3,6 +3,7 @@
 
 mod admitted;
 mod contents;
+mod doubts;
 mod items;
 mod logins;
 mod order;

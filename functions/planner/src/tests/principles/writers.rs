@@ -83,9 +83,8 @@ async fn the_key_stays_in_another_stack() {
 
 #[tokio::test(start_paused = true)]
 async fn a_real_trail_loses_its_key_only_with_its_bucket() {
-    let real: Value =
-        serde_json::from_str(include_str!("../../../../../tests/states/real/cloudtrail-trail/CdkdCloudTrailTrailExample.json"))
-            .unwrap();
+    let real = include_str!("../../../../../tests/states/real/cloudtrail-trail/CdkdCloudTrailTrailExample.json");
+    let real: Value = serde_json::from_str(&real.replace("000000000000", "123456789012")).unwrap();
     let resources = &real["resources"];
     let id_of = |name: &str| resources.as_object().unwrap().iter().find(|(_, row)| row["resourceType"] == name).unwrap().0;
     assert!(left_by_teardown(&with_stack(resources.clone()), &[id_of("AWS::S3::Bucket")]).await.contains(id_of("AWS::KMS::Key")));
@@ -167,6 +166,6 @@ async fn the_key_stays_if_ebb_may_not_list_the_leftovers_until_aws_says_that_the
     assert_eq!(left_by_teardown(&fixture, &[]).await, ["Key"]);
     deny(0);
     assert_eq!(left_by_tidy(&fixture).await, ["Key"]);
-    let tidy = run("S", REGION, json!({"onlyLeftovers": true, "deleteData": true}));
+    let tidy = run("S", REGION, json!({"onlyLeftovers": true, "deleteData": true, "deleteRetained": true}));
     assert_eq!(not_deleted(&tear_down(&fixture, tidy, &["(unknown stack)/audit"]).await), NOTHING);
 }

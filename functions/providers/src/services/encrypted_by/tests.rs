@@ -171,6 +171,24 @@ async fn an_error_is_a_gap_of_its_service_and_hides_no_other() {
     }
 }
 
+/// The words are those of <https://docs.aws.amazon.com/IAM/latest/UserGuide/troubleshoot_access-denied.html>
+#[tokio::test]
+async fn a_denial_is_no_answer_unless_the_organization_forbids_the_whole_service() {
+    const OF_ROLE: &str = "User: x is not authorized to perform: y because no identity-based policy allows the y action";
+    const OF_ORGANIZATION: &str = "User: x is not authorized to perform: y with an explicit deny in a service control policy";
+    for (operations, message, gap) in [
+        (&["ListNamespaces", "ListSnapshots"][..], OF_ROLE, Gap::Denied),
+        (&["ListNamespaces"], OF_ORGANIZATION, Gap::Denied),
+        (&["ListNamespaces", "ListSnapshots"], OF_ORGANIZATION, Gap::Withheld),
+    ] {
+        let mut script = Script::answers_nothing();
+        for operation in operations {
+            script = script.refusing(operation, 400, "AccessDeniedException", message);
+        }
+        assert_eq!(key(ID).encrypted(&script).await.gaps[0], ("RedshiftServerless", gap), "{operations:?} {message}");
+    }
+}
+
 /// The `ConnectError` of hyper-util, with the resolver's error as its source.
 #[derive(Debug, derive_more::Display)]
 #[display("dns error")]

@@ -94,3 +94,12 @@ fn an_alias_stays_with_its_key_only_if_data_reports_it_or_may_do_so() {
         assert_eq!((bench.status("Key"), bench.row("Alias").is_retained()), (Status::Retained, alias_stays), "{data:?}");
     }
 }
+
+#[test]
+fn a_key_stays_for_a_denied_list_but_not_for_a_service_that_the_account_lacks() {
+    let bench = Bench::with(json!([["Key", "AWS::KMS::Key", "key-1"]]), json!({}));
+    for (gap, stays) in [(Gap::Denied, true), (Gap::Withheld, false)] {
+        let data = EncryptedData { gaps: vec![("RDS", gap)], ..EncryptedData::default() };
+        assert_eq!(judge(&data, &Knowledge { record: &bench.record, assumed: &[], list: &List::default() }).why.is_some(), stays);
+    }
+}

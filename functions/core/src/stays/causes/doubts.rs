@@ -1,0 +1,96 @@
+//! Data about which Ebb has a doubt is retained as if it had `Retain`, and the rest of the stack is deleted. A warning would not do,
+//! because a sweep or a pipeline reads none.
+//!
+//! For example, only the policy of a bucket gives a role of `Platform` access to it. The bucket is retained and its policy is
+//! deleted, so the reader notices. A later run with `deleteRetained` deletes the bucket, so that role holds nothing for ever.
+
+use std::collections::BTreeMap;
+
+use ebb_types::parts::is_store;
+
+use super::disposition::Reasons;
+use super::whole;
+use crate::base::text;
+use crate::cdkd::history::PastRun;
+use crate::stays::neighbours::shared_with_accounts;
+use crate::{Code, Fate, Graph, Millis, Node, RequestOption, Run, RunRecord, StateDoc, Status};
+
+/// The first schema in which cdkd records a `DeletionPolicy`.
+const WITH_POLICIES: u64 = 5;
+
+/// Retains the `doubtful` resources, unless the request confirms them.
+pub(super) fn retain(record: &mut RunRecord, graph: &Graph, doubtful: &Reasons) {
+    let offer = record.run.offer(RequestOption::ConfirmResources.field(), ". With confirmResources, Ebb deletes it");
+    let mut retained = Reasons::new();
+    for node in graph.nodes() {
+        let is_open = record.resources.get(&node.id).is_some_and(|row| row.is_open() && row.shared.is_none());
+        let Some(why) = doubtful.get(&node.id).filter(|_| is_open) else { continue };
+        match record.confirmation(node) {
+            Some(confirmed) => record.warn_of_loss(confirmed, &format!("confirmResources deletes {}, although {why}", node.id)),
+            None => _ = retained.insert(node.id.clone(), format!("retained, because {why}{offer}")),
+        }
+    }
+    if !record.run.is_of_leftovers() {
+        return whole::retain(record, graph, &retained, "is retained");
+    }
+    // `leftovers::settle` finds what stays with these.
+    for (id, why) in &retained {
+        record.settle(id, Status::Retained, Code::Retained, why);
+    }
+}
+
+/// The data that the stack's own policies let others read. `admitted` has those with a reader in another stack.
+pub(super) fn of_readers(run: &Run, nodes: &[Node], admitted: &BTreeMap<String, String>) -> Reasons {
+    let mut doubtful = shared_with_accounts(nodes, run);
+    if run.is_of_leftovers() {
+        // A leftover stays for as long as it is shared. For the other types, its check asks AWS whether that has ended.
+        doubtful.retain(|id, _| nodes.iter().any(|node| node.id == *id && !is_asked_for_shares(&node.row.resource_type)));
+    } else if run.options.delete_retained {
+        doubtful.clear();
+    }
+    if !run.options.delete_retained {
+        for (id, principal) in admitted {
+            doubtful.insert(id.clone(), format!("a policy of this stack gives {principal} access to it"));
+        }
+    }
+    doubtful
+}
+
+fn is_asked_for_shares(resource_type: &str) -> bool {
+    ["AWS::DynamoDB::", "AWS::KMS::", "AWS::S3::", "AWS::SecretsManager::"]
+        .iter()
+        .any(|service| resource_type.starts_with(service))
+}
+
+/// The data of one stack whose template may say `Retain`, although its record has no policy. S3 got the `state` at `written_at`, and
+/// `runs` are those of the stack's present life.
+pub fn without_policy(nodes: &[Node], stack: &str, state: &StateDoc, written_at: Millis, runs: &[PastRun]) -> Reasons {
+    let own = Vec::from_iter(nodes.iter().filter(|node| node.stack == stack && node.row.remnant.is_none()));
+    let is_old = state.version.is_none_or(|version| version < WITH_POLICIES);
+    // A deployment records every policy. Without its events, only a recorded policy shows that there was one.
+    let is_deployed = if runs.iter().any(PastRun::is_deployment) {
+        runs.iter().any(|run| run.is_successful_deployment() && run.written_at >= written_at)
+    } else {
+        own.iter().any(|node| node.row.deletion_policy.is_some())
+    };
+    let mut doubtful = Reasons::new();
+    for Node { id, row, fate, .. } in own {
+        let is_data = ebb_types::can_hold_data(&row.resource_type) && is_store(&row.resource_type);
+        if !is_data || *fate != Fate::Delete || row.deletion_policy.is_some() {
+            continue;
+        }
+        if is_old {
+            doubtful.insert(id.clone(), "its state is too old to record a DeletionPolicy".to_owned());
+        } else if row.may_be_imported && !is_deployed {
+            doubtful.insert(id.clone(), "`cdkd import` may have recorded it, and left its DeletionPolicy out".to_owned());
+        }
+    }
+    doubtful
+}
+
+/// The keys of the run, if Ebb has not read all of the stack's history. `gap` says why, for people.
+pub fn keys_without_history(nodes: &[Node], gap: &str) -> Reasons {
+    let why = format!("{}, so it may encrypt data that an earlier deployment has left", text::brief(gap, 200));
+    let keys = nodes.iter().filter(|node| ebb_types::is_kms_key(&node.row.resource_type));
+    keys.map(|key| (key.id.clone(), why.clone())).collect()
+}
