@@ -1,4 +1,4 @@
-//! Which recorded values of a resource are secret: those whose names suggest it, apart from IDs and ARNs.
+//! Which recorded values of a resource are secret: those whose names suggest it, apart from IDs and ARNs, and the password of any URL.
 
 use serde_json::value::RawValue;
 use serde_json::{Map, Value};
@@ -23,7 +23,9 @@ impl Resource {
 
 /// The secrets in a resource's `observedProperties`. Most have none, and are not parsed.
 pub(crate) fn observed(properties: Option<&RawValue>) -> Vec<String> {
-    let Some(raw) = properties.filter(|raw| has_secret_word(&folded(raw.get()))) else { return Vec::new() };
+    let Some(raw) = properties.filter(|raw| raw.get().contains('@') || has_secret_word(&folded(raw.get()))) else {
+        return Vec::new();
+    };
     let members: Map<String, Value> = serde_json::from_str(raw.get()).unwrap_or_default();
     among(&members).into_iter().map(str::to_owned).collect()
 }
@@ -39,7 +41,12 @@ fn among(members: &Map<String, Value>) -> Vec<&str> {
 fn collect<'v>(name: &str, value: &'v Value, is_in_secret: bool, secrets: &mut Vec<&'v str>) {
     let is_secret = is_in_secret || is_secret_name(name);
     match value {
-        Value::String(text) if is_secret && text.len() >= SHORTEST && !is_id_or_arn(name, text) => secrets.push(text),
+        Value::String(text) => {
+            if is_secret && text.len() >= SHORTEST && !is_id_or_arn(name, text) {
+                secrets.push(text);
+            }
+            secrets.extend(text.split("://").skip(1).filter_map(password).filter(|password| password.len() >= SHORTEST));
+        }
         Value::Array(items) => items.iter().for_each(|item| collect(name, item, is_secret, secrets)),
         Value::Object(members) => {
             // The environment of a container has pairs such as `{"Name": "DB_PASSWORD", "Value": "…"}`.
@@ -51,6 +58,12 @@ fn collect<'v>(name: &str, value: &'v Value, is_in_secret: bool, secrets: &mut V
         }
         _ => {}
     }
+}
+
+/// `url` begins after its scheme, as in `app:password@db.example.com/shop`.
+fn password(url: &str) -> Option<&str> {
+    let authority = url.split(['/', ' ']).next()?;
+    Some(authority.rsplit_once('@')?.0.split_once(':')?.1)
 }
 
 fn is_secret_name(name: &str) -> bool {

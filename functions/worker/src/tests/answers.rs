@@ -265,6 +265,7 @@ async fn results_contain_no_secrets_from_the_properties() {
     for properties in [
         json!({ "MasterUserPassword": SECRET }),
         json!({ "Environment": { "DB_PASSWORD": SECRET } }),
+        json!({ "Environment": { "DATABASE_URL": format!("jdbc:postgresql://app:{SECRET}@db.example.com:5432/shop") } }),
         json!({ "AuthTokens": [{ "Value": SECRET }] }),
         json!({ "SecretString": SECRET, "ClientSecret": &SECRET[..7] }),
     ] {
