@@ -9,6 +9,7 @@ use serde_json::Value;
 use super::exports::written_by;
 use super::logins::Logins;
 use super::notifications::Entries;
+use crate::base::json;
 use crate::base::nesting;
 use crate::cdkd::identity::Hash;
 use crate::cdkd::state::{Import, Journal};
@@ -127,6 +128,23 @@ struct Resource {
     /// `stack/LogicalId`.
     id: String,
     resource_type: String,
+    physical_id: String,
+}
+
+impl Resource {
+    /// Whether a grant in the policy `by` counts as a need. A program can have such a name in its code. Unlike data, these are not
+    /// retained for a grant, because their fixed names would fail the stack's next deployment.
+    fn is_needed_by_grant(&self, by: &Row) -> bool {
+        match self.resource_type.as_str() {
+            "AWS::RDS::DBProxy" | "AWS::SQS::Queue" => true,
+            // A grant for its folder names it, too.
+            "AWS::SSM::Parameter" => {
+                let end = format!(":parameter/{}", self.physical_id.trim_start_matches('/'));
+                by.properties.values().flat_map(json::texts).any(|text| text.ends_with(&end))
+            }
+            _ => false,
+        }
+    }
 }
 
 impl Needable {
@@ -143,7 +161,11 @@ impl Needable {
         let logins = Logins::of(nodes, &identifiers, region);
         let hashes = (0..nodes.len()).flat_map(|n| identifiers.hashes(n)).chain(logins.hashes());
         let hashes = hashes.chain(notifications.iter().map(|(_, entries)| entries.hash()));
-        let resource = |node: &Node| Resource { id: node.id.clone(), resource_type: node.row.resource_type.clone() };
+        let resource = |node: &Node| Resource {
+            id: node.id.clone(),
+            resource_type: node.row.resource_type.clone(),
+            physical_id: node.row.physical_id.clone().unwrap_or_default(),
+        };
         Needable {
             resources: nodes.iter().map(resource).collect(),
             hashes: hashes.collect(),
@@ -250,6 +272,8 @@ impl Needable {
     fn uses_of(&self, mut namings: Vec<Naming>, rows: &[Row]) -> Uses {
         let mut uses = Uses::new();
         namings.sort_by(|one, other| other.shown.cmp(&one.shown));
+        // A function that uses a queue tells a person more than the policy of its role.
+        namings.sort_by_key(|naming| rows[naming.by].resource_type.starts_with("AWS::IAM::"));
         for Naming { by, target, how, shown } in namings {
             let word = if let Shown::OnlyBy(word) = shown { Some(word) } else { None };
             add(&mut uses, &self.resources[target].id, Use { word, ..Use::by(&rows[by], how) });
@@ -275,7 +299,7 @@ impl Needable {
                     }
                     Evidence::Name { .. } | Evidence::Id => Shown::Surely,
                 };
-                found.push(Naming { by, target: at.target, how: how(row, at, &self.resources[at.target].resource_type), shown });
+                found.push(Naming { by, target: at.target, how: how(row, at, &self.resources[at.target]), shown });
             }
         }
         for (by, at) in self.logins.used_by(rows, region, &own) {
@@ -308,14 +332,16 @@ impl Needable {
     }
 }
 
-/// `by` has the reference to a resource of the type `named`.
-fn how(by: &Row, at: Reference<'_>, named: &str) -> How {
+/// `by` has the reference to `target`.
+fn how(by: &Row, at: Reference<'_>, target: &Resource) -> How {
+    let named = target.resource_type.as_str();
     let known = ebb_types::find(named);
     // A policy is not lost with its role, as a record is with its zone: it has nothing left to do.
     let is_content = known.contains.contains(&by.resource_type.as_str()) && !named.starts_with("AWS::IAM::")
         || ebb_types::is_custom_resource(&by.resource_type) && named == ZONE;
     match at.sense {
         Sense::Watches => How::Watches,
+        Sense::Grants if target.is_needed_by_grant(by) => How::Property,
         Sense::Grants => How::Policy,
         Sense::Needs if is_content && says_where(at.property, named) => How::Contents,
         Sense::Needs if known.needed_while_used && is_store(&by.resource_type) => How::DataKey,

@@ -4,6 +4,7 @@
 mod admitted;
 mod contents;
 mod doubts;
+mod grants;
 mod items;
 mod logins;
 mod order;
