@@ -12,6 +12,7 @@ import pytest
 from app import REGION, App
 from aws_cli import aws_cli
 from emulator import Emulator, seed
+from emulator.command import Command
 from pages import sh_commands
 
 GROUP = "/aws/lambda/"
@@ -186,3 +187,9 @@ def test_a_living_or_unknown_stack_gets_no_script(app, ebb):
         ran = ebb("restore", name)
         assert ran.code == 1 and why in ran.err
     assert not list(ebb.home.glob("*.sh"))
+
+
+@pytest.mark.parametrize("verb", ["restore", "leftovers"])
+def test_a_pattern_that_is_longer_than_any_name_is_refused(app: App, ebb: Command, verb: str) -> None:
+    refused = ebb(verb, "A" * 100_000 + "*")
+    assert refused.code == 1 and "at most 512 characters" in refused.err

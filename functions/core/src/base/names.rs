@@ -3,6 +3,8 @@
 use crate::Arn;
 use crate::base::nesting;
 
+pub(crate) const MAX_STACK_NAME: usize = 512;
+
 pub fn is_account(id: &str) -> bool {
     id.len() == 12 && id.chars().all(|c| c.is_ascii_digit())
 }
@@ -15,7 +17,7 @@ pub fn account_of_role(arn: &str) -> &str {
 pub fn is_stack_name(name: &str) -> bool {
     let mut levels = nesting::levels(name);
     let root = levels.next().unwrap_or_default();
-    name.len() <= 512
+    name.len() <= MAX_STACK_NAME
         && root.starts_with(|c: char| c.is_ascii_alphabetic())
         && root.chars().all(|c| c.is_ascii_alphanumeric() || c == '-')
         && levels.all(|level| !level.is_empty() && level.chars().all(|c| c.is_ascii_alphanumeric()))

@@ -6,6 +6,7 @@ use serde::{Deserialize, Serialize};
 use super::{Leftover, Leftovers};
 use crate::base::glob;
 use crate::base::json::is_default;
+use crate::base::names::MAX_STACK_NAME;
 use crate::record::leftovers::{Entry, Kind, LOG_GROUP};
 use crate::{Millis, Result, RunResult};
 
@@ -34,6 +35,10 @@ impl StackPattern {
 
 impl LeftoverFilter {
     pub fn stack_pattern(&self) -> Result<StackPattern> {
+        // Its start becomes a part of an S3 key.
+        if self.stacks.as_ref().is_some_and(|pattern| pattern.len() > MAX_STACK_NAME) {
+            return Err(RunResult::InvalidRequest.because(format!("STACK can have at most {MAX_STACK_NAME} characters")));
+        }
         let pattern = self.stacks.as_ref().map(|pattern| glob::exact(std::slice::from_ref(pattern))).transpose();
         pattern
             .map(StackPattern)
