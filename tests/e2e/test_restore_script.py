@@ -1,4 +1,4 @@
-"""The script of `ebb restore`, up to its first import. `make interop` runs all of it with the real cdkd.
+"""The script of `ebb restore`, without the work of cdkd. `make interop` runs it with the real cdkd.
 
 Here `cdkd` only notes its arguments. The real one also exits with 0 and writes no state if someone answers its question with no.
 """
@@ -12,8 +12,9 @@ import pytest
 from app import REGION, App
 from aws_cli import aws_cli
 from emulator import Emulator, seed
-from emulator.command import Command
+from emulator.command import Command, Terminal
 from pages import sh_commands
+from stored_objections import push_unchanged
 
 GROUP = "/aws/lambda/"
 CDKD = f"""#!{sys.executable} -IS
@@ -51,6 +52,28 @@ def torn_down(app, ebb, name, *, has_logs=False):
     return stack
 
 
+def write_script(ebb: Command, name: str) -> str:
+    """Returns the command that runs the script without a terminal."""
+    return ebb("restore", name).command("Read the script") + " --yes"
+
+
+def record_table(stack: seed.StackBuilder) -> None:
+    """Writes a state with only the old table."""
+    stack.rows = {"Orders": stack.rows["Orders"]}
+    stack.write(version=14)
+
+
+def restored(app: App, ebb: Command, stack: seed.StackBuilder) -> str:
+    """Lets a script finish, with the work of cdkd between its two runs. Returns its command."""
+    run = write_script(ebb, stack.name)
+    assert "cdkd has not imported" in ebb.shell(run).err
+    record_table(stack)
+    push_unchanged(app, stack)
+    finished = ebb.shell(run)
+    assert finished.code == 0 and "No data stays saved" in finished.out
+    return run
+
+
 def calls(ebb):
     return [json.loads(line) for line in (ebb.home / "cdkd.calls").read_text().splitlines()]
 
@@ -64,7 +87,7 @@ def test_it_checks_then_saves_and_deploys_nothing_while_an_import_remains(app, e
     context = "note=it's $(touch made), \"a\"\n# Progress: finished"
     written = ebb("restore", "Sh*p", "-c", "pr=42", "-c", context)
     assert re.search(r"Comes back with its data\n  Shop: table Orders\n\nComes back empty\n  Shop: table Sessions\n", written.out)
-    run, script = written.command("Read the script"), (ebb.home / "restore-Sh-p.sh").read_text()
+    run, script = written.command("Read the script") + " --yes", (ebb.home / "restore-Sh-p.sh").read_text()
     again = ebb("restore", "Sh*p")
     assert again.code == 1 and "exists already" in again.err
     assert (ebb.home / "restore-Sh-p.sh").read_text() == script
@@ -78,21 +101,46 @@ def test_it_checks_then_saves_and_deploys_nothing_while_an_import_remains(app, e
         assert declined.code == 1 and "cdkd has not imported" in declined.err and "is not finished" in declined.err
         assert saved(ebb, stack) == ["Shop/Orders"]
     assert [(call[0], "--dry-run" in call) for call in calls(ebb)] == [("import", True)] * 2 + [("import", False)] * 2
-    assert all(call[-4:] == ["-c", "pr=42", "-c", context] and "--yes" not in call for call in calls(ebb))
+    assert all(call[-4:] == ["-c", "pr=42", "-c", context] for call in calls(ebb))
     assert not (ebb.home / "made").exists()
 
 
 def test_the_commands_of_the_guide_write_and_run_the_script(app, ebb):
     stack = torn_down(app, ebb, "Shop-pr-42-Data")
-    listed, written, ran = (ebb.shell(command) for command in sh_commands("docs/guide/get-a-stack-back.md"))
+    show, write, run = sh_commands("docs/guide/get-a-stack-back.md")
+    listed, written = ebb.shell(show), ebb.shell(write)
     assert listed.code == 0 and "Orders" in listed.out and written.code == 0
-    assert "cdkd has not imported" in ran.err and saved(ebb, stack) == ["Shop-pr-42-Data/Orders"]
-    assert calls(ebb)[-1][-2:] == ["-c", "pr=42"]
+    with Terminal(["/bin/sh", "-c", f"cd && {run}"], ebb.environment()) as terminal:
+        ran = terminal.end()
+    assert "cdkd has not imported" in ran.out and saved(ebb, stack) == ["Shop-pr-42-Data/Orders"]
+    assert calls(ebb)[-1][-2:] == ["-c", "pr=42"] and "--yes" not in calls(ebb)[-1]
+
+
+def test_without_a_terminal_it_changes_nothing_unless_it_gets_a_yes(app: App, ebb: Command) -> None:
+    stack = torn_down(app, ebb, "Piped")
+    run = write_script(ebb, stack.name)
+    script = (ebb.home / "restore-Piped.sh").read_text()
+    for wrong in ("sh restore-Piped.sh", "sh restore-Piped.sh --dry-run", f"{run} --dry-run"):
+        stopped = ebb.shell(wrong)
+        assert stopped.code == 1 and "Nothing was changed" in stopped.err and "--yes" in stopped.err
+    assert "as an argument of sh" in ebb.shell("sh -s -- --yes <restore-Piped.sh").err
+    assert saved(ebb, stack) == [] and not (ebb.home / "cdkd.calls").exists()
+    assert (ebb.home / "restore-Piped.sh").read_text() == script
+
+    assert "cdkd has not imported" in ebb.shell(run).err and saved(ebb, stack) == ["Piped/Orders"]
+    assert calls(ebb)[-1][0] == "import" and "--yes" in calls(ebb)[-1]
+
+
+def test_the_yes_is_for_no_deployment(app: App, ebb: Command) -> None:
+    """`cdkd deploy --yes` would agree to replace resources."""
+    stack = torn_down(app, ebb, "Whole")
+    restored(app, ebb, stack)
+    assert ["--yes" in call for call in calls(ebb) if call[0] == "deploy"] == [False, False]
 
 
 def test_it_does_not_begin_after_a_colleague_has_saved_the_data(app, ebb):
     stack = torn_down(app, ebb, "Late")
-    run = ebb("restore", stack.name).command("Read the script")
+    run = write_script(ebb, stack.name)
     assert ebb("save", stack.name, "Orders").code == 0
     assert "write a new one" in ebb.shell(run).err
 
@@ -104,7 +152,7 @@ def test_it_does_not_begin_after_a_colleague_has_saved_the_data(app, ebb):
 
 def test_it_takes_no_saving_of_a_colleague_for_its_own_after_a_failure(app, ebb):
     stack = torn_down(app, ebb, "Denied")
-    run = ebb("restore", stack.name).command("Read the script")
+    run = write_script(ebb, stack.name)
     saving = {"service": "s3", "action": "PutObject", "match": "ebb/retained/"}
     rules = app.emulator.add_faults({**saving, "code": "AccessDenied", "status": 403, "forever": True})
     assert "is not finished" in ebb.shell(run).err
@@ -117,7 +165,7 @@ def test_it_takes_no_saving_of_a_colleague_for_its_own_after_a_failure(app, ebb)
 @pytest.mark.parametrize(("name", "command"), [("Again", "retain Again Orders"), ("Hidden", "leftovers dismiss Hidden --name Orders --yes")])
 def test_it_can_tell_its_own_saving_from_a_later_one(app, ebb, name, command):
     stack = torn_down(app, ebb, name)
-    run = ebb("restore", name).command("Read the script")
+    run = write_script(ebb, name)
 
     def is_own():
         script = (ebb.home / f"restore-{name}.sh").read_text()
@@ -140,7 +188,7 @@ def test_it_saves_a_table_and_a_bucket_that_share_their_name(app, ebb):
     stack.write(version=14)
     assert ebb("destroy", stack.name, "--yes").code == 0
     app.wait_for_keepers()
-    assert "cdkd has not imported" in ebb.shell(ebb("restore", stack.name).command("Read the script")).err
+    assert "cdkd has not imported" in ebb.shell(write_script(ebb, stack.name)).err
     assert sorted(saved(ebb, stack)) == ["Twins/Files", "Twins/Orders"]
     script = (ebb.home / "restore-Twins.sh").read_text()
     assert " Twins Files Files " in script and " Twins Orders Orders " in script and script.count("\n# Saving: ") == 2
@@ -149,7 +197,7 @@ def test_it_saves_a_table_and_a_bucket_that_share_their_name(app, ebb):
 def test_it_stops_at_an_old_log_group_and_its_delete_spares_a_newer_one(app, ebb):
     stack = torn_down(app, ebb, "Logs", has_logs=True)
     assert "delete-log-group" not in ebb("leftovers", stack.name, "--json").out
-    run = ebb("restore", stack.name).command("Read the script")
+    run = write_script(ebb, stack.name)
     with aws_cli() as folder:
         shell = ebb.having(PATH=f"{folder}:{ebb.program.parent}:/usr/bin:/bin").shell
         stopped = shell(run)
@@ -172,7 +220,7 @@ def test_a_saved_or_needed_log_group_has_its_cause_and_no_delete(app, ebb, name,
         seed.parameter(other, "Link")
         other.rows["Link"]["properties"]["Value"] = f"arn:aws:logs:{REGION}:000000000000:log-group:{GROUP}{name}:*"
         other.write()
-    run = ebb("restore", name).command("Read the script")
+    run = write_script(ebb, name)
     with aws_cli() as folder:
         stopped = ebb.having(PATH=f"{folder}:{ebb.program.parent}:/usr/bin:/bin").shell(run)
     assert stopped.code == 1 and cause in stopped.out and "delete-log-group" not in stopped.out

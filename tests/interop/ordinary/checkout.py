@@ -19,7 +19,7 @@ class Checkout:
     team: Team
     # A stack or a pattern.
     stacks: str
-    # The flags with which cdkd finds the app. With `--yes`, they answer its questions as the person would.
+    # The flags with which cdkd finds the app. It gets no `--yes` from them, because only the script may answer its questions.
     options: Callable[[], list[str]]
     folder: Path = field(init=False)
 
@@ -35,7 +35,8 @@ class Checkout:
         """cdkd is a package of the app, as after `npm install`."""
         cdkd = self.folder / "node_modules/.bin/cdkd"
         cdkd.parent.mkdir(parents=True, exist_ok=True)
-        cdkd.write_text(f'#!/bin/sh\nexec {shlex.join(self.team.cdkd.command)} "$@" {shlex.join(self.options())}\n')
+        options = [word for word in self.options() if word != "--yes"]
+        cdkd.write_text(f'#!/bin/sh\nexec {shlex.join(self.team.cdkd.command)} "$@" {shlex.join(options)}\n')
         cdkd.chmod(0o755)
         variables = self.team.account.variables | {"CDK_VALIDATION": "false"}
         with aws_cli() as tools:
@@ -49,7 +50,7 @@ class Checkout:
         return self.shell(f"ebb restore '{self.stacks}' {flags}")
 
     def run_script(self) -> str:
-        return self.shell(f"sh {self.script.name}")
+        return self.shell(f"sh {self.script.name} --yes")
 
     def come_back(self) -> str:
         self.write_script()

@@ -65,7 +65,7 @@ class _Shop:
         return said
 
     def checkout(self) -> Checkout:
-        return Checkout(self.team, self.stack, lambda: ["--yes", "--app", self.app])
+        return Checkout(self.team, self.stack, lambda: ["--app", self.app])
 
     def recorded(self, resource_type: str) -> str:
         state = json.loads(self.team.account.read(f"cdkd/{self.stack}/{self.team.account.region}/state.json"))

@@ -73,7 +73,7 @@ def _is_ordinary_again(team: Team) -> None:
     before = set(team.existing())
     preview = _Swept(team, 1, "Orders")
     # Here cdkd gets its context only from the script.
-    checkout = Checkout(team, preview.checkout.stacks, lambda: ["--yes", "--app", APP])
+    checkout = Checkout(team, preview.checkout.stacks, lambda: ["--app", APP])
     checkout.write_script()
     failure = _failure(checkout)
     require("Nothing was changed" in failure and "-c KEY=VALUE" in failure, "a forgotten -c must stop the script", failure)
@@ -166,8 +166,7 @@ def _is_pushed_first(team: Team) -> None:
 
 def _serves_a_program(team: Team) -> None:
     preview = _Swept(team, 4, "Uploads Users")
-    # No terminal, and no answer to any question.
-    checkout = Checkout(team, preview.checkout.stacks, lambda: [word for word in preview.pipeline.options() if word != "--yes"])
+    checkout = preview.checkout
     for step in team.paste(f"ebb leftovers '{checkout.stacks}' --json").json["nextCommands"]:
         checkout.shell(f"PATH=node_modules/.bin:$PATH; {step['command']}")
     preview.require_working(_SAVED)

@@ -85,6 +85,7 @@ impl Restore<'_> {
 
     fn header(&self, summary: &Summary) -> String {
         let mut lines = vec![format!("Restores {}. Run it with sh, in the folder of the CDK app.", summary.stacks.join(", "))];
+        lines.push("Without a terminal, as in CI, add --yes.".to_owned());
         lines.extend(self.conditions());
         for (label, names) in summary.lists() {
             lines.extend([String::new(), format!("{label}:")]);

@@ -64,7 +64,7 @@ check_app() {{
 import() {{
   find_missing "$@"
   [ -n "$missing" ] || return 0
-  cdkd_import
+  cdkd_import $yes
   # cdkd also succeeds if it has imported only a part.
   find_missing "$@"
   [ -z "$missing" ] || stop "cdkd has not imported this into $stack: $missing" 'Its output above says why.' \
@@ -77,13 +77,24 @@ deploy() {{
 }}
 
 # 1. Check, and change nothing. The last lines of this file say how far earlier runs have come.
-case $(sed -n 's/^# Progress: //p' "$0" | tail -n 1) in
+progress=$(sed -n 's/^# Progress: //p' "$0" | tail -n 1)
+case $progress in
+  new | begun | finished) ;;
+  *) stop 'Run this file as an argument of sh, so that it can note its progress.' ;;
+esac
+# cdkd deploy would take a yes as consent to replace resources. So only the import gets it, and the deployment gets no input.
+yes=${{*-}}
+case $yes in
+  --yes) exec </dev/null ;;
+  '') [ -t 0 ] || stop 'Nothing was changed, because there is no terminal for the questions of cdkd. To run without one, add --yes.' ;;
+  *) stop 'Nothing was changed, because this script takes no argument but --yes.' ;;
+esac
+case $progress in
   new)
 {checks}
     echo '# Progress: begun' >>"$0" ;;
   begun) for_each_stack find_missing ;;
   finished) echo 'This script has succeeded already, so it does nothing.'; exit 0 ;;
-  *) stop 'Run this file as an argument of sh, so that it can note its progress.' ;;
 esac
 trap 'printf "%s\n" "" "The restore is not finished. What it has saved stays saved, also if a sweep comes." \
   "Remove the cause, and run this script again. Until then, do not let your pipeline deploy, and never run cdkd rollback." >&2' EXIT
