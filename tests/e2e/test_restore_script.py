@@ -178,6 +178,27 @@ def test_it_can_tell_its_own_saving_from_a_later_one(app, ebb, name, command):
     assert "cdkd has not imported" in ebb.shell(run).err and not is_own()
 
 
+def test_it_runs_without_the_lines_of_a_resource_that_is_gone(app: App, ebb: Command) -> None:
+    stack = torn_down(app, ebb, "Edited")
+    run, file = write_script(ebb, stack.name), ebb.home / "restore-Edited.sh"
+    file.write_text("".join(line for line in file.read_text().splitlines(keepends=True) if stack.physical("Orders") not in line))
+    assert "cdkd has not deployed Edited" in ebb.shell(run).err
+    assert [call[0] for call in calls(ebb)] == ["list", "deploy", "deploy"] and saved(ebb, stack) == []
+
+
+def test_it_notes_its_progress_in_a_file_without_a_last_line_break(app: App, ebb: Command) -> None:
+    stack = torn_down(app, ebb, "Cut")
+    run, file = write_script(ebb, stack.name), ebb.home / "restore-Cut.sh"
+    for _ in ("first run", "second run"):
+        file.write_text(file.read_text().rstrip())
+        assert "cdkd has not imported" in ebb.shell(run).err
+    record_table(stack)
+    push_unchanged(app, stack)
+    file.write_text(file.read_text().rstrip())
+    assert "No data stays saved" in ebb.shell(run).out
+    assert "has succeeded already" in ebb.shell(run).out
+
+
 def test_it_saves_a_table_and_a_bucket_that_share_their_name(app, ebb):
     stack = seed.StackBuilder(app.emulator, "Twins")
     seed.table(stack, "Orders", deletionPolicy="Retain")

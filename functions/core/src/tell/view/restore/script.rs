@@ -3,6 +3,8 @@
 //! Each step can be repeated, and the script asks Ebb what is imported. So it notes little, at the end of its own file: that its
 //! checks have passed, how Ebb tells each of its savings from a later one, and that it has finished.
 //!
+//! People edit the script, so each import and each saving is a command on a line of its own, which they can delete.
+//!
 //! A name is either quoted or in a comment, where [`text::display`] has removed its line breaks.
 
 use std::collections::BTreeSet;
@@ -28,8 +30,11 @@ impl Restore<'_> {
         let mut stacks = Vec::new();
         let mut deployed = Vec::new();
         for ways in self.by_region().concat() {
-            let words = [vec![ways.region.clone(), ways.stack.clone()], ways.imports()].concat();
-            stacks.push(format!("\"$1\" {}", quoted_all(&words, " \\\n    ", 2)));
+            stacks.push(format!("set -- {} {}", quoted_whole(&ways.region), quoted_whole(&ways.stack)));
+            for import in ways.imports() {
+                stacks.push(format!("set -- \"$@\" {}", quoted_whole(&import)));
+            }
+            stacks.push(r#""$step" "$@""#.to_owned());
             let check = Verb::Restore.of(&ways.stack).flags([Flag::Check(Check::Deployed, &[])]);
             deployed.push(self.ebb.write_at(check, &ways.request(self.place)));
         }
@@ -54,7 +59,7 @@ impl Restore<'_> {
             write_again = quoted_whole(&format!("  {again} -c KEY=VALUE")),
             deployments = indented(&deployments, "  "),
             checks = indented(&self.checks(), "    "),
-            savings = indented(&self.savings(), "  "),
+            savings = self.savings(),
             saves = self.saves()?.join("\n"),
             deployed = deployed.join("\n"),
             ending = self.ending(&summary).join("\n"),
@@ -98,16 +103,13 @@ impl Restore<'_> {
     }
 
     /// The lines of `for_each_saving`.
-    fn savings(&self) -> Vec<String> {
-        let mut lines = Vec::new();
+    fn savings(&self) -> String {
+        let mut lines = String::new();
         for ways in self.coming() {
             for data in ways.for_restore.iter().flat_map(|facts| &facts.undone) {
                 let words = [&ways.region, &ways.stack, &data.to_save, &data.to_undo, &data.id].map(String::clone);
-                lines.push(format!("\"$1\" {}", quoted_all(&words, " ", words.len())));
+                lines += &format!("  \"$1\" {}\n", quoted_all(&words, " ", words.len()));
             }
-        }
-        if lines.is_empty() {
-            lines.push(":".to_owned());
         }
         lines
     }

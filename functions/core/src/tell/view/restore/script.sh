@@ -6,14 +6,18 @@ trap 'exit 130' INT TERM HUP
 
 stop() {{ printf '%s\n' '' "$@" >&2; exit 1; }}
 
+# An editor may have removed the last line break of this file.
+note() {{ printf '\n# %s\n' "$1" >>"$0"; }}
+
 # Calls a function with the region, the name and the imports of each stack. An import with a ? has no data, and may be gone.
 for_each_stack() {{
+  step=$1
 {stacks}
 }}
 
 # Calls a function with the region, the stack, two names and Ebb's ID of the data that is saved only during the restore.
 for_each_saving() {{
-{savings}
+{savings}  :
 }}
 
 # Sets $missing to the imports that the stack's state does not record yet.
@@ -33,7 +37,7 @@ save() {{
   [ -z "$saving" ] || return 0
   {ebb_save} "$2" "$3" --stack-region "$1"
   find_saving "$@"
-  echo "# Saving: $saving" >>"$0"
+  note "Saving: $saving"
 }}
 
 # An undo ends everyone's saving of the data. So it follows only if no one has saved the data since this script.
@@ -68,7 +72,7 @@ import() {{
   # cdkd also succeeds if it has imported only a part.
   find_missing "$@"
   [ -z "$missing" ] || stop "cdkd has not imported this into $stack: $missing" 'Its output above says why.' \
-    'If a resource no longer exists, remove it from for_each_stack and for_each_saving in this script.'
+    'If a resource no longer exists, delete its lines in for_each_stack and for_each_saving in this script.'
 }}
 
 # A rollback would empty an imported bucket that has autoDeleteObjects.
@@ -92,7 +96,7 @@ esac
 case $progress in
   new)
 {checks}
-    echo '# Progress: begun' >>"$0" ;;
+    note 'Progress: begun' ;;
   begun) for_each_stack find_missing ;;
   finished) echo 'This script has succeeded already, so it does nothing.'; exit 0 ;;
 esac
@@ -115,7 +119,7 @@ saved_by_others=
 for_each_saving undo
 
 trap - EXIT
-echo '# Progress: finished' >>"$0"
+note 'Progress: finished'
 {ending}
 exit 0
 
