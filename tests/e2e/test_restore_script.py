@@ -178,6 +178,61 @@ def test_it_can_tell_its_own_saving_from_a_later_one(app, ebb, name, command):
     assert "cdkd has not imported" in ebb.shell(run).err and not is_own()
 
 
+def test_it_does_not_continue_after_a_later_teardown_has_left_another_table(app: App, ebb: Command) -> None:
+    old = torn_down(app, ebb, "Twice")
+    run = write_script(ebb, old.name)
+    assert "cdkd has not imported" in ebb.shell(run).err
+    newer = seed.StackBuilder(app.emulator, old.name)
+    seed.table(newer, "Newer", deletionPolicy="Retain", constructPath="Twice/Orders/Resource")
+    newer.rows = {"Orders": newer.rows["Newer"]}
+    newer.write(version=14)
+    push_unchanged(app, newer)
+    assert ebb("destroy", newer.name, "--yes").code == 0
+    app.wait_for_keepers()
+
+    before = calls(ebb)
+    stopped = ebb.shell(run)
+    assert calls(ebb) == before
+    assert stopped.code == 1 and "has left other data" in stopped.err and "write a new one" in stopped.err
+
+    (ebb.home / "restore-Twice.sh").unlink()
+    assert "cdkd has not imported" in ebb.shell(write_script(ebb, old.name)).err
+    assert json.dumps({"Orders": newer.physical("Orders")}, separators=(",", ":")) in calls(ebb)[-1]
+
+
+def test_it_continues_after_a_teardown_of_what_it_has_imported(app: App, ebb: Command) -> None:
+    stack = torn_down(app, ebb, "Swept")
+    run = write_script(ebb, stack.name)
+    assert "cdkd has not imported" in ebb.shell(run).err
+    record_table(stack)
+    assert "cdkd has not deployed" in ebb.shell(run).err
+    assert ebb("destroy", stack.name, "--yes").code == 0
+    app.wait_for_keepers()
+    assert "cdkd has not imported" in ebb.shell(run).err
+
+
+@pytest.mark.parametrize("name", ["Closed", "Reopened", "Purged"])
+def test_it_reports_no_success_after_the_restored_stack_was_deleted(app: App, ebb: Command, name: str) -> None:
+    stack = torn_down(app, ebb, name)
+    run = restored(app, ebb, stack)
+    again = ebb.shell(run)
+    assert again.code == 0 and "has succeeded already" in again.out
+
+    if name == "Purged":
+        stack.rows["Orders"]["deletionPolicy"] = "Delete"
+        stack.write(version=14)
+    assert ebb("destroy", name, "--yes", *(["--purge-events"] if name == "Purged" else [])).code == 0
+    app.wait_for_keepers()
+    if name == "Reopened":
+        empty = seed.StackBuilder(app.emulator, name)
+        seed.parameter(empty, "Setting")
+        empty.write(version=14)
+        push_unchanged(app, empty)
+    before = calls(ebb)
+    stopped = ebb.shell(run)
+    assert stopped.code == 1 and "write a new one" in stopped.err and calls(ebb) == before
+
+
 def test_it_runs_without_the_lines_of_a_resource_that_is_gone(app: App, ebb: Command) -> None:
     stack = torn_down(app, ebb, "Edited")
     run, file = write_script(ebb, stack.name), ebb.home / "restore-Edited.sh"
@@ -246,6 +301,11 @@ def test_a_saved_or_needed_log_group_has_its_cause_and_no_delete(app, ebb, name,
         stopped = ebb.having(PATH=f"{folder}:{ebb.program.parent}:/usr/bin:/bin").shell(run)
     assert stopped.code == 1 and cause in stopped.out and "delete-log-group" not in stopped.out
     assert "ApiLogs" in stack.survivors()
+
+
+def test_a_stack_of_which_nothing_is_left_is_not_taken_for_deployed(app: App, ebb: Command) -> None:
+    checked = ebb("restore", "Traceless", "--check", "deployed")
+    assert checked.code == 1 and "cdkd has not deployed Traceless" in checked.err
 
 
 def test_a_living_or_unknown_stack_gets_no_script(app, ebb):

@@ -91,9 +91,11 @@ def _is_ordinary_again(team: Team) -> None:
     preview.pipeline.push()
     preview.tidy()
     preview.require_working(_RETAINED)
-    preview.sweep()
     again = checkout.run_script()
-    require("does nothing" in again and not preview.pipeline.files.keys("/state.json"), "a second run must do nothing", again)
+    require("does nothing" in again, "a second run must do nothing", again)
+    preview.sweep()
+    failure = _failure(checkout)
+    require("write a new one" in failure and not preview.pipeline.files.keys("/state.json"), "a run after the next teardown must stop", failure)
     preview.tidy()
     left = {one.id for one in set(team.existing()) - before}
     require(left == {preview.contents.physical(name) for name in ("Data/Orders", "Data/Key")}, "only the saved table and its key may be left", left)

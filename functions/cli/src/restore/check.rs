@@ -4,24 +4,34 @@
 use std::collections::BTreeMap;
 
 use ebb_core::RunResult;
-use ebb_core::tell::view::restore::{Restore, missing_imports};
+use ebb_core::base::text;
+use ebb_core::tell::client::WaysBack;
+use ebb_core::tell::view::restore::{Restore, is_restored, missing_imports};
 use serde_json::json;
 
 use crate::error::{Error, ExitCode, Result};
 use crate::screen::Screen;
+
+const WRITE_AGAIN: &str = "Delete the script, and write a new one";
+const MOST_NAMES: usize = 5;
 
 pub(super) fn check(what: &str, values: &[String], restore: &Restore<'_>, screen: &Screen) -> Result<ExitCode> {
     match (what, values) {
         ("steps", [digest]) if *digest == restore.digest() => Ok(0),
         ("steps", [_]) => Err(Error::of(
             RunResult::Refused,
-            "since this script was written, someone has deployed a stack, or has saved or deleted its data. \
-             Delete the script, and write a new one",
+            format!(
+                "since this script was written, someone has deployed a stack, or has saved or deleted its data. {WRITE_AGAIN}"
+            ),
         )),
+        ("data", known) => same_data(known, restore),
+        ("restored", imports) => restored(imports, restore),
         ("imported", imports) => imported(imports, restore, screen),
         ("saved", [id]) => saved(id, restore, screen),
         ("deployed", []) => deployed(restore),
-        _ => Err(Error::invalid("--check takes `steps DIGEST`, `saved ID`, `imported ID=NAME…` or `deployed`")),
+        _ => Err(Error::invalid(
+            "--check takes `data WORD…`, `steps DIGEST`, `saved ID`, `imported ID=NAME…`, `deployed` or `restored ID=NAME…`",
+        )),
     }
 }
 
@@ -31,19 +41,50 @@ fn saved(id: &str, restore: &Restore<'_>, screen: &Screen) -> Result<ExitCode> {
     Ok(0)
 }
 
-/// Prints the missing imports as the JSON that `cdkd import --resource-mapping-inline` takes.
-fn imported(imports: &[String], restore: &Restore<'_>, screen: &Screen) -> Result<ExitCode> {
-    if restore.stacks.len() > 1 {
-        return Err(Error::invalid("--check imported is for one stack: name it, and set --stack-region"));
+fn same_data(known: &[String], restore: &Restore<'_>) -> Result<ExitCode> {
+    let Some(ways) = only_stack(restore)? else { return Ok(0) };
+    let stack = &ways.stack;
+    let other = ways.other_data(known).ok_or_else(|| Error::new(format!("Ebb cannot tell what is left of {stack}")))?;
+    if other.is_empty() {
+        return Ok(0);
     }
+    let names = text::first(&other, MOST_NAMES, ", ");
+    let why = format!("since this script was written, a teardown of {stack} has left other data: {names}");
+    Err(Error::of(RunResult::Refused, format!("{why}. {WRITE_AGAIN}. Data that this one has saved stays saved")))
+}
+
+fn restored(imports: &[String], restore: &Restore<'_>) -> Result<ExitCode> {
+    if is_restored(only_stack(restore)?, &wanted(imports)?) {
+        return Ok(0);
+    }
+    let names = restore.names.join(", ");
+    let why = format!("this script has succeeded once, but Ebb no longer finds {names} deployed with that data");
+    Err(Error::of(RunResult::Refused, format!("{why}. {WRITE_AGAIN}")))
+}
+
+/// `None` if the stack has no state, no events and no leftovers.
+fn only_stack<'a>(restore: &Restore<'a>) -> Result<Option<&'a WaysBack>> {
+    if restore.stacks.len() > 1 {
+        return Err(Error::invalid("this --check is for one stack: name it, and set --stack-region"));
+    }
+    Ok(restore.stacks.first().copied())
+}
+
+/// The physical IDs, by logical ID.
+fn wanted(imports: &[String]) -> Result<BTreeMap<String, String>> {
     let mut wanted = BTreeMap::new();
     for import in imports {
         let Some((logical, physical)) = import.split_once('=') else {
-            return Err(Error::invalid(format!("--check imported takes a logical ID, = and a name in AWS, not {import}")));
+            return Err(Error::invalid(format!("this --check takes a logical ID, = and a name in AWS, not {import}")));
         };
         wanted.insert(logical.to_owned(), physical.to_owned());
     }
-    let missing = missing_imports(restore.stacks.first().copied(), &wanted).map_err(|why| Error::of(RunResult::Refused, why))?;
+    Ok(wanted)
+}
+
+/// Prints the missing imports as the JSON that `cdkd import --resource-mapping-inline` takes.
+fn imported(imports: &[String], restore: &Restore<'_>, screen: &Screen) -> Result<ExitCode> {
+    let missing = missing_imports(only_stack(restore)?, &wanted(imports)?).map_err(|why| Error::of(RunResult::Refused, why))?;
     if missing.is_empty() {
         return Ok(0);
     }
@@ -52,7 +93,11 @@ fn imported(imports: &[String], restore: &Restore<'_>, screen: &Screen) -> Resul
 }
 
 fn deployed(restore: &Restore<'_>) -> Result<ExitCode> {
-    let undeployed = restore.undeployed();
+    let mut undeployed = restore.undeployed();
+    // A deployed stack has a state, so Ebb would have found it.
+    if restore.stacks.is_empty() {
+        undeployed.extend(restore.names.iter().map(String::as_str));
+    }
     if undeployed.is_empty() {
         return Ok(0);
     }

@@ -28,7 +28,7 @@ pub(crate) struct Args {
     /// Context that your pipeline gives the CDK app. The script passes it to every command of cdkd
     #[arg(long, short, value_name = "KEY=VALUE", value_parser = context)]
     context: Vec<String>,
-    /// For the script's own checks: steps DIGEST, saved ID, imported ID=NAME…, or deployed. It writes no file
+    /// For the script's own checks: data, steps, saved, imported, deployed or restored, with their values. It writes no file
     #[arg(long, value_name = "WHAT", num_args = 1.., conflicts_with = "context")]
     check: Vec<String>,
     #[command(flatten)]

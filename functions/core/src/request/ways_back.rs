@@ -49,10 +49,24 @@ pub struct ForRestore {
     pub undone: Vec<SavedForRestore>,
     /// For each piece of saved data, by its [ID](SavedForRestore::id): a digest that changes whenever someone saves or dismisses it.
     pub savings: BTreeMap<String, String>,
+    /// The data that teardowns have left, of every life. An import does not take it off this list.
+    pub listed: Vec<ListedData>,
     /// The data that is deleted. `None` if the records of the teardown are gone.
     pub empty: Option<Vec<String>>,
     /// 0 if it is not known.
     pub torn_down_at: Millis,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
+pub struct ListedData {
+    /// The [ID](SavedForRestore::id) of the resource, which no teardown changes.
+    pub id: String,
+    /// The key of its entry, which changes if a later teardown leaves the resource again.
+    pub entry: String,
+    /// Such as `table Orders (shop-orders)`.
+    pub what: String,
+    pub is_in_import: bool,
 }
 
 /// Data that is saved only during a restore.

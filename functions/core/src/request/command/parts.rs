@@ -63,6 +63,8 @@ pub enum Flag<'a> {
 pub enum Check {
     /// Whether a new script would have the steps with this digest.
     Steps,
+    /// Whether teardowns have left only the data with these words.
+    Data,
     /// Whether the state records these imports.
     Imported,
     /// Whether a deployment has succeeded since.

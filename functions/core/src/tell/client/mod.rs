@@ -44,4 +44,4 @@ pub use unlock::{ForceUnlockAnswer, Unlocked};
 pub use waits::{ChosenBySweep, SweepChoice, Wait};
 
 pub use crate::request::ways_back::{Comeback, FreeingRequest, LastPush, OldLogs, WaysBack, WithData, WithoutData};
-pub use crate::request::ways_back::{ForRestore, Recorded};
+pub use crate::request::ways_back::{ForRestore, ListedData, Recorded};

@@ -90,7 +90,7 @@ impl Forecaster<'_> {
             for_restore: None,
         };
         if is_for_restore {
-            Box::pin(for_restore::add_facts(&mut ways, &life, &since, left, bucket, run)).await?;
+            Box::pin(for_restore::add_facts(&mut ways, &life, &since, list, left, bucket, run)).await?;
         }
         Ok(ways)
     }

@@ -54,6 +54,20 @@ impl Preview {
         self.run(Run { options: request.options, confirm_resources: request.confirm_resources, ..plain }).await;
     }
 
+    /// Gives the stack a state that has only this retained table, under the logical ID of the `old` one.
+    fn record_table(&mut self, old: &Entry, name: &str) {
+        let mut table = row(TABLE, name, json!({"TableName": name}), &[]);
+        table["deletionPolicy"] = "Retain".into();
+        deploy(&self.fixture, &self.stack, json!({old.origin().1: table}));
+        if !self.exists(name) {
+            self.aws.push(json!({"type": TABLE, "id": name}));
+        }
+    }
+
+    async fn other_data(&self, known: &[String]) -> Vec<String> {
+        self.ways_back().await.other_data(known).unwrap()
+    }
+
     async fn tidy_before(&mut self, time: u64) {
         self.tear_down(json!({"onlyLeftovers": iso(time), "deleteData": true, "deleteRetained": true})).await;
     }
@@ -188,10 +202,7 @@ async fn the_request_confirms_a_table_that_stays_for_a_grant_and_says_so() {
 async fn a_later_life_has_a_second_copy_which_an_earlier_request_does_not_delete() {
     let (mut preview, _) = swept().await;
     let (earlier, old) = (preview.ways_back().await, preview.entry(TABLE).await);
-    let mut table = row(TABLE, "newer", json!({"TableName": "newer"}), &[]);
-    table["deletionPolicy"] = "Retain".into();
-    deploy(&preview.fixture, &preview.stack, json!({old.origin().1: table}));
-    preview.aws.push(json!({"type": TABLE, "id": "newer"}));
+    preview.record_table(&old, "newer");
     let ways = preview.ways_back().await;
     let way = ways.with_data.unwrap();
     assert_eq!((&way.two_copies[..], way.import.len(), ways.without_data), (&["table Legacy".to_owned()][..], 2, None));
@@ -393,4 +404,60 @@ async fn a_bucket_that_a_failed_push_has_met_has_its_old_key() {
     preview.pushed(&push).await;
     let expected = [(preview.entry(BUCKET).await.physical_id, preview.entry("AWS::KMS::Key").await.physical_id)];
     assert_eq!(preview.ways_back().await.with_data.unwrap().old_keys, expected.into());
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_script_knows_its_data_after_a_saving_an_import_their_teardown_and_a_sweep_of_leftovers() {
+    let (mut preview, _) = swept().await;
+    let (known, old) = (preview.ways_back().await.known_data(), preview.entry(TABLE).await);
+    assert_eq!(preview.other_data(&[]).await.len(), 3);
+    let of_leftovers = run(&preview.stack, REGION, json!({"onlyLeftovers": true}));
+    preview.run(Run { retain_resources: vec![old.origin().1.to_owned()], ..of_leftovers }).await;
+    assert!(preview.entry(TABLE).await.is_saved());
+    assert_eq!(preview.other_data(&known).await, [""; 0]);
+    preview.record_table(&old, &old.physical_id);
+    assert_eq!(preview.other_data(&known).await, [""; 0]);
+    preview.tear_down(json!({})).await;
+    assert_ne!(preview.entry(TABLE).await.key(), old.key());
+    assert_eq!(preview.other_data(&known).await, [""; 0]);
+    preview.delete_leftovers(all_options(), &[]).await;
+    assert!(!preview.has(BUCKET));
+    assert_eq!(preview.other_data(&known).await, [""; 0]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn whatever_table_a_later_teardown_leaves_in_place_of_the_imported_one_is_other_data() {
+    let (mut preview, _) = swept().await;
+    let (first, old) = (preview.ways_back().await.known_data(), preview.entry(TABLE).await);
+    preview.record_table(&old, "newer");
+    preview.tear_down(json!({})).await;
+    assert_eq!(preview.other_data(&first).await, ["table Legacy (newer)"]);
+
+    let second = preview.ways_back().await.known_data();
+    assert_eq!(preview.other_data(&second).await, [""; 0]);
+    preview.record_table(&old, &old.physical_id);
+    preview.tear_down(json!({})).await;
+    assert_eq!(preview.other_data(&second).await, [format!("table Legacy ({})", old.physical_id)]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_script_that_was_written_after_the_import_does_not_know_the_table_once_that_is_left_again() {
+    let (mut preview, _) = swept().await;
+    let old = preview.entry(TABLE).await;
+    preview.record_table(&old, &old.physical_id);
+    let known = preview.ways_back().await.known_data();
+    assert_eq!(preview.other_data(&known).await, [""; 0]);
+    preview.tear_down(json!({})).await;
+    assert_eq!(preview.other_data(&known).await.len(), 1, "it would deploy the stack without that table");
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_later_snapshot_or_backup_is_other_data_and_an_orphan_is_not() {
+    for (kind, expected) in [(Kind::FinalSnapshot, 1), (Kind::Backups, 1), (Kind::Orphan, 0)] {
+        let (preview, _) = swept().await;
+        let (known, old) = (preview.ways_back().await.known_data(), preview.entry(TABLE).await);
+        let physical_id = if kind == Kind::Backups { old.physical_id.clone() } else { "later".to_owned() };
+        preview.change_list(|list| list.entries.push(Entry { kind, physical_id, ..old })).await;
+        assert_eq!(preview.other_data(&known).await.len(), expected, "{kind:?}");
+    }
 }

@@ -1,5 +1,9 @@
 //! What a restore script asks Ebb while it runs. cdkd also exits with 0 if it has imported only a part, or if a person has answered
 //! one of its questions with no.
+//!
+//! A script can be run weeks after it was written. So it has a word for each piece of data that was listed then, and each run stops
+//! if Ebb lists [other data](WaysBack::other_data) today. Only a teardown adds to that list, so no saving, import or deployment stops
+//! the script. Nor does a sweep that leaves the imported data again: the script has to continue, because only it can undo its savings.
 
 use std::collections::BTreeMap;
 
@@ -41,6 +45,36 @@ impl Restore<'_> {
         stacks.retain(|ways| matches!(ways.comeback, Comeback::Undeployed | Comeback::Imported));
         stacks.into_iter().map(|ways| ways.stack.as_str()).collect()
     }
+}
+
+impl WaysBack {
+    /// The words by which a script knows today's data. What it imports may be left again. Any other data may not, because that
+    /// would then be the stack's latest.
+    pub fn known_data(&self) -> Vec<String> {
+        let mut known = Vec::new();
+        for data in self.for_restore.iter().flat_map(|facts| &facts.listed) {
+            known.push(if data.is_in_import { data.id.clone() } else { data.entry.clone() });
+        }
+        known
+    }
+
+    /// The names of what teardowns have left since a script with these `known` words was written. `None` if Ebb has not looked.
+    pub fn other_data(&self, known: &[String]) -> Option<Vec<String>> {
+        let mut other = Vec::new();
+        for data in &self.for_restore.as_ref()?.listed {
+            if !known.contains(&data.id) && !known.contains(&data.entry) {
+                other.push(text::display(&data.what));
+            }
+        }
+        Some(other)
+    }
+}
+
+/// Whether the stack is known to be deployed, and still records the `wanted` imports. Ebb has no `ways` of a stack that has left
+/// neither events nor leftovers.
+pub fn is_restored(ways: Option<&WaysBack>, wanted: &BTreeMap<String, String>) -> bool {
+    let is_deployed = ways.is_some_and(|ways| ways.comeback == Comeback::Deployed);
+    is_deployed && missing_imports(ways, wanted).is_ok_and(|missing| missing.is_empty())
 }
 
 fn short_digest(facts: &Value) -> String {

@@ -10,7 +10,7 @@ mod tests;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-pub use check::missing_imports;
+pub use check::{is_restored, missing_imports};
 pub use notes::Summary;
 use serde_json::Value;
 

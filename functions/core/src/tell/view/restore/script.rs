@@ -28,6 +28,7 @@ impl Restore<'_> {
         let context = String::from_iter(context.iter().map(|value| format!(" -c {}", quoted_whole(value))));
 
         let mut stacks = Vec::new();
+        let mut same_data = Vec::new();
         let mut deployed = Vec::new();
         for ways in self.by_region().concat() {
             stacks.push(format!("set -- {} {}", quoted_whole(&ways.region), quoted_whole(&ways.stack)));
@@ -35,8 +36,8 @@ impl Restore<'_> {
                 stacks.push(format!("set -- \"$@\" {}", quoted_whole(&import)));
             }
             stacks.push(r#""$step" "$@""#.to_owned());
-            let check = Verb::Restore.of(&ways.stack).flags([Flag::Check(Check::Deployed, &[])]);
-            deployed.push(self.ebb.write_at(check, &ways.request(self.place)));
+            same_data.push(self.check_of(ways, Check::Data, &ways.known_data()));
+            deployed.push(self.check_of(ways, Check::Deployed, &[]));
         }
         let mut deployments = Vec::new();
         for deployment in &steps.deployments {
@@ -58,6 +59,7 @@ impl Restore<'_> {
             list_flags = self.ebb.profile_flag(&first.account) + &context,
             write_again = quoted_whole(&format!("  {again} -c KEY=VALUE")),
             deployments = indented(&deployments, "  "),
+            same_data = same_data.join("\n"),
             checks = indented(&self.checks(), "    "),
             savings = self.savings(),
             saves = self.saves()?.join("\n"),
@@ -125,6 +127,10 @@ impl Restore<'_> {
             lines.extend(self.retain(ways, &lasting, &[])?);
         }
         Some(lines)
+    }
+
+    fn check_of(&self, ways: &WaysBack, check: Check, values: &[String]) -> String {
+        self.ebb.write_at(Verb::Restore.of(&ways.stack).flags([Flag::Check(check, values)]), &ways.request(self.place))
     }
 
     fn checks(&self) -> Vec<String> {

@@ -65,6 +65,12 @@ check_app() {{
       {write_again}
 }}
 
+check_restored() {{
+  region=$1 stack=$2
+  shift 2
+  {ebb_restore} "$stack" --stack-region "$region" --check restored "$@"
+}}
+
 import() {{
   find_missing "$@"
   [ -n "$missing" ] || return 0
@@ -93,12 +99,17 @@ case $yes in
   '') [ -t 0 ] || stop 'Nothing was changed, because there is no terminal for the questions of cdkd. To run without one, add --yes.' ;;
   *) stop 'Nothing was changed, because this script takes no argument but --yes.' ;;
 esac
+# Has a later teardown left other data?
+{same_data}
 case $progress in
   new)
 {checks}
     note 'Progress: begun' ;;
   begun) for_each_stack find_missing ;;
-  finished) echo 'This script has succeeded already, so it does nothing.'; exit 0 ;;
+  finished)
+    for_each_stack check_restored
+    echo 'This script has succeeded already, so it does nothing.'
+    exit 0 ;;
 esac
 trap 'printf "%s\n" "" "The restore is not finished. What it has saved stays saved, also if a sweep comes." \
   "Remove the cause, and run this script again. Until then, do not let your pipeline deploy, and never run cdkd rollback." >&2' EXIT

@@ -2,7 +2,7 @@ use serde_json::json;
 
 use super::*;
 use crate::request::ways_back::SavedForRestore;
-use crate::tell::client::{ForRestore, OldLogs, Recorded, WithData};
+use crate::tell::client::{ForRestore, ListedData, OldLogs, Recorded, WithData};
 
 const HOME: &str = "123456789012";
 
@@ -27,6 +27,7 @@ fn shop() -> WaysBack {
         for_restore: Some(ForRestore {
             empty: Some(vec!["table Sessions".into()]),
             undone: vec![SavedForRestore { id: "0a1b2c3d4e5f".into(), to_save: "Orders".into(), to_undo: "shop-orders".into() }],
+            listed: vec![ListedData { id: "0a1b2c3d4e5f".into(), is_in_import: true, ..ListedData::default() }],
             ..ForRestore::default()
         }),
         ..WaysBack::default()
@@ -138,4 +139,21 @@ fn an_import_is_missing_until_the_state_records_that_very_resource() {
     assert_eq!(missing_imports(Some(&without_data("Shop-Data")), &role), Ok(BTreeMap::new()), "a sweep has deleted it");
     let of_older_installation = WaysBack { for_restore: None, ..shop() };
     assert_eq!(missing_imports(Some(&of_older_installation), &wanted), Ok(wanted));
+}
+
+#[test]
+fn only_a_stack_that_is_known_to_be_deployed_with_its_imports_is_restored() {
+    let wanted = BTreeMap::from([("Orders".to_owned(), "shop-orders".to_owned())]);
+    let stack = |comeback, physical_id: &str| {
+        let row = Recorded { resource_type: "AWS::DynamoDB::Table".into(), physical_id: physical_id.into() };
+        let for_restore = Some(ForRestore { recorded: [("Orders".to_owned(), row)].into(), ..ForRestore::default() });
+        WaysBack { comeback, for_restore, ..without_data("Shop-Data") }
+    };
+    assert!(is_restored(Some(&stack(Comeback::Deployed, "shop-orders")), &wanted));
+    assert!(!is_restored(Some(&stack(Comeback::Deployed, "shop-orders-2")), &wanted));
+    assert!(!is_restored(Some(&WaysBack { comeback: Comeback::Deployed, ..shop() }), &wanted));
+    for comeback in [Comeback::Undeployed, Comeback::Imported, Comeback::Unknown] {
+        assert!(!is_restored(Some(&stack(comeback, "shop-orders")), &wanted), "{comeback:?}");
+    }
+    assert!(!is_restored(None, &BTreeMap::new()));
 }

@@ -3,10 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_core::base::text;
-use ebb_core::record::leftovers::{Entry, Lives};
+use ebb_core::record::leftovers::{Entry, Kind, List, Lives, Sort};
 use ebb_core::record::mark::Holder;
 use ebb_core::stays::leftovers::{LastLife, Since};
-use ebb_core::tell::client::{ForRestore, WaysBack};
+use ebb_core::tell::client::{ForRestore, ListedData, WaysBack};
 use ebb_core::{Bucket, Result, Run, migrate};
 use ebb_store::stack_history::Events;
 use ebb_store::{marks, retained, saved_rows};
@@ -17,6 +17,7 @@ pub(super) async fn add_facts(
     ways: &mut WaysBack,
     life: &LastLife<'_>,
     since: &Since,
+    list: &List,
     left: &[Entry],
     bucket: &dyn Bucket,
     run: &Run,
@@ -24,6 +25,7 @@ pub(super) async fn add_facts(
     let key = run.key();
     let mut facts = ForRestore { recorded: since.recorded(&run.stack), ..ForRestore::default() };
     facts.savings = savings(since, left, bucket, run).await?;
+    facts.listed = listed_data(ways, life, list, run);
     if let Some(way) = &ways.with_data {
         facts.undone = life.undone(way, |entry| id_of(&retained::key_of_entry(&key, entry)));
     }
@@ -45,6 +47,27 @@ pub(super) async fn add_facts(
         way.refers_to_deleted = life.referring_to_deleted(way, &lives);
     }
     Ok(())
+}
+
+/// Without the orphans, which no restore brings back.
+fn listed_data(ways: &WaysBack, life: &LastLife<'_>, list: &List, run: &Run) -> Vec<ListedData> {
+    let mut listed = Vec::new();
+    for entry in &list.entries {
+        if entry.sort() != Sort::Data || entry.kind != Kind::Retained && !entry.is_copy() {
+            continue;
+        }
+        let (stack, logical_id) = entry.origin();
+        let imported = ways.with_data.as_ref().and_then(|way| way.import.get(logical_id));
+        // Backups have the name of their resource, and must not pass for it.
+        let id = if entry.is_copy() { entry.key() } else { id_of(&retained::key_of_entry(&run.key(), entry)) };
+        listed.push(ListedData {
+            id,
+            entry: entry.key(),
+            what: format!("{} ({})", life.name_of(entry), entry.physical_id),
+            is_in_import: stack == run.stack && imported == Some(&entry.physical_id),
+        });
+    }
+    listed
 }
 
 async fn savings(since: &Since, left: &[Entry], bucket: &dyn Bucket, run: &Run) -> Result<BTreeMap<String, String>> {
