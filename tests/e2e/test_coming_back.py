@@ -86,11 +86,15 @@ def test_a_preview_with_a_saved_bucket_and_a_saved_pool(app, ebb):
     with_pool = ebb(*plan, "UsersAdmins,Users").out
     assert "Lost for good" in with_pool and "memberships are lost" not in with_pool
     assert "A deployment can delete bucket Uploads" in ebb("leftovers", "Preview-7-*").out
-    first, second = (step["command"] for step in ebb("leftovers", "Preview-7-*", "--json").json["nextCommands"])
-    assert "|admins" in first and "LogGroup" not in first
-    assert "deploy Preview-7-Api Preview-7-Data Preview-7-Web --exclusively" in second
-    assert {name for name in preview.contents.rows if f" {preview.contents.physical(name)} " in second} == {"Data/Key", "Data/Orders", "Web/Pages"}
-    summary = ebb("restore", "Preview-7-*", "--json").json
+    listed = ebb("leftovers", "Preview-7-*", "--json").json
+    [restore] = (step["command"] for step in listed["nextCommands"])
+    assert restore.startswith("ebb restore 'Preview-7-*' ") and "waysBack" not in listed
+    summary = ebb.shell(f"{restore} --json").json
+    script = (ebb.home / summary["file"]).read_text()
+    imports, savings = (script.partition(f"{name}() {{")[2].partition("\n}")[0] for name in ("for_each_stack", "for_each_saving"))
+    assert "|admins" in imports and "LogGroup" not in imports
+    assert "deploy Preview-7-Api Preview-7-Data Preview-7-Web --exclusively" in script
+    assert {name for name in preview.contents.rows if f" {preview.contents.physical(name)} " in savings} == {"Data/Key", "Data/Orders", "Web/Pages"}
     assert summary["empty"] == ["Preview-7-Data: secret Token", "Preview-7-Web: table Sessions"]
     assert summary["staysSaved"] == ["Preview-7-Data: bucket Uploads, user pool Users"]
     assert ebb("destroy", "Platform", "--yes").code == 0

@@ -82,7 +82,7 @@ mod tests {
             Verb::List | Verb::Release | Verb::Unlock => (named, true),
             Verb::Keep => (named.names(["Api"]).flags([Flag::ForDays(8)]), true),
             Verb::Save => (named.names(["Orders", "Store/Old Files"]), true),
-            Verb::Restore => (named.flags([Flag::Check(Check::Imported, &["Orders=a,b".to_owned()])]), true),
+            Verb::Restore => (named.flags([Flag::Check(Check::Data, &["0a1b".to_owned(), "2c3d".to_owned()])]), true),
             Verb::Leftovers => (named.flags([Flag::Verbose]), true),
             Verb::DismissLeftovers => (named.flags([Flag::Name("-orders"), Flag::Name("files")]), true),
             Verb::Report => (named.flags([Flag::Run("20261130T180000000Z-0123abcd")]), true),

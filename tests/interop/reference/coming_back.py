@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import json
 import re
 from collections.abc import Iterator
 
@@ -169,8 +170,9 @@ def _is_pushed_first(team: Team) -> None:
 def _serves_a_program(team: Team) -> None:
     preview = _Swept(team, 4, "Uploads Users")
     checkout = preview.checkout
-    for step in team.paste(f"ebb leftovers '{checkout.stacks}' --json").json["nextCommands"]:
-        checkout.shell(f"PATH=node_modules/.bin:$PATH; {step['command']}")
+    [write] = team.paste(f"ebb leftovers '{checkout.stacks}' --json").json["nextCommands"]
+    [run] = json.loads(checkout.shell(f"{write['command']} --json"))["nextCommands"]
+    checkout.shell(f"{run['command']} --yes")
     preview.require_working(_SAVED)
 
 

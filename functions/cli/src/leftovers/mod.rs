@@ -185,7 +185,8 @@ async fn list(Args { stack, filter, .. }: &Args, app: &App, screen: &Screen) -> 
         answers.found.iter_mut().for_each(|of| of.answer.ways_back.clear());
     }
     for of in &answers.found {
-        let mut json = json!(of.answer);
+        // The facts of a restore are only for its script and for the screens.
+        let mut json = json!(Leftovers { ways_back: Vec::new(), ..of.answer.clone() });
         let ebb = Ebb { home: app.installation.account.clone(), ..advice::ebb(&app.global) };
         set(&mut json, "nextCommands", problems::commands_of(&ways_back::in_words(of, pattern, &ebb)));
         of.account.iter().for_each(|account| json["account"] = account.as_str().into());

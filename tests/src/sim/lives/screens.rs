@@ -3,10 +3,10 @@
 use ebb_cli::typed::{Typed, commands_in_list};
 use ebb_core::RunOutput;
 use ebb_core::record::leftovers::Entry;
-use ebb_core::request::command::{Ebb, InTerminal, NextCommand};
+use ebb_core::request::command::{Ebb, InTerminal, NextCommand, Verb};
 use ebb_core::sweep::stuck::StuckLeftover;
 use ebb_core::tell::client::{
-    Dates, History, HistoryFilter, HistoryRun, LeftoverFilter, Leftovers, ListedStack, Place, Question, Stacks,
+    Dates, History, HistoryFilter, HistoryRun, LeftoverFilter, Leftovers, ListedStack, Place, Question, Stacks, WaysBack,
 };
 use ebb_core::tell::view::ResultView;
 use serde_json::{Value, json};
@@ -31,6 +31,12 @@ fn terminal() -> Ebb {
 
 fn place_of(stack: &str) -> Place {
     Place { prefix: Some(key_of(stack).prefix), ..Place::default() }
+}
+
+/// All that a restore script does before it needs cdkd.
+fn saving_of_script(ways: &WaysBack, ebb: &Ebb, request: &Value) -> Option<NextCommand> {
+    let way = ways.with_data.as_ref().filter(|way| !way.retain.is_empty())?;
+    ebb.advise("The script saves the data", Verb::Save.alone().names(&way.retain), request)
 }
 
 /// The stacks that a command names, each as `prefix/Name`.
@@ -111,14 +117,17 @@ impl Story {
         let (key, answer) = (key_of(stack), self.leftovers(stack, Vec::new()));
         let request = json!({"stack": key.stack, "region": HOME, "prefix": key.prefix});
         let mut commands = Vec::new();
-        // A program gets the steps of the restore script as commands.
         let ebb = Ebb { in_terminal: None, ..terminal() };
-        for way in answer.ways_back.iter().flat_map(|ways| ways.in_words(&ebb, &request)).flat_map(|group| group.ways) {
-            // What follows a command of cdkd, or the check of its work, runs only after it.
-            let all = way.commands.iter().flat_map(|command| command.split(" && "));
-            let own = all.take_while(|command| command.starts_with("ebb ") && !command.starts_with("ebb restore"));
-            let own = own.map(str::to_owned);
-            commands.extend(own.map(|command| NextCommand { effect: way.effect.clone(), command }));
+        for ways in &answer.ways_back {
+            for way in ways.in_words(&ebb, &request).into_iter().flat_map(|group| group.ways) {
+                for command in way.commands.iter().flat_map(|command| command.split(" && ")) {
+                    if command.starts_with("ebb restore") {
+                        commands.extend(saving_of_script(ways, &ebb, &request));
+                    } else if command.starts_with("ebb ") {
+                        commands.push(NextCommand { effect: way.effect.clone(), command: command.to_owned() });
+                    }
+                }
+            }
         }
         let entries: Vec<&Entry> = answer.leftovers.iter().map(|left| &left.entry).collect();
         for call in StuckLeftover::of_stack(&key.stack_ref(), entries) {

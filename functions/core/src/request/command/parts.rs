@@ -46,7 +46,6 @@ pub enum Flag<'a> {
     DryRun,
     Replace,
     Undo,
-    Yes,
     Check(Check, &'a [String]),
     ForDays(u64),
     Run(&'a str),
@@ -65,8 +64,6 @@ pub enum Check {
     Steps,
     /// Whether teardowns have left only the data with these words.
     Data,
-    /// Whether the state records these imports.
-    Imported,
     /// Whether a deployment has succeeded since.
     Deployed,
 }
@@ -102,7 +99,6 @@ impl Flag<'_> {
             Flag::DryRun => vec!["--dry-run".to_owned()],
             Flag::Replace => vec!["--replace".to_owned()],
             Flag::Undo => vec!["--undo".to_owned()],
-            Flag::Yes => vec!["--yes".to_owned()],
             Flag::Check(check, values) => [&["--check".to_owned(), check.to_string()], values].concat(),
             Flag::ForDays(days) => flag("--for", Some(format!("{days}d"))),
             Flag::Run(id) => flag("--run", Some(id)),

@@ -47,7 +47,7 @@ const PROMISES: [(&str, Promise); 25] = [
     ("To restore", Promise::Shows),
     ("To release it", Promise::Frees),
     ("To remove the lock", Promise::Frees),
-    ("1. Save the data", Promise::Saves),
+    ("The script saves the data", Promise::Saves),
     ("First save the data", Promise::Saves),
     ("To leave it in AWS for good", Promise::LeavesForGood),
     ("To leave them in AWS for good", Promise::LeavesForGood),

@@ -1,5 +1,5 @@
-//! The steps that restore deleted stacks with their data: save it, import it, deploy, and undo that saving. A person gets them as a
-//! [script](Restore::script), and a program as two commands. Ebb itself deploys nothing.
+//! The steps that restore deleted stacks with their data: save it, import it, deploy, and undo that saving. People and programs get
+//! them as a [script](Restore::script). Ebb itself deploys nothing.
 
 mod check;
 mod notes;
@@ -17,7 +17,7 @@ use serde_json::Value;
 use super::{Entry, ProblemGroup, Way};
 use crate::base::page::{Tone, in_utc};
 use crate::base::text;
-use crate::request::command::{Check, Ebb, Flag, Verb};
+use crate::request::command::{Ebb, Verb};
 use crate::request::in_requests;
 use crate::tell::client::{Comeback, WaysBack};
 
@@ -33,14 +33,6 @@ pub struct Restore<'a> {
     pub ebb: &'a Ebb,
     /// A request with their bucket, prefix and role, and with their region if someone has named one.
     pub place: &'a Value,
-}
-
-/// Each of these is a command.
-struct Steps {
-    saves: Vec<String>,
-    /// One for each region.
-    deployments: Vec<String>,
-    undos: Vec<String>,
 }
 
 impl<'a> Restore<'a> {
@@ -65,19 +57,15 @@ impl<'a> Restore<'a> {
         self.has_data() || self.coming().iter().any(|ways| ways.comeback == Comeback::Undeployed)
     }
 
-    /// `None` if a name cannot be written into a command. Nothing may then be imported, because it would not be saved.
-    fn steps(&self) -> Option<Steps> {
-        let mut steps = Steps { saves: Vec::new(), deployments: Vec::new(), undos: Vec::new() };
+    /// The commands that save the data. `None` if a name cannot be written into one. Nothing may then be imported, because it would
+    /// not be saved.
+    fn all_saves(&self) -> Option<Vec<String>> {
+        let mut saves = Vec::new();
         for ways in self.coming() {
             let Some(way) = &ways.with_data else { continue };
-            steps.saves.extend(self.retain(ways, &way.retain, &[])?);
-            steps.undos.extend(self.retain(ways, &way.undo, &[Flag::Undo, Flag::Yes])?);
+            saves.extend(self.save(ways, &way.retain)?);
         }
-        for stacks in self.by_region() {
-            let names = Vec::from_iter(stacks.iter().map(|ways| ways.stack.clone()));
-            steps.deployments.push(self.ebb.cdkd_deploy(&names, stacks[0]));
-        }
-        Some(steps)
+        Some(saves)
     }
 
     /// A teardown deletes last what the others need, so that region is deployed first. cdkd finds the order within a region.
@@ -91,10 +79,10 @@ impl<'a> Restore<'a> {
         regions
     }
 
-    fn retain(&self, ways: &WaysBack, names: &[String], flags: &[Flag<'_>]) -> Option<Vec<String>> {
+    fn save(&self, ways: &WaysBack, names: &[String]) -> Option<Vec<String>> {
         let mut commands = Vec::new();
         for names in in_requests(names) {
-            let command = Verb::Save.alone().names(names).flags(flags.iter().copied());
+            let command = Verb::Save.alone().names(names);
             commands.push(self.ebb.advise("", command, &ways.request(self.place))?.command);
         }
         Some(commands)
@@ -104,15 +92,14 @@ impl<'a> Restore<'a> {
     pub fn in_words(&self) -> Option<ProblemGroup> {
         let coming = self.coming();
         let first = *coming.first()?;
-        if self.has_data() && self.ebb.in_terminal.is_some() {
+        if self.has_data() {
             return Some(self.pointer(first));
         }
         let mut notes = self.warnings();
         let mut ways = Vec::new();
-        match self.steps() {
-            Some(steps) if self.has_data() => ways = self.for_programs(steps),
-            Some(steps) if steps.saves.is_empty() => {}
-            Some(steps) => ways.push(joined("First save the data", &steps.saves)),
+        match self.all_saves() {
+            Some(saves) if saves.is_empty() => {}
+            Some(saves) => ways.push(Way { effect: "First save the data".to_owned(), commands: vec![saves.join(" && ")] }),
             None => notes.push(format!("Ebb cannot print one of the names in a command: see {GUIDE}.")),
         }
         if notes.is_empty() && ways.is_empty() {
@@ -142,29 +129,6 @@ impl<'a> Restore<'a> {
         ProblemGroup { ways: vec![way], ..ProblemGroup::list(&title, Tone::Good, dangers) }
     }
 
-    /// No one can answer a question here. The only one of `cdkd import` is whether it may write the state.
-    fn for_programs(&self, steps: Steps) -> Vec<Way> {
-        let mut imports = Vec::new();
-        let mut checks = Vec::new();
-        for ways in self.coming() {
-            let Some(way) = ways.with_data.as_ref().filter(|way| !way.import.is_empty()) else { continue };
-            imports.extend(self.ebb.cdkd_import(&way.import, ways).map(|import| format!("{import} --yes")));
-            let check = Verb::Restore.of(&ways.stack).flags([Flag::Check(Check::Imported, &ways.imports())]);
-            checks.push(self.ebb.write_at(check, &ways.request(self.place)));
-        }
-        let mut ways = Vec::new();
-        if !imports.is_empty() {
-            let effect = if steps.saves.is_empty() { "1. Import the data" } else { "1. Save the data, and import it" };
-            ways.push(joined(effect, &[steps.saves, imports].concat()));
-        } else if !steps.saves.is_empty() {
-            ways.push(joined("First save the data", &steps.saves));
-        }
-        let undo = if steps.undos.is_empty() { "" } else { ", and undo that saving" };
-        let commands = [checks, steps.deployments.clone(), steps.deployments, steps.undos].concat();
-        ways.push(joined(&format!("2. When no import remains, deploy twice{undo}"), &commands));
-        ways
-    }
-
     fn has_several_regions(&self) -> bool {
         self.by_region().len() > 1
     }
@@ -172,11 +136,6 @@ impl<'a> Restore<'a> {
     fn shown_names(&self) -> String {
         text::display(&self.names.join(", "))
     }
-}
-
-/// One command for a shell, in which nothing follows a failure.
-fn joined(effect: &str, commands: &[String]) -> Way {
-    Way { effect: effect.to_owned(), commands: vec![commands.join(" && ")] }
 }
 
 impl WaysBack {

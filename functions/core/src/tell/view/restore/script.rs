@@ -22,7 +22,9 @@ const SAVED_BY_OTHERS: &str = r#"[ -z "$saved_by_others" ] || printf '%s\n' "Thi
 impl Restore<'_> {
     /// `context` has the values of `-c`. `None` if there is nothing to deploy, or if a name cannot be written into a command.
     pub fn script(&self, context: &[String]) -> Option<String> {
-        let steps = self.steps().filter(|_| self.is_possible())?;
+        if !self.is_possible() || self.all_saves().is_none() {
+            return None;
+        }
         let first = *self.coming().first()?;
         let summary = self.summary();
         let context = String::from_iter(context.iter().map(|value| format!(" -c {}", quoted_whole(value))));
@@ -40,7 +42,9 @@ impl Restore<'_> {
             deployed.push(self.check_of(ways, Check::Deployed, &[]));
         }
         let mut deployments = Vec::new();
-        for deployment in &steps.deployments {
+        for of_region in self.by_region() {
+            let names = Vec::from_iter(of_region.iter().map(|ways| ways.stack.clone()));
+            let deployment = self.ebb.cdkd_deploy(&names, of_region[0]);
             let mut advice = Vec::from_iter(self.coming().iter().filter_map(|ways| ways.names_in_the_way()));
             advice.extend([NO_REPLACEMENT.to_owned(), format!("{GUIDE} says what helps instead.")]);
             deployments.push(format!("{deployment}{context} ||\n    stop {}", quoted_all(&advice, " \\\n      ", 1)));
@@ -124,7 +128,7 @@ impl Restore<'_> {
             lasting.retain(|name| {
                 ways.for_restore.as_ref().is_none_or(|facts| facts.undone.iter().all(|data| data.to_save != *name))
             });
-            lines.extend(self.retain(ways, &lasting, &[])?);
+            lines.extend(self.save(ways, &lasting)?);
         }
         Some(lines)
     }

@@ -76,6 +76,32 @@ fn a_living_stack_is_not_deployed_unless_someone_names_it() {
 }
 
 #[test]
+fn a_preview_names_a_stack_that_may_be_deleted_in_part() {
+    let in_part = WaysBack { comeback: Comeback::Unknown, ..without_data("Shop-Api") };
+    let living = WaysBack { comeback: Comeback::Deployed, ..without_data("Shop-Live") };
+    let script = script(&[shop(), in_part, living]).unwrap();
+    assert!(script.contains("Shop-Api: It has a state, so it is left out") && !script.contains("Shop-Live"), "{script}");
+    assert!(script.contains("cdkd deploy Shop-Data --exclusively --no-rollback"), "{script}");
+}
+
+#[test]
+fn nothing_is_imported_that_no_command_can_save() {
+    let mut odd = shop();
+    odd.with_data.as_mut().unwrap().retain[0] = "Or\nders".into();
+    odd.for_restore.as_mut().unwrap().undone[0].to_save = "Or\nders".into();
+    assert_eq!(script(&[odd]), None);
+}
+
+#[test]
+fn in_another_account_cdkd_never_takes_the_profile_of_ebb() {
+    let other = WaysBack { account: "222222222222".to_owned(), bucket: "cdkd-state-222222222222".to_owned(), ..shop() };
+    let script = script(&[other]).unwrap();
+    let commands = Vec::from_iter(script.lines().filter(|line| line.contains("AWS_REGION=")));
+    assert_eq!(commands.len(), 3, "{script}");
+    assert!(commands.iter().all(|line| line.contains(r#" --profile "${PROFILE_222222222222:?}""#)), "{script}");
+}
+
+#[test]
 fn a_stack_without_leftovers_is_only_deployed() {
     let script = script(&[without_data("Shop-Api")]).unwrap();
     assert!(script.contains("cdkd deploy Shop-Api"), "{script}");

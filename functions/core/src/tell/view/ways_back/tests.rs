@@ -1,6 +1,6 @@
 use super::*;
 use crate::request::MAX_ID_BYTES;
-use crate::tell::client::{OldLogs, WithData};
+use crate::tell::client::WithData;
 
 const HOME: &str = "123456789012";
 
@@ -40,22 +40,16 @@ fn blocks(all: &[WaysBack], pattern: &str) -> Vec<String> {
     blocks
 }
 
-#[test]
-fn a_preview_has_its_stacks_without_data_and_none_that_lives() {
-    let old = ["Old".to_owned()];
-    let others =
-        [stack("Api", Comeback::Undeployed, &[]), stack("Live", Comeback::Deployed, &old), stack("Odd", Comeback::Unknown, &old)];
-    let deploy = "cdkd deploy Shop Api --exclusively --no-rollback";
-    let first = "ebb save Shop Orders && cdkd import Shop --resource 'Orders=orders' --yes";
-    let check = "ebb restore Shop --check imported 'Orders=orders'";
-    let second = format!("{check} && {deploy} && {deploy} && ebb save Shop orders --undo --yes");
-    assert_eq!(blocks(&[&[shop()], &others[..]].concat(), "*"), [first, &second]);
+/// Its data can only be saved, because no import restores it.
+fn without_import(tables: &[String]) -> WaysBack {
+    let way = WithData { retain: tables.to_vec(), ..WithData::default() };
+    WaysBack { with_data: Some(way), ..shop() }
 }
 
 #[test]
-fn a_program_gets_no_delete_of_a_log_group() {
-    let old_logs = vec![OldLogs { name: "/aws/lambda/api".to_owned(), ..OldLogs::default() }];
-    assert_eq!(blocks(&[WaysBack { old_logs, ..shop() }], "Shop"), blocks(&[shop()], "Shop"));
+fn a_program_gets_only_the_command_that_writes_the_script() {
+    assert_eq!(blocks(&[shop(), stack("Shop-Api", Comeback::Undeployed, &[])], "Shop*"), ["ebb restore 'Shop*'"]);
+    assert_eq!(blocks(&[stack("Shop", Comeback::Imported, &[])], "Shop"), ["ebb restore Shop"]);
 }
 
 #[test]
@@ -76,23 +70,15 @@ fn no_teardown_follows_the_way_with_data() {
 #[test]
 fn each_printed_choice_fits_into_a_request() {
     let tables: Vec<String> = (0..70).map(|n| format!("T{n:059}")).collect();
-    for block in blocks(&[stack("Shop", Comeback::Undeployed, &tables)], "Shop") {
-        let choices = block.split(" && ").filter(|command| command.starts_with("ebb save"));
-        let names: Vec<usize> = choices.map(|command| command.split(' ').filter(|word| word.len() == 60).count()).collect();
-        assert_eq!(names, [MAX_ID_BYTES / 60, 2]);
-    }
+    let saves = blocks(&[without_import(&tables)], "Shop").concat();
+    let names = Vec::from_iter(saves.split(" && ").map(|command| command.split(' ').filter(|word| word.len() == 60).count()));
+    assert_eq!(names, [MAX_ID_BYTES / 60, 2]);
 }
 
 #[test]
-fn nothing_is_imported_that_no_printed_command_saves() {
-    assert_eq!(blocks(&[stack("Shop", Comeback::Undeployed, &["Or\nders".to_owned()])], "Shop"), [""; 0]);
-}
-
-#[test]
-fn in_another_account_cdkd_never_takes_the_profile_of_ebb() {
-    let other = WaysBack { account: "222222222222".to_owned(), bucket: "cdkd-state-222222222222".to_owned(), ..shop() };
-    let flags = r#"--state-bucket cdkd-state-222222222222 --profile "${PROFILE_222222222222:?}""#;
-    assert_eq!(blocks(&[other], "Shop").concat().matches(flags).count(), 3);
+fn no_saving_is_printed_for_a_name_that_cannot_stand_in_a_command() {
+    assert_eq!(blocks(&[without_import(&["Orders".to_owned()])], "Shop"), ["ebb save Shop Orders"]);
+    assert_eq!(blocks(&[without_import(&["Or\nders".to_owned()])], "Shop"), [""; 0]);
 }
 
 #[test]
@@ -102,11 +88,4 @@ fn saved_data_has_its_undo_unless_that_is_denied() {
     assert!(living.in_words(&Ebb::default(), &json!({}))[0].title.contains("unless that data was restored or replaced"));
     assert_eq!(blocks(&[WaysBack { is_undo_denied: true, ..living.clone() }], "Shop"), [""; 0]);
     assert_eq!(blocks(&[living], "Shop"), ["ebb save Shop orders --undo"]);
-}
-
-#[test]
-fn a_preview_names_a_stack_that_may_be_deleted_in_part() {
-    let all = [shop(), stack("Api", Comeback::Unknown, &[]), stack("Live", Comeback::Deployed, &[])];
-    let words = format!("{:?}", WaysBack::all_in_words(&all, "*", &Ebb::default(), &json!({})));
-    assert!(words.contains("Api: It has a state, so it is left out") && !words.contains("Live"), "{words}");
 }
