@@ -30,7 +30,8 @@ class _Swept:
         self.sweep()
 
     def sweep(self, flags: str = "") -> None:
-        self.team.paste(f"ebb sweep '{self.checkout.stacks}' --delete-data --yes {flags}")
+        # A pattern would spare the stacks for the lifetime in their tag `ttl`.
+        self.team.paste(f"ebb sweep {' '.join(self.pipeline.stacks.values())} --delete-data --yes {flags}")
 
     def tidy(self) -> None:
         self.sweep("--only-leftovers --delete-retained")
