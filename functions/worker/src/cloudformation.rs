@@ -21,11 +21,14 @@ pub(crate) struct Answer {
     pub(crate) owned: Option<Box<Owned>>,
 }
 
-/// Without an answer, the delete does not begin unless the request confirms the resource. Where the organization forbids
-/// CloudFormation, no stack of it exists.
+/// Where the organization forbids CloudFormation, no stack of it exists. That holds only until CloudFormation has given an answer.
+fn is_forbidden(error: &DeleteError) -> bool {
+    error.kind == ErrorKind::Denied && call::is_by_service_control_policy(&error.message)
+}
+
+/// Without an answer, the delete does not begin unless the request confirms the resource.
 fn unanswered(Subject { resource, ctx, .. }: Subject<'_>, mut error: DeleteError) -> Answer {
-    let is_forbidden = error.kind == ErrorKind::Denied && call::is_by_service_control_policy(&error.message);
-    if is_forbidden || error.is_final() && ctx.run.confirms(resource) {
+    if error.is_final() && ctx.run.confirms(resource) {
         return Answer::default();
     }
     error.message = format!("CloudFormation did not say what it owns: {}", error.message);
@@ -42,6 +45,7 @@ pub(crate) async fn ask_about_store(subject: Subject<'_>, store: &RetainedStore)
     let data = Resource { resource_type, logical_id, physical_id, attributes: Default::default(), ..resource.clone() };
     let mut standing = match provider.in_cloudformation(&data, &ctx).await {
         Ok(standing) => standing,
+        Err(error) if is_forbidden(&error) => return Answer::default(),
         Err(error) => return unanswered(subject, error),
     };
     let Some(mut claim) = standing.claim else { return Answer::default() };
@@ -71,9 +75,10 @@ pub(crate) async fn ask_about_store(subject: Subject<'_>, store: &RetainedStore)
     if let Some(error) = tree_error {
         return unanswered(subject, error);
     }
-    if standing.is_stack_cut_off || has_more {
+    if standing.is_stack_cut_off || has_more || standing.is_changing {
         let claim = text::brief(&claim, LONGEST_CLAIM);
-        let why = format!("the ID of {} suggests that {claim}, and Ebb could not compare all of that stack", data.logical_id);
+        let why =
+            format!("the ID of {} suggests that {claim}, but that stack is changing, or too large to compare", data.logical_id);
         return unanswered(subject, DeleteError::fatal(Code::NotChecked, why));
     }
     Answer::default()
@@ -112,6 +117,7 @@ async fn about(subject: Subject<'_>, emptied: Option<&Resource>) -> Answer {
     let data = emptied.unwrap_or(resource);
     let standing = match provider.in_cloudformation(data, &ctx).await {
         Ok(standing) => standing,
+        Err(error) if is_forbidden(&error) => return Answer::default(),
         Err(error) => return unanswered(subject, error),
     };
     let Some(claim) = standing.claim else { return Answer::default() };

@@ -43,6 +43,10 @@ pub(crate) async fn work(request: &DeleteRequest, key: &StackKey, logical_id: &s
     }
 }
 
+fn is_refusal(result: &TaskResult) -> bool {
+    matches!(result.outcome, TaskOutcome::Checked(Preflight::Refuses { .. }))
+}
+
 struct Job<'a> {
     run: &'a Run,
     task: &'a Task,
@@ -85,6 +89,8 @@ impl Job<'_> {
         };
         let owner = self.ask_for_owner(subject, &row, ended.as_ref()).await;
         let result = match (owner.stop, ended) {
+            // A doubt lets the rest of the stack go, so it must not hide a refusal such as that of a protect tag.
+            (Some(Preflight::Refuses { reason: Code::Retained, .. }), Some(ended)) if is_refusal(&ended) => ended,
             // The other answers stay in the result, because the run may retain a key for them.
             (Some(stop), ended) => of_preflight(ended.unwrap_or_else(|| self.blank()), &resource, stop),
             (None, Some(ended)) => ended,

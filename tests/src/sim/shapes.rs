@@ -122,6 +122,7 @@ impl Shape {
     /// From states whose properties already name what each resource needs.
     fn noted(name: &str, region: &str, stack: &str, mut files: Vec<File>, promises: Promises) -> Shape {
         files.iter_mut().for_each(|file| add_secrets(&mut file.state));
+        files.iter_mut().for_each(|file| add_policies(&mut file.state));
         let mut rows = rows(&files);
         let for_others = promises.kept_for_others();
         let own = rows.iter().flat_map(|row| {
@@ -414,6 +415,16 @@ pub fn draw(rng: &Rng) -> Shape {
         0..=4 => samples()[rng.below(samples().len())].clone(),
         5 => constructs()[rng.below(constructs().len())].clone(),
         _ => generated(rng),
+    }
+}
+
+/// Gives data the policy that it has by default. These stacks have no events, so Ebb could otherwise take them for imported ones.
+fn add_policies(state: &mut Value) {
+    for row in state["resources"].as_object_mut().into_iter().flat_map(|rows| rows.values_mut()) {
+        let name = row["resourceType"].as_str().unwrap_or_default();
+        if ebb_types::can_hold_data(name) && !name.starts_with("AWS::RDS::") && row.get("deletionPolicy").is_none() {
+            row["deletionPolicy"] = "Delete".into();
+        }
     }
 }
 

@@ -180,7 +180,12 @@ async fn a_policy_is_cloudformations_if_its_role_is_too() {
 async fn a_retained_table_in_a_nested_stack_answers_for_its_parent() {
     let tree = |queue| Ok(Standing { of_same_stack: vec![fingerprint(QUEUE, "Other", queue)], ..Standing::default() });
     let refused = Some(Refusal::InCloudFormation);
-    for (tree, refusal) in [(tree("Other"), refused), (tree("Another"), None), (Err(throttle()), refused)] {
+    for (tree, refusal) in [
+        (tree("Other"), refused),
+        (tree("Another"), None),
+        (Err(throttle()), refused),
+        (Err(denial("no service control policy allows it")), refused),
+    ] {
         let app = stack(json!({"Child": row(STACK, json!({}))}));
         app.deploy("S~Child", json!({"It": row(TABLE, json!({"deletionPolicy": "Retain"}))}));
         app.aws.owners.lock().unwrap().insert("id-of-child".into(), vec![tree]);
@@ -200,7 +205,11 @@ async fn nested_stacks_cost_no_further_question_if_cloudformation_lacks_the_tabl
 
 #[tokio::test(start_paused = true)]
 async fn without_a_clear_answer_about_a_retained_table_only_a_confirmation_deletes_the_rest() {
-    for answer in [Ok(Standing { is_stack_cut_off: true, ..owned() }), Err(denial("no identity-based policy allows it"))] {
+    for answer in [
+        Ok(Standing { is_changing: true, ..claimed() }),
+        Ok(Standing { is_stack_cut_off: true, ..owned() }),
+        Err(denial("no identity-based policy allows it")),
+    ] {
         let app = with_retained_table(answer);
         for fields in [json!({"dryRun": true}), json!({"skipGuarded": true}), json!({})] {
             let output = app.tear_down(fields).await;
@@ -210,8 +219,6 @@ async fn without_a_clear_answer_about_a_retained_table_only_a_confirmation_delet
         assert_eq!(app.tear_down(json!({"confirmResources": ["Other"]})).await.result, RunResult::Deleted);
         assert_eq!(app.existing(), ["It"]);
     }
-    // That stack is small enough to show that it has nothing else of this one.
-    assert_eq!(with_retained_table(Ok(claimed())).tear_down(json!({})).await.result, RunResult::Deleted);
 }
 
 /// The ends of these messages are in https://docs.aws.amazon.com/IAM/latest/UserGuide/troubleshoot_access-denied.html

@@ -11,6 +11,8 @@ pub struct Standing {
     pub claim: Option<String>,
     /// Whether CloudFormation says that one of its stacks has this very resource. A claim alone can also mean that it may.
     pub is_in_cloudformation: bool,
+    /// Whether a stack is creating, importing or deleting this very resource, or has failed at that.
+    pub is_changing: bool,
     /// When a CloudFormation stack last retained this very resource and let go of it, if CloudFormation still tells.
     pub let_go_at: Option<crate::Millis>,
     /// The [fingerprints](crate::record::cloudformation_id::fingerprint) of what that stack owns.

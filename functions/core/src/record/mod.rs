@@ -193,6 +193,8 @@ pub struct ResourceRecord {
     pub preflight_result: Option<Preflight>,
     /// CloudFormation has not answered the last question whether it owns the data.
     pub is_owner_unknown: bool,
+    /// It is retained for a doubt, or with such data. The state gets `Retain` for it, because the run may delete the evidence.
+    pub is_in_doubt: bool,
     /// What blocked it when a worker last asked.
     pub blockers: Findings,
     pub checked_at: Millis,
@@ -474,10 +476,11 @@ impl RunRecord {
         self.in_stack(stack).filter(move |(_, row)| given_up(row)).map(|(id, _)| id)
     }
 
-    /// Logical ids of a stack's keys that this run retains because of what they encrypt. After this run, the state may not show
+    /// Logical ids of a stack's keys that this run retains because of what they encrypt, and of its data in doubt. After this run, the state may not show
     /// the reason any more.
     pub fn retained_keys_in<'a>(&'a self, stack: &'a str) -> impl Iterator<Item = &'a str> {
-        let is_for_data = |row: &ResourceRecord| row.status == Status::Retained && row.has_reason(Code::HoldsRetained);
+        let is_for_data =
+            |row: &ResourceRecord| row.status == Status::Retained && (row.has_reason(Code::HoldsRetained) || row.is_in_doubt);
         let keys = self.in_stack(stack).filter(move |(_, row)| is_for_data(row)).map(|(id, _)| id);
         keys.filter(move |id| !self.traces.is_key_judged_again(&format!("{stack}/{id}")))
     }

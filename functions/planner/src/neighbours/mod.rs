@@ -16,6 +16,7 @@ use ebb_core::lock::Reading;
 use ebb_core::record::Exports;
 use ebb_core::record::leftovers::NamedLogs;
 use ebb_core::request::label::ShortNames;
+use ebb_core::stays::causes::doubts;
 use ebb_core::stays::leftovers::AllLists;
 use ebb_core::stays::neighbours::importers::{imports_in_text, imports_of_unparsed, not_known};
 use ebb_core::stays::neighbours::{self, Claims, DataKeys, How, NeighbourData, Overlap, Seen, Use, Verdict, shown_prefix};
@@ -37,7 +38,7 @@ mod others;
 
 pub(crate) use others::Others;
 
-const TO_ANSWER: &str = "Give Ebb access, or add the prefix to the parameter IgnorePrefixes";
+const TO_ANSWER: &str = "Let Ebb read it, or add its folder to the parameter IgnorePrefixes";
 
 /// The states of the nested stacks that stay when the run ends, by stack.
 pub(crate) type Inside = BTreeMap<String, StateDoc>;
@@ -154,7 +155,7 @@ impl Neighbourhood<'_> {
             neighbours::judge(run, nodes, exports, &seen)?
         };
         if let Some(why) = unread.first() {
-            verdict.add_unanswered(run, nodes, &format!("{why}, and stacks there may need it. {TO_ANSWER}"));
+            verdict.unanswered = doubts::all_data(nodes, &format!("{why}, and stacks there may need it. {TO_ANSWER}"));
         }
         verdict.warnings.extend(warnings);
         for why in unread {

@@ -26,6 +26,12 @@ impl PastRun {
         self.is_deployment() && self.has_succeeded()
     }
 
+    /// Whether it has created this resource.
+    pub(crate) fn has_created(&self, resource_type: &str, physical_id: Option<&str>) -> bool {
+        let mut creates = self.lines.iter().filter(|line| line.event_type == "RESOURCE_SUCCEEDED" && line.operation == "CREATE");
+        creates.any(|line| line.resource_type == resource_type && line.physical_id.as_deref() == physical_id)
+    }
+
     /// Empty if it has succeeded. The ID of a custom resource can be a secret, so those are left out.
     pub fn tried_creates(&self) -> Vec<TriedCreate> {
         let mut creates = Vec::new();

@@ -12,14 +12,18 @@ use super::disposition::Reasons;
 use super::whole;
 use crate::base::text;
 use crate::cdkd::history::PastRun;
+use crate::record::leftovers::LOG_GROUP;
 use crate::stays::neighbours::shared_with_accounts;
-use crate::{Code, Fate, Graph, Millis, Node, RequestOption, Run, RunRecord, StateDoc, Status};
+use crate::{Code, Fate, Graph, Millis, Node, RequestOption, Row, Run, RunRecord, StateDoc, Status};
 
 /// The first schema in which cdkd records a `DeletionPolicy`.
 const WITH_POLICIES: u64 = 5;
 
 /// Retains the `doubtful` resources, unless the request confirms them.
 pub(super) fn retain(record: &mut RunRecord, graph: &Graph, doubtful: &Reasons) {
+    if doubtful.is_empty() {
+        return;
+    }
     let offer = record.run.offer(RequestOption::ConfirmResources.field(), ". With confirmResources, Ebb deletes it");
     let mut retained = Reasons::new();
     for node in graph.nodes() {
@@ -31,7 +35,13 @@ pub(super) fn retain(record: &mut RunRecord, graph: &Graph, doubtful: &Reasons) 
         }
     }
     if !record.run.is_of_leftovers() {
-        return whole::retain(record, graph, &retained, "is retained");
+        let open =
+            Vec::from_iter(graph.nodes().iter().filter(|node| record.resources.get(&node.id).is_some_and(|row| row.is_open())));
+        whole::retain(record, graph, &retained, "is retained");
+        for node in open {
+            record.resources.entry(node.id.clone()).and_modify(|row| row.is_in_doubt = row.is_retained());
+        }
+        return;
     }
     // `leftovers::settle` finds what stays with these.
     for (id, why) in &retained {
@@ -49,8 +59,11 @@ pub(super) fn of_readers(run: &Run, nodes: &[Node], admitted: &BTreeMap<String, 
         doubtful.clear();
     }
     if !run.options.delete_retained {
-        for (id, principal) in admitted {
-            doubtful.insert(id.clone(), format!("a policy of this stack gives {principal} access to it"));
+        // Access to a log group is nearly always that of its writer, such as a shared execution role.
+        for node in nodes.iter().filter(|node| node.row.resource_type != LOG_GROUP) {
+            if let Some(principal) = admitted.get(&node.id) {
+                doubtful.insert(node.id.clone(), format!("a policy of this stack gives {principal} access to it"));
+            }
         }
     }
     doubtful
@@ -68,11 +81,16 @@ pub fn without_policy(nodes: &[Node], stack: &str, state: &StateDoc, written_at:
     let own = Vec::from_iter(nodes.iter().filter(|node| node.stack == stack && node.row.remnant.is_none()));
     let is_old = state.version.is_none_or(|version| version < WITH_POLICIES);
     // A deployment records every policy. Without its events, only a recorded policy shows that there was one.
+    // `Retain` does not, because a teardown can have written that.
     let is_deployed = if runs.iter().any(PastRun::is_deployment) {
         runs.iter().any(|run| run.is_successful_deployment() && run.written_at >= written_at)
     } else {
-        own.iter().any(|node| node.row.deletion_policy.is_some())
+        own.iter().any(|node| node.row.deletion_policy.is_some() && !Fate::recorded(&node.row).is_retained())
     };
+    // A deployment that has failed can leave an imported record as it is. But no import has recorded what cdkd has created.
+    let has_failed_since = runs.iter().any(|run| run.is_deployment() && run.written_at >= written_at);
+    let is_created =
+        |row: &Row| has_failed_since && runs.iter().any(|run| run.has_created(&row.resource_type, row.physical_id.as_deref()));
     let mut doubtful = Reasons::new();
     for Node { id, row, fate, .. } in own {
         let is_data = ebb_types::can_hold_data(&row.resource_type) && is_store(&row.resource_type);
@@ -81,11 +99,16 @@ pub fn without_policy(nodes: &[Node], stack: &str, state: &StateDoc, written_at:
         }
         if is_old {
             doubtful.insert(id.clone(), "its state is too old to record a DeletionPolicy".to_owned());
-        } else if row.may_be_imported && !is_deployed {
+        } else if row.may_be_imported && !is_deployed && !is_created(row) {
             doubtful.insert(id.clone(), "`cdkd import` may have recorded it, and left its DeletionPolicy out".to_owned());
         }
     }
     doubtful
+}
+
+/// All data of the run, if Ebb has not read every stack that could need it. `why` is for people.
+pub fn all_data(nodes: &[Node], why: &str) -> Reasons {
+    nodes.iter().filter(|node| is_store(&node.row.resource_type)).map(|node| (node.id.clone(), why.to_owned())).collect()
 }
 
 /// The keys of the run, if Ebb has not read all of the stack's history. `gap` says why, for people.

@@ -98,6 +98,7 @@ impl<'a> Causes<'a> {
         }
         let mut doubtful = doubts::of_readers(&record.run, graph.nodes(), &self.neighbours.admitted);
         doubtful.extend(self.doubtful);
+        doubtful.extend(self.neighbours.unanswered.clone());
         doubts::retain(record, graph, &doubtful);
         let askable = retain_for_marks(record, graph, self.marked);
         retain_bucket_key(record, graph, &self.bucket_key);

@@ -10,7 +10,7 @@ use super::blocking_survivors;
 use crate::stays::marks::Spared;
 use crate::stays::neighbours::{Need, Verdict};
 use crate::stays::rule::{Cause, Ending, Links, NeededSurvivor, Survivor, retain_with};
-use crate::{Caution, Graph, Node, RequestOption, Run, RunRecord};
+use crate::{Caution, Graph, RunRecord};
 
 /// How many of these resources get a warning. The report has all of them.
 const WARNED: usize = 12;
@@ -19,17 +19,6 @@ impl Verdict {
     /// Of several needs for one resource, the first wins. The neighbours' own uses come first.
     pub fn add_need(&mut self, id: &str, need: Need) {
         self.needed.entry(id.to_owned()).or_insert(need);
-    }
-
-    /// Lets all data stay that the request does not confirm, because Ebb has not read every stack that could need it.
-    pub fn add_unanswered(&mut self, run: &Run, nodes: &[Node], why: &str) {
-        let why =
-            format!("{why}{}", run.offer(RequestOption::ConfirmResources.field(), ". With confirmResources, Ebb deletes it"));
-        for Node { id, stack, row, .. } in nodes {
-            if ebb_types::parts::is_store(&row.resource_type) && !run.confirms_id(stack, &row.logical_id) {
-                self.add_need(id, Need::Retain(why.clone()));
-            }
-        }
     }
 
     /// Adds what the leftovers of other stacks need, and then what an earlier teardown has left on purpose.

@@ -4,6 +4,7 @@
 
 use super::blocking_survivors;
 use super::disposition::Reasons;
+use crate::record::leftovers::LOG_GROUP;
 use crate::stays::rule::{Ending, Link, Links, retain_with_survivors};
 use crate::{Code, Graph, Node, RunRecord};
 
@@ -21,7 +22,9 @@ pub(super) fn retain(record: &mut RunRecord, graph: &Graph, found: &Reasons, cla
         if row.has_reason(Code::Retained) {
             row.message = Some(why.clone());
         }
-        for handler in links.from(n, Link::MayEmpty) {
+        let is_log_group = row.resource_type == LOG_GROUP;
+        // Each handler depends on the log group of its function, but only CDK's own helper deletes one.
+        for handler in links.from(n, Link::MayEmpty).into_iter().filter(|&handler| !is_log_group || is_helper(graph, handler)) {
             let why = format!("its handler could empty {id}, which {clause}");
             Ending::BY_POLICY.give(record, &graph.nodes()[handler].id, &why);
         }
@@ -31,4 +34,8 @@ pub(super) fn retain(record: &mut RunRecord, graph: &Graph, found: &Reasons, cla
     if record.step == 0 {
         blocking_survivors::mark(graph, &links, &mut record.resources);
     }
+}
+
+fn is_helper(graph: &Graph, node: usize) -> bool {
+    ebb_types::is_cdk_helper(&graph.nodes()[node].row.resource_type)
 }

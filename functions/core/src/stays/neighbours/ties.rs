@@ -16,7 +16,7 @@ use crate::{Run, StackRef, root_of};
 pub enum TieKind {
     /// The other stack only watches or admits a resource.
     Watches,
-    /// It only gives one of its roles access to a resource, or reads an output that names none.
+    /// One of its roles only has access to a resource, or it reads an output that names none.
     Grants,
     /// It needs a resource, or has something in one.
     Needs,
@@ -55,8 +55,10 @@ pub fn ties(run: &Run, exports: &Exports, seen: &[Seen]) -> Vec<Tie> {
         // The value that it read names no resource that Ebb knows, so Ebb cannot tell that it only watches.
         let is_unexplained = other.overlap.reads_outputs && other.overlap.needs.is_empty();
         let unexplained = is_unexplained.then(|| (TieKind::Grants, "reads an output of it".to_owned()));
+        let admitted =
+            other.overlap.admitted.keys().map(|id| (TieKind::Grants, format!("has access to {}", short_id(&run.stack, id))));
         let Some((kind, what)) =
-            imports.chain(names).chain(unexplained).reduce(|one, next| if next.0 > one.0 { next } else { one })
+            imports.chain(names).chain(admitted).chain(unexplained).reduce(|one, next| if next.0 > one.0 { next } else { one })
         else {
             continue;
         };

@@ -57,6 +57,8 @@ pub struct Verdict {
     pub needed: BTreeMap<String, Need>,
     /// The data that another stack has retained, and that the run may not delete, each with the reason.
     pub retained: BTreeMap<String, String>,
+    /// The data that stays because Ebb has not read every other stack, each with the reason.
+    pub unanswered: BTreeMap<String, String>,
     /// For leftovers: when cdkd last wrote a state that records each of `shared`.
     pub recorded_at: BTreeMap<String, crate::Millis>,
     /// For leftovers: the states that use each.

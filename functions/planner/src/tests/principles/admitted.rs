@@ -66,6 +66,16 @@ async fn the_data_is_retained_without_its_policy_until_a_run_has_delete_retained
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_second_teardown_retains_it_although_the_first_has_deleted_the_policy() {
+    let bucket = row("AWS::S3::Bucket", "photos", json!({}), &[]);
+    let stuck = row("AWS::SSM::Parameter", "stuck", json!({}), &[]);
+    let fixture = beside_prod(json!({"Data": bucket, "Grant": grant("arn:aws:s3:::photos/*"), "Stuck": stuck}));
+    for _ in 0..2 {
+        assert_eq!(not_deleted(&tear_down(&fixture, run_of("S"), &[]).await), ["Data", "Stuck"]);
+    }
+}
+
+#[tokio::test(start_paused = true)]
 async fn so_is_data_that_another_account_may_read() {
     let statement = |principal: &str, action: &str| json!({"Effect": "Allow", "Principal": {"AWS": principal}, "Action": action});
     let of_organization =
@@ -101,6 +111,7 @@ async fn nothing_is_retained_unless_a_role_that_stays_would_lose_data() {
     for resources in [
         json!({"Data": table(policy("Deny", ROLE))}),
         json!({"Data": table(policy("Allow", "arn:aws:iam::123456789012:role/unrecorded"))}),
+        json!({"Logs": row("AWS::Logs::LogGroup", "api", json!({}), &[]), "Grant": grant("arn:aws:logs:us-east-1:123456789012:log-group:api:*")}),
         json!({"News": row("AWS::SNS::Topic", topic, json!({}), &[]), "Grant": grant(topic)}),
     ] {
         assert_eq!(left_by_teardown(&beside_prod(resources.clone()), &[]).await, NOTHING, "{resources}");

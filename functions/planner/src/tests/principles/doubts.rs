@@ -17,13 +17,20 @@ fn queue() -> Value {
     row("AWS::SQS::Queue", "https://sqs.us-east-1.amazonaws.com/123456789012/jobs", json!({}), &[])
 }
 
-/// The first and the last event of a deployment, as in `tests/histories`.
 async fn succeed(fixture: &Fixture) {
-    let lines =
-        [json!({"eventType": "RUN_STARTED", "command": "deploy"}), json!({"eventType": "RUN_FINISHED", "result": "SUCCEEDED"})];
+    write_events(fixture, "another", "SUCCEEDED").await;
+}
+
+/// The events of a deployment that has created a table, as in `tests/histories`.
+async fn write_events(fixture: &Fixture, table: &str, result: &str) {
+    let lines = [
+        json!({"eventType": "RUN_STARTED", "command": "deploy"}),
+        json!({"eventType": "RESOURCE_SUCCEEDED", "operation": "CREATE", "resourceType": TABLE, "physicalId": table}),
+        json!({"eventType": "RUN_FINISHED", "result": result}),
+    ];
     fixture.bucket.memory.written_at(fixture.deps.services.clock.now());
     let id = ebb_core::base::execution::run_id("", fixture.deps.services.clock.now());
-    fixture.put(&run_of("S").key().events(&id), &format!("{}\n{}\n", lines[0], lines[1]));
+    fixture.put(&run_of("S").key().events(&id), &lines.map(|line| line.to_string()).join("\n"));
     fixture.wait(60_000).await;
 }
 
@@ -36,6 +43,21 @@ async fn imported_data_is_retained_until_a_deployment_has_recorded_its_policy() 
     let deployed = with_stack(json!({"Orders": imported(), "Jobs": queue()}));
     succeed(&deployed).await;
     assert_eq!(left_by_teardown(&deployed, &[]).await, NOTHING);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_failed_deployment_clears_only_what_cdkd_has_created() {
+    for (created, left) in [("orders", &[][..]), ("another", &["Orders"])] {
+        let fixture = with_stack(json!({"Orders": imported()}));
+        write_events(&fixture, created, "FAILED").await;
+        assert_eq!(left_by_teardown(&fixture, &[]).await, left);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_retain_is_no_sign_of_a_deployment() {
+    let fixture = with_stack(json!({"Orders": imported(), "Jobs": with(queue(), "deletionPolicy", json!("Retain"))}));
+    assert_eq!(left_by_teardown(&fixture, &[]).await, ["Jobs", "Orders"]);
 }
 
 #[tokio::test(start_paused = true)]

@@ -657,6 +657,21 @@ async fn the_advice_for_a_locked_stack_with_an_importer_waits_for_the_lock() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn the_role_of_a_producer_that_the_sweep_deletes_too_raises_no_doubt() {
+    let mut admitting = super::night::importing(data(), "Api");
+    admitting["resources"]["Grant"] = api(Tied::Grants)["resources"]["Grant"].take();
+    let fixture = bucket(&[], &[("Data", admitting), ("Api", state(json!({"Role": row("AWS::IAM::Role", "App", json!({}))})))]);
+    let (sweep, _) = begun(&fixture).await;
+    let mut answer = wave(&fixture, &sweep, 0, &[]).await;
+    while answer.items[0].request["dryRun"] == true {
+        let passed = StackResult::of(answer.items[0].n, answer.step, RunResult::DryRun, "");
+        answer = wave(&fixture, &sweep, answer.step, &[StackResult { is_clean: Some(true), message: None, ..passed }]).await;
+    }
+    let request = &answer.items[0].request;
+    assert!(request["confirm"] == "Data" && request["goesWith"].to_string().contains("Api"), "{request}");
+}
+
+#[tokio::test(start_paused = true)]
 async fn the_grant_of_a_producer_counts_if_that_is_deployed_after_its_dry_run() {
     for is_deployed in [false, true] {
         let fixture = bucket(&[], &[("Data", super::night::importing(data(), "Api")), ("Api", api(Tied::Grants))]);
