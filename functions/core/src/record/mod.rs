@@ -2,6 +2,7 @@
 //! counts once. The report and the event log are made from it. It has names, types, ids and errors, but no property values.
 
 pub mod cloudformation_id;
+pub mod confirmed;
 pub(crate) mod critical_path;
 pub mod foreseen;
 mod journal;
@@ -29,7 +30,6 @@ use crate::cdkd::identity::Hash;
 use crate::ports::blockers::Findings;
 use crate::record::foreseen::{Foreseen, Foresight};
 use crate::record::leftovers::Traces;
-use crate::stays::marks::Confirmed;
 use crate::{
     CallbackContext, Code, FinalSnapshot, Millis, Preflight, Reason, Remedy, Run, RunError, RunResult, Status, TaskResult,
 };
@@ -388,7 +388,7 @@ impl RunRecord {
     }
 
     /// Warns of a loss of data that the request has ordered.
-    pub(crate) fn warn_of_loss(&mut self, _: Confirmed, message: &str) {
+    pub(crate) fn warn_of_loss(&mut self, _: confirmed::Confirmed, message: &str) {
         self.add_warning(WarningKind::LostData, message);
     }
 

@@ -15,7 +15,7 @@ pub use in_teardown::{MarkedNeed, graph_with_holders};
 pub(crate) use in_teardown::{OwnHolders, retain_for_holders, retain_for_marks};
 pub(crate) use in_teardown::{reaches, retain};
 pub use inside::needs_inside;
-pub use overridden::{Confirmed, note_overridden_choices, warn_of_overridden};
+pub use overridden::{note_overridden_choices, warn_of_overridden};
 pub use spared::{FoundMark, MarkedLogs, Spared};
 
 use std::collections::{BTreeMap, BTreeSet};

@@ -16,31 +16,25 @@ use crate::{Graph, Node, ResourceRecord, RunRecord};
 /// How many needs a warning names.
 const NAMED: usize = 4;
 
-/// The proof that a request has ordered the delete of a resource in spite of what speaks against it. Only this module makes one.
-#[derive(Clone, Copy, Debug)]
-pub struct Confirmed(());
-
-impl RunRecord {
-    /// `None` unless `confirmResources` overrides the needs and the doubts about this resource.
-    pub(crate) fn confirmation(&self, node: &Node) -> Option<Confirmed> {
-        self.overrides_needs_of(node).then_some(Confirmed(()))
-    }
-}
-
 /// Notes the resources that would stay for a choice. As an effect, that also refuses a teardown whose plan is older than the choice.
 pub fn note_overridden_choices(record: &mut RunRecord, ids: &BTreeSet<String>) {
     let mut names = Vec::new();
+    let mut confirmed = None;
     for id in ids {
         let Some(row) = record.resources.get_mut(id) else { continue };
         row.foreseen.effects.insert(Effect::OverridesChoice);
         if row.would_be_deleted() {
             names.push(label::resource(&record.run.stack, id, row.construct_path.as_deref()));
+            confirmed = row.confirmation_of_choice();
         }
     }
     // Only a plan shows effects.
-    if !names.is_empty() && !record.run.dry_run && record.run.plan.is_none() {
+    if let Some(confirmed) = confirmed
+        && !record.run.dry_run
+        && record.run.plan.is_none()
+    {
         let warning = format!("the request overrides the saving or dismissal of {}", text::first(&names, NAMED, ", "));
-        record.warn_of_loss(Confirmed(()), &warning);
+        record.warn_of_loss(confirmed, &warning);
     }
 }
 
@@ -64,9 +58,8 @@ pub fn warn_of_overridden(record: &mut RunRecord, graph: &Graph, node: &Node, ho
     let name = label::resource(&run.stack, &node.id, path);
     // Another rule can still retain it, so this does not promise its delete.
     let warning = format!("confirmResources overrides the need for {name}: {reasons}");
-    if is_of_data {
-        record.warn_of_loss(Confirmed(()), &warning);
-    } else {
-        record.warn(Caution::OtherStack, &warning);
+    match record.confirmation(node) {
+        Some(confirmed) if is_of_data => record.warn_of_loss(confirmed, &warning),
+        _ => record.warn(Caution::OtherStack, &warning),
     }
 }
