@@ -54,7 +54,7 @@ def test_a_failing_emptier_goes_only_if_its_bucket_has_no_tags(app: App, name: N
         bucket = stack.physical(seed.bucket(stack, logical, objects=1, auto_delete=tagged, deletionPolicy="Retain"))
         seed.custom_resource(stack, f"{logical}Emptier", "Handler", "fail", "Custom::S3AutoDeleteObjects", [logical], BucketName=bucket)
     stack.write()
-    found = app.tear_down(stack.name)
+    found = app.tear_down(stack.name, confirmResources=["PlainEmptier", "TaggedEmptier"])
     assert [row["id"] for row in found["cause"]["left"]] == [f"{stack.name}/TaggedEmptier"]
     assert "PlainEmptier" not in (app.state(stack.name) or {})["resources"]
     assert stack.client("s3").list_objects_v2(Bucket=stack.physical("Plain"))["KeyCount"] == 1

@@ -93,17 +93,17 @@ def test_a_throttle_is_no_answer_and_a_finished_migration_stops_nothing(app):
     assert outcome(app.tear_down(stack.name)) == DELETED and stack.survivors() == []
 
 
-def test_a_namesake_and_data_that_is_gone_stop_nothing(app):
+def test_a_namesake_and_data_that_is_gone_refuse_no_stack(app):
     namesake = seed.StackBuilder(app.emulator, "Namesake")
     in_cloudformation(namesake, "AWS::Logs::LogGroup", {"LogGroupName": namesake.physical(seed.table(namesake, "Orders"))})
     namesake.write()
     gone = imported(seed.StackBuilder(app.emulator, "Drifted"))
     gone.client("dynamodb").delete_table(TableName=gone.physical("Orders"))
-    for stack in (namesake, gone):
-        assert outcome(app.tear_down(stack.name)) == DELETED and stack.survivors() == []
+    for stack, left in ((namesake, ["Orders"]), (gone, [])):
+        assert outcome(app.tear_down(stack.name)) == DELETED and stack.survivors() == left
 
 
-def test_the_target_role_asks_in_its_account_and_warns_if_it_may_not(app, ebb):
+def test_the_target_role_asks_in_its_account_and_refuses_if_it_may_not(app, ebb):
     stack = OtherStack(app.emulator, "Theirs")
     stack.client("s3").create_bucket(Bucket=STATE)
     stack.client("s3").put_object(Bucket=STATE, Key="role.json", Body=json.dumps(render("target-role.yaml")).encode())
@@ -119,5 +119,6 @@ def test_the_target_role_asks_in_its_account_and_warns_if_it_may_not(app, ebb):
     denial = {"Version": "2012-10-17", "Statement": [{"Effect": "Deny", "Action": "cloudformation:DescribeStackResources", "Resource": "*"}]}
     stack.client("iam").put_role_policy(RoleName="ebb-target", PolicyName="denial", PolicyDocument=json.dumps(denial))
     ended = ebb(*destroy).json
-    assert ended["result"] == "Deleted" and "may not call cloudformation:DescribeStackResources" in ended["warnings"][0]
+    assert ended["result"] == "Refused" and "NotChecked" in ended["message"]
+    assert ebb(*destroy, "--confirm-resource", "Orders").json["result"] == "Deleted"
     assert stack.client("dynamodb").list_tables()["TableNames"] == []

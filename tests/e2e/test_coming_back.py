@@ -73,7 +73,6 @@ def test_no_command_frees_a_name_against_a_choice_or_a_guardrail(app, ebb, title
 def test_a_preview_with_a_saved_bucket_and_a_saved_pool(app, ebb):
     deploy_platform(app.emulator, at=days_ago(9))
     preview = deploy_preview(app.emulator, "Preview-7", at=days_ago(5))
-    assert "memberships are lost" in ebb("plan", *preview.stacks).out
     assert ebb("save", "Preview-7-Data", "Uploads", "Users").code == 0
     assert "memberships are lost" not in ebb("plan", *preview.stacks).out
     assert re.findall(r"decide about (.*) again:", ebb("leftovers", "Preview-7-Data").out) == ["bucket Uploads", "user pool Users"]

@@ -68,7 +68,7 @@ def test_a_renamed_database_keeps_its_key_and_its_password(app):
     assert stack.survivors() == []
 
 
-def test_a_role_that_may_list_nothing_deletes_a_key_and_a_queue_without_a_warning(app):
+def test_a_role_that_may_list_nothing_retains_the_key_and_deletes_the_rest(app):
     stack = seed.StackBuilder(app.emulator, "Older")
     seed.key(stack, "Key")
     seed.queue(stack, "Jobs")
@@ -77,7 +77,7 @@ def test_a_role_that_may_list_nothing_deletes_a_key_and_a_queue_without_a_warnin
     app.emulator.add_faults(*({"service": one, "code": "AccessDeniedException", "status": 403, "forever": True} for one in services))
     ended = app.tear_down("Older")
     app.emulator.remove_faults()
-    assert (outcome(ended), stack.survivors()) == (DELETED, []) and "encrypt" not in str(ended)
+    assert (outcome(ended), stack.survivors()) == (DELETED, ["Key"]) and "Ebb may not list that" in str(ended)
 
 
 def test_a_table_that_aws_does_not_delete_has_the_key_that_it_names_by_an_alias(app, name):

@@ -72,7 +72,7 @@ def test_an_operator_in_ebbs_account(app, tmp_path):
         assert ebb.shell(night.command(notice, "keep", "1-Api")).code == 0
         assert only_operator.shell(night.command(notice, "save", "2-Web")).out.startswith(f"Saved (account {ACCOUNT})")
         of_data = night.command(notice, "save", "1-Data")
-        assert of_data.startswith("ebb save Home-1-Data Users Uploads Token --"), "only its pool saves a group"
+        assert of_data.startswith("ebb save Home-1-Data Uploads Token --"), "the retained pool loses nothing"
         assert only_operator.shell(of_data).code == 0
     with night.notice(tidy=True) as notice:
         assert only_operator.shell(night.command(notice, "save", "2-Data", only="Orders")).code == 0

@@ -108,9 +108,9 @@ def test_a_table_that_has_only_moved_stops_nothing(app):
     assert "CloudFormation" not in json.dumps(ended["output"].get("warnings"))
 
 
-def test_without_an_answer_about_the_retained_table_the_teardown_warns_and_continues(app, ebb):
+def test_without_an_answer_about_the_retained_table_the_teardown_is_refused(app, ebb):
     stack = imported(app, "Unanswered", has_queue=True)
-    rules = app.emulator.add_faults({**QUESTION, "code": "Throttling", "status": 400, "forever": True})
+    rules = app.emulator.add_faults({**QUESTION, "code": "AccessDenied", "status": 403, "forever": True})
     ended = ebb("destroy", stack.name, "--yes", "--json").json
     app.emulator.remove_faults(rules)
-    assert ended["result"] == "Deleted" and "cannot tell whether a CloudFormation stack has" in " ".join(ended["warnings"])
+    assert ended["result"] == "Refused" and "cannot tell whether CloudFormation has" in ended["message"]

@@ -47,4 +47,4 @@ def test_an_undo_frees_the_bucket_and_the_printed_confirmation_deletes_the_rest(
     assert "Data/Uploads" in preview.contents.lost() and {"Data/Key", "Data/Orders: item"} <= preview.contents.left()
     printed = ebb("leftovers", "delete", data, "--dry-run", *there).command("To also delete the saved data")
     assert ebb.shell(f"{printed} --yes").code == 0
-    assert {"Data/Key", "Data/Orders"} <= preview.contents.lost()
+    assert "Data/Orders" in preview.contents.lost() and "Data/Key" in preview.contents.left(), "no printed command confirms a key"

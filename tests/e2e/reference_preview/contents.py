@@ -18,7 +18,7 @@ _HASH = 8
 # What an ordinary teardown leaves.
 RETAINED = {
     "Data/Key", "Data/Orders", "Data/Orders: item", "Data/Users", "Data/Users: user", "Data/WelcomeLogGroup",
-    "Api/HandlerLogGroup", "Web/Pages", "Web/Pages: file", "Web/RenderLogGroup",
+    "Data/UsersAdmins", "Data/Users: membership", "Api/HandlerLogGroup", "Web/Pages", "Web/Pages: file", "Web/RenderLogGroup",
 }
 
 

@@ -20,6 +20,11 @@ def _rest_api(stack: StackBuilder) -> tuple[Any, str, str]:
 
 def _account(stack: StackBuilder) -> str:
     """The account's setting, which contains the role."""
+    # Other cases leave their APIs behind, for which Ebb would retain the setting.
+    for api in stack.client("apigateway").get_rest_apis()["items"]:
+        stack.client("apigateway").delete_rest_api(restApiId=api["id"])
+    for api in stack.client("apigatewayv2").get_apis()["Items"]:
+        stack.client("apigatewayv2").delete_api(ApiId=api["ApiId"])
     seed.role(stack, "Role", service="apigateway.amazonaws.com")
     role = stack.arn("Role")
     stack.client("apigateway").update_account(patchOperations=[{"op": "replace", "path": "/cloudwatchRoleArn", "value": role}])

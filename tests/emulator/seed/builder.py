@@ -7,6 +7,7 @@ import time
 import uuid
 from collections.abc import Iterable
 from email.utils import formatdate
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from ..response_fixes import WRITTEN_AT
@@ -21,9 +22,9 @@ VERSION = 16
 SINCE = {"stackIdFromInstance": 16, "stackInstanceId": 13, "exportNames": 9}
 # These fields of a resource came without a version of their own. The older forms here are from before them.
 UNVERSIONED = ("constructPath", "typedPayloadLeaves")
-# CDK's constructs give these a policy. Without one, a state that has no events looks like that of `cdkd import`.
-WITH_POLICY = ("AWS::Cognito::UserPool", "AWS::DynamoDB::GlobalTable", "AWS::DynamoDB::Table", "AWS::ECR::Repository", "AWS::KMS::Key",
-               "AWS::Logs::LogGroup", "AWS::S3::Bucket", "AWS::SecretsManager::Secret")
+_TYPES = (Path(__file__).parents[3] / "docs/reference/supported-types.txt").read_text(encoding="utf-8").splitlines()
+# The types of data get the policy that they have by default. Without one, a state that has no events looks like that of `cdkd import`.
+WITH_POLICY = {line.split()[0] for line in _TYPES if "(data" in line and not line.startswith("AWS::RDS::")}
 STATE_BUCKET = "cdkd-state-000000000000"
 Row = dict[str, Any]
 

@@ -65,7 +65,7 @@ pub fn measure() -> Result<Lock, Box<dyn std::error::Error>> {
 }
 
 async fn tear_down(lock: &mut Lock, cold: bool) -> Result<(), Failure> {
-    let setup = Setup::of(SAMPLE)?;
+    let setup = Setup::of(sample())?;
     let (bucket, run, services, keeper) = (&setup.bucket, &setup.run, &setup.services, setup.keeper());
 
     ebb_lock_keeper::handle(KeeperRequest::Acquire { run: run.clone(), execution: Default::default() }, &keeper).await?;
@@ -181,6 +181,14 @@ fn by_kind(calls: &[String]) -> BTreeMap<String, usize> {
         *kinds.entry(format!("{operation} {kind}")).or_default() += 1;
     }
     kinds
+}
+
+/// Its schema records no policy. Without one, Ebb would retain the log group, and write a list of leftovers.
+fn sample() -> String {
+    SAMPLE.replace(
+        r#""resourceType": "AWS::Logs::LogGroup","#,
+        r#""resourceType": "AWS::Logs::LogGroup", "deletionPolicy": "Delete","#,
+    )
 }
 
 fn input() -> serde_json::Value {

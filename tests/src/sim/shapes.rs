@@ -132,6 +132,7 @@ impl Shape {
         let with = retained_with(&promises, own);
         rows.iter_mut().for_each(|row| row.retained |= with.contains(&row.id) || for_others.contains(&*row.id));
         keep_keys_and_passwords(&mut rows, &promises);
+        keep_handlers_of_databases(&mut rows);
         let shared = handed_over(&rows, &promises);
         let other_objects = vec![
             (format!("cdkd/Bystander/{region}/state.json"), bystander(region)),
@@ -353,6 +354,19 @@ pub fn keep_keys_and_passwords(rows: &mut [Row], promises: &Promises) {
         let is_kept = |row: &&mut Row| used.contains(&row.id) && kinds::is_credential(&row.resource_type);
         let Some(row) = rows.iter_mut().filter(|row| !row.retained).find(is_kept) else { return };
         row.retained = true;
+    }
+}
+
+/// No policy shows what a handler may do in a retained database, so a custom resource that depends on one is retained, too.
+fn keep_handlers_of_databases(rows: &mut [Row]) {
+    let is_database = |row: &&Row| ebb_types::holds::is_holder(&row.resource_type) && ebb_types::has_contents(&row.resource_type);
+    let mut reaching: BTreeSet<String> =
+        rows.iter().filter(|row| row.retained).filter(is_database).map(|row| row.id.clone()).collect();
+    while let Some(row) =
+        rows.iter_mut().find(|row| !reaching.contains(&row.id) && row.needs.iter().any(|need| reaching.contains(need)))
+    {
+        row.retained |= row.is_custom && row.target.is_none();
+        reaching.insert(row.id.clone());
     }
 }
 

@@ -138,16 +138,16 @@ mod tests {
         let counts = Vec::from_iter(few.iter().zip(many).map(|(few, many)| (few.what, few.requests, many.requests)));
         let expected = [
             ("the first plan, which writes the indexes", 89, 119),
-            ("tidy, none due", 50, 90),
-            ("leftovers, none due", 142, 261),
-            ("leftovers STACK", 31, 31),
-            ("tidy, all due", 162, 270),
-            ("leftovers, all due", 115, 196),
-            ("leftovers, all due, with a limit", 115, 258),
-            ("widget, all due", 103, 182),
-            ("leftovers dismiss STACK", 23, 23),
+            ("tidy, none due", 70, 130),
+            ("leftovers, none due", 164, 301),
+            ("leftovers STACK", 34, 34),
+            ("tidy, all due", 182, 302),
+            ("leftovers, all due", 137, 228),
+            ("leftovers, all due, with a limit", 137, 298),
+            ("widget, all due", 123, 214),
+            ("leftovers dismiss STACK", 31, 31),
             ("plan", 55, 55),
-            ("teardown", 107, 107),
+            ("teardown", 116, 116),
         ];
         assert_eq!(counts, expected);
     }

@@ -369,7 +369,10 @@ impl Oracle {
 
     /// What only a person is sure to delete.
     pub(super) fn never_deleted(&self) -> Vec<&Id> {
-        self.known.iter().filter(|(_, known)| known.is_spared || known.is_orphan || known.may_stay).map(|(id, _)| id).collect()
+        // A saving also covers later data under its name.
+        let stays =
+            |id: &Id, known: &Known| known.is_spared || known.is_orphan || known.may_stay || self.chosen_before.contains(id);
+        self.known.iter().filter(|(id, known)| stays(id, known)).map(|(id, _)| id).collect()
     }
 
     /// What exists although Ebb may delete it, and nothing that stays has ever named it.
