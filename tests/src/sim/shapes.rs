@@ -132,7 +132,7 @@ impl Shape {
         let with = retained_with(&promises, own);
         rows.iter_mut().for_each(|row| row.retained |= with.contains(&row.id) || for_others.contains(&*row.id));
         keep_keys_and_passwords(&mut rows, &promises);
-        keep_handlers_of_databases(&mut rows);
+        keep_handlers(&mut rows);
         let shared = handed_over(&rows, &promises);
         let other_objects = vec![
             (format!("cdkd/Bystander/{region}/state.json"), bystander(region)),
@@ -357,8 +357,13 @@ pub fn keep_keys_and_passwords(rows: &mut [Row], promises: &Promises) {
     }
 }
 
-/// No policy shows what a handler may do in a retained database, so a custom resource that depends on one is retained, too.
-fn keep_handlers_of_databases(rows: &mut [Row]) {
+/// CDK's helper stays with a retained bucket. No policy shows what a handler may do in a retained database, so a custom resource that
+/// depends on one is retained, too.
+fn keep_handlers(rows: &mut [Row]) {
+    let by_policy: BTreeSet<String> = rows.iter().filter(|row| row.by_policy).map(|row| row.id.clone()).collect();
+    for row in rows.iter_mut() {
+        row.retained |= row.target.as_ref().is_some_and(|bucket| by_policy.contains(bucket));
+    }
     let is_database = |row: &&Row| ebb_types::holds::is_holder(&row.resource_type) && ebb_types::has_contents(&row.resource_type);
     let mut reaching: BTreeSet<String> =
         rows.iter().filter(|row| row.retained).filter(is_database).map(|row| row.id.clone()).collect();

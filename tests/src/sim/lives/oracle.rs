@@ -78,6 +78,8 @@ pub(super) struct Oracle {
     named_before: BTreeMap<Id, BTreeSet<Id>>,
     /// The names of saved or dismissed resources that someone else has deleted.
     chosen_before: BTreeSet<Id>,
+    /// What anyone has ever asked to save. That also covers later data under the same name.
+    saved_names: BTreeSet<Id>,
     /// What someone else has deleted while no list had it.
     deleted_unseen: BTreeSet<Id>,
     /// What can have a mark that no list leads to: for a resource that was deleted as no leftover, or for a person's choice
@@ -200,6 +202,7 @@ impl Oracle {
         let known = self.known.entry(part.id()).or_default();
         known.may_stay = true;
         known.is_chosen = true;
+        self.saved_names.insert(part.id());
         if self.record_of(&part.id()).is_some() {
             self.marked_without_list.extend(part.key().cloned());
         }
@@ -369,9 +372,8 @@ impl Oracle {
 
     /// What only a person is sure to delete.
     pub(super) fn never_deleted(&self) -> Vec<&Id> {
-        // A saving also covers later data under its name.
         let stays =
-            |id: &Id, known: &Known| known.is_spared || known.is_orphan || known.may_stay || self.chosen_before.contains(id);
+            |id: &Id, known: &Known| known.is_spared || known.is_orphan || known.may_stay || self.saved_names.contains(id);
         self.known.iter().filter(|(id, known)| stays(id, known)).map(|(id, _)| id).collect()
     }
 
