@@ -14,8 +14,8 @@ from ..ordinary.team import Team
 from .pipeline import APP, Pipeline
 from .promises import contents_of
 
-_RETAINED = {"Data/Key", "Data/Orders: item", "Data/Users: user", "Web/Pages: file"}
-_SAVED = _RETAINED | {"Data/Uploads: file", "Data/Users: membership"}
+_RETAINED = {"Data/Key", "Data/Orders: item", "Data/Users: user", "Data/Users: membership", "Web/Pages: file"}
+_SAVED = _RETAINED | {"Data/Uploads: file"}
 
 
 class _Swept:
