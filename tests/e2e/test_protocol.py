@@ -5,11 +5,11 @@ import json
 import re
 import sys
 
-import boto3
 import pytest
 
 from app import ARTIFACTS, PROTOCOL, REGION, ROOT, App
 from emulator import Emulator, seed, until
+from emulator.clients import make_client
 
 sys.path.insert(0, str(ROOT / "infra"))
 
@@ -54,7 +54,7 @@ def own_app():
 @pytest.fixture
 def redefine(own_app):
     """Gives a state machine the definition that an execution of another version has, until the test ends."""
-    sfn, before = boto3.client("stepfunctions", endpoint_url=own_app.emulator.ministack, region_name=REGION), {}
+    sfn, before = make_client("stepfunctions", own_app.emulator.ministack, region=REGION), {}
 
     def define(arn, definition):
         sfn.update_state_machine(stateMachineArn=arn, definition=definition)
