@@ -27,11 +27,23 @@ pub(super) fn retain(record: &mut RunRecord, graph: &Graph, doubtful: &Reasons) 
     let offer = record.run.offer(RequestOption::ConfirmResources.field(), ". With confirmResources, Ebb deletes it");
     let mut retained = Reasons::new();
     for node in graph.nodes() {
-        let is_open = record.resources.get(&node.id).is_some_and(|row| row.is_open() && row.shared.is_none());
-        let Some(why) = doubtful.get(&node.id).filter(|_| is_open) else { continue };
-        match record.confirmation(node) {
-            Some(confirmed) => record.warn_of_loss(confirmed, &format!("confirmResources deletes {}, although {why}", node.id)),
-            None => _ = retained.insert(node.id.clone(), format!("retained, because {why}{offer}")),
+        let confirmation = record.confirmation(node);
+        let (Some(why), Some(row)) = (doubtful.get(&node.id), record.resources.get_mut(&node.id)) else { continue };
+        if row.shared.is_some() {
+            continue;
+        }
+        let is_only_needed = row.is_retained() && (row.has_reason(Code::StillNeeded) || row.has_reason(Code::HoldsRetained));
+        match confirmation {
+            Some(confirmed) if row.is_open() => {
+                record.warn_of_loss(confirmed, &format!("confirmResources deletes {}, although {why}", node.id));
+            }
+            None if row.is_open() => _ = retained.insert(node.id.clone(), format!("retained, because {why}{offer}")),
+            // The need can end before the doubt does, and `deleteData` alone would then delete the leftover.
+            None if is_only_needed && !record.run.is_of_leftovers() => {
+                (row.reason, row.is_in_doubt) = (Some(Code::Retained.into()), true);
+                retained.insert(node.id.clone(), format!("{}. Also, {why}", row.message.as_deref().unwrap_or_default()));
+            }
+            _ => {}
         }
     }
     if !record.run.is_of_leftovers() {

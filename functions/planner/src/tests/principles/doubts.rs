@@ -109,3 +109,18 @@ async fn data_stays_until_ebb_can_read_the_other_stacks_or_a_person_confirms_it(
     repaired.fail(format!("GET {}", UNREAD[1]), 0, BucketErrorKind::Denied);
     assert_eq!(left_by_tidy(&repaired).await, NOTHING);
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_doubt_still_counts_when_the_other_stack_that_needed_the_data_is_gone() {
+    let tidy = || run("S", REGION, json!({"onlyLeftovers": true, "deleteData": true}));
+    for (table, left) in [(imported(), &["Orders"][..]), (with(imported(), "deletionPolicy", json!("Delete")), &[])] {
+        let fixture = with_stack(json!({"Orders": table}));
+        deploy(&fixture, "Prod", json!({"Grant": grant("arn:aws:dynamodb:us-east-1:123456789012:table/orders")}));
+        assert_eq!(left_by_teardown(&fixture, &[]).await, ["Orders"]);
+        tear_down(&fixture, run_of("Prod"), &[]).await;
+        assert_eq!(not_deleted(&tear_down(&fixture, tidy(), &[]).await), left);
+        if !left.is_empty() {
+            assert_eq!(left_by_tidy(&fixture).await, NOTHING);
+        }
+    }
+}
