@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
+import json
 import re
 from typing import Any
 
-from ministack.services import ec2, rds
+from ministack.services import ec2, rds, secretsmanager
 
 # The status, the headers and the body.
 Answer = tuple[int, dict[str, str], bytes]
@@ -17,6 +18,7 @@ def apply() -> None:
     _list_db_snapshots_in_pages()
     _rename_db_instances()
     _report_the_keys_of_ebs()
+    _list_the_keys_of_secrets()
 
 
 def _list_db_snapshots_in_pages() -> None:
@@ -65,3 +67,18 @@ def _report_the_keys_of_ebs() -> None:
     ec2._ACTION_MAP["CreateVolume"] = create_volume
     ec2._volume_inner_xml = lambda volume: of_volume(volume) + keys.get(volume["VolumeId"], "")
     ec2._snapshot_inner_xml = lambda snapshot: of_snapshot(snapshot) + keys.get(snapshot["VolumeId"], "")
+
+
+def _list_the_keys_of_secrets() -> None:
+    """https://docs.aws.amazon.com/secretsmanager/latest/apireference/API_SecretListEntry.html"""
+    list_secrets = secretsmanager._list_secrets
+
+    def with_keys(data: dict[str, Any]) -> Answer:
+        status, headers, body = list_secrets(data)
+        page = json.loads(body)
+        for entry in page["SecretList"]:
+            if key := secretsmanager._secrets[entry["Name"]].get("KmsKeyId"):
+                entry["KmsKeyId"] = key
+        return status, headers, json.dumps(page).encode()
+
+    secretsmanager._list_secrets = with_keys

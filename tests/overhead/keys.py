@@ -18,7 +18,8 @@ from night import Account, measure, sweep  # noqa: E402
 
 from emulator import Emulator, seed  # noqa: E402
 
-LISTED = ("backup", "docdb-elastic", "ec2", "elasticache", "fsx", "memorydb", "neptune-graph", "rds", "redshift", "redshift-serverless")
+LISTED = ("backup", "docdb-elastic", "ec2", "elasticache", "fsx", "memorydb", "neptune-graph", "rds", "redshift", "redshift-serverless",
+          "dynamodb:DescribeTable", "dynamodb:ListTables", "secretsmanager:ListSecrets", "ssm:DescribeParameters")
 # How many snapshots the region has, and how many previews one sweep deletes.
 ROUNDS = ((100, 1), (1000, 1), (1000, 30))
 
@@ -37,7 +38,7 @@ def count(emulator: Emulator, machine: str, snapshots: int, previews: int) -> di
     night = measure(account, True, lambda: sweep(account, machine))
     if night.survivors:
         raise SystemExit(f"AWS still has {night.survivors}: {night.results}")
-    calls = sum(number for name, number in night.calls.items() if name.partition(":")[0] in LISTED)
+    calls = sum(number for name, number in night.calls.items() if name in LISTED or name.partition(":")[0] in LISTED)
     return {"snapshots": snapshots, "previews": previews, "calls": calls, "throttles": sum(night.throttles.values())}
 
 

@@ -23,6 +23,7 @@ pub(crate) const READS: &[&str] = &[
     "dynamodb:DescribeBackup",
     "dynamodb:GetResourcePolicy",
     "dynamodb:ListBackups",
+    "dynamodb:ListTables",
     "ec2:DescribeImages",
     "ec2:DescribeVpcs",
     "fsx:DescribeBackups",
@@ -35,6 +36,8 @@ pub(crate) const READS: &[&str] = &[
     "redshift-serverless:ListNamespaces",
     "redshift-serverless:ListSnapshots",
     "secretsmanager:GetResourcePolicy",
+    "secretsmanager:ListSecrets",
+    "ssm:DescribeParameters",
     "ssm:ListTagsForResource",
     "tag:GetResources",
 ];

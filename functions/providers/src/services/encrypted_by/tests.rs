@@ -79,6 +79,9 @@ fn lists() -> Vec<(&'static str, String, &'static str)> {
             "",
         ),
         ("fsx.DescribeFileSystems", json("FileSystems", "FileSystemId", "KmsKeyId"), "AWS::FSx::FileSystem"),
+        ("dynamodb.ListTables", json!({"TableNames": ["saved"]}).to_string(), "AWS::DynamoDB::GlobalTable"),
+        ("secretsmanager.ListSecrets", json("SecretList", "ARN", "KmsKeyId"), "AWS::SecretsManager::Secret"),
+        ("ssm.DescribeParameters", json("Parameters", "Name", "KeyId"), ""),
         ("fsx.DescribeBackups", json("Backups", "BackupId", "KmsKeyId"), ""),
         (
             "backup.ListRecoveryPointsByBackupVault",
@@ -92,6 +95,7 @@ fn lists() -> Vec<(&'static str, String, &'static str)> {
 async fn each_list_shows_data_by_its_key_alone_and_the_keys_of_a_run_share_it() {
     for (operation, answer, resource_type) in lists() {
         let script = Script::answers_nothing()
+            .answering("DescribeTable", json!({"Table": {"SSEDescription": {"KMSMasterKeyArn": KEY}}}))
             .answering("GetCluster", json!({"cluster": {"kmsKeyId": KEY}}))
             .answering("GetClusterSnapshot", json!({"snapshot": {"kmsKeyId": KEY}}))
             .answering(
@@ -130,6 +134,15 @@ async fn what_ends_with_its_database_is_no_data_of_its_own_but_a_database_counts
         let script = Script::answers_nothing().answering(&format!("Describe{noun}s"), answer);
         assert_eq!(key(ID).encrypted(&script).await.found.len(), usize::from(counts), "{more}");
     }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_table_or_a_secret_that_is_being_deleted_holds_no_key_and_neither_does_the_secret_of_a_service() {
+    let table = json!({"Table": {"TableStatus": "DELETING", "SSEDescription": {"KMSMasterKeyArn": KEY}}});
+    let secrets = json!([{"KmsKeyId": KEY, "DeletedDate": 1_765_000_000}, {"KmsKeyId": KEY, "OwningService": "rds"}]);
+    let script = Script::answers_nothing().answering("ListTables", json!({"TableNames": ["orders"]}));
+    let script = script.answering("DescribeTable", table).answering("ListSecrets", json!({"SecretList": secrets}));
+    assert_eq!(key(ID).encrypted(&script).await, EncryptedData::default());
 }
 
 #[tokio::test(start_paused = true)]

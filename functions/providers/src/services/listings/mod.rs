@@ -1,9 +1,10 @@
-//! Lists the databases, volumes, snapshots and backups that the account has in one region, each with the key that it reports.
+//! Lists the databases, tables, secrets, volumes, snapshots and backups that the account has in one region, each with the key that it reports.
 //!
 //! Two questions read these lists: which copies a resource has (`copies_of`), and what a key encrypts (`encrypted_by`). For example,
 //! the checks of a database and of two keys need the snapshots of RDS. They are made in one call of the worker, which lists these once.
 
 mod ec2;
+mod stores;
 cfg_if::cfg_if! {
     if #[cfg(feature = "all-services")] {
         mod caches;
@@ -87,9 +88,9 @@ pub(super) fn too_long() -> ProviderError {
 }
 
 #[cfg(feature = "all-services")]
-const ALL: &[&[List]] = &[rds::LISTS, ec2::LISTS, caches::LISTS, others::LISTS];
+const ALL: &[&[List]] = &[rds::LISTS, ec2::LISTS, caches::LISTS, others::LISTS, stores::LISTS];
 #[cfg(not(feature = "all-services"))]
-const ALL: &[&[List]] = &[ec2::LISTS];
+const ALL: &[&[List]] = &[ec2::LISTS, stores::LISTS];
 
 /// Reads the `wanted` lists at the same time.
 pub(super) async fn read(wanted: impl Fn(&List) -> bool, cx: &Cx<'_>) -> Result<Vec<(&'static List, Arc<Listing>)>> {

@@ -1,0 +1,78 @@
+//! The tables of DynamoDB, the secrets of Secrets Manager, and the encrypted parameters of Systems Manager.
+
+use aws_sdk_dynamodb::types::TableStatus;
+use aws_sdk_ssm::types::ParameterStringFilter;
+use futures::{StreamExt, TryStreamExt, stream};
+
+use super::{List, Listing, Stored};
+use crate::prelude::*;
+
+/// DynamoDB allows 2,500 of these reads a second: <https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/Constraints.html>
+const TABLES_AT_ONCE: usize = 25;
+
+pub(super) const LISTS: &[List] = &[
+    List {
+        service: "DynamoDB",
+        noun: "table",
+        types: &["AWS::DynamoDB::Table", "AWS::DynamoDB::GlobalTable"],
+        copies_of: &[],
+        fill: |listing, aws| Box::pin(tables(listing, aws)),
+    },
+    List {
+        service: "SecretsManager",
+        noun: "secret",
+        types: &["AWS::SecretsManager::Secret"],
+        copies_of: &[],
+        fill: |listing, aws| Box::pin(secrets(listing, aws)),
+    },
+    List {
+        service: "SSM",
+        noun: "parameter",
+        types: &[],
+        copies_of: &[],
+        fill: |listing, aws| Box::pin(parameters(listing, aws)),
+    },
+];
+
+async fn tables(listing: &mut Listing, aws: &Clients) -> Result<()> {
+    let mut pages = aws.dynamodb().list_tables().into_paginator().send();
+    while let Some(page) = pages.try_next().await? {
+        listing.count_page()?;
+        let reads = Vec::from_iter(page.table_names().iter().map(|name| table(name, aws)));
+        let found: Vec<Option<Stored>> = stream::iter(reads).buffered(TABLES_AT_ONCE).try_collect().await?;
+        listing.items.extend(found.into_iter().flatten());
+    }
+    Ok(())
+}
+
+/// A teardown does not wait until a table has vanished, so one that is being deleted must not hold the key of the next stack.
+async fn table(name: &str, aws: &Clients) -> Result<Option<Stored>> {
+    let answer = aws.dynamodb().describe_table().table_name(name).send().await.ignore(&["ResourceNotFoundException"])?;
+    let table = answer.and_then(|answer| answer.table).filter(|table| table.table_status != Some(TableStatus::Deleting));
+    Ok(table.map(|table| Stored::new(Some(name), table.sse_description().and_then(|sse| sse.kms_master_key_arn()))))
+}
+
+/// A secret that a service manages, such as the password of a database, is deleted with its resource.
+async fn secrets(listing: &mut Listing, aws: &Clients) -> Result<()> {
+    let mut pages = aws.secrets().list_secrets().max_results(100).into_paginator().send();
+    while let Some(page) = pages.try_next().await? {
+        listing.count_page()?;
+        for one in page.secret_list().iter().filter(|one| one.deleted_date().is_none() && one.owning_service().is_none()) {
+            listing.items.push(Stored::new(one.arn(), one.kms_key_id()));
+        }
+    }
+    Ok(())
+}
+
+async fn parameters(listing: &mut Listing, aws: &Clients) -> Result<()> {
+    let encrypted = ParameterStringFilter::builder().key("Type").values("SecureString").build();
+    let encrypted = encrypted.map_err(|_| ProviderError::invalid_response("the filter for parameters is incomplete"))?;
+    let mut pages = aws.ssm().describe_parameters().parameter_filters(encrypted).max_results(50).into_paginator().send();
+    while let Some(page) = pages.try_next().await? {
+        listing.count_page()?;
+        for one in page.parameters() {
+            listing.items.push(Stored::new(one.name(), one.key_id()));
+        }
+    }
+    Ok(())
+}
