@@ -90,6 +90,26 @@ impl<'a> FoundBlocker<'a> {
         FoundBlocker { tags, ..self }
     }
 
+    /// For a type without tags: asks CloudFormation whether it has the resource under one of these types and IDs.
+    #[cfg(feature = "all-services")]
+    pub(crate) async fn unless_of_cloudformation(self, forms: &[(&str, String)], cx: &Cx<'_>) -> Result<Self> {
+        let Some(identity) = &self.blocker.identity else { return Ok(self) };
+        if cx.inventory.recorded().await?.iter().any(|recorded| recorded.is(identity)) {
+            return Ok(self);
+        }
+        for (resource_type, id) in forms {
+            let stack = match services::leftovers::cloudformation::stack_name(resource_type, id, cx).await {
+                // Where the organization forbids CloudFormation, no stack of it exists.
+                Err(ProviderError::Call(call)) if ebb_core::teardown::call::is_by_service_control_policy(&call.message) => break,
+                answer => answer.map_err(ProviderError::of_another_resource)?,
+            };
+            if let Some(stack) = stack {
+                return Ok(self.tagged(vec![(CLOUDFORMATION.to_owned(), stack)]));
+            }
+        }
+        Ok(self)
+    }
+
     /// Its class once the run has deleted everything that needs the resource.
     pub(crate) fn at_delete(self, class: Class) -> Self {
         FoundBlocker { at_delete: Some(class), ..self }

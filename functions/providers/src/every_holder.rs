@@ -22,7 +22,6 @@ const WITHOUT_A_CASE: &[(&str, &[&str])] = &[
         "the delete itself removes all that is attached",
         &[
             "AWS::IAM::AccessKey",
-            "AWS::IAM::Group",
             "AWS::IAM::InstanceProfile",
             "AWS::IAM::Policy",
             "AWS::IAM::User",

@@ -77,6 +77,7 @@ mod tests {
         "AWS::EKS::Cluster",
         "AWS::EMR::Cluster",
         "AWS::HealthImaging::",
+        "AWS::IAM::Group",
         "AWS::ImageBuilder::Image",
         "AWS::IoT::Policy",
         "AWS::Omics::",

@@ -16,7 +16,7 @@ pub(crate) mod leftovers;
 mod listings;
 mod logs;
 pub(crate) mod remnants;
-mod s3;
+pub(crate) mod s3;
 mod secrets;
 mod sfn;
 mod sns;
@@ -185,7 +185,7 @@ functions! {
         "AWS::Events::EventBus" => delete(events::event_bus) current(events::current_bus) contents(events::bus_contents);
         "AWS::Events::Rule" => delete(events::rule);
         "AWS::IAM::AccessKey" => delete(iam::user::access_key);
-        "AWS::IAM::Group" => delete(iam::group::group) current(iam::current::group);
+        "AWS::IAM::Group" => delete(iam::group::group) current(iam::current::group) blockers(iam::group::foreign_members);
         "AWS::IAM::InstanceProfile" => delete(iam::role::instance_profile) current(iam::current::instance_profile);
         "AWS::IAM::ManagedPolicy" =>
             delete(iam::policy::managed_policy) current(iam::current::managed_policy) blockers(iam::policy::users);

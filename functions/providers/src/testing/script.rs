@@ -283,9 +283,10 @@ impl HttpConnector for Script {
             shared.operations.push(operation::of(&request).to_owned());
             shared.changes.extend((!operation::reads(&request)).then(|| text.clone()));
             shared.headers.extend(request.headers().iter().map(|(name, value)| (name.to_owned(), value.to_owned())));
-            shared.calls.pop_front()
+            let is_next = shared.calls.front().is_some_and(|call| call.wants.iter().all(|want| text.contains(want.as_str())));
+            let of_operation = if is_next { None } else { self.for_operation(&request, &body) };
+            of_operation.or_else(|| shared.calls.pop_front())
         };
-        let expected = expected.or_else(|| self.for_operation(&request, &body));
         let failure = || self.fails.as_ref().and_then(|(code, message)| failure(&request, code, message));
         let nothing = || self.answers_nothing.then(|| success(&request, &body, "")).flatten();
         let call = expected.or_else(|| self.otherwise.clone()).or_else(failure).or_else(nothing);

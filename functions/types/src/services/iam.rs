@@ -20,6 +20,7 @@ pub(super) const TYPES: &[Type] = &[
             "iam:RemoveUserFromGroup",
         ])
         .compared()
+        .has_blockers()
         .contains(&["AWS::IAM::GroupPolicy", "AWS::IAM::Policy"])
         .duration(2, 5)
         .always()

@@ -17,6 +17,7 @@ use crate::ids::{Parent, child};
 use crate::prelude::*;
 use crate::unrecorded;
 
+const API_MAPPING: &str = "AWS::ApiGatewayV2::ApiMapping";
 const BASE_PATH: &str = "AWS::ApiGateway::BasePathMapping";
 const PRIVATE: &str = "AWS::ApiGateway::BasePathMappingV2";
 
@@ -103,8 +104,13 @@ impl Mapping {
         let Mapping { domain, path, .. } = &self;
         let base_path = |path: &str| (BASE_PATH, format!("{domain}|{path}"));
         let mut forms = if path == ROOT { vec![base_path(ROOT), base_path("")] } else { vec![base_path(path)] };
+        let mut in_cloudformation = forms.clone();
         match &self.address {
-            Address::Regional { mapping_id } => forms.push(("AWS::ApiGatewayV2::ApiMapping", format!("{mapping_id}|{domain}"))),
+            Address::Regional { mapping_id } => {
+                forms.push((API_MAPPING, format!("{mapping_id}|{domain}")));
+                // https://docs.aws.amazon.com/AWSCloudFormation/latest/TemplateReference/aws-resource-apigatewayv2-apimapping.html
+                in_cloudformation.push((API_MAPPING, mapping_id.clone()));
+            }
             // A state has the ARN of this type, which AWS does not return. Each recorded mapping of the domain may be this one.
             Address::Other { domain_id: Some(id) } => {
                 let is_of_domain = |recorded: &&Recorded| recorded.resource_type == PRIVATE && recorded.physical_id.contains(id);
@@ -115,7 +121,7 @@ impl Mapping {
         }
         let name = format!("the mapping of {domain}/{}", if path == ROOT { "" } else { path });
         let found = FoundBlocker::new(unrecorded::added(cx).await?, name).recorded_as(forms, cx).await?;
-        Ok(found.removed_by(self.remove(cx)))
+        Ok(found.unless_of_cloudformation(&in_cloudformation, cx).await?.removed_by(self.remove(cx)))
     }
 
     async fn remove(self, cx: &Cx<'_>) -> Result<()> {

@@ -1,6 +1,10 @@
 //! Groups, and the memberships that a stack added to them.
 
+use ebb_core::Row;
+use ebb_core::base::json;
+
 use super::{deleted, name, principals, recorded_name};
+use crate::blockers::holders::departs;
 use crate::prelude::*;
 
 /// Ebb reads the members from IAM, because members that are not in the state block the delete too.
@@ -29,6 +33,32 @@ pub(crate) async fn group(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     }
     cx.fence.check().await?;
     deleted(iam.delete_group().group_name(group).send().await, attachments)
+}
+
+/// The members that no resource of the run has added. They would lose the group's permissions.
+pub(crate) async fn foreign_members<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
+    let group = recorded_name(r)?;
+    let members = cx.aws.iam().get_group().group_name(group).into_paginator().items().send().try_collect().await?;
+    let mut found = Vec::new();
+    for user in members.iter().map(|member| member.user_name()) {
+        if !departs("AWS::IAM::User", user, cx).await? && !cx.inventory.rows().await?.iter().any(|row| adds(row, user, group)) {
+            let why = format!("the user {user} is a member, and this stack has not added it");
+            found.push(FoundBlocker::new(Class::Relying, format!("the user {user}")).explained(why));
+        }
+    }
+    Ok(found)
+}
+
+fn adds(row: &Row, user: &str, group: &str) -> bool {
+    let names = |property: &str, wanted: &str| {
+        let listed = row.properties.get(property).map(json::items).unwrap_or_default();
+        listed.iter().filter_map(Value::as_str).any(|one| name(one).eq_ignore_ascii_case(wanted))
+    };
+    match row.resource_type.as_str() {
+        "AWS::IAM::UserToGroupAddition" => names("GroupName", group) && names("Users", user),
+        "AWS::IAM::User" => names("Groups", group) && row.address().is_ok_and(|id| name(id).eq_ignore_ascii_case(user)),
+        _ => false,
+    }
 }
 
 /// The recorded id does not identify anything in AWS. Ebb removes the recorded users from the recorded group; other members stay.

@@ -34,6 +34,16 @@ pub(crate) async fn owner(r: &Resource, cx: &Cx<'_>) -> Result<Standing> {
     Ok(standing)
 }
 
+/// The name of the stack that has a resource of this type and ID, for a type whose resources get no tags.
+#[cfg(feature = "all-services")]
+pub(crate) async fn stack_name(resource_type: &str, id: &str, cx: &Cx<'_>) -> Result<Option<String>> {
+    let resources = described(cx.aws.cloudformation().describe_stack_resources().physical_resource_id(id)).await?;
+    let own =
+        resources.iter().find(|found| found.physical_resource_id() == Some(id) && found.resource_type() == Some(resource_type));
+    let has_it = own.map_or(resources.len() >= MOST_DESCRIBED, |own| !has_let_go(own));
+    Ok(if has_it { resources[0].stack_name.clone() } else { None })
+}
+
 async fn described(request: DescribeStackResourcesFluentBuilder) -> Result<Vec<StackResource>> {
     match request.send().await {
         Ok(found) => Ok(found.stack_resources.unwrap_or_default()),

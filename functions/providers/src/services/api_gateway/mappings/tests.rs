@@ -14,12 +14,16 @@ fn rest_api() -> Bench {
     Bench::new("AWS::ApiGateway::RestApi", "api1", json!({}))
 }
 
+fn in_no_stack(script: Script) -> Script {
+    script.refusing("DescribeStackResources", 400, "ValidationError", "Stack for it does not exist")
+}
+
 /// `api1` has its stage `prod` at the root of a regional domain, and its stage `test` in an edge-optimized one.
 fn domains(script: Script, with_edge: bool) -> Script {
     let domain = |name: &str, kind: &str| json!({"domainName": name, "endpointConfiguration": {"types": [kind]}});
     let regional =
         |id: &str, api: &str, key: &str| json!({"apiMappingId": id, "apiId": api, "apiMappingKey": key, "stage": "prod"});
-    let script = script
+    let script = in_no_stack(script)
         .json(&["GET", "/domainnames?"], 200, json!({"item": [domain("a.example", "REGIONAL"), domain("b.example", "EDGE")]}))
         .json(
             &["GET", "/v2/domainnames/a.example/apimappings"],
@@ -67,6 +71,26 @@ async fn a_recorded_mapping_is_known_in_each_form_of_its_id() {
     assert_eq!(found(&bench).await[0], ("the mapping of a.example/ of the stack Other".into(), Action::Refuse(Code::NotEmpty)));
 }
 
+/// The IDs are what `Ref` returns for the two types.
+#[tokio::test]
+async fn delete_data_removes_no_mapping_that_cloudformation_has() {
+    for (kind, id, status, action) in [
+        (API_MAPPING, "m1", "CREATE_COMPLETE", Action::Refuse(Code::NotEmpty)),
+        (BASE_PATH, "a.example|(none)", "UPDATE_COMPLETE", Action::Refuse(Code::NotEmpty)),
+        (API_MAPPING, "m1", "DELETE_SKIPPED", Action::Remove { data: true }),
+        ("AWS::ApiGatewayV2::Route", "m1", "CREATE_COMPLETE", Action::Remove { data: true }),
+    ] {
+        let answer = format!(
+            "<StackResources><member><StackName>Edge</StackName><ResourceType>{kind}</ResourceType>\
+             <PhysicalResourceId>{id}</PhysicalResourceId><ResourceStatus>{status}</ResourceStatus></member></StackResources>"
+        );
+        let mut bench = http_api();
+        bench.run.options.delete_data = true;
+        let checked = bench.check(&domains(Script::new(), false).answering("DescribeStackResources", answer)).await;
+        assert_eq!(checked.blockers.listed[0].action, action, "{kind} {status}");
+    }
+}
+
 #[tokio::test]
 async fn a_custom_resource_may_still_remove_a_mapping() {
     for (kind, course, action) in [
@@ -102,7 +126,7 @@ async fn domains_that_may_not_be_listed_are_a_warning_and_a_throttle_is_no_answe
 async fn a_private_domain_is_read_by_its_id() {
     let private = json!({"domainName": "in.example", "domainNameId": "d1e2f3", "endpointConfiguration": {"types": ["PRIVATE"]}});
     let script = || {
-        let script = Script::new().json(&["/domainnames?"], 200, json!({"item": [private]}));
+        let script = in_no_stack(Script::new()).json(&["/domainnames?"], 200, json!({"item": [private]}));
         script.json(&["/basepathmappings?", "domainNameId=d1e2f3"], 200, json!({"item": [{"restApiId": "api1"}]}))
     };
     let mut bench = rest_api();
@@ -124,7 +148,7 @@ fn listed(script: Script, names: &[&str]) -> Script {
 /// The domain has one mapping, to this API.
 fn read(script: Script, domain: &str, api: &str) -> Script {
     let mapping = json!({"apiMappingId": "m1", "apiId": api, "stage": "prod"});
-    script.json(&["GET", &format!("/{domain}/apimappings")], 200, json!({"items": [mapping]}))
+    in_no_stack(script).json(&["GET", &format!("/{domain}/apimappings")], 200, json!({"items": [mapping]}))
 }
 
 fn throttled(script: Script, domain: &str) -> Script {
@@ -154,7 +178,7 @@ async fn checks_share_their_reads_and_a_delete_asks_afresh() {
     let stage = |name: &str| Bench::new("AWS::ApiGatewayV2::Stage", name, json!({"ApiId": "api1"}));
     Box::pin(with_shared_reads(async {
         assert!(refuses(&http_api().preflight(&all(Script::new())).await));
-        assert!(refuses(&stage("prod").preflight(&Script::new()).await));
+        assert!(refuses(&stage("prod").preflight(&in_no_stack(Script::new())).await));
         assert_eq!(stage("test").preflight(&Script::new()).await, Preflight::Clear);
         let refused = Script::new().json_error(&["DELETE", "/v2/apis/api1"], "BadRequestException", REFUSAL);
         assert_eq!(http_api().next(all(refused)).await.unwrap_err().reason, Code::DataGuard);
