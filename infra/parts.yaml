@@ -85,7 +85,7 @@ x-statements:
   - &ListStateBucket
     Sid: ListStateBucket
     Effect: Allow
-    Action: [s3:GetBucketLocation, s3:GetEncryptionConfiguration, s3:ListBucket, s3:ListBucketVersions]
+    Action: [s3:GetBucketLocation, s3:GetEncryptionConfiguration, s3:GetLifecycleConfiguration, s3:ListBucket, s3:ListBucketVersions]
     Resource: !Sub ["arn:${AWS::Partition}:s3:::${Bucket}", *bucket]
   # The key may belong to another account. The key's policy must allow this, too.
   - &UseBucketKey

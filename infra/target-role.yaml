@@ -348,6 +348,7 @@ Resources:
             Action:
             - s3:GetBucketLocation
             - s3:GetEncryptionConfiguration
+            - s3:GetLifecycleConfiguration
             - s3:ListBucket
             - s3:ListBucketVersions
             Resource:
@@ -6372,6 +6373,7 @@ Resources:
           - dynamodb:DescribeTable
           - dynamodb:GetResourcePolicy
           - dynamodb:ListBackups
+          - dynamodb:ListTables
           - dynamodb:UpdateTable
           - ec2:CreateSnapshot
           - ec2:CreateTags
@@ -6684,6 +6686,7 @@ Resources:
           - secretsmanager:DeleteSecret
           - secretsmanager:DescribeSecret
           - secretsmanager:GetResourcePolicy
+          - secretsmanager:ListSecrets
           - secretsmanager:RemoveRegionsFromReplication
           - servicediscovery:DeleteNamespace
           - servicediscovery:DeleteService
@@ -6704,6 +6707,7 @@ Resources:
           - sqs:GetQueueAttributes
           - sqs:SetQueueAttributes
           - ssm:DeleteParameter
+          - ssm:DescribeParameters
           - ssm:ListTagsForResource
           - states:DeleteActivity
           - states:DeleteStateMachine

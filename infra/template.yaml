@@ -729,6 +729,7 @@ Resources:
             Action:
             - s3:GetBucketLocation
             - s3:GetEncryptionConfiguration
+            - s3:GetLifecycleConfiguration
             - s3:ListBucket
             - s3:ListBucketVersions
             Resource:
@@ -936,6 +937,7 @@ Resources:
             Action:
             - s3:GetBucketLocation
             - s3:GetEncryptionConfiguration
+            - s3:GetLifecycleConfiguration
             - s3:ListBucket
             - s3:ListBucketVersions
             Resource:
@@ -1392,6 +1394,7 @@ Resources:
             Action:
             - s3:GetBucketLocation
             - s3:GetEncryptionConfiguration
+            - s3:GetLifecycleConfiguration
             - s3:ListBucket
             - s3:ListBucketVersions
             Resource:
@@ -1646,6 +1649,7 @@ Resources:
             Action:
             - s3:GetBucketLocation
             - s3:GetEncryptionConfiguration
+            - s3:GetLifecycleConfiguration
             - s3:ListBucket
             - s3:ListBucketVersions
             Resource:
@@ -1984,6 +1988,7 @@ Resources:
             Action:
             - s3:GetBucketLocation
             - s3:GetEncryptionConfiguration
+            - s3:GetLifecycleConfiguration
             - s3:ListBucket
             - s3:ListBucketVersions
             Resource:
@@ -2193,6 +2198,7 @@ Resources:
             Action:
             - s3:GetBucketLocation
             - s3:GetEncryptionConfiguration
+            - s3:GetLifecycleConfiguration
             - s3:ListBucket
             - s3:ListBucketVersions
             Resource:
@@ -3389,6 +3395,7 @@ Resources:
           - dynamodb:DescribeTable
           - dynamodb:GetResourcePolicy
           - dynamodb:ListBackups
+          - dynamodb:ListTables
           - dynamodb:UpdateTable
           - ec2:CreateSnapshot
           - ec2:CreateTags
@@ -3690,6 +3697,7 @@ Resources:
           - secretsmanager:DeleteSecret
           - secretsmanager:DescribeSecret
           - secretsmanager:GetResourcePolicy
+          - secretsmanager:ListSecrets
           - secretsmanager:RemoveRegionsFromReplication
           - servicediscovery:DeleteNamespace
           - servicediscovery:DeleteService
@@ -3710,6 +3718,7 @@ Resources:
           - sqs:GetQueueAttributes
           - sqs:SetQueueAttributes
           - ssm:DeleteParameter
+          - ssm:DescribeParameters
           - ssm:ListTagsForResource
           - states:DeleteActivity
           - states:DeleteStateMachine

@@ -16,7 +16,7 @@ sys.path.insert(0, str(ROOT / "infra"))
 import render
 
 # The version of a target role's rights, and their digest.
-RIGHTS = ("1", "d2d01884dd277a99")
+RIGHTS = ("1", "0afe7b1e2ca140f7")
 
 
 def tasks(states):

@@ -4,9 +4,10 @@ use ebb_core::cdkd::keys::kept_folder;
 use ebb_core::lock::Reading;
 use ebb_core::stays::kept::{Kept, is_meant_for, refuse_kept_by};
 use ebb_core::tell::client::{HeldLock, KeepAnswer, KeepReply, Keeping, Released};
-use ebb_core::{Bucket, Clock, Millis, Refusal, Result, StackKey, When};
+use ebb_core::{Bucket, Clock, Millis, Refusal, Result, RunResult, StackKey, When};
+use futures::future::join;
 
-use crate::{if_unchanged, keys_under, state_file};
+use crate::{expiry, if_unchanged, keys_under, state_file};
 
 /// Refuses a stack that a person keeps. If the object cannot be read, the error says so, and the stack is not deleted either.
 pub async fn check_kept(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey) -> Result<()> {
@@ -58,10 +59,19 @@ pub async fn write(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey, kept:
 
 /// The longer keep of someone else may have come too late as well.
 async fn reply(keeping: Keeping, bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey) -> Result<KeepReply> {
-    let lock = bucket.get(&key.lock()).await?;
+    let (path, lock_path) = (key.kept(), key.lock());
+    let threat = expiry::threat_to_keep(bucket, &path, clock.now(), keeping.kept().until);
+    let (lock, threat) = join(bucket.get(&lock_path), threat).await;
+    let lock = lock?;
     // A first deployment has only its lock at first. A state that cannot be read is no proof of a delete.
     let is_deleted = lock.is_none() && matches!(state_file::read_only(bucket, key).await, Ok(None));
     let lock = lock.filter(|lock| Reading::of(&lock.body).is_of_a_teardown(clock.now(), lock.date));
+    // A teardown that runs is the more urgent news.
+    if lock.is_none()
+        && let Some(why) = threat?
+    {
+        return Err(RunResult::InvalidRequest.because(format!("the keep is written, but may not last: {why}")));
+    }
     let keeping = if lock.is_some() { Keeping::TooLate(keeping.kept().clone()) } else { keeping };
     let answer = KeepAnswer { keeping, lock_owner: lock.map(|lock| HeldLock::of(&lock, clock.now()).owner) };
     Ok(KeepReply { answer, is_deleted })

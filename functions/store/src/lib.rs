@@ -6,6 +6,7 @@ pub mod at_once;
 pub mod conformance;
 pub mod earlier_plans;
 pub mod event_log;
+pub mod expiry;
 mod exports;
 pub mod history;
 pub mod if_unchanged;

@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use bytes::Bytes;
+use ebb_core::ports::ExpiryRule;
 use ebb_core::{Bucket, BucketError, BucketErrorKind, Clock, ListedObject, Listing, Millis, Object, Put, Span, Version, When};
 
 use crate::retry::retry_while;
@@ -90,6 +91,10 @@ impl Bucket for Patient<'_> {
 
     async fn top_folders(&self) -> Result<Vec<String>, BucketError> {
         self.send(Twice::IsHarmless, || self.bucket.top_folders()).await
+    }
+
+    async fn expiry_rules(&self) -> Result<Vec<ExpiryRule>, BucketError> {
+        self.send(Twice::IsHarmless, || self.bucket.expiry_rules()).await
     }
 
     async fn default_key(&self) -> Result<Option<String>, BucketError> {

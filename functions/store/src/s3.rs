@@ -3,6 +3,7 @@
 
 mod calls;
 mod errors;
+mod lifecycle;
 mod listing;
 #[cfg(test)]
 mod names;
@@ -24,6 +25,7 @@ use aws_types::SdkConfig;
 use bytes::Bytes;
 use calls::{DateOfAnswer, decode_key};
 use ebb_core::cdkd::state::size;
+use ebb_core::ports::ExpiryRule;
 use ebb_core::{Bucket, BucketError, BucketErrorKind, ListedObject, Listing, Object, Put, Span, Version, When};
 pub use errors::{code_and_message, error_of, text_of};
 use ranges::Pages;
@@ -216,6 +218,14 @@ impl Bucket for S3Bucket {
         };
         let mut rules = answer.server_side_encryption_configuration().into_iter().flat_map(|encryption| encryption.rules());
         Ok(rules.find_map(|rule| Some(rule.apply_server_side_encryption_by_default()?.kms_master_key_id()?.to_owned())))
+    }
+
+    async fn expiry_rules(&self) -> Result<Vec<ExpiryRule>, BucketError> {
+        let call = self.client.get_bucket_lifecycle_configuration().bucket(&self.name).expected_bucket_owner(&self.owner);
+        match call.send().await.map_err(|error| error_of("GetBucketLifecycleConfiguration", &self.name, &error)) {
+            Err(error) if error.code == "NoSuchLifecycleConfiguration" => Ok(Vec::new()),
+            answer => Ok(answer?.rules().iter().filter_map(lifecycle::expiry_rule).collect()),
+        }
     }
 
     async fn versions_under(&self, prefix: &str) -> Result<Vec<Version>, BucketError> {

@@ -19,7 +19,7 @@ use ebb_core::{Arn, Result, RunResult};
 use ebb_runtime::lambda::read;
 use ebb_runtime::places::OpenPlace;
 use ebb_runtime::role_rights;
-use ebb_store::conformance;
+use ebb_store::{conformance, expiry};
 use serde_json::{Value, json};
 
 use crate::history::{self, Reach};
@@ -121,6 +121,9 @@ async fn check_bucket(OpenPlace { mut found, bucket, prefix, .. }: OpenPlace) ->
             "{} has no versioning, so a teardown finds only what cdkd's last 20 runs have left outside the state. Turn it on",
             found.name
         ));
+    }
+    if failed.is_empty() {
+        found.warnings.extend(expiry::threat_to_savings(&*bucket).await.unwrap_or_else(|error| Some(error.message)));
     }
     let passed = outcomes.len() - failed.len();
     BucketCheck { bucket: found.name, region: found.region, prefix, warnings: found.warnings, passed, failed }

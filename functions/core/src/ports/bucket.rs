@@ -97,6 +97,21 @@ pub struct Version {
     pub size: u64,
 }
 
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ExpiryRule {
+    pub id: String,
+    /// It deletes the keys that begin with this.
+    pub prefix: String,
+    pub expiry: Expiry,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Expiry {
+    /// When an object is so old.
+    After(Millis),
+    At(Millis),
+}
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum BucketErrorKind {
     /// A conditional write or delete of a key that does not exist (404 NoSuchKey).
@@ -222,6 +237,11 @@ pub trait Bucket: Send + Sync {
     /// The KMS key with which the bucket encrypts new objects: an ARN, an ID or an alias. `None` if it has none of its own.
     async fn default_key(&self) -> Result<Option<String>, BucketError> {
         Ok(None)
+    }
+
+    /// The lifecycle rules that delete current objects without tags.
+    async fn expiry_rules(&self) -> Result<Vec<ExpiryRule>, BucketError> {
+        Ok(Vec::new())
     }
 
     /// All versions and delete markers of the keys that start with `prefix`.

@@ -14,8 +14,8 @@ pub mod standing;
 use std::sync::Arc;
 
 pub use accounts::{Accounts, Caller, StateBucket};
-pub use bucket::ListedObject;
 pub use bucket::{Bucket, BucketError, BucketErrorKind, Listing, Object, Put, Span, Version, When};
+pub use bucket::{Expiry, ExpiryRule, ListedObject};
 pub use executions::{End, Execution, Executions};
 pub use provider::{Context, Fence, Provider};
 

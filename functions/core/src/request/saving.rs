@@ -17,7 +17,7 @@ pub struct Saving {
     pub chosen: Vec<ChosenData>,
     /// The keys that the records of that data name. They stay with it.
     pub keys: Vec<String>,
-    /// The teardowns that were running, and that do not know of the choice.
+    /// What can still delete the data: a teardown that does not know of the choice, or a lifecycle rule that ends it.
     pub risks: Vec<Risk>,
     /// The IDs of the data that is not saved, as `ebb save` takes them.
     pub unsaved: Vec<String>,

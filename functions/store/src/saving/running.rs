@@ -8,12 +8,13 @@ use ebb_core::lock::{LockInfo, Reading};
 use ebb_core::request::saving::Risk;
 use ebb_core::stays::saving::{RunningTeardown, SavedData};
 use ebb_core::{Node, Result, RunRecord, StackKey, migrate, run_id};
+use futures::future::try_join;
 
 use super::Saver;
 use super::records::state_with_journal;
 use crate::prefixes::Prefixes;
 use crate::state_file::tree::is_invalid_state;
-use crate::{StateIndex, keys_under, leftovers};
+use crate::{StateIndex, expiry, keys_under, leftovers};
 
 /// The locks of one teardown.
 struct Locks {
@@ -26,8 +27,11 @@ impl Saver<'_> {
     /// The choices must be written by now. An error is a risk, too, because unknown is never yes.
     pub(super) async fn risks(self, saved: &SavedData) -> Vec<Risk> {
         let mut risks = Vec::new();
-        let teardowns = match self.locks(&saved.stack, &mut risks).await {
-            Ok(teardowns) => teardowns,
+        let teardowns = match try_join(self.locks(&saved.stack, &mut risks), expiry::threat_to_savings(self.bucket)).await {
+            Ok((teardowns, threat)) => {
+                risks.extend(threat.map(|why| Risk { why, lock_owner: None }));
+                teardowns
+            }
             Err(error) => return vec![unknown(&error.message, None)],
         };
         // One after the other, because the states of several teardowns may not fit into memory.

@@ -87,7 +87,7 @@ impl SavingWords<'_> {
     pub fn at_risk(self, risks: &[Risk]) -> ProblemGroup {
         let mut entries: Vec<Entry> = risks.iter().map(|risk| Entry::plain(said(&risk.why))).collect();
         entries.push(Entry::plain(
-            "Every later teardown spares the data. AWS finishes a delete that it has accepted. If that leaves a final \
+            "Every later teardown that finds the saving spares the data. AWS finishes a delete that it has accepted. If that leaves a final \
              snapshot, save the snapshot, too."
                 .to_owned(),
         ));
