@@ -49,7 +49,7 @@ use ebb_core::cdkd::state::Proof;
 use ebb_core::ports::blockers::Checked;
 use ebb_core::ports::encrypted::EncryptedData;
 use ebb_core::ports::standing::{Standing, Tags};
-use ebb_core::{Bucket, Code, Context, Current, DeleteError, Preflight, Progress, Provider, Resource};
+use ebb_core::{Bucket, Code, Context, Current, DeleteError, Millis, Preflight, Progress, Provider, Resource};
 use ebb_types::{Method, Type};
 pub use fence_guard::with_fence;
 
@@ -144,6 +144,12 @@ impl Provider for Providers {
         self.check_location(resource, ctx)?;
         let cx = self.cx(resource, ctx);
         services::tags::of(resource, &cx).await.map_err(|error| classified(error, cx.known))
+    }
+
+    async fn has_object_before(&self, bucket: &Resource, ctx: &Context<'_>, time: Millis) -> Result<bool, DeleteError> {
+        self.check_location(bucket, ctx)?;
+        let cx = self.cx(bucket, ctx);
+        services::s3::has_object_before(bucket, time, &cx).await.map_err(|error| classified(error, cx.known))
     }
 
     async fn exists(&self, resource: &Resource, ctx: &Context<'_>) -> Result<bool, DeleteError> {

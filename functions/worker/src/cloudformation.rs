@@ -1,7 +1,7 @@
 //! Asks whether a CloudFormation stack owns the data that a delete would remove. The planner decides which tasks ask.
 
 use ebb_core::base::text;
-use ebb_core::record::wave::{EmptiedStore, Owned, OwnerDoubt, RetainedStore};
+use ebb_core::record::wave::{EmptiedStore, Owned, OwnerDoubt, StackQuestion};
 use ebb_core::stays::rule::emptied_by_helper;
 use ebb_core::teardown::call;
 use ebb_core::{Code, DeleteError, ErrorKind, Preflight, Resource, Row};
@@ -38,10 +38,10 @@ fn unanswered(Subject { resource, ctx, .. }: Subject<'_>, mut error: DeleteError
     }
 }
 
-/// Asks what the CloudFormation stack of a retained store owns.
-pub(crate) async fn ask_about_store(subject: Subject<'_>, store: &RetainedStore) -> Answer {
+/// Asks what the CloudFormation stack of one resource of the run owns.
+pub(crate) async fn ask_about_stack(subject: Subject<'_>, question: &StackQuestion) -> Answer {
     let Subject { provider, resource, ctx } = subject;
-    let RetainedStore { resource_type, logical_id, physical_id, going, parts, spared, has_more } = store.clone();
+    let StackQuestion { resource_type, logical_id, physical_id, going, parts, spared, has_more } = question.clone();
     let data = Resource { resource_type, logical_id, physical_id, attributes: Default::default(), ..resource.clone() };
     let mut standing = match provider.in_cloudformation(&data, &ctx).await {
         Ok(standing) => standing,

@@ -3,8 +3,7 @@
 
 use std::sync::Arc;
 
-use ebb_core::cdkd::state::Origin;
-use ebb_core::cdkd::state::Schemas;
+use ebb_core::cdkd::state::{Origin, Schemas, record_set_group};
 use ebb_core::ports::blockers::Checked;
 use ebb_core::record::wave::OwnerQuestion;
 use ebb_core::teardown::{call, effects};
@@ -22,7 +21,7 @@ use crate::inventory::StoredInventory;
 use crate::outcome::{after, of_preflight, redacted, unavailable};
 use crate::polling::{Polling, SOFT_BUDGET};
 use crate::retained::{self, Retained};
-use crate::{Deps, cloudformation, key_use, leftover, protect_tag, row};
+use crate::{Deps, cloudformation, key_use, leftover, protect_tag, row, taken_over};
 
 /// `Err` has the result of a task that ends with this step.
 type Step<T> = Result<T, Box<TaskResult>>;
@@ -84,7 +83,10 @@ impl Job<'_> {
         let subject = Subject { provider: &*provider, resource: &resource, ctx: self.context(&inventory, own_contents) };
 
         let ended = match task.owner {
-            Some(OwnerQuestion::Only) => Some(of_preflight(self.blank(), &resource, Preflight::Clear)),
+            Some(OwnerQuestion::Only) => match self.check_protect_tag(subject).await {
+                Ok(()) => Some(of_preflight(self.blank(), &resource, Preflight::Clear)),
+                Err(stop) => Some(*stop),
+            },
             _ => self.check_resource(subject, &row, &bucket).await.err().map(|result| *result),
         };
         let owner = self.ask_for_owner(subject, &row, ended.as_ref()).await;
@@ -96,7 +98,12 @@ impl Job<'_> {
             (None, Some(ended)) => ended,
             (None, None) => {
                 self.check_saving(&row, &*bucket).await?;
-                Polling { task, subject, fence, is_read_only: self.is_read_only(), started }.delete(self.blank()).await
+                let mut result =
+                    Polling { task, subject, fence, is_read_only: self.is_read_only(), started }.delete(self.blank()).await;
+                if result.outcome == TaskOutcome::Deleted && !task.staying_records.is_empty() {
+                    result.message = Some("its records that lead to no other resource stay in the retained zone".to_owned());
+                }
+                result
             }
         };
         Ok(TaskResult { owner_doubt: owner.doubt, owned: owner.owned, ..result })
@@ -108,6 +115,7 @@ impl Job<'_> {
         let checks = async {
             self.check_leftover(subject, row, &**bucket).await?;
             self.check_protect_tag(subject).await?;
+            self.check_age_of_objects(subject).await?;
             self.check_guards_and_blockers(subject).await
         };
         let Err(result) = checks.await else { return Ok(()) };
@@ -124,8 +132,8 @@ impl Job<'_> {
         let outcome = ended.map(|ended| &ended.outcome);
         let matters = matches!(outcome, None | Some(TaskOutcome::Checked(Preflight::Clear | Preflight::Refuses { .. })));
         // This question is for the other resources as well, which can be deleted even if this check never gets an answer.
-        if let Some(store) = &self.task.retained_store {
-            return with_fence(Arc::new(ReadOnly), Box::pin(cloudformation::ask_about_store(subject, store))).await;
+        if let Some(question) = &self.task.stack_question {
+            return with_fence(Arc::new(ReadOnly), Box::pin(cloudformation::ask_about_stack(subject, question))).await;
         }
         if self.task.owner.is_none() || !matters {
             return cloudformation::Answer::default();
@@ -180,7 +188,8 @@ impl Job<'_> {
     fn allowed_resource(&self, row: &Row) -> Step<Resource> {
         let Job { run, key, deps, .. } = *self;
         let blank = self.blank();
-        let resource = row::check(&blank, row, key, run, deps)?;
+        let mut resource = row::check(&blank, row, key, run, deps)?;
+        record_set_group::remove_members(&mut resource.properties, &self.task.staying_records);
         // No guardrail may prevent a stopped run from finding out what it has deleted.
         if !self.is_read_only() {
             row::check_guardrails(&blank, row, key, run, deps)?;
@@ -225,16 +234,27 @@ impl Job<'_> {
         }
     }
 
-    /// Ebb does not empty a container, such as a bucket, that has the protect tag in AWS.
+    /// Ebb neither empties nor deletes data that has the protect tag in AWS.
     async fn check_protect_tag(&self, subject: Subject<'_>) -> Step<()> {
         if self.task.mode == TaskMode::CheckExists {
             return Ok(());
         }
         let Subject { provider, resource, ctx } = subject;
-        match with_fence(Arc::new(ReadOnly), protect_tag::check(provider, resource, &ctx, &self.deps.guardrails)).await {
+        let check = protect_tag::check(provider, resource, &ctx, &self.deps.guardrails, self.task.is_preflight());
+        match with_fence(Arc::new(ReadOnly), check).await {
             Some(stop) if self.is_with_check() => Err(Box::new(of_preflight(self.blank(), resource, stop))),
             Some(stop) => Err(Box::new(protect_tag::instead_of_delete(self.blank(), resource, stop))),
             None => Ok(()),
+        }
+    }
+
+    async fn check_age_of_objects(&self, subject: Subject<'_>) -> Step<()> {
+        if self.task.mode != TaskMode::Check {
+            return Ok(());
+        }
+        match with_fence(Arc::new(ReadOnly), taken_over::check(subject, self.task.own_since)).await {
+            Preflight::Clear => Ok(()),
+            stop => Err(Box::new(of_preflight(self.blank(), subject.resource, stop))),
         }
     }
 

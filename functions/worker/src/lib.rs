@@ -18,6 +18,7 @@ mod protect_tag;
 mod redact;
 mod retained;
 mod row;
+mod taken_over;
 #[cfg(test)]
 mod tests;
 

@@ -1,10 +1,13 @@
 //! The protect tag that a container has in AWS. IAM would deny only its delete, when the contents are already lost. So the worker
 //! reads the tags in the check, and again before it empties the container or lets a helper of CDK do that.
+//!
+//! The check reads the tags of all other data, too, because IAM knows the tag only in one spelling, and not for every type.
 
 use std::borrow::Cow;
 
 use ebb_core::base::reason::may_empty_foreign_bucket;
 use ebb_core::ports::blockers::Action;
+use ebb_core::ports::standing::Tags;
 use ebb_core::teardown::effects;
 use ebb_core::{
     CallbackContext, Code, Context, DeleteError, ErrorKind, Guardrails, Preflight, Provider, RequestOption, Resource,
@@ -66,14 +69,47 @@ pub(crate) async fn check(
     resource: &Resource,
     ctx: &Context<'_>,
     guardrails: &Guardrails,
+    is_preflight: bool,
 ) -> Option<Preflight> {
-    let emptied = Emptied::by(resource, ctx).filter(|emptied| !emptied.is_under_way(ctx.callback_context))?;
-    let error = match provider.tags(&emptied.container, ctx).await {
-        Ok(tags) => {
-            let tag = guardrails.protect_tags.in_aws(&tags)?;
-            let message = format!("{} has the tag {tag} in AWS, which protects it: remove the tag there", emptied.name());
-            return Some(Preflight::Refuses { reason: Code::Guarded, message });
+    match Emptied::by(resource, ctx) {
+        Some(emptied) if emptied.is_under_way(ctx.callback_context) => None,
+        Some(emptied) => check_emptied(emptied, provider, resource, ctx, guardrails).await,
+        // The check of a leftover has read its tags already.
+        None if is_preflight && is_data(&resource.resource_type) && !ctx.run.is_of_leftovers() => {
+            check_data(provider, resource, ctx, guardrails).await
         }
+        None => None,
+    }
+}
+
+fn is_data(resource_type: &str) -> bool {
+    ebb_types::can_hold_data(resource_type) && ebb_types::parts::is_store(resource_type)
+}
+
+fn refusal(name: &str, tags: &Tags, guardrails: &Guardrails) -> Option<Preflight> {
+    let tag = guardrails.protect_tags.in_aws(tags)?;
+    let message = format!("{name} has the tag {tag} in AWS, which protects it: remove the tag there");
+    Some(Preflight::Refuses { reason: Code::Guarded, message })
+}
+
+/// If Ebb cannot read the tags for good, IAM's denial of the delete still protects the data.
+async fn check_data(provider: &dyn Provider, data: &Resource, ctx: &Context<'_>, guardrails: &Guardrails) -> Option<Preflight> {
+    match provider.tags(data, ctx).await {
+        Ok(tags) => refusal("it", &tags, guardrails),
+        Err(error) if error.is_final() || error.kind == ErrorKind::AlreadyGone => None,
+        Err(error) => Some(Preflight::Unknown { reason: error.reason, message: error.message }),
+    }
+}
+
+async fn check_emptied(
+    emptied: Emptied<'_>,
+    provider: &dyn Provider,
+    resource: &Resource,
+    ctx: &Context<'_>,
+    guardrails: &Guardrails,
+) -> Option<Preflight> {
+    let error = match provider.tags(&emptied.container, ctx).await {
+        Ok(tags) => return refusal(emptied.name(), &tags, guardrails),
         Err(error) => error,
     };
     if error.kind == ErrorKind::AlreadyGone || gets_no_call(&error) {

@@ -130,10 +130,10 @@ async fn the_command_of_cdkd_names_the_nested_stacks_and_one_region() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn ebb_asks_once_about_data_that_it_would_remove_or_else_about_retained_data() {
+async fn ebb_asks_once_about_data_that_it_would_remove_or_else_about_one_resource() {
     for (app, questions) in [
         (stack(json!({"It": row(TABLE, json!({"deletionPolicy": "Retain"}))})), 1),
-        (with_one(QUEUE), 0),
+        (with_one(QUEUE), 1),
         (stack(json!({"Helper": deployment("preview-42")})), 0),
         (with_own_handler(), 1),
         (with_one(SECRET), 1),

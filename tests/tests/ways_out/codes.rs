@@ -106,7 +106,9 @@ fn case(code: Code) -> Case {
         Code::Renamed => Lasting(|| troubled("AWS::RDS::DBInstance", Trouble::Refuses(Code::Renamed, |_, _| false))),
         Code::RequestTooLarge => Lasting(fails!(RequestTooLarge)),
         Code::ResourceTimeout => Passing(|| troubled(QUEUE, Trouble::Hangs)),
-        Code::Retained | Code::RetainedByRequest | Code::StillNeeded => NeverLeft("a retained resource does not keep its stack"),
+        Code::Retained | Code::RetainedByRequest | Code::StillNeeded | Code::TakenOver => {
+            NeverLeft("a retained resource does not keep its stack")
+        }
         Code::Shared => Passing(|| {
             let user = row(QUEUE, json!({"properties": {"Uses": "It"}, "dependencies": ["It"]}));
             let app = App::with(json!({"Shared": user, "It": row(QUEUE, json!({})), "Other": row(QUEUE, json!({}))}));

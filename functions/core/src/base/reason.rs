@@ -154,6 +154,8 @@ codes! {
     StateNotFound,
     /// The resource is retained, because another stack or the state bucket needs it.
     StillNeeded,
+    /// The bucket has an object that is older than its stack, so cdkd has only taken it over. Ebb retains it as an orphan.
+    TakenOver,
     /// The worker could not read the stack's state, or could not assume the role for the delete.
     Unavailable,
     /// Ebb does not know the `DeletionPolicy` of the resource.
@@ -267,7 +269,8 @@ impl Code {
             | Code::RecordGone
             | Code::Retained
             | Code::RetainedByRequest
-            | Code::StillNeeded => return None,
+            | Code::StillNeeded
+            | Code::TakenOver => return None,
         })
     }
 }
@@ -359,6 +362,7 @@ mod tests {
             RetainedByRequest,
             StateNotFound,
             StillNeeded,
+            TakenOver,
             Unavailable,
             WorkerNotStarted,
         ];

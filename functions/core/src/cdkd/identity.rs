@@ -128,7 +128,7 @@ pub(crate) fn emptied_bucket(row: &Row) -> Option<Identity> {
 }
 
 impl Identity {
-    /// One that no record has, and that only [`Identity::is_in`] finds. Empty words do not count.
+    /// One that [`identities`] returns for no record. Empty words do not count.
     pub(super) fn of_words(resource_type: &str, words: &[&str]) -> Identity {
         let names = words.iter().filter(|word| !word.is_empty()).map(|word| (*word).to_owned()).collect();
         Identity { resource_type: resource_type.to_owned(), region: String::new(), names }

@@ -7,6 +7,7 @@ pub mod encoding;
 pub mod history;
 pub mod id_case;
 pub mod identity;
+pub(crate) mod inline_parts;
 pub mod inline_policy;
 pub mod keys;
 pub(crate) mod kms;

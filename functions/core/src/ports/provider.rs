@@ -137,9 +137,14 @@ pub trait Provider: Send + Sync {
         Ok(Standing { is_stack_cut_off: true, ..Standing::default() })
     }
 
-    /// Reads the tags that a container has in AWS. A provider that empties nothing needs none.
+    /// Reads the tags that a container or a data store has in AWS.
     async fn tags(&self, _resource: &Resource, _ctx: &Context<'_>) -> Result<Tags, DeleteError> {
         Ok(Tags::new())
+    }
+
+    /// Reads whether a bucket has an object that was written before `time`. A provider without objects finds none.
+    async fn has_object_before(&self, _bucket: &Resource, _ctx: &Context<'_>, _time: Millis) -> Result<bool, DeleteError> {
+        Ok(false)
     }
 
     /// Checks whether the delete would be refused, because the resource holds data or Ebb cannot delete it. Reads only.

@@ -9,12 +9,12 @@ mod journal;
 pub mod key_use;
 pub mod leftovers;
 pub mod mark;
+pub mod outside_data;
 mod remains;
 pub mod same;
 mod settle;
 pub mod status;
 pub mod wave;
-pub mod written_bucket;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -195,6 +195,8 @@ pub struct ResourceRecord {
     pub is_owner_unknown: bool,
     /// It is retained for a doubt, or with such data. The state gets `Retain` for it, because the run may delete the evidence.
     pub is_in_doubt: bool,
+    /// For a bucket that cdkd may have taken over: an object that is older than this is not the stack's. Otherwise 0.
+    pub own_since: Millis,
     /// What blocked it when a worker last asked.
     pub blockers: Findings,
     pub checked_at: Millis,

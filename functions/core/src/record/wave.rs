@@ -44,10 +44,10 @@ pub struct EmptiedStore {
     pub physical_id: String,
 }
 
-/// The question of a run that deletes no data: does the CloudFormation stack of this retained store own something that it deletes?
+/// The question of a run that deletes no data: does the CloudFormation stack of this resource own something that it deletes?
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct RetainedStore {
+pub struct StackQuestion {
     pub resource_type: String,
     pub logical_id: String,
     /// As CloudFormation would have it.
@@ -68,7 +68,7 @@ pub struct RetainedStore {
 pub struct Owned {
     /// It names the stack, for people.
     pub claim: String,
-    /// The first of [`RetainedStore::going`] and [`RetainedStore::parts`] that the stack owns.
+    /// The first of [`StackQuestion::going`] and [`StackQuestion::parts`] that the stack owns.
     pub resources: Vec<String>,
 }
 
@@ -78,7 +78,7 @@ pub struct Owned {
 pub enum OwnerDoubt {
     /// A stack has something with the same ID, but the request confirms the resource. The text says which, for people.
     Claim(String),
-    /// The call has failed, or the question about a [`RetainedStore`] has no clear answer.
+    /// The call has failed, or the question about a [`StackQuestion`] has no clear answer.
     NoAnswer,
 }
 
@@ -98,6 +98,12 @@ pub struct Task {
     /// When cdkd wrote the state. 0 if that is unknown.
     #[serde(default)]
     pub deployed_at: Millis,
+    /// For a bucket that cdkd may have taken over: an object that is older than this is not the stack's. Otherwise 0.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub own_since: Millis,
+    /// For a group of DNS records in a retained zone: the positions of the records that stay with it.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub staying_records: Vec<usize>,
     /// It is a setting of something that this run does not delete.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub parent_stays: bool,
@@ -134,7 +140,7 @@ pub struct Task {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub may_empty: Vec<EmptiedStore>,
     /// One task of a run asks this in place of the question about its own resource.
-    pub retained_store: Option<Box<RetainedStore>>,
+    pub stack_question: Option<Box<StackQuestion>>,
     /// For a resource that no state records: what to ask AWS about. Such a task never deletes.
     pub probe: Option<super::leftovers::Probe>,
     #[serde(default, skip_serializing_if = "CallbackContext::is_empty")]

@@ -7,10 +7,11 @@ use ebb_core::cdkd::history::{EarlierKeys, History, PastRun, TriedCreate, Unreco
 use ebb_core::cdkd::identity::identities;
 use ebb_core::cdkd::state::Journal;
 use ebb_core::record::leftovers::{blocks_deployment, earlier_log_groups, log_groups_of};
-use ebb_core::record::written_bucket::WrittenKeys;
+use ebb_core::record::outside_data::{WrittenKeys, bucket_name};
 use ebb_core::stays::candidates::{describe, is_settled_in_list, is_settled_in_run};
 use ebb_core::stays::causes::disposition::Reasons;
-use ebb_core::stays::causes::doubts;
+use ebb_core::stays::causes::{doubts, taken_over};
+use ebb_core::stays::neighbours::Verdict;
 use ebb_core::{Caution, Graph, Millis, Node, Result, RunRecord, StateDoc, migrate, root_of};
 use ebb_store::reconcile::Files;
 use ebb_store::stack_history::{Events, Versions};
@@ -38,6 +39,10 @@ pub(super) struct Found {
     log_rows: Vec<Unrecorded>,
     pub(super) earlier_keys: EarlierKeys,
     pub(super) written_keys: WrittenKeys,
+    /// The names of the buckets that have left the stack's states.
+    pub(super) dropped_buckets: BTreeSet<String>,
+    /// The buckets (`stack/LogicalId`) that cdkd may have taken over, each with the time before which the stack had no objects.
+    maybe_taken_over: BTreeMap<String, Millis>,
     tried_creates: Vec<TriedCreate>,
     /// Whether the stack has a state, and its events show no successful deployment.
     lacks_success: bool,
@@ -67,8 +72,9 @@ pub(super) async fn find(
         history.add_orphans(stack, state);
     }
     let earlier_keys = history.earlier_keys();
-    let written_keys = history.written_keys();
+    let mut written_keys = history.written_keys();
     let mut candidates = history.candidates();
+    let dropped_buckets = candidates.iter().filter_map(|seen| bucket_name(&seen.row)).map(str::to_owned).collect();
     candidates.retain(|seen| nesting::is_within(&seen.stack, &at.run.stack) && !surveyed.unreadable.contains(&seen.stack));
     // A nested stack that stays may still adopt its orphans.
     for orphan in surveyed.inside.values().flat_map(StateDoc::orphan_rows) {
@@ -76,7 +82,12 @@ pub(super) async fn find(
     }
     drop_settled(at, &events.runs, &mut candidates).await?;
     let log_rows = candidates.extract_if(.., |seen| seen.is_only_for_logs).collect();
-    drop_recorded_elsewhere(at, deps, &mut candidates).await?;
+    for moved in take_recorded_elsewhere(at, deps, &mut candidates).await? {
+        // Its old objects still need the keys that it has had here.
+        if let Some(bucket) = bucket_name(&moved.row).filter(|_| !moved.all_keys().is_empty()) {
+            written_keys.entry(bucket.to_owned()).or_default().extend(moved.all_keys());
+        }
+    }
     if candidates.len() > MOST_CANDIDATES {
         gaps.push(format!("Ebb looks at only {MOST_CANDIDATES} of the {} resources that have left the state", candidates.len()));
         candidates.truncate(MOST_CANDIDATES);
@@ -101,11 +112,28 @@ pub(super) async fn find(
     if let Some(gap) = gaps.first() {
         doubtful.extend(doubts::keys_without_history(nodes, gap));
     }
-    Ok(Found { candidates, log_rows, earlier_keys, written_keys, tried_creates, lacks_success, gaps, doubtful })
+    let maybe_taken_over = taken_over::suspects(nodes, &events.runs, events.first_run_at);
+    Ok(Found {
+        candidates,
+        log_rows,
+        earlier_keys,
+        written_keys,
+        dropped_buckets,
+        maybe_taken_over,
+        tried_creates,
+        lacks_success,
+        gaps,
+        doubtful,
+    })
 }
 
 impl Found {
-    pub(super) fn note(self, record: &mut RunRecord, graph: &Graph) {
+    pub(super) fn note(self, record: &mut RunRecord, graph: &Graph, neighbours: &Verdict) {
+        for (id, own_since) in self.maybe_taken_over {
+            if !neighbours.retained_before.contains(&id) {
+                record.resources.entry(id).and_modify(|row| row.own_since = own_since);
+            }
+        }
         if !self.candidates.is_empty() {
             describe(record, graph, &self.candidates);
         }
@@ -159,11 +187,15 @@ async fn drop_settled(at: Neighbourhood<'_>, runs: &[PastRun], candidates: &mut 
     Ok(())
 }
 
-/// Drops what has moved to another stack. That stack counts even if a dry run assumes its teardown: AWS would say today that the
+/// Takes out what has moved to another stack. That stack counts even if a dry run assumes its teardown: AWS would say today that the
 /// resource exists, and after that teardown it is gone, or has its own marks.
-async fn drop_recorded_elsewhere(at: Neighbourhood<'_>, deps: &Deps, candidates: &mut Vec<Unrecorded>) -> Result<()> {
+async fn take_recorded_elsewhere(
+    at: Neighbourhood<'_>,
+    deps: &Deps,
+    candidates: &mut Vec<Unrecorded>,
+) -> Result<Vec<Unrecorded>> {
     if candidates.is_empty() {
-        return Ok(());
+        return Ok(Vec::new());
     }
     let stored = deps.services.accounts.bucket(at.run).await?;
     let at = if at.run.after_plans.is_empty() { at } else { Neighbourhood { bucket: &*stored, ..at } };
@@ -172,6 +204,7 @@ async fn drop_recorded_elsewhere(at: Neighbourhood<'_>, deps: &Deps, candidates:
         candidates.iter().flat_map(|seen| identities(&seen.row, region)).map(|identity| (identity.hash(), region.clone()));
     let wanted = wanted.collect();
     let recorded = recorded_among(at.bucket, at.index, &at.states().await?, &wanted).await?;
-    candidates.retain(|seen| !identities(&seen.row, region).iter().any(|identity| recorded.contains(identity)));
-    Ok(())
+    Ok(candidates
+        .extract_if(.., |seen| identities(&seen.row, region).iter().any(|identity| recorded.contains(identity)))
+        .collect())
 }

@@ -51,6 +51,7 @@ impl Life {
         if root_of(&run.stack) != run.stack {
             let outermost = Events::read(bucket, &key.sibling(root_of(&run.stack)), StateNow::MayExist).await?;
             events.runs.splice(0..0, outermost.runs);
+            events.first_run_at = outermost.first_run_at;
             events.gaps.0.extend(outermost.gaps.0);
         }
         versions.forget_earlier_lives(&run.stack, &mut events.runs);

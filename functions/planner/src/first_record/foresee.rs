@@ -118,7 +118,7 @@ async fn first_record(at: Neighbourhood<'_>, asked: &RunRecord, options: Options
     let graph = &survey.graph;
     let mut record = plan::begin(run, graph, BTreeMap::new(), Vec::new(), at.clock.now());
     record.traces.earlier_keys.clone_from(&asked.traces.earlier_keys);
-    record.traces.written_buckets.clone_from(&asked.traces.written_buckets);
+    record.traces.outside_data.clone_from(&asked.traces.outside_data);
     let unwritten = unwritten_key_holders(&record, graph, survey.files.iter().map(|(stack, file)| (stack.as_str(), &file.doc)));
     let surveyed = Causes { marked: &survey.marks.for_data, ..Causes::of_neighbours(&survey.found.verdict) };
     causes::apply(at.bucket, &mut record, graph, surveyed, gone, unwritten).await?;

@@ -11,8 +11,9 @@ pub(crate) mod foresee;
 mod last_failure;
 mod leftovers;
 pub(crate) mod old_versions;
+mod other_histories;
+mod outside_data;
 mod saved_leftovers;
-mod written_buckets;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -72,14 +73,20 @@ pub(crate) async fn make(
         nothing => without_resources(at, nothing.err())?,
     };
 
-    // 2. The history names what the stack has had and no state records, the earlier keys of its data, and the keys with which it
-    //    has written into the buckets of others.
+    // 2. The history names what the stack has had and no state records, the earlier keys of its data, and the data of others
+    //    that has used its keys.
     let life = if files.all().next().is_some() { earlier_runs.life? } else { Life::default() };
-    let found =
+    let mut found =
         Box::pin(candidates::find(at, deps, files, graph.nodes(), &findings.for_candidates, life.events, life.versions)).await?;
-    record.traces.earlier_keys.clone_from(&found.earlier_keys);
-    record.traces.written_buckets =
-        Box::pin(written_buckets::find(at, &found.written_keys, &graph, &findings.for_candidates.inside)).await?;
+    Box::pin(outside_data::note(
+        at,
+        &mut record,
+        &graph,
+        &findings.for_candidates.inside,
+        &findings.neighbours.states,
+        &mut found,
+    ))
+    .await?;
 
     // 3. What stays for other stacks, for a doubt and for marks.
     let neighbours = findings.neighbours;
@@ -109,7 +116,7 @@ pub(crate) async fn make(
             record = RunRecord { step, wave, segment, events, started_at, ..record };
         }
     }
-    found.note(&mut record, &graph);
+    found.note(&mut record, &graph, &neighbours.verdict);
 
     // 7. The record says what the run may leave, and which log groups `deleteLogs` must not delete.
     leftovers::note(at, &deps.guardrails, &mut record, &graph, files, &neighbours.log_groups).await?;

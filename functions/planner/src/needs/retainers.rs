@@ -44,7 +44,11 @@ pub(crate) async fn add(at: Neighbourhood<'_>, nodes: &[Node], verdict: &mut Ver
     for (node, holders) in data.iter().zip(marked) {
         let is_own = emptied.iter().all(|one| one.store.id != node.id);
         let is_in_doubt = !unread.is_empty() && is_own && !run.confirms_id(&node.stack, &node.row.logical_id);
-        let known = retainers.why_it_stays(&Known::of_row(&node.row, &run.region), &holders);
+        let data = Known::of_row(&node.row, &run.region);
+        if !retainers.stacks(&data, &holders).is_empty() {
+            verdict.retained_before.insert(node.id.clone());
+        }
+        let known = retainers.why_it_stays(&data, &holders);
         let Some(why) = known.or(is_in_doubt.then(|| why_unread(run, &unread))) else { continue };
         let Some(outside) = emptied.iter().find(|one| one.store.id == node.id) else {
             verdict.retained.insert(node.id.clone(), why);

@@ -4,7 +4,7 @@ use ebb_core::record::leftovers::{Candidate, Treatment};
 use ebb_core::stays::candidates::{self, Records};
 use ebb_core::stays::leftovers::{copy_holders, rows_to_save};
 use ebb_core::stays::marks::orphaned_data;
-use ebb_core::stays::rule::{orphan_key_holders, other_copy_holders, written_key_holders};
+use ebb_core::stays::rule::{orphan_key_holders, other_copy_holders, outside_key_holders};
 use ebb_core::{Caution, Graph, Result, RunError, RunRecord};
 use ebb_store::reconcile::Files;
 use ebb_store::{adoptable, retained, saved_rows, stack_history};
@@ -45,7 +45,7 @@ pub(crate) async fn write(
             Ok(Written::new())
         } else {
             // These two writes come first, because the mark that `retained::write` makes for a key copies their entries.
-            Box::pin(kms_keys::add(at, graph, &[], written_key_holders(record))).await?;
+            Box::pin(kms_keys::add(at, graph, &[], outside_key_holders(record))).await?;
             let of_orphans = Box::pin(mark_for_orphans(at, record, graph, files, &records)).await?;
             tokio::try_join!(kms_keys::write(at, record, graph), retained::write(bucket, clock, record, graph))?;
             Ok::<Written, RunError>(of_orphans)

@@ -50,6 +50,8 @@ pub(crate) struct NeighbourFindings {
     names_of_others: ShortNames,
     /// Empty in a dry run.
     pub(crate) data_keys: DataKeys,
+    /// The states of the neighbours, each with its prefix. Empty if the run has no key.
+    pub(crate) states: Vec<(String, IndexedState)>,
 }
 
 #[derive(Clone, Copy)]
@@ -166,7 +168,9 @@ impl Neighbourhood<'_> {
         for neighbour in seen {
             data_keys.add(nodes, neighbour.data);
         }
-        Ok(NeighbourFindings { verdict, log_groups, names_of_others, data_keys })
+        let has_key = !run.is_of_leftovers() && nodes.iter().any(|node| ebb_types::is_kms_key(&node.row.resource_type));
+        let states = if has_key { all.states.clone() } else { Vec::new() };
+        Ok(NeighbourFindings { verdict, log_groups, names_of_others, data_keys, states })
     }
 
     /// Only a run that may write marks needs it.

@@ -179,7 +179,7 @@ async fn a_log_group_stays_if_another_state_of_its_region_has_it() {
 async fn a_log_group_stays_if_a_stack_that_records_it_is_deployed_during_the_run() {
     let fixture = with_function();
     let mut segment = Segment::of(&fixture, locked(&fixture, "1", json!({"deleteLogs": true})));
-    assert_eq!(segment.plan().await.tasks[0].id, "S/Fn");
+    assert_eq!(segment.plan_after_checks().await.tasks[0].id, "S/Fn");
     segment.all(TaskOutcome::Deleted, &[]);
     put_state(&fixture, "Other", "us-east-1", json!({"Logs": row("AWS::Logs::LogGroup", GROUP, "Delete")}));
     fixture.wait(11_000).await;
@@ -213,7 +213,7 @@ async fn a_log_retention_keeps_its_group_if_the_list_cannot_be_written_after_its
     retention["dependencies"] = json!(["Fn"]);
     put_state(&fixture, "S", "us-east-1", json!({"Fn": function(), "Retention": retention}));
     let mut segment = Segment::of(&fixture, locked(&fixture, "1", json!({})));
-    assert_eq!(segment.plan().await.tasks[0].id, "S/Retention");
+    assert_eq!(segment.plan_after_checks().await.tasks[0].id, "S/Retention");
     segment.all(TaskOutcome::Deleted, &[]);
     fixture.fail(format!("PUT {LIST}"), 99, ebb_core::BucketErrorKind::Unavailable);
     assert_eq!(go_on(segment, &[("Fn", TaskOutcome::Failed)]).await.output["result"], "Partial");

@@ -308,7 +308,9 @@ async fn a_stack_that_a_person_keeps_during_a_pause_is_not_deleted() {
     let mut fixture = Fixture::with(&[("EBB_PAUSED", "true")]);
     let run = stack(&fixture, "First", json!({"Queue": row("AWS::SQS::Queue", "https://q/orders", json!({}), &[])}));
     let request = change_during_pause(&mut fixture, &run, &run.key().kept(), &kept_by_ana()).await;
-    let answer = fixture.plan(&request).await;
+    let mut segment = Segment::of(&fixture, run);
+    segment.request = request;
+    let answer = segment.plan_after_checks().await;
     assert_eq!((answer.next, answer.fail.error.as_deref()), (PlanNext::Finish, Some("Refused")));
     assert!(answer.fail.cause.unwrap().contains("Ana"));
 }

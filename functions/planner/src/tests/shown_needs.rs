@@ -78,7 +78,8 @@ fn deploy_with_each_others_keys(fixture: &Fixture, policy: &str) {
     for (stack, own, other) in [("Ping", KEY, OTHER_KEY), ("Pong", OTHER_KEY, KEY)] {
         let mut table = row(TABLE, &format!("{stack}-Orders8E6940B8"), encrypted(other), &[]);
         table["deletionPolicy"] = policy.into();
-        deploy(fixture, stack, json!({"Key": key(own), "Orders": table}));
+        let state = json!({"version": 11, "lastModified": crate::testing::T, "resources": {"Key": key(own), "Orders": table}});
+        fixture.put(&format!("cdkd/{stack}/us-east-1/state.json"), &state.to_string());
     }
 }
 

@@ -20,6 +20,23 @@ fn bucket_of(r: &Resource) -> Result<&str> {
     }
 }
 
+/// S3 lists objects by name and not by age, so Ebb reads the first 10,000 versions.
+pub(crate) async fn has_object_before(r: &Resource, time: Millis, cx: &Cx<'_>) -> Result<bool> {
+    const MOST_PAGES: usize = 10;
+    let mut list = cx.aws.s3().list_object_versions().bucket(name(unmasked_id(r)?)).expected_bucket_owner(&cx.run.account);
+    for _ in 0..MOST_PAGES {
+        let page = list.clone().send().await?;
+        if page.versions().iter().filter_map(|version| version.last_modified().and_then(millis)).any(|at| at < time) {
+            return Ok(true);
+        }
+        if page.is_truncated != Some(true) {
+            break;
+        }
+        list = list.set_key_marker(page.next_key_marker).set_version_id_marker(page.next_version_id_marker);
+    }
+    Ok(false)
+}
+
 pub(crate) async fn current_policy(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let found = cx.aws.s3().get_bucket_policy().bucket(bucket_of(r)?).expected_bucket_owner(&cx.run.account).send().await?;
     let Some(policy) = found.policy else { return Ok(Current::default()) };

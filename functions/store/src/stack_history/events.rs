@@ -1,8 +1,9 @@
 //! Reads the files of events. It lists their folder, because cdkd adds a run to the index only when that ends.
 
 use bytes::Bytes;
+use ebb_core::base::execution::start_of_run;
 use ebb_core::cdkd::history::{PastRun, StateNow, end_of_last_life};
-use ebb_core::{Bucket, BucketError, StackKey};
+use ebb_core::{Bucket, BucketError, Millis, StackKey};
 use futures::future::join;
 
 use super::Gaps;
@@ -18,6 +19,8 @@ pub struct Events {
     pub index: Bytes,
     /// The runs after the last destroy that is known to have ended a life, the oldest first.
     pub runs: Vec<PastRun>,
+    /// When the oldest run began that still has its file, in whichever life.
+    pub first_run_at: Option<Millis>,
     pub gaps: Gaps,
 }
 
@@ -63,6 +66,7 @@ impl Events {
         let listed = events.gaps.unless_withheld(listed, WITHHELD)?;
 
         // The ID of a run begins with its start.
+        events.first_run_at = listed.iter().find_map(|file| start_of_run(file.key.strip_prefix(&folder)?));
         let last_end = end_of_last_life(&events.index, state).unwrap_or_default();
         let mut files = Vec::new();
         for file in listed.iter().rev() {

@@ -174,7 +174,9 @@ pub(crate) fn fixture() -> Fixture {
     }))
     .unwrap();
     let task = Task {
-        retained_store: None,
+        stack_question: None,
+        own_since: 0,
+        staying_records: Vec::new(),
         id: "Orders/Queue".into(),
         resource_type: "AWS::SQS::Queue".into(),
         step: 4,

@@ -53,7 +53,7 @@ impl Aliases {
 pub struct EarlierKeys(BTreeMap<String, BTreeSet<String>>);
 
 impl EarlierKeys {
-    pub(super) fn add(&mut self, data: &Row, keys: impl IntoIterator<Item = String>) {
+    pub fn add(&mut self, data: &Row, keys: impl IntoIterator<Item = String>) {
         if let Some(name) = name_of(data) {
             self.0.entry(name).or_default().extend(keys);
         }

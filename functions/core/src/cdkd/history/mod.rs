@@ -43,7 +43,7 @@ pub(crate) use written_keys::BUCKET;
 
 use crate::cdkd::id_case::folded;
 use crate::cdkd::identity::{Identity, identities};
-use crate::{Millis, Row, StateDoc};
+use crate::{Millis, Node, Row, StateDoc};
 
 /// cdkd dates its events, and S3 the versions. Within this time, their order is unknown.
 const CLOCKS_DIFFER: Millis = 5_000;
@@ -128,6 +128,11 @@ impl Unrecorded {
     pub fn is_still_wanted(&self, runs: &[PastRun]) -> bool {
         let is_overtaken = runs.iter().any(|run| run.is_successful_deployment() && run.last_event_at() > self.seen_at);
         matches!(self.last_seen, LastSeen::RolledBack | LastSeen::InUnfinishedRun) && !is_overtaken
+    }
+
+    /// The IDs and aliases of the keys that its records have named, and of those with which others have written into it.
+    pub fn all_keys(&self) -> BTreeSet<String> {
+        &self.keys | &self.written_keys
     }
 
     /// Whether it has this type and this ID.
@@ -218,6 +223,32 @@ impl History {
     /// The keys with which the stack's resources have written, by each word that may be the name of their bucket.
     pub fn written_keys(&self) -> BTreeMap<String, BTreeSet<String>> {
         self.named_keys.of_buckets(&self.aliases)
+    }
+
+    pub fn has_had_bucket(&self, name: &str) -> bool {
+        let name = Name::new(BUCKET, name);
+        self.recorded.contains(&name) || self.seen.contains_key(&name)
+    }
+
+    /// The resources of today's `states`, each with the keys that only the history shows for it.
+    pub fn data_with_earlier_keys(&self, states: &BTreeMap<&str, &StateDoc>) -> Vec<(Node, BTreeSet<String>)> {
+        let earlier = self.earlier_keys();
+        let mut data = Vec::new();
+        for node in Node::all(states.iter().map(|(stack, state)| (*stack, *state))) {
+            let keys = earlier.of(&node.row).map(str::to_owned).collect();
+            data.push((node, keys));
+        }
+        data
+    }
+
+    /// The data that has left the states with a policy that retains it, each with its keys.
+    pub fn dropped_data(self) -> Vec<(Node, BTreeSet<String>)> {
+        let mut data = Vec::new();
+        for seen in self.candidates().into_iter().filter(|seen| seen.is_retained && seen.row.has_data()) {
+            let keys = seen.all_keys();
+            data.push((Node::new(&seen.stack, seen.row), keys));
+        }
+        data
     }
 
     /// The candidates, with data and keys first, and then what only tells of a log group.

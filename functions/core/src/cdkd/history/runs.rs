@@ -108,9 +108,13 @@ impl PastRun {
     /// Whether it may have deleted the state at this time, because its rollback has left that empty.
     pub fn may_have_rolled_back_at(&self, time: Millis) -> bool {
         let is_rollback = self.lines.iter().any(|line| line.command == "rollback" || line.event_type == "ROLLBACK_STARTED");
+        is_rollback && (self.began_at()..=self.written_at + AFTER_LAST_EVENT).contains(&time)
+    }
+
+    /// By the clock of S3.
+    pub(crate) fn began_at(&self) -> Millis {
         let duration = self.last_event_at().saturating_sub(self.lines.first().map_or(0, Line::at));
-        let began = self.written_at.saturating_sub(duration + S3_ROUNDING);
-        is_rollback && (began..=self.written_at + AFTER_LAST_EVENT).contains(&time)
+        self.written_at.saturating_sub(duration + S3_ROUNDING)
     }
 
     pub(crate) fn last_event_at(&self) -> Millis {

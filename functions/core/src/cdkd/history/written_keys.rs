@@ -33,6 +33,9 @@ const NOT_FOR_WRITING: [&str; 13] = [
     "Tags",
 ];
 
+/// A property such as `BucketPrefix` says something about a bucket, and is not its name.
+const ABOUT_A_BUCKET: [&str; 7] = ["AccountId", "Acl", "Key", "Owner", "Prefix", "Region", "Type"];
+
 impl EarlierKeys {
     /// Adds the keys of `writer` to each bucket into which it may write.
     pub(super) fn add_written_by(&mut self, writer: &Row) {
@@ -77,10 +80,15 @@ fn buckets_in<'a>(name: &str, value: &'a Value) -> Vec<&'a str> {
 fn bucket_in<'a>(name: &str, text: &'a str) -> Option<&'a str> {
     let path = if text.starts_with("arn:") {
         Arn::parse(text).filter(|arn| arn.service == "s3")?.resource
-    } else if name.contains("Bucket") || name.ends_with("Location") {
+    } else if name.contains("Bucket") && !ABOUT_A_BUCKET.iter().any(|end| name.ends_with(end)) || name.ends_with("Location") {
         text.trim_start_matches("s3://")
     } else {
         text.strip_prefix("s3://")?
     };
-    path.split('/').next()
+    path.split('/').next().filter(|name| is_name_of_bucket(name))
+}
+
+/// <https://docs.aws.amazon.com/AmazonS3/latest/userguide/bucketnamingrules.html>, with the older rules of us-east-1.
+fn is_name_of_bucket(name: &str) -> bool {
+    name.len() >= 3 && name.chars().all(|c| c.is_ascii_alphanumeric() || "-._".contains(c))
 }

@@ -41,6 +41,13 @@ pub fn members(logical_id: &str, physical_id: &str, properties: &Map<String, Val
     Some(records.iter().map(member).collect())
 }
 
+/// Takes the records at these positions out of the properties of a group.
+pub fn remove_members(properties: &mut Map<String, Value>, positions: &[usize]) {
+    let Some(Value::Array(records)) = properties.get_mut("RecordSets") else { return };
+    let all = std::mem::take(records).into_iter().enumerate();
+    records.extend(all.filter(|(position, _)| !positions.contains(position)).map(|(_, record)| record));
+}
+
 impl Row {
     /// For a group: each of its records, with the group's logical id. Nothing for another type.
     pub(crate) fn records_of_group(&self) -> Vec<Row> {

@@ -179,6 +179,11 @@ impl Entry {
         self.kind == Kind::Orphan && self.facts.confirmable
     }
 
+    /// Whether it is a bucket that was older than its stack. The other orphans that a person can confirm were candidates.
+    pub(crate) fn is_taken_over(&self) -> bool {
+        self.is_confirmable_orphan() && !self.facts.was_candidate
+    }
+
     /// Whether the request deletes it although data may need it.
     pub(crate) fn are_needs_overridden(&self, run: &Run) -> bool {
         self.is_confirmed_by(run) && self.can_override_needs()

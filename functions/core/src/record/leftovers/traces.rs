@@ -16,7 +16,7 @@ use crate::cdkd::owner::{only_owner, owners_of};
 use crate::graph::final_snapshot;
 use crate::record::key_use::KeyUse;
 use crate::record::mark::OtherCopies;
-use crate::record::written_bucket::WrittenBucket;
+use crate::record::outside_data::OutsideData;
 use crate::request::label::ShortNames;
 use crate::{Arn, Node, ResourceRecord, Row, RunRecord, StateDoc, Status, is_custom_resource, is_masked};
 
@@ -55,8 +55,9 @@ pub struct Traces {
     pub candidates: Vec<Candidate>,
     /// The keys that only old versions of the states name for the recorded data.
     pub earlier_keys: EarlierKeys,
-    /// The buckets outside the run into which its resources have written with a key of their own.
-    pub written_buckets: Vec<WrittenBucket>,
+    /// The data outside the run that needs a key, where only the run's records or old versions of states show that.
+    #[serde(rename = "writtenBuckets")]
+    pub outside_data: Vec<OutsideData>,
     /// Whether the stack's first deployment has written no state.
     pub is_without_state: bool,
     /// Only in a record of an earlier release: what deployments have dropped from the states. Now `candidates` has them.

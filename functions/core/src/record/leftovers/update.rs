@@ -21,7 +21,7 @@ use crate::cdkd::history::TriedCreate;
 use crate::ports::progress::FinalSnapshot;
 use crate::record::Existence;
 use crate::record::key_use::KeyUse;
-use crate::{Code, ResourceRecord, RunRecord, Status};
+use crate::{Code, Preflight, ResourceRecord, RunRecord, Status};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Update {
@@ -287,7 +287,11 @@ fn itself(record: &RunRecord, id: &str, row: &ResourceRecord) -> Option<Entry> {
         Status::Retained
             if row.is_retained() && row.shared.is_none() && record.is_state_removed(id) && is_in_aws(&row.resource_type) =>
         {
-            of(Kind::Retained, row.message.as_deref().unwrap_or("it is retained"))
+            let mut left = of(Kind::Retained, row.message.as_deref().unwrap_or("it is retained"))?;
+            if matches!(row.preflight_result, Some(Preflight::Refuses { reason: Code::TakenOver, .. })) {
+                (left.kind, left.cause, left.facts.confirmable) = (Kind::Orphan, Some(LeftBy::Orphan), true);
+            }
+            Some(left)
         }
         Status::Deleted if ebb_types::is_kms_key(&row.resource_type) && !row.already => {
             of(Kind::PendingDeletion, &super::why_key_waits(&record.run))

@@ -1,10 +1,11 @@
 //! Retains a resource for what its own check has found in AWS. The rest of the stack is still deleted. A check says so with one of
-//! two codes:
+//! three codes:
 //!
 //! - `StillNeeded`: something relies on it, so it must continue to work. For example, a preview has set the role with which
 //!   API Gateway writes logs, and the region has another API. The setting is retained, and so is its role.
 //! - `Retained`: there is a [doubt](super::doubts). For example, CloudFormation is still importing a bucket. The bucket is retained
 //!   with its key, and no one calls the handler that would empty it.
+//! - `TakenOver`: the same for a bucket that is [older than its stack](super::taken_over).
 
 use super::plan_state::PlanState;
 use crate::stays::rule::{Cause, Effect, Link, Survivor, walk};
@@ -17,11 +18,13 @@ pub(super) fn apply(state: &mut PlanState<'_>) -> bool {
     }
     let mut has_retained = false;
     for node in 0..state.graph.nodes().len() {
-        if let Some((code @ (Code::StillNeeded | Code::Retained), why)) = state.row(node).and_then(ResourceRecord::guard) {
-            let why = why.to_owned();
-            retain(state, node, code, &why);
-            has_retained = true;
-        }
+        let (code, why) = match state.row(node).and_then(ResourceRecord::guard) {
+            Some((Code::StillNeeded, why)) => (Code::StillNeeded, why.to_owned()),
+            Some((Code::Retained | Code::TakenOver, why)) => (Code::Retained, why.to_owned()),
+            _ => continue,
+        };
+        retain(state, node, code, &why);
+        has_retained = true;
     }
     has_retained
 }

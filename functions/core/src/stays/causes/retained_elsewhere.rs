@@ -25,8 +25,8 @@ pub struct Retainers<'a> {
 }
 
 impl Retainers<'_> {
-    /// Why the run may not delete `data`, whose marks have these entries. `None` if it may.
-    pub fn why_it_stays(self, data: &Known<'_>, marked: &[Holder]) -> Option<String> {
+    /// The stacks that have retained `data`, whose marks have these entries.
+    pub fn stacks(self, data: &Known<'_>, marked: &[Holder]) -> Vec<StackKey> {
         let mut stacks: Vec<StackKey> = marked.iter().filter_map(|holder| holder.retainer_of(data)).collect();
         for (key, list) in self.lists {
             let mut same =
@@ -35,6 +35,12 @@ impl Retainers<'_> {
                 stacks.push(key.clone());
             }
         }
+        stacks
+    }
+
+    /// Why the run may not delete `data`. `None` if it may.
+    pub fn why_it_stays(self, data: &Known<'_>, marked: &[Holder]) -> Option<String> {
+        let mut stacks = self.stacks(data, marked);
         stacks.retain(|key| outermost(key) != outermost(&self.run.key()));
         for key in &stacks {
             let name = text::brief(&key.stack, 150);

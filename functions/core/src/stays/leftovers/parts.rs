@@ -42,7 +42,8 @@ fn belongs(part: &str, link: Link) -> bool {
 /// The parts among the entries, by their IDs in the run. A part and its whole are of one life.
 pub(super) fn of_entries(listed: &LeftoversOfRun, lives: &Lives, run: &Run) -> BTreeMap<String, Whole> {
     let mut by_life: BTreeMap<&str, LeftoversOfRun> = BTreeMap::new();
-    for (id, entry) in listed.entries.iter().filter(|(_, entry)| entry.kind == Kind::Retained && entry.row_name().is_some()) {
+    let was_recorded = |entry: &Entry| entry.kind == Kind::Retained || entry.is_taken_over();
+    for (id, entry) in listed.entries.iter().filter(|(_, entry)| was_recorded(entry) && entry.row_name().is_some()) {
         by_life.entry(&entry.run_id).or_default().entries.insert(id.clone(), entry.clone());
     }
     let mut found = without_rows(listed);

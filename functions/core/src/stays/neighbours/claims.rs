@@ -13,6 +13,7 @@ use super::admitted::Admitted;
 use super::needs::{How, Needable, Uses};
 use crate::cdkd::bucket_folder::Folder;
 use crate::cdkd::identity::{Hash, Identity, emptied_bucket, identities};
+use crate::cdkd::inline_parts;
 use crate::cdkd::state::Journal;
 use crate::record::Exports;
 use crate::request::label::{Named, ShortNames};
@@ -78,7 +79,7 @@ impl Claims {
             Claims { needable: Needable::of(nodes, region), admitted: Admitted::of(nodes, region), ..Claims::default() };
         let exported = claims.needable.among(exported);
         for Node { id, row, fate, .. } in nodes {
-            for identity in identities(row, region).into_iter().chain(emptied_bucket(row)) {
+            for identity in identities(row, region).into_iter().chain(emptied_bucket(row)).chain(inline_parts::as_listed(row)) {
                 claims.resources.entry(identity).or_default().push(id.clone());
             }
             if let Some(folder) = Folder::emptied_by(row).filter(|_| fate.is_deleted()) {
@@ -130,7 +131,7 @@ impl Claims {
         let mut admitted = BTreeMap::new();
         for row in neighbour.rows() {
             filled.extend(self.filled_by(&row));
-            for identity in identities(&row, region) {
+            for identity in [identities(&row, region), inline_parts::within(&row)].concat() {
                 shared.extend(self.resources.get(&identity).into_iter().flatten().map(|id| (id.clone(), row.logical_id.clone())));
                 admitted.extend(self.admitted.stores_of(&identity).map(|id| (id.clone(), row.logical_id.clone())));
             }

@@ -13,7 +13,7 @@ use crate::base::json;
 use crate::base::nesting;
 use crate::cdkd::identity::Hash;
 use crate::cdkd::state::{Import, Journal};
-use crate::stays::rule::references::{Evidence, IdentifierIndex, Reference, Sense, says_where};
+use crate::stays::rule::references::{Evidence, GrantedPattern, IdentifierIndex, Reference, Sense, says_where};
 use crate::{Fate, Node, Options, Row, StateDoc};
 
 const NOTIFICATIONS: &str = "S3BucketNotifications";
@@ -289,8 +289,10 @@ impl Needable {
         // An ARN in a policy, or an output that it reads, shows which resource a plain name means.
         let mut known = self.read_in(output_reads);
         known.extend(named.iter().flatten().filter(|at| at.sense == Sense::Grants).map(|at| at.target));
+        let patterns = Vec::from_iter(rows.iter().flat_map(|row| GrantedPattern::all_in(row)));
         let mut found = Vec::new();
-        for (by, (row, named)) in rows.iter().zip(named).enumerate() {
+        for (by, (row, mut named)) in rows.iter().zip(named).enumerate() {
+            named.extend(self.identifiers.by_pattern(row, &patterns, &own));
             for at in named.into_iter().chain(self.identifiers.by_name(row, region, known.iter().copied(), Some(&own))) {
                 let shown = match at.evidence {
                     Evidence::Word => Shown::Somewhere,

@@ -17,10 +17,10 @@ use crate::cdkd::identity::{Hash, hash, identities};
 use crate::cdkd::owner::{only_owner, owners_of};
 use crate::cdkd::state::{Import, NewerSchema};
 use crate::cdkd::tag_values::TagValues;
-use crate::cdkd::unfinished;
+use crate::cdkd::{inline_parts, unfinished};
 use crate::record::leftovers::{log_hashes, log_ties};
 use crate::stays::guardrails::ProtectTags;
-use crate::stays::rule::references::{IdentifierIndex, words_in};
+use crate::stays::rule::references::{GrantedPattern, IdentifierIndex, words_in};
 use crate::stays::self_protection::NameStarts;
 use crate::{Millis, Row, StateDoc};
 
@@ -105,7 +105,10 @@ impl StateSummary {
         let (mut types, mut stores) = (BTreeSet::new(), Vec::new());
         let mut ties_to_logs = BTreeSet::new();
         let mut name_starts = NameStarts::default();
+        let mut has_patterns = false;
         let tags = StateSummary::read_tags(doc, |row| {
+            has_patterns = has_patterns || !GrantedPattern::all_in(row).is_empty();
+            recorded.extend(inline_parts::within(row).iter().map(|identity| identity.hash()));
             name_starts.add(row);
             recorded.extend(identities(row, region).iter().map(|identity| identity.hash()));
             recorded.extend(Folder::filled_by(row).iter().flat_map(Folder::filled_hashes));
@@ -142,7 +145,13 @@ impl StateSummary {
         summary.identities = recorded.into_iter().collect();
         summary.identities.sort_unstable();
         let users = doc.rows().chain(doc.orphaned_data()).chain(unknown_parts);
-        let uses: BTreeSet<Hash> = users.flat_map(|row| identifiers.foreign_words(&row, region)).chain(entries).collect();
+        let mut uses = BTreeSet::from_iter(entries);
+        for row in users {
+            uses.extend(identifiers.foreign_words(&row, region));
+            if has_patterns {
+                uses.extend(identifiers.foreign_variables(&row));
+            }
+        }
         summary.uses = uses.into_iter().collect();
         summary.needable = stores.into_iter().flat_map(|store| identifiers.hashes(store)).collect();
         let own =

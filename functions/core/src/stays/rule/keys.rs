@@ -85,7 +85,7 @@ fn add_to_earlier_keys(needed: &mut BTreeMap<String, Vec<Holder>>, holder: &Hold
 }
 
 /// The needs for keys that neither the run's resources nor a mark show yet: those of the orphans of these states, those that only
-/// old versions of the states show, and those of the buckets of others.
+/// old versions of the states show, and those of the data of others.
 pub fn unwritten_key_holders<'a>(
     record: &RunRecord,
     graph: &Graph,
@@ -98,18 +98,18 @@ pub fn unwritten_key_holders<'a>(
         holder.kind = HolderKind::Resource;
         add_to_earlier_keys(&mut needed, &holder, &node.row, record);
     }
-    for (key, holders) in written_key_holders(record) {
+    for (key, holders) in outside_key_holders(record) {
         needed.entry(key).or_default().extend(holders);
     }
     needed
 }
 
-/// The keys with which the run's resources have written into buckets outside the run, by ID or alias.
-pub fn written_key_holders(record: &RunRecord) -> BTreeMap<String, Vec<Holder>> {
+/// The keys that [data outside the run](crate::record::outside_data) needs, by ID or alias.
+pub fn outside_key_holders(record: &RunRecord) -> BTreeMap<String, Vec<Holder>> {
     let mut needed: BTreeMap<String, Vec<Holder>> = BTreeMap::new();
-    for bucket in &record.traces.written_buckets {
-        for key in &bucket.keys {
-            needed.entry(key.clone()).or_default().push(bucket.holder(&record.run));
+    for data in &record.traces.outside_data {
+        for key in &data.keys {
+            needed.entry(key.clone()).or_default().push(data.holder(&record.run));
         }
     }
     needed

@@ -10,12 +10,12 @@ use std::collections::{BTreeSet, HashMap};
 use ebb_types::holds::{Named, held, is_holder};
 use ebb_types::{Guard, is_custom_resource, is_kms_key, parts};
 
-use super::references::{IdentifierIndex, Reference, Sense, TRUST_POLICY, is_host_of_resource, says_where};
+use super::references::{IdentifierIndex, Reference, Sense, TRUST_POLICY, says_where};
 use super::{emptiers, network, statements};
 use crate::cdkd::identity::Hash;
 use crate::cdkd::resource::holds_mask;
 use crate::cdkd::state::Origin;
-use crate::graph::{may_name, walk_properties};
+use crate::graph::may_name;
 use crate::{Arn, Graph, Node, Row, is_masked};
 
 pub(super) const ALIAS: &str = "AWS::KMS::Alias";
@@ -172,6 +172,10 @@ impl<'a> Links<'a> {
 
     pub(super) fn nodes(&self) -> &'a [Node] {
         self.nodes
+    }
+
+    pub(super) fn region(&self) -> &str {
+        &self.region
     }
 
     pub(super) fn row(&self, node: usize) -> &'a Row {
@@ -337,7 +341,7 @@ impl<'a> Links<'a> {
     }
 
     /// The resources that the state records as dependencies of `node`.
-    fn dependencies(&self, node: usize) -> impl Iterator<Item = usize> {
+    pub(super) fn dependencies(&self, node: usize) -> impl Iterator<Item = usize> {
         let by_name = self.by_name.get_or_init(|| {
             self.nodes.iter().enumerate().map(|(n, of)| ((of.stack.as_str(), of.row.logical_id.as_str()), n)).collect()
         });
@@ -415,25 +419,12 @@ impl<'a> Links<'a> {
         items
     }
 
-    /// Whether an item sends requests or events to another resource, which it must not outlive. Anyone can take over the name to
-    /// which a DNS record still points: <https://docs.aws.amazon.com/Route53/latest/DeveloperGuide/protection-from-dangling-dns.html>
+    /// Whether an item sends requests or events to another resource, which it must not outlive.
     fn leads_elsewhere(&self, item: usize, store: usize) -> bool {
-        let row = self.row(item);
-        if !row.resource_type.starts_with("AWS::Route53::RecordSet") {
-            return parts::is_route(&row.resource_type);
+        if self.type_of(item).starts_with("AWS::Route53::RecordSet") {
+            return self.has_record_to_elsewhere(item, store);
         }
-        let mut targets = self.needed(item, |_, at| at != "Name");
-        for other in self.dependencies(item) {
-            // An address is no identifier, so only the dependency shows whose it is. One on a zone is a delegation.
-            if may_name(&row.properties, self.row(other)) || self.type_of(other) == self.type_of(store) {
-                targets.push(other);
-            }
-        }
-        let mut leads_to_aws = false;
-        walk_properties(&row.properties, &mut |name, value| {
-            leads_to_aws |= name == "DNSName" || name == "ResourceRecords" && value.as_str().is_some_and(is_host_of_resource);
-        });
-        leads_to_aws || targets.iter().any(|&other| other != store)
+        parts::is_route(self.type_of(item))
     }
 
     /// Ebb knows what CDK's own handlers work on. Any other handler may know a resource from its properties, or from the

@@ -12,6 +12,7 @@
 //! `docs/guide/what-gets-deleted.md` and `docs/rules/neighbours.md` tell users the results.
 
 pub(crate) mod between;
+mod dns_records;
 mod emptied_elsewhere;
 mod emptiers;
 mod handlers;
@@ -29,12 +30,13 @@ mod walk;
 #[cfg(test)]
 mod tests;
 
+pub(crate) use dns_records::staying_records;
 pub(crate) use emptied_elsewhere::EmptiedElsewhere;
 pub use emptied_elsewhere::emptied_by_helper;
 pub use emptied_elsewhere::emptied_elsewhere;
 pub(crate) use emptiers::{emptiers, emptiers_among};
 pub(crate) use keys::{add_to_keys, key_id, keys_named_by, why_copy_stays};
-pub use keys::{aliases, keys_of_deleted_databases, orphan_key_holders, unwritten_key_holders, written_key_holders};
+pub use keys::{aliases, keys_of_deleted_databases, orphan_key_holders, outside_key_holders, unwritten_key_holders};
 pub use keys::{data_holders, key_holders, own_keys};
 pub(crate) use links::{ATTACHMENT, Link, Links, SECRET};
 pub use order::graph_with_named_needs;

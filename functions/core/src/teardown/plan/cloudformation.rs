@@ -5,20 +5,20 @@
 //! `skipGuarded` does not help, because CloudFormation probably has the other resources as well, about which Ebb does not ask.
 //! A delete without a recent answer asks again. By then, a yes can only skip the resource, as any guard does.
 //!
-//! Today's `cdkd import` records `Retain`, so the run may delete no data at all. Then one check asks about one retained store. Its
-//! answer lists the resources of that store's CloudFormation stack, with those of its parents and nested stacks. The run is refused
-//! if it would delete one of them, or if there is no clear answer.
+//! A run may delete no data at all: the stack has none, or today's `cdkd import` has recorded `Retain`. Then one check asks about one
+//! resource. Its answer lists the resources of that one's CloudFormation stack, with those of its parents and nested stacks. The run
+//! is refused if it would delete one of them, or if there is no clear answer.
 
 use super::plan_state::PlanState;
 use super::{frontier, guarded, helpers};
 use crate::cdkd::bucket_folder::Folder;
 use crate::record::cloudformation_id::{fingerprint, other_id};
 use crate::record::leftovers::{LOG_GROUP, is_whole_address};
-use crate::record::wave::{EmptiedStore, Owned, OwnerDoubt, OwnerQuestion, RetainedStore};
+use crate::record::wave::{EmptiedStore, Owned, OwnerDoubt, OwnerQuestion, StackQuestion};
 use crate::request::command::verbatim;
 use crate::request::label;
 use crate::stays::rule::{Links, emptied_by_helper, emptiers_among};
-use crate::{Code, Graph, Preflight, Refusal, RequestOption, ResourceRecord, Row, Run, RunError, RunRecord, TaskResult};
+use crate::{Code, Graph, Node, Preflight, Refusal, RequestOption, ResourceRecord, Row, Run, RunError, RunRecord, TaskResult};
 
 /// The most resources that one question compares. CloudFormation's answer lists no more than these.
 const MOST_COMPARED: usize = 100;
@@ -54,31 +54,38 @@ fn fingerprint_of(row: &Row, run: &Run) -> Option<String> {
     Some(fingerprint(&row.resource_type, &row.logical_id, id.as_deref().unwrap_or(recorded)))
 }
 
-/// The question about a retained store, and the node whose check asks it. A retained resource has no task of its own.
-pub(super) fn about_retained_store<'r>(
-    run: &Run,
+/// The one question of a run that deletes no data, and the node whose check asks it. A retained resource has no task of its own.
+pub(super) fn about_stack<'r>(
+    of_run: &RunRecord,
     graph: &Graph,
     links: &Links<'_>,
     row_of: impl Fn(usize) -> Option<&'r ResourceRecord>,
-) -> Option<(usize, RetainedStore)> {
-    let nodes = graph.nodes();
-    let mut stores = graph.by_id().to_vec();
-    stores.retain(|&node| row_of(node).is_some_and(ResourceRecord::is_retained) && is_data(&nodes[node].row));
-    if stores.is_empty() || run.is_of_leftovers() {
+) -> Option<(usize, StackQuestion)> {
+    let (run, nodes) = (&of_run.run, graph.nodes());
+    if run.is_of_leftovers() {
         return None;
     }
-    // A log group says least, because a later deployment of cdkd may have created it.
-    stores.sort_by_key(|&node| (nodes[node].row.resource_type == LOG_GROUP, nodes[node].stack != run.stack));
-    let (store, physical_id) =
-        stores.into_iter().find_map(|node| Some((&nodes[node], id_in_cloudformation(&nodes[node].row, run)?)))?;
-    let mut question = RetainedStore {
-        resource_type: store.row.resource_type.clone(),
-        logical_id: store.row.logical_id.clone(),
+    let mut telling = graph.by_id().to_vec();
+    telling.retain(|&node| {
+        let row = &nodes[node].row;
+        let is_own = |record: &ResourceRecord| record.shared.is_none() && (record.is_open() || record.is_retained());
+        row_of(node).is_some_and(is_own) && !row.is_nested_stack() && row.remnant.is_none()
+    });
+    // Data is the likeliest to be as old as the stack. But a later deployment of cdkd may have created a log group.
+    telling.sort_by_key(|&node| {
+        let Node { row, stack, .. } = &nodes[node];
+        (row.resource_type == LOG_GROUP, !is_data(row), *stack != run.stack, !row.may_be_imported)
+    });
+    let (asked, physical_id) =
+        telling.into_iter().find_map(|node| Some((&nodes[node], id_in_cloudformation(&nodes[node].row, run)?)))?;
+    let mut question = StackQuestion {
+        resource_type: asked.row.resource_type.clone(),
+        logical_id: asked.row.logical_id.clone(),
         physical_id,
-        ..RetainedStore::default()
+        ..StackQuestion::default()
     };
 
-    let mut asker = None;
+    let mut askers = Vec::new();
     for &node in graph.by_id() {
         let (row, Some(record)) = (&nodes[node].row, row_of(node)) else { continue };
         let is_whole = is_whole_address(&row.resource_type);
@@ -100,8 +107,8 @@ pub(super) fn about_retained_store<'r>(
             question.parts.push(fingerprint);
         }
         // A result that comes from the state takes the place of a check.
-        if asker.is_none() && (record.preflight_result.is_none() || record.checked_at > 0) {
-            asker = Some(node);
+        if record.preflight_result.is_none() || record.checked_at > 0 {
+            askers.push((node, frontier::has_preflight(of_run, record)));
         }
     }
     // No answer could show that CloudFormation has the parts.
@@ -112,7 +119,9 @@ pub(super) fn about_retained_store<'r>(
         question.has_more |= list.len() > MOST_COMPARED;
         list.truncate(MOST_COMPARED);
     }
-    Some((asker?, question))
+    // A resource that has a check anyway saves a task.
+    let (asker, _) = askers.iter().find(|(_, has_check)| *has_check).or(askers.first())?;
+    Some((*asker, question))
 }
 
 /// Gives each of the `owned` resources the result that a question about itself would have had.
@@ -166,10 +175,10 @@ pub(super) fn question(
     links: &Links<'_>,
     rows: &[Option<&ResourceRecord>],
     node: usize,
-    asks_about_store: bool,
+    asks_about_stack: bool,
 ) -> Option<OwnerQuestion> {
     let row = rows[node].filter(|row| !row.status.is_settled())?;
-    if !asks_about_store
+    if !asks_about_stack
         && !removes_data(&record.run, graph, node)
         && may_empty(&record.run, graph, links, |n| rows[n], node).is_empty()
     {
@@ -204,7 +213,7 @@ pub(super) fn refusal(state: &PlanState<'_>) -> Option<RunError> {
         return Some(Refusal::InCloudFormation.because(owned.message).with_gist(&owned.gist));
     }
     // This question stands for all resources, so it would not help to skip the one that has asked.
-    let (asker, _) = about_retained_store(&state.record.run, state.graph, &state.links, |n| state.row(n))?;
+    let (asker, _) = about_stack(state.record, state.graph, &state.links, |n| state.row(n))?;
     let row = state.row(asker).filter(|row| row.is_owner_unknown)?;
     let (_, why) = row.guard()?;
     let name = verbatim(&label::resource(&state.record.run.stack, state.id(asker), row.construct_path.as_deref()));

@@ -193,8 +193,7 @@ fn without_preflight(state: &PlanState<'_>) -> Vec<usize> {
         // Some results come from the state, not from AWS, and do not need a new check.
         Some(_) => row.checked_at > 0 && row.checked_at < record.checks_from,
     };
-    let asker =
-        cloudformation::about_retained_store(&record.run, state.graph, &state.links, |n| state.row(n)).map(|(node, _)| node);
+    let asker = cloudformation::about_stack(record, state.graph, &state.links, |n| state.row(n)).map(|(node, _)| node);
     let is_needed = |n: usize, row| {
         // Ebb deletes a shared resource only if the other stack gives it up, and that delete makes its own check. But the marks for
         // its copies have to be written before, and only this check asks what a key encrypts.

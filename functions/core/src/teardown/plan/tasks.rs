@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use super::{CriticalPath, bound, cloudformation, contents, databases, frontier, log_deletes, parents, surroundings};
 use crate::cdkd::kms::can_encrypt;
-use crate::stays::rule::{Links, asks_for_copies};
+use crate::stays::rule::{Links, asks_for_copies, staying_records};
 use crate::{CallbackContext, Graph, ResourceRecord, RunRecord, Task, TaskMode};
 
 /// As many as can run at the same time, because the closed lock expires after five minutes. Other resources stay in the state.
@@ -52,15 +52,14 @@ pub(super) fn in_flight(
     critical_path.sort(&mut wave);
     let links = Links::of(graph, &record.run.region);
     let has_checks = rows.iter().flatten().any(|row| row.preflight);
-    let about_store =
-        if has_checks { cloudformation::about_retained_store(&record.run, graph, &links, |n| rows[n]) } else { None };
+    let about_stack = if has_checks { cloudformation::about_stack(record, graph, &links, |n| rows[n]) } else { None };
     let tasks = wave.iter().filter_map(|&n| {
         let row = rows[n]?;
         let entry = record.traces.listed.entries.get(&graph.nodes()[n].id);
         let probe = entry.and_then(|entry| entry.probe());
         let is_of_copies = probe.is_some() && entry.is_some_and(|entry| entry.is_copy());
-        let retained_store =
-            about_store.as_ref().filter(|(asker, _)| *asker == n && row.preflight).map(|(_, store)| Box::new(store.clone()));
+        let stack_question =
+            about_stack.as_ref().filter(|(asker, _)| *asker == n && row.preflight).map(|(_, store)| Box::new(store.clone()));
         Some(Task {
             parent_stays: parents::parent_stays(graph, &rows, n),
             mode: match row.preflight {
@@ -80,10 +79,12 @@ pub(super) fn in_flight(
                 ..row.callback_context.clone()
             },
             probe,
+            own_since: row.own_since,
+            staying_records: staying_records(record, &links, &rows, n),
             asks_for_copies: is_of_copies || (row.preflight || row.status.is_settled()) && asks_for_copies(record, &links, n),
             asks_for_key_use: row.preflight && can_encrypt(&graph.nodes()[n].row),
-            owner: cloudformation::question(record, graph, &links, &rows, n, retained_store.is_some()),
-            retained_store,
+            owner: cloudformation::question(record, graph, &links, &rows, n, stack_question.is_some()),
+            stack_question,
             may_empty: cloudformation::may_empty(&record.run, graph, &links, |n| rows[n], n),
             max_wait_ms: row.max_wait_ms,
             ..task(record, &graph.nodes()[n].id, row)

@@ -38,6 +38,7 @@ use serde_json::{Value, json};
 
 use super::{CriticalPath, PlanContext, advance, begin, tasks};
 use crate::graph::testing;
+use crate::record::wave::OwnerQuestion;
 use crate::tell::payload::PlanNext;
 use crate::{Code, Graph, Millis, Preflight, ResourceRecord, Run, RunRecord, Status, Task, TaskOutcome, TaskResult};
 
@@ -89,10 +90,18 @@ impl Bench {
         Self::of(testing::graph(rows), run(options))
     }
 
-    /// The next plan.
-    fn plan(&mut self, results: &[TaskResult]) -> PlanNext {
+    fn plan_once(&mut self, results: &[TaskResult]) -> PlanNext {
         let context = PlanContext { now: self.now, segment: self.segment, paused: self.paused };
         self.record = advance(self.record.clone(), &self.graph, &self.critical_path, results, context);
+        self.record.answer.next
+    }
+
+    /// The next plan. If a wave only asks CloudFormation about the stack, that owns nothing, and this is the plan after it.
+    fn plan(&mut self, results: &[TaskResult]) -> PlanNext {
+        self.plan_once(results);
+        if let [Task { stack_question: Some(_), owner: Some(OwnerQuestion::Only), .. }] = self.tasks()[..] {
+            return self.plan(&self.all(CLEAR));
+        }
         self.record.answer.next
     }
 

@@ -44,3 +44,22 @@ async fn a_grant_for_a_folder_or_a_pattern_holds_nothing() {
         assert_eq!(left_by_teardown(&granted(&parameter(), &arn("ssm", resource)), &[]).await, NOTHING, "{resource}");
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_variable_with_the_name_of_a_table_counts_beside_a_grant_whose_pattern_fits() {
+    let table = row(crate::tests::scene::TABLE, "orders", json!({}), &[]);
+    for (value, pattern, left) in [
+        ("orders", arn("dynamodb", "table/ord*"), &["It"][..]),
+        ("orders", "arn:aws:dynamodb:*:*:table/*".to_owned(), &["It"]),
+        ("orders", arn("dynamodb", "table/Prod-*"), &[]),
+        ("orders", arn("sqs", "*"), &[]),
+        ("orders", "arn:aws:dynamodb:eu-west-1:123456789012:table/*".to_owned(), &[]),
+        ("orders", "*".to_owned(), &[]),
+        ("orders and more", arn("dynamodb", "table/*"), &[]),
+    ] {
+        let fixture = with_stack(json!({"It": table}));
+        let function = row("AWS::Lambda::Function", "api", json!({"Environment": {"Variables": {"DB_NAME": value}}}), &[]);
+        deploy(&fixture, "Prod", json!({"Api": function, "Grant": grant(&pattern)}));
+        assert_eq!(left_by_teardown(&fixture, &[]).await, left, "{value} {pattern}");
+    }
+}

@@ -46,7 +46,7 @@ async fn a_key_that_encrypts_nothing_in_the_bucket_is_deleted() {
     let watched = json!([{"DataResources": [{"Type": "AWS::S3::Object", "Values": [format!("{BUCKET}/")]}]}]);
     let stream = json!({"DeliveryStreamEncryptionConfigurationInput": {"KeyARN": KEY}, "S3DestinationConfiguration": {"BucketARN": BUCKET}});
     for resources in [
-        stack("AWS::CloudTrail::Trail", json!({"S3BucketName": "other", "KMSKeyId": KEY, "EventSelectors": watched})),
+        stack("AWS::CloudTrail::Trail", json!({"KMSKeyId": KEY, "EventSelectors": watched})),
         stack("AWS::KinesisFirehose::DeliveryStream", stream),
         stack("AWS::Lambda::Function", json!({"Code": {"S3Bucket": "audit"}, "KmsKeyArn": KEY})),
         stack("AWS::Lambda::Function", json!({"Environment": {"Variables": {"BUCKET": "audit"}}, "KmsKeyArn": KEY})),
@@ -143,8 +143,22 @@ async fn a_writer_of_another_stack_marks_the_key_which_is_deleted_with_the_bucke
 }
 
 #[tokio::test(start_paused = true)]
-async fn the_key_is_deleted_if_ebb_knows_no_such_bucket() {
-    assert_eq!(left_by_teardown(&trail_into("of-another-account"), &[]).await, NOTHING);
+async fn the_key_stays_for_a_bucket_that_no_state_records_until_aws_says_that_it_is_gone() {
+    let fixture = trail_into("made-by-hand");
+    assert_eq!(left_by_teardown(&fixture, &[]).await, ["Key"]);
+    assert_eq!(left_by_tidy(&fixture).await, ["Key"]);
+    let tidy = run("S", REGION, json!({"onlyLeftovers": true, "deleteData": true}));
+    assert_eq!(not_deleted(&tear_down(&fixture, tidy, &["(unknown stack)/made-by-hand"]).await), NOTHING);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_word_that_can_be_no_bucket_holds_no_key() {
+    for properties in [
+        json!({"BucketPrefix": "logs/", "BucketOwner": "210987654321", "BucketRegion": "us-east-1", "KMSKeyId": KEY}),
+        json!({"Location": "https://example.com/shop", "KMSKeyId": KEY}),
+    ] {
+        assert_eq!(left_by_teardown(&with_bucket_elsewhere("AWS::CloudTrail::Trail", properties), &[]).await, NOTHING);
+    }
 }
 
 #[tokio::test(start_paused = true)]

@@ -8,6 +8,7 @@
 mod folders;
 mod mentions;
 mod nouns;
+mod patterns;
 mod replicas;
 mod texts;
 mod words;
@@ -17,6 +18,7 @@ use std::collections::{BTreeSet, HashMap};
 
 pub(super) use mentions::is_host_of_resource;
 use mentions::{Form, Mention};
+pub(crate) use patterns::GrantedPattern;
 use serde_json::Value;
 use texts::Text;
 pub(crate) use texts::{Sense, TRUST_POLICY};

@@ -217,7 +217,7 @@ impl Target {
         self.regions.iter().any(|own| own == region)
     }
 
-    fn is_of(&self, service: &str) -> bool {
+    pub(super) fn is_of(&self, service: &str) -> bool {
         self.service == service || IN_ARNS.contains(&(&self.service, service))
     }
 }

@@ -33,7 +33,7 @@ fn a_wave_has_a_hundred_tasks_at_most() {
         let results = bench.all(TaskOutcome::Deleted);
         bench.plan(&results);
     }
-    assert_eq!((seen.len(), bench.record.wave), (251, 3));
+    assert_eq!((seen.len(), bench.record.wave), (251, 4));
 }
 
 #[test]

@@ -148,7 +148,7 @@ fn simulate(plan: &Plan, luck: &[u8], options: Value) -> Result<(), TestCaseErro
         plans += 1;
         prop_assert!(plans < 3_000, "it ends");
         let before = bench.record.clone();
-        bench.plan(&results);
+        bench.plan_once(&results);
 
         // The same data gives the same plan. Late and repeated results change nothing.
         let planned = bench.record.clone();
@@ -156,7 +156,7 @@ fn simulate(plan: &Plan, luck: &[u8], options: Value) -> Result<(), TestCaseErro
         let mut noisy: Vec<TaskResult> = sent.iter().filter(|old| old.step != before.step).cloned().collect();
         noisy.extend(results.iter().cloned());
         noisy.extend(results.iter().cloned());
-        bench.plan(&noisy);
+        bench.plan_once(&noisy);
         prop_assert_eq!(&bench.record, &planned);
         prop_assert_eq!(bench.tasks(), bench.tasks());
         prop_assert_eq!(bench.record.step, before.step + 1);

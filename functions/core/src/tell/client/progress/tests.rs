@@ -17,6 +17,9 @@ fn wait_after(resource_type: &str, result: TaskResult) -> (Option<ResourceWait>,
     let (path, context) = (CriticalPath::of(&graph), PlanContext { now: START, segment: 1, paused: false });
     let record = plan::begin(Run { stack: "S".into(), ..Run::default() }, &graph, BTreeMap::new(), Vec::new(), START);
     let record = plan::advance(record, &graph, &path, &[], context);
+    let checked = TaskResult::new("S/A", record.step, TaskOutcome::Checked(Preflight::Clear));
+    let is_for_queue = resource_type == "AWS::SQS::Queue";
+    let record = if is_for_queue { plan::advance(record, &graph, &path, &[checked], context) } else { record };
     let result = TaskResult { id: "S/A".into(), step: record.step, message: Some("why".into()), ..result };
     let resource = RunProgress::of(&plan::advance(record, &graph, &path, &[result], context), None, START).resources.remove(0);
     (resource.wait, resource.why)

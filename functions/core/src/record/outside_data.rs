@@ -1,4 +1,4 @@
-//! A bucket outside a run that needs a key which only the run's records show.
+//! Data outside a run that needs one of its keys, although no state will show that afterwards.
 //!
 //! For example, a trail of `Audit` writes with its own key into a bucket of `Archive`. The bucket names no key, and after the
 //! teardown of `Audit` no state names it either. So that teardown retains the key, and marks it for the bucket.
@@ -14,36 +14,49 @@ use crate::cdkd::identity::{Hash, identity_hashes};
 use crate::cdkd::state::bare_row;
 use crate::{Node, Row, Run, StackKey, StateDoc};
 
-/// The IDs and aliases of keys, by each word that may be the name of a bucket.
+/// No stack can have this name.
+const UNKNOWN_STACK: &str = "(unknown stack)";
+
+/// The IDs and aliases of keys, by the name of a bucket.
 pub type WrittenKeys = BTreeMap<String, BTreeSet<String>>;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
-pub struct WrittenBucket {
-    /// These four say where a state or a list of leftovers has the bucket.
+pub struct OutsideData {
+    /// These four say where a state or a list of leftovers has it, or has had it.
     prefix: String,
     stack: String,
     region: String,
     logical_id: String,
+    /// `None` for a bucket.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    resource_type: Option<String>,
     name: String,
     pub(crate) keys: BTreeSet<String>,
 }
 
-impl WrittenBucket {
+impl OutsideData {
+    /// `row` is in the state or the list `key`. `None` if its ID is unknown.
+    pub fn new(key: &StackKey, row: &Row, keys: BTreeSet<String>) -> Option<OutsideData> {
+        let StackKey { prefix, stack, region } = key.clone();
+        let resource_type = (row.resource_type != BUCKET).then(|| row.resource_type.clone());
+        let (logical_id, name) = (row.logical_id.clone(), row.address().ok()?.to_owned());
+        Some(OutsideData { prefix, stack, region, logical_id, resource_type, name, keys })
+    }
+
     /// The entry for the marks of its keys.
     pub(crate) fn holder(&self, run: &Run) -> Holder {
-        let node = Node::new(&self.stack, bare_row(&self.logical_id, BUCKET, &self.name));
-        Holder::deployed(run, &StackKey::new(&self.prefix, &self.stack, &self.region), &node)
+        let row = bare_row(&self.logical_id, self.resource_type.as_deref().unwrap_or(BUCKET), &self.name);
+        Holder::deployed(run, &StackKey::new(&self.prefix, &self.stack, &self.region), &Node::new(&self.stack, row))
     }
 }
 
-/// Finds the written buckets among what Ebb knows. A word that no state and no list has as a bucket may be a folder or the bucket
-/// of another account. AWS would never say that such a bucket is gone, so the key would stay for ever.
+/// Finds out which stacks have the buckets, so that the reason for a key can name them.
 pub struct BucketSearch {
     wanted: WrittenKeys,
     hashes: BTreeSet<Hash>,
-    pub found: Vec<WrittenBucket>,
+    found: Vec<OutsideData>,
 }
 
 impl BucketSearch {
@@ -75,21 +88,24 @@ impl BucketSearch {
         }
     }
 
-    /// A list that Ebb cannot read may have any of the buckets that no other one has.
-    pub fn add_unreadable_list(&mut self, key: &StackKey) {
-        let names: Vec<String> = self.wanted.keys().cloned().collect();
-        for name in names {
-            self.add(key, &bare_row(&name, BUCKET, &name));
+    /// A bucket that no stack has counts until AWS says that it does not exist. The run's own `dropped` buckets do not, because it
+    /// asks AWS about those itself.
+    pub fn finish(mut self, run: &Run, dropped: &BTreeSet<String>) -> Vec<OutsideData> {
+        let names = BTreeSet::from_iter(self.wanted.keys().cloned());
+        for name in names.difference(dropped) {
+            self.add(&run.key().sibling(UNKNOWN_STACK), &bare_row(name, BUCKET, name));
         }
+        self.found
     }
 
     fn add(&mut self, key: &StackKey, row: &Row) {
-        let Some((name, keys)) = bucket_name(row).and_then(|name| self.wanted.remove_entry(name)) else { return };
-        let StackKey { prefix, stack, region } = key.clone();
-        self.found.push(WrittenBucket { prefix, stack, region, logical_id: row.logical_id.clone(), name, keys });
+        if let Some(keys) = bucket_name(row).and_then(|name| self.wanted.remove(name)) {
+            self.found.extend(OutsideData::new(key, row, keys));
+        }
     }
 }
 
-fn bucket_name(row: &Row) -> Option<&str> {
+/// `None` if it is no bucket.
+pub fn bucket_name(row: &Row) -> Option<&str> {
     row.address().ok().filter(|_| row.resource_type == BUCKET)
 }

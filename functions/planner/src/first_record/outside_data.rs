@@ -1,0 +1,81 @@
+//! Reads which data outside a run needs its keys, where today's states do not show that. [`ebb_core::record::outside_data`] has an
+//! example.
+
+use ebb_core::record::outside_data::{BucketSearch, OutsideData, WrittenKeys, bucket_name};
+use ebb_core::stays::causes::doubts;
+use ebb_core::{Graph, Layout, Result, RunRecord, RunResult, StackKey, StateDoc};
+use ebb_store::IndexedState;
+
+use super::candidates::Found;
+use super::other_histories;
+use crate::neighbours::{Inside, Neighbourhood};
+
+/// Writes that data into the record. If Ebb cannot read all that it should, it adds the run's keys to what is `found` doubtful.
+pub(super) async fn note(
+    at: Neighbourhood<'_>,
+    record: &mut RunRecord,
+    graph: &Graph,
+    inside: &Inside,
+    neighbours: &[(String, IndexedState)],
+    found: &mut Found,
+) -> Result<()> {
+    let others = other_histories::read(at, graph, neighbours).await?;
+    if let Some(gap) = &others.gap {
+        found.doubtful.extend(doubts::keys_without_history(graph.nodes(), gap));
+    }
+    record.traces.earlier_keys.clone_from(&found.earlier_keys);
+    for node in graph.nodes() {
+        if let Some(keys) = bucket_name(&node.row).and_then(|name| others.written_keys.get(name)) {
+            record.traces.earlier_keys.add(&node.row, keys.iter().cloned());
+        }
+    }
+    let mut written = found.written_keys.clone();
+    for (bucket, keys) in others.written_keys {
+        written.entry(bucket).or_default().extend(keys);
+    }
+    record.traces.outside_data = [buckets(at, &written, graph, inside, found).await?, others.data].concat();
+    Ok(())
+}
+
+/// A stack without a writer into another bucket makes no request here.
+async fn buckets(
+    at: Neighbourhood<'_>,
+    written: &WrittenKeys,
+    graph: &Graph,
+    inside: &Inside,
+    found: &Found,
+) -> Result<Vec<OutsideData>> {
+    let Some(mut search) = BucketSearch::outside(graph.nodes(), written, &at.run.region) else { return Ok(Vec::new()) };
+    for (stack, state) in inside {
+        search.add_state(&at.run.key().sibling(stack), state);
+    }
+    // The states come first: a bucket that leaves one meanwhile is in a list by then.
+    let states = at.states().await?;
+    for (prefix, state) in states.that_may(|summary| search.may_be_among(&summary.identities)) {
+        if let Some(doc) = read_state(at, state).await? {
+            let region = state.listed.region.as_ref().unwrap_or(&at.run.region);
+            search.add_state(&StackKey::new(prefix, &state.listed.stack, region), &doc);
+        }
+    }
+    let lists = match at.index.leftovers.with_unreadable(at.bucket).await {
+        Err(denied) if denied.run_result == RunResult::AccessDenied => Vec::new(),
+        lists => lists?,
+    };
+    for (key, list) in lists {
+        if let Some(list) = list {
+            search.add_list(&key, &list);
+        }
+    }
+    Ok(search.finish(at.run, &found.dropped_buckets))
+}
+
+/// As much of it as Ebb can make out. The survey has already warned of the states that it cannot read.
+pub(super) async fn read_state(at: Neighbourhood<'_>, state: &IndexedState) -> Result<Option<StateDoc>> {
+    if state.summary().is_some()
+        && let Some(object) = at.index.object(at.bucket, state).await?
+    {
+        let layout = if state.listed.legacy { Layout::Legacy } else { Layout::Regional };
+        return Ok(StateDoc::parse_to_read(&object.body, layout).ok().or(state.recognised()));
+    }
+    Ok(state.recognised())
+}

@@ -1,0 +1,84 @@
+//! Data outside the stack that still needs its key, although only an old version of a state shows that.
+
+use super::*;
+
+const KEY: &str = "arn:aws:kms:us-east-1:123456789012:key/0a1b2c3d-0a1b-0a1b-0a1b-0a1b2c3d4e5f";
+const NEW_KEY: &str = "arn:aws:kms:us-east-1:123456789012:key/9f8e7d6c-0a1b-0a1b-0a1b-0a1b2c3d4e5f";
+
+fn key() -> Value {
+    row("AWS::KMS::Key", KEY.rsplit('/').next().unwrap(), json!({}), &[])
+}
+
+fn bucket(key: &str) -> Value {
+    let encryption = json!({"ServerSideEncryptionConfiguration": [{"ServerSideEncryptionByDefault": {"KMSMasterKeyID": key}}]});
+    row("AWS::S3::Bucket", "files", json!({"BucketEncryption": encryption}), &[])
+}
+
+fn logs(policy: &str) -> Value {
+    with(row("AWS::Logs::LogGroup", "audit", json!({"KmsKeyId": KEY}), &[]), "deletionPolicy", json!(policy))
+}
+
+fn trail() -> Value {
+    row("AWS::CloudTrail::Trail", "trail", json!({"S3BucketName": "files", "KMSKeyId": KEY}), &[])
+}
+
+async fn redeploy(fixture: &Fixture, stack: &str, before: Value, now: Value) {
+    deploy(fixture, stack, before);
+    fixture.wait(60_000).await;
+    deploy(fixture, stack, now);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_key_stays_for_what_another_stack_has_encrypted_with_it_before() {
+    let plain = row("AWS::S3::Bucket", "files", json!({}), &[]);
+    for (before, now, holder) in [
+        (json!({"Data": bucket(KEY)}), json!({"Data": bucket(NEW_KEY)}), "Api/Data"),
+        (json!({"Data": logs("Retain")}), json!({}), "Api/Data"),
+        (json!({"Data": plain, "Trail": trail()}), json!({"Data": plain}), "Api/Data"),
+    ] {
+        let fixture = with_stack(json!({"Key": key()}));
+        redeploy(&fixture, "Api", before.clone(), now).await;
+        assert_eq!(left_by_teardown(&fixture, &[]).await, ["Key"], "{before}");
+        assert_eq!(left_by_tidy(&fixture).await, ["Key"], "{before}");
+        let tidy = run("S", REGION, json!({"onlyLeftovers": true, "deleteData": true}));
+        assert_eq!(not_deleted(&tear_down(&fixture, tidy, &[holder]).await), NOTHING, "{before}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn it_is_deleted_if_cdkd_has_deleted_that_data_or_the_key_was_another_one() {
+    for before in [json!({"Data": logs("Delete")}), json!({"Data": with(bucket(NEW_KEY), "deletionPolicy", json!("Retain"))})] {
+        let fixture = with_stack(json!({"Key": key()}));
+        redeploy(&fixture, "Api", before.clone(), json!({})).await;
+        assert_eq!(left_by_teardown(&fixture, &[]).await, NOTHING, "{before}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_key_of_a_writer_that_another_stack_has_dropped_stays_with_the_own_bucket() {
+    for (policy, left) in [("Retain", &["Files", "Key"][..]), ("Delete", &[])] {
+        let files = with(row("AWS::S3::Bucket", "files", json!({}), &[]), "deletionPolicy", json!(policy));
+        let fixture = with_stack(json!({"Files": files, "Key": key()}));
+        redeploy(&fixture, "Api", json!({"Trail": trail()}), json!({})).await;
+        assert_eq!(left_by_teardown(&fixture, &[]).await, left);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_preview_reads_only_the_histories_of_its_own_stacks() {
+    for (other, status) in [("Shop-pr-1-Api", Status::Retained), ("Shop-pr-2-Api", Status::Deleted)] {
+        let fixture = with_stack(json!({}));
+        deploy(&fixture, "Shop-pr-1-Data", json!({"Key": key()}));
+        redeploy(&fixture, other, json!({"Data": logs("Retain")}), json!({})).await;
+        assert_eq!(tear_down(&fixture, run_of("Shop-pr-1-Data"), &[]).await.resources["Shop-pr-1-Data/Key"].status, status);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_bucket_that_has_moved_to_another_stack_keeps_its_earlier_key() {
+    let fixture = with_stack(json!({}));
+    redeploy(&fixture, "S", json!({"Files": bucket(KEY), "Key": key()}), json!({"Key": key()})).await;
+    deploy(&fixture, "Storage", json!({"Files": bucket(NEW_KEY)}));
+    assert_eq!(left_by_teardown(&fixture, &[]).await, ["Key"]);
+    assert_eq!(left_by_tidy(&fixture).await, ["Key"]);
+}

@@ -1,0 +1,25 @@
+//! Asks whether a bucket is older than its stack. [`ebb_core::stays::causes::taken_over`] has the rule.
+
+use ebb_core::base::page;
+use ebb_core::teardown::call;
+use ebb_core::{Code, Millis, Preflight};
+
+use crate::delete::Subject;
+
+/// S3 dates an object in whole seconds, and cdkd writes its events every two.
+const MARGIN: Millis = 5_000;
+
+/// The stack has written no object before `own_since`. The fence must be closed.
+pub(crate) async fn check(Subject { provider, resource, ctx }: Subject<'_>, own_since: Millis) -> Preflight {
+    if own_since == 0 || ctx.run.confirms(resource) {
+        return Preflight::Clear;
+    }
+    match provider.has_object_before(resource, &ctx, own_since.saturating_sub(MARGIN)).await {
+        Ok(false) => Preflight::Clear,
+        Ok(true) => {
+            let message = format!("it has an object that is older than the stack, which is from {}", page::in_utc(own_since));
+            Preflight::Refuses { reason: Code::TakenOver, message }
+        }
+        Err(error) => call::after_error(error),
+    }
+}
