@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 import time
-from datetime import UTC, datetime, timedelta
+from datetime import UTC, datetime
 
 import pytest
 
@@ -63,22 +63,26 @@ def test_a_stack_without_data_is_refused_while_cloudformation_has_its_resources(
     assert (outcome(app.tear_down(stack.name)), stack.survivors()) == (DELETED, [])
 
 
-def deploy_bucket(app, name, began):
-    """A bucket with a name of the template and an object of now, and the recorded events of a deployment that has created it."""
+def deploy_bucket(app, name, began=None, **fields):
+    """A bucket with a name of the template and an object of now, and a function that writes the events of its deployment."""
     stack = seed.StackBuilder(app.emulator, name)
-    bucket = stack.physical(seed.bucket(stack, "Uploads", objects=1, auto_delete=True))
+    bucket = stack.physical(seed.bucket(stack, "Uploads", objects=1, auto_delete=True, **fields))
     seed.parameter(stack, "Config")
     stack.write()
-    at = began.isoformat(timespec="milliseconds").replace("+00:00", "Z")
     lines = [
         {"eventType": "RUN_STARTED", "command": "deploy"},
         {"eventType": "RESOURCE_SUCCEEDED", "operation": "CREATE", "logicalId": "Uploads", "resourceType": "AWS::S3::Bucket",
          "physicalId": bucket},
         {"eventType": "RUN_FINISHED", "result": "SUCCEEDED"},
     ]
-    events = "\n".join(json.dumps({"timestamp": at, "stackName": name, **line}) for line in lines)
-    run_id = at.translate(str.maketrans("", "", "-:.")) + "-0a1b2c3d"
-    return stack, lambda: app.put(f"cdkd/{name}/{REGION}/deployments/{run_id}.jsonl", events.encode())
+
+    def write_events():
+        at = (began or datetime.now(UTC)).isoformat(timespec="milliseconds").replace("+00:00", "Z")
+        run_id = at.translate(str.maketrans("", "", "-:.")) + "-0a1b2c3d"
+        events = "\n".join(json.dumps({"timestamp": at, "stackName": name, **line}) for line in lines)
+        app.put(f"cdkd/{name}/{REGION}/deployments/{run_id}.jsonl", events.encode())
+
+    return stack, write_events
 
 
 def test_a_bucket_that_cdkd_has_taken_over_is_deleted_only_if_a_person_confirms_it(app, ebb):
@@ -86,16 +90,30 @@ def test_a_bucket_that_cdkd_has_taken_over_is_deleted_only_if_a_person_confirms_
     write_events()
     assert (outcome(app.tear_down(own.name)), own.survivors()) == (DELETED, [])
 
-    # S3's clock dates the events, too, so the object has to be older by both.
-    taken, write_events = deploy_bucket(app, "Taken", datetime.now(UTC) + timedelta(minutes=5))
+    taken, write_events = deploy_bucket(app, "Taken")
+    retained, write_its_events = deploy_bucket(app, "Retained", deletionPolicy="Retain")
     time.sleep(8)
     write_events()
+    write_its_events()
     assert "older than the stack" in " ".join(ebb("plan", taken.name).out.split())
     assert (outcome(app.tear_down(taken.name, **ALL)), taken.survivors()) == (DELETED, ["Uploads"])
-    tidy = ("leftovers", "delete", taken.name, "--delete-data", "--delete-retained", "--yes")
-    ebb(*tidy)
-    assert taken.client("s3").list_objects_v2(Bucket=taken.physical("Uploads"))["KeyCount"] == 1
-    assert (ebb(*tidy, "--confirm-resource", "Uploads").code, taken.survivors()) == (0, [])
+    assert (outcome(app.tear_down(retained.name)), retained.survivors()) == (DELETED, ["Uploads"])
+    for stack in (taken, retained):
+        tidy = ("leftovers", "delete", stack.name, "--delete-data", "--delete-retained", "--yes")
+        ebb(*tidy)
+        assert stack.client("s3").list_objects_v2(Bucket=stack.physical("Uploads"))["KeyCount"] == 1
+        assert (ebb(*tidy, "--confirm-resource", "Uploads").code, stack.survivors()) == (0, [])
+
+
+def test_so_is_one_that_a_reopened_preview_takes_over_again(app):
+    stack, write_events = deploy_bucket(app, "Reopened")
+    time.sleep(8)
+    write_events()
+    assert (outcome(app.tear_down(stack.name, **ALL)), stack.survivors()) == (DELETED, ["Uploads"])
+    time.sleep(1)
+    stack.write()
+    write_events()
+    assert (outcome(app.tear_down(stack.name, **ALL)), stack.survivors()) == (DELETED, ["Uploads"])
 
 
 def test_a_group_stays_for_a_member_that_someone_else_has_added(app):
@@ -142,7 +160,7 @@ def test_a_saving_and_a_keep_fail_while_a_lifecycle_rule_would_end_them(app, ebb
     try:
         ran = with_rule("")
         assert [one.code != 0 for one in ran] == [True, False, True]
-        assert all("old-files" in one.out + one.err for one in ran[::2])
+        assert all("old-files" in one.out + one.err and "ebb stop" not in one.out + one.err for one in ran[::2])
         assert error(app.tear_down(stack.name)) == REFUSED
         assert [one.code for one in with_rule("ebb/runs/")] == [0, 0, 0]
     finally:

@@ -48,6 +48,9 @@ def test_iam_denies_the_worker_and_a_delete_role_only_for_the_value_of_the_tag(a
         seed.table(tables, logical)
         tables.client("dynamodb").tag_resource(ResourceArn=tables.arn(logical), Tags=[{"Key": "env", "Value": env}])
         vault(stores, logical, env)
+    # Ebb's own check must not see the tags, so that IAM gets to decide.
+    for call in ({"service": "resourcegroupstaggingapi"}, {"service": "backup", "action": "ListTags"}):
+        app.emulator.add_faults({**call, "code": "InvalidParameterException", "status": 400, "forever": True})
     for stack in (tables, stores):
         stack.write()
         found = app.tear_down(stack.name)

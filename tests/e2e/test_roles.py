@@ -53,7 +53,10 @@ def test_iam_keeps_what_has_the_protect_tag_in_aws_although_the_state_does_not_r
         seed.table(stack, logical)
         dynamodb.tag_resource(ResourceArn=stack.arn(logical), Tags=[{"Key": key, "Value": value}])
     stack.write()
+    # Ebb's own check must not see the tags, so that IAM gets to decide.
+    narrow.emulator.add_faults({"service": "resourcegroupstaggingapi", "code": "InvalidParameterException", "status": 400, "forever": True})
     found = narrow.tear_down(stack.name)
+    narrow.emulator.remove_faults()
     assert error(found) == ("FAILED", "Partial") and stack.survivors() == ["Default", "Own"], found
     assert [(one["code"], "explicit deny" in one["reason"]) for one in found["cause"]["left"]] == [("Denied", True)] * 2
     assert b"protect tag" in narrow.read(found["cause"]["report"]["json"].removeprefix(f"s3://{STATE_BUCKET}/"))

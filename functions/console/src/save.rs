@@ -52,7 +52,7 @@ pub(crate) async fn save(stack: &StackRef, resource: &str, widget: &Widget<'_>, 
                 @for entry in &group.entries { p { (entry.text) @for line in &entry.details { br; (line) } } }
             }
         }
-        @if !saving.risks.is_empty() { p { (sentence(stop::HOW)) " Then check the data in AWS." } }
+        @if saving.risks.iter().any(|risk| !risk.is_of_lifecycle) { p { (sentence(stop::HOW)) " Then check the data in AWS." } }
         @if saving.risks.is_empty() && saving.chosen.iter().any(|data| !data.is_leftover) {
             p { (widget.link("Back to the stack", "", &Action::ShowStack(stack.clone()), Display::Popup)) }
         }

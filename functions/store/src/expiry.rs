@@ -2,6 +2,8 @@
 //!
 //! Callers write the object first and fail afterwards, because it protects the data at least until the rule deletes it.
 
+use std::ops::Range;
+
 use ebb_core::base::text;
 use ebb_core::ports::{Expiry, ExpiryRule};
 use ebb_core::{Bucket, BucketErrorKind, Millis, Result};
@@ -16,14 +18,14 @@ pub async fn threat_to_savings(bucket: &dyn Bucket) -> Result<Option<String>> {
     threat(bucket, "what records a saving", overlaps).await
 }
 
-/// The same for the keep in the object `key`, which is written `now` and has to last `until` then.
-pub(crate) async fn threat_to_keep(bucket: &dyn Bucket, key: &str, now: Millis, until: Millis) -> Result<Option<String>> {
+/// The same for the keep in the object `key`, which is `needed` from its write on.
+pub(crate) async fn threat_to_keep(bucket: &dyn Bucket, key: &str, needed: Range<Millis>) -> Result<Option<String>> {
     let ends_it = |rule: &ExpiryRule| {
         let expires_at = match rule.expiry {
-            Expiry::After(age) => now + age,
+            Expiry::After(age) => needed.start + age,
             Expiry::At(time) => time,
         };
-        key.starts_with(&rule.prefix) && expires_at < until
+        key.starts_with(&rule.prefix) && expires_at < needed.end
     };
     threat(bucket, "the keep before its end", ends_it).await
 }

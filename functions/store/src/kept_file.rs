@@ -1,5 +1,7 @@
 //! Reads and writes whether a person keeps a stack.
 
+use std::ops::Range;
+
 use ebb_core::cdkd::keys::kept_folder;
 use ebb_core::lock::Reading;
 use ebb_core::stays::kept::{Kept, is_meant_for, refuse_kept_by};
@@ -40,7 +42,8 @@ pub async fn write(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey, kept:
     let before = bucket.get(&key.kept()).await?;
     match before.as_ref().map(|object| Kept::parse(&object.body)) {
         Some(Some(longer)) if longer.until > kept.until => {
-            return reply(Keeping::KeptLonger(longer), bucket, clock, key).await;
+            let written_at = before.as_ref().and_then(|object| object.last_modified).unwrap_or(clock.now());
+            return reply(Keeping::KeptLonger(longer), written_at..kept.until, bucket, clock, key).await;
         }
         Some(None) if unread == UnreadKeep::Leave => {
             return Err(Refusal::Kept.because(format!(
@@ -54,13 +57,21 @@ pub async fn write(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey, kept:
     let written = if_unchanged::write_json(bucket, clock, &key.kept(), &kept, etag.as_deref()).await;
     written.map_err(|error| error.run_error(&key.kept()))?;
     tracing::info!(stack = %key.stack, region = %key.region, until = kept.until, "kept");
-    reply(Keeping::Kept(kept), bucket, clock, key).await
+    let needed = clock.now()..kept.until;
+    reply(Keeping::Kept(kept), needed, bucket, clock, key).await
 }
 
-/// The longer keep of someone else may have come too late as well.
-async fn reply(keeping: Keeping, bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey) -> Result<KeepReply> {
+/// The longer keep of someone else may have come too late as well. The object is `needed` from its write to the end that the
+/// request asks for.
+async fn reply(
+    keeping: Keeping,
+    needed: Range<Millis>,
+    bucket: &dyn Bucket,
+    clock: &dyn Clock,
+    key: &StackKey,
+) -> Result<KeepReply> {
     let (path, lock_path) = (key.kept(), key.lock());
-    let threat = expiry::threat_to_keep(bucket, &path, clock.now(), keeping.kept().until);
+    let threat = expiry::threat_to_keep(bucket, &path, needed);
     let (lock, threat) = join(bucket.get(&lock_path), threat).await;
     let lock = lock?;
     // A first deployment has only its lock at first. A state that cannot be read is no proof of a delete.
@@ -70,7 +81,7 @@ async fn reply(keeping: Keeping, bucket: &dyn Bucket, clock: &dyn Clock, key: &S
     if lock.is_none()
         && let Some(why) = threat?
     {
-        return Err(RunResult::InvalidRequest.because(format!("the keep is written, but may not last: {why}")));
+        return Err(RunResult::InvalidRequest.because(format!("the stack is kept, but that may not last: {why}")));
     }
     let keeping = if lock.is_some() { Keeping::TooLate(keeping.kept().clone()) } else { keeping };
     let answer = KeepAnswer { keeping, lock_owner: lock.map(|lock| HeldLock::of(&lock, clock.now()).owner) };

@@ -8,7 +8,7 @@ use std::borrow::Cow;
 use ebb_core::base::reason::may_empty_foreign_bucket;
 use ebb_core::ports::blockers::Action;
 use ebb_core::ports::standing::Tags;
-use ebb_core::teardown::effects;
+use ebb_core::teardown::{call, effects};
 use ebb_core::{
     CallbackContext, Code, Context, DeleteError, ErrorKind, Guardrails, Preflight, Provider, RequestOption, Resource,
     TaskOutcome, TaskResult,
@@ -92,10 +92,14 @@ fn refusal(name: &str, tags: &Tags, guardrails: &Guardrails) -> Option<Preflight
     Some(Preflight::Refuses { reason: Code::Guarded, message })
 }
 
-/// If Ebb cannot read the tags for good, IAM's denial of the delete still protects the data.
+/// A denial is a doubt. Without an ARN, or where the organization forbids the tagging API, only IAM can look at the tags.
 async fn check_data(provider: &dyn Provider, data: &Resource, ctx: &Context<'_>, guardrails: &Guardrails) -> Option<Preflight> {
     match provider.tags(data, ctx).await {
         Ok(tags) => refusal("it", &tags, guardrails),
+        Err(error) if error.kind == ErrorKind::Denied && !call::is_by_service_control_policy(&error.message) => {
+            let message = "Ebb may not read its tags, among which the protect tag could be".to_owned();
+            (!ctx.run.confirms(data)).then_some(Preflight::Refuses { reason: Code::Retained, message })
+        }
         Err(error) if error.is_final() || error.kind == ErrorKind::AlreadyGone => None,
         Err(error) => Some(Preflight::Unknown { reason: error.reason, message: error.message }),
     }

@@ -35,10 +35,9 @@ def _instance_profile(stack: StackBuilder) -> str:
 
 
 def _group(stack: StackBuilder) -> str:
-    iam, group, user = stack.client("iam"), stack.named("Group"), stack.named("Member")
+    iam, group = stack.client("iam"), stack.named("Group")
     iam.create_group(GroupName=group)
-    iam.create_user(UserName=user)
-    iam.add_user_to_group(GroupName=group, UserName=user)
+    iam.put_group_policy(GroupName=group, PolicyName="Inside", PolicyDocument=json.dumps(_DOCUMENT))
     return made(stack, "AWS::IAM::Group", group, {"GroupName": group})
 
 

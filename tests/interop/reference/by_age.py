@@ -6,6 +6,7 @@ from datetime import UTC, datetime, time, timedelta
 
 from emulator import Emulator
 from emulator.clock import Clock
+from mails import Mailbox
 
 from ..cdkd import Cdkd
 from ..deployment import require
@@ -34,6 +35,8 @@ def play_by_age(cdkd: Cdkd) -> str:
 
 def _parameters(emulator: Emulator) -> dict[str, str]:
     topic = emulator.client("sns").create_topic(Name="ebb-results")["TopicArn"]
+    # A notice needs a subscription.
+    Mailbox(emulator, topic)
     return {"AllowDeleteRetained": "Preview-*", "ResultTopicArn": topic, "SweepMails": "one"}
 
 

@@ -7,6 +7,7 @@ use ebb_core::ports::standing::Standing;
 use ebb_core::tell::payload::{DeleteRequest, KeeperRequest, PlanAnswer, PlanRequest, PlannerRequest};
 use ebb_core::{
     Bucket, Context, Current, DeleteError, Millis, Preflight, Progress, Provider, Resource, Run, RunError, TaskOutcome,
+    TaskResult,
 };
 use ebb_runtime::Failure;
 use ebb_runtime::lambda::read;
@@ -25,8 +26,13 @@ pub(super) async fn measure(resources: usize) -> Result<(u64, u64, Millis), Fail
     let setup = Setup::of(state)?;
     ebb_lock_keeper::handle(KeeperRequest::Acquire { run: setup.run.clone(), execution: Default::default() }, &setup.keeper())
         .await?;
-    let request = PlanRequest { run: setup.run.clone(), segment: 1, step: 0, errors_since: None, results: Vec::new() };
-    let answer: PlanAnswer = read(ebb_planner::handle(PlannerRequest::Plan(Box::new(request)), &setup.planner()).await?)?;
+    let plan = async |step, results| {
+        let request = PlanRequest { run: setup.run.clone(), segment: 1, step, errors_since: None, results };
+        read::<PlanAnswer>(ebb_planner::handle(PlannerRequest::Plan(Box::new(request)), &setup.planner()).await?)
+    };
+    let checks = plan(0, Vec::new()).await?;
+    let clear = checks.tasks.iter().map(|task| TaskResult::new(&task.id, task.step, TaskOutcome::Checked(Preflight::Clear)));
+    let answer = plan(checks.step, clear.collect()).await?;
     let worker = ebb_worker::Deps {
         services: setup.services.clone(),
         providers: Arc::new(InstantProvider),

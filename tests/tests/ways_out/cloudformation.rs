@@ -131,16 +131,16 @@ async fn the_command_of_cdkd_names_the_nested_stacks_and_one_region() {
 
 #[tokio::test(start_paused = true)]
 async fn ebb_asks_once_about_data_that_it_would_remove_or_else_about_one_resource() {
-    for (app, questions) in [
-        (stack(json!({"It": row(TABLE, json!({"deletionPolicy": "Retain"}))})), 1),
-        (with_one(QUEUE), 1),
-        (stack(json!({"Helper": deployment("preview-42")})), 0),
-        (with_own_handler(), 1),
-        (with_one(SECRET), 1),
-        (stack(emptied_bucket("Delete")), 1),
+    for (app, asked) in [
+        (stack(json!({"It": row(TABLE, json!({"deletionPolicy": "Retain"}))})), "It"),
+        (with_one(QUEUE), "It"),
+        (stack(json!({"Helper": deployment("preview-42")})), "Other"),
+        (with_own_handler(), "It"),
+        (with_one(SECRET), "It"),
+        (stack(emptied_bucket("Delete")), "It"),
     ] {
         assert_eq!(app.tear_down(json!({})).await.result, RunResult::Deleted);
-        assert_eq!(*app.aws.asked_for_owner.lock().unwrap(), vec!["It"; questions]);
+        assert_eq!(*app.aws.asked_for_owner.lock().unwrap(), [asked]);
     }
 }
 

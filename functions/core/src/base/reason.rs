@@ -154,8 +154,8 @@ codes! {
     StateNotFound,
     /// The resource is retained, because another stack or the state bucket needs it.
     StillNeeded,
-    /// The bucket has an object that is older than its stack, so cdkd has only taken it over. Ebb retains it as an orphan.
-    TakenOver,
+    /// The bucket has an object that is older than its stack, so cdkd has only taken it over. Ebb retains it.
+    TakenOver => "Look at its objects. If no one needs them, name it in confirmResources" if [ConfirmResources] else "Look at its objects. If no one needs them, delete it by hand",
     /// The worker could not read the stack's state, or could not assume the role for the delete.
     Unavailable,
     /// Ebb does not know the `DeletionPolicy` of the resource.
@@ -224,7 +224,7 @@ impl Code {
             Code::DataGuard => WayOut::Option(RequestOption::DeleteData.field()),
             Code::FinalSnapshotUnsupported | Code::SnapshotQuota => WayOut::Option(RequestOption::SkipFinalSnapshot.field()),
             Code::Protected => WayOut::Option(RequestOption::RemoveProtection.field()),
-            Code::Changed | Code::CreatedAgain | Code::HasRecoveryPoints | Code::Unproven => WayOut::Confirm,
+            Code::Changed | Code::CreatedAgain | Code::HasRecoveryPoints | Code::TakenOver | Code::Unproven => WayOut::Confirm,
             Code::BadServiceToken
             | Code::CallbackContextTooLarge
             | Code::DeleteOptionUnsupported
@@ -269,8 +269,7 @@ impl Code {
             | Code::RecordGone
             | Code::Retained
             | Code::RetainedByRequest
-            | Code::StillNeeded
-            | Code::TakenOver => return None,
+            | Code::StillNeeded => return None,
         })
     }
 }
@@ -362,7 +361,6 @@ mod tests {
             RetainedByRequest,
             StateNotFound,
             StillNeeded,
-            TakenOver,
             Unavailable,
             WorkerNotStarted,
         ];

@@ -29,6 +29,8 @@ pub enum Gap {
     Withheld,
     /// Ebb's role may not read the list.
     Denied,
+    /// It may not read this item of the list, such as `the table orders`, whose own policy can deny that.
+    Hidden(String),
     /// Another try can help, as after a throttle.
     Passing(Reason),
     /// The list is too long, or AWS answers with an error that Ebb does not know.

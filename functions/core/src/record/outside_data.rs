@@ -9,6 +9,7 @@ use serde::{Deserialize, Serialize};
 
 use super::leftovers::{Kind, List};
 use super::mark::Holder;
+use crate::base::text;
 use crate::cdkd::history::BUCKET;
 use crate::cdkd::identity::{Hash, identity_hashes};
 use crate::cdkd::state::bare_row;
@@ -48,7 +49,12 @@ impl OutsideData {
     /// The entry for the marks of its keys.
     pub(crate) fn holder(&self, run: &Run) -> Holder {
         let row = bare_row(&self.logical_id, self.resource_type.as_deref().unwrap_or(BUCKET), &self.name);
-        Holder::deployed(run, &StackKey::new(&self.prefix, &self.stack, &self.region), &Node::new(&self.stack, row))
+        let mut holder =
+            Holder::deployed(run, &StackKey::new(&self.prefix, &self.stack, &self.region), &Node::new(&self.stack, row));
+        if self.stack == UNKNOWN_STACK {
+            holder.why = text::display(&format!("may have encrypted objects in the bucket {}", self.name));
+        }
+        holder
     }
 }
 

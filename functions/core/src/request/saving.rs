@@ -69,6 +69,9 @@ pub struct Risk {
     pub why: String,
     /// The `owner` in the lock of that teardown, which names its execution.
     pub lock_owner: Option<String>,
+    /// Whether it is about a lifecycle rule of the state bucket, and not about a teardown.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_of_lifecycle: bool,
 }
 
 /// The ID of a plan that does not exist. A teardown that is bound to it saves its data and is recorded, but can delete nothing.
@@ -125,7 +128,7 @@ mod tests {
     #[test]
     fn a_long_answer_fits_into_a_run_and_still_tells_of_its_risk() {
         let data = ChosenData { id: "d".repeat(200), what: "w".repeat(200), ..ChosenData::default() };
-        let risk = Risk { why: "r".repeat(300), lock_owner: None };
+        let risk = Risk { why: "r".repeat(300), lock_owner: None, is_of_lifecycle: false };
         let cut = Saving { chosen: vec![data; 100], risks: vec![risk; 50], ..Saving::default() }.for_run();
         assert!(serde_json::json!(cut).to_string().len() <= Saving::ROOM_IN_RUN);
         assert_eq!(cut.chosen.len() + cut.more["chosen"], 100);

@@ -35,6 +35,11 @@ pub fn may_belong_together(stack: &str, nodes: &[Node], other: &str, summary: &S
     summary.tags.get(TAG).is_some_and(|tag| tag.plain_values.contains(&ProtectTags::hash_of(value)))
 }
 
+/// Whether its name has a number, or it has the tag.
+pub fn is_preview(stack: &str, summary: &StateSummary) -> bool {
+    Numbers::in_name(root_of(stack)).is_some() || summary.tags.contains_key(TAG)
+}
+
 /// Why a stack makes its preview wait.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum InUse {

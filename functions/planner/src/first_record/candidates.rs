@@ -11,7 +11,6 @@ use ebb_core::record::outside_data::{WrittenKeys, bucket_name};
 use ebb_core::stays::candidates::{describe, is_settled_in_list, is_settled_in_run};
 use ebb_core::stays::causes::disposition::Reasons;
 use ebb_core::stays::causes::{doubts, taken_over};
-use ebb_core::stays::neighbours::Verdict;
 use ebb_core::{Caution, Graph, Millis, Node, Result, RunRecord, StateDoc, migrate, root_of};
 use ebb_store::reconcile::Files;
 use ebb_store::stack_history::{Events, Versions};
@@ -42,7 +41,7 @@ pub(super) struct Found {
     /// The names of the buckets that have left the stack's states.
     pub(super) dropped_buckets: BTreeSet<String>,
     /// The buckets (`stack/LogicalId`) that cdkd may have taken over, each with the time before which the stack had no objects.
-    maybe_taken_over: BTreeMap<String, Millis>,
+    pub(super) maybe_taken_over: BTreeMap<String, Millis>,
     tried_creates: Vec<TriedCreate>,
     /// Whether the stack has a state, and its events show no successful deployment.
     lacks_success: bool,
@@ -128,12 +127,7 @@ pub(super) async fn find(
 }
 
 impl Found {
-    pub(super) fn note(self, record: &mut RunRecord, graph: &Graph, neighbours: &Verdict) {
-        for (id, own_since) in self.maybe_taken_over {
-            if !neighbours.retained_before.contains(&id) {
-                record.resources.entry(id).and_modify(|row| row.own_since = own_since);
-            }
-        }
+    pub(super) fn note(self, record: &mut RunRecord, graph: &Graph) {
         if !self.candidates.is_empty() {
             describe(record, graph, &self.candidates);
         }

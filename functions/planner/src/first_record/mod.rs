@@ -14,6 +14,7 @@ pub(crate) mod old_versions;
 mod other_histories;
 mod outside_data;
 mod saved_leftovers;
+mod taken_over;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -116,7 +117,8 @@ pub(crate) async fn make(
             record = RunRecord { step, wave, segment, events, started_at, ..record };
         }
     }
-    found.note(&mut record, &graph, &neighbours.verdict);
+    Box::pin(taken_over::note(at, &mut record, &graph, found.maybe_taken_over.clone(), &neighbours.verdict)).await?;
+    found.note(&mut record, &graph);
 
     // 7. The record says what the run may leave, and which log groups `deleteLogs` must not delete.
     leftovers::note(at, &deps.guardrails, &mut record, &graph, files, &neighbours.log_groups).await?;

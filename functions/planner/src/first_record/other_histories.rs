@@ -3,13 +3,14 @@
 //! For example, the key is in `Data`, and last week `Api` gave its bucket a new one. No state of today ties the two stacks, but the
 //! bucket's old objects still need the key.
 
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_core::base::{nesting, text};
-use ebb_core::cdkd::history::History;
+use ebb_core::cdkd::history::{DataWithKeys, History};
 use ebb_core::record::outside_data::{OutsideData, WrittenKeys};
 use ebb_core::stays::rule::own_keys;
-use ebb_core::sweep::previews::may_belong_together;
+use ebb_core::sweep::previews::{is_preview, may_belong_together};
 use ebb_core::{Graph, Result, StackKey, root_of};
 use ebb_store::stack_history::Versions;
 use ebb_store::{IndexedState, try_at_once};
@@ -17,10 +18,10 @@ use ebb_store::{IndexedState, try_at_once};
 use super::outside_data::read_state;
 use crate::neighbours::Neighbourhood;
 
-/// The first plan has to end within the planner's minute.
-const MOST_STACKS: usize = 300;
-const MOST_BYTES: u64 = 64 << 20;
-const TOO_LONG: &str = "the other stacks have longer histories than Ebb reads";
+/// The first plan has to end within the planner's minute. To retain the keys beyond these bounds would leave one for each stack of
+/// a large account.
+const MOST_STACKS: usize = 20;
+const MOST_BYTES: u64 = 32 << 20;
 
 /// What they say about the keys that the run would delete.
 #[derive(Default)]
@@ -28,7 +29,7 @@ pub(super) struct OtherHistories {
     pub(super) data: Vec<OutsideData>,
     /// For the buckets that are not among `data`.
     pub(super) written_keys: WrittenKeys,
-    /// Why there may be more, for people.
+    /// Why Ebb could not read a history that it wanted to, for people.
     pub(super) gap: Option<String>,
 }
 
@@ -46,25 +47,23 @@ pub(super) async fn read(at: Neighbourhood<'_>, graph: &Graph, states: &[(String
     if keys.is_empty() {
         return Ok(found);
     }
-    let others = related(at, graph, states);
-    if others.len() > MOST_STACKS {
-        return Ok(OtherHistories { gap: Some(TOO_LONG.to_owned()), ..found });
-    }
-    let mut versions = try_at_once(Vec::from_iter(others.iter().map(|other| Versions::list(at.bucket, &other.key)))).await?;
-    for (other, versions) in others.iter().zip(&mut versions) {
-        versions.forget_earlier_lives(&other.key.stack, &mut Vec::new());
-    }
-    if versions.iter().map(Versions::bytes).sum::<u64>() > MOST_BYTES {
-        return Ok(OtherHistories { gap: Some(TOO_LONG.to_owned()), ..found });
-    }
+    let mut others = related(at, graph, states);
+    others.truncate(MOST_STACKS);
+    let listed = try_at_once(Vec::from_iter(others.iter().map(|other| Versions::list(at.bucket, &other.key)))).await?;
+    let mut bytes = 0;
     // One after the other, because the versions of several stacks may not fit into memory.
-    for (other, versions) in others.iter().zip(versions) {
-        found.add(at, other, versions, &keys).await?;
+    for (other, mut versions) in others.iter().zip(listed) {
+        versions.forget_earlier_lives(&other.key.stack, &mut Vec::new());
+        if bytes + versions.bytes() <= MOST_BYTES {
+            bytes += versions.bytes();
+            found.add(at, other, versions, &keys).await?;
+        }
     }
     Ok(found)
 }
 
-/// A key encrypts data only in its own region.
+/// The likeliest first: those that are no previews, and then those whose names begin most like the run's. A key encrypts data only
+/// in its own region.
 fn related<'a>(at: Neighbourhood<'_>, graph: &Graph, states: &'a [(String, IndexedState)]) -> Vec<Other<'a>> {
     let run = at.run;
     let mut trees: BTreeMap<(&str, &str), Vec<&IndexedState>> = BTreeMap::new();
@@ -81,6 +80,10 @@ fn related<'a>(at: Neighbourhood<'_>, graph: &Graph, states: &'a [(String, Index
             others.push(Other { key: StackKey::new(prefix, stack, &run.region), states });
         }
     }
+    others.sort_by_cached_key(|Other { key, states }| {
+        let is_preview = states.iter().filter_map(|state| state.summary()).any(|summary| is_preview(&key.stack, summary));
+        (is_preview, Reverse(key.stack.bytes().zip(run.stack.bytes()).take_while(|(theirs, own)| theirs == own).count()))
+    });
     others
 }
 
@@ -105,11 +108,11 @@ impl OtherHistories {
         if other.states.iter().all(|state| state.summary().is_none_or(|summary| summary.before_teardown.is_none())) {
             data.extend(history.dropped_data());
         }
-        for (node, of_data) in data {
+        for DataWithKeys { stack, row, keys: of_data } in data {
             // The parent of a nested stack that is torn down alone has had the run's own data, too.
-            let is_own = other.key.prefix == at.run.prefix && nesting::is_within(&node.stack, &at.run.stack);
+            let is_own = other.key.prefix == at.run.prefix && nesting::is_within(&stack, &at.run.stack);
             if !of_data.is_disjoint(keys) && !is_own {
-                self.data.extend(OutsideData::new(&other.key.sibling(&node.stack), &node.row, &of_data & keys));
+                self.data.extend(OutsideData::new(&other.key.sibling(&stack), &row, &of_data & keys));
             }
         }
         for (bucket, of_bucket) in written.into_iter().filter(|(_, of_bucket)| !of_bucket.is_disjoint(keys)) {

@@ -45,7 +45,7 @@ pub(crate) async fn add(at: Neighbourhood<'_>, nodes: &[Node], verdict: &mut Ver
         let is_own = emptied.iter().all(|one| one.store.id != node.id);
         let is_in_doubt = !unread.is_empty() && is_own && !run.confirms_id(&node.stack, &node.row.logical_id);
         let data = Known::of_row(&node.row, &run.region);
-        if !retainers.stacks(&data, &holders).is_empty() {
+        if retainers.is_retained_by_another(&data, &holders) {
             verdict.retained_before.insert(node.id.clone());
         }
         let known = retainers.why_it_stays(&data, &holders);

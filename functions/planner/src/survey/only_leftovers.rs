@@ -130,13 +130,14 @@ pub(crate) async fn survey_of(
     }
     // An earlier version of Ebb has listed a `Table` and its `GlobalTable` side by side.
     choice.add_list(run, &key.stack_ref(), list);
-    choice.add_retainers(Retainers { run, guardrails, lists: &lists }, &marked);
+    let retained_by_others = choice.add_retainers(Retainers { run, guardrails, lists: &lists }, &marked);
     let retained = choice.listed.entries.values().filter(|entry| entry.kind == Kind::Retained);
     for stack in BTreeSet::from_iter(retained.map(|entry| entry.origin().0.to_owned())) {
         choice.add_retained_file(run, &stack, adoptable::read(bucket, &key.sibling(&stack)).await?.as_ref());
     }
     choice.limit(guardrails.max_resources);
     let mut survey = judged(at, choice, lives, &around.states).await?;
+    survey.found.verdict.retained_before = retained_by_others;
     let unread = around.lists.unreadable.iter().filter(|other| **other != key);
     let unread = Vec::from_iter(unread.map(|other| text::display(&other.leftovers())));
     for node in survey.graph.nodes().iter().filter(|node| !unread.is_empty() && outlasts_other_stacks(&node.row.resource_type)) {

@@ -176,7 +176,7 @@ async fn a_stack_of_ten_thousand_resources_can_be_planned() {
     fixture.put_lock(&run.key(), &run, None);
     let mut segment = Segment::of(&fixture, run.clone());
     for _ in 0..2 {
-        let answer = segment.plan().await;
+        let answer = segment.plan_after_checks().await;
         assert_eq!((answer.next, answer.tasks.len()), (PlanNext::Wave, 100));
         let size = serde_json::to_vec(&answer).unwrap().len();
         assert!(size < 256 * 1024, "the answer fits into the state machine's payload: {size}");

@@ -54,6 +54,7 @@ pub(crate) async fn read(key: &Resource, cx: &Cx<'_>) -> Result<EncryptedData> {
                 data.has_alias |= reports_an_alias(stored);
             }
         }
+        data.gaps.extend(listing.hidden.clone().map(|item| (list.service, Gap::Hidden(item))));
         if let Some(error) = &listing.error {
             // A service that has listed something exists.
             let is_missing = listing.items.is_empty() && is_missing(list.service, error) || is_forbidden(list.service, &lists);

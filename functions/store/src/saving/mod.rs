@@ -136,6 +136,7 @@ fn just_gone() -> Risk {
     Risk {
         why: "a teardown or a deployment has just removed the record of the data, and may have deleted it".to_owned(),
         lock_owner: None,
+        is_of_lifecycle: false,
     }
 }
 

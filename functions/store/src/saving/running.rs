@@ -29,7 +29,7 @@ impl Saver<'_> {
         let mut risks = Vec::new();
         let teardowns = match try_join(self.locks(&saved.stack, &mut risks), expiry::threat_to_savings(self.bucket)).await {
             Ok((teardowns, threat)) => {
-                risks.extend(threat.map(|why| Risk { why, lock_owner: None }));
+                risks.extend(threat.map(|why| Risk { why, lock_owner: None, is_of_lifecycle: true }));
                 teardowns
             }
             Err(error) => return vec![unknown(&error.message, None)],
@@ -38,7 +38,7 @@ impl Saver<'_> {
         for locks in teardowns {
             let lock_owner = Some(text::brief(&locks.lock.owner, 256));
             match self.read_teardown(&locks).await {
-                Ok(teardown) => risks.extend(saved.threat(&teardown).map(|why| Risk { why, lock_owner })),
+                Ok(teardown) => risks.extend(saved.threat(&teardown).map(|why| Risk { why, lock_owner, is_of_lifecycle: false })),
                 Err(error) => risks.push(unknown(&error.message, lock_owner)),
             }
         }
@@ -108,5 +108,9 @@ impl Saver<'_> {
 }
 
 fn unknown(why: &str, lock_owner: Option<String>) -> Risk {
-    Risk { why: text::brief(&format!("Ebb cannot tell whether a teardown may still delete the data: {why}"), 400), lock_owner }
+    Risk {
+        why: text::brief(&format!("Ebb cannot tell whether a teardown may still delete the data: {why}"), 400),
+        lock_owner,
+        is_of_lifecycle: false,
+    }
 }

@@ -130,3 +130,21 @@ async fn a_person_can_confirm_a_deployment_into_a_bucket_whose_tags_are_denied()
         assert_eq!(end(&fixture).await, expected, "{resource_type} {is_confirmed}");
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn the_check_of_a_table_stops_at_the_tag_and_retains_it_if_the_tags_are_denied() {
+    for (tags, is_confirmed, refusal) in [
+        (Ok(protect("true")), true, Some(Code::Guarded)),
+        (Ok(protect("false")), false, None),
+        (Err(error(ErrorKind::Denied)), false, Some(Code::Retained)),
+        (Err(error(ErrorKind::Denied)), true, None),
+        (Err(DeleteError::fatal(Code::MissingAddress, "no ARN")), false, None),
+    ] {
+        let mut fixture = deleting("AWS::DynamoDB::Table", PHOTOS, json!({}), tags);
+        fixture.request.task.mode = TaskMode::Check;
+        fixture.request.run.confirm_resources.extend(is_confirmed.then(|| "Orders/Queue".to_owned()));
+        *fixture.provider.preflight.lock().unwrap() = Some(Ok(Preflight::Clear));
+        let TaskOutcome::Checked(found) = fixture.delete().await.outcome else { panic!("no check") };
+        assert_eq!(if let Preflight::Refuses { reason, .. } = found { Some(reason) } else { None }, refusal);
+    }
+}

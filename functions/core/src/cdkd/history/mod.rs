@@ -43,7 +43,7 @@ pub(crate) use written_keys::BUCKET;
 
 use crate::cdkd::id_case::folded;
 use crate::cdkd::identity::{Identity, identities};
-use crate::{Millis, Node, Row, StateDoc};
+use crate::{Millis, Row, StateDoc};
 
 /// cdkd dates its events, and S3 the versions. Within this time, their order is unknown.
 const CLOCKS_DIFFER: Millis = 5_000;
@@ -141,6 +141,13 @@ impl Unrecorded {
     }
 }
 
+pub struct DataWithKeys {
+    pub stack: String,
+    pub row: Row,
+    /// IDs and aliases.
+    pub keys: BTreeSet<String>,
+}
+
 /// A type and an ID as AWS compares them. An event has no more than that.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct Name(String, String);
@@ -230,25 +237,22 @@ impl History {
         self.recorded.contains(&name) || self.seen.contains_key(&name)
     }
 
-    /// The resources of today's `states`, each with the keys that only the history shows for it.
-    pub fn data_with_earlier_keys(&self, states: &BTreeMap<&str, &StateDoc>) -> Vec<(Node, BTreeSet<String>)> {
+    /// The data of today's `states`, with the keys that only the history shows for it.
+    pub fn data_with_earlier_keys(&self, states: &BTreeMap<&str, &StateDoc>) -> Vec<DataWithKeys> {
         let earlier = self.earlier_keys();
         let mut data = Vec::new();
-        for node in Node::all(states.iter().map(|(stack, state)| (*stack, *state))) {
-            let keys = earlier.of(&node.row).map(str::to_owned).collect();
-            data.push((node, keys));
+        for (stack, state) in states {
+            for row in state.rows().filter(Row::has_data) {
+                data.push(DataWithKeys { stack: (*stack).to_owned(), keys: earlier.of(&row).map(str::to_owned).collect(), row });
+            }
         }
         data
     }
 
-    /// The data that has left the states with a policy that retains it, each with its keys.
-    pub fn dropped_data(self) -> Vec<(Node, BTreeSet<String>)> {
-        let mut data = Vec::new();
-        for seen in self.candidates().into_iter().filter(|seen| seen.is_retained && seen.row.has_data()) {
-            let keys = seen.all_keys();
-            data.push((Node::new(&seen.stack, seen.row), keys));
-        }
-        data
+    /// The data that has left the states with a policy that retains it.
+    pub fn dropped_data(self) -> Vec<DataWithKeys> {
+        let retained = self.candidates().into_iter().filter(|seen| seen.is_retained && seen.row.has_data());
+        retained.map(|seen| DataWithKeys { keys: seen.all_keys(), stack: seen.stack, row: seen.row }).collect()
     }
 
     /// The candidates, with data and keys first, and then what only tells of a log group.

@@ -34,7 +34,7 @@ const NOT_FOR_WRITING: [&str; 13] = [
 ];
 
 /// A property such as `BucketPrefix` says something about a bucket, and is not its name.
-const ABOUT_A_BUCKET: [&str; 7] = ["AccountId", "Acl", "Key", "Owner", "Prefix", "Region", "Type"];
+const ABOUT_A_BUCKET: [&str; 8] = ["AccountId", "Acl", "Enabled", "Key", "Owner", "Prefix", "Region", "Type"];
 
 impl EarlierKeys {
     /// Adds the keys of `writer` to each bucket into which it may write.
@@ -85,7 +85,12 @@ fn bucket_in<'a>(name: &str, text: &'a str) -> Option<&'a str> {
     } else {
         text.strip_prefix("s3://")?
     };
-    path.split('/').next().filter(|name| is_name_of_bucket(name))
+    path.split('/').next().filter(|name| is_name_of_bucket(name) && !is_of_assets(name))
+}
+
+/// Resources only read from the asset buckets of CDK and cdkd: `cdk-{qualifier}-assets-…` and `cdkd-assets-…`.
+fn is_of_assets(bucket: &str) -> bool {
+    (bucket.starts_with("cdk-") || bucket.starts_with("cdkd-")) && bucket.contains("-assets-")
 }
 
 /// <https://docs.aws.amazon.com/AmazonS3/latest/userguide/bucketnamingrules.html>, with the older rules of us-east-1.

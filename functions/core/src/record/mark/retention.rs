@@ -19,7 +19,7 @@ impl Entry {
     pub(crate) fn is_retained_by_its_stack(&self) -> bool {
         let is_by_policy = match self.usual_cause() {
             Some(LeftBy::DeletionPolicy | LeftBy::Unknown) | None => !self.facts.is_retained_for_others,
-            Some(LeftBy::Orphan) => !self.facts.is_of_cancelled_deployment(),
+            Some(LeftBy::Orphan) => !self.facts.is_of_cancelled_deployment() && !self.is_taken_over(),
             Some(_) => false,
         };
         is_by_policy && matches!(self.kind, Kind::Retained | Kind::Orphan) && outlasts_other_stacks(&self.resource_type)

@@ -25,8 +25,8 @@ pub struct Retainers<'a> {
 }
 
 impl Retainers<'_> {
-    /// The stacks that have retained `data`, whose marks have these entries.
-    pub fn stacks(self, data: &Known<'_>, marked: &[Holder]) -> Vec<StackKey> {
+    /// The other stacks that have retained `data`, whose marks have these entries.
+    fn stacks(self, data: &Known<'_>, marked: &[Holder]) -> Vec<StackKey> {
         let mut stacks: Vec<StackKey> = marked.iter().filter_map(|holder| holder.retainer_of(data)).collect();
         for (key, list) in self.lists {
             let mut same =
@@ -35,13 +35,17 @@ impl Retainers<'_> {
                 stacks.push(key.clone());
             }
         }
+        stacks.retain(|key| outermost(key) != outermost(&self.run.key()));
         stacks
+    }
+
+    pub fn is_retained_by_another(self, data: &Known<'_>, marked: &[Holder]) -> bool {
+        !self.stacks(data, marked).is_empty()
     }
 
     /// Why the run may not delete `data`. `None` if it may.
     pub fn why_it_stays(self, data: &Known<'_>, marked: &[Holder]) -> Option<String> {
-        let mut stacks = self.stacks(data, marked);
-        stacks.retain(|key| outermost(key) != outermost(&self.run.key()));
+        let stacks = self.stacks(data, marked);
         for key in &stacks {
             let name = text::brief(&key.stack, 150);
             if let Some(parameter) = self.guardrails.forbids_deleting_retained(&key.stack) {

@@ -257,13 +257,19 @@ impl ChosenLeftovers {
         }
     }
 
-    /// Applies what other stacks have retained. `marked` has the entries of the marks, by the ID of each leftover.
-    pub fn add_retainers(&mut self, retainers: Retainers<'_>, marked: &BTreeMap<String, Vec<Holder>>) {
+    /// Applies what other stacks have retained. `marked` has the entries of the marks, by the ID of each leftover. Returns the IDs
+    /// of those leftovers, even if the run may delete them.
+    pub fn add_retainers(&mut self, retainers: Retainers<'_>, marked: &BTreeMap<String, Vec<Holder>>) -> BTreeSet<String> {
         let run = retainers.run;
+        let mut retained = BTreeSet::new();
         for (id, entry) in self.listed.entries.iter().filter(|(_, entry)| outlasts_other_stacks(&entry.resource_type)) {
             let holders = marked.get(id).map(Vec::as_slice).unwrap_or_default();
+            let data = Known::of_entry(entry, &run.region);
+            if retainers.is_retained_by_another(&data, holders) {
+                retained.insert(id.clone());
+            }
             if !self.bars.contains_key(id)
-                && let Some(why) = retainers.why_it_stays(&Known::of_entry(entry, &run.region), holders)
+                && let Some(why) = retainers.why_it_stays(&data, holders)
             {
                 let option = if run.options.delete_retained {
                     ""
@@ -273,6 +279,7 @@ impl ChosenLeftovers {
                 self.bars.insert(id.clone(), WhyEntryStays::new(Code::Retained, why + option));
             }
         }
+        retained
     }
 
     /// A long list is deleted in several runs.

@@ -57,7 +57,7 @@ pub struct Verdict {
     pub needed: BTreeMap<String, Need>,
     /// The data that another stack has retained, and that the run may not delete, each with the reason.
     pub retained: BTreeMap<String, String>,
-    /// The data that any stack has retained before. It is no surprise if that is older than this stack.
+    /// The data that another stack has retained, even if the run may delete it. It is no surprise if that is older than this stack.
     pub retained_before: BTreeSet<String>,
     /// The data that stays because Ebb has not read every other stack, each with the reason.
     pub unanswered: BTreeMap<String, String>,

@@ -86,18 +86,26 @@ impl SavingWords<'_> {
 
     pub fn at_risk(self, risks: &[Risk]) -> ProblemGroup {
         let mut entries: Vec<Entry> = risks.iter().map(|risk| Entry::plain(said(&risk.why))).collect();
-        entries.push(Entry::plain(
-            "Every later teardown that finds the saving spares the data. AWS finishes a delete that it has accepted. If that leaves a final \
-             snapshot, save the snapshot, too."
-                .to_owned(),
-        ));
+        if risks.iter().all(|risk| !risk.is_of_lifecycle) {
+            entries.push(Entry::plain(
+                "Every later teardown spares the data. AWS finishes a delete that it has accepted. If that leaves a final \
+                 snapshot, save the snapshot, too."
+                    .to_owned(),
+            ));
+        }
         let group = ProblemGroup::list("The saving is recorded, but the data is not safe yet", Tone::Bad, entries);
-        ProblemGroup { ways: self.stops(risks.iter(), "before you check the data in AWS"), ..group }
+        ProblemGroup {
+            ways: self.stops(risks.iter().filter(|risk| !risk.is_of_lifecycle), "before you check the data in AWS"),
+            ..group
+        }
     }
 
     /// At the end of a teardown, which can be hours after its check has found the risks.
     fn was_at_risk(self, risks: &[Risk]) -> ProblemGroup {
         let entries = risks.iter().map(|risk| Entry::plain(said(&format!("when the request came: {}", risk.why)))).collect();
+        if risks.iter().all(|risk| risk.is_of_lifecycle) {
+            return self.at_risk(risks);
+        }
         let mut group = ProblemGroup::list("The saving is recorded, but check the data in AWS", Tone::Bad, entries);
         group.ways = self.stops(risks.iter().filter(|risk| risk.lock_owner.is_some()), "if it still runs");
         group

@@ -82,3 +82,15 @@ async fn a_bucket_that_has_moved_to_another_stack_keeps_its_earlier_key() {
     assert_eq!(left_by_teardown(&fixture, &[]).await, ["Key"]);
     assert_eq!(left_by_tidy(&fixture).await, ["Key"]);
 }
+
+#[tokio::test(start_paused = true)]
+async fn many_previews_neither_hold_the_key_of_another_stack_nor_hide_its_user() {
+    for (policy, left) in [("Retain", &["Key"][..]), ("Delete", &[])] {
+        let fixture = with_stack(json!({"Key": key()}));
+        for number in 0..40 {
+            redeploy(&fixture, &format!("S-pr-{number}"), json!({"Data": bucket(NEW_KEY)}), json!({})).await;
+        }
+        redeploy(&fixture, "Web", json!({"Data": logs(policy)}), json!({})).await;
+        assert_eq!(left_by_teardown(&fixture, &[]).await, left);
+    }
+}

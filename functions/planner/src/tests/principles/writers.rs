@@ -152,9 +152,11 @@ async fn the_key_stays_for_a_bucket_that_no_state_records_until_aws_says_that_it
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_word_that_can_be_no_bucket_holds_no_key() {
+async fn a_word_that_is_no_bucket_to_write_into_holds_no_key() {
     for properties in [
         json!({"BucketPrefix": "logs/", "BucketOwner": "210987654321", "BucketRegion": "us-east-1", "KMSKeyId": KEY}),
+        json!({"BucketKeyEnabled": "true", "KMSKeyId": KEY}),
+        json!({"Schema": {"S3BucketName": "cdk-hnb659fds-assets-123456789012-us-east-1"}, "KMSKeyId": KEY}),
         json!({"Location": "https://example.com/shop", "KMSKeyId": KEY}),
     ] {
         assert_eq!(left_by_teardown(&with_bucket_elsewhere("AWS::CloudTrail::Trail", properties), &[]).await, NOTHING);

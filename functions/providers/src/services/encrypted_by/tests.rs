@@ -202,6 +202,19 @@ async fn a_denial_is_no_answer_unless_the_organization_forbids_the_whole_service
     }
 }
 
+#[tokio::test]
+async fn a_denial_for_one_table_or_vault_does_not_say_that_the_service_is_unused() {
+    let message = "User: x is not authorized to perform: y with an explicit deny in a service control policy";
+    let vaults = json!({"BackupVaultList": [{"BackupVaultName": "locked", "NumberOfRecoveryPoints": 1}]});
+    for (list, answer, read, gap) in [
+        ("ListTables", json!({"TableNames": ["locked"]}), "DescribeTable", ("DynamoDB", "the table locked")),
+        ("ListBackupVaults", vaults, "ListRecoveryPointsByBackupVault", ("Backup", "the backup vault locked")),
+    ] {
+        let script = Script::answers_nothing().answering(list, answer).refusing(read, 400, "AccessDeniedException", message);
+        assert_eq!(key(ID).encrypted(&script).await.gaps, [(gap.0, Gap::Hidden(gap.1.to_owned()))]);
+    }
+}
+
 /// The `ConnectError` of hyper-util, with the resolver's error as its source.
 #[derive(Debug, derive_more::Display)]
 #[display("dns error")]

@@ -73,6 +73,8 @@ pub(super) struct Listing {
     pub(super) items: Vec<Stored>,
     /// Why there may be more.
     pub(super) error: Option<ProviderError>,
+    /// An item that Ebb may not read, for people. Its policy must not hide the others.
+    pub(super) hidden: Option<String>,
     pages: usize,
 }
 

@@ -216,9 +216,8 @@ async fn points_in(vault: &str, listing: &mut Listing, aws: &Clients) -> Result<
         let page = match pages.try_next().await.ignore(GONE) {
             Ok(Some(Some(page))) => page,
             Ok(_) => return Ok(()),
-            // The policy of one vault must not hide the others.
             Err(denied) if denied.aws_code() == Some("AccessDeniedException") => {
-                listing.error = Some(denied);
+                listing.hidden = Some(format!("the backup vault {vault}"));
                 return Ok(());
             }
             Err(error) => return Err(error),

@@ -2,7 +2,7 @@
 
 use aws_sdk_dynamodb::types::TableStatus;
 use aws_sdk_ssm::types::ParameterStringFilter;
-use futures::{StreamExt, TryStreamExt, stream};
+use futures::{StreamExt, stream};
 
 use super::{List, Listing, Stored};
 use crate::prelude::*;
@@ -39,8 +39,15 @@ async fn tables(listing: &mut Listing, aws: &Clients) -> Result<()> {
     while let Some(page) = pages.try_next().await? {
         listing.count_page()?;
         let reads = Vec::from_iter(page.table_names().iter().map(|name| table(name, aws)));
-        let found: Vec<Option<Stored>> = stream::iter(reads).buffered(TABLES_AT_ONCE).try_collect().await?;
-        listing.items.extend(found.into_iter().flatten());
+        let answers: Vec<Result<Option<Stored>>> = stream::iter(reads).buffered(TABLES_AT_ONCE).collect().await;
+        for (name, answer) in page.table_names().iter().zip(answers) {
+            match answer {
+                Err(denied) if denied.aws_code() == Some("AccessDeniedException") => {
+                    listing.hidden = Some(format!("the table {name}"))
+                }
+                answer => listing.items.extend(answer?),
+            }
+        }
     }
     Ok(())
 }
