@@ -50,7 +50,8 @@ def test_iam_denies_the_worker_and_a_delete_role_only_for_the_value_of_the_tag(a
         vault(stores, logical, env)
     # Ebb's own check must not see the tags, so that IAM gets to decide.
     for call in ({"service": "resourcegroupstaggingapi"}, {"service": "backup", "action": "ListTags"}):
-        app.emulator.add_faults({**call, "code": "InvalidParameterException", "status": 400, "forever": True})
+        app.emulator.add_faults({**call, "code": "AccessDeniedException", "status": 400, "forever": True,
+                                 "message": "An explicit deny in a service control policy"})
     for stack in (tables, stores):
         stack.write()
         found = app.tear_down(stack.name)

@@ -54,7 +54,8 @@ def test_iam_keeps_what_has_the_protect_tag_in_aws_although_the_state_does_not_r
         dynamodb.tag_resource(ResourceArn=stack.arn(logical), Tags=[{"Key": key, "Value": value}])
     stack.write()
     # Ebb's own check must not see the tags, so that IAM gets to decide.
-    narrow.emulator.add_faults({"service": "resourcegroupstaggingapi", "code": "InvalidParameterException", "status": 400, "forever": True})
+    narrow.emulator.add_faults({"service": "resourcegroupstaggingapi", "code": "AccessDeniedException", "status": 400, "forever": True,
+                                "message": "An explicit deny in a service control policy"})
     found = narrow.tear_down(stack.name)
     narrow.emulator.remove_faults()
     assert error(found) == ("FAILED", "Partial") and stack.survivors() == ["Default", "Own"], found

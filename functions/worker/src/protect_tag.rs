@@ -92,15 +92,19 @@ fn refusal(name: &str, tags: &Tags, guardrails: &Guardrails) -> Option<Preflight
     Some(Preflight::Refuses { reason: Code::Guarded, message })
 }
 
-/// A denial is a doubt. Without an ARN, or where the organization forbids the tagging API, only IAM can look at the tags.
+/// A missing answer is a doubt. Without an ARN, or where the organization forbids the tagging API, only IAM can look at the tags.
 async fn check_data(provider: &dyn Provider, data: &Resource, ctx: &Context<'_>, guardrails: &Guardrails) -> Option<Preflight> {
     match provider.tags(data, ctx).await {
         Ok(tags) => refusal("it", &tags, guardrails),
-        Err(error) if error.kind == ErrorKind::Denied && !call::is_by_service_control_policy(&error.message) => {
-            let message = "Ebb may not read its tags, among which the protect tag could be".to_owned();
+        Err(error) if error.kind == ErrorKind::AlreadyGone || error.reason == Code::MissingAddress || gets_no_call(&error) => {
+            None
+        }
+        Err(error) if error.kind == ErrorKind::Denied && call::is_by_service_control_policy(&error.message) => None,
+        Err(error) if error.is_final() => {
+            let verb = if error.kind == ErrorKind::Denied { "may not" } else { "could not" };
+            let message = format!("Ebb {verb} read its tags ({}), among which the protect tag could be", error.reason);
             (!ctx.run.confirms(data)).then_some(Preflight::Refuses { reason: Code::Retained, message })
         }
-        Err(error) if error.is_final() || error.kind == ErrorKind::AlreadyGone => None,
         Err(error) => Some(Preflight::Unknown { reason: error.reason, message: error.message }),
     }
 }

@@ -132,12 +132,14 @@ async fn a_person_can_confirm_a_deployment_into_a_bucket_whose_tags_are_denied()
 }
 
 #[tokio::test(start_paused = true)]
-async fn the_check_of_a_table_stops_at_the_tag_and_retains_it_if_the_tags_are_denied() {
+async fn the_check_of_a_table_stops_at_the_tag_and_retains_it_if_aws_does_not_give_the_tags() {
     for (tags, is_confirmed, refusal) in [
         (Ok(protect("true")), true, Some(Code::Guarded)),
         (Ok(protect("false")), false, None),
         (Err(error(ErrorKind::Denied)), false, Some(Code::Retained)),
         (Err(error(ErrorKind::Denied)), true, None),
+        (Err(error(ErrorKind::Fatal)), false, Some(Code::Retained)),
+        (Err(error(ErrorKind::Fatal)), true, None),
         (Err(DeleteError::fatal(Code::MissingAddress, "no ARN")), false, None),
     ] {
         let mut fixture = deleting("AWS::DynamoDB::Table", PHOTOS, json!({}), tags);
