@@ -6658,6 +6658,7 @@ Resources:
           - s3:GetBucketNotification
           - s3:GetBucketPolicy
           - s3:GetBucketTagging
+          - s3:GetEncryptionConfiguration
           - s3:GetObjectLegalHold
           - s3:GetObjectRetention
           - s3:ListAllMyBuckets

@@ -27,21 +27,25 @@ def ebb(app, tmp_path):
     return Command(ARTIFACTS / "ebb", app.emulator.endpoint, tmp_path)
 
 
-def test_a_key_stays_for_a_table_a_secret_and_a_parameter_that_no_state_records(app):
+def test_a_key_stays_for_a_table_a_bucket_a_secret_and_a_parameter_that_no_state_records(app):
     stack = seed.StackBuilder(app.emulator, "Keys")
-    keys = {logical: stack.arn(seed.key(stack, logical)) for logical in ("OfTable", "OfSecret", "OfParameter", "OfOwn")}
+    keys = {logical: stack.arn(seed.key(stack, logical)) for logical in ("OfTable", "OfBucket", "OfSecret", "OfParameter", "OfOwn")}
     stack.client("dynamodb").create_table(
         TableName="restored", KeySchema=[{"AttributeName": "id", "KeyType": "HASH"}], BillingMode="PAY_PER_REQUEST",
         AttributeDefinitions=[{"AttributeName": "id", "AttributeType": "S"}],
         SSESpecification={"Enabled": True, "SSEType": "KMS", "KMSMasterKeyId": keys["OfTable"]})
+    stack.client("s3").create_bucket(Bucket="by-hand")
+    default = {"ApplyServerSideEncryptionByDefault": {"SSEAlgorithm": "aws:kms", "KMSMasterKeyID": keys["OfBucket"]}}
+    stack.client("s3").put_bucket_encryption(Bucket="by-hand", ServerSideEncryptionConfiguration={"Rules": [default]})
     stack.client("secretsmanager").create_secret(Name="by-hand", SecretString="x", KmsKeyId=keys["OfSecret"])
     stack.client("ssm").put_parameter(Name="/by/hand", Value="x", Type="SecureString", KeyId=keys["OfParameter"])
     own = stack.client("secretsmanager").create_secret(Name="own", SecretString="x", KmsKeyId=keys["OfOwn"])["ARN"]
     stack.add("Own", "AWS::SecretsManager::Secret", own, {"KmsKeyId": keys["OfOwn"]}, needs=["OfOwn"], deletionPolicy="Delete")
     stack.write()
-    assert (outcome(app.tear_down(stack.name)), stack.survivors()) == (DELETED, ["OfTable", "OfSecret", "OfParameter"])
+    assert (outcome(app.tear_down(stack.name)), stack.survivors()) == (DELETED, ["OfTable", "OfBucket", "OfSecret", "OfParameter"])
 
     stack.client("dynamodb").delete_table(TableName="restored")
+    stack.client("s3").delete_bucket(Bucket="by-hand")
     app.tear_down(stack.name, onlyLeftovers=True, **ALL)
     assert stack.survivors() == ["OfSecret", "OfParameter"]
 

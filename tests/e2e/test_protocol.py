@@ -16,7 +16,7 @@ sys.path.insert(0, str(ROOT / "infra"))
 import render
 
 # The version of a target role's rights, and their digest.
-RIGHTS = ("1", "0afe7b1e2ca140f7")
+RIGHTS = ("1", "924527d6b60d781e")
 
 
 def tasks(states):

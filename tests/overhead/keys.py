@@ -19,7 +19,8 @@ from night import Account, measure, sweep  # noqa: E402
 from emulator import Emulator, seed  # noqa: E402
 
 LISTED = ("backup", "docdb-elastic", "ec2", "elasticache", "fsx", "memorydb", "neptune-graph", "rds", "redshift", "redshift-serverless",
-          "dynamodb:DescribeTable", "dynamodb:ListTables", "secretsmanager:ListSecrets", "ssm:DescribeParameters")
+          "dynamodb:DescribeTable", "dynamodb:ListTables", "s3:GetBucketEncryption", "s3:ListBuckets", "secretsmanager:ListSecrets",
+          "ssm:DescribeParameters")
 # How many snapshots the region has, and how many previews one sweep deletes.
 ROUNDS = ((100, 1), (1000, 1), (1000, 30))
 

@@ -260,6 +260,10 @@ impl Bench {
         ebb_core::Provider::has_copies(&self.providers(script), &self.resource, &self.context()).await
     }
 
+    pub(crate) async fn has_object_before(&self, time: ebb_core::Millis, script: &Script) -> bool {
+        ebb_core::Provider::has_object_before(&self.providers(script), &self.resource, &self.context(), time).await.unwrap()
+    }
+
     /// Whether a plan says that the delete switches a protection off.
     pub(crate) async fn plans_to_unprotect(&self, script: &Script) -> bool {
         let clear = ebb_core::TaskResult::new("Stack/Logical", 1, ebb_core::TaskOutcome::Checked(Preflight::Clear));

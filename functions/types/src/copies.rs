@@ -35,6 +35,7 @@ pub(crate) const READS: &[&str] = &[
     "neptune-graph:ListGraphs",
     "redshift-serverless:ListNamespaces",
     "redshift-serverless:ListSnapshots",
+    "s3:GetEncryptionConfiguration",
     "secretsmanager:GetResourcePolicy",
     "secretsmanager:ListSecrets",
     "ssm:DescribeParameters",

@@ -18,7 +18,7 @@ use crate::prelude::*;
 const INSTANCE: &str = "AWS::EC2::Instance";
 /// Every region has these, so an error of the resolver says nothing about them.
 /// <https://aws.amazon.com/about-aws/global-infrastructure/regional-product-services/>
-const IN_EVERY_REGION: &[&str] = &["DynamoDB", "EC2", "ElastiCache", "RDS", "Redshift", "SSM", "SecretsManager"];
+const IN_EVERY_REGION: &[&str] = &["DynamoDB", "EC2", "ElastiCache", "RDS", "Redshift", "S3", "SSM", "SecretsManager"];
 /// About half of the regions lack one of these, and the words for that vary. On Lambda, the resolver says "Device or resource busy":
 /// <https://github.com/awslabs/aws-sdk-rust/issues/1429>
 const OFTEN_MISSING: &[&str] = &["DocDBElastic", "MemoryDB", "NeptuneGraph", "RedshiftServerless"];

@@ -20,7 +20,8 @@ fn bucket_of(r: &Resource) -> Result<&str> {
     }
 }
 
-/// S3 lists objects by name and not by age, so Ebb reads the first 10,000 versions.
+/// S3 lists objects by name and not by age, so Ebb reads the first 10,000 versions. In a larger bucket, its own date stands in for
+/// the others.
 pub(crate) async fn has_object_before(r: &Resource, time: Millis, cx: &Cx<'_>) -> Result<bool> {
     const MOST_PAGES: usize = 10;
     let mut list = cx.aws.s3().list_object_versions().bucket(name(unmasked_id(r)?)).expected_bucket_owner(&cx.run.account);
@@ -30,11 +31,11 @@ pub(crate) async fn has_object_before(r: &Resource, time: Millis, cx: &Cx<'_>) -
             return Ok(true);
         }
         if page.is_truncated != Some(true) {
-            break;
+            return Ok(false);
         }
         list = list.set_key_marker(page.next_key_marker).set_version_id_marker(page.next_version_id_marker);
     }
-    Ok(false)
+    Ok(super::remnants::bucket_age(r, cx).await?.created_at.is_none_or(|at| at < time))
 }
 
 pub(crate) async fn current_policy(r: &Resource, cx: &Cx<'_>) -> Result<Current> {

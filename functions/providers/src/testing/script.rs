@@ -316,6 +316,8 @@ fn success(request: &HttpRequest, body: &str, answer: &str) -> Option<Call> {
         script.query(&[], action, answer)
     } else if request.headers().contains_key("smithy-protocol") {
         script.cbor(&[])
+    } else if action == "ListBuckets" && answer.is_empty() {
+        script.on(&[], 200, "<ListAllMyBucketsResult><Buckets/></ListAllMyBucketsResult>")
     } else {
         script.with_headers(&[], 200, answer, &[("etag", "E1")])
     };

@@ -7,6 +7,14 @@ use crate::with_shared_reads;
 const ID: &str = "11111111-1111-4111-8111-111111111111";
 const KEY: &str = "arn:aws:kms:us-east-1:123456789012:key/11111111-1111-4111-8111-111111111111";
 
+const BUCKETS: &str = "<ListAllMyBucketsResult><Buckets><Bucket><Name>saved</Name></Bucket></Buckets></ListAllMyBucketsResult>";
+
+fn encryption() -> String {
+    let default = format!("<SSEAlgorithm>aws:kms</SSEAlgorithm><KMSMasterKeyID>{KEY}</KMSMasterKeyID>");
+    let rule = format!("<Rule><ApplyServerSideEncryptionByDefault>{default}</ApplyServerSideEncryptionByDefault></Rule>");
+    format!("<ServerSideEncryptionConfiguration>{rule}</ServerSideEncryptionConfiguration>")
+}
+
 fn key(id: &str) -> Bench {
     Bench::new("AWS::KMS::Key", id, json!({}))
 }
@@ -80,6 +88,7 @@ fn lists() -> Vec<(&'static str, String, &'static str)> {
         ),
         ("fsx.DescribeFileSystems", json("FileSystems", "FileSystemId", "KmsKeyId"), "AWS::FSx::FileSystem"),
         ("dynamodb.ListTables", json!({"TableNames": ["saved"]}).to_string(), "AWS::DynamoDB::GlobalTable"),
+        ("ListBuckets", BUCKETS.to_owned(), "AWS::S3::Bucket"),
         ("secretsmanager.ListSecrets", json("SecretList", "ARN", "KmsKeyId"), "AWS::SecretsManager::Secret"),
         ("ssm.DescribeParameters", json("Parameters", "Name", "KeyId"), ""),
         ("fsx.DescribeBackups", json("Backups", "BackupId", "KmsKeyId"), ""),
@@ -96,6 +105,7 @@ async fn each_list_shows_data_by_its_key_alone_and_the_keys_of_a_run_share_it() 
     for (operation, answer, resource_type) in lists() {
         let script = Script::answers_nothing()
             .answering("DescribeTable", json!({"Table": {"SSEDescription": {"KMSMasterKeyArn": KEY}}}))
+            .answering("GetBucketEncryption", encryption())
             .answering("GetCluster", json!({"cluster": {"kmsKeyId": KEY}}))
             .answering("GetClusterSnapshot", json!({"snapshot": {"kmsKeyId": KEY}}))
             .answering(
@@ -212,6 +222,20 @@ async fn a_denial_for_one_table_or_vault_does_not_say_that_the_service_is_unused
     ] {
         let script = Script::answers_nothing().answering(list, answer).refusing(read, 400, "AccessDeniedException", message);
         assert_eq!(key(ID).encrypted(&script).await.gaps, [(gap.0, Gap::Hidden(gap.1.to_owned()))]);
+    }
+}
+
+/// The words are those of <https://docs.aws.amazon.com/AmazonS3/latest/userguide/troubleshoot-403-errors.html>
+#[tokio::test]
+async fn a_denial_for_a_bucket_is_a_gap_unless_its_own_policy_shuts_ebb_out() {
+    for (status, code, message, gaps) in [
+        (403, "AccessDenied", "because no identity-based policy allows the s3:GetEncryptionConfiguration action", 1),
+        (403, "AccessDenied", "with an explicit deny in a resource-based policy", 0),
+        (404, "NoSuchBucket", "The specified bucket does not exist", 0),
+    ] {
+        let script = Script::answers_nothing().answering("ListBuckets", BUCKETS);
+        let data = key(ID).encrypted(&script.refusing("GetBucketEncryption", status, code, message)).await;
+        assert_eq!(data.gaps.len(), gaps, "{data:?}");
     }
 }
 

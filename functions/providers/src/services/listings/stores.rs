@@ -1,4 +1,4 @@
-//! The tables of DynamoDB, the secrets of Secrets Manager, and the encrypted parameters of Systems Manager.
+//! The tables of DynamoDB, the buckets of S3, the secrets of Secrets Manager, and the encrypted parameters of Systems Manager.
 
 use aws_sdk_dynamodb::types::TableStatus;
 use aws_sdk_ssm::types::ParameterStringFilter;
@@ -9,6 +9,9 @@ use crate::prelude::*;
 
 /// DynamoDB allows 2,500 of these reads a second: <https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/Constraints.html>
 const TABLES_AT_ONCE: usize = 25;
+const BUCKETS_AT_ONCE: usize = 25;
+/// <https://docs.aws.amazon.com/AmazonS3/latest/userguide/troubleshoot-403-errors.html>
+const BY_OWN_POLICY: &str = "explicit deny in a resource-based policy";
 
 pub(super) const LISTS: &[List] = &[
     List {
@@ -17,6 +20,13 @@ pub(super) const LISTS: &[List] = &[
         types: &["AWS::DynamoDB::Table", "AWS::DynamoDB::GlobalTable"],
         copies_of: &[],
         fill: |listing, aws| Box::pin(tables(listing, aws)),
+    },
+    List {
+        service: "S3",
+        noun: "bucket",
+        types: &["AWS::S3::Bucket"],
+        copies_of: &[],
+        fill: |listing, aws| Box::pin(buckets(listing, aws)),
     },
     List {
         service: "SecretsManager",
@@ -57,6 +67,35 @@ async fn table(name: &str, aws: &Clients) -> Result<Option<Stored>> {
     let answer = aws.dynamodb().describe_table().table_name(name).send().await.ignore(&["ResourceNotFoundException"])?;
     let table = answer.and_then(|answer| answer.table).filter(|table| table.table_status != Some(TableStatus::Deleting));
     Ok(table.map(|table| Stored::new(Some(name), table.sse_description().and_then(|sse| sse.kms_master_key_arn()))))
+}
+
+async fn buckets(listing: &mut Listing, aws: &Clients) -> Result<()> {
+    let mut pages = aws.s3().list_buckets().bucket_region(aws.region()).max_buckets(1000).into_paginator().send();
+    while let Some(page) = pages.try_next().await? {
+        listing.count_page()?;
+        let names = Vec::from_iter(page.buckets().iter().filter_map(|bucket| bucket.name()));
+        let reads = Vec::from_iter(names.iter().map(|name| bucket(name, aws)));
+        let answers: Vec<Result<Option<Stored>>> = stream::iter(reads).buffered(BUCKETS_AT_ONCE).collect().await;
+        for (name, answer) in names.iter().zip(answers) {
+            match answer {
+                // No right of Ebb gets past a bucket's own denial, and Ebb itself retains such policies. One such bucket would hold
+                // every key of its region for good.
+                Err(ProviderError::Call(denied)) if denied.message.contains(BY_OWN_POLICY) => {}
+                Err(denied) if denied.aws_code() == Some("AccessDenied") => listing.hidden = Some(format!("the bucket {name}")),
+                answer => listing.items.extend(answer?),
+            }
+        }
+    }
+    Ok(())
+}
+
+/// With its default key. S3 still lists a bucket for a while after its delete.
+async fn bucket(name: &str, aws: &Clients) -> Result<Option<Stored>> {
+    let answer = aws.s3().get_bucket_encryption().bucket(name).send().await;
+    let answer = answer.ignore(&["NoSuchBucket", "ServerSideEncryptionConfigurationNotFoundError"])?;
+    let Some(configuration) = answer.and_then(|answer| answer.server_side_encryption_configuration) else { return Ok(None) };
+    let key = configuration.rules().iter().find_map(|rule| rule.apply_server_side_encryption_by_default()?.kms_master_key_id());
+    Ok(Some(Stored::new(Some(name), key)))
 }
 
 /// A secret that a service manages, such as the password of a database, is deleted with its resource.

@@ -346,3 +346,15 @@ async fn a_locked_version_is_no_missing_right() {
     let error = opted_in().next(script).await.unwrap_err();
     assert_eq!((error.reason, error.kind), (Code::NotEmpty.into(), ErrorKind::Fatal));
 }
+
+#[tokio::test]
+async fn beyond_the_versions_that_ebb_reads_the_date_of_the_bucket_shows_that_it_is_older() {
+    const JANUARY_2026: u64 = 1_767_225_600_000;
+    for (has_more, created, is_older) in [(true, "2025-12-01", true), (true, "2026-01-02", false), (false, "2025-12-01", false)] {
+        let listed = format!("<Bucket><Name>{NAME}</Name><CreationDate>{created}T00:00:00Z</CreationDate></Bucket>");
+        let script = Script::answers_nothing()
+            .answering("ListObjectVersions", page(&["a@1"], &[], has_more))
+            .answering("ListBuckets", format!("<ListAllMyBucketsResult><Buckets>{listed}</Buckets></ListAllMyBucketsResult>"));
+        assert_eq!(bucket(json!({})).has_object_before(JANUARY_2026, &script).await, is_older, "{has_more} {created}");
+    }
+}
