@@ -6,7 +6,7 @@ use std::ops::Range;
 
 use ebb_core::base::text;
 use ebb_core::ports::{Expiry, ExpiryRule};
-use ebb_core::{Bucket, BucketErrorKind, Millis, Result};
+use ebb_core::{Bucket, BucketErrorKind, Millis, Result, RunError};
 
 /// The folders with the marks, the lists of leftovers and the rows of these.
 const OF_SAVINGS: [&str; 4] = ["ebb/retained/", "ebb/needed-keys/", "ebb/leftovers/", "ebb/rows/"];
@@ -36,7 +36,11 @@ async fn threat(bucket: &dyn Bucket, what: &str, is_threat: impl Fn(&ExpiryRule)
             let fix = "Allow s3:GetLifecycleConfiguration on the bucket, as the current template of Ebb's role does";
             return Ok(Some(format!("Ebb may not ask whether a lifecycle rule deletes {what}. {fix}")));
         }
-        rules => rules?,
+        Err(error) => {
+            let message = format!("Ebb could not ask whether a lifecycle rule deletes {what}, so try again: {error}");
+            return Err(RunError::from(error).run_result.because(message));
+        }
+        Ok(rules) => rules,
     };
     Ok(rules.into_iter().find(is_threat).map(|rule| {
         let id = text::brief(&rule.id, 100);

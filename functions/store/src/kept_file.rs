@@ -79,7 +79,8 @@ async fn reply(
     let lock = lock.filter(|lock| Reading::of(&lock.body).is_of_a_teardown(clock.now(), lock.date));
     // A teardown that runs is the more urgent news.
     if lock.is_none()
-        && let Some(why) = threat?
+        && let Some(why) =
+            threat.map_err(|error| error.run_result.because(format!("the stack is kept, but {}", error.message)))?
     {
         return Err(RunResult::InvalidRequest.because(format!("the stack is kept, but that may not last: {why}")));
     }
