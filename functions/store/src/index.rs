@@ -23,7 +23,7 @@ use serde::{Deserialize, Serialize};
 use self::fetched::FetchedStates;
 use self::file::{FEW, IndexFile};
 use crate::pieces::{self, Outline};
-use crate::stack_history::KnownRuns;
+use crate::stack_history::{KnownHistories, KnownRuns};
 use crate::state_file::of_journal;
 use crate::{ListedStack, at_once, objects_under};
 
@@ -50,6 +50,12 @@ impl IndexedState {
             Content::Summary(entry) => Some(&entry.summary),
             Content::Unparsed(_) | Content::Streamed(_) | Content::Withheld(_) => None,
         }
+    }
+
+    /// `None` if the state is unreadable.
+    pub(crate) fn etag(&self) -> Option<&str> {
+        let Content::Summary(entry) = &self.content else { return None };
+        Some(&entry.etag)
     }
 
     /// What can still be recognised in a malformed state.
@@ -87,6 +93,7 @@ pub struct StateIndex {
     fetched: FetchedStates,
     pub leftovers: crate::leftovers::Lists,
     pub runs: KnownRuns,
+    pub(crate) histories: KnownHistories,
     is_read_only: bool,
 }
 
@@ -102,6 +109,7 @@ impl StateIndex {
             known: Mutex::new(self.known().clone()),
             leftovers: self.leftovers.fork(),
             runs: self.runs.clone(),
+            histories: self.histories.clone(),
             ..StateIndex::read_only()
         }
     }
@@ -204,6 +212,17 @@ impl StateIndex {
             Content::Summary(entry) => self.fetched.get(bucket, &state.listed.key, &entry.etag).await,
             _ => bucket.get(&state.listed.key).await,
         }
+    }
+
+    /// As much of the state as Ebb can make out. The check of the neighbours warns of the rest.
+    pub async fn readable_part(&self, bucket: &dyn Bucket, state: &IndexedState) -> Result<Option<StateDoc>, BucketError> {
+        if state.summary().is_some()
+            && let Some(object) = self.object(bucket, state).await?
+        {
+            let layout = if state.listed.legacy { Layout::Legacy } else { Layout::Regional };
+            return Ok(StateDoc::parse_to_read(&object.body, layout).ok());
+        }
+        Ok(state.recognised())
     }
 
     fn known(&self) -> std::sync::MutexGuard<'_, HashMap<String, Entries>> {

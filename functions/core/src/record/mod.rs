@@ -197,6 +197,8 @@ pub struct ResourceRecord {
     pub is_in_doubt: bool,
     /// For a bucket that cdkd may have taken over: an object that is older than this is not the stack's. Otherwise 0.
     pub own_since: Millis,
+    /// cdkd's events show that it has created this resource, and not all others. Those may come from an import.
+    pub is_added_later: bool,
     /// What blocked it when a worker last asked.
     pub blockers: Findings,
     pub checked_at: Millis,

@@ -9,8 +9,8 @@ use serde::{Deserialize, Serialize};
 
 use super::leftovers::{Kind, List};
 use super::mark::Holder;
-use crate::base::text;
-use crate::cdkd::history::BUCKET;
+use crate::base::{nesting, text};
+use crate::cdkd::history::{BUCKET, DataWithKeys, History};
 use crate::cdkd::identity::{Hash, identity_hashes};
 use crate::cdkd::state::bare_row;
 use crate::{Node, Row, Run, StackKey, StateDoc};
@@ -46,15 +46,66 @@ impl OutsideData {
         Some(OutsideData { prefix, stack, region, logical_id, resource_type, name, keys })
     }
 
+    /// Data that has moved from the run's stack to another one. It needs the `keys` that it had before.
+    pub fn moved(run: &Run, row: &Row, keys: BTreeSet<String>) -> Option<OutsideData> {
+        OutsideData::new(&run.key().sibling(UNKNOWN_STACK), row, keys)
+    }
+
     /// The entry for the marks of its keys.
     pub(crate) fn holder(&self, run: &Run) -> Holder {
         let row = bare_row(&self.logical_id, self.resource_type.as_deref().unwrap_or(BUCKET), &self.name);
         let mut holder =
             Holder::deployed(run, &StackKey::new(&self.prefix, &self.stack, &self.region), &Node::new(&self.stack, row));
         if self.stack == UNKNOWN_STACK {
-            holder.why = text::display(&format!("may have encrypted objects in the bucket {}", self.name));
+            let what = if self.resource_type.is_none() { "objects in the bucket" } else { "the data of" };
+            holder.why = text::display(&format!("may have encrypted {what} {}", self.name));
         }
         holder
+    }
+}
+
+/// The keys that only the history of a stack shows, each with the data that needs it.
+#[derive(Default)]
+pub struct EarlierUses {
+    pub data: Vec<OutsideData>,
+    /// For the buckets that the stack has never had.
+    pub written_keys: WrittenKeys,
+}
+
+impl EarlierUses {
+    /// `states` are those of today, of the stack `key` and its nested stacks.
+    pub fn from_history(history: History, key: &StackKey, states: &BTreeMap<&str, &StateDoc>, is_torn_down: bool) -> EarlierUses {
+        let mut written_keys = history.written_keys();
+        // A bucket that the stack itself has had is either among its data, or cdkd has deleted it.
+        written_keys.retain(|bucket, _| !history.has_had_bucket(bucket));
+        let mut found = history.data_with_earlier_keys(states);
+        // A teardown has marked the keys of what its stack had dropped, and what it has dropped itself is deleted.
+        if !is_torn_down {
+            found.extend(history.dropped_data());
+        }
+        let mut data = Vec::new();
+        for DataWithKeys { stack, row, keys } in found {
+            if !keys.is_empty() {
+                data.extend(OutsideData::new(&key.sibling(&stack), &row, keys));
+            }
+        }
+        EarlierUses { data, written_keys }
+    }
+
+    /// Adds what `other` says about the `keys` of the run.
+    pub fn add(&mut self, other: &EarlierUses, run: &Run, keys: &BTreeSet<String>) {
+        for data in &other.data {
+            // The parent of a nested stack that is torn down alone has had the run's own data, too.
+            let is_own = data.prefix == run.prefix && nesting::is_within(&data.stack, &run.stack);
+            if !data.keys.is_disjoint(keys) && !is_own {
+                self.data.push(OutsideData { keys: &data.keys & keys, ..data.clone() });
+            }
+        }
+        for (bucket, written) in &other.written_keys {
+            if !written.is_disjoint(keys) {
+                self.written_keys.entry(bucket.clone()).or_default().extend(written & keys);
+            }
+        }
     }
 }
 

@@ -5,10 +5,12 @@
 //! a shared platform would tie all previews together.
 
 mod numbers;
+mod others;
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use self::numbers::Numbers;
+pub use self::others::OtherPreviews;
 use super::conditions::Candidate;
 use super::conditions::names::Names;
 use super::excluded::{Excluded, ExclusionReason, Problem};
@@ -16,29 +18,12 @@ use super::waiting::recorded_reads;
 use super::{Select, Tree, order};
 use crate::base::{nesting, text};
 use crate::cdkd::tag_values::{NO_SINGLE_VALUE, ValueHash, hash};
-use crate::stays::guardrails::ProtectTags;
-use crate::{Millis, Node, Refusal, Result, RunError, StackRef, StateSummary, root_of};
+use crate::{Millis, Refusal, Result, RunError, StackRef};
 
 /// Stacks with the same value in this tag are one preview.
 const TAG: &str = "preview";
 /// These values say that a stack is a preview, but not which one.
 const FLAGS: [&str; 13] = ["", "true", "false", "yes", "no", "y", "n", "1", "0", "on", "off", "enabled", "preview"];
-
-/// Whether another stack may be of the same app as `stack`, which has these `nodes`. A preview shares nothing with the others, and
-/// any stack may use one that is no preview.
-pub fn may_belong_together(stack: &str, nodes: &[Node], other: &str, summary: &StateSummary) -> bool {
-    let numbers = |name: &str| Numbers::in_name(root_of(name)).map(|numbers| numbers.all);
-    if let Some(own) = numbers(stack) {
-        return numbers(other) == Some(own);
-    }
-    let Some((_, value)) = nodes.iter().flat_map(|node| node.row.tags()).find(|(key, _)| *key == TAG) else { return true };
-    summary.tags.get(TAG).is_some_and(|tag| tag.plain_values.contains(&ProtectTags::hash_of(value)))
-}
-
-/// Whether its name has a number, or it has the tag.
-pub fn is_preview(stack: &str, summary: &StateSummary) -> bool {
-    Numbers::in_name(root_of(stack)).is_some() || summary.tags.contains_key(TAG)
-}
 
 /// Why a stack makes its preview wait.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -7,10 +7,10 @@ use ebb_core::cdkd::history::{EarlierKeys, History, PastRun, TriedCreate, Unreco
 use ebb_core::cdkd::identity::identities;
 use ebb_core::cdkd::state::Journal;
 use ebb_core::record::leftovers::{blocks_deployment, earlier_log_groups, log_groups_of};
-use ebb_core::record::outside_data::{WrittenKeys, bucket_name};
+use ebb_core::record::outside_data::{OutsideData, WrittenKeys, bucket_name};
 use ebb_core::stays::candidates::{describe, is_settled_in_list, is_settled_in_run};
 use ebb_core::stays::causes::disposition::Reasons;
-use ebb_core::stays::causes::{doubts, taken_over};
+use ebb_core::stays::causes::doubts;
 use ebb_core::{Caution, Graph, Millis, Node, Result, RunRecord, StateDoc, migrate, root_of};
 use ebb_store::reconcile::Files;
 use ebb_store::stack_history::{Events, Versions};
@@ -40,8 +40,8 @@ pub(super) struct Found {
     pub(super) written_keys: WrittenKeys,
     /// The names of the buckets that have left the stack's states.
     pub(super) dropped_buckets: BTreeSet<String>,
-    /// The buckets (`stack/LogicalId`) that cdkd may have taken over, each with the time before which the stack had no objects.
-    pub(super) maybe_taken_over: BTreeMap<String, Millis>,
+    /// The data that has moved to other stacks, except buckets, which are among `written_keys`.
+    pub(super) moved_data: Vec<OutsideData>,
     tried_creates: Vec<TriedCreate>,
     /// Whether the stack has a state, and its events show no successful deployment.
     lacks_success: bool,
@@ -57,13 +57,13 @@ pub(super) async fn find(
     files: &Files,
     nodes: &[Node],
     surveyed: &Surveyed,
-    events: Events,
+    events: &Events,
     versions: Versions,
 ) -> Result<Found> {
     let mut states = run_scope::states(files);
     states.extend(surveyed.inside.iter().map(|(stack, state)| (stack.as_str(), state)));
     let mut history = History::of(&states, &events.runs, Some(log_groups_of));
-    let mut gaps = [events.gaps.0, versions.add_to(&mut history, at.bucket).await?.0].concat();
+    let mut gaps = [events.gaps.0.clone(), versions.add_to(&mut history, at.bucket).await?.0].concat();
     for (stack, journal) in &surveyed.journals {
         history.add_journal(stack, journal);
     }
@@ -81,10 +81,16 @@ pub(super) async fn find(
     }
     drop_settled(at, &events.runs, &mut candidates).await?;
     let log_rows = candidates.extract_if(.., |seen| seen.is_only_for_logs).collect();
+    let mut moved_data = Vec::new();
     for moved in take_recorded_elsewhere(at, deps, &mut candidates).await? {
-        // Its old objects still need the keys that it has had here.
-        if let Some(bucket) = bucket_name(&moved.row).filter(|_| !moved.all_keys().is_empty()) {
-            written_keys.entry(bucket.to_owned()).or_default().extend(moved.all_keys());
+        // Its old objects, events and backups still need the keys that it has had here.
+        let keys = moved.all_keys();
+        if keys.is_empty() || !moved.row.has_data() {
+            continue;
+        }
+        match bucket_name(&moved.row) {
+            Some(bucket) => written_keys.entry(bucket.to_owned()).or_default().extend(keys),
+            None => moved_data.extend(OutsideData::moved(at.run, &moved.row, keys)),
         }
     }
     if candidates.len() > MOST_CANDIDATES {
@@ -111,14 +117,13 @@ pub(super) async fn find(
     if let Some(gap) = gaps.first() {
         doubtful.extend(doubts::keys_without_history(nodes, gap));
     }
-    let maybe_taken_over = taken_over::suspects(nodes, &events.runs, events.first_run_at);
     Ok(Found {
         candidates,
         log_rows,
         earlier_keys,
         written_keys,
         dropped_buckets,
-        maybe_taken_over,
+        moved_data,
         tried_creates,
         lacks_success,
         gaps,

@@ -25,7 +25,7 @@ use ebb_core::stays::causes::Causes;
 use ebb_core::stays::leftovers::ChosenLeftovers;
 use ebb_core::stays::marks::{MarkedNeed, choices, note_overridden_choices};
 use ebb_core::stays::rule::unwritten_key_holders;
-use ebb_core::teardown::plan;
+use ebb_core::teardown::plan::{self, note_added_resources};
 use ebb_core::{Caution, Code, Graph, Result, RunError, RunRecord, RunResult, Status};
 use ebb_store::reconcile::Files;
 
@@ -78,7 +78,7 @@ pub(crate) async fn make(
     //    that has used its keys.
     let life = if files.all().next().is_some() { earlier_runs.life? } else { Life::default() };
     let mut found =
-        Box::pin(candidates::find(at, deps, files, graph.nodes(), &findings.for_candidates, life.events, life.versions)).await?;
+        Box::pin(candidates::find(at, deps, files, graph.nodes(), &findings.for_candidates, &life.events, life.versions)).await?;
     Box::pin(outside_data::note(
         at,
         &mut record,
@@ -95,7 +95,9 @@ pub(crate) async fn make(
     let gone = again.map(|again| again.gone.clone()).unwrap_or_default();
     let unwritten = unwritten_key_holders(&record, &graph, run_scope::states(files).into_iter());
     let needed_outside = findings.choice.as_ref().map(|choice| choice.needed_outside.clone()).unwrap_or_default();
-    let doubtful = found.doubtful.clone();
+    let suspects = Box::pin(taken_over::find(at, &graph, &life.events, &neighbours.verdict)).await?;
+    let mut doubtful = found.doubtful.clone();
+    doubtful.extend(suspects.doubtful.clone());
     let surveyed =
         Causes { choice: findings.choice, marked: &findings.for_data, doubtful, ..Causes::of_neighbours(&neighbours.verdict) };
     let marked_keys = causes::apply(at.bucket, &mut record, &graph, surveyed, &gone, unwritten.clone()).await?;
@@ -117,7 +119,8 @@ pub(crate) async fn make(
             record = RunRecord { step, wave, segment, events, started_at, ..record };
         }
     }
-    Box::pin(taken_over::note(at, &mut record, &graph, found.maybe_taken_over.clone(), &neighbours.verdict)).await?;
+    suspects.note(&mut record);
+    note_added_resources(&mut record, &graph, &life.events.runs);
     found.note(&mut record, &graph);
 
     // 7. The record says what the run may leave, and which log groups `deleteLogs` must not delete.

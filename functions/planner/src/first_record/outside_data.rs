@@ -3,7 +3,7 @@
 
 use ebb_core::record::outside_data::{BucketSearch, OutsideData, WrittenKeys, bucket_name};
 use ebb_core::stays::causes::doubts;
-use ebb_core::{Graph, Layout, Result, RunRecord, RunResult, StackKey, StateDoc};
+use ebb_core::{Graph, Result, RunRecord, RunResult, StackKey};
 use ebb_store::IndexedState;
 
 use super::candidates::Found;
@@ -19,8 +19,8 @@ pub(super) async fn note(
     neighbours: &[(String, IndexedState)],
     found: &mut Found,
 ) -> Result<()> {
-    let others = other_histories::read(at, graph, neighbours).await?;
-    if let Some(gap) = &others.gap {
+    let (others, gap) = other_histories::read(at, graph, neighbours).await?;
+    if let Some(gap) = &gap {
         found.doubtful.extend(doubts::keys_without_history(graph.nodes(), gap));
     }
     record.traces.earlier_keys.clone_from(&found.earlier_keys);
@@ -33,7 +33,8 @@ pub(super) async fn note(
     for (bucket, keys) in others.written_keys {
         written.entry(bucket).or_default().extend(keys);
     }
-    record.traces.outside_data = [buckets(at, &written, graph, inside, found).await?, others.data].concat();
+    record.traces.outside_data =
+        [buckets(at, &written, graph, inside, found).await?, others.data, found.moved_data.clone()].concat();
     Ok(())
 }
 
@@ -52,7 +53,7 @@ async fn buckets(
     // The states come first: a bucket that leaves one meanwhile is in a list by then.
     let states = at.states().await?;
     for (prefix, state) in states.that_may(|summary| search.may_be_among(&summary.identities)) {
-        if let Some(doc) = read_state(at, state).await? {
+        if let Some(doc) = at.index.readable_part(at.bucket, state).await? {
             let region = state.listed.region.as_ref().unwrap_or(&at.run.region);
             search.add_state(&StackKey::new(prefix, &state.listed.stack, region), &doc);
         }
@@ -67,15 +68,4 @@ async fn buckets(
         }
     }
     Ok(search.finish(at.run, &found.dropped_buckets))
-}
-
-/// As much of it as Ebb can make out. The survey has already warned of the states that it cannot read.
-pub(super) async fn read_state(at: Neighbourhood<'_>, state: &IndexedState) -> Result<Option<StateDoc>> {
-    if state.summary().is_some()
-        && let Some(object) = at.index.object(at.bucket, state).await?
-    {
-        let layout = if state.listed.legacy { Layout::Legacy } else { Layout::Regional };
-        return Ok(StateDoc::parse_to_read(&object.body, layout).ok().or(state.recognised()));
-    }
-    Ok(state.recognised())
 }

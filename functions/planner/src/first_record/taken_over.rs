@@ -1,34 +1,29 @@
-//! Notes which buckets cdkd may have taken over, so that their checks look for older objects.
+//! Finds the buckets that cdkd may have taken over, so that their checks look for older objects.
 //! [`ebb_core::stays::causes::taken_over`] has the rule.
 
-use std::collections::BTreeMap;
-
 use ebb_core::base::execution::start_of_run;
-use ebb_core::stays::causes::taken_over::{has_chosen_name, suspects};
+use ebb_core::stays::causes::taken_over::{Suspects, has_chosen_name};
 use ebb_core::stays::neighbours::Verdict;
-use ebb_core::{Graph, Millis, Node, Result, RunRecord, root_of};
+use ebb_core::{Graph, Node, Result, root_of};
 use ebb_store::stack_history::Events;
 
 use crate::neighbours::Neighbourhood;
 
-/// `of_life` are the suspects of a teardown. That asks only about a bucket that it would delete, so a run for leftovers asks, too.
-pub(super) async fn note(
-    at: Neighbourhood<'_>,
-    record: &mut RunRecord,
-    graph: &Graph,
-    of_life: BTreeMap<String, Millis>,
-    neighbours: &Verdict,
-) -> Result<()> {
-    let would_go = |node: &Node| record.resources.get(&node.id).is_some_and(|row| row.would_be_deleted());
-    let mut found = of_life;
-    if at.run.is_of_leftovers() && graph.nodes().iter().any(|node| has_chosen_name(&node.row) && would_go(node)) {
-        let runs = Events::runs_after(at.bucket, &at.run.key().sibling(root_of(&at.run.stack)), "").await?;
-        found = suspects(graph.nodes(), &runs, runs.first().and_then(|first| start_of_run(&first.id)));
+/// A teardown has read the `events` of the stack's present life. It asks only about a bucket that it would delete, so a run for
+/// leftovers asks, too, and reads the events of all lives for that.
+pub(super) async fn find(at: Neighbourhood<'_>, graph: &Graph, events: &Events, neighbours: &Verdict) -> Result<Suspects> {
+    let mut buckets: Vec<&Node> = graph.nodes().iter().filter(|node| has_chosen_name(&node.row)).collect();
+    buckets.retain(|node| !neighbours.retained_before.contains(&node.id));
+    let of_all_lives;
+    let events = if at.run.is_of_leftovers() && !buckets.is_empty() {
+        of_all_lives = Events::after(at.bucket, &at.run.key().sibling(root_of(&at.run.stack)), "").await?;
+        &of_all_lives
+    } else {
+        events
+    };
+    if events.is_withheld() {
+        return Ok(Suspects::without_events(&buckets));
     }
-    for (id, own_since) in found {
-        if !neighbours.retained_before.contains(&id) {
-            record.resources.entry(id).and_modify(|row| row.own_since = own_since);
-        }
-    }
-    Ok(())
+    let first_run_at = events.first_run_at.or(events.runs.first().and_then(|first| start_of_run(&first.id)));
+    Ok(Suspects::among(&buckets, &events.runs, first_run_at))
 }

@@ -26,7 +26,7 @@ pub struct Events {
 
 impl Events {
     /// The first runs after the one with this ID, whichever life they belong to.
-    pub async fn runs_after(bucket: &dyn Bucket, key: &StackKey, run_id: &str) -> Result<Vec<PastRun>, BucketError> {
+    pub async fn after(bucket: &dyn Bucket, key: &StackKey, run_id: &str) -> Result<Events, BucketError> {
         let folder = key.deployments();
         let mut gaps = Gaps::default();
         let mut runs = Vec::new();
@@ -36,7 +36,12 @@ impl Events {
             let object = gaps.unless_withheld(bucket.get(&file.key).await, WITHHELD)?;
             runs.extend(object.map(|object| PastRun::parse(id, file.written_at, &object.body)));
         }
-        Ok(runs)
+        Ok(Events { runs, gaps, ..Events::default() })
+    }
+
+    /// Whether Ebb may not read some of the files.
+    pub fn is_withheld(&self) -> bool {
+        self.gaps.0.iter().any(|gap| gap == WITHHELD)
     }
 
     /// The IDs of Ebb's teardowns after the stack's last successful deployment, the latest first.

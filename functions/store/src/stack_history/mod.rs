@@ -6,10 +6,13 @@
 //! Reading is bounded, and a history is no condition of a teardown. What Ebb leaves out or may not read is a *gap*, of which the run
 //! warns. Only an error that can pass is an error here.
 
+mod earlier_uses;
 mod events;
 mod pushes;
 mod versions;
 
+pub(crate) use earlier_uses::KnownHistories;
+pub use earlier_uses::{OtherHistories, OtherStack};
 use ebb_core::cdkd::history::{RecordAt, records_in_journal, records_in_version};
 use ebb_core::cdkd::state::Journal;
 use ebb_core::record::leftovers::Candidate;

@@ -28,8 +28,13 @@ impl PastRun {
 
     /// Whether it has created this resource.
     pub(crate) fn has_created(&self, resource_type: &str, physical_id: Option<&str>) -> bool {
-        let mut creates = self.lines.iter().filter(|line| line.event_type == "RESOURCE_SUCCEEDED" && line.operation == "CREATE");
-        creates.any(|line| line.resource_type == resource_type && line.physical_id.as_deref() == physical_id)
+        self.created().any(|(of_type, id)| of_type == resource_type && Some(id) == physical_id)
+    }
+
+    /// The type and the ID of each resource that it has created.
+    pub(crate) fn created(&self) -> impl Iterator<Item = (&str, &str)> {
+        let creates = self.lines.iter().filter(|line| line.event_type == "RESOURCE_SUCCEEDED" && line.operation == "CREATE");
+        creates.filter_map(|line| Some((line.resource_type.as_str(), line.physical_id.as_deref()?)))
     }
 
     /// Empty if it has succeeded. The ID of a custom resource can be a secret, so those are left out.

@@ -9,6 +9,7 @@ use std::collections::BTreeSet;
 use serde_json::Value;
 
 use super::EarlierKeys;
+use crate::base::names::{is_account, is_region};
 use crate::cdkd::kms::{key_id, key_texts};
 use crate::cdkd::state::bare_row;
 use crate::{Arn, Row};
@@ -88,9 +89,12 @@ fn bucket_in<'a>(name: &str, text: &'a str) -> Option<&'a str> {
     path.split('/').next().filter(|name| is_name_of_bucket(name) && !is_of_assets(name))
 }
 
-/// Resources only read from the asset buckets of CDK and cdkd: `cdk-{qualifier}-assets-…` and `cdkd-assets-…`.
+/// Resources only read from the asset buckets of CDK and cdkd: `cdk-{qualifier}-assets-{account}-{region}` and
+/// `cdkd-assets-{account}-{region}`.
 fn is_of_assets(bucket: &str) -> bool {
-    (bucket.starts_with("cdk-") || bucket.starts_with("cdkd-")) && bucket.contains("-assets-")
+    let Some((start, place)) = bucket.split_once("-assets-") else { return false };
+    let has_place = place.split_once('-').is_some_and(|(account, region)| is_account(account) && is_region(region));
+    has_place && (start == "cdkd" || start.starts_with("cdk-"))
 }
 
 /// <https://docs.aws.amazon.com/AmazonS3/latest/userguide/bucketnamingrules.html>, with the older rules of us-east-1.

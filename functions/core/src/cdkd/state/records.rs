@@ -45,7 +45,7 @@ impl StateDoc {
 
 impl Row {
     /// Whether it is a data store, which can need a key or a password.
-    pub(crate) fn has_data(&self) -> bool {
+    pub fn has_data(&self) -> bool {
         is_data(&self.resource_type)
     }
 

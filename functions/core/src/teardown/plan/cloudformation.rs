@@ -9,9 +9,12 @@
 //! resource. Its answer lists the resources of that one's CloudFormation stack, with those of its parents and nested stacks. The run
 //! is refused if it would delete one of them, or if there is no clear answer.
 
+use std::collections::BTreeSet;
+
 use super::plan_state::PlanState;
 use super::{frontier, guarded, helpers};
 use crate::cdkd::bucket_folder::Folder;
+use crate::cdkd::history::PastRun;
 use crate::record::cloudformation_id::{fingerprint, other_id};
 use crate::record::leftovers::{LOG_GROUP, is_whole_address};
 use crate::record::wave::{EmptiedStore, Owned, OwnerDoubt, OwnerQuestion, StackQuestion};
@@ -54,6 +57,20 @@ fn fingerprint_of(row: &Row, run: &Run) -> Option<String> {
     Some(fingerprint(&row.resource_type, &row.logical_id, id.as_deref().unwrap_or(recorded)))
 }
 
+/// Notes what cdkd has created beside resources that an import may have recorded. CloudFormation would not know those that cdkd has
+/// created, so its answer about one of them would say nothing about the others.
+pub fn note_added_resources(record: &mut RunRecord, graph: &Graph, runs: &[PastRun]) {
+    let created: BTreeSet<(&str, &str)> = runs.iter().flat_map(PastRun::created).collect();
+    let (added, others): (Vec<&Node>, Vec<&Node>) = graph.nodes().iter().partition(|node| {
+        node.row.physical_id.as_deref().is_some_and(|id| created.contains(&(node.row.resource_type.as_str(), id)))
+    });
+    if others.iter().any(|node| node.row.may_be_imported) {
+        for node in added {
+            record.resources.entry(node.id.clone()).and_modify(|row| row.is_added_later = true);
+        }
+    }
+}
+
 /// The one question of a run that deletes no data, and the node whose check asks it. A retained resource has no task of its own.
 pub(super) fn about_stack<'r>(
     of_run: &RunRecord,
@@ -71,10 +88,11 @@ pub(super) fn about_stack<'r>(
         let is_own = |record: &ResourceRecord| record.shared.is_none() && (record.is_open() || record.is_retained());
         row_of(node).is_some_and(is_own) && !row.is_nested_stack() && row.remnant.is_none()
     });
-    // Data is the likeliest to be as old as the stack. But a later deployment of cdkd may have created a log group.
+    // Data is the likeliest to be as old as the stack. But a later deployment of cdkd may have created a log group without an event.
     telling.sort_by_key(|&node| {
         let Node { row, stack, .. } = &nodes[node];
-        (row.resource_type == LOG_GROUP, !is_data(row), *stack != run.stack, !row.may_be_imported)
+        let is_added_later = row_of(node).is_some_and(|record| record.is_added_later);
+        (is_added_later, row.resource_type == LOG_GROUP, !is_data(row), *stack != run.stack, !row.may_be_imported)
     });
     let (asked, physical_id) =
         telling.into_iter().find_map(|node| Some((&nodes[node], id_in_cloudformation(&nodes[node].row, run)?)))?;

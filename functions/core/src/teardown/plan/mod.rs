@@ -46,6 +46,7 @@ use std::time::Duration;
 
 pub use adoption::{adopted_needs, with_all_survivors};
 pub use begin::begin;
+pub use cloudformation::note_added_resources;
 pub use contents::count_within;
 pub use critical_path::CriticalPath;
 pub use frontier::MAX_TASKS;

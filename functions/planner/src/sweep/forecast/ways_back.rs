@@ -122,7 +122,7 @@ async fn read_since(bucket: &dyn Bucket, run: &Run, left: &[Entry]) -> Result<Si
         since.runs = events.runs;
     }
     if let Some(first) = left.iter().filter(|entry| entry.is_exposed_to_push()).map(|entry| &entry.run_id).min() {
-        since.runs_of_all_lives = Events::runs_after(bucket, &run.key(), first).await?;
+        since.runs_of_all_lives = Events::after(bucket, &run.key(), first).await?.runs;
     }
     Ok(since)
 }

@@ -18,14 +18,14 @@ fn queue() -> Value {
 }
 
 async fn succeed(fixture: &Fixture) {
-    write_events(fixture, "another", "SUCCEEDED").await;
+    write_events(fixture, TABLE, "another", "SUCCEEDED").await;
 }
 
-/// The events of a deployment that has created a table, as in `tests/histories`.
-async fn write_events(fixture: &Fixture, table: &str, result: &str) {
+/// The events of a deployment that has created one resource, as in `tests/histories`.
+pub(super) async fn write_events(fixture: &Fixture, resource_type: &str, id: &str, result: &str) {
     let lines = [
         json!({"eventType": "RUN_STARTED", "command": "deploy"}),
-        json!({"eventType": "RESOURCE_SUCCEEDED", "operation": "CREATE", "resourceType": TABLE, "physicalId": table}),
+        json!({"eventType": "RESOURCE_SUCCEEDED", "operation": "CREATE", "resourceType": resource_type, "physicalId": id}),
         json!({"eventType": "RUN_FINISHED", "result": result}),
     ];
     fixture.bucket.memory.written_at(fixture.deps.services.clock.now());
@@ -49,7 +49,7 @@ async fn imported_data_is_retained_until_a_deployment_has_recorded_its_policy() 
 async fn a_failed_deployment_clears_only_what_cdkd_has_created() {
     for (created, left) in [("orders", &[][..]), ("another", &["Orders"])] {
         let fixture = with_stack(json!({"Orders": imported()}));
-        write_events(&fixture, created, "FAILED").await;
+        write_events(&fixture, TABLE, created, "FAILED").await;
         assert_eq!(left_by_teardown(&fixture, &[]).await, left);
     }
 }

@@ -12,6 +12,7 @@ mod order;
 mod other_histories;
 mod replicas;
 mod retained_buckets;
+mod taken_over;
 mod writers;
 
 use ebb_core::{Run, RunRecord, RunResult, Status};

@@ -1,5 +1,7 @@
 //! Data outside the stack that still needs its key, although only an old version of a state shows that.
 
+use ebb_core::BucketErrorKind;
+
 use super::*;
 
 const KEY: &str = "arn:aws:kms:us-east-1:123456789012:key/0a1b2c3d-0a1b-0a1b-0a1b-0a1b2c3d4e5f";
@@ -65,8 +67,13 @@ async fn the_key_of_a_writer_that_another_stack_has_dropped_stays_with_the_own_b
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_preview_reads_only_the_histories_of_its_own_stacks() {
-    for (other, status) in [("Shop-pr-1-Api", Status::Retained), ("Shop-pr-2-Api", Status::Deleted)] {
+async fn a_preview_reads_all_histories_but_those_of_other_previews() {
+    for (other, status) in [
+        ("Shop-pr-1-Api", Status::Retained),
+        ("Reports", Status::Retained),
+        ("Platform-2", Status::Retained),
+        ("Shop-pr-2-Api", Status::Deleted),
+    ] {
         let fixture = with_stack(json!({}));
         deploy(&fixture, "Shop-pr-1-Data", json!({"Key": key()}));
         redeploy(&fixture, other, json!({"Data": logs("Retain")}), json!({})).await;
@@ -93,4 +100,64 @@ async fn many_previews_neither_hold_the_key_of_another_stack_nor_hide_its_user()
         redeploy(&fixture, "Web", json!({"Data": logs(policy)}), json!({})).await;
         assert_eq!(left_by_teardown(&fixture, &[]).await, left);
     }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_key_with_retain_is_marked_too_so_that_no_later_run_deletes_it() {
+    for (policy, left) in [("Retain", &["Key"][..]), ("Delete", &[])] {
+        let fixture = with_stack(json!({"Key": with(key(), "deletionPolicy", json!("Retain"))}));
+        redeploy(&fixture, "Api", json!({"Data": logs(policy)}), json!({})).await;
+        assert_eq!(left_by_teardown(&fixture, &[]).await, ["Key"]);
+        assert_eq!(left_by_tidy(&fixture).await, left);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn so_does_a_log_group_that_has_moved() {
+    let fixture = with_stack(json!({}));
+    redeploy(&fixture, "S", json!({"Logs": logs("Retain"), "Key": key()}), json!({"Key": key()})).await;
+    deploy(&fixture, "Storage", json!({"Logs": row("AWS::Logs::LogGroup", "audit", json!({"KmsKeyId": NEW_KEY}), &[])}));
+    assert_eq!(left_by_teardown(&fixture, &[]).await, ["Key"]);
+    assert_eq!(left_by_tidy(&fixture).await, ["Key"]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_user_is_found_among_many_stacks_and_a_history_that_takes_too_long_is_a_doubt() {
+    for (is_slow, policy, left) in [(false, "Retain", &["Key"][..]), (false, "Delete", &[]), (true, "Delete", &["Key"])] {
+        let fixture = with_stack(json!({"Key": key()}));
+        for number in 0..60 {
+            deploy(&fixture, &format!("Service{number}"), json!({}));
+        }
+        redeploy(&fixture, "Web", json!({"Data": logs(policy)}), json!({})).await;
+        *fixture.bucket.rules.hanging.lock().unwrap() = is_slow.then(|| "VERSIONS cdkd/Web/us-east-1/state.json".to_owned());
+        assert_eq!(left_by_teardown(&fixture, &[]).await, left, "{is_slow} {policy}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_history_counts_although_todays_state_is_damaged() {
+    let fixture = with_stack(json!({"Key": key()}));
+    redeploy(&fixture, "Api", json!({"Data": logs("Retain")}), json!({})).await;
+    fixture.put("cdkd/Api/us-east-1/state.json", r#"{"version": 11, "resources": []}"#);
+    assert_eq!(left_by_teardown(&fixture, &[]).await, ["Key"]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_warm_function_reads_a_history_again_only_if_it_has_changed_or_was_denied() {
+    const LISTING: &str = "VERSIONS cdkd/Api/us-east-1/state.json";
+    let fixture = with_stack(json!({}));
+    let teardown = async || {
+        deploy(&fixture, "S", json!({"Key": key()}));
+        let left = left_by_teardown(&fixture, &[]).await;
+        (left.len(), fixture.calls().iter().filter(|call| *call == LISTING).count())
+    };
+    deploy(&fixture, "Api", json!({}));
+    fixture.calls();
+    fixture.fail(LISTING.to_owned(), 1, BucketErrorKind::Denied);
+    assert_eq!(teardown().await, (1, 1));
+    assert_eq!(teardown().await, (0, 1));
+    assert_eq!(teardown().await, (0, 0));
+    redeploy(&fixture, "Api", json!({"Data": logs("Retain")}), json!({"Jobs": row("AWS::SQS::Queue", "jobs", json!({}), &[])}))
+        .await;
+    assert_eq!(teardown().await, (1, 1));
 }

@@ -152,6 +152,11 @@ async fn the_key_stays_for_a_bucket_that_no_state_records_until_aws_says_that_it
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_name_that_only_resembles_an_asset_bucket_counts() {
+    assert_eq!(left_by_teardown(&trail_into("cdk-shop-assets-logs"), &[]).await, ["Key"]);
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_word_that_is_no_bucket_to_write_into_holds_no_key() {
     for properties in [
         json!({"BucketPrefix": "logs/", "BucketOwner": "210987654321", "BucketRegion": "us-east-1", "KMSKeyId": KEY}),
