@@ -17,7 +17,7 @@ pub(crate) async fn check(Subject { provider, resource, ctx }: Subject<'_>, own_
     match provider.has_object_before(resource, &ctx, own_since.saturating_sub(MARGIN)).await {
         Ok(false) => Preflight::Clear,
         Ok(true) => {
-            let message = format!("it has an object that is older than the stack, which is from {}", page::in_utc(own_since));
+            let message = format!("it or one of its objects is older than the stack, which is from {}", page::in_utc(own_since));
             Preflight::Refuses { reason: Code::TakenOver, message }
         }
         Err(error) => call::after_error(error),

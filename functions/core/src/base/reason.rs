@@ -154,7 +154,7 @@ codes! {
     StateNotFound,
     /// The resource is retained, because another stack or the state bucket needs it.
     StillNeeded,
-    /// The bucket has an object that is older than its stack, so cdkd has only taken it over. Ebb retains it.
+    /// The bucket or one of its objects is older than its stack, so cdkd has only taken it over. Ebb retains it.
     TakenOver => "Look at its objects. If no one needs them, name it in confirmResources" if [ConfirmResources] else "Look at its objects. If no one needs them, delete it by hand",
     /// The worker could not read the stack's state, or could not assume the role for the delete.
     Unavailable,

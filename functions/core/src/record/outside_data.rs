@@ -96,7 +96,7 @@ impl EarlierUses {
     pub fn add(&mut self, other: &EarlierUses, run: &Run, keys: &BTreeSet<String>) {
         for data in &other.data {
             // The parent of a nested stack that is torn down alone has had the run's own data, too.
-            let is_own = data.prefix == run.prefix && nesting::is_within(&data.stack, &run.stack);
+            let is_own = !run.is_of_leftovers() && data.prefix == run.prefix && nesting::is_within(&data.stack, &run.stack);
             if !data.keys.is_disjoint(keys) && !is_own {
                 self.data.push(OutsideData { keys: &data.keys & keys, ..data.clone() });
             }

@@ -59,7 +59,9 @@ pub fn judge(data: &EncryptedData, known: &Knowledge<'_>) -> KeyUse {
                 continue;
             }
             Gap::Withheld | Gap::Denied => "Ebb may not list that: deploy the current template of its role".to_owned(),
-            Gap::Hidden(item) => format!("Ebb may not read {}: let its role do that", text::brief(item, 100)),
+            Gap::Hidden(item) => {
+                format!("Ebb may not read {}: allow that to its role, also in any policy that denies it", text::brief(item, 100))
+            }
             Gap::Passing(reason) => {
                 format!("AWS did not list that ({}), so a later run asks again", text::brief(reason.name(), 60))
             }

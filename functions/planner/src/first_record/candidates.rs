@@ -47,7 +47,9 @@ pub(super) struct Found {
     lacks_success: bool,
     /// Why there may be more.
     gaps: Vec<String>,
-    /// The data and the keys that the history leaves in doubt.
+    /// The data whose template may say `Retain`. Empty with `deleteRetained`.
+    pub(super) without_policy: Reasons,
+    /// The keys that a history leaves in doubt.
     pub(super) doubtful: Reasons,
 }
 
@@ -104,9 +106,9 @@ pub(super) async fn find(
     }
     let tried_creates = events.runs.iter().flat_map(PastRun::tried_creates).collect();
     let lacks_success = !states.is_empty() && !events.runs.iter().any(PastRun::is_successful_deployment);
-    let mut doubtful = Reasons::new();
+    let mut without_policy = Reasons::new();
     for file in files.all().filter(|_| !at.run.options.delete_retained) {
-        doubtful.extend(doubts::without_policy(
+        without_policy.extend(doubts::without_policy(
             nodes,
             &file.key.stack,
             &file.doc,
@@ -114,9 +116,7 @@ pub(super) async fn find(
             &events.runs,
         ));
     }
-    if let Some(gap) = gaps.first() {
-        doubtful.extend(doubts::keys_without_history(nodes, gap));
-    }
+    let doubtful = gaps.first().map(|gap| doubts::keys_without_history(nodes, gap)).unwrap_or_default();
     Ok(Found {
         candidates,
         log_rows,
@@ -127,6 +127,7 @@ pub(super) async fn find(
         tried_creates,
         lacks_success,
         gaps,
+        without_policy,
         doubtful,
     })
 }

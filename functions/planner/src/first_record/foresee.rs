@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 use ebb_core::record::foreseen::{Effect, Offer};
 use ebb_core::record::mark::Gone;
 use ebb_core::stays::causes::Causes;
+use ebb_core::stays::causes::disposition::Reasons;
 use ebb_core::stays::rule::unwritten_key_holders;
 use ebb_core::teardown::effects::{self, binding};
 use ebb_core::teardown::plan;
@@ -48,12 +49,14 @@ pub(crate) async fn read_plan(bucket: &dyn Bucket, run: &Run) -> Result<Option<R
     Ok(Some(plan))
 }
 
+/// `doubtful` has the doubts that no option overrides.
 pub(crate) async fn note(
     at: Neighbourhood<'_>,
     record: &mut RunRecord,
     graph: &Graph,
     files: &Files,
     gone: &Gone,
+    doubtful: &Reasons,
     plan: Result<Option<RunRecord>>,
 ) -> Result<()> {
     if !at.run.dry_run && at.run.plan.is_none() || record.absent || record.run_error.is_some() {
@@ -69,10 +72,14 @@ pub(crate) async fn note(
     }
     let is_small = files.all().map(|file| file.body.len()).sum::<usize>() <= MOST_BYTES;
     // The reason of a leftover names its option.
-    if at.run.dry_run && is_small && !at.run.is_of_leftovers() { Box::pin(offer(at, record, gone)).await } else { Ok(()) }
+    if at.run.dry_run && is_small && !at.run.is_of_leftovers() {
+        Box::pin(offer(at, record, gone, doubtful)).await
+    } else {
+        Ok(())
+    }
 }
 
-async fn offer(at: Neighbourhood<'_>, record: &mut RunRecord, gone: &Gone) -> Result<()> {
+async fn offer(at: Neighbourhood<'_>, record: &mut RunRecord, gone: &Gone, doubtful: &Reasons) -> Result<()> {
     let (run, options) = (at.run, &at.run.options);
     let retains = |record: &RunRecord, code| record.resources.values().any(|row| row.is_retained() && row.has_reason(code));
     if !options.delete_retained
@@ -82,7 +89,7 @@ async fn offer(at: Neighbourhood<'_>, record: &mut RunRecord, gone: &Gone) -> Re
         let with = Options { delete_retained: true, delete_data: true, ..options.clone() };
         let is_allowed = at.guardrails.check_options(&run.stack, &with).is_ok();
         let helps = if is_allowed { Offer::Option(DELETE_RETAINED.to_owned()) } else { Offer::NotAllowed };
-        let other = first_record(at, record, with, gone).await?;
+        let other = first_record(at, record, with, gone, doubtful).await?;
         for (row, there) in retained(record, &other) {
             let spared = (there.has_reason(Code::Retained) && row.has_reason(Code::Retained)).then_some(Offer::Spared);
             row.foreseen.offer = if there.would_be_deleted() && there.shared.is_none() { Some(helps.clone()) } else { spared };
@@ -90,7 +97,7 @@ async fn offer(at: Neighbourhood<'_>, record: &mut RunRecord, gone: &Gone) -> Re
     }
     let has_snapshot = record.resources.values().any(|row| row.foreseen.effects.contains(&Effect::FinalSnapshot));
     if has_snapshot && run.may_offer(SKIP_SNAPSHOT) && retains(record, Code::HoldsRetained) {
-        let other = first_record(at, record, Options { skip_final_snapshot: true, ..options.clone() }, gone).await?;
+        let other = first_record(at, record, Options { skip_final_snapshot: true, ..options.clone() }, gone, doubtful).await?;
         for (row, _) in retained(record, &other).filter(|(_, there)| there.would_be_deleted() && there.shared.is_none()) {
             row.foreseen.offer = Some(Offer::Option(SKIP_SNAPSHOT.to_owned()));
         }
@@ -108,7 +115,13 @@ fn retained<'a>(
 }
 
 /// The first record of the same dry run with other `options`. It is empty if that run would be refused.
-async fn first_record(at: Neighbourhood<'_>, asked: &RunRecord, options: Options, gone: &Gone) -> Result<RunRecord> {
+async fn first_record(
+    at: Neighbourhood<'_>,
+    asked: &RunRecord,
+    options: Options,
+    gone: &Gone,
+    doubtful: &Reasons,
+) -> Result<RunRecord> {
     let (run, guardrails) = (Run { options, ..at.run.clone() }, at.guardrails.allowing_delete_retained());
     let survey = match survey_without(Neighbourhood { run: &run, ..at }, &guardrails, true, gone).await {
         Ok(Some(survey)) => survey,
@@ -120,7 +133,8 @@ async fn first_record(at: Neighbourhood<'_>, asked: &RunRecord, options: Options
     record.traces.earlier_keys.clone_from(&asked.traces.earlier_keys);
     record.traces.outside_data.clone_from(&asked.traces.outside_data);
     let unwritten = unwritten_key_holders(&record, graph, survey.files.iter().map(|(stack, file)| (stack.as_str(), &file.doc)));
-    let surveyed = Causes { marked: &survey.marks.for_data, ..Causes::of_neighbours(&survey.found.verdict) };
+    let surveyed =
+        Causes { marked: &survey.marks.for_data, doubtful: doubtful.clone(), ..Causes::of_neighbours(&survey.found.verdict) };
     causes::apply(at.bucket, &mut record, graph, surveyed, gone, unwritten).await?;
     Ok(record)
 }

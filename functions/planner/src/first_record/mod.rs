@@ -21,7 +21,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use ebb_core::cdkd::deployment::Deployment;
 use ebb_core::cdkd::state::warn_of_unknown_fields;
 use ebb_core::record::mark::Gone;
-use ebb_core::stays::causes::Causes;
+use ebb_core::stays::causes::{Causes, doubts};
 use ebb_core::stays::leftovers::ChosenLeftovers;
 use ebb_core::stays::marks::{MarkedNeed, choices, note_overridden_choices};
 use ebb_core::stays::rule::unwritten_key_holders;
@@ -88,6 +88,9 @@ pub(crate) async fn make(
         &mut found,
     ))
     .await?;
+    if at.run.is_of_leftovers() {
+        outside_data::leave_to_marks(at.bucket, &mut record, again.map(|again| again.earlier)).await?;
+    }
 
     // 3. What stays for other stacks, for a doubt and for marks.
     let neighbours = findings.neighbours;
@@ -96,8 +99,14 @@ pub(crate) async fn make(
     let unwritten = unwritten_key_holders(&record, &graph, run_scope::states(files).into_iter());
     let needed_outside = findings.choice.as_ref().map(|choice| choice.needed_outside.clone()).unwrap_or_default();
     let suspects = Box::pin(taken_over::find(at, &graph, &life.events, &neighbours.verdict)).await?;
-    let mut doubtful = found.doubtful.clone();
-    doubtful.extend(suspects.doubtful.clone());
+    // No option overrides these doubts.
+    let mut unanswered = found.doubtful.clone();
+    unanswered.extend(suspects.doubtful.clone());
+    if at.run.is_of_leftovers() {
+        unanswered.extend(doubts::keys_with_earlier_users(&record, &graph));
+    }
+    let mut doubtful = found.without_policy.clone();
+    doubtful.extend(unanswered.clone());
     let surveyed =
         Causes { choice: findings.choice, marked: &findings.for_data, doubtful, ..Causes::of_neighbours(&neighbours.verdict) };
     let marked_keys = causes::apply(at.bucket, &mut record, &graph, surveyed, &gone, unwritten.clone()).await?;
@@ -128,7 +137,7 @@ pub(crate) async fn make(
 
     // 8. A dry run shows what each delete does, also to those log groups. A bound run compares that with its plan.
     note_overridden_choices(&mut record, &findings.overridden);
-    foresee::note(at, &mut record, &graph, files, &gone, earlier_runs.plan).await?;
+    foresee::note(at, &mut record, &graph, files, &gone, &unanswered, earlier_runs.plan).await?;
     if at.run.dry_run {
         let is_needed = |id: &str| {
             neighbours.verdict.needed.contains_key(id)

@@ -1,8 +1,8 @@
 //! Reads the old versions of other stacks' states before a teardown deletes a key, or leaves it as a leftover.
 //!
 //! For example, the key is in `Data`, and last week `Api` gave its bucket a new one. No state of today ties the two stacks, but the
-//! bucket's old objects still need the key. The teardown marks the key for that bucket. It does so for a key with `Retain`, too,
-//! because a run for leftovers reads only the marks.
+//! bucket's old objects still need the key. The teardown marks the key for that bucket, also if it has `Retain`. A run for
+//! leftovers reads the histories again, because the teardown may not have been able to.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -16,7 +16,7 @@ use ebb_store::stack_history::{OtherHistories, OtherStack};
 use crate::neighbours::Neighbourhood;
 
 /// Returns what they say about the run's keys, and why Ebb has not read all of them. `states` are those of all neighbours, each with
-/// its prefix.
+/// its prefix. The survey of leftovers does not pass them on, because a sweep makes thousands of these.
 pub(super) async fn read(
     at: Neighbourhood<'_>,
     graph: &Graph,
@@ -27,6 +27,13 @@ pub(super) async fn read(
     if keys.is_empty() {
         return Ok((found, None));
     }
+    let of_leftovers;
+    let states = if at.run.is_of_leftovers() {
+        of_leftovers = at.states().await?;
+        &of_leftovers.states
+    } else {
+        states
+    };
     let histories = OtherHistories::read(at.bucket, at.clock, at.index, &possible_users(at.run, graph, states)).await?;
     for uses in &histories.uses {
         found.add(uses, at.run, &keys);
@@ -40,8 +47,8 @@ fn possible_users<'a>(run: &Run, graph: &Graph, states: &'a [(String, IndexedSta
     for (prefix, state) in states.iter().filter(|(_, state)| state.listed.region.as_ref() == Some(&run.region)) {
         trees.entry((prefix, root_of(&state.listed.stack))).or_default().push(state);
     }
-    // The run's own history has its nested stacks.
-    trees.retain(|(prefix, stack), _| *prefix != run.prefix || *stack != run.stack);
+    // A teardown's own history has its nested stacks. A stack with leftovers may be deployed again.
+    trees.retain(|(prefix, stack), _| run.is_of_leftovers() || *prefix != run.prefix || *stack != run.stack);
     let other_previews = OtherPreviews::new(root_of(&run.stack), graph.nodes(), trees.keys().map(|(_, stack)| *stack));
     let mut users = Vec::new();
     for ((prefix, stack), states) in trees {

@@ -1,10 +1,12 @@
 //! Reads which data outside a run needs its keys, where today's states do not show that. [`ebb_core::record::outside_data`] has an
 //! example.
 
+use ebb_core::cdkd::keys::needed_key;
 use ebb_core::record::outside_data::{BucketSearch, OutsideData, WrittenKeys, bucket_name};
 use ebb_core::stays::causes::doubts;
-use ebb_core::{Graph, Result, RunRecord, RunResult, StackKey};
-use ebb_store::IndexedState;
+use ebb_core::stays::rule::outside_key_holders;
+use ebb_core::{Bucket, Graph, Result, RunRecord, RunResult, StackKey};
+use ebb_store::{IndexedState, marks};
 
 use super::candidates::Found;
 use super::other_histories;
@@ -35,6 +37,23 @@ pub(super) async fn note(
     }
     record.traces.outside_data =
         [buckets(at, &written, graph, inside, found).await?, others.data, found.moved_data.clone()].concat();
+    Ok(())
+}
+
+/// Lets a run for leftovers forget that data if the marks have all of it, because only through a mark can it ask AWS whether data is
+/// gone. A run that begins again has just removed such entries, so it follows its `earlier` record.
+pub(super) async fn leave_to_marks(bucket: &dyn Bucket, record: &mut RunRecord, earlier: Option<&RunRecord>) -> Result<()> {
+    if let Some(earlier) = earlier {
+        record.traces.outside_data.clone_from(&earlier.traces.outside_data);
+        return Ok(());
+    }
+    for (key, holders) in outside_key_holders(record) {
+        let marked = marks::holders(bucket, &needed_key(&key)).await?;
+        if !holders.iter().all(|holder| marked.iter().any(|other| holder.is_for_same_data(other))) {
+            return Ok(());
+        }
+    }
+    record.traces.outside_data.clear();
     Ok(())
 }
 

@@ -4,11 +4,12 @@ use ebb_core::record::leftovers::{Candidate, Treatment};
 use ebb_core::stays::candidates::{self, Records};
 use ebb_core::stays::leftovers::{copy_holders, rows_to_save};
 use ebb_core::stays::marks::orphaned_data;
-use ebb_core::stays::rule::{orphan_key_holders, other_copy_holders, outside_key_holders};
-use ebb_core::{Caution, Graph, Result, RunError, RunRecord};
+use ebb_core::stays::rule::{orphan_key_holders, other_copy_holders, outside_key_holders, own_keys};
+use ebb_core::{Caution, Graph, ResourceRecord, Result, RunError, RunRecord};
 use ebb_store::reconcile::Files;
 use ebb_store::{adoptable, retained, saved_rows, stack_history};
 
+use crate::needs::kms_keys::KeyHolders;
 use crate::needs::other_stacks::Written;
 use crate::needs::{kms_keys, other_stacks};
 use crate::neighbours::Neighbourhood;
@@ -38,6 +39,7 @@ pub(crate) async fn write(
     let marks = async {
         kms_keys::add(at, graph, graph.nodes(), other_copy_holders(record, graph)).await?;
         if at.run.is_of_leftovers() {
+            Box::pin(kms_keys::add(at, graph, &[], holders_of_retained_keys(record, graph))).await?;
             kms_keys::add(at, graph, graph.nodes(), copy_holders(record, graph)).await?;
             kms_keys::follow_aliases(bucket, clock, record, graph).await?;
             retained::write_requests(bucket, clock, record, graph).await?;
@@ -63,6 +65,17 @@ pub(crate) async fn write(
         next.warn(Caution::NotDeleted, &format!("Ebb may not write {path}, so it will never delete what this run leaves"));
     }
     Ok(())
+}
+
+/// The data of other stacks that has used the keys which stay.
+fn holders_of_retained_keys(record: &RunRecord, graph: &Graph) -> KeyHolders {
+    let mut holders = outside_key_holders(record);
+    for (key, name) in own_keys(graph) {
+        if !record.resources.get(&key.id).is_some_and(ResourceRecord::is_retained) {
+            holders.remove(name);
+        }
+    }
+    holders
 }
 
 /// Marks what the orphans of the states and the candidates need.

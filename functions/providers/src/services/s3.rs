@@ -35,7 +35,10 @@ pub(crate) async fn has_object_before(r: &Resource, time: Millis, cx: &Cx<'_>) -
         }
         list = list.set_key_marker(page.next_key_marker).set_version_id_marker(page.next_version_id_marker);
     }
-    Ok(super::remnants::bucket_age(r, cx).await?.created_at.is_none_or(|at| at < time))
+    match super::remnants::bucket_age(r, cx).await?.created_at {
+        Some(created_at) => Ok(created_at < time),
+        None => Err(ProviderError::refuse(Code::NotChecked, "S3 does not say when it was created: allow s3:ListAllMyBuckets")),
+    }
 }
 
 pub(crate) async fn current_policy(r: &Resource, cx: &Cx<'_>) -> Result<Current> {

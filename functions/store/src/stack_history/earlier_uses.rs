@@ -10,6 +10,7 @@ use ebb_core::base::text;
 use ebb_core::cdkd::history::History;
 use ebb_core::record::outside_data::EarlierUses;
 use ebb_core::{Bucket, BucketError, Clock, StackKey};
+use futures::lock::Mutex as Turn;
 use futures::{StreamExt, TryStreamExt, stream};
 use lru::LruCache;
 
@@ -20,6 +21,8 @@ use crate::{IndexedState, StateIndex};
 const LONGEST: Duration = Duration::from_secs(15);
 /// The versions of more stacks may not fit into memory.
 const STACKS_AT_ONCE: usize = 8;
+/// Stacks with a larger state are read one after the other.
+const LARGE_STATE: u64 = 1 << 20;
 const MOST_KNOWN: NonZeroUsize = NonZeroUsize::new(5_000).unwrap();
 
 /// A stack with the states of its tree.
@@ -59,7 +62,8 @@ impl OtherHistories {
         stacks: &[OtherStack<'_>],
     ) -> Result<OtherHistories, BucketError> {
         let mut found = OtherHistories::default();
-        let reads = Vec::from_iter(stacks.iter().map(|stack| stack.read(bucket, index)));
+        let turn = Turn::new(());
+        let reads = Vec::from_iter(stacks.iter().map(|stack| stack.read(bucket, index, &turn)));
         let mut answers = stream::iter(reads).buffered(STACKS_AT_ONCE).take_until(clock.sleep(LONGEST));
         while let Some((uses, gap)) = answers.try_next().await? {
             found.uses.push(uses);
@@ -84,13 +88,19 @@ impl OtherStack<'_> {
     }
 
     /// Also returns why the history is not whole.
-    async fn read(&self, bucket: &dyn Bucket, index: &StateIndex) -> Result<(Arc<EarlierUses>, Option<String>), BucketError> {
+    async fn read(
+        &self,
+        bucket: &dyn Bucket,
+        index: &StateIndex,
+        turn: &Turn<()>,
+    ) -> Result<(Arc<EarlierUses>, Option<String>), BucketError> {
         let name = self.name_in_memory(bucket);
         if let Some(known) = name.as_ref().and_then(|name| index.histories.lock().get(name).cloned()) {
             return Ok((known, None));
         }
-        let mut versions = Versions::list(bucket, &self.key).await?;
+        let mut versions = Versions::list_for_sample(bucket, &self.key).await?;
         versions.forget_earlier_lives(&self.key.stack, &mut Vec::new());
+        let _turn = if versions.largest() > LARGE_STATE { Some(turn.lock().await) } else { None };
         let mut docs = Vec::new();
         if versions.bytes() > 0 {
             for state in &self.states {

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use ebb_core::base::nesting;
-use ebb_core::cdkd::history::{History, OldVersion, PastRun, Sizes, sample};
+use ebb_core::cdkd::history::{History, OldVersion, PastRun, Sample, Sizes, sample};
 use ebb_core::cdkd::keys::{StateKey, parse_state_key};
 use ebb_core::cdkd::state::size;
 use ebb_core::{Bucket, BucketError, StackKey, StateDoc, Version};
@@ -15,6 +15,10 @@ use crate::{at_once, keys_under, try_at_once};
 
 /// Ten pages of a listing.
 const MOST_LISTED: usize = 10_000;
+/// Ebb reads no more than so many bytes of the versions of a stack with all its nested stacks.
+const MOST_BYTES: u64 = 256 << 20;
+/// The same for each of the other stacks, of which there can be hundreds.
+const MOST_BYTES_OF_OTHERS: u64 = 32 << 20;
 /// So many bytes of versions are in memory at the same time, unless one is larger.
 const BYTES_AT_ONCE: u64 = 8 << 20;
 const NOT_LISTED: &str = "Ebb may not list the old versions of the state (s3:ListBucketVersions)";
@@ -29,6 +33,8 @@ pub struct Versions {
     by_stack: BTreeMap<String, Vec<Version>>,
     /// Whether the outermost state has older versions than these.
     has_older: bool,
+    /// Whether they are those of another stack than the run's.
+    is_sample_enough: bool,
     gaps: Gaps,
 }
 
@@ -67,6 +73,18 @@ impl Versions {
         Ok(versions)
     }
 
+    /// For another stack than the run's, of which a sample is enough. Otherwise one old platform would hold the key of every preview.
+    pub(super) async fn list_for_sample(bucket: &dyn Bucket, key: &StackKey) -> Result<Versions, BucketError> {
+        let mut versions = Versions { is_sample_enough: true, ..Versions::list(bucket, key).await? };
+        versions.gaps.0.retain(|gap| gap != TOO_MANY);
+        Ok(versions)
+    }
+
+    /// The size of the largest version.
+    pub(super) fn largest(&self) -> u64 {
+        self.by_stack.values().flatten().map(|version| version.size).max().unwrap_or(0)
+    }
+
     /// Forgets the versions and the `runs` of earlier lives of `stack`. Only a rollback deletes a state without ending a life. Any
     /// other delete marker counts as a destroy, because that may have written no events, or `--purge-events` has deleted them.
     pub fn forget_earlier_lives(&mut self, stack: &str, runs: &mut Vec<PastRun>) {
@@ -81,15 +99,15 @@ impl Versions {
 
     /// What it costs to read those that are worth it.
     pub fn bytes(&self) -> u64 {
-        sample(&Vec::from_iter(self.old().iter().map(Old::sizes))).bytes
+        self.sample(&self.old()).bytes
     }
 
     /// Reads those that are worth it into the `history`.
     pub async fn add_to(mut self, history: &mut History, bucket: &dyn Bucket) -> Result<Gaps, BucketError> {
         let mut gaps = std::mem::take(&mut self.gaps);
         let old = self.old();
-        let sample = sample(&Vec::from_iter(old.iter().map(Old::sizes)));
-        if sample.is_cut || self.has_older {
+        let sample = self.sample(&old);
+        if (sample.is_cut || self.has_older) && !self.is_sample_enough {
             gaps.add(TOO_MANY);
         }
         let chosen: Vec<&Old<'_>> = sample.chosen.iter().map(|&n| &old[n]).collect();
@@ -108,6 +126,11 @@ impl Versions {
             }
         }
         Ok(gaps)
+    }
+
+    fn sample(&self, old: &[Old<'_>]) -> Sample {
+        let most_bytes = if self.is_sample_enough { MOST_BYTES_OF_OTHERS } else { MOST_BYTES };
+        sample(&Vec::from_iter(old.iter().map(Old::sizes)), most_bytes)
     }
 
     fn old(&self) -> Vec<Old<'_>> {

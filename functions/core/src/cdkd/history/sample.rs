@@ -8,8 +8,6 @@
 
 /// Up to so many versions, Ebb also reads those that are no peaks.
 const USUAL: usize = 24;
-/// It reads no more than so many bytes, for a stack with all its nested stacks.
-const MOST_BYTES: u64 = 256 << 20;
 /// A request takes its time even for a tiny version, and a plan has a minute.
 const LEAST_BYTES: u64 = 32 << 10;
 
@@ -33,8 +31,8 @@ pub struct Sample {
     pub bytes: u64,
 }
 
-/// `versions` are the oldest first. Those of one state follow each other.
-pub fn sample(versions: &[Sizes]) -> Sample {
+/// `versions` are the oldest first. Those of one state follow each other. The sample costs at most `most_bytes`.
+pub fn sample(versions: &[Sizes], most_bytes: u64) -> Sample {
     let mut peaks = Vec::new();
     let mut others = Vec::new();
     for (position, Sizes { before, own, after }) in versions.iter().copied().enumerate() {
@@ -49,7 +47,7 @@ pub fn sample(versions: &[Sizes]) -> Sample {
     let mut sample = Sample::default();
     for (n, position) in in_turns(&peaks, versions).into_iter().chain(spread).enumerate() {
         let cost = versions[position].own.max(LEAST_BYTES);
-        if sample.bytes + cost <= MOST_BYTES {
+        if sample.bytes + cost <= most_bytes {
             sample.bytes += cost;
             sample.chosen.push(position);
         } else if n < peaks.len() {
@@ -79,9 +77,11 @@ fn in_turns(peaks: &[usize], versions: &[Sizes]) -> Vec<usize> {
 mod tests {
     use super::*;
 
+    const MOST_BYTES: u64 = 256 << 20;
+
     fn of(sizes: impl Iterator<Item = u64>) -> Sample {
         let sizes: Vec<u64> = [0].into_iter().chain(sizes).collect();
-        sample(&Vec::from_iter(sizes.windows(3).map(|at| Sizes { before: at[0], own: at[1], after: at[2] })))
+        sample(&Vec::from_iter(sizes.windows(3).map(|at| Sizes { before: at[0], own: at[1], after: at[2] })), MOST_BYTES)
     }
 
     #[test]
@@ -105,7 +105,7 @@ mod tests {
     #[test]
     fn every_push_is_read_up_to_256_mib() {
         for (count, read, is_cut) in [(250, 250, false), (949, 949, false), (950, 949, true)] {
-            let sample = sample(&pushes(count));
+            let sample = sample(&pushes(count), MOST_BYTES);
             assert_eq!((sample.chosen.len(), sample.is_cut), (read, is_cut));
         }
     }
@@ -113,7 +113,7 @@ mod tests {
     #[test]
     fn beyond_that_the_choice_is_spread_over_all_pushes_of_all_states() {
         let versions = [pushes(1000), pushes(1000), pushes(1000), pushes(3)].concat();
-        let read: Vec<usize> = sample(&versions).chosen.iter().map(|position| position / 4).collect();
+        let read: Vec<usize> = sample(&versions, MOST_BYTES).chosen.iter().map(|position| position / 4).collect();
         assert_eq!(read.windows(2).map(|pair| pair[1] - pair[0]).max(), Some(4));
         assert!(read.starts_with(&[0]) && read.ends_with(&[3000, 3001, 3002]), "{read:?}");
     }

@@ -98,6 +98,11 @@ impl Holder {
         Holder { kind: HolderKind::Resource, found_as: FoundAs::Deployed, ..holder }
     }
 
+    /// Whether both entries stand for the same data, whichever runs have seen it.
+    pub fn is_for_same_data(&self, other: &Holder) -> bool {
+        self.physical_id == other.physical_id && self.region == other.region
+    }
+
     /// Notes the type of the resource that the holder needs. Resources of one service with the same ID share a mark, so without
     /// the type, a need for the cluster `orders` would also retain the instance `orders`.
     pub(crate) fn needing(self, marked: &Row) -> Holder {

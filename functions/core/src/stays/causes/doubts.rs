@@ -14,6 +14,7 @@ use crate::base::text;
 use crate::cdkd::history::PastRun;
 use crate::record::leftovers::LOG_GROUP;
 use crate::stays::neighbours::shared_with_accounts;
+use crate::stays::rule::{outside_key_holders, own_keys};
 use crate::{Code, Fate, Graph, Millis, Node, RequestOption, Row, Run, RunRecord, StateDoc, Status};
 
 /// The first schema in which cdkd records a `DeletionPolicy`.
@@ -121,6 +122,19 @@ pub fn without_policy(nodes: &[Node], stack: &str, state: &StateDoc, written_at:
 /// All data of the run, if Ebb has not read every stack that could need it. `why` is for people.
 pub fn all_data(nodes: &[Node], why: &str) -> Reasons {
     nodes.iter().filter(|node| is_store(&node.row.resource_type)).map(|node| (node.id.clone(), why.to_owned())).collect()
+}
+
+/// The leftover keys that the history of another stack shows for data, if a mark lacks some of that. The run writes the marks,
+/// so that the next one asks AWS about the data.
+pub fn keys_with_earlier_users(record: &RunRecord, graph: &Graph) -> Reasons {
+    let holders = outside_key_holders(record);
+    let mut doubtful = Reasons::new();
+    for (key, name) in own_keys(graph) {
+        if let Some(holder) = holders.get(name).and_then(|holders| holders.first()) {
+            doubtful.insert(key.id.clone(), format!("it may have encrypted the data of {}", text::display(&holder.id)));
+        }
+    }
+    doubtful
 }
 
 /// The keys of the run, if Ebb has not read all of the stack's history. `gap` says why, for people.

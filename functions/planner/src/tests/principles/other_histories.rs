@@ -144,7 +144,6 @@ async fn a_history_counts_although_todays_state_is_damaged() {
 
 #[tokio::test(start_paused = true)]
 async fn a_warm_function_reads_a_history_again_only_if_it_has_changed_or_was_denied() {
-    const LISTING: &str = "VERSIONS cdkd/Api/us-east-1/state.json";
     let fixture = with_stack(json!({}));
     let teardown = async || {
         deploy(&fixture, "S", json!({"Key": key()}));
@@ -160,4 +159,43 @@ async fn a_warm_function_reads_a_history_again_only_if_it_has_changed_or_was_den
     redeploy(&fixture, "Api", json!({"Data": logs("Retain")}), json!({"Jobs": row("AWS::SQS::Queue", "jobs", json!({}), &[])}))
         .await;
     assert_eq!(teardown().await, (1, 1));
+}
+
+const LISTING: &str = "VERSIONS cdkd/Api/us-east-1/state.json";
+
+#[tokio::test(start_paused = true)]
+async fn a_run_for_leftovers_reads_the_history_that_the_teardown_could_not() {
+    for (policy, left) in [("Retain", &["Key"][..]), ("Delete", &[])] {
+        let fixture = with_stack(json!({"Key": with(key(), "deletionPolicy", json!("Retain"))}));
+        redeploy(&fixture, "Api", json!({"Data": logs(policy)}), json!({})).await;
+        fixture.fail(LISTING.to_owned(), u32::MAX, BucketErrorKind::Denied);
+        left_by_teardown(&fixture, &[]).await;
+        assert_eq!(left_by_tidy(&fixture).await, ["Key"]);
+        fixture.fail(LISTING.to_owned(), 0, BucketErrorKind::Denied);
+        assert_eq!(left_by_tidy(&fixture).await, left);
+        if !left.is_empty() {
+            let tidy = run("S", REGION, json!({"onlyLeftovers": true, "deleteData": true, "deleteRetained": true}));
+            assert_eq!(not_deleted(&tear_down(&fixture, tidy, &["Api/Data"]).await), NOTHING);
+        }
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_person_can_confirm_a_key_whose_users_are_unknown_and_the_plan_offers_no_option_for_it() {
+    let fixture = with_stack(json!({"Key": key()}));
+    deploy(&fixture, "Api", json!({}));
+    fixture.fail(LISTING.to_owned(), u32::MAX, BucketErrorKind::Denied);
+    let plan = tear_down(&fixture, run("S", REGION, json!({"dryRun": true})), &[]).await;
+    assert_eq!(plan.resources["S/Key"].foreseen.offer, Some(ebb_core::record::foreseen::Offer::Spared));
+    assert_eq!(left_by_teardown(&fixture, &[]).await, ["Key"]);
+    assert_eq!(super::items::left_by_confirmed_tidy(&fixture, "Key").await, NOTHING);
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_old_stack_with_more_versions_than_ebb_lists_holds_no_key() {
+    let fixture = with_stack(json!({"Key": key()}));
+    for _ in 0..10_001 {
+        deploy(&fixture, "Platform", json!({}));
+    }
+    assert_eq!(left_by_teardown(&fixture, &[]).await, NOTHING);
 }
