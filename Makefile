@@ -30,7 +30,7 @@ CHECKERS := .ci/requirements.txt
 UNTAGGABLE := (cd infra/cdk && JSII_DEPRECATED=quiet node --require ts-node/register/transpile-only untaggable.ts)
 COMPILE := $(PY) .ci/compile.py
 # With ebb-testing, the tests use the other crates that the demo compiles.
-OF_DEMO := $(addprefix --package=ebb-,$(FUNCTIONS) cli testing)
+OF_DEMO := $(addprefix --package=ebb-,planner worker lock-keeper finalizer dashboard cli testing)
 COMPILE_ALL := .ci/setup $(REQUIREMENTS) -- $(COMPILE) --workspace --bins --tests --examples
 
 SCENARIO ?=
@@ -99,10 +99,10 @@ test-slow: wrapper ## all other tests that a change must pass, with an optimised
 	@$(COMPILE_ALL) $(OPTIMISED)
 	@$(call tier,slow,$(OPTIMISED))
 
-CRATE ?= core
+CRATE ?= engine
 TEST ?=
 .PHONY: unit
-unit: wrapper setup ## the unit tests of one crate, or some of them: CRATE=core TEST=plan::
+unit: wrapper setup ## the unit tests of one crate, or some of them: CRATE=engine TEST=waves::
 	@$(PY) .ci/aws_client.py
 	cargo test $(EBB_BUILD) --package ebb-$(CRATE) --lib -- $(TEST)
 
@@ -187,7 +187,7 @@ mutants: wrapper setup ## break rules of a teardown on purpose, one by one, and 
 lint: wrapper setup python ## check formatting, clippy, Python, state machines, templates, policies, events
 	cargo fmt --all --check
 	@# cargo fmt does not find the files that a macro includes.
-	rustfmt --edition 2024 --check functions/types/src/services/*.rs
+	rustfmt --edition 2024 --check functions/catalog/src/services/*.rs
 	@$(PY) .ci/aws_client.py
 	cargo clippy --quiet --locked --workspace --all-targets -- --deny warnings
 	$(PY) infra/check.py
@@ -264,7 +264,7 @@ release: setup ## build the folder to publish from unchanged crates, and follow 
 cdk: wrapper ## test the CDK construct of infra/cdk and synthesize its example (needs Node 20)
 	@EBB_WRAPPER_CHECKED=1 EBB_PROFILE=dev infra/build
 	@cd infra/cdk && npm ci --silent && export RELEASE="$(CARGO_TARGET_DIR)/dist/build" && npm test && npm run synth
-	@$(UNTAGGABLE) | diff - functions/types/untaggable.txt || { echo "aws-cdk-lib has changed: make untaggable" >&2; exit 1; }
+	@$(UNTAGGABLE) | diff - functions/catalog/untaggable.txt || { echo "aws-cdk-lib has changed: make untaggable" >&2; exit 1; }
 
 .PHONY: workflows
 workflows: .ci/node/node_modules ## check the GitHub workflows and the action with actionlint and zizmor (needs Node 20)
@@ -290,17 +290,17 @@ type: setup ## write the first version of a native delete, with its test: NAME=A
 	@$(PY) functions/providers/new_type.py "$(NAME)" "$(CLIENT)"
 
 .PHONY: registry
-registry: setup ## update functions/types/registry.json from the CloudFormation schemas of the pinned cfn-lint
-	@$(PY) functions/types/registry.py
+registry: setup ## update functions/catalog/registry.json from the CloudFormation schemas of the pinned cfn-lint
+	@$(PY) functions/catalog/registry.py
 
 .PHONY: untaggable
-untaggable: ## update functions/types/untaggable.txt: the types that Tags.of of the pinned aws-cdk-lib does not reach (needs Node 20)
+untaggable: ## update functions/catalog/untaggable.txt: the types that Tags.of of the pinned aws-cdk-lib does not reach (needs Node 20)
 	@cd infra/cdk && npm ci --silent
-	@$(UNTAGGABLE) > functions/types/untaggable.txt
+	@$(UNTAGGABLE) > functions/catalog/untaggable.txt
 
 .PHONY: schemas
 schemas: wrapper ## update the JSON schemas of the inputs (events/*.schema.json) and the pages of flags, fields and results
-	@EBB_WRITE_SCHEMAS=1 cargo test --quiet --package ebb-core --package ebb-cli --lib -- schemas forms page_of_flags
+	@EBB_WRITE_SCHEMAS=1 cargo test --quiet --package ebb-render --package ebb-cli --lib -- schemas forms page_of_flags
 
 .PHONY: fixtures
 fixtures: binaries ## after a stored form got a new version: record what the functions store, in tests/released/next
@@ -308,7 +308,7 @@ fixtures: binaries ## after a stored form got a new version: record what the fun
 
 .PHONY: types
 types: ## update docs/reference/supported-types.md, the delete policies and the templates from the resource types
-	@cargo run --quiet --package ebb-types --bin types
+	@cargo run --quiet --package ebb-catalog --bin types
 	@$(MAKE) templates
 
 .PHONY: templates

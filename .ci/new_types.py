@@ -15,7 +15,7 @@ ROOT = Path(__file__).resolve().parents[1]
 
 
 def lacking(schemas: list[dict[str, Any]]) -> list[str]:
-    registry = json.loads((ROOT / "functions/types/registry.json").read_text())
+    registry = json.loads((ROOT / "functions/catalog/registry.json").read_text())
     native = json.loads((ROOT / "infra/policies/delete-policies.json").read_text())["nativeTypes"]
     deletable = {schema["typeName"] for schema in schemas if "delete" in schema.get("handlers", {})}
     return sorted(name for name in deletable if name not in native and "actions" not in registry.get(name, {}))
@@ -30,5 +30,5 @@ def report(names: list[str]) -> str:
 
 
 if __name__ == "__main__":
-    published = runpy.run_path(str(ROOT / "functions/types/registry.py"))["schemas"]()
+    published = runpy.run_path(str(ROOT / "functions/catalog/registry.py"))["schemas"]()
     print(report(lacking(published)))

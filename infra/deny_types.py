@@ -16,7 +16,7 @@ FILE = "resource-types.txt"
 def known_types() -> list[str]:
     if (ROOT / FILE).exists():
         return (ROOT / FILE).read_text().split()
-    return [*json.loads((ROOT / "functions/types/registry.json").read_text()), "Custom::*"]
+    return [*json.loads((ROOT / "functions/catalog/registry.json").read_text()), "Custom::*"]
 
 
 def check_deny_types(settings: dict[str, str], installed: dict[str, str]) -> None:

@@ -3,7 +3,7 @@
 import json
 import subprocess
 
-FUNCTIONS = ("ebb-planner", "ebb-worker", "ebb-lock-keeper", "ebb-finalizer", "ebb-console", "ebb-cli")
+FUNCTIONS = ("ebb-planner", "ebb-worker", "ebb-lock-keeper", "ebb-finalizer", "ebb-dashboard", "ebb-cli")
 
 
 def page():

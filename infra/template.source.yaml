@@ -325,7 +325,7 @@ Resources:
       FunctionName: !Sub "${AWS::StackName}-planner"
       Description: Checks requests, plans the waves of a teardown, chooses the stacks of a sweep
       Code: {S3Bucket: !Ref ArtifactBucket, S3Key: !Sub "${ArtifactPrefix}planner-${Architecture}.zip"}
-      # A state can have 50 MB. In memory its resources take fifteen times as much as in the file (functions/core/tests/limits.rs).
+      # A state can have 50 MB. In memory its resources take fifteen times as much as in the file (functions/api/tests/limits.rs).
       MemorySize: !Ref FunctionMemory
       Role: !GetAtt PlannerRole.Arn
       LoggingConfig: {LogFormat: JSON, LogGroup: !Ref PlannerLogs}

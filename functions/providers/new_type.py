@@ -14,7 +14,7 @@ import sys
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-TYPES = ROOT / "functions/types/src/services"
+TYPES = ROOT / "functions/catalog/src/services"
 PROVIDERS = ROOT / "functions/providers/src"
 FUNCTIONS = PROVIDERS / "services/mod.rs"
 CLIENTS = PROVIDERS / "clients.rs"
@@ -26,9 +26,9 @@ PASSING = {"ConflictException": "5, 5 * MINUTE", "ResourceInUseException": "5, 5
 
 def main(name: str, client: str) -> None:
     match = re.fullmatch(r"AWS::(\w+)::(\w+)", name)
-    known = json.loads((ROOT / "functions/types/registry.json").read_text()).get(name)
+    known = json.loads((ROOT / "functions/catalog/registry.json").read_text()).get(name)
     if not match or known is None:
-        sys.exit(f"{name!r} is not in functions/types/registry.json. Usage: make type NAME=AWS::Service::Type")
+        sys.exit(f"{name!r} is not in functions/catalog/registry.json. Usage: make type NAME=AWS::Service::Type")
     if f'"{name}" =>' in FUNCTIONS.read_text():
         sys.exit(f"{name} has native functions already: see {FUNCTIONS.relative_to(ROOT)}")
     service, resource = match.groups()
@@ -49,7 +49,7 @@ def main(name: str, client: str) -> None:
     module = snake(service)
     print(f"""
 {name} is deleted with {action}.
-1. Read functions/types/src/services/{service.lower()}.rs: the times and the errors are a first guess.
+1. Read functions/catalog/src/services/{service.lower()}.rs: the times and the errors are a first guess.
 2. Read functions/providers/src/services/{module}.rs, and run its test: make unit CRATE=providers TEST={module}::
 3. Run `make types`: it writes the permissions and the docs.""")
 
@@ -169,7 +169,7 @@ def test(name: str, function: str, parents: list[str], operation: Operation, pol
     return f"""
 #[cfg(test)]
 mod tests {{
-    use ebb_core::Progress;
+    use ebb_model::Progress;
     use serde_json::json;
 
     use crate::testing::{{Bench, Script}};

@@ -5,7 +5,8 @@ use std::hash::{DefaultHasher, Hasher};
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
-const SOURCES: [&str; 5] = ["src", "../core/src", "../types/src", "../types/registry.json", "../types/untaggable.txt"];
+const SOURCES: [&str; 6] =
+    ["src", "../engine/src", "../model/src", "../catalog/src", "../catalog/registry.json", "../catalog/untaggable.txt"];
 
 fn main() -> io::Result<()> {
     let mut hasher = DefaultHasher::new();

@@ -1,5 +1,5 @@
 // Prints the resource types whose L1 construct `Tags.of` does not reach. `make untaggable` writes them to
-// functions/types/untaggable.txt, and `make cdk` fails when that file differs.
+// functions/catalog/untaggable.txt, and `make cdk` fails when that file differs.
 import * as cdk from "aws-cdk-lib";
 
 /** An instance of an L1 construct. CDK names one missing property at a time, and a token stands for each. */

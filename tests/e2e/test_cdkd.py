@@ -36,14 +36,14 @@ def contents(app, stack):
 def test_no_text_names_the_command_that_drops_a_stack():
     listed = subprocess.run(["git", "ls-files", "-z", ":!tests/released"], cwd=ROOT, capture_output=True, text=True, check=True)
     files = [ROOT / name for name in listed.stdout.split("\0") if name]
-    assert ROOT / "docs/reference/troubleshooting.md" in files and ROOT / "functions/core/src/base/reason.rs" in files
+    assert ROOT / "docs/reference/troubleshooting.md" in files and ROOT / "functions/model/src/cause/reason.rs" in files
     # With the path of a construct, such as Shop/Orders, the command drops only that construct.
     command = re.compile(r"cdkd\s+(state\s+orphan|orphan(?! \w+/))")
     naming = {str(file.relative_to(ROOT)) for file in files if file.is_file() and command.search(file.read_text(errors="replace"))}
     # It is the way out only for a stack that CloudFormation has, and these files give it with --stack-region.
     assert naming <= {
-        "docs/reference/results.md", "docs/rules/data-loss.md", "docs/rules/teardowns.md", "functions/core/src/base/refusal.rs",
-        "functions/core/src/request/command/other_tools.rs", "tests/e2e/test_cloudformation.py", "tests/tests/ways_out/cloudformation.rs",
+        "docs/reference/results.md", "docs/rules/data-loss.md", "docs/rules/teardowns.md", "functions/model/src/cause/refusal.rs",
+        "functions/render/src/command/other_tools.rs", "tests/e2e/test_cloudformation.py", "tests/tests/ways_out/cloudformation.rs",
     }
 
 

@@ -43,7 +43,7 @@ def test_each_action_of_another_service_that_aws_lists_for_a_native_delete_is_gr
     granted = {action.lower() for one in statements if one["Effect"] == "Allow" and one["Resource"] == "*" for action in listed(one["Action"])}
     native = json.loads((ROOT / "infra/policies/delete-policies.json").read_text())["nativeTypes"]
     lacking = set()
-    for schema in runpy.run_path(str(ROOT / "functions/types/registry.py"))["schemas"]():
+    for schema in runpy.run_path(str(ROOT / "functions/catalog/registry.py"))["schemas"]():
         if schema["typeName"] in native and "delete" in schema.get("handlers", {}):
             actions = [action for handler in ("delete", "read") for action in schema["handlers"].get(handler, {}).get("permissions", [])]
             services = [action.partition(":")[0].lower() for action in actions]

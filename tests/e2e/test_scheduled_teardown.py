@@ -1,4 +1,4 @@
-"""What the command says of things that a scheduled teardown deletes, although a sweep would not. The tests of functions/console have the rule."""
+"""What the command says of things that a scheduled teardown deletes, although a sweep would not. The tests of functions/dashboard have the rule."""
 
 from __future__ import annotations
 

@@ -11,7 +11,7 @@ from typing import Any
 from . import policy_conditions
 from .policy_conditions import listed
 
-REGISTRY = Path(__file__).resolve().parents[2] / "functions/types/registry.json"
+REGISTRY = Path(__file__).resolve().parents[2] / "functions/catalog/registry.json"
 
 
 @cache

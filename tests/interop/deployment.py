@@ -66,7 +66,7 @@ def require_deleted(stack: str, output: dict[str, Any]) -> None:
     """Checks the output or the report of a teardown."""
     require(output.get("result") == "Deleted", f"the teardown of {stack} has failed", output)
     unknown = [warning for warning in output.get("warnings", []) if "Ebb does not know" in str(warning)]
-    require(not unknown, "cdkd has new fields; see functions/core/src/cdkd/state/fields.rs", unknown)
+    require(not unknown, "cdkd has new fields; see functions/model/src/cdkd/state/fields.rs", unknown)
 
 
 def names(rows: list[Row]) -> list[str]:

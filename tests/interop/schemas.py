@@ -8,7 +8,7 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
-VERSION_RS = Path(__file__).resolve().parents[2] / "functions/core/src/cdkd/state/version.rs"
+VERSION_RS = Path(__file__).resolve().parents[2] / "functions/model/src/cdkd/state/version.rs"
 # The package does not export the list. cdkd's own tests read it from the files of `dist`, too: see
 # tests/integration/schema-v16-to-v17-migration/verify.sh in https://github.com/go-to-k/cdkd.
 NAME = "STATE_SCHEMA_VERSIONS_READABLE"

@@ -26,7 +26,8 @@ from features import add_package  # noqa: E402
 
 ROOT = HERE.parents[1]
 # Each crate comes after those on which it depends.
-PACKAGES = ["ebb-core", "ebb-testing", "ebb-store", "ebb-runtime", "ebb-planner", "ebb-lock-keeper", "ebb-finalizer", "ebb-providers", "ebb-worker", "ebb-cli", "ebb-tests"]
+PACKAGES = ["ebb-model", "ebb-engine", "ebb-api", "ebb-testing", "ebb-render", "ebb-store", "ebb-runtime", "ebb-service", "ebb-providers",
+            "ebb-worker", "ebb-cli", "ebb-tests"]
 FIELDS = {"name", "rule", "file", "old", "new", "test", "run", "explained"}
 
 

@@ -19,7 +19,7 @@ def main() -> int:
         print("Chromium is not installed. Install it (`apt-get install chromium`), or set CHROMIUM to the path of a browser.", file=sys.stderr)
         return 1
     pages = Path(os.environ["CARGO_TARGET_DIR"]) / "pages"
-    subprocess.run(["cargo", "run", "--quiet", "-p", "ebb-finalizer", "--example", "pages", "--", pages], cwd=ROOT, check=True)
+    subprocess.run(["cargo", "run", "--quiet", "-p", "ebb-render", "--example", "pages", "--", pages], cwd=ROOT, check=True)
     with Chromium(program) as browser:
         for name, page, width in PICTURES:
             browser.open(pages / f"{page}.html", width)

@@ -10,16 +10,16 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use async_trait::async_trait;
-use ebb_core::lock::TTL;
-use ebb_core::ports::Services;
-use ebb_core::record::RECORD_VERSION;
-use ebb_core::record::leftovers::{Entry, Kind, List, SavedRow};
-use ebb_core::tell::payload::{DeleteRequest, PlanAnswer, PlanRequest, PlannerRequest, WorkerRequest};
-use ebb_core::{
-    Bucket, Context, Current, DeleteError, Guardrails, Preflight, Progress, Provider, Put, Resource, Run, RunError, RunResult,
-    When, migrate,
+use ebb_api::payload::{DeleteRequest, PlanAnswer, PlanRequest, PlannerRequest, WorkerRequest};
+use ebb_engine::leftovers::{Entry, Kind, List, SavedRow};
+use ebb_engine::lock::TTL;
+use ebb_engine::record::RECORD_VERSION;
+use ebb_engine::{Guardrails, RunRecord, migrate};
+use ebb_model::aws::Services;
+use ebb_model::{
+    Bucket, Context, Current, DeleteError, ExecutionArn, Preflight, Progress, Provider, Put, Resource, Run, RunError, RunResult,
+    When, run_id,
 };
-use ebb_core::{ExecutionArn, RunRecord, run_id};
 use ebb_testing::{MemoryBucket, SingleAccount, VirtualClock};
 use ebb_worker::ProviderFactory;
 use serde_json::{Value, from_value, json};
@@ -149,10 +149,10 @@ impl Upgraded {
             Run { run_id, execution, owner, timestamp, account, bucket, bucket_region, prefix, stack, region, ..Run::default() };
         ebb_store::lock::acquire_all(&*self.bucket, clock, &run).await.unwrap();
 
-        let planner = ebb_planner::Deps::new(self.services.clone(), guardrails());
+        let planner = ebb_service::handlers::planner::PlannerDeps::new(self.services.clone(), guardrails());
         let mut request = PlanRequest { run: run.clone(), segment: 1, step: 0, errors_since: None, results: Vec::new() };
         for _ in 0..10 {
-            let plan = ebb_planner::handle(PlannerRequest::Plan(Box::new(request.clone())), &planner);
+            let plan = ebb_service::handlers::planner::handle(PlannerRequest::Plan(Box::new(request.clone())), &planner);
             let plan: PlanAnswer = from_value(Box::pin(plan).await.unwrap()).unwrap();
             if let Some(output) = plan.output {
                 return output;
@@ -169,9 +169,14 @@ impl Upgraded {
 
     /// Does what the keeper does after its teardown has failed.
     async fn settle(&self) {
-        let deps =
-            ebb_finalizer::Deps { services: self.services.clone(), app: "ebb".into(), history_days: 365, guardrails: None };
-        let finalizer = async |request: Value| ebb_finalizer::handle(from_value(request).unwrap(), &deps).await.unwrap();
+        let deps = ebb_service::handlers::finalizer::FinalizerDeps {
+            services: self.services.clone(),
+            app: "ebb".into(),
+            history_days: 365,
+            guardrails: None,
+        };
+        let finalizer =
+            async |request: Value| ebb_service::handlers::finalizer::handle(from_value(request).unwrap(), &deps).await.unwrap();
         let run = &self.run;
         finalizer(json!({"action": "close", "run": run})).await;
         self.services.clock.sleep(Duration::from_secs(75)).await;

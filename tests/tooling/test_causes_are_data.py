@@ -12,18 +12,18 @@ SEARCHED = re.compile(SENTENCE + rf"(?:\.\w+\(\))*\s*\.(?:{CUTS})\(")
 COMPARED = re.compile(SENTENCE + r'\s*[=!]=\s*(?:"[^"]* [^"]*"|[\w:]+\.next_step\(\))')
 WITHOUT_CAUSE = re.compile(r"RunResult::(?:Refused|LockHeld)\s*\.because\(")
 # AWS and serde have no other way to tell their causes.
-READS_OTHERS = ("providers/", "runtime/src/lambda.rs", "store/src/s3/errors.rs")
+READS_OTHERS = ("providers/", "runtime/src/lambda.rs", "store/src/bucket/s3/errors.rs")
 # These only choose how a sentence is printed: with a capital letter and a full stop, with flags in place of JSON, or
 # with short names in place of IDs.
 ONLY_PRINTS = (
-    "core/src/request/command/flags.rs",
-    "core/src/tell/view/actions/mod.rs",
-    "core/src/base/page.rs",
-    "core/src/request/label.rs",
-    "core/src/sweep/summary/short_names.rs",
+    "model/src/request/flags.rs",
+    "render/src/actions/mod.rs",
+    "model/src/text/mod.rs",
+    "model/src/request/label.rs",
+    "engine/src/sweep/summary/short_names.rs",
 )
 # This puts one ID of a resource in the place of another, and decides nothing.
-FILLS_IN = ["core/src/record/mark.rs: why.replace("]
+FILLS_IN = ["engine/src/marks/holder/mod.rs: why.replace("]
 
 
 def sources():
@@ -42,7 +42,7 @@ def test_no_code_searches_a_message():
         if not name.startswith(READS_OTHERS + ONLY_PRINTS)
         for match in [*SEARCHED.finditer(code), *COMPARED.finditer(code)]
     ]
-    assert found == FILLS_IN, "give the cause a Refusal or a WarningKind; sentences of earlier releases belong in core's migrate/words.rs"
+    assert found == FILLS_IN, "give the cause a Refusal or a WarningKind; sentences of earlier releases belong in the engine's migrate/words.rs"
 
 
 def test_every_refusal_has_a_cause():

@@ -13,7 +13,7 @@ NO_HANDLER = {"identifier": ["Id"]}
 
 
 def test_a_type_keeps_its_line_only_if_aws_withdraws_it_or_its_handler() -> None:
-    renewed = runpy.run_path(str(ROOT / "functions/types/registry.py"))["renewed"]
+    renewed = runpy.run_path(str(ROOT / "functions/catalog/registry.py"))["renewed"]
     before = {"Withdrawn": DELETABLE, "LostHandler": DELETABLE, "Changed": DELETABLE, "GotHandler": NO_HANDLER}
     published = {"LostHandler": NO_HANDLER, "Changed": DELETABLE | {"actions": []}, "GotHandler": DELETABLE, "New": NO_HANDLER}
     assert renewed(before, published) == published | {"Withdrawn": DELETABLE, "LostHandler": DELETABLE}

@@ -1,7 +1,7 @@
 //! `--account`: one question to several accounts. An account that refuses hides no other.
 
-use ebb_core::base::text;
-use ebb_core::tell::client::Place;
+use ebb_api::query::Place;
+use ebb_model::text;
 use futures::StreamExt;
 
 use crate::app::App;

@@ -4,9 +4,10 @@
 
 use std::collections::BTreeSet;
 
-use ebb_core::StackRef;
-use ebb_core::request::command::{Command, Ebb, InTerminal};
-pub(crate) use ebb_core::request::command::{NextCommand, with_flags};
+use ebb_model::StackRef;
+pub(crate) use ebb_model::request::flags::with_flags;
+pub(crate) use ebb_render::command::NextCommand;
+use ebb_render::command::{Command, Ebb, InTerminal};
 use serde_json::Value;
 
 use crate::args::Global;
@@ -46,14 +47,16 @@ pub(crate) fn found_region(request: &Value, region: Option<&str>) -> Option<Stac
 
 #[cfg(test)]
 mod tests {
+    use clap::Parser;
+    use ebb_engine::RunOutput;
+    use ebb_engine::outcome::NextInput;
+    use ebb_model::{Options, RunResult};
+    use ebb_render::advice::requests::after;
+    use serde_json::json;
+
     use super::*;
     use crate::args::DEFAULT_APP;
     use crate::commands::{Args, Command};
-    use clap::Parser;
-    use ebb_core::teardown::commands::after;
-    use ebb_core::teardown::output::NextInput;
-    use ebb_core::{Options, RunOutput, RunResult};
-    use serde_json::json;
 
     fn next_commands(global: &Global, request: &Value, output: &RunOutput) -> Vec<NextCommand> {
         after(&ebb(global), request, output)

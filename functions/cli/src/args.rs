@@ -1,11 +1,11 @@
 //! The flags that several commands share. A flag has cdkd's name where cdkd has one.
 
 use clap::{Arg, ArgAction};
-use ebb_core::base::nesting;
-pub(crate) use ebb_core::request::command::DEFAULT_APP;
-use ebb_core::request::command::DEFAULT_ROLE;
-use ebb_core::tell::client::Place;
-use ebb_core::{Target, is_account, is_region};
+use ebb_api::query::Place;
+use ebb_model::id::nesting;
+use ebb_model::request::DEFAULT_ROLE;
+use ebb_model::{Target, is_account, is_region};
+pub(crate) use ebb_render::command::DEFAULT_APP;
 
 use crate::error::{Error, Result};
 use crate::lists::BareWord;
@@ -148,7 +148,7 @@ pub(crate) fn account(text: &str) -> Result<String, &'static str> {
 }
 
 fn app_name(text: &str) -> Result<String, &'static str> {
-    let is_name = ebb_core::is_stack_name(text) && !nesting::is_nested(text);
+    let is_name = ebb_model::is_stack_name(text) && !nesting::is_nested(text);
     is_name.then(|| text.to_owned()).ok_or("write the name of Ebb's stack, such as ebb")
 }
 

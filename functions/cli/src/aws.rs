@@ -15,7 +15,7 @@ use aws_smithy_http_client::{Connector, tls};
 use aws_smithy_runtime_api::client::orchestrator::HttpResponse;
 use aws_smithy_runtime_api::client::result::SdkError;
 use aws_smithy_types::error::metadata::ProvideErrorMetadata;
-use ebb_core::{Arn, RunResult};
+use ebb_model::{Arn, RunResult};
 
 use crate::args::Global;
 use crate::error::{Error, Result};

@@ -4,7 +4,7 @@
 use aws_config::{Region, SdkConfig};
 use aws_sdk_s3::Client;
 use aws_sdk_s3::primitives::ByteStream;
-use ebb_core::RunResult;
+use ebb_model::RunResult;
 
 use crate::aws;
 use crate::error::{Error, Result};
@@ -55,7 +55,7 @@ impl OwnBucket {
         };
         match error.raw_response().map(|answer| (answer.status().as_u16(), answer.headers().get("x-amz-bucket-region"))) {
             Some((404, _)) => Ok(None),
-            Some((301 | 400, Some(region))) if ebb_core::is_region(region) => Ok(Some(moved(region))),
+            Some((301 | 400, Some(region))) if ebb_model::is_region(region) => Ok(Some(moved(region))),
             _ => Err(aws::failed(&format!("s3:ListBucket on {}", self.name), self.grant, &error)),
         }
     }

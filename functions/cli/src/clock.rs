@@ -3,8 +3,9 @@
 
 use std::time::Duration;
 
-use ebb_core::Millis;
-use ebb_core::base::page::{self, day_and_hour};
+use ebb_model::Millis;
+use ebb_model::time::words;
+use ebb_model::time::words::day_and_hour;
 
 /// Thu, 17 Dec 2026 at 13:31 UTC.
 #[cfg(test)]
@@ -49,5 +50,5 @@ pub(crate) fn when(at: Millis) -> String {
 
 /// `5 min ago`, `3 days ago`.
 pub(crate) fn ago(at: Millis) -> String {
-    page::ago(at, now())
+    words::ago(at, now())
 }

@@ -1,12 +1,13 @@
 //! How an execution ended. The command passes the installation's JSON on as it is: by event, that can be of another version.
 
-use ebb_core::base::json::items;
-use ebb_core::base::text;
-use ebb_core::record::leftovers::Tally;
-use ebb_core::teardown::advice::Advice;
-use ebb_core::tell::notification::{Finished, notification};
-use ebb_core::tell::view::ResultView;
-use ebb_core::{ExecutionArn, Refusal, RunOutput, RunResult};
+use ebb_api::finished::Finished;
+use ebb_engine::RunOutput;
+use ebb_engine::leftovers::Tally;
+use ebb_model::json::items;
+use ebb_model::{ExecutionArn, Refusal, RunResult, text};
+use ebb_render::advice::Advice;
+use ebb_render::mail::notification;
+use ebb_render::view::ResultView;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 

@@ -1,8 +1,8 @@
 //! Why a command ends early. Each message is one sentence that names the fix.
 
-use ebb_core::base::text;
-use ebb_core::request::command::{NextCommand, with_flags};
-use ebb_core::{RunError, RunResult};
+use ebb_model::request::flags::with_flags;
+use ebb_model::{RunError, RunResult, text};
+use ebb_render::command::NextCommand;
 use serde_json::{Value, json};
 
 /// cdkd's: 0 done, 1 refused or failed, 2 something is left, 130 interrupted.

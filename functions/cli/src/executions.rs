@@ -4,12 +4,11 @@ use std::ops::Range;
 
 use aws_sdk_sfn::types::ExecutionStatus;
 use aws_smithy_types::DateTime;
-use ebb_core::base::text;
-use ebb_core::request::command::Verb;
-use ebb_core::request::context::RequestContext;
-use ebb_core::request::{PLAN_PREFIX, name_of_command};
-use ebb_core::tell::notification::Finished;
-use ebb_core::{ExecutionArn, Millis, RunResult, run_id};
+use ebb_api::finished::Finished;
+use ebb_model::request::context::RequestContext;
+use ebb_model::request::{PLAN_PREFIX, name_of_command};
+use ebb_model::{ExecutionArn, Millis, RunResult, run_id, text};
+use ebb_render::command::Verb;
 use serde_json::Value;
 
 use crate::app::{App, Machine};
@@ -179,7 +178,7 @@ pub(crate) async fn describe(app: &App, arn: &str) -> Result<Option<Execution>> 
         started_at,
     });
     let input: Value = serde_json::from_str(input).unwrap_or_default();
-    let request = ebb_core::migrate::request(request_in(&input));
+    let request = ebb_engine::migrate::request(request_in(&input));
     let machine = if answer.state_machine_arn() == app.machine(Machine::Sweep) { Machine::Sweep } else { Machine::Teardown };
     Ok(Some(Execution { arn: arn.to_owned(), machine, request, input, started_at, end }))
 }

@@ -3,12 +3,12 @@
 use std::cell::Cell;
 
 use aws_sdk_sfn::types::ExecutionStatus;
-use ebb_core::base::execution::is_run_id;
-use ebb_core::base::page::sentence;
-use ebb_core::base::text;
-use ebb_core::request::command::Verb;
-use ebb_core::request::{NameInSweep, is_dry_run_name};
-use ebb_core::{ExecutionArn, Refusal, RunOutput, account_of_role, run_id};
+use ebb_engine::RunOutput;
+use ebb_model::id::execution::is_run_id;
+use ebb_model::request::{NameInSweep, is_dry_run_name};
+use ebb_model::text::sentence;
+use ebb_model::{ExecutionArn, Refusal, account_of_role, run_id, text};
+use ebb_render::command::Verb;
 use futures::future::try_join_all;
 
 use crate::app::{App, Machine};

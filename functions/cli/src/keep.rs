@@ -4,14 +4,15 @@ mod by_event;
 mod find;
 mod pattern;
 
-use ebb_core::tell::client::{
-    Dates, KeepReply, KeepRequest, Keeping, LeftoverFilter, Leftovers, MAX_KEEP, NO_REASON, Place, Question, ReleaseRequest,
-    Released, Stacks, end_of_keep,
-};
-use ebb_core::tell::objection::KeepWish;
-use ebb_core::tell::payload::KeeperRequest;
-use ebb_core::tell::view::actions::{StackWords, way_to_stop, with_account};
-use ebb_core::{Millis, StackRef};
+use ebb_api::keeps::{KeepReply, KeepRequest, Keeping, MAX_KEEP, NO_REASON, ReleaseRequest, Released, end_of_keep};
+use ebb_api::leftovers::filter::LeftoverFilter;
+use ebb_api::list::Stacks;
+use ebb_api::objection::KeepWish;
+use ebb_api::payload::KeeperRequest;
+use ebb_api::query::{Dates, Leftovers, Place, Question};
+use ebb_model::{Millis, StackRef};
+use ebb_render::actions::{StackWords, way_to_stop, with_account};
+use ebb_render::list::warning_despite_keep;
 use serde_json::{Value, json};
 
 use self::find::Purpose;
@@ -70,7 +71,7 @@ impl NamedStacks {
         let mut all: Vec<String> = errors.iter().map(|error| error.message.clone()).collect();
         all.dedup();
         let lead = if self.stacks.len() > 1 { "nothing was changed: " } else { "" };
-        let may_be_gone = !others.is_empty() && errors.iter().all(|error| error.result == ebb_core::RunResult::StackNotFound);
+        let may_be_gone = !others.is_empty() && errors.iter().all(|error| error.result == ebb_model::RunResult::StackNotFound);
         let fix =
             if may_be_gone { format!(". If that is no misspelling, name only {}", others.join(" ")) } else { String::new() };
         let commands = errors.iter().flat_map(|error| error.commands.clone()).collect();
@@ -158,7 +159,7 @@ async fn warn_of_notices(kept: &[&StackRef], place: &Place, app: &App, screen: &
         let entries = left.leftovers.iter().filter(|left| left.stack == **stack);
         let of_entries = entries.map(|left| (&left.next, format!("leftovers of {}", stack.stack)));
         for (next, what) in rows.map(|row| (&row.next, stack.stack.clone())).chain(of_entries) {
-            if let Some(warning) = next.as_ref().and_then(|next| next.despite_keep(&what, &clock::when)) {
+            if let Some(warning) = next.as_ref().and_then(|next| warning_despite_keep(next, &what, &clock::when)) {
                 screen.warn(warning);
             }
         }

@@ -1,7 +1,7 @@
 //! Paces a search of the executions, so that it does not use up a quota that running teardowns need.
 
-use ebb_core::Millis;
-use ebb_core::tell::client::{DESCRIBES_A_SECOND, DESCRIBES_AT_ONCE};
+use ebb_api::history::{DESCRIBES_A_SECOND, DESCRIBES_AT_ONCE};
+use ebb_model::Millis;
 
 use crate::clock;
 

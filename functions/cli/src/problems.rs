@@ -1,9 +1,10 @@
 //! Lays out the parts that the results of teardowns and sweeps have in common.
 
-use ebb_core::RunResult;
-use ebb_core::base::page;
-use ebb_core::tell::view::{Length, Outcome, ProblemGroup, ResultView, group};
-pub(crate) use ebb_core::tell::view::{Places, Problem};
+use ebb_api::outcome::Outcome;
+use ebb_api::tone;
+use ebb_model::RunResult;
+use ebb_render::view::{Length, ProblemGroup, ResultView, group};
+pub(crate) use ebb_render::view::{Places, Problem};
 
 use crate::advice::NextCommand;
 use crate::screen::{Screen, Tone};
@@ -80,12 +81,12 @@ fn print_body(group: &ProblemGroup, screen: &Screen) {
     }
 }
 
-impl From<page::Tone> for Tone {
-    fn from(tone: page::Tone) -> Tone {
+impl From<tone::Tone> for Tone {
+    fn from(tone: tone::Tone) -> Tone {
         match tone {
-            page::Tone::Good => Tone::Good,
-            page::Tone::Note => Tone::Note,
-            page::Tone::Bad => Tone::Bad,
+            tone::Tone::Good => Tone::Good,
+            tone::Tone::Note => Tone::Note,
+            tone::Tone::Bad => Tone::Bad,
         }
     }
 }

@@ -2,13 +2,13 @@
 
 use std::path::PathBuf;
 
-use ebb_core::base::execution::is_run_id;
-use ebb_core::base::text;
-use ebb_core::request::command::{Flag, Verb};
-use ebb_core::sweep::summary::SweepOutput;
-use ebb_core::sweep::{Location, Sweep, SweepRequest};
-use ebb_core::tell::client::{Page, Place, Question, ReportOf};
-use ebb_core::{RunOutput, RunResult};
+use ebb_api::query::{Page, Place, Question, ReportOf};
+use ebb_engine::RunOutput;
+use ebb_engine::sweep::summary::SweepOutput;
+use ebb_engine::sweep::{Location, Sweep, SweepRequest};
+use ebb_model::id::execution::is_run_id;
+use ebb_model::{RunResult, text};
+use ebb_render::command::{Flag, Verb};
 use serde_json::json;
 
 use crate::app::{App, Machine};

@@ -1,9 +1,8 @@
 //! The flags that become the options of a request. A flag is the field's name in kebab case.
 
-use ebb_core::base::text;
-use ebb_core::request::OnlyLeftovers;
-use ebb_core::tell::client::Place;
-use ebb_core::{Options, RequestOption};
+use ebb_api::query::Place;
+use ebb_model::request::OnlyLeftovers;
+use ebb_model::{Options, RequestOption, text};
 use serde_json::{Value, json};
 
 use crate::error::Error;
@@ -92,7 +91,7 @@ pub(crate) fn set_place(request: &mut Value, place: &Place) {
 
 /// A command takes several stacks, so the error for a wrong name says which `word` it means.
 pub(crate) fn quoting_stack(error: Error, word: &str) -> Error {
-    let Some(fault) = ebb_core::request::fault_of_stack_name(word) else { return error };
+    let Some(fault) = ebb_model::request::fault_of_stack_name(word) else { return error };
     let fix = if word.contains(',') { ". Separate stacks by spaces, without commas" } else { "" };
     Error { message: format!("\"{}\" {fault}{fix}", text::escaped(word)), ..error }
 }

@@ -2,11 +2,12 @@
 
 mod undo;
 
-use ebb_core::tell::client::{RetainAnswer, RetainRequest, UndoRequest};
-use ebb_core::tell::objection::{Objection, RetainWish};
-use ebb_core::tell::payload::KeeperRequest;
-use ebb_core::tell::view::actions::with_account;
-use ebb_core::tell::view::{ProblemGroup, SavingWords};
+use ebb_api::objection::{Objection, RetainWish};
+use ebb_api::payload::KeeperRequest;
+use ebb_api::saving::{RetainAnswer, RetainRequest, UndoRequest};
+use ebb_render::actions::with_account;
+use ebb_render::saving::SavingWords;
+use ebb_render::view::ProblemGroup;
 use serde_json::json;
 
 use crate::app::App;

@@ -7,10 +7,11 @@ use std::io::{IsTerminal, Write};
 use std::time::Duration;
 
 use console::{Style, Term, measure_text_width};
-use ebb_core::base::page::{duration, sentence};
-use ebb_core::request::command::NextCommand;
-use ebb_core::tell::view::ProblemGroup;
-use ebb_core::{Millis, RunResult};
+use ebb_model::text::sentence;
+use ebb_model::time::words::duration;
+use ebb_model::{Millis, RunResult};
+use ebb_render::command::NextCommand;
+use ebb_render::view::ProblemGroup;
 use indicatif::{ProgressBar, ProgressStyle};
 use serde::Serialize;
 use serde_json::json;
@@ -353,7 +354,7 @@ impl Screen {
         match typed.ok().flatten().as_deref().map(str::trim) {
             Some(typed) if typed == name || others.contains(&typed) => Ok(typed.to_owned()),
             Some("") | None => refused(format!("you did not type {name}")),
-            Some(typed) => refused(format!("you typed {}, not {name}", ebb_core::base::text::escaped(typed))),
+            Some(typed) => refused(format!("you typed {}, not {name}", ebb_model::text::escaped(typed))),
         }
     }
 

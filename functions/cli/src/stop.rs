@@ -1,9 +1,9 @@
 //! `ebb stop`. It calls no function of the installation: a sweep that runs away can use all the functions that the account may run at once.
 
-use ebb_core::RunResult;
-use ebb_core::base::page::sentence;
-use ebb_core::request::command::Verb;
-use ebb_core::tell::view::actions::RunToStop;
+use ebb_model::RunResult;
+use ebb_model::text::sentence;
+use ebb_render::actions::RunToStop;
+use ebb_render::command::Verb;
 use serde_json::json;
 
 use crate::advice;

@@ -11,8 +11,9 @@
 //! column for all rows. Here a long name has to make only its own line longer, because people copy names.
 
 use console::{measure_text_width, truncate_str};
-use ebb_core::base::{page, text};
-use ebb_core::tell::client::Statement;
+use ebb_api::tone;
+use ebb_model::text;
+use ebb_render::list::Statement;
 
 use crate::screen::{Screen, Tone};
 
@@ -65,9 +66,9 @@ impl Status {
 pub(crate) fn painted(statement: &Statement, screen: &Screen) -> String {
     let what = text::display(&statement.what);
     match statement.tone {
-        Some(page::Tone::Good) => screen.paint(Tone::Good, what),
-        Some(page::Tone::Note) => screen.paint(Tone::Note, what),
-        Some(page::Tone::Bad) => screen.paint(Tone::Bad, what),
+        Some(tone::Tone::Good) => screen.paint(Tone::Good, what),
+        Some(tone::Tone::Note) => screen.paint(Tone::Note, what),
+        Some(tone::Tone::Bad) => screen.paint(Tone::Bad, what),
         None => what,
     }
 }
@@ -91,7 +92,7 @@ impl Column {
         let value = self.only_value()?;
         Some(match value.parse() {
             Ok(resources) if self.head == RESOURCES => {
-                page::count(resources, "resource") + if self.cells.len() > 1 { " each" } else { "" }
+                text::count(resources, "resource") + if self.cells.len() > 1 { " each" } else { "" }
             }
             _ => format!("{} {value}", self.head.to_lowercase().replace("aws", "AWS")),
         })

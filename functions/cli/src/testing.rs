@@ -1,6 +1,6 @@
 //! Fixed data for the tests of the screens: previews with the names and the owners that real ones have.
 
-use ebb_core::Millis;
+use ebb_model::Millis;
 
 use crate::args::{DEFAULT_APP, Global};
 use crate::clock;
@@ -26,7 +26,7 @@ pub(crate) fn global() -> Global {
 
 /// What `print` shows at [`NOW`], on a terminal of 80 columns and on one of 100. No line may be longer, except a command.
 pub(crate) fn on_terminals(print: impl Fn(&Screen)) -> String {
-    clock::FROZEN.set(NOW);
+    crate::clock::FROZEN.set(NOW);
     let on = |width: usize| {
         let text = Screen::record(width, &print);
         let too_long = text.lines().find(|line| line.chars().count() > width && !line.starts_with("  ebb "));

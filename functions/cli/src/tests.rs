@@ -4,12 +4,14 @@ mod advice;
 mod several;
 mod tidy;
 
-use ebb_core::sweep::summary::SweepOutput;
-use ebb_core::tell::client::{Leftovers, RunProgress};
+use ebb_api::progress::RunProgress;
+use ebb_api::query::Leftovers;
+use ebb_engine::sweep::summary::SweepOutput;
 use ebb_tests::team::{Paths, Team};
 use serde_json::{Value, json};
 
 use crate::ended::Ended;
+use crate::leftovers;
 use crate::plan::{self, StackPlan};
 use crate::request::dry_run;
 use crate::screen::Screen;
@@ -18,7 +20,6 @@ use crate::teardown::deleted::{self, Deleted};
 use crate::teardown::route::Plan;
 use crate::teardown::show;
 use crate::testing::{REGION, global};
-use crate::{clock, leftovers};
 
 /// In the order of their teardowns.
 const PREVIEW: [&str; 3] = ["Preview-1-Web", "Preview-1-Api", "Preview-1-Data"];
@@ -126,7 +127,7 @@ async fn by_hand(paths: Paths) -> Screens {
         deleted::print_what_stays(&all, PREVIEW.len(), &global(), screen);
     });
 
-    clock::FROZEN.set(team.now() + 2 * crate::testing::HOUR);
+    crate::clock::FROZEN.set(team.now() + 2 * crate::testing::HOUR);
     for stacks in ["Preview-1-*", PREVIEW[2]] {
         let left: Leftovers = team.ask(json!({"question": "leftovers", "place": {}, "filter": {"stacks": stacks}})).await;
         assert!(!left.leftovers.is_empty());
@@ -147,7 +148,7 @@ async fn plan_of_a_sweep(paths: Paths) -> Screens {
         plans.push(sweep::plans::of_report(one).with_record(&record.resources, &record.effects));
     }
     assert_eq!(plans.len(), 2 * PREVIEW.len(), "{ended:?}");
-    clock::FROZEN.set(team.now());
+    crate::clock::FROZEN.set(team.now());
     let mut screens = Screens::default();
     screens.terminal("the plan of a sweep", ANY_LENGTH, |screen| {
         let end = SweepEnd { ended: ended.clone(), output: output.clone(), plans: plans.clone() };

@@ -1,7 +1,8 @@
-//! The value of every flag that takes a length of time. All have the grammar of [`ebb_core::base::duration`].
+//! The value of every flag that takes a length of time. All have the grammar of [`ebb_model::time::duration`].
 
-use ebb_core::Millis;
-use ebb_core::base::duration::{self, HOUR, MINUTE, Reading, SECOND};
+use ebb_model::Millis;
+use ebb_model::time::duration;
+use ebb_model::time::duration::{HOUR, MINUTE, Reading, SECOND};
 
 fn read(text: &str, reading: Reading) -> Result<Millis, String> {
     duration::millis(text, reading).map_err(|why| why.to_string())

@@ -56,8 +56,8 @@ fn teardowns(Args { command, global }: Args) -> crate::error::Result<Vec<Value>>
 
 #[cfg(test)]
 mod tests {
-    use ebb_core::RequestOption;
-    use ebb_core::request::command::{Check, Command, Ebb, Flag, Verb};
+    use ebb_model::RequestOption;
+    use ebb_render::command::{Check, Command, Ebb, Flag, Verb};
     use serde_json::json;
 
     use super::*;

@@ -1,9 +1,9 @@
 //! `ebb unlock`.
 
-use ebb_core::RunResult;
-use ebb_core::tell::client::HeldLock;
-use ebb_core::tell::payload::KeeperRequest;
-use ebb_core::tell::view::actions::{BEFORE_UNLOCK, StackWords, why_not_unlock, with_account};
+use ebb_api::list::HeldLock;
+use ebb_api::payload::KeeperRequest;
+use ebb_model::RunResult;
+use ebb_render::actions::{BEFORE_UNLOCK, StackWords, why_not_unlock, with_account};
 use serde_json::json;
 
 use crate::app::App;

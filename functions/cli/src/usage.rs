@@ -3,8 +3,8 @@
 
 use clap::Command;
 use clap::error::{ContextKind, ErrorKind};
-use ebb_core::base::nearest::nearest;
-use ebb_core::base::text;
+use ebb_model::text;
+use ebb_model::text::nearest::nearest;
 
 use crate::error::{Error, ExitCode};
 use crate::help;

@@ -5,8 +5,10 @@
 
 use std::collections::HashSet;
 
-use ebb_core::Millis;
-use ebb_core::tell::client::{Awaited, Question, ResourceProgress, ResourceWait, Wait};
+use ebb_api::progress::waits::Wait;
+use ebb_api::progress::{Awaited, ResourceProgress, ResourceWait};
+use ebb_api::query::Question;
+use ebb_model::Millis;
 
 use crate::app::App;
 use crate::clock;
@@ -63,7 +65,7 @@ pub(crate) fn end(wait: ResourceWait) -> String {
 
 #[cfg(test)]
 mod tests {
-    use ebb_core::tell::client::HeldLock;
+    use ebb_api::list::HeldLock;
 
     use super::*;
 
@@ -74,7 +76,7 @@ mod tests {
 
     #[test]
     fn a_use_is_told_once_with_its_holder_its_end_and_what_helps() {
-        clock::FROZEN.set(0);
+        crate::clock::FROZEN.set(0);
         let mut resources = [waiting("Queue", Awaited::EndOfError, 1_000), waiting("Group", Awaited::EndOfUse, 0)];
         let mut printed_waits = PrintedWaits::default();
         let group = "Group cannot be deleted yet (sg-0db names it). Ebb waits at most until today at 00:30 UTC. If you remove what uses it \

@@ -1,9 +1,9 @@
 //! `ebb watch`.
 
-use ebb_core::RunResult;
-use ebb_core::base::execution::is_run_id;
-use ebb_core::base::page::sentence;
-use ebb_core::request::command::Verb;
+use ebb_model::RunResult;
+use ebb_model::id::execution::is_run_id;
+use ebb_model::text::sentence;
+use ebb_render::command::Verb;
 
 use crate::app::{App, Machine};
 use crate::error::{Error, ExitCode, Result};

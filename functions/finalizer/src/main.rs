@@ -1,9 +1,9 @@
-use ebb_core::Guardrails;
-use ebb_core::cdkd::state::size;
-use ebb_finalizer::{Deps, handle};
+use ebb_engine::Guardrails;
+use ebb_model::cdkd::state::size;
 use ebb_runtime::aws::services;
 use ebb_runtime::lambda::{read, verified};
 use ebb_runtime::serve;
+use ebb_service::handlers::finalizer::{FinalizerDeps, handle};
 
 #[tokio::main(flavor = "current_thread")]
 async fn main() -> Result<(), lambda_runtime::Error> {
@@ -12,6 +12,6 @@ async fn main() -> Result<(), lambda_runtime::Error> {
     let app = std::env::var("EBB_APP").unwrap_or_else(|_| "ebb".to_owned());
     let history_days = std::env::var("EBB_HISTORY_DAYS").map_or(Ok(365), |days| days.parse())?;
     let guardrails = Guardrails::from_env().ok();
-    let deps = Deps { services, app, history_days, guardrails };
+    let deps = FinalizerDeps { services, app, history_days, guardrails };
     serve(async |payload| handle(read(verified(payload)?)?, &deps).await).await
 }

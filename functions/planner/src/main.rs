@@ -1,11 +1,11 @@
 use std::sync::Arc;
 
-use ebb_core::Guardrails;
-use ebb_core::cdkd::state::size;
-use ebb_planner::{Deps, handle, read};
+use ebb_engine::Guardrails;
+use ebb_model::cdkd::state::size;
 use ebb_runtime::scheduler::AwsScheduler;
 use ebb_runtime::topics::SnsTopics;
 use ebb_runtime::{aws, serve};
+use ebb_service::handlers::planner::{PlannerDeps, handle, read};
 
 #[tokio::main(flavor = "current_thread")]
 async fn main() -> Result<(), lambda_runtime::Error> {
@@ -13,7 +13,7 @@ async fn main() -> Result<(), lambda_runtime::Error> {
     let guardrails = Guardrails::from_env()?;
     let (services, sessions) = aws::services().await;
     let scheduler = Arc::new(AwsScheduler::new(sessions.own(), &guardrails.app));
-    let deps = Deps::new(services, guardrails).asking(scheduler, Arc::new(SnsTopics::new(sessions.own())));
+    let deps = PlannerDeps::new(services, guardrails).asking(scheduler, Arc::new(SnsTopics::new(sessions.own())));
     // Without the box, the future is nested more deeply than rustc allows.
     serve(async |payload| Box::pin(handle(read(payload)?, &deps)).await).await
 }

@@ -1,7 +1,8 @@
 //! Checks that a recorded ARN belongs to the region that Ebb calls. Several delete calls succeed for an
 //! unknown name: in the wrong region, Ebb would drop the record of a resource that still exists.
 
-use ebb_core::{Arn, Code, DeleteError, Resource, is_account, is_custom_resource};
+use ebb_catalog::is_custom_resource;
+use ebb_model::{Arn, Code, DeleteError, Resource, is_account};
 
 use crate::Cx;
 use crate::call::{ProviderError, Result};
@@ -40,7 +41,7 @@ pub(crate) fn same_location(resource: &Resource, account: &str) -> Result<(), De
         if let Some(owner) = location.account.as_deref().filter(|owner| *owner != account) {
             return refuse(Code::WrongAccount, &format!("account {owner}"));
         }
-        let region = location.region.as_deref().filter(|_| !ebb_types::is_global(&resource.resource_type));
+        let region = location.region.as_deref().filter(|_| !ebb_catalog::is_global(&resource.resource_type));
         if let Some(region) = region.filter(|region| *region != resource.region) {
             return refuse(Code::WrongRegion, region);
         }
@@ -49,7 +50,7 @@ pub(crate) fn same_location(resource: &Resource, account: &str) -> Result<(), De
 }
 
 fn begins_with_principal(resource_type: &str) -> bool {
-    let registered = ebb_types::registry::find(resource_type).unwrap_or_default();
+    let registered = ebb_catalog::registry::find(resource_type).unwrap_or_default();
     registered.identifier.first().is_some_and(|field| field.starts_with("Principal"))
 }
 

@@ -4,8 +4,8 @@
 mod evidence;
 mod sources;
 
-use ebb_core::{Code, DeleteError, ErrorKind, Progress, ProvisionedBy};
-use ebb_types::Method;
+use ebb_catalog::Method;
+use ebb_model::{Code, DeleteError, ErrorKind, Progress, ProvisionedBy};
 use serde::Deserialize;
 use serde_json::json;
 
@@ -83,7 +83,7 @@ fn class(row: &Row, answer: &Result<Progress, DeleteError>, bench: &Bench, scrip
 /// A resource and an AWS with which the delete gets to the row's operation.
 fn before(row: &Row) -> (Bench, Script) {
     let name = row.resource_type.as_str();
-    let is_own = ebb_types::find(name).method == Method::Provider;
+    let is_own = ebb_catalog::find(name).method == Method::Provider;
     let mut bench = if is_own { bench(Sample::of(name)) } else { Bench::new(name, "thing-1", json!({})) };
     let mut script = existing();
     let not_empty = |script: Script| script.refusing("DeleteBucket", 409, "BucketNotEmpty", "");

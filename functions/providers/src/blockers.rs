@@ -1,4 +1,4 @@
-//! Asks a type what blocks the delete of a resource, and does what the table in `ebb_core::ports::blockers` says. The check and
+//! Asks a type what blocks the delete of a resource, and does what the table in `ebb_model::provider::blockers` says. The check and
 //! the delete ask the same function. That function only reads: a blocker carries the call that removes it, and only the delete
 //! makes that call.
 //!
@@ -7,9 +7,9 @@
 pub(crate) mod holders;
 pub(crate) mod shared_reads;
 
-use ebb_core::Preflight;
-use ebb_core::base::text;
-use ebb_core::ports::blockers::{self, Blocker, Checked, Class, Cleared, Identity, Needs, Permits, Step};
+use ebb_model::provider::blockers;
+use ebb_model::provider::blockers::{Blocker, Checked, Class, Cleared, Identity, Needs, Permits, Step};
+use ebb_model::{Preflight, text};
 use futures::future::BoxFuture;
 pub use shared_reads::with_shared_reads;
 
@@ -100,7 +100,9 @@ impl<'a> FoundBlocker<'a> {
         for (resource_type, id) in forms {
             let stack = match services::leftovers::cloudformation::stack_name(resource_type, id, cx).await {
                 // Where the organization forbids CloudFormation, no stack of it exists.
-                Err(ProviderError::Call(call)) if ebb_core::teardown::call::is_by_service_control_policy(&call.message) => break,
+                Err(ProviderError::Call(call)) if ebb_model::provider::denial::is_by_service_control_policy(&call.message) => {
+                    break;
+                }
                 answer => answer.map_err(ProviderError::of_another_resource)?,
             };
             if let Some(stack) = stack {
@@ -194,9 +196,9 @@ pub(crate) enum Asker {
 }
 
 async fn ask<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
-    let Some(question) = services::blockers(r, cx) else { return Ok(Vec::new()) };
+    let Some(question) = crate::services::blockers(r, cx) else { return Ok(Vec::new()) };
     let answer = async { classed(question.await?, cx).await }.await;
-    if services::guards_data(r) { answer } else { warn_if_denied(answer, cx) }
+    if crate::services::guards_data(r) { answer } else { warn_if_denied(answer, cx) }
 }
 
 /// Gives each blocker the class that it has for this asker and by the states.

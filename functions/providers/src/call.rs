@@ -7,8 +7,8 @@ use aws_smithy_runtime_api::client::orchestrator::HttpResponse;
 use aws_smithy_runtime_api::client::result::SdkError;
 use aws_smithy_types::DateTime;
 use aws_smithy_types::error::metadata::ProvideErrorMetadata;
-use ebb_core::cdkd::resource::Masked;
-use ebb_core::{Code, DeleteError, Millis, Progress, Reason};
+use ebb_model::cdkd::resource::Masked;
+use ebb_model::{Code, DeleteError, Millis, Progress, Reason};
 
 use crate::fence_guard::FenceClosed;
 

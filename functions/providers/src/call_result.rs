@@ -5,7 +5,7 @@ use std::error::Error;
 use aws_smithy_runtime_api::client::orchestrator::HttpResponse;
 use aws_smithy_runtime_api::client::result::SdkError;
 use aws_smithy_types::error::metadata::ProvideErrorMetadata;
-use ebb_core::Progress;
+use ebb_model::Progress;
 
 use crate::Cx;
 use crate::call::{CallError, DeleteResult, ProviderError, Result};

@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 use std::time::Duration;
 
-use ebb_core::{CallbackContext, Progress};
+use ebb_model::{CallbackContext, Progress};
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 

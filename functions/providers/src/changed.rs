@@ -1,6 +1,6 @@
 //! Resources that are not the recorded ones any more: created again under the old name, or a setting that someone has changed.
 
-use ebb_core::{Code, Progress};
+use ebb_model::{Code, Progress};
 use serde_json::{Value, json};
 
 use crate::testing::{Bench, Script};

@@ -5,8 +5,8 @@ pub(crate) mod remedy;
 
 use std::time::Duration;
 
-use ebb_core::{Code, DeleteError, ErrorKind, Reason};
-use ebb_types::{Match, Retry, THROTTLES, Type};
+use ebb_catalog::{Match, Retry, THROTTLES, Type};
+use ebb_model::{Code, DeleteError, ErrorKind, Reason};
 pub(crate) use remedy::remedy;
 
 use crate::call::CallError;

@@ -2,9 +2,8 @@
 
 use std::time::Duration;
 
-use ebb_core::base::text;
-use ebb_core::ports::blockers::Course;
-use ebb_core::{Code, DeleteError, ErrorKind, Progress, Resource, is_masked};
+use ebb_model::provider::blockers::Course;
+use ebb_model::{Code, DeleteError, ErrorKind, Progress, Resource, is_masked, text};
 
 use crate::Cx;
 use crate::blockers::{Asker, FoundBlocker};

@@ -1,9 +1,9 @@
 //! Chooses what deletes a resource. A type's own provider serves it whoever created the resource, because only the provider takes
 //! final snapshots, empties containers and calls other regions. Cloud Control deletes the other types.
 
-use ebb_core::graph::final_snapshot;
-use ebb_core::{Code, DeleteError, Options, ProvisionedBy, Resource};
-use ebb_types::{Method, cannot_delete, is_third_party, is_unknown, registry};
+use ebb_catalog::{Method, cannot_delete, is_third_party, is_unknown, registry};
+use ebb_model::provider::snapshot;
+use ebb_model::{Code, DeleteError, Options, ProvisionedBy, Resource};
 
 use crate::call::ProviderError;
 
@@ -13,11 +13,11 @@ const ALLOW_IT: &str = "set the stack parameter ExtraDeletePolicyArn to a manage
 /// installation gives it, so it may delete unknown types and those of third parties. No option of the request changes the method.
 pub(crate) fn delete_method(resource: &Resource, _options: &Options, extra_policy: bool) -> Result<Method, DeleteError> {
     let name = resource.resource_type.as_str();
-    if let Some(why) = final_snapshot::unsupported(resource) {
+    if let Some(why) = snapshot::unsupported(resource) {
         return Err(DeleteError::fatal(Code::FinalSnapshotUnsupported, why));
     }
     let no_provider = |why: &str| Err(DeleteError::fatal(Code::NoProvider, format!("cannot delete {name}: {why}")));
-    match ebb_types::find(name).method {
+    match ebb_catalog::find(name).method {
         Method::NestedStack => return no_provider("Ebb deletes the resources of a nested stack one by one"),
         Method::CloudControl => {}
         method => return Ok(method),
@@ -44,7 +44,7 @@ pub(crate) fn can_fall_back(resource: &Resource) -> bool {
     let name = resource.resource_type.as_str();
     resource.provisioned_by == ProvisionedBy::CloudControl
         && !resource.snapshot
-        && !ebb_types::find(name).always_by_provider
+        && !ebb_catalog::find(name).always_by_provider
         && registry::has_delete_handler(name) == Some(true)
 }
 

@@ -3,7 +3,7 @@
 use aws_smithy_runtime_api::client::orchestrator::HttpResponse;
 use aws_smithy_runtime_api::client::result::SdkError;
 use aws_smithy_types::error::metadata::ProvideErrorMetadata;
-use ebb_types::rights::delete_role;
+use ebb_catalog::rights::delete_role;
 
 use crate::Cx;
 
@@ -36,7 +36,7 @@ fn denies_passing(error: &impl ProvideErrorMetadata) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use ebb_core::{Code, Progress};
+    use ebb_model::{Code, Progress};
     use serde_json::json;
 
     use crate::testing::{Bench, Script, in_progress};

@@ -7,9 +7,9 @@ mod real_states;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
-use ebb_core::ports::blockers::{Action, Course};
-use ebb_core::{Code, Preflight};
-use ebb_types::Method;
+use ebb_catalog::Method;
+use ebb_model::provider::blockers::{Action, Course};
+use ebb_model::{Code, Preflight};
 use serde_json::json;
 
 use self::cases::Case;
@@ -71,12 +71,12 @@ async fn said(bench: &Bench, aws: &Script) -> Said {
 fn every_provider_that_can_name_a_holder_has_a_case() {
     let tested: BTreeSet<&str> = cases::all().iter().map(|case| case.resource_type).collect();
     let excused: BTreeSet<&str> = WITHOUT_A_CASE.iter().flat_map(|(_, types)| *types).copied().collect();
-    let can_be_in_use = |known: &ebb_types::Type| known.method == Method::Provider && !known.in_use.is_empty();
-    let naming = ebb_types::all().filter(|known| known.has_holders || can_be_in_use(known) && !known.has_blockers);
+    let can_be_in_use = |known: &ebb_catalog::Type| known.method == Method::Provider && !known.in_use.is_empty();
+    let naming = ebb_catalog::all().filter(|known| known.has_holders || can_be_in_use(known) && !known.has_blockers);
     let untested: BTreeSet<&str> = naming.map(|known| known.name).filter(|name| !tested.contains(name)).collect();
     assert_eq!(untested, excused);
     for name in tested {
-        assert!(ebb_types::has_blockers(name), "the planner does not check {name}");
+        assert!(ebb_catalog::has_blockers(name), "the planner does not check {name}");
     }
 }
 

@@ -1,10 +1,10 @@
-//! Runs the provider of every type in `ebb-types`: each error code has the effect that the entry says, whoever
+//! Runs the provider of every type in `ebb-catalog`: each error code has the effect that the entry says, whoever
 //! created the resource.
 
 mod created_by;
 
-use ebb_core::{ErrorKind, Progress, ProvisionedBy};
-use ebb_types::{Match, Method, Type};
+use ebb_catalog::{Match, Method, Type};
+use ebb_model::{ErrorKind, Progress, ProvisionedBy};
 use serde_json::{Value, json};
 
 use crate::testing::{Bench, Script, existing};
@@ -81,7 +81,7 @@ pub(crate) struct Sample {
 
 impl Sample {
     pub(crate) fn of(name: &str) -> Self {
-        Sample { entry: ebb_types::find(name), by: ProvisionedBy::Sdk }
+        Sample { entry: ebb_catalog::find(name), by: ProvisionedBy::Sdk }
     }
 }
 
@@ -102,7 +102,7 @@ pub(crate) fn bench(sample: Sample) -> Bench {
 }
 
 fn providers() -> impl Iterator<Item = Sample> {
-    let entries = ebb_types::all().filter(|entry| entry.method == Method::Provider);
+    let entries = ebb_catalog::all().filter(|entry| entry.method == Method::Provider);
     entries.flat_map(|entry| [ProvisionedBy::Sdk, ProvisionedBy::CloudControl].map(|by| Sample { entry, by }))
 }
 

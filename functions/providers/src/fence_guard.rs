@@ -9,7 +9,7 @@ use aws_smithy_runtime_api::client::interceptors::context::BeforeSerializationIn
 use aws_smithy_runtime_api::client::orchestrator::Metadata;
 use aws_smithy_runtime_api::client::runtime_components::RuntimeComponents;
 use aws_smithy_types::config_bag::ConfigBag;
-use ebb_core::Fence;
+use ebb_model::Fence;
 
 tokio::task_local! {
     static FENCE: Arc<dyn Fence>;
@@ -57,7 +57,7 @@ fn is_read(operation: &str) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use ebb_core::{Code, Preflight, Progress};
+    use ebb_model::{Code, Preflight, Progress};
     use serde_json::json;
 
     use super::is_read;

@@ -4,8 +4,7 @@
 //! (`by_cloud_control`).
 
 use aws_smithy_async::future::pagination_stream::PaginationStream;
-use ebb_core::FinalSnapshot;
-use ebb_core::base::text;
+use ebb_model::{FinalSnapshot, text};
 use serde::{Deserialize, Serialize};
 
 use crate::prelude::*;
@@ -142,7 +141,7 @@ impl SnapshotInProgress {
         }
         let longest = cx.run.options.resource_timeout.wait(cx.known.name, MAX_WAIT);
         if cx.since(under_way.since) >= longest {
-            let waited = ebb_core::base::page::duration(longest.as_secs() * 1000);
+            let waited = ebb_model::time::words::duration(longest.as_secs() * 1000);
             let message = format!("the final snapshot {name} is not complete after {waited}: Ebb does not delete the resource");
             return Err(ProviderError::refuse(Code::FinalSnapshotTimeout, message));
         }

@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use ebb_core::{Code, Progress};
+use ebb_model::{Code, Progress};
 use ebb_testing::MemoryBucket;
 use serde_json::{Value, json};
 
@@ -132,7 +132,7 @@ async fn malformed_composite_ids_are_not_sent() {
 #[tokio::test(start_paused = true)]
 async fn no_id_makes_a_delete_function_panic() {
     let names: Vec<&str> =
-        ebb_types::all().map(|entry| entry.name).filter(|name| !name.contains('*')).chain(custom_and_unknown()).collect();
+        ebb_catalog::all().map(|entry| entry.name).filter(|name| !name.contains('*')).chain(custom_and_unknown()).collect();
     for (n, name) in names.into_iter().enumerate() {
         for (i, id) in IDS.into_iter().enumerate() {
             let [nothing, odd, same] = properties(id);

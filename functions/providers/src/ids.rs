@@ -1,8 +1,8 @@
 //! Reads recorded ids for AWS calls: refuses masked and empty ids, and splits composite ids at their `|`.
 
-use ebb_core::cdkd::resource::Masked;
-use ebb_core::{Code, ProvisionedBy, Resource, is_masked};
-use ebb_types::registry;
+use ebb_catalog::registry;
+use ebb_model::cdkd::resource::Masked;
+use ebb_model::{Code, ProvisionedBy, Resource, is_masked};
 use serde_json::Value;
 
 use crate::call::{ProviderError, Result};
@@ -114,7 +114,7 @@ pub(crate) fn check_id(is_valid: bool, expected: &str) -> Result<()> {
 
 #[cfg(test)]
 mod tests {
-    use ebb_core::Code;
+    use ebb_model::Code;
     use serde_json::{Value, json};
 
     use super::*;

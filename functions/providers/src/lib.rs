@@ -45,12 +45,12 @@ pub(crate) use call::ProviderError;
 use classify::classify;
 pub use clients::Clients;
 pub(crate) use delete_method::delete_method;
-use ebb_core::cdkd::state::Proof;
-use ebb_core::ports::blockers::Checked;
-use ebb_core::ports::encrypted::EncryptedData;
-use ebb_core::ports::standing::{Standing, Tags};
-use ebb_core::{Bucket, Code, Context, Current, DeleteError, Millis, Preflight, Progress, Provider, Resource};
-use ebb_types::{Method, Type};
+use ebb_catalog::{Method, Type};
+use ebb_model::cdkd::state::Proof;
+use ebb_model::provider::blockers::Checked;
+use ebb_model::provider::encrypted::EncryptedData;
+use ebb_model::provider::standing::{Standing, Tags};
+use ebb_model::{Bucket, Code, Context, Current, DeleteError, Millis, Preflight, Progress, Provider, Resource};
 pub use fence_guard::with_fence;
 
 use crate::blockers::Asker;
@@ -239,7 +239,7 @@ impl Providers {
     }
 
     fn cx<'a>(&'a self, resource: &Resource, ctx: &'a Context<'a>) -> Cx<'a> {
-        let known = ebb_types::find(&resource.resource_type);
+        let known = ebb_catalog::find(&resource.resource_type);
         Cx {
             ctx,
             aws: &self.clients,
@@ -351,7 +351,7 @@ mod tests {
             let mut bench = Bench::new("AWS::DynamoDB::Table", "orders", json!({}));
             bench.run.options.remove_protection = true;
             bench.resource.locations =
-                vec![ebb_core::cdkd::state::Location { account: Some(account.into()), region: Some(region.into()) }];
+                vec![ebb_model::cdkd::state::Location { account: Some(account.into()), region: Some(region.into()) }];
             let script = Script::new();
             assert_eq!(bench.delete(&script).await.unwrap_err().reason, code);
             assert_eq!(script.seen(), Vec::<String>::new());

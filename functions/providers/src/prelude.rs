@@ -3,10 +3,10 @@
 pub(crate) use std::time::Duration;
 
 #[cfg(test)]
-pub(crate) use ebb_core::Preflight;
-pub(crate) use ebb_core::cdkd::resource::{Masked, is_masked, is_true};
-pub(crate) use ebb_core::ports::blockers::{Class, Needs, Recorded};
-pub(crate) use ebb_core::{Arn, CallbackContext, Code, Current, DeleteError, ErrorKind, Millis, Progress, Reason, Resource};
+pub(crate) use ebb_model::Preflight;
+pub(crate) use ebb_model::cdkd::resource::{Masked, is_masked, is_true};
+pub(crate) use ebb_model::provider::blockers::{Class, Needs, Recorded};
+pub(crate) use ebb_model::{Arn, CallbackContext, Code, Current, DeleteError, ErrorKind, Millis, Progress, Reason, Resource};
 pub(crate) use serde_json::{Map, Value, json};
 
 pub(crate) use crate::arn::{any_name_of, name_of, same_region};

@@ -6,9 +6,9 @@ mod others;
 
 use std::collections::BTreeSet;
 
-use ebb_core::ports::blockers::{Action, Course};
-use ebb_core::{Code, Preflight, Progress};
-use ebb_types::Guard;
+use ebb_catalog::Guard;
+use ebb_model::provider::blockers::{Action, Course};
+use ebb_model::{Code, Preflight, Progress};
 use serde_json::json;
 
 use self::containers::{CONTAINERS, Container};
@@ -110,7 +110,7 @@ async fn every_other_refusal_is_the_same_with_all_options() {
             if !is_lifted {
                 assert_eq!(of_delete(&mut bench, &(case.aws)(true)).await, Some(case.code), "{situation}");
             }
-            bench.callback_context = ebb_core::CallbackContext::default();
+            bench.callback_context = ebb_model::CallbackContext::default();
             assert_eq!(of_delete(&mut bench, &(case.aws)(false)).await, None, "{situation}");
         }
     }
@@ -122,7 +122,7 @@ async fn every_other_refusal_is_the_same_with_all_options() {
 fn every_type_whose_contents_are_data_has_a_situation() {
     let others = others::cases().into_iter().map(|case| case.resource_type);
     let tested: BTreeSet<&str> = CONTAINERS.iter().map(|container| container.resource_type).chain(others).collect();
-    for known in ebb_types::all() {
+    for known in ebb_catalog::all() {
         let has_contents = crate::services::guards_data(&Bench::new(known.name, "x", json!({})).resource);
         assert!(!has_contents || tested.contains(known.name), "{}", known.name);
     }
@@ -130,10 +130,10 @@ fn every_type_whose_contents_are_data_has_a_situation() {
 
 /// The types with blockers, each with an ID that its question can read.
 fn asking() -> impl Iterator<Item = Bench> {
-    let asks = |known: &&ebb_types::Type| {
-        ebb_types::has_blockers(known.name) || matches!(known.guard, Some(Guard::Data | Guard::Contents))
+    let asks = |known: &&ebb_catalog::Type| {
+        ebb_catalog::has_blockers(known.name) || matches!(known.guard, Some(Guard::Data | Guard::Contents))
     };
-    ebb_types::all().filter(asks).map(|known| {
+    ebb_catalog::all().filter(asks).map(|known| {
         let mut bench = every_type::bench(Sample::of(known.name));
         (bench.own_contents, bench.own_workloads, bench.snapshots) = (Some(0), Some(Vec::new()), 1);
         bench.resource.snapshot = known.snapshot_quota.is_some();

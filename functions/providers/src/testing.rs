@@ -10,10 +10,10 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::Duration;
 
 use async_trait::async_trait;
-use ebb_core::ports::blockers::Checked;
-use ebb_core::ports::progress::Protection;
-use ebb_core::teardown::call;
-use ebb_core::{
+use ebb_engine::delete;
+use ebb_model::provider::blockers::Checked;
+use ebb_model::provider::progress::Protection;
+use ebb_model::{
     Bucket, BucketError, CallbackContext, Clock, Code, Context, DeleteError, ErrorKind, Fence, Millis, Preflight, Progress,
     ProvisionedBy, Resource, Run,
 };
@@ -212,7 +212,7 @@ impl Bench {
     /// The context of a call, for what is tested without one.
     pub(crate) fn cx<T>(&self, test: impl FnOnce(&Cx<'_>) -> T) -> T {
         let (ctx, aws) = (self.context(), Script::new().clients());
-        let known = ebb_types::find(&self.resource.resource_type);
+        let known = ebb_catalog::find(&self.resource.resource_type);
         test(&Cx {
             ctx: &ctx,
             aws: &aws,
@@ -236,7 +236,7 @@ impl Bench {
     pub(crate) async fn delete(&mut self, script: &Script) -> Result<Progress, DeleteError> {
         let providers = self.providers(script);
         let context = self.context();
-        let called = call::delete(&providers, &self.resource, &context);
+        let called = delete::delete(&providers, &self.resource, &context);
         let (answer, next) = with_fence(self.fence.clone(), called).await;
         self.callback_context = next;
         answer
@@ -252,52 +252,55 @@ impl Bench {
     /// Reads against `script` whether it exists, with a closed fence.
     pub(crate) async fn exists(&self, script: &Script) -> Result<bool, DeleteError> {
         self.fence(false);
-        with_fence(self.fence.clone(), ebb_core::Provider::exists(&self.providers(script), &self.resource, &self.context())).await
+        with_fence(self.fence.clone(), ebb_model::Provider::exists(&self.providers(script), &self.resource, &self.context()))
+            .await
     }
 
     /// Asks `script` for its snapshots and backups.
     pub(crate) async fn has_copies(&self, script: &Script) -> Result<bool, DeleteError> {
-        ebb_core::Provider::has_copies(&self.providers(script), &self.resource, &self.context()).await
+        ebb_model::Provider::has_copies(&self.providers(script), &self.resource, &self.context()).await
     }
 
-    pub(crate) async fn has_object_before(&self, time: ebb_core::Millis, script: &Script) -> bool {
-        ebb_core::Provider::has_object_before(&self.providers(script), &self.resource, &self.context(), time).await.unwrap()
+    pub(crate) async fn has_object_before(&self, time: ebb_model::Millis, script: &Script) -> bool {
+        ebb_model::Provider::has_object_before(&self.providers(script), &self.resource, &self.context(), time).await.unwrap()
     }
 
     /// Whether a plan says that the delete switches a protection off.
     pub(crate) async fn plans_to_unprotect(&self, script: &Script) -> bool {
-        let clear = ebb_core::TaskResult::new("Stack/Logical", 1, ebb_core::TaskOutcome::Checked(Preflight::Clear));
-        let result = ebb_core::teardown::effects::complete(clear, &self.providers(script), &self.resource, &self.context()).await;
+        let clear = ebb_engine::TaskResult::new("Stack/Logical", 1, ebb_engine::TaskOutcome::Checked(Preflight::Clear));
+        let result = ebb_engine::plan::complete(clear, &self.providers(script), &self.resource, &self.context()).await;
         result.reason == Some(Code::Protected.into())
     }
 
     pub(crate) async fn has_lasting_copies(&self, script: &Script) -> Result<bool, DeleteError> {
-        ebb_core::Provider::has_lasting_copies(&self.providers(script), &self.resource, &self.context()).await
+        ebb_model::Provider::has_lasting_copies(&self.providers(script), &self.resource, &self.context()).await
     }
 
     /// Asks `script` what this key encrypts, with a closed fence.
-    pub(crate) async fn encrypted(&self, script: &Script) -> ebb_core::ports::encrypted::EncryptedData {
+    pub(crate) async fn encrypted(&self, script: &Script) -> ebb_model::provider::encrypted::EncryptedData {
         self.fence(false);
         let providers = self.providers(script);
-        with_fence(self.fence.clone(), ebb_core::Provider::encrypted_by(&providers, &self.resource, &self.context()))
+        with_fence(self.fence.clone(), ebb_model::Provider::encrypted_by(&providers, &self.resource, &self.context()))
             .await
             .unwrap()
     }
 
     /// Asks `script` who else has it.
-    pub(crate) async fn standing(&self, script: &Script) -> Result<ebb_core::ports::standing::Standing, DeleteError> {
-        ebb_core::Provider::standing(&self.providers(script), &self.resource, &self.context()).await
+    pub(crate) async fn standing(&self, script: &Script) -> Result<ebb_model::provider::standing::Standing, DeleteError> {
+        ebb_model::Provider::standing(&self.providers(script), &self.resource, &self.context()).await
     }
 
     /// Asks `script` what the tree of this CloudFormation stack owns.
-    pub(crate) async fn tree(&self, stack_id: &str, script: &Script) -> ebb_core::ports::standing::Standing {
-        ebb_core::Provider::cloudformation_tree(&self.providers(script), stack_id, &self.resource, &self.context()).await.unwrap()
+    pub(crate) async fn tree(&self, stack_id: &str, script: &Script) -> ebb_model::provider::standing::Standing {
+        ebb_model::Provider::cloudformation_tree(&self.providers(script), stack_id, &self.resource, &self.context())
+            .await
+            .unwrap()
     }
 
     /// Asks `script` for its tags, with a closed fence.
-    pub(crate) async fn tags(&self, script: &Script) -> Result<ebb_core::ports::standing::Tags, DeleteError> {
+    pub(crate) async fn tags(&self, script: &Script) -> Result<ebb_model::provider::standing::Tags, DeleteError> {
         self.fence(false);
-        with_fence(self.fence.clone(), ebb_core::Provider::tags(&self.providers(script), &self.resource, &self.context())).await
+        with_fence(self.fence.clone(), ebb_model::Provider::tags(&self.providers(script), &self.resource, &self.context())).await
     }
 
     /// The preflight check against `script`.
@@ -309,7 +312,7 @@ impl Bench {
     pub(crate) async fn check(&self, script: &Script) -> Checked {
         let providers = self.providers(script);
         let context = self.context();
-        with_fence(self.fence.clone(), call::check(&providers, &self.resource, &context)).await
+        with_fence(self.fence.clone(), delete::check(&providers, &self.resource, &context)).await
     }
 }
 
@@ -319,7 +322,7 @@ pub(crate) const NO_INSTANCES: &str = "<DescribeDBInstancesResponse><DescribeDBI
 /// Adds the call that reads the protection, or the call that sets it, with the protection on or off.
 type Scripted<'a> = &'a dyn Fn(Script, bool) -> Script;
 
-/// Tests that [`ebb_core::teardown::call`] can read and set the protection of a type: it is off before the delete, on again after a
+/// Tests that [`ebb_engine::delete`] can read and set the protection of a type: it is off before the delete, on again after a
 /// delete that `fails`, and the preflight check names it.
 pub(crate) async fn assert_protection(
     bench: impl Fn() -> Bench,

@@ -1,7 +1,7 @@
 //! The class of a blocker that names the resource as its parent, where that does not tell whether it will still be there at the
 //! delete. A stack that Ebb can delete without an option must not be refused for it.
 
-use ebb_core::ports::blockers::{Course, Identity};
+use ebb_model::provider::blockers::{Course, Identity};
 
 use crate::blockers::Asker;
 use crate::prelude::*;
@@ -18,7 +18,9 @@ pub(crate) async fn added(cx: &Cx<'_>) -> Result<Class> {
 pub(crate) async fn has_handler(cx: &Cx<'_>) -> Result<bool> {
     let may_remove = |recorded: &Recorded| {
         let name = &recorded.resource_type;
-        recorded.course == Course::Goes && ebb_types::is_custom_resource(name) && ebb_types::network::may_create_anything(name)
+        recorded.course == Course::Goes
+            && ebb_catalog::is_custom_resource(name)
+            && ebb_catalog::network::may_create_anything(name)
     };
     Ok(cx.inventory.recorded().await?.iter().any(may_remove))
 }

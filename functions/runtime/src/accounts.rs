@@ -13,9 +13,9 @@ use aws_sdk_s3::Client;
 use aws_sdk_s3::error::ProvideErrorMetadata;
 use aws_sdk_s3::types::BucketLocationConstraint;
 use choice::{Candidates, Probe};
-use ebb_core::{Accounts, Bucket, BucketErrorKind, Caller, Millis, Result, RunResult, StateBucket, Target};
+use ebb_model::{Accounts, Bucket, BucketErrorKind, Caller, Millis, Result, RunResult, StateBucket, Target};
 use ebb_store::S3Bucket;
-use ebb_store::s3::{client, error_of, text_of};
+use ebb_store::bucket::s3::{client, error_of, text_of};
 use tokio::sync::Mutex;
 
 use crate::Sessions;

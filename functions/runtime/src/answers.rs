@@ -3,9 +3,9 @@
 
 use std::time::Duration;
 
-use ebb_core::ports::Services;
-use ebb_core::tell::answer::{Address, Answer};
-use ebb_core::{Caller, Put, Refusal, Result, RunResult, When};
+use ebb_api::answer::{Address, Answer};
+use ebb_model::aws::Services;
+use ebb_model::{Caller, Put, Refusal, Result, RunResult, When};
 
 const TRIES: u32 = 3;
 /// A function ends after a minute, and has more to do than this.

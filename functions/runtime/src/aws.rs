@@ -2,9 +2,8 @@
 
 use std::sync::Arc;
 
-use ebb_core::Clock;
-use ebb_core::ports::Services;
-use ebb_core::request::command::Defaults;
+use ebb_model::Clock;
+use ebb_model::aws::{Defaults, Services};
 
 use crate::{AwsAccounts, Sessions, SfnExecutions, SystemClock};
 

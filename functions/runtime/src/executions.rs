@@ -6,8 +6,8 @@ use aws_sdk_sfn::error::ProvideErrorMetadata;
 use aws_sdk_sfn::types::ExecutionStatus;
 use aws_smithy_types::DateTime;
 use aws_types::SdkConfig;
-use ebb_core::{Arn, End, Execution, ExecutionArn, Executions, Millis, RunError, RunResult};
-use ebb_store::s3::code_and_message;
+use ebb_model::{Arn, End, Execution, ExecutionArn, Executions, Millis, RunError, RunResult};
+use ebb_store::bucket::s3::code_and_message;
 
 /// Each of them then takes a call of DescribeExecution.
 const MAX_RUNNING: i32 = 50;

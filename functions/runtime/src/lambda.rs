@@ -1,8 +1,8 @@
 //! Connects a function to the Lambda runtime: JSON requests, JSON answers, and errors with stable names that the state machines
 //! match on. A function's `main` calls [`serve`].
 
-use ebb_core::base::{protocol, text};
-use ebb_core::{RunError, RunResult};
+use ebb_api::protocol;
+use ebb_model::{RunError, RunResult, text};
 use lambda_runtime::{Diagnostic, LambdaEvent, service_fn};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Deserializer};
@@ -106,7 +106,7 @@ fn without_values(message: &str) -> String {
 
 #[cfg(test)]
 mod tests {
-    use ebb_core::tell::payload::PlannerRequest;
+    use ebb_api::payload::PlannerRequest;
     use serde_json::json;
 
     use super::*;

@@ -3,9 +3,10 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use ebb_core::ports::Services;
-use ebb_core::tell::client::Place;
-use ebb_core::{Bucket, Caller, Guardrails, Result, RunError, RunResult, StackKey, StateBucket, is_region};
+use ebb_api::query::Place;
+use ebb_engine::Guardrails;
+use ebb_model::aws::Services;
+use ebb_model::{Bucket, Caller, Result, RunError, RunResult, StackKey, StateBucket, is_region};
 use ebb_store::{keys_under, regions_of};
 
 pub struct OpenPlace {

@@ -1,7 +1,7 @@
 //! Whether a target role has the rights of this version. Other people deploy it, and often later than the installation.
 
-use ebb_core::base::protocol::VERSION;
-use ebb_core::{Accounts, Result, Target};
+use ebb_api::protocol::VERSION;
+use ebb_model::{Accounts, Result, Target};
 
 /// The tag of `infra/target-role.source.yaml`, and its value. That rises with the role's rights.
 const TAG: &str = "ebb:rights-version";

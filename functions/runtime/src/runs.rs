@@ -4,12 +4,12 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use ebb_core::base::refusal::Choice;
-use ebb_core::base::{json, text};
-use ebb_core::cdkd::state::peek_region;
-use ebb_core::ports::Services;
-use ebb_core::{Bucket, Caller, Execution, ExecutionArn, Guardrails, Millis, Request, Result, Run, RunError, RunResult, run_id};
-use ebb_store::state_file::of_journal;
+use ebb_engine::Guardrails;
+use ebb_model::aws::Services;
+use ebb_model::cause::refusal::Choice;
+use ebb_model::cdkd::state::peek_region;
+use ebb_model::{Bucket, Caller, Execution, ExecutionArn, Millis, Request, Result, Run, RunError, RunResult, json, run_id, text};
+use ebb_store::cdkd::state_file::of_journal;
 use ebb_store::{keys_under, leftovers, not_found};
 
 use crate::Failure;
@@ -92,7 +92,7 @@ fn in_several_regions(run: &Run, what: &str, regions: &[String]) -> RunError {
     let names: Vec<String> = regions.iter().map(|region| text::ascii(region)).collect();
     let message = format!("{} has {what} in {}: set `region` to one of them", text::display(&run.stack), names.join(", "));
     let mut error = RunResult::InvalidRequest.because(message);
-    for region in regions.iter().filter(|region| ebb_core::is_region(region)) {
+    for region in regions.iter().filter(|region| ebb_model::is_region(region)) {
         error = error.or_choose(Choice::new(&format!("To start the teardown in {region}"), "region", region.as_str()));
     }
     error
@@ -127,7 +127,7 @@ async fn only_region(bucket: &dyn Bucket, run: &Run) -> Result<String> {
     let stack = text::display(&run.stack);
     let refuse = |message: String| Err(RunResult::InvalidRequest.because(message));
     match regions.iter().collect::<Vec<_>>()[..] {
-        [region] if ebb_core::base::names::is_region(region) => Ok(region.clone()),
+        [region] if ebb_model::id::names::is_region(region) => Ok(region.clone()),
         [region] => refuse(format!("the key of the state of {stack} contains {}, which is not a region", text::ascii(region))),
         [] if has_legacy => refuse(format!("the key of the state of {stack} contains no region: set `region`")),
         [] => Err(not_found(bucket, run).await),

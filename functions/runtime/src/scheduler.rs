@@ -6,9 +6,9 @@ use async_trait::async_trait;
 use aws_sdk_scheduler::operation::list_schedules::builders::ListSchedulesFluentBuilder;
 use aws_sdk_scheduler::types::{ActionAfterCompletion, ScheduleState};
 use aws_types::SdkConfig;
-use ebb_core::tell::schedule::{Definition, Starts};
-use ebb_core::{Millis, Result, RunResult};
-use ebb_store::s3::code_and_message;
+use ebb_api::schedule::{Definition, Starts};
+use ebb_model::{Millis, Result, RunResult};
+use ebb_store::bucket::s3::code_and_message;
 use ebb_store::try_at_once;
 
 use crate::executions::millis;

@@ -16,8 +16,8 @@ use aws_sdk_sts::types::Tag;
 use aws_smithy_http_client::tls;
 use aws_smithy_types::retry::RetryConfig;
 use aws_types::SdkConfig;
-use ebb_core::{Clock, Millis, Result, RunError, RunResult, Target};
-use ebb_store::s3::text_of;
+use ebb_model::{Clock, Millis, Result, RunError, RunResult, Target};
+use ebb_store::bucket::s3::text_of;
 use tokio::sync::{Mutex, OnceCell};
 
 /// The version of the SDK's default behavior. It is fixed, so that an upgrade of the SDK does not change it.

@@ -1,9 +1,9 @@
-//! The system's clock. Only this module reads the time or sleeps; all other code uses an [`ebb_core::Clock`].
+//! The system's clock. Only this module reads the time or sleeps; all other code uses an [`ebb_model::Clock`].
 
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use async_trait::async_trait;
-use ebb_core::{Clock, Millis};
+use ebb_model::{Clock, Millis};
 
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct SystemClock;

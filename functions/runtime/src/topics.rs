@@ -2,8 +2,8 @@
 
 use async_trait::async_trait;
 use aws_types::SdkConfig;
-use ebb_core::{Result, RunResult};
-use ebb_store::s3::code_and_message;
+use ebb_model::{Result, RunResult};
+use ebb_store::bucket::s3::code_and_message;
 
 #[async_trait]
 pub trait Topics: Send + Sync {

@@ -6,25 +6,26 @@ use std::collections::{BTreeMap, HashMap};
 use std::sync::{Arc, Mutex, PoisonError};
 
 use bytes::Bytes;
-use ebb_core::cdkd::deployment::Deployment;
-use ebb_core::cdkd::encoding::Encoding;
-use ebb_core::cdkd::identity::Hash;
-use ebb_core::cdkd::keys::{StateKey, parse_state_key, states_index};
-use ebb_core::cdkd::state::{Schemas, peek_region};
-use ebb_core::stays::neighbours::reads_by_use;
-use ebb_core::stays::neighbours::state_summary::RULES;
-use ebb_core::sweep::tree::{ListedState, Tree, trees};
-use ebb_core::{
+use ebb_engine::StateSummary;
+use ebb_engine::neighbours::reads_by_use;
+use ebb_engine::neighbours::state_summary::RULES;
+use ebb_engine::sweep::tree::{ListedState, Tree, trees};
+use ebb_model::cdkd::deployment::Deployment;
+use ebb_model::cdkd::encoding::Encoding;
+use ebb_model::cdkd::identity::Hash;
+use ebb_model::cdkd::keys::{StateKey, parse_state_key, states_index};
+use ebb_model::cdkd::state::{Schemas, peek_region};
+use ebb_model::{
     Bucket, BucketError, BucketErrorKind, Layout, ListedObject, Object, RunError, RunResult, StackKey, StackRef, StateDoc,
-    StateSummary,
 };
 use serde::{Deserialize, Serialize};
 
 use self::fetched::FetchedStates;
 use self::file::{FEW, IndexFile};
-use crate::pieces::{self, Outline};
-use crate::stack_history::{KnownHistories, KnownRuns};
-use crate::state_file::of_journal;
+use crate::cdkd::pieces;
+use crate::cdkd::pieces::Outline;
+use crate::cdkd::stack_history::{KnownHistories, KnownRuns};
+use crate::cdkd::state_file::of_journal;
 use crate::{ListedStack, at_once, objects_under};
 
 mod fetched;

@@ -1,4 +1,4 @@
-//! The locks of a stack and of the stacks nested in it. `ebb_core::lock` decides which request is next and what a reply means;
+//! The locks of a stack and of the stacks nested in it. `ebb_engine::lock` decides which request is next and what a reply means;
 //! this module sends the requests. Nothing is cached: every call reads the lock again.
 
 mod activity;
@@ -8,15 +8,13 @@ mod tree;
 
 pub use activity::is_active;
 use drive::drive;
-use ebb_core::base::text;
-use ebb_core::lock::{
+use ebb_engine::lock::{
     Acquire, Acquired, AcquiredBy, Close, Closed, FenceView, Identity, LockError, ReadAt, Reading, Release, Released, Renew,
     Renewed, fence,
 };
-use ebb_core::{Bucket, BucketError, Clock, Millis, Result, Run, RunError, RunResult, StackKey};
-pub(crate) use foreign::is_held;
-pub(crate) use foreign::locked_parent;
+use ebb_model::{Bucket, BucketError, Clock, Millis, Result, Run, RunError, RunResult, StackKey, text};
 pub use foreign::{in_the_way, is_held_by_other};
+pub(crate) use foreign::{is_held, locked_parent};
 pub(crate) use tree::with_journals;
 pub use tree::{locks, tree};
 

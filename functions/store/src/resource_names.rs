@@ -1,14 +1,16 @@
-//! Reads what the names in `retainResources` and `confirmResources` can mean. `ebb_core::request::resource_names` has the rule.
+//! Reads what the names in `retainResources` and `confirmResources` can mean. `ebb_model::request::resource_names` has the rule.
 
 use std::collections::BTreeSet;
 
-use ebb_core::record::leftovers::{Entry, Kind, List, Lives};
-use ebb_core::request::resource_names::{Candidate, LeftoverNames, are_known, refuse_inherited_confirmation, resolve};
-use ebb_core::request::split_id;
-use ebb_core::{Bucket, Result, Run, migrate};
+use ebb_engine::leftovers::{Entry, Kind, List, Lives};
+use ebb_engine::migrate;
+use ebb_model::request::resource_names::{Candidate, LeftoverNames, are_known, refuse_inherited_confirmation, resolve};
+use ebb_model::request::split_id;
+use ebb_model::{Bucket, Result, Run};
 
-use crate::state_file::tree;
-use crate::{keys_under, leftovers, lock, saved_rows};
+use crate::cdkd::state_file::tree;
+use crate::leftovers::saved_rows;
+use crate::{keys_under, leftovers, lock};
 
 /// How many of the stack's run records are read at most.
 const MAX_RECORDS: usize = 50;

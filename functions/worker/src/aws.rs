@@ -7,7 +7,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use async_trait::async_trait;
 use aws_types::SdkConfig;
 use aws_types::region::Region;
-use ebb_core::{Bucket, Provider, Result, Run};
+use ebb_model::{Bucket, Provider, Result, Run};
 use ebb_providers::{Clients, Providers};
 use ebb_runtime::Sessions;
 
@@ -64,7 +64,7 @@ impl ProviderFactory for AwsProviders {
 
 #[cfg(test)]
 mod tests {
-    use ebb_core::Target;
+    use ebb_model::Target;
     use ebb_testing::VirtualClock;
 
     use super::*;

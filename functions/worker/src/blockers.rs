@@ -2,10 +2,11 @@
 
 use std::sync::Arc;
 
-use ebb_core::ports::blockers::{Action, Findings};
-use ebb_core::{Context, Preflight, Provider, Resource, TaskOutcome};
+use ebb_catalog::CDK_EKS_CLUSTER;
+use ebb_engine::TaskOutcome;
+use ebb_model::provider::blockers::{Action, Findings};
+use ebb_model::{Context, Preflight, Provider, Resource};
 use ebb_providers::with_fence;
-use ebb_types::CDK_EKS_CLUSTER;
 
 use crate::fence::ReadOnly;
 use crate::outcome::redacted;
@@ -31,7 +32,7 @@ pub(crate) async fn after(
 
 /// `None` without an answer: then the record still has what the check has found.
 pub(crate) async fn staying(provider: &dyn Provider, resource: &Resource, ctx: &Context<'_>) -> Option<Findings> {
-    if !ebb_types::find(&resource.resource_type).has_blockers || !ctx.has_time() {
+    if !ebb_catalog::find(&resource.resource_type).has_blockers || !ctx.has_time() {
         return None;
     }
     read(provider, resource, ctx).await

@@ -1,8 +1,9 @@
 //! Makes all checks of a wave in one call, in which they share their reads. The plan of a sweep then also takes one function
 //! for each stack, and not one for each resource. A new account can run only ten functions at the same time.
 
-use ebb_core::tell::payload::{CheckAllRequest, DeleteRequest};
-use ebb_core::{Millis, RunResult, Task, TaskResult};
+use ebb_api::payload::{CheckAllRequest, DeleteRequest};
+use ebb_engine::{Task, TaskResult};
+use ebb_model::{Millis, RunResult};
 use ebb_providers::with_shared_reads;
 use ebb_runtime::Failure;
 use ebb_store::at_once;

@@ -1,10 +1,10 @@
 //! Asks whether a CloudFormation stack owns the data that a delete would remove. The planner decides which tasks ask.
 
-use ebb_core::base::text;
-use ebb_core::record::wave::{EmptiedStore, Owned, OwnerDoubt, StackQuestion};
-use ebb_core::stays::rule::emptied_by_helper;
-use ebb_core::teardown::call;
-use ebb_core::{Code, DeleteError, ErrorKind, Preflight, Resource, Row};
+use ebb_engine::delete;
+use ebb_engine::record::wave::{EmptiedStore, Owned, OwnerDoubt, StackQuestion};
+use ebb_engine::retention::needs::emptied_by_helper;
+use ebb_model::provider::denial;
+use ebb_model::{Code, DeleteError, ErrorKind, Preflight, Resource, Row, text};
 
 use crate::delete::Subject;
 
@@ -23,7 +23,7 @@ pub(crate) struct Answer {
 
 /// Where the organization forbids CloudFormation, no stack of it exists. That holds only until CloudFormation has given an answer.
 fn is_forbidden(error: &DeleteError) -> bool {
-    error.kind == ErrorKind::Denied && call::is_by_service_control_policy(&error.message)
+    error.kind == ErrorKind::Denied && denial::is_by_service_control_policy(&error.message)
 }
 
 /// Without an answer, the delete does not begin unless the request confirms the resource.
@@ -32,7 +32,7 @@ fn unanswered(Subject { resource, ctx, .. }: Subject<'_>, mut error: DeleteError
         return Answer::default();
     }
     error.message = format!("CloudFormation did not say what it owns: {}", error.message);
-    match call::after_error(error) {
+    match delete::after_error(error) {
         Preflight::Clear => Answer::default(),
         stop => Answer { stop: Some(stop), doubt: Some(OwnerDoubt::NoAnswer), owned: None },
     }

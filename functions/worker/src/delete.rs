@@ -3,17 +3,16 @@
 
 use std::sync::Arc;
 
-use ebb_core::cdkd::state::{Origin, Schemas, record_set_group};
-use ebb_core::ports::blockers::Checked;
-use ebb_core::record::wave::OwnerQuestion;
-use ebb_core::teardown::{call, effects};
-use ebb_core::tell::payload::DeleteRequest;
-use ebb_core::{
-    Bucket, CallbackContext, Code, Context, Fence, Millis, Node, Preflight, Provider, Resource, Row, Run, RunError, StackKey,
-    Task, TaskMode, TaskOutcome, TaskResult,
+use ebb_api::payload::DeleteRequest;
+use ebb_engine::record::wave::OwnerQuestion;
+use ebb_engine::{Node, Task, TaskMode, TaskOutcome, TaskResult, delete, plan};
+use ebb_model::cdkd::state::{Origin, Schemas, record_set_group};
+use ebb_model::provider::blockers::Checked;
+use ebb_model::{
+    Bucket, CallbackContext, Code, Context, Fence, Millis, Preflight, Provider, Resource, Row, Run, RunError, StackKey,
 };
 use ebb_providers::with_fence;
-use ebb_store::retained::is_saved_meanwhile;
+use ebb_store::marks::retained::is_saved_meanwhile;
 
 use crate::fence::{LockFence, ReadOnly};
 use crate::holders::Holders;
@@ -264,13 +263,13 @@ impl Job<'_> {
             return Ok(());
         }
         let Subject { provider, resource, ctx } = subject;
-        let checked = with_fence(Arc::new(ReadOnly), call::check(provider, resource, &ctx)).await;
+        let checked = with_fence(Arc::new(ReadOnly), delete::check(provider, resource, &ctx)).await;
         let Checked { preflight, blockers, bookmark } = checked;
         // The planner would take a delete with a callback context for one that has begun, and would not check it again.
         let callback_context = bookmark.filter(|_| self.task.is_preflight()).map(CallbackContext::from);
         let blockers = redacted(blockers, resource);
         let result = TaskResult { blockers, callback_context, ..of_preflight(self.blank(), resource, preflight) };
-        let result = with_fence(Arc::new(ReadOnly), effects::complete(result, provider, resource, &ctx)).await;
+        let result = with_fence(Arc::new(ReadOnly), plan::complete(result, provider, resource, &ctx)).await;
         // A reason tells of a protection that the delete would switch off. Only the planner knows whether a bound run's plan shows it.
         let is_clear = result.outcome == TaskOutcome::Checked(Preflight::Clear) && result.reason.is_none();
         if is_clear && !self.task.is_preflight() { Ok(()) } else { Err(Box::new(result)) }

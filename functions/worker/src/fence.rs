@@ -1,11 +1,11 @@
 //! The fence of one invocation. A changing call starts only if the lock of the resource's stack was read at most ten seconds ago
-//! and allows it. The rules are in `ebb_core::lock`.
+//! and allows it. The rules are in `ebb_engine::lock`.
 
 use std::sync::{Arc, Mutex, PoisonError};
 
 use async_trait::async_trait;
-use ebb_core::lock::{FenceView, Shut};
-use ebb_core::{Bucket, Clock, DeleteError, Fence, Millis, Run, StackKey};
+use ebb_engine::lock::{FenceView, Shut};
+use ebb_model::{Bucket, Clock, DeleteError, Fence, Millis, Run, StackKey};
 use ebb_store::lock::read_fence;
 
 /// If the last reading is older than this, `check` reads the lock again, although the reading may still be valid.

@@ -3,13 +3,15 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use ebb_core::base::nesting;
-use ebb_core::lock::Reading;
-use ebb_core::record::leftovers::{List, Lives};
-use ebb_core::record::mark::{Gone, Holder, HolderKind, Question};
-use ebb_core::{Bucket, BucketErrorKind, Context, Provider, Resource, Row, StackKey, migrate};
+use ebb_engine::leftovers::{List, Lives};
+use ebb_engine::lock::Reading;
+use ebb_engine::marks::holder::{Gone, Holder, HolderKind, Question};
+use ebb_engine::migrate;
+use ebb_model::id::nesting;
+use ebb_model::{Bucket, BucketErrorKind, Context, Provider, Resource, Row, StackKey};
 use ebb_providers::with_fence;
-use ebb_store::{leftovers, marks, saved_rows};
+use ebb_store::leftovers::saved_rows;
+use ebb_store::{leftovers, marks};
 
 use crate::Deps;
 use crate::fence::ReadOnly;

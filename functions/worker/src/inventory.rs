@@ -3,15 +3,16 @@
 use std::sync::Arc;
 
 use async_trait::async_trait;
-use ebb_core::ports::blockers::{Course, Identity, Inventory, Recorded};
-use ebb_core::request::split_id;
-use ebb_core::teardown::plan::count_within;
-use ebb_core::{
-    Bucket, Code, DeleteError, ErrorKind, Fate, Guardrails, Node, ResourceRecord, Result, Row, Run, RunError, RunRecord,
-    RunResult, StackKey, StackRef, StateDoc, Status, is_custom_resource,
-};
-use ebb_store::prefixes::Prefixes;
-use ebb_store::{Content, IndexedState, StateIndex, at_once, earlier_plans, lock, record_file, state_file, try_at_once};
+use ebb_catalog::is_custom_resource;
+use ebb_engine::waves::count_within;
+use ebb_engine::{Fate, Guardrails, Node, ResourceRecord, RunRecord, Status};
+use ebb_model::provider::blockers::{Course, Identity, Inventory, Recorded};
+use ebb_model::request::split_id;
+use ebb_model::{Bucket, Code, DeleteError, ErrorKind, Result, Row, Run, RunError, RunResult, StackKey, StackRef, StateDoc};
+use ebb_store::cdkd::prefixes::Prefixes;
+use ebb_store::cdkd::state_file;
+use ebb_store::record::earlier_plans;
+use ebb_store::{Content, IndexedState, StateIndex, at_once, lock, record, try_at_once};
 use tokio::sync::OnceCell;
 
 /// What the run record says about the resources of the run.
@@ -53,7 +54,7 @@ impl<'a> StoredInventory<'a> {
 
     /// The record, and not the states: it still has what is deleted.
     async fn read_record(&self) -> Result<OfRun> {
-        let found = record_file::read(&*self.bucket, self.run).await?;
+        let found = record::read(&*self.bucket, self.run).await?;
         let record = found.ok_or_else(|| RunResult::RunRecordLost.because("the run record does not exist"))?.record;
         let deleted = record.resources.values().filter(|row| row.status == Status::Deleted);
         let left_behind = deleted.flat_map(|row| row.blockers.staying(true)).map(|(identity, _)| identity.clone()).collect();
@@ -132,7 +133,7 @@ impl<'a> StoredInventory<'a> {
 
     async fn read_others(&self) -> Result<Vec<(String, IndexedState)>> {
         let (run, index) = (self.run, StateIndex::read_only());
-        let is_own = |other: &StackRef| other.region == run.region && ebb_core::root_of(&other.stack) == run.stack;
+        let is_own = |other: &StackRef| other.region == run.region && ebb_model::root_of(&other.stack) == run.stack;
         let prefixes =
             Prefixes { bucket: &*self.bucket, index: &index, key: &run.key(), ignored: &self.guardrails.ignored_prefixes };
         Ok(prefixes.states(is_own).await?.states)
@@ -143,7 +144,7 @@ impl<'a> StoredInventory<'a> {
         for (prefix, IndexedState { listed, content }) in self.others.get_or_try_init(|| self.read_others()).await? {
             let Content::Summary(entry) = content else { continue };
             let region = listed.region.as_deref().unwrap_or(&self.run.region);
-            let is_near = region == self.run.region || ebb_types::is_global(&identity.resource_type);
+            let is_near = region == self.run.region || ebb_catalog::is_global(&identity.resource_type);
             if !is_near || !entry.summary.types.contains(&identity.resource_type) {
                 continue;
             }

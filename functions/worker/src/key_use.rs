@@ -1,16 +1,18 @@
-//! The part of a key's check that asks what it encrypts. [`ebb_core::stays::key_use`] has the rule.
+//! The part of a key's check that asks what it encrypts. [`ebb_engine::retention::key_use`] has the rule.
 
 use std::sync::Arc;
 
-use ebb_core::ports::blockers::{Course, Recorded};
-use ebb_core::ports::encrypted::{EncryptedData, Gap};
-use ebb_core::record::foreseen::Effect;
-use ebb_core::record::key_use::KeyUse;
-use ebb_core::record::leftovers::List;
-use ebb_core::stays::key_use::{Knowledge, if_going, judge};
-use ebb_core::{Bucket, Code, Context, Result, RunResult, TaskResult};
+use ebb_engine::TaskResult;
+use ebb_engine::leftovers::List;
+use ebb_engine::plan::foreseen::Effect;
+use ebb_engine::record::key_use::KeyUse;
+use ebb_engine::retention::key_use::{Knowledge, if_going, judge};
+use ebb_model::provider::blockers::{Course, Recorded};
+use ebb_model::provider::encrypted::{EncryptedData, Gap};
+use ebb_model::{Bucket, Code, Context, Result, RunResult};
 use ebb_providers::with_fence;
-use ebb_store::{earlier_plans, leftovers, record_file};
+use ebb_store::record::earlier_plans;
+use ebb_store::{leftovers, record};
 
 use crate::delete::Subject;
 use crate::fence::ReadOnly;
@@ -52,7 +54,7 @@ pub(crate) async fn add(
 }
 
 async fn judged(data: &EncryptedData, ctx: &Context<'_>, bucket: &dyn Bucket) -> Result<KeyUse> {
-    let found = record_file::read(bucket, ctx.run).await?;
+    let found = record::read(bucket, ctx.run).await?;
     let record = found.ok_or_else(|| RunResult::RunRecordLost.because("the run record does not exist"))?.record;
     let mut list = List::default();
     if data.gaps.iter().any(|(_, gap)| *gap == Gap::Withheld) {

@@ -6,16 +6,15 @@
 
 use std::sync::Arc;
 
-use ebb_core::base::nesting;
-use ebb_core::cdkd::state::{Proof, Schemas};
-use ebb_core::record::leftovers::{Entry, List, Lives, WhyEntryStays};
-use ebb_core::stays::leftovers::whole_of;
-use ebb_core::{
-    Bucket, Code, Context, DeleteError, ErrorKind, Guardrails, Millis, Preflight, Provider, Resource, Row, Run, RunError, Task,
-    TaskMode, TaskOutcome, TaskResult,
-};
+use ebb_engine::leftovers::parts::whole_of;
+use ebb_engine::leftovers::{Entry, List, Lives, WhyEntryStays};
+use ebb_engine::{Guardrails, Task, TaskMode, TaskOutcome, TaskResult};
+use ebb_model::cdkd::state::{Proof, Schemas};
+use ebb_model::id::nesting;
+use ebb_model::{Bucket, Code, Context, DeleteError, ErrorKind, Millis, Preflight, Provider, Resource, Row, Run, RunError};
 use ebb_providers::with_fence;
-use ebb_store::{leftovers, saved_rows};
+use ebb_store::leftovers;
+use ebb_store::leftovers::saved_rows;
 
 use crate::fence::ReadOnly;
 use crate::outcome::unavailable;
@@ -202,7 +201,7 @@ impl Check<'_> {
 /// For a leftover that stays anyway. If CloudFormation lets it go later, its entry must not count as old. No stack can have a copy.
 pub(crate) async fn is_in_cloudformation(provider: &dyn Provider, resource: &Resource, ctx: &Context<'_>) -> bool {
     ctx.run.is_of_leftovers()
-        && !ebb_types::copies::is_copy(&resource.resource_type)
+        && !ebb_catalog::copies::is_copy(&resource.resource_type)
         && with_fence(Arc::new(ReadOnly), provider.standing(resource, ctx)).await.is_ok_and(|found| found.is_in_cloudformation)
 }
 

@@ -26,13 +26,14 @@ use std::sync::Arc;
 
 use async_trait::async_trait;
 pub use aws::AwsProviders;
-use ebb_core::base::nesting;
-use ebb_core::ports::Services;
-use ebb_core::tell::payload::{DeleteRequest, WorkerRequest};
-use ebb_core::{Bucket, Guardrails, Provider, Result, Run, RunError, RunResult, StackKey, TaskOutcome, TaskResult};
+use ebb_api::payload::{DeleteRequest, WorkerRequest};
+use ebb_engine::{Guardrails, TaskOutcome, TaskResult};
+use ebb_model::aws::Services;
+use ebb_model::id::nesting;
+use ebb_model::{Bucket, Provider, Result, Run, RunError, RunResult, StackKey};
 use ebb_providers::with_shared_reads;
 use ebb_runtime::Failure;
-use ebb_store::results;
+use ebb_store::record::results;
 use serde_json::{Value, json};
 
 /// Creates providers: for AWS in the Lambda function, for a model of AWS in the simulation.

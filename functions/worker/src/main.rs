@@ -1,6 +1,6 @@
 use std::sync::Arc;
 
-use ebb_core::Guardrails;
+use ebb_engine::Guardrails;
 use ebb_runtime::{aws, lambda, serve};
 use ebb_worker::{AwsProviders, Deps, answer};
 

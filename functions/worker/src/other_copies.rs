@@ -3,8 +3,9 @@
 
 use std::sync::Arc;
 
-use ebb_core::record::mark::{Holder, OtherCopies};
-use ebb_core::{Code, DeleteError, ErrorKind, Node, Preflight, Row, Task, TaskMode, TaskOutcome, TaskResult};
+use ebb_engine::marks::holder::{Holder, OtherCopies};
+use ebb_engine::{Node, Task, TaskMode, TaskOutcome, TaskResult};
+use ebb_model::{Code, DeleteError, ErrorKind, Preflight, Row};
 use ebb_providers::with_fence;
 
 use crate::fence::ReadOnly;

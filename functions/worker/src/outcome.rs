@@ -1,9 +1,8 @@
 //! Converts a provider's answer into the result of a task.
 
-use ebb_core::ports::blockers::Findings;
-use ebb_core::{
-    CallbackContext, Code, DeleteError, ErrorKind, Millis, Preflight, Progress, Resource, RunError, TaskOutcome, TaskResult,
-};
+use ebb_engine::{TaskOutcome, TaskResult};
+use ebb_model::provider::blockers::Findings;
+use ebb_model::{CallbackContext, Code, DeleteError, ErrorKind, Millis, Preflight, Progress, Resource, RunError};
 
 use crate::redact::redact;
 

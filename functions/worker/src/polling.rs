@@ -4,8 +4,8 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use ebb_core::teardown::call;
-use ebb_core::{CallbackContext, Context, Fence, Millis, Progress, Task, TaskResult};
+use ebb_engine::{Task, TaskResult, delete};
+use ebb_model::{CallbackContext, Context, Fence, Millis, Progress};
 use ebb_providers::with_fence;
 
 use crate::blockers;
@@ -46,7 +46,7 @@ impl Polling<'_> {
             {
                 return of_delete(blank, resource, Err(closed), callback_context);
             }
-            let (answer, next) = with_fence(self.fence.clone(), call::delete(provider, resource, &ctx)).await;
+            let (answer, next) = with_fence(self.fence.clone(), delete::delete(provider, resource, &ctx)).await;
             let Ok(Progress::InProgress { callback_delay, ref message, .. }) = answer else {
                 let result = of_delete(blank, resource, answer, next);
                 let blockers = blockers::after(&result.outcome, provider, resource, &ctx).await;

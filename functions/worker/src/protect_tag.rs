@@ -5,15 +5,14 @@
 
 use std::borrow::Cow;
 
-use ebb_core::base::reason::may_empty_foreign_bucket;
-use ebb_core::ports::blockers::Action;
-use ebb_core::ports::standing::Tags;
-use ebb_core::teardown::{call, effects};
-use ebb_core::{
-    CallbackContext, Code, Context, DeleteError, ErrorKind, Guardrails, Preflight, Provider, RequestOption, Resource,
-    TaskOutcome, TaskResult,
-};
-use ebb_types::containers::{self, Container};
+use ebb_catalog::containers;
+use ebb_catalog::containers::Container;
+use ebb_engine::{Guardrails, TaskOutcome, TaskResult, plan};
+use ebb_model::cause::reason::may_empty_foreign_bucket;
+use ebb_model::provider::blockers::Action;
+use ebb_model::provider::denial;
+use ebb_model::provider::standing::Tags;
+use ebb_model::{CallbackContext, Code, Context, DeleteError, ErrorKind, Preflight, Provider, RequestOption, Resource};
 
 use crate::outcome::{after, of_preflight};
 
@@ -29,7 +28,7 @@ struct Emptied<'a> {
 
 impl<'a> Emptied<'a> {
     fn by(resource: &'a Resource, ctx: &Context<'_>) -> Option<Self> {
-        let Some(target) = ebb_types::helpers::emptied_target(&resource.resource_type, &resource.properties) else {
+        let Some(target) = ebb_catalog::helpers::emptied_target(&resource.resource_type, &resource.properties) else {
             let kind = containers::of(&resource.resource_type, &resource.physical_id, ctx.run.options.delete_data)?;
             return Some(Emptied { container: Cow::Borrowed(resource), kind: Some(kind) });
         };
@@ -48,7 +47,7 @@ impl<'a> Emptied<'a> {
     /// Whether this run would remove something from it. If not, the role of an older release can still delete it.
     async fn would_lose_contents(&self, provider: &dyn Provider, ctx: &Context<'_>) -> bool {
         match self.kind {
-            Some(Container::Store) => effects::is_emptied(&self.container, ctx.run),
+            Some(Container::Store) => plan::is_emptied(&self.container, ctx.run),
             Some(Container::Holder) => match provider.check(&self.container, ctx).await {
                 Ok(checked) => checked.blockers.listed.iter().any(|found| found.action == Action::Remove { data: true }),
                 Err(error) => error.kind != ErrorKind::AlreadyGone,
@@ -83,7 +82,7 @@ pub(crate) async fn check(
 }
 
 fn is_data(resource_type: &str) -> bool {
-    ebb_types::can_hold_data(resource_type) && ebb_types::parts::is_store(resource_type)
+    ebb_catalog::can_hold_data(resource_type) && ebb_catalog::parts::is_store(resource_type)
 }
 
 fn refusal(name: &str, tags: &Tags, guardrails: &Guardrails) -> Option<Preflight> {
@@ -99,7 +98,7 @@ async fn check_data(provider: &dyn Provider, data: &Resource, ctx: &Context<'_>,
         Err(error) if error.kind == ErrorKind::AlreadyGone || error.reason == Code::MissingAddress || gets_no_call(&error) => {
             None
         }
-        Err(error) if error.kind == ErrorKind::Denied && call::is_by_service_control_policy(&error.message) => None,
+        Err(error) if error.kind == ErrorKind::Denied && denial::is_by_service_control_policy(&error.message) => None,
         Err(error) if error.is_final() => {
             let verb = if error.kind == ErrorKind::Denied { "may not" } else { "could not" };
             let message = format!("Ebb {verb} read its tags ({}), among which the protect tag could be", error.reason);

@@ -1,7 +1,6 @@
 //! Removes secrets from AWS's texts, because a service may repeat a resource's values in its errors.
 
-use ebb_core::Resource;
-use ebb_core::base::text;
+use ebb_model::{Resource, text};
 
 const MASK: &str = "***";
 

@@ -3,9 +3,8 @@
 
 use std::sync::Arc;
 
-use ebb_core::{
-    Bucket, Context, DeleteError, Millis, Preflight, Provider, Resource, Row, Run, StackKey, Task, TaskOutcome, TaskResult,
-};
+use ebb_engine::{Task, TaskOutcome, TaskResult};
+use ebb_model::{Bucket, Context, DeleteError, Millis, Preflight, Provider, Resource, Row, Run, StackKey};
 use ebb_providers::with_fence;
 
 use crate::Deps;

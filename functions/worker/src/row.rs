@@ -1,11 +1,12 @@
 //! Reads a task's resource from the current state. If a large state has not changed since the plan, only the part with the
 //! resource is read.
 
-use ebb_core::cdkd::state::{Schemas, is_journal_id};
-use ebb_core::record::leftovers::LogGroup;
-use ebb_core::{Bucket, Code, Fate, Resource, Result, Row, Run, RunError, StackKey, Task, TaskMode, TaskOutcome, TaskResult};
-use ebb_store::state_file::StateFile;
-use ebb_store::{journal, state_file};
+use ebb_engine::log_groups::made_by_aws::LogGroup;
+use ebb_engine::{Fate, Task, TaskMode, TaskOutcome, TaskResult};
+use ebb_model::cdkd::state::{Schemas, is_journal_id};
+use ebb_model::{Bucket, Code, Resource, Result, Row, Run, RunError, StackKey};
+use ebb_store::cdkd::state_file::StateFile;
+use ebb_store::cdkd::{journal, state_file};
 
 use crate::Deps;
 use crate::outcome::{after, unavailable};

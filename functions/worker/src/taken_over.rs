@@ -1,8 +1,8 @@
-//! Asks whether a bucket is older than its stack. [`ebb_core::stays::causes::taken_over`] has the rule.
+//! Asks whether a bucket is older than its stack. [`ebb_engine::retention::causes::taken_over`] has the rule.
 
-use ebb_core::base::page;
-use ebb_core::teardown::call;
-use ebb_core::{Code, Millis, Preflight};
+use ebb_engine::delete;
+use ebb_model::time::words;
+use ebb_model::{Code, Millis, Preflight};
 
 use crate::delete::Subject;
 
@@ -17,9 +17,9 @@ pub(crate) async fn check(Subject { provider, resource, ctx }: Subject<'_>, own_
     match provider.has_object_before(resource, &ctx, own_since.saturating_sub(MARGIN)).await {
         Ok(false) => Preflight::Clear,
         Ok(true) => {
-            let message = format!("it or one of its objects is older than the stack, which is from {}", page::in_utc(own_since));
+            let message = format!("it or one of its objects is older than the stack, which is from {}", words::in_utc(own_since));
             Preflight::Refuses { reason: Code::TakenOver, message }
         }
-        Err(error) => call::after_error(error),
+        Err(error) => delete::after_error(error),
     }
 }

@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import Any
 
 ACCOUNT = "000000000000"
-REGISTRY = json.loads((Path(__file__).resolve().parents[3] / "functions/types/registry.json").read_text())
+REGISTRY = json.loads((Path(__file__).resolve().parents[3] / "functions/catalog/registry.json").read_text())
 # Cloud Control makes up the ids of these types.
 MADE_UP = {"AWS::ApiGateway::Account", "AWS::EC2::NetworkAclEntry", "AWS::IAM::Policy", "AWS::SNS::TopicPolicy", "AWS::SQS::QueuePolicy"}
 # The parts of cdkd's own id in an ARN, for the types that Cloud Control identifies by one.

@@ -1,4 +1,4 @@
-"""The groups of a user pool in Cloud Control. Their identifier is that of AWS's registry (functions/types/registry.json).
+"""The groups of a user pool in Cloud Control. Their identifier is that of AWS's registry (functions/catalog/registry.json).
 
 A deleted group no longer counts for its users: https://docs.aws.amazon.com/cognito-user-identity-pools/latest/APIReference/API_DeleteGroup.html
 """

@@ -1,11 +1,11 @@
-"""`functions/types/registry.json` has the data of the pinned cfn-lint package."""
+"""`functions/catalog/registry.json` has the data of the pinned cfn-lint package."""
 
 from __future__ import annotations
 
 import importlib.util
 from pathlib import Path
 
-SCRIPT = Path(__file__).resolve().parents[3] / "functions" / "types" / "registry.py"
+SCRIPT = Path(__file__).resolve().parents[3] / "functions" / "catalog" / "registry.py"
 
 
 def test_the_registry_is_up_to_date() -> None:

@@ -6,7 +6,7 @@ pub(crate) mod organization;
 
 use std::error::Error;
 
-use ebb_core::Millis;
+use ebb_model::Millis;
 use serde::Serialize;
 use serde_json::{Value, json};
 

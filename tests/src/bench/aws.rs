@@ -1,6 +1,6 @@
 //! Estimates the duration and the price of teardowns with the latencies of AWS.
 
-use ebb_core::{Millis, RunError};
+use ebb_model::{Millis, RunError};
 use serde::Serialize;
 
 use super::corpus::SLOW;

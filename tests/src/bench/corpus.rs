@@ -1,6 +1,6 @@
 //! Measures the duration of teardowns for all graphs of real stacks.
 
-use ebb_core::{Millis, RunError};
+use ebb_model::{Millis, RunError};
 use serde::Serialize;
 
 use super::graphs::Template;

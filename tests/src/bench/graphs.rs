@@ -2,7 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use ebb_core::{Graph, Node, Row, RunError, is_custom_resource};
+use ebb_catalog::is_custom_resource;
+use ebb_engine::{Graph, Node};
+use ebb_model::{Row, RunError};
 use serde::Deserialize;
 use serde_json::{Map, Value};
 
@@ -27,7 +29,7 @@ pub struct Resource {
 /// All graphs whose resources AWS can delete.
 pub fn constructs() -> Result<Vec<Template>, serde_json::Error> {
     let mut all: Vec<Template> = serde_json::from_str(include_str!("../../graphs/constructs.json"))?;
-    all.retain(|template| template.resources.values().all(|r| ebb_types::cannot_delete(&r.resource_type).is_none()));
+    all.retain(|template| template.resources.values().all(|r| ebb_catalog::cannot_delete(&r.resource_type).is_none()));
     Ok(all)
 }
 

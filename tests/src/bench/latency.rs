@@ -1,6 +1,6 @@
 //! The time that AWS needs in addition to the deletes, in milliseconds.
 
-use ebb_core::Millis;
+use ebb_model::Millis;
 
 use super::lock::Lock;
 

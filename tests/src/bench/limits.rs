@@ -3,10 +3,10 @@
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
-use ebb_core::teardown::plan;
-use ebb_core::teardown::plan::PlanContext;
-use ebb_core::tell::payload::PlanNext;
-use ebb_core::{Code, CriticalPath, Graph, Millis, Preflight, Reason, RunError, RunResult, Status, TaskOutcome, TaskResult};
+use ebb_api::payload::PlanNext;
+use ebb_engine::waves::PlanContext;
+use ebb_engine::{CriticalPath, Graph, Status, TaskOutcome, TaskResult, waves};
+use ebb_model::{Code, Millis, Preflight, Reason, RunError, RunResult};
 use serde_json::json;
 
 use super::graphs::Template;
@@ -57,7 +57,7 @@ fn stacks_of(stacks: usize, resource_type: &str, resources: usize) -> Result<Vec
 /// Tears all stacks down at the same time. `refuses` says why a call does not begin, and when the next try may come. Returns how
 /// many resources are left.
 fn left(graphs: &[Graph], mut refuses: impl FnMut(Millis) -> Option<(Reason, Option<Millis>)>) -> Result<usize, RunError> {
-    let begin = |graph| plan::begin(makespan::run(), graph, Default::default(), Vec::new(), 0);
+    let begin = |graph| waves::begin(makespan::run(), graph, Default::default(), Vec::new(), 0);
     let paths: Vec<CriticalPath> = graphs.iter().map(CriticalPath::of).collect();
     let mut runs: Vec<_> = graphs.iter().map(|graph| (begin(graph), Vec::new(), 1)).collect();
     let mut events: BinaryHeap<_> = (0..graphs.len()).map(|n| Reverse((0, n))).collect();
@@ -65,11 +65,11 @@ fn left(graphs: &[Graph], mut refuses: impl FnMut(Millis) -> Option<(Reason, Opt
     while let Some(Reverse((now, n))) = events.pop() {
         let (record, results, segment) = &mut runs[n];
         let context = PlanContext { now, segment: *segment, paused: false };
-        *record = plan::advance(record.clone(), &graphs[n], &paths[n], results, context);
+        *record = waves::advance(record.clone(), &graphs[n], &paths[n], results, context);
         results.clear();
         match record.answer.next {
             PlanNext::Wave => {
-                for task in plan::tasks(record, &graphs[n], &paths[n]) {
+                for task in waves::tasks(record, &graphs[n], &paths[n]) {
                     let result = |outcome| TaskResult::new(&task.id, task.step, outcome);
                     results.push(match refuses(now) {
                         Some((reason, callback_delay_ms)) => {

@@ -6,9 +6,10 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use bytes::Bytes;
-use ebb_core::ports::Services;
-use ebb_core::tell::payload::{KeeperRequest, PlanAnswer, PlanNext, PlanRequest, PlannerRequest};
-use ebb_core::{BucketError, Execution, Guardrails, Millis, Preflight, Run, RunResult, TaskOutcome, TaskResult, run_id};
+use ebb_api::payload::{KeeperRequest, PlanAnswer, PlanNext, PlanRequest, PlannerRequest};
+use ebb_engine::{Guardrails, TaskOutcome, TaskResult};
+use ebb_model::aws::Services;
+use ebb_model::{BucketError, Execution, Millis, Preflight, Run, RunResult, run_id};
 use ebb_runtime::Failure;
 use ebb_runtime::lambda::read;
 use ebb_testing::{Call, FaultRules, FaultyBucket, MemoryBucket, SingleAccount, VirtualClock};
@@ -68,9 +69,17 @@ async fn tear_down(lock: &mut Lock, cold: bool) -> Result<(), Failure> {
     let setup = Setup::of(sample())?;
     let (bucket, run, services, keeper) = (&setup.bucket, &setup.run, &setup.services, setup.keeper());
 
-    ebb_lock_keeper::handle(KeeperRequest::Acquire { run: run.clone(), execution: Default::default() }, &keeper).await?;
+    ebb_service::handlers::lock_keeper::handle(
+        KeeperRequest::Acquire { run: run.clone(), execution: Default::default() },
+        &keeper,
+    )
+    .await?;
     lock.acquire = bucket.rules.taken().len();
-    ebb_lock_keeper::handle(KeeperRequest::Renew { execution: ARN.into(), run: Some(Box::new(run.clone())) }, &keeper).await?;
+    ebb_service::handlers::lock_keeper::handle(
+        KeeperRequest::Renew { execution: ARN.into(), run: Some(Box::new(run.clone())) },
+        &keeper,
+    )
+    .await?;
     lock.renew = bucket.rules.taken().len();
 
     let mut warm = setup.planner();
@@ -81,7 +90,8 @@ async fn tear_down(lock: &mut Lock, cold: bool) -> Result<(), Failure> {
         }
         let request = PlanRequest { run: run.clone(), segment: 1, step, errors_since: None, results };
         let began = services.clock.now();
-        let answer: PlanAnswer = read(ebb_planner::handle(PlannerRequest::Plan(Box::new(request)), &warm).await?)?;
+        let answer: PlanAnswer =
+            read(ebb_service::handlers::planner::handle(PlannerRequest::Plan(Box::new(request)), &warm).await?)?;
         let took = services.clock.now() - began;
         let calls = bucket.rules.taken();
         if answer.next == PlanNext::Finish {
@@ -158,13 +168,17 @@ impl Setup {
         Ok(Setup { bucket, run, services, guardrails })
     }
 
-    pub(super) fn keeper(&self) -> ebb_lock_keeper::Deps {
-        ebb_lock_keeper::Deps { services: self.services.clone(), guardrails: self.guardrails.clone(), home_region: None }
+    pub(super) fn keeper(&self) -> ebb_service::handlers::lock_keeper::KeeperDeps {
+        ebb_service::handlers::lock_keeper::KeeperDeps {
+            services: self.services.clone(),
+            guardrails: self.guardrails.clone(),
+            home_region: None,
+        }
     }
 
     /// A planner in a new container.
-    pub(super) fn planner(&self) -> ebb_planner::Deps {
-        ebb_planner::Deps::new(self.services.clone(), self.guardrails.clone())
+    pub(super) fn planner(&self) -> ebb_service::handlers::planner::PlannerDeps {
+        ebb_service::handlers::planner::PlannerDeps::new(self.services.clone(), self.guardrails.clone())
     }
 }
 

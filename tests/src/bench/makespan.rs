@@ -1,10 +1,10 @@
 //! Computes how long the teardown of one stack takes: with Ebb's waves, with cdkd's levels, and on the critical path. All three
 //! use the same random durations of the deletes.
 
-use ebb_core::teardown::plan;
-use ebb_core::teardown::plan::PlanContext;
-use ebb_core::tell::payload::PlanNext;
-use ebb_core::{CriticalPath, Graph, Millis, Preflight, Run, RunError, RunResult, Status, Task, TaskOutcome, TaskResult};
+use ebb_api::payload::PlanNext;
+use ebb_engine::waves::PlanContext;
+use ebb_engine::{CriticalPath, Graph, Status, Task, TaskOutcome, TaskResult, waves};
+use ebb_model::{Millis, Preflight, Run, RunError, RunResult};
 
 use super::latency::{CALL, Latencies};
 
@@ -29,7 +29,7 @@ const SHORTEST: Millis = 200;
 /// Random durations of one stack's deletes, in milliseconds, by node.
 pub fn draw(graph: &Graph, random: &mut fastrand::Rng) -> Vec<Millis> {
     let drawn = graph.nodes().iter().map(|node| {
-        let times = ebb_types::find(&node.row.resource_type).times;
+        let times = ebb_catalog::find(&node.row.resource_type).times;
         let (half, most) = (f64::from(times.p50).max(0.5), f64::from(times.p90).max(1.0));
         // Log-normal through p50 and p90.
         let sigma = (most / half).ln() / 1.2816;
@@ -111,26 +111,26 @@ impl Teardown {
 /// Simulates a teardown with the planner's real code.
 pub fn ebb(graph: &Graph, takes: &[Millis], latencies: &Latencies) -> Result<Teardown, RunError> {
     let critical_path = CriticalPath::of(graph);
-    let mut record = plan::begin(run(), graph, Default::default(), Vec::new(), 0);
+    let mut record = waves::begin(run(), graph, Default::default(), Vec::new(), 0);
     let mut began: Vec<Option<Millis>> = vec![None; takes.len()];
     let index: std::collections::HashMap<&str, usize> =
         graph.nodes().iter().enumerate().map(|(n, node)| (node.id.as_str(), n)).collect();
     let (mut now, mut done, mut segment) = (0, Teardown::default(), 1);
     let mut results = Vec::new();
     // The keeper starts these while the teardown takes its lock and makes its first plan, which takes longer.
-    let mut workers = plan::workers_to_warm_up(graph);
+    let mut workers = waves::workers_to_warm_up(graph);
     done.transitions += 1 + workers as u64;
     loop {
         let plan_ms = if done.plans == 0 { latencies.first_plan } else { latencies.plan };
         now += plan_ms;
         done.planner_ms += plan_ms;
-        record = plan::advance(record, graph, &critical_path, &results, PlanContext { now, segment, paused: false });
+        record = waves::advance(record, graph, &critical_path, &results, PlanContext { now, segment, paused: false });
         results.clear();
         done.transitions += 2;
         done.plans += 1;
         match record.answer.next {
             PlanNext::Wave => {
-                let tasks = plan::tasks(&record, graph, &critical_path);
+                let tasks = waves::tasks(&record, graph, &critical_path);
                 done.waves += 1;
                 done.transitions += 1 + tasks.len() as u64;
                 now += latencies.wave;
@@ -207,7 +207,7 @@ fn delete(began: &mut Option<Millis>, takes: Millis, now: Millis, task: &Task) -
 /// checks.
 pub fn floor(graph: &Graph, takes: &[Millis]) -> Millis {
     let takes: Vec<Millis> = takes.iter().map(|t| t.max(&CALL) + Latencies::WAVES.plan).collect();
-    let is_checked = |name: &str| ebb_types::has_preflight(name) || ebb_types::has_blockers(name);
+    let is_checked = |name: &str| ebb_catalog::has_preflight(name) || ebb_catalog::has_blockers(name);
     let has_preflight = graph.nodes().iter().any(|n| is_checked(&n.row.resource_type));
     critical_path(graph, &takes) + if has_preflight { CALL + Latencies::WAVES.plan } else { 0 }
 }

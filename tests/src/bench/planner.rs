@@ -6,9 +6,9 @@
 use std::collections::BTreeMap;
 use std::time::Instant;
 
-use ebb_core::teardown::plan;
-use ebb_core::teardown::plan::PlanContext;
-use ebb_core::{CriticalPath, Graph, Layout, Node, RunError, StateDoc};
+use ebb_engine::waves::PlanContext;
+use ebb_engine::{CriticalPath, Graph, Node, waves};
+use ebb_model::{Layout, RunError, StateDoc};
 use serde::Serialize;
 use serde_json::{Map, Value, json};
 
@@ -74,11 +74,11 @@ fn one(shape: &'static str, doc: &StateDoc, resources: usize) -> Result<Row, Run
         let start = Instant::now();
         let graph = Graph::build(Node::all([("S", doc)]))?;
         graph_ms = graph_ms.min(start.elapsed().as_secs_f64() * 1000.0);
-        let record = plan::begin(makespan::run(), &graph, BTreeMap::new(), Vec::new(), 1);
+        let record = waves::begin(makespan::run(), &graph, BTreeMap::new(), Vec::new(), 1);
         let start = Instant::now();
         let critical_path = CriticalPath::of(&graph);
-        let record = plan::advance(record, &graph, &critical_path, &[], PlanContext { now: 1, segment: 1, paused: false });
-        let tasks = plan::tasks(&record, &graph, &critical_path);
+        let record = waves::advance(record, &graph, &critical_path, &[], PlanContext { now: 1, segment: 1, paused: false });
+        let tasks = waves::tasks(&record, &graph, &critical_path);
         record_bytes = serde_json::to_vec(&record).map_or(0, |body| body.len());
         plan_ms = plan_ms.min(start.elapsed().as_secs_f64() * 1000.0);
         drop(tasks);

@@ -3,12 +3,10 @@
 use std::sync::Arc;
 
 use async_trait::async_trait;
-use ebb_core::ports::standing::Standing;
-use ebb_core::tell::payload::{DeleteRequest, KeeperRequest, PlanAnswer, PlanRequest, PlannerRequest};
-use ebb_core::{
-    Bucket, Context, Current, DeleteError, Millis, Preflight, Progress, Provider, Resource, Run, RunError, TaskOutcome,
-    TaskResult,
-};
+use ebb_api::payload::{DeleteRequest, KeeperRequest, PlanAnswer, PlanRequest, PlannerRequest};
+use ebb_engine::{TaskOutcome, TaskResult};
+use ebb_model::provider::standing::Standing;
+use ebb_model::{Bucket, Context, Current, DeleteError, Millis, Preflight, Progress, Provider, Resource, Run, RunError};
 use ebb_runtime::Failure;
 use ebb_runtime::lambda::read;
 use ebb_worker::ProviderFactory;
@@ -24,11 +22,16 @@ pub(super) async fn measure(resources: usize) -> Result<(u64, u64, Millis), Fail
     let state = json!({"version": 11, "stackName": "OrdersApi", "region": "us-west-2", "resources": rows}).to_string();
     let size = state.len() as u64;
     let setup = Setup::of(state)?;
-    ebb_lock_keeper::handle(KeeperRequest::Acquire { run: setup.run.clone(), execution: Default::default() }, &setup.keeper())
-        .await?;
+    ebb_service::handlers::lock_keeper::handle(
+        KeeperRequest::Acquire { run: setup.run.clone(), execution: Default::default() },
+        &setup.keeper(),
+    )
+    .await?;
     let plan = async |step, results| {
         let request = PlanRequest { run: setup.run.clone(), segment: 1, step, errors_since: None, results };
-        read::<PlanAnswer>(ebb_planner::handle(PlannerRequest::Plan(Box::new(request)), &setup.planner()).await?)
+        read::<PlanAnswer>(
+            ebb_service::handlers::planner::handle(PlannerRequest::Plan(Box::new(request)), &setup.planner()).await?,
+        )
     };
     let checks = plan(0, Vec::new()).await?;
     let clear = checks.tasks.iter().map(|task| TaskResult::new(&task.id, task.step, TaskOutcome::Checked(Preflight::Clear)));

@@ -5,10 +5,11 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use ebb_core::ports::Services;
-use ebb_core::sweep::payload::{AuthorizeAnswer, Selected, StackResult, SweepAnswer, WaveAnswer, WaveNext};
-use ebb_core::tell::payload::{CheckAnswer, KeeperRequest, PlanAnswer, PlanNext, PlanRequest, PlannerRequest};
-use ebb_core::{Execution, Guardrails, Millis, Run, RunResult, TaskOutcome, TaskResult};
+use ebb_api::payload::{CheckAnswer, KeeperRequest, PlanAnswer, PlanNext, PlanRequest, PlannerRequest};
+use ebb_engine::sweep::payload::{AuthorizeAnswer, Selected, StackResult, SweepAnswer, WaveAnswer, WaveNext};
+use ebb_engine::{Guardrails, TaskOutcome, TaskResult};
+use ebb_model::aws::Services;
+use ebb_model::{Execution, Millis, Run, RunResult};
 use ebb_runtime::Failure;
 use ebb_runtime::lambda::read;
 use ebb_testing::{FaultyBucket, MemoryBucket, SingleAccount, VirtualClock};
@@ -79,16 +80,16 @@ pub(super) struct App {
 }
 
 /// Every check and every delete succeeds, and every candidate is gone.
-fn done(task: &ebb_core::Task) -> TaskResult {
+fn done(task: &ebb_engine::Task) -> TaskResult {
     if task.probe.is_some() {
         return TaskResult {
             already: true,
-            ..TaskResult::new(&task.id, task.step, TaskOutcome::Checked(ebb_core::Preflight::Clear))
+            ..TaskResult::new(&task.id, task.step, TaskOutcome::Checked(ebb_model::Preflight::Clear))
         };
     }
-    if matches!(task.mode, ebb_core::TaskMode::Check | ebb_core::TaskMode::CheckRetained) {
+    if matches!(task.mode, ebb_engine::TaskMode::Check | ebb_engine::TaskMode::CheckRetained) {
         let key_use = task.asks_for_key_use.then(Box::default);
-        return TaskResult { key_use, ..TaskResult::new(&task.id, task.step, TaskOutcome::Checked(ebb_core::Preflight::Clear)) };
+        return TaskResult { key_use, ..TaskResult::new(&task.id, task.step, TaskOutcome::Checked(ebb_model::Preflight::Clear)) };
     }
     TaskResult::new(&task.id, task.step, TaskOutcome::Deleted)
 }
@@ -133,8 +134,8 @@ impl App {
         self.account.executes(Ok(Some(Execution { input, started_at, running: true, redriven: false, end: None })));
     }
 
-    pub(super) fn planner(&self) -> ebb_planner::Deps {
-        ebb_planner::Deps::new(self.services.clone(), self.guardrails.clone())
+    pub(super) fn planner(&self) -> ebb_service::handlers::planner::PlannerDeps {
+        ebb_service::handlers::planner::PlannerDeps::new(self.services.clone(), self.guardrails.clone())
     }
 
     async fn check(&self, request: &Value) -> Result<Run, Failure> {
@@ -147,15 +148,23 @@ impl App {
 
     pub(super) async fn tear_down(&self, request: &Value) -> Result<(), Failure> {
         let run = self.check(request).await?;
-        let keeper =
-            ebb_lock_keeper::Deps { services: self.services.clone(), guardrails: self.guardrails.clone(), home_region: None };
+        let keeper = ebb_service::handlers::lock_keeper::KeeperDeps {
+            services: self.services.clone(),
+            guardrails: self.guardrails.clone(),
+            home_region: None,
+        };
         if !run.dry_run {
-            ebb_lock_keeper::handle(KeeperRequest::Acquire { run: run.clone(), execution: Default::default() }, &keeper).await?;
+            ebb_service::handlers::lock_keeper::handle(
+                KeeperRequest::Acquire { run: run.clone(), execution: Default::default() },
+                &keeper,
+            )
+            .await?;
         }
         let (planner, mut step, mut results) = (self.planner(), 0, Vec::new());
         loop {
             let request = PlanRequest { run: run.clone(), segment: 1, step, errors_since: None, results };
-            let answer: PlanAnswer = read(ebb_planner::handle(PlannerRequest::Plan(Box::new(request)), &planner).await?)?;
+            let answer: PlanAnswer =
+                read(ebb_service::handlers::planner::handle(PlannerRequest::Plan(Box::new(request)), &planner).await?)?;
             step = answer.step;
             results = answer.tasks.iter().map(done).collect();
             match answer.next {
@@ -203,8 +212,11 @@ impl App {
     }
 }
 
-pub(super) async fn ask<T: DeserializeOwned>(planner: &ebb_planner::Deps, request: Value) -> Result<T, Failure> {
-    read(ebb_planner::handle(read(request)?, planner).await?)
+pub(super) async fn ask<T: DeserializeOwned>(
+    planner: &ebb_service::handlers::planner::PlannerDeps,
+    request: Value,
+) -> Result<T, Failure> {
+    read(ebb_service::handlers::planner::handle(read(request)?, planner).await?)
 }
 
 fn name(n: usize) -> String {

@@ -1,7 +1,7 @@
 //! The modelled bucket: one lock object, conditional requests and their faults.
 
-use ebb_core::Millis;
-use ebb_core::lock::{LockBody, LockRequest, Reply};
+use ebb_engine::lock::{LockBody, LockRequest, Reply};
+use ebb_model::Millis;
 
 use super::{Ebb, LATE, Scene, State};
 
@@ -118,7 +118,7 @@ impl Scene {
     /// Replaces the lock, and records for each run whether it lost or got an open lock.
     pub(super) fn replace(&self, state: &mut State, body: Option<LockBody>) {
         let open = |body: &Option<LockBody>, owner: &str| {
-            body.as_ref().is_some_and(|body| body.owner == owner && body.operation == ebb_core::lock::OPEN)
+            body.as_ref().is_some_and(|body| body.owner == owner && body.operation == ebb_engine::lock::OPEN)
         };
         for (index, ebb) in state.ebbs.iter_mut().enumerate() {
             let owner = self.ebb_identity(index).owner;

@@ -1,10 +1,10 @@
 //! The clients that use the lock: which requests they start when, and which calls they may make while they hold the lock.
 
-use ebb_core::Millis;
-use ebb_core::lock::{
+use ebb_engine::lock::{
     Acquire, Acquired, Close, Closed, FENCE_AGE, FenceView, Identity, LockBody, Machine, RENEW_EVERY, ReadAt, Reading, Release,
     Released, Renew, Renewed, TTL, fence,
 };
+use ebb_model::Millis;
 
 use super::{Action, Delivery, FUNCTION, OPERATOR_WAITS, START, Scene, State, apply_reply, note_acquired};
 

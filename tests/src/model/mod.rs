@@ -1,5 +1,5 @@
 //! A model check of the lock. Ebb's runs, their keepers, cdkd processes and an operator use one lock object, with lost replies,
-//! late requests, crashes, stops, wrong clocks and expired leases. The decisions are made by `ebb_core::lock`, as in the
+//! late requests, crashes, stops, wrong clocks and expired leases. The decisions are made by `ebb_engine::lock`, as in the
 //! functions; only the bucket, the clients and the time are modelled.
 
 mod bucket;
@@ -9,8 +9,8 @@ pub mod scenes;
 
 pub use bucket::{DelayedRequest, Delivery};
 pub use clients::{Cdkd, Ebb, Keeper, Operator, Phase};
-use ebb_core::Millis;
-use ebb_core::lock::{Acquired, AcquiredBy, LockBody, Machine, Transition};
+use ebb_engine::lock::{Acquired, AcquiredBy, LockBody, Machine, Transition};
+use ebb_model::Millis;
 pub use run::{Report, check};
 use stateright::{Model, Property};
 
@@ -160,7 +160,7 @@ pub(crate) fn note_acquired(state: &mut State, verdict: &Acquired) {
 }
 
 /// Passes a reply to a state machine of the lock. Returns its next state, or its verdict as an error.
-pub(crate) fn apply_reply<M: Machine>(machine: M, reply: ebb_core::lock::Reply, now: Millis) -> Result<M, M::Verdict> {
+pub(crate) fn apply_reply<M: Machine>(machine: M, reply: ebb_engine::lock::Reply, now: Millis) -> Result<M, M::Verdict> {
     match machine.on_reply(reply, now) {
         Transition::Next(next) => Ok(next),
         Transition::Done(verdict) => Err(verdict),

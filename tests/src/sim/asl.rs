@@ -224,7 +224,7 @@ pub fn read(definition: &str) -> Result<Machine, String> {
         ("${NotifyMachineArn}", "notify"),
         ("${ResultTopicArn}", ""),
         ("${SweepConcurrency}", "10"),
-        ("${Protocol}", &ebb_core::base::protocol::PROTOCOL.to_string()),
+        ("${Protocol}", &ebb_api::protocol::PROTOCOL.to_string()),
         ("${Partition}", "aws"),
         ("${MaxConcurrency}", "40"),
     ] {

@@ -6,7 +6,7 @@ use std::iter::successors;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use ebb_core::Millis;
+use ebb_model::Millis;
 use tokio::sync::oneshot;
 
 use super::kinds;

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use async_trait::async_trait;
-use ebb_core::{Bucket, BucketError, BucketErrorKind, Listing, Object, Put, Version, When};
+use ebb_model::{Bucket, BucketError, BucketErrorKind, Listing, Object, Put, Version, When};
 
 use super::scenario::Denial;
 use super::world::{ACTOR, Actor, Sim, actor};

@@ -3,10 +3,12 @@
 use std::sync::Arc;
 
 use async_trait::async_trait;
-use ebb_console::{ListedExecution, Machine, Machines, Settings};
-use ebb_core::tell::client::{Installation, Question};
-use ebb_core::tell::notification::{Finished, notification};
-use ebb_core::{End, Execution, Executions, Result, Services};
+use ebb_api::finished::Finished;
+use ebb_api::query::{Installation, Question};
+use ebb_model::{End, Execution, Executions, Result, Services};
+use ebb_render::mail::notification;
+use ebb_runtime::machines::{ListedExecution, Machine, Machines};
+use ebb_runtime::settings::Settings;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
@@ -29,9 +31,9 @@ pub(super) async fn ask<T: DeserializeOwned>(sim: &Arc<Sim>, question: &Question
     };
     let runs = Arc::new(PastRuns(sim.clone()));
     let services = Services { executions: runs.clone(), ..sim.functions().services(sim, 0) };
-    let deps = ebb_console::Deps::new(services, sim.functions().guardrails.clone(), runs, settings);
+    let deps = ebb_service::overview::OverviewDeps::new(services, sim.functions().guardrails.clone(), runs, settings);
     let installation = Installation::default();
-    let work = Box::pin(ebb_console::query::handle(ebb_core::base::protocol::signed(json!(question)), &installation, &deps));
+    let work = Box::pin(ebb_dashboard::query::handle(ebb_api::protocol::signed(json!(question)), &installation, &deps));
     let reply = ACTOR.scope(Actor { name: "operator", invocation: 0, run: None }, work).await;
     serde_json::from_value(reply["answer"].clone()).unwrap_or_else(|error| panic!("{error}: {reply}"))
 }

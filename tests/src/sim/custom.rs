@@ -4,9 +4,9 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use ebb_core::cdkd::keys;
-use ebb_core::ports::provider::request_id;
-use ebb_core::{BucketErrorKind, Code, Context, DeleteError, ErrorKind, Progress, Put, Resource, When};
+use ebb_model::cdkd::keys;
+use ebb_model::provider::request_id;
+use ebb_model::{BucketErrorKind, Code, Context, DeleteError, ErrorKind, Progress, Put, Resource, When};
 use serde_json::Value;
 
 use super::aws::{Behaviour, Call};
@@ -21,7 +21,7 @@ const RESPONSE_TIMEOUT: Duration = Duration::from_secs(3_600);
 pub async fn delete(provider: &SimProvider, id: &str, resource: &Resource, ctx: &Context<'_>) -> Result<Progress, DeleteError> {
     let request = request_id(ctx.run, &resource.stack, &resource.logical_id, 0);
     let key = keys::custom_resource_response(&request);
-    let busy = |error: &ebb_core::ports::BucketError| DeleteError {
+    let busy = |error: &ebb_model::aws::BucketError| DeleteError {
         reason: Code::Unavailable.into(),
         remedy: None,
         kind: ErrorKind::Retry { after: Duration::from_secs(2), give_up: None },

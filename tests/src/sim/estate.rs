@@ -5,8 +5,8 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use async_trait::async_trait;
-use ebb_core::ports::standing::Standing;
-use ebb_core::{
+use ebb_model::provider::standing::Standing;
+use ebb_model::{
     CallbackContext, Context, Current, DeleteError, ErrorKind, Millis, Preflight, Progress, Provider, Reason, Resource,
 };
 

@@ -8,8 +8,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use ebb_core::stays::kept::Kept;
-use ebb_core::{Millis, RunRecord, migrate};
+use ebb_engine::keeps::Kept;
+use ebb_engine::{RunRecord, migrate};
+use ebb_model::Millis;
 use serde_json::{Value, json};
 
 use super::executions::{ExecutionStatus, Kind};

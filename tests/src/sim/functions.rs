@@ -8,10 +8,10 @@ use std::task::{Context, Poll};
 use std::time::Duration;
 
 use async_trait::async_trait;
-use ebb_core::ports::Services;
-use ebb_core::{
-    Accounts, Bucket, Caller, Clock, Execution, Executions, Guardrails, Millis, Provider, Run, RunError, RunResult, StateBucket,
-    Target,
+use ebb_engine::Guardrails;
+use ebb_model::aws::Services;
+use ebb_model::{
+    Accounts, Bucket, Caller, Clock, Execution, Executions, Millis, Provider, Run, RunError, RunResult, StateBucket, Target,
 };
 use ebb_runtime::Failure;
 use ebb_runtime::lambda::read;
@@ -141,19 +141,19 @@ impl ProviderFactory for SimServices {
 /// One container of a function, with its state.
 #[derive(Clone)]
 enum Container {
-    Planner(Arc<ebb_planner::Deps>),
+    Planner(Arc<ebb_service::handlers::planner::PlannerDeps>),
     Worker(Arc<ebb_worker::Deps>),
-    LockKeeper(Arc<ebb_lock_keeper::Deps>),
-    Finalizer(Arc<ebb_finalizer::Deps>),
+    LockKeeper(Arc<ebb_service::handlers::lock_keeper::KeeperDeps>),
+    Finalizer(Arc<ebb_service::handlers::finalizer::FinalizerDeps>),
 }
 
 impl Container {
     async fn handle(&self, payload: Value) -> Result<Value, Failure> {
         match self {
-            Container::Planner(deps) => ebb_planner::handle(read(payload)?, deps).await,
+            Container::Planner(deps) => ebb_service::handlers::planner::handle(read(payload)?, deps).await,
             Container::Worker(deps) => ebb_worker::answer(read(payload)?, deps).await,
-            Container::LockKeeper(deps) => ebb_lock_keeper::handle(read(payload)?, deps).await,
-            Container::Finalizer(deps) => ebb_finalizer::handle(read(payload)?, deps).await,
+            Container::LockKeeper(deps) => ebb_service::handlers::lock_keeper::handle(read(payload)?, deps).await,
+            Container::Finalizer(deps) => ebb_service::handlers::finalizer::handle(read(payload)?, deps).await,
         }
     }
 }
@@ -227,14 +227,14 @@ impl Functions {
         }
         let (services, guardrails) = (self.services(sim, function), self.guardrails.clone());
         match function {
-            0 => Container::Planner(Arc::new(ebb_planner::Deps::new(services, guardrails))),
+            0 => Container::Planner(Arc::new(ebb_service::handlers::planner::PlannerDeps::new(services, guardrails))),
             1 => Container::Worker(Arc::new(ebb_worker::Deps { services, providers: self.sim_services.clone(), guardrails })),
-            2 => Container::LockKeeper(Arc::new(ebb_lock_keeper::Deps {
+            2 => Container::LockKeeper(Arc::new(ebb_service::handlers::lock_keeper::KeeperDeps {
                 services,
                 guardrails,
                 home_region: Some("us-east-1".into()),
             })),
-            _ => Container::Finalizer(Arc::new(ebb_finalizer::Deps {
+            _ => Container::Finalizer(Arc::new(ebb_service::handlers::finalizer::FinalizerDeps {
                 services,
                 app: "ebb".into(),
                 history_days: 365,

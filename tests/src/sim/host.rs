@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use async_trait::async_trait;
-use ebb_core::Millis;
+use ebb_model::Millis;
 use serde_json::{Value, json};
 
 use super::executions::Kind;

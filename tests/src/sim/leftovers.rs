@@ -4,8 +4,8 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use ebb_core::base::text;
-use ebb_core::{RunResult, StackKey, migrate};
+use ebb_engine::migrate;
+use ebb_model::{RunResult, StackKey, text};
 use serde_json::{Value, json};
 
 use super::estate::{Estate, Thing, is_key};

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-use ebb_core::Millis;
+use ebb_model::Millis;
 use serde_json::Value;
 
 use super::invariants::Invariant;

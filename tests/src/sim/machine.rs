@@ -7,8 +7,7 @@ use std::pin::Pin;
 use std::time::Duration;
 
 use async_trait::async_trait;
-use ebb_core::Millis;
-use ebb_core::base::text;
+use ebb_model::{Millis, text};
 use futures::future::join_all;
 use serde_json::{Value, json};
 use tokio::sync::Semaphore;

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use ebb_core::{Bucket, Clock, Options, Put, Run, StackKey, When};
+use ebb_model::{Bucket, Clock, Options, Put, Run, StackKey, When};
 use ebb_store::lock::{acquire_all, release_all, renew_all};
 use serde_json::{Value, json};
 

@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use ebb_core::StackKey;
+use ebb_model::StackKey;
 use serde_json::{Value, json};
 
 use super::aws::{Behaviour, Call};

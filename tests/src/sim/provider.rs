@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use async_trait::async_trait;
-use ebb_core::{
+use ebb_model::{
     Bucket, CallbackContext, Code, Context, Current, DeleteError, ErrorKind, Preflight, Progress, Provider, Reason, Resource,
 };
 use serde_json::json;
@@ -28,7 +28,7 @@ impl Provider for SimProvider {
         if masked(resource) {
             return Ok(Progress::skipped(Code::MaskedAddress, "a recorded property is masked"));
         }
-        if ebb_core::is_custom_resource(&resource.resource_type) {
+        if ebb_catalog::is_custom_resource(&resource.resource_type) {
             let answer = custom::delete(self, &id, resource, ctx).await;
             let target = self.sim.aws.resources().get(&id).and_then(|helper| helper.row.target.clone());
             return match answer {
@@ -45,7 +45,7 @@ impl Provider for SimProvider {
             return Ok(Progress::DELETED);
         }
         let (shown, behaviour) = self.sim.aws.show(&id, self.sim.now());
-        let half = ebb_types::find(&resource.resource_type).times_of(&resource.properties).p50;
+        let half = ebb_catalog::find(&resource.resource_type).times_of(&resource.properties).p50;
         let wait = Duration::from_secs(half.clamp(1, 300).into());
         match shown {
             Shown::Missing => return Ok(Progress::AlreadyGone),
@@ -80,7 +80,7 @@ impl Provider for SimProvider {
     }
 
     async fn current(&self, resource: &Resource, _: &Context<'_>) -> Result<Current, DeleteError> {
-        if !ebb_types::is_compared(&resource.resource_type) {
+        if !ebb_catalog::is_compared(&resource.resource_type) {
             return Ok(Current::default());
         }
         self.describe_time().await;
@@ -195,10 +195,10 @@ fn run_error(refused: Refused, resource: &Resource) -> DeleteError {
 }
 
 fn masked(resource: &Resource) -> bool {
-    resource.properties.values().filter_map(|value| value.as_str()).any(ebb_core::cdkd::resource::is_masked)
+    resource.properties.values().filter_map(|value| value.as_str()).any(ebb_model::cdkd::resource::is_masked)
 }
 
 /// Whether a type supports snapshots.
 pub fn snapshots(resource_type: &str) -> bool {
-    ebb_types::find(resource_type).snapshot.is_some()
+    ebb_catalog::find(resource_type).snapshot.is_some()
 }

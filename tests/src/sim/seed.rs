@@ -1,10 +1,9 @@
 //! Runs the simulation of one seed and checks the result.
 
-use ebb_core::migrate;
 use std::sync::Arc;
 use std::time::Duration;
 
-use ebb_core::RunRecord;
+use ebb_engine::{RunRecord, migrate};
 use serde_json::Value;
 use tokio::runtime::Builder;
 
@@ -216,7 +215,7 @@ fn check_events(sim: &Sim, record: &RunRecord, stream: Option<&str>, without_fau
     let finished = lines.iter().filter(|line| line["eventType"] == "RUN_FINISHED").count();
     let last = lines.last().cloned().unwrap_or_default();
     let expected = if ended.result.succeeds() { "SUCCEEDED" } else { "FAILED" };
-    let deleted = record.in_stack(&record.run.stack).filter(|(_, row)| row.status == ebb_core::Status::Deleted).count();
+    let deleted = record.in_stack(&record.run.stack).filter(|(_, row)| row.status == ebb_engine::Status::Deleted).count();
     sim.check(Invariant::Truth, finished == 1 && last["result"] == expected && last["counts"]["deleted"] == deleted, || {
         format!("the events end with {last}, the record with {} and {deleted} deleted", ended.result)
     });

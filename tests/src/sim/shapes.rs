@@ -7,15 +7,14 @@ mod rings;
 mod samples;
 mod ties;
 
-pub use rings::ring_of;
-
 use std::collections::{BTreeMap, BTreeSet};
 
-use ebb_core::{is_custom_resource, is_masked};
-use ebb_types::Times;
+use ebb_catalog::{Times, is_custom_resource};
+use ebb_model::is_masked;
 use generated::generated;
 pub use generated::{fleet, huge};
 pub use groups::groups;
+pub use rings::ring_of;
 pub use samples::{constructs, samples};
 use serde_json::{Map, Value, json};
 
@@ -303,7 +302,7 @@ fn rows(files: &[File]) -> Vec<Row> {
                 stack: file.stack.clone(),
                 resource_type: resource_type.to_owned(),
                 physical_id: row["physicalId"].as_str().unwrap_or_default().to_owned(),
-                times: ebb_types::find(resource_type).times_of(row["properties"].as_object().unwrap_or(&Map::new())),
+                times: ebb_catalog::find(resource_type).times_of(row["properties"].as_object().unwrap_or(&Map::new())),
                 is_custom,
                 by_policy,
                 retained: by_policy,
@@ -364,7 +363,8 @@ fn keep_handlers(rows: &mut [Row]) {
     for row in rows.iter_mut() {
         row.retained |= row.target.as_ref().is_some_and(|bucket| by_policy.contains(bucket));
     }
-    let is_database = |row: &&Row| ebb_types::holds::is_holder(&row.resource_type) && ebb_types::has_contents(&row.resource_type);
+    let is_database =
+        |row: &&Row| ebb_catalog::holds::is_holder(&row.resource_type) && ebb_catalog::has_contents(&row.resource_type);
     let mut reaching: BTreeSet<String> =
         rows.iter().filter(|row| row.retained).filter(is_database).map(|row| row.id.clone()).collect();
     while let Some(row) =
@@ -441,7 +441,7 @@ pub fn draw(rng: &Rng) -> Shape {
 fn add_policies(state: &mut Value) {
     for row in state["resources"].as_object_mut().into_iter().flat_map(|rows| rows.values_mut()) {
         let name = row["resourceType"].as_str().unwrap_or_default();
-        if ebb_types::can_hold_data(name) && !name.starts_with("AWS::RDS::") && row.get("deletionPolicy").is_none() {
+        if ebb_catalog::can_hold_data(name) && !name.starts_with("AWS::RDS::") && row.get("deletionPolicy").is_none() {
             row["deletionPolicy"] = "Delete".into();
         }
     }

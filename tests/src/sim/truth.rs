@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-use ebb_core::Millis;
+use ebb_model::Millis;
 use serde::Deserialize;
 use serde_json::Value;
 

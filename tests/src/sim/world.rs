@@ -3,7 +3,7 @@
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
-use ebb_core::{Clock, Millis};
+use ebb_model::{Clock, Millis};
 use ebb_testing::{MemoryBucket, VirtualClock};
 
 use super::aws::Aws;

@@ -3,9 +3,10 @@
 use std::sync::Arc;
 
 use async_trait::async_trait;
-use ebb_console::{Deps, ListedExecution, Machine, Machines};
-use ebb_core::tell::client::Installation;
-use ebb_core::{Execution, Executions, Result, RunResult};
+use ebb_api::query::Installation;
+use ebb_model::{Execution, Executions, Result, RunResult};
+use ebb_runtime::machines::{ListedExecution, Machine, Machines};
+use ebb_service::overview::OverviewDeps;
 use ebb_testing::ACCOUNT;
 use serde_json::Value;
 
@@ -41,13 +42,13 @@ impl InstalledEbb {
     /// Calls `ebb-query`, or `ebb-operator`, which also draws the dashboard. Each call gets a new container.
     pub async fn invoke(&self, function: &str, payload: Value) -> Value {
         let machines = Arc::new(InstalledEbb { app: self.app.clone() });
-        let deps = Deps::new(self.app.services(), self.app.guardrails.clone(), machines, settings(function));
+        let deps = OverviewDeps::new(self.app.services(), self.app.guardrails.clone(), machines, settings(function));
         if function == "ebb-query" {
             let installation =
                 Installation { partition: "aws".to_owned(), account: ACCOUNT.to_owned(), ..Installation::default() };
-            Box::pin(ebb_console::query::handle(payload, &installation, &deps)).await
+            Box::pin(ebb_dashboard::query::handle(payload, &installation, &deps)).await
         } else {
-            Box::pin(ebb_console::handle(payload, &deps)).await
+            Box::pin(ebb_dashboard::handle(payload, &deps)).await
         }
     }
 

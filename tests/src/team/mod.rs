@@ -14,9 +14,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use async_trait::async_trait;
-use ebb_console::{ListedExecution, Machine, Machines, Settings};
-use ebb_core::tell::client::Installation;
-use ebb_core::{Clock, Millis, Result};
+use ebb_api::query::Installation;
+use ebb_model::{Clock, Millis, Result};
+use ebb_runtime::machines::{ListedExecution, Machine, Machines};
+use ebb_runtime::settings::Settings;
 use ebb_testing::{ACCOUNT, MemoryBucket, RecordedHistory, VirtualClock};
 pub use installed::InstalledEbb;
 pub use obstacle::Obstacle;
@@ -119,10 +120,14 @@ impl Team {
     /// What the installation answers the command.
     pub async fn ask<T: DeserializeOwned>(&self, question: Value) -> T {
         let settings = settings("ebb-query");
-        let deps = ebb_console::Deps::new(self.app.services(), self.app.guardrails.clone(), Arc::new(NothingRuns), settings);
+        let deps = ebb_service::overview::OverviewDeps::new(
+            self.app.services(),
+            self.app.guardrails.clone(),
+            Arc::new(NothingRuns),
+            settings,
+        );
         let reply =
-            Box::pin(ebb_console::query::handle(ebb_core::base::protocol::signed(question), &Installation::default(), &deps))
-                .await;
+            Box::pin(ebb_dashboard::query::handle(ebb_api::protocol::signed(question), &Installation::default(), &deps)).await;
         serde_json::from_value(reply["answer"].clone()).unwrap_or_else(|error| panic!("{error}: {reply}"))
     }
 }

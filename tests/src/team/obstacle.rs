@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use async_trait::async_trait;
-use ebb_core::ports::standing::Standing;
-use ebb_core::{
+use ebb_model::provider::standing::Standing;
+use ebb_model::{
     Bucket, Code, Context, Current, DeleteError, ErrorKind, Preflight, Progress, Provider, Reason, Resource, Run, RunError,
 };
 use ebb_worker::ProviderFactory;

@@ -6,7 +6,7 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-use ebb_core::{Clock, Millis};
+use ebb_model::{Clock, Millis};
 pub use ebb_testing::reference::{API, DATA, Deployment, WEB};
 use ebb_testing::{ACCOUNT, MemoryBucket, RecordedVersion, VirtualClock, reference};
 use serde_json::Value;

@@ -6,8 +6,8 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use bytes::Bytes;
-use ebb_core::cdkd::state::size;
-use ebb_core::{Bucket, BucketError, BucketErrorKind, Listing, Object, Put, Span, Version, When};
+use ebb_model::cdkd::state::size;
+use ebb_model::{Bucket, BucketError, BucketErrorKind, Listing, Object, Put, Span, Version, When};
 
 use crate::MemoryBucket;
 

@@ -6,6 +6,7 @@
 mod faulty_bucket;
 mod memory_bucket;
 mod recorded_history;
+pub mod records;
 pub mod reference;
 mod replay;
 mod run;

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use bytes::Bytes;
-use ebb_core::{Bucket, BucketError, BucketErrorKind, Clock, Listing, Millis, Object, Put, Version, When};
+use ebb_model::{Bucket, BucketError, BucketErrorKind, Clock, Listing, Millis, Object, Put, Version, When};
 use sha2::{Digest, Sha256};
 
 /// The most keys in one page of a listing.

@@ -4,7 +4,7 @@ mod today;
 
 use std::io;
 
-use ebb_core::Millis;
+use ebb_model::Millis;
 use serde_json::Value;
 
 use crate::{ACCOUNT, MemoryBucket};
@@ -55,7 +55,7 @@ impl RecordedHistory {
     pub fn around_destroy(self) -> [RecordedHistory; 2] {
         const EARLIER: Millis = 10 * 86_400_000;
         let files: Vec<usize> = (0..self.versions.len()).filter(|n| self.versions[*n].key.ends_with(".jsonl")).collect();
-        let day = |at: Millis| ebb_core::base::text::iso(at)[..10].to_owned();
+        let day = |at: Millis| ebb_model::text::iso(at)[..10].to_owned();
         let mut first = self.versions[..=files[0]].to_vec();
         for version in &mut first {
             let (recorded, earlier) = (day(version.at), day(version.at - EARLIER));
@@ -94,7 +94,7 @@ pub fn events_of_replacement(stack: &str, resource_type: &str) -> Vec<(String, S
 
 /// The events and the journal of the failed push of `name-taken`, by key. They are moved to another stack and to the day of `at`,
 /// and have only the table.
-pub fn push_at_taken_name(stack: &ebb_core::StackKey, logical_id: &str, name: &str, at: Millis) -> Vec<(String, String)> {
+pub fn push_at_taken_name(stack: &ebb_model::StackKey, logical_id: &str, name: &str, at: Millis) -> Vec<(String, String)> {
     let [_, push] = RecordedHistory::read("name-taken").unwrap().around_destroy();
     let last = |end: &str| push.versions.iter().rfind(|version| version.key.ends_with(end)).cloned().unwrap();
     let (events, journal) = (last(".jsonl"), last("/rollback-journal.json"));
@@ -102,7 +102,7 @@ pub fn push_at_taken_name(stack: &ebb_core::StackKey, logical_id: &str, name: &s
     let failed = &lines.iter().find(|line| line["eventType"] == "RESOURCE_FAILED").unwrap()["logicalId"];
     let own = lines.iter().filter(|line| line["logicalId"].is_null() || line["logicalId"] == *failed).map(Value::to_string);
     let table = push.aws.iter().find(|one| one["type"] == "AWS::DynamoDB::Table").unwrap();
-    let [recorded, day] = [events.at, at].map(|at| ebb_core::base::text::iso(at)[..10].to_owned());
+    let [recorded, day] = [events.at, at].map(|at| ebb_model::text::iso(at)[..10].to_owned());
     let moved = |text: &str| {
         let renamed = text.replace(table["id"].as_str().unwrap(), name).replace(failed.as_str().unwrap(), logical_id);
         let dated = renamed.replace(&recorded, &day).replace(&recorded.replace('-', ""), &day.replace('-', ""));

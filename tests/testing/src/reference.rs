@@ -2,9 +2,9 @@
 
 mod runs;
 
-use ebb_core::base::execution::{is_run_id, start_of_run};
-use ebb_core::base::text::iso;
-use ebb_core::{Millis, StackKey};
+use ebb_model::id::execution::{is_run_id, start_of_run};
+use ebb_model::text::iso;
+use ebb_model::{Millis, StackKey};
 pub use runs::Deployment;
 
 use crate::recorded_history::versions_in;

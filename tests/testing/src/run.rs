@@ -1,6 +1,6 @@
 //! A run for tests.
 
-use ebb_core::{Options, Run};
+use ebb_model::{Options, Run};
 
 /// A teardown of the stack `S` in the account [`crate::ACCOUNT`], whose state is in the bucket `state`.
 pub fn run() -> Run {

@@ -3,8 +3,8 @@
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use async_trait::async_trait;
-use ebb_core::ports::Services;
-use ebb_core::{Accounts, Bucket, Caller, Clock, Execution, Executions, Run, RunError, StateBucket, Target};
+use ebb_model::aws::Services;
+use ebb_model::{Accounts, Bucket, Caller, Clock, Execution, Executions, Run, RunError, StateBucket, Target};
 use serde_json::json;
 
 /// The id of the account.

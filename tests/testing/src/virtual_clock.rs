@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use async_trait::async_trait;
-use ebb_core::{Clock, Millis};
+use ebb_model::{Clock, Millis};
 use tokio::time::Instant;
 
 /// A clock that starts at a given time and follows tokio's time.

@@ -1,7 +1,7 @@
 //! What the list, the history and the mail say needs a person after a night.
 
-use ebb_core::request::command::Ebb;
-use ebb_core::tell::client::Place;
+use ebb_api::query::Place;
+use ebb_render::command::Ebb;
 use ebb_tests::sim::executions::Kind;
 use ebb_tests::sim::lives::Story;
 use ebb_tests::sim::lives::parts::{bucket, grant, key, role, table, topic};
@@ -10,7 +10,7 @@ use serde_json::json;
 use crate::leave;
 
 fn needs_attention(story: &Story, stack: &str) -> bool {
-    story.in_list(stack).unwrap().needs_attention()
+    ebb_render::list::needs_attention(&story.in_list(stack).unwrap())
 }
 
 /// Ten days after its last push, `PreviewApi` is deployed during the `run`. It imports from `PreviewData`.

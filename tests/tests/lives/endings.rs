@@ -1,6 +1,6 @@
 //! Once the data is gone and the waiting periods are over, the guide's schedule alone leaves no list, row or mark.
 
-use ebb_core::lock::{Identity, LockBody};
+use ebb_engine::lock::{Identity, LockBody};
 use ebb_tests::sim::lives::Story;
 use ebb_tests::sim::lives::parts::{alias, attachment, bucket, database, key, secret, table};
 use serde_json::json;

@@ -1,8 +1,9 @@
 //! What Ebb advises is not refused in its turn.
 
-use ebb_core::request::command::{Ebb, InTerminal};
-use ebb_core::teardown::commands::after;
-use ebb_core::{Code, RunOutput, RunResult};
+use ebb_engine::RunOutput;
+use ebb_model::{Code, RunResult};
+use ebb_render::advice::requests::after;
+use ebb_render::command::{Ebb, InTerminal};
 use serde_json::{Value, json};
 
 use crate::app::{App, QUEUE, STACK, TABLE, row, state_key};

@@ -4,11 +4,12 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::Duration;
 
-use ebb_core::ports::Services;
-use ebb_core::tell::payload::{
+use ebb_api::payload::{
     CheckAnswer, DeleteRequest, FinalizerRequest, FinishAnswer, KeeperRequest, PlanAnswer, PlanNext, PlanRequest, PlannerRequest,
 };
-use ebb_core::{Code, Execution, Guardrails, Run, RunOutput, RunRecord, Task, TaskOutcome, TaskResult, migrate};
+use ebb_engine::{Guardrails, RunOutput, RunRecord, Task, TaskOutcome, TaskResult, migrate};
+use ebb_model::aws::Services;
+use ebb_model::{Code, Execution, Run};
 use ebb_testing::{MemoryBucket, SingleAccount, VirtualClock};
 use futures::future::LocalBoxFuture;
 use serde::de::DeserializeOwned;
@@ -148,15 +149,18 @@ impl App {
 
     /// Each call has a cold container, so that nothing depends on what a planner remembers.
     async fn planner<T: DeserializeOwned>(&self, request: PlannerRequest) -> T {
-        let deps = ebb_planner::Deps::new(self.services.clone(), self.guardrails.clone());
-        parsed(ebb_planner::handle(request, &deps).await.unwrap())
+        let deps = ebb_service::handlers::planner::PlannerDeps::new(self.services.clone(), self.guardrails.clone());
+        parsed(ebb_service::handlers::planner::handle(request, &deps).await.unwrap())
     }
 
     async fn keeper(&self, run: &Run, request: KeeperRequest) {
         if !run.dry_run {
             let (services, guardrails) = (self.services.clone(), self.guardrails.clone());
-            let answer =
-                ebb_lock_keeper::handle(request, &ebb_lock_keeper::Deps { services, guardrails, home_region: None }).await;
+            let answer = ebb_service::handlers::lock_keeper::handle(
+                request,
+                &ebb_service::handlers::lock_keeper::KeeperDeps { services, guardrails, home_region: None },
+            )
+            .await;
             assert_ne!(answer.unwrap()["next"], "refuse");
         }
     }
@@ -172,10 +176,15 @@ impl App {
     }
 
     async fn stop(&self, run: Run) -> RunOutput {
-        let deps = ebb_finalizer::Deps { services: self.services.clone(), app: "ebb".into(), history_days: 90, guardrails: None };
-        ebb_finalizer::handle(FinalizerRequest::Close { run: run.clone() }, &deps).await.unwrap();
+        let deps = ebb_service::handlers::finalizer::FinalizerDeps {
+            services: self.services.clone(),
+            app: "ebb".into(),
+            history_days: 90,
+            guardrails: None,
+        };
+        ebb_service::handlers::finalizer::handle(FinalizerRequest::Close { run: run.clone() }, &deps).await.unwrap();
         let finish = FinalizerRequest::Finish { run, error: None, cause: None, last: true };
-        parsed(parsed::<FinishAnswer>(ebb_finalizer::handle(finish, &deps).await.unwrap()).output)
+        parsed(parsed::<FinishAnswer>(ebb_service::handlers::finalizer::handle(finish, &deps).await.unwrap()).output)
     }
 }
 

@@ -5,9 +5,11 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use async_trait::async_trait;
-use ebb_core::ports::standing::Standing;
-use ebb_core::{Bucket, Code, Context, Current, DeleteError, Preflight, Progress, Provider, Reason, Resource, Result, Run};
-use ebb_core::{ErrorKind, Millis, Remedy};
+use ebb_model::provider::standing::Standing;
+use ebb_model::{
+    Bucket, Code, Context, Current, DeleteError, ErrorKind, Millis, Preflight, Progress, Provider, Reason, Remedy, Resource,
+    Result, Run,
+};
 use ebb_worker::ProviderFactory;
 use serde_json::json;
 

@@ -1,8 +1,9 @@
 //! The advice fits the cause: a refusal says which one it has, and an error of AWS has its way out.
 
-use ebb_core::base::refusal::User;
-use ebb_core::base::remedy::Policy;
-use ebb_core::{Code, Refusal, Remedy, RunOutput, RunResult};
+use ebb_engine::RunOutput;
+use ebb_model::cause::refusal::User;
+use ebb_model::cause::remedy::Policy;
+use ebb_model::{Code, Refusal, Remedy, RunResult};
 use serde_json::{Value, json};
 
 use crate::app::{App, QUEUE, TABLE, request, row, state_key};
@@ -145,7 +146,7 @@ async fn a_stack_that_another_one_uses_names_that_stack_and_what_to_retain() {
 
 #[tokio::test(start_paused = true)]
 async fn no_output_names_an_option_that_is_forbidden() {
-    let deniable = ebb_core::stays::guardrails::DENIABLE;
+    let deniable = ebb_engine::guardrails::DENIABLE;
     let make = |resource: Value, trouble: Option<Trouble>| {
         let app = App::with(json!({"It": resource})).configured(&[("EBB_DENY_OPTIONS", &deniable.join(","))]);
         trouble.into_iter().for_each(|trouble| app.trouble("It", trouble));

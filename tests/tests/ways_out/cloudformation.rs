@@ -2,11 +2,11 @@
 
 use std::time::Duration;
 
-use ebb_core::ports::standing::Standing;
-use ebb_core::record::cloudformation_id::fingerprint;
-use ebb_core::request::command::Ebb;
-use ebb_core::teardown::commands::after;
-use ebb_core::{Code, DeleteError, ErrorKind, Reason, Refusal, RunResult};
+use ebb_model::cdkd::cloudformation_id::fingerprint;
+use ebb_model::provider::standing::Standing;
+use ebb_model::{Code, DeleteError, ErrorKind, Reason, Refusal, RunResult};
+use ebb_render::advice::requests::after;
+use ebb_render::command::Ebb;
 use serde_json::{Value, json};
 
 use crate::app::{App, QUEUE, STACK, TABLE, request, row};

@@ -2,8 +2,9 @@
 
 use std::panic::AssertUnwindSafe;
 
-use ebb_core::teardown::output::NextInput;
-use ebb_core::{Code, Preflight, Reason, ResourceRecord, RunOutput, RunResult};
+use ebb_engine::outcome::NextInput;
+use ebb_engine::{ResourceRecord, RunOutput};
+use ebb_model::{Code, Preflight, Reason, RunResult};
 use futures::FutureExt;
 use serde_json::{Value, json};
 
@@ -268,7 +269,7 @@ async fn check(code: Code) {
             }
             assert_eq!(app.existing(), before);
         }
-        Case::NeverLeft(why) => assert_ne!(code.way_out(), Some(ebb_core::base::reason::WayOut::Retain), "{code}: {why}"),
+        Case::NeverLeft(why) => assert_ne!(code.way_out(), Some(ebb_model::cause::reason::WayOut::Retain), "{code}: {why}"),
     }
 }
 

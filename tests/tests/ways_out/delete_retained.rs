@@ -1,6 +1,7 @@
 //! `deleteRetained`, and what it never deletes.
 
-use ebb_core::{Code, RunOutput, RunResult};
+use ebb_engine::RunOutput;
+use ebb_model::{Code, RunResult};
 use serde_json::{Value, json};
 
 use crate::app::{App, KEY, QUEUE, STACK, TABLE, row};

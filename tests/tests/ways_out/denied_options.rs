@@ -1,6 +1,6 @@
 //! With the parameter `DenyOptions`, the advice offers nothing that the app would refuse, and still ends the stack.
 
-use ebb_core::{Code, RunResult};
+use ebb_model::{Code, RunResult};
 use serde_json::json;
 
 use crate::app::{App, QUEUE, TABLE, row};
@@ -31,7 +31,7 @@ async fn the_advice_deletes_with_the_allowed_options_and_retains_the_rest() {
 
 #[tokio::test(start_paused = true)]
 async fn the_first_inputs_end_the_stack_if_everything_is_denied() {
-    let app = app(&ebb_core::stays::guardrails::DENIABLE.join(","));
+    let app = app(&ebb_engine::guardrails::DENIABLE.join(","));
     let mut output = app.tear_down(json!({})).await;
     for expected in [RunResult::Partial, RunResult::Deleted] {
         let next = output.next_inputs[0].input.clone();

@@ -1,6 +1,7 @@
 //! A plan says where the last teardown has failed.
 
-use ebb_core::{Code, Remedy, RunOutput, RunResult};
+use ebb_engine::RunOutput;
+use ebb_model::{Code, Remedy, RunResult};
 use serde_json::json;
 
 use crate::app::{App, QUEUE, TABLE, row};

@@ -1,6 +1,6 @@
 //! What a run for leftovers says.
 
-use ebb_core::RunResult;
+use ebb_model::RunResult;
 use serde_json::{Value, json};
 
 use crate::app::{App, KEY, TABLE, row};
@@ -25,7 +25,7 @@ async fn a_leftover_key_waits_30_days() {
 #[tokio::test(start_paused = true)]
 async fn dismissed_leftovers_are_nothing_to_do_and_no_list_is_an_error() {
     let app = having_left(json!({"Orders": row(TABLE, json!({}))})).await;
-    let key = ebb_core::StackKey::new("cdkd", "S", "us-east-1");
+    let key = ebb_model::StackKey::new("cdkd", "S", "us-east-1");
     let clock = ebb_testing::VirtualClock::starting_at(1_765_000_100_000);
     ebb_store::leftovers::dismiss(&app.bucket, &clock, &key, |_| true).await.unwrap();
     assert_eq!(app.tear_down(json!({"onlyLeftovers": true})).await.result, RunResult::NothingToDo);

@@ -1,6 +1,7 @@
 //! `retainResources` and `confirmResources`.
 
-use ebb_core::{Code, RunResult, Status, Task};
+use ebb_engine::{Status, Task};
+use ebb_model::{Code, RunResult};
 use serde_json::json;
 
 use crate::app::{App, KEY, QUEUE, STACK, TABLE, request, row};

@@ -1,8 +1,8 @@
 //! A refusal gives its cause once, and each of its commands does what its line says.
 
-use ebb_core::request::command::{Ebb, InTerminal};
-use ebb_core::tell::view::ResultView;
-use ebb_core::{RunResult, StackRef};
+use ebb_model::{RunResult, StackRef};
+use ebb_render::command::{Ebb, InTerminal};
+use ebb_render::view::ResultView;
 use serde_json::{Value, json};
 
 use crate::app::{App, QUEUE, STACK, TABLE, row, state_key};

@@ -1,7 +1,8 @@
 //! Stacks after a failed deployment: their remnants pass the same checks as their resources, and keep their records until they are
 //! deleted.
 
-use ebb_core::{Code, Reason, RunOutput, RunResult};
+use ebb_engine::RunOutput;
+use ebb_model::{Code, Reason, RunResult};
 use serde_json::{Value, json};
 
 use crate::app::{App, QUEUE, STACK, TABLE, request, row, state_key};
@@ -58,7 +59,7 @@ pub(crate) fn unproven() -> App {
 pub(crate) fn id_of(app: &App, output: &RunOutput, physical_id: &str) -> String {
     let record = app.record(output);
     let (id, _) = record.resources.iter().find(|(_, row)| row.physical_id == physical_id).unwrap();
-    ebb_core::request::short_id("S", id).to_owned()
+    ebb_model::request::short_id("S", id).to_owned()
 }
 
 fn leftovers(app: &App) -> String {

@@ -1,6 +1,6 @@
 //! A resource that another stack records, too, stays whole.
 
-use ebb_core::{Code, RunResult};
+use ebb_model::{Code, RunResult};
 use serde_json::json;
 
 use crate::app::{App, QUEUE, row};

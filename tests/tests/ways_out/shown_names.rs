@@ -1,6 +1,6 @@
 //! A request takes the names that a plan or a list shows.
 
-use ebb_core::{Code, Refusal, RunResult};
+use ebb_model::{Code, Refusal, RunResult};
 use serde_json::{Value, json};
 
 use crate::app::{App, QUEUE, STACK, TABLE, request, row, state_key};

@@ -1,7 +1,7 @@
 //! Whether Ebb's workers leave room among the functions that the account may run at once. `infra/concurrency.py` has the same rule.
 //! A new account may run only ten: https://github.com/awslabs/fhir-works-on-aws-deployment/issues/691
 
-use ebb_core::tell::client::Concurrency;
+use ebb_api::query::Concurrency;
 
 use super::{Findings, Health};
 use crate::app::App;

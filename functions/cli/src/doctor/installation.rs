@@ -1,11 +1,11 @@
 //! The checks of `ebb doctor` in Ebb's own account. Ebb's functions make most of the calls, so they test Ebb's rights, not the caller's.
 
 use aws_sdk_sqs::types::QueueAttributeName;
-use ebb_core::RunResult;
-use ebb_core::base::page::count;
-use ebb_core::base::text;
-use ebb_core::request::command::{Flag, Verb};
-use ebb_core::tell::client::{BucketCheck, Place, Question, Stacks, Standing};
+use ebb_api::list::{Stacks, Standing};
+use ebb_api::query::{BucketCheck, Place, Question};
+use ebb_model::text::count;
+use ebb_model::{RunResult, text};
+use ebb_render::command::{Flag, Verb};
 use futures::{StreamExt, stream};
 
 use super::Health::{Failed, Ok as Good, Warning};
@@ -131,7 +131,7 @@ async fn states(app: &App, place: &Place, findings: &mut Findings<'_>) {
         );
     }
     let too_old = Vec::from_iter(listed.stacks.iter().filter(|one| one.may_hide_protection).map(|one| one.stack.clone()));
-    if let Some(note) = ebb_core::sweep::note_of_hidden_protection(&too_old) {
+    if let Some(note) = ebb_engine::sweep::note_of_hidden_protection(&too_old) {
         findings.add("old states", Warning, note);
     }
     listed.warnings.iter().for_each(|warning| findings.add("guardrails", Warning, warning));

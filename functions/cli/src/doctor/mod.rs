@@ -7,9 +7,10 @@ mod samples;
 mod topics;
 mod trial;
 
-use ebb_core::base::page::{count, sentence};
-use ebb_core::base::{nesting, text};
-use ebb_core::{RequestOption, RunOutput, RunResult};
+use ebb_engine::RunOutput;
+use ebb_model::id::nesting;
+use ebb_model::text::{count, sentence};
+use ebb_model::{RequestOption, RunResult, text};
 use serde::Serialize;
 use serde_json::json;
 
@@ -41,7 +42,7 @@ pub(crate) struct Args {
 }
 
 fn stack_prefix(text: &str) -> Result<String, &'static str> {
-    let fits = ebb_core::is_stack_name(text) && !nesting::is_nested(text) && text.len() <= name::LONGEST_PREFIX;
+    let fits = ebb_model::is_stack_name(text) && !nesting::is_nested(text) && text.len() <= name::LONGEST_PREFIX;
     fits.then(|| text.to_owned()).ok_or("write a letter, then letters, digits and hyphens, 40 at most")
 }
 

@@ -1,7 +1,7 @@
 //! Names the doctor's test stack. No name is exempt from `AllowStacks`, so it has to fit one of the patterns.
 
-use ebb_core::base::nesting;
-use ebb_core::is_stack_name;
+use ebb_model::id::nesting;
+use ebb_model::is_stack_name;
 
 pub(super) const DEFAULT_PREFIX: &str = "EbbDoctor";
 /// The resources are named after the stack, and a schedule group's name has 64 characters.

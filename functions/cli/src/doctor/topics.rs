@@ -4,15 +4,14 @@
 //! is really used.
 
 use aws_sdk_eventbridge::types::Target;
-use ebb_core::Arn;
-use ebb_core::base::page::count;
+use ebb_model::Arn;
+use ebb_model::text::count;
 use serde_json::Value;
 
 use super::{Findings, Health};
-use crate::advice;
 use crate::app::App;
-use crate::aws;
 use crate::error::{Error, Result};
+use crate::{advice, aws};
 
 const MAILS: &str = "mails";
 const GRANT: &str = "allow it to your user or role";

@@ -4,10 +4,11 @@
 use std::cell::Cell;
 
 use aws_config::SdkConfig;
-use ebb_core::base::page::duration;
-use ebb_core::request::command::Ebb;
-use ebb_core::stays::guardrails::with_allowed;
-use ebb_core::{Millis, RequestOption, RunOutput, RunResult, StackKey};
+use ebb_engine::RunOutput;
+use ebb_engine::guardrails::with_allowed;
+use ebb_model::time::words::duration;
+use ebb_model::{Millis, RequestOption, RunResult, StackKey};
+use ebb_render::command::Ebb;
 use futures::FutureExt;
 use serde_json::{Map, Value, json};
 
@@ -218,7 +219,7 @@ fn failure(output: &RunOutput) -> String {
     lines.extend(
         output.left.iter().map(|left| with_flags(&format!("{}: {}", left.id, left.reason.as_deref().unwrap_or_default()))),
     );
-    if matches!(output.refusal, Some(ebb_core::Refusal::AllowStacks | ebb_core::Refusal::DenyStacks)) {
+    if matches!(output.refusal, Some(ebb_model::Refusal::AllowStacks | ebb_model::Refusal::DenyStacks)) {
         lines.push("Use --stack-prefix to give the test stack a name that the guardrails allow".to_owned());
     }
     lines.join("\n")

@@ -1,7 +1,10 @@
 //! A sweep names its stacks only at its end. So during its notice, the history of a name asks the list of stacks.
 
-use ebb_core::base::text;
-use ebb_core::tell::client::{HistoryRun, Next, Question, StackSearch, Stacks};
+use ebb_api::history::HistoryRun;
+use ebb_api::list::search::StackSearch;
+use ebb_api::list::{Next, Stacks};
+use ebb_api::query::Question;
+use ebb_model::text;
 
 use crate::app::App;
 use crate::args::StackFlags;

@@ -5,10 +5,13 @@ mod show;
 #[cfg(test)]
 mod tests;
 
-use ebb_core::base::execution::is_run_id;
-use ebb_core::request::command::{Defaults, Ebb};
-use ebb_core::tell::client::{History, HistoryFilter, LATEST_RUNS, Question, StackSearch};
-use ebb_core::{Millis, RunResult, account_of_role};
+use ebb_api::history::{History, HistoryFilter, LATEST_RUNS};
+use ebb_api::list::search::StackSearch;
+use ebb_api::query::Question;
+use ebb_model::aws::Defaults;
+use ebb_model::id::execution::is_run_id;
+use ebb_model::{Millis, RunResult, account_of_role};
+use ebb_render::command::Ebb;
 
 use crate::app::App;
 use crate::args::{StackFlags, several_accounts};

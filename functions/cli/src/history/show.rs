@@ -2,17 +2,19 @@
 
 use std::collections::BTreeSet;
 
-use ebb_core::base::duration::{DAY, HOUR};
-use ebb_core::base::page::{self, count};
-use ebb_core::base::text;
-use ebb_core::request::command::{Ebb, Flag, InTerminal, NextCommand, Verb, hiding_external_id};
-use ebb_core::sweep::commands::Commands;
-use ebb_core::sweep::stuck::{Call, StuckLeftover};
-use ebb_core::teardown::advice::{Occasion, advise, with_retained};
-use ebb_core::teardown::commands::for_others;
-use ebb_core::tell::client::{Attention, HistoryFilter, HistoryRun, LeftStack, RunKind, Shown, StackAt, SweepEntry};
-use ebb_core::tell::view::{Length, Outcome, ResultView, TeardownEnd, causes, causes_above_commands, said, whole_causes};
-use ebb_core::{Millis, RunResult};
+use ebb_api::history::{Attention, HistoryFilter, HistoryRun, LeftStack, RunKind, Shown, StackAt, SweepEntry};
+use ebb_api::outcome::Outcome;
+use ebb_api::tone;
+use ebb_engine::sweep::stuck::StuckLeftover;
+use ebb_model::text::count;
+use ebb_model::time::duration::{DAY, HOUR};
+use ebb_model::{Millis, RunResult, text};
+use ebb_render::advice::requests::for_others;
+use ebb_render::advice::sweep::Commands;
+use ebb_render::advice::{Occasion, advise, with_retained};
+use ebb_render::command::{Ebb, Flag, InTerminal, NextCommand, Verb, hiding_external_id};
+use ebb_render::leftovers::Call;
+use ebb_render::view::{Length, ResultView, TeardownEnd, causes, causes_above_commands, said, whole_causes};
 use serde_json::{Value, json};
 
 use crate::leftovers::calls;
@@ -202,7 +204,7 @@ fn problems_of(
     let ebb = &Ebb { in_terminal: Some(InTerminal { in_one_region: found.into_iter().collect() }), ..ebb.clone() };
     let of_stack = |left: &LeftStack| Problem {
         title: format!("left by the {}", name(run)),
-        tone: Some(page::Tone::Note),
+        tone: Some(tone::Tone::Note),
         commands: commands_for_stack(left, run, ebb),
         ..about(left, places)
     };
@@ -229,7 +231,7 @@ fn problems_of(
         } else {
             title
         },
-        tone: run.is_open().then_some(page::Tone::Note),
+        tone: run.is_open().then_some(tone::Tone::Note),
         name: run.sweep.clone().unwrap_or_else(|| name(run)),
         place: run.stack.as_ref().map_or_else(String::new, |stack| place_of(stack, places)),
         owner: run.owner.clone(),

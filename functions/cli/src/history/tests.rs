@@ -1,4 +1,4 @@
-use ebb_core::tell::client::{HistoryRun, Shown};
+use ebb_api::history::{HistoryRun, Shown};
 use serde_json::{Value, json};
 
 use super::*;

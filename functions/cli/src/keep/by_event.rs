@@ -1,10 +1,12 @@
 //! `ebb keep --app-account`. A sender may ask no query, so the installation also finds the stacks.
 
-use ebb_core::StackRef;
-use ebb_core::base::text;
-use ebb_core::tell::client::{KeepReply, Next, Place};
-use ebb_core::tell::objection::{KeepOfStack, KeepWish, MAX_STACKS, Notice, Objection, Trouble};
-use ebb_core::tell::view::actions::StackWords;
+use ebb_api::keeps::KeepReply;
+use ebb_api::list::Next;
+use ebb_api::objection::{KeepOfStack, KeepWish, MAX_STACKS, Notice, Objection, Trouble};
+use ebb_api::query::Place;
+use ebb_model::{StackRef, text};
+use ebb_render::actions::StackWords;
+use ebb_render::list::warning_despite_keep;
 
 use super::pattern::is_pattern;
 use super::{NamedStacks, tell};
@@ -74,5 +76,5 @@ fn check_names(stacks: &[String], place: &Place) -> Result<()> {
 
 fn despite_keep(stack: &str, Notice { sweep, until, only_leftovers }: Notice) -> Option<String> {
     let what = if only_leftovers { format!("leftovers of {stack}") } else { stack.to_owned() };
-    Next::Announced { sweep, at: until }.despite_keep(&what, &clock::when)
+    warning_despite_keep(&Next::Announced { sweep, at: until }, &what, &clock::when)
 }

@@ -1,8 +1,9 @@
 //! Finds the stacks that the words of `ebb keep` and `ebb release` mean. It asks the installation, and changes nothing.
 
-use ebb_core::base::text;
-use ebb_core::tell::client::{Dates, LeftoverFilter, Leftovers, Place, Question, Stacks};
-use ebb_core::{StackRef, root_of};
+use ebb_api::leftovers::filter::LeftoverFilter;
+use ebb_api::list::Stacks;
+use ebb_api::query::{Dates, Leftovers, Place, Question};
+use ebb_model::{StackRef, root_of, text};
 
 use super::NamedStacks;
 use super::pattern::{Candidates, MOST_NAMES, Pattern, Taken, is_pattern};
@@ -184,7 +185,7 @@ fn warning_of_leftovers(with_leftovers: &[&StackRef], kept: &[StackRef]) -> Opti
 
 #[cfg(test)]
 mod tests {
-    use ebb_core::tell::client::HeldLock;
+    use ebb_api::list::HeldLock;
     use serde_json::json;
 
     use super::*;

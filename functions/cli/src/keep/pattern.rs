@@ -6,12 +6,13 @@
 #[cfg(test)]
 mod tests;
 
-use ebb_core::base::{nesting, text};
-use ebb_core::request::command::{Ebb, Verb};
-use ebb_core::sweep::{Select, SweepRequest, Tree};
-use ebb_core::tell::client::{Place, StackSearch};
-use ebb_core::tell::view::actions::with_account;
-use ebb_core::{RunResult, StackRef, is_region, is_stack_name};
+use ebb_api::list::search::StackSearch;
+use ebb_api::query::Place;
+use ebb_engine::sweep::{Select, SweepRequest, Tree};
+use ebb_model::id::nesting;
+use ebb_model::{RunResult, StackRef, is_region, is_stack_name, text};
+use ebb_render::actions::with_account;
+use ebb_render::command::{Ebb, Verb};
 use serde_json::json;
 
 use crate::error::{Error, Result};

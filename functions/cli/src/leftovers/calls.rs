@@ -2,11 +2,12 @@
 
 use std::collections::BTreeSet;
 
-use ebb_core::base::page::count;
-use ebb_core::base::text;
-use ebb_core::request::command::Ebb;
-use ebb_core::sweep::stuck::{Call, StuckLeftover};
-use ebb_core::tell::client::{Leftovers, Place};
+use ebb_api::query::{Leftovers, Place};
+use ebb_engine::sweep::stuck::StuckLeftover;
+use ebb_model::text;
+use ebb_model::text::count;
+use ebb_render::command::Ebb;
+use ebb_render::leftovers::{Call, call_for_stuck, stuck_in_words};
 use serde_json::json;
 
 use super::by_stack;
@@ -32,7 +33,7 @@ pub(super) fn of_answers(answers: &Answers<Leftovers>, ebb: &Ebb, screen: &Scree
 pub(crate) fn in_place(left: &StuckLeftover, place: &Place, ebb: &Ebb) -> Call {
     let mut request = json!({"stack": left.stack, "region": left.region});
     set_place(&mut request, place);
-    left.call(ebb, &request)
+    call_for_stuck(left, ebb, &request)
 }
 
 pub(crate) fn show(mut calls: Vec<(StuckLeftover, Call)>, screen: &Screen) {
@@ -45,7 +46,7 @@ pub(crate) fn show(mut calls: Vec<(StuckLeftover, Call)>, screen: &Screen) {
     calls.sort_by(|(one, _), (other, _)| one.stack.cmp(&other.stack));
     for (left, call) in calls {
         screen.gap();
-        screen.text("", text::display(&format!("{}: {}", left.stack, left.in_words())));
+        screen.text("", text::display(&format!("{}: {}", left.stack, stuck_in_words(&left))));
         for next in if is_whole { call.all() } else { call.shortest() } {
             screen.command(&next.effect, &next.command);
         }

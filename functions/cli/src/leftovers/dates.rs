@@ -1,8 +1,10 @@
 //! The last column of `ebb leftovers` without `--verbose`: the day on which a delete starts, or a few words.
 
-use ebb_core::base::page::day;
-use ebb_core::record::leftovers::LeftBy;
-use ebb_core::tell::client::{Leftover, Next, Statement};
+use ebb_api::list::Next;
+use ebb_api::query::Leftover;
+use ebb_engine::leftovers::LeftBy;
+use ebb_model::time::words::day;
+use ebb_render::list::{Statement, leftover_outlook};
 
 use super::table::Row;
 use crate::clock;
@@ -14,7 +16,7 @@ pub(super) fn head(rows: &[Row<'_>]) -> &'static str {
 
 pub(super) fn of(left: &Leftover) -> Statement {
     if left.entry.is_saved() && left.next != Some(Next::Unknown) {
-        return Statement { what: "never: it is saved".to_owned(), why: String::new(), ..left.outlook(&clock::when) };
+        return Statement { what: "never: it is saved".to_owned(), why: String::new(), ..leftover_outlook(left, &clock::when) };
     }
     let what = match &left.next {
         Some(Next::Announced { at, .. } | Next::Scheduled { at, .. }) => day(*at, clock::now()),
@@ -22,12 +24,14 @@ pub(super) fn of(left: &Leftover) -> Statement {
         _ if left.entry.stuck().is_some() => "needs attention".to_owned(),
         Some(Next::Needed { .. }) => "once it is unused".to_owned(),
         Some(Next::Stays { is_problem: true, .. }) => "cannot be swept".to_owned(),
-        Some(Next::Stays { .. }) if ebb_core::is_deployment(&left.entry.resource_type) => "never: goes with its API".to_owned(),
+        Some(Next::Stays { .. }) if ebb_catalog::parts::is_deployment(&left.entry.resource_type) => {
+            "never: goes with its API".to_owned()
+        }
         Some(Next::Stays { .. }) if left.entry.cause == Some(LeftBy::NeededByStack) => "never: left for another stack".to_owned(),
         Some(Next::Stays { .. }) => "never".to_owned(),
         Some(Next::Unknown) | None => "not known".to_owned(),
     };
-    Statement { what, ..left.outlook(&clock::when) }
+    Statement { what, ..leftover_outlook(left, &clock::when) }
 }
 
 /// A day in UTC can begin on the evening before.

@@ -1,13 +1,16 @@
 //! `ebb leftovers dismiss`. People also use it to save data, so it says when it has not.
 
-use ebb_core::RequestOption;
-use ebb_core::base::page::{count, sentence};
-use ebb_core::base::{nesting, text};
-use ebb_core::request::saving::Risk;
-use ebb_core::tell::client::{Dates, DismissRequest, Dismissed, Leftovers, RetainRequest};
-use ebb_core::tell::payload::KeeperRequest;
-use ebb_core::tell::view::actions::accounts_in_words;
-use ebb_core::tell::view::{ProblemGroup, SavingWords};
+use ebb_api::leftovers::dismiss::{DismissRequest, Dismissed};
+use ebb_api::payload::KeeperRequest;
+use ebb_api::query::{Dates, Leftovers};
+use ebb_api::saving::RetainRequest;
+use ebb_model::id::nesting;
+use ebb_model::request::saving::Risk;
+use ebb_model::text::{count, sentence};
+use ebb_model::{RequestOption, text};
+use ebb_render::actions::accounts_in_words;
+use ebb_render::saving::SavingWords;
+use ebb_render::view::ProblemGroup;
 use serde_json::json;
 
 use super::table::Purpose;

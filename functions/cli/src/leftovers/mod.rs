@@ -11,14 +11,16 @@ mod ways_back;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-use ebb_core::base::nearest::nearest;
-use ebb_core::base::page::count;
-use ebb_core::base::text;
-use ebb_core::record::leftovers::Kind;
-use ebb_core::request::OnlyLeftovers;
-use ebb_core::request::command::{Ebb, Verb};
-use ebb_core::tell::client::{Dates, FoundStack, Leftover, LeftoverFilter, Leftovers, Next, Place, Question, StackSearch};
-use ebb_core::{Millis, StackRef};
+use ebb_api::leftovers::filter::LeftoverFilter;
+use ebb_api::list::search::StackSearch;
+use ebb_api::list::{FoundStack, Next};
+use ebb_api::query::{Dates, Leftover, Leftovers, Place, Question};
+use ebb_engine::leftovers::Kind;
+use ebb_model::request::OnlyLeftovers;
+use ebb_model::text::count;
+use ebb_model::text::nearest::nearest;
+use ebb_model::{Millis, StackRef, text};
+use ebb_render::command::{Ebb, Verb};
 use serde_json::json;
 
 use self::table::Purpose;

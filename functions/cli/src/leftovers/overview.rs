@@ -1,10 +1,10 @@
 //! The leftovers of several stacks: a row for each stack, and another one for those of its entries that have another fate.
 
 use console::measure_text_width;
-use ebb_core::base::page::count;
-use ebb_core::record::leftovers::{Entry, Sort, Tally};
-use ebb_core::sweep::stuck::in_few_words;
-use ebb_core::tell::client::Statement;
+use ebb_engine::leftovers::{Entry, Sort, Tally};
+use ebb_engine::sweep::stuck::in_few_words;
+use ebb_model::text::count;
+use ebb_render::list::Statement;
 
 use super::dates;
 use super::table::Row;

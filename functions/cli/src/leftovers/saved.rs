@@ -1,7 +1,7 @@
 //! The line on the saved data of deployed stacks, which `ebb leftovers` and `ebb list` both print.
 
-use ebb_core::tell::client::SavedInStack;
-use ebb_core::tell::view::actions::with_account;
+use ebb_api::saving::saved::SavedInStack;
+use ebb_render::actions::with_account;
 
 use crate::screen::Screen;
 

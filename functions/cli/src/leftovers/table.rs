@@ -4,12 +4,14 @@
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
-use ebb_core::base::page::{count, sentence};
-use ebb_core::base::text;
-use ebb_core::record::leftovers::{Entry, Kind};
-use ebb_core::request::label;
-use ebb_core::tell::client::{Leftover, Next};
-use ebb_core::tell::view::said;
+use ebb_api::list::Next;
+use ebb_api::query::Leftover;
+use ebb_engine::leftovers::{Entry, Kind};
+use ebb_model::request::label;
+use ebb_model::text;
+use ebb_model::text::{count, sentence};
+use ebb_render::list::leftover_outlook;
+use ebb_render::view::said;
 
 use super::{dates, overview};
 use crate::screen::{Screen, Tone};
@@ -150,7 +152,8 @@ fn status(left: &Leftover, purpose: Purpose, screen: &Screen) -> Status {
     if purpose == Purpose::Dismissal && left.entry.kind != Kind::PendingDeletion {
         return Status::new("stays in AWS");
     }
-    let outlook = if screen.is_verbose || purpose == Purpose::Dismissal { left.outlook(&clock::when) } else { dates::of(left) };
+    let outlook =
+        if screen.is_verbose || purpose == Purpose::Dismissal { leftover_outlook(left, &clock::when) } else { dates::of(left) };
     let is_in_details =
         screen.is_verbose && outlook.needs_attention() && left.entry.stuck().is_some_and(|stuck| stuck.why == left.entry.why);
     Status { short: painted(&outlook, screen), reason: if is_in_details { String::new() } else { outlook.why } }
@@ -200,7 +203,7 @@ mod tests {
             left(1, "logGroup", "AWS::Logs::LogGroup", "Outbox", &next),
             left(1, "retained", "AWS::DynamoDB::Table", "Orders", &next),
         ];
-        clock::FROZEN.set(NOW);
+        crate::clock::FROZEN.set(NOW);
         let several = Screen::record(80, |screen| show(&rows_of(&all), Purpose::List, screen));
         let expected = "4 leftovers of 2 stacks (region us-east-1, owner ana@example.com)\n\
                         STACK                         LEFTOVERS                   DELETE STARTS\n\

@@ -2,13 +2,16 @@
 
 use std::cmp::Reverse;
 
-use ebb_core::base::duration::DAY;
-use ebb_core::base::page::{count, in_utc};
-use ebb_core::record::leftovers::Kind;
-use ebb_core::request::command::Ebb;
-use ebb_core::tell::client::{Comeback, Leftover, Leftovers, WaysBack};
-use ebb_core::tell::view::ProblemGroup;
-use ebb_core::{Millis, account_of_role};
+use ebb_api::query::{Leftover, Leftovers};
+use ebb_engine::leftovers::Kind;
+use ebb_engine::restore::ways_back::Comeback;
+use ebb_model::text::count;
+use ebb_model::time::duration::DAY;
+use ebb_model::time::words::in_utc;
+use ebb_model::{Millis, account_of_role};
+use ebb_render::command::Ebb;
+use ebb_render::restore::ways_back::all_ways_back_in_words;
+use ebb_render::view::ProblemGroup;
 use serde_json::json;
 
 use crate::accounts::OfPlace;
@@ -22,7 +25,7 @@ const SHORTEST_WAIT: Millis = 7 * DAY;
 pub(super) fn in_words(of: &OfPlace<Leftovers>, pattern: &str, ebb: &Ebb) -> Vec<ProblemGroup> {
     let mut place = json!({});
     set_place(&mut place, &of.place);
-    WaysBack::all_in_words(&of.answer.ways_back, pattern, ebb, &place)
+    all_ways_back_in_words(&of.answer.ways_back, pattern, ebb, &place)
 }
 
 /// Whether a way back has a command that deletes leftovers, or the person is in the middle of one.

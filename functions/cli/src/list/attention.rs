@@ -1,11 +1,14 @@
 //! The stacks that stay as they are until a person acts, with the reasons and the commands that help.
 
-use ebb_core::Refusal;
-use ebb_core::base::page::{self, sentence};
-use ebb_core::request::command::Ebb;
-use ebb_core::teardown::advice::{End, Keep, Lock, Now, Situation, advise};
-use ebb_core::tell::client::{ListedStack, Place, Standing, Statement};
-use ebb_core::tell::view;
+use ebb_api::list::{ListedStack, Standing};
+use ebb_api::query::Place;
+use ebb_api::tone;
+use ebb_model::text::sentence;
+use ebb_model::{Refusal, text};
+use ebb_render::advice::{End, Keep, Lock, Now, Situation, advise};
+use ebb_render::command::Ebb;
+use ebb_render::list::{Statement, needs_attention, stack_outlook};
+use ebb_render::view;
 use serde_json::json;
 
 use super::Row;
@@ -17,7 +20,7 @@ use crate::screen::{Screen, Tone};
 
 pub(super) fn show(rows: &[Row<'_>], ebb: &Ebb, screen: &Screen) {
     let places = Places::among(rows.iter().map(|row| [row.stack.region.as_str(), row.account.unwrap_or_default()]));
-    match rows.iter().filter(|row| row.stack.needs_attention()).count() {
+    match rows.iter().filter(|row| needs_attention(row.stack)).count() {
         0 => {}
         1 => screen.heading(Tone::Bad, "1 stack needs attention."),
         many => screen.heading(Tone::Bad, format!("{many} stacks need attention.")),
@@ -36,7 +39,7 @@ fn print_under_one_heading(title: &str, alike: &[Problem], screen: &Screen) {
         for group in &mut groups {
             group.title.clear();
         }
-        groups[0].title = format!("{}: {}", sentence(title).trim_end_matches('.'), page::count(alike.len(), "stack"));
+        groups[0].title = format!("{}: {}", sentence(title).trim_end_matches('.'), text::count(alike.len(), "stack"));
     }
     problems::print_groups(&groups, screen);
 }
@@ -44,10 +47,10 @@ fn print_under_one_heading(title: &str, alike: &[Problem], screen: &Screen) {
 /// A stack can have several problems, and share each with other stacks. The first one has its commands, and what happens next.
 fn problems_of(Row { stack, account, place }: &Row<'_>, places: Places, ebb: &Ebb, screen: &Screen) -> Vec<Problem> {
     let (bad, others): (Vec<Statement>, Vec<Statement>) =
-        stack.outlook(&clock::when).into_iter().partition(Statement::needs_attention);
+        stack_outlook(stack, &clock::when).into_iter().partition(Statement::needs_attention);
     let problem = |statement: &Statement| Problem {
         title: statement.what.trim_start_matches("its ").to_owned(),
-        tone: Some(page::Tone::Note),
+        tone: Some(tone::Tone::Note),
         name: stack.stack.clone(),
         place: places.of(&stack.region, account.unwrap_or_default()),
         owner: stack.owner.clone(),
@@ -82,7 +85,7 @@ fn causes(statement: &Statement, stack: &ListedStack, screen: &Screen) -> Vec<St
 }
 
 pub fn commands(stack: &ListedStack, place: &Place, ebb: &Ebb) -> Vec<NextCommand> {
-    if !stack.needs_attention() {
+    if !needs_attention(stack) {
         return Vec::new();
     }
     let mut request = json!({"stack": stack.stack, "region": Some(&stack.region).filter(|region| !region.is_empty())});

@@ -5,9 +5,11 @@ mod table;
 #[cfg(test)]
 mod tests;
 
-use ebb_core::base::text;
-use ebb_core::root_of;
-use ebb_core::tell::client::{ListedStack, Next, Place, Question, StackSearch, Stacks};
+use ebb_api::list::search::StackSearch;
+use ebb_api::list::{ListedStack, Next, Stacks};
+use ebb_api::query::{Place, Question};
+use ebb_model::{root_of, text};
+use ebb_render::list::{needs_attention, urgency};
 use serde_json::json;
 
 use crate::accounts::{self, Answers, OfPlace};
@@ -86,7 +88,7 @@ pub(crate) async fn list(args: &Args, app: &App, screen: &Screen) -> Result<Exit
     // A schedule's problem is also that of its stacks.
     let is_told = |note: &String| {
         let has_it = |row: &Row<'_>| matches!(&row.stack.next, Some(Next::Stays { why, is_problem: true }) if why == note);
-        !screen.is_json && rows.iter().any(|row| row.stack.needs_attention() && has_it(row))
+        !screen.is_json && rows.iter().any(|row| needs_attention(row.stack) && has_it(row))
     };
     warnings.extend(notes(&answers, &rows, app).iter().filter(|note| !is_told(note)).map(|note| with_flags(note)));
     if !warnings.is_empty() && !rows.is_empty() && !screen.is_json {
@@ -112,7 +114,7 @@ fn rows(answers: &Answers<Stacks>) -> Vec<Row<'_>> {
     for OfPlace { account, place, answer } in &answers.found {
         rows.extend(answer.stacks.iter().map(|stack| Row { stack, account: account.as_deref(), place }));
     }
-    rows.sort_by_cached_key(|row| row.stack.urgency());
+    rows.sort_by_cached_key(|row| urgency(row.stack));
     rows
 }
 
@@ -143,7 +145,7 @@ fn notes(answers: &Answers<Stacks>, rows: &[Row<'_>], app: &App) -> Vec<String> 
 fn print_json(of: &OfPlace<Stacks>, app: &App, screen: &Screen) {
     let mut all = json!(of.answer);
     for (n, stack) in of.answer.stacks.iter().enumerate() {
-        all["stacks"][n]["needsAttention"] = stack.needs_attention().into();
+        all["stacks"][n]["needsAttention"] = needs_attention(stack).into();
         all["stacks"][n]["nextCommands"] = json!(attention::commands(stack, &of.place, &advice::ebb(&app.global)));
     }
     screen.json(&all);

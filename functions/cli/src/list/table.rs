@@ -1,7 +1,8 @@
 //! The table of `ebb list`: a row for each stack.
 
-use ebb_core::base::page::count;
-use ebb_core::base::text;
+use ebb_model::text;
+use ebb_model::text::count;
+use ebb_render::list::stack_outlook;
 
 use super::Row;
 use crate::clock;
@@ -20,7 +21,7 @@ pub(super) fn show(rows: &[Row<'_>], screen: &Screen) {
 }
 
 fn status(row: &Row<'_>, screen: &Screen) -> Status {
-    let outlook = row.stack.outlook(&clock::when);
+    let outlook = stack_outlook(row.stack, &clock::when);
     // All else about such a stack follows below the table.
     if let Some(problem) = outlook.iter().find(|statement| statement.needs_attention()) {
         return Status::new(painted(problem, screen));

@@ -77,7 +77,7 @@ fn a_stack_with_a_namesake_is_named_with_its_region_also_in_its_commands() {
 
 #[test]
 fn a_state_that_cannot_be_read_has_a_next_command() {
-    let error = ebb_core::RunResult::MalformedState.because("the state is not JSON");
+    let error = ebb_model::RunResult::MalformedState.because("the state is not JSON");
     let shown = shown(&[stack(0, json!({"stack": "Keys", "status": [{"is": "unreadable", "error": error}]}))]);
     assert!(shown.contains("To see what stops it, and the ways out:\n  ebb plan Keys"), "{shown}");
 }

@@ -2,12 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use ebb_core::RequestOption;
-use ebb_core::base::page::count;
-use ebb_core::base::text;
-use ebb_core::request::{label, short_id};
-use ebb_core::teardown::effects::{Affected, EffectGroup, EffectKind};
-use ebb_core::tell::view::said;
+use ebb_engine::plan::{Affected, EffectGroup, EffectKind};
+use ebb_model::request::{label, short_id};
+use ebb_model::text::count;
+use ebb_model::{RequestOption, text};
+use ebb_render::view::said;
 
 use super::StackPlan;
 use crate::screen::{Screen, Tone};

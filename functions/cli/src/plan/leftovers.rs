@@ -1,12 +1,12 @@
 //! The plan for the leftovers of one stack, without `--verbose`. It has a line for what is lost and one for what stays, unless a
 //! leftover needs more words than its name.
 
-use ebb_core::RequestOption;
-use ebb_core::base::page::{count, it_or_them};
-use ebb_core::record::leftovers::{LOG_GROUP, noun};
-use ebb_core::request::command::{Ebb, Verb};
-use ebb_core::teardown::effects::{Affected, EffectKind};
-use ebb_core::tell::view::said;
+use ebb_engine::leftovers::{LOG_GROUP, noun};
+use ebb_engine::plan::{Affected, EffectKind};
+use ebb_model::RequestOption;
+use ebb_model::text::{count, it_or_them};
+use ebb_render::command::{Ebb, Verb};
+use ebb_render::view::said;
 use serde_json::Value;
 
 use super::effects::{self, Detail, Part};

@@ -8,18 +8,19 @@ mod stack;
 mod tests;
 mod types;
 
-use ebb_core::base::page::{count, roughly};
-use ebb_core::base::text;
-use ebb_core::base::warning::WarningKind;
-use ebb_core::record::leftovers::{WAYS_BACK, WAYS_BACK_IN_GUIDE};
-use ebb_core::tell::view::{Outcome, ResultView};
+use ebb_api::outcome::Outcome;
+use ebb_engine::leftovers::{WAYS_BACK, WAYS_BACK_IN_GUIDE};
+use ebb_model::cause::warning::WarningKind;
+use ebb_model::text;
+use ebb_model::text::count;
+use ebb_model::time::words::roughly;
+use ebb_render::view::ResultView;
 use effects::Detail;
 use stack::together;
 pub(crate) use stack::{StackPlan, known_as, short_names};
 
-use crate::problems;
 use crate::screen::{Screen, Tone};
-use crate::table;
+use crate::{problems, table};
 
 pub(crate) fn print_one(plan: &StackPlan, screen: &Screen) {
     let of = if plan.is_of_leftovers { "the leftovers of " } else { "" };

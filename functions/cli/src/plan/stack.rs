@@ -2,13 +2,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ebb_core::base::text;
-use ebb_core::base::warning::WarningKind;
-use ebb_core::request::label::{self, Named, ShortNames};
-use ebb_core::teardown::effects::{EffectGroup, EffectKind};
-use ebb_core::tell::client::ResourceProgress;
-use ebb_core::tell::view::{Places, ResultView};
-use ebb_core::{RunOutput, Status};
+use ebb_api::progress::ResourceProgress;
+use ebb_engine::plan::{EffectGroup, EffectKind};
+use ebb_engine::{RunOutput, Status};
+use ebb_model::cause::warning::WarningKind;
+use ebb_model::request::label;
+use ebb_model::request::label::{Named, ShortNames};
+use ebb_model::text;
+use ebb_render::view::{Places, ResultView};
 
 #[derive(Clone, Default)]
 pub(crate) struct StackPlan {

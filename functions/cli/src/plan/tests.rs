@@ -1,4 +1,4 @@
-use ebb_core::Status;
+use ebb_engine::Status;
 use serde_json::{Value, json};
 
 use super::*;
@@ -9,7 +9,7 @@ fn with_tables(stack: &str, tables: &[String], status: Status) -> StackPlan {
     let rows: Value = tables.iter().map(table).collect();
     let kind = if status == Status::Retained { "retained" } else { "dataLost" };
     let effect = serde_json::from_value(json!({"kind": kind, "what": "", "count": tables.len(), "resources": rows})).unwrap();
-    let resources: Vec<ebb_core::tell::client::ResourceProgress> = serde_json::from_value(rows).unwrap();
+    let resources: Vec<ebb_api::progress::ResourceProgress> = serde_json::from_value(rows).unwrap();
     StackPlan { stack: stack.into(), label: stack.into(), ..StackPlan::default() }.with_record(&resources, &[effect])
 }
 

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use ebb_core::base::page::count;
-use ebb_core::base::text;
-use ebb_core::request::label;
-use ebb_core::tell::client::ResourceProgress;
+use ebb_api::progress::ResourceProgress;
+use ebb_model::request::label;
+use ebb_model::text;
+use ebb_model::text::count;
 
 use super::{StackPlan, known_as};
 use crate::screen::{Screen, Tone};

@@ -3,10 +3,10 @@
 
 use std::collections::BTreeMap;
 
-use ebb_core::RunResult;
-use ebb_core::base::text;
-use ebb_core::tell::client::WaysBack;
-use ebb_core::tell::view::restore::{Restore, is_restored, missing_imports};
+use ebb_engine::restore::ways_back::WaysBack;
+use ebb_model::{RunResult, text};
+use ebb_render::restore::check::other_data;
+use ebb_render::restore::{Restore, is_restored, missing_imports};
 use serde_json::json;
 
 use crate::error::{Error, ExitCode, Result};
@@ -44,7 +44,7 @@ fn saved(id: &str, restore: &Restore<'_>, screen: &Screen) -> Result<ExitCode> {
 fn same_data(known: &[String], restore: &Restore<'_>) -> Result<ExitCode> {
     let Some(ways) = only_stack(restore)? else { return Ok(0) };
     let stack = &ways.stack;
-    let other = ways.other_data(known).ok_or_else(|| Error::new(format!("Ebb cannot tell what is left of {stack}")))?;
+    let other = other_data(ways, known).ok_or_else(|| Error::new(format!("Ebb cannot tell what is left of {stack}")))?;
     if other.is_empty() {
         return Ok(0);
     }

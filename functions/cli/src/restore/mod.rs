@@ -4,11 +4,12 @@ mod check;
 
 use std::io::{ErrorKind, Write};
 
-use ebb_core::base::text;
-use ebb_core::request::command::{Ebb, NextCommand, Verb};
-use ebb_core::tell::client::{Dates, LeftoverFilter, Leftovers, Place, Question, WaysBack};
-use ebb_core::tell::view::restore::{Restore, Summary};
-use ebb_core::{RunResult, is_stack_name};
+use ebb_api::leftovers::filter::LeftoverFilter;
+use ebb_api::query::{Dates, Leftovers, Place, Question};
+use ebb_engine::restore::ways_back::WaysBack;
+use ebb_model::{RunResult, is_stack_name, text};
+use ebb_render::command::{Ebb, NextCommand, Verb};
+use ebb_render::restore::{Restore, Summary};
 use serde_json::json;
 
 use crate::app::App;

@@ -1,11 +1,11 @@
 //! `ebb save --undo`.
 
-use ebb_core::base::text;
-use ebb_core::request::saving::UndoneData;
-use ebb_core::tell::client::{UndoAnswer, UndoRequest};
-use ebb_core::tell::payload::KeeperRequest;
-use ebb_core::tell::view::actions::with_account;
-use ebb_core::tell::view::said;
+use ebb_api::payload::KeeperRequest;
+use ebb_api::saving::{UndoAnswer, UndoRequest};
+use ebb_model::request::saving::UndoneData;
+use ebb_model::text;
+use ebb_render::actions::with_account;
+use ebb_render::view::said;
 use serde_json::json;
 
 use crate::app::App;

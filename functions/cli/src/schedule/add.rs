@@ -4,10 +4,10 @@ use aws_sdk_scheduler::primitives::DateTime;
 use aws_sdk_scheduler::types::{
     DeadLetterConfig, FlexibleTimeWindow, FlexibleTimeWindowMode, RetryPolicy, ScheduleState, Target,
 };
-use ebb_core::Request;
-use ebb_core::request::command::Verb;
-use ebb_core::tell::client::Question;
-use ebb_core::tell::schedule::{Definition, ListedSchedule, Preview, Stamp, Starts};
+use ebb_api::query::Question;
+use ebb_api::schedule::{Definition, ListedSchedule, Preview, Stamp, Starts};
+use ebb_model::Request;
+use ebb_render::command::Verb;
 use serde_json::json;
 
 use super::settings::{Change, Schedule, Setting, changed_ids};

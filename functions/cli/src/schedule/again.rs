@@ -1,10 +1,10 @@
 //! The command that makes a schedule again.
 
 use clap::{Args, FromArgMatches};
-use ebb_core::base::text;
-use ebb_core::migrate::with_minutes;
-use ebb_core::request::command::{Command, Flag, Verb, hiding_external_id, quoted_whole};
-use ebb_core::tell::schedule::{ListedSchedule, Preview, Starts};
+use ebb_api::schedule::{ListedSchedule, Preview, Starts};
+use ebb_engine::migrate::with_minutes;
+use ebb_model::text;
+use ebb_render::command::{Command, Flag, Verb, hiding_external_id, quoted_whole};
 use serde_json::Value;
 
 use super::Maker;

@@ -8,11 +8,12 @@ mod show;
 mod switch;
 
 use aws_sdk_scheduler::types::ScheduleState;
-use ebb_core::base::page::{self, count};
-use ebb_core::base::text;
-use ebb_core::request::label;
-use ebb_core::tell::client::Question;
-use ebb_core::tell::schedule::{ChosenStack, ListedSchedule, Preview, Schedules};
+use ebb_api::query::Question;
+use ebb_api::schedule::{ChosenStack, ListedSchedule, Preview, Schedules};
+use ebb_model::request::label;
+use ebb_model::text;
+use ebb_model::text::count;
+use ebb_model::time::words;
 use serde_json::json;
 
 use crate::app::App;
@@ -145,7 +146,7 @@ fn print_chosen(preview: &Preview, heading: &str, screen: &Screen) {
         .column(Kind::Fact, "ACCOUNT", |one| Some(one.account.clone()))
         .column(Kind::Owner, "OWNER", |one| one.owner.clone())
         .column(Kind::Extra, "AGE THEN", |one| {
-            one.last_push_at.or(one.deployed_at).map(|at| page::age(preview.next_start.saturating_sub(at)))
+            one.last_push_at.or(one.deployed_at).map(|at| words::age(preview.next_start.saturating_sub(at)))
         })
         .print(heading, if has_notes { "NOTE" } else { "" }, status, screen);
 }

@@ -1,7 +1,8 @@
 //! The sweeps that run when their schedule is disabled or removed. One without a notice continues.
 
-use ebb_core::base::page::sentence;
-use ebb_core::tell::schedule::{ListedSchedule, RunningSweep, Schedules};
+use ebb_api::schedule::{ListedSchedule, RunningSweep, Schedules};
+use ebb_model::text::sentence;
+use ebb_render::schedule::command_to_stop;
 use serde_json::{Value, json};
 
 use super::all;
@@ -28,7 +29,7 @@ pub(super) async fn show_after_change(name: &str, json: &mut Value, app: &App, s
 }
 
 pub(super) fn show(sweep: &RunningSweep, app: &App, screen: &Screen) -> NextCommand {
-    let next = NextCommand { effect: "To stop it".to_owned(), command: sweep.stop(&advice::ebb(&app.global)) };
+    let next = NextCommand { effect: "To stop it".to_owned(), command: command_to_stop(sweep, &advice::ebb(&app.global)) };
     screen.text("", sentence(&sweep.in_words(&clock::when)));
     screen.command(&next.effect, &next.command);
     next

@@ -1,8 +1,9 @@
 //! What a schedule sets, one setting after the other. It is shown, compared with another, and written as flags in this one form.
 
-use ebb_core::base::{age, text};
-use ebb_core::sweep::Select;
-use ebb_core::tell::schedule::{Definition, HIDDEN_ID, ListedSchedule, Settings, Starts};
+use ebb_api::schedule::{Definition, HIDDEN_ID, ListedSchedule, Settings, Starts};
+use ebb_engine::sweep::Select;
+use ebb_model::text;
+use ebb_model::time::age;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 

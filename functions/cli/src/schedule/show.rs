@@ -1,8 +1,8 @@
 //! `ebb schedule show`.
 
-use ebb_core::sweep::SweepRequest;
-use ebb_core::sweep::leftovers::choice_in_words;
-use ebb_core::tell::schedule::{HIDDEN_ID, ListedSchedule, Starts};
+use ebb_api::schedule::{HIDDEN_ID, ListedSchedule, Starts};
+use ebb_engine::sweep::SweepRequest;
+use ebb_engine::sweep::leftovers::choice_in_words;
 use serde_json::json;
 
 use super::settings::Schedule;

@@ -3,10 +3,10 @@
 use aws_sdk_scheduler::operation::get_schedule::GetScheduleOutput;
 use aws_sdk_scheduler::primitives::DateTime;
 use aws_sdk_scheduler::types::ScheduleState;
-use ebb_core::Millis;
-use ebb_core::request::command::Verb;
-use ebb_core::tell::client::Question;
-use ebb_core::tell::schedule::{Definition, ListedSchedule, Preview, Starts};
+use ebb_api::query::Question;
+use ebb_api::schedule::{Definition, ListedSchedule, Preview, Starts};
+use ebb_model::Millis;
+use ebb_render::command::Verb;
 use serde_json::json;
 
 use super::{Maker, again, print_preview, running, shown};

@@ -2,8 +2,8 @@
 
 use std::path::{Path, PathBuf};
 
-use ebb_core::RequestOption;
-use ebb_core::sweep::SweepRequest;
+use ebb_engine::sweep::SweepRequest;
+use ebb_model::RequestOption;
 use serde_json::{Map, Value, json};
 
 use crate::args::{PlaceFlags, region, several_accounts};
@@ -144,7 +144,7 @@ fn read(path: &Path) -> Result<SweepInput> {
     Ok(SweepInput { request: input.get("request").unwrap_or(&input).clone(), notice_hours })
 }
 
-fn check(input: &str) -> ebb_core::Result<SweepRequest> {
+fn check(input: &str) -> ebb_model::Result<SweepRequest> {
     let request = SweepRequest::parse(input)?;
     request.locations("cdkd").map(|_| request)
 }

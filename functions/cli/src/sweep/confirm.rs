@@ -1,8 +1,8 @@
 //! Ties a sweep to the dry run that a person has read.
 
-use ebb_core::RunResult;
-use ebb_core::sweep::summary::{Outlook, SweepOutput, WarningGroup};
-use ebb_core::tell::client::{PlannedStacks, Question};
+use ebb_api::query::{PlannedStacks, Question};
+use ebb_engine::sweep::summary::{Outlook, SweepOutput, WarningGroup};
+use ebb_model::RunResult;
 use serde_json::Value;
 
 use crate::app::App;

@@ -11,12 +11,11 @@ mod tests;
 mod waits;
 
 pub(crate) use choice::{Choice, SweepInput};
-use ebb_core::Refusal;
-use ebb_core::RunResult;
-use ebb_core::base::page::count;
-use ebb_core::sweep::summary::SweepOutput;
-use ebb_core::tell::schedule::NOTICE_WITHOUT_TOPIC;
-use ebb_core::tell::view::Outcome;
+use ebb_api::outcome::Outcome;
+use ebb_api::schedule::NOTICE_WITHOUT_TOPIC;
+use ebb_engine::sweep::summary::SweepOutput;
+use ebb_model::text::count;
+use ebb_model::{Refusal, RunResult};
 use progress::Progress;
 use serde_json::Value;
 
@@ -77,7 +76,7 @@ pub(crate) async fn sweep(args: &Args, global: &Global, screen: &Screen) -> Resu
         confirm::bind(&mut input.request, &output)?;
         crate::plan::print_of_sweep(&plans, screen);
         let stacks = count(to_delete, "stack");
-        let of = ebb_core::sweep::leftovers::of(&show::options(&input.request));
+        let of = ebb_engine::sweep::leftovers::of(&show::options(&input.request));
         screen.confirm(&format!("tear down {of}{stacks}"), &stacks).await?;
         screen.line("");
     } else {

@@ -1,12 +1,11 @@
 //! A sweep that has announced its stacks, and waits.
 
-use ebb_core::Millis;
-use ebb_core::base::page::count;
-use ebb_core::base::text;
-use ebb_core::request::command::Verb;
-use ebb_core::sweep::by_age::how_to_stay;
-use ebb_core::sweep::commands::{Commands, Which};
-use ebb_core::tell::client::ChosenBySweep;
+use ebb_api::progress::waits::ChosenBySweep;
+use ebb_engine::sweep::by_age::how_to_stay;
+use ebb_model::text::count;
+use ebb_model::{Millis, text};
+use ebb_render::advice::sweep::{Commands, Which};
+use ebb_render::command::Verb;
 
 use super::show;
 use crate::app::App;
@@ -25,7 +24,7 @@ pub(super) fn waiting(stacks: &[ChosenBySweep], until: Millis) -> String {
 }
 
 pub(super) fn show(stacks: &[ChosenBySweep], until: Millis, execution: &Execution, app: &App, screen: &Screen) {
-    let of = ebb_core::sweep::leftovers::of(&show::options(&execution.request));
+    let of = ebb_engine::sweep::leftovers::of(&show::options(&execution.request));
     let heading = format!("It announces {of}{}, and waits until {}", count(stacks.len(), "stack"), clock::when(until));
     let status = |one: &ChosenBySweep| match (&one.spared, one.earlier) {
         (Some(words), _) => Status::new(text::display(words)),

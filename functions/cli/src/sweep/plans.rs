@@ -1,13 +1,13 @@
 //! Reads the plans of the stacks that a sweep would tear down. Its output names only the first resources that lose data.
 
-use ebb_core::base::json::items;
-use ebb_core::base::text;
-use ebb_core::request::label;
-use ebb_core::sweep::summary::{Outlook, StackReport, SweepOutput};
-use ebb_core::sweep::{Location, SweepRequest, is_cut};
-use ebb_core::teardown::effects::{Affected, EffectGroup, EffectKind};
-use ebb_core::tell::client::{Place, Question, RunProgress};
-use ebb_core::{RunResult, StackRef};
+use ebb_api::progress::RunProgress;
+use ebb_api::query::{Place, Question};
+use ebb_engine::plan::{Affected, EffectGroup, EffectKind};
+use ebb_engine::sweep::summary::{Outlook, StackReport, SweepOutput};
+use ebb_engine::sweep::{Location, SweepRequest, is_cut};
+use ebb_model::json::items;
+use ebb_model::request::label;
+use ebb_model::{RunResult, StackRef, text};
 use futures::StreamExt;
 use serde_json::Value;
 

@@ -3,13 +3,13 @@
 use std::collections::HashSet;
 
 use aws_sdk_sfn::types::{ExecutionListItem, ExecutionStatus};
-use ebb_core::base::page::{count, sentence};
-use ebb_core::base::text;
-use ebb_core::request::SWEEP_DRY_RUN_PREFIX;
-use ebb_core::sweep::payload::{ReadResultRequest, StackResult};
-use ebb_core::tell::client::{ChosenBySweep, Question, SweepChoice};
-use ebb_core::tell::view::Outcome;
-use ebb_core::{Millis, RequestOption, run_id};
+use ebb_api::outcome::Outcome;
+use ebb_api::progress::waits::{ChosenBySweep, SweepChoice};
+use ebb_api::query::Question;
+use ebb_engine::sweep::payload::{ReadResultRequest, StackResult};
+use ebb_model::request::SWEEP_DRY_RUN_PREFIX;
+use ebb_model::text::{count, sentence};
+use ebb_model::{Millis, RequestOption, run_id, text};
 use futures::future::join_all;
 
 use super::notice;

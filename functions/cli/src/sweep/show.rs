@@ -1,15 +1,17 @@
 //! Prints the plan and the end of a sweep.
 
-use ebb_core::base::execution::start_of_run;
-use ebb_core::base::page::{count, roughly};
-use ebb_core::base::text;
-use ebb_core::request::command::{Ebb, Verb};
-use ebb_core::sweep::commands::Commands;
-use ebb_core::sweep::leftovers::choice_in_words;
-use ebb_core::sweep::summary::SweepOutput;
-use ebb_core::sweep::{Location, Safeguards, SweepRequest};
-use ebb_core::tell::view::{Entry, Length, Outcome, ResultView, StackLine};
-use ebb_core::{RunResult, StackRef};
+use ebb_api::outcome::Outcome;
+use ebb_engine::sweep::leftovers::choice_in_words;
+use ebb_engine::sweep::summary::SweepOutput;
+use ebb_engine::sweep::{Location, Safeguards, SweepRequest};
+use ebb_model::id::execution::start_of_run;
+use ebb_model::text::count;
+use ebb_model::time::words::roughly;
+use ebb_model::{RunResult, StackRef, text};
+use ebb_render::advice::sweep::Commands;
+use ebb_render::command::{Ebb, Verb};
+use ebb_render::view;
+use ebb_render::view::{Entry, Length, ResultView, StackLine};
 use serde_json::{Value, json};
 
 use super::SweepEnd;
@@ -31,7 +33,7 @@ pub(super) fn selection(request: &Value, screen: &Screen) {
     screen.text("", format!("The sweep chooses {}.", choice_in_words(&options(request), &locations(request))));
 }
 
-pub(super) fn options(request: &Value) -> ebb_core::Options {
+pub(super) fn options(request: &Value) -> ebb_model::Options {
     SweepRequest::parse(&request.to_string()).map(|request| request.options).unwrap_or_default()
 }
 
@@ -69,7 +71,7 @@ pub(crate) fn end(end: SweepEnd, request: &Value, global: &Global, screen: &Scre
 /// With `--yes`, no plan has named it.
 fn deleted_data(output: &SweepOutput, screen: &Screen) {
     let mut rows = Vec::new();
-    for Entry { stacks, text, .. } in output.deleted_data() {
+    for Entry { stacks, text, .. } in view::sweep::deleted_data(output) {
         rows.push(if stacks.is_empty() { vec![text] } else { vec![stacks, text] });
     }
     if !rows.is_empty() {

@@ -30,7 +30,7 @@ fn the_plan_that_people_approve() {
 #[test]
 fn a_stack_without_a_plan_of_its_own_names_all_its_lost_data() {
     let row = json!({"stack": "S", "region": REGION, "result": "DryRun", "lostData": ["T0", "T1", "T2", "T3", "T4", "2 more"]});
-    let mut stack: ebb_core::sweep::summary::StackReport = serde_json::from_value(row).unwrap();
+    let mut stack: ebb_engine::sweep::summary::StackReport = serde_json::from_value(row).unwrap();
     assert!(plans::lacks_lost_data(&stack, &plans::of_report(&stack)));
     stack.losses = (0..7).map(|n| format!("table T{n}")).collect();
     let plan = plans::of_report(&stack);

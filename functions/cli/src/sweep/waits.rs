@@ -2,8 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use ebb_core::Millis;
-use ebb_core::tell::client::{Question, RunProgress};
+use ebb_api::progress::RunProgress;
+use ebb_api::query::Question;
+use ebb_model::Millis;
 
 use crate::app::App;
 use crate::{clock, waits};

@@ -1,11 +1,14 @@
 //! The end of stacks or leftovers that are deleted: a line for each of several, and what is still in AWS.
 
-use ebb_core::base::page::{count, duration};
-use ebb_core::record::leftovers::Tally;
-use ebb_core::request::command::{Ebb, Verb};
-use ebb_core::request::is_of_leftovers;
-use ebb_core::tell::view::{Outcome, ResultView};
-use ebb_core::{Millis, RunOutput};
+use ebb_api::outcome::Outcome;
+use ebb_engine::RunOutput;
+use ebb_engine::leftovers::Tally;
+use ebb_model::Millis;
+use ebb_model::request::is_of_leftovers;
+use ebb_model::text::count;
+use ebb_model::time::words::duration;
+use ebb_render::command::{Ebb, Verb};
+use ebb_render::view::ResultView;
 use serde_json::Value;
 
 use super::show;

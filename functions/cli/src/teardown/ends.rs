@@ -3,11 +3,11 @@
 
 use std::cell::{Cell, RefCell};
 
-use ebb_core::Millis;
-use ebb_core::base::page::count;
-use ebb_core::request::RequestJson;
-use ebb_core::teardown::advice::Occasion;
-use ebb_core::tell::view::Outcome;
+use ebb_api::outcome::Outcome;
+use ebb_model::Millis;
+use ebb_model::request::RequestJson;
+use ebb_model::text::count;
+use ebb_render::advice::Occasion;
 
 use super::deleted::{self, Deleted};
 use super::progress::Voice;

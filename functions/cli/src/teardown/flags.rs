@@ -1,17 +1,16 @@
 //! The arguments of `ebb plan` and `ebb destroy`, and the request that they make.
 
-use ebb_core::request::command::{Flag, Verb};
-use ebb_core::request::is_of_leftovers;
-use ebb_core::tell::view::SavingWords;
-use ebb_core::{Request, RequestOption};
+use ebb_model::request::is_of_leftovers;
+use ebb_model::{Request, RequestOption};
+use ebb_render::command::{Flag, Verb};
+use ebb_render::saving::SavingWords;
 use serde_json::{Value, json};
 
-use crate::advice;
 use crate::args::{Global, PlaceFlags, StackFlags};
 use crate::error::{Error, Result};
 use crate::request::{ALLOWS, OptionFlags, quoting_stack, set, set_place};
 use crate::screen::Screen;
-use crate::times;
+use crate::{advice, times};
 
 #[derive(clap::Args)]
 pub(crate) struct PlanArgs {

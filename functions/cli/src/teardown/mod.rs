@@ -17,8 +17,8 @@ mod tests;
 use std::cell::RefCell;
 use std::collections::VecDeque;
 
-use ebb_core::RunResult;
-use ebb_core::request::RequestJson;
+use ebb_model::RunResult;
+use ebb_model::request::RequestJson;
 use ends::Ends;
 pub(crate) use flags::{DestroyArgs, PlanArgs, TeardownFlags};
 use route::{Route, Wait};

@@ -3,13 +3,15 @@
 use std::cmp::Reverse;
 use std::collections::HashMap;
 
-use ebb_core::base::page::{duration, roughly, sentence};
-use ebb_core::base::text;
-use ebb_core::record::Counts;
-use ebb_core::request::RequestJson;
-use ebb_core::request::label::{self, ShortNames};
-use ebb_core::tell::client::{Question, ResourceProgress, RunProgress};
-use ebb_core::{Millis, RunOutput, Status};
+use ebb_api::progress::{ResourceProgress, RunProgress};
+use ebb_api::query::Question;
+use ebb_engine::record::Counts;
+use ebb_engine::{RunOutput, Status};
+use ebb_model::request::label::ShortNames;
+use ebb_model::request::{RequestJson, label};
+use ebb_model::text::sentence;
+use ebb_model::time::words::{duration, roughly};
+use ebb_model::{Millis, text};
 use serde_json::Value;
 
 use crate::app::App;

@@ -1,10 +1,12 @@
 //! The two ways of a request to the installation: an execution in the caller's own account, or an event from another one.
 
-use ebb_core::base::page::sentence;
-use ebb_core::request::{RequestJson, is_of_leftovers};
-use ebb_core::teardown::effects::EffectGroup;
-use ebb_core::tell::client::{Place, Question, ResourceProgress, RunProgress};
-use ebb_core::{RunOutput, RunResult, StackRef};
+use ebb_api::progress::{ResourceProgress, RunProgress};
+use ebb_api::query::{Place, Question};
+use ebb_engine::RunOutput;
+use ebb_engine::plan::EffectGroup;
+use ebb_model::request::{RequestJson, is_of_leftovers};
+use ebb_model::text::sentence;
+use ebb_model::{RunResult, StackRef};
 use serde_json::{Value, json};
 
 use super::progress::{Progress, Voice};

@@ -1,12 +1,13 @@
 //! Makes sure that a command with `--retain-resource` either saves the data, or says that it has not. The request that saves also
 //! records that a stack has stayed for the lock of another one.
 
-use ebb_core::request::RequestJson;
-use ebb_core::request::saving::{Saving, plan_that_only_saves};
-use ebb_core::teardown::advice::OtherStacks;
-use ebb_core::tell::client::Question;
-use ebb_core::tell::view::SavingWords;
-use ebb_core::{RequestOption, RunOutput, RunResult};
+use ebb_api::query::Question;
+use ebb_engine::RunOutput;
+use ebb_engine::stack_order::other_stacks::OtherStacks;
+use ebb_model::request::RequestJson;
+use ebb_model::request::saving::{Saving, plan_that_only_saves};
+use ebb_model::{RequestOption, RunResult};
+use ebb_render::saving::SavingWords;
 
 use super::progress::Voice;
 use super::route::{Followed, Wait};

@@ -3,15 +3,18 @@
 
 use aws_config::SdkConfig;
 use aws_sdk_eventbridge::types::PutEventsRequestEntry;
-use ebb_core::base::page::{duration, sentence};
-use ebb_core::base::text;
-use ebb_core::request::RequestJson;
-use ebb_core::request::command::Verb;
-use ebb_core::request::context::RequestContext;
-use ebb_core::tell::answer::{self, Answer};
-use ebb_core::tell::client::{Place, RunProgress};
-use ebb_core::tell::objection::{Objection, ObjectionAnswer, ObjectionRequest};
-use ebb_core::{Millis, RunOutput, RunResult, account_of_role, migrate};
+use ebb_api::answer;
+use ebb_api::answer::Answer;
+use ebb_api::objection::{Objection, ObjectionAnswer, ObjectionRequest};
+use ebb_api::progress::RunProgress;
+use ebb_api::query::Place;
+use ebb_engine::{RunOutput, migrate};
+use ebb_model::request::RequestJson;
+use ebb_model::request::context::RequestContext;
+use ebb_model::text::sentence;
+use ebb_model::time::words::duration;
+use ebb_model::{Millis, RunResult, account_of_role, text};
+use ebb_render::command::Verb;
 use serde_json::{Value, json};
 
 use super::progress::{Progress, Voice};

@@ -1,11 +1,12 @@
 //! Prints the plan and the end of a teardown.
 
-use ebb_core::base::text;
-use ebb_core::request::RequestJson;
-use ebb_core::request::command::{Ebb, Verb};
-use ebb_core::teardown::advice::{End, Occasion, Situation, advise, waiting_for_lock};
-use ebb_core::tell::view::{Outcome, ResultView, TeardownEnd};
-use ebb_core::{RequestOption, RunOutput, RunResult};
+use ebb_api::outcome::Outcome;
+use ebb_engine::RunOutput;
+use ebb_model::request::RequestJson;
+use ebb_model::{RequestOption, RunResult, text};
+use ebb_render::advice::{End, Occasion, Situation, advise, waiting_for_lock};
+use ebb_render::command::{Ebb, Verb};
+use ebb_render::view::{ResultView, TeardownEnd};
 use serde_json::Value;
 
 use super::deleted::{self, Deleted};

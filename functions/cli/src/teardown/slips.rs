@@ -1,8 +1,9 @@
 //! What `ebb destroy` of several stacks checks before its first delete. Only the installation knows the logical IDs of a stack, and every
 //! version refuses a dry run that names another one.
 
-use ebb_core::request::{RequestJson, is_resource_id};
-use ebb_core::{Refusal, RequestOption, RunOutput, RunResult};
+use ebb_engine::RunOutput;
+use ebb_model::request::{RequestJson, is_resource_id};
+use ebb_model::{Refusal, RequestOption, RunResult};
 
 use super::several::FirstPlans;
 use super::steps::Steps;

@@ -3,13 +3,14 @@
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
 
-use ebb_core::base::page::count;
-use ebb_core::base::refusal::Locked;
-use ebb_core::base::warning::WarningKind;
-use ebb_core::request::RequestJson;
-use ebb_core::request::context::RequestContext;
-use ebb_core::tell::view::Outcome;
-use ebb_core::{RequestOption, RunOutput, RunResult};
+use ebb_api::outcome::Outcome;
+use ebb_engine::RunOutput;
+use ebb_model::cause::refusal::Locked;
+use ebb_model::cause::warning::WarningKind;
+use ebb_model::request::RequestJson;
+use ebb_model::request::context::RequestContext;
+use ebb_model::text::count;
+use ebb_model::{RequestOption, RunResult};
 
 use super::route::{Plan, Route, Wait};
 use super::show;

@@ -1,5 +1,5 @@
-use ebb_core::Status;
-use ebb_core::base::warning::WarningKind;
+use ebb_engine::Status;
+use ebb_model::cause::warning::WarningKind;
 use serde_json::{Value, json};
 
 use super::route::Plan;
@@ -28,7 +28,7 @@ fn a_plan_that_would_be_refused_begins_with_the_cause() {
         "nextInputs": [{"effect": "To delete them too, with their data", "input": {"stack": stack, "deleteData": true}}],
     }));
     let resource =
-        |name: &str| json!({"id": format!("{stack}/{name}"), "type": "AWS::SQS::Queue", "status": ebb_core::Status::Waiting});
+        |name: &str| json!({"id": format!("{stack}/{name}"), "type": "AWS::SQS::Queue", "status": ebb_engine::Status::Waiting});
     let resources = serde_json::from_value(json!([resource("Jobs"), resource("Mails")])).unwrap();
     let (plan, request) = (Plan { ended: ended.clone(), resources, effects: Vec::new() }, json!({ "stack": stack }));
     insta::assert_snapshot!(on_terminals(|screen| {
@@ -40,7 +40,7 @@ fn a_plan_that_would_be_refused_begins_with_the_cause() {
 #[test]
 fn a_lock_refuses_before_the_question_unless_the_request_waits() {
     let locked = dry_run(
-        &json!({"warningKinds": ebb_core::base::warning::WarningKinds::from([(WarningKind::Locked, "by jo".to_owned())])}),
+        &json!({"warningKinds": ebb_model::cause::warning::WarningKinds::from([(WarningKind::Locked, "by jo".to_owned())])}),
     );
     let mut imported = locked.clone();
     imported.json["result"] = "ActiveImports".into();

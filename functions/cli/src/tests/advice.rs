@@ -1,8 +1,8 @@
 //! The advice at the end of a request that has only named its stack.
 
-use ebb_core::RunOutput;
-use ebb_core::request::command::Ebb;
-use ebb_core::tell::view::ResultView;
+use ebb_engine::RunOutput;
+use ebb_render::command::Ebb;
+use ebb_render::view::ResultView;
 
 use super::*;
 

@@ -1,7 +1,7 @@
 //! The screens about leftovers, after histories that the real cdkd has made.
 
-use ebb_core::tell::client::Stacks;
-use ebb_core::tell::view::{Length, ResultView};
+use ebb_api::list::Stacks;
+use ebb_render::view::{Length, ResultView};
 
 use super::*;
 
@@ -48,7 +48,7 @@ async fn five_calls() {
     assert!(again.starts_with("The sweep tidy deleted nothing. 5 stacks need attention."), "{again}");
     screens.mail("the next night", LINES_OF_FIVE_CALLS, &again);
 
-    clock::FROZEN.set(team.now());
+    crate::clock::FROZEN.set(team.now());
     for stacks in ["*", "Preview-203"] {
         let left: Leftovers = team.ask(json!({"question": "leftovers", "place": {}, "filter": {"stacks": stacks}})).await;
         screens.add(
@@ -105,7 +105,7 @@ async fn a_plan_of_leftovers_offers_one_confirmation_for_the_orphans_that_the_re
     confirming.as_object_mut().unwrap().extend(asked.as_object().unwrap().clone());
     assert_eq!(team.run(confirming).await["result"], "LeftoversDeleted", "{printed}");
     let left: Leftovers = team.ask(json!({"question": "leftovers", "place": {}, "filter": {}})).await;
-    assert!(left.leftovers.iter().all(|left| left.entry.kind == ebb_core::record::leftovers::Kind::PendingDeletion), "{left:?}");
+    assert!(left.leftovers.iter().all(|left| left.entry.kind == ebb_engine::leftovers::Kind::PendingDeletion), "{left:?}");
 }
 
 #[tokio::test(start_paused = true)]
@@ -134,7 +134,7 @@ async fn a_verbose_list_has_the_reason_of_a_call_once() {
     let team = Team::deployed(Paths::Missing);
     team.play("first-cancelled", "Preview-2").await;
     team.run(request("Preview-2")).await;
-    clock::FROZEN.set(team.now());
+    crate::clock::FROZEN.set(team.now());
     let mut left: Leftovers = team.ask(json!({"question": "leftovers", "place": {}, "filter": {}})).await;
     left.leftovers.retain(|left| left.entry.resource_type == "AWS::DynamoDB::Table");
     let reason = left.leftovers[0].entry.stuck().unwrap().why[..40].to_lowercase();

@@ -4,8 +4,8 @@
 use std::path::PathBuf;
 use std::{env, fs};
 
-use ebb_core::ErrorKind;
-use ebb_types::extended_rights::is_extended;
+use ebb_catalog::extended_rights::is_extended;
+use ebb_model::ErrorKind;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
@@ -44,7 +44,7 @@ async fn replay(evidence: Evidence) -> Replayed {
     let mut replayed = Replayed::default();
     for error in evidence.errors {
         let name = format!("{} {} {} ({})", error.service, error.operation, error.code, error.role);
-        let known = ebb_types::find(error.resource_type.as_deref().unwrap_or_default());
+        let known = ebb_catalog::find(error.resource_type.as_deref().unwrap_or_default());
         let is_denied =
             classify(&CallError::inside(error.code.as_str(), error.message.as_str()), known).kind == ErrorKind::Denied;
         // A first installation has no extended rights. The worker tries such a call, and continues without it.

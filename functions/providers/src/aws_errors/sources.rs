@@ -4,8 +4,8 @@
 use std::fs;
 use std::path::Path;
 
-use ebb_core::ErrorKind;
-use ebb_types::Match;
+use ebb_catalog::Match;
+use ebb_model::ErrorKind;
 use serde::Deserialize;
 
 use super::Class;
@@ -84,7 +84,7 @@ fn rows() -> Vec<Row> {
 
 fn rules() -> Vec<Rule> {
     let mut rules = Vec::new();
-    for known in ebb_types::all() {
+    for known in ebb_catalog::all() {
         let mut errors: Vec<Match> = [known.gone, known.fatal].concat();
         errors.extend(known.retry.iter().map(|rule| rule.0));
         errors.extend(known.ways_out.iter().map(|rule| rule.0));
@@ -180,7 +180,7 @@ fn the_rules_give_each_of_the_other_rows_its_class() {
     for row in table().others {
         let Some(expected) = row.expected else { continue };
         for name in row.types() {
-            let class = match classify(&row.call(), ebb_types::find(name)).kind {
+            let class = match classify(&row.call(), ebb_catalog::find(name)).kind {
                 ErrorKind::AlreadyGone => Class::Gone,
                 ErrorKind::Retry { .. } | ErrorKind::InUse { .. } => Class::Retry,
                 ErrorKind::Protected => Class::Protected,

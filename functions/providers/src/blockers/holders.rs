@@ -5,10 +5,10 @@
 //! - [`Class::Uncertain`]: it is being deleted, or Ebb cannot tell.
 //! - [`Class::Lasting`]: AWS says that it exists and uses the resource, and nothing can remove it.
 
-use ebb_core::base::text;
-use ebb_core::cdkd::resource::is_placeholder;
-use ebb_core::ports::blockers::{Course, Identity};
-use ebb_types::network::{may_create_anything, may_launch};
+use ebb_catalog::network::{may_create_anything, may_launch};
+use ebb_model::cdkd::resource::is_placeholder;
+use ebb_model::provider::blockers::{Course, Identity};
+use ebb_model::text;
 
 use super::{Asker, can_pass};
 use crate::prelude::*;

@@ -5,8 +5,8 @@ use std::any::Any;
 use std::collections::HashMap;
 use std::sync::Arc;
 
-use ebb_core::is_masked;
-use ebb_core::ports::blockers::Course;
+use ebb_model::is_masked;
+use ebb_model::provider::blockers::Course;
 use tokio::sync::{Mutex, OnceCell};
 
 use super::Asker;

@@ -1,7 +1,7 @@
 //! What helps if a delete fails with an error: the type's own rule says it, or else the kind of the rule that knows the error.
 
-use ebb_core::{ErrorKind, Remedy};
-use ebb_types::{MINUTE, Match, Type, WayOut};
+use ebb_catalog::{MINUTE, Match, Type, WayOut};
+use ebb_model::{ErrorKind, Remedy};
 
 use super::{FINAL, is_fault, is_throttle, says};
 use crate::call::CallError;
@@ -85,7 +85,7 @@ mod tests {
             ("AWS::SQS::Queue", "NeverSeen", "of MyDependencyViolationQueue", None),
             ("AWS::SQS::Queue", "AccessDenied", "", None),
         ] {
-            let error = classify(&CallError::inside(code, message), ebb_types::find(resource_type));
+            let error = classify(&CallError::inside(code, message), ebb_catalog::find(resource_type));
             assert_eq!(error.remedy, expected, "{resource_type} {code}");
         }
     }

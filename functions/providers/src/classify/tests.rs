@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use ebb_core::ErrorKind;
-use ebb_types::Type;
+use ebb_catalog::Type;
+use ebb_model::ErrorKind;
 
 use super::{FAULTS, PASSING_TEXTS, THROTTLES, classify};
 use crate::call::CallError;
@@ -210,7 +210,7 @@ fn misleading_errors_do_not_mean_deleted() {
         ("AWS::S3::Bucket", "AccessDenied", "no"),
         ("AWS::Lambda::Function", "AccessDeniedException", "not found"),
     ] {
-        let kind = classify(&error(code, message, 400), ebb_types::find(resource_type)).kind;
+        let kind = classify(&error(code, message, 400), ebb_catalog::find(resource_type)).kind;
         assert_ne!(kind, ErrorKind::AlreadyGone, "{resource_type} {code}");
     }
 }
@@ -219,7 +219,7 @@ fn misleading_errors_do_not_mean_deleted() {
 #[test]
 fn in_every_type_a_missing_other_resource_means_that_ebb_asks_again() {
     let codes = ["ExecutionDoesNotExist", "InvalidSecurityGroupRuleId.NotFound", "NoSuchVersion", "ResourceNotFoundException"];
-    for (known, code) in ebb_types::all().flat_map(|known| codes.map(|code| (known, code))) {
+    for (known, code) in ebb_catalog::all().flat_map(|known| codes.map(|code| (known, code))) {
         let kind = classify(&CallError::inside(code, "no").of_another_resource(), known).kind;
         assert!(matches!(kind, ErrorKind::Retry { give_up: Some(_), .. }), "{} {code}: {kind:?}", known.name);
     }

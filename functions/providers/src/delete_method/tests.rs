@@ -1,6 +1,6 @@
 //! The delete method of resources that are recorded in an unusual way.
 
-use ebb_core::Preflight;
+use ebb_model::Preflight;
 use serde_json::json;
 
 use super::*;
@@ -17,7 +17,7 @@ fn method(name: &str, created_by: ProvisionedBy, extra_policy: bool) -> Result<M
 
 #[test]
 fn a_provider_serves_its_type_whoever_created_the_resource() {
-    for entry in ebb_types::all().filter(|entry| entry.method == Method::Provider) {
+    for entry in ebb_catalog::all().filter(|entry| entry.method == Method::Provider) {
         for created_by in [BY_CLOUD_CONTROL, ProvisionedBy::Sdk] {
             assert_eq!(method(entry.name, created_by, false), Ok(Method::Provider), "{}", entry.name);
         }
@@ -39,7 +39,7 @@ async fn an_unknown_or_a_third_party_type_needs_an_extra_delete_policy() {
         assert_eq!(bench.preflight(&script).await, Preflight::Clear);
         let done = json!({ "ProgressEvent": { "RequestToken": "t", "OperationStatus": "SUCCESS" } });
         let script = script.json(&["DeleteResource ", name], 200, done);
-        assert_eq!(bench.delete(&script).await, Ok(ebb_core::Progress::DELETED));
+        assert_eq!(bench.delete(&script).await, Ok(ebb_model::Progress::DELETED));
         assert!(!script.seen()[0].contains("RoleArn"));
     }
 }
@@ -78,7 +78,7 @@ const BY_CLOUD_CONTROL: ProvisionedBy = ProvisionedBy::CloudControl;
 /// Cloud Control's delete has no parameter for a final snapshot.
 #[test]
 fn only_the_provider_deletes_a_resource_that_needs_a_snapshot() {
-    for entry in ebb_types::all().filter(|entry| entry.snapshot.is_some() && entry.method == Method::Provider) {
+    for entry in ebb_catalog::all().filter(|entry| entry.snapshot.is_some() && entry.method == Method::Provider) {
         let resource = Resource { snapshot: true, ..resource_of(entry.name, BY_CLOUD_CONTROL) };
         assert_eq!(delete_method(&resource, &Options::default(), true), Ok(Method::Provider), "{}", entry.name);
         assert!(!can_fall_back(&resource), "{}", entry.name);

@@ -1,7 +1,7 @@
 //! Where a holder is not certain, and where something only looks like the stack's own.
 
-use ebb_core::ports::blockers::{Action, Course};
-use ebb_core::{Code, Preflight};
+use ebb_model::provider::blockers::{Action, Course};
+use ebb_model::{Code, Preflight};
 use serde_json::{Value, json};
 
 use super::cases::{self, BALANCER, CERTIFICATE, Case, TARGET_GROUP, items};

@@ -3,11 +3,10 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use ebb_core::ports::blockers::{Action, Course, Identity};
-use ebb_core::teardown::plan::{self, PlanContext, disposition};
-use ebb_core::{
-    CriticalPath, Graph, Layout, Node, Preflight, Row, Run, RunRecord, StateDoc, Status, Task, TaskMode, TaskOutcome, TaskResult,
-};
+use ebb_engine::waves::{PlanContext, disposition};
+use ebb_engine::{CriticalPath, Graph, Node, RunRecord, Status, Task, TaskMode, TaskOutcome, TaskResult, waves};
+use ebb_model::provider::blockers::{Action, Course, Identity};
+use ebb_model::{Layout, Preflight, Row, Run, StateDoc};
 use serde_json::{Value, json};
 
 use super::cases::items;
@@ -111,10 +110,10 @@ fn aws(rows: &[Row]) -> Script {
 /// The record of a dry run during its checks, and these checks. Every retained resource exists.
 fn checks(run: &Run, graph: &Graph) -> (RunRecord, Vec<Task>) {
     let (path, context) = (CriticalPath::of(graph), PlanContext { now: 1, segment: 1, paused: false });
-    let (mut record, mut results) = (plan::begin(run.clone(), graph, BTreeMap::new(), Vec::new(), 1), Vec::new());
+    let (mut record, mut results) = (waves::begin(run.clone(), graph, BTreeMap::new(), Vec::new(), 1), Vec::new());
     loop {
-        record = plan::advance(record, graph, &path, &results, context);
-        let tasks = plan::tasks(&record, graph, &path);
+        record = waves::advance(record, graph, &path, &results, context);
+        let tasks = waves::tasks(&record, graph, &path);
         if tasks.first().is_none_or(|task| task.mode != TaskMode::CheckRetained) {
             return (record, tasks);
         }
@@ -140,7 +139,7 @@ async fn assert_free(doc: &StateDoc, retain_resources: Vec<String>, situation: &
         bench.inventory.add_row(&row.resource_type, id(row), &Value::Object(row.properties.clone()), course);
     }
     let (aws, mut checked) = (aws(&doc.rows().collect::<Vec<_>>()), 0);
-    for task in tasks.iter().filter(|task| ebb_types::find(&task.resource_type).has_holders) {
+    for task in tasks.iter().filter(|task| ebb_catalog::find(&task.resource_type).has_holders) {
         let node = graph.nodes().iter().find(|node| node.id == task.id).unwrap();
         bench.resource = node.row.to_resource(&bench.run.key(), true).unwrap();
         let answer = bench.check(&aws).await;

@@ -1,8 +1,8 @@
 //! Resources that Cloud Control created: their ids have the registry's form. A provider that misreads one would get "not found"
 //! from AWS, and Ebb would drop the record of a resource that exists.
 
-use ebb_core::{Code, Progress, ProvisionedBy};
-use ebb_types::registry;
+use ebb_catalog::registry;
+use ebb_model::{Code, Progress, ProvisionedBy};
 use serde_json::{Value, json};
 
 use super::{ARN, Sample, bench, physical_id, properties, providers};

@@ -1,6 +1,6 @@
 //! What refuses a delete besides the things that a stack could record in a container.
 
-use ebb_core::Code;
+use ebb_model::Code;
 use serde_json::{Value, json};
 
 use super::containers::{record, zone};

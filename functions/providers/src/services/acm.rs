@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use aws_sdk_acm::types::CertificateDetail;
-use ebb_core::ports::blockers::{Course, Identity};
+use ebb_model::provider::blockers::{Course, Identity};
 
 use super::{cloudfront, elb};
 use crate::blockers;

@@ -1,6 +1,6 @@
 //! Budgets. AWS deletes the notifications and subscribers of a budget with it.
 
-use ebb_core::ProvisionedBy;
+use ebb_model::ProvisionedBy;
 
 use crate::prelude::*;
 
@@ -14,7 +14,7 @@ pub(crate) async fn budget(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
 
 #[cfg(test)]
 mod tests {
-    use ebb_core::{ErrorKind, Progress};
+    use ebb_model::{ErrorKind, Progress};
     use serde_json::json;
 
     use crate::testing::{Bench, Script};

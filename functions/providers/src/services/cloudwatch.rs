@@ -52,7 +52,7 @@ fn detector(metric: &Map<String, Value>) -> Option<SingleMetricAnomalyDetector> 
 
 #[cfg(test)]
 mod tests {
-    use ebb_core::{Code, Progress};
+    use ebb_model::{Code, Progress};
     use serde_json::{Value, json};
 
     use crate::testing::{Bench, Script};

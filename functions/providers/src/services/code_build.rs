@@ -15,7 +15,7 @@ pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
 
 #[cfg(test)]
 mod tests {
-    use ebb_core::{Code, ErrorKind, Progress};
+    use ebb_model::{Code, ErrorKind, Progress};
     use serde_json::json;
 
     use crate::testing::{Bench, Script};

@@ -8,8 +8,8 @@ mod groups;
 use std::collections::BTreeSet;
 
 use aws_sdk_ec2::types::{Filter, InstanceStateName};
-use ebb_core::ports::blockers::Identity;
-use ebb_types::CDK_EKS_CLUSTER;
+use ebb_catalog::CDK_EKS_CLUSTER;
+use ebb_model::provider::blockers::Identity;
 
 use crate::prelude::*;
 use crate::unrecorded;

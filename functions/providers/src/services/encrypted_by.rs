@@ -5,10 +5,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use aws_sdk_ec2::types::{Filter, Instance};
-use ebb_core::ports::blockers::Identity;
-use ebb_core::ports::encrypted::{Encrypted, EncryptedData, Gap};
-use ebb_core::teardown::call::is_by_service_control_policy;
-use ebb_types::Match;
+use ebb_catalog::Match;
+use ebb_model::provider::blockers::Identity;
+use ebb_model::provider::denial::is_by_service_control_policy;
+use ebb_model::provider::encrypted::{Encrypted, EncryptedData, Gap};
 
 use super::listings::{self, List, Listing, Stored};
 use crate::blockers::shared_reads::Batch;
@@ -111,7 +111,7 @@ fn is_forbidden(service: &str, lists: &[(&List, Arc<Listing>)]) -> bool {
 fn gap(error: &ProviderError) -> Gap {
     let ProviderError::Call(call) = error else { return Gap::Unfinished };
     // The rules of the key's own type do not apply to another service.
-    let error = classify(call, ebb_types::find(""));
+    let error = classify(call, ebb_catalog::find(""));
     if NOT_OFFERED.iter().any(|rule| matches(call, rule)) {
         Gap::Withheld
     } else if error.kind == ErrorKind::Denied {

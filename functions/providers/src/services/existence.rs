@@ -1,8 +1,8 @@
 //! Reads whether a resource that Ebb does not delete still exists: a retained one, a leftover, or one that has left its state. Only
-//! an answer of AWS counts as a no. So the types that [`ebb_types::is_never_read`] names always exist.
+//! an answer of AWS counts as a no. So the types that [`ebb_catalog::is_never_read`] names always exist.
 
-use ebb_core::Context;
-use ebb_types::Method;
+use ebb_catalog::Method;
+use ebb_model::Context;
 
 use super::cloud_control;
 use crate::classified;

@@ -23,7 +23,7 @@ pub(crate) async fn attachments<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers
 
 #[cfg(test)]
 mod tests {
-    use ebb_core::ports::blockers::Course;
+    use ebb_model::provider::blockers::Course;
 
     use super::*;
     use crate::testing::{Bench, Script, in_progress};

@@ -88,7 +88,7 @@ pub(crate) async fn alias(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
 
 #[cfg(test)]
 mod tests {
-    use ebb_core::{Code, Progress};
+    use ebb_model::{Code, Progress};
     use serde_json::{Value, json};
 
     use crate::testing::{Bench, Script};

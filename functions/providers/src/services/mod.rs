@@ -93,7 +93,7 @@ macro_rules! functions {
         $name:literal => $(delete($delete:path))? $(force($force:path))? $(current($current:path))?
             $(blockers($blockers:path))? $(contents($contents:path))? $(protection($($module:ident)::+))?;
     )* })*) => {
-        /// Makes the next change on the way to the deletion of a resource. `ebb-types` has everything else about the type.
+        /// Makes the next change on the way to the deletion of a resource. `ebb-catalog` has everything else about the type.
         pub(crate) fn delete<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Call<'a, Progress> {
             match r.resource_type.as_str() {
                 $($($(#[$built] $name => Some(Box::pin($delete(r, cx))),)?)*)*
@@ -363,16 +363,16 @@ pub(crate) async fn compare_as_delete(r: &Resource, cx: &Cx<'_>) -> Result<()> {
 
 #[cfg(test)]
 mod tests {
-    use ebb_types::containers::may_have_archive;
-    use ebb_types::{Guard, Method, registry};
+    use ebb_catalog::containers::may_have_archive;
+    use ebb_catalog::{Guard, Method, registry};
 
     use super::*;
     use crate::testing::Bench;
 
-    /// [`ebb_core::teardown::call`] removes and restores the protection of every type whose entry has that guard.
+    /// [`ebb_engine::delete`] removes and restores the protection of every type whose entry has that guard.
     #[tokio::test]
     async fn every_type_with_a_guard_has_its_functions() {
-        for known in ebb_types::all() {
+        for known in ebb_catalog::all() {
             let bench = Bench::new(known.name, "x", serde_json::json!({}));
             let (data, protection, switch) = bench.cx(|cx| {
                 let r = &bench.resource;
@@ -387,7 +387,7 @@ mod tests {
     /// Otherwise Ebb would remove a value that someone else has set there.
     #[tokio::test]
     async fn every_setting_that_a_provider_removes_is_compared_first() {
-        for known in ebb_types::all().filter(|known| known.method == Method::Provider) {
+        for known in ebb_catalog::all().filter(|known| known.method == Method::Provider) {
             let bench = Bench::new(known.name, "x", serde_json::json!({}));
             // A record's provider reads the record anyway, and compares it then.
             let is_read =

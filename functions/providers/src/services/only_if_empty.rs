@@ -131,7 +131,7 @@ mod tests {
     async fn foreign_contents_are_refused_whatever_the_request_allows() {
         for container in containers() {
             let name = &container.bench.resource.resource_type;
-            assert!(ebb_types::is_always_checked(name), "{name}");
+            assert!(ebb_catalog::is_always_checked(name), "{name}");
             assert_eq!(container.check(&container.harmless).await, Preflight::Clear, "{name}");
             let checked = container.check(&[&container.harmless[..], std::slice::from_ref(&container.foreign)].concat()).await;
             assert!(matches!(checked, Preflight::Refuses { reason: Code::NotEmpty, .. }), "{name}: {checked:?}");

@@ -33,7 +33,7 @@ async fn remove_replicas(id: &str, refusal: CallError, cx: &Cx<'_>) -> DeleteRes
 mod tests {
     use std::time::Duration;
 
-    use ebb_core::{Code, Progress};
+    use ebb_model::{Code, Progress};
     use serde_json::json;
 
     use crate::testing::{Bench, Script};

@@ -27,7 +27,7 @@ pub(crate) async fn topic(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
 
 /// The message archive of a FIFO topic. A custom resource may switch it off, because CloudFormation cannot delete the topic either.
 pub(crate) async fn archive<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
-    if !ebb_types::containers::may_have_archive(&r.resource_type, &r.physical_id) {
+    if !ebb_catalog::containers::may_have_archive(&r.resource_type, &r.physical_id) {
         return Ok(Vec::new());
     }
     same_region(&r.physical_id, cx)?;

@@ -1,7 +1,7 @@
 //! SQS: queues and queue policies.
 
 use aws_sdk_sqs::types::QueueAttributeName;
-use ebb_core::ProvisionedBy;
+use ebb_model::ProvisionedBy;
 
 use crate::prelude::*;
 
@@ -53,7 +53,7 @@ pub(crate) async fn queue_policy(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
 
 #[cfg(test)]
 mod tests {
-    use ebb_core::{Code, Progress};
+    use ebb_model::{Code, Progress};
     use serde_json::json;
 
     use crate::testing::{Bench, Script};

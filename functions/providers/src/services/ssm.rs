@@ -28,7 +28,7 @@ fn name(r: &Resource) -> Result<&str> {
 
 #[cfg(test)]
 mod tests {
-    use ebb_core::{Code, Progress};
+    use ebb_model::{Code, Progress};
     use serde_json::json;
 
     use crate::testing::{Bench, Script};

@@ -21,7 +21,7 @@ pub(crate) async fn left_behind<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers
 
 #[cfg(test)]
 mod tests {
-    use ebb_core::ports::blockers::Course;
+    use ebb_model::provider::blockers::Course;
 
     use super::*;
     use crate::testing::{Bench, Script};

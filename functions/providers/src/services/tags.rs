@@ -5,10 +5,10 @@ mod of_stores;
 #[cfg(test)]
 mod tests;
 
-use ebb_core::RequestOption;
-use ebb_core::cdkd::id_case::folded;
-use ebb_core::ports::standing::Tags;
-use ebb_types::registry;
+use ebb_catalog::registry;
+use ebb_model::RequestOption;
+use ebb_model::cdkd::id_case::folded;
+use ebb_model::provider::standing::Tags;
 
 use super::leftovers::is_leftover;
 use crate::prelude::*;
@@ -55,7 +55,7 @@ pub(crate) async fn of(r: &Resource, cx: &Cx<'_>) -> Result<Tags> {
             let mut answer = ask(cx.aws.s3()).await;
             // A handler can empty a bucket of another region. S3 names that region in its error.
             let region = answer.as_ref().err().and_then(|error| error.raw_response()?.headers().get("x-amz-bucket-region"));
-            if let Some(region) = region.filter(|region| *region != cx.aws.region() && ebb_core::is_region(region)) {
+            if let Some(region) = region.filter(|region| *region != cx.aws.region() && ebb_model::is_region(region)) {
                 let there = cx.aws.in_region(region);
                 answer = ask(there.s3()).await;
             }

@@ -1,8 +1,8 @@
 //! What the states record, as a test says.
 
 use async_trait::async_trait;
-use ebb_core::ports::blockers::{Course, Identity, Inventory, Recorded};
-use ebb_core::{DeleteError, Row};
+use ebb_model::provider::blockers::{Course, Identity, Inventory, Recorded};
+use ebb_model::{DeleteError, Row};
 use serde_json::{Value, json};
 
 #[derive(Default)]

@@ -1,6 +1,6 @@
 //! Chooses the state bucket by cdkd's rules if the request names none. Makes no calls.
 
-use ebb_core::{Result, RunError, RunResult};
+use ebb_model::{Result, RunError, RunResult};
 
 /// The roles may use no bucket but that of the parameter, so `bucket` alone does not help.
 const OTHER_BUCKET: &str = "A bucket with another name needs the parameter StateBucket: that of the installation, or that of the target role together with `bucket`";

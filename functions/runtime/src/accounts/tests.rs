@@ -1,4 +1,4 @@
-use ebb_core::{Run, RunError};
+use ebb_model::{Run, RunError};
 use ebb_testing::{Answer, Replay, VirtualClock, answer};
 
 use super::*;

@@ -3,9 +3,9 @@
 
 use std::process::ExitCode;
 
-use ebb_core::Caller;
-use ebb_core::ports::Services;
-use ebb_store::conformance;
+use ebb_model::Caller;
+use ebb_model::aws::Services;
+use ebb_store::bucket::conformance;
 
 #[tokio::main(flavor = "current_thread")]
 async fn main() -> ExitCode {

@@ -4,7 +4,7 @@
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use bytes::Bytes;
-use ebb_core::{Bucket, BucketError, Object};
+use ebb_model::{Bucket, BucketError, Object};
 use lru::LruCache;
 
 /// The most bytes of all states together. The functions that read neighbours have at least 512 MB.

@@ -1,8 +1,7 @@
 //! The object of an index. An index only saves reads, so nothing that goes wrong with it is an error.
 
 use bytes::Bytes;
-use ebb_core::base::json;
-use ebb_core::{Bucket, Put, When};
+use ebb_model::{Bucket, Put, When, json};
 use serde::Serialize;
 
 /// Up to this number of objects, reading them one by one is faster than reading or writing their index.

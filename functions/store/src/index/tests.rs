@@ -1,7 +1,6 @@
 use std::sync::{Arc, Mutex};
 
-use ebb_core::base::json;
-use ebb_core::{BucketErrorKind, RunResult};
+use ebb_model::{BucketErrorKind, RunResult, json};
 use ebb_testing::{Call, FaultRules, FaultyBucket, MemoryBucket, VirtualClock};
 
 use super::*;

@@ -6,8 +6,8 @@
 
 use std::collections::HashMap;
 
-use ebb_core::base::{nesting, text};
-use ebb_core::{Bucket, BucketError, Clock, Millis, StackKey, root_of};
+use ebb_model::id::nesting;
+use ebb_model::{Bucket, BucketError, Clock, Millis, StackKey, root_of, text};
 use serde::Deserialize;
 
 use crate::{keys_under, try_at_once};

@@ -1,7 +1,7 @@
 //! Sends the requests of a lock's state machine and passes the replies to it.
 
-use ebb_core::lock::{LockRequest, Machine, Reply, Transition};
-use ebb_core::{Bucket, BucketError, BucketErrorKind, Clock, Put, When};
+use ebb_engine::lock::{LockRequest, Machine, Reply, Transition};
+use ebb_model::{Bucket, BucketError, BucketErrorKind, Clock, Put, When};
 
 use super::activity::is_active;
 

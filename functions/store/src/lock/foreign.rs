@@ -3,9 +3,9 @@
 //! A nested stack belongs to the deployment of its parent before cdkd has reached it and locked it. That deployment may be about to
 //! adopt the nested stack's leftovers, or to use its resources.
 
-use ebb_core::base::nesting;
-use ebb_core::lock::{Contention, ContentionReason, LockInfo, Reading};
-use ebb_core::{Bucket, BucketError, Clock, Run, StackKey};
+use ebb_engine::lock::{Contention, ContentionReason, LockInfo, Reading};
+use ebb_model::id::nesting;
+use ebb_model::{Bucket, BucketError, Clock, Run, StackKey};
 
 use super::activity::is_active;
 use super::tree::tree;

@@ -4,8 +4,8 @@ use std::collections::VecDeque;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use ebb_core::lock::{CLOSE_LEASE, LockBody, Shut, TTL};
-use ebb_core::{BucketErrorKind, Run, When};
+use ebb_engine::lock::{CLOSE_LEASE, LockBody, Shut, TTL};
+use ebb_model::{BucketErrorKind, Run, When};
 use ebb_testing::{Call, FaultRules, FaultyBucket, MemoryBucket, VirtualClock};
 
 use super::*;

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use ebb_core::base::nesting;
-use ebb_core::cdkd::keys::{StateKey, parse_state_key};
-use ebb_core::{Bucket, BucketError, Run, StackKey};
+use ebb_model::cdkd::keys::{StateKey, parse_state_key};
+use ebb_model::id::nesting;
+use ebb_model::{Bucket, BucketError, Run, StackKey};
 
 use crate::keys_under;
 

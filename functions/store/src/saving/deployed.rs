@@ -2,13 +2,14 @@
 
 use std::collections::BTreeSet;
 
-use ebb_core::base::nesting;
-use ebb_core::cdkd::history::{PastRun, StateNow};
-use ebb_core::{Result, StackKey, root_of};
+use ebb_model::cdkd::history::{PastRun, StateNow};
+use ebb_model::id::nesting;
+use ebb_model::{Result, StackKey, root_of};
 
 use super::Saver;
-use crate::stack_history::Events;
-use crate::{listed_under, lock, state_file};
+use crate::cdkd::stack_history::Events;
+use crate::cdkd::state_file;
+use crate::{listed_under, lock};
 
 impl Saver<'_> {
     /// Why one of these `stacks` in the tree of `key`, or a stack around it, may not be as a deployment has left it.

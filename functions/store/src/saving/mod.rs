@@ -1,4 +1,4 @@
-//! Writes a person's choice to save data, and then looks for the teardowns that run. [`ebb_core::stays::saving`] has the rule.
+//! Writes a person's choice to save data, and then looks for the teardowns that run. [`ebb_engine::saving`] has the rule.
 
 mod deployed;
 mod overview;
@@ -6,20 +6,21 @@ mod records;
 mod running;
 mod undo;
 
-use ebb_core::base::{nesting, text};
-use ebb_core::cdkd::keys::needed_key;
-use ebb_core::record::leftovers::Entry;
-use ebb_core::record::mark::Holder;
-use ebb_core::request::saving::{Risk, Saving};
-use ebb_core::stays::neighbours::prefixes::IgnoredPrefixes;
-use ebb_core::stays::saving::{Among, NamedData, SavedData, StackRecords};
-use ebb_core::tell::client::Dismissed;
-use ebb_core::{Bucket, Clock, Result, Run, RunResult, StackKey};
+use ebb_api::leftovers::dismiss::Dismissed;
+use ebb_engine::leftovers::Entry;
+use ebb_engine::marks::holder::Holder;
+use ebb_engine::neighbours::prefixes::IgnoredPrefixes;
+use ebb_engine::saving::{Among, NamedData, SavedData, StackRecords};
+use ebb_model::cdkd::keys::needed_key;
+use ebb_model::id::nesting;
+use ebb_model::request::saving::{Risk, Saving};
+use ebb_model::{Bucket, Clock, Result, Run, RunResult, StackKey, text};
 pub use overview::in_deployed_stacks;
 use records::read;
 pub use records::with_region;
 
-use crate::{leftovers, marks, retained};
+use crate::marks::retained;
+use crate::{leftovers, marks};
 
 #[derive(Clone, Copy)]
 pub struct Saver<'a> {

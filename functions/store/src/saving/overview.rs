@@ -5,12 +5,13 @@
 
 use std::collections::BTreeMap;
 
-use ebb_core::record::mark::{Gone, Holder};
-use ebb_core::stays::leftovers::Since;
-use ebb_core::tell::client::SavedInStack;
-use ebb_core::{Bucket, Layout, Node, Result, Run, StackRef, StateDoc, migrate, root_of};
+use ebb_api::saving::saved::SavedInStack;
+use ebb_engine::marks::holder::{Gone, Holder};
+use ebb_engine::restore::since::Since;
+use ebb_engine::{Node, migrate};
+use ebb_model::{Bucket, Layout, Result, Run, StackRef, StateDoc, root_of};
 
-use crate::retained::{FOLDER, Unwritten, keys_of, read_among};
+use crate::marks::retained::{FOLDER, Unwritten, keys_of, read_among};
 use crate::{IndexedState, StateIndex, objects_under, try_at_once};
 
 /// The ETag of each mark, by its key.

@@ -2,14 +2,14 @@
 
 use std::collections::BTreeSet;
 
-use ebb_core::base::nearest::nearest;
-use ebb_core::base::text;
-use ebb_core::cdkd::keys::{StateKey, leftovers_folder, parse_state_key};
-use ebb_core::stays::saving::StackRecords;
-use ebb_core::{Bucket, Result, Run, RunError, RunResult, StackKey, StateDoc};
+use ebb_engine::saving::StackRecords;
+use ebb_model::cdkd::keys::{StateKey, leftovers_folder, parse_state_key};
+use ebb_model::text::nearest::nearest;
+use ebb_model::{Bucket, Result, Run, RunError, RunResult, StackKey, StateDoc, text};
 
-use crate::state_file::tree::is_invalid_state;
-use crate::{journal, keys_under, leftovers, lock, regions_of, resource_names, state_file};
+use crate::cdkd::state_file::tree::is_invalid_state;
+use crate::cdkd::{journal, state_file};
+use crate::{keys_under, leftovers, lock, regions_of, resource_names};
 
 /// The run in the one region in which its stack has a state or leftovers. Its region is empty if the request names none.
 pub async fn with_region(bucket: &dyn Bucket, run: &Run) -> Result<Run> {

@@ -3,18 +3,19 @@
 
 use std::collections::BTreeMap;
 
-use ebb_core::base::text;
-use ebb_core::lock::{LockInfo, Reading};
-use ebb_core::request::saving::Risk;
-use ebb_core::stays::saving::{RunningTeardown, SavedData};
-use ebb_core::{Node, Result, RunRecord, StackKey, migrate, run_id};
+use ebb_engine::lock::{LockInfo, Reading};
+use ebb_engine::saving::{RunningTeardown, SavedData};
+use ebb_engine::{Node, RunRecord, migrate};
+use ebb_model::request::saving::Risk;
+use ebb_model::{Result, StackKey, run_id, text};
 use futures::future::try_join;
 
 use super::Saver;
 use super::records::state_with_journal;
-use crate::prefixes::Prefixes;
-use crate::state_file::tree::is_invalid_state;
-use crate::{StateIndex, expiry, keys_under, leftovers};
+use crate::bucket::expiry;
+use crate::cdkd::prefixes::Prefixes;
+use crate::cdkd::state_file::tree::is_invalid_state;
+use crate::{StateIndex, keys_under, leftovers};
 
 /// The locks of one teardown.
 struct Locks {

@@ -5,15 +5,17 @@
 
 use std::collections::BTreeSet;
 
-use ebb_core::base::text;
-use ebb_core::request::command::verbatim;
-use ebb_core::stays::saving::{Choices, FoundChoice, NamedData, StackRecords};
-use ebb_core::tell::client::UndoAnswer;
-use ebb_core::{Node, Result, Run};
+use ebb_api::saving::UndoAnswer;
+use ebb_engine::Node;
+use ebb_engine::saving::{Choices, FoundChoice, NamedData, StackRecords};
+use ebb_model::request::flags::verbatim;
+use ebb_model::{Result, Run, text};
 
 use super::{Saver, read, saved_stack};
+use crate::cdkd::state_file;
 use crate::leftovers::{self, Lists};
-use crate::{marks, retained, state_file, try_at_once};
+use crate::marks::retained;
+use crate::{marks, try_at_once};
 
 const CHANGED: &str = "the stack or its saved data have changed since Ebb showed them. Run the command again";
 

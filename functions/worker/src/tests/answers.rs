@@ -3,8 +3,9 @@
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use ebb_core::ports::progress::PassingError;
-use ebb_core::{CallbackContext, Clock, Code, DeleteError, ErrorKind, Progress, Reason, TaskOutcome, TaskResult};
+use ebb_engine::{TaskOutcome, TaskResult};
+use ebb_model::provider::progress::PassingError;
+use ebb_model::{CallbackContext, Clock, Code, DeleteError, ErrorKind, Progress, Reason};
 use serde_json::json;
 
 use super::bench::{T, fixture, row};
@@ -56,7 +57,7 @@ async fn a_resource_that_was_deleted_before_is_marked_as_already_deleted() {
 #[tokio::test(start_paused = true)]
 async fn the_result_of_a_delete_names_the_final_snapshot() {
     let fixture = fixture();
-    fixture.will_return(Ok(Progress::deleted_after(ebb_core::FinalSnapshot::taken("orders-final-20251206-054640"))));
+    fixture.will_return(Ok(Progress::deleted_after(ebb_model::FinalSnapshot::taken("orders-final-20251206-054640"))));
     let result = fixture.delete().await;
     assert_eq!((result.outcome, result.already, result.reason), (TaskOutcome::Deleted, false, None));
     assert_eq!(result.message.as_deref(), Some("final snapshot: orders-final-20251206-054640"));

@@ -6,13 +6,14 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use async_trait::async_trait;
-use ebb_core::lock::{Identity, LockBody};
-use ebb_core::ports::blockers::{Checked, Findings};
-use ebb_core::ports::standing::{Standing, Tags};
-use ebb_core::tell::payload::DeleteRequest;
-use ebb_core::{
-    Bucket, BucketError, BucketErrorKind, CallbackContext, Clock, Context, Current, DeleteError, Guardrails, Millis, Preflight,
-    Progress, Provider, Resource, Run, RunError, Task, TaskMode, TaskResult,
+use ebb_api::payload::DeleteRequest;
+use ebb_engine::lock::{Identity, LockBody};
+use ebb_engine::{Guardrails, Task, TaskMode, TaskResult};
+use ebb_model::provider::blockers::{Checked, Findings};
+use ebb_model::provider::standing::{Standing, Tags};
+use ebb_model::{
+    Bucket, BucketError, BucketErrorKind, CallbackContext, Clock, Context, Current, DeleteError, Millis, Preflight, Progress,
+    Provider, Resource, Run, RunError,
 };
 use ebb_runtime::Failure;
 use ebb_testing::{Call, FaultRules, FaultyBucket, MemoryBucket, SingleAccount, VirtualClock};

@@ -1,7 +1,8 @@
 //! Tests several checks in one call.
 
-use ebb_core::tell::payload::{CheckAllRequest, DeleteRequest};
-use ebb_core::{Preflight, Task, TaskMode, TaskOutcome};
+use ebb_api::payload::{CheckAllRequest, DeleteRequest};
+use ebb_engine::{Task, TaskMode, TaskOutcome};
+use ebb_model::Preflight;
 
 use super::bench::fixture;
 use crate::check_all::check_all;

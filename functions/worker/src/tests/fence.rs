@@ -3,14 +3,15 @@
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use ebb_core::lock::{FENCE_MARGIN, LockBody};
-use ebb_core::{BucketErrorKind, Clock, Code, Fence, Progress, TaskOutcome};
+use ebb_engine::TaskOutcome;
+use ebb_engine::lock::{FENCE_MARGIN, LockBody};
+use ebb_model::{BucketErrorKind, Clock, Code, Fence, Progress};
 
 use super::bench::{Fixture, T, fixture};
 use crate::fence::LockFence;
 
 #[track_caller]
-fn assert_closed(fixture: &Fixture, result: &ebb_core::TaskResult) {
+fn assert_closed(fixture: &Fixture, result: &ebb_engine::TaskResult) {
     assert_eq!(
         (result.outcome.clone(), result.reason.as_ref().map(|reason| reason.name())),
         (TaskOutcome::InProgress, Some("FenceClosed")),

@@ -2,7 +2,8 @@
 
 use std::time::Duration;
 
-use ebb_core::{DeleteError, ErrorKind, Progress, Reason, TaskOutcome, TaskResult, is_masked};
+use ebb_engine::{TaskOutcome, TaskResult};
+use ebb_model::{DeleteError, ErrorKind, Progress, Reason, is_masked};
 use serde_json::json;
 
 use super::bench::{fixture, row};

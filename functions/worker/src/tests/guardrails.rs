@@ -1,6 +1,7 @@
 //! The worker checks the guardrails itself, whoever has invoked it.
 
-use ebb_core::{Code, Guardrails, Progress, TaskMode, TaskOutcome};
+use ebb_engine::{Guardrails, TaskMode, TaskOutcome};
+use ebb_model::{Code, Progress};
 use serde_json::json;
 
 use super::bench::{Fixture, fixture};

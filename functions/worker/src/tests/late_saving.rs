@@ -1,8 +1,10 @@
 //! A saving counts until the delete begins.
 
-use ebb_core::record::mark::Holder;
-use ebb_core::{Code, Layout, Node, Progress, Run, StateDoc, TaskOutcome, run_id};
-use ebb_store::{marks, retained};
+use ebb_engine::marks::holder::Holder;
+use ebb_engine::{Node, TaskOutcome};
+use ebb_model::{Code, Layout, Progress, Run, StateDoc, run_id};
+use ebb_store::marks;
+use ebb_store::marks::retained;
 use serde_json::json;
 
 use super::bench::{fixture, row};

@@ -1,8 +1,9 @@
 //! What a delete leaves behind reaches the planner.
 
-use ebb_core::ports::blockers::{Blocker, Class, Cleared, Identity, Permits, check};
-use ebb_core::{Preflight, Progress, TaskMode, TaskOutcome};
-use ebb_store::results;
+use ebb_engine::{TaskMode, TaskOutcome};
+use ebb_model::provider::blockers::{Blocker, Class, Cleared, Identity, Permits, check};
+use ebb_model::{Preflight, Progress};
+use ebb_store::record::results;
 use serde_json::json;
 
 use super::bench::{Fixture, fixture, row};

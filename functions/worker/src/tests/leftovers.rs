@@ -1,10 +1,11 @@
 //! Right before it deletes a leftover, the worker reads the list again and asks AWS who else has it.
 
-use ebb_core::cdkd::state::Schemas;
-use ebb_core::ports::standing::Standing;
-use ebb_core::record::leftovers::Entry;
-use ebb_core::request::OnlyLeftovers;
-use ebb_core::{Code, DeleteError, Preflight, Progress, TaskOutcome};
+use ebb_engine::TaskOutcome;
+use ebb_engine::leftovers::Entry;
+use ebb_model::cdkd::state::Schemas;
+use ebb_model::provider::standing::Standing;
+use ebb_model::request::OnlyLeftovers;
+use ebb_model::{Code, DeleteError, Preflight, Progress};
 use serde_json::json;
 
 use super::bench::{T, fixture};
@@ -93,7 +94,7 @@ async fn a_confirmation_deletes_no_table_that_is_newer_than_the_one_that_left_th
         fixture.request.run.options.delete_retained = true;
         let variables = [("EBB_APP", "ebb"), ("EBB_ALLOW_DELETE_RETAINED", "*")];
         let variable = |name: &str| variables.iter().find(|(known, _)| *known == name).map(|(_, value)| (*value).to_owned());
-        fixture.deps.guardrails = ebb_core::Guardrails::from_vars(variable).unwrap();
+        fixture.deps.guardrails = ebb_engine::Guardrails::from_vars(variable).unwrap();
         *fixture.provider.standing.lock().unwrap() = Some(Ok(Standing::default()));
         *fixture.provider.created_at.lock().unwrap() = Some(created_at);
         fixture.will_return(Ok(Progress::DELETED));

@@ -1,6 +1,7 @@
 //! Tests the tasks of `deleteLogs`, whose log groups no state records.
 
-use ebb_core::{Guardrails, Progress, TaskOutcome};
+use ebb_engine::{Guardrails, TaskOutcome};
+use ebb_model::Progress;
 
 use super::bench::{Fixture, fixture};
 

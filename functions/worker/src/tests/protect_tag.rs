@@ -2,9 +2,10 @@
 
 use std::time::Duration;
 
-use ebb_core::ports::blockers::{Action, Finding};
-use ebb_core::ports::standing::Tags;
-use ebb_core::{Code, DeleteError, ErrorKind, Preflight, Progress, Reason, TaskMode, TaskOutcome};
+use ebb_engine::{TaskMode, TaskOutcome};
+use ebb_model::provider::blockers::{Action, Finding};
+use ebb_model::provider::standing::Tags;
+use ebb_model::{Code, DeleteError, ErrorKind, Preflight, Progress, Reason};
 use serde_json::{Value, json};
 
 use super::bench::{Fixture, fixture, row};

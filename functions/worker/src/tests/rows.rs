@@ -3,7 +3,8 @@
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use ebb_core::{BucketErrorKind, Code, DeleteError, ErrorKind, Preflight, Progress, Reason, RunResult, TaskMode, TaskOutcome};
+use ebb_engine::{TaskMode, TaskOutcome};
+use ebb_model::{BucketErrorKind, Code, DeleteError, ErrorKind, Preflight, Progress, Reason, RunResult};
 use serde_json::json;
 
 use super::bench::{fixture, row};
@@ -25,7 +26,7 @@ async fn the_provider_gets_the_resource_from_the_state() {
         let (resource, callback_context) = fixture.provider.seen.lock().unwrap().pop().unwrap();
         assert_eq!((resource.stack.as_str(), resource.region.as_str()), ("Orders", "us-west-2"));
         assert_eq!((resource.logical_id.as_str(), resource.physical_id.as_str()), ("Queue", "https://q/orders"));
-        assert_eq!(resource.provisioned_by, ebb_core::cdkd::resource::ProvisionedBy::CloudControl);
+        assert_eq!(resource.provisioned_by, ebb_model::cdkd::resource::ProvisionedBy::CloudControl);
         assert_eq!(resource.snapshot, !skip, "skipFinalSnapshot makes Snapshot a Delete");
         assert_eq!(callback_context, json!({ "token": "t-1" }).into());
     }

@@ -2,8 +2,9 @@
 
 use std::sync::atomic::Ordering;
 
-use ebb_core::{BucketErrorKind, Code, Progress, Resource, Span, TaskOutcome};
-use ebb_store::state_file;
+use ebb_engine::TaskOutcome;
+use ebb_model::{BucketErrorKind, Code, Progress, Resource, Span};
+use ebb_store::cdkd::state_file;
 use serde_json::{Value, json};
 
 use super::bench::{Fixture, fixture, row};

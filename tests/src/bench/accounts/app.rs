@@ -7,11 +7,12 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use async_trait::async_trait;
-use ebb_console::ListedExecution;
-use ebb_core::ports::Services;
-use ebb_core::{Clock, End, Execution, Executions, Guardrails, Millis, RunError};
+use ebb_engine::Guardrails;
+use ebb_model::aws::Services;
+use ebb_model::{Clock, End, Execution, Executions, Millis, RunError};
 use ebb_runtime::Failure;
 use ebb_runtime::lambda::read;
+use ebb_runtime::machines::ListedExecution;
 use ebb_worker::ProviderFactory;
 use serde_json::{Value, json};
 use tokio::task::JoinHandle;
@@ -181,19 +182,33 @@ impl App {
         let clock = self.organization.clock.clone();
         let (guardrails, began) = (self.guardrails.clone(), clock.now());
         let answer = match name {
-            "planner" => ebb_planner::handle(read(payload)?, &ebb_planner::Deps::new(services, guardrails)).await,
+            "planner" => {
+                ebb_service::handlers::planner::handle(
+                    read(payload)?,
+                    &ebb_service::handlers::planner::PlannerDeps::new(services, guardrails),
+                )
+                .await
+            }
             "worker" => {
                 let deps = ebb_worker::Deps { services, providers: self.providers.clone(), guardrails };
                 ebb_worker::answer(read(payload)?, &deps).await
             }
             "lock-keeper" => {
-                let deps = ebb_lock_keeper::Deps { services, guardrails, home_region: Some("us-east-1".to_owned()) };
-                ebb_lock_keeper::handle(read(payload)?, &deps).await
+                let deps = ebb_service::handlers::lock_keeper::KeeperDeps {
+                    services,
+                    guardrails,
+                    home_region: Some("us-east-1".to_owned()),
+                };
+                ebb_service::handlers::lock_keeper::handle(read(payload)?, &deps).await
             }
             _ => {
-                let deps =
-                    ebb_finalizer::Deps { services, app: "ebb".to_owned(), history_days: 365, guardrails: Some(guardrails) };
-                ebb_finalizer::handle(read(payload)?, &deps).await
+                let deps = ebb_service::handlers::finalizer::FinalizerDeps {
+                    services,
+                    app: "ebb".to_owned(),
+                    history_days: 365,
+                    guardrails: Some(guardrails),
+                };
+                ebb_service::handlers::finalizer::handle(read(payload)?, &deps).await
             }
         };
         self.note(|most| &mut most.function_ms, clock.now() - began);

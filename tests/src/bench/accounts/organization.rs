@@ -6,8 +6,8 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use async_trait::async_trait;
-use ebb_core::request::command::Defaults;
-use ebb_core::{Accounts, Bucket, Caller, Clock, Millis, Result, RunResult, StateBucket, Target, account_of_role};
+use ebb_model::aws::Defaults;
+use ebb_model::{Accounts, Bucket, Caller, Clock, Millis, Result, RunResult, StateBucket, Target, account_of_role};
 use ebb_testing::{ACCOUNT, FaultyBucket, MemoryBucket, VirtualClock};
 use serde_json::{Value, json};
 

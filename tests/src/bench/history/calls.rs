@@ -3,22 +3,26 @@
 use std::sync::Arc;
 
 use async_trait::async_trait;
-use ebb_console::{Found, ListedExecution, Machine, Machines, Scheduler, Settings, Stored};
-use ebb_core::sweep::payload::{AuthorizeAnswer, Selected, SweepAnswer};
-use ebb_core::tell::client::{Dates, DismissRequest, Installation, Leftovers, Place};
-use ebb_core::tell::payload::KeeperRequest;
-use ebb_core::tell::schedule::Definition;
-use ebb_core::{RunError, RunResult};
+use ebb_api::leftovers::dismiss::DismissRequest;
+use ebb_api::payload::KeeperRequest;
+use ebb_api::query::{Dates, Installation, Leftovers, Place};
+use ebb_api::schedule::Definition;
+use ebb_dashboard::{Found, Scheduler, Stored};
+use ebb_engine::sweep::payload::{AuthorizeAnswer, Selected, SweepAnswer};
+use ebb_model::{RunError, RunResult};
 use ebb_runtime::Failure;
+use ebb_runtime::machines::{ListedExecution, Machine, Machines};
+use ebb_runtime::settings::Settings;
 use serde_json::{Value, json};
 
 use super::super::lock::failure;
 use super::super::scale::{App, ask};
 
-fn console(app: &App, tidy: Tidy) -> Result<ebb_console::Deps, Failure> {
+fn console(app: &App, tidy: Tidy) -> Result<ebb_service::overview::OverviewDeps, Failure> {
     let mut settings = Settings::from_vars(|_| Some("arn:aws:lambda:us-east-1:123456789012:function:ebb-query".to_owned()))?;
     settings.sweep_machine = "arn:aws:states:us-east-1:123456789012:stateMachine:ebb-sweep".to_owned();
-    let deps = ebb_console::Deps::new(app.services.clone(), app.guardrails.clone(), Arc::new(NoMachines), settings);
+    let deps =
+        ebb_service::overview::OverviewDeps::new(app.services.clone(), app.guardrails.clone(), Arc::new(NoMachines), settings);
     Ok(deps.with_scheduler(Arc::new(tidy)))
 }
 
@@ -39,8 +43,8 @@ pub(super) async fn backlog(app: &App) -> Result<Leftovers, Failure> {
 
 async fn leftovers_with(app: &App, tidy: Tidy, stack: Option<&str>, dates: Dates) -> Result<Leftovers, Failure> {
     let question = json!({"question": "leftovers", "place": {}, "stack": stack, "dates": dates});
-    let reply = Box::pin(ebb_console::query::handle(
-        ebb_core::base::protocol::signed(question),
+    let reply = Box::pin(ebb_dashboard::query::handle(
+        ebb_api::protocol::signed(question),
         &Installation::default(),
         &console(app, tidy)?,
     ))
@@ -51,7 +55,7 @@ async fn leftovers_with(app: &App, tidy: Tidy, stack: Option<&str>, dates: Dates
 }
 
 pub(super) async fn widget(app: &App) -> Result<(), Failure> {
-    let page = Box::pin(ebb_console::handle(json!({"action": "leftovers"}), &console(app, Tidy::default())?)).await.to_string();
+    let page = Box::pin(ebb_dashboard::handle(json!({"action": "leftovers"}), &console(app, Tidy::default())?)).await.to_string();
     check_whole(&page)?;
     if page.contains("schedule tidy") { Ok(()) } else { Err(failure("the widget has no forecast")) }
 }
@@ -60,8 +64,12 @@ pub(super) async fn dismiss(app: &App, stack: &str) -> Result<(), Failure> {
     let Leftovers { leftovers, .. } = leftovers(app, Some(stack), Dates::Omitted).await?;
     let entries = leftovers.iter().map(|left| left.entry.key()).collect();
     let request = DismissRequest { place: Place::default(), stack: leftovers[0].stack.clone(), entries };
-    let keeper = ebb_lock_keeper::Deps { services: app.services.clone(), guardrails: app.guardrails.clone(), home_region: None };
-    let answer = ebb_lock_keeper::handle(KeeperRequest::Dismiss(request), &keeper).await?;
+    let keeper = ebb_service::handlers::lock_keeper::KeeperDeps {
+        services: app.services.clone(),
+        guardrails: app.guardrails.clone(),
+        home_region: None,
+    };
+    let answer = ebb_service::handlers::lock_keeper::handle(KeeperRequest::Dismiss(request), &keeper).await?;
     if answer["dismissed"] == leftovers.len() {
         Ok(())
     } else {

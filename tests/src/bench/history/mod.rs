@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::error::Error;
 use std::time::{Duration, Instant};
 
-use ebb_core::tell::client::Dates;
+use ebb_api::query::Dates;
 use ebb_runtime::Failure;
 use previews::{DAY, DAYS, Reference, STACKS, put};
 use serde::Serialize;

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
-use ebb_core::Millis;
+use ebb_model::Millis;
 use ebb_runtime::Failure;
 use serde::Deserialize;
 use serde_json::json;

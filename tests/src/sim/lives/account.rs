@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-use ebb_core::Millis;
+use ebb_model::Millis;
 use serde_json::{Map, Value, json};
 
 use super::Part;
@@ -201,7 +201,7 @@ impl Contents {
     /// Takes a snapshot of a database or a table that exists. `None` if its type has no snapshots.
     pub(super) fn take_snapshot(&mut self, database: &Id, name: &str, now: Millis) -> Option<Id> {
         let of_table = database.is(TABLE).then_some("AWS::DynamoDB::Backup");
-        let snapshot = Id::plain(of_table.or(ebb_types::copies::snapshot_of(&database.resource_type))?, name);
+        let snapshot = Id::plain(of_table.or(ebb_catalog::copies::snapshot_of(&database.resource_type))?, name);
         let source_id = self.things[database].unique_id.clone().map(|(_, id)| id);
         let key = self.things[database].key.clone();
         self.things.insert(

@@ -11,7 +11,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ebb_core::Millis;
+use ebb_model::Millis;
 
 use super::Part;
 use super::account::{Deletion, FUNCTION, Id, KEY, LOG_GROUP, Thing};

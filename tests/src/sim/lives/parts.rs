@@ -1,7 +1,7 @@
 //! The resources of a story, with the rows that cdkd writes for CDK's constructs. A name is unique in its story, and gives the same
 //! resource each time.
 
-use ebb_core::base::text;
+use ebb_model::text;
 use serde_json::{Map, Value, json};
 
 use super::account::{ACCOUNT_SETTING, FUNCTION, GLOBAL_TABLE, Id, KEY, LOG_GROUP, Thing};

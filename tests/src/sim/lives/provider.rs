@@ -4,11 +4,11 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use async_trait::async_trait;
-use ebb_core::cdkd::state::Proof;
-use ebb_core::ports::blockers::Identity;
-use ebb_core::ports::encrypted::{Encrypted, EncryptedData, Gap};
-use ebb_core::ports::standing::Standing;
-use ebb_core::{
+use ebb_model::cdkd::state::Proof;
+use ebb_model::provider::blockers::Identity;
+use ebb_model::provider::encrypted::{Encrypted, EncryptedData, Gap};
+use ebb_model::provider::standing::Standing;
+use ebb_model::{
     CallbackContext, Code, Context, Current, DeleteError, ErrorKind, Preflight, Progress, Provider, Reason, Resource,
 };
 
@@ -95,12 +95,12 @@ impl Provider for AccountProvider {
         let needs_proof = resource.remnant.as_ref().is_some_and(|remnant| remnant.proof != Proof::NotNeeded);
         let is_read_for_proof = needs_proof && ["AWS::KMS::Alias", FUNCTION, "AWS::S3::Bucket"].contains(&name);
         let is_made_again = name == LOG_GROUP && resource.physical_id.starts_with("/aws/") && resource.remnant.is_none();
-        if !(ebb_types::is_compared(name) || is_read_for_proof) || is_made_again {
+        if !(ebb_catalog::is_compared(name) || is_read_for_proof) || is_made_again {
             return Ok(Current::default());
         }
         let (id, thing) = self.read(resource).await?;
         Ok(match name {
-            _ if ebb_types::registry::setting(name).is_some() => Current::setting(self.account().contents().value_of(&id)),
+            _ if ebb_catalog::registry::setting(name).is_some() => Current::setting(self.account().contents().value_of(&id)),
             FUNCTION => Current::unique(None, "", &format!("{}@{}", id.physical_id, thing.created_at)),
             "AWS::KMS::Alias" => {
                 let key = thing.properties["TargetKeyId"].as_str().and_then(|key| key.rsplit('/').next());

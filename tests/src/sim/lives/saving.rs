@@ -3,9 +3,9 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use ebb_core::Millis;
-use ebb_core::request::saving::Saving;
-use ebb_core::tell::client::UndoAnswer;
+use ebb_api::saving::UndoAnswer;
+use ebb_model::Millis;
+use ebb_model::request::saving::Saving;
 use ebb_testing::reference::events_of_push;
 use serde_json::{Value, json};
 

@@ -1,14 +1,18 @@
 //! The commands that Ebb offers a person, and what happens when the person pastes one. The real parser of `ebb` reads it.
 
+use ebb_api::history::{History, HistoryFilter, HistoryRun};
+use ebb_api::leftovers::filter::LeftoverFilter;
+use ebb_api::list::{ListedStack, Stacks};
+use ebb_api::query::{Dates, Leftovers, Place, Question};
 use ebb_cli::typed::{Typed, commands_in_list};
-use ebb_core::RunOutput;
-use ebb_core::record::leftovers::Entry;
-use ebb_core::request::command::{Ebb, InTerminal, NextCommand, Verb};
-use ebb_core::sweep::stuck::StuckLeftover;
-use ebb_core::tell::client::{
-    Dates, History, HistoryFilter, HistoryRun, LeftoverFilter, Leftovers, ListedStack, Place, Question, Stacks, WaysBack,
-};
-use ebb_core::tell::view::ResultView;
+use ebb_engine::RunOutput;
+use ebb_engine::leftovers::Entry;
+use ebb_engine::restore::ways_back::WaysBack;
+use ebb_engine::sweep::stuck::StuckLeftover;
+use ebb_render::command::{Ebb, InTerminal, NextCommand, Verb};
+use ebb_render::leftovers::commands_for_stuck;
+use ebb_render::restore::ways_back::ways_back_in_words;
+use ebb_render::view::ResultView;
 use serde_json::{Value, json};
 
 use super::story::{Story, key_of};
@@ -119,7 +123,7 @@ impl Story {
         let mut commands = Vec::new();
         let ebb = Ebb { in_terminal: None, ..terminal() };
         for ways in &answer.ways_back {
-            for way in ways.in_words(&ebb, &request).into_iter().flat_map(|group| group.ways) {
+            for way in ways_back_in_words(ways, &ebb, &request).into_iter().flat_map(|group| group.ways) {
                 for command in way.commands.iter().flat_map(|command| command.split(" && ")) {
                     if command.starts_with("ebb restore") {
                         commands.extend(saving_of_script(ways, &ebb, &request));
@@ -131,7 +135,7 @@ impl Story {
         }
         let entries: Vec<&Entry> = answer.leftovers.iter().map(|left| &left.entry).collect();
         for call in StuckLeftover::of_stack(&key.stack_ref(), entries) {
-            commands.extend(call.commands(&terminal(), &request));
+            commands.extend(commands_for_stuck(&call, &terminal(), &request));
         }
         commands
     }

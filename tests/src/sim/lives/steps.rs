@@ -140,7 +140,7 @@ impl Story {
 
     /// Someone copies a snapshot from elsewhere, and encrypts the copy with `key`. Only that key leads to it.
     pub fn copy_snapshot(&mut self, name: &str, key: &Part) -> Id {
-        let id = Id::plain(ebb_types::copies::DATABASE, name);
+        let id = Id::plain(ebb_catalog::copies::DATABASE, name);
         self.tell(format!("someone makes {id:?} with {:?}", key.id()));
         self.account().contents().things.insert(id.clone(), Thing { key: Some(key.id()), ..Thing::default() });
         id

@@ -8,8 +8,8 @@ use std::fmt;
 use std::sync::Arc;
 use std::time::Duration;
 
-use ebb_core::record::leftovers::Entry;
-use ebb_core::{Millis, StackKey};
+use ebb_engine::leftovers::Entry;
+use ebb_model::{Millis, StackKey};
 use serde_json::{Map, Value, json};
 use tokio::runtime::{Builder, Runtime};
 
@@ -388,7 +388,7 @@ impl Story {
 
     /// The keys of the objects with saved rows, also if only an old version is left.
     pub fn saved_rows(&self) -> BTreeSet<String> {
-        let versions = self.runtime.block_on(ebb_core::Bucket::versions_under(&self.sim.bucket, "ebb/")).expect("a listing");
+        let versions = self.runtime.block_on(ebb_model::Bucket::versions_under(&self.sim.bucket, "ebb/")).expect("a listing");
         let old = versions.into_iter().filter(|version| !version.latest).map(|version| version.key);
         old.chain(self.sim.bucket.snapshot().into_keys()).filter(|key| has_rows(key)).collect()
     }

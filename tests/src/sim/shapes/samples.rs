@@ -2,7 +2,7 @@
 
 use std::sync::OnceLock;
 
-use ebb_core::is_custom_resource;
+use ebb_catalog::is_custom_resource;
 use serde_json::{Map, Value, json};
 
 use super::{File, Shape, row_of, state_of};

@@ -3,7 +3,8 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use ebb_core::{Millis, RunRecord, RunResult, Status, migrate};
+use ebb_engine::{RunRecord, Status, migrate};
+use ebb_model::{Millis, RunResult};
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 

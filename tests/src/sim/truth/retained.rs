@@ -1,6 +1,6 @@
 //! What the simulation checks of retained resources: which of them a run may change, and what they keep.
 
-use ebb_core::RunRecord;
+use ebb_engine::RunRecord;
 
 use super::Truth;
 use crate::sim::aws::Call;
@@ -55,7 +55,8 @@ impl Truth {
         let asked = Asked::by(sim, &run);
         self.takes_effect(sim, &run, &asked);
         let rows = sim.scenario.shape.rows();
-        let may_keep = |row: &Row| kinds::is_credential(&row.resource_type) || ebb_types::is_account_setting(&row.resource_type);
+        let may_keep =
+            |row: &Row| kinds::is_credential(&row.resource_type) || ebb_catalog::is_account_setting(&row.resource_type);
         let any_named = sim.executions.all().iter().any(|execution| execution.input.get("retainResources").is_some());
         if !asked.has("deleteRetained") || any_named || rows.iter().any(may_keep) {
             return;

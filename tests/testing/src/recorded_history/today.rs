@@ -12,7 +12,7 @@
 
 use std::collections::BTreeMap;
 
-use ebb_core::Millis;
+use ebb_model::Millis;
 use serde_json::{Value, json};
 
 use super::{RecordedHistory, RecordedVersion};

@@ -1,7 +1,7 @@
 //! Single runs of the recorded pushes, for any stack of the preview, so that a test can put together pushes of its own.
 
-use ebb_core::Millis;
-use ebb_core::base::execution::start_of_run;
+use ebb_model::Millis;
+use ebb_model::id::execution::start_of_run;
 
 use super::{API, DATA, Shift, run_of};
 use crate::recorded_history::versions_in;

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use ebb_core::request::RequestJson;
-use ebb_core::sweep::Group;
-use ebb_core::sweep::group::Status;
-use ebb_core::sweep::payload::StackResult;
-use ebb_core::{RunOutput, RunResult};
+use ebb_engine::RunOutput;
+use ebb_engine::stack_order::group::{Group, Status};
+use ebb_engine::sweep::payload::StackResult;
+use ebb_model::RunResult;
+use ebb_model::request::RequestJson;
 use futures::future::try_join_all;
 
 use super::{Agreed, Planned, Several, result_of};

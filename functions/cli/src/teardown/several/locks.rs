@@ -7,12 +7,14 @@
 
 use std::collections::BTreeSet;
 
-use ebb_core::base::refusal::Locked;
-use ebb_core::request::RequestJson;
-use ebb_core::request::saving::plan_that_only_saves;
-use ebb_core::sweep::group::Row;
-use ebb_core::teardown::advice::step::WHEN_FREE;
-use ebb_core::{Millis, Refusal, RequestOption, RunOutput, RunResult, StackRef, WarningKind, is_store};
+use ebb_catalog::parts::is_store;
+use ebb_engine::RunOutput;
+use ebb_engine::stack_order::group::Row;
+use ebb_model::cause::refusal::Locked;
+use ebb_model::request::RequestJson;
+use ebb_model::request::saving::plan_that_only_saves;
+use ebb_model::{Millis, Refusal, RequestOption, RunResult, StackRef, WarningKind};
+use ebb_render::advice::step::WHEN_FREE;
 use serde_json::json;
 
 use super::{Planned, Stack, result_of};
@@ -184,7 +186,7 @@ pub(super) fn warning(locked: &[&str]) -> Option<String> {
 
 #[cfg(test)]
 mod tests {
-    use ebb_core::tell::client::ResourceProgress;
+    use ebb_api::progress::ResourceProgress;
 
     use super::*;
 

@@ -16,13 +16,12 @@ mod waiting;
 
 use std::cell::{Cell, RefCell};
 
-use ebb_core::RequestOption;
-use ebb_core::base::nesting;
-use ebb_core::request::{MAX_ID_BYTES, MAX_IDS, RequestJson};
-use ebb_core::sweep::Group;
-use ebb_core::sweep::group::Row;
-use ebb_core::sweep::named::NamedStack;
-use ebb_core::sweep::payload::{ReadResultRequest, StackResult};
+use ebb_engine::stack_order::group::{Group, Row};
+use ebb_engine::stack_order::named::NamedStack;
+use ebb_engine::sweep::payload::{ReadResultRequest, StackResult};
+use ebb_model::RequestOption;
+use ebb_model::id::nesting;
+use ebb_model::request::{MAX_ID_BYTES, MAX_IDS, RequestJson};
 pub(super) use locks::warn_of_locks;
 pub(super) use order::FirstPlans;
 

@@ -4,11 +4,12 @@
 
 use std::cell::{Cell, RefCell};
 
-use ebb_core::request::RequestJson;
-use ebb_core::sweep::group::Row;
-use ebb_core::sweep::named::{self, NamedStack};
-use ebb_core::sweep::order::{self, Edge};
-use ebb_core::{RequestOption, RunOutput, RunResult, StackRef};
+use ebb_engine::stack_order::group::Row;
+use ebb_engine::stack_order::named::NamedStack;
+use ebb_engine::stack_order::{Edge, named};
+use ebb_engine::{RunOutput, stack_order};
+use ebb_model::request::RequestJson;
+use ebb_model::{RequestOption, RunResult, StackRef};
 use futures::stream::{self, FuturesUnordered, StreamExt, TryStreamExt};
 
 use super::{AT_ONCE, Planned, Several, Stack, going_with, locks, result_of};
@@ -151,7 +152,7 @@ impl<'a> FirstPlans<'a> {
         let edges = group.stacks.iter().flat_map(|row| row.after.iter().chain(&row.goes_with).map(|other| (*other, row.n)));
         let waits_for_locks = all.first().is_some_and(|first| locks::deadline(steps, first.request).is_some());
         let turns = pairs(&all[..group.stacks.len()], steps.is_blind(), waits_for_locks);
-        let follows = order::of_sharers(&edges.collect::<Vec<Edge>>(), &turns);
+        let follows = stack_order::of_sharers(&edges.collect::<Vec<Edge>>(), &turns);
         let refusals =
             Vec::from_iter(all.iter().map(|first| locks::refusal(first.request.stack(), &first.planned.plan, &locked)));
         let staying = locks::staying(&refusals, &group.stacks);

@@ -5,9 +5,10 @@
 
 use std::collections::BTreeSet;
 
-use ebb_core::request::{PlanName, RequestJson};
-use ebb_core::teardown::advice::{End, Lock, Occasion, Situation, advise, step};
-use ebb_core::{RunOutput, RunResult};
+use ebb_engine::RunOutput;
+use ebb_model::RunResult;
+use ebb_model::request::{PlanName, RequestJson};
+use ebb_render::advice::{End, Lock, Occasion, Situation, advise, step};
 use futures::future::try_join_all;
 
 use super::{Agreed, Planned, Several, Stack, locks, result_of};

@@ -1,6 +1,6 @@
 //! Tears the stacks down in their order. A stack to which no one has agreed ahead gets its plan and its question when its turn comes.
 
-use ebb_core::teardown::advice::{End, Occasion};
+use ebb_render::advice::{End, Occasion};
 
 use super::cycle::Cycle;
 use super::{Several, Stack, locks, result_of};

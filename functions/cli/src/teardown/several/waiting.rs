@@ -1,8 +1,9 @@
 //! The end of a stack that does not start, because another one stays.
 
-use ebb_core::base::refusal::Choice;
-use ebb_core::teardown::advice::step;
-use ebb_core::{RunOutput, RunResult};
+use ebb_engine::RunOutput;
+use ebb_model::RunResult;
+use ebb_model::cause::refusal::Choice;
+use ebb_render::advice::step;
 use serde_json::json;
 
 use super::{Several, Stack};

@@ -11,7 +11,7 @@ use aws_smithy_runtime_api::client::http::{HttpConnector, HttpConnectorFuture, S
 use aws_smithy_runtime_api::client::orchestrator::{HttpRequest, HttpResponse};
 use aws_smithy_types::body::SdkBody;
 use clap::{CommandFactory, FromArgMatches};
-use ebb_core::Millis;
+use ebb_model::Millis;
 use ebb_tests::team::{InstalledEbb, Preview};
 use futures::StreamExt;
 use futures::channel::{mpsc, oneshot};
@@ -19,9 +19,9 @@ use serde_json::{Value, json};
 
 use crate::commands::Args;
 use crate::error::ExitCode;
+use crate::lists;
 use crate::screen::Screen;
 use crate::testing::{ACCOUNT, REGION};
-use crate::{aws, clock, lists};
 
 /// What a command has printed.
 pub(super) struct Ran {
@@ -50,14 +50,14 @@ impl Session {
         let screen = Screen::new(args.global.json, args.global.verbose).with_agreeing_person();
 
         let (sender, calls) = mpsc::unbounded::<Call>();
-        aws::STAND_IN.set(Some(Connector(sender).into_config()));
+        crate::aws::STAND_IN.set(Some(Connector(sender).into_config()));
         let server = calls.for_each_concurrent(None, |(request, reply)| async move {
             // The command gives up a look at the progress when the teardown has ended.
             reply.send(self.answer(&request).await).ok();
         });
         let mut command = Box::pin(crate::command(&args, &screen));
         let in_virtual_time = poll_fn(move |context| {
-            clock::FROZEN.set(self.preview.now());
+            crate::clock::FROZEN.set(self.preview.now());
             command.as_mut().poll(context)
         });
         let ended = tokio::select! {

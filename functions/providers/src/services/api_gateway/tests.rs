@@ -1,5 +1,5 @@
-use ebb_core::ports::blockers::Course;
-use ebb_core::{Code, Preflight, Progress};
+use ebb_model::provider::blockers::Course;
+use ebb_model::{Code, Preflight, Progress};
 use serde_json::{Value, json};
 
 use crate::testing::{Bench, Script, assert_not_addressed};

@@ -39,7 +39,7 @@ pub(crate) async fn exists(r: &Resource, cx: &Cx<'_>) -> Result<bool> {
 
 #[cfg(test)]
 mod tests {
-    use ebb_core::ports::blockers::Course;
+    use ebb_model::provider::blockers::Course;
 
     use super::*;
     use crate::testing::{Bench, Script, in_progress};

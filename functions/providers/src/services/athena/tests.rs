@@ -1,4 +1,4 @@
-use ebb_core::{Code, Preflight, Progress};
+use ebb_model::{Code, Preflight, Progress};
 use serde_json::{Value, json};
 
 use crate::testing::{Bench, Script, assert_fenced};

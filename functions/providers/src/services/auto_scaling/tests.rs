@@ -1,4 +1,4 @@
-use ebb_core::{Code, ErrorKind, Preflight, Progress, ProvisionedBy};
+use ebb_model::{Code, ErrorKind, Preflight, Progress, ProvisionedBy};
 use serde_json::json;
 
 use crate::testing::{Bench, Script, assert_not_addressed, assert_protection};
@@ -84,7 +84,7 @@ impl Scaling for Script {
     }
 }
 
-fn is_in_progress(progress: &Result<Progress, ebb_core::DeleteError>) -> bool {
+fn is_in_progress(progress: &Result<Progress, ebb_model::DeleteError>) -> bool {
     matches!(progress, Ok(Progress::InProgress { callback_delay, .. }) if callback_delay.as_secs() == 15)
 }
 

@@ -1,7 +1,7 @@
 //! A change and a retry: some deletes fail until a property of the resource has another value. The type's entry names it.
 
 use aws_sdk_cloudcontrol::types::OperationStatus;
-use ebb_core::Remedy;
+use ebb_model::Remedy;
 
 use super::request_state::{Changing, RequestState};
 use super::{answered, poll_delay, protection};

@@ -2,7 +2,7 @@
 
 use aws_smithy_types::DateTime;
 use aws_smithy_types::date_time::Format;
-use ebb_types::registry;
+use ebb_catalog::registry;
 
 use super::identifier;
 use crate::prelude::*;

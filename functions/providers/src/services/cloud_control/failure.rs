@@ -1,8 +1,8 @@
 //! What a failed request means: first by its error code, then by its message. Ebb retries a passing failure with a new client
 //! token, up to the limit of the type's own rule or of the code.
 
-use ebb_core::Remedy;
-use ebb_types::{Guard, MINUTE, Match, Type};
+use ebb_catalog::{Guard, MINUTE, Match, Type};
+use ebb_model::Remedy;
 
 use super::identifier::Identifier;
 use super::request_state::{Failing, RequestState};

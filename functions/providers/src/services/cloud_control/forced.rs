@@ -2,12 +2,11 @@
 //! has a `force` function that calls the service itself.
 
 use crate::prelude::*;
-use crate::services;
 
 /// Calls the type's `force` function, if it has one, and Cloud Control unless that has deleted the resource.
 pub(crate) async fn delete(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     if (r.snapshot || !cx.is_requested())
-        && let Some(force) = services::force(r, cx)
+        && let Some(force) = crate::services::force(r, cx)
     {
         match force.await {
             Ok(None) => {}
@@ -20,7 +19,7 @@ pub(crate) async fn delete(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     if r.snapshot {
         return Err(ProviderError::refuse(
             Code::FinalSnapshotUnsupported,
-            ebb_core::graph::final_snapshot::none_of(&r.resource_type),
+            ebb_model::provider::snapshot::cannot_be_taken(&r.resource_type),
         ));
     }
     super::delete(r, cx).await.map_err(|error| match error {

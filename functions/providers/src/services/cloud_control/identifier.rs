@@ -1,8 +1,9 @@
 //! The registry identifier of a resource. For a resource that Cloud Control created, it is the recorded physical id.
 //! Otherwise it is built from the physical id, the properties and the attributes, as the registry says.
 
-use ebb_core::ProvisionedBy;
-use ebb_types::registry::{self, Registered};
+use ebb_catalog::registry;
+use ebb_catalog::registry::Registered;
+use ebb_model::ProvisionedBy;
 
 use crate::prelude::*;
 

@@ -11,7 +11,7 @@ pub(crate) mod protection;
 mod request_state;
 
 use aws_sdk_cloudcontrol::types::{HandlerErrorCode, Operation, OperationStatus, ProgressEvent, ResourceRequestStatusFilter};
-use ebb_types::{MINUTE, Type};
+use ebb_catalog::{MINUTE, Type};
 
 use self::failure::decide;
 use self::identifier::Identifier;
@@ -34,7 +34,7 @@ pub(crate) const ERRORS: Type = Type::new("")
         ("InvalidCredentialsException", 5, 2 * MINUTE),
         ("AccessDeniedException~Unable to assume role", 5, 2 * MINUTE),
     ])
-    .ways_out(&[("ResourceConflictException", ebb_types::WayOut::EndUse)])
+    .ways_out(&[("ResourceConflictException", ebb_catalog::WayOut::EndUse)])
     .fatal(&["ServiceLimitExceededException", "TypeNotFoundException", "UnsupportedActionException"]);
 
 /// Exceptions that Ebb treats like a failed request: their message decides, or they need a new client token.

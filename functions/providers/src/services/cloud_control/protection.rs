@@ -2,7 +2,8 @@
 //! its token and polls it.
 
 use aws_sdk_cloudcontrol::types::{OperationStatus, ProgressEvent};
-use ebb_types::registry::{self, Protection};
+use ebb_catalog::registry;
+use ebb_catalog::registry::Protection;
 
 use super::request_state::{Patch, RequestState};
 use super::{answered, identifier, poll_delay};

@@ -1,6 +1,6 @@
 //! The callback context of a delete through Cloud Control.
 
-use ebb_core::base::json::is_default;
+use ebb_model::json::is_default;
 use serde::{Deserialize, Serialize};
 
 use crate::prelude::*;

@@ -1,4 +1,4 @@
-use ebb_core::{Code, DeleteError, ErrorKind, Progress};
+use ebb_model::{Code, DeleteError, ErrorKind, Progress};
 use serde_json::json;
 
 use crate::testing::{Bench, Script, assert_fenced, assert_not_addressed, assert_passes};

@@ -1,5 +1,5 @@
-use ebb_core::ports::blockers::Course;
-use ebb_core::{Code, DeleteError, ErrorKind, Preflight, Progress};
+use ebb_model::provider::blockers::Course;
+use ebb_model::{Code, DeleteError, ErrorKind, Preflight, Progress};
 use serde_json::{Value, json};
 
 use crate::testing::{Bench, Script, assert_not_addressed, assert_passes, assert_protection};
@@ -212,5 +212,5 @@ async fn a_deleted_sms_role_is_named_and_needs_a_change() {
     let refusal = json!({ "__type": "InvalidSmsRoleTrustRelationshipException", "message": message });
     let error = bench.delete(&read(read(Script::new())).json(OFF, 400, refusal)).await.unwrap_err();
     assert!(error.message.contains(role), "{error:?}");
-    assert_eq!(error.remedy, Some(ebb_core::Remedy::Change));
+    assert_eq!(error.remedy, Some(ebb_model::Remedy::Change));
 }

@@ -116,7 +116,7 @@ async fn the_snapshot_of_a_member_is_one_of_its_replication_group() {
 // AWS may answer a filter for a store that is gone with an error.
 #[tokio::test]
 async fn no_list_is_filtered_by_the_store_and_a_denial_is_no_answer() {
-    let names = ebb_types::all().map(|entry| entry.name).filter(|name| ebb_types::copies::share_key_with(name));
+    let names = ebb_catalog::all().map(|entry| entry.name).filter(|name| ebb_catalog::copies::share_key_with(name));
     for name in names.filter(|name| !name.starts_with("AWS::DynamoDB") && *name != "AWS::EC2::Instance") {
         let store = Bench::new(name, "orders", json!({}));
         let script = Script::answers_nothing();

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use aws_sdk_lambda::types::{FunctionConfiguration, LastUpdateStatus, State};
-use ebb_core::cdkd::service_token;
+use ebb_model::cdkd::service_token;
 
 use super::{HandlerState, READINESS, send};
 use crate::prelude::*;
@@ -36,7 +36,7 @@ impl<'a> Handler<'a> {
             Code::BadServiceToken => ProviderError::refuse(reason, why),
             _ => ProviderError::Skip { reason, message: format!("{why} — Delete handler not invoked") },
         })?;
-        let is_topic = ebb_core::Arn::parse(token).is_some_and(|arn| arn.service == "sns");
+        let is_topic = ebb_model::Arn::parse(token).is_some_and(|arn| arn.service == "sns");
         Ok(Handler { is_topic, token, region: service_token::region(token) })
     }
 
@@ -63,7 +63,7 @@ impl<'a> Handler<'a> {
             return Ok(Readiness::Ready { answers_within: None, log_group: None });
         };
         let Some(found) = found else {
-            return match ebb_types::is_cdk_helper(&r.resource_type) {
+            return match ebb_catalog::is_cdk_helper(&r.resource_type) {
                 true => {
                     Ok(Readiness::Instead(Progress::deleted_with("its handler does not exist any more, and it owned nothing")))
                 }

@@ -14,12 +14,12 @@ mod target;
 mod tests;
 
 use answer::{HandlerAnswer, Payload};
-use ebb_core::base::text;
-use ebb_core::cdkd::destroy::WITH_NO_ECHO;
-use ebb_core::cdkd::keys;
-use ebb_core::cdkd::resource::holds_mask;
-use ebb_core::ports::provider::{DELIVERIES, request_id};
-use ebb_types::THROTTLES;
+use ebb_catalog::THROTTLES;
+use ebb_model::cdkd::destroy::WITH_NO_ECHO;
+use ebb_model::cdkd::keys;
+use ebb_model::cdkd::resource::holds_mask;
+use ebb_model::provider::{DELIVERIES, request_id};
+use ebb_model::text;
 use handler::{Handler, Readiness};
 use response::{Mark, ResponseObject};
 use send::Sent;

@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use aws_sdk_s3::types::{Event, NotificationConfiguration, NotificationConfigurationFilter};
-use ebb_core::base::json;
+use ebb_model::json;
 
 use crate::prelude::*;
 

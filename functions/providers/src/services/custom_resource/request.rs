@@ -3,8 +3,8 @@
 //! Its request ID is `cdkd-{start of the run}-{hash}`, so that cdkd's lifecycle rule and `cdkd gc` remove an answer that comes
 //! late.
 
-use ebb_core::cdkd::state::{Step, TypedLeaves};
-use ebb_core::{ExecutionArn, Run};
+use ebb_model::cdkd::state::{Step, TypedLeaves};
+use ebb_model::{ExecutionArn, Run};
 
 use crate::prelude::*;
 

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::hash::{BuildHasher, Hasher, RandomState};
 
-use ebb_core::{Bucket, BucketError, BucketErrorKind, Object, Put, When};
+use ebb_model::{Bucket, BucketError, BucketErrorKind, Object, Put, When};
 
 use super::answer::{HandlerAnswer, Passing};
 use crate::prelude::*;

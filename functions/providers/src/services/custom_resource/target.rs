@@ -3,7 +3,7 @@
 //! As in cdkd, `autoDeleteObjects` counts as deleted if its handler fails and the bucket has no tags. The handler would not have
 //! emptied such a bucket anyway.
 
-use ebb_types::helpers;
+use ebb_catalog::helpers;
 
 use crate::prelude::*;
 

@@ -147,7 +147,7 @@ fn targets(table: &str, found: &TableDescription, here: &str) -> Vec<(String, St
 
 #[cfg(test)]
 mod tests {
-    use ebb_core::{ErrorKind, Progress};
+    use ebb_model::{ErrorKind, Progress};
     use serde_json::{Value, json};
 
     use crate::testing::{Bench, Script, assert_protection};
@@ -177,7 +177,7 @@ mod tests {
         table
     }
 
-    fn is_in_progress(progress: &Result<Progress, ebb_core::DeleteError>) -> bool {
+    fn is_in_progress(progress: &Result<Progress, ebb_model::DeleteError>) -> bool {
         matches!(progress, Ok(Progress::InProgress { .. }))
     }
 

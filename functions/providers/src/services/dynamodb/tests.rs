@@ -1,4 +1,4 @@
-use ebb_core::{Code, ErrorKind, Preflight, Progress};
+use ebb_model::{Code, ErrorKind, Preflight, Progress};
 use serde_json::{Value, json};
 
 use crate::testing::{Bench, Script, assert_protection};
@@ -28,7 +28,7 @@ const DELETE: &[&str] = &["DeleteTable", "\"TableName\":\"orders\""];
 const OFF: &[&str] = &["UpdateTable", "\"TableName\":\"orders\"", "\"DeletionProtectionEnabled\":false"];
 const ON: &[&str] = &["UpdateTable", "\"TableName\":\"orders\"", "\"DeletionProtectionEnabled\":true"];
 
-fn is_in_progress(progress: &Result<Progress, ebb_core::DeleteError>) -> bool {
+fn is_in_progress(progress: &Result<Progress, ebb_model::DeleteError>) -> bool {
     matches!(progress, Ok(Progress::InProgress { .. }))
 }
 

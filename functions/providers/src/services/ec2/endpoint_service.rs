@@ -38,7 +38,7 @@ async fn reject(service: &str, endpoint: String, cx: &Cx<'_>) -> Result<()> {
 
 #[cfg(test)]
 mod tests {
-    use ebb_core::ports::blockers::Course;
+    use ebb_model::provider::blockers::Course;
 
     use super::*;
     use crate::testing::{Bench, Script, in_progress};

@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use aws_sdk_ec2::types::{IpPermission, SecurityGroup, UserIdGroupPair};
-use ebb_core::ports::blockers::Course;
+use ebb_model::provider::blockers::Course;
 use futures::future::join;
 
 use super::filter;

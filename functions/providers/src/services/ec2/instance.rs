@@ -1,8 +1,8 @@
 //! AWS still lists a terminated instance for about an hour. Volumes without DeleteOnTermination outlive their instance.
 
 use aws_sdk_ec2::types::{AttributeBooleanValue, InstanceAttributeName, InstanceStateName};
-use ebb_core::ports::blockers::Identity;
-use ebb_core::ports::progress::Protection;
+use ebb_model::provider::blockers::Identity;
+use ebb_model::provider::progress::Protection;
 
 use super::filter;
 use crate::prelude::*;

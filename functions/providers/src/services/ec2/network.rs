@@ -1,7 +1,7 @@
 //! What blocks a VPC, a subnet or a security group. Every service that uses one has network interfaces in it.
 
 use aws_sdk_ec2::types::SecurityGroup;
-use ebb_core::ports::blockers::Course;
+use ebb_model::provider::blockers::Course;
 use futures::future::join;
 
 use super::dependents::{endpoints_in, groups_in};

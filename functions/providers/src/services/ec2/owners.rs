@@ -4,9 +4,9 @@
 use aws_sdk_ec2::types::{
     Instance, InstanceStateName, NatGatewayState, NetworkInterface, NetworkInterfaceStatus, Tag, VpcEndpoint,
 };
-use ebb_core::ports::blockers::{Course, Identity};
-use ebb_types::network::{LAMBDA_RELEASE_LONGEST, may_launch, may_own};
-use ebb_types::{is_cdk_helper, is_custom_resource};
+use ebb_catalog::network::{LAMBDA_RELEASE_LONGEST, may_launch, may_own};
+use ebb_catalog::{is_cdk_helper, is_custom_resource};
+use ebb_model::provider::blockers::{Course, Identity};
 
 use super::dependents::endpoints_in;
 use super::interfaces::{self, InterfaceFilter};
@@ -258,7 +258,7 @@ impl<'a, 'p> Owners<'a, 'p> {
             return Ok(false);
         }
         let answer = self.cx.aws.lambda().get_function().function_name(function).send().await;
-        let found = match answer.ignore(ebb_types::find(FUNCTION).gone) {
+        let found = match answer.ignore(ebb_catalog::find(FUNCTION).gone) {
             Ok(Some(found)) => found,
             Err(error) if self.asks_again(&error) => return Err(error),
             Ok(None) | Err(_) => return Ok(false),
@@ -273,10 +273,10 @@ impl<'a, 'p> Owners<'a, 'p> {
     #[cfg(feature = "all-services")]
     async fn balancer(&self, name: &str) -> Result<FoundBlocker<'a>> {
         let (run, region) = (self.cx.run, self.cx.aws.region());
-        let partition = ebb_core::Arn::parse(&run.execution).map_or("aws", |arn| arn.partition);
+        let partition = ebb_model::Arn::parse(&run.execution).map_or("aws", |arn| arn.partition);
         let arn = format!("arn:{partition}:elasticloadbalancing:{region}:{}:loadbalancer/{name}", run.account);
         let answer = self.cx.aws.elb().describe_load_balancer_attributes().load_balancer_arn(&arn).send().await;
-        Ok(match answer.ignore(ebb_types::find(BALANCER).gone)? {
+        Ok(match answer.ignore(ebb_catalog::find(BALANCER).gone)? {
             Some(_) => self.unrecorded(Class::Foreign, format!("load balancer {name}"), Vec::new()).resource(BALANCER, arn),
             None => FoundBlocker::new(ENDING, format!("the network interfaces of the deleted load balancer {name}")),
         })
@@ -331,7 +331,7 @@ impl<'a, 'p> Owners<'a, 'p> {
 
     async fn nat_gateway(&self, id: &str) -> Result<FoundBlocker<'a>> {
         let answer = self.cx.aws.ec2().describe_nat_gateways().nat_gateway_ids(id).send().await;
-        let answer = answer.ignore(ebb_types::find(NAT_GATEWAY).gone)?;
+        let answer = answer.ignore(ebb_catalog::find(NAT_GATEWAY).gone)?;
         let name = format!("NAT gateway {id}");
         let lasting = answer.iter().flat_map(|answer| answer.nat_gateways()).find(|gateway| {
             gateway.nat_gateway_id() == Some(id)

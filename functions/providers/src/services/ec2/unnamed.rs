@@ -1,9 +1,9 @@
 //! Network interfaces whose description does not name the resource that they belong to, such as those of databases and tasks.
 
 use aws_sdk_ec2::types::{NetworkInterface, NetworkInterfaceStatus};
-use ebb_core::ports::blockers::Course;
-use ebb_types::holds::is_holder;
-use ebb_types::network::may_own;
+use ebb_catalog::holds::is_holder;
+use ebb_catalog::network::may_own;
+use ebb_model::provider::blockers::Course;
 
 use crate::blockers::Asker;
 use crate::blockers::holders::{Fit, deletes_one};

@@ -2,8 +2,8 @@
 //! Ebb stops it if it runs one of the stack's task definitions. It changes nothing else in the cluster, and does not wait for it.
 
 use aws_sdk_ecs::types::{LaunchType, Task};
-use ebb_core::ports::blockers::Course;
-use ebb_core::ports::provider::fingerprint;
+use ebb_model::provider::blockers::Course;
+use ebb_model::provider::fingerprint;
 
 use super::last_part;
 use crate::classify::matches;

@@ -1,5 +1,5 @@
-use ebb_core::ports::blockers::{Action, Course};
-use ebb_types::CDK_EKS_CLUSTER;
+use ebb_catalog::CDK_EKS_CLUSTER;
+use ebb_model::provider::blockers::{Action, Course};
 
 use crate::prelude::*;
 use crate::testing::{Bench, Script, in_progress};

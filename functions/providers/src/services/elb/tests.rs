@@ -1,4 +1,4 @@
-use ebb_core::{Code, ErrorKind, Preflight, Progress};
+use ebb_model::{Code, ErrorKind, Preflight, Progress};
 use serde_json::json;
 
 use crate::testing::{Bench, Script, assert_not_addressed, assert_protection};

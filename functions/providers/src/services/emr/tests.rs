@@ -1,4 +1,4 @@
-use ebb_core::{Code, ErrorKind, Preflight, Progress};
+use ebb_model::{Code, ErrorKind, Preflight, Progress};
 use serde_json::{Value, json};
 
 use crate::testing::{Bench, Script, assert_not_addressed, assert_protection};
@@ -17,7 +17,7 @@ fn described(state: &str, protected: bool) -> Value {
     json!({ "Cluster": { "Id": "j-ABC1", "Status": { "State": state }, "TerminationProtected": protected } })
 }
 
-fn waits(progress: &Result<Progress, ebb_core::DeleteError>) -> Option<u64> {
+fn waits(progress: &Result<Progress, ebb_model::DeleteError>) -> Option<u64> {
     match progress {
         Ok(Progress::InProgress { callback_delay, .. }) => Some(callback_delay.as_secs()),
         _ => None,

@@ -121,7 +121,7 @@ async fn each_list_shows_data_by_its_key_alone_and_the_keys_of_a_run_share_it() 
             );
             if !resource_type.is_empty() {
                 assert!(data.found[0].deleted_with.contains(&identity(resource_type, "saved")), "{data:?}");
-                assert_eq!(ebb_types::copies::service_of(resource_type), Some(data.found[0].service));
+                assert_eq!(ebb_catalog::copies::service_of(resource_type), Some(data.found[0].service));
             }
             let calls = script.seen().len();
             assert_eq!(key("22222222-2222-4222-8222-222222222222").encrypted(&script).await, EncryptedData::default());

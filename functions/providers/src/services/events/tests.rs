@@ -1,4 +1,4 @@
-use ebb_core::{Code, DeleteError, Progress};
+use ebb_model::{Code, DeleteError, Progress};
 use serde_json::{Value, json};
 
 use super::{Address, address};
@@ -209,5 +209,5 @@ async fn many_rules_are_deleted_in_several_calls() {
 #[tokio::test]
 async fn an_unresolved_bus_is_not_the_default_bus() {
     let bench = Bench::new("AWS::Events::Rule", "nightly", json!({ "EventBusName": { "Ref": "BusParameter" } }));
-    crate::testing::assert_not_addressed(bench, ebb_core::Code::MissingAddress).await;
+    crate::testing::assert_not_addressed(bench, ebb_model::Code::MissingAddress).await;
 }

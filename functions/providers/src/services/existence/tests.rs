@@ -1,7 +1,7 @@
-use ebb_core::Code;
-use ebb_types::holds::HOLDERS;
-use ebb_types::parts::{is_part, is_store};
-use ebb_types::{Method, is_never_read};
+use ebb_catalog::holds::HOLDERS;
+use ebb_catalog::parts::{is_part, is_store};
+use ebb_catalog::{Method, is_never_read};
+use ebb_model::Code;
 use serde_json::json;
 
 use crate::every_type::{Sample, bench};
@@ -9,7 +9,7 @@ use crate::testing::{Bench, Script};
 
 /// The types that can block the deletes of others and that a provider reads.
 fn asked() -> impl Iterator<Item = Sample> {
-    let contents = ebb_types::all().flat_map(|entry| entry.contains);
+    let contents = ebb_catalog::all().flat_map(|entry| entry.contains);
     let by_cloud_control = ["AWS::ElastiCache::ReplicationGroup", "AWS::Redshift::Cluster"];
     let names = HOLDERS.iter().chain(contents).filter(move |name| !by_cloud_control.contains(name));
     names.map(|name| Sample::of(name)).filter(|entry| entry.method == Method::Provider)
@@ -38,7 +38,7 @@ async fn every_type_is_gone_when_its_service_does_not_find_it() {
 #[tokio::test(start_paused = true)]
 async fn only_parts_and_the_types_that_are_never_read_exist_without_an_answer() {
     let mut wrong = Vec::new();
-    for entry in ebb_types::all().filter(|entry| entry.method == Method::Provider && entry.name.starts_with("AWS::")) {
+    for entry in ebb_catalog::all().filter(|entry| entry.method == Method::Provider && entry.name.starts_with("AWS::")) {
         let answer = bench(Sample::of(entry.name)).exists(&Script::fails("AccessDenied", "no")).await;
         let is_right = if is_store(entry.name) {
             answer.is_err() && !is_never_read(entry.name)

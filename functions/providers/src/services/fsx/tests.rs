@@ -1,6 +1,6 @@
 //! Tests of FSx. Every list also contains another file system.
 
-use ebb_core::{Code, ErrorKind, Progress, ProvisionedBy};
+use ebb_model::{Code, ErrorKind, Progress, ProvisionedBy};
 use serde_json::{Value, json};
 
 use crate::testing::{Bench, Script, in_progress};
@@ -51,7 +51,7 @@ async fn the_report_names_the_final_backup() {
         in_progress(bench.next(describe(kind, Some("DELETING"))).await);
         assert_eq!(
             bench.next(describe(kind, None)).await,
-            Ok(Progress::deleted_after(ebb_core::FinalSnapshot::taken("backup-1")))
+            Ok(Progress::deleted_after(ebb_model::FinalSnapshot::taken("backup-1")))
         );
     }
 }

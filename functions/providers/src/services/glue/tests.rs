@@ -1,4 +1,4 @@
-use ebb_core::{Code, ErrorKind, Progress, ProvisionedBy};
+use ebb_model::{Code, ErrorKind, Progress, ProvisionedBy};
 use serde_json::{Value, json};
 
 use crate::testing::{Bench, Script};
@@ -34,7 +34,7 @@ fn tables(names: &[&str]) -> Value {
     json!({ "TableList": names.iter().map(|name| json!({ "Name": name })).collect::<Vec<_>>() })
 }
 
-fn in_progress(answer: Result<Progress, ebb_core::DeleteError>) -> u64 {
+fn in_progress(answer: Result<Progress, ebb_model::DeleteError>) -> u64 {
     match answer {
         Ok(Progress::InProgress { callback_delay, .. }) => callback_delay.as_secs(),
         other => panic!("{other:?}"),

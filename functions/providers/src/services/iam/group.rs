@@ -1,7 +1,6 @@
 //! Groups, and the memberships that a stack added to them.
 
-use ebb_core::Row;
-use ebb_core::base::json;
+use ebb_model::{Row, json};
 
 use super::{deleted, name, principals, recorded_name};
 use crate::blockers::holders::departs;

@@ -1,8 +1,8 @@
 //! Inline and managed policies.
 
-use ebb_core::ProvisionedBy;
-use ebb_core::cdkd::inline_policy::name_beside_id;
-use ebb_core::cdkd::resource::is_placeholder;
+use ebb_model::ProvisionedBy;
+use ebb_model::cdkd::inline_policy::name_beside_id;
+use ebb_model::cdkd::resource::is_placeholder;
 use futures::future::join;
 use percent_encoding::percent_decode_str;
 

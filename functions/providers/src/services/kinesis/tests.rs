@@ -1,4 +1,4 @@
-use ebb_core::{Code, ErrorKind, Progress};
+use ebb_model::{Code, ErrorKind, Progress};
 use serde_json::{Value, json};
 
 use crate::testing::{Bench, Script};

@@ -4,7 +4,7 @@
 use aws_sdk_lambda::types::{LastUpdateStatus, VpcConfig};
 use aws_smithy_types::DateTime;
 use aws_smithy_types::date_time::Format;
-use ebb_types::THROTTLES;
+use ebb_catalog::THROTTLES;
 
 use super::{FunctionName, interfaces, not_deleted};
 use crate::prelude::*;

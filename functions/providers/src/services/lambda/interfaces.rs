@@ -1,12 +1,12 @@
 //! Lambda deletes the network interfaces of a deleted function with the function's role. If the stack has the function's subnets
-//! or security groups, the role awaits their deletes (`ebb_core::graph`). In the network of another stack, the function's delete
+//! or security groups, the role awaits their deletes (`ebb_engine::graph`). In the network of another stack, the function's delete
 //! waits instead, so that the role is deleted after the interfaces and they do not block that network for good.
 
 use aws_sdk_ec2::types::{NetworkInterface, NetworkInterfaceStatus};
 use aws_sdk_lambda::types::{FunctionVersion, VpcConfigResponse};
-use ebb_core::base::json;
-use ebb_core::ports::blockers::{Cleared, Course, Identity};
-use ebb_types::network::LAMBDA_RELEASE_LONGEST;
+use ebb_catalog::network::LAMBDA_RELEASE_LONGEST;
+use ebb_model::json;
+use ebb_model::provider::blockers::{Cleared, Course, Identity};
 
 use crate::blockers::can_pass;
 use crate::prelude::*;

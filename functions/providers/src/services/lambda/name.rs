@@ -1,6 +1,6 @@
 //! The forms in which a state identifies a function.
 
-use ebb_core::Arn;
+use ebb_model::Arn;
 
 use crate::arn::check_region;
 use crate::prelude::*;

@@ -1,5 +1,5 @@
-use ebb_core::cdkd::state::{Origin, Proof, Remnant};
-use ebb_core::{Code, DeleteError, ErrorKind, Progress};
+use ebb_model::cdkd::state::{Origin, Proof, Remnant};
+use ebb_model::{Code, DeleteError, ErrorKind, Progress};
 use serde_json::{Value, json};
 
 use crate::testing::{Bench, Script};
@@ -211,7 +211,7 @@ async fn a_replicated_function_waits_for_its_replicas() {
         assert_eq!((error.kind, error.reason.to_string().as_str()), (ErrorKind::Fatal, "InvalidParameterValueException"));
         assert!(error.message.contains(what_to_do), "{}", error.message);
         // The type's timeout must not be shorter than these retries.
-        assert_eq!(ebb_types::find(resource_type).times.timeout, 12 * ebb_types::HOUR);
+        assert_eq!(ebb_catalog::find(resource_type).times.timeout, 12 * ebb_catalog::HOUR);
     }
     let meanwhile = Script::new().json_error(&["DELETE"], NOT_FOUND, "not there");
     let mut bench = Bench::new("AWS::Lambda::Function", "orders", json!({}));

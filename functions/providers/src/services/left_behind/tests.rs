@@ -1,4 +1,4 @@
-use ebb_core::ports::blockers::Course;
+use ebb_model::provider::blockers::Course;
 
 use crate::prelude::*;
 use crate::testing::{Bench, Script};

@@ -2,10 +2,9 @@
 
 use aws_sdk_cloudformation::operation::describe_stack_resources::builders::DescribeStackResourcesFluentBuilder;
 use aws_sdk_cloudformation::types::{ResourceStatus, StackResource};
-use ebb_core::cdkd::id_case::folded;
-use ebb_core::ports::standing::Standing;
-use ebb_core::record::cloudformation_id::{fingerprint, other_id};
-use ebb_core::record::leftovers::is_whole_address;
+use ebb_model::cdkd::cloudformation_id::{fingerprint, is_whole_address, other_id};
+use ebb_model::cdkd::id_case::folded;
+use ebb_model::provider::standing::Standing;
 
 use crate::prelude::*;
 
@@ -159,5 +158,5 @@ fn is_same_resource(r: &Resource, found: &StackResource) -> bool {
 
 /// `Table` and `GlobalTable` name one thing.
 fn usual_name(resource_type: &str) -> &str {
-    ebb_types::find(resource_type).same_as.unwrap_or(resource_type)
+    ebb_catalog::find(resource_type).same_as.unwrap_or(resource_type)
 }

@@ -1,11 +1,12 @@
 //! Final snapshots and automated backups of databases and caches, as leftovers.
 
 use aws_smithy_types::DateTime;
-use ebb_core::ports::standing::{Standing, Tags};
-use ebb_types::copies::{BACKUPS, CACHE, CLUSTER, DATABASE, SERVERLESS_CACHE, WAREHOUSE};
+use ebb_catalog::copies::{BACKUPS, CACHE, CLUSTER, DATABASE, SERVERLESS_CACHE, WAREHOUSE};
+use ebb_model::provider::standing::{Standing, Tags};
 
-use super::{missing, shared_with, tag, tags};
+use super::{missing, shared_with, tag};
 use crate::prelude::*;
+use crate::services::tags;
 
 const POLL: Duration = Duration::from_secs(2);
 

@@ -1,7 +1,7 @@
 //! Whether a resource exists that writes to a log group.
 
 use aws_sdk_lambda::types::FunctionVersion;
-use ebb_core::record::leftovers::LogOwner;
+use ebb_model::log_groups::LogOwner;
 
 use crate::prelude::*;
 

@@ -12,10 +12,10 @@ mod sharing;
 mod tests;
 pub(crate) mod volume_snapshot;
 
-use ebb_core::base::text;
-use ebb_core::cdkd::state::Origin;
-use ebb_core::ports::standing::{Standing, Tags};
-use ebb_types::copies::VOLUME;
+use ebb_catalog::copies::VOLUME;
+use ebb_model::cdkd::state::Origin;
+use ebb_model::provider::standing::{Standing, Tags};
+use ebb_model::text;
 
 use super::tags::{self, tag};
 use crate::prelude::*;
@@ -28,7 +28,7 @@ pub(crate) async fn standing(r: &Resource, cx: &Cx<'_>) -> Result<Standing> {
     match r.resource_type.as_str() {
         VOLUME => return volume_snapshot::standing(r, cx).await,
         #[cfg(feature = "all-services")]
-        name if ebb_types::copies::is_copy(name) => return copies::standing(r, cx).await,
+        name if ebb_catalog::copies::is_copy(name) => return copies::standing(r, cx).await,
         _ => {}
     }
     let of_stack = cloudformation::owner(r, cx).await.map_err(ProviderError::of_another_resource)?;

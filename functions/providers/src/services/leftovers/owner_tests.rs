@@ -1,8 +1,8 @@
 //! When CloudFormation owns a leftover, and how Ebb reads the tags of one without a recorded ARN.
 
-use ebb_core::Code;
-use ebb_core::record::cloudformation_id::fingerprint;
-use ebb_core::record::leftovers::Entry;
+use ebb_engine::leftovers::Entry;
+use ebb_model::Code;
+use ebb_model::cdkd::cloudformation_id::fingerprint;
 use serde_json::json;
 
 use crate::testing::{Bench, Script};

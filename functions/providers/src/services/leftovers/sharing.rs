@@ -2,11 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use ebb_core::base::json::{items, texts};
-use ebb_core::is_account;
+use ebb_model::is_account;
+use ebb_model::json::{items, texts};
 
-use super::tags::arn_of;
 use crate::prelude::*;
+use crate::services::tags::arn_of;
 
 pub(super) async fn other_accounts(r: &Resource, cx: &Cx<'_>) -> Result<Vec<String>> {
     let Some(policy) = policy(r, cx).await?.filter(|policy| !policy.is_empty()) else { return Ok(Vec::new()) };

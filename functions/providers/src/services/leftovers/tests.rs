@@ -1,5 +1,5 @@
-use ebb_core::{ErrorKind, Progress};
-use ebb_types::copies;
+use ebb_catalog::copies;
+use ebb_model::{ErrorKind, Progress};
 use serde_json::json;
 
 use super::sharing::admitted;

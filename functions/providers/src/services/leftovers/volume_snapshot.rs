@@ -1,7 +1,7 @@
 //! The final snapshot of a volume, as a leftover.
 
 use aws_sdk_ec2::types::{Snapshot, SnapshotAttributeName};
-use ebb_core::ports::standing::Standing;
+use ebb_model::provider::standing::Standing;
 
 use super::{missing, shared_with, tag};
 use crate::prelude::*;

@@ -1,6 +1,6 @@
 //! The lists of ElastiCache and MemoryDB. A cache cluster outside a replication group has no key.
 
-use ebb_types::copies;
+use ebb_catalog::copies;
 
 use super::{List, Listing, Stored};
 use crate::prelude::*;

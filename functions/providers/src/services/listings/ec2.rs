@@ -1,8 +1,8 @@
 //! The volumes and snapshots of EBS. The snapshots of an image are among them.
 
 use aws_sdk_ec2::types::VolumeState;
-use ebb_core::ports::blockers::Identity;
-use ebb_types::copies;
+use ebb_catalog::copies;
+use ebb_model::provider::blockers::Identity;
 
 use super::{List, Listing, Stored};
 use crate::prelude::*;

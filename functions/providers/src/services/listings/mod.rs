@@ -15,7 +15,7 @@ cfg_if::cfg_if! {
 
 use std::sync::Arc;
 
-use ebb_core::ports::blockers::Identity;
+use ebb_model::provider::blockers::Identity;
 use futures::future::{BoxFuture, join_all};
 
 use crate::blockers::shared_reads::SharedReads;
@@ -56,7 +56,7 @@ impl Stored {
 }
 
 pub(super) struct List {
-    /// As [`ebb_types::copies::service_of`] names it.
+    /// As [`ebb_catalog::copies::service_of`] names it.
     pub(super) service: &'static str,
     /// What people call one item. No two lists have the same.
     pub(super) noun: &'static str,

@@ -2,8 +2,8 @@
 
 use aws_sdk_backup::types::RecoveryPointStatus;
 use aws_sdk_fsx::types::BackupType;
-use ebb_core::ports::blockers::Identity;
-use ebb_types::copies;
+use ebb_catalog::copies;
+use ebb_model::provider::blockers::Identity;
 
 use super::{List, Listing, Stored};
 use crate::prelude::*;

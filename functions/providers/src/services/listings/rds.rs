@@ -1,6 +1,6 @@
 //! The lists of RDS, which also have the clusters of DocumentDB and Neptune.
 
-use ebb_types::copies;
+use ebb_catalog::copies;
 
 use super::{List, Listing, Stored};
 use crate::prelude::*;

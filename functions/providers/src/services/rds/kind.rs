@@ -1,7 +1,7 @@
 //! The differences between RDS, DocumentDB and Neptune, and between clusters and instances.
 
 use aws_sdk_rds::types::{DbCluster, DbInstance, Filter};
-use ebb_core::graph::final_snapshot::keeps_backups;
+use ebb_model::provider::snapshot::keeps_backups;
 
 use crate::prelude::*;
 

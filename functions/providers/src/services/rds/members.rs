@@ -31,7 +31,7 @@ pub(crate) async fn blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a
         let class = if cx.inventory.recorded().await?.iter().any(is_it) {
             Class::Own
         } else if instance.db_instance_status() == Some("deleting") {
-            Class::Released(Duration::from_secs(ebb_types::find(&resource_type).times.p90.into()))
+            Class::Released(Duration::from_secs(ebb_catalog::find(&resource_type).times.p90.into()))
         } else if is_scaled || is_express_writer(instance, cluster, r) {
             Class::MadeForIt(Needs::Nothing)
         } else {

@@ -1,7 +1,7 @@
 //! Stopped clusters. AWS deletes neither such a cluster nor its instances, and does not change its protection. Ebb starts it after
 //! AWS has refused one of these calls, and only if this run deletes the cluster. If the delete fails, Ebb stops it again.
 
-use ebb_core::ports::progress::StartedCluster;
+use ebb_model::provider::progress::StartedCluster;
 
 use super::kind::{Database, Kind};
 use crate::classify::matches;

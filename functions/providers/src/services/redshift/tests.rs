@@ -1,6 +1,6 @@
 //! Ebb takes the snapshot first and waits until the cluster is available again. Then Cloud Control deletes it.
 
-use ebb_core::{Code, ErrorKind, Progress, ProvisionedBy};
+use ebb_model::{Code, ErrorKind, Progress, ProvisionedBy};
 use serde_json::{Value, json};
 
 use crate::testing::{Bench, Script, in_progress};
@@ -96,7 +96,7 @@ async fn the_cluster_is_deleted_when_it_is_available_after_its_snapshot() {
     assert_eq!(in_progress(bench.next(described(Script::new(), Some("available"))).await).0, 5);
     in_progress(bench.next(Script::new().json(DELETE, 200, event("IN_PROGRESS"))).await);
     let result = bench.next(Script::new().json(STATUS, 200, event("SUCCESS"))).await;
-    assert_eq!(result, Ok(Progress::deleted_after(ebb_core::FinalSnapshot::taken(NAME))));
+    assert_eq!(result, Ok(Progress::deleted_after(ebb_model::FinalSnapshot::taken(NAME))));
 }
 
 #[tokio::test]
@@ -107,7 +107,7 @@ async fn a_cluster_that_stays_unavailable_is_deleted_after_twenty_minutes() {
     in_progress(bench.next(described(Script::new(), Some("modifying"))).await);
     bench.pass(1);
     let script = described(Script::new(), Some("modifying")).json(DELETE, 200, event("SUCCESS"));
-    assert_eq!(bench.next(script).await, Ok(Progress::deleted_after(ebb_core::FinalSnapshot::taken(NAME))));
+    assert_eq!(bench.next(script).await, Ok(Progress::deleted_after(ebb_model::FinalSnapshot::taken(NAME))));
 }
 
 #[tokio::test]

@@ -1,5 +1,5 @@
-use ebb_core::cdkd::state::{Origin, Proof, Remnant};
-use ebb_core::{Code, Progress};
+use ebb_model::cdkd::state::{Origin, Proof, Remnant};
+use ebb_model::{Code, Progress};
 use serde_json::{Value, json};
 
 use crate::testing::{Bench, Script, in_progress};
@@ -18,10 +18,10 @@ fn receiver(status: &str) -> Script {
 }
 
 fn bench() -> Bench {
-    Bench::new(ebb_types::SIGNAL_RECEIVER, RECEIVER, json!({}))
+    Bench::new(ebb_catalog::SIGNAL_RECEIVER, RECEIVER, json!({}))
 }
 
-fn skipped(answer: Result<Progress, ebb_core::DeleteError>) -> Code {
+fn skipped(answer: Result<Progress, ebb_model::DeleteError>) -> Code {
     let Ok(Progress::Skipped { reason, .. }) = answer else { panic!("{answer:?}") };
     reason
 }
@@ -48,7 +48,7 @@ async fn another_stack_gets_no_delete() {
     for script in [described("CREATE_COMPLETE", "false", DESCRIPTION), described("CREATE_COMPLETE", "true", "production")] {
         assert_eq!(skipped(bench().next(script).await), Code::Changed);
     }
-    let by_name = Bench::new(ebb_types::SIGNAL_RECEIVER, "Shop", json!({})).next(Script::new()).await;
+    let by_name = Bench::new(ebb_catalog::SIGNAL_RECEIVER, "Shop", json!({})).next(Script::new()).await;
     assert_eq!(skipped(by_name), Code::MalformedPhysicalId);
 }
 
@@ -60,9 +60,9 @@ async fn a_role_that_may_not_delete_the_receiver_skips_it() {
 
 #[tokio::test]
 async fn a_pending_create_ends_only_if_it_has_made_nothing() {
-    async fn answer(event: Value) -> Result<Progress, ebb_core::DeleteError> {
+    async fn answer(event: Value) -> Result<Progress, ebb_model::DeleteError> {
         let script = Script::new().json(&["GetResourceRequestStatus", "token-1"], 200, json!({"ProgressEvent": event}));
-        Bench::new(ebb_types::PENDING_CREATE, "token-1", json!({})).next(script).await
+        Bench::new(ebb_catalog::PENDING_CREATE, "token-1", json!({})).next(script).await
     }
     in_progress(answer(json!({"OperationStatus": "IN_PROGRESS"})).await);
     assert_eq!(answer(json!({"OperationStatus": "FAILED"})).await, Ok(Progress::AlreadyGone));
@@ -73,12 +73,15 @@ async fn a_pending_create_ends_only_if_it_has_made_nothing() {
         assert!(error.reason == Code::MissingAddress && error.message.contains("AWS::A::B made"), "{error}");
     }
     let forgotten = Script::new().json_error(&["GetResourceRequestStatus"], "RequestTokenNotFoundException", "no");
-    assert_eq!(skipped(Bench::new(ebb_types::PENDING_CREATE, "token-1", json!({})).next(forgotten).await), Code::MissingAddress);
+    assert_eq!(
+        skipped(Bench::new(ebb_catalog::PENDING_CREATE, "token-1", json!({})).next(forgotten).await),
+        Code::MissingAddress
+    );
 }
 
 #[tokio::test]
 async fn the_date_of_a_bucket_is_its_proof() {
-    async fn answer(script: Script) -> Result<Progress, ebb_core::DeleteError> {
+    async fn answer(script: Script) -> Result<Progress, ebb_model::DeleteError> {
         let mut bench = Bench::new("AWS::S3::Bucket", "photos", json!({}));
         let (origin, proof, logical_id) = (Origin::Journal, Proof::Needed { token: None }, "Photos".to_owned());
         let recorded_at = Some(1_764_000_000_000);

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use ebb_core::cdkd::state::record_set_group::{Member, RECORD_SET, members};
+use ebb_model::cdkd::state::record_set_group::{Member, RECORD_SET, members};
 
 use super::{batches, delete_sets, record_set};
 use crate::prelude::*;

@@ -2,7 +2,7 @@
 //! the beginning of the list, so a killed call loses nothing.
 
 use aws_sdk_s3::types::{Delete, ObjectIdentifier};
-use ebb_types::Type;
+use ebb_catalog::Type;
 use serde::{Deserialize, Serialize};
 
 use crate::classify::matches;

@@ -2,7 +2,7 @@
 //! lists the locked versions, so Ebb asks for some of them.
 
 use aws_sdk_s3::types::{ObjectLockLegalHoldStatus, ObjectVersion};
-use ebb_core::base::page;
+use ebb_model::time::words;
 use futures::future::try_join_all;
 
 use crate::prelude::*;
@@ -34,8 +34,8 @@ async fn locked<'a>(bucket: &str, cx: &Cx<'_>) -> Blockers<'a> {
     let found = match locks.into_iter().flatten().max() {
         Some(Lock::LegalHold) => FoundBlocker::new(Class::Fixed, "an object with a legal hold")
             .explained("an object in it has a legal hold, and Ebb never lifts one: ask who has placed it"),
-        Some(Lock::Until(at)) => FoundBlocker::new(Class::Fixed, format!("an object that is locked until {}", page::in_utc(at)))
-            .explained(format!("an object in it is locked until {}, and Ebb never lifts a lock", page::in_utc(at))),
+        Some(Lock::Until(at)) => FoundBlocker::new(Class::Fixed, format!("an object that is locked until {}", words::in_utc(at)))
+            .explained(format!("an object in it is locked until {}, and Ebb never lifts a lock", words::in_utc(at))),
         None if versions.len() > ASKED || page.is_truncated() == Some(true) => {
             FoundBlocker::new(Class::Uncertain, format!("Object Lock: Ebb has asked only for {ASKED} of its versions"))
         }
@@ -64,7 +64,7 @@ async fn lock(bucket: &str, version: &ObjectVersion, cx: &Cx<'_>) -> Result<Opti
 
 #[cfg(test)]
 mod tests {
-    use ebb_core::ports::blockers::Action;
+    use ebb_model::provider::blockers::Action;
 
     use super::*;
     use crate::testing::{Bench, Script};

@@ -1,6 +1,6 @@
 use std::time::Duration;
 
-use ebb_core::{Code, ErrorKind, Preflight, Progress};
+use ebb_model::{Code, ErrorKind, Preflight, Progress};
 use serde_json::{Value, json};
 
 use crate::testing::{Bench, Script};
@@ -73,7 +73,7 @@ impl Calls for Script {
     }
 }
 
-fn is_in_progress(progress: &Result<Progress, ebb_core::DeleteError>, after: Duration) -> bool {
+fn is_in_progress(progress: &Result<Progress, ebb_model::DeleteError>, after: Duration) -> bool {
     matches!(progress, Ok(Progress::InProgress { callback_delay, .. }) if *callback_delay == after)
 }
 

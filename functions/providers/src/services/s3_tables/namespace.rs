@@ -32,7 +32,7 @@ pub(crate) async fn tables<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> 
 
 #[cfg(test)]
 mod tests {
-    use ebb_core::ports::blockers::Course;
+    use ebb_model::provider::blockers::Course;
 
     use super::*;
     use crate::testing::{Bench, Script, in_progress};

@@ -1,4 +1,4 @@
-use ebb_core::{Code, ErrorKind, Progress, ProvisionedBy};
+use ebb_model::{Code, ErrorKind, Progress, ProvisionedBy};
 use serde_json::{Value, json};
 
 use crate::testing::{Bench, Script, assert_not_addressed};

@@ -1,7 +1,7 @@
 //! What AWS does not delete a service or a namespace with: registered instances, and services.
 
 use aws_sdk_servicediscovery::types::{FilterCondition, InstanceSummary, ServiceFilter, ServiceFilterName, ServiceSummary};
-use ebb_types::MINUTE;
+use ebb_catalog::MINUTE;
 
 use crate::prelude::*;
 use crate::unrecorded;

@@ -1,5 +1,5 @@
-use ebb_core::ports::blockers::{Action, Course};
-use ebb_core::{Code, ErrorKind, Progress};
+use ebb_model::provider::blockers::{Action, Course};
+use ebb_model::{Code, ErrorKind, Progress};
 use serde_json::{Value, json};
 
 use crate::testing::{Bench, Script, assert_not_addressed, assert_passes};
@@ -38,7 +38,7 @@ fn namespaces() -> [(Bench, u64); 3] {
     ]
 }
 
-fn waits(progress: &Result<Progress, ebb_core::DeleteError>) -> Option<u64> {
+fn waits(progress: &Result<Progress, ebb_model::DeleteError>) -> Option<u64> {
     match progress {
         Ok(Progress::InProgress { callback_delay, .. }) => Some(callback_delay.as_secs()),
         _ => None,
@@ -294,7 +294,7 @@ async fn what_was_created_again_under_its_id_is_not_deleted() {
         assert_eq!(bench.next(created(DEPLOYED + 600)).await.unwrap_err().reason, Code::CreatedAgain, "{kind}");
         let old_role = Script::new().json_error(&[get.as_str()], "AccessDeniedException", "no");
         for script in [created(DEPLOYED - 600), old_role] {
-            bench.callback_context = ebb_core::CallbackContext::default();
+            bench.callback_context = ebb_model::CallbackContext::default();
             assert!(bench.next(script.json(&[delete.as_str()], 200, accepted("op-1"))).await.is_ok(), "{kind}");
         }
     }

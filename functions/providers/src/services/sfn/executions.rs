@@ -54,7 +54,7 @@ pub(super) async fn while_deleting(mut poll: Progress, r: &Resource, cx: &Cx<'_>
 
 #[cfg(test)]
 mod tests {
-    use ebb_core::ports::blockers::Action;
+    use ebb_model::provider::blockers::Action;
 
     use super::*;
     use crate::testing::{Bench, Script, in_progress};

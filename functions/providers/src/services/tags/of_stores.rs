@@ -2,8 +2,8 @@
 //! does not know as for one without tags.
 
 use aws_sdk_route53::types::TagResourceType;
-use ebb_core::cdkd::id_case::folded;
-use ebb_core::ports::standing::Tags;
+use ebb_model::cdkd::id_case::folded;
+use ebb_model::provider::standing::Tags;
 
 use super::{arn_in, by_arn, partition, tag};
 use crate::prelude::*;

@@ -9,9 +9,9 @@ use std::collections::{BTreeMap, HashMap};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use bytes::Bytes;
-use ebb_core::cdkd::keys::{leftovers_folder, leftovers_index};
-use ebb_core::record::leftovers::List;
-use ebb_core::{Bucket, BucketError, Result, StackKey, StackRef};
+use ebb_engine::leftovers::List;
+use ebb_model::cdkd::keys::{leftovers_folder, leftovers_index};
+use ebb_model::{Bucket, BucketError, Result, StackKey, StackRef};
 use stored::Stored;
 
 use super::file::{FEW, IndexFile};

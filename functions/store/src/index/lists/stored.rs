@@ -3,8 +3,8 @@
 
 use std::collections::BTreeMap;
 
-use ebb_core::base::text::digest;
-use ebb_core::cdkd::state::size::MAX_BYTES;
+use ebb_model::cdkd::state::size::MAX_BYTES;
+use ebb_model::text::digest;
 use serde::{Deserialize, Serialize};
 use serde_json::value::RawValue;
 

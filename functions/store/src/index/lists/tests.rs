@@ -102,6 +102,6 @@ async fn the_daily_clean_up_leaves_only_its_current_version() {
     bucket.memory.raw_put(INDEX, "{}");
     read_cold(&bucket).await;
     assert_eq!(bucket.memory.versions(INDEX).await.unwrap().len(), 2);
-    crate::history::delete_old(&bucket.memory, &VirtualClock::starting_at(0), "cdkd", 0).await;
+    crate::clean_up::delete_old(&bucket.memory, &VirtualClock::starting_at(0), "cdkd", 0).await;
     assert_eq!((bucket.memory.versions(INDEX).await.unwrap().len(), read_cold(&bucket).await), (1, (0, 0)));
 }

@@ -4,7 +4,8 @@
 
 use std::time::Duration;
 
-use ebb_core::request::command::NextCommand;
+use ebb_render::command::NextCommand;
+use ebb_render::list::needs_attention;
 use serde_json::json;
 
 use super::labels::{Goal, Promise, promise_of};
@@ -224,7 +225,7 @@ impl Generator {
             self.take(next, &goal, false);
         }
         self.story.stays(&[&goal.table]);
-        let needs_attention = self.story.in_list(stack).is_some_and(|row| row.needs_attention());
+        let needs_attention = self.story.in_list(stack).is_some_and(|row| needs_attention(&row));
         self.story.check(needs_attention != is_changed, "only a stack that is still due needs attention");
     }
 }

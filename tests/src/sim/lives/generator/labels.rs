@@ -3,9 +3,9 @@
 
 use std::collections::BTreeSet;
 
-use ebb_core::is_store;
-use ebb_core::record::leftovers::Entry;
-use ebb_core::request::command::NextCommand;
+use ebb_catalog::parts::is_store;
+use ebb_engine::leftovers::Entry;
+use ebb_render::command::NextCommand;
 
 use super::Generator;
 use crate::sim::lives::Part;

@@ -4,7 +4,7 @@
 //! A preview has to be whole if cdkd has recorded a push in one of its stacks within three days, and has reached each within six.
 //! One that no push has reached for three days has to go.
 
-use ebb_core::Millis;
+use ebb_model::Millis;
 use serde_json::json;
 
 use super::Generator;

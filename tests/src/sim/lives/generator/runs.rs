@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use ebb_core::cdkd::keys::{needed_key, retained_mark};
-use ebb_store::retained::mark_of_unread;
+use ebb_model::cdkd::keys::{needed_key, retained_mark};
+use ebb_store::marks::retained::mark_of_unread;
 use serde_json::{Value, json};
 
 use super::{Generator, LONGEST_STORY, STACKS};

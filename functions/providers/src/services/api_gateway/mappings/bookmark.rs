@@ -2,7 +2,7 @@
 //! So it has digests instead of names, and the search reads the domains in the order of their digests. A bookmark stays valid
 //! when other stacks add or delete domains.
 
-use ebb_core::base::text;
+use ebb_model::text;
 use serde::{Deserialize, Serialize};
 
 use super::domains::Domain;

@@ -10,8 +10,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use ebb_core::cdkd::keys::sweep_hints;
-use ebb_core::{BucketError, Put, When};
+use ebb_model::cdkd::keys::sweep_hints;
+use ebb_model::{BucketError, Put, When};
 use serde::{Deserialize, Serialize};
 
 use super::bookmark::Bookmark;

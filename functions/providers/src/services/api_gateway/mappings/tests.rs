@@ -1,6 +1,6 @@
 mod in_sweep;
 
-use ebb_core::ports::blockers::{Action, Course};
+use ebb_model::provider::blockers::{Action, Course};
 
 use super::{BASE_PATH, PRIVATE};
 use crate::prelude::*;

@@ -1,6 +1,6 @@
 //! Identifiers of resources that Cloud Control did not create but deletes.
 
-use ebb_core::{Code, ProvisionedBy};
+use ebb_model::{Code, ProvisionedBy};
 use serde_json::{Value, json};
 
 use super::{Identifier, of};
@@ -16,8 +16,9 @@ fn compose(resource_type: &str, id: &str, properties: &Value, attributes: &Value
 #[test]
 fn the_physical_id_is_the_identifier_of_a_type_with_one_field() {
     let arn = "arn:aws:x:us-east-1:1:a/b";
-    for name in ebb_types::registry::names().filter(|name| ebb_types::find(name).method == ebb_types::Method::CloudControl) {
-        let single = ebb_types::registry::find(name).is_some_and(|known| known.identifier.len() == 1);
+    for name in ebb_catalog::registry::names().filter(|name| ebb_catalog::find(name).method == ebb_catalog::Method::CloudControl)
+    {
+        let single = ebb_catalog::registry::find(name).is_some_and(|known| known.identifier.len() == 1);
         if single && !["AWS::CloudTrail::Trail", "AWS::CodeCommit::Repository"].contains(&name) {
             assert_eq!(compose(name, arn, &json!({}), &json!({})).unwrap().sent(), arn, "{name}");
         }

@@ -1,6 +1,6 @@
 //! Failures: how long Ebb retries each of them, and what it reports for the others.
 
-use ebb_core::{DeleteError, ErrorKind, Progress};
+use ebb_model::{DeleteError, ErrorKind, Progress};
 use serde_json::json;
 
 use super::{DELETE, STATUS, bench, event, failed, poll_after_delete};
@@ -41,12 +41,12 @@ async fn resource_timeout_lengthens_the_wait_for_the_end_of_a_use() {
         bench.pass(seconds);
     }
     let error = round(&mut bench, "InvalidRequest", "it is in use").await.unwrap_err();
-    assert_eq!((error.message.as_str(), error.remedy), ("it is in use (3 times in 7200 s)", Some(ebb_core::Remedy::EndUse)));
+    assert_eq!((error.message.as_str(), error.remedy), ("it is in use (3 times in 7200 s)", Some(ebb_model::Remedy::EndUse)));
 }
 
 #[tokio::test]
 async fn only_a_fault_of_aws_advises_waiting_and_a_lasting_conflict_is_a_use() {
-    use ebb_core::Remedy;
+    use ebb_model::Remedy;
     for (code, remedy) in [
         ("ResourceConflict", Remedy::EndUse),
         ("ServiceInternalError", Remedy::Wait(300)),

@@ -1,6 +1,6 @@
 //! The checks before a delete through Cloud Control: regions and data guards.
 
-use ebb_core::{Code, Progress};
+use ebb_model::{Code, Progress};
 use serde_json::json;
 
 use super::event;

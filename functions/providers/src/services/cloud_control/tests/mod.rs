@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use ebb_core::{Code, DeleteError, ErrorKind, Progress};
+use ebb_model::{Code, DeleteError, ErrorKind, Progress};
 use serde_json::{Value, json};
 
 use crate::testing::{Bench, Script};

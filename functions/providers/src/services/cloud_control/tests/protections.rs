@@ -1,8 +1,8 @@
 //! Deletion protections that Cloud Control switches: only if the request asks for it and they are on, and on again after a
 //! final failure.
 
-use ebb_core::ports::progress::Protection;
-use ebb_core::{ErrorKind, Progress};
+use ebb_model::provider::progress::Protection;
+use ebb_model::{ErrorKind, Progress};
 use serde_json::{Value, json};
 
 use super::event;
@@ -104,7 +104,7 @@ async fn a_slow_change_of_the_protection_is_polled() {
         let answer = bench.next(script).await;
         assert!(matches!(answer, Ok(Progress::InProgress { .. })), "{answer:?}");
         let size = json!(bench.callback_context).to_string().len();
-        assert!(size <= ebb_core::TaskResult::MAX_CONTEXT_BYTES, "{size}: {:?}", bench.callback_context);
+        assert!(size <= ebb_engine::TaskResult::MAX_CONTEXT_BYTES, "{size}: {:?}", bench.callback_context);
     }
     let error = bench.next(polled(second, "SUCCESS")).await.unwrap_err();
     assert_eq!(error.reason.to_string(), "UnauthorizedTaggingOperation");

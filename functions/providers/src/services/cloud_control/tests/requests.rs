@@ -1,13 +1,13 @@
 //! When Ebb polls a running request, and requests that Ebb did not send.
 
-use ebb_core::Progress;
+use ebb_model::Progress;
 use serde_json::{Value, json};
 
 use super::{DELETE, STATUS, accepted, bench, event};
 use crate::testing::{Bench, Script};
 
 /// The wait before the next call, in milliseconds.
-fn wait(answer: Result<Progress, ebb_core::DeleteError>) -> u128 {
+fn wait(answer: Result<Progress, ebb_model::DeleteError>) -> u128 {
     match answer {
         Ok(Progress::InProgress { callback_delay, .. }) => callback_delay.as_millis(),
         other => panic!("{other:?}"),

@@ -1,6 +1,6 @@
 //! The rules of a type apply to the failures of its handler, which passes on the service's message under a code of its own.
 
-use ebb_core::{DeleteError, ErrorKind, Progress, ProvisionedBy};
+use ebb_model::{DeleteError, ErrorKind, Progress, ProvisionedBy};
 use serde_json::json;
 
 use super::failed;

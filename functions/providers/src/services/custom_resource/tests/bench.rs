@@ -4,9 +4,9 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use ebb_core::cdkd::keys;
-use ebb_core::ports::provider::request_id;
-use ebb_core::{Bucket, BucketError, BucketErrorKind, Code, DeleteError, Progress, Put, When};
+use ebb_model::cdkd::keys;
+use ebb_model::provider::request_id;
+use ebb_model::{Bucket, BucketError, BucketErrorKind, Code, DeleteError, Progress, Put, When};
 use ebb_testing::{Call, FaultRules, FaultyBucket, MemoryBucket};
 use serde_json::{Value, json};
 

@@ -3,7 +3,7 @@
 
 use std::sync::atomic::Ordering;
 
-use ebb_core::{BucketErrorKind, CallbackContext, Code, ErrorKind, Progress, Put};
+use ebb_model::{BucketErrorKind, CallbackContext, Code, ErrorKind, Progress, Put};
 use serde_json::json;
 
 use super::super::send::{self, Sent};

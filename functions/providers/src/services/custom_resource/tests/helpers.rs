@@ -1,6 +1,6 @@
 //! A helper of CDK whose handler fails is deleted only if AWS says that its bucket or repository is gone.
 
-use ebb_core::{Code, Progress};
+use ebb_model::{Code, Progress};
 use serde_json::json;
 
 use super::bench::{Custom, FUNCTION, GET, custom, returns, skipped};

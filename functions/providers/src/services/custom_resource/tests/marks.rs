@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use ebb_core::{Progress, Put};
+use ebb_model::{Progress, Put};
 use serde_json::json;
 
 use super::bench::{in_progress, ready, with_function};

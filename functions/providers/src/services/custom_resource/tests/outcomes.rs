@@ -1,6 +1,6 @@
 //! How Ebb reads answers, and the result for the resource.
 
-use ebb_core::{CallbackContext, Code, Progress};
+use ebb_model::{CallbackContext, Code, Progress};
 use serde_json::json;
 
 use super::bench::{GET, INVOKE, in_progress, ready, returns, skipped, with_function};

@@ -1,6 +1,6 @@
 //! The checks before Ebb invokes a handler.
 
-use ebb_core::{Code, ErrorKind, Progress};
+use ebb_model::{Code, ErrorKind, Progress};
 use serde_json::{Value, json};
 
 use super::bench::{FUNCTION, GET, custom, in_progress, ready, returns, skipped, with_function};
@@ -153,5 +153,5 @@ async fn the_request_has_the_form_of_cloudformations_delete_event() {
 #[tokio::test]
 async fn stars_inside_a_text_are_no_mask() {
     let mut seed = custom(json!({ "ServiceToken": FUNCTION, "Sql": "/*** seed ***/ select 1" }));
-    assert_eq!(seed.delete(&returns(r#"{"Status":"SUCCESS"}"#)).await, Ok(ebb_core::Progress::DELETED));
+    assert_eq!(seed.delete(&returns(r#"{"Status":"SUCCESS"}"#)).await, Ok(ebb_model::Progress::DELETED));
 }

@@ -1,6 +1,6 @@
 //! Handlers that take longer than Ebb listens for their return value.
 
-use ebb_core::{Code, Progress};
+use ebb_model::{Code, Progress};
 use serde_json::{Value, json};
 
 use super::bench::{Custom, FUNCTION, GET, INVOKE, custom, in_progress, skipped, with_function};

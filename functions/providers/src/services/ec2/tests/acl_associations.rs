@@ -1,6 +1,6 @@
 //! A subnet always has a network ACL, so Ebb replaces the stack's ACL by the default one of the VPC.
 
-use ebb_core::{Code, ErrorKind, Progress};
+use ebb_model::{Code, ErrorKind, Progress};
 use serde_json::{Value, json};
 
 use super::{delete_once, done, list, next};

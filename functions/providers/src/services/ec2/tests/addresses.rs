@@ -1,6 +1,6 @@
 //! Elastic IP addresses: how Ebb finds an address, and from which instance it removes the address.
 
-use ebb_core::{ErrorKind, Progress};
+use ebb_model::{ErrorKind, Progress};
 use serde_json::json;
 
 use super::{delete_once, done, in_progress, list, next, seconds};

@@ -1,6 +1,6 @@
 //! Ebb reads once what uses a resource, names it, and does not change it.
 
-use ebb_core::ErrorKind;
+use ebb_model::ErrorKind;
 use serde_json::json;
 
 use super::{Interface, LAMBDAS, in_progress, interfaces, list, next, seconds};

@@ -1,6 +1,6 @@
 //! What GuardDuty puts into a VPC, and what only looks like it.
 
-use ebb_core::{Code, ErrorKind, Progress};
+use ebb_model::{Code, ErrorKind, Progress};
 use serde_json::json;
 
 use super::{Interface, LAMBDAS, done, in_progress, interfaces, list, next};

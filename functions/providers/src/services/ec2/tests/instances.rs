@@ -1,6 +1,6 @@
 //! Instances with termination protection and stop protection. `slow.rs` tests how instances are deleted.
 
-use ebb_core::{ErrorKind, Preflight};
+use ebb_model::{ErrorKind, Preflight};
 use serde_json::json;
 
 use super::{done, in_progress, next, seconds};

@@ -1,6 +1,6 @@
 //! Lambda's interfaces in a subnet or a security group. The endpoint in these tests ignores every filter.
 
-use ebb_core::ErrorKind;
+use ebb_model::ErrorKind;
 use serde_json::{Value, json};
 
 use super::{Interface, LAMBDAS, done, in_progress, interfaces, list, next, seconds};
@@ -65,7 +65,7 @@ fn the_delete_waits_for_attached_interfaces_of_lambda() {
         let script = Script::new().on(&[&format!("Action={action}&")], 200, done(action));
         assert_eq!(
             next(&mut bench, script),
-            Ok(ebb_core::Progress::DELETED),
+            Ok(ebb_model::Progress::DELETED),
             "the delete succeeds after the interfaces are detached"
         );
     }

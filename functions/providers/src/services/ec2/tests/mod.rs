@@ -15,7 +15,7 @@ mod volumes;
 
 use std::time::Duration;
 
-use ebb_core::{DeleteError, Progress};
+use ebb_model::{DeleteError, Progress};
 use serde_json::Value;
 
 use crate::testing::{Bench, Script};

@@ -1,7 +1,7 @@
 //! Whose the interfaces in a subnet are, in the check and in the delete.
 
-use ebb_core::ports::blockers::{Action, Course, Identity};
-use ebb_core::{Code, Preflight};
+use ebb_model::provider::blockers::{Action, Course, Identity};
+use ebb_model::{Code, Preflight};
 use serde_json::json;
 
 use super::{Interface, LAMBDAS, in_progress, interfaces, list, next, wait};

@@ -1,6 +1,6 @@
 //! Types that one call deletes, and the meaning of each of its errors.
 
-use ebb_core::{Code, ErrorKind, Progress};
+use ebb_model::{Code, ErrorKind, Progress};
 use serde_json::{Value, json};
 
 use super::{delete_once, done, in_progress, list, next};
@@ -61,7 +61,7 @@ impl Case {
         std::iter::once(action).chain(self.wants.iter().map(|w| (*w).to_owned())).collect()
     }
 
-    fn on_error(&self, code: &str) -> Result<Progress, ebb_core::DeleteError> {
+    fn on_error(&self, code: &str) -> Result<Progress, ebb_model::DeleteError> {
         let wants = self.wants();
         let wants: Vec<&str> = wants.iter().map(String::as_str).collect();
         delete_once(
@@ -91,7 +91,7 @@ fn one_call_deletes_it() {
 #[test]
 fn every_not_found_code_counts_as_deleted() {
     for case in cases() {
-        let gone = ebb_types::find(case.resource_type).gone;
+        let gone = ebb_catalog::find(case.resource_type).gone;
         assert!(!gone.is_empty(), "{}", case.resource_type);
         for code in gone {
             assert_eq!(case.on_error(code), Ok(Progress::AlreadyGone), "{} {code}", case.resource_type);
@@ -149,7 +149,7 @@ fn a_closed_fence_stops_every_call() {
     // `acl_associations.rs` tests its fence, because it reads before it changes anything.
     let tested =
         |name: &str| name == "AWS::EC2::SubnetNetworkAclAssociation" || all.iter().any(|case| case.resource_type == name);
-    let providers = ebb_types::all().filter(|entry| entry.method == ebb_types::Method::Provider);
+    let providers = ebb_catalog::all().filter(|entry| entry.method == ebb_catalog::Method::Provider);
     assert!(
         providers.filter(|entry| entry.name.starts_with("AWS::EC2::")).all(|entry| tested(entry.name)),
         "a type has no test here"

@@ -2,8 +2,8 @@
 
 use std::path::{Path, PathBuf};
 
-use ebb_core::ports::blockers::{Action, Course};
-use ebb_core::{Layout, Preflight, Row, StateDoc};
+use ebb_model::provider::blockers::{Action, Course};
+use ebb_model::{Layout, Preflight, Row, StateDoc};
 use serde_json::json;
 
 use super::{Interface, LAMBDAS, interfaces, wait};

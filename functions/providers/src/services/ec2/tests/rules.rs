@@ -1,6 +1,6 @@
 //! Standalone rules: which rule of a group Ebb revokes.
 
-use ebb_core::{Code, Progress};
+use ebb_model::{Code, Progress};
 use serde_json::{Value, json};
 
 use super::{delete_once, done, list, next};

@@ -1,6 +1,6 @@
 //! Deletes that AWS carries out later: NAT gateways, endpoints, instances, volumes and VPN attachments.
 
-use ebb_core::{ErrorKind, Progress};
+use ebb_model::{ErrorKind, Progress};
 use serde_json::json;
 
 use super::{delete_once, done, in_progress, list, next, seconds};

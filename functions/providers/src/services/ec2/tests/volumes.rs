@@ -1,6 +1,6 @@
 //! Volumes and their final snapshots. `slow.rs` tests how volumes are deleted.
 
-use ebb_core::{Code, ErrorKind, Progress};
+use ebb_model::{Code, ErrorKind, Progress};
 use serde_json::json;
 
 use super::{done, in_progress, list, next, seconds};
@@ -90,7 +90,7 @@ fn the_snapshot_is_complete_before_the_delete() {
         in_progress(next(&mut bench, by_id(here(Script::new()), Some("pending"))));
     }
     let script = delete(by_id(here(Script::new()), Some("completed")));
-    assert_eq!(next(&mut bench, script), Ok(Progress::deleted_after(ebb_core::FinalSnapshot::taken("snap-1"))));
+    assert_eq!(next(&mut bench, script), Ok(Progress::deleted_after(ebb_model::FinalSnapshot::taken("snap-1"))));
 }
 
 /// The report names the snapshot, however long the delete of the volume takes.
@@ -101,7 +101,7 @@ fn the_report_names_the_snapshot_after_a_slow_delete() {
     let script = search(here(Script::new()), &[completed]).on(&["DeleteVolume"], 200, done("DeleteVolume"));
     in_progress(next(&mut bench, script.on(&["DescribeVolumes"], 200, volumes(Some("deleting"), ""))));
     let result = next(&mut bench, Script::new().on(&["DescribeVolumes"], 200, volumes(None, "")));
-    assert_eq!(result, Ok(Progress::deleted_after(ebb_core::FinalSnapshot::taken("snap-1"))));
+    assert_eq!(result, Ok(Progress::deleted_after(ebb_model::FinalSnapshot::taken("snap-1"))));
 }
 
 #[test]
@@ -116,7 +116,7 @@ fn an_earlier_snapshot_is_used() {
     let under_way = snapshot("snap-0", "vol-1", "pending", TAG);
     for ours in [vec![completed.clone()], vec![under_way.clone(), completed.clone()], vec![completed, under_way.clone()]] {
         let answer = next(&mut bench(true), delete(search(here(Script::new()), &ours)));
-        assert_eq!(answer, Ok(Progress::deleted_after(ebb_core::FinalSnapshot::taken("snap-1"))));
+        assert_eq!(answer, Ok(Progress::deleted_after(ebb_model::FinalSnapshot::taken("snap-1"))));
     }
     let mut bench = bench(true);
     in_progress(next(&mut bench, search(here(Script::new()), &[under_way])));

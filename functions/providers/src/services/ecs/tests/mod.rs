@@ -1,7 +1,7 @@
 mod service;
 mod workloads;
 
-use ebb_core::{Code, DeleteError, ErrorKind, Progress};
+use ebb_model::{Code, DeleteError, ErrorKind, Progress};
 use serde_json::json;
 
 use crate::testing::{Bench, Script, assert_not_addressed, assert_passes};

@@ -1,8 +1,8 @@
 //! Tasks and services in a cluster that the run deletes.
 
-use ebb_core::ports::blockers::Course;
-use ebb_core::ports::provider::fingerprint;
-use ebb_core::{Code, ErrorKind, Preflight, Progress};
+use ebb_model::provider::blockers::Course;
+use ebb_model::provider::fingerprint;
+use ebb_model::{Code, ErrorKind, Preflight, Progress};
 use serde_json::{Value, json};
 
 use super::DELETE_CLUSTER;

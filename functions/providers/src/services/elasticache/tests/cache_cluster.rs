@@ -1,4 +1,4 @@
-use ebb_core::{Code, ErrorKind, Progress};
+use ebb_model::{Code, ErrorKind, Progress};
 use serde_json::json;
 
 use crate::testing::{Bench, Script, in_progress};
@@ -95,7 +95,7 @@ async fn the_delete_takes_a_final_snapshot_and_the_report_names_it() {
     let script = delete(describe(Some("available"), ""), &[&format!("FinalSnapshotIdentifier={NAME}")]);
     in_progress(bench.next(script).await);
     in_progress(bench.next(describe(Some("deleting"), "")).await);
-    assert_eq!(bench.next(describe(None, "")).await, Ok(Progress::deleted_after(ebb_core::FinalSnapshot::taken(NAME))));
+    assert_eq!(bench.next(describe(None, "")).await, Ok(Progress::deleted_after(ebb_model::FinalSnapshot::taken(NAME))));
 }
 
 /// Someone else deleted the cluster first.

@@ -1,6 +1,6 @@
 //! Ebb takes the snapshot first, then Cloud Control deletes the group.
 
-use ebb_core::{Code, ErrorKind, Progress, ProvisionedBy};
+use ebb_model::{Code, ErrorKind, Progress, ProvisionedBy};
 use serde_json::{Value, json};
 
 use crate::testing::{Bench, Script, in_progress};
@@ -107,7 +107,7 @@ async fn the_snapshot_is_complete_before_the_delete() {
     in_progress(bench.next(script).await);
     in_progress(bench.next(Script::new().json(STATUS, 200, event("IN_PROGRESS"))).await);
     let result = bench.next(Script::new().json(STATUS, 200, event("SUCCESS"))).await;
-    assert_eq!(result, Ok(Progress::deleted_after(ebb_core::FinalSnapshot::taken(NAME))));
+    assert_eq!(result, Ok(Progress::deleted_after(ebb_model::FinalSnapshot::taken(NAME))));
 }
 
 /// With cluster mode off, AWS rejects the group's id.
@@ -138,7 +138,7 @@ async fn a_snapshot_that_is_still_being_taken_is_used() {
     let script = listed(described(Some("snapshotting"), false), &snapshot(name, "orders-002", "creating"));
     assert!(in_progress(bench.next(script).await).1.contains(name));
     let script = by_name(name, Some("available")).json(DELETE, 200, event("SUCCESS"));
-    assert_eq!(bench.next(script).await, Ok(Progress::deleted_after(ebb_core::FinalSnapshot::taken(name))));
+    assert_eq!(bench.next(script).await, Ok(Progress::deleted_after(ebb_model::FinalSnapshot::taken(name))));
 }
 
 #[tokio::test]
@@ -289,7 +289,7 @@ async fn errors_of_cloud_control_are_classified() {
         assert_eq!(in_progress(bench.next(script()).await).0, wait, "{code}");
         // Ebb finds the snapshot again, and the report names it.
         let script = by_name(NAME, Some("available")).json_error(DELETE, "ResourceNotFoundException", "no");
-        assert_eq!(bench.next(script).await, Ok(Progress::deleted_after(ebb_core::FinalSnapshot::taken(NAME))));
+        assert_eq!(bench.next(script).await, Ok(Progress::deleted_after(ebb_model::FinalSnapshot::taken(NAME))));
     }
     let denied = Script::new().json_error(DELETE, "AccessDeniedException", "not found");
     assert_eq!(group(false).next(denied).await.map_err(|e| e.kind), Err(ErrorKind::Denied));
@@ -329,5 +329,9 @@ async fn the_callback_context_stays_small() {
     let script = Script::new().json_error(&["GetResourceRequestStatus"], "HandlerInternalFailureException", "x");
     in_progress(bench.next(script).await);
     let callback_context = json!(bench.callback_context).to_string();
-    assert!(callback_context.len() <= ebb_core::TaskResult::MAX_CONTEXT_BYTES, "{}: {callback_context}", callback_context.len());
+    assert!(
+        callback_context.len() <= ebb_engine::TaskResult::MAX_CONTEXT_BYTES,
+        "{}: {callback_context}",
+        callback_context.len()
+    );
 }

@@ -1,4 +1,4 @@
-use ebb_core::{ErrorKind, Progress};
+use ebb_model::{ErrorKind, Progress};
 use serde_json::json;
 
 use crate::testing::{Bench, Script, in_progress};

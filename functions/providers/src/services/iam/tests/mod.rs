@@ -2,7 +2,7 @@
 
 mod users;
 
-use ebb_core::{Code, ErrorKind, Progress};
+use ebb_model::{Code, ErrorKind, Progress};
 use serde_json::{Value, json};
 
 use crate::testing::{Bench, Script, assert_not_addressed};

@@ -1,6 +1,6 @@
 //! Users, groups, memberships and access keys.
 
-use ebb_core::{Code, ErrorKind, Progress};
+use ebb_model::{Code, ErrorKind, Progress};
 use serde_json::{Value, json};
 
 use super::{Iam, answer, attached};

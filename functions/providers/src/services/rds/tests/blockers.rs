@@ -1,7 +1,7 @@
 //! Instances that no state records, and the quota of snapshots.
 
-use ebb_core::ports::blockers::{Action, Course};
-use ebb_core::{Code, Preflight};
+use ebb_model::provider::blockers::{Action, Course};
+use ebb_model::{Code, Preflight};
 
 use super::{CLUSTERS, ID, INSTANCES, describe, refuse};
 use crate::testing::{Bench, Script, in_progress};

@@ -1,6 +1,6 @@
 //! Databases without a final snapshot, a deletion protection or a global cluster.
 
-use ebb_core::{Code, ErrorKind, Progress};
+use ebb_model::{Code, ErrorKind, Progress};
 use serde_json::json;
 
 use super::*;

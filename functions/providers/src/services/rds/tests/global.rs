@@ -1,6 +1,6 @@
 //! Clusters in a global cluster: AWS refuses to delete a member.
 
-use ebb_core::ErrorKind;
+use ebb_model::ErrorKind;
 
 use super::*;
 use crate::testing::in_progress;
@@ -123,7 +123,7 @@ async fn a_member_of_every_family_leaves_its_global_cluster_and_gets_its_snapsho
     for new in CLUSTERS {
         let mut bench = new();
         bench.resource.properties.insert("GlobalClusterIdentifier".into(), json!("world"));
-        (bench.resource.provisioned_by, bench.resource.snapshot) = (ebb_core::ProvisionedBy::CloudControl, true);
+        (bench.resource.provisioned_by, bench.resource.snapshot) = (ebb_model::ProvisionedBy::CloudControl, true);
         let listed = |bench: &Bench, is_member| members(describe(Script::new(), bench, Some("available"), ""), is_member);
         assert_eq!(in_progress(bench.next(leave(listed(&bench, true))).await).0, 30);
         in_progress(bench.next(listed(&bench, false)).await);

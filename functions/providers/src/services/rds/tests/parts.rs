@@ -1,6 +1,6 @@
 //! Subnet groups, proxies, their endpoints and target groups.
 
-use ebb_core::{Code, ErrorKind, Progress};
+use ebb_model::{Code, ErrorKind, Progress};
 use serde_json::Value;
 
 use super::*;
@@ -207,7 +207,7 @@ async fn the_targets_of_a_target_group_are_deregistered() {
     assert_eq!(bench.next(ok(Script::new(), &wants)).await, Ok(Progress::DELETED));
     // Cloud Control cannot delete a target group, so the provider does it.
     let mut bench = targets(json!({ "DBProxyName": "pool", "DBClusterIdentifiers": ["orders"] }));
-    bench.resource.provisioned_by = ebb_core::cdkd::resource::ProvisionedBy::CloudControl;
+    bench.resource.provisioned_by = ebb_model::cdkd::resource::ProvisionedBy::CloudControl;
     assert_eq!(bench.next(ok(Script::new(), &[cluster])).await, Ok(Progress::DELETED));
 }
 

@@ -1,6 +1,6 @@
 //! Deletion protection of clusters, and of instances of RDS and Neptune.
 
-use ebb_core::{Code, ErrorKind, Preflight};
+use ebb_model::{Code, ErrorKind, Preflight};
 
 use super::*;
 use crate::testing::{assert_protection, in_progress};

@@ -1,6 +1,6 @@
 //! The final snapshot that the delete takes.
 
-use ebb_core::{Code, ErrorKind, Progress};
+use ebb_model::{Code, ErrorKind, Progress};
 
 use super::*;
 use crate::testing::in_progress;
@@ -39,7 +39,7 @@ async fn the_delete_takes_a_final_snapshot_and_the_report_names_it() {
         let script = describe(Script::new(), &bench, Some("deleting"), "");
         in_progress(bench.next(script).await);
         let script = describe(Script::new(), &bench, None, "");
-        assert_eq!(bench.next(script).await, Ok(Progress::deleted_after(ebb_core::FinalSnapshot::taken(NAME))));
+        assert_eq!(bench.next(script).await, Ok(Progress::deleted_after(ebb_model::FinalSnapshot::taken(NAME))));
     }
 }
 
@@ -74,7 +74,7 @@ async fn an_existing_snapshot_name_is_replaced() {
         let script = delete(describe(Script::new(), &bench, Some("available"), ""), &bench, &wants(&saved(other)));
         in_progress(bench.next(script).await);
         let script = describe(Script::new(), &bench, None, "");
-        assert_eq!(bench.next(script).await, Ok(Progress::deleted_after(ebb_core::FinalSnapshot::taken(other))));
+        assert_eq!(bench.next(script).await, Ok(Progress::deleted_after(ebb_model::FinalSnapshot::taken(other))));
     }
     let mut bench = INSTANCES[0]();
     bench.resource.snapshot = true;

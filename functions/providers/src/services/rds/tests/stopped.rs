@@ -1,7 +1,7 @@
 //! Stopped clusters and their instances.
 
-use ebb_core::ports::progress::StartedCluster;
-use ebb_core::{Code, ErrorKind, Preflight};
+use ebb_model::provider::progress::StartedCluster;
+use ebb_model::{Code, ErrorKind, Preflight};
 
 use super::{CLUSTERS, ID, INSTANCES, PROTECTED, delete, describe, refuse, switch};
 use crate::testing::{Bench, Script, in_progress};

@@ -1,4 +1,4 @@
-use ebb_core::{Code, Progress};
+use ebb_model::{Code, Progress};
 use serde_json::{Value, json};
 
 use super::{CHANGE, CHANGED, LIST, page, record};

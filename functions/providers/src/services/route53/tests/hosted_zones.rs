@@ -1,4 +1,4 @@
-use ebb_core::{Code, DeleteError, ErrorKind, Preflight, Progress};
+use ebb_model::{Code, DeleteError, ErrorKind, Preflight, Progress};
 use serde_json::json;
 
 use super::{CHANGE, CHANGED, LIST, apex, odd_run_error, page, record, set};

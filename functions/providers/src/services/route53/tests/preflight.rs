@@ -1,4 +1,4 @@
-use ebb_core::{Code, Preflight};
+use ebb_model::{Code, Preflight};
 
 use super::hosted_zones::{GET, bench, emptying, unsigned, zone};
 use super::{LIST, apex, page, record};

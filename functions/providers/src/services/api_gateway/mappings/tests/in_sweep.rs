@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use ebb_core::ports::blockers::Checked;
-use ebb_core::{BucketError, BucketErrorKind};
+use ebb_model::provider::blockers::Checked;
+use ebb_model::{BucketError, BucketErrorKind};
 use ebb_testing::{Call, FaultRules, FaultyBucket, MemoryBucket};
 
 use super::super::hint::Hint;

@@ -1,0 +1,83 @@
+//! What Ebb has done about an objection. It is the output of the execution, a part of the sender's answer, and the detail of an event.
+
+use ebb_model::json::is_default;
+use ebb_model::{Millis, RunError, RunResult, text};
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+
+use super::FIELD;
+use crate::finished::{DETAIL_VERSION, Finished};
+use crate::keeps::KeepAnswer;
+use crate::saving::RetainAnswer;
+
+#[serde_with::apply(_ => #[serde(skip_serializing_if = "is_default")])]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "testing", derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase", default)]
+pub struct ObjectionAnswer {
+    /// The sender.
+    pub account: String,
+    /// The stacks of the request that Ebb has found.
+    pub stacks: Vec<String>,
+    /// Why a name in a keep does not mean one stack. If there is one, no stack is kept.
+    pub wrong_names: Vec<Trouble>,
+    pub keeps: Vec<KeepOfStack>,
+    pub retain: Option<RetainAnswer>,
+    pub warnings: Vec<String>,
+}
+
+/// It has either an `answer` or an `error`.
+#[serde_with::skip_serializing_none]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "testing", derive(schemars::JsonSchema))]
+pub struct KeepOfStack {
+    pub stack: String,
+    pub region: String,
+    pub answer: Option<KeepAnswer>,
+    pub error: Option<Trouble>,
+    /// A notice that names the stack, and that ends only after the keep.
+    pub notice: Option<Notice>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "testing", derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub struct Notice {
+    pub sweep: String,
+    pub until: Millis,
+    pub only_leftovers: bool,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "testing", derive(schemars::JsonSchema))]
+pub struct Trouble {
+    pub result: RunResult,
+    pub message: String,
+}
+
+impl From<RunError> for Trouble {
+    fn from(error: RunError) -> Self {
+        Trouble { result: error.run_result, message: text::brief(&error.message, 800) }
+    }
+}
+
+impl ObjectionAnswer {
+    /// In bytes of JSON, for what a `retain` has saved. One call sends the event to two buses, and takes 256 KiB.
+    pub const ROOM_OF_SAVING: usize = 96 * 1024;
+
+    pub fn output(&self) -> Value {
+        json!({ FIELD: self })
+    }
+
+    /// `None` for a teardown, and for an objection that Ebb has refused.
+    pub fn of(finished: &Finished) -> Option<Self> {
+        let output: Value = serde_json::from_str(finished.output.as_deref()?).ok()?;
+        Self::deserialize(output.get(FIELD)?).ok()
+    }
+
+    /// Its type differs from that of a teardown, so that no program takes the stack for deleted. No one needs a mail.
+    pub fn notification(&self, execution: &str, app: &str) -> Value {
+        let detail = json!({"version": DETAIL_VERSION, "app": app, "execution": execution, FIELD: self});
+        json!({"detailType": "Ebb Objection Answered", "detail": detail, "skipsMail": true})
+    }
+}

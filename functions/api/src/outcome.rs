@@ -1,0 +1,161 @@
+//! How a run has ended, or would end. This is the only place that sorts results for people.
+
+use ebb_engine::RunOutput;
+use ebb_engine::plan::EffectKind;
+use ebb_engine::record::Counts;
+use ebb_engine::sweep::excluded::is_meant_to_stay;
+use ebb_engine::sweep::summary::{NoResult, Outlook, StackEnd, StackReport, SweepOutput};
+use ebb_model::request::{NameInSweep, is_of_leftovers};
+use ebb_model::{ExecutionArn, Refusal, RequestOption, RunResult};
+use serde::Serialize;
+use serde_json::Value;
+
+use crate::tone::Tone;
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub enum Outcome {
+    Deleted,
+    LeftoversDeleted,
+    /// A run for leftovers has succeeded, but each of them stays.
+    NoLeftoverDeleted,
+    NothingToDelete,
+    /// Someone has decided that the stack stays, for example with a keep or a new deployment.
+    StaysOnPurpose,
+    Partial,
+    Refused,
+    /// The stack stays for another one, or in a plan also for a lock.
+    Blocked,
+    NotStarted,
+    Stopped,
+    Failed,
+    #[default]
+    Unknown,
+}
+
+impl Outcome {
+    /// `execution` tells whether a sweep has started the teardown.
+    pub fn of_teardown(output: &RunOutput, request: &Value, execution: &str) -> Outcome {
+        let Some(plan) = &output.plan else {
+            return match Outcome::of_result(output.result, output.refusal, is_in_sweep(execution)) {
+                Outcome::LeftoversDeleted if output.has_only_ended_entries || output.counts == Some(Counts::default()) => {
+                    Outcome::NothingToDelete
+                }
+                Outcome::LeftoversDeleted if output.counts.is_some_and(|counts| counts.deleted == 0) => {
+                    Outcome::NoLeftoverDeleted
+                }
+                outcome => outcome,
+            };
+        };
+        let gone: usize = output.effects.iter().filter(|group| group.kind == EffectKind::Gone).map(|group| group.count).sum();
+        match (plan.guarded.is_empty(), plan.left.is_empty()) {
+            (false, _) if request[RequestOption::SkipGuarded] != true => Outcome::Refused,
+            (false, _) | (_, false) => Outcome::Partial,
+            _ if !is_of_leftovers(request) => Outcome::Deleted,
+            _ if output.counts.is_some_and(|counts| counts.retained + gone == plan.resources) => Outcome::NoLeftoverDeleted,
+            _ => Outcome::LeftoversDeleted,
+        }
+    }
+
+    /// A guardrail refuses a person who names a stack. A sweep only meets it, and is meant to leave that stack.
+    pub fn of_result(result: RunResult, refusal: Option<Refusal>, is_in_sweep: bool) -> Outcome {
+        match (result, result.outcome()) {
+            (_, "refused")
+                if matches!(
+                    refusal,
+                    Some(Refusal::Kept | Refusal::DeployedAgain | Refusal::PreviewInUse | Refusal::ScheduleChanged)
+                ) =>
+            {
+                Outcome::StaysOnPurpose
+            }
+            (_, "refused") if is_in_sweep && refusal.is_some_and(is_meant_to_stay) => Outcome::StaysOnPurpose,
+            (RunResult::StackNotFound, _) if is_in_sweep => Outcome::NothingToDelete,
+            (RunResult::NothingToDo, _) => Outcome::NothingToDelete,
+            (RunResult::LeftoversDeleted, _) => Outcome::LeftoversDeleted,
+            (_, "completed") => Outcome::Deleted,
+            (_, "partial") => Outcome::Partial,
+            (_, "refused") => Outcome::Refused,
+            (_, "interrupted") => Outcome::Stopped,
+            _ => Outcome::Failed,
+        }
+    }
+
+    pub fn of_sweep(output: &SweepOutput, request: &Value) -> Outcome {
+        let counts = &output.counts;
+        // Another sweep may have come first.
+        let has_only_found_gone = counts.deleted > 0 && output.finer_counts.own_deletes(counts) == 0;
+        let result = match output.result {
+            RunResult::Deleted | RunResult::LeftoversDeleted if has_only_found_gone => RunResult::NothingToDo,
+            result => result,
+        };
+        match result {
+            _ if output.over_max_stacks.is_some() => Outcome::Refused,
+            RunResult::DryRun if output.left() + counts.problems + output.unreadable > 0 => Outcome::Partial,
+            RunResult::DryRun if counts.planned == 0 => Outcome::NothingToDelete,
+            RunResult::DryRun if is_of_leftovers(request) => Outcome::LeftoversDeleted,
+            RunResult::NothingToDo if counts.spared > 0 => Outcome::StaysOnPurpose,
+            result => Outcome::of_result(result, None, false),
+        }
+    }
+
+    pub fn of_stack(stack: &StackReport, request: &Value) -> Outcome {
+        match (stack.result, stack.plan.outlook) {
+            _ if stack.stays_with.is_some() => Outcome::StaysOnPurpose,
+            _ if stack.has_only_ended_entries => Outcome::NothingToDelete,
+            (_, Some(Outlook::Waits)) | (StackEnd::NoResult(NoResult::Blocked), _) => Outcome::Blocked,
+            (StackEnd::NoResult(NoResult::NotStarted), _) | (_, Some(Outlook::Unchecked)) => Outcome::NotStarted,
+            (StackEnd::NoResult(NoResult::ResultUnknown), _) => Outcome::Unknown,
+            (StackEnd::Teardown(RunResult::DryRun), Some(Outlook::Refused)) => Outcome::Refused,
+            (StackEnd::Teardown(RunResult::DryRun), _) if !stack.is_done() => Outcome::Partial,
+            (StackEnd::Teardown(RunResult::DryRun), _) if is_of_leftovers(request) => {
+                if stack.plan.forecast.resources == 0 {
+                    Outcome::NoLeftoverDeleted
+                } else {
+                    Outcome::LeftoversDeleted
+                }
+            }
+            (StackEnd::Teardown(_), _) if stack.is_unchanged => Outcome::NoLeftoverDeleted,
+            (StackEnd::Teardown(result), _) => Outcome::of_result(result, stack.refusal, true),
+        }
+    }
+
+    /// Words that can follow the name of a stack, or stand above a list of stacks.
+    pub fn words(self, is_plan: bool) -> &'static str {
+        let (of_run, of_plan) = match self {
+            Outcome::Deleted => ("deleted", "would be deleted"),
+            Outcome::LeftoversDeleted => ("leftovers deleted", "leftovers would be deleted"),
+            Outcome::NoLeftoverDeleted => ("no leftover could be deleted", "no leftover would be deleted"),
+            Outcome::NothingToDelete => ("nothing to delete", "nothing to delete"),
+            Outcome::StaysOnPurpose => ("stays on purpose", "stays on purpose"),
+            Outcome::Partial => ("not finished", "would be deleted in part"),
+            Outcome::Refused => ("refused", "would be refused"),
+            Outcome::Blocked => ("blocked", "would stay"),
+            Outcome::NotStarted => ("not started", "not checked"),
+            Outcome::Stopped => ("stopped", "stopped"),
+            Outcome::Failed => ("failed", "failed"),
+            Outcome::Unknown => ("result not known", "result not known"),
+        };
+        if is_plan { of_plan } else { of_run }
+    }
+
+    pub fn tone(self) -> Tone {
+        match self {
+            Outcome::Deleted | Outcome::LeftoversDeleted | Outcome::NothingToDelete => Tone::Good,
+            Outcome::NoLeftoverDeleted | Outcome::StaysOnPurpose | Outcome::Stopped => Tone::Note,
+            _ => Tone::Bad,
+        }
+    }
+
+    /// The exit code of the run that would follow a plan with this outcome.
+    pub fn exit_code(self) -> u8 {
+        match self {
+            Outcome::Deleted | Outcome::LeftoversDeleted | Outcome::NoLeftoverDeleted | Outcome::NothingToDelete => 0,
+            Outcome::Partial => RunResult::Partial.exit_code(),
+            _ => RunResult::Refused.exit_code(),
+        }
+    }
+}
+
+pub fn is_in_sweep(execution: &str) -> bool {
+    ExecutionArn::parse(execution).is_some_and(|arn| NameInSweep::parse(arn.name).is_some())
+}

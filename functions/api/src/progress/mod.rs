@@ -1,0 +1,141 @@
+//! How far a run is: the part of its record that the command shows.
+
+pub mod waits;
+
+use ebb_engine::plan::EffectGroup;
+use ebb_engine::record::LastCall;
+use ebb_engine::{CriticalPath, Graph, ResourceRecord, RunRecord, Status, plan};
+use ebb_model::{Code, Millis, Preflight, Reason, Remedy, text};
+use serde::{Deserialize, Serialize};
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct RunProgress {
+    pub resources: Vec<ResourceProgress>,
+    /// The typical time until the end.
+    pub left_ms: Option<Millis>,
+    /// Only in a dry run.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub effects: Vec<EffectGroup>,
+}
+
+#[serde_with::skip_serializing_none]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct ResourceProgress {
+    /// `stack/LogicalId`.
+    pub id: String,
+    #[serde(rename = "type")]
+    pub resource_type: String,
+    /// Only in a dry run, because a teardown is asked again and again.
+    pub physical_id: Option<String>,
+    pub construct_path: Option<String>,
+    /// `Waiting` also during its preflight check.
+    pub status: Status,
+    /// How long its delete has taken, or takes so far.
+    pub ms: Option<Millis>,
+    /// Whether its preflight check has found protection or data.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_guarded: bool,
+    /// Why it is not deleted.
+    pub why: Option<String>,
+    /// For a delete that AWS has not finished, or a check that Ebb repeats.
+    pub wait: Option<ResourceWait>,
+}
+
+/// What a resource waits for, and until when. `why` has the details.
+#[serde_with::skip_serializing_none]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct ResourceWait {
+    #[serde(rename = "for")]
+    pub awaited: Awaited,
+    /// When Ebb stops waiting. `None` if that is when the rest of the run has ended.
+    pub until: Option<Millis>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum Awaited {
+    /// Something uses the resource. If someone removes that, the delete finishes.
+    EndOfUse,
+    /// AWS releases a blocker by itself.
+    Release,
+    /// Ebb retries another error.
+    EndOfError,
+    /// The check has had no answer.
+    Check,
+    /// AWS or a handler is deleting it.
+    Delete,
+}
+
+impl ResourceWait {
+    fn of(row: &ResourceRecord) -> Option<ResourceWait> {
+        if row.is_being_deleted() && matches!(row.last_call, Some(LastCall::Waits { .. })) {
+            return Some(ResourceWait { awaited: Awaited::EndOfUse, until: None });
+        }
+        let is_in_use =
+            row.remedy == Some(Remedy::EndUse) || row.callback_context.error.as_ref().is_some_and(|error| error.in_use);
+        let awaited = match row.reason {
+            _ if row.waits_until == 0 => return None,
+            _ if !row.is_being_deleted() => Awaited::Check,
+            None => Awaited::Delete,
+            Some(Reason::Ebb(Code::NotReleased)) => Awaited::Release,
+            // A database that AWS is still creating gives the same error as one that is in use.
+            Some(_) if matches!(row.remedy, Some(Remedy::Wait(_))) => Awaited::EndOfError,
+            Some(_) if is_in_use => Awaited::EndOfUse,
+            Some(_) => Awaited::EndOfError,
+        };
+        Some(ResourceWait { awaited, until: Some(row.waits_until) })
+    }
+}
+
+/// Why a resource is not deleted.
+fn why(row: &ResourceRecord) -> Option<&str> {
+    match &row.preflight_result {
+        _ if row.status == Status::Deleted => None,
+        Some(Preflight::Unknown { message, .. }) if row.is_open() => Some(message),
+        _ => row.message.as_deref(),
+    }
+}
+
+/// The longest reason, in bytes. The report has all of it.
+const MAX_WHY: usize = 200;
+
+impl RunProgress {
+    /// `graph` has the resources that the states still record.
+    pub fn of(record: &RunRecord, graph: Option<&Graph>, now: Millis) -> RunProgress {
+        let spent = |row: &ResourceRecord| match row.started_at {
+            0 => None,
+            started if row.is_being_deleted() => Some(now.saturating_sub(started)),
+            started => (row.status == Status::Deleted).then(|| row.ended_at.saturating_sub(started)),
+        };
+        // The first wave can find that the data of a marked key is gone. The run then deletes what it was going to leave.
+        let is_decided = record.run.dry_run || record.has_begun() || record.ended.is_some();
+        let resource = |(id, row): (&String, &ResourceRecord)| ResourceProgress {
+            id: text::display(id),
+            resource_type: text::display(&row.resource_type),
+            physical_id: record.run.dry_run.then(|| text::brief(&row.physical_id, MAX_WHY)),
+            construct_path: row.construct_path.clone(),
+            status: if is_decided && row.status.is_settled() || row.is_being_deleted() { row.status } else { Status::Waiting },
+            ms: spent(row),
+            is_guarded: row.guard().is_some(),
+            why: why(row).map(|why| text::brief(why, MAX_WHY)),
+            wait: ResourceWait::of(row),
+        };
+        let left_ms = graph.map(|graph| {
+            let row = |node: usize| record.resources.get(graph.nodes()[node].id.as_str());
+            let seconds = |node: usize| row(node).and_then(spent).map_or(0.0, |ms| ms as f64 / 1000.0);
+            (CriticalPath::left_of_run(graph, record, now, seconds) * 1000.0) as Millis
+        });
+        let effects = if record.run.dry_run { plan::of(record) } else { Vec::new() };
+        RunProgress {
+            resources: record.resources.iter().filter(|(_, row)| !record.has_found_gone(row)).map(resource).collect(),
+            left_ms,
+            effects,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,7 +1,0 @@
-//! The order in which resources are deleted.
-
-mod computed;
-mod fuzz;
-mod recorded;
-mod rules;
-mod samples;

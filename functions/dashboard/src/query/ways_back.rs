@@ -1,0 +1,88 @@
+//! The ways back of the stacks that `ebb leftovers` names.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use ebb_engine::leftovers::{Entry, List};
+use ebb_engine::restore::ways_back::WaysBack;
+use ebb_model::cdkd::keys::{StateKey, parse_state_key};
+use ebb_model::{Result, Run, StackRef, Target, is_region, is_stack_name, root_of};
+use ebb_service::forecast::Forecaster;
+use ebb_service::overview::OverviewDeps;
+use ebb_service::overview::site::Site;
+use ebb_store::cdkd::stack_history::RunFiles;
+use ebb_store::leftovers::StackList;
+use ebb_store::listed_under;
+
+/// A pattern that matches more stacks is not about one preview.
+const MOST_STACKS: usize = 8;
+
+/// The stacks whose names begin with `start` and that are meant, or none if they are too many. A preview also needs its stacks
+/// without leftovers, which their events show. A nested stack comes back only with its parent.
+pub(super) async fn stacks(
+    lists: &[StackList],
+    start: &str,
+    is_meant: impl Fn(&StackRef) -> bool,
+    site: &Site,
+) -> Result<BTreeSet<StackRef>> {
+    let objects = listed_under(&*site.bucket, &format!("{}/{start}", site.prefix)).await?;
+    let mut stacks: BTreeSet<StackRef> = lists.iter().map(|of| of.stack.clone()).collect();
+    stacks.extend(RunFiles::among(&objects, &site.prefix).stacks().cloned());
+    for object in &objects {
+        if let Some(StateKey::Regional(stack)) = parse_state_key(&site.prefix, &object.key) {
+            stacks.insert(stack);
+        }
+    }
+    stacks.retain(|of| is_meant(of) && root_of(&of.stack) == of.stack && is_stack_name(&of.stack) && is_region(&of.region));
+    if BTreeSet::from_iter(stacks.iter().map(|of| &of.stack)).len() > MOST_STACKS {
+        stacks.clear();
+    }
+    // Without its list, a stack would be deployed without its data.
+    stacks.retain(|stack| lists.iter().all(|of| of.list.is_ok() || of.stack.region != stack.region));
+    Ok(stacks)
+}
+
+/// `open` are the entries of the `lists` that people see.
+pub(super) async fn of(
+    stacks: &BTreeSet<StackRef>,
+    lists: &[StackList],
+    open: &[(StackRef, Entry)],
+    is_for_restore: bool,
+    site: &Site,
+    deps: &OverviewDeps,
+) -> Result<Vec<WaysBack>> {
+    let forecaster = Forecaster { services: &deps.services, guardrails: &deps.guardrails, index: &deps.index };
+    let empty = List::default();
+    let mut all = Vec::new();
+    for stack in stacks {
+        let list = lists.iter().filter_map(StackList::if_read).find(|(of, _)| *of == stack).map_or(&empty, |(_, list)| list);
+        let mut left = dismissed(stack, list, site, deps).await?;
+        left.extend(open.iter().filter(|(of, _)| of == stack).map(|(_, entry)| entry.clone()));
+        let run = Run {
+            account: site.account.clone(),
+            bucket: site.bucket.name().to_owned(),
+            prefix: site.prefix.clone(),
+            stack: stack.stack.clone(),
+            region: stack.region.clone(),
+            target: site.role.clone().map(|role_arn| Target { role_arn, external_id: None }),
+            timestamp: deps.services.clock.now(),
+            dry_run: true,
+            ..Run::default()
+        };
+        all.push(Box::pin(forecaster.ways_back(&*site.bucket, &run, list, &left, is_for_restore)).await?);
+    }
+    let regions: BTreeSet<String> = all.iter().filter(|ways| ways.has_advice()).map(|ways| ways.region.clone()).collect();
+    all.retain(|ways| is_for_restore || regions.contains(&ways.region));
+    Ok(all)
+}
+
+/// Those that no state records. They are hidden, but still have their names and their data.
+async fn dismissed(stack: &StackRef, list: &List, site: &Site, deps: &OverviewDeps) -> Result<Vec<Entry>> {
+    let mut as_open = List::default();
+    as_open
+        .entries
+        .extend(list.entries.iter().filter(|entry| entry.dismissed).map(|entry| Entry { dismissed: false, ..entry.clone() }));
+    let lists = [StackList { stack: stack.clone(), list: Ok(Arc::new(as_open)) }];
+    let left = deps.still_left(&*site.bucket, &site.prefix).among(&lists, deps.services.clock.now()).await?;
+    Ok(left.into_iter().map(|(_, entry)| Entry { dismissed: true, ..entry }).collect())
+}

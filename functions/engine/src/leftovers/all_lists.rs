@@ -1,0 +1,105 @@
+//! The lists of leftovers under all prefixes, with a quick way to find the few that can concern one stack. A sweep compares each of
+//! its lists with all others, which would take a time that grows with the square of their number. A search may find too many lists,
+//! but never too few: the rules still decide.
+
+use std::collections::{BTreeSet, HashMap};
+use std::sync::{Arc, OnceLock};
+
+use ebb_model::StackKey;
+use ebb_model::cdkd::identity::Hash;
+
+use crate::leftovers::{Entry, List};
+use crate::marks::holder::Holder;
+use crate::neighbours::Outside;
+use crate::record::same::Known;
+
+type ListOfStack = (StackKey, Arc<List>);
+/// The positions of the lists that have an entry with a hash.
+type Positions = HashMap<Hash, Vec<usize>>;
+
+#[derive(Default)]
+pub struct AllLists {
+    readable: Vec<ListOfStack>,
+    pub unreadable: Vec<StackKey>,
+    by_name: OnceLock<Positions>,
+    by_word: OnceLock<Positions>,
+}
+
+impl AllLists {
+    pub fn of(lists: Vec<(StackKey, Option<Arc<List>>)>) -> AllLists {
+        let mut all = AllLists::default();
+        for (key, list) in lists {
+            match list {
+                Some(list) => all.readable.push((key, list)),
+                None => all.unreadable.push(key),
+            }
+        }
+        all
+    }
+
+    pub fn readable(&self) -> &[ListOfStack] {
+        &self.readable
+    }
+
+    /// The lists that may have the resource of one of these entries.
+    pub fn that_may_have<'a>(&self, entries: impl Iterator<Item = &'a Entry>, region: &str) -> Vec<ListOfStack> {
+        self.with_names(entries.flat_map(|entry| Known::of_entry(entry, region).hashes()))
+    }
+
+    /// The lists that may have the resource for which this entry of a mark stands.
+    pub fn that_may_have_holder(&self, holder: &Holder) -> Vec<ListOfStack> {
+        self.with_names(holder.known().hashes().into_iter())
+    }
+
+    fn with_names(&self, names: impl Iterator<Item = Hash>) -> Vec<ListOfStack> {
+        self.find(self.by_name.get_or_init(|| self.positions(|entry, region| Known::of_entry(entry, region).hashes())), names)
+    }
+
+    /// The lists in which [`Outside::candidates`] may find something.
+    pub fn that_may_be_needed(&self, by: &Outside<'_>) -> Vec<ListOfStack> {
+        self.find(self.by_word.get_or_init(|| self.positions(Outside::words_of_entry)), by.words_for_entries())
+    }
+
+    fn positions(&self, hashes: impl Fn(&Entry, &str) -> BTreeSet<Hash>) -> Positions {
+        let mut positions = Positions::new();
+        for (n, (key, list)) in self.readable.iter().enumerate() {
+            for hash in list.entries.iter().flat_map(|entry| hashes(entry, &key.region)) {
+                positions.entry(hash).or_default().push(n);
+            }
+        }
+        positions
+    }
+
+    fn find(&self, positions: &Positions, hashes: impl Iterator<Item = Hash>) -> Vec<ListOfStack> {
+        let found: BTreeSet<usize> = hashes.filter_map(|hash| positions.get(&hash)).flatten().copied().collect();
+        found.into_iter().map(|n| self.readable[n].clone()).collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::record::same::Sameness;
+
+    #[test]
+    fn a_search_finds_every_list_that_a_comparison_with_all_would_find() {
+        let mut lists = Vec::new();
+        for (file, body) in crate::migrate::testing::released("bucket/ebb/leftovers") {
+            lists.push((
+                StackKey::new("cdkd", &file, "us-east-1"),
+                Some(Arc::new(serde_json::from_slice::<List>(&body).unwrap())),
+            ));
+        }
+        let all = AllLists::of(lists);
+        assert!(all.readable().len() > 30);
+        for entry in all.readable().iter().flat_map(|(_, list)| &list.entries) {
+            let found = all.that_may_have([entry].into_iter(), "us-east-1");
+            let known = Known::of_entry(entry, "us-east-1");
+            let may_be_it = |other: &Entry| known.compare_names(&Known::of_entry(other, "us-east-1")) != Sameness::Different;
+            for (key, _) in all.readable().iter().filter(|(_, list)| list.entries.iter().any(may_be_it)) {
+                assert!(found.iter().any(|(one, _)| one == key), "{} in {}", entry.id, key.stack);
+            }
+            assert!(found.len() < all.readable().len() / 2);
+        }
+    }
+}

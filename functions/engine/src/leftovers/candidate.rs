@@ -1,0 +1,222 @@
+//! What a run remembers of a [candidate](ebb_model::cdkd::history): IDs, the answer of AWS, and what stays with it. It has no property.
+
+use std::collections::BTreeSet;
+
+use ebb_model::cdkd::history::{LastSeen, Period, RecordAt};
+use ebb_model::cdkd::state::{Proof, Remnant, bare_row};
+use ebb_model::json::is_default;
+use ebb_model::request::split_id;
+use ebb_model::{Millis, ProvisionedBy, Resource, Row, Run, text};
+use serde::{Deserialize, Serialize};
+
+use super::{Address, Entry, Facts, Kind, UniqueId};
+use crate::marks::holder::OtherCopies;
+use crate::record::Existence;
+use crate::{Fate, Node, Retention, RunRecord};
+
+#[serde_with::apply(_ => #[serde(skip_serializing_if = "is_default")])]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "testing", derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase", default)]
+pub struct Candidate {
+    /// The `stack/LogicalId` that it had. A resource of the state and other candidates can have the same.
+    pub id: String,
+    #[serde(rename = "type")]
+    pub resource_type: String,
+    /// Empty if its create has only begun.
+    pub physical_id: String,
+    /// For people.
+    pub why: String,
+    /// `None` if Ebb has only its ID.
+    pub record_at: Option<RecordAt>,
+    /// Its `needs` are the keys that may encrypt it.
+    pub facts: Facts,
+    /// The resources of the run (`stack/LogicalId`) that stay if it exists.
+    pub holds: BTreeSet<String>,
+    /// `None` if Ebb cannot ask AWS.
+    pub existence: Option<Existence>,
+    /// For data that is gone: what AWS has of it.
+    pub copies: Option<OtherCopies>,
+    /// Whether cdkd has probably deleted it, and it has no data. Then only a yes of AWS lists it.
+    pub needs_a_yes: bool,
+    /// Whether no one can have meant to rescue it: a log group that a deployment has removed or replaced, or a key or a log group
+    /// that a failed deployment has created and rolled back.
+    #[serde(rename = "isRetainedLogGroup")]
+    pub is_like_retained: bool,
+    /// For a log group that a deployment has rolled back. It has created the group only if AWS dates that within this time.
+    pub rolled_back_in: Option<Period>,
+}
+
+/// What a run does about a candidate.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Treatment {
+    Listed,
+    /// It is gone, and its snapshots or backups are listed.
+    CopiesListed,
+    /// No answer of AWS could ever end its entry, so only the report names it.
+    Reported,
+    Forgotten,
+}
+
+/// What a worker needs to ask AWS about a resource that no state records.
+#[serde_with::apply(_ => #[serde(skip_serializing_if = "is_default")])]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
+pub struct Probe {
+    physical_id: String,
+    by_cloud_control: bool,
+    unique_id: Option<UniqueId>,
+    /// A resource with this name that AWS has created later is another one. 0 if that is unknown.
+    pub created_before: Millis,
+    /// The last characters of the IDs of its keys. Whole IDs of many keys would not fit into a wave.
+    key_endings: BTreeSet<String>,
+    asks_for_date: bool,
+}
+
+fn ending(key: &str) -> &str {
+    key.get(key.len().saturating_sub(6)..).unwrap_or(key)
+}
+
+impl Probe {
+    fn of(physical_id: &str, facts: &Facts) -> Probe {
+        let known = facts.identifier.clone().unwrap_or_default();
+        Probe {
+            physical_id: physical_id.to_owned(),
+            by_cloud_control: known.by_cloud_control,
+            unique_id: known.unique_id,
+            created_before: known.created_before,
+            key_endings: facts.needs.iter().map(|key| ending(key).to_owned()).collect(),
+            asks_for_date: false,
+        }
+    }
+
+    /// What to ask for its date, if the planner needs that. A provider dates a log group with one of AWS's names only as a leftover.
+    pub fn to_date(&self, resource: &Resource) -> Option<Resource> {
+        let remnant = Remnant::leftover(&resource.logical_id, self.created_before, Proof::NotNeeded);
+        self.asks_for_date.then(|| Resource { remnant: Some(remnant), ..resource.clone() })
+    }
+
+    /// Whether the key with this ARN may have encrypted it.
+    pub fn may_have_had(&self, key: &str) -> bool {
+        self.key_endings.contains(ending(key))
+    }
+
+    pub fn row(&self, logical_id: &str, resource_type: &str) -> Row {
+        let mut row = bare_row(logical_id, resource_type, &self.physical_id);
+        row.provisioned_by = if self.by_cloud_control { ProvisionedBy::CloudControl } else { ProvisionedBy::Sdk };
+        row.attributes.extend(self.unique_id.clone().map(|id| (id.attribute, id.value.into())));
+        row
+    }
+}
+
+impl Candidate {
+    /// The name of its task and of its saved row: `Shop/Orders@seen-1a2b3c4d5e6f`.
+    pub fn name(&self) -> String {
+        format!("{}@seen-{}", self.id, &text::digest(format!("{}\n{}", self.resource_type, self.physical_id).as_bytes())[..12])
+    }
+
+    pub fn stack(&self) -> &str {
+        split_id("", &self.id).0
+    }
+
+    pub fn treatment(&self) -> Treatment {
+        match self.existence {
+            Some(Existence::Exists) => Treatment::Listed,
+            Some(Existence::Gone) if self.copies == Some(OtherCopies::Exist) => Treatment::CopiesListed,
+            Some(Existence::Gone) => Treatment::Forgotten,
+            _ if self.needs_a_yes => Treatment::Forgotten,
+            None if self.facts.is_of_cancelled_deployment() && !ebb_catalog::parts::is_part(&self.resource_type) => {
+                Treatment::Listed
+            }
+            None if !ebb_catalog::parts::is_store(&self.resource_type) => Treatment::Reported,
+            None | Some(Existence::NotAsked | Existence::Asked | Existence::Unknown) => Treatment::Listed,
+        }
+    }
+
+    pub fn has_entry(&self) -> bool {
+        matches!(self.treatment(), Treatment::Listed | Treatment::CopiesListed)
+    }
+
+    /// Whether it is this orphan of a state, and has either an entry or the answer that it is gone.
+    pub(crate) fn stands_for(&self, orphan: &Address) -> bool {
+        let is_same = self.resource_type == orphan.resource_type && self.physical_id == orphan.physical_id;
+        is_same && !self.physical_id.is_empty() && (self.has_entry() || self.existence == Some(Existence::Gone))
+    }
+
+    /// Why it has an entry, for people.
+    pub(crate) fn reason(&self) -> &str {
+        match self.treatment() {
+            Treatment::CopiesListed => "the stack once had it. It is deleted, but AWS has snapshots or backups of it",
+            _ if self.existence == Some(Existence::Exists) => &self.why,
+            _ => self.facts.last_seen.and_then(LastSeen::why_unverified).unwrap_or(&self.why),
+        }
+    }
+
+    pub(crate) fn probe(&self) -> Probe {
+        Probe { asks_for_date: self.rolled_back_in.is_some(), ..Probe::of(&self.physical_id, &self.facts) }
+    }
+
+    /// As a resource that stays, with its whole record if the caller has that.
+    pub fn node(&self, record: Option<&Row>) -> Node {
+        let (stack, logical_id) = split_id("", &self.id);
+        let row = record.cloned().unwrap_or_else(|| self.probe().row(logical_id, &self.resource_type));
+        Node { fate: Fate::Retain(Retention::Policy), ..Node::new(stack, row) }
+    }
+}
+
+impl Entry {
+    /// Whether it stands for a create that has only begun. No one can ask AWS about that, so a dismissal ends what it needs.
+    pub fn is_begun_create(&self) -> bool {
+        self.facts.was_candidate && self.physical_id.is_empty()
+    }
+
+    /// Whether no answer of AWS can end its entry.
+    pub fn ends_only_by_dismissal(&self) -> bool {
+        self.facts.was_candidate && !self.can_be_asked() && self.probe().is_none()
+    }
+
+    pub(crate) fn is_confirmable_orphan(&self) -> bool {
+        self.kind == Kind::Orphan && self.facts.confirmable
+    }
+
+    /// Whether it is a bucket that was older than its stack. The other orphans that a person can confirm were candidates.
+    pub(crate) fn is_taken_over(&self) -> bool {
+        self.is_confirmable_orphan() && !self.facts.was_candidate
+    }
+
+    /// Whether the request deletes it although data may need it.
+    pub(crate) fn are_needs_overridden(&self, run: &Run) -> bool {
+        self.is_confirmed_by(run) && self.can_override_needs()
+    }
+
+    /// People confirm an orphan to say that no one has rescued it, and not that its data may be lost. They do the same with a key of a
+    /// failed deployment.
+    pub(crate) fn can_override_needs(&self) -> bool {
+        self.kind != Kind::Orphan && !(self.facts.was_candidate && ebb_catalog::is_kms_key(&self.resource_type))
+    }
+
+    /// When its stack has stopped recording it. A candidate is listed long after that, and another stack may have had it in between.
+    pub fn left_state_at(&self) -> Millis {
+        match &self.facts.identifier {
+            Some(identifier) if self.facts.was_candidate && identifier.created_before > 0 => identifier.created_before,
+            _ => self.left_at,
+        }
+    }
+
+    /// For the entry of a candidate without a saved row, or of its snapshots and backups: what the teardown has asked AWS.
+    pub(crate) fn probe(&self) -> Option<Probe> {
+        let has_no_row = self.kind == Kind::Backups || self.row_name().is_none();
+        (self.facts.was_candidate && has_no_row && self.facts.identifier.is_some())
+            .then(|| Probe::of(&self.physical_id, &self.facts))
+    }
+}
+
+impl RunRecord {
+    /// [`Entry::are_needs_overridden`] for any resource of the run.
+    pub fn overrides_needs_of(&self, node: &Node) -> bool {
+        match self.traces.listed.entries.get(&node.id) {
+            Some(entry) => entry.are_needs_overridden(&self.run),
+            None => self.run.confirms_id(&node.stack, &node.row.logical_id),
+        }
+    }
+}

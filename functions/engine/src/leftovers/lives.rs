@@ -1,0 +1,162 @@
+//! The rows of leftovers. A state forgets a resource when its stack is deleted, so the run saves the row first, in cdkd's own
+//! form. The rows that one run has saved are a *life* of the stack. They can hold secrets, so only the planner and the worker
+//! read them.
+
+use std::collections::BTreeMap;
+
+use ebb_model::cdkd::state::Schemas;
+use ebb_model::{Code, Layout, Row, StateDoc};
+use indexmap::IndexMap;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+use serde_json::value::{RawValue, to_raw_value};
+
+use super::{Entry, WhyEntryStays};
+
+/// The format of an object whose rows have a schema that Ebb knows.
+const WITHOUT_SCHEMA: u64 = 1;
+/// The format of an object with the schema of its rows. An older Ebb cannot read it, and so deletes none of them. A newer format is
+/// neither read nor changed.
+const ROWS_VERSION: u64 = 2;
+
+/// Where the row of an entry is.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "testing", derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub enum SavedRow {
+    /// Under this name, in the life of the entry's run.
+    Under(String),
+    /// Ebb could not save it, or cannot read it. It never deletes such a leftover.
+    Missing,
+}
+
+/// The object with the rows of one run. It is also a valid state.
+#[derive(Serialize, Deserialize, derive_more::Debug)]
+#[debug("Life({} rows)", resources.len())]
+#[serde(rename_all = "camelCase")]
+pub struct Life {
+    ebb_rows_version: u64,
+    /// The newest schema among the states that had the rows, if Ebb did not know it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    version: Option<u64>,
+    /// As texts, because the parsed rows of a large state would take many times their size.
+    resources: IndexMap<String, Box<RawValue>>,
+}
+
+impl Default for Life {
+    fn default() -> Self {
+        Life { ebb_rows_version: WITHOUT_SCHEMA, version: None, resources: IndexMap::new() }
+    }
+}
+
+impl Life {
+    /// `None` for an object that Ebb must leave as it is.
+    pub fn parse(body: &[u8]) -> Option<Life> {
+        serde_json::from_slice::<Life>(body).ok().filter(|life| (WITHOUT_SCHEMA..=ROWS_VERSION).contains(&life.ebb_rows_version))
+    }
+
+    pub fn to_json(&self) -> String {
+        // Names and texts that are JSON already cannot fail.
+        serde_json::to_string(self).unwrap_or_default()
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.resources.is_empty()
+    }
+
+    pub fn names(&self) -> impl Iterator<Item = &str> {
+        self.resources.keys().map(String::as_str)
+    }
+
+    /// The first row under a name counts: later, the state may have Ebb's own `Retain` in it.
+    pub(crate) fn add(&mut self, name: String, record: &Value) {
+        if let Ok(text) = to_raw_value(record) {
+            self.resources.entry(name).or_insert(text);
+        }
+    }
+
+    /// Notes that rows come from a state of this newer schema.
+    pub(crate) fn note_schema(&mut self, version: Option<u64>) {
+        if version > self.version {
+            (self.ebb_rows_version, self.version) = (ROWS_VERSION, version);
+        }
+    }
+
+    /// Returns whether one of them is new.
+    pub fn add_all(&mut self, more: &Life) -> bool {
+        self.note_schema(more.version);
+        let before = self.resources.len();
+        for (name, text) in &more.resources {
+            self.resources.entry(name.clone()).or_insert_with(|| text.clone());
+        }
+        self.resources.len() > before
+    }
+
+    /// Removes the rows that none of these entries has, and returns whether there were any. `run_id` is the run of this life.
+    pub fn drop_other_rows_of(&mut self, run_id: &str, entries: &[Entry]) -> bool {
+        let before = self.resources.len();
+        self.resources.retain(|name, _| entries.iter().any(|entry| entry.run_id == run_id && entry.row_name() == Some(name)));
+        self.resources.len() < before
+    }
+}
+
+/// The lives of one list, by the IDs of their runs. One that cannot be read is `None`.
+#[derive(Clone, Debug, Default)]
+pub struct Lives(BTreeMap<String, Option<StateDoc>>);
+
+impl Lives {
+    /// `body` is `None` if the bucket does not give the object out.
+    pub fn add(&mut self, run_id: &str, body: Option<&[u8]>) {
+        let is_known =
+            |body: &&[u8]| matches!(ebb_model::json::member(body, "ebbRowsVersion"), Some(WITHOUT_SCHEMA..=ROWS_VERSION));
+        let doc = body.filter(is_known).and_then(|body| StateDoc::parse_to_read(body, Layout::Regional).ok());
+        self.0.insert(run_id.to_owned(), doc);
+    }
+
+    pub fn contains(&self, run_id: &str) -> bool {
+        self.0.contains_key(run_id)
+    }
+
+    /// The row as its state had it. For a snapshot or backups, that is the row of the deleted resource.
+    pub(crate) fn saved_row(&self, entry: &Entry) -> Option<Row> {
+        let row = self.0.get(&entry.run_id)?.as_ref()?.row(entry.row_name()?)?;
+        (row.shown_type() == entry.resource_type).then_some(row)
+    }
+
+    /// Why the entry stays, if its row has a schema that is not among these.
+    pub fn schema_bar(&self, entry: &Entry, schemas: Schemas) -> Option<WhyEntryStays> {
+        let life = entry.row_name().and(self.0.get(&entry.run_id)?.as_ref())?;
+        let version = life.newer_schema().filter(|schema| schemas.check(Some(*schema)).is_err())?.version;
+        let fix = format!("Update Ebb, or let its administrator set AcceptSchemaUpTo={version}");
+        Some(WhyEntryStays::new(
+            Code::Guardrail,
+            format!("cdkd recorded it with the schema {version}, which Ebb does not know. {fix}"),
+        ))
+    }
+
+    /// The lives of a newer schema that Ebb may delete from.
+    pub fn of_accepted_schemas(&self, schemas: Schemas) -> impl Iterator<Item = &StateDoc> {
+        self.0.values().flatten().filter(move |life| life.newer_schema().is_some() && schemas.check(life.newer_schema()).is_ok())
+    }
+
+    /// The entry, which says so if its row cannot be read.
+    pub fn checked(&self, entry: &Entry) -> Entry {
+        let is_lost = entry.row_name().is_some() && self.saved_row(entry).is_none();
+        Entry { saved_row: if is_lost { Some(SavedRow::Missing) } else { entry.saved_row.clone() }, ..entry.clone() }
+    }
+}
+
+impl Entry {
+    /// The name of its row in the life of its run. `None` if it has no row.
+    pub fn row_name(&self) -> Option<&str> {
+        match self.saved_row.as_ref()? {
+            SavedRow::Under(name) => Some(name),
+            SavedRow::Missing => None,
+        }
+    }
+}
+
+/// The name of an orphan's row. A resource of the state can have the same logical ID.
+pub(crate) fn orphan_key(id: &str) -> String {
+    format!("{id}@orphan")
+}

@@ -1,0 +1,51 @@
+//! What teardowns leave in AWS, and the lasting list of it. A run notes in its record what only the states tell ([`Traces`]),
+//! saves the rows of what stays, and adds its entries to the stack's [`List`] before a state is deleted. A run with
+//! `onlyLeftovers` is a teardown of these rows.
+
+pub mod all_lists;
+mod blockers;
+mod candidate;
+pub mod choice;
+mod endings;
+mod entry;
+mod facts;
+pub mod facts_in_states;
+mod failed_pushes;
+pub(crate) mod fixed_names;
+pub mod graph;
+mod link;
+mod list;
+mod listed;
+mod lives;
+mod notes;
+mod outcome;
+pub mod parts;
+mod row;
+pub mod rows_to_save;
+mod tally;
+mod traces;
+mod update;
+
+#[cfg(test)]
+mod tests;
+
+pub use candidate::{Candidate, Probe, Treatment};
+pub(crate) use ebb_model::log_groups::LogContents;
+pub use ebb_model::log_groups::{LOG_GROUP, LogOwner};
+pub use entry::{Entry, Kind};
+pub use facts::{Facts, Identifier, LeftBy};
+pub(crate) use facts::{Undeployed, UniqueId};
+pub use fixed_names::{EXPOSED_TO_PUSH, WAYS_BACK, WAYS_BACK_IN_GUIDE, blocks_deployment, name_warning, push_warning};
+pub use link::is_console_link;
+pub(crate) use list::LIST_VERSION;
+pub use list::{List, ListError};
+pub use listed::{LeftoversOfRun, Whole};
+pub(crate) use lives::orphan_key;
+pub use lives::{Life, Lives, SavedRow};
+pub use notes::{Notes, RefusedByAws, Stuck};
+pub(crate) use row::{ONLY_IF_CONFIRMED, waiting_period};
+pub use row::{WhyEntryStays, why_key_waits};
+pub(crate) use tally::counted;
+pub use tally::{Sort, Tally, noun};
+pub use traces::{Address, Behind, Traces};
+pub use update::Update;

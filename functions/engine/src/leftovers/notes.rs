@@ -1,0 +1,177 @@
+//! What runs and sweeps of leftovers have learnt about an entry since it was left.
+//!
+//! For example, `Staging` uses a table that a preview left 90 days ago, and the nightly sweep notes that. Someone tears `Staging`
+//! down. The next sweep notes that the use has ended, and its `olderThan` of 14 days counts from then.
+//!
+//! While Ebb cannot read the state that used a leftover, the use continues.
+
+use std::collections::BTreeSet;
+
+use ebb_model::json::is_default;
+use ebb_model::request::OnlyLeftovers;
+use ebb_model::time::words;
+use ebb_model::{Millis, Options, Reason, Run, text};
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+
+use super::{Entry, LeftBy};
+
+#[serde_with::apply(_ => #[serde(skip_serializing_if = "is_default")])]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "testing", derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase", default)]
+pub struct Notes {
+    /// The states (`prefix/stack/region`) that needed it when a run or a sweep last looked.
+    pub used_by: BTreeSet<String>,
+    /// When a run or a sweep first found that the last of those states does not need it any more.
+    pub unused_since: Option<Millis>,
+    /// When a deployment of its stack last asked for its name, and failed.
+    pub wanted_at: Option<Millis>,
+    /// Set if it stayed for an answer of AWS when a run last checked it.
+    #[serde(rename = "keptByAws")]
+    pub refused_by_aws: Option<RefusedByAws>,
+    /// Set if it stayed when it was last due, although no one has chosen that.
+    pub stuck: Option<Stuck>,
+    /// For a key: the services that have, or may have, data that it encrypts. A later run needs their answers.
+    pub data_in: BTreeSet<String>,
+    /// For a key: whether a later run may find its data only by its aliases.
+    pub needs_aliases: bool,
+}
+
+/// A check has refused the delete, for example for deletion protection. An error is not such an answer.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "testing", derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub struct RefusedByAws {
+    pub reason: Reason,
+    /// A digest of the run's options. With others, the check may pass.
+    pub options: String,
+    /// When a run first got this answer.
+    pub since: Millis,
+}
+
+#[serde_with::skip_serializing_none]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "testing", derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub struct Stuck {
+    /// For people.
+    pub why: String,
+    /// The field of a request that deletes it, such as `confirmResources`. `None` if only a person can.
+    pub way_out: Option<String>,
+}
+
+/// How the users of an entry differ from those in its list. As a difference, it does not undo what another writer has seen.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) struct UseChange {
+    begun: BTreeSet<String>,
+    ended: BTreeSet<String>,
+}
+
+impl UseChange {
+    /// `None` if nothing has changed.
+    pub(super) fn of(noted: &Notes, users: &BTreeSet<String>) -> Option<UseChange> {
+        (noted.used_by != *users).then(|| UseChange { begun: users - &noted.used_by, ended: &noted.used_by - users })
+    }
+
+    pub(super) fn apply(&self, notes: &mut Notes, now: Millis) {
+        let was_used = !notes.used_by.is_empty();
+        notes.used_by = &(&notes.used_by - &self.ended) | &self.begun;
+        if !notes.used_by.is_empty() {
+            notes.unused_since = None;
+        } else if was_used {
+            notes.unused_since = Some(now);
+        }
+    }
+}
+
+impl RefusedByAws {
+    /// Which entries are due, and how long a run waits, changes no answer of AWS.
+    pub(super) fn digest_of(options: &Options) -> String {
+        let options = Options { only_leftovers: None, lock_wait: 0, resource_timeout: Default::default(), ..options.clone() };
+        text::digest(json!(Vec::from_iter(options.given())).to_string().as_bytes()).chars().take(16).collect()
+    }
+}
+
+impl Entry {
+    /// Why it is too young for the request, for people. `None` if it is old enough.
+    pub fn too_young(&self, run: &Run) -> Option<String> {
+        if run.options.only_leftovers.is_none_or(|only| !only.takes(self.left_at)) {
+            return Some(format!("it is too young: it was left on {}", words::in_utc(self.left_at)));
+        }
+        if let Some(at) = self.notes.wanted_at.filter(|at| run.options.only_leftovers.is_some_and(|only| !only.takes(*at))) {
+            return Some(format!("it is too young: a failed deployment asked for its name on {}", words::in_utc(at)));
+        }
+        self.was_used_lately(run).then(|| match self.notes.unused_since {
+            Some(at) => format!("it is too young: Ebb first found it unused on {}", words::in_utc(at)),
+            None => "it is too young: a stack was using it when Ebb last looked".to_owned(),
+        })
+    }
+
+    /// When its time to undo has last begun.
+    pub fn last_wanted(&self) -> Millis {
+        self.notes.unused_since.max(self.notes.wanted_at).unwrap_or(0).max(self.left_at)
+    }
+
+    /// Whether the request asks for an age, and a state has needed it within that time.
+    pub(crate) fn was_used_lately(&self, run: &Run) -> bool {
+        let Some(OnlyLeftovers::Before(time)) = run.options.only_leftovers else { return false };
+        // A confirmation overrides a grant, so that grant must not make it too young.
+        let is_used = !self.notes.used_by.is_empty() && !self.are_needs_overridden(run);
+        let is_recent = is_used || self.notes.unused_since.is_some_and(|at| at >= time);
+        // A sweep without `olderThan` passes the time of its own start.
+        is_recent && time < run.timestamp && !run.is_in_sweep_started_at(time)
+    }
+
+    /// The last answer of AWS that has let it stay, if this request would get the same.
+    pub(crate) fn refused_by_aws(&self, run: &Run) -> Option<&RefusedByAws> {
+        self.notes.refused_by_aws.as_ref().filter(|refused| refused.options == RefusedByAws::digest_of(&run.options))
+    }
+
+    /// Whether a sweep with this request calls a person for it.
+    pub fn calls_in(&self, run: &Run) -> bool {
+        self.stuck().is_some() && (self.too_young(run).is_none() || self.facts.is_of_cancelled_deployment())
+    }
+
+    /// Why it needs attention. A choice or a use that came after the note ends that.
+    pub fn stuck(&self) -> Option<&Stuck> {
+        let is_chosen = self.dismissed || self.cause == Some(LeftBy::RetainResources);
+        self.notes.stuck.as_ref().filter(|_| !is_chosen && self.notes.used_by.is_empty() && !self.is_routine())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::fs;
+
+    use super::*;
+    use crate::migrate;
+
+    #[test]
+    fn a_stored_list_opens_with_its_notes() {
+        let releases = fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/released")).unwrap();
+        let body =
+            releases.filter_map(|release| fs::read(release.unwrap().path().join("lists/list-4.json")).ok()).next().unwrap();
+        let list = migrate::leftovers(&body).unwrap();
+        assert_eq!(json!(list), serde_json::from_slice::<serde_json::Value>(&body).unwrap());
+        let young = |before: Millis| {
+            let options = Options { only_leftovers: Some(OnlyLeftovers::Before(before)), ..Options::default() };
+            let run = Run { options, timestamp: 1_799_000_000_000, ..Run::default() };
+            Vec::from_iter(list.entries.iter().filter(|entry| entry.too_young(&run).is_some()).map(|entry| &*entry.physical_id))
+        };
+        assert_eq!((young(1_794_000_000_000), young(1_796_000_000_000)), (vec!["orders", "carts"], vec!["orders"]));
+    }
+
+    #[test]
+    fn a_late_writer_does_not_end_a_use_that_it_has_not_seen() {
+        let by =
+            |states: &[&str]| Notes { used_by: states.iter().map(|state| (*state).to_owned()).collect(), ..Notes::default() };
+        let ended = UseChange::of(&by(&["Staging"]), &BTreeSet::new()).unwrap();
+        let (mut shared, mut alone) = (by(&["Prod", "Staging"]), by(&["Staging"]));
+        ended.apply(&mut shared, 5);
+        assert_eq!(shared, by(&["Prod"]));
+        ended.apply(&mut alone, 5);
+        ended.apply(&mut alone, 9);
+        assert_eq!(alone, Notes { unused_since: Some(5), ..Notes::default() });
+    }
+}

@@ -1,0 +1,74 @@
+//! What a run has to store before a state forgets it: the rows of what may become a leftover.
+
+use std::collections::BTreeMap;
+
+use ebb_model::{StateDoc, text};
+use serde_json::Value;
+
+use crate::leftovers::{Life, orphan_key};
+use crate::marks::holder::{Holder, HolderKind};
+use crate::retention::needs::{aliases, key_id, keys_named_by, why_copy_stays};
+use crate::{Graph, Node, RunRecord};
+
+/// The rows that the run has not saved yet: of what it retains, of what leaves a snapshot or backups, and of the orphans.
+/// `states` are by stack.
+pub fn rows_to_save(record: &RunRecord, graph: &Graph, states: &BTreeMap<&str, &StateDoc>) -> Life {
+    let (mut life, aliases) = (Life::default(), aliases(graph));
+    let is_new = |name: &String| !record.traces.saved_rows.contains_key(name);
+    for node in graph.nodes().iter().filter(|node| is_new(&node.id)) {
+        let Some(row) = record.resources.get(&node.id) else { continue };
+        let state = states.get(node.stack.as_str());
+        // A resource without a state is a leftover, whose row is saved already.
+        let is_retained = row.is_retained() && row.shared.is_none() && state.is_some();
+        if is_retained || leaves_copy(record, node) {
+            let mut saved = state.map_or_else(|| node.row.to_record(), |state| state.record_of(&node.row));
+            if !is_retained {
+                resolve_aliases(&mut saved["properties"], &aliases);
+            }
+            life.add(node.id.clone(), &saved);
+        }
+    }
+    for (stack, state) in states {
+        for orphan in state.recorded_orphans() {
+            let id = text::display(&format!("{stack}/{}", orphan.logical_id));
+            let name = orphan_key(&id);
+            if is_new(&name) && record.traces.other_orphans().any(|other| other.id == id) {
+                life.add(name, &orphan.to_record());
+            }
+        }
+    }
+    life.note_schema(states.values().filter_map(|state| Some(state.newer_schema()?.version)).max());
+    life
+}
+
+fn leaves_copy(record: &RunRecord, node: &Node) -> bool {
+    let goes = record.resources.get(&node.id).is_some_and(|row| row.status != crate::Status::Retained);
+    goes && why_copy_stays(&record.run, node).is_some()
+}
+
+/// A snapshot has the key itself, and the run may delete the alias.
+fn resolve_aliases(value: &mut Value, aliases: &BTreeMap<&str, &str>) {
+    match value {
+        Value::String(text) => {
+            if let Some(key) = key_id(text).and_then(|alias| aliases.get(alias)) {
+                *text = (*key).to_owned();
+            }
+        }
+        Value::Array(items) => items.iter_mut().for_each(|item| resolve_aliases(item, aliases)),
+        Value::Object(members) => members.values_mut().for_each(|member| resolve_aliases(member, aliases)),
+        Value::Null | Value::Bool(_) | Value::Number(_) => {}
+    }
+}
+
+/// For a run with `onlyLeftovers`: the keys, by ID or alias, that the final snapshots and backups of its deletes will need.
+pub fn copy_holders(record: &RunRecord, graph: &Graph) -> BTreeMap<String, Vec<Holder>> {
+    let (mut needed, aliases) = (BTreeMap::<String, Vec<Holder>>::new(), aliases(graph));
+    for node in graph.nodes().iter().filter(|node| leaves_copy(record, node)) {
+        let why = why_copy_stays(&record.run, node).unwrap_or_default();
+        let holder = Holder::of(HolderKind::Lasting, &record.run, node, &why).as_listed(&record.traces.listed);
+        for key in keys_named_by(&node.row, &aliases) {
+            needed.entry(key.to_owned()).or_default().push(holder.clone());
+        }
+    }
+    needed
+}

@@ -1,0 +1,340 @@
+//! What a run changes in the list of its stack. It depends only on the run record, so every call makes the same update.
+//!
+//! Retained resources are listed right before the state is deleted, orphans then or at the end of the run, and all else at the
+//! end. A key's `pendingDeletion` entry replaces its `retained` one. The daily cleaning or a sweep drops it after 30 days, and
+//! deletes an empty list.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use ebb_model::cdkd::history::TriedCreate;
+use ebb_model::provider::progress::FinalSnapshot;
+use ebb_model::time::duration::DAY;
+use ebb_model::{Code, Preflight, text};
+
+use super::link::{resource_link, snapshot_link};
+use super::notes::{Notes, UseChange};
+use super::outcome::Outcome;
+use super::traces::Address;
+use super::{
+    Behind, Candidate, Entry, Facts, Kind, LOG_GROUP, LeftBy, SavedRow, Stuck, Treatment, Undeployed, blockers, orphan_key,
+};
+use crate::log_groups::left;
+use crate::log_groups::left::LeftLog;
+use crate::log_groups::made_by_aws::WhyLogsStay;
+use crate::record::Existence;
+use crate::record::key_use::KeyUse;
+use crate::{ResourceRecord, RunRecord, Status};
+
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Update {
+    pub(super) run_id: String,
+    pub left: Vec<Entry>,
+    /// What the run has deleted.
+    deleted: Vec<Address>,
+    /// In a run with `onlyLeftovers`: the keys of the entries that leave the list, and of those that `retainResources` names.
+    ended: BTreeSet<String>,
+    pub(super) requested: BTreeSet<String>,
+    /// The marks that such a run has written for its entries, by their keys.
+    pub(super) marks: BTreeMap<String, BTreeSet<String>>,
+    /// What such a run has learnt about its entries, by their keys.
+    pub(super) uses: BTreeMap<String, UseChange>,
+    pub(super) outcomes: BTreeMap<String, Outcome>,
+    pub(super) retained_logs: BTreeSet<String>,
+    pub(super) tried_creates: Vec<TriedCreate>,
+    /// Whether the stack's state is deleted.
+    pub(super) ends_stack: bool,
+    /// Whether the request deletes things of the kinds that teardowns leave, or the run has written the list ahead.
+    cleans_up: bool,
+}
+
+impl Update {
+    pub fn of(record: &RunRecord) -> Update {
+        let (run, traces) = (&record.run, &record.traces);
+        if run.dry_run {
+            return Update::default();
+        }
+        if run.is_of_leftovers() {
+            return Update::of_leftovers(record);
+        }
+        let of_resources = record.resources.iter().flat_map(|(id, row)| [itself(record, id, row), copy(record, id, row)]);
+        let orphans = traces.other_orphans().filter(|orphan| record.is_state_removed(&orphan.id));
+        let orphans = orphans.map(|orphan| not_deleted(record, orphan, "an earlier deployment or its rollback left it in AWS"));
+        let candidates = traces.candidates.iter().filter(|candidate| candidate.has_entry() && record.takes_effect());
+        let behind = blockers::left_by(record).into_iter().map(|it| left_behind(record, &it));
+        let orphans = orphans.chain(candidates.map(|candidate| of_candidate(record, candidate))).chain(behind);
+        let deleted = record.resources.iter().chain(&traces.log_deletes).filter(|(_, row)| row.status == Status::Deleted);
+        let address = |(id, row): (&String, &ResourceRecord)| Address {
+            id: text::display(id),
+            resource_type: row.resource_type.clone(),
+            physical_id: row.physical_id.clone(),
+        };
+        let ends_stack = record.stacks.get(&run.stack).is_some_and(|state| state.removed);
+        let retained_logs = traces.log_groups.iter().filter(|(_, group)| !ends_stack && group.loses_what_retains_it(record));
+        Update {
+            run_id: run.run_id.clone(),
+            left: of_resources.flatten().chain(orphans).chain(log_groups(record)).collect(),
+            deleted: deleted.map(address).collect(),
+            retained_logs: retained_logs.map(|(name, _)| name.clone()).collect(),
+            tried_creates: if ends_stack { traces.tried_creates.clone() } else { Vec::new() },
+            ends_stack,
+            cleans_up: run.options.delete_logs
+                || run.options.delete_retained
+                || !traces.marked.is_empty()
+                || !Update::ahead_of(record).retained_logs.is_empty(),
+            ..Update::default()
+        }
+    }
+
+    fn of_leftovers(record: &RunRecord) -> Update {
+        let listed = &record.traces.listed;
+        let has_ended = |(id, _): &(&String, &Entry)| record.is_leftover_gone(id) || listed.adopted.contains(*id);
+        let deleted = record.resources.iter().filter(|(_, row)| row.status == Status::Deleted);
+        let waiting = deleted.filter_map(|(id, row)| itself(record, id, row));
+        let copies = record.resources.iter().filter_map(|(id, row)| copy(record, id, row));
+        let behind = blockers::left_by(record).into_iter().map(|it| left_behind(record, &it));
+        let outcomes = listed.entries.iter().filter_map(|(id, entry)| Some((entry.key(), Outcome::of(record, id, entry)?)));
+        Update {
+            left: waiting.chain(copies).chain(behind).chain(log_groups(record)).collect(),
+            ended: listed.entries.iter().filter(has_ended).map(|(_, entry)| entry.key()).collect(),
+            requested: listed.entries.values().filter(|entry| entry.is_named_by(&record.run)).map(Entry::key).collect(),
+            outcomes: outcomes.collect(),
+            ..Update::of_look(record)
+        }
+    }
+
+    /// What the bucket alone tells of a list: its adoptions, its uses and its new marks. A sweep writes that without a run, and
+    /// without a lock. It adds no entry.
+    pub fn of_look(record: &RunRecord) -> Update {
+        let listed = &record.traces.listed;
+        let new_marks = |(id, paths): (&String, &BTreeSet<String>)| {
+            let entry = listed.entries.get(id).filter(|entry| !entry.facts.marks.is_superset(paths))?;
+            Some((entry.key(), paths.clone()))
+        };
+        let change = |(id, users): (&String, &BTreeSet<String>)| {
+            let entry = listed.entries.get(id)?;
+            Some((entry.key(), UseChange::of(&entry.notes, users)?))
+        };
+        Update {
+            run_id: record.run.run_id.clone(),
+            ended: listed.adopted.iter().filter_map(|id| listed.entries.get(id)).map(Entry::key).collect(),
+            marks: record.traces.marks.iter().filter_map(new_marks).collect(),
+            uses: listed.users.iter().filter_map(change).collect(),
+            tried_creates: record.traces.tried_creates.clone(),
+            ..Update::default()
+        }
+    }
+
+    /// The log groups that a resource retains which the run is about to delete. Afterwards only the list would say so.
+    pub fn ahead_of(record: &RunRecord) -> Update {
+        let groups =
+            record.traces.log_groups.iter().filter(|(_, group)| matches!(group.kept, Some(WhyLogsStay::LogRetention(_))));
+        Update {
+            run_id: record.run.run_id.clone(),
+            retained_logs: groups.map(|(name, _)| name.clone()).collect(),
+            ..Update::default()
+        }
+    }
+
+    /// Whether the list has to be read. Most runs leave nothing, and do not pay a request to look for what they have deleted.
+    pub fn is_needed(&self) -> bool {
+        let sets = [&self.retained_logs, &self.ended, &self.requested];
+        !self.left.is_empty()
+            || !self.marks.is_empty()
+            || !self.uses.is_empty()
+            || !self.tried_creates.is_empty()
+            || !self.outcomes.is_empty()
+            || sets.iter().any(|set| !set.is_empty())
+            || self.cleans_up && !self.deleted.is_empty()
+    }
+
+    /// Whether the run looks for the entries of what it has deleted or found gone.
+    pub fn may_end_entries(&self) -> bool {
+        !self.ended.is_empty() || self.cleans_up && !self.deleted.is_empty()
+    }
+
+    /// Whether the run has deleted what an entry names. A deleted key has an entry for its waiting period.
+    pub fn removes(&self, entry: &Entry) -> bool {
+        let is_deleted = self.deleted.iter().any(|gone| entry.is_of(&gone.id, &gone.resource_type, &gone.physical_id));
+        // A log group that comes back is another one, so what has retained the deleted one does not count for it.
+        let is_earlier_group = entry.resource_type == LOG_GROUP && entry.run_id < self.run_id;
+        is_deleted && (is_earlier_group || !self.left.iter().any(|left| left.is_same(entry)))
+            || !self.ended.is_empty() && self.ended.contains(&entry.key())
+            || entry.run_id < self.run_id && self.ends_part(entry)
+    }
+
+    /// Only the entry of its whole can end such a part of an earlier life, and this run removes or replaces that entry.
+    fn ends_part(&self, part: &Entry) -> bool {
+        let has_deleted = |of: &str, id: &str| self.deleted.iter().any(|it| it.resource_type == of && it.physical_id == id);
+        if ebb_catalog::parts::is_item_of_pool(&part.resource_type) {
+            return part.physical_id.split_once('|').is_some_and(|(pool, _)| has_deleted("AWS::Cognito::UserPool", pool));
+        }
+        // A helper of CDK, such as that of `autoDeleteObjects`, is nothing in AWS, and has a new ID in each life.
+        let Some(target) = ebb_catalog::helpers::target(&part.resource_type) else { return false };
+        let Some(whole) = &part.facts.part_of else { return false };
+        let is_whole =
+            |it: &Entry| it.kind == Kind::Retained && it.resource_type == target.resource_type && it.physical_id == *whole;
+        has_deleted(target.resource_type, whole) || self.left.iter().any(is_whole)
+    }
+}
+
+fn is_in_aws(resource_type: &str) -> bool {
+    ebb_catalog::find(resource_type).method != ebb_catalog::Method::RecordOnly
+}
+
+fn entry(record: &RunRecord, kind: Kind, id: &str, resource_type: &str, physical_id: &str, why: &str) -> Entry {
+    let arn = record.traces.arns.get(id).map(String::as_str).filter(|_| kind == Kind::Retained);
+    let noted = record.traces.facts.get(id).cloned().unwrap_or_default();
+    let noted = Facts { marks: record.traces.marks.get(id).cloned().unwrap_or_default(), ..noted };
+    let of = record.resources.get(id);
+    let is = |code| of.is_some_and(|row| row.has_reason(code));
+    let copy = Facts { needs: noted.needs.clone(), copy_of: of.map(|row| row.physical_id.clone()), ..Facts::default() };
+    let (cause, mut facts) = match kind {
+        Kind::Retained if is(Code::Retained) => (LeftBy::DeletionPolicy, noted),
+        Kind::Retained if is(Code::RetainedByRequest) => (LeftBy::RetainResources, noted),
+        Kind::Retained if is(Code::HoldsRetained) => (LeftBy::NeededByData, noted),
+        Kind::Retained if is(Code::StillNeeded) => (LeftBy::NeededByStack, noted),
+        Kind::Retained | Kind::Orphan => (LeftBy::Orphan, Facts { marks: noted.marks, ..Facts::default() }),
+        Kind::FinalSnapshot => (LeftBy::FinalSnapshot, copy),
+        Kind::Backups => (LeftBy::Backups, Facts { identifier: noted.identifier, ..copy }),
+        Kind::PendingDeletion => (LeftBy::WaitingPeriod, Facts::default()),
+        Kind::LogGroup => (LeftBy::MadeByAws, Facts { confirmable: true, ..Facts::default() }),
+    };
+    facts.takes_name = (kind == Kind::Retained).then(|| record.traces.fixed_names.contains(id));
+    if let Some(created) = record.traces.created_in_vain.as_ref().filter(|_| matches!(kind, Kind::Retained | Kind::FinalSnapshot))
+    {
+        facts.undeployed = Some(if created.contains(id) { Undeployed::CreatedInVain } else { Undeployed::Recorded });
+    }
+    if let Some((row, days)) = of.zip(record.traces.waiting_days.get(id)).filter(|_| kind == Kind::PendingDeletion) {
+        facts.aws_deletes_at = Some(row.started_at.max(record.started_at) + days * DAY);
+    }
+    let construct_path = of.and_then(|row| row.construct_path.as_deref()).map(text::display);
+    Entry {
+        kind,
+        cause: Some(cause),
+        facts: Facts { construct_path, ..facts },
+        // What a leftover leaves belongs to the same resource of the template.
+        id: text::display(record.traces.listed.entries.get(id).map_or(id, |leftover| &leftover.id)),
+        resource_type: text::display(resource_type),
+        physical_id: text::display(physical_id),
+        why: text::brief(why, 400),
+        unverified: false,
+        link: match kind {
+            Kind::FinalSnapshot => snapshot_link(&record.run, resource_type, physical_id),
+            Kind::Backups => None,
+            _ => resource_link(&record.run, resource_type, physical_id, arn),
+        },
+        owner: record.traces.owner.clone(),
+        left_at: record.at,
+        run_id: record.run.run_id.clone(),
+        dismissed: false,
+        has_dismissal_mark: false,
+        notes: Notes {
+            data_in: record.traces.key_uses.get(id).map(KeyUse::services).unwrap_or_default(),
+            needs_aliases: record.traces.key_uses.get(id).is_some_and(|of| of.needs_aliases),
+            ..Notes::default()
+        },
+        saved_row: matches!(kind, Kind::Retained | Kind::FinalSnapshot | Kind::Backups).then(|| saved_row(record, id)).flatten(),
+    }
+}
+
+fn saved_row(record: &RunRecord, name: &str) -> Option<SavedRow> {
+    let is_saved = *record.traces.saved_rows.get(name)?;
+    Some(if is_saved { SavedRow::Under(name.to_owned()) } else { SavedRow::Missing })
+}
+
+fn with_keys_of_life(record: &RunRecord, mut orphan: Entry) -> Entry {
+    if orphan.may_need_any_key() {
+        let keys = record.resources.values().filter(|row| row.is_retained() && ebb_catalog::is_kms_key(&row.resource_type));
+        orphan.facts.needs.extend(keys.map(|key| key.physical_id.clone()));
+    }
+    orphan
+}
+
+fn not_deleted(record: &RunRecord, orphan: &Address, why: &str) -> Entry {
+    let listed = entry(record, Kind::Orphan, &orphan.id, &orphan.resource_type, &orphan.physical_id, why);
+    with_keys_of_life(record, Entry { saved_row: saved_row(record, &orphan_key(&orphan.id)), ..listed })
+}
+
+fn left_behind(record: &RunRecord, Behind { id, resource_type, physical_id, why }: &Behind) -> Entry {
+    Entry { cause: Some(LeftBy::LeftBehind), ..entry(record, Kind::Orphan, id, resource_type, physical_id, why) }
+}
+
+fn of_candidate(record: &RunRecord, candidate: &Candidate) -> Entry {
+    let Candidate { id, resource_type, physical_id, .. } = candidate;
+    let mut left = entry(record, Kind::Orphan, id, resource_type, physical_id, candidate.reason());
+    left.facts = Facts { was_candidate: true, marks: left.facts.marks, ..candidate.facts.clone() };
+    if candidate.treatment() == Treatment::CopiesListed {
+        // The marks of its keys stand for it, as for the backups of any deleted resource.
+        left.facts.needs.clear();
+        return Entry { kind: Kind::Backups, link: None, ..left };
+    }
+    left.unverified = candidate.existence != Some(Existence::Exists);
+    left.saved_row = saved_row(record, &candidate.name());
+    let can_be_deleted = left.row_name().is_some() && left.facts.identifier.is_some();
+    if can_be_deleted && candidate.is_like_retained {
+        return Entry { kind: Kind::Retained, cause: Some(LeftBy::DeletionPolicy), ..left };
+    }
+    left.facts.confirmable = can_be_deleted;
+    if record.traces.is_without_state || left.facts.is_of_cancelled_deployment() {
+        left.notes.stuck = Some(Stuck { why: left.why.clone(), way_out: left.way_out_of_orphan(&record.run) });
+    }
+    left
+}
+
+/// A resource that is still in AWS although no state records it any more.
+fn itself(record: &RunRecord, id: &str, row: &ResourceRecord) -> Option<Entry> {
+    let of = |kind, why: &str| Some(entry(record, kind, id, &row.resource_type, &row.physical_id, why));
+    match row.status {
+        // The other stack's state is the trace of a shared resource.
+        Status::Retained
+            if row.is_retained() && row.shared.is_none() && record.is_state_removed(id) && is_in_aws(&row.resource_type) =>
+        {
+            let mut left = of(Kind::Retained, row.message.as_deref().unwrap_or("it is retained"))?;
+            if matches!(row.preflight_result, Some(Preflight::Refuses { reason: Code::TakenOver, .. })) {
+                (left.kind, left.cause, left.facts.confirmable) = (Kind::Orphan, Some(LeftBy::Orphan), true);
+            }
+            Some(left)
+        }
+        Status::Deleted if ebb_catalog::is_kms_key(&row.resource_type) && !row.already => {
+            of(Kind::PendingDeletion, &super::why_key_waits(&record.run))
+        }
+        _ => None,
+    }
+}
+
+pub(super) fn leaves_copy(record: &RunRecord, id: &str) -> bool {
+    record.resources.get(id).is_some_and(|row| copy(record, id, row).is_some())
+}
+
+/// The final snapshot or the backups of a resource.
+fn copy(record: &RunRecord, id: &str, row: &ResourceRecord) -> Option<Entry> {
+    let context = &row.callback_context;
+    // Such a snapshot exists also if AWS has refused the delete after it.
+    let is_taken_before = ebb_catalog::find(&row.resource_type).snapshot == Some(ebb_catalog::Snapshot::BeforeDelete);
+    let snapshot = match row.status {
+        _ if ebb_catalog::find(&row.resource_type).snapshot.is_none() => None,
+        Status::Deleted => row.final_snapshot.clone(),
+        // AWS continues the delete, and the next run does not know the name of the snapshot.
+        _ if row.is_being_deleted() || context.requested_at.is_some() || is_taken_before => {
+            context.final_snapshot.as_deref().map(FinalSnapshot::unsure)
+        }
+        _ => None,
+    };
+    let of = |kind, name: &str, why: &str| entry(record, kind, id, &row.resource_type, name, why);
+    let of_snapshot = |name: &str| of(Kind::FinalSnapshot, name, &format!("the final snapshot of {}", row.physical_id));
+    match snapshot {
+        Some(FinalSnapshot { name, unverified }) => Some(Entry { unverified, ..of_snapshot(&name) }),
+        None if row.status == Status::Deleted && record.traces.backups.contains(id) => {
+            Some(Entry { unverified: true, ..of(Kind::Backups, &row.physical_id, "AWS retains backups of it after its delete") })
+        }
+        None => None,
+    }
+}
+
+fn log_groups(record: &RunRecord) -> impl Iterator<Item = Entry> {
+    left::of(record).map(|LeftLog { name, writer, cause, is_only_retained, why }| {
+        let mut left = entry(record, Kind::LogGroup, writer, LOG_GROUP, name, &why);
+        left.facts.is_only_retained = is_only_retained;
+        Entry { unverified: true, cause: Some(cause), ..left }
+    })
+}

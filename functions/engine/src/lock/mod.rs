@@ -1,0 +1,116 @@
+//! The rules of the lock: small state machines that choose the next request for `lock.json` and receive the reply. The store
+//! runs them with S3, the model checker runs the same ones with a simulated bucket. They do no I/O: a request is a value, and
+//! the time is an argument.
+
+mod acquire;
+pub(crate) mod body;
+mod close;
+mod contention;
+mod fence;
+mod release;
+mod renew;
+
+#[cfg(test)]
+mod fuzz;
+#[cfg(test)]
+pub(crate) mod testing;
+
+use std::time::Duration;
+
+pub use acquire::{Acquire, Acquired, AcquiredBy, LockError};
+pub use body::{Identity, LockBody, LockInfo, Reading};
+pub use close::{Close, Closed};
+pub use contention::{Contention, ContentionReason};
+use ebb_model::Millis;
+pub use fence::{FenceView, ReadAt, Shut, fence};
+pub use release::{Release, Released};
+pub use renew::{Renew, Renewed};
+
+/// How long a lease lasts after each write.
+pub const TTL: Millis = 30 * 60 * 1000;
+pub const RENEW_EVERY: Millis = 2 * 60 * 1000;
+/// No mutating call starts with this much lease or less.
+pub const FENCE_MARGIN: Millis = 60 * 1000;
+/// How old the last read of the lock may be when a mutating call starts.
+pub const FENCE_AGE: Millis = 10 * 1000;
+pub const CLOSE_LEASE: Millis = 5 * 60 * 1000;
+pub const OPEN: &str = "destroy";
+/// The operation of a closed lock. It is not renewed or opened again.
+pub const CLOSED: &str = "destroy-stopping";
+
+/// How often a machine reads our lock again after another process changed it.
+pub(crate) const REREADS: u8 = 3;
+
+/// The next request of a machine. Every write and every delete has a condition.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum LockRequest {
+    Get,
+    /// PutObject with `If-None-Match: *`.
+    PutIfAbsent(LockBody),
+    PutIfMatch {
+        /// The ETag just read.
+        etag: String,
+        body: LockBody,
+    },
+    DeleteIfMatch {
+        /// The ETag just read.
+        etag: String,
+    },
+    /// Read cdkd's deployment events: does the holder of an expired lock still work?
+    ReadActivity,
+    Pause(Duration),
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum Reply {
+    /// The write succeeded. Its ETag is not used, because each conditional request follows a read.
+    Written,
+    Deleted,
+    Found {
+        /// Untrusted bytes.
+        body: Vec<u8>,
+        /// Its ETag with the quotes. `None` when the answer had none.
+        etag: Option<String>,
+        date: Option<Millis>,
+    },
+    Missing,
+    /// 412.
+    Precondition,
+    /// 409.
+    Conflict,
+    /// 403.
+    Denied,
+    /// 501.
+    NotImplemented,
+    NoSuchBucket,
+    /// 429 or 5xx after the SDK's retries: the request had no effect.
+    Unavailable,
+    /// No answer: the request may have had an effect.
+    Unknown,
+    Other,
+    /// The holder may still be working.
+    Active,
+    /// The holder does not work any more.
+    Idle,
+    Paused,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[must_use]
+pub enum Transition<M, V> {
+    Next(M),
+    Done(V),
+}
+
+pub trait Machine: Sized {
+    type Verdict;
+
+    fn next_request(&self) -> LockRequest;
+
+    fn on_reply(self, reply: Reply, now: Millis) -> Transition<Self, Self::Verdict>;
+}
+
+/// 200 to 500 ms, different for each holder, so that two holders do not write at the same time again.
+pub(crate) fn jittered(identity: &Identity, now: Millis) -> Duration {
+    Duration::from_millis(200 + identity.timestamp.wrapping_mul(31).wrapping_add(now) % 301)
+}

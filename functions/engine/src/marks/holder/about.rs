@@ -1,0 +1,102 @@
+//! Says whether a person's choice to retain something applies to a given resource. Several resources can share a mark, such as a
+//! saved table `orders` and a later table of that name.
+//!
+//! This is more cautious than [`Holder::compare`] is for needs. A choice retains every resource that it may mean, but ends only
+//! with the resource that it is known to mean.
+
+use std::borrow::Cow;
+
+use ebb_model::Row;
+
+use super::{Holder, hashes};
+use crate::leftovers::Entry;
+use crate::record::same::{Known, Likeness, Sameness, main_type};
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum About {
+    It,
+    /// A resource with the chosen name and another unique ID. Someone may have restored it. A saving counts for it, and so does a
+    /// dismissal unless its date in AWS is later.
+    MaybeRestored,
+    /// A resource with its name and another unique ID.
+    Namesake,
+    /// A resource with another unique ID, and not with its name.
+    Another,
+    /// A resource with another name, or in another parent.
+    OtherName,
+    /// The entry of the mark does not tell which resource it means.
+    EntryUnclear,
+    /// The row or the leftover does not tell which resource it means.
+    RecordUnclear,
+}
+
+impl Holder {
+    fn about(&self, other: &Known<'_>) -> About {
+        let mut own = self.known();
+        // Version 1 has stored no identities.
+        if self.prefix.is_none() {
+            own.identities = Cow::Owned(hashes(&self.row(), other.region));
+        }
+        let Likeness { name, has_other_unique_id } = own.likeness(other);
+        match (name, has_other_unique_id && self.kind.is_choice()) {
+            (Sameness::Same, false) => About::It,
+            (Sameness::Same, true) if self.is_saving() || self.may_be_for_restored() => About::MaybeRestored,
+            (Sameness::Same, true) => About::Namesake,
+            (_, true) => About::Another,
+            _ if self.identities.is_empty() => About::EntryUnclear,
+            (Sameness::Unknown, false) => About::RecordUnclear,
+            (Sameness::Different, false) => About::OtherName,
+        }
+    }
+
+    fn about_entry(&self, entry: &Entry, region: &str) -> About {
+        self.about(&Known { identities: Cow::Owned(entry.identities(region)), ..Known::of_row(&entry.row(), region) })
+    }
+
+    /// Whether a record in `region` means the same resource.
+    pub(crate) fn is(&self, row: &Row, region: &str) -> bool {
+        self.about(&Known::of_row(row, region)) == About::It
+    }
+
+    pub(crate) fn is_entry(&self, entry: &Entry, region: &str) -> bool {
+        self.about_entry(entry, region) == About::It
+    }
+
+    /// Whether the holder has the name of `row`, whatever their unique IDs are. Only one resource can have a name at a time, so
+    /// once Ebb has deleted `row`, its earlier namesakes are gone, too.
+    pub(crate) fn has_name_of(&self, row: &Row, region: &str) -> bool {
+        matches!(self.about(&Known::of_row(row, region)), About::It | About::MaybeRestored | About::Namesake)
+    }
+
+    pub(crate) fn has_name_of_entry(&self, entry: &Entry, region: &str) -> bool {
+        matches!(self.about_entry(entry, region), About::It | About::MaybeRestored | About::Namesake)
+    }
+
+    /// Whether a choice in the mark of this row counts for it.
+    pub(crate) fn may_be(&self, row: &Row, region: &str) -> bool {
+        match self.about(&Known::of_row(row, region)) {
+            About::It | About::MaybeRestored => true,
+            About::EntryUnclear => main_type(&self.resource_type) == main_type(&row.resource_type),
+            About::Namesake | About::Another | About::OtherName | About::RecordUnclear => false,
+        }
+    }
+
+    /// Whether a choice in the mark of this leftover counts for it. If the list or the mark does not tell, it does.
+    pub(crate) fn may_mean(&self, entry: &Entry, region: &str) -> bool {
+        match self.about_entry(entry, region) {
+            About::It | About::MaybeRestored | About::EntryUnclear => true,
+            About::OtherName | About::RecordUnclear => entry.facts.identities.is_empty() && !entry.can_be_asked(),
+            About::Namesake | About::Another => false,
+        }
+    }
+
+    /// Whether it is a choice that has nothing to do with this resource, although both have the same mark: the resource has another
+    /// parent or another unique ID. For data that may have been restored, the answer is no, and a worker
+    /// [compares dates](super::namesakes).
+    pub(crate) fn is_about_another(&self, row: &Row, region: &str) -> bool {
+        match self.about(&Known::of_row(row, region)) {
+            About::Namesake | About::Another | About::OtherName => self.kind.is_choice(),
+            About::It | About::MaybeRestored | About::EntryUnclear | About::RecordUnclear => false,
+        }
+    }
+}

@@ -1,0 +1,356 @@
+//! A mark is an object in the state bucket that says why a resource stays, when no state shows that any more. It has names, types
+//! and IDs, but no property values.
+//!
+//! For example, a preview retains its table, which a key of the stack `Keys` encrypts. The preview's teardown adds the table to
+//! the mark of that key. A teardown of `Keys` reads the mark and retains the key. Each entry of a mark is a [`Holder`]: a
+//! resource or a snapshot that needs the marked resource, or a person's choice to retain it. Ebb removes an entry when its
+//! resource is gone, and deletes the mark with its last entry.
+
+mod about;
+#[cfg(test)]
+mod answers;
+mod meaning;
+mod namesakes;
+mod needs;
+mod other_copies;
+mod retention;
+mod saved;
+
+use std::collections::BTreeSet;
+
+use ebb_model::cdkd::identity::{Hash, identity_hashes as hashes, unique_id};
+use ebb_model::cdkd::state::bare_row;
+use ebb_model::id::nesting;
+use ebb_model::provider::snapshot;
+use ebb_model::{CallbackContext, ProvisionedBy, RequestOption, Row, Run, StackKey, json, root_of, text};
+pub(crate) use meaning::{Chosen, Meaning};
+pub use needs::Question;
+use needs::{FoundAs, replica_regions};
+pub use other_copies::OtherCopies;
+pub use retention::outlasts_other_stacks;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+
+use crate::leftovers::{Entry, LeftoversOfRun};
+use crate::record::same::Sameness;
+use crate::{Node, TaskResult};
+
+pub(crate) const MARK_VERSION: u64 = 4;
+/// The `why` of an entry for `retainResources`.
+const REQUESTED: &str = "retainResources named it";
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Mark {
+    mark_version: u64,
+    pub holders: Vec<Holder>,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum HolderKind {
+    /// `retainResources` or `ebb save` has named the marked resource itself.
+    Request,
+    /// Someone has dismissed the marked resource in a list of leftovers.
+    Dismissal,
+    /// A resource whose data needs the marked one, such as a retained table in the mark of its key. Its data is deleted with it.
+    Resource,
+    /// A resource of a stack that is gone. It stays, and does not work without the marked one.
+    Dependent,
+    /// Data of which Ebb cannot see when it is deleted, such as a snapshot, or whatever a mark of version 1 was for.
+    #[default]
+    Lasting,
+}
+
+impl HolderKind {
+    /// Whether a person has chosen that the marked resource stays. Otherwise another resource needs it.
+    pub fn is_choice(self) -> bool {
+        matches!(self, HolderKind::Request | HolderKind::Dismissal)
+    }
+}
+
+#[serde_with::apply(_ => #[serde(skip_serializing_if = "json::is_default")])]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
+pub struct Holder {
+    #[serde_with(skip_apply)]
+    pub kind: HolderKind,
+    /// This sentence tells a person why the marked resource stays.
+    pub why: String,
+    /// `stack/LogicalId`.
+    pub id: String,
+    /// The state prefix of the holder's stack. Only entries of version 1 lack it, so `None` also identifies those.
+    prefix: Option<String>,
+    pub region: String,
+    pub(crate) run_id: String,
+    #[serde(rename = "type")]
+    pub(crate) resource_type: String,
+    pub(crate) physical_id: String,
+    provisioned_by: ProvisionedBy,
+    /// Tells it from another resource with the same ID, such as the stage `prod` of another API.
+    identities: BTreeSet<Hash>,
+    /// An ID that AWS never uses again, if the record had one.
+    unique_id: Option<String>,
+    /// The stack whose list of leftovers has it. `None` before version 3.
+    list: Option<String>,
+    /// For a need, this says that the holder lies in the marked network or container, which then stays in its state and does not
+    /// become a leftover. For a request, it says that someone has saved the nested stack of the marked data.
+    pub is_inside: bool,
+    /// In the mark of an alias: the ID of the key that had the alias, once a teardown has seen it.
+    pub key: Option<String>,
+    /// In the mark of an alias: the regions in which the holder may use an alias of that name. Empty before version 4.
+    alias_regions: BTreeSet<String>,
+    /// The type of the resource that it needs. `None` for a key, and before version 4.
+    marked_type: Option<String>,
+    found_as: FoundAs,
+    /// If this is set, the entry counts only once someone dismisses the holder. A dismissal reads no state and cannot work out
+    /// what its resource needs, so a run writes the entry in advance.
+    awaits_dismissal: bool,
+    /// One entry stands for the snapshots or backups that several runs have left of a resource. This is the first of those runs,
+    /// and `run_id` is the last.
+    first_run_id: Option<String>,
+    /// The other regions in which it has data.
+    replicas: BTreeSet<String>,
+    #[serde_with(skip_apply)]
+    #[serde(skip)]
+    is_unread: bool,
+}
+
+/// Why Ebb cannot use a mark. Its resource then stays, and Ebb never rewrites the mark.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum UnreadMark {
+    #[error("a newer version of Ebb has noted that it must stay")]
+    Newer,
+    #[error("Ebb cannot read its note on why it must stay")]
+    Malformed,
+}
+
+impl Default for Mark {
+    fn default() -> Self {
+        Mark { mark_version: MARK_VERSION, holders: Vec::new() }
+    }
+}
+
+impl Mark {
+    /// The mark as this release writes it.
+    pub fn in_todays_version(self) -> Mark {
+        Mark { mark_version: MARK_VERSION, ..self }
+    }
+
+    /// Adds an entry. If the mark already has one with the same facts, that one gets the later run's ID. Its fingerprint then
+    /// changes, so a run that has found the earlier resource [`Gone`] cannot remove the renewed entry.
+    pub fn add(&mut self, new: &Holder) {
+        match self.holders.iter_mut().find(|known| known.facts() == new.facts()) {
+            Some(known) => {
+                if new.run_id > known.run_id {
+                    known.why.clone_from(&new.why);
+                }
+                known.run_id = known.run_id.clone().max(new.run_id.clone());
+                known.first_run_id = known.first_run_id.clone().min(new.first_run_id.clone());
+            }
+            None => self.holders.push(new.clone()),
+        }
+    }
+}
+
+impl Holder {
+    pub fn lasting(why: &str) -> Holder {
+        Holder { why: why.to_owned(), ..Holder::default() }
+    }
+
+    /// The entry without its runs and its sentence, which a later version may word differently. An entry of version 1 can have
+    /// nothing but its sentence.
+    fn facts(&self) -> Holder {
+        let why = if self.prefix.is_none() { self.why.clone() } else { String::new() };
+        Holder { why, run_id: String::new(), first_run_id: None, ..self.clone() }
+    }
+
+    /// Stands for the entries of a mark that cannot be read.
+    pub fn unread(why: UnreadMark) -> Holder {
+        Holder { is_unread: true, ..Holder::lasting(&why.to_string()) }
+    }
+
+    pub fn is_unread(&self) -> bool {
+        self.is_unread
+    }
+
+    pub fn request(run: &Run, node: &Node) -> Holder {
+        Holder::of(HolderKind::Request, run, node, REQUESTED)
+    }
+
+    /// `key` is that of the entry's list.
+    pub fn dismissal(key: &StackKey, entry: &Entry) -> Holder {
+        let is_identified = !entry.facts.identities.is_empty() || entry.can_be_asked();
+        Holder {
+            kind: HolderKind::Dismissal,
+            why: format!("someone has dismissed it among the leftovers of {}", text::display(&key.stack)),
+            id: entry.id.clone(),
+            prefix: Some(key.prefix.clone()),
+            region: key.region.clone(),
+            // When someone dismisses a later leftover of this name, the new ID makes Ebb write the mark again. That matters
+            // because the mark's last write is the date of the choice.
+            run_id: entry.run_id.clone(),
+            resource_type: entry.resource_type.clone(),
+            identities: if is_identified { entry.identities(&key.region) } else { BTreeSet::new() },
+            unique_id: unique_id(&entry.row()).map(str::to_owned),
+            ..Holder::default()
+        }
+    }
+
+    /// A run with `onlyLeftovers` has other IDs for its resources. The mark gets the ID that the list of leftovers has.
+    pub fn as_listed(self, listed: &LeftoversOfRun) -> Holder {
+        let Some(entry) = listed.entries.get(&self.id) else { return self };
+        Holder { why: self.why.replace(&self.id, &entry.id), id: entry.id.clone(), ..self }
+    }
+
+    pub(crate) fn of(kind: HolderKind, run: &Run, Node { id, row, .. }: &Node, why: &str) -> Holder {
+        // Backups and replicas outlive the resource.
+        let has_replicas = row.properties.get("Replicas").and_then(|all| all.as_array()).is_some_and(|all| all.len() > 1);
+        let is_outlived = kind == HolderKind::Resource && (has_replicas || snapshot::keeps_backups(&row.properties));
+        Holder {
+            kind: if is_outlived { HolderKind::Lasting } else { kind },
+            why: text::display(why),
+            id: text::display(id),
+            prefix: Some(run.prefix.clone()),
+            region: run.region.clone(),
+            run_id: run.run_id.clone(),
+            resource_type: row.shown_type(),
+            // The ID of a custom resource can be a secret.
+            physical_id: row.address().ok().filter(|_| !hashes(row, "").is_empty()).map(text::display).unwrap_or_default(),
+            provisioned_by: row.provisioned_by,
+            identities: hashes(row, &run.region),
+            unique_id: unique_id(row).map(text::display),
+            list: Some(run.stack.clone()),
+            found_as: match kind {
+                HolderKind::Lasting => FoundAs::Copy,
+                _ if is_outlived => FoundAs::Outlived,
+                _ => FoundAs::Unsaid,
+            },
+            first_run_id: (kind == HolderKind::Lasting).then(|| run.run_id.clone()),
+            replicas: if is_outlived { replica_regions(row, &run.region) } else { BTreeSet::new() },
+            ..Holder::default()
+        }
+    }
+
+    fn row(&self) -> Row {
+        let logical_id = nesting::logical_id_of(&self.id);
+        Row { provisioned_by: self.provisioned_by, ..bare_row(logical_id, &self.resource_type, &self.physical_id) }
+    }
+
+    /// Returns the row with which a run in `region` can ask AWS whether the holder still exists. There is none if the ID alone
+    /// does not address the holder, or if its absence would prove nothing: whoever deleted a database may have taken a snapshot.
+    pub fn to_ask(&self, region: &str) -> Option<Row> {
+        let ends_with_it = match self.kind {
+            HolderKind::Resource => ebb_catalog::find(&self.resource_type).snapshot.is_none(),
+            HolderKind::Dependent => true,
+            HolderKind::Request | HolderKind::Dismissal | HolderKind::Lasting => false,
+        };
+        self.addressed().filter(|_| ends_with_it && self.region == region)
+    }
+
+    /// Whether it may be the resource or the snapshot of this entry of the run's list. It can stand for several snapshots.
+    pub(crate) fn stands_for(&self, entry: &Entry, run: &Run) -> bool {
+        self.compare_entry(entry, &run.key()) != Sameness::Different
+    }
+
+    pub(crate) fn is_of_stack(&self, run: &Run) -> bool {
+        let stack = nesting::stack_of(&self.id);
+        root_of(stack) == root_of(&run.stack)
+            && self.prefix.as_ref().is_none_or(|prefix| *prefix == run.prefix && self.region == run.region)
+    }
+
+    /// Whether it needs the key `key_id` in `region`, and not an earlier one with the same alias.
+    pub fn needs_key(&self, key_id: &str, region: &str) -> bool {
+        let may_mean_region = self.alias_regions.is_empty() || self.alias_regions.contains(region);
+        may_mean_region && (self.region != region || self.key.as_ref().is_none_or(|key| key == key_id))
+    }
+
+    /// Why the marked resource stays in `run`. It names the mark's object `path` only if deleting that is the only way out.
+    pub(crate) fn reason(&self, path: &str, run: &Run) -> String {
+        let why = text::brief(&self.why, 400);
+        if self.is_unread || !run.allows(RequestOption::ConfirmResources) { format!("{why} (see {path})") } else { why }
+    }
+
+    /// Identifies this entry in [`Gone`]. One run gives a holder the same fingerprint in all marks, so one answer of AWS ends the
+    /// entry in all of them.
+    fn fingerprint(&self) -> String {
+        // `kind` and `found_as` count, because the entry for a database can end while that for its snapshot does not.
+        let which = json!([
+            self.kind,
+            self.found_as,
+            self.run_id,
+            self.first_run_id,
+            self.id,
+            self.region,
+            self.physical_id,
+            self.identities,
+            self.unique_id
+        ]);
+        text::digest(which.to_string().as_bytes())[..16].to_owned()
+    }
+}
+
+/// The entries of marks whose resources, as AWS has said, do not exist any more.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Gone {
+    gone_holders: BTreeSet<String>,
+}
+
+impl Gone {
+    /// The result of a task has room for this many fingerprints.
+    const MOST: usize = 24;
+
+    /// What the workers of the plan `step` have found.
+    pub fn among(results: &[TaskResult], step: u64) -> Gone {
+        let found = results.iter().filter(|result| result.step == step).filter_map(|result| {
+            Gone::deserialize(result.callback_context.as_ref()?.provider.as_ref()?).ok().map(|gone| gone.gone_holders)
+        });
+        Gone { gone_holders: found.flatten().collect() }
+    }
+
+    pub fn to_context(&self) -> Option<CallbackContext> {
+        (!self.is_empty()).then(|| CallbackContext { provider: Some(json!(self)), ..CallbackContext::default() })
+    }
+
+    pub fn add(&mut self, holder: &Holder) {
+        self.gone_holders.insert(holder.fingerprint());
+    }
+
+    pub fn contains(&self, holder: &Holder) -> bool {
+        let can_end = !self.gone_holders.is_empty() && (holder.kind.is_choice() || holder.prefix.is_some());
+        can_end && self.gone_holders.contains(&holder.fingerprint())
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.gone_holders.is_empty()
+    }
+
+    pub fn is_full(&self) -> bool {
+        self.gone_holders.len() >= Gone::MOST
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_entry_in_other_words_is_the_same_entry() {
+        let holder = |table: &str, run_id: &str, why: &str| {
+            let run = Run { run_id: run_id.into(), ..Run::default() };
+            Holder::of(HolderKind::Resource, &run, &Node::new("S", bare_row("Table", "AWS::DynamoDB::Table", table)), why)
+        };
+        let mut mark = Mark::default();
+        for new in [
+            holder("orders", "1", "old"),
+            holder("orders", "2", "new"),
+            holder("carts", "2", "new"),
+            Holder::lasting("a"),
+            Holder::lasting("b"),
+        ] {
+            mark.add(&new);
+        }
+        assert_eq!(Vec::from_iter(mark.holders.iter().map(|holder| &holder.why)), ["new", "new", "a", "b"]);
+    }
+}

@@ -1,0 +1,69 @@
+//! The entries of marks for snapshots and backups that no teardown has made. No list has these, so only AWS can tell when the last
+//! one is gone.
+
+use ebb_model::{Row, Run};
+use serde::{Deserialize, Serialize};
+
+use super::needs::{FoundAs, replica_regions};
+use super::{Holder, HolderKind};
+use crate::Node;
+
+/// What a check has found of the snapshots and backups that outlive a resource, unless AWS has said that there are none.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "testing", derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub enum OtherCopies {
+    Exist,
+    /// AWS has refused the question, or Ebb has not read its list to the end.
+    Unknown,
+}
+
+impl OtherCopies {
+    /// Why a key stays for those of the resource `id`, for people.
+    pub(crate) fn why(self, id: &str) -> String {
+        match self {
+            OtherCopies::Exist => format!("encrypts snapshots or backups that AWS has of {id}"),
+            OtherCopies::Unknown => format!(
+                "may encrypt snapshots or backups of {id}. Ebb could not ask AWS for them: if that lasts, deploy the current template of its role"
+            ),
+        }
+    }
+}
+
+impl Holder {
+    pub fn other_copies(run: &Run, node: &Node, found: OtherCopies) -> Holder {
+        Holder {
+            found_as: if found == OtherCopies::Exist { FoundAs::OtherCopies } else { FoundAs::UnknownCopies },
+            replicas: replica_regions(&node.row, &run.region),
+            ..Holder::of(HolderKind::Lasting, run, node, &found.why(&node.id))
+        }
+    }
+
+    pub fn is_for_other_copies(&self) -> bool {
+        matches!(self.found_as, FoundAs::OtherCopies | FoundAs::UnknownCopies)
+    }
+
+    /// Whether it exists only because Ebb could not ask AWS.
+    pub(crate) fn is_for_unknown_copies(&self) -> bool {
+        self.found_as == FoundAs::UnknownCopies
+    }
+
+    /// The resource of which these are copies.
+    pub fn source(&self) -> Row {
+        let mut row = self.row();
+        let unique_id = ebb_catalog::unique_ids::attribute(&self.resource_type).zip(self.unique_id.as_deref());
+        row.attributes.extend(unique_id.map(|(attribute, id)| (attribute.to_owned(), id.into())));
+        row
+    }
+
+    /// The regions in which its resource has data.
+    pub fn regions(&self) -> Vec<&str> {
+        [&self.region].into_iter().chain(&self.replicas).map(String::as_str).collect()
+    }
+
+    /// Whether the holder is data, and the marked resource may be its key. The entry then also stands for that data's snapshots and
+    /// backups.
+    pub(crate) fn may_need_a_key(&self) -> bool {
+        self.is_resource() && self.kind != HolderKind::Dependent && self.marked_type.is_none()
+    }
+}

@@ -1,0 +1,149 @@
+//! The one rule for the marks of needs, whether a teardown or a run for leftovers reads them, and whether the need was found
+//! inside a stack or between two.
+//!
+//! For example, a stack retains a database, and so its password. Another stack imports only the password, with the policy
+//! `Delete`. The mark of the password names the database, so the teardown of that stack retains the password, too. If that stack
+//! also records the database and deletes it, the password is deleted after it.
+
+pub mod choices;
+pub mod holder;
+mod in_teardown;
+mod inside;
+mod overridden;
+mod spared;
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use ebb_model::cdkd::identity::{Hash, hash};
+use ebb_model::cdkd::keys::needed_key;
+use ebb_model::cdkd::kms::{key_id, key_texts};
+use ebb_model::{Row, Run, StateDoc};
+use holder::{Gone, Holder};
+pub use in_teardown::{MarkedNeed, graph_with_holders};
+pub(crate) use in_teardown::{OwnHolders, reaches, retain, retain_for_holders, retain_for_marks};
+pub use inside::needs_inside;
+pub use overridden::{note_overridden_choices, warn_of_overridden};
+pub use spared::{FoundMark, MarkedLogs, Spared};
+
+use crate::leftovers::Entry;
+use crate::references::hash_of;
+use crate::retention::needs::own_keys;
+use crate::{Fate, Graph, Node, Retention};
+
+const ALIAS: &str = "AWS::KMS::Alias";
+
+/// A resource whose marks are read.
+pub struct Marked<'a> {
+    run: &'a Run,
+    resource_type: &'a str,
+    /// For a key: its ID. For an alias: that of its key.
+    key_id: Option<&'a str>,
+    is_confirmed: bool,
+}
+
+impl<'a> Marked<'a> {
+    pub fn of_node(run: &'a Run, Node { stack, row, .. }: &'a Node) -> Marked<'a> {
+        let is_confirmed = run.confirms_id(stack, &row.logical_id);
+        Marked { run, resource_type: &row.resource_type, key_id: key_of(row), is_confirmed }
+    }
+
+    pub(crate) fn of_entry(run: &'a Run, entry: &'a Entry) -> Marked<'a> {
+        let key_id = match entry.resource_type == ALIAS {
+            true => entry.facts.unique_id().map(|target| target.value.as_str()),
+            false => key_id(&entry.physical_id),
+        };
+        Marked { run, resource_type: &entry.resource_type, key_id, is_confirmed: entry.are_needs_overridden(run) }
+    }
+
+    /// The entries of one of its marks that still say that something needs it. What AWS has found `gone` does not.
+    pub fn needs<'h>(&self, holders: &'h [Holder], gone: &Gone) -> Vec<&'h Holder> {
+        let counts = |holder: &&Holder| {
+            // A snapshot has the key itself, and does not know the alias.
+            let is_for_it = holder.may_need_type(self.resource_type) && (self.resource_type != ALIAS || holder.is_resource());
+            let is_for_its_key = self.key_id.is_none_or(|key| holder.needs_key(key, &self.run.region));
+            holder.is_unread() || is_for_it && is_for_its_key && !self.is_confirmed && !gone.contains(holder)
+        };
+        let is_shown_by_list =
+            |holder: &Holder| holder.is_left_with_it() && self.run.is_of_leftovers() && holder.stack() == Some(self.run.key());
+        holders
+            .iter()
+            .filter(|holder| !holder.kind.is_choice() && !holder.awaits_dismissal() && !is_shown_by_list(holder))
+            .filter(counts)
+            .collect()
+    }
+}
+
+/// The ID of a key, or of the key that an alias means.
+pub fn key_of(row: &Row) -> Option<&str> {
+    match row.resource_type.as_str() {
+        ALIAS => key_id(row.properties.get("TargetKeyId")?.as_str()?),
+        name if ebb_catalog::is_kms_key(name) => key_id(row.physical_id.as_deref()?),
+        _ => None,
+    }
+}
+
+/// The ID of a key, or the name of an alias.
+pub fn key_name(row: &Row) -> Option<&str> {
+    key_id(row.physical_id.as_deref().filter(|_| row.resource_type.starts_with("AWS::KMS::"))?)
+}
+
+/// The mark under the ID of a key, if that ends with the key. The replicas of a multi-Region key share theirs.
+pub fn own_key_mark(row: &Row) -> Option<String> {
+    key_name(row).filter(|id| row.resource_type != ALIAS && !id.starts_with("mrk-")).map(needed_key)
+}
+
+/// The marks that data has written for a key or an alias of the run, by the names with which it knew them.
+pub fn key_marks(graph: &Graph, node: &Node) -> Vec<String> {
+    match key_name(&node.row) {
+        None => Vec::new(),
+        Some(alias) if node.row.resource_type == ALIAS => vec![needed_key(alias)],
+        Some(_) => own_keys(graph).into_iter().filter(|(key, _)| key.id == node.id).map(|(_, name)| needed_key(name)).collect(),
+    }
+}
+
+/// The orphans with data in these states, which are by stack. They stay in AWS whatever their policies say.
+pub fn orphaned_data(states: &BTreeMap<&str, &StateDoc>, candidates: Vec<Node>) -> Vec<Node> {
+    let recorded = states.iter().flat_map(|(stack, state)| state.orphaned_data().into_iter().map(|row| Node::new(stack, row)));
+    let mut orphans: Vec<Node> = Vec::new();
+    // Two orphans can have one logical ID, and their dependencies are not among them.
+    for mut orphan in recorded.chain(candidates).filter(|orphan| orphan.row.has_data()) {
+        orphan.row.dependencies.clear();
+        if orphans.iter().any(|other| other.id == orphan.id) {
+            orphan.id = format!("{}@{}", orphan.id, orphans.len());
+        }
+        orphans.push(Node { fate: Fate::Retain(Retention::Policy), ..orphan });
+    }
+    orphans
+}
+
+/// The IDs of the keys that these resources name only in their `observedProperties`.
+pub fn only_observed_keys(rows: &[&Row]) -> BTreeSet<String> {
+    let observed = rows.iter().flat_map(|row| &row.observed_keys).filter_map(|text| key_id(text));
+    let mut keys: BTreeSet<String> = observed.filter(|id| !id.starts_with("alias/")).map(str::to_owned).collect();
+    if !keys.is_empty() {
+        let named = rows.iter().flat_map(|row| &row.properties).flat_map(|(name, value)| key_texts(name, value));
+        for id in named.filter_map(key_id) {
+            keys.remove(id);
+        }
+    }
+    keys
+}
+
+/// What the index has of a state that records this key.
+pub fn key_hash(key_id: &str) -> Hash {
+    hash_of(key_id)
+}
+
+/// What the index has of a state that records this alias.
+pub fn alias_hashes(alias: &str, region: &str) -> BTreeSet<Hash> {
+    ebb_model::cdkd::identity::identity_hashes(&ebb_model::cdkd::state::bare_row("", ALIAS, alias), region)
+}
+
+/// Cuts `all` to the `most` that one run can ask AWS about. Each run takes others, so that none waits for ever.
+pub fn some_to_ask<T>(mut all: Vec<T>, most: usize, run: &Run, id: impl Fn(&T) -> &str) -> Vec<T> {
+    if all.len() > most {
+        all.sort_by_cached_key(|one| hash([run.run_id.as_str(), id(one)]));
+        all.truncate(most);
+    }
+    all
+}

@@ -1,0 +1,116 @@
+//! Judges the marks of the resources that a teardown would delete.
+
+use std::collections::BTreeSet;
+
+use ebb_model::{RequestOption, Run, StackKey};
+
+use super::{Marked, MarkedNeed, OwnHolders, choices};
+use crate::marks::holder::{Gone, Holder, HolderKind};
+use crate::retention::causes::disposition::{Reasons, released};
+use crate::{Fate, Node};
+
+/// A mark of one of the resources.
+pub struct FoundMark {
+    /// The position of the resource.
+    pub node: usize,
+    pub path: String,
+    pub stored: Vec<Holder>,
+    /// Entries that count as if the mark had them.
+    pub unwritten: Vec<Holder>,
+}
+
+/// What the marks say about the resources of a run.
+#[derive(Debug, Default)]
+pub struct Spared {
+    /// Those that `deleteRetained` would delete.
+    pub released: Reasons,
+    /// Those that an earlier choice retains, whatever their policies say.
+    pub requested: Reasons,
+    /// Those that a retained resource of another stack needs.
+    pub needed: Reasons,
+    /// Those that are the network or the container of such a resource. They stay in the state.
+    pub occupied: Reasons,
+    /// The resources of a rollback journal that a list of leftovers or `retained.json` names. They have no mark.
+    pub left_on_purpose: Reasons,
+    /// What other data needs, or a resource that the run records itself. The first record decides about these.
+    pub for_data: Vec<MarkedNeed>,
+    /// Those that someone has dismissed, or has named in `retainResources`, in any stack and life.
+    pub chosen: Reasons,
+    /// All that have a mark.
+    pub marked: BTreeSet<String>,
+}
+
+/// What the marks say about the log groups of a run's writers.
+#[derive(Debug, Default)]
+pub struct MarkedLogs {
+    /// Those that someone has dismissed, or has named in `retainResources`.
+    pub chosen: BTreeSet<String>,
+    /// The stacks whose lists may have one of them as retained.
+    pub lists: Vec<StackKey>,
+}
+
+impl Spared {
+    /// What is `gone` does not count in a mark.
+    pub fn of(run: &Run, nodes: &[Node], found: Vec<FoundMark>, gone: &Gone) -> Spared {
+        let released = released(nodes, run);
+        let own = OwnHolders::among(nodes, &run.region);
+        let mut spared = Spared::default();
+        for FoundMark { node: n, path, stored, unwritten } in found {
+            let node = &nodes[n];
+            if !stored.is_empty() {
+                spared.marked.insert(node.id.clone());
+            }
+            let mut holders = [stored, unwritten].concat();
+            holders.retain(|holder| !holder.is_about_another(&node.row, &run.region) && !gone.contains(holder));
+            holders.retain(|holder| !holder.is_left_with_it() || own.find(holder).is_none());
+            holders.retain(|holder| !holder.yields_to_stack_of(run, node));
+            if run.confirms_id(&node.stack, &node.row.logical_id) {
+                holders.retain(|holder| holder.is_unread() && released.contains(&n));
+            } else if let Some(holder) = holders.iter().find(|holder| choices::binds(holder, run, &node.row)) {
+                spared.requested.insert(node.id.clone(), choices::describe(holder, &path, run));
+            }
+            let choice = holders.iter().find(|holder| holder.kind.is_choice());
+            if let Some(choice) = choice {
+                spared.chosen.insert(node.id.clone(), choice.reason(&path, run));
+            }
+            let mut needs = Marked::of_node(run, node).needs(&holders, gone);
+            for &holder in needs.iter().filter(|holder| !holder.is_unread()) {
+                spared.add_need(run, &own, MarkedNeed { id: node.id.clone(), path: path.clone(), holder: holder.clone() });
+            }
+            // If the run retains such a resource after all, the first record retains what it needs.
+            needs.retain(|holder| {
+                !own.find(holder).is_some_and(|by| Fate::of(run, &nodes[by].stack, &nodes[by].row).is_deleted())
+            });
+            if let Some(holder) = choice.or(needs.first().copied()).filter(|_| released.contains(&n)) {
+                spared.released.insert(node.id.clone(), with_way_out(holder, &path, run));
+            }
+        }
+        spared
+    }
+
+    fn add_need(&mut self, run: &Run, own: &OwnHolders<'_>, need: MarkedNeed) {
+        let why = with_way_out(&need.holder, &need.path, run);
+        match (need.holder.kind == HolderKind::Dependent, own.find(&need.holder)) {
+            // Its row in this run tells where it is now.
+            (true, Some(_)) if need.holder.is_inside => {}
+            (true, None) if need.holder.is_inside => _ = self.occupied.entry(need.id).or_insert(why),
+            (true, None) => _ = self.needed.entry(need.id).or_insert(why),
+            _ => self.for_data.push(need),
+        }
+    }
+}
+
+fn with_way_out(holder: &Holder, path: &str, run: &Run) -> String {
+    let offer = run.offer(RequestOption::ConfirmResources.field(), ". With confirmResources, a teardown deletes it");
+    holder.reason(path, run) + if holder.is_unread() { "" } else { offer }
+}
+
+impl MarkedLogs {
+    /// Adds the mark of the group `name`.
+    pub fn add(&mut self, name: &str, holders: &[Holder]) {
+        if holders.iter().any(|holder| holder.kind.is_choice() || holder.is_unread()) {
+            self.chosen.insert(name.to_owned());
+        }
+        self.lists.extend(holders.iter().filter(|holder| holder.is_of_retained_logs()).filter_map(Holder::stack));
+    }
+}

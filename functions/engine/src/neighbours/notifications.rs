@@ -1,0 +1,38 @@
+//! The entries that stacks have in the notifications of one bucket. CDK's handler can remove those of another stack.
+
+use ebb_model::Row;
+use ebb_model::cdkd::identity::{Hash, hash};
+use ebb_model::cdkd::resource::is_true;
+use serde_json::Value;
+
+const NOTIFICATIONS: &str = "Custom::S3BucketNotifications";
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Entries {
+    pub(super) bucket: String,
+    /// Only those with the `StackId` that cdkd makes of this logical ID. `None` for all.
+    logical_id: Option<String>,
+}
+
+impl Entries {
+    /// The entries that the resource has.
+    pub(super) fn of(row: &Row) -> Option<Entries> {
+        let bucket = row.properties.get("BucketName").and_then(Value::as_str).filter(|_| row.resource_type == NOTIFICATIONS)?;
+        Some(Entries { bucket: bucket.to_owned(), logical_id: Some(row.logical_id.clone()) })
+    }
+
+    /// The entries that its handler removes. If its stack has created the bucket, these are all.
+    pub(super) fn removed_by(row: &Row) -> Option<Entries> {
+        let is_managed = row.properties.get("Managed").is_none_or(|managed| is_true(Some(managed)));
+        Entries::of(row).map(|own| Entries { logical_id: own.logical_id.filter(|_| !is_managed), ..own })
+    }
+
+    pub(super) fn include(&self, other: &Entries) -> bool {
+        self.bucket == other.bucket && (self.logical_id.is_none() || self.logical_id == other.logical_id)
+    }
+
+    /// For the index.
+    pub(super) fn hash(&self) -> Hash {
+        hash([NOTIFICATIONS, &self.bucket])
+    }
+}

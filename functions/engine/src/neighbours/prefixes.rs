@@ -1,0 +1,83 @@
+//! The prefixes of a bucket. cdkd has no list of them, so the keys of the states tell.
+
+use ebb_model::cdkd::keys::{REGISTRY_FOLDER, parse_state_key};
+use ebb_model::is_region;
+use ebb_model::text::glob;
+use globset::{Error, GlobSet};
+
+/// The prefix of the state with this key. `None` for every other key. A prefix can contain slashes.
+pub fn prefix_of(key: &str) -> Option<&str> {
+    let (above, last) = key.strip_suffix("/state.json")?.rsplit_once('/')?;
+    let regional = above.rsplit_once('/').filter(|_| is_region(last));
+    let prefix = regional.map_or(above, |(prefix, _)| prefix);
+    parse_state_key(prefix, key).map(|_| prefix)
+}
+
+/// Whether a folder at the top of the bucket can contain states. Ebb's and cdkd's own folders do not, and they can be large.
+pub fn can_have_states(folder: &str) -> bool {
+    !["ebb/", "custom-resource-responses/", REGISTRY_FOLDER].contains(&folder)
+}
+
+/// The prefixes whose states are no neighbours, such as backups: the parameter `IgnorePrefixes`.
+#[derive(Clone, Debug, Default)]
+pub struct IgnoredPrefixes {
+    patterns: GlobSet,
+    /// The installation's own prefix is never ignored. Otherwise a teardown of a backup could delete the resources of a protected
+    /// stack.
+    own: String,
+}
+
+impl IgnoredPrefixes {
+    /// A slash at the end of a pattern does not count, so `/` is the empty prefix.
+    pub(crate) fn patterns(patterns: &[String]) -> Result<GlobSet, Error> {
+        glob::exact(&Vec::from_iter(patterns.iter().map(|pattern| pattern.trim_end_matches('/').to_owned())))
+    }
+
+    pub(crate) fn new(patterns: GlobSet, own: &str) -> Self {
+        IgnoredPrefixes { patterns, own: own.to_owned() }
+    }
+
+    /// Whether a pattern matches the prefix, or a folder that it is in.
+    pub fn contains(&self, prefix: &str) -> bool {
+        let mut folders = prefix.match_indices('/').map(|(at, _)| &prefix[..at]).chain([prefix]);
+        prefix != self.own && folders.any(|folder| self.patterns.is_match(folder))
+    }
+
+    /// Whether every prefix in the folder is ignored. `folder` ends with a slash.
+    pub fn covers(&self, folder: &str) -> bool {
+        !self.own.starts_with(folder) && self.contains(folder.strip_suffix('/').unwrap_or(folder))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_key_of_a_state_tells_its_prefix() {
+        for (key, prefix) in [
+            ("cdkd/S/us-east-1/state.json", Some("cdkd")),
+            ("teams/b/S~Child/us-gov-west-1/state.json", Some("teams/b")),
+            ("teams/b/S/state.json", Some("teams/b")),
+            ("/S/us-east-1/state.json", Some("")),
+            ("cdkd/state.json", None),
+            ("cdkd/_index/us-east-1/state.json", None),
+            ("cdkd/S/us-east-1/lock.json", None),
+        ] {
+            assert_eq!(prefix_of(key), prefix, "{key}");
+        }
+    }
+
+    #[test]
+    fn a_pattern_ignores_a_prefix_and_those_below_it() {
+        let ignored =
+            IgnoredPrefixes::new(IgnoredPrefixes::patterns(&["backup/".into(), "teams/old-*".into()]).unwrap(), "backup/live");
+        assert!(!ignored.contains("backup/live") && !ignored.covers("backup/") && ignored.covers("teams/old-a/"));
+        for prefix in ["backup", "backup/2026/cdkd", "teams/old-a"] {
+            assert!(ignored.contains(prefix), "{prefix}");
+        }
+        for prefix in ["backups", "Backup", "teams", "teams/b", "cdkd/backup", ""] {
+            assert!(!ignored.contains(prefix), "{prefix}");
+        }
+    }
+}

@@ -1,0 +1,21 @@
+//! The proof that a request has ordered a loss of data. A warning of such a loss needs one, and only this module makes it.
+
+use crate::plan::foreseen::Effect;
+use crate::{Node, ResourceRecord, RunRecord};
+
+#[derive(Clone, Copy, Debug)]
+pub struct Confirmed(());
+
+impl RunRecord {
+    /// `None` unless `confirmResources` overrides the needs and the doubts about this resource.
+    pub(crate) fn confirmation(&self, node: &Node) -> Option<Confirmed> {
+        self.overrides_needs_of(node).then_some(Confirmed(()))
+    }
+}
+
+impl ResourceRecord {
+    /// `None` unless the request overrides a saving or a dismissal of this resource.
+    pub(crate) fn confirmation_of_choice(&self) -> Option<Confirmed> {
+        self.foreseen.effects.contains(&Effect::OverridesChoice).then_some(Confirmed(()))
+    }
+}

@@ -1,0 +1,63 @@
+//! What a run has to do in the bucket besides the states of its resources. The states do not tell it once they are deleted.
+
+use std::collections::BTreeSet;
+
+use ebb_model::cause::refusal::User;
+use ebb_model::cdkd::state::RetainedResource;
+use ebb_model::json::is_default;
+use serde::{Deserialize, Serialize};
+
+use super::RunRecord;
+use crate::{Node, Status};
+
+#[serde_with::apply(_ => #[serde(skip_serializing_if = "is_default")])]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "testing", derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase", default)]
+pub struct Remains {
+    /// The stacks whose rollback journals record resources.
+    pub journals: BTreeSet<String>,
+    /// Nested stacks that no parent lists and that have no resources. Their states are deleted with that of the run's stack.
+    pub empty_stacks: BTreeSet<String>,
+    /// Nested stacks that no parent lists and whose states stay.
+    pub stray_stacks: BTreeSet<String>,
+    /// The resources (`stack/LogicalId`) that belong into `retained.json` if they are retained.
+    pub adoptable: BTreeSet<String>,
+    /// The stacks to tear down before a container of this one can be deleted, in their order.
+    pub occupants: Vec<User>,
+    /// In a dry run: the resources (`stack/LogicalId`) that it would delete, and at which an earlier teardown has failed.
+    pub failed_before: BTreeSet<String>,
+}
+
+impl RunRecord {
+    /// Notes, after each look at the neighbours, which resources belong into `retained.json`. An entry lets the next deployment adopt the resource,
+    /// so none gets one that may be someone else's: one that another stack records, or that `retainResources` names, which is the
+    /// way out for a resource that was created again or changed.
+    pub fn note_adoptable(&mut self, nodes: &[Node], is_shared: impl Fn(&str) -> bool) {
+        // The data of another stack can still retain a key.
+        let may_stay = |node: &&Node| {
+            self.resources
+                .get(&node.id)
+                .is_some_and(|row| row.status == Status::Retained || ebb_catalog::is_kms_key(&row.resource_type))
+        };
+        // A deployment has taken such data over since the choice, so the next one may. Only the first look has that fate.
+        let is_adopted = |node: &Node| node.is_adopted_after_choice() || self.remains.adoptable.contains(&node.id);
+        let is_own = |node: &&Node| (!node.fate.is_retained_by_request() || is_adopted(node)) && !is_shared(&node.id);
+        let adoptable = nodes.iter().filter(may_stay).filter(is_own).filter(|node| node.row.belongs_in_retained_file());
+        self.remains.adoptable = adoptable.map(|node| node.id.clone()).collect();
+    }
+
+    /// The retained resources of a stack, for its `retained.json`.
+    pub fn retained_in<'a>(&'a self, stack: &'a str) -> Vec<RetainedResource<'a>> {
+        let retained = self.in_stack(stack).filter(|(_, row)| row.status == Status::Retained);
+        let resources = retained.map(|(logical_id, row)| RetainedResource {
+            logical_id,
+            resource_type: &row.resource_type,
+            physical_id: &row.physical_id,
+            is_listed: row.is_retained()
+                && row.shared.is_none()
+                && self.remains.adoptable.contains(&format!("{stack}/{logical_id}")),
+        });
+        resources.collect()
+    }
+}

@@ -1,0 +1,88 @@
+//! The one way in which a resource comes to stay: it gets its status and its reason together.
+
+use ebb_model::{Code, Millis, Reason, RunResult, text};
+
+use super::status::{IllegalTransition, reopening};
+use crate::{ResourceRecord, RunRecord, Status};
+
+impl ResourceRecord {
+    /// Retains, blocks, skips or fails the resource. Nothing else retains one.
+    pub(crate) fn settle(&mut self, to: Status, reason: Reason, why: &str, now: Millis) -> Result<(), IllegalTransition> {
+        self.change(to, now)?;
+        self.reason = Some(reason);
+        self.message = Some(text::display(why)).filter(|message| !message.is_empty());
+        Ok(())
+    }
+
+    /// The result of a preflight check that is in flight does not count any more.
+    fn forget_check(&mut self) -> Result<(), IllegalTransition> {
+        if self.is_open() {
+            self.goes_with_target = false;
+            self.started_at = 0;
+            self.wave = 0;
+        }
+        if std::mem::take(&mut self.preflight) { self.change(Status::Waiting, 0) } else { Ok(()) }
+    }
+}
+
+impl RunRecord {
+    /// Settles the resource `stack/LogicalId`, whose delete has not begun.
+    pub fn settle(&mut self, id: &str, to: Status, code: Code, why: &str) {
+        let Some(row) = self.resources.get_mut(id) else { return };
+        let changed = row.forget_check().and_then(|()| row.settle(to, code.into(), why, self.at));
+        self.stop_if_illegal(id, changed);
+    }
+
+    /// Forgets all that the run has decided about a resource. If its delete is running, has succeeded or has failed, it stops the run.
+    pub(crate) fn reopen(&mut self, id: &str) {
+        let Some(row) = self.resources.get_mut(id) else { return };
+        if let Err(illegal) = reopening(row.status, row.started_at > 0) {
+            return self.stop_if_illegal(id, Err(illegal));
+        }
+        let ResourceRecord { resource_type, physical_id, construct_path, is_remnant, .. } = std::mem::take(row);
+        *row = ResourceRecord { resource_type, physical_id, construct_path, is_remnant, ..ResourceRecord::default() };
+    }
+
+    /// An illegal change is a bug in Ebb. The run starts no more deletes, because one of them may be wrong.
+    pub(crate) fn stop_if_illegal(&mut self, id: &str, changed: Result<(), IllegalTransition>) {
+        if let Err(illegal) = changed {
+            self.run_error.get_or_insert(RunResult::Error.because(format!("{id}: {illegal}")));
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_resource_whose_delete_has_not_begun_can_be_reopened() {
+        use Status::{Deleted, Failed, InFlight, InProgress, Retained, Skipped, Waiting};
+        for (status, started_at, afterwards) in [
+            (Retained, 0, Waiting),
+            (Skipped, 0, Waiting),
+            (Failed, 5, Failed),
+            (InFlight, 5, InFlight),
+            (InProgress, 5, InProgress),
+            (Deleted, 0, Deleted),
+        ] {
+            let mut record = RunRecord::default();
+            record.resources.insert("Shop/Key".into(), ResourceRecord { status, started_at, ..ResourceRecord::default() });
+            record.reopen("Shop/Key");
+            assert_eq!((record.resources["Shop/Key"].status, record.run_error.is_none()), (afterwards, afterwards == Waiting));
+        }
+    }
+
+    #[test]
+    fn to_retain_a_resource_whose_delete_has_begun_stops_the_run() {
+        for (preflight, status) in [(true, Status::Retained), (false, Status::InFlight)] {
+            let mut record = RunRecord::default();
+            let row = ResourceRecord { status: Status::InFlight, preflight, ..ResourceRecord::default() };
+            record.resources.insert("Shop/Orders".into(), row);
+            record.settle("Shop/Orders", Status::Retained, Code::StillNeeded, "Api uses it");
+            assert_eq!(record.resources["Shop/Orders"].status, status);
+            let expected = (!preflight).then_some("Shop/Orders: a resource that is InFlight cannot become Retained");
+            assert_eq!(record.run_error.as_ref().map(|error| error.message.as_str()), expected);
+        }
+    }
+}

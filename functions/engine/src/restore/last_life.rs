@@ -1,0 +1,303 @@
+//! Which leftovers matter to whoever deploys a deleted stack again.
+//!
+//! For example, a preview was deployed in May and in June, and swept after each. In July a push has failed, and its rollback has
+//! retained a user pool. The list has three pools. Only that of June belongs into the import.
+
+use std::collections::BTreeMap;
+
+use ebb_catalog::is_custom_resource;
+use ebb_catalog::parts::is_item_of_pool;
+use ebb_model::cdkd::history::BUCKET;
+use ebb_model::request::label::{ShortNames, is_argument};
+use ebb_model::request::split_id;
+
+use super::since::Since;
+use crate::leftovers::{Entry, Kind, LOG_GROUP, LeftBy, Lives, Sort, Undeployed};
+use crate::restore::ways_back::{Comeback, LastPush, OldLogs, SavedForRestore, WithData};
+
+pub struct LastLife<'a> {
+    stack: &'a str,
+    /// All entries of the list that no state records, also the dismissed ones.
+    all: &'a [Entry],
+    /// Those that the life and the failed ones after it have left, the oldest first.
+    entries: Vec<&'a Entry>,
+    /// The whole list.
+    listed: &'a [Entry],
+    since: &'a Since,
+    names: ShortNames,
+    pub last_push: LastPush,
+}
+
+impl<'a> LastLife<'a> {
+    /// The latest life that had a successful deployment. If cdkd's events show none, each logical ID has its latest entry.
+    pub fn of(stack: &'a str, all: &'a [Entry], listed: &'a [Entry], since: &'a Since) -> Self {
+        // After its import, the life must not give way to an older one.
+        let imported = listed.iter().filter(|entry| since.records(entry));
+        let deployed = all.iter().chain(imported).filter(|entry| shows_a_life(entry, stack) && entry.facts.undeployed.is_none());
+        let teardown = deployed.map(|entry| entry.run_id.as_str()).max().unwrap_or_default();
+        let mut entries = Vec::new();
+        for entry in all.iter().filter(|entry| !matches!(entry.kind, Kind::LogGroup | Kind::PendingDeletion)) {
+            // A teardown that did not finish has listed its snapshots and the data of its nested stacks before the last one.
+            if *entry.run_id >= *teardown || entry.is_copy() || entry.origin().0 != stack {
+                entries.push(entry);
+            }
+        }
+        entries.sort_by_key(|entry| &entry.run_id);
+        let last_push = since.last_push(stack, &entries);
+        LastLife { stack, all, entries, listed, since, last_push, names: ShortNames::among(stack, all.iter().map(Entry::named)) }
+    }
+
+    /// `table Orders`.
+    pub fn name_of(&self, entry: &Entry) -> String {
+        entry.with_noun(&self.names.of(self.stack, &entry.id))
+    }
+
+    /// The entries at whose names the next deployment fails.
+    pub fn in_the_way(&self) -> Vec<&'a Entry> {
+        if self.last_push == LastPush::Succeeded {
+            return Vec::new();
+        }
+        self.entries.iter().copied().filter(|entry| entry.takes_name() && !self.has_new_copy(entry)).collect()
+    }
+
+    /// Its logical and its physical ID, if a deployment without the old data can take it over.
+    pub fn import_without_data(&self, entry: &Entry) -> Option<(String, String)> {
+        let fits = self.can_be_imported(entry) && !entry.is_data_for_choices();
+        fits.then(|| (entry.origin().1.to_owned(), entry.physical_id.clone()))
+    }
+
+    /// `None` if the life has left no data, and nothing in the way that an import could take.
+    pub fn with_data(&self) -> Option<WithData> {
+        let own = self.own();
+        if !own.iter().any(|entry| entry.sort() == Sort::Data || entry.takes_name() || is_item_of_pool(&entry.resource_type)) {
+            return None;
+        }
+        let mut way = WithData::default();
+        for entry in &own {
+            let is_data = entry.is_data_for_choices();
+            // An orphan is deleted only with a confirmation anyway.
+            let needs_saving = is_data && !entry.is_saved() && !entry.dismissed && entry.cause != Some(LeftBy::Orphan);
+            if !self.can_be_imported(entry) {
+                way.not_restored.extend(is_data.then(|| self.why_not_restored(entry)));
+            } else if self.has_new_copy(entry) {
+                way.two_copies.extend(is_data.then(|| self.name_of(entry)));
+            } else {
+                way.import.insert(entry.origin().1.to_owned(), entry.physical_id.clone());
+                way.undo.extend(needs_saving.then(|| name_to_undo(entry)));
+                way.has_saved |= entry.is_saved();
+                if !is_data && !is_item_of_pool(&entry.resource_type) {
+                    way.replaceable.push(entry.origin().1.to_owned());
+                }
+                way.restored.extend((entry.sort() == Sort::Data).then(|| self.name_of(entry)));
+                let was_pushed = self.last_push == LastPush::RolledBack || entry.notes.wanted_at.is_some();
+                if was_pushed && entry.resource_type == BUCKET && !entry.facts.needs.is_empty() {
+                    way.with_other_key.push(self.name_of(entry));
+                    way.old_keys.extend(old_key(entry, &own).map(|key| (entry.physical_id.clone(), key)));
+                }
+            }
+            if needs_saving {
+                way.retain.push(self.name_to_retain(entry));
+            }
+        }
+        for entry in self.in_the_way() {
+            if !way.import.contains_key(entry.origin().1) || entry.origin().0 != self.stack {
+                way.still_in_the_way.push(self.name_of(entry));
+            }
+        }
+        let of_life = own.iter().filter(|entry| shows_a_life(entry, self.stack)).map(|entry| entry.left_at).min();
+        way.deleted_at = of_life.or(own.iter().map(|entry| entry.left_at).max())?;
+        way.has_other_lives = self.other_data().into_iter().any(|entry| self.is_of_other_life(entry));
+        Some(way)
+    }
+
+    /// The data whose saving the `way` undoes.
+    pub fn undone(&self, way: &WithData, id_of: impl Fn(&Entry) -> String) -> Vec<SavedForRestore> {
+        let own = self.own();
+        let mut undone = Vec::new();
+        for entry in own.iter().filter(|entry| self.is_in_import(entry) && way.undo.contains(&name_to_undo(entry))) {
+            let is_name_shared = own.iter().any(|other| other.id != entry.id && other.physical_id == entry.physical_id);
+            let to_undo = if is_name_shared { entry.origin().1.to_owned() } else { name_to_undo(entry) };
+            undone.push(SavedForRestore { id: id_of(entry), to_save: self.name_to_retain(entry), to_undo });
+        }
+        undone.retain(|data| way.retain.contains(&data.to_save));
+        undone
+    }
+
+    /// The data of the `way` that is saved after its undo.
+    pub fn stays_saved(&self, way: &WithData) -> Vec<String> {
+        let mut names = Vec::new();
+        for entry in self.own() {
+            let is_saved = entry.is_saved() || way.retain.contains(&self.name_to_retain(entry));
+            let is_undone = self.is_in_import(entry) && way.undo.contains(&name_to_undo(entry));
+            if is_saved && !is_undone {
+                names.push(self.name_of(entry));
+            }
+        }
+        names
+    }
+
+    /// The imports of the `way` that have depended on something that is neither imported nor deployed.
+    pub fn referring_to_deleted(&self, way: &WithData, lives: &Lives) -> Vec<String> {
+        let state = self.since.states.get(self.stack);
+        let exists = |id: &String| way.import.contains_key(id) || state.is_some_and(|state| state.contains(id));
+        let mut names = Vec::new();
+        for entry in self.own().into_iter().filter(|entry| self.is_in_import(entry)) {
+            if lives.saved_row(entry).is_some_and(|row| !row.dependencies.iter().all(exists)) {
+                names.push(self.name_of(entry));
+            }
+        }
+        names
+    }
+
+    /// Whether the resource with this `stack/LogicalId` is left, or has left a snapshot, or is in a state again.
+    pub(super) fn has_data_of(&self, id: &str) -> bool {
+        let (stack, logical_id) = split_id(self.stack, id);
+        self.own().iter().any(|entry| entry.id == id)
+            || self.since.states.get(stack).is_some_and(|state| state.contains(logical_id))
+    }
+
+    /// The data that is neither of this life nor of another one.
+    pub fn left_out(&self) -> Vec<String> {
+        self.other_data().into_iter().filter(|entry| !self.is_of_other_life(entry)).map(|entry| self.name_of(entry)).collect()
+    }
+
+    pub fn exposed(&self) -> Vec<String> {
+        let is_exposed = |entry: &&Entry| entry.is_exposed_to_push() && self.last_push != LastPush::Succeeded;
+        self.own().into_iter().filter(is_exposed).map(|entry| self.name_of(entry)).collect()
+    }
+
+    pub fn deleted_since(&self) -> Vec<String> {
+        self.all.iter().filter(|entry| self.since.has_deleted(entry)).map(|entry| self.name_of(entry)).collect()
+    }
+
+    /// The log groups of functions that are in the way. One has a cause unless the list shows that it stays only for its policy.
+    pub fn old_logs(&self, comeback: Comeback) -> Vec<OldLogs> {
+        let mut groups = Vec::new();
+        if !matches!(comeback, Comeback::Undeployed | Comeback::Imported) {
+            return groups;
+        }
+        let in_the_way = self.in_the_way();
+        for entry in self.listed.iter().filter(|entry| entry.takes_name() && !self.has_new_copy(entry)) {
+            let Some(function) = function_of(entry) else { continue };
+            // A deployment that has failed at the group has created its function, which hides the entry.
+            let is_hidden = self.since.has_id(entry, function) && !self.since.has_id(entry, &entry.physical_id);
+            if !in_the_way.contains(&entry) && !is_hidden {
+                continue;
+            }
+            let why_it_stays = if entry.dismissed || entry.is_saved() {
+                Some("someone has saved it".to_owned())
+            } else if entry.cause != Some(LeftBy::DeletionPolicy) {
+                Some(entry.why.clone())
+            } else if !is_hidden && !entry.notes.used_by.is_empty() {
+                Some("a stack has used it lately".to_owned())
+            } else {
+                None
+            };
+            groups.push(OldLogs {
+                what: self.name_of(entry),
+                name: entry.physical_id.clone(),
+                left_at: entry.left_at,
+                why_it_stays,
+            });
+        }
+        groups
+    }
+
+    fn other_data(&self) -> Vec<&'a Entry> {
+        let own = self.own();
+        let data = self.all.iter().filter(|entry| entry.sort() == Sort::Data && entry.kind != Kind::PendingDeletion);
+        data.filter(|entry| !own.contains(entry) && !self.since.has_deleted(entry)).collect()
+    }
+
+    fn is_of_other_life(&self, entry: &Entry) -> bool {
+        shows_a_life(entry, self.stack) && !entry.is_of_failed_deployment()
+    }
+
+    /// One entry of each kind for each logical ID, without what failed deployments have created.
+    fn own(&self) -> Vec<&'a Entry> {
+        let mut latest = BTreeMap::new();
+        for entry in self.entries.iter().copied().filter(|entry| !entry.is_of_failed_deployment() && !comes_back_by_itself(entry))
+        {
+            latest.insert((&entry.id, entry.kind), entry);
+        }
+        latest.into_values().filter(|entry| !self.since.has_deleted(entry)).collect()
+    }
+
+    fn can_be_imported(&self, entry: &Entry) -> bool {
+        let has_id = !entry.physical_id.is_empty() && !is_custom_resource(&entry.resource_type);
+        is_of_template(entry, self.stack) && has_id && entry.nested_stack().is_none() && function_of(entry).is_none()
+    }
+
+    fn is_in_import(&self, entry: &Entry) -> bool {
+        self.can_be_imported(entry) && !self.has_new_copy(entry)
+    }
+
+    fn has_new_copy(&self, entry: &Entry) -> bool {
+        let (stack, logical_id) = entry.origin();
+        self.since.states.get(stack).is_some_and(|state| state.contains(logical_id))
+    }
+
+    fn why_not_restored(&self, entry: &Entry) -> String {
+        let why = match entry.origin().0 {
+            _ if entry.is_copy() => "",
+            stack if stack != self.stack || entry.nested_stack().is_some() => " (nested)",
+            _ => " (renamed, replaced or removed)",
+        };
+        self.name_of(entry) + why
+    }
+
+    /// A logical ID would also save the copies of other lives, for good. The name of an entry ends with its import, but a restore may
+    /// save its data again after that.
+    fn name_to_retain(&self, entry: &Entry) -> String {
+        let has_namesake = self.has_new_copy(entry) || self.all.iter().any(|other| other.id == entry.id && other != entry);
+        if has_namesake && self.is_in_import(entry) && is_argument(&entry.physical_id) {
+            return entry.physical_id.clone();
+        }
+        if has_namesake || !is_of_template(entry, self.stack) { entry.name_in_run() } else { entry.origin().1.to_owned() }
+    }
+}
+
+/// The key of a bucket among the entries of its life.
+fn old_key(bucket: &Entry, life: &[&Entry]) -> Option<String> {
+    let is_its_key =
+        |entry: &&&Entry| ebb_catalog::is_kms_key(&entry.resource_type) && bucket.facts.needs.contains(&entry.physical_id);
+    life.iter().find(is_its_key).map(|key| key.physical_id.clone())
+}
+
+/// The name in AWS cannot mean other data. If `ebb` would misread it, the import has given the data its logical ID.
+fn name_to_undo(entry: &Entry) -> String {
+    if is_argument(&entry.physical_id) { entry.physical_id.clone() } else { entry.origin().1.to_owned() }
+}
+
+/// Whether the last template of the outermost stack had it. Only the ID of a replaced or half-created resource has an `@`.
+fn is_of_template(entry: &Entry, stack: &str) -> bool {
+    entry.kind == Kind::Retained && !entry.facts.was_candidate && entry.origin().0 == stack && !entry.id.contains('@')
+}
+
+fn shows_a_life(entry: &Entry, stack: &str) -> bool {
+    let is_thing = entry.resource_type != LOG_GROUP && !is_custom_resource(&entry.resource_type);
+    is_of_template(entry, stack) && is_thing && !comes_back_by_itself(entry)
+}
+
+/// A deployment sets a setting of the account again, and gives a function its log group. An import would record the name of that
+/// group unresolved, so that each later push would try to replace it.
+fn comes_back_by_itself(entry: &Entry) -> bool {
+    function_of(entry).is_some() || ebb_catalog::is_account_setting(&entry.resource_type)
+}
+
+/// For the log group of a function.
+fn function_of(entry: &Entry) -> Option<&str> {
+    entry.physical_id.strip_prefix("/aws/lambda/").filter(|_| entry.resource_type == LOG_GROUP)
+}
+
+impl Entry {
+    fn is_of_failed_deployment(&self) -> bool {
+        let is_rolled_back = self.facts.last_seen == Some(ebb_model::cdkd::history::LastSeen::RolledBack);
+        let is_unproven = self.kind == Kind::Orphan && !self.facts.was_candidate;
+        is_rolled_back
+            || is_unproven
+            || self.facts.is_of_cancelled_deployment()
+            || self.facts.undeployed == Some(Undeployed::CreatedInVain)
+            || ebb_model::cdkd::state::is_journal_id(&self.id)
+    }
+}

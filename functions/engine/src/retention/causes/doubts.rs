@@ -1,0 +1,145 @@
+//! Data about which Ebb has a doubt is retained as if it had `Retain`, and the rest of the stack is deleted. A warning would not do,
+//! because a sweep or a pipeline reads none.
+//!
+//! For example, only the policy of a bucket gives a role of `Platform` access to it. The bucket is retained and its policy is
+//! deleted, so the reader notices. A later run with `deleteRetained` deletes the bucket, so that role holds nothing for ever.
+
+use std::collections::BTreeMap;
+
+use ebb_catalog::parts::is_store;
+use ebb_model::cdkd::history::PastRun;
+use ebb_model::{Code, Millis, RequestOption, Row, Run, StateDoc, text};
+
+use super::disposition::Reasons;
+use super::whole;
+use crate::leftovers::LOG_GROUP;
+use crate::neighbours::shared_with_accounts;
+use crate::retention::needs::{outside_key_holders, own_keys};
+use crate::{Fate, Graph, Node, RunRecord, Status};
+
+/// The first schema in which cdkd records a `DeletionPolicy`.
+const WITH_POLICIES: u64 = 5;
+
+/// Retains the `doubtful` resources, unless the request confirms them.
+pub(super) fn retain(record: &mut RunRecord, graph: &Graph, doubtful: &Reasons) {
+    if doubtful.is_empty() {
+        return;
+    }
+    let offer = record.run.offer(RequestOption::ConfirmResources.field(), ". With confirmResources, Ebb deletes it");
+    let mut retained = Reasons::new();
+    for node in graph.nodes() {
+        let confirmation = record.confirmation(node);
+        let (Some(why), Some(row)) = (doubtful.get(&node.id), record.resources.get_mut(&node.id)) else { continue };
+        if row.shared.is_some() {
+            continue;
+        }
+        let is_only_needed = row.is_retained() && (row.has_reason(Code::StillNeeded) || row.has_reason(Code::HoldsRetained));
+        match confirmation {
+            Some(confirmed) if row.is_open() => {
+                record.warn_of_loss(confirmed, &format!("confirmResources deletes {}, although {why}", node.id));
+            }
+            None if row.is_open() => _ = retained.insert(node.id.clone(), format!("retained, because {why}{offer}")),
+            // The need can end before the doubt does, and `deleteData` alone would then delete the leftover.
+            None if is_only_needed && !record.run.is_of_leftovers() => {
+                (row.reason, row.is_in_doubt) = (Some(Code::Retained.into()), true);
+                retained.insert(node.id.clone(), format!("{}. Also, {why}", row.message.as_deref().unwrap_or_default()));
+            }
+            _ => {}
+        }
+    }
+    if !record.run.is_of_leftovers() {
+        let open =
+            Vec::from_iter(graph.nodes().iter().filter(|node| record.resources.get(&node.id).is_some_and(|row| row.is_open())));
+        whole::retain(record, graph, &retained, "is retained");
+        for node in open {
+            record.resources.entry(node.id.clone()).and_modify(|row| row.is_in_doubt = row.is_retained());
+        }
+        return;
+    }
+    // `leftovers::settle` finds what stays with these.
+    for (id, why) in &retained {
+        record.settle(id, Status::Retained, Code::Retained, why);
+    }
+}
+
+/// The data that the stack's own policies let others read. `admitted` has those with a reader in another stack.
+pub(super) fn of_readers(run: &Run, nodes: &[Node], admitted: &BTreeMap<String, String>) -> Reasons {
+    let mut doubtful = shared_with_accounts(nodes, run);
+    if run.is_of_leftovers() {
+        // A leftover stays for as long as it is shared. For the other types, its check asks AWS whether that has ended.
+        doubtful.retain(|id, _| nodes.iter().any(|node| node.id == *id && !is_asked_for_shares(&node.row.resource_type)));
+    } else if run.options.delete_retained {
+        doubtful.clear();
+    }
+    if !run.options.delete_retained {
+        // Access to a log group is nearly always that of its writer, such as a shared execution role.
+        for node in nodes.iter().filter(|node| node.row.resource_type != LOG_GROUP) {
+            if let Some(principal) = admitted.get(&node.id) {
+                doubtful.insert(node.id.clone(), format!("a policy of this stack gives {principal} access to it"));
+            }
+        }
+    }
+    doubtful
+}
+
+fn is_asked_for_shares(resource_type: &str) -> bool {
+    ["AWS::DynamoDB::", "AWS::KMS::", "AWS::S3::", "AWS::SecretsManager::"]
+        .iter()
+        .any(|service| resource_type.starts_with(service))
+}
+
+/// The data of one stack whose template may say `Retain`, although its record has no policy. S3 got the `state` at `written_at`, and
+/// `runs` are those of the stack's present life.
+pub fn without_policy(nodes: &[Node], stack: &str, state: &StateDoc, written_at: Millis, runs: &[PastRun]) -> Reasons {
+    let own = Vec::from_iter(nodes.iter().filter(|node| node.stack == stack && node.row.remnant.is_none()));
+    let is_old = state.version.is_none_or(|version| version < WITH_POLICIES);
+    // A deployment records every policy. Without its events, only a recorded policy shows that there was one.
+    // `Retain` does not, because a teardown can have written that.
+    let is_deployed = if runs.iter().any(PastRun::is_deployment) {
+        runs.iter().any(|run| run.is_successful_deployment() && run.written_at >= written_at)
+    } else {
+        own.iter().any(|node| node.row.deletion_policy.is_some() && !Fate::recorded(&node.row).is_retained())
+    };
+    // A deployment that has failed can leave an imported record as it is. But no import has recorded what cdkd has created.
+    let has_failed_since = runs.iter().any(|run| run.is_deployment() && run.written_at >= written_at);
+    let is_created =
+        |row: &Row| has_failed_since && runs.iter().any(|run| run.has_created(&row.resource_type, row.physical_id.as_deref()));
+    let mut doubtful = Reasons::new();
+    for Node { id, row, fate, .. } in own {
+        let is_data = ebb_catalog::can_hold_data(&row.resource_type) && is_store(&row.resource_type);
+        if !is_data || *fate != Fate::Delete || row.deletion_policy.is_some() {
+            continue;
+        }
+        if is_old {
+            doubtful.insert(id.clone(), "its state is too old to record a DeletionPolicy".to_owned());
+        } else if row.may_be_imported && !is_deployed && !is_created(row) {
+            doubtful.insert(id.clone(), "`cdkd import` may have recorded it, and left its DeletionPolicy out".to_owned());
+        }
+    }
+    doubtful
+}
+
+/// All data of the run, if Ebb has not read every stack that could need it. `why` is for people.
+pub fn all_data(nodes: &[Node], why: &str) -> Reasons {
+    nodes.iter().filter(|node| is_store(&node.row.resource_type)).map(|node| (node.id.clone(), why.to_owned())).collect()
+}
+
+/// The leftover keys that the history of another stack shows for data, if a mark lacks some of that. The run writes the marks,
+/// so that the next one asks AWS about the data.
+pub fn keys_with_earlier_users(record: &RunRecord, graph: &Graph) -> Reasons {
+    let holders = outside_key_holders(record);
+    let mut doubtful = Reasons::new();
+    for (key, name) in own_keys(graph) {
+        if let Some(holder) = holders.get(name).and_then(|holders| holders.first()) {
+            doubtful.insert(key.id.clone(), format!("it may have encrypted the data of {}", text::display(&holder.id)));
+        }
+    }
+    doubtful
+}
+
+/// The keys of the run, if Ebb has not read all of the stack's history. `gap` says why, for people.
+pub fn keys_without_history(nodes: &[Node], gap: &str) -> Reasons {
+    let why = format!("{}, so it may encrypt data that an earlier deployment has left", text::brief(gap, 200));
+    let keys = nodes.iter().filter(|node| ebb_catalog::is_kms_key(&node.row.resource_type));
+    keys.map(|key| (key.id.clone(), why.clone())).collect()
+}

@@ -1,0 +1,132 @@
+//! Resources that another stack records, too. Ebb does not delete them, and calls nothing that empties or configures them.
+//!
+//! They come last. First, this stack's state records that the stack gives the resource up. Then Ebb reads the neighbours again:
+//! if one still records the resource, this state removes its record; if none does, Ebb deletes the resource. If two teardowns run
+//! at the same time, at least one of them sees that the other has given the resource up, so the resource neither stays without a
+//! record nor is deleted while a stack needs it.
+//!
+//! For example, `Blue` and `Green` both record the bucket `assets`. The teardown of `Blue` removes the bucket from its state and
+//! leaves it in AWS. The later teardown of `Green` finds no other record, and deletes it.
+
+use std::collections::BTreeMap;
+
+use ebb_model::cdkd::bucket_folder::DEPLOYMENT;
+use ebb_model::{Code, text};
+
+use super::plan_state::PlanState;
+use crate::neighbours::Neighbour;
+use crate::record::critical_path::CriticalPath;
+use crate::record::{Shared, SharedStage};
+use crate::retention::needs::{Cause, Effect, Ending, Links, NeededSurvivor, Survivor, retain_with, walk};
+use crate::{Graph, ResourceRecord, RunRecord, Status};
+
+/// Records which resources the neighbours have, too. `found` has all of them by `stack/LogicalId`. A resource whose delete has
+/// begun does not change.
+pub fn share(record: &mut RunRecord, graph: &Graph, critical_path: &CriticalPath, found: &BTreeMap<String, Neighbour>) {
+    if found.is_empty() && record.resources.values().all(|resource| resource.shared.is_none()) {
+        return;
+    }
+    let mut resources = std::mem::take(&mut record.resources);
+    let mut state = PlanState::of(record, &mut resources, graph, critical_path);
+    for &node in graph.by_id() {
+        let neighbour = found.get(state.id(node));
+        update(&mut state, node, neighbour);
+    }
+    let is_recorded = |&node: &usize| is_shared(&state, node) && found.contains_key(state.id(node));
+    let shared: Vec<usize> = graph.by_id().iter().copied().filter(is_recorded).collect();
+    // A resource that is retained for another cause is not handed over. But the other stack uses it, so what it needs stays, too.
+    let is_retained = |&node: &usize| state.row(node).is_some_and(|row| row.is_retained() && row.shared.is_none());
+    let retained: Vec<usize> = graph.by_id().iter().copied().filter(is_retained).collect();
+    shared.iter().for_each(|&whole| hand_over_parts(&mut state, whole));
+    record.resources = resources;
+    let links = Links::of(graph, &record.run.region);
+    let causes = shared.into_iter().map(|node| (node, Cause::Shared));
+    for (node, cause) in causes.chain(retained.into_iter().map(|node| (node, Cause::Neighbour))) {
+        let Some(Neighbour { name, is_certain }) = found.get(&graph.nodes()[node].id) else { continue };
+        let (cause, ending, why) = match is_certain {
+            true => (cause, Ending::NEEDED, format!("{name} records it, too")),
+            false => (Cause::Occupied, Ending::OCCUPIED, format!("{name} may record it, too")),
+        };
+        retain_with(&links, record, NeededSurvivor { survivor: Survivor { node, cause }, why: &why }, ending);
+    }
+}
+
+/// Settles the shared resources as the end of the run would, if the neighbours stay as they are.
+pub(crate) fn foresee(state: &mut PlanState<'_>) {
+    for &node in state.graph.by_id() {
+        let Some(shared) = state.row(node).and_then(|row| row.shared.as_ref()) else { continue };
+        update(state, node, Some(&Neighbour { name: shared.with.clone(), is_certain: true }));
+    }
+}
+
+/// Whether a neighbour records the resource, as far as is known.
+pub(crate) fn is_shared(state: &PlanState<'_>, node: usize) -> bool {
+    state.row(node).is_some_and(|resource| resource.shared.is_some())
+}
+
+fn update(state: &mut PlanState<'_>, node: usize, neighbour: Option<&Neighbour>) {
+    let dry_run = state.record.run.dry_run;
+    let has_not_begun = |resource: &&mut ResourceRecord| resource.status == Status::Waiting || resource.preflight;
+    let Some(resource) = state.row_mut(node).filter(has_not_begun) else { return };
+    let stage = resource.shared.as_ref().map(|shared| shared.stage).unwrap_or_default();
+    resource.shared = neighbour.map(|neighbour| Shared { with: neighbour.name.clone(), stage });
+    // The result of its preflight check is not applied yet. The next check of the neighbours decides.
+    let Some(Neighbour { name, is_certain }) = neighbour.filter(|_| !resource.preflight) else { return };
+    if !is_certain {
+        state.settle(node, Status::Blocked, Code::Shared, format!("{name} may record it, too"));
+    } else if state.graph.nodes()[node].row.resource_type == DEPLOYMENT {
+        leave(state, node, format!("its files stay, because {name} deploys into its folder, too"));
+    } else if ebb_catalog::is_custom_resource(&state.graph.nodes()[node].row.resource_type) {
+        // Its handler would empty the neighbour's bucket.
+        leave(state, node, format!("its handler is not called, because {name} records the bucket, too"));
+    } else if dry_run || stage == SharedStage::GivenUp {
+        decide(state, node, name);
+    }
+}
+
+/// Retains a resource that a neighbour still records after this stack has given it up. Usually its row leaves this state. But if
+/// it uses other resources of this stack, or has parts that only this stack records, its row stays, so that the next run knows
+/// why those must stay, too.
+fn decide(state: &mut PlanState<'_>, node: usize, neighbour: &str) {
+    let used = staying(state, node, Effect::Held);
+    let reason = format!("{neighbour} records it, too");
+    let has_parts = staying(state, node, Effect::Retained).into_iter().any(|part| !is_shared(state, part));
+    if used.is_empty() && !has_parts {
+        return leave(state, node, reason);
+    }
+    state.settle(node, Status::Retained, Code::Shared, reason);
+    let by = text::display(state.id(node));
+    for other in used {
+        if state.status(other) == Some(Status::Waiting) {
+            state.settle(other, Status::Blocked, Code::Shared, format!("used by {by}, which {neighbour} records, too"));
+        }
+    }
+}
+
+/// Leaves the resource in AWS and removes its record from this state.
+fn leave(state: &mut PlanState<'_>, node: usize, reason: String) {
+    state.settle(node, Status::Retained, Code::Shared, reason);
+    if let Some(shared) = state.row_mut(node).and_then(|resource| resource.shared.as_mut()) {
+        shared.stage = SharedStage::Left;
+    }
+}
+
+/// Leaves the policies and notifications of a shared resource to the other stack, too.
+fn hand_over_parts(state: &mut PlanState<'_>, whole: usize) {
+    let known = state.row(whole).filter(|row| row.status != Status::Blocked).and_then(|row| row.shared.as_ref());
+    let Some(with) = known.map(|shared| shared.with.clone()) else { return };
+    let reason = format!("a part of {}, which {with} records, too", text::display(state.id(whole)));
+    for part in staying(state, whole, Effect::HandedOver) {
+        let Some(row) = state.row_mut(part).filter(|row| row.status == Status::Waiting && row.shared.is_none()) else { continue };
+        row.shared = Some(Shared { with: with.clone(), stage: SharedStage::default() });
+        // During the preflight check of the whole, nothing is decided yet.
+        if state.status(whole) != Some(Status::InFlight) {
+            leave(state, part, reason.clone());
+        }
+    }
+}
+
+fn staying(state: &PlanState<'_>, node: usize, effect: Effect) -> Vec<usize> {
+    let stays = walk(&state.links, &[Survivor { node, cause: Cause::Shared }], effect, |_| true);
+    stays.into_iter().map(|stay| stay.node).collect()
+}

@@ -1,0 +1,60 @@
+//! A bucket with an object that is older than its stack was there before, and cdkd has only taken it over. It becomes an orphan,
+//! which only a confirmation deletes.
+//!
+//! For example, someone made the bucket `uploads` last year, and today a preview's template gets the same name. cdkd before 0.293.24
+//! reports that it has created the bucket, and records the policy `Delete`.
+
+use std::collections::BTreeMap;
+
+use ebb_model::cdkd::history::{BUCKET, PastRun};
+use ebb_model::cdkd::state::sets_name;
+use ebb_model::{Millis, Row};
+
+use super::disposition::Reasons;
+use crate::{Node, RunRecord};
+
+/// The buckets (`stack/LogicalId`) that cdkd may have taken over.
+#[derive(Default)]
+pub struct Suspects {
+    /// Their checks look for an object from before this time, which is that of the stack's first deployment.
+    own_since: BTreeMap<String, Millis>,
+    /// Those for which Ebb cannot find out that time.
+    pub doubtful: Reasons,
+}
+
+impl Suspects {
+    /// `runs` are the oldest first, and the oldest events of any life are from `first_run_at`.
+    ///
+    /// Without the event of the create, the stack may be older than all its events, or a person has imported the bucket on purpose.
+    pub fn among(buckets: &[&Node], runs: &[PastRun], first_run_at: Option<Millis>) -> Suspects {
+        let mut suspects = Suspects::default();
+        let Some(first) = runs.first() else { return suspects };
+        // cdkd's clock can be wrong, so S3's counts, too.
+        let own_since = first.began_at().min(first_run_at.unwrap_or(Millis::MAX));
+        for Node { id, row, .. } in buckets {
+            if runs.iter().any(|run| run.has_created(BUCKET, row.physical_id.as_deref())) {
+                suspects.own_since.insert(id.clone(), own_since);
+            }
+        }
+        suspects
+    }
+
+    pub fn without_events(buckets: &[&Node]) -> Suspects {
+        let why = "Ebb may not read cdkd's deployment events, which show whether cdkd has only taken it over";
+        Suspects { doubtful: buckets.iter().map(|node| (node.id.clone(), why.to_owned())).collect(), ..Suspects::default() }
+    }
+
+    /// Tells their checks what to look for.
+    pub fn note(&self, record: &mut RunRecord) {
+        for (id, own_since) in &self.own_since {
+            if let Some(row) = record.resources.get_mut(id) {
+                row.own_since = *own_since;
+            }
+        }
+    }
+}
+
+/// Whether it is a bucket whose template names it. A name that cdkd has generated contains that of the stack, so no one else has it.
+pub fn has_chosen_name(row: &Row) -> bool {
+    row.resource_type == BUCKET && row.address().is_ok_and(|name| sets_name(row, name))
+}

@@ -1,0 +1,111 @@
+//! The table that says what follows if another stack names a resource of the stack that is torn down. The property that has the
+//! name decides, not the type of its resource.
+//!
+//! Take a teardown of `Data`, while the stack `Api` stays:
+//!
+//! - An alarm of `Api` watches a queue of `Data`. The queue is deleted, with a warning.
+//! - A function of `Api` has the URL of that queue in a variable. The teardown is refused until `Api` is deleted.
+//! - That function has the name of a table of `Data`. The table is retained, and the rest of `Data` is deleted.
+//! - Only an IAM policy of `Api` names that table. It is retained, too, because a program can have the name in its code.
+//! - `Api` has a record in a hosted zone of `Data`. The zone stays in the state of `Data` until that record is deleted.
+
+use ebb_catalog::parts::is_store;
+use ebb_model::Run;
+
+use super::Links;
+use crate::Node;
+use crate::neighbours::How;
+
+/// What is known of the other stack.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Other {
+    pub(crate) relation: Relation,
+    /// Its own teardown would retain the resource that has the name.
+    pub(crate) retains_user: bool,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum Relation {
+    #[default]
+    None,
+    /// The request names it in `goesWith`.
+    GoesToo,
+    /// It cannot be torn down first: the stack imports from it, or is nested with it and torn down alone.
+    GoesLater,
+    /// It is nested in the stack, and stays.
+    Inside,
+}
+
+/// What is known of the resource that it names.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct NamedResource {
+    /// It is a key, a data store or a part of one. A hosted zone and an event bus count, too.
+    pub(crate) is_store: bool,
+    pub(crate) is_exported: bool,
+    pub(crate) is_retained: bool,
+    pub(crate) is_in_retain_resources: bool,
+    pub(crate) is_confirmed: bool,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Consequence {
+    Delete,
+    Warn,
+    /// It is retained with what stays with it, and the rest of the stack is deleted.
+    Retain,
+    /// It stays in the state until the other stack is gone.
+    Hold,
+    /// The handler of the bucket's notifications is not called.
+    OwnEntriesOnly,
+    /// `ActiveImports`, which `confirmResources` does not override.
+    RefuseExported,
+    Refuse,
+}
+
+impl NamedResource {
+    pub(crate) fn of(links: &Links<'_>, node: usize, run: &Run, is_exported: bool) -> NamedResource {
+        let Node { stack, row, fate, .. } = &links.nodes()[node];
+        NamedResource {
+            is_store: is_store(&row.resource_type) || links.is_part_of_store(node),
+            is_exported,
+            is_retained: fate.is_retained(),
+            is_in_retain_resources: fate.is_retained_by_request(),
+            is_confirmed: run.confirms_id(stack, &row.logical_id),
+        }
+    }
+}
+
+pub(crate) fn answer(how: How, named: NamedResource, other: Other, run: &Run) -> Consequence {
+    let goes_too = other.relation == Relation::GoesToo;
+    match how {
+        How::StateKey => Consequence::Retain,
+        How::Notifications => Consequence::OwnEntriesOnly,
+        // A dry run counts the other stack as gone. In a teardown, its keys and containers stay in the state until it really is.
+        How::DataKey | How::Contents if goes_too && !run.dry_run && !named.is_retained => match how {
+            // Waiting would not free the key, and two stacks that retain data with each other's keys would wait for ever.
+            How::DataKey if other.retains_user => Consequence::Retain,
+            _ => Consequence::Hold,
+        },
+        How::Property | How::DataKey | How::Contents if goes_too && run.dry_run && !named.is_retained => Consequence::Warn,
+        _ if goes_too => Consequence::Delete,
+        How::Policy if named.is_store && !named.is_confirmed => Consequence::Retain,
+        How::Watches | How::Policy if named.is_retained => Consequence::Delete,
+        How::Watches | How::Policy => Consequence::Warn,
+        How::Property | How::DataKey | How::Contents => needed(how, named, other.relation),
+    }
+}
+
+fn needed(how: How, named: NamedResource, relation: Relation) -> Consequence {
+    match relation {
+        _ if named.is_in_retain_resources => Consequence::Retain,
+        Relation::None if named.is_exported => Consequence::RefuseExported,
+        _ if named.is_retained => Consequence::Retain,
+        _ if named.is_store && how == How::Contents => Consequence::Hold,
+        _ if named.is_store => Consequence::Retain,
+        _ if named.is_confirmed => Consequence::Warn,
+        // No one could tear that stack down first, because it is to stay.
+        Relation::Inside => Consequence::Retain,
+        Relation::GoesLater | Relation::GoesToo => Consequence::Warn,
+        Relation::None => Consequence::Refuse,
+    }
+}

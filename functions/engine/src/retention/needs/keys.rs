@@ -1,0 +1,210 @@
+//! Which KMS keys stay: without its key, no one can read a final snapshot, a backup or retained data.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use ebb_catalog::is_kms_key;
+pub(crate) use ebb_model::cdkd::kms::key_id;
+use ebb_model::cdkd::kms::{is_data, key_texts};
+use ebb_model::provider::snapshot;
+use ebb_model::{Arn, Code, Row, Run, StateDoc};
+
+use super::links::{ALIAS, SECRET};
+use super::{Cause, Effect, Links, Survivor, walk};
+use crate::graph::final_snapshot;
+use crate::marks::holder::{Holder, HolderKind};
+use crate::{Fate, Graph, Node, ResourceRecord, RunRecord, Status};
+
+/// The keys of the run's stacks, once with the ID and once with each alias.
+pub fn own_keys(graph: &Graph) -> Vec<(&Node, &str)> {
+    let nodes = graph.nodes();
+    let keys = (0..nodes.len()).filter(|&key| is_kms_key(&nodes[key].row.resource_type));
+    let named = |key: usize, by: usize| Some((&nodes[key], key_id(nodes[by].row.physical_id.as_deref()?)?));
+    keys.flat_map(|key| with_aliases(graph, key).into_iter().filter_map(move |by| named(key, by))).collect()
+}
+
+/// The IDs and aliases of the keys that data needs after this run, when no state shows that any more, each with all that needs it.
+pub fn key_holders(record: &RunRecord, graph: &Graph) -> BTreeMap<String, Vec<Holder>> {
+    let status = |node: &Node| record.resources.get(&node.id).map(|row| row.status);
+    let stays_in_state = |node: &Node| matches!(status(node), Some(Status::Skipped | Status::Blocked | Status::Failed));
+    let mut needed: BTreeMap<String, Vec<Holder>> = BTreeMap::new();
+    let aliases = aliases(graph);
+    // A policy names keys, but has no data.
+    for node in graph.nodes().iter().filter(|node| !node.row.resource_type.starts_with("AWS::IAM::")) {
+        let row = record.resources.get(&node.id);
+        let stays = row.is_some_and(|row| uses_its_keys(node, row));
+        // The other stack may give it up meanwhile, and then this run deletes it.
+        let may_go = !stays || row.is_some_and(|row| !row.is_retained());
+        let causes = [stays.then_some(Cause::Policy), may_go.then_some(Cause::Copy)].into_iter().flatten();
+        for holder in causes.filter_map(|cause| holder(&record.run, node, cause)).filter(|_| !stays_in_state(node)) {
+            add_to_keys(&mut needed, &holder, &node.row, &aliases);
+            add_to_earlier_keys(&mut needed, &holder, &node.row, record);
+        }
+    }
+    // A key that this run retains counts, because another stack may record it, too.
+    for (_, id) in own_keys(graph).into_iter().filter(|(key, _)| stays_in_state(key)) {
+        needed.remove(id);
+    }
+    needed
+}
+
+/// The aliases that the run records, each with the ID of its key. That key can be another stack's.
+pub fn aliases(graph: &Graph) -> BTreeMap<&str, &str> {
+    graph.nodes().iter().filter_map(|node| ebb_model::cdkd::kms::alias_and_key(&node.row)).collect()
+}
+
+/// The IDs and aliases of the keys that a resource names, and the keys behind these `aliases`.
+pub(crate) fn keys_named_by<'a>(row: &'a Row, aliases: &BTreeMap<&str, &'a str>) -> BTreeSet<&'a str> {
+    let named = texts_of_keys(row).filter_map(key_id);
+    named.flat_map(|name| std::iter::once(name).chain(aliases.get(name).copied())).collect()
+}
+
+fn texts_of_keys(row: &Row) -> impl Iterator<Item = &str> {
+    let named = row.properties.iter().flat_map(|(name, value)| key_texts(name, value));
+    named.chain(row.observed_keys.iter().map(String::as_str))
+}
+
+/// Adds the entry for `row` under each name by which it knows a key.
+pub(crate) fn add_to_keys(
+    needed: &mut BTreeMap<String, Vec<Holder>>,
+    holder: &Holder,
+    row: &Row,
+    aliases: &BTreeMap<&str, &str>,
+) {
+    for name in keys_named_by(row, aliases) {
+        let of_alias = texts_of_keys(row).filter(|text| name.starts_with("alias/") && key_id(text) == Some(name));
+        // A replica names the alias of its own region.
+        let of_alias = of_alias.filter(|_| !row.properties.contains_key("Replicas"));
+        let regions = of_alias.map(|text| Arn::parse(text).map_or(&*holder.region, |arn| arn.region).to_owned()).collect();
+        needed.entry(name.to_owned()).or_default().push(holder.clone().naming_alias_in(regions));
+    }
+}
+
+fn add_to_earlier_keys(needed: &mut BTreeMap<String, Vec<Holder>>, holder: &Holder, row: &Row, record: &RunRecord) {
+    for key in record.traces.earlier_keys.of(row) {
+        needed.entry(key.to_owned()).or_default().push(holder.clone());
+    }
+}
+
+/// The needs for keys that neither the run's resources nor a mark show yet: those of the orphans of these states, those that only
+/// old versions of the states show, and those of the data of others.
+pub fn unwritten_key_holders<'a>(
+    record: &RunRecord,
+    graph: &Graph,
+    states: impl Iterator<Item = (&'a str, &'a StateDoc)>,
+) -> BTreeMap<String, Vec<Holder>> {
+    let mut needed = orphan_key_holders(record, states);
+    for node in graph.nodes().iter().filter(|node| record.traces.earlier_keys.of(&node.row).next().is_some()) {
+        let mut holder = Holder::of(HolderKind::Resource, &record.run, node, &format!("has encrypted the data of {}", node.id));
+        // If this run deletes a table, it deletes its replicas, too.
+        holder.kind = HolderKind::Resource;
+        add_to_earlier_keys(&mut needed, &holder, &node.row, record);
+    }
+    for (key, holders) in outside_key_holders(record) {
+        needed.entry(key).or_default().extend(holders);
+    }
+    needed
+}
+
+/// The keys that [data outside the run](crate::retention::outside_data) needs, by ID or alias.
+pub fn outside_key_holders(record: &RunRecord) -> BTreeMap<String, Vec<Holder>> {
+    let mut needed: BTreeMap<String, Vec<Holder>> = BTreeMap::new();
+    for data in &record.traces.outside_data {
+        for key in &data.keys {
+            needed.entry(key.clone()).or_default().push(data.holder(&record.run));
+        }
+    }
+    needed
+}
+
+/// The data stores that the run has deleted, each with the ID or an alias of a key that it named. A database counts only if the run
+/// itself has deleted it. If someone else deleted it before, they may have taken a snapshot that needs the key.
+pub fn keys_of_deleted_databases<'a>(record: &RunRecord, graph: &'a Graph) -> Vec<(&'a Node, &'a str)> {
+    let is_deleted = |node: &&Node| {
+        let leaves_copies = ebb_catalog::find(&node.row.resource_type).snapshot.is_some();
+        record.resources.get(&node.id).is_some_and(|row| row.status == Status::Deleted && !(row.already && leaves_copies))
+    };
+    let stores = graph.nodes().iter().filter(is_deleted).filter(|node| is_data(&node.row.resource_type));
+    stores.flat_map(|node| keys_named_by(&node.row, &aliases(graph)).into_iter().map(move |key| (node, key))).collect()
+}
+
+/// The keys that the orphans of these states name, by ID or alias. An orphan stays in AWS whatever the request says.
+pub fn orphan_key_holders<'a>(
+    record: &RunRecord,
+    states: impl Iterator<Item = (&'a str, &'a StateDoc)>,
+) -> BTreeMap<String, Vec<Holder>> {
+    let mut needed: BTreeMap<String, Vec<Holder>> = BTreeMap::new();
+    let orphans = states.flat_map(|(stack, state)| state.orphaned_data().into_iter().map(move |row| Node::new(stack, row)));
+    for orphan in orphans {
+        let why = format!("is used by {}, which an earlier deployment has left", orphan.id);
+        let holder = Holder::of(HolderKind::Resource, &record.run, &orphan, &why);
+        add_to_keys(&mut needed, &holder, &orphan.row, &BTreeMap::new());
+        add_to_earlier_keys(&mut needed, &holder, &orphan.row, record);
+    }
+    needed
+}
+
+/// What the run retains for data (`stack/LogicalId`), with all survivors of the run that need it. What stays only for a mark has
+/// none, and is a survivor itself.
+pub fn data_holders(record: &RunRecord, graph: &Graph) -> BTreeMap<String, Vec<Holder>> {
+    let (nodes, links) = (graph.nodes(), Links::of(graph, &record.run.region));
+    let retained = |node: usize| record.resources.get(&nodes[node].id).filter(|row| row.is_retained());
+    let is_for_data = |node: usize| retained(node).is_some_and(|row| row.has_reason(Code::HoldsRetained));
+    let mut held: BTreeMap<String, Vec<Holder>> =
+        (0..nodes.len()).filter(|&node| is_for_data(node)).map(|node| (nodes[node].id.clone(), Vec::new())).collect();
+    let add = |held: &mut BTreeMap<String, Vec<Holder>>, node: usize| {
+        let cause = retained(node).and_then(Cause::of_retained).unwrap_or(Cause::Copy);
+        let Some(holder) = holder(&record.run, &nodes[node], cause) else { return };
+        let of = &nodes[node].row.resource_type;
+        let can_have_password = is_data(of) && of != SECRET && cause != Cause::Shared;
+        for stay in walk(&links, &[Survivor { node, cause }], Effect::Retained, |node| retained(node).is_some()) {
+            // Another stack can import a password without its database, whichever reason has retained it.
+            let is_password = can_have_password && nodes[stay.node].row.resource_type == SECRET;
+            // A snapshot leaves the state with this run, so its key needs a mark also if it has `Retain` anyway.
+            if cause == Cause::Copy || is_password || is_for_data(stay.node) {
+                let marked = &nodes[stay.node];
+                held.entry(marked.id.clone()).or_default().push(holder.clone().needing(&marked.row));
+            }
+        }
+    };
+    for node in (0..nodes.len()).filter(|&node| !is_for_data(node)) {
+        add(&mut held, node);
+    }
+    let is_for_mark =
+        |&node: &usize| is_data(&nodes[node].row.resource_type) && held.get(&nodes[node].id).is_some_and(Vec::is_empty);
+    for node in Vec::from_iter((0..nodes.len()).filter(is_for_mark)) {
+        add(&mut held, node);
+    }
+    held
+}
+
+/// `None` for the copy of a resource that leaves none.
+fn holder(run: &Run, node: &Node, cause: Cause) -> Option<Holder> {
+    Some(match cause {
+        Cause::Copy => Holder::of(HolderKind::Lasting, run, node, &why_copy_stays(run, node)?),
+        _ => Holder::of(HolderKind::Resource, run, node, &format!("is used by {}, which is retained", node.id)),
+    })
+}
+
+fn uses_its_keys(node: &Node, row: &ResourceRecord) -> bool {
+    // The stack that takes data over can give it a new key.
+    let is_handed_over = row.shared.is_some() && row.status != Status::Deleted && is_data(&node.row.resource_type);
+    let is_left = Cause::of_retained(row).is_some_and(|cause| cause != Cause::Shared);
+    is_handed_over || is_left && !ebb_catalog::is_custom_resource(&node.row.resource_type)
+}
+
+/// A key and its aliases. A resource that names an alias uses the key, too.
+fn with_aliases(graph: &Graph, key: usize) -> Vec<usize> {
+    let aliases = graph.needed_by(key).iter().copied().filter(|&by| graph.nodes()[by].row.resource_type == ALIAS);
+    std::iter::once(key).chain(aliases).collect()
+}
+
+/// Why data of a resource stays although the resource is deleted.
+pub(crate) fn why_copy_stays(run: &Run, node: &Node) -> Option<String> {
+    let Node { id, row, fate, .. } = node;
+    let is_asked = *fate == Fate::Snapshot && ebb_catalog::find(&row.resource_type).snapshot.is_some();
+    if !run.skips_snapshot(&node.stack, row) && (is_asked || final_snapshot::is_taken_anyway(node)) {
+        Some(format!("encrypts the final snapshot of {id}"))
+    } else {
+        snapshot::keeps_backups(&row.properties).then(|| format!("encrypts the automated backups of {id}"))
+    }
+}

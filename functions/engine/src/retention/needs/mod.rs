@@ -1,0 +1,48 @@
+//! Says what a resource needs, and so what has to stay with it. Whether that resource stays at all, and why, is the question of
+//! [`super::causes`]. The rule has three parts:
+//!
+//! - A resource that stays must still be usable, so what it needs stays, too. A retained table retains its KMS key.
+//! - A stack that another stack needs is not torn down. If a function of `Api` has the URL of a queue of `Jobs`, then `Jobs`
+//!   waits.
+//! - A resource that only watches another one, or only admits it, does not need it. An alarm on that queue blocks nothing.
+//!
+//! A *survivor* is a resource that stays for a [`Cause`] of its own, such as its `DeletionPolicy`. [`references`] finds which
+//! resource names which, in one stack or in two. Inside a stack, [`Links`] says what each reference means, [`table`] says which
+//! links count for which cause, and [`walk`] follows them. [`between`] is the table for references from other stacks.
+//! `docs/guide/what-gets-deleted.md` and `docs/rules/neighbours.md` tell users the results.
+
+pub(crate) mod between;
+mod dns_records;
+mod emptied_elsewhere;
+mod emptiers;
+mod handlers;
+mod keys;
+mod links;
+mod network;
+mod order;
+mod other_copies;
+mod retain;
+mod statements;
+mod table;
+mod walk;
+
+#[cfg(test)]
+mod tests;
+
+pub(crate) use dns_records::staying_records;
+pub(crate) use emptied_elsewhere::EmptiedElsewhere;
+pub use emptied_elsewhere::{emptied_by_helper, emptied_elsewhere};
+pub(crate) use emptiers::{emptiers, emptiers_among};
+pub(crate) use keys::{add_to_keys, key_id, keys_named_by, why_copy_stays};
+pub use keys::{
+    aliases, data_holders, key_holders, keys_of_deleted_databases, orphan_key_holders, outside_key_holders, own_keys,
+    unwritten_key_holders,
+};
+pub(crate) use links::{ATTACHMENT, Link, Links, SECRET};
+pub use order::graph_with_named_needs;
+pub use other_copies::other_copy_holders;
+pub(crate) use other_copies::{asks_for_copies, keys_of_copies};
+pub(crate) use retain::{Ending, NeededSurvivor, retain_with, retain_with_survivors};
+pub(crate) use statements::statements;
+pub(crate) use table::{Cause, Effect, follows};
+pub(crate) use walk::{Stay, Survivor, steps, walk, with_all_causes};

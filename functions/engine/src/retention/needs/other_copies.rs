@@ -1,0 +1,55 @@
+//! Which keys stay for the snapshots and backups that someone else has made of deleted data.
+//!
+//! For example, a person takes a snapshot of a preview's database. The teardown deletes the database, and retains its key until
+//! AWS says that the snapshot is gone.
+//!
+//! The check also asks about data that is already gone. A copy of an earlier resource with the same name and another key does not
+//! count.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use ebb_catalog::is_kms_key;
+
+use super::{Link, Links, aliases, key_id, keys_named_by};
+use crate::marks::holder::Holder;
+use crate::{Graph, Node, RunRecord};
+
+/// Whether the check of `node` has to ask for such copies. Without a key of a customer, nothing depends on the answer.
+pub(crate) fn asks_for_copies(record: &RunRecord, links: &Links<'_>, node: usize) -> bool {
+    let row = links.row(node);
+    // The data of an instance is that of its cluster.
+    let is_member = row.resource_type == "AWS::RDS::DBInstance" && row.properties.contains_key("DBClusterIdentifier");
+    // A run for leftovers removes its data from each of these marks, also from that of a key which the data no longer names.
+    let may_end_marks = !record.traces.listed.marks.is_empty();
+    ebb_catalog::copies::share_key_with(&row.resource_type)
+        && !is_member
+        && (may_end_marks || !keys_of_copies(record, links, node).is_empty())
+}
+
+/// The IDs and aliases of all keys that Ebb has seen `node` use. An old backup has an old key.
+pub(crate) fn keys_of_copies(record: &RunRecord, links: &Links<'_>, node: usize) -> BTreeSet<String> {
+    let (nodes, listed) = (links.nodes(), &record.traces.listed);
+    let Node { id, row, .. } = &nodes[node];
+    let marked = listed.holds.get(id).into_iter().flat_map(|held| nodes.iter().filter(|other| held.contains(&other.id)));
+    let own = links.from(node, Link::Key).into_iter().map(|key| &nodes[key]).chain(marked);
+    let own = own.filter(|key| is_kms_key(&key.row.resource_type)).filter_map(|key| key.row.physical_id.as_ref());
+    let earlier = listed.entries.get(id).into_iter().flat_map(|entry| &entry.facts.needs);
+    let named = keys_named_by(row, &BTreeMap::new()).into_iter().chain(record.traces.earlier_keys.of(row));
+    own.chain(earlier).filter_map(|key| key_id(key)).chain(named).map(str::to_owned).collect()
+}
+
+/// The entries for the marks of those keys, by ID or alias. Data that is retained has an entry of its own.
+pub fn other_copy_holders(record: &RunRecord, graph: &Graph) -> BTreeMap<String, Vec<Holder>> {
+    let (links, aliases) = (Links::of(graph, &record.run.region), aliases(graph));
+    let mut needed: BTreeMap<String, Vec<Holder>> = BTreeMap::new();
+    for (n, node) in graph.nodes().iter().enumerate() {
+        let is_retained = || record.resources.get(&node.id).is_some_and(|row| row.is_retained());
+        let Some(&found) = record.traces.other_copies.get(&node.id).filter(|_| !is_retained()) else { continue };
+        let holder = Holder::other_copies(&record.run, node, found).as_listed(&record.traces.listed);
+        for name in keys_of_copies(record, &links, n) {
+            let key = aliases.get(name.as_str()).copied().unwrap_or(&name);
+            needed.entry(key.to_owned()).or_default().push(holder.clone());
+        }
+    }
+    needed
+}

@@ -1,0 +1,169 @@
+//! Data outside a run that needs one of its keys, although no state will show that afterwards.
+//!
+//! For example, a trail of `Audit` writes with its own key into a bucket of `Archive`. The bucket names no key, and after the
+//! teardown of `Audit` no state names it either. So that teardown retains the key, and marks it for the bucket.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use ebb_model::cdkd::history::{BUCKET, DataWithKeys, History};
+use ebb_model::cdkd::identity::{Hash, identity_hashes};
+use ebb_model::cdkd::state::bare_row;
+use ebb_model::id::nesting;
+use ebb_model::{Row, Run, StackKey, StateDoc, text};
+use serde::{Deserialize, Serialize};
+
+use crate::Node;
+use crate::leftovers::{Kind, List};
+use crate::marks::holder::Holder;
+
+/// No stack can have this name.
+const UNKNOWN_STACK: &str = "(unknown stack)";
+
+/// The IDs and aliases of keys, by the name of a bucket.
+pub type WrittenKeys = BTreeMap<String, BTreeSet<String>>;
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "testing", derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub struct OutsideData {
+    /// These four say where a state or a list of leftovers has it, or has had it.
+    prefix: String,
+    stack: String,
+    region: String,
+    logical_id: String,
+    /// `None` for a bucket.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    resource_type: Option<String>,
+    name: String,
+    pub(crate) keys: BTreeSet<String>,
+}
+
+impl OutsideData {
+    /// `row` is in the state or the list `key`. `None` if its ID is unknown.
+    pub fn new(key: &StackKey, row: &Row, keys: BTreeSet<String>) -> Option<OutsideData> {
+        let StackKey { prefix, stack, region } = key.clone();
+        let resource_type = (row.resource_type != BUCKET).then(|| row.resource_type.clone());
+        let (logical_id, name) = (row.logical_id.clone(), row.address().ok()?.to_owned());
+        Some(OutsideData { prefix, stack, region, logical_id, resource_type, name, keys })
+    }
+
+    /// Data that has moved from the run's stack to another one. It needs the `keys` that it had before.
+    pub fn moved(run: &Run, row: &Row, keys: BTreeSet<String>) -> Option<OutsideData> {
+        OutsideData::new(&run.key().sibling(UNKNOWN_STACK), row, keys)
+    }
+
+    /// The entry for the marks of its keys.
+    pub(crate) fn holder(&self, run: &Run) -> Holder {
+        let row = bare_row(&self.logical_id, self.resource_type.as_deref().unwrap_or(BUCKET), &self.name);
+        let mut holder =
+            Holder::deployed(run, &StackKey::new(&self.prefix, &self.stack, &self.region), &Node::new(&self.stack, row));
+        if self.stack == UNKNOWN_STACK {
+            let what = if self.resource_type.is_none() { "objects in the bucket" } else { "the data of" };
+            holder.why = text::display(&format!("may have encrypted {what} {}", self.name));
+        }
+        holder
+    }
+}
+
+/// The keys that only the history of a stack shows, each with the data that needs it.
+#[derive(Default)]
+pub struct EarlierUses {
+    pub data: Vec<OutsideData>,
+    /// For the buckets that the stack has never had.
+    pub written_keys: WrittenKeys,
+}
+
+impl EarlierUses {
+    /// `states` are those of today, of the stack `key` and its nested stacks.
+    pub fn from_history(history: History, key: &StackKey, states: &BTreeMap<&str, &StateDoc>, is_torn_down: bool) -> EarlierUses {
+        let mut written_keys = history.written_keys();
+        // A bucket that the stack itself has had is either among its data, or cdkd has deleted it.
+        written_keys.retain(|bucket, _| !history.has_had_bucket(bucket));
+        let mut found = history.data_with_earlier_keys(states);
+        // A teardown has marked the keys of what its stack had dropped, and what it has dropped itself is deleted.
+        if !is_torn_down {
+            found.extend(history.dropped_data());
+        }
+        let mut data = Vec::new();
+        for DataWithKeys { stack, row, keys } in found {
+            if !keys.is_empty() {
+                data.extend(OutsideData::new(&key.sibling(&stack), &row, keys));
+            }
+        }
+        EarlierUses { data, written_keys }
+    }
+
+    /// Adds what `other` says about the `keys` of the run.
+    pub fn add(&mut self, other: &EarlierUses, run: &Run, keys: &BTreeSet<String>) {
+        for data in &other.data {
+            // The parent of a nested stack that is torn down alone has had the run's own data, too.
+            let is_own = !run.is_of_leftovers() && data.prefix == run.prefix && nesting::is_within(&data.stack, &run.stack);
+            if !data.keys.is_disjoint(keys) && !is_own {
+                self.data.push(OutsideData { keys: &data.keys & keys, ..data.clone() });
+            }
+        }
+        for (bucket, written) in &other.written_keys {
+            if !written.is_disjoint(keys) {
+                self.written_keys.entry(bucket.clone()).or_default().extend(written & keys);
+            }
+        }
+    }
+}
+
+/// Finds out which stacks have the buckets, so that the reason for a key can name them.
+pub struct BucketSearch {
+    wanted: WrittenKeys,
+    hashes: BTreeSet<Hash>,
+    found: Vec<OutsideData>,
+}
+
+impl BucketSearch {
+    /// Leaves out the buckets among the run's `nodes`. `None` if no other one is named.
+    pub fn outside(nodes: &[Node], written: &WrittenKeys, region: &str) -> Option<BucketSearch> {
+        let mut wanted = written.clone();
+        for name in nodes.iter().filter_map(|node| bucket_name(&node.row)) {
+            wanted.remove(name);
+        }
+        let hashes = wanted.keys().flat_map(|name| identity_hashes(&bare_row("", BUCKET, name), region)).collect();
+        (!wanted.is_empty()).then_some(BucketSearch { wanted, hashes, found: Vec::new() })
+    }
+
+    /// `identities` are those in the summary of a state.
+    pub fn may_be_among(&self, identities: &[Hash]) -> bool {
+        identities.iter().any(|hash| self.hashes.contains(hash))
+    }
+
+    pub fn add_state(&mut self, key: &StackKey, state: &StateDoc) {
+        for row in state.rows().chain(state.orphaned_data()) {
+            self.add(key, &row);
+        }
+    }
+
+    pub fn add_list(&mut self, key: &StackKey, list: &List) {
+        for entry in list.entries.iter().filter(|entry| entry.kind != Kind::PendingDeletion) {
+            let (stack, logical_id) = entry.origin();
+            self.add(&key.sibling(stack), &Row { logical_id: logical_id.to_owned(), ..entry.row() });
+        }
+    }
+
+    /// A bucket that no stack has counts until AWS says that it does not exist. The run's own `dropped` buckets do not, because it
+    /// asks AWS about those itself.
+    pub fn finish(mut self, run: &Run, dropped: &BTreeSet<String>) -> Vec<OutsideData> {
+        let names = BTreeSet::from_iter(self.wanted.keys().cloned());
+        for name in names.difference(dropped) {
+            self.add(&run.key().sibling(UNKNOWN_STACK), &bare_row(name, BUCKET, name));
+        }
+        self.found
+    }
+
+    fn add(&mut self, key: &StackKey, row: &Row) {
+        if let Some(keys) = bucket_name(row).and_then(|name| self.wanted.remove(name)) {
+            self.found.extend(OutsideData::new(key, row, keys));
+        }
+    }
+}
+
+/// `None` if it is no bucket.
+pub fn bucket_name(row: &Row) -> Option<&str> {
+    row.address().ok().filter(|_| row.resource_type == BUCKET)
+}

@@ -1,0 +1,41 @@
+//! A sweep by age or due time means a stack only until its next deployment. If a deployment holds the lock, a teardown by name
+//! would wait for it, and then delete what someone has just deployed. So no advice names that teardown.
+//!
+//! The sweep says so in the `context` of each teardown, where a mail or the history finds it without the sweep.
+
+use ebb_model::Millis;
+use ebb_model::request::context::RequestContext;
+use serde_json::Value;
+
+use super::Location;
+
+impl Location {
+    pub fn chooses_by_age(&self) -> bool {
+        self.select.counts_pushes() || self.select.deployed_before.is_some() || self.select.due_tag.is_some()
+    }
+}
+
+impl super::Sweep {
+    /// Whether even a push that changes nothing spares each stack that it has chosen.
+    pub fn counts_pushes(&self) -> bool {
+        !self.is_of_leftovers() && self.locations.iter().all(|location| location.select.counts_pushes())
+    }
+
+    /// A deployment does not make leftovers younger.
+    pub fn note_age(&self, location: usize, request: &mut Value) {
+        if !self.is_of_leftovers() && self.locations.get(location).is_some_and(Location::chooses_by_age) {
+            RequestContext { is_chosen_for_age: true, ..RequestContext::read(request) }.write(request);
+        }
+    }
+}
+
+/// The `lastModified` of the state that was old enough.
+pub fn due_state(request: &Value) -> Option<Millis> {
+    if RequestContext::read(request).is_chosen_for_age { request["expectedLastModified"].as_u64() } else { None }
+}
+
+/// What spares an announced stack. `counts_pushes` is that of its sweep.
+pub fn how_to_stay(counts_pushes: bool) -> String {
+    let deployed = if counts_pushes { "it is deployed again" } else { "a change of it is deployed" };
+    format!("A stack stays if {deployed} before then, or if it is still kept then.")
+}

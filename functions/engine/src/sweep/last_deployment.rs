@@ -1,0 +1,96 @@
+//! Reads from the states of a stack what a teardown has to remember for later sweeps.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use ebb_model::StateDoc;
+use ebb_model::cdkd::deployment::Deployment;
+
+use super::due::{StackTags, Verdict};
+use crate::StateSummary;
+
+/// From the states of a stack, each with what an earlier teardown left in its metadata. `None` if no state has a time.
+pub fn last_deployment<'a>(states: impl Iterator<Item = (&'a StateDoc, Option<&'a Deployment>)>) -> Option<Deployment> {
+    let summary = |(doc, earlier): (_, Option<&Deployment>)| StateSummary {
+        before_teardown: earlier.cloned(),
+        ..StateSummary::of_tags(doc)
+    };
+    let states: Vec<StateSummary> = states.map(summary).collect();
+    let at = states.iter().filter_map(StateSummary::deployed_at).max()?;
+    let remembered = states.iter().flat_map(|state| &state.before_teardown);
+    let remembered = remembered.flat_map(|earlier| [&earlier.due, &earlier.lifetimes, &earlier.hashes]).flat_map(BTreeMap::keys);
+    let keys: BTreeSet<&String> = states.iter().flat_map(|state| state.tags.keys()).chain(remembered).collect();
+    let tags = states.iter().map(|state| StackTags::of(state, "")).fold(StackTags::default(), StackTags::and);
+    let mut deployment = Deployment { at, ..Deployment::default() };
+    for key in keys {
+        let tag = tags.get(key);
+        if let Verdict::Is(due) = tag.date(key, Some(at)) {
+            deployment.due.insert(key.clone(), due);
+        }
+        if let Verdict::Is(seconds) = tag.lifetime(key, Some(at)) {
+            deployment.lifetimes.insert(key.clone(), seconds);
+        }
+        if let (Some(hash), None) = (tag.hash(Some(at)), tag.partly(key)) {
+            deployment.hashes.insert(key.clone(), hash);
+        }
+    }
+    Some(deployment)
+}
+
+#[cfg(test)]
+mod tests {
+    use ebb_model::Millis;
+    use ebb_model::cdkd::deployment::DEPLOYED_AT;
+    use ebb_model::cdkd::tag_values::{NO_SINGLE_VALUE, hash};
+    use serde_json::json;
+
+    use super::*;
+    use crate::sweep::last_deployment::last_deployment;
+    use crate::sweep::testing::{NOW, Stack, stack};
+
+    const HOUR: Millis = 3_600_000;
+    /// The end of 2020-01-01.
+    const DUE_2020: Millis = 1_577_923_200_000;
+
+    fn of(states: &[(Stack, Option<Deployment>)]) -> Deployment {
+        let docs: Vec<StateDoc> = states.iter().map(|(stack, _)| stack.doc()).collect();
+        last_deployment(docs.iter().zip(states.iter().map(|(_, earlier)| earlier.as_ref()))).unwrap()
+    }
+
+    #[test]
+    fn it_has_the_newest_time_and_the_tags_that_date_the_whole_stack() {
+        let root = stack("Web").written(100).tagged(json!({"after": "2019-01-01", "only-here": "2020-01-01", "team": "a"}));
+        let nested = stack("Web~Api").written(90).tagged(json!({"after": "2020-01-01", "team": "a"}));
+        let hashes = [("after".to_owned(), NO_SINGLE_VALUE), ("team".to_owned(), hash("team", "a"))].into();
+        let expected =
+            Deployment { at: NOW - 90 * HOUR, due: [("after".to_owned(), DUE_2020)].into(), hashes, ..Deployment::default() };
+        assert_eq!(of(&[(root, None), (nested, None)]), expected);
+    }
+
+    #[test]
+    fn a_second_teardown_passes_it_on() {
+        let earlier = of(&[(stack("Web").tagged(json!({"after": "2020-01-01", "ttl": "1h"})), None)]);
+        assert_eq!((earlier.due["after"], earlier.lifetimes["ttl"], earlier.hashes.len()), (DUE_2020, 3_600, 2));
+        assert_eq!(of(&[(stack("Web").written(0), Some(earlier.clone()))]), earlier);
+    }
+
+    #[test]
+    fn the_metadata_is_ascii_fits_and_reads_back() {
+        let tags: BTreeMap<_, _> = [("a=b&c ü".to_owned(), 1), ("teardown-after".to_owned(), 2)].into();
+        let mut deployment = Deployment { at: 7, due: tags.clone(), lifetimes: tags.clone(), hashes: tags };
+        assert!(deployment.metadata().values().all(|value| value.is_ascii()));
+        assert_eq!(Deployment::from_metadata(&deployment.metadata()).as_ref(), Some(&deployment));
+
+        deployment.due.extend((0..50).map(|n| (format!("{n}{}", "ü".repeat(100)), DUE_2020)));
+        deployment.hashes.extend((0..500).map(|n| (n.to_string(), DUE_2020)));
+        let metadata = deployment.metadata();
+        assert!(metadata.iter().map(|(name, value)| name.len() + value.len()).sum::<usize>() < 1_900);
+        assert_eq!(Deployment::from_metadata(&metadata).unwrap().due["teardown-after"], 2);
+    }
+
+    #[test]
+    fn the_date_of_s3_stands_in_for_a_missing_time() {
+        let metadata = BTreeMap::from([(DEPLOYED_AT.to_owned(), "5".to_owned())]);
+        assert_eq!(Deployment::from_metadata(&metadata), Some(Deployment { at: 5, ..Deployment::default() }));
+        assert_eq!(Deployment::from_metadata(&BTreeMap::new()), None);
+    }
+}

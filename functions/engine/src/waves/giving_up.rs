@@ -1,0 +1,21 @@
+//! When a run gives up the resources that another stack [records, too](crate::retention::causes::shared).
+
+use super::blocking::BlockingState;
+use crate::Status;
+use crate::record::SharedStage;
+use crate::retention::causes::plan_state::PlanState;
+use crate::retention::causes::shared::is_shared;
+
+/// Gives up every shared resource that nothing else has to be deleted before. Returns whether there was one: then the
+/// neighbours must be read again after the state is written.
+pub(super) fn give_up(state: &mut PlanState<'_>, blocking_states: &[BlockingState]) -> bool {
+    let is_free = |&node: &usize| state.graph.needed_by(node).iter().all(|&by| blocking_states[by] != BlockingState::Open);
+    let waiting = state.with_status(Status::Waiting).map(|(node, _)| node);
+    let given_up: Vec<usize> = waiting.filter(|&node| is_shared(state, node)).filter(is_free).collect();
+    for &node in &given_up {
+        if let Some(shared) = state.row_mut(node).and_then(|resource| resource.shared.as_mut()) {
+            shared.stage = SharedStage::GivenUp;
+        }
+    }
+    !given_up.is_empty()
+}

@@ -1,0 +1,36 @@
+//! Lets a delete wait if it would exceed a quota of the account. For example, API Gateway allows one `DeleteRestApi` in 30
+//! seconds, so the second API of a stack starts that long after the first.
+
+use std::collections::HashMap;
+
+use ebb_model::Millis;
+
+use crate::retention::causes::plan_state::PlanState;
+
+/// Removes deletes that exceed a quota from the end of `free`. Returns when the next of them may begin.
+pub(super) fn hold_back(state: &PlanState<'_>, free: &mut Vec<usize>) -> Option<Millis> {
+    let at = state.record.at;
+    let limit_of = |n: usize| state.critical_path.entries[n].rate_limit.map(|limit| (limit, Millis::from(limit.seconds) * 1000));
+    // For each quota: when the deletes that still count began, the oldest first.
+    let mut began: HashMap<&str, Vec<Millis>> = HashMap::new();
+    for (n, row) in state.rows().filter(|(_, row)| row.started_at > 0) {
+        let Some((limit, period)) = limit_of(n) else { continue };
+        // A throttled delete counts from its next try.
+        let slot = if row.accepted_at > 0 { row.accepted_at } else { row.started_at.max(row.next_poll_at) };
+        began.entry(limit.key).or_default().extend((slot + period > at).then_some(slot));
+    }
+    began.values_mut().for_each(|began| began.sort_unstable());
+    let mut next = Vec::new();
+    free.retain(|&n| {
+        let Some((limit, period)) = limit_of(n) else { return true };
+        let began = began.entry(limit.key).or_default();
+        let fits = began.len() < limit.deletes;
+        if fits {
+            began.push(at)
+        } else {
+            next.push(began[began.len() - limit.deletes] + period)
+        }
+        fits
+    });
+    next.into_iter().min()
+}

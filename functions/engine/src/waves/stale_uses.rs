@@ -1,0 +1,45 @@
+//! Asks AWS once more before a use of a resource refuses the stack.
+//!
+//! For example, a sweep deletes a preview whose role has the platform's policy, and checks the platform right away. IAM can still
+//! list the role. EC2 lags, too: <https://docs.aws.amazon.com/ec2/latest/devguide/eventual-consistency.html>
+//!
+//! A dry run asks again, too. With `skipGuarded`, the first answer counts.
+
+use ebb_model::{Code, Millis, Preflight};
+
+use crate::ResourceRecord;
+use crate::retention::causes::plan_state::PlanState;
+
+/// The time that AWS gets to catch up.
+const WAIT: Millis = 10_000;
+
+/// Takes the new `result` of a check, while the row still has the one before. Only a use that the first check finds gets a
+/// next poll.
+pub(super) fn note(row: &mut ResourceRecord, result: &Preflight, at: Millis) {
+    if !matches!(result, Preflight::Unknown { .. }) {
+        // Every later check comes after a wait, also one that follows a throttle.
+        let is_first = row.preflight_result.is_none();
+        row.next_poll_at = if is_first && is_use(row, result) { at + WAIT } else { 0 };
+    }
+}
+
+/// The resources to check once more. There are none if the answers cannot change whether the stack is refused.
+pub(super) fn to_confirm(state: &PlanState<'_>) -> Vec<usize> {
+    if state.record.run.options.skip_guarded {
+        return Vec::new();
+    }
+    let mut nodes = Vec::new();
+    for (node, row) in state.rows().filter(|(_, row)| row.guard().is_some()) {
+        if !row.preflight_result.as_ref().is_some_and(|result| is_use(row, result)) {
+            return Vec::new();
+        }
+        if row.next_poll_at > 0 {
+            nodes.push(node);
+        }
+    }
+    nodes
+}
+
+fn is_use(row: &ResourceRecord, result: &Preflight) -> bool {
+    matches!(result, Preflight::Refuses { reason: Code::NotEmpty, .. }) && ebb_catalog::has_blockers(&row.resource_type)
+}

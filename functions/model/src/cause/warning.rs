@@ -1,0 +1,122 @@
+//! The kinds of warnings. Programs decide by them, and Ebb sorts and groups warnings by them before it cuts a list.
+
+use std::collections::BTreeMap;
+
+use serde::{Deserialize, Serialize};
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
+#[cfg_attr(feature = "testing", derive(schemars::JsonSchema))]
+pub enum WarningKind {
+    /// A dry run found the stack locked.
+    Locked,
+    /// The state could not be written at the end, so it still lists deleted resources.
+    StateNotWritten,
+    /// A dry run found that a resource which stays needs something of a stack in `goesWith`.
+    RetainedNeedsOther,
+    /// The run deletes something that another stack names, or Ebb cannot tell whether one does.
+    OtherStack,
+    /// Data can be lost, because the request confirms that, or because its protection stays off.
+    LostData,
+    /// A resource stays, because another stack needs it.
+    StaysForOther,
+    /// A part of a sweep's request matches no stack.
+    Unmatched,
+    /// Retained resources have names that the stack's next deployment may ask for.
+    RetainedNames,
+    /// A state has a schema or a field that this version of Ebb does not know.
+    UnknownState,
+    /// A delete can fail, for example because it has failed in an earlier teardown.
+    MayFail,
+    /// Something stays in AWS although neither a policy nor another stack retains it, or Ebb cannot tell whether something does.
+    NotDeleted,
+    /// Any other warning.
+    General,
+    /// A kind that only a newer release knows.
+    #[serde(other)]
+    Unknown,
+}
+
+/// What a run may warn of without an order. A delete that loses data is not among these: a run retains such data, unless it has a
+/// [`Confirmed`](ebb_engine::record::confirmed::Confirmed). Each becomes the [`WarningKind`] with its name.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Caution {
+    Locked,
+    StateNotWritten,
+    RetainedNeedsOther,
+    /// Only for what has no data, or what the request has ordered.
+    OtherStack,
+    /// The run deletes no data, but someone else can afterwards, such as cdkd. It becomes [`WarningKind::LostData`].
+    LeftExposed,
+    StaysForOther,
+    RetainedNames,
+    UnknownState,
+    MayFail,
+    NotDeleted,
+    General,
+}
+
+impl From<Caution> for WarningKind {
+    fn from(caution: Caution) -> WarningKind {
+        match caution {
+            Caution::Locked => WarningKind::Locked,
+            Caution::StateNotWritten => WarningKind::StateNotWritten,
+            Caution::RetainedNeedsOther => WarningKind::RetainedNeedsOther,
+            Caution::OtherStack => WarningKind::OtherStack,
+            Caution::LeftExposed => WarningKind::LostData,
+            Caution::StaysForOther => WarningKind::StaysForOther,
+            Caution::RetainedNames => WarningKind::RetainedNames,
+            Caution::UnknownState => WarningKind::UnknownState,
+            Caution::MayFail => WarningKind::MayFail,
+            Caution::NotDeleted => WarningKind::NotDeleted,
+            Caution::General => WarningKind::General,
+        }
+    }
+}
+
+/// The first warning of each kind.
+pub type WarningKinds = BTreeMap<WarningKind, String>;
+
+impl WarningKind {
+    /// The most important kind has the lowest.
+    pub fn rank(self) -> u8 {
+        match self {
+            WarningKind::OtherStack | WarningKind::LostData | WarningKind::RetainedNeedsOther => 0,
+            WarningKind::Unmatched => 1,
+            WarningKind::Locked | WarningKind::StateNotWritten | WarningKind::UnknownState => 2,
+            WarningKind::MayFail | WarningKind::NotDeleted => 3,
+            WarningKind::General | WarningKind::Unknown => 4,
+            // The plan shows these resources anyway.
+            WarningKind::StaysForOther => 5,
+            WarningKind::RetainedNames => 6,
+        }
+    }
+
+    /// Whether the warning can be all that stands between a run and harm to another stack or to data.
+    pub fn is_vital(self) -> bool {
+        self.rank() == 0
+    }
+}
+
+/// Warnings as an output has them: the most important first, and the kind of each at the same position.
+pub struct SortedWarnings {
+    pub texts: Vec<String>,
+    /// Empty if all are general.
+    pub kinds: Vec<WarningKind>,
+}
+
+impl FromIterator<(WarningKind, String)> for SortedWarnings {
+    fn from_iter<I: IntoIterator<Item = (WarningKind, String)>>(warnings: I) -> Self {
+        let mut warnings: Vec<_> = warnings.into_iter().collect();
+        warnings.sort_by_key(|(kind, _)| kind.rank());
+        let (mut kinds, texts): (Vec<_>, Vec<_>) = warnings.into_iter().unzip();
+        if kinds.iter().all(|kind| *kind == WarningKind::General) {
+            kinds.clear();
+        }
+        SortedWarnings { texts, kinds }
+    }
+}
+
+/// The warnings of an output, each with its kind.
+pub fn with_kinds(texts: &[String], kinds: &[WarningKind]) -> impl Iterator<Item = (WarningKind, String)> {
+    kinds.iter().copied().chain(std::iter::repeat(WarningKind::General)).zip(texts.iter().map(|text| crate::text::display(text)))
+}

@@ -1,0 +1,193 @@
+//! One run of cdkd or Ebb, as its file of events tells it. The events are in
+//! <https://github.com/go-to-k/cdkd/blob/00811d75/src/types/deployment-events.ts>
+
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+
+use super::CLOCKS_DIFFER;
+use crate::{Millis, StackKey, json};
+
+/// `cdkd rollback` deletes an empty state just after it has written its last event.
+const AFTER_LAST_EVENT: Millis = 60_000;
+/// S3 dates an object in whole seconds.
+const S3_ROUNDING: Millis = 1_000;
+
+#[derive(Clone, Debug, Default, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
+pub(super) struct Line {
+    timestamp: String,
+    pub(super) event_type: String,
+    pub(super) stack_name: String,
+    pub(super) operation: String,
+    pub(super) logical_id: String,
+    pub(super) resource_type: String,
+    pub(super) physical_id: Option<String>,
+    pub(super) provisioned_by: String,
+    pub(super) error: Value,
+    command: String,
+    cdkd_version: String,
+    result: String,
+}
+
+impl Line {
+    /// 0 if the event has no time.
+    pub(super) fn at(&self) -> Millis {
+        self.timestamp.parse().ok().and_then(crate::text::millis).unwrap_or(0)
+    }
+}
+
+/// The times of the first and the last event of a run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "testing", derive(schemars::JsonSchema))]
+pub struct Period {
+    from: Millis,
+    to: Millis,
+}
+
+impl Period {
+    /// `time` is by a clock of AWS.
+    pub fn has(self, time: Millis) -> bool {
+        self.from > 0 && self.from <= time + CLOCKS_DIFFER && time <= self.to + CLOCKS_DIFFER
+    }
+}
+
+#[derive(Clone, Debug)]
+pub struct PastRun {
+    pub id: String,
+    /// When its file was last written, by the clock of S3.
+    pub written_at: Millis,
+    pub(super) lines: Vec<Line>,
+}
+
+impl PastRun {
+    /// Like `cdkd events`, it skips a line that it cannot read.
+    pub fn parse(id: &str, written_at: Millis, body: &[u8]) -> PastRun {
+        let lines = body.split(|&byte| byte == b'\n').filter_map(|line| serde_json::from_slice(line).ok()).collect();
+        PastRun { id: id.to_owned(), written_at, lines }
+    }
+
+    pub(super) fn is_destroy(&self) -> bool {
+        self.lines.iter().any(|line| line.command == "destroy")
+    }
+
+    pub fn is_deployment(&self) -> bool {
+        self.lines.iter().any(|line| line.command == "deploy")
+    }
+
+    pub(super) fn period(&self) -> Period {
+        Period { from: self.lines.first().map_or(0, Line::at), to: self.last_event_at() }
+    }
+
+    /// Whether it is a teardown, which also has a run record.
+    pub fn is_of_ebb(&self) -> bool {
+        self.lines.iter().any(|line| is_ebb(&line.cdkd_version))
+    }
+
+    pub(super) fn has_succeeded(&self) -> bool {
+        self.lines.iter().any(|line| line.event_type == "RUN_FINISHED" && line.result == "SUCCEEDED")
+    }
+
+    /// Whether it is a deployment that has ended in success since a state was `written_at`, by the clock of S3. cdkd writes its
+    /// last event after its last state. Within one of S3's whole seconds, the state's own `last_modified` tells the order.
+    pub fn has_deployed_since(&self, written_at: Millis, last_modified: Option<Millis>) -> bool {
+        let is_later_in_that_second = self.written_at == written_at && last_modified.is_some_and(|at| at <= self.last_event_at());
+        let is_later = written_at > 0 && (self.written_at > written_at || is_later_in_that_second);
+        is_later && self.is_deployment() && self.has_succeeded()
+    }
+
+    /// Whether it has begun a delete.
+    pub fn has_deleted(&self) -> bool {
+        self.lines.iter().any(|line| line.event_type == "RESOURCE_STARTED" && line.operation == "DELETE")
+    }
+
+    pub fn ends_life(&self, state: StateNow) -> bool {
+        self.is_destroy() && self.has_succeeded() && has_destroyed(self.is_of_ebb(), self.lines.len() as u64, state)
+    }
+
+    /// Whether it may have deleted the state at this time, because its rollback has left that empty.
+    pub fn may_have_rolled_back_at(&self, time: Millis) -> bool {
+        let is_rollback = self.lines.iter().any(|line| line.command == "rollback" || line.event_type == "ROLLBACK_STARTED");
+        is_rollback && (self.began_at()..=self.written_at + AFTER_LAST_EVENT).contains(&time)
+    }
+
+    /// By the clock of S3.
+    pub fn began_at(&self) -> Millis {
+        let duration = self.last_event_at().saturating_sub(self.lines.first().map_or(0, Line::at));
+        self.written_at.saturating_sub(duration + S3_ROUNDING)
+    }
+
+    pub fn last_event_at(&self) -> Millis {
+        self.lines.last().map_or(0, Line::at)
+    }
+}
+
+fn is_ebb(version: &str) -> bool {
+    version.starts_with("ebb/")
+}
+
+/// Whether the state that a destroy has worked on is known to be gone.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum StateNow {
+    Gone,
+    MayExist,
+}
+
+/// cdkd also records success if someone interrupts `cdkd destroy`, which leaves the state, or answers no to its question. The
+/// latter run has only its start and its end.
+fn has_destroyed(is_of_ebb: bool, events: u64, state: StateNow) -> bool {
+    is_of_ebb || state == StateNow::Gone && events > 2
+}
+
+/// The ID of the last run in the index of events that [ends a life](PastRun::ends_life). No older file has to be read.
+pub fn end_of_last_life(index: &[u8], state: StateNow) -> Option<String> {
+    for run in json::member::<Vec<Value>>(index, "runs")? {
+        let is_of_ebb = run["cdkdVersion"].as_str().is_some_and(is_ebb);
+        let has_succeeded = run["command"] == "destroy" && run["result"] == "SUCCEEDED";
+        if has_succeeded && has_destroyed(is_of_ebb, run["eventCount"].as_u64().unwrap_or(0), state) {
+            return run["runId"].as_str().map(str::to_owned);
+        }
+    }
+    None
+}
+
+/// The state of a stack whose first deployment has begun to create resources and has written none: no resources, and the time of its
+/// last event. `runs` are those of this life, the oldest first. Neither a teardown nor a command that waits for the lock changes it.
+pub fn empty_state(runs: &[PastRun], key: &StackKey) -> Option<String> {
+    for run in runs.iter().rev() {
+        // There was a state after it, so someone has removed that on purpose.
+        if run.has_succeeded() && run.lines.iter().all(|line| line.command != "rollback") {
+            return None;
+        }
+        if run.lines.iter().any(|line| line.operation == "CREATE") {
+            let state = json!({
+                "version": 2, "stackName": key.stack, "region": key.region, "resources": {}, "outputs": {},
+                "lastModified": run.last_event_at(),
+            });
+            return Some(format!("{state:#}"));
+        }
+    }
+    None
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_deployment_that_ends_after_the_write_of_a_state_has_deployed_it() {
+        for (command, written_at, last_modified, expected) in [
+            ("deploy", 4_000, None, true),
+            ("deploy", 5_000, Some(5_400), true),
+            ("deploy", 5_000, Some(5_600), false),
+            ("deploy", 5_000, None, false),
+            ("deploy", 6_000, Some(1), false),
+            ("deploy", 0, Some(1), false),
+            ("rollback", 4_000, None, false),
+        ] {
+            let start = json!({"eventType": "RUN_STARTED", "command": command});
+            let end = json!({"eventType": "RUN_FINISHED", "result": "SUCCEEDED", "timestamp": "1970-01-01T00:00:05.500Z"});
+            let run = PastRun::parse("", 5_000, format!("{start}\n{end}").as_bytes());
+            assert_eq!(run.has_deployed_since(written_at, last_modified), expected, "{command} {written_at} {last_modified:?}");
+        }
+    }
+}

@@ -1,0 +1,186 @@
+//! The fields of a state that Ebb knows. cdkd adds fields without a new schema version, and some of them decide what a teardown has
+//! to do. So a run names those that are not listed here. Add a name only when Ebb does what the field asks of a teardown.
+
+use std::collections::BTreeSet;
+
+use serde_json::value::RawValue;
+
+use super::defects::name;
+use super::parse::elements;
+use super::{Members, StateDoc};
+use crate::json::members::Pairs;
+use crate::text;
+
+#[rustfmt::skip]
+const OF_STACK: &[&str] = &[
+    "conditionVerdicts", "exportNames", "imports", "lastModified", "minReaderVersion", "nestedSsmNamesChecked", "nestedStackTags",
+    "orphans", "outputReads", "outputReferenceProvenance", "outputs", "parentLogicalId", "parentRegion", "parentStack",
+    "pendingMovesOut", "region", "resources", "retiredNameGenerations", "signalReceiverStackId", "skippedOutputs",
+    "stackIdFromInstance", "stackInstanceId", "stackName", "supersededResources", "terminationProtection", "version",
+];
+#[rustfmt::skip]
+const OF_RESOURCE: &[&str] = &[
+    "acceptedCreateOnlyDrops", "attributes", "attributesReadAfterApply", "constructPath", "deletionPolicy", "dependencies",
+    "maskedPropertyFingerprints", "maskedPropertyInputFingerprints", "maskedPropertyReferenceFingerprints", "metadata",
+    "nameGeneration", "nameGenerationHigh", "noEchoAttributeNames", "noEchoExactEchoLeaves", "noEchoLeaves", "noEchoValueMacs",
+    "observedBaselineRefusalReason", "observedBaselineRefused", "observedMaskedLeaves", "observedProperties", "physicalId",
+    "properties", "provisionedBy", "referenceProvenance", "resourceType", "secretNamedAttributes", "typedPayloadLeaves",
+    "unsettledItems", "unsettledProperties", "updateReplacePolicy",
+];
+#[rustfmt::skip]
+const OF_SUPERSEDED: &[&str] = &[
+    "ebbDoubtful", "finalSnapshotIdentifier", "forceDataDelete", "heldForConsumers", "identity", "logicalId", "skipFinalSnapshot",
+    "state", "supersededAt", "updateReplacePolicy",
+];
+const OF_ORPHAN: &[&str] = &["logicalId", "orphanedAt", "state"];
+/// The fields that Ebb itself writes begin with this.
+const OWN: &str = "ebb";
+const MAX_NAMED: usize = 20;
+
+/// A field that Ebb does not know.
+pub(super) struct UnknownField<'a> {
+    /// Where it stands, such as `resources.*.`. Empty for a field of the stack.
+    place: &'static str,
+    pub(super) name: String,
+    pub(super) value: &'a RawValue,
+    /// The resource that has it.
+    pub(super) resource: Option<Recorded>,
+}
+
+#[derive(Clone)]
+pub(super) struct Recorded {
+    pub(super) logical_id: String,
+    pub(super) resource_type: String,
+}
+
+/// The warning for the states of one run, if they have a schema or fields that Ebb does not know. It has the names of the fields, and
+/// no values.
+pub fn warn_of_unknown_fields<'a>(states: impl IntoIterator<Item = &'a StateDoc>) -> Option<String> {
+    let (mut unknown, mut newest) = (BTreeSet::new(), None);
+    for state in states {
+        unknown.extend(state.unknown_fields().into_iter().map(|field| format!("{}{}", field.place, field.name)));
+        newest = newest.max(state.newer_schema().map(|schema| schema.version));
+    }
+    let names: Vec<String> = unknown.iter().map(|field| name(field)).collect();
+    let names = (!names.is_empty()).then(|| text::first(&names, MAX_NAMED, ", "));
+    let Some(version) = newest else {
+        let advice = "If a newer cdkd wrote them, upgrade Ebb: they may ask for something that Ebb does not do";
+        return names.map(|names| format!("the state has fields that Ebb does not know: {names}. {advice}"));
+    };
+    let fields =
+        names.map_or_else(|| "It knows all fields of the state".to_owned(), |names| format!("It ignores these fields: {names}"));
+    Some(format!(
+        "Ebb does not know cdkd's schema {version}, and continues because the parameter AcceptSchemaUpTo accepts it. {fields}"
+    ))
+}
+
+impl StateDoc {
+    /// Every new cdkd adds fields, so only these names refuse a stack. A field that is switched off or empty asks for nothing.
+    pub(crate) fn has_unknown_protection(&self) -> bool {
+        self.unknown_fields().iter().any(|field| {
+            let name = field.name.to_ascii_lowercase();
+            (name.contains("protect") || name.contains("retain")) && !["false", "null", "[]", "{}"].contains(&field.value.get())
+        })
+    }
+
+    pub(super) fn unknown_fields(&self) -> Vec<UnknownField<'_>> {
+        let of_stack = self.top.iter().filter(|(name, _)| !is_known(name, OF_STACK));
+        let mut unknown: Vec<UnknownField<'_>> =
+            of_stack.map(|(name, value)| UnknownField { place: "", name: name.clone(), value, resource: None }).collect();
+        for (logical_id, row) in &self.resources {
+            unknown.extend(unknown_in(row, "resources.*.", OF_RESOURCE, logical_id));
+        }
+        for (list, known, in_entry, in_row) in [
+            ("supersededResources", OF_SUPERSEDED, "supersededResources.*.", "supersededResources.*.state."),
+            ("orphans", OF_ORPHAN, "orphans.*.", "orphans.*.state."),
+        ] {
+            for entry in self.top.get(list).into_iter().flat_map(|entries| elements(entries)) {
+                let Ok(members) = Members::parse(entry.get()) else { continue };
+                let logical_id = members.string("logicalId").unwrap_or_default();
+                unknown.extend(unknown_in(entry, in_entry, known, &logical_id));
+                if let Some(row) = members.get("state") {
+                    unknown.extend(unknown_in(row, in_row, OF_RESOURCE, &logical_id));
+                }
+            }
+        }
+        unknown
+    }
+}
+
+fn unknown_in<'a>(object: &'a RawValue, place: &'static str, known: &[&str], logical_id: &str) -> Vec<UnknownField<'a>> {
+    let Ok(Pairs(fields)) = serde_json::from_str(object.get()) else { return Vec::new() };
+    let resource = || {
+        let resource_type = fields.iter().find(|(name, _)| name == "resourceType");
+        let resource_type = resource_type.and_then(|(_, raw)| serde_json::from_str(raw.get()).ok()).unwrap_or_default();
+        Some(Recorded { logical_id: logical_id.to_owned(), resource_type })
+    };
+    let unknown = fields.iter().filter(|(name, _)| !is_known(name, known));
+    unknown.map(|(name, value)| UnknownField { place, name: name.to_string(), value, resource: resource() }).collect()
+}
+
+fn is_known(field: &str, known: &[&str]) -> bool {
+    known.contains(&field) || field.starts_with(OWN)
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+    use crate::Layout;
+    use crate::cdkd::state::samples::doc;
+
+    #[test]
+    fn each_unknown_field_is_named_once_and_without_its_value() {
+        let row = json!({"resourceType": "T", "physicalId": "p", "properties": {"Any": 1}, "keepUntil": "hunter2"});
+        let state = json!({
+            "version": 16, "resources": {"A": row, "B": row}, "pendingHooks": ["hunter2"], "ebbGivenUp": [],
+            "supersededResources": [{"logicalId": "A", "owed": "hunter2", "state": row}],
+        });
+        let state = doc(&state.to_string(), Layout::Regional);
+        let warning = warn_of_unknown_fields([&state, &state]).unwrap();
+        let names =
+            "`pendingHooks`, `resources.*.keepUntil`, `supersededResources.*.owed`, `supersededResources.*.state.keepUntil`";
+        assert!(warning.starts_with(&format!("the state has fields that Ebb does not know: {names}. ")), "{warning}");
+    }
+
+    /// No cdkd has these fields yet.
+    #[test]
+    fn only_an_unknown_field_that_may_protect_something_refuses_the_stack() {
+        let row =
+            |field: &str| json!({"A": {"resourceType": "T", "physicalId": "p", "properties": {"Retain": true}, field: true}});
+        for (state, is_refused) in [
+            (json!({"resources": {}, "deletionProtection": true}), true),
+            (json!({"resources": row("retainOnDestroy")}), true),
+            (json!({"resources": {}, "deletionProtection": false, "retainedKeys": []}), false),
+            (json!({"resources": row("deployedBy"), "terminationProtection": true}), false),
+        ] {
+            let why = crate::cdkd::unfinished::in_state(&doc(&state.to_string(), Layout::Regional));
+            assert_eq!(why.is_some(), is_refused, "{state}");
+        }
+    }
+
+    /// Only a deployment acts on them. An old copy that a neighbour still names stays without the mark, too.
+    #[test]
+    fn the_fields_for_stack_tags_and_held_copies_are_known() {
+        let old = json!({"logicalId": "A", "heldForConsumers": true, "state": {"resourceType": "T", "physicalId": "p"}});
+        let state = json!({"resources": {}, "nestedStackTags": {"Child": {"team": "a"}}, "supersededResources": [old]});
+        assert_eq!(warn_of_unknown_fields([&doc(&state.to_string(), Layout::Regional)]), None);
+    }
+
+    #[test]
+    fn a_state_with_known_fields_has_no_warning() {
+        let row = json!({"resourceType": "T", "properties": {}, "constructPath": "S/A", "ebbRetainedByRequest": true});
+        let state = json!({"version": 16, "resources": {"A": row}, "stackInstanceId": "i", "stackIdFromInstance": true});
+        assert_eq!(warn_of_unknown_fields([&doc(&state.to_string(), Layout::Regional)]), None);
+    }
+
+    /// Only `cdkd deploy` and `cdkd drift` read them.
+    #[test]
+    fn the_fields_for_masked_echoes_and_attributes_that_were_read_again_are_known() {
+        let row =
+            json!({"resourceType": "T", "properties": {}, "observedMaskedLeaves": [["Key"]], "attributesReadAfterApply": "ab"});
+        let state = json!({"resources": {"A": row}});
+        assert_eq!(warn_of_unknown_fields([&doc(&state.to_string(), Layout::Regional)]), None);
+    }
+}

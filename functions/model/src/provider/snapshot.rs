@@ -1,0 +1,25 @@
+//! What the record of a resource says about the snapshots and backups that its delete leaves.
+
+use serde_json::{Map, Value};
+
+use crate::Resource;
+
+/// Why AWS cannot take the final snapshot that the resource's deletion policy asks for. A delete without the snapshot would
+/// lose the data, so cdkd refuses such a resource, too.
+pub fn unsupported(resource: &Resource) -> Option<String> {
+    let name = resource.resource_type.as_str();
+    let why = || match ebb_catalog::delete_options::naming_snapshot(name, &resource.properties) {
+        Some(property) => format!("Ebb cannot pass {property} on to AWS, so it cannot take the final snapshot"),
+        None => cannot_be_taken(name),
+    };
+    (resource.snapshot && ebb_catalog::find(name).snapshot.is_none()).then(why)
+}
+
+pub fn cannot_be_taken(what: &str) -> String {
+    format!("no final snapshot can be taken of {what}, although its DeletionPolicy asks for one")
+}
+
+/// Whether the template keeps the automated backups of a database. AWS deletes them with the database by default.
+pub fn keeps_backups(properties: &Map<String, Value>) -> bool {
+    properties.get("DeleteAutomatedBackups").is_some_and(|value| *value == false || *value == "false")
+}

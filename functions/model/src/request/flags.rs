@@ -1,0 +1,115 @@
+//! The flags of `ebb` for the fields of a request, in commands and in messages.
+
+use serde_json::Value;
+
+use crate::{RequestOption, text};
+
+/// The fields that a message marks with backticks, and their flags. An option needs no marks.
+const FIELDS: [(&str, &str); 28] = [
+    ("stack", "STACK"),
+    ("region", "--stack-region"),
+    ("bucket", "--state-bucket"),
+    ("prefix", "--state-prefix"),
+    ("target", "--role-arn"),
+    ("roleArn", "--role-arn"),
+    ("target.roleArn", "--role-arn"),
+    ("externalId", "--external-id"),
+    ("target.externalId", "--external-id"),
+    ("name", "--name"),
+    ("noticeHours", "--notice-hours"),
+    ("accountIds", "--account"),
+    ("roleName", "--role-name"),
+    ("limit", "--limit"),
+    ("select.limit", "--limit"),
+    ("select.olderThan", "--older-than"),
+    ("olderThan", "--older-than"),
+    ("dueTag", "--due-tag"),
+    ("lifetimeTag", "--lifetime-tag"),
+    ("exclude", "--exclude"),
+    ("select.regions", "--stack-region"),
+    ("select.dueTag", "--due-tag"),
+    ("select.lifetimeTag", "--lifetime-tag"),
+    ("select.tags", "--tag"),
+    ("select.exclude", "--exclude"),
+    ("select.names", "PATTERN"),
+    ("who", "--who"),
+    ("why", "--why"),
+];
+
+/// How the ends of messages begin that offer JSON for the console. The words before them, or a command after them, say the same.
+/// One that is not known here is shown as it is.
+const ENDS_IN_JSON: [&str; 2] = [r#" Then start again with "stack":"#, ". If the holder is dead, "];
+
+/// A message of the app for a person who uses the command: with flags in place of the fields of a request. It is safe to display,
+/// and not shortened. A person's words between “ and ” stay as they are.
+pub fn with_flags(message: &str) -> String {
+    let message = Vec::from_iter(message.split_whitespace().map(text::display)).join(" ");
+    let Some(start) = message.find('“') else { return replace_fields(&message) };
+    let (before, rest) = message.split_at(start);
+    // A message that was shortened can lack the closing mark.
+    let (quoted, after) = rest.split_at(rest.rfind('”').unwrap_or(rest.len()));
+    format!("{}{quoted}{}", replace_fields(before), replace_fields(after))
+}
+
+/// The label of a command that already does what the `hint` at its end asks a user of JSON to do.
+pub fn without_hint<'a>(label: &'a str, hint: &str) -> &'a str {
+    label.strip_suffix(hint).unwrap_or(label)
+}
+
+/// A person's words for a message, such as the reason of a keep or the name of a resource. They get quotation marks if [`with_flags`] would otherwise take
+/// one of them for a field.
+pub fn verbatim(words: &str) -> String {
+    if replace_fields(words) == words { words.to_owned() } else { format!("“{words}”") }
+}
+
+fn replace_fields(message: &str) -> String {
+    let mut message = without_json(message);
+    for (field, flag) in FIELDS.into_iter().chain(RequestOption::ALL.iter().map(|option| (option.field(), option.flag()))) {
+        message = message.replace(&format!("`{field}`"), flag).replace(&format!(r#""{field}": true"#), flag);
+    }
+    let word = |word: &str| {
+        let bare = word.trim_matches(['.', ',', ';', ':', '(', ')']);
+        RequestOption::of_field(bare).map_or_else(|| word.to_owned(), |option| word.replace(bare, option.flag()))
+    };
+    message.split(' ').map(word).collect::<Vec<_>>().join(" ")
+}
+
+fn without_json(message: &str) -> String {
+    without_dry_run(ENDS_IN_JSON.into_iter().fold(message, |message, start| message.split(start).next().unwrap_or_default()))
+}
+
+/// A sweep's dry run advises `with "confirm": "name" instead of "dryRun": true`. The command confirms by itself.
+fn without_dry_run(message: &str) -> String {
+    let parts = message.split_once(r#"with "confirm": ""#);
+    match parts.and_then(|(before, rest)| Some((before, rest.split_once(r#"" instead of "dryRun": true"#)?.1))) {
+        Some((before, after)) => format!("{before}without --dry-run{after}"),
+        None => message.to_owned(),
+    }
+}
+
+/// The words for a flag with a value. None without a value.
+pub fn flag(name: &str, value: Option<impl AsRef<str>>) -> Vec<String> {
+    match value.as_ref().map(AsRef::as_ref) {
+        Some(value) if value.starts_with('-') => vec![format!("{name}={value}")],
+        Some(value) => vec![name.to_owned(), value.to_owned()],
+        None => Vec::new(),
+    }
+}
+
+/// The flags for the options of a request.
+pub fn option_flags(request: &Value) -> Vec<String> {
+    RequestOption::ALL.iter().flat_map(|option| flags_of(*option, &request[*option])).collect()
+}
+
+pub fn flags_of(option: RequestOption, value: &Value) -> Vec<String> {
+    let name = option.flag();
+    match value {
+        Value::Bool(true) => vec![name.to_owned()],
+        Value::Number(number) if number.as_u64() != Some(0) => flag(name, Some(number.to_string())),
+        // Its value is optional.
+        Value::String(value) if option == RequestOption::OnlyLeftovers => vec![format!("{name}={value}")],
+        Value::String(value) => flag(name, Some(value)),
+        Value::Array(values) => values.iter().flat_map(|value| flag(name, value.as_str())).collect(),
+        _ => Vec::new(),
+    }
+}

@@ -1,0 +1,114 @@
+//! A length of time such as `72h` or `3 days`, which is stored in seconds: the age in a request, and the lifetime in a tag.
+
+use serde::de::Error;
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
+
+use super::duration::{self, Reading, SECOND, Unreadable};
+
+const MINUTE: u64 = 60;
+const HOUR: u64 = 3_600;
+const DAY: u64 = 86_400;
+const WEEK: u64 = 604_800;
+/// Ten years.
+const MAX: u64 = 520 * WEEK;
+
+/// Why a text is no length of time. It is shown after the name of the field or the tag, and never has the text.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, derive_more::Display)]
+pub enum NoDuration {
+    #[display("has a unit that could mean minutes or months: write words, such as 90 minutes or 90 days")]
+    AmbiguousUnit,
+    #[display("has months or years, whose length varies: write days or weeks, such as 90 days")]
+    UnevenUnit,
+    #[display("must be more than 0 and at most 520 weeks")]
+    OutOfRange,
+    #[display("is masked in the state: give it a plain value")]
+    Masked,
+    #[display("must be a whole number with h, d or w, or with a word: 72h, 3d, 2w, 90 minutes, 3 days")]
+    NotADuration,
+}
+
+/// The unit `m` is refused, because people mean minutes as well as months by it. So are fractions and seconds: a stack with such a
+/// tag has never been due, and must not become due without a deployment.
+pub(crate) fn seconds(text: &str) -> Result<u64, NoDuration> {
+    let written = duration::parse(text, Reading::LONG)?;
+    if written.has_fraction || written.unit == SECOND {
+        return Err(NoDuration::NotADuration);
+    }
+    in_range(written.millis / SECOND)
+}
+
+fn in_range(seconds: u64) -> Result<u64, NoDuration> {
+    if (1..=MAX).contains(&seconds) { Ok(seconds) } else { Err(NoDuration::OutOfRange) }
+}
+
+impl From<Unreadable> for NoDuration {
+    fn from(why: Unreadable) -> NoDuration {
+        match why {
+            Unreadable::AmbiguousUnit => NoDuration::AmbiguousUnit,
+            Unreadable::UnevenUnit => NoDuration::UnevenUnit,
+            Unreadable::NotADuration => NoDuration::NotADuration,
+        }
+    }
+}
+
+/// In the largest unit that leaves no rest: `3 days`, `36 hours`, `1 minute`.
+pub fn in_words(seconds: u64) -> String {
+    let units = [(WEEK, "week"), (DAY, "day"), (HOUR, "hour")];
+    let (unit, word) = units.into_iter().find(|(unit, _)| seconds.is_multiple_of(*unit)).unwrap_or((MINUTE, "minute"));
+    crate::text::count(usize::try_from(seconds / unit).unwrap_or(usize::MAX), word)
+}
+
+#[expect(clippy::ref_option, reason = "serde hands over the field")]
+pub fn serialize<S: Serializer>(seconds: &Option<u64>, serializer: S) -> Result<S::Ok, S::Error> {
+    serializer.serialize_str(&format!("{}min", seconds.unwrap_or_default() / MINUTE))
+}
+
+pub fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<u64>, D::Error> {
+    let age = String::deserialize(deserializer)?;
+    let millis = match duration::millis(&age, Reading::LONG) {
+        Ok(millis) => millis,
+        Err(Unreadable::NotADuration) => {
+            return Err(D::Error::custom("must be one number and its unit, such as 90min, 1.5h, 3d or 2 weeks"));
+        }
+        Err(why) => return Err(D::Error::custom(NoDuration::from(why))),
+    };
+    let seconds = in_range(millis / SECOND).map_err(D::Error::custom)?;
+    if !millis.is_multiple_of(duration::MINUTE) {
+        return Err(D::Error::custom("must be a whole number of minutes"));
+    }
+    Ok(Some(seconds))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn letters_and_words_are_read_and_repeated_in_words() {
+        for (text, expected, words) in [
+            ("72h", 72 * HOUR, "3 days"),
+            (" 36 Hours ", 36 * HOUR, "36 hours"),
+            ("1 day", DAY, "1 day"),
+            ("3D", 3 * DAY, "3 days"),
+            ("14days", 2 * WEEK, "2 weeks"),
+            ("90 minutes", 90 * MINUTE, "90 minutes"),
+            ("520w", MAX, "520 weeks"),
+        ] {
+            assert_eq!((seconds(text), in_words(expected).as_str()), (Ok(expected), words), "{text}");
+        }
+    }
+
+    #[test]
+    fn every_other_text_has_a_cause() {
+        for (cause, texts) in [
+            (NoDuration::AmbiguousUnit, &["3m", "3M", "3 m"][..]),
+            (NoDuration::UnevenUnit, &["3 months", "1y"]),
+            (NoDuration::OutOfRange, &["0d", "521w", "99999999999999999999999h"]),
+            (NoDuration::NotADuration, &["", "3", "d", "-1h", "+1h", "1.5d", "60s", "1d12h", "never", "2026-11-30", "３d"]),
+        ] {
+            for text in texts {
+                assert_eq!(seconds(text), Err(cause), "{text}");
+            }
+        }
+    }
+}

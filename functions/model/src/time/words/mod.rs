@@ -1,0 +1,98 @@
+//! Writes times and time spans for people.
+
+#[cfg(test)]
+mod tests;
+
+use jiff::civil::{Date, DateTime};
+use jiff::tz::Offset;
+
+use crate::{Millis, text};
+
+/// A time span: `1.1 s`, `48 s`, `6 min 55 s`, `2 h 1 min`.
+pub fn duration(ms: Millis) -> String {
+    let seconds = ms / 1000;
+    let with = |whole: String, rest: u64, unit: &str| if rest > 0 { format!("{whole} {rest} {unit}") } else { whole };
+    match seconds {
+        0..10 => format!("{}.{} s", seconds, ms % 1000 / 100),
+        10..60 => format!("{seconds} s"),
+        60..3600 => with(format!("{} min", seconds / 60), seconds % 60, "s"),
+        _ => with(format!("{} h", seconds / 3600), seconds % 3600 / 60, "min"),
+    }
+}
+
+/// A time span that is only expected: `a few seconds`, `40 s`, `6 min`, `2 h 30 min`.
+pub fn roughly(ms: Millis) -> String {
+    let (seconds, minutes) = (ms.div_ceil(1000), (ms + 30_000) / 60_000);
+    match seconds {
+        0..10 => "a few seconds".to_owned(),
+        10..90 => format!("{} s", seconds.div_ceil(10) * 10),
+        90..5_400 => format!("{minutes} min"),
+        _ => duration((minutes + 5) / 10 * 600_000),
+    }
+}
+
+/// A time as people say it: `today at 13:31`, `tomorrow at 13:31`, `Thu, 24 Dec at 13:31`. `offset` is the time zone's distance
+/// from UTC in minutes.
+pub fn day_and_hour(at: Millis, now: Millis, offset: i32) -> String {
+    let (Some(at_there), Some(now_there)) = (local(at, offset), local(now, offset)) else { return text::iso(at) };
+    let zone = if offset == 0 { " UTC" } else { "" };
+    format!("{} at {:02}:{:02}{zone}", day_from(at_there.date(), now_there.date()), at_there.hour(), at_there.minute())
+}
+
+/// The same without the hour, in UTC: `tomorrow`, `Sat, 23 Jan`.
+pub fn day(at: Millis, now: Millis) -> String {
+    local(at, 0).zip(local(now, 0)).map_or_else(|| text::iso(at), |(at, now)| day_from(at.date(), now.date()))
+}
+
+/// The date and the time in a zone that is `offset` minutes ahead of UTC.
+fn local(at: Millis, offset: i32) -> Option<DateTime> {
+    Some(Offset::from_seconds(offset.checked_mul(60)?).ok()?.to_datetime(text::instant(at)?))
+}
+
+fn day_from(day: Date, today: Date) -> String {
+    match (day - today).get_days() {
+        -1 => "yesterday".to_owned(),
+        0 => "today".to_owned(),
+        1 => "tomorrow".to_owned(),
+        _ if day.year() == today.year() => day.strftime("%a, %-d %b").to_string(),
+        _ => day.strftime("%-d %b %Y").to_string(),
+    }
+}
+
+/// From when to when: `Thu, 17 Dec 2026 at 13:31 to 13:38 UTC`.
+pub fn period(from: Millis, to: Millis) -> String {
+    let (start, end) = (day_and_time(from), day_and_time(to));
+    // Do not repeat the day.
+    let end = match (start.rsplit_once(" at "), end.rsplit_once(" at ")) {
+        (Some((day, _)), Some((end_day, time))) if day == end_day => time.to_owned(),
+        _ => end,
+    };
+    format!("{start} to {end} UTC")
+}
+
+/// `Thu, 17 Dec 2026 at 13:31`, in UTC. It is the form of [`day_and_hour`] for a text that is read on another day.
+pub fn day_and_time(at: Millis) -> String {
+    local(at, 0).map_or_else(|| text::iso(at), |time| time.strftime("%a, %-d %b %Y at %H:%M").to_string())
+}
+
+/// A time within a message: `Thu, 17 Dec 2026 at 13:31 UTC`.
+pub fn in_utc(at: Millis) -> String {
+    format!("{} UTC", day_and_time(at))
+}
+
+/// How old something is: `5 min`, `30 h`, `3 days`.
+pub fn age(ms: Millis) -> String {
+    match ms / 60_000 {
+        minutes @ 0..60 => format!("{minutes} min"),
+        minutes @ 60..2_880 => format!("{} h", minutes / 60),
+        minutes => format!("{} days", minutes / 1_440),
+    }
+}
+
+/// `just now`, `5 min ago`, `3 days ago`.
+pub fn ago(at: Millis, now: Millis) -> String {
+    match now.saturating_sub(at) {
+        0..60_000 => "just now".to_owned(),
+        ms => format!("{} ago", age(ms)),
+    }
+}

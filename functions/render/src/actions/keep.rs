@@ -1,0 +1,61 @@
+//! The answers to a keep and to a release.
+
+use ebb_api::keeps::{KeepReply, Keeping, NO_REASON, Released};
+use ebb_model::text;
+use serde_json::Value;
+
+use super::{StackWords, When, with_account};
+use crate::command::{Ebb, NextCommand, Verb};
+
+const DELETED: &str = "is already deleted, so only its leftovers are kept";
+
+impl StackWords<'_> {
+    pub(crate) fn kept(self, keeping: &Keeping, when: When<'_>) -> String {
+        let name = self.name();
+        let until = when(keeping.kept().last_minute());
+        let message = match keeping {
+            Keeping::Kept(_) => format!("{name} is kept until {until}"),
+            Keeping::KeptLonger(longer) => {
+                format!("nothing was changed: {} already keeps {name} until {until}", text::display(&longer.who))
+            }
+            Keeping::TooLate(_) => {
+                format!(
+                    "the keep is set until {until}, but a teardown of {name} has already begun, and the keep does not stop it"
+                )
+            }
+        };
+        with_account(&message, self.account)
+    }
+
+    /// [`StackWords::kept`], unless the stack is deleted.
+    pub fn reply_to_keep(self, reply: &KeepReply, when: When<'_>) -> String {
+        let keeping = &reply.answer.keeping;
+        if reply.is_deleted {
+            self.says(&format!("{DELETED} until {}", when(keeping.kept().last_minute())))
+        } else {
+            self.kept(keeping, when)
+        }
+    }
+
+    /// What follows that reply for a deleted stack. `place` is a request with its bucket, prefix and role.
+    pub fn way_back(self, ebb: &Ebb, mut place: Value) -> Option<NextCommand> {
+        place["stack"] = self.stack.stack.as_str().into();
+        place["region"] = self.stack.region.as_str().into();
+        ebb.advise("To restore the stack", Verb::Restore.alone(), &place)
+    }
+
+    /// Both for the sender of an event, who may not run that command.
+    pub fn deleted_for_sender(self) -> String {
+        format!("{} {DELETED}. To get the stack back, ask an operator of Ebb, who can run `ebb restore` for it", self.name())
+    }
+
+    /// The keep may be that of a colleague.
+    pub fn released(self, released: &Released, when: When<'_>) -> String {
+        let Some(kept) = &released.kept else {
+            return self.says(if released.was_kept { "is not kept any more" } else { "was not kept" });
+        };
+        let who = if kept.who.is_empty() { "someone" } else { &kept.who };
+        let why = if kept.why.is_empty() || kept.why == NO_REASON { String::new() } else { format!(", for: {}", kept.why) };
+        self.says(&text::display(&format!("is not kept any more; {who} had kept it until {}{why}", when(kept.last_minute()))))
+    }
+}

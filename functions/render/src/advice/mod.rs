@@ -1,0 +1,201 @@
+//! Decides what a person or a program does next about a stack. The terminal, JSON, the mails, the reports, the history, the list
+//! and the dashboard all call [`advise`].
+//!
+//! A screen states what it knows in a [`Situation`]. It may shorten the [`Advice`], but it never alters it, and it never edits an
+//! output to get other advice. So a new rule changes only this folder, and a new fact also the screens that know it.
+//!
+//! The rules start from the end of a run. That has the step for its cause, and the inputs that the finalizer has found for the
+//! stack alone.
+
+mod listed;
+pub(crate) mod other_stacks;
+pub mod requests;
+mod situation;
+pub mod step;
+pub mod sweep;
+mod swept;
+mod users;
+mod ways;
+
+use ebb_engine::RunOutput;
+use ebb_engine::outcome::NextInput;
+use ebb_model::request::RequestJson;
+use ebb_model::{RequestOption, RunResult};
+use other_stacks::caveat_for_one_of_several;
+pub use situation::{End, Keep, Lock, Now, Occasion, Reader, Situation, Swept};
+use ways::{Cause, Ways};
+
+use crate::command::{NextCommand, Verb};
+
+/// As long as cdkd's lock lasts without a renewal, in seconds.
+const LOCK_WAIT: u64 = 1800;
+const STILL_DUE: &str = "To see whether it is still due, once the lock is gone";
+const TO_SEE: &str = "To see what stops it, and the ways out";
+const TO_CHECK: &str = "To check whether you still want this teardown, because one of its stacks may have been deployed since";
+
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Advice {
+    /// What to do, in the words of an output. `None` if there is nothing to do, or if the commands say it all.
+    pub step: Option<String>,
+    /// The step in place of that of the output, which knows neither the other stacks nor later events. Unlike `step`, it is also
+    /// set beside commands, because JSON always has a step.
+    pub corrected_step: Option<&'static str>,
+    /// It follows the step if that is true only of a stack alone, and no command can name the other stacks.
+    pub caveat: Option<&'static str>,
+    /// The most likely comes first.
+    pub commands: Vec<NextCommand>,
+    /// The inputs with which a program may start the next teardown.
+    pub next_inputs: Vec<NextInput>,
+    /// Whether a teardown of this stack alone may be advised.
+    pub is_alone: bool,
+}
+
+pub fn advise(situation: &Situation<'_>) -> Advice {
+    let commands = match &situation.end {
+        End::Output(output) => return after_output(situation, output),
+        End::Listed(last) => listed::commands(situation, *last),
+        End::Swept(swept) => swept::commands(situation, swept),
+        End::PlanOfSeveral(others) => other_stacks::after_plans(situation, others),
+        End::SeveralStay(others) => other_stacks::after_lock(situation, others),
+    };
+    Advice { commands, is_alone: situation.is_alone(), ..Advice::default() }
+}
+
+fn after_output(situation: &Situation<'_>, output: &RunOutput) -> Advice {
+    let is_alone = situation.is_alone();
+    let next_inputs = if is_alone { next_inputs(situation, output) } else { Vec::new() };
+    let corrected_step = step::corrected(situation, output);
+    let mut step = None;
+    let mut commands = Vec::new();
+    if !is_settled(situation, output) {
+        commands = for_output(situation, output, &next_inputs);
+        step = match corrected_step {
+            Some(corrected) if commands.is_empty() => Some(corrected.to_owned()),
+            Some(_) => None,
+            None => step::beside_commands(situation, output, &commands),
+        };
+    }
+    let caveat = if is_alone { None } else { caveat_for_one_of_several(&situation.others) };
+    if situation.now.is_overtaken {
+        commands.clear();
+    } else if situation.reader.occasion == Occasion::History && commands.is_empty() {
+        commands = to_see_the_plan(situation);
+    }
+    Advice { step, corrected_step, caveat, commands, next_inputs, is_alone }
+}
+
+/// Only a person who has named the stack learns how to continue. For all others, an objection is the end of the matter.
+fn is_settled(situation: &Situation<'_>, output: &RunOutput) -> bool {
+    if situation.now.stays_on_purpose {
+        return situation.is_in_sweep || situation.reader.ebb.in_terminal.is_none();
+    }
+    situation.is_in_sweep && output.result == RunResult::StackNotFound
+}
+
+fn next_inputs(situation: &Situation<'_>, output: &RunOutput) -> Vec<NextInput> {
+    let mut inputs = output.next_inputs.clone();
+    if situation.reader.occasion == Occasion::NothingToStart {
+        inputs.retain(|next| has_new_option(next, &situation.request));
+    }
+    inputs
+}
+
+fn has_new_option(next: &NextInput, request: &RequestJson) -> bool {
+    let mut fields = next.input.as_object().into_iter().flatten();
+    fields.any(|(name, value)| *value == true && request.json()[name].is_null())
+}
+
+fn for_output(situation: &Situation<'_>, output: &RunOutput, next_inputs: &[NextInput]) -> Vec<NextCommand> {
+    if !situation.request.is_known() {
+        return Vec::new();
+    }
+    let reader = &situation.reader;
+    let ways = Ways::after_output(reader.ebb, &situation.request, output);
+    // If a later run has met a lock, its own entry in the history has the teardown of all stacks.
+    if situation.now.is_other_deployed || situation.now.request_beside_locks.is_some() {
+        return to_see_the_plan(situation);
+    }
+    let is_above_command = reader.occasion == Occasion::AboveCommandForAll && reader.ebb.in_terminal.is_some();
+    if is_above_command && (output.result == RunResult::LockHeld || !situation.is_alone()) {
+        return ways.without_teardown();
+    }
+    if !situation.is_alone() {
+        return ways.among_other_stacks(&situation.others.locked);
+    }
+    match reader.occasion {
+        // The end of that teardown does not have the choices.
+        Occasion::BeforeTeardown => ways.for_choices(&output.choices),
+        // The command for this stack alone would not do what the plan shows, and a person would read the choices before the plan.
+        Occasion::InPlanOfSeveral if reader.ebb.in_terminal.is_some() => likeliest_first(&ways, output, &[], Vec::new()),
+        Occasion::InPlanOfSeveral => likeliest_first(&ways, output, &[], ways.for_choices(&output.choices)),
+        _ if reader.is_below_refusal => most_harmless_first(&ways, output, next_inputs),
+        _ => likeliest_first(&ways, output, next_inputs, ways.for_choices(&output.choices)),
+    }
+}
+
+fn to_see_the_plan(situation: &Situation<'_>) -> Vec<NextCommand> {
+    if !situation.request.is_known() {
+        return Vec::new();
+    }
+    let request = situation.request.json();
+    let effect = if situation.now.is_other_deployed { TO_CHECK } else { "To see what stops it" };
+    if let Some(plan) = other_stacks::plan_of_all(situation, effect) {
+        return vec![plan];
+    }
+    Vec::from_iter(situation.reader.ebb.advise(effect, Verb::Plan.with_options(request), request))
+}
+
+fn likeliest_first(ways: &Ways<'_>, output: &RunOutput, inputs: &[NextInput], choices: Vec<NextCommand>) -> Vec<NextCommand> {
+    let own = [ways.for_next_inputs(inputs), ways.for_cause(), choices].concat();
+    let Some(used_by) = output.used_by.as_deref() else { return own };
+    // A stack that only has an equal name may have nothing to do with this one, so its teardown comes last.
+    let is_unsure = used_by.together.is_empty() && used_by.stacks.iter().any(|user| user.by_name);
+    if is_unsure { [own, ways.for_users(used_by)].concat() } else { [ways.for_users(used_by), own].concat() }
+}
+
+/// The usual command comes first, and those that leave something in AWS for good come last.
+fn most_harmless_first(ways: &Ways<'_>, output: &RunOutput, inputs: &[NextInput]) -> Vec<NextCommand> {
+    let mut commands = Vec::new();
+    if let Some(used_by) = output.used_by.as_deref() {
+        commands = ways.for_all_at_once(used_by).map_or_else(|| ways.for_users(used_by), |all| vec![all]);
+        // These stacks may all be strangers. Then no way is the usual one, and the first must not harm them.
+        if used_by.together.is_empty() && used_by.stacks.iter().all(|user| user.by_name) {
+            return [ways.for_choices(&output.choices), commands].concat();
+        }
+    }
+    commands.extend(ways.for_cause());
+    for is_for_good in [false, true] {
+        let inputs = inputs.iter().filter(|next| ways.retains_more(&next.input) == is_for_good);
+        commands.extend(ways.for_next_inputs(inputs));
+        let choices = output.choices.iter().filter(|choice| ways.retains_more(&serde_json::json!(choice.set)) == is_for_good);
+        commands.extend(ways.for_choices(choices));
+    }
+    commands
+}
+
+/// The `request` for a command that follows `output`. If that has found the stack locked, the command waits, or the lock would
+/// refuse it.
+pub fn waiting_for_lock(request: &RequestJson, output: &RunOutput) -> RequestJson {
+    if Cause::from_output(output).has_found_lock { with_lock_wait(request) } else { request.clone() }
+}
+
+/// A wait that the person has typed stays.
+fn with_lock_wait(request: &RequestJson) -> RequestJson {
+    if request.lock_wait() == 0 { outlasting_lock(request) } else { request.clone() }
+}
+
+/// After a lock has refused the `request`, a short wait has already been too short.
+fn outlasting_lock(request: &RequestJson) -> RequestJson {
+    request.with(RequestOption::LockWait, request.lock_wait().max(LOCK_WAIT))
+}
+
+/// The label of a command that repeats `request`.
+pub fn with_retained(effect: &str, request: &RequestJson) -> String {
+    if request.is_on(RequestOption::DeleteRetained) {
+        return format!("{effect} (this also deletes what a DeletionPolicy retains)");
+    }
+    effect.to_owned()
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,146 @@
+//! What a person reads of leftovers that need attention, and the commands that end the call.
+//!
+//! The commands name each entry by its whole ID. Several entries can share any other name, and a mail is read later.
+
+use ebb_engine::sweep::stuck::{KEY_OF_UNKNOWN_DATA, Orphans, StuckLeftover};
+use ebb_model::request::flags::with_flags;
+use ebb_model::request::{MAX_ID_BYTES, MAX_IDS, OnlyLeftovers};
+use ebb_model::text::{it_or_them, sentence};
+use ebb_model::{Millis, RequestOption, is_stack_name};
+use serde_json::{Value, json};
+
+use crate::command::{Command, Ebb, Flag, NextCommand, Verb};
+
+/// The commands of one call, in the order in which a person needs them.
+#[derive(Default)]
+pub struct Call {
+    /// It only shows more.
+    pub details: Option<NextCommand>,
+    /// These end the call, after any deletes by hand.
+    pub ending: Vec<NextCommand>,
+    /// It ends the call, too, and leaves all in AWS.
+    pub dismissal: Option<NextCommand>,
+}
+
+impl Call {
+    pub fn all(self) -> Vec<NextCommand> {
+        self.details.into_iter().chain(self.ending).chain(self.dismissal).collect()
+    }
+
+    /// For a screen with many calls.
+    pub fn shortest(self) -> Vec<NextCommand> {
+        let has_other = self.details.is_some() || !self.ending.is_empty();
+        Call { dismissal: self.dismissal.filter(|_| !has_other), ..self }.all()
+    }
+}
+
+struct Writer<'a> {
+    ebb: &'a Ebb,
+    stack: &'a str,
+    request: &'a Value,
+    left_before: Option<Millis>,
+}
+
+/// What stays, why, and what a person has to do in AWS.
+pub fn stuck_in_words(stuck: &StuckLeftover) -> String {
+    let Some(orphans) = &stuck.orphans else {
+        let what = if stuck.what.is_empty() { stuck.name.clone() } else { format!("{} ({})", stuck.what, stuck.name) };
+        let advice = " No command helps: remove that cause, or delete it by hand if it is still the stack's.";
+        return format!(
+            "{what}. {}{}",
+            sentence(&with_flags(&stuck.reason)),
+            if stuck.deleted_with.is_empty() { advice } else { "" }
+        );
+    };
+    let mut words = format!("{}.", stuck.what);
+    match orphans.by_hand.len() + orphans.to_dismiss.len() {
+        0 => {}
+        some if !orphans.to_confirm.is_empty() => words += &format!(" You have to delete {some} of them by hand."),
+        1 if orphans.by_hand.is_empty() => words += " If it exists, you have to delete it by hand.",
+        _ if !orphans.to_dismiss.is_empty() => words += " You have to delete by hand those that exist.",
+        all => words += &format!(" You have to delete {} by hand.", it_or_them(all)),
+    }
+    if orphans.holds_keys {
+        words += &format!(" {KEY_OF_UNKNOWN_DATA}.");
+    }
+    words
+}
+
+/// The commands that delete it and that dismiss it. `request` says where its stack is.
+pub fn commands_for_stuck(stuck: &StuckLeftover, ebb: &Ebb, request: &Value) -> Vec<NextCommand> {
+    call_for_stuck(stuck, ebb, request).all()
+}
+
+pub fn call_for_stuck(stuck: &StuckLeftover, ebb: &Ebb, request: &Value) -> Call {
+    if !is_stack_name(&stuck.stack) {
+        return Call::default();
+    }
+    let writer = Writer { ebb, stack: &stuck.stack, request, left_before: stuck.left_before };
+    match &stuck.orphans {
+        Some(orphans) if *orphans != Orphans::default() => writer.for_orphans(orphans),
+        _ if stuck.more > 0 => Call {
+            details: Some(writer.command("To see them, with their commands", Verb::Leftovers.of(&stuck.stack))),
+            ..Call::default()
+        },
+        _ => {
+            let ids = std::slice::from_ref(&stuck.id);
+            let delete = (!stuck.deleted_with.is_empty()).then(|| writer.delete("To delete it", &stuck.deleted_with, ids));
+            Call { ending: Vec::from_iter(delete), dismissal: Some(writer.leave(ids)), ..Call::default() }
+        }
+    }
+}
+
+impl Writer<'_> {
+    fn for_orphans(&self, Orphans { to_confirm, by_hand, to_dismiss, .. }: &Orphans) -> Call {
+        let all = [&to_confirm[..], by_hand, to_dismiss].concat();
+        let mut call = Call::default();
+        if all.len() > to_confirm.len() {
+            call.details =
+                Some(self.command("To see what to look for in AWS", Verb::Leftovers.of(self.stack).flags([Flag::Verbose])));
+        }
+        if !to_dismiss.is_empty() {
+            call.ending.push(self.dismiss("Then dismiss what Ebb cannot ask AWS about", to_dismiss));
+        }
+        let fields =
+            [RequestOption::DeleteData.field(), RequestOption::DeleteRetained.field(), RequestOption::ConfirmResources.field()]
+                .map(str::to_owned);
+        let which = if call.details.is_some() { "the rest" } else { it_or_them(all.len()) };
+        // A request has limited room. JSON adds a few bytes to each ID.
+        let longest = to_confirm.iter().map(String::len).max().unwrap_or(0) + 4;
+        for ids in to_confirm.chunks((MAX_ID_BYTES / longest).clamp(1, MAX_IDS)) {
+            call.ending.push(self.delete(&format!("To delete {which}"), &fields, ids));
+        }
+        if !by_hand.is_empty() && to_confirm.is_empty() {
+            // Without a sweep of leftovers, nothing else asks AWS again.
+            let effect = "Then let Ebb ask AWS again, and delete the leftovers that the plan shows";
+            call.ending.push(NextCommand { effect: effect.to_owned(), ..self.delete("", &[], &[]) });
+        }
+        if all.len() > to_dismiss.len() {
+            call.dismissal = Some(self.leave(&all));
+        }
+        call
+    }
+
+    fn delete(&self, effect: &str, fields: &[String], ids: &[String]) -> NextCommand {
+        let mut options = json!({RequestOption::OnlyLeftovers.field(): self.left_before.map(OnlyLeftovers::Before)});
+        for field in fields {
+            options[field] = if field == RequestOption::ConfirmResources.field() { json!(ids) } else { true.into() };
+        }
+        self.command(
+            &format!("{effect}, with the other leftovers that the plan shows"),
+            Verb::DeleteLeftovers.with_options(&options).names([self.stack]),
+        )
+    }
+
+    fn leave(&self, ids: &[String]) -> NextCommand {
+        self.dismiss(&format!("To leave {} in AWS for good", it_or_them(ids.len())), ids)
+    }
+
+    fn dismiss(&self, effect: &str, ids: &[String]) -> NextCommand {
+        self.command(effect, Verb::DismissLeftovers.of(self.stack).flags(ids.iter().map(|id| Flag::Name(id))))
+    }
+
+    fn command(&self, effect: &str, command: Command) -> NextCommand {
+        NextCommand { effect: effect.to_owned(), command: self.ebb.write_at(command, self.request) }
+    }
+}

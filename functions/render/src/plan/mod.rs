@@ -1,0 +1,44 @@
+//! The effects as a part of a page: of the report, or of the dashboard.
+
+#[cfg(test)]
+mod tests;
+
+use ebb_engine::plan::{Affected, EffectGroup};
+use ebb_model::request::flags::with_flags;
+use ebb_model::request::label;
+use ebb_model::text;
+use ebb_model::text::sentence;
+use maud::{Markup, html};
+
+use crate::page::construct_path;
+
+/// How many resources of a harmless effect a page names.
+const MAX_NAMES: usize = 12;
+
+pub fn page(groups: &[EffectGroup], stack: &str) -> Markup {
+    html! { @for group in groups { h3 { (title(&group.what)) } (list(group, stack)) } }
+}
+
+fn title(what: &str) -> String {
+    sentence(&text::display(what.strip_prefix("These are ").unwrap_or(what))).trim_end_matches('.').to_owned()
+}
+
+fn list(group: &EffectGroup, stack: &str) -> Markup {
+    let shown = if group.kind.is_harmful() { group.resources.len() } else { group.resources.len().min(MAX_NAMES) };
+    html! {
+        ul {
+            @for affected in &group.resources[..shown] { li { (item(affected, stack)) } }
+            @if group.count > shown { li { "and " (group.count - shown) " more" } }
+        }
+    }
+}
+
+fn item(affected: &Affected, stack: &str) -> Markup {
+    html! {
+        b { (text::display(label::logical_id(stack, &affected.id))) }
+        (construct_path(affected.construct_path.as_deref()))
+        @if let Some(name) = &affected.resource_type { " " span.small.soft { (text::display(label::short_type(name))) } }
+        @if let Some(name) = &affected.name { " " code { (text::display(name)) } }
+        @if let Some(why) = affected.explanation() { ": " (sentence(&with_flags(&why))) }
+    }
+}

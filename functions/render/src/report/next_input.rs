@@ -1,0 +1,81 @@
+//! Builds the input for the next teardown of a stack from the request of the last one.
+
+use ebb_engine::RunRecord;
+use ebb_engine::guardrails::DENIABLE;
+use ebb_engine::outcome::NextInput;
+use ebb_model::request::{MAX_ID_BYTES, MAX_IDS, is_resource_id, short_id};
+use ebb_model::{RequestOption, Run, RunResult, WarningKind, text};
+use serde_json::json;
+
+/// The last request with more options, or more retained resources. It never has `confirmResources` and `deleteRetained`. Without
+/// them a teardown deletes less, and without `retainResources` it would delete more.
+#[derive(Clone)]
+pub(super) struct NextRequest<'a> {
+    run: &'a Run,
+    /// Whether the state says what the last request retains.
+    is_recorded: bool,
+    options: Vec<&'a str>,
+    retain: Vec<&'a str>,
+    /// Whether `retain` had no room for all resources.
+    is_cut: bool,
+}
+
+impl<'a> NextRequest<'a> {
+    pub(super) fn after(record: &'a RunRecord, result: RunResult) -> Self {
+        let is_written = !record.warning_kinds.contains_key(&WarningKind::StateNotWritten);
+        NextRequest { is_recorded: result == RunResult::Partial && is_written, ..NextRequest::of(&record.run) }
+    }
+
+    pub(super) fn of(run: &'a Run) -> Self {
+        let retain = run.retain_resources.iter().map(String::as_str).collect();
+        NextRequest { run, is_recorded: false, options: Vec::new(), retain, is_cut: false }
+    }
+
+    pub(super) fn with(&self, options: impl IntoIterator<Item = &'a str>) -> Self {
+        NextRequest { options: self.options.iter().copied().chain(options).collect(), ..self.clone() }
+    }
+
+    /// Also retains as many of these resources (`stack/LogicalId`) as a request can name. `None` if that is none.
+    pub(super) fn retaining(&self, ids: impl Iterator<Item = &'a str>) -> Option<Self> {
+        let new: Vec<&str> = ids.map(|id| short_id(&self.run.stack, id)).filter(|id| is_resource_id(id)).collect();
+        let fits = |ids: &[&str]| ids.len() <= MAX_IDS && ids.iter().map(|id| id.len()).sum::<usize>() <= MAX_ID_BYTES;
+        let needs_room = !fits(&[&self.retain[..], &new].concat());
+        let old: &[&str] = if needs_room && self.is_recorded { &[] } else { &self.retain[..] };
+        let all = [old, &new].concat();
+        let length = (old.len() + 1..=all.len().min(MAX_IDS)).rev().find(|&length| fits(&all[..length]))?;
+        Some(NextRequest { retain: all[..length].to_vec(), is_cut: length < all.len(), ..self.clone() })
+    }
+
+    /// What it is about, for the effect of an input.
+    pub(super) fn subject(&self) -> &'static str {
+        if self.run.is_of_leftovers() { "the leftovers" } else { "the stack" }
+    }
+
+    /// `None` if a name in it is not plain ASCII, because people paste this input.
+    pub(super) fn input(&self, effect: &str) -> Option<NextInput> {
+        let run = self.run;
+        let mut input =
+            json!({"stack": run.stack, "region": run.region, "confirm": run.stack, "bucket": run.bucket, "prefix": run.prefix});
+        if let Some(target) = &run.target {
+            input["target"] = json!(target.without_external_id());
+        }
+        run.options
+            .given()
+            .filter(|(name, _)| name != RequestOption::DeleteRetained.field())
+            .for_each(|(name, value)| input[name] = value);
+        self.options.iter().for_each(|name| input[*name] = true.into());
+        if !self.retain.is_empty() {
+            input[RequestOption::RetainResources] = json!(self.retain);
+        }
+        // The next input keeps `plan`, so it deletes only what the dry run showed. An input with an option that deletes more
+        // has no `plan`, because that plan would refuse it.
+        if let Some(plan) = run.plan.as_deref().filter(|_| self.options.iter().all(|option| !DENIABLE.contains(option))) {
+            input["plan"] = plan.into();
+        }
+        let cut = if self.is_cut { " (as many as one request can name)" } else { "" };
+        let retained = if run.options.delete_retained { NextInput::WITHOUT_RETAINED } else { "" };
+        let is_plain = |name: &&String| name.is_empty() || text::ascii(name) == **name;
+        let is_plain = [&run.stack, &run.region, &run.bucket, &run.prefix].iter().all(is_plain);
+        is_plain.then(|| NextInput { effect: [effect, cut, retained].concat(), input })
+    }
+}

@@ -1,0 +1,102 @@
+//! One resource of a report.
+
+use ebb_engine::{ResourceRecord, RunRecord, Status};
+use ebb_model::{Millis, text};
+use serde::{Serialize, Serializer};
+
+use crate::report::reason::{advice, name_in, reason};
+
+#[serde_with::skip_serializing_none]
+#[derive(Clone, Debug, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct ResourceReport {
+    /// `stack/LogicalId`.
+    pub id: String,
+    /// Its place in the CDK app.
+    pub construct_path: Option<String>,
+    #[serde(rename = "type")]
+    pub resource_type: String,
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub physical_id: String,
+    /// Its result. `None` if it is a dry run that would delete it.
+    pub outcome: Option<Status>,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub already: bool,
+    pub code: Option<String>,
+    /// The reason. For a blocked resource, what blocks it.
+    pub reason: Option<String>,
+    pub next_step: Option<&'static str>,
+    /// The last resource that it had to wait for. For a blocked resource, the one that is the cause.
+    pub waited_for: Option<String>,
+    #[serde(serialize_with = "iso")]
+    pub started_at: Option<Millis>,
+    #[serde(serialize_with = "iso")]
+    pub ended_at: Option<Millis>,
+    /// The time between the two, in milliseconds.
+    pub duration_ms: Option<u64>,
+}
+
+/// All resources in the order in which their deletes started, then those without a delete by ID.
+pub(super) fn all(record: &RunRecord) -> Vec<ResourceReport> {
+    let mut rows: Vec<ResourceReport> = record.resources.iter().map(|(id, row)| one(record, id, row)).collect();
+    // The sort is stable, so equal ones stay in the order of their IDs.
+    rows.sort_by_key(|row| row.started_at.unwrap_or(Millis::MAX));
+    rows
+}
+
+/// The log groups that `deleteLogs` has chosen, by name.
+pub(super) fn log_groups(record: &RunRecord) -> Vec<ResourceReport> {
+    // The advice is for resources that the state keeps.
+    record.traces.log_deletes.iter().map(|(id, row)| ResourceReport { next_step: None, ..one(record, id, row) }).collect()
+}
+
+fn one(record: &RunRecord, id: &str, row: &ResourceRecord) -> ResourceReport {
+    let planned = record.run.dry_run && row.status == Status::Waiting;
+    let (code, message) = reason(row);
+    let message = message.map(text::display).or_else(|| match row.status {
+        _ if planned && row.own_entries_only => {
+            Some("Ebb does not call its handler, and removes only this stack's entries from the bucket's notifications".into())
+        }
+        _ if planned => None,
+        Status::Waiting => Some("its delete had not started when the run ended".into()),
+        Status::InFlight | Status::InProgress => {
+            Some("its delete had not finished when the run ended; AWS may still finish it".into())
+        }
+        _ => None,
+    });
+    let time = |at: Millis| Some(at).filter(|at| *at > 0);
+    let (started_at, ended_at) = (time(row.started_at), time(row.ended_at).filter(|_| row.status.is_settled()));
+    ResourceReport {
+        id: text::display(id),
+        construct_path: row.construct_path.as_deref().map(text::display),
+        resource_type: text::display(&row.resource_type),
+        physical_id: text::display(&row.physical_id),
+        outcome: (!planned).then_some(row.status.outcome()),
+        already: row.already,
+        code: code.map(text::display),
+        reason: message,
+        next_step: advice(row, &record.run).filter(|_| row.status != Status::Deleted),
+        waited_for: row.waited_for.as_deref().map(text::display),
+        started_at,
+        ended_at,
+        duration_ms: started_at.zip(ended_at).map(|(from, to)| to.saturating_sub(from)),
+    }
+}
+
+impl ResourceReport {
+    /// Whether a person has something to do about it.
+    pub(super) fn is_left(&self) -> bool {
+        match self.outcome {
+            Some(outcome) => !matches!(outcome, Status::Deleted | Status::Retained),
+            None => self.code.is_some(),
+        }
+    }
+
+    pub(super) fn name(&self, stack: &str) -> &str {
+        name_in(stack, &self.id)
+    }
+}
+
+fn iso<S: Serializer>(at: &Option<Millis>, serializer: S) -> Result<S::Ok, S::Error> {
+    serializer.collect_str(&at.map(text::iso).unwrap_or_default())
+}

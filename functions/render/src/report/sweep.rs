@@ -1,0 +1,93 @@
+//! The report of a sweep for people: its problems, how each chosen stack ended, and which stacks were not chosen.
+
+use ebb_api::tone::Tone;
+use ebb_engine::sweep::summary::SweepReport;
+use ebb_model::RequestOption;
+use ebb_model::aws::{Defaults, links};
+use ebb_model::text::count;
+use ebb_model::time::words::{day_and_time, duration};
+use maud::{Markup, html};
+use serde_json::json;
+
+use crate::advice::sweep::Commands;
+use crate::command::Ebb;
+use crate::page::{headline, page};
+use crate::view::{Length, ProblemGroup, ResultView, StackLine, said};
+
+pub fn sweep_page(report: &SweepReport) -> String {
+    sweep_page_with(report, None)
+}
+
+/// The same page, whose commands do not name the installation's defaults.
+pub fn sweep_page_with(report: &SweepReport, defaults: Option<&Defaults>) -> String {
+    let commands = Commands::new(Ebb::of_execution(&report.execution, defaults), &report.sweep);
+    let request = json!({"name": report.name, RequestOption::OnlyLeftovers.field(): report.sweep.is_of_leftovers()});
+    let view = ResultView::of_sweep(&report.as_output(), &request, Some(&commands), Length::Whole);
+    let name = format!("Sweep {}", view.name);
+    let details = format!("account {} · started {} UTC", report.account, day_and_time(report.sweep.timestamp));
+    let others: Vec<_> = report.excluded.iter().filter(|stack| !stack.is_notable()).collect();
+    let body = html! {
+        (headline(&name, &view.title(), view.outcome.tone(), &view.message, &details))
+        @for group in &view.problems { (card(group)) }
+        @if let Some(step) = &view.next_step { h2 { "What to do next" } p { (step) } }
+        @if !view.warnings.is_empty() {
+            h2 { "Warnings" }
+            ul { @for warning in &view.warnings { li { (warning) } } }
+        }
+        @if !view.stacks.is_empty() { h2 { "Chosen stacks" } (stacks(&view)) }
+        @if !others.is_empty() {
+            h2 { "Other stacks" }
+            details {
+                summary { (count(others.len(), "stack")) " not chosen" }
+                table {
+                    thead { tr { th { "Stack" } th { "Region" } th { "Why" } } }
+                    tbody {
+                        @for stack in &others {
+                            tr { td { b { (stack.stack) } } td { (stack.region) } td { (said(&stack.reason)) " " span.soft { "(" (stack.code) ")" } } }
+                        }
+                    }
+                }
+            }
+        }
+        h2 { "This sweep" }
+        dl {
+            dt { "Execution" }
+            dd { @match links::execution(&report.execution) { Some(url) => a href=(url) target="_blank" { (report.execution) }, None => (report.execution) } }
+            dt { "Sweep" } dd { code { (report.sweep_id) } }
+            @if let Some(caller) = &report.caller { dt { "Started by" } dd { (caller) } }
+        }
+    };
+    page(&format!("{name}: {}", view.title()), &body)
+}
+
+fn card(group: &ProblemGroup) -> Markup {
+    html! {
+        div.card.(group.tone.unwrap_or(Tone::Note).class()) {
+            h3 { (group.title) }
+            @for entry in &group.entries { p { b { (entry.stacks) } (entry.text) @for line in &entry.details { br; (line) } } }
+            @for way in &group.ways { p { (way.effect) ":" } pre { (way.commands.join("\n")) } }
+        }
+    }
+}
+
+fn stacks(view: &ResultView) -> Markup {
+    html! {
+        table {
+            thead { tr { th { "Stack" } th { "Region" } th { "Result" } th.number { "Resources" } @if view.is_plan { th.number { "Typical time" } } } }
+            tbody {
+                @for StackLine { outcome, words, stack } in &view.stacks {
+                    tr {
+                        td { @match &stack.url { Some(url) => a href=(url) target="_blank" { b { (stack.stack) } }, None => b { (stack.stack) } } }
+                        td { (stack.region) }
+                        td.bad[outcome.tone() == Tone::Bad] {
+                            (words)
+                            @if !stack.deleted_data.is_empty() { br; "Deleted data: " (stack.deleted_data.join(", ")) }
+                        }
+                        td.number { (stack.plan.forecast.resources) }
+                        @if view.is_plan { td.number { (duration(stack.plan.forecast.seconds.saturating_mul(1000))) } }
+                    }
+                }
+            }
+        }
+    }
+}

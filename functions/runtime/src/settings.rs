@@ -1,0 +1,31 @@
+//! What the template tells the functions about the installation.
+
+use ebb_model::{Result, RunResult};
+
+#[derive(Clone, Debug)]
+pub struct Settings {
+    /// Whether this function may act, or only shows.
+    pub operates: bool,
+    /// The function's own ARN, which the buttons call.
+    pub endpoint: String,
+    pub account: String,
+    pub teardown_machine: String,
+    pub sweep_machine: String,
+    pub lock_keeper: String,
+}
+
+impl Settings {
+    pub fn from_vars(var: impl Fn(&str) -> Option<String>) -> Result<Self> {
+        let text = |name: &str| var(name).ok_or_else(|| RunResult::Error.because(format!("the variable {name} is not set")));
+        let endpoint = text("EBB_ENDPOINT")?;
+        Ok(Settings {
+            operates: var("EBB_OPERATES").as_deref() == Some("true"),
+            // From the ARN, because a call to STS would take a tenth of the time that a person waits for the first answer.
+            account: ebb_model::Arn::parse(&endpoint).map_or("", |arn| arn.account).to_owned(),
+            endpoint,
+            teardown_machine: text("EBB_TEARDOWN_MACHINE")?,
+            sweep_machine: text("EBB_SWEEP_MACHINE")?,
+            lock_keeper: text("EBB_LOCK_KEEPER")?,
+        })
+    }
+}

@@ -1,0 +1,78 @@
+//! Finds out whether a stack that others refuse is in a cycle. If `Api` and `Jobs` need each other, the advice "tear down Jobs
+//! first" would be refused in turn. So the refusal has to name all members.
+
+use std::collections::BTreeSet;
+
+use ebb_engine::neighbours::{TieKind, refusal_of_cycle, refusal_of_stuck_cycle};
+use ebb_engine::outcome::NeededBy;
+use ebb_engine::stack_order::named;
+use ebb_engine::stack_order::named::NamedStack;
+use ebb_model::cause::refusal::User;
+use ebb_model::{Options, Result, Run, RunError, StackRef};
+use ebb_store::cdkd::prefixes::{AllStates, Prefixes};
+use ebb_store::cdkd::state_file::of_journal;
+use ebb_store::try_at_once;
+
+use crate::neighbours::Neighbourhood;
+use crate::stack_order::ties_to;
+use crate::survey::tree;
+
+/// How many stacks Ebb follows at most. Each costs a reading of its states.
+const MOST_STACKS: usize = 25;
+
+/// The refusal with the advice for a cycle, if there is one. It stays as it is if one of the stacks cannot be torn down or read.
+pub(crate) async fn advise(at: Neighbourhood<'_>, refusal: RunError) -> RunError {
+    let is_here = |used_by: &ebb_model::cause::refusal::UsedBy| used_by.stacks.iter().all(|user| user.prefix.is_none());
+    if !refusal.used_by.as_deref().is_some_and(is_here) || !at.run.goes_with.is_empty() {
+        return refusal;
+    }
+    let stacks = users_of_users(at).await.unwrap_or_default();
+    if let Some(why) = named::stuck_cycle(&stacks) {
+        return refusal_of_stuck_cycle(refusal, at.run, &why);
+    }
+    let is_own = |stack: &str, region: &str| stack == at.run.stack && region == at.run.region;
+    let group = named::group(&stacks).into_iter().flat_map(|group| group.stacks);
+    if !group.into_iter().any(|row| is_own(&row.stack, &row.region) && !row.goes_with.is_empty()) {
+        return refusal;
+    }
+    let others = stacks.into_iter().filter(|other| !is_own(&other.stack, &other.region));
+    refusal_of_cycle(
+        refusal,
+        at.run,
+        others.map(|NamedStack { stack, region, .. }| User { stack, region, ..User::default() }).collect(),
+    )
+}
+
+/// The run's stack, and all that need it directly or through others. Empty if these are too many.
+async fn users_of_users(at: Neighbourhood<'_>) -> Result<Vec<NamedStack>> {
+    let key = at.run.key();
+    let prefixes = Prefixes { bucket: at.bucket, index: at.index, key: &key, ignored: &at.guardrails.ignored_prefixes };
+    let mut states = prefixes.states(|_| false).await?;
+    states.states.retain(|(prefix, _)| *prefix == key.prefix);
+    states.journals.retain(|path| of_journal::stack_at(path).is_some_and(|of| of.prefix == key.prefix));
+    let (mut found, mut open) = (Vec::<NamedStack>::new(), BTreeSet::from([key.stack_ref()]));
+    while !open.is_empty() {
+        if found.len() + open.len() > MOST_STACKS {
+            return Ok(Vec::new());
+        }
+        found.extend(try_at_once(Vec::from_iter(open.into_iter().map(|stack| users_of(at, stack, &states)))).await?);
+        let new = found.iter().flat_map(|one| &one.needed_by).filter(|other| !found.iter().any(|one| one.is(other)));
+        open = new.map(|other| StackRef { stack: other.stack.clone(), region: other.region.clone() }).collect();
+    }
+    Ok(found)
+}
+
+async fn users_of(at: Neighbourhood<'_>, of: StackRef, states: &AllStates) -> Result<NamedStack> {
+    let Run { account, bucket, bucket_region, prefix, target, options, .. } = at.run.clone();
+    let options = Options { remove_protection: options.remove_protection, ..Options::default() };
+    let StackRef { stack, region } = of;
+    let run = Run { account, bucket, bucket_region, prefix, target, options, stack, region, dry_run: true, ..Run::default() };
+    let at = Neighbourhood { run: &run, ..at };
+    let ties = match Box::pin(tree(at, at.guardrails, true)).await? {
+        Some(survey) => ties_to(at, &survey, states).await?,
+        None => Vec::new(),
+    };
+    // A grant refuses no teardown, and the advice must not name a stack that can stay.
+    let needed_by = ties.into_iter().filter(|tie| tie.kind >= TieKind::Needs).map(NeededBy::from).collect();
+    Ok(NamedStack { stack: run.stack, region: run.region, needed_by })
+}

@@ -1,0 +1,218 @@
+//! The first step of a teardown: checks whether the execution may tear down its stack. It saves the data that the request
+//! retains, and changes nothing else. It tells the sender of an event that its request was accepted. For a dry run, it also makes the first plan.
+//!
+//! For example, the input is `{"stack": "Data"}`. The check finds the state bucket and the stack's region, and surveys the stack.
+//! If `Api` imports an export of `Data`, the answer is a refusal that names `Api`. Otherwise it is the run, which the state
+//! machine passes to every later step.
+
+mod if_exists;
+mod no_leftovers;
+mod objection;
+mod saving;
+mod short_names;
+
+use ebb_api::answer::{Address, Answer};
+use ebb_api::objection::is_objection;
+use ebb_api::payload::{CheckAnswer, RefusalNotes};
+use ebb_api::schedule::{Starts, refuse_confirmations};
+use ebb_engine::waves;
+use ebb_model::cause::warning::WarningKind;
+use ebb_model::cdkd::owner::owner_of;
+use ebb_model::request::saving::only_saves;
+use ebb_model::request::{is_first_hand, refuse_name_of_dry_run};
+use ebb_model::{Bucket, Execution, Millis, Refusal, Request, Result, Run, RunError, RunResult};
+use ebb_runtime::runs::{parse_arn, requested_run, started, with_region};
+use ebb_runtime::{Failure, answers};
+use ebb_store::bucket::retry::retry_transient;
+use ebb_store::resource_names::with_exact_ids;
+use ebb_store::{lock, not_found};
+
+use crate::advice;
+use crate::buckets::read_once::ReadOnce;
+use crate::first_record::earlier_runs::{EarlierRuns, Life};
+use crate::first_record::foresee;
+use crate::guardrails::extended_rights;
+use crate::handlers::planner::PlannerDeps;
+use crate::schedule::origin;
+use crate::stack_order::needed_by;
+use crate::waves::{after_plans, first_of_dry_run};
+
+/// The run, or the error and cause with which the state machine fails.
+pub(crate) async fn check(execution: &str, deps: &PlannerDeps) -> Result<CheckAnswer, Failure> {
+    let began = deps.services.clock.now();
+    let home = match parse_arn(execution) {
+        Ok(arn) => arn.account,
+        Err(run_error) => return Ok(refuse(&run_error, None, false)),
+    };
+    let Execution { input, started_at, redriven, .. } = started(&deps.services, execution).await?;
+    if is_objection(&input) {
+        let answer = Box::pin(objection::answer(&input, execution, deps)).await;
+        return Ok(answer.unwrap_or_else(|run_error| refuse(&run_error, None, false)));
+    }
+    let request = match Request::parse(&input) {
+        Ok(request) => request,
+        Err(run_error) => return Ok(refuse(&run_error, None, false)),
+    };
+    let run = || async {
+        refuse_name_of_dry_run(execution, request.dry_run)?;
+        deps.guardrails.check_request(&request, home)?;
+        refuse_scheduled_confirmations(&request, &input, execution, deps).await?;
+        let run = requested_run(&deps.services, &deps.guardrails, &request, execution, started_at).await?;
+        // The first check used the account in the role's ARN. This is the account that STS returned.
+        deps.guardrails.check_requester(request.requested_by.as_deref(), &run.account)?;
+        Ok(run)
+    };
+    let requested = match retry_transient(&*deps.services.clock, run).await {
+        Ok(run) => run,
+        Err(run_error) => return Ok(refuse(&run_error, None, request.dry_run)),
+    };
+    let run = match retry_transient(&*deps.services.clock, || with_region(&deps.services, requested.clone())).await {
+        Ok(run) => run,
+        Err(none) if none.run_result == RunResult::StackNotFound => {
+            return Ok(Box::pin(without_region(requested, &request, &none, deps)).await);
+        }
+        Err(run_error) => return Ok(refuse(&run_error, None, request.dry_run)),
+    };
+    let run = match retry_transient(&*deps.services.clock, || Box::pin(resolve_names(&run, deps))).await {
+        Ok(run) => Box::pin(saving::with_saving(run, deps)).await,
+        Err(run_error) => return Ok(refuse(&run_error, Some(&run), run.dry_run)),
+    };
+    let judged = if redriven { Err(RunError::redriven()) } else { judge(&run, &request, deps, began).await };
+    if judged.is_ok()
+        && let Some(sender) = Address::of(&input, &deps.guardrails)
+    {
+        // So that the sender can tell a long teardown from an event that never arrived.
+        answers::send(&deps.services, &sender, &run.run_id, &Answer::accepted(&run)).await;
+    }
+    let mut answer = match judged {
+        Ok(answer) => answer,
+        Err(run_error) => Box::pin(refuse_with_notes(&run_error, &run, deps)).await,
+    };
+    let added = needed_by::add(answer.output.as_mut(), needed_by::ties(&run, deps)).await;
+    Ok(added.map_or_else(|run_error| refuse(&run_error, Some(&run), run.dry_run), |()| answer))
+}
+
+/// The command and other accounts start no schedule's teardown, so Scheduler is not asked for them.
+async fn refuse_scheduled_confirmations(request: &Request, input: &str, execution: &str, deps: &PlannerDeps) -> Result<()> {
+    let Err(refusal) = refuse_confirmations(request) else { return Ok(()) };
+    if is_first_hand(execution, &request.stack) || request.requested_by.is_some() {
+        return Ok(());
+    }
+    // A person can copy the input of a scheduled run in the console, and add a confirmation.
+    let schedule = origin::that_started(input, Starts::Teardown, deps).await?;
+    let of_schedule = schedule.and_then(|schedule| Request::parse(&schedule.definition.input).ok());
+    if of_schedule.is_some_and(|it| it.confirm_resources == request.confirm_resources) { Err(refusal) } else { Ok(()) }
+}
+
+/// The answer if no region has what the request would delete. The stack can still have the data that it retains.
+async fn without_region(run: Run, request: &Request, not_found: &RunError, deps: &PlannerDeps) -> CheckAnswer {
+    let run = saving::with_saving(run, deps).await;
+    let answer = if request.if_exists { nothing_to_delete(&run, request, deps).await } else { Err(not_found.clone()) };
+    answer.unwrap_or_else(|run_error| {
+        let plain = refuse(&run_error, None, run.dry_run);
+        run.saving.map_or(plain, |saving| CheckAnswer::refuse_without_run(&run_error, &saving, run.dry_run))
+    })
+}
+
+async fn refuse_with_notes(run_error: &RunError, run: &Run, deps: &PlannerDeps) -> CheckAnswer {
+    let plain = refuse(run_error, Some(run), run.dry_run);
+    let names = short_names::of(run_error, run, deps).await.unwrap_or_default();
+    let mut notes =
+        RefusalNotes { short_names: names.for_output(&plain.fail.cause.unwrap_or_default()), ..RefusalNotes::default() };
+    // Such a dry run warns of a lock as a plan does, because the command orders stacks only when none of them is locked. The advice
+    // for `ActiveImports` must wait for the lock, too: otherwise it would delete the importers, and then be refused for this stack.
+    if (run_error.run_result == RunResult::ActiveImports || run.options.lock_wait > 0 || !run.goes_with.is_empty())
+        && plain.output.is_some()
+        && let Ok(bucket) = deps.services.accounts.bucket(run).await
+        && let Some(warning) = crate::finish::forecast::lock_warning(&*bucket, &*deps.services.clock, run).await
+    {
+        notes.locked = warning.of_other;
+        notes.warnings.push(warning.text.clone());
+        notes.kinds_of_warnings.push(WarningKind::Locked);
+        notes.warning_kinds.insert(WarningKind::Locked, warning.text);
+    }
+    CheckAnswer::refuse_with(run_error, run, &notes)
+}
+
+/// The state machines carry the run from here on, so nothing that renews or releases its lock depends on a name.
+async fn resolve_names(run: &Run, deps: &PlannerDeps) -> Result<Run> {
+    if run.retain_resources.is_empty() && run.confirm_resources.is_empty() {
+        return Ok(run.clone());
+    }
+    let bucket = deps.services.accounts.bucket(run).await?;
+    with_exact_ids(&*bucket, run).await
+}
+
+fn refuse(run_error: &RunError, run: Option<&Run>, dry_run: bool) -> CheckAnswer {
+    tracing::warn!(run = run.map(|run| run.run_id.as_str()), error = %run_error.run_result, cause = %run_error.message, "check refused");
+    CheckAnswer::refuse(run_error, run, dry_run)
+}
+
+async fn judge(run: &Run, request: &Request, deps: &PlannerDeps, began: Millis) -> Result<CheckAnswer> {
+    let clock = &*deps.services.clock;
+    let stored = deps.services.accounts.bucket(run).await?;
+    let bucket = retry_transient(clock, || Box::pin(after_plans::bucket(stored.clone(), run, deps))).await?;
+    // A dry run takes no lock, so a second reading would prove nothing.
+    let read_once = ReadOnce::of(&*bucket);
+    let reads: &dyn Bucket = if run.dry_run { &read_once } else { &*bucket };
+    let survey = || advice::survey(deps.neighbourhood(reads, run), &deps.guardrails, request.region.is_some());
+    // A teardown reads the history under its lock.
+    let life = async { if run.dry_run { Some(read_ahead(&read_once, run).await) } else { None } };
+    let (survey, plan, life) =
+        tokio::join!(Box::pin(retry_transient(clock, survey)), retry_transient(clock, || foresee::read_plan(reads, run)), life);
+    // The run waits for the lock as `lockWait` says, and then reads the state again.
+    if !run.dry_run && survey.as_ref().is_err_and(|refusal| refusal.is(Refusal::FirstDeployment)) {
+        return Ok(CheckAnswer::go(run.clone(), 0));
+    }
+    let Some(survey) = survey? else { return without_resources(run, request, &*bucket, deps).await };
+    let mut run = run.clone();
+    if !run.is_of_leftovers() {
+        run.stack_owner = owner_of(survey.files.values().map(|file| &file.doc));
+    }
+    // Such a request is always refused. If a lock is why the command has sent it, that is the reason to record.
+    if only_saves(run.plan.as_deref())
+        && let Ok(Some((key, contention))) = lock::in_the_way(&*bucket, clock, &run).await
+    {
+        let locked = contention.error(&run, &key, clock.now());
+        return Ok(Box::pin(refuse_with_notes(&locked, &run, deps)).await);
+    }
+    let plan = plan?;
+    // A leftover for which a right is missing stays, and refuses nothing.
+    if !run.is_of_leftovers() {
+        extended_rights::check(survey.graph.nodes(), &run, deps).await?;
+    }
+    tracing::info!(stack = %run.stack, region = %run.region, run = %run.run_id, dry_run = run.dry_run, "check passed");
+    let answer = CheckAnswer::go(run.clone(), waves::workers_to_warm_up(&survey.graph));
+    let Some(life) = life else { return Ok(answer) };
+    let earlier_runs = EarlierRuns { plan: Ok(plan), life };
+    match Box::pin(first_of_dry_run(deps.neighbourhood(reads, &run), survey, earlier_runs, &*stored, deps, began)).await {
+        Ok(first) => Ok(answer.planned(first)),
+        Err(run_error) => {
+            tracing::warn!(run = %run.run_id, cause = %run_error.message, "not planned by the check");
+            Ok(answer)
+        }
+    }
+}
+
+/// Reads what the plan of a dry run needs besides the states. The bucket remembers the list of leftovers for the step that asks for it.
+async fn read_ahead(bucket: &ReadOnce<'_>, run: &Run) -> Result<Life> {
+    let list = run.key().leftovers();
+    let (life, _) = tokio::join!(Life::read(bucket, run), bucket.get(&list));
+    life
+}
+
+/// The answer for a stack that has no state, or no leftovers.
+async fn without_resources(run: &Run, request: &Request, bucket: &dyn Bucket, deps: &PlannerDeps) -> Result<CheckAnswer> {
+    if request.if_exists {
+        nothing_to_delete(run, request, deps).await
+    } else if run.is_of_leftovers() {
+        no_leftovers::without_open_entries(run, bucket).await
+    } else {
+        Err(not_found(bucket, run).await)
+    }
+}
+
+/// The same for a request with `ifExists`.
+async fn nothing_to_delete(run: &Run, request: &Request, deps: &PlannerDeps) -> Result<CheckAnswer> {
+    if run.is_of_leftovers() { Ok(no_leftovers::nothing_to_do(run)) } else { if_exists::without_state(run, request, deps).await }
+}

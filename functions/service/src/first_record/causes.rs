@@ -1,0 +1,24 @@
+//! Reads what [`Causes`] needs besides the survey, and applies it to a first record.
+
+use ebb_engine::marks::holder::Gone;
+use ebb_engine::retention::causes::Causes;
+use ebb_engine::{Graph, RunRecord};
+use ebb_model::{Bucket, Result};
+
+use crate::marks::kms_keys::KeyHolders;
+use crate::marks::{bucket_key, kms_keys};
+
+/// Returns the retained resources whose marks may end if AWS is asked.
+pub(super) async fn apply(
+    bucket: &dyn Bucket,
+    record: &mut RunRecord,
+    graph: &Graph,
+    surveyed: Causes<'_>,
+    gone: &Gone,
+    unwritten: KeyHolders,
+) -> Result<Vec<String>> {
+    let of_keys = kms_keys::needs(bucket, &record.run, graph, gone, unwritten);
+    let (bucket_key, mut marked) = tokio::try_join!(bucket_key::read(bucket, graph), of_keys)?;
+    marked.extend_from_slice(surveyed.marked);
+    Ok(Causes { marked: &marked, bucket_key, ..surveyed }.apply(record, graph))
+}

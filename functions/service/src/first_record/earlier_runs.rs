@@ -1,0 +1,62 @@
+//! What earlier runs and deployments of a stack have left for the first plan of a run. None of it depends on the states, so the
+//! planner reads it while it reads those.
+
+use ebb_engine::RunRecord;
+use ebb_model::cdkd::history::StateNow;
+use ebb_model::{Bucket, Result, Run, root_of};
+use ebb_store::cdkd::stack_history::{Events, Versions};
+
+use crate::first_record::foresee::read_plan;
+use crate::first_record::last_failure::FailedRuns;
+
+/// An error counts only in the step that needs the part, so that it does not hide a refusal of the stack.
+pub(crate) struct EarlierRuns {
+    /// The dry run that the request names in `plan`.
+    pub(crate) plan: Result<Option<RunRecord>>,
+    pub(crate) life: Result<Life>,
+}
+
+impl EarlierRuns {
+    pub(crate) async fn read(bucket: &dyn Bucket, run: &Run) -> EarlierRuns {
+        let (plan, life) = tokio::join!(read_plan(bucket, run), Life::read(bucket, run));
+        EarlierRuns { plan, life }
+    }
+
+    /// For a run that is refused.
+    pub(crate) fn none() -> EarlierRuns {
+        EarlierRuns { plan: Ok(None), life: Ok(Life::default()) }
+    }
+
+    pub(crate) fn bytes_to_read(&self) -> u64 {
+        self.life.as_ref().map_or(0, |life| life.versions.bytes())
+    }
+}
+
+/// The events of the stack's present life, and the list of its states' old versions.
+#[derive(Default)]
+pub(crate) struct Life {
+    pub(super) events: Events,
+    pub(super) versions: Versions,
+    pub(super) failed_runs: FailedRuns,
+}
+
+impl Life {
+    pub(crate) async fn read(bucket: &dyn Bucket, run: &Run) -> Result<Life> {
+        if run.is_of_leftovers() {
+            return Ok(Life::default());
+        }
+        let key = run.key();
+        let (mut events, mut versions) =
+            tokio::try_join!(Events::read(bucket, &key, StateNow::MayExist), Versions::list(bucket, &key))?;
+        // A nested stack has only the events of its own teardowns. Those of its deployments are with its outermost stack.
+        if root_of(&run.stack) != run.stack {
+            let outermost = Events::read(bucket, &key.sibling(root_of(&run.stack)), StateNow::MayExist).await?;
+            events.runs.splice(0..0, outermost.runs);
+            events.first_run_at = outermost.first_run_at;
+            events.gaps.0.extend(outermost.gaps.0);
+        }
+        versions.forget_earlier_lives(&run.stack, &mut events.runs);
+        let failed_runs = FailedRuns::read(bucket, run, &events.index).await;
+        Ok(Life { events, versions, failed_runs })
+    }
+}

@@ -1,0 +1,61 @@
+//! Reads the old versions of other stacks' states before a teardown deletes a key, or leaves it as a leftover.
+//!
+//! For example, the key is in `Data`, and last week `Api` gave its bucket a new one. No state of today ties the two stacks, but the
+//! bucket's old objects still need the key. The teardown marks the key for that bucket, also if it has `Retain`. A run for
+//! leftovers reads the histories again, because the teardown may not have been able to.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use ebb_engine::Graph;
+use ebb_engine::retention::needs::own_keys;
+use ebb_engine::retention::outside_data::EarlierUses;
+use ebb_engine::sweep::previews::OtherPreviews;
+use ebb_model::{Result, Run, StackKey, root_of};
+use ebb_store::IndexedState;
+use ebb_store::cdkd::stack_history::{OtherHistories, OtherStack};
+
+use crate::neighbours::Neighbourhood;
+
+/// Returns what they say about the run's keys, and why Ebb has not read all of them. `states` are those of all neighbours, each with
+/// its prefix. The survey of leftovers does not pass them on, because a sweep makes thousands of these.
+pub(super) async fn read(
+    at: Neighbourhood<'_>,
+    graph: &Graph,
+    states: &[(String, IndexedState)],
+) -> Result<(EarlierUses, Option<String>)> {
+    let mut found = EarlierUses::default();
+    let keys = BTreeSet::from_iter(own_keys(graph).into_iter().map(|(_, name)| name.to_owned()));
+    if keys.is_empty() {
+        return Ok((found, None));
+    }
+    let of_leftovers;
+    let states = if at.run.is_of_leftovers() {
+        of_leftovers = at.states().await?;
+        &of_leftovers.states
+    } else {
+        states
+    };
+    let histories = OtherHistories::read(at.bucket, at.clock, at.index, &possible_users(at.run, graph, states)).await?;
+    for uses in &histories.uses {
+        found.add(uses, at.run, &keys);
+    }
+    Ok((found, histories.gap))
+}
+
+/// A key encrypts data only in its own region.
+fn possible_users<'a>(run: &Run, graph: &Graph, states: &'a [(String, IndexedState)]) -> Vec<OtherStack<'a>> {
+    let mut trees: BTreeMap<(&str, &str), Vec<&IndexedState>> = BTreeMap::new();
+    for (prefix, state) in states.iter().filter(|(_, state)| state.listed.region.as_ref() == Some(&run.region)) {
+        trees.entry((prefix, root_of(&state.listed.stack))).or_default().push(state);
+    }
+    // A teardown's own history has its nested stacks. A stack with leftovers may be deployed again.
+    trees.retain(|(prefix, stack), _| run.is_of_leftovers() || *prefix != run.prefix || *stack != run.stack);
+    let other_previews = OtherPreviews::new(root_of(&run.stack), graph.nodes(), trees.keys().map(|(_, stack)| *stack));
+    let mut users = Vec::new();
+    for ((prefix, stack), states) in trees {
+        if !other_previews.contains(stack, states.iter().filter_map(|state| state.summary())) {
+            users.push(OtherStack { key: StackKey::new(prefix, stack, &run.region), states });
+        }
+    }
+    users
+}

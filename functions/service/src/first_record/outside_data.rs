@@ -1,0 +1,91 @@
+//! Reads which data outside a run needs its keys, where today's states do not show that. [`ebb_engine::retention::outside_data`] has an
+//! example.
+
+use ebb_engine::retention::causes::doubts;
+use ebb_engine::retention::needs::outside_key_holders;
+use ebb_engine::retention::outside_data::{BucketSearch, OutsideData, WrittenKeys, bucket_name};
+use ebb_engine::{Graph, RunRecord};
+use ebb_model::cdkd::keys::needed_key;
+use ebb_model::{Bucket, Result, RunResult, StackKey};
+use ebb_store::{IndexedState, marks};
+
+use super::candidates::Found;
+use super::other_histories;
+use crate::neighbours::{Inside, Neighbourhood};
+
+/// Writes that data into the record. If Ebb cannot read all that it should, it adds the run's keys to what is `found` doubtful.
+pub(super) async fn note(
+    at: Neighbourhood<'_>,
+    record: &mut RunRecord,
+    graph: &Graph,
+    inside: &Inside,
+    neighbours: &[(String, IndexedState)],
+    found: &mut Found,
+) -> Result<()> {
+    let (others, gap) = other_histories::read(at, graph, neighbours).await?;
+    if let Some(gap) = &gap {
+        found.doubtful.extend(doubts::keys_without_history(graph.nodes(), gap));
+    }
+    record.traces.earlier_keys.clone_from(&found.earlier_keys);
+    for node in graph.nodes() {
+        if let Some(keys) = bucket_name(&node.row).and_then(|name| others.written_keys.get(name)) {
+            record.traces.earlier_keys.add(&node.row, keys.iter().cloned());
+        }
+    }
+    let mut written = found.written_keys.clone();
+    for (bucket, keys) in others.written_keys {
+        written.entry(bucket).or_default().extend(keys);
+    }
+    record.traces.outside_data =
+        [buckets(at, &written, graph, inside, found).await?, others.data, found.moved_data.clone()].concat();
+    Ok(())
+}
+
+/// Lets a run for leftovers forget that data if the marks have all of it, because only through a mark can it ask AWS whether data is
+/// gone. A run that begins again has just removed such entries, so it follows its `earlier` record.
+pub(super) async fn leave_to_marks(bucket: &dyn Bucket, record: &mut RunRecord, earlier: Option<&RunRecord>) -> Result<()> {
+    if let Some(earlier) = earlier {
+        record.traces.outside_data.clone_from(&earlier.traces.outside_data);
+        return Ok(());
+    }
+    for (key, holders) in outside_key_holders(record) {
+        let marked = marks::holders(bucket, &needed_key(&key)).await?;
+        if !holders.iter().all(|holder| marked.iter().any(|other| holder.is_for_same_data(other))) {
+            return Ok(());
+        }
+    }
+    record.traces.outside_data.clear();
+    Ok(())
+}
+
+/// A stack without a writer into another bucket makes no request here.
+async fn buckets(
+    at: Neighbourhood<'_>,
+    written: &WrittenKeys,
+    graph: &Graph,
+    inside: &Inside,
+    found: &Found,
+) -> Result<Vec<OutsideData>> {
+    let Some(mut search) = BucketSearch::outside(graph.nodes(), written, &at.run.region) else { return Ok(Vec::new()) };
+    for (stack, state) in inside {
+        search.add_state(&at.run.key().sibling(stack), state);
+    }
+    // The states come first: a bucket that leaves one meanwhile is in a list by then.
+    let states = at.states().await?;
+    for (prefix, state) in states.that_may(|summary| search.may_be_among(&summary.identities)) {
+        if let Some(doc) = at.index.readable_part(at.bucket, state).await? {
+            let region = state.listed.region.as_ref().unwrap_or(&at.run.region);
+            search.add_state(&StackKey::new(prefix, &state.listed.stack, region), &doc);
+        }
+    }
+    let lists = match at.index.leftovers.with_unreadable(at.bucket).await {
+        Err(denied) if denied.run_result == RunResult::AccessDenied => Vec::new(),
+        lists => lists?,
+    };
+    for (key, list) in lists {
+        if let Some(list) = list {
+            search.add_list(&key, &list);
+        }
+    }
+    Ok(search.finish(at.run, &found.dropped_buckets))
+}

@@ -1,0 +1,69 @@
+//! The lock-keeper takes and renews the locks of a run. For a person, it also removes a lock, keeps and releases a stack, dismisses
+//! leftovers, saves data and undoes that. The Lambda function and the simulation both call [`handle`].
+
+pub use ebb_api::lock::{ForceUnlockAnswer, Unlocked};
+use ebb_api::payload::{AcquireAnswer, KeeperRequest, RenewAnswer};
+use ebb_api::protocol;
+use ebb_engine::Guardrails;
+use ebb_model::aws::Services;
+use ebb_model::request::ForceUnlockRequest;
+use ebb_model::{Bucket, RunError};
+use ebb_runtime::lambda::write;
+use ebb_runtime::{Failure, lambda};
+use ebb_store::keeps::UnreadKeep;
+use ebb_store::saving::Saver;
+use serde_json::Value;
+
+use crate::lock::{acquire, admit, force_unlock, renew};
+use crate::saving::undo;
+use crate::{keeps, saving};
+
+#[derive(Clone)]
+pub struct KeeperDeps {
+    pub services: Services,
+    pub guardrails: Guardrails,
+    /// The function's region. `force-unlock` uses it for a stack without state.
+    pub home_region: Option<String>,
+}
+
+impl KeeperDeps {
+    pub(crate) fn saver<'a>(&'a self, bucket: &'a dyn Bucket) -> Saver<'a> {
+        Saver { bucket, clock: &*self.services.clock, ignored: &self.guardrails.ignored_prefixes }
+    }
+}
+
+/// Answers a payload of Lambda.
+pub async fn answer(mut payload: Value, deps: &KeeperDeps) -> Result<Value, Failure> {
+    if payload["action"] == "force-unlock" {
+        // A person writes this documented request, so it needs no number, and its errors say how to correct it.
+        protocol::verify(&mut payload).ok();
+        return handle(KeeperRequest::ForceUnlock(ForceUnlockRequest::parse(&payload)?), deps).await;
+    }
+    let is_renewal = payload["action"] == "renew";
+    match lambda::verified(payload) {
+        Ok(payload) => handle(lambda::read(payload)?, deps).await,
+        // A keeper repeats a failed renewal for two days. When its teardown has failed, a new keeper settles the run.
+        Err(_) if is_renewal => write(&RenewAnswer::End),
+        Err(failure) => Err(failure),
+    }
+}
+
+pub async fn handle(request: KeeperRequest, deps: &KeeperDeps) -> Result<Value, Failure> {
+    match request {
+        // A redrive continues after the check, and the keeper of the execution has ended.
+        KeeperRequest::Acquire { run, execution } if execution.redrive_count > 0 => {
+            write(&AcquireAnswer::refuse(&RunError::redriven(), &run))
+        }
+        KeeperRequest::Acquire { run, .. } => match admit::turn_away(&run, deps).await? {
+            Some(answer) => write(&answer),
+            None => write(&acquire::acquire(&run, deps).await?),
+        },
+        KeeperRequest::Renew { execution, run } => write(&renew::renew(&execution, run, deps).await?),
+        KeeperRequest::ForceUnlock(request) => write(&force_unlock::force_unlock(&request, deps).await?),
+        KeeperRequest::Keep(request) => write(&keeps::keep(&request, UnreadKeep::Replace, deps).await?),
+        KeeperRequest::Dismiss(request) => write(&keeps::dismiss(&request, deps).await?),
+        KeeperRequest::Retain(request) => write(&Box::pin(saving::retain(&request, deps)).await?),
+        KeeperRequest::UndoRetain(request) => write(&Box::pin(undo::undo(&request, deps)).await?),
+        KeeperRequest::Release(request) => write(&keeps::release(&request, deps).await?),
+    }
+}

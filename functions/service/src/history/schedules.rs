@@ -1,0 +1,36 @@
+//! Which schedule has started a run.
+
+use std::sync::Arc;
+
+use ebb_api::history::{HistoryRun, StartedBy};
+use ebb_model::{Millis, text};
+
+use super::Known;
+use crate::overview::OverviewDeps;
+use crate::schedule::{Stored, find, lateness};
+
+/// For so long, Scheduler tries again to start a schedule that `ebb schedule add` has made.
+const RETRIES: Millis = 3_600_000;
+
+pub(super) async fn with_schedules(found: &[Arc<Known>], deps: &OverviewDeps) -> Vec<HistoryRun> {
+    let schedules = match found.iter().any(|known| known.run.started_by.is_none()) {
+        true => find(deps).await.unwrap_or_default().schedules,
+        false => Vec::new(),
+    };
+    let run = |known: &Arc<Known>| {
+        let schedule = || Some(StartedBy::Schedule { name: text::display(&name(known, &schedules)?) });
+        HistoryRun { started_by: known.run.started_by.clone().or_else(schedule), ..known.run.clone() }
+    };
+    found.iter().map(run).collect()
+}
+
+fn name(known: &Known, schedules: &[Stored]) -> Option<String> {
+    if let Some(stamp) = &known.stamp {
+        // A person who starts the execution again in the console copies its stamp.
+        let late = schedules.iter().find(|one| one.name == stamp.schedule).map_or(0, |one| lateness(&one.definition));
+        return (known.run.started_at <= stamp.scheduled_at + late + RETRIES).then(|| stamp.schedule.clone());
+    }
+    // A schedule without a stamp is known only by its input.
+    let same = schedules.iter().filter(|one| text::digest(one.definition.input.as_bytes()) == known.digest);
+    Some(same.map(|one| one.name.as_str()).collect::<Vec<_>>().join(" or ")).filter(|names| !names.is_empty())
+}

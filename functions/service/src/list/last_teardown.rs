@@ -1,0 +1,77 @@
+//! How a teardown ended, from its record. The deployment events of a stack name the runs that have one.
+
+use ebb_api::list::LastTeardown;
+use ebb_engine::stack_order::other_stacks::OtherStacks;
+use ebb_engine::{RunOutput, RunRecord, migrate};
+use ebb_model::{Result, StackRef};
+use ebb_render::advice::requests::for_others;
+use serde_json::Value;
+
+use crate::overview::OverviewDeps;
+use crate::overview::site::Site;
+
+/// A run writes its events after the end of its record, so neither answer changes. A run of cdkd has no record.
+pub(super) async fn read(stack: &StackRef, run_id: &str, site: &Site, deps: &OverviewDeps) -> Result<Option<LastTeardown>> {
+    let key = site.key(stack).run_record(run_id);
+    let name = format!("{}/{key}", site.bucket.name());
+    if let Some(known) = deps.last_teardowns.get(&name) {
+        return Ok(known);
+    }
+    let record = site.bucket.get(&key).await?.and_then(|object| migrate::run_record(&object.body).ok());
+    let last = record.as_ref().and_then(of_record);
+    deps.last_teardowns.insert(&name, last.clone());
+    Ok(last)
+}
+
+fn of_record(record: &RunRecord) -> Option<LastTeardown> {
+    let ended_at = record.ended.as_ref()?.at;
+    let has_begun = record.has_begun() || record.counts().failed > 0;
+    let output = in_short(crate::handlers::finalizer::output_of(record)?);
+    Some(LastTeardown {
+        execution: record.run.execution.clone(),
+        ended_at,
+        has_begun,
+        timed_out: false,
+        due_state: None,
+        request_beside_locks: None,
+        is_other_deployed: false,
+        output,
+    })
+}
+
+/// The role is left out, because it can have an external ID. Whoever lists the stacks has named a role already.
+pub(super) fn request_beside_locks(request: &Value, output: &RunOutput) -> Option<Value> {
+    if !OtherStacks::named_in(&request.into()).has_met_lock(output) {
+        return None;
+    }
+    let mut request = for_others(request);
+    request.as_object_mut()?.shift_remove("target");
+    Some(request)
+}
+
+pub(super) fn in_short(output: RunOutput) -> RunOutput {
+    RunOutput { report: None, effects: Vec::new(), warnings: Vec::new(), ..output }
+}
+
+#[cfg(test)]
+mod tests {
+    use ebb_model::request::RequestJson;
+    use ebb_model::{RunResult, StackRef};
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn the_list_gets_neither_the_external_id_nor_what_only_the_sender_has_decided() {
+        let target = json!({"roleArn": "arn:aws:iam::222222222222:role/ebb-target", "externalId": "s3cret"});
+        let request = json!({"stack": "Data", "target": target, "deleteRetained": true, "retainResources": ["Orders"]});
+        let refusal = RunOutput::new(RunResult::LockHeld, "");
+        assert_eq!(request_beside_locks(&request, &refusal), None);
+        let locked = [StackRef { stack: "Api".into(), region: "us-east-1".into() }];
+        let expected = RequestJson::from(json!({"stack": "Data", "retainResources": ["Orders"]})).with_other_locks(&locked);
+        assert_eq!(
+            request_beside_locks(RequestJson::from(request).with_other_locks(&locked).json(), &refusal),
+            Some(expected.into_json())
+        );
+    }
+}

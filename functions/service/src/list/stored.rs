@@ -1,0 +1,181 @@
+//! What the bucket says about the stacks of a site. It takes two listings, and reads the locks, the keeps and the changed states.
+
+use std::collections::BTreeMap;
+
+use ebb_api::list::HeldLock;
+use ebb_engine::StateSummary;
+use ebb_engine::guardrails::Protection;
+use ebb_engine::keeps::{Kept, is_meant_for};
+use ebb_engine::sweep::{Select, Tree};
+use ebb_model::cdkd::history::{Push, PushEnd};
+use ebb_model::cdkd::keys::{StateKey, kept_folder, parse_state_key};
+use ebb_model::id::execution::start_of_run;
+use ebb_model::{ListedObject, Millis, Object, Result, RunError, StackRef, root_of};
+use ebb_store::cdkd::stack_history::RunFiles;
+use ebb_store::index::trees_of;
+use ebb_store::lock::is_active;
+use ebb_store::{Content, IndexedState, at_once, keys_under, listed_under, try_at_once};
+
+use super::own_resources;
+use crate::overview::OverviewDeps;
+use crate::overview::site::Site;
+
+pub(super) struct Stored {
+    /// By name and region.
+    pub(super) trees: Vec<Tree>,
+    /// About guardrails that may not protect what Ebb's administrator thinks.
+    pub(super) warnings: Vec<String>,
+    /// The stacks that have only a journal or events.
+    pub(super) without_state: Vec<StackRef>,
+    /// All objects under the prefix.
+    pub(super) objects: Vec<ListedObject>,
+    protections: BTreeMap<StackRef, Protection>,
+    /// Those that would refuse a teardown, also if their stack has no state.
+    locks: BTreeMap<StackRef, HeldLock>,
+    /// Those that have not expired. `None` for an object that cannot be read, which keeps its stack, too.
+    keeps: BTreeMap<StackRef, Option<Kept>>,
+    pub(super) runs: RunFiles,
+}
+
+impl Stored {
+    pub(super) async fn read(site: &Site, deps: &OverviewDeps) -> Result<Stored> {
+        let (bucket, now) = (&*site.bucket, deps.services.clock.now());
+        let (folder, kept_folder) = (format!("{}/", site.prefix), kept_folder(&site.prefix));
+        let (objects, keeps) = tokio::try_join!(listed_under(bucket, &folder), keys_under(bucket, &kept_folder))?;
+        let runs = RunFiles::among(&objects, &site.prefix);
+        let locks = objects.iter().map(|object| &object.key).filter(|key| key.ends_with("/lock.json")).cloned().collect();
+        let states = deps.index.stacks_among(objects.clone(), bucket, &site.prefix);
+        let (states, locks, keeps) = tokio::join!(states, read_all(site, locks), read_all(site, keeps));
+        let (locks, keeps) = (locks?, keeps?);
+        let mut protections = protections(&states, deps);
+        for (stack, own) in Box::pin(own_resources::among(&states, site, deps)).await {
+            // `removeProtection` would not help such a stack.
+            if protections.get(&stack).is_none_or(|known| *known == Protection::TerminationProtection) {
+                protections.insert(stack, own);
+            }
+        }
+        let mut stored = Stored {
+            warnings: deps.guardrails.warnings(&Vec::from_iter(states.iter().map(|state| state.listed.stack.as_str()))),
+            without_state: states.iter().filter_map(without_state).collect(),
+            protections,
+            trees: trees_of(states, None, deps.guardrails.schemas),
+            locks: held_locks(&locks, site, deps).await,
+            keeps: BTreeMap::new(),
+            runs,
+            objects,
+        };
+        for stack in stored.trees.iter().map(Tree::stack_ref) {
+            let key = site.key(&stack);
+            let meant = keeps.iter().filter(|(name, _)| is_meant_for(name, &key)).map(|(_, keep)| Kept::parse(&keep.body));
+            let end = |kept: &Option<Kept>| kept.as_ref().map_or(Millis::MAX, |kept| kept.until);
+            stored.keeps.extend(meant.max_by_key(end).filter(|kept| end(kept) > now).map(|kept| (stack, kept)));
+        }
+        Ok(stored)
+    }
+
+    /// The guardrail that refuses a plain teardown.
+    pub(super) fn protection(&self, stack: &StackRef) -> Option<&Protection> {
+        self.protections.get(stack)
+    }
+
+    pub(super) fn lock(&self, stack: &StackRef) -> Option<&HeldLock> {
+        self.locks.get(stack)
+    }
+
+    /// The locks of the stacks that are not among the `trees`.
+    pub(super) fn other_locks(&self) -> BTreeMap<StackRef, HeldLock> {
+        let mut others = self.locks.clone();
+        for tree in &self.trees {
+            others.remove(&tree.stack_ref());
+        }
+        others
+    }
+
+    /// The keep that lasts longest.
+    pub(super) fn keep(&self, stack: &StackRef) -> Option<&Option<Kept>> {
+        self.keeps.get(stack)
+    }
+
+    /// When a push has last written its events. One that still has the lock has no end yet.
+    pub(super) fn end_of_push(&self, stack: &StackRef, push: &Push, site: &Site) -> Millis {
+        if push.end != PushEnd::Succeeded && self.lock(stack).is_some_and(|lock| !lock.is_of_ebb) {
+            return Millis::MAX;
+        }
+        let Some(file) = self.runs.of(stack).iter().find(|file| start_of_run(&file.id) == Some(push.started_at)) else {
+            return 0;
+        };
+        let key = site.key(stack).events(&file.id);
+        self.objects.binary_search_by(|object| object.key.cmp(&key)).map_or(0, |n| self.objects[n].written_at)
+    }
+
+    /// When the stack itself was last pushed. Without events, that is the date of its state. `None` if Ebb cannot read a
+    /// later run, which may be a push.
+    pub(super) async fn last_push_at(&self, tree: &Tree, site: &Site, deps: &OverviewDeps) -> Option<Millis> {
+        let push = deps.index.runs.last_push(&*site.bucket, &self.runs, &tree.stack_ref(), tree.deployed_at()?).await;
+        if push.as_ref().is_some_and(|push| matches!(push.end, PushEnd::Unread(_))) {
+            return None;
+        }
+        let mut tree = tree.clone();
+        tree.facts.as_mut().ok()?.pushes.own = push;
+        tree.last_push_at(&Select::default())
+    }
+}
+
+pub fn root(state: &IndexedState) -> StackRef {
+    StackRef { stack: root_of(&state.listed.stack).to_owned(), region: state.listed.region.clone().unwrap_or_default() }
+}
+
+fn protections(states: &[IndexedState], deps: &OverviewDeps) -> BTreeMap<StackRef, Protection> {
+    let mut by_root: BTreeMap<StackRef, Vec<(&str, &StateSummary)>> = BTreeMap::new();
+    for state in states {
+        // A guardrail on names also protects a stack whose state cannot be read.
+        let summaries = by_root.entry(root(state)).or_default();
+        if let Content::Summary(entry) = &state.content {
+            summaries.push((state.listed.stack.as_str(), &entry.summary));
+        }
+    }
+    // A nested stack that has outlived its root has a row of its own.
+    let judge = |state: &IndexedState| {
+        let stack = StackRef { stack: state.listed.stack.clone(), ..root(state) };
+        let protection = deps.guardrails.refusal(&stack, by_root.get(&root(state))?)?;
+        Some((stack, protection))
+    };
+    states.iter().filter_map(judge).collect()
+}
+
+async fn read_all(site: &Site, keys: Vec<String>) -> Result<BTreeMap<String, Object>> {
+    let reads =
+        keys.into_iter().map(|key| async move { Ok::<_, RunError>(site.bucket.get(&key).await?.map(|object| (key, object))) });
+    Ok(try_at_once(reads).await?.into_iter().flatten().collect())
+}
+
+/// The locks that would refuse a teardown. A lock lies where the state of its stack is, or will be.
+async fn held_locks(objects: &BTreeMap<String, Object>, site: &Site, deps: &OverviewDeps) -> BTreeMap<StackRef, HeldLock> {
+    let clock = &*deps.services.clock;
+    let mut held = BTreeMap::new();
+    let mut expired = Vec::new();
+    for (key, object) in objects {
+        let Some(folder) = key.strip_suffix("lock.json") else { continue };
+        let Some(StateKey::Regional(stack)) = parse_state_key(&site.prefix, &format!("{folder}state.json")) else { continue };
+        let lock = HeldLock::of(object, clock.now());
+        if lock.is_expired {
+            expired.push((stack, lock, folder));
+        } else {
+            held.insert(stack, lock);
+        }
+    }
+    // cdkd does not renew its lock while it waits for a slow resource. If Ebb cannot tell whether it still works, the lock counts.
+    let reads: Vec<_> = expired.iter().map(|(_, _, folder)| is_active(&*site.bucket, clock, folder)).collect();
+    let answers = at_once(reads).await;
+    for ((stack, lock, _), still_works) in expired.into_iter().zip(answers) {
+        if still_works.unwrap_or(true) {
+            held.insert(stack, lock);
+        }
+    }
+    held
+}
+
+fn without_state(IndexedState { listed, .. }: &IndexedState) -> Option<StackRef> {
+    let stack = StackRef { stack: listed.stack.clone(), region: listed.region.clone()? };
+    (!listed.key.ends_with("/state.json")).then_some(stack)
+}

@@ -1,0 +1,42 @@
+//! What a warm container remembers of things that never change.
+
+use std::collections::HashMap;
+use std::sync::{Mutex, PoisonError};
+
+/// More than one answer needs.
+const MAX_ENTRIES: usize = 2000;
+
+/// It starts again when it is full. Every entry can be read again, so that costs only one slower answer.
+pub struct Cache<T>(Mutex<HashMap<String, T>>);
+
+impl<T> Default for Cache<T> {
+    fn default() -> Self {
+        Cache(Mutex::default())
+    }
+}
+
+impl<T: Clone> Cache<T> {
+    pub(crate) fn get(&self, key: &str) -> Option<T> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner).get(key).cloned()
+    }
+
+    pub(crate) fn insert(&self, key: &str, value: T) {
+        let mut entries = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        if entries.len() >= MAX_ENTRIES {
+            entries.clear();
+        }
+        entries.insert(key.to_owned(), value);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn it_does_not_grow_for_ever() {
+        let cache = Cache::default();
+        (0..5000).for_each(|n| cache.insert(&n.to_string(), n));
+        assert_eq!((cache.get("0"), cache.get("4999")), (None, Some(4999)));
+    }
+}

@@ -1,0 +1,75 @@
+//! What the list of stacks, the history and the schedules share: their dependencies, and the buckets that they read.
+
+pub mod cache;
+pub mod site;
+
+use std::sync::Arc;
+
+use cache::Cache;
+use ebb_api::list::LastTeardown;
+use ebb_api::query::Place;
+use ebb_engine::Guardrails;
+use ebb_model::aws::Services;
+use ebb_model::{Result, Run};
+use ebb_runtime::machines::Machines;
+use ebb_runtime::settings::Settings;
+use ebb_store::StateIndex;
+use ebb_store::leftovers::still_left::StillLeft;
+use site::Site;
+use tokio::sync::OnceCell;
+
+use crate::history;
+use crate::schedule::Scheduler;
+
+/// The console's dependencies, and what a warm container has in memory.
+pub struct OverviewDeps {
+    pub services: Services,
+    pub guardrails: Guardrails,
+    pub machines: Arc<dyn Machines>,
+    pub settings: Settings,
+    pub(crate) scheduler: Option<Arc<dyn Scheduler>>,
+    pub index: Arc<StateIndex>,
+    location: OnceCell<Site>,
+    /// The runs of executions.
+    pub(crate) runs: Cache<Arc<Run>>,
+    /// By bucket and key of the run record. `None` for a run of cdkd.
+    pub(crate) last_teardowns: Cache<Option<LastTeardown>>,
+    /// By execution, for those that have ended.
+    pub(crate) history: Cache<Arc<history::Known>>,
+}
+
+impl OverviewDeps {
+    pub fn new(services: Services, guardrails: Guardrails, machines: Arc<dyn Machines>, settings: Settings) -> Self {
+        OverviewDeps {
+            services,
+            guardrails,
+            machines,
+            settings,
+            scheduler: None,
+            index: Arc::default(),
+            location: OnceCell::new(),
+            runs: Cache::default(),
+            last_teardowns: Cache::default(),
+            history: Cache::default(),
+        }
+    }
+
+    /// Without a scheduler, no schedule is known.
+    pub fn with_scheduler(self, scheduler: Arc<dyn Scheduler>) -> Self {
+        OverviewDeps { scheduler: Some(scheduler), ..self }
+    }
+
+    pub fn still_left<'a>(&'a self, bucket: &'a dyn ebb_model::Bucket, prefix: &'a str) -> StillLeft<'a> {
+        StillLeft { bucket, index: &self.index, prefix, ignored: &self.guardrails.ignored_prefixes }
+    }
+
+    /// The state bucket. The first call looks for it.
+    pub async fn location(&self) -> Result<&Site> {
+        self.location.get_or_try_init(|| Site::own(self)).await
+    }
+
+    /// `None` for an installation that serves only other accounts.
+    pub async fn location_if_any(&self) -> Result<Option<&Site>> {
+        site::unless_hub(self.location().await, &Place::default(), self)
+    }
+}

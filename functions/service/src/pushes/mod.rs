@@ -1,0 +1,90 @@
+//! Reads the pushes from which the age of a stack counts. The rule is in `ebb_engine::sweep`; a sweep asks it when it chooses, when a
+//! stack's turn comes, and once more when the teardown has the lock.
+//!
+//! For example, `Web` needs `Api`, and `Api` needs `Data`. Their states are ten days old. Today's push has passed `Data` unchanged,
+//! and has failed in `Api`. The events of `Data` and `Api` give these two their own pushes. `Web` has no new events, so it gets the
+//! push of `Api`.
+
+mod under_lock;
+
+use std::collections::BTreeMap;
+
+use ebb_engine::sweep::{Select, Tree};
+use ebb_model::cdkd::history::{MOST_SKEW, Push, PushEnd};
+use ebb_model::{Millis, Result, RunResult, StackRef};
+use ebb_store::at_once;
+use ebb_store::bucket::retry::retry_while;
+use ebb_store::cdkd::stack_history::RunFiles;
+pub(crate) use under_lock::{check_under_lock, conditions_of_sweep};
+
+use crate::neighbours::Neighbourhood;
+use crate::stack_order::users::Users;
+
+/// The pushes under one prefix, for the conditions of one sweep. The run of `at` only says where.
+#[derive(Clone, Copy)]
+pub(crate) struct PushReader<'a> {
+    pub(crate) at: Neighbourhood<'a>,
+    pub(crate) select: &'a Select,
+    pub(crate) files: &'a RunFiles,
+}
+
+impl PushReader<'_> {
+    /// Gives its pushes to each tree that the sweep means.
+    pub(crate) async fn note_all(self, trees: &mut [Tree]) -> Result<()> {
+        let asked = self.select.matching(trees);
+        // An earlier push makes none of them younger.
+        let oldest = asked.iter().filter_map(|&n| trees[n].deployed_at()).min().unwrap_or(0);
+        self.note(trees, &asked, oldest).await
+    }
+
+    /// For each of the `chosen` trees, the refusal if a push has made it young again.
+    pub(crate) async fn check_chosen(self, trees: &[Tree], chosen: &[usize], chosen_at: Millis) -> Vec<Result<()>> {
+        let mut trees = trees.to_vec();
+        let noted = self.note_since(&mut trees, chosen, chosen_at).await;
+        chosen.iter().map(|&n| noted.clone().and_then(|()| trees[n].refuse_pushed(self.select, chosen_at))).collect()
+    }
+
+    /// Gives the `chosen` trees their pushes. The others get only those since the choice, which has seen the earlier ones.
+    pub(crate) async fn note_since(self, trees: &mut [Tree], chosen: &[usize], chosen_at: Millis) -> Result<()> {
+        self.note(trees, chosen, chosen_at.saturating_sub(MOST_SKEW)).await
+    }
+
+    /// Gives the `asked` trees their own pushes, and the unfinished ones of needed stacks that have started `after` this time.
+    async fn note(self, trees: &mut [Tree], asked: &[usize], after: Millis) -> Result<()> {
+        let matching = self.select.matching(trees);
+        if !self.select.counts_pushes() && !matching.iter().any(|&n| trees[n].has_ttl(self.select)) {
+            return Ok(());
+        }
+        let mut earliest: BTreeMap<usize, Millis> = matching.into_iter().map(|n| (n, after)).collect();
+        earliest.extend(asked.iter().map(|&n| (n, after.min(trees[n].deployed_at().unwrap_or(0)))));
+        let reads: Vec<_> =
+            earliest.iter().map(|(&n, &after)| last_push(self.at, self.files, trees[n].stack_ref(), after)).collect();
+        let mut unfinished = BTreeMap::new();
+        for (&n, push) in earliest.keys().zip(at_once(reads).await) {
+            unfinished.extend(push.clone().filter(|push| push.end != PushEnd::Succeeded).map(|push| (n, push)));
+            if let Ok(facts) = &mut trees[n].facts {
+                facts.pushes.own = push;
+            }
+        }
+
+        let users = Box::pin(Users::find(self.at, trees, &Vec::from_iter(unfinished.keys().copied()))).await?;
+        for (needed, push) in unfinished {
+            for user in users.all_of(needed) {
+                if let Ok(facts) = &mut trees[user].facts
+                    && facts.pushes.of_needed.as_ref().is_none_or(|known| known.started_at < push.started_at)
+                {
+                    facts.pushes.of_needed = Some(push.clone());
+                }
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Tries again if the bucket does not answer.
+async fn last_push(at: Neighbourhood<'_>, files: &RunFiles, stack: StackRef, after: Millis) -> Option<Push> {
+    let read = || at.index.runs.last_push(at.bucket, files, &stack, after);
+    let is_transient =
+        |push: &Option<Push>| matches!(push, Some(Push { end: PushEnd::Unread(why), .. }) if why.run_result == RunResult::Error);
+    retry_while(at.clock, is_transient, read).await
+}

@@ -1,0 +1,90 @@
+//! What only `ebb restore` needs to know. It costs several reads, which a list of leftovers does without.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use ebb_engine::leftovers::{Entry, Kind, List, Lives, Sort};
+use ebb_engine::marks::holder::Holder;
+use ebb_engine::migrate;
+use ebb_engine::restore::last_life::LastLife;
+use ebb_engine::restore::since::Since;
+use ebb_engine::restore::ways_back::{ForRestore, ListedData, WaysBack};
+use ebb_model::{Bucket, Result, Run, text};
+use ebb_store::cdkd::stack_history::Events;
+use ebb_store::leftovers::saved_rows;
+use ebb_store::marks;
+use ebb_store::marks::retained;
+
+const ID_LENGTH: usize = 12;
+
+pub(super) async fn add_facts(
+    ways: &mut WaysBack,
+    life: &LastLife<'_>,
+    since: &Since,
+    list: &List,
+    left: &[Entry],
+    bucket: &dyn Bucket,
+    run: &Run,
+) -> Result<()> {
+    let key = run.key();
+    let mut facts = ForRestore { recorded: since.recorded(&run.stack), ..ForRestore::default() };
+    facts.savings = savings(since, left, bucket, run).await?;
+    facts.listed = listed_data(ways, life, list, run);
+    if let Some(way) = &ways.with_data {
+        facts.undone = life.undone(way, |entry| id_of(&retained::key_of_entry(&key, entry)));
+    }
+    let ids = Events::teardowns_since_deployment(bucket, &key).await?;
+    let mut teardowns = Vec::new();
+    for id in &ids {
+        let object = bucket.get(&key.run_record(id)).await?;
+        teardowns.extend(object.and_then(|object| migrate::run_record(&object.body).ok()));
+    }
+    facts.torn_down_at = teardowns.iter().map(|record| record.at).min().unwrap_or(0);
+    if !ids.is_empty() && teardowns.len() == ids.len() {
+        facts.empty = Some(life.comes_back_empty(&teardowns));
+    }
+    ways.for_restore = Some(facts);
+
+    if let Some(way) = &mut ways.with_data {
+        let mut lives = Lives::default();
+        saved_rows::read(bucket, &key, left, &mut lives).await?;
+        way.refers_to_deleted = life.referring_to_deleted(way, &lives);
+    }
+    Ok(())
+}
+
+/// Without the orphans, which no restore brings back.
+fn listed_data(ways: &WaysBack, life: &LastLife<'_>, list: &List, run: &Run) -> Vec<ListedData> {
+    let mut listed = Vec::new();
+    for entry in &list.entries {
+        if entry.sort() != Sort::Data || entry.kind != Kind::Retained && !entry.is_copy() {
+            continue;
+        }
+        let (stack, logical_id) = entry.origin();
+        let imported = ways.with_data.as_ref().and_then(|way| way.import.get(logical_id));
+        // Backups have the name of their resource, and must not pass for it.
+        let id = if entry.is_copy() { entry.key() } else { id_of(&retained::key_of_entry(&run.key(), entry)) };
+        listed.push(ListedData {
+            id,
+            entry: entry.key(),
+            what: format!("{} ({})", life.name_of(entry), entry.physical_id),
+            is_in_import: stack == run.stack && imported == Some(&entry.physical_id),
+        });
+    }
+    listed
+}
+
+async fn savings(since: &Since, left: &[Entry], bucket: &dyn Bucket, run: &Run) -> Result<BTreeMap<String, String>> {
+    let mut marks = BTreeSet::from_iter(since.data().iter().map(|node| retained::key_of(run, node)));
+    marks.extend(left.iter().filter(|entry| entry.is_data_for_choices()).map(|entry| retained::key_of_entry(&run.key(), entry)));
+    let mut savings = BTreeMap::new();
+    for mark in marks {
+        let holders = marks::holders(bucket, &mark).await?;
+        savings.extend(Holder::digest_of_choices(&holders).map(|digest| (id_of(&mark), digest)));
+    }
+    Ok(savings)
+}
+
+/// A resource has the same mark before and after its import, so the mark's path identifies it.
+fn id_of(mark: &str) -> String {
+    text::digest(mark.as_bytes()).chars().take(ID_LENGTH).collect()
+}

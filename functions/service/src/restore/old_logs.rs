@@ -1,0 +1,57 @@
+//! Which old log groups in the way of a deployment have to stay. No one gets a command that deletes these.
+
+use std::collections::BTreeMap;
+
+use ebb_engine::leftovers::List;
+use ebb_engine::marks::holder::Gone;
+use ebb_engine::neighbours::Need;
+use ebb_engine::restore::ways_back::OldLogs;
+use ebb_model::{Result, root_of};
+use ebb_store::marks::retained::ListedMarks;
+
+use crate::neighbours::Neighbourhood;
+use crate::survey::only_leftovers::{Around, survey_of};
+
+/// Gives each of the `groups` that is saved or needed its cause. It asks no guardrail, because Ebb does not delete them itself.
+pub(super) async fn add_causes(groups: &mut [OldLogs], list: &List, at: Neighbourhood<'_>) -> Result<()> {
+    if groups.is_empty() {
+        return Ok(());
+    }
+    let names = groups.iter().map(|logs| logs.name.as_str()).collect();
+    let marked = ListedMarks::default().log_groups(at.bucket, at.run, names).await?;
+    let needed = needed_by_others(list, at).await;
+    for logs in groups.iter_mut().filter(|logs| logs.why_it_stays.is_none()) {
+        logs.why_it_stays = match &needed {
+            _ if marked.chosen.contains(&logs.name) => Some("someone has saved it".to_owned()),
+            Ok(needed) => needed.get(&logs.name).cloned(),
+            Err(error) => Some(format!("Ebb cannot tell whether another stack needs it, because {}", error.message)),
+        };
+    }
+    Ok(())
+}
+
+/// Why other stacks need the entries, by physical ID.
+async fn needed_by_others(list: &List, at: Neighbourhood<'_>) -> Result<BTreeMap<String, String>> {
+    let around = Around::without_lists(at).await?;
+    let survey = Box::pin(survey_of(at, list, &around, None, &Gone::default())).await?;
+    let mut needed = BTreeMap::new();
+    let Some(choice) = &survey.choice else { return Ok(needed) };
+    for (id, entry) in &choice.listed.entries {
+        let users = Vec::from_iter(choice.listed.users.get(id).into_iter().flatten());
+        // A deployment that has failed at the group has created the function that writes to it.
+        let is_only_own = !users.is_empty() && users.iter().all(|user| is_own_state(user, at));
+        if let Some(Need::Retain(why) | Need::Hold(why)) = survey.found.verdict.needed.get(id)
+            && !is_only_own
+        {
+            needed.insert(entry.physical_id.clone(), why.clone());
+        }
+    }
+    Ok(needed)
+}
+
+/// `user` is `prefix/stack/region`.
+fn is_own_state(user: &str, at: Neighbourhood<'_>) -> bool {
+    let stack =
+        user.strip_prefix(&format!("{}/", at.run.prefix)).and_then(|rest| rest.strip_suffix(&format!("/{}", at.run.region)));
+    stack.is_some_and(|stack| root_of(stack) == at.run.stack)
+}

@@ -1,0 +1,72 @@
+//! The schedules that start the installation, and what they will delete.
+
+mod fates;
+pub(crate) mod origin;
+mod preview;
+mod start;
+mod timeline;
+mod when;
+
+use ebb_api::schedule::{ListedSchedule, Schedules, Settings, Starts};
+use ebb_model::{Millis, Result};
+use ebb_render::schedule::running_sweep;
+pub use ebb_runtime::scheduler::{AwsScheduler, Found, Scheduler, Stored};
+pub(crate) use fates::Fates;
+pub use preview::{check, preview};
+use start::Start;
+pub(crate) use start::lateness;
+pub(crate) use timeline::{Subjects, Timeline};
+use when::When;
+
+use crate::overview::OverviewDeps;
+
+const INCOMPLETE: &str = "this account has too many schedules to look at all, so one that Ebb did not make may be missing";
+
+/// The schedules, each with the reason why its next start would be refused. It counts the stacks of Ebb's own account.
+pub async fn list(deps: &OverviewDeps) -> Result<Schedules> {
+    let found = find(deps).await?;
+    let mut schedules = Vec::new();
+    for stored in found.schedules {
+        let next = next_start(&stored, deps.services.clock.now());
+        let problem = match &next {
+            Ok(Some(at)) => refusal(*at, &stored, deps).await.err(),
+            Ok(None) => None,
+            Err(unreadable) => Some(unreadable.clone()),
+        };
+        let Stored { name, group, definition, enabled, .. } = stored;
+        schedules.push(ListedSchedule {
+            settings: Settings::of(&definition),
+            starts: definition.starts.unwrap_or_else(|| Starts::of(&definition.input)),
+            expression: definition.expression,
+            timezone: definition.timezone,
+            next_start: next.ok().flatten(),
+            problem: problem.map(|problem| problem.message),
+            name,
+            group,
+            enabled,
+        });
+    }
+    let (running, now) = (crate::list::announced::sweeps(deps).await.ok(), deps.services.clock.now());
+    let sweeps = running.map(|sweeps| sweeps.iter().map(|sweep| running_sweep(sweep, now)).collect());
+    Ok(Schedules { schedules, warnings: found.is_incomplete.then(|| INCOMPLETE.to_owned()).into_iter().collect(), sweeps })
+}
+
+async fn refusal(at: Millis, stored: &Stored, deps: &OverviewDeps) -> Result<()> {
+    Start::at(at, &stored.definition, deps)?.choices(|location| location.target.is_none(), deps).await.map(drop)
+}
+
+pub(crate) async fn find(deps: &OverviewDeps) -> Result<Found> {
+    match &deps.scheduler {
+        Some(scheduler) => scheduler.find().await,
+        None => Ok(Found::default()),
+    }
+}
+
+/// `None` if the schedule is disabled, or does not start again.
+pub(crate) fn next_start(stored: &Stored, now: Millis) -> Result<Option<Millis>> {
+    if !stored.enabled {
+        return Ok(None);
+    }
+    let when = When::parse(&stored.definition.expression, &stored.definition.timezone)?;
+    Ok(when.next(now, stored.first).filter(|at| stored.last.is_none_or(|last| *at <= last)))
+}

@@ -1,0 +1,382 @@
+//! Rehearses the coming starts of all schedules in the order of time, as if nobody deployed or kept anything, and each teardown
+//! succeeded. It passes over a start that can only repeat the one before it.
+//!
+//! For example, a nightly sweep takes what is older than three days, and a preview is one day old. Tonight's start leaves it.
+//! Tomorrow's is passed over, and the one after that chooses it.
+//!
+//! A scheduled teardown may delete what a sweep would leave, and the rehearsal cannot tell whether it does. Then the starts are
+//! rehearsed twice: first as if it deleted nothing, then as if it deleted all. A date on which these differ is not known.
+
+use std::collections::BTreeSet;
+use std::pin::Pin;
+use std::time::Duration;
+
+use ebb_api::list::Next;
+use ebb_engine::sweep::select::{ByItself, Problem};
+use ebb_engine::sweep::{Location, Sweep};
+use ebb_model::time::words::in_utc;
+use ebb_model::{ListedObject, Millis, Result, RunError, RunResult, StackRef, text};
+
+use super::fates::{Fates, left_because};
+use super::start::{Start, lateness};
+use super::{Found, INCOMPLETE, Stored};
+use crate::forecast::{Backlog, Due, Forecaster, Rehearsal, Round, Subject, Verdict};
+use crate::overview::OverviewDeps;
+use crate::overview::site::Site;
+use crate::sweep::announced::Announcement;
+
+/// No further start is rehearsed after this time. The function has a minute.
+const MAX_TIME: Millis = 20_000;
+/// A start that is being rehearsed is given up when the call has taken this time.
+const LONGEST: Millis = 45_000;
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Subjects {
+    Stacks,
+    Leftovers,
+}
+
+pub(crate) struct Timeline<'a> {
+    pub(crate) rehearsal: Rehearsal<'a>,
+    pub(crate) fates: Fates,
+    /// What is chosen and not yet removed, each with the time of its teardown.
+    leaving: Vec<(Millis, Subject)>,
+    /// The times of all teardowns.
+    teardowns: BTreeSet<Millis>,
+    ends_of_keeps: BTreeSet<Millis>,
+    /// Whether a scheduled teardown deletes all that it may delete.
+    assumes_most: bool,
+    /// When the function got its question.
+    began: Millis,
+    site: &'a Site,
+    deps: &'a OverviewDeps,
+}
+
+/// A schedule that deletes in the site.
+struct Track<'a> {
+    stored: &'a Stored,
+    name: String,
+    locations: Vec<Location>,
+    first: Millis,
+    /// The last start that was rehearsed.
+    last: Option<Millis>,
+    /// What a later start may still choose.
+    dues: Vec<Due>,
+    backlog: Backlog,
+    /// The note about the first start that `MaxStacks` or an exclusion refuses.
+    refusal: Option<String>,
+}
+
+impl<'a> Timeline<'a> {
+    /// `objects` are all objects under the site's prefix. With `only`, no other stack seems to have leftovers.
+    pub(crate) fn new(
+        objects: &[ListedObject],
+        only: Option<&BTreeSet<StackRef>>,
+        began: Millis,
+        site: &'a Site,
+        deps: &'a OverviewDeps,
+    ) -> Self {
+        let forecaster = Forecaster { services: &deps.services, guardrails: &deps.guardrails, index: &deps.index };
+        Timeline {
+            rehearsal: Rehearsal::new(&forecaster, &*site.bucket, &site.prefix, objects, only),
+            fates: Fates::default(),
+            leaving: Vec::new(),
+            teardowns: BTreeSet::new(),
+            ends_of_keeps: BTreeSet::new(),
+            assumes_most: false,
+            began,
+            site,
+            deps,
+        }
+    }
+
+    pub(crate) fn announce(&mut self, subject: Subject, by: &Announcement) {
+        self.delete(subject, by.until, Next::Announced { sweep: text::display(&by.name), at: by.until });
+    }
+
+    /// A sweep announces lists. Its runs decide about the entries when the notice ends.
+    pub(crate) async fn announce_leftovers(&mut self, sweep: &Sweep, announced: &Announcement) -> Result<()> {
+        let lists =
+            announced.stacks.iter().map(|row| StackRef { stack: row.stack.clone(), region: row.region.clone() }).collect();
+        let sweep = Sweep { locations: self.locate(sweep).await?, plan: None, ..sweep.clone() };
+        for (subject, verdict) in
+            within(self.time_left(), Box::pin(self.rehearsal.start(sweep, announced.until, Some(&lists)))).await?.verdicts
+        {
+            if matches!(verdict, Verdict::Chosen) && lists.contains(&subject.stack) {
+                self.announce(subject, announced);
+            }
+        }
+        Ok(())
+    }
+
+    /// Fills [`Self::fates`]. With `wanted`, it ends as soon as these have theirs, and the others are not reliable.
+    pub(crate) async fn follow(&mut self, schedules: &Result<Found>, subjects: Subjects, wanted: Option<&BTreeSet<Subject>>) {
+        let deadline = self.deps.services.clock.now() + MAX_TIME;
+        let mut with_most = Timeline {
+            rehearsal: self.rehearsal.fork(),
+            fates: Fates::default(),
+            leaving: self.leaving.clone(),
+            teardowns: self.teardowns.clone(),
+            ends_of_keeps: BTreeSet::new(),
+            assumes_most: true,
+            ..*self
+        };
+        boxed(self.follow_once(schedules, subjects, wanted, deadline)).await;
+        if self.fates.has_risks() {
+            boxed(with_most.follow_once(schedules, subjects, wanted, deadline)).await;
+            self.fates.compare(with_most.fates);
+        }
+    }
+
+    async fn follow_once(
+        &mut self,
+        schedules: &Result<Found>,
+        subjects: Subjects,
+        wanted: Option<&BTreeSet<Subject>>,
+        deadline: Millis,
+    ) {
+        let mut tracks = Vec::new();
+        match schedules {
+            Ok(found) => {
+                if found.is_incomplete {
+                    self.fates.doubt(INCOMPLETE.to_owned());
+                }
+                for stored in &found.schedules {
+                    match self.track(stored, subjects).await {
+                        Ok(track) => tracks.extend(track),
+                        Err(error) => self.cannot_tell(stored, &error),
+                    }
+                }
+            }
+            Err(error) => self.fates.doubt(format!("the schedules cannot be read: {}", error.message)),
+        }
+        while let Some((at, n)) = self.earliest(&tracks) {
+            if wanted.is_some_and(|wanted| self.are_settled(wanted, at, &tracks)) {
+                break;
+            }
+            if self.deps.services.clock.now() > deadline {
+                self.fates.doubt(format!("Ebb had no time to find out what the schedules delete from {} on", in_utc(at)));
+                return;
+            }
+            if let Err(error) = within(self.time_left(), Box::pin(self.rehearse(at, n, &mut tracks))).await {
+                self.cannot_tell(tracks.remove(n).stored, &error);
+            }
+        }
+        for track in &tracks {
+            for due in track.dues.iter().filter(|due| due.at > track.judged_until()) {
+                let why = format!("the schedule {} does not start any more when it is due", track.name);
+                self.fates.leaves(due.subject.clone(), &track.name, Next::Stays { why, is_problem: false });
+            }
+        }
+    }
+
+    fn time_left(&self) -> Duration {
+        Duration::from_millis((self.began + LONGEST).saturating_sub(self.deps.services.clock.now()))
+    }
+
+    /// Whether no start from `at` on can change the fate of a `wanted` subject.
+    fn are_settled(&self, wanted: &BTreeSet<Subject>, at: Millis, tracks: &[Track<'_>]) -> bool {
+        let open: BTreeSet<&Subject> = wanted.iter().filter(|subject| !self.fates.is_deleted_by(subject, at)).collect();
+        // Only its first start tells what a schedule may choose.
+        let may_choose = |track: &Track<'_>| track.last.is_none() || track.dues.iter().any(|due| open.contains(&due.subject));
+        open.is_empty() || !tracks.iter().any(may_choose)
+    }
+
+    /// `None` for a schedule that deletes none of the `subjects` here.
+    async fn track<'s>(&mut self, stored: &'s Stored, subjects: Subjects) -> Result<Option<Track<'s>>> {
+        let (name, now) = (text::display(&stored.name), self.deps.services.clock.now());
+        let start = Start::at(now, &stored.definition, self.deps);
+        let is_of_leftovers = start.as_ref().is_ok_and(|start| start.sweep.is_of_leftovers());
+        if let Ok(start) = &start
+            && let Some(nested) = start.nested_stack()
+            && !start.sweep.dry_run
+            && super::next_start(stored, now)?.is_some()
+            && !self.locate(&start.sweep).await?.is_empty()
+        {
+            self.fates.may_delete_nested(nested, &name);
+        }
+        // The list of stacks tells of every schedule that is off or broken.
+        if subjects == Subjects::Leftovers && !is_of_leftovers {
+            return Ok(None);
+        }
+        let Some(first) = super::next_start(stored, now)? else {
+            // A sweep that it has started continues.
+            let why = if stored.enabled { "its last start is over" } else { "it is disabled" };
+            self.fates.notes.push(format!("the schedule {name} starts nothing new: {why}"));
+            return Ok(None);
+        };
+        let why = match start {
+            Err(invalid) => format!("its input is not valid: {}", invalid.message),
+            Ok(start) if start.sweep.dry_run => "it starts a dry run".to_owned(),
+            Ok(_) if subjects == Subjects::Stacks && is_of_leftovers => return Ok(None),
+            Ok(start) => match self.rehearsal.check(&start.sweep) {
+                Err(refusal) => refusal.message,
+                Ok(()) => {
+                    let locations = self.locate(&start.sweep).await?;
+                    let backlog = Backlog::default();
+                    let track = Track { stored, name, locations, first, last: None, dues: Vec::new(), backlog, refusal: None };
+                    return Ok(Some(track).filter(|track| !track.locations.is_empty()));
+                }
+            },
+        };
+        self.fates.notes.push(format!("the next start of the schedule {name} deletes nothing: {why}"));
+        Ok(None)
+    }
+
+    async fn locate(&self, sweep: &Sweep) -> Result<Vec<Location>> {
+        self.rehearsal.locate(sweep, |at| self.site.lists(at.target.as_ref(), at.bucket.as_deref(), &at.prefix)).await
+    }
+
+    /// The next start to rehearse, and the number of its track.
+    fn earliest(&self, tracks: &[Track<'_>]) -> Option<(Millis, usize)> {
+        tracks.iter().enumerate().filter_map(|(n, track)| Some((self.next_start(track)?, n))).min()
+    }
+
+    /// The first start after something has become due. What is due already may wait for a keep to expire, or for a teardown.
+    fn next_start(&self, track: &Track<'_>) -> Option<Millis> {
+        let Some(last) = track.last else { return Some(track.first) };
+        let (judged, late) = (track.judged_until(), lateness(&track.stored.definition));
+        let mut changes: Vec<Millis> = track.dues.iter().filter(|due| due.at > judged).map(|due| due.at - late).collect();
+        if changes.len() < track.dues.len() {
+            changes.extend(self.ends_of_keeps.range(judged + 1..).next().map(|end| end - late));
+            changes.extend(self.teardowns.range(last..).next().map(|teardown| teardown + 1));
+        }
+        super::next_start(track.stored, changes.into_iter().min()?).ok()?
+    }
+
+    async fn rehearse(&mut self, at: Millis, n: usize, tracks: &mut [Track<'_>]) -> Result<()> {
+        // A teardown takes time, so a start at the same moment still finds its stack.
+        let mut gone: Vec<Subject> = self.leaving.extract_if(.., |(time, _)| *time < at).map(|(_, subject)| subject).collect();
+        gone.sort();
+        self.rehearsal.remove(&gone).await?;
+        for track in tracks.iter_mut() {
+            track.dues.retain(|due| gone.binary_search(&due.subject).is_err());
+        }
+        let track = &mut tracks[n];
+        let mut start = Start::at(at, &track.stored.definition, self.deps)?;
+        start.sweep.locations.clone_from(&track.locations);
+        let mut lists = track.due_lists(start.sweep.timestamp);
+        // A list that waits in a notice is chosen again, and counts against the limits.
+        lists.extend(self.leaving.iter().map(|(_, subject)| subject.stack.clone()));
+        let is_first = track.last.replace(at).is_none();
+        let round = track.backlog.start(&mut self.rehearsal, &start.sweep, (!is_first).then_some(lists)).await?;
+        if is_first {
+            (track.dues, self.ends_of_keeps) =
+                tokio::try_join!(self.rehearsal.dues(&start.sweep), self.rehearsal.ends_of_keeps())?;
+            self.fates.note_pushes(&track.name, &track.dues);
+        }
+        self.record(round, at, &start, track);
+        Ok(())
+    }
+
+    fn record(&mut self, Round { verdicts, refusal: of_round, .. }: Round, at: Millis, start: &Start, track: &mut Track<'_>) {
+        let (name, is_first) = (&track.name, at == track.first);
+        let nothing = |why: &str| match is_first {
+            true => format!("the next start of the schedule {name} deletes nothing: {why}"),
+            false => format!("the start of the schedule {name} on {} deletes nothing: {why}", in_utc(at)),
+        };
+        let chosen = verdicts.iter().filter(|(_, verdict)| matches!(verdict, Verdict::Chosen));
+        if let Err(refusal) = start.check_chosen(chosen.map(|(subject, _)| &subject.stack).collect::<BTreeSet<_>>().len()) {
+            self.fates.notes.push(nothing(&refusal.message));
+            return track.dues.clear();
+        }
+        if let Some(refusal) = of_round.as_ref().filter(|_| track.refusal.is_none()) {
+            let fix = "`ebb schedule show` prints the command that replaces the schedule";
+            track.refusal = Some(format!("{}. {fix}", nothing(&refusal.message)));
+            self.fates.notes.extend(track.refusal.clone());
+        }
+        let refusal = track.refusal.as_ref().filter(|_| of_round.is_some());
+        track.dues.retain(|due| match verdicts.get(&due.subject) {
+            Some(Verdict::Chosen) => refusal.is_some(),
+            None if track.backlog.has(&due.subject.stack) => true,
+            Some(Verdict::Barred { .. }) | None => due.at > start.sweep.timestamp,
+            Some(Verdict::Excluded { .. } | Verdict::Needed { .. }) => true,
+        });
+        for (subject, verdict) in verdicts {
+            let reason = match (verdict, refusal) {
+                (Verdict::Chosen, None) => {
+                    let (teardown, announced_at) = (at + start.notice, (start.notice > 0).then_some(at));
+                    let is_earliest = self.rehearsal.hides_lists();
+                    self.delete(
+                        subject,
+                        teardown,
+                        Next::Scheduled { schedule: name.clone(), at: teardown, announced_at, is_earliest },
+                    );
+                    continue;
+                }
+                (Verdict::Chosen, Some(why)) => Next::Stays { why: why.clone(), is_problem: true },
+                (verdict, _) if start.may_delete(by_itself(&verdict)) => {
+                    // A list that could not be judged has no entry, and must not be taken for its stack.
+                    if self.assumes_most && subject.entry.is_some() == start.sweep.is_of_leftovers() {
+                        self.remove_at(subject.clone(), at);
+                    }
+                    self.fates.may_delete(subject, name, at);
+                    continue;
+                }
+                (Verdict::Excluded { problem: Some(Problem::UnreadableState), .. }, _) if !is_first => Next::Unknown,
+                // A problem needs attention when the sweep reports it, and not while the stack is young or kept.
+                (Verdict::Excluded { why, problem, .. }, _) => {
+                    Next::Stays { why: left_because(name, &why, problem), is_problem: is_first && problem.is_some() }
+                }
+                (Verdict::Barred { why }, _) => {
+                    Next::Stays { why: format!("the schedule {name} leaves it: {why}"), is_problem: false }
+                }
+                (Verdict::Needed { why }, _) => Next::Needed { schedule: name.clone(), why },
+            };
+            self.fates.leaves(subject, name, reason);
+        }
+    }
+
+    fn delete(&mut self, subject: Subject, at: Millis, deletion: Next) {
+        self.remove_at(subject.clone(), at);
+        self.fates.deletes(subject, deletion);
+    }
+
+    fn remove_at(&mut self, subject: Subject, at: Millis) {
+        self.teardowns.insert(at);
+        self.leaving.push((at, subject));
+    }
+
+    fn cannot_tell(&mut self, stored: &Stored, error: &RunError) {
+        self.fates.doubt(format!("Ebb cannot tell what the schedule {} deletes: {}", text::display(&stored.name), error.message));
+    }
+}
+
+/// For a subject that the start does not choose.
+fn by_itself(verdict: &Verdict) -> ByItself {
+    if let Verdict::Excluded { by_itself, .. } = verdict { *by_itself } else { ByItself::NeedsMore }
+}
+
+/// Hides the type of a future. Otherwise a crate that calls the console reaches the compiler's recursion limit.
+fn boxed<'f>(work: impl Future<Output = ()> + Send + 'f) -> Pin<Box<dyn Future<Output = ()> + Send + 'f>> {
+    Box::pin(work)
+}
+
+async fn within<T>(time: Duration, work: impl Future<Output = Result<T>>) -> Result<T> {
+    let too_long = |_| {
+        Err(RunResult::Error
+            .because("the forecast has run out of time. Name fewer stacks in the command or the schedule, or raise the parameter FunctionMemory"))
+    };
+    tokio::time::timeout(time, work).await.unwrap_or_else(too_long)
+}
+
+impl Track<'_> {
+    /// The lists with something that is due at `now`. What has become due since the last start needs a new verdict, so its list
+    /// leaves the backlog.
+    fn due_lists(&mut self, now: Millis) -> BTreeSet<StackRef> {
+        let judged = self.judged_until();
+        let mut lists = BTreeSet::new();
+        for due in self.dues.iter().filter(|due| due.at <= now) {
+            lists.insert(&due.subject.stack);
+            if due.at > judged {
+                self.backlog.take_out(&due.subject.stack);
+            }
+        }
+        lists.into_iter().cloned().collect()
+    }
+
+    /// The time with which its last start has compared ages and keeps.
+    fn judged_until(&self) -> Millis {
+        self.last.unwrap_or(0) + lateness(&self.stored.definition)
+    }
+}

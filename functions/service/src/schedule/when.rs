@@ -1,0 +1,166 @@
+//! When a schedule of EventBridge Scheduler starts next.
+
+use croner::Cron;
+use croner::parser::{CronParser, Seconds, Year};
+use ebb_model::time::words::in_utc;
+use ebb_model::{Millis, Result, RunError, RunResult, text};
+use jiff::Timestamp;
+use jiff::civil::DateTime;
+use jiff::tz::TimeZone;
+
+const FORMS: &str = "Write cron(0 22 ? * MON-FRI *), rate(1 day) or at(2027-01-31T18:00:00)";
+const MINUTE: Millis = 60_000;
+/// More starts than a change of the clocks can skip or repeat.
+const MAX_SKIPPED: usize = 200;
+
+pub(super) struct When {
+    times: Times,
+    zone: TimeZone,
+}
+
+enum Times {
+    Cron(Box<Cron>),
+    Rate(Millis),
+    At(DateTime),
+}
+
+impl When {
+    pub(super) fn parse(expression: &str, timezone: &str) -> Result<When> {
+        let wrong = |why: &str| invalid(format!("the schedule's expression {} {why}. {FORMS}", text::escaped(expression)));
+        let times = match expression.strip_suffix(')').and_then(|rest| rest.split_once('(')) {
+            Some(("cron", fields)) => cron(fields).map_err(|why| wrong(&why))?,
+            Some(("rate", rate)) => Times::Rate(period(rate).ok_or_else(|| wrong("is no number of minutes, hours or days"))?),
+            Some(("at", time)) => Times::At(DateTime::strptime("%Y-%m-%dT%H:%M:%S", time).map_err(|_| wrong("is no time"))?),
+            _ => return Err(wrong("cannot be read")),
+        };
+        let unknown =
+            |_| invalid(format!("the time zone {} is not known. Write one such as Europe/Berlin", text::escaped(timezone)));
+        let zone = if timezone.is_empty() { TimeZone::UTC } else { TimeZone::get(timezone).map_err(unknown)? };
+        Ok(When { times, zone })
+    }
+
+    /// The time between two starts of a rate.
+    pub(super) fn period(&self) -> Option<Millis> {
+        if let Times::Rate(period) = self.times { Some(period) } else { None }
+    }
+
+    /// The first start from `now` on. No start is before `first`, and a rate counts from it.
+    pub(super) fn next(&self, now: Millis, first: Millis) -> Option<Millis> {
+        // No calendar has a later time, and sums with it could overflow.
+        let from = Some(now.max(first)).filter(|from| *from < Timestamp::MAX.as_millisecond().unsigned_abs())?;
+        match &self.times {
+            Times::Rate(period) => first.checked_add((from - first).div_ceil(*period).checked_mul(*period)?),
+            Times::At(time) => self.instant(*time).filter(|at| *at >= now),
+            Times::Cron(cron) => {
+                // The search leaves out the second in which it begins.
+                let local = self.zone.to_datetime(Timestamp::from_second(i64::try_from(from / 1000).ok()? - 1).ok()?);
+                cron.iter_after(local).take(MAX_SKIPPED).filter_map(|time| self.instant(time)).find(|at| *at >= from)
+            }
+        }
+    }
+
+    /// `Sun, 31 Jan 2027 at 21:00 UTC (22:00 in Europe/Berlin)`.
+    pub(super) fn show(&self, at: Millis) -> String {
+        let instant = i64::try_from(at).ok().and_then(|at| Timestamp::from_millisecond(at).ok()).unwrap_or(Timestamp::MAX);
+        match self.zone.iana_name().filter(|zone| *zone != "UTC") {
+            Some(zone) => format!("{} ({} in {zone})", in_utc(at), self.zone.to_datetime(instant).strftime("%H:%M")),
+            None => in_utc(at),
+        }
+    }
+
+    /// Scheduler skips a time that the clocks skip, and starts once at a time that they repeat.
+    fn instant(&self, time: DateTime) -> Option<Millis> {
+        let at = self.zone.to_timestamp(time).ok().filter(|at| self.zone.to_datetime(*at) == time)?;
+        at.as_millisecond().try_into().ok()
+    }
+}
+
+fn cron(fields: &str) -> Result<Times, String> {
+    let [minute, hour, day, month, weekday, year] = fields.split_whitespace().collect::<Vec<&str>>()[..] else {
+        return Err("must have six fields: minute, hour, day, month, weekday and year".to_owned());
+    };
+    if (day == "?") == (weekday == "?") {
+        return Err("must have ? for either the day or the weekday".to_owned());
+    }
+    // Scheduler counts weekdays from Sunday, which is 1, and takes 0/15 for */15.
+    let parser = CronParser::builder().seconds(Seconds::Required).year(Year::Required).alternative_weekdays(true);
+    let weekday = if weekday == "L" { "7" } else { weekday };
+    let pattern = format!("0 {minute} {hour} {day} {month} {weekday} {year}");
+    let parsed = parser.sloppy_ranges(true).build().parse(&pattern);
+    parsed
+        .map(|cron| Times::Cron(Box::new(cron)))
+        .map_err(|error| format!("cannot be read ({})", text::display(&error.to_string())))
+}
+
+fn period(rate: &str) -> Option<Millis> {
+    let [number, unit] = rate.split_whitespace().collect::<Vec<&str>>()[..] else { return None };
+    let unit = match unit {
+        "minute" | "minutes" => MINUTE,
+        "hour" | "hours" => 60 * MINUTE,
+        "day" | "days" => 24 * 60 * MINUTE,
+        _ => return None,
+    };
+    number.parse::<u32>().ok().filter(|number| *number > 0).map(|number| Millis::from(number) * unit)
+}
+
+fn invalid(message: String) -> RunError {
+    RunResult::InvalidRequest.because(message)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn at(time: &str) -> Millis {
+        time.parse::<Timestamp>().unwrap().as_millisecond() as Millis
+    }
+
+    #[test]
+    fn the_next_start_is_that_of_scheduler() {
+        // The first of these days is a Friday.
+        for (expression, zone, now, next) in [
+            ("cron(0 22 ? * MON-FRI *)", "UTC", "2026-12-25T12:00Z", Some("2026-12-25T22:00Z")),
+            ("cron(0 22 ? * MON-FRI *)", "Europe/Berlin", "2026-12-25T21:30Z", Some("2026-12-28T21:00Z")),
+            ("cron(0 22 * * ? *)", "", "2026-12-25T22:00Z", Some("2026-12-25T22:00Z")),
+            ("cron(0 22 ? * 1 *)", "", "2026-12-25T12:00Z", Some("2026-12-27T22:00Z")),
+            ("cron(0 22 ? * L *)", "", "2026-12-25T12:00Z", Some("2026-12-26T22:00Z")),
+            ("cron(0/15 * * * ? *)", "", "2026-12-25T12:01:30Z", Some("2026-12-25T12:15Z")),
+            ("cron(0 8 L * ? *)", "", "2027-02-01T00:00Z", Some("2027-02-28T08:00Z")),
+            ("cron(0 8 3W * ? *)", "", "2027-01-01T09:00Z", Some("2027-01-04T08:00Z")),
+            ("cron(15 10 ? * 6L 2027)", "", "2026-12-25T00:00Z", Some("2027-01-29T10:15Z")),
+            ("cron(0 9 ? * 3#2 *)", "", "2026-12-25T00:00Z", Some("2027-01-12T09:00Z")),
+            ("cron(0 9 * * ? 2025)", "", "2026-12-25T00:00Z", None),
+            // The clocks skip 2:30 on 28 March, and repeat it on 31 October.
+            ("cron(30 2 * * ? *)", "Europe/Berlin", "2027-03-27T12:00Z", Some("2027-03-29T00:30Z")),
+            ("cron(30 2 * * ? *)", "Europe/Berlin", "2027-10-31T01:10Z", Some("2027-11-01T01:30Z")),
+            ("at(2027-01-31T18:00:00)", "Asia/Tokyo", "2026-12-25T00:00Z", Some("2027-01-31T09:00Z")),
+            ("at(2026-01-31T18:00:00)", "", "2026-12-25T00:00Z", None),
+        ] {
+            assert_eq!(When::parse(expression, zone).unwrap().next(at(now), 0), next.map(at), "{expression} {zone}");
+        }
+    }
+
+    #[test]
+    fn a_rate_counts_from_its_first_start() {
+        let (when, first) = (When::parse("rate(6 hours)", "UTC").unwrap(), at("2026-12-25T01:00Z"));
+        assert_eq!(when.next(at("2026-12-25T12:00Z"), first), Some(at("2026-12-25T13:00Z")));
+        assert_eq!(when.next(at("2026-12-20T12:00Z"), first), Some(first));
+    }
+
+    #[test]
+    fn what_scheduler_would_refuse_is_named() {
+        for (expression, zone, cause) in [
+            ("0 22 * * 1-5", "", "cannot be read"),
+            ("cron(0 22 * * 1-5)", "", "six fields"),
+            ("cron(0 22 * * MON *)", "", "? for either"),
+            ("cron(0 25 * * ? *)", "", "cannot be read"),
+            ("rate(0 days)", "", "no number"),
+            ("rate(1 week)", "", "no number"),
+            ("at(2027-01-31T18:00:00Z)", "", "no time"),
+            ("rate(1 day)", "Berlin", "time zone"),
+        ] {
+            let message = When::parse(expression, zone).err().unwrap().message;
+            assert!(message.contains(cause), "{message}");
+        }
+    }
+}

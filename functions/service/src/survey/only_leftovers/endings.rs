@@ -1,0 +1,76 @@
+//! Finds the entries that leave their list without an answer of AWS.
+
+use ebb_engine::StateSummary;
+use ebb_engine::leftovers::choice::ChosenLeftovers;
+use ebb_engine::leftovers::{Entry, WhyEntryStays};
+use ebb_engine::neighbours::Need;
+use ebb_model::id::nesting;
+use ebb_model::{Bucket, Code, Run};
+use ebb_store::IndexedState;
+use ebb_store::cdkd::prefixes::AllStates;
+use ebb_store::cdkd::state_file;
+
+use crate::neighbours::NeighbourFindings;
+
+const VALIDATION_RECORD: &str =
+    "its certificate is gone. Ebb leaves a validation record in its zone, and does not list it any more";
+
+pub(super) fn note(run: &Run, choice: &mut ChosenLeftovers, found: &mut NeighbourFindings, states: &AllStates) {
+    for (id, entry) in &choice.listed.entries {
+        if let Some(why) = entry.why_handed_over(run, &found.log_groups)
+            && is_life_over(run, entry, states)
+        {
+            found.verdict.add_need(id, Need::Retain(why.to_owned()));
+            // Its usual reason advises a confirmation, for which the entry would be missing.
+            if let Some(bar) = choice.bars.get_mut(id) {
+                why.clone_into(&mut bar.why);
+            }
+            choice.listed.adopted.insert(id.clone());
+        }
+        if entry.nested_stack().is_some_and(|stack| !is_deployed(run, &stack, states)) {
+            choice.bars.insert(id.clone(), WhyEntryStays::new(Code::RecordGone, "its state does not exist any more"));
+        }
+        if entry.is_validation_record() && entry.too_young(run).is_none() {
+            let is_chosen = choice.bars.get(id).is_some_and(|bar| bar.code != Code::Retained);
+            if !is_chosen && !found.verdict.shared.contains_key(id) {
+                choice.bars.insert(id.clone(), WhyEntryStays::new(Code::RecordGone, VALIDATION_RECORD));
+            }
+        }
+    }
+}
+
+/// Ends a begun create if the stack is deployed again with that logical ID. A person who looked for it could find the new resource.
+pub(super) async fn note_begun(bucket: &dyn Bucket, run: &Run, choice: &mut ChosenLeftovers, states: &AllStates) {
+    let begun = choice.listed.entries.iter().filter(|(_, entry)| entry.is_begun_create() && entry.facts.needs.is_empty());
+    for (id, entry) in begun {
+        let (stack, logical_id) = entry.origin();
+        if is_deployed(run, stack, states)
+            && let Ok(Some(state)) = state_file::read_only(bucket, &run.key().sibling(stack)).await
+            && state.contains(logical_id)
+        {
+            choice.bars.insert(id.clone(), WhyEntryStays::new(Code::Shared, "a later deployment has created its logical ID"));
+            choice.listed.adopted.insert(id.clone());
+        }
+    }
+}
+
+/// Whether the state that has left the entry is deleted or deployed again. A teardown writes its list first, so until then the
+/// deleted writer would count as a deployed one, and two such stacks would hand a group over to each other.
+fn is_life_over(run: &Run, entry: &Entry, states: &AllStates) -> bool {
+    let mut of_stack = beside(run, states).filter(|state| state.listed.stack == entry.origin().0);
+    of_stack.all(|state| state.summary().and_then(StateSummary::deployed_at).is_some_and(|at| at > entry.left_at))
+}
+
+/// Whether the stack, or one inside it, has a state or a rollback journal. One that Ebb cannot read counts, too.
+fn is_deployed(run: &Run, stack: &str, states: &AllStates) -> bool {
+    let inside = nesting::start_of_nested(stack);
+    let folders = [format!("{}/{stack}/{}/", run.prefix, run.region), format!("{}/{inside}", run.prefix)];
+    let has_journal = states.journals.iter().any(|key| folders.iter().any(|folder| key.starts_with(folder.as_str())));
+    has_journal || beside(run, states).any(|state| nesting::is_within(&state.listed.stack, stack))
+}
+
+/// The states under the prefix of the run that may be of its region.
+fn beside<'a>(run: &'a Run, states: &'a AllStates) -> impl Iterator<Item = &'a IndexedState> {
+    let of_prefix = states.states.iter().filter(move |(prefix, _)| *prefix == run.prefix).map(|(_, state)| state);
+    of_prefix.filter(move |state| state.listed.region.as_ref().is_none_or(|region| *region == run.region))
+}

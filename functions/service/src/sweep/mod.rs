@@ -1,0 +1,86 @@
+//! The planner's part of a sweep: it chooses stacks, puts them in order, and sums up their teardowns. It reads and writes the
+//! sweep's objects; the decisions are in `ebb_engine::sweep`.
+//!
+//! For example, a sweep asks for `Pr*` older than seven days. `choose` finds `Pr1-Api` and `Pr1-Data`, and makes them one group,
+//! because the first uses the second. `authorize` checks the number of stacks against the limit. `wave` then hands out `Pr1-Api`,
+//! and `Pr1-Data` once that is deleted. `summarize` writes the report.
+
+pub mod announced;
+pub(crate) mod authorize;
+pub(crate) mod choose;
+pub(crate) mod claims;
+mod earlier;
+pub(crate) mod leftovers;
+mod lost_tags;
+mod new_neighbours;
+mod patience;
+pub(crate) mod previews;
+pub(crate) mod problems;
+mod summarize;
+mod wave;
+
+use std::sync::Arc;
+
+pub(crate) use authorize::{authorize, check};
+pub(crate) use choose::choose;
+use ebb_engine::sweep::{BucketLocation, Location, RECORD_VERSION, Sweep};
+use ebb_model::{Bucket, Caller, Result, Run, RunResult, json};
+pub(crate) use summarize::summarize;
+pub(crate) use wave::{turn, wave};
+
+use crate::handlers::planner::PlannerDeps;
+
+pub(crate) fn run_of(sweep: &Sweep, location: &Location, bucket_location: &BucketLocation, stack: &str, region: &str) -> Run {
+    Run {
+        run_id: sweep.sweep_id.clone(),
+        execution: sweep.execution.clone(),
+        timestamp: sweep.timestamp,
+        account: bucket_location.account.clone(),
+        bucket: bucket_location.bucket.clone(),
+        bucket_region: bucket_location.bucket_region.clone(),
+        prefix: location.prefix.clone(),
+        stack: stack.to_owned(),
+        region: region.to_owned(),
+        target: location.target.clone(),
+        dry_run: true,
+        options: sweep.options.clone(),
+        ..Run::default()
+    }
+}
+
+fn location_of(sweep: &Sweep, location: usize) -> Result<&Location> {
+    sweep.locations.get(location).ok_or_else(|| RunResult::Error.because(format!("the sweep has no location {location}")))
+}
+
+/// The bucket of a location, which `choose` has found.
+async fn bucket_of(deps: &PlannerDeps, sweep: &Sweep, location: usize) -> Result<Arc<dyn Bucket>> {
+    let of = location_of(sweep, location)?;
+    let bucket_location = of.bucket_location.as_ref();
+    let bucket_location =
+        bucket_location.ok_or_else(|| RunResult::Error.because(format!("the bucket of location {location} is not known yet")))?;
+    open(deps, sweep, of, bucket_location).await
+}
+
+pub(crate) async fn open(
+    deps: &PlannerDeps,
+    sweep: &Sweep,
+    location: &Location,
+    found: &BucketLocation,
+) -> Result<Arc<dyn Bucket>> {
+    let at = Caller { target: location.target.as_ref(), run_id: &sweep.sweep_id, account: &found.account };
+    deps.services.accounts.open_bucket(at, &found.bucket, &found.bucket_region).await
+}
+
+/// Reads one of the sweep's objects with its ETag. `None` if it does not exist.
+async fn read<T>(bucket: &dyn Bucket, sweep: &Sweep, key: &str, parse: fn(&[u8]) -> Option<T>) -> Result<Option<(T, String)>> {
+    let Some(object) = bucket.get(key).await? else { return Ok(None) };
+    let lost = |why: &str| RunResult::RunRecordLost.because(format!("{key} {why}"));
+    if json::member::<String>(&object.body, "execution").ok_or_else(|| lost("cannot be read"))? != sweep.execution {
+        return Err(lost("belongs to another execution"));
+    }
+    if json::member(&object.body, "recordVersion") > Some(RECORD_VERSION) {
+        return Err(lost("was written by a newer version of Ebb"));
+    }
+    let document = parse(&object.body).ok_or_else(|| lost("cannot be read"))?;
+    Ok(Some((document, object.etag)))
+}

@@ -1,0 +1,120 @@
+//! Reads an object, edits it, and writes it if no one has changed it meanwhile. Otherwise it pauses and begins again.
+
+use std::hash::{DefaultHasher, Hash, Hasher};
+use std::time::Duration;
+
+use bytes::Bytes;
+use ebb_model::{Bucket, BucketError, Clock, Put};
+
+use super::{ChangeError, delete, write};
+
+/// The pauses between them take at most five seconds together. A function ends after a minute.
+pub(crate) const TRIES: u32 = 8;
+const FIRST_PAUSE: Duration = Duration::from_millis(50);
+const LONGEST_PAUSE: Duration = Duration::from_millis(500);
+
+#[derive(Hash)]
+pub(crate) enum Edit {
+    Leave,
+    Write(Bytes),
+    Delete,
+}
+
+#[derive(Clone, Copy)]
+pub(crate) struct Update<'a> {
+    bucket: &'a dyn Bucket,
+    clock: &'a dyn Clock,
+    key: &'a str,
+    is_probably_new: bool,
+}
+
+impl<'a> Update<'a> {
+    pub(crate) fn of(bucket: &'a dyn Bucket, clock: &'a dyn Clock, key: &'a str) -> Self {
+        Update { bucket, clock, key, is_probably_new: false }
+    }
+
+    /// The first try reads nothing.
+    pub(crate) fn probably_new(self) -> Self {
+        Update { is_probably_new: true, ..self }
+    }
+
+    /// `edit` gets the body, or `None` if there is no object, and also returns the caller's result. It can get a body that already
+    /// has its change. The error is `Changed` if someone else was faster each time.
+    pub(crate) async fn run<T>(self, edit: impl Fn(Option<&[u8]>) -> (Edit, T)) -> Result<T, ChangeError> {
+        let Update { bucket, clock, key, .. } = self;
+        for tried in 1..=TRIES {
+            let object = self.read(tried).await?;
+            let (edit, result) = edit(object.as_ref().map(|object| &*object.body));
+            let changed = match (&edit, object.as_ref().map(|object| object.etag.as_str())) {
+                (Edit::Leave, _) | (Edit::Delete, None) => Ok(()),
+                (Edit::Delete, Some(etag)) => delete(bucket, clock, key, etag).await,
+                (Edit::Write(body), etag) => write(bucket, clock, key, Put::json(body.clone()), etag).await.map(drop),
+            };
+            match changed {
+                Err(ChangeError::Changed) if tried < TRIES => clock.sleep(pause(tried, &edit)).await,
+                changed => return changed.map(|()| result),
+            }
+        }
+        Err(ChangeError::Changed)
+    }
+
+    async fn read(self, tried: u32) -> Result<Option<ebb_model::Object>, BucketError> {
+        if self.is_probably_new && tried == 1 { Ok(None) } else { self.bucket.get(self.key).await }
+    }
+}
+
+/// Writers that have lost together must not come back together. Their edits differ, so these spread them, and a simulation stays
+/// repeatable.
+fn pause(tried: u32, edit: &Edit) -> Duration {
+    let mut hasher = DefaultHasher::new();
+    edit.hash(&mut hasher);
+    let least = (FIRST_PAUSE * 2_u32.pow(tried - 1)).min(LONGEST_PAUSE);
+    least + least * u32::from(hasher.finish().to_le_bytes()[0]) / 256
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use ebb_model::Clock;
+    use ebb_testing::{Call, FaultRules, FaultyBucket, MemoryBucket, VirtualClock};
+
+    use super::*;
+
+    /// Each request takes 10 ms.
+    struct Slow(Arc<VirtualClock>);
+
+    impl FaultRules for Slow {
+        async fn meet<T: Send>(
+            &self,
+            _: &MemoryBucket,
+            _: Call<'_>,
+            request: impl Future<Output = Result<T, BucketError>> + Send,
+        ) -> Result<T, BucketError> {
+            self.0.sleep(Duration::from_millis(10)).await;
+            request.await
+        }
+    }
+
+    /// Without pauses, only one of them would succeed in each of the eight rounds.
+    #[tokio::test(start_paused = true)]
+    async fn thirty_writers_that_begin_together_all_succeed() {
+        let clock = Arc::new(VirtualClock::starting_at(0));
+        let bucket = FaultyBucket { memory: MemoryBucket::plain("b", clock.clone()), rules: Slow(clock.clone()) };
+        let update = Update::of(&bucket, &*clock, "k");
+        let add = |n: usize| {
+            update.run(move |body| (Edit::Write(format!("{} {n}", String::from_utf8_lossy(body.unwrap_or_default())).into()), ()))
+        };
+        futures::future::try_join_all((0..30).map(add)).await.unwrap();
+        assert_eq!(String::from_utf8_lossy(&bucket.memory.snapshot()["k"]).split_whitespace().count(), 30);
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn it_gives_up_within_seconds_if_someone_else_is_always_faster() {
+        let clock = Arc::new(VirtualClock::starting_at(0));
+        let bucket = MemoryBucket::plain("b", clock.clone());
+        let overtaken = |_: Option<&[u8]>| (Edit::Write("mine".into()), bucket.raw_put("k", clock.now().to_string()));
+        assert_eq!(Update::of(&bucket, &*clock, "k").run(overtaken).await, Err(ChangeError::Changed));
+        assert!((2_000..5_000).contains(&clock.now()) && bucket.snapshot()["k"] != "mine");
+    }
+}

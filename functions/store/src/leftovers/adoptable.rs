@@ -1,0 +1,68 @@
+//! `retained.json` during a teardown with `onlyLeftovers`. An entry there lets the next deployment adopt a resource, so Ebb
+//! removes it before the delete. The run record stores it, and the end of the run puts it back unless the resource is gone.
+
+use std::collections::BTreeMap;
+
+use ebb_engine::{RunRecord, Status};
+use ebb_model::cdkd::state::RetainedFile;
+use ebb_model::{Bucket, BucketErrorKind, Clock, Result, RunResult, StackKey, text};
+use serde_json::Value;
+
+use crate::bucket::if_unchanged;
+
+/// `None` for a file that Ebb may not or cannot read. Without a file, nothing can be adopted.
+pub async fn read(bucket: &dyn Bucket, key: &StackKey) -> Result<Option<RetainedFile>> {
+    match bucket.get(&key.retained()).await {
+        Ok(object) => Ok(object.map_or_else(|| Some(RetainedFile::default()), |object| RetainedFile::parse(&object.body))),
+        Err(error) if error.kind == BucketErrorKind::Denied => Ok(None),
+        Err(error) => Err(error.into()),
+    }
+}
+
+/// Takes out what the run is about to delete. Repeating it changes nothing.
+pub async fn take_out(bucket: &dyn Bucket, clock: &dyn Clock, record: &RunRecord) -> Result<()> {
+    let may_go = |id: &str| record.resources.get(id).is_some_and(|row| !row.status.is_settled() || row.status == Status::Deleted);
+    exchange(bucket, clock, record, may_go, |_| false).await
+}
+
+/// Puts back what still exists, and takes out what is gone. Repeating it changes nothing.
+pub async fn settle(bucket: &dyn Bucket, clock: &dyn Clock, record: &RunRecord) -> Result<()> {
+    exchange(bucket, clock, record, |id| record.is_leftover_gone(id), |id| !record.is_leftover_gone(id)).await
+}
+
+async fn exchange(
+    bucket: &dyn Bucket,
+    clock: &dyn Clock,
+    record: &RunRecord,
+    goes_out: impl Fn(&str) -> bool,
+    goes_back: impl Fn(&str) -> bool,
+) -> Result<()> {
+    let listed = &record.traces.listed;
+    let mut by_stack: BTreeMap<&str, Vec<(&str, &Value)>> = BTreeMap::new();
+    for (id, entry) in &listed.entries {
+        for found in listed.adoptable.get(id).into_iter().flatten() {
+            by_stack.entry(entry.origin().0).or_default().push((id, found));
+        }
+    }
+    for (stack, found) in by_stack {
+        let path = record.run.key().sibling(stack).retained();
+        let Some(object) = bucket.get(&path).await? else { continue };
+        let changed =
+            || RunResult::StateConflict.because(text::display(&format!("{path}: someone has changed it without the lock")));
+        let old = RetainedFile::parse(&object.body).ok_or_else(changed)?;
+        let out = Vec::from_iter(found.iter().filter(|(id, _)| goes_out(id)).map(|(_, entry)| *entry));
+        let back = Vec::from_iter(found.iter().filter(|(id, _)| goes_back(id)).map(|(_, entry)| *entry));
+        let new = old.exchanging(&out, &back);
+        if new != old {
+            match if_unchanged::write_json(bucket, clock, &path, &new, Some(&object.etag)).await {
+                Ok(_) => {}
+                // Another call of this run may have done the same.
+                Err(if_unchanged::ChangeError::Changed) => {
+                    return Err(RunResult::Error.because(format!("{path} was changed meanwhile")));
+                }
+                Err(error) => return Err(error.run_error(&path)),
+            }
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,102 @@
+//! Leaves out of the lists of leftovers what a state records again. Otherwise a person could delete live data by the list.
+
+use std::collections::{HashMap, HashSet};
+
+use ebb_engine::leftovers::{Entry, Kind, LOG_GROUP, LogOwner};
+use ebb_engine::neighbours::prefixes::IgnoredPrefixes;
+use ebb_model::cdkd::identity::{Hash, Identity, identities};
+use ebb_model::{Bucket, BucketError, Layout, Millis, StackKey, StackRef, StateDoc};
+
+use crate::cdkd::prefixes::{AllStates, Prefixes};
+use crate::leftovers::StackList;
+use crate::{IndexedState, StateIndex, try_at_once};
+
+/// The states of a bucket, for the lists under one prefix.
+#[derive(Clone, Copy)]
+pub struct StillLeft<'a> {
+    pub bucket: &'a dyn Bucket,
+    pub index: &'a StateIndex,
+    pub prefix: &'a str,
+    pub ignored: &'a IgnoredPrefixes,
+}
+
+impl StillLeft<'_> {
+    /// The open entries of these lists that no state records.
+    pub async fn among(self, lists: &[StackList], now: Millis) -> Result<Vec<(StackRef, Entry)>, BucketError> {
+        let open = |of: &StackList| {
+            Vec::from_iter(of.list.iter().flat_map(|list| list.open(now)).map(|entry| (of.stack.clone(), entry.clone())))
+        };
+        let mut entries: Vec<(StackRef, Entry)> = lists.iter().flat_map(open).collect();
+        let Some((first, _)) = entries.first() else { return Ok(entries) };
+        let StillLeft { bucket, index, prefix, ignored } = self;
+        let key = StackKey::new(prefix, &first.stack, &first.region);
+        let states = Prefixes { bucket, index, key: &key, ignored }.states(|_| false).await?;
+        let hashes = |of: &StackRef, entry: &Entry| {
+            Vec::from_iter(meant(entry, &of.region).iter().map(Identity::hash).chain(entry.facts.identities.iter().copied()))
+        };
+        let wanted: HashMap<Hash, String> =
+            entries.iter().flat_map(|(of, entry)| hashes(of, entry).into_iter().map(|hash| (hash, of.region.clone()))).collect();
+        let recorded = recorded_among(bucket, index, &states, &wanted).await?;
+        let recorded_hashes: HashSet<Hash> = recorded.iter().map(Identity::hash).collect();
+        entries.retain(|(of, entry)| {
+            let meant = meant(entry, &of.region);
+            // An entry has only the hash of what lies in a parent, such as the policy of a role.
+            let mut in_parent =
+                entry.facts.identities.iter().filter(|hash| meant.iter().all(|identity| identity.hash() != **hash));
+            !meant.iter().any(|identity| recorded.contains(identity)) && !in_parent.any(|hash| recorded_hashes.contains(hash))
+        });
+        let mut left = Vec::new();
+        for (of, entry) in entries {
+            if entry.kind != Kind::PendingDeletion || !self.is_rescued(&entry, &of.region, &states).await? {
+                left.push((of, entry));
+            }
+        }
+        Ok(left)
+    }
+
+    /// Only a state that was written after the delete of a key shows that someone has rescued it.
+    async fn is_rescued(self, key: &Entry, region: &str, states: &AllStates) -> Result<bool, BucketError> {
+        let own = identities(&key.row(), region);
+        let wanted: HashMap<Hash, String> = own.iter().map(|identity| (identity.hash(), region.to_owned())).collect();
+        for (_, state) in &states.states {
+            let is_newer = state.summary().is_some_and(|summary| summary.last_modified > Some(key.left_at));
+            if is_newer && recorded_in(self.bucket, self.index, state, &wanted).await?.iter().any(|one| own.contains(one)) {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+}
+
+/// What those `states` record that may have one of the `wanted` resources. Each of these has its region.
+pub async fn recorded_among(
+    bucket: &dyn Bucket,
+    index: &StateIndex,
+    states: &AllStates,
+    wanted: &HashMap<Hash, String>,
+) -> Result<HashSet<Identity>, BucketError> {
+    let reads: Vec<_> = states.states.iter().map(|(_, state)| recorded_in(bucket, index, state, wanted)).collect();
+    Ok(try_at_once(reads).await?.into_iter().flatten().collect())
+}
+
+/// The index has only hashes, so the state decides.
+async fn recorded_in(
+    bucket: &dyn Bucket,
+    index: &StateIndex,
+    state: &IndexedState,
+    wanted: &HashMap<Hash, String>,
+) -> Result<Vec<Identity>, BucketError> {
+    let Some(summary) = state.summary() else { return Ok(Vec::new()) };
+    let Some(region) = summary.identities.iter().find_map(|hash| wanted.get(hash)) else { return Ok(Vec::new()) };
+    let layout = if state.listed.legacy { Layout::Legacy } else { Layout::Regional };
+    let doc = index.object(bucket, state).await?.and_then(|object| StateDoc::parse_to_read(&object.body, layout).ok());
+    let region = state.listed.region.as_ref().unwrap_or(region);
+    Ok(doc.iter().flat_map(StateDoc::rows).flat_map(|row| identities(&row, region)).collect())
+}
+
+/// The resource of an entry. A log group is also in use again if its function, project or API is.
+fn meant(entry: &Entry, region: &str) -> Vec<Identity> {
+    let owner = LogOwner::of(&entry.physical_id).filter(|_| entry.resource_type == LOG_GROUP).map(LogOwner::row);
+    let own = (entry.kind != Kind::PendingDeletion).then(|| entry.row());
+    own.into_iter().chain(owner).flat_map(|row| identities(&row, region)).collect()
+}
