@@ -35,9 +35,9 @@ pub enum Outcome {
 
 impl Outcome {
     /// `execution` tells whether a sweep has started the teardown.
-    pub fn of_teardown(output: &RunOutput, request: &Value, execution: &str) -> Outcome {
+    pub fn from_teardown(output: &RunOutput, request: &Value, execution: &str) -> Outcome {
         let Some(plan) = &output.plan else {
-            return match Outcome::of_result(output.result, output.refusal, is_in_sweep(execution)) {
+            return match Outcome::from_result(output.result, output.refusal, is_in_sweep(execution)) {
                 Outcome::LeftoversDeleted if output.has_only_ended_entries || output.counts == Some(Counts::default()) => {
                     Outcome::NothingToDelete
                 }
@@ -58,7 +58,7 @@ impl Outcome {
     }
 
     /// A guardrail refuses a person who names a stack. A sweep only meets it, and is meant to leave that stack.
-    pub fn of_result(result: RunResult, refusal: Option<Refusal>, is_in_sweep: bool) -> Outcome {
+    pub fn from_result(result: RunResult, refusal: Option<Refusal>, is_in_sweep: bool) -> Outcome {
         match (result, result.outcome()) {
             (_, "refused")
                 if matches!(
@@ -80,7 +80,7 @@ impl Outcome {
         }
     }
 
-    pub fn of_sweep(output: &SweepOutput, request: &Value) -> Outcome {
+    pub fn from_sweep(output: &SweepOutput, request: &Value) -> Outcome {
         let counts = &output.counts;
         // Another sweep may have come first.
         let has_only_found_gone = counts.deleted > 0 && output.finer_counts.own_deletes(counts) == 0;
@@ -94,11 +94,11 @@ impl Outcome {
             RunResult::DryRun if counts.planned == 0 => Outcome::NothingToDelete,
             RunResult::DryRun if is_of_leftovers(request) => Outcome::LeftoversDeleted,
             RunResult::NothingToDo if counts.spared > 0 => Outcome::StaysOnPurpose,
-            result => Outcome::of_result(result, None, false),
+            result => Outcome::from_result(result, None, false),
         }
     }
 
-    pub fn of_stack(stack: &StackReport, request: &Value) -> Outcome {
+    pub fn from_stack(stack: &StackReport, request: &Value) -> Outcome {
         match (stack.result, stack.plan.outlook) {
             _ if stack.stays_with.is_some() => Outcome::StaysOnPurpose,
             _ if stack.has_only_ended_entries => Outcome::NothingToDelete,
@@ -115,7 +115,7 @@ impl Outcome {
                 }
             }
             (StackEnd::Teardown(_), _) if stack.is_unchanged => Outcome::NoLeftoverDeleted,
-            (StackEnd::Teardown(result), _) => Outcome::of_result(result, stack.refusal, true),
+            (StackEnd::Teardown(result), _) => Outcome::from_result(result, stack.refusal, true),
         }
     }
 

@@ -40,17 +40,17 @@ pub struct OtherProtocol {
 
 impl OtherProtocol {
     /// The installation's words for a command. Every older command prints them.
-    pub fn of_command(&self) -> String {
+    pub fn message_about_command(&self) -> String {
         mismatch(self.version(), VERSION, self.protocol > Some(PROTOCOL))
     }
 
     /// The command's words for an installation that has not refused it, because it knows no number.
-    pub fn of_installation(&self) -> String {
+    pub fn message_about_installation(&self) -> String {
         mismatch(VERSION, self.version(), self.protocol < Some(PROTOCOL))
     }
 
     /// A function's words for a state machine.
-    pub fn of_execution(&self) -> String {
+    pub fn message_about_execution(&self) -> String {
         format!(
             "this execution began with another version of Ebb than the installed {VERSION}, so it deletes nothing more. Start it \
              again when its lock is released or has expired: the new execution deletes the rest"
@@ -95,14 +95,14 @@ mod tests {
             (json!({"protocol": PROTOCOL.to_string()}), "0.9.0 or older", format!("Install the command of {VERSION}")),
             (newer, "7.0.0", "Update the installation with `infra/deploy` of 7.0.0".to_owned()),
         ] {
-            let refusal = verify(&mut message).unwrap_err().of_command();
+            let refusal = verify(&mut message).unwrap_err().message_about_command();
             assert!(
                 refusal.starts_with(&format!("this command is Ebb {version}, and the installation is Ebb {VERSION}.")),
                 "{refusal}"
             );
             assert!(refusal.contains(&fix), "{refusal}");
         }
-        let refusal = verify(&mut json!("<html>")).unwrap_err().of_installation();
+        let refusal = verify(&mut json!("<html>")).unwrap_err().message_about_installation();
         assert!(
             refusal.contains("the installation is Ebb 0.9.0 or older") && refusal.contains("Update the installation"),
             "{refusal}"

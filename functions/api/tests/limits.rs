@@ -122,7 +122,7 @@ fn results(record: &RunRecord, graph: &Graph, critical_path: &CriticalPath) -> V
 #[ignore = "make test-slow runs it"]
 fn ten_thousand_resources_are_deleted() {
     let graph = ten_thousand("Large", |n| format!("Queue{n:05}"), "AWS::SQS::Queue");
-    let critical_path = CriticalPath::of(&graph);
+    let critical_path = CriticalPath::from_graph(&graph);
     let mut record = waves::begin(run("Large"), &graph, BTreeMap::from([("Large".into(), "d".into())]), Vec::new(), T);
     let (mut now, mut segment, mut plans) = (T, 1, 0);
     let mut taken: Vec<TaskResult> = Vec::new();
@@ -166,7 +166,7 @@ fn largest_wave(ids: Vec<String>) -> usize {
     // A nested stack's longest name, and CloudFormation's longest logical id and type.
     let stack = format!("S~{}", "c".repeat(510));
     let graph = ten_thousand(&stack, |n| format!("{n:0>255}"), &format!("Custom::{}", "T".repeat(52)));
-    let critical_path = CriticalPath::of(&graph);
+    let critical_path = CriticalPath::from_graph(&graph);
     let saving = Saving { problems: vec!["p".repeat(Saving::ROOM_IN_RUN)], ..Saving::default() };
     let saving = (!ids.is_empty()).then(|| Box::new(saving));
     let run = Run { retain_resources: ids.clone(), confirm_resources: ids, saving, ..run(&stack) };

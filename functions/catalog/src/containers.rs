@@ -47,7 +47,7 @@ pub enum Container {
 }
 
 /// `None` if a request with this `deleteData` removes nothing from the resource.
-pub fn of(name: &str, physical_id: &str, delete_data: bool) -> Option<Container> {
+pub fn for_resource(name: &str, physical_id: &str, delete_data: bool) -> Option<Container> {
     match name {
         _ if find(name).guard == Some(Guard::Data) => Some(Container::Store),
         _ if !delete_data => None,
@@ -93,7 +93,7 @@ mod tests {
         let with_blockers = crate::all().filter(|entry| entry.has_blockers || entry.guard == Some(Guard::Contents));
         let undecided = with_blockers.map(|entry| entry.name).filter(|name| {
             let is_never_emptied = NEVER_EMPTIED.iter().any(|start| name.starts_with(start));
-            of(name, "it", true).is_some() == is_never_emptied
+            for_resource(name, "it", true).is_some() == is_never_emptied
         });
         assert_eq!(Vec::from_iter(undecided), [""; 0]);
     }
@@ -107,7 +107,7 @@ mod tests {
             ("AWS::SNS::Topic", "arn:aws:sns:us-east-1:123456789012:orders", None, None),
             ("AWS::SQS::Queue", "orders.fifo", None, None),
         ] {
-            assert_eq!((of(name, id, false), of(name, id, true)), (without, with), "{id}");
+            assert_eq!((for_resource(name, id, false), for_resource(name, id, true)), (without, with), "{id}");
         }
     }
 }

@@ -6,7 +6,7 @@
 use serde_json::{Map, Value};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Effect {
+pub enum PropertyEffect {
     /// Ebb calls the service with it.
     PassedOn,
     /// It names a final snapshot, so the resource counts as one with the policy `Snapshot`.
@@ -19,10 +19,10 @@ pub enum Effect {
     DeletesMore,
 }
 
-use Effect::{DeletesMore, Keeps, NamesSnapshot, OfSnapshot, PassedOn};
+use PropertyEffect::{DeletesMore, Keeps, NamesSnapshot, OfSnapshot, PassedOn};
 
 /// Type, property and effect, sorted.
-pub(crate) const ALL: &[(&str, &str, Effect)] = &[
+pub(crate) const ALL: &[(&str, &str, PropertyEffect)] = &[
     ("AWS::AppConfig::ConfigurationProfile", "DeletionProtectionCheck", PassedOn),
     ("AWS::AppConfig::Environment", "DeletionProtectionCheck", PassedOn),
     ("AWS::Athena::WorkGroup", "RecursiveDeleteOption", PassedOn),
@@ -51,13 +51,13 @@ pub(crate) const ALL: &[(&str, &str, Effect)] = &[
 ];
 
 /// The properties of a type with their effects.
-pub fn of(name: &str) -> impl Iterator<Item = (&'static str, Effect)> {
+pub fn for_type(name: &str) -> impl Iterator<Item = (&'static str, PropertyEffect)> {
     ALL.iter().filter(move |(of, ..)| *of == name).map(|&(_, property, effect)| (property, effect))
 }
 
 /// Whether a property of the type can make Ebb refuse its delete.
 pub(crate) fn can_keep(name: &str) -> bool {
-    of(name).any(|(_, effect)| matches!(effect, Keeps(_)))
+    for_type(name).any(|(_, effect)| matches!(effect, Keeps(_)))
 }
 
 /// The recorded property that names a final snapshot.
@@ -75,9 +75,15 @@ pub fn deleting_more(name: &str, properties: &Map<String, Value>) -> Option<&'st
     recorded(name, properties, |effect, value| effect == DeletesMore && !is(value, "false"))
 }
 
-fn recorded(name: &str, properties: &Map<String, Value>, applies: impl Fn(Effect, &Value) -> bool) -> Option<&'static str> {
+fn recorded(
+    name: &str,
+    properties: &Map<String, Value>,
+    applies: impl Fn(PropertyEffect, &Value) -> bool,
+) -> Option<&'static str> {
     let value = |property: &str| properties.get(property).filter(|value| !value.is_null() && *value != "");
-    of(name).find(|&(property, effect)| value(property).is_some_and(|value| applies(effect, value))).map(|(property, _)| property)
+    for_type(name)
+        .find(|&(property, effect)| value(property).is_some_and(|value| applies(effect, value)))
+        .map(|(property, _)| property)
 }
 
 /// cdkd records `false` and `"false"` alike.

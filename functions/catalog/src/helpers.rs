@@ -4,7 +4,7 @@ use serde_json::{Map, Value};
 
 /// What a helper works on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Target {
+pub struct HelperTarget {
     pub resource_type: &'static str,
     /// The helper's property that has its name.
     pub property: &'static str,
@@ -14,7 +14,7 @@ pub struct Target {
 #[derive(Clone, Copy)]
 pub struct Helper {
     /// The resource with which all its work disappears.
-    pub target: Option<Target>,
+    pub target: Option<HelperTarget>,
     /// If the helper's property has this attribute of the target, and not its name.
     pub attribute: Option<&'static str>,
     /// It puts files into its target, which stay there if its handler is gone.
@@ -24,7 +24,7 @@ pub struct Helper {
 /// `None` for every other type.
 pub fn find(name: &str) -> Option<Helper> {
     let plain = Helper { target: None, attribute: None, has_files: false };
-    let of = |resource_type, property| Helper { target: Some(Target { resource_type, property }), ..plain };
+    let of = |resource_type, property| Helper { target: Some(HelperTarget { resource_type, property }), ..plain };
     Some(match name.strip_prefix("Custom::")? {
         "CDKBucketDeployment" => Helper { has_files: true, ..of("AWS::S3::Bucket", "DestinationBucketName") },
         "ECRAutoDeleteImages" => of("AWS::ECR::Repository", "RepositoryName"),
@@ -39,13 +39,13 @@ pub fn find(name: &str) -> Option<Helper> {
 }
 
 /// The target of a helper that has its name. `None` for every other type.
-pub fn target(name: &str) -> Option<Target> {
+pub fn target(name: &str) -> Option<HelperTarget> {
     find(name).filter(|helper| helper.attribute.is_none())?.target
 }
 
 /// The target, if the helper's delete removes what is in it. A deployment retains its files unless `RetainOnDelete` says
 /// otherwise.
-pub fn emptied_target(name: &str, properties: &Map<String, Value>) -> Option<Target> {
+pub fn emptied_target(name: &str, properties: &Map<String, Value>) -> Option<HelperTarget> {
     let empties = match name {
         "Custom::CDKBucketDeployment" => properties.get("RetainOnDelete").is_some_and(|keeps| *keeps != true && *keeps != "true"),
         _ => matches!(name, "Custom::ECRAutoDeleteImages" | "Custom::S3AutoDeleteObjects"),

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::fmt::Write;
 
-use crate::delete_options::{self, Effect};
-use crate::{Guard, Type, all, cannot_delete, extended_rights, find, registry, rights};
+use crate::delete_options::PropertyEffect;
+use crate::{Guard, Type, all, cannot_delete, delete_options, extended_rights, find, registry, rights};
 
 pub const FILE: &str = "docs/reference/supported-types.md";
 pub const NAMES_FILE: &str = "docs/reference/supported-types.txt";
@@ -115,19 +115,19 @@ fn row(entry: &Type) -> String {
     format!("| `{}` |{}\n", entry.name, cells.concat())
 }
 
-fn option_row(&(name, property, effect): &(&str, &str, Effect)) -> String {
+fn option_row(&(name, property, effect): &(&str, &str, PropertyEffect)) -> String {
     let what = match effect {
-        Effect::PassedOn => "passes it on".to_owned(),
-        Effect::NamesSnapshot if find(name).snapshot.is_some() => {
+        PropertyEffect::PassedOn => "passes it on".to_owned(),
+        PropertyEffect::NamesSnapshot if find(name).snapshot.is_some() => {
             "takes the final snapshot; if the name is taken, under another one".to_owned()
         }
-        Effect::NamesSnapshot => "refuses: take the snapshot yourself, then set `skipFinalSnapshot`".to_owned(),
-        Effect::OfSnapshot => "does not use it".to_owned(),
-        Effect::Keeps(unless) => format!(
+        PropertyEffect::NamesSnapshot => "refuses: take the snapshot yourself, then set `skipFinalSnapshot`".to_owned(),
+        PropertyEffect::OfSnapshot => "does not use it".to_owned(),
+        PropertyEffect::Keeps(unless) => format!(
             "refuses unless it is `{}`: delete the resource yourself, then name it in `retainResources`",
             unless.join("` or `")
         ),
-        Effect::DeletesMore => "deletes without it, and warns".to_owned(),
+        PropertyEffect::DeletesMore => "deletes without it, and warns".to_owned(),
     };
     format!("| `{name}` | `{property}` | {what} |\n")
 }

@@ -209,7 +209,7 @@ impl App {
         }
         let region = at.stack_region.as_ref().map_or_else(String::new, |region| format!(" in {region}"));
         let missing = || {
-            Error::of(
+            Error::from_result(
                 RunResult::StackNotFound,
                 format!("there is no stack {stack}{region}: `ebb list` shows the stacks (account {account})"),
             )
@@ -223,7 +223,7 @@ fn read_reply<T: DeserializeOwned>(mut reply: Value, function: &str) -> Result<T
     if let Err(other) = protocol::verify(&mut reply)
         && reply["error"]["runResult"] != RunResult::Refused.name()
     {
-        return Err(Error::of(RunResult::Refused, other.of_installation()));
+        return Err(Error::from_result(RunResult::Refused, other.message_about_installation()));
     }
     match serde_json::from_value(reply) {
         Ok(Reply::Answer(answer)) => Ok(answer),

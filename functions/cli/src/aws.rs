@@ -119,7 +119,7 @@ where
             Error::new(format!("AWS refuses your credentials ({code}): {SIGN_IN_AGAIN}"))
         }
         (_, code) if status == Some(403) || code.is_some_and(|code| code.starts_with("AccessDenied")) => {
-            Error::of(RunResult::AccessDenied, format!("you may not call {action}: {grant}"))
+            Error::from_result(RunResult::AccessDenied, format!("you may not call {action}: {grant}"))
         }
         (_, Some(code)) => Error::new(format!("{action} failed: {code}: {}", error.message().unwrap_or("AWS gave no reason"))),
         _ if status.is_some() => Error::new(format!("{action} failed with HTTP {}: try again", status.unwrap_or_default())),

@@ -25,7 +25,7 @@ impl OwnBucket {
 
     /// The bucket that is `named`, or those of cdkd's two default buckets that exist. Never none. `region` is a part of the name of the
     /// older default.
-    pub(crate) async fn of_states(
+    pub(crate) async fn find_state_buckets(
         config: &SdkConfig,
         account: &str,
         named: Option<String>,
@@ -41,7 +41,7 @@ impl OwnBucket {
         }
         if found.is_empty() {
             let why = format!("bucket {name} does not exist: name the state bucket with --state-bucket, or run `cdkd bootstrap`");
-            return Err(Error::of(RunResult::BucketNotFound, why));
+            return Err(Error::from_result(RunResult::BucketNotFound, why));
         }
         Ok(found)
     }

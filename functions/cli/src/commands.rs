@@ -23,7 +23,7 @@ pub(crate) struct Args {
 #[derive(Subcommand)]
 pub(crate) enum Command {
     /// List the stacks, and what happens next to each
-    List(list::Args),
+    List(list::ListArgs),
     /// Show what a teardown would delete, and change nothing
     Plan(teardown::PlanArgs),
     /// Show the plan, ask, and tear stacks down
@@ -31,32 +31,32 @@ pub(crate) enum Command {
     /// Follow a teardown or a sweep until it ends
     Watch(watch::WatchArgs),
     /// Stop a teardown or a sweep
-    Stop(stop::Args),
+    Stop(stop::StopArgs),
     /// Keep stacks until a date, so that Ebb does not delete them
     Keep(keep::KeepArgs),
     /// Release kept stacks before their date
     Release(keep::NamedStacks),
     /// Save data, so that no teardown or sweep deletes it
     #[command(visible_alias = "retain")]
-    Save(save::Args),
+    Save(save::SaveArgs),
     /// Remove the lock of a process that does not run any more
     #[command(alias = "force-unlock")]
-    Unlock(unlock::Args),
+    Unlock(unlock::UnlockArgs),
     /// Choose stacks by name, age or tag, and tear them down
-    Sweep(sweep::Args),
+    Sweep(sweep::SweepArgs),
     /// Add, list and remove schedules
     #[command(subcommand)]
-    Schedule(schedule::Command),
+    Schedule(schedule::ScheduleCommand),
     /// List, delete or dismiss what teardowns have left in AWS
-    Leftovers(leftovers::Args),
+    Leftovers(leftovers::LeftoversArgs),
     /// Write a script that restores deleted stacks with their data
-    Restore(restore::Args),
+    Restore(restore::RestoreArgs),
     /// List past teardowns and sweeps, and what needs attention
-    History(history::Args),
+    History(history::HistoryArgs),
     /// Save the report of a teardown or a sweep as a page
-    Report(report::Args),
+    Report(report::ReportArgs),
     /// Check the installation
-    Doctor(doctor::Args),
+    Doctor(doctor::DoctorArgs),
     /// Print the script with which a shell completes commands and flags
     Completions { shell: clap_complete::Shell },
 }

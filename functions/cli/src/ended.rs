@@ -21,7 +21,7 @@ pub(crate) struct Ended {
 }
 
 impl Ended {
-    pub(crate) fn of(end: &Finished, app: &str) -> Ended {
+    pub(crate) fn from_finished(end: &Finished, app: &str) -> Ended {
         let said = end.output.as_ref().or(end.cause.as_ref()).and_then(|text| serde_json::from_str::<Value>(text).ok());
         // An execution that was stopped, timed out or crashed says nothing itself. Whoever stops one can write any Cause.
         let said = said.filter(|said| said["result"].is_string() && said["exitCode"].is_u64() && end.status != "ABORTED");
@@ -91,7 +91,7 @@ impl Ended {
 
     /// Turns a dry run into the refusal that its guarded resources would cause.
     pub(crate) fn into_refusal(mut self) -> Ended {
-        if let Value::Object(refusal) = Error::of(RunResult::Refused, self.read::<RunOutput>().message).json() {
+        if let Value::Object(refusal) = Error::from_result(RunResult::Refused, self.read::<RunOutput>().message).json() {
             for (name, value) in refusal {
                 self.json[name] = value;
             }
@@ -155,7 +155,7 @@ mod tests {
             cause: Some(cause.into()),
             started_at: 1,
         };
-        Ended::of(&end, "ebb")
+        Ended::from_finished(&end, "ebb")
     }
 
     #[test]

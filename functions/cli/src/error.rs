@@ -22,16 +22,16 @@ pub(crate) struct Error {
 }
 
 impl Error {
-    pub(crate) fn of(result: RunResult, message: impl AsRef<str>) -> Error {
+    pub(crate) fn from_result(result: RunResult, message: impl AsRef<str>) -> Error {
         Error { result, message: text::display(message.as_ref()), code: None, commands: Vec::new() }
     }
 
     pub(crate) fn new(message: impl AsRef<str>) -> Error {
-        Error::of(RunResult::Error, message)
+        Error::from_result(RunResult::Error, message)
     }
 
     pub(crate) fn invalid(message: impl AsRef<str>) -> Error {
-        Error::of(RunResult::InvalidRequest, message)
+        Error::from_result(RunResult::InvalidRequest, message)
     }
 
     pub(crate) fn with_command(mut self, effect: &str, command: String) -> Error {
@@ -51,7 +51,7 @@ impl Error {
 
 impl From<RunError> for Error {
     fn from(error: RunError) -> Error {
-        Error::of(error.run_result, with_flags(&error.message))
+        Error::from_result(error.run_result, with_flags(&error.message))
     }
 }
 
@@ -59,7 +59,7 @@ impl From<RunError> for Error {
 pub(crate) async fn until_ctrl_c<T>(work: impl Future<Output = Result<T>>) -> Result<T> {
     tokio::select! {
         biased;
-        Ok(()) = tokio::signal::ctrl_c() => Err(Error::of(RunResult::Interrupted, "interrupted")),
+        Ok(()) = tokio::signal::ctrl_c() => Err(Error::from_result(RunResult::Interrupted, "interrupted")),
         result = work => result,
     }
 }

@@ -90,7 +90,7 @@ impl Execution {
     }
 
     pub(crate) fn goes_on(&self, app: &App) -> GoesOn {
-        let command = |verb: Verb| crate::advice::command(&app.global, verb.of(self.name()));
+        let command = |verb: Verb| crate::advice::command(&app.global, verb.with_name(self.name()));
         let commands = vec![("To follow it", command(Verb::Watch)), ("To stop it", command(Verb::Stop))];
         GoesOn { what: format!("{} continues in AWS", self.title()), commands }
     }
@@ -133,7 +133,7 @@ impl Execution {
             let asked_at = clock::now();
             let unknown = || Error::new(format!("Step Functions does not know the execution {}: look again later", self.name()));
             match describe(app, &self.arn).await.and_then(|found| found.ok_or_else(unknown)) {
-                Ok(Execution { end: Some(end), .. }) => return Ok(Ended::of(&end, &app.name)),
+                Ok(Execution { end: Some(end), .. }) => return Ok(Ended::from_finished(&end, &app.name)),
                 Ok(_) => answered = clock::now(),
                 Err(error) if error.result == RunResult::AccessDenied || clock::since(answered) > PATIENCE => return Err(error),
                 Err(_) => {}

@@ -56,7 +56,7 @@ pub(crate) async fn find(name: Option<&str>, verb: Verb, app: &App, screen: &Scr
         for execution in &running {
             screen.command(
                 sentence(&described(execution)).trim_end_matches('.'),
-                &advice::command(&app.global, verb.of(execution.name())),
+                &advice::command(&app.global, verb.with_name(execution.name())),
             );
         }
         return Err(Error::invalid(format!("{} executions fit: choose one of them", running.len())));
@@ -135,7 +135,7 @@ pub(crate) async fn latest(name: &str, machines: &[Machine], app: &App, screen: 
 
 /// Whether it was refused because an earlier teardown held the lock. That one says how the stack is.
 fn has_met_teardown(execution: &Execution, app: &App) -> bool {
-    let output = execution.end.as_ref().map(|end| Ended::of(end, &app.name).read::<RunOutput>());
+    let output = execution.end.as_ref().map(|end| Ended::from_finished(end, &app.name).read::<RunOutput>());
     matches!(output.and_then(|output| output.refusal), Some(Refusal::LockedByTeardown | Refusal::LockClosing))
 }
 

@@ -88,7 +88,7 @@ const PAGES: &[Page] = &[
 ];
 
 impl Page {
-    fn of(command: &str) -> Option<&'static Page> {
+    fn for_command(command: &str) -> Option<&'static Page> {
         PAGES.iter().find(|page| page.command == command)
     }
 
@@ -104,7 +104,7 @@ fn below(path: &str, name: &str) -> String {
 /// Adds the examples to the help of each command, before the text that it ends with.
 pub(crate) fn with_examples(command: Command, path: &str) -> Command {
     let names: Vec<String> = command.get_subcommands().map(|sub| sub.get_name().to_owned()).collect();
-    let end = Page::of(path).map(Page::examples).into_iter().chain(command.get_after_help().map(ToString::to_string));
+    let end = Page::for_command(path).map(Page::examples).into_iter().chain(command.get_after_help().map(ToString::to_string));
     let end = Vec::from_iter(end).join("\n\n");
     let add = |command: Command, name: &String| command.mut_subcommand(name, |sub| with_examples(sub, &below(path, name)));
     names.iter().fold(command.after_help(end), add)
@@ -120,7 +120,7 @@ pub(crate) fn short(definition: &Command, words: &[String]) -> Option<Command> {
             (path, command) = (below(&path, sub.get_name()), sub);
         }
     }
-    let page = Page::of(&path)?;
+    let page = Page::for_command(&path)?;
     let shorten = |arg: Arg| {
         let is_shown = arg.is_positional() || arg.get_long().is_some_and(|long| page.flags.contains(&long));
         let help = arg.get_help().map(ToString::to_string).unwrap_or_default();
@@ -160,7 +160,7 @@ mod tests {
             if help.lines().count() > 24 || help.lines().any(|line| line.chars().count() > 80) {
                 too_large += &help;
             }
-            let page = Page::of(&path).unwrap();
+            let page = Page::for_command(&path).unwrap();
             assert!(page.flags.iter().all(|flag| help.contains(&format!(" --{flag} "))), "{help}");
             assert!(help.contains(&page.examples()), "an example is wrapped: {help}");
         }

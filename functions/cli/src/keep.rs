@@ -76,7 +76,7 @@ impl NamedStacks {
             if may_be_gone { format!(". If that is no misspelling, name only {}", others.join(" ")) } else { String::new() };
         let commands = errors.iter().flat_map(|error| error.commands.clone()).collect();
         let message = format!("{lead}{}{fix}", all.join("; ")).replace("?. ", "? ");
-        Err(Error { commands, ..Error::of(first.result, message) })
+        Err(Error { commands, ..Error::from_result(first.result, message) })
     }
 
     /// With several stacks or a pattern, one that fails does not stop the others.
@@ -171,7 +171,7 @@ fn tell(reply: &KeepReply, words: StackWords<'_>, place: &Place, global: &Global
     let answer = &reply.answer;
     let code = ExitCode::from(matches!(answer.keeping, Keeping::TooLate(_)));
     let message = words.reply_to_keep(reply, &clock::when);
-    screen.text("", screen.paint(Tone::of(code), words.sentence(&message)));
+    screen.text("", screen.paint(Tone::for_exit_code(code), words.sentence(&message)));
     if code != 0 {
         let stop = way_to_stop(&advice::ebb(global), answer.lock_owner.as_deref());
         screen.command(&stop.effect, &stop.command);

@@ -129,7 +129,7 @@ mod tests {
 
     #[test]
     fn a_name_gets_only_the_parts_of_its_place_that_tell_stacks_apart() {
-        assert_eq!(Places::among([["r", "1"], ["r", ""], ["", "1"]]).of("r", "1"), "");
-        assert_eq!(Places::among([["r", "1"], ["s", "2"]]).of("r", "1"), " in r of account 1");
+        assert_eq!(Places::among([["r", "1"], ["r", ""], ["", "1"]]).suffix("r", "1"), "");
+        assert_eq!(Places::among([["r", "1"], ["s", "2"]]).suffix("r", "1"), " in r of account 1");
     }
 }

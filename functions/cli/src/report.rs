@@ -21,7 +21,7 @@ use crate::screen::Screen;
 use crate::{advice, find};
 
 #[derive(clap::Args)]
-pub(crate) struct Args {
+pub(crate) struct ReportArgs {
     /// A stack, a sweep, the ID of a run, or the name or ARN of an execution. For a stack it is the latest teardown since its deployment,
     /// or else the latest plan
     #[arg(required_unless_present_any = ["sweep", "run"])]
@@ -51,7 +51,7 @@ impl Wanted {
     }
 }
 
-pub(crate) async fn report(args: &Args, app: &App, screen: &Screen) -> Result<ExitCode> {
+pub(crate) async fn report(args: &ReportArgs, app: &App, screen: &Screen) -> Result<ExitCode> {
     let (of, page) = read(args, app, screen).await?;
     let name = match of {
         ReportOf::Sweep { sweep_id } => format!("sweep-{sweep_id}"),
@@ -70,7 +70,7 @@ pub(crate) async fn report(args: &Args, app: &App, screen: &Screen) -> Result<Ex
 }
 
 /// The bucket can have a report for longer than Step Functions has its execution, so it is asked first.
-async fn read(args: &Args, app: &App, screen: &Screen) -> Result<(ReportOf, Page)> {
+async fn read(args: &ReportArgs, app: &App, screen: &Screen) -> Result<(ReportOf, Page)> {
     let name = args.sweep.as_ref().or(args.run.as_ref()).or(args.stack.as_ref()).map_or("", String::as_str);
     let of = match (&args.sweep, &args.stack) {
         (Some(id), _) => Some(ReportOf::Sweep { sweep_id: id.clone() }),
@@ -93,28 +93,28 @@ async fn read(args: &Args, app: &App, screen: &Screen) -> Result<(ReportOf, Page
     }
     let unknown = || {
         let history = advice::command(&app.global, Verb::History.alone());
-        Error::of(RunResult::StackNotFound, format!("no run of the last 90 days has the ID {name}"))
+        Error::from_result(RunResult::StackNotFound, format!("no run of the last 90 days has the ID {name}"))
             .with_command("To list the runs", history)
     };
     let is_id = is_run_id(name) || name.starts_with("arn:");
     let is_bare_id = is_id && args.run.is_none() && args.sweep.is_none();
     let execution = execution.ok_or_else(|| missing.filter(|_| !is_bare_id).unwrap_or_else(unknown))?;
-    let wanted = of_execution(&execution, args, app, screen)?;
+    let wanted = wanted_by_execution(&execution, args, app, screen)?;
     let page = wanted.ask(app).await?;
     Ok((wanted.of, page))
 }
 
-fn of_execution(execution: &Execution, args: &Args, app: &App, screen: &Screen) -> Result<Wanted> {
-    let (title, watch) = (execution.title(), advice::command(&app.global, Verb::Watch.of(execution.name())));
+fn wanted_by_execution(execution: &Execution, args: &ReportArgs, app: &App, screen: &Screen) -> Result<Wanted> {
+    let (title, watch) = (execution.title(), advice::command(&app.global, Verb::Watch.with_name(execution.name())));
     let stack = args.stack.as_ref().filter(|_| args.run.is_some());
     if stack.is_some_and(|stack| *stack != execution.subject()) {
         return Err(Error::invalid(format!("that run is {title}: leave the stack out, or name another run")));
     }
     let none = |why: &str| {
-        Error::of(RunResult::StackNotFound, format!("{title} has no report{why}"))
+        Error::from_result(RunResult::StackNotFound, format!("{title} has no report{why}"))
             .with_command("To see its result", watch.clone())
     };
-    let ended = Ended::of(execution.end.as_ref().ok_or_else(|| none(" yet"))?, &app.name);
+    let ended = Ended::from_finished(execution.end.as_ref().ok_or_else(|| none(" yet"))?, &app.name);
     if execution.machine == Machine::Sweep {
         let mut places = places_of_sweep(execution, &ended.read(), &args.at.place.place(app.home())?);
         let sweep_id = execution.run_id();
@@ -126,7 +126,7 @@ fn of_execution(execution: &Execution, args: &Args, app: &App, screen: &Screen) 
         }
         for place in &places {
             let (ebb, account) = (advice::brief(&app.global, &app.installation.account, []), app.account_of(place));
-            let report = Verb::Report.of(&sweep_id).flags(place.target.is_none().then_some(Flag::Account(account)));
+            let report = Verb::Report.with_name(&sweep_id).flags(place.target.is_none().then_some(Flag::Account(account)));
             screen.command(&format!("To save that of account {account}"), &ebb.write_at(report, &json!(place)));
         }
         let several = Error::invalid(format!("{title} has {} reports: choose one of them", places.len()));

@@ -19,7 +19,7 @@ use crate::teardown::route::Route;
 use crate::{advice, problems};
 
 #[derive(clap::Args)]
-pub(crate) struct Args {
+pub(crate) struct SaveArgs {
     /// The stack's name, as cdkd shows it. The stack can be deployed or deleted
     stack: String,
     /// The data or the keys, by their names in AWS, or by those that a plan or `ebb leftovers` shows
@@ -36,7 +36,11 @@ pub(crate) struct Args {
     at: StackFlags,
 }
 
-pub(crate) async fn save(Args { stack, resources, undo, yes, at }: &Args, global: &Global, screen: &Screen) -> Result<ExitCode> {
+pub(crate) async fn save(
+    SaveArgs { stack, resources, undo, yes, at }: &SaveArgs,
+    global: &Global,
+    screen: &Screen,
+) -> Result<ExitCode> {
     let mut resources: Vec<String> = resources.iter().map(|name| name.trim().to_owned()).collect();
     resources.retain(|name| !name.is_empty());
     if resources.is_empty() {
@@ -103,7 +107,7 @@ pub(crate) fn in_words(request: &RetainRequest, answer: &RetainAnswer, global: &
     let mut place = json!({"stack": request.stack, "region": request.region});
     set_place(&mut place, &request.place);
     let ebb = advice::brief(global, home, None);
-    SavingWords { ebb: &ebb, request: &place }.of(&answer.saving)
+    SavingWords { ebb: &ebb, request: &place }.for_saving(&answer.saving)
 }
 
 #[cfg(test)]

@@ -338,7 +338,7 @@ impl Screen {
 
     /// Asks for `name`, and also takes one of the `others`. Returns the answer.
     pub(crate) async fn ask(&self, nothing: &str, purpose: &str, name: &str, others: &[&str]) -> Result<String> {
-        let refused = |why: String| Err(Error::of(RunResult::Refused, format!("{nothing} was changed: {why}")));
+        let refused = |why: String| Err(Error::from_result(RunResult::Refused, format!("{nothing} was changed: {why}")));
         if !self.can_ask() {
             return refused(format!("to {purpose} without a terminal, add --yes"));
         }
@@ -495,7 +495,7 @@ fn styled(style: Style, tone: Tone, text: &str) -> String {
 }
 
 impl Tone {
-    pub(crate) fn of(code: ExitCode) -> Tone {
+    pub(crate) fn for_exit_code(code: ExitCode) -> Tone {
         match code {
             0 => Tone::Good,
             130 => Tone::Note,

@@ -14,12 +14,12 @@ use crate::find::find;
 use crate::screen::Screen;
 
 #[derive(clap::Args)]
-pub(crate) struct Args {
+pub(crate) struct StopArgs {
     /// A stack, a sweep, the ID of a run, or the name or ARN of an execution
     name: String,
 }
 
-pub(crate) async fn stop(Args { name }: &Args, global: &Global, screen: &Screen) -> Result<ExitCode> {
+pub(crate) async fn stop(StopArgs { name }: &StopArgs, global: &Global, screen: &Screen) -> Result<ExitCode> {
     let app = &App::without_functions(global).await?;
     let found = find(Some(name), Verb::Stop, app, screen).await;
     // Not before the search: while Step Functions throttles, each call delays the stop.
@@ -28,11 +28,14 @@ pub(crate) async fn stop(Args { name }: &Args, global: &Global, screen: &Screen)
     }
     let found = found.map_err(|error| with_other_way(error, global))?.filter(|execution| execution.end.is_none());
     let not_running = || {
-        Error::of(RunResult::StackNotFound, format!("nothing was stopped: no teardown or sweep with the name {name} is running"))
+        Error::from_result(
+            RunResult::StackNotFound,
+            format!("nothing was stopped: no teardown or sweep with the name {name} is running"),
+        )
     };
     let execution = found.ok_or_else(not_running)?;
     execution.stop(app).await.map_err(|error| with_other_way(error, global))?;
-    let run = RunToStop { title: execution.title(), ..RunToStop::of_input(&execution.arn, &execution.input.to_string()) };
+    let run = RunToStop { title: execution.title(), ..RunToStop::from_input(&execution.arn, &execution.input.to_string()) };
     let message = run.stopped();
     screen.text("", sentence(&message));
     screen.json(

@@ -22,7 +22,7 @@ const RESOURCES: &str = "RESOURCES";
 const GAP: usize = 2;
 /// The column of the names is as wide as the longest name that fits, within these bounds.
 const NAME_WIDTHS: [usize; 2] = [32, 48];
-/// Owners are cut to this width before a [`Kind::Extra`] is dropped.
+/// Owners are cut to this width before a [`ColumnKind::Extra`] is dropped.
 const USUAL_OWNER: usize = 20;
 /// A shorter piece of an owner says nothing.
 const SHORTEST_OWNER: usize = 8;
@@ -30,7 +30,7 @@ const SHORTEST_OWNER: usize = 8;
 const LONGEST_STATUS: usize = 40;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Kind {
+pub(crate) enum ColumnKind {
     /// What the row is about. It is never cut, and never moves into the heading.
     Name,
     Fact,
@@ -74,7 +74,7 @@ pub(crate) fn painted(statement: &Statement, screen: &Screen) -> String {
 }
 
 struct Column {
-    kind: Kind,
+    kind: ColumnKind,
     head: &'static str,
     cells: Vec<Option<String>>,
     width: usize,
@@ -83,8 +83,8 @@ struct Column {
 impl Column {
     /// The value that all rows have.
     fn only_value(&self) -> Option<&String> {
-        let first = self.cells.iter().flatten().next().filter(|_| self.kind != Kind::Name)?;
-        self.cells.iter().all(|cell| cell.as_ref().map_or(self.kind == Kind::Place, |cell| cell == first)).then_some(first)
+        let first = self.cells.iter().flatten().next().filter(|_| self.kind != ColumnKind::Name)?;
+        self.cells.iter().all(|cell| cell.as_ref().map_or(self.kind == ColumnKind::Place, |cell| cell == first)).then_some(first)
     }
 
     /// `region us-east-1`, or `2 resources each`.
@@ -105,8 +105,8 @@ impl Column {
     }
 
     fn cell(&self, row: usize) -> String {
-        let cell = self.cells[row].as_deref().unwrap_or(if self.kind == Kind::Name { "" } else { "-" });
-        let is_cut = self.kind == Kind::Owner && measure_text_width(cell) > self.width;
+        let cell = self.cells[row].as_deref().unwrap_or(if self.kind == ColumnKind::Name { "" } else { "-" });
+        let is_cut = self.kind == ColumnKind::Owner && measure_text_width(cell) > self.width;
         if is_cut { truncate_str(cell, self.width, "…").into_owned() } else { cell.to_owned() }
     }
 }
@@ -135,7 +135,7 @@ impl<'a, T> Table<'a, T> {
     }
 
     /// Adds a column, unless no row has a value for it.
-    pub(crate) fn column(mut self, kind: Kind, head: &'static str, cell: impl Fn(&T) -> Option<String>) -> Self {
+    pub(crate) fn column(mut self, kind: ColumnKind, head: &'static str, cell: impl Fn(&T) -> Option<String>) -> Self {
         let shown = |row| cell(row).filter(|cell| !cell.is_empty()).map(|cell| text::display(&cell));
         let mut column = Column { kind, head, cells: self.rows.iter().map(shown).collect(), width: 0 };
         column.width = column.width_within(usize::MAX);
@@ -212,18 +212,18 @@ fn used(columns: &[Column]) -> usize {
 /// Narrows and drops columns until they take at most `room`, or until only those are left that a row cannot do without.
 fn fit(columns: &mut Vec<Column>, room: usize) {
     let needed = |column: &Column| match column.kind {
-        Kind::Name | Kind::Extra => 0,
-        Kind::Owner => column.width.min(SHORTEST_OWNER) + GAP,
-        Kind::Fact | Kind::Place => column.width + GAP,
+        ColumnKind::Name | ColumnKind::Extra => 0,
+        ColumnKind::Owner => column.width.min(SHORTEST_OWNER) + GAP,
+        ColumnKind::Fact | ColumnKind::Place => column.width + GAP,
     };
     let for_names = room.saturating_sub(columns.iter().map(needed).sum::<usize>() + GAP).clamp(NAME_WIDTHS[0], NAME_WIDTHS[1]);
-    for column in columns.iter_mut().filter(|column| column.kind == Kind::Name) {
+    for column in columns.iter_mut().filter(|column| column.kind == ColumnKind::Name) {
         column.width = column.width_within(for_names);
     }
-    let owner = |columns: &[Column]| columns.iter().position(|column| column.kind == Kind::Owner);
+    let owner = |columns: &[Column]| columns.iter().position(|column| column.kind == ColumnKind::Owner);
     let can_be_cut = owner(columns).map_or(0, |n| columns[n].width.saturating_sub(USUAL_OWNER));
     while used(columns) - can_be_cut > room
-        && let Some(last) = columns.iter().rposition(|column| column.kind == Kind::Extra)
+        && let Some(last) = columns.iter().rposition(|column| column.kind == ColumnKind::Extra)
     {
         columns.remove(last);
     }
@@ -296,9 +296,9 @@ mod tests {
     fn printed(width: usize, rows: &[[&str; 4]]) -> String {
         Screen::record(width, |screen| {
             Table::new(rows)
-                .column(Kind::Name, "STACK", |row| Some(row[0].into()))
-                .column(Kind::Fact, "REGION", |row| Some(row[1].into()))
-                .column(Kind::Owner, "OWNER", |row| Some(row[2].into()))
+                .column(ColumnKind::Name, "STACK", |row| Some(row[0].into()))
+                .column(ColumnKind::Fact, "REGION", |row| Some(row[1].into()))
+                .column(ColumnKind::Owner, "OWNER", |row| Some(row[2].into()))
                 .print("Stacks", "NEXT", |row| Status { short: "stays".into(), reason: row[3].into() }, screen);
         })
     }

@@ -117,7 +117,7 @@ async fn by_hand(paths: Paths) -> Screens {
     for plan in plans {
         let request = request(&plan.stack);
         let ended = Ended { json: team.run(request.clone()).await };
-        all.push(Deleted::of(&ended, &request, Some(&plan), &global()).unwrap_or_else(|| panic!("{ended:?}")));
+        all.push(Deleted::from_end(&ended, &request, Some(&plan), &global()).unwrap_or_else(|| panic!("{ended:?}")));
     }
     screens.terminal("the end of a preview", ANY_LENGTH, |screen| {
         for one in &all {
@@ -145,7 +145,7 @@ async fn plan_of_a_sweep(paths: Paths) -> Screens {
     for one in sweep::plans::torn_down(&output) {
         let stack = json!({"stack": one.stack, "region": REGION});
         let record: RunProgress = team.ask(json!({"question": "plan", "place": {}, "stack": stack, "runId": one.run_id})).await;
-        plans.push(sweep::plans::of_report(one).with_record(&record.resources, &record.effects));
+        plans.push(sweep::plans::plan_from_report(one).with_record(&record.resources, &record.effects));
     }
     assert_eq!(plans.len(), 2 * PREVIEW.len(), "{ended:?}");
     crate::clock::FROZEN.set(team.now());

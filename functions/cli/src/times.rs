@@ -18,7 +18,7 @@ fn count_of(unit: Millis, name: &str, text: &str) -> Result<u64, String> {
     if let Ok(bare) = text.parse() {
         return Ok(bare);
     }
-    let millis = read(text, Reading::of(unit))?;
+    let millis = read(text, Reading::with_unit(unit))?;
     millis.is_multiple_of(unit).then_some(millis / unit).ok_or_else(|| format!("write a time that is a whole number of {name}"))
 }
 

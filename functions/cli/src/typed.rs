@@ -75,7 +75,7 @@ mod tests {
 
     /// With all that Ebb prints after this verb, and whether it gets the flags of a place. A new verb does not compile here.
     fn fullest(verb: Verb) -> (Command, bool) {
-        let named = verb.of("Shop");
+        let named = verb.with_name("Shop");
         match verb {
             Verb::Plan | Verb::Destroy => (verb.with_options(&all_options()).names(["Shop"]), true),
             Verb::DeleteLeftovers => (named.option(RequestOption::OnlyLeftovers, &json!("2026-11-30T18:00:00Z")), true),
@@ -88,7 +88,7 @@ mod tests {
             Verb::Report => (named.flags([Flag::Run("20261130T180000000Z-0123abcd")]), true),
             Verb::Sweep => {
                 let flags = [Flag::DryRun, Flag::Name("nightly"), Flag::Account("222222222222"), Flag::RoleName("cleaner")];
-                (verb.of("Preview-*").flags(flags).option(RequestOption::TotalLimit, &json!(5)), false)
+                (verb.with_name("Preview-*").flags(flags).option(RequestOption::TotalLimit, &json!(5)), false)
             }
             Verb::AddSchedule => {
                 let time = vec!["--when".to_owned(), "cron(0 22 * * ? *)".to_owned()];

@@ -14,7 +14,7 @@ use crate::keep::with_stack;
 use crate::screen::Screen;
 
 #[derive(clap::Args)]
-pub(crate) struct Args {
+pub(crate) struct UnlockArgs {
     #[command(flatten)]
     one: OneStack,
     /// Do not ask
@@ -22,7 +22,7 @@ pub(crate) struct Args {
     yes: bool,
 }
 
-pub(crate) async fn unlock(Args { one, yes }: &Args, app: &App, screen: &Screen) -> Result<ExitCode> {
+pub(crate) async fn unlock(UnlockArgs { one, yes }: &UnlockArgs, app: &App, screen: &Screen) -> Result<ExitCode> {
     let (stack, found) = app.one_stack(one).await?;
     let place = one.at.place.place(app.home())?;
     let words = StackWords { stack: &stack, account: app.account_of(&place) };
@@ -46,5 +46,5 @@ pub(crate) async fn unlock(Args { one, yes }: &Args, app: &App, screen: &Screen)
 
 fn check(lock: &HeldLock, seen: &str, account: &str) -> Result<()> {
     let Some(why) = why_not_unlock(lock, seen) else { return Ok(()) };
-    Err(Error::of(RunResult::LockHeld, with_account(&format!("nothing was changed: {why}"), account)))
+    Err(Error::from_result(RunResult::LockHeld, with_account(&format!("nothing was changed: {why}"), account)))
 }

@@ -17,7 +17,7 @@ use crate::clock;
 pub(crate) const ASK_EVERY: Millis = 15_000;
 
 /// What the teardown waits for. `None` also if the installation cannot say it: that only hides the reason.
-pub(crate) async fn of(execution: &str, app: &App) -> Option<String> {
+pub(crate) async fn what_teardown_waits_for(execution: &str, app: &App) -> Option<String> {
     let wait: Option<Wait> = app.ask(&Question::Wait { execution: execution.to_owned() }).await.ok()?;
     wait.map(|wait| wait.in_words(&clock::when))
 }
@@ -36,7 +36,11 @@ impl PrintedWaits {
     /// The words for the waits among the `resources` of `stack` that are new.
     pub(crate) fn news(&mut self, stack: &str, resources: &[ResourceProgress]) -> Vec<String> {
         let is_new = |one: &&ResourceProgress| one.wait.is_some_and(|wait| self.0.insert((one.id.clone(), wait)));
-        worth_telling(resources).into_iter().filter(is_new).filter_map(|resource| of_resource(stack, resource)).collect()
+        worth_telling(resources)
+            .into_iter()
+            .filter(is_new)
+            .filter_map(|resource| what_resource_waits_for(stack, resource))
+            .collect()
     }
 }
 
@@ -55,7 +59,7 @@ pub(crate) fn worth_telling(resources: &[ResourceProgress]) -> Vec<&ResourceProg
     waiting
 }
 
-pub(crate) fn of_resource(stack: &str, resource: &ResourceProgress) -> Option<String> {
+pub(crate) fn what_resource_waits_for(stack: &str, resource: &ResourceProgress) -> Option<String> {
     resource.wait_in_words(stack, &clock::when)
 }
 

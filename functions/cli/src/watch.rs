@@ -22,7 +22,7 @@ pub(crate) async fn watch(WatchArgs { name }: &WatchArgs, app: &App, screen: &Sc
     app.check_installed().await?;
     let missing = |what: &str| {
         let history = advice::command(&app.global, Verb::History.alone());
-        Error::of(RunResult::StackNotFound, what).with_command("To list those that have ended", history)
+        Error::from_result(RunResult::StackNotFound, what).with_command("To list those that have ended", history)
     };
     let execution = match (find(name.as_deref(), Verb::Watch, app, screen).await?, name) {
         (Some(execution), _) => execution,

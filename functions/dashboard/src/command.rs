@@ -10,6 +10,6 @@ pub(crate) async fn reply(mut payload: Value, answer: impl AsyncFnOnce(Value) ->
     match protocol::verify(&mut payload) {
         Ok(()) => protocol::signed(json!(answer(payload).await.map_or_else(Reply::Error, Reply::Answer))),
         // Every command reads an error in this form, which must therefore never change.
-        Err(other) => json!({"error": {"runResult": RunResult::Refused, "message": other.of_command()}}),
+        Err(other) => json!({"error": {"runResult": RunResult::Refused, "message": other.message_about_command()}}),
     }
 }

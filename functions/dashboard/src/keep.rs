@@ -87,7 +87,7 @@ async fn despite_keep(stack: &StackRef, site: &Site, widget: &Widget<'_>, deps: 
     };
     let sweep =
         sweeps.into_iter().find(|sweep| sweep.stacks.iter().any(|row| row.stack == stack.stack && row.region == stack.region))?;
-    let what = format!("{}{}", leftovers::of(&sweep.sweep.options), stack.stack);
+    let what = format!("{}{}", leftovers::words_before_count(&sweep.sweep.options), stack.stack);
     warning_despite_keep(&Next::Announced { sweep: sweep.name, at: sweep.until }, &what, &|at| widget.when(at))
 }
 

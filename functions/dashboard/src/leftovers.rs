@@ -271,7 +271,7 @@ fn card(teardown: &Teardown<'_>, show: Tab, widget: &Widget<'_>, deps: &Overview
 /// A restore needs cdkd and the CDK app, so it needs a terminal anyway.
 fn way_back(stack: &StackRef, deps: &OverviewDeps) -> Markup {
     let execution = format!("{}:any", deps.settings.teardown_machine.replacen(":stateMachine:", ":execution:", 1));
-    let ebb = Ebb::of_execution(&execution, deps.services.defaults.as_ref());
+    let ebb = Ebb::from_execution(&execution, deps.services.defaults.as_ref());
     let next = ebb.advise("To restore the stack", Verb::Restore.alone(), &serde_json::json!(stack));
     html! {
         @if let Some(next) = next.filter(|_| root_of(&stack.stack) == stack.stack) {

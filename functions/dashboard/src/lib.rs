@@ -33,7 +33,7 @@ use action::{Action, Call};
 use ebb_api::tone::Tone;
 use ebb_model::{Refusal, Result};
 use ebb_service::overview::OverviewDeps;
-pub use ebb_service::schedule::{AwsScheduler, Found, Scheduler, Stored};
+pub use ebb_service::schedule::{AwsScheduler, Found, Scheduler, StoredSchedule};
 use maud::Markup;
 use serde_json::{Value, json};
 use widget::Widget;

@@ -49,7 +49,7 @@ pub(crate) async fn unlock(
 
 async fn read(stack: &StackRef, deps: &OverviewDeps) -> Result<Option<HeldLock>> {
     let object = deps.location().await?.lock(stack).await?;
-    Ok(object.map(|object| HeldLock::of(&object, deps.services.clock.now())))
+    Ok(object.map(|object| HeldLock::from_object(&object, deps.services.clock.now())))
 }
 
 fn not_locked(stack: &StackRef, widget: &Widget<'_>) -> Markup {

@@ -43,7 +43,7 @@ pub(crate) async fn save(stack: &StackRef, resource: &str, widget: &Widget<'_>, 
         Err(error) => return Err(error.run_result.because(format!("the data is not saved: {}", error.message))),
     };
     // The dashboard has buttons in place of the commands.
-    let groups = SavingWords { ebb: &Ebb::default(), request: &json!(stack) }.of(&saving);
+    let groups = SavingWords { ebb: &Ebb::default(), request: &json!(stack) }.for_saving(&saving);
     Ok(html! {
         h2 { (stack.stack) }
         p.small.soft { (widget.place(&stack.region)) }

@@ -15,7 +15,7 @@ pub(crate) fn button(run: &RunToStop, widget: &Widget<'_>) -> Markup {
 pub(crate) async fn stop(execution: &str, widget: &Widget<'_>, deps: &OverviewDeps) -> Result<Markup> {
     // The description only gives the answer its words, so its error must not prevent the stop.
     let described = deps.services.executions.describe(execution).await.ok().flatten();
-    let run = RunToStop::of_input(execution, described.as_ref().map_or("", |one| &one.input));
+    let run = RunToStop::from_input(execution, described.as_ref().map_or("", |one| &one.input));
     if described.is_some_and(|one| !one.running) {
         return Ok(widget.message(Tone::Note, &run.has_ended()));
     }

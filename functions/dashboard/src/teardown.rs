@@ -88,7 +88,7 @@ async fn read(name: &str, deps: &OverviewDeps) -> Result<Option<DryRun>> {
         return Err(unknown());
     }
     let execution = format!("{}:{name}", deps.settings.teardown_machine.replacen(":stateMachine:", ":execution:", 1));
-    let ebb = Ebb::of_execution(&execution, deps.services.defaults.as_ref());
+    let ebb = Ebb::from_execution(&execution, deps.services.defaults.as_ref());
     let described = deps.services.executions.describe(&execution).await?;
     // DescribeExecution may not know the execution yet.
     let Some(execution) = described else { return Ok(None) };
@@ -99,7 +99,7 @@ async fn read(name: &str, deps: &OverviewDeps) -> Result<Option<DryRun>> {
     }
     let answer = end.output.or(end.cause).and_then(|answer| serde_json::from_str::<RunOutput>(&answer).ok());
     let output = answer.ok_or_else(|| RunResult::Error.because("the plan could not be made. Try again"))?;
-    let view = ResultView::of_teardown(&output, &serde_json::from_str(&execution.input).unwrap_or_default(), "", &ebb);
+    let view = ResultView::from_teardown(&output, &serde_json::from_str(&execution.input).unwrap_or_default(), "", &ebb);
     let view = view.with_short_names(&output);
     Ok(Some(DryRun { request, started_at: execution.started_at, output, view }))
 }
@@ -136,7 +136,7 @@ async fn plan(name: &str, dry_run: &DryRun, form: &Form<'_>, widget: &Widget<'_>
     let region = dry_run.request.region.clone().unwrap_or_default();
     let contents = Contents::read(&StackRef { stack: stack.clone(), region }, deps).await?;
     let guarded = plan.guarded.len() + plan.more.get("guarded").unwrap_or(&0);
-    let retainable = Retainable::of(&dry_run.request, output, plan);
+    let retainable = Retainable::from_plan(&dry_run.request, output, plan);
     let chosen = chosen(&dry_run.request);
     let facts = [
         Some((plan.resources.to_string(), if plan.resources == 1 { "resource" } else { "resources" })),
@@ -255,7 +255,7 @@ struct Retainable {
 
 impl Retainable {
     /// Takes them from the input of the dry run that retains most: every resource because of which the stack would stay.
-    fn of(request: &Request, output: &RunOutput, plan: &Plan) -> Self {
+    fn from_plan(request: &Request, output: &RunOutput, plan: &Plan) -> Self {
         let offered = output.next_inputs.iter().filter_map(|next| Request::parse(&next.input.to_string()).ok());
         let offered = offered.max_by_key(|next| next.retain_resources.len());
         let is_left =
@@ -298,7 +298,7 @@ pub(crate) async fn tear_down(name: &str, context: &Context, widget: &Widget<'_>
     request.expected_last_modified.into_iter().for_each(|at| teardown["expectedLastModified"] = at.into());
     request.options.given().for_each(|(option, value)| teardown[option] = value);
     let mut wrong = context.wrong_name(&request.stack);
-    let Retainable { guarded, left, failed } = Retainable::of(request, output, made);
+    let Retainable { guarded, left, failed } = Retainable::from_plan(request, output, made);
     let mut retained = if context.field("left") == "retain" { left } else { Vec::new() };
     // What these resources have blocked is then deleted.
     let mut deletes_more = !retained.is_empty();

@@ -14,7 +14,7 @@ use ebb_service::overview::OverviewDeps;
 use ebb_testing::{Call, FaultRules, FaultyBucket, MemoryBucket, SingleAccount, VirtualClock};
 use serde_json::{Value, json};
 
-use crate::{Found, Scheduler, Stored, handle};
+use crate::{Found, Scheduler, StoredSchedule, handle};
 
 /// Thu, 17 Dec 2026 at 13:31 UTC.
 pub(crate) const T: Millis = 1_797_514_260_000;
@@ -113,9 +113,9 @@ impl Scheduler for FakeScheduler {
 }
 
 /// A schedule that starts every day at 22:00 UTC.
-pub(crate) fn nightly(input: &Value) -> Stored {
+pub(crate) fn nightly(input: &Value) -> StoredSchedule {
     let definition = Definition { expression: "cron(0 22 * * ? *)".into(), input: input.to_string(), ..Definition::default() };
-    Stored { name: "nightly".into(), group: "ebb".into(), definition, enabled: true, ..Stored::default() }
+    StoredSchedule { name: "nightly".into(), group: "ebb".into(), definition, enabled: true, ..StoredSchedule::default() }
 }
 
 /// Records the requests to the bucket.
@@ -140,7 +140,7 @@ impl FaultRules for Requests {
             std::future::pending::<()>().await;
         }
         if self.denied.lock().unwrap().is_some_and(|end| call.key.ends_with(end)) {
-            return Err(ebb_model::BucketErrorKind::Denied.of(call.operation, call.key, "AccessDenied", "Access Denied"));
+            return Err(ebb_model::BucketErrorKind::Denied.error(call.operation, call.key, "AccessDenied", "Access Denied"));
         }
         request.await
     }
@@ -180,7 +180,7 @@ impl Fixture {
         Fixture { deps, bucket, machines, scheduler }
     }
 
-    pub(crate) fn schedule(&self, schedules: impl IntoIterator<Item = Stored>) {
+    pub(crate) fn schedule(&self, schedules: impl IntoIterator<Item = StoredSchedule>) {
         *self.scheduler.0.lock().unwrap() = Ok(Found { schedules: schedules.into_iter().collect(), is_incomplete: false });
     }
 

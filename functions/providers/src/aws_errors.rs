@@ -84,7 +84,7 @@ fn class(row: &Row, answer: &Result<Progress, DeleteError>, bench: &Bench, scrip
 fn before(row: &Row) -> (Bench, Script) {
     let name = row.resource_type.as_str();
     let is_own = ebb_catalog::find(name).method == Method::Provider;
-    let mut bench = if is_own { bench(Sample::of(name)) } else { Bench::new(name, "thing-1", json!({})) };
+    let mut bench = if is_own { bench(Sample::for_type(name)) } else { Bench::new(name, "thing-1", json!({})) };
     let mut script = existing();
     let not_empty = |script: Script| script.refusing("DeleteBucket", 409, "BucketNotEmpty", "");
     let mut record = |property: &str, value| bench.resource.properties.insert(property.into(), value);

@@ -103,7 +103,7 @@ impl<'a> FoundBlocker<'a> {
                 Err(ProviderError::Call(call)) if ebb_model::provider::denial::is_by_service_control_policy(&call.message) => {
                     break;
                 }
-                answer => answer.map_err(ProviderError::of_another_resource)?,
+                answer => answer.map_err(ProviderError::about_another_resource)?,
             };
             if let Some(stack) = stack {
                 return Ok(self.tagged(vec![(CLOUDFORMATION.to_owned(), stack)]));
@@ -251,7 +251,7 @@ pub(crate) async fn check(r: &Resource, cx: &Cx<'_>) -> Result<Checked> {
         let unknown = Preflight::Unknown { reason: error.reason, message: error.message };
         return Ok(Checked { bookmark: Some(bookmark), ..unknown.into() });
     }
-    Ok(blockers::check(&plain(&found), Permits::of(cx.run, r)))
+    Ok(blockers::check(&plain(&found), Permits::new(cx.run, r)))
 }
 
 /// For a delete that is about to be sent: refuses, removes or waits. `None` if nothing is in its way that Ebb knows of.
@@ -312,7 +312,7 @@ async fn act(mut found: Vec<FoundBlocker<'_>>, r: &Resource, cx: &Cx<'_>) -> Res
         Step::Fail(error) => Err(refusal(error, &found)),
         Step::Wait(message) => {
             cleared.waited = true;
-            let until = cx.started_at + cx.run.options.resource_timeout.of(&r.resource_type, blockers::LONGEST_WAIT);
+            let until = cx.started_at + cx.run.options.resource_timeout.for_type(&r.resource_type, blockers::LONGEST_WAIT);
             Ok(Some(
                 progress(WHILE_WAITING, message, cleared)
                     .after_error(Code::NotReleased, cx.clock.now())
@@ -325,7 +325,7 @@ async fn act(mut found: Vec<FoundBlocker<'_>>, r: &Resource, cx: &Cx<'_>) -> Res
                 let one = &mut found[position];
                 let Some(removal) = one.removal.take() else { continue };
                 cx.fence.check().await?;
-                match (removal.await.map_err(ProviderError::of_another_resource), one.if_not_removed) {
+                match (removal.await.map_err(ProviderError::about_another_resource), one.if_not_removed) {
                     (Err(ProviderError::Call(call)), Some(class)) if !call.fence_closed => {
                         one.blocker.name += &format!(" ({})", call.code);
                         (one.blocker.class, has_changed) = (class, true);

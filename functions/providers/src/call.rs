@@ -71,8 +71,8 @@ impl ProviderError {
         if let ProviderError::Call(call) = self { Some(&call.code) } else { None }
     }
 
-    pub(crate) fn of_another_resource(self) -> Self {
-        if let ProviderError::Call(call) = self { call.of_another_resource().into() } else { self }
+    pub(crate) fn about_another_resource(self) -> Self {
+        if let ProviderError::Call(call) = self { call.about_another_resource().into() } else { self }
     }
 }
 
@@ -121,7 +121,7 @@ impl CallError {
     }
 
     /// The same error, about another resource than the one that Ebb deletes.
-    pub(crate) fn of_another_resource(self) -> Self {
+    pub(crate) fn about_another_resource(self) -> Self {
         CallError { of_another_resource: true, ..self }
     }
 }

@@ -16,7 +16,7 @@ pub(crate) fn unless_gone<T>(answer: Result<T>, cx: &Cx<'_>) -> Result<Option<T>
     match answer {
         Ok(found) => Ok(Some(found)),
         Err(error) if error.aws_code().is_some_and(|code| cx.known.gone.contains(&code)) => Ok(None),
-        Err(error) => Err(error.of_another_resource()),
+        Err(error) => Err(error.about_another_resource()),
     }
 }
 
@@ -24,7 +24,7 @@ impl Cx<'_> {
     /// Checks the fence, then sends a call that removes something. Returns whether that existed.
     pub(crate) async fn remove<T>(&self, call: impl Future<Output = impl CallResult<T>>) -> Result<bool> {
         self.fence.check().await?;
-        Ok(call.await.ignore(self.known.gone).map_err(ProviderError::of_another_resource)?.is_some())
+        Ok(call.await.ignore(self.known.gone).map_err(ProviderError::about_another_resource)?.is_some())
     }
 }
 
@@ -35,7 +35,7 @@ pub(crate) trait CallResult<T> {
 
     /// For a call about another resource: a not-found error does not mean that the one that Ebb deletes is gone. It means that an
     /// earlier answer is out of date, so Ebb repeats the check or the delete.
-    fn of_another_resource(self) -> Result<T>;
+    fn about_another_resource(self) -> Result<T>;
 
     /// `Ok(None)` when the call failed: the delete continues without it. A closed fence is still an error.
     fn best_effort(self, purpose: &str) -> Result<Option<T>>;
@@ -56,8 +56,8 @@ impl<T, E: ProvideErrorMetadata + Error + 'static> CallResult<T> for Result<T, S
         }
     }
 
-    fn of_another_resource(self) -> Result<T> {
-        self.map_err(|error| ProviderError::from(error).of_another_resource())
+    fn about_another_resource(self) -> Result<T> {
+        self.map_err(|error| ProviderError::from(error).about_another_resource())
     }
 
     fn best_effort(self, purpose: &str) -> Result<Option<T>> {

@@ -80,7 +80,7 @@ pub(crate) struct Sample {
 }
 
 impl Sample {
-    pub(crate) fn of(name: &str) -> Self {
+    pub(crate) fn for_type(name: &str) -> Self {
         Sample { entry: ebb_catalog::find(name), by: ProvisionedBy::Sdk }
     }
 }
@@ -139,7 +139,7 @@ async fn a_closed_fence_stops_every_type() {
 #[tokio::test(start_paused = true)]
 async fn the_delete_of_a_listener_counts_as_a_change() {
     let script = Script::answers_nothing();
-    let answer = bench(Sample::of("AWS::ElasticLoadBalancingV2::Listener")).delete(&script).await;
+    let answer = bench(Sample::for_type("AWS::ElasticLoadBalancingV2::Listener")).delete(&script).await;
     assert_eq!((answer, script.changes().len()), (Ok(Progress::DELETED), 1));
 }
 

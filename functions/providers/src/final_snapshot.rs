@@ -88,7 +88,7 @@ pub(crate) enum State {
 }
 
 impl State {
-    pub(crate) fn of(status: Option<&str>) -> State {
+    pub(crate) fn from_status(status: Option<&str>) -> State {
         match status.unwrap_or_default() {
             "available" => State::Complete,
             ended @ ("failed" | "error" | "cancelled" | "deleting" | "deleted") => State::Ended(ended.to_owned()),
@@ -109,7 +109,7 @@ pub(crate) struct SnapshotInProgress {
 
 impl SnapshotInProgress {
     /// The snapshot that an earlier call started or found.
-    pub(crate) fn of(cx: &Cx<'_>) -> Option<Self> {
+    pub(crate) fn from_context(cx: &Cx<'_>) -> Option<Self> {
         callback_context::read(cx)
     }
 

@@ -120,7 +120,7 @@ mod tests {
     use super::*;
     use crate::testing::Bench;
 
-    fn of(id: &str, api: Value, parent: Parent) -> Result<(String, String), Code> {
+    fn split(id: &str, api: Value, parent: Parent) -> Result<(String, String), Code> {
         let properties = if api.is_null() { json!({}) } else { json!({ "ApiId": api }) };
         match child(&Bench::new("AWS::ApiGatewayV2::Stage", id, properties).resource, "ApiId", parent) {
             Ok((parent, child)) => Ok((parent.to_owned(), child.to_owned())),
@@ -142,9 +142,9 @@ mod tests {
             ("x|api", Value::Null, Parent::Last),
             ("x|api", json!("***"), Parent::Last),
         ] {
-            assert_eq!(of(id, api, parent), found, "{id}");
+            assert_eq!(split(id, api, parent), found, "{id}");
         }
-        assert_eq!(of("a|a", json!("a"), Parent::Last), Ok(("a".into(), "a".into())));
+        assert_eq!(split("a|a", json!("a"), Parent::Last), Ok(("a".into(), "a".into())));
     }
 
     #[test]
@@ -162,7 +162,7 @@ mod tests {
             ("api|", json!("api"), Code::MalformedPhysicalId),
             ("a|b|c", json!("api"), Code::MalformedPhysicalId),
         ] {
-            assert_eq!(of(id, api, Parent::Unknown), Err(code), "{id}");
+            assert_eq!(split(id, api, Parent::Unknown), Err(code), "{id}");
         }
     }
 
@@ -170,8 +170,8 @@ mod tests {
     #[test]
     fn a_dot_segment_is_refused() {
         for id in ["..", ".", "api|..", "../x|."] {
-            assert_eq!(of(id, json!("api"), Parent::First), Err(Code::MalformedPhysicalId), "{id}");
+            assert_eq!(split(id, json!("api"), Parent::First), Err(Code::MalformedPhysicalId), "{id}");
         }
-        assert_eq!(of("x", json!(".."), Parent::First), Err(Code::MalformedPhysicalId));
+        assert_eq!(split("x", json!(".."), Parent::First), Err(Code::MalformedPhysicalId));
     }
 }

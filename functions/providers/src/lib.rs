@@ -130,20 +130,20 @@ impl Provider for Providers {
         self.check_location(resource, ctx)?;
         let cx = self.cx(resource, ctx);
         let found = services::leftovers::cloudformation::owner(resource, &cx).await;
-        found.map_err(|error| classified(error.of_another_resource(), cx.known))
+        found.map_err(|error| classified(error.about_another_resource(), cx.known))
     }
 
     async fn cloudformation_tree(&self, stack_id: &str, at: &Resource, ctx: &Context<'_>) -> Result<Standing, DeleteError> {
         self.check_location(at, ctx)?;
         let cx = self.cx(at, ctx);
         let found = services::leftovers::cloudformation::tree(stack_id, &cx).await;
-        found.map_err(|error| classified(error.of_another_resource(), cx.known))
+        found.map_err(|error| classified(error.about_another_resource(), cx.known))
     }
 
     async fn tags(&self, resource: &Resource, ctx: &Context<'_>) -> Result<Tags, DeleteError> {
         self.check_location(resource, ctx)?;
         let cx = self.cx(resource, ctx);
-        services::tags::of(resource, &cx).await.map_err(|error| classified(error, cx.known))
+        services::tags::read(resource, &cx).await.map_err(|error| classified(error, cx.known))
     }
 
     async fn has_object_before(&self, bucket: &Resource, ctx: &Context<'_>, time: Millis) -> Result<bool, DeleteError> {

@@ -16,7 +16,7 @@ use crate::every_type::{self, Sample};
 use crate::testing::{Bench, Script, existing};
 
 /// The code with which the check refuses.
-async fn of_check(bench: &Bench, aws: &Script) -> Option<Code> {
+async fn refusal_by_check(bench: &Bench, aws: &Script) -> Option<Code> {
     let answer = bench.preflight(aws).await;
     assert!(aws.changes().iter().all(|call| call.contains("?session")), "{:?}", aws.changes());
     match answer {
@@ -27,7 +27,7 @@ async fn of_check(bench: &Bench, aws: &Script) -> Option<Code> {
 }
 
 /// The code with which the delete refuses, after the minute in which it looks again.
-async fn of_delete(bench: &mut Bench, aws: &Script) -> Option<Code> {
+async fn refusal_by_delete(bench: &mut Bench, aws: &Script) -> Option<Code> {
     let mut answer = bench.delete(aws).await;
     if bench.callback_context.error.is_some() {
         bench.pass(60);
@@ -62,10 +62,10 @@ async fn a_container_is_refused_exactly_for_what_the_stack_does_not_record() {
                 let situation = format!("{} {} {own:?} {foreign:?} {delete_data}", container.resource_type, id_of("a"));
                 let mut bench = with_two_things(container, id_of, delete_data);
                 bench.own_contents = Some(2);
-                assert_eq!(of_check(&bench, &(container.aws)(&[foreign, own].concat())).await, expected, "{situation}");
+                assert_eq!(refusal_by_check(&bench, &(container.aws)(&[foreign, own].concat())).await, expected, "{situation}");
                 bench.own_contents = None;
                 let aws = (container.aws)(foreign);
-                assert_eq!(of_delete(&mut bench, &aws).await, expected, "{situation}");
+                assert_eq!(refusal_by_delete(&mut bench, &aws).await, expected, "{situation}");
                 assert!(expected.is_none() || aws.changes().is_empty(), "{situation}");
             }
         }
@@ -78,7 +78,7 @@ async fn things_with_ids_of_an_unknown_form_count_by_their_number() {
         for (listed, expected) in [(&["a", "b"][..], None), (&["a", "b", "x"], Some(Code::DataGuard))] {
             let mut bench = with_two_things(container, |_| "***".into(), false);
             bench.own_contents = Some(2);
-            assert_eq!(of_check(&bench, &(container.aws)(listed)).await, expected, "{}", container.resource_type);
+            assert_eq!(refusal_by_check(&bench, &(container.aws)(listed)).await, expected, "{}", container.resource_type);
         }
     }
 }
@@ -87,7 +87,12 @@ async fn things_with_ids_of_an_unknown_form_count_by_their_number() {
 async fn a_new_thing_with_the_name_of_a_deleted_one_keeps_its_container() {
     for container in CONTAINERS {
         let mut bench = with_two_things(container, container.ids[0], false);
-        assert_eq!(of_delete(&mut bench, &(container.aws)(&["a"])).await, Some(Code::DataGuard), "{}", container.resource_type);
+        assert_eq!(
+            refusal_by_delete(&mut bench, &(container.aws)(&["a"])).await,
+            Some(Code::DataGuard),
+            "{}",
+            container.resource_type
+        );
     }
 }
 
@@ -100,18 +105,18 @@ async fn every_other_refusal_is_the_same_with_all_options() {
             (bench.run.options.delete_data, bench.run.options.remove_protection) = (delete_data, remove_protection);
             (bench.parent_stays, bench.own_contents) = (true, Some(0));
             let situation = format!("{} {:?} {delete_data} {remove_protection}", case.resource_type, case.code);
-            assert_eq!(of_check(&bench, &(case.aws)(false)).await, None, "{situation}");
-            assert_eq!(of_check(&bench, &(case.aws)(true)).await, (!is_lifted).then_some(case.code), "{situation}");
+            assert_eq!(refusal_by_check(&bench, &(case.aws)(false)).await, None, "{situation}");
+            assert_eq!(refusal_by_check(&bench, &(case.aws)(true)).await, (!is_lifted).then_some(case.code), "{situation}");
             if let Some((resource_type, id)) = case.ends_with {
                 bench.inventory.add(resource_type, id, Course::Goes);
-                assert_eq!(of_check(&bench, &(case.aws)(true)).await, None, "{situation}");
+                assert_eq!(refusal_by_check(&bench, &(case.aws)(true)).await, None, "{situation}");
             }
             bench.own_contents = None;
             if !is_lifted {
-                assert_eq!(of_delete(&mut bench, &(case.aws)(true)).await, Some(case.code), "{situation}");
+                assert_eq!(refusal_by_delete(&mut bench, &(case.aws)(true)).await, Some(case.code), "{situation}");
             }
             bench.callback_context = ebb_model::CallbackContext::default();
-            assert_eq!(of_delete(&mut bench, &(case.aws)(false)).await, None, "{situation}");
+            assert_eq!(refusal_by_delete(&mut bench, &(case.aws)(false)).await, None, "{situation}");
         }
     }
 }
@@ -134,7 +139,7 @@ fn asking() -> impl Iterator<Item = Bench> {
         ebb_catalog::has_blockers(known.name) || matches!(known.guard, Some(Guard::Data | Guard::Contents))
     };
     ebb_catalog::all().filter(asks).map(|known| {
-        let mut bench = every_type::bench(Sample::of(known.name));
+        let mut bench = every_type::bench(Sample::for_type(known.name));
         (bench.own_contents, bench.own_workloads, bench.snapshots) = (Some(0), Some(Vec::new()), 1);
         bench.resource.snapshot = known.snapshot_quota.is_some();
         bench

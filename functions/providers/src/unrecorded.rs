@@ -51,7 +51,7 @@ pub(crate) fn has_waited(seconds: u32, r: &Resource, cx: &Cx<'_>) -> bool {
 
 /// When a delete has waited for `seconds`, or for as long as the request says.
 pub(crate) fn end_of_wait(seconds: u32, r: &Resource, cx: &Cx<'_>) -> Millis {
-    cx.started_at + cx.run.options.resource_timeout.of(&r.resource_type, u64::from(seconds) * 1000)
+    cx.started_at + cx.run.options.resource_timeout.for_type(&r.resource_type, u64::from(seconds) * 1000)
 }
 
 impl FoundBlocker<'_> {

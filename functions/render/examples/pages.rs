@@ -53,9 +53,9 @@ fn main() -> Result<(), Box<dyn Error>> {
     std::fs::create_dir_all(&folder)?;
     let forecast = Forecast { longest_path_seconds: 402, levels: levels() };
     let pages = [
-        ("report", Report::of(&whole()?, None).page()),
-        ("report-partial", Report::of(&partial()?, None).page()),
-        ("report-dry-run", Report::of(&dry_run()?, Some(&forecast)).page()),
+        ("report", Report::from_record(&whole()?, None).page()),
+        ("report-partial", Report::from_record(&partial()?, None).page()),
+        ("report-dry-run", Report::from_record(&dry_run()?, Some(&forecast)).page()),
         ("sweep", sweep_page(&sweep()?)),
     ];
     for (name, page) in pages {
@@ -204,5 +204,5 @@ fn sweep() -> Result<SweepReport, Box<dyn Error>> {
         read: Some((serde_json::from_value(selection)?, vec![serde_json::from_value(group)?])),
         reported: true,
     };
-    SweepReport::of(&sweep, &location).ok_or_else(|| "the sweep has no report".into())
+    SweepReport::from_outcome(&sweep, &location).ok_or_else(|| "the sweep has no report".into())
 }

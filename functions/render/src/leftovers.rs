@@ -79,7 +79,7 @@ pub fn call_for_stuck(stuck: &StuckLeftover, ebb: &Ebb, request: &Value) -> Call
     match &stuck.orphans {
         Some(orphans) if *orphans != Orphans::default() => writer.for_orphans(orphans),
         _ if stuck.more > 0 => Call {
-            details: Some(writer.command("To see them, with their commands", Verb::Leftovers.of(&stuck.stack))),
+            details: Some(writer.command("To see them, with their commands", Verb::Leftovers.with_name(&stuck.stack))),
             ..Call::default()
         },
         _ => {
@@ -95,8 +95,9 @@ impl Writer<'_> {
         let all = [&to_confirm[..], by_hand, to_dismiss].concat();
         let mut call = Call::default();
         if all.len() > to_confirm.len() {
-            call.details =
-                Some(self.command("To see what to look for in AWS", Verb::Leftovers.of(self.stack).flags([Flag::Verbose])));
+            call.details = Some(
+                self.command("To see what to look for in AWS", Verb::Leftovers.with_name(self.stack).flags([Flag::Verbose])),
+            );
         }
         if !to_dismiss.is_empty() {
             call.ending.push(self.dismiss("Then dismiss what Ebb cannot ask AWS about", to_dismiss));
@@ -137,7 +138,7 @@ impl Writer<'_> {
     }
 
     fn dismiss(&self, effect: &str, ids: &[String]) -> NextCommand {
-        self.command(effect, Verb::DismissLeftovers.of(self.stack).flags(ids.iter().map(|id| Flag::Name(id))))
+        self.command(effect, Verb::DismissLeftovers.with_name(self.stack).flags(ids.iter().map(|id| Flag::Name(id))))
     }
 
     fn command(&self, effect: &str, command: Command) -> NextCommand {

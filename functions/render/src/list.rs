@@ -179,7 +179,7 @@ fn last_teardown_statement(last: &LastTeardown, when: When<'_>) -> Statement {
 }
 
 pub fn last_teardown_in_short(last: &LastTeardown) -> &'static str {
-    match Outcome::of_result(last.output.result, last.output.refusal, false) {
+    match Outcome::from_result(last.output.result, last.output.refusal, false) {
         _ if last.timed_out => "its last teardown timed out",
         Outcome::Refused | Outcome::StaysOnPurpose => "its last teardown was refused",
         Outcome::Stopped => "its last teardown was stopped",

@@ -27,7 +27,7 @@ pub struct SavingWords<'a> {
 
 impl SavingWords<'_> {
     /// After a teardown or its plan. Empty if its request retains nothing.
-    pub(super) fn of_output(self, output: &RunOutput) -> Vec<ProblemGroup> {
+    pub(super) fn for_output(self, output: &RunOutput) -> Vec<ProblemGroup> {
         let mut request = self.request.clone();
         if let Some(region) = output.region.as_deref().filter(|_| request.is_object()) {
             request["region"] = region.into();
@@ -52,7 +52,7 @@ impl SavingWords<'_> {
         }
     }
 
-    pub fn of(self, saving: &Saving) -> Vec<ProblemGroup> {
+    pub fn for_saving(self, saving: &Saving) -> Vec<ProblemGroup> {
         self.groups(saving, end_of_choice(saving, None))
     }
 
@@ -75,7 +75,7 @@ impl SavingWords<'_> {
 
     /// For a request that has not come as far as its names.
     pub fn nothing_saved(self) -> Vec<ProblemGroup> {
-        self.of(&Saving { unsaved: self.typed(), ..Saving::default() })
+        self.for_saving(&Saving { unsaved: self.typed(), ..Saving::default() })
     }
 
     /// For a teardown whose answer is not known.
@@ -201,11 +201,11 @@ mod tests {
         let perhaps = "Only --confirm-resource lets Ebb delete or empty it, or ebb save --undo while its stack still has it.";
         let words = SavingWords { ebb: &Ebb::default(), request: &json!({"stack": "Shop"}) };
         for (are_leftovers, expected) in [(&[false][..], with_undo), (&[true], without), (&[false, true], perhaps)] {
-            assert_eq!(how_it_ends(&words.of(&saving(are_leftovers))), expected);
+            assert_eq!(how_it_ends(&words.for_saving(&saving(are_leftovers))), expected);
         }
         for (result, expected) in [("Refused", with_undo), ("Deleted", without), ("Partial", perhaps), ("Interrupted", perhaps)] {
             let output = serde_json::from_value(json!({"result": result, "saving": saving(&[false])})).unwrap();
-            assert_eq!(how_it_ends(&words.of_output(&output)), expected, "{result}");
+            assert_eq!(how_it_ends(&words.for_output(&output)), expected, "{result}");
         }
     }
 

@@ -13,12 +13,12 @@ pub fn running_sweep(sweep: &Sweep, now: Millis) -> RunningSweep {
     let (until, has_notice) = (sweep.notice_until.filter(|at| *at > now), sweep.notice_until.is_some());
     let mut running = RunningSweep { name, execution, until, has_notice, lines: Vec::new() };
     let what = sentence(&running.in_words(&|at| format!("on {}", in_utc(at))));
-    let stop = command_to_stop(&running, &Ebb::of_execution(&sweep.execution, None));
+    let stop = command_to_stop(&running, &Ebb::from_execution(&sweep.execution, None));
     running.lines = vec![format!("{what} To stop it:"), format!("  {stop}")];
     running
 }
 
 /// It names the execution, because several sweeps can have one name.
 pub fn command_to_stop(running: &RunningSweep, ebb: &Ebb) -> String {
-    ebb.write(Verb::Stop.of(ExecutionArn::parse(&running.execution).map_or(running.execution.as_str(), |arn| arn.name)))
+    ebb.write(Verb::Stop.with_name(ExecutionArn::parse(&running.execution).map_or(running.execution.as_str(), |arn| arn.name)))
 }

@@ -98,7 +98,7 @@ impl AwsAccounts {
         let failed = |what: String| RunResult::Error.because(format!("HeadBucket of {bucket}: {what}"));
         let response = error.raw_response().ok_or_else(|| failed(text_of(&error)))?;
         let status = response.status().as_u16();
-        Probe::of(status, response.headers().contains_key(REGION_HEADER)).ok_or_else(|| failed(format!("HTTP {status}")))
+        Probe::from_status(status, response.headers().contains_key(REGION_HEADER)).ok_or_else(|| failed(format!("HTTP {status}")))
     }
 
     /// Probes the current and the legacy default bucket. Only the usual answer is remembered: after any other, a person may be about to
@@ -122,7 +122,7 @@ impl AwsAccounts {
     async fn is_used(&self, at: Caller<'_>, bucket: &str) -> Result<bool> {
         let (region, _) = self.region(at, bucket).await?;
         let client = self.client(at, &region).await?;
-        let listing = S3Bucket::of(client, bucket, at.account).list("cdkd/", None, 1).await;
+        let listing = S3Bucket::with_client(client, bucket, at.account).list("cdkd/", None, 1).await;
         match listing {
             Ok(listing) => Ok(!listing.keys.is_empty()),
             Err(error) if error.kind == BucketErrorKind::Denied => Err(choice::denied(bucket, at.account)),
@@ -170,7 +170,7 @@ impl Accounts for AwsAccounts {
         if let Some(name) = name.filter(|name| !name.is_empty()) {
             return self.state_bucket(at, name, Vec::new()).await;
         }
-        let candidates = Candidates::of(at.account, region.unwrap_or(self.sessions.home_region()));
+        let candidates = Candidates::new(at.account, region.unwrap_or(self.sessions.home_region()));
         let (current, legacy) = self.probe_both(at, &candidates).await?;
         let both_exist = (current, legacy) == (Probe::Exists, Probe::Exists);
         let only_legacy_is_used =
@@ -193,7 +193,7 @@ impl Accounts for AwsAccounts {
     }
 
     async fn open_bucket(&self, at: Caller<'_>, name: &str, region: &str) -> Result<Arc<dyn Bucket>> {
-        let bucket = S3Bucket::of(self.client(at, region).await?, name, at.account);
+        let bucket = S3Bucket::with_client(self.client(at, region).await?, name, at.account);
         Ok(Arc::new(bucket.presigning_with(self.sessions.fresh(at.target, at.run_id))))
     }
 }

@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use ebb_api::answer::{Address, Answer};
+use ebb_api::answer::{Answer, AnswerAddress};
 use ebb_model::aws::Services;
 use ebb_model::{Caller, Put, Refusal, Result, RunResult, When};
 
@@ -13,7 +13,7 @@ const LONGEST: Duration = Duration::from_secs(25);
 
 /// Writes `answer` in a session that is named `run_id`. The answer about the end replaces the one about the start, never the
 /// other way round.
-pub async fn send(services: &Services, to: &Address, run_id: &str, answer: &Answer) {
+pub async fn send(services: &Services, to: &AnswerAddress, run_id: &str, answer: &Answer) {
     let tries = async {
         for tried in 1..TRIES {
             match write(services, to, run_id, answer).await {
@@ -31,7 +31,7 @@ pub async fn send(services: &Services, to: &Address, run_id: &str, answer: &Answ
     }
 }
 
-async fn write(services: &Services, to: &Address, run_id: &str, answer: &Answer) -> Result<()> {
+async fn write(services: &Services, to: &AnswerAddress, run_id: &str, answer: &Answer) -> Result<()> {
     let target = Some(&to.target);
     if services.accounts.account(target, run_id).await? != to.account {
         return Err(Refusal::WrongAccount.because("STS says that the role belongs to another account than the sender"));

@@ -51,7 +51,7 @@ impl Executions for SfnExecutions {
         }))
     }
 
-    async fn running_beside(&self, execution_arn: &str) -> Result<Vec<String>, RunError> {
+    async fn running_in_same_machine(&self, execution_arn: &str) -> Result<Vec<String>, RunError> {
         let Some((arn, execution)) = Arn::parse(execution_arn).zip(ExecutionArn::parse(execution_arn)) else {
             return Err(RunResult::Error.because("the ARN of the execution is not valid"));
         };

@@ -48,7 +48,7 @@ impl From<Failure> for Diagnostic {
 pub fn verified(mut payload: Value) -> Result<Value, Failure> {
     match protocol::verify(&mut payload) {
         Ok(()) => Ok(payload),
-        Err(other) => Err(Failure::new("OtherProtocol", &other.of_execution())),
+        Err(other) => Err(Failure::new("OtherProtocol", &other.message_about_execution())),
     }
 }
 

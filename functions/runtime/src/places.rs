@@ -27,7 +27,7 @@ pub fn is_only_for_others(error: &RunError, place: &Place, guardrails: &Guardrai
 impl OpenPlace {
     /// Refuses a role that the guardrails do not allow. `session` is the name that the other account's CloudTrail shows. `region` is
     /// the stack's, which is a part of the name of cdkd's old default bucket.
-    pub async fn of(
+    pub async fn open(
         place: &Place,
         region: Option<&str>,
         session: &str,

@@ -9,7 +9,7 @@ use ebb_model::aws::Services;
 use ebb_model::cause::refusal::Choice;
 use ebb_model::cdkd::state::peek_region;
 use ebb_model::{Bucket, Caller, Execution, ExecutionArn, Millis, Request, Result, Run, RunError, RunResult, json, run_id, text};
-use ebb_store::cdkd::state_file::of_journal;
+use ebb_store::cdkd::state_file::from_journal;
 use ebb_store::{keys_under, leftovers, not_found};
 
 use crate::Failure;
@@ -116,7 +116,7 @@ async fn only_region(bucket: &dyn Bucket, run: &Run) -> Result<String> {
     let files = keys.iter().filter_map(|key| key.strip_prefix(&folder)?.split_once('/'));
     let files = files.filter(|(_, name)| ["state.json", "lock.json"].contains(name));
     let mut regions: BTreeSet<String> = files.map(|(region, _)| region.to_owned()).collect();
-    regions.extend(of_journal::regions(bucket, &run.prefix, &keys).await?);
+    regions.extend(from_journal::regions(bucket, &run.prefix, &keys).await?);
     let legacy = run.key().legacy_state();
     let has_legacy = keys.contains(&legacy);
     // A legacy state may belong to another region, which is in its body.
@@ -159,7 +159,7 @@ const TRIES: u32 = 3;
 pub async fn find_run(services: &Services, execution_arn: &str, given: Option<Box<Run>>) -> Result<Resolution, Failure> {
     let Some(arn) = ExecutionArn::parse(execution_arn) else { return Ok(Resolution::NotARun) };
     let Some(teardown) = services.executions.describe(execution_arn).await? else { return Ok(Resolution::ExecutionNotFound) };
-    let run = if given.is_some() { given } else { of_keeper(services, &arn.keeper()).await? };
+    let run = if given.is_some() { given } else { run_of_keeper(services, &arn.keeper()).await? };
     Ok(match run.filter(|run| run.is_of(&arn, execution_arn, teardown.started_at)) {
         Some(run) => Resolution::Run { run, running: teardown.running },
         None if services.clock.now().saturating_sub(teardown.started_at) < KEEPER_DELAY => Resolution::ExecutionNotFound,
@@ -168,7 +168,7 @@ pub async fn find_run(services: &Services, execution_arn: &str, given: Option<Bo
 }
 
 /// The run in the input of a keeper, when Step Functions knows the keeper.
-async fn of_keeper(services: &Services, keeper_arn: &str) -> Result<Option<Box<Run>>, Failure> {
+async fn run_of_keeper(services: &Services, keeper_arn: &str) -> Result<Option<Box<Run>>, Failure> {
     for _ in 0..TRIES {
         if let Some(keeper) = services.executions.describe(keeper_arn).await? {
             return Ok(run_in(&keeper));

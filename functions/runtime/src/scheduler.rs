@@ -18,7 +18,7 @@ const MAX_PAGES: usize = 10;
 
 /// A schedule as Scheduler has it.
 #[derive(Clone, Debug, Default)]
-pub struct Stored {
+pub struct StoredSchedule {
     pub name: String,
     pub group: String,
     pub definition: Definition,
@@ -32,7 +32,7 @@ pub struct Stored {
 
 #[derive(Clone, Debug, Default)]
 pub struct Found {
-    pub schedules: Vec<Stored>,
+    pub schedules: Vec<StoredSchedule>,
     /// Whether the account has too many schedules to look at all. Those that Ebb made are found anyway.
     pub is_incomplete: bool,
 }
@@ -42,7 +42,7 @@ pub trait Scheduler: Send + Sync {
     async fn find(&self) -> Result<Found>;
 
     /// One schedule that starts a sweep. `None` if it does not exist.
-    async fn of_sweep(&self, group: &str, name: &str) -> Result<Option<Stored>> {
+    async fn sweep_schedule(&self, group: &str, name: &str) -> Result<Option<StoredSchedule>> {
         Ok(self.find().await?.schedules.into_iter().find(|one| one.group == group && one.name == name))
     }
 }
@@ -89,7 +89,7 @@ impl AwsScheduler {
     }
 
     /// `None` if it was removed meanwhile.
-    async fn get(&self, Name { group, name }: Name, starts: Starts) -> Result<Option<Stored>> {
+    async fn get(&self, Name { group, name }: Name, starts: Starts) -> Result<Option<StoredSchedule>> {
         let schedule = match self.client.get_schedule().group_name(&group).name(&name).send().await {
             Ok(schedule) => schedule,
             Err(error) if error.as_service_error().is_some_and(|error| error.is_resource_not_found_exception()) => {
@@ -110,7 +110,15 @@ impl AwsScheduler {
         let first = schedule.start_date().or(schedule.last_modification_date()).and_then(millis).unwrap_or_default();
         let enabled = schedule.state() != Some(&ScheduleState::Disabled);
         let deletes_itself = schedule.action_after_completion() == Some(&ActionAfterCompletion::Delete);
-        Ok(Some(Stored { name, group, definition, enabled, first, last: schedule.end_date().and_then(millis), deletes_itself }))
+        Ok(Some(StoredSchedule {
+            name,
+            group,
+            definition,
+            enabled,
+            first,
+            last: schedule.end_date().and_then(millis),
+            deletes_itself,
+        }))
     }
 }
 
@@ -127,7 +135,7 @@ impl Scheduler for AwsScheduler {
         Ok(Found { schedules: try_at_once(schedules).await?.into_iter().flatten().collect(), is_incomplete })
     }
 
-    async fn of_sweep(&self, group: &str, name: &str) -> Result<Option<Stored>> {
+    async fn sweep_schedule(&self, group: &str, name: &str) -> Result<Option<StoredSchedule>> {
         self.get(Name { group: group.to_owned(), name: name.to_owned() }, Starts::Sweep).await
     }
 }

@@ -55,10 +55,10 @@ struct Session {
 impl Sessions {
     /// Uses the function's role and region from the environment, and `AWS_ENDPOINT_URL` if it is set.
     pub(crate) async fn load(clock: Arc<dyn Clock>) -> Self {
-        Sessions::of(loader().load().await, clock)
+        Sessions::from_config(loader().load().await, clock)
     }
 
-    pub fn of(own: SdkConfig, clock: Arc<dyn Clock>) -> Self {
+    pub fn from_config(own: SdkConfig, clock: Arc<dyn Clock>) -> Self {
         Sessions { own, clock, assumed: Mutex::default() }
     }
 

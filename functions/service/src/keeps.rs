@@ -33,7 +33,7 @@ pub(crate) async fn dismiss(DismissRequest { place, stack, entries }: &DismissRe
 
 async fn open(place: &Place, stack: &StackRef, session: &str, deps: &KeeperDeps) -> Result<OpenPlace> {
     place.check_stack(&stack.stack, Some(&stack.region))?;
-    OpenPlace::of(place, Some(&stack.region), session, &deps.services, &deps.guardrails).await
+    OpenPlace::open(place, Some(&stack.region), session, &deps.services, &deps.guardrails).await
 }
 
 #[cfg(test)]

@@ -25,10 +25,10 @@ pub struct Teardown {
     /// Whether its stack is one of the site. Other stacks can have the same name.
     pub is_listed: bool,
     /// `None` if the stack is in another account, or if nothing is planned yet.
-    pub progress: Option<Progress>,
+    pub progress: Option<TeardownProgress>,
 }
 
-pub struct Progress {
+pub struct TeardownProgress {
     pub how_far: HowFar,
     /// The deletes in progress, the longest first.
     pub active: Vec<Active>,
@@ -88,23 +88,27 @@ pub async fn wait(run: &Run, deps: &OverviewDeps) -> Result<Option<Wait>> {
     if run.options.lock_wait == 0 {
         return Ok(None);
     }
-    let (bucket, identity) = (deps.services.accounts.bucket(run).await?, Identity::of(run));
+    let (bucket, identity) = (deps.services.accounts.bucket(run).await?, Identity::from_run(run));
     let until = run.timestamp.saturating_add(run.options.lock_wait.saturating_mul(1000));
     for key in std::iter::once(run.key()).chain(lock::tree(&*bucket, run).await?) {
         let Some(object) = bucket.get(&key.lock()).await? else { continue };
-        if !matches!(Reading::of(&object.body), Reading::Lock(held) if held.is(&identity)) {
-            return Ok(Some(Wait::Lock { stack: key.stack, lock: HeldLock::of(&object, deps.services.clock.now()), until }));
+        if !matches!(Reading::parse(&object.body), Reading::Lock(held) if held.is(&identity)) {
+            return Ok(Some(Wait::Lock {
+                stack: key.stack,
+                lock: HeldLock::from_object(&object, deps.services.clock.now()),
+                until,
+            }));
         }
     }
     Ok(None)
 }
 
-async fn progress(run: &Run, site: Option<&Site>, deps: &OverviewDeps) -> Result<Option<Progress>> {
+async fn progress(run: &Run, site: Option<&Site>, deps: &OverviewDeps) -> Result<Option<TeardownProgress>> {
     let Some(bucket) = site.map(|site| &*site.bucket).filter(|bucket| bucket.name() == run.bucket) else { return Ok(None) };
     let Some(recorded) = record::read(bucket, run).await? else { return Ok(None) };
     let record = recorded.record;
     let graph = state_file::graph(bucket, &record).await;
-    let RunProgress { resources, left_ms, .. } = RunProgress::of(&record, graph.as_ref(), deps.services.clock.now());
+    let RunProgress { resources, left_ms, .. } = RunProgress::from_record(&record, graph.as_ref(), deps.services.clock.now());
     let usual: HashMap<&str, Millis> = graph.iter().flat_map(Graph::nodes).map(|node| (node.id.as_str(), usual(node))).collect();
     let own = format!("{}/", run.stack);
     let waiting = resources.iter().filter(|one| one.wait.is_some_and(|wait| wait.awaited != Awaited::Delete)).cloned().collect();
@@ -121,7 +125,7 @@ async fn progress(run: &Run, site: Option<&Site>, deps: &OverviewDeps) -> Result
     }
     active.sort_by(|a, b| (b.ms, &a.name).cmp(&(a.ms, &b.name)));
     let how_far = HowFar { deleted: record.counts().deleted, resources: record.resources.len(), left_ms };
-    Ok(Some(Progress { how_far, active, waiting }))
+    Ok(Some(TeardownProgress { how_far, active, waiting }))
 }
 
 /// Nine of ten deletes of such a resource take less time. A few seconds more or less are nothing to tell a person about.

@@ -145,7 +145,7 @@ impl Fixture {
 
     /// Writes an open lock of the run, or the lock in `body`.
     pub(crate) fn put_lock(&self, key: &StackKey, run: &Run, body: Option<LockBody>) {
-        let body = body.unwrap_or_else(|| LockBody::open(&Identity::of(run), self.deps.services.clock.now()));
+        let body = body.unwrap_or_else(|| LockBody::open(&Identity::from_run(run), self.deps.services.clock.now()));
         self.put(&key.lock(), &body.to_json());
     }
 
@@ -209,7 +209,7 @@ pub(crate) struct Segment<'a> {
 }
 
 impl<'a> Segment<'a> {
-    pub(crate) fn of(fixture: &'a Fixture, run: Run) -> Self {
+    pub(crate) fn new(fixture: &'a Fixture, run: Run) -> Self {
         Segment {
             fixture,
             request: PlanRequest { run, segment: 1, step: 0, errors_since: None, results: Vec::new() },

@@ -25,7 +25,7 @@ use self::file::{FEW, IndexFile};
 use crate::cdkd::pieces;
 use crate::cdkd::pieces::Outline;
 use crate::cdkd::stack_history::{KnownHistories, KnownRuns};
-use crate::cdkd::state_file::of_journal;
+use crate::cdkd::state_file::from_journal;
 use crate::{ListedStack, at_once, objects_under};
 
 mod fetched;
@@ -68,7 +68,7 @@ impl IndexedState {
 
 #[derive(Clone, derive_more::Debug)]
 pub enum Content {
-    Summary(#[debug(skip)] Arc<Entry>),
+    Summary(#[debug(skip)] Arc<IndexEntry>),
     /// The body of a state that fails a check of structure.
     Unparsed(#[debug(skip)] Bytes),
     /// The state is too large, or in another encoding. Its text is searched in [`pieces`].
@@ -78,13 +78,13 @@ pub enum Content {
 }
 
 #[derive(Serialize, Deserialize)]
-pub struct Entry {
+pub struct IndexEntry {
     etag: String,
     pub summary: StateSummary,
 }
 
 /// Entries by the key of their state.
-type Entries = HashMap<String, Arc<Entry>>;
+type Entries = HashMap<String, Arc<IndexEntry>>;
 
 /// The states that a warm Lambda container has read.
 #[derive(Default)]
@@ -194,7 +194,7 @@ impl StateIndex {
 
     /// The same from a listing of all objects under `prefix`.
     pub async fn stacks_among(&self, objects: Vec<ListedObject>, bucket: &dyn Bucket, prefix: &str) -> Vec<IndexedState> {
-        let mut unfinished = of_journal::unfinished(prefix, &objects);
+        let mut unfinished = from_journal::unfinished(prefix, &objects);
         let objects = objects.into_iter().map(|object| (object.key, object.etag)).collect();
         let mut states = self.states_among(objects, bucket, prefix, |_| false).await;
         let is_of = |listed: &ListedStack, key: &StackKey| {
@@ -238,23 +238,24 @@ async fn read_state(fetched: &FetchedStates, bucket: &dyn Bucket, state: &StateK
         Err(error) if error.kind == BucketErrorKind::TooLarge => return streamed(bucket, key, &error.message).await,
         Err(error) => return Some(Content::Withheld(error.into())),
     };
-    if Encoding::of(&object.body) != Encoding::Utf8 {
+    if Encoding::detect(&object.body) != Encoding::Utf8 {
         drop(object);
         return streamed(bucket, key, "it is saved as UTF-16, and cdkd reads UTF-8").await;
     }
     let layout = if matches!(state, StateKey::Legacy(_)) { Layout::Legacy } else { Layout::Regional };
     let Ok(doc) = StateDoc::parse_to_read(&object.body, layout) else { return Some(Content::Unparsed(object.body)) };
     let region = if let StateKey::Regional(stack) = state { &stack.region } else { doc.region.text().unwrap_or_default() };
-    let summary = StateSummary { before_teardown: Deployment::from_metadata(&object.metadata), ..StateSummary::of(&doc, region) };
-    Some(Content::Summary(Arc::new(Entry { summary: summary.encrypted_with(object.kms_key.as_deref()), etag: object.etag })))
+    let summary =
+        StateSummary { before_teardown: Deployment::from_metadata(&object.metadata), ..StateSummary::from_state(&doc, region) };
+    Some(Content::Summary(Arc::new(IndexEntry { summary: summary.encrypted_with(object.kms_key.as_deref()), etag: object.etag })))
 }
 
 /// A stack that has only a journal or events. `None` if they name no resource, or Ebb may not read them.
 async fn read_without_state(bucket: &dyn Bucket, key: &StackKey) -> Option<IndexedState> {
-    let content = match of_journal::read(bucket, key).await.map_err(RunError::from) {
+    let content = match from_journal::read(bucket, key).await.map_err(RunError::from) {
         Ok(made) => {
-            let summary = StateSummary::of(&made?.into_doc(), &key.region);
-            Content::Summary(Arc::new(Entry { etag: String::new(), summary }))
+            let summary = StateSummary::from_state(&made?.into_doc(), &key.region);
+            Content::Summary(Arc::new(IndexEntry { etag: String::new(), summary }))
         }
         Err(busy) if busy.run_result == RunResult::Error => Content::Withheld(busy),
         Err(_) => return None,
@@ -314,7 +315,7 @@ pub(crate) fn listed_state(
     let layout = if listed.legacy { Layout::Legacy } else { Layout::Regional };
     match content {
         Content::Summary(entry) => ListedState::accepting(schemas, listed.stack, listed.region, &entry.summary, due_tag),
-        Content::Unparsed(body) => ListedState::of(listed.stack, listed.region, &body, layout, due_tag),
+        Content::Unparsed(body) => ListedState::parse(listed.stack, listed.region, &body, layout, due_tag),
         Content::Streamed(state) => ListedState::searched(listed.stack, listed.region, &state.imports, &state.why),
         Content::Withheld(why) => ListedState::unreadable(listed.stack, listed.region, why),
     }
@@ -322,7 +323,7 @@ pub(crate) fn listed_state(
 
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-struct Stored<T> {
+struct StoredIndex<T> {
     index_version: u64,
     /// The [`RULES`] of the release that wrote it.
     #[serde(default)]
@@ -336,7 +337,7 @@ struct Stored<T> {
 /// Without an index, Ebb reads all states.
 async fn read(bucket: &dyn Bucket, prefix: &str) -> (Entries, IndexFile) {
     let (file, body) = IndexFile::read(bucket, states_index(prefix), INDEX_VERSION).await;
-    let stored = serde_json::from_slice::<Stored<HashMap<String, Entry>>>(&body).ok();
+    let stored = serde_json::from_slice::<StoredIndex<HashMap<String, IndexEntry>>>(&body).ok();
     // With the hashes of another release, Ebb would not see that two stacks share a resource.
     let states =
         stored.filter(|stored| stored.rules == *RULES && stored.source == SOURCE).into_iter().flat_map(|stored| stored.states);
@@ -344,8 +345,8 @@ async fn read(bucket: &dyn Bucket, prefix: &str) -> (Entries, IndexFile) {
 }
 
 async fn write(bucket: &dyn Bucket, file: IndexFile, entries: &Entries) {
-    let states: BTreeMap<&str, &Entry> = entries.iter().map(|(key, entry)| (key.as_str(), &**entry)).collect();
-    file.write(bucket, &Stored { index_version: INDEX_VERSION, rules: *RULES, source: SOURCE.into(), states }).await;
+    let states: BTreeMap<&str, &IndexEntry> = entries.iter().map(|(key, entry)| (key.as_str(), &**entry)).collect();
+    file.write(bucket, &StoredIndex { index_version: INDEX_VERSION, rules: *RULES, source: SOURCE.into(), states }).await;
 }
 
 #[cfg(test)]

@@ -79,7 +79,7 @@ async fn reply(
     let lock = lock?;
     // A first deployment has only its lock at first. A state that cannot be read is no proof of a delete.
     let is_deleted = lock.is_none() && matches!(state_file::read_only(bucket, key).await, Ok(None));
-    let lock = lock.filter(|lock| Reading::of(&lock.body).is_of_a_teardown(clock.now(), lock.date));
+    let lock = lock.filter(|lock| Reading::parse(&lock.body).is_of_a_teardown(clock.now(), lock.date));
     // A teardown that runs is the more urgent news.
     if lock.is_none()
         && let Some(why) =
@@ -88,7 +88,7 @@ async fn reply(
         return Err(RunResult::InvalidRequest.because(format!("the stack is kept, but that may not last: {why}")));
     }
     let keeping = if lock.is_some() { Keeping::TooLate(keeping.kept().clone()) } else { keeping };
-    let answer = KeepAnswer { keeping, lock_owner: lock.map(|lock| HeldLock::of(&lock, clock.now()).owner) };
+    let answer = KeepAnswer { keeping, lock_owner: lock.map(|lock| HeldLock::from_object(&lock, clock.now()).owner) };
     Ok(KeepReply { answer, is_deleted })
 }
 

@@ -31,7 +31,7 @@ pub struct Held {
 /// `LockError` or `LockLost`.
 pub(crate) async fn acquire(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey, run: &Run) -> Result<Held> {
     let path = key.lock();
-    let (acquired, error) = drive(bucket, clock, &path, Acquire::new(Identity::of(run), clock.now())).await;
+    let (acquired, error) = drive(bucket, clock, &path, Acquire::new(Identity::from_run(run), clock.now())).await;
     match acquired {
         Acquired::Held { expires_at, acquired_by } => {
             if let AcquiredBy::TookOver { from } = &acquired_by {
@@ -85,7 +85,7 @@ async fn known_locks(bucket: &dyn Bucket, run: &Run) -> (Vec<StackKey>, Option<R
 }
 
 pub(crate) async fn renew(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey, run: &Run) -> (Renewed, Option<BucketError>) {
-    drive(bucket, clock, &key.lock(), Renew::new(Identity::of(run))).await
+    drive(bucket, clock, &key.lock(), Renew::new(Identity::from_run(run))).await
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -123,7 +123,7 @@ pub async fn renew_all(bucket: &dyn Bucket, clock: &dyn Clock, run: &Run) -> Res
 }
 
 pub(crate) async fn close(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey, run: &Run) -> Result<Closed> {
-    match drive(bucket, clock, &key.lock(), Close::new(Identity::of(run))).await {
+    match drive(bucket, clock, &key.lock(), Close::new(Identity::from_run(run))).await {
         (Closed::Failed(cause), error) => Err(lock_error("close", key, cause, error.as_ref())),
         (closed, _) => Ok(closed),
     }
@@ -147,7 +147,7 @@ pub async fn close_all(bucket: &dyn Bucket, clock: &dyn Clock, run: &Run) -> Res
 /// Releases the lock of `key` if this run holds it, open or closed. If it cannot, returns a warning: the lock expires by
 /// itself, so the run's result stays the same.
 pub async fn release(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey, run: &Run) -> Option<String> {
-    let (released, error) = drive(bucket, clock, &key.lock(), Release::new(Identity::of(run))).await;
+    let (released, error) = drive(bucket, clock, &key.lock(), Release::new(Identity::from_run(run))).await;
     match released {
         Released::Released | Released::Missing => None,
         Released::NotOurs => {
@@ -198,8 +198,8 @@ pub async fn read_fence(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey, 
     let asked = clock.now();
     let object = bucket.get(&key.lock()).await?;
     let at = ReadAt { asked, now: clock.now(), date: object.as_ref().and_then(|object| object.date) };
-    let reading = object.map(|object| Reading::of(&object.body));
-    Ok(fence(reading.as_ref(), &Identity::of(run), at))
+    let reading = object.map(|object| Reading::parse(&object.body));
+    Ok(fence(reading.as_ref(), &Identity::from_run(run), at))
 }
 
 fn name(key: &StackKey) -> String {

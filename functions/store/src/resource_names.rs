@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use ebb_engine::leftovers::{Entry, Kind, List, Lives};
 use ebb_engine::migrate;
-use ebb_model::request::resource_names::{Candidate, LeftoverNames, are_known, refuse_inherited_confirmation, resolve};
+use ebb_model::request::resource_names::{LeftoverNames, PossibleResource, are_known, refuse_inherited_confirmation, resolve};
 use ebb_model::request::split_id;
 use ebb_model::{Bucket, Result, Run};
 
@@ -19,13 +19,13 @@ const MAX_RECORDS: usize = 50;
 pub async fn with_exact_ids(bucket: &dyn Bucket, run: &Run) -> Result<Run> {
     if run.is_of_leftovers() {
         let list = leftovers::read(bucket, &run.key()).await.map_err(leftovers::unusable)?;
-        let candidates = of_list(bucket, run, &list).await?;
+        let candidates = candidates_in_list(bucket, run, &list).await?;
         if !are_known(run, &candidates) {
             refuse_inherited_confirmation(run, &candidates, &confirmed_earlier(bucket, run).await?)?;
         }
         return resolve(run, &candidates);
     }
-    let mut candidates = of_states(bucket, run).await?;
+    let mut candidates = candidates_in_states(bucket, run).await?;
     if !candidates.is_empty() && !are_known(run, &candidates) {
         add_settled(bucket, run, &mut candidates).await?;
     }
@@ -41,19 +41,19 @@ pub async fn record_keys(bucket: &dyn Bucket, run: &Run) -> Result<Vec<String>> 
 }
 
 /// The resources of the stack and its nested stacks.
-pub async fn of_states(bucket: &dyn Bucket, run: &Run) -> Result<Vec<Candidate>> {
+pub async fn candidates_in_states(bucket: &dyn Bucket, run: &Run) -> Result<Vec<PossibleResource>> {
     let mut candidates = Vec::new();
     // One after the other, because nothing has checked yet that all states fit into memory.
     for key in lock::tree(bucket, run).await? {
         for (stack, state) in tree::read(bucket, &[key]).await? {
-            candidates.extend(state.rows().map(|row| Candidate::of_row(&stack, &row)));
+            candidates.extend(state.rows().map(|row| PossibleResource::from_row(&stack, &row)));
         }
     }
     Ok(candidates)
 }
 
 /// The same request can be started again after a run that has taken some of its resources out of the state.
-async fn add_settled(bucket: &dyn Bucket, run: &Run, candidates: &mut Vec<Candidate>) -> Result<()> {
+async fn add_settled(bucket: &dyn Bucket, run: &Run, candidates: &mut Vec<PossibleResource>) -> Result<()> {
     let mut known: BTreeSet<String> = candidates.iter().map(|one| one.id.clone()).collect();
     let mut accepted = BTreeSet::new();
     for key in record_keys(bucket, run).await? {
@@ -71,7 +71,7 @@ async fn add_settled(bucket: &dyn Bucket, run: &Run, candidates: &mut Vec<Candid
         }
         for (id, row) in record.resources {
             if row.status.is_settled() && known.insert(id.clone()) {
-                candidates.push(Candidate {
+                candidates.push(PossibleResource {
                     id,
                     resource_type: row.resource_type,
                     construct_path: row.construct_path,
@@ -86,17 +86,23 @@ async fn add_settled(bucket: &dyn Bucket, run: &Run, candidates: &mut Vec<Candid
     }
     // The record of the run that settled one of these may be old and deleted. Its ID must not become the alias of another resource.
     for id in accepted.difference(&known).cloned() {
-        candidates.push(Candidate { id, resource_type: String::new(), construct_path: None, leftover: None, is_settled: true });
+        candidates.push(PossibleResource {
+            id,
+            resource_type: String::new(),
+            construct_path: None,
+            leftover: None,
+            is_settled: true,
+        });
     }
     Ok(())
 }
 
-pub(crate) async fn of_list(bucket: &dyn Bucket, run: &Run, list: &List) -> Result<Vec<Candidate>> {
+pub(crate) async fn candidates_in_list(bucket: &dyn Bucket, run: &Run, list: &List) -> Result<Vec<PossibleResource>> {
     let mut lives = Lives::default();
     saved_rows::read(bucket, &run.key(), &list.entries, &mut lives).await?;
     let candidate = |entry: &Entry| {
         let row = entry.row_in(&lives);
-        Candidate {
+        PossibleResource {
             id: format!("{}/{}", run.stack, row.logical_id),
             resource_type: row.resource_type,
             construct_path: entry.facts.construct_path.clone().or(row.construct_path),
@@ -108,14 +114,14 @@ pub(crate) async fn of_list(bucket: &dyn Bucket, run: &Run, list: &List) -> Resu
 }
 
 /// The leftovers that earlier runs for this stack have confirmed.
-async fn confirmed_earlier(bucket: &dyn Bucket, run: &Run) -> Result<Vec<Candidate>> {
+async fn confirmed_earlier(bucket: &dyn Bucket, run: &Run) -> Result<Vec<PossibleResource>> {
     let mut confirmed = Vec::new();
     for key in record_keys(bucket, run).await? {
         let record = bucket.get(&key).await?.and_then(|object| migrate::run_record(&object.body).ok());
         let Some(record) = record.filter(|record| !record.run.dry_run) else { continue };
         for (id, entry) in record.traces.listed.entries {
             if entry.is_confirmed_by(&record.run) {
-                confirmed.push(Candidate {
+                confirmed.push(PossibleResource {
                     id,
                     resource_type: entry.resource_type,
                     construct_path: entry.facts.construct_path,

@@ -72,7 +72,7 @@ mod tests {
     #[tokio::test]
     async fn clients_are_cached_by_role_run_and_region() {
         let clock = Arc::new(VirtualClock::starting_at(0));
-        let providers = AwsProviders::new(Arc::new(Sessions::of(SdkConfig::builder().build(), clock)), false, None);
+        let providers = AwsProviders::new(Arc::new(Sessions::from_config(SdkConfig::builder().build(), clock)), false, None);
         let run = crate::tests::bench::fixture().request.run;
         let target = |external_id: Option<&str>| Target {
             role_arn: "arn:aws:iam::210987654321:role/ebb-target".into(),

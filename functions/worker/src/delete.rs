@@ -17,7 +17,7 @@ use ebb_store::marks::retained::is_saved_meanwhile;
 use crate::fence::{LockFence, ReadOnly};
 use crate::holders::Holders;
 use crate::inventory::StoredInventory;
-use crate::outcome::{after, of_preflight, redacted, unavailable};
+use crate::outcome::{after, preflight_result, redacted, unavailable};
 use crate::polling::{Polling, SOFT_BUDGET};
 use crate::retained::{self, Retained};
 use crate::{Deps, cloudformation, key_use, leftover, protect_tag, row, taken_over};
@@ -83,7 +83,7 @@ impl Job<'_> {
 
         let ended = match task.owner {
             Some(OwnerQuestion::Only) => match self.check_protect_tag(subject).await {
-                Ok(()) => Some(of_preflight(self.blank(), &resource, Preflight::Clear)),
+                Ok(()) => Some(preflight_result(self.blank(), &resource, Preflight::Clear)),
                 Err(stop) => Some(*stop),
             },
             _ => self.check_resource(subject, &row, &bucket).await.err().map(|result| *result),
@@ -93,7 +93,7 @@ impl Job<'_> {
             // A doubt lets the rest of the stack go, so it must not hide a refusal such as that of a protect tag.
             (Some(Preflight::Refuses { reason: Code::Retained, .. }), Some(ended)) if is_refusal(&ended) => ended,
             // The other answers stay in the result, because the run may retain a key for them.
-            (Some(stop), ended) => of_preflight(ended.unwrap_or_else(|| self.blank()), &resource, stop),
+            (Some(stop), ended) => preflight_result(ended.unwrap_or_else(|| self.blank()), &resource, stop),
             (None, Some(ended)) => ended,
             (None, None) => {
                 self.check_saving(&row, &*bucket).await?;
@@ -225,9 +225,9 @@ impl Job<'_> {
         }
         let Subject { provider, resource, ctx } = subject;
         let check = leftover::Check { provider, bucket, ctx: &ctx, guardrails: &self.deps.guardrails };
-        match with_fence(Arc::new(ReadOnly), Box::pin(check.of(resource))).await {
+        match with_fence(Arc::new(ReadOnly), Box::pin(check.judge(resource))).await {
             Some(leftover::Stop { preflight, is_adopted }) => {
-                Err(Box::new(TaskResult { is_adopted, ..of_preflight(self.blank(), resource, preflight) }))
+                Err(Box::new(TaskResult { is_adopted, ..preflight_result(self.blank(), resource, preflight) }))
             }
             None => Ok(()),
         }
@@ -241,7 +241,7 @@ impl Job<'_> {
         let Subject { provider, resource, ctx } = subject;
         let check = protect_tag::check(provider, resource, &ctx, &self.deps.guardrails, self.task.is_preflight());
         match with_fence(Arc::new(ReadOnly), check).await {
-            Some(stop) if self.is_with_check() => Err(Box::new(of_preflight(self.blank(), resource, stop))),
+            Some(stop) if self.is_with_check() => Err(Box::new(preflight_result(self.blank(), resource, stop))),
             Some(stop) => Err(Box::new(protect_tag::instead_of_delete(self.blank(), resource, stop))),
             None => Ok(()),
         }
@@ -253,7 +253,7 @@ impl Job<'_> {
         }
         match with_fence(Arc::new(ReadOnly), taken_over::check(subject, self.task.own_since)).await {
             Preflight::Clear => Ok(()),
-            stop => Err(Box::new(of_preflight(self.blank(), subject.resource, stop))),
+            stop => Err(Box::new(preflight_result(self.blank(), subject.resource, stop))),
         }
     }
 
@@ -268,7 +268,7 @@ impl Job<'_> {
         // The planner would take a delete with a callback context for one that has begun, and would not check it again.
         let callback_context = bookmark.filter(|_| self.task.is_preflight()).map(CallbackContext::from);
         let blockers = redacted(blockers, resource);
-        let result = TaskResult { blockers, callback_context, ..of_preflight(self.blank(), resource, preflight) };
+        let result = TaskResult { blockers, callback_context, ..preflight_result(self.blank(), resource, preflight) };
         let result = with_fence(Arc::new(ReadOnly), plan::complete(result, provider, resource, &ctx)).await;
         // A reason tells of a protection that the delete would switch off. Only the planner knows whether a bound run's plan shows it.
         let is_clear = result.outcome == TaskOutcome::Checked(Preflight::Clear) && result.reason.is_none();

@@ -119,7 +119,7 @@ impl Holders<'_> {
             // Under another prefix, Ebb may be allowed to read only the states. Then it tears nothing down there.
             Err(error) if error.kind == BucketErrorKind::Denied && key.prefix != self.ctx.run.prefix => Some(false),
             lock => Some(lock.ok()?.is_some_and(|lock| {
-                let reading = Reading::of(&lock.body);
+                let reading = Reading::parse(&lock.body);
                 let started_at = if let Reading::Lock(info) = &reading { info.timestamp } else { None };
                 reading.is_of_a_teardown(self.ctx.clock.now(), lock.date)
                     && started_at.is_none_or(|at| holder.is_of_run_started_at(at))

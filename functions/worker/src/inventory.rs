@@ -48,7 +48,7 @@ impl<'a> StoredInventory<'a> {
         }
     }
 
-    async fn of_run(&self) -> Result<&OfRun, DeleteError> {
+    async fn read_run(&self) -> Result<&OfRun, DeleteError> {
         self.of_run.get_or_try_init(|| self.read_record()).await.map_err(unavailable)
     }
 
@@ -73,7 +73,7 @@ impl<'a> StoredInventory<'a> {
             physical_id: row.physical_id,
         };
         let mut all: Vec<Recorded> = record.resources.into_values().map(recorded).collect();
-        all.extend(self.going().await?.iter().filter_map(|row| of_row(row, Course::GoesWithOther)));
+        all.extend(self.going().await?.iter().filter_map(|row| recorded_row(row, Course::GoesWithOther)));
         Ok(OfRun { recorded: all, left_behind, blocked, stacks: record.stacks.into_keys().collect() })
     }
 
@@ -149,7 +149,7 @@ impl<'a> StoredInventory<'a> {
                 continue;
             }
             let doc = state_file::read_only(&*self.bucket, &StackKey::new(prefix, &listed.stack, region)).await?;
-            let is_it = |row: Row| of_row(&row, Course::Stays).is_some_and(|recorded| recorded.is(identity));
+            let is_it = |row: Row| recorded_row(&row, Course::Stays).is_some_and(|recorded| recorded.is(identity));
             if doc.is_some_and(|doc| doc.rows().any(is_it)) {
                 return Ok(Some(listed.stack.clone()));
             }
@@ -158,7 +158,7 @@ impl<'a> StoredInventory<'a> {
     }
 }
 
-fn of_row(row: &Row, course: Course) -> Option<Recorded> {
+fn recorded_row(row: &Row, course: Course) -> Option<Recorded> {
     Some(Recorded { resource_type: row.resource_type.clone(), physical_id: row.physical_id.clone()?, course })
 }
 
@@ -170,19 +170,19 @@ fn unavailable(error: RunError) -> DeleteError {
 #[async_trait]
 impl Inventory for StoredInventory<'_> {
     async fn recorded(&self) -> Result<&[Recorded], DeleteError> {
-        Ok(&self.of_run().await?.recorded)
+        Ok(&self.read_run().await?.recorded)
     }
 
     async fn left_behind(&self) -> Result<&[Identity], DeleteError> {
-        Ok(&self.of_run().await?.left_behind)
+        Ok(&self.read_run().await?.left_behind)
     }
 
     async fn blocked(&self) -> Result<&[Identity], DeleteError> {
-        Ok(&self.of_run().await?.blocked)
+        Ok(&self.read_run().await?.blocked)
     }
 
     async fn rows(&self) -> Result<&[Row], DeleteError> {
-        let stacks = &self.of_run().await?.stacks;
+        let stacks = &self.read_run().await?.stacks;
         Ok(self.rows.get_or_try_init(|| self.read_rows(stacks)).await.map_err(unavailable)?)
     }
 

@@ -97,7 +97,7 @@ impl From<Preflight> for Stop {
 
 impl Check<'_> {
     /// `None` if it is still left over.
-    pub(crate) async fn of(self, resource: &Resource) -> Option<Stop> {
+    pub(crate) async fn judge(self, resource: &Resource) -> Option<Stop> {
         let run = self.ctx.run;
         if let Err(refusal) = self.guardrails.check_options(&run.stack, &run.options) {
             return Some(stays(WhyEntryStays::new(Code::Guardrail, refusal.message)).into());
@@ -121,7 +121,7 @@ impl Check<'_> {
             (
                 None | Some(Stop { preflight: Preflight::Refuses { reason: Code::MissingAddress, .. }, .. }),
                 Some((part, whole)),
-            ) => self.of_part(&part, &whole, left_at).await.map(Stop::from),
+            ) => self.judge_part(&part, &whole, left_at).await.map(Stop::from),
             (standing, _) => standing,
         }
     }
@@ -140,7 +140,7 @@ impl Check<'_> {
     }
 
     /// A part stays with a whole that someone else has. It needs a proof of its own only if its whole has none.
-    async fn of_part(self, part: &Resource, whole: &Resource, left_at: Millis) -> Option<Preflight> {
+    async fn judge_part(self, part: &Resource, whole: &Resource, left_at: Millis) -> Option<Preflight> {
         let has_proof = match self.standing(whole, left_at).await.map(|stop| stop.preflight) {
             None => self.prove(whole).await.is_ok(),
             Some(Preflight::Refuses { reason: Code::RecordGone, .. }) => false,

@@ -20,7 +20,7 @@ pub(crate) fn unavailable(blank: TaskResult, error: &RunError) -> TaskResult {
 }
 
 /// The result of a delete, with the callback context for the next call.
-pub(crate) fn of_delete(
+pub(crate) fn delete_result(
     blank: TaskResult,
     resource: &Resource,
     answer: Result<Progress, DeleteError>,
@@ -63,7 +63,7 @@ pub(crate) fn redacted(mut blockers: Findings, resource: &Resource) -> Option<Fi
     Some(blockers).filter(|blockers| !blockers.is_empty())
 }
 
-pub(crate) fn of_preflight(blank: TaskResult, resource: &Resource, preflight: Preflight) -> TaskResult {
+pub(crate) fn preflight_result(blank: TaskResult, resource: &Resource, preflight: Preflight) -> TaskResult {
     let preflight = match preflight {
         Preflight::Clear => Preflight::Clear,
         Preflight::Refuses { reason, message } => Preflight::Refuses { reason, message: redact(&message, resource) },

@@ -10,7 +10,7 @@ use ebb_providers::with_fence;
 
 use crate::blockers;
 use crate::delete::Subject;
-use crate::outcome::of_delete;
+use crate::outcome::delete_result;
 use crate::redact::redact;
 
 /// After this time the worker returns, unless the planner allows a longer wait for a delete in progress.
@@ -44,11 +44,11 @@ impl Polling<'_> {
             if !self.is_read_only
                 && let Err(closed) = self.fence.check().await
             {
-                return of_delete(blank, resource, Err(closed), callback_context);
+                return delete_result(blank, resource, Err(closed), callback_context);
             }
             let (answer, next) = with_fence(self.fence.clone(), delete::delete(provider, resource, &ctx)).await;
             let Ok(Progress::InProgress { callback_delay, ref message, .. }) = answer else {
-                let result = of_delete(blank, resource, answer, next);
+                let result = delete_result(blank, resource, answer, next);
                 let blockers = blockers::after(&result.outcome, provider, resource, &ctx).await;
                 return TaskResult { blockers, ..result };
             };
@@ -57,7 +57,7 @@ impl Polling<'_> {
             }
             let Some(wait) = self.wait_for_next_call(&ctx, &next, callback_delay) else {
                 let last_error = last_error.filter(|_| next.error.is_none());
-                return TaskResult { last_error, ..of_delete(blank, resource, answer, next) };
+                return TaskResult { last_error, ..delete_result(blank, resource, answer, next) };
             };
             ctx.clock.sleep(wait).await;
             callback_context = next;

@@ -14,7 +14,7 @@ use ebb_model::provider::denial;
 use ebb_model::provider::standing::Tags;
 use ebb_model::{CallbackContext, Code, Context, DeleteError, ErrorKind, Preflight, Provider, RequestOption, Resource};
 
-use crate::outcome::{after, of_preflight};
+use crate::outcome::{after, preflight_result};
 
 /// The time until the next try after an error that can pass.
 const READ_AGAIN: u64 = 10_000;
@@ -29,7 +29,7 @@ struct Emptied<'a> {
 impl<'a> Emptied<'a> {
     fn by(resource: &'a Resource, ctx: &Context<'_>) -> Option<Self> {
         let Some(target) = ebb_catalog::helpers::emptied_target(&resource.resource_type, &resource.properties) else {
-            let kind = containers::of(&resource.resource_type, &resource.physical_id, ctx.run.options.delete_data)?;
+            let kind = containers::for_resource(&resource.resource_type, &resource.physical_id, ctx.run.options.delete_data)?;
             return Some(Emptied { container: Cow::Borrowed(resource), kind: Some(kind) });
         };
         let physical_id = resource.address(target.property).ok()??.to_owned();
@@ -148,7 +148,7 @@ fn gets_no_call(error: &DeleteError) -> bool {
 
 /// The result of a task that was to delete the resource, after [`check`] has stopped it.
 pub(crate) fn instead_of_delete(blank: TaskResult, resource: &Resource, stop: Preflight) -> TaskResult {
-    match of_preflight(blank.clone(), resource, stop).outcome {
+    match preflight_result(blank.clone(), resource, stop).outcome {
         TaskOutcome::Checked(Preflight::Refuses { reason, message }) => {
             // What a guarded resource needs stays with it.
             let outcome = if reason == Code::Guarded { TaskOutcome::Skipped } else { TaskOutcome::Failed };

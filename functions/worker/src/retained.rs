@@ -12,7 +12,7 @@ use crate::blockers::staying;
 use crate::fence::ReadOnly;
 use crate::holders::Holders;
 use crate::inventory::StoredInventory;
-use crate::outcome::{of_preflight, unavailable};
+use crate::outcome::{preflight_result, unavailable};
 
 pub(crate) struct Retained<'a> {
     pub(crate) run: &'a Run,
@@ -66,11 +66,11 @@ pub(crate) async fn check(retained: Retained<'_>, bucket: Arc<dyn Bucket>, deps:
                 is_adopted,
                 created_at,
                 blockers,
-                ..of_preflight(blank, &resource, Preflight::Clear)
+                ..preflight_result(blank, &resource, Preflight::Clear)
             };
             holders.add_other_copies(result, task, &key.stack, row).await
         }
-        Err(error) => of_preflight(blank, &resource, Preflight::Unknown { reason: error.reason, message: error.message }),
+        Err(error) => preflight_result(blank, &resource, Preflight::Unknown { reason: error.reason, message: error.message }),
     }
 }
 

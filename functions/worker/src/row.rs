@@ -97,7 +97,7 @@ pub(crate) fn check(blank: &TaskResult, row: &Row, key: &StackKey, run: &Run, de
     let fate = match deps.guardrails.check_options(&run.stack, &run.options) {
         // Ebb's administrator may have withdrawn `deleteRetained` since the run began.
         Err(_) if Fate::recorded(row).is_retained() => Fate::recorded(row),
-        _ => Fate::of(run, &key.stack, row),
+        _ => Fate::from_record(run, &key.stack, row),
     };
     match fate {
         Fate::Delete | Fate::Snapshot => {}

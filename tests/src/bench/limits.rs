@@ -58,7 +58,7 @@ fn stacks_of(stacks: usize, resource_type: &str, resources: usize) -> Result<Vec
 /// many resources are left.
 fn left(graphs: &[Graph], mut refuses: impl FnMut(Millis) -> Option<(Reason, Option<Millis>)>) -> Result<usize, RunError> {
     let begin = |graph| waves::begin(makespan::run(), graph, Default::default(), Vec::new(), 0);
-    let paths: Vec<CriticalPath> = graphs.iter().map(CriticalPath::of).collect();
+    let paths: Vec<CriticalPath> = graphs.iter().map(CriticalPath::from_graph).collect();
     let mut runs: Vec<_> = graphs.iter().map(|graph| (begin(graph), Vec::new(), 1)).collect();
     let mut events: BinaryHeap<_> = (0..graphs.len()).map(|n| Reverse((0, n))).collect();
     let mut left = 0;

@@ -66,7 +66,7 @@ pub fn measure() -> Result<Lock, Box<dyn std::error::Error>> {
 }
 
 async fn tear_down(lock: &mut Lock, cold: bool) -> Result<(), Failure> {
-    let setup = Setup::of(sample())?;
+    let setup = Setup::with_state(sample())?;
     let (bucket, run, services, keeper) = (&setup.bucket, &setup.run, &setup.services, setup.keeper());
 
     ebb_service::handlers::lock_keeper::handle(
@@ -143,7 +143,7 @@ pub(super) struct Setup {
 
 impl Setup {
     /// A run for the stack with this state.
-    pub(super) fn of(state: impl Into<Bytes>) -> Result<Self, Failure> {
+    pub(super) fn with_state(state: impl Into<Bytes>) -> Result<Self, Failure> {
         let clock = Arc::new(VirtualClock::starting_at(T));
         let memory = MemoryBucket::versioned(STATE, clock.clone());
         let bucket = Arc::new(FaultyBucket { memory, rules: RequestCounter::taking(S3_REQUEST) });

@@ -110,7 +110,7 @@ impl Teardown {
 
 /// Simulates a teardown with the planner's real code.
 pub fn ebb(graph: &Graph, takes: &[Millis], latencies: &Latencies) -> Result<Teardown, RunError> {
-    let critical_path = CriticalPath::of(graph);
+    let critical_path = CriticalPath::from_graph(graph);
     let mut record = waves::begin(run(), graph, Default::default(), Vec::new(), 0);
     let mut began: Vec<Option<Millis>> = vec![None; takes.len()];
     let index: std::collections::HashMap<&str, usize> =

@@ -76,7 +76,7 @@ fn one(shape: &'static str, doc: &StateDoc, resources: usize) -> Result<Row, Run
         graph_ms = graph_ms.min(start.elapsed().as_secs_f64() * 1000.0);
         let record = waves::begin(makespan::run(), &graph, BTreeMap::new(), Vec::new(), 1);
         let start = Instant::now();
-        let critical_path = CriticalPath::of(&graph);
+        let critical_path = CriticalPath::from_graph(&graph);
         let record = waves::advance(record, &graph, &critical_path, &[], PlanContext { now: 1, segment: 1, paused: false });
         let tasks = waves::tasks(&record, &graph, &critical_path);
         record_bytes = serde_json::to_vec(&record).map_or(0, |body| body.len());

@@ -21,7 +21,7 @@ pub(super) async fn measure(resources: usize) -> Result<(u64, u64, Millis), Fail
     let rows = planner::wide(resources, &mut fastrand::Rng::with_seed(7));
     let state = json!({"version": 11, "stackName": "OrdersApi", "region": "us-west-2", "resources": rows}).to_string();
     let size = state.len() as u64;
-    let setup = Setup::of(state)?;
+    let setup = Setup::with_state(state)?;
     ebb_service::handlers::lock_keeper::handle(
         KeeperRequest::Acquire { run: setup.run.clone(), execution: Default::default() },
         &setup.keeper(),

@@ -203,7 +203,7 @@ impl App {
                 results.clear();
                 for item in wave.items {
                     self.tear_down(&item.request).await?;
-                    results.push(StackResult::of(item.n, item.step, RunResult::Deleted, ""));
+                    results.push(StackResult::new(item.n, item.step, RunResult::Deleted, ""));
                 }
             }
         }

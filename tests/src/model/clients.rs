@@ -316,7 +316,7 @@ impl Scene {
             Action::Read(index) => {
                 let now = self.local(state, index);
                 let at = ReadAt { asked: now, now, date: Some(state.now) };
-                let reading = state.lock.as_ref().map(|lock| Reading::of(lock.to_json().as_bytes()));
+                let reading = state.lock.as_ref().map(|lock| Reading::parse(lock.to_json().as_bytes()));
                 state.ebbs[index].reads_left -= 1;
                 state.ebbs[index].open_until = match fence(reading.as_ref(), &self.ebb_identity(index), at) {
                     FenceView::Open { until } => Some(until),

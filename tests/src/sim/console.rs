@@ -40,7 +40,7 @@ pub(super) async fn ask<T: DeserializeOwned>(sim: &Arc<Sim>, question: &Question
 
 /// Empty if the execution sends none.
 pub(super) fn mail(sim: &Sim, arn: &str) -> String {
-    let finished = described(sim, arn).and_then(|execution| Finished::of(arn, execution));
+    let finished = described(sim, arn).and_then(|execution| Finished::from_execution(arn, execution));
     finished.and_then(|finished| notification(&finished, "ebb")).map(|mail| mail.text).unwrap_or_default()
 }
 

@@ -27,7 +27,7 @@ pub enum Kind {
 
 impl Kind {
     /// The state machine of this name.
-    pub fn of(name: &str) -> Result<Kind, String> {
+    pub fn from_name(name: &str) -> Result<Kind, String> {
         match name {
             "teardown" => Ok(Kind::Teardown),
             "segment" => Ok(Kind::Segment),

@@ -88,5 +88,5 @@ impl Host for SimHost {
 /// The state machine, name and input of a child execution.
 fn child(parameters: &Value) -> Result<(Kind, String, Value), RuntimeError> {
     let text = |name: &str| parameters[name].as_str().ok_or_else(|| format!("the child's {name} is no text"));
-    Ok((Kind::of(text("StateMachineArn")?)?, text("Name")?.to_owned(), parameters["Input"].clone()))
+    Ok((Kind::from_name(text("StateMachineArn")?)?, text("Name")?.to_owned(), parameters["Input"].clone()))
 }

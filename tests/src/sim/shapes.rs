@@ -271,7 +271,7 @@ fn rows(files: &[File]) -> Vec<Row> {
     }
     for file in files {
         let Some(resources) = file.state["resources"].as_object() else { continue };
-        let names = Names::of(resources);
+        let names = Names::from_resources(resources);
         for (id, row) in resources {
             let resource_type = row["resourceType"].as_str().unwrap_or_default();
             if resource_type == "AWS::CloudFormation::Stack" {
@@ -383,7 +383,7 @@ fn dependencies(row: &Value) -> impl Iterator<Item = &str> {
 struct Names<'a>(&'a Map<String, Value>);
 
 impl<'a> Names<'a> {
-    fn of(resources: &'a Map<String, Value>) -> Self {
+    fn from_resources(resources: &'a Map<String, Value>) -> Self {
         Names(resources)
     }
 

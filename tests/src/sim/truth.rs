@@ -31,7 +31,7 @@ struct Lock {
 }
 
 impl Lock {
-    fn of(body: Option<&[u8]>) -> Option<Lock> {
+    fn parse(body: Option<&[u8]>) -> Option<Lock> {
         body.and_then(|body| serde_json::from_slice(body).ok())
     }
 

@@ -99,7 +99,7 @@ impl<H: FaultRules> Bucket for FaultyBucket<H> {
         let object = self.send("GetObject", key, self.memory.get(key)).await?;
         let object = self.rules.seen(key, object);
         if let Some(length) = object.as_ref().map(|object| object.body.len()).filter(|length| *length > size::MAX_BYTES) {
-            return Err(BucketErrorKind::TooLarge.of("GetObject", key, "EntityTooLarge", size::too_large(length as u64)));
+            return Err(BucketErrorKind::TooLarge.error("GetObject", key, "EntityTooLarge", size::too_large(length as u64)));
         }
         self.rules.gives(key, object.as_ref().map_or(0, |object| object.body.len()));
         Ok(object)

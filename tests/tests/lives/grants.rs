@@ -11,7 +11,7 @@ fn deploy_grant(story: &mut Story, stack: &str, to: &Part) {
     story.deploy(stack, &[&role, &grant(&role, to)]);
 }
 
-fn of_previews() -> Value {
+fn grant_for_previews() -> Value {
     and(data(), "select", json!({"names": ["Preview*"]}))
 }
 
@@ -22,7 +22,7 @@ fn a_grant_retains_data_until_it_is_gone_and_then_tidy_deletes_it_after_its_time
         let mut story = Story::default();
         story.deploy("Preview1", &[&part, &control]);
         deploy_grant(&mut story, "Staging", &part);
-        story.sweep(of_previews());
+        story.sweep(grant_for_previews());
         story.is_gone(&[&control]);
         story.tidy_for_weeks(3);
         let output = story.tidy();
@@ -97,8 +97,8 @@ fn one_sweep_deletes_a_whole_preview_however_its_stacks_are_tied() {
                 "an import" => story.import_value(owner, reader, &sessions),
                 _ => {}
             }
-            let plan = story.sweep(and(of_previews(), "dryRun", true));
-            story.sweep(and(of_previews(), "plan", plan["sweepId"].clone()));
+            let plan = story.sweep(and(grant_for_previews(), "dryRun", true));
+            story.sweep(and(grant_for_previews(), "plan", plan["sweepId"].clone()));
             story.is_gone(&[&orders, &sessions]);
             story.check(!story.has_state(reader) && !story.has_state(owner), "both stacks end");
         }
@@ -113,7 +113,7 @@ fn the_grant_of_a_producer_counts_if_the_sweep_does_not_delete_it() {
     story.deploy("Preview1", &[&orders, &control]);
     deploy_grant(&mut story, "Staging", &orders);
     story.import_value("Preview1", "Staging", &role("StagingReader"));
-    story.sweep(of_previews());
+    story.sweep(grant_for_previews());
     story.stays(&[&orders]);
     story.is_gone(&[&control]);
 }
@@ -139,7 +139,7 @@ fn a_sweep_ignores_the_grant_of_a_producer_only_if_it_can_delete_that() {
         if let Some(part) = protected {
             story.protect(part);
         }
-        story.sweep(of_previews());
+        story.sweep(grant_for_previews());
         story.check(!story.has_state("PreviewWeb") && !story.has_state("Preview5"), "the importers are deleted");
         story.check(
             [story.exists(&orders), story.has_state("PreviewCore")] == [protected.is_some(); 2],
@@ -159,7 +159,7 @@ fn a_bound_sweep_does_not_count_on_a_stack_that_is_beyond_the_plan() {
         if has_import {
             story.import_value("PreviewWeb", "PreviewCore", &sessions);
         }
-        let request = and(of_previews(), "removeProtection", true);
+        let request = and(grant_for_previews(), "removeProtection", true);
         let plan = story.sweep(and(request.clone(), "dryRun", true));
         if is_beyond {
             story.protect(&sessions);

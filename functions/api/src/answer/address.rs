@@ -9,7 +9,7 @@ use serde_json::Value;
 
 /// An object in a state bucket of the account that sent an event.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Address {
+pub struct AnswerAddress {
     /// The sender, as EventBridge names it. The role and the bucket must belong to it.
     pub account: String,
     pub target: Target,
@@ -20,9 +20,9 @@ pub struct Address {
     pub key: String,
 }
 
-impl Address {
+impl AnswerAddress {
     /// The address in an execution's input. `None` unless an event asks for an answer through an allowed role of its own account.
-    pub fn of(input: &str, guardrails: &Guardrails) -> Option<Address> {
+    pub fn from_input(input: &str, guardrails: &Guardrails) -> Option<AnswerAddress> {
         let input: Value = serde_json::from_str(input).ok()?;
         let (account, request) = (input["requestedBy"].as_str()?, &input["request"]);
         let id = request["answerId"].as_str().filter(|id| is_run_id(id))?;
@@ -30,7 +30,7 @@ impl Address {
         let role = &request["target"];
         let target = Target { role_arn: text(&role["roleArn"])?, external_id: text(&role["externalId"]) };
         check_target("", &target).and_then(|()| guardrails.check_target(Some(&target))).ok()?;
-        (account_of_role(&target.role_arn) == account).then(|| Address {
+        (account_of_role(&target.role_arn) == account).then(|| AnswerAddress {
             account: account.to_owned(),
             target,
             bucket: text(&request["bucket"]).filter(|name| is_bucket_name(name)),

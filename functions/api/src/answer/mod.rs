@@ -5,7 +5,7 @@ mod address;
 #[cfg(test)]
 mod tests;
 
-pub use address::Address;
+pub use address::AnswerAddress;
 use ebb_engine::RunOutput;
 use ebb_model::{Millis, Result, Run, json, run_id};
 use serde::{Deserialize, Serialize};
@@ -52,15 +52,19 @@ pub enum Unreadable {
 impl Answer {
     pub fn accepted(run: &Run) -> Answer {
         let run_record = Some(run.key().run_record(&run.run_id));
-        Answer { run_record, ..Answer::of(&run.execution) }
+        Answer { run_record, ..Answer::for_execution(&run.execution) }
     }
 
     pub fn ended(finished: &Finished) -> Answer {
-        let objection = ObjectionAnswer::of(finished);
-        Answer { output: objection.is_none().then(|| teardown_output(finished)), objection, ..Answer::of(&finished.execution) }
+        let objection = ObjectionAnswer::from_finished(finished);
+        Answer {
+            output: objection.is_none().then(|| teardown_output(finished)),
+            objection,
+            ..Answer::for_execution(&finished.execution)
+        }
     }
 
-    fn of(execution: &str) -> Answer {
+    fn for_execution(execution: &str) -> Answer {
         let execution = execution.to_owned();
         Answer { form_version: Some(VERSION), version: FIRST_VERSION, execution, run_record: None, output: None, objection: None }
     }

@@ -18,10 +18,10 @@ fn event(sender: &str, changes: &Value) -> String {
     json!({"requestedBy": sender, "request": request}).to_string()
 }
 
-fn address(input: &str) -> Option<Address> {
+fn address(input: &str) -> Option<AnswerAddress> {
     let variables = [("EBB_APP", "ebb"), ("EBB_ALLOWED_TARGET_ROLES", "arn:aws:iam::*:role/ebb-target")];
     let var = |name: &str| variables.iter().find(|(known, _)| *known == name).map(|(_, value)| (*value).to_owned());
-    Address::of(input, &Guardrails::from_vars(var).unwrap())
+    AnswerAddress::from_input(input, &Guardrails::from_vars(var).unwrap())
 }
 
 fn finished(status: &str, cause: &Value) -> Finished {
@@ -33,7 +33,7 @@ fn finished(status: &str, cause: &Value) -> Finished {
 fn an_invalid_request_still_has_an_address() {
     let input = event(SENDER, &json!({"confirm": 1, "dry_run": true, "bucket": "team-state", "region": "../x"}));
     assert!(Request::parse(&input).is_err());
-    let Address { account, target, bucket, region, key } = address(&input).unwrap();
+    let AnswerAddress { account, target, bucket, region, key } = address(&input).unwrap();
     assert_eq!((account.as_str(), bucket.as_deref(), region), (SENDER, Some("team-state"), None));
     assert_eq!((key, target.external_id.as_deref()), (format!("ebb/answers/{ID}.json"), Some("orders-team")));
 }

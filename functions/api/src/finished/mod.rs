@@ -27,7 +27,7 @@ pub struct Finished {
 
 impl Finished {
     /// `None` if Step Functions does not know the end yet.
-    pub fn of(execution_arn: &str, execution: Execution) -> Option<Self> {
+    pub fn from_execution(execution_arn: &str, execution: Execution) -> Option<Self> {
         let Execution { input, started_at, end, .. } = execution;
         let ebb_model::End { status, output, error, cause } = end?;
         Some(Finished { execution: execution_arn.to_owned(), status, input, output, error, cause, started_at })

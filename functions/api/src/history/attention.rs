@@ -33,7 +33,7 @@ pub enum Attention {
 impl Attention {
     /// What the end of a failed teardown says by itself. A guardrail or a keep has done what someone wants. So has a new deployment
     /// or a plan, if a sweep meets it: that does not count it as a failure either.
-    pub fn of_failure(execution: &str, output: &RunOutput) -> Attention {
+    pub fn after_failure(execution: &str, output: &RunOutput) -> Attention {
         let is_of_sweep = ExecutionArn::parse(execution).is_some_and(|arn| NameInSweep::parse(arn.name).is_some());
         match output.refusal.filter(|_| output.result.is_refusal()) {
             Some(refusal) if refusal.is_guardrail() || refusal == Refusal::Kept => Attention::Spared,
@@ -111,7 +111,7 @@ fn has_swept_again(later: &HistoryRun, run: &HistoryRun) -> bool {
 impl HistoryRun {
     /// Of these `runs` of a stack, the last one that has met the lock of another stack. It counts for a failure that has begun at
     /// `since`, unless it had ended by then. That can be the failure itself.
-    pub fn last_beside_lock<'a>(runs: impl Iterator<Item = &'a HistoryRun>, since: Millis) -> Option<&'a HistoryRun> {
+    pub fn last_that_met_other_lock<'a>(runs: impl Iterator<Item = &'a HistoryRun>, since: Millis) -> Option<&'a HistoryRun> {
         runs.filter(|run| run.ended_at >= Some(since) && run.has_met_other_lock()).max_by_key(|run| run.ended_at)
     }
 

@@ -84,6 +84,7 @@ impl HistoryFilter {
 
 /// A sweep does not count it as a failure that a stack is meant to stay.
 fn has_failed(run: &HistoryRun) -> bool {
-    let is_spared = run.output.as_ref().is_some_and(|output| Attention::of_failure(&run.execution, output) == Attention::Spared);
+    let is_spared =
+        run.output.as_ref().is_some_and(|output| Attention::after_failure(&run.execution, output) == Attention::Spared);
     run.attention.is_some() && !(is_spared && matches!(run.started_by, Some(StartedBy::Sweep { .. })))
 }

@@ -68,8 +68,8 @@ impl HistoryRun {
 
     /// `None` while it runs.
     pub fn outcome(&self) -> Option<Outcome> {
-        let of_output = self.output.as_ref().map(|output| Outcome::of_teardown(output, &self.request, &self.execution));
-        of_output.or(self.result.map(|result| Outcome::of_result(result, None, false)))
+        let of_output = self.output.as_ref().map(|output| Outcome::from_teardown(output, &self.request, &self.execution));
+        of_output.or(self.result.map(|result| Outcome::from_result(result, None, false)))
     }
 
     /// How it ended, for people. For a refusal or a failure, `summary` has a code, which programs read.

@@ -61,7 +61,7 @@ impl Position {
     /// Later than any end, and exact in JSON.
     pub(crate) const RUNNING: Millis = (1 << 53) - 1;
 
-    pub fn of(execution: &str, ended_at: Option<Millis>) -> Position {
+    pub fn new(execution: &str, ended_at: Option<Millis>) -> Position {
         Position { at: ended_at.unwrap_or(Position::RUNNING), execution: execution.to_owned() }
     }
 }
@@ -277,7 +277,7 @@ impl History {
 
     /// The runs that `filter` shows, each failure with what has become of it.
     pub fn shown(mut self, filter: &HistoryFilter) -> Shown {
-        self.runs.sort_by_cached_key(|run| Reverse(Position::of(&run.execution, run.ended_at)));
+        self.runs.sort_by_cached_key(|run| Reverse(Position::new(&run.execution, run.ended_at)));
         attention::settle(&mut self.runs);
         name_sweeps(&mut self.runs);
         let mut runs = Vec::from_iter(self.runs.into_iter().filter(|run| filter.shows(run)).map(|run| filter.narrow(run)));

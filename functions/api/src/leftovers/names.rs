@@ -17,7 +17,7 @@ impl Leftover {
         }
         let mut all = Vec::new();
         for (stack, entry) in entries {
-            let name = names.entry(stack.clone()).or_default().of(&stack.stack, &entry.id);
+            let name = names.entry(stack.clone()).or_default().short_name(&stack.stack, &entry.id);
             // An entry of another deployment can have the same ID and another path.
             let is_own = entry.named().answers_to(&stack.stack, &name);
             let short_name = (is_own && name != entry.named().name(&stack.stack)).then_some(name);

@@ -202,9 +202,9 @@ impl HeldLock {
         !self.is_expired && self.expires_at.is_none()
     }
 
-    pub fn of(object: &Object, now: Millis) -> HeldLock {
+    pub fn from_object(object: &Object, now: Millis) -> HeldLock {
         let etag = object.etag.clone();
-        let Reading::Lock(lock) = Reading::of(&object.body) else { return HeldLock { etag, ..HeldLock::default() } };
+        let Reading::Lock(lock) = Reading::parse(&object.body) else { return HeldLock { etag, ..HeldLock::default() } };
         HeldLock {
             since: lock.timestamp,
             expires_at: lock.expires_at,

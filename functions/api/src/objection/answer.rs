@@ -70,7 +70,7 @@ impl ObjectionAnswer {
     }
 
     /// `None` for a teardown, and for an objection that Ebb has refused.
-    pub fn of(finished: &Finished) -> Option<Self> {
+    pub fn from_finished(finished: &Finished) -> Option<Self> {
         let output: Value = serde_json::from_str(finished.output.as_deref()?).ok()?;
         Self::deserialize(output.get(FIELD)?).ok()
     }

@@ -70,7 +70,7 @@ pub enum Awaited {
 }
 
 impl ResourceWait {
-    fn of(row: &ResourceRecord) -> Option<ResourceWait> {
+    fn from_row(row: &ResourceRecord) -> Option<ResourceWait> {
         if row.is_being_deleted() && matches!(row.last_call, Some(LastCall::Waits { .. })) {
             return Some(ResourceWait { awaited: Awaited::EndOfUse, until: None });
         }
@@ -104,7 +104,7 @@ const MAX_WHY: usize = 200;
 
 impl RunProgress {
     /// `graph` has the resources that the states still record.
-    pub fn of(record: &RunRecord, graph: Option<&Graph>, now: Millis) -> RunProgress {
+    pub fn from_record(record: &RunRecord, graph: Option<&Graph>, now: Millis) -> RunProgress {
         let spent = |row: &ResourceRecord| match row.started_at {
             0 => None,
             started if row.is_being_deleted() => Some(now.saturating_sub(started)),
@@ -121,14 +121,14 @@ impl RunProgress {
             ms: spent(row),
             is_guarded: row.guard().is_some(),
             why: why(row).map(|why| text::brief(why, MAX_WHY)),
-            wait: ResourceWait::of(row),
+            wait: ResourceWait::from_row(row),
         };
         let left_ms = graph.map(|graph| {
             let row = |node: usize| record.resources.get(graph.nodes()[node].id.as_str());
             let seconds = |node: usize| row(node).and_then(spent).map_or(0.0, |ms| ms as f64 / 1000.0);
             (CriticalPath::left_of_run(graph, record, now, seconds) * 1000.0) as Millis
         });
-        let effects = if record.run.dry_run { plan::of(record) } else { Vec::new() };
+        let effects = if record.run.dry_run { plan::effects_in_record(record) } else { Vec::new() };
         RunProgress {
             resources: record.resources.iter().filter(|(_, row)| !record.has_found_gone(row)).map(resource).collect(),
             left_ms,

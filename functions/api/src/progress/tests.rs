@@ -15,14 +15,15 @@ const MINUTE: Millis = 60_000;
 /// The wait of a resource of this type after its first task has answered `result`.
 fn wait_after(resource_type: &str, result: TaskResult) -> (Option<ResourceWait>, Option<String>) {
     let graph = graph(json!([["A", resource_type]]));
-    let (path, context) = (CriticalPath::of(&graph), PlanContext { now: START, segment: 1, paused: false });
+    let (path, context) = (CriticalPath::from_graph(&graph), PlanContext { now: START, segment: 1, paused: false });
     let record = waves::begin(Run { stack: "S".into(), ..Run::default() }, &graph, BTreeMap::new(), Vec::new(), START);
     let record = waves::advance(record, &graph, &path, &[], context);
     let checked = TaskResult::new("S/A", record.step, TaskOutcome::Checked(Preflight::Clear));
     let is_for_queue = resource_type == "AWS::SQS::Queue";
     let record = if is_for_queue { waves::advance(record, &graph, &path, &[checked], context) } else { record };
     let result = TaskResult { id: "S/A".into(), step: record.step, message: Some("why".into()), ..result };
-    let resource = RunProgress::of(&waves::advance(record, &graph, &path, &[result], context), None, START).resources.remove(0);
+    let resource =
+        RunProgress::from_record(&waves::advance(record, &graph, &path, &[result], context), None, START).resources.remove(0);
     (resource.wait, resource.why)
 }
 
@@ -68,7 +69,8 @@ fn the_interfaces_of_a_deleted_function_count_until_their_twenty_minutes_are_ove
     let function = record.resources.get_mut("S/Fn").unwrap();
     (function.foreseen.leaves_interfaces, function.status, function.started_at) = (true, Status::Deleted, START);
     let rest = graph(json!([subnet]));
-    let minutes_left = |after: Millis| RunProgress::of(&record, Some(&rest), START + after * MINUTE).left_ms.unwrap() / MINUTE;
+    let minutes_left =
+        |after: Millis| RunProgress::from_record(&record, Some(&rest), START + after * MINUTE).left_ms.unwrap() / MINUTE;
     assert_eq!([0, 15, 25].map(minutes_left), [20, 5, 0]);
 }
 
@@ -77,7 +79,7 @@ fn nothing_is_called_retained_while_the_first_wave_can_still_change_that() {
     let graph = graph(json!([["Key", "AWS::KMS::Key"], ["Queue", "AWS::SQS::Queue"]]));
     let mut record = waves::begin(Run::default(), &graph, BTreeMap::new(), Vec::new(), START);
     record.resources.get_mut("S/Key").unwrap().status = Status::Retained;
-    assert_eq!(RunProgress::of(&record, None, START).resources[0].status, Status::Waiting);
+    assert_eq!(RunProgress::from_record(&record, None, START).resources[0].status, Status::Waiting);
     record.resources.get_mut("S/Queue").unwrap().status = Status::Deleted;
-    assert_eq!(RunProgress::of(&record, None, START).resources[0].status, Status::Retained);
+    assert_eq!(RunProgress::from_record(&record, None, START).resources[0].status, Status::Retained);
 }

@@ -21,7 +21,7 @@ pub enum Starts {
 
 impl Starts {
     /// The machine for which an input was written. Only a sweep has a name or chooses stacks.
-    pub fn of(input: &str) -> Starts {
+    pub fn from_input(input: &str) -> Starts {
         let input: Value = serde_json::from_str(input).unwrap_or_default();
         let request = input.get("request").unwrap_or(&input);
         let has = |field: &str| request.get(field).is_some();
@@ -81,7 +81,7 @@ pub struct Settings {
 }
 
 impl Settings {
-    pub fn of(definition: &Definition) -> Settings {
+    pub fn from_definition(definition: &Definition) -> Settings {
         let mut input: Value = serde_json::from_str(&definition.input).unwrap_or_default();
         Stamp::remove_from(&mut input);
         hide_ids(&mut input);
@@ -203,7 +203,7 @@ mod tests {
             let select = json!({"tags": {"external": "yes"}});
             json!({"request": {"externalID": id, "target": {"externalId": id}, "accounts": [{"externalId": id}], "select": select}})
         };
-        let of = |input: String| Settings::of(&Definition { input, ..Definition::default() }).input;
+        let of = |input: String| Settings::from_definition(&Definition { input, ..Definition::default() }).input;
         assert_eq!(of(with("hunter2").to_string()), with("<external ID>"));
         assert_eq!(of("{externalId: hunter2}".to_owned()), json!(null));
     }
@@ -217,7 +217,7 @@ mod tests {
             (r#"{"noticeHours": 24, "request": {"name": "due"}}"#, Starts::Sweep),
             ("{name: due}", Starts::Teardown),
         ] {
-            assert_eq!(Starts::of(input), starts, "{input}");
+            assert_eq!(Starts::from_input(input), starts, "{input}");
         }
     }
 }

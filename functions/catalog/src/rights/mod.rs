@@ -56,7 +56,7 @@ struct Placement<'a> {
 /// delete, and for an unknown or a third party's type, for which it uses the worker's own rights.
 pub fn delete_role(name: &str) -> Option<u8> {
     handler_actions(name)?;
-    roles::of(name)
+    roles::role_for_type(name)
 }
 
 pub(crate) fn policies() -> DeletePolicies {

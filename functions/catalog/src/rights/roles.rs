@@ -21,7 +21,7 @@ static COMMITTED: LazyLock<Roles> = LazyLock::new(|| {
 /// It takes the whole registry to make this, so a deployed function never does.
 static ALL: LazyLock<Roles> = LazyLock::new(|| with_new_types(&COMMITTED));
 
-pub(super) fn of(name: &str) -> Option<u8> {
+pub(super) fn role_for_type(name: &str) -> Option<u8> {
     COMMITTED.get(name).or_else(|| ALL.get(name)).copied()
 }
 

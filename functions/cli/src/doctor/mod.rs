@@ -27,7 +27,7 @@ const ACCOUNT_HELP: &str = "The account whose state bucket to check. Ebb's own i
 
 #[derive(clap::Args)]
 #[command(mut_arg("account", |flag| flag.help(ACCOUNT_HELP)))]
-pub(crate) struct Args {
+pub(crate) struct DoctorArgs {
     /// Also make a stack of four free resources, let Ebb tear it down, and check that they are gone
     #[arg(long)]
     teardown: bool,
@@ -107,7 +107,7 @@ impl Findings<'_> {
 }
 
 /// Exits with 1 if a check fails. Warnings do not count.
-pub(crate) async fn doctor(args: &Args, global: &Global, screen: &Screen) -> Result<ExitCode> {
+pub(crate) async fn doctor(args: &DoctorArgs, global: &Global, screen: &Screen) -> Result<ExitCode> {
     let mut findings = Findings { screen, all: Vec::new() };
     args.place.without_account().check()?;
     let route = until_ctrl_c(Route::find(global, args.answer_timeout)).await?;
@@ -140,7 +140,7 @@ pub(crate) async fn doctor(args: &Args, global: &Global, screen: &Screen) -> Res
         0 => (0, format!("all checks passed{warned}")),
         _ => (1, format!("{} failed", count(failed, "check"))),
     };
-    screen.heading(Tone::of(code), sentence(&message));
+    screen.heading(Tone::for_exit_code(code), sentence(&message));
     if !args.teardown && failed == 0 && states.is_some() {
         screen.text("", "To test a real teardown, add --teardown. It creates a small, free stack and lets Ebb delete it.");
     }
@@ -158,7 +158,7 @@ enum States {
 }
 
 /// From another account, one dry run proves the bus, the role, the bucket and the way back.
-async fn check_answer(args: &Args, route: &Route, findings: &mut Findings<'_>) -> Result<Option<States>> {
+async fn check_answer(args: &DoctorArgs, route: &Route, findings: &mut Findings<'_>) -> Result<Option<States>> {
     let mut request = json!({"stack": name::new(&args.stack_prefix), RequestOption::IfExists.field(): true});
     set_place(&mut request, &args.place.without_account());
     route.complete(&mut request, &args.place)?;

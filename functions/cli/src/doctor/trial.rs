@@ -13,7 +13,7 @@ use futures::FutureExt;
 use serde_json::{Map, Value, json};
 
 use super::samples::{GRANT, SAMPLES, Sample, Samples};
-use super::{Args, Findings, Health, States, name};
+use super::{DoctorArgs, Findings, Health, States, name};
 use crate::advice::with_flags;
 use crate::bucket::OwnBucket;
 use crate::error::{Error, Result, until_ctrl_c};
@@ -26,7 +26,7 @@ use crate::{aws, clock};
 const DISAPPEARS: Millis = 75_000;
 const CHECK: &str = "teardown";
 
-pub(super) async fn run(args: &Args, ebb: Ebb, route: &Route, states: &States, findings: &mut Findings<'_>) -> Result<()> {
+pub(super) async fn run(args: &DoctorArgs, ebb: Ebb, route: &Route, states: &States, findings: &mut Findings<'_>) -> Result<()> {
     let (screen, is_interrupted) = (findings.screen, Cell::new(false));
     let stack = match route {
         Route::Direct(app) if args.stack_prefix == name::DEFAULT_PREFIX => {
@@ -71,7 +71,7 @@ struct Trial<'a> {
 impl<'a> Trial<'a> {
     async fn new(
         stack: String,
-        args: &Args,
+        args: &DoctorArgs,
         ebb: Ebb,
         route: &'a Route,
         states: &States,
@@ -85,7 +85,7 @@ impl<'a> Trial<'a> {
         let (bucket, prefix) = match states {
             States::Known { bucket, region, prefix } => (OwnBucket::new(config, bucket, region, account, GRANT), prefix.clone()),
             States::OfSender => {
-                let bucket = OwnBucket::of_states(config, account, place.bucket, region, GRANT).await?.swap_remove(0);
+                let bucket = OwnBucket::find_state_buckets(config, account, place.bucket, region, GRANT).await?.swap_remove(0);
                 (bucket, place.prefix.unwrap_or_else(|| "cdkd".to_owned()))
             }
         };
@@ -146,7 +146,7 @@ impl<'a> Trial<'a> {
     }
 
     fn check_interrupt(&self) -> Result<()> {
-        if self.is_interrupted.get() { Err(Error::of(RunResult::Interrupted, "interrupted")) } else { Ok(()) }
+        if self.is_interrupted.get() { Err(Error::from_result(RunResult::Interrupted, "interrupted")) } else { Ok(()) }
     }
 
     async fn make(&mut self) -> Result<()> {

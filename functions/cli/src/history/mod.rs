@@ -25,7 +25,7 @@ use crate::{advice, clock, find, times};
 // The history is read in Ebb's own account, so it needs no role.
 #[command(mut_arg("role_name", |flag| flag.hide(true)), mut_arg("external_id", |flag| flag.hide(true)))]
 #[command(mut_arg("stack_region", |flag| flag.help("Only stacks in this region")))]
-pub(crate) struct Args {
+pub(crate) struct HistoryArgs {
     /// Stacks as in `ebb list`, a sweep, the ID of a run, or the name or ARN of an execution [default: all]
     #[arg(value_name = "STACK")]
     name: Option<String>,
@@ -43,7 +43,7 @@ pub(crate) struct Args {
 }
 
 /// Exits with 0 also if runs have failed.
-pub(crate) async fn history(args: &Args, app: &App, screen: &Screen) -> Result<ExitCode> {
+pub(crate) async fn history(args: &HistoryArgs, app: &App, screen: &Screen) -> Result<ExitCode> {
     let busy = screen.busy("Reading the executions");
     let filter = filter(args, app).await?;
     let (mut history, mut pace) = (History::default(), Pace::new());
@@ -70,7 +70,7 @@ pub(crate) async fn history(args: &Args, app: &App, screen: &Screen) -> Result<E
     Ok(0)
 }
 
-async fn filter(args: &Args, app: &App) -> Result<HistoryFilter> {
+async fn filter(args: &HistoryArgs, app: &App) -> Result<HistoryFilter> {
     let place = args.at.place.without_account();
     place.check()?;
     let role = place.target.as_ref().map(|target| account_of_role(&target.role_arn));
@@ -97,9 +97,10 @@ async fn filter(args: &Args, app: &App) -> Result<HistoryFilter> {
             dry_runs: args.plans || execution.request["dryRun"] == true,
             ..filter
         }),
-        None if is_run_id(name) || name.starts_with("arn:") => {
-            Err(Error::of(RunResult::StackNotFound, format!("no run of the last 90 days has the ID {name}: check --region")))
-        }
+        None if is_run_id(name) || name.starts_with("arn:") => Err(Error::from_result(
+            RunResult::StackNotFound,
+            format!("no run of the last 90 days has the ID {name}: check --region"),
+        )),
         None => Ok(filter),
     }
 }

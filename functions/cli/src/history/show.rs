@@ -21,7 +21,7 @@ use crate::leftovers::calls;
 use crate::problems::{self, Places, Problem};
 use crate::screen::{Screen, Tone};
 use crate::sweep::SweepInput;
-use crate::table::{Kind, Status, Table};
+use crate::table::{ColumnKind, Status, Table};
 use crate::{advice, clock, schedule};
 
 /// Step Functions stores an execution so many days after its end.
@@ -83,12 +83,12 @@ fn table(runs: &[HistoryRun], screen: &Screen) {
     let is_narrow = has_both_columns && screen.width() < WIDE_TERMINAL && !screen.is_verbose;
     let ended = if is_narrow { clock::ago } else { clock::when };
     Table::new(runs)
-        .column(Kind::Name, "STACK", |run| Some(name(run)))
-        .column(Kind::Place, "REGION", |run| run.stack.as_ref()?.region.clone())
-        .column(Kind::Fact, "ACCOUNT", |run| Some(accounts(run)))
-        .column(Kind::Fact, "ENDED", |run| run.ended_at.map(ended))
-        .column(if screen.is_verbose { Kind::Fact } else { Kind::Extra }, "STARTED BY", HistoryRun::starter)
-        .column(Kind::Fact, "RUN", |run| screen.is_verbose.then(|| run.run_id.clone()))
+        .column(ColumnKind::Name, "STACK", |run| Some(name(run)))
+        .column(ColumnKind::Place, "REGION", |run| run.stack.as_ref()?.region.clone())
+        .column(ColumnKind::Fact, "ACCOUNT", |run| Some(accounts(run)))
+        .column(ColumnKind::Fact, "ENDED", |run| run.ended_at.map(ended))
+        .column(if screen.is_verbose { ColumnKind::Fact } else { ColumnKind::Extra }, "STARTED BY", HistoryRun::starter)
+        .column(ColumnKind::Fact, "RUN", |run| screen.is_verbose.then(|| run.run_id.clone()))
         .print(&count(runs.len(), "run"), "RESULT", |run| result(run, screen), screen);
 }
 
@@ -154,7 +154,7 @@ fn failures(runs: &[HistoryRun], filter: &HistoryFilter, ebb: &Ebb, screen: &Scr
     }
     let example = open.iter().find_map(|run| run.stack.as_ref().map(|at| &at.stack).or(run.sweep.as_ref()));
     if let Some(example) = example.filter(|_| !has_commands) {
-        screen.command("To see the commands that help, name a stack or a sweep", &ebb.write(Verb::History.of(example)));
+        screen.command("To see the commands that help, name a stack or a sweep", &ebb.write(Verb::History.with_name(example)));
     }
 }
 
@@ -162,7 +162,7 @@ fn failures(runs: &[HistoryRun], filter: &HistoryFilter, ebb: &Ebb, screen: &Scr
 fn show_calls(runs: &[HistoryRun], ebb: &Ebb, screen: &Screen) {
     let mut all: Vec<(StuckLeftover, Call)> = Vec::new();
     for run in runs.iter().filter(|run| !run.stuck.is_empty()) {
-        let commands = Commands::of_input(ebb.clone(), &run.request.to_string(), &run.execution, run.started_at);
+        let commands = Commands::from_input(ebb.clone(), &run.request.to_string(), &run.execution, run.started_at);
         for left in &run.stuck {
             if all.iter().all(|(known, _)| (&known.id, &known.account) != (&left.id, &left.account)) {
                 all.push((left.clone(), commands.as_ref().map(|commands| commands.for_stuck(left)).unwrap_or_default()));
@@ -178,7 +178,7 @@ fn place(stack: &StackAt) -> [&str; 2] {
 
 fn place_of(stack: &StackAt, places: Places) -> String {
     let [region, account] = place(stack);
-    places.of(region, account)
+    places.suffix(region, account)
 }
 
 fn about(left: &LeftStack, places: Places) -> Problem {
@@ -266,7 +266,7 @@ fn view(run: &HistoryRun, runs: &[HistoryRun], ebb: &Ebb, length: Length) -> Opt
 }
 
 fn teardown_end<'a>(run: &'a HistoryRun, runs: &[HistoryRun], ebb: &'a Ebb) -> Option<TeardownEnd<'a>> {
-    let later = later_run_beside_lock(run, runs);
+    let later = later_run_that_met_other_lock(run, runs);
     let mut end = TeardownEnd::new(run.output.as_deref()?, &for_others(&run.request), &run.execution, ebb);
     end.situation.reader.occasion = Occasion::History;
     // A later run that needs attention has its own commands.
@@ -276,15 +276,15 @@ fn teardown_end<'a>(run: &'a HistoryRun, runs: &[HistoryRun], ebb: &'a Ebb) -> O
     Some(end)
 }
 
-fn later_run_beside_lock<'a>(run: &HistoryRun, runs: &'a [HistoryRun]) -> Option<&'a HistoryRun> {
+fn later_run_that_met_other_lock<'a>(run: &HistoryRun, runs: &'a [HistoryRun]) -> Option<&'a HistoryRun> {
     let stack = run.stack.as_ref()?;
     let of_stack = runs.iter().filter(|other| other.stack.as_ref().is_some_and(|other| other.may_be(stack)));
-    let last = HistoryRun::last_beside_lock(of_stack, run.started_at)?;
+    let last = HistoryRun::last_that_met_other_lock(of_stack, run.started_at)?;
     (last.execution != run.execution).then_some(last)
 }
 
 fn commands_for_stack(left: &LeftStack, sweep: &HistoryRun, ebb: &Ebb) -> Vec<NextCommand> {
-    match (Commands::of_input(ebb.clone(), &sweep.request.to_string(), &sweep.execution, sweep.started_at), &left.entry) {
+    match (Commands::from_input(ebb.clone(), &sweep.request.to_string(), &sweep.execution, sweep.started_at), &left.entry) {
         (Some(commands), Some(SweepEntry::Chosen(stack))) => commands.for_stack(stack),
         (Some(commands), Some(SweepEntry::Problem(stack))) => commands.for_problem(stack),
         _ => Vec::new(),
@@ -293,7 +293,8 @@ fn commands_for_stack(left: &LeftStack, sweep: &HistoryRun, ebb: &Ebb) -> Vec<Ne
 
 fn commands_for_run(run: &HistoryRun, ebb: &Ebb) -> Vec<NextCommand> {
     let mut commands = Vec::from_iter(sweep_again(run, ebb));
-    let of_run = |effect: &str, verb: Verb| NextCommand { effect: effect.to_owned(), command: ebb.write(verb.of(&run.run_id)) };
+    let of_run =
+        |effect: &str, verb: Verb| NextCommand { effect: effect.to_owned(), command: ebb.write(verb.with_name(&run.run_id)) };
     commands.extend(run.ended_at.is_none().then(|| of_run("To follow it", Verb::Watch)));
     // The keeper writes the report of a stopped teardown, also in an account where the history does not look for it.
     let has_report = !run.reports.is_empty() || (run.kind == RunKind::Teardown && run.result == Some(RunResult::Interrupted));

@@ -32,7 +32,7 @@ pub(super) async fn keep(
     let account = sender.caller.account.as_str();
     let mut wrong_names = Vec::new();
     for Trouble { result, message } in &answer.wrong_names {
-        wrong_names.push(Error::of(*result, format!("in account {account}, {}", with_flags(message))));
+        wrong_names.push(Error::from_result(*result, format!("in account {account}, {}", with_flags(message))));
     }
     named.refuse_wrong_names(&wrong_names, &answer.stacks)?;
     let mut code = 0;
@@ -42,7 +42,7 @@ pub(super) async fn keep(
         let ended = match (answer, error) {
             // The warnings below name the stacks that are deleted.
             (Some(answer), _) => tell(&KeepReply { answer, is_deleted: false }, words, place, global, screen),
-            (None, Some(error)) => named.failed(words, Error::of(error.result, with_flags(&error.message)), screen)?,
+            (None, Some(error)) => named.failed(words, Error::from_result(error.result, with_flags(&error.message)), screen)?,
             (None, None) => return Err(Error::new("Ebb's answer cannot be read: update this command")),
         };
         code = worse(code, ended);

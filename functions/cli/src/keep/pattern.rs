@@ -109,7 +109,7 @@ impl Pattern {
         }
         message = with_account(&message, candidates.account);
         let in_other_case = self.names_in_any_case(candidates);
-        let mut list = Verb::List.of(&self.word);
+        let mut list = Verb::List.with_name(&self.word);
         if !self.matching(&candidates.stacks).is_empty() {
             message += ". It matches in another region: change --stack-region, or leave it out";
         } else if !in_other_case.is_empty() {
@@ -121,7 +121,7 @@ impl Pattern {
             list = Verb::List.alone();
         }
         let command = candidates.ebb.write_at(list, &candidates.request());
-        Error::of(RunResult::StackNotFound, message).with_command("To see the names", command)
+        Error::from_result(RunResult::StackNotFound, message).with_command("To see the names", command)
     }
 
     fn names_in_any_case(&self, candidates: &Candidates<'_>) -> Vec<String> {

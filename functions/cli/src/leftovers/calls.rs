@@ -15,11 +15,11 @@ use crate::accounts::Answers;
 use crate::request::set_place;
 use crate::screen::{Screen, Tone};
 
-pub(super) fn of_answers(answers: &Answers<Leftovers>, ebb: &Ebb, screen: &Screen) {
+pub(super) fn print_calls(answers: &Answers<Leftovers>, ebb: &Ebb, screen: &Screen) {
     let mut calls = Vec::new();
     for of in &answers.found {
         for (stack, leftovers) in by_stack(&of.answer) {
-            for left in StuckLeftover::of_stack(stack, leftovers.iter().map(|left| &left.entry)) {
+            for left in StuckLeftover::all_in_list(stack, leftovers.iter().map(|left| &left.entry)) {
                 let mut call = in_place(&left, &of.place, ebb);
                 // The table above has them.
                 call.details.take_if(|_| screen.is_verbose);

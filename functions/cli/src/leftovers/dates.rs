@@ -6,15 +6,15 @@ use ebb_engine::leftovers::LeftBy;
 use ebb_model::time::words::day;
 use ebb_render::list::{Statement, leftover_outlook};
 
-use super::table::Row;
+use super::table::LeftoverRow;
 use crate::clock;
 
-pub(super) fn head(rows: &[Row<'_>]) -> &'static str {
+pub(super) fn head(rows: &[LeftoverRow<'_>]) -> &'static str {
     let is_earliest = rows.iter().any(|row| matches!(row.left.next, Some(Next::Scheduled { is_earliest: true, .. })));
     if is_earliest { "EARLIEST DELETE" } else { "DELETE STARTS" }
 }
 
-pub(super) fn of(left: &Leftover) -> Statement {
+pub(super) fn outlook(left: &Leftover) -> Statement {
     if left.entry.is_saved() && left.next != Some(Next::Unknown) {
         return Statement { what: "never: it is saved".to_owned(), why: String::new(), ..leftover_outlook(left, &clock::when) };
     }
@@ -35,7 +35,7 @@ pub(super) fn of(left: &Leftover) -> Statement {
 }
 
 /// A day in UTC can begin on the evening before.
-pub(super) fn note(rows: &[Row<'_>]) -> Option<String> {
+pub(super) fn note(rows: &[LeftoverRow<'_>]) -> Option<String> {
     let first = rows.iter().filter_map(|row| row.left.next.as_ref()?.deletes_at()).min()?;
     Some(format!("The first of these dates is {}.", clock::when(first)))
 }

@@ -23,7 +23,7 @@ use crate::screen::Screen;
 use crate::{advice, problems, save};
 
 #[derive(clap::Args)]
-pub(super) struct Args {
+pub(super) struct DismissArgs {
     /// The stack's name, or a pattern with * and ?
     stack: String,
     /// Only the entry with this name in AWS, or those of this construct path or logical ID
@@ -36,8 +36,8 @@ pub(super) struct Args {
     filter: Filter,
 }
 
-pub(super) async fn dismiss(args: &Args, app: &App, screen: &Screen) -> Result<ExitCode> {
-    let Args { stack, name, yes, filter } = args;
+pub(super) async fn dismiss(args: &DismissArgs, app: &App, screen: &Screen) -> Result<ExitCode> {
+    let DismissArgs { stack, name, yes, filter } = args;
     let answers = find(Some(stack), name, filter, Dates::Omitted, app).await?;
     if let Some(unknown) = name.iter().find(|name| !entries(&answers).any(|left| left.has_name(name))) {
         answers.tell_refusals(screen);
@@ -120,7 +120,7 @@ async fn send(answers: &Answers<Leftovers>, app: &App, screen: &Screen) -> Resul
 }
 
 /// The stack may still be deployed, or its name may be mistyped. The installation knows both.
-async fn tell_nothing_saved(args: &Args, answers: &Answers<Leftovers>, app: &App, screen: &Screen) {
+async fn tell_nothing_saved(args: &DismissArgs, answers: &Answers<Leftovers>, app: &App, screen: &Screen) {
     let mut stack = args.stack.as_str();
     let mut resources = args.name.clone();
     // People write `Shop/Carts` for a resource of a stack.

@@ -35,9 +35,9 @@ use crate::{advice, clock, problems, times};
 
 #[derive(clap::Args)]
 #[command(args_conflicts_with_subcommands = true)]
-pub(crate) struct Args {
+pub(crate) struct LeftoversArgs {
     #[command(subcommand)]
-    command: Option<Command>,
+    command: Option<LeftoversCommand>,
     /// Only what the teardowns of these stacks have left: a name, or a pattern with * and ?
     stack: Option<String>,
     #[command(flatten)]
@@ -45,11 +45,11 @@ pub(crate) struct Args {
 }
 
 #[derive(clap::Subcommand)]
-enum Command {
+enum LeftoversCommand {
     /// Show the plan, ask, and delete the leftovers of stacks
     Delete(Box<DeleteArgs>),
     /// Hide leftovers from the list. They stay in AWS for good
-    Dismiss(Box<dismiss::Args>),
+    Dismiss(Box<dismiss::DismissArgs>),
 }
 
 /// Flags of `ebb destroy` that mean nothing here. They are hidden, but scripts may pass them.
@@ -109,9 +109,9 @@ impl KindFlag {
     }
 }
 
-impl Args {
+impl LeftoversArgs {
     pub(crate) fn delete(&self) -> Option<&DeleteArgs> {
-        if let Some(Command::Delete(delete)) = &self.command { Some(delete) } else { None }
+        if let Some(LeftoversCommand::Delete(delete)) = &self.command { Some(delete) } else { None }
     }
 }
 
@@ -125,17 +125,17 @@ impl DeleteArgs {
     }
 }
 
-pub(crate) async fn leftovers(args: &Args, global: &Global, screen: &Screen) -> Result<ExitCode> {
+pub(crate) async fn leftovers(args: &LeftoversArgs, global: &Global, screen: &Screen) -> Result<ExitCode> {
     match &args.command {
         None => list(args, &App::find(global).await?, screen).await,
-        Some(Command::Delete(delete)) => {
+        Some(LeftoversCommand::Delete(delete)) => {
             let destroy = delete.as_destroy();
             match delete.dry_run {
                 true => teardown::plan(&destroy.stacks, &destroy.flags, global, screen).await,
                 false => teardown::destroy(&destroy, global, screen).await,
             }
         }
-        Some(Command::Dismiss(args)) => dismiss::dismiss(args, &App::find(global).await?, screen).await,
+        Some(LeftoversCommand::Dismiss(args)) => dismiss::dismiss(args, &App::find(global).await?, screen).await,
     }
 }
 
@@ -177,7 +177,7 @@ pub(crate) async fn only_list(OneStack { stack, at }: &OneStack, app: &App) -> O
     found.leftovers.iter().all(|left| left.stack == *first).then(|| first.clone())
 }
 
-async fn list(Args { stack, filter, .. }: &Args, app: &App, screen: &Screen) -> Result<ExitCode> {
+async fn list(LeftoversArgs { stack, filter, .. }: &LeftoversArgs, app: &App, screen: &Screen) -> Result<ExitCode> {
     let dates = if stack.is_some() { Dates::Earliest } else { Dates::Exact };
     let mut answers = find(stack.as_ref(), &[], filter, dates, app).await?;
     let pattern = stack.as_deref().unwrap_or("*");
@@ -239,13 +239,13 @@ async fn list(Args { stack, filter, .. }: &Args, app: &App, screen: &Screen) -> 
         let has_namesake = entries(&answers).any(|left| left.stack.stack == stack.stack && left.stack != *stack);
         let ebb = advice::brief(&app.global, &app.installation.account, (is_whole && !has_namesake).then(|| stack.clone()));
         screen.line("");
-        let command = ebb.write_at(Verb::DeleteLeftovers.of(&stack.stack), &request);
+        let command = ebb.write_at(Verb::DeleteLeftovers.with_name(&stack.stack), &request);
         let is_name_taken = is_one_stack && of.answer.ways_back.iter().any(|ways| ways.without_data.is_some());
         let limit = if is_name_taken { " (that does not free every name)" } else { "" };
         screen.command(&format!("To see what can be deleted of one stack, and to delete it{limit}"), &command);
     }
     if !screen.is_json {
-        calls::of_answers(&answers, &advice::brief(&app.global, &app.installation.account, None), screen);
+        calls::print_calls(&answers, &advice::brief(&app.global, &app.installation.account, None), screen);
     }
     Ok(code)
 }
@@ -275,7 +275,7 @@ fn show(answers: &Answers<Leftovers>, pattern: Option<&String>, purpose: Purpose
     let mut rows = Vec::new();
     for OfPlace { account, answer, .. } in answers.found.iter().filter(|_| !screen.is_json) {
         for (_, leftovers) in by_stack(answer) {
-            rows.extend(table::Row::of_stack(leftovers, account.as_deref()));
+            rows.extend(table::LeftoverRow::for_stack(leftovers, account.as_deref()));
         }
     }
     if !rows.is_empty() {
@@ -307,7 +307,7 @@ pub(crate) fn print_list(answer: Leftovers, screen: &Screen) {
     let found = vec![OfPlace { account: None, place: Place::default(), answer }];
     let answers = Answers { found, refused: Vec::new() };
     show(&answers, None, Purpose::List, screen);
-    calls::of_answers(&answers, &advice::brief(&crate::testing::global(), crate::testing::ACCOUNT, None), screen);
+    calls::print_calls(&answers, &advice::brief(&crate::testing::global(), crate::testing::ACCOUNT, None), screen);
 }
 
 /// Whether the accounts that have answered have left nothing out.

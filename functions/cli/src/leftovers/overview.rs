@@ -7,7 +7,7 @@ use ebb_model::text::count;
 use ebb_render::list::Statement;
 
 use super::dates;
-use super::table::Row;
+use super::table::LeftoverRow;
 use crate::screen::{Screen, Tone};
 use crate::table::{self, Status, Table, painted};
 
@@ -18,14 +18,14 @@ const GAPS: usize = 4;
 
 /// The entries of one stack that have one fate.
 struct Line<'a> {
-    rows: Vec<&'a Row<'a>>,
+    rows: Vec<&'a LeftoverRow<'a>>,
     fate: Statement,
     /// Only the first line of a stack has its name.
     is_first: bool,
 }
 
-pub(super) fn show(rows: &[Row<'_>], screen: &Screen) {
-    let stacks: Vec<&[Row<'_>]> = rows.chunk_by(Row::has_same_stack).collect();
+pub(super) fn show(rows: &[LeftoverRow<'_>], screen: &Screen) {
+    let stacks: Vec<&[LeftoverRow<'_>]> = rows.chunk_by(LeftoverRow::has_same_stack).collect();
     let mut lines = Vec::new();
     for of_stack in &stacks {
         lines.push(by_fate(of_stack));
@@ -40,19 +40,19 @@ pub(super) fn show(rows: &[Row<'_>], screen: &Screen) {
     let room = screen.width().saturating_sub(stack_width + fate_width + GAPS).clamp(WIDTHS[0], WIDTHS[1]);
     let heading = format!("{} of {}", count(rows.len(), "leftover"), count(stacks.len(), "stack"));
     Table::new(&lines)
-        .column(table::Kind::Name, "STACK", |line| line.is_first.then(|| line.rows[0].left.stack.stack.clone()))
-        .column(table::Kind::Fact, "REGION", |line| Some(line.rows[0].left.stack.region.clone()))
-        .column(table::Kind::Fact, "ACCOUNT", |line| line.rows[0].account.map(str::to_owned))
-        .column(table::Kind::Owner, "OWNER", |line| line.rows[0].newest.owner.clone())
-        .column(table::Kind::Name, "LEFTOVERS", |line| Some(contents(&line.rows, room)))
+        .column(table::ColumnKind::Name, "STACK", |line| line.is_first.then(|| line.rows[0].left.stack.stack.clone()))
+        .column(table::ColumnKind::Fact, "REGION", |line| Some(line.rows[0].left.stack.region.clone()))
+        .column(table::ColumnKind::Fact, "ACCOUNT", |line| line.rows[0].account.map(str::to_owned))
+        .column(table::ColumnKind::Owner, "OWNER", |line| line.rows[0].newest.owner.clone())
+        .column(table::ColumnKind::Name, "LEFTOVERS", |line| Some(contents(&line.rows, room)))
         .print(&heading, head, |line| Status::new(painted(&line.fate, screen)), screen);
     screen.text("", screen.paint(Tone::Soft, "Name one stack to see each entry and its restore, or a pattern for a preview."));
 }
 
-fn by_fate<'a>(of_stack: &'a [Row<'a>]) -> Vec<Line<'a>> {
+fn by_fate<'a>(of_stack: &'a [LeftoverRow<'a>]) -> Vec<Line<'a>> {
     let mut lines: Vec<Line<'a>> = Vec::new();
     for row in of_stack {
-        let fate = dates::of(row.left);
+        let fate = dates::outlook(row.left);
         match lines.iter_mut().find(|line| line.fate.what == fate.what) {
             Some(line) => line.rows.push(row),
             None => lines.push(Line { rows: vec![row], fate, is_first: lines.is_empty() }),
@@ -62,7 +62,7 @@ fn by_fate<'a>(of_stack: &'a [Row<'a>]) -> Vec<Line<'a>> {
 }
 
 /// `table Orders, 2 log groups`. Where the names have no room, it only counts, because a name is never cut.
-fn contents(rows: &[&Row<'_>], room: usize) -> String {
+fn contents(rows: &[&LeftoverRow<'_>], room: usize) -> String {
     let mut parts = Vec::new();
     let mut logs = 0;
     let mut keys = 0;
@@ -84,7 +84,7 @@ fn contents(rows: &[&Row<'_>], room: usize) -> String {
     }
     let entries: Vec<&Entry> = rows.iter().map(|row| &row.left.entry).collect();
     let as_orphans = entries.iter().all(|entry| entry.facts.was_candidate).then(|| in_few_words(&entries, &rows[0].name));
-    for words in as_orphans.into_iter().chain([parts.join(", "), Tally::of(entries).listed()]) {
+    for words in as_orphans.into_iter().chain([parts.join(", "), Tally::from_entries(entries).listed()]) {
         if measure_text_width(&words) <= room {
             return words;
         }

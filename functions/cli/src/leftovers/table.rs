@@ -22,7 +22,7 @@ use crate::{advice, clock};
 const MOST_ROWS: usize = 10;
 
 #[derive(Clone)]
-pub(super) struct Row<'a> {
+pub(super) struct LeftoverRow<'a> {
     pub(super) left: &'a Leftover,
     pub(super) name: String,
     /// The newest entry of its stack, which the heading describes.
@@ -31,16 +31,16 @@ pub(super) struct Row<'a> {
     pub(super) account: Option<&'a str>,
 }
 
-impl<'a> Row<'a> {
+impl<'a> LeftoverRow<'a> {
     /// The rows of one stack, with its data first and its log groups last.
-    pub(super) fn of_stack(mut leftovers: Vec<&'a Leftover>, account: Option<&'a str>) -> Vec<Row<'a>> {
+    pub(super) fn for_stack(mut leftovers: Vec<&'a Leftover>, account: Option<&'a str>) -> Vec<LeftoverRow<'a>> {
         leftovers.sort_by_key(|left| (Reverse(&left.entry.run_id), left.entry.kind));
         // The entry of a key that AWS is deleting can be much younger than the teardown.
         let Some(&newest) = leftovers.iter().min_by_key(|left| left.entry.kind == Kind::PendingDeletion) else {
             return Vec::new();
         };
         leftovers.sort_by_key(|left| left.entry.sort());
-        leftovers.into_iter().map(|left| Row { left, name: left.name(), newest: &newest.entry, account }).collect()
+        leftovers.into_iter().map(|left| LeftoverRow { left, name: left.name(), newest: &newest.entry, account }).collect()
     }
 
     pub(super) fn has_same_stack(&self, other: &Self) -> bool {
@@ -55,10 +55,10 @@ pub(super) enum Purpose {
     Dismissal,
 }
 
-pub(super) fn show(rows: &[Row<'_>], purpose: Purpose, screen: &Screen) {
+pub(super) fn show(rows: &[LeftoverRow<'_>], purpose: Purpose, screen: &Screen) {
     // Two entries can differ only by their names in AWS, which the details show at any width of the terminal.
     let with_details = screen.is_verbose || purpose == Purpose::Dismissal;
-    let (keys, rows): (Vec<Row<'_>>, Vec<Row<'_>>) =
+    let (keys, rows): (Vec<LeftoverRow<'_>>, Vec<LeftoverRow<'_>>) =
         rows.iter().cloned().partition(|row| !with_details && row.left.entry.kind == Kind::PendingDeletion);
     if !with_details && rows.iter().any(|row| !row.has_same_stack(&rows[0])) {
         overview::show(&rows, screen);
@@ -73,7 +73,7 @@ pub(super) fn show(rows: &[Row<'_>], purpose: Purpose, screen: &Screen) {
     if !keys.is_empty() {
         screen.text("", format!("AWS is deleting {}.", count(keys.len(), "key")));
     }
-    for of_stack in rows.chunk_by(Row::has_same_stack) {
+    for of_stack in rows.chunk_by(LeftoverRow::has_same_stack) {
         if let Some(why) = &of_stack[0].left.refusal {
             screen.text("", screen.paint(Tone::Note, said(why)));
         }
@@ -86,7 +86,7 @@ pub(super) fn show(rows: &[Row<'_>], purpose: Purpose, screen: &Screen) {
     }
 }
 
-fn each_entry(rows: &[Row<'_>], purpose: Purpose, with_details: bool, screen: &Screen) {
+fn each_entry(rows: &[LeftoverRow<'_>], purpose: Purpose, with_details: bool, screen: &Screen) {
     let head = match purpose {
         Purpose::Dismissal => "ONCE DISMISSED",
         Purpose::List if with_details => "WHAT HAPPENS NEXT",
@@ -96,44 +96,44 @@ fn each_entry(rows: &[Row<'_>], purpose: Purpose, with_details: bool, screen: &S
     Table::new(rows)
         .sections(|row| heading(row, screen))
         .details(|row| if with_details { details(&row.left.entry, screen) } else { Vec::new() })
-        .column(table::Kind::Name, "LEFTOVER", |row| Some(row.name.clone()))
-        .column(table::Kind::Fact, "TYPE", |row| Some(kind(&row.left.entry).to_owned()))
-        .column(table::Kind::Extra, "LEFT", |row| has_several_lives.then(|| clock::ago(row.left.entry.left_at)))
-        .column(if has_namesakes(rows) { table::Kind::Fact } else { table::Kind::Extra }, "NAME IN AWS", |row| {
+        .column(table::ColumnKind::Name, "LEFTOVER", |row| Some(row.name.clone()))
+        .column(table::ColumnKind::Fact, "TYPE", |row| Some(kind(&row.left.entry).to_owned()))
+        .column(table::ColumnKind::Extra, "LEFT", |row| has_several_lives.then(|| clock::ago(row.left.entry.left_at)))
+        .column(if has_namesakes(rows) { table::ColumnKind::Fact } else { table::ColumnKind::Extra }, "NAME IN AWS", |row| {
             (!with_details).then(|| row.left.entry.physical_id.clone())
         })
         .print(&count(rows.len(), "leftover"), head, |row| status(row.left, purpose, screen), screen);
 }
 
 /// Each life of a stack, and each failed deployment, can leave a resource with the same logical ID.
-fn has_namesakes(rows: &[Row<'_>]) -> bool {
+fn has_namesakes(rows: &[LeftoverRow<'_>]) -> bool {
     BTreeSet::from_iter(rows.iter().map(|row| (&row.name, kind(&row.left.entry)))).len() < rows.len()
 }
 
 /// Namesakes share a row with the first of their dates. One that has another fate, such as saved data, keeps a row of its own.
-fn by_name(rows: &[Row<'_>], screen: &Screen) {
-    let date = |row: &Row<'_>| row.left.next.as_ref().and_then(Next::deletes_at);
-    let key = |row: &Row<'_>| {
-        let fate = date(row).is_none().then(|| dates::of(row.left).what);
+fn by_name(rows: &[LeftoverRow<'_>], screen: &Screen) {
+    let date = |row: &LeftoverRow<'_>| row.left.next.as_ref().and_then(Next::deletes_at);
+    let key = |row: &LeftoverRow<'_>| {
+        let fate = date(row).is_none().then(|| dates::outlook(row.left).what);
         (row.left.entry.sort(), row.name.clone(), kind(&row.left.entry).to_owned(), fate)
     };
     let mut sorted = rows.to_vec();
     sorted.sort_by_cached_key(|row| (key(row), date(row)));
-    let groups: Vec<&[Row<'_>]> = sorted.chunk_by(|one, other| key(one) == key(other)).collect();
+    let groups: Vec<&[LeftoverRow<'_>]> = sorted.chunk_by(|one, other| key(one) == key(other)).collect();
     Table::new(&groups)
         .sections(|group| heading(&group[0], screen))
-        .column(table::Kind::Name, "LEFTOVER", |group| Some(format!("{} × {}", group.len(), group[0].name)))
-        .column(table::Kind::Fact, "TYPE", |group| Some(kind(&group[0].left.entry).to_owned()))
+        .column(table::ColumnKind::Name, "LEFTOVER", |group| Some(format!("{} × {}", group.len(), group[0].name)))
+        .column(table::ColumnKind::Fact, "TYPE", |group| Some(kind(&group[0].left.entry).to_owned()))
         .print(
             &count(rows.len(), "leftover"),
             "EARLIEST DELETE",
-            |group| Status::new(painted(&dates::of(group[0].left), screen)),
+            |group| Status::new(painted(&dates::outlook(group[0].left), screen)),
             screen,
         );
     screen.line(screen.paint(Tone::Soft, "Add --verbose to see each with its name in AWS, its date and the reason."));
 }
 
-fn heading(Row { left, newest, account, .. }: &Row<'_>, screen: &Screen) -> String {
+fn heading(LeftoverRow { left, newest, account, .. }: &LeftoverRow<'_>, screen: &Screen) -> String {
     let account = account.map_or_else(String::new, |account| format!(", account {account}"));
     let owner = newest.owner.as_ref().map_or_else(String::new, |owner| format!(", {owner}"));
     let facts = text::display(&format!("({}{account}{owner}, left {})", left.stack.region, clock::ago(newest.left_at)));
@@ -152,8 +152,11 @@ fn status(left: &Leftover, purpose: Purpose, screen: &Screen) -> Status {
     if purpose == Purpose::Dismissal && left.entry.kind != Kind::PendingDeletion {
         return Status::new("stays in AWS");
     }
-    let outlook =
-        if screen.is_verbose || purpose == Purpose::Dismissal { leftover_outlook(left, &clock::when) } else { dates::of(left) };
+    let outlook = if screen.is_verbose || purpose == Purpose::Dismissal {
+        leftover_outlook(left, &clock::when)
+    } else {
+        dates::outlook(left)
+    };
     let is_in_details =
         screen.is_verbose && outlook.needs_attention() && left.entry.stuck().is_some_and(|stuck| stuck.why == left.entry.why);
     Status { short: painted(&outlook, screen), reason: if is_in_details { String::new() } else { outlook.why } }
@@ -190,8 +193,10 @@ mod tests {
         serde_json::from_value(entry).unwrap()
     }
 
-    fn rows_of(all: &[Leftover]) -> Vec<Row<'_>> {
-        all.chunk_by(|one, next| one.stack == next.stack).flat_map(|of| Row::of_stack(of.iter().collect(), None)).collect()
+    fn rows_of(all: &[Leftover]) -> Vec<LeftoverRow<'_>> {
+        all.chunk_by(|one, next| one.stack == next.stack)
+            .flat_map(|of| LeftoverRow::for_stack(of.iter().collect(), None))
+            .collect()
     }
 
     #[test]
@@ -232,7 +237,7 @@ mod tests {
         insta::assert_snapshot!(on_terminals(|screen| show(&rows, Purpose::List, screen)));
         let dismissal = Screen::record(120, |screen| show(&rows, Purpose::Dismissal, screen));
         assert_eq!(["stays in AWS", "AWS deletes it", "starts"].map(|words| dismissal.matches(words).count()), [6, 1, 0]);
-        for Row { left, name, .. } in &rows {
+        for LeftoverRow { left, name, .. } in &rows {
             assert!(left.has_name(name) && left.has_name(&left.entry.physical_id) && !left.has_name("Handler"));
         }
     }

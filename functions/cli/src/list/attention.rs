@@ -11,14 +11,14 @@ use ebb_render::list::{Statement, needs_attention, stack_outlook};
 use ebb_render::view;
 use serde_json::json;
 
-use super::Row;
+use super::StackRow;
 use crate::advice::NextCommand;
 use crate::clock;
 use crate::problems::{self, Places, Problem};
 use crate::request::set_place;
 use crate::screen::{Screen, Tone};
 
-pub(super) fn show(rows: &[Row<'_>], ebb: &Ebb, screen: &Screen) {
+pub(super) fn show(rows: &[StackRow<'_>], ebb: &Ebb, screen: &Screen) {
     let places = Places::among(rows.iter().map(|row| [row.stack.region.as_str(), row.account.unwrap_or_default()]));
     match rows.iter().filter(|row| needs_attention(row.stack)).count() {
         0 => {}
@@ -45,14 +45,14 @@ fn print_under_one_heading(title: &str, alike: &[Problem], screen: &Screen) {
 }
 
 /// A stack can have several problems, and share each with other stacks. The first one has its commands, and what happens next.
-fn problems_of(Row { stack, account, place }: &Row<'_>, places: Places, ebb: &Ebb, screen: &Screen) -> Vec<Problem> {
+fn problems_of(StackRow { stack, account, place }: &StackRow<'_>, places: Places, ebb: &Ebb, screen: &Screen) -> Vec<Problem> {
     let (bad, others): (Vec<Statement>, Vec<Statement>) =
         stack_outlook(stack, &clock::when).into_iter().partition(Statement::needs_attention);
     let problem = |statement: &Statement| Problem {
         title: statement.what.trim_start_matches("its ").to_owned(),
         tone: Some(tone::Tone::Note),
         name: stack.stack.clone(),
-        place: places.of(&stack.region, account.unwrap_or_default()),
+        place: places.suffix(&stack.region, account.unwrap_or_default()),
         owner: stack.owner.clone(),
         details: causes(statement, stack, screen),
         ..Problem::default()

@@ -22,7 +22,7 @@ use crate::screen::Screen;
 
 #[derive(clap::Args)]
 #[command(mut_arg("account", several_accounts))]
-pub(crate) struct Args {
+pub(crate) struct ListArgs {
     /// Only these stacks: a pattern with * and ?, or a text that the name or the owner contains, in any case
     #[arg(value_name = "PATTERN")]
     patterns: Vec<String>,
@@ -34,14 +34,14 @@ pub(crate) struct Args {
 }
 
 /// A stack, and where it is.
-struct Row<'a> {
+struct StackRow<'a> {
     stack: &'a ListedStack,
     /// `None` without `--account`.
     account: Option<&'a str>,
     place: &'a Place,
 }
 
-pub(crate) async fn list(args: &Args, app: &App, screen: &Screen) -> Result<ExitCode> {
+pub(crate) async fn list(args: &ListArgs, app: &App, screen: &Screen) -> Result<ExitCode> {
     let searches = args.patterns.iter().map(|word| StackSearch::parse(word)).collect::<Result<Vec<_>, _>>()?;
     let finds = |search: &StackSearch, stack: &ListedStack| search.finds(&stack.stack, stack.owner.as_deref());
     let busy = screen.busy("Reading the states");
@@ -87,7 +87,7 @@ pub(crate) async fn list(args: &Args, app: &App, screen: &Screen) -> Result<Exit
     let mut warnings: Vec<String> = unmatched.map(|(word, _)| format!("no stack matches {}", text::escaped(word))).collect();
     // A schedule's problem is also that of its stacks.
     let is_told = |note: &String| {
-        let has_it = |row: &Row<'_>| matches!(&row.stack.next, Some(Next::Stays { why, is_problem: true }) if why == note);
+        let has_it = |row: &StackRow<'_>| matches!(&row.stack.next, Some(Next::Stays { why, is_problem: true }) if why == note);
         !screen.is_json && rows.iter().any(|row| needs_attention(row.stack) && has_it(row))
     };
     warnings.extend(notes(&answers, &rows, app).iter().filter(|note| !is_told(note)).map(|note| with_flags(note)));
@@ -109,10 +109,10 @@ fn show_calls(answers: &Answers<Stacks>, app: &App, screen: &Screen) {
 }
 
 /// The most urgent first.
-fn rows(answers: &Answers<Stacks>) -> Vec<Row<'_>> {
+fn rows(answers: &Answers<Stacks>) -> Vec<StackRow<'_>> {
     let mut rows = Vec::new();
     for OfPlace { account, place, answer } in &answers.found {
-        rows.extend(answer.stacks.iter().map(|stack| Row { stack, account: account.as_deref(), place }));
+        rows.extend(answer.stacks.iter().map(|stack| StackRow { stack, account: account.as_deref(), place }));
     }
     rows.sort_by_cached_key(|row| urgency(row.stack));
     rows
@@ -125,7 +125,7 @@ fn searched(answers: &Answers<Stacks>) -> String {
     })
 }
 
-fn notes(answers: &Answers<Stacks>, rows: &[Row<'_>], app: &App) -> Vec<String> {
+fn notes(answers: &Answers<Stacks>, rows: &[StackRow<'_>], app: &App) -> Vec<String> {
     let mut notes = Vec::new();
     if app.installation.paused {
         notes.push("Ebb is paused, and refuses every teardown".to_owned());

@@ -4,23 +4,23 @@ use ebb_model::text;
 use ebb_model::text::count;
 use ebb_render::list::stack_outlook;
 
-use super::Row;
+use super::StackRow;
 use crate::clock;
 use crate::screen::Screen;
-use crate::table::{Kind, Status, Table, painted};
+use crate::table::{ColumnKind, Status, Table, painted};
 
-pub(super) fn show(rows: &[Row<'_>], screen: &Screen) {
+pub(super) fn show(rows: &[StackRow<'_>], screen: &Screen) {
     Table::new(rows)
-        .column(Kind::Name, "STACK", |row| Some(row.stack.stack.clone()))
-        .column(Kind::Fact, "REGION", |row| Some(row.stack.region.clone()))
-        .column(Kind::Fact, "ACCOUNT", |row| row.account.map(str::to_owned))
-        .column(Kind::Owner, "OWNER", |row| row.stack.owner.clone())
-        .column(Kind::Extra, "DEPLOYED", |row| row.stack.last_push_at.or(row.stack.last_modified).map(clock::ago))
-        .column(Kind::Extra, "RESOURCES", |row| row.stack.resources.map(|resources| resources.to_string()))
+        .column(ColumnKind::Name, "STACK", |row| Some(row.stack.stack.clone()))
+        .column(ColumnKind::Fact, "REGION", |row| Some(row.stack.region.clone()))
+        .column(ColumnKind::Fact, "ACCOUNT", |row| row.account.map(str::to_owned))
+        .column(ColumnKind::Owner, "OWNER", |row| row.stack.owner.clone())
+        .column(ColumnKind::Extra, "DEPLOYED", |row| row.stack.last_push_at.or(row.stack.last_modified).map(clock::ago))
+        .column(ColumnKind::Extra, "RESOURCES", |row| row.stack.resources.map(|resources| resources.to_string()))
         .print(&count(rows.len(), "stack"), "WHAT HAPPENS NEXT", |row| status(row, screen), screen);
 }
 
-fn status(row: &Row<'_>, screen: &Screen) -> Status {
+fn status(row: &StackRow<'_>, screen: &Screen) -> Status {
     let outlook = stack_outlook(row.stack, &clock::when);
     // All else about such a stack follows below the table.
     if let Some(problem) = outlook.iter().find(|statement| statement.needs_attention()) {

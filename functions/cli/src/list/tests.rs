@@ -15,7 +15,7 @@ fn stack(n: usize, more: Value) -> ListedStack {
 fn shown(stacks: &[ListedStack]) -> String {
     let place = Place::default();
     let ebb = advice::brief(&global(), ACCOUNT, advice::in_one_region(stacks.iter().map(|one| (&one.stack, &one.region))));
-    let rows = Vec::from_iter(stacks.iter().map(|stack| Row { stack, account: None, place: &place }));
+    let rows = Vec::from_iter(stacks.iter().map(|stack| StackRow { stack, account: None, place: &place }));
     on_terminals(|screen| {
         table::show(&rows, screen);
         attention::show(&rows, &ebb, screen);
@@ -97,7 +97,7 @@ fn verbose_has_the_whole_message_of_a_refusal() {
     output.message = "It is full. Set skipGuarded".into();
     output.gist = Some("It is full".into());
     let place = Place::default();
-    let rows = [Row { stack: &stack, account: None, place: &place }];
+    let rows = [StackRow { stack: &stack, account: None, place: &place }];
     for is_verbose in [false, true] {
         let text = Screen::new(false, is_verbose).recorded(200, |screen| attention::show(&rows, &advice::ebb(&global()), screen));
         assert_eq!(text.contains("It is full. Set --skip-guarded."), is_verbose, "{text}");

@@ -30,10 +30,10 @@ pub(super) fn within(room: usize, plan: &StackPlan) -> String {
 
 /// How many resources each has. A logical ID begins with the name of its construct, but does not show where that ends.
 fn sizes(plan: &StackPlan) -> BTreeMap<String, usize> {
-    let names: BTreeSet<String> = plan.resources.iter().map(|one| plan.names.of(&plan.stack, &one.id)).collect();
+    let names: BTreeSet<String> = plan.resources.iter().map(|one| plan.names.short_name(&plan.stack, &one.id)).collect();
     let mut sizes = BTreeMap::new();
     for resource in &plan.resources {
-        let name = plan.names.of(&plan.stack, &resource.id);
+        let name = plan.names.short_name(&plan.stack, &resource.id);
         let mut outermost = name.split('/').next().unwrap_or_default();
         if resource.construct_path.is_none() {
             let start = (1..name.len()).filter_map(|end| name.get(..end)).find(|start| names.contains(*start));

@@ -43,7 +43,7 @@ pub(super) enum Part {
 }
 
 impl Part {
-    pub(super) fn of(kind: EffectKind) -> Part {
+    pub(super) fn for_effect(kind: EffectKind) -> Part {
         match kind {
             EffectKind::Retained | EffectKind::Orphan | EffectKind::LogGroupStays => Part::Stays,
             EffectKind::LogGroupDeleted => Part::Lost,
@@ -56,7 +56,7 @@ impl Part {
 
 /// An effect of the teardown of one stack.
 #[derive(Clone, Copy)]
-struct Effect<'a> {
+struct StackEffect<'a> {
     plan: &'a StackPlan,
     group: &'a EffectGroup,
 }
@@ -75,7 +75,7 @@ pub(super) fn print_what_is_lost(plans: &[StackPlan], detail: Detail, screen: &S
 
 /// Logs alone are not worth the line, and whoever overrides a choice knows the command.
 pub(super) fn print_how_to_save(plans: &[StackPlan], screen: &Screen) {
-    let has_data = |effect: &Effect<'_>| effect.group.resources.iter().any(|one| !is_log_group(effect.group.kind, one));
+    let has_data = |effect: &StackEffect<'_>| effect.group.resources.iter().any(|one| !is_log_group(effect.group.kind, one));
     if effects(plans, Part::Lost).iter().any(has_data) && effects(plans, Part::Overridden).is_empty() {
         screen.text("", screen.paint(Tone::Soft, "Before a teardown, `ebb save` saves the data that you name."));
     }
@@ -99,17 +99,17 @@ fn is_log_group(kind: EffectKind, affected: &Affected) -> bool {
     is_of_implicit_log_group(kind) || affected.resource_type.as_deref() == Some("AWS::Logs::LogGroup")
 }
 
-fn effects(plans: &[StackPlan], part: Part) -> Vec<Effect<'_>> {
+fn effects(plans: &[StackPlan], part: Part) -> Vec<StackEffect<'_>> {
     let mut effects = Vec::new();
     for plan in plans {
-        for group in plan.effects.iter().filter(|group| group.count > 0 && Part::of(group.kind) == part) {
-            effects.push(Effect { plan, group });
+        for group in plan.effects.iter().filter(|group| group.count > 0 && Part::for_effect(group.kind) == part) {
+            effects.push(StackEffect { plan, group });
         }
     }
     effects
 }
 
-fn print_part(heading: &str, effects: &[Effect<'_>], detail: Detail, screen: &Screen) {
+fn print_part(heading: &str, effects: &[StackEffect<'_>], detail: Detail, screen: &Screen) {
     if detail.is_whole() {
         print_by_kind(effects, detail, screen);
     } else if !effects.is_empty() {
@@ -117,8 +117,8 @@ fn print_part(heading: &str, effects: &[Effect<'_>], detail: Detail, screen: &Sc
     }
 }
 
-fn print_by_kind(effects: &[Effect<'_>], detail: Detail, screen: &Screen) {
-    let mut kinds: BTreeMap<(EffectKind, &str), Vec<Effect<'_>>> = BTreeMap::new();
+fn print_by_kind(effects: &[StackEffect<'_>], detail: Detail, screen: &Screen) {
+    let mut kinds: BTreeMap<(EffectKind, &str), Vec<StackEffect<'_>>> = BTreeMap::new();
     for effect in effects {
         kinds.entry((effect.group.kind, effect.group.what.as_str())).or_default().push(*effect);
     }
@@ -127,7 +127,7 @@ fn print_by_kind(effects: &[Effect<'_>], detail: Detail, screen: &Screen) {
     }
 }
 
-fn print_section(heading: &str, effects: &[Effect<'_>], detail: Detail, screen: &Screen) {
+fn print_section(heading: &str, effects: &[StackEffect<'_>], detail: Detail, screen: &Screen) {
     let is_harmful = effects.iter().any(|effect| effect.group.kind.is_harmful());
     let mut explained: Vec<(Option<String>, Vec<Line>)> = Vec::new();
     let mut log_groups: Vec<&Affected> = Vec::new();
@@ -182,12 +182,12 @@ fn with_explanations(mut explained: Vec<(Option<String>, Vec<Line>)>, most: usiz
     all
 }
 
-impl Effect<'_> {
+impl StackEffect<'_> {
     /// Log groups would hide the data. But they are often all that a run for leftovers is about.
     fn only_counts(self, affected: &Affected, detail: Detail) -> bool {
         let kind = self.group.kind;
         let is_asked_for = detail.is_whole() || detail == Detail::OneStack && self.plan.is_of_leftovers;
-        !is_asked_for && matches!(Part::of(kind), Part::Stays | Part::Lost) && is_log_group(kind, affected)
+        !is_asked_for && matches!(Part::for_effect(kind), Part::Stays | Part::Lost) && is_log_group(kind, affected)
     }
 
     fn explanation(self, affected: &Affected, detail: Detail) -> Option<String> {
@@ -209,7 +209,7 @@ impl Effect<'_> {
         if detail.is_whole() {
             cells.push(label::resource(stack, &affected.id, affected.construct_path.as_deref()));
         } else {
-            cells.push(self.plan.names.of(stack, &affected.id));
+            cells.push(self.plan.names.short_name(stack, &affected.id));
             if !what.is_empty() {
                 what += in_short(self.group.kind, &what);
             }

@@ -48,13 +48,13 @@ pub(crate) fn print(plan: &StackPlan, request: &Value, ebb: &Ebb, screen: &Scree
 }
 
 fn affected(plan: &StackPlan, part: Part) -> Vec<&Affected> {
-    plan.effects.iter().filter(|group| Part::of(group.kind) == part).flat_map(|group| &group.resources).collect()
+    plan.effects.iter().filter(|group| Part::for_effect(group.kind) == part).flat_map(|group| &group.resources).collect()
 }
 
 /// Whether the plan names all resources of the part, and is about these themselves.
 fn is_plain(plan: &StackPlan, part: Part) -> bool {
     use EffectKind::{DataLost, Emptied, KeyDeleted, Retained, SecretLost};
-    let mut groups = plan.effects.iter().filter(|group| Part::of(group.kind) == part);
+    let mut groups = plan.effects.iter().filter(|group| Part::for_effect(group.kind) == part);
     groups.all(|group| {
         group.count == group.resources.len() && matches!(group.kind, DataLost | Emptied | KeyDeleted | Retained | SecretLost)
     })
@@ -69,8 +69,9 @@ fn print_names(lead: &str, all: &[&Affected], plan: &StackPlan, screen: &Screen)
             logs += 1;
             continue;
         }
-        let name = plan.names.of(&plan.stack, &one.id);
-        let has_namesake = plan.resources.iter().any(|other| other.id != one.id && plan.names.of(&plan.stack, &other.id) == name);
+        let name = plan.names.short_name(&plan.stack, &one.id);
+        let has_namesake =
+            plan.resources.iter().any(|other| other.id != one.id && plan.names.short_name(&plan.stack, &other.id) == name);
         let name = if has_namesake { known_as(one, &plan.stack, &plan.names) } else { name };
         names.push(format!("{} {name}", noun(&one.resource_type)));
     }

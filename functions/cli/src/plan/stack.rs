@@ -40,7 +40,7 @@ impl StackPlan {
     }
 
     /// What the output alone tells. It has only the first resources of each effect.
-    pub(crate) fn of_output(output: &RunOutput, view: ResultView) -> StackPlan {
+    pub(crate) fn from_output(output: &RunOutput, view: ResultView) -> StackPlan {
         let found = output.plan.clone().unwrap_or_default();
         let gone = count_of(&output.effects, EffectKind::Gone);
         let effects = output.effects.clone();
@@ -112,7 +112,7 @@ pub(super) fn together(plans: &[StackPlan]) -> Vec<StackPlan> {
         let going = plan.resources.iter().filter(|one| plan.identity(one).is_some_and(|identity| deleted.contains(&identity)));
         let going: BTreeSet<&str> = going.map(|one| one.id.as_str()).collect();
         let mut part = plan.clone();
-        part.label = text::display(&format!("{}{}", plan.stack, places.of(&plan.region, &plan.account)));
+        part.label = text::display(&format!("{}{}", plan.stack, places.suffix(&plan.region, &plan.account)));
         for group in part.effects.iter_mut().filter(|group| group.kind == EffectKind::Retained) {
             let unlisted = group.count.saturating_sub(group.resources.len());
             group.resources.retain(|one| !going.contains(one.id.as_str()));
@@ -130,7 +130,7 @@ pub(crate) fn short_names(stack: &str, resources: &[ResourceProgress]) -> ShortN
 
 /// Two lives of a stack leave resources with the same path, so the plan of leftovers adds their names in AWS.
 pub(crate) fn known_as(resource: &ResourceProgress, stack: &str, names: &ShortNames) -> String {
-    let name = names.of(stack, &resource.id);
+    let name = names.short_name(stack, &resource.id);
     match resource.physical_id.as_deref() {
         Some(in_aws) if !in_aws.is_empty() && label::is_leftover(&resource.id) => format!("{name} ({})", text::display(in_aws)),
         _ => name,

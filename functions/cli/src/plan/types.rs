@@ -26,15 +26,15 @@ pub(super) fn print(plan: &StackPlan, screen: &Screen) {
     let mut lines = Vec::new();
     for (kind, resources) in &types {
         if screen.is_verbose {
-            lines.extend(resources.iter().map(|one| of_resource(kind, one, &plan.stack, screen)));
+            lines.extend(resources.iter().map(|one| line_for_resource(kind, one, &plan.stack, screen)));
         } else {
-            lines.push(of_type(kind, resources, plan));
+            lines.push(line_for_type(kind, resources, plan));
         }
     }
     table::print_lines(if screen.is_verbose { "  " } else { "" }, &lines, screen);
 }
 
-fn of_type(kind: &str, resources: &[&ResourceProgress], plan: &StackPlan) -> Line {
+fn line_for_type(kind: &str, resources: &[&ResourceProgress], plan: &StackPlan) -> Line {
     let shown = resources.len().min(MAX_NAMES);
     let mut words = Vec::new();
     for (n, resource) in resources[..shown].iter().enumerate() {
@@ -47,7 +47,7 @@ fn of_type(kind: &str, resources: &[&ResourceProgress], plan: &StackPlan) -> Lin
     Line { cells: vec![format!("{:>3}", resources.len()), kind.to_owned()], words, below: Vec::new() }
 }
 
-fn of_resource(kind: &str, resource: &ResourceProgress, stack: &str, screen: &Screen) -> Line {
+fn line_for_resource(kind: &str, resource: &ResourceProgress, stack: &str, screen: &Screen) -> Line {
     let mut words = vec![text::display(label::logical_id(stack, &resource.id))];
     words.extend(resource.construct_path.as_deref().map(|path| format!("({})", text::display(path))));
     words.extend(resource.physical_id.as_deref().map(|id| screen.paint(Tone::Soft, text::display(id))));

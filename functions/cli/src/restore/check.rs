@@ -18,7 +18,7 @@ const MOST_NAMES: usize = 5;
 pub(super) fn check(what: &str, values: &[String], restore: &Restore<'_>, screen: &Screen) -> Result<ExitCode> {
     match (what, values) {
         ("steps", [digest]) if *digest == restore.digest() => Ok(0),
-        ("steps", [_]) => Err(Error::of(
+        ("steps", [_]) => Err(Error::from_result(
             RunResult::Refused,
             format!(
                 "since this script was written, someone has deployed a stack, or has saved or deleted its data. {WRITE_AGAIN}"
@@ -50,7 +50,7 @@ fn same_data(known: &[String], restore: &Restore<'_>) -> Result<ExitCode> {
     }
     let names = text::first(&other, MOST_NAMES, ", ");
     let why = format!("since this script was written, a teardown of {stack} has left other data: {names}");
-    Err(Error::of(RunResult::Refused, format!("{why}. {WRITE_AGAIN}. Data that this one has saved stays saved")))
+    Err(Error::from_result(RunResult::Refused, format!("{why}. {WRITE_AGAIN}. Data that this one has saved stays saved")))
 }
 
 fn restored(imports: &[String], restore: &Restore<'_>) -> Result<ExitCode> {
@@ -59,7 +59,7 @@ fn restored(imports: &[String], restore: &Restore<'_>) -> Result<ExitCode> {
     }
     let names = restore.names.join(", ");
     let why = format!("this script has succeeded once, but Ebb no longer finds {names} deployed with that data");
-    Err(Error::of(RunResult::Refused, format!("{why}. {WRITE_AGAIN}")))
+    Err(Error::from_result(RunResult::Refused, format!("{why}. {WRITE_AGAIN}")))
 }
 
 /// `None` if the stack has no state, no events and no leftovers.
@@ -84,7 +84,8 @@ fn wanted(imports: &[String]) -> Result<BTreeMap<String, String>> {
 
 /// Prints the missing imports as the JSON that `cdkd import --resource-mapping-inline` takes.
 fn imported(imports: &[String], restore: &Restore<'_>, screen: &Screen) -> Result<ExitCode> {
-    let missing = missing_imports(only_stack(restore)?, &wanted(imports)?).map_err(|why| Error::of(RunResult::Refused, why))?;
+    let missing =
+        missing_imports(only_stack(restore)?, &wanted(imports)?).map_err(|why| Error::from_result(RunResult::Refused, why))?;
     if missing.is_empty() {
         return Ok(0);
     }
@@ -102,7 +103,7 @@ fn deployed(restore: &Restore<'_>) -> Result<ExitCode> {
         return Ok(0);
     }
     let names = undeployed.join(", ");
-    Err(Error::of(
+    Err(Error::from_result(
         RunResult::Refused,
         format!("cdkd has not deployed {names}. Does the CDK app have that stack, in this region?"),
     ))

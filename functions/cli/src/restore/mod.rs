@@ -22,7 +22,7 @@ use crate::{advice, problems};
 const MAX_FILE_NAME: usize = 200;
 
 #[derive(clap::Args)]
-pub(crate) struct Args {
+pub(crate) struct RestoreArgs {
     /// The deleted stacks: names, or patterns with * and ?
     #[arg(value_name = "STACK", required = true)]
     stacks: Vec<String>,
@@ -44,7 +44,7 @@ fn context(text: &str) -> Result<String, &'static str> {
     }
 }
 
-pub(crate) async fn restore(args: &Args, app: &App, screen: &Screen) -> Result<ExitCode> {
+pub(crate) async fn restore(args: &RestoreArgs, app: &App, screen: &Screen) -> Result<ExitCode> {
     if let Some(word) = args.stacks.iter().find(|word| word.contains('=')) {
         return Err(Error::invalid(format!("{word} is no stack: write -c before each KEY=VALUE")));
     }
@@ -77,7 +77,10 @@ pub(crate) async fn restore(args: &Args, app: &App, screen: &Screen) -> Result<E
         } else {
             "no stack of that name is deleted, and there is no data to import"
         };
-        return Err(Error::of(RunResult::Refused, format!("no script was written: {why}. See docs/guide/get-a-stack-back.md")));
+        return Err(Error::from_result(
+            RunResult::Refused,
+            format!("no script was written: {why}. See docs/guide/get-a-stack-back.md"),
+        ));
     };
     let file = file_name(&[args.stacks.as_slice(), args.at.stack_region.as_slice()].concat());
     write_new(&file, &script)?;
@@ -85,7 +88,7 @@ pub(crate) async fn restore(args: &Args, app: &App, screen: &Screen) -> Result<E
     Ok(0)
 }
 
-async fn ask(name: &str, place: &Place, args: &Args, app: &App) -> Result<Vec<WaysBack>> {
+async fn ask(name: &str, place: &Place, args: &RestoreArgs, app: &App) -> Result<Vec<WaysBack>> {
     let filter = LeftoverFilter { stacks: Some(name.to_owned()), ..LeftoverFilter::default() };
     filter.stack_pattern().map_err(|error| Error::invalid(error.message))?;
     let question = Question::Leftovers {
@@ -112,7 +115,7 @@ fn no_stack(name: &str, place: &Place, app: &App) -> Error {
     };
     let ebb = advice::brief(&app.global, &app.installation.account, None);
     let list = ebb.write_at(Verb::Leftovers.alone(), &json!(place));
-    Error::of(RunResult::StackNotFound, why).with_command("To list what teardowns have left", list)
+    Error::from_result(RunResult::StackNotFound, why).with_command("To list what teardowns have left", list)
 }
 
 /// `restore-Shop-pr-42.sh` for `Shop-pr-42-*`.
@@ -129,7 +132,7 @@ fn file_name(stacks: &[String]) -> String {
 fn write_new(file: &str, script: &str) -> Result<()> {
     let written = std::fs::File::create_new(file).and_then(|mut new| new.write_all(script.as_bytes()));
     written.map_err(|why| match why.kind() {
-        ErrorKind::AlreadyExists => Error::of(
+        ErrorKind::AlreadyExists => Error::from_result(
             RunResult::Refused,
             format!("{file} exists already. If its restore has begun and is not finished, run it again. Otherwise delete it"),
         ),

@@ -19,7 +19,7 @@ use crate::sweep::Choice;
 use crate::{advice, file, table, times};
 
 #[derive(clap::Args)]
-pub(crate) struct Args {
+pub(crate) struct AddArgs {
     /// The name of the schedule and of its sweeps
     #[arg(value_parser = name)]
     name: String,
@@ -45,12 +45,12 @@ pub(crate) struct Args {
     choice: Choice,
 }
 
-impl Args {
+impl AddArgs {
     /// The input of its executions. A file can also contain the request of a teardown.
     fn input(&self) -> Result<String> {
         if let Some(path) = self.choice.only_file() {
             let text = file::read(path)?;
-            if Starts::of(&text) == Starts::Teardown {
+            if Starts::from_input(&text) == Starts::Teardown {
                 Request::parse(&text).map_err(|error| file::wrong(path, error.message))?;
                 return Ok(text);
             }
@@ -59,7 +59,7 @@ impl Args {
     }
 }
 
-pub(super) async fn add(args: &Args, app: &App, screen: &Screen) -> Result<()> {
+pub(super) async fn add(args: &AddArgs, app: &App, screen: &Screen) -> Result<()> {
     let definition = Definition {
         expression: args.when.trim().to_owned(),
         timezone: args.timezone.clone(),
@@ -95,7 +95,7 @@ pub(super) async fn add(args: &Args, app: &App, screen: &Screen) -> Result<()> {
         put(name, &definition, &preview, old.as_ref(), app).await?;
         screen.heading(Tone::Good, format!("The schedule {name} is {}.", if exists { "replaced" } else { "added" }));
         if !enabled {
-            screen.command("To enable it", &advice::command(&app.global, Verb::EnableSchedule.of(name.as_str())));
+            screen.command("To enable it", &advice::command(&app.global, Verb::EnableSchedule.with_name(name.as_str())));
         }
     }
     let result = if args.dry_run { "DryRun" } else { "Added" };
@@ -126,7 +126,7 @@ async fn changes(old: &ListedSchedule, new: &Definition, app: &App, screen: &Scr
 
 async fn difference(listed: &ListedSchedule, new: &Definition, app: &App) -> Result<Vec<Change>> {
     let old = Schedule::listed(listed);
-    let mut changes = old.changes(&Schedule::of(new));
+    let mut changes = old.changes(&Schedule::from_definition(new));
     // The installation never tells an external ID, so the caller's own rights read it.
     if old.all().iter().any(Setting::is_hidden) {
         changes.extend(changed_ids(&switch::definition(&switch::get(listed, app).await?, listed.starts), new));

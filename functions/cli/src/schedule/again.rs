@@ -8,7 +8,7 @@ use ebb_render::command::{Command, Flag, Verb, hiding_external_id, quoted_whole}
 use serde_json::Value;
 
 use super::Maker;
-use super::settings::{Schedule, Setting, of_input, plain};
+use super::settings::{Schedule, Setting, plain, settings_in_input};
 use crate::app::App;
 use crate::screen::Screen;
 use crate::sweep::Choice;
@@ -18,7 +18,7 @@ use crate::{advice, lists};
 pub(super) fn command(listed: &ListedSchedule, schedule: &Schedule, app: &App) -> Option<String> {
     // Ebb refuses the age `3m`, which a schedule of 0.9.0 can have. So the printed command has `3min`.
     let input = &with_minutes(Some(&schedule.settings.input).filter(|input| !input.is_null())?);
-    if Maker::of(listed, app) == Maker::Parameters {
+    if Maker::from_schedule(listed, app) == Maker::Parameters {
         return Some(advice::ebb(&app.global).configure(&parameters(listed, schedule, input)));
     }
     let name = listed.name.as_str();
@@ -27,14 +27,14 @@ pub(super) fn command(listed: &ListedSchedule, schedule: &Schedule, app: &App) -
         advice::command(&app.global, command.settings(times).flags([Flag::Replace]))
     };
     let command = match flags(name, input).filter(|_| schedule.starts == Starts::Sweep) {
-        Some(flags) => add(Verb::AddSchedule.of(name).settings(flags)),
+        Some(flags) => add(Verb::AddSchedule.with_name(name).settings(flags)),
         None => {
             let file = format!("ebb-schedule-{name}.json");
             let write = format!(r"printf '%s\n' {} > {}", quoted_whole(&ascii_json(input)), quoted_whole(&file));
-            format!("{write} && {}", add(Verb::AddSchedule.of(name).flags([Flag::Input(&file)])))
+            format!("{write} && {}", add(Verb::AddSchedule.with_name(name).flags([Flag::Input(&file)])))
         }
     };
-    let disable = advice::command(&app.global, Verb::DisableSchedule.of(name));
+    let disable = advice::command(&app.global, Verb::DisableSchedule.with_name(name));
     Some(if listed.enabled { command } else { format!("{command} && {disable}") })
 }
 
@@ -68,14 +68,14 @@ fn parameters(
 
 /// The flags that make this input. They are read again, so `None` if they would make anything else.
 pub(crate) fn flags(name: &str, input: &Value) -> Option<Vec<String>> {
-    let wanted = of_input(input);
+    let wanted = settings_in_input(input);
     // A pattern after a list would count as its value.
     let (patterns, others): (Vec<&Setting>, Vec<&Setting>) = wanted.iter().partition(|setting| setting.is_pattern());
     let flags: Vec<String> = patterns.into_iter().chain(others).flat_map(words).collect();
     let definition = definition();
     let matches = definition.clone().try_get_matches_from(&flags).ok()?;
     lists::bare_words(&definition, &matches).ok()?;
-    let made = of_input(&Choice::from_arg_matches(&matches).ok()?.of_flags(name).ok()?.json());
+    let made = settings_in_input(&Choice::from_arg_matches(&matches).ok()?.input_from_flags(name).ok()?.json());
     let is_same = made.len() == wanted.len() && made.iter().all(|setting| wanted.contains(setting));
     (is_same && flags.iter().all(|word| text::display(word) == *word)).then_some(flags)
 }

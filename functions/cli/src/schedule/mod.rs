@@ -19,13 +19,13 @@ use serde_json::json;
 use crate::app::App;
 use crate::error::{Error, ExitCode, Result};
 use crate::screen::{Screen, Tone};
-use crate::table::{Kind, Status, Table};
+use crate::table::{ColumnKind, Status, Table};
 use crate::{advice, clock};
 
 #[derive(clap::Subcommand)]
-pub(crate) enum Command {
+pub(crate) enum ScheduleCommand {
     /// Show what a schedule would choose at its first start, ask, and add it
-    Add(Box<add::Args>),
+    Add(Box<add::AddArgs>),
     /// List the schedules that start Ebb
     List,
     /// Show what a schedule sets, and the command that makes it again
@@ -58,7 +58,7 @@ enum Maker {
 }
 
 impl Maker {
-    fn of(schedule: &ListedSchedule, app: &App) -> Maker {
+    fn from_schedule(schedule: &ListedSchedule, app: &App) -> Maker {
         match &schedule.group {
             group if *group == app.name => Maker::Command,
             group if group == "default" && schedule.name == format!("{}-nightly", app.name) => Maker::Parameters,
@@ -76,14 +76,18 @@ fn name(text: &str) -> Result<String, &'static str> {
         .ok_or("write a letter or digit, then letters, digits, dots, hyphens and underscores, 64 at most")
 }
 
-pub(crate) async fn schedule(command: &Command, app: &App, screen: &Screen) -> Result<ExitCode> {
+pub(crate) async fn schedule(command: &ScheduleCommand, app: &App, screen: &Screen) -> Result<ExitCode> {
     match command {
-        Command::Add(args) => add::add(args, app, screen).await,
-        Command::List => list(app, screen).await,
-        Command::Show(OneSchedule { name }) => show::show(&find(name, app).await?, app, screen).await,
-        Command::Disable(OneSchedule { name }) => switch::to(ScheduleState::Disabled, &find(name, app).await?, app, screen).await,
-        Command::Enable(OneSchedule { name }) => switch::to(ScheduleState::Enabled, &find(name, app).await?, app, screen).await,
-        Command::Remove { name } => remove(name, app, screen).await,
+        ScheduleCommand::Add(args) => add::add(args, app, screen).await,
+        ScheduleCommand::List => list(app, screen).await,
+        ScheduleCommand::Show(OneSchedule { name }) => show::show(&find(name, app).await?, app, screen).await,
+        ScheduleCommand::Disable(OneSchedule { name }) => {
+            switch::to(ScheduleState::Disabled, &find(name, app).await?, app, screen).await
+        }
+        ScheduleCommand::Enable(OneSchedule { name }) => {
+            switch::to(ScheduleState::Enabled, &find(name, app).await?, app, screen).await
+        }
+        ScheduleCommand::Remove { name } => remove(name, app, screen).await,
     }
     .map(|()| 0)
 }
@@ -141,11 +145,11 @@ fn print_chosen(preview: &Preview, heading: &str, screen: &Screen) {
     };
     let has_notes = preview.deletes.iter().any(|one| one.last_teardown.is_some() || !one.lost_data.is_empty());
     Table::new(&preview.deletes)
-        .column(Kind::Name, "STACK", |one| Some(one.stack.clone()))
-        .column(Kind::Fact, "REGION", |one| Some(one.region.clone()))
-        .column(Kind::Fact, "ACCOUNT", |one| Some(one.account.clone()))
-        .column(Kind::Owner, "OWNER", |one| one.owner.clone())
-        .column(Kind::Extra, "AGE THEN", |one| {
+        .column(ColumnKind::Name, "STACK", |one| Some(one.stack.clone()))
+        .column(ColumnKind::Fact, "REGION", |one| Some(one.region.clone()))
+        .column(ColumnKind::Fact, "ACCOUNT", |one| Some(one.account.clone()))
+        .column(ColumnKind::Owner, "OWNER", |one| one.owner.clone())
+        .column(ColumnKind::Extra, "AGE THEN", |one| {
             one.last_push_at.or(one.deployed_at).map(|at| words::age(preview.next_start.saturating_sub(at)))
         })
         .print(heading, if has_notes { "NOTE" } else { "" }, status, screen);
@@ -160,15 +164,16 @@ async fn list(app: &App, screen: &Screen) -> Result<()> {
     match &listed.schedules[..] {
         [] => screen.line("No schedule starts Ebb. `ebb schedule add -h` says how to add one."),
         schedules => Table::new(schedules)
-            .column(Kind::Name, "SCHEDULE", |one| Some(shown(one, app)))
-            .column(Kind::Fact, "STARTS", |one| Some(starts(one)))
-            .column(Kind::Fact, "WHEN", |one| Some(format!("{} {}", one.expression, one.timezone)))
+            .column(ColumnKind::Name, "SCHEDULE", |one| Some(shown(one, app)))
+            .column(ColumnKind::Fact, "STARTS", |one| Some(starts(one)))
+            .column(ColumnKind::Fact, "WHEN", |one| Some(format!("{} {}", one.expression, one.timezone)))
             .print(&count(schedules.len(), "schedule"), "NEXT START", |one| Status::new(next_start(one)), screen),
     }
     for one in &listed.schedules {
         if let Some(problem) = &one.problem {
             // Whoever has made a schedule in another way has written its fields.
-            let problem = if Maker::of(one, app) == Maker::Command { advice::with_flags(problem) } else { problem.clone() };
+            let problem =
+                if Maker::from_schedule(one, app) == Maker::Command { advice::with_flags(problem) } else { problem.clone() };
             screen.warn(format!("the schedule {} will be refused: {problem}", shown(one, app)));
         }
     }

@@ -30,12 +30,12 @@ pub(super) struct Change {
 }
 
 impl Schedule {
-    pub(super) fn of(definition: &Definition) -> Schedule {
+    pub(super) fn from_definition(definition: &Definition) -> Schedule {
         Schedule {
             expression: definition.expression.clone(),
             timezone: definition.timezone.clone(),
-            starts: definition.starts.unwrap_or_else(|| Starts::of(&definition.input)),
-            settings: Settings::of(definition),
+            starts: definition.starts.unwrap_or_else(|| Starts::from_input(&definition.input)),
+            settings: Settings::from_definition(definition),
         }
     }
 
@@ -51,7 +51,7 @@ impl Schedule {
     }
 
     pub(super) fn all(&self) -> Vec<Setting> {
-        [self.times(), of_input(&self.settings.input)].concat()
+        [self.times(), settings_in_input(&self.settings.input)].concat()
     }
 
     pub(super) fn changes(&self, new: &Schedule) -> Vec<Change> {
@@ -70,10 +70,10 @@ impl Schedule {
 /// The external IDs that both inputs have, with different values. [`Schedule::changes`] sees only that there is one.
 pub(super) fn changed_ids(old: &Definition, new: &Definition) -> Vec<Change> {
     let values = |definition: &Definition, field: &str| {
-        let all = of_input(&serde_json::from_str(&definition.input).unwrap_or_default());
+        let all = settings_in_input(&serde_json::from_str(&definition.input).unwrap_or_default());
         all.into_iter().find(|one| one.field == field).map(|one| one.values)
     };
-    let schedule = Schedule::of(new);
+    let schedule = Schedule::from_definition(new);
     let is_changed = |one: &Setting| values(old, &one.field).is_some_and(|before| Some(before) != values(new, &one.field));
     let change = |one: Setting| Change {
         setting: one.name(schedule.starts),
@@ -84,7 +84,7 @@ pub(super) fn changed_ids(old: &Definition, new: &Definition) -> Vec<Change> {
 }
 
 /// Two inputs that mean the same have the same settings, though maybe in another order.
-pub(super) fn of_input(input: &Value) -> Vec<Setting> {
+pub(super) fn settings_in_input(input: &Value) -> Vec<Setting> {
     let mut request = input.get("request").unwrap_or(input).clone();
     let Some(fields) = request.as_object_mut() else { return Vec::new() };
     fields.retain(|field, _| !["confirm", "Comment", "context", "$schema"].contains(&field.as_str()));
@@ -179,7 +179,7 @@ mod tests {
 
     fn schedule(timezone: &str, input: &Value) -> Schedule {
         let (expression, timezone) = ("rate(1 day)".to_owned(), timezone.to_owned());
-        Schedule::of(&Definition { expression, timezone, input: input.to_string(), ..Definition::default() })
+        Schedule::from_definition(&Definition { expression, timezone, input: input.to_string(), ..Definition::default() })
     }
 
     #[test]

@@ -40,7 +40,7 @@ pub(super) async fn show(listed: &ListedSchedule, app: &App, screen: &Screen) ->
     ];
     let warnings: Vec<String> = warnings.into_iter().flatten().collect();
     warnings.iter().for_each(|warning| screen.warn(warning));
-    if Maker::of(listed, app) == Maker::Parameters {
+    if Maker::from_schedule(listed, app) == Maker::Parameters {
         screen.gap();
         screen.text("", OF_PARAMETERS);
     }

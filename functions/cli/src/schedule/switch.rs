@@ -27,7 +27,7 @@ pub(super) async fn to(state: ScheduleState, listed: &ListedSchedule, app: &App,
         screen.json(&json);
         return Ok(());
     }
-    match Maker::of(listed, app) {
+    match Maker::from_schedule(listed, app) {
         Maker::Command => {}
         // CloudFormation would undo a change behind its back.
         Maker::Parameters => {
@@ -56,7 +56,7 @@ pub(super) async fn to(state: ScheduleState, listed: &ListedSchedule, app: &App,
         update(stored, state, listed.next_start, app).await?;
         screen.text("", format!("The schedule {name} is disabled."));
         running::show_after_change(running::sweep_name(listed), &mut json, app, screen).await;
-        screen.command("To enable it", &advice::command(&app.global, Verb::EnableSchedule.of(name.as_str())));
+        screen.command("To enable it", &advice::command(&app.global, Verb::EnableSchedule.with_name(name.as_str())));
     }
     screen.json(&json);
     Ok(())

@@ -84,13 +84,13 @@ impl Choice {
         if self.patterns.is_empty() && self.tag.is_empty() && conditions.iter().all(|condition| condition.is_none()) {
             return Err(Error::invalid("say which stacks: name a PATTERN, --older-than, --due-tag, --lifetime-tag or --tag"));
         }
-        let input = self.of_flags(name)?;
+        let input = self.input_from_flags(name)?;
         check(&input.json().to_string())?;
         Ok(input)
     }
 
     /// What the flags say, unchecked.
-    pub(crate) fn of_flags(&self, name: &str) -> Result<SweepInput> {
+    pub(crate) fn input_from_flags(&self, name: &str) -> Result<SweepInput> {
         let mut request = self.fields();
         (request["name"], request["confirm"], request["select"]) = (name.into(), name.into(), self.select()?);
         Ok(SweepInput { request, notice_hours: self.notice_hours.unwrap_or(0) })

@@ -16,7 +16,7 @@ use ebb_api::schedule::NOTICE_WITHOUT_TOPIC;
 use ebb_engine::sweep::summary::SweepOutput;
 use ebb_model::text::count;
 use ebb_model::{Refusal, RunResult};
-use progress::Progress;
+use progress::SweepDisplay;
 use serde_json::Value;
 
 use crate::app::{App, Machine};
@@ -30,7 +30,7 @@ use crate::screen::Screen;
 use crate::teardown::route::{Wait, start};
 
 #[derive(clap::Args)]
-pub(crate) struct Args {
+pub(crate) struct SweepArgs {
     /// The sweep's name in reports and mails
     #[arg(long, default_value = MANUAL, conflicts_with = "input")]
     name: String,
@@ -47,7 +47,7 @@ pub(crate) struct Args {
     choice: Choice,
 }
 
-pub(crate) async fn sweep(args: &Args, global: &Global, screen: &Screen) -> Result<ExitCode> {
+pub(crate) async fn sweep(args: &SweepArgs, global: &Global, screen: &Screen) -> Result<ExitCode> {
     let mut input = args.choice.input(&args.name)?;
     let (app, only_plans) = (&App::find(global).await?, args.dry_run || input.request["dryRun"] == true);
     if input.notice_hours > 0 && !app.installation.has_result_topic {
@@ -67,7 +67,7 @@ pub(crate) async fn sweep(args: &Args, global: &Global, screen: &Screen) -> Resu
         let to_delete = if can_continue { confirm::to_delete(&output)? } else { 0 };
         if to_delete == 0 {
             if output.result == RunResult::DryRun {
-                ended.json["exitCode"] = Outcome::of_sweep(&output, &input.request).exit_code().into();
+                ended.json["exitCode"] = Outcome::from_sweep(&output, &input.request).exit_code().into();
             }
             return Ok(show::end(SweepEnd { ended, output, plans }, &input.request, global, screen));
         }
@@ -76,7 +76,7 @@ pub(crate) async fn sweep(args: &Args, global: &Global, screen: &Screen) -> Resu
         confirm::bind(&mut input.request, &output)?;
         crate::plan::print_of_sweep(&plans, screen);
         let stacks = count(to_delete, "stack");
-        let of = ebb_engine::sweep::leftovers::of(&show::options(&input.request));
+        let of = ebb_engine::sweep::leftovers::words_before_count(&show::options(&input.request));
         screen.confirm(&format!("tear down {of}{stacks}"), &stacks).await?;
         screen.line("");
     } else {
@@ -97,7 +97,7 @@ pub(crate) async fn sweep(args: &Args, global: &Global, screen: &Screen) -> Resu
 /// Makes a dry run of a sweep.
 async fn plan(request: &Value, app: &App, screen: &Screen) -> Result<Ended> {
     let execution = Execution::new(app, Machine::Sweep, &dry_run(request));
-    let mut progress = Progress::new(&execution, app, screen);
+    let mut progress = SweepDisplay::new(&execution, app, screen);
     execution.start(app).await?;
     let ended = execution.wait(app, async || progress.look().await).await?;
     progress.finish().await;
@@ -117,7 +117,7 @@ pub(crate) struct SweepEnd {
 /// Shows the progress of a sweep until it ends.
 pub(crate) async fn follow(execution: &Execution, app: &App, screen: &Screen) -> Result<SweepEnd> {
     screen.goes_on(Some(execution.goes_on(app)));
-    let mut progress = Progress::new(execution, app, screen);
+    let mut progress = SweepDisplay::new(execution, app, screen);
     let ended = execution.wait(app, async || progress.look().await).await?;
     progress.finish().await;
     screen.goes_on(None);

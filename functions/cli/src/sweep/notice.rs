@@ -11,7 +11,7 @@ use super::show;
 use crate::app::App;
 use crate::executions::Execution;
 use crate::screen::{Screen, Tone};
-use crate::table::{Kind, Status, Table};
+use crate::table::{ColumnKind, Status, Table};
 use crate::{advice, clock};
 
 const MAX_NAMES: usize = 5;
@@ -24,7 +24,7 @@ pub(super) fn waiting(stacks: &[ChosenBySweep], until: Millis) -> String {
 }
 
 pub(super) fn show(stacks: &[ChosenBySweep], until: Millis, execution: &Execution, app: &App, screen: &Screen) {
-    let of = ebb_engine::sweep::leftovers::of(&show::options(&execution.request));
+    let of = ebb_engine::sweep::leftovers::words_before_count(&show::options(&execution.request));
     let heading = format!("It announces {of}{}, and waits until {}", count(stacks.len(), "stack"), clock::when(until));
     let status = |one: &ChosenBySweep| match (&one.spared, one.earlier) {
         (Some(words), _) => Status::new(text::display(words)),
@@ -32,13 +32,13 @@ pub(super) fn show(stacks: &[ChosenBySweep], until: Millis, execution: &Executio
         (None, None) => Status::new("will be deleted then"),
     };
     Table::new(stacks)
-        .column(Kind::Name, "STACK", |one| Some(one.stack.clone()))
-        .column(Kind::Fact, "REGION", |one| Some(one.region.clone()))
-        .column(Kind::Fact, "ACCOUNT", |one| Some(one.account.clone()))
-        .column(Kind::Owner, "OWNER", |one| one.owner.clone())
+        .column(ColumnKind::Name, "STACK", |one| Some(one.stack.clone()))
+        .column(ColumnKind::Fact, "REGION", |one| Some(one.region.clone()))
+        .column(ColumnKind::Fact, "ACCOUNT", |one| Some(one.account.clone()))
+        .column(ColumnKind::Owner, "OWNER", |one| one.owner.clone())
         .print(&heading, "WHAT HAPPENS NEXT", status, screen);
     let ebb = advice::brief(&app.global, &app.installation.account, []);
-    let commands = Commands::of_input(ebb, &execution.request.to_string(), &execution.arn, execution.started_at);
+    let commands = Commands::from_input(ebb, &execution.request.to_string(), &execution.arn, execution.started_at);
     screen.text("", how_to_stay(commands.as_ref().is_some_and(|commands| commands.sweep().counts_pushes())));
     if let Some(commands) = commands
         && let Some(ChosenBySweep { stack, region, account, location, .. }) = stacks.iter().find(|one| one.spared.is_none())
@@ -46,5 +46,5 @@ pub(super) fn show(stacks: &[ChosenBySweep], until: Millis, execution: &Executio
     {
         screen.command(&text::display(&format!("To keep a stack, such as {stack}")), &keep);
     }
-    screen.command("To stop the sweep", &advice::command(&app.global, Verb::Stop.of(execution.name())));
+    screen.command("To stop the sweep", &advice::command(&app.global, Verb::Stop.with_name(execution.name())));
 }

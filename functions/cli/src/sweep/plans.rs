@@ -24,7 +24,7 @@ pub(super) async fn read(output: &SweepOutput, request: &Value, app: &App, scree
     let locations = locations(request, app);
     let mut reads = Vec::new();
     for stack in torn_down(output) {
-        reads.push(of_record(stack, question(stack, request, &locations), app));
+        reads.push(plan_from_record(stack, question(stack, request, &locations), app));
     }
     let plans: Vec<StackPlan> = futures::stream::iter(reads).buffered(AT_ONCE).collect().await;
     for (stack, plan) in torn_down(output).into_iter().zip(&plans) {
@@ -61,11 +61,11 @@ fn locations(request: &Value, app: &App) -> Vec<Location> {
     locations
 }
 
-async fn of_record(stack: &StackReport, question: Option<Question>, app: &App) -> StackPlan {
-    let Some(question) = question else { return of_report(stack) };
+async fn plan_from_record(stack: &StackReport, question: Option<Question>, app: &App) -> StackPlan {
+    let Some(question) = question else { return plan_from_report(stack) };
     // Without the record, the plan still counts all that loses data, and its totals say "up to".
     let record = app.ask::<Option<RunProgress>>(&question).await.ok().flatten().unwrap_or_default();
-    of_report(stack).with_record(&record.resources, &record.effects)
+    plan_from_report(stack).with_record(&record.resources, &record.effects)
 }
 
 /// `None` if no dry run has made a plan for the stack.
@@ -84,7 +84,7 @@ fn question(stack: &StackReport, request: &Value, locations: &[Location]) -> Opt
 }
 
 /// What the output of the sweep alone tells.
-pub(crate) fn of_report(stack: &StackReport) -> StackPlan {
+pub(crate) fn plan_from_report(stack: &StackReport) -> StackPlan {
     let lost = if stack.losses.is_empty() { &stack.lost_data } else { &stack.losses };
     let mut effects = Vec::new();
     for (kind, what, names) in [

@@ -25,7 +25,7 @@ const MAX_NAMES: usize = 5;
 /// How long the choice is delayed for an account that has not made its own.
 const PATIENCE: Millis = 20_000;
 
-pub(super) struct Progress<'a> {
+pub(super) struct SweepDisplay<'a> {
     execution: &'a Execution,
     app: &'a App,
     screen: &'a Screen,
@@ -60,20 +60,20 @@ impl Teardown {
     fn among(listed: &[ExecutionListItem], sweep_id: &str) -> Vec<Teardown> {
         let mut items = Vec::from_iter(listed.iter().rev());
         items.sort_by_key(|item| item.stop_date);
-        items.into_iter().filter_map(|item| Teardown::of(item, sweep_id)).collect()
+        items.into_iter().filter_map(|item| Teardown::from_listed(item, sweep_id)).collect()
     }
 
     /// Its name is `{sweep}-{location}.{number}-{stack}`.
-    fn of(item: &ExecutionListItem, sweep_id: &str) -> Option<Teardown> {
+    fn from_listed(item: &ExecutionListItem, sweep_id: &str) -> Option<Teardown> {
         let name = item.name().strip_prefix(SWEEP_DRY_RUN_PREFIX).unwrap_or(item.name());
         let (_, stack) = name.strip_prefix(sweep_id)?.strip_prefix('-')?.split_once('-')?;
         Some(Teardown { arn: item.execution_arn().to_owned(), stack: stack.to_owned(), status: item.status().clone() })
     }
 }
 
-impl<'a> Progress<'a> {
+impl<'a> SweepDisplay<'a> {
     pub(super) fn new(execution: &'a Execution, app: &'a App, screen: &'a Screen) -> Self {
-        Progress {
+        SweepDisplay {
             execution,
             app,
             screen,
@@ -190,7 +190,7 @@ impl<'a> Progress<'a> {
         let end = end?;
         let output = end.output.and_then(|output| serde_json::from_str(&output).ok());
         let found = StackResult::read(&ReadResultRequest { n: 0, step: 0, output, error: end.error, cause: end.cause });
-        let outcome = Outcome::of_result(found.result, found.refusal, true);
+        let outcome = Outcome::from_result(found.result, found.refusal, true);
         Some(match found.is_held() && request[RequestOption::GoesWith].is_array() {
             true => line(Tone::Note, "waits ", ": other stacks of its cycle still use a part of it"),
             false => line(outcome.tone().into(), outcome.words(false), ""),
@@ -225,7 +225,7 @@ impl<'a> Progress<'a> {
 /// With the region and the account only where stacks differ in them.
 fn names(stacks: &[ChosenBySweep]) -> Vec<String> {
     let places = Places::among(stacks.iter().map(|one| [one.region.as_str(), one.account.as_str()]));
-    stacks.iter().map(|one| text::display(&format!("{}{}", one.stack, places.of(&one.region, &one.account)))).collect()
+    stacks.iter().map(|one| text::display(&format!("{}{}", one.stack, places.suffix(&one.region, &one.account)))).collect()
 }
 
 #[cfg(test)]

@@ -22,7 +22,7 @@ use crate::ended::Ended;
 use crate::error::ExitCode;
 use crate::problems::{self, Places, Problem};
 use crate::screen::{Screen, Tone};
-use crate::table::{Kind, Status, Table};
+use crate::table::{ColumnKind, Status, Table};
 use crate::teardown::deleted;
 
 /// cdkd's prefix. The installation can have another one.
@@ -61,7 +61,7 @@ pub(crate) fn end(end: SweepEnd, request: &Value, global: &Global, screen: &Scre
         screen.line("");
     }
     step.into_iter().for_each(|step| screen.text("", step));
-    report.into_iter().for_each(|id| screen.command("To save the report", &advice::command(global, Verb::Report.of(id))));
+    report.into_iter().for_each(|id| screen.command("To save the report", &advice::command(global, Verb::Report.with_name(id))));
     let mut json = ended.json.clone();
     json["view"] = json!(view_for(advice::ebb(global), Length::Whole, output, ended, request));
     screen.json(&json);
@@ -95,7 +95,12 @@ fn view_for(ebb: Ebb, length: Length, output: &SweepOutput, ended: &Ended, reque
     let execution = ended.json["execution"].as_str().unwrap_or_default();
     // The age of leftovers counts from the sweep's start. From now, a command would cover those that were too young for it.
     let started_at = output.sweep_id.as_deref().and_then(start_of_run).unwrap_or_else(clock::now);
-    ResultView::of_sweep(output, request, Commands::of_input(ebb, &request.to_string(), execution, started_at).as_ref(), length)
+    ResultView::from_sweep(
+        output,
+        request,
+        Commands::from_input(ebb, &request.to_string(), execution, started_at).as_ref(),
+        length,
+    )
 }
 
 /// The stacks whose name occurs in only one region. Empty unless the output has every stack that the sweep has seen.
@@ -141,14 +146,14 @@ pub(super) fn stacks(view: &ResultView, output: &SweepOutput, screen: &Screen) {
 fn table(view: &ResultView, screen: &Screen) {
     let head = if view.is_plan { "PLAN" } else { "RESULT" };
     Table::new(&view.stacks)
-        .column(Kind::Name, "STACK", |line| Some(line.stack.stack.clone()))
-        .column(Kind::Fact, "REGION", |line| Some(line.stack.region.clone()))
-        .column(Kind::Fact, "ACCOUNT", |line| Some(line.stack.account.clone()))
-        .column(Kind::Owner, "OWNER", |line| line.stack.owner.clone())
-        .column(Kind::Extra, "DEPLOYED", |line| {
+        .column(ColumnKind::Name, "STACK", |line| Some(line.stack.stack.clone()))
+        .column(ColumnKind::Fact, "REGION", |line| Some(line.stack.region.clone()))
+        .column(ColumnKind::Fact, "ACCOUNT", |line| Some(line.stack.account.clone()))
+        .column(ColumnKind::Owner, "OWNER", |line| line.stack.owner.clone())
+        .column(ColumnKind::Extra, "DEPLOYED", |line| {
             line.stack.last_push_at.or(line.stack.deployed_at).filter(|_| view.is_plan).map(clock::ago)
         })
-        .column(Kind::Extra, "RESOURCES", |line| Some(line.stack.plan.forecast.resources.to_string()))
+        .column(ColumnKind::Extra, "RESOURCES", |line| Some(line.stack.plan.forecast.resources.to_string()))
         .print(&count(view.stacks.len(), "stack"), head, |line| status(line, view.is_plan, screen), screen);
 }
 

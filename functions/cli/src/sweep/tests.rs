@@ -22,7 +22,7 @@ fn the_plan_that_people_approve() {
     let request = json!({"name": "manual", "confirm": "manual", "select": {"names": ["Preview-*"], "olderThan": "3d"}});
     let ended = Ended::new(output.clone(), &format!("arn:aws:states:{REGION}:{ACCOUNT}:execution:ebb-sweep:manual"));
     let output: SweepOutput = serde_json::from_value(output).unwrap();
-    let plans: Vec<StackPlan> = plans::torn_down(&output).into_iter().map(plans::of_report).collect();
+    let plans: Vec<StackPlan> = plans::torn_down(&output).into_iter().map(plans::plan_from_report).collect();
     let end = || SweepEnd { ended: ended.clone(), output: output.clone(), plans: plans.clone() };
     insta::assert_snapshot!(on_terminals(|screen| assert_eq!(show::end(end(), &request, &global(), screen), 2)));
 }
@@ -31,9 +31,9 @@ fn the_plan_that_people_approve() {
 fn a_stack_without_a_plan_of_its_own_names_all_its_lost_data() {
     let row = json!({"stack": "S", "region": REGION, "result": "DryRun", "lostData": ["T0", "T1", "T2", "T3", "T4", "2 more"]});
     let mut stack: ebb_engine::sweep::summary::StackReport = serde_json::from_value(row).unwrap();
-    assert!(plans::lacks_lost_data(&stack, &plans::of_report(&stack)));
+    assert!(plans::lacks_lost_data(&stack, &plans::plan_from_report(&stack)));
     stack.losses = (0..7).map(|n| format!("table T{n}")).collect();
-    let plan = plans::of_report(&stack);
+    let plan = plans::plan_from_report(&stack);
     assert!(!plans::lacks_lost_data(&stack, &plan));
     let text = Screen::record(80, |screen| crate::plan::print_of_sweep(&[plan], screen));
     assert!(stack.losses.iter().all(|loss| text.contains(loss)) && !text.contains("more"), "{text}");

@@ -42,7 +42,8 @@ impl Waits {
         let (mut news, now) = (Vec::new(), clock::now());
         for (execution, stack) in self.due(running) {
             let question = Question::Progress { execution: execution.to_owned() };
-            let (hindrance, progress) = tokio::join!(waits::of(execution, app), app.ask::<Option<RunProgress>>(&question));
+            let (hindrance, progress) =
+                tokio::join!(waits::what_teardown_waits_for(execution, app), app.ask::<Option<RunProgress>>(&question));
             // All teardowns wait for a pause with the same words.
             news.extend(hindrance.clone().filter(|_| self.teardowns.values().all(|known| known.hindrance != hindrance)));
             let Some(known) = self.teardowns.get_mut(execution) else { continue };
@@ -50,7 +51,7 @@ impl Waits {
             let in_stack = |wait: String| format!("{stack}: {wait}");
             news.extend(known.printed_waits.news(stack, &resources).into_iter().map(in_stack));
             known.resource =
-                waits::worth_telling(&resources).first().and_then(|one| waits::of_resource(stack, one)).map(in_stack);
+                waits::worth_telling(&resources).first().and_then(|one| waits::what_resource_waits_for(stack, one)).map(in_stack);
             (known.hindrance, known.asked_at) = (hindrance, now);
         }
         self.asked_at = now;

@@ -27,7 +27,7 @@ pub(crate) struct Deleted {
 
 impl Deleted {
     /// `None` for any other end.
-    pub(crate) fn of(ended: &Ended, request: &Value, plan: Option<&StackPlan>, global: &Global) -> Option<Deleted> {
+    pub(crate) fn from_end(ended: &Ended, request: &Value, plan: Option<&StackPlan>, global: &Global) -> Option<Deleted> {
         let mut view = show::view(ended, request, global);
         if view.is_plan || ![Outcome::Deleted, Outcome::LeftoversDeleted, Outcome::NoLeftoverDeleted].contains(&view.outcome) {
             return None;
@@ -74,7 +74,7 @@ pub(crate) fn print_what_stays(all: &[Deleted], named: usize, global: &Global, s
         tally.include(&one.output.still_in_aws);
     }
     let names: Vec<&str> = leaving.iter().map(|one| one.view.name.as_str()).collect();
-    let command = first.ebb.write_at(Verb::Leftovers.of(&pattern(&names)), &first.request);
+    let command = first.ebb.write_at(Verb::Leftovers.with_name(&pattern(&names)), &first.request);
     print_tally(&tally, all.len() == named || is_of_leftovers(&first.request), screen);
     if tally.is_empty() {
         screen.gap();

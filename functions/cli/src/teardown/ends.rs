@@ -17,7 +17,7 @@ use super::steps::{Mode, Ready, Steps};
 use crate::ended::Ended;
 use crate::error::{ExitCode, Result, worse};
 use crate::screen::Tone;
-use crate::table::{Kind, Status, Table};
+use crate::table::{ColumnKind, Status, Table};
 use crate::{clock, problems};
 
 enum Stage {
@@ -28,7 +28,7 @@ enum Stage {
     Ended(Ended),
 }
 
-struct Entry<'a> {
+struct StackStage<'a> {
     request: &'a RequestJson,
     /// The stacks that have to be deleted first.
     consumers: Vec<usize>,
@@ -41,14 +41,14 @@ struct Entry<'a> {
 /// It prints the closing table and what is still in AWS when it is dropped, so also after an error and after Ctrl-C.
 pub(super) struct Ends<'a> {
     steps: &'a Steps<'a>,
-    entries: Vec<Entry<'a>>,
+    entries: Vec<StackStage<'a>>,
     /// For `ebb plan`: how many stacks need no more than their rows in the plan that follows.
     pub(super) rows_in_overview: Cell<usize>,
     /// When people read the advice for a stack.
     pub(super) occasion: Occasion,
 }
 
-impl Entry<'_> {
+impl StackStage<'_> {
     fn exit_code(&self) -> ExitCode {
         if let Stage::Ended(ended) = &*self.stage.borrow() { ended.exit_code() } else { 0 }
     }
@@ -59,13 +59,13 @@ impl Entry<'_> {
 }
 
 impl<'a> Ends<'a> {
-    pub(super) fn of(steps: &'a Steps<'a>, requests: &'a [RequestJson]) -> Self {
+    pub(super) fn new(steps: &'a Steps<'a>, requests: &'a [RequestJson]) -> Self {
         Ends::in_order(steps, requests.iter().map(|request| (request, Vec::new())))
     }
 
     /// Each request has the numbers of its stack's consumers.
     pub(super) fn in_order(steps: &'a Steps<'a>, stacks: impl Iterator<Item = (&'a RequestJson, Vec<usize>)>) -> Self {
-        let entry = |(request, consumers)| Entry {
+        let entry = |(request, consumers)| StackStage {
             request,
             consumers,
             stage: Stage::NotStarted.into(),
@@ -137,9 +137,9 @@ impl<'a> Ends<'a> {
         ended
     }
 
-    fn deleted(&self, entry: &Entry<'_>, ended: &Ended) -> Option<Deleted> {
+    fn deleted(&self, entry: &StackStage<'_>, ended: &Ended) -> Option<Deleted> {
         let shown = self.steps.shown.borrow();
-        Deleted::of(ended, entry.request.json(), shown.get(entry.request.stack()), self.steps.global)
+        Deleted::from_end(ended, entry.request.json(), shown.get(entry.request.stack()), self.steps.global)
     }
 
     pub(super) fn has_ended(&self, n: usize) -> bool {
@@ -147,7 +147,7 @@ impl<'a> Ends<'a> {
     }
 
     pub(super) fn exit_code(&self) -> ExitCode {
-        self.entries.iter().map(Entry::exit_code).fold(0, worse)
+        self.entries.iter().map(StackStage::exit_code).fold(0, worse)
     }
 
     /// Prints the JSON that waits for the end of an earlier stack.
@@ -168,14 +168,14 @@ impl<'a> Ends<'a> {
     }
 
     /// A stack that waits comes right after the one that it waits for.
-    fn next_in_json(&self) -> Option<&Entry<'a>> {
+    fn next_in_json(&self) -> Option<&StackStage<'a>> {
         let stays = |&other: &usize| self.entries[other].is_printed.get() && self.entries[other].exit_code() != 0;
         let open = || self.entries.iter().filter(|entry| !entry.is_printed.get());
         open().find(|entry| entry.consumers.iter().any(stays)).or_else(|| open().next())
     }
 
     /// Returns whether it has any.
-    fn print_json(&self, entry: &Entry<'_>) -> bool {
+    fn print_json(&self, entry: &StackStage<'_>) -> bool {
         if let Stage::LeftRunning(json) | Stage::Ended(Ended { json }) = &*entry.stage.borrow() {
             self.steps.screen.json(json);
             entry.is_printed.set(true);
@@ -186,7 +186,7 @@ impl<'a> Ends<'a> {
     fn print_table(&self) {
         let Steps { global, screen, .. } = self.steps;
         let is_plan = self.steps.mode == Mode::OnlyPlan;
-        let status = |entry: &Entry<'_>| {
+        let status = |entry: &StackStage<'_>| {
             Status::new(match &*entry.stage.borrow() {
                 Stage::NotStarted => screen.paint(Tone::Soft, Outcome::NotStarted.words(is_plan)),
                 Stage::Started | Stage::LeftRunning(_) => screen.paint(Tone::Note, "started"),
@@ -198,7 +198,7 @@ impl<'a> Ends<'a> {
                 }
             })
         };
-        let table = Table::new(&self.entries).column(Kind::Name, "STACK", |entry| Some(entry.request.stack().to_owned()));
+        let table = Table::new(&self.entries).column(ColumnKind::Name, "STACK", |entry| Some(entry.request.stack().to_owned()));
         table.print(&count(self.entries.len(), "stack"), "RESULT", status, screen);
     }
 }
@@ -214,7 +214,7 @@ impl Drop for Ends<'_> {
             }
         }
         let rows = self.rows_in_overview.get() + all_deleted.iter().filter(|deleted| deleted.is_row_enough(screen)).count();
-        if self.entries.len() > rows.max(1) && !self.entries.iter().all(Entry::is_untouched) {
+        if self.entries.len() > rows.max(1) && !self.entries.iter().all(StackStage::is_untouched) {
             // The terminal may have echoed ^C.
             if !(0..self.entries.len()).all(|n| self.has_ended(n)) {
                 screen.line("");

@@ -123,7 +123,7 @@ fn refuse_pattern(pattern: &str, request: &Value, at: &PlaceFlags, global: &Glob
     if global.app_account.is_some() {
         return error;
     }
-    let mut sweep = Verb::Sweep.of(pattern);
+    let mut sweep = Verb::Sweep.with_name(pattern);
     for option in OF_SWEEPS {
         sweep = sweep.option(option, &request[option]);
     }

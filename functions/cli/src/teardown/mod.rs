@@ -49,7 +49,7 @@ pub(crate) async fn plan(stacks: &[String], flags: &TeardownFlags, global: &Glob
         Some(several) => requests.iter().map(|request| several.request_for_advice(request)).collect(),
         None => requests.clone(),
     };
-    let ends = Ends::of(&steps, &for_advice);
+    let ends = Ends::new(&steps, &for_advice);
     for (n, request) in requests.iter().enumerate() {
         let mut plan = steps.plan(request).await?;
         if requests.len() > 1 {
@@ -113,7 +113,7 @@ async fn in_order<'a>(steps: &'a Steps<'a>, requests: &'a [RequestJson]) -> Resu
 
 /// Plans, asks for and tears down one stack after the other. Only refusals give an order.
 async fn one_by_one(steps: &Steps<'_>, requests: &[RequestJson]) -> Result<ExitCode> {
-    let ends = Ends::of(steps, requests);
+    let ends = Ends::new(steps, requests);
     let (mut open, mut put_off): (VecDeque<usize>, usize) = ((0..requests.len()).collect(), 0);
     while let Some(n) = open.pop_front() {
         // It may wait for each of the others that has not been put off since the last teardown.

@@ -34,7 +34,7 @@ pub(super) enum Voice {
     Silent,
 }
 
-pub(crate) struct Progress<'a> {
+pub(crate) struct TeardownDisplay<'a> {
     stack: String,
     names: ShortNames,
     voice: Voice,
@@ -52,11 +52,11 @@ pub(crate) struct Progress<'a> {
     printed_waits: waits::PrintedWaits,
 }
 
-impl<'a> Progress<'a> {
+impl<'a> TeardownDisplay<'a> {
     pub(crate) fn new(request: &Value, started_at: Millis, screen: &'a Screen) -> Self {
         let request = RequestJson::from(request);
         let lock_wait = Some(request.lock_wait()).filter(|seconds| *seconds > 0);
-        Progress {
+        TeardownDisplay {
             stack: text::display(request.stack()),
             names: ShortNames::default(),
             voice: Voice::Alone,
@@ -75,7 +75,7 @@ impl<'a> Progress<'a> {
         if voice == Voice::AmongOthers {
             self.live.is_about(&self.stack);
         }
-        Progress { voice, ..self }
+        TeardownDisplay { voice, ..self }
     }
 
     /// Whether the teardown has settled resources since the last look, and each of them gets a line.
@@ -100,7 +100,7 @@ impl<'a> Progress<'a> {
         let progress = app.ask::<Option<RunProgress>>(&Question::Progress { execution: execution.to_owned() }).await;
         let may_wait = self.wait.is_some() || self.lock_until.is_some() && matches!(progress, Ok(None));
         if may_wait || clock::since(self.asked_at) > waits::ASK_EVERY {
-            let wait = waits::of(execution, app).await;
+            let wait = waits::what_teardown_waits_for(execution, app).await;
             if let Some(new) = wait.as_ref().filter(|_| wait != self.wait) {
                 self.screen.text(&self.lead(), sentence(new));
             }

@@ -9,7 +9,7 @@ use ebb_model::text::sentence;
 use ebb_model::{RunResult, StackRef};
 use serde_json::{Value, json};
 
-use super::progress::{Progress, Voice};
+use super::progress::{TeardownDisplay, Voice};
 use super::sender::Sender;
 use crate::app::{App, Machine};
 use crate::args::{Global, Home, PlaceFlags};
@@ -228,7 +228,7 @@ async fn follow_with(voice: Voice, execution: &Execution, app: &App, screen: &Sc
     let request = RequestJson::from(&execution.request);
     let stack = request.stack();
     screen.goes_on_for(stack, Some(execution.goes_on(app)));
-    let mut progress = Progress::new(&execution.request, execution.started_at, screen).with_voice(voice);
+    let mut progress = TeardownDisplay::new(&execution.request, execution.started_at, screen).with_voice(voice);
     let mut knows_risks = false;
     let look = async || {
         knows_risks = knows_risks || super::saving::warn_of_risks(execution, app, screen).await;

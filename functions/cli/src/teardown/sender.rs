@@ -17,7 +17,7 @@ use ebb_model::{Millis, RunResult, account_of_role, text};
 use ebb_render::command::Verb;
 use serde_json::{Value, json};
 
-use super::progress::{Progress, Voice};
+use super::progress::{TeardownDisplay, Voice};
 use super::route::{Followed, Wait, started_json};
 use crate::aws::{self, Caller};
 use crate::bucket::OwnBucket;
@@ -89,7 +89,9 @@ impl Sender {
         let Some((name, key)) = report else { return Ok(None) };
         let Some(bucket) = self.buckets(request).await?.into_iter().find(|bucket| bucket.name == name) else { return Ok(None) };
         let record = bucket.get(&format!("{}.json", key.trim_end_matches(".report.json"))).await?;
-        Ok(record.and_then(|body| migrate::run_record(&body).ok()).map(|record| RunProgress::of(&record, None, record.at)))
+        Ok(record
+            .and_then(|body| migrate::run_record(&body).ok())
+            .map(|record| RunProgress::from_record(&record, None, record.at)))
     }
 
     pub(super) async fn run(&self, request: &Value, wait: Wait, voice: Voice, screen: &Screen) -> Result<Followed> {
@@ -107,11 +109,12 @@ impl Sender {
                 return Ok(Followed::Running(started_json(&execution, request)));
             }
         }
-        let (mut progress, record) = (Progress::new(request, began, screen).with_voice(voice), asked.answer.run_record.clone());
+        let (mut progress, record) =
+            (TeardownDisplay::new(request, began, screen).with_voice(voice), asked.answer.run_record.clone());
         let mut update = async |bucket: &OwnBucket| {
             let Some(key) = &record else { return };
             let record = bucket.get(key).await.map(|body| migrate::run_record(&body?).ok());
-            progress.update(record.map(|record| record.map(|record| RunProgress::of(&record, None, clock::now()))));
+            progress.update(record.map(|record| record.map(|record| RunProgress::from_record(&record, None, clock::now()))));
         };
         let ended = asked.end(&mut update).await?;
         screen.goes_on_for(stack, None);
@@ -123,8 +126,8 @@ impl Sender {
     fn goes_on(&self, stack: &str, execution: Option<&str>) -> GoesOn {
         let (app_name, region) = (self.app_name.clone(), Some(aws::region(&self.config).to_owned()));
         let (effect, command) = match execution {
-            Some(execution) => ("To stop it, signed in to that account", Verb::Stop.of(execution)),
-            None => ("To find it for `ebb stop`, signed in to that account", Verb::History.of(stack)),
+            Some(execution) => ("To stop it, signed in to that account", Verb::Stop.with_name(execution)),
+            None => ("To find it for `ebb stop`, signed in to that account", Verb::History.with_name(stack)),
         };
         let command = crate::advice::command(&crate::args::Global { app_name, region, ..Default::default() }, command);
         let what = format!("if Ebb has taken the request, the teardown of {stack} continues in account {}", self.app_account);
@@ -171,7 +174,7 @@ impl Sender {
     async fn buckets(&self, request: &Value) -> Result<Vec<OwnBucket>> {
         let typed = RequestJson::from(request);
         let region = typed.region().unwrap_or(aws::region(&self.config));
-        OwnBucket::of_states(&self.config, &self.caller.account, place_of(request).bucket, region, GRANT).await
+        OwnBucket::find_state_buckets(&self.config, &self.caller.account, place_of(request).bucket, region, GRANT).await
     }
 
     async fn send(&self, detail: &Value) -> Result<()> {

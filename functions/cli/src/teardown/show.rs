@@ -25,7 +25,7 @@ pub(crate) fn stack_plan(plan: &Plan, request: &Value, global: &Global) -> Optio
     if output.plan.is_none() || output.result != RunResult::DryRun {
         return None;
     }
-    let mut known = StackPlan::of_output(&output, view(&plan.ended, request, global));
+    let mut known = StackPlan::from_output(&output, view(&plan.ended, request, global));
     let request = RequestJson::from(request);
     known.is_of_leftovers = request.is_of_leftovers();
     known.confirms = request.has(RequestOption::ConfirmResources);
@@ -52,7 +52,10 @@ pub(crate) fn plan(plan: &Plan, request: &Value, global: &Global, screen: &Scree
     crate::plan::print_one(&known, screen);
     // From another account, there is no list of leftovers.
     if screen.is_verbose && !known.is_of_leftovers && known.retains() > 0 && global.app_account.is_none() {
-        screen.command("To list later what has stayed in AWS", &ebb.write_at(Verb::Leftovers.of(known.stack.as_str()), request));
+        screen.command(
+            "To list later what has stayed in AWS",
+            &ebb.write_at(Verb::Leftovers.with_name(known.stack.as_str()), request),
+        );
     }
 }
 
@@ -84,7 +87,7 @@ pub(super) fn in_terminal(ended: &Ended, output: &RunOutput, request: &Value, gl
 /// The final snapshots and the backups that a teardown has left.
 pub(super) fn copies(output: &RunOutput, view: &ResultView, screen: &Screen) {
     let detail = if screen.is_verbose { Detail::All } else { Detail::OneStack };
-    effects::print_others(&[StackPlan::of_output(output, view.clone())], detail, screen);
+    effects::print_others(&[StackPlan::from_output(output, view.clone())], detail, screen);
 }
 
 fn warnings(view: &ResultView, screen: &Screen) {
@@ -96,7 +99,7 @@ fn warnings(view: &ResultView, screen: &Screen) {
 /// Prints how a teardown or a dry run ended, and what can follow. Returns the exit code.
 pub(crate) fn end(ended: Ended, request: &Value, global: &Global, screen: &Screen) -> ExitCode {
     let ended = end_in_words(ended, request, Occasion::End, global, screen);
-    deleted::print_what_stays(Deleted::of(&ended, request, None, global).as_slice(), 1, global, screen);
+    deleted::print_what_stays(Deleted::from_end(&ended, request, None, global).as_slice(), 1, global, screen);
     screen.json(&ended.json);
     ended.exit_code()
 }
@@ -146,7 +149,7 @@ pub(super) fn for_programs(mut ended: Ended, request: &Value, occasion: Occasion
 fn report(output: &RunOutput, global: &Global, screen: &Screen) {
     let Some(object) = output.report.as_ref().and_then(|files| files.html.as_deref()) else { return };
     match output.run_id.as_deref().filter(|_| global.app_account.is_none()) {
-        Some(run) => screen.command("To save the report", &advice::command(global, Verb::Report.of(run))),
+        Some(run) => screen.command("To save the report", &advice::command(global, Verb::Report.with_name(run))),
         None => screen.line(format!("The report is {}", text::display(object))),
     }
 }

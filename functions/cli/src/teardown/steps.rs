@@ -209,7 +209,7 @@ impl Steps<'_> {
 /// The exit code of the teardown that would follow a dry run.
 fn foreseen(dry_run: &Ended, request: &RequestJson) -> ExitCode {
     let output: RunOutput = dry_run.read();
-    if output.plan.is_some() { Outcome::of_teardown(&output, request.json(), "").exit_code() } else { dry_run.exit_code() }
+    if output.plan.is_some() { Outcome::from_teardown(&output, request.json(), "").exit_code() } else { dry_run.exit_code() }
 }
 
 /// Whether a dry run has found that every resource stays. There is then nothing to agree to.

@@ -31,7 +31,7 @@ async fn a_retained_name_points_to_the_guide_where_ebb_restore_does_not_work() {
     sender.app_account = Some("123456789012".into());
     for (ebb, stack, has_command) in [(&operator, "Shop", true), (&sender, "Shop", false), (&operator, "Shop~Data", false)] {
         output.stack = Some(stack.to_owned());
-        let view = ResultView::of_teardown(&output, &request(stack), "", ebb);
+        let view = ResultView::from_teardown(&output, &request(stack), "", ebb);
         let warnings = view.warnings.join(" ");
         assert_eq!(view.way_back.is_some(), has_command, "{stack}");
         assert_eq!(warnings.contains("`ebb restore` says what can come back"), has_command, "{warnings}");

@@ -60,10 +60,10 @@ async fn five_calls() {
     }
     assert_eq!(team.ask::<Stacks>(json!({"question": "stacks", "place": {}})).await.stuck.len(), 5);
     let output: SweepOutput = Ended { json: team.sweep(tidy.clone()).await }.read();
-    assert_eq!(ResultView::of_sweep(&output, &tidy, None, Length::Mail).headline, "10 leftovers need attention");
+    assert_eq!(ResultView::from_sweep(&output, &tidy, None, Length::Mail).headline, "10 leftovers need attention");
     assert!(output.message.contains("10 leftovers need attention") && output.counts.stuck == 5, "{}", output.message);
     let cut = SweepOutput { stuck: Vec::new(), ..output };
-    assert_eq!(ResultView::of_sweep(&cut, &tidy, None, Length::Mail).headline, "at least 5 leftovers need attention");
+    assert_eq!(ResultView::from_sweep(&cut, &tidy, None, Length::Mail).headline, "at least 5 leftovers need attention");
     screens.check("five_calls");
 }
 

@@ -21,7 +21,7 @@ pub(super) struct Asked<'a> {
     pub(super) is_for_restore: bool,
 }
 
-pub(super) async fn of(site: &Site, asked: Asked<'_>, deps: &OverviewDeps) -> Result<Leftovers> {
+pub(super) async fn answer(site: &Site, asked: Asked<'_>, deps: &OverviewDeps) -> Result<Leftovers> {
     let Asked { stack, region, filter, dates, is_for_restore } = asked;
     let (mut answer, stacks) = (Leftovers::default(), filter.stack_pattern()?);
     let is_meant = |of: &StackRef| {
@@ -41,7 +41,7 @@ pub(super) async fn of(site: &Site, asked: Asked<'_>, deps: &OverviewDeps) -> Re
             return Ok(Vec::new());
         }
         let stacks = super::ways_back::stacks(&lists, &start, is_meant, site).await?;
-        super::ways_back::of(&stacks, &lists, &left, is_for_restore, site, deps).await
+        super::ways_back::for_stacks(&stacks, &lists, &left, is_for_restore, site, deps).await
     };
     let (notes, ways_back) = tokio::join!(forecast_leftovers(&mut answer.leftovers, dates, began, site, deps), ways_back);
     answer.notes = notes?;

@@ -72,19 +72,19 @@ async fn answer(question: Question, installation: &Installation, deps: &Overview
         Question::Keeps { place } => {
             json!(keeps::kept_stacks(&Site::open(&place, deps).await?, deps.services.clock.now()).await?)
         }
-        Question::Progress { execution } => json!(progress::of_teardown(&execution, deps).await?),
-        Question::Plan { place, stack, run_id } => json!(progress::of_dry_run(&place, &stack, &run_id, deps).await?),
+        Question::Progress { execution } => json!(progress::for_teardown(&execution, deps).await?),
+        Question::Plan { place, stack, run_id } => json!(progress::for_dry_run(&place, &stack, &run_id, deps).await?),
         Question::Leftovers { place, stack, region, filter, dates, is_for_restore } => {
             let Some(opened) = unless_hub(open(&place, region.as_deref(), deps).await, &place, deps)? else {
                 return Ok(json!(Leftovers { notes: vec![NO_BUCKET.to_owned()], ..Leftovers::default() }));
             };
-            let site = Site::of(&place, opened, deps);
+            let site = Site::from_open_place(&place, opened, deps);
             let (stack, region) = (stack.as_deref(), region.as_deref());
             let asked = leftovers::Asked { stack, region, filter: &filter, dates, is_for_restore };
-            json!(leftovers::of(&site, asked, deps).await?)
+            json!(leftovers::answer(&site, asked, deps).await?)
         }
         Question::SweepPlan { input, sweep_id } => json!(sweep_plan::stacks(&input, &sweep_id, deps).await?),
-        Question::SweepChoice { execution } => json!(sweep_choice::of(&execution, deps).await?),
+        Question::SweepChoice { execution } => json!(sweep_choice::answer(&execution, deps).await?),
         Question::Wait { execution } => json!(progress::wait(&execution, deps).await?),
         Question::Saving { execution } => json!(progress::run_of(&execution, deps).await?.and_then(|run| run.saving)),
         Question::Report { place, of } => json!(report::page(&place, &of, deps).await?),
@@ -98,7 +98,7 @@ async fn answer(question: Question, installation: &Installation, deps: &Overview
 }
 
 async fn open(place: &Place, region: Option<&str>, deps: &OverviewDeps) -> Result<OpenPlace> {
-    OpenPlace::of(place, region, "query", &deps.services, &deps.guardrails).await
+    OpenPlace::open(place, region, "query", &deps.services, &deps.guardrails).await
 }
 
 async fn role_advice(place: &Place, deps: &OverviewDeps) -> Result<Option<String>> {

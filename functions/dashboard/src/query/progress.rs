@@ -27,16 +27,16 @@ pub(super) async fn wait(execution: &str, deps: &OverviewDeps) -> Result<Option<
     ebb_service::progress::wait(&run, deps).await
 }
 
-pub(super) async fn of_teardown(execution: &str, deps: &OverviewDeps) -> Result<Option<RunProgress>> {
+pub(super) async fn for_teardown(execution: &str, deps: &OverviewDeps) -> Result<Option<RunProgress>> {
     let Some(run) = run_of(execution, deps).await? else { return Ok(None) };
     let bucket = deps.services.accounts.bucket(&run).await?;
     let Some(recorded) = record::read(&*bucket, &run).await? else { return Ok(None) };
     let graph = state_file::graph(&*bucket, &recorded.record).await;
-    Ok(Some(RunProgress::of(&recorded.record, graph.as_ref(), deps.services.clock.now())))
+    Ok(Some(RunProgress::from_record(&recorded.record, graph.as_ref(), deps.services.clock.now())))
 }
 
 /// A dry run has no keeper, so the caller says where its record is.
-pub(super) async fn of_dry_run(
+pub(super) async fn for_dry_run(
     place: &Place,
     stack: &StackRef,
     run_id: &str,
@@ -49,5 +49,5 @@ pub(super) async fn of_dry_run(
     let place = open(place, Some(&stack.region), deps).await?;
     let object = place.bucket.get(&place.key(&stack.stack, &stack.region).run_record(run_id)).await?;
     let record = object.and_then(|object| migrate::run_record(&object.body).ok());
-    Ok(record.map(|record| RunProgress::of(&record, None, record.at)))
+    Ok(record.map(|record| RunProgress::from_record(&record, None, record.at)))
 }

@@ -43,7 +43,7 @@ pub(super) async fn one(place: &Place, stack: &str, region: Option<&str>, deps: 
     regions.retain(|found| region.is_none_or(|region| region == found));
     let find = async |region: String| {
         let lock = place.bucket.get(&place.key(stack, &region).lock()).await?;
-        Ok::<_, RunError>(FoundStack { region, lock: lock.map(|lock| HeldLock::of(&lock, deps.services.clock.now())) })
+        Ok::<_, RunError>(FoundStack { region, lock: lock.map(|lock| HeldLock::from_object(&lock, deps.services.clock.now())) })
     };
     try_at_once(regions.into_iter().map(find)).await
 }

@@ -15,7 +15,7 @@ use ebb_store::at_once;
 
 use super::sweep_plan::open_location;
 
-pub(super) async fn of(execution: &str, deps: &OverviewDeps) -> Result<SweepChoice> {
+pub(super) async fn answer(execution: &str, deps: &OverviewDeps) -> Result<SweepChoice> {
     if ExecutionArn::parse(execution).is_none() {
         return Err(RunResult::InvalidRequest.because("`execution` is not the ARN of an execution"));
     }
@@ -70,7 +70,11 @@ async fn read(sweep: &Sweep, n: usize, others: &[Sweep], deps: &OverviewDeps) ->
     let object = place.bucket.get(&sweep.selection_key(n)).await.ok()??;
     let earlier = Announcement::all(others, &place.account, &*place.bucket, &place.prefix).await.ok()?;
     let selection = migrate::selection(&object.body)?;
-    let site = Site::of(&Place { bucket: location.bucket.clone(), prefix: None, target: location.target.clone() }, place, deps);
+    let site = Site::from_open_place(
+        &Place { bucket: location.bucket.clone(), prefix: None, target: location.target.clone() },
+        place,
+        deps,
+    );
     // If that cannot be read, each stack still counts as announced.
     let spared = Box::pin(spared_since(sweep, &selection, &site, deps)).await.unwrap_or_default();
     Some(LocationChoice { selection, earlier, spared })

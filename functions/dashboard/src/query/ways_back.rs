@@ -43,7 +43,7 @@ pub(super) async fn stacks(
 }
 
 /// `open` are the entries of the `lists` that people see.
-pub(super) async fn of(
+pub(super) async fn for_stacks(
     stacks: &BTreeSet<StackRef>,
     lists: &[StackList],
     open: &[(StackRef, Entry)],

@@ -9,7 +9,7 @@ use ebb_render::actions::RunToStop;
 use ebb_render::list::progress_in_words;
 use ebb_service::list::announced::sweeps;
 use ebb_service::list::still_chosen;
-use ebb_service::progress::{MAX_RUNNING, Progress, Teardown, teardowns, wait};
+use ebb_service::progress::{MAX_RUNNING, Teardown, TeardownProgress, teardowns, wait};
 use ebb_store::at_once;
 
 use crate::prelude::*;
@@ -87,7 +87,7 @@ fn card(teardown: &Teardown, waits: &[String], widget: &Widget<'_>) -> Markup {
     }
 }
 
-fn active(progress: &Progress) -> Markup {
+fn active(progress: &TeardownProgress) -> Markup {
     html! {
         @if !progress.active.is_empty() {
             div.rows {

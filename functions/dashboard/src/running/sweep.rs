@@ -40,7 +40,7 @@ pub(super) fn card(sweep: &Sweep, chosen: Option<&Announcement>, has_others: boo
             @if let Some(arn) = ExecutionArn::parse(&sweep.execution).filter(|_| has_others) {
                 p.small.soft {
                     "The dashboard cannot list, keep or save the stacks of another account or prefix. To see them: "
-                    code { (Ebb::of_execution(&sweep.execution, None).write(Verb::Watch.of(arn.name))) }
+                    code { (Ebb::from_execution(&sweep.execution, None).write(Verb::Watch.with_name(arn.name))) }
                 }
             }
             p.links {
@@ -53,7 +53,9 @@ pub(super) fn card(sweep: &Sweep, chosen: Option<&Announcement>, has_others: boo
 
 /// `until` is the end of its notice, while that lasts.
 fn title(sweep: &Sweep, stacks: Option<usize>, until: Option<String>) -> String {
-    let what = [leftovers::of(&sweep.options), &stacks.map_or_else(|| "stacks".to_owned(), |n| count(n, "stack"))].concat();
+    let what =
+        [leftovers::words_before_count(&sweep.options), &stacks.map_or_else(|| "stacks".to_owned(), |n| count(n, "stack"))]
+            .concat();
     let title = match until {
         _ if stacks == Some(0) => "nothing is left to delete".to_owned(),
         Some(until) => format!("{what} will be deleted {until}"),

@@ -260,7 +260,7 @@ async fn a_call_stands_at_the_latest_sweep_until_a_dismissal_a_keep_or_a_delete_
     };
     let mut entries = [table("Carts"), table("Orders")];
     let shop = ebb_model::StackRef { stack: "Shop".into(), region: "us-east-1".into() };
-    let stuck = entries.clone().map(|entry| StuckLeftover::of(&shop, &serde_json::from_value(entry).unwrap()));
+    let stuck = entries.clone().map(|entry| StuckLeftover::from_entry(&shop, &serde_json::from_value(entry).unwrap()));
     let sweep: HistoryRun = serde_json::from_value(json!({
         "kind": "sweep", "runId": SWEEP, "sweep": "tidy", "startedAt": T, "accounts": [], "dryRun": false, "summary": "", "stuck": stuck,
         "execution": "arn:aws:states:us-east-1:123456789012:execution:ebb-sweep:tidy",

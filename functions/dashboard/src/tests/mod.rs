@@ -18,7 +18,7 @@ use serde_json::{Value, json};
 use crate::action::{Action, Show};
 use crate::leftovers::{Dismissal, Tab};
 use crate::testing::{Fixture, SECRET, T, nightly, run};
-use crate::{Stored, handle};
+use crate::{StoredSchedule, handle};
 
 const PLAN: &str = "20261217T133100000Z-1a2b3c4d";
 
@@ -477,7 +477,7 @@ async fn no_text_can_break_out_of_an_answer_and_no_answer_has_a_secret() {
         Some(end(&plan.to_string())),
     );
 
-    let named = |input: Value| Stored { name: EVIL.into(), ..nightly(&input) };
+    let named = |input: Value| StoredSchedule { name: EVIL.into(), ..nightly(&input) };
     fixture.schedule([named(json!({"stack": "Shop", "confirm": "Shop"})), named(json!({"stack": EVIL}))]);
     let all = successors(Some(Action::Stacks { show: Show::All }), after).map(|action| json!(action));
     let mut tags = BTreeSet::new();

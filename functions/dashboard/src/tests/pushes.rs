@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 use super::DAY;
 use super::forecast::really_chosen;
 use crate::testing::{Fixture, T, nightly};
-use crate::{Stored, query};
+use crate::{StoredSchedule, query};
 
 const HOUR: Millis = DAY / 24;
 const TONIGHT: Millis = T - T % DAY + 22 * HOUR;
@@ -49,7 +49,7 @@ async fn the_list_has_the_date_from_which_the_sweep_counts_and_the_start_that_fo
         let fixture = preview();
         let mut slower = by_age();
         slower["select"]["olderThan"] = "14d".into();
-        fixture.schedule([nightly(&by_age()), Stored { name: "lost-previews".into(), ..nightly(&slower) }]);
+        fixture.schedule([nightly(&by_age()), StoredSchedule { name: "lost-previews".into(), ..nightly(&slower) }]);
         reference::push(&fixture.bucket.memory, push, T - hours * HOUR);
         let web = listed(&fixture, WEB).await;
         assert_eq!([hours_ago(web.last_push_at), hours_ago(web.last_modified)], [counted, 96], "{push}");

@@ -7,7 +7,7 @@ use ebb_model::RunResult;
 use ebb_service::schedule::{check, list, preview};
 use serde_json::{Value, json};
 
-use crate::Stored;
+use crate::StoredSchedule;
 use crate::testing::{Fixture, T, nightly};
 
 const HOUR: u64 = 3_600_000;
@@ -51,7 +51,7 @@ async fn ages_are_judged_at_the_latest_moment_of_the_next_start() {
 #[tokio::test(start_paused = true)]
 async fn the_earliest_of_all_schedules_counts() {
     let fixture = with_stacks(&["Both", "Late", "None"]);
-    let mut early = Stored { name: "early".into(), ..nightly(&json!({"stack": "Both", "confirm": "Both"})) };
+    let mut early = StoredSchedule { name: "early".into(), ..nightly(&json!({"stack": "Both", "confirm": "Both"})) };
     early.definition.expression = "cron(0 15 * * ? *)".into();
     let late = json!({"noticeHours": 1, "request": sweep(json!({"stacks": ["Both", "Late"]}))});
     fixture.schedule([nightly(&late), early]);
@@ -68,8 +68,8 @@ async fn a_schedule_that_deletes_nothing_says_why() {
     let mut wrong_machine = nightly(&all);
     wrong_machine.definition.starts = Some(Starts::Teardown);
     for (schedule, variable, value, why) in [
-        (Stored { enabled: false, ..nightly(&all) }, "", "", "it is disabled"),
-        (Stored { last: Some(T), ..nightly(&all) }, "", "", "its last start is over"),
+        (StoredSchedule { enabled: false, ..nightly(&all) }, "", "", "it is disabled"),
+        (StoredSchedule { last: Some(T), ..nightly(&all) }, "", "", "its last start is over"),
         (nightly(&dry), "", "", "it starts a dry run"),
         (nightly(&json!({})), "", "", "its input is not valid"),
         (wrong_machine, "", "", "its input is not valid"),

@@ -7,13 +7,13 @@ use ebb_catalog::is_custom_resource;
 use foldhash::{HashMap, HashMapExt};
 use serde_json::Value;
 
-use super::references::{Names, Reference, at, read, walk};
-use super::{Edge, Index, Node, Stack};
+use super::references::{Reference, ResourcesByName, at, read, walk};
+use super::{Edge, Index, Node, StackNodes};
 
 pub(super) fn edges(nodes: &[Node], index: &Index) -> Vec<Edge> {
     let mut edges = Vec::new();
     for stack in &index.stacks {
-        let scope = Scope::of(nodes, stack);
+        let scope = Scope::new(nodes, stack);
         scope.composite_alarms(&mut edges);
         scope.role_users(&mut edges);
         scope.custom_resources(&mut edges);
@@ -24,44 +24,45 @@ pub(super) fn edges(nodes: &[Node], index: &Index) -> Vec<Edge> {
 
 pub(super) struct Scope<'a> {
     nodes: &'a [Node],
-    stack: &'a Stack<'a>,
-    roles: Names<'a>,
-    functions: Names<'a>,
+    stack: &'a StackNodes<'a>,
+    roles: ResourcesByName<'a>,
+    functions: ResourcesByName<'a>,
     /// Role → its policies.
     policies: HashMap<usize, Vec<usize>>,
 }
 
 impl<'a> Scope<'a> {
-    pub(super) fn of(nodes: &'a [Node], stack: &'a Stack<'a>) -> Self {
-        let [roles, functions] = ["AWS::IAM::Role", "AWS::Lambda::Function"].map(|of| Names::of(nodes, stack, of, name_in));
+    pub(super) fn new(nodes: &'a [Node], stack: &'a StackNodes<'a>) -> Self {
+        let [roles, functions] =
+            ["AWS::IAM::Role", "AWS::Lambda::Function"].map(|of| ResourcesByName::new(nodes, stack, of, name_in));
         let mut scope = Scope { nodes, stack, roles, functions, policies: HashMap::new() };
         scope.policies = scope.policies_by_role();
         scope
     }
 
-    fn names(&self, resource_type: &'static str) -> Names<'a> {
-        Names::of(self.nodes, self.stack, resource_type, |id| id)
+    fn names(&self, resource_type: &'static str) -> ResourcesByName<'a> {
+        ResourcesByName::new(self.nodes, self.stack, resource_type, |id| id)
     }
 
     fn at(&self, node: usize, path: &str) -> Vec<Reference<'a>> {
         at(&self.nodes[node].row.properties, path)
     }
 
-    fn of_types(&self, types: &[&str]) -> Vec<usize> {
-        types.iter().flat_map(|resource_type| self.stack.of_type(resource_type)).copied().collect()
+    fn rows_with_types(&self, types: &[&str]) -> Vec<usize> {
+        types.iter().flat_map(|resource_type| self.stack.rows_with_type(resource_type)).copied().collect()
     }
 
     /// Inline and managed policies by role. Either the policy names the role, or the role names the policy.
     fn policies_by_role(&self) -> HashMap<usize, Vec<usize>> {
         let mut found: HashMap<usize, Vec<usize>> = HashMap::new();
-        for policy in self.of_types(&["AWS::IAM::Policy", "AWS::IAM::RolePolicy", "AWS::IAM::ManagedPolicy"]) {
+        for policy in self.rows_with_types(&["AWS::IAM::Policy", "AWS::IAM::RolePolicy", "AWS::IAM::ManagedPolicy"]) {
             for role in self.at(policy, "Roles").iter().chain(&self.at(policy, "RoleName")).filter_map(|role| self.role_of(role))
             {
                 found.entry(role).or_default().push(policy);
             }
         }
         let managed = self.names("AWS::IAM::ManagedPolicy");
-        for &role in self.stack.of_type("AWS::IAM::Role") {
+        for &role in self.stack.rows_with_type("AWS::IAM::Role") {
             for policy in managed.at(role, "ManagedPolicyArns") {
                 found.entry(role).or_default().push(policy);
             }
@@ -77,12 +78,12 @@ impl<'a> Scope<'a> {
     /// A composite alarm is deleted before every alarm that its rule names. Only the text of the rule links them.
     fn composite_alarms(&self, edges: &mut Vec<Edge>) {
         let mut alarms: HashMap<&str, usize> = HashMap::new();
-        for alarm in self.of_types(&["AWS::CloudWatch::Alarm", "AWS::CloudWatch::CompositeAlarm"]) {
+        for alarm in self.rows_with_types(&["AWS::CloudWatch::Alarm", "AWS::CloudWatch::CompositeAlarm"]) {
             let row = &self.nodes[alarm].row;
             let name = row.properties.get("AlarmName").and_then(Value::as_str).or(row.physical_id.as_deref());
             alarms.extend(name.map(|name| (alarm_name(name), alarm)));
         }
-        for &composite in self.stack.of_type("AWS::CloudWatch::CompositeAlarm") {
+        for &composite in self.stack.rows_with_type("AWS::CloudWatch::CompositeAlarm") {
             if let Some(rule) = self.nodes[composite].row.properties.get("AlarmRule").and_then(Value::as_str) {
                 edges.extend(alarms_in(rule).into_iter().filter_map(|name| alarms.get(name)).map(|&alarm| (composite, alarm)));
             }
@@ -124,7 +125,7 @@ impl<'a> Scope<'a> {
         }
         let topics = self.names("AWS::SNS::Topic");
         let mut permissions: HashMap<usize, Vec<usize>> = HashMap::new();
-        for &permission in self.stack.of_type("AWS::Lambda::Permission") {
+        for &permission in self.stack.rows_with_type("AWS::Lambda::Permission") {
             for function in self.functions.at(permission, "FunctionName") {
                 permissions.entry(function).or_default().push(permission);
             }
@@ -133,7 +134,7 @@ impl<'a> Scope<'a> {
             let mut handlers: Vec<usize> = self.functions.at(custom, "ServiceToken").collect();
             for topic in topics.at(custom, "ServiceToken") {
                 edges.push((custom, topic));
-                for &subscription in self.stack.of_type("AWS::SNS::Subscription") {
+                for &subscription in self.stack.rows_with_type("AWS::SNS::Subscription") {
                     if topics.at(subscription, "TopicArn").any(|other| other == topic) {
                         edges.push((custom, subscription));
                         handlers.extend(self.functions.at(subscription, "Endpoint"));
@@ -171,13 +172,13 @@ impl<'a> Scope<'a> {
             "AWS::EC2::VPCEndpoint",
         ];
         if !self.at(handler, "VpcConfig.SubnetIds").is_empty() {
-            edges.extend(self.of_types(&network).into_iter().map(|connection| (custom, connection)));
+            edges.extend(self.rows_with_types(&network).into_iter().map(|connection| (custom, connection)));
         }
     }
 
     /// The custom resource that empties a bucket is deleted before the bucket and before the bucket policy that gives it access.
     fn bucket_emptiers(&self, edges: &mut Vec<Edge>) {
-        let emptiers = self.stack.of_type("Custom::S3AutoDeleteObjects");
+        let emptiers = self.stack.rows_with_type("Custom::S3AutoDeleteObjects");
         if emptiers.is_empty() {
             return;
         }
@@ -188,7 +189,7 @@ impl<'a> Scope<'a> {
             other => self.nodes[buckets.find(other)?].row.physical_id.as_deref(),
         };
         let mut policies: HashMap<&str, BTreeSet<usize>> = HashMap::new();
-        for &policy in self.stack.of_type("AWS::S3::BucketPolicy") {
+        for &policy in self.stack.rows_with_type("AWS::S3::BucketPolicy") {
             let row = &self.nodes[policy].row;
             let named = at(&row.properties, "Bucket");
             for bucket in named.iter().filter_map(name).chain(row.physical_id.as_deref()) {

@@ -24,15 +24,15 @@ pub(super) struct ExecutionRoles {
 }
 
 impl ExecutionRoles {
-    pub(super) fn of(nodes: &[Node], index: &Index) -> Self {
+    pub(super) fn new(nodes: &[Node], index: &Index) -> Self {
         let places = Vec::from_iter((0..nodes.len()).filter(|&n| nodes[n].can_hold_interfaces() && nodes[n].fate.is_deleted()));
         if places.is_empty() {
             return Self::default();
         }
         let mut rights = HashSet::default();
         for stack in &index.stacks {
-            let scope = Scope::of(nodes, stack);
-            for &role in stack.of_type("AWS::IAM::Role").iter().filter(|&&role| may_be_of_lambda(&nodes[role])) {
+            let scope = Scope::new(nodes, stack);
+            for &role in stack.rows_with_type("AWS::IAM::Role").iter().filter(|&&role| may_be_of_lambda(&nodes[role])) {
                 let policies = Vec::from_iter(scope.policies_of(role));
                 let giving = Vec::from_iter(policies.iter().copied().filter(|&policy| has_action(&nodes[policy])));
                 if !giving.is_empty() || has_action(&nodes[role]) || has_unread_policy(nodes, role, &policies) {

@@ -48,7 +48,7 @@ impl Fate {
     }
 
     /// The fate of a resource of `stack` as far as its own record tells. [`crate::retention::causes::disposition`] can retain more.
-    pub fn of(run: &Run, stack: &str, row: &Row) -> Fate {
+    pub fn from_record(run: &Run, stack: &str, row: &Row) -> Fate {
         match Fate::recorded(row) {
             _ if run.retains(stack, &row.logical_id) => Fate::Retain(Retention::Request),
             Fate::Retain(Retention::Policy) if run.options.delete_retained => {

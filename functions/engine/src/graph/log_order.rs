@@ -18,7 +18,7 @@ pub(super) struct LogOrder {
 }
 
 impl LogOrder {
-    pub(super) fn of(nodes: &[Node]) -> LogOrder {
+    pub(super) fn from_nodes(nodes: &[Node]) -> LogOrder {
         let mut groups: HashMap<&str, Vec<usize>> = HashMap::default();
         for (group, name) in nodes.iter().enumerate().filter_map(|(n, node)| Some((n, deleted_with(&node.row)?))) {
             groups.entry(name).or_default().push(group);

@@ -97,18 +97,18 @@ impl Graph {
     pub fn build(nodes: Vec<Node>) -> Result<Graph> {
         let mut by_id: Vec<usize> = (0..nodes.len()).collect();
         by_id.sort_by(|&a, &b| nodes[a].id.cmp(&nodes[b].id));
-        let (mut warnings, index) = (Vec::new(), Index::of(&nodes));
+        let (mut warnings, index) = (Vec::new(), Index::from_nodes(&nodes));
 
         let (mut needs, mut needed_by) = (vec![Vec::new(); nodes.len()], vec![Vec::new(); nodes.len()]);
         let mut recorded = DiGraph::with_capacity(nodes.len(), nodes.len());
         for _ in &nodes {
             recorded.add_node(());
         }
-        let (mut edges, log_order) = (index.recorded(&nodes, &mut warnings), LogOrder::of(&nodes));
+        let (mut edges, log_order) = (index.recorded(&nodes, &mut warnings), LogOrder::from_nodes(&nodes));
         // Nesting relies on the edges inside a stack, so those must be final by then.
         edges.retain(|&edge| !log_order.is_only_for_name(edge));
         index.nest(&nodes, &mut edges);
-        let execution_roles = ExecutionRoles::of(&nodes, &index);
+        let execution_roles = ExecutionRoles::new(&nodes, &index);
         edges.retain(|&edge| !execution_roles.is_inherited(&nodes, edge));
         open_cycles(&nodes, &mut edges);
         let mut known = HashSet::with_capacity(edges.len());
@@ -283,36 +283,36 @@ fn cycle(graph: &DiGraph<(), ()>, node: NodeIndex) -> impl Iterator<Item = usize
 
 /// Finds resources by their stack, logical id or type.
 pub(crate) struct Index<'a> {
-    stacks: Vec<Stack<'a>>,
+    stacks: Vec<StackNodes<'a>>,
     stack_of: Vec<usize>,
     by_name: HashMap<&'a str, usize>,
 }
 
 #[derive(Default)]
-struct Stack<'a> {
+struct StackNodes<'a> {
     /// In the order of the nodes.
     members: Vec<usize>,
     by_logical: HashMap<&'a str, usize>,
     by_type: HashMap<&'a str, Vec<usize>>,
 }
 
-impl Stack<'_> {
+impl StackNodes<'_> {
     fn logical(&self, logical_id: &str) -> Option<usize> {
         self.by_logical.get(logical_id).copied()
     }
 
-    fn of_type(&self, resource_type: &str) -> &[usize] {
+    fn rows_with_type(&self, resource_type: &str) -> &[usize] {
         self.by_type.get(resource_type).map_or(&[], Vec::as_slice)
     }
 }
 
 impl<'a> Index<'a> {
-    fn of(nodes: &'a [Node]) -> Self {
+    fn from_nodes(nodes: &'a [Node]) -> Self {
         let mut index = Index { stacks: Vec::new(), stack_of: Vec::with_capacity(nodes.len()), by_name: HashMap::new() };
         for (i, node) in nodes.iter().enumerate() {
             let at = *index.by_name.entry(&node.stack).or_insert(index.stacks.len());
             if at == index.stacks.len() {
-                index.stacks.push(Stack::default());
+                index.stacks.push(StackNodes::default());
             }
             let stack = &mut index.stacks[at];
             stack.members.push(i);

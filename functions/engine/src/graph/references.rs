@@ -4,7 +4,7 @@ use ebb_model::{is_masked, json};
 use foldhash::HashMap;
 use serde_json::{Map, Value};
 
-use super::{Node, Stack};
+use super::{Node, StackNodes};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Reference<'a> {
@@ -16,19 +16,20 @@ pub(super) enum Reference<'a> {
 }
 
 /// Finds the resources of one type in a stack that references name.
-pub(super) struct Names<'a> {
+pub(super) struct ResourcesByName<'a> {
     nodes: &'a [Node],
-    stack: &'a Stack<'a>,
+    stack: &'a StackNodes<'a>,
     resource_type: &'static str,
     /// The part of an id that is compared.
     part: fn(&str) -> &str,
     pub(super) by_id: HashMap<&'a str, usize>,
 }
 
-impl<'a> Names<'a> {
-    pub(super) fn of(nodes: &'a [Node], stack: &'a Stack<'a>, resource_type: &'static str, part: fn(&str) -> &str) -> Self {
-        let ids = stack.of_type(resource_type).iter().filter_map(|&n| Some((part(nodes[n].row.physical_id.as_deref()?), n)));
-        Names { nodes, stack, resource_type, part, by_id: ids.collect() }
+impl<'a> ResourcesByName<'a> {
+    pub(super) fn new(nodes: &'a [Node], stack: &'a StackNodes<'a>, resource_type: &'static str, part: fn(&str) -> &str) -> Self {
+        let ids =
+            stack.rows_with_type(resource_type).iter().filter_map(|&n| Some((part(nodes[n].row.physical_id.as_deref()?), n)));
+        ResourcesByName { nodes, stack, resource_type, part, by_id: ids.collect() }
     }
 
     pub(super) fn find(&self, reference: &Reference<'_>) -> Option<usize> {

@@ -5,8 +5,8 @@ use ebb_catalog::By;
 use ebb_model::cdkd::id_case::folded;
 use foldhash::{HashMap, HashMapExt};
 
-use super::references::{Names, Reference, at, read, walk};
-use super::{Edge, Index, Node, Stack};
+use super::references::{Reference, ResourcesByName, at, read, walk};
+use super::{Edge, Index, Node, StackNodes};
 
 /// For each rule: a type, the key's type, and how the properties name the key.
 fn rules() -> impl Iterator<Item = (&'static str, &'static (&'static str, &'static [By]))> {
@@ -16,9 +16,9 @@ fn rules() -> impl Iterator<Item = (&'static str, &'static (&'static str, &'stat
 pub(super) fn edges(nodes: &[Node], index: &Index) -> Vec<Edge> {
     let mut edges = Vec::new();
     for stack in &index.stacks {
-        let vpcs = Vpcs::of_stack(nodes, stack);
+        let vpcs = Vpcs::from_stack(nodes, stack);
         for (earlier_type, &(key_type, by)) in rules() {
-            let (keys, earlier) = (stack.of_type(key_type), stack.of_type(earlier_type));
+            let (keys, earlier) = (stack.rows_with_type(key_type), stack.rows_with_type(earlier_type));
             if keys.is_empty() || earlier.is_empty() {
                 continue;
             }
@@ -30,7 +30,7 @@ pub(super) fn edges(nodes: &[Node], index: &Index) -> Vec<Edge> {
             }
             let mut by_vpc = ByVpc::new();
             for &key in keys.iter().filter(|_| by.contains(&By::SameVpc)) {
-                let own = vpcs.of(key).map_or(vec![None], |own| own.into_iter().map(Some).collect());
+                let own = vpcs.for_row(key).map_or(vec![None], |own| own.into_iter().map(Some).collect());
                 own.into_iter().for_each(|vpc| by_vpc.entry(vpc).or_default().push(key));
             }
             for &row in earlier {
@@ -71,7 +71,7 @@ fn belongs((key_type, by): (&str, &[By]), row: usize, by_id: &ById, by_vpc: &ByV
                 }
             }
             By::SameVpc => {
-                let own = vpcs.of(row)?.into_iter().map(Some).chain([None]);
+                let own = vpcs.for_row(row)?.into_iter().map(Some).chain([None]);
                 found.extend(own.filter_map(|vpc| by_vpc.get(&vpc)).flatten());
             }
             By::AnyProperty => {
@@ -96,23 +96,23 @@ fn tail(id: &str) -> &str {
 
 struct Vpcs<'a> {
     nodes: &'a [Node],
-    stack: &'a Stack<'a>,
-    subnets: Names<'a>,
+    stack: &'a StackNodes<'a>,
+    subnets: ResourcesByName<'a>,
     /// Internet gateway → its VPCs, from the attachments. `None` when an attachment cannot be read.
     gateways: Option<HashMap<usize, Vec<String>>>,
 }
 
 impl<'a> Vpcs<'a> {
-    fn of_stack(nodes: &'a [Node], stack: &'a Stack<'a>) -> Self {
-        let by_id = |resource_type| Names::of(nodes, stack, resource_type, |id| id);
+    fn from_stack(nodes: &'a [Node], stack: &'a StackNodes<'a>) -> Self {
+        let by_id = |resource_type| ResourcesByName::new(nodes, stack, resource_type, |id| id);
         let mut vpcs = Vpcs { nodes, stack, subnets: by_id("AWS::EC2::Subnet"), gateways: None };
         vpcs.gateways = vpcs.attached(&by_id("AWS::EC2::InternetGateway"));
         vpcs
     }
 
-    fn attached(&self, gateways: &Names<'_>) -> Option<HashMap<usize, Vec<String>>> {
+    fn attached(&self, gateways: &ResourcesByName<'_>) -> Option<HashMap<usize, Vec<String>>> {
         let mut attached: HashMap<usize, Vec<String>> = HashMap::new();
-        for &attachment in self.stack.of_type("AWS::EC2::VPCGatewayAttachment") {
+        for &attachment in self.stack.rows_with_type("AWS::EC2::VPCGatewayAttachment") {
             for reference in at(&self.nodes[attachment].row.properties, "InternetGatewayId") {
                 if reference == Reference::Unknown {
                     return None;
@@ -126,7 +126,7 @@ impl<'a> Vpcs<'a> {
     }
 
     /// The VPCs of a resource. `None` when its ids do not tell.
-    fn of(&self, row: usize) -> Option<Vec<String>> {
+    fn for_row(&self, row: usize) -> Option<Vec<String>> {
         let node = &self.nodes[row];
         match node.row.resource_type.as_str() {
             "AWS::EC2::VPC" => Some(vec![node.row.physical_id.clone()?]),

@@ -16,7 +16,7 @@ pub(super) struct DeniedTypes {
 }
 
 impl DeniedTypes {
-    pub(super) fn of(typed: &[String]) -> Result<Self, Error> {
+    pub(super) fn parse(typed: &[String]) -> Result<Self, Error> {
         let meant = typed.iter().filter(|pattern| !names_a_type(pattern)).filter_map(|pattern| meaning(pattern));
         let all: Vec<String> = typed.iter().cloned().chain(meant).collect();
         Ok(DeniedTypes { typed: typed.to_vec(), set: glob::any_case(&all)? })
@@ -85,7 +85,7 @@ mod tests {
         let patterns: Value = serde_json::from_str(include_str!("../../../../tests/deny-types.json")).unwrap();
         for (group, warnings) in [("valid", 0), ("wrong", 1)] {
             for pattern in patterns[group].as_array().unwrap() {
-                let denied = DeniedTypes::of(&[pattern.as_str().unwrap().to_owned()]).unwrap();
+                let denied = DeniedTypes::parse(&[pattern.as_str().unwrap().to_owned()]).unwrap();
                 assert_eq!(denied.warnings().count(), warnings, "{pattern}");
             }
         }
@@ -94,11 +94,11 @@ mod tests {
     #[test]
     fn a_pattern_denies_what_it_evidently_means() {
         for pattern in ["AWS::SQS", "SQS", "sqs", "AWS:SQS:*", "SQS::*", "SQS::Queue", "AWS::SQS::", "aws:sqs:queue", "Queue"] {
-            let denied = DeniedTypes::of(&[pattern.to_owned()]).unwrap();
+            let denied = DeniedTypes::parse(&[pattern.to_owned()]).unwrap();
             assert!(denied.is_match("AWS::SQS::Queue") && !denied.is_match("AWS::SNS::Topic"), "{pattern}");
         }
         for pattern in ["Custom", "Custom::", "Custom:My-Db", "Custom::My-Db"] {
-            let denied = DeniedTypes::of(&[pattern.to_owned()]).unwrap();
+            let denied = DeniedTypes::parse(&[pattern.to_owned()]).unwrap();
             assert!(denied.is_match("Custom::My-Db") && !denied.is_match("AWS::SNS::Topic"), "{pattern}");
         }
     }

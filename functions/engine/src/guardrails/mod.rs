@@ -122,7 +122,7 @@ impl Guardrails {
             schemas: Schemas::up_to(limit("EBB_ACCEPT_SCHEMA_UP_TO", "AcceptSchemaUpTo", 0)? as u64),
             max_resources: limit("EBB_MAX_RESOURCES", "MaxResources", 1000)?,
             max_stacks: limit("EBB_MAX_STACKS", "MaxStacks", 50)?.min(MAX_STACKS),
-            protect_tags: ProtectTags::of(&protect_tag),
+            protect_tags: ProtectTags::from_parameter(&protect_tag),
             protect_tag,
             denied_options: values("EBB_DENY_OPTIONS", "DenyOptions", |name| DENIABLE.contains(&name))?,
             ignored_prefixes: IgnoredPrefixes::new(
@@ -136,7 +136,7 @@ impl Guardrails {
             allowed_stacks: list("EBB_ALLOW_STACKS", "*"),
             deny: patterns("EBB_DENY_STACKS", "DenyStacks", "", glob::any_case)?,
             deny_patterns: list("EBB_DENY_STACKS", ""),
-            deny_types: DeniedTypes::of(&list("EBB_DENY_TYPES", ""))
+            deny_types: DeniedTypes::parse(&list("EBB_DENY_TYPES", ""))
                 .map_err(|_| bad("EBB_DENY_TYPES", "has a pattern that cannot be read (parameter DenyTypes)"))?,
             delete_retained: patterns("EBB_ALLOW_DELETE_RETAINED", "AllowDeleteRetained", "", glob::exact)?,
             regions: values("EBB_ALLOWED_REGIONS", "AllowedRegions", is_region)?,

@@ -29,7 +29,7 @@ struct Pair {
 
 impl ProtectTags {
     /// `parameter` is a key, or `key=value`. A key may contain `=`, so the whole text is a key in any case.
-    pub(super) fn of(parameter: &str) -> Self {
+    pub(super) fn from_parameter(parameter: &str) -> Self {
         let (mut keys, mut pair) = (vec![plain(parameter)], None);
         match parameter.split_once('=').map(|(key, value)| (plain(key), plain(value))) {
             Some((key, value)) if value == "true" => keys.push(key),
@@ -108,9 +108,9 @@ mod tests {
         let row =
             json!({"resourceType": "AWS::SQS::Queue", "physicalId": "q", "properties": {"Tags": [{"Key": key, "Value": value}]}});
         let state = StateDoc::parse(json!({"resources": {"Queue": row}}).to_string().as_bytes(), Layout::Regional).unwrap();
-        let tags = ProtectTags::of(parameter);
+        let tags = ProtectTags::from_parameter(parameter);
         let found = tags.on(&state.row("Queue").unwrap());
-        assert_eq!(found, tags.among(&StateSummary::of(&state, "us-east-1")), "{parameter} {key}");
+        assert_eq!(found, tags.among(&StateSummary::from_state(&state, "us-east-1")), "{parameter} {key}");
         found.is_some()
     }
 

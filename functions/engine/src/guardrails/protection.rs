@@ -67,24 +67,24 @@ impl Facts<'_> {
 impl Guardrails {
     /// Whether somebody has marked a stack as protected: by `DenyStacks`, a tag or `terminationProtection`.
     pub fn protection(&self, stack: &str, state: &StateSummary) -> Option<Protection> {
-        self.marked(stack, &[self.of_summary(stack, state)]).map(|found| found.protection)
+        self.marked(stack, &[self.facts_in_summary(stack, state)]).map(|found| found.protection)
     }
 
     /// The first guardrail that refuses a stack. `states` are those of its tree, each with its name.
     pub fn refusal(&self, stack: &StackRef, states: &[(&str, &StateSummary)]) -> Option<Protection> {
-        let tree = Vec::from_iter(states.iter().map(|(name, state)| self.of_summary(name, state)));
+        let tree = Vec::from_iter(states.iter().map(|(name, state)| self.facts_in_summary(name, state)));
         self.judge(stack, &tree).map(|found| found.protection)
     }
 
     /// [`Self::refusal`] for a teardown, which has read the states.
     pub fn check_tree(&self, stack: &StackRef, states: &[(&str, &StateDoc)], remove_protection: bool) -> Result<()> {
-        refuse(self.judge(stack, &self.of_states(states)), remove_protection)
+        refuse(self.judge(stack, &self.facts_in_states(states)), remove_protection)
     }
 
     /// Refuses to delete the leftovers of a stack that was deployed again and that somebody has protected. The types and the
     /// number of its resources say nothing about leftovers.
     pub fn check_next_life(&self, stack: &str, states: &[(&str, &StateDoc)], remove_protection: bool) -> Result<()> {
-        refuse(self.marked(stack, &self.of_states(states)), remove_protection)
+        refuse(self.marked(stack, &self.facts_in_states(states)), remove_protection)
     }
 
     /// `terminationProtection` comes last, so that Ebb offers `removeProtection` only if nothing else refuses the stack.
@@ -123,7 +123,7 @@ impl Guardrails {
             .then(|| Finding { protection: Protection::MaxResources, refusal: too_many(resources, self.max_resources) })
     }
 
-    fn of_summary<'a>(&self, stack: &'a str, state: &StateSummary) -> Facts<'a> {
+    fn facts_in_summary<'a>(&self, stack: &'a str, state: &StateSummary) -> Facts<'a> {
         let somewhere = |name: String| OnResource { name, logical_id: None };
         Facts {
             stack,
@@ -134,11 +134,11 @@ impl Guardrails {
         }
     }
 
-    fn of_states<'a>(&self, states: &[(&'a str, &StateDoc)]) -> Vec<Facts<'a>> {
-        states.iter().map(|(stack, state)| self.of_state(stack, state)).collect()
+    fn facts_in_states<'a>(&self, states: &[(&'a str, &StateDoc)]) -> Vec<Facts<'a>> {
+        states.iter().map(|(stack, state)| self.facts_in_state(stack, state)).collect()
     }
 
-    fn of_state<'a>(&self, stack: &'a str, state: &StateDoc) -> Facts<'a> {
+    fn facts_in_state<'a>(&self, stack: &'a str, state: &StateDoc) -> Facts<'a> {
         let (mut protect_tag, mut denied_type) = (None, None);
         for row in state.rows() {
             let here = |name: String| OnResource { name, logical_id: Some(row.logical_id.clone()) };

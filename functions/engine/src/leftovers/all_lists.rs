@@ -26,7 +26,7 @@ pub struct AllLists {
 }
 
 impl AllLists {
-    pub fn of(lists: Vec<(StackKey, Option<Arc<List>>)>) -> AllLists {
+    pub fn new(lists: Vec<(StackKey, Option<Arc<List>>)>) -> AllLists {
         let mut all = AllLists::default();
         for (key, list) in lists {
             match list {
@@ -43,7 +43,7 @@ impl AllLists {
 
     /// The lists that may have the resource of one of these entries.
     pub fn that_may_have<'a>(&self, entries: impl Iterator<Item = &'a Entry>, region: &str) -> Vec<ListOfStack> {
-        self.with_names(entries.flat_map(|entry| Known::of_entry(entry, region).hashes()))
+        self.with_names(entries.flat_map(|entry| Known::from_entry(entry, region).hashes()))
     }
 
     /// The lists that may have the resource for which this entry of a mark stands.
@@ -52,7 +52,7 @@ impl AllLists {
     }
 
     fn with_names(&self, names: impl Iterator<Item = Hash>) -> Vec<ListOfStack> {
-        self.find(self.by_name.get_or_init(|| self.positions(|entry, region| Known::of_entry(entry, region).hashes())), names)
+        self.find(self.by_name.get_or_init(|| self.positions(|entry, region| Known::from_entry(entry, region).hashes())), names)
     }
 
     /// The lists in which [`Outside::candidates`] may find something.
@@ -90,12 +90,12 @@ mod tests {
                 Some(Arc::new(serde_json::from_slice::<List>(&body).unwrap())),
             ));
         }
-        let all = AllLists::of(lists);
+        let all = AllLists::new(lists);
         assert!(all.readable().len() > 30);
         for entry in all.readable().iter().flat_map(|(_, list)| &list.entries) {
             let found = all.that_may_have([entry].into_iter(), "us-east-1");
-            let known = Known::of_entry(entry, "us-east-1");
-            let may_be_it = |other: &Entry| known.compare_names(&Known::of_entry(other, "us-east-1")) != Sameness::Different;
+            let known = Known::from_entry(entry, "us-east-1");
+            let may_be_it = |other: &Entry| known.compare_names(&Known::from_entry(other, "us-east-1")) != Sameness::Different;
             for (key, _) in all.readable().iter().filter(|(_, list)| list.entries.iter().any(may_be_it)) {
                 assert!(found.iter().any(|(one, _)| one == key), "{} in {}", entry.id, key.stack);
             }

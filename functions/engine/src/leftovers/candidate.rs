@@ -9,7 +9,7 @@ use ebb_model::request::split_id;
 use ebb_model::{Millis, ProvisionedBy, Resource, Row, Run, text};
 use serde::{Deserialize, Serialize};
 
-use super::{Address, Entry, Facts, Kind, UniqueId};
+use super::{Entry, Facts, Kind, ResourceAddress, UniqueId};
 use crate::marks::holder::OtherCopies;
 use crate::record::Existence;
 use crate::{Fate, Node, Retention, RunRecord};
@@ -78,7 +78,7 @@ fn ending(key: &str) -> &str {
 }
 
 impl Probe {
-    fn of(physical_id: &str, facts: &Facts) -> Probe {
+    fn new(physical_id: &str, facts: &Facts) -> Probe {
         let known = facts.identifier.clone().unwrap_or_default();
         Probe {
             physical_id: physical_id.to_owned(),
@@ -138,7 +138,7 @@ impl Candidate {
     }
 
     /// Whether it is this orphan of a state, and has either an entry or the answer that it is gone.
-    pub(crate) fn stands_for(&self, orphan: &Address) -> bool {
+    pub(crate) fn stands_for(&self, orphan: &ResourceAddress) -> bool {
         let is_same = self.resource_type == orphan.resource_type && self.physical_id == orphan.physical_id;
         is_same && !self.physical_id.is_empty() && (self.has_entry() || self.existence == Some(Existence::Gone))
     }
@@ -153,7 +153,7 @@ impl Candidate {
     }
 
     pub(crate) fn probe(&self) -> Probe {
-        Probe { asks_for_date: self.rolled_back_in.is_some(), ..Probe::of(&self.physical_id, &self.facts) }
+        Probe { asks_for_date: self.rolled_back_in.is_some(), ..Probe::new(&self.physical_id, &self.facts) }
     }
 
     /// As a resource that stays, with its whole record if the caller has that.
@@ -207,7 +207,7 @@ impl Entry {
     pub(crate) fn probe(&self) -> Option<Probe> {
         let has_no_row = self.kind == Kind::Backups || self.row_name().is_none();
         (self.facts.was_candidate && has_no_row && self.facts.identifier.is_some())
-            .then(|| Probe::of(&self.physical_id, &self.facts))
+            .then(|| Probe::new(&self.physical_id, &self.facts))
     }
 }
 

@@ -43,7 +43,7 @@ pub struct ChosenLeftovers {
 }
 
 impl ChosenLeftovers {
-    pub fn of(list: &List, run: &Run, guardrails: &Guardrails, own: &SelfProtection<'_>) -> ChosenLeftovers {
+    pub fn choose(list: &List, run: &Run, guardrails: &Guardrails, own: &SelfProtection<'_>) -> ChosenLeftovers {
         let entries = list.entries.iter().filter(|entry| entry.kind != Kind::PendingDeletion);
         let entries: BTreeMap<String, Entry> =
             entries.map(|entry| (format!("{}/{}", run.stack, entry.name_in_run()), entry.clone())).collect();
@@ -106,7 +106,7 @@ impl ChosenLeftovers {
         if has_lost_any {
             self.hold_stored_needs(run);
         }
-        self.listed.wholes = parts::of_entries(&self.listed, lives, run);
+        self.listed.wholes = parts::find_parts(&self.listed, lives, run);
     }
 
     /// A person's choice replaces a reason that only tells of options or of an age, because more stays with it.
@@ -146,7 +146,7 @@ impl ChosenLeftovers {
                 self.retain(id, WhyEntryStays::new(Code::RetainedByRequest, format!("{ONLY_IF_CONFIRMED}: {}", why(choice))));
             }
         }
-        for holder in Marked::of_entry(run, &entry).needs(holders, gone) {
+        for holder in Marked::from_entry(run, &entry).needs(holders, gone) {
             let (list, mut is_listed) = (run.key(), false);
             for (other, of) in &self.listed.entries {
                 let sameness = holder.compare_entry(of, &list);
@@ -199,11 +199,12 @@ impl ChosenLeftovers {
     pub fn add_list(&mut self, run: &Run, of: &StackRef, list: &List) {
         let mut bars = Vec::new();
         let mut of_writers = Vec::new();
-        let own = Vec::from_iter(self.listed.entries.iter().map(|(id, entry)| (id, entry, Known::of_entry(entry, &run.region))));
+        let own =
+            Vec::from_iter(self.listed.entries.iter().map(|(id, entry)| (id, entry, Known::from_entry(entry, &run.region))));
         for other in list.entries.iter().filter(|other| !other.is_copy() && other.kind != Kind::PendingDeletion) {
             // A history says only that the stack had it at some time.
             let is_from_events = other.kind == Kind::Orphan && other.saved_row.is_none();
-            let known = Known::of_entry(other, &of.region);
+            let known = Known::from_entry(other, &of.region);
             let may_be_it = own
                 .iter()
                 .filter(|(_, entry, own)| own.compare_names(&known) != Sameness::Different && entry.key() != other.key());
@@ -266,7 +267,7 @@ impl ChosenLeftovers {
         let mut retained = BTreeSet::new();
         for (id, entry) in self.listed.entries.iter().filter(|(_, entry)| outlasts_other_stacks(&entry.resource_type)) {
             let holders = marked.get(id).map(Vec::as_slice).unwrap_or_default();
-            let data = Known::of_entry(entry, &run.region);
+            let data = Known::from_entry(entry, &run.region);
             if retainers.is_retained_by_another(&data, holders) {
                 retained.insert(id.clone());
             }

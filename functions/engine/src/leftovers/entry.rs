@@ -114,7 +114,7 @@ impl Entry {
 
     /// Whether `other`, of the same list, takes its place.
     pub(crate) fn is_same(&self, other: &Entry) -> bool {
-        Known::of_entry(self, "").compare_names(&Known::of_entry(other, "")) == Sameness::Same
+        Known::from_entry(self, "").compare_names(&Known::from_entry(other, "")) == Sameness::Same
     }
 
     /// The entry after a later run has left the same resource again. Its data may still need the keys that it had then, and an

@@ -13,7 +13,7 @@ use serde_json::Map;
 use super::parts::wholes;
 use crate::leftovers::{Facts, Identifier, LeftBy, UniqueId};
 use crate::references::IdentifierIndex;
-use crate::retention::needs::{Cause, Effect, Links, Survivor, aliases, key_id, keys_named_by, own_keys, walk};
+use crate::retention::needs::{Cause, HowItStays, Links, Survivor, aliases, key_id, keys_named_by, own_keys, walk};
 use crate::{Fate, Graph, Node, RunRecord};
 
 /// Notes the facts of each retained resource, and of each that can leave a snapshot or backups. A neighbour can retain more
@@ -23,8 +23,8 @@ pub fn note_facts(record: &mut RunRecord, graph: &Graph) {
         return;
     }
     let (nodes, region) = (graph.nodes(), &record.run.region);
-    let links = Links::of(graph, region);
-    let cause = |n: usize| record.resources.get(&nodes[n].id).and_then(Cause::of_retained);
+    let links = Links::from_graph(graph, region);
+    let cause = |n: usize| record.resources.get(&nodes[n].id).and_then(Cause::from_retained_row);
     let retained: Vec<usize> = (0..nodes.len()).filter(|&n| cause(n).is_some()).collect();
     let wholes = wholes(&links, nodes, &retained);
     let whole_of = |part: usize| wholes.get(&part).map(|&(whole, _)| whole);
@@ -32,12 +32,13 @@ pub fn note_facts(record: &mut RunRecord, graph: &Graph) {
     for (n, Node { id, stack, row, .. }) in nodes.iter().enumerate() {
         let may_leave_copy = ebb_catalog::find(&row.resource_type).snapshot.is_some() || snapshot::keeps_backups(&row.properties);
         let Some(own) = cause(n).or(may_leave_copy.then_some(Cause::Copy)) else { continue };
-        let staying = walk(&links, &[Survivor { node: n, cause: own }], Effect::Retained, |other| retained.contains(&other));
+        let staying = walk(&links, &[Survivor { node: n, cause: own }], HowItStays::Retained, |other| retained.contains(&other));
         // A part stays with its whole anyway.
         let needed = staying.into_iter().map(|stay| stay.node).filter(|other| whole_of(*other) != Some(n));
         let needed = needed.filter_map(|other| plain_id(&nodes[other].row));
         let has_data = !row.resource_type.starts_with("AWS::IAM::") && !ebb_catalog::is_custom_resource(&row.resource_type);
-        let keys = keys_named_by(row, &key_aliases).into_iter().filter(|_| has_data).chain(record.traces.earlier_keys.of(row));
+        let keys =
+            keys_named_by(row, &key_aliases).into_iter().filter(|_| has_data).chain(record.traces.earlier_keys.keys_for(row));
         let aliases = if is_kms_key(&row.resource_type) { own_keys(graph) } else { Vec::new() };
         let aliases = aliases.into_iter().filter(|(key, name)| key.id == *id && name.starts_with("alias/"));
         let is_by_policy = record.resources.get(id).is_some_and(|row| row.has_reason(Code::Retained));
@@ -54,7 +55,7 @@ pub fn note_facts(record: &mut RunRecord, graph: &Graph) {
             aliases: aliases.map(|(_, name)| name.to_owned()).collect(),
             identities: identity_hashes(row, region),
             usual_cause: (own == Cause::Request && Fate::recorded(row).is_deleted()).then_some(LeftBy::NeededByStack),
-            is_retained_for_others: is_by_policy && Fate::of(&record.run, stack, row).is_deleted(),
+            is_retained_for_others: is_by_policy && Fate::from_record(&record.run, stack, row).is_deleted(),
             ..Facts::default()
         };
         found.insert(id.clone(), facts);
@@ -116,7 +117,7 @@ pub(crate) fn identifier(row: &Row, region: &str, deployed_at: Millis) -> Option
 
 /// The words by which another state can name the resource.
 pub(crate) fn words(row: &Row, region: &str) -> BTreeSet<Hash> {
-    IdentifierIndex::of([row].into_iter(), region).hashes(0).collect()
+    IdentifierIndex::from_rows([row].into_iter(), region).hashes(0).collect()
 }
 
 fn unique_id(row: &Row) -> Option<UniqueId> {

@@ -86,7 +86,7 @@ pub const EXPOSED_TO_PUSH: &str =
 /// The warning for a teardown that has left saved buckets which the next push can delete.
 pub fn push_warning(record: &RunRecord) -> Option<String> {
     let mut names = Vec::new();
-    for entry in Update::of(record).left.iter().filter(|entry| entry.is_saved() && entry.is_exposed_to_push()) {
+    for entry in Update::from_record(record).left.iter().filter(|entry| entry.is_saved() && entry.is_exposed_to_push()) {
         names.push(text::brief(&entry.physical_id, 63));
     }
     let listed = text::first(&names, MAX_NAMED, ", ");

@@ -135,7 +135,7 @@ impl Lives {
     }
 
     /// The lives of a newer schema that Ebb may delete from.
-    pub fn of_accepted_schemas(&self, schemas: Schemas) -> impl Iterator<Item = &StateDoc> {
+    pub fn with_accepted_schemas(&self, schemas: Schemas) -> impl Iterator<Item = &StateDoc> {
         self.0.values().flatten().filter(move |life| life.newer_schema().is_some() && schemas.check(life.newer_schema()).is_ok())
     }
 

@@ -47,5 +47,5 @@ pub(crate) use row::{ONLY_IF_CONFIRMED, waiting_period};
 pub use row::{WhyEntryStays, why_key_waits};
 pub(crate) use tally::counted;
 pub use tally::{Sort, Tally, noun};
-pub use traces::{Address, Behind, Traces};
+pub use traces::{Behind, ResourceAddress, Traces};
 pub use update::Update;

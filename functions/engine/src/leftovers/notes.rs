@@ -70,7 +70,7 @@ pub(super) struct UseChange {
 
 impl UseChange {
     /// `None` if nothing has changed.
-    pub(super) fn of(noted: &Notes, users: &BTreeSet<String>) -> Option<UseChange> {
+    pub(super) fn detect(noted: &Notes, users: &BTreeSet<String>) -> Option<UseChange> {
         (noted.used_by != *users).then(|| UseChange { begun: users - &noted.used_by, ended: &noted.used_by - users })
     }
 
@@ -166,7 +166,7 @@ mod tests {
     fn a_late_writer_does_not_end_a_use_that_it_has_not_seen() {
         let by =
             |states: &[&str]| Notes { used_by: states.iter().map(|state| (*state).to_owned()).collect(), ..Notes::default() };
-        let ended = UseChange::of(&by(&["Staging"]), &BTreeSet::new()).unwrap();
+        let ended = UseChange::detect(&by(&["Staging"]), &BTreeSet::new()).unwrap();
         let (mut shared, mut alone) = (by(&["Prod", "Staging"]), by(&["Staging"]));
         ended.apply(&mut shared, 5);
         assert_eq!(shared, by(&["Prod"]));

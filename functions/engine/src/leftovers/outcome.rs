@@ -24,7 +24,7 @@ pub(super) struct Outcome {
 
 impl Outcome {
     /// `None` if the run has learnt nothing new about the entry `id`.
-    pub(super) fn of(record: &RunRecord, id: &str, entry: &Entry) -> Option<Outcome> {
+    pub(super) fn from_record(record: &RunRecord, id: &str, entry: &Entry) -> Option<Outcome> {
         let (run, row) = (&record.run, record.resources.get(id)?);
         // What no option deletes is due only for a request that wants everything gone.
         let has_options = entry.missing_option(run).is_none() && (entry.never().is_none() || run.options.delete_retained);
@@ -142,7 +142,7 @@ mod tests {
         let row = ResourceRecord { status, reason: Some(code.into()), preflight_result, ..ResourceRecord::default() };
         record.resources.insert("S/T".into(), row);
         record.traces.listed.unasked.extend(is_unasked.then(|| "S/T".to_owned()));
-        Outcome::of(&record, "S/T", &entry).unwrap().apply(&mut entry.notes);
+        Outcome::from_record(&record, "S/T", &entry).unwrap().apply(&mut entry.notes);
         entry.notes
     }
 

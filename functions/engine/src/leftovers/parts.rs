@@ -42,7 +42,7 @@ fn belongs(part: &str, link: Link) -> bool {
 }
 
 /// The parts among the entries, by their IDs in the run. A part and its whole are of one life.
-pub(super) fn of_entries(listed: &LeftoversOfRun, lives: &Lives, run: &Run) -> BTreeMap<String, Whole> {
+pub(super) fn find_parts(listed: &LeftoversOfRun, lives: &Lives, run: &Run) -> BTreeMap<String, Whole> {
     let mut by_life: BTreeMap<&str, LeftoversOfRun> = BTreeMap::new();
     let was_recorded = |entry: &Entry| entry.kind == Kind::Retained || entry.is_taken_over();
     for (id, entry) in listed.entries.iter().filter(|(_, entry)| was_recorded(entry) && entry.row_name().is_some()) {
@@ -87,7 +87,7 @@ pub fn whole_of<'a>(entry: &Entry, list: &'a List, lives: &Lives, run: &Run) -> 
     let life = || list.entries.iter().filter(|other| other.run_id == entry.run_id && other.row_name().is_some());
     let listed =
         LeftoversOfRun { entries: life().map(|other| (id(other), other.clone())).collect(), ..LeftoversOfRun::default() };
-    let wholes = of_entries(&listed, lives, run);
+    let wholes = find_parts(&listed, lives, run);
     let outermost = std::iter::successors(wholes.get(&id(entry)), |whole| wholes.get(&whole.id)).take(wholes.len()).last()?;
     life().find(|other| id(other) == outermost.id && *other != entry)
 }

@@ -65,7 +65,7 @@ pub fn copy_holders(record: &RunRecord, graph: &Graph) -> BTreeMap<String, Vec<H
     let (mut needed, aliases) = (BTreeMap::<String, Vec<Holder>>::new(), aliases(graph));
     for node in graph.nodes().iter().filter(|node| leaves_copy(record, node)) {
         let why = why_copy_stays(&record.run, node).unwrap_or_default();
-        let holder = Holder::of(HolderKind::Lasting, &record.run, node, &why).as_listed(&record.traces.listed);
+        let holder = Holder::new(HolderKind::Lasting, &record.run, node, &why).as_listed(&record.traces.listed);
         for key in keys_named_by(&node.row, &aliases) {
             needed.entry(key.to_owned()).or_default().push(holder.clone());
         }

@@ -70,7 +70,7 @@ impl Entry {
 pub struct Tally(BTreeMap<String, usize>);
 
 impl Tally {
-    pub fn of<'a>(entries: impl IntoIterator<Item = &'a Entry>) -> Tally {
+    pub fn from_entries<'a>(entries: impl IntoIterator<Item = &'a Entry>) -> Tally {
         let mut tally = Tally::default();
         for entry in entries {
             let noun = if entry.sort() == Sort::Other { OTHER.to_owned() } else { entry.noun() };
@@ -82,7 +82,7 @@ impl Tally {
     /// What a run adds to its list or leaves in it, without what AWS deletes by itself.
     pub fn left_by(record: &RunRecord) -> Tally {
         let listed = &record.traces.listed;
-        let mut left = Update::of(record).left;
+        let mut left = Update::from_record(record).left;
         for (id, entry) in &listed.entries {
             if !(record.run.dry_run || record.is_leftover_gone(id) || listed.adopted.contains(id)) {
                 left.push(entry.clone());
@@ -90,7 +90,7 @@ impl Tally {
         }
         // A person dismisses such an entry after deleting its resource by hand.
         left.retain(|entry| !(entry.dismissed && entry.is_begun_create()));
-        Tally::of(left.iter().filter(|entry| entry.kind != Kind::PendingDeletion))
+        Tally::from_entries(left.iter().filter(|entry| entry.kind != Kind::PendingDeletion))
     }
 
     pub fn include(&mut self, other: &Tally) {

@@ -47,7 +47,7 @@ pub struct Traces {
     pub other_copies: BTreeMap<String, OtherCopies>,
     /// What the keys of the run encrypt, as far as AWS has anything to say.
     pub key_uses: BTreeMap<String, KeyUse>,
-    pub orphans: Vec<Address>,
+    pub orphans: Vec<ResourceAddress>,
     /// The log groups that AWS makes for the resources, by name.
     pub log_groups: BTreeMap<String, LogGroup>,
     /// The deletes of these groups, by [`LogGroup::task_id`]. They begin when all resources are settled. They are not among the
@@ -98,7 +98,7 @@ pub struct Behind {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "testing", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
-pub struct Address {
+pub struct ResourceAddress {
     /// `stack/LogicalId`.
     pub id: String,
     #[serde(rename = "type")]
@@ -108,7 +108,7 @@ pub struct Address {
 
 impl Traces {
     /// From the first record of a run, its resources, and its states by stack.
-    pub fn of(record: &RunRecord, nodes: &[Node], states: &BTreeMap<&str, &StateDoc>) -> Traces {
+    pub fn from_first_record(record: &RunRecord, nodes: &[Node], states: &BTreeMap<&str, &StateDoc>) -> Traces {
         let left =
             |state: &StateDoc| [state.orphan_rows(), state.doubtful().map(|doubtful| doubtful.row.clone()).collect()].concat();
         let orphans: Vec<Node> =
@@ -132,14 +132,14 @@ impl Traces {
             waiting_days: nodes.iter().filter_map(|node| Some((node.id.clone(), waiting_days(&node.row)?))).collect(),
             backups: nodes.iter().filter(leaves_backups).map(|node| node.id.clone()).collect(),
             log_groups: LogGroup::all(nodes, &orphans, earlier_logs),
-            orphans: orphans.iter().map(Address::of).collect(),
+            orphans: orphans.iter().map(ResourceAddress::from_node).collect(),
             ..record.traces.clone()
         }
     }
 
     /// The orphans that need an entry of their own, such as custom resources and the doubtful rows of a journal. The others are
     /// candidates.
-    pub(crate) fn other_orphans(&self) -> impl Iterator<Item = &Address> {
+    pub(crate) fn other_orphans(&self) -> impl Iterator<Item = &ResourceAddress> {
         self.orphans.iter().filter(|orphan| !self.candidates.iter().any(|candidate| candidate.stands_for(orphan)))
     }
 
@@ -177,10 +177,10 @@ impl Traces {
     }
 }
 
-impl Address {
-    pub(crate) fn of(Node { id, row, .. }: &Node) -> Address {
+impl ResourceAddress {
+    pub(crate) fn from_node(Node { id, row, .. }: &Node) -> ResourceAddress {
         let physical_id = row.physical_id.as_deref().map(text::display).unwrap_or_default();
-        Address { id: text::display(id), resource_type: row.shown_type(), physical_id }
+        ResourceAddress { id: text::display(id), resource_type: row.shown_type(), physical_id }
     }
 }
 

@@ -14,7 +14,7 @@ use ebb_model::{Code, Preflight, text};
 use super::link::{resource_link, snapshot_link};
 use super::notes::{Notes, UseChange};
 use super::outcome::Outcome;
-use super::traces::Address;
+use super::traces::ResourceAddress;
 use super::{
     Behind, Candidate, Entry, Facts, Kind, LOG_GROUP, LeftBy, SavedRow, Stuck, Treatment, Undeployed, blockers, orphan_key,
 };
@@ -30,7 +30,7 @@ pub struct Update {
     pub(super) run_id: String,
     pub left: Vec<Entry>,
     /// What the run has deleted.
-    deleted: Vec<Address>,
+    deleted: Vec<ResourceAddress>,
     /// In a run with `onlyLeftovers`: the keys of the entries that leave the list, and of those that `retainResources` names.
     ended: BTreeSet<String>,
     pub(super) requested: BTreeSet<String>,
@@ -48,22 +48,22 @@ pub struct Update {
 }
 
 impl Update {
-    pub fn of(record: &RunRecord) -> Update {
+    pub fn from_record(record: &RunRecord) -> Update {
         let (run, traces) = (&record.run, &record.traces);
         if run.dry_run {
             return Update::default();
         }
         if run.is_of_leftovers() {
-            return Update::of_leftovers(record);
+            return Update::after_run_for_leftovers(record);
         }
         let of_resources = record.resources.iter().flat_map(|(id, row)| [itself(record, id, row), copy(record, id, row)]);
         let orphans = traces.other_orphans().filter(|orphan| record.is_state_removed(&orphan.id));
         let orphans = orphans.map(|orphan| not_deleted(record, orphan, "an earlier deployment or its rollback left it in AWS"));
         let candidates = traces.candidates.iter().filter(|candidate| candidate.has_entry() && record.takes_effect());
         let behind = blockers::left_by(record).into_iter().map(|it| left_behind(record, &it));
-        let orphans = orphans.chain(candidates.map(|candidate| of_candidate(record, candidate))).chain(behind);
+        let orphans = orphans.chain(candidates.map(|candidate| entry_for_candidate(record, candidate))).chain(behind);
         let deleted = record.resources.iter().chain(&traces.log_deletes).filter(|(_, row)| row.status == Status::Deleted);
-        let address = |(id, row): (&String, &ResourceRecord)| Address {
+        let address = |(id, row): (&String, &ResourceRecord)| ResourceAddress {
             id: text::display(id),
             resource_type: row.resource_type.clone(),
             physical_id: row.physical_id.clone(),
@@ -85,26 +85,27 @@ impl Update {
         }
     }
 
-    fn of_leftovers(record: &RunRecord) -> Update {
+    fn after_run_for_leftovers(record: &RunRecord) -> Update {
         let listed = &record.traces.listed;
         let has_ended = |(id, _): &(&String, &Entry)| record.is_leftover_gone(id) || listed.adopted.contains(*id);
         let deleted = record.resources.iter().filter(|(_, row)| row.status == Status::Deleted);
         let waiting = deleted.filter_map(|(id, row)| itself(record, id, row));
         let copies = record.resources.iter().filter_map(|(id, row)| copy(record, id, row));
         let behind = blockers::left_by(record).into_iter().map(|it| left_behind(record, &it));
-        let outcomes = listed.entries.iter().filter_map(|(id, entry)| Some((entry.key(), Outcome::of(record, id, entry)?)));
+        let outcomes =
+            listed.entries.iter().filter_map(|(id, entry)| Some((entry.key(), Outcome::from_record(record, id, entry)?)));
         Update {
             left: waiting.chain(copies).chain(behind).chain(log_groups(record)).collect(),
             ended: listed.entries.iter().filter(has_ended).map(|(_, entry)| entry.key()).collect(),
             requested: listed.entries.values().filter(|entry| entry.is_named_by(&record.run)).map(Entry::key).collect(),
             outcomes: outcomes.collect(),
-            ..Update::of_look(record)
+            ..Update::from_bucket_alone(record)
         }
     }
 
     /// What the bucket alone tells of a list: its adoptions, its uses and its new marks. A sweep writes that without a run, and
     /// without a lock. It adds no entry.
-    pub fn of_look(record: &RunRecord) -> Update {
+    pub fn from_bucket_alone(record: &RunRecord) -> Update {
         let listed = &record.traces.listed;
         let new_marks = |(id, paths): (&String, &BTreeSet<String>)| {
             let entry = listed.entries.get(id).filter(|entry| !entry.facts.marks.is_superset(paths))?;
@@ -112,7 +113,7 @@ impl Update {
         };
         let change = |(id, users): (&String, &BTreeSet<String>)| {
             let entry = listed.entries.get(id)?;
-            Some((entry.key(), UseChange::of(&entry.notes, users)?))
+            Some((entry.key(), UseChange::detect(&entry.notes, users)?))
         };
         Update {
             run_id: record.run.run_id.clone(),
@@ -250,7 +251,7 @@ fn with_keys_of_life(record: &RunRecord, mut orphan: Entry) -> Entry {
     orphan
 }
 
-fn not_deleted(record: &RunRecord, orphan: &Address, why: &str) -> Entry {
+fn not_deleted(record: &RunRecord, orphan: &ResourceAddress, why: &str) -> Entry {
     let listed = entry(record, Kind::Orphan, &orphan.id, &orphan.resource_type, &orphan.physical_id, why);
     with_keys_of_life(record, Entry { saved_row: saved_row(record, &orphan_key(&orphan.id)), ..listed })
 }
@@ -259,7 +260,7 @@ fn left_behind(record: &RunRecord, Behind { id, resource_type, physical_id, why 
     Entry { cause: Some(LeftBy::LeftBehind), ..entry(record, Kind::Orphan, id, resource_type, physical_id, why) }
 }
 
-fn of_candidate(record: &RunRecord, candidate: &Candidate) -> Entry {
+fn entry_for_candidate(record: &RunRecord, candidate: &Candidate) -> Entry {
     let Candidate { id, resource_type, physical_id, .. } = candidate;
     let mut left = entry(record, Kind::Orphan, id, resource_type, physical_id, candidate.reason());
     left.facts = Facts { was_candidate: true, marks: left.facts.marks, ..candidate.facts.clone() };
@@ -332,7 +333,7 @@ fn copy(record: &RunRecord, id: &str, row: &ResourceRecord) -> Option<Entry> {
 }
 
 fn log_groups(record: &RunRecord) -> impl Iterator<Item = Entry> {
-    left::of(record).map(|LeftLog { name, writer, cause, is_only_retained, why }| {
+    left::left_by_run(record).map(|LeftLog { name, writer, cause, is_only_retained, why }| {
         let mut left = entry(record, Kind::LogGroup, writer, LOG_GROUP, name, &why);
         left.facts.is_only_retained = is_only_retained;
         Entry { unverified: true, cause: Some(cause), ..left }

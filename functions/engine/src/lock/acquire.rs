@@ -103,7 +103,7 @@ pub enum LockError {
 }
 
 impl LockError {
-    pub(crate) fn of(reply: &Reply) -> Self {
+    pub(crate) fn from_reply(reply: &Reply) -> Self {
         match reply {
             Reply::Denied => LockError::Denied,
             Reply::NotImplemented => LockError::NotConditional,
@@ -153,7 +153,7 @@ impl Acquire {
 
     /// Decides what to do about the lock that exists.
     fn classify(mut self, body: &[u8], etag: Option<String>, date: Option<Millis>, now: Millis) -> Transition<Self, Acquired> {
-        let info = match Reading::of(body) {
+        let info = match Reading::parse(body) {
             Reading::Unparseable => return failed(LockError::Unparseable),
             Reading::NotAnObject => return contended(ContentionReason::NotAnObject, None),
             Reading::Lock(info) => info,
@@ -219,7 +219,7 @@ impl Machine for Acquire {
                 contended(ContentionReason::Raced, Some(info))
             }
             (At::Remove { .. }, Reply::Denied | Reply::NotImplemented) => failed(LockError::TakeoverDenied),
-            (_, other) => failed(LockError::of(&other)),
+            (_, other) => failed(LockError::from_reply(&other)),
         }
     }
 }

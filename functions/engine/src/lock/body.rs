@@ -16,7 +16,7 @@ pub struct Identity {
 }
 
 impl Identity {
-    pub fn of(run: &Run) -> Self {
+    pub fn from_run(run: &Run) -> Self {
         Identity { owner: run.owner.clone(), timestamp: run.timestamp }
     }
 }
@@ -77,7 +77,7 @@ pub struct LockInfo {
 
 impl Reading {
     /// Reads untrusted bytes.
-    pub fn of(bytes: &[u8]) -> Self {
+    pub fn parse(bytes: &[u8]) -> Self {
         // As JavaScript does it: invalid UTF-8 becomes U+FFFD instead of an error.
         match serde_json::from_str::<Value>(&String::from_utf8_lossy(bytes)) {
             Err(_) => Reading::Unparseable,
@@ -161,13 +161,13 @@ mod tests {
     #[test]
     fn a_lock_can_have_any_content() {
         for junk in [&b"{"[..], b"", b"{\"owner\":}", b"not json", b"\xff\xfe"] {
-            assert_eq!(Reading::of(junk), Reading::Unparseable, "{junk:?}");
+            assert_eq!(Reading::parse(junk), Reading::Unparseable, "{junk:?}");
         }
         for json in ["null", "[]", "\"text\"", "42", "true"] {
-            assert_eq!(Reading::of(json.as_bytes()), Reading::NotAnObject, "{json}");
+            assert_eq!(Reading::parse(json.as_bytes()), Reading::NotAnObject, "{json}");
         }
-        assert!(matches!(Reading::of(b"{}"), Reading::Lock(_)));
-        assert!(matches!(Reading::of(b"{\"owner\":\"\xff\"}"), Reading::Lock(_)));
+        assert!(matches!(Reading::parse(b"{}"), Reading::Lock(_)));
+        assert!(matches!(Reading::parse(b"{\"owner\":\"\xff\"}"), Reading::Lock(_)));
     }
 
     #[test]
@@ -215,7 +215,7 @@ mod tests {
             LockBody::open(&me(), T).to_json(),
             r#"{"owner":"ebb@1:r/m/n","timestamp":1765000000000,"expiresAt":1765001800000,"operation":"destroy"}"#
         );
-        let Reading::Lock(back) = Reading::of(LockBody::open(&me(), T).to_json().as_bytes()) else { panic!() };
+        let Reading::Lock(back) = Reading::parse(LockBody::open(&me(), T).to_json().as_bytes()) else { panic!() };
         assert!(back.is_exactly(&LockBody::open(&me(), T)));
     }
 

@@ -38,7 +38,7 @@ impl Close {
 
     fn again(mut self, at: At, reply: &Reply) -> Transition<Self, Closed> {
         if self.rereads >= REREADS {
-            return Transition::Done(Closed::Failed(LockError::of(reply)));
+            return Transition::Done(Closed::Failed(LockError::from_reply(reply)));
         }
         self.rereads += 1;
         self.at = at;
@@ -60,7 +60,7 @@ impl Machine for Close {
     fn on_reply(mut self, reply: Reply, now: Millis) -> Transition<Self, Closed> {
         match (&self.at, reply) {
             (At::Read | At::Write { .. }, Reply::Missing) => Transition::Done(Closed::Missing),
-            (At::Read, Reply::Found { body, etag, date }) => match (Reading::of(&body), etag) {
+            (At::Read, Reply::Found { body, etag, date }) => match (Reading::parse(&body), etag) {
                 (Reading::Lock(info), _) if info.is(&self.me) && !info.is_open() => Transition::Done(Closed::Closed),
                 (Reading::Lock(info), Some(etag)) if info.is(&self.me) => {
                     // With a slow local clock, the lock would expire while calls are still running.
@@ -75,7 +75,7 @@ impl Machine for Close {
             (At::Write { .. }, reply @ (Reply::Precondition | Reply::Unknown)) => self.again(At::Read, &reply),
             (At::Write { .. }, reply @ Reply::Conflict) => self.again(At::Backoff { since: now }, &reply),
             (At::Backoff { .. }, _) => Transition::Next(Close { at: At::Read, ..self }),
-            (_, other) => Transition::Done(Closed::Failed(LockError::of(&other))),
+            (_, other) => Transition::Done(Closed::Failed(LockError::from_reply(&other))),
         }
     }
 }

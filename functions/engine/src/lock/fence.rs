@@ -92,7 +92,7 @@ mod tests {
     use super::*;
 
     fn view(json: Option<String>, asked: Millis, now: Millis, date: Option<Millis>) -> FenceView {
-        fence(json.map(|json| Reading::of(json.as_bytes())).as_ref(), &me(), ReadAt { asked, now, date })
+        fence(json.map(|json| Reading::parse(json.as_bytes())).as_ref(), &me(), ReadAt { asked, now, date })
     }
 
     fn open(end: Millis) -> Option<String> {

@@ -66,7 +66,7 @@ proptest! {
 
     #[test]
     fn any_bytes_can_be_read(body in any_body()) {
-        if let Reading::Lock(info) = Reading::of(&body) {
+        if let Reading::Lock(info) = Reading::parse(&body) {
             for text in [&info.owner, &info.operation] {
                 prop_assert!(text.len() <= MAX_TEXT && !text.chars().any(char::is_control), "{text:?}");
             }
@@ -76,7 +76,7 @@ proptest! {
     /// Only the holder renews, closes or releases a lock. Another run removes it only after its lease.
     #[test]
     fn the_lock_of_another_run_stays_until_its_lease_ends(body in any_body(), now in prop_oneof![Just(T), any::<u64>()]) {
-        let reading = Reading::of(&body);
+        let reading = Reading::parse(&body);
         let view = fence(Some(&reading), &me(), ReadAt { asked: now, now, date: Some(now) });
         let asked = [request_after(Renew::new(me()), &body, now), request_after(Close::new(me()), &body, now), request_after(Release::new(me()), &body, now)];
         match &reading {

@@ -44,7 +44,7 @@ impl Machine for Release {
             // The reply to our delete was lost, but the delete succeeded.
             (None, Reply::Missing) if self.reread => Transition::Done(Released::Released),
             (_, Reply::Missing) => Transition::Done(Released::Missing),
-            (None, Reply::Found { body, etag, .. }) => match (Reading::of(&body), etag) {
+            (None, Reply::Found { body, etag, .. }) => match (Reading::parse(&body), etag) {
                 (Reading::Lock(info), Some(etag)) if info.is(&self.me) => {
                     Transition::Next(Release { delete: Some(etag), ..self })
                 }
@@ -55,7 +55,7 @@ impl Machine for Release {
             (Some(_), Reply::Precondition | Reply::Unknown) if !self.reread => {
                 Transition::Next(Release { reread: true, delete: None, ..self })
             }
-            (_, other) => Transition::Done(Released::Left(LockError::of(&other))),
+            (_, other) => Transition::Done(Released::Left(LockError::from_reply(&other))),
         }
     }
 }

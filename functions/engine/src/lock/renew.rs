@@ -36,7 +36,7 @@ impl Renew {
 
     fn reread(mut self, reply: &Reply) -> Transition<Self, Renewed> {
         if self.rereads >= REREADS {
-            return Transition::Done(Renewed::NotNow(LockError::of(reply)));
+            return Transition::Done(Renewed::NotNow(LockError::from_reply(reply)));
         }
         self.rereads += 1;
         self.sent = self.write.take().map(|(_, body)| body);
@@ -58,7 +58,7 @@ impl Machine for Renew {
         match (&self.write, reply) {
             (_, Reply::Missing) => Transition::Done(Renewed::Missing),
             (None, Reply::Found { body, etag, .. }) => {
-                let info = match Reading::of(&body) {
+                let info = match Reading::parse(&body) {
                     Reading::Lock(info) if info.is(&self.me) => info,
                     _ => return Transition::Done(Renewed::NotOurs),
                 };
@@ -74,7 +74,7 @@ impl Machine for Renew {
             }
             (Some((_, body)), Reply::Written) => Transition::Done(Renewed::Held { expires_at: body.expires_at }),
             (Some(_), reply @ (Reply::Precondition | Reply::Unknown)) => self.reread(&reply),
-            (_, other) => Transition::Done(Renewed::NotNow(LockError::of(&other))),
+            (_, other) => Transition::Done(Renewed::NotNow(LockError::from_reply(&other))),
         }
     }
 }

@@ -32,7 +32,7 @@ pub(crate) fn run() -> Run {
 }
 
 pub(crate) fn info(json: &str) -> LockInfo {
-    match Reading::of(json.as_bytes()) {
+    match Reading::parse(json.as_bytes()) {
         Reading::Lock(info) => info,
         other => panic!("{other:?}"),
     }

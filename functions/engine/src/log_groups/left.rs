@@ -14,7 +14,7 @@ pub(crate) struct LeftLog<'a> {
     pub(crate) why: String,
 }
 
-pub(crate) fn of(record: &RunRecord) -> impl Iterator<Item = LeftLog<'_>> {
+pub(crate) fn left_by_run(record: &RunRecord) -> impl Iterator<Item = LeftLog<'_>> {
     let groups = record.traces.log_groups.iter().filter_map(|(name, group)| {
         let why = why_left(record, name, group)?;
         let cause = if group.is_spared(record) { LeftBy::SparedLogs } else { LeftBy::MadeByAws };

@@ -72,7 +72,7 @@ fn every_writer_is_found_by_the_name_of_its_group_and_is_deleted_before_it() {
         let graph = graph(json!([["Writer", resource_type, id, properties], ["Logs", LOG_GROUP, name, {}, ["Writer"]]]));
         let used: Vec<_> = written_by(&graph.nodes()[0].row).into_iter().filter(|log| log.is_used).collect();
         assert_eq!((used.len(), &*used[0].name, used[0].contents), (1, name, contents));
-        let owner = LogOwner::of(name).unwrap().row();
+        let owner = LogOwner::from_group_name(name).unwrap().row();
         assert_eq!((&*owner.resource_type, owner.physical_id.as_deref()), (resource_type, Some(id)));
         assert_eq!((graph.arrows(), graph.warnings.len()), (vec!["Writer>Logs".to_owned()], 0), "{name}");
     }

@@ -7,7 +7,7 @@ use ebb_model::Result;
 
 use crate::marks::holder::{Holder, HolderKind};
 use crate::record::same::{Known, Sameness};
-use crate::retention::needs::{Cause, Effect, Ending, Links, Survivor, walk, why_copy_stays};
+use crate::retention::needs::{Cause, Ending, HowItStays, Links, Survivor, walk, why_copy_stays};
 use crate::{Graph, Node, RunRecord};
 
 /// That the mark `path` of the resource `stack/LogicalId` has an entry that counts.
@@ -35,7 +35,7 @@ impl<'a> OwnHolders<'a> {
         if !matches!(holder.kind, HolderKind::Resource | HolderKind::Dependent) {
             return None;
         }
-        let known = self.known.get_or_init(|| self.nodes.iter().map(|node| Known::of_row(&node.row, self.region)).collect());
+        let known = self.known.get_or_init(|| self.nodes.iter().map(|node| Known::from_row(&node.row, self.region)).collect());
         known.iter().position(|known| holder.compare(known) == Sameness::Same)
     }
 }
@@ -113,12 +113,12 @@ pub(super) fn is_needed_by_copies(Node { row, .. }: &Node) -> bool {
 
 /// Retains a resource, and what stays with it.
 pub(crate) fn retain(record: &mut RunRecord, graph: &Graph, node: usize, why: &str) {
-    let (nodes, links) = (graph.nodes(), Links::of(graph, &record.run.region));
+    let (nodes, links) = (graph.nodes(), Links::from_graph(graph, &record.run.region));
     let can_stay = |node: usize| record.resources.get(&nodes[node].id).is_some_and(|row| row.is_open() || row.is_retained());
     if !record.resources.get(&nodes[node].id).is_some_and(|row| row.is_open()) {
         return;
     }
-    let with_it = walk(&links, &[Survivor { node, cause: Cause::Policy }], Effect::Retained, can_stay);
+    let with_it = walk(&links, &[Survivor { node, cause: Cause::Policy }], HowItStays::Retained, can_stay);
     Ending::FOR_DATA.give(record, &nodes[node].id, why);
     for stay in with_it {
         let why = format!("stays with {}, which is retained", nodes[stay.with].id);

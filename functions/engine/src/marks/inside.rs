@@ -14,12 +14,12 @@ use ebb_model::cdkd::kms::is_data;
 use crate::leftovers::Kind;
 use crate::marks::holder::{Holder, HolderKind};
 use crate::neighbours::Outside;
-use crate::retention::needs::{Cause, Effect, Link, Links, SECRET, Survivor, steps};
+use crate::retention::needs::{Cause, HowItStays, Link, Links, SECRET, Survivor, steps};
 use crate::{Graph, Node, RunRecord};
 
 /// The retained resources of the run that others of them need, each with an entry for its mark.
 pub fn needs_inside<'a>(record: &RunRecord, graph: &'a Graph) -> Vec<(&'a Node, Holder)> {
-    let (nodes, links, listed) = (graph.nodes(), Links::of(graph, &record.run.region), &record.traces.listed);
+    let (nodes, links, listed) = (graph.nodes(), Links::from_graph(graph, &record.run.region), &record.traces.listed);
     let is_left_in_aws = |Node { id, row, .. }: &Node| {
         matches!(ebb_catalog::find(&row.resource_type).method, Method::Provider | Method::CloudControl)
             && record.resources.get(id).is_some_and(|row| row.is_retained())
@@ -43,14 +43,14 @@ pub fn needs_inside<'a>(record: &RunRecord, graph: &'a Graph) -> Vec<(&'a Node, 
             let needed = &nodes[step.node];
             let is_need = !step.link.is_part() && !only_serves(&links, survivor, step.node, step.link);
             if is_need && is_left_in_aws(needed) && !has_mark_of_data(by, needed) {
-                *needs.entry((step.node, survivor.node)).or_default() |= step.effect == Effect::Held;
+                *needs.entry((step.node, survivor.node)).or_default() |= step.effect == HowItStays::Held;
             }
         }
     }
     let entry = |((marked, by), is_inside): ((usize, usize), bool)| {
         let why = format!("{} is retained and needs it", nodes[by].id);
         let mut holder =
-            Holder::of(HolderKind::Dependent, &record.run, &nodes[by], &why).needing(&nodes[marked].row).left_with_it();
+            Holder::new(HolderKind::Dependent, &record.run, &nodes[by], &why).needing(&nodes[marked].row).left_with_it();
         holder.is_inside = is_inside;
         (&nodes[marked], holder)
     };

@@ -42,12 +42,12 @@ pub struct Marked<'a> {
 }
 
 impl<'a> Marked<'a> {
-    pub fn of_node(run: &'a Run, Node { stack, row, .. }: &'a Node) -> Marked<'a> {
+    pub fn from_node(run: &'a Run, Node { stack, row, .. }: &'a Node) -> Marked<'a> {
         let is_confirmed = run.confirms_id(stack, &row.logical_id);
         Marked { run, resource_type: &row.resource_type, key_id: key_of(row), is_confirmed }
     }
 
-    pub(crate) fn of_entry(run: &'a Run, entry: &'a Entry) -> Marked<'a> {
+    pub(crate) fn from_entry(run: &'a Run, entry: &'a Entry) -> Marked<'a> {
         let key_id = match entry.resource_type == ALIAS {
             true => entry.facts.unique_id().map(|target| target.value.as_str()),
             false => key_id(&entry.physical_id),

@@ -47,7 +47,7 @@ pub fn warn_of_overridden(record: &mut RunRecord, graph: &Graph, node: &Node, ho
         let leaves_copy = is_needed_by_copies(node) && why_copy_stays(run, of).is_some();
         record.resources.get(&of.id).is_some_and(ResourceRecord::would_be_deleted) && !leaves_copy
     };
-    let mut needs = Marked { is_confirmed: false, ..Marked::of_node(run, node) }.needs(holders, gone);
+    let mut needs = Marked { is_confirmed: false, ..Marked::from_node(run, node) }.needs(holders, gone);
     needs.retain(|holder| !holder.is_unread() && !own.find(holder).is_some_and(|n| ends_need(&graph.nodes()[n])));
     if needs.is_empty() {
         return;

@@ -51,7 +51,7 @@ pub struct MarkedLogs {
 
 impl Spared {
     /// What is `gone` does not count in a mark.
-    pub fn of(run: &Run, nodes: &[Node], found: Vec<FoundMark>, gone: &Gone) -> Spared {
+    pub fn from_marks(run: &Run, nodes: &[Node], found: Vec<FoundMark>, gone: &Gone) -> Spared {
         let released = released(nodes, run);
         let own = OwnHolders::among(nodes, &run.region);
         let mut spared = Spared::default();
@@ -73,13 +73,13 @@ impl Spared {
             if let Some(choice) = choice {
                 spared.chosen.insert(node.id.clone(), choice.reason(&path, run));
             }
-            let mut needs = Marked::of_node(run, node).needs(&holders, gone);
+            let mut needs = Marked::from_node(run, node).needs(&holders, gone);
             for &holder in needs.iter().filter(|holder| !holder.is_unread()) {
                 spared.add_need(run, &own, MarkedNeed { id: node.id.clone(), path: path.clone(), holder: holder.clone() });
             }
             // If the run retains such a resource after all, the first record retains what it needs.
             needs.retain(|holder| {
-                !own.find(holder).is_some_and(|by| Fate::of(run, &nodes[by].stack, &nodes[by].row).is_deleted())
+                !own.find(holder).is_some_and(|by| Fate::from_record(run, &nodes[by].stack, &nodes[by].row).is_deleted())
             });
             if let Some(holder) = choice.or(needs.first().copied()).filter(|_| released.contains(&n)) {
                 spared.released.insert(node.id.clone(), with_way_out(holder, &path, run));

@@ -25,7 +25,7 @@ pub fn run_record(body: &[u8]) -> Result<RunRecord, RecordError> {
     let version = json::member(body, "recordVersion");
     let mut record = match version {
         Some(version) if version > RECORD_VERSION => Err(RecordError::Newer(version)),
-        Some(version) if version < RECORD_VERSION => of_earlier_version(body).ok_or(RecordError::Unreadable),
+        Some(version) if version < RECORD_VERSION => open_earlier_version(body).ok_or(RecordError::Unreadable),
         _ => serde_json::from_slice(body).map_err(|_| RecordError::Unreadable),
     }?;
     if version.is_some_and(|version| version <= LAST_IN_WORDS) {
@@ -57,7 +57,7 @@ fn add_candidates(record: &mut RunRecord) {
 }
 
 /// A record of an earlier version as one of today's. `None` if it cannot be read.
-fn of_earlier_version(body: &[u8]) -> Option<RunRecord> {
+fn open_earlier_version(body: &[u8]) -> Option<RunRecord> {
     let mut record: Value = serde_json::from_slice(body).ok()?;
     if record.get("drive").is_some() {
         rename_old_fields(Some(&mut record), RECORD);

@@ -14,7 +14,7 @@ use ebb_model::request::label::without_digits;
 use ebb_model::{Arn, Caution, Row, json, text};
 use serde_json::Value;
 
-use super::verdict::{Judge, NAMED, TO_RETAIN, Verdict};
+use super::verdict::{Judge, NAMED, NeighbourVerdict, TO_RETAIN};
 use crate::retention::needs::between::Relation;
 use crate::retention::needs::{Link, Links};
 use crate::{Node, RunRecord};
@@ -37,7 +37,7 @@ struct Access {
 }
 
 impl Admitted {
-    pub(super) fn of(nodes: &[Node], region: &str) -> Admitted {
+    pub(super) fn from_nodes(nodes: &[Node], region: &str) -> Admitted {
         let links = Links::among(nodes, region);
         let of_iam = nodes.iter().filter(|node| node.row.resource_type.starts_with("AWS::IAM::"));
         let own: BTreeSet<Identity> = of_iam.flat_map(|node| identities(&node.row, region)).collect();
@@ -126,7 +126,7 @@ fn principal(said: &str, id: &str) -> Option<Row> {
 }
 
 impl Judge<'_> {
-    /// See [`Verdict::admitted`].
+    /// See [`NeighbourVerdict::admitted`].
     pub(super) fn admitted(&self) -> BTreeMap<String, String> {
         let mut admitted = BTreeMap::new();
         for other in
@@ -140,7 +140,7 @@ impl Judge<'_> {
     }
 }
 
-impl Verdict {
+impl NeighbourVerdict {
     /// Warns of the `admitted` data that `deleteRetained` deletes. The record must already say what stays.
     pub fn warn_of_admitted(&self, record: &mut RunRecord) {
         if !record.run.options.delete_retained {

@@ -75,9 +75,12 @@ impl Overlap {
 
 impl Claims {
     /// From the resources that are left. `exported` are hashes of the ids that the outputs exported.
-    pub fn of(nodes: &[Node], region: &str, exported: &BTreeSet<Hash>) -> Claims {
-        let mut claims =
-            Claims { needable: Needable::of(nodes, region), admitted: Admitted::of(nodes, region), ..Claims::default() };
+    pub fn from_nodes(nodes: &[Node], region: &str, exported: &BTreeSet<Hash>) -> Claims {
+        let mut claims = Claims {
+            needable: Needable::from_nodes(nodes, region),
+            admitted: Admitted::from_nodes(nodes, region),
+            ..Claims::default()
+        };
         let exported = claims.needable.among(exported);
         for Node { id, row, fate, .. } in nodes {
             for identity in identities(row, region).into_iter().chain(emptied_bucket(row)).chain(inline_parts::as_listed(row)) {
@@ -148,7 +151,7 @@ impl Claims {
     /// Compares what only a rollback journal records. It shares nothing: a journal is no proof that a resource is still its own, so
     /// its stack could not take one over.
     pub fn overlap_of_journal(&self, journal: &Journal, state: Option<&StateDoc>, region: &str) -> Overlap {
-        let made = [journal.created_besides(&[]), journal.finished_besides(&[])].concat();
+        let made = [journal.created_except(&[]), journal.finished_except(&[])].concat();
         let filled = made.iter().flat_map(|row| self.filled_by(row)).collect();
         Overlap { filled, ..self.with_exports(BTreeMap::new(), self.needable.used_by_journal(journal, state, region)) }
     }

@@ -35,7 +35,7 @@ pub struct KeyNeed<'a> {
 
 impl NeighbourData {
     /// `state` is that of the stack `key`.
-    pub fn of(needable: &Needable, run: &Run, key: &StackKey, state: &StateDoc) -> NeighbourData {
+    pub fn from_state(needable: &Needable, run: &Run, key: &StackKey, state: &StateDoc) -> NeighbourData {
         let rows: Vec<Row> = state.rows().chain(state.orphaned_data()).collect();
         let mut found = Vec::new();
         for naming in needable.named_by(&Vec::from_iter(&rows), &key.region, &[]) {

@@ -52,7 +52,7 @@ fn named_by_outputs(states: &[(&str, &StateDoc)], region: &str) -> BTreeMap<Stri
 }
 
 impl Exports {
-    pub fn of<'a>(states: impl IntoIterator<Item = (&'a str, &'a StateDoc)>, region: &str) -> Exports {
+    pub fn from_states<'a>(states: impl IntoIterator<Item = (&'a str, &'a StateDoc)>, region: &str) -> Exports {
         let states = Vec::from_iter(states);
         let mut exports = Exports { outputs: named_by_outputs(&states, region), ..Exports::default() };
         for (stack, state) in states {

@@ -6,7 +6,7 @@ use ebb_model::request::short_id;
 use ebb_model::{Run, text};
 
 use super::verdict::Judge;
-use super::{How, Need, Neighbour, Seen, Verdict};
+use super::{How, Need, Neighbour, NeighbourVerdict, Seen};
 use crate::Node;
 use crate::record::Exports;
 use crate::retention::needs::between::Consequence;
@@ -15,9 +15,9 @@ use crate::retention::needs::between::Consequence;
 const NAMED: usize = 12;
 
 /// `needed` has every entry that stays, and `shared` those of them that a state records.
-pub fn judge_leftovers(run: &Run, nodes: &[Node], seen: &[Seen]) -> Verdict {
+pub fn judge_leftovers(run: &Run, nodes: &[Node], seen: &[Seen]) -> NeighbourVerdict {
     let exports = Exports::default();
-    let (judge, mut verdict) = (Judge::new(run, &exports, seen), Verdict::default());
+    let (judge, mut verdict) = (Judge::new(run, &exports, seen), NeighbourVerdict::default());
     for other in seen {
         for (id, row) in &other.overlap.shared {
             let name = judge.row_of(other, row);

@@ -34,7 +34,7 @@ struct Login {
 
 impl Logins {
     /// `own` has the identifiers of the `nodes`.
-    pub(super) fn of(nodes: &[Node], own: &IdentifierIndex, region: &str) -> Logins {
+    pub(super) fn from_nodes(nodes: &[Node], own: &IdentifierIndex, region: &str) -> Logins {
         let (links, mut found) = (Links::among(nodes, region), Logins::default());
         for database in 0..nodes.len() {
             for id in links.attached_secrets(database) {

@@ -35,4 +35,4 @@ pub use refusal::{refusal_of_cycle, refusal_of_stuck_cycle};
 pub use search::Search;
 pub use ties::{Tie, TieKind, fillers, sharers, ties};
 pub use users::Users;
-pub use verdict::{Need, Neighbour, Seen, Verdict, judge, names_of_others, shown_prefix};
+pub use verdict::{Need, Neighbour, NeighbourVerdict, Seen, judge, names_of_others, shown_prefix};

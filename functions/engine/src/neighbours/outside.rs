@@ -18,7 +18,7 @@ use super::needs::{How, Naming, Needable};
 use crate::leftovers::facts_in_states::words;
 use crate::leftovers::{Entry, Kind, LeftoversOfRun, List, Lives};
 use crate::marks::holder::{Holder, HolderKind};
-use crate::retention::needs::{Cause, Effect, Link, Links, SECRET, Survivor, follows, steps, with_all_causes};
+use crate::retention::needs::{Cause, HowItStays, Link, Links, SECRET, Survivor, follows, steps, with_all_causes};
 use crate::{Graph, Node, ResourceRecord, RunRecord, StateSummary};
 
 const GATEWAY_ATTACHMENT: &str = "AWS::EC2::VPCGatewayAttachment";
@@ -40,8 +40,8 @@ pub struct Outside<'a> {
 
 impl<'a> Outside<'a> {
     /// `None` if there is none, as in most runs.
-    pub fn of(record: &'a RunRecord, graph: &'a Graph) -> Option<Self> {
-        let (nodes, links) = (graph.nodes(), Links::of(graph, &record.run.region));
+    pub fn from_record(record: &'a RunRecord, graph: &'a Graph) -> Option<Self> {
+        let (nodes, links) = (graph.nodes(), Links::from_graph(graph, &record.run.region));
         let survivors = Outside::survivors(record, nodes, &links);
         let needing =
             survivors.iter().filter(|survivor| !ebb_catalog::is_custom_resource(&nodes[survivor.node].row.resource_type));
@@ -52,7 +52,7 @@ impl<'a> Outside<'a> {
     /// The same as if someone had dismissed the retained parts whose parents the run does not record. The parent is all that a
     /// dismissed resource needs of another stack beyond what its `DeletionPolicy` protects.
     pub fn if_dismissed(record: &'a RunRecord, graph: &'a Graph) -> Option<Self> {
-        let (nodes, links) = (graph.nodes(), Links::of(graph, &record.run.region));
+        let (nodes, links) = (graph.nodes(), Links::from_graph(graph, &record.run.region));
         let has_parent_outside = |&node: &usize| {
             record.resources.get(&nodes[node].id).and_then(cause_of) == Some(Cause::Policy)
                 && ebb_catalog::parts::deleted_with(&nodes[node].row.resource_type)
@@ -94,7 +94,7 @@ impl<'a> Outside<'a> {
     pub fn holders_of_unread(&self) -> Vec<Holder> {
         let holder = |node: usize| {
             let node = self.standing_for(&self.nodes[node]);
-            Holder::of(HolderKind::Dependent, &self.record.run, &node, &format!("{} may need a resource of this stack", node.id))
+            Holder::new(HolderKind::Dependent, &self.record.run, &node, &format!("{} may need a resource of this stack", node.id))
                 .for_unread_stack()
         };
         self.needing(self.nodes).into_iter().map(holder).collect()
@@ -178,7 +178,7 @@ impl<'a> Outside<'a> {
     /// [`Holder`] is that of its resource in the run.
     pub fn needed_in<'n>(&self, others: &'n [Node], region: &str) -> Vec<(&'n Node, Vec<Holder>)> {
         let run = &self.record.run;
-        let mut needable = Needable::of(others, region);
+        let mut needable = Needable::from_nodes(others, region);
         needable.set_account(&run.account);
         let rows: Vec<&Row> = self.nodes.iter().map(|node| &node.row).collect();
         let mut named = needable.named_by(&rows, &run.region, &[]);
@@ -190,7 +190,7 @@ impl<'a> Outside<'a> {
         for ((target, by), is_inside) in self.effects(&named, others) {
             let node = self.standing_for(&self.nodes[by]);
             let why = format!("{} is retained and needs it", node.id);
-            let mut holder = Holder::of(HolderKind::Dependent, run, &node, &why).needing(&others[target].row);
+            let mut holder = Holder::new(HolderKind::Dependent, run, &node, &why).needing(&others[target].row);
             holder.is_inside = is_inside;
             needed.entry(target).or_default().push(holder);
         }
@@ -217,7 +217,7 @@ impl<'a> Outside<'a> {
     /// For each of the `others` and each survivor that it stays with: whether it stays in its state.
     fn effects(&self, named: &[Naming], others: &[Node]) -> BTreeMap<(usize, usize), bool> {
         let mut effects: BTreeMap<(usize, usize), bool> = BTreeMap::new();
-        let mut note = |target, by, effect| *effects.entry((target, by)).or_default() |= effect == Effect::Held;
+        let mut note = |target, by, effect| *effects.entry((target, by)).or_default() |= effect == HowItStays::Held;
         // What the comparison of two stacks tells by itself, also between regions.
         for &Naming { by, target, how, .. } in named {
             let link = match how {
@@ -254,7 +254,7 @@ impl<'a> Outside<'a> {
 
 /// `None` unless it is retained for this stack alone. What only stays with another resource gets its cause from that one.
 fn cause_of(row: &ResourceRecord) -> Option<Cause> {
-    match Cause::of_retained(row)? {
+    match Cause::from_retained_row(row)? {
         Cause::Shared if row.shared.is_some() => None,
         _ if row.needs_outside => Some(Cause::Neighbour),
         Cause::Request => Some(Cause::Request),

@@ -13,7 +13,7 @@ pub struct Search<'a> {
 }
 
 impl<'a> Search<'a> {
-    pub fn of(claims: &'a Claims) -> Self {
+    pub fn for_claims(claims: &'a Claims) -> Self {
         Search { claims, words: BTreeSet::new(), needs: Uses::new() }
     }
 

@@ -98,7 +98,7 @@ pub struct TagSummary {
 }
 
 impl StateSummary {
-    pub fn of(doc: &StateDoc, region: &str) -> StateSummary {
+    pub fn from_state(doc: &StateDoc, region: &str) -> StateSummary {
         let (mut recorded, mut identifiers, mut entries) = (HashSet::new(), IdentifierIndex::default(), Vec::new());
         let (mut owners, mut log_groups) = (BTreeSet::new(), Vec::new());
         let (mut types, mut stores) = (BTreeSet::new(), Vec::new());
@@ -113,7 +113,7 @@ impl StateSummary {
             recorded.extend(Folder::filled_by(row).iter().flat_map(Folder::filled_hashes));
             let target = identifiers.add(row, region);
             stores.extend(ebb_catalog::parts::is_store(&row.resource_type).then_some(target));
-            entries.extend(Entries::of(row).map(|entries| entries.hash()));
+            entries.extend(Entries::from_row(row).map(|entries| entries.hash()));
             owners.extend(owners_of(row));
             types.insert(row.shown_type());
             log_groups.extend(log_hashes(row, region));
@@ -168,7 +168,7 @@ impl StateSummary {
     }
 
     /// Only the time and the tags, which is much faster.
-    pub(crate) fn of_tags(doc: &StateDoc) -> StateSummary {
+    pub(crate) fn with_only_tags(doc: &StateDoc) -> StateSummary {
         StateSummary::read_tags(doc, |_| {})
     }
 
@@ -198,7 +198,7 @@ impl StateSummary {
             }
             for (key, value) in row.tags() {
                 let tag = tags.entry(key.to_owned()).or_default();
-                tag.values = tag.values.and(TagValues::of(key, value));
+                tag.values = tag.values.and(TagValues::from_tag(key, value));
             }
             if needs_due_tag(&row) {
                 needing.push((row.logical_id, keys));

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_model::text;
 
-use super::{How, Seen, Verdict};
+use super::{How, NeighbourVerdict, Seen};
 
 /// Each state is `prefix/stack/region`.
 #[derive(Debug, Default)]
@@ -19,7 +19,7 @@ pub struct Users {
 
 impl Users {
     /// `has_all` says whether `seen` has the states under all prefixes.
-    pub fn among(seen: &[Seen], verdict: &Verdict, prefix: &str, has_all: bool) -> Users {
+    pub fn among(seen: &[Seen], verdict: &NeighbourVerdict, prefix: &str, has_all: bool) -> Users {
         let mut users = Users { only_whole_prefix: (!has_all).then(|| text::display(prefix)), ..Users::default() };
         for other in seen {
             let name =
@@ -39,7 +39,7 @@ impl Users {
     }
 
     /// The states that use the leftover `id` now. One of its `earlier` users that Ebb cannot read may still do so.
-    pub(crate) fn of(&self, id: &str, earlier: &BTreeSet<String>) -> BTreeSet<String> {
+    pub(crate) fn current_users(&self, id: &str, earlier: &BTreeSet<String>) -> BTreeSet<String> {
         let unknown = earlier.iter().filter(|name| !self.is_known(name));
         self.using.get(id).into_iter().flatten().chain(unknown).cloned().collect()
     }
@@ -64,15 +64,15 @@ mod tests {
     fn state(prefix: &str, is_parsed: bool, how: Option<How>) -> Seen {
         let mut seen =
             Seen { prefix: prefix.into(), stack: "Staging".into(), region: Some("r".into()), is_parsed, ..Seen::default() };
-        seen.overlap.needs.extend(how.map(|how| ("S/Table".to_owned(), Use { by: "Fn".into(), ..Use::of(how) })));
+        seen.overlap.needs.extend(how.map(|how| ("S/Table".to_owned(), Use { by: "Fn".into(), ..Use::without_user(how) })));
         seen
     }
 
     #[test]
     fn access_is_no_use_of_what_does_not_stay_for_it() {
         for (how, is_used) in [(How::Property, true), (How::DataKey, true), (How::Policy, false), (How::Watches, false)] {
-            let users = Users::among(&[state("cdkd", true, Some(how))], &Verdict::default(), "cdkd", true)
-                .of("S/Table", &BTreeSet::new());
+            let users = Users::among(&[state("cdkd", true, Some(how))], &NeighbourVerdict::default(), "cdkd", true)
+                .current_users("S/Table", &BTreeSet::new());
             assert_eq!(Vec::from_iter(users), Vec::from_iter(is_used.then_some("cdkd/Staging/r")), "{how:?}");
         }
     }
@@ -90,7 +90,7 @@ mod tests {
         ] {
             let earlier = BTreeSet::from([format!("{prefix}/Staging/r")]);
             assert_eq!(
-                Users::among(&seen, &Verdict::default(), "cdkd", has_all).of("S/Table", &earlier).is_empty(),
+                Users::among(&seen, &NeighbourVerdict::default(), "cdkd", has_all).current_users("S/Table", &earlier).is_empty(),
                 has_ended,
                 "{prefix} {seen:?}"
             );

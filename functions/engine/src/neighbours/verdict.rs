@@ -53,7 +53,7 @@ pub struct Seen {
 }
 
 #[derive(Debug, Default)]
-pub struct Verdict {
+pub struct NeighbourVerdict {
     /// The resources (`stack/LogicalId`) that a neighbour records, too, or whose folder it fills.
     pub shared: BTreeMap<String, Neighbour>,
     /// The resources that a neighbour needs.
@@ -77,10 +77,10 @@ pub struct Verdict {
 
 /// Refuses the run if a neighbour imports a value or needs what would be deleted, or is a copy of the stack under another key.
 /// `nodes` are the resources that are left.
-pub fn judge(run: &Run, nodes: &[Node], exports: &Exports, seen: &[Seen]) -> Result<Verdict> {
+pub fn judge(run: &Run, nodes: &[Node], exports: &Exports, seen: &[Seen]) -> Result<NeighbourVerdict> {
     let judge = Judge::new(run, exports, seen);
     judge.refuse_twins(nodes)?;
-    let mut verdict = Verdict { admitted: judge.admitted(), ..Verdict::default() };
+    let mut verdict = NeighbourVerdict { admitted: judge.admitted(), ..NeighbourVerdict::default() };
     for neighbour in seen {
         for (id, row) in neighbour.overlap.shared.iter().chain(&neighbour.overlap.filled) {
             // A neighbour whose state was parsed replaces one whose text was only searched.
@@ -203,7 +203,7 @@ impl<'a> Judge<'a> {
             let relation = self.relation(seen);
             for (id, found) in &seen.overlap.needs {
                 let Some(&node) = by_id.get(id.as_str()) else { continue };
-                let named = NamedResource::of(&links, node, self.run, seen.overlap.exported.contains(id));
+                let named = NamedResource::new(&links, node, self.run, seen.overlap.exported.contains(id));
                 let other = Other { relation, retains_user: found.retained.is_with(&self.run.options) };
                 answers.push(JudgedUse { other: seen, id, found, answer: answer(found.how, named, other, self.run) });
             }

@@ -13,7 +13,7 @@ use super::unknown_keys;
 use crate::leftovers::facts_in_states::identifier;
 use crate::leftovers::{Candidate, Facts, Identifier, LOG_GROUP, List, Undeployed};
 use crate::record::Existence;
-use crate::retention::needs::{Cause, Effect, EmptiedElsewhere, Link, Links, Survivor, emptied_elsewhere, walk};
+use crate::retention::needs::{Cause, EmptiedElsewhere, HowItStays, Link, Links, Survivor, emptied_elsewhere, walk};
 use crate::{Graph, Node, RunRecord, Status};
 
 /// Writes the candidates into the first record.
@@ -39,11 +39,11 @@ pub fn describe(record: &mut RunRecord, graph: &Graph, found: &[Unrecorded]) {
         }
         candidate.holds = emptiers_of(seen, &emptied);
         if seen.record_at.is_none() || seen.keys.is_empty() && unknown_keys::is_unreadable_in(&seen.row.properties) {
-            candidate.facts.needs.extend(unknown_keys::of(&node, graph, &all));
+            candidate.facts.needs.extend(unknown_keys::possible_keys(&node, graph, &all));
         }
         if seen.record_at.is_some() && seen.row.has_data() {
             let survivor = Survivor { node: own.len() + n, cause: Cause::Policy };
-            for stay in walk(&links, &[survivor], Effect::Retained, |other| other < own.len()) {
+            for stay in walk(&links, &[survivor], HowItStays::Retained, |other| other < own.len()) {
                 candidate.holds.insert(all[stay.node].id.clone());
             }
         }

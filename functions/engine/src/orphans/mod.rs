@@ -70,7 +70,7 @@ pub fn key_holders(record: &RunRecord, records: &Records) -> BTreeMap<String, Ve
         let node = candidate.node(records.get(&candidate.name()));
         let holder = match candidate.copies {
             Some(copies) => Holder::other_copies(&record.run, &node, copies),
-            None => Holder::of(HolderKind::Resource, &record.run, &node, &why),
+            None => Holder::new(HolderKind::Resource, &record.run, &node, &why),
         };
         for key in &candidate.facts.needs {
             needed.entry(key.clone()).or_default().push(holder.clone());

@@ -19,7 +19,7 @@ const WITHOUT_ENCRYPTED_DATA: [&str; 7] = ["Athena", "Events", "Glue", "Lightsai
 
 /// The IDs and aliases of the keys that `orphan` may need. `all` are the resources of the run and its candidates. A key of another
 /// stack counts if the resource that has replaced the orphan names it.
-pub(super) fn of(orphan: &Node, graph: &Graph, all: &[Node]) -> BTreeSet<String> {
+pub(super) fn possible_keys(orphan: &Node, graph: &Graph, all: &[Node]) -> BTreeSet<String> {
     if !can_hold_encrypted_data(&orphan.row) {
         return BTreeSet::new();
     }

@@ -24,7 +24,7 @@ const AUTO_DELETE_TAGS: [&str; 2] = ["aws-cdk:auto-delete-objects", "aws-cdk:aut
 pub fn note(record: &mut RunRecord, graph: &Graph, states: &BTreeMap<&str, &StateDoc>) {
     let lives: BTreeMap<&str, Option<Value>> =
         states.iter().map(|(stack, state)| (*stack, state.member("stackInstanceId"))).collect();
-    let links = Links::of(graph, &record.run.region);
+    let links = Links::from_graph(graph, &record.run.region);
     for (n, node) in graph.nodes().iter().enumerate() {
         let loses_memberships = leaves_its_pool(n, record, graph, &links);
         if let Some(row) = record.resources.get_mut(&node.id) {
@@ -114,7 +114,8 @@ pub fn is_emptied(resource: &Resource, run: &Run) -> bool {
     match ebb_catalog::find(name).guard {
         Some(Guard::Data) => {
             // The properties that Ebb passes on for a container, such as `EmptyOnDelete`, all empty it.
-            let mut passed_on = delete_options::of(name).filter(|(_, effect)| *effect == delete_options::Effect::PassedOn);
+            let mut passed_on =
+                delete_options::for_type(name).filter(|(_, effect)| *effect == delete_options::PropertyEffect::PassedOn);
             run.options.delete_data
                 || passed_on.any(|(property, _)| resource.flag(property))
                 || AUTO_DELETE_TAGS.iter().any(|tag| is_true(resource.tag(tag)))

@@ -41,7 +41,7 @@ fn last_part(id: &str) -> &str {
 
 pub(super) fn why(run: &Run) -> String {
     let [usual, longest] = [LAMBDA_RELEASE_USUAL, LAMBDA_RELEASE_LONGEST].map(|seconds| duration(Millis::from(seconds) * 1000));
-    let limit = duration(run.options.resource_timeout.of("AWS::EC2::Subnet", LONGEST_WAIT));
+    let limit = duration(run.options.resource_timeout.for_type("AWS::EC2::Subnet", LONGEST_WAIT));
     let owner = if run.target.is_some() { "the target role's" } else { "the installation's" };
     format!(
         "that takes about {usual}, and can take {longest}. Their subnets and security groups wait up to {limit}. In the network of \

@@ -22,7 +22,7 @@ const MAX_WHY: usize = 400;
 type Entry = (EffectKind, Affected);
 
 /// For a dry run, what the teardown would do. For a teardown, the final snapshots and backups that it has left.
-pub fn of(record: &RunRecord) -> Vec<EffectGroup> {
+pub fn effects_in_record(record: &RunRecord) -> Vec<EffectGroup> {
     let entries = if record.run.dry_run { planned(record) } else { copies(record) };
     let mut groups: BTreeMap<EffectKind, Vec<Affected>> = BTreeMap::new();
     for (kind, affected) in entries {
@@ -38,10 +38,10 @@ pub fn of(record: &RunRecord) -> Vec<EffectGroup> {
 }
 
 /// What the records and the request alone tell, for a stack without a dry run. AWS and the neighbours are not asked.
-pub fn of_graph(run: &Run, graph: &Graph) -> Vec<EffectGroup> {
+pub fn effects_in_graph(run: &Run, graph: &Graph) -> Vec<EffectGroup> {
     let mut record = waves::begin(Run { dry_run: true, ..run.clone() }, graph, BTreeMap::new(), Vec::new(), 0);
     super::note(&mut record, graph, &BTreeMap::new());
-    of(&record)
+    effects_in_record(&record)
 }
 
 /// Drops resources from the longest lists until the JSON has at most `max_bytes`. Every group stays, with its count.
@@ -97,7 +97,7 @@ fn planned(record: &RunRecord) -> Vec<Entry> {
     entries.extend(record.run.options.purge_events.then(|| (EffectKind::EventsPurged, stack(&record.run.stack))));
     for (id, row) in &record.resources {
         if row.would_be_deleted() {
-            entries.extend(row.foreseen.effects.iter().map(|effect| of_delete(record, id, effect)));
+            entries.extend(row.foreseen.effects.iter().map(|effect| entry_for_delete(record, id, effect)));
             entries.extend(blockers(record, id, row));
             if row.foreseen.leaves_interfaces {
                 entries.push((EffectKind::LateInterfaces, because(affected(record, id), &interfaces::why(&record.run))));
@@ -141,7 +141,7 @@ fn orphans(record: &RunRecord) -> impl Iterator<Item = Entry> {
     orphans.into_iter().map(|orphan| (EffectKind::Orphan, orphan))
 }
 
-fn of_delete(record: &RunRecord, id: &str, effect: &Effect) -> Entry {
+fn entry_for_delete(record: &RunRecord, id: &str, effect: &Effect) -> Entry {
     let kind = match effect {
         Effect::MayEmpty(container) => {
             let handler = record.resources.get(id).and_then(|row| row.construct_path.as_deref());
@@ -247,7 +247,7 @@ fn log_group(record: &RunRecord, name: &str, group: &LogGroup) -> Option<Entry> 
 }
 
 fn copies(record: &RunRecord) -> Vec<Entry> {
-    let entries = Update::of(record).left.into_iter().filter_map(|left| match left.kind {
+    let entries = Update::from_record(record).left.into_iter().filter_map(|left| match left.kind {
         Kind::FinalSnapshot => {
             let why = left.unverified.then(|| "Ebb has not seen it complete: check that it exists".to_owned());
             Some((EffectKind::FinalSnapshot, Affected { why, name: Some(left.physical_id), ..affected(record, &left.id) }))

@@ -1,6 +1,6 @@
 //! What a teardown does that a list of its resources does not show: lost data, emptied containers, final snapshots, and what stays.
 //!
-//! [`note`] writes the effects into the first record of a run, [`of`] lists them for the terminal, the output, the report and the
+//! [`note`] writes the effects into the first record of a run, [`effects_in_record`] lists them for the terminal, the output, the report and the
 //! dashboard, and [`binding`] compares them with those of an earlier dry run.
 
 pub mod binding;
@@ -15,7 +15,7 @@ use ebb_model::request::label::is_leftover;
 pub use from_aws::complete;
 pub use from_state::{is_emptied, note};
 pub use interfaces::{functions_in_network, functions_with_interfaces};
-pub use list::{of, of_graph, shorten};
+pub use list::{effects_in_graph, effects_in_record, shorten};
 use serde::{Deserialize, Serialize};
 
 /// The resources on which a teardown has the same effect.

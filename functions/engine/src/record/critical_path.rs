@@ -22,7 +22,7 @@ pub struct CriticalPath {
 }
 
 impl CriticalPath {
-    pub fn of(graph: &Graph) -> Self {
+    pub fn from_graph(graph: &Graph) -> Self {
         Self::with(graph, known)
     }
 
@@ -127,14 +127,14 @@ mod tests {
     #[test]
     fn a_rate_limit_makes_the_longest_path_longer() {
         let api = "AWS::ApiGateway::RestApi";
-        let one = CriticalPath::of(&testing::graph(json!([["A", api]]))).longest();
-        let three = CriticalPath::of(&testing::graph(json!([["A", api], ["B", api], ["C", api]]))).longest();
+        let one = CriticalPath::from_graph(&testing::graph(json!([["A", api]]))).longest();
+        let three = CriticalPath::from_graph(&testing::graph(json!([["A", api], ["B", api], ["C", api]]))).longest();
         assert!((three - one - 60.0).abs() < 1e-9, "{one} {three}");
     }
 
     #[test]
     fn a_delete_in_progress_needs_only_the_rest_of_its_time() {
-        let path = CriticalPath::of(&testing::graph(json!([["Nat", "AWS::EC2::NatGateway"]])));
+        let path = CriticalPath::from_graph(&testing::graph(json!([["Nat", "AWS::EC2::NatGateway"]])));
         let typical = path.longest();
         assert!((path.left(|_| 10.0) - (typical - 10.0)).abs() < 1e-9);
         assert!(path.left(|_| 10.0 * typical).abs() < 1e-9, "it is late, not finished before it began");

@@ -57,7 +57,7 @@ pub(crate) fn main_type(resource_type: &str) -> &str {
 
 impl<'a> Known<'a> {
     /// `region` is that of its state.
-    pub fn of_row(row: &'a Row, region: &'a str) -> Known<'a> {
+    pub fn from_row(row: &'a Row, region: &'a str) -> Known<'a> {
         Known {
             id: "",
             resource_type: main_type(&row.resource_type),
@@ -70,7 +70,7 @@ impl<'a> Known<'a> {
     }
 
     /// `region` is that of its list.
-    pub fn of_entry(entry: &'a Entry, region: &'a str) -> Known<'a> {
+    pub fn from_entry(entry: &'a Entry, region: &'a str) -> Known<'a> {
         Known {
             id: &entry.id,
             resource_type: main_type(&entry.resource_type),
@@ -183,7 +183,7 @@ mod tests {
             (policy(json!(["A", "B"])), policy(json!(["A"])), Unknown),
             (database("Custom::Seed", "seed"), database("Custom::Seed", "seed"), Different),
         ] {
-            let (one, other) = (Known::of_row(&one, "us-east-1"), Known::of_row(&other, "us-east-1"));
+            let (one, other) = (Known::from_row(&one, "us-east-1"), Known::from_row(&other, "us-east-1"));
             assert_eq!([one.compare(&other), other.compare(&one)], [expected; 2], "{one:?} {other:?}");
         }
     }
@@ -198,7 +198,7 @@ mod tests {
             (entry("retained", TABLE, "carts"), &table, "us-east-1", Different),
             (entry("retained", STAGE, "prod"), &stage, "us-east-1", Unknown),
         ] {
-            assert_eq!(Known::of_entry(&entry, region).compare(&Known::of_row(row, "us-east-1")), expected, "{entry:?}");
+            assert_eq!(Known::from_entry(&entry, region).compare(&Known::from_row(row, "us-east-1")), expected, "{entry:?}");
         }
     }
 
@@ -209,7 +209,7 @@ mod tests {
         for (other, expected) in
             [(of("finalSnapshot", "db"), Same), (of("finalSnapshot", "db-2"), Different), (of("retained", "db"), Different)]
         {
-            assert_eq!(Known::of_entry(&first, "").compare(&Known::of_entry(&other, "")), expected, "{other:?}");
+            assert_eq!(Known::from_entry(&first, "").compare(&Known::from_entry(&other, "")), expected, "{other:?}");
         }
     }
 }

@@ -13,7 +13,7 @@ use super::texts::Text;
 
 /// The folders that stand for the parameter `name`. One at the top stands only for what is directly in it, because the previews of
 /// an app often have their own folders there, such as `/shop/pr-7/`.
-pub(super) fn of_parameter(name: &str) -> Vec<&str> {
+pub(super) fn folders_for_parameter(name: &str) -> Vec<&str> {
     let ends = name.match_indices('/').skip(1).filter(|_| name.starts_with('/'));
     let mut folders: Vec<&str> = ends.map(|(end, _)| &name[..end]).collect();
     if folders.len() > 1 {

@@ -52,7 +52,7 @@ impl<'a> Mention<'a> {
     }
 
     /// The resource of an ARN, without a wildcard or a separator at its end. `None` for a resource of AWS itself.
-    pub(super) fn of_arn(arn: &Arn<'a>) -> Option<Self> {
+    pub(super) fn from_arn(arn: &Arn<'a>) -> Option<Self> {
         // Secrets Manager ends an ARN with a hyphen and six characters. Policies have a wildcard in their place.
         let resource = arn.resource.split(['*', '?']).next()?.trim_end_matches(['/', ':', '-']).trim_start_matches('/');
         let first = resource.split(['/', ':']).next()?;
@@ -97,7 +97,7 @@ pub(super) fn in_text<'a>(text: &'a str, found: &mut Vec<Mention<'a>>) {
         // A word inside an ARN belongs to the account and the region of that ARN.
         plain(&chunk[..arns.first().map_or(chunk.len(), |(at, _)| *at)], found);
         for (_, arn) in &arns {
-            found.extend([Some(*arn), whole_of(arn)].iter().flatten().filter_map(Mention::of_arn));
+            found.extend([Some(*arn), whole_of(arn)].iter().flatten().filter_map(Mention::from_arn));
         }
     }
 }
@@ -115,7 +115,7 @@ pub(super) fn in_resource_id<'a>(resource: &'a str, found: &mut Vec<Mention<'a>>
         _ => return,
     };
     let arn = Arn { partition: "", service, region: "", account: "", resource };
-    found.extend([Some(arn), whole_of(&arn)].iter().flatten().filter_map(Mention::of_arn));
+    found.extend([Some(arn), whole_of(&arn)].iter().flatten().filter_map(Mention::from_arn));
 }
 
 /// The text as a name, as a list of names, and as an ID such as `table/orders` or `bucket/prefix`.

@@ -25,7 +25,7 @@ pub(crate) use patterns::GrantedPattern;
 use serde_json::Value;
 use texts::Text;
 pub(crate) use texts::{Sense, TRUST_POLICY};
-use words::{Kind, Place, Target};
+use words::{Nameable, Place, WordKind};
 
 /// That a property names a resource.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -52,7 +52,7 @@ pub(crate) enum Evidence<'a> {
 /// An index of resources by their identifiers: their names, their IDs, the ends of their ARNs and their host names.
 #[derive(Debug, Default)]
 pub(crate) struct IdentifierIndex {
-    targets: Vec<Target>,
+    targets: Vec<Nameable>,
     /// The targets that have a word, which is in lower case.
     by_word: HashMap<String, Vec<usize>>,
     account: Option<String>,
@@ -65,7 +65,7 @@ struct PlacedMention<'a> {
 }
 
 impl IdentifierIndex {
-    pub(crate) fn of<'a>(rows: impl Iterator<Item = &'a Row>, region: &str) -> IdentifierIndex {
+    pub(crate) fn from_rows<'a>(rows: impl Iterator<Item = &'a Row>, region: &str) -> IdentifierIndex {
         let mut index = IdentifierIndex::default();
         rows.for_each(|row| _ = index.add(row, region));
         index
@@ -73,7 +73,7 @@ impl IdentifierIndex {
 
     /// Returns its position.
     pub(crate) fn add(&mut self, row: &Row, region: &str) -> usize {
-        let (n, target) = (self.targets.len(), Target::of(row, region));
+        let (n, target) = (self.targets.len(), Nameable::from_row(row, region));
         target.words.iter().for_each(|indexed| self.by_word.entry(indexed.word.to_ascii_lowercase()).or_default().push(n));
         self.targets.push(target);
         n
@@ -102,7 +102,7 @@ impl IdentifierIndex {
 
     /// What `row` of a state in `region` names. What fits a resource of `own`, which is that state's, means that one.
     pub(crate) fn named_by<'a>(&self, row: &'a Row, region: &str, own: Option<&IdentifierIndex>) -> Vec<Reference<'a>> {
-        let texts = texts::of(row);
+        let texts = texts::in_row(row);
         let mut found = in_texts(&texts);
         found.extend(zones(row));
         let mut references = Vec::new();
@@ -119,7 +119,7 @@ impl IdentifierIndex {
     fn evidence<'a>(&self, &PlacedMention { mention, at }: &PlacedMention<'a>, target: usize) -> Evidence<'a> {
         let mut words = self.targets[target].words.iter().filter(|indexed| indexed.word.eq_ignore_ascii_case(mention.word));
         match mention.form {
-            Form::Name { said } if words.all(|indexed| indexed.kind == Kind::Chosen) && !at.text.contains("{{resolve:") => {
+            Form::Name { said } if words.all(|indexed| indexed.kind == WordKind::Chosen) && !at.text.contains("{{resolve:") => {
                 Evidence::Name { word: mention.word, key: if at.text.contains('"') && !said.is_empty() { said } else { at.key } }
             }
             Form::Folder if folders::in_variable(&at).is_some() => Evidence::Name { word: mention.word, key: at.key },
@@ -129,14 +129,14 @@ impl IdentifierIndex {
 
     /// The resources that the value of an output of their own stack names. There, a name needs no evidence.
     pub(crate) fn in_output(&self, value: &Value, region: &str) -> BTreeSet<usize> {
-        let texts = texts::of_value("", value);
+        let texts = texts::in_value("", value);
         let by_name = (0..self.targets.len()).filter(|&target| !self.with_name(&texts, target, None).is_empty());
         self.in_value("", value, region).into_iter().chain(by_name).collect()
     }
 
     /// The resources that a value of a state in `region` names, as if it were the property `key`.
     pub(crate) fn in_value(&self, key: &str, value: &Value, region: &str) -> BTreeSet<usize> {
-        let texts = texts::of_value(key, value);
+        let texts = texts::in_value(key, value);
         in_texts(&texts).iter().flat_map(|found| self.meant(found, &texts, region)).collect()
     }
 
@@ -148,22 +148,22 @@ impl IdentifierIndex {
         targets: impl Iterator<Item = usize>,
         own: Option<&IdentifierIndex>,
     ) -> Vec<Reference<'a>> {
-        let texts = LazyCell::new(|| texts::of(row));
+        let texts = LazyCell::new(|| texts::in_row(row));
         let targets = targets.filter(|&target| self.targets[target].is_in(region));
         targets.flat_map(|target| self.with_name(&texts, target, own)).collect()
     }
 
     fn with_name<'a>(&self, texts: &[Text<'a>], target: usize, own: Option<&IdentifierIndex>) -> Vec<Reference<'a>> {
         let is_own = |name: &str| own.is_some_and(|own| own.by_word.contains_key(&name.to_ascii_lowercase()));
-        let Target { resource_type, words, .. } = &self.targets[target];
+        let Nameable { resource_type, words, .. } = &self.targets[target];
         let mut references = Vec::new();
-        for name in words.iter().filter(|indexed| matches!(indexed.kind, Kind::Chosen | Kind::Generated)) {
+        for name in words.iter().filter(|indexed| matches!(indexed.kind, WordKind::Chosen | WordKind::Generated)) {
             let word = folded(resource_type, &name.word);
-            let evidence = if name.kind == Kind::Generated { Evidence::Id } else { Evidence::Word };
+            let evidence = if name.kind == WordKind::Generated { Evidence::Id } else { Evidence::Word };
             let named = texts.iter().filter(|at| has_name(&searched(resource_type, at.text), &word) && !is_own(&word));
             references.extend(named.map(|at| at.reference(target, evidence)));
         }
-        for folder in words.iter().filter(|indexed| indexed.kind == Kind::Folder && !is_own(&indexed.word)) {
+        for folder in words.iter().filter(|indexed| indexed.kind == WordKind::Folder && !is_own(&indexed.word)) {
             let named = texts.iter().filter(|at| folders::in_variable(at) == Some(folder.word.as_str()));
             references.extend(named.map(|at| at.reference(target, Evidence::Word)));
         }
@@ -181,9 +181,9 @@ impl IdentifierIndex {
         let text = searched(&of.resource_type, text);
         let word = |indexed: &words::IndexedWord| folded(&of.resource_type, &indexed.word);
         let is_named = |indexed: &words::IndexedWord| match indexed.kind {
-            Kind::Generated | Kind::Host => text.contains(&word(indexed)),
-            Kind::Chosen => [':', '/'].iter().any(|before| text.contains(&format!("{before}{}\"", word(indexed)))),
-            Kind::Within(_) | Kind::Domain | Kind::Folder => false,
+            WordKind::Generated | WordKind::Host => text.contains(&word(indexed)),
+            WordKind::Chosen => [':', '/'].iter().any(|before| text.contains(&format!("{before}{}\"", word(indexed)))),
+            WordKind::Within(_) | WordKind::Domain | WordKind::Folder => false,
         };
         of.words.iter().any(is_named)
     }
@@ -210,7 +210,7 @@ impl IdentifierIndex {
     }
 
     fn foreign(&self, row: &Row, region: &str, counts: impl Fn(&PlacedMention<'_>) -> bool) -> Vec<Hash> {
-        let texts = texts::of(row);
+        let texts = texts::in_row(row);
         let mut found = in_texts(&texts);
         found.extend(zones(row));
         found.retain(counts);
@@ -232,7 +232,7 @@ impl IdentifierIndex {
             let target = &self.targets[n];
             let mut words = target.words.iter().filter(|indexed| indexed.word.eq_ignore_ascii_case(mention.word));
             words.any(|indexed| match (&indexed.kind, mention.form) {
-                (Kind::Within(parents), Form::Name { said }) => {
+                (WordKind::Within(parents), Form::Name { said }) => {
                     let is_beside = |parent: &String| texts.iter().any(|other| has_word(other.text, parent));
                     let is_said = [at.key, said].iter().any(|key| nouns::means(key, &target.resource_type));
                     is_said && target.is_in(region) && parents.iter().all(is_beside)
@@ -251,12 +251,12 @@ impl<'a> Text<'a> {
 
 /// The hashes of all words in a value that may name a resource.
 pub(crate) fn words_in(value: &Value) -> Vec<Hash> {
-    in_texts(&texts::of_value("", value)).iter().map(|found| hash_of(found.mention.word)).collect()
+    in_texts(&texts::in_value("", value)).iter().map(|found| hash_of(found.mention.word)).collect()
 }
 
 /// The words with which `row` may name something that it works on. The place of a function's code is not among them.
 pub(crate) fn names_in(row: &Row) -> BTreeSet<&str> {
-    let mut texts = texts::of(row);
+    let mut texts = texts::in_row(row);
     let is_code = |at: &Text<'_>| row.resource_type.starts_with("AWS::Lambda::") && ["Code", "Content"].contains(&at.property);
     texts.retain(|at| at.sense != Sense::Watches && !is_code(at));
     in_texts(&texts).iter().map(|found| found.mention.word).collect()

@@ -9,7 +9,7 @@ use ebb_model::cdkd::identity::Hash;
 use ebb_model::text::glob;
 use ebb_model::{Arn, Row};
 
-use super::words::{Kind, Target};
+use super::words::{Nameable, WordKind};
 use super::{Evidence, IdentifierIndex, Reference, Sense, hash_of, texts};
 
 /// An ARN in a grant, with a wildcard in the resource's name.
@@ -25,7 +25,7 @@ impl<'a> GrantedPattern<'a> {
         if !row.resource_type.starts_with("AWS::IAM::") {
             return patterns;
         }
-        for text in texts::of(row).into_iter().filter(|text| text.sense == Sense::Grants) {
+        for text in texts::in_row(row).into_iter().filter(|text| text.sense == Sense::Grants) {
             // A policy can be recorded as one text of JSON.
             for arn in text.text.split('"').filter_map(Arn::parse) {
                 let name = match arn.resource.split_once(['/', ':']) {
@@ -41,7 +41,7 @@ impl<'a> GrantedPattern<'a> {
         patterns
     }
 
-    fn fits(&self, target: &Target, name: &str, account: Option<&str>) -> bool {
+    fn fits(&self, target: &Nameable, name: &str, account: Option<&str>) -> bool {
         let Arn { service, region, account: granted, .. } = self.arn;
         // IAM's wildcard also matches a slash.
         let pattern = glob::exact(&[self.name.replace('/', ":")]);
@@ -64,14 +64,14 @@ impl IdentifierIndex {
         if patterns.is_empty() {
             return references;
         }
-        for variable in texts::of(row).into_iter().filter(|text| text.is_variable()) {
+        for variable in texts::in_row(row).into_iter().filter(|text| text.is_variable()) {
             let word = variable.text.to_ascii_lowercase();
             if own.by_word.contains_key(&word) {
                 continue;
             }
             for &n in self.by_word.get(&word).into_iter().flatten() {
                 let target = &self.targets[n];
-                let mut names = target.words.iter().filter(|name| name.kind == Kind::Chosen);
+                let mut names = target.words.iter().filter(|name| name.kind == WordKind::Chosen);
                 if ebb_catalog::parts::is_store(&target.resource_type)
                     && names.any(|name| is_same_id(&target.resource_type, &name.word, variable.text))
                     && patterns.iter().any(|pattern| pattern.fits(target, variable.text, self.account.as_deref()))
@@ -85,7 +85,7 @@ impl IdentifierIndex {
 
     /// The hashes of the values of the variables of `row`, for the index of a state that has such a pattern.
     pub(crate) fn foreign_variables(&self, row: &Row) -> Vec<Hash> {
-        let mut variables = texts::of(row);
+        let mut variables = texts::in_row(row);
         variables.retain(|text| text.is_variable() && !self.by_word.contains_key(&text.text.to_ascii_lowercase()));
         variables.iter().map(|variable| hash_of(variable.text)).collect()
     }

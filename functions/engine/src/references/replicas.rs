@@ -10,7 +10,7 @@ use super::texts;
 pub(super) fn regions_of(row: &Row) -> Vec<&str> {
     let mut regions = Vec::new();
     for (property, value) in row.properties.iter().filter(|(property, _)| property.starts_with("Replica")) {
-        regions.extend(texts::of_value(property, value).iter().filter(|at| at.key.contains("Region")).map(|at| at.text));
+        regions.extend(texts::in_value(property, value).iter().filter(|at| at.key.contains("Region")).map(|at| at.text));
     }
     regions
 }

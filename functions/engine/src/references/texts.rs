@@ -58,7 +58,7 @@ impl Text<'_> {
 }
 
 /// Without tags, descriptions and the resource's own name, which refer to nothing.
-pub(super) fn of(row: &Row) -> Vec<Text<'_>> {
+pub(super) fn in_row(row: &Row) -> Vec<Text<'_>> {
     let mut found = Vec::new();
     if row.resource_type.starts_with("AWS::CDK::") {
         return found;
@@ -89,7 +89,7 @@ fn identity_providers(policy: &Value) -> Vec<&str> {
 }
 
 /// The texts of a value that belongs to no resource, such as an output.
-pub(super) fn of_value<'a>(key: &'a str, value: &'a Value) -> Vec<Text<'a>> {
+pub(super) fn in_value<'a>(key: &'a str, value: &'a Value) -> Vec<Text<'a>> {
     let mut found = Vec::new();
     add(Text { property: key, key, text: "", sense: Sense::Needs }, value, &mut found);
     found
@@ -125,7 +125,7 @@ fn add<'a>(at: Text<'a>, value: &'a Value, found: &mut Vec<Text<'a>>) {
         Value::String(text) => found.push(Text { text, ..at }),
         Value::Array(items) => items.iter().for_each(|item| add(at, item, found)),
         Value::Object(members) => {
-            let sense = if at.key == "Statement" { of_statement(members).min(at.sense) } else { at.sense };
+            let sense = if at.key == "Statement" { sense_of_statement(members).min(at.sense) } else { at.sense };
             for (name, value) in members.iter().filter(|(name, _)| !is_version_of_policy(members, name)) {
                 // The list says what an entry with a name is: `Alarms: [{Name: …}]`.
                 let key = if name == "Name" && !members.contains_key("Value") { at.key } else { key_of(members, name) };
@@ -161,7 +161,7 @@ fn key_of<'a>(members: &'a Map<String, Value>, name: &'a str) -> &'a str {
 
 /// Only the statements of resource policies and trust policies have a principal.
 /// <https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_policies_elements_principal.html>
-fn of_statement(statement: &Map<String, Value>) -> Sense {
+fn sense_of_statement(statement: &Map<String, Value>) -> Sense {
     let has_principal = statement.contains_key("Principal") || statement.contains_key("NotPrincipal");
     if has_principal || statement.get("Effect").is_some_and(|effect| effect == "Deny") { Sense::Watches } else { Sense::Grants }
 }

@@ -33,11 +33,11 @@ const IN_ARNS: [(&str, &str); 7] = [
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct IndexedWord {
     pub(super) word: String,
-    pub(super) kind: Kind,
+    pub(super) kind: WordKind,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Kind {
+pub(super) enum WordKind {
     /// Nothing else has this word, so it counts anywhere.
     Generated,
     /// A person may have chosen it, so it counts only with evidence.
@@ -52,7 +52,7 @@ pub(super) enum Kind {
 
 /// What is known of a resource that others may name.
 #[derive(Debug)]
-pub(super) struct Target {
+pub(super) struct Nameable {
     pub(super) resource_type: String,
     /// In lower case, as its type has it.
     service: String,
@@ -64,24 +64,24 @@ pub(super) struct Target {
     pub(super) words: Vec<IndexedWord>,
 }
 
-impl Target {
-    pub(super) fn of(row: &Row, region: &str) -> Target {
+impl Nameable {
+    pub(super) fn from_row(row: &Row, region: &str) -> Nameable {
         let resource_type = type_in_aws(row).to_owned();
         let service = resource_type.split("::").nth(1).unwrap_or_default().to_ascii_lowercase();
         let regions = Vec::from_iter((!ebb_catalog::is_global(&resource_type)).then(|| region.to_owned()));
-        let mut target = Target { resource_type, service, arns: Vec::new(), regions, account: None, words: Vec::new() };
+        let mut target = Nameable { resource_type, service, arns: Vec::new(), regions, account: None, words: Vec::new() };
         if let Some(id) = own_id(row) {
             target.add_id(row, id);
             target.add_attributes(row);
             if row.resource_type == PARAMETER {
-                let folders = folders::of_parameter(id).into_iter();
-                target.words.extend(folders.map(|folder| IndexedWord { word: folder.to_owned(), kind: Kind::Folder }));
+                let folders = folders::folders_for_parameter(id).into_iter();
+                target.words.extend(folders.map(|folder| IndexedWord { word: folder.to_owned(), kind: WordKind::Folder }));
             }
             if !target.regions.is_empty() {
                 target.regions.extend(replicas::regions_of(row).into_iter().map(str::to_owned));
             }
             let domain = row.properties.get("Name").and_then(Value::as_str).filter(|_| row.resource_type == ZONE);
-            domain.into_iter().for_each(|domain| target.add_word(domain.trim_end_matches('.'), Kind::Domain));
+            domain.into_iter().for_each(|domain| target.add_word(domain.trim_end_matches('.'), WordKind::Domain));
         }
         target
     }
@@ -108,11 +108,11 @@ impl Target {
             } else if parents.is_empty() || is_unique(row, part) {
                 self.name(row, part.trim_start_matches("/hostedzone/"));
             } else {
-                self.add_word(part, Kind::Within(parents.iter().map(|parent| (*parent).to_owned()).collect()));
+                self.add_word(part, WordKind::Within(parents.iter().map(|parent| (*parent).to_owned()).collect()));
             }
         }
         if id.contains('|') {
-            self.add_word(id, Kind::Chosen);
+            self.add_word(id, WordKind::Chosen);
         }
     }
 
@@ -125,14 +125,14 @@ impl Target {
             match (Arn::parse(value), host) {
                 _ if is_masked(value) || row.properties.values().any(|property| property == value) => {}
                 (Some(arn), _) if is_own || value.ends_with(id) => self.add_arn(row, &arn),
-                (None, Some(host)) => self.add_word(host, Kind::Host),
+                (None, Some(host)) => self.add_word(host, WordKind::Host),
                 // A grant to sign in to a database has only this ID, which need not have a digit.
                 // https://docs.aws.amazon.com/AmazonRDS/latest/UserGuide/UsingWithRDS.IAMDBAuth.IAMPolicy.html
                 (None, None) if name.ends_with("ResourceId") && unique_ids::attribute(&row.resource_type) == Some(name) => {
-                    self.add_word(value, Kind::Generated);
+                    self.add_word(value, WordKind::Generated);
                 }
                 (None, None) if is_own && (name.ends_with("Id") || name.ends_with("Group")) && is_unique(row, value) => {
-                    self.add_word(value, Kind::Generated);
+                    self.add_word(value, WordKind::Generated);
                 }
                 _ => {}
             }
@@ -140,7 +140,7 @@ impl Target {
     }
 
     fn add_arn(&mut self, row: &Row, arn: &Arn<'_>) {
-        let Some(Mention { word, form, region, account }) = Mention::of_arn(arn) else { return };
+        let Some(Mention { word, form, region, account }) = Mention::from_arn(arn) else { return };
         let Form::Arn { service, resource } = form else { return };
         self.account = self.account.take().or(account.map(str::to_owned));
         if let Some(region) = region.filter(|_| self.arns.is_empty() && !self.regions.is_empty()) {
@@ -154,15 +154,15 @@ impl Target {
         }
         // The version of a function, or a service in its cluster.
         if let Some((parent, own)) = word.rsplit_once([':', '/']).filter(|_| ["ecs", "lambda"].contains(&service)) {
-            self.add_word(own, if is_unique(row, own) { Kind::Generated } else { Kind::Within(vec![parent.to_owned()]) });
+            self.add_word(own, if is_unique(row, own) { WordKind::Generated } else { WordKind::Within(vec![parent.to_owned()]) });
         }
     }
 
     fn name(&mut self, row: &Row, word: &str) {
-        self.add_word(word, if is_unique(row, word) { Kind::Generated } else { Kind::Chosen });
+        self.add_word(word, if is_unique(row, word) { WordKind::Generated } else { WordKind::Chosen });
     }
 
-    fn add_word(&mut self, word: &str, kind: Kind) {
+    fn add_word(&mut self, word: &str, kind: WordKind) {
         let indexed = IndexedWord { word: word.trim_start_matches('/').to_owned(), kind };
         if !indexed.word.is_empty() && !self.words.contains(&indexed) {
             self.words.push(indexed);
@@ -171,13 +171,12 @@ impl Target {
 
     /// Whether a mention with the word of `indexed` means this resource. `at` is the text that has it.
     pub(super) fn fits(&self, indexed: &IndexedWord, mention: &Mention<'_>, at: &Text<'_>, place: Place<'_>) -> bool {
-        let is_generated = indexed.kind == Kind::Generated;
+        let is_generated = indexed.kind == WordKind::Generated;
         let has_form = match (mention.form, &indexed.kind) {
-            (Form::Host, Kind::Host) | (Form::Domain, Kind::Domain) => return true,
-            (Form::Folder, Kind::Folder) => true,
-            (Form::Host | Form::Domain | Form::Folder, _) | (_, Kind::Host | Kind::Domain | Kind::Folder | Kind::Within(_)) => {
-                false
-            }
+            (Form::Host, WordKind::Host) | (Form::Domain, WordKind::Domain) => return true,
+            (Form::Folder, WordKind::Folder) => true,
+            (Form::Host | Form::Domain | Form::Folder, _)
+            | (_, WordKind::Host | WordKind::Domain | WordKind::Folder | WordKind::Within(_)) => false,
             (Form::Arn { service, .. }, _) if self.arns.iter().all(|own| own.0 != service) => is_generated || self.is_of(service),
             (Form::Arn { service, resource }, _) => {
                 self.arns.iter().any(|own| own.0 == service && is_same_id(&self.resource_type, &own.1, resource))

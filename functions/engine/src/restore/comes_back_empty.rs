@@ -22,7 +22,7 @@ impl LastLife<'_> {
         }
         let stack = teardowns.first().map_or("", |record| record.run.stack.as_str());
         let names = ShortNames::among(stack, lost.iter().map(|(id, row)| Named::new(id, row.construct_path.as_deref())));
-        lost.iter().map(|(id, row)| format!("{} {}", noun(&row.resource_type), names.of(stack, id))).collect()
+        lost.iter().map(|(id, row)| format!("{} {}", noun(&row.resource_type), names.short_name(stack, id))).collect()
     }
 }
 

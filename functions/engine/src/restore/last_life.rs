@@ -30,7 +30,7 @@ pub struct LastLife<'a> {
 
 impl<'a> LastLife<'a> {
     /// The latest life that had a successful deployment. If cdkd's events show none, each logical ID has its latest entry.
-    pub fn of(stack: &'a str, all: &'a [Entry], listed: &'a [Entry], since: &'a Since) -> Self {
+    pub fn find(stack: &'a str, all: &'a [Entry], listed: &'a [Entry], since: &'a Since) -> Self {
         // After its import, the life must not give way to an older one.
         let imported = listed.iter().filter(|entry| since.records(entry));
         let deployed = all.iter().chain(imported).filter(|entry| shows_a_life(entry, stack) && entry.facts.undeployed.is_none());
@@ -49,7 +49,7 @@ impl<'a> LastLife<'a> {
 
     /// `table Orders`.
     pub fn name_of(&self, entry: &Entry) -> String {
-        entry.with_noun(&self.names.of(self.stack, &entry.id))
+        entry.with_noun(&self.names.short_name(self.stack, &entry.id))
     }
 
     /// The entries at whose names the next deployment fails.

@@ -10,7 +10,7 @@ use ebb_model::{StateDoc, text};
 use crate::Node;
 use crate::leftovers::{Entry, Kind, noun};
 use crate::marks::Spared;
-use crate::restore::ways_back::{Comeback, LastPush, Recorded};
+use crate::restore::ways_back::{Comeback, LastPush, RecordedData};
 
 #[derive(Default)]
 pub struct Since {
@@ -73,11 +73,11 @@ impl Since {
     }
 
     /// What the state of this stack records, by logical ID.
-    pub fn recorded(&self, stack: &str) -> BTreeMap<String, Recorded> {
+    pub fn recorded(&self, stack: &str) -> BTreeMap<String, RecordedData> {
         let mut recorded = BTreeMap::new();
         for row in self.states.get(stack).into_iter().flat_map(StateDoc::rows) {
             let physical_id = text::display(row.physical_id.as_deref().unwrap_or_default());
-            recorded.insert(row.logical_id, Recorded { resource_type: row.resource_type, physical_id });
+            recorded.insert(row.logical_id, RecordedData { resource_type: row.resource_type, physical_id });
         }
         recorded
     }
@@ -96,7 +96,7 @@ impl Since {
         let names = ShortNames::among(stack, data.iter().map(|node| Named::new(&node.id, node.row.construct_path.as_deref())));
         let mut saved = BTreeMap::new();
         for node in data.iter().filter(|node| spared.is_saved(&node.id)) {
-            let what = format!("{} {}", noun(&node.row.resource_type), names.of(stack, &node.id));
+            let what = format!("{} {}", noun(&node.row.resource_type), names.short_name(stack, &node.id));
             saved.insert(Since::name_to_undo(stack, node).to_owned(), what);
         }
         saved

@@ -43,7 +43,7 @@ pub struct WaysBack {
 #[serde(rename_all = "camelCase", default)]
 pub struct ForRestore {
     /// What the stack's state records today, by logical ID.
-    pub recorded: BTreeMap<String, Recorded>,
+    pub recorded: BTreeMap<String, RecordedData>,
     /// The data whose saving a restore undoes.
     pub undone: Vec<SavedForRestore>,
     /// For each piece of saved data, by its [ID](SavedForRestore::id): a digest that changes whenever someone saves or dismisses it.
@@ -82,7 +82,7 @@ pub struct SavedForRestore {
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
-pub struct Recorded {
+pub struct RecordedData {
     pub resource_type: String,
     pub physical_id: String,
 }

@@ -10,22 +10,22 @@ use crate::{Fate, Node};
 const ENCLOSED: &str = "what it lies in, such as its subnets, stays in the stack. So each teardown ends Partial, until you \
                         retain that, too. `ebb list` then prints the command";
 
-pub(super) fn of_deployed(Node { stack, row, .. }: &Node, is_enclosed: bool) -> Option<String> {
-    let mut limits = of_any(stack, &row.resource_type, Fate::recorded(row).is_deleted());
+pub(super) fn limit_for_deployed(Node { stack, row, .. }: &Node, is_enclosed: bool) -> Option<String> {
+    let mut limits = limits_for_type(stack, &row.resource_type, Fate::recorded(row).is_deleted());
     if is_enclosed {
         limits.push(ENCLOSED.to_owned());
     }
     in_one_text(&limits)
 }
 
-pub(super) fn of_leftover(entry: &Entry) -> Option<String> {
+pub(super) fn limit_for_leftover(entry: &Entry) -> Option<String> {
     if entry.is_copy() {
         return None;
     }
-    in_one_text(&of_any(entry.origin().0, &entry.resource_type, !entry.is_retained_by_its_stack()))
+    in_one_text(&limits_for_type(entry.origin().0, &entry.resource_type, !entry.is_retained_by_its_stack()))
 }
 
-fn of_any(stack: &str, resource_type: &str, has_policy_delete: bool) -> Vec<String> {
+fn limits_for_type(stack: &str, resource_type: &str, has_policy_delete: bool) -> Vec<String> {
     let mut limits = Vec::new();
     if resource_type == "AWS::S3::Bucket" && has_policy_delete {
         limits.push(format!("after a teardown, a deployment can delete the bucket: {EXPOSED_TO_PUSH}"));

@@ -6,7 +6,7 @@ use ebb_model::cdkd::kms::{alias_and_key, is_data, key_id};
 use ebb_model::id::nesting;
 use ebb_model::request::flags::verbatim;
 use ebb_model::request::label::{ShortNames, short_type};
-use ebb_model::request::resource_names::{Candidate, resolve_typed_in, short_names};
+use ebb_model::request::resource_names::{PossibleResource, resolve_typed_in, short_names};
 use ebb_model::request::saving::ChosenData;
 use ebb_model::request::short_id;
 use ebb_model::text::nearest::nearest;
@@ -40,9 +40,9 @@ pub struct StackRecords {
     nodes: Vec<Node>,
     /// The IDs of the data that lies in a network or a container of its own stack.
     enclosed: BTreeSet<String>,
-    in_states: Vec<Candidate>,
+    in_states: Vec<PossibleResource>,
     entries: Vec<Entry>,
-    in_list: Vec<Candidate>,
+    in_list: Vec<PossibleResource>,
     /// Why the list of leftovers cannot be read. That must not stop anyone from saving deployed data.
     pub unread_list: Option<RunError>,
 }
@@ -59,7 +59,7 @@ pub struct NamedData {
 impl StackRecords {
     pub fn add_state(&mut self, stack: &str, state: &StateDoc) {
         for row in state.rows() {
-            self.in_states.push(Candidate::of_row(stack, &row));
+            self.in_states.push(PossibleResource::from_row(stack, &row));
             if row.is_data_for_choices() {
                 let node = Node::new(stack, row);
                 if limits::is_enclosed(&node, state) {
@@ -70,7 +70,7 @@ impl StackRecords {
         }
     }
 
-    pub fn set_leftovers(&mut self, entries: Vec<Entry>, candidates: Vec<Candidate>) {
+    pub fn set_leftovers(&mut self, entries: Vec<Entry>, candidates: Vec<PossibleResource>) {
         self.entries = entries;
         self.in_list = candidates;
     }
@@ -140,13 +140,13 @@ impl StackRecords {
     }
 
     /// Only data answers to its physical ID, because a bucket's policy has that of the bucket.
-    fn with_name_in_aws(&self, typed: &str) -> Vec<&Candidate> {
+    fn with_name_in_aws(&self, typed: &str) -> Vec<&PossibleResource> {
         let data = self.nodes.iter().filter(|node| node.row.address().is_ok_and(|id| id == typed));
         data.filter_map(|node| self.in_states.iter().find(|one| one.id == node.id)).collect()
     }
 
     /// The records of the one resource that has this name inside its nested stack. Empty if several have it.
-    fn in_nested_stack(&self, stack: &str, typed: &str) -> Vec<&Candidate> {
+    fn in_nested_stack(&self, stack: &str, typed: &str) -> Vec<&PossibleResource> {
         let mut ids = BTreeSet::new();
         let mut found = Vec::new();
         for one in self.in_states.iter().chain(&self.in_list) {
@@ -159,7 +159,7 @@ impl StackRecords {
     }
 
     /// Returns whether one of the candidates is data.
-    fn add_data(&self, named: &mut NamedData, stack: &str, candidates: &[&Candidate]) -> bool {
+    fn add_data(&self, named: &mut NamedData, stack: &str, candidates: &[&PossibleResource]) -> bool {
         let mut has_data = false;
         for node in self.nodes.iter().filter(|node| candidates.iter().any(|one| one.id == node.id)) {
             has_data = true;
@@ -179,7 +179,7 @@ impl StackRecords {
         has_data
     }
 
-    fn why_not(&self, stack: &str, typed: &str, candidates: &[&Candidate]) -> String {
+    fn why_not(&self, stack: &str, typed: &str, candidates: &[&PossibleResource]) -> String {
         let name = verbatim(&text::brief(typed, 100));
         if let Some(other) = candidates.first() {
             let its_type = short_type(&other.resource_type);
@@ -195,8 +195,10 @@ impl StackRecords {
         }
         let of_states = short_names(stack, &self.in_states);
         let of_list = self.names_in_list(stack);
-        let mut known: Vec<String> = self.nodes.iter().map(|node| of_states.of(stack, &node.id)).collect();
-        known.extend(self.entries.iter().filter(|entry| entry.is_data_for_choices()).map(|entry| of_list.of(stack, &entry.id)));
+        let mut known: Vec<String> = self.nodes.iter().map(|node| of_states.short_name(stack, &node.id)).collect();
+        known.extend(
+            self.entries.iter().filter(|entry| entry.is_data_for_choices()).map(|entry| of_list.short_name(stack, &entry.id)),
+        );
         known.sort();
         known.dedup();
         let hint = match nearest(typed, known.iter().map(String::as_str)).first() {
@@ -220,25 +222,25 @@ impl StackRecords {
         for node @ Node { id, row, .. } in &named.nodes {
             all.push(ChosenData {
                 id: text::brief(short_id(stack, id), 400),
-                what: text::brief(&format!("{} {}", noun(&row.resource_type), of_states.of(stack, id)), 150),
+                what: text::brief(&format!("{} {}", noun(&row.resource_type), of_states.short_name(stack, id)), 150),
                 physical_id: text::brief(row.address().ok().filter(|_| !row.is_nested_stack()).unwrap_or_default(), 150),
                 is_leftover: false,
-                limit: limits::of_deployed(node, self.enclosed.contains(id)),
+                limit: limits::limit_for_deployed(node, self.enclosed.contains(id)),
             });
         }
         for entry in &named.entries {
-            let known = Known::of_entry(entry, &run.region);
-            if named.nodes.iter().all(|node| known.compare_names(&Known::of_row(&node.row, &run.region)) != Sameness::Same) {
+            let known = Known::from_entry(entry, &run.region);
+            if named.nodes.iter().all(|node| known.compare_names(&Known::from_row(&node.row, &run.region)) != Sameness::Same) {
                 all.push(ChosenData {
                     id: text::brief(&entry.name_in_run(), 400),
-                    what: text::brief(&format!("{} {}", entry.noun(), of_list.of(stack, &entry.id)), 150),
+                    what: text::brief(&format!("{} {}", entry.noun(), of_list.short_name(stack, &entry.id)), 150),
                     physical_id: if entry.nested_stack().is_some() {
                         String::new()
                     } else {
                         text::brief(&entry.physical_id, 150)
                     },
                     is_leftover: true,
-                    limit: limits::of_leftover(entry),
+                    limit: limits::limit_for_leftover(entry),
                 });
             }
         }
@@ -247,7 +249,7 @@ impl StackRecords {
 
     /// The named data, with that of its nested stacks and with its keys.
     pub fn saved_with(&self, run: &Run, named: &NamedData) -> SavedData {
-        let mut saved = SavedData::of_entries(run.key(), named.entries.clone());
+        let mut saved = SavedData::from_entries(run.key(), named.entries.clone());
         saved.nodes.clone_from(&named.nodes);
         let of_states = named.nodes.iter().filter(|node| node.row.is_nested_stack()).map(|node| &node.id);
         let of_list = named.entries.iter().filter(|entry| entry.nested_stack().is_some()).map(|entry| &entry.id);
@@ -278,7 +280,9 @@ impl StackRecords {
         for key in &saved.keys {
             let node = self.nodes.iter().find(|node| node.row.physical_id.as_deref().and_then(key_id) == Some(key));
             let entry = self.entries.iter().find(|entry| key_id(&entry.physical_id) == Some(key));
-            let name = node.map(|node| of_states.of(stack, &node.id)).or(entry.map(|entry| of_list.of(stack, &entry.id)));
+            let name = node
+                .map(|node| of_states.short_name(stack, &node.id))
+                .or(entry.map(|entry| of_list.short_name(stack, &entry.id)));
             keys.push(text::brief(&name.map_or_else(|| key.clone(), |name| format!("{name} ({key})")), 150));
         }
         keys
@@ -294,7 +298,7 @@ impl StackRecords {
 }
 
 /// The candidates that the name number `n` of a resolved run means.
-fn meant<'a>(resolved: &Result<Run>, n: usize, candidates: &'a [Candidate]) -> Result<Vec<&'a Candidate>> {
+fn meant<'a>(resolved: &Result<Run>, n: usize, candidates: &'a [PossibleResource]) -> Result<Vec<&'a PossibleResource>> {
     let run = resolved.as_ref().map_err(Clone::clone)?;
     Ok(candidates.iter().filter(|one| one.is_retained_by(&run.stack, &run.retain_resources[n])).collect())
 }

@@ -8,7 +8,7 @@ use ebb_model::{Row, StackKey, text};
 use crate::leftovers::{Entry, Kind, LOG_GROUP};
 use crate::marks::key_name;
 use crate::record::same::{Known, Sameness};
-use crate::retention::needs::{Cause, Effect, Links, Survivor, emptied_elsewhere, walk};
+use crate::retention::needs::{Cause, HowItStays, Links, Survivor, emptied_elsewhere, walk};
 use crate::{Node, ResourceRecord, RunRecord, Status};
 
 /// The data of one stack whose choices are written.
@@ -33,7 +33,7 @@ pub struct RunningTeardown {
 }
 
 impl SavedData {
-    pub fn of_entries(stack: StackKey, entries: Vec<Entry>) -> SavedData {
+    pub fn from_entries(stack: StackKey, entries: Vec<Entry>) -> SavedData {
         let needed = entries.iter().flat_map(|entry| &entry.facts.needs);
         let keys = needed.filter_map(|id| key_id(id)).map(str::to_owned).collect();
         SavedData { stack, nodes: Vec::new(), entries, keys }
@@ -69,22 +69,22 @@ impl SavedData {
         for (n, node) in nodes.iter().enumerate() {
             // A nested stack has no identity in AWS.
             let is_own = is_beside && self.nodes.iter().any(|saved| saved.id == node.id);
-            if is_own || self.has(&Known::of_row(&node.row, &stack.region)) || self.has_key(&node.row) {
+            if is_own || self.has(&Known::from_row(&node.row, &stack.region)) || self.has_key(&node.row) {
                 ids.insert(node.id.clone());
                 survivors.push(Survivor { node: n, cause: Cause::Request });
             }
         }
         let links = Links::among(nodes, &stack.region);
-        for effect in [Effect::Fate, Effect::Retained] {
+        for effect in [HowItStays::Fate, HowItStays::Retained] {
             ids.extend(walk(&links, &survivors, effect, |_| true).into_iter().map(|stay| nodes[stay.node].id.clone()));
         }
         for emptied in emptied_elsewhere(nodes, &stack.region) {
-            if self.has(&Known::of_row(&emptied.store.row, &stack.region)) {
+            if self.has(&Known::from_row(&emptied.store.row, &stack.region)) {
                 ids.extend(emptied.handlers.iter().map(|handler| handler.id.clone()));
             }
         }
         for (id, entry) in entries.iter().filter(|(_, entry)| entry.kind != Kind::PendingDeletion) {
-            if self.has(&Known::of_entry(entry, &stack.region)) || self.has_key(&entry.row()) {
+            if self.has(&Known::from_entry(entry, &stack.region)) || self.has_key(&entry.row()) {
                 ids.insert(id.clone());
             }
         }
@@ -94,8 +94,8 @@ impl SavedData {
     /// Ebb deletes by name, so a record of an earlier resource with that name counts.
     fn has(&self, other: &Known<'_>) -> bool {
         let region = &self.stack.region;
-        let of_states = self.nodes.iter().map(|node| Known::of_row(&node.row, region));
-        let of_list = self.entries.iter().map(|entry| Known::of_entry(entry, region));
+        let of_states = self.nodes.iter().map(|node| Known::from_row(&node.row, region));
+        let of_list = self.entries.iter().map(|entry| Known::from_entry(entry, region));
         of_states.chain(of_list).any(|own| own.compare_names(other) != Sameness::Different)
     }
 

@@ -98,8 +98,8 @@ impl<'a> Choices<'a> {
         if self.node.row.is_nested_stack() {
             return entry.nested_stack().is_some() && entry.id == self.node.id && list.sibling(&self.run.stack) == self.run.key();
         }
-        let deployed = Known::of_row(&self.node.row, &self.run.region);
-        entry.kind != Kind::PendingDeletion && Known::of_entry(entry, &list.region).compare(&deployed) == Sameness::Same
+        let deployed = Known::from_row(&self.node.row, &self.run.region);
+        entry.kind != Kind::PendingDeletion && Known::from_entry(entry, &list.region).compare(&deployed) == Sameness::Same
     }
 
     /// What a teardown retains in the resource only while that is saved, such as the tables of a Glue database. `nodes` are those
@@ -112,7 +112,7 @@ impl<'a> Choices<'a> {
 
     /// Whether this entry in the mark of such an item says that it stays with the resource.
     pub fn holds_item(&self, holder: &Holder) -> bool {
-        let store = Known::of_row(&self.node.row, &self.run.region);
+        let store = Known::from_row(&self.node.row, &self.run.region);
         holder.meaning() == Meaning::NeededByData && holder.compare(&store) == Sameness::Same
     }
 

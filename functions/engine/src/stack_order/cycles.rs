@@ -10,7 +10,7 @@ use crate::sweep::excluded::{Excluded, ExclusionReason, Problem};
 use crate::sweep::select::names;
 
 /// Each teardown would be refused because of the others' imports.
-pub(crate) fn of_imports(trees: &[Tree], imports: &[Edge]) -> Vec<(usize, Excluded)> {
+pub(crate) fn import_cycles(trees: &[Tree], imports: &[Edge]) -> Vec<(usize, Excluded)> {
     let one = |cycle: Vec<usize>| {
         let why = format!("these import from one another: {}. Deploy one of them without its import", names(trees, &cycle));
         all(trees, cycle, RunResult::CircularDependency.name(), &why)

@@ -33,7 +33,7 @@ pub(crate) fn cycles(edges: &[Edge]) -> Vec<Vec<usize>> {
 pub struct Reach(DiGraphMap<usize, ()>);
 
 impl Reach {
-    pub fn of(edges: &[Edge]) -> Reach {
+    pub fn from_edges(edges: &[Edge]) -> Reach {
         Reach(DiGraphMap::from_edges(edges))
     }
 
@@ -44,8 +44,8 @@ impl Reach {
 
 /// The further edges that let one stack of each of these `sets` come after the others, so that its plan can say that it deletes
 /// what they share. That is the last one of its set, unless the `edges` say otherwise. They make no new cycle.
-pub fn of_sharers(edges: &[Edge], sets: &[Vec<usize>]) -> BTreeSet<Edge> {
-    let (mut reach, mut added) = (Reach::of(edges), BTreeSet::new());
+pub fn edges_for_sharers(edges: &[Edge], sets: &[Vec<usize>]) -> BTreeSet<Edge> {
+    let (mut reach, mut added) = (Reach::from_edges(edges), BTreeSet::new());
     for set in sets {
         let is_before = |one: usize, other: usize| reach.leads(one, other) && !reach.leads(other, one);
         let Some(&last) = set.iter().rfind(|&&one| !set.iter().any(|&other| is_before(one, other))) else { continue };
@@ -133,10 +133,10 @@ mod tests {
 
     #[test]
     fn the_last_sharer_follows_the_others_unless_it_has_to_come_first() {
-        assert_eq!(of_sharers(&[], &[vec![0, 1, 2]]), [(0, 2), (1, 2)].into());
-        assert_eq!(of_sharers(&[(1, 2), (2, 0)], &[vec![0, 1]]), [(1, 0)].into());
+        assert_eq!(edges_for_sharers(&[], &[vec![0, 1, 2]]), [(0, 2), (1, 2)].into());
+        assert_eq!(edges_for_sharers(&[(1, 2), (2, 0)], &[vec![0, 1]]), [(1, 0)].into());
         // 0 and 2 start together, so 1 cannot come between them.
-        assert_eq!(of_sharers(&[(0, 2), (2, 0)], &[vec![0, 1], vec![1, 2], vec![0, 2]]), [(0, 1), (2, 1)].into());
+        assert_eq!(edges_for_sharers(&[(0, 2), (2, 0)], &[vec![0, 1], vec![1, 2], vec![0, 2]]), [(0, 1), (2, 1)].into());
     }
 
     proptest! {

@@ -17,7 +17,7 @@ use ebb_model::request::{MAX_ID_BYTES, MAX_IDS};
 use serde::{Deserialize, Serialize};
 
 use super::Edge;
-use super::group::{Row, Status};
+use super::group::{GroupRow, Status};
 use crate::sweep::payload::StackResult;
 
 /// The dry run of a stack in a cycle.
@@ -33,58 +33,58 @@ pub enum Check {
 }
 
 impl Check {
-    pub(super) fn of(result: Option<&StackResult>) -> Check {
+    pub(super) fn from_result(result: Option<&StackResult>) -> Check {
         if result.is_some_and(StackResult::is_clean_plan) { Check::Passed } else { Check::Failed }
     }
 }
 
-fn others<'a>(row: &'a Row, group: &'a [Row]) -> impl Iterator<Item = &'a Row> {
+fn others<'a>(row: &'a GroupRow, group: &'a [GroupRow]) -> impl Iterator<Item = &'a GroupRow> {
     group.iter().filter(|other| row.goes_with.contains(&other.n))
 }
 
 /// The members of its cycle that need it.
-pub(super) fn dependents<'a>(row: &'a Row, group: &'a [Row]) -> impl Iterator<Item = &'a Row> {
+pub(super) fn dependents<'a>(row: &'a GroupRow, group: &'a [GroupRow]) -> impl Iterator<Item = &'a GroupRow> {
     group.iter().filter(|other| row.needed_by.contains(&other.n) && !row.after.contains(&other.n))
 }
 
-fn goes(row: &Row) -> bool {
+fn goes(row: &GroupRow) -> bool {
     row.is_gone() || (row.is_repeated || row.check == Some(Check::Passed)) && !row.stays()
 }
 
 /// Whether the stack's teardown waits for the members that need it. Its first teardown waits until their dry runs have passed.
 /// Its second teardown waits until they are deleted, or wait for a second teardown themselves.
-pub(super) fn waits_for_dependents(row: &Row, group: &[Row]) -> bool {
-    let is_through = |other: &Row| other.is_gone() || other.is_repeated && !other.stays();
+pub(super) fn waits_for_dependents(row: &GroupRow, group: &[GroupRow]) -> bool {
+    let is_through = |other: &GroupRow| other.is_gone() || other.is_repeated && !other.stays();
     !needs_check(row, group) && !dependents(row, group).all(|other| if row.is_repeated { is_through(other) } else { goes(other) })
 }
 
 /// The result of a stack whose dry run was not clean. The stacks that need it stay with it, so it is not torn down in part
 /// either.
-pub(super) fn failed_check(row: &Row, step: u64, found: Option<&StackResult>) -> StackResult {
+pub(super) fn failed_check(row: &GroupRow, step: u64, found: Option<&StackResult>) -> StackResult {
     let why = found.and_then(|found| found.message.as_deref()).unwrap_or("its result is unknown");
     let result = found.map_or(RunResult::Error, |found| found.result);
     let result = if result == RunResult::DryRun { RunResult::Refused } else { result };
     let message = format!("it can only be deleted together with stacks that need it, and its dry run is not clean: {why}");
     let (report, refusal) = (found.and_then(|found| found.report.clone()), found.and_then(|found| found.refusal));
     let locked = found.and_then(|found| found.locked.clone());
-    StackResult { report, refusal, locked, ..StackResult::of(row.n, step, result, &message) }
+    StackResult { report, refusal, locked, ..StackResult::new(row.n, step, result, &message) }
 }
 
 /// Whether `row` stays because `other` does. Each member deletes what the others need, which is right only if all are deleted. So
 /// when one member stays, all that have not begun stay, too.
-pub(super) fn stays_with(row: &Row, other: &Row, group: &[Row]) -> bool {
+pub(super) fn stays_with(row: &GroupRow, other: &GroupRow, group: &[GroupRow]) -> bool {
     let has_needs = || others(row, group).chain([row]).any(|member| dependents(member, group).next().is_some());
     !row.is_repeated && row.goes_with.contains(&other.n) && has_needs()
 }
 
 /// Whether the stack's dry run comes next. The last one of a cycle needs none.
-pub(super) fn needs_check(row: &Row, group: &[Row]) -> bool {
+pub(super) fn needs_check(row: &GroupRow, group: &[GroupRow]) -> bool {
     row.check.is_none() && !row.is_repeated && others(row, group).any(|other| other.status == Status::Waiting)
 }
 
 /// Whether the stack's teardown waits for the dry run of another one. It does not wait for a stack that waits for it.
-pub(super) fn waits_for_checks(row: &Row, group: &[Row]) -> bool {
-    let is_open = |other: &Row| other.is_being_checked() || other.is_ready(group) && needs_check(other, group);
+pub(super) fn waits_for_checks(row: &GroupRow, group: &[GroupRow]) -> bool {
+    let is_open = |other: &GroupRow| other.is_being_checked() || other.is_ready(group) && needs_check(other, group);
     !needs_check(row, group) && others(row, group).any(is_open)
 }
 
@@ -117,8 +117,8 @@ pub(crate) fn companions(edges: &[Edge], cycles: &[Vec<usize>], position: &BTree
 
 /// The stacks in `goesWith` for the teardown of `row`. If a member of the cycle may stay, these are only the members that need
 /// the stack and will be deleted.
-pub(super) fn going_with<'a>(row: &'a Row, group: &'a [Row], dry_run: bool) -> Vec<&'a Row> {
-    let mut others: Vec<&Row> = others(row, group).collect();
+pub(super) fn going_with<'a>(row: &'a GroupRow, group: &'a [GroupRow], dry_run: bool) -> Vec<&'a GroupRow> {
+    let mut others: Vec<&GroupRow> = others(row, group).collect();
     if !(dry_run || row.is_being_checked() || goes(row) && others.iter().all(|other| goes(other))) {
         others = dependents(row, group).filter(|other| goes(other)).collect();
     }
@@ -126,10 +126,10 @@ pub(super) fn going_with<'a>(row: &'a Row, group: &'a [Row], dry_run: bool) -> V
 }
 
 /// Their names, or none if a request has no room for all.
-pub(super) fn goes_with(row: &Row, group: &[Row], dry_run: bool) -> Vec<String> {
+pub(super) fn goes_with(row: &GroupRow, group: &[GroupRow], dry_run: bool) -> Vec<String> {
     let mut others = going_with(row, group, dry_run);
     others.extend(row.producers_with_access(group).filter(|other| dry_run || row.is_being_checked() || goes(other)));
-    let name = |other: &&Row| match other.region == row.region {
+    let name = |other: &&GroupRow| match other.region == row.region {
         true => other.stack.clone(),
         false => format!("{}/{}", other.region, other.stack),
     };
@@ -162,7 +162,7 @@ mod tests {
 
     #[test]
     fn a_stack_that_stays_ends_the_agreement() {
-        let row = |n: usize, region: &str, status: Status| Row {
+        let row = |n: usize, region: &str, status: Status| GroupRow {
             n,
             stack: format!("S{n}"),
             region: region.into(),

@@ -49,7 +49,7 @@ struct Remembered {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Verdict {
+pub(crate) enum TagReading {
     /// No resource has the tag.
     Untagged,
     /// The date, the lifetime or the hash of the whole stack.
@@ -68,7 +68,7 @@ pub(crate) struct Unknown {
 
 impl StackTags {
     /// `prefix` stands before the logical IDs of the state's resources.
-    pub(crate) fn of(state: &StateSummary, prefix: &str) -> StackTags {
+    pub(crate) fn from_summary(state: &StateSummary, prefix: &str) -> StackTags {
         StackTags(vec![StateTags {
             prefix: prefix.to_owned(),
             tagged: state.tagged,
@@ -79,15 +79,15 @@ impl StackTags {
     }
 
     /// The tags of what failed deployments have left.
-    pub(super) fn of_remnants(docs: &[StateDoc]) -> StackTags {
+    pub(super) fn from_remnants(docs: &[StateDoc]) -> StackTags {
         let mut summary = StateSummary::default();
         for row in docs.iter().flat_map(StateDoc::rows).filter(|row| row.remnant.is_some()) {
             for (key, value) in row.tags() {
                 let tag = summary.tags.entry(key.to_owned()).or_default();
-                tag.values = tag.values.and(TagValues::of(key, value));
+                tag.values = tag.values.and(TagValues::from_tag(key, value));
             }
         }
-        StackTags::of(&summary, "")
+        StackTags::from_summary(&summary, "")
     }
 
     /// A summary has the key of a remnant's tag, but not its value.
@@ -101,11 +101,11 @@ impl StackTags {
     }
 
     pub(crate) fn get(&self, tag: &str) -> Due {
-        self.0.iter().map(|state| Due::of(state, tag)).fold(Due::default(), Due::and)
+        self.0.iter().map(|state| Due::from_tags(state, tag)).fold(Due::default(), Due::and)
     }
 
     /// Like [`Self::get`], as if all resources had the tag that one of them has, in any letter case.
-    pub(super) fn of_any_resource(&self, tag: &str) -> Due {
+    pub(super) fn get_from_any_resource(&self, tag: &str) -> Due {
         let mut due = self.get(tag);
         if let Some(key) = due.similar_key.clone() {
             due = due.and(self.get(&key));
@@ -115,7 +115,7 @@ impl StackTags {
 }
 
 impl Due {
-    fn of(state: &StateTags, tag: &str) -> Due {
+    fn from_tags(state: &StateTags, tag: &str) -> Due {
         let none = TagSummary { lacking: state.first_tagged.clone(), ..TagSummary::default() };
         let found = state.tags.get(tag).unwrap_or(&none);
         let before = state.before_teardown.as_ref();
@@ -144,7 +144,7 @@ impl Due {
     }
 
     /// When the stack is due. `deployed_at` is the time of its last deployment.
-    pub(crate) fn date(&self, tag: &str, deployed_at: Option<Millis>) -> Verdict {
+    pub(crate) fn date(&self, tag: &str, deployed_at: Option<Millis>) -> TagReading {
         let values = self.values(deployed_at);
         match values.no_date {
             Some(cause) => unreadable(Problem::UnreadableDate, tag, cause),
@@ -153,7 +153,7 @@ impl Due {
     }
 
     /// How many seconds the stack lives after its last deployment.
-    pub(crate) fn lifetime(&self, tag: &str, deployed_at: Option<Millis>) -> Verdict {
+    pub(crate) fn lifetime(&self, tag: &str, deployed_at: Option<Millis>) -> TagReading {
         let values = self.values(deployed_at);
         match values.no_lifetime {
             Some(cause) => unreadable(Problem::UnreadableLifetime, tag, cause),
@@ -188,11 +188,11 @@ impl Due {
         remembered.map_or(self.values, |remembered| self.values.and(remembered.values))
     }
 
-    fn verdict(&self, tag: &str, value: Option<u64>, problem: Problem) -> Verdict {
+    fn verdict(&self, tag: &str, value: Option<u64>, problem: Problem) -> TagReading {
         match (value, self.other_key(tag)) {
-            (Some(value), _) => self.partly(tag).map_or(Verdict::Is(value), Verdict::Unknown),
-            (None, Some(reason)) => Verdict::Unknown(Unknown { problem, cause: Some("OtherKey".to_owned()), reason }),
-            (None, None) => Verdict::Untagged,
+            (Some(value), _) => self.partly(tag).map_or(TagReading::Is(value), TagReading::Unknown),
+            (None, Some(reason)) => TagReading::Unknown(Unknown { problem, cause: Some("OtherKey".to_owned()), reason }),
+            (None, None) => TagReading::Untagged,
         }
     }
 
@@ -209,6 +209,6 @@ impl Due {
     }
 }
 
-fn unreadable(problem: Problem, tag: &str, cause: impl Debug + Display) -> Verdict {
-    Verdict::Unknown(Unknown { problem, cause: Some(format!("{cause:?}")), reason: format!("the tag {tag} {cause}") })
+fn unreadable(problem: Problem, tag: &str, cause: impl Debug + Display) -> TagReading {
+    TagReading::Unknown(Unknown { problem, cause: Some(format!("{cause:?}")), reason: format!("the tag {tag} {cause}") })
 }

@@ -10,7 +10,7 @@ use serde_json::json;
 
 use super::stuck::StuckLeftover;
 use super::{Select, Selection, Sweep, Tree};
-use crate::stack_order::group::{Group, Row, Status};
+use crate::stack_order::group::{Group, GroupRow, Status};
 
 /// The format of the list. A newer one is neither used nor replaced.
 const VERSION: u64 = 2;
@@ -70,7 +70,7 @@ impl Failures {
         let mut stacks = self.stacks.clone();
         stacks.retain(|known| listed.contains(&(&known.stack, &known.region)));
         for row in groups.iter().flat_map(|group| &group.stacks).filter(|row| row.is_gone() || has_failed(row)) {
-            let earlier = self.of(&row.stack, &row.region).and_then(|known| known.trimmed.clone());
+            let earlier = self.for_stack(&row.stack, &row.region).and_then(|known| known.trimmed.clone());
             stacks.retain(|known| (&known.stack, &known.region) != (&row.stack, &row.region));
             if !row.is_gone() || was_in_vain(row) {
                 let deleted = row.result.as_ref().and_then(|result| result.counts).map_or(0, |counts| counts.deleted);
@@ -86,28 +86,28 @@ impl Failures {
 
     /// When a sweep last left the stack.
     pub(super) fn last(&self, tree: &Tree) -> Option<Millis> {
-        self.of(&tree.stack, &tree.region).map(|failure| failure.at)
+        self.for_stack(&tree.stack, &tree.region).map(|failure| failure.at)
     }
 
     /// Whether a sweep with the same tags has deleted a part of the stack, and no deployment has brought that back.
     pub fn has_trimmed(&self, tree: &Tree, select: &Select) -> bool {
-        let trimmed = self.of(&tree.stack, &tree.region).and_then(|failure| failure.trimmed.as_ref());
+        let trimmed = self.for_stack(&tree.stack, &tree.region).and_then(|failure| failure.trimmed.as_ref());
         let found = trimmed.zip(tree.facts.as_ref().ok());
         found.is_some_and(|(trimmed, facts)| trimmed.tags == digest(select) && facts.resources <= trimmed.resources)
     }
 
-    fn of(&self, stack: &str, region: &str) -> Option<&Failure> {
+    fn for_stack(&self, stack: &str, region: &str) -> Option<&Failure> {
         self.stacks.iter().find(|failure| failure.stack == stack && failure.region == region)
     }
 }
 
 /// A blocked stack counts, because it would take the place of a healthy one together with the stack that it waits for.
-fn has_failed(row: &Row) -> bool {
+fn has_failed(row: &GroupRow) -> bool {
     row.status == Status::Blocked || row.stays() && !row.is_spared()
 }
 
 /// All its leftovers have stayed because of marks, neighbours or AWS, and may do so every night.
-pub(super) fn was_in_vain(row: &Row) -> bool {
+pub(super) fn was_in_vain(row: &GroupRow) -> bool {
     let of_leftovers = row.result.as_ref().filter(|result| result.result == RunResult::LeftoversDeleted);
     of_leftovers.is_some_and(|result| result.counts.is_none_or(|counts| counts.deleted == 0))
 }

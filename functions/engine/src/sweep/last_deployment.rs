@@ -5,28 +5,28 @@ use std::collections::{BTreeMap, BTreeSet};
 use ebb_model::StateDoc;
 use ebb_model::cdkd::deployment::Deployment;
 
-use super::due::{StackTags, Verdict};
+use super::due::{StackTags, TagReading};
 use crate::StateSummary;
 
 /// From the states of a stack, each with what an earlier teardown left in its metadata. `None` if no state has a time.
 pub fn last_deployment<'a>(states: impl Iterator<Item = (&'a StateDoc, Option<&'a Deployment>)>) -> Option<Deployment> {
     let summary = |(doc, earlier): (_, Option<&Deployment>)| StateSummary {
         before_teardown: earlier.cloned(),
-        ..StateSummary::of_tags(doc)
+        ..StateSummary::with_only_tags(doc)
     };
     let states: Vec<StateSummary> = states.map(summary).collect();
     let at = states.iter().filter_map(StateSummary::deployed_at).max()?;
     let remembered = states.iter().flat_map(|state| &state.before_teardown);
     let remembered = remembered.flat_map(|earlier| [&earlier.due, &earlier.lifetimes, &earlier.hashes]).flat_map(BTreeMap::keys);
     let keys: BTreeSet<&String> = states.iter().flat_map(|state| state.tags.keys()).chain(remembered).collect();
-    let tags = states.iter().map(|state| StackTags::of(state, "")).fold(StackTags::default(), StackTags::and);
+    let tags = states.iter().map(|state| StackTags::from_summary(state, "")).fold(StackTags::default(), StackTags::and);
     let mut deployment = Deployment { at, ..Deployment::default() };
     for key in keys {
         let tag = tags.get(key);
-        if let Verdict::Is(due) = tag.date(key, Some(at)) {
+        if let TagReading::Is(due) = tag.date(key, Some(at)) {
             deployment.due.insert(key.clone(), due);
         }
-        if let Verdict::Is(seconds) = tag.lifetime(key, Some(at)) {
+        if let TagReading::Is(seconds) = tag.lifetime(key, Some(at)) {
             deployment.lifetimes.insert(key.clone(), seconds);
         }
         if let (Some(hash), None) = (tag.hash(Some(at)), tag.partly(key)) {
@@ -51,7 +51,7 @@ mod tests {
     /// The end of 2020-01-01.
     const DUE_2020: Millis = 1_577_923_200_000;
 
-    fn of(states: &[(Stack, Option<Deployment>)]) -> Deployment {
+    fn deployment_from(states: &[(Stack, Option<Deployment>)]) -> Deployment {
         let docs: Vec<StateDoc> = states.iter().map(|(stack, _)| stack.doc()).collect();
         last_deployment(docs.iter().zip(states.iter().map(|(_, earlier)| earlier.as_ref()))).unwrap()
     }
@@ -63,14 +63,14 @@ mod tests {
         let hashes = [("after".to_owned(), NO_SINGLE_VALUE), ("team".to_owned(), hash("team", "a"))].into();
         let expected =
             Deployment { at: NOW - 90 * HOUR, due: [("after".to_owned(), DUE_2020)].into(), hashes, ..Deployment::default() };
-        assert_eq!(of(&[(root, None), (nested, None)]), expected);
+        assert_eq!(deployment_from(&[(root, None), (nested, None)]), expected);
     }
 
     #[test]
     fn a_second_teardown_passes_it_on() {
-        let earlier = of(&[(stack("Web").tagged(json!({"after": "2020-01-01", "ttl": "1h"})), None)]);
+        let earlier = deployment_from(&[(stack("Web").tagged(json!({"after": "2020-01-01", "ttl": "1h"})), None)]);
         assert_eq!((earlier.due["after"], earlier.lifetimes["ttl"], earlier.hashes.len()), (DUE_2020, 3_600, 2));
-        assert_eq!(of(&[(stack("Web").written(0), Some(earlier.clone()))]), earlier);
+        assert_eq!(deployment_from(&[(stack("Web").written(0), Some(earlier.clone()))]), earlier);
     }
 
     #[test]

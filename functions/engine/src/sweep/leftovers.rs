@@ -140,11 +140,11 @@ pub fn with_data<'a>(entries: impl Iterator<Item = &'a Entry>) -> Vec<String> {
 }
 
 /// What stands before a number of stacks, for people.
-pub fn of(options: &Options) -> &'static str {
+pub fn words_before_count(options: &Options) -> &'static str {
     if options.is_of_leftovers() { "the leftovers of " } else { "" }
 }
 
 /// What a sweep with these options chooses, for people.
 pub fn choice_in_words(options: &Options, locations: &[Location]) -> String {
-    [of(options), &chosen_in_words(locations, options.is_of_leftovers())].concat()
+    [words_before_count(options), &chosen_in_words(locations, options.is_of_leftovers())].concat()
 }

@@ -46,7 +46,7 @@ pub fn losses(run: &Run, graph: &Graph, effects: &[EffectGroup]) -> Losses {
         for one in &group.resources {
             let resource_type = one.resource_type.as_deref().unwrap_or_default();
             let list = if resource_type == LOG_GROUP { &mut logs } else { &mut data };
-            let loss = format!("{lead}{} {}", noun(resource_type), names.of(stack, &one.id));
+            let loss = format!("{lead}{} {}", noun(resource_type), names.short_name(stack, &one.id));
             if !list.contains(&loss) {
                 list.push(loss);
             }
@@ -89,7 +89,7 @@ pub fn deleted_data(record: &RunRecord, names: &ShortNames) -> Vec<String> {
         {
             let noun = entry.map_or_else(|| noun(&row.resource_type), Entry::noun);
             let snapshot = if row.final_snapshot.is_some() { " (after a final snapshot)" } else { "" };
-            let name = text::brief(&format!("{noun} {}{snapshot}", names.of(&record.run.stack, id)), 120);
+            let name = text::brief(&format!("{noun} {}{snapshot}", names.short_name(&record.run.stack, id)), 120);
             bytes += name.len();
             if bytes <= MAX_DELETED_BYTES { named.push(name) } else { more += 1 }
         }
@@ -104,7 +104,7 @@ pub fn losses_of_leftovers(stack: &str, all: &[Entry], going: &[Entry]) -> Losse
     let names = ShortNames::among(stack, all.iter().map(Entry::named));
     let mut losses = Losses::default();
     for entry in going.iter().filter(|entry| entry.sort() == Sort::Data) {
-        losses.in_words.push(format!("{} {}", entry.noun(), names.of(stack, &entry.id)));
+        losses.in_words.push(format!("{} {}", entry.noun(), names.short_name(stack, &entry.id)));
         if entry.is_data_for_choices() {
             // Its short name would also save the data of a later deployment.
             losses.offer(entry.name_in_run());

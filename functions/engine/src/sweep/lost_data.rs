@@ -26,7 +26,7 @@ pub struct Safeguards {
 }
 
 impl Safeguards {
-    pub(super) fn of(stack: &str, effects: &[EffectGroup]) -> Self {
+    pub(super) fn from_effects(stack: &str, effects: &[EffectGroup]) -> Self {
         let with = |wanted: EffectKind| names(stack, effects, |kind| kind == wanted, NAMED_SAFEGUARDS);
         Safeguards { unprotected: with(EffectKind::Unprotected), final_snapshots: with(EffectKind::FinalSnapshot) }
     }
@@ -88,7 +88,7 @@ mod tests {
         ]);
         let effects: Vec<EffectGroup> = serde_json::from_value(effects).unwrap();
         let expected = json!({"unprotected": ["Orders"], "finalSnapshots": ["A", "B", "2 more"]});
-        assert_eq!((json!(Safeguards::of("Shop", &effects)), lost_data("Shop", &effects).len()), (expected, 0));
+        assert_eq!((json!(Safeguards::from_effects("Shop", &effects)), lost_data("Shop", &effects).len()), (expected, 0));
     }
 
     #[test]

@@ -19,7 +19,7 @@ pub struct Untagged<'a> {
 }
 
 impl<'a> Untagged<'a> {
-    pub fn of(tree: &'a Tree, select: &Select, now: Millis) -> Option<Self> {
+    pub fn from_tree(tree: &'a Tree, select: &Select, now: Millis) -> Option<Self> {
         let facts = tree.facts.as_ref().ok()?;
         let is_missing = |tag: &String| facts.tags.get(tag).is_missing(facts.deployed_at);
         let mut met = select.clone();
@@ -41,7 +41,7 @@ impl<'a> Untagged<'a> {
 
     /// `docs` are its states with their journals.
     pub fn is_due_by_remnants(&self, docs: &[StateDoc]) -> bool {
-        self.is_due_with(StackTags::of_remnants(docs), self.facts.deployed_at)
+        self.is_due_with(StackTags::from_remnants(docs), self.facts.deployed_at)
     }
 
     /// Whether it is due by the tags that it had before a teardown deleted a part of it. A write of cdkd removes them from the
@@ -57,7 +57,7 @@ impl<'a> Untagged<'a> {
         trims.filter(is_not_deployed_since).filter_map(|record| record.deployment.clone()).any(|deployment| {
             let at = deployment.at;
             let before = StateSummary { before_teardown: Some(deployment), ..StateSummary::default() };
-            self.is_due_with(StackTags::of(&before, ""), Some(at))
+            self.is_due_with(StackTags::from_summary(&before, ""), Some(at))
         })
     }
 

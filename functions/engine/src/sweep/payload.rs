@@ -273,7 +273,7 @@ pub struct StackResult {
 }
 
 impl StackResult {
-    pub fn of(n: usize, step: u64, result: RunResult, message: &str) -> Self {
+    pub fn new(n: usize, step: u64, result: RunResult, message: &str) -> Self {
         let message = Some(text::display(message)).filter(|m| !m.is_empty());
         let is_clean = (result == RunResult::DryRun).then_some(message.is_none());
         StackResult { n, step, result, message, is_clean, ..StackResult::default() }.fitted()
@@ -282,7 +282,7 @@ impl StackResult {
     /// Of a stack whose teardown does not start.
     pub(crate) fn refused(n: usize, step: u64, why: &RunError) -> Self {
         let gist = why.gist.clone().filter(|_| why.is(Refusal::Kept));
-        StackResult { refusal: why.refusal, gist, ..Self::of(n, step, why.run_result, &why.message) }.fitted()
+        StackResult { refusal: why.refusal, gist, ..Self::new(n, step, why.run_result, &why.message) }.fitted()
     }
 
     /// Makes the result fit. The message is cut last, because it ends with the advice. That of a held lock is never cut, because
@@ -322,14 +322,15 @@ impl StackResult {
     /// put the execution's own error and Cause there.
     pub fn read(ended: &ReadResultRequest) -> Self {
         let (n, step) = (ended.n, ended.step);
-        let error = |message: &str| Self::of(n, step, RunResult::Error, message);
+        let error = |message: &str| Self::new(n, step, RunResult::Error, message);
         if let Some(output) = &ended.output {
             let output = RunOutput::deserialize(output);
-            return output.map_or(error("the output of its teardown cannot be read"), |output| Self::of_output(n, step, output));
+            return output
+                .map_or(error("the output of its teardown cannot be read"), |output| Self::from_output(n, step, output));
         }
         let cause = ended.cause.as_deref().unwrap_or_default();
         if let Ok(output) = serde_json::from_str(cause) {
-            return Self::of_output(n, step, output);
+            return Self::from_output(n, step, output);
         }
         let Ok(failed) = serde_json::from_str::<FailedExecution>(cause) else {
             // Step Functions cuts a Cause at 32,768 bytes. A start that fails has the name of the API's error.
@@ -341,21 +342,21 @@ impl StackResult {
             return error(&format!("its teardown could not be started: {}", ended.error.as_deref().unwrap_or("no answer")));
         };
         if matches!(failed.status.as_str(), "ABORTED" | "TIMED_OUT") {
-            return Self::of(n, step, RunResult::Interrupted, "its execution was stopped or timed out");
+            return Self::new(n, step, RunResult::Interrupted, "its execution was stopped or timed out");
         }
         let name = failed.error.as_deref().unwrap_or("no result");
         let output = failed.cause.and_then(|cause| serde_json::from_str(&cause).ok()).unwrap_or_default();
         match RunResult::from_name(name) {
-            Some(result) => Self::of_output(n, step, RunOutput { result, ..output }),
+            Some(result) => Self::from_output(n, step, RunOutput { result, ..output }),
             None => error(&format!("its teardown ended with {}", text::brief(name, 64))),
         }
     }
 
-    fn of_output(n: usize, step: u64, output: RunOutput) -> Self {
+    fn from_output(n: usize, step: u64, output: RunOutput) -> Self {
         let RunOutput { result, counts, refusal, .. } = output;
         let guarded = output.plan.as_ref().map(|plan| plan.guarded.len() + plan.more.get("guarded").unwrap_or(&0));
         let lost_data = guarded.map(|_| lost_data(output.stack.as_deref().unwrap_or_default(), &output.effects));
-        let safeguards = guarded.map(|_| Safeguards::of(output.stack.as_deref().unwrap_or_default(), &output.effects));
+        let safeguards = guarded.map(|_| Safeguards::from_effects(output.stack.as_deref().unwrap_or_default(), &output.effects));
         // The first input is the one that ends the stack.
         let first_input = output.next_inputs.first().filter(|_| result == RunResult::Partial);
         let to_retain =

@@ -48,7 +48,7 @@ pub enum Binding {
 
 impl SweepPlan {
     /// `None` unless the sweep is a dry run that has read the location.
-    pub fn of(sweep: &Sweep, location: &LocationOutcome) -> Option<SweepPlan> {
+    pub fn from_outcome(sweep: &Sweep, location: &LocationOutcome) -> Option<SweepPlan> {
         let (selection, _) = location.read.as_ref().filter(|_| sweep.dry_run)?;
         let stacks = StackReport::all(sweep, location).into_iter().zip(&selection.chosen);
         Some(SweepPlan {

@@ -15,7 +15,7 @@ pub struct Room {
 }
 
 impl Room {
-    pub fn of(sweep: &Sweep, select: &Select, max_stacks: usize) -> Room {
+    pub fn new(sweep: &Sweep, select: &Select, max_stacks: usize) -> Room {
         match select.limit.into_iter().chain(sweep.total_limit).min() {
             None if sweep.dry_run => Room { working: usize::MAX, all: usize::MAX },
             Some(limit) if sweep.dry_run || limit <= max_stacks => Room { working: limit, all: limit.min(max_stacks) },

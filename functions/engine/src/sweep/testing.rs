@@ -138,10 +138,11 @@ pub(super) fn fleet(stacks: &[Stack], due_tag: Option<&str>) -> Vec<Tree> {
         match &s.withheld {
             Some(why) => ListedState::unreadable(stack, region, why.clone()),
             None if s.before_teardown.is_some() => {
-                let summary = StateSummary { before_teardown: s.before_teardown.clone(), ..StateSummary::of(&s.doc(), s.region) };
+                let summary =
+                    StateSummary { before_teardown: s.before_teardown.clone(), ..StateSummary::from_state(&s.doc(), s.region) };
                 ListedState::new(stack, region, &summary, due_tag)
             }
-            None => ListedState::of(stack, region, s.body.to_string().as_bytes(), Layout::Regional, due_tag),
+            None => ListedState::parse(stack, region, s.body.to_string().as_bytes(), Layout::Regional, due_tag),
         }
     };
     trees(stacks.iter().map(listed).collect())

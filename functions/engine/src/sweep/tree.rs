@@ -66,10 +66,10 @@ pub struct Reads {
 impl ListedState {
     /// Reads the body of a state. `due_tag` is the key of the tag with the due date. The imports are read even if other parts
     /// of the state are invalid.
-    pub fn of(stack: String, region: Option<String>, body: &[u8], layout: Layout, due_tag: Option<&str>) -> ListedState {
+    pub fn parse(stack: String, region: Option<String>, body: &[u8], layout: Layout, due_tag: Option<&str>) -> ListedState {
         match StateDoc::parse_to_read(body, layout) {
             Ok(doc) => {
-                let summary = StateSummary::of(&doc, region.as_deref().unwrap_or_default());
+                let summary = StateSummary::from_state(&doc, region.as_deref().unwrap_or_default());
                 ListedState::new(stack, region, &summary, due_tag)
             }
             Err(why) => {
@@ -98,7 +98,7 @@ impl ListedState {
         let strong = Read::all(summary.imports.iter().cloned(), true);
         let known = strong.chain(Read::all(summary.output_reads.iter().cloned(), false)).collect();
         let prefix = if nesting::is_nested(&stack) { format!("{}/", text::brief(&stack, 255)) } else { String::new() };
-        let tags = StackTags::of(summary, &prefix);
+        let tags = StackTags::from_summary(summary, &prefix);
         let facts = Facts {
             is_list: false,
             nested: summary.nested,

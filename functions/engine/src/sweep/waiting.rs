@@ -104,7 +104,7 @@ pub(super) fn links(trees: &[Tree], claims: Vec<Claim>) -> Vec<Link> {
 /// The same if the imports are already `links`.
 pub(crate) fn with_claims(mut links: Vec<Link>, claims: Vec<Claim>) -> Vec<Link> {
     let imports: Vec<Edge> = links.iter().filter_map(Link::edge).collect();
-    let (producers, importers) = (stack_order::Reach::of(&imports), BTreeSet::from_iter(&imports));
+    let (producers, importers) = (stack_order::Reach::from_edges(&imports), BTreeSet::from_iter(&imports));
     for Claim { on, by, tie, prospect } in claims {
         // An importer is torn down before its producer, whatever the producer needs of it.
         let is_settled = by.is_some_and(|by| importers.contains(&(by, on)) || producers.leads(on, by));
@@ -142,7 +142,7 @@ pub struct TiesNow<'a> {
 }
 
 impl<'a> TiesNow<'a> {
-    pub fn of(trees: &'a [Tree], claims: Vec<Claim>) -> Self {
+    pub fn new(trees: &'a [Tree], claims: Vec<Claim>) -> Self {
         TiesNow { trees, links: links(trees, claims) }
     }
 

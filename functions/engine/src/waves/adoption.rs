@@ -11,7 +11,7 @@ use super::CriticalPath;
 use crate::marks::holder::{Holder, HolderKind};
 use crate::retention::causes::leftovers::{retain_needed_leftovers, staying_with};
 use crate::retention::causes::plan_state::PlanState;
-use crate::retention::needs::{Cause, Effect, Survivor, steps};
+use crate::retention::needs::{Cause, HowItStays, Survivor, steps};
 use crate::{Graph, Node, RunRecord};
 
 /// That a leftover stays with an adopted one.
@@ -29,9 +29,9 @@ pub fn adopted_needs<'a>(record: &RunRecord, graph: &'a Graph) -> Vec<AdoptedNee
     if listed.adopted.is_empty() {
         return needs;
     }
-    let (mut copy, critical_path) = (record.clone(), CriticalPath::of(graph));
+    let (mut copy, critical_path) = (record.clone(), CriticalPath::from_graph(graph));
     let mut resources = std::mem::take(&mut copy.resources);
-    let state = PlanState::of(&mut copy, &mut resources, graph, &critical_path);
+    let state = PlanState::new(&mut copy, &mut resources, graph, &critical_path);
     let by_id: HashMap<&str, usize> = nodes.iter().enumerate().map(|(n, node)| (node.id.as_str(), n)).collect();
     let is_left = |&other: &usize| !listed.adopted.contains(&nodes[other].id) && !record.is_leftover_gone(&nodes[other].id);
     for id in listed.adopted.iter().filter(|id| !record.is_leftover_gone(id)) {
@@ -43,13 +43,13 @@ pub fn adopted_needs<'a>(record: &RunRecord, graph: &'a Graph) -> Vec<AdoptedNee
             staying_with(&state, Survivor { node, cause }, &by_id).into_iter().map(|(other, _)| other).filter(is_left).collect()
         };
         let (always, in_use) = (kept(Cause::Policy), kept(Cause::Neighbour));
-        let around = steps(&state.links, Survivor { node, cause: Cause::Policy }, |effect| effect == Effect::Held);
+        let around = steps(&state.links, Survivor { node, cause: Cause::Policy }, |effect| effect == HowItStays::Held);
         for &other in always.union(&in_use) {
             let (adopted, marked) = (&nodes[whole], &nodes[other]);
             let is_its_key = ebb_catalog::is_kms_key(&marked.row.resource_type) && is_data(&adopted.row.resource_type);
             let kind = if is_its_key { HolderKind::Resource } else { HolderKind::Dependent };
             let why = format!("{} is in use again and needs it", adopted.id);
-            let mut holder = Holder::of(kind, &record.run, adopted, &why).as_listed(listed).needing(&marked.row);
+            let mut holder = Holder::new(kind, &record.run, adopted, &why).as_listed(listed).needing(&marked.row);
             holder.is_inside = around.iter().any(|step| step.node == other);
             let holder = if always.contains(&other) || is_its_key { holder } else { holder.while_in_use() };
             needs.push(AdoptedNeed { adopted: &adopted.id, marked, holder });
@@ -60,8 +60,8 @@ pub fn adopted_needs<'a>(record: &RunRecord, graph: &'a Graph) -> Vec<AdoptedNee
 
 /// The first record of a run for leftovers, in which also those are retained that stay only with others.
 pub fn with_all_survivors(mut record: RunRecord, graph: &Graph) -> RunRecord {
-    let (mut resources, critical_path) = (std::mem::take(&mut record.resources), CriticalPath::of(graph));
-    retain_needed_leftovers(&mut PlanState::of(&mut record, &mut resources, graph, &critical_path));
+    let (mut resources, critical_path) = (std::mem::take(&mut record.resources), CriticalPath::from_graph(graph));
+    retain_needed_leftovers(&mut PlanState::new(&mut record, &mut resources, graph, &critical_path));
     record.resources = resources;
     record
 }

@@ -39,13 +39,13 @@ fn known_problem(row: &Resource) -> Option<Preflight> {
     if let Some(reason) = snapshot::unsupported(row) {
         return Some(refuses(Code::FinalSnapshotUnsupported, &reason));
     }
-    let (reason, message) = is_custom_resource(&row.resource_type).then(|| service_token::of(&row.properties).err())??;
+    let (reason, message) = is_custom_resource(&row.resource_type).then(|| service_token::read(&row.properties).err())??;
     Some(refuses(reason, &message))
 }
 
 /// The record before the first plan. `digests` are those of the state files, read while the run holds the lock.
 pub fn begin(run: Run, graph: &Graph, digests: BTreeMap<String, String>, orphans: Vec<String>, now: Millis) -> RunRecord {
-    let links = Links::of(graph, &run.region);
+    let links = Links::from_graph(graph, &run.region);
     let unchanged = |digest: String| StateDigests { before: digest.clone(), after: digest, removed: false };
     let unmatched = run.options.resource_timeout.unmatched(graph.nodes().iter().map(|node| node.row.resource_type.as_str()));
     let snapshots: Vec<String> = remnants::snapshot_warnings(&run, graph).collect();

@@ -12,7 +12,7 @@ use super::{bound, helpers, last_call};
 use crate::marks::reaches;
 use crate::record::Existence;
 use crate::retention::causes::plan_state::PlanState;
-use crate::retention::needs::{Cause, Effect, Link, Stay, Survivor, walk};
+use crate::retention::needs::{Cause, HowItStays, Link, Stay, Survivor, walk};
 use crate::{ResourceRecord, RunRecord, Status};
 
 /// How long a deletion protection may take to be switched on again after its resource timed out.
@@ -128,7 +128,7 @@ fn settle_once(state: &mut PlanState<'_>, nested_too: bool) -> Vec<BlockingState
 
 /// What stays in the state with a resource that is retained, guarded or skipped, each with all its reasons.
 fn held(state: &PlanState<'_>) -> BTreeMap<usize, Vec<Stay>> {
-    let cause = |row: &ResourceRecord| match Cause::of_retained(row) {
+    let cause = |row: &ResourceRecord| match Cause::from_retained_row(row) {
         // `shared` has decided what else stays with a resource that another stack records.
         Some(Cause::Shared) => Some(Cause::Skipped),
         None if row.has_reason(Code::Guarded) => Some(Cause::Guard),
@@ -142,7 +142,7 @@ fn held(state: &PlanState<'_>) -> BTreeMap<usize, Vec<Stay>> {
     let exists = |node: usize| state.status(node).is_some_and(|status| status != Status::Deleted);
     // A store that is retained itself has its own cause, which has decided what stays with it.
     let is_held = |node: usize| exists(node) && state.status(node) != Some(Status::Retained);
-    let stays = [walk(&state.links, &others, Effect::Held, is_held), walk(&state.links, &guarded, Effect::Held, exists)];
+    let stays = [walk(&state.links, &others, HowItStays::Held, is_held), walk(&state.links, &guarded, HowItStays::Held, exists)];
     let mut held: BTreeMap<usize, Vec<Stay>> = BTreeMap::new();
     for stay in stays.concat() {
         held.entry(stay.node).or_default().push(stay);

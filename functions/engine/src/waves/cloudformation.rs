@@ -39,7 +39,8 @@ fn removes_data(run: &Run, graph: &Graph, node: usize) -> bool {
         return folder.may_be_whole_bucket() || graph.nodes().iter().any(|other| folder.is_in(&other.row));
     }
     let name = row.resource_type.as_str();
-    let container = ebb_catalog::containers::of(name, row.physical_id.as_deref().unwrap_or_default(), run.options.delete_data);
+    let container =
+        ebb_catalog::containers::for_resource(name, row.physical_id.as_deref().unwrap_or_default(), run.options.delete_data);
     is_data(row) || container.is_some() || emptied_by_helper(row).is_some()
 }
 

@@ -75,7 +75,7 @@ pub(super) fn left_at_the_end(state: &PlanState<'_>) -> BTreeMap<String, Resourc
     let mut rows: BTreeMap<_, _> = state.rows().map(|(node, row)| (state.id(node).to_owned(), unbound(row))).collect();
     let mut record = RunRecord { run: state.record.run.clone(), at: state.record.at, ..RunRecord::default() };
     record.run.dry_run = true;
-    let mut play = PlanState::of(&mut record, &mut rows, state.graph, state.critical_path);
+    let mut play = PlanState::new(&mut record, &mut rows, state.graph, state.critical_path);
     shared::foresee(&mut play);
     if play.record.run.options.skip_guarded {
         frontier::guard(&mut play, false);

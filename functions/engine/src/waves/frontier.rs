@@ -230,7 +230,8 @@ pub(super) fn has_preflight(record: &RunRecord, row: &ResourceRecord) -> bool {
         return true;
     }
     // No option overrides the protect tag that a container may have in AWS.
-    let is_container = ebb_catalog::containers::of(&row.resource_type, &row.physical_id, run.options.delete_data).is_some();
+    let is_container =
+        ebb_catalog::containers::for_resource(&row.resource_type, &row.physical_id, run.options.delete_data).is_some();
     let may_have_archive = ebb_catalog::containers::may_have_archive(&row.resource_type, &row.physical_id);
     if is_container || may_have_archive || ebb_catalog::has_blockers(&row.resource_type) {
         return true;

@@ -8,7 +8,7 @@ use ebb_model::Code;
 
 use crate::Status;
 use crate::retention::causes::plan_state::PlanState;
-use crate::retention::needs::{Cause, Effect, Survivor, walk};
+use crate::retention::needs::{Cause, HowItStays, Survivor, walk};
 
 /// A request can retain only a hundred resources, so it is enough to look at the first ones.
 const MOST: usize = 400;
@@ -46,7 +46,7 @@ fn needed_by_guarded(state: &PlanState<'_>, node: usize) -> BTreeSet<usize> {
     let is_emptier =
         |node: usize| ebb_catalog::helpers::emptied_target(&row(node).resource_type, &row(node).properties).is_some();
     let is_needed = |node: usize| state.status(node) != Some(Status::Deleted) && !is_emptier(node);
-    let stays = walk(&state.links, &[Survivor { node, cause: Cause::Guard }], Effect::Held, is_needed);
+    let stays = walk(&state.links, &[Survivor { node, cause: Cause::Guard }], HowItStays::Held, is_needed);
     let is_blocked = |node: &usize| state.status(*node) == Some(Status::Blocked) && !row(*node).is_nested_stack();
     stays.into_iter().map(|stay| stay.node).filter(is_blocked).collect()
 }
@@ -55,10 +55,10 @@ fn needed_by_guarded(state: &PlanState<'_>, node: usize) -> BTreeSet<usize> {
 fn held_by(state: &PlanState<'_>, node: usize) -> BTreeSet<usize> {
     let can_stay = |node: usize| state.status(node).is_some_and(|status| !matches!(status, Status::Deleted | Status::Retained));
     let mut survivors = vec![Survivor { node, cause: Cause::Request }];
-    for (effect, cause) in [(Effect::Fate, Cause::Request), (Effect::Retained, Cause::Policy)] {
+    for (effect, cause) in [(HowItStays::Fate, Cause::Request), (HowItStays::Retained, Cause::Policy)] {
         let stays = walk(&state.links, &survivors, effect, can_stay);
         survivors.extend(stays.into_iter().map(|stay| Survivor { node: stay.node, cause }));
     }
     let is_open = |node: usize| can_stay(node) && survivors.iter().all(|survivor| survivor.node != node);
-    walk(&state.links, &survivors, Effect::Held, is_open).into_iter().map(|stay| stay.node).collect()
+    walk(&state.links, &survivors, HowItStays::Held, is_open).into_iter().map(|stay| stay.node).collect()
 }

@@ -32,8 +32,8 @@ pub type LeftoverFates = BTreeMap<String, LeftoverFate>;
 
 /// The fates in the run with this first record.
 pub fn leftover_fates(mut record: RunRecord, graph: &Graph) -> LeftoverFates {
-    let (mut resources, critical_path) = (std::mem::take(&mut record.resources), CriticalPath::of(graph));
-    let mut state = PlanState::of(&mut record, &mut resources, graph, &critical_path);
+    let (mut resources, critical_path) = (std::mem::take(&mut record.resources), CriticalPath::from_graph(graph));
+    let mut state = PlanState::new(&mut record, &mut resources, graph, &critical_path);
     settle_guarded(&mut state);
     retain_needed_leftovers(&mut state);
     let (run, listed) = (&state.record.run, &state.record.traces.listed);

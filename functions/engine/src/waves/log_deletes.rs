@@ -19,9 +19,9 @@ pub(super) fn advance(record: &mut RunRecord, asked: u64, results: &[TaskResult]
         choose_groups(record);
     }
     let Some(graph) = graph(record).filter(|_| !record.run.dry_run) else { return finish };
-    let critical_path = CriticalPath::of(&graph);
+    let critical_path = CriticalPath::from_graph(&graph);
     let mut deletes = std::mem::take(&mut record.traces.log_deletes);
-    let mut state = PlanState::of(record, &mut deletes, &graph, &critical_path);
+    let mut state = PlanState::new(record, &mut deletes, &graph, &critical_path);
     // The run has deleted resources, so a protected group is skipped and does not refuse the run.
     state.has_deleted = true;
     let in_progress = results::apply(&mut state, asked, results);
@@ -71,7 +71,7 @@ fn graph(record: &RunRecord) -> Option<Graph> {
 /// The tasks of the groups that are in flight.
 pub(super) fn in_flight(record: &RunRecord) -> Vec<Task> {
     let Some(graph) = graph(record) else { return Vec::new() };
-    let tasks = tasks::in_flight(record, &record.traces.log_deletes, &graph, &CriticalPath::of(&graph));
+    let tasks = tasks::in_flight(record, &record.traces.log_deletes, &graph, &CriticalPath::from_graph(&graph));
     // AWS makes a group after the deployment, so its age does not show that it is another one.
     tasks.into_iter().map(|task| Task { deployed_at: 0, ..task }).collect()
 }

@@ -105,7 +105,7 @@ pub fn advance(
     let results = &check_again::after_list_errors(&record, results);
     let has_answers = candidates::apply(&mut record, graph, asked, results);
     let mut resources = std::mem::take(&mut record.resources);
-    let mut state = PlanState::of(&mut record, &mut resources, graph, critical_path);
+    let mut state = PlanState::new(&mut record, &mut resources, graph, critical_path);
     let in_progress = results::apply(&mut state, asked, results);
     blocked::deadlines(&mut state, in_progress);
     existence::apply(&mut state, asked, results);

@@ -52,7 +52,7 @@ pub(super) fn in_flight(
     let in_flight = |&n: &usize| rows[n].is_some_and(ResourceRecord::is_in_wave);
     let mut wave: Vec<usize> = (0..rows.len()).filter(in_flight).collect();
     critical_path.sort(&mut wave);
-    let links = Links::of(graph, &record.run.region);
+    let links = Links::from_graph(graph, &record.run.region);
     let has_checks = rows.iter().flatten().any(|row| row.preflight);
     let about_stack = if has_checks { cloudformation::about_stack(record, graph, &links, |n| rows[n]) } else { None };
     let tasks = wave.iter().filter_map(|&n| {

@@ -9,7 +9,7 @@ const MOST: usize = 8;
 /// As many as the widest wave needs. None for a long run, in which a cold start does not matter.
 pub fn workers_to_warm_up(graph: &Graph) -> usize {
     let widest = graph.waves(|_| true).iter().map(Vec::len).max().unwrap_or(0);
-    if CriticalPath::of(graph).longest() < SHORT_RUN { widest.min(MOST) } else { 0 }
+    if CriticalPath::from_graph(graph).longest() < SHORT_RUN { widest.min(MOST) } else { 0 }
 }
 
 #[cfg(test)]

@@ -66,7 +66,7 @@ impl Listing {
         self.keys.into_iter().zip(self.etags).zip(times).map(|((key, etag), written_at)| ListedObject { key, etag, written_at })
     }
 
-    pub fn of(objects: impl IntoIterator<Item = ListedObject>, next: Option<String>) -> Listing {
+    pub fn new(objects: impl IntoIterator<Item = ListedObject>, next: Option<String>) -> Listing {
         let mut listing = Listing { next, ..Listing::default() };
         for object in objects {
             listing.keys.push(object.key);
@@ -153,7 +153,7 @@ impl BucketErrorKind {
         matches!(self, BucketErrorKind::Precondition | BucketErrorKind::Conflict | BucketErrorKind::NotFound)
     }
 
-    pub fn of(self, operation: &'static str, key: &str, code: &str, message: impl ToString) -> BucketError {
+    pub fn error(self, operation: &'static str, key: &str, code: &str, message: impl ToString) -> BucketError {
         BucketError { kind: self, operation, key: key.to_owned(), code: code.to_owned(), message: message.to_string() }
     }
 }

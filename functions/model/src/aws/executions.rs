@@ -34,7 +34,7 @@ pub trait Executions: Send + Sync {
     async fn describe(&self, execution_arn: &str) -> Result<Option<Execution>, RunError>;
 
     /// The ARNs of the latest running executions of the state machine that `execution_arn` belongs to.
-    async fn running_beside(&self, _execution_arn: &str) -> Result<Vec<String>, RunError> {
+    async fn running_in_same_machine(&self, _execution_arn: &str) -> Result<Vec<String>, RunError> {
         Ok(Vec::new())
     }
 }

@@ -29,12 +29,12 @@ pub struct Crash {
 impl Crash {
     /// The error's name, display-safe.
     pub fn name(&self) -> String {
-        self.of_nested().map_or_else(|| text::cut(&text::ascii(&self.error), 64), |nested| nested.name())
+        self.nested_crash().map_or_else(|| text::cut(&text::ascii(&self.error), 64), |nested| nested.name())
     }
 
     /// The message of the function, display-safe.
     pub fn message(&self) -> Option<String> {
-        if let Some(nested) = self.of_nested() {
+        if let Some(nested) = self.nested_crash() {
             return nested.message();
         }
         let cause = self.cause.as_deref()?;
@@ -47,7 +47,7 @@ impl Crash {
     }
 
     /// The crash inside a nested execution, such as a segment. The Cause describes that execution, with `Error` and `Cause`.
-    fn of_nested(&self) -> Option<Crash> {
+    fn nested_crash(&self) -> Option<Crash> {
         let description = self.cause.as_deref().filter(|_| self.error == NESTED_FAILED)?;
         serde_json::from_str::<Crash>(description).ok().filter(|nested| !nested.error.is_empty())
     }

@@ -75,7 +75,7 @@ impl Folder {
 
     /// What the text of a state has if that state fills the folder.
     pub fn in_text(&self) -> Identity {
-        Identity::of_words(DEPLOYMENT, &[DEPLOYMENT, self.bucket.as_str(), self.widest().trim_matches('/')])
+        Identity::from_words(DEPLOYMENT, &[DEPLOYMENT, self.bucket.as_str(), self.widest().trim_matches('/')])
     }
 
     fn widest(&self) -> &str {

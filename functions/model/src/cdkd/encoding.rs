@@ -11,7 +11,7 @@ pub enum Encoding {
 
 impl Encoding {
     /// By the byte order mark, or else by the zero byte of the first character: JSON begins with one of ASCII.
-    pub fn of(start: &[u8]) -> Encoding {
+    pub fn detect(start: &[u8]) -> Encoding {
         match start {
             [0xff, 0xfe, ..] | [1..=0x7f, 0, ..] => Encoding::Utf16Le,
             [0xfe, 0xff, ..] | [0, 1..=0x7f, ..] => Encoding::Utf16Be,

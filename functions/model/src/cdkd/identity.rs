@@ -11,7 +11,7 @@ use serde_json::Value;
 use sha2::{Digest, Sha256};
 
 use super::id_case::{folded, searched};
-use super::inline_policy::name_beside_id;
+use super::inline_policy::separate_policy_name;
 use crate::{Arn, Row, is_masked, json};
 
 /// The hash of an identity or an id in the index. Two different ones can have the same hash, so Ebb also compares the texts.
@@ -62,7 +62,7 @@ pub fn identities(row: &Row, region: &str) -> Vec<Identity> {
             let names = [short(holder)].into_iter().chain(is_named.then(|| name.to_owned()));
             identity(names.collect(), holder)
         };
-        let names = [Some(name), name_beside_id(id, &row.properties).filter(|_| is_named)].into_iter().flatten();
+        let names = [Some(name), separate_policy_name(id, &row.properties).filter(|_| is_named)].into_iter().flatten();
         return names.flat_map(|name| holders.iter().map(move |holder| of(holder, name))).collect();
     }
     let mut names: BTreeSet<String> = id.split('|').map(short).collect();
@@ -128,7 +128,7 @@ pub fn emptied_bucket(row: &Row) -> Option<Identity> {
 
 impl Identity {
     /// One that [`identities`] returns for no record. Empty words do not count.
-    pub(super) fn of_words(resource_type: &str, words: &[&str]) -> Identity {
+    pub(super) fn from_words(resource_type: &str, words: &[&str]) -> Identity {
         let names = words.iter().filter(|word| !word.is_empty()).map(|word| (*word).to_owned()).collect();
         Identity { resource_type: resource_type.to_owned(), region: String::new(), names }
     }

@@ -88,6 +88,6 @@ impl InlinePart {
             };
             words.push(format!("{name}={value}"));
         }
-        Identity::of_words(self.resource_type, &Vec::from_iter(words.iter().map(String::as_str)))
+        Identity::from_words(self.resource_type, &Vec::from_iter(words.iter().map(String::as_str)))
     }
 }

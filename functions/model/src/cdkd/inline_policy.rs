@@ -10,7 +10,7 @@ const LONGEST_OF_CDKD: usize = 64;
 
 /// `PolicyName`, if the physical ID may not be the name. `None` if cdkd has made the ID from it, for example by putting the
 /// stack's name in front: a policy that has only `PolicyName` as its name is then someone else's.
-pub fn name_beside_id<'a>(physical_id: &str, properties: &'a Map<String, Value>) -> Option<&'a str> {
+pub fn separate_policy_name<'a>(physical_id: &str, properties: &'a Map<String, Value>) -> Option<&'a str> {
     let name = properties.get("PolicyName")?.as_str().filter(|name| !is_masked(name))?;
     (!physical_id.contains(name) && physical_id.len() < LONGEST_OF_CDKD).then_some(name)
 }

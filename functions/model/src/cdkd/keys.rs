@@ -199,7 +199,7 @@ pub fn parse_state_key(prefix: &str, key: &str) -> Option<StateKey> {
 }
 
 /// Whether cdkd or Ebb keeps this object in the folder of a stack, under any prefix. Some of them outlive the state.
-pub fn is_beside_state(key: &str) -> bool {
+pub fn is_in_stack_folder(key: &str) -> bool {
     const NAMES: [&str; 6] =
         ["retained.json", "deployments/", "rollback-journal.json", "lock.json", "create-tokens.json", "stack-instance.json"];
     key.match_indices('/').any(|(at, _)| {

@@ -10,7 +10,7 @@ pub fn region(token: &str) -> Option<&str> {
 }
 
 /// The token in a custom resource's properties, or why there is no handler to call.
-pub fn of(properties: &Map<String, Value>) -> Result<&str, (Code, String)> {
+pub fn read(properties: &Map<String, Value>) -> Result<&str, (Code, String)> {
     let wrong = |code, what: &str| Err((code, format!("the recorded ServiceToken {what}")));
     match properties.get("ServiceToken").filter(|token| !token.is_null() && *token != "") {
         None if properties.is_empty() => Err((Code::NoProperties, "no properties in state".into())),

@@ -35,7 +35,7 @@ pub struct TagValues {
 
 impl TagValues {
     /// The tag of one resource. CloudFormation makes a text of a number or a boolean.
-    pub fn of(key: &str, value: Option<&Value>) -> TagValues {
+    pub fn from_tag(key: &str, value: Option<&Value>) -> TagValues {
         let text = match value {
             Some(Value::String(text)) => text.clone(),
             Some(value @ (Value::Number(_) | Value::Bool(_))) => value.to_string(),

@@ -26,13 +26,13 @@ pub(super) fn groups(row: &Row) -> Vec<&str> {
             let settings = &property(row, "LogsConfig")["CloudWatchLogs"];
             settings["GroupName"].as_str().filter(|_| settings["Status"] != "DISABLED").into_iter().collect()
         }
-        "AWS::ECS::TaskDefinition" => of_containers(row, "ContainerDefinitions"),
-        "AWS::Batch::JobDefinition" => of_containers(row, "ContainerProperties"),
+        "AWS::ECS::TaskDefinition" => groups_in_containers(row, "ContainerDefinitions"),
+        "AWS::Batch::JobDefinition" => groups_in_containers(row, "ContainerProperties"),
         _ => Vec::new(),
     }
 }
 
-fn of_containers<'a>(row: &'a Row, containers: &str) -> Vec<&'a str> {
+fn groups_in_containers<'a>(row: &'a Row, containers: &str) -> Vec<&'a str> {
     let own_region = row.physical_id.as_deref().and_then(Arn::parse).map(|arn| arn.region);
     let group = |container: &'a Value| {
         let options = &container["LogConfiguration"]["Options"];

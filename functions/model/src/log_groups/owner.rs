@@ -33,7 +33,7 @@ pub enum LogOwner<'a> {
 }
 
 impl<'a> LogOwner<'a> {
-    pub fn of(group: &'a str) -> Option<Self> {
+    pub fn from_group_name(group: &'a str) -> Option<Self> {
         writer_of(group).and_then(|(writer, end)| (writer.owner)(end))
     }
 

@@ -69,7 +69,7 @@ fn replace_fields(message: &str) -> String {
     }
     let word = |word: &str| {
         let bare = word.trim_matches(['.', ',', ';', ':', '(', ')']);
-        RequestOption::of_field(bare).map_or_else(|| word.to_owned(), |option| word.replace(bare, option.flag()))
+        RequestOption::from_field(bare).map_or_else(|| word.to_owned(), |option| word.replace(bare, option.flag()))
     };
     message.split(' ').map(word).collect::<Vec<_>>().join(" ")
 }

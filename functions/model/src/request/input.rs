@@ -21,7 +21,7 @@ pub const NOTES: [&str; 2] = [COMMENT, "$schema"];
 
 /// Which state machine has got an input.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Kind {
+pub enum InputKind {
     Teardown,
     Sweep,
 }
@@ -54,7 +54,7 @@ impl<'a> Input<'a> {
     }
 
     /// Refuses an input that is meant for another state machine or function, and says for which.
-    pub fn refuse_misplaced(&self, kind: Kind) -> Result<()> {
+    pub fn refuse_misplaced(&self, kind: InputKind) -> Result<()> {
         let has = |name: &str| self.members.entries.contains_key(name);
         let is_sweep = ["select", "accounts", "noticeHours"].into_iter().any(has);
         let (what, machine) = match kind {
@@ -63,8 +63,8 @@ impl<'a> Input<'a> {
                     "this input removes a lock: invoke Ebb's function ebb-lock-keeper with it, or press Unlock in the dashboard",
                 ));
             }
-            Kind::Teardown if is_sweep && !has("stack") => ("a sweep", "sweep"),
-            Kind::Sweep if has("stack") && !is_sweep => ("a teardown of one stack", "teardown"),
+            InputKind::Teardown if is_sweep && !has("stack") => ("a sweep", "sweep"),
+            InputKind::Sweep if has("stack") && !is_sweep => ("a teardown of one stack", "teardown"),
             _ => return Ok(()),
         };
         Err(invalid(format!(
@@ -94,13 +94,13 @@ impl<'a> Input<'a> {
             let parents: Vec<String> = error.path().iter().map(ToString::to_string).collect();
             let path = if parents.is_empty() { String::new() } else { error.path().to_string() };
             match error.into_inner() {
-                Problem::Missing(field) if path.is_empty() => {
+                InputProblem::Missing(field) if path.is_empty() => {
                     invalid(format!("`{field}` is missing. The smallest input is {}", self.example))
                 }
-                Problem::Missing(field) => invalid(format!("`{path}.{field}` is missing")),
-                Problem::Name(field, what) if path.is_empty() => invalid(format!("`{field}` {what}")),
-                Problem::Name(field, what) => invalid(format!("`{path}.{field}` {what}")),
-                Problem::Value(what) => invalid(format!("`{path}` {what}")),
+                InputProblem::Missing(field) => invalid(format!("`{path}.{field}` is missing")),
+                InputProblem::Name(field, what) if path.is_empty() => invalid(format!("`{field}` {what}")),
+                InputProblem::Name(field, what) => invalid(format!("`{path}.{field}` {what}")),
+                InputProblem::Value(what) => invalid(format!("`{path}` {what}")),
             }
         })
     }
@@ -123,7 +123,7 @@ pub fn require(is_valid: bool, field: impl Display, what: impl Display) -> Resul
 }
 
 #[derive(Debug, thiserror::Error)]
-enum Problem {
+enum InputProblem {
     #[error("`{0}` is missing")]
     Missing(&'static str),
     /// An object has a field of this name, which is wrong.
@@ -134,23 +134,23 @@ enum Problem {
     Value(String),
 }
 
-impl Error for Problem {
+impl Error for InputProblem {
     fn custom<T: Display>(what: T) -> Self {
-        Problem::Value(what.to_string())
+        InputProblem::Value(what.to_string())
     }
 
     fn missing_field(field: &'static str) -> Self {
-        Problem::Missing(field)
+        InputProblem::Missing(field)
     }
 
     /// Serde's own text shows the value.
     fn invalid_type(_: Unexpected<'_>, expected: &dyn Expected) -> Self {
-        Problem::Value(format!("must be {expected}"))
+        InputProblem::Value(format!("must be {expected}"))
     }
 
     /// Serde's own text shows the value.
     fn invalid_value(_: Unexpected<'_>, expected: &dyn Expected) -> Self {
-        Problem::Value(format!("must be {expected}"))
+        InputProblem::Value(format!("must be {expected}"))
     }
 }
 
@@ -162,28 +162,28 @@ struct Object<'i, 'a> {
 
 impl Object<'_, '_> {
     /// Refuses names that occur twice, and names that no struct has.
-    fn check_names(&self) -> Result<(), Problem> {
+    fn check_names(&self) -> Result<(), InputProblem> {
         if let Some(twice) = &self.members.duplicate {
-            return Err(Problem::Name(text::escaped(twice), "is given twice".to_owned()));
+            return Err(InputProblem::Name(text::escaped(twice), "is given twice".to_owned()));
         }
         let Some(unknown) = self.members.entries.keys().find(|name| !self.known.contains(&name.as_str())) else { return Ok(()) };
         let hint = match nearest(unknown, self.known.iter().copied()).first() {
             Some(near) => format!("did you mean `{near}`?"),
             None => format!("the fields are {}", self.known.join(", ")),
         };
-        Err(Problem::Name(text::escaped(unknown), format!("is not a field here; {hint}")))
+        Err(InputProblem::Name(text::escaped(unknown), format!("is not a field here; {hint}")))
     }
 }
 
 impl<'de> Deserializer<'de> for Object<'_, '_> {
-    type Error = Problem;
+    type Error = InputProblem;
 
     fn deserialize_struct<V: Visitor<'de>>(
         self,
         _: &'static str,
         fields: &'static [&'static str],
         visitor: V,
-    ) -> Result<V::Value, Problem> {
+    ) -> Result<V::Value, InputProblem> {
         self.known.extend(fields);
         if self.is_last {
             self.check_names()?;
@@ -192,8 +192,8 @@ impl<'de> Deserializer<'de> for Object<'_, '_> {
         visitor.visit_map(MapDeserializer::new(own.map(|(name, raw)| (name.as_str(), Json(raw)))))
     }
 
-    fn deserialize_any<V: Visitor<'de>>(self, _: V) -> Result<V::Value, Problem> {
-        Err(Problem::custom("must be an object"))
+    fn deserialize_any<V: Visitor<'de>>(self, _: V) -> Result<V::Value, InputProblem> {
+        Err(InputProblem::custom("must be an object"))
     }
 
     forward_to_deserialize_any! {
@@ -206,12 +206,12 @@ impl<'de> Deserializer<'de> for Object<'_, '_> {
 struct Json<'a>(&'a RawValue);
 
 impl Json<'_> {
-    fn read<T: DeserializeOwned>(&self, expected: &str) -> Result<T, Problem> {
-        serde_json::from_str(self.0.get()).map_err(|_| Problem::Value(format!("must be {expected}")))
+    fn read<T: DeserializeOwned>(&self, expected: &str) -> Result<T, InputProblem> {
+        serde_json::from_str(self.0.get()).map_err(|_| InputProblem::Value(format!("must be {expected}")))
     }
 }
 
-impl<'de> IntoDeserializer<'de, Problem> for Json<'_> {
+impl<'de> IntoDeserializer<'de, InputProblem> for Json<'_> {
     type Deserializer = Self;
 
     fn into_deserializer(self) -> Self {
@@ -220,29 +220,29 @@ impl<'de> IntoDeserializer<'de, Problem> for Json<'_> {
 }
 
 impl<'de> Deserializer<'de> for Json<'_> {
-    type Error = Problem;
+    type Error = InputProblem;
 
-    fn deserialize_bool<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Problem> {
+    fn deserialize_bool<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, InputProblem> {
         visitor.visit_bool(self.read("true or false, without quotes")?)
     }
 
-    fn deserialize_u64<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Problem> {
+    fn deserialize_u64<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, InputProblem> {
         visitor.visit_u64(self.read("a whole number that is not negative, without quotes")?)
     }
 
-    fn deserialize_string<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Problem> {
+    fn deserialize_string<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, InputProblem> {
         visitor.visit_string(self.read("a string")?)
     }
 
     /// `null` is not the same as a missing field.
-    fn deserialize_option<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Problem> {
+    fn deserialize_option<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, InputProblem> {
         visitor.visit_some(self)
     }
 
     /// An empty list may come from a script that found nothing. It must not mean the same as a missing list.
-    fn deserialize_seq<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Problem> {
+    fn deserialize_seq<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, InputProblem> {
         let elements = serde_json::from_str::<Vec<&RawValue>>(self.0.get()).ok().filter(|elements| !elements.is_empty());
-        let elements = elements.ok_or_else(|| Problem::custom("must be a list with at least one element"))?;
+        let elements = elements.ok_or_else(|| InputProblem::custom("must be a list with at least one element"))?;
         visitor.visit_seq(SeqDeserializer::new(elements.into_iter().map(Json)))
     }
 
@@ -251,28 +251,28 @@ impl<'de> Deserializer<'de> for Json<'_> {
         name: &'static str,
         fields: &'static [&'static str],
         visitor: V,
-    ) -> Result<V::Value, Problem> {
-        let members = Members::parse(self.0.get()).map_err(|_| Problem::custom("must be an object"))?;
+    ) -> Result<V::Value, InputProblem> {
+        let members = Members::parse(self.0.get()).map_err(|_| InputProblem::custom("must be an object"))?;
         Object { members: &members, known: &mut Vec::new(), is_last: true }.deserialize_struct(name, fields, visitor)
     }
 
     /// As for a list, an empty object must not mean the same as a missing one.
-    fn deserialize_map<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Problem> {
+    fn deserialize_map<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, InputProblem> {
         let members = Members::parse(self.0.get()).ok().filter(|members| !members.entries.is_empty());
-        let members = members.ok_or_else(|| Problem::custom("must be an object with at least one member"))?;
+        let members = members.ok_or_else(|| InputProblem::custom("must be an object with at least one member"))?;
         if let Some(twice) = &members.duplicate {
-            return Err(Problem::Name(text::escaped(twice), "is given twice".to_owned()));
+            return Err(InputProblem::Name(text::escaped(twice), "is given twice".to_owned()));
         }
         visitor.visit_map(MapDeserializer::new(members.entries.iter().map(|(name, raw)| (name.as_str(), Json(raw)))))
     }
 
     /// For a field that takes a string, or a list or a boolean.
-    fn deserialize_any<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Problem> {
+    fn deserialize_any<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, InputProblem> {
         match text::kind(self.0.get()) {
             "a string" => self.deserialize_string(visitor),
             "an array" => self.deserialize_seq(visitor),
             _ if matches!(self.0.get(), "true" | "false") => self.deserialize_bool(visitor),
-            other => Err(Problem::invalid_type(Unexpected::Other(other), &visitor)),
+            other => Err(InputProblem::invalid_type(Unexpected::Other(other), &visitor)),
         }
     }
 

@@ -154,7 +154,7 @@ impl ShortNames {
     }
 
     /// What people read for `id`, with or without its stack: the short name, or else the logical ID. It is safe to display.
-    pub fn of(&self, stack: &str, id: &str) -> String {
+    pub fn short_name(&self, stack: &str, id: &str) -> String {
         let id = logical_id(stack, id);
         text::display(self.0.get(id).map_or(id, String::as_str))
     }
@@ -251,7 +251,7 @@ mod tests {
     #[test]
     fn a_short_name_is_never_that_of_another_resource() {
         for (id, path, expected) in RESOURCES {
-            assert_eq!(names().of("Shop", id), expected);
+            assert_eq!(names().short_name("Shop", id), expected);
             assert_eq!(names().in_flag("Shop", short_id("Shop", id)), expected);
             assert!(Named::new(id, path).answers_to("Shop", expected), "{id}");
         }

@@ -24,7 +24,7 @@ pub use execution_name::{
     refuse_name_of_dry_run, start_of_sweep,
 };
 pub use force_unlock::ForceUnlockRequest;
-use input::{Input, Kind, invalid, require};
+use input::{Input, InputKind, invalid, require};
 pub use json::RequestJson;
 pub use names::{check_location, check_stack, check_target, fault_of_stack_name};
 pub use only_leftovers::{OnlyLeftovers, is_of_leftovers};
@@ -132,7 +132,7 @@ impl Request {
     pub fn parse(json: &str) -> Result<Self> {
         let mut input = Input::parse(json, EXAMPLE)?;
         let Some(request) = input.take("request") else { return Self::read(input, None) };
-        input.refuse_misplaced(Kind::Teardown)?;
+        input.refuse_misplaced(InputKind::Teardown)?;
         // EventBridge adds the account of the event. A request must not have this field itself.
         let Sender { requested_by } = input.rest()?;
         require(is_account(&requested_by), "requestedBy", "must be the id of the account that the event came from")?;
@@ -145,7 +145,7 @@ impl Request {
     }
 
     fn read(mut input: Input<'_>, requested_by: Option<String>) -> Result<Self> {
-        input.refuse_misplaced(Kind::Teardown)?;
+        input.refuse_misplaced(InputKind::Teardown)?;
         let options: Options = input.part()?;
         let context = std::mem::take(&mut input.context);
         let mut request = Request { options, requested_by, caller: context.shown_caller(), ..input.rest()? };

@@ -67,7 +67,7 @@ impl RequestOption {
         Self::ConfirmResources,
     ];
 
-    pub fn of_field(field: &str) -> Option<RequestOption> {
+    pub fn from_field(field: &str) -> Option<RequestOption> {
         Self::ALL.iter().copied().find(|option| option.field() == field)
     }
 

@@ -11,7 +11,7 @@ const MAX_NAMED: usize = 6;
 
 /// A resource or a leftover that a name can mean.
 #[derive(Clone, Debug)]
-pub struct Candidate {
+pub struct PossibleResource {
     /// Its ID in a run, with its stack.
     pub id: String,
     pub resource_type: String,
@@ -36,9 +36,9 @@ enum Field {
     Confirm,
 }
 
-impl Candidate {
-    pub fn of_row(stack: &str, row: &Row) -> Candidate {
-        Candidate {
+impl PossibleResource {
+    pub fn from_row(stack: &str, row: &Row) -> PossibleResource {
+        PossibleResource {
             id: format!("{stack}/{}", row.logical_id),
             resource_type: row.resource_type.clone(),
             construct_path: row.construct_path.clone(),
@@ -93,18 +93,18 @@ impl Candidate {
 
 /// Whether each name of the run means at least one of the candidates. An alias does not count: it can be the name of a resource
 /// that an earlier run has deleted, and the same request must not confirm another one now.
-pub fn are_known(run: &Run, candidates: &[Candidate]) -> bool {
+pub fn are_known(run: &Run, candidates: &[PossibleResource]) -> bool {
     let is_known = |typed: &String| candidates.iter().any(|one| one.has_name(&run.stack, typed));
     run.retain_resources.iter().chain(&run.confirm_resources).all(is_known)
 }
 
 /// The run with exact IDs. A name that means no candidate stays as it is: the planner refuses it like any other unknown ID.
-pub fn resolve(run: &Run, candidates: &[Candidate]) -> Result<Run> {
+pub fn resolve(run: &Run, candidates: &[PossibleResource]) -> Result<Run> {
     resolve_typed_in(run, candidates, None)
 }
 
 /// An error names the `command` in which a person has typed the names, instead of the field of a request.
-pub fn resolve_typed_in(run: &Run, candidates: &[Candidate], command: Option<&str>) -> Result<Run> {
+pub fn resolve_typed_in(run: &Run, candidates: &[PossibleResource], command: Option<&str>) -> Result<Run> {
     // The work of `rejoined` is cubic in the number of names.
     resource_ids::check(&run.stack, &run.retain_resources, &[])?;
     let ids = |field, names: &[String]| -> Result<Vec<String>> {
@@ -120,9 +120,9 @@ pub fn resolve_typed_in(run: &Run, candidates: &[Candidate], command: Option<&st
 }
 
 /// A flag splits its value at commas. Items are one name again if a candidate has that name, unless each is a name by itself.
-fn rejoined(stack: &str, items: &[String], candidates: &[Candidate]) -> Vec<String> {
-    let has_comma = |one: &&Candidate| one.construct_path.as_deref().is_some_and(|path| path.contains(','));
-    let with_comma: Vec<&Candidate> = candidates.iter().filter(has_comma).collect();
+fn rejoined(stack: &str, items: &[String], candidates: &[PossibleResource]) -> Vec<String> {
+    let has_comma = |one: &&PossibleResource| one.construct_path.as_deref().is_some_and(|path| path.contains(','));
+    let with_comma: Vec<&PossibleResource> = candidates.iter().filter(has_comma).collect();
     let is_name = |item: &String| candidates.iter().any(|one| one.answers_to(stack, item));
     let mut names = Vec::new();
     let mut rest = items;
@@ -146,8 +146,8 @@ fn rejoined(stack: &str, items: &[String], candidates: &[Candidate]) -> Vec<Stri
 }
 
 /// The candidates that have the name. Without any, those that have it as an alias: those of the state, or else the settled ones.
-fn meant_by<'a>(stack: &str, typed: &str, candidates: &'a [Candidate]) -> Vec<&'a Candidate> {
-    let mut meant: Vec<&Candidate> = candidates.iter().filter(|one| one.answers_to(stack, typed)).collect();
+fn meant_by<'a>(stack: &str, typed: &str, candidates: &'a [PossibleResource]) -> Vec<&'a PossibleResource> {
+    let mut meant: Vec<&PossibleResource> = candidates.iter().filter(|one| one.answers_to(stack, typed)).collect();
     if meant.iter().any(|one| one.has_name(stack, typed)) {
         meant.retain(|one| one.has_name(stack, typed));
     } else if meant.iter().any(|one| !one.is_settled) {
@@ -157,17 +157,18 @@ fn meant_by<'a>(stack: &str, typed: &str, candidates: &'a [Candidate]) -> Vec<&'
 }
 
 /// The short names that a plan shows for the candidates.
-pub fn short_names(stack: &str, candidates: &[Candidate]) -> ShortNames {
-    ShortNames::among(stack, candidates.iter().filter(|one| !one.is_settled).flat_map(Candidate::named))
+pub fn short_names(stack: &str, candidates: &[PossibleResource]) -> ShortNames {
+    ShortNames::among(stack, candidates.iter().filter(|one| !one.is_settled).flat_map(PossibleResource::named))
 }
 
 /// Once `Jobs` is deleted, a plan shows `JobsDF1CC2D4` as `Jobs`. To retain the deleted one would delete what a person means to save.
-fn refuse_inherited_name(stack: &str, typed: &str, candidates: &[Candidate]) -> Result<()> {
+fn refuse_inherited_name(stack: &str, typed: &str, candidates: &[PossibleResource]) -> Result<()> {
     if !meant_by(stack, typed, candidates).iter().any(|one| one.is_settled) {
         return Ok(());
     }
     let names = short_names(stack, candidates);
-    let is_heir = |one: &&Candidate| !one.is_settled && !one.has_name(stack, typed) && names.of(stack, &one.id) == typed;
+    let is_heir =
+        |one: &&PossibleResource| !one.is_settled && !one.has_name(stack, typed) && names.short_name(stack, &one.id) == typed;
     let Some(heir) = candidates.iter().find(is_heir) else { return Ok(()) };
     let run_error = invalid(format!(
         "`retainResources` names {}, which an earlier teardown has taken out of the stack. Remove the name, or write the ID if you \
@@ -180,7 +181,7 @@ fn refuse_inherited_name(stack: &str, typed: &str, candidates: &[Candidate]) -> 
 
 /// Once the leftover `Jobs` is deleted, `JobsDF1CC2D4` answers to `Jobs`. The same request must not confirm that one now. `earlier`
 /// are the leftovers that earlier runs have confirmed.
-pub fn refuse_inherited_confirmation(run: &Run, candidates: &[Candidate], earlier: &[Candidate]) -> Result<()> {
+pub fn refuse_inherited_confirmation(run: &Run, candidates: &[PossibleResource], earlier: &[PossibleResource]) -> Result<()> {
     let stack = run.stack.as_str();
     for typed in &run.confirm_resources {
         let was_name = earlier.iter().any(|one| one.has_name(stack, typed));
@@ -196,7 +197,7 @@ pub fn refuse_inherited_confirmation(run: &Run, candidates: &[Candidate], earlie
     Ok(())
 }
 
-fn exact_id(stack: &str, field: Field, typed: &str, candidates: &[Candidate], command: Option<&str>) -> Result<String> {
+fn exact_id(stack: &str, field: Field, typed: &str, candidates: &[PossibleResource], command: Option<&str>) -> Result<String> {
     if field == Field::Retain {
         refuse_inherited_name(stack, typed, candidates)?;
     }

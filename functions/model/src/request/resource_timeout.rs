@@ -40,7 +40,7 @@ impl ResourceTimeout {
     }
 
     /// The timeout of a resource that has `own` without this option.
-    pub fn of(&self, resource_type: &str, own: Millis) -> Millis {
+    pub fn for_type(&self, resource_type: &str, own: Millis) -> Millis {
         self.chosen(resource_type, own, is_slow(resource_type, own))
     }
 
@@ -62,7 +62,7 @@ impl ResourceTimeout {
     /// How long a delete waits for one thing, such as the end of a use, a snapshot or a handler. That is `own` without this
     /// option, and never less: the timeout of the whole delete ends a wait, too.
     pub fn wait(&self, resource_type: &str, own: Duration) -> Duration {
-        own.max(Duration::from_millis(self.of(resource_type, 0)))
+        own.max(Duration::from_millis(self.for_type(resource_type, 0)))
     }
 
     /// A warning for each value whose type is none of the stack's `types`.
@@ -192,7 +192,7 @@ mod tests {
 
     fn seconds(value: &Value, resource_type: &str) -> u64 {
         let own = u64::from(ebb_catalog::find(resource_type).times.timeout) * 1000;
-        read(value.clone()).unwrap().resource_timeout.of(resource_type, own) / 1000
+        read(value.clone()).unwrap().resource_timeout.for_type(resource_type, own) / 1000
     }
 
     #[test]

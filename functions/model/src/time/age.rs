@@ -58,7 +58,6 @@ pub fn in_words(seconds: u64) -> String {
     crate::text::count(usize::try_from(seconds / unit).unwrap_or(usize::MAX), word)
 }
 
-#[expect(clippy::ref_option, reason = "serde hands over the field")]
 pub fn serialize<S: Serializer>(seconds: &Option<u64>, serializer: S) -> Result<S::Ok, S::Error> {
     serializer.serialize_str(&format!("{}min", seconds.unwrap_or_default() / MINUTE))
 }

@@ -25,7 +25,7 @@ impl Reading {
     pub const SHORT: Reading = Reading { bare: None, m_is_minutes: true };
 
     /// For a short time whose name says its unit.
-    pub const fn of(unit: Millis) -> Reading {
+    pub const fn with_unit(unit: Millis) -> Reading {
         Reading { bare: Some(unit), m_is_minutes: true }
     }
 }
@@ -84,7 +84,7 @@ mod tests {
 
     #[test]
     fn every_reading_takes_the_same_clear_texts() {
-        for reading in [Reading::LONG, Reading::SHORT, Reading::of(HOUR)] {
+        for reading in [Reading::LONG, Reading::SHORT, Reading::with_unit(HOUR)] {
             for (text, expected) in [
                 ("90s", 90_000),
                 ("0.5 sec", 500),
@@ -110,6 +110,6 @@ mod tests {
         let of = |reading| ["3m", "3"].map(|text| millis(text, reading));
         assert_eq!(of(Reading::LONG), [Err(Unreadable::AmbiguousUnit), Err(Unreadable::NotADuration)]);
         assert_eq!(of(Reading::SHORT), [Ok(180_000), Err(Unreadable::NotADuration)]);
-        assert_eq!(of(Reading::of(HOUR)), [Ok(180_000), Ok(10_800_000)]);
+        assert_eq!(of(Reading::with_unit(HOUR)), [Ok(180_000), Ok(10_800_000)]);
     }
 }

@@ -97,14 +97,14 @@ fn rules() -> Vec<Rule> {
         }
     }
     let mut in_code = in_folder(&Path::new(env!("CARGO_MANIFEST_DIR")).join("src"));
-    in_code.extend(of_all_services());
+    in_code.extend(sources_of_all_services());
     for error in in_code {
         rules.push(Rule { resource_type: None, error: error.leak() });
     }
     rules
 }
 
-fn of_all_services() -> Vec<String> {
+fn sources_of_all_services() -> Vec<String> {
     let mut texts: Vec<&str> = PASSING_TEXTS.iter().map(|rule| rule.0).collect();
     texts.extend(OF_ALL_TYPES.iter().map(|rule| rule.0));
     // In those two lists, a single word is a code.

@@ -79,7 +79,7 @@ pub(crate) async fn departs(resource_type: &str, id: &str, cx: &Cx<'_>) -> Resul
 }
 
 /// The class of a resource of which AWS has just said that it exists.
-pub(crate) async fn of_existing(resource_type: &str, id: &str, is_ending: bool, cx: &Cx<'_>) -> Result<Class> {
+pub(crate) async fn class_of_existing(resource_type: &str, id: &str, is_ending: bool, cx: &Cx<'_>) -> Result<Class> {
     Ok(match departs(resource_type, id, cx).await? {
         true => Class::Own,
         false if is_ending => Class::Uncertain,
@@ -88,7 +88,7 @@ pub(crate) async fn of_existing(resource_type: &str, id: &str, is_ending: bool, 
 }
 
 /// The class of an instance or the like that exists and that no state records: an Auto Scaling group may end it.
-pub(crate) async fn of_launched(cx: &Cx<'_>) -> Result<Class> {
+pub(crate) async fn class_of_launched(cx: &Cx<'_>) -> Result<Class> {
     Ok(if has_departing(may_launch, cx).await? { Class::Uncertain } else { Class::Lasting })
 }
 
@@ -103,9 +103,9 @@ pub(crate) enum Fit {
 
 impl Fit {
     /// Whether the value, or a text or a number anywhere in it, is the wanted one.
-    pub(crate) fn of(value: Option<&Value>, is_it: &impl Fn(&str) -> bool) -> Self {
+    pub(crate) fn from_value(value: Option<&Value>, is_it: &impl Fn(&str) -> bool) -> Self {
         let is_unresolved = |key: &String| key == "Ref" || key.starts_with("Fn::");
-        let inner = |value| Fit::of(Some(value), is_it);
+        let inner = |value| Fit::from_value(Some(value), is_it);
         match value {
             Some(Value::String(text)) if is_it(text) => Fit::Yes,
             Some(Value::String(text)) if is_placeholder(text) => Fit::Unknown,
@@ -119,7 +119,7 @@ impl Fit {
 
     /// Whether any of the properties has this ID.
     pub(crate) fn naming(properties: &Map<String, Value>, id: &str) -> Self {
-        properties.values().map(|value| Fit::of(Some(value), &|text| text == id)).max().unwrap_or(Fit::No)
+        properties.values().map(|value| Fit::from_value(Some(value), &|text| text == id)).max().unwrap_or(Fit::No)
     }
 
     /// The class of a use, if this says whether a delete of the run ends it.

@@ -37,7 +37,7 @@ pub(crate) struct SharedReads(Arc<Reads>);
 
 impl SharedReads {
     /// For a check, the reads of the checks beside it. For a delete, none: it asks afresh.
-    pub(crate) fn of(cx: &Cx<'_>) -> Self {
+    pub(crate) fn from_context(cx: &Cx<'_>) -> Self {
         match cx.asker {
             Asker::Check => OF_CHECKS.try_with(SharedReads::clone).unwrap_or_default(),
             Asker::Delete => SharedReads::default(),
@@ -92,7 +92,7 @@ impl Batch {
         let parts = checked.flat_map(|one| one.physical_id.split('|'));
         let all: Vec<String> = parts.filter(|part| part.starts_with(start) && !is_masked(part)).map(str::to_owned).collect();
         let ids = all.chunks(most).find(|ids| ids.iter().any(|one| one == id));
-        Ok(Batch { ids: ids.map_or_else(|| vec![id.to_owned()], <[String]>::to_vec), reads: SharedReads::of(cx) })
+        Ok(Batch { ids: ids.map_or_else(|| vec![id.to_owned()], <[String]>::to_vec), reads: SharedReads::from_context(cx) })
     }
 
     /// Makes `read` once for all its resources. `what` tells it from their other reads.

@@ -220,7 +220,7 @@ fn misleading_errors_do_not_mean_deleted() {
 fn in_every_type_a_missing_other_resource_means_that_ebb_asks_again() {
     let codes = ["ExecutionDoesNotExist", "InvalidSecurityGroupRuleId.NotFound", "NoSuchVersion", "ResourceNotFoundException"];
     for (known, code) in ebb_catalog::all().flat_map(|known| codes.map(|code| (known, code))) {
-        let kind = classify(&CallError::inside(code, "no").of_another_resource(), known).kind;
+        let kind = classify(&CallError::inside(code, "no").about_another_resource(), known).kind;
         assert!(matches!(kind, ErrorKind::Retry { give_up: Some(_), .. }), "{} {code}: {kind:?}", known.name);
     }
 }

@@ -109,7 +109,7 @@ fn aws(rows: &[Row]) -> Script {
 
 /// The record of a dry run during its checks, and these checks. Every retained resource exists.
 fn checks(run: &Run, graph: &Graph) -> (RunRecord, Vec<Task>) {
-    let (path, context) = (CriticalPath::of(graph), PlanContext { now: 1, segment: 1, paused: false });
+    let (path, context) = (CriticalPath::from_graph(graph), PlanContext { now: 1, segment: 1, paused: false });
     let (mut record, mut results) = (waves::begin(run.clone(), graph, BTreeMap::new(), Vec::new(), 1), Vec::new());
     loop {
         record = waves::advance(record, graph, &path, &results, context);

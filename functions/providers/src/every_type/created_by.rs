@@ -49,7 +49,7 @@ async fn requests(sample: Sample) -> Vec<String> {
 async fn every_provider_makes_the_same_calls_whoever_created_the_resource() {
     let mut wrong = Vec::new();
     for sample in providers().filter(|sample| sample.by == ProvisionedBy::CloudControl) {
-        let (own, other) = (requests(Sample::of(sample.name)).await, requests(sample).await);
+        let (own, other) = (requests(Sample::for_type(sample.name)).await, requests(sample).await);
         if own.is_empty() || own != other {
             wrong.push(format!("{} {}:\n  {own:?}\n  {other:?}", sample.name, identifier(sample.name)));
         }

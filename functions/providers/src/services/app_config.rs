@@ -23,7 +23,7 @@ pub(crate) async fn protection(r: &Resource, cx: &Cx<'_>) -> Result<Option<Strin
     if recorded(r) == Some("APPLY") {
         return Ok(on(true));
     }
-    let settings = cx.aws.appconfig().get_account_settings().send().await.of_another_resource();
+    let settings = cx.aws.appconfig().get_account_settings().send().await.about_another_resource();
     let protection = contents::unless_denied(settings, cx)?.and_then(|settings| settings.deletion_protection);
     Ok(on(protection.is_some_and(|protection| protection.enabled == Some(true))))
 }

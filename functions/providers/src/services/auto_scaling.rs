@@ -63,7 +63,7 @@ async fn protected_instances<'a>(group: &AutoScalingGroup, cx: &Cx<'_>) -> Block
             }
             Ok(false) => {}
             Err(error) if error.aws_code() == Some("InvalidInstanceID.NotFound") => {}
-            Err(error) => return blockers::warn_if_denied(Err(error.of_another_resource()), cx),
+            Err(error) => return blockers::warn_if_denied(Err(error.about_another_resource()), cx),
         }
     }
     Ok(Vec::new())

@@ -3,7 +3,8 @@
 
 use aws_sdk_ec2::types::Filter;
 
-use super::listings::{self, Stored};
+use super::listings;
+use super::listings::ListedItem;
 use crate::prelude::*;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -60,7 +61,7 @@ async fn are_listed(r: &Resource, counted: Counted, cx: &Cx<'_>) -> Result<bool>
 }
 
 /// A database can be renamed, and its copies then have another name but the same unique ID. One that names no source counts.
-fn is_copy_of(copy: &Stored, r: &Resource, counted: Counted) -> bool {
+fn is_copy_of(copy: &ListedItem, r: &Resource, counted: Counted) -> bool {
     match r.unique_id().zip(copy.source_id.as_deref()) {
         _ if copy.is_automatic && counted == Counted::Lasting => false,
         Some((own, of)) if own == of || counted == Counted::Lasting => own == of,

@@ -32,14 +32,14 @@ pub(crate) async fn blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a
     };
     let cluster = Cluster { name, vpc: &vpc };
     let found = async {
-        let mut found = balancers::of(cluster, cx).await?;
+        let mut found = balancers::find(cluster, cx).await?;
         // AWS does not delete the groups of a load balancer that exists, and Ebb cannot tell which are whose.
-        found.blockers.extend(groups::of(cluster, found.left, cx).await?);
+        found.blockers.extend(groups::blockers(cluster, found.left, cx).await?);
         found.blockers.extend(node_groups(name, cx).await?);
         found.blockers.extend(volumes(name, cx).await?);
         Ok(found.blockers)
     };
-    found.await.map_err(ProviderError::of_another_resource)
+    found.await.map_err(ProviderError::about_another_resource)
 }
 
 async fn vpc(r: &Resource, cx: &Cx<'_>) -> Result<Option<String>> {
@@ -53,7 +53,8 @@ async fn vpc(r: &Resource, cx: &Cx<'_>) -> Result<Option<String>> {
         return Ok(None);
     }
     let filter = Filter::builder().name("subnet-id").set_values(Some(subnets.clone())).build();
-    let found = cx.aws.ec2().describe_subnets().filters(filter).send().await.of_another_resource()?.subnets.unwrap_or_default();
+    let found =
+        cx.aws.ec2().describe_subnets().filters(filter).send().await.about_another_resource()?.subnets.unwrap_or_default();
     Ok(found
         .into_iter()
         .find(|subnet| subnet.subnet_id.as_ref().is_some_and(|id| subnets.contains(id)))

@@ -10,7 +10,8 @@ use ebb_model::provider::blockers::Identity;
 use ebb_model::provider::denial::is_by_service_control_policy;
 use ebb_model::provider::encrypted::{Encrypted, EncryptedData, Gap};
 
-use super::listings::{self, List, Listing, Stored};
+use super::listings;
+use super::listings::{List, ListedItem, ReadList};
 use crate::blockers::shared_reads::Batch;
 use crate::classify::{is_throttle, matches};
 use crate::prelude::*;
@@ -73,7 +74,7 @@ fn short(key: &str) -> &str {
 }
 
 /// Most services report the ARN of the key, but not all promise that.
-fn reports_an_alias(stored: &Stored) -> bool {
+fn reports_an_alias(stored: &ListedItem) -> bool {
     stored.key.as_deref().map(short).is_some_and(|key| key.starts_with("alias/") && !key.starts_with("alias/aws/"))
 }
 
@@ -81,7 +82,7 @@ fn identity(resource_type: &str, physical_id: &str) -> Identity {
     Identity { resource_type: resource_type.to_owned(), physical_id: physical_id.to_owned() }
 }
 
-fn encrypted(list: &List, stored: &Stored) -> Encrypted {
+fn encrypted(list: &List, stored: &ListedItem) -> Encrypted {
     let itself = list.types.iter().map(|name| identity(name, &stored.id));
     let deleted_with = itself.chain(stored.part_of.clone()).collect();
     Encrypted { service: list.service, name: format!("the {} {}", list.noun, stored.id), deleted_with }
@@ -100,8 +101,8 @@ fn is_missing(service: &str, error: &ProviderError) -> bool {
 }
 
 /// Whether a service control policy denies every list of the service. One that denies only some leaves it in use.
-fn is_forbidden(service: &str, lists: &[(&List, Arc<Listing>)]) -> bool {
-    let is_by_organization = |listing: &Listing| match &listing.error {
+fn is_forbidden(service: &str, lists: &[(&List, Arc<ReadList>)]) -> bool {
+    let is_by_organization = |listing: &ReadList| match &listing.error {
         Some(ProviderError::Call(call)) => is_by_service_control_policy(&call.message),
         _ => false,
     };

@@ -14,14 +14,14 @@ const TARGETS: usize = 100;
 
 /// A rule on its bus. `None` means the default bus: the calls leave out its name.
 #[derive(Debug, PartialEq)]
-struct Address<'a> {
+struct RuleAddress<'a> {
     rule: &'a str,
     bus: Option<&'a str>,
 }
 
 /// Reads the id: an ARN with `rule/[bus/]name`, `bus|name`, or only the name with the bus in the properties. The names of
 /// partner buses contain slashes; the names of rules do not.
-fn address(r: &Resource) -> Result<Address<'_>> {
+fn address(r: &Resource) -> Result<RuleAddress<'_>> {
     let malformed = || ProviderError::malformed_id("a rule ARN, bus|rule or a rule name");
     let id = r.physical_id.as_str();
     let (bus, rule) = if let Some(arn) = Arn::parse(id) {
@@ -36,7 +36,7 @@ fn address(r: &Resource) -> Result<Address<'_>> {
     if rule.is_empty() || bus == Some("") {
         return Err(malformed());
     }
-    Ok(Address { rule, bus: bus.filter(|bus| *bus != "default") })
+    Ok(RuleAddress { rule, bus: bus.filter(|bus| *bus != "default") })
 }
 
 fn bus_name(text: &str) -> &str {
@@ -52,7 +52,7 @@ pub(crate) async fn rule(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
 }
 
 /// The ids of all targets of a rule. The recorded targets may be out of date.
-async fn targets(address: &Address<'_>, cx: &Cx<'_>) -> Result<Vec<String>> {
+async fn targets(address: &RuleAddress<'_>, cx: &Cx<'_>) -> Result<Vec<String>> {
     let mut ids = Vec::new();
     let mut token = None;
     loop {
@@ -67,7 +67,7 @@ async fn targets(address: &Address<'_>, cx: &Cx<'_>) -> Result<Vec<String>> {
 }
 
 /// Removes the targets and then deletes the rule. A successful answer may contain errors: the first one decides.
-async fn delete_rule(address: &Address<'_>, targets: &[String], cx: &Cx<'_>) -> Result<()> {
+async fn delete_rule(address: &RuleAddress<'_>, targets: &[String], cx: &Cx<'_>) -> Result<()> {
     let bus = address.bus.map(str::to_owned);
     for ids in targets.chunks(TARGETS) {
         cx.fence.check().await?;
@@ -78,7 +78,7 @@ async fn delete_rule(address: &Address<'_>, targets: &[String], cx: &Cx<'_>) -> 
         if let Some(entry) = failed {
             let code = entry.error_code().unwrap_or("FailedEntry");
             let error = CallError::inside(code, entry.error_message().unwrap_or("a target was not removed"));
-            return Err(error.of_another_resource().into());
+            return Err(error.about_another_resource().into());
         }
     }
     cx.fence.check().await?;
@@ -103,7 +103,7 @@ pub(crate) async fn event_bus(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let rules = rules(bus, cx).await?;
     blockers::refuse(holders(bus, &rules, cx).await?, r, cx).await?;
     for name in rules.iter().filter_map(Rule::name) {
-        let address = Address { rule: name, bus: Some(bus) };
+        let address = RuleAddress { rule: name, bus: Some(bus) };
         // A rule that is missing now does not mean that the bus is missing.
         let Some(targets) = unless_gone(targets(&address, cx).await, cx)? else { continue };
         unless_gone(delete_rule(&address, &targets, cx).await, cx)?;
@@ -159,7 +159,7 @@ async fn goes_with_its_maker(rule: &str, bus: &str, cx: &Cx<'_>) -> Result<bool>
     let is_maker =
         |recorded: &Recorded| ["AWS::EventSchemas::Discoverer", "AWS::Events::Endpoint"].contains(&&*recorded.resource_type);
     let names_bus = |properties: &Map<String, Value>| {
-        let has_bus = |property| Fit::of(properties.get(property), &|text| bus_name(text) == bus);
+        let has_bus = |property| Fit::from_value(properties.get(property), &|text| bus_name(text) == bus);
         has_bus("SourceArn").max(has_bus("EventBuses"))
     };
     Ok(cx.asker == Asker::Check && deletes_one(is_maker, names_bus, cx).await? != Fit::No)

@@ -4,7 +4,7 @@
 use aws_sdk_kms::types::KeyState;
 
 use crate::blockers;
-use crate::blockers::holders::{holder, of_existing};
+use crate::blockers::holders::{class_of_existing, holder};
 use crate::prelude::*;
 
 /// How long the grants of the stack's own roles may outlive them.
@@ -54,7 +54,7 @@ async fn grantees<'a>(r: &Resource, cx: &Cx<'_>) -> Blockers<'a> {
         let Some((_, resource_type)) = kinds.into_iter().find(|(kind, _)| is_of_iam && grantee.contains(kind)) else { continue };
         // A service that makes a grant for a role, as Lambda does, limits it to one resource and retires it with that.
         let may_be_retired = grant.retiring_principal().is_some() || grant.constraints().is_some();
-        let class = of_existing(resource_type, grantee, may_be_retired, cx);
+        let class = class_of_existing(resource_type, grantee, may_be_retired, cx);
         found.push(holder(format!("the grant for {grantee}"), class, cx).await?);
     }
     Ok(found)

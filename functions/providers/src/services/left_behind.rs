@@ -13,19 +13,19 @@ fn named_by<'a>(r: &Resource, attribute: &str, what: &str, resource_type: &str) 
 }
 
 /// DeleteImage "does not delete any EC2 AMIs or ECR container images that are created during the image build" (API reference).
-pub(crate) async fn of_image<'a>(r: &'a Resource, _: &'a Cx<'a>) -> Blockers<'a> {
+pub(crate) async fn by_image<'a>(r: &'a Resource, _: &'a Cx<'a>) -> Blockers<'a> {
     let deletes_it = r.properties.get("DeletionSettings").is_some_and(|settings| !settings.is_null());
     Ok(if deletes_it { Vec::new() } else { named_by(r, "ImageId", "the AMI", "AWS::EC2::Image") })
 }
 
 /// DeleteDataLake "does not delete the data that is stored in your Amazon S3 bucket" (API reference).
-pub(crate) async fn of_data_lake<'a>(r: &'a Resource, _: &'a Cx<'a>) -> Blockers<'a> {
+pub(crate) async fn by_data_lake<'a>(r: &'a Resource, _: &'a Cx<'a>) -> Blockers<'a> {
     Ok(named_by(r, "S3BucketArn", "the bucket", "AWS::S3::Bucket"))
 }
 
 /// The file system with the home directories, and the two security groups of its mount targets:
 /// <https://github.com/aws-cloudformation/cloudformation-coverage-roadmap/issues/1085>
-pub(crate) async fn of_sagemaker_domain<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
+pub(crate) async fn by_sagemaker_domain<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     let mut found = named_by(r, "HomeEfsFileSystemId", "the file system", "AWS::EFS::FileSystem");
     let domain = unmasked_id(r)?;
     let names = ["inbound", "outbound"].map(|direction| format!("security-group-for-{direction}-nfs-{domain}"));

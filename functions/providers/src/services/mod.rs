@@ -171,13 +171,13 @@ functions! {
         "AWS::EC2::NetworkAclEntry" => delete(ec2::network_acl::entry);
         "AWS::EC2::Route" => delete(ec2::route_table::route) current(ec2::route_table::current_route);
         "AWS::EC2::RouteTable" => delete(ec2::route_table::route_table) blockers(ec2::route_table::associations);
-        "AWS::EC2::SecurityGroup" => delete(ec2::security_group::security_group) blockers(ec2::network::of_group);
+        "AWS::EC2::SecurityGroup" => delete(ec2::security_group::security_group) blockers(ec2::network::group_blockers);
         "AWS::EC2::SecurityGroupEgress" => delete(ec2::security_group_rule::egress);
         "AWS::EC2::SecurityGroupIngress" => delete(ec2::security_group_rule::ingress);
-        "AWS::EC2::Subnet" => delete(ec2::vpc::subnet) blockers(ec2::network::of_subnet);
+        "AWS::EC2::Subnet" => delete(ec2::vpc::subnet) blockers(ec2::network::subnet_blockers);
         "AWS::EC2::SubnetNetworkAclAssociation" => delete(ec2::network_acl::association);
         "AWS::EC2::SubnetRouteTableAssociation" => delete(ec2::route_table::association);
-        "AWS::EC2::VPC" => delete(ec2::vpc::vpc) blockers(ec2::network::of_vpc);
+        "AWS::EC2::VPC" => delete(ec2::vpc::vpc) blockers(ec2::network::vpc_blockers);
         "AWS::EC2::VPCEndpoint" => delete(ec2::endpoint::endpoint);
         "AWS::EC2::VPCEndpointService" => blockers(ec2::endpoint_service::connections);
         "AWS::EC2::VPCGatewayAttachment" => delete(ec2::gateway::attachment) blockers(ec2::gateway::public_addresses);
@@ -251,9 +251,9 @@ functions! {
         "AWS::Backup::LogicallyAirGappedBackupVault" => blockers(backup::air_gapped_blockers);
         "AWS::Budgets::Budget" => delete(budgets::budget);
         "AWS::CertificateManager::Certificate" => delete(acm::certificate) blockers(acm::blockers);
-        "AWS::CloudFront::CloudFrontOriginAccessIdentity" => delete(cloudfront::identity) blockers(cloudfront::users::of_identity);
+        "AWS::CloudFront::CloudFrontOriginAccessIdentity" => delete(cloudfront::identity) blockers(cloudfront::users::identity_blockers);
         "AWS::CloudFront::Distribution" => delete(cloudfront::distribution);
-        "AWS::CloudFront::OriginAccessControl" => delete(cloudfront::control) blockers(cloudfront::users::of_control);
+        "AWS::CloudFront::OriginAccessControl" => delete(cloudfront::control) blockers(cloudfront::users::control_blockers);
         "AWS::CodeArtifact::Domain" => blockers(only_if_empty::artifact_domain);
         "AWS::CodeBuild::Project" => delete(code_build::project) current(code_build::current);
         "AWS::CodeBuild::ReportGroup" => force(code_build::reports::force) blockers(code_build::reports::blockers);
@@ -292,7 +292,7 @@ functions! {
         "AWS::Glue::Trigger" => delete(glue::running::trigger);
         "AWS::Glue::Workflow" => delete(glue::workflow);
         "AWS::HealthImaging::Datastore" => blockers(only_if_empty::imaging_datastore);
-        "AWS::ImageBuilder::Image" => blockers(left_behind::of_image);
+        "AWS::ImageBuilder::Image" => blockers(left_behind::by_image);
         "AWS::IoT::Policy" => blockers(iot::attachments);
         "AWS::Kinesis::Stream" => delete(kinesis::stream) current(kinesis::current);
         "AWS::Kinesis::StreamConsumer" => delete(kinesis::consumer);
@@ -322,10 +322,10 @@ functions! {
             delete(s3_tables::table_bucket) current(s3_tables::current) contents(s3_tables::table_bucket_contents);
         "AWS::S3Vectors::VectorBucket" =>
             delete(s3_vectors::vector_bucket) current(s3_vectors::current) contents(s3_vectors::bucket_contents);
-        "AWS::SageMaker::Domain" => blockers(left_behind::of_sagemaker_domain);
+        "AWS::SageMaker::Domain" => blockers(left_behind::by_sagemaker_domain);
         "AWS::Scheduler::Schedule" => delete(scheduler::schedule) current(scheduler::current);
         "AWS::Scheduler::ScheduleGroup" => contents(scheduler::group_contents);
-        "AWS::SecurityLake::DataLake" => blockers(left_behind::of_data_lake);
+        "AWS::SecurityLake::DataLake" => blockers(left_behind::by_data_lake);
         "AWS::ServiceDiscovery::HttpNamespace" =>
             delete(service_discovery::namespace::namespace) current(service_discovery::namespace::current)
             blockers(service_discovery::blockers::services);

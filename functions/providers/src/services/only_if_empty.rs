@@ -55,7 +55,7 @@ async fn has_foreign(resource_type: &str, start: &str, cx: &Cx<'_>) -> Result<bo
             Ok(None) => break,
             // Cloud Control has its own codes for a handler that lacks a right.
             Err(call) if call.is(&["InvalidCredentialsException"]) || call.message.contains("is not authorized") => break,
-            Err(call) => return Err(call.of_another_resource().into()),
+            Err(call) => return Err(call.about_another_resource().into()),
         }
     }
     Ok(count > limit)

@@ -32,7 +32,7 @@ pub(crate) async fn pause<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
 
 async fn saved(r: &Resource, cx: &Cx<'_>) -> Result<Saved> {
     let id = r.physical_id.as_str();
-    if let Some(under_way) = SnapshotInProgress::of(cx) {
+    if let Some(under_way) = SnapshotInProgress::from_context(cx) {
         let state = match callback_context::get(cx, TAKEN) {
             Some(_) => State::Complete,
             None => state(&under_way.snapshot, cx).await?,
@@ -90,7 +90,7 @@ async fn create(id: &str, cx: &Cx<'_>) -> Result<Option<String>> {
         Err(call) if call.is(cx.known.gone) => Ok(None),
         // AWS uses this code also for a cluster that is paused or being resized. Then it is neither saved nor deleted yet.
         Err(call) if call.is(&["InvalidClusterState"]) && status(id, cx).await?.is_none() => Ok(None),
-        Err(call) => Err(call.of_another_resource().into()),
+        Err(call) => Err(call.about_another_resource().into()),
     }
 }
 
@@ -109,9 +109,9 @@ async fn under_way(id: &str, cx: &Cx<'_>) -> Option<String> {
 
 async fn state(name: &str, cx: &Cx<'_>) -> Result<State> {
     let call = cx.aws.redshift().describe_cluster_snapshots().snapshot_identifier(name);
-    let answer = call.send().await.ignore(&["ClusterSnapshotNotFound"]).map_err(ProviderError::of_another_resource)?;
+    let answer = call.send().await.ignore(&["ClusterSnapshotNotFound"]).map_err(ProviderError::about_another_resource)?;
     let ours = answer.iter().flat_map(|answer| answer.snapshots()).find(|s| s.snapshot_identifier() == Some(name));
-    Ok(ours.map_or(State::Missing, |s| State::of(s.status())))
+    Ok(ours.map_or(State::Missing, |s| State::from_status(s.status())))
 }
 
 #[cfg(test)]

@@ -1,7 +1,7 @@
 //! The tags that a container or a leftover has in AWS. Someone may have protected it since its state was written.
 
 #[cfg(feature = "all-services")]
-mod of_stores;
+mod stores;
 #[cfg(test)]
 mod tests;
 
@@ -38,10 +38,10 @@ const OF_EC2: [(&str, &str); 18] = [
     ("Volume", "volume"),
 ];
 
-pub(crate) async fn of(r: &Resource, cx: &Cx<'_>) -> Result<Tags> {
+pub(crate) async fn read(r: &Resource, cx: &Cx<'_>) -> Result<Tags> {
     let id = unmasked_id(r)?;
     #[cfg(feature = "all-services")]
-    if let Some(tags) = of_stores::of(r, cx).await? {
+    if let Some(tags) = stores::read(r, cx).await? {
         return Ok(tags);
     }
     let iam_tags =
@@ -92,7 +92,7 @@ pub(crate) async fn of(r: &Resource, cx: &Cx<'_>) -> Result<Tags> {
 
 /// The answer leaves out a resource without tags.
 pub(super) async fn by_arn(arn: &str, cx: &Cx<'_>) -> Result<Tags> {
-    let found = cx.aws.tagging().get_resources().resource_arn_list(arn).send().await.of_another_resource()?;
+    let found = cx.aws.tagging().get_resources().resource_arn_list(arn).send().await.about_another_resource()?;
     let tags = found.resource_tag_mapping_list().iter().flat_map(|resource| resource.tags());
     Ok(tags.map(|it| tag(Some(it.key()), Some(it.value()))).collect())
 }

@@ -30,11 +30,11 @@ impl Intercept for NameOperation {
     }
 }
 
-pub(super) fn of(request: &HttpRequest) -> &str {
+pub(super) fn name(request: &HttpRequest) -> &str {
     request.headers().get(HEADER).unwrap_or_default()
 }
 
 /// Only the start of the name counts: `DeleteListener` is no list.
 pub(super) fn reads(request: &HttpRequest) -> bool {
-    ["BatchGet", "Describe", "Get", "Head", "List"].iter().any(|verb| of(request).starts_with(verb))
+    ["BatchGet", "Describe", "Get", "Head", "List"].iter().any(|verb| name(request).starts_with(verb))
 }

@@ -235,8 +235,8 @@ impl Script {
 
     fn for_operation(&self, request: &HttpRequest, body: &str) -> Option<Call> {
         let is_meant = |name: &str| match name.split_once('.') {
-            Some((host, name)) => name == operation::of(request) && request.uri().starts_with(&format!("https://{host}.")),
-            None => name == operation::of(request),
+            Some((host, name)) => name == operation::name(request) && request.uri().starts_with(&format!("https://{host}.")),
+            None => name == operation::name(request),
         };
         match &self.by_operation.iter().rfind(|(name, _)| is_meant(name))?.1 {
             ScriptedReply::Body(answer) => success(request, body, answer),
@@ -280,7 +280,7 @@ impl HttpConnector for Script {
         let expected = {
             let mut shared = self.shared();
             shared.seen.push(text.clone());
-            shared.operations.push(operation::of(&request).to_owned());
+            shared.operations.push(operation::name(&request).to_owned());
             shared.changes.extend((!operation::reads(&request)).then(|| text.clone()));
             shared.headers.extend(request.headers().iter().map(|(name, value)| (name.to_owned(), value.to_owned())));
             let is_next = shared.calls.front().is_some_and(|call| call.wants.iter().all(|want| text.contains(want.as_str())));
@@ -309,7 +309,7 @@ impl HttpConnector for Script {
 
 /// A success with `answer` in the protocol of the service that `request` calls.
 fn success(request: &HttpRequest, body: &str, answer: &str) -> Option<Call> {
-    let (script, action) = (Script::new(), operation::of(request));
+    let (script, action) = (Script::new(), operation::name(request));
     let script = if request.uri().starts_with("https://ec2.") {
         script.on(&[], 200, format!("<{action}Response>{answer}</{action}Response>"))
     } else if body.starts_with("Action=") {

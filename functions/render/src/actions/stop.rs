@@ -28,7 +28,7 @@ impl RunToStop {
         RunToStop { execution: sweep.execution.clone(), title: format!("the sweep {}", sweep.name), accounts }
     }
 
-    pub fn of_input(execution: &str, input: &str) -> Self {
+    pub fn from_input(execution: &str, input: &str) -> Self {
         if let Ok(sweep) = SweepRequest::parse(input).and_then(|request| Sweep::begin(request, execution, 0, "cdkd")) {
             return RunToStop::sweep(&sweep);
         }
@@ -87,5 +87,5 @@ pub fn way_to_stop(ebb: &Ebb, lock_owner: Option<&str>) -> NextCommand {
     };
     machine.trim_end_matches("-teardown").clone_into(&mut at_home.name);
     at_home.region = Some(region.to_owned());
-    NextCommand { effect: format!("To stop the teardown{place}"), command: at_home.write(Verb::Stop.of(execution)) }
+    NextCommand { effect: format!("To stop the teardown{place}"), command: at_home.write(Verb::Stop.with_name(execution)) }
 }

@@ -29,7 +29,7 @@ fn commands_and_installations_of_other_versions_read_the_answer_to_a_keep() {
 #[test]
 fn a_stop_tells_namesakes_apart() {
     let stopped = |machine: &str, input: serde_json::Value| {
-        RunToStop::of_input(&format!("{EXECUTIONS}{machine}:x"), &input.to_string()).stopped()
+        RunToStop::from_input(&format!("{EXECUTIONS}{machine}:x"), &input.to_string()).stopped()
     };
     assert!(
         stopped("teardown", json!({"stack": "Shop"})).starts_with("stopped the teardown of Shop (account 123456789012). AWS")

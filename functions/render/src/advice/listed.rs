@@ -39,7 +39,10 @@ pub(super) fn commands(situation: &Situation<'_>, last: Option<&RunOutput>) -> V
 
 fn command(situation: &Situation<'_>, effect: &str, verb: Verb) -> NextCommand {
     let request = &situation.request;
-    NextCommand { effect: effect.to_owned(), command: situation.reader.ebb.write_at(verb.of(request.stack()), request.json()) }
+    NextCommand {
+        effect: effect.to_owned(),
+        command: situation.reader.ebb.write_at(verb.with_name(request.stack()), request.json()),
+    }
 }
 
 /// The teardowns that nothing in the list would refuse.

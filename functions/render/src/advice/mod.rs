@@ -72,7 +72,7 @@ fn after_output(situation: &Situation<'_>, output: &RunOutput) -> Advice {
         step = match corrected_step {
             Some(corrected) if commands.is_empty() => Some(corrected.to_owned()),
             Some(_) => None,
-            None => step::beside_commands(situation, output, &commands),
+            None => step::without_what_commands_say(situation, output, &commands),
         };
     }
     let caveat = if is_alone { None } else { caveat_for_one_of_several(&situation.others) };

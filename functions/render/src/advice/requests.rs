@@ -18,7 +18,7 @@ pub fn after(ebb: &Ebb, request: &Value, output: &RunOutput) -> Vec<NextCommand>
 pub fn for_others(request: &Value) -> Value {
     let is_of_leftovers = is_of_leftovers(request);
     let mut request = request.as_object().cloned().unwrap_or_default();
-    request.retain(|field, _| match RequestOption::of_field(field) {
+    request.retain(|field, _| match RequestOption::from_field(field) {
         Some(RequestOption::ConfirmResources | RequestOption::GoesWith) => false,
         Some(RequestOption::DeleteRetained) => is_of_leftovers,
         _ => true,

@@ -52,7 +52,11 @@ pub(super) fn corrected(situation: &Situation<'_>, output: &RunOutput) -> Option
 }
 
 /// The step, without what only puts the `commands` into words.
-pub(super) fn beside_commands(situation: &Situation<'_>, output: &RunOutput, commands: &[NextCommand]) -> Option<String> {
+pub(super) fn without_what_commands_say(
+    situation: &Situation<'_>,
+    output: &RunOutput,
+    commands: &[NextCommand],
+) -> Option<String> {
     let step = whole_step(output)?;
     if commands.is_empty() {
         return Some(step.to_owned());

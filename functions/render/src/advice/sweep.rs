@@ -43,7 +43,7 @@ impl Commands {
     }
 
     /// For a caller that has only the execution. `None` if its input is no sweep.
-    pub fn of_input(ebb: Ebb, input: &str, execution: &str, started_at: Millis) -> Option<Self> {
+    pub fn from_input(ebb: Ebb, input: &str, execution: &str, started_at: Millis) -> Option<Self> {
         let sweep = Sweep::begin(SweepRequest::parse(input).ok()?, execution, started_at, UNNAMED).ok()?;
         Some(Commands { ebb, sweep })
     }
@@ -168,7 +168,7 @@ mod tests {
     fn sweep(mut request: Value) -> Commands {
         (request["name"], request["confirm"]) = ("n".into(), "n".into());
         request["select"] = json!({"olderThan": "1d"});
-        Commands::of_input(Ebb { name: "ebb".into(), ..Ebb::default() }, &request.to_string(), EXECUTION, 3 * DAY).unwrap()
+        Commands::from_input(Ebb { name: "ebb".into(), ..Ebb::default() }, &request.to_string(), EXECUTION, 3 * DAY).unwrap()
     }
 
     fn commands(sweep: &Commands, mut stack: Value) -> Vec<String> {

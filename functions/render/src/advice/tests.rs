@@ -26,7 +26,7 @@ fn a_held_lock_has_commands_for_the_stack_that_is_locked_and_for_its_holder() {
 }
 
 /// The commands for the stack `S` in us-east-1, whose command has found `Api` locked in `region`.
-fn beside_a_lock(region: &str, mut output: Value) -> Vec<String> {
+fn while_other_is_locked(region: &str, mut output: Value) -> Vec<String> {
     let request = json!({"stack": "S", "retainResources": ["Orders"], "lockWait": 0});
     let request = for_others(&with_locks(&request, &[StackRef { stack: "Api".into(), region: region.into() }]));
     output["region"] = "us-east-1".into();
@@ -44,20 +44,20 @@ fn beside_a_lock(region: &str, mut output: Value) -> Vec<String> {
 fn one_command_waits_for_all_locked_stacks() {
     let all = "ebb destroy Api S --lock-wait 1800 --retain-resource Orders --if-exists --stack-region us-east-1";
     let locked = json!({"result": "LockHeld", "refusal": "LockedByOther", "locked": {"stack": "S"}});
-    assert_eq!(beside_a_lock("us-east-1", locked), [all, "ebb unlock S --stack-region us-east-1"]);
+    assert_eq!(while_other_is_locked("us-east-1", locked), [all, "ebb unlock S --stack-region us-east-1"]);
     for refusal in ["PlanNotValid", "BeyondPlan", "DeployedAgain"] {
-        assert_eq!(beside_a_lock("us-east-1", json!({"result": "Refused", "refusal": refusal})), [all]);
+        assert_eq!(while_other_is_locked("us-east-1", json!({"result": "Refused", "refusal": refusal})), [all]);
     }
-    assert_eq!(beside_a_lock("us-east-1", json!({"result": "Interrupted"})), [all]);
-    assert_eq!(beside_a_lock("us-east-1", json!({"result": "LockHeld", "warningKinds": {"Locked": "by ci"}})), [all]);
+    assert_eq!(while_other_is_locked("us-east-1", json!({"result": "Interrupted"})), [all]);
+    assert_eq!(while_other_is_locked("us-east-1", json!({"result": "LockHeld", "warningKinds": {"Locked": "by ci"}})), [all]);
     let used = json!({"result": "ActiveImports", "usedBy": {"stacks": [{"stack": "Api", "region": "us-east-1"}]}});
-    assert_eq!(beside_a_lock("us-east-1", used), [all]);
+    assert_eq!(while_other_is_locked("us-east-1", used), [all]);
 }
 
 #[test]
 fn the_command_for_all_has_no_region_that_would_miss_a_locked_stack() {
     for region in ["eu-west-1", ""] {
-        let found = beside_a_lock(region, json!({"result": "LockHeld"}));
+        let found = while_other_is_locked(region, json!({"result": "LockHeld"}));
         assert_eq!(found, ["ebb destroy Api S --lock-wait 1800 --retain-resource Orders --if-exists"]);
     }
 }
@@ -80,18 +80,18 @@ fn beside_a_lock_no_other_end_has_a_teardown() {
         json!({"result": "Refused", "refusal": "TerminationProtection", "choices": choices}),
         json!({"result": "Refused", "refusal": "Paused"}),
     ] {
-        assert_eq!(beside_a_lock("us-east-1", output.clone()), [""; 0]);
+        assert_eq!(while_other_is_locked("us-east-1", output.clone()), [""; 0]);
         assert!(commands(&json!({"stack": "S"}), output)[0].starts_with("ebb destroy"));
     }
-    assert_eq!(beside_a_lock("us-east-1", json!({"result": "LockHeld", "locked": {"stack": "Api"}})), [""; 0]);
-    let kept = beside_a_lock("us-east-1", json!({"result": "Refused", "refusal": "Kept"}));
+    assert_eq!(while_other_is_locked("us-east-1", json!({"result": "LockHeld", "locked": {"stack": "Api"}})), [""; 0]);
+    let kept = while_other_is_locked("us-east-1", json!({"result": "Refused", "refusal": "Kept"}));
     assert_eq!(kept, ["ebb release S --stack-region us-east-1"]);
 }
 
 #[test]
 fn a_teardown_that_has_run_beside_a_lock_continues_alone() {
     let partial = json!({"result": "Partial", "nextInputs": [{"effect": "To continue", "input": {"stack": "S"}}]});
-    assert_eq!(beside_a_lock("us-east-1", partial), ["ebb destroy S --stack-region us-east-1"]);
+    assert_eq!(while_other_is_locked("us-east-1", partial), ["ebb destroy S --stack-region us-east-1"]);
 }
 
 #[test]

@@ -234,7 +234,7 @@ impl<'a> Ways<'a> {
     fn watch(&self) -> Option<NextCommand> {
         let name = self.cause.locked.map_or(Some(self.request.stack()), |locked| locked.teardown.as_deref())?;
         let effect = "To follow the teardown that holds it".to_owned();
-        self.ebb.app_account.is_none().then(|| NextCommand { effect, command: self.ebb.write(Verb::Watch.of(name)) })
+        self.ebb.app_account.is_none().then(|| NextCommand { effect, command: self.ebb.write(Verb::Watch.with_name(name)) })
     }
 }
 

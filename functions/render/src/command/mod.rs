@@ -60,7 +60,7 @@ impl Ebb {
     }
 
     /// The app of an execution. Its commands always name the region, because each reader has a default of their own.
-    pub fn of_execution(execution: &str, defaults: Option<&Defaults>) -> Self {
+    pub fn from_execution(execution: &str, defaults: Option<&Defaults>) -> Self {
         let Some(arn) = ExecutionArn::parse(execution) else { return Ebb { name: DEFAULT_APP.to_owned(), ..Ebb::default() } };
         let name = arn.machine.rsplit_once('-').map_or(arn.machine, |(app, _)| app);
         Ebb { home: arn.account.to_owned(), defaults: defaults.cloned(), ..Ebb::new(name, arn.region) }

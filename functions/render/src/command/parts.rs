@@ -81,7 +81,7 @@ impl Verb {
         Command { verb: self, names: Vec::new(), flags: Vec::new() }
     }
 
-    pub fn of(self, name: &str) -> Command {
+    pub fn with_name(self, name: &str) -> Command {
         self.alone().names([name])
     }
 

@@ -41,7 +41,7 @@ fn a_long_message_is_not_shortened() {
 fn a_command_names_only_what_differs_from_the_defaults_of_the_app() {
     let flags = |bucket: Option<&str>, request: Value| {
         let defaults = Defaults { bucket: bucket.map(str::to_owned), prefix: "team".into() };
-        Ebb::of_execution(EXECUTION, Some(&defaults)).place_flags(&request).join(" ")
+        Ebb::from_execution(EXECUTION, Some(&defaults)).place_flags(&request).join(" ")
     };
     assert_eq!(flags(None, json!({"bucket": "cdkd-state-123456789012", "prefix": "team"})), "");
     assert_eq!(flags(Some("own"), json!({"bucket": "own", "prefix": "cdkd"})), "--state-prefix cdkd");
@@ -49,7 +49,7 @@ fn a_command_names_only_what_differs_from_the_defaults_of_the_app() {
     let theirs = |bucket: &str| flags(Some("own"), json!({"bucket": bucket, "target": {"roleArn": ROLE}}));
     assert_eq!(theirs("cdkd-state-210987654321"), format!("--role-arn {ROLE}"));
     assert_eq!(theirs("own"), format!("--state-bucket own --role-arn {ROLE}"));
-    assert_eq!(Ebb::of_execution(EXECUTION, None).place_flags(&json!({"prefix": "cdkd"})), ["--state-prefix", "cdkd"]);
+    assert_eq!(Ebb::from_execution(EXECUTION, None).place_flags(&json!({"prefix": "cdkd"})), ["--state-prefix", "cdkd"]);
 }
 
 #[test]
@@ -57,7 +57,7 @@ fn the_shell_puts_in_the_external_id_and_nothing_else() {
     let request =
         json!({"region": "us-west-2", "prefix": "\"$EBB_EXTERNAL_ID\"", "target": {"roleArn": ROLE, "externalId": "hunter2"}});
     assert_eq!(
-        Ebb::of_execution(EXECUTION, None).about(["plan", "S"], &request),
+        Ebb::from_execution(EXECUTION, None).about(["plan", "S"], &request),
         format!(
             "ebb plan S --stack-region us-west-2 --state-prefix '\"$EBB_EXTERNAL_ID\"' --role-arn {ROLE} \
              --external-id \"$EBB_EXTERNAL_ID\" --region eu-west-1 --app-name my-ebb"
@@ -78,7 +78,7 @@ fn no_command_is_made_that_would_mean_another_stack() {
 
 #[test]
 fn only_the_terminal_leaves_out_a_flag_and_only_if_the_command_means_the_same_without_it() {
-    let for_mail = Ebb { region: None, ..Ebb::of_execution(EXECUTION, None) };
+    let for_mail = Ebb { region: None, ..Ebb::from_execution(EXECUTION, None) };
     let in_one_region = [StackRef { stack: "S".into(), region: "r".into() }].into();
     let brief = Ebb { name: "ebb".into(), in_terminal: Some(InTerminal { in_one_region }), ..for_mail.clone() };
     let (usual, at_home) = ("arn:aws:iam::210987654321:role/ebb-target", "arn:aws:iam::123456789012:role/ebb-target");

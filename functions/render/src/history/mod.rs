@@ -68,6 +68,6 @@ fn add_end_of_teardown(run: &mut HistoryRun, teardown: &TeardownDetail, output: 
         }
         _ => {}
     }
-    run.attention = run.attention.is_some().then(|| Attention::of_failure(&run.execution, &output));
+    run.attention = run.attention.is_some().then(|| Attention::after_failure(&run.execution, &output));
     run.output = run.attention.is_some().then(|| Box::new(output));
 }

@@ -24,7 +24,7 @@ fn run(machine: &str, name: &str, at: Millis, input: Value, output: Value) -> Hi
     });
     let execution = Execution { input: input.to_string(), started_at: at, running: end.is_none(), redriven: false, end };
     let mut run = HistoryRun::begun(&arn, &execution, &guardrails).unwrap();
-    if let Some(finished) = Finished::of(&arn, execution) {
+    if let Some(finished) = Finished::from_execution(&arn, execution) {
         add_end(&mut run, &finished, &notification(&finished, "ebb").unwrap().detail, at, &guardrails);
     }
     run

@@ -8,7 +8,7 @@ use ebb_model::time::words::day_and_time;
 use ebb_model::{Millis, text};
 
 use super::Announced;
-use super::mail::filled;
+use super::body::filled;
 use crate::advice::sweep::{Commands, Which};
 
 /// How many stacks an announcement names, and how many of its blocks have their lost data, their `ebb keep` (`commands`) and their

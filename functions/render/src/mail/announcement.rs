@@ -13,8 +13,8 @@ use serde_json::{Value, json};
 
 use super::MAX_SUBJECT;
 use super::announced_stacks::{self, Room};
+use super::body::filled;
 use super::kind::{MailKind, Occasion};
-use super::mail::filled;
 use crate::advice::sweep::Commands;
 use crate::command::{Ebb, Verb};
 
@@ -55,7 +55,8 @@ pub fn announce(bytes: usize, sweep: &Sweep, ebb: &Ebb, until: Millis, stacks: &
 
 fn naming(room: Room, sweep: &Sweep, ebb: &Ebb, until: Millis, stacks: &[Announced]) -> Value {
     let app = ebb.name.as_str();
-    let (when, stacks_in_words) = (day_and_time(until), [leftovers::of(&sweep.options), &count(stacks.len(), "stack")].concat());
+    let (when, stacks_in_words) =
+        (day_and_time(until), [leftovers::words_before_count(&sweep.options), &count(stacks.len(), "stack")].concat());
     let (execution, dashboard) = (links::execution(&sweep.execution), links::dashboard(&sweep.execution, app));
     let named = stacks.iter().take(room.names);
     let link = |link: &Option<String>| link.clone().unwrap_or_else(|| sweep.execution.clone());
@@ -99,7 +100,7 @@ fn naming(room: Room, sweep: &Sweep, ebb: &Ebb, until: Millis, stacks: &[Announc
         if warning.is_empty() { "To cancel the sweep" } else { "To cancel this sweep, but not the other one" },
         link(&execution)
     );
-    mail.extend(ExecutionArn::parse(&sweep.execution).map(|arn| format!("  {}\n", ebb.write(Verb::Stop.of(arn.name)))));
+    mail.extend(ExecutionArn::parse(&sweep.execution).map(|arn| format!("  {}\n", ebb.write(Verb::Stop.with_name(arn.name)))));
     let subject = format!("{app}: {stacks_in_words} will be deleted on {} (sweep {})", first_delete(stacks, until), sweep.name);
     let mut announcement = json!({
         "detailType": "Ebb Sweep Announced",

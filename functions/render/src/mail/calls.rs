@@ -7,7 +7,7 @@ use ebb_engine::sweep::summary::{StackReport, SweepOutput};
 use ebb_model::text;
 use ebb_model::text::count;
 
-use super::mail::{MAX_ENTRIES, Mail, filled};
+use super::body::{MAX_ENTRIES, Mail, filled};
 use crate::advice::sweep::Commands;
 use crate::leftovers::stuck_in_words;
 use crate::view::Places;
@@ -57,7 +57,7 @@ impl<'a> Calls<'a> {
             let mut words = text::display(&format!(
                 "{}{}{owner}: {}",
                 left.stack,
-                places.of(&left.region, &left.account),
+                places.suffix(&left.region, &left.account),
                 stuck_in_words(left)
             ));
             for next in self.commands.map(|commands| commands.for_stuck(left).shortest()).unwrap_or_default() {

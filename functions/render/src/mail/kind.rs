@@ -7,7 +7,7 @@ use ebb_model::WarningKind;
 use serde_json::{Value, json};
 
 use super::owners;
-use super::verdict::Verdict;
+use super::verdict::MailVerdict;
 
 /// Filters list these by name, so a mail of a new kind would not reach their subscribers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -27,7 +27,7 @@ pub(super) enum Occasion {
     /// The trial of `ebb doctor` has ended, and a person waits for its mail.
     Trial,
     End {
-        verdict: Verdict,
+        verdict: MailVerdict,
         /// Whether one of its warnings [is serious](is_serious), or is missing for lack of room.
         has_serious_warning: bool,
         /// Whether it reports deletes of a sweep that a schedule may have started.
@@ -41,8 +41,8 @@ impl MailKind {
             Occasion::Announcement { stacks: 0 } => MailKind::Routine,
             Occasion::Announcement { .. } => MailKind::Notice,
             Occasion::Trial
-            | Occasion::End { verdict: Verdict::NeedsAttention, .. }
-            | Occasion::End { verdict: Verdict::HasWarnings, has_serious_warning: true, .. } => MailKind::Attention,
+            | Occasion::End { verdict: MailVerdict::NeedsAttention, .. }
+            | Occasion::End { verdict: MailVerdict::HasWarnings, has_serious_warning: true, .. } => MailKind::Attention,
             Occasion::End { has_swept: true, .. } => MailKind::Swept,
             Occasion::End { .. } => MailKind::Routine,
         }

@@ -16,9 +16,9 @@ use crate::view::ResultView;
 
 mod announced_stacks;
 mod announcement;
+mod body;
 mod calls;
 mod kind;
-mod mail;
 mod owners;
 mod quiet_sweep;
 pub(crate) mod subject;
@@ -135,7 +135,7 @@ pub struct Known {
 pub fn notification_with(finished: &Finished, app: &str, known: &Known) -> Option<Notification> {
     let arn = ExecutionArn::parse(&finished.execution)?;
     let input: Value = serde_json::from_str(&finished.input).unwrap_or_default();
-    let ebb = Ebb { name: app.to_owned(), ..Ebb::of_execution(&finished.execution, known.defaults.as_ref()) };
+    let ebb = Ebb { name: app.to_owned(), ..Ebb::from_execution(&finished.execution, known.defaults.as_ref()) };
     Some(match arn.machine == format!("{app}-sweep") {
         true => sweep::notification(finished, &ebb, &input, known),
         false => teardown::notification(finished, &ebb, &input, known),

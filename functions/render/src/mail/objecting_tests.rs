@@ -56,7 +56,7 @@ fn notice(mut request: Value, stacks: usize) -> Value {
             all.push(Announced { account: account.into(), location: Some(location), earlier: None, chosen });
         }
     }
-    announce(usize::MAX, &sweep, &Ebb::of_execution(&sweep.execution, None), 1, &all)
+    announce(usize::MAX, &sweep, &Ebb::from_execution(&sweep.execution, None), 1, &all)
 }
 
 #[test]

@@ -9,9 +9,9 @@ use ebb_engine::sweep::summary::SweepOutput;
 use ebb_model::text;
 use ebb_model::text::count;
 
+use super::body::{Mail, filled};
 use super::calls::Calls;
-use super::mail::{Mail, filled};
-use super::verdict::Verdict;
+use super::verdict::MailVerdict;
 use crate::view::sweep::deleted_data;
 use crate::view::{ResultView, said};
 
@@ -22,7 +22,7 @@ pub(super) fn is_quiet(view: &ResultView) -> bool {
     !view.is_plan && view.next_step.is_none() && view.problems.iter().all(|group| group.tone != Some(Tone::Bad))
 }
 
-pub(super) fn mail(what: &str, view: &ResultView, output: &SweepOutput, calls: &Calls<'_>, verdict: Verdict) -> Mail {
+pub(super) fn mail(what: &str, view: &ResultView, output: &SweepOutput, calls: &Calls<'_>, verdict: MailVerdict) -> Mail {
     let call = calls.verdict();
     let mut mail = Mail::beginning(format!("The {what} {}. {}", deeds(view, output), call.as_deref().unwrap_or(verdict.words())));
     calls.write(&mut mail);

@@ -11,10 +11,10 @@ use ebb_model::{ExecutionArn, RunResult, WarningKind, run_id, text};
 use serde::Serialize;
 use serde_json::Value;
 
+use super::body::Mail;
 use super::calls::Calls;
 use super::kind::{MailKind, Occasion, is_serious};
-use super::mail::Mail;
-use super::verdict::Verdict;
+use super::verdict::MailVerdict;
 use super::{Detail, Known, Notification, Subject, owners, quiet_sweep, subject};
 use crate::advice::sweep::Commands;
 use crate::command::Ebb;
@@ -108,19 +108,19 @@ pub(super) fn notification(finished: &Finished, ebb: &Ebb, input: &Value, known:
         own_deletes,
     };
     let end = RunOutput { next_step, crash, ..RunOutput::new(result, message) };
-    let commands = Commands::of_input(ebb.clone(), &finished.input, &finished.execution, finished.started_at);
+    let commands = Commands::from_input(ebb.clone(), &finished.input, &finished.execution, finished.started_at);
     drop_notes(&mut output);
     let mut output = output.with_short_names();
-    let view = ResultView::of_sweep(&output, request(input), commands.as_ref(), Length::Mail);
+    let view = ResultView::from_sweep(&output, request(input), commands.as_ref(), Length::Mail);
     let detail = Detail::new(finished, &ebb.name, end, only_report, Subject::Sweep(detail), view);
     let calls = Calls::take(&mut output, commands.as_ref());
     // What stays without needing attention, such as the key of a living bucket, would be the same every night.
     if output.result.succeeds() && !output.dry_run {
         output.stacks.retain(|stack| !stack.is_unchanged || stack.has_only_ended_entries);
     }
-    let view = ResultView::of_sweep(&output, request(input), commands.as_ref(), Length::Mail);
+    let view = ResultView::from_sweep(&output, request(input), commands.as_ref(), Length::Mail);
     let has_deleted = own_deletes > 0 && !output.dry_run;
-    let verdict = if calls.is_empty() { Verdict::from_view(&view) } else { Verdict::NeedsAttention };
+    let verdict = if calls.is_empty() { MailVerdict::from_view(&view) } else { MailVerdict::NeedsAttention };
     let kind = MailKind::for_occasion(Occasion::End {
         verdict,
         has_serious_warning: has_serious_warning(&output),
@@ -160,7 +160,7 @@ fn drop_notes(output: &mut SweepOutput) {
     }
 }
 
-fn mail(what: &str, detail: &Detail, output: &SweepOutput, calls: &Calls<'_>, verdict: Verdict) -> String {
+fn mail(what: &str, detail: &Detail, output: &SweepOutput, calls: &Calls<'_>, verdict: MailVerdict) -> String {
     let more = |name: &str| output.more.get(name).copied().unwrap_or(0);
     let (unread, read): (Vec<&LocationReport>, Vec<&LocationReport>) =
         output.locations.iter().partition(|location| location.error.is_some());

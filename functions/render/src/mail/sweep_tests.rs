@@ -106,7 +106,7 @@ fn the_subject_of_a_second_notice_has_the_earlier_date() {
             earlier,
             chosen: serde_json::from_value(chosen.clone()).unwrap(),
         });
-        let notice = announce(usize::MAX, &sweep, &Ebb::of_execution(EXECUTION, None), 2 * DAY, &stacks);
+        let notice = announce(usize::MAX, &sweep, &Ebb::from_execution(EXECUTION, None), 2 * DAY, &stacks);
         assert_eq!(notice["subject"], format!("ebb: 2 stacks will be deleted on {date} (sweep old)"));
     }
 }

@@ -19,9 +19,9 @@ use ebb_model::{
 use serde::Serialize;
 use serde_json::Value;
 
+use super::body::Mail;
 use super::kind::{MailKind, Occasion, is_serious};
-use super::mail::Mail;
-use super::verdict::Verdict;
+use super::verdict::MailVerdict;
 use super::{Detail, Known, Notification, Subject, subject};
 use crate::advice::other_stacks::warning_of_other_locks;
 use crate::advice::requests::for_others;
@@ -116,7 +116,7 @@ pub(super) fn notification(finished: &Finished, ebb: &Ebb, input: &Value, known:
     let of_locks = warning_of_other_locks(&OtherStacks::named_in(&request(input).into()), &output);
     let has_serious_warning = of_locks.is_some() || has_serious_warning(&output);
     in_mail.warnings.extend(of_locks);
-    let verdict = Verdict::from_view(&in_mail);
+    let verdict = MailVerdict::from_view(&in_mail);
     let has_deleted = !view.is_plan && matches!(view.outcome, Outcome::Deleted | Outcome::LeftoversDeleted);
     // The mail of a sweep tells of its deletes, unless the sweep was stopped or has crashed.
     let has_swept = has_deleted && !known.is_in_mail_of_sweep && may_be_in_scheduled_sweep(finished, request(input));
@@ -164,7 +164,7 @@ fn repeatable(finished: &Finished, ebb: &Ebb, input: &Value, output: &RunOutput)
     }
 }
 
-fn mail(what: &str, detail: &Detail, left: &Tally, known: &Known, verdict: Verdict) -> String {
+fn mail(what: &str, detail: &Detail, left: &Tally, known: &Known, verdict: MailVerdict) -> String {
     let mut mail = Mail::new(what, detail, verdict);
     if let Subject::Teardown(teardown) = &detail.subject {
         mail.gap();

@@ -216,7 +216,7 @@ fn a_dry_run_that_was_stopped_changed_nothing() {
     }
 }
 
-fn of_sweep(output: &Value) -> Notification {
+fn sweep_notification(output: &Value) -> Notification {
     let succeeds = RunResult::from_name(output["result"].as_str().unwrap()).unwrap().succeeds();
     let text = Some(output.to_string());
     notify(&match succeeds {
@@ -237,7 +237,7 @@ fn a_mail_about_a_sweep_begins_with_the_problems() {
             {"stack": "Web", "region": "us-east-1", "account": "123456789012", "result": "LockHeld", "message": "held by jo", "url": "https://web"},
             {"stack": "Late", "region": "us-east-1", "account": "123456789012", "result": "NotStarted", "message": "start it again"},
             {"stack": "Job", "region": "us-east-1", "account": "123456789012", "result": "Deleted"}]});
-    let notification = of_sweep(&output);
+    let notification = sweep_notification(&output);
     assert_eq!(
         (notification.detail_type, notification.subject.as_str()),
         ("Ebb Sweep Ended", "ebb: sweep old: 2 of 3 stacks are left")
@@ -276,7 +276,7 @@ fn a_mail_counts_what_it_leaves_out_of_a_long_sweep() {
     locations.push(json!({"account": "1", "report": {"html": "s3://b/r"}, "selection": "s3://b/s"}));
     let output = json!({"result": "Partial", "message": "m", "counts": {"deleted": 9, "failed": 30, "blocked": 1, "waiting": 1}, "unreadable": 22,
         "locations": locations, "stacks": stacks, "more": {"locations": 4, "stacks": 13}});
-    let text = of_sweep(&output).text;
+    let text = sweep_notification(&output).text;
     let after = |heading: &str| {
         let rest = text.split_once(&format!("\n{heading}:\n")).unwrap().1;
         rest.lines().find(|line| line.starts_with("  and ") || !line.starts_with("  ")).unwrap()
@@ -295,11 +295,11 @@ fn a_dry_run_and_a_refused_sweep_have_lists_of_their_own() {
             {"stack": "G", "region": "r", "result": "DryRun", "message": "1 guarded", "plan": {"resources": 1, "waves": 1, "seconds": 1, "guarded": 1, "outlook": "Refused"}},
             {"stack": "L", "region": "r", "result": "DryRun", "message": "1 left", "plan": {"resources": 1, "waves": 1, "seconds": 1, "guarded": 0, "left": 1}},
             {"stack": "B", "region": "r", "result": "DryRun"}]});
-    let text = of_sweep(&dry_run).text;
+    let text = sweep_notification(&dry_run).text;
     let lists = "\nStacks:\n  A in r: would be refused\n  G in r: would be refused\n  L in r: would be deleted in part\n  B in r: would be deleted\n";
     assert!(text.contains(lists) && text.lines().nth(2) == Some("What to do: Confirm it."), "{text}");
     let refused = json!({"result": "Refused", "message": "MaxStacks: 9 stacks", "nextStep": "t", "selections": ["s3://b/s"], "more": {"selections": 80}});
-    let text = of_sweep(&refused).text;
+    let text = sweep_notification(&refused).text;
     assert!(text.contains("\nChosen stacks:\n  s3://b/s\n  and 80 more\n"), "{text}");
 }
 
@@ -446,7 +446,7 @@ fn night_with_a_keep(warning: &str) -> Value {
 
 #[test]
 fn a_night_without_a_problem_has_a_short_mail_without_commands_or_notes() {
-    let sent = of_sweep(&night_with_a_keep("RetainedNames"));
+    let sent = sweep_notification(&night_with_a_keep("RetainedNames"));
     let expected = [
         "The sweep old deleted 3 stacks, and 3 are kept. You have nothing to do.",
         "",
@@ -466,11 +466,11 @@ fn a_night_without_a_problem_has_a_short_mail_without_commands_or_notes() {
 
 #[test]
 fn another_warning_or_a_stack_that_something_else_blocks_is_in_the_first_line() {
-    let warned = of_sweep(&night_with_a_keep("LostData")).text;
+    let warned = sweep_notification(&night_with_a_keep("LostData")).text;
     assert!(warned.contains("kept. Nothing has failed, but read the warnings below.\n\nWarnings:\n  Beware.\n"), "{warned}");
     let mut night = night_with_a_keep("RetainedNames");
     night["stacks"][2]["staysWith"] = Value::Null;
-    let blocked = of_sweep(&night).text;
+    let blocked = sweep_notification(&night).text;
     assert!(blocked.starts_with("sweep old: Deleted 3 of 6 stacks. This needs attention.\n"), "{blocked}");
 }
 
@@ -496,7 +496,7 @@ fn an_event_keeps_the_words_that_its_mail_shortens() {
 
     let message = "3 stacks: 1 deleted, 2 failed";
     let parts = json!({"subject": "3 stacks", "results": "1 deleted, 2 failed", "notes": []});
-    let sent = of_sweep(
+    let sent = sweep_notification(
         &json!({"result": "Partial", "message": message, "messageParts": parts, "counts": {"chosen": 3, "deleted": 1, "failed": 2}}),
     );
     assert!(sent.text.contains("\n1 deleted, 2 failed."), "{}", sent.text);
@@ -511,6 +511,6 @@ pub(super) fn announcement(sweep: &Sweep, app: &str, until: Millis, stacks: &[(S
 /// The same in at most `bytes` of JSON.
 fn announcement_within(bytes: usize, sweep: &Sweep, app: &str, until: Millis, stacks: &[(String, Chosen)]) -> Value {
     let announced = |(account, chosen): (String, Chosen)| Announced { account, location: None, earlier: None, chosen };
-    let ebb = Ebb { name: app.to_owned(), ..Ebb::of_execution(&sweep.execution, None) };
+    let ebb = Ebb { name: app.to_owned(), ..Ebb::from_execution(&sweep.execution, None) };
     announce(bytes, sweep, &ebb, until, &Vec::from_iter(stacks.iter().cloned().map(announced)))
 }

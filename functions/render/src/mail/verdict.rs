@@ -5,33 +5,33 @@ use ebb_api::tone::Tone;
 use crate::view::ResultView;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Verdict {
+pub(super) enum MailVerdict {
     NeedsAttention,
     HasWarnings,
     NothingToDo,
 }
 
-impl Verdict {
-    pub(super) fn from_view(view: &ResultView) -> Verdict {
+impl MailVerdict {
+    pub(super) fn from_view(view: &ResultView) -> MailVerdict {
         let has_failed = view.outcome.tone() == Tone::Bad || view.problems.iter().any(|group| group.tone == Some(Tone::Bad));
         let can_continue = view.outcome.tone() != Tone::Good && !view.commands.is_empty();
         let has_unsaved = view.saving.iter().any(|group| group.tone != Some(Tone::Good));
         // Even a plan without a problem has a next step, which is to start the run.
         let has_step = view.next_step.is_some() && !view.is_plan;
         if has_failed || has_unsaved || can_continue || has_step {
-            Verdict::NeedsAttention
+            MailVerdict::NeedsAttention
         } else if view.warnings.is_empty() {
-            Verdict::NothingToDo
+            MailVerdict::NothingToDo
         } else {
-            Verdict::HasWarnings
+            MailVerdict::HasWarnings
         }
     }
 
     pub(super) fn words(self) -> &'static str {
         match self {
-            Verdict::NeedsAttention => "This needs attention.",
-            Verdict::HasWarnings => "Nothing has failed, but read the warnings below.",
-            Verdict::NothingToDo => "You have nothing to do.",
+            MailVerdict::NeedsAttention => "This needs attention.",
+            MailVerdict::HasWarnings => "Nothing has failed, but read the warnings below.",
+            MailVerdict::NothingToDo => "You have nothing to do.",
         }
     }
 }

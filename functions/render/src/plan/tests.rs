@@ -1,5 +1,5 @@
 use ebb_engine::graph::testing::graph;
-use ebb_engine::plan::{EffectGroup, EffectKind, of_graph, shorten};
+use ebb_engine::plan::{EffectGroup, EffectKind, effects_in_graph, shorten};
 use ebb_model::Run;
 use serde_json::json;
 
@@ -8,7 +8,7 @@ use super::page;
 fn tables(count: usize) -> Vec<EffectGroup> {
     let tables = (0..count).map(|n| json!([format!("Table{n:04}"), "AWS::DynamoDB::Table"]));
     let rows = tables.chain([json!(["Token", "AWS::SecretsManager::Secret"])]).collect();
-    of_graph(&Run { stack: "S".into(), ..Run::default() }, &graph(rows))
+    effects_in_graph(&Run { stack: "S".into(), ..Run::default() }, &graph(rows))
 }
 
 #[test]
@@ -40,7 +40,7 @@ fn a_read_replica_is_promised_no_snapshot() {
     ]);
     let mut nodes = ebb_engine::graph::testing::rows(rows);
     nodes.iter_mut().for_each(|node| node.set_policy("Snapshot"));
-    let groups = of_graph(&Run { stack: "S".into(), ..Run::default() }, &ebb_engine::Graph::build(nodes).unwrap());
+    let groups = effects_in_graph(&Run { stack: "S".into(), ..Run::default() }, &ebb_engine::Graph::build(nodes).unwrap());
     let [snapshots] = &groups[..] else { panic!("{groups:?}") };
     assert_eq!((snapshots.kind, snapshots.count, snapshots.resources[0].id.as_str()), (EffectKind::FinalSnapshot, 1, "S/Db"));
 }

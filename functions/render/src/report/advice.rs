@@ -34,7 +34,7 @@ pub(crate) struct Advice {
 }
 
 impl Advice {
-    pub(crate) fn of(record: &RunRecord, result: RunResult) -> Self {
+    pub(crate) fn from_record(record: &RunRecord, result: RunResult) -> Self {
         let (same, obstacles) = (NextRequest::after(record, result), obstacles(record));
         let is_guarded = !record.would_begin();
         let run_error = error_of(record, result);
@@ -50,10 +50,10 @@ impl Advice {
                 choices: Vec::from_iter(retaining_owned(record, &same, &obstacles)),
                 ..Advice::new(next_step, [])
             },
-            RunResult::DryRun | RunResult::Refused if is_guarded => Advice::of_guards(record, &same, &obstacles),
-            RunResult::DryRun => Advice::of_plan(record, &same, &obstacles),
-            RunResult::Partial => Advice::of_partial(record, &same, &obstacles),
-            RunResult::Deleted | RunResult::Empty | RunResult::NothingToDo => return Advice::of_strays(record),
+            RunResult::DryRun | RunResult::Refused if is_guarded => Advice::for_guards(record, &same, &obstacles),
+            RunResult::DryRun => Advice::for_plan(record, &same, &obstacles),
+            RunResult::Partial => Advice::for_partial(record, &same, &obstacles),
+            RunResult::Deleted | RunResult::Empty | RunResult::NothingToDo => return Advice::for_strays(record),
             RunResult::LeftoversDeleted => return Advice::default(),
             _ if result.is_refusal() => {
                 Advice { rest_of_first: run_error.and_then(RunError::rest_of_step), ..Advice::new(next_step, []) }
@@ -91,7 +91,7 @@ impl Advice {
     }
 
     /// The stack is deleted. Each nested stack that it did not list needs a teardown of its own, the deepest first.
-    fn of_strays(record: &RunRecord) -> Self {
+    fn for_strays(record: &RunRecord) -> Self {
         let strays = &record.remains.stray_stacks;
         if strays.is_empty() {
             return Advice::default();
@@ -100,13 +100,13 @@ impl Advice {
         let inputs = strays.iter().rev().take(offered).map(|stack| {
             let (retain_resources, options) = (Vec::new(), Options { allow_nested_child: true, ..Options::default() });
             let run = Run { stack: stack.clone(), options, retain_resources, plan: None, ..record.run.clone() };
-            NextRequest::of(&run).input(&format!("To delete the nested stack {}", text::brief(stack, 255)))
+            NextRequest::from_run(&run).input(&format!("To delete the nested stack {}", text::brief(stack, 255)))
         });
         Advice::new("decide what happens to the nested stacks that no parent listed: they stay, with their resources", inputs)
     }
 
     /// The preflight checks refuse the teardown.
-    fn of_guards(record: &RunRecord, same: &NextRequest<'_>, obstacles: &[Obstacle<'_>]) -> Self {
+    fn for_guards(record: &RunRecord, same: &NextRequest<'_>, obstacles: &[Obstacle<'_>]) -> Self {
         let inputs = [
             same.with([RequestOption::SkipGuarded.field()]).input(&format!(
                 "To leave {} in {} and delete the rest",
@@ -123,7 +123,7 @@ impl Advice {
     }
 
     /// A dry run that nothing would refuse.
-    fn of_plan(record: &RunRecord, same: &NextRequest<'_>, obstacles: &[Obstacle<'_>]) -> Self {
+    fn for_plan(record: &RunRecord, same: &NextRequest<'_>, obstacles: &[Obstacle<'_>]) -> Self {
         // With `skipGuarded`, only a real run finds out what the guarded resources need.
         let left = || obstacles.iter().filter(|obstacle| obstacle.row.status.is_settled());
         let without_them =
@@ -140,7 +140,7 @@ impl Advice {
         }
     }
 
-    fn of_partial(record: &RunRecord, same: &NextRequest<'_>, obstacles: &[Obstacle<'_>]) -> Self {
+    fn for_partial(record: &RunRecord, same: &NextRequest<'_>, obstacles: &[Obstacle<'_>]) -> Self {
         // If the list has no room for all, a guarded resource that is not in it goes on holding what it needs.
         let retain = retaining(record, same, needed_by_guarded(record).chain(ids(obstacles)));
         let delete = deleting(record, same, obstacles);
@@ -335,7 +335,7 @@ mod tests {
 
     #[test]
     fn a_dry_run_offers_valid_inputs_that_keep_or_delete_guarded_resources() {
-        let advice = Advice::of(&dry(), RunResult::DryRun);
+        let advice = Advice::from_record(&dry(), RunResult::DryRun);
         let requests: Vec<ebb_model::Request> =
             advice.inputs.iter().map(|next| ebb_model::Request::parse(&next.input.to_string()).unwrap()).collect();
         assert_eq!(advice.inputs[0].effect, "To leave it in the stack and delete the rest");
@@ -350,7 +350,7 @@ mod tests {
         let mut record = dry();
         let found = Preflight::Refuses { reason: Code::SnapshotQuota, message: "the quota is used up".into() };
         record.resources.get_mut("S/Table").unwrap().preflight_result = Some(found);
-        for next in Advice::of(&record, RunResult::DryRun).inputs {
+        for next in Advice::from_record(&record, RunResult::DryRun).inputs {
             assert_eq!(next.effect.contains("gets a final snapshot"), next.input["skipFinalSnapshot"] == true, "{next:?}");
         }
     }
@@ -360,10 +360,13 @@ mod tests {
         let mut record = dry();
         let found = Preflight::Refuses { reason: Code::NoProvider, message: "nothing deletes it".into() };
         record.resources.get_mut("S/Table").unwrap().preflight_result = Some(found);
-        let [skipping, retaining] = &Advice::of(&record, RunResult::DryRun).inputs[..] else { panic!("two inputs") };
+        let [skipping, retaining] = &Advice::from_record(&record, RunResult::DryRun).inputs[..] else { panic!("two inputs") };
         assert_eq!((&skipping.input["skipGuarded"], &retaining.input["retainResources"]), (&json!(true), &json!(["Table"])));
         record.run.options.skip_guarded = true;
-        assert_eq!(Advice::of(&record, RunResult::DryRun).inputs[0].effect, "To delete the rest, and leave it in the stack");
+        assert_eq!(
+            Advice::from_record(&record, RunResult::DryRun).inputs[0].effect,
+            "To delete the rest, and leave it in the stack"
+        );
     }
 
     #[test]
@@ -372,10 +375,10 @@ mod tests {
         record.run.options.delete_data = true;
         record.run.target =
             Some(ebb_model::Target { role_arn: "arn:aws:iam::210987654321:role/t".into(), external_id: Some("hunter2".into()) });
-        let advice = Advice::of(&record, RunResult::Partial);
+        let advice = Advice::from_record(&record, RunResult::Partial);
         assert_eq!((&advice.inputs[0].input["deleteData"], &advice.inputs[0].input["confirm"]), (&json!(true), &json!("S")));
         assert!(!format!("{advice:?}").contains("hunter2"));
-        assert_eq!(Advice::of(&ebb_testing::records::record(), RunResult::Deleted), Advice::default());
+        assert_eq!(Advice::from_record(&ebb_testing::records::record(), RunResult::Deleted), Advice::default());
     }
 
     /// Only the state would remember them, so no input may leave them out to make room.
@@ -384,7 +387,11 @@ mod tests {
         let mut record = partial();
         record.run.retain_resources = (0..ebb_model::request::MAX_IDS).map(|n| format!("Kept{n}")).collect();
         let first_ids = |record: &RunRecord| -> Vec<_> {
-            Advice::of(record, RunResult::Partial).inputs.iter().map(|next| next.input["retainResources"][0].clone()).collect()
+            Advice::from_record(record, RunResult::Partial)
+                .inputs
+                .iter()
+                .map(|next| next.input["retainResources"][0].clone())
+                .collect()
         };
         assert_eq!(first_ids(&record), ["Kept0", "Group"]);
         record.warn(ebb_model::Caution::StateNotWritten, "denied");
@@ -395,7 +402,7 @@ mod tests {
     fn a_name_that_is_not_plain_text_is_never_in_an_input() {
         let mut record = record();
         record.run.prefix = "c\u{202e}dkd".into();
-        assert_eq!(Advice::of(&record, RunResult::DryRun).inputs, []);
+        assert_eq!(Advice::from_record(&record, RunResult::DryRun).inputs, []);
     }
 
     #[test]
@@ -403,7 +410,7 @@ mod tests {
         for (resource_type, is_offered) in [("Custom::CDKBucketDeployment", true), ("Custom::S3AutoDeleteObjects", false)] {
             let (mut record, row) = (record(), ebb_testing::records::resource(resource_type, Status::Failed));
             record.resources.insert("S/Site".into(), ResourceRecord { reason: Some(Code::NotChecked.into()), ..row });
-            let advice = Advice::of(&record, RunResult::Partial);
+            let advice = Advice::from_record(&record, RunResult::Partial);
             assert_eq!(advice.choices.iter().any(|choice| choice.set["confirmResources"] == json!(["Site"])), is_offered);
             assert_eq!(advice.inputs[0].effect == "To continue", !is_offered);
             assert_eq!(advice.inputs.iter().any(|next| next.effect.starts_with("To continue")), !is_offered);

@@ -25,7 +25,7 @@ pub struct Leftover {
     pub command: Option<String>,
 }
 
-pub(super) fn of(record: &RunRecord, run_result: RunResult) -> Vec<Leftover> {
+pub(super) fn still_in_aws(record: &RunRecord, run_result: RunResult) -> Vec<Leftover> {
     if record.run.dry_run {
         return Vec::new();
     }
@@ -113,7 +113,7 @@ fn is_retained_by_policy(record: &RunRecord, row: &ResourceRecord) -> bool {
 /// Log groups, backups, and what no state recorded.
 fn made_by_aws(record: &RunRecord) -> Vec<Leftover> {
     let is_deleted = |name: &str| record.traces.log_groups.get(name).is_some_and(|group| group.is_deleted(record, name));
-    let listed = Update::of(record).left.into_iter().filter_map(|entry| {
+    let listed = Update::from_record(record).left.into_iter().filter_map(|entry| {
         let (kind, what) = match entry.kind {
             // The list has it because it may come back, but the run has not left it.
             Kind::LogGroup if is_deleted(&entry.physical_id) => return None,

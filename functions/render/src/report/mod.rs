@@ -116,7 +116,7 @@ pub struct StateReport {
 
 impl Report {
     /// The report of a run. Its texts are safe to display.
-    pub fn of(record: &RunRecord, forecast: Option<&Forecast>) -> Report {
+    pub fn from_record(record: &RunRecord, forecast: Option<&Forecast>) -> Report {
         Report::with_defaults(record, forecast, None)
     }
 
@@ -124,13 +124,13 @@ impl Report {
         let (result, ended_at, message) = end_of(record);
         let run = &record.run;
         let output = whole_output(record, forecast, text::MAX_TEXT);
-        let ebb = Ebb::of_execution(&run.execution, defaults);
+        let ebb = Ebb::from_execution(&run.execution, defaults);
         let mut end = TeardownEnd::new(&output, &request_of(run), &run.execution, &ebb);
         end.situation.others = OtherStacks::recorded_in(run);
         let advice = advise(&end.situation);
         let view = end.whole_view();
         // The output has joined these into one step.
-        let mut next_steps = Advice::of(record, result).steps;
+        let mut next_steps = Advice::from_record(record, result).steps;
         if !next_steps.is_empty() {
             next_steps.extend(advice.caveat.map(str::to_owned));
         }
@@ -168,7 +168,7 @@ impl Report {
             waves: record.wave,
             segments: record.segment,
             effects: output.effects,
-            leftovers: leftovers::of(record, result),
+            leftovers: leftovers::still_in_aws(record, result),
             warnings: output.warnings,
             states: record.stacks.iter().map(|(s, l)| StateReport { stack: text::display(s), removed: l.removed }).collect(),
             plan: forecast.cloned(),

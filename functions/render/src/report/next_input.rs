@@ -23,10 +23,10 @@ pub(super) struct NextRequest<'a> {
 impl<'a> NextRequest<'a> {
     pub(super) fn after(record: &'a RunRecord, result: RunResult) -> Self {
         let is_written = !record.warning_kinds.contains_key(&WarningKind::StateNotWritten);
-        NextRequest { is_recorded: result == RunResult::Partial && is_written, ..NextRequest::of(&record.run) }
+        NextRequest { is_recorded: result == RunResult::Partial && is_written, ..NextRequest::from_run(&record.run) }
     }
 
-    pub(super) fn of(run: &'a Run) -> Self {
+    pub(super) fn from_run(run: &'a Run) -> Self {
         let retain = run.retain_resources.iter().map(String::as_str).collect();
         NextRequest { run, is_recorded: false, options: Vec::new(), retain, is_cut: false }
     }

@@ -26,7 +26,7 @@ const MAX_REASON: usize = 300;
 /// The most bytes for the names of a stack and its nested stacks.
 const MAX_STACK_NAMES: usize = 8 * 1024;
 
-pub fn of_record(record: &RunRecord, report: ReportFiles, forecast: Option<&Forecast>) -> FinishAnswer {
+pub fn finish_answer(record: &RunRecord, report: ReportFiles, forecast: Option<&Forecast>) -> FinishAnswer {
     let mut output = RunOutput { report: Some(report), ..whole_output(record, forecast, MAX_REASON) };
     plan::shorten(&mut output.effects, if output.plan.is_some() { MAX_PLANNED_EFFECTS } else { MAX_EFFECTS });
     limit("left", &mut output.left, MAX_LEFT, &mut output.more);
@@ -56,7 +56,7 @@ fn short_names(record: &RunRecord) -> ShortNames {
 pub(crate) fn whole_output(record: &RunRecord, forecast: Option<&Forecast>, longest_warning: usize) -> RunOutput {
     let (result, _, message) = end_of(record);
     let is_dry_run = result == RunResult::DryRun;
-    let advice = Advice::of(record, result);
+    let advice = Advice::from_record(record, result);
     let mut output = output(&record.run);
     if let Some(run_error) = error_of(record, result) {
         output = output.with_error(run_error.clone());
@@ -83,7 +83,7 @@ pub(crate) fn whole_output(record: &RunRecord, forecast: Option<&Forecast>, long
         warnings: warnings.texts,
         kinds_of_warnings: warnings.kinds.into_iter().take(MAX_WARNINGS).collect(),
         plan: is_dry_run.then(|| plan(record, forecast)),
-        effects: plan::of(record),
+        effects: plan::effects_in_record(record),
         has_only_ended_entries: result == RunResult::LeftoversDeleted && record.counts().had_nothing_to_delete(&still_in_aws),
         still_in_aws,
         deleted_data: ebb_engine::sweep::deleted_data(record, &short_names),
@@ -234,7 +234,7 @@ mod tests {
     fn a_failed_run_says_what_happened_and_what_to_do() {
         let mut record = record();
         record.resources.insert("S/A".into(), resource("AWS::SQS::Queue", Status::Failed));
-        let answer = of_record(&ended(record, RunResult::Partial, Some("1 failed")), written(), None);
+        let answer = finish_answer(&ended(record, RunResult::Partial, Some("1 failed")), written(), None);
         assert_eq!((answer.next, answer.fail.error.as_deref()), (FinishNext::Fail, Some("Partial")));
         let input = json!({"stack": "S", "region": "us-west-2", "confirm": "S", "bucket": "state", "prefix": "cdkd"});
         let mut retaining = input.clone();
@@ -257,7 +257,7 @@ mod tests {
 
     #[test]
     fn a_complete_teardown_has_no_error_and_says_what_was_deleted() {
-        let answer = of_record(&ended(record(), RunResult::Deleted, Some("4 resources deleted")), written(), None);
+        let answer = finish_answer(&ended(record(), RunResult::Deleted, Some("4 resources deleted")), written(), None);
         assert_eq!((answer.next, answer.fail.error, answer.fail.cause), (FinishNext::Succeed, None, None));
         assert_eq!(answer.output["message"], "4 resources deleted");
         assert_eq!(answer.output["exitCode"], 0);
@@ -270,7 +270,7 @@ mod tests {
             let mut record = record();
             record.run.dry_run = result == RunResult::DryRun;
             record.warnings = (0..warnings).map(|n| format!("{n} {}", "x".repeat(900))).collect();
-            of_record(&ended(record, result, None), written(), None)
+            finish_answer(&ended(record, result, None), written(), None)
         };
         for result in [RunResult::Deleted, RunResult::Partial, RunResult::DryRun] {
             let few = warned(10, result);
@@ -289,7 +289,7 @@ mod tests {
         let mut record = record();
         record.warnings = (0..12).map(|n| format!("routine {n}")).collect();
         record.warn(ebb_model::Caution::LeftExposed, "its protection stays off");
-        let output = of_record(&ended(record, RunResult::Partial, None), written(), None).output;
+        let output = finish_answer(&ended(record, RunResult::Partial, None), written(), None).output;
         assert_eq!([&output["warnings"][0], &output["kindsOfWarnings"][0]], ["its protection stays off", "LostData"]);
         assert_eq!([&output["warnings"][9], &output["kindsOfWarnings"][9]], ["routine 8", "General"]);
     }
@@ -306,7 +306,7 @@ mod tests {
         }
         record.resources.insert("S/Kept".into(), resource("AWS::SQS::Queue", Status::Retained));
         let forecast = Forecast { levels: vec![vec!["S/Kept".into()]; 7], longest_path_seconds: 90 };
-        let answer = of_record(&ended(record, RunResult::DryRun, None), written(), Some(&forecast));
+        let answer = finish_answer(&ended(record, RunResult::DryRun, None), written(), Some(&forecast));
         let plan = &answer.output["plan"];
         assert!(plan.to_string().len() <= MAX_PLAN);
         assert_eq!((&plan["resources"], &plan["waves"], &plan["longestPathSeconds"]), (&json!(1001), &json!(7), &json!(90)));

@@ -61,7 +61,7 @@ pub(super) fn page(report: &Report) -> String {
 }
 
 /// How much is deleted, and how much of the rest only waits.
-fn left(report: &Report, problems: &[Problem<'_>]) -> String {
+fn left(report: &Report, problems: &[LeftForOneReason<'_>]) -> String {
     let causes: usize = problems.iter().map(|problem| problem.resources.len()).sum();
     let waiting: usize = problems.iter().map(|problem| problem.waiting.len()).sum();
     let (deleted, all) = (report.counts.deleted, count(report.resources.len(), "resource"));
@@ -74,7 +74,7 @@ fn left(report: &Report, problems: &[Problem<'_>]) -> String {
 }
 
 /// Resources that are left for the same reason, and those that only wait for them.
-struct Problem<'a> {
+struct LeftForOneReason<'a> {
     resources: Vec<&'a ResourceReport>,
     waiting: Vec<&'a ResourceReport>,
 }
@@ -88,7 +88,7 @@ fn is_untouched(row: &ResourceReport, report: &Report) -> bool {
     !is_problem(row, report) && (row.is_left() || row.outcome.is_none() && report.view.outcome == Outcome::Refused)
 }
 
-fn problems(report: &Report) -> Vec<Problem<'_>> {
+fn problems(report: &Report) -> Vec<LeftForOneReason<'_>> {
     let left: BTreeMap<&str, &ResourceReport> =
         report.resources.iter().filter(|row| is_problem(row, report)).map(|row| (row.id.as_str(), row)).collect();
     // A blocked resource and a nested stack are left because of another resource.
@@ -96,14 +96,14 @@ fn problems(report: &Report) -> Vec<Problem<'_>> {
         let follows = row.outcome == Some(Status::Blocked) || row.resource_type == "AWS::CloudFormation::Stack";
         row.waited_for.as_deref().filter(|by| follows && *by != row.id).and_then(|by| left.get(by).copied())
     };
-    let mut problems: Vec<Problem<'_>> = Vec::new();
+    let mut problems: Vec<LeftForOneReason<'_>> = Vec::new();
     let mut by_reason: BTreeMap<_, usize> = BTreeMap::new();
     let mut by_id: BTreeMap<&str, usize> = BTreeMap::new();
     let (waiting, causes): (Vec<&ResourceReport>, Vec<&ResourceReport>) =
         report.resources.iter().filter(|row| is_problem(row, report)).partition(|row| cause(row).is_some());
     for row in causes {
         let n = *by_reason.entry((row.outcome, &row.code, &row.reason)).or_insert_with(|| {
-            problems.push(Problem { resources: Vec::new(), waiting: Vec::new() });
+            problems.push(LeftForOneReason { resources: Vec::new(), waiting: Vec::new() });
             problems.len() - 1
         });
         problems[n].resources.push(row);
@@ -114,13 +114,13 @@ fn problems(report: &Report) -> Vec<Problem<'_>> {
         let by = successors(Some(row), |row| cause(row)).take(MAX_DEPTH).last();
         match by.and_then(|by| by_id.get(by.id.as_str())) {
             Some(n) => problems[*n].waiting.push(row),
-            None => problems.push(Problem { resources: vec![row], waiting: Vec::new() }),
+            None => problems.push(LeftForOneReason { resources: vec![row], waiting: Vec::new() }),
         }
     }
     problems
 }
 
-fn card(problem: &Problem<'_>, stack: &str, tone: Tone) -> Markup {
+fn card(problem: &LeftForOneReason<'_>, stack: &str, tone: Tone) -> Markup {
     let first = problem.resources[0];
     html! {
         div.card.(tone.class()) {

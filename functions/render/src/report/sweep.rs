@@ -20,9 +20,9 @@ pub fn sweep_page(report: &SweepReport) -> String {
 
 /// The same page, whose commands do not name the installation's defaults.
 pub fn sweep_page_with(report: &SweepReport, defaults: Option<&Defaults>) -> String {
-    let commands = Commands::new(Ebb::of_execution(&report.execution, defaults), &report.sweep);
+    let commands = Commands::new(Ebb::from_execution(&report.execution, defaults), &report.sweep);
     let request = json!({"name": report.name, RequestOption::OnlyLeftovers.field(): report.sweep.is_of_leftovers()});
-    let view = ResultView::of_sweep(&report.as_output(), &request, Some(&commands), Length::Whole);
+    let view = ResultView::from_sweep(&report.as_output(), &request, Some(&commands), Length::Whole);
     let name = format!("Sweep {}", view.name);
     let details = format!("account {} · started {} UTC", report.account, day_and_time(report.sweep.timestamp));
     let others: Vec<_> = report.excluded.iter().filter(|stack| !stack.is_notable()).collect();

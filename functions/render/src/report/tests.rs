@@ -18,23 +18,23 @@ fn lines(report: &Report) -> String {
 
 #[test]
 fn the_json_of_a_partial_run() {
-    let report = Report::of(&partial(), None);
+    let report = Report::from_record(&partial(), None);
     insta::assert_json_snapshot!(serde_json::from_slice::<Value>(&report.json()).unwrap());
 }
 
 #[test]
 fn the_json_of_a_dry_run() {
-    insta::assert_json_snapshot!(Report::of(&dry(), Some(&forecast())));
+    insta::assert_json_snapshot!(Report::from_record(&dry(), Some(&forecast())));
 }
 
 #[test]
 fn the_page_of_a_partial_run() {
-    insta::assert_snapshot!(lines(&Report::of(&partial(), None)));
+    insta::assert_snapshot!(lines(&Report::from_record(&partial(), None)));
 }
 
 #[test]
 fn the_page_of_a_dry_run() {
-    insta::assert_snapshot!(lines(&Report::of(&dry(), Some(&forecast()))));
+    insta::assert_snapshot!(lines(&Report::from_record(&dry(), Some(&forecast()))));
 }
 
 /// A run that deleted everything has nothing to do next.
@@ -45,7 +45,7 @@ fn the_page_of_a_clean_run() {
     record.orphans.clear();
     let ended = record.ended.as_mut().unwrap();
     (ended.result, ended.message) = (RunResult::Deleted, Some("3 resources deleted".into()));
-    insta::assert_snapshot!(lines(&Report::of(&record, None)));
+    insta::assert_snapshot!(lines(&Report::from_record(&record, None)));
 }
 
 /// Everything read from S3 or AWS is text, never markup; nothing is loaded and nothing runs.
@@ -72,13 +72,13 @@ fn hostile_text_stays_text() {
     if let Some(ended) = &mut record.ended {
         ended.message = Some(hostile.into());
     }
-    let page = Report::of(&record, None).page();
+    let page = Report::from_record(&record, None).page();
     for needle in ["<script", "<img", "\u{202e}", "\u{1b}", "cancel-key-deletion"] {
         assert!(!page.contains(needle), "{needle}");
     }
     assert!(page.contains("&lt;script&gt;alert(1)"));
     for needle in ["<script", "src=", "url(", "@import", "<form", "http://"] {
-        assert!(!Report::of(&partial(), None).page().contains(needle), "{needle}");
+        assert!(!Report::from_record(&partial(), None).page().contains(needle), "{needle}");
     }
 }
 
@@ -92,7 +92,7 @@ fn the_report_says_which_final_snapshot_needs_a_key() {
         ..resource("AWS::KMS::Key", Status::Retained)
     };
     record.resources.insert("S/Key".into(), key);
-    let what = &Report::of(&record, None).leftovers[0].what;
+    let what = &Report::from_record(&record, None).leftovers[0].what;
     assert!(what.starts_with("it encrypts the final snapshot of S/Db; "), "{what}");
 }
 
@@ -102,7 +102,7 @@ fn the_report_lists_the_keys_that_are_pending_deletion() {
     for name in ["AWS::KMS::Key", "AWS::KMS::ReplicaKey"] {
         let mut record = record();
         record.resources.insert("S/Key".into(), resource(name, Status::Deleted));
-        assert_eq!(Report::of(&record, None).leftovers[0].kind, "pendingDeletion", "{name}");
+        assert_eq!(Report::from_record(&record, None).leftovers[0].kind, "pendingDeletion", "{name}");
     }
 }
 
@@ -111,7 +111,7 @@ fn the_report_lists_the_keys_that_are_pending_deletion() {
 fn no_callback_context_is_in_a_report() {
     let record = partial();
     assert!(serde_json::to_string(&record).unwrap().contains(SECRET), "the record has it");
-    let report = Report::of(&record, None);
+    let report = Report::from_record(&record, None);
     assert!(!report.page().contains(SECRET) && !String::from_utf8(report.json()).unwrap().contains(SECRET));
 }
 
@@ -132,7 +132,7 @@ fn resources_that_are_left_for_one_reason_are_one_problem() {
         let blocked = ResourceRecord { waited_for: Some("S/Role".into()), ..resource("AWS::IAM::Policy", Status::Blocked) };
         record.resources.insert(id.into(), blocked);
     }
-    let page = Report::of(&record, None).page();
+    let page = Report::from_record(&record, None).page();
     assert_eq!(page.matches("class=\"card").count(), 2);
     assert!(page.contains("<h3>20 resources</h3>") && page.contains("and 8 more"));
     assert!(page.contains("2 resources wait for this: A, B."), "{page}");
@@ -153,12 +153,12 @@ fn the_time_line_shows_which_resources_decided_the_time() {
     record.resources.insert("S/Slow".into(), row(0, 300, None));
     record.resources.insert("S/Other".into(), row(0, 60, None));
     record.resources.insert("S/Last".into(), row(300, 400, Some("S/Slow")));
-    let page = Report::of(&record, None).page();
+    let page = Report::from_record(&record, None).page();
     let bars: Vec<&str> = page.split("<div class=\"time").skip(2).collect();
     let names: Vec<(bool, bool)> = bars.iter().map(|bar| (bar.starts_with(" slow"), bar.contains(">Other <"))).collect();
     assert_eq!(names, [(false, true), (true, false), (true, false)], "{bars:?}");
     assert!(bars[1].contains("left:0.00%;width:75.00%") && bars[1].contains(">5 min<"), "{}", bars[1]);
     assert!(page.contains("1 more resource took 1.0 s or less"), "{page}");
     assert!(page.contains("<span style=\"left:75.00%\">5:00</span>"), "{page}");
-    assert_eq!(json!(Report::of(&record, None).resources[0].duration_ms), json!(60_000));
+    assert_eq!(json!(Report::from_record(&record, None).resources[0].duration_ms), json!(60_000));
 }

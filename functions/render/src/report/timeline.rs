@@ -22,7 +22,7 @@ const MAX_MARKS: u64 = 7;
 
 /// The time line. Empty if no delete has started.
 pub(super) fn timeline(report: &Report) -> Markup {
-    let scale = Scale::of(report);
+    let scale = Scale::from_report(report);
     let begun: Vec<&ResourceReport> = report.resources.iter().filter(|row| row.started_at.is_some()).collect();
     let chain = chain(report);
     let slowest: BTreeSet<&str> = chain.iter().map(|row| row.id.as_str()).collect();
@@ -119,7 +119,7 @@ struct Scale {
 }
 
 impl Scale {
-    fn of(report: &Report) -> Self {
+    fn from_report(report: &Report) -> Self {
         let ends = report.resources.iter().filter_map(|row| row.ended_at);
         let running = report.resources.iter().any(|row| row.started_at.is_some() && row.ended_at.is_none());
         let from = report.started_at;

@@ -46,10 +46,10 @@ impl Restore<'_> {
             let way = ways.with_data.clone().unwrap_or_default();
             let empty = ways.for_restore.as_ref().and_then(|facts| facts.empty.clone()).unwrap_or_default();
             let saved = [way.stays_saved, ways.saved.values().cloned().collect()].concat();
-            summary.with_data.extend(self.of_stack(ways, &way.restored));
-            summary.empty.extend(self.of_stack(ways, &empty));
-            summary.not_restored.extend(self.of_stack(ways, &way.not_restored));
-            summary.stays_saved.extend(self.of_stack(ways, &saved));
+            summary.with_data.extend(self.note_for_stack(ways, &way.restored));
+            summary.empty.extend(self.note_for_stack(ways, &empty));
+            summary.not_restored.extend(self.note_for_stack(ways, &way.not_restored));
+            summary.stays_saved.extend(self.note_for_stack(ways, &saved));
 
             let lead = self.lead(ways);
             if ways.comeback == Comeback::Undeployed && ways.for_restore.as_ref().is_none_or(|facts| facts.empty.is_none()) {
@@ -66,7 +66,7 @@ impl Restore<'_> {
         summary
     }
 
-    fn of_stack(&self, ways: &WaysBack, names: &[String]) -> Option<String> {
+    fn note_for_stack(&self, ways: &WaysBack, names: &[String]) -> Option<String> {
         if names.is_empty() { None } else { Some(format!("{}{}", self.lead(ways), listed(names))) }
     }
 

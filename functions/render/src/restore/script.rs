@@ -139,7 +139,10 @@ impl Restore<'_> {
     }
 
     fn check_of(&self, ways: &WaysBack, check: Check, values: &[String]) -> String {
-        self.ebb.write_at(Verb::Restore.of(&ways.stack).flags([Flag::Check(check, values)]), &request_for_stack(ways, self.place))
+        self.ebb.write_at(
+            Verb::Restore.with_name(&ways.stack).flags([Flag::Check(check, values)]),
+            &request_for_stack(ways, self.place),
+        )
     }
 
     fn checks(&self) -> Vec<String> {
@@ -182,7 +185,7 @@ impl Restore<'_> {
             said.extend(summary.stays_saved.iter().map(|names| format!("  {names}")));
         }
         let mut how = vec!["To see how to end that:".to_owned()];
-        how.extend(self.names.iter().map(|name| format!("  {}", self.ebb.write_at(Verb::Leftovers.of(name), self.place))));
+        how.extend(self.names.iter().map(|name| format!("  {}", self.ebb.write_at(Verb::Leftovers.with_name(name), self.place))));
         let mut how = format!("printf '%s\\n' {}", quoted_all(&how, " \\\n  ", 1));
         if summary.stays_saved.is_empty() {
             how = format!(r#"[ -z "$saved_by_others" ] && echo 'No data stays saved.' || {how}"#);

@@ -1,4 +1,4 @@
-use ebb_engine::restore::ways_back::{ForRestore, ListedData, OldLogs, Recorded, SavedForRestore, WithData};
+use ebb_engine::restore::ways_back::{ForRestore, ListedData, OldLogs, RecordedData, SavedForRestore, WithData};
 use serde_json::json;
 
 use super::*;
@@ -152,7 +152,7 @@ fn the_digest_changes_if_someone_saves_data_or_deploys_a_stack() {
 fn an_import_is_missing_until_the_state_records_that_very_resource() {
     let wanted = BTreeMap::from([("Orders".to_owned(), "shop-orders".to_owned())]);
     let recording = |physical_id: &str| {
-        let row = Recorded { resource_type: "AWS::DynamoDB::Table".into(), physical_id: physical_id.into() };
+        let row = RecordedData { resource_type: "AWS::DynamoDB::Table".into(), physical_id: physical_id.into() };
         let for_restore = Some(ForRestore { recorded: [("Orders".to_owned(), row)].into(), ..ForRestore::default() });
         WaysBack { for_restore, ..without_data("Shop-Data") }
     };
@@ -171,7 +171,7 @@ fn an_import_is_missing_until_the_state_records_that_very_resource() {
 fn only_a_stack_that_is_known_to_be_deployed_with_its_imports_is_restored() {
     let wanted = BTreeMap::from([("Orders".to_owned(), "shop-orders".to_owned())]);
     let stack = |comeback, physical_id: &str| {
-        let row = Recorded { resource_type: "AWS::DynamoDB::Table".into(), physical_id: physical_id.into() };
+        let row = RecordedData { resource_type: "AWS::DynamoDB::Table".into(), physical_id: physical_id.into() };
         let for_restore = Some(ForRestore { recorded: [("Orders".to_owned(), row)].into(), ..ForRestore::default() });
         WaysBack { comeback, for_restore, ..without_data("Shop-Data") }
     };

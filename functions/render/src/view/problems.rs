@@ -88,7 +88,7 @@ pub struct Problem {
     pub tone: Option<Tone>,
     /// The name that its commands have.
     pub name: String,
-    /// Its region and account, as [`Places::of`] writes them.
+    /// Its region and account, as [`Places::suffix`] writes them.
     pub place: String,
     pub owner: Option<String>,
     /// Lines of whole sentences.
@@ -131,7 +131,7 @@ impl Places {
     }
 
     /// The words that follow the name of a stack: ` in eu-west-1 of account 210987654321`, or none.
-    pub fn of(self, region: &str, account: &str) -> String {
+    pub fn suffix(self, region: &str, account: &str) -> String {
         let parts = [(self.has_regions, " in ", region), (self.has_accounts, " of account ", account)];
         parts
             .iter()

@@ -8,7 +8,7 @@ use ebb_model::text;
 use ebb_model::text::{count, sentence};
 use serde_json::Value;
 
-use super::teardown::{Names, TeardownEnd, why_all_left};
+use super::teardown::{Naming, TeardownEnd, why_all_left};
 use super::{Entry, ProblemGroup, ResultView, said};
 use crate::command::Ebb;
 
@@ -22,7 +22,7 @@ impl TeardownEnd<'_> {
     pub fn brief_view(mut self) -> ResultView {
         let is_refused = self.outcome == Outcome::Refused;
         self.situation.reader.is_below_refusal = is_refused;
-        let mut view = ResultView::with_names(&self, Names::Short(&self.output.short_names));
+        let mut view = ResultView::with_names(&self, Naming::Short(&self.output.short_names));
         if is_refused {
             view.tell_once(self.output);
         }
@@ -31,7 +31,7 @@ impl TeardownEnd<'_> {
 }
 
 impl ResultView {
-    /// [`ResultView::of_teardown`] with the short names of resources, and without what a refusal would say twice.
+    /// [`ResultView::from_teardown`] with the short names of resources, and without what a refusal would say twice.
     pub fn in_brief(output: &RunOutput, request: &Value, execution: &str, ebb: &Ebb) -> ResultView {
         TeardownEnd::new(output, request, execution, ebb).brief_view()
     }
@@ -80,7 +80,7 @@ impl ResultView {
 /// [`causes`](super::causes) in brief, for a list that prints the commands of the teardown, too.
 pub fn causes_above_commands(stack: &str, output: &RunOutput) -> Vec<String> {
     if !output.left.is_empty() {
-        return why_all_left(&output.left, stack, Names::Short(&output.short_names));
+        return why_all_left(&output.left, stack, Naming::Short(&output.short_names));
     }
     let cause = gist(output).unwrap_or_else(|| said(&output.message));
     let Some(used_by) = users(output) else { return vec![output.short_names.in_text(stack, &cause)] };
@@ -122,7 +122,7 @@ fn name(used: &Used, stack: &str, output: &RunOutput) -> String {
     if used.is_export {
         return format!("the export {}", text::display(&used.id));
     }
-    let name = output.short_names.of(stack, &used.id);
+    let name = output.short_names.short_name(stack, &used.id);
     match &used.named_in {
         Some(property) => format!("{name} (only by its name, in {})", text::display(property)),
         None => name,

@@ -12,7 +12,7 @@ use crate::report::sweep::sweep_page;
 use crate::view::{Length, ResultView};
 
 fn swept(stacks: &[Stack], ends: impl Fn(&str) -> RunResult, dry_run: bool) -> LocationOutcome {
-    swept_by(stacks, &everything(), |name: &str| StackResult::of(0, 0, ends(name), "because"), dry_run)
+    swept_by(stacks, &everything(), |name: &str| StackResult::new(0, 0, ends(name), "because"), dry_run)
 }
 
 fn swept_by(stacks: &[Stack], select: &Select, ends: impl Fn(&str) -> StackResult, dry_run: bool) -> LocationOutcome {
@@ -61,8 +61,10 @@ fn names(output: &SweepOutput) -> Vec<(&str, StackEnd)> {
 fn an_output_reads_back_as_written() {
     let ends = |name: &str| if name == "Web" { RunResult::LockHeld } else { RunResult::Deleted };
     for dry_run in [false, true] {
-        let output =
-            SweepOutput::of(&sweep(everything(), dry_run), &[swept(&pair(), ends, dry_run), unreadable(RunResult::AccessDenied)]);
+        let output = SweepOutput::from_outcomes(
+            &sweep(everything(), dry_run),
+            &[swept(&pair(), ends, dry_run), unreadable(RunResult::AccessDenied)],
+        );
         let json = serde_json::to_string(&output).unwrap();
         assert_eq!(serde_json::from_str::<SweepOutput>(&json).unwrap(), output, "{json}");
     }
@@ -71,7 +73,7 @@ fn an_output_reads_back_as_written() {
 #[test]
 fn a_sweep_that_deleted_all_stacks_names_its_reports() {
     let sweep = sweep(everything(), false);
-    let output = SweepOutput::of(&sweep, &[swept(&pair(), |_| RunResult::Deleted, false)]);
+    let output = SweepOutput::from_outcomes(&sweep, &[swept(&pair(), |_| RunResult::Deleted, false)]);
     assert_eq!((output.result, output.message.as_str()), (RunResult::Deleted, "3 stacks deleted"));
     assert_eq!(output.counts, Counts { chosen: 3, deleted: 3, ..Counts::default() });
     let location = &output.locations[0];
@@ -83,16 +85,16 @@ fn a_sweep_that_deleted_all_stacks_names_its_reports() {
         report.url.as_deref(),
         Some(&*format!("https://us-east-1.console.aws.amazon.com/s3/object/states?region=us-east-1&prefix={folder}/report.html"))
     );
-    let output = SweepOutput::of(&sweep, &[swept(&[], |_| RunResult::Deleted, false)]);
+    let output = SweepOutput::from_outcomes(&sweep, &[swept(&[], |_| RunResult::Deleted, false)]);
     assert_eq!((output.result, output.message.as_str()), (RunResult::NothingToDo, "there was no stack to choose"));
 }
 
 #[test]
 fn every_end_of_a_sweep_has_its_own_message() {
     let none = Select { stacks: vec!["Other".into()], ..Select::default() };
-    let gone = |_: &str| StackResult::of(0, 0, RunResult::Deleted, "");
+    let gone = |_: &str| StackResult::new(0, 0, RunResult::Deleted, "");
     let planned =
-        |name: &str| StackResult { guarded: Some(usize::from(name == "Web")), ..StackResult::of(0, 0, RunResult::DryRun, "") };
+        |name: &str| StackResult { guarded: Some(usize::from(name == "Web")), ..StackResult::new(0, 0, RunResult::DryRun, "") };
     type Ends<'a> = &'a dyn Fn(&str) -> StackResult;
     let cases: [(&Select, bool, Ends<'_>, usize, RunResult, &str); 5] = [
         (&none, false, &gone, 0, RunResult::NothingToDo, "none of 4 stacks was chosen"),
@@ -118,7 +120,7 @@ fn every_end_of_a_sweep_has_its_own_message() {
     for (select, dry_run, ends, unread, result, message) in cases {
         let mut locations = vec![swept_by(&pair(), select, ends, dry_run)];
         locations.extend((0..unread).map(|_| unreadable(RunResult::AccessDenied)));
-        let output = SweepOutput::of(&sweep(select.clone(), dry_run), &locations);
+        let output = SweepOutput::from_outcomes(&sweep(select.clone(), dry_run), &locations);
         assert_eq!((output.result, output.message.as_str()), (result, message));
     }
 }
@@ -127,10 +129,10 @@ fn every_end_of_a_sweep_has_its_own_message() {
 #[test]
 fn a_dry_run_puts_a_stack_that_would_be_refused_first() {
     let planned =
-        |name: &str| StackResult { guarded: Some(usize::from(name == "Net")), ..StackResult::of(0, 0, RunResult::DryRun, "") };
+        |name: &str| StackResult { guarded: Some(usize::from(name == "Net")), ..StackResult::new(0, 0, RunResult::DryRun, "") };
     let location = swept_by(&pair(), &everything(), planned, true);
     let mut sweep = sweep(everything(), true);
-    let output = SweepOutput::of(&sweep, std::slice::from_ref(&location));
+    let output = SweepOutput::from_outcomes(&sweep, std::slice::from_ref(&location));
     assert_eq!((output.guarded, output.stacks[0].stack.as_str()), (1, "Net"));
     let next_step = output.next_step.unwrap();
     assert!(
@@ -139,10 +141,10 @@ fn a_dry_run_puts_a_stack_that_would_be_refused_first() {
     );
     assert!(next_step.ends_with("the message of their stack names it"), "{next_step}");
     sweep.denied_options = vec!["deleteData".into(), "removeProtection".into()];
-    let next_step = SweepOutput::of(&sweep, std::slice::from_ref(&location)).next_step.unwrap();
+    let next_step = SweepOutput::from_outcomes(&sweep, std::slice::from_ref(&location)).next_step.unwrap();
     assert!(next_step.ends_with(r#"add "skipGuarded": true"#), "{next_step}");
     sweep.options.skip_guarded = true;
-    let output = SweepOutput::of(&sweep, &[location]);
+    let output = SweepOutput::from_outcomes(&sweep, &[location]);
     assert_eq!(output.message, "3 stacks: 2 would be deleted, 1 would be deleted in part; nothing was changed");
     assert_eq!((output.guarded, output.partly, output.stacks[0].stack.as_str()), (0, 1, "Net"));
 }
@@ -155,9 +157,9 @@ fn a_dry_run_names_the_stacks_that_would_stay_in_part() {
     let planned = |name: &str| StackResult {
         guarded: Some(0),
         counts: Some(blocked(name)),
-        ..StackResult::of(0, 0, RunResult::DryRun, "")
+        ..StackResult::new(0, 0, RunResult::DryRun, "")
     };
-    let output = SweepOutput::of(&sweep(everything(), true), &[swept_by(&pair(), &everything(), planned, true)]);
+    let output = SweepOutput::from_outcomes(&sweep(everything(), true), &[swept_by(&pair(), &everything(), planned, true)]);
     assert_eq!(output.message, "3 stacks: 2 would be deleted, 1 would be deleted in part; nothing was changed");
     assert!(output.next_step.unwrap().starts_with("the reports say which resources would not be deleted"));
     assert_eq!((output.guarded, output.partly), (0, 1));
@@ -171,7 +173,7 @@ fn a_dry_run_names_the_stacks_that_would_stay_in_part() {
 fn a_location_whose_result_cannot_be_read_any_more_is_not_called_refused() {
     let swept = swept(&pair(), |_| RunResult::Deleted, false);
     let location = LocationOutcome { selected: swept.selected.not_read("AccessDenied", "no"), read: None, reported: false };
-    let output = SweepOutput::of(&sweep(everything(), false), &[location]);
+    let output = SweepOutput::from_outcomes(&sweep(everything(), false), &[location]);
     assert_eq!(
         (output.result, output.message.as_str()),
         (RunResult::Partial, "3 stacks: 3 not started, or without a known result, 1 location could not be read")
@@ -181,7 +183,7 @@ fn a_location_whose_result_cannot_be_read_any_more_is_not_called_refused() {
 #[test]
 fn stacks_that_are_not_deleted_come_first_with_a_reason() {
     let ends = |name: &str| if name == "Web" { RunResult::LockHeld } else { RunResult::Deleted };
-    let output = SweepOutput::of(&sweep(everything(), false), &[swept(&pair(), ends, false)]);
+    let output = SweepOutput::from_outcomes(&sweep(everything(), false), &[swept(&pair(), ends, false)]);
     assert_eq!((output.result, output.exit_code), (RunResult::Partial, 2));
     assert_eq!(output.message, "3 stacks: 1 deleted, 1 refused, 1 blocked by a stack that is not deleted");
     let teardown = StackEnd::Teardown;
@@ -201,18 +203,19 @@ fn stacks_that_are_not_deleted_come_first_with_a_reason() {
 #[test]
 fn a_sweep_is_partial_if_one_location_cannot_be_read_and_fails_if_none_can() {
     let sweep = sweep(everything(), false);
-    let output = SweepOutput::of(&sweep, &[swept(&pair(), |_| RunResult::Deleted, false), unreadable(RunResult::AccessDenied)]);
+    let output =
+        SweepOutput::from_outcomes(&sweep, &[swept(&pair(), |_| RunResult::Deleted, false), unreadable(RunResult::AccessDenied)]);
     assert_eq!(
         (output.result, output.message.as_str()),
         (RunResult::Partial, "3 stacks: 3 deleted, 1 location could not be read")
     );
     assert_eq!(output.locations[0].error.as_deref(), Some("AccessDenied"), "it comes first");
-    let output = SweepOutput::of(&sweep, &[unreadable(RunResult::BucketNotFound)]);
+    let output = SweepOutput::from_outcomes(&sweep, &[unreadable(RunResult::BucketNotFound)]);
     assert_eq!(
         (output.result, output.message.as_str()),
         (RunResult::BucketNotFound, "no stacks could be chosen in account 123456789012: no")
     );
-    let output = SweepOutput::of(&sweep, &[unreadable(RunResult::AccessDenied), unreadable(RunResult::AccessDenied)]);
+    let output = SweepOutput::from_outcomes(&sweep, &[unreadable(RunResult::AccessDenied), unreadable(RunResult::AccessDenied)]);
     assert_eq!(output.message, "no stacks could be chosen in 2 locations; the first is account 123456789012: no");
 }
 
@@ -230,7 +233,8 @@ fn a_location_that_cannot_be_read_is_reported_with_its_account_regions_and_bucke
         ..sweep.locations[0].clone()
     };
     sweep.locations.push(other);
-    let output = SweepOutput::of(&sweep, &[swept(&pair(), |_| RunResult::Deleted, false), unreadable(RunResult::AccessDenied)]);
+    let output =
+        SweepOutput::from_outcomes(&sweep, &[swept(&pair(), |_| RunResult::Deleted, false), unreadable(RunResult::AccessDenied)]);
     let location = &output.locations[0];
     assert_eq!((location.error.as_deref(), location.message.as_deref()), (Some("AccessDenied"), Some("no")));
     assert_eq!(location.place(), "account 210987654321, regions eu-west-1 us-east-1, bucket theirs, prefix cdkd");
@@ -243,7 +247,7 @@ fn a_location_that_cannot_be_read_is_reported_with_its_account_regions_and_bucke
 fn a_stack_without_a_record_is_not_called_deleted() {
     let mut location = swept(&pair(), |_| RunResult::Deleted, false);
     location.read.as_mut().unwrap().1.remove(0);
-    let output = SweepOutput::of(&sweep(everything(), false), &[location]);
+    let output = SweepOutput::from_outcomes(&sweep(everything(), false), &[location]);
     assert_eq!((output.result, output.counts.waiting), (RunResult::Partial, 1));
     assert_eq!(output.stacks[0].result, StackEnd::NoResult(NoResult::NotStarted));
     assert_eq!(output.stacks[0].message.as_deref(), Some("the sweep ended before this teardown: start the sweep again"));
@@ -256,7 +260,7 @@ fn a_teardown_without_a_known_result_is_reported_as_such() {
     let groups = vec![begun(Group::begin(&selection, 0).advance(&[], false), false, deployed_again(&[]))];
     let selected = Selected { chosen: 1, groups: 1, ..Selected::default() };
     let location = LocationOutcome { selected, read: Some((selection, groups)), reported: true };
-    let output = SweepOutput::of(&sweep(everything(), false), &[location]);
+    let output = SweepOutput::from_outcomes(&sweep(everything(), false), &[location]);
     assert_eq!((output.result, output.stacks[0].result), (RunResult::Partial, StackEnd::NoResult(NoResult::ResultUnknown)));
     assert_eq!(output.message, "1 stack: 1 not started, or without a known result");
 }
@@ -264,7 +268,7 @@ fn a_teardown_without_a_known_result_is_reported_as_such() {
 #[test]
 fn a_dry_run_reports_the_order_the_plans_and_the_time() {
     let ends = |name: &str| if name == "Alone" { RunResult::Refused } else { RunResult::DryRun };
-    let output = SweepOutput::of(&sweep(everything(), true), &[swept(&pair(), ends, true)]);
+    let output = SweepOutput::from_outcomes(&sweep(everything(), true), &[swept(&pair(), ends, true)]);
     assert_eq!(output.result, RunResult::DryRun);
     assert_eq!(output.estimate, Some(Estimate { longest_chain_seconds: 20, one_by_one_seconds: 30 }));
     let net = output.stacks.iter().find(|stack| stack.stack == "Net").unwrap();
@@ -278,8 +282,8 @@ fn a_large_output_is_cut_and_counts_what_it_lacks() {
     let stacks: Vec<Stack> = (0..400).map(|n| stack(&format!("Preview-{n:03}"))).collect();
     let location = swept(&stacks, |_| RunResult::Partial, false);
     let sweep = sweep(everything(), false);
-    assert_eq!(SweepReport::of(&sweep, &location).unwrap().stacks.len(), 400);
-    let output = SweepOutput::of(&sweep, &[location]);
+    assert_eq!(SweepReport::from_outcome(&sweep, &location).unwrap().stacks.len(), 400);
+    let output = SweepOutput::from_outcomes(&sweep, &[location]);
     assert!(serde_json::to_string(&output).unwrap().len() <= MAX_OUTPUT);
     let shown = output.stacks.len();
     assert!(shown > 30, "{shown}");
@@ -290,9 +294,9 @@ fn a_large_output_is_cut_and_counts_what_it_lacks() {
 fn many_stacks_with_one_problem_are_all_counted_and_hide_no_other_problem() {
     let stacks: Vec<Stack> = (0..200).map(|n| stack(&format!("Preview-{n:03}"))).collect();
     let ends = |name: &str| if name == "Preview-199" { RunResult::Error } else { RunResult::Refused };
-    let output = SweepOutput::of(&sweep(everything(), false), &[swept(&stacks, ends, false)]);
+    let output = SweepOutput::from_outcomes(&sweep(everything(), false), &[swept(&stacks, ends, false)]);
     assert!(output.more["stacks"] > 50);
-    let view = ResultView::of_sweep(&output, &json!({}), None, Length::Mail);
+    let view = ResultView::from_sweep(&output, &json!({}), None, Length::Mail);
     assert_eq!(view.problems.iter().map(|group| &group.title).collect::<Vec<_>>(), ["Refused: 199 stacks", "Failed"]);
     assert_eq!(view.problems[0].entries[0].text, " and 179 more, which the report lists");
 }
@@ -302,10 +306,10 @@ fn warned(warning: impl Fn(&str) -> (WarningKind, String)) -> Vec<String> {
     let stacks: Vec<Stack> = (10..23).map(|n| stack(&format!("M{n}"))).collect();
     let ends = |name: &str| {
         let (kind, text) = warning(name);
-        StackResult { warnings: vec![text], kinds_of_warnings: vec![kind], ..StackResult::of(0, 0, RunResult::DryRun, "") }
+        StackResult { warnings: vec![text], kinds_of_warnings: vec![kind], ..StackResult::new(0, 0, RunResult::DryRun, "") }
     };
-    let output = SweepOutput::of(&sweep(everything(), true), &[swept_by(&stacks, &everything(), ends, true)]);
-    ResultView::of_sweep(&output, &json!({}), None, Length::Terminal).warnings
+    let output = SweepOutput::from_outcomes(&sweep(everything(), true), &[swept_by(&stacks, &everything(), ends, true)]);
+    ResultView::from_sweep(&output, &json!({}), None, Length::Terminal).warnings
 }
 
 #[test]
@@ -333,9 +337,11 @@ fn a_sweep_of_leftovers_says_of_which_stack_it_has_deleted_nothing_and_why() {
         );
         StackResult::read(&ebb_engine::sweep::payload::ReadResultRequest { n: 0, step: 0, output, error: None, cause: None })
     };
-    let output =
-        SweepOutput::of(&sweep(everything(), false), &[swept_by(&[stack("Keys"), stack("Tidy")], &everything(), ends, false)]);
-    let view = ResultView::of_sweep(&output, &json!({"onlyLeftovers": true}), None, Length::Terminal);
+    let output = SweepOutput::from_outcomes(
+        &sweep(everything(), false),
+        &[swept_by(&[stack("Keys"), stack("Tidy")], &everything(), ends, false)],
+    );
+    let view = ResultView::from_sweep(&output, &json!({"onlyLeftovers": true}), None, Length::Terminal);
     assert_eq!([view.stacks[0].words, view.stacks[1].words], ["no leftover could be deleted", "leftovers deleted"]);
     let [why] = &view.problems[0].entries[..] else { panic!("{view:?}") };
     assert_eq!([&why.stacks, &why.details[0]], ["Keys", "A table needs Key."]);
@@ -347,14 +353,14 @@ fn report(dry_run: bool) -> SweepReport {
     let ends = |name: &str| StackResult {
         report: Some(format!("s3://states/ebb/runs/cdkd/{name}/us-east-1/r.report.html")),
         ..match name {
-            "Web" => StackResult::of(0, 0, RunResult::LockHeld, "the lock is held by jo@host"),
-            _ => StackResult::of(0, 0, if dry_run { RunResult::DryRun } else { RunResult::Deleted }, ""),
+            "Web" => StackResult::new(0, 0, RunResult::LockHeld, "the lock is held by jo@host"),
+            _ => StackResult::new(0, 0, if dry_run { RunResult::DryRun } else { RunResult::Deleted }, ""),
         }
     };
     let stacks = [pair().as_slice(), &[stack("Keep-this")]].concat();
     let mut location = swept_by(&stacks, &select, ends, dry_run);
     location.read.as_mut().unwrap().0.warnings.push("Alone imports from a stack that is not there".into());
-    SweepReport::of(&sweep(select, dry_run), &location).unwrap()
+    SweepReport::from_outcome(&sweep(select, dry_run), &location).unwrap()
 }
 
 #[test]
@@ -394,12 +400,12 @@ fn what_a_spared_stack_needs_stays_with_it_and_what_a_failed_one_needs_is_blocke
     use ebb_model::Refusal::{DenyStacks, DeployedAgain, Guarded, Kept};
     let stacks = [stack("Data"), stack("Api").imports(&["Data"]), stack("Web").imports(&["Api"])];
     for (refusal, is_spared) in [(Kept, true), (DeployedAgain, true), (DenyStacks, true), (Guarded, false)] {
-        let ends = |_: &str| StackResult { refusal: Some(refusal), ..StackResult::of(0, 0, RunResult::Refused, "no") };
-        let output = SweepOutput::of(&sweep(everything(), false), &[swept_by(&stacks, &everything(), ends, false)]);
+        let ends = |_: &str| StackResult { refusal: Some(refusal), ..StackResult::new(0, 0, RunResult::Refused, "no") };
+        let output = SweepOutput::from_outcomes(&sweep(everything(), false), &[swept_by(&stacks, &everything(), ends, false)]);
         let with = is_spared.then_some("Web in us-east-1");
         assert_eq!(Vec::from_iter(output.stacks.iter().map(|one| one.stays_with.as_deref())), [None, with, with]);
         assert_eq!((output.counts.blocked, output.message == "3 stacks: 3 stay on purpose"), (2, is_spared));
-        let view = ResultView::of_sweep(&output, &json!({}), None, Length::Terminal);
+        let view = ResultView::from_sweep(&output, &json!({}), None, Length::Terminal);
         assert_eq!(view.problems.iter().all(|group| group.title == "Stays on purpose"), is_spared);
     }
 }
@@ -407,9 +413,10 @@ fn what_a_spared_stack_needs_stays_with_it_and_what_a_failed_one_needs_is_blocke
 #[test]
 fn a_run_that_has_only_ended_entries_had_nothing_to_delete() {
     let counts = Some(ebb_engine::record::Counts::default());
-    let ends = |_: &str| StackResult { counts, ..StackResult::of(0, 0, RunResult::LeftoversDeleted, "1 already gone") };
-    let output = SweepOutput::of(&sweep(everything(), false), &[swept_by(&[stack("Logs")], &everything(), ends, false)]);
-    let view = ResultView::of_sweep(&output, &json!({"onlyLeftovers": true}), None, Length::Terminal);
+    let ends = |_: &str| StackResult { counts, ..StackResult::new(0, 0, RunResult::LeftoversDeleted, "1 already gone") };
+    let output =
+        SweepOutput::from_outcomes(&sweep(everything(), false), &[swept_by(&[stack("Logs")], &everything(), ends, false)]);
+    let view = ResultView::from_sweep(&output, &json!({"onlyLeftovers": true}), None, Length::Terminal);
     assert_eq!((view.stacks[0].words, view.problems.len()), ("nothing to delete", 0));
 }
 
@@ -418,25 +425,25 @@ fn stacks_that_were_gone_are_no_deletes_also_if_the_output_cannot_list_them() {
     let stacks: Vec<Stack> = (0..400).map(|n| stack(&format!("Preview-{n:03}"))).collect();
     let location = swept(&stacks, |_| RunResult::StackNotFound, false);
     let sweep = sweep(everything(), false);
-    let page = sweep_page(&SweepReport::of(&sweep, &location).unwrap());
+    let page = sweep_page(&SweepReport::from_outcome(&sweep, &location).unwrap());
     assert!(page.contains("Nothing to delete") && page.contains("400 stacks: 400 already gone."), "{page}");
-    let output = SweepOutput::of(&sweep, &[location]);
+    let output = SweepOutput::from_outcomes(&sweep, &[location]);
     assert!(output.more.contains_key("stacks"));
     assert_eq!((output.result, output.counts.deleted), (RunResult::Deleted, 400));
-    let view = ResultView::of_sweep(&output, &json!({}), None, Length::Terminal);
+    let view = ResultView::from_sweep(&output, &json!({}), None, Length::Terminal);
     assert_eq!((view.headline.as_str(), view.message.as_str()), ("nothing to delete", "400 stacks: 400 already gone."));
 }
 
 #[test]
 fn the_deleted_data_displaces_the_stacks_that_the_sweep_did_not_mean_but_no_chosen_one() {
     let deleted_data = vec![format!("table {}", "x".repeat(100)); 5];
-    let ends = |_: &str| StackResult { deleted_data: deleted_data.clone(), ..StackResult::of(0, 0, RunResult::Deleted, "") };
+    let ends = |_: &str| StackResult { deleted_data: deleted_data.clone(), ..StackResult::new(0, 0, RunResult::Deleted, "") };
     for (previews, has_all) in [(3, true), (60, false)] {
         let mut stacks: Vec<Stack> = (0..400).map(|n| stack(&format!("Other-{n:03}"))).collect();
         let names: Vec<String> = (0..previews).map(|n| format!("Preview-{n}")).collect();
         stacks.extend(names.iter().map(|name| stack(name)));
         let select = Select { stacks: names, ..Select::default() };
-        let output = SweepOutput::of(&sweep(select.clone(), false), &[swept_by(&stacks, &select, ends, false)]);
+        let output = SweepOutput::from_outcomes(&sweep(select.clone(), false), &[swept_by(&stacks, &select, ends, false)]);
         let named = output.stacks.iter().filter(|one| !one.deleted_data.is_empty()).count();
         let counted = output.more.get("deletedData").copied().unwrap_or(0);
         assert_eq!((output.stacks.len(), named + counted, counted == 0), (previews, previews, has_all));

@@ -24,10 +24,10 @@ pub struct StackLine {
 }
 
 impl ResultView {
-    pub fn of_sweep(output: &SweepOutput, request: &Value, commands: Option<&Commands>, length: Length) -> ResultView {
-        let (outcome, is_plan) = (Outcome::of_sweep(output, request), output.result == RunResult::DryRun);
+    pub fn from_sweep(output: &SweepOutput, request: &Value, commands: Option<&Commands>, length: Length) -> ResultView {
+        let (outcome, is_plan) = (Outcome::from_sweep(output, request), output.result == RunResult::DryRun);
         let line = |stack: &StackReport| {
-            let outcome = Outcome::of_stack(stack, request);
+            let outcome = Outcome::from_stack(stack, request);
             let words = if stack.stays_with.is_some() { "stays with a stack that needs it" } else { outcome.words(is_plan) };
             StackLine { outcome, words, stack: stack.clone() }
         };
@@ -56,7 +56,7 @@ pub fn deleted_data(output: &SweepOutput) -> Vec<Entry> {
     let places = Places::among(output.stacks.iter().map(|one| [one.region.as_str(), one.account.as_str()]));
     let mut entries = Vec::new();
     for one in output.stacks.iter().filter(|one| !one.deleted_data.is_empty()) {
-        let stacks = text::display(&format!("{}{}", one.stack, places.of(&one.region, &one.account)));
+        let stacks = text::display(&format!("{}{}", one.stack, places.suffix(&one.region, &one.account)));
         entries.push(Entry { stacks, ..Entry::plain(text::display(&one.deleted_data.join(", "))) });
     }
     if let Some(stacks) = output.more.get("deletedData") {
@@ -178,7 +178,7 @@ impl Problem {
             title: title.to_owned(),
             tone,
             name: stack.stack.clone(),
-            place: places.of(&stack.region, stack.account.as_deref().unwrap_or_default()),
+            place: places.suffix(&stack.region, stack.account.as_deref().unwrap_or_default()),
             owner: stack.owner.clone(),
             details: vec![said(&format!("{}{code}", stack.reason))],
             ..Problem::default()
@@ -232,7 +232,7 @@ impl Problems<'_> {
     }
 
     fn about(&self, stack: &StackReport, title: &str, tone: Option<Tone>) -> Problem {
-        let (name, place) = (stack.stack.clone(), self.places.of(&stack.region, &stack.account));
+        let (name, place) = (stack.stack.clone(), self.places.suffix(&stack.region, &stack.account));
         Problem { title: title.to_owned(), tone, name, place, owner: stack.owner.clone(), ..Problem::default() }
     }
 
@@ -263,7 +263,7 @@ impl Problems<'_> {
         let mut names = Vec::new();
         let mut unnamed = 0;
         for stack in self.output.stacks.iter().filter(|stack| stack.is_staying_with(spared)) {
-            names.push(format!("{}{}", stack.stack, self.places.of(&stack.region, "")));
+            names.push(format!("{}{}", stack.stack, self.places.suffix(&stack.region, "")));
             unnamed += stack.more_alike;
         }
         if unnamed > 0 {
@@ -286,7 +286,7 @@ impl Problems<'_> {
             title: "leftovers that need attention".to_owned(),
             tone: Some(Tone::Bad),
             name: left.stack.clone(),
-            place: self.places.of(&left.region, &left.account),
+            place: self.places.suffix(&left.region, &left.account),
             owner: left.owner.clone(),
             details: vec![text::display(&format!("Leftover: {}", stuck_in_words(left)))],
             commands: self.commands.map(|commands| commands.for_stuck(left).all()).unwrap_or_default(),

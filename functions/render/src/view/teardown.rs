@@ -19,7 +19,7 @@ use crate::saving::SavingWords;
 
 /// How a view names resources.
 #[derive(Clone, Copy)]
-pub(super) enum Names<'a> {
+pub(super) enum Naming<'a> {
     /// The construct path and the logical ID.
     Long,
     Short(&'a ShortNames),
@@ -34,7 +34,7 @@ pub struct TeardownEnd<'a> {
 
 impl<'a> TeardownEnd<'a> {
     pub fn new(output: &'a RunOutput, request: &Value, execution: &str, ebb: &'a Ebb) -> Self {
-        let outcome = Outcome::of_teardown(output, request, execution);
+        let outcome = Outcome::from_teardown(output, request, execution);
         let mut situation = Situation::new(ebb, request.into(), End::Output(output));
         situation.is_in_sweep = is_in_sweep(execution);
         situation.now.stays_on_purpose = outcome == Outcome::StaysOnPurpose;
@@ -42,17 +42,17 @@ impl<'a> TeardownEnd<'a> {
     }
 
     pub fn whole_view(&self) -> ResultView {
-        ResultView::with_names(self, Names::Long)
+        ResultView::with_names(self, Naming::Long)
     }
 }
 
 impl ResultView {
     /// The whole view, for JSON and `--verbose`. It has no commands if `request` is null.
-    pub fn of_teardown(output: &RunOutput, request: &Value, execution: &str, ebb: &Ebb) -> ResultView {
+    pub fn from_teardown(output: &RunOutput, request: &Value, execution: &str, ebb: &Ebb) -> ResultView {
         TeardownEnd::new(output, request, execution, ebb).whole_view()
     }
 
-    pub(super) fn with_names(end: &TeardownEnd<'_>, names: Names<'_>) -> ResultView {
+    pub(super) fn with_names(end: &TeardownEnd<'_>, names: Naming<'_>) -> ResultView {
         let TeardownEnd { ref situation, output, outcome } = *end;
         let request = situation.request.json();
         let ebb = situation.reader.ebb;
@@ -77,17 +77,17 @@ impl ResultView {
             warnings: output.warnings.iter().map(|warning| said(warning).replace(WAYS_BACK, pointer)).chain(more).collect(),
             next_step,
             commands,
-            saving: SavingWords { ebb, request }.of_output(output),
+            saving: SavingWords { ebb, request }.for_output(output),
             way_back: way_back(output, request, ebb).filter(|_| can_list_ways),
             name,
         };
-        let is_brief = matches!(names, Names::Short(_)) && situation.request.is_known();
+        let is_brief = matches!(names, Naming::Short(_)) && situation.request.is_known();
         view.add_problems(output, request, if is_brief { &next_inputs } else { &[] }, names);
         view
     }
 
     /// The view has a command for each of the `offered` inputs.
-    fn add_problems(&mut self, output: &RunOutput, request: &Value, offered: &[NextInput], names: Names<'_>) {
+    fn add_problems(&mut self, output: &RunOutput, request: &Value, offered: &[NextInput], names: Naming<'_>) {
         // The message has room for only a few uses.
         if let Some(used_by) = output.used_by.as_ref().filter(|used_by| used_by.uses.len() > 1) {
             let more = used_by.more.get("uses").map(|more| format!("and {more} more"));
@@ -97,7 +97,7 @@ impl ResultView {
         self.add_resources("Not deleted", &output.left, output.more.get("left"), names);
         let Some(plan) = &output.plan else { return };
         let more = plan.more.get("guarded");
-        let guarded = Vec::from_iter(plan.guarded.iter().map(|resource| beside_offers(resource, offered)));
+        let guarded = Vec::from_iter(plan.guarded.iter().map(|resource| without_offered_advice(resource, offered)));
         match guarded.first().filter(|_| self.outcome == Outcome::Refused) {
             None => self.add_resources("These stay in the stack, with everything that they need", &guarded, more, names),
             Some(first) => {
@@ -116,7 +116,7 @@ impl ResultView {
     }
 
     /// Resources with the same fix stand together, and the fix follows the last of them.
-    fn add_resources(&mut self, title: &str, resources: &[LeftResource], more: Option<&usize>, names: Names<'_>) {
+    fn add_resources(&mut self, title: &str, resources: &[LeftResource], more: Option<&usize>, names: Naming<'_>) {
         let mut resources: Vec<&LeftResource> = resources.iter().collect();
         resources.sort_by_key(|resource| (resource.next_step.is_none(), &resource.next_step));
         let mut entries = Vec::new();
@@ -148,7 +148,7 @@ fn headline(outcome: Outcome, is_plan: bool, output: &RunOutput, request: &Value
 }
 
 /// If a command has the option that deletes the resource, its own advice needs only the other way.
-fn beside_offers(resource: &LeftResource, offered: &[NextInput]) -> LeftResource {
+fn without_offered_advice(resource: &LeftResource, offered: &[NextInput]) -> LeftResource {
     let code = Code::ALL.iter().find(|code| Some(code.name()) == resource.code.as_deref());
     let is_offered =
         code.and_then(|code| code.option()).is_some_and(|option| offered.iter().any(|next| next.input[option] == true));
@@ -160,32 +160,32 @@ fn beside_offers(resource: &LeftResource, offered: &[NextInput]) -> LeftResource
 
 /// For a list of runs or stacks: a line for each resource that a run has `left`, or else its message.
 pub fn causes(stack: &str, left: &[LeftResource], message: &str) -> Vec<String> {
-    if left.is_empty() { vec![said(message)] } else { why_all_left(left, stack, Names::Short(&ShortNames::default())) }
+    if left.is_empty() { vec![said(message)] } else { why_all_left(left, stack, Naming::Short(&ShortNames::default())) }
 }
 
 /// [`causes`] with the long names of resources, for `--verbose`.
 pub fn whole_causes(stack: &str, left: &[LeftResource], message: &str) -> Vec<String> {
-    if left.is_empty() { vec![said(message)] } else { why_all_left(left, stack, Names::Long) }
+    if left.is_empty() { vec![said(message)] } else { why_all_left(left, stack, Naming::Long) }
 }
 
-pub(super) fn why_all_left(left: &[LeftResource], stack: &str, names: Names<'_>) -> Vec<String> {
+pub(super) fn why_all_left(left: &[LeftResource], stack: &str, names: Naming<'_>) -> Vec<String> {
     left.iter().map(|one| why_left_as(one, stack, names)).chain(hint_at_protect_tag(left).map(said)).collect()
 }
 
 /// A resource that was not deleted, and why: `Api/Jobs: the role may not delete it (AccessDenied).`
 pub fn why_left(resource: &LeftResource, stack: &str) -> String {
-    why_left_as(resource, stack, Names::Short(&ShortNames::default()))
+    why_left_as(resource, stack, Naming::Short(&ShortNames::default()))
 }
 
-fn why_left_as(resource: &LeftResource, stack: &str, names: Names<'_>) -> String {
+fn why_left_as(resource: &LeftResource, stack: &str, names: Naming<'_>) -> String {
     let path = resource.construct_path.as_deref();
     let name = match names {
-        Names::Long => label::resource(stack, &resource.id, path),
-        Names::Short(short) if short.is_empty() => Named::new(&resource.id, path).name(stack),
-        Names::Short(short) => short.of(stack, &resource.id),
+        Naming::Long => label::resource(stack, &resource.id, path),
+        Naming::Short(short) if short.is_empty() => Named::new(&resource.id, path).name(stack),
+        Naming::Short(short) => short.short_name(stack, &resource.id),
     };
     let mut reason = resource.reason.as_deref().map(with_flags);
-    if let Names::Short(short) = names {
+    if let Naming::Short(short) = names {
         reason = reason.map(|words| short.in_text(stack, &words));
     }
     // People search for the code. The reason of a guarded resource has a finer one.

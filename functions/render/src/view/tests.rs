@@ -8,7 +8,7 @@ const IN_SWEEP: &str = "arn:aws:states:us-east-1:123456789012:execution:ebb-tear
 
 fn teardown(output: &Value, request: &Value, execution: &str, in_terminal: Option<InTerminal>) -> ResultView {
     let ebb = Ebb { name: "ebb".into(), in_terminal, ..Ebb::default() };
-    ResultView::of_teardown(&serde_json::from_value(output.clone()).unwrap(), request, execution, &ebb)
+    ResultView::from_teardown(&serde_json::from_value(output.clone()).unwrap(), request, execution, &ebb)
 }
 
 #[test]
@@ -58,7 +58,7 @@ fn the_headline_of_a_sweep_counts_no_objection_as_left_and_calls_nothing_deleted
         (json!({"result": "Partial", "unreadable": 1}), "not finished"),
         (json!({"result": "Novel"}), "failed"),
     ] {
-        let view = ResultView::of_sweep(&serde_json::from_value(output).unwrap(), &json!({}), None, Length::Mail);
+        let view = ResultView::from_sweep(&serde_json::from_value(output).unwrap(), &json!({}), None, Length::Mail);
         assert_eq!(view.headline, headline);
     }
 }

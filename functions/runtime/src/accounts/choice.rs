@@ -16,7 +16,7 @@ pub(super) enum Probe {
 impl Probe {
     /// `None` for an answer that says nothing about the bucket. S3 answers 400 in us-east-1 for a bucket of a region that the
     /// account had to enable, and names that region.
-    pub(super) fn of(status: u16, names_region: bool) -> Option<Probe> {
+    pub(super) fn from_status(status: u16, names_region: bool) -> Option<Probe> {
         match status {
             200 | 301 => Some(Probe::Exists),
             400 if names_region => Some(Probe::Exists),
@@ -45,7 +45,7 @@ pub(super) fn probing_region(home: &str) -> &'static str {
 }
 
 impl Candidates {
-    pub(super) fn of(account: &str, region: &str) -> Self {
+    pub(super) fn new(account: &str, region: &str) -> Self {
         Candidates { current: format!("cdkd-state-{account}"), legacy: format!("cdkd-state-{account}-{region}") }
     }
 
@@ -94,14 +94,15 @@ mod tests {
 
     #[test]
     fn the_status_of_head_bucket_is_translated() {
-        let probes = |names_region| [200, 301, 403, 404, 400, 429, 500, 503].map(|status| Probe::of(status, names_region));
+        let probes =
+            |names_region| [200, 301, 403, 404, 400, 429, 500, 503].map(|status| Probe::from_status(status, names_region));
         assert_eq!(probes(false), [Some(Exists), Some(Exists), Some(Denied), Some(Absent), None, None, None, None]);
         assert_eq!(probes(true), [Some(Exists), Some(Exists), Some(Denied), Some(Absent), Some(Exists), None, None, None]);
     }
 
     #[test]
     fn the_legacy_bucket_is_chosen_only_if_the_current_one_is_missing_or_empty() {
-        let both = Candidates::of("1", "r");
+        let both = Candidates::new("1", "r");
         for (found, only_legacy_is_used, bucket, warning) in [
             ((Exists, Absent), false, "cdkd-state-1", ""),
             ((Exists, Exists), false, "cdkd-state-1", ""),
@@ -124,7 +125,7 @@ mod tests {
             ((Denied, Denied), RunResult::AccessDenied, "bucket cdkd-state-1 is denied"),
             ((Denied, Absent), RunResult::AccessDenied, "bucket cdkd-state-1 is denied"),
         ] {
-            let error = Candidates::of("1", "r").choose(found, false, "1").unwrap_err();
+            let error = Candidates::new("1", "r").choose(found, false, "1").unwrap_err();
             assert!(error.run_result == result && error.message.contains(message), "{found:?}: {error}");
             assert!(error.message.contains("the parameter StateBucket"), "{error}");
         }

@@ -20,7 +20,7 @@ fn located(region: &str) -> Answer {
 fn accounts(answers: impl IntoIterator<Item = Answer>) -> (AwsAccounts, Replay) {
     let replay = Replay::new(answers);
     let clock = Arc::new(VirtualClock::starting_at(0));
-    (AwsAccounts::new(Arc::new(Sessions::of(replay.config(), clock))), replay)
+    (AwsAccounts::new(Arc::new(Sessions::from_config(replay.config(), clock))), replay)
 }
 
 async fn find(answers: impl IntoIterator<Item = Answer>, name: Option<&str>) -> (Result<StateBucket, RunError>, Replay) {

@@ -16,7 +16,7 @@ fn target() -> Target {
 fn sessions(answers: impl IntoIterator<Item = Answer>) -> (Arc<Sessions>, Replay, VirtualClock) {
     let replay = Replay::new(answers);
     let clock = VirtualClock::starting_at(NOW);
-    (Arc::new(Sessions::of(replay.config(), Arc::new(clock))), replay, clock)
+    (Arc::new(Sessions::from_config(replay.config(), Arc::new(clock))), replay, clock)
 }
 
 async fn key_of(config: &SdkConfig) -> String {
@@ -131,7 +131,7 @@ async fn fresh_credentials_start_a_new_session_for_each_use() {
 fn debug_output_contains_no_credentials() {
     let (sessions, ..) = {
         let replay = Replay::new([]);
-        (Arc::new(Sessions::of(replay.config(), Arc::new(crate::SystemClock))), replay)
+        (Arc::new(Sessions::from_config(replay.config(), Arc::new(crate::SystemClock))), replay)
     };
     let shown = format!("{:?}", sessions.fresh(Some(&target()), "run-1").unwrap());
     assert!(!shown.contains("ext-1") && !shown.contains("secret"), "{shown}");

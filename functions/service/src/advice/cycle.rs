@@ -10,7 +10,7 @@ use ebb_engine::stack_order::named::NamedStack;
 use ebb_model::cause::refusal::User;
 use ebb_model::{Options, Result, Run, RunError, StackRef};
 use ebb_store::cdkd::prefixes::{AllStates, Prefixes};
-use ebb_store::cdkd::state_file::of_journal;
+use ebb_store::cdkd::state_file::from_journal;
 use ebb_store::try_at_once;
 
 use crate::neighbours::Neighbourhood;
@@ -49,7 +49,7 @@ async fn users_of_users(at: Neighbourhood<'_>) -> Result<Vec<NamedStack>> {
     let prefixes = Prefixes { bucket: at.bucket, index: at.index, key: &key, ignored: &at.guardrails.ignored_prefixes };
     let mut states = prefixes.states(|_| false).await?;
     states.states.retain(|(prefix, _)| *prefix == key.prefix);
-    states.journals.retain(|path| of_journal::stack_at(path).is_some_and(|of| of.prefix == key.prefix));
+    states.journals.retain(|path| from_journal::stack_at(path).is_some_and(|of| of.prefix == key.prefix));
     let (mut found, mut open) = (Vec::<NamedStack>::new(), BTreeSet::from([key.stack_ref()]));
     while !open.is_empty() {
         if found.len() + open.len() > MOST_STACKS {

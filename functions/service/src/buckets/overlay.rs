@@ -70,7 +70,7 @@ impl<B: ?Sized> Overlay<B> {
             When::Always => true,
         });
         if !holds {
-            return Err(BucketErrorKind::Precondition.of(operation, key, "PreconditionFailed", "another plan has changed it"));
+            return Err(BucketErrorKind::Precondition.error(operation, key, "PreconditionFailed", "another plan has changed it"));
         }
         changes.insert(key.to_owned(), new);
         Ok(())
@@ -120,7 +120,7 @@ impl<B: Bucket + ?Sized> Bucket for Overlay<B> {
         let is_on_page = |key: &String| *key > from.last_key && (next.is_none() || *key <= last_key);
         let page = self.with_changes(listed.into_objects().collect(), prefix, is_on_page);
         let next = next.map(|token| serde_json::json!(Position { token: Some(token), last_key }).to_string());
-        Ok(Listing::of(page, next))
+        Ok(Listing::new(page, next))
     }
 
     async fn list_all(&self, prefix: &str) -> Result<Vec<ListedObject>, BucketError> {
@@ -152,7 +152,7 @@ impl<B: Bucket + ?Sized> Bucket for Overlay<B> {
     }
 
     async fn presign_put(&self, key: &str, _: Duration) -> Result<String, BucketError> {
-        Err(BucketErrorKind::Denied.of("PutObject", key, "AccessDenied", "a dry run lets no one write"))
+        Err(BucketErrorKind::Denied.error("PutObject", key, "AccessDenied", "a dry run lets no one write"))
     }
 }
 

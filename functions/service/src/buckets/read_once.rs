@@ -39,7 +39,7 @@ pub(crate) struct ReadOnce<'a> {
 }
 
 impl<'a> ReadOnce<'a> {
-    pub(crate) fn of(bucket: &'a dyn Bucket) -> Self {
+    pub(crate) fn new(bucket: &'a dyn Bucket) -> Self {
         let (objects, listings) = (Remembered(Mutex::default()), Remembered(Mutex::default()));
         ReadOnce {
             bucket,

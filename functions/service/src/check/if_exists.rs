@@ -11,7 +11,7 @@ use ebb_model::{Bucket, BucketErrorKind, Clock, Request, Result, Run, RunResult,
 use ebb_store::bucket::retry::retry_transient;
 use ebb_store::cdkd::last_deletion::last_deletion;
 use ebb_store::cdkd::stacks::no_state;
-use ebb_store::cdkd::state_file::of_journal;
+use ebb_store::cdkd::state_file::from_journal;
 use ebb_store::{keys_under, regions_of};
 
 use crate::guardrails::extended_rights;
@@ -63,7 +63,7 @@ async fn answer(
         region: Some(run.region.clone()).filter(|region| !region.is_empty()),
         account: Some(run.account.clone()),
         saving: run.saving.clone(),
-        warnings: warnings.into_iter().chain(of_journal::gaps(bucket, &run.prefix, &run.stack).await?).collect(),
+        warnings: warnings.into_iter().chain(from_journal::gaps(bucket, &run.prefix, &run.stack).await?).collect(),
         ..RunOutput::nothing_to_delete(&format!("{}. {when}", no_state(run)))
     }))
 }
@@ -77,7 +77,7 @@ async fn refuse_nested(bucket: &dyn Bucket, run: &Run, other_regions: &[String])
         StateKey::Legacy(stack) => Some(text::display(&stack)),
     };
     let mut nested: Vec<String> = keys.iter().filter_map(name).collect();
-    for key in of_journal::stacks(bucket, &run.prefix, &keys).await? {
+    for key in from_journal::stacks(bucket, &run.prefix, &keys).await? {
         if !other_regions.contains(&key.region) {
             nested.push(text::display(&format!("{} in {}", key.stack, key.region)));
         }

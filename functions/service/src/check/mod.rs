@@ -11,7 +11,7 @@ mod objection;
 mod saving;
 mod short_names;
 
-use ebb_api::answer::{Address, Answer};
+use ebb_api::answer::{Answer, AnswerAddress};
 use ebb_api::objection::is_objection;
 use ebb_api::payload::{CheckAnswer, RefusalNotes};
 use ebb_api::schedule::{Starts, refuse_confirmations};
@@ -79,7 +79,7 @@ pub(crate) async fn check(execution: &str, deps: &PlannerDeps) -> Result<CheckAn
     };
     let judged = if redriven { Err(RunError::redriven()) } else { judge(&run, &request, deps, began).await };
     if judged.is_ok()
-        && let Some(sender) = Address::of(&input, &deps.guardrails)
+        && let Some(sender) = AnswerAddress::from_input(&input, &deps.guardrails)
     {
         // So that the sender can tell a long teardown from an event that never arrived.
         answers::send(&deps.services, &sender, &run.run_id, &Answer::accepted(&run)).await;
@@ -116,7 +116,7 @@ async fn without_region(run: Run, request: &Request, not_found: &RunError, deps:
 
 async fn refuse_with_notes(run_error: &RunError, run: &Run, deps: &PlannerDeps) -> CheckAnswer {
     let plain = refuse(run_error, Some(run), run.dry_run);
-    let names = short_names::of(run_error, run, deps).await.unwrap_or_default();
+    let names = short_names::for_refusal(run_error, run, deps).await.unwrap_or_default();
     let mut notes =
         RefusalNotes { short_names: names.for_output(&plain.fail.cause.unwrap_or_default()), ..RefusalNotes::default() };
     // Such a dry run warns of a lock as a plan does, because the command orders stacks only when none of them is locked. The advice
@@ -153,7 +153,7 @@ async fn judge(run: &Run, request: &Request, deps: &PlannerDeps, began: Millis) 
     let stored = deps.services.accounts.bucket(run).await?;
     let bucket = retry_transient(clock, || Box::pin(after_plans::bucket(stored.clone(), run, deps))).await?;
     // A dry run takes no lock, so a second reading would prove nothing.
-    let read_once = ReadOnce::of(&*bucket);
+    let read_once = ReadOnce::new(&*bucket);
     let reads: &dyn Bucket = if run.dry_run { &read_once } else { &*bucket };
     let survey = || advice::survey(deps.neighbourhood(reads, run), &deps.guardrails, request.region.is_some());
     // A teardown reads the history under its lock.

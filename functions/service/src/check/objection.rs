@@ -13,7 +13,7 @@ pub(super) async fn answer(input: &str, execution: &str, deps: &PlannerDeps) -> 
     let request = ObjectionRequest::parse(input)?;
     let PlannerDeps { services, guardrails, .. } = deps;
     let named = request.place();
-    let open = || OpenPlace::of(&named, request.region.as_deref(), "objection", services, guardrails);
+    let open = || OpenPlace::open(&named, request.region.as_deref(), "objection", services, guardrails);
     let place = retry_transient(&*services.clock, open).await?;
     let keeper = crate::handlers::lock_keeper::KeeperDeps {
         services: services.clone(),
@@ -31,7 +31,7 @@ pub(super) async fn answer(input: &str, execution: &str, deps: &PlannerDeps) -> 
 
 /// A sweep looks for a keep only when its notice ends, and a sender has no `ebb list` that would show that.
 async fn add_notices(keeps: &mut [KeepOfStack], place: &OpenPlace, execution: &str, deps: &PlannerDeps) -> Result<()> {
-    let running = deps.services.executions.running_beside(&execution.replacen("-teardown:", "-sweep:", 1)).await?;
+    let running = deps.services.executions.running_in_same_machine(&execution.replacen("-teardown:", "-sweep:", 1)).await?;
     let sweeps = running_sweeps(running, &deps.services, &deps.guardrails).await?;
     for one in Announcement::all(&sweeps, &place.account, &*place.bucket, &place.prefix).await? {
         for keep in keeps.iter_mut().filter(|keep| keep.notice.is_none()) {

@@ -3,17 +3,17 @@
 use ebb_model::request::label::ShortNames;
 use ebb_model::request::resource_names::short_names;
 use ebb_model::{RequestOption, Run, RunError};
-use ebb_store::resource_names::of_states;
+use ebb_store::resource_names::candidates_in_states;
 
 use crate::handlers::planner::PlannerDeps;
 
 /// If the states cannot be read, people get the IDs.
-pub(super) async fn of(run_error: &RunError, run: &Run, deps: &PlannerDeps) -> Option<ShortNames> {
+pub(super) async fn for_refusal(run_error: &RunError, run: &Run, deps: &PlannerDeps) -> Option<ShortNames> {
     let offers_to_retain = run_error.choices.iter().any(|choice| choice.set.contains_key(RequestOption::RetainResources.field()));
     let names_resources = offers_to_retain || run_error.used_by.is_some();
     if !names_resources || run.is_of_leftovers() {
         return None;
     }
     let bucket = deps.services.accounts.bucket(run).await.ok()?;
-    Some(short_names(&run.stack, &of_states(&*bucket, run).await.ok()?))
+    Some(short_names(&run.stack, &candidates_in_states(&*bucket, run).await.ok()?))
 }

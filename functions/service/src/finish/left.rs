@@ -43,7 +43,7 @@ pub(crate) async fn purge_rows(bucket: &dyn Bucket, record: &RunRecord) -> Vec<S
 }
 
 fn may_change_rows(record: &RunRecord) -> bool {
-    !record.traces.saved_rows.is_empty() || Update::of(record).may_end_entries()
+    !record.traces.saved_rows.is_empty() || Update::from_record(record).may_end_entries()
 }
 
 /// Ends the marks of what a stopped teardown has deleted after its last plan, while the states still have these rows. Otherwise a

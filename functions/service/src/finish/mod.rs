@@ -30,7 +30,7 @@ use ebb_store::cdkd::state_file;
 use ebb_store::lock::{locks, purge_locks, read_fence, release_all, release_listed};
 use ebb_store::record;
 use ebb_store::record::reconcile::{Files, reconcile, set_digests};
-use ebb_store::record::{Recorded, results};
+use ebb_store::record::{StoredRecord, results};
 use responses::remove_responses;
 use settle::{may_settle, settle};
 use verdict::{ReportedError, had_state, is_clean, verdict};
@@ -70,7 +70,11 @@ pub(crate) async fn finish_with(
 
 /// Ends a run right after its last plan. The planner has just read the locks, and has written `planned` after [`mark_removed`].
 /// `files` are the states that it knows.
-pub(crate) async fn finish_planned(planned: Recorded, files: &mut Files, services: &Services) -> Result<FinishAnswer, Failure> {
+pub(crate) async fn finish_planned(
+    planned: StoredRecord,
+    files: &mut Files,
+    services: &Services,
+) -> Result<FinishAnswer, Failure> {
     let run = planned.record.run.clone();
     let bucket = services.accounts.bucket(&run).await?;
     let finisher = Finisher::new(bucket.as_ref(), services, &run);
@@ -86,14 +90,18 @@ pub(crate) async fn finish_planned(planned: Recorded, files: &mut Files, service
 /// Ends an earlier teardown that no keeper has ended, for example because an update has cut it off. The caller holds the stack's lock
 /// now. So this changes no state, and lists what the deletes have left, such as a final snapshot, which no state names any more.
 /// It writes no events, because cdkd would show them as the latest deployment.
-pub(crate) async fn finish_abandoned(mut abandoned: Recorded, bucket: &dyn Bucket, services: &Services) -> Result<(), Failure> {
+pub(crate) async fn finish_abandoned(
+    mut abandoned: StoredRecord,
+    bucket: &dyn Bucket,
+    services: &Services,
+) -> Result<(), Failure> {
     let run = abandoned.record.run.clone();
     let finisher = Finisher::new(bucket, services, &run);
     // No one could save these leftovers before they were listed, so their age counts from now.
     abandoned.record.at = finisher.clock.now();
     let cause = "the run was cut off, and the next teardown of the stack has ended it".to_owned();
     let cut_off = ReportedError { error: RunResult::Interrupted.name().to_owned(), cause: Some(cause) };
-    if let Some(Recorded { record, .. }) = finisher.end(abandoned, Some(&cut_off)).await? {
+    if let Some(StoredRecord { record, .. }) = finisher.end(abandoned, Some(&cut_off)).await? {
         report_files::write(bucket, &record, None, finisher.defaults).await;
         log_end(&record, false);
     }
@@ -131,7 +139,7 @@ pub(crate) async fn nothing_left(run: &Run, deps: &FinalizerDeps) -> Result<(), 
             return Err(Failure::new(LOCK_NOT_RELEASED, &message));
         }
     }
-    if let Some(Recorded { record, .. }) = record::read(bucket.as_ref(), run).await? {
+    if let Some(StoredRecord { record, .. }) = record::read(bucket.as_ref(), run).await? {
         let patient = Patient::with(bucket.as_ref(), clock);
         let (responses, results, rows) = tokio::join!(
             remove_responses(&patient, &record),
@@ -222,7 +230,7 @@ impl<'a> Finisher<'a> {
     }
 
     /// Repeats `round` until the record contains a result. `None` if the record was deleted.
-    async fn end(&self, mut recorded: Recorded, reported: Option<&ReportedError>) -> Result<Option<Recorded>, Failure> {
+    async fn end(&self, mut recorded: StoredRecord, reported: Option<&ReportedError>) -> Result<Option<StoredRecord>, Failure> {
         for _ in 0..ROUNDS {
             if recorded.record.ended.is_some() {
                 return Ok(Some(recorded));
@@ -237,8 +245,8 @@ impl<'a> Finisher<'a> {
     }
 
     /// Writes the last step, settles the state and writes the result. `None` if another call has changed the record in between.
-    async fn round(&self, recorded: Recorded, reported: Option<&ReportedError>) -> Result<Option<Recorded>, Failure> {
-        let Recorded { mut record, mut etag } = recorded;
+    async fn round(&self, recorded: StoredRecord, reported: Option<&ReportedError>) -> Result<Option<StoredRecord>, Failure> {
+        let StoredRecord { mut record, mut etag } = recorded;
         let mut problem = None;
         if !record.run.dry_run {
             problem = may_settle(self.bucket, self.clock, &record).await?.err();
@@ -255,19 +263,19 @@ impl<'a> Finisher<'a> {
                 etag = written;
             }
         }
-        self.settle_and_end(Recorded { record, etag }, reported, problem, &mut Files::default()).await
+        self.settle_and_end(StoredRecord { record, etag }, reported, problem, &mut Files::default()).await
     }
 
     /// Settles the state and writes the result. `problem` says why the state must stay as it is. `None` if another call has changed
     /// the record in between.
     async fn settle_and_end(
         &self,
-        recorded: Recorded,
+        recorded: StoredRecord,
         reported: Option<&ReportedError>,
         mut problem: Option<RunError>,
         files: &mut Files,
-    ) -> Result<Option<Recorded>, Failure> {
-        let Recorded { mut record, etag } = recorded;
+    ) -> Result<Option<StoredRecord>, Failure> {
+        let StoredRecord { mut record, etag } = recorded;
         if !record.run.dry_run {
             let settled = async {
                 match problem {
@@ -300,7 +308,7 @@ impl<'a> Finisher<'a> {
             problem = settled.problem;
         }
         self.add_result(&mut record, reported, problem.as_ref());
-        Ok(self.write(&record, &etag).await?.map(|etag| Recorded { record, etag }))
+        Ok(self.write(&record, &etag).await?.map(|etag| StoredRecord { record, etag }))
     }
 
     fn add_result(&self, record: &mut RunRecord, reported: Option<&ReportedError>, problem: Option<&RunError>) {
@@ -393,8 +401,8 @@ impl<'a> Finisher<'a> {
     }
 
     /// Releases the locks, and writes the report and the events. A failure here does not change the result.
-    async fn publish(&self, recorded: Recorded, repeated: bool) -> FinishAnswer {
-        let Recorded { record, etag } = recorded;
+    async fn publish(&self, recorded: StoredRecord, repeated: bool) -> FinishAnswer {
+        let StoredRecord { record, etag } = recorded;
         if record.run.dry_run {
             let prospect = self.prospect(&record).await;
             return self.publish_dry_run(record, prospect, repeated).await;
@@ -413,7 +421,7 @@ impl<'a> Finisher<'a> {
             tracing::warn!(run = %self.run.run_id, stack = %self.run.stack, %warning, "events");
         }
         log_end(&record, repeated);
-        let mut answer = output::of_record(&record, files, None);
+        let mut answer = output::finish_answer(&record, files, None);
         if has_earlier_leftovers && answer.output.is_object() {
             answer.output["hasEarlierLeftovers"] = true.into();
         }
@@ -432,7 +440,7 @@ impl<'a> Finisher<'a> {
         }
         let files = report_files::write(self.bucket, &record, prospect.forecast.as_ref(), self.defaults).await;
         log_end(&record, repeated);
-        let mut answer = output::of_record(&record, files, prospect.forecast.as_ref());
+        let mut answer = output::finish_answer(&record, files, prospect.forecast.as_ref());
         if let Some(locked) = prospect.lock_warning.and_then(|warning| warning.of_other) {
             answer.output["locked"] = serde_json::json!(locked);
         }

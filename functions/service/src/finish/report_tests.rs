@@ -9,7 +9,7 @@ use ebb_engine::{
 };
 use ebb_model::{Code, Layout, Preflight, Reason, Run, StateDoc};
 use ebb_render::report::Report;
-use ebb_render::report::output::of_record;
+use ebb_render::report::output::finish_answer;
 use ebb_store::cdkd::event_log::write_stream;
 use ebb_testing::records::{T, partial, record, resource};
 use serde_json::{Value, json};
@@ -45,7 +45,7 @@ async fn an_error_of_a_hundred_kilobytes_is_cut() {
         if let Some(ended) = &mut record.ended {
             ended.message = Some(long.clone());
         }
-        let report = Report::of(&record, None);
+        let report = Report::from_record(&record, None);
         let (page, text) = (report.page(), report.json());
         assert!(page.len() < 300_000 && text.len() < 120_000, "{piece:?}: {} {}", page.len(), text.len());
         let stream = stream(&record).await;
@@ -66,7 +66,7 @@ async fn unusual_names_are_escaped_in_the_page_and_unchanged_in_the_json() {
         record.resources.insert(format!("S/{odd}"), row.clone());
         record.resources.insert(format!("S~{odd}/Nested"), row);
     }
-    let report = Report::of(&record, None);
+    let report = Report::from_record(&record, None);
     let page = report.page();
     for needle in ["<script", "\u{1b}", "\u{202e}"] {
         assert!(!page.contains(needle), "{needle}");
@@ -90,7 +90,7 @@ fn the_report_of_ten_thousand_resources_is_small_enough_for_a_browser() {
         let row = ResourceRecord { physical_id: format!("q-{n}"), wave: n / 100, ..resource("AWS::SQS::Queue", Status::Deleted) };
         record.resources.insert(format!("S/Queue{n:05}"), row);
     }
-    let report = Report::of(&record, None);
+    let report = Report::from_record(&record, None);
     assert_eq!(report.resources.len(), 10_000);
     let (page, text) = (report.page(), report.json());
     assert!(page.len() < 8_000_000 && text.len() < 8_000_000, "{} {}", page.len(), text.len());
@@ -125,7 +125,7 @@ fn planned(rows: &Value, dry_run: bool) -> (RunRecord, FinishAnswer) {
     let body = json!({"version": 9, "stackName": "S", "region": "us-west-2", "resources": rows}).to_string();
     let doc = StateDoc::parse(body.as_bytes(), Layout::Regional).unwrap();
     let graph = Graph::build(Node::all([("S", &doc)])).unwrap();
-    let critical_path = CriticalPath::of(&graph);
+    let critical_path = CriticalPath::from_graph(&graph);
     let run = Run { dry_run, ..record().run };
     let mut record = waves::begin(run, &graph, BTreeMap::from([("S".into(), "d".into())]), Vec::new(), T);
     let context = waves::PlanContext { now: T, segment: 1, paused: false };
@@ -141,7 +141,7 @@ fn planned(rows: &Value, dry_run: bool) -> (RunRecord, FinishAnswer) {
     assert_eq!(record.answer.next, PlanNext::Finish);
     let (result, message) = verdict(&record, None, None);
     record.ended = Some(Ended { result, at: T, message });
-    let answer = of_record(&record, ebb_engine::ReportFiles::default(), None);
+    let answer = finish_answer(&record, ebb_engine::ReportFiles::default(), None);
     (record, answer)
 }
 
@@ -188,7 +188,7 @@ fn a_dry_run_reports_a_resource_that_a_retained_resource_needs() {
     assert_eq!((&dry_run.output["plan"]["guarded"], named(&dry_run.output["plan"]["left"])), (&json!([]), left));
     let counts = json!({"deleted": 0, "retained": 1, "skipped": 0, "failed": 0, "blocked": 1});
     assert_eq!(dry_run.output["counts"], counts);
-    assert_eq!(json!(Report::of(&record, None).counts), counts);
+    assert_eq!(json!(Report::from_record(&record, None).counts), counts);
     let (record, real) = planned(&rows, false);
     assert_eq!(real.fail.error.as_deref(), Some("Partial"));
     assert!(record.resources["S/Group"].has_reason(Code::HoldsRetained));

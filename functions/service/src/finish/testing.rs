@@ -159,7 +159,7 @@ impl Fixture {
 
     /// Writes open locks of the run.
     pub(crate) fn take_locks(&self, stacks: &[&str]) {
-        let body = LockBody::open(&Identity::of(&self.run), self.clock().now()).to_json();
+        let body = LockBody::open(&Identity::from_run(&self.run), self.clock().now()).to_json();
         for stack in stacks {
             self.put(&self.run.key().sibling(stack).lock(), &body);
         }

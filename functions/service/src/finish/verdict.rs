@@ -22,7 +22,7 @@ pub(crate) struct ReportedError {
 }
 
 impl ReportedError {
-    pub(crate) fn of(error: Option<String>, cause: Option<String>) -> Option<Self> {
+    pub(crate) fn new(error: Option<String>, cause: Option<String>) -> Option<Self> {
         Some(ReportedError { error: error.filter(|error| !error.is_empty())?, cause: cause.filter(|cause| !cause.is_empty()) })
     }
 
@@ -189,7 +189,7 @@ mod tests {
     use super::*;
 
     fn reported(error: &str, cause: Option<&str>) -> ReportedError {
-        ReportedError::of(Some(error.into()), cause.map(str::to_owned)).unwrap()
+        ReportedError::new(Some(error.into()), cause.map(str::to_owned)).unwrap()
     }
 
     #[test]
@@ -201,7 +201,7 @@ mod tests {
         assert_eq!(of("Weird", Some("{}")), RunResult::Error.because("Weird"));
         // The name of a success is not an error.
         assert_eq!(of("Deleted", None).run_result, RunResult::Error);
-        assert_eq!(ReportedError::of(Some(String::new()), None), None);
+        assert_eq!(ReportedError::new(Some(String::new()), None), None);
     }
 
     #[test]

@@ -66,7 +66,7 @@ pub(super) async fn find(
 ) -> Result<Found> {
     let mut states = run_scope::states(files);
     states.extend(surveyed.inside.iter().map(|(stack, state)| (stack.as_str(), state)));
-    let mut history = History::of(&states, &events.runs, Some(log_groups_of));
+    let mut history = History::new(&states, &events.runs, Some(log_groups_of));
     let mut gaps = [events.gaps.0.clone(), versions.add_to(&mut history, at.bucket).await?.0].concat();
     for (stack, journal) in &surveyed.journals {
         history.add_journal(stack, journal);

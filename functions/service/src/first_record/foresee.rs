@@ -131,7 +131,7 @@ async fn first_record(
     record.traces.outside_data.clone_from(&asked.traces.outside_data);
     let unwritten = unwritten_key_holders(&record, graph, survey.files.iter().map(|(stack, file)| (stack.as_str(), &file.doc)));
     let surveyed =
-        Causes { marked: &survey.marks.for_data, doubtful: doubtful.clone(), ..Causes::of_neighbours(&survey.found.verdict) };
+        Causes { marked: &survey.marks.for_data, doubtful: doubtful.clone(), ..Causes::from_neighbours(&survey.found.verdict) };
     causes::apply(at.bucket, &mut record, graph, surveyed, gone, unwritten).await?;
     Ok(record)
 }

@@ -27,7 +27,7 @@ pub(crate) async fn note(
     others: &NamedLogs,
 ) -> Result<()> {
     let states = run_scope::states(files);
-    let mut traces = Traces::of(record, graph.nodes(), &states);
+    let mut traces = Traces::from_first_record(record, graph.nodes(), &states);
     traces.retain_logs_of_others(others, &at.run.region);
     if (at.run.options.delete_logs || at.run.dry_run) && !traces.log_groups.is_empty() {
         // The neighbours do not include nested stacks that the run does not read, such as a retained one.

@@ -71,7 +71,7 @@ pub(crate) async fn make(
 ) -> Result<(RunRecord, Graph)> {
     // 1. The states and the request give each resource its fate, such as `DeletionPolicy: Retain`.
     let Begun { mut record, graph, findings } = match surveyed {
-        Ok(Some(survey)) => of_survey(at, survey, files),
+        Ok(Some(survey)) => begin_with_survey(at, survey, files),
         Err(run_error) if run_error.run_result == RunResult::Error => return Err(run_error),
         nothing => without_resources(at, nothing.err())?,
     };
@@ -110,13 +110,13 @@ pub(crate) async fn make(
     let mut doubtful = found.without_policy.clone();
     doubtful.extend(unanswered.clone());
     let surveyed =
-        Causes { choice: findings.choice, marked: &findings.for_data, doubtful, ..Causes::of_neighbours(&neighbours.verdict) };
+        Causes { choice: findings.choice, marked: &findings.for_data, doubtful, ..Causes::from_neighbours(&neighbours.verdict) };
     let marked_keys = causes::apply(at.bucket, &mut record, &graph, surveyed, &gone, unwritten.clone()).await?;
     let graph = if at.run.is_of_leftovers() { graph } else { run_scope::with_all_needs(graph, &record)? };
 
     // 4. Only now is it clear what the next deployment of this stack may adopt, and which keys stay for the data of neighbours.
     record.note_adoptable(graph.nodes(), |id| neighbours.verdict.shared.contains_key(id));
-    remember::of_neighbours(at, &mut record, &graph, &neighbours.data_keys).await?;
+    remember::keys_of_neighbours(at, &mut record, &graph, &neighbours.data_keys).await?;
     record.remains.occupants = Box::pin(before_containers(at, &neighbours.verdict.occupants)).await;
 
     // 5. A nested stack whose state cannot be used fails, unless it stays anyway.
@@ -172,12 +172,12 @@ struct Begun {
 }
 
 /// Moves the states of the survey into `files`.
-fn of_survey(at: Neighbourhood<'_>, survey: Survey, files: &mut Files) -> Begun {
+fn begin_with_survey(at: Neighbourhood<'_>, survey: Survey, files: &mut Files) -> Begun {
     // The newest one: a deployment that was killed may have written only the state of a nested stack.
     let deployed_at = survey.files.values().filter_map(|file| file.deployed_at).max().unwrap_or_default();
     let deployment = last_deployment(survey.files.values().map(|file| (&file.doc, file.before_teardown.as_ref())));
     let states = survey.files.values().map(|file| &file.doc);
-    let unknown_fields = warn_of_unknown_fields(states.chain(survey.lives.of_accepted_schemas(at.guardrails.schemas)));
+    let unknown_fields = warn_of_unknown_fields(states.chain(survey.lives.with_accepted_schemas(at.guardrails.schemas)));
     let root = survey.files.get(&at.run.stack).filter(|_| at.run.dry_run);
     let planned_state = root.map(|file| file.doc.last_modified().unwrap_or(0));
     let is_without_state = survey.files.get(&at.run.stack).is_some_and(|file| file.is_of_journal());

@@ -1,7 +1,7 @@
 //! Finds the buckets that cdkd may have taken over, so that their checks look for older objects.
 //! [`ebb_engine::retention::causes::taken_over`] has the rule.
 
-use ebb_engine::neighbours::Verdict;
+use ebb_engine::neighbours::NeighbourVerdict;
 use ebb_engine::retention::causes::taken_over::{Suspects, has_chosen_name};
 use ebb_engine::{Graph, Node};
 use ebb_model::id::execution::start_of_run;
@@ -12,7 +12,12 @@ use crate::neighbours::Neighbourhood;
 
 /// A teardown has read the `events` of the stack's present life. It asks only about a bucket that it would delete, so a run for
 /// leftovers asks, too, and reads the events of all lives for that.
-pub(super) async fn find(at: Neighbourhood<'_>, graph: &Graph, events: &Events, neighbours: &Verdict) -> Result<Suspects> {
+pub(super) async fn find(
+    at: Neighbourhood<'_>,
+    graph: &Graph,
+    events: &Events,
+    neighbours: &NeighbourVerdict,
+) -> Result<Suspects> {
     let mut buckets: Vec<&Node> = graph.nodes().iter().filter(|node| has_chosen_name(&node.row)).collect();
     buckets.retain(|node| !neighbours.retained_before.contains(&node.id));
     let of_all_lives;

@@ -40,7 +40,7 @@ impl Backlog {
         self.turns.retain(|list, _| due.as_ref().is_some_and(|due| due.contains(list)));
         let mut queue: Vec<Turn> = self.turns.values().cloned().collect();
         queue.sort();
-        let room = Room::of(sweep, &location.select, rehearsal.guardrails.max_stacks).working;
+        let room = Room::new(sweep, &location.select, rehearsal.guardrails.max_stacks).working;
         // Some lists at the front may turn out to be kept or needed.
         let mut shown = room.saturating_add(room / 4 + 1);
         loop {

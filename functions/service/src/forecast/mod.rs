@@ -22,7 +22,7 @@ use ebb_store::{StateIndex, at_once};
 pub use self::backlog::Backlog;
 pub use self::moments::Due;
 pub use self::notice::StacksNow;
-pub use self::rehearsal::{Rehearsal, Round, Subject, Verdict};
+pub use self::rehearsal::{Rehearsal, RehearsedFate, Round, Subject};
 use super::sweep::authorize::check_sweep;
 use super::sweep::choose::{Purpose, examine, find};
 use super::sweep::open;

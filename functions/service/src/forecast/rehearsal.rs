@@ -37,7 +37,7 @@ pub struct Subject {
 
 /// What one start does with a subject that it names.
 #[derive(Clone, Debug)]
-pub enum Verdict {
+pub enum RehearsedFate {
     Chosen,
     /// The start does not choose the stack, or the list with the leftover.
     Excluded {
@@ -57,7 +57,7 @@ pub enum Verdict {
 
 #[derive(Default)]
 pub struct Round {
-    pub verdicts: BTreeMap<Subject, Verdict>,
+    pub verdicts: BTreeMap<Subject, RehearsedFate>,
     /// Set if `MaxStacks` or an exclusion refuses the start, which then deletes nothing.
     pub refusal: Option<RunError>,
     pub(super) waiting: Vec<Turn>,
@@ -65,8 +65,9 @@ pub struct Round {
 
 impl Round {
     /// One location can choose a stack that another one leaves for its region.
-    fn add(&mut self, subject: Subject, verdict: Verdict) {
-        if !matches!(self.verdicts.get(&subject), Some(Verdict::Chosen | Verdict::Excluded { problem: Some(_), .. })) {
+    fn add(&mut self, subject: Subject, verdict: RehearsedFate) {
+        if !matches!(self.verdicts.get(&subject), Some(RehearsedFate::Chosen | RehearsedFate::Excluded { problem: Some(_), .. }))
+        {
             self.verdicts.insert(subject, verdict);
         }
     }
@@ -95,7 +96,7 @@ impl<'a> Rehearsal<'a> {
         let Forecaster { services, guardrails, index } = *forecaster;
         let key_of_list = |of: &StackRef| StackKey::new(prefix, &of.stack, &of.region).leftovers();
         let lists = only.map(|stacks| Arc::new(SomeLists::with_keys(stacks.iter().map(key_of_list).collect())));
-        let bucket = Overlay::new(Arc::new(Snapshot::of(bucket, index, prefix, objects, lists.clone())));
+        let bucket = Overlay::new(Arc::new(Snapshot::new(bucket, index, prefix, objects, lists.clone())));
         Rehearsal { services, guardrails, index: index.clone(), bucket, prefix, with_copies: BTreeSet::new(), lists }
     }
 
@@ -165,7 +166,7 @@ impl<'a> Rehearsal<'a> {
         Ok(round)
     }
 
-    fn add_leftovers(&mut self, stack: &StackRef, of_list: &Verdict, fates: &LeftoverFates, round: &mut Round) {
+    fn add_leftovers(&mut self, stack: &StackRef, of_list: &RehearsedFate, fates: &LeftoverFates, round: &mut Round) {
         for (key, fate) in fates {
             let subject = Subject { stack: stack.clone(), entry: Some(key.clone()) };
             let verdict = match fate.clone() {
@@ -173,13 +174,13 @@ impl<'a> Rehearsal<'a> {
                     self.with_copies.extend(leaves_copy.then(|| subject.clone()));
                     of_list.clone()
                 }
-                LeftoverFate::Deferred => Verdict::Excluded {
+                LeftoverFate::Deferred => RehearsedFate::Excluded {
                     why: "its run reaches MaxResources".to_owned(),
                     problem: None,
                     by_itself: ByItself::NeedsMore,
                 },
-                LeftoverFate::Needed { why } => Verdict::Needed { why },
-                LeftoverFate::Stays { why } => Verdict::Barred { why },
+                LeftoverFate::Needed { why } => RehearsedFate::Needed { why },
+                LeftoverFate::Stays { why } => RehearsedFate::Barred { why },
             };
             round.add(subject, verdict);
         }
@@ -276,14 +277,14 @@ fn narrow(select: &mut Select, lists: &BTreeSet<StackRef>) -> bool {
     !select.stacks.is_empty()
 }
 
-fn verdicts(Selection { chosen, excluded, .. }: Selection) -> impl Iterator<Item = (StackRef, Verdict)> {
+fn verdicts(Selection { chosen, excluded, .. }: Selection) -> impl Iterator<Item = (StackRef, RehearsedFate)> {
     let named = excluded.into_iter().filter(|one| one.code != "NotNamed");
     let left = named.map(|one| {
         let by_itself = one.by_itself();
         (
             StackRef { stack: one.stack, region: one.region },
-            Verdict::Excluded { why: one.reason, problem: one.problem, by_itself },
+            RehearsedFate::Excluded { why: one.reason, problem: one.problem, by_itself },
         )
     });
-    left.chain(chosen.into_iter().map(|one| (StackRef { stack: one.stack, region: one.region }, Verdict::Chosen)))
+    left.chain(chosen.into_iter().map(|one| (StackRef { stack: one.stack, region: one.region }, RehearsedFate::Chosen)))
 }

@@ -23,7 +23,7 @@ pub(super) struct Snapshot<'a> {
 
 impl<'a> Snapshot<'a> {
     /// `objects` are all objects under `prefix`.
-    pub(super) fn of(
+    pub(super) fn new(
         bucket: &'a dyn Bucket,
         index: &'a StateIndex,
         prefix: &str,
@@ -31,12 +31,12 @@ impl<'a> Snapshot<'a> {
         lists: Option<Arc<SomeLists>>,
     ) -> Self {
         let objects = objects.iter().map(|object| (object.key.clone(), object.clone())).collect();
-        Snapshot { real: ReadOnce::of(bucket), index, folder: format!("{prefix}/"), objects, lists }
+        Snapshot { real: ReadOnce::new(bucket), index, folder: format!("{prefix}/"), objects, lists }
     }
 }
 
 fn refused<T>(operation: &'static str, key: &str) -> Result<T, BucketError> {
-    Err(BucketErrorKind::Denied.of(operation, key, "Forecast", "a forecast changes nothing"))
+    Err(BucketErrorKind::Denied.error(operation, key, "Forecast", "a forecast changes nothing"))
 }
 
 #[async_trait]
@@ -73,7 +73,7 @@ impl Bucket for Snapshot<'_> {
             return self.real.list(prefix, next, limit).await;
         }
         let under = self.objects.range(prefix.to_owned()..).take_while(|(key, _)| key.starts_with(prefix));
-        Ok(Listing::of(under.map(|(_, object)| object.clone()), None))
+        Ok(Listing::new(under.map(|(_, object)| object.clone()), None))
     }
 
     async fn list_all(&self, prefix: &str) -> Result<Vec<ListedObject>, BucketError> {

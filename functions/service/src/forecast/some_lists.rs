@@ -34,7 +34,7 @@ impl SomeLists {
         let mut page = bucket.list(&self.common_start(), next, limit).await?;
         let next = page.next.take();
         let shown = page.into_objects().filter(|object| object.key.starts_with(prefix) && self.keys.contains(&object.key));
-        Ok(Listing::of(shown, next))
+        Ok(Listing::new(shown, next))
     }
 
     /// Takes every object that the forecast reads, and looks for the marks of uses among them.

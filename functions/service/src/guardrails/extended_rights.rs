@@ -125,7 +125,7 @@ mod tests {
             assert_eq!(super::usual_seconds(&graph, &run, &fixture.deps).await >= 1200, is_slow);
             let mut record = waves::begin(run.clone(), &graph, Default::default(), Vec::new(), 1);
             super::foresee(&mut record, &graph, &fixture.deps).await.unwrap();
-            assert_eq!(RunProgress::of(&record, Some(&graph), 1).left_ms.unwrap() >= 1_200_000, is_slow);
+            assert_eq!(RunProgress::from_record(&record, Some(&graph), 1).left_ms.unwrap() >= 1_200_000, is_slow);
         }
     }
 

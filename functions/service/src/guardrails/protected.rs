@@ -25,7 +25,7 @@ pub(crate) struct ProtectedStacks {
     bucket: String,
     prefix: String,
     paused: bool,
-    stacks: Vec<Stack>,
+    stacks: Vec<StackProtection>,
     /// About settings that may not do what Ebb's administrator thinks.
     warnings: Vec<String>,
     /// Why the proposed parameters should not be set.
@@ -34,7 +34,7 @@ pub(crate) struct ProtectedStacks {
 
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
-struct Stack {
+struct StackProtection {
     stack: String,
     region: String,
     /// What refuses its teardown.
@@ -112,13 +112,19 @@ fn by_root(states: &[IndexedState]) -> BTreeMap<StackRef, Vec<&IndexedState>> {
     trees
 }
 
-fn judge(root: &StackRef, states: &[&IndexedState], is_kept: bool, now: &Guardrails, before: Option<&Guardrails>) -> Stack {
+fn judge(
+    root: &StackRef,
+    states: &[&IndexedState],
+    is_kept: bool,
+    now: &Guardrails,
+    before: Option<&Guardrails>,
+) -> StackProtection {
     let summaries: Vec<(&str, &StateSummary)> = states.iter().filter_map(|state| summary_of(state)).collect();
     let refusal = now.refusal(root, &summaries);
     let lost = before.and_then(|before| before.refusal(root, &summaries)).filter(|_| refusal.is_none());
     let is_unreadable = states.iter().any(|state| state.listed.stack == root.stack && summary_of(state).is_none());
     let for_now = is_kept.then_some("a keep, until its date").or(is_unreadable.then_some("a state that Ebb cannot read"));
-    Stack {
+    StackProtection {
         stack: text::brief(&root.stack, 255),
         region: text::brief(&root.region, 64),
         protected_by: refusal.map(|refusal| refusal.to_string()).or(for_now.map(str::to_owned)),

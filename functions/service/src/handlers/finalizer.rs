@@ -17,7 +17,7 @@ use crate::{finish, mail};
 
 /// The output of the run with this record, without the files of its report. A stopped execution has none of its own.
 pub fn output_of(record: &RunRecord) -> Option<RunOutput> {
-    serde_json::from_value(output::of_record(record, ReportFiles::default(), None).output).ok()
+    serde_json::from_value(output::finish_answer(record, ReportFiles::default(), None).output).ok()
 }
 
 #[derive(Clone)]
@@ -33,7 +33,7 @@ pub async fn handle(request: FinalizerRequest, deps: &FinalizerDeps) -> Result<V
     match request {
         FinalizerRequest::Close { run } => write(&close::close(&run, deps).await?),
         FinalizerRequest::Finish { run, error, cause, last } => {
-            let answer = finish::finish_with(&run, ReportedError::of(error, cause).as_ref(), &deps.services).await?;
+            let answer = finish::finish_with(&run, ReportedError::new(error, cause).as_ref(), &deps.services).await?;
             if last {
                 finish::nothing_left(&run, deps).await?;
                 // No person and no teardown waits for this call.

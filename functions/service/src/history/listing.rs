@@ -12,7 +12,7 @@ use crate::overview::OverviewDeps;
 
 const DAY: Millis = 86_400_000;
 
-pub(super) struct Listing<'a> {
+pub(super) struct ExecutionListing<'a> {
     deps: &'a OverviewDeps,
     since: Millis,
     after: Option<&'a Position>,
@@ -34,10 +34,10 @@ struct Source {
     horizon: Millis,
 }
 
-impl<'a> Listing<'a> {
+impl<'a> ExecutionListing<'a> {
     pub(super) fn new(since: Millis, after: Option<&'a Position>, deps: &'a OverviewDeps) -> Self {
         let sources = [Machine::Teardown, Machine::Sweep].map(|machine| Source { machine, token: None, horizon: Millis::MAX });
-        Listing {
+        ExecutionListing {
             deps,
             since,
             after,
@@ -93,7 +93,7 @@ impl<'a> Listing<'a> {
             } else if listed.name.starts_with(PLAN_PREFIX) && self.plans.len() < MAX_OTHERS {
                 self.plans.insert(listed.name.clone());
             }
-            let position = Position::of(&listed.execution, listed.ended_at);
+            let position = Position::new(&listed.execution, listed.ended_at);
             if position.at < self.since || self.after.is_some_and(|after| position >= *after) {
                 continue;
             }

@@ -22,7 +22,7 @@ use ebb_render::mail::{Subject, notification};
 use ebb_runtime::machines::ListedExecution;
 use ebb_store::try_at_once;
 pub(crate) use latest::Latest;
-use listing::Listing;
+use listing::ExecutionListing;
 use schedules::with_schedules;
 pub(crate) use since::is_about_its_stack;
 use stopped::Knowledge;
@@ -59,7 +59,7 @@ pub(crate) struct Known {
 
 /// The page of the history that begins `after` a position.
 pub async fn page(filter: &HistoryFilter, after: Option<&Position>, reach: Reach, deps: &OverviewDeps) -> Result<History> {
-    let (began, mut listing) = (deps.services.clock.now(), Listing::new(filter.since, after, deps));
+    let (began, mut listing) = (deps.services.clock.now(), ExecutionListing::new(filter.since, after, deps));
     let (mut page, mut found, mut shown, mut bytes) = (History::default(), Vec::new(), 0, 0);
     let mut refused_plans = Vec::new();
     loop {
@@ -83,7 +83,7 @@ pub async fn page(filter: &HistoryFilter, after: Option<&Position>, reach: Reach
             || deps.services.clock.now() >= began + MAX_TIME;
         if is_full {
             needless::skip(&mut listing, filter, deps).await?;
-            page.next = listing.peek().await?.map(|_| Position::of(&last.execution, last.ended_at));
+            page.next = listing.peek().await?.map(|_| Position::new(&last.execution, last.ended_at));
             break;
         }
     }
@@ -100,7 +100,11 @@ pub async fn page(filter: &HistoryFilter, after: Option<&Position>, reach: Reach
     Ok(page)
 }
 
-async fn next_batch(listing: &mut Listing<'_>, filter: &HistoryFilter, deps: &OverviewDeps) -> Result<Vec<ListedExecution>> {
+async fn next_batch(
+    listing: &mut ExecutionListing<'_>,
+    filter: &HistoryFilter,
+    deps: &OverviewDeps,
+) -> Result<Vec<ListedExecution>> {
     let mut batch = Vec::new();
     while batch.len() < BATCH {
         needless::skip(listing, filter, deps).await?;
@@ -142,7 +146,7 @@ async fn describe(arn: &str, ended_at: Millis, deps: &OverviewDeps) -> Result<Op
     let stamp = Stamp::read(&execution.input);
     let is_confirmed = run.dry_run && RequestContext::read(&run.request).is_plan_of_teardown;
     let mut teardown = is_confirmed.then(|| HistoryRun { dry_run: false, ..run.clone() });
-    let (digest, finished) = (text::digest(execution.input.as_bytes()), Finished::of(arn, execution));
+    let (digest, finished) = (text::digest(execution.input.as_bytes()), Finished::from_execution(arn, execution));
     let (mut knowledge, mut owners) = (Knowledge::Pending, Vec::new());
     if let Some(finished) = finished
         && let Some(mut detail) = notification(&finished, &deps.guardrails.app).map(|notification| notification.detail)

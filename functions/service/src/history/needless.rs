@@ -6,12 +6,12 @@ use ebb_model::Result;
 use ebb_model::request::{NameInSweep, PLAN_PREFIX, is_dry_run_name, is_name_of_command};
 use ebb_runtime::machines::ListedExecution;
 
-use super::listing::Listing;
+use super::listing::ExecutionListing;
 use super::read;
 use crate::overview::OverviewDeps;
 
 /// Passes the next executions that do not matter.
-pub(super) async fn skip(listing: &mut Listing<'_>, filter: &HistoryFilter, deps: &OverviewDeps) -> Result<()> {
+pub(super) async fn skip(listing: &mut ExecutionListing<'_>, filter: &HistoryFilter, deps: &OverviewDeps) -> Result<()> {
     while let Some(listed) = listing.peek().await?.cloned() {
         if matters(&listed, listing, filter, deps).await? {
             break;
@@ -21,7 +21,12 @@ pub(super) async fn skip(listing: &mut Listing<'_>, filter: &HistoryFilter, deps
     Ok(())
 }
 
-async fn matters(listed: &ListedExecution, listing: &Listing<'_>, filter: &HistoryFilter, deps: &OverviewDeps) -> Result<bool> {
+async fn matters(
+    listed: &ListedExecution,
+    listing: &ExecutionListing<'_>,
+    filter: &HistoryFilter,
+    deps: &OverviewDeps,
+) -> Result<bool> {
     let search = filter.name.as_deref().and_then(|word| StackSearch::parse(word).ok());
     if !filter.dry_runs && is_dry_run_name(&listed.name) {
         // A refusal can end `ebb destroy --yes` at its plan, which the command names after the stack.

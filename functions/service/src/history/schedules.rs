@@ -7,7 +7,7 @@ use ebb_model::{Millis, text};
 
 use super::Known;
 use crate::overview::OverviewDeps;
-use crate::schedule::{Stored, find, lateness};
+use crate::schedule::{StoredSchedule, find, lateness};
 
 /// For so long, Scheduler tries again to start a schedule that `ebb schedule add` has made.
 const RETRIES: Millis = 3_600_000;
@@ -24,7 +24,7 @@ pub(super) async fn with_schedules(found: &[Arc<Known>], deps: &OverviewDeps) ->
     found.iter().map(run).collect()
 }
 
-fn name(known: &Known, schedules: &[Stored]) -> Option<String> {
+fn name(known: &Known, schedules: &[StoredSchedule]) -> Option<String> {
     if let Some(stamp) = &known.stamp {
         // A person who starts the execution again in the console copies its stamp.
         let late = schedules.iter().find(|one| one.name == stamp.schedule).map_or(0, |one| lateness(&one.definition));

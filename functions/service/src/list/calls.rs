@@ -26,7 +26,7 @@ pub(crate) async fn open_among(stacks: &BTreeSet<StackRef>, site: &Site, deps: &
     let left = deps.still_left(&*site.bucket, &site.prefix).among(&lists, deps.services.clock.now()).await?;
     let mut calls = Vec::new();
     for StackList { stack, .. } in &lists {
-        calls.extend(StuckLeftover::of_stack(stack, left.iter().filter(|(of, _)| of == stack).map(|(_, entry)| entry)));
+        calls.extend(StuckLeftover::all_in_list(stack, left.iter().filter(|(of, _)| of == stack).map(|(_, entry)| entry)));
     }
     Ok(calls)
 }

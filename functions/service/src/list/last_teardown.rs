@@ -18,12 +18,12 @@ pub(super) async fn read(stack: &StackRef, run_id: &str, site: &Site, deps: &Ove
         return Ok(known);
     }
     let record = site.bucket.get(&key).await?.and_then(|object| migrate::run_record(&object.body).ok());
-    let last = record.as_ref().and_then(of_record);
+    let last = record.as_ref().and_then(from_record);
     deps.last_teardowns.insert(&name, last.clone());
     Ok(last)
 }
 
-fn of_record(record: &RunRecord) -> Option<LastTeardown> {
+fn from_record(record: &RunRecord) -> Option<LastTeardown> {
     let ended_at = record.ended.as_ref()?.at;
     let has_begun = record.has_begun() || record.counts().failed > 0;
     let output = in_short(crate::handlers::finalizer::output_of(record)?);
@@ -40,7 +40,7 @@ fn of_record(record: &RunRecord) -> Option<LastTeardown> {
 }
 
 /// The role is left out, because it can have an external ID. Whoever lists the stacks has named a role already.
-pub(super) fn request_beside_locks(request: &Value, output: &RunOutput) -> Option<Value> {
+pub(super) fn request_with_other_locks(request: &Value, output: &RunOutput) -> Option<Value> {
     if !OtherStacks::named_in(&request.into()).has_met_lock(output) {
         return None;
     }
@@ -66,11 +66,11 @@ mod tests {
         let target = json!({"roleArn": "arn:aws:iam::222222222222:role/ebb-target", "externalId": "s3cret"});
         let request = json!({"stack": "Data", "target": target, "deleteRetained": true, "retainResources": ["Orders"]});
         let refusal = RunOutput::new(RunResult::LockHeld, "");
-        assert_eq!(request_beside_locks(&request, &refusal), None);
+        assert_eq!(request_with_other_locks(&request, &refusal), None);
         let locked = [StackRef { stack: "Api".into(), region: "us-east-1".into() }];
         let expected = RequestJson::from(json!({"stack": "Data", "retainResources": ["Orders"]})).with_other_locks(&locked);
         assert_eq!(
-            request_beside_locks(RequestJson::from(request).with_other_locks(&locked).json(), &refusal),
+            request_with_other_locks(RequestJson::from(request).with_other_locks(&locked).json(), &refusal),
             Some(expected.into_json())
         );
     }

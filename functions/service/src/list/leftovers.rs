@@ -45,7 +45,7 @@ pub async fn forecast_leftovers(
     }
     let fates = timeline.fates;
     for left in leftovers {
-        let mut next = fates.of(&Subject { stack: left.stack.clone(), entry: Some(left.entry.key()) });
+        let mut next = fates.next_for(&Subject { stack: left.stack.clone(), entry: Some(left.entry.key()) });
         if left.entry.nested_stack().is_some_and(|stack| fates.reaches_into(&stack)) {
             next = Next::Unknown;
         }

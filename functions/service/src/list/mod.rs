@@ -27,7 +27,7 @@ use ebb_store::at_once;
 pub use leftovers::forecast_leftovers;
 use notice::SinceNotice;
 pub use still_chosen::still_chosen;
-use stored::Stored;
+use stored::StoredStacks;
 pub use stored::root;
 pub(crate) use today::Today;
 
@@ -89,7 +89,7 @@ pub async fn stacks(site: &Site, dates_for: Option<&[String]>, deps: &OverviewDe
     for ((tree, last_teardown), own_push) in stored.trees.iter().zip(lasts).zip(pushes) {
         let (stack, facts) = (tree.stack_ref(), tree.facts.as_ref().ok());
         let subject = Subject { stack: stack.clone(), entry: None };
-        let next = match fates.of(&subject) {
+        let next = match fates.next_for(&subject) {
             _ if wanted.as_ref().is_some_and(|wanted| !wanted.contains(&subject)) => Next::Unknown,
             quiet @ Next::Stays { is_problem: false, .. } => today.left_by(&sweeps, tree).await.unwrap_or(quiet),
             next => next,
@@ -164,7 +164,7 @@ fn shown(name: &str) -> String {
     if text::display(name) == name { name.to_owned() } else { format!("\"{}\"", text::escaped(name)) }
 }
 
-fn status(tree: &Tree, stored: &Stored) -> Vec<Standing> {
+fn status(tree: &Tree, stored: &StoredStacks) -> Vec<Standing> {
     let (stack, facts) = (tree.stack_ref(), tree.facts.as_ref());
     let unreadable = facts.map_or_else(Some, |facts| facts.unreadable_nested.as_ref());
     let facts = facts.ok();
@@ -180,7 +180,7 @@ fn status(tree: &Tree, stored: &Stored) -> Vec<Standing> {
 }
 
 async fn fates(
-    stored: &Stored,
+    stored: &StoredStacks,
     wanted: Option<&BTreeSet<Subject>>,
     notices: &[(&Announcement, SinceNotice)],
     schedules: &Result<Found>,
@@ -206,7 +206,7 @@ fn not_announced(error: &RunError) -> String {
 
 /// Whether a keep or a guardrail that came after a notice applies when the notice ends. A sweep that has chosen a stack with
 /// `terminationProtection` removes it.
-fn is_spared(stack: &StackRef, stored: &Stored, at: Millis) -> bool {
+fn is_spared(stack: &StackRef, stored: &StoredStacks, at: Millis) -> bool {
     stored.keep(stack).is_some_and(|kept| kept.as_ref().is_none_or(|kept| kept.holds(at)))
         || stored.protection(stack).is_some_and(|why| *why != Protection::TerminationProtection)
 }
@@ -229,7 +229,7 @@ pub async fn spared_since(
         }
         return Ok(spared);
     }
-    let stored = Stored::read(site, deps).await?;
+    let stored = StoredStacks::read(site, deps).await?;
     let SinceNotice { pushed, needed } = SinceNotice::read(sweep, chosen, &stored, site, deps).await;
     for (stack, other) in needed {
         spared.insert(stack, format!("stays with {other}"));

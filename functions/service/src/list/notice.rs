@@ -7,7 +7,7 @@ use ebb_engine::sweep::{Chosen, Sweep, Tree};
 use ebb_model::{Millis, StackRef, text};
 
 use super::is_spared;
-use super::stored::Stored;
+use super::stored::StoredStacks;
 use crate::forecast::{Forecaster, StacksNow};
 use crate::overview::OverviewDeps;
 use crate::overview::site::Site;
@@ -23,7 +23,13 @@ pub(super) struct SinceNotice {
 }
 
 impl SinceNotice {
-    pub(super) async fn read(sweep: &Sweep, chosen: &[Chosen], stored: &Stored, site: &Site, deps: &OverviewDeps) -> SinceNotice {
+    pub(super) async fn read(
+        sweep: &Sweep,
+        chosen: &[Chosen],
+        stored: &StoredStacks,
+        site: &Site,
+        deps: &OverviewDeps,
+    ) -> SinceNotice {
         let Some(until) = sweep.notice_until.filter(|_| !sweep.is_of_leftovers()) else { return SinceNotice::default() };
         let forecaster = Forecaster { services: &deps.services, guardrails: &deps.guardrails, index: &deps.index };
         let now = StacksNow { bucket: &*site.bucket, place: &site.place(), trees: &stored.trees, files: &stored.runs };
@@ -40,7 +46,7 @@ impl SinceNotice {
     }
 
     /// The stacks that the sweep deletes when its notice ends, if nothing else changes.
-    pub(super) fn still_going(&self, sweep: &Announcement, stored: &Stored) -> Vec<StackRef> {
+    pub(super) fn still_going(&self, sweep: &Announcement, stored: &StoredStacks) -> Vec<StackRef> {
         let mut going = Vec::from_iter(stored.trees.iter().filter(|tree| sweep.deletes(tree)).map(Tree::stack_ref));
         going.retain(|stack| {
             !is_spared(stack, stored, sweep.until) && !self.pushed.contains(stack) && !self.needed.contains_key(stack)
@@ -56,7 +62,7 @@ fn needed_by_spared(
     until: Millis,
     pushed: &BTreeSet<StackRef>,
     in_use: &BTreeMap<StackRef, StackRef>,
-    stored: &Stored,
+    stored: &StoredStacks,
 ) -> BTreeMap<StackRef, String> {
     let mut spared = BTreeSet::new();
     for (n, one) in chosen.iter().enumerate() {

@@ -12,7 +12,7 @@ use ebb_model::request::start_of_sweep;
 use ebb_model::{Millis, Refusal, StackRef, root_of};
 use tokio::sync::Mutex;
 
-use super::stored::Stored;
+use super::stored::StoredStacks;
 use crate::forecast::{Forecaster, StacksNow};
 use crate::overview::OverviewDeps;
 use crate::overview::site::Site;
@@ -42,7 +42,7 @@ impl<'a> Pushes<'a> {
     }
 
     /// Those of these stacks in which a deployment has begun after this `time`. An empty region means every region.
-    pub(super) async fn pushed_since(&self, stored: &Stored, stacks: &[StackRef], time: Millis) -> Vec<StackRef> {
+    pub(super) async fn pushed_since(&self, stored: &StoredStacks, stacks: &[StackRef], time: Millis) -> Vec<StackRef> {
         let mut pushes = Vec::new();
         for stack in stored.runs.stacks() {
             if stacks.iter().any(|named| may_mean(named, stack)) {
@@ -70,13 +70,13 @@ impl<'a> Pushes<'a> {
     }
 
     /// Whether the stack has a run after this `time` whose events Ebb cannot read. That may be a push.
-    pub(super) async fn is_unread_since(&self, stored: &Stored, stack: &StackRef, time: Millis) -> bool {
+    pub(super) async fn is_unread_since(&self, stored: &StoredStacks, stack: &StackRef, time: Millis) -> bool {
         let push = self.deps.index.runs.last_push(&*self.site.bucket, &stored.runs, stack, time).await;
         push.is_some_and(|push| matches!(push.end, PushEnd::Unread(_)))
     }
 
     /// Whether the sweep that has started this teardown would no longer choose the stack, because a push has made it young.
-    pub(super) async fn spare_from_teardown(&self, stored: &Stored, execution: &str, tree: &Tree) -> bool {
+    pub(super) async fn spare_from_teardown(&self, stored: &StoredStacks, execution: &str, tree: &Tree) -> bool {
         let Some(chosen_at) = start_of_sweep(execution) else { return false };
         let Some(key) = selection_key_of(&self.site.prefix, execution) else { return false };
         let mut conditions = self.conditions.lock().await;
@@ -89,7 +89,7 @@ impl<'a> Pushes<'a> {
     }
 
     /// The same for a sweep that names the stack.
-    pub(super) async fn spare_from_sweep(&self, stored: &Stored, run: &HistoryRun, tree: &Tree) -> bool {
+    pub(super) async fn spare_from_sweep(&self, stored: &StoredStacks, run: &HistoryRun, tree: &Tree) -> bool {
         let Ok(request) = SweepRequest::parse(&run.request.to_string()) else { return false };
         let Ok(sweep) = Sweep::begin(request, &run.execution, run.started_at, &self.deps.guardrails.default_prefix) else {
             return false;
@@ -104,7 +104,7 @@ impl<'a> Pushes<'a> {
     }
 
     /// Asks the sweep's own rule, for which a failed push of a needed stack counts, too.
-    async fn is_too_young(&self, stored: &Stored, select: &Select, chosen_at: Millis, tree: &Tree) -> bool {
+    async fn is_too_young(&self, stored: &StoredStacks, select: &Select, chosen_at: Millis, tree: &Tree) -> bool {
         let mut aged = self.aged.lock().await;
         if aged.iter().all(|(known, _)| known != select) {
             let OverviewDeps { services, guardrails, index, .. } = self.deps;

@@ -7,7 +7,7 @@ use ebb_store::{leftovers, try_at_once};
 
 use super::is_spared;
 use super::notice::SinceNotice;
-use super::stored::Stored;
+use super::stored::StoredStacks;
 use crate::list::announced::announced_by;
 use crate::overview::OverviewDeps;
 use crate::overview::site::Site;
@@ -20,7 +20,7 @@ pub async fn still_chosen(sweeps: Vec<Sweep>, site: &Site, deps: &OverviewDeps) 
     if all.is_empty() {
         return Ok(all);
     }
-    let stored = Stored::read(site, deps).await?;
+    let stored = StoredStacks::read(site, deps).await?;
     for one in &mut all {
         if one.sweep.is_of_leftovers() {
             let checks: Vec<_> =

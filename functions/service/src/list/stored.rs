@@ -20,7 +20,7 @@ use super::own_resources;
 use crate::overview::OverviewDeps;
 use crate::overview::site::Site;
 
-pub(super) struct Stored {
+pub(super) struct StoredStacks {
     /// By name and region.
     pub(super) trees: Vec<Tree>,
     /// About guardrails that may not protect what Ebb's administrator thinks.
@@ -37,8 +37,8 @@ pub(super) struct Stored {
     pub(super) runs: RunFiles,
 }
 
-impl Stored {
-    pub(super) async fn read(site: &Site, deps: &OverviewDeps) -> Result<Stored> {
+impl StoredStacks {
+    pub(super) async fn read(site: &Site, deps: &OverviewDeps) -> Result<StoredStacks> {
         let (bucket, now) = (&*site.bucket, deps.services.clock.now());
         let (folder, kept_folder) = (format!("{}/", site.prefix), kept_folder(&site.prefix));
         let (objects, keeps) = tokio::try_join!(listed_under(bucket, &folder), keys_under(bucket, &kept_folder))?;
@@ -54,7 +54,7 @@ impl Stored {
                 protections.insert(stack, own);
             }
         }
-        let mut stored = Stored {
+        let mut stored = StoredStacks {
             warnings: deps.guardrails.warnings(&Vec::from_iter(states.iter().map(|state| state.listed.stack.as_str()))),
             without_state: states.iter().filter_map(without_state).collect(),
             protections,
@@ -101,7 +101,7 @@ impl Stored {
         if push.end != PushEnd::Succeeded && self.lock(stack).is_some_and(|lock| !lock.is_of_ebb) {
             return Millis::MAX;
         }
-        let Some(file) = self.runs.of(stack).iter().find(|file| start_of_run(&file.id) == Some(push.started_at)) else {
+        let Some(file) = self.runs.for_stack(stack).iter().find(|file| start_of_run(&file.id) == Some(push.started_at)) else {
             return 0;
         };
         let key = site.key(stack).events(&file.id);
@@ -157,7 +157,7 @@ async fn held_locks(objects: &BTreeMap<String, Object>, site: &Site, deps: &Over
     for (key, object) in objects {
         let Some(folder) = key.strip_suffix("lock.json") else { continue };
         let Some(StateKey::Regional(stack)) = parse_state_key(&site.prefix, &format!("{folder}state.json")) else { continue };
-        let lock = HeldLock::of(object, clock.now());
+        let lock = HeldLock::from_object(object, clock.now());
         if lock.is_expired {
             expired.push((stack, lock, folder));
         } else {

@@ -16,7 +16,7 @@ use ebb_store::at_once;
 use serde_json::Value;
 
 use super::pushes::{Pushes, may_mean};
-use super::stored::Stored;
+use super::stored::StoredStacks;
 use super::{is_spared, last_teardown};
 use crate::history::is_about_its_stack;
 use crate::overview::OverviewDeps;
@@ -27,7 +27,7 @@ const MAX_RUNS: usize = 3;
 
 /// The stacks of a site as they are now.
 pub(crate) struct Today<'a> {
-    pub(super) stored: Stored,
+    pub(super) stored: StoredStacks,
     pushes: Pushes<'a>,
     site: &'a Site,
     deps: &'a OverviewDeps,
@@ -35,7 +35,7 @@ pub(crate) struct Today<'a> {
 
 impl<'a> Today<'a> {
     pub(crate) async fn read(site: &'a Site, deps: &'a OverviewDeps) -> Result<Today<'a>> {
-        Ok(Today { stored: Stored::read(site, deps).await?, pushes: Pushes::new(site, deps), site, deps })
+        Ok(Today { stored: StoredStacks::read(site, deps).await?, pushes: Pushes::new(site, deps), site, deps })
     }
 
     pub(crate) fn stacks(&self) -> impl Iterator<Item = StackRef> {
@@ -57,7 +57,7 @@ impl<'a> Today<'a> {
         let is_still_refused = run.result == Some(RunResult::LockHeld) && self.has_own_lock(stack);
         let mut found = if is_still_refused { Attention::Open } else { Attention::Gone };
         for tree in Vec::from_iter(self.trees_of(stack)) {
-            found = match self.of_execution(run, tree).await {
+            found = match self.last_teardown_from_execution(run, tree).await {
                 Some(failure) => self.judge(&failure, tree).await,
                 None => self.after_sweep(run, tree).await,
             };
@@ -144,11 +144,12 @@ impl<'a> Today<'a> {
                 || runs.iter().all(|run| run.execution != known.execution)
         });
         for known in &mut failures {
-            known.request_beside_locks = runs.iter().find(|run| run.execution == known.execution).and_then(request_beside_locks);
+            known.request_beside_locks =
+                runs.iter().find(|run| run.execution == known.execution).and_then(request_with_other_locks);
         }
         for run in runs {
             if self.is_run_of(run, tree) && failures.iter().all(|known| known.execution != run.execution) {
-                failures.extend(self.of_execution(run, tree).await);
+                failures.extend(self.last_teardown_from_execution(run, tree).await);
             }
         }
         failures.sort_by_key(|failure| Reverse(failure.ended_at));
@@ -161,7 +162,7 @@ impl<'a> Today<'a> {
         for failure in Vec::from_iter(in_order.into_iter().flatten().chain(named).chain(outside_sweeps)) {
             if self.judge(failure, tree).await == Attention::Open {
                 let mut open = LastTeardown { request_beside_locks: None, ..failure.clone() };
-                if let Some(latest) = self.last_beside_lock(failure, &failures, runs, tree) {
+                if let Some(latest) = self.last_that_met_other_lock(failure, &failures, runs, tree) {
                     open.request_beside_locks.clone_from(&latest.request_beside_locks);
                     let pushed = self.pushed_since(latest, tree).await;
                     open.is_other_deployed = pushed.iter().any(|stack| !may_mean(&tree.stack_ref(), stack));
@@ -174,7 +175,7 @@ impl<'a> Today<'a> {
     }
 
     /// If this or a later command has met the lock of another stack, the commands of the `failure` would not wait for that lock.
-    fn last_beside_lock<'f>(
+    fn last_that_met_other_lock<'f>(
         &self,
         failure: &LastTeardown,
         failures: &'f [LastTeardown],
@@ -183,7 +184,7 @@ impl<'a> Today<'a> {
     ) -> Option<&'f LastTeardown> {
         let own = runs.iter().find(|run| run.execution == failure.execution);
         let since = own.map_or(failure.ended_at, |run| run.started_at);
-        let last = HistoryRun::last_beside_lock(runs.iter().filter(|run| self.is_run_of(run, tree)), since)?;
+        let last = HistoryRun::last_that_met_other_lock(runs.iter().filter(|run| self.is_run_of(run, tree)), since)?;
         failures.iter().find(|known| known.execution == last.execution)
     }
 
@@ -191,7 +192,7 @@ impl<'a> Today<'a> {
         let is_whole = is_whole(tree);
         // Until the keeper has released the lock, nothing says how far a stopped teardown has come.
         let is_ending = self.stored.lock(&tree.stack_ref()).is_some_and(|lock| lock.is_of_ebb);
-        match Attention::of_failure(&failure.execution, &failure.output) {
+        match Attention::after_failure(&failure.execution, &failure.output) {
             Attention::Open if is_whole && self.is_deployed_since(failure, tree) => Attention::DeployedAgain,
             Attention::Open if failure.has_begun => Attention::Open,
             // If a part of the stack is deleted, the teardown that has deleted it still needs attention.
@@ -244,7 +245,7 @@ impl<'a> Today<'a> {
             return true;
         }
         // The deployment that had the lock of this stack may have continued in the others.
-        let mut stacks = with_other_locks(own.clone(), request_beside_locks(run).as_ref());
+        let mut stacks = with_other_locks(own.clone(), request_with_other_locks(run).as_ref());
         if let Some(used_by) = &output.used_by {
             for user in used_by.stacks.iter().chain(&used_by.together) {
                 if !user.is_held && user.prefix.is_none() {
@@ -279,7 +280,7 @@ impl<'a> Today<'a> {
     async fn last_with_record(&self, tree: &Tree) -> Option<LastTeardown> {
         let (stack, deployed) = (tree.stack_ref(), run_id("", tree.facts.as_ref().ok()?.deployed_at.unwrap_or(0)));
         let since = Vec::from_iter(
-            self.stored.runs.of(&stack).iter().rev().take(MAX_RUNS).map(|file| &file.id).filter(|id| **id > deployed),
+            self.stored.runs.for_stack(&stack).iter().rev().take(MAX_RUNS).map(|file| &file.id).filter(|id| **id > deployed),
         );
         for id in since {
             if let Some(last) = last_teardown::read(&stack, id, self.site, self.deps).await.ok()? {
@@ -290,13 +291,17 @@ impl<'a> Today<'a> {
     }
 
     /// A stopped execution has no output, so the record counts if there is one.
-    async fn of_execution(&self, run: &HistoryRun, tree: &Tree) -> Option<LastTeardown> {
+    async fn last_teardown_from_execution(&self, run: &HistoryRun, tree: &Tree) -> Option<LastTeardown> {
         let stack = tree.stack_ref();
         if run.result == Some(RunResult::Interrupted)
-            && self.stored.runs.of(&stack).iter().any(|file| file.id == run.run_id)
+            && self.stored.runs.for_stack(&stack).iter().any(|file| file.id == run.run_id)
             && let Ok(Some(recorded)) = last_teardown::read(&stack, &run.run_id, self.site, self.deps).await
         {
-            return Some(LastTeardown { timed_out: run.timed_out, request_beside_locks: request_beside_locks(run), ..recorded });
+            return Some(LastTeardown {
+                timed_out: run.timed_out,
+                request_beside_locks: request_with_other_locks(run),
+                ..recorded
+            });
         }
         let mut output = last_teardown::in_short(run.output.as_deref()?.clone());
         let retained = &run.request[RequestOption::RetainResources];
@@ -317,15 +322,15 @@ impl<'a> Today<'a> {
             has_begun,
             timed_out: run.timed_out,
             due_state: by_age::due_state(&run.request),
-            request_beside_locks: request_beside_locks(run),
+            request_beside_locks: request_with_other_locks(run),
             is_other_deployed: false,
             output,
         })
     }
 }
 
-fn request_beside_locks(run: &HistoryRun) -> Option<Value> {
-    last_teardown::request_beside_locks(&run.request, run.output.as_deref()?)
+fn request_with_other_locks(run: &HistoryRun) -> Option<Value> {
+    last_teardown::request_with_other_locks(&run.request, run.output.as_deref()?)
 }
 
 fn with_other_locks(stack: StackRef, request_beside_locks: Option<&Value>) -> Vec<StackRef> {

@@ -50,7 +50,7 @@ mod tests {
                 close(&fixture.run, &fixture.deps).await.unwrap(),
                 CloseAnswer { closed: vec!["S".into(), "S~Child".into()], checks: Vec::new() }
             );
-            let closed = LockBody::closed(&Identity::of(&fixture.run), Some(T + CLOSE_LEASE), T).to_json();
+            let closed = LockBody::closed(&Identity::from_run(&fixture.run), Some(T + CLOSE_LEASE), T).to_json();
             assert_eq!((fixture.lock("S"), fixture.lock("S~Child")), (Some(closed.clone()), Some(closed)));
         }
     }

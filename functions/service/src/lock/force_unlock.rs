@@ -31,13 +31,13 @@ async fn remove(bucket: &dyn Bucket, key: String, answer: &mut ForceUnlockAnswer
     let mut lock = Unlocked { key, owner: None, operation: None, message: None };
     let found = bucket.get(&lock.key).await;
     if let Ok(Some(object)) = &found
-        && let Reading::Lock(seen) = Reading::of(&object.body)
+        && let Reading::Lock(seen) = Reading::parse(&object.body)
     {
         lock.owner = Some(seen.owner).filter(|owner| !owner.is_empty());
         lock.operation = Some(seen.operation).filter(|operation| !operation.is_empty());
     }
     // Nothing may stop the removal of a lock.
-    if let Err(error) = ebb_store::cdkd::state_file::of_journal::stay_unfinished(bucket, &lock.key).await {
+    if let Err(error) = ebb_store::cdkd::state_file::from_journal::stay_unfinished(bucket, &lock.key).await {
         tracing::warn!(key = %lock.key, cause = %error, "events not written again");
     }
     if let Err(error) = bucket.delete(&lock.key, When::Always).await {

@@ -97,7 +97,7 @@ mod tests {
         fixture.put_lock("S", &foreign(T));
         assert_eq!(renew(EXECUTION, None, &fixture.deps).await, held());
         assert_eq!(fixture.lock("S"), Some(foreign(T)));
-        let closed = ebb_engine::lock::LockBody::closed(&ebb_engine::lock::Identity::of(&run()), None, T);
+        let closed = ebb_engine::lock::LockBody::closed(&ebb_engine::lock::Identity::from_run(&run()), None, T);
         assert_eq!(closed.expires_at, T + CLOSE_LEASE);
         fixture.put_lock("S", &closed.to_json());
         assert_eq!(renew(EXECUTION, None, &fixture.deps).await, held());

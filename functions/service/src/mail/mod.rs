@@ -3,7 +3,7 @@
 
 mod owner;
 
-use ebb_api::answer::{Address, Answer};
+use ebb_api::answer::{Answer, AnswerAddress};
 use ebb_api::finished::Finished;
 use ebb_api::finished::one_mail::SweepMails;
 use ebb_api::objection::ObjectionAnswer;
@@ -20,7 +20,8 @@ use crate::handlers::finalizer::FinalizerDeps;
 
 /// The notification about an execution. If DescribeExecution does not know the end yet, the state machine tries again.
 pub(crate) async fn notify(execution_arn: &str, sweep_mails: SweepMails, deps: &FinalizerDeps) -> Result<Value, Failure> {
-    let finished = deps.services.executions.describe(execution_arn).await?.and_then(|ended| Finished::of(execution_arn, ended));
+    let finished =
+        deps.services.executions.describe(execution_arn).await?.and_then(|ended| Finished::from_execution(execution_arn, ended));
     let finished =
         finished.ok_or(RunResult::Error.because("DescribeExecution does not know yet that the execution has ended"))?;
     let invalid = RunResult::InvalidRequest.because("`execution` is not the ARN of an execution");
@@ -28,10 +29,10 @@ pub(crate) async fn notify(execution_arn: &str, sweep_mails: SweepMails, deps: &
     let is_in_mail_of_sweep = !is_look && is_in_mail_of_sweep(&finished, deps).await;
     let known = Known { defaults: deps.services.defaults.clone(), is_in_mail_of_sweep, ..Known::default() };
     let mut notification = notification_with(&finished, &deps.app, &known).ok_or(invalid)?;
-    if let Some(sender) = deps.guardrails.as_ref().and_then(|guardrails| Address::of(&finished.input, guardrails)) {
+    if let Some(sender) = deps.guardrails.as_ref().and_then(|guardrails| AnswerAddress::from_input(&finished.input, guardrails)) {
         answers::send(&deps.services, &sender, &run_id(execution_arn, finished.started_at), &Answer::ended(&finished)).await;
     }
-    if let Some(objection) = ObjectionAnswer::of(&finished) {
+    if let Some(objection) = ObjectionAnswer::from_finished(&finished) {
         return Ok(objection.notification(execution_arn, &deps.app));
     }
     if let Some(known) = Box::pin(look_up(&notification, &finished, known, deps)).await {
@@ -45,7 +46,7 @@ pub(crate) async fn notify(execution_arn: &str, sweep_mails: SweepMails, deps: &
 /// Adds what the output lacks. `None` if it lacks nothing.
 async fn look_up(notification: &Notification, finished: &Finished, known: Known, deps: &FinalizerDeps) -> Option<Known> {
     if matches!(notification.detail.subject, Subject::Sweep(_)) && finished.may_lack_owners() {
-        return Some(Known { owners: owner::of_sweep(finished, deps).await?, ..known });
+        return Some(Known { owners: owner::sweep_owners(finished, deps).await?, ..known });
     }
     if !lacks_owner(notification) {
         return None;

@@ -20,7 +20,7 @@ use crate::handlers::finalizer::FinalizerDeps;
 const MAX_OWNERS: usize = 500;
 
 /// The owners of the stacks that a sweep has chosen, or that need attention.
-pub(crate) async fn of_sweep(finished: &Finished, deps: &FinalizerDeps) -> Option<Vec<String>> {
+pub(crate) async fn sweep_owners(finished: &Finished, deps: &FinalizerDeps) -> Option<Vec<String>> {
     let (request, prefix) = (SweepRequest::parse(&finished.input).ok()?, &deps.guardrails.as_ref()?.default_prefix);
     let sweep = Sweep::begin(request, &finished.execution, finished.started_at, prefix).ok()?;
     let reads: Vec<_> = (0..sweep.locations.len()).map(|n| selection(&sweep, n, deps)).collect();
@@ -37,7 +37,7 @@ async fn selection(sweep: &Sweep, n: usize, deps: &FinalizerDeps) -> Option<Sele
     let location = sweep.locations.get(n)?;
     let place = Place { bucket: location.bucket.clone(), prefix: Some(location.prefix.clone()), target: location.target.clone() };
     let region = location.select.regions.first().map(String::as_str);
-    let open = OpenPlace::of(&place, region, &sweep.sweep_id, &deps.services, deps.guardrails.as_ref()?).await.ok()?;
+    let open = OpenPlace::open(&place, region, &sweep.sweep_id, &deps.services, deps.guardrails.as_ref()?).await.ok()?;
     migrate::selection(&open.bucket.get(&sweep.selection_key(n)).await.ok()??.body)
 }
 

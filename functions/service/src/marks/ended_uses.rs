@@ -33,11 +33,11 @@ pub(crate) async fn has_ended(
     let lists = lists.that_may_have_holder(holder);
     let all = lists.iter().flat_map(|(key, list)| list.entries.iter().map(move |entry| (key, entry)));
     let listed: Vec<(&StackKey, &Entry)> =
-        all.filter(|(key, entry)| holder.compare(&Known::of_entry(entry, &key.region)) == Sameness::Same).collect();
+        all.filter(|(key, entry)| holder.compare(&Known::from_entry(entry, &key.region)) == Sameness::Same).collect();
     let is_due = |entry: &Entry| run.options.only_leftovers.is_some_and(|only| only.takes(entry.left_at));
     let Some((key, entry)) = listed.first().filter(|_| listed.iter().all(|(_, entry)| is_due(entry))) else { return Ok(false) };
     let nodes = [Node::new(&key.stack, entry.row())];
-    let claims = Claims::of(&nodes, &key.region, &BTreeSet::new());
+    let claims = Claims::from_nodes(&nodes, &key.region, &BTreeSet::new());
     // Ebb cannot read a state under a denied prefix. Such a state counts as a user only if Ebb has once seen it use this
     // leftover, because otherwise the mark could never end.
     if has_denied_user(entry, states) || states.states.iter().any(|(_, state)| may_overlap(&claims, state)) {

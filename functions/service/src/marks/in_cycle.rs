@@ -25,7 +25,7 @@ pub(crate) async fn note(at: Neighbourhood<'_>, record: &mut RunRecord, graph: &
 }
 
 async fn first_need(at: Neighbourhood<'_>, record: &RunRecord, graph: &Graph) -> Result<Option<String>> {
-    let (outside, keys) = (Outside::of(record, graph), unprotected_keys(record, graph));
+    let (outside, keys) = (Outside::from_record(record, graph), unprotected_keys(record, graph));
     if outside.is_none() && keys.is_empty() {
         return Ok(None);
     }

@@ -118,7 +118,7 @@ pub(crate) async fn needs(
         holders.extend(unwritten.remove(path).unwrap_or_default());
         for node in nodes {
             let need = |holder: &Holder| MarkedNeed { id: node.id.clone(), path: path.clone(), holder: holder.clone() };
-            needs.extend(Marked::of_node(run, node).needs(&holders, gone).into_iter().map(need));
+            needs.extend(Marked::from_node(run, node).needs(&holders, gone).into_iter().map(need));
         }
     }
     Ok(needs)

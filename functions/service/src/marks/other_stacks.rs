@@ -80,7 +80,7 @@ async fn prune(at: Neighbourhood<'_>, paths: Vec<&str>) -> Result<()> {
 pub(crate) async fn write_for_orphans(at: Neighbourhood<'_>, orphans: Vec<Node>, of_stack: &[Node]) -> Result<Written> {
     let graph = Graph::build(orphans)?;
     let record = waves::begin(at.run.clone(), &graph, BTreeMap::new(), Vec::new(), at.clock.now());
-    write_entries(at, find_beside(at, None, &record, &graph, of_stack).await?).await
+    write_entries(at, find_needs_outside(at, None, &record, &graph, of_stack).await?).await
 }
 
 /// Returns an entry for each resource that the run's survivors need in other states and lists, and writes nothing. It also
@@ -91,17 +91,17 @@ pub(crate) async fn find(
     record: &RunRecord,
     graph: &Graph,
 ) -> Result<Vec<MarkEntry>> {
-    find_beside(at, others, record, graph, &[]).await
+    find_needs_outside(at, others, record, graph, &[]).await
 }
 
-async fn find_beside(
+async fn find_needs_outside(
     at: Neighbourhood<'_>,
     others: Option<&Others>,
     record: &RunRecord,
     graph: &Graph,
     of_stack: &[Node],
 ) -> Result<Vec<MarkEntry>> {
-    let mut needs = in_other_stacks(at, others, record, Outside::of(record, graph), of_stack).await?;
+    let mut needs = in_other_stacks(at, others, record, Outside::from_record(record, graph), of_stack).await?;
     for need in in_other_stacks(at, others, record, Outside::if_dismissed(record, graph), of_stack).await? {
         needs.push(MarkEntry { holder: need.holder.if_dismissed(), ..need });
     }
@@ -109,7 +109,7 @@ async fn find_beside(
         needs.extend(mark(at, record, &at.run.key(), node, vec![holder]));
     }
     for group in retained_logs_to_mark(record, graph) {
-        let holder = Holder::of_retained_logs(at.run, &group).as_listed(&record.traces.listed);
+        let holder = Holder::for_retained_logs(at.run, &group).as_listed(&record.traces.listed);
         needs.push(MarkEntry { path: retained::key_of(at.run, &group), holder, id: group.id });
     }
     // A validation record must not retain its zone, because the delete of the zone removes such records.
@@ -145,12 +145,12 @@ async fn in_other_stacks(
     let in_states = in_states
         .into_iter()
         .flatten()
-        .chain(of_passwords(at, record, &outside))
+        .chain(entries_for_passwords(at, record, &outside))
         .filter(|need| !record.traces.listed.adopted.contains(&need.id));
     Ok(in_states.chain(in_lists.into_iter().flatten()).collect())
 }
 
-fn of_passwords(at: Neighbourhood<'_>, record: &RunRecord, outside: &Outside<'_>) -> Vec<MarkEntry> {
+fn entries_for_passwords(at: Neighbourhood<'_>, record: &RunRecord, outside: &Outside<'_>) -> Vec<MarkEntry> {
     let mut needs = Vec::new();
     for (region, secret) in outside.passwords_by_arn() {
         let key = StackKey { region, ..at.run.key() };

@@ -32,7 +32,7 @@ const UNMARKED: Caution = Caution::NotDeleted;
 /// entry that a stack has adopted stays in the list if its marks cannot be written. Returns warnings.
 ///
 /// It reads from `at.bucket`, which may answer from its memory, and writes to `bucket`.
-pub(crate) async fn of_list(
+pub(crate) async fn needs_of_list(
     at: Neighbourhood<'_>,
     others: &Others,
     bucket: &dyn Bucket,
@@ -47,16 +47,21 @@ pub(crate) async fn of_list(
     for MarkEntry { id, path, .. } in &outside {
         record.traces.marks.entry(id.clone()).or_default().insert(path.clone());
     }
-    let mut seen = of_data(record, graph, data);
-    seen.extend(of_adopted(record, graph).into_iter().chain(outside));
+    let mut seen = entries_for_data(record, graph, data);
+    seen.extend(entries_for_adopted(record, graph).into_iter().chain(outside));
     let unmarked = write(at, bucket, seen).await?;
     leave_listed(record, &unmarked);
     Ok(BTreeSet::from_iter(unmarked.into_values()).into_iter().map(|warning| (UNMARKED.into(), warning)).collect())
 }
 
 /// For a run that has looked at its neighbours: marks the keys that their data names.
-pub(crate) async fn of_neighbours(at: Neighbourhood<'_>, record: &mut RunRecord, graph: &Graph, data: &DataKeys) -> Result<()> {
-    for (id, warning) in write(at, at.bucket, of_data(record, graph, data)).await? {
+pub(crate) async fn keys_of_neighbours(
+    at: Neighbourhood<'_>,
+    record: &mut RunRecord,
+    graph: &Graph,
+    data: &DataKeys,
+) -> Result<()> {
+    for (id, warning) in write(at, at.bucket, entries_for_data(record, graph, data)).await? {
         if !at.run.is_of_leftovers() {
             record.block_unmarked(&id, &warning);
         }
@@ -66,29 +71,29 @@ pub(crate) async fn of_neighbours(at: Neighbourhood<'_>, record: &mut RunRecord,
 }
 
 /// For a run with `onlyLeftovers`: marks what the leftovers need that a stack has adopted, before their entries leave the list.
-pub(crate) async fn of_adoptions(at: Neighbourhood<'_>, record: &mut RunRecord, graph: &Graph) -> Result<()> {
+pub(crate) async fn needs_of_adoptions(at: Neighbourhood<'_>, record: &mut RunRecord, graph: &Graph) -> Result<()> {
     if at.run.dry_run {
         return Ok(());
     }
-    let unmarked = write(at, at.bucket, of_adopted(record, graph)).await?;
+    let unmarked = write(at, at.bucket, entries_for_adopted(record, graph)).await?;
     leave_listed(record, &unmarked);
     record.warn_all(UNMARKED, unmarked.into_values());
     Ok(())
 }
 
-fn of_data(record: &RunRecord, graph: &Graph, data: &DataKeys) -> Vec<MarkEntry> {
+fn entries_for_data(record: &RunRecord, graph: &Graph, data: &DataKeys) -> Vec<MarkEntry> {
     let needs = data.needs(record, graph).into_iter();
     needs.map(|need| MarkEntry { id: need.id.to_owned(), path: needed_key(need.name), holder: need.holder }).collect()
 }
 
-fn of_adopted(record: &RunRecord, graph: &Graph) -> Vec<MarkEntry> {
+fn entries_for_adopted(record: &RunRecord, graph: &Graph) -> Vec<MarkEntry> {
     let needs = adopted_needs(record, graph).into_iter().map(|need| {
         let of_key = key_name(&need.marked.row).filter(|_| ebb_catalog::is_kms_key(&need.marked.row.resource_type));
         let path = of_key.map_or_else(|| retained::key_of(&record.run, need.marked), needed_key);
         MarkEntry { id: need.adopted.to_owned(), path, holder: need.holder }
     });
     let mut entries: Vec<MarkEntry> = needs.collect();
-    for (node, holder) in retained_elsewhere::of_adopted(record, graph) {
+    for (node, holder) in retained_elsewhere::holders_for_adopted(record, graph) {
         entries.push(MarkEntry { id: node.id.clone(), path: retained::key_of(&record.run, node), holder });
     }
     entries

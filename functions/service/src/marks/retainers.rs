@@ -1,7 +1,7 @@
 //! Reads which data of a teardown other stacks have retained. [`Retainers`] decides, and its module has an example.
 
 use ebb_engine::Node;
-use ebb_engine::neighbours::Verdict;
+use ebb_engine::neighbours::NeighbourVerdict;
 use ebb_engine::record::same::Known;
 use ebb_engine::retention::causes::retained_elsewhere::{Retainers, data_to_judge, emptied_to_judge};
 use ebb_model::{RequestOption, Result, Run, RunResult, text};
@@ -12,7 +12,7 @@ use crate::neighbours::Neighbourhood;
 
 /// Adds to `verdict` the data that other stacks have retained, and the handlers that could empty it. The record of a retention
 /// moves from a state to a list, and then to a mark. Ebb reads them in that order, so it misses none that moves meanwhile.
-pub(crate) async fn add(at: Neighbourhood<'_>, nodes: &[Node], verdict: &mut Verdict) -> Result<()> {
+pub(crate) async fn add(at: Neighbourhood<'_>, nodes: &[Node], verdict: &mut NeighbourVerdict) -> Result<()> {
     let Neighbourhood { bucket, run, guardrails, .. } = at;
     let emptied = emptied_to_judge(run, nodes);
     let mut data = data_to_judge(run, nodes);
@@ -45,7 +45,7 @@ pub(crate) async fn add(at: Neighbourhood<'_>, nodes: &[Node], verdict: &mut Ver
     for (node, holders) in data.iter().zip(marked) {
         let is_own = emptied.iter().all(|one| one.store.id != node.id);
         let is_in_doubt = !unread.is_empty() && is_own && !run.confirms_id(&node.stack, &node.row.logical_id);
-        let data = Known::of_row(&node.row, &run.region);
+        let data = Known::from_row(&node.row, &run.region);
         if retainers.is_retained_by_another(&data, &holders) {
             verdict.retained_before.insert(node.id.clone());
         }

@@ -10,13 +10,13 @@ use super::{Comparison, Neighbourhood};
 
 impl Neighbourhood<'_> {
     pub(super) async fn streamed(self, claims: &Claims, path: &str, outline: &Outline) -> Result<Comparison> {
-        let mut search = Search::of(claims);
+        let mut search = Search::for_claims(claims);
         if !pieces::read(self.bucket, path, |piece| search.add(piece.text)).await? {
             return Ok(Comparison::default());
         }
         let mut overlap = search.overlap();
         let state_keys = outline.kms_key.iter().flat_map(|kms_key| claims.needable.keys(kms_key, &self.run.bucket_region));
-        overlap.needs.extend(state_keys.map(|id| (id, Use::of(How::StateKey))));
+        overlap.needs.extend(state_keys.map(|id| (id, Use::without_user(How::StateKey))));
         let why = &outline.why.message;
         let warning = format!("Ebb could not parse {path}, so it only searched the text for shared resources: {why}");
         Ok(Comparison {
@@ -58,10 +58,9 @@ impl Neighbourhood<'_> {
             return Ok(false);
         }
         match state_file::read_only(self.bucket, &root).await {
-            Ok(doc) => {
-                Ok(doc
-                    .is_some_and(|doc| self.guardrails.protection(&root.stack, &StateSummary::of(&doc, &root.region)).is_some()))
-            }
+            Ok(doc) => Ok(doc.is_some_and(|doc| {
+                self.guardrails.protection(&root.stack, &StateSummary::from_state(&doc, &root.region)).is_some()
+            })),
             // That state gets its own answer.
             Err(why) if why.run_result != RunResult::Error => Ok(false),
             Err(why) => Err(why),

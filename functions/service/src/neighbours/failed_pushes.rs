@@ -10,7 +10,7 @@ use ebb_model::id::execution::is_run_id;
 use ebb_model::{Object, Result, RunError, RunResult, root_of};
 use ebb_store::cdkd::prefixes::AllStates;
 use ebb_store::cdkd::stack_history::Events;
-use ebb_store::cdkd::state_file::of_journal;
+use ebb_store::cdkd::state_file::from_journal;
 use ebb_store::try_at_once;
 
 use super::Neighbourhood;
@@ -53,7 +53,7 @@ impl Neighbourhood<'_> {
 
     /// The stack of the journal at `path`, if that is the run's or nested in it.
     fn own_stack_at(self, path: &str) -> Option<String> {
-        let key = of_journal::stack_at(path)?;
+        let key = from_journal::stack_at(path)?;
         (key.sibling(root_of(&key.stack)) == self.run.key().sibling(root_of(&self.run.stack))).then_some(key.stack)
     }
 

@@ -8,12 +8,12 @@
 //! `BucketDeployment` in a journal protects its folder. A journal that names a resource of another stack does not make it shared.
 
 use ebb_engine::StateSummary;
-use ebb_engine::neighbours::{Claims, Need, Seen, Verdict};
+use ebb_engine::neighbours::{Claims, Need, NeighbourVerdict, Seen};
 use ebb_engine::record::Exports;
 use ebb_model::cdkd::state::Journal;
 use ebb_model::id::nesting;
 use ebb_model::{BucketErrorKind, Layout, Object, Result, RunError, RunResult, StackKey, StateDoc, root_of, text};
-use ebb_store::cdkd::state_file::of_journal;
+use ebb_store::cdkd::state_file::from_journal;
 use ebb_store::{at_once, try_at_once};
 
 use super::Neighbourhood;
@@ -45,7 +45,7 @@ impl Neighbourhood<'_> {
                 }
                 Err(error) => {
                     let why = RunError::from(error);
-                    let key = of_journal::stack_at(path).ok_or_else(|| why.clone())?;
+                    let key = from_journal::stack_at(path).ok_or_else(|| why.clone())?;
                     let withheld = self.withheld(&key, path, &why).await;
                     warnings.extend(withheld.map_err(|why| self.not_known(&key.prefix, &why))?.warning);
                 }
@@ -63,17 +63,17 @@ impl Neighbourhood<'_> {
 
     async fn see_journal(self, claims: &Claims, stored: &StoredJournal<'_>) -> Result<Option<Seen>> {
         let journal = Journal::parse(&stored.object.body);
-        let Some((key, journal)) = of_journal::stack_at(stored.path).zip(journal) else { return Ok(None) };
+        let Some((key, journal)) = from_journal::stack_at(stored.path).zip(journal) else { return Ok(None) };
         if !journal.names_resources() && (!journal.has_finished_creates() || self.is_listed_by_root(&key).await?) {
             return Ok(None);
         }
-        let state = self.state_beside(&key, &journal).await?;
+        let state = self.state_of_journal(&key, &journal).await?;
         let overlap = claims.overlap_of_journal(&journal, state.as_ref(), &key.region);
         if overlap.needs.is_empty() && overlap.filled.is_empty() {
             return Ok(None);
         }
         let whole = state.map(|state| state.with_journal(&journal));
-        let summary = whole.as_ref().map(|doc| StateSummary::of(doc, &key.region)).unwrap_or_default();
+        let summary = whole.as_ref().map(|doc| StateSummary::from_state(doc, &key.region)).unwrap_or_default();
         let is_nested = key == self.run.key().sibling(&key.stack) && nesting::is_nested_in(&key.stack, &self.run.stack);
         Ok(Some(Seen {
             is_parsed: true,
@@ -110,7 +110,7 @@ impl Neighbourhood<'_> {
     }
 
     /// A state that Ebb cannot read gets its own answer, and counts as empty here.
-    async fn state_beside(self, key: &StackKey, journal: &Journal) -> Result<Option<StateDoc>> {
+    async fn state_of_journal(self, key: &StackKey, journal: &Journal) -> Result<Option<StateDoc>> {
         let object = match self.bucket.get(&key.state()).await.map_err(RunError::from) {
             Err(passing) if passing.run_result == RunResult::Error => return Err(passing),
             read => read.ok().flatten(),
@@ -123,7 +123,7 @@ impl Neighbourhood<'_> {
 /// Retains the leftovers that a journal names. The deployment that wrote it has not ended well, so the entry stays in the list.
 pub(super) async fn retain_leftovers(
     at: Neighbourhood<'_>,
-    verdict: &mut Verdict,
+    verdict: &mut NeighbourVerdict,
     claims: &Claims,
     journals: &[StoredJournal<'_>],
 ) -> Result<()> {

@@ -3,7 +3,7 @@
 use ebb_engine::Node;
 use ebb_engine::leftovers::LOG_GROUP;
 use ebb_engine::log_groups::named::NamedLogs;
-use ebb_engine::neighbours::{Need, Verdict};
+use ebb_engine::neighbours::{Need, NeighbourVerdict};
 use ebb_store::{Content, IndexedState};
 
 /// The log groups that these states record, use or write to.
@@ -24,7 +24,7 @@ pub(crate) fn named_logs<'a>(states: impl IntoIterator<Item = &'a IndexedState>)
 }
 
 /// Retains the log groups that a state retains or uses by name, as `deleteLogs` does.
-pub(super) fn retain_named_logs(verdict: &mut Verdict, nodes: &[Node], named: &NamedLogs, region: &str) {
+pub(super) fn retain_named_logs(verdict: &mut NeighbourVerdict, nodes: &[Node], named: &NamedLogs, region: &str) {
     let is_named = |node: &&Node| node.row.physical_id.as_deref().is_some_and(|name| named.contains(name, region));
     for node in nodes.iter().filter(|node| node.row.resource_type == LOG_GROUP).filter(is_named) {
         verdict.add_need(&node.id, Need::Retain("a state retains or uses it".to_owned()));

@@ -14,7 +14,7 @@ use ebb_engine::leftovers::all_lists::AllLists;
 use ebb_engine::lock::Reading;
 use ebb_engine::log_groups::named::NamedLogs;
 use ebb_engine::neighbours::importers::{imports_in_text, imports_of_unparsed, not_known};
-use ebb_engine::neighbours::{Claims, DataKeys, How, NeighbourData, Overlap, Seen, Use, Verdict, shown_prefix};
+use ebb_engine::neighbours::{Claims, DataKeys, How, NeighbourData, NeighbourVerdict, Overlap, Seen, Use, shown_prefix};
 use ebb_engine::record::Exports;
 use ebb_engine::retention::causes::doubts;
 use ebb_engine::{Guardrails, Node, RunRecord, StateSummary, neighbours};
@@ -47,7 +47,7 @@ pub(crate) type Inside = BTreeMap<String, StateDoc>;
 
 #[derive(Debug, Default)]
 pub(crate) struct NeighbourFindings {
-    pub(crate) verdict: Verdict,
+    pub(crate) verdict: NeighbourVerdict,
     pub(crate) log_groups: NamedLogs,
     names_of_others: ShortNames,
     /// Empty in a dry run.
@@ -100,7 +100,7 @@ impl Neighbourhood<'_> {
     }
 
     pub(crate) async fn lists(self) -> Result<AllLists> {
-        Ok(AllLists::of(self.index.leftovers.with_unreadable(self.bucket).await?))
+        Ok(AllLists::new(self.index.leftovers.with_unreadable(self.bucket).await?))
     }
 
     /// Checks all neighbours. `nodes` are the resources that are left. Refuses the run if the verdict does, or if a state cannot
@@ -117,7 +117,7 @@ impl Neighbourhood<'_> {
         let mut states = Vec::from_iter(&all.states);
         let mut warnings = Vec::new();
         let mut unread = all.unread.clone();
-        let claims = &Claims::of(nodes, &run.region, &exports.ids).in_account(&run.account).with_outputs(exports);
+        let claims = &Claims::from_nodes(nodes, &run.region, &exports.ids).in_account(&run.account).with_outputs(exports);
         // A legacy state of the same stack without a region belongs to the run.
         states.retain(|(prefix, IndexedState { listed, content })| {
             let is_of_stack = !run.is_of_leftovers() && *prefix == run.prefix && listed.legacy && listed.stack == run.stack;
@@ -177,7 +177,7 @@ impl Neighbourhood<'_> {
 
     /// Only a run that may write marks needs it.
     fn data_of(self, claims: &Claims, key: &StackKey, doc: &StateDoc) -> NeighbourData {
-        if self.run.dry_run { NeighbourData::default() } else { NeighbourData::of(&claims.needable, self.run, key, doc) }
+        if self.run.dry_run { NeighbourData::default() } else { NeighbourData::from_state(&claims.needable, self.run, key, doc) }
     }
 
     pub(crate) fn not_known(self, prefix: &str, why: &RunError) -> RunError {
@@ -267,7 +267,7 @@ impl Neighbourhood<'_> {
             overlap.shared.retain(|_, row| !given_up.contains(row));
         }
         let state_keys = object.kms_key.iter().flat_map(|kms_key| claims.needable.keys(kms_key, &self.run.bucket_region));
-        overlap.needs.extend(state_keys.map(|id| (id, Use::of(How::StateKey))));
+        overlap.needs.extend(state_keys.map(|id| (id, Use::without_user(How::StateKey))));
         let deployed_at = state_file::deployed_at(&object).or(doc.last_modified());
         let names_a_key = overlap.needs.values().any(|found| found.how >= How::DataKey);
         let data = if names_a_key { self.data_of(claims, key, &doc) } else { NeighbourData::default() };
@@ -279,7 +279,7 @@ impl Neighbourhood<'_> {
         match self.bucket.get(&key.lock()).await {
             // Under another prefix, Ebb may be allowed to read only the states.
             Err(error) if error.kind == BucketErrorKind::Denied && key.prefix != self.run.prefix => Ok(false),
-            lock => Ok(lock?.is_some_and(|lock| Reading::of(&lock.body).is_of_a_teardown(self.clock.now(), lock.date))),
+            lock => Ok(lock?.is_some_and(|lock| Reading::parse(&lock.body).is_of_a_teardown(self.clock.now(), lock.date))),
         }
     }
 }

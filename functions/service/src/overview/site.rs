@@ -48,15 +48,15 @@ impl Site {
         let found = accounts.find_bucket(at, guardrails.bucket(None, None), None).await?;
         let bucket = accounts.open_bucket(at, &found.name, &found.region).await?;
         let open = OpenPlace { account: account.clone(), found, bucket, prefix: guardrails.default_prefix.clone() };
-        Ok(Site::of(&Place::default(), open, deps))
+        Ok(Site::from_open_place(&Place::default(), open, deps))
     }
 
     /// It can be in another account, so only the function for questions may call this.
     pub async fn open(place: &Place, deps: &OverviewDeps) -> Result<Site> {
-        Ok(Site::of(place, OpenPlace::of(place, None, "query", &deps.services, &deps.guardrails).await?, deps))
+        Ok(Site::from_open_place(place, OpenPlace::open(place, None, "query", &deps.services, &deps.guardrails).await?, deps))
     }
 
-    pub fn of(place: &Place, OpenPlace { account, bucket, prefix, .. }: OpenPlace, deps: &OverviewDeps) -> Site {
+    pub fn from_open_place(place: &Place, OpenPlace { account, bucket, prefix, .. }: OpenPlace, deps: &OverviewDeps) -> Site {
         let named = deps.guardrails.bucket(place.bucket.as_deref(), place.target.as_ref());
         Site {
             is_default: named.is_none_or(|name| name.starts_with(&format!("cdkd-state-{account}"))),
@@ -83,7 +83,7 @@ impl Site {
 
     /// Such a teardown does not know of a choice that came after its plan.
     pub async fn has_teardown(&self, stack: &StackRef, now: Millis) -> Result<bool> {
-        Ok(self.lock(stack).await?.is_some_and(|lock| Reading::of(&lock.body).is_of_a_teardown(now, lock.date)))
+        Ok(self.lock(stack).await?.is_some_and(|lock| Reading::parse(&lock.body).is_of_a_teardown(now, lock.date)))
     }
 
     pub async fn lock(&self, stack: &StackRef) -> Result<Option<Object>> {

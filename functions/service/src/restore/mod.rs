@@ -39,9 +39,9 @@ impl Forecaster<'_> {
         left: &[Entry],
         is_for_restore: bool,
     ) -> Result<WaysBack> {
-        let bucket = &ReadOnce::of(bucket);
+        let bucket = &ReadOnce::new(bucket);
         let since = read_since(bucket, run, left).await?;
-        let life = LastLife::of(&run.stack, left, &list.entries, &since);
+        let life = LastLife::find(&run.stack, left, &list.entries, &since);
         let data = since.data();
         let mut saved = BTreeMap::new();
         if !data.is_empty() {

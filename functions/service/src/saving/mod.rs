@@ -16,7 +16,7 @@ const SESSION: &str = "retain";
 pub(crate) async fn retain(request: &RetainRequest, deps: &KeeperDeps) -> Result<RetainAnswer> {
     let region = request.region.as_deref();
     request.place.check_stack(&request.stack, region)?;
-    let place = OpenPlace::of(&request.place, region, SESSION, &deps.services, &deps.guardrails).await?;
+    let place = OpenPlace::open(&request.place, region, SESSION, &deps.services, &deps.guardrails).await?;
     let run = Run {
         // It dates the choice.
         run_id: run_id(SESSION, deps.services.clock.now()),
@@ -28,20 +28,20 @@ pub(crate) async fn retain(request: &RetainRequest, deps: &KeeperDeps) -> Result
     };
     let run = match saving::with_region(&*place.bucket, &run).await {
         Ok(run) => run,
-        Err(error) => return Ok(RetainAnswer { region: None, saving: of_wrong_name(error)? }),
+        Err(error) => return Ok(RetainAnswer { region: None, saving: answer_to_wrong_name(error)? }),
     };
     let only_looks = request.dry_run || request.resources.is_empty();
     let saving = match Wish::read(&*place.bucket, &run, Among::Both).await {
         Ok(wish) if only_looks || !wish.named.problems.is_empty() => wish.unsaved(),
         Ok(wish) => deps.saver(&*place.bucket).save(&wish).await?,
-        Err(error) => of_wrong_name(error)?,
+        Err(error) => answer_to_wrong_name(error)?,
     };
     tracing::info!(stack = %run.stack, region = %run.region, chosen = saving.chosen.len(), risks = saving.risks.len(), "asked to retain");
     Ok(RetainAnswer { region: Some(run.region), saving })
 }
 
 /// A typing error is an answer. As an error of the function, it would raise an alarm.
-fn of_wrong_name(error: RunError) -> Result<Saving> {
+fn answer_to_wrong_name(error: RunError) -> Result<Saving> {
     match error.run_result {
         RunResult::StackNotFound | RunResult::InvalidRequest => Ok(Saving::impossible(&error.message)),
         _ => Err(error),

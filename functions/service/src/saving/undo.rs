@@ -14,7 +14,7 @@ pub(crate) async fn undo(request: &UndoRequest, deps: &KeeperDeps) -> Result<Und
     if let Err(denied) = deps.guardrails.check_ending_choice("an undo") {
         return Ok(UndoAnswer::impossible(&denied.message));
     }
-    let place = OpenPlace::of(&request.place, region, "undo-retain", &deps.services, &deps.guardrails).await?;
+    let place = OpenPlace::open(&request.place, region, "undo-retain", &deps.services, &deps.guardrails).await?;
     let run = Run {
         prefix: place.prefix.clone(),
         stack: request.stack.clone(),

@@ -33,7 +33,7 @@ pub(crate) struct Fates {
 
 impl Fates {
     /// The earliest deletion counts, then a problem, then a doubt. Only what all schedules leave for good stays.
-    pub(crate) fn of(&self, subject: &Subject) -> Next {
+    pub(crate) fn next_for(&self, subject: &Subject) -> Next {
         if self.undecided.contains(subject) {
             return Next::Unknown;
         }

@@ -10,7 +10,7 @@ mod when;
 use ebb_api::schedule::{ListedSchedule, Schedules, Settings, Starts};
 use ebb_model::{Millis, Result};
 use ebb_render::schedule::running_sweep;
-pub use ebb_runtime::scheduler::{AwsScheduler, Found, Scheduler, Stored};
+pub use ebb_runtime::scheduler::{AwsScheduler, Found, Scheduler, StoredSchedule};
 pub(crate) use fates::Fates;
 pub use preview::{check, preview};
 use start::Start;
@@ -33,10 +33,10 @@ pub async fn list(deps: &OverviewDeps) -> Result<Schedules> {
             Ok(None) => None,
             Err(unreadable) => Some(unreadable.clone()),
         };
-        let Stored { name, group, definition, enabled, .. } = stored;
+        let StoredSchedule { name, group, definition, enabled, .. } = stored;
         schedules.push(ListedSchedule {
-            settings: Settings::of(&definition),
-            starts: definition.starts.unwrap_or_else(|| Starts::of(&definition.input)),
+            settings: Settings::from_definition(&definition),
+            starts: definition.starts.unwrap_or_else(|| Starts::from_input(&definition.input)),
             expression: definition.expression,
             timezone: definition.timezone,
             next_start: next.ok().flatten(),
@@ -51,7 +51,7 @@ pub async fn list(deps: &OverviewDeps) -> Result<Schedules> {
     Ok(Schedules { schedules, warnings: found.is_incomplete.then(|| INCOMPLETE.to_owned()).into_iter().collect(), sweeps })
 }
 
-async fn refusal(at: Millis, stored: &Stored, deps: &OverviewDeps) -> Result<()> {
+async fn refusal(at: Millis, stored: &StoredSchedule, deps: &OverviewDeps) -> Result<()> {
     Start::at(at, &stored.definition, deps)?.choices(|location| location.target.is_none(), deps).await.map(drop)
 }
 
@@ -63,7 +63,7 @@ pub(crate) async fn find(deps: &OverviewDeps) -> Result<Found> {
 }
 
 /// `None` if the schedule is disabled, or does not start again.
-pub(crate) fn next_start(stored: &Stored, now: Millis) -> Result<Option<Millis>> {
+pub(crate) fn next_start(stored: &StoredSchedule, now: Millis) -> Result<Option<Millis>> {
     if !stored.enabled {
         return Ok(None);
     }

@@ -3,13 +3,13 @@
 use ebb_api::schedule::{Stamp, Starts};
 use ebb_engine::sweep::origin::{Origin, ScheduleNow};
 use ebb_model::{Millis, Result};
-use ebb_runtime::scheduler::{Scheduler, Stored};
+use ebb_runtime::scheduler::{Scheduler, StoredSchedule};
 use ebb_store::bucket::retry::retry_transient;
 
 use crate::handlers::planner::PlannerDeps;
 
 /// A stamp names its schedule. An input without one comes from an enabled schedule with the same input, if there is any.
-pub(crate) async fn that_started(input: &str, starts: Starts, deps: &PlannerDeps) -> Result<Option<Stored>> {
+pub(crate) async fn that_started(input: &str, starts: Starts, deps: &PlannerDeps) -> Result<Option<StoredSchedule>> {
     let Some(scheduler) = &deps.scheduler else { return Ok(None) };
     let mut found = retry_transient(&*deps.services.clock, || scheduler.find()).await?.schedules;
     found.retain(|one| one.definition.starts == Some(starts));
@@ -22,13 +22,13 @@ pub(crate) async fn that_started(input: &str, starts: Starts, deps: &PlannerDeps
 }
 
 /// `until` is the end of the sweep's notice.
-pub(crate) fn origin(schedule: &Stored, until: Millis) -> Origin {
+pub(crate) fn origin(schedule: &StoredSchedule, until: Millis) -> Origin {
     let is_last_start = schedule.definition.expression.starts_with("at(") || schedule.last.is_some_and(|last| last <= until);
     Origin::new(&schedule.group, &schedule.name, &schedule.definition.input, schedule.deletes_itself && is_last_start)
 }
 
 /// Refuses the teardowns of a sweep whose schedule is disabled, removed or changed.
 pub(crate) async fn check_origin(origin: &Origin, scheduler: &dyn Scheduler) -> Result<()> {
-    let now = scheduler.of_sweep(&origin.group, &origin.name).await?;
+    let now = scheduler.sweep_schedule(&origin.group, &origin.name).await?;
     origin.check(now.as_ref().map(|now| ScheduleNow { enabled: now.enabled, input: &now.definition.input }))
 }

@@ -86,7 +86,7 @@ pub async fn preview(definition: &Definition, deps: &OverviewDeps) -> Result<Pre
     if start.notice > 0 {
         lines.push(format!("It announces what it has chosen then, and deletes from {}.", when.show(at + start.notice)));
     }
-    let of = leftovers::of(&start.sweep.options);
+    let of = leftovers::words_before_count(&start.sweep.options);
     if start.sweep.dry_run {
         lines.push("It starts a dry run, which deletes nothing.".to_owned());
         preview.deletes.clear();

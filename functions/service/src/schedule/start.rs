@@ -26,7 +26,7 @@ pub(super) struct Start {
 impl Start {
     /// Reads the input. Ages and dates are judged at the latest moment of the start, so that no stack is deleted that was said to stay.
     pub(super) fn at(at: Millis, definition: &Definition, deps: &OverviewDeps) -> Result<Start> {
-        let starts = definition.starts.unwrap_or_else(|| Starts::of(&definition.input));
+        let starts = definition.starts.unwrap_or_else(|| Starts::from_input(&definition.input));
         let latest = at + lateness(definition);
         let execution = format!("{}:forecast", deps.settings.sweep_machine.replacen(":stateMachine:", ":execution:", 1));
         let prefix = &deps.guardrails.default_prefix;

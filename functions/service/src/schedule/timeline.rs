@@ -19,8 +19,8 @@ use ebb_model::{ListedObject, Millis, Result, RunError, RunResult, StackRef, tex
 
 use super::fates::{Fates, left_because};
 use super::start::{Start, lateness};
-use super::{Found, INCOMPLETE, Stored};
-use crate::forecast::{Backlog, Due, Forecaster, Rehearsal, Round, Subject, Verdict};
+use super::{Found, INCOMPLETE, StoredSchedule};
+use crate::forecast::{Backlog, Due, Forecaster, Rehearsal, RehearsedFate, Round, Subject};
 use crate::overview::OverviewDeps;
 use crate::overview::site::Site;
 use crate::sweep::announced::Announcement;
@@ -54,7 +54,7 @@ pub(crate) struct Timeline<'a> {
 
 /// A schedule that deletes in the site.
 struct Track<'a> {
-    stored: &'a Stored,
+    stored: &'a StoredSchedule,
     name: String,
     locations: Vec<Location>,
     first: Millis,
@@ -102,7 +102,7 @@ impl<'a> Timeline<'a> {
         for (subject, verdict) in
             within(self.time_left(), Box::pin(self.rehearsal.start(sweep, announced.until, Some(&lists)))).await?.verdicts
         {
-            if matches!(verdict, Verdict::Chosen) && lists.contains(&subject.stack) {
+            if matches!(verdict, RehearsedFate::Chosen) && lists.contains(&subject.stack) {
                 self.announce(subject, announced);
             }
         }
@@ -183,7 +183,7 @@ impl<'a> Timeline<'a> {
     }
 
     /// `None` for a schedule that deletes none of the `subjects` here.
-    async fn track<'s>(&mut self, stored: &'s Stored, subjects: Subjects) -> Result<Option<Track<'s>>> {
+    async fn track<'s>(&mut self, stored: &'s StoredSchedule, subjects: Subjects) -> Result<Option<Track<'s>>> {
         let (name, now) = (text::display(&stored.name), self.deps.services.clock.now());
         let start = Start::at(now, &stored.definition, self.deps);
         let is_of_leftovers = start.as_ref().is_ok_and(|start| start.sweep.is_of_leftovers());
@@ -275,7 +275,7 @@ impl<'a> Timeline<'a> {
             true => format!("the next start of the schedule {name} deletes nothing: {why}"),
             false => format!("the start of the schedule {name} on {} deletes nothing: {why}", in_utc(at)),
         };
-        let chosen = verdicts.iter().filter(|(_, verdict)| matches!(verdict, Verdict::Chosen));
+        let chosen = verdicts.iter().filter(|(_, verdict)| matches!(verdict, RehearsedFate::Chosen));
         if let Err(refusal) = start.check_chosen(chosen.map(|(subject, _)| &subject.stack).collect::<BTreeSet<_>>().len()) {
             self.fates.notes.push(nothing(&refusal.message));
             return track.dues.clear();
@@ -287,14 +287,14 @@ impl<'a> Timeline<'a> {
         }
         let refusal = track.refusal.as_ref().filter(|_| of_round.is_some());
         track.dues.retain(|due| match verdicts.get(&due.subject) {
-            Some(Verdict::Chosen) => refusal.is_some(),
+            Some(RehearsedFate::Chosen) => refusal.is_some(),
             None if track.backlog.has(&due.subject.stack) => true,
-            Some(Verdict::Barred { .. }) | None => due.at > start.sweep.timestamp,
-            Some(Verdict::Excluded { .. } | Verdict::Needed { .. }) => true,
+            Some(RehearsedFate::Barred { .. }) | None => due.at > start.sweep.timestamp,
+            Some(RehearsedFate::Excluded { .. } | RehearsedFate::Needed { .. }) => true,
         });
         for (subject, verdict) in verdicts {
             let reason = match (verdict, refusal) {
-                (Verdict::Chosen, None) => {
+                (RehearsedFate::Chosen, None) => {
                     let (teardown, announced_at) = (at + start.notice, (start.notice > 0).then_some(at));
                     let is_earliest = self.rehearsal.hides_lists();
                     self.delete(
@@ -304,7 +304,7 @@ impl<'a> Timeline<'a> {
                     );
                     continue;
                 }
-                (Verdict::Chosen, Some(why)) => Next::Stays { why: why.clone(), is_problem: true },
+                (RehearsedFate::Chosen, Some(why)) => Next::Stays { why: why.clone(), is_problem: true },
                 (verdict, _) if start.may_delete(by_itself(&verdict)) => {
                     // A list that could not be judged has no entry, and must not be taken for its stack.
                     if self.assumes_most && subject.entry.is_some() == start.sweep.is_of_leftovers() {
@@ -313,15 +313,15 @@ impl<'a> Timeline<'a> {
                     self.fates.may_delete(subject, name, at);
                     continue;
                 }
-                (Verdict::Excluded { problem: Some(Problem::UnreadableState), .. }, _) if !is_first => Next::Unknown,
+                (RehearsedFate::Excluded { problem: Some(Problem::UnreadableState), .. }, _) if !is_first => Next::Unknown,
                 // A problem needs attention when the sweep reports it, and not while the stack is young or kept.
-                (Verdict::Excluded { why, problem, .. }, _) => {
+                (RehearsedFate::Excluded { why, problem, .. }, _) => {
                     Next::Stays { why: left_because(name, &why, problem), is_problem: is_first && problem.is_some() }
                 }
-                (Verdict::Barred { why }, _) => {
+                (RehearsedFate::Barred { why }, _) => {
                     Next::Stays { why: format!("the schedule {name} leaves it: {why}"), is_problem: false }
                 }
-                (Verdict::Needed { why }, _) => Next::Needed { schedule: name.clone(), why },
+                (RehearsedFate::Needed { why }, _) => Next::Needed { schedule: name.clone(), why },
             };
             self.fates.leaves(subject, name, reason);
         }
@@ -337,14 +337,14 @@ impl<'a> Timeline<'a> {
         self.leaving.push((at, subject));
     }
 
-    fn cannot_tell(&mut self, stored: &Stored, error: &RunError) {
+    fn cannot_tell(&mut self, stored: &StoredSchedule, error: &RunError) {
         self.fates.doubt(format!("Ebb cannot tell what the schedule {} deletes: {}", text::display(&stored.name), error.message));
     }
 }
 
 /// For a subject that the start does not choose.
-fn by_itself(verdict: &Verdict) -> ByItself {
-    if let Verdict::Excluded { by_itself, .. } = verdict { *by_itself } else { ByItself::NeedsMore }
+fn by_itself(verdict: &RehearsedFate) -> ByItself {
+    if let RehearsedFate::Excluded { by_itself, .. } = verdict { *by_itself } else { ByItself::NeedsMore }
 }
 
 /// Hides the type of a future. Otherwise a crate that calls the console reaches the compiler's recursion limit.

@@ -10,7 +10,7 @@ pub(crate) mod users;
 use ebb_engine::neighbours::{Claims, Seen, Tie, TieKind, ties};
 use ebb_model::{Result, Run, RunResult, root_of};
 use ebb_store::cdkd::prefixes::AllStates;
-use ebb_store::cdkd::state_file::of_journal;
+use ebb_store::cdkd::state_file::from_journal;
 use ebb_store::{Content, IndexedState, at_once};
 
 use crate::neighbours::Neighbourhood;
@@ -30,7 +30,7 @@ pub(crate) fn ordering(run: &Run, survey: &Survey, seen: &[Seen]) -> Vec<Tie> {
 /// Compares the stack with those of the `states` and their journals that may have something to do with it.
 pub(crate) async fn see_states(at: Neighbourhood<'_>, survey: &Survey, states: &AllStates) -> Result<Vec<Seen>> {
     let run = at.run;
-    let claims = &Claims::of(survey.graph.nodes(), &run.region, &survey.exports.ids)
+    let claims = &Claims::from_nodes(survey.graph.nodes(), &run.region, &survey.exports.ids)
         .in_account(&run.account)
         .with_outputs(&survey.exports);
     let matters = |(prefix, IndexedState { listed, content }): &&(String, IndexedState)| {
@@ -53,7 +53,7 @@ pub(crate) async fn see_states(at: Neighbourhood<'_>, survey: &Survey, states: &
     }
     let root = run.key().sibling(root_of(&run.stack));
     let mut paths = states.journals.clone();
-    paths.retain(|path| of_journal::stack_at(path).is_some_and(|key| key.sibling(root_of(&key.stack)) != root));
+    paths.retain(|path| from_journal::stack_at(path).is_some_and(|key| key.sibling(root_of(&key.stack)) != root));
     let journals = match at.read_journals(&paths, &survey.exports, &mut Vec::new(), &mut Vec::new()).await {
         Err(passing) if passing.run_result == RunResult::Error => return Err(passing),
         read => read.unwrap_or_default(),

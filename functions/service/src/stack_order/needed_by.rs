@@ -7,7 +7,7 @@ use ebb_engine::outcome::NeededBy;
 use ebb_model::request::split_id;
 use ebb_model::{Result, Run, RunResult};
 use ebb_store::bucket::retry::retry_transient;
-use ebb_store::cdkd::state_file::of_journal;
+use ebb_store::cdkd::state_file::from_journal;
 use serde_json::{Value, json};
 
 use crate::handlers::planner::PlannerDeps;
@@ -50,7 +50,7 @@ async fn find(run: &Run, deps: &PlannerDeps) -> Result<Ties> {
     // A caller that has only names does not know the regions yet.
     let is_named = |stack: &str| run.goes_with.iter().any(|name| split_id("", name).1 == ebb_model::root_of(stack));
     all.states.retain(|(prefix, state)| *prefix == run.prefix && is_named(&state.listed.stack));
-    all.journals.retain(|path| of_journal::stack_at(path).is_some_and(|key| key.prefix == run.prefix && is_named(&key.stack)));
+    all.journals.retain(|path| from_journal::stack_at(path).is_some_and(|key| key.prefix == run.prefix && is_named(&key.stack)));
     let seen = see_states(at, &survey, &all).await?;
     let sharing: BTreeSet<_> = sharers(run, &seen).into_iter().chain(fillers(run, &seen)).flatten().collect();
     Ok(Ties {

@@ -28,12 +28,12 @@ impl Users {
     pub(crate) async fn find(at: Neighbourhood<'_>, trees: &[Tree], used: &[usize]) -> Result<Users> {
         let mut users = Users::default();
         let Some(&first) = used.first() else { return Ok(users) };
-        let at = Neighbourhood { bucket: &ReadOnce::of(at.bucket), ..at };
+        let at = Neighbourhood { bucket: &ReadOnce::new(at.bucket), ..at };
         let key = &run_for(at, &trees[first]).key();
         let prefixes = Prefixes { bucket: at.bucket, index: at.index, key, ignored: &at.guardrails.ignored_prefixes };
         let states = &retry_transient(at.clock, || async { Ok(prefixes.states(|_| false).await?) }).await?;
         let reads = recorded_reads(trees);
-        let stacks = Stacks { at, trees, states, producers: Reach::of(&reads), reads };
+        let stacks = Stacks { at, trees, states, producers: Reach::from_edges(&reads), reads };
 
         let mut open: BTreeSet<usize> = used.iter().copied().collect();
         while !open.is_empty() {
@@ -97,8 +97,8 @@ impl Stacks<'_> {
 /// `docs` are the states of the run's stack, by name.
 pub(crate) async fn ties_to_states(at: Neighbourhood<'_>, docs: &[(String, StateDoc)], states: &AllStates) -> Result<Vec<Tie>> {
     let docs: Vec<(&str, &StateDoc)> = docs.iter().map(|(name, doc)| (name.as_str(), doc)).collect();
-    let exports = Exports::of(docs.iter().copied(), &at.run.region);
-    let survey = Survey { exports, ..Survey::of(Graph::build(Node::all(docs))?) };
+    let exports = Exports::from_states(docs.iter().copied(), &at.run.region);
+    let survey = Survey { exports, ..Survey::from_graph(Graph::build(Node::all(docs))?) };
     ties_to(at, &survey, states).await
 }
 

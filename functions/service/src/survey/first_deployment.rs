@@ -14,7 +14,7 @@ impl FirstDeployment {
     /// For a stack without a state. `None` unless cdkd holds its lock.
     pub(crate) async fn read(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey) -> Result<Option<FirstDeployment>> {
         if let Some(object) = bucket.get(&key.lock()).await?
-            && let Reading::Lock(lock) = Reading::of(&object.body)
+            && let Reading::Lock(lock) = Reading::parse(&object.body)
             && !lock.is_held_by_ebb()
             && !lock.expired(clock.now(), object.date)
         {

@@ -70,7 +70,7 @@ pub(crate) struct Survey {
 
 impl Survey {
     /// Of resources that no state records.
-    pub(crate) fn of(graph: Graph) -> Survey {
+    pub(crate) fn from_graph(graph: Graph) -> Survey {
         Survey {
             files: BTreeMap::new(),
             graph,
@@ -140,7 +140,7 @@ async fn tree_without(at: Neighbourhood<'_>, guardrails: &Guardrails, region_giv
     let overridden = Box::pin(overridden::find(at, &mut nodes, gone)).await?;
     marks.left_on_purpose = std::mem::take(&mut states.left_on_purpose);
     states.leave_retained_stacks(&mut nodes);
-    Ok(Some(Survey { marks, overridden, ..of_states(at, states, nodes).await? }))
+    Ok(Some(Survey { marks, overridden, ..survey_states(at, states, nodes).await? }))
 }
 
 /// Reads the marks of the `nodes`, and gives each its fate.
@@ -160,7 +160,7 @@ async fn give_fates(
 }
 
 /// Adds the nested stacks that no parent lists, and builds the graph.
-async fn of_states(at: Neighbourhood<'_>, states: States, nodes: Vec<Node>) -> Result<Survey> {
+async fn survey_states(at: Neighbourhood<'_>, states: States, nodes: Vec<Node>) -> Result<Survey> {
     let States { mut files, mut inside, others, unreadable, broken, journals, .. } = states;
     let strays = unlisted_stacks::read(at, others).await?;
     let warnings = strays.warnings().chain(journals.warnings(&files)).collect();
@@ -177,9 +177,9 @@ async fn of_states(at: Neighbourhood<'_>, states: States, nodes: Vec<Node>) -> R
         .flat_map(|(stack, file)| file.doc.orphans.iter().map(move |id| format!("{stack}/{}", text::display(id))))
         .collect();
     let graph = Graph::build(nodes)?;
-    let exports = Exports::of(files.iter().map(|(stack, file)| (stack.as_str(), &file.doc)), &at.run.region);
+    let exports = Exports::from_states(files.iter().map(|(stack, file)| (stack.as_str(), &file.doc)), &at.run.region);
     let journals = journals.by_stack;
-    Ok(Survey { files, broken, orphans, exports, inside, unreadable, journals, remains, warnings, ..Survey::of(graph) })
+    Ok(Survey { files, broken, orphans, exports, inside, unreadable, journals, remains, warnings, ..Survey::from_graph(graph) })
 }
 
 fn refuse_own(nodes: &[Node], run: &Run, guardrails: &Guardrails, state_key: Option<&str>) -> Result<()> {

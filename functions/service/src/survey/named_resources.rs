@@ -102,7 +102,7 @@ fn not_found(named: &RequestedId<'_>, run: &Run, nodes: &[Node]) -> RunError {
     let begins = logical_ids.iter().copied().filter(is_meant);
     let near = begins.chain(nearest(named.logical_id, logical_ids.iter().copied())).next();
     let of_that_name = nodes.iter().filter(|node| Some(node.row.logical_id.as_str()) == near);
-    let short: Vec<String> = nodes.iter().map(|node| names.of(&run.stack, &node.id)).collect();
+    let short: Vec<String> = nodes.iter().map(|node| names.short_name(&run.stack, &node.id)).collect();
     let near_name = nearest(&shown(&named.id()), short.iter().map(String::as_str)).first().map(|name| text::display(name));
     let near_id = of_that_name.min_by_key(|node| node.stack != named.stack).map(name_of);
     let hint = match near_name.or(near_id) {

@@ -100,7 +100,7 @@ async fn read_root(
         check_location(&root.doc, run, region_given)?;
     }
     if let Err(refusal) = root.doc.refuse_nested(run.options.allow_nested_child) {
-        return Err(Box::pin(of_nested_stack(at, refusal)).await);
+        return Err(Box::pin(refusal_for_nested_stack(at, refusal)).await);
     }
     let root = journals.add(&unfinished?, root)?;
     if root.is_of_journal()
@@ -140,7 +140,7 @@ async fn is_deployed_since_plan(at: Neighbourhood<'_>, files: &BTreeMap<String, 
 }
 
 /// The `refusal` advises the teardown of the parent. That deletes a nested stack only if the parent still lists it.
-async fn of_nested_stack(at: Neighbourhood<'_>, refusal: RunError) -> RunError {
+async fn refusal_for_nested_stack(at: Neighbourhood<'_>, refusal: RunError) -> RunError {
     let Some((parent, logical_id)) = nesting::split_nested(&at.run.stack) else { return refusal };
     let why = match state_file::read_only(at.bucket, &at.run.key().sibling(parent)).await {
         Ok(None) => "which is gone",
@@ -189,7 +189,7 @@ async fn nested(at: Neighbourhood<'_>, files: &mut BTreeMap<String, StateFile>, 
             // A request can name the resources of a stack that only a request retains.
             let is_checked = |row: &Row| {
                 let recorded = Fate::recorded(row);
-                recorded.is_deleted() || recorded.is_retained_by_request() || Fate::of(run, stack, row).is_deleted()
+                recorded.is_deleted() || recorded.is_retained_by_request() || Fate::from_record(run, stack, row).is_deleted()
             };
             let children = children.filter(|row| row.is_nested_stack() && is_checked(row));
             rows.extend(children.map(|row| (stack.clone(), row.logical_id)));

@@ -31,7 +31,7 @@ pub async fn earlier_sweeps(sweep: &Sweep, services: &Services, guardrails: &Gua
 
 async fn find_earlier(sweep: &Sweep, services: &Services, guardrails: &Guardrails) -> Result<Vec<Sweep>> {
     let Some(until) = sweep.notice_until else { return Ok(Vec::new()) };
-    let mut others = services.executions.running_beside(&sweep.execution).await?;
+    let mut others = services.executions.running_in_same_machine(&sweep.execution).await?;
     others.retain(|other| *other != sweep.execution);
     let mut others = running_sweeps(others, services, guardrails).await?;
     others.retain(|other| other.notice_until.is_some_and(|at| at < until) && other.is_of_leftovers() == sweep.is_of_leftovers());

@@ -63,7 +63,7 @@ async fn authorized(input: &str, execution_arn: &str, started_at: Millis, deps: 
 /// The reader of the mail has typed no request, and needs to know where it is.
 async fn naming_its_schedule(invalid: RunError, input: &str, execution_arn: &str, deps: &PlannerDeps) -> RunError {
     let Ok(Some(schedule)) = origin::that_started(input, Starts::Sweep, deps).await else { return invalid };
-    let show = Ebb::of_execution(execution_arn, None).write(Verb::ShowSchedule.of(schedule.name.as_str()));
+    let show = Ebb::from_execution(execution_arn, None).write(Verb::ShowSchedule.with_name(schedule.name.as_str()));
     RunError { message: format!("{}. `{show}` prints the command that replaces its schedule", invalid.message), ..invalid }
 }
 
@@ -144,7 +144,7 @@ pub(crate) async fn authorize(request: &SelectedSweep, deps: &PlannerDeps) -> Re
         let Some(until) = sweep.notice_until.filter(|_| !announced.is_empty()) else { return Ok(answer) };
         // The state machine has the request and the answer at the same time.
         let room = PAYLOAD.saturating_sub(json!([request, answer]).to_string().len());
-        let ebb = Ebb::of_execution(&sweep.execution, deps.services.defaults.as_ref());
+        let ebb = Ebb::from_execution(&sweep.execution, deps.services.defaults.as_ref());
         let notification = announce(room, &sweep, &ebb, until, &announced);
         let named = notification["detail"]["stacks"].as_array().map_or(0, Vec::len);
         if named == announced.len() {
@@ -172,7 +172,7 @@ async fn parts(
     deps: &PlannerDeps,
 ) -> (Vec<GroupRef>, Vec<Announced>) {
     let parts = selected.iter().zip(&cut.shares).map(|(selected, share)| part(sweep, selected, *share, cut.reason, others, deps));
-    let parts = patience::of_each(parts.collect()).await;
+    let parts = patience::for_each_account(parts.collect()).await;
     let (mut groups, mut announced) = (Vec::new(), Vec::new());
     for (&Selected { location, .. }, part) in selected.iter().zip(parts) {
         // A location that fails tears nothing down, which the summary reports, and the others continue.

@@ -123,7 +123,7 @@ pub(crate) async fn examine(
     if sweep.is_of_leftovers() {
         return Box::pin(super::leftovers::select(sweep, n, found, &earlier, bucket, purpose, deps)).await;
     }
-    let Listing { keys, runs, states, mut locked } = listing(bucket, &location.prefix, deps).await?;
+    let LocationListing { keys, runs, states, mut locked } = listing(bucket, &location.prefix, deps).await?;
     let mut trees = trees_of(states, location.select.due_tag.as_deref(), deps.guardrails.schemas);
     let place = run_of(sweep, location, found, "", "");
     let pushes = PushReader { at: deps.neighbourhood(bucket, &place), select: &location.select, files: &runs };
@@ -140,7 +140,7 @@ pub(crate) async fn examine(
     let due = Vec::from_iter(picked.iter().map(|&n| trees[n].stack_ref()));
     let (states, previews) = tokio::join!(candidates.neighbours(&picked), reader.read(&trees, &due));
     let states = states?;
-    let bucket = &ReadOnce::of(bucket);
+    let bucket = &ReadOnce::new(bucket);
     let Compared { verdicts, claims, mut insides } = Candidates { bucket, ..candidates }.compare(&picked, &states).await;
     let mut selection = settle_claims(sweep, &location.select, &trees, Judged { verdicts, excluded, previews }, claims, &earlier);
     for warning in warnings {
@@ -203,7 +203,7 @@ fn turns(insides: &BTreeMap<(String, String), Inside>, has_plan: bool) -> Vec<Ve
 }
 
 /// What lies under the prefix of a location.
-struct Listing {
+struct LocationListing {
     keys: BTreeSet<String>,
     runs: RunFiles,
     states: Vec<IndexedState>,
@@ -211,7 +211,7 @@ struct Listing {
 }
 
 /// Tries again if the bucket cannot return some of the states for the moment.
-async fn listing(bucket: &dyn Bucket, prefix: &str, deps: &PlannerDeps) -> Result<Listing> {
+async fn listing(bucket: &dyn Bucket, prefix: &str, deps: &PlannerDeps) -> Result<LocationListing> {
     let last = Mutex::new(None);
     let list = || async {
         let objects = listed_under(bucket, &format!("{prefix}/")).await?;
@@ -222,7 +222,7 @@ async fn listing(bucket: &dyn Bucket, prefix: &str, deps: &PlannerDeps) -> Resul
             Content::Withheld(why) if why.run_result == RunResult::Error => Some(why.clone()),
             _ => None,
         });
-        *last.lock().unwrap_or_else(PoisonError::into_inner) = Some(Listing { keys, runs, states, locked });
+        *last.lock().unwrap_or_else(PoisonError::into_inner) = Some(LocationListing { keys, runs, states, locked });
         busy.map_or(Ok(()), Err)
     };
     let result = retry_transient(&*deps.services.clock, list).await;

@@ -97,7 +97,7 @@ impl Candidates<'_> {
         let ties = ordering(&run, &survey, &seen);
         let own = BTreeSet::from([run.key().stack_ref()]);
         let sharers = sharers(&run, &seen).iter().map(|others| others | &own).collect();
-        let effects = plan::of_graph(&run, &survey.graph);
+        let effects = plan::effects_in_graph(&run, &survey.graph);
         let lost_data = lost_data(&run.stack, &effects);
         let names_all = self.sweep.notice_until.is_some() || is_cut(&lost_data);
         let inside = Inside {

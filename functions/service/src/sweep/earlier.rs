@@ -36,7 +36,7 @@ pub(super) async fn read(sweep: &Sweep, location: usize, bucket: &dyn Bucket, cl
 pub(super) async fn write(sweep: &Sweep, outcome: &LocationOutcome, bucket: &dyn Bucket, clock: &dyn Clock) -> Result<()> {
     let Some((selection, groups)) = &outcome.read else { return Ok(()) };
     let location = location_of(sweep, outcome.selected.location)?;
-    if let Some(plan) = SweepPlan::of(sweep, outcome) {
+    if let Some(plan) = SweepPlan::from_outcome(sweep, outcome) {
         let key = SweepPlan::key(&location.prefix, &sweep.sweep_id, outcome.selected.location);
         return match if_unchanged::write_json(bucket, clock, &key, &plan, None).await {
             // Another call of this step was first.

@@ -26,7 +26,7 @@ impl Candidates<'_> {
         excluded: &mut [Excluded],
     ) -> Vec<String> {
         let select = &self.location.select;
-        let untagged = self.trees.iter().filter_map(|tree| Untagged::of(tree, select, self.sweep.timestamp));
+        let untagged = self.trees.iter().filter_map(|tree| Untagged::from_tree(tree, select, self.sweep.timestamp));
         let untagged: Vec<Untagged<'_>> = untagged.collect();
         let has_only_journal = |stack: &Untagged<'_>| {
             let key = StackKey::new(&self.location.prefix, &stack.tree.stack, &stack.tree.region);

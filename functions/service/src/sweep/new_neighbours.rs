@@ -7,7 +7,7 @@
 
 use std::collections::BTreeMap;
 
-use ebb_engine::stack_order::group::{Group, Row};
+use ebb_engine::stack_order::group::{Group, GroupRow};
 use ebb_engine::sweep::select::Excluded;
 use ebb_engine::sweep::waiting::TiesNow;
 use ebb_engine::sweep::{Location, Sweep, Tree};
@@ -25,7 +25,7 @@ use crate::pushes::PushReader;
 /// For each of the `rows`, why it waits or is refused. Those that are not `starting` are asked only about their pushes.
 pub(super) async fn ask(
     group: &Group,
-    rows: &[&Row],
+    rows: &[&GroupRow],
     starting: &[usize],
     sweep: &Sweep,
     location: &Location,
@@ -48,7 +48,7 @@ pub(super) async fn ask(
         }
     }
     let picked: Vec<usize> = rows.iter().map(|row| place_of(row, &mut trees)).collect();
-    let bucket = &ReadOnce::of(bucket);
+    let bucket = &ReadOnce::new(bucket);
     let place = run_of(sweep, location, found, "", "");
     let files = &RunFiles::among(&states.events, &location.prefix);
     let pushes = PushReader { at: deps.neighbourhood(bucket, &place), select: &location.select, files };
@@ -64,7 +64,7 @@ pub(super) async fn ask(
     let (compared, previews) = tokio::join!(candidates.compare(&to_compare, &states), reader.read(&trees[..with_state], &asked));
     let Compared { verdicts, claims, .. } = compared;
     let mut verdicts = BTreeMap::from_iter(verdicts);
-    let ties = TiesNow::of(&trees, claims);
+    let ties = TiesNow::new(&trees, claims);
     let mut answers = Vec::new();
     for (row, n) in rows.iter().zip(picked) {
         let is_due = trees[n].refuse_pushed(select, sweep.timestamp).and_then(|()| previews.check(&trees[n].stack_ref()));
@@ -79,7 +79,7 @@ pub(super) async fn ask(
 }
 
 /// The number of the stack's tree. A stack without a state gets one.
-fn place_of(row: &Row, trees: &mut Vec<Tree>) -> usize {
+fn place_of(row: &GroupRow, trees: &mut Vec<Tree>) -> usize {
     trees.iter().position(|tree| tree.stack == row.stack && tree.region == row.region).unwrap_or_else(|| {
         trees.push(Tree::named(&row.stack, &row.region));
         trees.len() - 1

@@ -21,7 +21,7 @@ pub(super) async fn within<T>(limit: Duration, work: impl Future<Output = Result
 }
 
 /// Does the work of each account, and returns the results in order. One that hangs takes only its own turn.
-pub(super) async fn of_each<T>(work: Vec<impl Future<Output = Result<T>>>) -> Vec<Result<T>> {
+pub(super) async fn for_each_account<T>(work: Vec<impl Future<Output = Result<T>>>) -> Vec<Result<T>> {
     let (turns, limit) = (&Semaphore::new(AT_ONCE), if work.len() > AT_ONCE { ONE_TURN } else { WHOLE_STEP });
     let mut all = Vec::with_capacity(work.len());
     for one in work {
@@ -46,7 +46,7 @@ mod tests {
             }
             Ok(n)
         };
-        let results = of_each((0..200).map(account).collect()).await;
+        let results = for_each_account((0..200).map(account).collect()).await;
         for (n, result) in results.into_iter().enumerate() {
             assert_eq!(result.ok(), Some(n).filter(|n| !hangs(*n)));
         }

@@ -21,7 +21,7 @@ use crate::handlers::planner::PlannerDeps;
 /// Summarizes all locations. One whose objects cannot be read is reported as unreadable.
 pub(crate) async fn summarize(request: &SelectedSweep, deps: &PlannerDeps) -> Result<FinishAnswer, Failure> {
     let SelectedSweep { sweep, selected } = request;
-    let outcomes = patience::of_each(selected.iter().map(|selected| outcome(sweep, selected, deps)).collect()).await;
+    let outcomes = patience::for_each_account(selected.iter().map(|selected| outcome(sweep, selected, deps)).collect()).await;
     let or_unread = |(selected, outcome): (&Selected, Result<LocationOutcome>)| {
         outcome.unwrap_or_else(|RunError { run_result, message, .. }| {
             tracing::warn!(sweep = %sweep.sweep_id, location = selected.location, error = %run_result, cause = %message, "location not read");
@@ -29,7 +29,7 @@ pub(crate) async fn summarize(request: &SelectedSweep, deps: &PlannerDeps) -> Re
         })
     };
     let locations: Vec<LocationOutcome> = selected.iter().zip(outcomes).map(or_unread).collect();
-    let output = SweepOutput::of(sweep, &locations);
+    let output = SweepOutput::from_outcomes(sweep, &locations);
     tracing::info!(sweep = %sweep.sweep_id, name = %sweep.name, outcome = %output.result, counts = ?output.counts, "sweep finished");
     Ok(FinishAnswer::new(output.result, output.result.succeeds(), json!(output)))
 }
@@ -79,7 +79,7 @@ async fn gathered(sweep: &Sweep, location: usize, bucket: &dyn Bucket, clock: &d
 /// Writes the report as JSON and as a page into the location's bucket. Returns whether both were written.
 async fn write_reports(sweep: &Sweep, outcome: &LocationOutcome, bucket: &dyn Bucket, deps: &PlannerDeps) -> bool {
     let location = outcome.selected.location;
-    let Some(report) = SweepReport::of(sweep, outcome) else { return false };
+    let Some(report) = SweepReport::from_outcome(sweep, outcome) else { return false };
     let page =
         Put { content_type: "text/html; charset=utf-8", ..Put::json(sweep_page_with(&report, deps.services.defaults.as_ref())) };
     let json = json!(report);

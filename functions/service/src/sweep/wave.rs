@@ -8,7 +8,7 @@
 use std::collections::BTreeMap;
 
 use ebb_engine::migrate;
-use ebb_engine::stack_order::group::{Group, Row};
+use ebb_engine::stack_order::group::{Group, GroupRow};
 use ebb_engine::sweep::payload::{Item, TurnRequest, WaveAnswer, WaveNext, WaveRequest};
 use ebb_engine::sweep::{Location, Sweep};
 use ebb_model::{Bucket, Millis, Result, RunResult, StackKey};
@@ -83,7 +83,7 @@ pub(crate) async fn turn(request: &TurnRequest, deps: &PlannerDeps) -> Result<It
 /// starts.
 async fn start_unchanged(mut group: Group, sweep: &Sweep, location: &Location, bucket: &dyn Bucket, deps: &PlannerDeps) -> Group {
     loop {
-        let numbers = |rows: Vec<&Row>| rows.iter().map(|row| row.n).collect();
+        let numbers = |rows: Vec<&GroupRow>| rows.iter().map(|row| row.n).collect();
         let round = Round { checked: numbers(group.to_check(sweep.dry_run)), free: numbers(group.free(sweep.dry_run)) };
         if round.checked.is_empty() {
             return group;
@@ -108,7 +108,7 @@ async fn check_and_start(
     deps: &PlannerDeps,
 ) -> Group {
     let counted_on = group.counted_on_for_grants(if sweep.dry_run { &[] } else { &round.free });
-    let rows: Vec<&Row> =
+    let rows: Vec<&GroupRow> =
         group.stacks.iter().filter(|row| round.checked.contains(&row.n) || counted_on.contains(&row.n)).collect();
     let checks: Vec<_> = rows.iter().map(|row| check_unchanged(row, sweep, &location.prefix, bucket, deps)).collect();
     let (checks, scheduled) = tokio::join!(at_once(checks), check_schedule(sweep, deps));
@@ -118,8 +118,8 @@ async fn check_and_start(
         checks.extend(rows.iter().filter(|row| !row.is_repeated).map(|row| (row.n, Err(objection.clone()))));
     }
     // Leftovers wait for no stack, and a stack that has begun cannot stay whole.
-    let may_wait = |row: &&Row| !sweep.dry_run && !sweep.is_of_leftovers() && !row.is_repeated && checks[&row.n].is_ok();
-    let asked: Vec<&Row> = rows.into_iter().filter(may_wait).collect();
+    let may_wait = |row: &&GroupRow| !sweep.dry_run && !sweep.is_of_leftovers() && !row.is_repeated && checks[&row.n].is_ok();
+    let asked: Vec<&GroupRow> = rows.into_iter().filter(may_wait).collect();
     let answers = new_neighbours::ask(&group, &asked, &round.checked, sweep, location, bucket, deps).await;
     let answers: Vec<_> = asked.iter().map(|row| row.n).zip(answers).collect();
     for (n, answer) in answers {
@@ -150,7 +150,7 @@ async fn check_schedule(sweep: &Sweep, deps: &PlannerDeps) -> Result<()> {
 /// neither is a nested one that could not be used before: the teardown handles both. Returns the times of the states that the sweep
 /// itself has trimmed.
 async fn check_unchanged(
-    row: &Row,
+    row: &GroupRow,
     sweep: &Sweep,
     prefix: &str,
     bucket: &dyn Bucket,

@@ -19,7 +19,7 @@ async fn plan(fixture: &Fixture, stack: &str, options: &Value, after: Option<&Ru
     let (run, timestamp) = (run(stack, REGION, options.clone()), fixture.deps.services.clock.now());
     let after_plans = after.iter().map(|plan| format!("{REGION}/{}/{}", plan.run.stack, plan.run.run_id)).collect();
     let run = Run { dry_run: true, timestamp, run_id: run_id(&run.execution, timestamp), after_plans, ..run };
-    let mut segment = Segment::of(fixture, run.clone());
+    let mut segment = Segment::new(fixture, run.clone());
     while Box::pin(segment.plan()).await.next == PlanNext::Wave {
         let full = TaskOutcome::Checked(Preflight::Refuses { reason: Code::DataGuard, message: "not empty".into() });
         segment.all(TaskOutcome::Checked(Preflight::Clear), &[("Full", full)]);

@@ -53,7 +53,7 @@ pub(super) async fn finish(fixture: &Fixture, request: Value, world: World<'_>) 
     for stack in ["S", "S~Child"].into_iter().filter(|_| !run.dry_run) {
         fixture.put_lock(&run.key().sibling(stack), &run, None);
     }
-    let mut segment = Segment::of(fixture, run.clone());
+    let mut segment = Segment::new(fixture, run.clone());
     for _ in 0..30 {
         let answer = Box::pin(segment.plan()).await;
         if answer.next == PlanNext::Finish {

@@ -470,7 +470,7 @@ async fn a_stack_that_a_person_keeps_is_refused_until_the_date() {
         let message = refused(&fixture.check(request).await, RunResult::Refused);
         assert!(message.starts_with("Kept: EdgeNetwork is kept until Sat, 6 Dec 2025 at 05:46 UTC. Ana gave"), "{message}");
     }
-    Segment::of(&fixture, run.clone()).plan().await;
+    Segment::new(&fixture, run.clone()).plan().await;
     let refusal = fixture.record(&run).run_error.unwrap();
     assert!(refusal.run_result == RunResult::Refused && refusal.message.starts_with("Kept: EdgeNetwork"), "{refusal:?}");
 

@@ -22,7 +22,7 @@ async fn a_state_that_was_not_written_is_written_by_the_next_plan() {
         fixture.put(&run.key().state(), NETWORK);
         lock(&fixture, &run, &["EdgeNetwork"]);
         let request = {
-            let mut segment = Segment::of(&fixture, run.clone());
+            let mut segment = Segment::new(&fixture, run.clone());
             segment.plan_after_checks().await;
             segment.all(TaskOutcome::Deleted, &[]);
             segment.request
@@ -54,7 +54,7 @@ async fn a_late_repeated_call_is_no_conflict() {
     fixture.put(&run.key().state(), NETWORK);
     lock(&fixture, &run, &["EdgeNetwork"]);
     let (first, second) = {
-        let mut segment = Segment::of(&fixture, run.clone());
+        let mut segment = Segment::new(&fixture, run.clone());
         segment.plan_after_checks().await;
         segment.all(TaskOutcome::Deleted, &[]);
         let first = segment.request.clone();
@@ -82,7 +82,7 @@ async fn of_two_calls_at_the_same_time_the_slower_one_returns_the_answer_of_the_
             fixture.put(&run.key().state(), NETWORK);
             lock(&fixture, &run, &["EdgeNetwork"]);
             let request = {
-                let mut segment = Segment::of(&fixture, run.clone());
+                let mut segment = Segment::new(&fixture, run.clone());
                 if !first_plan {
                     segment.plan_after_checks().await;
                     segment.all(TaskOutcome::Deleted, &[]);
@@ -114,7 +114,7 @@ async fn the_first_write_moves_a_legacy_state_to_the_regional_key() {
         fixture.put(&run.key().legacy_state(), LEGACY);
         lock(&fixture, &run, &["LegacyMailer"]);
         let mut request = {
-            let mut segment = Segment::of(&fixture, run.clone());
+            let mut segment = Segment::new(&fixture, run.clone());
             segment.plan().await;
             segment.all(TaskOutcome::Checked(ebb_model::Preflight::Clear), &[]);
             assert_eq!(segment.plan().await.tasks.len(), 4);
@@ -153,7 +153,7 @@ async fn the_files_of_a_nested_stack_are_deleted_before_the_parents_state_drops_
     fixture.put(&child.create_tokens(), "{}");
     fixture.put(&child.rollback_journal(), &ebb_testing::journal_without_resources(&child.stack));
     lock(&fixture, &run, &["Storefront", "Storefront~SearchNested1B"]);
-    let mut segment = Segment::of(&fixture, run.clone());
+    let mut segment = Segment::new(&fixture, run.clone());
     segment.plan().await;
     while fixture.record(&run).resources["Storefront/SearchNested1B"].status != Status::Deleted {
         let row = format!("{:?}", fixture.object(&parent.state()));
@@ -192,7 +192,7 @@ async fn a_nested_stack_whose_state_cannot_be_used_fails_and_stays() {
     fixture.put(&child.state(), &edit(CHILD, |state| state["version"] = json!(99)));
     lock(&fixture, &run, &["Storefront", "Storefront~SearchNested1B"]);
     let before = fixture.object(&child.state());
-    let mut segment = Segment::of(&fixture, run.clone());
+    let mut segment = Segment::new(&fixture, run.clone());
     while segment.plan().await.next == PlanNext::Wave {
         segment.all(TaskOutcome::Deleted, &[]);
     }
@@ -213,7 +213,7 @@ async fn a_nested_stack_that_is_retained_or_has_an_unknown_policy_keeps_its_reso
         fixture.put(&run.key().state(), &edit(PARENT, |s| s["resources"]["SearchNested1B"]["deletionPolicy"] = json!(policy)));
         fixture.put(&child.state(), CHILD);
         lock(&fixture, &run, &["Storefront", "Storefront~SearchNested1B"]);
-        let mut segment = Segment::of(&fixture, run.clone());
+        let mut segment = Segment::new(&fixture, run.clone());
         while segment.plan().await.next == PlanNext::Wave {
             assert!(segment.answer.iter().flat_map(|a| &a.tasks).all(|task| task.id.starts_with("Storefront/")));
             segment.all(TaskOutcome::Deleted, &[]);
@@ -234,6 +234,6 @@ async fn the_newest_state_of_a_run_says_when_the_stack_was_deployed() {
         fixture.bucket.memory.put(&key.state(), Put { metadata, ..Put::json(state) }, When::Always).await.unwrap();
     }
     lock(&fixture, &run, &["Storefront", "Storefront~SearchNested1B"]);
-    Segment::of(&fixture, run.clone()).plan().await;
+    Segment::new(&fixture, run.clone()).plan().await;
     assert_eq!(fixture.record(&run).deployed_at, 900_000);
 }

@@ -18,11 +18,11 @@ fn listed(record: &RunRecord) -> Value {
     };
     let group =
         |group: plan::EffectGroup| (json!(group.kind).as_str().unwrap().to_owned(), group.resources.iter().map(name).collect());
-    Value::Object(plan::of(record).into_iter().map(group).collect())
+    Value::Object(plan::effects_in_record(record).into_iter().map(group).collect())
 }
 
 fn why(record: &RunRecord, id: &str) -> String {
-    let all = plan::of(record).into_iter().flat_map(|group| group.resources);
+    let all = plan::effects_in_record(record).into_iter().flat_map(|group| group.resources);
     all.filter(|one| one.id == id).filter_map(|one| one.why).collect()
 }
 
@@ -173,7 +173,7 @@ async fn a_plan_says_when_the_automated_backups_of_a_database_go_with_it() {
         database["deletionPolicy"] = policy.into();
         scene::deploy(&fixture, "Shop", json!({"Db": database}));
         let plan = scene::tear_down(&fixture, ebb_model::Run { dry_run: true, ..scene::run_of("Shop") }, &[]).await;
-        let said = json!(ebb_engine::plan::of(&plan)).to_string();
+        let said = json!(ebb_engine::plan::effects_in_record(&plan)).to_string();
         assert_eq!(said.contains("its automated backups"), loses_them, "{database}: {said}");
     }
 }

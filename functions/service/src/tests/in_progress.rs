@@ -15,7 +15,7 @@ async fn a_resource_stays_in_the_state_until_its_delete_has_succeeded() {
         let state: Value = serde_json::from_str(&fixture.object(&run.key().state()).unwrap()).unwrap();
         state["resources"].as_object().unwrap().keys().cloned().collect()
     };
-    let mut segment = Segment::of(&fixture, run.clone());
+    let mut segment = Segment::new(&fixture, run.clone());
     assert_eq!(segment.plan_after_checks().await.next, PlanNext::Wave);
     let all = rows(&fixture);
     segment.all(TaskOutcome::Deleted, &[("PagingAlarm26", TaskOutcome::InProgress)]);

@@ -48,7 +48,7 @@ fn locked(fixture: &Fixture, run_id: &str, options: Value) -> Run {
 
 /// Every delete succeeds, except those in `but`.
 async fn tear_down(fixture: &Fixture, run_id: &str, options: Value, but: &[(&str, TaskOutcome)]) -> Ended {
-    go_on(Segment::of(fixture, locked(fixture, run_id, options)), but).await
+    go_on(Segment::new(fixture, locked(fixture, run_id, options)), but).await
 }
 
 async fn go_on(mut segment: Segment<'_>, but: &[(&str, TaskOutcome)]) -> Ended {
@@ -179,7 +179,7 @@ async fn a_log_group_stays_if_another_state_of_its_region_has_it() {
 #[tokio::test(start_paused = true)]
 async fn a_log_group_stays_if_a_stack_that_records_it_is_deployed_during_the_run() {
     let fixture = with_function();
-    let mut segment = Segment::of(&fixture, locked(&fixture, "1", json!({"deleteLogs": true})));
+    let mut segment = Segment::new(&fixture, locked(&fixture, "1", json!({"deleteLogs": true})));
     assert_eq!(segment.plan_after_checks().await.tasks[0].id, "S/Fn");
     segment.all(TaskOutcome::Deleted, &[]);
     put_state(&fixture, "Other", "us-east-1", json!({"Logs": row("AWS::Logs::LogGroup", GROUP, "Delete")}));
@@ -213,7 +213,7 @@ async fn a_log_retention_keeps_its_group_if_the_list_cannot_be_written_after_its
     retention["properties"] = json!({"LogGroupName": GROUP, "ServiceToken": "arn:aws:lambda:us-east-1:123456789012:function:h"});
     retention["dependencies"] = json!(["Fn"]);
     put_state(&fixture, "S", "us-east-1", json!({"Fn": function(), "Retention": retention}));
-    let mut segment = Segment::of(&fixture, locked(&fixture, "1", json!({})));
+    let mut segment = Segment::new(&fixture, locked(&fixture, "1", json!({})));
     assert_eq!(segment.plan_after_checks().await.tasks[0].id, "S/Retention");
     segment.all(TaskOutcome::Deleted, &[]);
     fixture.fail(format!("PUT {LIST}"), 99, ebb_model::BucketErrorKind::Unavailable);
@@ -241,7 +241,7 @@ async fn the_state_of_a_nested_stack_waits_for_the_list() {
     put_state(&fixture, "S", "us-east-1", json!({"Child": child, "Queue": row("AWS::SQS::Queue", "q", "Delete")}));
     put_state(&fixture, "S~Child", "us-east-1", json!({"Photos": row("AWS::S3::Bucket", "photos", "Retain")}));
     fixture.fail(format!("PUT {LIST}"), 1, BucketErrorKind::Unavailable);
-    let mut segment = Segment::of(&fixture, locked(&fixture, "1", json!({})));
+    let mut segment = Segment::new(&fixture, locked(&fixture, "1", json!({})));
     // The check of the queue asks CloudFormation about the bucket.
     assert!(segment.plan().await.tasks[0].is_preflight());
     assert!(fixture.object("cdkd/S~Child/us-east-1/state.json").is_some());

@@ -26,7 +26,7 @@ fn lock_until(expires_at: u64) -> String {
 }
 
 async fn dry_run(fixture: &Fixture) -> RunOutput {
-    let answer = Segment::of(fixture, run("Shop", REGION, json!({"dryRun": true}))).plan_after_checks().await;
+    let answer = Segment::new(fixture, run("Shop", REGION, json!({"dryRun": true}))).plan_after_checks().await;
     serde_json::from_value(answer.output.unwrap()).unwrap()
 }
 

@@ -67,7 +67,7 @@ async fn finish(fixture: &Fixture, mut segment: Segment<'_>) -> RunRecord {
 
 pub(super) async fn tear_down(fixture: &Fixture, run: Run) -> RunRecord {
     fixture.put_lock(&run.key(), &run, None);
-    finish(fixture, Segment::of(fixture, run)).await
+    finish(fixture, Segment::new(fixture, run)).await
 }
 
 pub(super) fn with_status(record: &RunRecord, status: Status) -> Vec<&str> {
@@ -132,7 +132,7 @@ async fn a_bucket_that_a_neighbour_begins_to_use_during_its_preflight_check_is_n
     put(&fixture, "cdkd/Data", state(resources));
     let run = run("Data", REGION, json!({}));
     fixture.put_lock(&run.key(), &run, None);
-    let mut segment = Segment::of(&fixture, run);
+    let mut segment = Segment::new(&fixture, run);
     assert!(segment.plan().await.tasks[0].is_preflight());
     fixture.wait(10_000).await;
     put(&fixture, "cdkd/App", naming("s3://photos/2026"));
@@ -319,7 +319,7 @@ async fn a_prefix_that_ebb_may_not_read_retains_the_data_and_a_busy_one_delays_t
         let run = run_of("Data");
         fixture.put_lock(&run.key(), &run, None);
         fixture.fail(call.into(), 1, BucketErrorKind::Unavailable);
-        assert_eq!(Segment::of(&fixture, run.clone()).plan().await.next, PlanNext::Wait, "{call}");
+        assert_eq!(Segment::new(&fixture, run.clone()).plan().await.next, PlanNext::Wait, "{call}");
         fixture.fail(call.into(), 99, BucketErrorKind::Denied);
         let record = tear_down(&fixture, run).await;
         assert_eq!((with_status(&record, Status::Retained), record.counts().deleted), (vec!["Key", "Table"], 1), "{call}");

@@ -49,7 +49,7 @@ fn stack(fixture: &Fixture, name: &str, resources: Value) -> Run {
 /// plan.
 async fn change_during_pause(fixture: &mut Fixture, run: &Run, key: &str, body: &str) -> PlanRequest {
     let request = {
-        let mut segment = Segment::of(fixture, run.clone());
+        let mut segment = Segment::new(fixture, run.clone());
         assert_eq!(segment.plan().await.next, PlanNext::Wait);
         segment.request
     };
@@ -96,7 +96,7 @@ async fn a_bucket_that_a_second_stack_adopted_is_neither_emptied_nor_deleted() {
     let fixture = Fixture::new();
     let run = stack(&fixture, "First", bucket_with_emptier(json!({"BucketName": "shared-data"})));
     fixture.put("cdkd/Second/us-east-1/state.json", &state(adopted()));
-    let mut segment = Segment::of(&fixture, run.clone());
+    let mut segment = Segment::new(&fixture, run.clone());
     assert_eq!(to_the_end(&mut segment).await, ["First/Handler", "First/Key", "First/Queue"]);
     let record = fixture.record(&run);
     assert!(record.counts().is_clean(), "{:?}", record.counts());
@@ -120,7 +120,7 @@ async fn an_emptier_is_not_called_for_a_neighbours_bucket() {
     resources.as_object_mut().unwrap().retain(|id, _| ["Emptier", "Handler"].contains(&id.as_str()));
     let run = stack(&fixture, "First", resources);
     fixture.put("cdkd/Second/us-east-1/state.json", &state(adopted()));
-    assert_eq!(to_the_end(&mut Segment::of(&fixture, run)).await, ["First/Handler"]);
+    assert_eq!(to_the_end(&mut Segment::new(&fixture, run)).await, ["First/Handler"]);
 }
 
 /// Without its key, the bucket could not be read any more.
@@ -130,7 +130,7 @@ async fn a_resource_that_a_shared_resource_uses_stays() {
     let encrypted = json!({"BucketEncryption": {"KMSMasterKeyID": "0a1b2c3d-0a1b-0a1b-0a1b-0a1b2c3d4e5f"}});
     let run = stack(&fixture, "First", bucket_with_emptier(encrypted));
     fixture.put("cdkd/Second/us-east-1/state.json", &state(adopted()));
-    assert_eq!(to_the_end(&mut Segment::of(&fixture, run.clone())).await, ["First/Handler", "First/Queue"]);
+    assert_eq!(to_the_end(&mut Segment::new(&fixture, run.clone())).await, ["First/Handler", "First/Queue"]);
     let record = fixture.record(&run);
     let reason = "used by First/Bucket, which Adopted of Second in us-east-1 records, too";
     assert_eq!(row_of(&record, "First/Key"), (Status::Blocked, reason));
@@ -142,7 +142,7 @@ async fn a_shared_resource_is_deleted_if_the_neighbour_is_deleted_in_the_meantim
     let fixture = Fixture::new();
     let run = stack(&fixture, "First", json!({"Bucket": row("AWS::S3::Bucket", "shared-data", json!({}), &[])}));
     let second = fixture.put("cdkd/Second/us-east-1/state.json", &state(adopted()));
-    let mut segment = Segment::of(&fixture, run.clone());
+    let mut segment = Segment::new(&fixture, run.clone());
     let first = segment.plan().await;
     assert_eq!(
         (first.next, first.seconds),
@@ -161,7 +161,7 @@ async fn of_two_teardowns_at_the_same_time_one_deletes_the_shared_resource() {
     for second_is_stopped in [false, true] {
         let fixture = Fixture::new();
         let (first, second) = (stack(&fixture, "First", bucket()), stack(&fixture, "Second", bucket()));
-        let (mut one, mut other) = (Segment::of(&fixture, first.clone()), Segment::of(&fixture, second.clone()));
+        let (mut one, mut other) = (Segment::new(&fixture, first.clone()), Segment::new(&fixture, second.clone()));
         // Both read the other's state before it was written.
         let before = fixture.object(&first.key().state()).unwrap();
         assert_eq!(one.plan().await.next, PlanNext::Wait);
@@ -179,7 +179,7 @@ async fn of_two_teardowns_at_the_same_time_one_deletes_the_shared_resource() {
     // One after the other: the second sees that the first gives it up, and the first that the second deletes it.
     let fixture = Fixture::new();
     let (first, second) = (stack(&fixture, "First", bucket()), stack(&fixture, "Second", bucket()));
-    let (mut one, mut other) = (Segment::of(&fixture, first), Segment::of(&fixture, second));
+    let (mut one, mut other) = (Segment::new(&fixture, first), Segment::new(&fixture, second));
     assert_eq!((one.plan().await.next, other.plan().await.next), (PlanNext::Wait, PlanNext::Wave));
     assert_eq!(to_the_end(&mut one).await, [""; 0]);
 }
@@ -192,7 +192,7 @@ async fn a_resource_stays_if_a_neighbours_state_of_a_newer_version_contains_its_
         let run = stack(&fixture, "First", json!({"Bucket": row("AWS::S3::Bucket", "shared-data", json!({}), &[])}));
         let newer = json!({"version": 19, "things": [{"is": "AWS::S3::Bucket", "id": id}]});
         fixture.put("cdkd/Second/us-east-1/state.json", &newer.to_string());
-        let deleted = to_the_end(&mut Segment::of(&fixture, run.clone())).await;
+        let deleted = to_the_end(&mut Segment::new(&fixture, run.clone())).await;
         assert_eq!(deleted.is_empty(), is_kept, "{id}");
         assert_eq!(fixture.record(&run).counts().blocked, usize::from(is_kept));
     }
@@ -205,7 +205,7 @@ async fn a_resource_stays_if_a_neighbour_without_a_region_records_it() {
     let queue = || json!({"Queue": row("AWS::SQS::Queue", "https://q/orders", json!({}), &[])});
     let run = stack(&fixture, "First", queue());
     fixture.put("cdkd/Second/state.json", &state(queue()));
-    assert_eq!(to_the_end(&mut Segment::of(&fixture, run.clone())).await, [""; 0]);
+    assert_eq!(to_the_end(&mut Segment::new(&fixture, run.clone())).await, [""; 0]);
     assert_eq!(fixture.record(&run).resources["First/Queue"].status, Status::Retained);
 }
 
@@ -216,7 +216,7 @@ async fn a_bucket_that_a_second_stack_adopts_during_its_preflight_check_stays() 
     let run = run("First", REGION, json!({}));
     fixture.put(&run.key().state(), &state(bucket_with_emptier(json!({"BucketName": "shared-data"}))));
     fixture.put_lock(&run.key(), &run, None);
-    let mut segment = Segment::of(&fixture, run.clone());
+    let mut segment = Segment::new(&fixture, run.clone());
     assert!(segment.plan().await.tasks[0].is_preflight());
     fixture.wait(10_000).await;
     fixture.put("cdkd/Second/us-east-1/state.json", &state(adopted()));
@@ -233,7 +233,7 @@ async fn a_dry_run_reports_shared_resources_and_changes_no_state() {
     run.dry_run = true;
     fixture.put("cdkd/Second/us-east-1/state.json", &state(adopted()));
     let before = fixture.object(&run.key().state());
-    to_the_end(&mut Segment::of(&fixture, run.clone())).await;
+    to_the_end(&mut Segment::new(&fixture, run.clone())).await;
     assert_eq!(fixture.record(&run).resources["First/Bucket"].status, Status::Retained);
     assert_eq!(fixture.object(&run.key().state()), before);
 }
@@ -247,7 +247,7 @@ async fn a_dry_run_does_not_write_a_state_that_gives_resources_up() {
     let table = row("AWS::DynamoDB::Table", "orders", json!({}), &[]);
     let state = json!({"version": 11, "resources": {"Table": table}, "ebbGivenUp": ["Table"]}).to_string();
     fixture.put(&run.key().state(), &state);
-    assert_eq!(Segment::of(&fixture, run.clone()).plan().await.next, PlanNext::Wave);
+    assert_eq!(Segment::new(&fixture, run.clone()).plan().await.next, PlanNext::Wave);
     assert_eq!(fixture.object(&run.key().state()), Some(state));
 }
 
@@ -280,7 +280,7 @@ async fn a_stack_that_starts_to_import_during_a_pause_blocks_its_producer() {
     fixture.put(&run.key().state(), EXPORTER);
     fixture.put_lock(&run.key(), &run, None);
     let request = change_during_pause(&mut fixture, &run, "cdkd/Billing/us-east-1/state.json", IMPORTER).await;
-    let mut segment = Segment::of(&fixture, run.clone());
+    let mut segment = Segment::new(&fixture, run.clone());
     segment.request = request;
     let answer = segment.plan_after_checks().await;
     assert_eq!((answer.next, answer.fail.error.as_deref()), (PlanNext::Finish, Some("ActiveImports")));
@@ -296,7 +296,7 @@ async fn a_resource_that_a_neighbour_adopts_during_a_pause_stays() {
     fixture.put(&run.key().state(), &table);
     fixture.put_lock(&run.key(), &run, None);
     let request = change_during_pause(&mut fixture, &run, "cdkd/Second/us-east-1/state.json", &table).await;
-    let mut segment = Segment::of(&fixture, run.clone());
+    let mut segment = Segment::new(&fixture, run.clone());
     segment.request = request;
     assert!(segment.plan().await.tasks[0].is_preflight());
     segment.all(TaskOutcome::Checked(Preflight::Clear), &[]);
@@ -309,7 +309,7 @@ async fn a_stack_that_a_person_keeps_during_a_pause_is_not_deleted() {
     let mut fixture = Fixture::with(&[("EBB_PAUSED", "true")]);
     let run = stack(&fixture, "First", json!({"Queue": row("AWS::SQS::Queue", "https://q/orders", json!({}), &[])}));
     let request = change_during_pause(&mut fixture, &run, &run.key().kept(), &kept_by_ana()).await;
-    let mut segment = Segment::of(&fixture, run);
+    let mut segment = Segment::new(&fixture, run);
     segment.request = request;
     let answer = segment.plan_after_checks().await;
     assert_eq!((answer.next, answer.fail.error.as_deref()), (PlanNext::Finish, Some("Refused")));
@@ -324,7 +324,7 @@ async fn a_stack_that_a_person_keeps_during_a_pause_is_not_deleted_after_its_pre
     fixture.put(&run.key().state(), &state(json!({"Table": row("AWS::DynamoDB::Table", "orders", json!({}), &[])})));
     fixture.put_lock(&run.key(), &run, None);
     let request = change_during_pause(&mut fixture, &run, &run.key().kept(), &kept_by_ana()).await;
-    let mut segment = Segment::of(&fixture, run.clone());
+    let mut segment = Segment::new(&fixture, run.clone());
     segment.request = request;
     assert!(segment.plan().await.tasks[0].is_preflight());
     segment.all(TaskOutcome::Checked(Preflight::Clear), &[]);
@@ -338,7 +338,7 @@ async fn a_stack_that_a_person_keeps_during_a_pause_loses_nothing_more() {
     let mut fixture = Fixture::new();
     let run = stack(&fixture, "First", json!({"Bucket": row("AWS::S3::Bucket", "photos", json!({}), &[])}));
     let mut request = {
-        let mut segment = Segment::of(&fixture, run.clone());
+        let mut segment = Segment::new(&fixture, run.clone());
         assert_eq!(segment.plan_after_checks().await.next, PlanNext::Wave);
         segment.all(TaskOutcome::InProgress, &[]);
         segment.request
@@ -368,13 +368,13 @@ async fn a_second_run_keeps_the_container_of_a_retained_resource_in_a_nested_sta
     table["deletionPolicy"] = json!("Retain");
     let first = stack(&fixture, "S", parent);
     stack(&fixture, "S~N", json!({"Table": table}));
-    assert_eq!(to_the_end(&mut Segment::of(&fixture, first.clone())).await, ["S/Topic"]);
+    assert_eq!(to_the_end(&mut Segment::new(&fixture, first.clone())).await, ["S/Topic"]);
 
     let second = Run { run_id: "second".into(), ..first };
     for stack in ["S", "S~N"] {
         fixture.put_lock(&second.key().sibling(stack), &second, None);
     }
-    assert_eq!(to_the_end(&mut Segment::of(&fixture, second.clone())).await, [""; 0]);
+    assert_eq!(to_the_end(&mut Segment::new(&fixture, second.clone())).await, [""; 0]);
     let why = "its state stays, because S~N/Table is retained and needs S/Db";
     assert_eq!(row_of(&fixture.record(&second), "S/N"), (Status::Skipped, why));
 }
@@ -406,9 +406,9 @@ async fn a_key_stays_if_an_earlier_teardown_left_data_that_needs_it() {
         (KEY, "Delete", Status::Deleted, ""),
     ] {
         let fixture = Fixture::new();
-        to_the_end(&mut Segment::of(&fixture, encrypted_database(&fixture, key, policy))).await;
+        to_the_end(&mut Segment::new(&fixture, encrypted_database(&fixture, key, policy))).await;
         let keys = key_stack(&fixture);
-        to_the_end(&mut Segment::of(&fixture, keys.clone())).await;
+        to_the_end(&mut Segment::new(&fixture, keys.clone())).await;
         let record = fixture.record(&keys);
         let found = row_of(&record, "Keys/Key");
         assert!(found.0 == status && found.1.starts_with(why), "{policy}: {found:?}");
@@ -421,7 +421,7 @@ async fn a_run_that_does_not_delete_the_database_keeps_no_key() {
         let fixture = Fixture::new();
         let options = run("Data", REGION, json!({"skipGuarded": skip_guarded})).options;
         let run = Run { dry_run, options, ..encrypted_database(&fixture, KEY, "Snapshot") };
-        let mut segment = Segment::of(&fixture, run);
+        let mut segment = Segment::new(&fixture, run);
         segment.plan().await;
         segment.all(TaskOutcome::Checked(Preflight::Refuses { reason: Code::Protected, message: "on".into() }), &[]);
         assert_eq!(segment.plan().await.next, PlanNext::Finish);
@@ -434,7 +434,7 @@ async fn no_delete_begins_while_a_needed_key_cannot_be_written_or_read() {
     let fixture = Fixture::new();
     for (call, run) in [("PUT", encrypted_database(&fixture, KEY, "Snapshot")), ("GET", key_stack(&fixture))] {
         fixture.fail(format!("{call} {}", needed_key(KEY)), 1, BucketErrorKind::Unavailable);
-        assert_eq!(Segment::of(&fixture, run).plan_after_checks().await.next, PlanNext::Wait, "{call}");
+        assert_eq!(Segment::new(&fixture, run).plan_after_checks().await.next, PlanNext::Wait, "{call}");
     }
 }
 
@@ -444,14 +444,15 @@ async fn a_key_that_two_stacks_record_stays_for_the_snapshot_of_the_first() {
     let database = row("AWS::RDS::DBCluster", "db", json!({"KmsKeyId": KEY}), &["Key"]);
     let data = stack(&fixture, "Data", json!({"Db": database, "Key": row("AWS::KMS::Key", KEY, json!({}), &[])}));
     let keys = key_stack(&fixture);
-    assert_eq!(to_the_end(&mut Segment::of(&fixture, data)).await, ["Data/Db"]);
-    assert_eq!(to_the_end(&mut Segment::of(&fixture, keys)).await, ["Keys/Alias"]);
+    assert_eq!(to_the_end(&mut Segment::new(&fixture, data)).await, ["Data/Db"]);
+    assert_eq!(to_the_end(&mut Segment::new(&fixture, keys)).await, ["Keys/Alias"]);
 }
 
 #[tokio::test(start_paused = true)]
 async fn a_needed_key_is_written_between_the_preflight_check_and_the_delete() {
     let fixture = Fixture::new();
-    let mut segment = Segment::of(&fixture, Run { options: Default::default(), ..encrypted_database(&fixture, KEY, "Snapshot") });
+    let mut segment =
+        Segment::new(&fixture, Run { options: Default::default(), ..encrypted_database(&fixture, KEY, "Snapshot") });
     segment.plan().await;
     segment.all(TaskOutcome::Checked(Preflight::Clear), &[]);
     assert_eq!(segment.plan().await.next, PlanNext::Wave);

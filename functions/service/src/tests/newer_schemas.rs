@@ -34,7 +34,7 @@ async fn fates(stack: (&str, &Value), neighbour: (&str, &Value)) -> Value {
         fixture.put(&path(name), &state.to_string());
     }
     let run = Run { account: "000000000000".into(), ..run(stack.0, REGION, json!({"dryRun": true, "deleteData": true})) };
-    Segment::of(&fixture, run.clone()).plan().await;
+    Segment::new(&fixture, run.clone()).plan().await;
     let record = fixture.record(&run);
     let resources: BTreeMap<_, _> = record.resources.iter().map(|(id, row)| (id, json!([row.status, row.message]))).collect();
     json!({"refusal": record.run_error.map(|refusal| refusal.message), "resources": resources, "warnings": record.warnings})
@@ -63,7 +63,7 @@ async fn raising_the_version_of_a_real_neighbour_changes_no_fate() {
 }
 
 /// A stack with a queue and a table beside this neighbour.
-async fn beside(neighbour: Value) -> RunRecord {
+async fn with_neighbour(neighbour: Value) -> RunRecord {
     let fixture = Fixture::new();
     let mut queue = row("AWS::SQS::Queue", QUEUE_URL, json!({}), &[]);
     queue["attributes"] = json!({"Arn": QUEUE_ARN});
@@ -100,7 +100,7 @@ async fn a_newer_neighbour_that_uses_a_queue_refuses_its_whole_stack_wherever_it
         ),
         ("resources in a list", json!({"version": 19, "resources": [user]})),
     ] {
-        let record = beside(neighbour).await;
+        let record = with_neighbour(neighbour).await;
         assert_eq!(deleted(&record), [""; 0], "{what}");
         let refusal = record.run_error.unwrap();
         assert!(refusal.run_result == RunResult::ActiveImports && refusal.message.contains("Api"), "{what}: {refusal}");
@@ -109,20 +109,20 @@ async fn a_newer_neighbour_that_uses_a_queue_refuses_its_whole_stack_wherever_it
 
 #[tokio::test(start_paused = true)]
 async fn a_table_that_a_new_field_records_by_its_name_is_retained() {
-    let record = beside(json!({"version": 19, "resources": {}, "adopted": [row(TABLE, "orders", json!({}), &[])]})).await;
+    let record = with_neighbour(json!({"version": 19, "resources": {}, "adopted": [row(TABLE, "orders", json!({}), &[])]})).await;
     assert_eq!((deleted(&record), record.resources["Data/Orders"].status), (vec!["Jobs"], Status::Retained));
 }
 
 #[tokio::test(start_paused = true)]
 async fn a_newer_neighbour_holds_no_stranger() {
     let stranger = with(function(json!({"TEAM": "orders"})), "labels", json!({"team": "orders", "kind": "jobs"}));
-    let record = beside(json!({"version": 19, "resources": {"Fn": stranger}, "theme": "orders"})).await;
+    let record = with_neighbour(json!({"version": 19, "resources": {"Fn": stranger}, "theme": "orders"})).await;
     assert_eq!(deleted(&record), ["Jobs", "Orders"]);
     // In another structure, the word may be a record of the table in a form that Ebb does not recognise.
-    assert_eq!(deleted(&beside(json!({"version": 19, "resources": [stranger]})).await), ["Jobs"]);
+    assert_eq!(deleted(&with_neighbour(json!({"version": 19, "resources": [stranger]})).await), ["Jobs"]);
 }
 
-fn of_schema_19() -> Value {
+fn state_in_schema_19() -> Value {
     let stuck =
         with(row("AWS::SNS::Topic", "arn:aws:sns:us-east-1:123456789012:news", json!({}), &[]), "keepWarm", json!([1, "s3cret"]));
     let table = with(row(TABLE, "S-OrdersA9B65338", json!({}), &[]), "deletionPolicy", json!("Retain"));
@@ -133,7 +133,7 @@ fn of_schema_19() -> Value {
 #[tokio::test(start_paused = true)]
 async fn only_the_parameter_accepts_a_schema_and_what_ebb_does_not_know_stays_in_the_state() {
     let mut fixture = Fixture::new();
-    fixture.put(&path("S"), &of_schema_19().to_string());
+    fixture.put(&path("S"), &state_in_schema_19().to_string());
     let request = json!({"stack": "S", "region": REGION, "confirm": "S"});
     for (accepted, next) in [("", CheckNext::Refuse), ("18", CheckNext::Refuse), ("19", CheckNext::Lock)] {
         fixture.restart(&[("EBB_ACCEPT_SCHEMA_UP_TO", accepted)]);
@@ -147,7 +147,7 @@ async fn only_the_parameter_accepts_a_schema_and_what_ebb_does_not_know_stays_in
                    these fields: `hooks`, `resources.*.keepWarm`";
     assert_eq!(record.warnings[0], warning);
     let left: Value = serde_json::from_str(&fixture.object(&path("S")).unwrap()).unwrap();
-    let before = of_schema_19();
+    let before = state_in_schema_19();
     assert_eq!((&left["version"], &left["hooks"]), (&json!(19), &before["hooks"]));
     assert_eq!(left["resources"], json!({"Stuck": before["resources"]["Stuck"], "Orders": before["resources"]["Orders"]}));
 }
@@ -155,10 +155,10 @@ async fn only_the_parameter_accepts_a_schema_and_what_ebb_does_not_know_stays_in
 #[tokio::test(start_paused = true)]
 async fn a_run_records_its_deletes_although_the_schema_was_withdrawn_meanwhile() {
     let mut fixture = Fixture::with(&[ACCEPT_19]);
-    fixture.put(&path("S"), &of_schema_19().to_string());
+    fixture.put(&path("S"), &state_in_schema_19().to_string());
     let run = run_of("S");
     fixture.put_lock(&run.key(), &run, None);
-    let mut segment = Segment::of(&fixture, run.clone());
+    let mut segment = Segment::new(&fixture, run.clone());
     segment.plan_after_checks().await;
     segment.all(ebb_engine::TaskOutcome::Deleted, &[("Stuck", ebb_engine::TaskOutcome::Failed)]);
     let request = segment.request;
@@ -172,7 +172,7 @@ async fn a_run_records_its_deletes_although_the_schema_was_withdrawn_meanwhile()
 async fn a_leftover_of_a_newer_schema_is_deleted_only_while_that_is_accepted() {
     let mut fixture = Fixture::with(&[("EBB_ALLOW_DELETE_RETAINED", "*")]);
     fixture.restart(&[ACCEPT_19]);
-    let mut state = of_schema_19();
+    let mut state = state_in_schema_19();
     state["resources"].as_object_mut().unwrap().remove("Stuck");
     fixture.put(&path("S"), &state.to_string());
     assert_eq!(tear_down(&fixture, run_of("S"), &[]).await.ended.unwrap().result, RunResult::Deleted);

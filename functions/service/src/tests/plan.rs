@@ -29,7 +29,7 @@ fn stopped(answer: &PlanAnswer, run_result: RunResult) -> String {
 #[tokio::test(start_paused = true)]
 async fn the_run_record_is_written_before_the_state() {
     let (fixture, run) = network();
-    let mut segment = Segment::of(&fixture, run.clone());
+    let mut segment = Segment::new(&fixture, run.clone());
     let first = segment.plan_after_checks().await;
     assert_eq!((first.next, first.step, first.wave, first.tasks.len()), (PlanNext::Wave, 2, Some(2), 3));
     let (record, state) = (run.key().run_record(&run.run_id), run.key().state());
@@ -55,7 +55,7 @@ async fn a_repeated_call_returns_the_same_bytes_and_changes_nothing() {
     let (mut fixture, run) = network();
     let mut requests = Vec::new();
     {
-        let mut segment = Segment::of(&fixture, run.clone());
+        let mut segment = Segment::new(&fixture, run.clone());
         for _ in 0..4 {
             requests.push(segment.request.clone());
             segment.plan().await;
@@ -103,12 +103,12 @@ async fn without_an_open_lock_the_segment_ends_and_nothing_is_written() {
     for first in [true, false] {
         for case in ["closed", "foreign", "deleted", "short", "unreadable"] {
             let (fixture, run) = network();
-            let mut segment = Segment::of(&fixture, run.clone());
+            let mut segment = Segment::new(&fixture, run.clone());
             if !first {
                 segment.plan().await;
                 segment.all(TaskOutcome::Deleted, &[]);
             }
-            let me = Identity::of(&run);
+            let me = Identity::from_run(&run);
             let now = T;
             match case {
                 "closed" => fixture.put_lock(&run.key(), &run, Some(LockBody::closed(&me, None, now))),
@@ -138,10 +138,10 @@ async fn without_the_lock_of_a_nested_stack_the_segment_ends() {
     fixture.put(&run.key().state(), PARENT);
     fixture.put(&child.state(), CHILD);
     fixture.put_lock(&run.key(), &run, None);
-    let message = stopped(&Segment::of(&fixture, run.clone()).plan().await, RunResult::LockLost);
+    let message = stopped(&Segment::new(&fixture, run.clone()).plan().await, RunResult::LockLost);
     assert!(message.contains("SearchNested1B"), "{message}");
     fixture.put_lock(&child, &run, None);
-    let mut segment = Segment::of(&fixture, run.clone());
+    let mut segment = Segment::new(&fixture, run.clone());
     assert_eq!(segment.plan().await.next, PlanNext::Wave);
     fixture.bucket.memory.raw_delete(&child.lock());
     segment.all(TaskOutcome::Deleted, &[]);
@@ -152,7 +152,7 @@ async fn without_the_lock_of_a_nested_stack_the_segment_ends() {
 #[tokio::test(start_paused = true)]
 async fn a_missing_or_invalid_run_record_ends_the_run() {
     let (fixture, run) = network();
-    let mut segment = Segment::of(&fixture, run.clone());
+    let mut segment = Segment::new(&fixture, run.clone());
     segment.plan().await;
     let key = run.key().run_record(&run.run_id);
     let record = fixture.object(&key).unwrap();
@@ -182,7 +182,7 @@ async fn if_someone_without_the_lock_changes_the_state_the_run_stops() {
         for gone in [false, true] {
             let (mut fixture, run) = network();
             let mut request = {
-                let mut segment = Segment::of(&fixture, run.clone());
+                let mut segment = Segment::new(&fixture, run.clone());
                 segment.plan_after_checks().await;
                 segment.all(TaskOutcome::Deleted, &[]);
                 segment.request
@@ -218,7 +218,7 @@ async fn the_first_plan_repeats_the_checks_and_records_a_refusal() {
     ] {
         let (fixture, run) = network();
         fixture.put(&run.key().state(), &state);
-        let answer = Segment::of(&fixture, run.clone()).plan().await;
+        let answer = Segment::new(&fixture, run.clone()).plan().await;
         assert_eq!((answer.next, answer.fail.error.as_deref()), (PlanNext::Finish, Some(run_result.name())));
         assert_eq!(fixture.record(&run).run_error.unwrap().run_result, run_result);
         assert_eq!(fixture.object(&run.key().state()), Some(state));
@@ -235,7 +235,7 @@ async fn a_stack_that_was_deployed_while_the_run_waited_for_the_lock_is_refused(
         run.expected_last_modified = written;
         let state = if fresh { edit(NETWORK, |state| state["lastModified"] = T.into()) } else { NETWORK.to_owned() };
         fixture.put(&run.key().state(), &state);
-        let mut segment = Segment::of(&fixture, run.clone());
+        let mut segment = Segment::new(&fixture, run.clone());
         let answer = segment.plan_after_checks().await;
         if fresh {
             // A dry run succeeds and says why a teardown would be refused.
@@ -264,7 +264,7 @@ async fn if_a_neighbours_state_is_busy_the_plan_is_retried_and_if_it_is_denied_t
     fixture.put(&run.key().state(), EXPORTER);
     fixture.put(billing, "{}");
     fixture.put_lock(&run.key(), &run, None);
-    let mut segment = Segment::of(&fixture, run.clone());
+    let mut segment = Segment::new(&fixture, run.clone());
     fixture.fail(format!("GET {billing}"), 1, BucketErrorKind::Unavailable);
     let answer = segment.plan().await;
     assert_eq!((answer.next, answer.step, answer.seconds), (PlanNext::Wait, 0, Some(15)));
@@ -279,7 +279,7 @@ async fn if_a_neighbours_state_is_busy_the_plan_is_retried_and_if_it_is_denied_t
 #[tokio::test(start_paused = true)]
 async fn an_error_of_the_bucket_that_does_not_pass_ends_the_run() {
     let (fixture, run) = network();
-    let mut segment = Segment::of(&fixture, run.clone());
+    let mut segment = Segment::new(&fixture, run.clone());
     fixture.fail(format!("GET {}", run.key().state()), 1_000, BucketErrorKind::Unavailable);
     let mut tries = 0;
     let end = loop {
@@ -306,7 +306,7 @@ async fn a_neighbours_state_that_cannot_be_parsed_is_the_first_warning() {
     fixture.put(&run.key().state(), &state);
     fixture.put("cdkd/Billing/us-east-1/state.json", "{");
     fixture.put_lock(&run.key(), &run, None);
-    assert_eq!(Segment::of(&fixture, run.clone()).plan().await.next, PlanNext::Wave);
+    assert_eq!(Segment::new(&fixture, run.clone()).plan().await.next, PlanNext::Wave);
     let warnings = fixture.record(&run).warnings;
     let expected = "Ebb could not parse cdkd/Billing/us-east-1/state.json, so it only searched the text for shared resources: \
                     it is no JSON object";
@@ -317,7 +317,7 @@ async fn a_neighbours_state_that_cannot_be_parsed_is_the_first_warning() {
 async fn if_the_state_was_deleted_before_the_lock_there_is_nothing_to_do() {
     let (fixture, run) = network();
     fixture.bucket.memory.raw_delete(&run.key().state());
-    let answer = Segment::of(&fixture, run.clone()).plan().await;
+    let answer = Segment::new(&fixture, run.clone()).plan().await;
     assert_eq!((answer.next, answer.fail.error), (PlanNext::Finish, None));
     assert!(fixture.record(&run).absent);
 }
@@ -328,7 +328,7 @@ async fn after_a_temporary_error_the_same_step_is_tried_again() {
     let (fixture, run) = network();
     let key = run.key();
     let record = key.run_record(&run.run_id);
-    let mut segment = Segment::of(&fixture, run.clone());
+    let mut segment = Segment::new(&fixture, run.clone());
     for call in [
         format!("GET {record}"),
         format!("GET {}", key.lock()),
@@ -363,10 +363,10 @@ async fn after_a_temporary_error_the_same_step_is_tried_again() {
 async fn while_the_app_is_paused_a_run_waits() {
     let (mut fixture, run) = network();
     fixture.restart(&[("EBB_PAUSED", "true")]);
-    let answer = Segment::of(&fixture, run.clone()).plan().await;
+    let answer = Segment::new(&fixture, run.clone()).plan().await;
     assert_eq!((answer.next, answer.seconds, answer.step), (PlanNext::Wait, Some(60), 1));
     fixture.restart(&[("EBB_PAUSED", "false")]);
-    let mut segment = Segment::of(&fixture, run.clone());
+    let mut segment = Segment::new(&fixture, run.clone());
     segment.request.step = 1;
     assert_eq!(segment.plan().await.next, PlanNext::Wave);
 }
@@ -374,7 +374,7 @@ async fn while_the_app_is_paused_a_run_waits() {
 #[tokio::test(start_paused = true)]
 async fn a_run_that_has_ended_cannot_continue() {
     let (fixture, run) = network();
-    let mut segment = Segment::of(&fixture, run.clone());
+    let mut segment = Segment::new(&fixture, run.clone());
     segment.plan().await;
     let mut record = fixture.record(&run);
     record.ended = Some(ebb_engine::record::Ended { result: RunResult::Interrupted, at: T, message: None });
@@ -393,7 +393,7 @@ async fn a_dry_run_changes_no_state() {
     fixture.put(&run.key().state(), PARENT);
     fixture.put("cdkd/Storefront~SearchNested1B/us-east-1/state.json", &edit(CHILD, |state| state["resources"] = json!({})));
     let states = fixture.everything();
-    let mut segment = Segment::of(&fixture, run.clone());
+    let mut segment = Segment::new(&fixture, run.clone());
     let answer = segment.plan().await;
     assert!(answer.next == PlanNext::Wave && answer.tasks.iter().all(|task| task.is_preflight()));
     segment.all(TaskOutcome::Checked(Preflight::Clear), &[]);

@@ -60,7 +60,7 @@ pub(super) async fn tear_down_while(fixture: &Fixture, run: Run, gone: &[&str], 
     for key in lock::tree(&fixture.bucket.memory, &run).await.unwrap().into_iter().chain([run.key()]) {
         fixture.put_lock(&key, &run, None);
     }
-    let mut segment = Segment::of(fixture, run);
+    let mut segment = Segment::new(fixture, run);
     for _ in 0..100 {
         let answer = segment.plan().await;
         if answer.next == PlanNext::Finish {

@@ -46,7 +46,7 @@ async fn a_folder_is_emptied_unless_another_stack_fills_it_and_the_plan_says_whi
         let fixture = Fixture::new();
         deploy(&fixture, "S", deploying(own));
         deploy(&fixture, "Other", other.clone());
-        let groups = plan::of(&dry_run(&fixture, json!({}), World::default()).await);
+        let groups = plan::effects_in_record(&dry_run(&fixture, json!({}), World::default()).await);
         let (kind, words) = match stays {
             true => (EffectKind::Retained, "its files stay, because Files of Other"),
             false => (EffectKind::Emptied, "deletes every file"),

@@ -13,7 +13,7 @@ async fn a_wave_takes_four_requests() {
     fixture.put(&run.key().state(), NETWORK);
     fixture.put_lock(&run.key(), &run, None);
     let mut request = {
-        let mut segment = Segment::of(&fixture, run.clone());
+        let mut segment = Segment::new(&fixture, run.clone());
         segment.plan_after_checks().await;
         for _ in 0..3 {
             segment.all(TaskOutcome::Deleted, &[]);
@@ -48,7 +48,7 @@ async fn the_last_plan_removes_the_state_writes_the_report_and_releases_the_lock
         let fixture = Fixture::new();
         fixture.put(&key.state(), NETWORK);
         fixture.put_lock(&key, &run, None);
-        let mut segment = Segment::of(&fixture, run.clone());
+        let mut segment = Segment::new(&fixture, run.clone());
         loop {
             let answer = segment.plan().await;
             let left = fixture.record(&run).resources.values().filter(|row| row.status == ebb_engine::Status::Waiting).count();
@@ -124,7 +124,7 @@ async fn the_state_of_the_latest_schema_is_trimmed_and_nothing_else_changes() {
     let run = run("TenantPortal", "eu-west-1", json!({"deleteData": true, "removeProtection": true}));
     fixture.put(&run.key().state(), LATEST);
     fixture.put_lock(&run.key(), &run, None);
-    let mut segment = Segment::of(&fixture, run.clone());
+    let mut segment = Segment::new(&fixture, run.clone());
     while segment.plan().await.next == PlanNext::Wave {
         segment.all(TaskOutcome::Deleted, &[("OrdersResolver93", TaskOutcome::Skipped), ("SeedTenant60", TaskOutcome::Skipped)]);
     }
@@ -156,7 +156,7 @@ async fn the_orphans_of_a_state_without_resources_are_in_the_run_record() {
     let run = run("TenantPortal", "eu-west-1", json!({}));
     fixture.put(&run.key().state(), &edit(LATEST, |state| state["resources"] = json!({})));
     fixture.put_lock(&run.key(), &run, None);
-    assert_eq!(Segment::of(&fixture, run.clone()).plan().await.next, PlanNext::Wave, "it asks AWS about the orphan");
+    assert_eq!(Segment::new(&fixture, run.clone()).plan().await.next, PlanNext::Wave, "it asks AWS about the orphan");
     let record = fixture.record(&run);
     assert_eq!((record.orphans, record.absent), (vec!["TenantPortal/OldBucketF9".to_owned()], false));
 }
@@ -175,7 +175,7 @@ async fn a_stack_of_ten_thousand_resources_can_be_planned() {
     let run = run("Large", "us-east-1", json!({}));
     fixture.put(&run.key().state(), &json!({"version": 8, "resources": rows}).to_string());
     fixture.put_lock(&run.key(), &run, None);
-    let mut segment = Segment::of(&fixture, run.clone());
+    let mut segment = Segment::new(&fixture, run.clone());
     for _ in 0..2 {
         let answer = segment.plan_after_checks().await;
         assert_eq!((answer.next, answer.tasks.len()), (PlanNext::Wave, 100));

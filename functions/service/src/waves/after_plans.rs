@@ -54,7 +54,7 @@ async fn carry_out(mut record: RunRecord, overlay: &Overlay, deps: &PlannerDeps)
     let (run, graph) = (record.run.clone(), run_scope::graph(&record, &files)?);
     what_stays::write(deps.neighbourhood(overlay, &run), &mut record, &graph, &files, true).await?;
     let mut writes = Vec::new();
-    for (node, holder) in retained_elsewhere::of_planned(&run, &graph) {
+    for (node, holder) in retained_elsewhere::holders_for_planned(&run, &graph) {
         let path = retained::key_of(&run, node);
         writes.push(async move { marks::add(overlay, clock, &path, &[holder]).await });
     }

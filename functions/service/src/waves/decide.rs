@@ -31,7 +31,7 @@ impl Planner<'_> {
         let adopted = record.traces.listed.adopted.clone();
         let mut next = self.advance(record, graph, request).await?;
         if next.traces.listed.adopted != adopted {
-            Box::pin(remember::of_adoptions(self.at(), &mut next, graph)).await?;
+            Box::pin(remember::needs_of_adoptions(self.at(), &mut next, graph)).await?;
         }
         let has_changed = !had_begun || other_stacks::count(&next) > marked;
         Box::pin(what_stays::write(self.at(), &mut next, graph, files, has_changed)).await?;
@@ -41,7 +41,7 @@ impl Planner<'_> {
 
     /// Applies the results of the last wave. If the next one depends on the neighbours, it reads them and decides again.
     async fn advance(&self, mut record: RunRecord, graph: &Graph, request: &PlanRequest) -> Result<RunRecord> {
-        let critical_path = CriticalPath::of(graph);
+        let critical_path = CriticalPath::from_graph(graph);
         let now = self.deps.services.clock.now();
         let context = PlanContext { now, segment: request.segment, paused: self.deps.guardrails.paused };
         let completions =
@@ -98,10 +98,10 @@ impl Planner<'_> {
                     Box::pin(retainers::add(neighbourhood, graph.nodes(), &mut found.verdict)).await?;
                 }
                 found.note(record);
-                Causes::of_neighbours(&found.verdict).apply(record, graph);
+                Causes::from_neighbours(&found.verdict).apply(record, graph);
                 record.note_adoptable(graph.nodes(), |id| found.verdict.shared.contains_key(id));
                 record.traces.retain_logs_of_others(&found.log_groups, &self.run.region);
-                Box::pin(remember::of_neighbours(neighbourhood, record, graph, &found.data_keys)).await?;
+                Box::pin(remember::keys_of_neighbours(neighbourhood, record, graph, &found.data_keys)).await?;
                 note_facts(record, graph);
             }
             Err(run_error) if run_error.run_result == RunResult::ActiveImports => _ = record.run_error.get_or_insert(run_error),

@@ -25,7 +25,7 @@ use ebb_model::{Bucket, Caution, FailState, Millis, Refusal, Result, Run, RunErr
 use ebb_runtime::Failure;
 use ebb_store::bucket::if_unchanged::ChangeError;
 use ebb_store::leftovers::saved_rows;
-use ebb_store::record::Recorded;
+use ebb_store::record::StoredRecord;
 use ebb_store::record::reconcile::{Files, LastFiles, reconcile, set_digests};
 use ebb_store::{lock, record};
 
@@ -146,9 +146,9 @@ struct Surveyed {
 }
 
 /// How far the run is, by its record.
-enum Progress {
+enum RunStage {
     NotBegun(Box<Surveyed>),
-    Running(Box<Recorded>),
+    Running(Box<StoredRecord>),
     /// An earlier try of this request has found that nothing is left to do.
     Ending {
         step: u64,
@@ -168,10 +168,10 @@ struct Planner<'a> {
 impl Planner<'_> {
     async fn answer(&self, request: &PlanRequest, files: &mut Files) -> Result<PlanAnswer> {
         // 1. Read the run record and the locks.
-        let Recorded { mut record, etag } = match self.read_record_and_locks(request).await? {
-            Progress::NotBegun(surveyed) => return Box::pin(self.begin(self.at(), *surveyed, None, request, files)).await,
-            Progress::Ending { step } => return self.finish_again(step).await,
-            Progress::Running(recorded) => *recorded,
+        let StoredRecord { mut record, etag } = match self.read_record_and_locks(request).await? {
+            RunStage::NotBegun(surveyed) => return Box::pin(self.begin(self.at(), *surveyed, None, request, files)).await,
+            RunStage::Ending { step } => return self.finish_again(step).await,
+            RunStage::Running(recorded) => *recorded,
         };
 
         // 2. Update the state from the record.
@@ -195,7 +195,7 @@ impl Planner<'_> {
     }
 
     /// Fails if the run may not continue.
-    async fn read_record_and_locks(&self, request: &PlanRequest) -> Result<Progress> {
+    async fn read_record_and_locks(&self, request: &PlanRequest) -> Result<RunStage> {
         let first = request.step == 0 && request.segment == 1;
         let survey = async { if first { Some(Box::pin(self.survey(&Gone::default())).await) } else { None } };
         // A run of leftovers would delete what the earlier runs have left before anyone has seen it.
@@ -211,11 +211,11 @@ impl Planner<'_> {
             if Box::pin(self.finish_earlier_runs(unended?)).await? {
                 surveyed = Box::pin(self.survey(&Gone::default())).await;
             }
-            return Ok(Progress::NotBegun(Box::new(surveyed?)));
+            return Ok(RunStage::NotBegun(Box::new(surveyed?)));
         };
         let record = &recorded.record;
         if is_ending(record, request) {
-            return Ok(Progress::Ending { step: record.step });
+            return Ok(RunStage::Ending { step: record.step });
         }
         lock?;
         self.fence_nested(record.stacks.keys().map(|stack| self.run.key().sibling(stack)).collect()).await?;
@@ -225,11 +225,11 @@ impl Planner<'_> {
         if record.step < request.step {
             return Err(lost("is older than the segment's last step"));
         }
-        Ok(Progress::Running(Box::new(recorded)))
+        Ok(RunStage::Running(Box::new(recorded)))
     }
 
     /// Ends the stack's teardowns that nothing else has ended. Returns whether there were any, because that changes its leftovers.
-    async fn finish_earlier_runs(&self, unended: Vec<Recorded>) -> Result<bool> {
+    async fn finish_earlier_runs(&self, unended: Vec<StoredRecord>) -> Result<bool> {
         let has_any = !unended.is_empty();
         for abandoned in unended {
             let finished = finish_abandoned(abandoned, self.bucket, &self.deps.services).await;
@@ -291,7 +291,7 @@ impl Planner<'_> {
                 return self.finish_again(step).await;
             }
             files.last = last_files;
-            let ended = finish_planned(Recorded { record: next, etag }, files, &self.deps.services).await;
+            let ended = finish_planned(StoredRecord { record: next, etag }, files, &self.deps.services).await;
             return ended_with(ended, step);
         }
         self.reconcile(&next, files).await?;
@@ -370,9 +370,9 @@ impl Planner<'_> {
         let (made, advice) = tokio::join!(made, extended_rights::advice_for_role(self.run, self.deps));
         let (mut record, graph) = made?;
         record.warn_all(Caution::MayFail, advice);
-        let critical_path = CriticalPath::of(&graph);
+        let critical_path = CriticalPath::from_graph(&graph);
         record = waves::advance(record, &graph, &critical_path, &[], context);
-        Box::pin(remember::of_adoptions(at, &mut record, &graph)).await?;
+        Box::pin(remember::needs_of_adoptions(at, &mut record, &graph)).await?;
         Box::pin(what_stays::write(at, &mut record, &graph, files, true)).await?;
         set_digests(&mut record, files);
         Ok(record)
@@ -405,7 +405,7 @@ impl Planner<'_> {
         answer.seconds = (answer.next == PlanNext::Wait).then_some(record.answer.seconds.max(1));
         if answer.next == PlanNext::Wave {
             let graph = run_scope::graph(record, files)?;
-            (answer.wave, answer.tasks) = (Some(record.wave), waves::tasks(record, &graph, &CriticalPath::of(&graph)));
+            (answer.wave, answer.tasks) = (Some(record.wave), waves::tasks(record, &graph, &CriticalPath::from_graph(&graph)));
             stale_marks::add_marks(&mut answer.tasks, record, &graph);
             answer.in_one_call = waves::share_reads(&answer.tasks);
         }

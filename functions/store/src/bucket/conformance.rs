@@ -51,13 +51,13 @@ const KEYS: [&str; 6] = ["a", "b", "b.bak", "c d+e%25", "d/é", "lock.json"];
 
 /// The folder of one check.
 #[derive(Clone, Copy)]
-struct Folder<'a> {
+struct CheckFolder<'a> {
     bucket: &'a dyn Bucket,
     prefix: &'a str,
     number: usize,
 }
 
-impl Folder<'_> {
+impl CheckFolder<'_> {
     fn key(&self, name: &str) -> String {
         format!("{}/{}/{name}", self.prefix, self.number)
     }
@@ -93,8 +93,8 @@ struct Checks<'a> {
 }
 
 impl<'a> Checks<'a> {
-    fn add<F: Future<Output = Checked> + Send + 'a>(&mut self, name: &'static str, steps: impl FnOnce(Folder<'a>) -> F) {
-        let folder = Folder { bucket: self.bucket, prefix: self.prefix, number: self.names.len() };
+    fn add<F: Future<Output = Checked> + Send + 'a>(&mut self, name: &'static str, steps: impl FnOnce(CheckFolder<'a>) -> F) {
+        let folder = CheckFolder { bucket: self.bucket, prefix: self.prefix, number: self.names.len() };
         self.keys.extend(KEYS.map(|name| folder.key(name)));
         self.names.push(name);
         self.steps.push(Box::pin(steps(folder)));

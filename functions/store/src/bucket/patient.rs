@@ -29,7 +29,7 @@ enum Twice {
 }
 
 impl Twice {
-    fn of(when: &When) -> Twice {
+    fn for_condition(when: &When) -> Twice {
         if matches!(when, When::Always) { Twice::IsHarmless } else { Twice::Misleads }
     }
 }
@@ -74,11 +74,11 @@ impl Bucket for Patient<'_> {
     }
 
     async fn put(&self, key: &str, put: Put, when: When) -> Result<String, BucketError> {
-        self.send(Twice::of(&when), || self.bucket.put(key, put.clone(), when.clone())).await
+        self.send(Twice::for_condition(&when), || self.bucket.put(key, put.clone(), when.clone())).await
     }
 
     async fn delete(&self, key: &str, when: When) -> Result<(), BucketError> {
-        self.send(Twice::of(&when), || self.bucket.delete(key, when.clone())).await
+        self.send(Twice::for_condition(&when), || self.bucket.delete(key, when.clone())).await
     }
 
     async fn list(&self, prefix: &str, next: Option<&str>, limit: usize) -> Result<Listing, BucketError> {

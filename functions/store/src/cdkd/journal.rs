@@ -34,7 +34,7 @@ pub(crate) async fn reconcile(
         }
         (Edit::Write(after.to_body().into()), Ok(Some(after)))
     };
-    Update::of(bucket, clock, &path).run(edit).await.map_err(|error| error.run_error(&path))?
+    Update::new(bucket, clock, &path).run(edit).await.map_err(|error| error.run_error(&path))?
 }
 
 /// The journal and its ETag.

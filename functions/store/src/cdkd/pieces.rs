@@ -32,7 +32,7 @@ pub struct Piece<'a> {
 /// Passes each piece to `see`. Returns whether the object exists. It is an error if the object changes meanwhile.
 pub async fn read(bucket: &dyn Bucket, key: &str, mut see: impl FnMut(Piece<'_>)) -> Result<bool> {
     let Some(mut object) = bucket.get_piece(key, 0, PIECE).await? else { return Ok(false) };
-    let (encoding, mut first) = (Encoding::of(&object.body), 0);
+    let (encoding, mut first) = (Encoding::detect(&object.body), 0);
     loop {
         let is_last = object.body.len() != PIECE;
         see(Piece { text: &encoding.decode(&object.body), is_last, kms_key: object.kms_key.as_deref() });

@@ -8,13 +8,13 @@ use std::collections::BTreeMap;
 use ebb_engine::StateSummary;
 use ebb_engine::neighbours::prefixes::{IgnoredPrefixes, can_have_states, prefix_of};
 use ebb_engine::neighbours::shown_prefix;
-use ebb_model::cdkd::keys::{StateKey, is_beside_state, parse_state_key};
+use ebb_model::cdkd::keys::{StateKey, is_in_stack_folder, parse_state_key};
 use ebb_model::cdkd::state::marked_prefix;
 use ebb_model::{Bucket, BucketError, BucketErrorKind, ListedObject, RunResult, StackKey, StackRef, text};
 use futures::future::{join, try_join};
 
 use crate::cdkd::stacks::PAGE;
-use crate::cdkd::state_file::of_journal;
+use crate::cdkd::state_file::from_journal;
 use crate::{Content, IndexedState, StateIndex, at_once, listed_under, objects_under};
 
 /// After so many objects of others and no state, a folder counts as one that cdkd does not use.
@@ -69,7 +69,7 @@ pub(crate) struct LockedStacks {
 /// Keys of states, journals and locks, each with its ETag.
 type Objects = BTreeMap<String, String>;
 
-enum Folder {
+enum TopFolder {
     Listed(Objects),
     Denied,
     WithoutStates,
@@ -149,35 +149,35 @@ impl Prefixes<'_> {
         Ok(folder.filter(|folder| self.is_elsewhere(folder)))
     }
 
-    async fn list(self, folder: &str, most_foreign: usize) -> Result<Folder, BucketError> {
+    async fn list(self, folder: &str, most_foreign: usize) -> Result<TopFolder, BucketError> {
         let (mut objects, mut next, mut foreign) = (Objects::new(), None, 0);
         loop {
             let Some(page) = unless_denied(self.bucket.list(folder, next.as_deref(), PAGE).await)? else {
-                return Ok(Folder::Denied);
+                return Ok(TopFolder::Denied);
             };
-            foreign += page.keys.iter().filter(|key| !is_beside_state(key)).count();
+            foreign += page.keys.iter().filter(|key| !is_in_stack_folder(key)).count();
             objects.extend(page.keys.into_iter().zip(page.etags).filter(is_of_a_stack));
             next = page.next;
             if next.is_none() {
-                return Ok(Folder::Listed(objects));
+                return Ok(TopFolder::Listed(objects));
             }
             // A whole page of cdkd's files: the folder is a prefix with many stacks.
             if foreign == 0 {
-                let Some(all) = unless_denied(objects_under(self.bucket, folder).await)? else { return Ok(Folder::Denied) };
-                return Ok(Folder::Listed(all.into_iter().filter(is_of_a_stack).collect()));
+                let Some(all) = unless_denied(objects_under(self.bucket, folder).await)? else { return Ok(TopFolder::Denied) };
+                return Ok(TopFolder::Listed(all.into_iter().filter(is_of_a_stack).collect()));
             }
             if objects.is_empty() && foreign >= most_foreign {
-                return Ok(Folder::WithoutStates);
+                return Ok(TopFolder::WithoutStates);
             }
         }
     }
 
-    fn add(self, folder: &str, listing: Folder, objects: &mut Objects, unlisted: &mut Vec<String>) {
+    fn add(self, folder: &str, listing: TopFolder, objects: &mut Objects, unlisted: &mut Vec<String>) {
         let (shown, own) = (text::display(folder), format!("{}/", self.key.prefix));
         let why = match listing {
-            Folder::Listed(listed) => return objects.extend(listed.into_iter().filter(|(key, _)| !key.starts_with(&own))),
-            Folder::Denied => format!("Ebb may not list {shown}"),
-            Folder::WithoutStates => format!("Ebb stopped listing {shown}, because its first objects are no states"),
+            TopFolder::Listed(listed) => return objects.extend(listed.into_iter().filter(|(key, _)| !key.starts_with(&own))),
+            TopFolder::Denied => format!("Ebb may not list {shown}"),
+            TopFolder::WithoutStates => format!("Ebb stopped listing {shown}, because its first objects are no states"),
         };
         if !unlisted.contains(&why) {
             unlisted.push(why);
@@ -187,7 +187,7 @@ impl Prefixes<'_> {
     /// Reads states of other prefixes, each prefix with its own index.
     async fn read(self, objects: Objects) -> AllStates {
         let is_ignored =
-            |key: &str| of_journal::stack_at(key).map_or(self.ignored.covers(key), |of| self.ignored.contains(&of.prefix));
+            |key: &str| from_journal::stack_at(key).map_or(self.ignored.covers(key), |of| self.ignored.contains(&of.prefix));
         let journals = objects.keys().filter(|key| is_journal(key) && !is_ignored(key)).cloned().collect();
         let mut by_prefix: BTreeMap<String, Vec<(String, String)>> = BTreeMap::new();
         for (key, etag) in objects {

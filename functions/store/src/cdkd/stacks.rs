@@ -44,7 +44,7 @@ pub async fn regions_of(bucket: &dyn Bucket, prefix: &str, stack: &str) -> Resul
             regions.push(ListedStack { stack: stack.to_owned(), region, key, legacy: true });
         }
     }
-    for region in crate::cdkd::state_file::of_journal::regions(bucket, prefix, &keys).await? {
+    for region in crate::cdkd::state_file::from_journal::regions(bucket, prefix, &keys).await? {
         if regions.iter().all(|listed| listed.region.as_ref().is_some_and(|other| *other != region)) {
             let key = StackKey::new(prefix, stack, &region).rollback_journal();
             regions.push(ListedStack { stack: stack.to_owned(), region: Some(region), key, legacy: false });

@@ -12,7 +12,7 @@ use ebb_model::{Bucket, BucketError, Clock, ListedObject, Millis, Put, StackKey,
 use futures::future::join;
 use serde_json::json;
 
-use crate::cdkd::state_file::of_journal;
+use crate::cdkd::state_file::from_journal;
 use crate::{at_once, leftovers, listed_under, purge, try_at_once};
 
 const DAY: Millis = 24 * 3_600_000;
@@ -130,7 +130,7 @@ impl Old<'_> {
     async fn delete_events(&self, prefix: &str) -> Result<(), BucketError> {
         let folder = format!("{prefix}/");
         let objects = listed_under(self.bucket, &folder).await?;
-        let unfinished = of_journal::unfinished(prefix, &objects);
+        let unfinished = from_journal::unfinished(prefix, &objects);
         let mut stacks: BTreeMap<(&str, &str), Vec<(&str, &str)>> = BTreeMap::new();
         let mut exists = BTreeSet::new();
         for ListedObject { key, etag, .. } in &objects {
@@ -151,7 +151,7 @@ impl Old<'_> {
         // The events of a cancelled first deployment are its only record.
         for key in &unfinished {
             let stack = (key.stack.as_str(), key.region.as_str());
-            if stacks.contains_key(&stack) && of_journal::read(self.bucket, key).await?.is_some() {
+            if stacks.contains_key(&stack) && from_journal::read(self.bucket, key).await?.is_some() {
                 stacks.remove(&stack);
             }
         }

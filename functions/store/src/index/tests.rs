@@ -222,7 +222,7 @@ async fn the_index_of_a_thousand_stacks_with_a_hundred_resources_is_small() {
         let resources: serde_json::Map<String, serde_json::Value> = (0..100).map(|n| resource(stack, n)).collect();
         let state = serde_json::json!({"version": 9, "resources": resources}).to_string();
         let doc = StateDoc::parse(state.as_bytes(), Layout::Regional).unwrap();
-        (key(stack), Arc::new(Entry { etag: format!("{stack:034}"), summary: StateSummary::of(&doc, "us-east-1") }))
+        (key(stack), Arc::new(IndexEntry { etag: format!("{stack:034}"), summary: StateSummary::from_state(&doc, "us-east-1") }))
     };
     let entries: Entries = (0..1000).map(entry).collect();
     let bucket = bucket(&[]);

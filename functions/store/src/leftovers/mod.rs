@@ -69,7 +69,7 @@ pub async fn read(bucket: &dyn Bucket, key: &StackKey) -> Result<List, Leftovers
 /// Adds what the run has left so far. Returns warnings. It is an error only if another try can help: a list that Ebb may not or
 /// cannot write must not block the teardown of a stack.
 pub async fn write(bucket: &dyn Bucket, clock: &dyn Clock, record: &RunRecord) -> Result<Vec<String>> {
-    apply(bucket, clock, &record.run.key(), &Update::of(record)).await
+    apply(bucket, clock, &record.run.key(), &Update::from_record(record)).await
 }
 
 /// Writes what a later run must know before this one deletes anything. Returns whether the list has it now.
@@ -202,7 +202,7 @@ pub(crate) async fn change(
             (Edit::Write(serde_json::json!(list.in_todays_version()).to_string().into()), Ok(()))
         }
     };
-    match if_unchanged::Update::of(bucket, clock, key).run(edited).await {
+    match if_unchanged::Update::new(bucket, clock, key).run(edited).await {
         Ok(changed) => changed,
         Err(ChangeError::Changed) => Err(LeftoversError::Contended { key: key.to_owned() }),
         Err(ChangeError::Failed(error)) => Err(error.into()),

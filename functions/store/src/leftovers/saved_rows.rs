@@ -42,7 +42,7 @@ pub async fn save(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey, run_id
         let Some(mut life) = body.map_or(Some(Life::default()), Life::parse) else { return (Edit::Leave, false) };
         (if life.add_all(rows) { Edit::Write(life.to_json().into()) } else { Edit::Leave }, true)
     };
-    match Update::of(bucket, clock, &path).probably_new().run(edit).await {
+    match Update::new(bucket, clock, &path).probably_new().run(edit).await {
         Ok(has_rows) => Ok(has_rows),
         Err(ChangeError::Changed) => Err(RunResult::Error.because(text::display(&format!("others keep changing {path}")))),
         Err(ChangeError::Failed(error)) => Ok(unless_final::<()>(Err(error))?.is_some()),

@@ -71,7 +71,7 @@ async fn contention(
 ) -> Result<Option<(StackKey, Contention)>, BucketError> {
     let path = key.lock();
     let Some(object) = bucket.get(&path).await? else { return Ok(None) };
-    let Reading::Lock(info) = Reading::of(&object.body) else {
+    let Reading::Lock(info) = Reading::parse(&object.body) else {
         return Ok(Some((key.clone(), Contention { reason: ContentionReason::NotAnObject, info: None })));
     };
     let reason = match info.expired(clock.now(), object.date) {

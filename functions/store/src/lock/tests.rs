@@ -103,7 +103,7 @@ fn foreign(end: Millis) -> String {
 }
 
 fn open(run: &Run, end: Millis) -> String {
-    LockBody { expires_at: end, ..LockBody::open(&Identity::of(run), T) }.to_json()
+    LockBody { expires_at: end, ..LockBody::open(&Identity::from_run(run), T) }.to_json()
 }
 
 #[tokio::test(start_paused = true)]

@@ -21,7 +21,7 @@ pub async fn add(bucket: &dyn Bucket, clock: &dyn Clock, path: &str, holders: &[
 
 /// Changes a mark, and deletes it with its last entry. One that cannot be read stays as it is.
 pub async fn change(bucket: &dyn Bucket, clock: &dyn Clock, path: &str, edit: impl Fn(&mut Mark)) -> Result<()> {
-    match Update::of(bucket, clock, path).run(|body| (edited(path, body, &edit), ())).await {
+    match Update::new(bucket, clock, path).run(|body| (edited(path, body, &edit), ())).await {
         Ok(()) => Ok(()),
         // The whole plan is tried again.
         Err(ChangeError::Changed) => {

@@ -193,7 +193,7 @@ pub(crate) async fn read_among(
     for ((node, path), stored) in paths.into_iter().zip(found) {
         marks.push(FoundMark { node, unwritten: unwritten.get(&path).cloned().unwrap_or_default(), path, stored });
     }
-    Ok(Spared::of(run, nodes, marks, gone))
+    Ok(Spared::from_marks(run, nodes, marks, gone))
 }
 
 /// Ends the choices and needs for the resources that the run has deleted in spite of their marks, and what its deleted data

@@ -18,14 +18,14 @@ use crate::leftovers::saved_rows::unless_final;
 use crate::{keys_under, try_at_once};
 
 #[derive(Clone, Debug, PartialEq)]
-pub struct Recorded {
+pub struct StoredRecord {
     pub record: RunRecord,
     /// Its ETag: the condition of the next write.
     pub etag: String,
 }
 
 /// `None` if there is none. Fails with `RunRecordLost` if it belongs to another execution or cannot be parsed.
-pub async fn read(bucket: &dyn Bucket, run: &Run) -> Result<Option<Recorded>> {
+pub async fn read(bucket: &dyn Bucket, run: &Run) -> Result<Option<StoredRecord>> {
     let key = run.key().run_record(&run.run_id);
     let object = bucket.get(&key).await?;
     let Some(object) = object else { return Ok(None) };
@@ -34,11 +34,11 @@ pub async fn read(bucket: &dyn Bucket, run: &Run) -> Result<Option<Recorded>> {
     if record.run.execution != run.execution {
         return Err(lost("it belongs to another execution".into()));
     }
-    Ok(Some(Recorded { record, etag: object.etag }))
+    Ok(Some(StoredRecord { record, etag: object.etag }))
 }
 
 /// The teardowns of the same stack that have no result, the oldest first. While `run` holds the lock, none of them can continue.
-pub async fn unended(bucket: &dyn Bucket, run: &Run) -> Result<Vec<Recorded>> {
+pub async fn unended(bucket: &dyn Bucket, run: &Run) -> Result<Vec<StoredRecord>> {
     let (key, folder) = (run.key(), run.key().run_records());
     let paths = BTreeSet::from_iter(keys_under(bucket, &folder).await?);
     let mut unreported = Vec::new();
@@ -56,7 +56,7 @@ pub async fn unended(bucket: &dyn Bucket, run: &Run) -> Result<Vec<Recorded>> {
             && record.ended.is_none()
             && !record.run.dry_run
         {
-            unended.push(Recorded { record, etag: object.etag });
+            unended.push(StoredRecord { record, etag: object.etag });
         }
     }
     Ok(unended)
@@ -100,7 +100,7 @@ mod tests {
         let bucket = MemoryBucket::plain("b", Arc::new(clock));
         let first = record("a");
         let etag = write(&bucket, &clock, &first, None).await.unwrap();
-        assert_eq!(read(&bucket, &first.run).await.unwrap().unwrap(), Recorded { record: first.clone(), etag: etag.clone() });
+        assert_eq!(read(&bucket, &first.run).await.unwrap().unwrap(), StoredRecord { record: first.clone(), etag: etag.clone() });
         // The same body again, as after a lost reply.
         assert_eq!(write(&bucket, &clock, &first, None).await, Ok(etag.clone()));
         let second = RunRecord { step: 1, ..first.clone() };

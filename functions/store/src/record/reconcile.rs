@@ -204,7 +204,7 @@ impl OneState<'_> {
         let (bucket, clock, key) = (self.bucket, self.clock, &self.key);
         // Most stacks have neither a journal nor exports. Reading that now saves time after the delete.
         let (warnings, has_journal, indexes) =
-            join3(self.delete_state(files), state_file::may_have_journal(bucket, key), Indexes::of(bucket, key)).await;
+            join3(self.delete_state(files), state_file::may_have_journal(bucket, key), Indexes::read(bucket, key)).await;
         let warnings = warnings?;
         let journal = async { if has_journal { state_file::delete_journal(bucket, clock, key).await } else { Vec::new() } };
         let (retained, marker) =

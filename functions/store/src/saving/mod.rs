@@ -103,7 +103,7 @@ impl Saver<'_> {
         if entries.is_empty() {
             return Ok(Dismissed { dismissed, risks: Vec::new() });
         }
-        let mut risks = self.risks(&SavedData::of_entries(key.clone(), entries.clone())).await;
+        let mut risks = self.risks(&SavedData::from_entries(key.clone(), entries.clone())).await;
         let listed: Vec<String> = leftovers::read(self.bucket, key).await?.entries.iter().map(Entry::key).collect();
         entries.retain(|entry| entry.is_data_for_choices() && !entry.ends_only_by_dismissal());
         if risks.is_empty() && entries.iter().any(|entry| !listed.contains(&entry.key())) {

@@ -69,7 +69,7 @@ pub(super) async fn read(bucket: &dyn Bucket, run: &Run) -> Result<StackRecords>
             return Ok(records);
         }
     };
-    let candidates = resource_names::of_list(bucket, run, &list).await?;
+    let candidates = resource_names::candidates_in_list(bucket, run, &list).await?;
     records.set_leftovers(list.entries, candidates);
     Ok(records)
 }

@@ -56,7 +56,7 @@ impl Saver<'_> {
         let mut by_owner: BTreeMap<String, Locks> = BTreeMap::new();
         for stack in listed.stacks {
             let Some(object) = self.bucket.get(&stack.lock()).await? else { continue };
-            let Reading::Lock(lock) = Reading::of(&object.body) else { continue };
+            let Reading::Lock(lock) = Reading::parse(&object.body) else { continue };
             if lock.is_held_by_ebb() && !lock.expired(self.clock.now(), object.date) {
                 let holder = format!("{} {:?}", lock.owner, lock.timestamp);
                 let locks = by_owner.entry(holder).or_insert_with(|| Locks { lock: lock.clone(), stacks: Vec::new() });

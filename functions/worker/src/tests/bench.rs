@@ -216,7 +216,7 @@ pub(super) fn row(resource_type: &str, physical_id: &str, properties: Value) -> 
 
 impl Fixture {
     pub(super) fn identity(&self) -> Identity {
-        Identity::of(&self.request.run)
+        Identity::from_run(&self.request.run)
     }
 
     /// Writes a stack's state.

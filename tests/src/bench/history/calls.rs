@@ -7,7 +7,7 @@ use ebb_api::leftovers::dismiss::DismissRequest;
 use ebb_api::payload::KeeperRequest;
 use ebb_api::query::{Dates, Installation, Leftovers, Place};
 use ebb_api::schedule::Definition;
-use ebb_dashboard::{Found, Scheduler, Stored};
+use ebb_dashboard::{Found, Scheduler, StoredSchedule};
 use ebb_engine::sweep::payload::{AuthorizeAnswer, Selected, SweepAnswer};
 use ebb_model::{RunError, RunResult};
 use ebb_runtime::Failure;
@@ -116,7 +116,8 @@ impl Scheduler for Tidy {
     async fn find(&self) -> Result<Found, RunError> {
         let definition =
             Definition { expression: "cron(0 4 * * ? *)".into(), input: self.input().to_string(), ..Definition::default() };
-        let tidy = Stored { name: "tidy".into(), group: "ebb".into(), definition, enabled: true, ..Stored::default() };
+        let tidy =
+            StoredSchedule { name: "tidy".into(), group: "ebb".into(), definition, enabled: true, ..StoredSchedule::default() };
         Ok(Found { schedules: vec![tidy], is_incomplete: false })
     }
 }

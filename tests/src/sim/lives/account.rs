@@ -45,7 +45,7 @@ pub struct Id {
 
 impl Id {
     /// `None` if the properties lack a part of the address.
-    pub(super) fn of(resource_type: &str, physical_id: &str, properties: &Map<String, Value>) -> Option<Id> {
+    pub(super) fn new(resource_type: &str, physical_id: &str, properties: &Map<String, Value>) -> Option<Id> {
         let scope = match SCOPES.iter().find(|(of, _)| *of == resource_type) {
             Some((_, property)) => {
                 properties.get(*property).or_else(|| properties.get("Users")).or_else(|| properties.get("Groups"))?.to_string()
@@ -99,7 +99,7 @@ pub struct Thing {
 }
 
 impl Thing {
-    pub(super) fn of(part: &Part, now: Millis) -> Thing {
+    pub(super) fn from_part(part: &Part, now: Millis) -> Thing {
         let attribute = UNIQUE_IDS.iter().find(|(of, _)| part.id().is(of)).map(|(_, attribute)| *attribute);
         let unique_id = attribute.and_then(|name| Some((name, part.row["attributes"][name].as_str()?.to_owned())));
         Thing { created_at: now, unique_id, key: part.key().cloned(), properties: part.properties().clone(), ..Thing::default() }
@@ -182,7 +182,7 @@ pub(super) struct Contents {
 impl Contents {
     /// Creates the resource, or adopts the one that exists.
     pub(super) fn deploy(&mut self, part: &Part, now: Millis) {
-        let (id, new) = (part.id(), Thing::of(part, now));
+        let (id, new) = (part.id(), Thing::from_part(part, now));
         if id.is(ACCOUNT_SETTING) {
             self.things.retain(|other, _| !other.is(ACCOUNT_SETTING));
         }
@@ -195,7 +195,7 @@ impl Contents {
     /// A function writes a line. Lambda makes the group if it is missing.
     pub(super) fn log(&mut self, function: &Part, now: Millis) {
         let group = function.log_group();
-        self.things.entry(group.id()).or_insert_with(|| Thing::of(&group, now));
+        self.things.entry(group.id()).or_insert_with(|| Thing::from_part(&group, now));
     }
 
     /// Takes a snapshot of a database or a table that exists. `None` if its type has no snapshots.

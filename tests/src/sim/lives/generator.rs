@@ -56,7 +56,7 @@ fn tell(seed: u64, steps: usize, end: fn(&mut Generator)) -> Told {
         false => Scenario { faults_until: 0, rates: Rates::default(), event_delivery: EventDelivery::Prompt, ..drawn },
     };
     let mut generator = Generator {
-        story: Story::of(scenario),
+        story: Story::from_scenario(scenario),
         rng: Rng::new(seed, "many lives"),
         undo_rng: Rng::new(seed, "undos and names"),
         oracle: Oracle::default(),

@@ -36,7 +36,7 @@ impl Part {
 
     pub fn id(&self) -> Id {
         let resource_type = self.row["resourceType"].as_str().expect("a type");
-        Id::of(resource_type, self.physical_id(), self.properties()).expect("a whole address")
+        Id::new(resource_type, self.physical_id(), self.properties()).expect("a whole address")
     }
 
     pub fn physical_id(&self) -> &str {
@@ -87,7 +87,7 @@ impl Part {
 
     /// Another table or database with the same name.
     pub fn namesake(&self) -> Part {
-        let (attribute, _) = Thing::of(self, 0).unique_id.expect("a type with a unique ID");
+        let (attribute, _) = Thing::from_part(self, 0).unique_id.expect("a type with a unique ID");
         self.clone().attribute(attribute, uuid(&self.row["attributes"].to_string()))
     }
 

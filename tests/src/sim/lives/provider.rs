@@ -25,7 +25,7 @@ impl AccountProvider {
     async fn read(&self, resource: &Resource) -> Result<(Id, Thing), DeleteError> {
         self.0.sleep(self.0.rng.aws.millis(20, 200)).await;
         self.fails(self.0.scenario.rates.aws_throttled, "AWS: throttled")?;
-        let id = Id::of(&resource.resource_type, &resource.physical_id, &resource.properties);
+        let id = Id::new(&resource.resource_type, &resource.physical_id, &resource.properties);
         let id = id.ok_or_else(|| DeleteError::fatal(Code::MissingAddress, "a part of its address is not recorded"))?;
         let found = self.account().contents().things.get(&id).cloned();
         found.map(|thing| (id, thing)).ok_or_else(|| error(ErrorKind::AlreadyGone, "NotFound"))

@@ -134,7 +134,7 @@ impl Story {
             }
         }
         let entries: Vec<&Entry> = answer.leftovers.iter().map(|left| &left.entry).collect();
-        for call in StuckLeftover::of_stack(&key.stack_ref(), entries) {
+        for call in StuckLeftover::all_in_list(&key.stack_ref(), entries) {
             commands.extend(commands_for_stuck(&call, &terminal(), &request));
         }
         commands

@@ -62,7 +62,7 @@ impl Story {
     /// Without faults, and with these environment variables in the functions.
     pub fn configured(variables: &[(&'static str, &'static str)]) -> Story {
         let (rates, event_delivery) = (Rates::default(), EventDelivery::Prompt);
-        Story::of(Scenario {
+        Story::from_scenario(Scenario {
             variables: variables.to_vec(),
             rates,
             event_delivery,
@@ -73,7 +73,7 @@ impl Story {
     }
 
     /// With the faults of a scenario.
-    pub(super) fn of(scenario: Scenario) -> Story {
+    pub(super) fn from_scenario(scenario: Scenario) -> Story {
         let mut shape = shapes::fleet(&Rng::new(1, "fleet"), 1);
         shape.promises = Promises::default();
         let scenario =
@@ -359,7 +359,11 @@ impl Story {
     }
 
     pub fn exists(&self, part: &Part) -> bool {
-        self.account().contents().things.get(&part.id()).is_some_and(|thing| thing.unique_id == Thing::of(part, 0).unique_id)
+        self.account()
+            .contents()
+            .things
+            .get(&part.id())
+            .is_some_and(|thing| thing.unique_id == Thing::from_part(part, 0).unique_id)
     }
 
     pub fn snapshots_of(&self, database: &Part) -> usize {

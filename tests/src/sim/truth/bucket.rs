@@ -42,7 +42,7 @@ impl Truth {
     /// An object was read.
     pub fn bucket_read(&self, actor: &Actor, key: &str, body: Option<&[u8]>, served: Millis) {
         if actor.name == "worker" && key.ends_with("/lock.json") {
-            self.facts().readings.insert((actor.invocation, key.to_owned()), (Lock::of(body), served));
+            self.facts().readings.insert((actor.invocation, key.to_owned()), (Lock::parse(body), served));
         }
     }
 
@@ -71,7 +71,7 @@ impl Truth {
             sim.check(Invariant::Secrets, !leaks, || format!("in {key}"));
         }
         if key.ends_with("/lock.json") {
-            self.lock_changed(sim, actor, key, Lock::of(before), Lock::of(after));
+            self.lock_changed(sim, actor, key, Lock::parse(before), Lock::parse(after));
         } else if key.ends_with("/state.json") && actor.is_ebb() {
             self.state_changed(sim, actor, key, before);
         } else if key.starts_with("ebb/runs/") && key.ends_with(".json") && !key.ends_with(".report.json") {

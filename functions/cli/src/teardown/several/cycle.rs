@@ -26,7 +26,7 @@ pub(super) struct Cycle<'a> {
 }
 
 impl<'a> Cycle<'a> {
-    pub(super) fn of(several: &'a Several<'a>, members: &[usize], ends: &'a Ends<'a>) -> Self {
+    pub(super) fn new(several: &'a Several<'a>, members: &[usize], ends: &'a Ends<'a>) -> Self {
         let mut group = several.group.clone();
         group.stacks.retain(|row| members.contains(&row.n));
         Cycle { several, ends, group, last: BTreeMap::new() }
@@ -61,7 +61,7 @@ impl<'a> Cycle<'a> {
         let mut results = Vec::new();
         for &n in turn {
             if stacks[n].agreed.borrow().is_some() {
-                results.push(StackResult::of(n, self.group.step, RunResult::DryRun, ""));
+                results.push(StackResult::new(n, self.group.step, RunResult::DryRun, ""));
                 continue;
             }
             let asked = self.request(n);

@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 
 use ebb_catalog::parts::is_store;
 use ebb_engine::RunOutput;
-use ebb_engine::stack_order::group::Row;
+use ebb_engine::stack_order::group::GroupRow;
 use ebb_model::cause::refusal::Locked;
 use ebb_model::request::RequestJson;
 use ebb_model::request::saving::plan_that_only_saves;
@@ -17,7 +17,7 @@ use ebb_model::{Millis, Refusal, RequestOption, RunResult, StackRef, WarningKind
 use ebb_render::advice::step::WHEN_FREE;
 use serde_json::json;
 
-use super::{Planned, Stack, result_of};
+use super::{Planned, RequestedStack, result_of};
 use crate::clock;
 use crate::ended::Ended;
 use crate::error::Result;
@@ -95,7 +95,7 @@ pub(super) fn judge_again(stack: &str, plan: Plan, locked: &[&str]) -> Plan {
 }
 
 /// For each stack, whether it has one of the `refusals`, or has to wait for a stack that has one.
-pub(super) fn staying(refusals: &[Option<Ended>], rows: &[Row]) -> Vec<bool> {
+pub(super) fn staying(refusals: &[Option<Ended>], rows: &[GroupRow]) -> Vec<bool> {
     let mut staying = Vec::from_iter(refusals.iter().map(Option::is_some));
     while let Some(row) = rows.iter().find(|row| !staying[row.n] && row.after.iter().chain(&row.goes_with).any(|n| staying[*n])) {
         staying[row.n] = true;
@@ -104,7 +104,7 @@ pub(super) fn staying(refusals: &[Option<Ended>], rows: &[Row]) -> Vec<bool> {
 }
 
 /// The stacks that have to be deleted before or with the stack `n`, directly or through others.
-pub(super) fn all_consumers(n: usize, rows: &[Row]) -> BTreeSet<usize> {
+pub(super) fn all_consumers(n: usize, rows: &[GroupRow]) -> BTreeSet<usize> {
     let mut found = BTreeSet::new();
     let mut open = vec![n];
     while let Some(next) = open.pop() {
@@ -151,7 +151,7 @@ pub(super) fn to_refuse(steps: &Steps<'_>, request: &RequestJson, first: &RunOut
 /// The end of a stack for which [`to_refuse`] has started a teardown. Any result but `LockHeld` can hide the lock, which is what has
 /// stopped the command. A teardown checks the imports before the lock, but
 /// after a wait or a plan the importers may be among the command's stacks.
-pub(super) fn end_of_refused(steps: &Steps<'_>, stack: &Stack<'_>, ended: Ended) -> Ended {
+pub(super) fn end_of_refused(steps: &Steps<'_>, stack: &RequestedStack<'_>, ended: Ended) -> Ended {
     let has_waited = deadline(steps, stack.request).is_some();
     let Some(mut refusal) = stack.lock_refusal.clone() else { return ended };
     let is_as_alone = if steps.is_blind() && !has_waited {
@@ -217,7 +217,7 @@ mod tests {
 
     #[test]
     fn a_stack_stays_with_its_consumers_and_with_its_cycle() {
-        let row = |n: usize, after: &[usize], goes_with: &[usize]| -> Row {
+        let row = |n: usize, after: &[usize], goes_with: &[usize]| -> GroupRow {
             let row = json!({"n": n, "stack": "S", "region": "r", "after": after, "goesWith": goes_with, "written": {},
                 "status": "waiting"});
             serde_json::from_value(row).unwrap()

@@ -16,7 +16,7 @@ mod waiting;
 
 use std::cell::{Cell, RefCell};
 
-use ebb_engine::stack_order::group::{Group, Row};
+use ebb_engine::stack_order::group::{Group, GroupRow};
 use ebb_engine::stack_order::named::NamedStack;
 use ebb_engine::sweep::payload::{ReadResultRequest, StackResult};
 use ebb_model::RequestOption;
@@ -33,7 +33,7 @@ use crate::ended::Ended;
 /// How many stacks are planned or torn down at the same time, unless a cycle has more.
 const AT_ONCE: usize = 5;
 
-struct Stack<'a> {
+struct RequestedStack<'a> {
     request: &'a RequestJson,
     /// The same, from which the printed commands are made. If the stack may stay while one is locked, this names the others.
     for_advice: RequestJson,
@@ -71,7 +71,7 @@ struct Agreed {
 pub(super) struct Several<'a> {
     steps: &'a Steps<'a>,
     /// By the numbers of their rows. Those that can never start have no row, and come last.
-    stacks: Vec<Stack<'a>>,
+    stacks: Vec<RequestedStack<'a>>,
     /// Before any stack has started.
     group: Group,
     /// The stacks that are still locked after the wait, or that `ebb plan` has found locked.
@@ -86,7 +86,7 @@ impl Several<'_> {
         Ends::in_order(self.steps, stacks)
     }
 
-    /// [`Stack::for_advice`] for one of the command's requests.
+    /// [`RequestedStack::for_advice`] for one of the command's requests.
     pub(super) fn request_for_advice(&self, request: &RequestJson) -> RequestJson {
         self.stacks.iter().find(|stack| stack.request == request).map_or(request, |stack| &stack.for_advice).clone()
     }
@@ -111,8 +111,8 @@ impl Several<'_> {
 
     /// The request of the stack `n`, with these members of its cycle in `goesWith`. So is a stack that has access to it, and can only
     /// be deleted after it.
-    fn request_with<'r>(&'r self, n: usize, others: impl IntoIterator<Item = &'r Row>) -> RequestJson {
-        let name = |other: &Row| match other.region.as_str() {
+    fn request_with<'r>(&'r self, n: usize, others: impl IntoIterator<Item = &'r GroupRow>) -> RequestJson {
+        let name = |other: &GroupRow| match other.region.as_str() {
             "" => other.stack.clone(),
             region => format!("{region}/{}", other.stack),
         };

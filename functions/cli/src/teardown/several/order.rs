@@ -4,7 +4,7 @@
 
 use std::cell::{Cell, RefCell};
 
-use ebb_engine::stack_order::group::Row;
+use ebb_engine::stack_order::group::GroupRow;
 use ebb_engine::stack_order::named::NamedStack;
 use ebb_engine::stack_order::{Edge, named};
 use ebb_engine::{RunOutput, stack_order};
@@ -12,7 +12,7 @@ use ebb_model::request::RequestJson;
 use ebb_model::{RequestOption, RunResult, StackRef};
 use futures::stream::{self, FuturesUnordered, StreamExt, TryStreamExt};
 
-use super::{AT_ONCE, Planned, Several, Stack, going_with, locks, result_of};
+use super::{AT_ONCE, Planned, RequestedStack, Several, going_with, locks, result_of};
 use crate::clock;
 use crate::error::Result;
 use crate::teardown::steps::{Mode, Steps};
@@ -152,7 +152,7 @@ impl<'a> FirstPlans<'a> {
         let edges = group.stacks.iter().flat_map(|row| row.after.iter().chain(&row.goes_with).map(|other| (*other, row.n)));
         let waits_for_locks = all.first().is_some_and(|first| locks::deadline(steps, first.request).is_some());
         let turns = pairs(&all[..group.stacks.len()], steps.is_blind(), waits_for_locks);
-        let follows = stack_order::of_sharers(&edges.collect::<Vec<Edge>>(), &turns);
+        let follows = stack_order::edges_for_sharers(&edges.collect::<Vec<Edge>>(), &turns);
         let refusals =
             Vec::from_iter(all.iter().map(|first| locks::refusal(first.request.stack(), &first.planned.plan, &locked)));
         let staying = locks::staying(&refusals, &group.stacks);
@@ -162,7 +162,7 @@ impl<'a> FirstPlans<'a> {
             // A plan shows what a teardown would do once the locks are free.
             let lock_refusal = refusal.filter(|_| steps.mode != Mode::OnlyPlan);
             let is_locked = locked.contains(&first.request.stack());
-            stacks.push(Stack {
+            stacks.push(RequestedStack {
                 to_refuse: locks::to_refuse(steps, &for_advice, &first.output, first.alone.as_ref()).filter(|_| is_locked),
                 request: first.request,
                 for_advice,
@@ -180,10 +180,16 @@ impl<'a> FirstPlans<'a> {
     }
 }
 
-/// The request of each stack, as [`Stack::for_advice`] has it. Beside a lock, it names all stacks that are `staying`, so
+/// The request of each stack, as [`RequestedStack::for_advice`] has it. Beside a lock, it names all stacks that are `staying`, so
 /// that each gets the same advice, and its consumers, which have to be deleted first. That also holds for a stack without a key,
 /// because the running deployment can still give it one.
-fn requests_for_advice(all: &[FirstPlan<'_>], rows: &[Row], locked: &[&str], staying: &[bool], mode: Mode) -> Vec<RequestJson> {
+fn requests_for_advice(
+    all: &[FirstPlan<'_>],
+    rows: &[GroupRow],
+    locked: &[&str],
+    staying: &[bool],
+    mode: Mode,
+) -> Vec<RequestJson> {
     let mut for_advice = Vec::new();
     for (n, first) in all.iter().enumerate() {
         if locked.is_empty() {

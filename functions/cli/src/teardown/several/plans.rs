@@ -11,7 +11,7 @@ use ebb_model::request::{PlanName, RequestJson};
 use ebb_render::advice::{End, Lock, Occasion, Situation, advise, step};
 use futures::future::try_join_all;
 
-use super::{Agreed, Planned, Several, Stack, locks, result_of};
+use super::{Agreed, Planned, RequestedStack, Several, locks, result_of};
 use crate::advice;
 use crate::ended::Ended;
 use crate::error::{ExitCode, Result};
@@ -95,7 +95,7 @@ impl Several<'_> {
     }
 
     /// Prints one command for the `first` stack and those that the `end` names.
-    pub(super) fn offer_teardown(&self, first: &Stack<'_>, end: End<'_>) {
+    pub(super) fn offer_teardown(&self, first: &RequestedStack<'_>, end: End<'_>) {
         let ebb = advice::brief(self.steps.global, "", []);
         let mut situation = Situation::new(&ebb, first.request.clone(), end);
         situation.now.lock = (!self.locked.is_empty()).then_some(Lock::Expires);

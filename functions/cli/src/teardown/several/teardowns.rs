@@ -3,7 +3,7 @@
 use ebb_render::advice::{End, Occasion};
 
 use super::cycle::Cycle;
-use super::{Several, Stack, locks, result_of};
+use super::{RequestedStack, Several, locks, result_of};
 use crate::ended::Ended;
 use crate::error::{ExitCode, Result};
 use crate::teardown::ends::Ends;
@@ -45,7 +45,7 @@ impl Several<'_> {
                 _ if open.is_empty() => Ok(()),
                 _ if self.are_blocked(members) => self.end_waiting(&open, &ends).await,
                 [n] => self.tear_down_stack(*n, &ends).await,
-                _ => Cycle::of(self, &open, &ends).tear_down().await,
+                _ => Cycle::new(self, &open, &ends).tear_down().await,
             }
         };
         self.for_each_free(tear_down).await?;
@@ -53,7 +53,7 @@ impl Several<'_> {
     }
 
     /// If several stacks stay beside a lock: the first of them, and the names of the others.
-    fn staying_together(&self) -> Option<(&Stack<'_>, Vec<&str>)> {
+    fn staying_together(&self) -> Option<(&RequestedStack<'_>, Vec<&str>)> {
         let mut staying = self.stacks.iter().filter(|stack| stack.stays.get() || stack.stays_for_lock);
         let first = staying.next()?;
         let others = Vec::from_iter(staying.map(|other| other.request.stack()));

@@ -6,7 +6,7 @@ use ebb_model::cause::refusal::Choice;
 use ebb_render::advice::step;
 use serde_json::json;
 
-use super::{Several, Stack};
+use super::{RequestedStack, Several};
 use crate::ended::Ended;
 use crate::error::Result;
 
@@ -28,7 +28,7 @@ impl Several<'_> {
         if let Some(refusal) = &self.stacks[n].lock_refusal {
             return Ok(refusal.clone());
         }
-        let (Stack { request, named, .. }, row) = (&self.stacks[n], self.group.stacks.get(n));
+        let (RequestedStack { request, named, .. }, row) = (&self.stacks[n], self.group.stacks.get(n));
         let tied = |imports: bool| {
             let is_tied =
                 |other: &&usize| named.needed_by.iter().any(|by| by.imports == imports && self.stacks[**other].named.is(by));

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use ebb_service::forecast::{Backlog, Forecaster, Rehearsal, Round, Subject, Verdict};
+use ebb_service::forecast::{Backlog, Forecaster, Rehearsal, RehearsedFate, Round, Subject};
 
 use super::*;
 
@@ -13,7 +13,7 @@ fn leave_tables(fixture: &Fixture, rng: &mut Rng, stack: &str, region: &str) {
 }
 
 fn chosen(round: &Round) -> Vec<Subject> {
-    let chosen = round.verdicts.iter().filter(|(_, verdict)| matches!(verdict, Verdict::Chosen));
+    let chosen = round.verdicts.iter().filter(|(_, verdict)| matches!(verdict, RehearsedFate::Chosen));
     chosen.map(|(subject, _)| subject.clone()).collect()
 }
 

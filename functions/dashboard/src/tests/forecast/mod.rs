@@ -20,7 +20,7 @@ use fastrand::Rng;
 use serde_json::{Value, json};
 
 use crate::testing::{Fixture, T, nightly};
-use crate::{Stored, query};
+use crate::{StoredSchedule, query};
 
 const HOUR: Millis = 3_600_000;
 const DAY: Millis = 24 * HOUR;
@@ -117,7 +117,7 @@ pub(super) async fn really_chosen(fixture: &Fixture, input: &Value, name: &str, 
 }
 
 struct Generated {
-    stored: Stored,
+    stored: StoredSchedule,
     input: Value,
     notice: Millis,
     /// Counted without the code that reads expressions.
@@ -149,7 +149,7 @@ fn schedule(rng: &mut Rng, n: usize, request: fn(Value) -> Value, has_tags: bool
     };
     let (input, last) = (json!({"noticeHours": notice, "request": request}), MIDNIGHT + DAYS * DAY - 1);
     starts.retain(|at| (T..=last).contains(at));
-    let mut stored = Stored { name: format!("s{n}"), first: MIDNIGHT, last: Some(last), ..nightly(&input) };
+    let mut stored = StoredSchedule { name: format!("s{n}"), first: MIDNIGHT, last: Some(last), ..nightly(&input) };
     stored.definition.expression = expression;
     Generated { stored, input, notice: notice * HOUR, starts }
 }
@@ -257,7 +257,7 @@ async fn a_young_a_kept_and_a_needed_stack_have_their_dates_and_a_warm_function_
         deploy(&fixture, stack, T - 9 * DAY, &json!({}));
     }
     keep(&fixture, "Pr-Kept", T + 300 * DAY);
-    let due = Stored { name: "due".into(), ..nightly(&sweep(json!({"dueTag": "until"}))) };
+    let due = StoredSchedule { name: "due".into(), ..nightly(&sweep(json!({"dueTag": "until"}))) };
     fixture.schedule([due, nightly(&sweep(json!({"exclude": ["Staging"], "olderThan": "3d"})))]);
     forecast(&fixture, "stacks").await;
     fixture.requests();

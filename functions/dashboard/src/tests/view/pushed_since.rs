@@ -67,7 +67,7 @@ async fn list(fixture: &Fixture) -> Stacks {
 
 /// The stacks that need attention, by name. The list, the dashboard and the history have to agree.
 async fn in_need(fixture: &Fixture) -> Vec<String> {
-    let listed = Vec::from_iter(list(fixture).await.stacks.into_iter().filter(|row| needs_attention(row)).map(|row| row.stack));
+    let listed = Vec::from_iter(list(fixture).await.stacks.into_iter().filter(needs_attention).map(|row| row.stack));
     let dashboard = fixture.call(json!({"action": "stacks", "show": "attention"}), json!({})).await;
     assert!(dashboard.contains(&format!("Needs attention {}", listed.len())), "{dashboard}");
     let mut in_history = Vec::new();

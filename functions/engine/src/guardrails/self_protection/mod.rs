@@ -8,7 +8,7 @@ mod names;
 use ebb_model::Row;
 use ebb_model::cdkd::id_case::folded;
 pub(crate) use name_starts::NameStarts;
-use names::Names;
+use names::InstallationNames;
 use serde_json::Value;
 
 /// The installation's functions, `{app}-{part}`.
@@ -40,7 +40,7 @@ impl SelfProtection<'_> {
     /// Whether the run needs `row`, and what the reason would be. `None` for a type of which it needs nothing.
     fn compare(&self, row: &Row) -> Option<(bool, &'static str)> {
         let property = |name: &str| row.properties.get(name).and_then(Value::as_str);
-        let (physical_id, own) = (row.physical_id.as_deref(), Names { app: self.app });
+        let (physical_id, own) = (row.physical_id.as_deref(), InstallationNames { app: self.app });
         let any = |name: &str, test: &dyn Fn(&str) -> bool| [physical_id, property(name)].into_iter().flatten().any(test);
         let roles = || {
             let listed = row.properties.get("Roles").and_then(Value::as_array).into_iter().flatten().filter_map(Value::as_str);
@@ -118,12 +118,12 @@ impl SelfProtection<'_> {
     fn is_role(&self, role: &str) -> bool {
         let [role, app] = [last(role), self.app].map(|name| folded(ROLE, name));
         let is_of_target = |arn: &str| names::is_role_of_target(&role, &folded(ROLE, last(arn)));
-        Names { app: &app }.is_role(&role) || self.target_role.is_some_and(is_of_target)
+        InstallationNames { app: &app }.is_role(&role) || self.target_role.is_some_and(is_of_target)
     }
 
     fn is_policy(&self, policy: &str) -> bool {
         let [policy, app] = [last(policy), self.app].map(|name| folded("AWS::IAM::ManagedPolicy", name));
-        Names { app: &app }.is_policy(&policy)
+        InstallationNames { app: &app }.is_policy(&policy)
     }
 
     /// The template of a target role names it after that role.
@@ -137,7 +137,7 @@ impl SelfProtection<'_> {
         if let Some(function) = name.strip_prefix("/aws/lambda/") {
             return self.is_function(function);
         }
-        name.strip_prefix("/aws/vendedlogs/states/").is_some_and(|name| Names { app: self.app }.is_machine_log(name))
+        name.strip_prefix("/aws/vendedlogs/states/").is_some_and(|name| InstallationNames { app: self.app }.is_machine_log(name))
     }
 }
 
@@ -175,7 +175,7 @@ mod tests {
     /// So each test of a rule also checks that the index can find its resource.
     fn checked_reason(own: &SelfProtection<'_>, row: &Row) -> Option<&'static str> {
         let reason = own.reason(row)?;
-        assert!(own.may_be_among(&NameStarts::of(row)), "the list of stacks would miss that {reason}");
+        assert!(own.may_be_among(&NameStarts::from_row(row)), "the list of stacks would miss that {reason}");
         Some(reason)
     }
 

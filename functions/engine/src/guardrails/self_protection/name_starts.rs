@@ -39,7 +39,7 @@ const CODE_BUCKET: &str = "ebb-artifacts";
 pub struct NameStarts(BTreeSet<Hash>);
 
 impl NameStarts {
-    pub(super) fn of(row: &Row) -> NameStarts {
+    pub(super) fn from_row(row: &Row) -> NameStarts {
         let mut names = Vec::from_iter(row.physical_id.as_deref());
         for property in PROPERTIES {
             match row.properties.get(property) {
@@ -54,7 +54,7 @@ impl NameStarts {
     pub(crate) fn add(&mut self, row: &Row) {
         let any = SelfProtection { app: "", bucket: "", code_bucket: None, topics: &[], state_key: None, target_role: None };
         if any.compare(row).is_some() {
-            self.0.extend(NameStarts::of(row).0);
+            self.0.extend(NameStarts::from_row(row).0);
         }
     }
 
@@ -99,7 +99,7 @@ mod tests {
             SelfProtection { app: "ebb", bucket: "state", code_bucket: None, topics: &[], state_key: None, target_role: None };
         for (encrypting, expected) in [(id, true), ("0987dcba-09fe-87dc-65ba-ab0987654321", false)] {
             let arn = format!("arn:aws:kms:us-east-1:123456789012:key/{encrypting}");
-            let summary = StateSummary::of(&doc, "us-east-1").encrypted_with(Some(&arn));
+            let summary = StateSummary::from_state(&doc, "us-east-1").encrypted_with(Some(&arn));
             assert_eq!(own.may_be_among(&summary.name_starts), expected);
         }
     }

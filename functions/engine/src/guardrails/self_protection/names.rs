@@ -12,11 +12,11 @@ const POLICIES: [&str; 3] = ["viewer", "operator", "pipeline"];
 const RULES: [&str; 3] = ["ended", "ended-badly", "requested"];
 
 #[derive(Clone, Copy)]
-pub(super) struct Names<'a> {
+pub(super) struct InstallationNames<'a> {
     pub(super) app: &'a str,
 }
 
-impl Names<'_> {
+impl InstallationNames<'_> {
     pub(super) fn is_role(self, name: &str) -> bool {
         let is_part = |part: &str| {
             let of_machine = part.strip_suffix("-machine").is_some_and(|machine| MACHINES.contains(&machine));

@@ -5,7 +5,7 @@ use super::*;
 const BUCKET: &str = "AWS::S3::Bucket";
 
 fn teardown(run_id: &str, resource_type: &str, physical_id: &str, policy: &str) -> Update {
-    Update::of(&ended(run(run_id), &json!({"resources": {"It": row(resource_type, physical_id, policy, json!({}))}})))
+    Update::from_record(&ended(run(run_id), &json!({"resources": {"It": row(resource_type, physical_id, policy, json!({}))}})))
 }
 
 #[test]

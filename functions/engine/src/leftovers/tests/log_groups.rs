@@ -29,7 +29,7 @@ fn with_groups(policy: &str) -> Value {
 }
 
 fn listed(state: &Value) -> Vec<Entry> {
-    Update::of(&ended(run("1"), state)).left.into_iter().filter(|entry| entry.kind == Kind::LogGroup).collect()
+    Update::from_record(&ended(run("1"), state)).left.into_iter().filter(|entry| entry.kind == Kind::LogGroup).collect()
 }
 
 fn run_for_leftovers(confirmed: Option<&Entry>) -> Run {
@@ -87,7 +87,7 @@ fn a_recorded_group_that_stays_or_has_no_writer_is_not_listed_as_made_by_aws() {
 fn a_retained_group_needs_delete_retained_until_a_teardown_has_deleted_it() {
     let mut list = List::default();
     let mut live = |run_id: &str, state: Value| {
-        list.apply(&Update::of(&ended(run(run_id), &state)), DAY);
+        list.apply(&Update::from_record(&ended(run(run_id), &state)), DAY);
         [INSIGHTS, SHARED].map(|name| list.entries.iter().find(|entry| entry.physical_id == name).unwrap().cause.unwrap())
     };
     assert_eq!(live("1", with_groups("Retain")), [LeftBy::DeletionPolicy; 2]);

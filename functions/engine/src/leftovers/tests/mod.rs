@@ -30,7 +30,7 @@ fn ended(run: Run, state: &Value) -> RunRecord {
     let state = StateDoc::parse(state.to_string().as_bytes(), Layout::Regional).unwrap();
     let graph = Graph::build(Node::all([("Shop", &state)])).unwrap();
     let mut record = waves::begin(run, &graph, BTreeMap::from([("Shop".into(), String::new())]), Vec::new(), DAY);
-    record.traces = Traces::of(&record, graph.nodes(), &BTreeMap::from([("Shop", &state)]));
+    record.traces = Traces::from_first_record(&record, graph.nodes(), &BTreeMap::from([("Shop", &state)]));
     record.resources.values_mut().filter(|row| row.status == Status::Waiting).for_each(|row| row.status = Status::Deleted);
     record.stacks.values_mut().for_each(|state| state.removed = true);
     record
@@ -38,7 +38,7 @@ fn ended(run: Run, state: &Value) -> RunRecord {
 
 fn table(run_id: &str, policy: &str, tags: Value) -> Update {
     let state = json!({"resources": {"Orders": row("AWS::DynamoDB::Table", "orders", policy, json!({"Tags": tags}))}});
-    Update::of(&ended(run(run_id), &state))
+    Update::from_record(&ended(run(run_id), &state))
 }
 
 fn open(list: &List, now: u64) -> Vec<(&str, &str)> {
@@ -64,7 +64,7 @@ fn a_run_lists_each_kind_of_leftover_and_no_property() {
     });
     let mut record = ended(run("1"), &state);
     record.resources.get_mut("Shop/Db").unwrap().final_snapshot = Some(FinalSnapshot::taken("db-final-1"));
-    let left = Update::of(&record).left;
+    let left = Update::from_record(&record).left;
     let found: Vec<_> = left.iter().map(|entry| (entry.kind, &*entry.id, &*entry.physical_id, entry.unverified)).collect();
     assert_eq!(
         found,
@@ -83,10 +83,10 @@ fn a_run_lists_each_kind_of_leftover_and_no_property() {
 
     // A state that stays is the trace of its retained resources and orphans.
     record.stacks.values_mut().for_each(|state| state.removed = false);
-    let kinds: Vec<Kind> = Update::of(&record).left.iter().map(|entry| entry.kind).collect();
+    let kinds: Vec<Kind> = Update::from_record(&record).left.iter().map(|entry| entry.kind).collect();
     assert_eq!(kinds, [Kind::FinalSnapshot, Kind::Backups, Kind::PendingDeletion, Kind::LogGroup]);
     record.run.dry_run = true;
-    assert!(!Update::of(&record).is_needed());
+    assert!(!Update::from_record(&record).is_needed());
 }
 
 #[test]
@@ -96,7 +96,7 @@ fn the_snapshot_of_a_delete_that_has_not_ended_is_listed_as_unverified() {
         let db = record.resources.get_mut("Shop/Db").unwrap();
         (db.status, db.final_snapshot) = (status, snapshot);
         (db.callback_context.final_snapshot, db.callback_context.requested_at) = (Some("db-final".into()), requested_at);
-        Vec::from_iter(Update::of(&record).left.into_iter().map(|entry| (entry.physical_id, entry.unverified)))
+        Vec::from_iter(Update::from_record(&record).left.into_iter().map(|entry| (entry.physical_id, entry.unverified)))
     };
     let unverified = [("db-final".to_owned(), true)];
     assert_eq!(left(Status::InFlight, None, None), unverified);
@@ -110,7 +110,7 @@ fn a_snapshot_that_is_taken_before_the_delete_is_listed_although_aws_refuses_the
     let mut record = ended(run("1"), &json!({"resources": {"Disk": row("AWS::EC2::Volume", "vol-1", "Snapshot", json!({}))}}));
     let disk = record.resources.get_mut("Shop/Disk").unwrap();
     (disk.status, disk.callback_context.final_snapshot) = (Status::Failed, Some("snap-1".into()));
-    let left = Vec::from_iter(Update::of(&record).left.into_iter().map(|entry| (entry.kind, entry.physical_id)));
+    let left = Vec::from_iter(Update::from_record(&record).left.into_iter().map(|entry| (entry.kind, entry.physical_id)));
     assert_eq!(left, [(Kind::FinalSnapshot, "snap-1".to_owned())]);
 }
 
@@ -151,8 +151,8 @@ fn stages_of_two_apis_are_two_entries_and_a_deleted_key_is_listed_for_its_waitin
     let state =
         |key: &str| json!({"resources": {"A": stage("a"), "B": stage("b"), "Key": row("AWS::KMS::Key", "k", key, json!({}))}});
     let mut list = List::default();
-    list.apply(&Update::of(&ended(run("1"), &state("Retain"))), DAY);
-    list.apply(&Update::of(&ended(run("2"), &state("Delete"))), DAY);
+    list.apply(&Update::from_record(&ended(run("1"), &state("Retain"))), DAY);
+    list.apply(&Update::from_record(&ended(run("2"), &state("Delete"))), DAY);
     assert_eq!(open(&list, 31 * DAY), [("prod", "2"), ("prod", "2"), ("k", "2")]);
     assert_eq!(open(&list, 31 * DAY + 1).len(), 2);
 }
@@ -183,7 +183,7 @@ fn the_log_groups_of_databases_and_clusters_are_listed_also_if_the_stack_deletes
         "Eks": deleted("AWS::EKS::Cluster", "k", json!({"Logging": {"ClusterLogging": {"EnabledTypes": [{"Type": "api"}]}}})),
         "Flow": deleted("AWS::MWAA::Environment", "etl", json!({"LoggingConfiguration": {"TaskLogs": {"Enabled": true}}})),
     }});
-    let left = Update::of(&ended(run("r"), &state)).left;
+    let left = Update::from_record(&ended(run("r"), &state)).left;
     assert_eq!(
         Vec::from_iter(left.iter().filter(|entry| entry.kind == Kind::LogGroup).map(|entry| entry.physical_id.as_str())),
         [

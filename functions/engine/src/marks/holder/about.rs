@@ -50,12 +50,12 @@ impl Holder {
     }
 
     fn about_entry(&self, entry: &Entry, region: &str) -> About {
-        self.about(&Known { identities: Cow::Owned(entry.identities(region)), ..Known::of_row(&entry.row(), region) })
+        self.about(&Known { identities: Cow::Owned(entry.identities(region)), ..Known::from_row(&entry.row(), region) })
     }
 
     /// Whether a record in `region` means the same resource.
     pub(crate) fn is(&self, row: &Row, region: &str) -> bool {
-        self.about(&Known::of_row(row, region)) == About::It
+        self.about(&Known::from_row(row, region)) == About::It
     }
 
     pub(crate) fn is_entry(&self, entry: &Entry, region: &str) -> bool {
@@ -65,7 +65,7 @@ impl Holder {
     /// Whether the holder has the name of `row`, whatever their unique IDs are. Only one resource can have a name at a time, so
     /// once Ebb has deleted `row`, its earlier namesakes are gone, too.
     pub(crate) fn has_name_of(&self, row: &Row, region: &str) -> bool {
-        matches!(self.about(&Known::of_row(row, region)), About::It | About::MaybeRestored | About::Namesake)
+        matches!(self.about(&Known::from_row(row, region)), About::It | About::MaybeRestored | About::Namesake)
     }
 
     pub(crate) fn has_name_of_entry(&self, entry: &Entry, region: &str) -> bool {
@@ -74,7 +74,7 @@ impl Holder {
 
     /// Whether a choice in the mark of this row counts for it.
     pub(crate) fn may_be(&self, row: &Row, region: &str) -> bool {
-        match self.about(&Known::of_row(row, region)) {
+        match self.about(&Known::from_row(row, region)) {
             About::It | About::MaybeRestored => true,
             About::EntryUnclear => main_type(&self.resource_type) == main_type(&row.resource_type),
             About::Namesake | About::Another | About::OtherName | About::RecordUnclear => false,
@@ -94,7 +94,7 @@ impl Holder {
     /// parent or another unique ID. For data that may have been restored, the answer is no, and a worker
     /// [compares dates](super::namesakes).
     pub(crate) fn is_about_another(&self, row: &Row, region: &str) -> bool {
-        match self.about(&Known::of_row(row, region)) {
+        match self.about(&Known::from_row(row, region)) {
             About::Namesake | About::Another | About::OtherName => self.kind.is_choice(),
             About::It | About::MaybeRestored | About::EntryUnclear | About::RecordUnclear => false,
         }

@@ -72,7 +72,7 @@ fn which_resource_an_entry_is_about() {
         (Holder::request(&shop, &node(1)), ["imnIMN", "imnIMN", "imnIMN", "a", "M", "a"]),
         (Holder::request(&shop, &node(4)), ["mM", "mM", "mM", "mM", "mM", "M"]),
         (of_version_1, ["imnIMN", "imnIMN", "imnIMN", "mM", "mM", "M"]),
-        (Holder::of(HolderKind::Resource, &shop, &node(0), ""), ["imnIMN", "imnIMN", "imnIMN", "", "M", ""]),
+        (Holder::new(HolderKind::Resource, &shop, &node(0), ""), ["imnIMN", "imnIMN", "imnIMN", "", "M", ""]),
     ] {
         assert_eq!(rows.each_ref().map(|row| compared(&holder, row)), expected, "{holder:?}");
     }
@@ -80,7 +80,7 @@ fn which_resource_an_entry_is_about() {
 
 fn binds(holder: &Holder, stack: &str, row: &Row) -> bool {
     let found = FoundMark { node: 0, path: String::new(), stored: vec![holder.clone()], unwritten: Vec::new() };
-    !Spared::of(&run(stack), &[Node::new(stack, row.clone())], vec![found], &Gone::default()).requested.is_empty()
+    !Spared::from_marks(&run(stack), &[Node::new(stack, row.clone())], vec![found], &Gone::default()).requested.is_empty()
 }
 
 /// It binds its own Stack or an Other one, and ends with a marked Table, Role or Log group.
@@ -89,7 +89,7 @@ fn where_an_entry_binds_and_with_what_it_ends() {
     let shop = run("Shop");
     let data = Node::new("Shop", table("orders", None));
     let role = Node::new("Shop", bare_row("It", ROLE, "worker"));
-    let need = |kind| Holder::of(kind, &shop, &data, "");
+    let need = |kind| Holder::new(kind, &shop, &data, "");
     for (holder, node, expected) in [
         (Holder::request(&shop, &data), &data, "so"),
         (Holder::request(&shop, &role), &role, "o"),
@@ -99,7 +99,7 @@ fn where_an_entry_binds_and_with_what_it_ends() {
         (Holder::dismissal(&shop.key(), &listed(&role.row)), &role, ""),
         (Holder::unread(UnreadMark::Newer), &data, "soTL"),
         (Holder::retention(&shop, &data), &data, "T"),
-        (Holder::of_retained_logs(&shop, &data), &data, "L"),
+        (Holder::for_retained_logs(&shop, &data), &data, "L"),
         (need(HolderKind::Dependent).for_unread_stack(), &data, ""),
         (need(HolderKind::Dependent), &data, "TRL"),
         (need(HolderKind::Resource), &data, "TL"),

@@ -175,7 +175,7 @@ impl Holder {
     }
 
     pub fn request(run: &Run, node: &Node) -> Holder {
-        Holder::of(HolderKind::Request, run, node, REQUESTED)
+        Holder::new(HolderKind::Request, run, node, REQUESTED)
     }
 
     /// `key` is that of the entry's list.
@@ -203,7 +203,7 @@ impl Holder {
         Holder { why: self.why.replace(&self.id, &entry.id), id: entry.id.clone(), ..self }
     }
 
-    pub(crate) fn of(kind: HolderKind, run: &Run, Node { id, row, .. }: &Node, why: &str) -> Holder {
+    pub(crate) fn new(kind: HolderKind, run: &Run, Node { id, row, .. }: &Node, why: &str) -> Holder {
         // Backups and replicas outlive the resource.
         let has_replicas = row.properties.get("Replicas").and_then(|all| all.as_array()).is_some_and(|all| all.len() > 1);
         let is_outlived = kind == HolderKind::Resource && (has_replicas || snapshot::keeps_backups(&row.properties));
@@ -339,7 +339,7 @@ mod tests {
     fn an_entry_in_other_words_is_the_same_entry() {
         let holder = |table: &str, run_id: &str, why: &str| {
             let run = Run { run_id: run_id.into(), ..Run::default() };
-            Holder::of(HolderKind::Resource, &run, &Node::new("S", bare_row("Table", "AWS::DynamoDB::Table", table)), why)
+            Holder::new(HolderKind::Resource, &run, &Node::new("S", bare_row("Table", "AWS::DynamoDB::Table", table)), why)
         };
         let mut mark = Mark::default();
         for new in [

@@ -35,7 +35,7 @@ impl Holder {
         Holder {
             found_as: if found == OtherCopies::Exist { FoundAs::OtherCopies } else { FoundAs::UnknownCopies },
             replicas: replica_regions(&node.row, &run.region),
-            ..Holder::of(HolderKind::Lasting, run, node, &found.why(&node.id))
+            ..Holder::new(HolderKind::Lasting, run, node, &found.why(&node.id))
         }
     }
 

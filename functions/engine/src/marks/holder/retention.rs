@@ -31,7 +31,7 @@ impl Entry {
 impl Holder {
     /// For data that the run retains by its policy.
     pub(crate) fn retention(run: &Run, node: &Node) -> Holder {
-        Holder { marked_type: Some(RETAINED_DATA.to_owned()), ..Holder::of(HolderKind::Dependent, run, node, WHY) }
+        Holder { marked_type: Some(RETAINED_DATA.to_owned()), ..Holder::new(HolderKind::Dependent, run, node, WHY) }
     }
 
     pub fn is_retention(&self) -> bool {
@@ -50,7 +50,7 @@ impl RunRecord {
     /// earlier namesake.
     pub fn has_ended_retention(&self, holder: &Holder) -> bool {
         self.traces.listed.entries.iter().any(|(id, entry)| {
-            let listed = Known::of_entry(entry, &self.run.region);
+            let listed = Known::from_entry(entry, &self.run.region);
             let is_name_free = self.resources.get(id).is_some_and(|row| row.status == Status::Deleted && !row.already);
             let sameness = if is_name_free { holder.known().compare_names(&listed) } else { holder.known().compare(&listed) };
             sameness == Sameness::Same && self.is_leftover_gone(id)

@@ -15,7 +15,7 @@ const SAVED: &str = "someone has saved it";
 impl Holder {
     /// For data that a state records.
     pub fn saved(run: &Run, node: &Node) -> Holder {
-        Holder { found_as: FoundAs::Deployed, ..Holder::of(HolderKind::Request, run, node, SAVED) }
+        Holder { found_as: FoundAs::Deployed, ..Holder::new(HolderKind::Request, run, node, SAVED) }
     }
 
     /// Makes the entry for one data store of a saved nested stack. The mark of the stack is not enough: another stack that

@@ -60,7 +60,7 @@ pub enum Retained {
 
 impl Use {
     /// By something in the neighbour that Ebb cannot name.
-    pub fn of(how: How) -> Use {
+    pub fn without_user(how: How) -> Use {
         Use { how, by: String::new(), word: None, retained: Retained::No }
     }
 
@@ -70,7 +70,7 @@ impl Use {
             fate if fate.is_retained() => Retained::ByPolicy,
             _ => Retained::No,
         };
-        Use { by: row.logical_id.clone(), retained, ..Use::of(how) }
+        Use { by: row.logical_id.clone(), retained, ..Use::without_user(how) }
     }
 }
 
@@ -148,8 +148,8 @@ impl Resource {
 }
 
 impl Needable {
-    pub(crate) fn of(nodes: &[Node], region: &str) -> Needable {
-        let mut identifiers = IdentifierIndex::of(nodes.iter().map(|node| &node.row), region);
+    pub(crate) fn from_nodes(nodes: &[Node], region: &str) -> Needable {
+        let mut identifiers = IdentifierIndex::from_rows(nodes.iter().map(|node| &node.row), region);
         for (values, reader) in nodes.iter().filter_map(|node| written_by(&node.row)) {
             identifiers.in_value("", values, region).into_iter().for_each(|target| identifiers.share_with(target, reader));
         }
@@ -158,7 +158,7 @@ impl Needable {
         }
         let called = nodes.iter().filter(|node| node.fate.is_deleted());
         let notifications: Vec<_> = called.filter_map(|node| Some((node.id.clone(), Entries::removed_by(&node.row)?))).collect();
-        let logins = Logins::of(nodes, &identifiers, region);
+        let logins = Logins::from_nodes(nodes, &identifiers, region);
         let hashes = (0..nodes.len()).flat_map(|n| identifiers.hashes(n)).chain(logins.hashes());
         let hashes = hashes.chain(notifications.iter().map(|(_, entries)| entries.hash()));
         let resource = |node: &Node| Resource {
@@ -233,8 +233,9 @@ impl Needable {
             add(&mut uses, &id, Use { retained: Retained::Always, ..found });
         }
         for row in &rows[..recorded] {
-            let removed =
-                Entries::of(row).into_iter().flat_map(|own| self.notifications.iter().filter(move |(_, of)| of.include(&own)));
+            let removed = Entries::from_row(row)
+                .into_iter()
+                .flat_map(|own| self.notifications.iter().filter(move |(_, of)| of.include(&own)));
             for (id, _) in removed {
                 add(&mut uses, id, Use::by(row, How::Notifications));
             }
@@ -258,8 +259,8 @@ impl Needable {
         let mut rows: Vec<Row> = state.into_iter().flat_map(StateDoc::rows).collect();
         let recorded = rows.len();
         // A rollback may have deleted these, so they need only what orphans need.
-        let mut uses = self.used_by_data(&journal.finished_besides(&rows), region);
-        rows.extend(journal.created_besides(&rows));
+        let mut uses = self.used_by_data(&journal.finished_except(&rows), region);
+        rows.extend(journal.created_except(&rows));
         let output_reads = state.map(StateDoc::output_reads).unwrap_or_default();
         let mut namings = self.named_by(&Vec::from_iter(&rows), region, &output_reads);
         namings.retain(|naming| naming.by >= recorded);
@@ -284,7 +285,7 @@ impl Needable {
     /// Every reference of the `rows`, which are all resources of a stack in `region`.
     pub(super) fn named_by(&self, rows: &[&Row], region: &str, output_reads: &[Import]) -> Vec<Naming> {
         // What the neighbour records itself is shared, which has its own rules.
-        let own = IdentifierIndex::of(rows.iter().copied(), region);
+        let own = IdentifierIndex::from_rows(rows.iter().copied(), region);
         let named: Vec<Vec<Reference<'_>>> = rows.iter().map(|row| self.identifiers.named_by(row, region, Some(&own))).collect();
         // An ARN in a policy, or an output that it reads, shows which resource a plain name means.
         let mut known = self.read_in(output_reads);
@@ -313,7 +314,7 @@ impl Needable {
 
     /// For a state that cannot be parsed. A resource whose name is in its text already counts as shared.
     pub(super) fn search(&self, text: &str) -> Uses {
-        let unknown = |id: &String, how| (id.clone(), Use::of(how));
+        let unknown = |id: &String, how| (id.clone(), Use::without_user(how));
         let is_named = |entries: &Entries| text.contains(NOTIFICATIONS) && text.contains(&entries.bucket);
         let notifications = self.notifications.iter().filter(|(_, entries)| is_named(entries));
         let named = (0..self.resources.len()).filter(|&n| self.identifiers.is_in_text(n, text)).chain(self.logins.in_text(text));

@@ -52,9 +52,9 @@ fn owner() -> StateDoc {
 
 /// What a neighbour in `region` needs of `owner`. The index has to lead Ebb to such a neighbour.
 fn needs_of(owner: &StateDoc, region: &str, neighbour: Value) -> Vec<(String, How)> {
-    let (needable, neighbour) = (Needable::of(&Node::all([("S", owner)]), REGION), doc(neighbour));
+    let (needable, neighbour) = (Needable::from_nodes(&Node::all([("S", owner)]), REGION), doc(neighbour));
     let uses = needable.used_by(&neighbour, region);
-    assert!(uses.is_empty() || needable.may_be_among(&StateSummary::of(&neighbour, region).uses), "{uses:?}");
+    assert!(uses.is_empty() || needable.may_be_among(&StateSummary::from_state(&neighbour, region).uses), "{uses:?}");
     uses.into_iter().map(|(id, found)| (id["S/".len()..].to_owned(), found.how)).collect()
 }
 
@@ -164,14 +164,14 @@ fn an_id_within_a_parent_counts_only_beside_that() {
 
 #[test]
 fn an_output_that_a_neighbour_reads_is_evidence_for_a_name() {
-    let needable = Needable::of(&Node::all([("S", &owner())]), REGION);
+    let needable = Needable::from_nodes(&Node::all([("S", &owner())]), REGION);
     for (source, expected) in [("S", &["S/Table"][..]), ("Other", &[])] {
         let resources = json!({"It": row("AWS::Lambda::Function", "F", json!({"ORDERS": "orders"}), json!({}))});
         let reads = json!([{"sourceStack": source, "sourceRegion": REGION, "outputName": "Orders"}]);
         let state = json!({"version": 11, "resources": resources, "outputReads": reads}).to_string();
         let neighbour = StateDoc::parse(state.as_bytes(), Layout::Regional).unwrap();
         assert_eq!(Vec::from_iter(needable.used_by(&neighbour, REGION).into_keys()), expected);
-        assert_eq!(needable.is_read_by(&StateSummary::of(&neighbour, REGION).output_reads), source == "S");
+        assert_eq!(needable.is_read_by(&StateSummary::from_state(&neighbour, REGION).output_reads), source == "S");
     }
 }
 
@@ -179,7 +179,7 @@ fn an_output_that_a_neighbour_reads_is_evidence_for_a_name() {
 fn an_arn_names_a_resource_without_attributes_only_in_its_account() {
     let owner = doc(json!({"Table": row("AWS::DynamoDB::Table", "orders", json!({}), json!({}))}));
     for (account, count) in [("123456789012", 1), ("210987654321", 0)] {
-        let mut needable = Needable::of(&Node::all([("S", &owner)]), REGION);
+        let mut needable = Needable::from_nodes(&Node::all([("S", &owner)]), REGION);
         needable.set_account(account);
         let neighbour = doc(json!({"It": row("AWS::Lambda::Function", "F", json!({"Any": TABLE}), json!({}))}));
         assert_eq!(needable.used_by(&neighbour, REGION).len(), count);
@@ -249,7 +249,7 @@ fn notifications_are_shared_if_the_handler_would_remove_those_of_the_neighbour()
 
 #[test]
 fn a_key_of_s3_is_found_by_arn_id_and_alias() {
-    let needable = Needable::of(&Node::all([("S", &owner())]), REGION);
+    let needable = Needable::from_nodes(&Node::all([("S", &owner())]), REGION);
     let keys = |key: &str, region: &str| Vec::from_iter(needable.keys(key, region));
     assert_eq!(keys(&format!("arn:aws:kms:us-east-1:123456789012:key/{KEY}"), "eu-west-1"), ["S/Key"]);
     assert_eq!(keys(KEY, REGION), ["S/Key"]);

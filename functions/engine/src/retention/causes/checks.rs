@@ -10,7 +10,7 @@
 use ebb_model::{Code, RequestOption};
 
 use super::plan_state::PlanState;
-use crate::retention::needs::{Cause, Effect, Link, Survivor, walk};
+use crate::retention::needs::{Cause, HowItStays, Link, Survivor, walk};
 use crate::{ResourceRecord, Status};
 
 /// Returns whether it has retained anything. For leftovers, [`super::leftovers`] does the same with the answer of any check.
@@ -36,7 +36,7 @@ fn retain(state: &mut PlanState<'_>, node: usize, code: Code, why: &str) {
     state.settle(node, Status::Retained, code, format!("retained, because {why}{offer}"));
     let (cause, code_of_others) =
         if code == Code::Retained { (Cause::Policy, Code::HoldsRetained) } else { (Cause::Neighbour, code) };
-    let stays = walk(&state.links, &[Survivor { node, cause }], Effect::Retained, |other| is_waiting(state, other));
+    let stays = walk(&state.links, &[Survivor { node, cause }], HowItStays::Retained, |other| is_waiting(state, other));
     let handlers = state.links.from(node, Link::MayEmpty);
     let why = format!("stays with {}, which is retained", state.id(node));
     for other in stays.into_iter().map(|stay| stay.node).chain(handlers) {

@@ -10,7 +10,7 @@ use ebb_model::{Code, Run};
 
 use crate::graph::fate::{Fate, Retention, spared_by_type};
 use crate::marks::Spared;
-use crate::retention::needs::{Cause, Effect, Link, Links, Stay, Survivor, walk};
+use crate::retention::needs::{Cause, HowItStays, Link, Links, Stay, Survivor, walk};
 use crate::{Node, RunRecord, Status};
 
 /// Resources (`stack/LogicalId`) that have to stay, each with the reason.
@@ -20,7 +20,7 @@ pub type Reasons = BTreeMap<String, String>;
 pub fn decide(nodes: &mut [Node], run: &Run, marks: &Spared, emptiers: &Reasons) {
     let Spared { released: despite_delete_retained, requested, chosen, .. } = marks;
     for node in nodes.iter_mut() {
-        node.fate = Fate::of(run, &node.stack, &node.row);
+        node.fate = Fate::from_record(run, &node.stack, &node.row);
         if let Some(why) = requested.get(&node.id).filter(|_| !run.retains(&node.stack, &node.row.logical_id)) {
             node.fate = Fate::Retain(Retention::Marked(why.clone()));
         }
@@ -83,7 +83,7 @@ pub fn restore(nodes: &mut [Node], record: &RunRecord) {
         node.fate = match retained.and_then(|row| row.reason.as_ref()?.code()) {
             Some(Code::Retained) => Fate::Retain(Retention::Policy),
             Some(Code::RetainedByRequest) => Fate::Retain(Retention::Request),
-            _ => Fate::of(&record.run, &node.stack, &node.row),
+            _ => Fate::from_record(&record.run, &node.stack, &node.row),
         };
     }
 }
@@ -97,7 +97,7 @@ pub(crate) fn released(nodes: &[Node], run: &Run) -> Vec<usize> {
     let retained_stacks: Vec<&Node> = nodes.iter().filter(|node| node.row.is_nested_stack() && by_policy(node)).collect();
     let is_released = |node: &Node| {
         (by_policy(node) || retained_stacks.iter().any(|stack| stack.encloses(&node.stack)))
-            && Fate::of(run, &node.stack, &node.row).is_deleted()
+            && Fate::from_record(run, &node.stack, &node.row).is_deleted()
     };
     (0..nodes.len()).filter(|&n| is_released(&nodes[n])).collect()
 }
@@ -113,7 +113,7 @@ fn staying(nodes: &[Node], run: &Run, released: &[usize], chosen: &Reasons) -> V
         Link::MayEmpty => (stay.node, Retention::Emptier(nodes[stay.with].id.clone())),
         _ => (stay.node, Retention::With(nodes[stay.with].id.clone())),
     };
-    let mut stays = walk(&links, &survivors, Effect::Fate, |_| true);
+    let mut stays = walk(&links, &survivors, HowItStays::Fate, |_| true);
     // Leave the handlers that could empty the data of an earlier choice to `spare_contents`, which lets a confirmed handler run.
     let is_chosen = |node: &Node| matches!(node.fate, Fate::Retain(Retention::Marked(_))) && chosen.contains_key(&node.id);
     stays.retain(|stay| stay.link != Link::MayEmpty || !is_chosen(&nodes[stay.with]));
@@ -122,7 +122,7 @@ fn staying(nodes: &[Node], run: &Run, released: &[usize], chosen: &Reasons) -> V
         let holds = |&n: &usize| nodes[n].holds() || staying.iter().any(|(node, _)| *node == n);
         let survivors: Vec<Survivor> = all().filter(holds).map(|node| Survivor { node, cause: Cause::Spared }).collect();
         // The resources of a nested stack decide for themselves.
-        let needed = walk(&links, &survivors, Effect::Fate, |n| released.contains(&n) && !nodes[n].row.is_nested_stack());
+        let needed = walk(&links, &survivors, HowItStays::Fate, |n| released.contains(&n) && !nodes[n].row.is_nested_stack());
         let spared = |stay: Stay| (stay.node, Retention::Spared(format!("{} stays and needs it", nodes[stay.with].id)));
         staying.extend(needed.into_iter().map(spared));
     }

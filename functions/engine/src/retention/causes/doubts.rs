@@ -63,7 +63,7 @@ pub(super) fn retain(record: &mut RunRecord, graph: &Graph, doubtful: &Reasons) 
 }
 
 /// The data that the stack's own policies let others read. `admitted` has those with a reader in another stack.
-pub(super) fn of_readers(run: &Run, nodes: &[Node], admitted: &BTreeMap<String, String>) -> Reasons {
+pub(super) fn with_outside_readers(run: &Run, nodes: &[Node], admitted: &BTreeMap<String, String>) -> Reasons {
     let mut doubtful = shared_with_accounts(nodes, run);
     if run.is_of_leftovers() {
         // A leftover stays for as long as it is shared. For the other types, its check asks AWS whether that has ended.

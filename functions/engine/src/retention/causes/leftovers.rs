@@ -10,7 +10,7 @@ use ebb_model::{Code, Millis, Preflight, Reason, RequestOption, text};
 
 use super::plan_state::PlanState;
 use crate::leftovers::Entry;
-use crate::neighbours::{Need, Verdict};
+use crate::neighbours::{Need, NeighbourVerdict};
 use crate::record::Existence;
 use crate::record::critical_path::CriticalPath;
 use crate::retention::needs::{Cause, Link, Survivor, follows, steps, why_copy_stays};
@@ -20,7 +20,7 @@ use crate::{ResourceRecord, RunRecord, Status, TaskResult};
 const S3_ROUNDING: Millis = 1_000;
 
 /// Retains what the states of the bucket record or need. A delete that has begun does not change.
-pub(crate) fn retain_for_states(record: &mut RunRecord, verdict: &Verdict) {
+pub(crate) fn retain_for_states(record: &mut RunRecord, verdict: &NeighbourVerdict) {
     note_users(record, verdict);
     for (id, need) in &verdict.needed {
         let Need::Retain(why) = need else { continue };
@@ -46,12 +46,12 @@ pub(crate) fn retain_for_states(record: &mut RunRecord, verdict: &Verdict) {
     }
 }
 
-fn note_users(record: &mut RunRecord, verdict: &Verdict) {
+fn note_users(record: &mut RunRecord, verdict: &NeighbourVerdict) {
     let (Some(users), listed) = (&verdict.users, &mut record.traces.listed) else { return };
     for (id, entry) in &listed.entries {
         // A use that an earlier look of this run has seen counts, even if it has ended since.
         let seen = listed.users.remove(id).unwrap_or_default();
-        let now = &users.of(id, &entry.notes.used_by) | &seen;
+        let now = &users.current_users(id, &entry.notes.used_by) | &seen;
         if !now.is_empty() || !entry.notes.used_by.is_empty() {
             listed.users.insert(id.clone(), now);
         }
@@ -303,8 +303,8 @@ fn defer_the_rest(state: &mut PlanState<'_>) {
 
 /// The leftovers that the run with this first record would delete, as far as the bucket tells. AWS can refuse more.
 pub fn leftovers_that_may_go(mut record: RunRecord, graph: &crate::Graph) -> Vec<Entry> {
-    let (mut resources, critical_path) = (std::mem::take(&mut record.resources), CriticalPath::of(graph));
-    let mut state = PlanState::of(&mut record, &mut resources, graph, &critical_path);
+    let (mut resources, critical_path) = (std::mem::take(&mut record.resources), CriticalPath::from_graph(graph));
+    let mut state = PlanState::new(&mut record, &mut resources, graph, &critical_path);
     settle_guarded(&mut state);
     retain_needed_leftovers(&mut state);
     state.with_status(Status::Waiting).filter_map(|(node, _)| entry(&state, node).cloned()).collect()

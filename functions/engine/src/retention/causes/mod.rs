@@ -12,7 +12,7 @@
 //! | | another stack records it | [`shared`] |
 //! | | another stack has retained it | [`retained_elsewhere`] |
 //! | | another stack needs it, or has access to it | [`needed`] |
-//! | | another stack's leftover is in it or needs it; an earlier teardown has left it | [`Verdict::add_marked`] |
+//! | | another stack's leftover is in it or needs it; an earlier teardown has left it | [`NeighbourVerdict::add_marked`] |
 //! | | Ebb has a doubt, for example because its own policy lets others read it | [`doubts`] |
 //! | | a mark, an old record or another stack's bucket says that data needs it | [`crate::marks`] |
 //! | | it encrypts the state bucket, or Ebb may not ask that | [`needed`] |
@@ -52,7 +52,7 @@ use plan_state::PlanState;
 
 use crate::leftovers::choice::ChosenLeftovers;
 use crate::marks::{MarkedNeed, retain_for_holders, retain_for_marks};
-use crate::neighbours::{Need, Needable, Verdict};
+use crate::neighbours::{Need, Needable, NeighbourVerdict};
 use crate::record::critical_path::CriticalPath;
 use crate::{Graph, RunRecord, TaskResult};
 
@@ -60,7 +60,7 @@ use crate::{Graph, RunRecord, TaskResult};
 pub struct Causes<'a> {
     /// For a run with `onlyLeftovers`.
     pub choice: Option<ChosenLeftovers>,
-    pub neighbours: &'a Verdict,
+    pub neighbours: &'a NeighbourVerdict,
     pub marked: &'a [MarkedNeed],
     /// The doubts that only the stack's own history raises.
     pub doubtful: Reasons,
@@ -80,7 +80,7 @@ pub enum BucketKey {
 impl<'a> Causes<'a> {
     /// Makes the causes for a second look during a run. It needs only the neighbours, because only they can change under the
     /// lock.
-    pub fn of_neighbours(neighbours: &'a Verdict) -> Causes<'a> {
+    pub fn from_neighbours(neighbours: &'a NeighbourVerdict) -> Causes<'a> {
         Causes { choice: None, neighbours, marked: &[], doubtful: Reasons::new(), bucket_key: BucketKey::None }
     }
 
@@ -92,12 +92,12 @@ impl<'a> Causes<'a> {
         if record.run.is_of_leftovers() {
             leftovers::retain_for_states(record, self.neighbours);
         } else {
-            shared::share(record, graph, &CriticalPath::of(graph), &self.neighbours.shared);
+            shared::share(record, graph, &CriticalPath::from_graph(graph), &self.neighbours.shared);
             retained_elsewhere::apply(record, graph, &self.neighbours.retained);
             needed::retain_for_others(record, graph, &self.neighbours.needed);
             retain_for_holders(record, graph);
         }
-        let mut doubtful = doubts::of_readers(&record.run, graph.nodes(), &self.neighbours.admitted);
+        let mut doubtful = doubts::with_outside_readers(&record.run, graph.nodes(), &self.neighbours.admitted);
         doubtful.extend(self.doubtful);
         doubtful.extend(self.neighbours.unanswered.clone());
         doubts::retain(record, graph, &doubtful);
@@ -113,9 +113,10 @@ fn retain_bucket_key(record: &mut RunRecord, graph: &Graph, key: &BucketKey) {
     let what = format!("the default key of the state bucket {}", text::display(&run.bucket));
     let (keys, why) = match key {
         BucketKey::None => return,
-        BucketKey::Is(key) => {
-            (Vec::from_iter(Needable::of(graph.nodes(), &run.region).keys(key, &run.bucket_region)), format!("it is {what}"))
-        }
+        BucketKey::Is(key) => (
+            Vec::from_iter(Needable::from_nodes(graph.nodes(), &run.region).keys(key, &run.bucket_region)),
+            format!("it is {what}"),
+        ),
         BucketKey::Denied => {
             let of_kms = graph.nodes().iter().filter(|node| node.row.resource_type.starts_with("AWS::KMS::"));
             let keys = of_kms.filter(|node| record.confirmation(node).is_none()).map(|node| node.id.clone());

@@ -10,14 +10,14 @@ use ebb_model::Caution;
 
 use super::blocking_survivors;
 use crate::marks::Spared;
-use crate::neighbours::{Need, Verdict};
+use crate::neighbours::{Need, NeighbourVerdict};
 use crate::retention::needs::{Cause, Ending, Links, NeededSurvivor, Survivor, retain_with};
 use crate::{Graph, RunRecord};
 
 /// How many of these resources get a warning. The report has all of them.
 const WARNED: usize = 12;
 
-impl Verdict {
+impl NeighbourVerdict {
     /// Of several needs for one resource, the first wins. The neighbours' own uses come first.
     pub fn add_need(&mut self, id: &str, need: Need) {
         self.needed.entry(id.to_owned()).or_insert(need);
@@ -38,7 +38,7 @@ impl Verdict {
 /// whose delete has begun, or that another stack records. It does not skip one that its policy retains: a retained table that
 /// another stack uses also keeps its auto scaling.
 pub(crate) fn retain_for_others(record: &mut RunRecord, graph: &Graph, needed: &BTreeMap<String, Need>) {
-    let (links, mut warnings, mut staying) = (Links::of(graph, &record.run.region), Vec::new(), Vec::new());
+    let (links, mut warnings, mut staying) = (Links::from_graph(graph, &record.run.region), Vec::new(), Vec::new());
     for &node in graph.by_id() {
         let id = &graph.nodes()[node].id;
         let Some((need, row)) = needed.get(id).zip(record.resources.get_mut(id)) else { continue };

@@ -24,7 +24,7 @@ pub(crate) struct PlanState<'a> {
 
 impl<'a> PlanState<'a> {
     /// `resources` have been taken out of `record`.
-    pub(crate) fn of(
+    pub(crate) fn new(
         record: &'a mut RunRecord,
         resources: &'a mut BTreeMap<String, ResourceRecord>,
         graph: &'a Graph,
@@ -33,7 +33,7 @@ impl<'a> PlanState<'a> {
         let has_deleted = resources.values().any(|row| row.status == Status::Deleted && row.started_at > 0);
         let deleted = resources.values().filter(|row| row.status == Status::Deleted);
         let last_deleted_at = deleted.map(|row| row.ended_at).max().unwrap_or(0);
-        let links = Links::of(graph, &record.run.region);
+        let links = Links::from_graph(graph, &record.run.region);
         PlanState { record, graph, links, critical_path, has_deleted, last_deleted_at, rows: graph.by_node(resources) }
     }
 
@@ -56,7 +56,7 @@ impl<'a> PlanState<'a> {
         let resource_type = &self.graph.nodes()[node].row.resource_type;
         let given = &self.record.run.options.resource_timeout;
         let is_in_use = self.row(node).and_then(|row| row.callback_context.error.as_ref()).is_some_and(|error| error.in_use);
-        let timeout = |own| if is_in_use { given.while_in_use(resource_type, own) } else { given.of(resource_type, own) };
+        let timeout = |own| if is_in_use { given.while_in_use(resource_type, own) } else { given.for_type(resource_type, own) };
         let own = timeout(self.critical_path.timeout(node));
         // A delete that has waited for blockers gets the time of that wait on top of its own.
         let has_waited = self.row(node).and_then(|row| row.callback_context.blockers.as_ref()).is_some_and(|done| done.waited);

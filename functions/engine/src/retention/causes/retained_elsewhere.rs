@@ -33,7 +33,7 @@ impl Retainers<'_> {
         let mut stacks: Vec<StackKey> = marked.iter().filter_map(|holder| holder.retainer_of(data)).collect();
         for (key, list) in self.lists {
             let mut same =
-                list.entries.iter().filter(|entry| Known::of_entry(entry, &key.region).compare(data) != Sameness::Different);
+                list.entries.iter().filter(|entry| Known::from_entry(entry, &key.region).compare(data) != Sameness::Different);
             if same.any(|entry| entry.is_retained_by_its_stack()) {
                 stacks.push(key.clone());
             }
@@ -87,7 +87,7 @@ pub(super) fn apply(record: &mut RunRecord, graph: &Graph, found: &Reasons) {
 }
 
 /// The entries for the marks of the retained leftovers that leave their list because another stack has adopted them.
-pub fn of_adopted<'a>(record: &RunRecord, graph: &'a Graph) -> Vec<(&'a Node, Holder)> {
+pub fn holders_for_adopted<'a>(record: &RunRecord, graph: &'a Graph) -> Vec<(&'a Node, Holder)> {
     let run = &record.run;
     let listed = &record.traces.listed;
     let own = format!("{}/{}", run.prefix, root_of(&run.stack));
@@ -104,9 +104,9 @@ pub fn of_adopted<'a>(record: &RunRecord, graph: &'a Graph) -> Vec<(&'a Node, Ho
 
 /// Returns entries for the data that a planned teardown would retain by its policy. A plan writes no list, so a dry run that
 /// assumes this plan learns of the data from these entries.
-pub fn of_planned<'a>(run: &Run, graph: &'a Graph) -> Vec<(&'a Node, Holder)> {
+pub fn holders_for_planned<'a>(run: &Run, graph: &'a Graph) -> Vec<(&'a Node, Holder)> {
     let data = graph.nodes().iter().filter(|node| outlasts_other_stacks(&node.row.resource_type));
-    let retained =
-        data.filter(|node| Fate::recorded(&node.row).is_retained() && Fate::of(run, &node.stack, &node.row).is_retained());
+    let retained = data
+        .filter(|node| Fate::recorded(&node.row).is_retained() && Fate::from_record(run, &node.stack, &node.row).is_retained());
     retained.map(|node| (node, Holder::retention(run, node))).collect()
 }

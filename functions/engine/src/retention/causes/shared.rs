@@ -17,7 +17,7 @@ use super::plan_state::PlanState;
 use crate::neighbours::Neighbour;
 use crate::record::critical_path::CriticalPath;
 use crate::record::{Shared, SharedStage};
-use crate::retention::needs::{Cause, Effect, Ending, Links, NeededSurvivor, Survivor, retain_with, walk};
+use crate::retention::needs::{Cause, Ending, HowItStays, Links, NeededSurvivor, Survivor, retain_with, walk};
 use crate::{Graph, ResourceRecord, RunRecord, Status};
 
 /// Records which resources the neighbours have, too. `found` has all of them by `stack/LogicalId`. A resource whose delete has
@@ -27,7 +27,7 @@ pub fn share(record: &mut RunRecord, graph: &Graph, critical_path: &CriticalPath
         return;
     }
     let mut resources = std::mem::take(&mut record.resources);
-    let mut state = PlanState::of(record, &mut resources, graph, critical_path);
+    let mut state = PlanState::new(record, &mut resources, graph, critical_path);
     for &node in graph.by_id() {
         let neighbour = found.get(state.id(node));
         update(&mut state, node, neighbour);
@@ -39,7 +39,7 @@ pub fn share(record: &mut RunRecord, graph: &Graph, critical_path: &CriticalPath
     let retained: Vec<usize> = graph.by_id().iter().copied().filter(is_retained).collect();
     shared.iter().for_each(|&whole| hand_over_parts(&mut state, whole));
     record.resources = resources;
-    let links = Links::of(graph, &record.run.region);
+    let links = Links::from_graph(graph, &record.run.region);
     let causes = shared.into_iter().map(|node| (node, Cause::Shared));
     for (node, cause) in causes.chain(retained.into_iter().map(|node| (node, Cause::Neighbour))) {
         let Some(Neighbour { name, is_certain }) = found.get(&graph.nodes()[node].id) else { continue };
@@ -88,9 +88,9 @@ fn update(state: &mut PlanState<'_>, node: usize, neighbour: Option<&Neighbour>)
 /// it uses other resources of this stack, or has parts that only this stack records, its row stays, so that the next run knows
 /// why those must stay, too.
 fn decide(state: &mut PlanState<'_>, node: usize, neighbour: &str) {
-    let used = staying(state, node, Effect::Held);
+    let used = staying(state, node, HowItStays::Held);
     let reason = format!("{neighbour} records it, too");
-    let has_parts = staying(state, node, Effect::Retained).into_iter().any(|part| !is_shared(state, part));
+    let has_parts = staying(state, node, HowItStays::Retained).into_iter().any(|part| !is_shared(state, part));
     if used.is_empty() && !has_parts {
         return leave(state, node, reason);
     }
@@ -116,7 +116,7 @@ fn hand_over_parts(state: &mut PlanState<'_>, whole: usize) {
     let known = state.row(whole).filter(|row| row.status != Status::Blocked).and_then(|row| row.shared.as_ref());
     let Some(with) = known.map(|shared| shared.with.clone()) else { return };
     let reason = format!("a part of {}, which {with} records, too", text::display(state.id(whole)));
-    for part in staying(state, whole, Effect::HandedOver) {
+    for part in staying(state, whole, HowItStays::HandedOver) {
         let Some(row) = state.row_mut(part).filter(|row| row.status == Status::Waiting && row.shared.is_none()) else { continue };
         row.shared = Some(Shared { with: with.clone(), stage: SharedStage::default() });
         // During the preflight check of the whole, nothing is decided yet.
@@ -126,7 +126,7 @@ fn hand_over_parts(state: &mut PlanState<'_>, whole: usize) {
     }
 }
 
-fn staying(state: &PlanState<'_>, node: usize, effect: Effect) -> Vec<usize> {
+fn staying(state: &PlanState<'_>, node: usize, effect: HowItStays) -> Vec<usize> {
     let stays = walk(&state.links, &[Survivor { node, cause: Cause::Shared }], effect, |_| true);
     stays.into_iter().map(|stay| stay.node).collect()
 }

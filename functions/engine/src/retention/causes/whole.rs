@@ -16,7 +16,7 @@ pub(super) fn retain(record: &mut RunRecord, graph: &Graph, found: &Reasons, cla
     if found.is_empty() {
         return;
     }
-    let links = Links::of(graph, &record.run.region);
+    let links = Links::from_graph(graph, &record.run.region);
     for (n, Node { id, .. }) in graph.nodes().iter().enumerate() {
         let Some(why) = found.get(id) else { continue };
         Ending::BY_POLICY.give(record, id, why);

@@ -63,7 +63,7 @@ pub(crate) enum Consequence {
 }
 
 impl NamedResource {
-    pub(crate) fn of(links: &Links<'_>, node: usize, run: &Run, is_exported: bool) -> NamedResource {
+    pub(crate) fn new(links: &Links<'_>, node: usize, run: &Run, is_exported: bool) -> NamedResource {
         let Node { stack, row, fate, .. } = &links.nodes()[node];
         NamedResource {
             is_store: is_store(&row.resource_type) || links.is_part_of_store(node),

@@ -75,7 +75,7 @@ fn named_by<'a>(row: &'a Row, own: &IdentifierIndex, region: &str) -> Vec<Store<
     let names = names_in(row).into_iter().filter(can_be_name);
     let stores: Vec<Store<'a>> = names.flat_map(|name| STORES.map(|resource_type| Store { resource_type, name })).collect();
     let rows: Vec<Row> = stores.iter().map(Store::row).collect();
-    let index = IdentifierIndex::of(rows.iter(), region);
+    let index = IdentifierIndex::from_rows(rows.iter(), region);
     let mut references = index.named_by(row, region, Some(own));
     // A handler takes any property, so there a name needs no other evidence.
     if is_custom_resource(&row.resource_type) {

@@ -28,7 +28,7 @@ pub(crate) struct Emptier<'a> {
 /// The handlers that can empty a retained bucket or repository. The plan shows those that the run calls all the same.
 pub(crate) fn emptiers<'a>(record: &RunRecord, graph: &'a Graph) -> Vec<Emptier<'a>> {
     let is_retained = |node: usize| record.resources.get(&graph.nodes()[node].id).is_some_and(|row| row.is_retained());
-    emptiers_among(graph, &Links::of(graph, &record.run.region), is_retained)
+    emptiers_among(graph, &Links::from_graph(graph, &record.run.region), is_retained)
 }
 
 /// The same for a caller that has the rows of the record by node.

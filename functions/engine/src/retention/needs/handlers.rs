@@ -26,17 +26,17 @@ const ROLE: &str = "AWS::IAM::Role";
 
 /// Each edge leads from a custom resource to something that its handler works with.
 pub(super) fn edges(graph: &Graph, region: &str) -> Vec<(usize, usize)> {
-    let links = Links::of(graph, region);
-    let own = OwnNames::of(graph);
+    let links = Links::from_graph(graph, region);
+    let own = OwnNames::from_graph(graph);
     let mut known_steps = BTreeMap::new();
     let mut edges = Vec::new();
     for (custom, node) in graph.nodes().iter().enumerate() {
-        let has_handler = is_custom_resource(&node.row.resource_type) && service_token::of(&node.row.properties).is_ok();
+        let has_handler = is_custom_resource(&node.row.resource_type) && service_token::read(&node.row.properties).is_ok();
         if !has_handler || node.fate.is_retained() {
             continue;
         }
         let working = working_for(&links, custom, &mut known_steps);
-        let access = Access::of(&links, custom, &working, &own);
+        let access = Access::new(&links, custom, &working, &own);
         for (other, of) in graph.nodes().iter().enumerate() {
             if working.contains(&other) || access.may_come_from(&of.row, &own) {
                 edges.push((custom, other));
@@ -100,7 +100,7 @@ struct OwnNames {
 }
 
 impl OwnNames {
-    fn of(graph: &Graph) -> OwnNames {
+    fn from_graph(graph: &Graph) -> OwnNames {
         let mut own = OwnNames::default();
         for node in graph.nodes() {
             let names = match node.row.resource_type.as_str() {
@@ -125,7 +125,7 @@ struct Access {
 }
 
 impl Access {
-    fn of(links: &Links<'_>, custom: usize, working: &BTreeSet<usize>, own: &OwnNames) -> Access {
+    fn new(links: &Links<'_>, custom: usize, working: &BTreeSet<usize>, own: &OwnNames) -> Access {
         let is_unknown = links.needed(custom, |_, property| property == "ServiceToken").is_empty();
         let mut access = Access { is_unknown, ..Access::default() };
         for &node in working {

@@ -9,7 +9,7 @@ use ebb_model::provider::snapshot;
 use ebb_model::{Arn, Code, Row, Run, StateDoc};
 
 use super::links::{ALIAS, SECRET};
-use super::{Cause, Effect, Links, Survivor, walk};
+use super::{Cause, HowItStays, Links, Survivor, walk};
 use crate::graph::final_snapshot;
 use crate::marks::holder::{Holder, HolderKind};
 use crate::{Fate, Graph, Node, ResourceRecord, RunRecord, Status};
@@ -80,7 +80,7 @@ pub(crate) fn add_to_keys(
 }
 
 fn add_to_earlier_keys(needed: &mut BTreeMap<String, Vec<Holder>>, holder: &Holder, row: &Row, record: &RunRecord) {
-    for key in record.traces.earlier_keys.of(row) {
+    for key in record.traces.earlier_keys.keys_for(row) {
         needed.entry(key.to_owned()).or_default().push(holder.clone());
     }
 }
@@ -93,8 +93,8 @@ pub fn unwritten_key_holders<'a>(
     states: impl Iterator<Item = (&'a str, &'a StateDoc)>,
 ) -> BTreeMap<String, Vec<Holder>> {
     let mut needed = orphan_key_holders(record, states);
-    for node in graph.nodes().iter().filter(|node| record.traces.earlier_keys.of(&node.row).next().is_some()) {
-        let mut holder = Holder::of(HolderKind::Resource, &record.run, node, &format!("has encrypted the data of {}", node.id));
+    for node in graph.nodes().iter().filter(|node| record.traces.earlier_keys.keys_for(&node.row).next().is_some()) {
+        let mut holder = Holder::new(HolderKind::Resource, &record.run, node, &format!("has encrypted the data of {}", node.id));
         // If this run deletes a table, it deletes its replicas, too.
         holder.kind = HolderKind::Resource;
         add_to_earlier_keys(&mut needed, &holder, &node.row, record);
@@ -136,7 +136,7 @@ pub fn orphan_key_holders<'a>(
     let orphans = states.flat_map(|(stack, state)| state.orphaned_data().into_iter().map(move |row| Node::new(stack, row)));
     for orphan in orphans {
         let why = format!("is used by {}, which an earlier deployment has left", orphan.id);
-        let holder = Holder::of(HolderKind::Resource, &record.run, &orphan, &why);
+        let holder = Holder::new(HolderKind::Resource, &record.run, &orphan, &why);
         add_to_keys(&mut needed, &holder, &orphan.row, &BTreeMap::new());
         add_to_earlier_keys(&mut needed, &holder, &orphan.row, record);
     }
@@ -146,17 +146,17 @@ pub fn orphan_key_holders<'a>(
 /// What the run retains for data (`stack/LogicalId`), with all survivors of the run that need it. What stays only for a mark has
 /// none, and is a survivor itself.
 pub fn data_holders(record: &RunRecord, graph: &Graph) -> BTreeMap<String, Vec<Holder>> {
-    let (nodes, links) = (graph.nodes(), Links::of(graph, &record.run.region));
+    let (nodes, links) = (graph.nodes(), Links::from_graph(graph, &record.run.region));
     let retained = |node: usize| record.resources.get(&nodes[node].id).filter(|row| row.is_retained());
     let is_for_data = |node: usize| retained(node).is_some_and(|row| row.has_reason(Code::HoldsRetained));
     let mut held: BTreeMap<String, Vec<Holder>> =
         (0..nodes.len()).filter(|&node| is_for_data(node)).map(|node| (nodes[node].id.clone(), Vec::new())).collect();
     let add = |held: &mut BTreeMap<String, Vec<Holder>>, node: usize| {
-        let cause = retained(node).and_then(Cause::of_retained).unwrap_or(Cause::Copy);
+        let cause = retained(node).and_then(Cause::from_retained_row).unwrap_or(Cause::Copy);
         let Some(holder) = holder(&record.run, &nodes[node], cause) else { return };
         let of = &nodes[node].row.resource_type;
         let can_have_password = is_data(of) && of != SECRET && cause != Cause::Shared;
-        for stay in walk(&links, &[Survivor { node, cause }], Effect::Retained, |node| retained(node).is_some()) {
+        for stay in walk(&links, &[Survivor { node, cause }], HowItStays::Retained, |node| retained(node).is_some()) {
             // Another stack can import a password without its database, whichever reason has retained it.
             let is_password = can_have_password && nodes[stay.node].row.resource_type == SECRET;
             // A snapshot leaves the state with this run, so its key needs a mark also if it has `Retain` anyway.
@@ -180,15 +180,15 @@ pub fn data_holders(record: &RunRecord, graph: &Graph) -> BTreeMap<String, Vec<H
 /// `None` for the copy of a resource that leaves none.
 fn holder(run: &Run, node: &Node, cause: Cause) -> Option<Holder> {
     Some(match cause {
-        Cause::Copy => Holder::of(HolderKind::Lasting, run, node, &why_copy_stays(run, node)?),
-        _ => Holder::of(HolderKind::Resource, run, node, &format!("is used by {}, which is retained", node.id)),
+        Cause::Copy => Holder::new(HolderKind::Lasting, run, node, &why_copy_stays(run, node)?),
+        _ => Holder::new(HolderKind::Resource, run, node, &format!("is used by {}, which is retained", node.id)),
     })
 }
 
 fn uses_its_keys(node: &Node, row: &ResourceRecord) -> bool {
     // The stack that takes data over can give it a new key.
     let is_handed_over = row.shared.is_some() && row.status != Status::Deleted && is_data(&node.row.resource_type);
-    let is_left = Cause::of_retained(row).is_some_and(|cause| cause != Cause::Shared);
+    let is_left = Cause::from_retained_row(row).is_some_and(|cause| cause != Cause::Shared);
     is_handed_over || is_left && !ebb_catalog::is_custom_resource(&node.row.resource_type)
 }
 

@@ -152,7 +152,7 @@ pub(crate) struct Links<'a> {
 }
 
 impl<'a> Links<'a> {
-    pub(crate) fn of(graph: &'a Graph, region: &str) -> Self {
+    pub(crate) fn from_graph(graph: &'a Graph, region: &str) -> Self {
         Links { graph: Some(graph), ..Links::among(graph.nodes(), region) }
     }
 
@@ -290,7 +290,7 @@ impl<'a> Links<'a> {
     }
 
     pub(super) fn identifiers(&self) -> &IdentifierIndex {
-        self.identifiers.get_or_init(|| IdentifierIndex::of(self.nodes.iter().map(|node| &node.row), &self.region))
+        self.identifiers.get_or_init(|| IdentifierIndex::from_rows(self.nodes.iter().map(|node| &node.row), &self.region))
     }
 
     /// Whether the resource configures a key or a data store, or is a member of one.

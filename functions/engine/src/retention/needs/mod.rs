@@ -44,5 +44,5 @@ pub use other_copies::other_copy_holders;
 pub(crate) use other_copies::{asks_for_copies, keys_of_copies};
 pub(crate) use retain::{Ending, NeededSurvivor, retain_with, retain_with_survivors};
 pub(crate) use statements::statements;
-pub(crate) use table::{Cause, Effect, follows};
+pub(crate) use table::{Cause, HowItStays, follows};
 pub(crate) use walk::{Stay, Survivor, steps, walk, with_all_causes};

@@ -19,7 +19,7 @@ pub fn graph_with_named_needs(mut graph: Graph, region: &str) -> Graph {
 
 /// AWS deletes a key, an alias or a secret while data still uses it, so only the order protects these.
 fn needs_of_data(graph: &Graph, region: &str) -> Vec<(usize, usize)> {
-    let links = Links::of(graph, region);
+    let links = Links::from_graph(graph, region);
     let mut edges = Vec::new();
     for (data, node) in graph.nodes().iter().enumerate() {
         if !parts::is_store(&node.row.resource_type) || is_kms_key(&node.row.resource_type) {

@@ -34,13 +34,13 @@ pub(crate) fn keys_of_copies(record: &RunRecord, links: &Links<'_>, node: usize)
     let own = links.from(node, Link::Key).into_iter().map(|key| &nodes[key]).chain(marked);
     let own = own.filter(|key| is_kms_key(&key.row.resource_type)).filter_map(|key| key.row.physical_id.as_ref());
     let earlier = listed.entries.get(id).into_iter().flat_map(|entry| &entry.facts.needs);
-    let named = keys_named_by(row, &BTreeMap::new()).into_iter().chain(record.traces.earlier_keys.of(row));
+    let named = keys_named_by(row, &BTreeMap::new()).into_iter().chain(record.traces.earlier_keys.keys_for(row));
     own.chain(earlier).filter_map(|key| key_id(key)).chain(named).map(str::to_owned).collect()
 }
 
 /// The entries for the marks of those keys, by ID or alias. Data that is retained has an entry of its own.
 pub fn other_copy_holders(record: &RunRecord, graph: &Graph) -> BTreeMap<String, Vec<Holder>> {
-    let (links, aliases) = (Links::of(graph, &record.run.region), aliases(graph));
+    let (links, aliases) = (Links::from_graph(graph, &record.run.region), aliases(graph));
     let mut needed: BTreeMap<String, Vec<Holder>> = BTreeMap::new();
     for (n, node) in graph.nodes().iter().enumerate() {
         let is_retained = || record.resources.get(&node.id).is_some_and(|row| row.is_retained());

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use ebb_model::Code;
 
 use super::keys::why_copy_stays;
-use super::{Cause, Effect, Link, Links, Stay, Survivor, walk};
+use super::{Cause, HowItStays, Link, Links, Stay, Survivor, walk};
 use crate::{ResourceRecord, RunRecord, Status};
 
 type Resources = BTreeMap<String, ResourceRecord>;
@@ -44,13 +44,13 @@ pub(crate) struct NeededSurvivor<'a> {
 pub(crate) fn retain_with_survivors(record: &mut RunRecord, links: &Links<'_>) {
     let RunRecord { run, resources, .. } = &*record;
     let nodes = links.nodes();
-    let retained = |node: usize| Some(Survivor { node, cause: Cause::of_retained(resources.get(&nodes[node].id)?)? });
+    let retained = |node: usize| Some(Survivor { node, cause: Cause::from_retained_row(resources.get(&nodes[node].id)?)? });
     let copied = |node: usize| why_copy_stays(run, &nodes[node]).map(|_| Survivor { node, cause: Cause::Copy });
     let mut survivors: Vec<Survivor> = (0..nodes.len()).filter_map(retained).filter(|of| of.cause != Cause::Neighbour).collect();
     survivors.sort_by_key(|survivor| &nodes[survivor.node].id);
     let copies: Vec<Survivor> = (0..nodes.len()).filter_map(copied).collect();
     for survivors in [survivors, copies] {
-        for Stay { node, survivor, with, link } in staying(links, &survivors, Effect::Retained, &record.resources) {
+        for Stay { node, survivor, with, link } in staying(links, &survivors, HowItStays::Retained, &record.resources) {
             if link.yields_to_confirmation() && record.run.confirms_id(&nodes[node].stack, &nodes[node].row.logical_id) {
                 continue;
             }
@@ -74,7 +74,7 @@ pub(crate) fn retain_with(
     NeededSurvivor { survivor, why }: NeededSurvivor<'_>,
     ending: Ending,
 ) -> Vec<usize> {
-    let (nodes, effect) = (links.nodes(), if ending == Ending::OCCUPIED { Effect::Held } else { Effect::Retained });
+    let (nodes, effect) = (links.nodes(), if ending == Ending::OCCUPIED { HowItStays::Held } else { HowItStays::Retained });
     let whole = &nodes[survivor.node].id;
     let stays = staying(links, &[survivor], effect, &record.resources);
     for stay in &stays {
@@ -87,14 +87,14 @@ pub(crate) fn retain_with(
     stays.iter().map(|stay| stay.node).collect()
 }
 
-fn staying(links: &Links<'_>, survivors: &[Survivor], effect: Effect, resources: &Resources) -> Vec<Stay> {
+fn staying(links: &Links<'_>, survivors: &[Survivor], effect: HowItStays, resources: &Resources) -> Vec<Stay> {
     let can_stay = |node: usize| resources.get(&links.nodes()[node].id).is_some_and(|row| row.is_open() || row.is_retained());
     walk(links, survivors, effect, can_stay)
 }
 
 impl Cause {
     /// `None` if the resource is not retained, or does not exist any more.
-    pub(crate) fn of_retained(row: &ResourceRecord) -> Option<Cause> {
+    pub(crate) fn from_retained_row(row: &ResourceRecord) -> Option<Cause> {
         row.is_retained().then(|| match row.reason.as_ref().and_then(|reason| reason.code()) {
             Some(Code::RetainedByRequest) => Cause::Request,
             Some(Code::StillNeeded) => Cause::Neighbour,

@@ -44,7 +44,7 @@ pub(crate) enum Cause {
 
 /// How a resource stays with a survivor.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Effect {
+pub(crate) enum HowItStays {
     /// Its fate changes before the run begins, to that of the survivor.
     Fate,
     /// It is retained, and the stack's state is deleted all the same.
@@ -57,7 +57,7 @@ pub(crate) enum Effect {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Follow {
-    pub(crate) effect: Effect,
+    pub(crate) effect: HowItStays,
     /// Why more stays with that resource in turn. `None` if nothing does.
     pub(crate) then: Option<Cause>,
 }
@@ -65,7 +65,7 @@ pub(crate) struct Follow {
 /// `None` if the resource at the end of the link is deleted.
 pub(crate) fn follows(cause: Cause, link: Link) -> Option<Follow> {
     use Cause::{Copy, Guard, Neighbour, Occupied, Policy, Request, Rotation, Shared, Skipped, SkippedData, Spared};
-    use Effect::{Fate, HandedOver, Held, Retained};
+    use HowItStays::{Fate, HandedOver, Held, Retained};
     use Link::{
         Alias, Configures, Container, Contents, Empties, GrantedData, Grants, Handler, Item, Key, MayEmpty, Member, Network,
         Notifications, OldCopy, OptionGroup, OwnRole, Parent, Password, Restriction, RunsWith, SecretPart, Setting, Store, Uses,

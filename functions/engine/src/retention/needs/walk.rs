@@ -6,7 +6,7 @@
 use std::collections::{BTreeSet, VecDeque};
 
 use super::table::{Follow, follows};
-use super::{Cause, Effect, Link, Links};
+use super::{Cause, HowItStays, Link, Links};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Survivor {
@@ -26,7 +26,7 @@ pub(crate) struct Stay {
 
 /// What stays with the `survivors` with this `effect`, the nearest first. A resource can be there more than once. `can_stay` says
 /// whether a resource still exists and can be left alone.
-pub(crate) fn walk(links: &Links<'_>, survivors: &[Survivor], effect: Effect, can_stay: impl Fn(usize) -> bool) -> Vec<Stay> {
+pub(crate) fn walk(links: &Links<'_>, survivors: &[Survivor], effect: HowItStays, can_stay: impl Fn(usize) -> bool) -> Vec<Stay> {
     let mut seen: BTreeSet<Survivor> = survivors.iter().copied().collect();
     let mut next: VecDeque<(Survivor, Survivor)> = survivors.iter().map(|&survivor| (survivor, survivor)).collect();
     let mut stays = Vec::new();
@@ -49,13 +49,13 @@ pub(crate) fn walk(links: &Links<'_>, survivors: &[Survivor], effect: Effect, ca
 pub(crate) struct Step {
     pub(crate) node: usize,
     pub(crate) link: Link,
-    pub(crate) effect: Effect,
+    pub(crate) effect: HowItStays,
     /// Why more stays with that resource in turn.
     pub(crate) then: Option<Cause>,
 }
 
 /// The links that the table lets a survivor follow, with an effect that `counts`.
-pub(crate) fn steps(links: &Links<'_>, survivor: Survivor, counts: impl Fn(Effect) -> bool) -> Vec<Step> {
+pub(crate) fn steps(links: &Links<'_>, survivor: Survivor, counts: impl Fn(HowItStays) -> bool) -> Vec<Step> {
     // No one calls the handler of a retained custom resource again, so it needs nothing. Any other blocks its handler in the graph.
     if ebb_catalog::is_custom_resource(&links.row(survivor.node).resource_type) {
         return Vec::new();
@@ -85,7 +85,7 @@ pub(crate) fn with_all_causes(
     let (mut all, mut next) = (BTreeSet::new(), survivors);
     while let Some(survivor) = next.pop() {
         if all.insert(survivor) {
-            let retained = steps(links, survivor, |effect| matches!(effect, Effect::Fate | Effect::Retained));
+            let retained = steps(links, survivor, |effect| matches!(effect, HowItStays::Fate | HowItStays::Retained));
             let retained = retained.into_iter().filter(|step| is_retained(step.node));
             next.extend(retained.filter_map(|step| Some(Survivor { node: step.node, cause: step.then? })));
         }

@@ -43,14 +43,14 @@ pub struct Group {
     /// The number of the last wave. It shows whether a request comes a second time.
     pub step: u64,
     /// Its stacks, with consumers before their producers.
-    pub stacks: Vec<Row>,
+    pub stacks: Vec<GroupRow>,
 }
 
 #[serde_with::skip_serializing_none]
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(feature = "testing", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
-pub struct Row {
+pub struct GroupRow {
     pub n: usize,
     pub stack: String,
     pub region: String,
@@ -104,7 +104,7 @@ impl Group {
         let members = selection.chosen.iter().enumerate().filter(|(_, chosen)| chosen.group == group);
         let row = |(n, chosen): (usize, &Chosen)| {
             let Chosen { stack, region, after, goes_with, needed_by, follows, granted_to, written, plan, .. } = chosen.clone();
-            Row {
+            GroupRow {
                 n,
                 stack,
                 region,
@@ -139,7 +139,7 @@ impl Group {
             }
             let is_needed_in_cycle = row.needed_by.iter().any(|n| !row.after.contains(n));
             if row.is_being_checked() {
-                row.check = Some(Check::of(reported.as_ref()));
+                row.check = Some(Check::from_result(reported.as_ref()));
                 row.check_id = reported.as_ref().filter(|result| result.is_clean_plan()).and_then(|result| result.run_id.clone());
                 if row.check == Some(Check::Failed) && is_needed_in_cycle {
                     let gone = reported.clone().filter(StackResult::is_gone);
@@ -149,7 +149,7 @@ impl Group {
                 continue;
             }
             let mut result = reported
-                .unwrap_or_else(|| StackResult::of(row.n, asked, RunResult::Error, "the result of its teardown is unknown"));
+                .unwrap_or_else(|| StackResult::new(row.n, asked, RunResult::Error, "the result of its teardown is unknown"));
             if dry_run && result.result == RunResult::ActiveImports && !row.after.is_empty() {
                 result.result = RunResult::DryRun;
                 let who = if row.after.iter().all(|n| row.needed_by.contains(n)) { "need" } else { "import from" };
@@ -167,27 +167,27 @@ impl Group {
     }
 
     /// For a caller that takes one stack after the other: the first that can start now, with the others of its cycle that can.
-    pub fn next_turn(&self) -> Vec<&Row> {
+    pub fn next_turn(&self) -> Vec<&GroupRow> {
         let mut free = self.all_free(false);
         let Some(first) = free.next() else { return Vec::new() };
         [first].into_iter().chain(free.filter(|row| first.goes_with.contains(&row.n))).collect()
     }
 
     /// The stacks that the next execution of `row` names in `goesWith`.
-    pub fn going_with<'a>(&'a self, row: &'a Row) -> Vec<&'a Row> {
+    pub fn going_with<'a>(&'a self, row: &'a GroupRow) -> Vec<&'a GroupRow> {
         together::going_with(row, &self.stacks, false)
     }
 
     /// Whether the next execution of `row` is its dry run.
-    pub fn needs_check(&self, row: &Row) -> bool {
+    pub fn needs_check(&self, row: &GroupRow) -> bool {
         together::needs_check(row, &self.stacks)
     }
 
-    fn all_free(&self, dry_run: bool) -> impl Iterator<Item = &Row> {
+    fn all_free(&self, dry_run: bool) -> impl Iterator<Item = &GroupRow> {
         let is_planning_ahead = self.is_planning_ahead();
         let to_plan = self.to_plan_ahead();
-        let free = move |row: &&Row| match dry_run {
-            true => row.status == Status::Waiting && row.before(&self.stacks).all(Row::is_over),
+        let free = move |row: &&GroupRow| match dry_run {
+            true => row.status == Status::Waiting && row.before(&self.stacks).all(GroupRow::is_over),
             false if is_planning_ahead => to_plan.contains(&row.n),
             false => {
                 row.is_ready(&self.stacks)
@@ -201,7 +201,7 @@ impl Group {
     /// Starts the stacks of [`Group::free`] that passed the check of their state. The others stay and block their producers.
     pub fn start(mut self, checks: Vec<(usize, Result<()>)>, dry_run: bool) -> Group {
         let step = self.step;
-        let planned = |n: usize| self.stacks.iter().find(|row| row.n == n).map_or(Ok(()), Row::check_plan);
+        let planned = |n: usize| self.stacks.iter().find(|row| row.n == n).map_or(Ok(()), GroupRow::check_plan);
         let mut checks: Vec<_> = checks.into_iter().map(|(n, check)| (n, check.and_then(|()| planned(n)))).collect();
         // A stack that stays blocks the others of its cycle before they start.
         checks.sort_by_key(|(_, check)| check.is_ok());
@@ -224,16 +224,16 @@ impl Group {
 
     /// The stacks whose states must be checked before those of [`Group::free`] start: these, and the others of their cycles that
     /// have not begun. A stack of a cycle deletes what the others need, so it starts only while they can follow.
-    pub fn to_check(&self, dry_run: bool) -> Vec<&Row> {
+    pub fn to_check(&self, dry_run: bool) -> Vec<&GroupRow> {
         let free = self.free(dry_run);
-        let follows = |row: &Row| !dry_run && row.status == Status::Waiting && !row.is_repeated && !row.is_being_checked();
-        let is_meant = |row: &&Row| free.iter().any(|one| one.n == row.n || one.goes_with.contains(&row.n) && follows(row));
+        let follows = |row: &GroupRow| !dry_run && row.status == Status::Waiting && !row.is_repeated && !row.is_being_checked();
+        let is_meant = |row: &&GroupRow| free.iter().any(|one| one.n == row.n || one.goes_with.contains(&row.n) && follows(row));
         self.stacks.iter().filter(is_meant).collect()
     }
 
     /// Whether the sweep counts on the delete of `other` for `row`. A stack that it has deleted and that is deployed again is a
     /// neighbour like any other.
-    pub fn counts_on(&self, row: &Row, other: &Tree) -> bool {
+    pub fn counts_on(&self, row: &GroupRow, other: &Tree) -> bool {
         let mut tied = self.stacks.iter().filter(|one| row.after.contains(&one.n) || row.goes_with.contains(&one.n));
         tied.any(|one| one.stack == other.stack && one.region == other.region && (!one.is_gone() || one.written == other.written))
     }
@@ -243,7 +243,7 @@ impl Group {
     pub fn let_wait(&mut self, n: usize, why: &Excluded) {
         let Some(row) = self.stacks.iter_mut().find(|row| row.n == n) else { return };
         row.status = if why.problem.is_some() { Status::Ended } else { Status::Blocked };
-        row.result = Some(StackResult::of(n, self.step, RunResult::ActiveImports, &why.reason));
+        row.result = Some(StackResult::new(n, self.step, RunResult::ActiveImports, &why.reason));
         self.block(false);
     }
 
@@ -258,7 +258,7 @@ impl Group {
 
     /// The place of a waiting stack, and the name of its consumer that stays.
     fn next_blocked(&self) -> Option<(usize, String)> {
-        let staying: Vec<&Row> = self.stacks.iter().filter(|row| row.stays()).collect();
+        let staying: Vec<&GroupRow> = self.stacks.iter().filter(|row| row.stays()).collect();
         self.stacks.iter().enumerate().filter(|(_, row)| row.status == Status::Waiting).find_map(|(at, row)| {
             let by = staying.iter().find(|consumer| row.after.contains(&consumer.n) || row.needed_by.contains(&consumer.n));
             let by = by.or_else(|| staying.iter().find(|other| together::stays_with(row, other, &self.stacks)))?;
@@ -267,7 +267,7 @@ impl Group {
     }
 }
 
-impl Row {
+impl GroupRow {
     /// Refuses a stack if `state`, its own or a nested stack's, has changed since the stack was chosen. No other teardown of
     /// the sweep writes these states.
     pub fn unchanged(&self, state: &str, last_modified: Option<Millis>) -> Result<()> {
@@ -291,7 +291,7 @@ impl Row {
     }
 
     /// The input for the teardown of the stack. It has the time of the chosen state, because the stack may be deployed again.
-    fn request(&self, sweep: &Sweep, location: usize, group: &[Row]) -> Value {
+    fn request(&self, sweep: &Sweep, location: usize, group: &[GroupRow]) -> Value {
         let mut request = json!({"stack": self.stack, "region": self.region, STARTED_BY: sweep.execution});
         if sweep.dry_run || self.is_being_checked() {
             request["dryRun"] = true.into();
@@ -332,14 +332,14 @@ impl Row {
     }
 
     /// Whether it could start: its consumers in `group` are deleted.
-    pub(super) fn is_ready(&self, group: &[Row]) -> bool {
+    pub(super) fn is_ready(&self, group: &[GroupRow]) -> bool {
         let mut consumers = group.iter().filter(|consumer| self.after.contains(&consumer.n));
-        let is_its_turn = consumers.all(Row::is_gone) && self.before(group).all(Row::is_over);
+        let is_its_turn = consumers.all(GroupRow::is_gone) && self.before(group).all(GroupRow::is_over);
         self.status == Status::Waiting && !self.is_being_checked() && is_its_turn
     }
 
     /// The stacks of `group` that end before it starts.
-    fn before<'a>(&'a self, group: &'a [Row]) -> impl Iterator<Item = &'a Row> {
+    fn before<'a>(&'a self, group: &'a [GroupRow]) -> impl Iterator<Item = &'a GroupRow> {
         group.iter().filter(|other| self.after.contains(&other.n) || self.follows.contains(&other.n))
     }
 
@@ -378,14 +378,14 @@ impl Row {
     }
 }
 
-/// A stack as [`Row::blocked_by`] has it.
+/// A stack as [`GroupRow::blocked_by`] has it.
 pub(crate) fn place(stack: &str, region: &str) -> String {
     text::display(&format!("{stack} in {region}"))
 }
 
 /// `{sweepId}-{location}.{n}-{stack}`: unique, and easy to recognise. The dry run before a teardown is named like a
 /// plan, so it sends nothing. That of a dry sweep sends only its event. A second teardown has `.2` after its number.
-fn execution_name(sweep: &Sweep, location: usize, row: &Row) -> String {
+fn execution_name(sweep: &Sweep, location: usize, row: &GroupRow) -> String {
     let prefix = match (row.is_being_checked(), sweep.dry_run) {
         (true, _) => PLAN_PREFIX,
         (false, true) => SWEEP_DRY_RUN_PREFIX,

@@ -6,14 +6,14 @@
 
 use std::collections::BTreeSet;
 
-use super::{Check, Group, Row, Status};
+use super::{Check, Group, GroupRow, Status};
 
 impl Group {
     /// The stacks whose dry runs come next: such producers, and the stacks before them. A cycle has its own dry runs.
     pub(super) fn to_plan_ahead(&self) -> BTreeSet<usize> {
-        let is_waiting = |row: &&Row| row.status == Status::Waiting;
+        let is_waiting = |row: &&GroupRow| row.status == Status::Waiting;
         let importers = self.stacks.iter().filter(is_waiting).filter(|row| !row.granted_to.is_empty());
-        let mut open: Vec<&Row> = importers.flat_map(|row| row.producers_with_access(&self.stacks)).collect();
+        let mut open: Vec<&GroupRow> = importers.flat_map(|row| row.producers_with_access(&self.stacks)).collect();
         let mut seen = BTreeSet::new();
         let mut next = BTreeSet::new();
         while let Some(row) = open.pop() {
@@ -32,7 +32,7 @@ impl Group {
     /// Someone can deploy one of them after its dry run.
     pub fn counted_on_for_grants(&self, starting: &[usize]) -> BTreeSet<usize> {
         let importers = self.stacks.iter().filter(|row| starting.contains(&row.n));
-        let mut open: Vec<&Row> = importers.flat_map(|row| row.producers_with_access(&self.stacks)).collect();
+        let mut open: Vec<&GroupRow> = importers.flat_map(|row| row.producers_with_access(&self.stacks)).collect();
         let mut found = BTreeSet::new();
         while let Some(row) = open.pop() {
             if row.status == Status::Waiting && !row.is_repeated && !row.is_being_checked() && found.insert(row.n) {
@@ -48,20 +48,20 @@ impl Group {
     }
 
     /// Whether the stack's next execution is such a dry run. It also is if the producer has dropped out since the stack was found free.
-    pub(super) fn starts_ahead(&self, row: &Row) -> bool {
-        self.to_plan_ahead().contains(&row.n) || row.before(&self.stacks).any(Row::is_planned_ahead)
+    pub(super) fn starts_ahead(&self, row: &GroupRow) -> bool {
+        self.to_plan_ahead().contains(&row.n) || row.before(&self.stacks).any(GroupRow::is_planned_ahead)
     }
 }
 
-impl Row {
+impl GroupRow {
     fn is_planned_ahead(&self) -> bool {
         self.status == Status::Waiting && self.goes_with.is_empty() && matches!(self.check, Some(Check::Passed | Check::Failed))
     }
 
     /// The stacks of `granted_to` that the `group` is still going to delete.
-    pub fn producers_with_access<'a>(&'a self, group: &'a [Row]) -> impl Iterator<Item = &'a Row> {
+    pub fn producers_with_access<'a>(&'a self, group: &'a [GroupRow]) -> impl Iterator<Item = &'a GroupRow> {
         let is_named =
-            |other: &&Row| self.granted_to.iter().any(|name| name.split_once('/') == Some((&other.region, &other.stack)));
+            |other: &&GroupRow| self.granted_to.iter().any(|name| name.split_once('/') == Some((&other.region, &other.stack)));
         group.iter().filter(is_named).filter(|other| !other.stays() && !self.goes_with.contains(&other.n))
     }
 }

@@ -33,7 +33,7 @@ fn run_with_check(
             let name = |item: &Item| item.request["stack"].as_str().unwrap().to_owned();
             waves.resize(waves.len().max(at + 1), Vec::new());
             waves[at].extend(items.iter().map(name));
-            let results: Vec<_> = items.iter().map(|item| StackResult::of(item.n, item.step, ends(&name(item)), "")).collect();
+            let results: Vec<_> = items.iter().map(|item| StackResult::new(item.n, item.step, ends(&name(item)), "")).collect();
             group = begun(group.advance(&results, dry_run), dry_run, &check);
             at += 1;
         }
@@ -43,7 +43,7 @@ fn run_with_check(
     (groups, waves)
 }
 
-fn row<'a>(groups: &'a [Group], stack: &str) -> &'a Row {
+fn row<'a>(groups: &'a [Group], stack: &str) -> &'a GroupRow {
     groups.iter().flat_map(|group| &group.stacks).find(|row| row.stack == stack).unwrap()
 }
 
@@ -56,7 +56,7 @@ fn waves_of_a_cycle(stacks: &[Stack], check: impl Fn(&Item) -> Option<StackResul
         group = begun(group.advance(&results, false), false, &unchanged);
         let items = group.items(&sweep, 0);
         if items.is_empty() {
-            assert!(group.stacks.iter().all(Row::is_gone), "{group:?}");
+            assert!(group.stacks.iter().all(GroupRow::is_gone), "{group:?}");
             return waves;
         }
         assert!(items.len() <= MOST_ITEMS && items.iter().all(|item| names.insert(item.name.clone())));
@@ -66,13 +66,13 @@ fn waves_of_a_cycle(stacks: &[Stack], check: impl Fn(&Item) -> Option<StackResul
             format!("{} {}", item.request["stack"].as_str().unwrap(), if is_check(item) { "check" } else { with })
         };
         waves.push(BTreeSet::from_iter(items.iter().map(short)).into_iter().collect());
-        let deleted = |item: &Item| Some(StackResult::of(item.n, item.step, RunResult::Deleted, ""));
+        let deleted = |item: &Item| Some(StackResult::new(item.n, item.step, RunResult::Deleted, ""));
         results = items.iter().filter_map(|item| if is_check(item) { check(item) } else { deleted(item) }).collect();
     }
 }
 
 fn passed(item: &Item) -> Option<StackResult> {
-    Some(StackResult::of(item.n, item.step, RunResult::DryRun, ""))
+    Some(StackResult::new(item.n, item.step, RunResult::DryRun, ""))
 }
 
 #[test]
@@ -81,7 +81,7 @@ fn a_cycle_goes_together_only_after_a_clean_dry_run_of_each_stack() {
     assert_eq!(waves_of_a_cycle(&pair, passed), [["A check", "B check"], ["A together", "B together"]]);
     for of_b in [Some((RunResult::DryRun, "1 resource holds data")), Some((RunResult::Refused, "")), None] {
         let check = |item: &Item| match item.request["stack"] == "B" {
-            true => of_b.map(|(result, message)| StackResult::of(item.n, item.step, result, message)),
+            true => of_b.map(|(result, message)| StackResult::new(item.n, item.step, result, message)),
             false => passed(item),
         };
         assert_eq!(waves_of_a_cycle(&pair, check), [["A check", "B check"], ["A alone", "B alone"]], "{of_b:?}");
@@ -162,7 +162,7 @@ fn a_dry_run_checks_every_stack_after_its_consumers_however_they_end() {
 fn a_teardown_without_a_result_has_failed() {
     let selection = selection(&[stack("Net"), stack("Web").imports(&["Net"])], &everything());
     let first = begun(Group::begin(&selection, 0).advance(&[], false), false, deployed_again(&[]));
-    let late = StackResult::of(0, first.step + 1, RunResult::Deleted, "");
+    let late = StackResult::new(0, first.step + 1, RunResult::Deleted, "");
     for results in [vec![], vec![late]] {
         let group = first.clone().advance(&results, false);
         assert_eq!((group.stacks[0].status, group.stacks[1].status), (Status::Ended, Status::Blocked));

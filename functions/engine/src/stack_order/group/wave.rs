@@ -11,7 +11,7 @@
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use super::{Group, MOST_ITEMS, Row, Status, execution_name};
+use super::{Group, GroupRow, MOST_ITEMS, Status, execution_name};
 use crate::sweep::Sweep;
 use crate::sweep::payload::{Item, MOST_RESULT};
 
@@ -35,21 +35,21 @@ pub enum Turn {
 impl Group {
     /// The stacks whose teardowns can start at once. Their states must be checked first. A dry run waits for the plans
     /// that it assumes.
-    pub fn free(&self, dry_run: bool) -> Vec<&Row> {
+    pub fn free(&self, dry_run: bool) -> Vec<&GroupRow> {
         let running = self.stacks.iter().filter(|row| row.is_in_wave()).count();
         let room = MOST_ITEMS.saturating_sub(running);
         let mut free = self.whole_cycles(room, dry_run);
-        free.extend(self.free_beside(&free, dry_run));
+        free.extend(self.free_to_join(&free, dry_run));
         free.truncate(room);
         free
     }
 
     /// The free members of the cycles that fit into `room`. A cycle that fits into no wave gets all places of one.
-    fn whole_cycles(&self, room: usize, dry_run: bool) -> Vec<&Row> {
-        let mut left: Vec<&Row> = self.all_free(dry_run).filter(|row| row.starts_with_others(dry_run)).collect();
+    fn whole_cycles(&self, room: usize, dry_run: bool) -> Vec<&GroupRow> {
+        let mut left: Vec<&GroupRow> = self.all_free(dry_run).filter(|row| row.starts_with_others(dry_run)).collect();
         let mut taken = Vec::new();
         while let Some(&first) = left.first() {
-            let cycle: Vec<&Row> = left.extract_if(.., |row| row.n == first.n || first.goes_with.contains(&row.n)).collect();
+            let cycle: Vec<&GroupRow> = left.extract_if(.., |row| row.n == first.n || first.goes_with.contains(&row.n)).collect();
             if taken.len() + cycle.len().min(MOST_ITEMS) <= room {
                 taken.extend(cycle);
             }
@@ -59,11 +59,11 @@ impl Group {
 
     /// The free stacks outside cycles that may share a wave with `starting` and with those that run. There are none if a cycle
     /// continues in the next wave: a slow teardown must not come between its dry runs and its teardowns, or between its members.
-    fn free_beside<'a>(&'a self, starting: &[&Row], dry_run: bool) -> Vec<&'a Row> {
-        let is_starting = |row: &Row| starting.iter().any(|one| one.n == row.n);
+    fn free_to_join<'a>(&'a self, starting: &[&GroupRow], dry_run: bool) -> Vec<&'a GroupRow> {
+        let is_starting = |row: &GroupRow| starting.iter().any(|one| one.n == row.n);
         let comes_later =
-            |row: &Row| row.status == Status::Waiting && !row.is_repeated && (!is_starting(row) || self.needs_check(row));
-        let continues = |member: &Row| {
+            |row: &GroupRow| row.status == Status::Waiting && !row.is_repeated && (!is_starting(row) || self.needs_check(row));
+        let continues = |member: &GroupRow| {
             self.stacks.iter().any(|row| (row.n == member.n || member.goes_with.contains(&row.n)) && comes_later(row))
         };
         let mut members =
@@ -81,7 +81,7 @@ impl Group {
         }
         let used = json!([sweep, self.items(sweep, location)]).to_string().len() + MOST_ITEMS * MOST_RESULT;
         let room = PAYLOAD.saturating_sub(used) / (QUEUED_ITEM + MOST_RESULT);
-        let rest = self.free_beside(&[], sweep.dry_run).into_iter().filter(|row| row.turn.is_none());
+        let rest = self.free_to_join(&[], sweep.dry_run).into_iter().filter(|row| row.turn.is_none());
         let queued: Vec<usize> = rest.map(|row| row.n).take(room).collect();
         for row in self.stacks.iter_mut().filter(|row| queued.contains(&row.n)) {
             (row.status, row.turn) = (Status::Running, Some(Turn::Queued));
@@ -97,10 +97,10 @@ impl Group {
 
     /// The teardowns of this step, with the queued ones last. A repeated call returns the same ones.
     pub fn items(&self, sweep: &Sweep, location: usize) -> Vec<Item> {
-        let mut rows: Vec<&Row> = self.stacks.iter().filter(|row| row.is_in_wave()).collect();
+        let mut rows: Vec<&GroupRow> = self.stacks.iter().filter(|row| row.is_in_wave()).collect();
         rows.sort_by_key(|row| row.is_queued());
-        let request = |row: &Row| row.request(sweep, location, &self.stacks);
-        let item = |row: &Row| Item {
+        let request = |row: &GroupRow| row.request(sweep, location, &self.stacks);
+        let item = |row: &GroupRow| Item {
             n: row.n,
             step: self.step,
             name: execution_name(sweep, location, row),
@@ -110,7 +110,7 @@ impl Group {
     }
 }
 
-impl Row {
+impl GroupRow {
     fn is_queued(&self) -> bool {
         self.turn == Some(Turn::Queued)
     }
@@ -146,12 +146,12 @@ mod tests {
             group.queue_rest(sweep, 0);
             let items = group.items(sweep, 0);
             if items.is_empty() {
-                assert!(group.stacks.iter().all(Row::is_gone), "{group:?}");
+                assert!(group.stacks.iter().all(GroupRow::is_gone), "{group:?}");
                 return waves;
             }
             let end = |item: &Item| if item.request["dryRun"] == true { RunResult::DryRun } else { RunResult::Deleted };
             let started = items.iter().filter(|item| queued_start || !item.request.is_null());
-            results = started.map(|item| StackResult::of(item.n, item.step, end(item), "")).collect();
+            results = started.map(|item| StackResult::new(item.n, item.step, end(item), "")).collect();
             waves.push(items);
         }
     }

@@ -11,7 +11,7 @@ use ebb_model::time::words::day_and_time;
 use ebb_model::{Millis, Refusal, Result, RunError, text};
 
 use super::ttl::Ttl;
-use crate::sweep::due::Verdict;
+use crate::sweep::due::TagReading;
 use crate::sweep::tree::Facts;
 use crate::sweep::{Select, Tree};
 
@@ -88,7 +88,7 @@ impl Facts {
     fn period(&self, select: &Select) -> Option<u64> {
         let named = select.lifetime_tag.as_ref().map(|tag| self.tags.get(tag).lifetime(tag, self.deployed_at));
         match (named, self.ttl(select)) {
-            (Some(Verdict::Is(lifetime)), _) | (_, Some(Ttl::Seconds(lifetime))) => select.older_than.max(Some(lifetime)),
+            (Some(TagReading::Is(lifetime)), _) | (_, Some(Ttl::Seconds(lifetime))) => select.older_than.max(Some(lifetime)),
             _ => select.older_than,
         }
     }

@@ -10,7 +10,7 @@ use ebb_model::time::words::day_and_time;
 use ebb_model::{Millis, RunError};
 
 use super::Select;
-use super::due::Verdict;
+use super::due::TagReading;
 use super::excluded::{Excluded, ExclusionReason, Problem};
 use super::tree::{Facts, Tree};
 
@@ -18,13 +18,13 @@ use super::tree::{Facts, Tree};
 pub(super) const ANY_VALUE: &str = "*";
 
 /// A stack whose own state was read.
-pub(super) struct Candidate<'a> {
+pub(super) struct ReadStack<'a> {
     pub(super) tree: &'a Tree,
     pub(super) facts: &'a Facts,
     pub(super) now: Millis,
 }
 
-impl Candidate<'_> {
+impl ReadStack<'_> {
     /// Why the stack stays. A problem counts only if no other condition leaves the stack out: a sweep for one team's stacks does
     /// not fail because of another team's date.
     pub(super) fn unmet(&self, select: &Select) -> Option<Excluded> {
@@ -80,19 +80,19 @@ impl Candidate<'_> {
 
     fn not_due(&self, tag: &str) -> Option<Excluded> {
         let reason = match self.facts.due.date(tag, self.facts.deployed_at) {
-            Verdict::Is(at) if at <= self.now => return None,
-            Verdict::Is(at) => format!("it is due on {} UTC", day_and_time(at)),
-            Verdict::Unknown(unknown) => return Some(Excluded::unknown(self.tree, unknown)),
-            Verdict::Untagged => self.untagged(tag),
+            TagReading::Is(at) if at <= self.now => return None,
+            TagReading::Is(at) => format!("it is due on {} UTC", day_and_time(at)),
+            TagReading::Unknown(unknown) => return Some(Excluded::unknown(self.tree, unknown)),
+            TagReading::Untagged => self.untagged(tag),
         };
         Some(self.stays(ExclusionReason::NotDue, &reason))
     }
 
     fn alive(&self, tag: &str) -> Option<Excluded> {
         let seconds = match self.facts.tags.get(tag).lifetime(tag, self.facts.deployed_at) {
-            Verdict::Is(seconds) => seconds,
-            Verdict::Unknown(unknown) => return Some(Excluded::unknown(self.tree, unknown)),
-            Verdict::Untagged => return Some(self.stays(ExclusionReason::NotDue, &self.untagged(tag))),
+            TagReading::Is(seconds) => seconds,
+            TagReading::Unknown(unknown) => return Some(Excluded::unknown(self.tree, unknown)),
+            TagReading::Untagged => return Some(self.stays(ExclusionReason::NotDue, &self.untagged(tag))),
         };
         self.within_lifetime(seconds)
     }

@@ -6,22 +6,22 @@ use ebb_model::text::glob;
 use ebb_model::{Millis, root_of};
 use globset::GlobSet;
 
-use super::Candidate;
+use super::ReadStack;
 use crate::sweep::excluded::{Excluded, ExclusionReason};
 use crate::sweep::{Select, Tree};
 
 /// The patterns of a sweep. Each is `None` if it cannot be read.
-pub(crate) struct Names<'a> {
+pub(crate) struct NamePatterns<'a> {
     select: &'a Select,
     stacks: BTreeSet<&'a str>,
     names: Option<GlobSet>,
     exclude: Option<GlobSet>,
 }
 
-impl<'a> Names<'a> {
-    pub(crate) fn of(select: &'a Select) -> Self {
+impl<'a> NamePatterns<'a> {
+    pub(crate) fn from_select(select: &'a Select) -> Self {
         let stacks = select.stacks.iter().map(String::as_str).collect();
-        Names { select, stacks, names: glob::exact(&select.names).ok(), exclude: glob::any_case(&select.exclude).ok() }
+        NamePatterns { select, stacks, names: glob::exact(&select.names).ok(), exclude: glob::any_case(&select.exclude).ok() }
     }
 
     pub(crate) fn unmet(&self, tree: &Tree) -> Option<Excluded> {
@@ -41,10 +41,10 @@ impl<'a> Names<'a> {
 impl Select {
     /// The numbers of the trees that match its names and tags, in any region. One whose state cannot be read may have the tags.
     pub fn matching(&self, trees: &[Tree]) -> Vec<usize> {
-        let names = Names::of(self);
+        let names = NamePatterns::from_select(self);
         let mut matching = Vec::new();
         for (n, tree) in trees.iter().enumerate().filter(|(_, tree)| names.unmet(tree).is_none()) {
-            if tree.facts.as_ref().ok().is_none_or(|facts| Candidate { tree, facts, now: Millis::MAX }.has_tags(self)) {
+            if tree.facts.as_ref().ok().is_none_or(|facts| ReadStack { tree, facts, now: Millis::MAX }.has_tags(self)) {
                 matching.push(n);
             }
         }

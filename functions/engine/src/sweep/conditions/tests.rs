@@ -129,7 +129,7 @@ fn a_stack_that_is_torn_down_in_part_keeps_its_tags_and_its_lifetime() {
 #[test]
 fn a_summary_has_no_text_of_a_value() {
     let tags = json!({"env": "preview", "token": "hunter2", "after": "2020-01-01 hunter2"});
-    let stored = json!(StateSummary::of(&stack("A").tagged(tags).doc(), REGION)).to_string();
+    let stored = json!(StateSummary::from_state(&stack("A").tagged(tags).doc(), REGION)).to_string();
     assert!(
         stored.contains("token") && !["preview", "hunter2", "2020-01"].iter().any(|value| stored.contains(value)),
         "{stored}"

@@ -5,8 +5,8 @@
 use ebb_model::Millis;
 use ebb_model::time::words::day_and_time;
 
-use super::Candidate;
-use crate::sweep::due::{Unknown, Verdict};
+use super::ReadStack;
+use crate::sweep::due::{TagReading, Unknown};
 use crate::sweep::excluded::{Excluded, ExclusionReason};
 use crate::sweep::tree::Facts;
 use crate::sweep::{Select, Tree};
@@ -33,12 +33,12 @@ impl Facts {
         if select.lifetime_tag.is_some() || select.is_of_exact_names() {
             return None;
         }
-        let tag = self.tags.of_any_resource(TAG);
+        let tag = self.tags.get_from_any_resource(TAG);
         match (tag.lifetime(TAG, self.deployed_at), tag.date(TAG, self.deployed_at)) {
-            (Verdict::Is(seconds), _) => Some(Ttl::Seconds(seconds)),
-            (_, Verdict::Is(at)) => Some(Ttl::Until(at)),
-            (Verdict::Unknown(unknown), _) => Some(Ttl::Unreadable(unknown)),
-            (Verdict::Untagged, _) => None,
+            (TagReading::Is(seconds), _) => Some(Ttl::Seconds(seconds)),
+            (_, TagReading::Is(at)) => Some(Ttl::Until(at)),
+            (TagReading::Unknown(unknown), _) => Some(Ttl::Unreadable(unknown)),
+            (TagReading::Untagged, _) => None,
         }
     }
 }
@@ -50,7 +50,7 @@ impl Tree {
     }
 }
 
-impl Candidate<'_> {
+impl ReadStack<'_> {
     pub(super) fn within_ttl(&self, select: &Select) -> Option<Excluded> {
         match self.facts.ttl(select)? {
             Ttl::Seconds(seconds) => self.within_lifetime(seconds),

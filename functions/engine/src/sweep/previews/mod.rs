@@ -15,8 +15,8 @@ use ebb_model::{Millis, Refusal, Result, RunError, StackRef, text};
 
 use self::numbers::Numbers;
 pub use self::others::OtherPreviews;
-use super::conditions::Candidate;
-use super::conditions::names::Names;
+use super::conditions::ReadStack;
+use super::conditions::names::NamePatterns;
 use super::excluded::{Excluded, ExclusionReason, Problem};
 use super::waiting::recorded_reads;
 use super::{Select, Tree};
@@ -160,7 +160,7 @@ fn members(trees: &[Tree], locked: &[StackRef], select: &Select) -> Vec<Member> 
             members.push(Member { stack: trees[n].stack_ref(), tree: Some(n), numbers, tag: preview_tag(&trees[n]) });
         }
     }
-    let names = Names::of(select);
+    let names = NamePatterns::from_select(select);
     for stack in locked {
         let has_state = trees.iter().any(|tree| tree.stack == stack.stack && tree.region == stack.region);
         if !has_state && !nesting::is_nested(&stack.stack) && names.unmet(&Tree::named(&stack.stack, &stack.region)).is_none() {
@@ -232,7 +232,7 @@ fn group(members: &[Member]) -> Vec<usize> {
 /// The sweep's regions do not count: a stack that was deployed today in another region shows a use, too.
 fn use_by_state(tree: &Tree, select: &Select, now: Millis) -> Option<InUse> {
     let Ok(facts) = &tree.facts else { return Some(InUse::NeedsAttention) };
-    match (Candidate { tree, facts, now }).unmet(select) {
+    match (ReadStack { tree, facts, now }).unmet(select) {
         Some(unmet) if unmet.problem.is_some() => Some(InUse::NeedsAttention),
         Some(unmet) if unmet.is_for(ExclusionReason::TooYoung) => Some(InUse::TooYoung),
         Some(_) => Some(InUse::NotDue),

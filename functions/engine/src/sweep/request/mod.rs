@@ -5,7 +5,7 @@ mod account_ids;
 mod misplaced_tests;
 
 use ebb_model::id::execution::is_run_id;
-use ebb_model::request::input::{Input, Kind, invalid, require};
+use ebb_model::request::input::{Input, InputKind, invalid, require};
 use ebb_model::request::{MAX_STACKS, check_confirm, check_location, check_target};
 use ebb_model::{Options, RequestOption, Result, Target, account_of_role, is_account, is_region, is_stack_name};
 use serde::Deserialize;
@@ -122,7 +122,7 @@ impl SweepRequest {
     }
 
     fn read(mut input: Input<'_>) -> Result<Self> {
-        input.refuse_misplaced(Kind::Sweep)?;
+        input.refuse_misplaced(InputKind::Sweep)?;
         for field in [RequestOption::RetainResources.field(), RequestOption::ConfirmResources.field()] {
             let rule = "is not possible in a sweep, because it names resources of one stack: start a teardown of that stack";
             require(input.take(field).is_none(), field, rule)?;

@@ -13,8 +13,8 @@ use ebb_model::text::glob;
 use ebb_model::{Millis, Result, RunError, RunResult, StackRef, WarningKind, is_region, is_stack_name, text};
 use serde::{Deserialize, Serialize};
 
-use super::conditions::Candidate;
-use super::conditions::names::Names;
+use super::conditions::ReadStack;
+use super::conditions::names::NamePatterns;
 use super::excluded::ExclusionReason;
 pub use super::excluded::{ByItself, Excluded, Problem};
 use super::failures::Failures;
@@ -165,7 +165,7 @@ pub struct Chosen {
 
 /// The numbers of the trees that meet every condition, and all others with the first condition that they do not meet.
 pub fn pick(trees: &[Tree], select: &Select, now: Millis) -> (Vec<usize>, Vec<Excluded>) {
-    let names = Names::of(select);
+    let names = NamePatterns::from_select(select);
     let (mut picked, mut excluded) = (Vec::new(), Vec::new());
     for (n, tree) in trees.iter().enumerate() {
         match names.unmet(tree).or_else(|| unmet_condition(tree, select, now)) {
@@ -189,7 +189,7 @@ fn unmet_condition(tree: &Tree, select: &Select, now: Millis) -> Option<Excluded
         // The region of a legacy state is in its body.
         let Ok(facts) = &tree.facts else { return Some(Excluded::unreadable(tree, &invalid)) };
         let is_elsewhere = !tree.region.is_empty() && !select.regions.is_empty() && !select.regions.contains(&tree.region);
-        let candidate = Candidate { tree, facts, now };
+        let candidate = ReadStack { tree, facts, now };
         return Some(if is_elsewhere { Excluded::refused(tree, &invalid) } else { candidate.left_for(select, &invalid) });
     }
     if !select.regions.is_empty() && !select.regions.contains(&tree.region) {
@@ -204,9 +204,9 @@ fn unmet_condition(tree: &Tree, select: &Select, now: Millis) -> Option<Excluded
     }
     if facts.nested || nesting::is_nested(&tree.stack) && !facts.is_list {
         let why = "it is nested in another stack, whose state does not exist. Tear it down by its own name";
-        return Some(Candidate { tree, facts, now }.left_for(select, &RunResult::NestedChild.because(why)));
+        return Some(ReadStack { tree, facts, now }.left_for(select, &RunResult::NestedChild.because(why)));
     }
-    Candidate { tree, facts, now }.unmet(select)
+    ReadStack { tree, facts, now }.unmet(select)
 }
 
 /// A nested stack that its chosen root does not list, and that outlives the root's teardown. `None` if the request excludes it.
@@ -273,7 +273,7 @@ pub(crate) fn settle_links(
     let in_use = |previews: &Previews, forecasts: &BTreeMap<usize, Forecast>| {
         Vec::from_iter(forecasts.keys().filter_map(|&n| Some((n, previews.exclusion(&trees[n], select, sweep.timestamp)?))))
     };
-    let mut left = cycles::of_imports(trees, &among(&strong, &forecasts));
+    let mut left = cycles::import_cycles(trees, &among(&strong, &forecasts));
     // A stack whose state could not be read may need any stack. Its teardown would retain what the sweep has to wait for.
     if let Some(run_error) = withheld(trees) {
         left.extend(forecasts.keys().map(|&n| (n, Excluded::unreadable(&trees[n], &run_error))));
@@ -380,7 +380,7 @@ impl Selection {
         for (n, one) in self.chosen.iter().enumerate() {
             edges.extend(one.after.iter().chain(&one.goes_with).map(|other| (*other, n)));
         }
-        for (earlier, last) in stack_order::of_sharers(&edges, &sets) {
+        for (earlier, last) in stack_order::edges_for_sharers(&edges, &sets) {
             for member in self.chosen[last].goes_with.clone().into_iter().chain([last]) {
                 self.chosen[member].follows.push(earlier);
             }

@@ -70,7 +70,7 @@ pub struct Orphans {
 }
 
 impl Orphans {
-    fn of(entries: &[&Entry]) -> Orphans {
+    fn from_entries(entries: &[&Entry]) -> Orphans {
         let mut orphans = Orphans::default();
         for entry in entries {
             if entry.ends_only_by_dismissal() {
@@ -88,9 +88,9 @@ impl Orphans {
 
 impl StuckLeftover {
     /// `None` unless the entry needs attention.
-    pub fn of(StackRef { stack, region }: &StackRef, entry: &Entry) -> Option<StuckLeftover> {
+    pub fn from_entry(StackRef { stack, region }: &StackRef, entry: &Entry) -> Option<StuckLeftover> {
         let stuck = entry.stuck()?;
-        let usual: &[RequestOption] = match entry.option().and_then(RequestOption::of_field) {
+        let usual: &[RequestOption] = match entry.option().and_then(RequestOption::from_field) {
             _ if entry.is_confirmable_orphan() => {
                 &[RequestOption::DeleteData, RequestOption::DeleteRetained, RequestOption::ConfirmResources]
             }
@@ -132,7 +132,7 @@ impl StuckLeftover {
 
     /// Those of these entries of the run's list that are old enough for it, or need no age.
     pub fn among<'a>(entries: impl IntoIterator<Item = &'a Entry>, run: &Run) -> Vec<StuckLeftover> {
-        let mut all = StuckLeftover::of_calling(&run.key().stack_ref(), &Vec::from_iter(entries), |entry| entry.calls_in(run));
+        let mut all = StuckLeftover::all_that_call(&run.key().stack_ref(), &Vec::from_iter(entries), |entry| entry.calls_in(run));
         for call in all.iter_mut().filter(|call| call.more >= MOST_IDS) {
             call.orphans = Some(Orphans::default());
         }
@@ -140,11 +140,11 @@ impl StuckLeftover {
     }
 
     /// Those of the entries of one list that need attention.
-    pub fn of_stack<'a>(stack: &StackRef, entries: impl IntoIterator<Item = &'a Entry>) -> Vec<StuckLeftover> {
-        StuckLeftover::of_calling(stack, &Vec::from_iter(entries), |entry| entry.stuck().is_some())
+    pub fn all_in_list<'a>(stack: &StackRef, entries: impl IntoIterator<Item = &'a Entry>) -> Vec<StuckLeftover> {
+        StuckLeftover::all_that_call(stack, &Vec::from_iter(entries), |entry| entry.stuck().is_some())
     }
 
-    fn of_calling(stack: &StackRef, entries: &[&Entry], calls: impl Fn(&Entry) -> bool) -> Vec<StuckLeftover> {
+    fn all_that_call(stack: &StackRef, entries: &[&Entry], calls: impl Fn(&Entry) -> bool) -> Vec<StuckLeftover> {
         let calling: Vec<&Entry> = entries.iter().copied().filter(|entry| calls(entry)).collect();
         let Some(newest) = calling.iter().map(|entry| entry.last_wanted()).max() else {
             return Vec::new();
@@ -156,23 +156,23 @@ impl StuckLeftover {
         let mut stuck = Vec::new();
         let mut orphans = Vec::new();
         for entry in calling {
-            let Some(mut own) = StuckLeftover::of(stack, entry) else { continue };
+            let Some(mut own) = StuckLeftover::from_entry(stack, entry) else { continue };
             // If a check in AWS has refused its delete, a person has to read why.
             if entry.facts.was_candidate && entry.kind != Kind::Retained && entry.notes.refused_by_aws.is_none() {
                 orphans.push(entry);
             } else {
-                own.what = entry.with_noun(&names.of(&stack.stack, &entry.id));
+                own.what = entry.with_noun(&names.short_name(&stack.stack, &entry.id));
                 stuck.push(own);
             }
         }
-        stuck.extend(StuckLeftover::of_orphans(stack, &orphans, &names));
+        stuck.extend(StuckLeftover::from_orphans(stack, &orphans, &names));
         stuck.into_iter().map(|call| StuckLeftover { left_before, ..call }).collect()
     }
 
-    fn of_orphans(stack: &StackRef, entries: &[&Entry], names: &ShortNames) -> Option<StuckLeftover> {
+    fn from_orphans(stack: &StackRef, entries: &[&Entry], names: &ShortNames) -> Option<StuckLeftover> {
         let first = entries.first()?;
-        let orphans = Orphans::of(entries);
-        let mut all = StuckLeftover::of(stack, first)?;
+        let orphans = Orphans::from_entries(entries);
+        let mut all = StuckLeftover::from_entry(stack, first)?;
         all.more = entries.len() - 1;
         if all.more > 0 {
             all.reason += &format!(". Its deployments have left {} in AWS", count(all.more, "more orphan"));
@@ -180,7 +180,7 @@ impl StuckLeftover {
         if orphans.holds_keys {
             all.reason += &format!(". {}", KEY_OF_UNKNOWN_DATA);
         }
-        all.what = in_few_words(entries, &names.of(&stack.stack, &first.id));
+        all.what = in_few_words(entries, &names.short_name(&stack.stack, &first.id));
         all.orphans = Some(orphans);
         Some(all)
     }

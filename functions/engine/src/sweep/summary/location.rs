@@ -57,7 +57,7 @@ pub struct LocationReport {
 }
 
 impl LocationReport {
-    pub(super) fn of(sweep: &Sweep, location: &LocationOutcome) -> Self {
+    pub(super) fn from_outcome(sweep: &Sweep, location: &LocationOutcome) -> Self {
         let selected = &location.selected;
         let found = selected.bucket_location.as_ref();
         let uri = |key: String| found.map(|found| format!("s3://{}/{key}", found.bucket));

@@ -213,20 +213,21 @@ pub struct SweepReport {
 }
 
 impl SweepOutput {
-    pub fn of(sweep: &Sweep, locations: &[LocationOutcome]) -> Self {
+    pub fn from_outcomes(sweep: &Sweep, locations: &[LocationOutcome]) -> Self {
         let mut counts = Counts::default();
-        locations.iter().for_each(|location| counts += Counts::of(location));
+        locations.iter().for_each(|location| counts += Counts::from_outcome(location));
         let (without_bucket, others): (Vec<_>, Vec<_>) = locations.iter().partition(|location| location.selected.without_bucket);
         let (unread, mut read): (Vec<_>, Vec<_>) = others.into_iter().partition(|location| location.selected.error.is_some());
         // The list may be cut, so the reports that someone has to read come first.
-        read.sort_by_cached_key(|location| Counts::of(location).urgency());
+        read.sort_by_cached_key(|location| Counts::from_outcome(location).urgency());
         let unreadable = unread.len();
         let (accounts_without_bucket, unreadable_accounts) = (accounts(sweep, &without_bucket), accounts(sweep, &unread));
         let locations_first_unread = unread.into_iter().chain(read);
-        let reports: Vec<LocationReport> = locations_first_unread.map(|location| LocationReport::of(sweep, location)).collect();
+        let reports: Vec<LocationReport> =
+            locations_first_unread.map(|location| LocationReport::from_outcome(sweep, location)).collect();
         let mut stacks: Vec<StackReport> = locations.iter().flat_map(|location| StackReport::all(sweep, location)).collect();
         stacks.sort_by_key(StackReport::is_done);
-        let plans = Plans::of(sweep, &stacks);
+        let plans = Plans::from_reports(sweep, &stacks);
         let result = match sweep.dry_run {
             // If stacks were chosen and only the report is missing, something may have been deleted.
             _ if unreadable == locations.len() && unreadable > 0 && counts.chosen == 0 => first_error(locations),
@@ -249,7 +250,7 @@ impl SweepOutput {
             waiting_for_others: excluded.iter().filter(|stack| stack.waits() && stack.problem.is_none()).count(),
             over_max_stacks: sweep.over_max_stacks,
             next_step: Some(words::next_step(sweep, &counts, result, unreadable, plans, &excluded)),
-            estimate: sweep.dry_run.then(|| Estimate::of(locations)),
+            estimate: sweep.dry_run.then(|| Estimate::from_outcomes(locations)),
             still_in_aws: still_in_aws(locations),
             older_than: sweep.age_in_words(),
             accounts_without_bucket,
@@ -259,7 +260,7 @@ impl SweepOutput {
             stuck,
             ..SweepOutput::new(named(sweep, result), "")
         };
-        let mut parts = MessageParts::of(sweep, &counts, result, plans, &reports[..unreadable]);
+        let mut parts = MessageParts::new(sweep, &counts, result, plans, &reports[..unreadable]);
         parts.notes.extend(words::waiting(output.waiting_for_others));
         parts.notes.extend(words::without_bucket(output.accounts_without_bucket.len()));
         output.message = parts.message(&counts, &output.stuck, sweep.over_max_stacks);
@@ -316,16 +317,16 @@ impl SweepOutput {
 }
 
 impl SweepReport {
-    pub fn of(sweep: &Sweep, location: &LocationOutcome) -> Option<Self> {
+    pub fn from_outcome(sweep: &Sweep, location: &LocationOutcome) -> Option<Self> {
         location.read.as_ref()?;
-        let counts = Counts::of(location);
+        let counts = Counts::from_outcome(location);
         let stacks = StackReport::all(sweep, location);
-        let plans = Plans::of(sweep, &stacks);
+        let plans = Plans::from_reports(sweep, &stacks);
         let result = result(sweep.dry_run, &counts, 0);
         let excluded = excluded(sweep, std::slice::from_ref(location));
         let warnings = warnings::each(sweep, std::slice::from_ref(location));
         let stuck = stuck(sweep, std::slice::from_ref(location));
-        let message_parts = MessageParts::of(sweep, &counts, result, plans, &[]);
+        let message_parts = MessageParts::new(sweep, &counts, result, plans, &[]);
         Some(SweepReport {
             record_version: REPORT_VERSION,
             caller: sweep.caller.clone(),
@@ -350,7 +351,7 @@ impl SweepReport {
 
     /// The output that a sweep of only this location would have, if that had no limit.
     pub fn as_output(&self) -> SweepOutput {
-        let Plans { refused: guarded, partly, waiting: would_wait, .. } = Plans::of(&self.sweep, &self.stacks);
+        let Plans { refused: guarded, partly, waiting: would_wait, .. } = Plans::from_reports(&self.sweep, &self.stacks);
         let SweepReport { result, message, next_step, counts, stacks, excluded, stuck, warning_groups, sweep, .. } = self.clone();
         let output = SweepOutput {
             finer_counts: FinerCounts::from_stacks(&stacks),
@@ -364,7 +365,7 @@ impl SweepReport {
 }
 
 impl Counts {
-    fn of(location: &LocationOutcome) -> Self {
+    fn from_outcome(location: &LocationOutcome) -> Self {
         let Selected { chosen, excluded, .. } = location.selected;
         let not_chosen = location.read.iter().flat_map(|(selection, _)| &selection.excluded);
         let problems = not_chosen.filter(|stack| stack.problem.is_some()).count();
@@ -435,7 +436,7 @@ struct Plans {
 }
 
 impl Plans {
-    fn of(sweep: &Sweep, stacks: &[StackReport]) -> Self {
+    fn from_reports(sweep: &Sweep, stacks: &[StackReport]) -> Self {
         let planned = || stacks.iter().filter(|stack| stack.result == StackEnd::Teardown(RunResult::DryRun));
         let count = |outlook| planned().filter(|stack| stack.plan.outlook == Some(outlook)).count();
         let is_idle = |stack: &&StackReport| stack.plan.outlook == Some(Outlook::Goes) && stack.plan.forecast.resources == 0;
@@ -451,7 +452,7 @@ impl Plans {
 }
 
 impl Estimate {
-    fn of(locations: &[LocationOutcome]) -> Self {
+    fn from_outcomes(locations: &[LocationOutcome]) -> Self {
         let mut estimate = Estimate::default();
         for (selection, _) in locations.iter().filter_map(|location| location.read.as_ref()) {
             let mut until: Vec<u64> = Vec::new();

@@ -32,7 +32,7 @@ impl Outlook {
     }
 
     /// By the stack's own dry run.
-    pub(super) fn of(sweep: &Sweep, chosen: &Chosen, stack: &StackReport, found: Option<&StackResult>) -> Outlook {
+    pub(super) fn from_dry_run(sweep: &Sweep, chosen: &Chosen, stack: &StackReport, found: Option<&StackResult>) -> Outlook {
         let is_locked = found.is_some_and(|found| found.is_locked);
         let is_unclean = found.is_some_and(|found| found.is_clean == Some(false));
         let has = |n: Option<usize>| n.is_some_and(|n| n > 0);

@@ -17,7 +17,7 @@ impl StackTexts<'_> {
     /// same name, and equal warnings are shown as one.
     fn conflicts_with(&self, stack: &str, id: &str, name: &str) -> bool {
         let has_id = self.stack == stack && self.reason.contains(id) || self.warnings.iter().any(|warning| warning.contains(id));
-        has_id && self.names.of(self.stack, id) != name
+        has_id && self.names.short_name(self.stack, id) != name
     }
 }
 

@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 
 use super::location::LocationOutcome;
 use super::outlook::{self, Outlook};
-use crate::stack_order::group::{Row, Status, place, staying_with};
+use crate::stack_order::group::{GroupRow, Status, place, staying_with};
 use crate::sweep::excluded::is_meant_to_stay;
 use crate::sweep::failures::was_in_vain;
 use crate::sweep::payload::StackResult;
@@ -206,14 +206,14 @@ impl StackReport {
     pub(crate) fn all(sweep: &Sweep, location: &LocationOutcome) -> Vec<Self> {
         let Some((selection, groups)) = &location.read else { return Vec::new() };
         let account = location.account(sweep);
-        let rows: Vec<&Row> = groups.iter().flat_map(|group| &group.stacks).collect();
+        let rows: Vec<&GroupRow> = groups.iter().flat_map(|group| &group.stacks).collect();
         let region = location.selected.bucket_location.as_ref().map(|found| found.bucket_region.as_str());
         let one = |(n, chosen): (usize, &Chosen)| {
             let row = rows.iter().find(|row| row.n == n).copied();
-            let mut stack = StackReport::of(chosen, row, selection);
+            let mut stack = StackReport::from_chosen(chosen, row, selection);
             if sweep.dry_run {
                 let result = row.and_then(|row| row.result.as_ref());
-                stack.plan.outlook = Some(Outlook::of(sweep, chosen, &stack, result));
+                stack.plan.outlook = Some(Outlook::from_dry_run(sweep, chosen, &stack, result));
                 let has_importers = chosen.after.iter().any(|n| !chosen.needed_by.contains(n));
                 if has_importers && stack.message.is_none() {
                     stack.message = Some("it was checked as if the stacks that import from it were deleted".to_owned());
@@ -244,7 +244,7 @@ impl StackReport {
         stacks
     }
 
-    fn of(chosen: &Chosen, row: Option<&Row>, selection: &Selection) -> Self {
+    fn from_chosen(chosen: &Chosen, row: Option<&GroupRow>, selection: &Selection) -> Self {
         let after = chosen.after.iter().filter_map(|n| selection.chosen.get(*n)).map(|importer| text::display(&importer.stack));
         let is_unchanged = row.is_some_and(was_in_vain);
         let ended = row.and_then(|row| row.result.as_ref());

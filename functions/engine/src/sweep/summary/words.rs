@@ -27,11 +27,11 @@ pub struct MessageParts {
 
 impl MessageParts {
     /// `unreadable` are the locations that could not be read.
-    pub(super) fn of(sweep: &Sweep, counts: &Counts, result: RunResult, plans: Plans, unreadable: &[LocationReport]) -> Self {
+    pub(super) fn new(sweep: &Sweep, counts: &Counts, result: RunResult, plans: Plans, unreadable: &[LocationReport]) -> Self {
         let mut parts = about_chosen(counts, without_problems(counts, result, unreadable.len()), plans, unreadable);
         if counts.chosen > 0 && sweep.is_of_leftovers() {
             let first = if parts.subject.is_empty() { &mut parts.results } else { &mut parts.subject };
-            first.insert_str(0, leftovers::of(&sweep.options));
+            first.insert_str(0, leftovers::words_before_count(&sweep.options));
             parts.notes.push(REST.to_owned());
         }
         parts.notes.extend(sweep.age_in_words().map(|age| format!("the sweep takes only what is older than {age}")));

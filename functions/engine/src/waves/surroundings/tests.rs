@@ -13,7 +13,7 @@ struct Stack {
 }
 
 impl Stack {
-    fn of(resources: &Value) -> Self {
+    fn with_resources(resources: &Value) -> Self {
         let doc = StateDoc::parse(json!({"resources": resources}).to_string().as_bytes(), Layout::Regional).unwrap();
         let graph = Graph::build(Node::all([("S", &doc)])).unwrap();
         let row = |row: &Row| ResourceRecord {
@@ -54,7 +54,7 @@ fn share(row: &mut ResourceRecord) {
 
 fn network() -> Stack {
     let in_vpc = |vpc: &str| json!({"VpcId": vpc});
-    Stack::of(&json!({
+    Stack::with_resources(&json!({
         "Vpc": resource("AWS::EC2::VPC", "vpc-1", &json!({})),
         "Subnet": resource("AWS::EC2::Subnet", "subnet-1", &in_vpc("vpc-1")),
         "Group": resource("AWS::EC2::SecurityGroup", "sg-1", &in_vpc("vpc-1")),
@@ -82,7 +82,7 @@ fn the_vpc_of_a_subnet_goes_only_if_this_run_deletes_it_with_all_its_parts() {
 fn the_cluster_of_an_instance_is_found_by_name_or_arn() {
     for service in ["RDS", "DocDB", "Neptune"] {
         for id in ["orders", "arn:aws:rds:us-east-1:123456789012:cluster:orders"] {
-            let stack = Stack::of(&json!({
+            let stack = Stack::with_resources(&json!({
                 "Cluster": resource(&format!("AWS::{service}::DBCluster"), id, &json!({})),
                 "Writer": resource(&format!("AWS::{service}::DBInstance"), "w", &json!({"DBClusterIdentifier": "Orders"})),
                 "Alone": resource(&format!("AWS::{service}::DBInstance"), "a", &json!({})),
@@ -103,7 +103,7 @@ fn workloads(more: Option<&str>) -> Stack {
         resources["More"] =
             json!({"resourceType": resource_type, "physicalId": "more", "properties": {}, "dependencies": ["Cluster"]});
     }
-    Stack::of(&resources)
+    Stack::with_resources(&resources)
 }
 
 #[test]

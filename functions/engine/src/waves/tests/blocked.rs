@@ -126,7 +126,7 @@ fn a_resource_that_stays_blocks_its_container_in_another_stack() {
     let build = |parent, child| {
         let mut nodes = rows_in("S", parent);
         nodes.extend(rows_in("S~N", child));
-        Bench::of(Graph::build(nodes).unwrap(), run(json!({})))
+        Bench::from_graph(Graph::build(nodes).unwrap(), run(json!({})))
     };
     let (bucket, table) = ("AWS::S3Tables::TableBucket", "AWS::S3Tables::Table");
     let reason = |id: &str| format!("needed by {id}, which stays and would be deleted with it");

@@ -238,7 +238,7 @@ fn a_resource_that_was_protected_during_the_run_is_skipped() {
     let mut bench = after(7, false);
     // The state does not record the first queue any more, so it is not in the graph.
     bench.graph = testing::graph(json!([["Table", TABLE, null, {}, ["Key"]], ["Key", QUEUE]]));
-    bench.critical_path = CriticalPath::of(&bench.graph);
+    bench.critical_path = CriticalPath::from_graph(&bench.graph);
     let protected = bench.refuses("Table", Code::Protected, "deletion protection is on");
     assert_eq!(bench.plan(&[protected]), PlanNext::Finish);
     assert!(bench.record.run_error.is_none());

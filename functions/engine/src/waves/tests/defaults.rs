@@ -33,8 +33,8 @@ pub(super) fn succeeds(task: &Task) -> TaskResult {
 }
 
 impl Bench {
-    pub(super) fn of_nodes(nodes: Vec<Node>, options: Value) -> Self {
-        Self::of(Graph::build(nodes).unwrap(), run(options))
+    pub(super) fn from_nodes(nodes: Vec<Node>, options: Value) -> Self {
+        Self::from_graph(Graph::build(nodes).unwrap(), run(options))
     }
 
     /// Plans until the run ends. `answer` is the worker.

@@ -32,7 +32,7 @@ fn deleting_retained() -> Run {
 fn bench(rows: &Value, run: Run) -> Bench {
     let mut nodes = nodes(&[("S", rows)]);
     decide(&mut nodes, &run, &Spared::default(), &Reasons::new());
-    Bench::of(Graph::build(nodes).unwrap(), run)
+    Bench::from_graph(Graph::build(nodes).unwrap(), run)
 }
 
 /// The IDs of the resources that stay.
@@ -136,7 +136,7 @@ fn later_plans_have_the_fates_of_the_first() {
     let (mut first, mut later) = (nodes(&[("S", &rows)]), nodes(&[("S", &rows)]));
     let marks = Spared { released: Reasons::from([("S/Marked".to_owned(), "why".to_owned())]), ..Spared::default() };
     decide(&mut first, &deleting_retained(), &marks, &Reasons::new());
-    let bench = Bench::of(Graph::build(first).unwrap(), deleting_retained());
+    let bench = Bench::from_graph(Graph::build(first).unwrap(), deleting_retained());
     assert_eq!((bench.status("Marked"), bench.message("Marked")), (Status::Retained, "retained in spite of deleteRetained: why"));
     restore(&mut later, &bench.record);
     assert_eq!([&later[0].fate, &later[1].fate], [&Fate::Retain(Retention::Policy), &Fate::Delete]);

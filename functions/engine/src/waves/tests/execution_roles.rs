@@ -15,7 +15,7 @@ const GROUP: &str = "FnSecurityGroupB675AC26";
 const SUBNETS: [&str; 2] = ["VpcIsolatedSubnet1SubnetE48C5737", "VpcIsolatedSubnet2Subnet16364B91"];
 
 fn finished(nodes: Vec<Node>) -> Bench {
-    Bench::of_nodes(nodes, json!({})).finished(succeeds)
+    Bench::from_nodes(nodes, json!({})).finished(succeeds)
 }
 
 fn is_after(bench: &Bench, later: &str, earlier: &str) -> bool {
@@ -41,7 +41,7 @@ fn a_network_that_stays_does_not_keep_the_role() {
     let retained = finished(retaining(sample(REAL), &SUBNETS));
     assert_eq!([retained.status(SUBNETS[0]), retained.status(ROLE)], [Status::Retained, Status::Deleted]);
 
-    let failed = Bench::of_nodes(sample(REAL), json!({})).finished(|task: &Task| match task.id.ends_with(GROUP) {
+    let failed = Bench::from_nodes(sample(REAL), json!({})).finished(|task: &Task| match task.id.ends_with(GROUP) {
         true if !task.is_preflight() => {
             TaskResult::new(&task.id, task.step, TaskOutcome::Failed).because(Code::NotReleased, "still held")
         }

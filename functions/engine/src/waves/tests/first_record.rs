@@ -14,7 +14,7 @@ fn record(doc: &StateDoc) -> RunRecord {
 }
 
 /// The record of one resource with these fields.
-fn of_row(fields: Value) -> RunRecord {
+fn record_with_row(fields: Value) -> RunRecord {
     let mut row = json!({"resourceType": QUEUE, "physicalId": "p", "properties": {}});
     row.as_object_mut().unwrap().extend(fields.as_object().unwrap().clone());
     let body = json!({"resources": {"A": row}}).to_string();
@@ -29,7 +29,7 @@ fn a_retained_resource_is_settled_in_the_first_record() {
         assert_eq!(record.resources[id].ended_at, T);
     }
     assert_eq!(record.resources.values().filter(|r| r.status == Status::Waiting).count(), 9);
-    assert_eq!(of_row(json!({"deletionPolicy": "RetainExceptOnCreate"})).resources["S/A"].status, Status::Retained);
+    assert_eq!(record_with_row(json!({"deletionPolicy": "RetainExceptOnCreate"})).resources["S/A"].status, Status::Retained);
 }
 
 #[test]
@@ -41,13 +41,16 @@ fn a_resource_without_a_valid_id_or_policy_is_settled_in_the_first_record() {
         (json!({"physicalId": 7}), Status::Failed, "MalformedPhysicalId"),
         (json!({"physicalId": "***"}), Status::Skipped, "MaskedAddress"),
     ] {
-        let record = of_row(fields.clone());
+        let record = record_with_row(fields.clone());
         let row = &record.resources["S/A"];
         assert_eq!((row.status, row.reason.as_ref().map(|reason| reason.name())), (status, Some(code)), "{fields}");
         assert!(row.message.is_some() && row.ended_at == T, "{fields}");
     }
     // A retained resource needs no valid id.
-    assert_eq!(of_row(json!({"deletionPolicy": "Retain", "physicalId": "***"})).resources["S/A"].status, Status::Retained);
+    assert_eq!(
+        record_with_row(json!({"deletionPolicy": "Retain", "physicalId": "***"})).resources["S/A"].status,
+        Status::Retained
+    );
 }
 
 // They count as results of preflight checks.
@@ -72,14 +75,14 @@ fn the_first_record_has_the_problems_that_the_state_shows() {
         (seed(json!({"ServiceToken": "arn:aws:sns:us-east-1:1:topic"})), None),
         (seed(json!({"ServiceToken": "handler"})), None),
     ] {
-        let record = of_row(fields.clone());
+        let record = record_with_row(fields.clone());
         let row = &record.resources["S/A"];
         let guard = row.guard().map(|(reason, _)| reason.name());
         assert_eq!((row.status, guard), (Status::Waiting, code), "{fields}");
     }
     // The handler would use a mask as data.
     for masked in [json!({"ServiceToken": "***"}), json!({"ServiceToken": "h", "Deep": [{"Password": "{{resolve:ssm:x}}"}]})] {
-        let record = of_row(seed(masked));
+        let record = record_with_row(seed(masked));
         let row = &record.resources["S/A"];
         assert!(row.status == Status::Skipped && row.has_reason(Code::MaskedAddress));
     }
@@ -146,7 +149,7 @@ fn counts_of_a_record() {
 
 #[test]
 fn a_stack_has_no_resources_of_stacks_with_similar_names() {
-    let mut record = of_row(json!({}));
+    let mut record = record_with_row(json!({}));
     let row = record.resources["S/A"].clone();
     for id in ["S~A/X", "S-2/X", "SS/X", "S0/X", "R/X"] {
         record.resources.insert(id.into(), row.clone());

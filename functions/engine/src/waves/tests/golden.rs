@@ -15,7 +15,7 @@ use crate::{Graph, TaskOutcome};
 /// Waves, warnings, and what was decided without a call.
 fn planned(states: &[(&str, &str, Layout)]) -> Value {
     let all = states.iter().flat_map(|(stack, sample, layout)| nodes(stack, &doc(sample, *layout))).collect();
-    let mut bench = Bench::of(Graph::build(all).unwrap(), run(json!({"skipGuarded": true})));
+    let mut bench = Bench::from_graph(Graph::build(all).unwrap(), run(json!({"skipGuarded": true})));
     let decided: BTreeMap<String, String> = bench
         .record
         .resources

@@ -25,7 +25,7 @@ fn finds_nothing(task: &Task) -> TaskResult {
 }
 
 fn blocked(nodes: Vec<Node>) -> Vec<String> {
-    let bench = Bench::of_nodes(nodes, json!({})).finished(succeeds);
+    let bench = Bench::from_nodes(nodes, json!({})).finished(succeeds);
     bench.with_status(Status::Blocked).into_iter().map(str::to_owned).collect()
 }
 
@@ -45,7 +45,7 @@ fn in_network(resource_type: &str, properties: Value) -> Vec<Node> {
 #[test]
 fn a_retained_database_holds_its_network_at_once_and_in_the_dry_run() {
     for options in [json!({}), json!({"dryRun": true})] {
-        let bench = Bench::of_nodes(retaining(sample(DATABASE), &[DB]), options).finished(|task| {
+        let bench = Bench::from_nodes(retaining(sample(DATABASE), &[DB]), options).finished(|task| {
             assert!(!NETWORK.iter().any(|id| task.id.ends_with(id)), "{task:?}");
             assert!(!task.id.ends_with(DB) || task.mode == TaskMode::CheckRetained, "{task:?}");
             succeeds(task)
@@ -59,7 +59,7 @@ fn a_retained_database_holds_its_network_at_once_and_in_the_dry_run() {
 
 #[test]
 fn the_network_goes_when_the_retained_database_is_gone() {
-    let bench = Bench::of_nodes(retaining(sample(DATABASE), &[DB]), json!({})).finished(finds_nothing);
+    let bench = Bench::from_nodes(retaining(sample(DATABASE), &[DB]), json!({})).finished(finds_nothing);
     assert!(NETWORK.iter().all(|id| bench.status(id) == Status::Deleted) && bench.record.counts().is_clean());
     assert_eq!((bench.status(DB), bench.message(DB)), (Status::Retained, "it does not exist any more"));
 }
@@ -69,7 +69,7 @@ fn the_network_goes_when_the_retained_database_is_gone() {
 fn a_cluster_holds_the_subnets_of_its_retained_subnet_group() {
     let nodes = || retaining(sample(AURORA), &[DB, "DbWFE070B6B", "DbSubnets93851898"]);
     assert_eq!(blocked(nodes()), [NETWORK[0], NETWORK[2], NETWORK[3], NETWORK[4]]);
-    assert!(Bench::of_nodes(nodes(), json!({})).finished(finds_nothing).record.counts().is_clean());
+    assert!(Bench::from_nodes(nodes(), json!({})).finished(finds_nothing).record.counts().is_clean());
     assert_eq!(blocked(retaining(sample(AURORA), &["DbSubnets93851898"])), [] as [&str; 0]);
     assert!(blocked(retaining(sample(AURORA), &["DbWFE070B6B"])).contains(&DB.to_owned()), "a member holds its cluster");
 }
@@ -85,7 +85,7 @@ fn without_an_answer_of_aws_the_retained_resource_counts_as_existing() {
         &|_| Vec::new(),
     ];
     for answer in answers {
-        let mut bench = Bench::of_nodes(in_network("AWS::EFS::MountTarget", json!({"SubnetId": "subnet-1"})), json!({}));
+        let mut bench = Bench::from_nodes(in_network("AWS::EFS::MountTarget", json!({"SubnetId": "subnet-1"})), json!({}));
         assert_eq!((bench.plan(&[]), bench.wave()), (PlanNext::Wave, vec!["Kept".to_owned()]));
         bench.plan(&answer(&bench));
         assert_eq!(bench.with_status(Status::Blocked), ["Subnet", "Vpc"]);
@@ -135,10 +135,10 @@ fn a_nested_stack_keeps_its_state_while_its_resource_holds_the_network_of_the_pa
         nodes.extend(rows_in("S~N", json!([["Kept", "AWS::EFS::MountTarget", "fsmt-1", {"SubnetId": "subnet-1"}]])));
         retaining(nodes, &["Kept"])
     };
-    let held = Bench::of_nodes(nodes(), json!({})).finished(succeeds);
+    let held = Bench::from_nodes(nodes(), json!({})).finished(succeeds);
     assert_eq!(["Subnet", "N", "Jobs"].map(|id| held.status(id)), [Status::Blocked, Status::Skipped, Status::Deleted]);
     assert!(!held.record.stacks["S~N"].removed);
-    let gone = Bench::of_nodes(nodes(), json!({})).finished(finds_nothing);
+    let gone = Bench::from_nodes(nodes(), json!({})).finished(finds_nothing);
     assert!(gone.record.counts().is_clean() && gone.record.stacks["S~N"].removed);
 }
 
@@ -151,16 +151,16 @@ fn a_container_goes_when_the_retained_resource_in_it_is_gone() {
         retaining(nodes, &["Kept"])
     };
     assert_eq!(blocked(nodes()), ["Db"]);
-    assert_eq!(Bench::of_nodes(nodes(), json!({})).finished(finds_nothing).status("Db"), Status::Deleted);
+    assert_eq!(Bench::from_nodes(nodes(), json!({})).finished(finds_nothing).status("Db"), Status::Deleted);
 }
 
 #[test]
 fn a_retained_resource_that_holds_nothing_gets_no_call_and_a_paused_run_asks_later() {
     let nodes = rows(json!([["Db", "AWS::RDS::DBInstance", "db", {"DBSubnetGroupName": "of-another-stack"}], ["Jobs", QUEUE]]));
-    let mut bench = Bench::of_nodes(retaining(nodes, &["Db"]), json!({}));
+    let mut bench = Bench::from_nodes(retaining(nodes, &["Db"]), json!({}));
     assert_eq!((bench.plan(&[]), bench.wave()), (PlanNext::Wave, vec!["Jobs".to_owned()]));
 
-    let mut bench = Bench::of_nodes(retaining(sample(DATABASE), &[DB]), json!({}));
+    let mut bench = Bench::from_nodes(retaining(sample(DATABASE), &[DB]), json!({}));
     bench.paused = true;
     assert_eq!((bench.plan(&[]), bench.wave()), (PlanNext::Wait, Vec::new()));
     bench.paused = false;
@@ -192,5 +192,5 @@ fn a_retained_distribution_holds_what_cloudfront_does_not_let_go_until_it_is_gon
     ]));
     let nodes = retaining(nodes, &["Site"]);
     assert_eq!(blocked(nodes.clone()), held);
-    assert_eq!(Bench::of_nodes(nodes, json!({})).finished(finds_nothing).with_status(Status::Deleted).len(), 6);
+    assert_eq!(Bench::from_nodes(nodes, json!({})).finished(finds_nothing).with_status(Status::Deleted).len(), 6);
 }

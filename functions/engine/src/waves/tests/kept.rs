@@ -12,7 +12,7 @@ use crate::{Graph, Node, Status, TaskOutcome};
 /// Deletes everything except `failed`, which gets `outcome`. Returns the blocked resources.
 fn blocked(nodes: Vec<Node>, failed: &str, outcome: TaskOutcome, reason: impl Into<Reason>) -> Vec<String> {
     let reason = reason.into();
-    let mut bench = Bench::of(Graph::build(nodes).unwrap(), run(json!({"deleteData": true, "removeProtection": true})));
+    let mut bench = Bench::from_graph(Graph::build(nodes).unwrap(), run(json!({"deleteData": true, "removeProtection": true})));
     bench.plan(&[]);
     while bench.record.answer.next == PlanNext::Wave {
         let mut results = bench.all(TaskOutcome::Deleted);
@@ -134,7 +134,7 @@ fn a_final_snapshot_keeps_its_key() {
             ["Db", "AWS::RDS::DBCluster", "db", {"KmsKeyId": "key-1"}, ["Key"]],
             ["Key", "AWS::KMS::Key", "key-1", {"Description": "x"}],
         ]));
-        let bench = Bench::of(Graph::build(nodes).unwrap(), run(options));
+        let bench = Bench::from_graph(Graph::build(nodes).unwrap(), run(options));
         assert_eq!(bench.status("Key"), expected, "{}", bench.message("Key"));
     }
 }
@@ -149,7 +149,7 @@ fn automated_backups_that_stay_keep_their_key() {
             ["Db", "AWS::RDS::DBInstance", "db", {"KmsKeyId": "key-1", "DeleteAutomatedBackups": delete_backups}, ["Key"]],
             ["Key", "AWS::KMS::Key", "key-1", {"Description": "x"}],
         ]));
-        let bench = Bench::of(Graph::build(nodes).unwrap(), run(json!({"skipFinalSnapshot": true})));
+        let bench = Bench::from_graph(Graph::build(nodes).unwrap(), run(json!({"skipFinalSnapshot": true})));
         assert_eq!(bench.status("Key"), expected, "{}", bench.message("Key"));
     }
 }
@@ -167,7 +167,7 @@ fn data_that_names_an_alias_keeps_its_key() {
             ["Key", "AWS::KMS::Key", "key-1", {"Description": "x"}],
         ]));
         nodes[0].set_policy(policy);
-        let mut bench = Bench::of(Graph::build(nodes).unwrap(), run(json!({})));
+        let mut bench = Bench::from_graph(Graph::build(nodes).unwrap(), run(json!({})));
         bench.plan(&[]);
         assert_eq!((bench.status("Alias"), bench.status("Key")), expected, "{policy}");
     }
@@ -186,7 +186,7 @@ fn data_in_a_nested_stack_keeps_its_key() {
         let mut nodes = rows(json!([["N", "AWS::CloudFormation::Stack", null, {}, ["Key"]], ["Key", "AWS::KMS::Key", id]]));
         nodes.extend(rows_in("S~N", json!([["Db", name, "db", encrypted]])));
         nodes.last_mut().unwrap().set_policy(policy);
-        let bench = Bench::of(Graph::build(nodes).unwrap(), run(json!({})));
+        let bench = Bench::from_graph(Graph::build(nodes).unwrap(), run(json!({})));
         assert_eq!(bench.status("Key"), expected, "{policy}");
     }
 }
@@ -201,7 +201,7 @@ fn data_in_a_nested_stack_that_names_an_alias_keeps_its_key() {
         ["Key", "AWS::KMS::Key", "key-1"],
     ]));
     nodes.extend(rows_in("S~N", json!([["Db", "AWS::RDS::DBCluster", "db", encrypted]])));
-    let bench = Bench::of(Graph::build(nodes).unwrap(), run(json!({})));
+    let bench = Bench::from_graph(Graph::build(nodes).unwrap(), run(json!({})));
     assert_eq!(bench.status("Key"), Status::Retained);
 }
 
@@ -220,7 +220,7 @@ fn a_final_backup_keeps_its_key() {
             ["Files", "AWS::FSx::FileSystem", "fs-1", {"FileSystemType": kind, "KmsKeyId": "key-1"}, ["Key"]],
             ["Key", "AWS::KMS::Key", "key-1", {"Description": "x"}],
         ]));
-        let bench = Bench::of(Graph::build(nodes).unwrap(), run(json!({})));
+        let bench = Bench::from_graph(Graph::build(nodes).unwrap(), run(json!({})));
         assert_eq!(bench.status("Key"), expected, "{kind}");
     }
 }

@@ -18,7 +18,7 @@ const SECRET: &str = "AWS::SecretsManager::Secret";
 
 /// What the first record of a run retains.
 fn retained(nodes: Vec<Node>) -> Vec<String> {
-    Bench::of_nodes(nodes, json!({})).with_status(Status::Retained).into_iter().map(str::to_owned).collect()
+    Bench::from_nodes(nodes, json!({})).with_status(Status::Retained).into_iter().map(str::to_owned).collect()
 }
 
 fn password(secret: &str) -> Value {
@@ -27,7 +27,7 @@ fn password(secret: &str) -> Value {
 
 #[test]
 fn an_encrypted_log_group_is_retained_with_its_key_and_the_run_is_complete() {
-    let bench = Bench::of_nodes(sample(KEY_AND_LOGS), json!({})).finished(succeeds);
+    let bench = Bench::from_nodes(sample(KEY_AND_LOGS), json!({})).finished(succeeds);
     assert_eq!(bench.with_status(Status::Retained), ["K485CC42E", "L2EA2915D"]);
     assert_eq!(bench.with_status(Status::Deleted), ["Q63C6E3AB"]);
     assert_eq!(bench.code("K485CC42E"), Some("HoldsRetained"));
@@ -75,7 +75,7 @@ fn the_key_of_a_password_that_stays_is_recorded_for_the_teardown_of_another_stac
         rows(json!([["Db", DB, "db", password(SECRET_ARN), ["Secret"]], ["Secret", SECRET, SECRET_ARN, {"KmsKeyId": KEY_ARN}]]))
     };
     for (retains, expected) in [(&["Db"][..], &[KEY_ID][..]), (&[], &[])] {
-        let bench = Bench::of_nodes(retaining(nodes(), retains), json!({}));
+        let bench = Bench::from_nodes(retaining(nodes(), retains), json!({}));
         assert_eq!(Vec::from_iter(key_holders(&bench.record, &bench.graph).into_keys()), expected);
     }
 }
@@ -105,13 +105,13 @@ fn data_keeps_its_key_and_its_password_in_another_stack_of_the_run() {
 
     let mut below = rows(json!([["N", NESTED, null, {}, ["Key", "Secret"]]]));
     below.extend(rows(needed()).into_iter().chain(rows_in("S~N", json!([["Db", DB, "db", properties]]))));
-    let bench = Bench::of_nodes(retaining(below, &["Db"]), json!({})).finished(succeeds);
+    let bench = Bench::from_nodes(retaining(below, &["Db"]), json!({})).finished(succeeds);
     assert_eq!(bench.with_status(Status::Retained), ["Key", "Secret", "S~N/Db"]);
     assert_eq!(bench.with_status(Status::Deleted), ["N"]);
 
     let mut above = rows(json!([["Db", DB, "db", properties, ["N"]], ["N", NESTED]]));
     above.extend(rows_in("S~N", needed()));
-    let bench = Bench::of_nodes(retaining(above, &["Db"]), json!({})).finished(succeeds);
+    let bench = Bench::from_nodes(retaining(above, &["Db"]), json!({})).finished(succeeds);
     assert_eq!(bench.with_status(Status::Retained), ["Db", "S~N/Key", "S~N/Secret"]);
     assert_eq!(bench.with_status(Status::Deleted), ["N"]);
 

@@ -65,7 +65,7 @@ fn data_whose_delete_fails_blocks_its_key_in_a_nested_stack_however_it_depends_o
         let mut nodes = rows_in("S~Child", json!([["Key", "AWS::KMS::Key", "key-1"]]));
         let data = json!(["Data", "AWS::EC2::Volume", "data", {"Size": 1}, ["Jobs"]]);
         nodes.extend(rows_in("S", json!([data, ["Jobs", QUEUE, null, {}, ["Child"]], ["Child", "AWS::CloudFormation::Stack"]])));
-        let mut bench = with_answer(Bench::of(Graph::build(nodes).unwrap(), run(json!({}))), "AWS::EC2::Volume");
+        let mut bench = with_answer(Bench::from_graph(Graph::build(nodes).unwrap(), run(json!({}))), "AWS::EC2::Volume");
         bench.plan(&[bench.result("Data", outcome).because(Code::Denied, "why")]);
         bench.delete_all();
         assert_eq!(bench.status("S~Child/Key"), expected);

@@ -23,7 +23,7 @@ fn service_ends(bench: &mut Bench, outcome: TaskOutcome) -> PlanNext {
 }
 
 /// The association gets this result after `minutes`, while the service is still being deleted.
-fn beside_a_slow_service(minutes: u64, result: impl Fn(&Bench) -> TaskResult) -> Bench {
+fn with_a_slow_service(minutes: u64, result: impl Fn(&Bench) -> TaskResult) -> Bench {
     let rows =
         json!([["Association", QUEUE, null, {}, ["Group"]], ["Group", QUEUE], ["Service", "AWS::CloudFront::Distribution"]]);
     let mut bench = Bench::with(rows, json!({"resourceTimeout": "AWS::CloudFront::Distribution=2h"}));
@@ -37,7 +37,7 @@ fn beside_a_slow_service(minutes: u64, result: impl Fn(&Bench) -> TaskResult) ->
 fn it_gets_one_more_call_after_another_delete_and_what_it_needs_goes_on() {
     // It gives up by its own time limit for the error, or by its timeout.
     for (minutes, outcome) in [(10, TaskOutcome::Failed), (31, TaskOutcome::InProgress)] {
-        let mut bench = beside_a_slow_service(minutes, |bench| in_use(bench, outcome.clone()));
+        let mut bench = with_a_slow_service(minutes, |bench| in_use(bench, outcome.clone()));
         assert_eq!(bench.status("Group"), Status::Waiting);
         assert_eq!((service_ends(&mut bench, TaskOutcome::Deleted), bench.wave()), (PlanNext::Wave, vec!["Association".into()]));
         assert!(bench.tasks()[0].callback_context.begins_again);
@@ -52,7 +52,7 @@ fn it_gets_one_more_call_after_another_delete_and_what_it_needs_goes_on() {
 fn it_fails_if_it_is_still_in_use() {
     for (minutes, outcome, code) in [(10, TaskOutcome::Failed, "ResourceInUse"), (31, TaskOutcome::InProgress, "ResourceTimeout")]
     {
-        let mut bench = beside_a_slow_service(minutes, |bench| in_use(bench, outcome.clone()));
+        let mut bench = with_a_slow_service(minutes, |bench| in_use(bench, outcome.clone()));
         service_ends(&mut bench, TaskOutcome::Deleted);
         assert_eq!(bench.plan(&[in_use(&bench, outcome)]), PlanNext::Finish);
         assert_eq!((bench.status("Association"), bench.status("Group")), (Status::Failed, Status::Blocked));
@@ -62,7 +62,7 @@ fn it_fails_if_it_is_still_in_use() {
 
 #[test]
 fn it_gets_no_call_if_nothing_was_deleted_since() {
-    let mut bench = beside_a_slow_service(10, |bench| in_use(bench, TaskOutcome::Failed));
+    let mut bench = with_a_slow_service(10, |bench| in_use(bench, TaskOutcome::Failed));
     assert_eq!(service_ends(&mut bench, TaskOutcome::Failed), PlanNext::Finish);
     assert_eq!((bench.status("Association"), bench.status("Group")), (Status::Failed, Status::Blocked));
     assert_eq!((bench.code("Association"), bench.message("Association")), (Some("ResourceInUse"), "in use"));
@@ -71,6 +71,6 @@ fn it_gets_no_call_if_nothing_was_deleted_since() {
 #[test]
 fn another_failure_counts_at_once() {
     let bench =
-        beside_a_slow_service(10, |bench| TaskResult { remedy: Some(Remedy::Change), ..in_use(bench, TaskOutcome::Failed) });
+        with_a_slow_service(10, |bench| TaskResult { remedy: Some(Remedy::Change), ..in_use(bench, TaskOutcome::Failed) });
     assert_eq!((bench.status("Association"), bench.status("Group")), (Status::Failed, Status::Blocked));
 }

@@ -75,20 +75,20 @@ struct Bench {
 
 impl Bench {
     /// Before the first plan.
-    fn of(graph: Graph, run: Run) -> Self {
+    fn from_graph(graph: Graph, run: Run) -> Self {
         let stacks: BTreeMap<String, String> = graph.nodes().iter().map(|n| (n.stack.clone(), "digest".to_owned())).collect();
         let record = begin(run, &graph, stacks, Vec::new(), T);
-        let critical_path = CriticalPath::of(&graph);
+        let critical_path = CriticalPath::from_graph(&graph);
         Bench { graph, critical_path, record, now: T, segment: 1, paused: false }
     }
 
     /// A run for resources as in [`testing::rows`], without options.
     fn new(rows: Value) -> Self {
-        Self::of(testing::graph(rows), run(json!({})))
+        Self::from_graph(testing::graph(rows), run(json!({})))
     }
 
     fn with(rows: Value, options: Value) -> Self {
-        Self::of(testing::graph(rows), run(options))
+        Self::from_graph(testing::graph(rows), run(options))
     }
 
     fn plan_once(&mut self, results: &[TaskResult]) -> PlanNext {

@@ -17,7 +17,7 @@ fn bench(child: Value, options: Value) -> Bench {
     );
     nodes.extend(rows_in("S~N", child));
     nodes.extend(rows_in("S~NN", json!([["Z", QUEUE]])));
-    Bench::of(Graph::build(nodes).unwrap(), run(options))
+    Bench::from_graph(Graph::build(nodes).unwrap(), run(options))
 }
 
 #[test]
@@ -38,7 +38,7 @@ fn a_nested_stack_is_deleted_after_its_resources() {
 
 #[test]
 fn a_nested_stack_without_a_state_counts_as_deleted() {
-    let mut bench = Bench::of(
+    let mut bench = Bench::from_graph(
         Graph::build(rows_in("S", json!([["N", NESTED, null, {}, ["Base"]], ["Base", QUEUE]]))).unwrap(),
         run(json!({})),
     );
@@ -50,12 +50,12 @@ fn a_nested_stack_without_a_state_counts_as_deleted() {
 #[test]
 fn a_nested_stack_is_not_settled_before_the_preflight_checks() {
     let rows = || Graph::build(rows_in("S", json!([["N", NESTED, null, {}, ["T"]], ["T", TABLE]]))).unwrap();
-    let mut dry = Bench::of(rows(), run(json!({"dryRun": true})));
+    let mut dry = Bench::from_graph(rows(), run(json!({"dryRun": true})));
     dry.record.stacks.insert("S~N".into(), dry.record.stacks["S"].clone());
     assert_eq!(dry.plan(&[]), PlanNext::Wave);
     let results = dry.all(CLEAR);
     assert_eq!(dry.plan(&results), PlanNext::Finish);
-    let mut refused = Bench::of(rows(), run(json!({})));
+    let mut refused = Bench::from_graph(rows(), run(json!({})));
     refused.plan(&[]);
     let results = [refused.refuses("T", Code::Protected, "protected")];
     assert_eq!(refused.plan(&results), PlanNext::Finish);
@@ -146,7 +146,7 @@ fn a_failure_two_levels_down_is_reported_on_each_level() {
     let mut nodes = rows_in("S", json!([["N", NESTED]]));
     nodes.extend(rows_in("S~N", json!([["M", NESTED], ["A", QUEUE]])));
     nodes.extend(rows_in("S~N~M", json!([["X", QUEUE]])));
-    let mut bench = Bench::of(Graph::build(nodes).unwrap(), run(json!({})));
+    let mut bench = Bench::from_graph(Graph::build(nodes).unwrap(), run(json!({})));
     outcome(&mut bench, "S~N~M/X", TaskOutcome::Failed, Reason::aws("AccessDenied"));
     for id in ["S~N/M", "S/N"] {
         assert_eq!((bench.status(id), bench.code(id)), (Status::Failed, Some("ChildFailed")), "{id}");
@@ -160,13 +160,14 @@ fn a_nested_stack_is_settled_after_its_resources_left_the_state() {
     let mut nodes = crate::graph::testing::nodes("Storefront", &doc(NESTED_PARENT, Layout::Regional));
     let child = crate::graph::testing::nodes("Storefront~SearchNested1B", &doc(NESTED_CHILD, Layout::Regional));
     nodes.extend(child);
-    let mut bench = Bench::of(Graph::build(nodes.clone()).unwrap(), run(json!({"deleteData": true, "removeProtection": true})));
+    let mut bench =
+        Bench::from_graph(Graph::build(nodes.clone()).unwrap(), run(json!({"deleteData": true, "removeProtection": true})));
     bench.plan(&[]);
     while bench.record.answer.next == PlanNext::Wave {
         let results = bench.all(TaskOutcome::Deleted);
         let left = nodes.iter().filter(|node| bench.record.resources[&node.id].status != Status::Deleted).cloned().collect();
         bench.graph = Graph::build(left).unwrap();
-        bench.critical_path = super::CriticalPath::of(&bench.graph);
+        bench.critical_path = super::CriticalPath::from_graph(&bench.graph);
         bench.plan(&results);
     }
     assert!(bench.record.counts().is_clean(), "{:?}", bench.record.counts());
@@ -179,7 +180,7 @@ fn a_retained_nested_stack_keeps_the_container_that_it_uses() {
     let mut nodes =
         rows_in("S", json!([["N", NESTED, null, {}, ["Db", "Base"]], ["Db", "AWS::Glue::Database"], ["Base", QUEUE]]));
     nodes[0].set_policy("Retain");
-    let mut bench = Bench::of(Graph::build(nodes).unwrap(), run(json!({"deleteData": true, "removeProtection": true})));
+    let mut bench = Bench::from_graph(Graph::build(nodes).unwrap(), run(json!({"deleteData": true, "removeProtection": true})));
     assert_eq!(bench.delete_all(), PlanNext::Finish);
     assert_eq!((bench.code("Db"), bench.status("Base")), (Some("HoldsRetained"), Status::Deleted));
 }
@@ -190,7 +191,7 @@ fn a_retained_resource_keeps_its_container_two_levels_down() {
     nodes[0].set_policy("Retain");
     nodes.extend(rows_in("S~N", json!([["M", NESTED]])));
     nodes.extend(rows_in("S~N~M", json!([["User", QUEUE, null, {}, ["Db"]], ["Db", "AWS::Glue::Database", "db"]])));
-    let mut bench = Bench::of(Graph::build(nodes).unwrap(), run(json!({"deleteData": true, "removeProtection": true})));
+    let mut bench = Bench::from_graph(Graph::build(nodes).unwrap(), run(json!({"deleteData": true, "removeProtection": true})));
     assert_eq!(bench.delete_all(), PlanNext::Finish);
     assert_eq!((bench.code("S~N~M/Db"), bench.status("S~N~M/User")), (Some("HoldsRetained"), Status::Deleted));
 }
@@ -201,7 +202,7 @@ fn what_only_a_retained_resource_needs_is_deleted_after_the_users_of_the_nested_
     let mut nodes = rows_in("S~N", json!([["Kept", QUEUE, null, {}, ["Jobs"]], ["Jobs", QUEUE]]));
     nodes[0].set_policy("Retain");
     nodes.extend(rows_in("S", json!([["User", QUEUE, null, {}, ["N"]], ["N", NESTED]])));
-    let mut bench = Bench::of(Graph::build(nodes).unwrap(), run(json!({})));
+    let mut bench = Bench::from_graph(Graph::build(nodes).unwrap(), run(json!({})));
     assert_eq!((bench.plan(&[]), bench.wave()), (PlanNext::Wave, vec!["User".to_owned()]));
     assert_eq!((bench.delete_all(), bench.status("S~N/Jobs")), (PlanNext::Finish, Status::Deleted));
 }

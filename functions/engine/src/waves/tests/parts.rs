@@ -34,7 +34,7 @@ fn database() -> Value {
 /// A whole run with `skipGuarded`, in which the resource `guarded` is protected.
 fn guarding(resources: Value, guarded: &str) -> Bench {
     let protected = TaskOutcome::Checked(Preflight::Refuses { reason: Code::Protected, message: "protected".into() });
-    Bench::of_nodes(rows(resources), json!({"skipGuarded": true})).finished(|task: &Task| match task.id.strip_prefix("S/") {
+    Bench::from_nodes(rows(resources), json!({"skipGuarded": true})).finished(|task: &Task| match task.id.strip_prefix("S/") {
         Some(id) if id == guarded => TaskResult::new(&task.id, task.step, protected.clone()),
         _ => succeeds(task),
     })
@@ -42,14 +42,14 @@ fn guarding(resources: Value, guarded: &str) -> Bench {
 
 #[test]
 fn a_retained_secret_keeps_its_policy_and_its_rotation() {
-    let bench = Bench::of_nodes(retaining(rows(database()), &["Db"]), json!({})).finished(succeeds);
+    let bench = Bench::from_nodes(retaining(rows(database()), &["Db"]), json!({})).finished(succeeds);
     assert_eq!(bench.with_status(Status::Retained)[1..], SECRET_WITH_PARTS);
     assert_eq!(bench.with_status(Status::Deleted), ["Reader", "Token", "TokenPolicy"]);
     assert_eq!(bench.message("Rotation"), "stays with S/Secret, which is retained");
 
-    let bench = Bench::of_nodes(retaining(rows(database()), &["Secret"]), json!({})).finished(succeeds);
+    let bench = Bench::from_nodes(retaining(rows(database()), &["Secret"]), json!({})).finished(succeeds);
     assert_eq!(bench.with_status(Status::Retained), SECRET_WITH_PARTS);
-    assert_eq!(Bench::of_nodes(rows(database()), json!({})).with_status(Status::Retained), [""; 0]);
+    assert_eq!(Bench::from_nodes(rows(database()), json!({})).with_status(Status::Retained), [""; 0]);
 }
 
 #[test]

@@ -281,7 +281,7 @@ fn the_check_decides_about_an_unknown_type_that_cloud_control_created() {
     let state = StateDoc::parse(json!({"resources": {"Thing": row}}).to_string().as_bytes(), Layout::Regional).unwrap();
     for is_allowed in [false, true] {
         let graph = Graph::build(Node::all([("S", &state)])).unwrap();
-        let mut bench = Bench::of(graph, run(json!({"deleteData": true, "removeProtection": true})));
+        let mut bench = Bench::from_graph(graph, run(json!({"deleteData": true, "removeProtection": true})));
         assert_eq!(bench.plan(&[]), PlanNext::Wave);
         assert!(bench.tasks()[0].is_preflight());
         let results = if is_allowed { bench.all(CLEAR) } else { no_provider(&bench) };
@@ -311,7 +311,7 @@ fn with_known_problems(options: serde_json::Value) -> Bench {
         ["Role", "AWS::IAM::Role"],
     ]));
     nodes[0].set_policy("Snapshot");
-    Bench::of(Graph::build(nodes).unwrap(), run(options))
+    Bench::from_graph(Graph::build(nodes).unwrap(), run(options))
 }
 
 #[test]
@@ -373,7 +373,7 @@ fn a_refusal_names_the_options_that_help() {
         let mut nodes = testing::rows(json!([["Queue", QUEUE]]));
         nodes[0].set_policy("Snapshot");
         nodes.extend(testing::rows(tables));
-        let mut bench = Bench::of(Graph::build(nodes).unwrap(), run(json!({})));
+        let mut bench = Bench::from_graph(Graph::build(nodes).unwrap(), run(json!({})));
         if bench.plan(&[]) == PlanNext::Wave {
             let protected = bench.refuses("Table", Code::Protected, "on");
             assert_eq!(bench.plan(&[protected]), PlanNext::Finish);
@@ -393,7 +393,7 @@ fn the_guard_of_a_blocked_resource_does_not_refuse_the_run() {
             ["Other", QUEUE],
         ]));
         nodes[1].set_policy("Snapshot");
-        let mut bench = Bench::of(Graph::build(nodes).unwrap(), run(json!({"dryRun": dry_run})));
+        let mut bench = Bench::from_graph(Graph::build(nodes).unwrap(), run(json!({"dryRun": dry_run})));
         assert_eq!(bench.row("Q").guard().map(|(reason, _)| reason), Some(Code::FinalSnapshotUnsupported));
         assert_eq!(bench.plan(&[]), if dry_run { PlanNext::Finish } else { PlanNext::Wave });
         assert!(bench.record.run_error.is_none());

@@ -141,7 +141,7 @@ fn is_free(bench: &Bench, n: usize) -> bool {
 }
 
 fn simulate(plan: &Plan, luck: &[u8], options: Value) -> Result<(), TestCaseError> {
-    let mut bench = Bench::of(graph(plan), run(options));
+    let mut bench = Bench::from_graph(graph(plan), run(options));
     let mut luck = luck.iter().copied();
     let (mut sent, mut last_doubt, mut plans) = (Vec::<TaskResult>::new(), None, 0);
     let mut results: Vec<TaskResult> = Vec::new();

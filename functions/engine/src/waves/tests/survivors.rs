@@ -41,7 +41,7 @@ fn finished(state: &str, id: &str, cause: &str) -> Bench {
     let retain_resources = Vec::from_iter((cause == "request").then(|| id.to_owned()));
     let run = Run { retain_resources, ..run(json!({"skipGuarded": true})) };
     decide(&mut nodes, &run, &Default::default(), &Reasons::new());
-    let (mut bench, id) = (Bench::of(Graph::build(nodes).unwrap(), run), format!("S/{id}"));
+    let (mut bench, id) = (Bench::from_graph(Graph::build(nodes).unwrap(), run), format!("S/{id}"));
     match cause {
         "neighbour" => retain_for_others(&mut bench.record, &bench.graph, &[(id.clone(), Need::Retain("why".into()))].into()),
         "shared" => {

@@ -19,7 +19,7 @@ fn function_with_retained_version() -> Vec<Node> {
 
 #[test]
 fn a_retained_version_gets_no_call_and_goes_with_its_function() {
-    let bench = Bench::of_nodes(function_with_retained_version(), json!({})).finished(|task: &Task| {
+    let bench = Bench::from_nodes(function_with_retained_version(), json!({})).finished(|task: &Task| {
         assert_eq!(task.id, "S/Function");
         succeeds(task)
     });
@@ -30,7 +30,7 @@ fn a_retained_version_gets_no_call_and_goes_with_its_function() {
 #[test]
 fn a_retained_version_stays_if_its_function_does() {
     let fails = |task: &Task| TaskResult::new(&task.id, task.step, TaskOutcome::Failed).because(Code::Denied, "no");
-    let bench = Bench::of_nodes(function_with_retained_version(), json!({})).finished(fails);
+    let bench = Bench::from_nodes(function_with_retained_version(), json!({})).finished(fails);
     assert_eq!((bench.status("Version"), bench.code("Version")), (Status::Retained, Some("Retained")));
 }
 
@@ -41,7 +41,7 @@ fn a_final_snapshot_keeps_its_option_group() {
             ["Db", "AWS::RDS::DBInstance", "db", {"OptionGroupName": "audit"}, ["Options"]],
             ["Options", "AWS::RDS::OptionGroup", "audit"],
         ]);
-        let bench = Bench::of_nodes(rows(resources), options).finished(succeeds);
+        let bench = Bench::from_nodes(rows(resources), options).finished(succeeds);
         assert_eq!(bench.with_status(Status::Retained), retained);
         assert!(bench.record.counts().is_clean());
     }

@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::{Deserialize, Serialize};
 
 use super::Name;
-use super::of_records::keys_of;
+use super::from_records::keys_of;
 use super::written_keys::BUCKET;
 use crate::Row;
 use crate::cdkd::kms::alias_and_key;
@@ -60,12 +60,12 @@ impl EarlierKeys {
     }
 
     /// Without the keys that today's records show, and without the data that has no such record.
-    pub(super) fn besides(&self, recorded: &[Row], today: &Aliases, ever: &Aliases) -> EarlierKeys {
+    pub(super) fn without_recorded(&self, recorded: &[Row], today: &Aliases, ever: &Aliases) -> EarlierKeys {
         let mut earlier = EarlierKeys::default();
         for data in recorded {
             let mut named = keys_of(data);
             let shown = &named | &today.resolve(&named);
-            named.extend(self.of(data).map(str::to_owned));
+            named.extend(self.keys_for(data).map(str::to_owned));
             // What is stored has the key itself, so an earlier alias need not stay.
             earlier.add(data, &ever.resolve(&named) - &shown);
         }
@@ -74,7 +74,7 @@ impl EarlierKeys {
     }
 
     /// The keys of each bucket, by its name.
-    pub(super) fn of_buckets(&self, aliases: &Aliases) -> BTreeMap<String, BTreeSet<String>> {
+    pub(super) fn by_bucket(&self, aliases: &Aliases) -> BTreeMap<String, BTreeSet<String>> {
         let mut buckets = BTreeMap::new();
         for (name, keys) in self.0.iter().filter(|(_, keys)| !keys.is_empty()) {
             if let Some((BUCKET, bucket)) = name.split_once(' ') {
@@ -84,14 +84,14 @@ impl EarlierKeys {
         buckets
     }
 
-    pub fn of<'a>(&'a self, data: &Row) -> impl Iterator<Item = &'a str> + use<'a> {
+    pub fn keys_for<'a>(&'a self, data: &Row) -> impl Iterator<Item = &'a str> + use<'a> {
         let keys = if self.0.is_empty() { None } else { name_of(data).and_then(|name| self.0.get(&name)) };
         keys.into_iter().flatten().map(String::as_str)
     }
 }
 
 fn name_of(data: &Row) -> Option<String> {
-    let Name(resource_type, id) = Name::of(data)?;
+    let Name(resource_type, id) = Name::from_row(data)?;
     Some(format!("{resource_type} {id}"))
 }
 

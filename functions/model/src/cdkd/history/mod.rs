@@ -13,10 +13,10 @@
 //! | the `orphans` of a state, since cdkd 0.289.0 | the whole records of what rollbacks have retained |
 
 mod earlier_keys;
+mod from_events;
+mod from_records;
 mod last_seen;
 mod log_rows;
-mod of_events;
-mod of_records;
 mod push;
 mod runs;
 mod sample;
@@ -28,11 +28,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use earlier_keys::Aliases;
 pub use earlier_keys::EarlierKeys;
 use ebb_catalog::parts::is_store;
+use from_events::{Ending, Maker};
+pub use from_records::{OldVersion, records_in_journal, records_in_version};
 pub use last_seen::LastSeen;
 pub(crate) use log_rows::LogGroupsOf;
 use log_rows::LogRows;
-use of_events::{Ending, Maker};
-pub use of_records::{OldVersion, records_in_journal, records_in_version};
 pub use push::{MOST_SKEW, Push, PushEnd};
 pub use runs::{PastRun, Period, StateNow, empty_state, end_of_last_life};
 pub use sample::{Sample, Sizes, sample};
@@ -136,7 +136,7 @@ impl Unrecorded {
 
     /// Whether it has this type and this ID.
     pub fn is(&self, resource_type: &str, physical_id: &str) -> bool {
-        Name::of(&self.row) == Some(Name::new(resource_type, physical_id))
+        Name::from_row(&self.row) == Some(Name::new(resource_type, physical_id))
     }
 }
 
@@ -156,7 +156,7 @@ impl Name {
         Name(ebb_catalog::find(resource_type).same_as.unwrap_or(resource_type).to_owned(), folded(resource_type, physical_id))
     }
 
-    fn of(row: &Row) -> Option<Name> {
+    fn from_row(row: &Row) -> Option<Name> {
         Some(Name::new(&row.resource_type, row.address().ok()?))
     }
 }
@@ -193,12 +193,12 @@ pub struct History {
 
 impl History {
     /// `states` are those of today, by stack. `runs` are the oldest first.
-    pub fn of(states: &BTreeMap<&str, &StateDoc>, runs: &[PastRun], log_groups_of: Option<LogGroupsOf>) -> History {
+    pub fn new(states: &BTreeMap<&str, &StateDoc>, runs: &[PastRun], log_groups_of: Option<LogGroupsOf>) -> History {
         let mut history = History { log_rows: LogRows::new(log_groups_of), ..History::default() };
         let mut places = BTreeSet::new();
         for (stack, state) in states {
             for row in state.rows().chain(state.doubtful().map(|doubtful| doubtful.row.clone())) {
-                history.recorded.extend(Name::of(&row));
+                history.recorded.extend(Name::from_row(&row));
                 history.recorded_aliases.add(&row);
                 history.aliases.add(&row);
                 history.named_keys.add_written_by(&row);
@@ -210,7 +210,7 @@ impl History {
                 }
             }
         }
-        history.add_runs(of_events::of_this_life(runs, places.clone()));
+        history.add_runs(from_events::runs_of_this_life(runs, places.clone()));
         // An event has no policy, so that of the replacement stands in until an old version tells.
         for seen in history.seen.values_mut() {
             let policy =
@@ -223,12 +223,12 @@ impl History {
     }
 
     pub fn earlier_keys(&self) -> EarlierKeys {
-        self.named_keys.besides(&self.recorded_data, &self.recorded_aliases, &self.aliases)
+        self.named_keys.without_recorded(&self.recorded_data, &self.recorded_aliases, &self.aliases)
     }
 
     /// The keys with which the stack's resources have written, by each word that may be the name of their bucket.
     pub fn written_keys(&self) -> BTreeMap<String, BTreeSet<String>> {
-        self.named_keys.of_buckets(&self.aliases)
+        self.named_keys.by_bucket(&self.aliases)
     }
 
     pub fn has_had_bucket(&self, name: &str) -> bool {
@@ -242,7 +242,11 @@ impl History {
         let mut data = Vec::new();
         for (stack, state) in states {
             for row in state.rows().filter(Row::has_data) {
-                data.push(DataWithKeys { stack: (*stack).to_owned(), keys: earlier.of(&row).map(str::to_owned).collect(), row });
+                data.push(DataWithKeys {
+                    stack: (*stack).to_owned(),
+                    keys: earlier.keys_for(&row).map(str::to_owned).collect(),
+                    row,
+                });
             }
         }
         data
@@ -264,7 +268,7 @@ impl History {
             if seen.is_candidate() {
                 seen.note_ending(&name, &self.endings);
                 seen.keys.extend(self.aliases.resolve(&seen.keys));
-                seen.written_keys = self.aliases.resolve(&self.named_keys.of(&seen.row).map(str::to_owned).collect());
+                seen.written_keys = self.aliases.resolve(&self.named_keys.keys_for(&seen.row).map(str::to_owned).collect());
                 candidates.push(seen);
             }
         }
@@ -276,7 +280,7 @@ impl History {
 
     /// The name of a resource, unless it can be no candidate.
     fn unrecorded_name(&self, row: &Row) -> Option<Name> {
-        let name = Name::of(row).filter(|name| !self.recorded.contains(name))?;
+        let name = Name::from_row(row).filter(|name| !self.recorded.contains(name))?;
         let is_recorded = identities(row, "").iter().any(|identity| self.recorded_identities.contains(identity));
         (is_in_aws(row) && !is_recorded).then_some(name)
     }

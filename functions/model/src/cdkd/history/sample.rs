@@ -79,19 +79,19 @@ mod tests {
 
     const MOST_BYTES: u64 = 256 << 20;
 
-    fn of(sizes: impl Iterator<Item = u64>) -> Sample {
+    fn sample_sizes(sizes: impl Iterator<Item = u64>) -> Sample {
         let sizes: Vec<u64> = [0].into_iter().chain(sizes).collect();
         sample(&Vec::from_iter(sizes.windows(3).map(|at| Sizes { before: at[0], own: at[1], after: at[2] })), MOST_BYTES)
     }
 
     #[test]
     fn a_short_history_is_read_whole() {
-        assert_eq!(of([3, 4, 5, 4, 6, 6].into_iter()).chosen, [0, 1, 2, 3, 4]);
+        assert_eq!(sample_sizes([3, 4, 5, 4, 6, 6].into_iter()).chosen, [0, 1, 2, 3, 4]);
     }
 
     #[test]
     fn of_a_long_history_the_oldest_the_newest_and_every_peak_are_read() {
-        let sample = of((0..1000).map(|n| if n == 333 { 9000 } else { 100 + n }));
+        let sample = sample_sizes((0..1000).map(|n| if n == 333 { 9000 } else { 100 + n }));
         assert!([0, 333, 998].iter().all(|position| sample.chosen.contains(position)), "{sample:?}");
         assert_eq!((sample.chosen.len(), sample.is_cut), (24, false));
     }

@@ -44,11 +44,11 @@ pub(super) struct UnknownField<'a> {
     pub(super) name: String,
     pub(super) value: &'a RawValue,
     /// The resource that has it.
-    pub(super) resource: Option<Recorded>,
+    pub(super) resource: Option<ResourceFields>,
 }
 
 #[derive(Clone)]
-pub(super) struct Recorded {
+pub(super) struct ResourceFields {
     pub(super) logical_id: String,
     pub(super) resource_type: String,
 }
@@ -112,7 +112,7 @@ fn unknown_in<'a>(object: &'a RawValue, place: &'static str, known: &[&str], log
     let resource = || {
         let resource_type = fields.iter().find(|(name, _)| name == "resourceType");
         let resource_type = resource_type.and_then(|(_, raw)| serde_json::from_str(raw.get()).ok()).unwrap_or_default();
-        Some(Recorded { logical_id: logical_id.to_owned(), resource_type })
+        Some(ResourceFields { logical_id: logical_id.to_owned(), resource_type })
     };
     let unknown = fields.iter().filter(|(name, _)| !is_known(name, known));
     unknown.map(|(name, value)| UnknownField { place, name: name.to_string(), value, resource: resource() }).collect()

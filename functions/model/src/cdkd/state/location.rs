@@ -17,7 +17,7 @@ pub struct Location {
 
 impl Location {
     /// Of an ARN, the URL of a queue, or the URI of an ECR repository.
-    fn of(address: &str) -> Option<Location> {
+    fn parse(address: &str) -> Option<Location> {
         let (account, region) = Arn::parse(address).map(|arn| (arn.account, arn.region)).or_else(|| in_url(address))?;
         let account = is_account(account).then(|| account.to_owned());
         let region = is_region(region).then(|| region.to_owned());
@@ -40,7 +40,11 @@ fn in_url(url: &str) -> Option<(&str, &str)> {
 }
 
 /// The locations in the own ARNs and URLs among the members of `objects`, such as the attributes.
-pub(super) fn beside_id<'a>(resource_type: &str, id: &str, objects: impl Iterator<Item = &'a RawValue>) -> Vec<Location> {
+pub(super) fn locations_in_members<'a>(
+    resource_type: &str,
+    id: &str,
+    objects: impl Iterator<Item = &'a RawValue>,
+) -> Vec<Location> {
     // The attributes of a custom resource are whatever its handler has answered.
     if is_custom_resource(resource_type) {
         return Vec::new();
@@ -48,7 +52,7 @@ pub(super) fn beside_id<'a>(resource_type: &str, id: &str, objects: impl Iterato
     let members = objects.filter_map(|raw| serde_json::from_str(raw.get()).ok()).flat_map(|Pairs(members)| members);
     let named = members.filter(|(name, _)| is_own_name(resource_type, name));
     let texts = named.filter_map(|(_, value)| serde_json::from_str::<String>(value.get()).ok());
-    let mut found: Vec<Location> = texts.filter(|text| has_id(text, id)).filter_map(|text| Location::of(&text)).collect();
+    let mut found: Vec<Location> = texts.filter(|text| has_id(text, id)).filter_map(|text| Location::parse(&text)).collect();
     found.dedup();
     found
 }
@@ -69,7 +73,7 @@ impl Row {
     /// Every location in an ARN or URL of the resource itself.
     pub fn own_locations(&self) -> impl Iterator<Item = Location> {
         let of_id = self.physical_id.as_deref().filter(|id| !id.contains('|') && is_id_own(&self.resource_type));
-        of_id.and_then(Location::of).into_iter().chain(self.locations.iter().cloned())
+        of_id.and_then(Location::parse).into_iter().chain(self.locations.iter().cloned())
     }
 }
 

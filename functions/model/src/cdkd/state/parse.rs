@@ -45,7 +45,7 @@ impl StateDoc {
         size::check_one(body)?;
         let root = root(body)?;
         let version = version::read(&root)?;
-        Self::of_members(body, &root, layout, version, Resources::Checked)
+        Self::from_members(body, &root, layout, version, Resources::Checked)
             .map_err(|defect| version::explain_defect(version, defect))
     }
 
@@ -54,10 +54,10 @@ impl StateDoc {
     pub fn parse_old_version(body: &[u8]) -> Result<Self> {
         size::check_one(body)?;
         let (_, root) = unmeasured_root(body)?;
-        Self::of_members(body, &root, Layout::Regional, version::read(&root)?, Resources::Unchecked)
+        Self::from_members(body, &root, Layout::Regional, version::read(&root)?, Resources::Unchecked)
     }
 
-    fn of_members(body: &[u8], root: &Members<'_>, layout: Layout, version: Option<u64>, how: Resources) -> Result<Self> {
+    fn from_members(body: &[u8], root: &Members<'_>, layout: Layout, version: Option<u64>, how: Resources) -> Result<Self> {
         if let Some(twice) = &root.duplicate {
             return Err(unreadable(format!("the state names its field {} twice", name(twice))));
         }

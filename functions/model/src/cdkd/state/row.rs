@@ -89,18 +89,18 @@ pub(super) fn check(logical_id: &str, raw: &RawValue) -> Result<(), String> {
     }
     // Nothing in these makes a resource invalid, and they take the most time to read.
     let is_optional = |field: &str| field == "observedProperties" || field == "attributes";
-    of_fields(logical_id, |field| row.get(field).filter(|_| !is_optional(field))).map(drop)
+    from_fields(logical_id, |field| row.get(field).filter(|_| !is_optional(field))).map(drop)
 }
 
 /// Reads a resource. If an old version has a field twice, the last value counts, as in cdkd.
 pub(super) fn read(logical_id: &str, raw: &RawValue) -> Result<Row, String> {
     let Pairs(row) = serde_json::from_str(raw.get()).map_err(|_| NO_TEXT)?;
-    of_fields(logical_id, |field| row.iter().rfind(|(name, _)| name == field).map(|&(_, value)| value))
+    from_fields(logical_id, |field| row.iter().rfind(|(name, _)| name == field).map(|&(_, value)| value))
 }
 
 const NO_TEXT: &str = "has a name that is not valid text";
 
-fn of_fields<'a>(logical_id: &str, get: impl Fn(&str) -> Option<&'a RawValue>) -> Result<Row, String> {
+fn from_fields<'a>(logical_id: &str, get: impl Fn(&str) -> Option<&'a RawValue>) -> Result<Row, String> {
     let must = |field: &str, what: &str| match get(field) {
         None => format!("`{field}` is missing"),
         Some(_) => format!("`{field}` is not {what}"),
@@ -111,7 +111,7 @@ fn of_fields<'a>(logical_id: &str, get: impl Fn(&str) -> Option<&'a RawValue>) -
     let physical_id = string("physicalId").filter(|id| !id.is_empty());
     let with_addresses = ["attributes", "observedProperties", "properties"].into_iter().filter_map(&get);
     Ok(Row {
-        locations: location::beside_id(&resource_type, physical_id.as_deref().unwrap_or_default(), with_addresses),
+        locations: location::locations_in_members(&resource_type, physical_id.as_deref().unwrap_or_default(), with_addresses),
         typed_leaves: get("typedPayloadLeaves").and_then(|raw| TypedLeaves::parse(raw.get())),
         observed_keys: kms::observed_keys(&resource_type, get("observedProperties")),
         observed_secrets: secrets::observed(get("observedProperties")),

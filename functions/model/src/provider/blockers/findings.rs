@@ -80,7 +80,7 @@ pub struct Findings {
 }
 
 impl Findings {
-    pub(super) fn of(blockers: &[Blocker], permits: Permits) -> Self {
+    pub(super) fn new(blockers: &[Blocker], permits: Permits) -> Self {
         let shown = |identity: &Identity| Identity { physical_id: text::display(&identity.physical_id), ..identity.clone() };
         let finding = |blocker: &Blocker| Finding {
             name: text::brief(&blocker.name, LONGEST_NAME),

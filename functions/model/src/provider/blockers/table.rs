@@ -42,7 +42,7 @@ pub struct Permits {
 }
 
 impl Permits {
-    pub fn of(run: &Run, resource: &Resource) -> Self {
+    pub fn new(run: &Run, resource: &Resource) -> Self {
         Permits { delete_data: run.options.delete_data, confirmed: run.confirms(resource) }
     }
 }
@@ -71,7 +71,7 @@ pub fn action(class: Class, permits: Permits) -> Action {
 pub fn check(blockers: &[Blocker], permits: Permits) -> Checked {
     let refuses = |refusal: Refusal| Preflight::Refuses { reason: refusal.code, message: refusal.message };
     let preflight = refusal(blockers, permits).map_or(Preflight::Clear, refuses);
-    Checked { preflight, blockers: Findings::of(blockers, permits), bookmark: None }
+    Checked { preflight, blockers: Findings::new(blockers, permits), bookmark: None }
 }
 
 /// What a delete does next.
@@ -88,7 +88,7 @@ pub enum Step {
 
 /// The next step of a delete that began at `started_at`. Nothing is removed from a resource that stays anyway.
 pub fn step(blockers: &[Blocker], run: &Run, resource: &Resource, started_at: Millis, now: Millis) -> Step {
-    let permits = Permits::of(run, resource);
+    let permits = Permits::new(run, resource);
     if let Some(Refusal { code, message }) = refusal(blockers, permits) {
         return Step::Fail(DeleteError::fatal(code, message));
     }
@@ -103,7 +103,7 @@ pub fn step(blockers: &[Blocker], run: &Run, resource: &Resource, started_at: Mi
     let awaited = names(blockers.iter().filter(|blocker| matches!(blocker.class, Class::Released(_))));
     let usual = words::duration(longest * 1000);
     let waited = now.saturating_sub(started_at);
-    if waited < run.options.resource_timeout.of(&resource.resource_type, LONGEST_WAIT) {
+    if waited < run.options.resource_timeout.for_type(&resource.resource_type, LONGEST_WAIT) {
         return Step::Wait(format!("AWS can take {usual} to release {awaited}"));
     }
     let advice = match Duration::from_millis(waited) < Duration::from_secs(longest) {

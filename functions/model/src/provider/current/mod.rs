@@ -121,7 +121,7 @@ fn margin(resource: &Resource) -> Millis {
 fn has_recorded_value(resource: &Resource, current: &Value) -> bool {
     let Some(setting) = ebb_catalog::registry::setting(&resource.resource_type) else { return true };
     let mut recorded = setting.value.iter().filter_map(|name| Some((name, resource.properties.get(*name)?)));
-    recorded.all(|(name, recorded)| same_value::of_property(name, recorded, &current[*name]))
+    recorded.all(|(name, recorded)| same_value::is_same_property(name, recorded, &current[*name]))
 }
 
 #[cfg(test)]

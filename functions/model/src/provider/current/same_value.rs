@@ -14,7 +14,7 @@ use crate::json::items;
 const DEFAULT_VERSION: &str = "2008-10-17";
 
 /// Whether AWS returns `current` for the `recorded` value of the property `name`.
-pub(super) fn of_property(name: &str, recorded: &Value, current: &Value) -> bool {
+pub(super) fn is_same_property(name: &str, recorded: &Value, current: &Value) -> bool {
     let is_dns = matches!(name, "AliasTarget" | "RecordSets" | "ResourceRecords");
     let form = if is_dns { Form::Dns } else { Form::Exact };
     form.is_same(recorded, current)
@@ -173,7 +173,7 @@ mod tests {
     }
 
     fn is_same(recorded: &Value, current: &Value) -> bool {
-        of_property("PolicyDocument", recorded, current)
+        is_same_property("PolicyDocument", recorded, current)
     }
 
     /// Every one of these would otherwise stop the teardown of an ordinary stack.
@@ -283,7 +283,7 @@ mod tests {
         ] {
             assert!(!is_same(&policy(recorded.clone()), &policy(current.clone())), "{recorded} {current}");
         }
-        assert!(!of_property("ResourceRecords", &json!(["\"token=aB\""]), &json!(["\"token=Ab\""])));
+        assert!(!is_same_property("ResourceRecords", &json!(["\"token=aB\""]), &json!(["\"token=Ab\""])));
     }
 
     #[test]
@@ -294,7 +294,7 @@ mod tests {
             assert!(is_same(&recorded, &policy(json!([to(ROLE)]))), "{recorded}");
             assert!(!is_same(&recorded, &policy(json!([to(ROLE), to(other)]))), "{recorded}");
         }
-        assert!(!of_property("ResourceRecords", &json!(["***"]), &json!(["10.0.0.1", "10.0.0.2"])));
+        assert!(!is_same_property("ResourceRecords", &json!(["***"]), &json!(["10.0.0.1", "10.0.0.2"])));
     }
 
     #[test]

@@ -10,7 +10,7 @@ mod domains;
 mod hint;
 
 use bookmark::Bookmark;
-use domains::{Address, Domains, GONE, Mapping, ROOT};
+use domains::{DomainAddress, Domains, GONE, Mapping, ROOT};
 
 use crate::blockers::can_pass;
 use crate::ids::{Parent, child};
@@ -22,22 +22,22 @@ const BASE_PATH: &str = "AWS::ApiGateway::BasePathMapping";
 const PRIVATE: &str = "AWS::ApiGateway::BasePathMappingV2";
 
 /// The API or the stage whose mappings Ebb looks for.
-struct Target<'r> {
+struct MappedApi<'r> {
     api: &'r str,
     /// `None` for the whole API.
     stage: Option<&'r str>,
     is_rest: bool,
 }
 
-impl<'r> Target<'r> {
-    fn of(r: &'r Resource) -> Result<Self> {
+impl<'r> MappedApi<'r> {
+    fn from_resource(r: &'r Resource) -> Result<Self> {
         let with_stage = |(api, stage)| (api, Some(stage));
         let (api, stage) = match r.resource_type.as_str() {
             "AWS::ApiGateway::Stage" => with_stage(child(r, "RestApiId", Parent::First)?),
             "AWS::ApiGatewayV2::Stage" => with_stage(child(r, "ApiId", Parent::Unknown)?),
             _ => (physical_id(r, "an API id")?, None),
         };
-        Ok(Target { api, stage, is_rest: r.resource_type.starts_with("AWS::ApiGateway::") })
+        Ok(MappedApi { api, stage, is_rest: r.resource_type.starts_with("AWS::ApiGateway::") })
     }
 
     fn is_named_by(&self, mapping: &Mapping) -> bool {
@@ -47,8 +47,8 @@ impl<'r> Target<'r> {
 
 /// For an API or a stage, of either version.
 pub(crate) async fn blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
-    let mut bookmark = Bookmark::of(cx);
-    let mappings = match search(&Target::of(r)?, &mut bookmark, cx).await {
+    let mut bookmark = Bookmark::from_context(cx);
+    let mappings = match search(&MappedApi::from_resource(r)?, &mut bookmark, cx).await {
         Err(error) if can_pass(&error, cx) => return Ok(vec![FoundBlocker::interrupted(error, json!(bookmark), cx)]),
         answer => answer?,
     };
@@ -60,14 +60,14 @@ pub(crate) async fn blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a
 }
 
 /// The mappings that name the target. After an error, `bookmark` says how far the search has come.
-async fn search(target: &Target<'_>, bookmark: &mut Bookmark, cx: &Cx<'_>) -> Result<Vec<Mapping>> {
+async fn search(target: &MappedApi<'_>, bookmark: &mut Bookmark, cx: &Cx<'_>) -> Result<Vec<Mapping>> {
     let api_gateway = Domains::new(cx);
     let all = api_gateway.list().await?;
     // AWS maps HTTP and WebSocket APIs only to regional domains.
     let domains = Vec::from_iter(all.iter().filter(|domain| domain.is_regional || target.is_rest));
     let mut with_mappings = Vec::from_iter(domains.iter().copied().filter(|domain| bookmark.had_mapping(domain)));
     let unread = bookmark.unread(&domains);
-    let hint = Box::pin(hint::of_sweep(&unread, bookmark, &api_gateway, cx)).await?;
+    let hint = Box::pin(hint::known_to_sweep(&unread, bookmark, &api_gateway, cx)).await?;
     bookmark.is_stalled = true;
     for domain in unread {
         let has_mapping = match hint.apis(domain, cx.clock.now()) {
@@ -106,18 +106,18 @@ impl Mapping {
         let mut forms = if path == ROOT { vec![base_path(ROOT), base_path("")] } else { vec![base_path(path)] };
         let mut in_cloudformation = forms.clone();
         match &self.address {
-            Address::Regional { mapping_id } => {
+            DomainAddress::Regional { mapping_id } => {
                 forms.push((API_MAPPING, format!("{mapping_id}|{domain}")));
                 // https://docs.aws.amazon.com/AWSCloudFormation/latest/TemplateReference/aws-resource-apigatewayv2-apimapping.html
                 in_cloudformation.push((API_MAPPING, mapping_id.clone()));
             }
             // A state has the ARN of this type, which AWS does not return. Each recorded mapping of the domain may be this one.
-            Address::Other { domain_id: Some(id) } => {
+            DomainAddress::Other { domain_id: Some(id) } => {
                 let is_of_domain = |recorded: &&Recorded| recorded.resource_type == PRIVATE && recorded.physical_id.contains(id);
                 let recorded = cx.inventory.recorded().await?.iter().find(is_of_domain).map(|found| found.physical_id.clone());
                 forms = vec![(PRIVATE, recorded.unwrap_or_else(|| format!("{domain}+{id}/basepathmappings/{path}")))];
             }
-            Address::Other { domain_id: None } => {}
+            DomainAddress::Other { domain_id: None } => {}
         }
         let name = format!("the mapping of {domain}/{}", if path == ROOT { "" } else { path });
         let found = FoundBlocker::new(unrecorded::added(cx).await?, name).recorded_as(forms, cx).await?;
@@ -126,11 +126,11 @@ impl Mapping {
 
     async fn remove(self, cx: &Cx<'_>) -> Result<()> {
         match self.address {
-            Address::Regional { mapping_id } => {
+            DomainAddress::Regional { mapping_id } => {
                 let delete = cx.aws.apigatewayv2().delete_api_mapping().domain_name(self.domain).api_mapping_id(mapping_id);
                 delete.send().await.ignore(GONE)?;
             }
-            Address::Other { domain_id } => {
+            DomainAddress::Other { domain_id } => {
                 let delete = cx.aws.apigateway().delete_base_path_mapping().domain_name(self.domain).base_path(self.path);
                 delete.set_domain_name_id(domain_id).send().await.ignore(GONE)?;
             }

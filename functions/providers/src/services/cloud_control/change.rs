@@ -29,7 +29,7 @@ pub(super) async fn make(r: &Resource, state: &RequestState, cx: &Cx<'_>) -> Res
         }
         Some(Changing::Requested(token)) => {
             let status = cx.aws.cloudcontrol().get_resource_request_status().request_token(token);
-            status.send().await.of_another_resource()?.progress_event
+            status.send().await.about_another_resource()?.progress_event
         }
     };
     let event = answered(event, "a progress event")?;

@@ -19,7 +19,7 @@ pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
 }
 
 pub(crate) async fn model(r: &Resource, cx: &Cx<'_>) -> Result<Value> {
-    let get = cx.aws.cloudcontrol().get_resource().type_name(&r.resource_type).identifier(identifier::of(r)?.sent());
+    let get = cx.aws.cloudcontrol().get_resource().type_name(&r.resource_type).identifier(identifier::from_resource(r)?.sent());
     let answer = cx.with_delete_role(&r.resource_type, |role| get.clone().set_role_arn(role).send()).await?;
     Ok(answer.resource_description().and_then(|found| serde_json::from_str(found.properties()?).ok()).unwrap_or_default())
 }

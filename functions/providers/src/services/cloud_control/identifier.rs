@@ -57,7 +57,7 @@ fn without_word(message: &str, word: &str) -> String {
     kept + &message[from..]
 }
 
-pub(super) fn of(r: &Resource) -> Result<Identifier> {
+pub(super) fn from_resource(r: &Resource) -> Result<Identifier> {
     check_id(!unmasked_id(r)?.trim_matches(['|', ' ']).is_empty(), "the registry's identifier")?;
     if r.provisioned_by == ProvisionedBy::CloudControl {
         return Ok(Identifier::plain(&r.physical_id));

@@ -49,10 +49,10 @@ fn poll_delay(polls: u32) -> Duration {
 
 /// Sends the delete request and stores its token, or polls the request of the stored token.
 pub(crate) async fn delete(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
-    let state = RequestState::of(cx);
+    let state = RequestState::from_context(cx);
     // A poll of the failed request would only repeat its failure.
     let state = if cx.callback_context.begins_again { state.without_request() } else { state };
-    let id = &identifier::of(r)?;
+    let id = &identifier::from_resource(r)?;
     if let Some(token) = state.token.clone() {
         return poll(r, id, &token, state, cx).await;
     }
@@ -85,7 +85,7 @@ pub(crate) async fn delete(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
 
 /// Whether an earlier call has sent a request for this resource.
 pub(crate) fn has_begun(cx: &Cx<'_>) -> bool {
-    let state = RequestState::of(cx);
+    let state = RequestState::from_context(cx);
     state.token.is_some() || state.generation > 0
 }
 
@@ -108,7 +108,7 @@ async fn running_delete(r: &Resource, id: &Identifier, cx: &Cx<'_>) -> Result<Op
     let mut pages =
         cx.aws.cloudcontrol().list_resource_requests().resource_request_status_filter(filter).into_paginator().items().send();
     while let Some(event) = pages.next().await {
-        let event = event.of_another_resource()?;
+        let event = event.about_another_resource()?;
         let ours = event.type_name() == Some(&r.resource_type)
             && event.operation == Some(Operation::Delete)
             && event.identifier().is_some_and(|i| i == id.joined() || i == id.sent());

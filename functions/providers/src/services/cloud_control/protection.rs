@@ -26,11 +26,11 @@ pub(crate) async fn read(r: &Resource, cx: &Cx<'_>) -> Result<Option<String>> {
 /// Sends the change or polls its request. `None` when the change is complete.
 pub(crate) async fn set(r: &Resource, cx: &Cx<'_>, to: bool) -> Result<Option<Progress>> {
     let Some(protection) = registry::find(&r.resource_type).and_then(|found| found.protection) else { return Ok(None) };
-    let state = RequestState::of(cx);
+    let state = RequestState::from_context(cx);
     let (event, polls) = match state.patch.as_ref().filter(|patch| patch.on == to) {
         Some(patch) => {
             let status = cx.aws.cloudcontrol().get_resource_request_status().request_token(&patch.token).send().await;
-            (status.of_another_resource()?.progress_event, state.polls + 1)
+            (status.about_another_resource()?.progress_event, state.polls + 1)
         }
         None => {
             let value = if to { &protection.on } else { &protection.off };
@@ -57,11 +57,12 @@ pub(super) async fn update(
     purpose: &str,
     cx: &Cx<'_>,
 ) -> Result<Option<ProgressEvent>> {
-    let update = cx.aws.cloudcontrol().update_resource().type_name(&r.resource_type).identifier(identifier::of(r)?.sent());
+    let update =
+        cx.aws.cloudcontrol().update_resource().type_name(&r.resource_type).identifier(identifier::from_resource(r)?.sent());
     let update = update.patch_document(json!([{ "op": "add", "path": format!("/{property}"), "value": value }]).to_string());
     let update = update.client_token(cx.token(r, purpose));
     let answer = cx.with_delete_role(&r.resource_type, |role| update.clone().set_role_arn(role).send()).await;
-    Ok(answer.of_another_resource()?.progress_event)
+    Ok(answer.about_another_resource()?.progress_event)
 }
 
 fn failed(event: &ProgressEvent) -> ProviderError {

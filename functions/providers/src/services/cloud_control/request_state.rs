@@ -44,7 +44,7 @@ pub(super) struct Failing {
 }
 
 impl RequestState {
-    pub(crate) fn of(cx: &Cx<'_>) -> Self {
+    pub(crate) fn from_context(cx: &Cx<'_>) -> Self {
         callback_context::read(cx).unwrap_or_default()
     }
 

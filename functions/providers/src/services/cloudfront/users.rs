@@ -2,27 +2,27 @@
 
 use aws_sdk_cloudfront::types::{DistributionSummary, Origin};
 
-use crate::blockers::holders::{departs, holder, of_existing};
+use crate::blockers::holders::{class_of_existing, departs, holder};
 use crate::blockers::shared_reads::SharedReads;
 use crate::prelude::*;
 
 const DISTRIBUTION: &str = "AWS::CloudFront::Distribution";
 
-pub(crate) async fn of_identity<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
+pub(crate) async fn identity_blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     let path = format!("origin-access-identity/cloudfront/{}", physical_id(r, "an origin access identity's id")?);
     with_origin(|origin| origin.s3_origin_config().is_some_and(|s3| s3.origin_access_identity() == path), cx).await
 }
 
-pub(crate) async fn of_control<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
+pub(crate) async fn control_blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     let id = physical_id(r, "an origin access control's id")?;
     with_origin(|origin| origin.origin_access_control_id() == Some(id), cx).await
 }
 
 async fn with_origin<'a>(uses: impl Fn(&Origin) -> bool + Send + Sync, cx: &Cx<'_>) -> Blockers<'a> {
     let mut found = Vec::new();
-    for one in SharedReads::of(cx).once("the distributions".into(), distributions(cx)).await?.iter() {
+    for one in SharedReads::from_context(cx).once("the distributions".into(), distributions(cx)).await?.iter() {
         if one.origins().is_some_and(|origins| origins.items().iter().any(&uses)) {
-            let class = of_existing(DISTRIBUTION, &one.id, is_being_disabled(one.enabled, &one.status), cx);
+            let class = class_of_existing(DISTRIBUTION, &one.id, is_being_disabled(one.enabled, &one.status), cx);
             found.push(holder(format!("{} (distribution)", one.id), class, cx).await?);
         }
     }

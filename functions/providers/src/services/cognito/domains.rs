@@ -23,7 +23,7 @@ pub(crate) async fn blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a
 /// The role of an older version may not read the status, but it may delete the domain. Then only Ebb's own call is known.
 async fn is_deleting(domain: &str, cx: &Cx<'_>) -> Result<bool> {
     let answer = cx.aws.cognito().describe_user_pool_domain().domain(domain).send().await;
-    Ok(match contents::unless_denied(unless_gone(answer.of_another_resource(), cx), cx)? {
+    Ok(match contents::unless_denied(unless_gone(answer.about_another_resource(), cx), cx)? {
         Some(found) => found.and_then(|found| found.domain_description?.status) == Some(DomainStatusType::Deleting),
         None => cx.callback_context.blockers.as_ref().is_some_and(|done| done.removed.is_some()),
     })

@@ -33,9 +33,9 @@ pub(super) enum Payload {
 }
 
 impl Payload {
-    pub(super) fn of(bytes: &[u8]) -> Self {
+    pub(super) fn parse(bytes: &[u8]) -> Self {
         match serde_json::from_slice(bytes) {
-            Ok(Value::Object(object)) if !object.is_empty() => match HandlerAnswer::of_object(&object) {
+            Ok(Value::Object(object)) if !object.is_empty() => match HandlerAnswer::from_object(&object) {
                 Some(answer) => Payload::Answered(answer),
                 None if object.contains_key("Status") => Payload::Other,
                 None if object.contains_key("PhysicalResourceId") || object.contains_key("Data") => {
@@ -50,16 +50,16 @@ impl Payload {
 
 impl HandlerAnswer {
     /// The answer in a response object. `None` if it contains no answer yet: it is empty, not JSON, or has no known status.
-    pub(super) fn of_response(body: &[u8]) -> Option<Self> {
-        HandlerAnswer::of_object(&serde_json::from_slice(body).ok()?)
+    pub(super) fn from_response(body: &[u8]) -> Option<Self> {
+        HandlerAnswer::from_object(&serde_json::from_slice(body).ok()?)
     }
 
-    fn of_object(object: &Map<String, Value>) -> Option<Self> {
+    fn from_object(object: &Map<String, Value>) -> Option<Self> {
         match object.get("Status")?.as_str()? {
             "SUCCESS" => Some(HandlerAnswer::Success),
             "FAILED" => {
                 let reason = object.get("Reason").and_then(Value::as_str).unwrap_or_default();
-                Some(HandlerAnswer::Failed { passing: Passing::of(reason), reason: reason.to_owned() })
+                Some(HandlerAnswer::Failed { passing: Passing::from_reason(reason), reason: reason.to_owned() })
             }
             _ => None,
         }
@@ -72,7 +72,7 @@ const DENIED: [&str; 5] = ["accessdenied", "access denied", "not authorized", "c
 const WAKING: [&str; 2] = ["lambda is initializing your function", "currently in the following state: pending"];
 
 impl Passing {
-    fn of(reason: &str) -> Option<Passing> {
+    fn from_reason(reason: &str) -> Option<Passing> {
         let reason = reason.to_lowercase();
         if WAKING.iter().any(|words| reason.contains(words)) {
             return Some(Passing::WakingFunction);
@@ -114,7 +114,7 @@ mod tests {
             (r#""SUCCESS""#, Payload::Empty),
             ("not json", Payload::Empty),
         ] {
-            assert_eq!(Payload::of(payload.as_bytes()), read, "{payload}");
+            assert_eq!(Payload::parse(payload.as_bytes()), read, "{payload}");
         }
     }
 
@@ -131,18 +131,21 @@ mod tests {
             (r#"{"Status":"SUCCESS","PhysicalResourceId":"another"}"#, Some(HandlerAnswer::Success)),
             (r#"{"Status":"FAILED"}"#, Some(FAILED)),
         ] {
-            assert_eq!(HandlerAnswer::of_response(body.as_bytes()), read, "{body}");
+            assert_eq!(HandlerAnswer::from_response(body.as_bytes()), read, "{body}");
         }
     }
 
     #[test]
     fn only_missing_permissions_and_waking_functions_are_transient() {
-        assert_eq!(Passing::of("The function is currently in the following state: Pending"), Some(Passing::WakingFunction));
+        assert_eq!(
+            Passing::from_reason("The function is currently in the following state: Pending"),
+            Some(Passing::WakingFunction)
+        );
         for reason in ["AccessDenied: x", "User is not authorized to perform y", "Access Denied", "The role cannot be assumed"] {
-            assert_eq!(Passing::of(reason), Some(Passing::NewPermissions), "{reason}");
+            assert_eq!(Passing::from_reason(reason), Some(Passing::NewPermissions), "{reason}");
         }
         for reason in ["", "bucket not empty", "Timeout", "error initializing the database"] {
-            assert_eq!(Passing::of(reason), None, "{reason}");
+            assert_eq!(Passing::from_reason(reason), None, "{reason}");
         }
     }
 }

@@ -31,8 +31,8 @@ pub(super) enum Readiness {
 }
 
 impl<'a> Handler<'a> {
-    pub(super) fn of(r: &'a Resource) -> Result<Self> {
-        let token = service_token::of(&r.properties).map_err(|(reason, why)| match reason {
+    pub(super) fn from_resource(r: &'a Resource) -> Result<Self> {
+        let token = service_token::read(&r.properties).map_err(|(reason, why)| match reason {
             Code::BadServiceToken => ProviderError::refuse(reason, why),
             _ => ProviderError::Skip { reason, message: format!("{why} — Delete handler not invoked") },
         })?;

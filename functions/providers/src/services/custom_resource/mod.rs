@@ -84,7 +84,7 @@ pub(crate) async fn delete(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
             Ok(Progress::deleted_with("its handler failed, but it would not have emptied the bucket, which has no tags"))
         }
         Err(ProviderError::Skip { reason: reason @ (Code::HandlerFailed | Code::HandlerDidNotComplete), message }) => {
-            let log = Handler::of(r)?.log_group(log_group, cx).map(|name| format!(". Its log group is {name}"));
+            let log = Handler::from_resource(r)?.log_group(log_group, cx).map(|name| format!(". Its log group is {name}"));
             Err(ProviderError::Skip { reason, message: message + &log.unwrap_or_default() })
         }
         Ok(Progress::InProgress { callback_delay, message, mut context }) => {
@@ -99,7 +99,7 @@ pub(crate) async fn delete(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
 
 /// `log_group` gets the log group that the function's configuration names.
 async fn by_handler(r: &Resource, cx: &Cx<'_>, log_group: &mut Option<String>) -> DeleteResult {
-    let handler = Handler::of(r)?;
+    let handler = Handler::from_resource(r)?;
     if holds_mask(&r.properties) {
         let message = format!(
             "a property is masked or dynamic, and the handler would take the mask for data: Delete handler not invoked. \

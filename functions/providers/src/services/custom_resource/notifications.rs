@@ -14,7 +14,7 @@ const DENIED: &str = "its handler was not called, and its entries stay in the bu
 
 /// What tells the entries of a bucket apart: S3 accepts no two with the same events and filter.
 #[derive(Debug, PartialEq, Eq)]
-struct Entry<'a> {
+struct NotificationKey<'a> {
     destination: &'a str,
     events: BTreeSet<&'a str>,
     /// `prefix` or `suffix`, and the value.
@@ -40,9 +40,9 @@ async fn remove(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let mut queues = live.queue_configurations.unwrap_or_default();
     let mut topics = live.topic_configurations.unwrap_or_default();
     let before = functions.len() + queues.len() + topics.len();
-    functions.retain(|to| !own.contains(&Entry::live(to.lambda_function_arn(), to.events(), to.filter())));
-    queues.retain(|to| !own.contains(&Entry::live(to.queue_arn(), to.events(), to.filter())));
-    topics.retain(|to| !own.contains(&Entry::live(to.topic_arn(), to.events(), to.filter())));
+    functions.retain(|to| !own.contains(&NotificationKey::live(to.lambda_function_arn(), to.events(), to.filter())));
+    queues.retain(|to| !own.contains(&NotificationKey::live(to.queue_arn(), to.events(), to.filter())));
+    topics.retain(|to| !own.contains(&NotificationKey::live(to.topic_arn(), to.events(), to.filter())));
     if functions.len() + queues.len() + topics.len() == before {
         return Ok(Progress::deleted_with(REMOVED));
     }
@@ -59,7 +59,7 @@ async fn remove(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     Ok(Progress::in_progress(Duration::from_secs(2), "Ebb reads the bucket's notifications again"))
 }
 
-fn recorded(r: &Resource) -> Vec<Entry<'_>> {
+fn recorded(r: &Resource) -> Vec<NotificationKey<'_>> {
     let Some(configuration) = r.properties.get("NotificationConfiguration") else { return Vec::new() };
     let lists = [
         ("LambdaFunctionConfigurations", "LambdaFunctionArn"),
@@ -67,26 +67,30 @@ fn recorded(r: &Resource) -> Vec<Entry<'_>> {
         ("TopicConfigurations", "TopicArn"),
     ];
     let entries = lists.into_iter().flat_map(|(list, destination)| {
-        json::items(&configuration[list]).iter().filter_map(move |entry| Entry::recorded(entry, destination))
+        json::items(&configuration[list]).iter().filter_map(move |entry| NotificationKey::recorded(entry, destination))
     });
     entries.collect()
 }
 
-impl<'a> Entry<'a> {
-    fn recorded(entry: &'a Value, destination: &str) -> Option<Entry<'a>> {
+impl<'a> NotificationKey<'a> {
+    fn recorded(entry: &'a Value, destination: &str) -> Option<NotificationKey<'a>> {
         let rule = |rule: &'a Value| Some((rule["Name"].as_str()?.to_lowercase(), rule["Value"].as_str()?));
         let rules = json::items(&entry["Filter"]["Key"]["FilterRules"]).iter().filter_map(rule);
-        Some(Entry {
+        Some(NotificationKey {
             destination: entry[destination].as_str()?,
             events: json::texts(&entry["Events"]).into_iter().collect(),
             filter: rules.filter(|(_, value)| !value.is_empty()).collect(),
         })
     }
 
-    fn live(destination: &'a str, events: &'a [Event], filter: Option<&'a NotificationConfigurationFilter>) -> Entry<'a> {
+    fn live(
+        destination: &'a str,
+        events: &'a [Event],
+        filter: Option<&'a NotificationConfigurationFilter>,
+    ) -> NotificationKey<'a> {
         let rules = filter.and_then(|filter| filter.key()).into_iter().flat_map(|key| key.filter_rules());
         let rules = rules.filter_map(|rule| Some((rule.name()?.as_str().to_lowercase(), rule.value()?)));
-        Entry {
+        NotificationKey {
             destination,
             events: events.iter().map(Event::as_str).collect(),
             filter: rules.filter(|(_, value)| !value.is_empty()).collect(),

@@ -45,7 +45,7 @@ pub(super) struct ResponseObject {
 
 impl From<Object> for ResponseObject {
     fn from(object: Object) -> Self {
-        let answer = HandlerAnswer::of_response(&object.body).or_else(|| match object.metadata.get(VERDICT)?.as_str() {
+        let answer = HandlerAnswer::from_response(&object.body).or_else(|| match object.metadata.get(VERDICT)?.as_str() {
             "success" => Some(HandlerAnswer::Success),
             "failed" => Some(HandlerAnswer::Failed { reason: String::new(), passing: None }),
             "transient" => Some(HandlerAnswer::Failed { reason: String::new(), passing: Some(Passing::NewPermissions) }),

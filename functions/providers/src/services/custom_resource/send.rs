@@ -60,7 +60,7 @@ pub(super) async fn invoke(clients: &Clients, function: &str, body: String) -> S
     let call = clients.lambda().invoke().function_name(function).invocation_type(InvocationType::RequestResponse);
     match call.payload(body.into_bytes().into()).customize().config_override(once).send().await {
         Ok(answer) if answer.function_error().is_some() => Sent::Returned(Payload::Answered(HandlerAnswer::Incomplete)),
-        Ok(answer) => Sent::Returned(Payload::of(answer.payload().map(|payload| payload.as_ref()).unwrap_or_default())),
+        Ok(answer) => Sent::Returned(Payload::parse(answer.payload().map(|payload| payload.as_ref()).unwrap_or_default())),
         Err(error) => not_answered(error),
     }
 }

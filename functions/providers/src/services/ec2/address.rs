@@ -5,7 +5,7 @@ use std::net::IpAddr;
 
 use aws_sdk_ec2::types::Address;
 
-use super::holders::{of_instance, of_interface};
+use super::holders::{class_of_instance, class_of_interface};
 use super::{filter, interfaces};
 use crate::blockers;
 use crate::blockers::holders::{Fit, deletes_one, holder};
@@ -88,16 +88,16 @@ async fn user<'a>(address: &Address, r: &Resource, cx: &Cx<'_>) -> Blockers<'a> 
     let class = async {
         let is_it = |text: &str| [address.allocation_id(), address.public_ip()].contains(&Some(text));
         let fit = |properties: &Map<String, Value>| {
-            Fit::of(properties.get("AllocationId"), &is_it).max(Fit::of(properties.get("EIP"), &is_it))
+            Fit::from_value(properties.get("AllocationId"), &is_it).max(Fit::from_value(properties.get("EIP"), &is_it))
         };
         let by_association = deletes_one(|recorded| recorded.resource_type == "AWS::EC2::EIPAssociation", fit, cx).await?;
         match (instance, interface) {
             _ if by_association != Fit::No => Ok(by_association.class()),
             // The delete takes the address from the instance that it was deployed for.
             (Some(_), _) if instance == r.address("InstanceId").ok().flatten() => Ok(Class::Own),
-            (Some(instance), _) => of_instance(instance, cx).await,
+            (Some(instance), _) => class_of_instance(instance, cx).await,
             (None, Some(interface)) => match interfaces::with_id(interface, cx).await? {
-                Some(interface) => of_interface(&interface, cx).await,
+                Some(interface) => class_of_interface(&interface, cx).await,
                 None => Ok(Class::Uncertain),
             },
             (None, None) => Ok(Class::Uncertain),

@@ -3,10 +3,10 @@
 use aws_sdk_ec2::types::AttachmentStatus;
 
 use super::filter;
-use super::holders::of_interface;
+use super::holders::class_of_interface;
 use super::interfaces::{self, InterfaceFilter};
 use crate::blockers;
-use crate::blockers::holders::{Fit, deletes_one_naming, departs, holder, of_existing};
+use crate::blockers::holders::{Fit, class_of_existing, deletes_one_naming, departs, holder};
 use crate::blockers::shared_reads::Batch;
 use crate::ids::parts;
 use crate::prelude::*;
@@ -43,7 +43,7 @@ pub(crate) async fn attachments<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers
             if departs(ATTACHMENT, &format!("IGW|{vpc}"), cx).await? {
                 return Ok(Class::Own);
             }
-            of_existing(ATTACHMENT, &format!("{}|{vpc}", r.physical_id), is_ending, cx).await
+            class_of_existing(ATTACHMENT, &format!("{}|{vpc}", r.physical_id), is_ending, cx).await
         };
         found.push(holder(format!("{vpc} (attached)"), class, cx).await?);
     }
@@ -62,10 +62,10 @@ pub(crate) async fn public_addresses<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blo
                 match address {
                     Some(address) if departs("AWS::EC2::EIP", address, cx).await? => Ok(Class::Own),
                     Some(address) => match deletes_one_naming(&["AWS::EC2::EIPAssociation"], address, cx).await? {
-                        Fit::No => of_interface(&interface, cx).await,
+                        Fit::No => class_of_interface(&interface, cx).await,
                         fit => Ok(fit.class()),
                     },
-                    None => of_interface(&interface, cx).await,
+                    None => class_of_interface(&interface, cx).await,
                 }
             };
             found.push(holder(interfaces::name(&interface), class, cx).await?);

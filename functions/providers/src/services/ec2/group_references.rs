@@ -39,7 +39,7 @@ const EGRESS: Direction = Direction {
 };
 
 /// One blocker for each group and direction.
-pub(super) async fn of<'a>(id: &str, r: &Resource, cx: &Cx<'_>) -> Blockers<'a> {
+pub(super) async fn blockers<'a>(id: &str, r: &Resource, cx: &Cx<'_>) -> Blockers<'a> {
     let batch = Batch::with(id, "sg-", Batch::EC2, cx).await?;
     let (ingress, egress) = join(INGRESS.blockers(id, &batch, r, cx), EGRESS.blockers(id, &batch, r, cx)).await;
     let mut found = or_unlisted(ingress, cx)?;
@@ -50,7 +50,7 @@ pub(super) async fn of<'a>(id: &str, r: &Resource, cx: &Cx<'_>) -> Blockers<'a> 
 impl Direction {
     async fn groups(&self, batch: &Batch, cx: &Cx<'_>) -> Result<Arc<Vec<SecurityGroup>>> {
         let call = cx.aws.ec2().describe_security_groups().filters(filter(self.filter, &batch.ids));
-        batch.read(self.filter, async { call.into_paginator().items().send().try_collect().await.of_another_resource() }).await
+        batch.read(self.filter, async { call.into_paginator().items().send().try_collect().await.about_another_resource() }).await
     }
 
     async fn blockers<'a>(&self, id: &str, batch: &Batch, r: &Resource, cx: &Cx<'_>) -> Blockers<'a> {
@@ -81,7 +81,7 @@ impl Direction {
 
     /// Whether a standalone rule with these properties is this rule of `other`.
     fn fit(&self, properties: &Map<String, Value>, id: &str, other: &SecurityGroup, rule: &IpPermission) -> Fit {
-        let has = |property: &str, is_it: &dyn Fn(&str) -> bool| Fit::of(properties.get(property), &is_it);
+        let has = |property: &str, is_it: &dyn Fn(&str) -> bool| Fit::from_value(properties.get(property), &is_it);
         let is_other = |text: &str| is_group(other, text);
         let in_group = has("GroupId", &is_other).max(has("GroupName", &is_other));
         let by_name = has(&format!("{}SecurityGroupName", self.peer), &|_| true).min(Fit::Unknown);

@@ -44,7 +44,7 @@ pub(super) fn group<'a>(found: &SecurityGroup, vpc: &str, cx: &'a Cx<'a>) -> Opt
 /// AWS never deletes them by itself, so a missing right is final.
 fn removed(answer: Result<(), CallError>, gone: &[&str], cx: &Cx<'_>) -> Result<()> {
     match answer {
-        Err(call) if !call.is(gone) => Err(classify(&call.of_another_resource(), cx.known).into()),
+        Err(call) if !call.is(gone) => Err(classify(&call.about_another_resource(), cx.known).into()),
         _ => Ok(()),
     }
 }

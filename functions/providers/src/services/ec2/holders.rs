@@ -4,10 +4,10 @@ use aws_sdk_ec2::types::NetworkInterface;
 
 use super::interfaces::InterfaceFilter;
 use super::owners::{self, Owners, pairs};
-use crate::blockers::holders::{departs, of_launched};
+use crate::blockers::holders::{class_of_launched, departs};
 use crate::prelude::*;
 
-pub(crate) async fn of_instance(id: &str, cx: &Cx<'_>) -> Result<Class> {
+pub(crate) async fn class_of_instance(id: &str, cx: &Cx<'_>) -> Result<Class> {
     if departs("AWS::EC2::Instance", id, cx).await? {
         return Ok(Class::Own);
     }
@@ -17,13 +17,13 @@ pub(crate) async fn of_instance(id: &str, cx: &Cx<'_>) -> Result<Class> {
     if owners::has_recorded_maker(&pairs(instance.tags()), cx.inventory.recorded().await?) {
         return Ok(Class::Own);
     }
-    of_launched(cx).await
+    class_of_launched(cx).await
 }
 
 /// The interface lasts if it would refuse the delete of its VPC.
-pub(super) async fn of_interface(interface: &NetworkInterface, cx: &Cx<'_>) -> Result<Class> {
+pub(super) async fn class_of_interface(interface: &NetworkInterface, cx: &Cx<'_>) -> Result<Class> {
     let place = InterfaceFilter::Vpc(interface.vpc_id().unwrap_or_default());
-    let found = Owners::new(place, cx).await?.of(std::slice::from_ref(interface)).await?;
+    let found = Owners::new(place, cx).await?.blockers(std::slice::from_ref(interface)).await?;
     Ok(match found.first().map(FoundBlocker::class) {
         Some(Class::Own) => Class::Own,
         Some(Class::Fixed | Class::Foreign | Class::Lasting) => Class::Lasting,

@@ -25,7 +25,7 @@ pub(crate) async fn lasting_volumes<'a>(instances: &[&str], cx: &Cx<'_>) -> Bloc
     let mut found = Vec::new();
     for ids in instances.chunks(FILTER_VALUES) {
         let call = cx.aws.ec2().describe_instances().filters(filter("instance-id", ids.iter().copied()));
-        let reservations = call.into_paginator().items().send().try_collect().await.of_another_resource()?;
+        let reservations = call.into_paginator().items().send().try_collect().await.about_another_resource()?;
         let mut volumes = Vec::new();
         for instance in reservations.iter().flat_map(|reservation| reservation.instances()) {
             if instance.instance_id().is_some_and(|id| ids.contains(&id)) {

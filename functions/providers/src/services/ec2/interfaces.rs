@@ -24,7 +24,7 @@ pub(crate) async fn find(cx: &Cx<'_>, wanted: InterfaceFilter<'_>) -> Result<Vec
         InterfaceFilter::Group(id) => filter("group-id", [id]),
         InterfaceFilter::Vpc(id) => filter("vpc-id", [id]),
     });
-    let mut found = call.into_paginator().items().send().try_collect().await.of_another_resource()?;
+    let mut found = call.into_paginator().items().send().try_collect().await.about_another_resource()?;
     found.retain(|interface| match wanted {
         InterfaceFilter::Subnet(id) => interface.subnet_id() == Some(id),
         InterfaceFilter::Group(id) => interface.groups().iter().any(|group| group.group_id() == Some(id)),

@@ -38,7 +38,7 @@ fn filter(name: &str, values: impl IntoIterator<Item = impl Into<String>>) -> Fi
 /// The IDs of the security groups that have one of these names.
 pub(super) async fn security_groups_named(names: &[String], cx: &Cx<'_>) -> Result<Vec<String>> {
     let call = cx.aws.ec2().describe_security_groups().filters(filter("group-name", names));
-    let groups = call.into_paginator().items().send().try_collect().await.of_another_resource()?;
+    let groups = call.into_paginator().items().send().try_collect().await.about_another_resource()?;
     let named = groups.into_iter().filter(|group| group.group_name.as_ref().is_some_and(|name| names.contains(name)));
     Ok(named.filter_map(|group| group.group_id).collect())
 }

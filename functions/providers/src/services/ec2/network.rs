@@ -10,13 +10,13 @@ use super::owners::{Owners, pairs};
 use super::{group_references, guard_duty, security_group};
 use crate::prelude::*;
 
-pub(crate) async fn of_subnet<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
+pub(crate) async fn subnet_blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     in_place(InterfaceFilter::Subnet(&r.physical_id), cx).await
 }
 
-pub(crate) async fn of_group<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
+pub(crate) async fn group_blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     let Some(id) = security_group::group_id(r, cx).await? else { return Ok(Vec::new()) };
-    let (interfaces, rules) = join(in_place(InterfaceFilter::Group(&id), cx), group_references::of(&id, r, cx)).await;
+    let (interfaces, rules) = join(in_place(InterfaceFilter::Group(&id), cx), group_references::blockers(&id, r, cx)).await;
     let mut found = interfaces?;
     found.extend(rules?);
     Ok(found)
@@ -27,11 +27,11 @@ async fn in_place<'a>(place: InterfaceFilter<'_>, cx: &'a Cx<'a>) -> Blockers<'a
     if interfaces.is_empty() {
         return Ok(Vec::new());
     }
-    Owners::new(place, cx).await?.of(&interfaces).await
+    Owners::new(place, cx).await?.blockers(&interfaces).await
 }
 
 /// Interfaces, endpoints, and security groups except the default one. The stack's subnets answer for the interfaces in them.
-pub(crate) async fn of_vpc<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
+pub(crate) async fn vpc_blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     let (vpc, place) = (r.physical_id.as_str(), InterfaceFilter::Vpc(&r.physical_id));
     let mut interfaces = interfaces::find(cx, place).await?;
     let (endpoints, groups) = (endpoints_in(cx, vpc).await?, groups_in(cx, vpc).await?);
@@ -45,7 +45,7 @@ pub(crate) async fn of_vpc<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> 
         let subnet = interface.subnet_id().and_then(|subnet| owners.course("AWS::EC2::Subnet", subnet));
         subnet != Some(Course::Goes) && !interface.network_interface_id.as_ref().is_some_and(|id| of_endpoints.contains(&id))
     });
-    let mut found = owners.of(&interfaces).await?;
+    let mut found = owners.blockers(&interfaces).await?;
     for endpoint in &endpoints {
         found.push(match guard_duty::endpoint(endpoint, cx) {
             // While anything else is in the VPC, it may stay, and GuardDuty must still see into it.

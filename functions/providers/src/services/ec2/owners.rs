@@ -48,7 +48,7 @@ enum Owner<'i> {
 }
 
 impl<'i> Owner<'i> {
-    fn of(interface: &'i NetworkInterface) -> Self {
+    fn from_interface(interface: &'i NetworkInterface) -> Self {
         let after = |start: &str| interface.description()?.strip_prefix(start);
         let is_agent = interface.interface_type().is_some_and(|kind| kind.as_str() == "agentic_ai");
         let instance = interface.attachment().and_then(|attachment| attachment.instance_id()).filter(|id| id.starts_with("i-"));
@@ -110,7 +110,7 @@ impl<'a, 'p> Owners<'a, 'p> {
     }
 
     /// One blocker for each resource that has interfaces. One about which AWS gives no answer is not certain.
-    pub(super) async fn of(&self, interfaces: &[NetworkInterface]) -> Blockers<'a> {
+    pub(super) async fn blockers(&self, interfaces: &[NetworkInterface]) -> Blockers<'a> {
         let (mut found, mut seen) = (Vec::new(), Vec::new());
         for interface in interfaces {
             let owner = self.owner_of(interface).await?;
@@ -131,7 +131,7 @@ impl<'a, 'p> Owners<'a, 'p> {
     /// A task's interface is attached to the instance on which it runs, and ends with the task. So the stack's own task does not
     /// make that instance a blocker.
     async fn owner_of<'i>(&self, interface: &'i NetworkInterface) -> Result<Owner<'i>> {
-        let owner = Owner::of(interface);
+        let owner = Owner::from_interface(interface);
         let is_of_task = may_own("AWS::ECS::Service", interface.description().unwrap_or_default());
         if is_of_task && matches!(owner, Owner::Instance(_)) && unnamed::may_be_own(interface, self.cx).await? {
             return Ok(Owner::Unnamed);

@@ -4,7 +4,7 @@ use aws_sdk_ec2::types::RouteTableAssociation;
 
 use super::filter;
 use crate::blockers;
-use crate::blockers::holders::{deletes_one_naming, departs, holder, of_existing};
+use crate::blockers::holders::{class_of_existing, deletes_one_naming, departs, holder};
 use crate::blockers::shared_reads::Batch;
 use crate::ids::parts;
 use crate::prelude::*;
@@ -47,7 +47,7 @@ async fn class_of(association: &RouteTableAssociation, cx: &Cx<'_>) -> Result<Cl
     let state = association.association_state().and_then(|state| state.state());
     let is_ending = state.is_some_and(|state| !matches!(state.as_str(), "associated" | "associating"));
     let id = association.route_table_association_id().unwrap_or_default();
-    of_existing("AWS::EC2::SubnetRouteTableAssociation", id, is_ending, cx).await
+    class_of_existing("AWS::EC2::SubnetRouteTableAssociation", id, is_ending, cx).await
 }
 
 pub(crate) async fn current_route(r: &Resource, cx: &Cx<'_>) -> Result<Current> {

@@ -25,7 +25,7 @@ pub(crate) async fn security_group(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
 /// so the rules have no effect.
 async fn revoke_references(id: &str, cx: &Cx<'_>) -> Result<()> {
     let rules = cx.aws.ec2().describe_security_group_rules().filters(filter("group-id", [id])).into_paginator().items().send();
-    let rules = rules.try_collect().await.of_another_resource()?;
+    let rules = rules.try_collect().await.about_another_resource()?;
     let refers = |rule: &&SecurityGroupRule| {
         let other = rule.referenced_group_info().and_then(|group| group.group_id());
         rule.group_id() == Some(id) && other.is_some_and(|other| other != id)
@@ -53,7 +53,7 @@ pub(super) async fn group_id(r: &Resource, cx: &Cx<'_>) -> Result<Option<String>
     let Some(vpc) = r.address("VpcId")? else { return Err(ProviderError::malformed_id("a security group id")) };
     let name = r.physical_id.as_str();
     let call = cx.aws.ec2().describe_security_groups().filters(filter("group-name", [name])).filters(filter("vpc-id", [vpc]));
-    let found = call.into_paginator().items().send().try_collect().await.of_another_resource()?;
+    let found = call.into_paginator().items().send().try_collect().await.about_another_resource()?;
     let ours = found.into_iter().find(|g| g.group_name() == Some(name) && g.vpc_id() == Some(vpc));
     Ok(ours.and_then(|g| g.group_id))
 }

@@ -7,14 +7,14 @@ use crate::prelude::*;
 
 /// In a default VPC, a missing rule is no error: the answer lists it as unknown.
 pub(crate) async fn ingress(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
-    let rule = Rule::of(r, "Source")?;
+    let rule = Rule::from_resource(r, "Source")?;
     let revoke = cx.aws.ec2().revoke_security_group_ingress().group_id(rule.group);
     let answer = revoke.set_security_group_rule_ids(rule.id).set_ip_permissions(rule.permission).send().await?;
     Ok(Progress::gone(!answer.unknown_ip_permissions().is_empty()))
 }
 
 pub(crate) async fn egress(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
-    let rule = Rule::of(r, "Destination")?;
+    let rule = Rule::from_resource(r, "Destination")?;
     let revoke = cx.aws.ec2().revoke_security_group_egress().group_id(rule.group);
     let answer = revoke.set_security_group_rule_ids(rule.id).set_ip_permissions(rule.permission).send().await?;
     Ok(Progress::gone(!answer.unknown_ip_permissions().is_empty()))
@@ -36,7 +36,7 @@ struct Segments<'r> {
 
 impl<'r> Rule<'r> {
     /// `peer` begins the names of the properties with the rule's source or destination.
-    fn of(r: &'r Resource, peer: &str) -> Result<Self> {
+    fn from_resource(r: &'r Resource, peer: &str) -> Result<Self> {
         let (group, segments) = match r.physical_id.split('|').collect::<Vec<_>>().as_slice() {
             [id] if id.starts_with("sgr-") => (required(r, "GroupId")?, Segments::default()),
             [group, protocol, from, to] if !group.is_empty() && !protocol.is_empty() => {

@@ -12,7 +12,7 @@ const TAG: &str = "cdkd:final-snapshot-of";
 
 /// Whether the volume is saved. One call creates and tags the snapshot, so that a repeated call finds it again.
 pub(super) async fn final_snapshot(r: &Resource, cx: &Cx<'_>) -> Result<Saved> {
-    if let Some(under_way) = SnapshotInProgress::of(cx) {
+    if let Some(under_way) = SnapshotInProgress::from_context(cx) {
         let found = by_id(cx, &under_way.snapshot).await?;
         return under_way.seen(found.as_ref().map_or(State::Missing, state), cx);
     }
@@ -44,7 +44,7 @@ async fn by_id(cx: &Cx<'_>, id: &str) -> Result<Option<Snapshot>> {
 async fn by_tag(cx: &Cx<'_>, volume: &str) -> Result<Option<Snapshot>> {
     let call = cx.aws.ec2().describe_snapshots().owner_ids("self").filters(filter(&format!("tag:{TAG}"), [volume]));
     let call = call.filters(filter("status", ["pending", "completed"]));
-    let found: Vec<Snapshot> = call.into_paginator().items().send().try_collect().await.of_another_resource()?;
+    let found: Vec<Snapshot> = call.into_paginator().items().send().try_collect().await.about_another_resource()?;
     let usable = |s: &Snapshot| {
         s.start_time().and_then(millis).is_some_and(|at| at >= cx.started_at)
             && s.volume_id() == Some(volume)

@@ -41,7 +41,7 @@ pub(super) async fn may_be_own(interface: &NetworkInterface, cx: &Cx<'_>) -> Res
 
 /// Whether a database or a service with these properties has one of the security groups.
 fn has_one_of(groups: &[&str], properties: &Map<String, Value>) -> Fit {
-    let has = |is_it: &dyn Fn(&str) -> bool| properties.values().map(|value| Fit::of(Some(value), &is_it)).max();
+    let has = |is_it: &dyn Fn(&str) -> bool| properties.values().map(|value| Fit::from_value(Some(value), &is_it)).max();
     let is_member = properties.contains_key("DBClusterIdentifier") && properties.contains_key("DBInstanceClass");
     if has(&|text| groups.contains(&text)) == Some(Fit::Yes) {
         Fit::Yes

@@ -3,7 +3,7 @@
 use aws_sdk_ec2::types::{Volume, VolumeAttachmentState, VolumeState};
 
 use super::filter;
-use super::holders::of_instance;
+use super::holders::class_of_instance;
 use super::snapshot::final_snapshot;
 use crate::blockers;
 use crate::blockers::holders::{Fit, deletes_one, holder};
@@ -82,7 +82,7 @@ async fn attachments<'a>(volume: Option<&Volume>, cx: &Cx<'_>) -> Blockers<'a> {
             let fit = |properties: &Map<String, Value>| Fit::naming(properties, id).min(Fit::naming(properties, user));
             match deletes_one(|recorded| recorded.resource_type == "AWS::EC2::VolumeAttachment", fit, cx).await? {
                 Fit::No if is_ending || attachment.instance_id().is_none() => Ok(Class::Uncertain),
-                Fit::No => of_instance(user, cx).await,
+                Fit::No => class_of_instance(user, cx).await,
                 fit => Ok(fit.class()),
             }
         };

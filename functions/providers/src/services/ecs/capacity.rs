@@ -4,7 +4,7 @@ use super::last_part;
 use crate::blockers::Asker;
 use crate::blockers::holders::{Fit, awaited, deletes_one_naming, departs, holder};
 use crate::prelude::*;
-use crate::services::ec2::holders::of_instance;
+use crate::services::ec2::holders::class_of_instance;
 
 /// ECS deregisters a container instance when its EC2 instance is terminated.
 pub(super) async fn instances<'a>(r: &Resource, cx: &Cx<'_>) -> Blockers<'a> {
@@ -27,7 +27,9 @@ pub(super) async fn instances<'a>(r: &Resource, cx: &Cx<'_>) -> Blockers<'a> {
                 return Ok(Class::Own);
             }
             match (one.status(), one.ec2_instance_id()) {
-                (Some("ACTIVE" | "DRAINING"), Some(id)) if id.starts_with("i-") && cx.has_time() => of_instance(id, cx).await,
+                (Some("ACTIVE" | "DRAINING"), Some(id)) if id.starts_with("i-") && cx.has_time() => {
+                    class_of_instance(id, cx).await
+                }
                 _ => Ok(Class::Uncertain),
             }
         };

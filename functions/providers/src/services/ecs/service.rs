@@ -11,14 +11,14 @@ const CALLBACK_DELAY: Duration = Duration::from_secs(15);
 const NOT_ACTIVE: &[&str] = &["ServiceNotActiveException"];
 
 pub(crate) async fn service(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
-    let at = Address::of(r, cx)?;
+    let at = ServiceAddress::from_resource(r, cx)?;
     let deleted = delete_and_poll(delete(&at, cx), delete_state(&at, cx), cx).await?;
     Ok(deleted.unwrap_or(cx.requested(CALLBACK_DELAY, "the service is DRAINING")))
 }
 
 /// The ARN of a service only contains its name, which another service can get after its delete.
 pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
-    let at = Address::of(r, cx)?;
+    let at = ServiceAddress::from_resource(r, cx)?;
     let answer = cx.aws.ecs().describe_services().cluster(at.cluster).services(at.service).send().await?;
     let found = answer.services().iter().find(|s| s.service_name() == Some(last_part(at.service)));
     let found = found.filter(|s| s.status() != Some("INACTIVE"));
@@ -27,13 +27,13 @@ pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
 
 /// A service and its cluster. Without a cluster, ECS searches the cluster `default`, and its not-found error would hide a
 /// service that still exists.
-struct Address<'r> {
+struct ServiceAddress<'r> {
     service: &'r str,
     cluster: &'r str,
 }
 
-impl<'r> Address<'r> {
-    fn of(r: &'r Resource, cx: &Cx<'_>) -> Result<Self> {
+impl<'r> ServiceAddress<'r> {
+    fn from_resource(r: &'r Resource, cx: &Cx<'_>) -> Result<Self> {
         let malformed = || ProviderError::unreadable_id("a service's ARN or name, alone or with its cluster");
         let (service, recorded) = match unmasked_id(r)?.split('|').collect::<Vec<_>>()[..] {
             [service] => (service, None),
@@ -58,12 +58,12 @@ impl<'r> Address<'r> {
             (Ok(None), None) => return Err(ProviderError::missing("Cluster")),
         };
         same_region(cluster, cx)?;
-        Ok(Address { service, cluster })
+        Ok(ServiceAddress { service, cluster })
     }
 }
 
 /// Whether an active service existed. The delete is forced, because scaling may raise the task count again.
-async fn delete(at: &Address<'_>, cx: &Cx<'_>) -> Result<bool> {
+async fn delete(at: &ServiceAddress<'_>, cx: &Cx<'_>) -> Result<bool> {
     cx.fence.check().await?;
     let ecs = cx.aws.ecs();
     let update = ecs.update_service().cluster(at.cluster).service(at.service).desired_count(0);
@@ -79,7 +79,7 @@ async fn delete(at: &Address<'_>, cx: &Cx<'_>) -> Result<bool> {
     Ok(delete.send().await.ignore(NOT_ACTIVE)?.is_some())
 }
 
-async fn delete_state(at: &Address<'_>, cx: &Cx<'_>) -> Result<DeleteState> {
+async fn delete_state(at: &ServiceAddress<'_>, cx: &Cx<'_>) -> Result<DeleteState> {
     let call = cx.aws.ecs().describe_services().cluster(at.cluster).services(at.service);
     let Some(answer) = call.send().await.ignore(&["ClusterNotFoundException"])? else { return Ok(DeleteState::Deleted) };
     let ours = answer.services().iter().find(|s| s.service_name() == Some(last_part(at.service)));

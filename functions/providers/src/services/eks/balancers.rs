@@ -29,7 +29,7 @@ impl<'a> Balancers<'a> {
     }
 }
 
-pub(super) async fn of<'a>(cluster: Cluster<'_>, cx: &'a Cx<'a>) -> Result<Balancers<'a>> {
+pub(super) async fn find<'a>(cluster: Cluster<'_>, cx: &'a Cx<'a>) -> Result<Balancers<'a>> {
     let mut found = Balancers::default();
     let all = cx.aws.elb().describe_load_balancers().into_paginator().items().send().try_collect().await?;
     let in_vpc = all.into_iter().filter(|one| one.vpc_id() == Some(cluster.vpc)).filter_map(|one| one.load_balancer_arn);

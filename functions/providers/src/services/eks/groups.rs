@@ -12,7 +12,7 @@ const SECURITY_GROUP: &str = "AWS::EC2::SecurityGroup";
 const PATIENCE: Duration = Duration::from_secs(600);
 
 /// With `stay`, Ebb leaves all of them.
-pub(super) async fn of<'a>(cluster: Cluster<'_>, stay: bool, cx: &'a Cx<'a>) -> Blockers<'a> {
+pub(super) async fn blockers<'a>(cluster: Cluster<'_>, stay: bool, cx: &'a Cx<'a>) -> Blockers<'a> {
     let found = |owner: Owner, name: String| match owner {
         Owner::Other => None,
         Owner::Controller if !stay && cx.since(cx.started_at) < PATIENCE => {

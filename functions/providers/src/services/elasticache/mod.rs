@@ -5,7 +5,7 @@ pub(super) mod replication_group;
 pub(super) mod serverless;
 
 use crate::blockers;
-use crate::blockers::holders::{departs, holder, of_existing};
+use crate::blockers::holders::{class_of_existing, departs, holder};
 use crate::blockers::shared_reads::SharedReads;
 use crate::prelude::*;
 
@@ -20,7 +20,7 @@ pub(crate) async fn subnet_group(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
 pub(crate) async fn clusters_in_group<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     let read = async { Ok(cx.aws.elasticache().describe_cache_clusters().into_paginator().items().send().try_collect().await?) };
     let mut found = Vec::new();
-    for cluster in SharedReads::of(cx).once("the cache clusters".into(), read).await?.iter() {
+    for cluster in SharedReads::from_context(cx).once("the cache clusters".into(), read).await?.iter() {
         let is_in_group = is_same(cluster.cache_subnet_group_name(), &r.physical_id);
         let Some(id) = cluster.cache_cluster_id().filter(|_| is_in_group) else { continue };
         // The delete of a cluster begins with its final snapshot.
@@ -28,7 +28,7 @@ pub(crate) async fn clusters_in_group<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Bl
         let class = async {
             match cluster.replication_group_id() {
                 Some(group) if departs("AWS::ElastiCache::ReplicationGroup", group, cx).await? => Ok(Class::Own),
-                _ => of_existing("AWS::ElastiCache::CacheCluster", id, is_ending, cx).await,
+                _ => class_of_existing("AWS::ElastiCache::CacheCluster", id, is_ending, cx).await,
             }
         };
         found.push(holder(format!("{id} (cache cluster)"), class, cx).await?);

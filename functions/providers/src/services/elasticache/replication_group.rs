@@ -16,7 +16,7 @@ pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
 }
 
 async fn saved(r: &Resource, cx: &Cx<'_>) -> Result<Saved> {
-    if let Some(under_way) = SnapshotInProgress::of(cx) {
+    if let Some(under_way) = SnapshotInProgress::from_context(cx) {
         let state = state(&under_way.snapshot, cx).await?;
         return under_way.seen(state, cx);
     }
@@ -47,7 +47,7 @@ async fn create(id: &str, group: &ReplicationGroup, cx: &Cx<'_>) -> Result<Optio
         Err(call) if call.is(cx.known.gone) => Ok(None),
         // AWS uses this code also for a group that is being changed. Then the group is neither saved nor deleted yet.
         Err(call) if call.is(&["InvalidReplicationGroupState"]) && find_active(id, cx).await?.is_none() => Ok(None),
-        Err(call) => Err(call.of_another_resource().into()),
+        Err(call) => Err(call.about_another_resource().into()),
     }
 }
 
@@ -78,7 +78,7 @@ async fn under_way(id: &str, group: &ReplicationGroup, cx: &Cx<'_>) -> Option<St
 
 async fn state(name: &str, cx: &Cx<'_>) -> Result<State> {
     let answer = cx.aws.elasticache().describe_snapshots().snapshot_name(name).send().await;
-    let answer = answer.ignore(&["SnapshotNotFoundFault"]).map_err(ProviderError::of_another_resource)?;
+    let answer = answer.ignore(&["SnapshotNotFoundFault"]).map_err(ProviderError::about_another_resource)?;
     let ours = answer.iter().flat_map(|answer| answer.snapshots()).find(|s| s.snapshot_name() == Some(name));
-    Ok(ours.map_or(State::Missing, |s| State::of(s.snapshot_status())))
+    Ok(ours.map_or(State::Missing, |s| State::from_status(s.snapshot_status())))
 }

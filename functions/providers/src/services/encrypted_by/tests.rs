@@ -23,7 +23,7 @@ fn xml(list: &str, item: &str, id: &str, more: &str) -> String {
     format!("<{list}><{item}><{id}>saved</{id}><KmsKeyId>{KEY}</KmsKeyId>{more}</{item}></{list}>")
 }
 
-fn of_ec2(list: &str, id: &str, more: &str) -> String {
+fn ec2_xml(list: &str, id: &str, more: &str) -> String {
     xml(list, "item", id, more).replace("KmsKeyId", "kmsKeyId")
 }
 
@@ -50,8 +50,8 @@ fn lists() -> Vec<(&'static str, String, &'static str)> {
             rds("DBClusterAutomatedBackup", "DbClusterResourceId"),
             "Ebb::RDS::AutomatedBackup",
         ),
-        ("ec2.DescribeVolumes", of_ec2("volumeSet", "volumeId", ""), "AWS::EC2::Volume"),
-        ("ec2.DescribeSnapshots", of_ec2("snapshotSet", "snapshotId", ""), "Ebb::EC2::Snapshot"),
+        ("ec2.DescribeVolumes", ec2_xml("volumeSet", "volumeId", ""), "AWS::EC2::Volume"),
+        ("ec2.DescribeSnapshots", ec2_xml("snapshotSet", "snapshotId", ""), "Ebb::EC2::Snapshot"),
         (
             "elasticache.DescribeReplicationGroups",
             rds("ReplicationGroup", "ReplicationGroupId"),
@@ -161,7 +161,7 @@ async fn a_volume_ends_with_its_instance_and_its_group_only_if_it_is_deleted_on_
     let instance = format!("<instancesSet><item><instanceId>i-1</instanceId>{tag}</item></instancesSet>");
     for (is_deleted, expected) in [(true, &["saved", "i-1", "web"][..]), (false, &["saved"])] {
         let attachment = format!("<instanceId>i-1</instanceId><deleteOnTermination>{is_deleted}</deleteOnTermination>");
-        let volume = of_ec2("volumeSet", "volumeId", &format!("<attachmentSet><item>{attachment}</item></attachmentSet>"));
+        let volume = ec2_xml("volumeSet", "volumeId", &format!("<attachmentSet><item>{attachment}</item></attachmentSet>"));
         let script = Script::answers_nothing().answering("DescribeVolumes", volume);
         let script = script.answering("DescribeInstances", format!("<reservationSet><item>{instance}</item></reservationSet>"));
         let found = key(ID).encrypted(&script).await.found;
@@ -189,7 +189,7 @@ async fn an_error_is_a_gap_of_its_service_and_hides_no_other() {
         ("ValidationException", Gap::Withheld),
     ] {
         let script = Script::answers_nothing().refusing("ListNamespaces", 400, code, "no");
-        let data = key(ID).encrypted(&script.answering("DescribeVolumes", of_ec2("volumeSet", "volumeId", ""))).await;
+        let data = key(ID).encrypted(&script.answering("DescribeVolumes", ec2_xml("volumeSet", "volumeId", ""))).await;
         assert_eq!((data.gaps, data.found.len()), (vec![("RedshiftServerless", gap)], 1));
     }
 }

@@ -1,7 +1,7 @@
 use ebb_model::{Code, DeleteError, Progress};
 use serde_json::{Value, json};
 
-use super::{Address, address};
+use super::{RuleAddress, address};
 use crate::testing::{Bench, Script};
 
 const RULE: &str = "AWS::Events::Rule";
@@ -23,23 +23,23 @@ async fn answer(resource_type: &str, id: &str, script: &Script) -> Result<Progre
 // The ARN contains the bus. Without it, Ebb would search the rule on the default bus and leave it behind.
 #[test]
 fn a_rule_is_found_on_its_bus() {
-    let addresses: &[(&str, Value, Option<Address<'_>>)] = &[
-        (ARN, json!({}), Some(Address { rule: "nightly", bus: Some("shop") })),
-        ("arn:aws:events:us-east-1:1:rule/nightly", json!({}), Some(Address { rule: "nightly", bus: None })),
+    let addresses: &[(&str, Value, Option<RuleAddress<'_>>)] = &[
+        (ARN, json!({}), Some(RuleAddress { rule: "nightly", bus: Some("shop") })),
+        ("arn:aws:events:us-east-1:1:rule/nightly", json!({}), Some(RuleAddress { rule: "nightly", bus: None })),
         (
             "arn:aws:events:us-east-1:1:rule/aws.partner/x.com/a/nightly",
             json!({}),
-            Some(Address { rule: "nightly", bus: Some("aws.partner/x.com/a") }),
+            Some(RuleAddress { rule: "nightly", bus: Some("aws.partner/x.com/a") }),
         ),
-        ("shop|nightly", json!({}), Some(Address { rule: "nightly", bus: Some("shop") })),
-        ("nightly", json!({ "EventBusName": "shop" }), Some(Address { rule: "nightly", bus: Some("shop") })),
+        ("shop|nightly", json!({}), Some(RuleAddress { rule: "nightly", bus: Some("shop") })),
+        ("nightly", json!({ "EventBusName": "shop" }), Some(RuleAddress { rule: "nightly", bus: Some("shop") })),
         (
             "nightly",
             json!({ "EventBusName": "arn:aws:events:us-east-1:1:event-bus/shop" }),
-            Some(Address { rule: "nightly", bus: Some("shop") }),
+            Some(RuleAddress { rule: "nightly", bus: Some("shop") }),
         ),
-        ("nightly", json!({ "EventBusName": "default" }), Some(Address { rule: "nightly", bus: None })),
-        ("nightly", json!({}), Some(Address { rule: "nightly", bus: None })),
+        ("nightly", json!({ "EventBusName": "default" }), Some(RuleAddress { rule: "nightly", bus: None })),
+        ("nightly", json!({}), Some(RuleAddress { rule: "nightly", bus: None })),
         ("nightly", json!({ "EventBusName": "***" }), None),
         ("arn:aws:events:us-east-1:1:event-bus/shop", json!({}), None),
         ("shop|", json!({}), None),

@@ -12,7 +12,7 @@ fn asked() -> impl Iterator<Item = Sample> {
     let contents = ebb_catalog::all().flat_map(|entry| entry.contains);
     let by_cloud_control = ["AWS::ElastiCache::ReplicationGroup", "AWS::Redshift::Cluster"];
     let names = HOLDERS.iter().chain(contents).filter(move |name| !by_cloud_control.contains(name));
-    names.map(|name| Sample::of(name)).filter(|entry| entry.method == Method::Provider)
+    names.map(|name| Sample::for_type(name)).filter(|entry| entry.method == Method::Provider)
 }
 
 #[tokio::test(start_paused = true)]
@@ -39,7 +39,7 @@ async fn every_type_is_gone_when_its_service_does_not_find_it() {
 async fn only_parts_and_the_types_that_are_never_read_exist_without_an_answer() {
     let mut wrong = Vec::new();
     for entry in ebb_catalog::all().filter(|entry| entry.method == Method::Provider && entry.name.starts_with("AWS::")) {
-        let answer = bench(Sample::of(entry.name)).exists(&Script::fails("AccessDenied", "no")).await;
+        let answer = bench(Sample::for_type(entry.name)).exists(&Script::fails("AccessDenied", "no")).await;
         let is_right = if is_store(entry.name) {
             answer.is_err() && !is_never_read(entry.name)
         } else {

@@ -67,13 +67,13 @@ pub(crate) async fn registry_contents<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Bl
 }
 
 pub(crate) async fn table(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
-    let Table { catalog, database, name } = Table::of(r, cx)?;
+    let Table { catalog, database, name } = Table::from_resource(r, cx)?;
     cx.aws.glue().delete_table().set_catalog_id(catalog).database_name(database).name(name).send().await.deleted()
 }
 
 /// Fails if the table does not exist.
 pub(crate) async fn read_table(r: &Resource, cx: &Cx<'_>) -> Result<()> {
-    let Table { catalog, database, name } = Table::of(r, cx)?;
+    let Table { catalog, database, name } = Table::from_resource(r, cx)?;
     cx.aws.glue().get_table().set_catalog_id(catalog).database_name(database).name(name).send().await?;
     Ok(())
 }
@@ -85,7 +85,7 @@ struct Table<'r> {
 }
 
 impl<'r> Table<'r> {
-    fn of(r: &'r Resource, cx: &Cx<'_>) -> Result<Self> {
+    fn from_resource(r: &'r Resource, cx: &Cx<'_>) -> Result<Self> {
         if let Some([catalog, database, name]) = registry_fields(r, ["CatalogId", "DatabaseName", "Name"])? {
             return Ok(Table { catalog: Some(catalog.to_owned()), database, name });
         }

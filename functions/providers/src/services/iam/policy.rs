@@ -1,14 +1,14 @@
 //! Inline and managed policies.
 
 use ebb_model::ProvisionedBy;
-use ebb_model::cdkd::inline_policy::name_beside_id;
+use ebb_model::cdkd::inline_policy::separate_policy_name;
 use ebb_model::cdkd::resource::is_placeholder;
 use futures::future::join;
 use percent_encoding::percent_decode_str;
 
 use super::principals;
 use crate::blockers;
-use crate::blockers::holders::{holder, of_existing};
+use crate::blockers::holders::{class_of_existing, holder};
 use crate::prelude::*;
 
 pub(super) struct Inline<'r> {
@@ -21,8 +21,8 @@ pub(super) struct Inline<'r> {
 impl<'r> Inline<'r> {
     /// Where the policy is. If nothing has a policy with the recorded ID as its name, the name is that in `PolicyName`.
     pub(super) async fn find(r: &'r Resource, cx: &Cx<'_>) -> Result<Self> {
-        let by_id = Inline::of(r)?;
-        let name = name_beside_id(&r.physical_id, &r.properties).filter(|name| *name != by_id.name);
+        let by_id = Inline::from_resource(r)?;
+        let name = separate_policy_name(&r.physical_id, &r.properties).filter(|name| *name != by_id.name);
         let Some(name) = name else { return Ok(by_id) };
         if !by_id.documents(cx).await?.is_empty() {
             return Ok(by_id);
@@ -58,7 +58,7 @@ impl<'r> Inline<'r> {
     }
 
     /// If the state names none of them, Ebb cannot delete the policy, and must not report a success.
-    fn of(r: &'r Resource) -> Result<Self> {
+    fn from_resource(r: &'r Resource) -> Result<Self> {
         let (recorded, legacy_role) = match r.provisioned_by {
             ProvisionedBy::Sdk => r.physical_id.split_once(':').unwrap_or((&r.physical_id, "")),
             // Cloud Control makes up an id that is not the name.
@@ -124,7 +124,7 @@ pub(super) fn managed_arn(r: &Resource) -> Result<&str> {
 pub(crate) async fn managed_policy(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let iam = cx.aws.iam();
     let arn = managed_arn(r)?;
-    let attached = Attached::of(arn, "PermissionsPolicy", cx).await?;
+    let attached = Attached::read(arn, "PermissionsPolicy", cx).await?;
     let others = holders([bounded_by(arn, cx).await?, attached.unrecorded(r)].concat(), cx).await?;
     if !others.is_empty() {
         let refusal = CallError::inside("DeleteConflict", "the stack does not own all users of the policy");
@@ -152,7 +152,7 @@ pub(crate) async fn managed_policy(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
 /// The roles, groups and users from which the delete does not take the policy.
 pub(crate) async fn users<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     let arn = managed_arn(r)?;
-    let (attached, bounded) = join(Attached::of(arn, "PermissionsPolicy", cx), bounded_by(arn, cx)).await;
+    let (attached, bounded) = join(Attached::read(arn, "PermissionsPolicy", cx), bounded_by(arn, cx)).await;
     holders([bounded?, attached?.unrecorded(r)].concat(), cx).await
 }
 
@@ -169,7 +169,7 @@ async fn holders<'a>(entities: Vec<Entity>, cx: &Cx<'_>) -> Blockers<'a> {
     let mut found = Vec::new();
     for Entity { kind, name, is_bounded } in entities {
         let shown = format!("{} {name}{}", kind.to_lowercase(), if is_bounded { " (as its boundary)" } else { "" });
-        found.push(holder(shown, of_existing(&format!("AWS::IAM::{kind}"), &name, false, cx), cx).await?);
+        found.push(holder(shown, class_of_existing(&format!("AWS::IAM::{kind}"), &name, false, cx), cx).await?);
     }
     Ok(found)
 }
@@ -182,7 +182,7 @@ struct Attached {
 }
 
 impl Attached {
-    async fn of(arn: &str, usage: &str, cx: &Cx<'_>) -> Result<Self> {
+    async fn read(arn: &str, usage: &str, cx: &Cx<'_>) -> Result<Self> {
         let list = cx.aws.iam().list_entities_for_policy().policy_arn(arn).policy_usage_filter(usage.into());
         let mut pages = list.into_paginator().send();
         let mut found = Attached::default();
@@ -209,7 +209,7 @@ impl Attached {
 /// The roles and users that have the policy as their permissions boundary. Ebb leaves it on them, because they could do more
 /// without it.
 async fn bounded_by(arn: &str, cx: &Cx<'_>) -> Result<Vec<Entity>> {
-    let Attached { roles, users, .. } = Attached::of(arn, "PermissionsBoundary", cx).await?;
+    let Attached { roles, users, .. } = Attached::read(arn, "PermissionsBoundary", cx).await?;
     let bounded = |kind| move |name| Entity { kind, name, is_bounded: true };
     Ok(roles.into_iter().map(bounded("Role")).chain(users.into_iter().map(bounded("User"))).collect())
 }

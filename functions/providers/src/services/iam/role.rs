@@ -5,7 +5,7 @@ use futures::future::join3;
 
 use super::{deleted, name};
 use crate::blockers;
-use crate::blockers::holders::{holder, of_existing};
+use crate::blockers::holders::{class_of_existing, holder};
 use crate::prelude::*;
 
 /// Removes the role's policies, and then deletes it. A permissions boundary does not block the delete. The stack's own instance
@@ -48,7 +48,7 @@ async fn holders<'a>(profiles: &[InstanceProfile], cx: &Cx<'_>) -> Blockers<'a> 
     let mut found = Vec::new();
     for profile in profiles {
         let name = profile.instance_profile_name();
-        let class = of_existing("AWS::IAM::InstanceProfile", name, false, cx);
+        let class = class_of_existing("AWS::IAM::InstanceProfile", name, false, cx);
         found.push(holder(format!("instance profile {name}"), class, cx).await?);
     }
     Ok(found)

@@ -14,8 +14,8 @@ const NOT_IN_RDS: &[&str] =
 /// Why the group is in use. `None` if it has no writer.
 pub(super) async fn existing(r: &Resource, cx: &Cx<'_>) -> Result<Option<String>> {
     let name = any_name_of(r, "log-group:", cx)?.trim_end_matches(":*");
-    if let Some(owner) = LogOwner::of(name)
-        && exists(owner, cx).await.map_err(ProviderError::of_another_resource)?
+    if let Some(owner) = LogOwner::from_group_name(name)
+        && exists(owner, cx).await.map_err(ProviderError::about_another_resource)?
     {
         return Ok(Some(format!("it is the log group of {owner}, which exists")));
     }
@@ -23,7 +23,7 @@ pub(super) async fn existing(r: &Resource, cx: &Cx<'_>) -> Result<Option<String>
     if !cx.run.confirms(r) {
         return Ok(None);
     }
-    let function = function_that_names(name, cx).await.map_err(ProviderError::of_another_resource)?;
+    let function = function_that_names(name, cx).await.map_err(ProviderError::about_another_resource)?;
     Ok(function.map(|function| format!("the function {function} exists, and writes to it")))
 }
 

@@ -2,7 +2,7 @@
 
 use ebb_catalog::copies;
 
-use super::{List, Listing, Stored};
+use super::{List, ListedItem, ReadList};
 use crate::prelude::*;
 
 pub(super) const LISTS: &[List] = &[
@@ -50,24 +50,24 @@ pub(super) const LISTS: &[List] = &[
     },
 ];
 
-async fn groups(listing: &mut Listing, aws: &Clients) -> Result<()> {
+async fn groups(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.elasticache().describe_replication_groups().into_paginator().send();
     while let Some(page) = pages.try_next().await? {
         listing.count_page()?;
         for one in page.replication_groups() {
-            listing.items.push(Stored::new(one.replication_group_id(), one.kms_key_id()));
+            listing.items.push(ListedItem::new(one.replication_group_id(), one.kms_key_id()));
         }
     }
     Ok(())
 }
 
 /// Without cluster mode, a snapshot names only a member, such as `cache-001`. It is listed as a copy of the member and of its group.
-async fn snapshots(listing: &mut Listing, aws: &Clients) -> Result<()> {
+async fn snapshots(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.elasticache().describe_snapshots().into_paginator().send();
     while let Some(page) = pages.try_next().await? {
         listing.count_page()?;
         for one in page.snapshots() {
-            let snapshot = Stored::new(one.snapshot_name(), one.kms_key_id());
+            let snapshot = ListedItem::new(one.snapshot_name(), one.kms_key_id());
             let is_automatic = one.snapshot_source() == Some("automated");
             let member = one.cache_cluster_id().filter(|id| !id.is_empty());
             let group = one.replication_group_id().filter(|id| !id.is_empty()).or(member.and_then(group_of));
@@ -80,48 +80,48 @@ async fn snapshots(listing: &mut Listing, aws: &Clients) -> Result<()> {
     Ok(())
 }
 
-async fn serverless_caches(listing: &mut Listing, aws: &Clients) -> Result<()> {
+async fn serverless_caches(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.elasticache().describe_serverless_caches().into_paginator().send();
     while let Some(page) = pages.try_next().await? {
         listing.count_page()?;
         for one in page.serverless_caches() {
-            listing.items.push(Stored::new(one.serverless_cache_name(), one.kms_key_id()));
+            listing.items.push(ListedItem::new(one.serverless_cache_name(), one.kms_key_id()));
         }
     }
     Ok(())
 }
 
-async fn serverless_snapshots(listing: &mut Listing, aws: &Clients) -> Result<()> {
+async fn serverless_snapshots(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.elasticache().describe_serverless_cache_snapshots().into_paginator().send();
     while let Some(page) = pages.try_next().await? {
         listing.count_page()?;
         for one in page.serverless_cache_snapshots() {
             let source = one.serverless_cache_configuration().and_then(|cache| cache.serverless_cache_name());
-            let snapshot = Stored::new(one.serverless_cache_snapshot_name(), one.kms_key_id());
+            let snapshot = ListedItem::new(one.serverless_cache_snapshot_name(), one.kms_key_id());
             listing.items.push(snapshot.copy_of(source, one.snapshot_type() == Some("automated")));
         }
     }
     Ok(())
 }
 
-async fn memory_clusters(listing: &mut Listing, aws: &Clients) -> Result<()> {
+async fn memory_clusters(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.memorydb().describe_clusters().into_paginator().send();
     while let Some(page) = pages.try_next().await? {
         listing.count_page()?;
         for one in page.clusters() {
-            listing.items.push(Stored::new(one.name(), one.kms_key_id()));
+            listing.items.push(ListedItem::new(one.name(), one.kms_key_id()));
         }
     }
     Ok(())
 }
 
-async fn memory_snapshots(listing: &mut Listing, aws: &Clients) -> Result<()> {
+async fn memory_snapshots(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.memorydb().describe_snapshots().into_paginator().send();
     while let Some(page) = pages.try_next().await? {
         listing.count_page()?;
         for one in page.snapshots() {
             let source = one.cluster_configuration().and_then(|cluster| cluster.name());
-            listing.items.push(Stored::new(one.name(), one.kms_key_id()).copy_of(source, one.source() == Some("automated")));
+            listing.items.push(ListedItem::new(one.name(), one.kms_key_id()).copy_of(source, one.source() == Some("automated")));
         }
     }
     Ok(())

@@ -4,7 +4,7 @@ use aws_sdk_ec2::types::VolumeState;
 use ebb_catalog::copies;
 use ebb_model::provider::blockers::Identity;
 
-use super::{List, Listing, Stored};
+use super::{List, ListedItem, ReadList};
 use crate::prelude::*;
 
 pub(super) const LISTS: &[List] = &[
@@ -24,7 +24,7 @@ pub(super) const LISTS: &[List] = &[
     },
 ];
 
-async fn volumes(listing: &mut Listing, aws: &Clients) -> Result<()> {
+async fn volumes(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.ec2().describe_volumes().include_managed_resources(true).max_results(500).into_paginator().send();
     while let Some(page) = pages.try_next().await? {
         listing.count_page()?;
@@ -35,18 +35,18 @@ async fn volumes(listing: &mut Listing, aws: &Clients) -> Result<()> {
                 _ => None,
             };
             let part_of = instance.map(|id| Identity { resource_type: "AWS::EC2::Instance".into(), physical_id: id.into() });
-            listing.items.push(Stored { part_of, ..Stored::new(one.volume_id(), one.kms_key_id()) });
+            listing.items.push(ListedItem { part_of, ..ListedItem::new(one.volume_id(), one.kms_key_id()) });
         }
     }
     Ok(())
 }
 
-async fn snapshots(listing: &mut Listing, aws: &Clients) -> Result<()> {
+async fn snapshots(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.ec2().describe_snapshots().owner_ids("self").max_results(1000).into_paginator().send();
     while let Some(page) = pages.try_next().await? {
         listing.count_page()?;
         for one in page.snapshots() {
-            listing.items.push(Stored::new(one.snapshot_id(), one.kms_key_id()).copy_of(one.volume_id(), false));
+            listing.items.push(ListedItem::new(one.snapshot_id(), one.kms_key_id()).copy_of(one.volume_id(), false));
         }
     }
     Ok(())

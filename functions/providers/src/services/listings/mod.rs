@@ -27,7 +27,7 @@ const LONGEST: Duration = Duration::from_secs(20);
 
 /// One item of a list.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Stored {
+pub(super) struct ListedItem {
     pub(super) id: String,
     /// An ARN, an ID or an alias. `None` if it reports none.
     pub(super) key: Option<String>,
@@ -41,17 +41,17 @@ pub(super) struct Stored {
     pub(super) part_of: Option<Identity>,
 }
 
-impl Stored {
-    fn new(id: Option<&str>, key: Option<&str>) -> Stored {
-        Stored { id: id.unwrap_or_default().to_owned(), key: key.map(str::to_owned), ..Stored::default() }
+impl ListedItem {
+    fn new(id: Option<&str>, key: Option<&str>) -> ListedItem {
+        ListedItem { id: id.unwrap_or_default().to_owned(), key: key.map(str::to_owned), ..ListedItem::default() }
     }
 
-    fn copy_of(self, source: Option<&str>, is_automatic: bool) -> Stored {
-        Stored { source: source.map(str::to_owned), is_automatic, ..self }
+    fn copy_of(self, source: Option<&str>, is_automatic: bool) -> ListedItem {
+        ListedItem { source: source.map(str::to_owned), is_automatic, ..self }
     }
 
-    fn with_source_id(self, id: Option<&str>) -> Stored {
-        Stored { source_id: id.map(str::to_owned), ..self }
+    fn with_source_id(self, id: Option<&str>) -> ListedItem {
+        ListedItem { source_id: id.map(str::to_owned), ..self }
     }
 }
 
@@ -64,13 +64,13 @@ pub(super) struct List {
     pub(super) types: &'static [&'static str],
     /// The types of which the items are copies.
     pub(super) copies_of: &'static [&'static str],
-    fill: for<'a> fn(&'a mut Listing, &'a Clients) -> BoxFuture<'a, Result<()>>,
+    fill: for<'a> fn(&'a mut ReadList, &'a Clients) -> BoxFuture<'a, Result<()>>,
 }
 
 /// What Ebb has read of a list.
 #[derive(Default)]
-pub(super) struct Listing {
-    pub(super) items: Vec<Stored>,
+pub(super) struct ReadList {
+    pub(super) items: Vec<ListedItem>,
     /// Why there may be more.
     pub(super) error: Option<ProviderError>,
     /// An item that Ebb may not read, for people. Its policy must not hide the others.
@@ -78,7 +78,7 @@ pub(super) struct Listing {
     pages: usize,
 }
 
-impl Listing {
+impl ReadList {
     fn count_page(&mut self) -> Result<()> {
         self.pages += 1;
         if self.pages > MOST_PAGES { Err(too_long()) } else { Ok(()) }
@@ -95,7 +95,7 @@ const ALL: &[&[List]] = &[rds::LISTS, ec2::LISTS, caches::LISTS, others::LISTS, 
 const ALL: &[&[List]] = &[ec2::LISTS, stores::LISTS];
 
 /// Reads the `wanted` lists at the same time.
-pub(super) async fn read(wanted: impl Fn(&List) -> bool, cx: &Cx<'_>) -> Result<Vec<(&'static List, Arc<Listing>)>> {
+pub(super) async fn read(wanted: impl Fn(&List) -> bool, cx: &Cx<'_>) -> Result<Vec<(&'static List, Arc<ReadList>)>> {
     let mut reads = Vec::new();
     for list in ALL.iter().copied().flatten() {
         if wanted(list) {
@@ -105,9 +105,9 @@ pub(super) async fn read(wanted: impl Fn(&List) -> bool, cx: &Cx<'_>) -> Result<
     join_all(reads).await.into_iter().collect()
 }
 
-async fn read_one(list: &'static List, cx: &Cx<'_>) -> Result<(&'static List, Arc<Listing>)> {
+async fn read_one(list: &'static List, cx: &Cx<'_>) -> Result<(&'static List, Arc<ReadList>)> {
     let read = async {
-        let mut listing = Listing::default();
+        let mut listing = ReadList::default();
         let ended = tokio::time::timeout(LONGEST, (list.fill)(&mut listing, cx.aws)).await;
         match ended {
             Ok(Ok(())) => {}
@@ -119,5 +119,5 @@ async fn read_one(list: &'static List, cx: &Cx<'_>) -> Result<(&'static List, Ar
     };
     // A mark can name data in another region.
     let name = format!("every {} in {}", list.noun, cx.aws.region());
-    Ok((list, SharedReads::of(cx).once(name, read).await?))
+    Ok((list, SharedReads::from_context(cx).once(name, read).await?))
 }

@@ -5,7 +5,7 @@ use aws_sdk_fsx::types::BackupType;
 use ebb_catalog::copies;
 use ebb_model::provider::blockers::Identity;
 
-use super::{List, Listing, Stored};
+use super::{List, ListedItem, ReadList};
 use crate::prelude::*;
 
 const GONE: &[&str] = &["ResourceNotFoundException"];
@@ -90,94 +90,96 @@ pub(super) const LISTS: &[List] = &[
     },
 ];
 
-async fn warehouses(listing: &mut Listing, aws: &Clients) -> Result<()> {
+async fn warehouses(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.redshift().describe_clusters().into_paginator().send();
     while let Some(page) = pages.try_next().await? {
         listing.count_page()?;
         for one in page.clusters() {
-            listing.items.push(Stored::new(one.cluster_identifier(), one.kms_key_id()));
+            listing.items.push(ListedItem::new(one.cluster_identifier(), one.kms_key_id()));
         }
     }
     Ok(())
 }
 
-async fn namespaces(listing: &mut Listing, aws: &Clients) -> Result<()> {
+async fn namespaces(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.redshiftserverless().list_namespaces().max_results(100).into_paginator().send();
     while let Some(page) = pages.try_next().await? {
         listing.count_page()?;
         for one in page.namespaces() {
-            listing.items.push(Stored::new(one.namespace_name(), one.kms_key_id()));
+            listing.items.push(ListedItem::new(one.namespace_name(), one.kms_key_id()));
         }
     }
     Ok(())
 }
 
-async fn namespace_snapshots(listing: &mut Listing, aws: &Clients) -> Result<()> {
+async fn namespace_snapshots(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.redshiftserverless().list_snapshots().max_results(100).into_paginator().send();
     while let Some(page) = pages.try_next().await? {
         listing.count_page()?;
         for one in page.snapshots() {
-            listing.items.push(Stored::new(one.snapshot_name(), one.kms_key_id()).copy_of(one.namespace_name(), false));
+            listing.items.push(ListedItem::new(one.snapshot_name(), one.kms_key_id()).copy_of(one.namespace_name(), false));
         }
     }
     Ok(())
 }
 
-async fn graphs(listing: &mut Listing, aws: &Clients) -> Result<()> {
+async fn graphs(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.neptunegraph().list_graphs().into_paginator().send();
     while let Some(page) = pages.try_next().await? {
         listing.count_page()?;
         for one in page.graphs() {
-            listing.items.push(Stored::new(Some(one.id()), one.kms_key_identifier()));
+            listing.items.push(ListedItem::new(Some(one.id()), one.kms_key_identifier()));
         }
     }
     Ok(())
 }
 
-async fn graph_snapshots(listing: &mut Listing, aws: &Clients) -> Result<()> {
+async fn graph_snapshots(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.neptunegraph().list_graph_snapshots().into_paginator().send();
     while let Some(page) = pages.try_next().await? {
         listing.count_page()?;
         for one in page.graph_snapshots() {
-            listing.items.push(Stored::new(Some(one.id()), one.kms_key_identifier()).copy_of(one.source_graph_id(), false));
+            listing.items.push(ListedItem::new(Some(one.id()), one.kms_key_identifier()).copy_of(one.source_graph_id(), false));
         }
     }
     Ok(())
 }
 
 /// The lists of this service have no keys.
-async fn elastic_clusters(listing: &mut Listing, aws: &Clients) -> Result<()> {
+async fn elastic_clusters(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.docdbelastic().list_clusters().into_paginator().send();
     while let Some(page) = pages.try_next().await? {
         listing.count_page()?;
         for one in page.clusters() {
             let answer = aws.docdbelastic().get_cluster().cluster_arn(one.cluster_arn()).send().await.ignore(GONE)?;
             let key = answer.and_then(|answer| answer.cluster).map(|cluster| cluster.kms_key_id);
-            listing.items.push(Stored::new(Some(one.cluster_arn()), key.as_deref()));
+            listing.items.push(ListedItem::new(Some(one.cluster_arn()), key.as_deref()));
         }
     }
     Ok(())
 }
 
-async fn elastic_snapshots(listing: &mut Listing, aws: &Clients) -> Result<()> {
+async fn elastic_snapshots(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.docdbelastic().list_cluster_snapshots().snapshot_type("manual").into_paginator().send();
     while let Some(page) = pages.try_next().await? {
         listing.count_page()?;
         for one in page.snapshots() {
             let answer = aws.docdbelastic().get_cluster_snapshot().snapshot_arn(one.snapshot_arn()).send().await.ignore(GONE)?;
             let key = answer.and_then(|answer| answer.snapshot).map(|snapshot| snapshot.kms_key_id);
-            listing.items.push(Stored::new(Some(one.snapshot_name()), key.as_deref()).copy_of(Some(one.cluster_arn()), false));
+            listing
+                .items
+                .push(ListedItem::new(Some(one.snapshot_name()), key.as_deref()).copy_of(Some(one.cluster_arn()), false));
         }
     }
     Ok(())
 }
 
-async fn file_systems(listing: &mut Listing, aws: &Clients) -> Result<()> {
+async fn file_systems(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.fsx().describe_file_systems().into_paginator().send();
     while let Some(page) = pages.try_next().await? {
         listing.count_page()?;
         for one in page.file_systems() {
-            listing.items.push(Stored::new(one.file_system_id(), one.kms_key_id()));
+            listing.items.push(ListedItem::new(one.file_system_id(), one.kms_key_id()));
         }
     }
     Ok(())
@@ -185,20 +187,20 @@ async fn file_systems(listing: &mut Listing, aws: &Clients) -> Result<()> {
 
 /// AWS deletes the automatic backups with the file system.
 /// <https://docs.aws.amazon.com/fsx/latest/APIReference/API_DeleteFileSystem.html>
-async fn file_backups(listing: &mut Listing, aws: &Clients) -> Result<()> {
+async fn file_backups(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.fsx().describe_backups().into_paginator().send();
     while let Some(page) = pages.try_next().await? {
         listing.count_page()?;
         for one in page.backups() {
             let source = one.file_system().and_then(|of| of.file_system_id()).or(one.volume().and_then(|of| of.file_system_id()));
             let is_automatic = one.r#type() == Some(&BackupType::Automatic);
-            listing.items.push(Stored::new(one.backup_id(), one.kms_key_id()).copy_of(source, is_automatic));
+            listing.items.push(ListedItem::new(one.backup_id(), one.kms_key_id()).copy_of(source, is_automatic));
         }
     }
     Ok(())
 }
 
-async fn recovery_points(listing: &mut Listing, aws: &Clients) -> Result<()> {
+async fn recovery_points(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.backup().list_backup_vaults().into_paginator().send();
     while let Some(page) = pages.try_next().await? {
         listing.count_page()?;
@@ -209,7 +211,7 @@ async fn recovery_points(listing: &mut Listing, aws: &Clients) -> Result<()> {
     Ok(())
 }
 
-async fn points_in(vault: &str, listing: &mut Listing, aws: &Clients) -> Result<()> {
+async fn points_in(vault: &str, listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let call = aws.backup().list_recovery_points_by_backup_vault().backup_vault_name(vault).max_results(1000);
     let mut pages = call.into_paginator().send();
     loop {
@@ -228,14 +230,14 @@ async fn points_in(vault: &str, listing: &mut Listing, aws: &Clients) -> Result<
         }
         for one in page.recovery_points().iter().filter(|one| one.status() != Some(&RecoveryPointStatus::Deleting)) {
             let part_of = Some(Identity { resource_type: "AWS::Backup::BackupVault".into(), physical_id: vault.into() });
-            listing.items.push(Stored { part_of, ..Stored::new(one.recovery_point_arn(), one.encryption_key_arn()) });
+            listing.items.push(ListedItem { part_of, ..ListedItem::new(one.recovery_point_arn(), one.encryption_key_arn()) });
         }
     }
 }
 
 /// Only with `ClusterExists` false does Redshift promise to list the snapshots of deleted clusters.
 /// <https://docs.aws.amazon.com/redshift/latest/APIReference/API_DescribeClusterSnapshots.html>
-async fn warehouse_snapshots(listing: &mut Listing, aws: &Clients) -> Result<()> {
+async fn warehouse_snapshots(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     for cluster_exists in [None, Some(false)] {
         let mut pages = aws.redshift().describe_cluster_snapshots().set_cluster_exists(cluster_exists).into_paginator().send();
         while let Some(page) = pages.try_next().await? {
@@ -243,7 +245,7 @@ async fn warehouse_snapshots(listing: &mut Listing, aws: &Clients) -> Result<()>
             for one in page.snapshots() {
                 // Nothing in this region stands for a cluster whose snapshots are copied here.
                 let is_automatic = one.snapshot_type() == Some("automated") && one.source_region().is_none();
-                let snapshot = Stored::new(one.snapshot_identifier(), one.kms_key_id());
+                let snapshot = ListedItem::new(one.snapshot_identifier(), one.kms_key_id());
                 listing.items.push(snapshot.copy_of(one.cluster_identifier(), is_automatic));
             }
         }

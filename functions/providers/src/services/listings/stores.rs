@@ -4,7 +4,7 @@ use aws_sdk_dynamodb::types::TableStatus;
 use aws_sdk_ssm::types::ParameterStringFilter;
 use futures::{StreamExt, stream};
 
-use super::{List, Listing, Stored};
+use super::{List, ListedItem, ReadList};
 use crate::prelude::*;
 
 /// DynamoDB allows 2,500 of these reads a second: <https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/Constraints.html>
@@ -44,12 +44,12 @@ pub(super) const LISTS: &[List] = &[
     },
 ];
 
-async fn tables(listing: &mut Listing, aws: &Clients) -> Result<()> {
+async fn tables(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.dynamodb().list_tables().into_paginator().send();
     while let Some(page) = pages.try_next().await? {
         listing.count_page()?;
         let reads = Vec::from_iter(page.table_names().iter().map(|name| table(name, aws)));
-        let answers: Vec<Result<Option<Stored>>> = stream::iter(reads).buffered(TABLES_AT_ONCE).collect().await;
+        let answers: Vec<Result<Option<ListedItem>>> = stream::iter(reads).buffered(TABLES_AT_ONCE).collect().await;
         for (name, answer) in page.table_names().iter().zip(answers) {
             match answer {
                 Err(denied) if denied.aws_code() == Some("AccessDeniedException") => {
@@ -63,19 +63,19 @@ async fn tables(listing: &mut Listing, aws: &Clients) -> Result<()> {
 }
 
 /// A teardown does not wait until a table has vanished, so one that is being deleted must not hold the key of the next stack.
-async fn table(name: &str, aws: &Clients) -> Result<Option<Stored>> {
+async fn table(name: &str, aws: &Clients) -> Result<Option<ListedItem>> {
     let answer = aws.dynamodb().describe_table().table_name(name).send().await.ignore(&["ResourceNotFoundException"])?;
     let table = answer.and_then(|answer| answer.table).filter(|table| table.table_status != Some(TableStatus::Deleting));
-    Ok(table.map(|table| Stored::new(Some(name), table.sse_description().and_then(|sse| sse.kms_master_key_arn()))))
+    Ok(table.map(|table| ListedItem::new(Some(name), table.sse_description().and_then(|sse| sse.kms_master_key_arn()))))
 }
 
-async fn buckets(listing: &mut Listing, aws: &Clients) -> Result<()> {
+async fn buckets(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.s3().list_buckets().bucket_region(aws.region()).max_buckets(1000).into_paginator().send();
     while let Some(page) = pages.try_next().await? {
         listing.count_page()?;
         let names = Vec::from_iter(page.buckets().iter().filter_map(|bucket| bucket.name()));
         let reads = Vec::from_iter(names.iter().map(|name| bucket(name, aws)));
-        let answers: Vec<Result<Option<Stored>>> = stream::iter(reads).buffered(BUCKETS_AT_ONCE).collect().await;
+        let answers: Vec<Result<Option<ListedItem>>> = stream::iter(reads).buffered(BUCKETS_AT_ONCE).collect().await;
         for (name, answer) in names.iter().zip(answers) {
             match answer {
                 // No right of Ebb gets past a bucket's own denial, and Ebb itself retains such policies. One such bucket would hold
@@ -90,34 +90,34 @@ async fn buckets(listing: &mut Listing, aws: &Clients) -> Result<()> {
 }
 
 /// With its default key. S3 still lists a bucket for a while after its delete.
-async fn bucket(name: &str, aws: &Clients) -> Result<Option<Stored>> {
+async fn bucket(name: &str, aws: &Clients) -> Result<Option<ListedItem>> {
     let answer = aws.s3().get_bucket_encryption().bucket(name).send().await;
     let answer = answer.ignore(&["NoSuchBucket", "ServerSideEncryptionConfigurationNotFoundError"])?;
     let Some(configuration) = answer.and_then(|answer| answer.server_side_encryption_configuration) else { return Ok(None) };
     let key = configuration.rules().iter().find_map(|rule| rule.apply_server_side_encryption_by_default()?.kms_master_key_id());
-    Ok(Some(Stored::new(Some(name), key)))
+    Ok(Some(ListedItem::new(Some(name), key)))
 }
 
 /// A secret that a service manages, such as the password of a database, is deleted with its resource.
-async fn secrets(listing: &mut Listing, aws: &Clients) -> Result<()> {
+async fn secrets(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.secrets().list_secrets().max_results(100).into_paginator().send();
     while let Some(page) = pages.try_next().await? {
         listing.count_page()?;
         for one in page.secret_list().iter().filter(|one| one.deleted_date().is_none() && one.owning_service().is_none()) {
-            listing.items.push(Stored::new(one.arn(), one.kms_key_id()));
+            listing.items.push(ListedItem::new(one.arn(), one.kms_key_id()));
         }
     }
     Ok(())
 }
 
-async fn parameters(listing: &mut Listing, aws: &Clients) -> Result<()> {
+async fn parameters(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let encrypted = ParameterStringFilter::builder().key("Type").values("SecureString").build();
     let encrypted = encrypted.map_err(|_| ProviderError::invalid_response("the filter for parameters is incomplete"))?;
     let mut pages = aws.ssm().describe_parameters().parameter_filters(encrypted).max_results(50).into_paginator().send();
     while let Some(page) = pages.try_next().await? {
         listing.count_page()?;
         for one in page.parameters() {
-            listing.items.push(Stored::new(one.name(), one.key_id()));
+            listing.items.push(ListedItem::new(one.name(), one.key_id()));
         }
     }
     Ok(())

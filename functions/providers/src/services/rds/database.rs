@@ -1,7 +1,7 @@
 //! How Ebb deletes a database: it removes the database from its global cluster, deletes it with a final snapshot, and polls
 //! until it does not exist. Every call reads the database first, so that Ebb sends no second delete.
 
-use super::kind::{Database, Kind, SNAPSHOT_EXISTS};
+use super::kind::{Database, DatabaseKind, SNAPSHOT_EXISTS};
 use super::{global, stopped};
 use crate::final_snapshot::{self, LONGEST};
 use crate::prelude::*;
@@ -14,7 +14,7 @@ const NO_SNAPSHOT: &str =
     "the database was a read replica: AWS takes no final snapshot of a replica, and its source has the data";
 
 pub(crate) async fn delete(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
-    let kind = Kind::of(r);
+    let kind = DatabaseKind::for_resource(r);
     let id = kind.id(r, cx)?;
     let found = kind.find(id, cx).await?;
     if !cx.is_requested() {
@@ -34,7 +34,7 @@ pub(crate) async fn delete(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
         let error = DeleteError::fatal(Code::Protected, "the database is protected");
         return Err(DeleteError { kind: ErrorKind::Protected, ..error }.into());
     }
-    if let Some(global) = if kind.cluster { global::of(&database, r, id, cx).await? } else { None } {
+    if let Some(global) = if kind.cluster { global::global_cluster(&database, r, id, cx).await? } else { None } {
         // AWS would also refuse the delete of a cluster that still has instances.
         if !database.dependents.is_empty() {
             let call = CallError::inside("InvalidDBClusterStateFault", "the cluster still contains DB instances");
@@ -62,7 +62,13 @@ pub(crate) async fn delete(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     }
 }
 
-async fn send_delete(kind: &Kind, r: &Resource, snapshot: Option<&str>, database: &Database, cx: &Cx<'_>) -> DeleteResult {
+async fn send_delete(
+    kind: &DatabaseKind,
+    r: &Resource,
+    snapshot: Option<&str>,
+    database: &Database,
+    cx: &Cx<'_>,
+) -> DeleteResult {
     let id = kind.id(r, cx)?;
     cx.fence.check().await?;
     match kind.delete(id, snapshot, r, cx).await {
@@ -83,7 +89,7 @@ async fn send_delete(kind: &Kind, r: &Resource, snapshot: Option<&str>, database
 }
 
 pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
-    let kind = Kind::of(r);
+    let kind = DatabaseKind::for_resource(r);
     let found = kind.find(kind.id(r, cx)?, cx).await?;
     refuse_renamed(found.as_ref(), r, cx).await?;
     let Some(found) = found else { return Ok(Current::default()) };
@@ -91,7 +97,7 @@ pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
 }
 
 pub(crate) async fn exists(r: &Resource, cx: &Cx<'_>) -> Result<bool> {
-    let kind = Kind::of(r);
+    let kind = DatabaseKind::for_resource(r);
     Ok(kind.find(kind.id(r, cx)?, cx).await?.is_some() || kind.name_by_unique_id(r, cx).await?.is_some())
 }
 
@@ -100,7 +106,7 @@ async fn refuse_renamed(by_name: Option<&Database>, r: &Resource, cx: &Cx<'_>) -
     if by_name.is_some_and(|found| found.unique_id.is_none() || found.unique_id.as_deref() == r.unique_id()) {
         return Ok(());
     }
-    match Kind::of(r).name_by_unique_id(r, cx).await? {
+    match DatabaseKind::for_resource(r).name_by_unique_id(r, cx).await? {
         Some(name) => Err(ProviderError::refuse(Code::Renamed, format!("someone has renamed the database to {name}"))),
         None => Ok(()),
     }
@@ -108,13 +114,13 @@ async fn refuse_renamed(by_name: Option<&Database>, r: &Resource, cx: &Cx<'_>) -
 
 /// Nothing protects a database that is being deleted.
 pub(crate) async fn protection(r: &Resource, cx: &Cx<'_>) -> Result<Option<String>> {
-    let kind = Kind::of(r);
+    let kind = DatabaseKind::for_resource(r);
     let database = kind.find(kind.id(r, cx)?, cx).await?;
     Ok(on(database.is_some_and(|database| database.protected && !database.deleting)))
 }
 
 pub(crate) async fn set_protection(r: &Resource, cx: &Cx<'_>, to: Option<&str>) -> Result<Option<Progress>> {
-    let kind = Kind::of(r);
+    let kind = DatabaseKind::for_resource(r);
     let id = kind.id(r, cx)?;
     let Err(refused) = kind.protect(id, to.is_some(), cx).await else { return Ok(None) };
     if kind.cluster

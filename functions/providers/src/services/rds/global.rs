@@ -10,7 +10,7 @@ const GONE: &[&str] = &["DBClusterNotFoundFault", "GlobalClusterNotFoundFault"];
 
 /// The cluster's global cluster, as AWS shows it or as the state records it. If the recorded name is masked or no text, Ebb searches
 /// all global clusters for the member.
-pub(super) async fn of(database: &Database, r: &Resource, id: &str, cx: &Cx<'_>) -> Result<Option<String>> {
+pub(super) async fn global_cluster(database: &Database, r: &Resource, id: &str, cx: &Cx<'_>) -> Result<Option<String>> {
     if database.global.is_some() {
         return Ok(database.global.clone());
     }
@@ -19,7 +19,7 @@ pub(super) async fn of(database: &Database, r: &Resource, id: &str, cx: &Cx<'_>)
         Some(Value::String(name)) if !is_masked(name) => Ok(Some(name.clone()).filter(|name| !name.is_empty())),
         Some(_) => {
             let all = cx.aws.rds().describe_global_clusters().into_paginator().items().send();
-            let all = all.try_collect().await.of_another_resource()?;
+            let all = all.try_collect().await.about_another_resource()?;
             Ok(all.into_iter().find(|global| arn_in(global, id, cx).is_some()).and_then(|ours| ours.global_cluster_identifier))
         }
     }

@@ -5,7 +5,7 @@ use ebb_model::provider::snapshot::keeps_backups;
 
 use crate::prelude::*;
 
-pub(super) struct Kind {
+pub(super) struct DatabaseKind {
     pub(super) cluster: bool,
     /// The engine of all databases of this family. The families share their names, so a database with the same name and
     /// another engine is another database.
@@ -13,8 +13,8 @@ pub(super) struct Kind {
     snapshot_parameters: bool,
 }
 
-const CLUSTER: Kind = Kind { cluster: true, engine: None, snapshot_parameters: true };
-const INSTANCE: Kind = Kind { cluster: false, ..CLUSTER };
+const CLUSTER: DatabaseKind = DatabaseKind { cluster: true, engine: None, snapshot_parameters: true };
+const INSTANCE: DatabaseKind = DatabaseKind { cluster: false, ..CLUSTER };
 
 pub(super) const SNAPSHOT_EXISTS: [&str; 2] = ["DBClusterSnapshotAlreadyExistsFault", "DBSnapshotAlreadyExists"];
 
@@ -35,13 +35,13 @@ pub(super) struct Database {
     pub(super) replica: bool,
 }
 
-impl Kind {
-    pub(super) fn of(r: &Resource) -> &'static Kind {
+impl DatabaseKind {
+    pub(super) fn for_resource(r: &Resource) -> &'static DatabaseKind {
         match r.resource_type.as_str() {
-            "AWS::DocDB::DBCluster" => &Kind { engine: Some("docdb"), ..CLUSTER },
-            "AWS::DocDB::DBInstance" => &Kind { engine: Some("docdb"), snapshot_parameters: false, ..INSTANCE },
-            "AWS::Neptune::DBCluster" => &Kind { engine: Some("neptune"), ..CLUSTER },
-            "AWS::Neptune::DBInstance" => &Kind { engine: Some("neptune"), ..INSTANCE },
+            "AWS::DocDB::DBCluster" => &DatabaseKind { engine: Some("docdb"), ..CLUSTER },
+            "AWS::DocDB::DBInstance" => &DatabaseKind { engine: Some("docdb"), snapshot_parameters: false, ..INSTANCE },
+            "AWS::Neptune::DBCluster" => &DatabaseKind { engine: Some("neptune"), ..CLUSTER },
+            "AWS::Neptune::DBInstance" => &DatabaseKind { engine: Some("neptune"), ..INSTANCE },
             "AWS::RDS::DBCluster" => &CLUSTER,
             _ => &INSTANCE,
         }

@@ -3,7 +3,7 @@
 
 use aws_sdk_rds::types::{DbInstance, Filter};
 
-use super::kind::Kind;
+use super::kind::DatabaseKind;
 use super::quota;
 use crate::prelude::*;
 use crate::unrecorded;
@@ -15,9 +15,9 @@ const EXPRESS_WRITER: &str = "cdkd:ExpressWriterResourceId";
 
 pub(crate) async fn blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     let mut found = quota::blockers(r, cx).await?;
-    let cluster = Kind::of(r).id(r, cx)?;
+    let cluster = DatabaseKind::for_resource(r).id(r, cx)?;
     let list = cx.aws.rds().describe_db_instances().filters(Filter::builder().name("db-cluster-id").values(cluster).build());
-    let instances = list.into_paginator().items().send().try_collect().await.of_another_resource()?;
+    let instances = list.into_paginator().items().send().try_collect().await.about_another_resource()?;
     let resource_type = r.resource_type.replace("::DBCluster", "::DBInstance");
     for instance in instances.iter().filter(|instance| holds(instance, cluster, r)) {
         let Some(id) = instance.db_instance_identifier() else { continue };

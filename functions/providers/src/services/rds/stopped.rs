@@ -3,7 +3,7 @@
 
 use ebb_model::provider::progress::StartedCluster;
 
-use super::kind::{Database, Kind};
+use super::kind::{Database, DatabaseKind};
 use crate::classify::matches;
 use crate::prelude::*;
 
@@ -12,7 +12,7 @@ const WRONG_STATE: &[&str] = &["InvalidDBClusterStateFault", "InvalidDBInstanceS
 
 /// What to do after AWS has `refused` a change of the database. `None` if the reason is not a stopped cluster.
 pub(super) async fn start(refused: &CallError, database: &Database, r: &Resource, cx: &Cx<'_>) -> Result<Option<Progress>> {
-    let kind = Kind::of(r);
+    let kind = DatabaseKind::for_resource(r);
     if !refused.is(WRONG_STATE) || !(database.stopped || matches(refused, "~stopped state")) {
         return Ok(None);
     }
@@ -22,7 +22,7 @@ pub(super) async fn start(refused: &CallError, database: &Database, r: &Resource
         Some(cluster) => (cluster.as_str(), cx.whole_goes && is_same(r.address("DBClusterIdentifier").ok().flatten(), cluster)),
         None => return Ok(None),
     };
-    let found = cx.aws.rds().describe_db_clusters().db_cluster_identifier(id).send().await.of_another_resource()?;
+    let found = cx.aws.rds().describe_db_clusters().db_cluster_identifier(id).send().await.about_another_resource()?;
     let status = found.db_clusters().iter().find(|c| is_same(c.db_cluster_identifier(), id)).and_then(|c| c.status());
     match status {
         // Stored before the start, so that a later call can stop the cluster again if this one crashes.
@@ -39,7 +39,7 @@ pub(super) async fn start(refused: &CallError, database: &Database, r: &Resource
             cx.fence.check().await?;
             // Another instance of the cluster may have started it just now.
             let start = cx.aws.rds().start_db_cluster().db_cluster_identifier(id);
-            start.send().await.ignore(WRONG_STATE).map_err(ProviderError::of_another_resource)?;
+            start.send().await.ignore(WRONG_STATE).map_err(ProviderError::about_another_resource)?;
         }
         Some("stopped") => {
             let message =
@@ -73,7 +73,7 @@ pub(crate) async fn stop_again(id: &str, cx: &Cx<'_>) -> Result<Option<Progress>
                 Ok(_) => Ok(None),
                 // Only a busy instance is worth waiting for. A cluster without instances costs as much as a stopped one.
                 Err(call) if call.is(WRONG_STATE) && cluster.db_cluster_members().is_empty() => Ok(None),
-                Err(call) => Err(call.of_another_resource().into()),
+                Err(call) => Err(call.about_another_resource().into()),
             }
         }
     }

@@ -24,7 +24,7 @@ pub(crate) async fn databases<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'
 async fn clusters_in<'a>(group: &str, cx: &Cx<'_>) -> Blockers<'a> {
     let read = async { Ok(cx.aws.rds().describe_db_clusters().into_paginator().items().send().try_collect().await?) };
     let mut found = Vec::new();
-    for cluster in SharedReads::of(cx).once("the database clusters".into(), read).await?.iter() {
+    for cluster in SharedReads::from_context(cx).once("the database clusters".into(), read).await?.iter() {
         let Some(id) = cluster.db_cluster_identifier().filter(|_| is_same(cluster.db_subnet_group(), group)) else { continue };
         found.push(holder(format!("{id} (cluster)"), class(Some(id), None, cluster.status(), cx), cx).await?);
     }
@@ -34,7 +34,7 @@ async fn clusters_in<'a>(group: &str, cx: &Cx<'_>) -> Blockers<'a> {
 async fn instances_in<'a>(group: &str, cx: &Cx<'_>) -> Blockers<'a> {
     let read = async { Ok(cx.aws.rds().describe_db_instances().into_paginator().items().send().try_collect().await?) };
     let mut found = Vec::new();
-    for instance in SharedReads::of(cx).once("the database instances".into(), read).await?.iter() {
+    for instance in SharedReads::from_context(cx).once("the database instances".into(), read).await?.iter() {
         let is_in_group = instance.db_subnet_group().is_some_and(|its| is_same(its.db_subnet_group_name(), group));
         let Some(id) = instance.db_instance_identifier().filter(|_| is_in_group) else { continue };
         let class = class(instance.db_cluster_identifier(), Some(id), instance.db_instance_status(), cx);

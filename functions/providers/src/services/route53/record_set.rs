@@ -6,7 +6,7 @@ use aws_sdk_route53::types::{ResourceRecordSet, RrType};
 use super::{bare, delete_sets, name};
 use crate::prelude::*;
 
-struct Address<'r> {
+struct RecordAddress<'r> {
     zone: Zone<'r>,
     name: &'r str,
     kind: &'r str,
@@ -72,7 +72,7 @@ fn current(set: &ResourceRecordSet, r: &Resource) -> Current {
 
 /// In an id `zone|name|type`, the zone is before the first `|` if the rest matches the properties, because a name may contain
 /// `|`. Otherwise the zone comes from the properties.
-fn address(r: &Resource) -> Result<Address<'_>> {
+fn address(r: &Resource) -> Result<RecordAddress<'_>> {
     let id = unmasked_id(r)?;
     let malformed = || ProviderError::unreadable_id("hostedZoneId|name|type, with Name and Type recorded");
     let (Some(name), Some(kind)) = (r.address("Name")?, r.address("Type")?) else { return Err(malformed()) };
@@ -91,7 +91,7 @@ fn address(r: &Resource) -> Result<Address<'_>> {
     };
     match zone {
         Zone::Id(id) if !fits_path(id) => Err(malformed()),
-        zone => Ok(Address { zone, name, kind, identifier }),
+        zone => Ok(RecordAddress { zone, name, kind, identifier }),
     }
 }
 
@@ -128,7 +128,7 @@ async fn zone_named(wanted: &str, cx: &Cx<'_>) -> Result<Option<String>> {
 }
 
 /// The current record set. `None` if the list continues after its position.
-async fn current_set(zone: &str, record: &Address<'_>, cx: &Cx<'_>) -> Result<Option<ResourceRecordSet>> {
+async fn current_set(zone: &str, record: &RecordAddress<'_>, cx: &Cx<'_>) -> Result<Option<ResourceRecordSet>> {
     let list = || cx.aws.route53().list_resource_record_sets().hosted_zone_id(zone).max_items(100);
     let mut call = list().start_record_name(name::written(record.name)).start_record_type(RrType::from(record.kind));
     loop {

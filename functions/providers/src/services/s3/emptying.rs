@@ -16,7 +16,7 @@ struct Bucket<'a> {
 }
 
 impl<'a> Bucket<'a> {
-    fn of(r: &'a Resource) -> Self {
+    fn from_resource(r: &'a Resource) -> Self {
         let directory = r.resource_type == "AWS::S3Express::DirectoryBucket";
         Bucket { name: if directory { &r.physical_id } else { super::name(&r.physical_id) }, directory }
     }
@@ -58,7 +58,7 @@ async fn may_empty(bucket: Bucket<'_>, r: &Resource, cx: &Cx<'_>) -> Result<bool
 
 /// Tries the delete first, because most buckets are empty. If it is allowed, empties the bucket and tries again.
 pub(crate) async fn delete(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
-    let bucket = Bucket::of(r);
+    let bucket = Bucket::from_resource(r);
     let mut state: Emptying = callback_context::read(cx).unwrap_or_default();
     if !state.emptying && deleted(bucket, cx).await? {
         return Ok(Progress::DELETED);
@@ -162,7 +162,7 @@ async fn delete_page(bucket: Bucket<'_>, objects: Vec<ObjectIdentifier>, cx: &Cx
         match delete.set_expected_bucket_owner(bucket.owner(cx)).send().await.map_err(CallError::from) {
             Ok(_) => {}
             Err(call) if call.fence_closed => return Err(call.into()),
-            Err(call) => failures.push(call.of_another_resource()),
+            Err(call) => failures.push(call.about_another_resource()),
         }
         if !cx.has_time() {
             break;
@@ -207,7 +207,7 @@ fn in_progress(callback_delay: Duration, note: &'static str, state: Emptying) ->
 
 /// What blocks the bucket under the same conditions as in the delete.
 pub(crate) async fn contents<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
-    let bucket = Bucket::of(r);
+    let bucket = Bucket::from_resource(r);
     match may_empty(bucket, r, cx).await {
         Ok(true) => return super::object_lock::blockers(bucket.name, r, cx).await,
         Ok(false) => {}

@@ -19,7 +19,7 @@ pub(super) async fn as_canonical_users(policy: String, r: &Resource, cx: &Cx<'_>
     for arn in arns {
         let id = arn.rsplit([' ', '_']).next().unwrap_or(arn);
         let answer = cx.aws.cloudfront().get_cloud_front_origin_access_identity().id(id).send().await;
-        let answer = answer.ignore(&["NoSuchCloudFrontOriginAccessIdentity"]).map_err(ProviderError::of_another_resource)?;
+        let answer = answer.ignore(&["NoSuchCloudFrontOriginAccessIdentity"]).map_err(ProviderError::about_another_resource)?;
         if let Some(identity) = answer.and_then(|answer| answer.cloud_front_origin_access_identity) {
             rewritten = rewritten.replace(&format!("\"{arn}\""), &format!("\"{}\"", identity.s3_canonical_user_id));
         }

@@ -20,7 +20,7 @@ fn page(bucket: &str, names: &[&str], next: Option<&str>) -> Value {
     json!({ "indexes": names.iter().map(index).collect::<Vec<_>>(), "nextToken": next })
 }
 
-fn of(names: &[&str]) -> Script {
+fn with_indexes(names: &[&str]) -> Script {
     Script::new().json(LIST, 200, page("vectors", names, None))
 }
 
@@ -42,7 +42,7 @@ async fn the_indexes_of_a_bucket_are_deleted_first() {
 async fn without_delete_data_an_index_keeps_its_bucket() {
     let mut bench = bench("vectors");
     bench.run.options.delete_data = false;
-    assert_eq!(bench.next(of(&["a"])).await.unwrap_err().reason, Code::DataGuard);
+    assert_eq!(bench.next(with_indexes(&["a"])).await.unwrap_err().reason, Code::DataGuard);
 }
 
 /// An endpoint may list indexes of another bucket.
@@ -63,16 +63,16 @@ async fn a_missing_bucket_counts_as_deleted() {
 
 #[tokio::test]
 async fn a_conflict_is_retried_and_a_closed_fence_stops_the_delete() {
-    let conflict = of(&[]).json_error(DELETE, "ConflictException", "indexes are being removed");
+    let conflict = with_indexes(&[]).json_error(DELETE, "ConflictException", "indexes are being removed");
     assert!(matches!(bench("vectors").delete(&conflict).await, Ok(Progress::InProgress { .. })));
-    let denied = of(&["a"]).json_error(INDEX, "AccessDeniedException", "no");
+    let denied = with_indexes(&["a"]).json_error(INDEX, "AccessDeniedException", "no");
     assert_eq!(bench("vectors").delete(&denied).await.unwrap_err().kind, ErrorKind::Denied);
     let mut slow = bench("vectors");
     slow.soft_budget = 0;
-    assert!(matches!(slow.delete(&of(&["a"])).await, Ok(Progress::InProgress { .. })), "no time is left for an index");
+    assert!(matches!(slow.delete(&with_indexes(&["a"])).await, Ok(Progress::InProgress { .. })), "no time is left for an index");
     let mut closed = bench("vectors");
     closed.fence(false);
-    assert_eq!(closed.delete(&of(&["a"])).await.unwrap_err().kind, ErrorKind::FenceClosed);
+    assert_eq!(closed.delete(&with_indexes(&["a"])).await.unwrap_err().kind, ErrorKind::FenceClosed);
 }
 
 #[tokio::test]

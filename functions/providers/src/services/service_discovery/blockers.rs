@@ -40,7 +40,7 @@ pub(crate) async fn services<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a
     let pages = list.into_paginator().send().try_collect().await?;
     let mut found = Vec::new();
     for service in pages.iter().flat_map(|page| page.services()) {
-        found.extend(in_namespace(service, cx).await.map_err(ProviderError::of_another_resource)?);
+        found.extend(in_namespace(service, cx).await.map_err(ProviderError::about_another_resource)?);
     }
     Ok(found)
 }

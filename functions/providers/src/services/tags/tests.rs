@@ -76,7 +76,7 @@ fn cases() -> Vec<Case> {
 #[tokio::test]
 async fn the_tags_of_every_container_are_read() {
     let cases = cases();
-    for entry in ebb_catalog::all().filter(|entry| ebb_catalog::containers::of(entry.name, TOPIC, true).is_some()) {
+    for entry in ebb_catalog::all().filter(|entry| ebb_catalog::containers::for_resource(entry.name, TOPIC, true).is_some()) {
         assert!(cases.iter().any(|case| case.resource_type == entry.name), "{} has no case", entry.name);
     }
     for Case { resource_type, id, wants, answer } in cases {

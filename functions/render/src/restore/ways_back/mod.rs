@@ -70,7 +70,7 @@ fn saved_data(ways: &WaysBack, ebb: &Ebb, request: &Value) -> Option<ProblemGrou
     }
     for (name, what) in &ways.saved {
         let effect = format!("To let the template decide about {} again", text::display(what));
-        let next = ebb.advise("", Verb::Save.of(name).flags([Flag::Undo]), request);
+        let next = ebb.advise("", Verb::Save.with_name(name).flags([Flag::Undo]), request);
         group.ways.extend(next.map(|next| Way::from(NextCommand { effect, ..next })));
     }
     Some(group)

@@ -170,7 +170,7 @@ async fn choice_with_rows(
     let own = SelfProtection { state_key, ..guardrails.self_protection(&run.bucket, role) };
     let mut list = list.clone();
     let tried_creates = Box::pin(at.note_failed_pushes(&mut list, states)).await?;
-    let mut choice = ChosenLeftovers { tried_creates, ..ChosenLeftovers::of(&list, run, guardrails, &own) };
+    let mut choice = ChosenLeftovers { tried_creates, ..ChosenLeftovers::choose(&list, run, guardrails, &own) };
     let mut lives = Lives::default();
     refuse_unknown_names(&choice, run)?;
     saved_rows::read(bucket, &key, &list.entries, &mut lives).await?;
@@ -183,13 +183,19 @@ async fn judged(at: Neighbourhood<'_>, mut choice: ChosenLeftovers, lives: Lives
     let mut found = at.judge(states, graph.nodes(), &Default::default(), &Inside::new()).await?;
     endings::note(at.run, &mut choice, &mut found, states);
     Box::pin(endings::note_begun(at.bucket, at.run, &mut choice, states)).await;
-    Ok(Survey { found, overridden: std::mem::take(&mut choice.overridden), choice: Some(choice), lives, ..Survey::of(graph) })
+    Ok(Survey {
+        found,
+        overridden: std::mem::take(&mut choice.overridden),
+        choice: Some(choice),
+        lives,
+        ..Survey::from_graph(graph)
+    })
 }
 
 /// The first record of a run with this survey, before AWS is asked.
 pub(crate) fn first_record(run: &Run, survey: Survey, now: Millis) -> (RunRecord, Graph) {
     let mut record = waves::begin(run.clone(), &survey.graph, BTreeMap::new(), Vec::new(), now);
-    Causes { choice: survey.choice, ..Causes::of_neighbours(&survey.found.verdict) }.apply(&mut record, &survey.graph);
+    Causes { choice: survey.choice, ..Causes::from_neighbours(&survey.found.verdict) }.apply(&mut record, &survey.graph);
     (record, survey.graph)
 }
 

@@ -51,7 +51,7 @@ pub(super) struct Going {
 }
 
 impl Going {
-    pub(super) fn of(mut record: RunRecord, graph: &Graph, listed: &ListOfStack) -> Going {
+    pub(super) fn from_record(mut record: RunRecord, graph: &Graph, listed: &ListOfStack) -> Going {
         let mut at_most = leftovers_that_may_go(record.clone(), graph);
         at_most.retain(|entry| listed.still_left.contains(&entry.key()));
         expect_last_answers(&mut record);
@@ -73,7 +73,7 @@ impl Going {
 
 /// A list for which the sweep may start a run.
 #[derive(Clone, Copy)]
-struct Candidate {
+struct DueList {
     at: usize,
     /// Whether it gets a run even if nothing of it can be deleted.
     asks: bool,
@@ -101,11 +101,11 @@ impl Lists<'_> {
         earlier: &Earlier,
     ) -> Forecasts {
         let mut examination = Examination { lists: self, all, trees, earlier, found: Forecasts::default() };
-        let mut candidates: Vec<Candidate> =
+        let mut candidates: Vec<DueList> =
             picked.iter().filter_map(|&at| examination.candidate(at, to_check.contains(&at))).collect();
         candidates.sort_by_cached_key(|candidate| examination.turn(candidate.at));
         let (working, idle): (Vec<_>, Vec<_>) = candidates.into_iter().partition(|candidate| candidate.entries > 0);
-        let room = Room::of(self.sweep, &self.location.select, self.deps.guardrails.max_stacks);
+        let room = Room::new(self.sweep, &self.location.select, self.deps.guardrails.max_stacks);
         let taken = examination.examine(&working, room.working).await;
         examination.examine(&idle, room.all.saturating_sub(taken)).await;
         examination.found
@@ -122,7 +122,7 @@ impl Lists<'_> {
         let around = self.around.get_or_try_init(|| retry_transient(at.clock, || Around::read(at))).await?;
         let survey = retry_transient(at.clock, || Box::pin(survey_of(at, list, around, state_key.as_deref(), &gone))).await?;
         let (record, graph) = first_record(run, survey, at.clock.now());
-        let going = Going::of(record, &graph, listed);
+        let going = Going::from_record(record, &graph, listed);
         let forecast = Forecast {
             resources: going.expected.min(guardrails.max_resources),
             waves: graph.waves(|_| true).len(),
@@ -140,23 +140,23 @@ impl Examination<'_> {
     }
 
     /// `None` if the list is excluded without a forecast.
-    fn candidate(&mut self, at: usize, is_checked: bool) -> Option<Candidate> {
+    fn candidate(&mut self, at: usize, is_checked: bool) -> Option<DueList> {
         let (listed, tree, guardrails) = (&self.all[at], &self.trees[at], &self.lists.deps.guardrails);
         let (mut list, run) = (List::clone(listed.list.as_ref().ok()?), self.lists.run(&listed.stack));
         list.entries = listed.worth_asking().cloned().collect();
-        let choice = ChosenLeftovers::of(&list, &run, guardrails, &guardrails.self_protection(&run.bucket, None));
+        let choice = ChosenLeftovers::choose(&list, &run, guardrails, &guardrails.self_protection(&run.bucket, None));
         let asks = is_checked || is_time_to_ask(&run, tree, &choice, &self.earlier.failures);
         let Some(why) = nothing_due(tree, &choice).or_else(|| why_idle(listed.prospect, tree)) else {
             let entries = if let Prospect::Deletes(entries) = listed.prospect { entries } else { list.entries.len() };
-            return Some(Candidate { at, asks, entries });
+            return Some(DueList { at, asks, entries });
         };
         self.found.excluded.extend((!asks).then_some(why));
-        asks.then_some(Candidate { at, asks, entries: 0 })
+        asks.then_some(DueList { at, asks, entries: 0 })
     }
 
     /// Makes the forecasts in this order, until `room` candidates have proved to be what they seemed. Returns how many have. The
     /// others count unexamined: a limit cuts them off, or the sweep is refused.
-    async fn examine(&mut self, mut candidates: &[Candidate], room: usize) -> usize {
+    async fn examine(&mut self, mut candidates: &[DueList], room: usize) -> usize {
         let (lists, all, mut taken, mut least) = (self.lists, self.all, 0, 1_usize);
         while taken < room && !candidates.is_empty() {
             let batch;
@@ -168,7 +168,7 @@ impl Examination<'_> {
             // If many fall out, one after the other would take too long.
             least = least.saturating_mul(2);
         }
-        for &Candidate { at, entries, .. } in candidates {
+        for &DueList { at, entries, .. } in candidates {
             self.found.verdicts.push((at, Ok(Forecast { resources: entries, ..Forecast::default() })));
             if entries > 0 {
                 self.found.waiting.push(self.turn(at));
@@ -178,7 +178,7 @@ impl Examination<'_> {
     }
 
     /// Returns whether the list takes the room that it seemed to need.
-    fn add(&mut self, Candidate { at, asks, entries }: Candidate, outlook: Result<(Going, Forecast)>) -> bool {
+    fn add(&mut self, DueList { at, asks, entries }: DueList, outlook: Result<(Going, Forecast)>) -> bool {
         let (going, forecast) = match outlook {
             Ok(outlook) => outlook,
             Err(run_error) => {

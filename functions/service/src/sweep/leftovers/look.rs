@@ -79,8 +79,8 @@ impl Lists<'_> {
         let (mut warnings, mut fates) = (Vec::new(), LeftoverFates::new());
         if listed.entries().next().is_some() {
             let (record, graph) = self.first_record_with_marks(&run, list, &mut warnings).await?;
-            update = Update::of_look(&record);
-            let going = Going::of(record, &graph, listed);
+            update = Update::from_bucket_alone(&record);
+            let going = Going::from_record(record, &graph, listed);
             (prospect, fates) = (going.prospect(), going.fates);
         }
         if let Some(bucket) = self.writable {
@@ -105,7 +105,7 @@ impl Lists<'_> {
         let data = std::mem::take(&mut survey.found.data_keys);
         let (mut record, graph) = first_record(run, survey, at.clock.now());
         if let Some(bucket) = self.writable {
-            warnings.extend(Box::pin(remember::of_list(at, &self.others, bucket, &mut record, &graph, &data)).await?);
+            warnings.extend(Box::pin(remember::needs_of_list(at, &self.others, bucket, &mut record, &graph, &data)).await?);
         }
         // Such an entry is the only trace of its dismissal, until a run has written the mark.
         let listed = &mut record.traces.listed;

@@ -104,7 +104,7 @@ pub(super) async fn select(
 ) -> Result<Examined> {
     let (location, writable) = (location_of(sweep, n)?, (purpose != Purpose::Preview && !sweep.dry_run).then_some(bucket));
     let (others, around) = (Others::default(), OnceCell::new());
-    let lists = Lists { sweep, n, location, found, bucket: &ReadOnce::of(bucket), writable, deps, others, around };
+    let lists = Lists { sweep, n, location, found, bucket: &ReadOnce::new(bucket), writable, deps, others, around };
     let mut all = lists.read().await?;
     let warnings = Box::pin(lists.look_at_all(&mut all)).await?;
     all.retain(|listed| listed.list.is_err() || listed.worth_asking().next().is_some());

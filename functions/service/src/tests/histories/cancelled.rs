@@ -24,9 +24,9 @@ async fn a_begun_create_is_listed_until_its_dismissal_unless_it_is_a_part() {
         let events = history.versions.iter_mut().find(|version| version.key.ends_with(".jsonl")).unwrap().body.as_mut().unwrap();
         let begun = events.find(resource_type).unwrap();
         events.truncate(begun + events[begun..].find('\n').unwrap());
-        let mut preview = Preview::of(history).await;
+        let mut preview = Preview::from_history(history).await;
         let plan = preview.tear_down(json!({"dryRun": true})).await;
-        assert_eq!(json!(ebb_engine::plan::of(&plan)).to_string().contains(resource_type), is_listed);
+        assert_eq!(json!(ebb_engine::plan::effects_in_record(&plan)).to_string().contains(resource_type), is_listed);
         let record = preview.tear_down(all_options()).await;
         let calls = |entry: &Entry| entry.resource_type == resource_type && entry.calls_in(&record.run);
         preview.delete_leftovers(all_options(), &[]).await;

@@ -15,7 +15,7 @@ const BUCKET: &str = "AWS::S3::Bucket";
 /// The preview after its teardown, and the push that is still to come.
 async fn swept() -> (Preview, RecordedHistory) {
     let [life, push] = RecordedHistory::read("name-taken").unwrap().around_destroy();
-    let mut preview = Preview::of(life).await;
+    let mut preview = Preview::from_history(life).await;
     preview.tear_down(json!({})).await;
     (preview, push)
 }
@@ -262,7 +262,7 @@ async fn the_request_removes_only_a_protection_that_is_in_the_way_and_says_so() 
     for is_protected in [true, false] {
         let [mut life, _] = RecordedHistory::read("name-taken").unwrap().around_destroy();
         replace(&mut life, "\"TableName\":", &format!("\"DeletionProtectionEnabled\": {is_protected}, \"TableName\":"));
-        let mut preview = Preview::of(life).await;
+        let mut preview = Preview::from_history(life).await;
         preview.tear_down(json!({})).await;
         let request = preview.ways_back().await.without_data.unwrap().request.unwrap();
         assert_eq!((request.options.remove_protection, request.overrides.len()), (is_protected, usize::from(is_protected)));

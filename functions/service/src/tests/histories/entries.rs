@@ -13,7 +13,7 @@ async fn a_table_is_deleted_only_with_a_confirmation_and_the_options_for_retaine
         preview.tear_down(all_options()).await;
         preview.delete_leftovers(all_options(), &[]).await;
         let table = preview.entry(TABLE).await;
-        let stuck = StuckLeftover::of(&preview.key().stack_ref(), &table).unwrap();
+        let stuck = StuckLeftover::from_entry(&preview.key().stack_ref(), &table).unwrap();
         assert_eq!(stuck.deleted_with, ["deleteData", "deleteRetained", "confirmResources"]);
         preview.delete_leftovers(json!({"deleteData": true}), &[&table]).await;
         assert!(preview.has(TABLE) && preview.has(KEY), "{name}");
@@ -55,7 +55,7 @@ async fn a_log_group_is_like_a_retained_one_only_if_the_events_prove_that_a_depl
     ] {
         let mut history = RecordedHistory::read(name).unwrap();
         history.versions.retain(|version| has_events || !version.key.contains("/deployments/"));
-        let mut preview = Preview::of(history).await;
+        let mut preview = Preview::from_history(history).await;
         preview.tear_down(all_options()).await;
         preview.delete_leftovers(json!({"deleteData": true}), &[]).await;
         assert!(preview.has(LOG_GROUP), "{name}");
@@ -71,7 +71,7 @@ async fn a_dropped_log_group_that_the_stack_still_writes_to_needs_a_confirmation
     let mut state = states_of(&history).pop().unwrap();
     let properties = json!({"LoggingConfig": {"LogGroup": group}});
     state["resources"]["Api"] = crate::tests::scene::row("AWS::Lambda::Function", "api", properties, &[]);
-    let mut preview = Preview::of(history).await;
+    let mut preview = Preview::from_history(history).await;
     preview.fixture.put(&preview.key().state(), &state.to_string());
     preview.tear_down(all_options()).await;
     preview.delete_leftovers(all_options(), &[]).await;
@@ -86,7 +86,7 @@ async fn without_old_states(name: &str) -> Preview {
     let mut history = RecordedHistory::read(name).unwrap();
     let state = history.versions.iter().rfind(|version| version.key.ends_with("/state.json")).unwrap().clone();
     history.versions.retain(|version| version.key != state.key || version.body == state.body);
-    Preview::of(history).await
+    Preview::from_history(history).await
 }
 
 #[tokio::test(start_paused = true)]
@@ -174,7 +174,7 @@ async fn the_log_groups_of_renamed_and_removed_functions_are_leftovers_that_need
         }
         let state = history.versions.iter().rfind(|version| version.key.ends_with("/state.json")).unwrap().clone();
         history.versions.retain(|version| !version.key.contains(lost) || version.body == state.body);
-        let mut preview = Preview::of(history).await;
+        let mut preview = Preview::from_history(history).await;
         preview.tear_down(json!({"deleteLogs": true})).await;
         assert_eq!((preview.aws.len(), preview.list().await.len()), (2, 3), "{lost}");
         preview.delete_leftovers(json!({}), &[]).await;
@@ -196,7 +196,7 @@ async fn the_call_for_a_protected_orphan_keeps_its_cause_and_spares_what_a_later
     preview.fixture.put(&preview.key().state(), &state);
     preview.tear_down(json!({})).await;
 
-    let call = StuckLeftover::of_stack(&preview.key().stack_ref(), &preview.list().await).remove(0);
+    let call = StuckLeftover::all_in_list(&preview.key().stack_ref(), &preview.list().await).remove(0);
     let command = commands_for_stuck(&call, &Default::default(), &json!({})).remove(0).command;
     assert!(command.contains("--remove-protection") && command.contains("--confirm-resource"), "{command}");
     let before = command.split(' ').find_map(|word| word.trim_matches('\'').strip_prefix("--only-leftovers=")).unwrap();

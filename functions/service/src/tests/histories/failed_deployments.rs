@@ -5,7 +5,7 @@ use super::*;
 /// The group is made just before the first state is written.
 async fn tidied(history: RecordedHistory, age_of_group: Option<u64>) -> Preview {
     let first = history.versions.iter().map(|version| version.at).min().unwrap();
-    let mut preview = Preview { created_at: age_of_group.map(|age| first - age), ..Preview::of(history).await };
+    let mut preview = Preview { created_at: age_of_group.map(|age| first - age), ..Preview::from_history(history).await };
     preview.tear_down(all_options()).await;
     let before = preview.aws.clone();
     preview.delete_leftovers(json!({"deleteData": true}), &[]).await;

@@ -59,7 +59,7 @@ fn pushed(pushes: u64, nested: &[&str], with_table: Range<u64>) -> RecordedHisto
 
 #[tokio::test(start_paused = true)]
 async fn a_stack_with_250_ordinary_pushes_is_deleted_without_a_warning() {
-    let mut preview = Preview::of(pushed(250, &[], 0..0)).await;
+    let mut preview = Preview::from_history(pushed(250, &[], 0..0)).await;
     let record = preview.tear_down(json!({})).await;
     assert!(preview.aws.is_empty() && record.warnings.is_empty(), "{:?} {:?}", preview.aws, record.warnings);
 }
@@ -67,7 +67,7 @@ async fn a_stack_with_250_ordinary_pushes_is_deleted_without_a_warning() {
 #[tokio::test(start_paused = true)]
 async fn a_table_of_late_pushes_or_of_the_last_nested_stack_is_listed_and_has_its_key() {
     for history in [pushed(150, &[], 105..126), pushed(35, &["Api", "Data", "Jobs", "Web"], 0..10)] {
-        let mut preview = Preview::of(history).await;
+        let mut preview = Preview::from_history(history).await;
         let record = preview.tear_down(json!({})).await;
         assert!(preview.has(KEY) && record.warnings.is_empty(), "{:?} {:?}", preview.aws, record.warnings);
         assert!(preview.exists(&preview.entry(TABLE).await.physical_id));

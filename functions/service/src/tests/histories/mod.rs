@@ -54,10 +54,10 @@ fn states_of(history: &RecordedHistory) -> Vec<Value> {
 
 impl Preview {
     async fn after(name: &str) -> Preview {
-        Preview::of(RecordedHistory::read(name).unwrap()).await
+        Preview::from_history(RecordedHistory::read(name).unwrap()).await
     }
 
-    async fn of(history: RecordedHistory) -> Preview {
+    async fn from_history(history: RecordedHistory) -> Preview {
         let fixture = Fixture::with(&[("EBB_ALLOW_DELETE_RETAINED", "*")]);
         history.write_to(&fixture.bucket.memory);
         fixture.wait(history.ended_at() + 10_000 - T).await;
@@ -118,7 +118,7 @@ impl Preview {
                 self.fixture.put_lock(&key, &run, None);
             }
         }
-        let mut request = Segment::of(&self.fixture, run.clone()).request;
+        let mut request = Segment::new(&self.fixture, run.clone()).request;
         for _ in 0..100 {
             // Every step has to do with the record alone.
             self.fixture.cold();

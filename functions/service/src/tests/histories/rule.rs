@@ -42,7 +42,7 @@ async fn after_every_history_all_is_gone_recorded_or_listed_and_no_data_has_lost
     for name in names {
         let in_both_forms = |options: Value| RecordedHistory::in_both_forms(&name).map(|history| (history, options.clone()));
         for (history, options) in [json!({}), all_options()].into_iter().flat_map(in_both_forms) {
-            let mut preview = Preview::of(history).await;
+            let mut preview = Preview::from_history(history).await;
             let mut dry = options.clone();
             dry["dryRun"] = true.into();
             let plan = preview.tear_down(dry).await;
@@ -72,7 +72,7 @@ async fn a_destroy_ends_a_life_also_if_its_events_or_its_delete_marker_are_gone(
         let state = history.versions.iter().rfind(|version| version.key.ends_with("/state.json")).unwrap().clone();
         history.versions.retain(|version| has_events || !version.key.contains("/deployments/"));
         history.versions.retain(|version| has_versions || version.key != state.key || version.body == state.body);
-        let record = Preview::of(history).await.tear_down(all_options()).await;
+        let record = Preview::from_history(history).await.tear_down(all_options()).await;
         assert_eq!(
             Vec::from_iter(record.traces.candidates.iter().map(|it| &it.resource_type)),
             ["AWS::S3::Bucket"],
@@ -101,7 +101,7 @@ async fn each_source_alone_finds_a_removed_table() {
             }
             _ => {}
         }
-        let mut preview = Preview::of(history).await;
+        let mut preview = Preview::from_history(history).await;
         if lacking == "the right" {
             preview.fixture.fail(format!("GetObjectVersion {}", state.key), 999, BucketErrorKind::Denied);
         }
@@ -121,7 +121,7 @@ async fn a_key_stays_if_ebb_cannot_read_an_old_version_of_its_state() {
     let mut state: Value = serde_json::from_str(oldest.body.as_ref().unwrap()).unwrap();
     state["outputs"] = json!({"Many": vec![0; ebb_model::cdkd::state::size::MAX_VALUES]});
     oldest.body = Some(state.to_string());
-    let mut preview = Preview::of(history).await;
+    let mut preview = Preview::from_history(history).await;
     let record = preview.tear_down(json!({"dryRun": true})).await;
     let (id, key) = record.resources.iter().find(|(_, row)| row.resource_type == "AWS::KMS::Key").unwrap();
     assert!(key.is_retained() && key.message.as_ref().unwrap().contains("too large"), "{key:?}");
@@ -136,7 +136,7 @@ async fn a_key_stays_if_ebb_cannot_read_an_old_version_of_its_state() {
 async fn the_finished_operations_of_a_journal_name_what_no_other_file_has() {
     let mut history = RecordedHistory::read("not-rolled-back").unwrap();
     history.versions.retain(|version| version.key.ends_with("/rollback-journal.json"));
-    let mut preview = Preview::of(history).await;
+    let mut preview = Preview::from_history(history).await;
     preview.tear_down(all_options()).await;
     let table = preview.entry(TABLE).await;
     assert!(preview.exists(&table.physical_id) && table.facts.confirmable, "{table:?}");
@@ -176,7 +176,7 @@ async fn a_proven_delete_is_believed_only_for_a_type_about_which_ebb_cannot_ask(
         for version in &mut history.versions {
             version.body = version.body.as_ref().map(|body| body.replace(TABLE, resource_type));
         }
-        let mut preview = Preview { answers: false, ..Preview::of(history).await };
+        let mut preview = Preview { answers: false, ..Preview::from_history(history).await };
         preview.tear_down(json!({})).await;
         let listed = preview.list().await.iter().filter(|entry| entry.resource_type == resource_type).count();
         assert_eq!(listed, entries, "{resource_type}");
@@ -260,7 +260,7 @@ async fn a_table_whose_key_is_masked_keeps_it_also_in_a_nested_stack() {
             }
             version.body = Some(state.to_string());
         }
-        let mut preview = Preview::of(history).await;
+        let mut preview = Preview::from_history(history).await;
         preview.tear_down(all_options()).await;
         preview.delete_leftovers(all_options(), &[]).await;
         assert_nothing_is_lost(&preview).await;

@@ -18,7 +18,7 @@ async fn a_saved_bucket_that_cdkd_has_taken_over_stays_until_someone_confirms_it
         // Ebb takes the place of `cdkd destroy`.
         history.versions.retain(|version| version.key.ends_with("/state.json"));
         history.versions.truncate(1);
-        let mut preview = Preview::of(history).await;
+        let mut preview = Preview::from_history(history).await;
         let request = run(&preview.stack, REGION, json!({"deleteData": true}));
         let retain_resources = if choice == "named" { vec![UPLOADS.into()] } else { Vec::new() };
         preview.run(Run { retain_resources, ..request.clone() }).await;

@@ -3,7 +3,7 @@
 use ebb_api::payload::CheckNext;
 use ebb_engine::sweep::stuck::StuckLeftover;
 use ebb_model::RunResult;
-use ebb_store::cdkd::state_file::of_journal;
+use ebb_store::cdkd::state_file::from_journal;
 
 use super::*;
 
@@ -21,7 +21,7 @@ async fn its_teardown_deletes_nothing_says_what_stays_and_is_one_call_for_attent
     assert_eq!((ended.result, &preview.aws), (RunResult::Deleted, &before));
     assert!(ended.message.unwrap().contains("5 resources that no state records are still in AWS"));
     assert!(preview.stored_in("ebb/runs/").contains("only this report names it"));
-    let stuck = StuckLeftover::of_stack(&preview.key().stack_ref(), &preview.list().await);
+    let stuck = StuckLeftover::all_in_list(&preview.key().stack_ref(), &preview.list().await);
     assert_eq!(Vec::from_iter(stuck.iter().map(|one| one.more)), [4]);
 
     preview.fixture.calls();
@@ -53,7 +53,7 @@ async fn neither_a_refused_teardown_nor_an_unlock_hides_it() {
     let other = RecordedHistory::read("rolled-back").unwrap().versions.into_iter().find(|it| it.key.ends_with("/index.json"));
     preview.fixture.put(&preview.key().events_index(), &other.unwrap().body.unwrap());
     preview.fixture.wait(HOUR).await;
-    of_journal::stay_unfinished(&preview.fixture.bucket.memory, &preview.key().lock()).await.unwrap();
+    from_journal::stay_unfinished(&preview.fixture.bucket.memory, &preview.key().lock()).await.unwrap();
     preview.fixture.bucket.memory.raw_delete(&preview.key().lock());
     assert_eq!(stacks(&preview).await, ["FirstCancelled"]);
 }

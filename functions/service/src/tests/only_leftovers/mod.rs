@@ -87,7 +87,7 @@ async fn tidy_with(fixture: &Fixture, stack: &str, options: Value, aws: Aws<'_>,
     (run.denied_options, run.retain_resources) = (list("deniedOptions"), list("retainResources"));
     run.run_id = format!("{}-{}", run.run_id, fixture.deps.services.clock.now());
     fixture.put_lock(&run.key(), &run, None);
-    let (mut segment, mut waves) = (Segment::of(fixture, run.clone()), Vec::new());
+    let (mut segment, mut waves) = (Segment::new(fixture, run.clone()), Vec::new());
     for _ in 0..30 {
         let answer = segment.plan().await;
         let record = fixture.record(&run);
@@ -218,7 +218,7 @@ async fn a_state_that_adopts_a_key_during_the_run_keeps_it() {
     let mut run = run("S", REGION, all());
     run.run_id.push_str("-later");
     fixture.put_lock(&run.key(), &run, None);
-    let mut segment = Segment::of(&fixture, run.clone());
+    let mut segment = Segment::new(&fixture, run.clone());
     while segment.plan().await.tasks.iter().all(ebb_engine::Task::is_preflight) {
         segment.all(TaskOutcome::Checked(Preflight::Clear), &[]);
     }
@@ -289,7 +289,7 @@ async fn nothing_is_deleted_while_retained_json_cannot_be_read_or_changed() {
     let mut run = run("S", REGION, all());
     run.run_id.push_str("-later");
     fixture.put_lock(&run.key(), &run, None);
-    let mut segment = Segment::of(&fixture, run);
+    let mut segment = Segment::new(&fixture, run);
     segment.plan().await;
     segment.all(TaskOutcome::Checked(Preflight::Clear), &[]);
     let answer = segment.plan().await;

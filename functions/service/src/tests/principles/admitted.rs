@@ -16,7 +16,7 @@ fn table(policy: Value) -> Value {
     row(TABLE, "orders", json!({"ResourcePolicy": {"PolicyDocument": policy}}), &[])
 }
 
-fn beside_prod(resources: Value) -> Fixture {
+fn with_prod(resources: Value) -> Fixture {
     let fixture = with_stack(resources);
     let role = row("AWS::IAM::Role", "prod", json!({}), &[]);
     deploy(&fixture, "Prod", json!({"Reader": role, "Person": row("AWS::IAM::User", "jo", json!({}), &[])}));
@@ -51,7 +51,7 @@ async fn the_data_is_retained_without_its_policy_until_a_run_has_delete_retained
         (json!({"Data": row("AWS::SecretsManager::Secret", SECRET, json!({}), &[]), "Policy": of_secret}), "Reader"),
         (json!({"Data": bucket, "Grant": grant("arn:aws:s3:::photos/*")}), "Reader"),
     ] {
-        let fixture = beside_prod(resources.clone());
+        let fixture = with_prod(resources.clone());
         let why = plan(&fixture, run_of("S")).await.resources["S/Data"].message.clone().unwrap_or_default();
         assert!(
             why.contains(&format!("a policy of this stack gives {who} of Prod in us-east-1 access to it")),
@@ -69,7 +69,7 @@ async fn the_data_is_retained_without_its_policy_until_a_run_has_delete_retained
 async fn a_second_teardown_retains_it_although_the_first_has_deleted_the_policy() {
     let bucket = row("AWS::S3::Bucket", "photos", json!({}), &[]);
     let stuck = row("AWS::SSM::Parameter", "stuck", json!({}), &[]);
-    let fixture = beside_prod(json!({"Data": bucket, "Grant": grant("arn:aws:s3:::photos/*"), "Stuck": stuck}));
+    let fixture = with_prod(json!({"Data": bucket, "Grant": grant("arn:aws:s3:::photos/*"), "Stuck": stuck}));
     for _ in 0..2 {
         assert_eq!(not_deleted(&tear_down(&fixture, run_of("S"), &[]).await), ["Data", "Stuck"]);
     }
@@ -114,9 +114,9 @@ async fn nothing_is_retained_unless_a_role_that_stays_would_lose_data() {
         json!({"Logs": row("AWS::Logs::LogGroup", "api", json!({}), &[]), "Grant": grant("arn:aws:logs:us-east-1:123456789012:log-group:api:*")}),
         json!({"News": row("AWS::SNS::Topic", topic, json!({}), &[]), "Grant": grant(topic)}),
     ] {
-        assert_eq!(left_by_teardown(&beside_prod(resources.clone()), &[]).await, NOTHING, "{resources}");
+        assert_eq!(left_by_teardown(&with_prod(resources.clone()), &[]).await, NOTHING, "{resources}");
     }
-    let fixture = beside_prod(json!({"Data": table(policy("Allow", ROLE))}));
+    let fixture = with_prod(json!({"Data": table(policy("Allow", ROLE))}));
     assert!(
         plan(&fixture, Run { goes_with: ["Prod".to_owned()].into(), ..run_of("S") }).await.resources["S/Data"].would_be_deleted()
     );
@@ -124,7 +124,7 @@ async fn nothing_is_retained_unless_a_role_that_stays_would_lose_data() {
 
 #[tokio::test(start_paused = true)]
 async fn retained_data_gets_its_warning_when_its_leftover_is_deleted() {
-    let fixture = beside_prod(json!({"Data": with(table(policy("Allow", ROLE)), "deletionPolicy", json!("Retain"))}));
+    let fixture = with_prod(json!({"Data": with(table(policy("Allow", ROLE)), "deletionPolicy", json!("Retain"))}));
     assert_eq!(warnings(&fixture, run_of("S")).await, NOTHING);
     left_by_teardown(&fixture, &[]).await;
     for delete_retained in [false, true] {

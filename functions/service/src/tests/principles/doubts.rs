@@ -90,7 +90,7 @@ async fn the_data_of_a_schema_without_policies_is_deleted_only_on_request() {
 const UNREAD: [&str; 3] =
     ["ebb/leftovers/cdkd/Prod/us-east-1.json", "team/Prod/us-east-1/state.json", "team/Prod/us-east-1/rollback-journal.json"];
 
-async fn left_beside(unread: &str) -> Fixture {
+async fn left_with_unread(unread: &str) -> Fixture {
     let fixture = with_stack(json!({"Orders": row(TABLE, "orders", json!({}), &[]), "Jobs": queue()}));
     fixture.put(unread, "{}");
     fixture.fail(format!("GET {unread}"), u32::MAX, BucketErrorKind::Denied);
@@ -102,9 +102,9 @@ async fn left_beside(unread: &str) -> Fixture {
 #[tokio::test(start_paused = true)]
 async fn data_stays_until_ebb_can_read_the_other_stacks_or_a_person_confirms_it() {
     for unread in UNREAD {
-        assert_eq!(left_by_confirmed_tidy(&left_beside(unread).await, "Orders").await, NOTHING, "{unread}");
+        assert_eq!(left_by_confirmed_tidy(&left_with_unread(unread).await, "Orders").await, NOTHING, "{unread}");
     }
-    let repaired = left_beside(UNREAD[1]).await;
+    let repaired = left_with_unread(UNREAD[1]).await;
     repaired.put(UNREAD[1], &crate::tests::scene::state(json!({})));
     repaired.fail(format!("GET {}", UNREAD[1]), 0, BucketErrorKind::Denied);
     assert_eq!(left_by_tidy(&repaired).await, NOTHING);

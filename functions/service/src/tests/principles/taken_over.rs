@@ -60,7 +60,7 @@ async fn cloudformation_is_asked_about_a_resource_that_cdkd_has_not_created() {
         let function = |name: &str| with(row(FUNCTION, name, json!({}), &[]), "provisionedBy", json!("sdk"));
         let fixture = with_stack(json!({"Api": function("api"), "Jobs": function("jobs")}));
         write_events(&fixture, FUNCTION, created, "SUCCEEDED").await;
-        let tasks = Segment::of(&fixture, run("S", REGION, json!({"dryRun": true}))).plan().await.tasks;
+        let tasks = Segment::new(&fixture, run("S", REGION, json!({"dryRun": true}))).plan().await.tasks;
         let question = tasks.into_iter().find_map(|task| task.stack_question).unwrap();
         assert_eq!(question.physical_id, asked);
     }

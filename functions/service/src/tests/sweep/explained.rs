@@ -38,7 +38,7 @@ async fn a_stack_outside_allow_delete_retained_needs_attention_unless_a_guardrai
     let input = with(with(all(), "deleteData", true.into()), "deleteRetained", true.into());
     let first = night(&fixture, 0, input.clone(), clean).await;
     assert_eq!((first.result(), first.started()), ("Partial", vec!["In"]));
-    assert_eq!((&first.of("Out")["problem"], &first.of("Safe")["problem"]), (&json!("RetainedNotAllowed"), &Value::Null));
+    assert_eq!((&first.entry("Out")["problem"], &first.entry("Safe")["problem"]), (&json!("RetainedNotAllowed"), &Value::Null));
     assert!(first.output["nextStep"].as_str().unwrap().contains("if Out is to stay, keep it"), "{}", first.output);
     keep(&fixture, "Out");
     assert_eq!(night(&fixture, 1, input, clean).await.result(), "NothingToDo");
@@ -52,7 +52,7 @@ async fn a_nested_stack_that_no_parent_lists_needs_attention_before_and_after_it
         let night = night(&fixture, day, request(json!({"stacks": ["Shop"], "olderThan": "3d"})), clean).await;
         assert_eq!((night.result(), night.started()), ("Partial", started));
         assert_eq!(
-            (&night.of("Shop~Db")["code"], &night.of("Shop~Db")["problem"]),
+            (&night.entry("Shop~Db")["code"], &night.entry("Shop~Db")["problem"]),
             (&json!("NestedChild"), &json!("NeedsTeardown"))
         );
     }
@@ -67,7 +67,7 @@ async fn a_due_state_without_a_region_needs_attention() {
     state.as_object_mut().unwrap().remove("region");
     fixture.put("cdkd/Old/state.json", &state.to_string());
     let due = night(&fixture, 0, request(json!({"olderThan": "3d"})), clean).await;
-    assert_eq!((due.result(), &due.of("Old")["problem"]), ("Partial", &json!("NeedsTeardown")));
+    assert_eq!((due.result(), &due.entry("Old")["problem"]), ("Partial", &json!("NeedsTeardown")));
     assert_eq!(night(&fixture, 1, request(json!({"olderThan": "30d"})), clean).await.result(), "NothingToDo");
 }
 
@@ -95,7 +95,7 @@ async fn a_stack_that_lost_its_tags_to_a_sweep_needs_attention_until_it_is_deplo
     // A `cdkd destroy` that fails writes the state without Ebb's metadata.
     put(&fixture, &[stack("Shop", 0, &[])]);
     let later = night(&fixture, 1, by("until"), clean).await;
-    assert_eq!((later.result(), &later.of("Shop")["problem"], later.teardowns.len()), ("Partial", &json!("NeedsTeardown"), 0));
+    assert_eq!((later.result(), &later.entry("Shop")["problem"], later.teardowns.len()), ("Partial", &json!("NeedsTeardown"), 0));
     assert_eq!(night(&fixture, 2, by("other"), clean).await.result(), "NothingToDo");
     put(&fixture, &[stack("Shop", 0, &["Elsewhere"])]);
     assert_eq!(night(&fixture, 3, by("until"), clean).await.result(), "NothingToDo");
@@ -127,7 +127,7 @@ async fn what_someone_decides_after_the_choice_leaves_the_sweep_green() {
     ] {
         let fixture = bucket(&[stack("Api", 9, &["Data"]), stack("Data", 9, &[]), stack("Free", 9, &[])]);
         let night = night(&fixture, 0, all(), failing(&["Api"], json!({"result": "Refused", "refusal": refusal}))).await;
-        assert_eq!((night.result(), &night.of("Data")["result"]), (result, &json!("Blocked")), "{refusal}");
+        assert_eq!((night.result(), &night.entry("Data")["result"]), (result, &json!("Blocked")), "{refusal}");
         assert_eq!(night.output["counts"]["spared"] == 1, result == "Deleted");
     }
 }
@@ -149,10 +149,10 @@ async fn a_cycle_that_is_larger_than_the_limit_needs_attention() {
     let fixture = bucket(&[stack("A", 9, &["B"]), stack("B", 9, &["A"])]);
     let small = night(&fixture, 0, with(all(), "totalLimit", 1.into()), clean).await;
     assert_eq!(
-        (small.result(), &small.of("A")["code"], &small.of("B")["problem"]),
+        (small.result(), &small.entry("A")["code"], &small.entry("B")["problem"]),
         ("Partial", &json!("OverLimit"), &json!("Cycle"))
     );
-    assert!(small.of("A")["reason"].as_str().unwrap().ends_with("a limit of at least 2"));
+    assert!(small.entry("A")["reason"].as_str().unwrap().ends_with("a limit of at least 2"));
     assert_eq!(night(&fixture, 1, with(all(), "totalLimit", 2.into()), clean).await.result(), "Deleted");
 }
 
@@ -162,7 +162,11 @@ async fn a_cycle_with_crossed_imports_names_the_stack_to_tear_down_first() {
     let fixture = bucket(&[&importers[..], &[stack("B", 9, &["C"]), stack("D", 9, &["A"])]].concat());
     let stuck = night(&fixture, 0, all(), clean).await;
     assert_eq!((stuck.result(), &stuck.output["counts"]["problems"]), ("Partial", &json!(4)));
-    assert!(stuck.of("C")["reason"].as_str().unwrap().ends_with("Tear A down by itself, with D in goesWith"), "{}", stuck.report);
+    assert!(
+        stuck.entry("C")["reason"].as_str().unwrap().ends_with("Tear A down by itself, with D in goesWith"),
+        "{}",
+        stuck.report
+    );
     assert_eq!(fixture.check(json!({"stack": "A", "confirm": "A", "goesWith": ["D"]})).await.next, CheckNext::Lock);
     fixture.bucket.memory.raw_delete(&key("A"));
     let rest = night(&fixture, 1, all(), clean).await;
@@ -175,8 +179,8 @@ async fn when_a_stack_of_a_cycle_fails_those_that_have_not_begun_stay() {
     let fixture = bucket(&Vec::from_iter((0..7).map(|n| stack(&name(n), 9, &[&name(n + 1)]))));
     let night = night(&fixture, 0, all(), failing(&["S0"], json!({"result": "Partial"}))).await;
     assert_eq!((night.result(), night.started()), ("Partial", vec!["S0", "S1", "S2", "S3", "S4"]));
-    assert_eq!(night.of("S5")["message"], "S0 in us-east-1 can only be deleted together with it and is not deleted");
-    assert_eq!(night.of("S6")["result"], "Blocked");
+    assert_eq!(night.entry("S5")["message"], "S0 in us-east-1 can only be deleted together with it and is not deleted");
+    assert_eq!(night.entry("S6")["result"], "Blocked");
 }
 
 /// The check of an execution that a sweep has started, and of one that a person has.

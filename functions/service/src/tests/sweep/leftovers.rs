@@ -49,7 +49,7 @@ async fn it_chooses_old_lists_and_never_a_stack() {
         assert_eq!(input["onlyLeftovers"], text::iso(T - 14 * DAY));
         assert!(ebb_model::Request::parse(&input.to_string()).is_ok(), "{input}");
     }
-    assert_eq!([&ended.of("Pr-young")["code"], &ended.of("Pr-kept")["code"]], ["NotDue", "Refused"]);
+    assert_eq!([&ended.entry("Pr-young")["code"], &ended.entry("Pr-kept")["code"]], ["NotDue", "Refused"]);
 }
 
 #[tokio::test(start_paused = true)]
@@ -161,7 +161,7 @@ async fn a_list_that_falls_out_leaves_its_place_under_the_limit_to_the_next() {
         put(&fixture, &format!("ebb/kept/cdkd/{name}/us-east-1.json"), &json!(Kept::new(T + 9 * DAY, "Ana", "why", T)));
     }
     let ended = night(&fixture, 0, tidy(json!({"names": ["Pr-*"], "limit": 2})), |_| deleting(1)).await;
-    assert_eq!((ended.started(), &ended.of("Pr-9")["code"]), (vec!["Pr-3", "Pr-5"], &json!("OverLimit")));
+    assert_eq!((ended.started(), &ended.entry("Pr-9")["code"]), (vec!["Pr-3", "Pr-5"], &json!("OverLimit")));
 }
 
 #[tokio::test(start_paused = true)]

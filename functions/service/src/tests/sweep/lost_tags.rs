@@ -50,7 +50,7 @@ async fn the_rest_needs_attention_in_the_sweeps_that_the_whole_stack_was_due_for
         (json!({"lifetimeTag": "long"}), &not_meant),
     ] {
         let night = night(&half_deleted().await, 1, request(select.clone()), clean).await;
-        assert_eq!(&(night.result(), night.of("Shop")["problem"].clone()), expected, "{select}");
+        assert_eq!(&(night.result(), night.entry("Shop")["problem"].clone()), expected, "{select}");
         assert!(night.teardowns.is_empty(), "{select}");
     }
 }
@@ -59,7 +59,7 @@ async fn the_rest_needs_attention_in_the_sweeps_that_the_whole_stack_was_due_for
 async fn a_later_teardown_that_finds_no_tags_does_not_hide_the_stack() {
     let fixture = half_deleted().await;
     tear_down_shop(&fixture, RunResult::Partial).await;
-    assert_eq!(previews(&fixture, 1).await.of("Shop")["problem"], "NeedsTeardown");
+    assert_eq!(previews(&fixture, 1).await.entry("Shop")["problem"], "NeedsTeardown");
 }
 
 #[tokio::test(start_paused = true)]
@@ -94,7 +94,7 @@ async fn a_stack_with_only_a_journal_needs_attention_if_its_resources_have_the_t
         let fixture = Fixture::new();
         fail_to_deploy(&fixture, "cdkd/Shop", "AWS::SNS::Topic", &topic("Shop"), json!({"Tags": tags}));
         let night = previews(&fixture, 1).await;
-        assert_eq!((night.result(), night.of("Shop")["problem"].clone()), expected);
+        assert_eq!((night.result(), night.entry("Shop")["problem"].clone()), expected);
         assert_eq!(night.output["warnings"].to_string().contains("a failed or cancelled first deployment"), expected.1.is_null());
         assert!(night.teardowns.is_empty());
     }

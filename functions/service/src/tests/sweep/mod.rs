@@ -93,7 +93,7 @@ async fn an_importer_is_torn_down_before_its_exporter_and_both_are_in_the_report
     assert_eq!((selected[0].chosen, selected[0].excluded, selected[0].groups), (2, 0, 1));
     let first = wave(&fixture, &sweep, 0, &[]).await;
     assert_eq!((first.next, stacks(&first)), (WaveNext::Wave, vec![importer.as_str()]));
-    let deleted = |answer: &WaveAnswer| vec![StackResult::of(answer.items[0].n, answer.items[0].step, RunResult::Deleted, "")];
+    let deleted = |answer: &WaveAnswer| vec![StackResult::new(answer.items[0].n, answer.items[0].step, RunResult::Deleted, "")];
     let second = wave(&fixture, &sweep, first.step, &deleted(&first)).await;
     assert_eq!(stacks(&second), [exporter.as_str()]);
     let third = wave(&fixture, &sweep, second.step, &deleted(&second)).await;
@@ -134,10 +134,10 @@ async fn a_repeated_call_returns_the_same_stacks_and_starts_no_others() {
     let key = format!("cdkd/{importer}/us-east-1/state.json");
     fixture.put(&key, "{");
     assert_eq!(select(&fixture, &sweep, 0).await, selected[0]);
-    let failed = StackResult::of(first.items[0].n, first.step, RunResult::LockHeld, "blocked");
+    let failed = StackResult::new(first.items[0].n, first.step, RunResult::LockHeld, "blocked");
     let second = wave(&fixture, &sweep, first.step, std::slice::from_ref(&failed)).await;
     assert_eq!(second.next, WaveNext::Done);
-    let deleted = StackResult::of(first.items[0].n, first.step, RunResult::Deleted, "");
+    let deleted = StackResult::new(first.items[0].n, first.step, RunResult::Deleted, "");
     assert_eq!(wave(&fixture, &sweep, first.step, &[deleted]).await, second, "the first results for a step count");
     let end = check(&fixture, json!({"action": "summarize", "sweep": sweep, "selected": selected})).await;
     assert_eq!((&end["error"], &end["output"]["counts"]["blocked"]), (&json!("Partial"), &json!(1)));
@@ -149,7 +149,7 @@ async fn a_group_whose_record_cannot_be_read_is_read_again_and_then_left_out_of_
     let (fixture, _, importer) = pair(&[]);
     let (sweep, selected) = begun(&fixture).await;
     let first = wave(&fixture, &sweep, 0, &[]).await;
-    let results: Vec<_> = first.items.iter().map(|item| StackResult::of(item.n, item.step, RunResult::Deleted, "")).collect();
+    let results: Vec<_> = first.items.iter().map(|item| StackResult::new(item.n, item.step, RunResult::Deleted, "")).collect();
     wave(&fixture, &sweep, first.step, &results).await;
     let summary = async |failures: u32| {
         fixture.fail(format!("GET {}", sweep.group_key(0, 0)), failures, BucketErrorKind::Unavailable);
@@ -344,7 +344,7 @@ async fn a_stack_that_was_deployed_again_while_it_waited_for_its_importers_is_no
     // The exporter is deployed again while the importer is torn down.
     fixture.put(&key(&exporter), &again(EXPORTER));
     fixture.bucket.memory.raw_delete(&key(&importer));
-    let deleted = StackResult::of(first.items[0].n, first.step, RunResult::Deleted, "");
+    let deleted = StackResult::new(first.items[0].n, first.step, RunResult::Deleted, "");
     let second = wave(&fixture, &sweep, first.step, std::slice::from_ref(&deleted)).await;
     assert_eq!((second.next, second.items.len()), (WaveNext::Done, 0));
     // A repeated call returns the same, even if the old state is back.

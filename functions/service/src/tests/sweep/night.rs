@@ -26,7 +26,7 @@ impl Night {
     }
 
     /// The entry of a stack, chosen or not.
-    pub(super) fn of(&self, stack: &str) -> &Value {
+    pub(super) fn entry(&self, stack: &str) -> &Value {
         let mut all = ["stacks", "excluded"].into_iter().flat_map(|list| self.report[list].as_array().unwrap());
         all.find(|one| one["stack"] == stack).unwrap_or_else(|| panic!("no {stack} in {}", self.report))
     }

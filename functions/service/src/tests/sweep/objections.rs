@@ -8,7 +8,7 @@ use ebb_api::schedule::{Definition, Starts};
 use ebb_engine::sweep::Sweep;
 use ebb_engine::sweep::payload::SweepNext;
 use ebb_model::{Result, RunResult};
-use ebb_runtime::scheduler::{Found, Scheduler, Stored};
+use ebb_runtime::scheduler::{Found, Scheduler, StoredSchedule};
 use ebb_runtime::topics::Topics;
 use serde_json::{Value, json};
 
@@ -22,7 +22,7 @@ const STAMP: &str = "arn:aws:scheduler:us-east-1:123456789012:schedule/ebb/previ
 
 /// Scheduler and SNS.
 pub(super) struct Outside {
-    schedules: Mutex<Result<Vec<Stored>>>,
+    schedules: Mutex<Result<Vec<StoredSchedule>>>,
     is_subscribed: Mutex<Result<bool>>,
 }
 
@@ -40,7 +40,7 @@ impl Topics for Outside {
     }
 }
 
-pub(super) fn installed(topic: &'static str, schedules: Vec<Stored>) -> (Fixture, Arc<Outside>) {
+pub(super) fn installed(topic: &'static str, schedules: Vec<StoredSchedule>) -> (Fixture, Arc<Outside>) {
     let mut fixture = Fixture::with(&[("EBB_RESULT_TOPIC_ARN", topic), ("EBB_MAX_STACKS", "500")]);
     put(&fixture, &[stack("Old", 4, &[])]);
     let outside = Arc::new(Outside { schedules: Mutex::new(Ok(schedules)), is_subscribed: Mutex::new(Ok(true)) });
@@ -53,10 +53,10 @@ fn with_notice() -> Value {
     json!({"noticeHours": 24, "request": request(json!({"olderThan": "3d"}))})
 }
 
-pub(super) fn schedule(starts: Starts, input: &Value) -> Stored {
+pub(super) fn schedule(starts: Starts, input: &Value) -> StoredSchedule {
     let (expression, input) = ("rate(1 day)".to_owned(), input.to_string());
     let definition = Definition { expression, starts: Some(starts), input, ..Definition::default() };
-    Stored { name: "previews".into(), group: "ebb".into(), definition, enabled: true, ..Stored::default() }
+    StoredSchedule { name: "previews".into(), group: "ebb".into(), definition, enabled: true, ..StoredSchedule::default() }
 }
 
 async fn announced(fixture: &Fixture, input: Value) -> (Sweep, Value) {
@@ -73,10 +73,10 @@ async fn a_schedule_that_is_disabled_removed_or_changed_during_its_notice_delete
     let later = Definition { expression: "rate(2 days)".into(), ..nightly.definition.clone() };
     let older = json!({"noticeHours": 24, "request": request(json!({"olderThan": "9d"}))});
     for (objection, now) in [
-        (Some("disabled"), Some(Stored { enabled: false, ..nightly.clone() })),
+        (Some("disabled"), Some(StoredSchedule { enabled: false, ..nightly.clone() })),
         (Some("removed"), None),
         (Some("changed"), Some(schedule(Starts::Sweep, &older))),
-        (None, Some(Stored { definition: later, ..nightly.clone() })),
+        (None, Some(StoredSchedule { definition: later, ..nightly.clone() })),
     ] {
         for comment in [STAMP, "a schedule without a stamp"] {
             let (fixture, outside) = installed(TOPIC, vec![nightly.clone()]);
@@ -96,7 +96,7 @@ async fn a_schedule_that_is_disabled_removed_or_changed_during_its_notice_delete
 #[tokio::test(start_paused = true)]
 async fn a_schedule_that_deletes_itself_after_its_only_start_is_no_objection() {
     for (expression, started) in [("at(2026-08-15T09:30:00)", &["Old"][..]), ("rate(1 day)", &[])] {
-        let mut once = Stored { deletes_itself: true, ..schedule(Starts::Sweep, &with_notice()) };
+        let mut once = StoredSchedule { deletes_itself: true, ..schedule(Starts::Sweep, &with_notice()) };
         once.definition.expression = expression.to_owned();
         let (fixture, outside) = installed(TOPIC, vec![once]);
         let (sweep, _) = announced(&fixture, with_notice()).await;

@@ -21,12 +21,12 @@ async fn no_other_stack_takes_the_place_of_one_that_was_deployed_again() {
     let namesake = with(with(stack("Other", 9, &[]), "stackName", "A".into()), "region", "eu-west-1".into());
     let (fixture, select) = (bucket(&[stack("A", 9, &[]), stack("B", 8, &[])]), json!({"names": ["*"], "limit": 2}));
     let plan = dry_run(&fixture, &select, clean).await;
-    assert_eq!(plan.of("B")["deployedAt"], T - 8 * DAY);
+    assert_eq!(plan.entry("B")["deployedAt"], T - 8 * DAY);
     put(&fixture, &[stack("B", 0, &[]), stack("New", 99, &[]), namesake]);
     let night = night(&fixture, 1, bound(&select, &plan), clean).await;
     assert_eq!((night.result(), night.started()), ("Deleted", vec!["A"]));
     assert_eq!((&night.teardowns[0]["region"], &night.teardowns[0]["plan"]), (&json!("us-east-1"), &json!("plan-of-A")));
-    assert_eq!((&night.of("B")["code"], &night.of("New")["code"]), (&json!("NotInPlan"), &json!("NotInPlan")));
+    assert_eq!((&night.entry("B")["code"], &night.entry("New")["code"]), (&json!("NotInPlan"), &json!("NotInPlan")));
 }
 
 #[tokio::test(start_paused = true)]
@@ -38,7 +38,7 @@ async fn a_stack_that_the_plan_did_not_count_stays_and_fails_the_sweep() {
         let fixture = bucket(&[importing(stack("Web", 9, &[]), "Net"), stack("Net", 9, &[]), stack("Free", 9, &[])]);
         let select = json!({"names": ["*"]});
         let plan = dry_run(&fixture, &select, |input| if input["stack"] == "Web" { of_web.clone() } else { clean(input) }).await;
-        assert_eq!(["Web", "Net", "Free"].map(|stack| plan.of(stack)["plan"]["outlook"].clone()), [outlook, "Waits", "Goes"]);
+        assert_eq!(["Web", "Net", "Free"].map(|stack| plan.entry(stack)["plan"]["outlook"].clone()), [outlook, "Waits", "Goes"]);
         let night = night(&fixture, 1, bound(&select, &plan), clean).await;
         assert_eq!((night.result(), night.started()), ("Partial", vec!["Free"]));
     }
@@ -50,14 +50,17 @@ async fn a_stack_that_needs_attention_fails_a_bound_sweep_as_it_does_any_other()
         (bucket(&[stack("A", 9, &[]), with(stack("Odd", 9, &[]), "version", 99.into())]), json!({"names": ["*"]}));
     let plan = dry_run(&fixture, &select, clean).await;
     let night = night(&fixture, 1, bound(&select, &plan), clean).await;
-    assert_eq!((night.result(), night.started(), &night.of("Odd")["problem"]), ("Partial", vec!["A"], &json!("UnreadableState")));
+    assert_eq!(
+        (night.result(), night.started(), &night.entry("Odd")["problem"]),
+        ("Partial", vec!["A"], &json!("UnreadableState"))
+    );
 }
 
 #[tokio::test(start_paused = true)]
 async fn a_producer_is_bound_to_a_dry_run_that_counts_its_importer_as_gone() {
     let (fixture, select) = (bucket(&[importing(stack("Web", 9, &[]), "Net"), stack("Net", 9, &[])]), json!({"names": ["*"]}));
     let plan = dry_run(&fixture, &select, clean).await;
-    assert_eq!(plan.of("Net")["message"], "it was checked as if the stacks that import from it were deleted");
+    assert_eq!(plan.entry("Net")["message"], "it was checked as if the stacks that import from it were deleted");
     assert_eq!(night(&fixture, 1, bound(&select, &plan), clean).await.teardowns[1]["plan"], "plan-of-Net");
 }
 
@@ -67,7 +70,7 @@ async fn a_planned_stack_waits_for_a_new_one_that_needs_it() {
     let plan = dry_run(&fixture, &select, clean).await;
     put(&fixture, &[stack("Api", 0, &["Data"])]);
     let night = night(&fixture, 1, bound(&select, &plan), clean).await;
-    assert_eq!((night.result(), &night.of("Data")["code"]), ("NothingToDo", &json!("ActiveImports")));
+    assert_eq!((night.result(), &night.entry("Data")["code"]), ("NothingToDo", &json!("ActiveImports")));
 }
 
 #[tokio::test(start_paused = true)]

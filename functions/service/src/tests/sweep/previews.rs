@@ -44,7 +44,7 @@ async fn a_keep_a_lock_and_a_first_deployment_hold_the_whole_preview_and_no_othe
             }
             let found = night(&fixture, 0, input, clean).await;
             assert_eq!((found.result(), found.started()), ("Deleted", vec!["Shop-2-Api", "Shop-2-Data"]), "{cause}");
-            assert_eq!(found.of("Shop-1-Api")["reason"], format!("its whole preview waits: {cause}"));
+            assert_eq!(found.entry("Shop-1-Api")["reason"], format!("its whole preview waits: {cause}"));
         }
     }
 }
@@ -70,7 +70,7 @@ async fn a_lock_that_ebb_may_not_read_holds_the_preview_and_needs_attention() {
 async fn a_long_wait_needs_attention_unless_it_is_for_a_keep() {
     let fixture = bucket(&[stack("Shop-1-Api", 1, &[]), stack("Shop-1-Data", 30, &[])]);
     let found = night(&fixture, 0, by_age(), clean).await;
-    assert_eq!((found.result(), &found.of("Shop-1-Data")["problem"]), ("Partial", &json!("PreviewInUse")));
+    assert_eq!((found.result(), &found.entry("Shop-1-Data")["problem"]), ("Partial", &json!("PreviewInUse")));
     keep(&fixture, "Shop-1-Api");
     assert_eq!(night(&fixture, 1, by_age(), clean).await.result(), "NothingToDo");
 }
@@ -91,7 +91,7 @@ async fn a_use_that_begins_after_the_choice_spares_the_whole_preview() {
         };
         let found = night(&fixture, 0, by_age(), meanwhile).await;
         assert_eq!((found.result(), found.started()), ("Deleted", vec!["Shop-1-Api", "Shop-1-Data"]), "{cause}");
-        let api = found.of("Shop-2-Api");
+        let api = found.entry("Shop-2-Api");
         assert_eq!([&api["refusal"], &api["message"]], ["PreviewInUse", &format!("its whole preview waits: {cause}")]);
     }
 }

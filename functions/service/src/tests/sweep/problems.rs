@@ -32,7 +32,7 @@ async fn night(fixture: &Fixture, input: Value) -> Night {
     let sweep = authorized.sweep;
     let result = if sweep.dry_run { RunResult::DryRun } else { RunResult::Deleted };
     for group in authorized.groups {
-        for (step, results) in [(0, vec![]), (1, vec![StackResult::of(group.group, 1, result, "")])] {
+        for (step, results) in [(0, vec![]), (1, vec![StackResult::new(group.group, 1, result, "")])] {
             let wave =
                 json!({"action": "wave", "sweep": sweep, "location": 0, "group": group.group, "step": step, "results": results});
             check(fixture, wave).await;

@@ -55,11 +55,11 @@ async fn every_kind_of_push_spares_the_whole_preview_for_one_period() {
             reference::push(&fixture.bucket.memory, push, T - DAY - HOUR);
             let early = night(&fixture, 1, input.clone(), clean).await;
             assert_eq!(early.result(), "NothingToDo", "{push}");
-            assert_eq!([DATA, API, WEB].map(|stack| early.of(stack)["code"].clone()), [code; 3], "{push}");
+            assert_eq!([DATA, API, WEB].map(|stack| early.entry(stack)["code"].clone()), [code; 3], "{push}");
 
             let due = night(&fixture, 2, input.clone(), clean).await;
             assert_eq!(due.started(), [WEB, API, DATA], "{push}");
-            let minutes_ago = |field: &str| (T - due.of(WEB)[field].as_u64().unwrap()).div_ceil(60_000);
+            let minutes_ago = |field: &str| (T - due.entry(WEB)[field].as_u64().unwrap()).div_ceil(60_000);
             assert_eq!([minutes_ago("lastPushAt"), minutes_ago("deployedAt")], [25 * 60, 73 * 60], "{push}");
         }
     }
@@ -73,8 +73,8 @@ async fn failed_pushes_of_a_needed_stack_count_until_twice_the_period() {
         let spared = tonight(&fixture, input.clone()).await;
         let reason = "it needs Preview-42-Data, whose deployment of Sat, 6 Dec 2025 at 04:46 UTC has failed or has not ended, so it is due on \
                       Sun, 7 Dec 2025 at 04:46 UTC";
-        assert_eq!(spared.of(WEB)["reason"], reason);
-        assert_eq!(night(&fixture, 1, input, clean).await.of(WEB)["code"], "PreviewInUse", "it is due, and waits for Data");
+        assert_eq!(spared.entry(WEB)["reason"], reason);
+        assert_eq!(night(&fixture, 1, input, clean).await.entry(WEB)["code"], "PreviewInUse", "it is due, and waits for Data");
     }
 }
 
@@ -83,7 +83,7 @@ async fn only_the_latest_push_of_a_needed_stack_counts() {
     let fixture = preview(4);
     push_only(&fixture, DATA, "failed-in-data", T - 2 * HOUR);
     push_only(&fixture, DATA, "unchanged", T - HOUR);
-    assert_eq!(tonight(&fixture, by_age()).await.of(WEB)["code"], "PreviewInUse", "it is due, and waits for Data");
+    assert_eq!(tonight(&fixture, by_age()).await.entry(WEB)["code"], "PreviewInUse", "it is due, and waits for Data");
 }
 
 #[tokio::test(start_paused = true)]
@@ -147,13 +147,13 @@ async fn events_that_cannot_be_read_postpone_the_stacks_that_they_may_spare() {
         let doubtful = tonight(&fixture, by_age()).await;
         assert_eq!((doubtful.result(), doubtful.started()), ("Partial", vec!["Preview-7"]));
         for stack in [API, WEB] {
-            assert_eq!(doubtful.of(stack)["problem"], "UnreadableDate");
-            assert!(doubtful.of(stack)["reason"].as_str().unwrap().contains(&file), "{}", doubtful.of(stack));
+            assert_eq!(doubtful.entry(stack)["problem"], "UnreadableDate");
+            assert!(doubtful.entry(stack)["reason"].as_str().unwrap().contains(&file), "{}", doubtful.entry(stack));
         }
         // One passing error is no problem.
         fixture.fail(format!("GET {file}"), 1, BucketErrorKind::Unavailable);
         let read = night(&fixture, 1, by_age(), clean).await;
-        assert_eq!((read.result(), &read.of(API)["code"]), ("NothingToDo", &json!("TooYoung")));
+        assert_eq!((read.result(), &read.entry(API)["code"]), ("NothingToDo", &json!("TooYoung")));
     }
 }
 
@@ -163,7 +163,7 @@ async fn a_sweep_without_a_period_reads_no_events_and_ignores_pushes() {
         let fixture = preview(4);
         reference::push(&fixture.bucket.memory, "unchanged", T - HOUR);
         let swept = tonight(&fixture, request(conditions)).await;
-        assert_eq!((swept.started(), &swept.of(WEB)["lastPushAt"]), (vec![WEB, API, DATA], &Value::Null));
+        assert_eq!((swept.started(), &swept.entry(WEB)["lastPushAt"]), (vec![WEB, API, DATA], &Value::Null));
         assert!(!fixture.calls().iter().any(|call| call.ends_with(".jsonl")));
     }
 }
@@ -189,7 +189,7 @@ async fn a_bound_sweep_leaves_what_was_pushed_after_its_plan_even_if_that_is_old
             reference::push(&fixture.bucket.memory, "unchanged", T + HOUR);
         }
         let bound = night(&fixture, days, with(by_age(), "plan", plan), clean).await;
-        assert_eq!((bound.started().is_empty(), &bound.of(WEB)["code"]), (is_pushed, &code));
+        assert_eq!((bound.started().is_empty(), &bound.entry(WEB)["code"]), (is_pushed, &code));
     }
 }
 
@@ -223,7 +223,7 @@ async fn under_lock(input: Value, push: &str, name_of: fn(&str) -> String) -> Op
     let run = Run { run_id: run_id(&execution, T), owner, execution, ..run(WEB, "us-east-1", json!({})) };
     reference::push(&fixture.bucket.memory, push, T + 1000);
     fixture.put_lock(&run.key(), &run, None);
-    let answer = Segment::of(&fixture, run.clone()).plan().await;
+    let answer = Segment::new(&fixture, run.clone()).plan().await;
     let refusal = fixture.record(&run).run_error.and_then(|run_error| run_error.refusal);
     assert_eq!(answer.tasks.is_empty(), refusal.is_some());
     assert_eq!(fixture.object(&run.key().lock()).is_none(), refusal.is_some());

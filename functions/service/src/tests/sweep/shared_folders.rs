@@ -19,7 +19,7 @@ async fn the_stack_with_the_inner_folder_comes_first() {
         let (sweep, _) = begun(&fixture).await;
         let first = wave(&fixture, &sweep, 0, &[]).await;
         assert_eq!(stacks(&first), [order[0]], "{of_a} {of_b}");
-        let result = StackResult::of(first.items[0].n, first.items[0].step, RunResult::Deleted, "");
+        let result = StackResult::new(first.items[0].n, first.items[0].step, RunResult::Deleted, "");
         assert_eq!(stacks(&wave(&fixture, &sweep, first.step, &[result]).await), [order[1]]);
     }
 }

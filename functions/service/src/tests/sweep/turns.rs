@@ -33,7 +33,7 @@ async fn a_queued_stack_stays_for_what_has_happened_while_it_waited() {
     deploy(importing(stack("Web7", 0, &[]), "Base"));
     deploy(stack("New", 0, &["Web8"]));
     assert_eq!(turn(&first.items[5]).await["request"]["confirm"], "Web5");
-    let deleted = |item: &Item| json!(StackResult::of(item.n, item.step, RunResult::Deleted, ""));
+    let deleted = |item: &Item| json!(StackResult::new(item.n, item.step, RunResult::Deleted, ""));
     let mut results: Vec<Value> = first.items[..6].iter().map(deleted).collect();
     for item in &first.items[6..] {
         assert_eq!(turn(item).await.get("request"), None, "{}", item.name);

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use ebb_engine::RunOutput;
 use ebb_engine::keeps::Kept;
 use ebb_engine::record::Counts;
-use ebb_engine::stack_order::group::{Group, Row};
+use ebb_engine::stack_order::group::{Group, GroupRow};
 use ebb_engine::stack_order::named;
 use ebb_engine::stack_order::named::NamedStack;
 use ebb_engine::sweep::payload::{Item, ReadResultRequest, StackResult, WaveAnswer};
@@ -237,7 +237,7 @@ async fn a_dry_run_counts_what_goes_earlier_as_gone() {
     let planned = |item: &Item| StackResult {
         run_id: Some(format!("plan-{}", item.n)),
         guarded: Some(0),
-        ..StackResult::of(item.n, item.step, RunResult::DryRun, "")
+        ..StackResult::new(item.n, item.step, RunResult::DryRun, "")
     };
     let results: Vec<StackResult> = first.items.iter().map(planned).collect();
     let second = wave(&fixture, &sweep, first.step, &results).await;
@@ -254,7 +254,7 @@ async fn only_a_plan_orders_stacks_that_record_one_resource_and_none_blocks_anot
     let free = |group: &Group| group.free(false).iter().map(|row| row.stack.clone()).collect::<Vec<String>>();
     let group = Group::begin(&planned, 0);
     assert_eq!(free(&group), ["A", "B"]);
-    let ends = [StackResult::of(0, 0, RunResult::Refused, ""), StackResult::of(1, 0, RunResult::Deleted, "")];
+    let ends = [StackResult::new(0, 0, RunResult::Refused, ""), StackResult::new(1, 0, RunResult::Deleted, "")];
     assert_eq!(free(&group.start(vec![(0, Ok(())), (1, Ok(()))], false).advance(&ends, false)), ["C"]);
 }
 
@@ -266,7 +266,7 @@ async fn a_dry_run_checks_a_container_with_contents_of_a_stack_that_goes() {
         let fixture = bucket(&[], &[("Platform", bus.clone()), ("Preview", rule)]);
         let mut run = run("Platform", "us-east-1", json!({"dryRun": true}));
         run.goes_with = vec!["Preview".into()];
-        let answer = Segment::of(&fixture, run).plan().await;
+        let answer = Segment::new(&fixture, run).plan().await;
         // The worker adds what the other stack has in it.
         assert_eq!(Vec::from_iter(answer.tasks.iter().map(|task| task.own_contents)), [Some(0)], "{on}");
     }
@@ -281,7 +281,7 @@ async fn next(fixture: &Fixture, sweep: &Sweep, last: &WaveAnswer, ends: impl Fn
     let result = |item: &Item| {
         let stack = item.request["stack"].as_str().unwrap();
         let counts = Counts { blocked: 1, failed: usize::from(stack != "A"), ..Counts::default() };
-        StackResult { counts: Some(counts), ..StackResult::of(item.n, item.step, ends(stack), "") }
+        StackResult { counts: Some(counts), ..StackResult::new(item.n, item.step, ends(stack), "") }
     };
     wave(fixture, sweep, last.step, &Vec::from_iter(last.items.iter().map(result))).await
 }
@@ -339,7 +339,7 @@ async fn a_dry_run_with_goes_with_says_which_of_these_stacks_need_it() {
     let fixture = bucket(&[], &[("Data", data()), ("Api", api(Tied::NeedsStore)), ("Free", naming("Free", "x"))]);
     let mut run = run("Data", "us-east-1", json!({"dryRun": true}));
     run.goes_with = vec!["Api".into(), "Free".into()];
-    let mut segment = Segment::of(&fixture, run);
+    let mut segment = Segment::new(&fixture, run);
     let mut answer = segment.plan().await;
     if answer.output.is_none() {
         segment.all(ebb_engine::TaskOutcome::Checked(ebb_model::Preflight::Clear), &[]);
@@ -402,7 +402,7 @@ async fn no_stack_of_a_cycle_starts_if_one_that_would_start_later_has_changed() 
 }
 
 /// Each execution with its `goesWith`, when every dry run is clean and every stack but `fails` is deleted.
-fn played(mut group: Group, fails: &str, next: fn(&Group) -> Vec<&Row>) -> BTreeMap<String, Vec<String>> {
+fn played(mut group: Group, fails: &str, next: fn(&Group) -> Vec<&GroupRow>) -> BTreeMap<String, Vec<String>> {
     let mut played: BTreeMap<String, Vec<String>> = BTreeMap::new();
     loop {
         let turn = Vec::from_iter(next(&group).into_iter().cloned());
@@ -413,11 +413,11 @@ fn played(mut group: Group, fails: &str, next: fn(&Group) -> Vec<&Row>) -> BTree
         for row in &turn {
             let ends = if row.stack == fails { RunResult::Partial } else { RunResult::Deleted };
             let result = if group.needs_check(row) { RunResult::DryRun } else { ends };
-            results.push(StackResult::of(row.n, group.step, result, ""));
+            results.push(StackResult::new(row.n, group.step, result, ""));
         }
         group = group.start(turn.iter().map(|row| (row.n, Ok(()))).collect(), false);
         for (row, result) in group.stacks.iter().filter_map(|row| Some((row, results.iter().find(|result| result.n == row.n)?))) {
-            let names = |rows: Vec<&Row>| BTreeSet::from_iter(rows.iter().map(|row| row.stack.clone()));
+            let names = |rows: Vec<&GroupRow>| BTreeSet::from_iter(rows.iter().map(|row| row.stack.clone()));
             let after = names(group.stacks.iter().filter(|other| row.after.contains(&other.n)).collect());
             let with = names(group.going_with(row));
             played.entry(row.stack.clone()).or_default().push(format!("{} after {after:?} with {with:?}", result.result));
@@ -518,7 +518,7 @@ async fn a_plan_is_not_clean_if_what_stays_needs_a_stack_of_its_cycle() {
         let fixture = bucket(&[], &[("Data", data()), ("Auth", state(json!({"Trigger": trigger}))), ("Prod", prod)]);
         let mut run = run("Auth", "us-east-1", json!({"dryRun": true}));
         (run.goes_with, run.retain_resources) = (vec!["Data".into()], vec!["Trigger".into()]);
-        let output = Segment::of(&fixture, run).plan_after_checks().await.output;
+        let output = Segment::new(&fixture, run).plan_after_checks().await.output;
         let result = StackResult::read(&ReadResultRequest { n: 0, step: 0, output, error: None, cause: None });
         assert_eq!(result.is_clean_plan(), !is_used, "{result:?}");
         assert!(result.message.is_none_or(|why| why.starts_with("what Auth retains needs Data/Table")));
@@ -544,7 +544,7 @@ async fn a_plan_is_not_clean_if_only_a_mark_would_protect_the_key_of_another_mem
         let fixture = bucket(&[], &[("Keys", keys), ("Auth", auth)]);
         let mut run = run("Auth", "us-east-1", json!({"dryRun": true}));
         run.goes_with = vec!["Keys".into()];
-        let output = Segment::of(&fixture, run).plan_after_checks().await.output;
+        let output = Segment::new(&fixture, run).plan_after_checks().await.output;
         let result = StackResult::read(&ReadResultRequest { n: 0, step: 0, output, error: None, cause: None });
         assert_eq!(result.is_clean_plan(), is_clean, "{user} {of_user} {of_key}: {result:?}");
         assert!(result.message.is_none_or(|why| why.starts_with("what Auth retains needs Keys/Key")));
@@ -586,7 +586,7 @@ async fn the_second_teardown_of_a_member_accepts_a_nested_state_that_was_newer_a
         let child = with(naming("Child", "x"), "lastModified", (OLD + 1).into());
         let fixture = bucket(&[], &[("A", parent("Delete")), ("A~Child", child)]);
         let plan = run("A", "us-east-1", json!({"dryRun": true}));
-        Segment::of(&fixture, plan.clone()).plan_after_checks().await;
+        Segment::new(&fixture, plan.clone()).plan_after_checks().await;
 
         let metadata = Deployment { at: trimmed_from, ..Deployment::default() }.metadata();
         let root = Put { metadata, ..Put::json(with(parent("Delete"), "lastModified", T.into()).to_string()) };
@@ -613,7 +613,7 @@ async fn no_run_counts_on_a_nested_stack_that_outlasts_its_parent() {
         let fixture = bucket(&[], &states);
         let mut run = run("Pong", "us-east-1", json!({"dryRun": true}));
         run.goes_with = vec!["Ping".into()];
-        let output = Segment::of(&fixture, run).plan_after_checks().await.output.unwrap();
+        let output = Segment::new(&fixture, run).plan_after_checks().await.output.unwrap();
         assert_eq!(output["plan"]["retained"], if is_counted_on { json!([]) } else { json!(["Pong/Table"]) }, "{case}");
 
         fixture.put(&key("Ping~Child~Child"), &naming("User", TOPIC).to_string());
@@ -666,7 +666,7 @@ async fn the_role_of_a_producer_that_the_sweep_deletes_too_raises_no_doubt() {
     let (sweep, _) = begun(&fixture).await;
     let mut answer = wave(&fixture, &sweep, 0, &[]).await;
     while answer.items[0].request["dryRun"] == true {
-        let passed = StackResult::of(answer.items[0].n, answer.step, RunResult::DryRun, "");
+        let passed = StackResult::new(answer.items[0].n, answer.step, RunResult::DryRun, "");
         answer = wave(&fixture, &sweep, answer.step, &[StackResult { is_clean: Some(true), message: None, ..passed }]).await;
     }
     let request = &answer.items[0].request;
@@ -682,7 +682,7 @@ async fn the_grant_of_a_producer_counts_if_that_is_deployed_after_its_dry_run() 
             [StackResult {
                 is_clean: Some(true),
                 message: None,
-                ..StackResult::of(answer.items[0].n, answer.step, RunResult::DryRun, "")
+                ..StackResult::new(answer.items[0].n, answer.step, RunResult::DryRun, "")
             }]
         };
         let first = wave(&fixture, &sweep, 0, &[]).await;

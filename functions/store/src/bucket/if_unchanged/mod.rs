@@ -73,7 +73,7 @@ pub async fn write_json(
     etag: Option<&str>,
 ) -> Result<String, ChangeError> {
     let body =
-        serde_json::to_vec(document).map_err(|error| BucketErrorKind::Other.of("PutObject", key, "Unserializable", error))?;
+        serde_json::to_vec(document).map_err(|error| BucketErrorKind::Other.error("PutObject", key, "Unserializable", error))?;
     write(bucket, clock, key, Put::json(body), etag).await
 }
 

@@ -29,7 +29,7 @@ pub(crate) struct Update<'a> {
 }
 
 impl<'a> Update<'a> {
-    pub(crate) fn of(bucket: &'a dyn Bucket, clock: &'a dyn Clock, key: &'a str) -> Self {
+    pub(crate) fn new(bucket: &'a dyn Bucket, clock: &'a dyn Clock, key: &'a str) -> Self {
         Update { bucket, clock, key, is_probably_new: false }
     }
 
@@ -101,7 +101,7 @@ mod tests {
     async fn thirty_writers_that_begin_together_all_succeed() {
         let clock = Arc::new(VirtualClock::starting_at(0));
         let bucket = FaultyBucket { memory: MemoryBucket::plain("b", clock.clone()), rules: Slow(clock.clone()) };
-        let update = Update::of(&bucket, &*clock, "k");
+        let update = Update::new(&bucket, &*clock, "k");
         let add = |n: usize| {
             update.run(move |body| (Edit::Write(format!("{} {n}", String::from_utf8_lossy(body.unwrap_or_default())).into()), ()))
         };
@@ -114,7 +114,7 @@ mod tests {
         let clock = Arc::new(VirtualClock::starting_at(0));
         let bucket = MemoryBucket::plain("b", clock.clone());
         let overtaken = |_: Option<&[u8]>| (Edit::Write("mine".into()), bucket.raw_put("k", clock.now().to_string()));
-        assert_eq!(Update::of(&bucket, &*clock, "k").run(overtaken).await, Err(ChangeError::Changed));
+        assert_eq!(Update::new(&bucket, &*clock, "k").run(overtaken).await, Err(ChangeError::Changed));
         assert!((2_000..5_000).contains(&clock.now()) && bucket.snapshot()["k"] != "mine");
     }
 }

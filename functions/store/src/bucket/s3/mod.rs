@@ -49,11 +49,11 @@ pub struct S3Bucket {
 impl S3Bucket {
     #[cfg(test)]
     pub(crate) fn new(config: &SdkConfig, name: &str, owner: &str) -> Self {
-        S3Bucket::of(client(config), name, owner)
+        S3Bucket::with_client(client(config), name, owner)
     }
 
     /// The bucket `name`, which the account `owner` must own. The client must be for the bucket's region.
-    pub fn of(client: Client, name: &str, owner: &str) -> Self {
+    pub fn with_client(client: Client, name: &str, owner: &str) -> Self {
         S3Bucket { client, name: name.to_owned(), owner: owner.to_owned(), presigner: None }
     }
 
@@ -64,7 +64,7 @@ impl S3Bucket {
     }
 
     fn invalid(&self, operation: &'static str, key: &str, message: &str) -> BucketError {
-        BucketErrorKind::Other.of(operation, key, "InvalidResponse", message)
+        BucketErrorKind::Other.error(operation, key, "InvalidResponse", message)
     }
 
     fn etag(&self, operation: &'static str, key: &str, etag: Option<String>) -> Result<String, BucketError> {
@@ -72,7 +72,7 @@ impl S3Bucket {
     }
 
     async fn body(&self, operation: &'static str, key: &str, body: ByteStream) -> Result<Bytes, BucketError> {
-        let unread = |code: &str, why: &str| BucketErrorKind::Unknown.of(operation, key, code, why);
+        let unread = |code: &str, why: &str| BucketErrorKind::Unknown.error(operation, key, code, why);
         match tokio::time::timeout(BODY_TIMEOUT, body.collect()).await {
             Ok(Ok(body)) => Ok(body.into_bytes()),
             Ok(Err(error)) => Err(unread("BrokenBody", &error.to_string())),
@@ -93,7 +93,7 @@ impl S3Bucket {
         let etag = self.etag(OPERATION, key, answer.e_tag)?;
         let length = answer.content_length.and_then(|length| u64::try_from(length).ok()).unwrap_or_default();
         if length > size::max_bytes() as u64 {
-            return Err(BucketErrorKind::TooLarge.of(OPERATION, key, "EntityTooLarge", size::too_large(length)));
+            return Err(BucketErrorKind::TooLarge.error(OPERATION, key, "EntityTooLarge", size::too_large(length)));
         }
         let _turn = if length > LARGE { Some(LARGE_BODY.lock().await) } else { None };
         let body = self.body(OPERATION, key, answer.body).await?;
@@ -119,7 +119,12 @@ impl S3Bucket {
         // The caller would take a version that is left for a missing right.
         if let Some(passing) = refused.iter().find(|error| errors::may_pass(error.code().unwrap_or_default())) {
             let code = passing.code().unwrap_or_default();
-            return Err(BucketErrorKind::Unavailable.of(OPERATION, first, code, "S3 could not delete a version for the moment"));
+            return Err(BucketErrorKind::Unavailable.error(
+                OPERATION,
+                first,
+                code,
+                "S3 could not delete a version for the moment",
+            ));
         }
         let is_refused = |version: &&Version| {
             refused.iter().any(|e| e.key() == Some(&version.key) && e.version_id().is_none_or(|id| id == version.id))
@@ -192,7 +197,7 @@ impl Bucket for S3Bucket {
             When::Unchanged(etag) => call.if_match(etag),
             When::Absent => {
                 let why = "a delete cannot have the condition that the key is missing";
-                return Err(BucketErrorKind::Other.of(OPERATION, key, "InvalidRequest", why));
+                return Err(BucketErrorKind::Other.error(OPERATION, key, "InvalidRequest", why));
             }
         };
         call.send().await.map(drop).map_err(|error| error_of(OPERATION, key, &error))
@@ -287,7 +292,7 @@ impl Bucket for S3Bucket {
 
     async fn presign_put(&self, key: &str, expires: Duration) -> Result<String, BucketError> {
         const OPERATION: &str = "PutObject (presigned)";
-        let failed = |code: &str, why: String| BucketErrorKind::Other.of(OPERATION, key, code, &why);
+        let failed = |code: &str, why: String| BucketErrorKind::Other.error(OPERATION, key, code, &why);
         let presigning = PresigningConfig::expires_in(expires).map_err(|error| failed("InvalidExpiry", error.to_string()))?;
         // The handler sends no checksum, no content type and no expected owner, so none of them may be signed.
         let mut overrides =

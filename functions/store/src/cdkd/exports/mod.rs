@@ -16,7 +16,7 @@ pub(crate) struct Indexes {
 
 impl Indexes {
     /// Reads all indexes. Changes nothing.
-    pub(crate) async fn of(bucket: &dyn Bucket, key: &StackKey) -> Self {
+    pub(crate) async fn read(bucket: &dyn Bucket, key: &StackKey) -> Self {
         let (mut keys, warning) = match keys_under(bucket, &key.exports_folder()).await {
             Ok(keys) => (keys, None),
             Err(error) => {
@@ -46,7 +46,7 @@ async fn remove_from(bucket: &dyn Bucket, index: &str, key: &StackKey, clock: &d
         Some(Ok(Some(body))) => (Edit::Write(body.into()), Ok(())),
         Some(Err(why)) => (Edit::Leave, Err(why.to_owned())),
     };
-    match Update::of(bucket, clock, index).run(edit).await {
+    match Update::new(bucket, clock, index).run(edit).await {
         Ok(removed) => removed,
         Err(ChangeError::Changed) => Err(format!("other writers changed it {TRIES} times in the meantime")),
         Err(ChangeError::Failed(error)) => Err(error.to_string()),

@@ -71,7 +71,7 @@ fn memory(body: &'static str) -> MemoryBucket {
 }
 
 async fn remove(bucket: &dyn Bucket) -> Vec<String> {
-    Indexes::of(bucket, &key()).await.remove_exports(bucket, &key(), &VirtualClock::starting_at(NOW)).await
+    Indexes::read(bucket, &key()).await.remove_exports(bucket, &key(), &VirtualClock::starting_at(NOW)).await
 }
 
 fn body(bucket: &MemoryBucket) -> String {

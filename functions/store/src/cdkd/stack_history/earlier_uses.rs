@@ -107,7 +107,7 @@ impl OtherStack<'_> {
             }
         }
         let states = BTreeMap::from_iter(docs.iter().map(|(stack, doc)| (*stack, doc)));
-        let mut history = History::of(&states, &[], None);
+        let mut history = History::new(&states, &[], None);
         let gaps = versions.add_to(&mut history, bucket).await?;
         let is_torn_down = self.states.iter().filter_map(|state| state.summary()).any(|it| it.before_teardown.is_some());
         let uses = Arc::new(EarlierUses::from_history(history, &self.key, &states, is_torn_down));

@@ -41,7 +41,7 @@ impl RunFiles {
     }
 
     /// The oldest first, because an ID begins with the start of its run.
-    pub fn of(&self, stack: &StackRef) -> &[RunFile] {
+    pub fn for_stack(&self, stack: &StackRef) -> &[RunFile] {
         self.0.get(stack).map(Vec::as_slice).unwrap_or_default()
     }
 
@@ -78,7 +78,7 @@ impl Default for KnownRuns {
 impl KnownRuns {
     /// The latest push of the stack, if that has started `after` this time. No older file is read.
     pub async fn last_push(&self, bucket: &dyn Bucket, files: &RunFiles, stack: &StackRef, after: Millis) -> Option<Push> {
-        for file in files.of(stack).iter().rev() {
+        for file in files.for_stack(stack).iter().rev() {
             let Some(started_at) = file.started_at() else { continue };
             if started_at <= after {
                 break;

@@ -56,7 +56,7 @@ impl Versions {
         versions.has_older = own.len() >= MOST_LISTED;
         if nested.len() >= MOST_LISTED {
             versions.gaps.add(TOO_MANY);
-            let later = of_later_states(bucket, key, &start, &mut nested).await;
+            let later = add_later_states(bucket, key, &start, &mut nested).await;
             versions.gaps.unless_withheld(later, NOT_LISTED)?;
         }
         for version in own.into_iter().chain(nested).rev() {
@@ -147,7 +147,12 @@ impl Versions {
 }
 
 /// S3 lists by name, so a listing under `start` that is cut lacks the last nested stacks. This adds those that still have a state.
-async fn of_later_states(bucket: &dyn Bucket, key: &StackKey, start: &str, listed: &mut Vec<Version>) -> Result<(), BucketError> {
+async fn add_later_states(
+    bucket: &dyn Bucket,
+    key: &StackKey,
+    start: &str,
+    listed: &mut Vec<Version>,
+) -> Result<(), BucketError> {
     let last = listed.iter().map(|version| &version.key).max().cloned().unwrap_or_default();
     let end = format!("/{}/state.json", key.region);
     let mut states = keys_under(bucket, start).await?;

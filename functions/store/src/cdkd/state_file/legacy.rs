@@ -27,7 +27,7 @@ impl LegacyState<'_> {
     pub(super) async fn end(&self, record: Option<&RunRecord>, bucket: &dyn Bucket, clock: &dyn Clock) -> Result<Vec<String>> {
         let at = self.key.legacy_state();
         let Ok(doc) = StateDoc::parse(self.body, Layout::Legacy) else { return Ok(vec![unreadable(self.key)]) };
-        let rest = record.map(|record| Rest::of(&doc, record)).unwrap_or_default();
+        let rest = record.map(|record| Rest::from_legacy_state(&doc, record)).unwrap_or_default();
         if rest.others.is_empty() {
             return if_unchanged::delete(bucket, clock, &at, self.etag)
                 .await
@@ -62,7 +62,7 @@ struct Rest {
 }
 
 impl Rest {
-    fn of(legacy: &StateDoc, record: &RunRecord) -> Rest {
+    fn from_legacy_state(legacy: &StateDoc, record: &RunRecord) -> Rest {
         let resources = record.resources.values().map(|row| (&*row.resource_type, &*row.physical_id));
         let orphans = record.traces.orphans.iter().map(|orphan| (&*orphan.resource_type, &*orphan.physical_id));
         let of_run: BTreeSet<(&str, String)> = resources.chain(orphans).map(|(name, id)| (name, folded(name, id))).collect();
@@ -97,7 +97,7 @@ mod tests {
             let legacy = StateDoc::parse(legacy.to_string().as_bytes(), Layout::Legacy).unwrap();
             let row = ResourceRecord { resource_type: resource_type.into(), physical_id: "orders".into(), ..Default::default() };
             let record = RunRecord { resources: [("S/Data".to_owned(), row)].into(), ..RunRecord::default() };
-            assert_eq!(Rest::of(&legacy, &record).known.len(), known, "{resource_type}");
+            assert_eq!(Rest::from_legacy_state(&legacy, &record).known.len(), known, "{resource_type}");
         }
     }
 }

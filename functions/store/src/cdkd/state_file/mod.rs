@@ -4,8 +4,8 @@
 
 mod after_end;
 mod end;
+pub mod from_journal;
 mod legacy;
-pub mod of_journal;
 pub mod tree;
 
 pub(crate) use after_end::{delete_marker, write_retained};
@@ -91,7 +91,7 @@ pub async fn read_accepting(bucket: &dyn Bucket, key: &StackKey, schemas: Schema
     if let Some(file) = read_stored(bucket, key, schemas).await? {
         return Ok(Some(file));
     }
-    let made = of_journal::read(bucket, key).await.map_err(|error| run_error(bucket.name(), &error))?;
+    let made = from_journal::read(bucket, key).await.map_err(|error| run_error(bucket.name(), &error))?;
     Ok(made.map(|made| made.file))
 }
 
@@ -107,8 +107,8 @@ pub async fn read_only(bucket: &dyn Bucket, key: &StackKey) -> Result<Option<Sta
     if let Some(state) = read_written(bucket, key).await? {
         return Ok(Some(state));
     }
-    let made = of_journal::read(bucket, key).await.map_err(|error| run_error(bucket.name(), &error))?;
-    Ok(made.map(of_journal::MadeUp::into_doc))
+    let made = from_journal::read(bucket, key).await.map_err(|error| run_error(bucket.name(), &error))?;
+    Ok(made.map(from_journal::MadeUp::into_doc))
 }
 
 /// The same, but `None` for a stack that has only a journal or events.

@@ -12,7 +12,7 @@ use bytes::Bytes;
 use ebb_engine::leftovers::List;
 use ebb_model::cdkd::keys::{leftovers_folder, leftovers_index};
 use ebb_model::{Bucket, BucketError, Result, StackKey, StackRef};
-use stored::Stored;
+use stored::StoredLists;
 
 use super::file::{FEW, IndexFile};
 use crate::leftovers::{LeftoversError, StackList, parse};
@@ -103,7 +103,7 @@ impl Lists {
             return self.each(bucket, listed).await;
         }
         let (file, body) = IndexFile::read(bucket, leftovers_index(prefix), stored::VERSION).await;
-        let is_stored = self.take_over(bucket, listed, &Stored::parse(&body));
+        let is_stored = self.take_over(bucket, listed, &StoredLists::parse(&body));
         drop(body);
         let all = self.each(bucket, listed).await;
         if extent == Extent::All && !self.is_read_only && is_stored.iter().filter(|is_stored| !**is_stored).count() > FEW {
@@ -113,7 +113,7 @@ impl Lists {
     }
 
     /// Remembers what the index has of the `listed` ones. Returns for each whether it has that one.
-    fn take_over(&self, bucket: &dyn Bucket, listed: &[Listed], stored: &Stored<'_>) -> Vec<bool> {
+    fn take_over(&self, bucket: &dyn Bucket, listed: &[Listed], stored: &StoredLists<'_>) -> Vec<bool> {
         let mut is_stored = Vec::new();
         for one in listed {
             let text = stored.text(&one.key, &one.etag);
@@ -128,7 +128,7 @@ impl Lists {
     /// Lists that cannot be read or that find no room are never stored, so they must not cause a write each time.
     async fn write(&self, bucket: &dyn Bucket, file: IndexFile, listed: &[Listed], is_stored: &[bool]) {
         let known = Vec::from_iter(listed.iter().map(|one| self.remembered(bucket, one)));
-        let mut index = Stored::new();
+        let mut index = StoredLists::new();
         let mut added = 0;
         for ((one, known), was_stored) in listed.iter().zip(&known).zip(is_stored) {
             if known.as_ref().is_some_and(|known| index.add(&one.key, &known.etag, &known.text)) && !was_stored {

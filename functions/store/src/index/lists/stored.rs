@@ -16,17 +16,17 @@ const BYTES_AROUND_A_LIST: usize = 128;
 
 #[derive(Default, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub(super) struct Stored<'a> {
+pub(super) struct StoredLists<'a> {
     index_version: u64,
     /// By their keys.
     #[serde(borrow)]
-    lists: BTreeMap<String, Entry<'a>>,
+    lists: BTreeMap<String, IndexedList<'a>>,
     #[serde(skip)]
     bytes: usize,
 }
 
 #[derive(Serialize, Deserialize)]
-struct Entry<'a> {
+struct IndexedList<'a> {
     etag: String,
     /// A list protects data, so a copy that is damaged but still JSON must not count.
     checksum: String,
@@ -34,9 +34,9 @@ struct Entry<'a> {
     list: &'a RawValue,
 }
 
-impl<'a> Stored<'a> {
+impl<'a> StoredLists<'a> {
     pub(super) fn new() -> Self {
-        Stored { index_version: VERSION, ..Stored::default() }
+        StoredLists { index_version: VERSION, ..StoredLists::default() }
     }
 
     /// A damaged index is empty.
@@ -54,7 +54,7 @@ impl<'a> Stored<'a> {
     pub(super) fn add(&mut self, key: &str, etag: &str, text: &'a [u8]) -> bool {
         let bytes = self.bytes + key.len() + etag.len() + text.len() + BYTES_AROUND_A_LIST;
         let Some(list) = serde_json::from_slice(text).ok().filter(|_| bytes <= MOST_BYTES) else { return false };
-        self.lists.insert(key.to_owned(), Entry { etag: etag.to_owned(), checksum: checksum(etag, list), list });
+        self.lists.insert(key.to_owned(), IndexedList { etag: etag.to_owned(), checksum: checksum(etag, list), list });
         self.bytes = bytes;
         true
     }

@@ -90,8 +90,8 @@ fn the_form_is_that_of_its_fixture() {
     let fixture = include_str!("../../../../../tests/released/9b44c52/indexes/leftovers-1.json");
     let key = "ebb/leftovers/cdkd/Keys/us-east-1.json";
     let etag = "\"cdf6af6ecf63b6ec02ceb828a816a7ae\"";
-    assert_eq!(Stored::parse(fixture.as_bytes()).text(key, etag), Some(OF_0_7_0.trim()));
-    let mut index = Stored::new();
+    assert_eq!(StoredLists::parse(fixture.as_bytes()).text(key, etag), Some(OF_0_7_0.trim()));
+    let mut index = StoredLists::new();
     assert!(index.add(key, etag, OF_0_7_0.as_bytes()));
     assert_eq!(serde_json::to_string(&index).unwrap(), fixture.trim());
 }

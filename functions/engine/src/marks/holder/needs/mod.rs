@@ -90,7 +90,7 @@ impl Holder {
     pub(crate) fn deployed(seen_by: &Run, key: &StackKey, node: &Node) -> Holder {
         let (prefix, region, stack) = (key.prefix.clone(), key.region.clone(), root_of(&key.stack).to_owned());
         let there = Run { prefix, region, stack, run_id: seen_by.run_id.clone(), ..Run::default() };
-        let holder = Holder::of(HolderKind::Resource, &there, node, &format!("has encrypted the data of {}", node.id));
+        let holder = Holder::new(HolderKind::Resource, &there, node, &format!("has encrypted the data of {}", node.id));
         // A global table keeps its `Lasting` entry, so that Ebb later asks in the region of each replica. A database does not
         // need that kind, because Ebb asks for its backups in any case.
         if holder.kind == HolderKind::Lasting && !holder.leaves_copies() {
@@ -138,8 +138,8 @@ impl Holder {
 
     /// Makes the entry for the mark of a retained log group. Nothing needs the group: the entry only tells other runs which
     /// stack's list has it.
-    pub fn of_retained_logs(run: &Run, group: &Node) -> Holder {
-        let holder = Holder::of(HolderKind::Dependent, run, group, "a deployment has retained it");
+    pub fn for_retained_logs(run: &Run, group: &Node) -> Holder {
+        let holder = Holder::new(HolderKind::Dependent, run, group, "a deployment has retained it");
         Holder { marked_type: Some(RETAINED_LOGS.to_owned()), ..holder }
     }
 
@@ -257,7 +257,7 @@ impl Holder {
     /// Whether it stands for this entry of the list `list`. It can stand for several snapshots.
     pub(crate) fn compare_entry(&self, entry: &Entry, list: &StackKey) -> Sameness {
         let is_of_list = self.prefix.as_ref() == Some(&list.prefix) && self.region == list.region && self.id == entry.id;
-        let itself = || self.compare(&Known::of_entry(entry, &list.region));
+        let itself = || self.compare(&Known::from_entry(entry, &list.region));
         match self.kind {
             _ if entry.kind == Kind::PendingDeletion || self.is_for_other_copies() => Sameness::Different,
             // A nested stack has no identity in AWS. Its place in its parent tells which one it is.
@@ -389,7 +389,7 @@ impl Holder {
     /// For a database, the unique IDs must match: otherwise the entry may mean an earlier namesake, of which someone has a
     /// snapshot.
     pub fn is_known_to_end_with(&self, run: &Run, node: &Node) -> bool {
-        let deleted = Known::of_row(&node.row, &run.region);
+        let deleted = Known::from_row(&node.row, &run.region);
         let is_certain = !self.leaves_copies() || self.unique_id.is_some() && deleted.unique_id.is_some();
         self.kind == HolderKind::Resource && is_certain && self.compare(&deleted) == Sameness::Same
     }

@@ -25,7 +25,7 @@ fn node(resource_type: &str) -> Node {
 }
 
 fn holder(kind: HolderKind, day: u64, node: &Node) -> Holder {
-    Holder::of(kind, &run_on(day), node, "")
+    Holder::new(kind, &run_on(day), node, "")
 }
 
 fn entry(kind: &str, id: &str, day: u64) -> Entry {

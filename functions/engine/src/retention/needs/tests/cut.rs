@@ -53,8 +53,8 @@ fn names(user: &Value, used: &Value) -> bool {
 /// How a stack with only `user` names a stack with only `used`, if the index leads Ebb to it.
 fn across_the_cut(user: &Value, used: &Value) -> Option<How> {
     let [user, used] = [user, used].map(|row| parsed(&json!({"version": 11, "resources": {"It": row}})));
-    let claims = Claims::of(&Node::all([("S", &used)]), REGION, &BTreeSet::new());
-    let overlap = claims.may_overlap(&StateSummary::of(&user, REGION)).then(|| claims.overlap(&user, REGION))?;
+    let claims = Claims::from_nodes(&Node::all([("S", &used)]), REGION, &BTreeSet::new());
+    let overlap = claims.may_overlap(&StateSummary::from_state(&user, REGION)).then(|| claims.overlap(&user, REGION))?;
     overlap.needs.get("S/It").map(|found| found.how)
 }
 
@@ -84,7 +84,7 @@ fn a_reference_is_seen_when_it_crosses_from_one_stack_to_another() {
 fn apps_in_one_bucket_neither_hold_nor_warn_of_each_other() {
     let states = states();
     let docs: Vec<StateDoc> = states.iter().map(|state| parsed(&state.json)).collect();
-    let summaries: Vec<StateSummary> = docs.iter().map(|doc| StateSummary::of(doc, REGION)).collect();
+    let summaries: Vec<StateSummary> = docs.iter().map(|doc| StateSummary::from_state(doc, REGION)).collect();
     for root in states.iter().filter(|state| !state.stack.contains('~')) {
         let own = || {
             states
@@ -93,8 +93,8 @@ fn apps_in_one_bucket_neither_hold_nor_warn_of_each_other() {
                 .filter(|(state, _)| root_of(&state.stack) == root.stack)
                 .map(|(state, doc)| (&*state.stack, doc))
         };
-        let (nodes, exports) = (Node::all(own()), Exports::of(own(), REGION));
-        let claims = Claims::of(&nodes, REGION, &exports.ids).with_outputs(&exports);
+        let (nodes, exports) = (Node::all(own()), Exports::from_states(own(), REGION));
+        let claims = Claims::from_nodes(&nodes, REGION, &exports.ids).with_outputs(&exports);
         let others = (0..states.len()).filter(|&n| states[n].app != root.app && claims.may_overlap(&summaries[n]));
         let seen = |n: usize| Seen {
             stack: states[n].stack.clone(),

@@ -43,7 +43,7 @@ fn a_role_needs_the_identity_provider_that_it_trusts_and_no_other_principal() {
             (trusting("Allow", json!({"Federated": arn.replace("000000000000", "210987654321")})), None),
             (trusting("Allow", json!({"AWS": format!("{IAM}:role/ci")})), Some("Watches Role")),
         ] {
-            let mut strangers = Bucket::of("strangers");
+            let mut strangers = Bucket::from_folder("strangers");
             strangers.plant("Login", "Provider", resource_type, arn, json!({}));
             strangers.plant("Login", "Role", "AWS::IAM::Role", "ci", json!({}));
             strangers.plant("Stranger", "Planted", "AWS::IAM::Role", "deploys", json!({"AssumeRolePolicyDocument": policy}));
@@ -55,7 +55,7 @@ fn a_role_needs_the_identity_provider_that_it_trusts_and_no_other_principal() {
 
 #[test]
 fn the_id_of_another_custom_resource_names_nothing() {
-    let (mut strangers, policy) = (Bucket::of("strangers"), trusting("Allow", json!({"Federated": GITHUB})));
+    let (mut strangers, policy) = (Bucket::from_folder("strangers"), trusting("Allow", json!({"Federated": GITHUB})));
     strangers.plant("Login", "Lookup", "Custom::AWS", GITHUB, json!({}));
     strangers.plant("Stranger", "Planted", "AWS::IAM::Role", "deploys", json!({"AssumeRolePolicyDocument": policy}));
     assert_eq!(strangers.named("Login"), [""; 0]);
@@ -97,7 +97,7 @@ fn the_path_of_a_parameter_counts_in_a_variable_whose_name_hints_at_it() {
         ("CONFIG", "prod", None),
         ("CONFIG_DIR", "/prod", None),
     ] {
-        let mut team = Bucket::of("team");
+        let mut team = Bucket::from_folder("team");
         team.plant("Platform", "Flags", "AWS::SSM::Parameter", "/shop/flags", json!({"Name": "/shop/flags"}));
         team.plant("Platform", "Plain", "AWS::SSM::Parameter", "prod", json!({"Name": "prod"}));
         team.plant("Job", "Planted", "AWS::Lambda::Function", "job", json!({"Environment": {"Variables": {variable: value}}}));
@@ -121,7 +121,7 @@ fn a_folder_names_the_parameters_in_it_with_a_hint_or_a_grant() {
         // Previews that put their parameters into one folder do not need each other.
         ("SSM_PATH", "/shop/", "/shop/*", "/shop/job-url", &[]),
     ] {
-        let mut team = Bucket::of("team");
+        let mut team = Bucket::from_folder("team");
         for (stack, id, name) in
             [("Platform", "Flags", "/shop/flags"), ("Platform", "Host", "/shop/pr-7/db/host"), ("Job", "Own", own)]
         {
@@ -142,7 +142,7 @@ fn a_container_and_a_build_can_name_a_parameter_without_a_variable() {
         (json!({"Environment": of_build("PARAMETER_STORE")}), 1),
         (json!({"Environment": of_build("PLAINTEXT")}), 0),
     ] {
-        let mut team = Bucket::of("team");
+        let mut team = Bucket::from_folder("team");
         team.plant("Job", "Planted", "AWS::ECS::TaskDefinition", "job", properties.clone());
         assert_eq!(team.named_by_planted("Platform").len(), count, "{properties}");
     }
@@ -150,7 +150,7 @@ fn a_container_and_a_build_can_name_a_parameter_without_a_variable() {
 
 #[test]
 fn previews_that_each_read_their_own_parameter_do_not_hold_each_other() {
-    let mut team = Bucket::of("team");
+    let mut team = Bucket::from_folder("team");
     for n in [1, 7, 12] {
         let variables = json!({"Variables": {"CONFIG_PATH": format!("/preview/{n}/table"), "SSM_PREFIX": "/preview"}});
         team.plant(&format!("Preview-{n}-Job"), "Planted", "AWS::Lambda::Function", "job", json!({"Environment": variables}));
@@ -172,7 +172,7 @@ fn the_id_of_a_scaled_resource_names_it_and_its_cluster() {
         ("cluster:shop", &["Property Aurora"]),
         ("function:resize:live", &["Property Function"]),
     ] {
-        let mut team = Bucket::of("team");
+        let mut team = Bucket::from_folder("team");
         team.plant("Platform", "Service", "AWS::ECS::Service", "arn:aws:ecs:us-east-1:000000000000:service/shop/api", json!({}));
         team.plant("Platform", "Aurora", "AWS::RDS::DBCluster", "shop", json!({}));
         team.plant("Platform", "Function", "AWS::Lambda::Function", "resize", json!({}));
@@ -186,7 +186,7 @@ const SECRET: &str = "arn:aws:secretsmanager:us-east-1:000000000000:secret:Db-Db
 
 /// The stack `Db` has a database and the attachment of its secret. The secret itself is in `Prod`.
 fn with_secret_in_prod() -> Bucket {
-    let mut strangers = Bucket::of("strangers");
+    let mut strangers = Bucket::from_folder("strangers");
     let secret = strangers.0.get_mut("Db").unwrap()["resources"].as_object_mut().unwrap().remove("DbSecretCF6D79B0").unwrap();
     strangers.0.insert("Prod".into(), json!({"version": 11, "stackName": "Prod", "resources": {"Secret": secret}}));
     strangers
@@ -217,7 +217,7 @@ fn who_reads_the_secret_of_another_stack_needs_the_database_that_it_is_attached_
 #[test]
 fn an_attachment_needs_a_database_with_a_chosen_name() {
     for (target_type, expected) in [("AWS::RDS::DBInstance", Some("Property Db")), ("AWS::RDS::DBCluster", None)] {
-        let mut strangers = Bucket::of("strangers");
+        let mut strangers = Bucket::from_folder("strangers");
         strangers.plant("Store", "Db", "AWS::RDS::DBInstance", "orders", json!({"DBInstanceIdentifier": "orders"}));
         let properties = json!({"TargetId": "orders", "TargetType": target_type});
         strangers.plant("Prod", "Planted", "AWS::SecretsManager::SecretTargetAttachment", "attachment", properties);

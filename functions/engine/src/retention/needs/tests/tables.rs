@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 use crate::graph::testing::rows;
 use crate::neighbours::How;
 use crate::retention::needs::between::{Consequence, NamedResource, Other, Relation, answer};
-use crate::retention::needs::{Cause, Effect, Link, Links, Survivor, walk};
+use crate::retention::needs::{Cause, HowItStays, Link, Links, Survivor, walk};
 use crate::{Graph, Node};
 
 const KEY: &str = "0a1b2c3d-0a1b-0a1b-0a1b-0a1b2c3d4e5f";
@@ -121,10 +121,11 @@ fn expected(link: Link) -> &'static str {
 fn each_cause_follows_the_links_that_its_column_says() {
     for link in Link::ALL {
         let graph = Graph::build(pair(link)).unwrap();
-        let links = Links::of(&graph, "us-east-1");
+        let links = Links::from_graph(&graph, "us-east-1");
         assert_eq!(links.from(0, link), [1], "{link:?}");
         let cell = |cause: Cause| {
-            let effects = [(Effect::Fate, "F"), (Effect::Retained, "R"), (Effect::Held, "H"), (Effect::HandedOver, "O")];
+            let effects =
+                [(HowItStays::Fate, "F"), (HowItStays::Retained, "R"), (HowItStays::Held, "H"), (HowItStays::HandedOver, "O")];
             let follows =
                 |effect| walk(&links, &[Survivor { node: 0, cause }], effect, |_| true).iter().any(|stay| stay.link == link);
             effects.into_iter().find(|(effect, _)| follows(*effect)).map_or("-", |(_, letter)| letter)
@@ -137,7 +138,12 @@ fn each_cause_follows_the_links_that_its_column_says() {
 fn a_custom_resource_that_stays_needs_nothing() {
     let graph =
         Graph::build(rows(json!([["Seed", "Custom::Seed", "s", {"KmsKeyId": KEY}], ["Key", "AWS::KMS::Key", KEY]]))).unwrap();
-    let stays = walk(&Links::of(&graph, "us-east-1"), &[Survivor { node: 0, cause: Cause::Policy }], Effect::Retained, |_| true);
+    let stays = walk(
+        &Links::from_graph(&graph, "us-east-1"),
+        &[Survivor { node: 0, cause: Cause::Policy }],
+        HowItStays::Retained,
+        |_| true,
+    );
     assert!(stays.is_empty(), "{stays:?}");
 }
 

@@ -7,7 +7,7 @@ use std::path::Path;
 use ebb_model::{Layout, Result, Run, RunError, StateDoc};
 use serde_json::{Value, json};
 
-use crate::neighbours::{Claims, Seen, Verdict, judge};
+use crate::neighbours::{Claims, NeighbourVerdict, Seen, judge};
 use crate::record::Exports;
 use crate::{Node, StateSummary};
 
@@ -17,7 +17,7 @@ const REGION: &str = "us-east-1";
 pub(super) struct Bucket(pub(super) BTreeMap<String, Value>);
 
 impl Bucket {
-    pub(super) fn of(folder: &str) -> Bucket {
+    pub(super) fn from_folder(folder: &str) -> Bucket {
         let files = fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("../../tests/states/words").join(folder)).unwrap();
         let states = files.map(|file| serde_json::from_slice::<Value>(&fs::read(file.unwrap().path()).unwrap()).unwrap());
         Bucket(states.map(|state| (state["stackName"].as_str().unwrap().to_owned(), state)).collect())
@@ -34,11 +34,12 @@ impl Bucket {
     /// The neighbours to which the index leads.
     fn around(&self, stack: &str) -> (Vec<Node>, Exports, Vec<Seen>) {
         let doc = self.doc(stack);
-        let (nodes, exports) = (Node::all([(stack, &doc)]), Exports::of([(stack, &doc)], REGION));
-        let claims = Claims::of(&nodes, REGION, &exports.ids).with_outputs(&exports);
+        let (nodes, exports) = (Node::all([(stack, &doc)]), Exports::from_states([(stack, &doc)], REGION));
+        let claims = Claims::from_nodes(&nodes, REGION, &exports.ids).with_outputs(&exports);
         let see = |name: &String| {
             let other = self.doc(name);
-            let overlap = claims.may_overlap(&StateSummary::of(&other, REGION)).then(|| claims.overlap(&other, REGION))?;
+            let overlap =
+                claims.may_overlap(&StateSummary::from_state(&other, REGION)).then(|| claims.overlap(&other, REGION))?;
             let region = Some(REGION.to_owned());
             Some(Seen { stack: name.clone(), region, imports: other.imports(), overlap, is_parsed: true, ..Seen::default() })
         };
@@ -57,7 +58,7 @@ impl Bucket {
         self.around(stack).2.iter().flat_map(of).collect()
     }
 
-    pub(super) fn judge(&self, stack: &str) -> Result<Verdict> {
+    pub(super) fn judge(&self, stack: &str) -> Result<NeighbourVerdict> {
         let (nodes, exports, seen) = self.around(stack);
         judge(&Run { stack: stack.into(), region: REGION.into(), ..Run::default() }, &nodes, &exports, &seen)
     }
@@ -67,7 +68,7 @@ const VARIABLES: &str = "/resources/Fn9270CBC0/properties/Environment/Variables"
 
 #[test]
 fn strangers_with_equal_words_hold_nothing() {
-    let strangers = Bucket::of("strangers");
+    let strangers = Bucket::from_folder("strangers");
     for stack in strangers.0.keys() {
         let expected = match stack.as_str() {
             "Watched" => &["Watcher/Board47D7A2D0 Watches JobsDF1CC2D4"][..],
@@ -84,7 +85,7 @@ fn strangers_with_equal_words_hold_nothing() {
 fn an_output_is_evidence_for_what_its_value_names_or_may_name() {
     const OUTPUT: &str = "/outputs/PublishOutputFnGetAttJobsDF1CC2D4QueueName6456E113";
     let needs_topic = |pointer: &str, value: Value| {
-        let mut strangers = Bucket::of("strangers");
+        let mut strangers = Bucket::from_folder("strangers");
         strangers.set("Watched", pointer, value);
         strangers.named("Watched").contains(&"Watcher/Fn9270CBC0 Property NewsE995708C".to_owned())
     };
@@ -97,7 +98,7 @@ fn an_output_is_evidence_for_what_its_value_names_or_may_name() {
 
 #[test]
 fn a_metric_only_watches_what_has_its_name() {
-    let mut strangers = Bucket::of("strangers");
+    let mut strangers = Bucket::from_folder("strangers");
     strangers.set("Watched3", "/outputs", json!({}));
     for pointer in ["/resources/Failed178E83A2/properties/Namespace", "/resources/Failed178E83A2/properties/MetricName"] {
         strangers.set("Watcher3", pointer, "checkout".into());
@@ -118,7 +119,7 @@ fn an_everyday_word_counts_with_a_grant_or_with_its_service() {
     for (pointer, value) in
         [("/resources/FnServiceRoleB9001A96/properties", json!({"Policies": [grant]})), (VARIABLES, by_service)]
     {
-        let mut strangers = Bucket::of("strangers");
+        let mut strangers = Bucket::from_folder("strangers");
         strangers.set("Stranger", pointer, value);
         let expected = ["Lake", "ProjectC78D97AD", "User00B015A1"].map(|id| format!("Stranger/Fn9270CBC0 Property {id}"));
         assert_eq!(strangers.named("Build"), expected);
@@ -126,7 +127,7 @@ fn an_everyday_word_counts_with_a_grant_or_with_its_service() {
 }
 
 fn refusal_of_people(variables: Value) -> RunError {
-    let mut strangers = Bucket::of("strangers");
+    let mut strangers = Bucket::from_folder("strangers");
     strangers.set("Stranger", VARIABLES, variables);
     strangers.judge("People").unwrap_err()
 }
@@ -146,7 +147,7 @@ fn a_refusal_says_which_word_it_took_and_offers_the_other_teardown_last() {
 
 #[test]
 fn no_preview_of_a_team_names_another() {
-    let team = Bucket::of("team");
+    let team = Bucket::from_folder("team");
     for stack in team.0.keys().filter(|stack| *stack != "Platform") {
         let preview = stack.trim_end_matches(char::is_alphabetic);
         // Each has notifications on the platform's bucket, which hold nothing.
@@ -158,7 +159,7 @@ fn no_preview_of_a_team_names_another() {
 /// The previews have `DB_NAME=shop`, and the platform has a bus and a cluster with that name.
 #[test]
 fn every_line_of_the_refusal_of_a_platform_is_true() {
-    let team = Bucket::of("team");
+    let team = Bucket::from_folder("team");
     let uses = team.judge("Platform").unwrap_err().used_by.unwrap().uses;
     let of_preview = |n: u32| {
         [

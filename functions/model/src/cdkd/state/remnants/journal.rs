@@ -81,7 +81,7 @@ impl Journal {
     }
 
     /// What its failed creates have made or may still make, unless it is among the `recorded` resources.
-    pub fn created_besides(&self, recorded: &[Row]) -> Vec<Row> {
+    pub fn created_except(&self, recorded: &[Row]) -> Vec<Row> {
         let created = self.creates().into_iter().map(|create| create.row);
         created.filter(|row| !recorded.iter().any(|other| other.is_same_resource(row))).collect()
     }
@@ -108,7 +108,7 @@ impl Journal {
     }
 
     /// What [`Journal::finished`] has, unless it is among the `recorded` resources. cdkd writes the journal before the state.
-    pub fn finished_besides(&self, recorded: &[Row]) -> Vec<Row> {
+    pub fn finished_except(&self, recorded: &[Row]) -> Vec<Row> {
         let finished = self.finished().into_iter().map(|(_, row)| row);
         finished.filter(|row| !recorded.iter().any(|other| other.is_same_resource(row))).collect()
     }

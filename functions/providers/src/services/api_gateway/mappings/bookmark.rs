@@ -33,7 +33,7 @@ pub(super) struct Bookmark {
 
 impl Bookmark {
     /// The bookmark of an earlier call, or the beginning of the list.
-    pub(super) fn of(cx: &Cx<'_>) -> Self {
+    pub(super) fn from_context(cx: &Cx<'_>) -> Self {
         let is_valid = |earlier: &Bookmark| earlier.position.is_empty() || cx.since(earlier.at) < LONGEST_BREAK;
         callback_context::read(cx).filter(is_valid).unwrap_or_default()
     }

@@ -22,7 +22,7 @@ pub(super) struct Domain {
 }
 
 impl Domain {
-    fn of(listed: DomainName) -> Option<Self> {
+    fn from_listed(listed: DomainName) -> Option<Self> {
         let is_regional = listed.endpoint_configuration().is_some_and(|of| of.types().contains(&EndpointType::Regional));
         Some(Domain { name: listed.domain_name?, id: listed.domain_name_id, is_regional })
     }
@@ -32,7 +32,7 @@ impl Domain {
         format!("{}+{}", self.name, self.id.as_deref().unwrap_or_default())
     }
 
-    fn mapping(&self, path: Option<String>, api: Option<String>, stage: Option<String>, address: Address) -> Mapping {
+    fn mapping(&self, path: Option<String>, api: Option<String>, stage: Option<String>, address: DomainAddress) -> Mapping {
         let path = path.filter(|path| !path.is_empty()).unwrap_or_else(|| ROOT.into());
         Mapping { domain: self.name.clone(), path, api, stage, address }
     }
@@ -44,12 +44,12 @@ pub(super) struct Mapping {
     pub(super) path: String,
     pub(super) api: Option<String>,
     pub(super) stage: Option<String>,
-    pub(super) address: Address,
+    pub(super) address: DomainAddress,
 }
 
 /// Version 2 of the API knows only regional domains, and version 1 knows no paths with several levels.
 #[derive(Clone)]
-pub(super) enum Address {
+pub(super) enum DomainAddress {
     Regional { mapping_id: String },
     Other { domain_id: Option<String> },
 }
@@ -65,33 +65,34 @@ impl Domains {
     pub(super) fn new(cx: &Cx<'_>) -> Self {
         let v1 = cx.aws.apigateway().config().to_builder().retry_classifier(NotAfterThrottle).build();
         let v2 = cx.aws.apigatewayv2().config().to_builder().retry_classifier(NotAfterThrottle).build();
-        let reads = SharedReads::of(cx);
+        let reads = SharedReads::from_context(cx);
         Domains { v1: aws_sdk_apigateway::Client::from_conf(v1), v2: aws_sdk_apigatewayv2::Client::from_conf(v2), reads }
     }
 
     pub(super) async fn list(&self) -> Result<Arc<Vec<Domain>>> {
         let read = async {
             let listed = self.v1.get_domain_names().into_paginator().page_size(500).items().send().try_collect().await;
-            Ok(listed.of_another_resource()?.into_iter().filter_map(Domain::of).collect())
+            Ok(listed.about_another_resource()?.into_iter().filter_map(Domain::from_listed).collect())
         };
         self.reads.in_turn("the custom domains".to_owned(), read).await
     }
 
     /// A domain that no longer exists has no mappings.
     pub(super) async fn mappings(&self, domain: &Domain) -> Result<Arc<Vec<Mapping>>> {
-        let read = async { if domain.is_regional { self.of_regional(domain).await } else { self.of_other(domain).await } };
+        let read =
+            async { if domain.is_regional { self.regional_mappings(domain).await } else { self.other_mappings(domain).await } };
         // The SDK's futures are large, and each caller up to the check would have a copy on its stack.
         let read = Box::pin(read);
-        self.reads.in_turn(format!("the mappings of {}", domain.key()), read).await.map_err(ProviderError::of_another_resource)
+        self.reads.in_turn(format!("the mappings of {}", domain.key()), read).await.map_err(ProviderError::about_another_resource)
     }
 
-    async fn of_regional(&self, domain: &Domain) -> Result<Vec<Mapping>> {
+    async fn regional_mappings(&self, domain: &Domain) -> Result<Vec<Mapping>> {
         let (mut found, mut token) = (Vec::new(), None);
         loop {
             let page = self.v2.get_api_mappings().domain_name(&domain.name).set_next_token(token).send().await;
             let Some(page) = page.ignore(GONE)? else { return Ok(found) };
             found.extend(page.items.into_iter().flatten().filter_map(|one| {
-                let address = Address::Regional { mapping_id: one.api_mapping_id? };
+                let address = DomainAddress::Regional { mapping_id: one.api_mapping_id? };
                 Some(domain.mapping(one.api_mapping_key, one.api_id, one.stage, address))
             }));
             token = page.next_token;
@@ -101,10 +102,10 @@ impl Domains {
         }
     }
 
-    async fn of_other(&self, domain: &Domain) -> Result<Vec<Mapping>> {
+    async fn other_mappings(&self, domain: &Domain) -> Result<Vec<Mapping>> {
         let list = self.v1.get_base_path_mappings().domain_name(&domain.name).set_domain_name_id(domain.id.clone());
         let items = list.into_paginator().page_size(500).items().send().try_collect().await.ignore(GONE)?;
-        let address = || Address::Other { domain_id: domain.id.clone() };
+        let address = || DomainAddress::Other { domain_id: domain.id.clone() };
         Ok(items.into_iter().flatten().map(|one| domain.mapping(one.base_path, one.rest_api_id, one.stage, address())).collect())
     }
 }

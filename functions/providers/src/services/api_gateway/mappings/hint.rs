@@ -72,7 +72,12 @@ impl Hint {
 }
 
 /// What the sweep knows about the `wanted` domains. Outside the checks of a sweep, that is nothing.
-pub(super) async fn of_sweep(wanted: &[&Domain], bookmark: &Bookmark, api_gateway: &Domains, cx: &Cx<'_>) -> Result<Arc<Hint>> {
+pub(super) async fn known_to_sweep(
+    wanted: &[&Domain],
+    bookmark: &Bookmark,
+    api_gateway: &Domains,
+    cx: &Cx<'_>,
+) -> Result<Arc<Hint>> {
     let Some(sweep_id) = cx.run.sweep_id().filter(|_| SharedReads::are_offered(cx) && !wanted.is_empty()) else {
         return Ok(Arc::new(Hint::empty()));
     };
@@ -84,7 +89,7 @@ pub(super) async fn of_sweep(wanted: &[&Domain], bookmark: &Bookmark, api_gatewa
             Hint::empty()
         }))
     };
-    SharedReads::of(cx).once("the hint of the mappings".to_owned(), read).await
+    SharedReads::from_context(cx).once("the hint of the mappings".to_owned(), read).await
 }
 
 struct HintFile<'a> {

@@ -3,14 +3,14 @@
 use ebb_model::{Code, ProvisionedBy};
 use serde_json::{Value, json};
 
-use super::{Identifier, of};
+use super::{Identifier, from_resource};
 use crate::call::ProviderError;
 use crate::testing::Bench;
 
 fn compose(resource_type: &str, id: &str, properties: &Value, attributes: &Value) -> Result<Identifier, ProviderError> {
     let mut bench = Bench::new(resource_type, id, properties.clone());
     bench.resource.attributes = attributes.as_object().cloned().unwrap_or_default();
-    of(&bench.resource)
+    from_resource(&bench.resource)
 }
 
 #[test]
@@ -52,7 +52,7 @@ fn the_identifier_that_cloud_control_recorded_is_sent_unchanged() {
     {
         let mut bench = Bench::new(name, id, json!({ "ApiId": "***" }));
         bench.resource.provisioned_by = ProvisionedBy::CloudControl;
-        assert_eq!(of(&bench.resource).unwrap().sent(), id);
+        assert_eq!(from_resource(&bench.resource).unwrap().sent(), id);
     }
 }
 

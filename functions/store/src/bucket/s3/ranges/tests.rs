@@ -29,15 +29,16 @@ impl Pages for Store {
         let mut rest = self.keys.iter().filter(|key| key.starts_with(prefix) && Some(key.as_str()) > next.or(after));
         let keys: Vec<String> = rest.by_ref().take(limit).cloned().collect();
         if self.failing.as_ref().is_some_and(|key| keys.contains(key)) {
-            return Err(BucketErrorKind::Unavailable.of("ListObjectsV2", prefix, "SlowDown", ""));
+            return Err(BucketErrorKind::Unavailable.error("ListObjectsV2", prefix, "SlowDown", ""));
         }
         let next = rest.next().and(keys.last().cloned());
-        Ok(Listing::of(keys.into_iter().map(|key| ListedObject { key, etag: String::new(), written_at: 0 }), next))
+        Ok(Listing::new(keys.into_iter().map(|key| ListedObject { key, etag: String::new(), written_at: 0 }), next))
     }
 
     async fn folders(&self, prefix: Option<&str>, after: Option<&str>) -> Result<Vec<String>, BucketError> {
         let prefix = prefix.unwrap();
-        let keys = self.earlier_keys.as_ref().ok_or(BucketErrorKind::Denied.of("ListObjectsV2", prefix, "AccessDenied", ""))?;
+        let keys =
+            self.earlier_keys.as_ref().ok_or(BucketErrorKind::Denied.error("ListObjectsV2", prefix, "AccessDenied", ""))?;
         let later = keys.iter().filter(|key| Some(key.as_str()) > after);
         let folders = BTreeSet::from_iter(
             later.filter_map(|key| Some(format!("{prefix}{}/", key.strip_prefix(prefix)?.split_once('/')?.0))),

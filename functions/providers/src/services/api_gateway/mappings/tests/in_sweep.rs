@@ -115,7 +115,7 @@ impl FaultRules for Denied {
         _: Call<'_>,
         _: impl Future<Output = Result<T, BucketError>> + Send,
     ) -> Result<T, BucketError> {
-        Err(BucketErrorKind::Denied.of("GetObject", KEY, "AccessDenied", "no"))
+        Err(BucketErrorKind::Denied.error("GetObject", KEY, "AccessDenied", "no"))
     }
 }
 

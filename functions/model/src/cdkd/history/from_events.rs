@@ -43,7 +43,7 @@ impl Line {
 
 /// The runs after the last `cdkd destroy` that has really ended: all that is `recorded` today was created after it. In a bucket with
 /// versions, the delete marker of the state file already shows where the stack was destroyed.
-pub(super) fn of_this_life(runs: &[PastRun], mut recorded: BTreeSet<Place>) -> &[PastRun] {
+pub(super) fn runs_of_this_life(runs: &[PastRun], mut recorded: BTreeSet<Place>) -> &[PastRun] {
     for (position, run) in runs.iter().enumerate().rev() {
         if recorded.is_empty() && run.ends_life(StateNow::Gone) {
             return &runs[position + 1..];
@@ -65,7 +65,7 @@ impl History {
             let is_unfinished = !is_destroy && !run.has_succeeded();
             let maker = if is_unfinished { Maker::Unsuccessful(run.period()) } else { Maker::Other };
             for line in run.lines.iter().filter(|line| !line.logical_id.is_empty()) {
-                let name = Name::of(&line.row());
+                let name = Name::from_row(&line.row());
                 let before = current.get(&line.place()).cloned();
                 let how = match (&*line.event_type, &*line.operation) {
                     ("RESOURCE_SUCCEEDED", "DELETE") if is_destroy => Some(LastSeen::InUnfinishedDestroy),

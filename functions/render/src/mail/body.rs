@@ -6,7 +6,7 @@ use ebb_model::RunResult;
 use ebb_model::text::sentence;
 
 use super::Detail;
-use super::verdict::Verdict;
+use super::verdict::MailVerdict;
 use crate::view::{Entry, ProblemGroup, ResultView};
 
 /// How many entries of a list a mail has. The report has all of them.
@@ -22,7 +22,7 @@ pub(super) struct Mail {
 
 impl Mail {
     /// Begins with what happened and whether that needs attention, and continues with the problems, the warnings and the commands.
-    pub(super) fn new(what: &str, detail: &Detail, verdict: Verdict) -> Self {
+    pub(super) fn new(what: &str, detail: &Detail, verdict: MailVerdict) -> Self {
         let view = &detail.view;
         // To correct a request, a person needs the names of its fields.
         let (message, step) = match detail.result {

@@ -76,7 +76,7 @@ fn file_of(key: &StackKey, body: String) -> Option<StateFile> {
 
 /// What a listing shows in the folder of a stack and region.
 #[derive(Default)]
-struct Folder {
+struct StackFolder {
     has_journal: bool,
     has_lock: bool,
     last_events_at: Option<Millis>,
@@ -86,7 +86,7 @@ struct Folder {
 /// The stacks in a listing whose last run may not have ended well. A run that ends writes the index after its events, so the
 /// folder of a deleted stack is not among them, and costs no request.
 pub(crate) fn unfinished(prefix: &str, objects: &[ListedObject]) -> Vec<StackKey> {
-    let mut folders: BTreeMap<StackKey, Folder> = BTreeMap::new();
+    let mut folders: BTreeMap<StackKey, StackFolder> = BTreeMap::new();
     for object in objects {
         let Some((key, name)) = split(prefix, &object.key) else { continue };
         let folder = folders.entry(key).or_default();

@@ -10,7 +10,7 @@ use crate::prelude::*;
 use crate::services::{app_config, ecr, glue, route53, s3_tables};
 
 /// `None` for every other type.
-pub(super) async fn of(r: &Resource, cx: &Cx<'_>) -> Result<Option<Tags>> {
+pub(super) async fn read(r: &Resource, cx: &Cx<'_>) -> Result<Option<Tags>> {
     let arn = |service: &str, kind: &str| name_of(r, kind, cx).map(|name| arn_in(cx, service, &format!("{kind}{name}")));
     Ok(Some(match r.resource_type.as_str() {
         "AWS::AppConfig::ConfigurationProfile" => {
@@ -40,9 +40,9 @@ pub(super) async fn of(r: &Resource, cx: &Cx<'_>) -> Result<Option<Tags>> {
         "AWS::Glue::Database" => {
             let owner = glue::catalog::catalog(r, cx)?.unwrap_or_else(|| cx.run.account.clone());
             let name = folded(&r.resource_type, any_name_of(r, "database/", cx)?);
-            of_glue(format!("arn:{}:glue:{}:{owner}:database/{name}", partition(cx), cx.aws.region()), cx).await?
+            read_from_glue(format!("arn:{}:glue:{}:{owner}:database/{name}", partition(cx), cx.aws.region()), cx).await?
         }
-        "AWS::Glue::Registry" => of_glue(arn("glue", "registry/")?, cx).await?,
+        "AWS::Glue::Registry" => read_from_glue(arn("glue", "registry/")?, cx).await?,
         "AWS::Route53::HostedZone" => {
             let list = cx.aws.route53().list_tags_for_resource().resource_type(TagResourceType::Hostedzone);
             let found = list.resource_id(route53::zone_id(r)?).send().await?;
@@ -69,6 +69,6 @@ pub(super) async fn of(r: &Resource, cx: &Cx<'_>) -> Result<Option<Tags>> {
     }))
 }
 
-async fn of_glue(arn: String, cx: &Cx<'_>) -> Result<Tags> {
+async fn read_from_glue(arn: String, cx: &Cx<'_>) -> Result<Tags> {
     Ok(cx.aws.glue().get_tags().resource_arn(arn).send().await?.tags.into_iter().flatten().collect())
 }
