@@ -1,5 +1,5 @@
-//! The parts that all HTML pages have in common: the frame, the style, and how times are written. A page is one file without
-//! scripts, fonts or requests. `maud` escapes every text in it.
+//! The parts that all HTML pages have in common: the frame and the style. A page is one file without scripts, fonts or requests.
+//! `maud` escapes every text in it.
 
 use ebb_api::tone::Tone;
 use ebb_model::text;

@@ -1,4 +1,4 @@
-//! Tells from the state whether AWS can take a final snapshot of a resource, so that Ebb can refuse before the first delete.
+//! Tells from the state which backups AWS takes or deletes with a resource, whatever its deletion policy says.
 
 use ebb_model::Resource;
 use ebb_model::provider::snapshot::keeps_backups;

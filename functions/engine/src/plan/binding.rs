@@ -1,5 +1,5 @@
 //! Binds a run to the dry run that its field `plan` names. This file compares the two first records. Whether the run would really
-//! delete what the plan does not allow is only known after its checks; `teardown::plan` decides that.
+//! delete what the plan does not allow is only known after its checks; `crate::waves` decides that.
 //!
 //! A plan does not bind what is in a resource, or what blocks it. The options say what may happen to these, so a run must not
 //! have one that deletes more.

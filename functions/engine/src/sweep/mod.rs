@@ -1,5 +1,5 @@
 //! A sweep: one execution that tears down many stacks. Its request ([`request`]), the stacks that exist ([`tree`]), the choice
-//! among them ([`select`]), their order ([`order`]), the progress of connected stacks ([`group`]), and the summary ([`summary`]).
+//! among them ([`select`]), and the summary ([`summary`]). [`crate::stack_order`] has their order and their progress.
 //! There is no I/O here: the planner reads and writes, and the state machine starts the teardowns.
 
 pub mod by_age;

@@ -126,7 +126,7 @@ pub struct AuthorizeAnswer {
 pub struct Notice {
     /// When the sweep continues, as a time that Step Functions can read.
     pub until: String,
-    /// The event and the mail; see [`ebb_render::mail::announcement`].
+    /// The event and the mail; see `ebb_render::mail::announcement`.
     pub notification: Value,
 }
 

@@ -1,5 +1,5 @@
-//! Traits for everything outside of Ebb: time, accounts and their buckets, executions, and the providers that delete
-//! resources. The Lambda functions use AWS, and the simulation uses a simulated AWS with the same code.
+//! The traits for accounts, their buckets and executions. The Lambda functions use AWS, and the simulation
+//! uses a simulated AWS with the same code.
 
 mod accounts;
 mod bucket;

@@ -37,7 +37,7 @@ pub enum WarningKind {
 }
 
 /// What a run may warn of without an order. A delete that loses data is not among these: a run retains such data, unless it has a
-/// [`Confirmed`](ebb_engine::record::confirmed::Confirmed). Each becomes the [`WarningKind`] with its name.
+/// `Confirmed`. Each becomes the [`WarningKind`] with its name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Caution {
     Locked,

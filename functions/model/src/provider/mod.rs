@@ -98,7 +98,7 @@ pub fn response_keys(run: &Run, stack: &str, logical_id: &str) -> Vec<String> {
     ids.map(|id| crate::cdkd::keys::custom_resource_response(&id)).collect()
 }
 
-/// Deletes resources. The worker uses it through [`ebb_engine::delete`], which adds what is the same for every type.
+/// Deletes resources. The worker uses it through `ebb_engine::delete`, which adds what is the same for every type.
 #[async_trait]
 pub trait Provider: Send + Sync {
     /// Makes the next call that the deletion of `resource` needs, and returns its progress. Ebb calls it again while the

@@ -92,7 +92,7 @@ impl Run {
         StackKey::new(&self.prefix, &self.stack, &self.region)
     }
 
-    /// Whether `retainResources` names the resource. [`ebb_engine::Fate`] says whether it is retained.
+    /// Whether `retainResources` names the resource. `ebb_engine::Fate` says whether it is retained.
     pub fn retains(&self, stack: &str, logical_id: &str) -> bool {
         self.retain_resources.iter().any(|id| split_id(&self.stack, id) == (stack, logical_id))
     }

@@ -369,7 +369,7 @@ mod tests {
     use super::*;
     use crate::testing::Bench;
 
-    /// [`ebb_engine::delete`] removes and restores the protection of every type whose entry has that guard.
+    /// `ebb_engine::delete` removes and restores the protection of every type whose entry has that guard.
     #[tokio::test]
     async fn every_type_with_a_guard_has_its_functions() {
         for known in ebb_catalog::all() {

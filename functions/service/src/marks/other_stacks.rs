@@ -137,7 +137,7 @@ async fn in_other_stacks(
         lists.extend(all.that_may_be_needed(&outside).into_iter().map(|(key, list)| (key, Some(list))));
         lists.extend(all.unreadable.iter().map(|key| (key.clone(), None)));
     }
-    // A run for leftovers skips its own list here, because `stays::rule` decides what stays within that.
+    // A run for leftovers skips its own list here, because `retention::needs` decides what stays within that.
     lists.retain(|(key, _)| !at.run.is_of_leftovers() || *key != at.run.key());
     let in_lists =
         try_at_once(Vec::from_iter(lists.iter().map(|(key, list)| in_list(at, record, &outside, key, list.as_deref())))).await?;

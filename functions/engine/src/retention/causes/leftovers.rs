@@ -1,5 +1,5 @@
 //! In a run with `onlyLeftovers`, a check such as that for deletion protection does not refuse the run. Only that one leftover
-//! stays, together with what it needs according to `stays::rule`.
+//! stays, together with what it needs according to `retention::needs`.
 //!
 //! For example, a list has a table with deletion protection, its key, and a log group. The table and the key stay in the list,
 //! and the log group is deleted.

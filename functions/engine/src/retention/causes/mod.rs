@@ -19,7 +19,7 @@
 //! | after that | Ebb may not write its mark, or the list for its log group | [`after_calls`] |
 //! | when AWS has answered | what an earlier deployment has left needs it | [`crate::orphans`] |
 //! | [`apply_answers`] | CloudFormation has it, or it encrypts a copy or other data | [`leftovers`], [`other_copies`], [`key_uses`] |
-//! | | its own check has found a user in AWS, a doubt, or that cdkd has [`taken_over`] a bucket | [`of_checks`] |
+//! | | its own check has found a user in AWS, a doubt, or that cdkd has [`taken_over`] a bucket | [`checks`] |
 //! | in each plan | for a leftover: a check refuses it, another one needs it, or the run is full | [`leftovers`] |
 //! | after a delete | its provider has skipped a remnant, or its parent stays after all | [`after_calls`] |
 //!
@@ -29,7 +29,7 @@
 //!
 //! To add a cause, follow `docs/development/architecture.md#add-a-cause-for-which-data-stays`.
 //!
-//! What fails, is guarded or is blocked has no cause here: it stays in the state, as `teardown/plan` decides.
+//! What fails, is guarded or is blocked has no cause here: it stays in the state, as `crate::waves` decides.
 
 pub(crate) mod after_calls;
 pub(crate) mod blocking_survivors;

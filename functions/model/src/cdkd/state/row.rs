@@ -155,7 +155,7 @@ impl Row {
     }
 
     /// The effective policy. Databases without one take a snapshot by default, as CloudFormation and newer cdkd do, and so does
-    /// a resource with a `FinalSnapshotName`. A request can override it: [`ebb_engine::Fate`] says what a teardown does.
+    /// a resource with a `FinalSnapshotName`. A request can override it: `ebb_engine::Fate` says what a teardown does.
     pub fn policy(&self) -> Policy {
         match self.recorded_policy() {
             Policy::Delete if delete_options::naming_snapshot(&self.resource_type, &self.properties).is_some() => {
