@@ -26,3 +26,11 @@ def test_the_list_can_only_shrink(tmp_path, monkeypatch):
     assert added(unchecked) == {Path("new.py")}
     commit("a.py\nb.py\nnew.py\n")
     assert added(unchecked) == {Path("b.py"), Path("new.py")}
+
+    # A file that has only moved stays in the list.
+    for name, text, expected in (("a.py", "old", set()), ("moved.py", "old", set()), ("other.py", "new", {Path("other.py")})):
+        for file in tmp_path.glob("*.py"):
+            file.unlink()
+        Path(name).write_text(text)
+        commit(f"{name}\n")
+        assert added(unchecked) == expected
