@@ -71,14 +71,18 @@ fn any_run_of_leftovers_notes_that_data_names_a_key_but_no_dry_run_does() {
         leave(&mut story, "Preview1", &[&old]);
         story.deploy("Staging", &[&files]);
         story.pass_days(if run == "sweep of a due list" { 15 } else { 1 });
+        let before = story.stored();
         match run {
             "run" => story.delete_leftovers("Preview1", json!({})),
             "dry run" => story.delete_leftovers("Preview1", json!({"dryRun": true})),
             _ => story.tidy(),
         };
+        let is_marked = story.stored().iter().any(|object| !object.starts_with("ebb/leftovers/") && !before.contains(object));
+        story.check(is_marked == (run != "dry run"), "only a run that is no dry run writes a mark");
         story.give_new_key("Staging", &files, &key("New"));
         story.tidy_for_weeks(4);
-        if run == "dry run" { story.is_gone(&[&old]) } else { story.stays(&[&old]) }
+        // Without a mark, the old version of the state of `Staging` still shows the use.
+        story.stays(&[&old]);
     }
 }
 

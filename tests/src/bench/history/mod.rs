@@ -146,8 +146,8 @@ mod tests {
             ("leftovers, all due, with a limit", 137, 298),
             ("widget, all due", 123, 214),
             ("leftovers dismiss STACK", 31, 31),
-            ("plan", 55, 55),
-            ("teardown", 116, 116),
+            ("plan", 57, 57),
+            ("teardown", 118, 118),
         ];
         assert_eq!(counts, expected);
     }
