@@ -6,9 +6,9 @@
 //! What AWS publishes about a type (identifier, rights, protection) is in [`registry`], not here.
 //!
 //! ```
-//! let queue = crate::find("AWS::SQS::Queue");
-//! assert_eq!(queue.method, crate::Method::Provider);
-//! assert_eq!(crate::find("AWS::Some::Thing").method, crate::Method::CloudControl);
+//! let queue = ebb_catalog::find("AWS::SQS::Queue");
+//! assert_eq!(queue.method, ebb_catalog::Method::Provider);
+//! assert_eq!(ebb_catalog::find("AWS::Some::Thing").method, ebb_catalog::Method::CloudControl);
 //! ```
 
 pub mod containers;
