@@ -234,3 +234,20 @@ fn may_be_table_v2(row: &Row) -> bool {
     row.resource_type == "AWS::DynamoDB::GlobalTable"
         && hash.is_some_and(|hash| hash.iter().all(|byte| matches!(byte, b'0'..=b'9' | b'A'..=b'F')))
 }
+
+#[cfg(test)]
+mod tests {
+    use ebb_model::Layout;
+    use ebb_model::cdkd::state::imports_of;
+    use ebb_model::cdkd::state::samples::{IMPORTER, edit};
+
+    use super::*;
+
+    #[test]
+    fn a_state_of_a_newer_schema_has_its_resources_and_imports_in_its_summary() {
+        let body = edit(IMPORTER, |state| state["version"] = 999.into());
+        let summary = StateSummary::from_state(&StateDoc::parse_to_read(body.as_bytes(), Layout::Regional).unwrap(), "us-east-1");
+        assert!(summary.resources > 0 && !summary.imports.is_empty());
+        assert_eq!(imports_of(body.as_bytes()).unwrap(), summary.imports);
+    }
+}

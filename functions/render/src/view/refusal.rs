@@ -128,3 +128,17 @@ fn name(used: &Used, stack: &str, output: &RunOutput) -> String {
         None => name,
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_resource_with_the_name_of_an_option_gets_no_flag() {
+        let cause = "deleteLogs, files: it holds 3 objects (DataGuard). Nothing was deleted";
+        let output = RunOutput { gist: Some(cause.to_owned()), ..RunOutput::default() };
+        assert_eq!(causes_above_commands("S", &output), [format!("{cause}.")]);
+        let whole = said(&format!("{}: it holds 3 objects. Set deleteData", ebb_model::request::flags::verbatim("deleteLogs")));
+        assert!(whole.contains("deleteLogs") && whole.contains("Set --delete-data"), "{whole}");
+    }
+}

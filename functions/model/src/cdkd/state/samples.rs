@@ -33,7 +33,7 @@ pub fn doc(sample: &str, layout: Layout) -> StateDoc {
 }
 
 /// The text of a sample after a change.
-pub(crate) fn edit(sample: &str, change: impl FnOnce(&mut Value)) -> String {
+pub fn edit(sample: &str, change: impl FnOnce(&mut Value)) -> String {
     let mut state: Value = serde_json::from_str(sample).expect("a sample is JSON");
     change(&mut state);
     state.to_string()
