@@ -12,9 +12,11 @@ use ebb_model::id::nesting;
 use ebb_model::{Row, Run, StackKey, StateDoc, text};
 use serde::{Deserialize, Serialize};
 
-use crate::Node;
-use crate::leftovers::{Kind, List};
+use crate::leftovers::{Kind, LeftoversOfRun, List};
 use crate::marks::holder::Holder;
+use crate::marks::key_of;
+use crate::retention::needs::own_keys;
+use crate::{Graph, Node};
 
 /// No stack can have this name.
 const UNKNOWN_STACK: &str = "(unknown stack)";
@@ -65,6 +67,43 @@ impl OutsideData {
     }
 }
 
+/// The names by which other stacks can know the keys of a run, each with the names that the run's graph has for them.
+pub struct KeyNames(BTreeMap<String, BTreeSet<String>>);
+
+impl KeyNames {
+    /// `listed` has the entries of a run for leftovers. They remember the aliases that the teardown has deleted.
+    pub fn new(graph: &Graph, listed: Option<&LeftoversOfRun>) -> KeyNames {
+        let mut names: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
+        for (key, name) in own_keys(graph) {
+            names.entry(name.to_owned()).or_default().insert(name.to_owned());
+            let Some(entry) = listed.and_then(|listed| listed.entries.get(&key.id)) else { continue };
+            for alias in &entry.facts.aliases {
+                names.entry(alias.clone()).or_default().extend(key_of(&key.row).map(str::to_owned));
+            }
+        }
+        KeyNames(names)
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    /// Returns the run's keys among those that another stack has `named`.
+    fn own_among(&self, named: &BTreeSet<String>) -> BTreeSet<String> {
+        named.iter().filter_map(|name| self.0.get(name)).flatten().cloned().collect()
+    }
+}
+
+/// What Ebb knows about the present of a stack whose history it has read.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum StackToday {
+    Deployed,
+    /// A teardown has begun to delete it.
+    TornDown,
+    /// One of its states is damaged or too large, and so may still record any data that the stack has had.
+    Unreadable,
+}
+
 /// The keys that only the history of a stack shows, each with the data that needs it.
 #[derive(Default)]
 pub struct EarlierUses {
@@ -75,14 +114,16 @@ pub struct EarlierUses {
 
 impl EarlierUses {
     /// `states` are those of today, of the stack `key` and its nested stacks.
-    pub fn from_history(history: History, key: &StackKey, states: &BTreeMap<&str, &StateDoc>, is_torn_down: bool) -> EarlierUses {
+    pub fn from_history(history: History, key: &StackKey, states: &BTreeMap<&str, &StateDoc>, today: StackToday) -> EarlierUses {
         let mut written_keys = history.written_keys();
         // A bucket that the stack itself has had is either among its data, or cdkd has deleted it.
         written_keys.retain(|bucket, _| !history.has_had_bucket(bucket));
         let mut found = history.data_with_earlier_keys(states);
-        // A teardown has marked the keys of what its stack had dropped, and what it has dropped itself is deleted.
-        if !is_torn_down {
-            found.extend(history.dropped_data());
+        match today {
+            StackToday::Deployed => found.extend(history.dropped_data()),
+            // A teardown has marked the keys of what its stack had dropped, and what it has dropped itself is deleted.
+            StackToday::TornDown => {}
+            StackToday::Unreadable => found.extend(history.unrecorded_data()),
         }
         let mut data = Vec::new();
         for DataWithKeys { stack, row, keys } in found {
@@ -94,17 +135,19 @@ impl EarlierUses {
     }
 
     /// Adds what `other` says about the `keys` of the run.
-    pub fn add(&mut self, other: &EarlierUses, run: &Run, keys: &BTreeSet<String>) {
+    pub fn add(&mut self, other: &EarlierUses, run: &Run, keys: &KeyNames) {
         for data in &other.data {
             // The parent of a nested stack that is torn down alone has had the run's own data, too.
             let is_own = !run.is_of_leftovers() && data.prefix == run.prefix && nesting::is_within(&data.stack, &run.stack);
-            if !data.keys.is_disjoint(keys) && !is_own {
-                self.data.push(OutsideData { keys: &data.keys & keys, ..data.clone() });
+            let keys = keys.own_among(&data.keys);
+            if !keys.is_empty() && !is_own {
+                self.data.push(OutsideData { keys, ..data.clone() });
             }
         }
         for (bucket, written) in &other.written_keys {
-            if !written.is_disjoint(keys) {
-                self.written_keys.entry(bucket.clone()).or_default().extend(written & keys);
+            let keys = keys.own_among(written);
+            if !keys.is_empty() {
+                self.written_keys.entry(bucket.clone()).or_default().extend(keys);
             }
         }
     }

@@ -81,15 +81,7 @@ pub(crate) async fn make(
     let life = if files.all().next().is_some() { earlier_runs.life? } else { Life::default() };
     let mut found =
         Box::pin(candidates::find(at, deps, files, graph.nodes(), &findings.for_candidates, &life.events, life.versions)).await?;
-    Box::pin(outside_data::note(
-        at,
-        &mut record,
-        &graph,
-        &findings.for_candidates.inside,
-        &findings.neighbours.states,
-        &mut found,
-    ))
-    .await?;
+    Box::pin(outside_data::note(at, &mut record, &graph, &findings, &mut found)).await?;
     if at.run.is_of_leftovers() {
         outside_data::leave_to_marks(at.bucket, &mut record, again.map(|again| again.earlier)).await?;
     }

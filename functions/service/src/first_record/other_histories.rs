@@ -4,11 +4,10 @@
 //! bucket's old objects still need the key. The teardown marks the key for that bucket, also if it has `Retain`. A run for
 //! leftovers reads the histories again, because the teardown may not have been able to.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use ebb_engine::Graph;
-use ebb_engine::retention::needs::own_keys;
-use ebb_engine::retention::outside_data::EarlierUses;
+use ebb_engine::retention::outside_data::{EarlierUses, KeyNames};
 use ebb_engine::sweep::previews::OtherPreviews;
 use ebb_model::{Result, Run, StackKey, root_of};
 use ebb_store::IndexedState;
@@ -21,10 +20,10 @@ use crate::neighbours::Neighbourhood;
 pub(super) async fn read(
     at: Neighbourhood<'_>,
     graph: &Graph,
+    keys: &KeyNames,
     states: &[(String, IndexedState)],
 ) -> Result<(EarlierUses, Option<String>)> {
     let mut found = EarlierUses::default();
-    let keys = BTreeSet::from_iter(own_keys(graph).into_iter().map(|(_, name)| name.to_owned()));
     if keys.is_empty() {
         return Ok((found, None));
     }
@@ -37,7 +36,7 @@ pub(super) async fn read(
     };
     let histories = OtherHistories::read(at.bucket, at.clock, at.index, &possible_users(at.run, graph, states)).await?;
     for uses in &histories.uses {
-        found.add(uses, at.run, &keys);
+        found.add(uses, at.run, keys);
     }
     Ok((found, histories.gap))
 }

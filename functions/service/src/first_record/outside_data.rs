@@ -3,12 +3,13 @@
 
 use ebb_engine::retention::causes::doubts;
 use ebb_engine::retention::needs::outside_key_holders;
-use ebb_engine::retention::outside_data::{BucketSearch, OutsideData, WrittenKeys, bucket_name};
+use ebb_engine::retention::outside_data::{BucketSearch, KeyNames, OutsideData, WrittenKeys, bucket_name};
 use ebb_engine::{Graph, RunRecord};
 use ebb_model::cdkd::keys::needed_key;
 use ebb_model::{Bucket, Result, RunResult, StackKey};
-use ebb_store::{IndexedState, marks};
+use ebb_store::marks;
 
+use super::Findings;
 use super::candidates::Found;
 use super::other_histories;
 use crate::neighbours::{Inside, Neighbourhood};
@@ -18,11 +19,11 @@ pub(super) async fn note(
     at: Neighbourhood<'_>,
     record: &mut RunRecord,
     graph: &Graph,
-    inside: &Inside,
-    neighbours: &[(String, IndexedState)],
+    surveyed: &Findings,
     found: &mut Found,
 ) -> Result<()> {
-    let (others, gap) = other_histories::read(at, graph, neighbours).await?;
+    let keys = KeyNames::new(graph, surveyed.choice.as_ref().map(|choice| &choice.listed));
+    let (others, gap) = other_histories::read(at, graph, &keys, &surveyed.neighbours.states).await?;
     if let Some(gap) = &gap {
         found.doubtful.extend(doubts::keys_without_history(graph.nodes(), gap));
     }
@@ -37,7 +38,8 @@ pub(super) async fn note(
         written.entry(bucket).or_default().extend(keys);
     }
     record.traces.outside_data =
-        [buckets(at, &written, graph, inside, found).await?, others.data, found.moved_data.clone()].concat();
+        [buckets(at, &written, graph, &surveyed.for_candidates.inside, found).await?, others.data, found.moved_data.clone()]
+            .concat();
     Ok(())
 }
 
@@ -66,7 +68,9 @@ async fn buckets(
     inside: &Inside,
     found: &Found,
 ) -> Result<Vec<OutsideData>> {
-    let Some(mut search) = BucketSearch::outside(graph.nodes(), written, &at.run.region) else { return Ok(Vec::new()) };
+    // A run for leftovers decides about keys by their marks alone, so it needs an entry for its own buckets, too.
+    let own = if at.run.is_of_leftovers() { &[] } else { graph.nodes() };
+    let Some(mut search) = BucketSearch::outside(own, written, &at.run.region) else { return Ok(Vec::new()) };
     for (stack, state) in inside {
         search.add_state(&at.run.key().sibling(stack), state);
     }

@@ -147,6 +147,12 @@ pub struct DataWithKeys {
     pub keys: BTreeSet<String>,
 }
 
+impl From<Unrecorded> for DataWithKeys {
+    fn from(seen: Unrecorded) -> DataWithKeys {
+        DataWithKeys { keys: seen.all_keys(), stack: seen.stack, row: seen.row }
+    }
+}
+
 /// A type and an ID as AWS compares them. An event has no more than that.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct Name(String, String);
@@ -255,7 +261,13 @@ impl History {
     /// The data that has left the states with a policy that retains it.
     pub fn dropped_data(self) -> Vec<DataWithKeys> {
         let retained = self.candidates().into_iter().filter(|seen| seen.is_retained && seen.row.has_data());
-        retained.map(|seen| DataWithKeys { keys: seen.all_keys(), stack: seen.stack, row: seen.row }).collect()
+        retained.map(DataWithKeys::from).collect()
+    }
+
+    /// All data that the history names and today's states do not, whatever its policy was.
+    pub fn unrecorded_data(self) -> Vec<DataWithKeys> {
+        let data = self.candidates().into_iter().filter(|seen| !seen.is_only_for_logs && seen.row.has_data());
+        data.map(DataWithKeys::from).collect()
     }
 
     /// The candidates, with data and keys first, and then what only tells of a log group.

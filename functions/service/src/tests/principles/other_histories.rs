@@ -199,3 +199,95 @@ async fn an_old_stack_with_more_versions_than_ebb_lists_holds_no_key() {
     }
     assert_eq!(left_by_teardown(&fixture, &[]).await, NOTHING);
 }
+
+/// The teardown may not read the history of `Api`, and the runs after it may.
+async fn tear_down_without_history(fixture: &Fixture) -> Vec<String> {
+    fixture.fail(LISTING.to_owned(), u32::MAX, BucketErrorKind::Denied);
+    let left = left_by_teardown(fixture, &[]).await;
+    fixture.fail(LISTING.to_owned(), 0, BucketErrorKind::Denied);
+    left
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_leftover_key_stays_with_the_leftover_bucket_into_which_another_stack_has_written() {
+    for (before, is_dismissed, left) in [
+        (json!({"Trail": trail()}), true, &["Files", "Key"][..]),
+        (json!({"Data": bucket(NEW_KEY)}), true, &["Files"]),
+        (json!({"Trail": trail()}), false, &[]),
+    ] {
+        let files = with(row("AWS::S3::Bucket", "files", json!({}), &[]), "deletionPolicy", json!("Retain"));
+        let fixture = with_stack(json!({"Files": files, "Key": with(key(), "deletionPolicy", json!("Retain"))}));
+        redeploy(&fixture, "Api", before.clone(), json!({})).await;
+        assert_eq!(tear_down_without_history(&fixture).await, ["Files", "Key"]);
+        if is_dismissed {
+            dismiss(&fixture, "Files").await;
+        }
+        left_by_tidy(&fixture).await;
+        let tidy = run("S", REGION, json!({"onlyLeftovers": true, "deleteData": true, "deleteRetained": true, "dryRun": true}));
+        let gone: &[&str] = if is_dismissed { &[] } else { &["S/Files"] };
+        let plan = tear_down(&fixture, tidy, gone).await;
+        let stays = plan.resources.iter().filter(|(_, row)| row.is_retained());
+        let stays = Vec::from_iter(stays.map(|(id, _)| plan.traces.listed.entries[id].origin().1));
+        let is_key_listed = plan.traces.listed.entries.values().any(|entry| entry.origin().1 == "Key");
+        assert_eq!((stays.as_slice(), is_key_listed), (left, before.get("Trail").is_some()), "{before} {is_dismissed}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn one_run_deletes_both_if_the_teardown_has_marked_the_key_for_that_bucket() {
+    let files = with(row("AWS::S3::Bucket", "files", json!({}), &[]), "deletionPolicy", json!("Retain"));
+    let fixture = with_stack(json!({"Files": files, "Key": key()}));
+    redeploy(&fixture, "Api", json!({"Trail": trail()}), json!({})).await;
+    assert_eq!(left_by_teardown(&fixture, &[]).await, ["Files", "Key"]);
+    assert_eq!(left_by_tidy(&fixture).await, NOTHING);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_leftover_key_stays_for_data_that_has_known_it_by_an_alias_which_is_deleted() {
+    for (named, left) in [("alias/shared", &["Key"][..]), ("alias/other", &[])] {
+        let alias = row("AWS::KMS::Alias", "alias/shared", json!({"TargetKeyId": KEY}), &["Key"]);
+        let fixture = with_stack(json!({"Alias": alias, "Key": with(key(), "deletionPolicy", json!("Retain"))}));
+        redeploy(&fixture, "Api", json!({"Data": with(bucket(named), "deletionPolicy", json!("Retain"))}), json!({})).await;
+        assert_eq!(tear_down_without_history(&fixture).await, ["Key"]);
+        assert_eq!(left_by_tidy(&fixture).await, left, "{named}");
+        if !left.is_empty() {
+            assert_eq!(left_by_tidy(&fixture).await, left);
+            let tidy = run("S", REGION, json!({"onlyLeftovers": true, "deleteData": true, "deleteRetained": true}));
+            assert_eq!(not_deleted(&tear_down(&fixture, tidy, &["Api/Data"]).await), NOTHING);
+        }
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_damaged_state_may_still_record_the_data_that_has_had_the_key() {
+    for (earlier_key, left) in [(KEY, &["Key"][..]), (NEW_KEY, &[])] {
+        let fixture = with_stack(json!({"Key": key()}));
+        redeploy(&fixture, "Api", json!({"Data": bucket(earlier_key)}), json!({"Data": bucket(NEW_KEY)})).await;
+        fixture.put("cdkd/Api/us-east-1/state.json", r#"{"version": 11, "resources": []}"#);
+        assert_eq!(left_by_teardown(&fixture, &[]).await, left);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_mark_for_a_namesake_of_another_type_does_not_stand_for_the_data() {
+    let retained = |data: Value| with(data, "deletionPolicy", json!("Retain"));
+    let namesake = retained(row("AWS::Logs::LogGroup", "files", json!({"KmsKeyId": KEY}), &[]));
+    let fixture = with_stack(json!({"Logs": namesake, "Key": retained(key())}));
+    redeploy(&fixture, "Api", json!({"Data": retained(bucket(KEY))}), json!({})).await;
+    assert_eq!(tear_down_without_history(&fixture).await, ["Key", "Logs"]);
+    assert_eq!(left_by_tidy(&fixture).await, ["Key"]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_branch_skips_only_the_histories_of_stacks_whose_tag_names_another_preview() {
+    let tagged = |mut row: Value, preview: &str| {
+        row["properties"]["Tags"] = json!([{"Key": "preview", "Value": preview}]);
+        row
+    };
+    for (other, left) in [("checkout", &["Key"][..]), ("true", &["Key"]), ("search", &[])] {
+        let fixture = with_stack(json!({"Key": tagged(key(), "checkout")}));
+        let jobs = tagged(row("AWS::SQS::Queue", "jobs", json!({}), &[]), other);
+        redeploy(&fixture, "Api", json!({"Data": logs("Retain")}), json!({"Jobs": jobs})).await;
+        assert_eq!(left_by_teardown(&fixture, &[]).await, left, "{other}");
+    }
+}

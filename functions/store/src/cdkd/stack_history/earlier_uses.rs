@@ -6,7 +6,7 @@ use std::num::NonZeroUsize;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use ebb_engine::retention::outside_data::EarlierUses;
+use ebb_engine::retention::outside_data::{EarlierUses, StackToday};
 use ebb_model::cdkd::history::History;
 use ebb_model::{Bucket, BucketError, Clock, StackKey, text};
 use futures::lock::Mutex as Turn;
@@ -86,6 +86,17 @@ impl OtherStack<'_> {
         Some(text::digest(name.as_bytes()))
     }
 
+    fn today(&self) -> StackToday {
+        let mut today = StackToday::Deployed;
+        for state in &self.states {
+            let Some(summary) = state.summary() else { return StackToday::Unreadable };
+            if summary.before_teardown.is_some() {
+                today = StackToday::TornDown;
+            }
+        }
+        today
+    }
+
     /// Also returns why the history is not whole.
     async fn read(
         &self,
@@ -109,8 +120,7 @@ impl OtherStack<'_> {
         let states = BTreeMap::from_iter(docs.iter().map(|(stack, doc)| (*stack, doc)));
         let mut history = History::new(&states, &[], None);
         let gaps = versions.add_to(&mut history, bucket).await?;
-        let is_torn_down = self.states.iter().filter_map(|state| state.summary()).any(|it| it.before_teardown.is_some());
-        let uses = Arc::new(EarlierUses::from_history(history, &self.key, &states, is_torn_down));
+        let uses = Arc::new(EarlierUses::from_history(history, &self.key, &states, self.today()));
         if let Some(gap) = gaps.0.first() {
             return Ok((uses, Some(format!("for the stack {}, {gap}", text::brief(&self.key.stack, 60)))));
         }

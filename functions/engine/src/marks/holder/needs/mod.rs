@@ -99,9 +99,10 @@ impl Holder {
         Holder { kind: HolderKind::Resource, found_as: FoundAs::Deployed, ..holder }
     }
 
-    /// Whether both entries stand for the same data, whichever runs have seen it.
-    pub fn is_for_same_data(&self, other: &Holder) -> bool {
-        self.physical_id == other.physical_id && self.region == other.region
+    /// Whether this stored entry retains its key for the same data as `new` would, whichever runs have seen that data.
+    pub fn is_for_same_data(&self, new: &Holder) -> bool {
+        let counts = !self.awaits_dismissal && !self.is_left_with_it();
+        counts && self.known().compare_names(&new.known()) == Sameness::Same
     }
 
     /// Notes the type of the resource that the holder needs. Resources of one service with the same ID share a mark, so without
