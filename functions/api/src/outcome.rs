@@ -6,7 +6,7 @@ use ebb_engine::record::Counts;
 use ebb_engine::sweep::excluded::is_meant_to_stay;
 use ebb_engine::sweep::summary::{NoResult, Outlook, StackEnd, StackReport, SweepOutput};
 use ebb_model::request::{NameInSweep, is_of_leftovers};
-use ebb_model::{ExecutionArn, Refusal, RequestOption, RunResult};
+use ebb_model::{ExecutionArn, Refusal, Request, RunResult};
 use serde::Serialize;
 use serde_json::Value;
 
@@ -35,7 +35,7 @@ pub enum Outcome {
 
 impl Outcome {
     /// `execution` tells whether a sweep has started the teardown.
-    pub fn from_teardown(output: &RunOutput, request: &Value, execution: &str) -> Outcome {
+    pub fn from_teardown(output: &RunOutput, request: &Request, execution: &str) -> Outcome {
         let Some(plan) = &output.plan else {
             return match Outcome::from_result(output.result, output.refusal, is_in_sweep(execution)) {
                 Outcome::LeftoversDeleted if output.has_only_ended_entries || output.counts == Some(Counts::default()) => {
@@ -49,9 +49,9 @@ impl Outcome {
         };
         let gone: usize = output.effects.iter().filter(|group| group.kind == EffectKind::Gone).map(|group| group.count).sum();
         match (plan.guarded.is_empty(), plan.left.is_empty()) {
-            (false, _) if request[RequestOption::SkipGuarded] != true => Outcome::Refused,
+            (false, _) if !request.options.skip_guarded => Outcome::Refused,
             (false, _) | (_, false) => Outcome::Partial,
-            _ if !is_of_leftovers(request) => Outcome::Deleted,
+            _ if !request.is_of_leftovers() => Outcome::Deleted,
             _ if output.counts.is_some_and(|counts| counts.retained + gone == plan.resources) => Outcome::NoLeftoverDeleted,
             _ => Outcome::LeftoversDeleted,
         }

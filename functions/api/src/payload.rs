@@ -5,12 +5,7 @@ use std::collections::BTreeMap;
 pub use ebb_engine::record::PlanNext;
 use ebb_engine::sweep::payload as sweep;
 use ebb_engine::{RunOutput, Task, TaskResult};
-use ebb_model::cause::refusal::Locked;
-use ebb_model::cause::warning::{WarningKind, WarningKinds};
 use ebb_model::request::ForceUnlockRequest;
-use ebb_model::request::label::ShortNames;
-use ebb_model::request::run::summary;
-use ebb_model::request::saving::Saving;
 use ebb_model::{FailState, Millis, Run, RunError, RunResult};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -96,18 +91,6 @@ pub enum CheckNext {
     Answer,
 }
 
-/// The members of a [`RunOutput`] that the check adds to a refusal.
-#[serde_with::apply(_ => #[serde(skip_serializing_if = "ebb_model::json::is_default")])]
-#[derive(Default, Serialize)]
-#[serde(rename_all = "camelCase")]
-pub struct RefusalNotes {
-    pub short_names: ShortNames,
-    pub locked: Option<Locked>,
-    pub warnings: Vec<String>,
-    pub kinds_of_warnings: Vec<WarningKind>,
-    pub warning_kinds: WarningKinds,
-}
-
 impl CheckAnswer {
     pub fn go(run: Run, workers: usize) -> Self {
         let next = if run.dry_run { CheckNext::DryRun } else { CheckNext::Lock };
@@ -152,34 +135,11 @@ impl CheckAnswer {
         }
     }
 
-    /// End the execution: a teardown fails with `run_error`, and a dry run has it as its answer.
-    pub fn refuse(run_error: &RunError, run: Option<&Run>, dry_run: bool) -> Self {
-        let fail = run.map_or_else(|| FailState::new(run_error, summary(None)), |run| run.fail(run_error));
-        CheckAnswer::failing(run_error, fail, dry_run)
-    }
-
-    pub fn refuse_with(run_error: &RunError, run: &Run, notes: &RefusalNotes) -> Self {
-        #[derive(Serialize)]
-        struct Whose<'a> {
-            #[serde(flatten)]
-            run: serde_json::Value,
-            #[serde(flatten)]
-            notes: &'a RefusalNotes,
-        }
-        let whose = serde_json::json!(Whose { run: summary(Some(run)), notes });
-        CheckAnswer::failing(run_error, FailState::new(&run.with_allowed_choices(run_error), whose), run.dry_run)
-    }
-
-    /// For a request whose stack has no state, and that may still have saved its leftovers.
-    pub fn refuse_without_run(run_error: &RunError, saving: &Saving, dry_run: bool) -> Self {
-        let mut whose = summary(None);
-        whose["saving"] = serde_json::json!(saving);
-        CheckAnswer::failing(run_error, FailState::new(run_error, whose), dry_run)
-    }
-
-    fn failing(run_error: &RunError, fail: FailState, dry_run: bool) -> Self {
-        let answers = run_error.run_result.succeeds_in(dry_run);
-        let output = fail.cause.as_deref().filter(|_| answers).and_then(|cause| serde_json::from_str(cause).ok());
+    /// End the execution: a teardown fails with this output as its Cause, and a dry run has it as its answer.
+    pub fn refuse(refusal: &RunOutput, dry_run: bool) -> Self {
+        let cause = serde_json::json!(refusal);
+        let fail = FailState { error: Some(refusal.result.name().into()), cause: Some(cause.to_string()) };
+        let output = refusal.result.succeeds_in(dry_run).then_some(cause);
         let next = if output.is_some() { CheckNext::Answer } else { CheckNext::Refuse };
         CheckAnswer {
             next,

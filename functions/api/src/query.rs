@@ -5,7 +5,7 @@ use ebb_engine::sweep::select::Excluded;
 use ebb_engine::sweep::summary::{StackReport, WarningGroup};
 use ebb_model::json::is_default;
 use ebb_model::request::{check_location, check_stack, check_target};
-use ebb_model::{Result, RunError, StackRef, Target};
+use ebb_model::{Request, Result, RunError, StackRef, Target};
 use serde::{Deserialize, Serialize};
 
 use crate::schedule::Definition;
@@ -98,6 +98,21 @@ pub struct Place {
 }
 
 impl Place {
+    pub fn from_request(request: &Request) -> Place {
+        Place { bucket: request.bucket.clone(), prefix: request.prefix.clone(), target: request.target.clone() }
+    }
+
+    /// Returns a request with only this place. A printed command takes the flags that say where from it.
+    pub fn request(&self) -> Request {
+        let Place { bucket, prefix, target } = self.clone();
+        Request { bucket, prefix, target, ..Request::default() }
+    }
+
+    /// The same with a stack, and with its region unless that is empty.
+    pub fn request_for(&self, stack: &str, region: &str) -> Request {
+        Request { stack: stack.to_owned(), region: (!region.is_empty()).then(|| region.to_owned()), ..self.request() }
+    }
+
     /// `home` is the account of the installation.
     pub fn account<'a>(&'a self, home: &'a str) -> &'a str {
         self.target.as_ref().map_or(home, |target| ebb_model::account_of_role(&target.role_arn))

@@ -4,11 +4,10 @@
 
 use std::collections::BTreeSet;
 
-use ebb_model::StackRef;
 pub(crate) use ebb_model::request::flags::with_flags;
+use ebb_model::{Request, StackRef};
 pub(crate) use ebb_render::command::NextCommand;
 use ebb_render::command::{Command, Ebb, InTerminal};
-use serde_json::Value;
 
 use crate::args::Global;
 
@@ -40,9 +39,11 @@ pub(crate) fn in_one_region<'a>(stacks: impl Iterator<Item = (&'a String, &'a St
 }
 
 /// The stack of a teardown, if the request names no region. Ebb then finds it only if it has a state in just one region.
-pub(crate) fn found_region(request: &Value, region: Option<&str>) -> Option<StackRef> {
-    let region = region.filter(|_| request["region"].is_null())?;
-    Some(StackRef { stack: request["stack"].as_str()?.to_owned(), region: region.to_owned() })
+pub(crate) fn found_region(request: &Request, region: Option<&str>) -> Option<StackRef> {
+    if request.region.is_some() {
+        return None;
+    }
+    Some(StackRef { stack: request.stack.clone(), region: region?.to_owned() })
 }
 
 #[cfg(test)]
@@ -52,14 +53,14 @@ mod tests {
     use ebb_engine::outcome::NextInput;
     use ebb_model::{Options, RunResult};
     use ebb_render::advice::requests::after;
-    use serde_json::json;
+    use serde_json::{Value, json};
 
     use super::*;
     use crate::args::DEFAULT_APP;
     use crate::commands::{Args, Command};
 
     fn next_commands(global: &Global, request: &Value, output: &RunOutput) -> Vec<NextCommand> {
-        after(&ebb(global), request, output)
+        after(&ebb(global), &Request::from_json(request), output)
     }
 
     /// A new option of the request needs a flag, or the advice would drop it.
@@ -80,7 +81,7 @@ mod tests {
         let command = next_commands(&global, &input, &RunOutput { next_inputs, ..RunOutput::default() }).remove(0).command;
         let args = Args::try_parse_from(shlex::split(&command).unwrap()).unwrap();
         let Command::Destroy(destroy) = args.command else { panic!("{command}") };
-        assert_eq!(destroy.flags.request(&destroy.stacks[0], &Global::default()).unwrap(), input);
+        assert_eq!(destroy.flags.request(&destroy.stacks[0], &Global::default()).unwrap(), Request::from_json(&input));
         assert_eq!((args.global.app_name, args.global.profile), (global.app_name, global.profile));
     }
 
@@ -97,7 +98,7 @@ mod tests {
     }
 
     fn commands(request: Value, output: Value) -> Vec<String> {
-        let output: RunOutput = crate::ended::Ended::new(output, "execution").read();
+        let output: RunOutput = crate::ended::Ended::from_json(output, "execution").output;
         let next = next_commands(&Global { app_name: DEFAULT_APP.into(), ..Global::default() }, &request, &output);
         Vec::from_iter(next.into_iter().map(|next| next.command))
     }

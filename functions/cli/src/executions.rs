@@ -7,13 +7,13 @@ use aws_smithy_types::DateTime;
 use ebb_api::finished::Finished;
 use ebb_model::request::context::RequestContext;
 use ebb_model::request::{PLAN_PREFIX, name_of_command};
-use ebb_model::{ExecutionArn, Millis, RunResult, run_id, text};
+use ebb_model::{ExecutionArn, Millis, Request, RunResult, run_id, text};
 use ebb_render::command::Verb;
 use serde_json::Value;
 
 use crate::app::{App, Machine};
 use crate::clock;
-use crate::ended::Ended;
+use crate::ended::{Ended, Output};
 use crate::error::{Error, Result};
 use crate::screen::GoesOn;
 
@@ -75,6 +75,10 @@ impl Execution {
         run_id(&self.arn, self.started_at)
     }
 
+    pub(crate) fn teardown_request(&self) -> Request {
+        Request::from_json(&self.request)
+    }
+
     /// The name of its stack or sweep.
     pub(crate) fn subject(&self) -> String {
         text::display(subject(self.machine, &self.request))
@@ -112,7 +116,7 @@ impl Execution {
     }
 
     /// Waits for the end. Calls `meanwhile` again and again, and gives its last call up, so that it never delays the end.
-    pub(crate) async fn wait(&self, app: &App, mut meanwhile: impl AsyncFnMut()) -> Result<Ended> {
+    pub(crate) async fn wait<T: Output>(&self, app: &App, mut meanwhile: impl AsyncFnMut()) -> Result<Ended<T>> {
         let began = clock::now();
         let looks = async {
             loop {
@@ -127,7 +131,7 @@ impl Execution {
         }
     }
 
-    async fn poll_end(&self, app: &App, began: Millis) -> Result<Ended> {
+    async fn poll_end<T: Output>(&self, app: &App, began: Millis) -> Result<Ended<T>> {
         let mut answered = began;
         loop {
             let asked_at = clock::now();

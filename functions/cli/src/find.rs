@@ -16,7 +16,6 @@ use crate::ended::Ended;
 use crate::error::{Error, Result};
 use crate::executions::{self, Execution, ListedExecution};
 use crate::pace::Pace;
-use crate::request::place_of;
 use crate::screen::Screen;
 use crate::{advice, clock};
 
@@ -135,14 +134,14 @@ pub(crate) async fn latest(name: &str, machines: &[Machine], app: &App, screen: 
 
 /// Whether it was refused because an earlier teardown held the lock. That one says how the stack is.
 fn has_met_teardown(execution: &Execution, app: &App) -> bool {
-    let output = execution.end.as_ref().map(|end| Ended::from_finished(end, &app.name).read::<RunOutput>());
+    let output = execution.end.as_ref().map(|end| Ended::<RunOutput>::from_finished(end, &app.name).output);
     matches!(output.and_then(|output| output.refusal), Some(Refusal::LockedByTeardown | Refusal::LockClosing))
 }
 
 /// Stacks of several regions and accounts can have one name.
 pub(crate) fn described(execution: &Execution) -> String {
     let region = execution.request["region"].as_str().map_or_else(String::new, |region| format!(" in {region}"));
-    let target = place_of(&execution.request).target;
+    let target = execution.teardown_request().target;
     let account = target.map_or_else(String::new, |target| format!(" in account {}", account_of_role(&target.role_arn)));
     text::display(&format!("{}{region}{account} started {}", execution.title(), clock::ago(execution.started_at)))
 }

@@ -20,7 +20,6 @@ use self::pattern::{Taken, is_pattern};
 use crate::app::App;
 use crate::args::{Global, StackFlags};
 use crate::error::{Error, ExitCode, Result, worse};
-use crate::request::set_place;
 use crate::screen::{Screen, Tone};
 use crate::teardown::route::{ANSWER_TIMEOUT, Route};
 use crate::{advice, aws, clock, times};
@@ -177,9 +176,7 @@ fn tell(reply: &KeepReply, words: StackWords<'_>, place: &Place, global: &Global
         screen.command(&stop.effect, &stop.command);
     }
     if reply.is_deleted {
-        let mut request = json!({});
-        set_place(&mut request, place);
-        if let Some(next) = words.way_back(&advice::ebb(global), request) {
+        if let Some(next) = words.way_back(&advice::ebb(global), place) {
             screen.command(&next.effect, &next.command);
         }
     }

@@ -16,7 +16,6 @@ use crate::args::StackFlags;
 use crate::ended::Ended;
 use crate::error::{Error, ExitCode, Result};
 use crate::executions::Execution;
-use crate::request::place_of;
 use crate::screen::Screen;
 use crate::{advice, find};
 
@@ -114,9 +113,10 @@ fn wanted_by_execution(execution: &Execution, args: &ReportArgs, app: &App, scre
         Error::from_result(RunResult::StackNotFound, format!("{title} has no report{why}"))
             .with_command("To see its result", watch.clone())
     };
-    let ended = Ended::from_finished(execution.end.as_ref().ok_or_else(|| none(" yet"))?, &app.name);
+    let end = execution.end.as_ref().ok_or_else(|| none(" yet"))?;
     if execution.machine == Machine::Sweep {
-        let mut places = places_of_sweep(execution, &ended.read(), &args.at.place.place(app.home())?);
+        let mut places =
+            places_of_sweep(execution, &Ended::from_finished(end, &app.name).output, &args.at.place.place(app.home())?);
         let sweep_id = execution.run_id();
         // Ebb's own account has no role by which the flags could single it out.
         let accounts = args.at.place.accounts();
@@ -127,18 +127,18 @@ fn wanted_by_execution(execution: &Execution, args: &ReportArgs, app: &App, scre
         for place in &places {
             let (ebb, account) = (advice::brief(&app.global, &app.installation.account, []), app.account_of(place));
             let report = Verb::Report.with_name(&sweep_id).flags(place.target.is_none().then_some(Flag::Account(account)));
-            screen.command(&format!("To save that of account {account}"), &ebb.write_at(report, &json!(place)));
+            screen.command(&format!("To save that of account {account}"), &ebb.write_at(report, &place.request()));
         }
         let several = Error::invalid(format!("{title} has {} reports: choose one of them", places.len()));
         return Err(if places.is_empty() { none("") } else { several });
     }
-    let output: RunOutput = ended.read();
+    let output: RunOutput = Ended::from_finished(end, &app.name).output;
     // The keeper writes the report of a teardown that was stopped or has crashed.
     if output.report.is_none() && output.result.is_refusal() {
         return Err(none(", because it was refused at once"));
     }
     let of = ReportOf::Stack { stack: execution.subject(), region: output.region, run_id: Some(execution.run_id()) };
-    Ok(Wanted { place: place_of(&execution.request), of })
+    Ok(Wanted { place: Place::from_request(&execution.teardown_request()), of })
 }
 
 /// The places that have a report of the sweep, and agree with the flags.

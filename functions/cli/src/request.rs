@@ -1,9 +1,8 @@
 //! The flags that become the options of a request. A flag is the field's name in kebab case.
 
-use ebb_api::query::Place;
-use ebb_model::request::OnlyLeftovers;
+use ebb_model::request::{OnlyLeftovers, ResourceTimeout};
 use ebb_model::{Options, RequestOption, text};
-use serde_json::{Value, json};
+use serde_json::json;
 
 use crate::error::Error;
 use crate::times;
@@ -50,8 +49,8 @@ pub(crate) struct OptionFlags {
 }
 
 impl OptionFlags {
-    pub(crate) fn add_to(&self, request: &mut Value) {
-        let options = Options {
+    pub(crate) fn options(&self) -> Options {
+        Options {
             remove_protection: self.remove_protection,
             delete_data: self.delete_data,
             delete_retained: self.delete_retained,
@@ -62,10 +61,9 @@ impl OptionFlags {
             purge_events: self.purge_events,
             trust_region: self.trust_region,
             lock_wait: self.lock_wait.unwrap_or(0),
+            resource_timeout: ResourceTimeout(self.resource_timeout.clone()),
             ..Options::default()
-        };
-        options.given().for_each(|(name, value)| request[name] = value);
-        set(request, RequestOption::ResourceTimeout.field(), &self.resource_timeout);
+        }
     }
 }
 
@@ -75,35 +73,9 @@ fn only_leftovers(text: &str) -> Result<OnlyLeftovers, &'static str> {
     options.and_then(|options| options.only_leftovers).ok_or("write a time with its zone, such as 2026-11-30T18:00Z")
 }
 
-/// Sets a field, unless the value says nothing. A request is read strictly, and refuses an empty list.
-pub(crate) fn set(request: &mut Value, field: &str, value: impl serde::Serialize) {
-    let value = json!(value);
-    if ![json!(null), json!(false), json!([]), json!({})].contains(&value) {
-        request[field] = value;
-    }
-}
-
-pub(crate) fn set_place(request: &mut Value, place: &Place) {
-    set(request, "bucket", &place.bucket);
-    set(request, "prefix", &place.prefix);
-    set(request, "target", &place.target);
-}
-
 /// A command takes several stacks, so the error for a wrong name says which `word` it means.
 pub(crate) fn quoting_stack(error: Error, word: &str) -> Error {
     let Some(fault) = ebb_model::request::fault_of_stack_name(word) else { return error };
     let fix = if word.contains(',') { ". Separate stacks by spaces, without commas" } else { "" };
     Error { message: format!("\"{}\" {fault}{fix}", text::escaped(word)), ..error }
-}
-
-/// The place that a request names.
-pub(crate) fn place_of(request: &Value) -> Place {
-    serde::Deserialize::deserialize(request).unwrap_or_default()
-}
-
-/// The same request as a dry run.
-pub(crate) fn dry_run(request: &Value) -> Value {
-    let mut request = request.clone();
-    request["dryRun"] = true.into();
-    request
 }

@@ -13,7 +13,7 @@ use serde_json::json;
 use crate::app::App;
 use crate::args::{Global, StackFlags};
 use crate::error::{Error, ExitCode, Result};
-use crate::request::{quoting_stack, set_place};
+use crate::request::quoting_stack;
 use crate::screen::Screen;
 use crate::teardown::route::Route;
 use crate::{advice, problems};
@@ -104,8 +104,7 @@ pub(crate) async fn ask(request: &RetainRequest, app: &App) -> Result<RetainAnsw
 }
 
 pub(crate) fn in_words(request: &RetainRequest, answer: &RetainAnswer, global: &Global, home: &str) -> Vec<ProblemGroup> {
-    let mut place = json!({"stack": request.stack, "region": request.region});
-    set_place(&mut place, &request.place);
+    let place = request.place.request_for(&request.stack, request.region.as_deref().unwrap_or_default());
     let ebb = advice::brief(global, home, None);
     SavingWords { ebb: &ebb, request: &place }.for_saving(&answer.saving)
 }

@@ -7,13 +7,13 @@ mod tidy;
 use ebb_api::progress::RunProgress;
 use ebb_api::query::Leftovers;
 use ebb_engine::sweep::summary::SweepOutput;
+use ebb_model::Request;
 use ebb_tests::team::{Paths, Team};
 use serde_json::{Value, json};
 
 use crate::ended::Ended;
 use crate::leftovers;
 use crate::plan::{self, StackPlan};
-use crate::request::dry_run;
 use crate::screen::Screen;
 use crate::sweep::{self, SweepEnd};
 use crate::teardown::deleted::{self, Deleted};
@@ -80,14 +80,14 @@ async fn plans(team: &Team) -> Vec<StackPlan> {
     let mut plans = Vec::new();
     for stack in PREVIEW {
         let mut asked = dry_run(&request(stack));
-        crate::request::set(&mut asked, "afterPlans", earlier.clone());
+        ebb_model::request::json::set(&mut asked, "afterPlans", earlier.clone());
         let output = team.run(asked).await;
         let id = output["plan"]["id"].as_str().unwrap_or_else(|| panic!("{output}"));
         earlier.push(format!("{REGION}/{stack}/{id}"));
         let question = json!({"question": "plan", "place": {}, "stack": {"stack": stack, "region": REGION}, "runId": id});
         let RunProgress { resources, effects, .. } = team.ask::<RunProgress>(question).await;
-        let plan = Plan { ended: Ended { json: output }, resources, effects };
-        plans.push(show::stack_plan(&plan, &request(stack), &global()).unwrap());
+        let plan = Plan { ended: <Ended>::from_json(output, ""), resources, effects };
+        plans.push(show::stack_plan(&plan, &Request::from_json(&request(stack)), &global()).unwrap());
     }
     plans
 }
@@ -97,9 +97,9 @@ async fn by_hand(paths: Paths) -> Screens {
     let mut screens = Screens::default();
 
     let data = request(PREVIEW[2]);
-    let refusal = Ended { json: team.run(dry_run(&data)).await };
+    let refusal = <Ended>::from_json(team.run(dry_run(&data)).await, "");
     screens.terminal("a stack that others use", LINES_OF_A_REFUSAL, |screen| {
-        assert_eq!(show::end(refusal.clone(), &data, &global(), screen), 2);
+        assert_eq!(show::end(refusal.clone(), &Request::from_json(&data), &global(), screen), 2);
     });
 
     let plans = plans(&team).await;
@@ -116,8 +116,11 @@ async fn by_hand(paths: Paths) -> Screens {
     let mut all = Vec::new();
     for plan in plans {
         let request = request(&plan.stack);
-        let ended = Ended { json: team.run(request.clone()).await };
-        all.push(Deleted::from_end(&ended, &request, Some(&plan), &global()).unwrap_or_else(|| panic!("{ended:?}")));
+        let ended = <Ended>::from_json(team.run(request.clone()).await, "");
+        all.push(
+            Deleted::from_end(&ended, &Request::from_json(&request), Some(&plan), &global())
+                .unwrap_or_else(|| panic!("{ended:?}")),
+        );
     }
     screens.terminal("the end of a preview", ANY_LENGTH, |screen| {
         for one in &all {
@@ -139,8 +142,8 @@ async fn by_hand(paths: Paths) -> Screens {
 async fn plan_of_a_sweep(paths: Paths) -> Screens {
     let team = Team::deployed(paths);
     let request = json!({"name": "previews", "dryRun": true, "select": {"names": ["Preview-*"], "olderThan": "3d"}});
-    let ended = Ended { json: team.sweep(request.clone()).await };
-    let output: SweepOutput = ended.read();
+    let ended = Ended::<SweepOutput>::from_json(team.sweep(request.clone()).await, "");
+    let output = ended.output.clone();
     let mut plans = Vec::new();
     for one in sweep::plans::torn_down(&output) {
         let stack = json!({"stack": one.stack, "region": REGION});
@@ -162,10 +165,15 @@ async fn plan_of_a_sweep(paths: Paths) -> Screens {
 async fn a_sweep_gives_its_reasons_with_short_names_and_its_json_with_ids() {
     let team = Team::deployed(Paths::Missing);
     let request = json!({"name": "previews", "dryRun": true, "select": {"names": [PREVIEW[2]]}});
-    let ended = Ended { json: team.sweep(request.clone()).await };
-    assert!(ended.json["excluded"].to_string().contains("uses JobsDF1CC2D4 in"), "{ended:?}");
+    let ended = Ended::<SweepOutput>::from_json(team.sweep(request.clone()).await, "");
+    assert!(ended.to_json()["excluded"].to_string().contains("uses JobsDF1CC2D4 in"), "{ended:?}");
     let screen = Screen::record(200, |screen| {
-        sweep::show::end(SweepEnd { ended: ended.clone(), output: ended.read(), plans: Vec::new() }, &request, &global(), screen);
+        sweep::show::end(
+            SweepEnd { ended: ended.clone(), output: ended.output.clone(), plans: Vec::new() },
+            &request,
+            &global(),
+            screen,
+        );
     });
     assert!(screen.contains("uses Jobs in Task, and"), "{screen}");
 }
@@ -176,8 +184,10 @@ async fn a_resource_of_another_stack_has_its_short_name_too() {
     let mut asked = dry_run(&request(PREVIEW[2]));
     asked["retainResources"] = json!(["Jobs", "Orders", "Session", "TableName", "Uploads"]);
     asked["goesWith"] = json!([PREVIEW[0]]);
-    let ended = Ended { json: team.run(asked.clone()).await };
-    let plan = show::stack_plan(&Plan { ended, resources: Vec::new(), effects: Vec::new() }, &asked, &global()).unwrap();
+    let ended = <Ended>::from_json(team.run(asked.clone()).await, "");
+    let plan =
+        show::stack_plan(&Plan { ended, resources: Vec::new(), effects: Vec::new() }, &Request::from_json(&asked), &global())
+            .unwrap();
     let screen = Screen::record(200, |screen| plan::print_one(&plan, screen));
     assert!(screen.contains("Task of Preview-1-Api"), "{screen}");
 }
@@ -220,4 +230,8 @@ async fn a_real_sweep_with_construct_paths() {
 #[tokio::test(start_paused = true)]
 async fn a_real_sweep_without_construct_paths() {
     plan_of_a_sweep(Paths::Missing).await.check("sweep_without_paths");
+}
+
+fn dry_run(request: &Value) -> Value {
+    Request { dry_run: true, ..Request::from_json(request) }.to_json()
 }

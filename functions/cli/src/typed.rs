@@ -1,11 +1,12 @@
 //! Reads a line as `ebb` would, without running it. The simulation follows Ebb's printed commands through this.
 
 use clap::{ArgMatches, CommandFactory, FromArgMatches};
+use ebb_model::Request;
 use serde_json::Value;
 
 use crate::commands::{Args, Command};
 pub use crate::list::attention::commands as commands_in_list;
-use crate::{lists, request};
+use crate::lists;
 
 pub struct Typed {
     /// Such as `leftovers delete`.
@@ -49,7 +50,7 @@ fn teardowns(Args { command, global }: Args) -> crate::error::Result<Vec<Value>>
     let mut requests = Vec::new();
     for stack in &stacks {
         let request = flags.request(stack, &global)?;
-        requests.push(if is_plan { request::dry_run(&request) } else { request });
+        requests.push(Request { dry_run: is_plan, ..request }.to_json());
     }
     Ok(requests)
 }
@@ -77,8 +78,14 @@ mod tests {
     fn fullest(verb: Verb) -> (Command, bool) {
         let named = verb.with_name("Shop");
         match verb {
-            Verb::Plan | Verb::Destroy => (verb.with_options(&all_options()).names(["Shop"]), true),
-            Verb::DeleteLeftovers => (named.option(RequestOption::OnlyLeftovers, &json!("2026-11-30T18:00:00Z")), true),
+            Verb::Plan | Verb::Destroy => (verb.with_options(&Request::from_json(&all_options())).names(["Shop"]), true),
+            Verb::DeleteLeftovers => (
+                named.options(
+                    &[RequestOption::OnlyLeftovers],
+                    &Request::from_json(&json!({"onlyLeftovers": "2026-11-30T18:00:00Z"})),
+                ),
+                true,
+            ),
             Verb::List | Verb::Release | Verb::Unlock => (named, true),
             Verb::Keep => (named.names(["Api"]).flags([Flag::ForDays(8)]), true),
             Verb::Save => (named.names(["Orders", "Store/Old Files"]), true),
@@ -88,7 +95,7 @@ mod tests {
             Verb::Report => (named.flags([Flag::Run("20261130T180000000Z-0123abcd")]), true),
             Verb::Sweep => {
                 let flags = [Flag::DryRun, Flag::Name("nightly"), Flag::Account("222222222222"), Flag::RoleName("cleaner")];
-                (verb.with_name("Preview-*").flags(flags).option(RequestOption::TotalLimit, &json!(5)), false)
+                (verb.with_name("Preview-*").flags(flags).settings(vec!["--total-limit".into(), "5".into()]), false)
             }
             Verb::AddSchedule => {
                 let time = vec!["--when".to_owned(), "cron(0 22 * * ? *)".to_owned()];
@@ -110,7 +117,7 @@ mod tests {
         let others = [Watch, Stop, Sweep, AddSchedule, EnableSchedule, DisableSchedule, History, Report, Doctor];
         for verb in of_stacks.into_iter().chain(others) {
             let (command, has_place) = fullest(verb);
-            let line = if has_place { ebb.write_at(command, &place) } else { ebb.write(command) };
+            let line = if has_place { ebb.write_at(command, &Request::from_json(&place)) } else { ebb.write(command) };
             let typed = Typed::parse(&line).unwrap_or_else(|error| panic!("{line}: {error}"));
             assert_eq!(typed.verb, verb.to_string());
             assert_eq!(typed.values("state_prefix") == ["team/a"], has_place, "{line}");
@@ -119,7 +126,8 @@ mod tests {
 
     #[test]
     fn each_option_comes_back_from_its_flag() {
-        let line = Ebb::new("ebb", "us-east-1").write_at(fullest(Verb::Destroy).0, &json!({"region": "us-east-1"}));
+        let line =
+            Ebb::new("ebb", "us-east-1").write_at(fullest(Verb::Destroy).0, &Request::from_json(&json!({"region": "us-east-1"})));
         let request = Typed::parse(&line).unwrap().teardowns.remove(0);
         for option in RequestOption::ALL {
             assert_eq!(request[*option], all_options()[*option], "{option:?}");

@@ -41,7 +41,7 @@ pub(crate) async fn watch(WatchArgs { name }: &WatchArgs, app: &App, screen: &Sc
         }
         Machine::Teardown => {
             let ended = teardown::route::follow(&execution, app, screen).await?;
-            teardown::show::end(ended, &execution.request, &app.global, screen)
+            teardown::show::end(ended, &execution.teardown_request(), &app.global, screen)
         }
     })
 }

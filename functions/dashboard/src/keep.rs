@@ -13,7 +13,6 @@ use ebb_service::list::still_chosen;
 use ebb_service::overview::site::Site;
 use ebb_store::keeps;
 use ebb_store::keeps::{Ending, UnreadKeep};
-use serde_json::json;
 
 use crate::prelude::*;
 
@@ -76,7 +75,7 @@ fn way_back(stack: &StackRef, widget: &Widget<'_>) -> Markup {
     let Some(machine) = Arn::parse(&widget.settings.teardown_machine) else { return html! {} };
     let app = machine.resource.trim_start_matches("stateMachine:").strip_suffix("-teardown").unwrap_or(command::DEFAULT_APP);
     let ebb = Ebb { home: widget.settings.account.clone(), ..Ebb::new(app, machine.region) };
-    command::markup(widget.words(stack).way_back(&ebb, json!({})).as_slice())
+    command::markup(widget.words(stack).way_back(&ebb, &ebb_api::query::Place::default()).as_slice())
 }
 
 async fn despite_keep(stack: &StackRef, site: &Site, widget: &Widget<'_>, deps: &OverviewDeps) -> Option<String> {

@@ -8,7 +8,7 @@ use ebb_engine::RunOutput;
 use ebb_engine::leftovers::{EXPOSED_TO_PUSH, Entry, Kind, is_console_link};
 use ebb_engine::outcome::Plan;
 use ebb_model::request::{OnlyLeftovers, label};
-use ebb_model::{Options, RequestOption, is_region, is_stack_name, root_of};
+use ebb_model::{Options, Request, RequestOption, is_region, is_stack_name, root_of};
 use ebb_render::command::{Ebb, Verb};
 use ebb_render::list::{Statement, leftover_outlook};
 use ebb_render::plan::page as effects_page;
@@ -132,8 +132,7 @@ pub(crate) async fn ask_to_delete(
     let data = Options { delete_data: true, ..plain.clone() };
     let mut wider = [Options { delete_retained: true, ..data.clone() }, data].into_iter().filter(|_| *with_data);
     let options = wider.find(|options| deps.guardrails.check_options(&stack.stack, options).is_ok()).unwrap_or(plain);
-    let mut request = serde_json::json!({"stack": stack.stack, "region": stack.region});
-    options.given().for_each(|(option, value)| request[option] = value);
+    let request = Request { options, ..Request::from(stack) };
     crate::teardown::plan_for(request, widget, deps).await
 }
 
@@ -272,7 +271,7 @@ fn card(teardown: &Teardown<'_>, show: Tab, widget: &Widget<'_>, deps: &Overview
 fn way_back(stack: &StackRef, deps: &OverviewDeps) -> Markup {
     let execution = format!("{}:any", deps.settings.teardown_machine.replacen(":stateMachine:", ":execution:", 1));
     let ebb = Ebb::from_execution(&execution, deps.services.defaults.as_ref());
-    let next = ebb.advise("To restore the stack", Verb::Restore.alone(), &serde_json::json!(stack));
+    let next = ebb.advise("To restore the stack", Verb::Restore.alone(), &Request::from(stack));
     html! {
         @if let Some(next) = next.filter(|_| root_of(&stack.stack) == stack.stack) {
             p.small.soft.back { (next.effect) ": " code { (next.command) } }

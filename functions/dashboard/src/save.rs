@@ -3,10 +3,10 @@
 use ebb_api::payload::KeeperRequest;
 use ebb_api::query::Place;
 use ebb_api::saving::{RetainAnswer, RetainRequest};
+use ebb_model::Request;
 use ebb_render::command::Ebb;
 use ebb_render::saving::SavingWords;
 use ebb_service::overview::site::Site;
-use serde_json::json;
 
 use crate::prelude::*;
 use crate::{change, stop};
@@ -43,7 +43,7 @@ pub(crate) async fn save(stack: &StackRef, resource: &str, widget: &Widget<'_>, 
         Err(error) => return Err(error.run_result.because(format!("the data is not saved: {}", error.message))),
     };
     // The dashboard has buttons in place of the commands.
-    let groups = SavingWords { ebb: &Ebb::default(), request: &json!(stack) }.for_saving(&saving);
+    let groups = SavingWords { ebb: &Ebb::default(), request: &Request::from(stack) }.for_saving(&saving);
     Ok(html! {
         h2 { (stack.stack) }
         p.small.soft { (widget.place(&stack.region)) }

@@ -15,7 +15,7 @@ use ebb_render::command::{Ebb, markup};
 use ebb_render::plan::page as effects_page;
 use ebb_render::view::ResultView;
 use ebb_store::cdkd::state_file;
-use serde_json::{Value, json};
+use serde_json::json;
 
 use crate::contents::Contents;
 use crate::prelude::*;
@@ -33,19 +33,19 @@ pub(crate) async fn ask(stack: &StackRef, widget: &Widget<'_>, deps: &OverviewDe
     let state = state_file::read_accepting(&*location.bucket, &location.key(stack), deps.guardrails.schemas).await?;
     let state = state.ok_or_else(|| RunResult::StackNotFound.because(format!("{} does not exist any more", stack.stack)))?;
     let last_modified = state.doc.last_modified().unwrap_or(0);
-    let request = json!({"stack": stack.stack, "region": stack.region, "expectedLastModified": last_modified});
+    let request = Request { expected_last_modified: Some(last_modified), ..Request::from(stack) };
     make_plan(request, &Form::default(), widget, deps).await
 }
 
 /// The plan of a request that names no state.
-pub(crate) async fn plan_for(request: Value, widget: &Widget<'_>, deps: &OverviewDeps) -> Result<Markup> {
+pub(crate) async fn plan_for(request: Request, widget: &Widget<'_>, deps: &OverviewDeps) -> Result<Markup> {
     make_plan(request, &Form::default(), widget, deps).await
 }
 
-async fn make_plan(mut request: Value, form: &Form<'_>, widget: &Widget<'_>, deps: &OverviewDeps) -> Result<Markup> {
+async fn make_plan(mut request: Request, form: &Form<'_>, widget: &Widget<'_>, deps: &OverviewDeps) -> Result<Markup> {
     // The name cannot be guessed, so a hidden button in another dashboard cannot refer to it.
     let name = format!("{PLAN_PREFIX}{:016x}{:016x}", fastrand::u64(..), fastrand::u64(..));
-    request["dryRun"] = true.into();
+    request.dry_run = true;
     deps.machines.start_teardown(&name, &request).await?;
     wait_for_plan(&name, form, widget, deps).await
 }
@@ -99,7 +99,7 @@ async fn read(name: &str, deps: &OverviewDeps) -> Result<Option<DryRun>> {
     }
     let answer = end.output.or(end.cause).and_then(|answer| serde_json::from_str::<RunOutput>(&answer).ok());
     let output = answer.ok_or_else(|| RunResult::Error.because("the plan could not be made. Try again"))?;
-    let view = ResultView::from_teardown(&output, &serde_json::from_str(&execution.input).unwrap_or_default(), "", &ebb);
+    let view = ResultView::from_teardown(&output, &request, "", &ebb);
     let view = view.with_short_names(&output);
     Ok(Some(DryRun { request, started_at: execution.started_at, output, view }))
 }
@@ -256,20 +256,16 @@ struct Retainable {
 impl Retainable {
     /// Takes them from the input of the dry run that retains most: every resource because of which the stack would stay.
     fn from_plan(request: &Request, output: &RunOutput, plan: &Plan) -> Self {
-        let offered = output.next_inputs.iter().filter_map(|next| Request::parse(&next.input.to_string()).ok());
+        let offered = output.next_inputs.iter().map(|next| next.request());
         let offered = offered.max_by_key(|next| next.retain_resources.len());
         let is_left =
             |id: &String| plan.left.iter().any(|row| short_id(&request.stack, &row.id) == id) || plan.guarded.is_empty();
         let offered = offered.into_iter().flat_map(|next| next.retain_resources);
         let (left, guarded): (Vec<String>, Vec<String>) =
             offered.filter(|id| !request.retain_resources.contains(id)).partition(is_left);
-        let of_choices = output
-            .choices
-            .iter()
-            .filter_map(|choice| choice.set.get(RequestOption::RetainResources.field())?.as_array())
-            .flatten();
+        let chosen = output.choices.iter().flat_map(|choice| request.with_choice(choice).retain_resources);
         let is_new = |id: &String| [&request.retain_resources, &left, &guarded].iter().all(|ids| !ids.contains(id));
-        let failed = of_choices.filter_map(Value::as_str).map(str::to_owned).filter(is_new).collect();
+        let failed = chosen.filter(is_new).collect();
         Retainable { guarded, left, failed }
     }
 }
@@ -294,9 +290,12 @@ pub(crate) async fn tear_down(name: &str, context: &Context, widget: &Widget<'_>
     let Some(made) = made.filter(|made| made.id.is_some() && widget.now.saturating_sub(*started_at) <= VALID) else {
         return Err(refuse("the plan is too old. Press Tear down in the list again"));
     };
-    let mut teardown = json!({"stack": request.stack, "region": request.region});
-    request.expected_last_modified.into_iter().for_each(|at| teardown["expectedLastModified"] = at.into());
-    request.options.given().for_each(|(option, value)| teardown[option] = value);
+    let mut teardown = Request {
+        region: request.region.clone(),
+        expected_last_modified: request.expected_last_modified,
+        options: request.options.clone(),
+        ..Request::new(&request.stack)
+    };
     let mut wrong = context.wrong_name(&request.stack);
     let Retainable { guarded, left, failed } = Retainable::from_plan(request, output, made);
     let mut retained = if context.field("left") == "retain" { left } else { Vec::new() };
@@ -311,7 +310,7 @@ pub(crate) async fn tear_down(name: &str, context: &Context, widget: &Widget<'_>
         ("keep", _) => skips = true,
         ("retain", _) if !guarded.is_empty() => retained.extend(guarded),
         ("delete", Some(options)) => {
-            options.into_iter().for_each(|option| teardown[option] = true.into());
+            teardown.options.switch_on_fields(options);
             deletes_more = true;
         }
         _ => wrong = wrong.or(Some("choose what to do with the resources that are protected or have data".to_owned())),
@@ -326,16 +325,13 @@ pub(crate) async fn tear_down(name: &str, context: &Context, widget: &Widget<'_>
         return plan(name, &found, &form, widget, deps).await;
     }
     retained.splice(0..0, request.retain_resources.iter().cloned());
-    if !retained.is_empty() {
-        teardown[RequestOption::RetainResources] = json!(retained);
-    }
+    teardown.retain_resources = retained;
     if deletes_more {
         return make_plan(teardown, &Form { guarded: if skips { "keep" } else { "" }, ..Form::default() }, widget, deps).await;
     }
-    if skips {
-        teardown[RequestOption::SkipGuarded] = true.into();
-    }
-    (teardown["confirm"], teardown["plan"]) = (context.field("confirm").into(), json!(made.id));
+    teardown.options.skip_guarded |= skips;
+    teardown.confirm = Some(context.field("confirm").to_owned());
+    teardown.plan.clone_from(&made.id);
     // A second press of the button starts nothing, because the name is the same.
     let execution = deps.machines.start_teardown(&format!("{DASHBOARD_PREFIX}{name}"), &teardown).await?;
     tracing::info!(stack = %request.stack, execution, "teardown started");

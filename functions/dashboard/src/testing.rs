@@ -84,11 +84,12 @@ impl Machines for FakeMachines {
         Ok(listed.collect())
     }
 
-    async fn start_teardown(&self, name: &str, input: &Value) -> Result<String, RunError> {
+    async fn start_teardown(&self, name: &str, request: &ebb_model::Request) -> Result<String, RunError> {
+        let input = &request.to_json();
         self.calls.lock().unwrap().push(input.clone());
         let output = Some(self.plan.lock().unwrap().to_string());
         let end = End { status: "SUCCEEDED".into(), output, error: None, cause: None };
-        Ok(self.add("teardown", name, input, Some(end).filter(|_| input["dryRun"] == true)))
+        Ok(self.add("teardown", name, input, request.dry_run.then_some(end)))
     }
 
     async fn stop(&self, execution: &str) -> Result<(), RunError> {

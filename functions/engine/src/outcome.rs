@@ -3,11 +3,11 @@
 use ebb_model::cause::crash::Crash;
 use ebb_model::cause::refusal::{Choice, Locked, UsedBy};
 use ebb_model::cause::remedy::Policy;
-use ebb_model::cause::warning::{WarningKind, WarningKinds};
+use ebb_model::cause::warning::{WarningKinds, Warnings};
 use ebb_model::request::label::ShortNames;
 use ebb_model::request::saving::Saving;
 use ebb_model::text::fit::More;
-use ebb_model::{Code, Refusal, Remedy, RunError, RunResult};
+use ebb_model::{Code, Refusal, Remedy, Request, Run, RunError, RunResult};
 use serde::{Deserialize, Serialize};
 
 use crate::leftovers::Tally;
@@ -74,11 +74,8 @@ pub struct RunOutput {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub left: Vec<LeftResource>,
     /// The most important warnings.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub warnings: Vec<String>,
-    /// The kind of each of them, in the same order. It is left out if all are general.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub kinds_of_warnings: Vec<WarningKind>,
+    #[serde(flatten)]
+    pub warnings: Warnings,
     /// The first warning of each kind.
     #[serde(default, skip_serializing_if = "WarningKinds::is_empty")]
     pub warning_kinds: WarningKinds,
@@ -120,6 +117,24 @@ pub struct RunOutput {
 }
 
 impl RunOutput {
+    /// Returns an output that only says whose it is.
+    pub fn for_run(run: &Run) -> Self {
+        RunOutput {
+            run_id: Some(run.run_id.clone()),
+            stack: Some(run.stack.clone()),
+            region: Some(run.region.clone()),
+            account: Some(run.account.clone()),
+            owner: run.stack_owner.clone(),
+            saving: run.saving.clone(),
+            ..RunOutput::default()
+        }
+    }
+
+    /// Returns the output of a run that the check refuses. It has no choice that the installation would refuse.
+    pub fn refusal(run: &Run, error: &RunError) -> Self {
+        RunOutput::for_run(run).with_error(run.with_allowed_choices(error))
+    }
+
     pub fn new(result: RunResult, message: impl Into<String>) -> Self {
         RunOutput { result, exit_code: result.exit_code(), message: message.into(), ..RunOutput::default() }
     }
@@ -236,6 +251,15 @@ pub struct NextInput {
 }
 
 impl NextInput {
+    pub fn new(effect: &str, request: &Request) -> NextInput {
+        NextInput { effect: effect.to_owned(), input: request.to_json() }
+    }
+
+    /// Reads the input. It stays JSON in an output, so that the command passes on the fields that only a newer Ebb knows.
+    pub fn request(&self) -> Request {
+        Request::from_json(&self.input)
+    }
+
     /// The end of the effect if the last request had `deleteRetained`, which no next input has.
     pub const WITHOUT_RETAINED: &str = " (add deleteRetained again, or what a DeletionPolicy retains stays)";
 }

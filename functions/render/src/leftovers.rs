@@ -6,8 +6,7 @@ use ebb_engine::sweep::stuck::{KEY_OF_UNKNOWN_DATA, Orphans, StuckLeftover};
 use ebb_model::request::flags::with_flags;
 use ebb_model::request::{MAX_ID_BYTES, MAX_IDS, OnlyLeftovers};
 use ebb_model::text::{it_or_them, sentence};
-use ebb_model::{Millis, RequestOption, is_stack_name};
-use serde_json::{Value, json};
+use ebb_model::{Millis, Request, RequestOption, is_stack_name};
 
 use crate::command::{Command, Ebb, Flag, NextCommand, Verb};
 
@@ -30,14 +29,14 @@ impl Call {
     /// For a screen with many calls.
     pub fn shortest(self) -> Vec<NextCommand> {
         let has_other = self.details.is_some() || !self.ending.is_empty();
-        Call { dismissal: self.dismissal.filter(|_| !has_other), ..self }.all()
+        if has_other { Call { dismissal: None, ..self }.all() } else { self.all() }
     }
 }
 
 struct Writer<'a> {
     ebb: &'a Ebb,
     stack: &'a str,
-    request: &'a Value,
+    request: &'a Request,
     left_before: Option<Millis>,
 }
 
@@ -67,11 +66,11 @@ pub fn stuck_in_words(stuck: &StuckLeftover) -> String {
 }
 
 /// The commands that delete it and that dismiss it. `request` says where its stack is.
-pub fn commands_for_stuck(stuck: &StuckLeftover, ebb: &Ebb, request: &Value) -> Vec<NextCommand> {
+pub fn commands_for_stuck(stuck: &StuckLeftover, ebb: &Ebb, request: &Request) -> Vec<NextCommand> {
     call_for_stuck(stuck, ebb, request).all()
 }
 
-pub fn call_for_stuck(stuck: &StuckLeftover, ebb: &Ebb, request: &Value) -> Call {
+pub fn call_for_stuck(stuck: &StuckLeftover, ebb: &Ebb, request: &Request) -> Call {
     if !is_stack_name(&stuck.stack) {
         return Call::default();
     }
@@ -123,9 +122,11 @@ impl Writer<'_> {
     }
 
     fn delete(&self, effect: &str, fields: &[String], ids: &[String]) -> NextCommand {
-        let mut options = json!({RequestOption::OnlyLeftovers.field(): self.left_before.map(OnlyLeftovers::Before)});
-        for field in fields {
-            options[field] = if field == RequestOption::ConfirmResources.field() { json!(ids) } else { true.into() };
+        let mut options = Request::default();
+        options.options.only_leftovers = self.left_before.map(OnlyLeftovers::Before);
+        options.options.switch_on_fields(fields);
+        if fields.iter().any(|field| field == RequestOption::ConfirmResources.field()) {
+            options.confirm_resources = ids.to_vec();
         }
         self.command(
             &format!("{effect}, with the other leftovers that the plan shows"),

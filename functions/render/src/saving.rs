@@ -2,10 +2,8 @@
 
 use ebb_api::tone::Tone;
 use ebb_engine::RunOutput;
-use ebb_model::json::texts;
 use ebb_model::request::saving::{ChosenData, Risk, Saving};
-use ebb_model::{RequestOption, RunResult, text};
-use serde_json::Value;
+use ebb_model::{Request, RunResult, text};
 
 use super::actions::way_to_stop;
 use super::view::{Entry, ProblemGroup, Way, said};
@@ -22,16 +20,13 @@ const ONLY_EBB: &str = "Only Ebb spares saved data: cdkd still follows the templ
 #[derive(Clone, Copy)]
 pub struct SavingWords<'a> {
     pub ebb: &'a Ebb,
-    pub request: &'a Value,
+    pub request: &'a Request,
 }
 
 impl SavingWords<'_> {
     /// After a teardown or its plan. Empty if its request retains nothing.
     pub(super) fn for_output(self, output: &RunOutput) -> Vec<ProblemGroup> {
-        let mut request = self.request.clone();
-        if let Some(region) = output.region.as_deref().filter(|_| request.is_object()) {
-            request["region"] = region.into();
-        }
+        let request = Request { region: output.region.clone().or_else(|| self.request.region.clone()), ..self.request.clone() };
         let words = SavingWords { request: &request, ..self };
         let has_deleted = output.counts.is_some_and(|counts| counts.deleted > 0);
         match (&output.saving, output.result) {
@@ -40,7 +35,9 @@ impl SavingWords<'_> {
                 if !saving.risks.is_empty() && (output.counts.is_some() || output.result.succeeds()) {
                     groups[0] = words.was_at_risk(&saving.risks);
                 }
-                if let Some(account) = output.account.as_ref().filter(|_| !saving.chosen.is_empty()) {
+                if !saving.chosen.is_empty()
+                    && let Some(account) = &output.account
+                {
                     groups[0].entries.push(Entry::plain(text::display(&format!("The data is in account {account}."))));
                 }
                 groups
@@ -141,7 +138,7 @@ impl SavingWords<'_> {
     }
 
     fn typed(self) -> Vec<String> {
-        texts(&self.request[RequestOption::RetainResources]).into_iter().map(str::to_owned).collect()
+        self.request.retain_resources.clone()
     }
 }
 
@@ -199,7 +196,7 @@ mod tests {
         let with_undo = "Only --confirm-resource or ebb save --undo lets Ebb delete or empty it.";
         let without = "Only --confirm-resource lets Ebb delete or empty it.";
         let perhaps = "Only --confirm-resource lets Ebb delete or empty it, or ebb save --undo while its stack still has it.";
-        let words = SavingWords { ebb: &Ebb::default(), request: &json!({"stack": "Shop"}) };
+        let words = SavingWords { ebb: &Ebb::default(), request: &Request::from_json(&json!({"stack": "Shop"})) };
         for (are_leftovers, expected) in [(&[false][..], with_undo), (&[true], without), (&[false, true], perhaps)] {
             assert_eq!(how_it_ends(&words.for_saving(&saving(are_leftovers))), expected);
         }
@@ -213,7 +210,7 @@ mod tests {
     fn no_command_repeats_a_name_that_it_would_misread() {
         for (name, commands) in [("Orders", 1), ("--undo", 0), ("a\"b", 0)] {
             let request = json!({"stack": "Shop", "retainResources": [name]});
-            let groups = SavingWords { ebb: &Ebb::default(), request: &request }.nothing_saved();
+            let groups = SavingWords { ebb: &Ebb::default(), request: &Request::from_json(&request) }.nothing_saved();
             assert_eq!(groups[0].ways.len(), commands, "{name}");
         }
     }

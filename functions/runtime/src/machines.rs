@@ -7,7 +7,7 @@ use aws_sdk_sfn::operation::list_executions::builders::ListExecutionsFluentBuild
 use aws_sdk_sfn::types::{ExecutionListItem, ExecutionStatus};
 use aws_types::SdkConfig;
 use ebb_api::protocol;
-use ebb_model::{Millis, Result, RunError, RunResult};
+use ebb_model::{Millis, Request, Result, RunError, RunResult};
 use ebb_store::bucket::s3::code_and_message;
 use serde_json::Value;
 
@@ -53,7 +53,7 @@ pub trait Machines: Send + Sync {
         Ok(ListedPage { executions: self.list(machine, false, LONGEST_PAGE).await?, next: None })
     }
     /// Starts a teardown and returns its ARN. The same name and input start it only once.
-    async fn start_teardown(&self, name: &str, input: &Value) -> Result<String>;
+    async fn start_teardown(&self, name: &str, request: &Request) -> Result<String>;
     async fn stop(&self, execution: &str) -> Result<()>;
     async fn call_lock_keeper(&self, payload: &Value) -> Result<Value>;
 }
@@ -97,9 +97,9 @@ impl Machines for AwsMachines {
         })
     }
 
-    async fn start_teardown(&self, name: &str, input: &Value) -> Result<String> {
+    async fn start_teardown(&self, name: &str, request: &Request) -> Result<String> {
         let call = self.sfn.start_execution().state_machine_arn(&self.settings.teardown_machine);
-        let answer = call.name(name).input(input.to_string()).send().await;
+        let answer = call.name(name).input(request.to_json().to_string()).send().await;
         let answer = answer.map_err(|error| failed("StartExecution", &error))?;
         Ok(answer.execution_arn().to_owned())
     }

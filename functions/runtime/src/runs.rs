@@ -63,7 +63,7 @@ pub async fn requested_run(
         denied_options: guardrails.forbidden_options(&request.stack),
         goes_with: request.goes_with.clone(),
         after_plans: request.after_plans.clone(),
-        is_one_of_several: request.is_one_of_several,
+        is_one_of_several: request.is_one_of_several(),
         saving: None,
     })
 }

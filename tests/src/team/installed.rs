@@ -67,7 +67,8 @@ impl Machines for InstalledEbb {
         Ok(listed)
     }
 
-    async fn start_teardown(&self, name: &str, input: &Value) -> Result<String> {
+    async fn start_teardown(&self, name: &str, request: &ebb_model::Request) -> Result<String> {
+        let input = &request.to_json();
         Ok(self.start("teardown", name, input.clone()))
     }
 

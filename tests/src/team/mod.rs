@@ -169,7 +169,7 @@ impl Machines for NothingRuns {
         Ok(Vec::new())
     }
 
-    async fn start_teardown(&self, name: &str, _: &Value) -> Result<String> {
+    async fn start_teardown(&self, name: &str, _: &ebb_model::Request) -> Result<String> {
         panic!("a question has started {name}")
     }
 

@@ -1,7 +1,7 @@
 //! What Ebb advises is not refused in its turn.
 
 use ebb_engine::RunOutput;
-use ebb_model::{Code, RunResult};
+use ebb_model::{Code, Request, RunResult};
 use ebb_render::advice::requests::after;
 use ebb_render::command::{Ebb, InTerminal};
 use serde_json::{Value, json};
@@ -40,7 +40,7 @@ async fn destroy(app: &App, stack: &str, mut fields: Value) -> RunOutput {
 }
 
 fn commands(request: &Value, output: &RunOutput) -> Vec<String> {
-    let all = after(&Ebb { name: "ebb".into(), ..Ebb::default() }, request, output);
+    let all = after(&Ebb { name: "ebb".into(), ..Ebb::default() }, &Request::from_json(request), output);
     all.into_iter().map(|next| next.command.replace(" --stack-region us-east-1", "")).collect()
 }
 
@@ -172,7 +172,10 @@ async fn a_retained_bucket_does_not_need_the_handler_that_would_empty_it() {
 async fn the_terminal_names_the_region_of_a_neighbour_only_if_it_has_a_namesake() {
     let (app, ebb) = (chain(), Ebb { name: "ebb".into(), in_terminal: Some(InTerminal::default()), ..Ebb::default() });
     for expected in ["ebb destroy Web Api", "ebb destroy Web Api --stack-region us-east-1"] {
-        assert_eq!(after(&ebb, &json!({"stack": "S"}), &app.tear_down(json!({})).await)[0].command, expected);
+        assert_eq!(
+            after(&ebb, &Request::from_json(&json!({"stack": "S"})), &app.tear_down(json!({})).await)[0].command,
+            expected
+        );
         let namesake = json!({"version": 9, "stackName": "Api", "region": "eu-west-1", "resources": {}});
         app.bucket.raw_put("cdkd/Api/eu-west-1/state.json", namesake.to_string());
     }

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use ebb_model::cdkd::cloudformation_id::fingerprint;
 use ebb_model::provider::standing::Standing;
-use ebb_model::{Code, DeleteError, ErrorKind, Reason, Refusal, RunResult};
+use ebb_model::{Code, DeleteError, ErrorKind, Reason, Refusal, Request, RunResult};
 use ebb_render::advice::requests::after;
 use ebb_render::command::Ebb;
 use serde_json::{Value, json};
@@ -121,7 +121,7 @@ async fn no_option_that_deletes_more_reaches_owned_data() {
 async fn the_command_of_cdkd_names_the_nested_stacks_and_one_region() {
     let app = answering(nested(), vec![Ok(owned())]);
     let output = app.tear_down(json!({})).await;
-    let first = after(&Ebb::new("ebb", "us-east-1"), &request(json!({})), &output).remove(0);
+    let first = after(&Ebb::new("ebb", "us-east-1"), &Request::from_json(&request(json!({}))), &output).remove(0);
     let bucket = app.record(&output).run.bucket;
     assert_eq!(
         first.command,
@@ -155,7 +155,7 @@ async fn a_retained_table_refuses_the_stack_only_if_its_owner_has_what_would_be_
         for fields in [json!({"dryRun": true}), json!({"skipGuarded": true})] {
             let output = app.tear_down(fields).await;
             assert_eq!(output.refusal, refusal, "{output:?}");
-            assert!(!output.warnings.concat().contains("CloudFormation"), "{output:?}");
+            assert!(!output.warnings.texts().concat().contains("CloudFormation"), "{output:?}");
         }
         assert_eq!(app.existing().len(), 1 + usize::from(refusal.is_some()));
     }
@@ -236,7 +236,7 @@ async fn data_that_cloudformation_may_own_is_retained_whole_and_the_rest_is_dele
 
         let app = answering(stack(resources), vec![Ok(claimed())]);
         let output = app.tear_down(json!({"deleteData": true, "confirmResources": ["It"]})).await;
-        assert!(app.existing().is_empty() && output.warnings[0].contains("stack Shop"), "{output:?}");
+        assert!(app.existing().is_empty() && output.warnings[0].text.contains("stack Shop"), "{output:?}");
     }
 }
 

@@ -12,7 +12,7 @@ async fn failures_in_plan(app: &App, fields: serde_json::Value) -> Vec<String> {
     fields["dryRun"] = true.into();
     let RunOutput { result, warnings, .. } = app.tear_down(fields).await;
     assert_eq!(result, RunResult::DryRun);
-    warnings.into_iter().filter(|warning| warning.contains("failed at")).collect()
+    warnings.texts().into_iter().filter(|warning| warning.contains("failed at")).collect()
 }
 
 /// Only Cloud Control deletes a web ACL, and Ebb cannot ask what holds it.

@@ -1,6 +1,6 @@
 //! A refusal gives its cause once, and each of its commands does what its line says.
 
-use ebb_model::{RunResult, StackRef};
+use ebb_model::{Request, RunResult, StackRef};
 use ebb_render::command::{Ebb, InTerminal};
 use ebb_render::view::ResultView;
 use serde_json::{Value, json};
@@ -12,7 +12,7 @@ async fn refusal(app: &App, mut request: Value) -> ResultView {
     request["confirm"] = request["stack"].clone();
     let stack = StackRef { stack: request["stack"].as_str().unwrap().into(), region: "us-east-1".into() };
     let ebb = Ebb { name: "ebb".into(), in_terminal: Some(InTerminal { in_one_region: [stack].into() }), ..Ebb::default() };
-    ResultView::in_brief(&app.start(&request, |_| false).await, &request, "", &ebb)
+    ResultView::in_brief(&app.start(&request, |_| false).await, &Request::from_json(&request), "", &ebb)
 }
 
 /// Starts what an `ebb destroy` asks for, in the order of its stacks.

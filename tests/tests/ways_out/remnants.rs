@@ -150,7 +150,7 @@ async fn what_a_later_deployment_may_own_is_listed_and_the_stack_goes() {
     let app = with_journal(stack(), json!([demoted]));
     let output = app.tear_down(json!({})).await;
     assert_eq!((output.result, app.existing()), (RunResult::Deleted, vec!["It".to_owned()]));
-    assert!(output.warnings[0].starts_with("Ebb does not delete AWS::EC2::Subnet It"), "{output:?}");
+    assert!(output.warnings[0].text.starts_with("Ebb does not delete AWS::EC2::Subnet It"), "{output:?}");
     assert!(leftovers(&app).contains(r#""physicalId":"It""#));
 }
 
@@ -171,7 +171,7 @@ async fn an_entry_that_cannot_be_read_keeps_the_stack_until_it_is_retained() {
 async fn a_promised_snapshot_is_skipped_only_for_a_confirmed_resource() {
     let app = superseded(QUEUE, json!({"finalSnapshotIdentifier": "last"}), json!({}));
     let refused = app.tear_down(json!({"skipFinalSnapshot": true})).await;
-    assert!(refused.result == RunResult::Refused && refused.warnings[0].contains("confirmResources"), "{refused:?}");
+    assert!(refused.result == RunResult::Refused && refused.warnings[0].text.contains("confirmResources"), "{refused:?}");
     let confirmed = json!({"skipFinalSnapshot": true, "confirmResources": [id_of(&app, &refused, "It")]});
     assert_eq!((app.tear_down(confirmed).await.result, app.existing()), (RunResult::Deleted, vec![]));
 }
@@ -188,7 +188,8 @@ async fn the_receiver_stays_with_a_failed_resource_and_never_keeps_the_stack_for
     let output = app.tear_down(json!({})).await;
     assert_eq!((output.result, app.existing()), (RunResult::Deleted, vec!["Receiver".to_owned()]));
     assert!(
-        output.warnings[0].starts_with("S/SignalReceiver@cdkd stays") && leftovers(&app).contains(r#""physicalId":"Receiver""#)
+        output.warnings[0].text.starts_with("S/SignalReceiver@cdkd stays")
+            && leftovers(&app).contains(r#""physicalId":"Receiver""#)
     );
 }
 
@@ -266,7 +267,8 @@ async fn a_retained_json_that_cannot_be_read_and_the_marker_of_another_prefix_st
     }
     let output = app.tear_down(json!({})).await;
     assert!(
-        output.result == RunResult::Deleted && output.warnings.iter().any(|one| one.contains("retained.json was not written"))
+        output.result == RunResult::Deleted
+            && output.warnings.iter().any(|one| one.text.contains("retained.json was not written"))
     );
     others.into_iter().for_each(|(key, body)| assert_eq!(read(&app, key), Some(body)));
 }

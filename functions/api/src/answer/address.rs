@@ -4,7 +4,7 @@ use ebb_engine::Guardrails;
 use ebb_model::id::execution::is_run_id;
 use ebb_model::id::names::is_bucket_name;
 use ebb_model::request::check_target;
-use ebb_model::{Target, account_of_role, is_region};
+use ebb_model::{Request, Target, account_of_role, is_region};
 use serde_json::Value;
 
 /// An object in a state bucket of the account that sent an event.
@@ -24,18 +24,16 @@ impl AnswerAddress {
     /// The address in an execution's input. `None` unless an event asks for an answer through an allowed role of its own account.
     pub fn from_input(input: &str, guardrails: &Guardrails) -> Option<AnswerAddress> {
         let input: Value = serde_json::from_str(input).ok()?;
-        let (account, request) = (input["requestedBy"].as_str()?, &input["request"]);
-        let id = request["answerId"].as_str().filter(|id| is_run_id(id))?;
-        let text = |value: &Value| value.as_str().map(str::to_owned);
-        let role = &request["target"];
-        let target = Target { role_arn: text(&role["roleArn"])?, external_id: text(&role["externalId"]) };
+        let account = input["requestedBy"].as_str()?;
+        let Request { answer_id, target, bucket, region, .. } = Request::from_json(&input["request"]);
+        let (id, target) = (answer_id.filter(|id| is_run_id(id))?, target?);
         check_target("", &target).and_then(|()| guardrails.check_target(Some(&target))).ok()?;
         (account_of_role(&target.role_arn) == account).then(|| AnswerAddress {
             account: account.to_owned(),
             target,
-            bucket: text(&request["bucket"]).filter(|name| is_bucket_name(name)),
-            region: text(&request["region"]).filter(|name| is_region(name)),
-            key: super::key(id),
+            bucket: bucket.filter(|name| is_bucket_name(name)),
+            region: region.filter(|name| is_region(name)),
+            key: super::key(&id),
         })
     }
 }

@@ -4,7 +4,6 @@ use ebb_engine::RunOutput;
 use ebb_engine::stack_order::other_stacks::OtherStacks;
 use ebb_engine::sweep::excluded::is_meant_to_stay;
 use ebb_model::request::NameInSweep;
-use ebb_model::request::context::RequestContext;
 use ebb_model::{ExecutionArn, Millis, Refusal, RunResult};
 use serde::{Deserialize, Serialize};
 
@@ -116,7 +115,7 @@ impl HistoryRun {
     }
 
     fn has_met_other_lock(&self) -> bool {
-        self.output.as_deref().is_some_and(|output| OtherStacks::named_in(&(&self.request).into()).has_met_lock(output))
+        self.output.as_deref().is_some_and(|output| OtherStacks::named_in(&self.teardown_request()).has_met_lock(output))
     }
 }
 
@@ -136,8 +135,8 @@ fn mended(later: &[&HistoryRun]) -> Option<Attention> {
 /// The next deployment settles a sweep by age that has met a lock, but not a teardown by name.
 fn asks_for_less(later: &HistoryRun, run: &HistoryRun) -> bool {
     later.result == Some(RunResult::LockHeld)
-        && RequestContext::read(&later.request).is_chosen_for_age
-        && !RequestContext::read(&run.request).is_chosen_for_age
+        && later.teardown_request().context.is_chosen_for_age
+        && !run.teardown_request().context.is_chosen_for_age
 }
 
 fn is_refusal(run: &HistoryRun) -> bool {

@@ -5,8 +5,7 @@ use ebb_engine::sweep::stuck::StuckLeftover;
 use ebb_engine::sweep::summary::{StackReport, SweepOutput};
 use ebb_engine::sweep::{Location, Sweep, SweepRequest};
 use ebb_engine::{Guardrails, migrate};
-use ebb_model::request::context::RequestContext;
-use ebb_model::request::{DASHBOARD_PREFIX, NameInSweep, PLAN_PREFIX, is_name_of_command, is_of_leftovers};
+use ebb_model::request::{DASHBOARD_PREFIX, NameInSweep, PLAN_PREFIX, is_name_of_command};
 use ebb_model::{Execution, ExecutionArn, Request, account_of_role, is_account, is_region, is_stack_name, run_id, text};
 use serde_json::Value;
 
@@ -21,11 +20,12 @@ impl HistoryRun {
         let parts = ExecutionArn::parse(arn)?;
         let input: Value = serde_json::from_str(&execution.input).unwrap_or_default();
         let request = &migrate::request(input.get("request").unwrap_or(&input));
+        let teardown = Request::from_json(request);
         let mut run = HistoryRun {
             run_id: run_id(arn, execution.started_at),
             execution: arn.to_owned(),
-            dry_run: request["dryRun"] == true,
-            only_leftovers: is_of_leftovers(request),
+            dry_run: teardown.dry_run,
+            only_leftovers: teardown.is_of_leftovers(),
             started_by: started_by(parts.name, &input, request),
             started_at: execution.started_at,
             summary: "running".to_owned(),
@@ -41,16 +41,17 @@ impl HistoryRun {
             run.accounts.dedup();
             !locations.is_empty()
         } else {
-            let role = request["target"]["roleArn"].as_str().map(account_of_role).filter(|account| is_account(account));
+            let role =
+                teardown.target.as_ref().map(|target| account_of_role(&target.role_arn)).filter(|account| is_account(account));
             // An event without `target` does not mean the stack of that name in Ebb's account.
             let account = role.or(sender(&input)).unwrap_or(parts.account);
             run.accounts = vec![account.to_owned()];
-            run.stack = request["stack"].as_str().filter(|stack| is_stack_name(stack)).map(|stack| StackAt {
-                stack: stack.to_owned(),
-                region: request["region"].as_str().filter(|region| is_region(region)).map(str::to_owned),
+            run.stack = is_stack_name(&teardown.stack).then(|| StackAt {
+                stack: teardown.stack.clone(),
+                region: teardown.region.clone().filter(|region| is_region(region)),
                 account: Some(account.to_owned()),
-                bucket: request["bucket"].as_str().map(text::display),
-                prefix: Some(text::display(request["prefix"].as_str().unwrap_or(&guardrails.default_prefix))),
+                bucket: teardown.bucket.as_deref().map(text::display),
+                prefix: Some(text::display(teardown.prefix.as_deref().unwrap_or(&guardrails.default_prefix))),
             });
             Request::parse(&execution.input).is_ok() && (role.is_some() || account == parts.account)
         };
@@ -58,7 +59,7 @@ impl HistoryRun {
             run.accounts.push(parts.account.to_owned());
         }
         if run.started_by.is_some() {
-            run.caller = RequestContext::read(request).shown_caller();
+            run.caller = teardown.context.shown_caller();
         }
         if is_valid {
             run.request = request.clone();
@@ -66,10 +67,16 @@ impl HistoryRun {
         Some(run)
     }
 
+    /// Reads the request of a teardown. Of that of a sweep, it has the options and the context.
+    pub fn teardown_request(&self) -> Request {
+        Request::from_json(&self.request)
+    }
+
     /// `None` while it runs.
     pub fn outcome(&self) -> Option<Outcome> {
-        let of_output = self.output.as_ref().map(|output| Outcome::from_teardown(output, &self.request, &self.execution));
-        of_output.or(self.result.map(|result| Outcome::from_result(result, None, false)))
+        let outcome =
+            self.output.as_ref().map(|output| Outcome::from_teardown(output, &self.teardown_request(), &self.execution));
+        outcome.or(self.result.map(|result| Outcome::from_result(result, None, false)))
     }
 
     /// How it ended, for people. For a refusal or a failure, `summary` has a code, which programs read.

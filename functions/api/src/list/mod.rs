@@ -134,8 +134,8 @@ pub struct LastTeardown {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub due_state: Option<Millis>,
     /// Its request, or that of a later refusal, if that names [other stacks that a lock has stopped](ebb_model::request::context::RequestContext::other_locks).
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub request_beside_locks: Option<serde_json::Value>,
+    #[serde(default, skip_serializing_if = "Option::is_none", with = "ebb_model::request::json::optional")]
+    pub request_with_other_locks: Option<ebb_model::Request>,
     /// Whether someone has since pushed one of the stacks of that request.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_other_deployed: bool,

@@ -10,14 +10,13 @@ mod trial;
 use ebb_engine::RunOutput;
 use ebb_model::id::nesting;
 use ebb_model::text::{count, sentence};
-use ebb_model::{RequestOption, RunResult, text};
+use ebb_model::{Request, RunResult, text};
 use serde::Serialize;
 use serde_json::json;
 
 use crate::advice::{self, with_flags};
 use crate::args::{Global, PlaceFlags};
 use crate::error::{Error, ExitCode, Result, until_ctrl_c};
-use crate::request::set_place;
 use crate::screen::{Screen, Tone};
 use crate::teardown::route::Route;
 
@@ -159,13 +158,12 @@ enum States {
 
 /// From another account, one dry run proves the bus, the role, the bucket and the way back.
 async fn check_answer(args: &DoctorArgs, route: &Route, findings: &mut Findings<'_>) -> Result<Option<States>> {
-    let mut request = json!({"stack": name::new(&args.stack_prefix), RequestOption::IfExists.field(): true});
-    set_place(&mut request, &args.place.without_account());
+    let mut request = Request { stack: name::new(&args.stack_prefix), if_exists: true, ..args.place.without_account().request() };
     route.complete(&mut request, &args.place)?;
-    let role = request["target"]["roleArn"].as_str().unwrap_or_default();
-    let (status, message) = match route.plan(&request, findings.screen).await.map(|plan| plan.ended.read::<RunOutput>()) {
+    let role = request.target.as_ref().map_or("", |target| &target.role_arn);
+    let (status, message) = match route.plan(&request, findings.screen).await.map(|plan| plan.ended.output) {
         Ok(RunOutput { result: RunResult::NothingToDo, warnings, .. }) => {
-            for warning in warnings {
+            for warning in warnings.texts() {
                 findings.add("requests by event", Health::Warning, with_flags(&warning));
             }
             (Health::Ok, format!("Ebb accepts events from this account, and answers through the role {role}"))

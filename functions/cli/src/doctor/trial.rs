@@ -7,17 +7,16 @@ use aws_config::SdkConfig;
 use ebb_engine::RunOutput;
 use ebb_engine::guardrails::with_allowed;
 use ebb_model::time::words::duration;
-use ebb_model::{Millis, RequestOption, RunResult, StackKey};
+use ebb_model::{Millis, Request, RunResult, StackKey};
 use ebb_render::command::Ebb;
 use futures::FutureExt;
-use serde_json::{Map, Value, json};
+use serde_json::{Map, json};
 
 use super::samples::{GRANT, SAMPLES, Sample, Samples};
 use super::{DoctorArgs, Findings, Health, States, name};
 use crate::advice::with_flags;
 use crate::bucket::OwnBucket;
 use crate::error::{Error, Result, until_ctrl_c};
-use crate::request::set_place;
 use crate::screen::GoesOn;
 use crate::teardown::route::{Route, Wait};
 use crate::{aws, clock};
@@ -58,7 +57,7 @@ pub(super) async fn run(args: &DoctorArgs, ebb: Ebb, route: &Route, states: &Sta
 struct Trial<'a> {
     route: &'a Route,
     ebb: Ebb,
-    request: Value,
+    request: Request,
     key: StackKey,
     bucket: OwnBucket,
     samples: Samples,
@@ -90,8 +89,8 @@ impl<'a> Trial<'a> {
             }
         };
         (place.bucket, place.prefix) = (Some(bucket.name.clone()), Some(prefix.clone()));
-        let mut request = json!({"stack": stack, "confirm": stack, "region": region, RequestOption::PurgeEvents.field(): true});
-        set_place(&mut request, &place);
+        let mut request = Request { confirm: Some(stack.clone()), ..place.request_for(&stack, region) };
+        request.options.purge_events = true;
         route.complete(&mut request, &args.place)?;
         let (key, samples) = (StackKey::new(&prefix, &stack, region), Samples::new(&stack, config));
         Ok(Trial { ebb, route, request, key, bucket, samples, made: Vec::new(), may_have_state: false, is_interrupted })
@@ -130,7 +129,7 @@ impl<'a> Trial<'a> {
         let began = clock::now();
         let ended = self.route.tear_down(&self.request, Wait::UntilEnded, screen).await;
         screen.line("");
-        let output: RunOutput = ended?.map(|ended| ended.read()).unwrap_or_default();
+        let output: RunOutput = ended?.map(|ended| ended.output).unwrap_or_default();
         if output.result != RunResult::Deleted {
             return Err(Error { message: failure(&output), ..Error::new("") });
         }

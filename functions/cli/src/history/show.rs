@@ -8,7 +8,7 @@ use ebb_api::tone;
 use ebb_engine::sweep::stuck::StuckLeftover;
 use ebb_model::text::count;
 use ebb_model::time::duration::{DAY, HOUR};
-use ebb_model::{Millis, RunResult, text};
+use ebb_model::{Millis, RequestOption, RunResult, text};
 use ebb_render::advice::requests::for_others;
 use ebb_render::advice::sweep::Commands;
 use ebb_render::advice::{Occasion, advise, with_retained};
@@ -200,7 +200,7 @@ fn problems_of(
     ebb: &Ebb,
     screen: &Screen,
 ) -> Vec<Problem> {
-    let found = advice::found_region(&run.request, run.stack.as_ref().and_then(|stack| stack.region.as_deref()));
+    let found = advice::found_region(&run.teardown_request(), run.stack.as_ref().and_then(|stack| stack.region.as_deref()));
     let ebb = &Ebb { in_terminal: Some(InTerminal { in_one_region: found.into_iter().collect() }), ..ebb.clone() };
     let of_stack = |left: &LeftStack| Problem {
         title: format!("left by the {}", name(run)),
@@ -267,12 +267,12 @@ fn view(run: &HistoryRun, runs: &[HistoryRun], ebb: &Ebb, length: Length) -> Opt
 
 fn teardown_end<'a>(run: &'a HistoryRun, runs: &[HistoryRun], ebb: &'a Ebb) -> Option<TeardownEnd<'a>> {
     let later = later_run_that_met_other_lock(run, runs);
-    let mut end = TeardownEnd::new(run.output.as_deref()?, &for_others(&run.request), &run.execution, ebb);
+    let mut end = TeardownEnd::new(run.output.as_deref()?, &for_others(&run.teardown_request()), &run.execution, ebb);
     end.situation.reader.occasion = Occasion::History;
     // A later run that needs attention has its own commands.
     end.situation.now.is_overtaken = !run.is_open() || later.is_some_and(HistoryRun::is_open);
     end.situation.now.is_other_deployed = run.is_other_deployed;
-    end.situation.now.request_beside_locks = later.map(|later| for_others(&later.request).into());
+    end.situation.now.request_with_other_locks = later.map(|later| for_others(&later.teardown_request()));
     Some(end)
 }
 
@@ -304,13 +304,21 @@ fn commands_for_run(run: &HistoryRun, ebb: &Ebb) -> Vec<NextCommand> {
 
 /// The command plans and asks first. `None` if flags cannot say the request.
 fn sweep_again(run: &HistoryRun, ebb: &Ebb) -> Option<NextCommand> {
-    let mut request = for_others(&run.request);
-    let name = run.sweep.as_deref().filter(|_| run.is_open() && run.request.is_object())?;
-    request.as_object_mut()?.retain(|field, _| !["plan", "Comment", "context"].contains(&field.as_str()));
-    let input = SweepInput { request, notice_hours: run.notice_hours }.json();
+    let name = run.sweep.as_deref()?;
+    let mut fields = run.request.as_object()?.clone();
+    if !run.is_open() {
+        return None;
+    }
+    let deletes_retained = for_others(&run.teardown_request()).options.delete_retained;
+    fields.retain(|field, _| !["plan", "Comment", "context"].contains(&field.as_str()));
+    if !deletes_retained {
+        fields.shift_remove(RequestOption::DeleteRetained.field());
+    }
+    let effect = "To start the same sweep again";
+    let input = SweepInput { request: fields.into(), notice_hours: run.notice_hours }.json();
     let settings = hiding_external_id(schedule::again::flags(name, &input)?);
     Some(NextCommand {
-        effect: with_retained("To start the same sweep again", &for_others(&run.request).into()),
+        effect: if deletes_retained { with_retained(effect) } else { effect.to_owned() },
         command: ebb.write(Verb::Sweep.alone().settings(settings).flags([Flag::Name(name)])),
     })
 }

@@ -16,7 +16,6 @@ use ebb_render::command::{Ebb, Verb};
 use serde_json::json;
 
 use crate::error::{Error, Result};
-use crate::request::set_place;
 
 /// A message names so many stacks, and counts the others.
 pub(super) const MOST_NAMES: usize = 3;
@@ -120,7 +119,7 @@ impl Pattern {
             }
             list = Verb::List.alone();
         }
-        let command = candidates.ebb.write_at(list, &candidates.request());
+        let command = candidates.ebb.write_at(list, &candidates.place.request());
         Error::from_result(RunResult::StackNotFound, message).with_command("To see the names", command)
     }
 
@@ -150,11 +149,5 @@ impl Candidates<'_> {
         };
         let message = format!("{} matches, but nothing was changed for it, because {why}", stack.stack);
         Error::new(with_account(&message, self.account))
-    }
-
-    fn request(&self) -> serde_json::Value {
-        let mut request = json!({});
-        set_place(&mut request, self.place);
-        request
     }
 }

@@ -8,11 +8,9 @@ use ebb_model::text;
 use ebb_model::text::count;
 use ebb_render::command::Ebb;
 use ebb_render::leftovers::{Call, call_for_stuck, stuck_in_words};
-use serde_json::json;
 
 use super::by_stack;
 use crate::accounts::Answers;
-use crate::request::set_place;
 use crate::screen::{Screen, Tone};
 
 pub(super) fn print_calls(answers: &Answers<Leftovers>, ebb: &Ebb, screen: &Screen) {
@@ -31,9 +29,7 @@ pub(super) fn print_calls(answers: &Answers<Leftovers>, ebb: &Ebb, screen: &Scre
 }
 
 pub(crate) fn in_place(left: &StuckLeftover, place: &Place, ebb: &Ebb) -> Call {
-    let mut request = json!({"stack": left.stack, "region": left.region});
-    set_place(&mut request, place);
-    call_for_stuck(left, ebb, &request)
+    call_for_stuck(left, ebb, &place.request_for(&left.stack, &left.region))
 }
 
 pub(crate) fn show(mut calls: Vec<(StuckLeftover, Call)>, screen: &Screen) {

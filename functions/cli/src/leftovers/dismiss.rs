@@ -5,9 +5,10 @@ use ebb_api::payload::KeeperRequest;
 use ebb_api::query::{Dates, Leftovers};
 use ebb_api::saving::RetainRequest;
 use ebb_model::id::nesting;
+use ebb_model::request::json::set;
 use ebb_model::request::saving::Risk;
 use ebb_model::text::{count, sentence};
-use ebb_model::{RequestOption, text};
+use ebb_model::{Request, text};
 use ebb_render::actions::accounts_in_words;
 use ebb_render::saving::SavingWords;
 use ebb_render::view::ProblemGroup;
@@ -18,7 +19,6 @@ use super::{Filter, by_stack, entries, find, is_complete, show, similar_stacks, 
 use crate::accounts::{Answers, OfPlace};
 use crate::app::App;
 use crate::error::{Error, ExitCode, Result};
-use crate::request::{set, set_place};
 use crate::screen::Screen;
 use crate::{advice, problems, save};
 
@@ -90,8 +90,7 @@ fn if_not_confirmed(answers: &Answers<Leftovers>, app: &App) -> Vec<ProblemGroup
         for (stack, leftovers) in by_stack(answer) {
             let data = leftovers.iter().filter(|left| left.entry.is_data_for_choices() && !left.entry.is_saved());
             let ids: Vec<String> = data.map(|left| left.entry.name_in_run()).collect();
-            let mut request = json!({"stack": stack.stack, "region": stack.region, RequestOption::RetainResources.field(): ids});
-            set_place(&mut request, place);
+            let request = Request { retain_resources: ids, ..place.request_for(&stack.stack, &stack.region) };
             groups.extend(SavingWords { ebb: &ebb, request: &request }.nothing_saved());
         }
     }
@@ -109,7 +108,7 @@ async fn send(answers: &Answers<Leftovers>, app: &App, screen: &Screen) -> Resul
             let mut answer: Dismissed = app.change(&KeeperRequest::Dismiss(request)).await?;
             answer.risks.retain(|risk| !risks.contains(risk));
             if !answer.risks.is_empty() {
-                let words = SavingWords { ebb: &advice::ebb(&app.global), request: &json!(stack) };
+                let words = SavingWords { ebb: &advice::ebb(&app.global), request: &Request::new(&stack.stack) };
                 problems::print_from_top(&[words.at_risk(&answer.risks)], screen);
             }
             dismissed += answer.dismissed;

@@ -17,6 +17,7 @@ use ebb_api::list::{FoundStack, Next};
 use ebb_api::query::{Dates, Leftover, Leftovers, Place, Question};
 use ebb_engine::leftovers::Kind;
 use ebb_model::request::OnlyLeftovers;
+use ebb_model::request::json::set;
 use ebb_model::text::count;
 use ebb_model::text::nearest::nearest;
 use ebb_model::{Millis, StackRef, text};
@@ -28,7 +29,6 @@ use crate::accounts::{self, Answers, OfPlace};
 use crate::app::{App, INSTALLER};
 use crate::args::{Global, OneStack, StackFlags, several_accounts};
 use crate::error::{Error, ExitCode, Result};
-use crate::request::{set, set_place};
 use crate::screen::{Screen, Tone};
 use crate::teardown::{self, DestroyArgs};
 use crate::{advice, clock, problems, times};
@@ -233,8 +233,7 @@ async fn list(LeftoversArgs { stack, filter, .. }: &LeftoversArgs, app: &App, sc
         Some((&left.stack, of))
     });
     if let Some((stack, of)) = deletable.filter(|_| !screen.is_json) {
-        let mut request = json!({"stack": stack.stack, "region": stack.region});
-        set_place(&mut request, &of.place);
+        let request = of.place.request_for(&stack.stack, &stack.region);
         let is_whole = filter.at.stack_region.is_none() && of.answer.hidden + of.answer.more == 0;
         let has_namesake = entries(&answers).any(|left| left.stack.stack == stack.stack && left.stack != *stack);
         let ebb = advice::brief(&app.global, &app.installation.account, (is_whole && !has_namesake).then(|| stack.clone()));

@@ -12,10 +12,8 @@ use ebb_model::{Millis, account_of_role};
 use ebb_render::command::Ebb;
 use ebb_render::restore::ways_back::all_ways_back_in_words;
 use ebb_render::view::ProblemGroup;
-use serde_json::json;
 
 use crate::accounts::OfPlace;
-use crate::request::set_place;
 use crate::screen::{Screen, Tone};
 
 /// An entry of an earlier release does not say how long its key waits.
@@ -23,9 +21,7 @@ const SHORTEST_WAIT: Millis = 7 * DAY;
 
 /// `pattern` can also be the name of one stack.
 pub(super) fn in_words(of: &OfPlace<Leftovers>, pattern: &str, ebb: &Ebb) -> Vec<ProblemGroup> {
-    let mut place = json!({});
-    set_place(&mut place, &of.place);
-    all_ways_back_in_words(&of.answer.ways_back, pattern, ebb, &place)
+    all_ways_back_in_words(&of.answer.ways_back, pattern, ebb, &of.place.request())
 }
 
 /// Whether a way back has a command that deletes leftovers, or the person is in the middle of one.

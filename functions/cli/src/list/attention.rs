@@ -9,13 +9,11 @@ use ebb_render::advice::{End, Keep, Lock, Now, Situation, advise};
 use ebb_render::command::Ebb;
 use ebb_render::list::{Statement, needs_attention, stack_outlook};
 use ebb_render::view;
-use serde_json::json;
 
 use super::StackRow;
 use crate::advice::NextCommand;
 use crate::clock;
 use crate::problems::{self, Places, Problem};
-use crate::request::set_place;
 use crate::screen::{Screen, Tone};
 
 pub(super) fn show(rows: &[StackRow<'_>], ebb: &Ebb, screen: &Screen) {
@@ -88,17 +86,18 @@ pub fn commands(stack: &ListedStack, place: &Place, ebb: &Ebb) -> Vec<NextComman
     if !needs_attention(stack) {
         return Vec::new();
     }
-    let mut request = json!({"stack": stack.stack, "region": Some(&stack.region).filter(|region| !region.is_empty())});
-    set_place(&mut request, place);
+    let request = place.request_for(&stack.stack, &stack.region);
     let last = stack.last_teardown.as_ref().map(|last| &last.output);
-    advise(&Situation { now: now(stack, place), ..Situation::new(ebb, request.into(), End::Listed(last)) }).commands
+    advise(&Situation { now: now(stack, place), ..Situation::new(ebb, request, End::Listed(last)) }).commands
 }
 
 fn now(stack: &ListedStack, place: &Place) -> Now {
     let last = stack.last_teardown.as_ref();
-    let mut beside_locks = last.and_then(|last| last.request_beside_locks.clone());
-    if let Some(request) = &mut beside_locks {
-        set_place(request, place);
+    let mut with_other_locks = last.and_then(|last| last.request_with_other_locks.clone());
+    if let Some(request) = &mut with_other_locks {
+        request.bucket = place.bucket.clone().or(request.bucket.take());
+        request.prefix = place.prefix.clone().or(request.prefix.take());
+        request.target.clone_from(&place.target);
     }
     let is_keep_unreadable = stack.status.contains(&Standing::Kept { kept: None });
     Now {
@@ -108,7 +107,7 @@ fn now(stack: &ListedStack, place: &Place) -> Now {
         is_deleted_in_part: stack.is_deleted_in_part(),
         is_state_unreadable: stack.status.iter().any(|standing| matches!(standing, Standing::Unreadable { .. })),
         was_due: last.is_some_and(|last| last.due_state.is_some() && !last.has_begun),
-        request_beside_locks: beside_locks.map(Into::into),
+        request_with_other_locks: with_other_locks,
         is_other_deployed: last.is_some_and(|last| last.is_other_deployed),
         ..Now::default()
     }

@@ -3,18 +3,17 @@
 
 use ebb_engine::leftovers::{LOG_GROUP, noun};
 use ebb_engine::plan::{Affected, EffectKind};
-use ebb_model::RequestOption;
+use ebb_model::Request;
 use ebb_model::text::{count, it_or_them};
 use ebb_render::command::{Ebb, Verb};
 use ebb_render::view::said;
-use serde_json::Value;
 
 use super::effects::{self, Detail, Part};
 use super::{StackPlan, known_as, place, types};
 use crate::problems;
 use crate::screen::{Screen, Tone};
 
-pub(crate) fn print(plan: &StackPlan, request: &Value, ebb: &Ebb, screen: &Screen) {
+pub(crate) fn print(plan: &StackPlan, request: &Request, ebb: &Ebb, screen: &Screen) {
     let plans = std::slice::from_ref(plan);
     let lost = affected(plan, Part::Lost);
     let staying = affected(plan, Part::Stays);
@@ -84,17 +83,15 @@ fn print_names(lead: &str, all: &[&Affected], plan: &StackPlan, screen: &Screen)
 }
 
 /// `options` has an item for each of the `staying` leftovers that an option would delete.
-fn offer(options: &[&str], staying: usize, request: &Value, ebb: &Ebb, screen: &Screen) {
+fn offer(options: &[&str], staying: usize, request: &Request, ebb: &Ebb, screen: &Screen) {
     let mut request = request.clone();
-    for option in options {
-        request[*option] = true.into();
-    }
-    if options.contains(&RequestOption::DeleteRetained.field()) {
-        request[RequestOption::DeleteData] = true.into();
-    }
+    request.options.switch_on_fields(options);
+    request.options.delete_data |= request.options.delete_retained;
     let which = if options.len() == staying { it_or_them(staying).to_owned() } else { format!("{} of them", options.len()) };
     let next = ebb.advise(&format!("To delete {which}, too"), Verb::Destroy.with_options(&request), &request);
-    if let Some(next) = next.filter(|_| !options.is_empty()) {
+    if !options.is_empty()
+        && let Some(next) = next
+    {
         screen.command(&next.effect, &next.command);
     }
 }

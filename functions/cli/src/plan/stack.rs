@@ -45,8 +45,7 @@ impl StackPlan {
         let gone = count_of(&output.effects, EffectKind::Gone);
         let effects = output.effects.clone();
         // The view has the warnings of the output, in the same order.
-        let warnings = view.warnings.iter().take(output.warnings.len()).cloned();
-        let kinds_of_warnings = warnings.zip(output.kinds_of_warnings.iter().copied()).collect();
+        let kinds_of_warnings = view.warnings.iter().cloned().zip(output.warnings.iter().map(|warning| warning.kind)).collect();
         StackPlan {
             stack: view.name.clone(),
             label: view.name.clone(),

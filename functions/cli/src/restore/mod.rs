@@ -7,7 +7,7 @@ use std::io::{ErrorKind, Write};
 use ebb_api::leftovers::filter::LeftoverFilter;
 use ebb_api::query::{Dates, Leftovers, Place, Question};
 use ebb_engine::restore::ways_back::WaysBack;
-use ebb_model::{RunResult, is_stack_name, text};
+use ebb_model::{Request, RunResult, is_stack_name, text};
 use ebb_render::command::{Ebb, NextCommand, Verb};
 use ebb_render::restore::{Restore, Summary};
 use serde_json::json;
@@ -15,7 +15,6 @@ use serde_json::json;
 use crate::app::App;
 use crate::args::StackFlags;
 use crate::error::{Error, ExitCode, Result};
-use crate::request::set_place;
 use crate::screen::{Screen, Tone};
 use crate::{advice, problems};
 
@@ -61,8 +60,7 @@ pub(crate) async fn restore(args: &RestoreArgs, app: &App, screen: &Screen) -> R
             }
         }
     }
-    let mut request = json!({"region": args.at.stack_region});
-    set_place(&mut request, &place);
+    let request = Request { region: args.at.stack_region.clone(), ..place.request() };
     // The script can run in a shell with another default region.
     let ebb = Ebb { home: app.installation.account.clone(), region: Some(app.region.clone()), ..advice::ebb(&app.global) };
     let restore = Restore { stacks: found.iter().collect(), names: &args.stacks, ebb: &ebb, place: &request };
@@ -114,7 +112,7 @@ fn no_stack(name: &str, place: &Place, app: &App) -> Error {
         format!("{name} matches no stack, or more than eight. Name those of one preview")
     };
     let ebb = advice::brief(&app.global, &app.installation.account, None);
-    let list = ebb.write_at(Verb::Leftovers.alone(), &json!(place));
+    let list = ebb.write_at(Verb::Leftovers.alone(), &place.request());
     Error::from_result(RunResult::StackNotFound, why).with_command("To list what teardowns have left", list)
 }
 

@@ -3,12 +3,13 @@
 use std::path::{Path, PathBuf};
 
 use ebb_engine::sweep::SweepRequest;
-use ebb_model::RequestOption;
+use ebb_model::request::json::set;
+use ebb_model::{Request, RequestOption};
 use serde_json::{Map, Value, json};
 
 use crate::args::{PlaceFlags, region, several_accounts};
 use crate::error::{Error, Result};
-use crate::request::{OptionFlags, set, set_place};
+use crate::request::OptionFlags;
 use crate::{file, times};
 
 const WHICH: &str = "Which stacks (a stack must meet every condition)";
@@ -103,14 +104,13 @@ impl Choice {
     }
 
     fn fields(&self) -> Value {
-        let mut request = json!({});
-        set_place(&mut request, &self.place.without_account());
+        let mut request = Request { options: self.options.options(), ..self.place.without_account().request() }.to_json();
         let accounts = self.place.accounts();
         set(&mut request, "accountIds", &accounts);
         set(&mut request, "roleName", &self.place.role_name);
         set(&mut request, "externalId", self.place.external_id().filter(|_| !accounts.is_empty()));
         set(&mut request, RequestOption::TotalLimit.field(), self.total_limit);
-        self.options.add_to(&mut request);
+
         request
     }
 

@@ -14,6 +14,7 @@ pub(crate) use choice::{Choice, SweepInput};
 use ebb_api::outcome::Outcome;
 use ebb_api::schedule::NOTICE_WITHOUT_TOPIC;
 use ebb_engine::sweep::summary::SweepOutput;
+use ebb_model::request::json::set;
 use ebb_model::text::count;
 use ebb_model::{Refusal, RunResult};
 use progress::SweepDisplay;
@@ -25,7 +26,6 @@ use crate::ended::Ended;
 use crate::error::{ExitCode, Result};
 use crate::executions::{Execution, MANUAL};
 use crate::plan::StackPlan;
-use crate::request::dry_run;
 use crate::screen::Screen;
 use crate::teardown::route::{Wait, start};
 
@@ -60,14 +60,14 @@ pub(crate) async fn sweep(args: &SweepArgs, global: &Global, screen: &Screen) ->
     if only_plans || !args.yes {
         show::selection(&input.request, screen);
         let mut ended = plan(&input.request, app, screen).await?;
-        let mut output: SweepOutput = ended.read();
+        let mut output = ended.output.clone();
         confirm::complete(&mut output, &input.request, app).await?;
         let plans = plans::read(&output, &input.request, app, screen).await;
         let can_continue = !only_plans && output.result == RunResult::DryRun && output.over_max_stacks.is_none();
         let to_delete = if can_continue { confirm::to_delete(&output)? } else { 0 };
         if to_delete == 0 {
             if output.result == RunResult::DryRun {
-                ended.json["exitCode"] = Outcome::from_sweep(&output, &input.request).exit_code().into();
+                ended.output.exit_code = Outcome::from_sweep(&output, &input.request).exit_code();
             }
             return Ok(show::end(SweepEnd { ended, output, plans }, &input.request, global, screen));
         }
@@ -76,8 +76,8 @@ pub(crate) async fn sweep(args: &SweepArgs, global: &Global, screen: &Screen) ->
         confirm::bind(&mut input.request, &output)?;
         crate::plan::print_of_sweep(&plans, screen);
         let stacks = count(to_delete, "stack");
-        let of = ebb_engine::sweep::leftovers::words_before_count(&show::options(&input.request));
-        screen.confirm(&format!("tear down {of}{stacks}"), &stacks).await?;
+        let part = ebb_engine::sweep::leftovers::words_before_count(&show::options(&input.request));
+        screen.confirm(&format!("tear down {part}{stacks}"), &stacks).await?;
         screen.line("");
     } else {
         if show::options(&input.request).remove_protection {
@@ -95,19 +95,21 @@ pub(crate) async fn sweep(args: &SweepArgs, global: &Global, screen: &Screen) ->
 }
 
 /// Makes a dry run of a sweep.
-async fn plan(request: &Value, app: &App, screen: &Screen) -> Result<Ended> {
-    let execution = Execution::new(app, Machine::Sweep, &dry_run(request));
+async fn plan(request: &Value, app: &App, screen: &Screen) -> Result<Ended<SweepOutput>> {
+    let mut dry_run = request.clone();
+    set(&mut dry_run, "dryRun", true);
+    let execution = Execution::new(app, Machine::Sweep, &dry_run);
     let mut progress = SweepDisplay::new(&execution, app, screen);
     execution.start(app).await?;
     let ended = execution.wait(app, async || progress.look().await).await?;
     progress.finish().await;
     screen.line("");
-    ended.into_plan::<SweepOutput>()
+    ended.into_plan()
 }
 
 /// How a sweep ended.
 pub(crate) struct SweepEnd {
-    pub(crate) ended: Ended,
+    pub(crate) ended: Ended<SweepOutput>,
     /// It can have more stacks than the execution's output.
     pub(crate) output: SweepOutput,
     /// Only a dry run has some.
@@ -118,10 +120,10 @@ pub(crate) struct SweepEnd {
 pub(crate) async fn follow(execution: &Execution, app: &App, screen: &Screen) -> Result<SweepEnd> {
     screen.goes_on(Some(execution.goes_on(app)));
     let mut progress = SweepDisplay::new(execution, app, screen);
-    let ended = execution.wait(app, async || progress.look().await).await?;
+    let ended: Ended<SweepOutput> = execution.wait(app, async || progress.look().await).await?;
     progress.finish().await;
     screen.goes_on(None);
-    let mut output: SweepOutput = ended.read();
+    let mut output = ended.output.clone();
     // Without them, the end still says how many stacks only the report lists.
     confirm::complete(&mut output, &execution.request, app).await.ok();
     let plans = plans::read(&output, &execution.request, app, screen).await;

@@ -44,9 +44,9 @@ fn locations(request: &Value) -> Vec<Location> {
 /// Prints how a sweep or its dry run ended. Returns the exit code.
 pub(crate) fn end(end: SweepEnd, request: &Value, global: &Global, screen: &Screen) -> ExitCode {
     let SweepEnd { ended, output, plans } = &end;
-    let (code, view) = (ended.exit_code(), view(output, ended, request, global, screen));
+    let (code, view) = (ended.output.exit_code, view(output, ended, request, global, screen));
     let title = if view.name == crate::executions::MANUAL { "Manual sweep".to_owned() } else { format!("Sweep {}", view.name) };
-    problems::headline(&title, &view, &ended.result(), screen);
+    problems::headline(&title, &view, &ended.result_name(), screen);
     if !output.stacks.is_empty() {
         screen.line("");
     }
@@ -54,15 +54,15 @@ pub(crate) fn end(end: SweepEnd, request: &Value, global: &Global, screen: &Scre
     crate::plan::print_of_sweep(plans, screen);
     deleted_data(output, screen);
     deleted::print_tally(&output.still_in_aws, output.counts.deleted == output.counts.chosen, screen);
-    let step = view.next_step.as_ref().filter(|_| code != 0);
+    let step = if code == 0 { None } else { view.next_step.as_ref() };
     let has_report = output.locations.iter().any(|location| location.report.as_ref().is_some_and(|files| files.html.is_some()));
-    let report = output.sweep_id.as_deref().filter(|_| has_report);
+    let report = if has_report { output.sweep_id.as_deref() } else { None };
     if step.is_some() || report.is_some() {
         screen.line("");
     }
     step.into_iter().for_each(|step| screen.text("", step));
     report.into_iter().for_each(|id| screen.command("To save the report", &advice::command(global, Verb::Report.with_name(id))));
-    let mut json = ended.json.clone();
+    let mut json = ended.to_json();
     json["view"] = json!(view_for(advice::ebb(global), Length::Whole, output, ended, request));
     screen.json(&json);
     code
@@ -80,19 +80,27 @@ fn deleted_data(output: &SweepOutput, screen: &Screen) {
     }
 }
 
-pub(super) fn view(output: &SweepOutput, ended: &Ended, request: &Value, global: &Global, screen: &Screen) -> ResultView {
+pub(super) fn view(
+    output: &SweepOutput,
+    ended: &Ended<SweepOutput>,
+    request: &Value,
+    global: &Global,
+    screen: &Screen,
+) -> ResultView {
     let ebb = advice::brief(global, ended.home(), in_one_region(output, request));
     let mut output = if screen.is_verbose { output.clone() } else { output.clone().with_short_names() };
     // The terminal has the effects at the end of the plan, and in full.
-    for stack in output.stacks.iter_mut().filter(|_| ended.is(RunResult::DryRun)) {
-        stack.lost_data.clear();
-        stack.safeguards = Safeguards::default();
+    if output.result == RunResult::DryRun {
+        for stack in &mut output.stacks {
+            stack.lost_data.clear();
+            stack.safeguards = Safeguards::default();
+        }
     }
     view_for(ebb, problems::length(screen), &output, ended, request)
 }
 
-fn view_for(ebb: Ebb, length: Length, output: &SweepOutput, ended: &Ended, request: &Value) -> ResultView {
-    let execution = ended.json["execution"].as_str().unwrap_or_default();
+fn view_for(ebb: Ebb, length: Length, output: &SweepOutput, ended: &Ended<SweepOutput>, request: &Value) -> ResultView {
+    let execution = &ended.execution;
     // The age of leftovers counts from the sweep's start. From now, a command would cover those that were too young for it.
     let started_at = output.sweep_id.as_deref().and_then(start_of_run).unwrap_or_else(clock::now);
     ResultView::from_sweep(

@@ -20,7 +20,7 @@ fn the_plan_that_people_approve() {
         "guarded": 2, "nextStep": "to delete them too, add deleteData",
     });
     let request = json!({"name": "manual", "confirm": "manual", "select": {"names": ["Preview-*"], "olderThan": "3d"}});
-    let ended = Ended::new(output.clone(), &format!("arn:aws:states:{REGION}:{ACCOUNT}:execution:ebb-sweep:manual"));
+    let ended = Ended::from_json(output.clone(), &format!("arn:aws:states:{REGION}:{ACCOUNT}:execution:ebb-sweep:manual"));
     let output: SweepOutput = serde_json::from_value(output).unwrap();
     let plans: Vec<StackPlan> = plans::torn_down(&output).into_iter().map(plans::plan_from_report).collect();
     let end = || SweepEnd { ended: ended.clone(), output: output.clone(), plans: plans.clone() };

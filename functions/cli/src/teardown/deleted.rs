@@ -3,13 +3,11 @@
 use ebb_api::outcome::Outcome;
 use ebb_engine::RunOutput;
 use ebb_engine::leftovers::Tally;
-use ebb_model::Millis;
-use ebb_model::request::is_of_leftovers;
 use ebb_model::text::count;
 use ebb_model::time::words::duration;
+use ebb_model::{Millis, Request};
 use ebb_render::command::{Ebb, Verb};
 use ebb_render::view::ResultView;
-use serde_json::Value;
 
 use super::show;
 use crate::args::Global;
@@ -18,7 +16,7 @@ use crate::plan::StackPlan;
 use crate::screen::{Screen, Tone};
 
 pub(crate) struct Deleted {
-    request: Value,
+    request: Request,
     output: RunOutput,
     /// Without the warnings that the plan has shown.
     view: ResultView,
@@ -27,7 +25,7 @@ pub(crate) struct Deleted {
 
 impl Deleted {
     /// `None` for any other end.
-    pub(crate) fn from_end(ended: &Ended, request: &Value, plan: Option<&StackPlan>, global: &Global) -> Option<Deleted> {
+    pub(crate) fn from_end(ended: &Ended, request: &Request, plan: Option<&StackPlan>, global: &Global) -> Option<Deleted> {
         let mut view = show::view(ended, request, global);
         if view.is_plan || ![Outcome::Deleted, Outcome::LeftoversDeleted, Outcome::NoLeftoverDeleted].contains(&view.outcome) {
             return None;
@@ -35,8 +33,7 @@ impl Deleted {
         if let Some(plan) = plan {
             view.warnings.retain(|one| !plan.view.warnings.contains(one));
         }
-        let output: RunOutput = ended.read();
-        let ebb = show::in_terminal(ended, &output, request, global);
+        let (output, ebb) = (ended.output.clone(), show::in_terminal(ended, request, global));
         Some(Deleted { request: request.clone(), output, view, ebb })
     }
 
@@ -75,7 +72,7 @@ pub(crate) fn print_what_stays(all: &[Deleted], named: usize, global: &Global, s
     }
     let names: Vec<&str> = leaving.iter().map(|one| one.view.name.as_str()).collect();
     let command = first.ebb.write_at(Verb::Leftovers.with_name(&pattern(&names)), &first.request);
-    print_tally(&tally, all.len() == named || is_of_leftovers(&first.request), screen);
+    print_tally(&tally, all.len() == named || first.request.is_of_leftovers(), screen);
     if tally.is_empty() {
         screen.gap();
         screen.text("", "An earlier teardown has listed leftovers.");
@@ -89,8 +86,8 @@ pub(crate) fn print_what_stays(all: &[Deleted], named: usize, global: &Global, s
 pub(crate) fn print_tally(tally: &Tally, are_all_deleted: bool, screen: &Screen) {
     if !tally.is_empty() {
         screen.gap();
-        let of = if are_all_deleted { "" } else { " from the deleted stacks" };
-        screen.text("", format!("Still in AWS{of}: {}.", tally.in_aws()));
+        let source = if are_all_deleted { "" } else { " from the deleted stacks" };
+        screen.text("", format!("Still in AWS{source}: {}.", tally.in_aws()));
     }
 }
 

@@ -4,9 +4,8 @@
 use std::cell::{Cell, RefCell};
 
 use ebb_api::outcome::Outcome;
-use ebb_model::Millis;
-use ebb_model::request::RequestJson;
 use ebb_model::text::count;
+use ebb_model::{Millis, Request};
 use ebb_render::advice::Occasion;
 
 use super::deleted::{self, Deleted};
@@ -29,7 +28,7 @@ enum Stage {
 }
 
 struct StackStage<'a> {
-    request: &'a RequestJson,
+    request: &'a Request,
     /// The stacks that have to be deleted first.
     consumers: Vec<usize>,
     stage: RefCell<Stage>,
@@ -50,7 +49,7 @@ pub(super) struct Ends<'a> {
 
 impl StackStage<'_> {
     fn exit_code(&self) -> ExitCode {
-        if let Stage::Ended(ended) = &*self.stage.borrow() { ended.exit_code() } else { 0 }
+        if let Stage::Ended(ended) = &*self.stage.borrow() { ended.output.exit_code } else { 0 }
     }
 
     fn is_untouched(&self) -> bool {
@@ -59,12 +58,12 @@ impl StackStage<'_> {
 }
 
 impl<'a> Ends<'a> {
-    pub(super) fn new(steps: &'a Steps<'a>, requests: &'a [RequestJson]) -> Self {
+    pub(super) fn new(steps: &'a Steps<'a>, requests: &'a [Request]) -> Self {
         Ends::in_order(steps, requests.iter().map(|request| (request, Vec::new())))
     }
 
     /// Each request has the numbers of its stack's consumers.
-    pub(super) fn in_order(steps: &'a Steps<'a>, stacks: impl Iterator<Item = (&'a RequestJson, Vec<usize>)>) -> Self {
+    pub(super) fn in_order(steps: &'a Steps<'a>, stacks: impl Iterator<Item = (&'a Request, Vec<usize>)>) -> Self {
         let entry = |(request, consumers)| StackStage {
             request,
             consumers,
@@ -88,18 +87,18 @@ impl<'a> Ends<'a> {
         self.steps.note_unsaved(self.entries[n].request, true);
         let began = clock::now();
         // If the stack has changed since its plan, the advice of that refusal must know of the other stacks' locks.
-        let request = ready.request.with_other_locks(&self.entries[n].request.context().other_locks);
-        let followed = route.run(request.json(), wait, voice, screen).await;
+        let request = ready.request.with_other_locks(&self.entries[n].request.context.other_locks);
+        let followed = route.run(&request, wait, voice, screen).await;
         self.entries[n].took.update(|took| took + clock::since(began));
         match followed {
             Ok(Followed::Ended(ended)) => Ok(Some(ended)),
             Ok(Followed::Running(json)) => {
-                problems::print_from_top(&screen.unsaved(ready.request.stack(), Vec::new()), screen);
+                problems::print_from_top(&screen.unsaved(ready.request.stack.as_str(), Vec::new()), screen);
                 self.set(n, Stage::LeftRunning(json));
                 Ok(None)
             }
             Err(error) => {
-                if !screen.may_go_on(ready.request.stack()) {
+                if !screen.may_go_on(ready.request.stack.as_str()) {
                     self.set(n, before);
                 }
                 Err(error)
@@ -122,24 +121,24 @@ impl<'a> Ends<'a> {
     fn tell(&self, n: usize, ended: Ended, occasion: Occasion) -> Ended {
         let Steps { global, screen, .. } = self.steps;
         let entry = &self.entries[n];
-        screen.unsaved(entry.request.stack(), Vec::new());
+        screen.unsaved(entry.request.stack.as_str(), Vec::new());
         if self.entries.len() == 1 {
-            return show::end_in_words(ended, entry.request.json(), occasion, global, screen);
+            return show::end_in_words(ended, entry.request, occasion, global, screen);
         }
         if let Some(deleted) = self.deleted(entry, &ended).filter(|deleted| deleted.is_row_enough(screen)) {
-            let width = self.entries.iter().map(|other| other.request.stack().len()).max().unwrap_or(0);
+            let width = self.entries.iter().map(|other| other.request.stack.as_str().len()).max().unwrap_or(0);
             deleted.print_row(width, entry.took.get(), screen);
-            return show::for_programs(ended, entry.request.json(), occasion, global);
+            return show::for_programs(ended, entry.request, occasion, global);
         }
         screen.gap();
-        let ended = show::end_in_words(ended, entry.request.json(), occasion, global, screen);
+        let ended = show::end_in_words(ended, entry.request, occasion, global, screen);
         screen.gap();
         ended
     }
 
     fn deleted(&self, entry: &StackStage<'_>, ended: &Ended) -> Option<Deleted> {
         let shown = self.steps.shown.borrow();
-        Deleted::from_end(ended, entry.request.json(), shown.get(entry.request.stack()), self.steps.global)
+        Deleted::from_end(ended, entry.request, shown.get(entry.request.stack.as_str()), self.steps.global)
     }
 
     pub(super) fn has_ended(&self, n: usize) -> bool {
@@ -176,11 +175,13 @@ impl<'a> Ends<'a> {
 
     /// Returns whether it has any.
     fn print_json(&self, entry: &StackStage<'_>) -> bool {
-        if let Stage::LeftRunning(json) | Stage::Ended(Ended { json }) = &*entry.stage.borrow() {
-            self.steps.screen.json(json);
-            entry.is_printed.set(true);
+        match &*entry.stage.borrow() {
+            Stage::LeftRunning(json) => self.steps.screen.json(json),
+            Stage::Ended(ended) => self.steps.screen.json(&ended.to_json()),
+            Stage::NotStarted | Stage::Started => return false,
         }
-        entry.is_printed.get()
+        entry.is_printed.set(true);
+        true
     }
 
     fn print_table(&self) {
@@ -191,14 +192,14 @@ impl<'a> Ends<'a> {
                 Stage::NotStarted => screen.paint(Tone::Soft, Outcome::NotStarted.words(is_plan)),
                 Stage::Started | Stage::LeftRunning(_) => screen.paint(Tone::Note, "started"),
                 Stage::Ended(ended) => {
-                    let view = show::view(ended, entry.request.json(), global);
+                    let view = show::view(ended, entry.request, global);
                     // The output of a refusal does not tell whether it is that of a plan.
                     let words = if is_plan == view.is_plan { view.headline.as_str() } else { view.outcome.words(is_plan) };
                     screen.paint(view.outcome.tone().into(), words)
                 }
             })
         };
-        let table = Table::new(&self.entries).column(ColumnKind::Name, "STACK", |entry| Some(entry.request.stack().to_owned()));
+        let table = Table::new(&self.entries).column(ColumnKind::Name, "STACK", |entry| Some(entry.request.stack.clone()));
         table.print(&count(self.entries.len(), "stack"), "RESULT", status, screen);
     }
 }

@@ -1,14 +1,12 @@
 //! The arguments of `ebb plan` and `ebb destroy`, and the request that they make.
 
-use ebb_model::request::is_of_leftovers;
-use ebb_model::{Request, RequestOption};
+use ebb_model::{Options, Request, RequestOption};
 use ebb_render::command::{Flag, Verb};
 use ebb_render::saving::SavingWords;
-use serde_json::{Value, json};
 
 use crate::args::{Global, PlaceFlags, StackFlags};
 use crate::error::{Error, Result};
-use crate::request::{ALLOWS, OptionFlags, quoting_stack, set, set_place};
+use crate::request::{ALLOWS, OptionFlags, quoting_stack};
 use crate::screen::Screen;
 use crate::{advice, times};
 
@@ -66,28 +64,36 @@ pub(crate) struct TeardownFlags {
 impl TeardownFlags {
     /// The request for a teardown. It is checked as the installation will check it, so that a typing error starts nothing.
     /// [`super::route::Route::complete`] adds the role of `--account`.
-    pub(crate) fn request(&self, stack: &str, global: &Global) -> Result<Value> {
-        let mut request = json!({"stack": stack, "confirm": stack});
-        set(&mut request, "region", &self.at.stack_region);
-        set_place(&mut request, &self.at.place.without_account());
-        self.options.add_to(&mut request);
-        set(&mut request, RequestOption::IfExists.field(), self.if_exists);
-        set(&mut request, RequestOption::AllowNestedChild.field(), self.allow_nested_child);
-        set(&mut request, RequestOption::RetainResources.field(), trimmed(&self.retain_resource));
-        set(&mut request, RequestOption::ConfirmResources.field(), trimmed(&self.confirm_resource));
-        set(&mut request, RequestOption::GoesWith.field(), trimmed(&self.goes_with));
+    pub(crate) fn request(&self, stack: &str, global: &Global) -> Result<Request> {
+        let request = Request {
+            confirm: Some(stack.to_owned()),
+            if_exists: self.if_exists,
+            options: Options { allow_nested_child: self.allow_nested_child, ..self.options.options() },
+            confirm_resources: trimmed(&self.confirm_resource),
+            goes_with: trimmed(&self.goes_with),
+            ..self.retaining(stack)
+        };
         if stack.contains(['*', '?']) {
             return Err(refuse_pattern(stack, &request, &self.at.place, global));
         }
-        Request::parse(&request.to_string()).map_err(|error| quoting_stack(error.into(), stack))?;
+        Request::parse(&request.to_json().to_string()).map_err(|error| quoting_stack(error.into(), stack))?;
         Ok(request)
+    }
+
+    /// Returns the part of the request that says where the stack is, and what it retains.
+    fn retaining(&self, stack: &str) -> Request {
+        let place = self.at.place.without_account().request();
+        Request {
+            stack: stack.to_owned(),
+            region: self.at.stack_region.clone(),
+            retain_resources: trimmed(&self.retain_resource),
+            ..place
+        }
     }
 
     /// Sets what the command says about `--retain-resource` if it fails before it has found the installation.
     pub(super) fn note_unsaved(&self, stack: &str, global: &Global, screen: &Screen) {
-        let names = trimmed(&self.retain_resource);
-        let mut request = json!({"stack": stack, "region": self.at.stack_region, RequestOption::RetainResources.field(): names});
-        set_place(&mut request, &self.at.place.without_account());
+        let request = self.retaining(stack);
         let mut groups = SavingWords { ebb: &advice::ebb(global), request: &request }.nothing_saved();
         // The role of `--account` is not known yet, and a command without it would be for another stack.
         if !self.at.place.accounts().is_empty() || global.app_account.is_some() {
@@ -100,12 +106,12 @@ impl TeardownFlags {
 }
 
 /// A plan lists names with a space after each comma.
-fn trimmed(items: &[String]) -> Vec<&str> {
-    items.iter().map(|item| item.trim()).collect()
+fn trimmed(items: &[String]) -> Vec<String> {
+    items.iter().map(|item| item.trim().to_owned()).collect()
 }
 
 /// The options that decide what the plan of a sweep shows.
-const OF_SWEEPS: [RequestOption; 7] = [
+const SWEEP_OPTIONS: [RequestOption; 7] = [
     RequestOption::OnlyLeftovers,
     RequestOption::DeleteData,
     RequestOption::DeleteRetained,
@@ -116,27 +122,26 @@ const OF_SWEEPS: [RequestOption; 7] = [
 ];
 
 /// The advice repeats all that narrows the request: without `--only-leftovers`, the sweep would tear down stacks that are in use.
-fn refuse_pattern(pattern: &str, request: &Value, at: &PlaceFlags, global: &Global) -> Error {
-    let of = if is_of_leftovers(request) { "the leftovers of " } else { "" };
+fn refuse_pattern(pattern: &str, request: &Request, at: &PlaceFlags, global: &Global) -> Error {
+    let part = if request.is_of_leftovers() { "the leftovers of " } else { "" };
     let error = Error::invalid("STACK is one name, not a pattern");
     // From another account, there is no sweep.
     if global.app_account.is_some() {
         return error;
     }
-    let mut sweep = Verb::Sweep.with_name(pattern);
-    for option in OF_SWEEPS {
-        sweep = sweep.option(option, &request[option]);
-    }
-    let sweep = sweep
+    let sweep = Verb::Sweep
+        .with_name(pattern)
+        .options(&SWEEP_OPTIONS, request)
         .flags([Flag::DryRun])
         .flags(at.accounts().first().map(|account| Flag::Account(account)))
         .flags(at.role_name.as_deref().map(Flag::RoleName));
-    error.with_command(&format!("To see the plan for {of}several stacks"), advice::ebb(global).write_at(sweep, request))
+    error.with_command(&format!("To see the plan for {part}several stacks"), advice::ebb(global).write_at(sweep, request))
 }
 
 #[cfg(test)]
 mod tests {
     use clap::{CommandFactory, FromArgMatches};
+    use serde_json::{Value, json};
 
     use super::*;
     use crate::commands::Args;
@@ -146,7 +151,7 @@ mod tests {
         let line = ["ebb", "plan"].into_iter().chain(words.iter().copied());
         let matches = with_commas(Args::command()).try_get_matches_from(line).unwrap();
         let plan = PlanArgs::from_arg_matches(matches.subcommand().unwrap().1).unwrap();
-        plan.flags.request(&plan.stacks[0], &Global::from_arg_matches(&matches).unwrap())
+        plan.flags.request(&plan.stacks[0], &Global::from_arg_matches(&matches).unwrap()).map(|request| request.to_json())
     }
 
     #[test]

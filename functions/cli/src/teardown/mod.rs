@@ -1,6 +1,7 @@
 //! `ebb plan` and `ebb destroy`.
 
 pub(crate) mod deleted;
+mod drive;
 mod ends;
 mod flags;
 pub(crate) mod progress;
@@ -15,10 +16,11 @@ mod steps;
 mod tests;
 
 use std::cell::RefCell;
-use std::collections::VecDeque;
 
-use ebb_model::RunResult;
-use ebb_model::request::RequestJson;
+use drive::{Done, drive};
+use ebb_engine::stack_order::group::{Group, Start};
+use ebb_model::cause::warning::Warning;
+use ebb_model::{Request, RunResult, WarningKind};
 use ends::Ends;
 pub(crate) use flags::{DestroyArgs, PlanArgs, TeardownFlags};
 use route::{Route, Wait};
@@ -53,7 +55,7 @@ pub(crate) async fn plan(stacks: &[String], flags: &TeardownFlags, global: &Glob
     for (n, request) in requests.iter().enumerate() {
         let mut plan = steps.plan(request).await?;
         if requests.len() > 1 {
-            plan.ended.add_first_warning(PLANNED_ALONE);
+            plan.ended.output.warnings.insert(0, Warning::new(WarningKind::General, PLANNED_ALONE));
         }
         several::warn_of_locks(&mut plan.ended, &for_advice[n]);
         ends.end(n, steps.show(plan, &for_advice[n], Layout::Alone)).await;
@@ -89,39 +91,36 @@ pub(crate) async fn destroy(args: &DestroyArgs, global: &Global, screen: &Screen
 }
 
 /// The way to the installation, and one request for each stack.
-async fn requests(stacks: &[String], flags: &TeardownFlags, global: &Global) -> Result<(Route, Vec<RequestJson>)> {
+async fn requests(stacks: &[String], flags: &TeardownFlags, global: &Global) -> Result<(Route, Vec<Request>)> {
     let named = stacks.iter().enumerate().filter(|(n, stack)| !stacks[..*n].contains(stack));
     let mut requests = named.map(|(_, stack)| flags.request(stack, global)).collect::<Result<Vec<_>>>()?;
     let route = Route::find(global, flags.answer_timeout).await?;
     for request in &mut requests {
         route.complete(request, &flags.at.place)?;
     }
-    Ok((route, requests.into_iter().map(RequestJson::from).collect()))
+    Ok((route, requests))
 }
 
 /// Whether there are stacks to put in order. Leftovers import nothing from each other.
-fn are_several(requests: &[RequestJson]) -> bool {
-    requests.len() > 1 && !requests.iter().any(RequestJson::is_of_leftovers)
+fn are_several(requests: &[Request]) -> bool {
+    requests.len() > 1 && !requests.iter().any(Request::is_of_leftovers)
 }
 
 /// `None` for one stack, for leftovers, and if the dry runs do not show which stacks need each other.
-async fn in_order<'a>(steps: &'a Steps<'a>, requests: &'a [RequestJson]) -> Result<Option<Several<'a>>> {
+async fn in_order<'a>(steps: &'a Steps<'a>, requests: &'a [Request]) -> Result<Option<Several<'a>>> {
     let first = FirstPlans::make(steps, requests).await?;
     steps.refuse_slips(requests, &first).await?;
     Ok(first.in_order(steps))
 }
 
 /// Plans, asks for and tears down one stack after the other. Only refusals give an order.
-async fn one_by_one(steps: &Steps<'_>, requests: &[RequestJson]) -> Result<ExitCode> {
+async fn one_by_one(steps: &Steps<'_>, requests: &[Request]) -> Result<ExitCode> {
     let ends = Ends::new(steps, requests);
-    let (mut open, mut put_off): (VecDeque<usize>, usize) = ((0..requests.len()).collect(), 0);
-    while let Some(n) = open.pop_front() {
-        // It may wait for each of the others that has not been put off since the last teardown.
-        let plan = if put_off < open.len() { Some(steps.plan(&requests[n]).await?) } else { None };
+    let tear_down = async |Start { members, can_wait }: &Start| {
+        let n = members[0];
+        let plan = if *can_wait { Some(steps.plan(&requests[n]).await?) } else { None };
         if plan.as_ref().is_some_and(|plan| plan.ended.is(RunResult::ActiveImports)) {
-            put_off += 1;
-            open.push_back(n);
-            continue;
+            return Ok(Done::PutOff);
         }
         let ended = match steps.prepare(&requests[n], plan).await? {
             Prepared::Ready(ready) => ends.run(n, &ready, steps.wait).await?,
@@ -131,7 +130,8 @@ async fn one_by_one(steps: &Steps<'_>, requests: &[RequestJson]) -> Result<ExitC
             ends.end(n, ended).await;
         }
         ends.flush();
-        put_off = 0;
-    }
+        Ok(Done::Ended)
+    };
+    drive(Group::unordered(requests.len()), 1, tear_down).await?;
     Ok(ends.exit_code())
 }

@@ -7,12 +7,11 @@ use ebb_api::progress::{ResourceProgress, RunProgress};
 use ebb_api::query::Question;
 use ebb_engine::record::Counts;
 use ebb_engine::{RunOutput, Status};
+use ebb_model::request::label;
 use ebb_model::request::label::ShortNames;
-use ebb_model::request::{RequestJson, label};
 use ebb_model::text::sentence;
 use ebb_model::time::words::{duration, roughly};
-use ebb_model::{Millis, text};
-use serde_json::Value;
+use ebb_model::{Millis, Request, text};
 
 use crate::app::App;
 use crate::error::Result;
@@ -53,11 +52,10 @@ pub(crate) struct TeardownDisplay<'a> {
 }
 
 impl<'a> TeardownDisplay<'a> {
-    pub(crate) fn new(request: &Value, started_at: Millis, screen: &'a Screen) -> Self {
-        let request = RequestJson::from(request);
-        let lock_wait = Some(request.lock_wait()).filter(|seconds| *seconds > 0);
+    pub(crate) fn new(request: &Request, started_at: Millis, screen: &'a Screen) -> Self {
+        let lock_wait = Some(request.options.lock_wait).filter(|seconds| *seconds > 0);
         TeardownDisplay {
-            stack: text::display(request.stack()),
+            stack: text::display(&request.stack),
             names: ShortNames::default(),
             voice: Voice::Alone,
             lock_until: lock_wait.map(|seconds| started_at.saturating_add(seconds.saturating_mul(1000))),

@@ -4,9 +4,9 @@ use ebb_api::progress::{ResourceProgress, RunProgress};
 use ebb_api::query::{Place, Question};
 use ebb_engine::RunOutput;
 use ebb_engine::plan::EffectGroup;
-use ebb_model::request::{RequestJson, is_of_leftovers};
+use ebb_model::request::json::set;
 use ebb_model::text::sentence;
-use ebb_model::{RunResult, StackRef};
+use ebb_model::{Request, RunResult, StackRef};
 use serde_json::{Value, json};
 
 use super::progress::{TeardownDisplay, Voice};
@@ -17,7 +17,6 @@ use crate::aws;
 use crate::ended::Ended;
 use crate::error::{Error, Result};
 use crate::executions::Execution;
-use crate::request::{dry_run, place_of, set};
 use crate::screen::Screen;
 
 /// In seconds, for the commands without `--answer-timeout`.
@@ -99,28 +98,28 @@ impl Route {
     }
 
     /// Adds the role.
-    pub(crate) fn complete(&self, request: &mut Value, flags: &PlaceFlags) -> Result<()> {
-        set(request, "target", self.place(flags)?.target);
+    pub(crate) fn complete(&self, request: &mut Request, flags: &PlaceFlags) -> Result<()> {
+        request.target = self.place(flags)?.target.or(request.target.take());
         Ok(())
     }
 
-    pub(crate) async fn plan(&self, request: &Value, screen: &Screen) -> Result<Plan> {
-        let _busy = screen.busy(format!("Making the plan for {}", RequestJson::from(request).stack()));
-        let request = dry_run(request);
+    pub(crate) async fn plan(&self, request: &Request, screen: &Screen) -> Result<Plan> {
+        let _busy = screen.busy(format!("Making the plan for {}", request.stack));
+        let request = Request { dry_run: true, ..request.clone() };
         let ended = match self {
             Route::Direct(app) => {
-                let execution = Execution::new(app, Machine::Teardown, &request);
+                let execution = Execution::new(app, Machine::Teardown, &request.to_json());
                 execution.start(app).await?;
                 execution.wait(app, async || {}).await?
             }
             Route::ByEvent(sender) => sender.plan(&request).await?,
         };
-        let ended = ended.into_plan::<RunOutput>()?;
-        let output: RunOutput = ended.read();
+        let ended = ended.into_plan()?;
+        let output = &ended.output;
         let planned = match self {
             _ if output.result != RunResult::DryRun => Ok(None),
-            Route::Direct(app) => planned(app, &request, output).await,
-            Route::ByEvent(sender) => sender.planned(&request, &output).await,
+            Route::Direct(app) => planned(app, &request, output.clone()).await,
+            Route::ByEvent(sender) => sender.planned(&request, output).await,
         };
         let planned = planned.inspect_err(|error| screen.warn(format!("the plan lacks the list of resources: {error}")));
         let RunProgress { resources, effects, .. } = planned.ok().flatten().unwrap_or_default();
@@ -128,7 +127,7 @@ impl Route {
     }
 
     /// `None` if it has started and the caller does not wait.
-    pub(crate) async fn tear_down(&self, request: &Value, wait: Wait, screen: &Screen) -> Result<Option<Ended>> {
+    pub(crate) async fn tear_down(&self, request: &Request, wait: Wait, screen: &Screen) -> Result<Option<Ended>> {
         match self.run(request, wait, Voice::Alone, screen).await? {
             Followed::Ended(ended) => Ok(Some(ended)),
             Followed::Running(json) => {
@@ -139,12 +138,12 @@ impl Route {
     }
 
     /// Starts a teardown, and follows it as long as `wait` says.
-    pub(super) async fn run(&self, request: &Value, wait: Wait, voice: Voice, screen: &Screen) -> Result<Followed> {
+    pub(super) async fn run(&self, request: &Request, wait: Wait, voice: Voice, screen: &Screen) -> Result<Followed> {
         let app = match self {
             Route::Direct(app) => app,
             Route::ByEvent(sender) => return sender.run(request, wait, voice, screen).await,
         };
-        let execution = Execution::new(app, Machine::Teardown, request);
+        let execution = Execution::new(app, Machine::Teardown, &request.to_json());
         begin(&execution, app, screen).await?;
         // The live lines show which of several teardowns run.
         let is_seen = voice == Voice::AmongOthers && wait == Wait::UntilEnded && screen.is_live() && !screen.is_verbose;
@@ -152,7 +151,7 @@ impl Route {
             say_started(&execution, wait, app, screen);
         }
         Ok(match wait {
-            Wait::UntilStarted => Followed::Running(started_json(&execution.arn, request)),
+            Wait::UntilStarted => Followed::Running(started_json(&execution.arn, &execution.request)),
             Wait::UntilEnded => Followed::Ended(follow_with(voice, &execution, app, screen).await?),
         })
     }
@@ -160,21 +159,21 @@ impl Route {
 
 impl Plan {
     /// Makes the teardown refuse if the stack is deployed after this plan, or if it would delete more.
-    pub(super) fn bind(&self, request: &RequestJson) -> Result<RequestJson> {
-        let RunOutput { region, plan, .. } = self.ended.read();
+    pub(super) fn bind(&self, request: &Request) -> Result<Request> {
+        let RunOutput { region, plan, .. } = self.ended.output.clone();
         let id = plan.as_ref().and_then(|plan| plan.id.as_deref());
         let last_modified = plan.as_ref().and_then(|plan| plan.last_modified);
         if region.is_none() || id.is_none() || last_modified.is_none() && !request.is_of_leftovers() {
             return Err(Error::new("nothing was changed, because the plan does not say which state it is for: try again"));
         }
-        let bound = request.with_region(region.as_deref()).with_plan(id);
-        Ok(if request.is_of_leftovers() { bound } else { bound.with_expected_last_modified(last_modified) })
+        let expected_last_modified = if request.is_of_leftovers() { None } else { last_modified };
+        Ok(Request { region, plan: id.map(str::to_owned), expected_last_modified, ..request.clone() })
     }
 }
 
-async fn planned(app: &App, request: &Value, output: RunOutput) -> Result<Option<RunProgress>> {
+async fn planned(app: &App, request: &Request, output: RunOutput) -> Result<Option<RunProgress>> {
     let RunOutput { stack: Some(stack), region: Some(region), run_id: Some(run_id), .. } = output else { return Ok(None) };
-    app.ask(&Question::Plan { place: place_of(request), stack: StackRef { stack, region }, run_id }).await
+    app.ask(&Question::Plan { place: Place::from_request(request), stack: StackRef { stack, region }, run_id }).await
 }
 
 /// Starts a teardown or a sweep, and says so.
@@ -188,8 +187,8 @@ pub(crate) async fn start(execution: &Execution, wait: Wait, app: &App, screen: 
 }
 
 async fn begin(execution: &Execution, app: &App, screen: &Screen) -> Result<()> {
-    let request = RequestJson::from(&execution.request);
-    let stack = request.stack();
+    let request = execution.teardown_request();
+    let stack = request.stack.as_str();
     screen.goes_on_for(stack, Some(execution.goes_on(app)));
     let started = execution.start(app).await;
     // Without an answer of AWS, it may have started.
@@ -201,7 +200,7 @@ async fn begin(execution: &Execution, app: &App, screen: &Screen) -> Result<()> 
 
 fn say_started(execution: &Execution, wait: Wait, app: &App, screen: &Screen) {
     let what = match execution.machine {
-        Machine::Teardown if is_of_leftovers(&execution.request) => {
+        Machine::Teardown if execution.teardown_request().is_of_leftovers() => {
             format!("to delete the leftovers of {}", execution.subject())
         }
         _ => execution.title(),
@@ -225,18 +224,18 @@ pub(crate) async fn follow(execution: &Execution, app: &App, screen: &Screen) ->
 }
 
 async fn follow_with(voice: Voice, execution: &Execution, app: &App, screen: &Screen) -> Result<Ended> {
-    let request = RequestJson::from(&execution.request);
-    let stack = request.stack();
+    let request = execution.teardown_request();
+    let stack = request.stack.as_str();
     screen.goes_on_for(stack, Some(execution.goes_on(app)));
-    let mut progress = TeardownDisplay::new(&execution.request, execution.started_at, screen).with_voice(voice);
+    let mut progress = TeardownDisplay::new(&request, execution.started_at, screen).with_voice(voice);
     let mut knows_risks = false;
     let look = async || {
         knows_risks = knows_risks || super::saving::warn_of_risks(execution, app, screen).await;
         progress.look(&execution.arn, app).await;
     };
-    let ended = execution.wait(app, look).await?;
+    let ended: Ended = execution.wait(app, look).await?;
     screen.goes_on_for(stack, None);
-    if progress.lacks_lines(&ended.read()) {
+    if progress.lacks_lines(&ended.output) {
         progress.look(&execution.arn, app).await;
     }
     Ok(ended)
@@ -247,9 +246,9 @@ mod tests {
     use super::*;
 
     fn bound(plan: Value) -> Result<Value> {
-        let ended = Ended { json: json!({"result": "DryRun", "region": "us-east-1", "plan": plan}) };
+        let ended = Ended::from_json(json!({"result": "DryRun", "region": "us-east-1", "plan": plan}), "");
         let plan = Plan { ended, resources: Vec::new(), effects: Vec::new() };
-        plan.bind(&json!({"stack": "S"}).into()).map(RequestJson::into_json)
+        plan.bind(&Request::new("S")).map(|request| request.to_json())
     }
 
     #[test]

@@ -4,9 +4,8 @@
 use ebb_api::query::Question;
 use ebb_engine::RunOutput;
 use ebb_engine::stack_order::other_stacks::OtherStacks;
-use ebb_model::request::RequestJson;
 use ebb_model::request::saving::{Saving, plan_that_only_saves};
-use ebb_model::{RequestOption, RunResult};
+use ebb_model::{Request, RunResult};
 use ebb_render::saving::SavingWords;
 
 use super::progress::Voice;
@@ -20,25 +19,25 @@ use crate::{advice, problems};
 
 impl Steps<'_> {
     /// Sets what the command says if it ends before the stack's teardown has started, or after that but without its answer.
-    pub(super) fn note_unsaved(&self, request: &RequestJson, has_started: bool) {
-        let words = SavingWords { ebb: &advice::ebb(self.global), request: request.json() };
-        self.screen.unsaved(request.stack(), if has_started { words.not_known() } else { words.nothing_saved() });
+    pub(super) fn note_unsaved(&self, request: &Request, has_started: bool) {
+        let words = SavingWords { ebb: &advice::ebb(self.global), request: request };
+        self.screen.unsaved(request.stack.as_str(), if has_started { words.not_known() } else { words.nothing_saved() });
     }
 
     /// `--yes` has confirmed the request, so its data is saved although its plan has `ended` the command. A pipeline may not run
     /// `ebb save`, but it may start a teardown.
     ///
-    /// A stack that stays beside a locked one gets that teardown also without data to save. It then needs attention, and the advice
+    /// A stack that stays while another one is locked gets that teardown also without data to save. It then needs attention, and the advice
     /// of this refusal, which knows of the lock, replaces that of its plans in the history.
-    pub(super) async fn record_refusal(&self, request: &RequestJson, ended: &mut Ended) {
+    pub(super) async fn record_refusal(&self, request: &Request, ended: &mut Ended) {
         let is_confirmed = matches!(self.mode, Mode::Yes | Mode::Blind);
-        let has_unsaved = request.has(RequestOption::RetainResources) && would_save(&ended.read());
-        let is_beside_lock = OtherStacks::named_in(request).has_met_lock(&ended.read());
-        if !is_confirmed || !(has_unsaved || is_beside_lock) {
+        let has_unsaved = !request.retain_resources.is_empty() && would_save(&ended.output);
+        let has_met_lock = OtherStacks::named_in(request).has_met_lock(&ended.output);
+        if !is_confirmed || !(has_unsaved || has_met_lock) {
             return;
         }
-        let harmless = request.with_plan(Some(&plan_that_only_saves())).with(RequestOption::LockWait, 0);
-        match self.route.run(harmless.json(), Wait::UntilEnded, Voice::Silent, self.screen).await {
+        let harmless = Request { plan: Some(plan_that_only_saves()), ..request.with_lock_wait(0) };
+        match self.route.run(&harmless, Wait::UntilEnded, Voice::Silent, self.screen).await {
             Ok(Followed::Ended(recorded)) => self.add_recorded(request, &recorded, ended),
             Ok(Followed::Running(_)) => {}
             Err(error) => self.warn_of_failure(request, &error.to_string()),
@@ -46,16 +45,16 @@ impl Steps<'_> {
     }
 
     /// The command's own `refusal` stands, with what the teardown that has `recorded` it has saved.
-    pub(super) fn add_recorded(&self, request: &RequestJson, recorded: &Ended, refusal: &mut Ended) {
-        refusal.copy_saving(recorded);
+    pub(super) fn add_recorded(&self, request: &Request, recorded: &Ended, refusal: &mut Ended) {
+        refusal.output.saving = recorded.output.saving.clone().or(refusal.output.saving.take());
         if recorded.is(RunResult::Error) {
-            self.warn_of_failure(request, &recorded.read::<RunOutput>().message);
+            self.warn_of_failure(request, &recorded.output.message);
         }
     }
 
-    fn warn_of_failure(&self, request: &RequestJson, why: &str) {
-        let stack = request.stack();
-        let saves = if request.has(RequestOption::RetainResources) { " and saves its data" } else { "" };
+    fn warn_of_failure(&self, request: &Request, why: &str) {
+        let stack = request.stack.as_str();
+        let saves = if request.retain_resources.is_empty() { "" } else { " and saves its data" };
         self.screen.warn(format!("the request that records the refusal of {stack}{saves} has failed: {why}"));
     }
 }
@@ -70,7 +69,8 @@ fn would_save(plan: &RunOutput) -> bool {
 
 /// Tells of another teardown at once, because the end of this one can come too late for a stop. Returns whether it has the answer.
 pub(super) async fn warn_of_risks(execution: &Execution, app: &App, screen: &Screen) -> bool {
-    if !RequestJson::from(&execution.request).has(RequestOption::RetainResources) {
+    let request = execution.teardown_request();
+    if request.retain_resources.is_empty() {
         return true;
     }
     match app.ask::<Option<Saving>>(&Question::Saving { execution: execution.arn.clone() }).await {
@@ -78,7 +78,7 @@ pub(super) async fn warn_of_risks(execution: &Execution, app: &App, screen: &Scr
         // Without another teardown to name, the printed stop would be for this one.
         Ok(Some(mut saving)) if saving.risks.iter().any(|risk| risk.lock_owner.is_some()) => {
             saving.risks.retain(|risk| risk.lock_owner.is_some());
-            let words = SavingWords { ebb: &advice::ebb(&app.global), request: &execution.request };
+            let words = SavingWords { ebb: &advice::ebb(&app.global), request: &request };
             problems::print_groups(&[words.at_risk(&saving.risks)], screen);
         }
         // The output has the same answer.

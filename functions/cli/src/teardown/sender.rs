@@ -9,11 +9,10 @@ use ebb_api::objection::{Objection, ObjectionAnswer, ObjectionRequest};
 use ebb_api::progress::RunProgress;
 use ebb_api::query::Place;
 use ebb_engine::{RunOutput, migrate};
-use ebb_model::request::RequestJson;
 use ebb_model::request::context::RequestContext;
 use ebb_model::text::sentence;
 use ebb_model::time::words::duration;
-use ebb_model::{Millis, RunResult, account_of_role, text};
+use ebb_model::{Millis, Request, RunResult, account_of_role, text};
 use ebb_render::command::Verb;
 use serde_json::{Value, json};
 
@@ -24,7 +23,6 @@ use crate::bucket::OwnBucket;
 use crate::clock;
 use crate::ended::Ended;
 use crate::error::{Error, Result};
-use crate::request::place_of;
 use crate::screen::{GoesOn, Screen};
 
 const GRANT: &str = "attach the policy ebb-target-sender, which comes with the target role, to your user or role";
@@ -59,8 +57,8 @@ impl Sender {
         format!("arn:{}:events:{}:{app_account}:event-bus/{app_name}", caller.partition, aws::region(config))
     }
 
-    pub(super) async fn plan(&self, request: &Value) -> Result<Ended> {
-        self.ask(request, None).await?.end(async |_| {}).await
+    pub(super) async fn plan(&self, request: &Request) -> Result<Ended> {
+        self.ask(request.to_json(), None).await?.end(async |_| {}).await
     }
 
     /// Keeps stacks or saves data.
@@ -76,7 +74,7 @@ impl Sender {
         let request = ObjectionRequest { objection, region, bucket, prefix, target, answer_id: None };
         request.check()?;
         let _busy = screen.busy(format!("Waiting for the answer of account {}", self.app_account));
-        let answer = self.ask(&json!(request), None).await?.answer;
+        let answer = self.ask(json!(request), None).await?.answer;
         if let Some(objection) = answer.objection {
             return Ok(objection);
         }
@@ -84,7 +82,7 @@ impl Sender {
     }
 
     /// Reads the record of a dry run, which lies beside its report.
-    pub(super) async fn planned(&self, request: &Value, output: &RunOutput) -> Result<Option<RunProgress>> {
+    pub(super) async fn planned(&self, request: &Request, output: &RunOutput) -> Result<Option<RunProgress>> {
         let report = output.report.as_ref().and_then(|files| files.json.as_deref()?.strip_prefix("s3://")?.split_once('/'));
         let Some((name, key)) = report else { return Ok(None) };
         let Some(bucket) = self.buckets(request).await?.into_iter().find(|bucket| bucket.name == name) else { return Ok(None) };
@@ -94,19 +92,18 @@ impl Sender {
             .map(|record| RunProgress::from_record(&record, None, record.at)))
     }
 
-    pub(super) async fn run(&self, request: &Value, wait: Wait, voice: Voice, screen: &Screen) -> Result<Followed> {
-        let typed = RequestJson::from(request);
-        let stack = typed.stack();
+    pub(super) async fn run(&self, request: &Request, wait: Wait, voice: Voice, screen: &Screen) -> Result<Followed> {
+        let stack = request.stack.as_str();
         let began = clock::now();
         let busy = screen.busy(format!("Waiting for the answer of account {}", self.app_account));
-        let asked = self.ask(request, Some(screen)).await?;
+        let asked = self.ask(request.to_json(), Some(screen)).await?;
         drop(busy);
         if asked.answer.output.is_none() {
             let execution = text::display(&asked.answer.execution);
             screen.goes_on_for(stack, Some(self.goes_on(stack, Some(&execution))));
             screen.text("", sentence(&format!("started the teardown of {stack} as {execution}")));
             if wait == Wait::UntilStarted {
-                return Ok(Followed::Running(started_json(&execution, request)));
+                return Ok(Followed::Running(started_json(&execution, &request.to_json())));
             }
         }
         let (mut progress, record) =
@@ -134,10 +131,10 @@ impl Sender {
         GoesOn { what, commands: vec![(effect, command)] }
     }
 
-    /// Sends the request, and waits for the first answer. With a `screen`, an early end says that the teardown may continue.
-    async fn ask(&self, request: &Value, screen: Option<&Screen>) -> Result<Asked> {
-        let typed = RequestJson::from(request);
-        let role = typed.role_arn().unwrap_or_default();
+    /// Sends a request or an objection, and waits for the first answer. With a `screen`, an early end says that the teardown may continue.
+    async fn ask(&self, mut detail: Value, screen: Option<&Screen>) -> Result<Asked> {
+        let request = &Request::from_json(&detail);
+        let role = request.target.as_ref().map_or("", |target| &target.role_arn);
         if account_of_role(role) != self.caller.account {
             let account = &self.caller.account;
             return Err(Error::invalid(format!(
@@ -148,11 +145,11 @@ impl Sender {
         let (key, mut buckets) = (answer::key(&id), self.buckets(request).await?);
         // Nothing is sent if its answer could not be read.
         find(&buckets, &key).await?;
-        let mut detail = typed.with_answer_id(&id).into_json();
-        if !typed.is_dry_run() {
+        detail["answerId"] = id.into();
+        if !request.dry_run {
             RequestContext::add_caller(&mut detail, &self.caller.name);
         }
-        let stack = typed.stack();
+        let stack = request.stack.as_str();
         let says = |goes_on: bool| {
             screen.into_iter().for_each(|screen| screen.goes_on_for(stack, goes_on.then(|| self.goes_on(stack, None))))
         };
@@ -171,10 +168,9 @@ impl Sender {
         }
     }
 
-    async fn buckets(&self, request: &Value) -> Result<Vec<OwnBucket>> {
-        let typed = RequestJson::from(request);
-        let region = typed.region().unwrap_or(aws::region(&self.config));
-        OwnBucket::find_state_buckets(&self.config, &self.caller.account, place_of(request).bucket, region, GRANT).await
+    async fn buckets(&self, request: &Request) -> Result<Vec<OwnBucket>> {
+        let region = request.region.as_deref().unwrap_or(aws::region(&self.config));
+        OwnBucket::find_state_buckets(&self.config, &self.caller.account, request.bucket.clone(), region, GRANT).await
     }
 
     async fn send(&self, detail: &Value) -> Result<()> {
@@ -210,7 +206,7 @@ impl Asked {
         let mut answered = began;
         loop {
             if let Some(output) = &answer.output {
-                return Ok(Ended::new(json!(output), &answer.execution));
+                return Ok(Ended::new(output.clone(), &answer.execution));
             }
             if clock::since(began) > LONGEST {
                 return Err(Error::new(format!("Ebb has not said how {} ended: ask Ebb's administrator", answer.execution)));

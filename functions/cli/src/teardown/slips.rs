@@ -1,31 +1,30 @@
 //! What `ebb destroy` of several stacks checks before its first delete. Only the installation knows the logical IDs of a stack, and every
 //! version refuses a dry run that names another one.
 
-use ebb_engine::RunOutput;
-use ebb_model::request::{RequestJson, is_resource_id};
-use ebb_model::{Refusal, RequestOption, RunResult};
+use ebb_model::request::is_resource_id;
+use ebb_model::{Refusal, Request, RunResult};
 
 use super::several::FirstPlans;
 use super::steps::Steps;
 use crate::advice;
 use crate::error::{Error, Result};
 
-const IDS: [RequestOption; 2] = [RequestOption::RetainResources, RequestOption::ConfirmResources];
-
 impl Steps<'_> {
-    pub(super) async fn refuse_slips(&self, requests: &[RequestJson], first: &FirstPlans<'_>) -> Result<()> {
+    pub(super) async fn refuse_slips(&self, requests: &[Request], first: &FirstPlans<'_>) -> Result<()> {
         for bare in self.global.bare_words.iter().filter(|bare| is_resource_id(&bare.word)) {
-            for request in requests.iter().filter(|request| request.stack() != bare.word) {
+            for request in requests.iter().filter(|request| request.stack.as_str() != bare.word) {
                 if self.has_resource(request, &bare.word).await? {
-                    return Err(bare.refuse(&format!("it is a resource of {}", request.stack())));
+                    return Err(bare.refuse(&format!("it is a resource of {}", request.stack.as_str())));
                 }
             }
         }
-        let names_ids = |request: &&RequestJson| requests.len() > 1 && IDS.iter().any(|option| request.has(*option));
+        let names_ids = |request: &&Request| {
+            requests.len() > 1 && !(request.retain_resources.is_empty() && request.confirm_resources.is_empty())
+        };
         for request in requests.iter().filter(names_ids).filter(|request| !first.accept(request)) {
             let ended = self.dry_run(request.clone()).await?.ended;
             if ended.is(RunResult::InvalidRequest) {
-                let (stack, why) = (request.stack(), advice::with_flags(&ended.read::<RunOutput>().message));
+                let (stack, why) = (request.stack.as_str(), advice::with_flags(&ended.output.message));
                 return Err(Error::invalid(format!(
                     "nothing was changed: flags apply to every stack, so give the stack that needs them a command of its own. For {stack}: {why}"
                 )));
@@ -35,10 +34,10 @@ impl Steps<'_> {
     }
 
     /// With any other result, the stack's teardown is refused before it looks at the ID.
-    async fn has_resource(&self, request: &RequestJson, id: &str) -> Result<bool> {
-        let request = request.without(RequestOption::ConfirmResources).with(RequestOption::RetainResources, vec![id]);
+    async fn has_resource(&self, request: &Request, id: &str) -> Result<bool> {
+        let request = Request { retain_resources: vec![id.to_owned()], confirm_resources: Vec::new(), ..request.clone() };
         let ended = self.dry_run(request).await?.ended;
-        let has_several = ended.read::<RunOutput>().refusal == Some(Refusal::AmbiguousName);
+        let has_several = ended.output.refusal == Some(Refusal::AmbiguousName);
         Ok(has_several || ended.is(RunResult::DryRun) || ended.is(RunResult::ActiveImports))
     }
 }

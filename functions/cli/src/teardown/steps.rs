@@ -7,10 +7,8 @@ use ebb_api::outcome::Outcome;
 use ebb_engine::RunOutput;
 use ebb_model::cause::refusal::Locked;
 use ebb_model::cause::warning::WarningKind;
-use ebb_model::request::RequestJson;
-use ebb_model::request::context::RequestContext;
 use ebb_model::text::count;
-use ebb_model::{RequestOption, RunResult};
+use ebb_model::{Refusal, Request, RunResult};
 
 use super::route::{Plan, Route, Wait};
 use super::show;
@@ -61,7 +59,7 @@ pub(super) enum Prepared {
 
 pub(super) struct Ready {
     /// It is bound to its plan.
-    pub(super) request: RequestJson,
+    pub(super) request: Request,
     /// The teardown will be refused, so only its end is shown.
     pub(super) is_silent: bool,
 }
@@ -71,19 +69,18 @@ impl Steps<'_> {
         self.mode == Mode::Blind
     }
 
-    pub(super) async fn plan(&self, request: &RequestJson) -> Result<Plan> {
+    pub(super) async fn plan(&self, request: &Request) -> Result<Plan> {
         self.dry_run_with(request.clone(), self.mode == Mode::Yes).await
     }
 
     /// Unlike that of a [plan](Self::plan), its refusal does not count as that of a teardown.
-    pub(super) async fn dry_run(&self, request: RequestJson) -> Result<Plan> {
+    pub(super) async fn dry_run(&self, request: Request) -> Result<Plan> {
         self.dry_run_with(request, false).await
     }
 
-    async fn dry_run_with(&self, request: RequestJson, is_plan_of_teardown: bool) -> Result<Plan> {
-        let context = RequestContext { is_plan_of_teardown, is_one_of_several: self.has_several, ..request.context() };
-        let mut request = request.into_json();
-        context.write(&mut request);
+    async fn dry_run_with(&self, mut request: Request, is_plan_of_teardown: bool) -> Result<Plan> {
+        request.context.is_plan_of_teardown = is_plan_of_teardown;
+        request.context.is_one_of_several = self.has_several;
         self.route.plan(&request, self.screen).await
     }
 
@@ -92,36 +89,36 @@ impl Steps<'_> {
         plan.view.outcome == Outcome::Deleted && !self.screen.is_verbose
     }
 
-    fn print(&self, plan: &Plan, request: &RequestJson, layout: Layout) {
-        let Some(known) = show::stack_plan(plan, request.json(), self.global) else { return };
+    fn print(&self, plan: &Plan, request: &Request, layout: Layout) {
+        let Some(known) = show::stack_plan(plan, request, self.global) else { return };
         if layout == Layout::Alone || !self.is_row_enough(&known) {
-            show::plan(plan, request.json(), self.global, self.screen);
+            show::plan(plan, request, self.global, self.screen);
         }
         if known.view.outcome != Outcome::Refused {
-            self.shown.borrow_mut().insert(request.stack().to_owned(), known);
+            self.shown.borrow_mut().insert(request.stack.clone(), known);
         }
     }
 
     /// Shows a plan that no teardown follows. Its end has the exit code that the teardown would have.
-    pub(super) fn show(&self, plan: Plan, request: &RequestJson, layout: Layout) -> Ended {
+    pub(super) fn show(&self, plan: Plan, request: &Request, layout: Layout) -> Ended {
         self.print(&plan, request, layout);
         let mut ended = plan.ended;
         if self.has_nothing_to_start(&ended, request) {
             self.screen.text("", NOTHING_TO_START);
         }
-        ended.set_exit_code(foreseen(&ended, request));
+        ended.output.exit_code = foreseen(&ended, request);
         ended
     }
 
     /// Whether the command ends at a plan in which every leftover stays.
-    pub(super) fn has_nothing_to_start(&self, ended: &Ended, request: &RequestJson) -> bool {
+    pub(super) fn has_nothing_to_start(&self, ended: &Ended, request: &Request) -> bool {
         // After `ebb plan`, a program may follow the first of `nextInputs` whatever the plan says.
         let is_for_person = self.mode == Mode::Ask || self.mode == Mode::OnlyPlan && !self.screen.is_json;
         is_for_person && request.is_of_leftovers() && ended.is(RunResult::DryRun) && deletes_nothing(ended)
     }
 
     /// Makes the `plan` unless there is one, shows it, and asks.
-    pub(super) async fn prepare(&self, request: &RequestJson, plan: Option<Plan>) -> Result<Prepared> {
+    pub(super) async fn prepare(&self, request: &Request, plan: Option<Plan>) -> Result<Prepared> {
         let prepared = match plan {
             _ if self.is_blind() => Prepared::Ready(Ready { request: request.clone(), is_silent: false }),
             Some(plan) => self.review(request, plan, Layout::Alone)?,
@@ -135,7 +132,7 @@ impl Steps<'_> {
     }
 
     /// Shows the plan, and says whether a teardown can follow.
-    pub(super) fn review(&self, request: &RequestJson, plan: Plan, layout: Layout) -> Result<Prepared> {
+    pub(super) fn review(&self, request: &Request, plan: Plan, layout: Layout) -> Result<Prepared> {
         if let Some(refusal) = self.lock_refusal(&plan, request) {
             return Ok(Prepared::Ended(refusal));
         }
@@ -149,48 +146,48 @@ impl Steps<'_> {
             self.print(&plan, request, layout);
         }
         if asks && is_refused {
-            return Ok(Prepared::Ended(plan.ended.into_refusal()));
+            return Ok(Prepared::Ended(as_refusal(plan.ended)));
         }
         if self.has_nothing_to_start(&plan.ended, request) {
             self.screen.text("", NOTHING_TO_START);
             let mut ended = plan.ended;
-            ended.set_exit_code(foreseen(&ended, request));
+            ended.output.exit_code = foreseen(&ended, request);
             return Ok(Prepared::Ended(ended));
         }
         if !is_silent && request.is_of_leftovers() {
-            show::choices(&plan.ended, request.json(), self.global, self.screen);
+            show::choices(&plan.ended, request, self.global, self.screen);
         }
         Ok(Prepared::Ready(Ready { request: plan.bind(request)?, is_silent }))
     }
 
     /// Nobody should type the name for a teardown that the lock will refuse.
-    pub(super) fn lock_refusal(&self, plan: &Plan, request: &RequestJson) -> Option<Ended> {
-        refused_by_lock(&plan.ended, request).filter(|_| self.mode == Mode::Ask)
+    pub(super) fn lock_refusal(&self, plan: &Plan, request: &Request) -> Option<Ended> {
+        if self.mode == Mode::Ask { refused_by_lock(&plan.ended, request) } else { None }
     }
 
     /// Whether the command would leave nothing of the stack's state.
-    pub(super) fn would_delete(&self, plan: &Plan, request: &RequestJson) -> bool {
+    pub(super) fn would_delete(&self, plan: &Plan, request: &Request) -> bool {
         foreseen(&plan.ended, request) == 0 && self.lock_refusal(plan, request).is_none()
     }
 
-    pub(super) async fn confirm(&self, request: &RequestJson) -> Result<()> {
+    pub(super) async fn confirm(&self, request: &Request) -> Result<()> {
         if self.mode != Mode::Ask {
             return Ok(());
         }
-        let stack = request.stack();
+        let stack = request.stack.as_str();
         let purpose = if request.is_of_leftovers() { "continue".to_owned() } else { format!("tear down {stack}") };
         let unchanged = if self.has_started.get() { "nothing more" } else { "nothing" };
         self.screen.confirm_or_change(unchanged, &purpose, stack).await
     }
 
     /// Asks one question for all. Whoever answers with the name of one stack is asked for each of the others.
-    pub(super) async fn confirm_all(&self, requests: &[&RequestJson]) -> Result<()> {
+    pub(super) async fn confirm_all(&self, requests: &[&Request]) -> Result<()> {
         let mut open = requests.to_vec();
         if self.mode == Mode::Ask && requests.len() > 1 {
             let all = count(requests.len(), "stack");
-            let names: Vec<&str> = requests.iter().copied().map(RequestJson::stack).collect();
+            let names: Vec<&str> = requests.iter().map(|request| request.stack.as_str()).collect();
             let typed = self.screen.ask("nothing", &format!("tear down {all}"), &all, &names).await?;
-            open.retain(|request| typed != all && typed != request.stack());
+            open.retain(|request| typed != all && typed != request.stack.as_str());
         }
         for request in open {
             self.confirm(request).await?;
@@ -199,34 +196,41 @@ impl Steps<'_> {
     }
 
     /// Lets an early end of `ebb destroy` name the stacks of these requests.
-    pub(super) fn note_unstarted<'r>(&self, requests: impl Iterator<Item = &'r RequestJson>) {
+    pub(super) fn note_unstarted<'r>(&self, requests: impl Iterator<Item = &'r Request>) {
         if self.mode != Mode::OnlyPlan {
-            self.screen.never_started(requests.map(|request| request.stack().to_owned()).collect());
+            self.screen.never_started(requests.map(|request| request.stack.clone()).collect());
         }
     }
 }
 
 /// The exit code of the teardown that would follow a dry run.
-fn foreseen(dry_run: &Ended, request: &RequestJson) -> ExitCode {
-    let output: RunOutput = dry_run.read();
-    if output.plan.is_some() { Outcome::from_teardown(&output, request.json(), "").exit_code() } else { dry_run.exit_code() }
+fn foreseen(dry_run: &Ended, request: &Request) -> ExitCode {
+    let output = &dry_run.output;
+    if output.plan.is_some() { Outcome::from_teardown(output, request, "").exit_code() } else { dry_run.output.exit_code }
+}
+
+/// Turns a dry run into the refusal that its guarded resources would cause.
+fn as_refusal(mut dry_run: Ended) -> Ended {
+    let result = RunResult::Refused;
+    dry_run.output = RunOutput { result, exit_code: result.exit_code(), refusal: Some(Refusal::Guarded), ..dry_run.output };
+    dry_run
 }
 
 /// Whether a dry run has found that every resource stays. There is then nothing to agree to.
 fn deletes_nothing(dry_run: &Ended) -> bool {
-    let RunOutput { plan, counts, .. } = dry_run.read();
+    let RunOutput { plan, counts, .. } = dry_run.output.clone();
     plan.zip(counts).is_some_and(|(plan, counts)| counts.retained + counts.left() == plan.resources)
 }
 
 /// How the teardown would end, if its dry run has found the stack locked and the request does not wait.
-pub(super) fn refused_by_lock(dry_run: &Ended, request: &RequestJson) -> Option<Ended> {
+pub(super) fn refused_by_lock(dry_run: &Ended, request: &Request) -> Option<Ended> {
     // The teardown checks the imports before it tries to take the lock.
-    if dry_run.is(RunResult::ActiveImports) || request.has(RequestOption::LockWait) {
+    if dry_run.is(RunResult::ActiveImports) || request.options.lock_wait > 0 {
         return None;
     }
-    let RunOutput { stack, region, account, locked, saving, mut warning_kinds, .. } = dry_run.read();
+    let RunOutput { stack, region, account, locked, saving, mut warning_kinds, .. } = dry_run.output.clone();
     let holder = warning_kinds.remove(&WarningKind::Locked)?;
-    let locked = locked.or_else(|| Some(Box::new(Locked { stack: request.stack().to_owned(), teardown: None })));
+    let locked = locked.or_else(|| Some(Box::new(Locked { stack: request.stack.clone(), teardown: None })));
     let output = RunOutput { stack, region, account, locked, saving, ..RunOutput::new(RunResult::LockHeld, holder) };
-    Some(Ended::new(serde_json::json!(output), dry_run.execution()))
+    Some(Ended::new(output, dry_run.execution.as_str()))
 }

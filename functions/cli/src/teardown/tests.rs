@@ -1,4 +1,5 @@
 use ebb_engine::Status;
+use ebb_model::Request;
 use ebb_model::cause::warning::WarningKind;
 use serde_json::{Value, json};
 
@@ -13,7 +14,7 @@ fn dry_run(more: &Value) -> Ended {
         "result": "DryRun", "exitCode": 1, "stack": preview(0), "region": REGION, "account": ACCOUNT, "plan": {"id": "p", "resources": 3},
     });
     more.as_object().unwrap().iter().for_each(|(name, value)| output[name] = value.clone());
-    Ended::new(output, &format!("arn:aws:states:{REGION}:{ACCOUNT}:execution:ebb-teardown:plan"))
+    Ended::from_json(output, &format!("arn:aws:states:{REGION}:{ACCOUNT}:execution:ebb-teardown:plan"))
 }
 
 #[test]
@@ -32,8 +33,8 @@ fn a_plan_that_would_be_refused_begins_with_the_cause() {
     let resources = serde_json::from_value(json!([resource("Jobs"), resource("Mails")])).unwrap();
     let (plan, request) = (Plan { ended: ended.clone(), resources, effects: Vec::new() }, json!({ "stack": stack }));
     insta::assert_snapshot!(on_terminals(|screen| {
-        show::plan(&plan, &request, &global(), screen);
-        show::end(ended.clone(), &request, &global(), screen);
+        show::plan(&plan, &Request::from_json(&request), &global(), screen);
+        show::end(ended.clone(), &Request::from_json(&request), &global(), screen);
     }));
 }
 
@@ -43,20 +44,20 @@ fn a_lock_refuses_before_the_question_unless_the_request_waits() {
         &json!({"warningKinds": ebb_model::cause::warning::WarningKinds::from([(WarningKind::Locked, "by jo".to_owned())])}),
     );
     let mut imported = locked.clone();
-    imported.json["result"] = "ActiveImports".into();
-    assert!(refused_by_lock(&imported, &json!({}).into()).is_none());
-    let refusal = refused_by_lock(&locked, &json!({}).into()).unwrap();
-    assert_eq!((refusal.result().as_str(), refusal.exit_code()), ("LockHeld", 1));
+    imported.output.result = ebb_model::RunResult::ActiveImports;
+    assert!(refused_by_lock(&imported, &Request::from_json(&json!({}))).is_none());
+    let refusal = refused_by_lock(&locked, &Request::from_json(&json!({}))).unwrap();
+    assert_eq!((refusal.result_name().as_str(), refusal.output.exit_code), ("LockHeld", 1));
     assert!(
-        refused_by_lock(&locked, &json!({"lockWait": 60}).into()).is_none()
-            && refused_by_lock(&dry_run(&json!({})), &json!({}).into()).is_none()
+        refused_by_lock(&locked, &Request::from_json(&json!({"lockWait": 60}))).is_none()
+            && refused_by_lock(&dry_run(&json!({})), &Request::from_json(&json!({}))).is_none()
     );
 }
 
 #[test]
 fn the_progress_has_a_new_line_for_a_retained_key_that_is_deleted_after_all() {
     let shown = Screen::record(80, |screen| {
-        let mut progress = progress::TeardownDisplay::new(&json!({"stack": "Keys"}), 0, screen);
+        let mut progress = progress::TeardownDisplay::new(&Request::from_json(&json!({"stack": "Keys"})), 0, screen);
         for status in [Status::Retained, Status::Retained, Status::Waiting, Status::Deleted, Status::Deleted] {
             let key = json!({"id": "Keys/Key", "type": "AWS::KMS::Key", "status": status});
             progress.update(Ok(serde_json::from_value(json!({"resources": [key]})).unwrap()));

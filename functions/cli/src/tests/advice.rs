@@ -1,14 +1,15 @@
 //! The advice at the end of a request that has only named its stack.
 
 use ebb_engine::RunOutput;
+use ebb_model::Request;
 use ebb_render::command::Ebb;
 use ebb_render::view::ResultView;
 
 use super::*;
 
 async fn message(team: &Team, stack: &str) -> String {
-    let ended = Ended { json: team.run(request(stack)).await };
-    show::view(&ended, &request(stack), &global()).message
+    let ended = <Ended>::from_json(team.run(request(stack)).await, "");
+    show::view(&ended, &Request::from_json(&request(stack)), &global()).message
 }
 
 #[tokio::test(start_paused = true)]
@@ -31,7 +32,7 @@ async fn a_retained_name_points_to_the_guide_where_ebb_restore_does_not_work() {
     sender.app_account = Some("123456789012".into());
     for (ebb, stack, has_command) in [(&operator, "Shop", true), (&sender, "Shop", false), (&operator, "Shop~Data", false)] {
         output.stack = Some(stack.to_owned());
-        let view = ResultView::from_teardown(&output, &request(stack), "", ebb);
+        let view = ResultView::from_teardown(&output, &Request::from_json(&request(stack)), "", ebb);
         let warnings = view.warnings.join(" ");
         assert_eq!(view.way_back.is_some(), has_command, "{stack}");
         assert_eq!(warnings.contains("`ebb restore` says what can come back"), has_command, "{warnings}");
@@ -42,9 +43,9 @@ async fn a_retained_name_points_to_the_guide_where_ebb_restore_does_not_work() {
 #[test]
 fn a_second_try_points_to_the_leftovers_of_the_first() {
     for has_any in [true, false] {
-        let ended = Ended { json: json!({"result": "Deleted", "stack": "Shop", "hasEarlierLeftovers": has_any}) };
+        let ended = <Ended>::from_json(json!({"result": "Deleted", "stack": "Shop", "hasEarlierLeftovers": has_any}), "");
         let shown = Screen::record(80, |screen| {
-            show::end(ended.clone(), &request("Shop"), &global(), screen);
+            show::end(ended.clone(), &Request::from_json(&request("Shop")), &global(), screen);
         });
         assert_eq!(shown.contains("ebb leftovers Shop"), has_any, "{shown}");
     }

@@ -1,6 +1,7 @@
 //! The screens about leftovers, after histories that the real cdkd has made.
 
 use ebb_api::list::Stacks;
+use ebb_model::Request;
 use ebb_render::view::{Length, ResultView};
 
 use super::*;
@@ -36,8 +37,8 @@ async fn five_calls() {
         let question =
             json!({"question": "plan", "place": {}, "stack": {"stack": stack, "region": REGION}, "runId": output["runId"]});
         let RunProgress { resources, effects, .. } = team.ask::<RunProgress>(question).await;
-        let plan = Plan { ended: Ended { json: output }, resources, effects };
-        let shown = Screen::record(80, |screen| show::plan(&plan, &request, &global(), screen));
+        let plan = Plan { ended: <Ended>::from_json(output, ""), resources, effects };
+        let shown = Screen::record(80, |screen| show::plan(&plan, &Request::from_json(&request), &global(), screen));
         screens.add("ebb leftovers delete", 80, ANY_LENGTH, &shown);
     }
 
@@ -59,7 +60,7 @@ async fn five_calls() {
         );
     }
     assert_eq!(team.ask::<Stacks>(json!({"question": "stacks", "place": {}})).await.stuck.len(), 5);
-    let output: SweepOutput = Ended { json: team.sweep(tidy.clone()).await }.read();
+    let output: SweepOutput = Ended::from_json(team.sweep(tidy.clone()).await, "").output;
     assert_eq!(ResultView::from_sweep(&output, &tidy, None, Length::Mail).headline, "10 leftovers need attention");
     assert!(output.message.contains("10 leftovers need attention") && output.counts.stuck == 5, "{}", output.message);
     let cut = SweepOutput { stuck: Vec::new(), ..output };
@@ -96,8 +97,8 @@ async fn a_plan_of_leftovers_offers_one_confirmation_for_the_orphans_that_the_re
     let output = team.run(retaining).await;
     assert!(output["result"] == "DryRun" && output["choices"].is_null(), "the key stays with its table: {output}");
 
-    let plan = Ended { json: team.run(dry_run(&asked)).await };
-    let printed = show::view(&plan, &asked, &global()).commands.pop().unwrap().command;
+    let plan = <Ended>::from_json(team.run(dry_run(&asked)).await, "");
+    let printed = show::view(&plan, &Request::from_json(&asked), &global()).commands.pop().unwrap().command;
     let names = printed
         .strip_prefix("ebb leftovers delete Preview-2 --delete-data --delete-retained --confirm-resource ")
         .expect(&printed);
@@ -122,8 +123,8 @@ async fn a_plan_of_leftovers_offers_a_command_that_waits_for_a_lock() {
             output["warningKinds"]["Locked"] = "the stack is locked by ci@runner:4242".into();
         }
         let RunProgress { resources, effects, .. } = team.ask::<RunProgress>(question.clone()).await;
-        let plan = Plan { ended: Ended { json: output.clone() }, resources, effects };
-        let shown = Screen::record(80, |screen| show::plan(&plan, &asked, &global(), screen));
+        let plan = Plan { ended: <Ended>::from_json(output.clone(), ""), resources, effects };
+        let shown = Screen::record(80, |screen| show::plan(&plan, &Request::from_json(&asked), &global(), screen));
         let offer = shown.split_once("To delete it, too:").expect(&shown).1;
         assert_eq!(offer.contains("--lock-wait 1800"), is_locked, "{shown}");
     }

@@ -74,7 +74,7 @@ impl Machines for Paged {
         unreachable!()
     }
 
-    async fn start_teardown(&self, _: &str, _: &Value) -> Result<String, RunError> {
+    async fn start_teardown(&self, _: &str, _: &ebb_model::Request) -> Result<String, RunError> {
         unreachable!()
     }
 

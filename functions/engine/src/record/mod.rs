@@ -13,7 +13,7 @@ pub mod wave;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ebb_model::cause::warning::{SortedWarnings, WarningKind, WarningKinds};
+use ebb_model::cause::warning::{Warning, WarningKind, WarningKinds, Warnings};
 use ebb_model::cdkd::identity::Hash;
 use ebb_model::json::is_default;
 use ebb_model::provider::blockers::Findings;
@@ -411,9 +411,9 @@ impl RunRecord {
     }
 
     /// All warnings, each cut to `max` bytes.
-    pub fn sorted_warnings(&self, max: usize) -> SortedWarnings {
+    pub fn sorted_warnings(&self, max: usize) -> Warnings {
         let kind = |warning: &String| self.kinds_of_warnings.get(warning).copied().unwrap_or(WarningKind::General);
-        self.warnings.iter().map(|warning| (kind(warning), text::brief(warning, max))).collect()
+        self.warnings.iter().map(|warning| Warning { kind: kind(warning), text: text::brief(warning, max) }).collect()
     }
 
     /// Whether a resource is deleted, or is being deleted.

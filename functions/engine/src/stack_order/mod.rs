@@ -7,6 +7,7 @@
 pub mod advice;
 pub(crate) mod cycles;
 pub mod group;
+pub mod locks;
 pub mod named;
 pub mod other_stacks;
 pub(crate) mod together;

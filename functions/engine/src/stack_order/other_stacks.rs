@@ -1,8 +1,7 @@
 //! What the teardown of one stack knows about the other stacks that its command has named.
 
-use ebb_model::request::RequestJson;
 use ebb_model::request::context::RequestContext;
-use ebb_model::{Refusal, Run, RunResult, StackRef};
+use ebb_model::{Refusal, Request, Run, RunResult, StackRef};
 
 use crate::RunOutput;
 
@@ -18,9 +17,9 @@ pub struct OtherStacks {
 }
 
 impl OtherStacks {
-    pub fn named_in(request: &RequestJson) -> Self {
-        let RequestContext { other_locks: locked, is_one_of_several, .. } = request.context();
-        let is_one_of_several_plans = is_one_of_several && request.is_dry_run();
+    pub fn named_in(request: &Request) -> Self {
+        let RequestContext { other_locks: locked, is_one_of_several, .. } = request.context.clone();
+        let is_one_of_several_plans = is_one_of_several && request.dry_run;
         OtherStacks { is_one_of_several_plans, is_any_locked: !locked.is_empty(), locked }
     }
 
@@ -31,7 +30,7 @@ impl OtherStacks {
     }
 
     /// Whether the advice after `output` has to heed their locks. It need not if the stack is gone. Nor need it if the teardown has
-    /// reached its resources: beside a lock, only a stack without a key and without data gets so far, and that may continue alone.
+    /// reached its resources: while a lock is held, only a stack without a key or data gets so far, and that may continue alone.
     pub fn has_met_lock(&self, output: &RunOutput) -> bool {
         let may_have_key = match output.result {
             RunResult::DryRun => true,

@@ -3,9 +3,7 @@
 //!
 //! The sweep says so in the `context` of each teardown, where a mail or the history finds it without the sweep.
 
-use ebb_model::Millis;
-use ebb_model::request::context::RequestContext;
-use serde_json::Value;
+use ebb_model::{Millis, Request};
 
 use super::Location;
 
@@ -21,17 +19,15 @@ impl super::Sweep {
         !self.is_of_leftovers() && self.locations.iter().all(|location| location.select.counts_pushes())
     }
 
-    /// A deployment does not make leftovers younger.
-    pub fn note_age(&self, location: usize, request: &mut Value) {
-        if !self.is_of_leftovers() && self.locations.get(location).is_some_and(Location::chooses_by_age) {
-            RequestContext { is_chosen_for_age: true, ..RequestContext::read(request) }.write(request);
-        }
+    /// Whether it chooses the stacks of a location by their age. A deployment does not make leftovers younger.
+    pub fn chooses_by_age_in(&self, location: usize) -> bool {
+        !self.is_of_leftovers() && self.locations.get(location).is_some_and(Location::chooses_by_age)
     }
 }
 
 /// The `lastModified` of the state that was old enough.
-pub fn due_state(request: &Value) -> Option<Millis> {
-    if RequestContext::read(request).is_chosen_for_age { request["expectedLastModified"].as_u64() } else { None }
+pub fn due_state(request: &Request) -> Option<Millis> {
+    if request.context.is_chosen_for_age { request.expected_last_modified } else { None }
 }
 
 /// What spares an announced stack. `counts_pushes` is that of its sweep.

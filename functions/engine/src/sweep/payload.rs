@@ -2,7 +2,7 @@
 
 use ebb_model::cause::crash::Crash;
 use ebb_model::cause::refusal::Locked;
-use ebb_model::cause::warning::{SortedWarnings, WarningKind, with_kinds};
+use ebb_model::cause::warning::{Warning, WarningKind, Warnings};
 use ebb_model::request::label::ShortNames;
 use ebb_model::text::fit::fit;
 use ebb_model::{FailState, Refusal, RunError, RunResult, text};
@@ -262,11 +262,8 @@ pub struct StackResult {
     #[serde(default, skip_serializing_if = "ShortNames::is_empty")]
     pub short_names: ShortNames,
     /// The first warnings of its teardown.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub warnings: Vec<String>,
-    /// The kind of each of them, in the same order. It is left out if all are general.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub kinds_of_warnings: Vec<WarningKind>,
+    #[serde(flatten)]
+    pub warnings: Warnings,
     /// How many more its report has.
     #[serde(default, skip_serializing_if = "ebb_model::json::is_default")]
     pub more_warnings: usize,
@@ -299,7 +296,6 @@ impl StackResult {
                 return true;
             }
             if result.warnings.pop().is_some() {
-                result.kinds_of_warnings.truncate(result.warnings.len());
                 result.more_warnings += 1;
                 return true;
             }
@@ -352,15 +348,14 @@ impl StackResult {
         }
     }
 
-    fn from_output(n: usize, step: u64, output: RunOutput) -> Self {
+    pub fn from_output(n: usize, step: u64, output: RunOutput) -> Self {
         let RunOutput { result, counts, refusal, .. } = output;
         let guarded = output.plan.as_ref().map(|plan| plan.guarded.len() + plan.more.get("guarded").unwrap_or(&0));
         let lost_data = guarded.map(|_| lost_data(output.stack.as_deref().unwrap_or_default(), &output.effects));
         let safeguards = guarded.map(|_| Safeguards::from_effects(output.stack.as_deref().unwrap_or_default(), &output.effects));
         // The first input is the one that ends the stack.
         let first_input = output.next_inputs.first().filter(|_| result == RunResult::Partial);
-        let to_retain =
-            first_input.and_then(|next| Vec::deserialize(&next.input[ebb_model::RequestOption::RetainResources]).ok());
+        let to_retain = first_input.map(|next| next.request().retain_resources).filter(|ids| !ids.is_empty());
         let mut message = text::display(&output.message);
         message.extend(output.crash.filter(|_| result == RunResult::Error).map(|crash| format!(": {crash}")));
         message.extend(hint_at_protect_tag(&output.left).map(|hint| format!(". {hint}")));
@@ -376,11 +371,10 @@ impl StackResult {
         let message = message.or_else(|| (is_clean == Some(false)).then(|| "some of its resources would stay".to_owned()));
         let run_id = output.run_id.map(|id| text::brief(&id, 64));
         let report = output.report.and_then(|report| report.html).filter(|key| key.len() <= 400);
-        let warnings: SortedWarnings = with_kinds(&output.warnings, &output.kinds_of_warnings)
-            .filter(|(_, warning)| Some(warning) != message.as_ref())
-            .collect();
+        let warnings = output.warnings.iter().map(|warning| Warning::new(warning.kind, &warning.text));
+        let warnings: Warnings = warnings.filter(|warning| Some(&warning.text) != message.as_ref()).collect();
         let more_warnings = output.more.get("warnings").copied().unwrap_or(0);
-        let short_names = output.short_names.for_output(&serde_json::json!([message, warnings.texts]).to_string());
+        let short_names = output.short_names.for_output(&serde_json::json!([message, warnings.texts()]).to_string());
         StackResult {
             n,
             step,
@@ -403,8 +397,7 @@ impl StackResult {
             deleted_data: output.deleted_data,
             still_in_aws: output.still_in_aws,
             short_names,
-            warnings: warnings.texts,
-            kinds_of_warnings: warnings.kinds,
+            warnings,
             more_warnings,
         }
         .fitted()
@@ -413,9 +406,8 @@ impl StackResult {
     /// Adds the warnings and the leftovers of the stack's first teardown to those of its second.
     pub(crate) fn include_first(&mut self, first: Option<StackResult>) {
         let Some(first) = first else { return };
-        let new = with_kinds(&first.warnings, &first.kinds_of_warnings).filter(|(_, warning)| !self.warnings.contains(warning));
-        let all: SortedWarnings = with_kinds(&self.warnings, &self.kinds_of_warnings).chain(new).collect();
-        (self.warnings, self.kinds_of_warnings) = (all.texts, all.kinds);
+        let new = first.warnings.iter().filter(|warning| self.warnings.iter().all(|known| known.text != warning.text));
+        self.warnings = self.warnings.iter().chain(new).cloned().collect();
         self.more_warnings += first.more_warnings;
         self.deleted_data.extend(first.deleted_data);
         self.still_in_aws.include(&first.still_in_aws);

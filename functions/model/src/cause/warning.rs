@@ -29,6 +29,8 @@ pub enum WarningKind {
     MayFail,
     /// Something stays in AWS although neither a policy nor another stack retains it, or Ebb cannot tell whether something does.
     NotDeleted,
+    /// Stacks of a sweep need one another, so only their imports give them an order.
+    UnorderedCycle,
     /// Any other warning.
     General,
     /// A kind that only a newer release knows.
@@ -84,7 +86,7 @@ impl WarningKind {
             WarningKind::Unmatched => 1,
             WarningKind::Locked | WarningKind::StateNotWritten | WarningKind::UnknownState => 2,
             WarningKind::MayFail | WarningKind::NotDeleted => 3,
-            WarningKind::General | WarningKind::Unknown => 4,
+            WarningKind::UnorderedCycle | WarningKind::General | WarningKind::Unknown => 4,
             // The plan shows these resources anyway.
             WarningKind::StaysForOther => 5,
             WarningKind::RetainedNames => 6,
@@ -97,26 +99,62 @@ impl WarningKind {
     }
 }
 
-/// Warnings as an output has them: the most important first, and the kind of each at the same position.
-pub struct SortedWarnings {
-    pub texts: Vec<String>,
-    /// Empty if all are general.
-    pub kinds: Vec<WarningKind>,
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Warning {
+    pub kind: WarningKind,
+    pub text: String,
 }
 
-impl FromIterator<(WarningKind, String)> for SortedWarnings {
-    fn from_iter<I: IntoIterator<Item = (WarningKind, String)>>(warnings: I) -> Self {
-        let mut warnings: Vec<_> = warnings.into_iter().collect();
-        warnings.sort_by_key(|(kind, _)| kind.rank());
-        let (mut kinds, texts): (Vec<_>, Vec<_>) = warnings.into_iter().unzip();
-        if kinds.iter().all(|kind| *kind == WarningKind::General) {
-            kinds.clear();
-        }
-        SortedWarnings { texts, kinds }
+/// The warnings of an output. In JSON, they are two lists of the object that flattens them.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, derive_more::Deref, derive_more::DerefMut)]
+#[cfg_attr(feature = "testing", derive(schemars::JsonSchema), schemars(with = "WarningLists"))]
+#[serde(from = "WarningLists", into = "WarningLists")]
+pub struct Warnings(Vec<Warning>);
+
+#[derive(Serialize, Deserialize)]
+#[cfg_attr(feature = "testing", derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+struct WarningLists {
+    /// The most important warnings.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    warnings: Vec<String>,
+    /// The kind of each of them, in the same order. It is left out if all are general.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    kinds_of_warnings: Vec<WarningKind>,
+}
+
+impl Warning {
+    pub fn new(kind: WarningKind, text: &str) -> Warning {
+        Warning { kind, text: crate::text::display(text) }
     }
 }
 
-/// The warnings of an output, each with its kind.
-pub fn with_kinds(texts: &[String], kinds: &[WarningKind]) -> impl Iterator<Item = (WarningKind, String)> {
-    kinds.iter().copied().chain(std::iter::repeat(WarningKind::General)).zip(texts.iter().map(|text| crate::text::display(text)))
+impl Warnings {
+    pub fn texts(&self) -> Vec<String> {
+        self.iter().map(|warning| warning.text.clone()).collect()
+    }
+}
+
+/// Puts the most important first.
+impl FromIterator<Warning> for Warnings {
+    fn from_iter<I: IntoIterator<Item = Warning>>(warnings: I) -> Self {
+        let mut warnings = Vec::from_iter(warnings);
+        warnings.sort_by_key(|warning| warning.kind.rank());
+        Warnings(warnings)
+    }
+}
+
+impl From<WarningLists> for Warnings {
+    fn from(lists: WarningLists) -> Warnings {
+        let kinds = lists.kinds_of_warnings.into_iter().chain(std::iter::repeat(WarningKind::General));
+        Warnings(kinds.zip(lists.warnings).map(|(kind, text)| Warning { kind, text }).collect())
+    }
+}
+
+impl From<Warnings> for WarningLists {
+    fn from(warnings: Warnings) -> WarningLists {
+        let are_general = warnings.iter().all(|warning| warning.kind == WarningKind::General);
+        let kinds_of_warnings = if are_general { Vec::new() } else { warnings.iter().map(|warning| warning.kind).collect() };
+        WarningLists { warnings: warnings.texts(), kinds_of_warnings }
+    }
 }

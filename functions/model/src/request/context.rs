@@ -71,7 +71,7 @@ mod tests {
     fn a_persons_comment_stays_as_it_is_and_says_nothing_to_ebb() {
         let comment = "Chosen for its age. Started with ebb by li";
         let mut request = json!({"stack": "Data", "confirm": "Data", "Comment": comment});
-        assert_eq!(Request::parse(&request.to_string()).unwrap().caller, None);
+        assert_eq!(Request::parse(&request.to_string()).unwrap().context.caller, None);
         RequestContext::add_caller(&mut request, "ana");
         assert_eq!(request, json!({"stack": "Data", "confirm": "Data", "Comment": comment, "context": {"caller": "ana"}}));
     }
@@ -89,9 +89,9 @@ mod tests {
     fn only_a_dry_run_is_one_of_several() {
         for is_dry_run in [true, false] {
             let mut request = json!({"stack": "Data", "confirm": "Data", "dryRun": is_dry_run});
-            assert!(!Request::parse(&request.to_string()).unwrap().is_one_of_several);
+            assert!(!Request::parse(&request.to_string()).unwrap().is_one_of_several());
             RequestContext { is_one_of_several: true, ..RequestContext::default() }.write(&mut request);
-            assert_eq!(Request::parse(&request.to_string()).unwrap().is_one_of_several, is_dry_run);
+            assert_eq!(Request::parse(&request.to_string()).unwrap().is_one_of_several(), is_dry_run);
         }
     }
 

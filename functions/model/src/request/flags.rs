@@ -1,6 +1,4 @@
-//! The flags of `ebb` for the fields of a request, in commands and in messages.
-
-use serde_json::Value;
+//! Puts the flags of `ebb` in place of the fields that a message names.
 
 use crate::{RequestOption, text};
 
@@ -51,11 +49,6 @@ pub fn with_flags(message: &str) -> String {
     format!("{}{quoted}{}", replace_fields(before), replace_fields(after))
 }
 
-/// The label of a command that already does what the `hint` at its end asks a user of JSON to do.
-pub fn without_hint<'a>(label: &'a str, hint: &str) -> &'a str {
-    label.strip_suffix(hint).unwrap_or(label)
-}
-
 /// A person's words for a message, such as the reason of a keep or the name of a resource. They get quotation marks if [`with_flags`] would otherwise take
 /// one of them for a field.
 pub fn verbatim(words: &str) -> String {
@@ -84,32 +77,5 @@ fn without_dry_run(message: &str) -> String {
     match parts.and_then(|(before, rest)| Some((before, rest.split_once(r#"" instead of "dryRun": true"#)?.1))) {
         Some((before, after)) => format!("{before}without --dry-run{after}"),
         None => message.to_owned(),
-    }
-}
-
-/// The words for a flag with a value. None without a value.
-pub fn flag(name: &str, value: Option<impl AsRef<str>>) -> Vec<String> {
-    match value.as_ref().map(AsRef::as_ref) {
-        Some(value) if value.starts_with('-') => vec![format!("{name}={value}")],
-        Some(value) => vec![name.to_owned(), value.to_owned()],
-        None => Vec::new(),
-    }
-}
-
-/// The flags for the options of a request.
-pub fn option_flags(request: &Value) -> Vec<String> {
-    RequestOption::ALL.iter().flat_map(|option| flags_of(*option, &request[*option])).collect()
-}
-
-pub fn flags_of(option: RequestOption, value: &Value) -> Vec<String> {
-    let name = option.flag();
-    match value {
-        Value::Bool(true) => vec![name.to_owned()],
-        Value::Number(number) if number.as_u64() != Some(0) => flag(name, Some(number.to_string())),
-        // Its value is optional.
-        Value::String(value) if option == RequestOption::OnlyLeftovers => vec![format!("{name}={value}")],
-        Value::String(value) => flag(name, Some(value)),
-        Value::Array(values) => values.iter().flat_map(|value| flag(name, value.as_str())).collect(),
-        _ => Vec::new(),
     }
 }

@@ -1,175 +1,139 @@
-//! The request for a teardown as JSON, for code that passes it on or repeats it.
+//! Converts a request to the JSON that the manual describes, and back. [`Request::parse`] is the strict reader, with which a run begins.
 
-use serde_json::Value;
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
+use serde_json::{Map, Value, json};
 
 use super::context::RequestContext;
-use super::is_of_leftovers;
-use crate::json::items;
-use crate::{Millis, RequestOption, StackRef};
+use super::{OnlyLeftovers, Options, Request, is_of_leftovers};
+use crate::json::texts;
+use crate::{RequestOption, Target};
 
-/// It is null if the request is not known, or if no command may repeat it.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct RequestJson(Value);
+impl Request {
+    /// Writes the input of a teardown. It has only the fields that say something, because Ebb refuses `null` and an empty list.
+    pub fn to_json(&self) -> Value {
+        let mut input = Value::Object(Map::new());
+        set(&mut input, "stack", &self.stack);
+        set(&mut input, "region", &self.region);
+        set(&mut input, "confirm", &self.confirm);
+        set(&mut input, "bucket", &self.bucket);
+        set(&mut input, "prefix", &self.prefix);
+        set(&mut input, "target", &self.target);
+        set(&mut input, "dryRun", self.dry_run);
+        set(&mut input, RequestOption::IfExists.field(), self.if_exists);
+        for (field, value) in self.options.given() {
+            input[field] = value;
+        }
+        set(&mut input, RequestOption::RetainResources.field(), &self.retain_resources);
+        set(&mut input, RequestOption::ConfirmResources.field(), &self.confirm_resources);
+        set(&mut input, RequestOption::GoesWith.field(), &self.goes_with);
+        set(&mut input, "afterPlans", &self.after_plans);
+        set(&mut input, "expectedLastModified", self.expected_last_modified);
+        set(&mut input, "plan", &self.plan);
+        set(&mut input, "answerId", &self.answer_id);
+        self.context.write(&mut input);
+        input
+    }
 
-impl From<Value> for RequestJson {
-    fn from(json: Value) -> Self {
-        RequestJson(json)
+    /// Reads a request in order to describe it, and checks nothing. The mail about an invalid request still names its stack, for
+    /// example. A field that Ebb cannot read counts as missing.
+    pub fn from_json(input: &Value) -> Request {
+        let list = |field: &str| texts(&input[field]).into_iter().map(str::to_owned).collect();
+        let role: Option<String> = field(&input["target"], "roleArn");
+        Request {
+            stack: field(input, "stack"),
+            confirm: field(input, "confirm"),
+            region: field(input, "region"),
+            dry_run: field(input, "dryRun"),
+            if_exists: field(input, RequestOption::IfExists.field()),
+            options: readable_options(input),
+            retain_resources: list(RequestOption::RetainResources.field()),
+            confirm_resources: list(RequestOption::ConfirmResources.field()),
+            goes_with: list(RequestOption::GoesWith.field()),
+            after_plans: list("afterPlans"),
+            expected_last_modified: field(input, "expectedLastModified"),
+            plan: field(input, "plan"),
+            bucket: field(input, "bucket"),
+            prefix: field(input, "prefix"),
+            target: role.map(|role_arn| Target { role_arn, external_id: field(&input["target"], "externalId") }),
+            answer_id: field(input, "answerId"),
+            requested_by: None,
+            context: RequestContext::read(input),
+        }
     }
 }
 
-impl From<&Value> for RequestJson {
-    fn from(json: &Value) -> Self {
-        RequestJson(json.clone())
+/// Sets a field of an input, unless the value says nothing.
+pub fn set(input: &mut Value, field: &str, value: impl Serialize) {
+    let value = json!(value);
+    if ![json!(null), json!(false), json!(""), json!([]), json!({})].contains(&value) {
+        input[field] = value;
     }
 }
 
-impl RequestJson {
-    pub fn json(&self) -> &Value {
-        &self.0
-    }
+fn field<T: DeserializeOwned + Default>(object: &Value, name: &str) -> T {
+    T::deserialize(&object[name]).unwrap_or_default()
+}
 
-    pub fn into_json(self) -> Value {
-        self.0
-    }
-
-    pub fn is_known(&self) -> bool {
-        self.0.is_object()
-    }
-
-    /// Empty if it names none.
-    pub fn stack(&self) -> &str {
-        self.0["stack"].as_str().unwrap_or_default()
-    }
-
-    pub fn region(&self) -> Option<&str> {
-        self.0["region"].as_str()
-    }
-
-    pub fn role_arn(&self) -> Option<&str> {
-        self.0["target"]["roleArn"].as_str()
-    }
-
-    pub fn plan(&self) -> Option<&str> {
-        self.0["plan"].as_str()
-    }
-
-    pub fn expected_last_modified(&self) -> Option<Millis> {
-        self.0["expectedLastModified"].as_u64()
-    }
-
-    pub fn is_dry_run(&self) -> bool {
-        self.0["dryRun"] == true
-    }
-
-    pub fn is_of_leftovers(&self) -> bool {
-        is_of_leftovers(&self.0)
-    }
-
-    /// In seconds. It is 0 if the request does not wait.
-    pub fn lock_wait(&self) -> u64 {
-        self.0[RequestOption::LockWait].as_u64().unwrap_or(0)
-    }
-
-    /// Null if the request lacks the option.
-    pub fn get(&self, option: RequestOption) -> &Value {
-        &self.0[option]
-    }
-
-    /// Whether the option has any value.
-    pub fn has(&self, option: RequestOption) -> bool {
-        !self.0[option].is_null()
-    }
-
-    /// Whether the option is `true`.
-    pub fn is_on(&self, option: RequestOption) -> bool {
-        self.0[option] == true
-    }
-
-    pub fn list(&self, option: RequestOption) -> Vec<&str> {
-        items(&self.0[option]).iter().filter_map(Value::as_str).collect()
-    }
-
-    pub fn context(&self) -> RequestContext {
-        RequestContext::read(&self.0)
-    }
-
-    #[must_use]
-    pub fn with(&self, option: RequestOption, value: impl Into<Value>) -> Self {
-        self.with_field(option.field(), value.into())
-    }
-
-    #[must_use]
-    pub fn without(&self, option: RequestOption) -> Self {
-        self.with(option, Value::Null)
-    }
-
-    #[must_use]
-    pub fn with_stack(&self, stack: &str) -> Self {
-        self.with_field("stack", stack.into())
-    }
-
-    #[must_use]
-    pub fn with_region(&self, region: Option<&str>) -> Self {
-        self.with_field("region", region.into())
-    }
-
-    #[must_use]
-    pub fn with_prefix(&self, prefix: &str) -> Self {
-        self.with_field("prefix", prefix.into())
-    }
-
-    #[must_use]
-    pub fn with_plan(&self, plan: Option<&str>) -> Self {
-        self.with_field("plan", plan.into())
-    }
-
-    #[must_use]
-    pub fn with_expected_last_modified(&self, at: Option<Millis>) -> Self {
-        self.with_field("expectedLastModified", at.into())
-    }
-
-    #[must_use]
-    pub fn with_after_plans(&self, plans: Vec<String>) -> Self {
-        if plans.is_empty() { self.clone() } else { self.with_field("afterPlans", plans.into()) }
-    }
-
-    #[must_use]
-    pub fn with_answer_id(&self, id: &str) -> Self {
-        self.with_field("answerId", id.into())
-    }
-
-    /// Replaces its context with one that names these stacks, if there are any.
-    #[must_use]
-    pub fn with_other_locks(&self, others: &[StackRef]) -> Self {
-        let mut request = self.clone();
-        if !others.is_empty() {
-            RequestContext { other_locks: others.to_vec(), ..RequestContext::default() }.write(&mut request.0);
+fn readable_options(input: &Value) -> Options {
+    let mut readable = Map::new();
+    for option in RequestOption::ALL {
+        let value = &input[*option];
+        if !value.is_null() && Options::deserialize(json!({option.field(): value})).is_ok() {
+            readable.insert(option.field().to_owned(), value.clone());
         }
-        request
+    }
+    let mut options = Options::deserialize(Value::Object(readable)).unwrap_or_default();
+    // A request with a wrong time is still not about the stack itself.
+    if is_of_leftovers(input) {
+        options.only_leftovers.get_or_insert(OnlyLeftovers::All);
+    }
+    options
+}
+
+/// For `#[serde(with)]`: a request inside a message between Ebb's programs.
+pub mod optional {
+    use super::{Deserialize, Deserializer, Request, Serialize, Serializer, Value};
+
+    pub fn serialize<S: Serializer>(request: &Option<Request>, serializer: S) -> Result<S::Ok, S::Error> {
+        request.as_ref().map(Request::to_json).serialize(serializer)
     }
 
-    /// A null value removes the field.
-    pub fn with_field(&self, field: &str, value: Value) -> Self {
-        let mut fields = self.0.as_object().cloned().unwrap_or_default();
-        if value.is_null() {
-            fields.shift_remove(field);
-        } else {
-            fields.insert(field.to_owned(), value);
-        }
-        RequestJson(fields.into())
+    pub fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Request>, D::Error> {
+        Ok(Option::<Value>::deserialize(deserializer)?.as_ref().map(Request::from_json))
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use serde_json::json;
-
     use super::*;
 
     #[test]
-    fn a_change_keeps_the_fields_of_a_newer_version() {
-        let request = RequestJson::from(json!({"stack": "Api", "region": "us-east-1", "novel": [1], "Comment": "Ask Li."}));
-        let changed = request.with_stack("Data").with_region(None).with(RequestOption::LockWait, 60).with_other_locks(&[]);
-        assert_eq!(changed.into_json(), json!({"stack": "Data", "novel": [1], "Comment": "Ask Li.", "lockWait": 60}));
+    fn every_field_is_written_as_both_readers_read_it() {
+        let plan = "20260815T093012123Z-1a2b3c4d";
+        let role = json!({"roleArn": "arn:aws:iam::210987654321:role/ebb-target", "externalId": "hunter2"});
+        let input = json!({
+            "stack": "Shop", "region": "us-west-2", "confirm": "Shop", "bucket": "states", "prefix": "team", "target": role,
+            "dryRun": true, "ifExists": true, "deleteData": true, "lockWait": 60, "resourceTimeout": ["45m"],
+            "retainResources": ["Orders"], "confirmResources": ["Files"], "goesWith": ["Api"],
+            "afterPlans": [format!("us-west-2/Api/{plan}")], "expectedLastModified": 0, "plan": plan, "answerId": plan,
+            "context": {"caller": "ana"},
+        });
+        let strict = Request::parse(&json!({"requestedBy": "210987654321", "request": input}).to_string()).unwrap();
+        assert_eq!(strict.to_json(), input);
+        assert_eq!(Request::from_json(&input), Request { requested_by: None, ..strict });
+    }
+
+    #[test]
+    fn an_invalid_field_hides_no_other_one() {
+        let input = json!({
+            "stack": "Shop", "region": 7, "deleteData": "yes", "purgeEvents": true, "onlyLeftovers": "yesterday",
+            "retainResources": "Orders", "target": {"roleArn": "role", "misspelt": 1},
+        });
+        let described = json!({
+            "stack": "Shop", "target": {"roleArn": "role"}, "onlyLeftovers": true, "purgeEvents": true, "retainResources": ["Orders"],
+        });
+        assert_eq!(Request::from_json(&input).to_json(), described);
+        assert!(!Request::from_json(&json!("Shop")).is_known());
     }
 }

@@ -6,7 +6,7 @@ mod execution_name;
 pub mod flags;
 mod force_unlock;
 pub mod input;
-mod json;
+pub mod json;
 pub mod label;
 mod names;
 mod only_leftovers;
@@ -19,13 +19,13 @@ pub mod run;
 pub mod saving;
 
 pub use after_plans::PlanName;
+use context::RequestContext;
 pub use execution_name::{
     DASHBOARD_PREFIX, NameInSweep, SWEEP_DRY_RUN_PREFIX, is_dry_run_name, is_first_hand, is_name_of_command, name_of_command,
     refuse_name_of_dry_run, start_of_sweep,
 };
 pub use force_unlock::ForceUnlockRequest;
 use input::{Input, InputKind, invalid, require};
-pub use json::RequestJson;
 pub use names::{check_location, check_stack, check_target, fault_of_stack_name};
 pub use only_leftovers::{OnlyLeftovers, is_of_leftovers};
 pub use options::{MAX_LOCK_WAIT, Options};
@@ -33,8 +33,9 @@ pub use resource_ids::{MAX_ID_BYTES, MAX_IDS, in_requests, is_resource_id, short
 pub use resource_timeout::ResourceTimeout;
 use serde::Deserialize;
 
+use crate::cause::refusal::Choice;
 use crate::id::execution::is_run_id;
-use crate::{Millis, RequestOption, Result, Target, is_account};
+use crate::{Millis, RequestOption, Result, StackRef, Target, is_account};
 
 pub(crate) const EXAMPLE: &str = r#"{"stack": "OrdersApi", "region": "us-west-2", "confirm": "OrdersApi"}"#;
 /// The largest `expectedLastModified`: JavaScript writes no larger whole number exactly (`Number.MAX_SAFE_INTEGER`).
@@ -46,7 +47,7 @@ pub const PLAN_PREFIX: &str = "console-plan-";
 pub const MAX_STACKS: usize = 500;
 
 /// A teardown of one stack: the input of the state machine `ebb-teardown`.
-#[derive(Clone, Debug, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
 #[cfg_attr(feature = "testing", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Request {
@@ -112,12 +113,9 @@ pub struct Request {
     /// The account that an event came from; `None` when no event started the execution.
     #[serde(skip)]
     pub requested_by: Option<String>,
-    /// The caller that its [`context`] names.
+    /// What the command or a sweep has said about the request.
     #[serde(skip)]
-    pub caller: Option<String>,
-    /// Whether it is a dry run that is one of several, or names other locks, as its [`context`] says.
-    #[serde(skip)]
-    pub is_one_of_several: bool,
+    pub context: RequestContext,
 }
 
 /// What the rule for `Ebb Teardown Requested` events adds to a request.
@@ -128,6 +126,11 @@ struct Sender {
 }
 
 impl Request {
+    /// Returns a request with only the stack's name.
+    pub fn new(stack: &str) -> Request {
+        Request { stack: stack.to_owned(), ..Request::default() }
+    }
+
     /// Reads an execution's input: a request, or an event's `{requestedBy, request}`.
     pub fn parse(json: &str) -> Result<Self> {
         let mut input = Input::parse(json, EXAMPLE)?;
@@ -141,15 +144,61 @@ impl Request {
 
     /// Who says that they have started this execution of the request.
     pub fn caller_in(&self, execution: &str) -> Option<String> {
-        self.caller.clone().filter(|_| self.requested_by.is_some() || is_first_hand(execution, &self.stack))
+        let is_first_hand = self.requested_by.is_some() || is_first_hand(execution, &self.stack);
+        if is_first_hand { self.context.shown_caller() } else { None }
+    }
+
+    /// Whether its command has named other stacks, which are or may be locked.
+    pub fn is_one_of_several(&self) -> bool {
+        self.context.is_one_of_several && self.dry_run || !self.context.other_locks.is_empty()
+    }
+
+    /// Whether it names a stack. A screen that may not repeat a request has the default one in its place.
+    pub fn is_known(&self) -> bool {
+        !self.stack.is_empty()
+    }
+
+    pub fn is_of_leftovers(&self) -> bool {
+        self.options.is_of_leftovers()
+    }
+
+    /// Returns the same request for another stack.
+    #[must_use]
+    pub fn for_stack(&self, stack: &str) -> Request {
+        Request { stack: stack.to_owned(), ..self.clone() }
+    }
+
+    /// Returns the same request with another `lockWait`.
+    #[must_use]
+    pub fn with_lock_wait(&self, seconds: u64) -> Request {
+        Request { options: Options { lock_wait: seconds, ..self.options.clone() }, ..self.clone() }
+    }
+
+    /// Returns the same request with a context that names these stacks, if there are any.
+    #[must_use]
+    pub fn with_other_locks(&self, others: &[StackRef]) -> Request {
+        let mut request = self.clone();
+        if !others.is_empty() {
+            request.context = RequestContext { other_locks: others.to_vec(), ..RequestContext::default() };
+        }
+        request
+    }
+
+    /// Returns the request that a person makes by following the `choice`.
+    #[must_use]
+    pub fn with_choice(&self, choice: &Choice) -> Request {
+        let mut input = self.to_json();
+        for (field, value) in &choice.set {
+            input[field] = value.clone();
+        }
+        Request::from_json(&input)
     }
 
     fn read(mut input: Input<'_>, requested_by: Option<String>) -> Result<Self> {
         input.refuse_misplaced(InputKind::Teardown)?;
         let options: Options = input.part()?;
         let context = std::mem::take(&mut input.context);
-        let mut request = Request { options, requested_by, caller: context.shown_caller(), ..input.rest()? };
-        request.is_one_of_several = context.is_one_of_several && request.dry_run || !context.other_locks.is_empty();
+        let request = Request { options, requested_by, context, ..input.rest()? };
         let Request { stack, region, bucket, prefix, target, .. } = &request;
         names::check_stack(stack, region.as_deref(), bucket.as_deref(), prefix.as_deref(), target.as_ref())?;
         check_confirm(request.confirm.as_deref(), request.dry_run, stack, "stack")?;
@@ -166,6 +215,12 @@ impl Request {
         require(!request.options.is_of_leftovers() || !is_of_state, RequestOption::OnlyLeftovers.field(), rule)?;
         names::check_answer(&request)?;
         Ok(request)
+    }
+}
+
+impl From<&StackRef> for Request {
+    fn from(stack: &StackRef) -> Request {
+        Request { region: Some(stack.region.clone()), ..Request::new(&stack.stack) }
     }
 }
 

@@ -72,7 +72,44 @@ impl Options {
         )
     }
 
-    /// The options that are not off, by their names in a request.
+    /// Switches an option on. It ignores one that takes a value.
+    pub fn switch_on(&mut self, option: RequestOption) {
+        match option {
+            RequestOption::RemoveProtection => self.remove_protection = true,
+            RequestOption::DeleteData => self.delete_data = true,
+            RequestOption::DeleteRetained => self.delete_retained = true,
+            RequestOption::DeleteLogs => self.delete_logs = true,
+            RequestOption::SkipGuarded => self.skip_guarded = true,
+            RequestOption::SkipFinalSnapshot => self.skip_final_snapshot = true,
+            RequestOption::PurgeEvents => self.purge_events = true,
+            RequestOption::TrustRegion => self.trust_region = true,
+            RequestOption::AllowNestedChild => self.allow_nested_child = true,
+            RequestOption::OnlyLeftovers
+            | RequestOption::LockWait
+            | RequestOption::ResourceTimeout
+            | RequestOption::RetainResources
+            | RequestOption::ConfirmResources
+            | RequestOption::GoesWith
+            | RequestOption::IfExists
+            | RequestOption::TotalLimit => {}
+        }
+    }
+
+    /// Switches on the options that an output or a record names by their fields.
+    pub fn switch_on_fields(&mut self, fields: impl IntoIterator<Item = impl AsRef<str>>) {
+        for field in fields {
+            if let Some(option) = RequestOption::from_field(field.as_ref()) {
+                self.switch_on(option);
+            }
+        }
+    }
+
+    /// Lists the options that are not off.
+    pub fn in_use(&self) -> Vec<RequestOption> {
+        self.given().filter_map(|(field, _)| RequestOption::from_field(&field)).collect()
+    }
+
+    /// The same with their values, by their names in a request.
     pub fn given(&self) -> impl Iterator<Item = (String, Value)> {
         json!(self).as_object().cloned().into_iter().flatten().filter(|(_, value)| *value != false && *value != 0)
     }

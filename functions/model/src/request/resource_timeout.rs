@@ -26,7 +26,7 @@ const CUSTOM_RESOURCE: &str = "AWS::CloudFormation::CustomResource";
 /// The values as the request has them: `45m` for all types, `AWS::RDS::DBCluster=2h` for one.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(transparent)]
-pub struct ResourceTimeout(pub(super) Vec<String>);
+pub struct ResourceTimeout(pub Vec<String>);
 
 struct Setting<'a> {
     /// `None` for all types.

@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
+use super::Request;
 use crate::cause::refusal::Choice;
 use crate::id::execution::{ExecutionArn, run_id};
 use crate::json::is_default;
@@ -148,15 +149,25 @@ impl Run {
         (fits && !new.is_empty() && self.may_offer(field)).then(|| Choice::new(effect, field, all))
     }
 
-    /// The run of the same request with this choice.
-    pub fn with_choice(&self, choice: &Choice) -> Option<Run> {
-        let mut run = json!(self);
-        // A field belongs either to the run or to its options, and the other one ignores it.
-        for (field, value) in &choice.set {
-            run[field] = value.clone();
-            run["options"][field] = value.clone();
+    /// Returns the request for what the run does, without its `confirm`, its plans and its context.
+    pub fn request(&self) -> Request {
+        Request {
+            region: Some(self.region.clone()),
+            bucket: Some(self.bucket.clone()),
+            prefix: Some(self.prefix.clone()),
+            target: self.target.clone(),
+            options: self.options.clone(),
+            retain_resources: self.retain_resources.clone(),
+            confirm_resources: self.confirm_resources.clone(),
+            goes_with: self.goes_with.clone(),
+            ..Request::new(&self.stack)
         }
-        serde_json::from_value(run).ok()
+    }
+
+    /// Returns the run of the same request with this choice.
+    pub fn with_choice(&self, choice: &Choice) -> Run {
+        let Request { region, options, retain_resources, confirm_resources, goes_with, .. } = self.request().with_choice(choice);
+        Run { region: region.unwrap_or_default(), options, retain_resources, confirm_resources, goes_with, ..self.clone() }
     }
 
     /// How its execution fails with the error. It has no choice that the installation would refuse.

@@ -1,8 +1,8 @@
 //! The answers to a keep and to a release.
 
 use ebb_api::keeps::{KeepReply, Keeping, NO_REASON, Released};
+use ebb_api::query::Place;
 use ebb_model::text;
-use serde_json::Value;
 
 use super::{StackWords, When, with_account};
 use crate::command::{Ebb, NextCommand, Verb};
@@ -37,11 +37,9 @@ impl StackWords<'_> {
         }
     }
 
-    /// What follows that reply for a deleted stack. `place` is a request with its bucket, prefix and role.
-    pub fn way_back(self, ebb: &Ebb, mut place: Value) -> Option<NextCommand> {
-        place["stack"] = self.stack.stack.as_str().into();
-        place["region"] = self.stack.region.as_str().into();
-        ebb.advise("To restore the stack", Verb::Restore.alone(), &place)
+    /// What follows that reply for a deleted stack.
+    pub fn way_back(self, ebb: &Ebb, place: &Place) -> Option<NextCommand> {
+        ebb.advise("To restore the stack", Verb::Restore.alone(), &place.request_for(&self.stack.stack, &self.stack.region))
     }
 
     /// Both for the sender of an event, who may not run that command.

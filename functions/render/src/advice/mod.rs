@@ -4,9 +4,16 @@
 //! A screen states what it knows in a [`Situation`]. It may shorten the [`Advice`], but it never alters it, and it never edits an
 //! output to get other advice. So a new rule changes only this folder, and a new fact also the screens that know it.
 //!
-//! The rules start from the end of a run. That has the step for its cause, and the inputs that the finalizer has found for the
-//! stack alone.
+//! | Module | Its rules |
+//! | --- | --- |
+//! | `after_run` | The steps, next inputs and choices that a run puts into its output. They are for its stack alone. |
+//! | `ways`, `users`, `other_stacks` | The hints after that output: for its cause, for the stacks that use it, and among several stacks. |
+//! | `listed`, `swept`, [`sweep`] | The hints in the list of stacks, and after a sweep. |
+//! | [`step`] | The sentence above the commands. |
+//! | `hint` | No rule, but the words and the command of each hint. |
 
+pub(crate) mod after_run;
+mod hint;
 mod listed;
 pub(crate) mod other_stacks;
 pub mod requests;
@@ -19,19 +26,17 @@ mod ways;
 
 use ebb_engine::RunOutput;
 use ebb_engine::outcome::NextInput;
-use ebb_model::request::RequestJson;
-use ebb_model::{RequestOption, RunResult};
+use ebb_model::{Request, RunResult};
+pub use hint::with_retained;
+use hint::{Hint, Purpose, write_all};
 use other_stacks::caveat_for_one_of_several;
 pub use situation::{End, Keep, Lock, Now, Occasion, Reader, Situation, Swept};
-use ways::{Cause, Ways};
+use ways::{Cause, Ways, with_purposes};
 
 use crate::command::{NextCommand, Verb};
 
 /// As long as cdkd's lock lasts without a renewal, in seconds.
 const LOCK_WAIT: u64 = 1800;
-const STILL_DUE: &str = "To see whether it is still due, once the lock is gone";
-const TO_SEE: &str = "To see what stops it, and the ways out";
-const TO_CHECK: &str = "To check whether you still want this teardown, because one of its stacks may have been deployed since";
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Advice {
@@ -51,14 +56,14 @@ pub struct Advice {
 }
 
 pub fn advise(situation: &Situation<'_>) -> Advice {
-    let commands = match &situation.end {
+    let hints = match &situation.end {
         End::Output(output) => return after_output(situation, output),
-        End::Listed(last) => listed::commands(situation, *last),
-        End::Swept(swept) => swept::commands(situation, swept),
+        End::Listed(last) => listed::hints(situation, *last),
+        End::Swept(swept) => swept::hints(situation, swept),
         End::PlanOfSeveral(others) => other_stacks::after_plans(situation, others),
         End::SeveralStay(others) => other_stacks::after_lock(situation, others),
     };
-    Advice { commands, is_alone: situation.is_alone(), ..Advice::default() }
+    Advice { commands: write_all(&hints, situation.reader.ebb), is_alone: situation.is_alone(), ..Advice::default() }
 }
 
 fn after_output(situation: &Situation<'_>, output: &RunOutput) -> Advice {
@@ -68,7 +73,7 @@ fn after_output(situation: &Situation<'_>, output: &RunOutput) -> Advice {
     let mut step = None;
     let mut commands = Vec::new();
     if !is_settled(situation, output) {
-        commands = for_output(situation, output, &next_inputs);
+        commands = write_all(&for_output(situation, output, &next_inputs), situation.reader.ebb);
         step = match corrected_step {
             Some(corrected) if commands.is_empty() => Some(corrected.to_owned()),
             Some(_) => None,
@@ -79,7 +84,7 @@ fn after_output(situation: &Situation<'_>, output: &RunOutput) -> Advice {
     if situation.now.is_overtaken {
         commands.clear();
     } else if situation.reader.occasion == Occasion::History && commands.is_empty() {
-        commands = to_see_the_plan(situation);
+        commands = write_all(&to_see_the_plan(situation), situation.reader.ebb);
     }
     Advice { step, corrected_step, caveat, commands, next_inputs, is_alone }
 }
@@ -100,19 +105,19 @@ fn next_inputs(situation: &Situation<'_>, output: &RunOutput) -> Vec<NextInput> 
     inputs
 }
 
-fn has_new_option(next: &NextInput, request: &RequestJson) -> bool {
-    let mut fields = next.input.as_object().into_iter().flatten();
-    fields.any(|(name, value)| *value == true && request.json()[name].is_null())
+fn has_new_option(next: &NextInput, request: &Request) -> bool {
+    let given = request.options.in_use();
+    next.request().options.in_use().iter().any(|option| !given.contains(option))
 }
 
-fn for_output(situation: &Situation<'_>, output: &RunOutput, next_inputs: &[NextInput]) -> Vec<NextCommand> {
+fn for_output(situation: &Situation<'_>, output: &RunOutput, next_inputs: &[NextInput]) -> Vec<Hint> {
     if !situation.request.is_known() {
         return Vec::new();
     }
     let reader = &situation.reader;
     let ways = Ways::after_output(reader.ebb, &situation.request, output);
     // If a later run has met a lock, its own entry in the history has the teardown of all stacks.
-    if situation.now.is_other_deployed || situation.now.request_beside_locks.is_some() {
+    if situation.now.is_other_deployed || situation.now.request_with_other_locks.is_some() {
         return to_see_the_plan(situation);
     }
     let is_above_command = reader.occasion == Occasion::AboveCommandForAll && reader.ebb.in_terminal.is_some();
@@ -133,20 +138,18 @@ fn for_output(situation: &Situation<'_>, output: &RunOutput, next_inputs: &[Next
     }
 }
 
-fn to_see_the_plan(situation: &Situation<'_>) -> Vec<NextCommand> {
+fn to_see_the_plan(situation: &Situation<'_>) -> Vec<Hint> {
     if !situation.request.is_known() {
         return Vec::new();
     }
-    let request = situation.request.json();
-    let effect = if situation.now.is_other_deployed { TO_CHECK } else { "To see what stops it" };
-    if let Some(plan) = other_stacks::plan_of_all(situation, effect) {
-        return vec![plan];
-    }
-    Vec::from_iter(situation.reader.ebb.advise(effect, Verb::Plan.with_options(request), request))
+    let request = &situation.request;
+    let purpose = if situation.now.is_other_deployed { Purpose::CheckAfterDeployment } else { Purpose::SeeCause };
+    let plan_of_all = other_stacks::plan_of_all(situation, purpose.clone());
+    vec![plan_of_all.unwrap_or_else(|| Hint::for_stack(purpose, Verb::Plan.with_options(request), request))]
 }
 
-fn likeliest_first(ways: &Ways<'_>, output: &RunOutput, inputs: &[NextInput], choices: Vec<NextCommand>) -> Vec<NextCommand> {
-    let own = [ways.for_next_inputs(inputs), ways.for_cause(), choices].concat();
+fn likeliest_first(ways: &Ways<'_>, output: &RunOutput, inputs: &[NextInput], choices: Vec<Hint>) -> Vec<Hint> {
+    let own = [ways.for_next_inputs(with_purposes(inputs)), ways.for_cause(), choices].concat();
     let Some(used_by) = output.used_by.as_deref() else { return own };
     // A stack that only has an equal name may have nothing to do with this one, so its teardown comes last.
     let is_unsure = used_by.together.is_empty() && used_by.stacks.iter().any(|user| user.by_name);
@@ -154,47 +157,39 @@ fn likeliest_first(ways: &Ways<'_>, output: &RunOutput, inputs: &[NextInput], ch
 }
 
 /// The usual command comes first, and those that leave something in AWS for good come last.
-fn most_harmless_first(ways: &Ways<'_>, output: &RunOutput, inputs: &[NextInput]) -> Vec<NextCommand> {
-    let mut commands = Vec::new();
+fn most_harmless_first(ways: &Ways<'_>, output: &RunOutput, inputs: &[NextInput]) -> Vec<Hint> {
+    let mut hints = Vec::new();
     if let Some(used_by) = output.used_by.as_deref() {
-        commands = ways.for_all_at_once(used_by).map_or_else(|| ways.for_users(used_by), |all| vec![all]);
+        hints = ways.for_all_at_once(used_by).map_or_else(|| ways.for_users(used_by), |all| vec![all]);
         // These stacks may all be strangers. Then no way is the usual one, and the first must not harm them.
         if used_by.together.is_empty() && used_by.stacks.iter().all(|user| user.by_name) {
-            return [ways.for_choices(&output.choices), commands].concat();
+            return [ways.for_choices(&output.choices), hints].concat();
         }
     }
-    commands.extend(ways.for_cause());
+    hints.extend(ways.for_cause());
     for is_for_good in [false, true] {
-        let inputs = inputs.iter().filter(|next| ways.retains_more(&next.input) == is_for_good);
-        commands.extend(ways.for_next_inputs(inputs));
-        let choices = output.choices.iter().filter(|choice| ways.retains_more(&serde_json::json!(choice.set)) == is_for_good);
-        commands.extend(ways.for_choices(choices));
+        let inputs = inputs.iter().filter(|next| ways.retains_more(&next.request()) == is_for_good);
+        hints.extend(ways.for_next_inputs(with_purposes(inputs)));
+        let choices = output.choices.iter().filter(|choice| ways.retains_more(&ways.request.with_choice(choice)) == is_for_good);
+        hints.extend(ways.for_choices(choices));
     }
-    commands
+    hints
 }
 
 /// The `request` for a command that follows `output`. If that has found the stack locked, the command waits, or the lock would
 /// refuse it.
-pub fn waiting_for_lock(request: &RequestJson, output: &RunOutput) -> RequestJson {
+pub fn waiting_for_lock(request: &Request, output: &RunOutput) -> Request {
     if Cause::from_output(output).has_found_lock { with_lock_wait(request) } else { request.clone() }
 }
 
 /// A wait that the person has typed stays.
-fn with_lock_wait(request: &RequestJson) -> RequestJson {
-    if request.lock_wait() == 0 { outlasting_lock(request) } else { request.clone() }
+fn with_lock_wait(request: &Request) -> Request {
+    if request.options.lock_wait == 0 { outlasting_lock(request) } else { request.clone() }
 }
 
 /// After a lock has refused the `request`, a short wait has already been too short.
-fn outlasting_lock(request: &RequestJson) -> RequestJson {
-    request.with(RequestOption::LockWait, request.lock_wait().max(LOCK_WAIT))
-}
-
-/// The label of a command that repeats `request`.
-pub fn with_retained(effect: &str, request: &RequestJson) -> String {
-    if request.is_on(RequestOption::DeleteRetained) {
-        return format!("{effect} (this also deletes what a DeletionPolicy retains)");
-    }
-    effect.to_owned()
+fn outlasting_lock(request: &Request) -> Request {
+    request.with_lock_wait(request.options.lock_wait.max(LOCK_WAIT))
 }
 
 #[cfg(test)]

@@ -6,12 +6,12 @@
 use ebb_engine::RunOutput;
 use ebb_engine::stack_order::other_stacks::OtherStacks;
 use ebb_model::cause::refusal::User;
-use ebb_model::request::RequestJson;
-use ebb_model::{RequestOption, RunResult, StackRef, is_stack_name, text};
+use ebb_model::{Request, RunResult, StackRef, is_stack_name, text};
 
+use super::hint::{Hint, Purpose};
 use super::ways::{Cause, Ways, needs_new_plan};
-use super::{End, Situation, outlasting_lock, with_lock_wait, with_retained};
-use crate::command::{Ebb, NextCommand, Verb};
+use super::{End, Situation, outlasting_lock, with_lock_wait};
+use crate::command::{Ebb, Verb};
 
 const CAVEAT: &str =
     "this run is for one of several stacks, so name all of them in one command, which heeds their order and their locks";
@@ -37,7 +37,7 @@ pub(super) fn caveat_for_one_of_several(others: &OtherStacks) -> Option<&'static
 
 impl Ways<'_> {
     /// The only commands for a stack that is not alone.
-    pub(super) fn among_other_stacks(&self, locked: &[StackRef]) -> Vec<NextCommand> {
+    pub(super) fn among_other_stacks(&self, locked: &[StackRef]) -> Vec<Hint> {
         if self.stays_for_other_lock() {
             return Vec::new();
         }
@@ -45,19 +45,19 @@ impl Ways<'_> {
     }
 
     /// For a stack whose teardown is in the command for all stacks.
-    pub(super) fn without_teardown(&self) -> Vec<NextCommand> {
+    pub(super) fn without_teardown(&self) -> Vec<Hint> {
         if self.stays_for_other_lock() { Vec::new() } else { Vec::from_iter(self.remedy()) }
     }
 
     /// Repeats the command with all these stacks.
-    fn wait_for_all(&self, locked: &[StackRef]) -> Option<NextCommand> {
+    fn wait_for_all(&self, locked: &[StackRef]) -> Option<Hint> {
         if locked.is_empty() || !self.cause.can_end_with_locks() {
             return None;
         }
-        let effect = with_retained("To start again, and wait for the locks of all these stacks", &self.request);
+
         // The history has the command for days, and someone may tear one of the stacks down meanwhile.
-        let options = outlasting_lock(&self.request).with(RequestOption::IfExists, true);
-        self.destroy_all(&effect, &self.with_others(locked), &options)
+        let options = Request { if_exists: true, ..outlasting_lock(&self.request) };
+        self.destroy_all(Purpose::WaitForAllLocks, &self.with_others(locked), &options)
     }
 
     /// This stack and the `others`, by name.
@@ -74,23 +74,23 @@ impl Ways<'_> {
 
 /// The plan of this stack alone would not see the locks of the others, and would end with its teardown alone. `None` if its command
 /// has met no lock.
-pub(super) fn plan_of_all(situation: &Situation<'_>, effect: &str) -> Option<NextCommand> {
-    let request = situation.now.request_beside_locks.as_ref().unwrap_or(&situation.request);
+pub(super) fn plan_of_all(situation: &Situation<'_>, purpose: Purpose) -> Option<Hint> {
+    let request = situation.now.request_with_other_locks.as_ref().unwrap_or(&situation.request);
     let others = OtherStacks::named_in(request).locked;
     if others.is_empty() {
         return None;
     }
     let region = match situation.end {
         End::Output(output) => output.region.as_deref(),
-        _ => situation.request.region(),
+        _ => situation.request.region.as_deref(),
     };
     let ways = Ways::new(situation.reader.ebb, request, Cause { region, ..Cause::default() });
-    let options = request.without(RequestOption::LockWait).with(RequestOption::IfExists, true);
-    ways.for_all(Verb::Plan, effect, &ways.with_others(&others), &options)
+    let options = Request { if_exists: true, ..request.with_lock_wait(0) };
+    ways.for_all(Verb::Plan, purpose, &ways.with_others(&others), &options)
 }
 
 /// The commands after `failure`, if its own `request` or that of a later run has met the lock of another stack.
-pub(super) fn after_later_lock(ebb: &Ebb, request: &RequestJson, failure: &RunOutput) -> Vec<NextCommand> {
+pub(super) fn after_later_lock(ebb: &Ebb, request: &Request, failure: &RunOutput) -> Vec<Hint> {
     // If the failure was no refusal, only the lock has stopped the later run.
     let result = if failure.result.is_refusal() { failure.result } else { RunResult::LockHeld };
     // The holder that the failure names may have ended since.
@@ -99,20 +99,20 @@ pub(super) fn after_later_lock(ebb: &Ebb, request: &RequestJson, failure: &RunOu
     ways.among_other_stacks(&OtherStacks::named_in(request).locked)
 }
 
-pub(super) fn after_plans(situation: &Situation<'_>, others: &[&str]) -> Vec<NextCommand> {
+pub(super) fn after_plans(situation: &Situation<'_>, others: &[&str]) -> Vec<Hint> {
     let request = if situation.now.lock.is_some() { with_lock_wait(&situation.request) } else { situation.request.clone() };
-    together(situation.reader.ebb, "To tear all of them down", &request, others)
+    together(Purpose::DestroyAll, &request, others)
 }
 
-pub(super) fn after_lock(situation: &Situation<'_>, others: &[&str]) -> Vec<NextCommand> {
+pub(super) fn after_lock(situation: &Situation<'_>, others: &[&str]) -> Vec<Hint> {
     // The lock may be that of a first deployment, which can end without a state.
-    let request = outlasting_lock(&situation.request).with(RequestOption::IfExists, true);
-    together(situation.reader.ebb, "To tear them down together when the lock is free", &request, others)
+    let request = Request { if_exists: true, ..outlasting_lock(&situation.request) };
+    together(Purpose::DestroyAllWhenFree, &request, others)
 }
 
-fn together(ebb: &Ebb, effect: &str, request: &RequestJson, others: &[&str]) -> Vec<NextCommand> {
-    let destroy = Verb::Destroy.with_options(request.json()).names(others.iter().copied());
-    Vec::from_iter(ebb.advise(&with_retained(effect, request), destroy, request.json()))
+fn together(purpose: Purpose, request: &Request, others: &[&str]) -> Vec<Hint> {
+    let destroy = Verb::Destroy.with_options(request).names(others.iter().copied());
+    vec![Hint::for_stack(purpose, destroy, request).repeating(request)]
 }
 
 #[cfg(test)]
@@ -125,7 +125,7 @@ mod tests {
 
     fn locked(stacks: &[&str]) -> OtherStacks {
         let others = Vec::from_iter(stacks.iter().map(|stack| StackRef { stack: (*stack).into(), region: "us-east-1".into() }));
-        OtherStacks::named_in(&RequestJson::default().with_other_locks(&others))
+        OtherStacks::named_in(&Request::default().with_other_locks(&others))
     }
 
     #[test]

@@ -3,15 +3,14 @@
 use ebb_engine::RunOutput;
 use ebb_engine::stack_order::other_stacks::OtherStacks;
 use ebb_model::cause::refusal::Locked;
-use ebb_model::request::RequestJson;
-use ebb_model::{Refusal, RunResult};
+use ebb_model::{Refusal, Request, RunResult};
 
 use crate::command::Ebb;
 
 #[derive(Clone, Debug)]
 pub struct Situation<'a> {
     /// What a command may repeat.
-    pub request: RequestJson,
+    pub request: Request,
     pub end: End<'a>,
     pub others: OtherStacks,
     /// Whether a sweep has started the teardown.
@@ -68,7 +67,7 @@ pub struct Now {
     /// A deployment, a keep or a later run has overtaken the failure, so its commands may not fit the stack any more.
     pub is_overtaken: bool,
     /// The request of the stack's latest run that has met the lock of another stack, unless that was over before this one began.
-    pub request_beside_locks: Option<RequestJson>,
+    pub request_with_other_locks: Option<Request>,
     /// Someone has since deployed another stack that its teardown would have to take, too, or Ebb cannot read a later run of this
     /// one. Only a new plan can tell what helps.
     pub is_other_deployed: bool,
@@ -113,7 +112,7 @@ pub enum Occasion {
 
 impl<'a> Situation<'a> {
     /// For a screen that knows no more than the request and its end.
-    pub fn new(ebb: &'a Ebb, request: RequestJson, end: End<'a>) -> Self {
+    pub fn new(ebb: &'a Ebb, request: Request, end: End<'a>) -> Self {
         let others = OtherStacks::named_in(&request);
         let reader = Reader { ebb, occasion: Occasion::End, is_below_refusal: false };
         Situation { request, end, others, is_in_sweep: false, now: Now::default(), reader }
@@ -126,6 +125,6 @@ impl<'a> Situation<'a> {
             End::PlanOfSeveral(_) | End::SeveralStay(_) => true,
             End::Listed(_) | End::Swept(_) => false,
         };
-        !is_among_others && self.now.request_beside_locks.is_none()
+        !is_among_others && self.now.request_with_other_locks.is_none()
     }
 }

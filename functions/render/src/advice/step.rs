@@ -1,8 +1,7 @@
 //! The next step in words.
 
 use ebb_engine::RunOutput;
-use ebb_model::request::RequestJson;
-use ebb_model::{Refusal, RequestOption, RunResult};
+use ebb_model::{Refusal, Request, RequestOption, RunResult};
 
 use super::Situation;
 use super::ways::Cause;
@@ -17,10 +16,11 @@ const OTHER_DEPLOYED: &str =
     "a stack that its teardown would take may have been deployed since, so check that it is still unwanted";
 
 /// For the stack whose `plan` stops its cycle. The plan's own inputs are for this stack alone, and would be refused.
-pub fn for_unclean_plan(request: &RequestJson, plan: &RunOutput) -> String {
+pub fn for_unclean_plan(request: &Request, plan: &RunOutput) -> String {
     let mut fields = Vec::new();
     for option in [RequestOption::DeleteData, RequestOption::RemoveProtection] {
-        if !request.is_on(option) && plan.next_inputs.iter().any(|next| next.input[option] == true) {
+        let is_offered = plan.next_inputs.iter().any(|next| next.request().options.in_use().contains(&option));
+        if is_offered && !request.options.in_use().contains(&option) {
             fields.push(option.field());
         }
     }

@@ -9,8 +9,7 @@ use ebb_engine::sweep::summary::{NoResult, Outlook, StackEnd, StackReport};
 use ebb_engine::sweep::{Sweep, SweepRequest};
 use ebb_model::request::in_requests;
 use ebb_model::time::duration::DAY;
-use ebb_model::{Millis, RunResult, is_stack_name};
-use serde_json::{Value, json};
+use ebb_model::{Millis, Request, RunResult, is_stack_name};
 
 use crate::advice::requests::for_others;
 use crate::advice::{End, Situation, Swept, advise};
@@ -55,9 +54,9 @@ impl Commands {
     /// None for a stack that is done, that stays with another, or that the next sweep tries without anyone's help.
     pub fn for_stack(&self, stack: &StackReport) -> Vec<NextCommand> {
         let which = Which { stack: &stack.stack, region: &stack.region, account: &stack.account, location: stack.location };
-        let Some(request) = self.request(which).filter(|_| !stack.is_done()) else { return Vec::new() };
+        let Some(request) = self.request(which) else { return Vec::new() };
         let swept = match stack.result {
-            _ if stack.stays_with.is_some() => return Vec::new(),
+            _ if stack.is_done() || stack.stays_with.is_some() => return Vec::new(),
             StackEnd::NoResult(NoResult::NotStarted) => return Vec::new(),
             StackEnd::Teardown(RunResult::DryRun) if stack.plan.outlook == Some(Outlook::Waits) => return Vec::new(),
             StackEnd::NoResult(NoResult::Blocked) => Swept::Blocked,
@@ -70,7 +69,7 @@ impl Commands {
                 to_retain: if self.sweep.is_of_leftovers() { None } else { stack.to_retain.as_deref() },
             },
         };
-        advise(&Situation::new(&self.ebb, request.into(), End::Swept(swept))).commands
+        advise(&Situation::new(&self.ebb, request, End::Swept(swept))).commands
     }
 
     /// For a stack that needs attention. The sweep has not chosen it, so its options are not meant for it.
@@ -79,7 +78,7 @@ impl Commands {
         let which = Which { stack: &stack.stack, region: &stack.region, account, location: stack.location };
         match self.request(which) {
             Some(request) if stack.problem.is_some() => {
-                advise(&Situation::new(&self.ebb, request.into(), End::Swept(Swept::NotChosen))).commands
+                advise(&Situation::new(&self.ebb, request, End::Swept(Swept::NotChosen))).commands
             }
             _ => Vec::new(),
         }
@@ -128,29 +127,33 @@ impl Commands {
     fn for_owner(&self, command: Command, which: Which<'_>) -> Option<String> {
         let request = self.request(which)?;
         let mut ebb = self.ebb.clone();
-        if ebb.in_terminal.is_none() && !ebb.home.is_empty() && !request["target"].is_null() {
+        if ebb.in_terminal.is_none() && !ebb.home.is_empty() && request.target.is_some() {
             ebb.app_account = Some(ebb.home.clone());
         }
         Some(ebb.advise("", command, &request)?.command)
     }
 
     /// The request for a teardown of the stack, with the sweep's options.
-    fn request(&self, which: Which<'_>) -> Option<Value> {
+    fn request(&self, which: Which<'_>) -> Option<Request> {
         let n = which.location.or_else(|| self.only_location(which.account))?;
         let location = self.sweep.locations.get(n)?;
-        let prefix = Some(&location.prefix).filter(|prefix| *prefix != UNNAMED);
-        let mut request = json!({
-            "stack": which.stack, "region": which.region, "bucket": location.bucket, "prefix": prefix, "target": location.target,
-        });
-        self.sweep.options_in(n).given().for_each(|(name, value)| request[name] = value);
-        self.sweep.note_age(n, &mut request);
+        let mut request = Request {
+            region: Some(which.region.to_owned()),
+            bucket: location.bucket.clone(),
+            prefix: Some(location.prefix.clone()).filter(|prefix| prefix != UNNAMED),
+            target: location.target.clone(),
+            options: self.sweep.options_in(n),
+            ..Request::new(which.stack)
+        };
+        request.context.is_chosen_for_age = self.sweep.chooses_by_age_in(n);
         Some(for_others(&request))
     }
 
     fn only_location(&self, account: &str) -> Option<usize> {
         let all = self.sweep.locations.len();
         let mut fitting = (0..all).filter(|n| all == 1 || self.sweep.account(*n) == account);
-        fitting.next().filter(|_| fitting.next().is_none())
+        let only = fitting.next()?;
+        fitting.next().is_none().then_some(only)
     }
 }
 
@@ -159,6 +162,7 @@ mod tests {
     use ebb_engine::RunOutput;
     use ebb_engine::outcome::NextInput;
     use ebb_engine::sweep::payload::{ReadResultRequest, StackResult};
+    use serde_json::{Value, json};
 
     use super::*;
 

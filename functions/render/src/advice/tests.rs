@@ -1,5 +1,5 @@
-use ebb_model::StackRef;
 use ebb_model::request::context::RequestContext;
+use ebb_model::{Request, StackRef};
 use serde_json::{Value, json};
 
 use super::*;
@@ -7,12 +7,15 @@ use crate::advice::requests::{after, for_others};
 use crate::command::{Ebb, InTerminal};
 
 fn with_locks(request: &Value, others: &[StackRef]) -> Value {
-    RequestJson::from(request).with_other_locks(others).into_json()
+    Request::from_json(request).with_other_locks(others).to_json()
 }
 
 fn commands(request: &Value, output: Value) -> Vec<String> {
     let ebb = Ebb { name: "ebb".into(), ..Ebb::default() };
-    after(&ebb, request, &serde_json::from_value(output).unwrap()).into_iter().map(|next| next.command).collect()
+    after(&ebb, &Request::from_json(request), &serde_json::from_value(output).unwrap())
+        .into_iter()
+        .map(|next| next.command)
+        .collect()
 }
 
 #[test]
@@ -28,12 +31,14 @@ fn a_held_lock_has_commands_for_the_stack_that_is_locked_and_for_its_holder() {
 /// The commands for the stack `S` in us-east-1, whose command has found `Api` locked in `region`.
 fn while_other_is_locked(region: &str, mut output: Value) -> Vec<String> {
     let request = json!({"stack": "S", "retainResources": ["Orders"], "lockWait": 0});
-    let request = for_others(&with_locks(&request, &[StackRef { stack: "Api".into(), region: region.into() }]));
+    let request =
+        for_others(&Request::from_json(&with_locks(&request, &[StackRef { stack: "Api".into(), region: region.into() }])))
+            .to_json();
     output["region"] = "us-east-1".into();
     let found = commands(&request, output.clone());
     let ebb = Ebb { name: "ebb".into(), ..Ebb::default() };
     let output = serde_json::from_value(output).unwrap();
-    let mut situation = Situation::new(&ebb, request.into(), End::Output(&output));
+    let mut situation = Situation::new(&ebb, Request::from_json(&request), End::Output(&output));
     situation.reader.is_below_refusal = true;
     let in_brief = advise(&situation).commands;
     assert_eq!(found, Vec::from_iter(in_brief.into_iter().map(|next| next.command)));
@@ -67,7 +72,7 @@ fn the_command_for_all_has_the_region_also_if_its_first_stack_needs_none() {
     let at = |stack: &str| StackRef { stack: stack.into(), region: "us-east-1".into() };
     let ebb = Ebb { name: "ebb".into(), in_terminal: Some(InTerminal { in_one_region: [at("Api")].into() }), ..Ebb::default() };
     let request = with_locks(&json!({"stack": "Api", "region": "us-east-1"}), &[at("Data")]);
-    let found = after(&ebb, &request, &RunOutput::new(RunResult::LockHeld, ""));
+    let found = after(&ebb, &Request::from_json(&request), &RunOutput::new(RunResult::LockHeld, ""));
     assert_eq!(found[0].command, "ebb destroy Api Data --lock-wait 1800 --if-exists --stack-region us-east-1");
 }
 
@@ -214,7 +219,7 @@ fn a_command_repeats_a_typed_confirmation_unless_it_retains_that_resource() {
 fn a_reader_does_not_repeat_what_only_the_sender_has_decided() {
     let request = json!({"stack": "S", "deleteData": true, "deleteRetained": true, "goesWith": ["A"], "confirmResources": ["B"],
         "retainResources": ["C"]});
-    let stopped = commands(&for_others(&request), json!({"result": "Interrupted"}));
+    let stopped = commands(&for_others(&Request::from_json(&request)).to_json(), json!({"result": "Interrupted"}));
     assert_eq!(stopped, ["ebb destroy S --delete-data --retain-resource C"]);
 }
 
@@ -237,7 +242,7 @@ fn beside_a_lock_a_program_gets_no_input_for_the_stack_alone() {
     let ebb = Ebb { name: "ebb".into(), ..Ebb::default() };
     let inputs = json!([{"effect": "To continue", "input": {"stack": "S"}}]);
     let output = serde_json::from_value(json!({"result": "Interrupted", "nextInputs": inputs})).unwrap();
-    let alone = RequestJson::default().with_stack("S");
+    let alone = Request::new("S");
     let beside_lock = alone.with_other_locks(&[StackRef { stack: "Api".into(), region: String::new() }]);
     assert_eq!(advise(&Situation::new(&ebb, alone, End::Output(&output))).next_inputs, output.next_inputs);
     assert_eq!(advise(&Situation::new(&ebb, beside_lock, End::Output(&output))).next_inputs, []);
@@ -246,8 +251,7 @@ fn beside_a_lock_a_program_gets_no_input_for_the_stack_alone() {
 #[test]
 fn the_end_of_a_lock_is_no_step_against_an_importer_outside_the_command() {
     let ebb = Ebb { name: "ebb".into(), ..Ebb::default() };
-    let request =
-        RequestJson::default().with_stack("S").with_other_locks(&[StackRef { stack: "Api".into(), region: "r".into() }]);
+    let request = Request::new("S").with_other_locks(&[StackRef { stack: "Api".into(), region: "r".into() }]);
     for (importer, expected) in [("Api", Some(step::WHEN_FREE)), ("Outside", None)] {
         let output = json!({"result": "ActiveImports", "usedBy": {"stacks": [{"stack": importer, "region": "r"}]}});
         let output = serde_json::from_value(output).unwrap();
@@ -259,8 +263,7 @@ fn the_end_of_a_lock_is_no_step_against_an_importer_outside_the_command() {
 fn after_a_deployment_of_another_stack_the_plan_has_all_stacks() {
     let ebb = Ebb { name: "ebb".into(), ..Ebb::default() };
     let refused = RunOutput::new(RunResult::LockHeld, "");
-    let request =
-        RequestJson::default().with_stack("S").with_other_locks(&[StackRef { stack: "Api".into(), region: String::new() }]);
+    let request = Request::new("S").with_other_locks(&[StackRef { stack: "Api".into(), region: String::new() }]);
     for end in [End::Output(&refused), End::Listed(Some(&refused))] {
         let mut situation = Situation::new(&ebb, request.clone(), end);
         situation.now.is_other_deployed = true;
@@ -274,12 +277,12 @@ fn after_a_later_lock_neither_the_history_nor_the_list_advises_the_stack_alone()
     let ebb = Ebb { name: "ebb".into(), ..Ebb::default() };
     let inputs = json!([{"effect": "To continue", "input": {"stack": "S"}}]);
     let partial = serde_json::from_value(json!({"result": "Partial", "nextInputs": inputs})).unwrap();
-    let request = RequestJson::default().with_stack("S");
+    let request = Request::new("S");
     let for_all = "ebb destroy Api S --lock-wait 1800 --if-exists";
     for (end, expected) in [(End::Output(&partial), "ebb plan Api S --if-exists"), (End::Listed(Some(&partial)), for_all)] {
         let mut situation = Situation::new(&ebb, request.clone(), end);
         assert_eq!(advise(&situation).commands[0].command, "ebb destroy S");
-        situation.now.request_beside_locks =
+        situation.now.request_with_other_locks =
             Some(request.with_other_locks(&[StackRef { stack: "Api".into(), region: String::new() }]));
         let commands = Vec::from_iter(advise(&situation).commands.into_iter().map(|next| next.command));
         assert_eq!(commands, [expected]);

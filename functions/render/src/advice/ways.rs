@@ -1,20 +1,16 @@
-//! The commands for one stack: those for the cause of its end, for its next inputs and for its choices.
+//! The hints for one stack: those for the cause of its end, for its next inputs and for its choices.
 
 use ebb_engine::RunOutput;
 use ebb_engine::outcome::NextInput;
 use ebb_model::cause::refusal::{Choice, Locked};
-use ebb_model::request::flags::without_hint;
 use ebb_model::request::label::ShortNames;
 use ebb_model::request::saving::only_saves;
-use ebb_model::request::{RequestJson, short_id};
-use ebb_model::{Refusal, RequestOption, RunResult, StackKey, WarningKind, root_of, text};
-use serde_json::{Value, json};
+use ebb_model::request::short_id;
+use ebb_model::{Refusal, Request, RequestOption, RunResult, StackKey, WarningKind, root_of, text};
 
-use super::{STILL_DUE, outlasting_lock, with_lock_wait, with_retained};
-use crate::command::{Command, Ebb, NextCommand, Verb};
-
-pub(super) const TO_UNLOCK: &str = "To remove the lock, if its holder does not run any more";
-pub(super) const TO_RELEASE: &str = "To release it";
+use super::hint::{Action, Hint, Purpose};
+use super::{outlasting_lock, with_lock_wait};
+use crate::command::{Command, Ebb, Verb};
 
 /// Why a stack is still there.
 #[derive(Clone, Copy, Default)]
@@ -51,101 +47,96 @@ impl<'a> Cause<'a> {
 pub(super) struct Ways<'a> {
     pub(super) ebb: &'a Ebb,
     /// It has the stack's region if that is known, and waits if the stack is locked.
-    pub(super) request: RequestJson,
+    pub(super) request: Request,
     pub(super) cause: Cause<'a>,
     pub(super) names: Option<&'a ShortNames>,
 }
 
 impl<'a> Ways<'a> {
-    pub(super) fn new(ebb: &'a Ebb, request: &RequestJson, cause: Cause<'a>) -> Self {
+    pub(super) fn new(ebb: &'a Ebb, request: &Request, cause: Cause<'a>) -> Self {
         let mut request = if cause.has_found_lock { with_lock_wait(request) } else { request.clone() };
-        if cause.region.is_some() {
-            request = request.with_region(cause.region);
+        if let Some(region) = cause.region {
+            request.region = Some(region.to_owned());
         }
         Ways { ebb, request, cause, names: cause.output.map(|output| &output.short_names) }
     }
 
-    pub(super) fn after_output(ebb: &'a Ebb, request: &RequestJson, output: &'a RunOutput) -> Self {
+    pub(super) fn after_output(ebb: &'a Ebb, request: &Request, output: &'a RunOutput) -> Self {
         Ways::new(ebb, request, Cause::from_output(output))
     }
 
-    pub(super) fn destroy(&self, effect: &str, request: &RequestJson) -> Option<NextCommand> {
-        self.ebb.advise(effect, self.command(request), request.json())
+    pub(super) fn destroy(&self, purpose: Purpose, request: &Request) -> Hint {
+        Hint::for_stack(purpose, self.command(request), request).repeating(request)
     }
 
-    /// The terminal lists resources by their short names. Other commands are run later, when a name can mean another resource.
-    fn command(&self, input: &RequestJson) -> Command {
+    /// Returns the teardown with the options of `input`. The terminal lists resources by their short names. Other commands are run
+    /// later, when a name can mean another resource.
+    fn command(&self, input: &Request) -> Command {
         let mut input = input.clone();
-        for option in [RequestOption::RetainResources, RequestOption::ConfirmResources] {
-            let names = Vec::from_iter(input.list(option).into_iter().map(|id| self.short_name(id)));
-            let list = names.join(",");
-            if self.ebb.in_terminal.is_some() && !names.is_empty() {
+        for ids in [&mut input.retain_resources, &mut input.confirm_resources] {
+            if self.ebb.in_terminal.is_some() && !ids.is_empty() {
+                let names = Vec::from_iter(ids.iter().map(|id| self.short_name(id)));
+                let list = names.join(",");
                 // A word that is too long to display would cost the whole command.
-                input = input.with(option, if text::display(&list) == list { json!(list) } else { json!(names) });
+                *ids = if text::display(&list) == list { vec![list] } else { names };
             }
         }
-        Verb::Destroy.with_options(input.json())
+        Verb::Destroy.with_options(&input)
     }
 
     fn short_name(&self, id: &str) -> String {
-        self.names.map_or_else(|| id.to_owned(), |names| names.in_flag(self.request.stack(), id))
+        self.names.map_or_else(|| id.to_owned(), |names| names.in_flag(&self.request.stack, id))
     }
 
-    pub(super) fn retains_more(&self, input: &Value) -> bool {
-        let option = RequestOption::RetainResources;
-        RequestJson::from(input).list(option).len() > self.request.list(option).len()
+    pub(super) fn retains_more(&self, input: &Request) -> bool {
+        input.retain_resources.len() > self.request.retain_resources.len()
     }
 
     /// What `confirming` confirms, and `retaining` does not retain. No request may do both. A person can have typed a short name.
-    fn still_confirmed(&self, retaining: &RequestJson, confirming: &RequestJson) -> Value {
-        let name = |id: &str| self.short_name(short_id(self.request.stack(), id));
-        let retained = Vec::from_iter(retaining.list(RequestOption::RetainResources).into_iter().map(name));
-        confirming.list(RequestOption::ConfirmResources).into_iter().filter(|id| !retained.contains(&name(id))).collect()
+    fn still_confirmed(&self, retaining: &Request, confirming: &Request) -> Vec<String> {
+        let name = |id: &str| self.short_name(short_id(&self.request.stack, id));
+        let retained = Vec::from_iter(retaining.retain_resources.iter().map(|id| name(id)));
+        confirming.confirm_resources.iter().filter(|id| !retained.contains(&name(id))).cloned().collect()
     }
 
-    pub(super) fn for_choices<'c>(&self, choices: impl IntoIterator<Item = &'c Choice>) -> Vec<NextCommand> {
-        choices.into_iter().filter_map(|choice| self.for_choice(choice)).collect()
+    pub(super) fn for_choices<'c>(&self, choices: impl IntoIterator<Item = &'c Choice>) -> Vec<Hint> {
+        choices.into_iter().map(|choice| self.for_choice(choice)).collect()
     }
 
-    fn for_choice(&self, choice: &Choice) -> Option<NextCommand> {
-        let mut changed = self.request.clone();
-        for (field, value) in &choice.set {
-            changed = changed.with_field(field, value.clone());
-        }
-        let changed = changed.with(RequestOption::ConfirmResources, self.still_confirmed(&changed, &changed));
+    fn for_choice(&self, choice: &Choice) -> Hint {
+        let mut changed = self.request.with_choice(choice);
+        changed.confirm_resources = self.still_confirmed(&changed, &changed);
+        let hint = Hint::for_stack(Purpose::Given(choice.effect.clone()), self.command(&changed), &changed);
         // A choice that sets the option says so itself.
-        let is_told = choice.set.contains_key(RequestOption::DeleteRetained.field());
-        self.destroy(&if is_told { choice.effect.clone() } else { with_retained(&choice.effect, &changed) }, &changed)
+        if choice.set.contains_key(RequestOption::DeleteRetained.field()) { hint } else { hint.repeating(&changed) }
     }
 
-    /// The place is the request's: a next input names bucket and prefix also if they are the app's defaults.
-    pub(super) fn for_next_inputs<'i>(&self, inputs: impl IntoIterator<Item = &'i NextInput>) -> Vec<NextCommand> {
-        let mut inputs = Vec::from_iter(inputs.into_iter().map(|next| (next.effect.as_str(), RequestJson::from(&next.input))));
+    /// Returns a teardown for each input. The place is the request's: a next input names bucket and prefix also if they are the
+    /// app's defaults.
+    pub(super) fn for_next_inputs(&self, mut inputs: Vec<(Purpose, Request)>) -> Vec<Hint> {
         inputs.sort_by_key(|(_, input)| what_lasts(input));
-        inputs.iter().filter_map(|(effect, input)| self.for_next_input(effect, input)).collect()
+        inputs.into_iter().map(|(purpose, input)| self.for_next_input(purpose, &input)).collect()
     }
 
-    fn for_next_input(&self, effect: &str, input: &RequestJson) -> Option<NextCommand> {
-        let mut command = if self.cause.has_found_lock { self.command(&with_lock_wait(input)) } else { self.command(input) };
-        let mut effect = effect.to_owned();
-        let lacks_retained = self.request.is_on(RequestOption::DeleteRetained) && !input.is_on(RequestOption::DeleteRetained);
+    fn for_next_input(&self, purpose: Purpose, input: &Request) -> Hint {
+        let command = if self.cause.has_found_lock { self.command(&with_lock_wait(input)) } else { self.command(input) };
+        // No next input has these options. The command repeats them for the person who typed them.
+        let mut typed = Request::default();
         // The request has said nothing of another stack, such as a nested one that no parent lists.
-        let is_of_stack = input.stack() == self.request.stack();
-        if lacks_retained && is_of_stack {
-            effect = with_retained(without_hint(&effect, NextInput::WITHOUT_RETAINED), &self.request);
-            command = command.option(RequestOption::DeleteRetained, &true.into());
-        }
-        // No next input has these two. The command repeats them for the person who typed them.
-        if is_of_stack && !input.has(RequestOption::ConfirmResources) {
-            command = command.option(RequestOption::ConfirmResources, &self.still_confirmed(input, &self.request));
+        if input.stack == self.request.stack {
+            typed.options.delete_retained = self.request.options.delete_retained && !input.options.delete_retained;
+            if input.confirm_resources.is_empty() {
+                typed.confirm_resources = self.still_confirmed(input, &self.request);
+            }
         }
         if self.cause.result == RunResult::DryRun {
-            command = command.option(RequestOption::GoesWith, self.request.get(RequestOption::GoesWith));
+            typed.goes_with.clone_from(&self.request.goes_with);
         }
-        self.ebb.advise(&effect, command, self.request.with_stack(input.stack()).json())
+        let command = command.options(RequestOption::ALL, &typed);
+        Hint::for_stack(purpose, command, &self.request.for_stack(&input.stack)).repeating(&typed)
     }
 
-    pub(super) fn for_cause(&self) -> Vec<NextCommand> {
+    pub(super) fn for_cause(&self) -> Vec<Hint> {
         if self.stays_for_other_lock() {
             return Vec::new();
         }
@@ -154,88 +145,87 @@ impl<'a> Ways<'a> {
 
     /// Alone, a stack that stays for the lock of another one would not wait for it. That stack's result has the commands.
     pub(super) fn stays_for_other_lock(&self) -> bool {
-        self.cause.locked.is_some_and(|locked| root_of(&locked.stack) != root_of(self.request.stack()))
+        self.cause.locked.is_some_and(|locked| root_of(&locked.stack) != root_of(&self.request.stack))
     }
 
-    fn wait(&self) -> Option<NextCommand> {
+    fn wait(&self) -> Option<Hint> {
         if self.cause.result != RunResult::LockHeld {
             return None;
         }
-        if self.request.context().is_chosen_for_age {
-            return self.at_home(STILL_DUE, Verb::List, self.request.stack());
+        if self.request.context.is_chosen_for_age {
+            return self.at_home(Purpose::CheckWhetherDue, Verb::List, &self.request.stack);
         }
-        let effect =
-            if self.cause.refusal.is_some() { "To wait for the lock" } else { "To start again, and wait if it is locked" };
-        self.destroy(&with_retained(effect, &self.request), &outlasting_lock(&self.request))
+        let purpose = if self.cause.refusal.is_some() { Purpose::WaitForLock } else { Purpose::WaitIfLocked };
+        Some(self.destroy(purpose, &outlasting_lock(&self.request)))
     }
 
     /// The command that deals with the cause, and tears nothing down.
-    pub(super) fn remedy(&self) -> Option<NextCommand> {
-        let locked_stack = self.cause.locked.map_or(self.request.stack(), |locked| locked.stack.as_str());
+    pub(super) fn remedy(&self) -> Option<Hint> {
+        let locked_stack = self.cause.locked.map_or(&self.request.stack, |locked| &locked.stack);
         match (self.cause.refusal, self.cause.result) {
             // `unlock` refuses the valid lock of a teardown.
             (Some(Refusal::LockedByTeardown), _) => self.watch(),
-            (Some(Refusal::LockedByOther | Refusal::FirstDeployment), _) => self.at_home(TO_UNLOCK, Verb::Unlock, locked_stack),
+            (Some(Refusal::LockedByOther | Refusal::FirstDeployment), _) => {
+                self.at_home(Purpose::Unlock, Verb::Unlock, locked_stack)
+            }
             // The command has seen the lock only in a dry run, which does not tell what kind of holder it has.
-            (None, _) if self.cause.locked.is_some() => self.at_home(TO_UNLOCK, Verb::Unlock, locked_stack),
+            (None, _) if self.cause.locked.is_some() => self.at_home(Purpose::Unlock, Verb::Unlock, locked_stack),
             (Some(Refusal::InCloudFormation), _) => self.orphan(),
             (Some(Refusal::AllowStacks), _) => self.allow(),
             (Some(Refusal::Kept), _) if self.cause.output.is_some_and(|output| output.is_keep_misnamed) => None,
-            (Some(Refusal::Kept), _) => self.at_home(TO_RELEASE, Verb::Release, root_of(self.request.stack())),
-            (_, RunResult::LockError) => {
-                self.at_home("To remove the lock, if the message advises that", Verb::Unlock, locked_stack)
-            }
+            (Some(Refusal::Kept), _) => self.at_home(Purpose::Release, Verb::Release, root_of(&self.request.stack)),
+            (_, RunResult::LockError) => self.at_home(Purpose::UnlockIfAdvised, Verb::Unlock, locked_stack),
             _ => None,
         }
     }
 
     /// The same request again, where that can end differently.
-    fn again(&self) -> Option<NextCommand> {
+    fn again(&self) -> Option<Hint> {
         let has_next_inputs = self.cause.output.is_some_and(|output| !output.next_inputs.is_empty());
-        let effect = match (self.cause.refusal, self.cause.result) {
-            (Some(Refusal::DeployedAgain), _) if self.request.context().is_chosen_for_age => return None,
+        let purpose = match (self.cause.refusal, self.cause.result) {
+            (Some(Refusal::DeployedAgain), _) if self.request.context.is_chosen_for_age => return None,
             // Its command may have named other stacks, of which the request does not know.
-            (Some(Refusal::PlanNotValid), _) if only_saves(self.request.plan()) => return None,
-            (Some(refusal), _) if needs_new_plan(refusal) => "To tear it down as it is now",
-            (Some(Refusal::Paused), _) => "To start again after the pause",
-            _ if has_next_inputs || self.request.is_dry_run() => return None,
-            (_, RunResult::Interrupted) => "To continue, once the lock is released",
+            (Some(Refusal::PlanNotValid), _) if only_saves(self.request.plan.as_deref()) => return None,
+            (Some(refusal), _) if needs_new_plan(refusal) => Purpose::DestroyAsItIs,
+            (Some(Refusal::Paused), _) => Purpose::StartAfterPause,
+            _ if has_next_inputs || self.request.dry_run => return None,
+            (_, RunResult::Interrupted) => Purpose::ContinueAfterRelease,
             _ => return None,
         };
-        self.destroy(&with_retained(effect, &self.request), &self.request)
+        Some(self.destroy(purpose, &self.request))
     }
 
-    fn allow(&self) -> Option<NextCommand> {
-        let command = self.ebb.configure(&[format!("AllowStacks={}", self.cause.output?.allow_stacks.as_ref()?)]);
-        let effect = "To allow the stack, as Ebb's administrator (with the CDK construct, set guardrails.allowStacks)".to_owned();
+    fn allow(&self) -> Option<Hint> {
+        let stacks = self.cause.output?.allow_stacks.as_deref()?;
         // A sender's profile is signed in to another account than Ebb's.
-        self.ebb.app_account.is_none().then_some(NextCommand { effect, command })
+        self.ebb.app_account.is_none().then(|| Hint::new(Purpose::Allow, Action::Allow(stacks.to_owned())))
     }
 
-    fn orphan(&self) -> Option<NextCommand> {
+    fn orphan(&self) -> Option<Hint> {
         let output = self.cause.output?;
-        let states = output.states_to_orphan.as_deref()?;
-        let account = output.account.as_deref()?;
-        let key = StackKey::new(&states.prefix, self.request.stack(), output.region.as_deref()?);
-        let command = self.ebb.cdkd_state_orphan(&states.stacks, &states.bucket, &key, account)?;
-        let effect = "To leave the whole stack to CloudFormation, and remove only cdkd's state";
-        Some(NextCommand { effect: format!("{effect}{}", self.ebb.signed_in_to(account)), command })
+        let states = output.states_to_orphan.as_deref()?.clone();
+        let account = output.account.clone()?;
+        let key = StackKey::new(&states.prefix, &self.request.stack, output.region.as_deref()?);
+        Some(Hint::new(Purpose::LeaveToCloudFormation, Action::Orphan { states, key, account }))
     }
 
     /// From another account, only plan and destroy work.
-    fn at_home(&self, effect: &str, verb: Verb, stack: &str) -> Option<NextCommand> {
+    fn at_home(&self, purpose: Purpose, verb: Verb, stack: &str) -> Option<Hint> {
         if self.ebb.app_account.is_some() {
             return None;
         }
-        self.ebb.advise(effect, verb.alone(), self.request.with_stack(stack).json())
+        Some(Hint::for_stack(purpose, verb.alone(), &self.request.for_stack(stack)))
     }
 
     /// By the stack's name, `watch` would show the refusal itself once the holder has ended.
-    fn watch(&self) -> Option<NextCommand> {
-        let name = self.cause.locked.map_or(Some(self.request.stack()), |locked| locked.teardown.as_deref())?;
-        let effect = "To follow the teardown that holds it".to_owned();
-        self.ebb.app_account.is_none().then(|| NextCommand { effect, command: self.ebb.write(Verb::Watch.with_name(name)) })
+    fn watch(&self) -> Option<Hint> {
+        let name = self.cause.locked.map_or(Some(&self.request.stack), |locked| locked.teardown.as_ref())?;
+        self.ebb.app_account.is_none().then(|| Hint::new(Purpose::FollowHolder, Action::Watch(name.clone())))
     }
+}
+
+pub(super) fn with_purposes<'a>(inputs: impl IntoIterator<Item = &'a NextInput>) -> Vec<(Purpose, Request)> {
+    inputs.into_iter().map(|next| (Purpose::Given(next.effect.clone()), next.request())).collect()
 }
 
 /// Whether only the plan was in the way. That includes a request that only saves, because its plan does not exist.
@@ -245,8 +235,7 @@ pub(super) fn needs_new_plan(refusal: Refusal) -> bool {
 
 /// How much of an input cannot be taken back: the resources that it gives up, then its options that delete more. A program follows
 /// the first input that ends the stack. A person can repair something, so a retry comes first for them.
-fn what_lasts(input: &RequestJson) -> (usize, usize) {
-    let fields = input.json().as_object().into_iter().flatten();
-    let options = fields.filter(|(name, value)| **value == true && *name != RequestOption::SkipGuarded.field());
-    (input.list(RequestOption::RetainResources).len(), options.count())
+fn what_lasts(input: &Request) -> (usize, usize) {
+    let options = input.options.in_use().into_iter().filter(|option| *option != RequestOption::SkipGuarded);
+    (input.retain_resources.len(), options.count())
 }

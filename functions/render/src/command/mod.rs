@@ -4,6 +4,7 @@
 //! Make a [`Command`], and give it to `Ebb::advise`, `Ebb::write_at` or `Ebb::write`. A sentence never holds the result, because
 //! sentences are wrapped and shortened.
 
+pub(crate) mod flags;
 mod other_tools;
 mod parts;
 
@@ -11,13 +12,14 @@ use std::collections::BTreeSet;
 
 use ebb_model::aws::Defaults;
 use ebb_model::request::DEFAULT_ROLE;
-use ebb_model::request::flags::{flag, with_flags};
-use ebb_model::{ExecutionArn, RequestOption, StackRef, account_of_role, is_account, is_stack_name, text};
+use ebb_model::request::flags::with_flags;
+use ebb_model::{ExecutionArn, Request, RequestOption, StackRef, account_of_role, is_account, is_stack_name, text};
 use maud::{Markup, html};
 pub use other_tools::quoted_whole;
 pub use parts::{Check, Command, Flag, Verb};
 use serde::Serialize;
-use serde_json::Value;
+
+use crate::command::flags::flag;
 
 pub const DEFAULT_APP: &str = "ebb";
 
@@ -72,13 +74,13 @@ impl Ebb {
     }
 
     /// The same, with the region, bucket, prefix and role of `request`.
-    pub fn write_at(&self, command: Command, request: &Value) -> String {
+    pub fn write_at(&self, command: Command, request: &Request) -> String {
         self.about(command.words(), request)
     }
 
     /// The same, with the stack of `request` as its first name, and with a label. There is none if `ebb` would misread
     /// a name, or for the causes of [`Ebb::next`].
-    pub fn advise(&self, effect: &str, command: Command, request: &Value) -> Option<NextCommand> {
+    pub fn advise(&self, effect: &str, command: Command, request: &Request) -> Option<NextCommand> {
         if !command.has_plain_names() {
             return None;
         }
@@ -100,8 +102,8 @@ impl Ebb {
     }
 
     /// The same, with the flags that find the stack of `request`.
-    pub(crate) fn about(&self, words: impl IntoIterator<Item = impl Into<String>>, request: &Value) -> String {
-        let region = flag("--stack-region", request["region"].as_str().filter(|region| self.needs_region(region, request)));
+    pub(crate) fn about(&self, words: impl IntoIterator<Item = impl Into<String>>, request: &Request) -> String {
+        let region = flag("--stack-region", request.region.as_deref().filter(|region| self.needs_region(region, request)));
         self.command(
             words.into_iter().map(Into::into).chain(region).chain(self.place_flags(request)).chain(self.own_account(request)),
         )
@@ -109,16 +111,16 @@ impl Ebb {
 
     /// The reader of a mail or a report may be signed in to an account with a namesake, which `EBB_APP_ACCOUNT` or an installation
     /// there would reach.
-    fn own_account(&self, request: &Value) -> Vec<String> {
-        let is_needed = self.in_terminal.is_none() && request["target"].is_null() && is_account(&self.home);
+    fn own_account(&self, request: &Request) -> Vec<String> {
+        let is_needed = self.in_terminal.is_none() && request.target.is_none() && is_account(&self.home);
         flag("--account", is_needed.then_some(&self.home))
     }
 
-    pub(crate) fn needs_region(&self, region: &str, request: &Value) -> bool {
-        let stack = StackRef { stack: request["stack"].as_str().unwrap_or_default().to_owned(), region: region.to_owned() };
+    pub(crate) fn needs_region(&self, region: &str, request: &Request) -> bool {
+        let stack = StackRef { stack: request.stack.clone(), region: region.to_owned() };
         let is_alone = self.in_terminal.as_ref().is_some_and(|known| known.in_one_region.contains(&stack));
         // `trustRegion` is about the region that the request names.
-        !region.is_empty() && (!is_alone || request[RequestOption::TrustRegion] == true)
+        !region.is_empty() && (!is_alone || request.options.trust_region)
     }
 
     /// `--account` means the usual role, but no role at all for the installation's own account.
@@ -133,10 +135,10 @@ impl Ebb {
 
     /// `verb` and `more` for the stack of `request`. `None` if a name in it cannot be printed as it is, because the command would
     /// then mean another stack.
-    pub(crate) fn next(&self, effect: &str, verb: &str, more: Vec<String>, request: &Value) -> Option<NextCommand> {
-        let stack = request["stack"].as_str().filter(|stack| is_stack_name(stack))?;
-        let place = ["region", "bucket", "prefix"].into_iter().filter_map(|field| request[field].as_str());
-        let is_printable = place.chain(more.iter().map(String::as_str)).all(|word| text::display(word) == word);
+    pub(crate) fn next(&self, effect: &str, verb: &str, more: Vec<String>, request: &Request) -> Option<NextCommand> {
+        let stack = Some(request.stack.as_str()).filter(|stack| is_stack_name(stack))?;
+        let place = [&request.region, &request.bucket, &request.prefix].into_iter().flatten();
+        let is_printable = place.chain(&more).all(|word| text::display(word) == *word);
         let command = self.about(self.words(verb, stack, more), request);
         is_printable.then(|| NextCommand { effect: with_flags(effect), command })
     }
@@ -153,19 +155,19 @@ impl Ebb {
     }
 
     /// The flags for the bucket, the prefix and the role of a request, unless the app takes the same without them.
-    pub(crate) fn place_flags(&self, request: &Value) -> Vec<String> {
-        let role = request["target"]["roleArn"].as_str();
+    pub(crate) fn place_flags(&self, request: &Request) -> Vec<String> {
+        let role = request.target.as_ref().map(|target| target.role_arn.as_str());
         let usual_bucket = self.defaults.as_ref().map(|defaults| match (role, &defaults.bucket) {
             (None, Some(bucket)) => bucket.clone(),
             _ => format!("cdkd-state-{}", role.map_or(self.home.as_str(), account_of_role)),
         });
         let usual_prefix = self.defaults.as_ref().map(|defaults| defaults.prefix.as_str());
-        let external_id = EXTERNAL_ID.into_iter().filter(|_| request["target"]["externalId"].is_string());
+        let has_external_id = request.target.as_ref().is_some_and(|target| target.external_id.is_some());
         let flags = [
-            flag("--state-bucket", request["bucket"].as_str().filter(|bucket| Some(*bucket) != usual_bucket.as_deref())),
-            flag("--state-prefix", request["prefix"].as_str().filter(|prefix| Some(*prefix) != usual_prefix)),
+            flag("--state-bucket", request.bucket.as_deref().filter(|bucket| Some(*bucket) != usual_bucket.as_deref())),
+            flag("--state-prefix", request.prefix.as_deref().filter(|prefix| Some(*prefix) != usual_prefix)),
             role.map(|role| self.role_flag(role)).unwrap_or_default(),
-            external_id.map(str::to_owned).collect(),
+            if has_external_id { EXTERNAL_ID.map(str::to_owned).into() } else { Vec::new() },
         ];
         flags.concat()
     }

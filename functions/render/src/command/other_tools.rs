@@ -3,11 +3,11 @@
 use std::collections::BTreeMap;
 
 use ebb_engine::restore::ways_back::{OldLogs, WaysBack};
-use ebb_model::request::flags::flag;
 use ebb_model::{StackKey, is_stack_name, text};
 use serde_json::json;
 
 use super::{DEFAULT_APP, Ebb, quoted};
+use crate::command::flags::flag;
 
 /// A command that prints ARNs, and the part of the ARN that shows the wanted log group among them.
 pub(crate) struct LogSearch {

@@ -1,9 +1,9 @@
 //! The parts of a command of `ebb`, before [`Ebb`](super::Ebb) adds the flags that say where.
 
-use ebb_model::RequestOption;
-use ebb_model::request::flags::{flag, flags_of, option_flags};
 use ebb_model::request::label::is_argument;
-use serde_json::Value;
+use ebb_model::{Request, RequestOption};
+
+use crate::command::flags::{flag, option_flags};
 
 /// The commands that Ebb prints.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, derive_more::Display)]
@@ -86,8 +86,8 @@ impl Verb {
     }
 
     /// With the options that `request` has.
-    pub fn with_options(self, request: &Value) -> Command {
-        Command { flags: option_flags(request), ..self.alone() }
+    pub fn with_options(self, request: &Request) -> Command {
+        Command { flags: option_flags(request, RequestOption::ALL), ..self.alone() }
     }
 }
 
@@ -121,9 +121,9 @@ impl Command {
         self
     }
 
-    /// Adds nothing if the value says that the option is off.
-    pub fn option(mut self, option: RequestOption, value: &Value) -> Command {
-        self.flags.extend(flags_of(option, value));
+    /// Adds those of the `options` that the `request` has.
+    pub fn options(mut self, options: &[RequestOption], request: &Request) -> Command {
+        self.flags.extend(option_flags(request, options));
         self
     }
 

@@ -1,8 +1,10 @@
 use ebb_model::aws::Defaults;
-use ebb_model::request::flags::{flag, option_flags, with_flags};
-use serde_json::json;
+use ebb_model::request::flags::with_flags;
+use ebb_model::{Request, RequestOption};
+use serde_json::{Value, json};
 
 use super::*;
+use crate::command::flags::{flag, option_flags};
 
 const EXECUTION: &str = "arn:aws:states:eu-west-1:123456789012:execution:my-ebb-teardown:x";
 const ROLE: &str = "arn:aws:iam::210987654321:role/r";
@@ -41,7 +43,7 @@ fn a_long_message_is_not_shortened() {
 fn a_command_names_only_what_differs_from_the_defaults_of_the_app() {
     let flags = |bucket: Option<&str>, request: Value| {
         let defaults = Defaults { bucket: bucket.map(str::to_owned), prefix: "team".into() };
-        Ebb::from_execution(EXECUTION, Some(&defaults)).place_flags(&request).join(" ")
+        Ebb::from_execution(EXECUTION, Some(&defaults)).place_flags(&Request::from_json(&request)).join(" ")
     };
     assert_eq!(flags(None, json!({"bucket": "cdkd-state-123456789012", "prefix": "team"})), "");
     assert_eq!(flags(Some("own"), json!({"bucket": "own", "prefix": "cdkd"})), "--state-prefix cdkd");
@@ -49,7 +51,10 @@ fn a_command_names_only_what_differs_from_the_defaults_of_the_app() {
     let theirs = |bucket: &str| flags(Some("own"), json!({"bucket": bucket, "target": {"roleArn": ROLE}}));
     assert_eq!(theirs("cdkd-state-210987654321"), format!("--role-arn {ROLE}"));
     assert_eq!(theirs("own"), format!("--state-bucket own --role-arn {ROLE}"));
-    assert_eq!(Ebb::from_execution(EXECUTION, None).place_flags(&json!({"prefix": "cdkd"})), ["--state-prefix", "cdkd"]);
+    assert_eq!(
+        Ebb::from_execution(EXECUTION, None).place_flags(&Request::from_json(&json!({"prefix": "cdkd"}))),
+        ["--state-prefix", "cdkd"]
+    );
 }
 
 #[test]
@@ -57,7 +62,7 @@ fn the_shell_puts_in_the_external_id_and_nothing_else() {
     let request =
         json!({"region": "us-west-2", "prefix": "\"$EBB_EXTERNAL_ID\"", "target": {"roleArn": ROLE, "externalId": "hunter2"}});
     assert_eq!(
-        Ebb::from_execution(EXECUTION, None).about(["plan", "S"], &request),
+        Ebb::from_execution(EXECUTION, None).about(["plan", "S"], &Request::from_json(&request)),
         format!(
             "ebb plan S --stack-region us-west-2 --state-prefix '\"$EBB_EXTERNAL_ID\"' --role-arn {ROLE} \
              --external-id \"$EBB_EXTERNAL_ID\" --region eu-west-1 --app-name my-ebb"
@@ -67,7 +72,9 @@ fn the_shell_puts_in_the_external_id_and_nothing_else() {
 
 #[test]
 fn no_command_is_made_that_would_mean_another_stack() {
-    let next = |request: Value| Ebb::new("ebb", "r").next("To see", "plan", Vec::new(), &request).map(|next| next.command);
+    let next = |request: Value| {
+        Ebb::new("ebb", "r").next("To see", "plan", Vec::new(), &Request::from_json(&request)).map(|next| next.command)
+    };
     assert_eq!(next(json!({"stack": "S", "prefix": ""})).as_deref(), Some("ebb plan S --state-prefix '' --region r"));
     for request in
         [json!({"stack": "--yes"}), json!({"stack": "S", "prefix": " a"}), json!({"stack": "S", "prefix": "a\u{202e}b"})]
@@ -91,10 +98,13 @@ fn only_the_terminal_leaves_out_a_flag_and_only_if_the_command_means_the_same_wi
         (json!({"target": {"roleArn": ROLE}}), format!("ebb plan --role-arn {ROLE}")),
         (json!({"target": {"roleArn": at_home}}), format!("ebb plan --role-arn {at_home}")),
     ] {
-        assert_eq!(brief.about(["plan"], &request), expected);
+        assert_eq!(brief.about(["plan"], &Request::from_json(&request)), expected);
     }
     let request = json!({"stack": "S", "region": "r", "target": {"roleArn": usual}});
-    assert_eq!(for_mail.about(["plan"], &request), format!("ebb plan --stack-region r --role-arn {usual} --app-name my-ebb"));
+    assert_eq!(
+        for_mail.about(["plan"], &Request::from_json(&request)),
+        format!("ebb plan --stack-region r --role-arn {usual} --app-name my-ebb")
+    );
 }
 
 #[test]
@@ -115,6 +125,16 @@ fn the_terminal_has_the_command_for_leftovers_and_keeps_its_time() {
         (json!(false), "ebb destroy S --delete-data"),
     ] {
         let request = json!({"stack": "S", "onlyLeftovers": only, "deleteData": true});
-        assert_eq!(ebb.next("", "destroy", option_flags(&request), &request).unwrap().command, expected);
+        assert_eq!(
+            ebb.next(
+                "",
+                "destroy",
+                option_flags(&Request::from_json(&request), RequestOption::ALL),
+                &Request::from_json(&request)
+            )
+            .unwrap()
+            .command,
+            expected
+        );
     }
 }

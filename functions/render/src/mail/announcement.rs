@@ -8,7 +8,7 @@ use ebb_engine::sweep::{Chosen, Sweep, leftovers};
 use ebb_model::aws::links;
 use ebb_model::text::count;
 use ebb_model::time::words::day_and_time;
-use ebb_model::{ExecutionArn, Millis, text};
+use ebb_model::{ExecutionArn, Millis, Request, text};
 use serde_json::{Value, json};
 
 use super::MAX_SUBJECT;
@@ -154,7 +154,15 @@ fn elsewhere(sweep: &Sweep, ebb: &Ebb, stacks: &[Announced]) -> String {
         );
     }
     let mut at_home = stacks.iter().filter(|one| one.account == own).filter_map(|one| sweep.locations.get(one.location?));
-    if ebb.defaults.is_some() && at_home.any(|at| !ebb.place_flags(&json!({"bucket": at.bucket, "prefix": at.prefix})).is_empty())
+    if ebb.defaults.is_some()
+        && at_home.any(|at| {
+            !ebb.place_flags(&Request {
+                bucket: at.bucket.clone().into(),
+                prefix: at.prefix.clone().into(),
+                ..Request::default()
+            })
+            .is_empty()
+        })
     {
         words += " A stack whose commands name a prefix or a bucket may not be the one in the dashboard.";
     }

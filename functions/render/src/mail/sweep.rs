@@ -3,7 +3,6 @@
 use ebb_api::finished::{Finished, interrupted, output, request};
 use ebb_engine::RunOutput;
 use ebb_engine::leftovers::Tally;
-use ebb_engine::sweep::select::UNORDERED;
 use ebb_engine::sweep::summary::{Counts, LocationReport, SweepOutput, WarningGroup};
 use ebb_model::json::is_default;
 use ebb_model::request::{is_name_of_command, is_of_leftovers};
@@ -156,7 +155,7 @@ fn drop_notes(output: &mut SweepOutput) {
     }
     output.warning_groups.retain(|group| group.kind != WarningKind::RetainedNames);
     if output.result.succeeds() {
-        output.warning_groups.retain(|group| !group.text.starts_with(UNORDERED));
+        output.warning_groups.retain(|group| group.kind != WarningKind::UnorderedCycle);
     }
 }
 

@@ -1,21 +1,18 @@
 //! The notification of a teardown.
 
-use ebb_api::finished::{Finished, request, teardown_output};
+use ebb_api::finished::{self, Finished, teardown_output};
 use ebb_api::outcome::Outcome;
 use ebb_engine::leftovers::Tally;
 use ebb_engine::outcome::LeftResource;
 use ebb_engine::record::Counts;
 use ebb_engine::stack_order::other_stacks::OtherStacks;
 use ebb_engine::{ReportFiles, RunOutput};
-use ebb_model::cause::warning::with_kinds;
+use ebb_model::cause::warning::Warnings;
 use ebb_model::json::is_default;
-use ebb_model::request::context::RequestContext;
+use ebb_model::request::NameInSweep;
 use ebb_model::request::saving::Saving;
-use ebb_model::request::{NameInSweep, is_of_leftovers};
 use ebb_model::text::fit::More;
-use ebb_model::{
-    ExecutionArn, Request, RequestOption, RunResult, WarningKind, account_of_role, is_account, is_region, is_stack_name,
-};
+use ebb_model::{ExecutionArn, Request, RunResult, WarningKind, account_of_role, is_account, is_region, is_stack_name};
 use serde::Serialize;
 use serde_json::Value;
 
@@ -62,26 +59,27 @@ pub struct TeardownDetail {
     #[serde(default, skip_serializing_if = "is_default")]
     pub only_leftovers: bool,
     /// The most important warnings.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub warnings: Vec<String>,
+    #[serde(flatten)]
+    pub warnings: Warnings,
     /// How many entries `warnings` lacks.
     pub more_warnings: Option<usize>,
     /// What it has left in AWS.
     #[serde(default, skip_serializing_if = "Tally::is_empty")]
     pub still_in_aws: Tally,
-    /// The kind of each warning, in the same order. It is left out if all are general.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub kinds_of_warnings: Vec<WarningKind>,
+
     /// What the request has saved of the data in its `retainResources`.
     pub saving: Option<Box<Saving>>,
 }
 
 pub(super) fn notification(finished: &Finished, ebb: &Ebb, input: &Value, known: &Known) -> Notification {
+    let request = Request::from_json(finished::request(input));
     let mut output = teardown_output(finished);
     output.owner = output.owner.or_else(|| known.owner.clone());
-    let mut view = ResultView::in_brief(&output, &repeatable(finished, ebb, input, &output), &finished.execution, ebb);
+    let mut view = ResultView::in_brief(&output, &repeatable(finished, ebb, &request, &output), &finished.execution, ebb);
     // The title of the mail says the rest.
-    if let Some(gist) = gist(&output).filter(|_| output.result == RunResult::NothingToDo) {
+    if output.result == RunResult::NothingToDo
+        && let Some(gist) = gist(&output)
+    {
         view.message = gist;
     }
     let detail = TeardownDetail {
@@ -91,13 +89,14 @@ pub(super) fn notification(finished: &Finished, ebb: &Ebb, input: &Value, known:
         left: output.left.clone(),
         more: output.more.get("left").map(|left| ("left".to_owned(), *left)).into_iter().collect(),
         more_warnings: output.more.get("warnings").copied(),
-        only_leftovers: is_of_leftovers(request(input)),
+        only_leftovers: request.is_of_leftovers(),
         warnings: output.warnings.clone(),
-        kinds_of_warnings: output.kinds_of_warnings.clone(),
+
         still_in_aws: output.still_in_aws.clone(),
         saving: output.saving.clone(),
         report: output.report.clone(),
-        ..place(&output, input, &ebb.home)
+        requested_by: input["requestedBy"].as_str().filter(|account| is_account(account)).map(str::to_owned),
+        ..place(&output, &request, &ebb.home)
     };
     let what = match (&detail.stack, &detail.region) {
         (Some(stack), Some(region)) => format!("{stack} in {region}"),
@@ -109,19 +108,19 @@ pub(super) fn notification(finished: &Finished, ebb: &Ebb, input: &Value, known:
     let left = output.still_in_aws.clone();
     // Retained names need no attention, so the mail has the way back in place of their warning.
     let mut in_mail = view.clone();
-    let of_names = output.kinds_of_warnings.iter().position(|kind| *kind == WarningKind::RetainedNames);
-    if let Some(n) = of_names.filter(|n| view.way_back.is_some() && *n < output.warnings.len().min(view.warnings.len())) {
+    if view.way_back.is_some()
+        && let Some(n) = output.warnings.iter().position(|warning| warning.kind == WarningKind::RetainedNames)
+    {
         in_mail.warnings.remove(n);
     }
-    let of_locks = warning_of_other_locks(&OtherStacks::named_in(&request(input).into()), &output);
-    let has_serious_warning = of_locks.is_some() || has_serious_warning(&output);
-    in_mail.warnings.extend(of_locks);
+    let lock_warning = warning_of_other_locks(&OtherStacks::named_in(&request), &output);
+    let has_serious_warning = lock_warning.is_some() || has_serious_warning(&output);
+    in_mail.warnings.extend(lock_warning);
     let verdict = MailVerdict::from_view(&in_mail);
     let has_deleted = !view.is_plan && matches!(view.outcome, Outcome::Deleted | Outcome::LeftoversDeleted);
     // The mail of a sweep tells of its deletes, unless the sweep was stopped or has crashed.
-    let has_swept = has_deleted && !known.is_in_mail_of_sweep && may_be_in_scheduled_sweep(finished, request(input));
-    let occasion =
-        if is_trial(request(input)) { Occasion::Trial } else { Occasion::End { verdict, has_serious_warning, has_swept } };
+    let has_swept = has_deleted && !known.is_in_mail_of_sweep && may_be_in_scheduled_sweep(finished, &request);
+    let occasion = if is_trial(&request) { Occasion::Trial } else { Occasion::End { verdict, has_serious_warning, has_swept } };
     let kind = MailKind::for_occasion(occasion);
     let attributes = Some(kind.attributes(&output.owner));
     let detail = Detail::new(finished, &ebb.name, output, report, Subject::Teardown(detail), view);
@@ -137,30 +136,29 @@ pub(super) fn notification(finished: &Finished, ebb: &Ebb, input: &Value, known:
 
 /// `ebb doctor` puts 12 random hexadecimal digits into the name of its stack, and purges its events. If a person's request
 /// looks the same, that only costs a mail.
-fn is_trial(request: &Value) -> bool {
-    let stack = request["stack"].as_str().unwrap_or_default();
-    let has_digits = stack.split('-').any(|part| part.len() == 12 && part.bytes().all(|digit| digit.is_ascii_hexdigit()));
-    has_digits && request[RequestOption::PurgeEvents] == true && request["dryRun"] != true
+fn is_trial(request: &Request) -> bool {
+    let has_digits = request.stack.split('-').any(|part| part.len() == 12 && part.bytes().all(|digit| digit.is_ascii_hexdigit()));
+    has_digits && request.options.purge_events && !request.dry_run
 }
 
 fn has_serious_warning(output: &RunOutput) -> bool {
-    let mut warnings = with_kinds(&output.warnings, &output.kinds_of_warnings);
-    output.more.contains_key("warnings") || warnings.any(|(kind, _)| is_serious(kind))
+    output.more.contains_key("warnings") || output.warnings.iter().any(|warning| is_serious(warning.kind))
 }
 
 /// A sweep passes its caller on to its teardowns only if the command has started it.
-fn may_be_in_scheduled_sweep(finished: &Finished, request: &Value) -> bool {
+fn may_be_in_scheduled_sweep(finished: &Finished, request: &Request) -> bool {
     let is_in_sweep = ExecutionArn::parse(&finished.execution).is_some_and(|arn| NameInSweep::parse(arn.name).is_some());
-    is_in_sweep && RequestContext::read(request).shown_caller().is_none()
+    is_in_sweep && request.context.shown_caller().is_none()
 }
 
-/// The request that commands may repeat. It is null if it is not valid, and for an event from another account without `target`:
+/// The request that commands may repeat. It is empty if it is not valid, and for an event from another account without `target`:
 /// its sender does not mean the stack of that name in the app's account.
-fn repeatable(finished: &Finished, ebb: &Ebb, input: &Value, output: &RunOutput) -> Value {
+fn repeatable(finished: &Finished, ebb: &Ebb, request: &Request, output: &RunOutput) -> Request {
     let is_clear = |request: Request| request.target.is_some() || request.requested_by.is_none_or(|sender| sender == ebb.home);
-    match Request::parse(&finished.input).is_ok_and(is_clear) || !output.next_inputs.is_empty() {
-        true => for_others(request(input)),
-        false => Value::Null,
+    if Request::parse(&finished.input).is_ok_and(is_clear) || !output.next_inputs.is_empty() {
+        for_others(request)
+    } else {
+        Request::default()
     }
 }
 
@@ -182,21 +180,18 @@ fn mail(what: &str, detail: &Detail, left: &Tally, known: &Known, verdict: MailV
 }
 
 /// Stack, region and account: from the output if it has them, otherwise from the request.
-fn place(output: &RunOutput, input: &Value, home: &str) -> TeardownDetail {
-    let request = request(input);
-    let known = |of_run: &Option<String>, name: &str, is: fn(&str) -> bool| {
-        [of_run.as_deref(), request[name].as_str()].into_iter().flatten().find(|value| is(value)).map(str::to_owned)
-    };
-    let stack = known(&output.stack, "stack", is_stack_name);
-    let account = |account: Option<&str>| account.filter(|account| is_account(account)).map(str::to_owned);
-    let target_account = account(request["target"]["roleArn"].as_str().map(account_of_role));
-    let home = stack.as_ref().filter(|_| request["target"].is_null()).map(|_| home.to_owned());
+fn place(output: &RunOutput, request: &Request, home: &str) -> TeardownDetail {
+    let stack = [output.stack.as_deref(), Some(&request.stack)].into_iter().flatten().find(|stack| is_stack_name(stack));
+    let region = [&output.region, &request.region].into_iter().flatten().find(|region| is_region(region));
+    let target_account =
+        request.target.as_ref().map(|target| account_of_role(&target.role_arn)).filter(|account| is_account(account));
+    let home = (stack.is_some() && request.target.is_none()).then_some(home);
+    let account = output.account.as_deref().filter(|account| is_account(account)).or(target_account).or(home);
     TeardownDetail {
-        region: known(&output.region, "region", is_region),
-        account: account(output.account.as_deref()).or_else(|| target_account.clone()).or(home),
-        requested_by: account(input["requestedBy"].as_str()),
-        target_account,
-        stack,
+        stack: stack.map(str::to_owned),
+        region: region.cloned(),
+        account: account.map(str::to_owned),
+        target_account: target_account.map(str::to_owned),
         ..TeardownDetail::default()
     }
 }

@@ -1,10 +1,8 @@
 //! The report of a run, as JSON for programs and as a page for people: what is left and why, what to do next, and the result of
 //! every resource. It contains names, types, IDs and reasons, but no properties.
 
-mod advice;
 mod leftovers;
-mod next_input;
-mod obstacles;
+
 pub mod output;
 mod page;
 pub mod reason;
@@ -13,7 +11,6 @@ pub mod sweep;
 mod timeline;
 pub mod unprotected;
 
-pub(crate) use advice::Advice;
 use ebb_engine::RunRecord;
 use ebb_engine::outcome::NextInput;
 use ebb_engine::plan::EffectGroup;
@@ -28,7 +25,8 @@ use serde::{Serialize, Serializer};
 use serde_json::json;
 
 use crate::advice::advise;
-use crate::advice::requests::request_of;
+use crate::advice::after_run::RunAdvice;
+use crate::advice::requests::for_others;
 use crate::command::{Ebb, NextCommand};
 use crate::view::{ResultView, TeardownEnd};
 
@@ -125,12 +123,12 @@ impl Report {
         let run = &record.run;
         let output = whole_output(record, forecast, text::MAX_TEXT);
         let ebb = Ebb::from_execution(&run.execution, defaults);
-        let mut end = TeardownEnd::new(&output, &request_of(run), &run.execution, &ebb);
+        let mut end = TeardownEnd::new(&output, &for_others(&run.request()), &run.execution, &ebb);
         end.situation.others = OtherStacks::recorded_in(run);
         let advice = advise(&end.situation);
         let view = end.whole_view();
         // The output has joined these into one step.
-        let mut next_steps = Advice::from_record(record, result).steps;
+        let mut next_steps = RunAdvice::from_record(record, result).steps;
         if !next_steps.is_empty() {
             next_steps.extend(advice.caveat.map(str::to_owned));
         }
@@ -169,7 +167,7 @@ impl Report {
             segments: record.segment,
             effects: output.effects,
             leftovers: leftovers::still_in_aws(record, result),
-            warnings: output.warnings,
+            warnings: output.warnings.texts(),
             states: record.stacks.iter().map(|(s, l)| StateReport { stack: text::display(s), removed: l.removed }).collect(),
             plan: forecast.cloned(),
             resources: resource::all(record),

@@ -10,8 +10,9 @@ use ebb_model::text::fit::{List, fit, limit, shorten_longest};
 use ebb_model::{Code, Millis, Refusal, Run, RunError, RunResult, text};
 use serde_json::json;
 
+use crate::advice::after_run::RunAdvice;
+use crate::report::Forecast;
 use crate::report::reason::{advice, reason};
-use crate::report::{Advice, Forecast};
 
 /// The largest plan in an output, in bytes of JSON; the report has all of it.
 const MAX_PLAN: usize = 8 * 1024;
@@ -30,7 +31,7 @@ pub fn finish_answer(record: &RunRecord, report: ReportFiles, forecast: Option<&
     let mut output = RunOutput { report: Some(report), ..whole_output(record, forecast, MAX_REASON) };
     plan::shorten(&mut output.effects, if output.plan.is_some() { MAX_PLANNED_EFFECTS } else { MAX_EFFECTS });
     limit("left", &mut output.left, MAX_LEFT, &mut output.more);
-    limit("warnings", &mut output.warnings, MAX_WARNINGS, &mut output.more);
+    limit("warnings", &mut *output.warnings, MAX_WARNINGS, &mut output.more);
     let names = std::mem::take(&mut output.short_names);
     output.short_names = names.for_output(&json!(output).to_string());
     answer(&record.run, &output)
@@ -56,12 +57,12 @@ fn short_names(record: &RunRecord) -> ShortNames {
 pub(crate) fn whole_output(record: &RunRecord, forecast: Option<&Forecast>, longest_warning: usize) -> RunOutput {
     let (result, _, message) = end_of(record);
     let is_dry_run = result == RunResult::DryRun;
-    let advice = Advice::from_record(record, result);
-    let mut output = output(&record.run);
+    let advice = RunAdvice::from_record(record, result);
+    let mut output = RunOutput::for_run(&record.run);
     if let Some(run_error) = error_of(record, result) {
         output = output.with_error(run_error.clone());
     }
-    let warnings = record.sorted_warnings(longest_warning);
+
     let still_in_aws = Tally::left_by(record);
     let short_names = short_names(record);
     RunOutput {
@@ -80,15 +81,14 @@ pub(crate) fn whole_output(record: &RunRecord, forecast: Option<&Forecast>, long
             .into_iter()
             .map(|row| left(row, &record.run))
             .collect(),
-        warnings: warnings.texts,
-        kinds_of_warnings: warnings.kinds.into_iter().take(MAX_WARNINGS).collect(),
+        warnings: record.sorted_warnings(longest_warning),
         plan: is_dry_run.then(|| plan(record, forecast)),
         effects: plan::effects_in_record(record),
         has_only_ended_entries: result == RunResult::LeftoversDeleted && record.counts().had_nothing_to_delete(&still_in_aws),
         still_in_aws,
         deleted_data: ebb_engine::sweep::deleted_data(record, &short_names),
         short_names,
-        states_to_orphan: states_to_orphan(record).filter(|_| output.refusal == Some(Refusal::InCloudFormation)),
+        states_to_orphan: if output.refusal == Some(Refusal::InCloudFormation) { states_to_orphan(record) } else { None },
         saving: saving(record),
         ..output
     }
@@ -118,19 +118,7 @@ fn saving(record: &RunRecord) -> Option<Box<Saving>> {
 }
 
 pub fn without_record(run: &Run, run_error: &RunError) -> FinishAnswer {
-    answer(run, &output(run).with_error(run_error.clone()))
-}
-
-fn output(run: &Run) -> RunOutput {
-    RunOutput {
-        run_id: Some(run.run_id.clone()),
-        stack: Some(run.stack.clone()),
-        region: Some(run.region.clone()),
-        account: Some(run.account.clone()),
-        owner: run.stack_owner.clone(),
-        saving: run.saving.clone(),
-        ..RunOutput::default()
-    }
+    answer(run, &RunOutput::for_run(run).with_error(run_error.clone()))
 }
 
 fn answer(run: &Run, output: &RunOutput) -> FinishAnswer {

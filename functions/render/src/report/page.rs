@@ -7,14 +7,15 @@ use ebb_api::outcome::Outcome;
 use ebb_api::tone::Tone;
 use ebb_engine::Status;
 use ebb_model::aws::links;
-use ebb_model::request::flags::{option_flags, with_flags};
+use ebb_model::request::flags::with_flags;
 use ebb_model::request::label::short_type;
 use ebb_model::text::{count, sentence};
 use ebb_model::time::words::{duration, period};
-use ebb_model::{Refusal, RunResult};
+use ebb_model::{Refusal, Request, RequestOption, RunResult};
 use maud::{Markup, html};
 
 use super::{Leftover, Report, ResourceReport, timeline};
+use crate::command::flags::option_flags;
 use crate::command::markup;
 use crate::page::{bullets, construct_path, headline, page as whole_page};
 use crate::plan::page as effects_page;
@@ -285,7 +286,7 @@ fn outcome(row: &ResourceReport) -> &'static str {
 
 fn about(report: &Report) -> Markup {
     let run = &report.run;
-    let set = option_flags(&serde_json::Value::Object(run.options.given().collect()));
+    let set = option_flags(&Request { options: run.options.clone(), ..Request::default() }, RequestOption::ALL);
     let states = report
         .states
         .iter()

@@ -15,11 +15,10 @@ pub use check::{is_restored, missing_imports};
 use ebb_api::tone::Tone;
 use ebb_engine::restore::ways_back::{Comeback, WaysBack};
 use ebb_model::request::in_requests;
-use ebb_model::text;
 use ebb_model::time::words::in_utc;
+use ebb_model::{Request, text};
 pub use notes::Summary;
 use notes::danger_of_push;
-use serde_json::Value;
 use ways_back::request_for_stack;
 
 use super::view::{Entry, ProblemGroup, Way};
@@ -36,7 +35,7 @@ pub struct Restore<'a> {
     pub names: &'a [String],
     pub ebb: &'a Ebb,
     /// A request with their bucket, prefix and role, and with their region if someone has named one.
-    pub place: &'a Value,
+    pub place: &'a Request,
 }
 
 impl<'a> Restore<'a> {

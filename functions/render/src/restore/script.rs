@@ -10,7 +10,7 @@
 use std::collections::BTreeSet;
 
 use ebb_engine::restore::ways_back::{Comeback, WaysBack};
-use ebb_model::text;
+use ebb_model::{Request, text};
 
 use super::notes::NO_REPLACEMENT;
 use super::{GUIDE, Restore, Summary};
@@ -54,8 +54,7 @@ impl Restore<'_> {
             advice.extend([NO_REPLACEMENT.to_owned(), format!("{GUIDE} says what helps instead.")]);
             deployments.push(format!("{deployment}{context} ||\n    stop {}", quoted_all(&advice, " \\\n      ", 1)));
         }
-        let mut anywhere = self.place.clone();
-        anywhere["region"] = serde_json::Value::Null;
+        let anywhere = Request { region: None, ..self.place.clone() };
         let names = BTreeSet::from_iter(self.coming().into_iter().map(|ways| &ways.stack));
         let again = self.ebb.write_at(Verb::Restore.alone().names(names), self.place);
         Some(format!(

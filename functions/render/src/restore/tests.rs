@@ -1,4 +1,5 @@
 use ebb_engine::restore::ways_back::{ForRestore, ListedData, OldLogs, RecordedData, SavedForRestore, WithData};
+use ebb_model::Request;
 use serde_json::json;
 
 use super::*;
@@ -41,7 +42,12 @@ fn without_data(stack: &str) -> WaysBack {
 
 fn with_restore<T>(stacks: &[WaysBack], read: impl Fn(&Restore<'_>) -> T) -> T {
     let ebb = Ebb { home: HOME.into(), ..Ebb::new("ebb", "us-east-1") };
-    read(&Restore { stacks: stacks.iter().collect(), names: &["Shop-*".to_owned()], ebb: &ebb, place: &json!({}) })
+    read(&Restore {
+        stacks: stacks.iter().collect(),
+        names: &["Shop-*".to_owned()],
+        ebb: &ebb,
+        place: &Request::from_json(&json!({})),
+    })
 }
 
 fn script(stacks: &[WaysBack]) -> Option<String> {
@@ -123,7 +129,7 @@ fn the_region_that_was_torn_down_last_is_deployed_first() {
 fn a_preview_in_two_regions_has_one_script_that_names_them() {
     let stacks = [shop(), WaysBack { region: "eu-west-1".into(), ..shop() }];
     let ebb = Ebb { home: HOME.into(), in_terminal: Some(Default::default()), ..Ebb::new("ebb", "us-east-1") };
-    let groups = all_ways_back_in_words(&stacks, "Shop-*", &ebb, &json!({}));
+    let groups = all_ways_back_in_words(&stacks, "Shop-*", &ebb, &Request::from_json(&json!({})));
     let commands = Vec::from_iter(groups.iter().flat_map(|group| &group.ways).flat_map(|way| &way.commands));
     assert_eq!(commands, ["ebb restore 'Shop-*' --region us-east-1"]);
     assert_eq!(with_restore(&stacks, |restore| restore.summary().stacks), ["Shop-Data in us-east-1", "Shop-Data in eu-west-1"]);

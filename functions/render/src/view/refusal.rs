@@ -4,9 +4,8 @@ use ebb_api::outcome::Outcome;
 use ebb_api::tone::Tone;
 use ebb_engine::RunOutput;
 use ebb_model::cause::refusal::{Used, UsedBy};
-use ebb_model::text;
 use ebb_model::text::{count, sentence};
-use serde_json::Value;
+use ebb_model::{Request, text};
 
 use super::teardown::{Naming, TeardownEnd, why_all_left};
 use super::{Entry, ProblemGroup, ResultView, said};
@@ -32,7 +31,7 @@ impl TeardownEnd<'_> {
 
 impl ResultView {
     /// [`ResultView::from_teardown`] with the short names of resources, and without what a refusal would say twice.
-    pub fn in_brief(output: &RunOutput, request: &Value, execution: &str, ebb: &Ebb) -> ResultView {
+    pub fn in_brief(output: &RunOutput, request: &Request, execution: &str, ebb: &Ebb) -> ResultView {
         TeardownEnd::new(output, request, execution, ebb).brief_view()
     }
 

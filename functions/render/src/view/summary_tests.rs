@@ -5,6 +5,7 @@ use ebb_engine::sweep::summary::{
     Counts, Estimate, LocationOutcome, MAX_OUTPUT, NoResult, REPORT_VERSION, StackEnd, StackReport, SweepOutput, SweepReport,
 };
 use ebb_engine::sweep::testing::{Stack, begun, deployed_again, everything, selection, stack, sweep};
+use ebb_model::cause::warning::{Warning, Warnings};
 use ebb_model::{RunResult, WarningKind, text};
 use serde_json::{Value, json};
 
@@ -306,7 +307,7 @@ fn warned(warning: impl Fn(&str) -> (WarningKind, String)) -> Vec<String> {
     let stacks: Vec<Stack> = (10..23).map(|n| stack(&format!("M{n}"))).collect();
     let ends = |name: &str| {
         let (kind, text) = warning(name);
-        StackResult { warnings: vec![text], kinds_of_warnings: vec![kind], ..StackResult::new(0, 0, RunResult::DryRun, "") }
+        StackResult { warnings: Warnings::from_iter([Warning { kind, text }]), ..StackResult::new(0, 0, RunResult::DryRun, "") }
     };
     let output = SweepOutput::from_outcomes(&sweep(everything(), true), &[swept_by(&stacks, &everything(), ends, true)]);
     ResultView::from_sweep(&output, &json!({}), None, Length::Terminal).warnings

@@ -5,14 +5,14 @@ use ebb_api::tone::Tone;
 use ebb_engine::RunOutput;
 use ebb_engine::leftovers::{WAYS_BACK, WAYS_BACK_IN_GUIDE};
 use ebb_engine::outcome::{LeftResource, NextInput, hint_at_protect_tag};
+use ebb_engine::record::Counts;
 use ebb_model::request::flags::with_flags;
 use ebb_model::request::label;
 use ebb_model::request::label::{Named, ShortNames};
 use ebb_model::text::count;
-use ebb_model::{Code, RunResult, WarningKind, root_of, text};
-use serde_json::Value;
+use ebb_model::{Code, Request, RequestOption, RunResult, WarningKind, root_of, text};
 
-use super::{Entry, ProblemGroup, ResultView, are_left, is_of_leftovers, message, said};
+use super::{Entry, ProblemGroup, ResultView, are_left, message, said};
 use crate::advice::{Advice, End, Situation, advise};
 use crate::command::{Ebb, NextCommand, Verb};
 use crate::saving::SavingWords;
@@ -33,9 +33,9 @@ pub struct TeardownEnd<'a> {
 }
 
 impl<'a> TeardownEnd<'a> {
-    pub fn new(output: &'a RunOutput, request: &Value, execution: &str, ebb: &'a Ebb) -> Self {
+    pub fn new(output: &'a RunOutput, request: &Request, execution: &str, ebb: &'a Ebb) -> Self {
         let outcome = Outcome::from_teardown(output, request, execution);
-        let mut situation = Situation::new(ebb, request.into(), End::Output(output));
+        let mut situation = Situation::new(ebb, request.clone(), End::Output(output));
         situation.is_in_sweep = is_in_sweep(execution);
         situation.now.stays_on_purpose = outcome == Outcome::StaysOnPurpose;
         TeardownEnd { situation, output, outcome }
@@ -47,16 +47,16 @@ impl<'a> TeardownEnd<'a> {
 }
 
 impl ResultView {
-    /// The whole view, for JSON and `--verbose`. It has no commands if `request` is null.
-    pub fn from_teardown(output: &RunOutput, request: &Value, execution: &str, ebb: &Ebb) -> ResultView {
+    /// The whole view, for JSON and `--verbose`. It has no commands if the `request` is not known.
+    pub fn from_teardown(output: &RunOutput, request: &Request, execution: &str, ebb: &Ebb) -> ResultView {
         TeardownEnd::new(output, request, execution, ebb).whole_view()
     }
 
     pub(super) fn with_names(end: &TeardownEnd<'_>, names: Naming<'_>) -> ResultView {
         let TeardownEnd { ref situation, output, outcome } = *end;
-        let request = situation.request.json();
+        let request = &situation.request;
         let ebb = situation.reader.ebb;
-        let name = text::display(output.stack.as_deref().unwrap_or(situation.request.stack()));
+        let name = text::display(output.stack.as_deref().unwrap_or(&situation.request.stack));
         let is_plan = output.result == RunResult::DryRun;
         let Advice { step, caveat, commands, next_inputs, .. } = advise(situation);
         let next_step = step.map(|step| match caveat {
@@ -74,11 +74,11 @@ impl ResultView {
             message: message(output.result, &output.message, output.crash.as_ref()),
             stacks: Vec::new(),
             problems: Vec::new(),
-            warnings: output.warnings.iter().map(|warning| said(warning).replace(WAYS_BACK, pointer)).chain(more).collect(),
+            warnings: output.warnings.iter().map(|warning| said(&warning.text).replace(WAYS_BACK, pointer)).chain(more).collect(),
             next_step,
             commands,
             saving: SavingWords { ebb, request }.for_output(output),
-            way_back: way_back(output, request, ebb).filter(|_| can_list_ways),
+            way_back: if can_list_ways { way_back(output, request, ebb) } else { None },
             name,
         };
         let is_brief = matches!(names, Naming::Short(_)) && situation.request.is_known();
@@ -87,7 +87,7 @@ impl ResultView {
     }
 
     /// The view has a command for each of the `offered` inputs.
-    fn add_problems(&mut self, output: &RunOutput, request: &Value, offered: &[NextInput], names: Naming<'_>) {
+    fn add_problems(&mut self, output: &RunOutput, request: &Request, offered: &[NextInput], names: Naming<'_>) {
         // The message has room for only a few uses.
         if let Some(used_by) = output.used_by.as_ref().filter(|used_by| used_by.uses.len() > 1) {
             let more = used_by.more.get("uses").map(|more| format!("and {more} more"));
@@ -98,9 +98,8 @@ impl ResultView {
         let Some(plan) = &output.plan else { return };
         let more = plan.more.get("guarded");
         let guarded = Vec::from_iter(plan.guarded.iter().map(|resource| without_offered_advice(resource, offered)));
-        match guarded.first().filter(|_| self.outcome == Outcome::Refused) {
-            None => self.add_resources("These stay in the stack, with everything that they need", &guarded, more, names),
-            Some(first) => {
+        match guarded.first() {
+            Some(first) if self.outcome == Outcome::Refused => {
                 let cause = match guarded.len() + more.unwrap_or(&0) {
                     1 => [why_left_as(first, &self.name, names), said(first.next_step.as_deref().unwrap_or_default())].join(" "),
                     all => {
@@ -108,9 +107,10 @@ impl ResultView {
                         format!("{all} resources.")
                     }
                 };
-                let of = if is_of_leftovers(request) { "the leftovers of " } else { "" };
-                self.message = format!("Ebb refuses to tear down {of}{} because of {}", self.name, cause.trim_end());
+                let part = if request.is_of_leftovers() { "the leftovers of " } else { "" };
+                self.message = format!("Ebb refuses to tear down {part}{} because of {}", self.name, cause.trim_end());
             }
+            _ => self.add_resources("These stay in the stack, with everything that they need", &guarded, more, names),
         }
         self.add_resources("These cannot be deleted, and stay in the stack", &plan.left, plan.more.get("left"), names);
     }
@@ -122,7 +122,7 @@ impl ResultView {
         let mut entries = Vec::new();
         for (n, resource) in resources.iter().enumerate() {
             let is_last = resources.get(n + 1).is_none_or(|next| next.next_step != resource.next_step);
-            let details = resource.next_step.iter().filter(|_| is_last).map(|step| said(step)).collect();
+            let details = if is_last { Vec::from_iter(resource.next_step.as_deref().map(said)) } else { Vec::new() };
             entries.push(Entry { details, ..Entry::plain(why_left_as(resource, &self.name, names)) });
         }
         entries.extend(more.map(|more| Entry::plain(format!("and {more} more, which the report lists"))));
@@ -132,14 +132,14 @@ impl ResultView {
     }
 }
 
-fn way_back(output: &RunOutput, request: &Value, ebb: &Ebb) -> Option<NextCommand> {
+fn way_back(output: &RunOutput, request: &Request, ebb: &Ebb) -> Option<NextCommand> {
     output.warning_kinds.get(&WarningKind::RetainedNames)?;
     ebb.advise("A retained name will fail its next deployment. To restore what can come back", Verb::Restore.alone(), request)
 }
 
-fn headline(outcome: Outcome, is_plan: bool, output: &RunOutput, request: &Value) -> String {
-    let counts = output.counts.filter(|_| !is_plan).unwrap_or_default();
-    let noun = if is_of_leftovers(request) { "leftover" } else { "resource" };
+fn headline(outcome: Outcome, is_plan: bool, output: &RunOutput, request: &Request) -> String {
+    let counts = if is_plan { Counts::default() } else { output.counts.unwrap_or_default() };
+    let noun = if request.is_of_leftovers() { "leftover" } else { "resource" };
     match (outcome, counts.left()) {
         (Outcome::Partial, left @ 1..) => are_left(left, counts.deleted + counts.retained + left, noun),
         (Outcome::Stopped, left @ 1..) => format!("stopped, {} left", count(left, noun)),
@@ -150,8 +150,8 @@ fn headline(outcome: Outcome, is_plan: bool, output: &RunOutput, request: &Value
 /// If a command has the option that deletes the resource, its own advice needs only the other way.
 fn without_offered_advice(resource: &LeftResource, offered: &[NextInput]) -> LeftResource {
     let code = Code::ALL.iter().find(|code| Some(code.name()) == resource.code.as_deref());
-    let is_offered =
-        code.and_then(|code| code.option()).is_some_and(|option| offered.iter().any(|next| next.input[option] == true));
+    let option = code.and_then(|code| code.option()).and_then(RequestOption::from_field);
+    let is_offered = option.is_some_and(|option| offered.iter().any(|next| next.request().options.in_use().contains(&option)));
     match code.and_then(|code| code.advice_by_hand()) {
         Some(step) if is_offered => LeftResource { next_step: Some(step.to_owned()), ..resource.clone() },
         _ => resource.clone(),

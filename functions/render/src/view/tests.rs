@@ -1,3 +1,4 @@
+use ebb_model::Request;
 use serde_json::{Value, json};
 
 use super::*;
@@ -8,7 +9,7 @@ const IN_SWEEP: &str = "arn:aws:states:us-east-1:123456789012:execution:ebb-tear
 
 fn teardown(output: &Value, request: &Value, execution: &str, in_terminal: Option<InTerminal>) -> ResultView {
     let ebb = Ebb { name: "ebb".into(), in_terminal, ..Ebb::default() };
-    ResultView::from_teardown(&serde_json::from_value(output.clone()).unwrap(), request, execution, &ebb)
+    ResultView::from_teardown(&serde_json::from_value(output.clone()).unwrap(), &Request::from_json(request), execution, &ebb)
 }
 
 #[test]
@@ -66,7 +67,7 @@ fn the_headline_of_a_sweep_counts_no_objection_as_left_and_calls_nothing_deleted
 fn in_brief(output: Value, request: &Value) -> ResultView {
     ResultView::in_brief(
         &serde_json::from_value(output).unwrap(),
-        request,
+        &Request::from_json(request),
         BY_HAND,
         &Ebb { name: "ebb".into(), ..Ebb::default() },
     )

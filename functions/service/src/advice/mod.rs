@@ -74,10 +74,8 @@ async fn refusal_of(at: Neighbourhood<'_>, run: &Run, reach: Reach) -> Option<Ru
 
 /// Adds the choice to the `refusal` if it helps. If it only uncovers a second cause, the message names that one, too.
 async fn try_choice(at: Neighbourhood<'_>, choice: Choice, refusal: &mut RunError) {
-    let second = match at.run.with_choice(&choice) {
-        Some(run) if choice.options().all(|option| run.may_offer(option)) => refusal_of(at, &run, Reach::Neighbours).await,
-        _ => None,
-    };
+    let is_allowed = choice.options().all(|option| at.run.may_offer(option));
+    let second = if is_allowed { refusal_of(at, &at.run.with_choice(&choice), Reach::Neighbours).await } else { None };
     let Some(second) = second else { return refusal.choices.push(choice) };
     if (second.run_result, second.refusal) == (refusal.run_result, refusal.refusal) {
         return;

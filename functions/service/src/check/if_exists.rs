@@ -4,10 +4,11 @@
 
 use ebb_api::payload::CheckAnswer;
 use ebb_engine::RunOutput;
+use ebb_model::cause::warning::Warning;
 use ebb_model::cdkd::keys::{REGISTRY_FOLDER, StateKey, parse_state_key};
 use ebb_model::cdkd::state::marked_prefix;
 use ebb_model::id::nesting;
-use ebb_model::{Bucket, BucketErrorKind, Clock, Request, Result, Run, RunResult, StackKey, text};
+use ebb_model::{Bucket, BucketErrorKind, Clock, Request, Result, Run, RunResult, StackKey, WarningKind, text};
 use ebb_store::bucket::retry::retry_transient;
 use ebb_store::cdkd::last_deletion::last_deletion;
 use ebb_store::cdkd::stacks::no_state;
@@ -63,7 +64,11 @@ async fn answer(
         region: Some(run.region.clone()).filter(|region| !region.is_empty()),
         account: Some(run.account.clone()),
         saving: run.saving.clone(),
-        warnings: warnings.into_iter().chain(from_journal::gaps(bucket, &run.prefix, &run.stack).await?).collect(),
+        warnings: warnings
+            .into_iter()
+            .chain(from_journal::gaps(bucket, &run.prefix, &run.stack).await?)
+            .map(|text| Warning::new(WarningKind::General, &text))
+            .collect(),
         ..RunOutput::nothing_to_delete(&format!("{}. {when}", no_state(run)))
     }))
 }

@@ -13,10 +13,10 @@ mod short_names;
 
 use ebb_api::answer::{Answer, AnswerAddress};
 use ebb_api::objection::is_objection;
-use ebb_api::payload::{CheckAnswer, RefusalNotes};
+use ebb_api::payload::CheckAnswer;
 use ebb_api::schedule::{Starts, refuse_confirmations};
-use ebb_engine::waves;
-use ebb_model::cause::warning::WarningKind;
+use ebb_engine::{RunOutput, waves};
+use ebb_model::cause::warning::{Warning, WarningKind};
 use ebb_model::cdkd::owner::owner_of;
 use ebb_model::request::saving::only_saves;
 use ebb_model::request::{is_first_hand, refuse_name_of_dry_run};
@@ -109,29 +109,26 @@ async fn without_region(run: Run, request: &Request, not_found: &RunError, deps:
     let run = saving::with_saving(run, deps).await;
     let answer = if request.if_exists { nothing_to_delete(&run, request, deps).await } else { Err(not_found.clone()) };
     answer.unwrap_or_else(|run_error| {
-        let plain = refuse(&run_error, None, run.dry_run);
-        run.saving.map_or(plain, |saving| CheckAnswer::refuse_without_run(&run_error, &saving, run.dry_run))
+        refuse_with(&RunOutput { saving: run.saving, ..RunOutput::default().with_error(run_error) }, run.dry_run)
     })
 }
 
 async fn refuse_with_notes(run_error: &RunError, run: &Run, deps: &PlannerDeps) -> CheckAnswer {
-    let plain = refuse(run_error, Some(run), run.dry_run);
+    let mut output = RunOutput::refusal(run, run_error);
     let names = short_names::for_refusal(run_error, run, deps).await.unwrap_or_default();
-    let mut notes =
-        RefusalNotes { short_names: names.for_output(&plain.fail.cause.unwrap_or_default()), ..RefusalNotes::default() };
+    output.short_names = names.for_output(&serde_json::json!(output).to_string());
     // Such a dry run warns of a lock as a plan does, because the command orders stacks only when none of them is locked. The advice
     // for `ActiveImports` must wait for the lock, too: otherwise it would delete the importers, and then be refused for this stack.
     if (run_error.run_result == RunResult::ActiveImports || run.options.lock_wait > 0 || !run.goes_with.is_empty())
-        && plain.output.is_some()
+        && output.result.succeeds_in(run.dry_run)
         && let Ok(bucket) = deps.services.accounts.bucket(run).await
         && let Some(warning) = crate::finish::forecast::lock_warning(&*bucket, &*deps.services.clock, run).await
     {
-        notes.locked = warning.of_other;
-        notes.warnings.push(warning.text.clone());
-        notes.kinds_of_warnings.push(WarningKind::Locked);
-        notes.warning_kinds.insert(WarningKind::Locked, warning.text);
+        output.locked = output.locked.or(warning.of_other.map(Box::new));
+        output.warnings.push(Warning::new(WarningKind::Locked, &warning.text));
+        output.warning_kinds.insert(WarningKind::Locked, warning.text);
     }
-    CheckAnswer::refuse_with(run_error, run, &notes)
+    refuse_with(&output, run.dry_run)
 }
 
 /// The state machines carry the run from here on, so nothing that renews or releases its lock depends on a name.
@@ -144,8 +141,16 @@ async fn resolve_names(run: &Run, deps: &PlannerDeps) -> Result<Run> {
 }
 
 fn refuse(run_error: &RunError, run: Option<&Run>, dry_run: bool) -> CheckAnswer {
-    tracing::warn!(run = run.map(|run| run.run_id.as_str()), error = %run_error.run_result, cause = %run_error.message, "check refused");
-    CheckAnswer::refuse(run_error, run, dry_run)
+    let output = match run {
+        Some(run) => RunOutput::refusal(run, run_error),
+        None => RunOutput::default().with_error(run_error.clone()),
+    };
+    refuse_with(&output, dry_run)
+}
+
+fn refuse_with(output: &RunOutput, dry_run: bool) -> CheckAnswer {
+    tracing::warn!(run = output.run_id, error = %output.result, cause = %output.message, "check refused");
+    CheckAnswer::refuse(output, dry_run)
 }
 
 async fn judge(run: &Run, request: &Request, deps: &PlannerDeps, began: Millis) -> Result<CheckAnswer> {

@@ -9,9 +9,8 @@ use ebb_model::cdkd::keys::needed_key;
 use ebb_model::{Bucket, Result, RunResult, StackKey};
 use ebb_store::marks;
 
-use super::Findings;
 use super::candidates::Found;
-use super::other_histories;
+use super::{Findings, other_histories};
 use crate::neighbours::{Inside, Neighbourhood};
 
 /// Writes that data into the record. If Ebb cannot read all that it should, it adds the run's keys to what is `found` doubtful.

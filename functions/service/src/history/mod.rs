@@ -14,9 +14,8 @@ use ebb_api::finished::Finished;
 use ebb_api::history::{Attention, DESCRIBES_AT_ONCE, History, HistoryFilter, HistoryRun, Position};
 use ebb_api::objection::is_objection;
 use ebb_api::schedule::Stamp;
-use ebb_model::request::context::RequestContext;
 use ebb_model::request::saving::only_saves;
-use ebb_model::{Execution, Millis, RequestOption, Result, RunResult, text};
+use ebb_model::{Execution, Millis, Result, RunResult, text};
 use ebb_render::history::add_end;
 use ebb_render::mail::{Subject, notification};
 use ebb_runtime::machines::ListedExecution;
@@ -144,7 +143,7 @@ async fn describe(arn: &str, ended_at: Millis, deps: &OverviewDeps) -> Result<Op
         return Ok(None);
     }
     let stamp = Stamp::read(&execution.input);
-    let is_confirmed = run.dry_run && RequestContext::read(&run.request).is_plan_of_teardown;
+    let is_confirmed = run.dry_run && run.teardown_request().context.is_plan_of_teardown;
     let mut teardown = is_confirmed.then(|| HistoryRun { dry_run: false, ..run.clone() });
     let (digest, finished) = (text::digest(execution.input.as_bytes()), Finished::from_execution(arn, execution));
     let (mut knowledge, mut owners) = (Knowledge::Pending, Vec::new());
@@ -175,9 +174,10 @@ fn is_no_run(execution: &Execution) -> bool {
 
 /// Whether the command has started `run` to save the data of its refused `plan`. That run meets the same refusal, and has the caller.
 fn saves_after(run: &HistoryRun, plan: &HistoryRun) -> bool {
-    only_saves(run.request["plan"].as_str())
+    let request = run.teardown_request();
+    only_saves(request.plan.as_deref())
         && run.started_at >= plan.started_at
         && run.result == plan.result
         && run.stack.as_ref().zip(plan.stack.as_ref()).is_some_and(|(one, other)| one.may_be(other))
-        && run.request[RequestOption::RetainResources] == plan.request[RequestOption::RetainResources]
+        && request.retain_resources == plan.teardown_request().retain_resources
 }

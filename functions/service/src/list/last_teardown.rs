@@ -3,9 +3,9 @@
 use ebb_api::list::LastTeardown;
 use ebb_engine::stack_order::other_stacks::OtherStacks;
 use ebb_engine::{RunOutput, RunRecord, migrate};
-use ebb_model::{Result, StackRef};
+use ebb_model::cause::warning::Warnings;
+use ebb_model::{Request, Result, StackRef};
 use ebb_render::advice::requests::for_others;
-use serde_json::Value;
 
 use crate::overview::OverviewDeps;
 use crate::overview::site::Site;
@@ -33,30 +33,27 @@ fn from_record(record: &RunRecord) -> Option<LastTeardown> {
         has_begun,
         timed_out: false,
         due_state: None,
-        request_beside_locks: None,
+        request_with_other_locks: None,
         is_other_deployed: false,
         output,
     })
 }
 
 /// The role is left out, because it can have an external ID. Whoever lists the stacks has named a role already.
-pub(super) fn request_with_other_locks(request: &Value, output: &RunOutput) -> Option<Value> {
-    if !OtherStacks::named_in(&request.into()).has_met_lock(output) {
+pub(super) fn request_with_other_locks(request: &Request, output: &RunOutput) -> Option<Request> {
+    if !OtherStacks::named_in(request).has_met_lock(output) {
         return None;
     }
-    let mut request = for_others(request);
-    request.as_object_mut()?.shift_remove("target");
-    Some(request)
+    Some(Request { target: None, ..for_others(request) })
 }
 
 pub(super) fn in_short(output: RunOutput) -> RunOutput {
-    RunOutput { report: None, effects: Vec::new(), warnings: Vec::new(), ..output }
+    RunOutput { report: None, effects: Vec::new(), warnings: Warnings::default(), ..output }
 }
 
 #[cfg(test)]
 mod tests {
-    use ebb_model::request::RequestJson;
-    use ebb_model::{RunResult, StackRef};
+    use ebb_model::{Request, RunResult, StackRef};
     use serde_json::json;
 
     use super::*;
@@ -66,12 +63,9 @@ mod tests {
         let target = json!({"roleArn": "arn:aws:iam::222222222222:role/ebb-target", "externalId": "s3cret"});
         let request = json!({"stack": "Data", "target": target, "deleteRetained": true, "retainResources": ["Orders"]});
         let refusal = RunOutput::new(RunResult::LockHeld, "");
-        assert_eq!(request_with_other_locks(&request, &refusal), None);
+        assert_eq!(request_with_other_locks(&Request::from_json(&request), &refusal), None);
         let locked = [StackRef { stack: "Api".into(), region: "us-east-1".into() }];
-        let expected = RequestJson::from(json!({"stack": "Data", "retainResources": ["Orders"]})).with_other_locks(&locked);
-        assert_eq!(
-            request_with_other_locks(RequestJson::from(request).with_other_locks(&locked).json(), &refusal),
-            Some(expected.into_json())
-        );
+        let expected = Request::from_json(&json!({"stack": "Data", "retainResources": ["Orders"]})).with_other_locks(&locked);
+        assert_eq!(request_with_other_locks(&Request::from_json(&request).with_other_locks(&locked), &refusal), Some(expected));
     }
 }

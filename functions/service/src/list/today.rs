@@ -8,12 +8,10 @@ use ebb_api::query::Place;
 use ebb_engine::outcome::NextInput;
 use ebb_engine::sweep::summary::{NoResult, StackEnd};
 use ebb_engine::sweep::{Tree, by_age};
-use ebb_model::request::context::RequestContext;
 use ebb_model::request::start_of_sweep;
 use ebb_model::text::sentence;
-use ebb_model::{Millis, RequestOption, Result, RunResult, StackRef, run_id};
+use ebb_model::{Millis, Request, Result, RunResult, StackRef, run_id};
 use ebb_store::at_once;
-use serde_json::Value;
 
 use super::pushes::{Pushes, may_mean};
 use super::stored::StoredStacks;
@@ -144,7 +142,7 @@ impl<'a> Today<'a> {
                 || runs.iter().all(|run| run.execution != known.execution)
         });
         for known in &mut failures {
-            known.request_beside_locks =
+            known.request_with_other_locks =
                 runs.iter().find(|run| run.execution == known.execution).and_then(request_with_other_locks);
         }
         for run in runs {
@@ -161,9 +159,9 @@ impl<'a> Today<'a> {
         let outside_sweeps = failures.iter().find(|failure| start_of_sweep(&failure.execution).is_none());
         for failure in Vec::from_iter(in_order.into_iter().flatten().chain(named).chain(outside_sweeps)) {
             if self.judge(failure, tree).await == Attention::Open {
-                let mut open = LastTeardown { request_beside_locks: None, ..failure.clone() };
+                let mut open = LastTeardown { request_with_other_locks: None, ..failure.clone() };
                 if let Some(latest) = self.last_that_met_other_lock(failure, &failures, runs, tree) {
-                    open.request_beside_locks.clone_from(&latest.request_beside_locks);
+                    open.request_with_other_locks.clone_from(&latest.request_with_other_locks);
                     let pushed = self.pushed_since(latest, tree).await;
                     open.is_other_deployed = pushed.iter().any(|stack| !may_mean(&tree.stack_ref(), stack));
                 }
@@ -221,7 +219,7 @@ impl<'a> Today<'a> {
         if is_lock_held && let Some(due) = failure.due_state {
             return tree.written.get(&tree.stack).copied().flatten() > Some(due) || is_deployed_after(tree, failure.ended_at);
         }
-        let has_met_lock = is_lock_held || failure.request_beside_locks.is_some();
+        let has_met_lock = is_lock_held || failure.request_with_other_locks.is_some();
         is_deployed_after(tree, failure.ended_at) && (failure.has_begun || !has_met_lock)
     }
 
@@ -232,7 +230,7 @@ impl<'a> Today<'a> {
 
     /// Where a new push has begun, among the stack and the others that its command has left for a lock.
     async fn pushed_since(&self, failure: &LastTeardown, tree: &Tree) -> Vec<StackRef> {
-        let stacks = with_other_locks(tree.stack_ref(), failure.request_beside_locks.as_ref());
+        let stacks = with_other_locks(tree.stack_ref(), failure.request_with_other_locks.as_ref());
         self.pushes.pushed_since(&self.stored, &stacks, failure.ended_at).await
     }
 
@@ -299,17 +297,17 @@ impl<'a> Today<'a> {
         {
             return Some(LastTeardown {
                 timed_out: run.timed_out,
-                request_beside_locks: request_with_other_locks(run),
+                request_with_other_locks: request_with_other_locks(run),
                 ..recorded
             });
         }
         let mut output = last_teardown::in_short(run.output.as_deref()?.clone());
-        let retained = &run.request[RequestOption::RetainResources];
+        let request = run.teardown_request();
         let can_continue = !output.result.is_refusal() || output.result == RunResult::LockHeld;
         // Without an input, the list would advise a teardown that deletes these resources.
-        if retained.is_array() && can_continue && output.next_inputs.is_empty() {
-            let input = serde_json::json!({"stack": run.request["stack"], RequestOption::RetainResources.field(): retained});
-            output.next_inputs.push(NextInput { effect: "To continue".to_owned(), input });
+        if !request.retain_resources.is_empty() && can_continue && output.next_inputs.is_empty() {
+            let retaining = Request { retain_resources: request.retain_resources.clone(), ..Request::new(&request.stack) };
+            output.next_inputs.push(NextInput::new("To continue", &retaining));
         }
         let has_begun = match output.result.outcome() {
             "refused" => false,
@@ -321,22 +319,22 @@ impl<'a> Today<'a> {
             ended_at: run.ended_at?,
             has_begun,
             timed_out: run.timed_out,
-            due_state: by_age::due_state(&run.request),
-            request_beside_locks: request_with_other_locks(run),
+            due_state: by_age::due_state(&request),
+            request_with_other_locks: request_with_other_locks(run),
             is_other_deployed: false,
             output,
         })
     }
 }
 
-fn request_with_other_locks(run: &HistoryRun) -> Option<Value> {
-    last_teardown::request_with_other_locks(&run.request, run.output.as_deref()?)
+fn request_with_other_locks(run: &HistoryRun) -> Option<Request> {
+    last_teardown::request_with_other_locks(&run.teardown_request(), run.output.as_deref()?)
 }
 
-fn with_other_locks(stack: StackRef, request_beside_locks: Option<&Value>) -> Vec<StackRef> {
+fn with_other_locks(stack: StackRef, request_with_other_locks: Option<&Request>) -> Vec<StackRef> {
     let mut stacks = vec![stack];
-    if let Some(request) = request_beside_locks {
-        stacks.extend(RequestContext::read(request).other_locks);
+    if let Some(request) = request_with_other_locks {
+        stacks.extend(request.context.other_locks.iter().cloned());
     }
     stacks
 }

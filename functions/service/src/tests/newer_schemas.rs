@@ -206,7 +206,7 @@ async fn ten_retained_tables_do_not_displace_the_warning_of_an_unknown_schema() 
         json!({"Fn": row("AWS::Lambda::Function", "api", json!({"Environment": {"Variables": variables}}), &[])}),
     );
     let shown = tear_down(&fixture, Run { dry_run: true, ..run_of("Data") }, &[]).await.sorted_warnings(300);
-    assert_eq!(shown.kinds.iter().filter(|kind| **kind == WarningKind::StaysForOther).count(), 10);
-    assert_eq!(shown.kinds[0], WarningKind::UnknownState);
-    assert!(shown.texts[0].contains("19"), "{:?}", shown.texts);
+    assert_eq!(shown.iter().filter(|warning| warning.kind == WarningKind::StaysForOther).count(), 10);
+    assert_eq!(shown[0].kind, WarningKind::UnknownState);
+    assert!(shown[0].text.contains("19"), "{shown:?}");
 }

@@ -135,7 +135,7 @@ impl Machines for NoMachines {
         Ok(Vec::new())
     }
 
-    async fn start_teardown(&self, _: &str, _: &Value) -> Result<String, RunError> {
+    async fn start_teardown(&self, _: &str, _: &ebb_model::Request) -> Result<String, RunError> {
         not_asked()
     }
 

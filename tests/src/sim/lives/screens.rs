@@ -9,6 +9,7 @@ use ebb_engine::RunOutput;
 use ebb_engine::leftovers::Entry;
 use ebb_engine::restore::ways_back::WaysBack;
 use ebb_engine::sweep::stuck::StuckLeftover;
+use ebb_model::Request;
 use ebb_render::command::{Ebb, InTerminal, NextCommand, Verb};
 use ebb_render::leftovers::commands_for_stuck;
 use ebb_render::restore::ways_back::ways_back_in_words;
@@ -40,7 +41,7 @@ fn place_of(stack: &str) -> Place {
 /// All that a restore script does before it needs cdkd.
 fn saving_of_script(ways: &WaysBack, ebb: &Ebb, request: &Value) -> Option<NextCommand> {
     let way = ways.with_data.as_ref().filter(|way| !way.retain.is_empty())?;
-    ebb.advise("The script saves the data", Verb::Save.alone().names(&way.retain), request)
+    ebb.advise("The script saves the data", Verb::Save.alone().names(&way.retain), &Request::from_json(request))
 }
 
 /// The stacks that a command names, each as `prefix/Name`.
@@ -69,7 +70,7 @@ impl Story {
             "plan" | "destroy" | "leftovers delete" => {
                 for request in typed.teardowns {
                     shown.output = serde_json::from_value(self.execute(Kind::Teardown, request.clone())).unwrap_or_default();
-                    shown.commands = ResultView::in_brief(&shown.output, &request, "", &terminal()).commands;
+                    shown.commands = ResultView::in_brief(&shown.output, &Request::from_json(&request), "", &terminal()).commands;
                 }
             }
             "list" => shown.commands = self.offers_of_list(&stack),
@@ -123,7 +124,7 @@ impl Story {
         let mut commands = Vec::new();
         let ebb = Ebb { in_terminal: None, ..terminal() };
         for ways in &answer.ways_back {
-            for way in ways_back_in_words(ways, &ebb, &request).into_iter().flat_map(|group| group.ways) {
+            for way in ways_back_in_words(ways, &ebb, &Request::from_json(&request)).into_iter().flat_map(|group| group.ways) {
                 for command in way.commands.iter().flat_map(|command| command.split(" && ")) {
                     if command.starts_with("ebb restore") {
                         commands.extend(saving_of_script(ways, &ebb, &request));
@@ -135,7 +136,7 @@ impl Story {
         }
         let entries: Vec<&Entry> = answer.leftovers.iter().map(|left| &left.entry).collect();
         for call in StuckLeftover::all_in_list(&key.stack_ref(), entries) {
-            commands.extend(commands_for_stuck(&call, &terminal(), &request));
+            commands.extend(commands_for_stuck(&call, &terminal(), &Request::from_json(&request)));
         }
         commands
     }

@@ -5,8 +5,7 @@ use std::collections::BTreeMap;
 use ebb_engine::RunOutput;
 use ebb_engine::stack_order::group::{Group, Status};
 use ebb_engine::sweep::payload::StackResult;
-use ebb_model::RunResult;
-use ebb_model::request::RequestJson;
+use ebb_model::{Request, RunResult};
 use futures::future::try_join_all;
 
 use super::{Agreed, Planned, Several, result_of};
@@ -106,9 +105,7 @@ impl<'a> Cycle<'a> {
             let Some(mut ended) = ended else { continue };
             if let Some(first) = self.last.get(&n) {
                 // A second teardown does not know what the first one has retained.
-                let mut left = ended.read::<RunOutput>().still_in_aws;
-                left.include(&first.read::<RunOutput>().still_in_aws);
-                ended.set_still_in_aws(&left);
+                ended.output.still_in_aws.include(&first.output.still_in_aws);
             }
             results.push(self.result(n, &ended));
             self.last.insert(n, ended);
@@ -144,7 +141,7 @@ impl<'a> Cycle<'a> {
             Some((n, self.bound(n, asked)?))
         };
         let whole = self.with_status(Status::Waiting).into_iter().filter(|n| !self.last.contains_key(n));
-        let requests: Vec<(usize, RequestJson)> = whole.filter_map(again).collect();
+        let requests: Vec<(usize, Request)> = whole.filter_map(again).collect();
         let plans = try_join_all(requests.iter().map(|(_, request)| self.several.steps.plan(request))).await?;
         let changed = requests.iter().zip(plans).find(|(_, plan)| !result_of(&plan.ended).is_clean_plan());
         let Some((&(n, _), plan)) = changed else { return Ok(true) };
@@ -153,15 +150,15 @@ impl<'a> Cycle<'a> {
     }
 
     /// The `request`, bound to the plan to which the person has agreed, and to the deployment that this plan has seen.
-    fn bound(&self, n: usize, request: RequestJson) -> Option<RequestJson> {
+    fn bound(&self, n: usize, request: Request) -> Option<Request> {
         let agreed = self.several.stacks[n].agreed.borrow();
         let bound = &agreed.as_ref()?.ready.request;
-        Some(
-            request
-                .with_region(bound.region())
-                .with_plan(bound.plan())
-                .with_expected_last_modified(bound.expected_last_modified()),
-        )
+        Some(Request {
+            region: bound.region.clone(),
+            plan: bound.plan.clone(),
+            expected_last_modified: bound.expected_last_modified,
+            ..request
+        })
     }
 
     fn with_status(&self, status: Status) -> Vec<usize> {
@@ -173,7 +170,7 @@ impl<'a> Cycle<'a> {
     }
 
     fn end_before_start(&mut self, n: usize, ended: Ended) {
-        let RunOutput { result, message, .. } = ended.read();
+        let RunOutput { result, message, .. } = ended.output.clone();
         self.group = self.group.clone().start(vec![(n, Err(result.because(message)))], false);
         self.last.insert(n, ended);
     }
@@ -182,7 +179,7 @@ impl<'a> Cycle<'a> {
         StackResult { n, step: self.group.step, ..result_of(ended) }
     }
 
-    fn request(&self, n: usize) -> RequestJson {
+    fn request(&self, n: usize) -> Request {
         let row = self.group.stacks.iter().filter(|row| row.n == n);
         self.several.request_with(n, row.flat_map(|row| self.group.going_with(row)))
     }

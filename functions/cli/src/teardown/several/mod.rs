@@ -18,10 +18,10 @@ use std::cell::{Cell, RefCell};
 
 use ebb_engine::stack_order::group::{Group, GroupRow};
 use ebb_engine::stack_order::named::NamedStack;
-use ebb_engine::sweep::payload::{ReadResultRequest, StackResult};
-use ebb_model::RequestOption;
+use ebb_engine::sweep::payload::StackResult;
+use ebb_model::Request;
 use ebb_model::id::nesting;
-use ebb_model::request::{MAX_ID_BYTES, MAX_IDS, RequestJson};
+use ebb_model::request::{MAX_ID_BYTES, MAX_IDS};
 pub(super) use locks::warn_of_locks;
 pub(super) use order::FirstPlans;
 
@@ -34,12 +34,11 @@ use crate::ended::Ended;
 const AT_ONCE: usize = 5;
 
 struct RequestedStack<'a> {
-    request: &'a RequestJson,
+    request: &'a Request,
     /// The same, from which the printed commands are made. If the stack may stay while one is locked, this names the others.
-    for_advice: RequestJson,
+    for_advice: Request,
     named: NamedStack,
-    /// The stacks that end before it starts, whether or not they are deleted.
-    follows: Vec<usize>,
+
     /// Its latest dry run, until the command has shown it.
     planned: RefCell<Option<Planned>>,
     agreed: RefCell<Option<Agreed>>,
@@ -57,14 +56,14 @@ struct RequestedStack<'a> {
 
 struct Planned {
     /// The request of the dry run.
-    asked: RequestJson,
+    asked: Request,
     plan: Plan,
 }
 
 /// A plan that the command has shown. A wrong answer to its question ends the command.
 struct Agreed {
     /// The request of the dry run.
-    asked: RequestJson,
+    asked: Request,
     ready: Ready,
 }
 
@@ -74,6 +73,8 @@ pub(super) struct Several<'a> {
     stacks: Vec<RequestedStack<'a>>,
     /// Before any stack has started.
     group: Group,
+    /// The same with a row for each stack, and with the turns of those that share a resource.
+    order: Group,
     /// The stacks that are still locked after the wait, or that `ebb plan` has found locked.
     locked: Vec<&'a str>,
     /// Whether the installation has named every tie, and can plan a stack before the earlier ones are deleted.
@@ -87,7 +88,7 @@ impl Several<'_> {
     }
 
     /// [`RequestedStack::for_advice`] for one of the command's requests.
-    pub(super) fn request_for_advice(&self, request: &RequestJson) -> RequestJson {
+    pub(super) fn request_for_advice(&self, request: &Request) -> Request {
         self.stacks.iter().find(|stack| stack.request == request).map_or(request, |stack| &stack.for_advice).clone()
     }
 
@@ -98,7 +99,7 @@ impl Several<'_> {
 
     /// The stacks that end before the stack `n` starts.
     fn before(&self, n: usize) -> impl Iterator<Item = usize> {
-        self.consumers(n).iter().chain(&self.stacks[n].follows).copied()
+        self.order.before(n).into_iter()
     }
 
     /// Whether these stacks, which start together, stay whole because of a lock, or because another one stays.
@@ -111,7 +112,7 @@ impl Several<'_> {
 
     /// The request of the stack `n`, with these members of its cycle in `goesWith`. So is a stack that has access to it, and can only
     /// be deleted after it.
-    fn request_with<'r>(&'r self, n: usize, others: impl IntoIterator<Item = &'r GroupRow>) -> RequestJson {
+    fn request_with<'r>(&'r self, n: usize, others: impl IntoIterator<Item = &'r GroupRow>) -> Request {
         let name = |other: &GroupRow| match other.region.as_str() {
             "" => other.stack.clone(),
             region => format!("{region}/{}", other.stack),
@@ -125,19 +126,19 @@ impl Several<'_> {
 
 /// The end as a sweep reads it.
 fn result_of(ended: &Ended) -> StackResult {
-    StackResult::read(&ReadResultRequest { n: 0, step: 0, output: Some(ended.json.clone()), error: None, cause: None })
+    StackResult::from_output(0, 0, ended.output.clone())
 }
 
 /// The request with as many more stacks in `goesWith` as it has room for. A nested stack cannot be named there.
-fn going_with(request: &RequestJson, others: impl Iterator<Item = String>) -> RequestJson {
-    let ids = [request.list(RequestOption::RetainResources), request.list(RequestOption::ConfirmResources)].concat();
-    let mut room = MAX_ID_BYTES.saturating_sub(ids.iter().map(|id| id.len()).sum());
-    let own = request.list(RequestOption::GoesWith).into_iter().map(str::to_owned);
+fn going_with(request: &Request, others: impl Iterator<Item = String>) -> Request {
+    let ids = request.retain_resources.iter().chain(&request.confirm_resources);
+    let mut room = MAX_ID_BYTES.saturating_sub(ids.map(String::len).sum());
+    let own = request.goes_with.iter().cloned();
     let mut names = Vec::new();
     for name in own.chain(others.filter(|name| !nesting::is_nested(name))).take(MAX_IDS) {
         let Some(rest) = room.checked_sub(name.len()) else { break };
         room = rest;
         names.push(name);
     }
-    if names.is_empty() { request.clone() } else { request.with(RequestOption::GoesWith, names) }
+    Request { goes_with: names, ..request.clone() }
 }

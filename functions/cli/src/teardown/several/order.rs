@@ -4,22 +4,24 @@
 
 use std::cell::{Cell, RefCell};
 
-use ebb_engine::stack_order::group::GroupRow;
+use ebb_engine::stack_order::group::{GroupRow, Start};
+use ebb_engine::stack_order::locks::{is_locked, named_with, with_waiting};
 use ebb_engine::stack_order::named::NamedStack;
 use ebb_engine::stack_order::{Edge, named};
 use ebb_engine::{RunOutput, stack_order};
-use ebb_model::request::RequestJson;
-use ebb_model::{RequestOption, RunResult, StackRef};
-use futures::stream::{self, FuturesUnordered, StreamExt, TryStreamExt};
+use ebb_model::{Request, RunResult, StackRef};
+use futures::stream;
+use futures::stream::{StreamExt, TryStreamExt};
 
 use super::{AT_ONCE, Planned, RequestedStack, Several, going_with, locks, result_of};
 use crate::clock;
 use crate::error::Result;
+use crate::teardown::drive::{Done, drive};
 use crate::teardown::steps::{Mode, Steps};
 
 /// The dry run of a stack with all the others in `goesWith`.
 struct FirstPlan<'a> {
-    request: &'a RequestJson,
+    request: &'a Request,
     planned: Planned,
     output: RunOutput,
     /// The dry run without them. The other one is no plan to show, because it has counted on later stacks, too.
@@ -37,14 +39,14 @@ pub(in crate::teardown) struct FirstPlans<'a> {
 }
 
 impl<'a> FirstPlan<'a> {
-    async fn make(steps: &Steps<'_>, request: &'a RequestJson, requests: &[RequestJson]) -> Result<FirstPlan<'a>> {
-        let others = requests.iter().map(RequestJson::stack).filter(|other| *other != request.stack());
+    async fn make(steps: &Steps<'_>, request: &'a Request, requests: &[Request]) -> Result<FirstPlan<'a>> {
+        let others = requests.iter().map(|other| other.stack.as_str()).filter(|other| *other != request.stack.as_str());
         let mut asked = going_with(request, others.map(str::to_owned));
         // Most stacks come after no other, so their plans need not wait for the order. But each dry run by event sends a mail.
         let plans_alone = !steps.is_blind() && !steps.route.is_by_event();
         if steps.mode != Mode::OnlyPlan {
             // Only then does a dry run look for the lock of a stack that has nothing else in the bucket yet.
-            asked = asked.with(RequestOption::IfExists, true);
+            asked.if_exists = true;
         }
         let alone = async { if plans_alone { steps.plan(request).await.map(Some) } else { Ok(None) } };
         let (mut plan, mut alone) = futures::future::try_join(steps.plan(&asked), alone).await?;
@@ -53,24 +55,20 @@ impl<'a> FirstPlan<'a> {
             alone.take_if(|alone| alone.ended.is(RunResult::StackNotFound) && !plan.ended.is(RunResult::LockHeld))
         {
             plan = missing;
-        } else if !plans_alone
-            && !steps.is_blind()
-            && !request.is_on(RequestOption::IfExists)
-            && plan.ended.is(RunResult::NothingToDo)
-        {
+        } else if !plans_alone && !steps.is_blind() && !request.if_exists && plan.ended.is(RunResult::NothingToDo) {
             plan = steps.plan(request).await?;
         }
         let mut alone = alone.map(|plan| Planned { asked: request.clone(), plan });
         // Programs read this field in the plans of several stacks.
         if let Some(alone) = &mut alone {
-            alone.plan.ended.copy_shares_with(&plan.ended);
+            alone.plan.ended.output.shares_with.clone_from(&plan.ended.output.shares_with);
         }
-        Ok(FirstPlan { request, output: plan.ended.read(), planned: Planned { asked, plan }, alone })
+        Ok(FirstPlan { request, output: plan.ended.output.clone(), planned: Planned { asked, plan }, alone })
     }
 
     fn named(&self) -> NamedStack {
         let RunOutput { region, needed_by, .. } = self.output.clone();
-        NamedStack { stack: self.request.stack().to_owned(), region: region.unwrap_or_default(), needed_by }
+        NamedStack { stack: self.request.stack.clone(), region: region.unwrap_or_default(), needed_by }
     }
 
     /// Any other dry run has ended before it looked at the other stacks.
@@ -83,7 +81,7 @@ impl<'a> FirstPlan<'a> {
     }
 
     fn shares_with(&self, other: &FirstPlan<'_>) -> bool {
-        let name = format!("{}/{}", other.output.region.as_deref().unwrap_or_default(), other.request.stack());
+        let name = format!("{}/{}", other.output.region.as_deref().unwrap_or_default(), other.request.stack.as_str());
         self.output.shares_with.iter().flatten().any(|one| *one == name)
     }
 
@@ -97,7 +95,7 @@ impl<'a> FirstPlan<'a> {
 }
 
 impl<'a> FirstPlans<'a> {
-    pub(in crate::teardown) async fn make(steps: &Steps<'_>, requests: &'a [RequestJson]) -> Result<FirstPlans<'a>> {
+    pub(in crate::teardown) async fn make(steps: &Steps<'_>, requests: &'a [Request]) -> Result<FirstPlans<'a>> {
         if !steps.has_several {
             return Ok(FirstPlans::default());
         }
@@ -105,13 +103,13 @@ impl<'a> FirstPlans<'a> {
         let mut plans = FirstPlans::default();
         // The holder of a lock can change every tie, and go on to another stack. So all dry runs are made again after a wait.
         loop {
-            let dry_runs = stream::iter(requests).map(|request: &'a RequestJson| FirstPlan::make(steps, request, requests));
+            let dry_runs = stream::iter(requests).map(|request: &'a Request| FirstPlan::make(steps, request, requests));
             plans.all = dry_runs.buffered(AT_ONCE).try_collect().await?;
             let earlier = std::mem::take(&mut plans.locked);
             let mut awaited = None;
             for (n, first) in plans.all.iter().enumerate() {
-                let stack = first.request.stack();
-                if locks::is_locked(&first.output, earlier.contains(&stack)) {
+                let stack = first.request.stack.as_str();
+                if is_locked(&first.output, earlier.contains(&stack)) {
                     plans.locked.push(stack);
                     awaited = Some(n);
                 }
@@ -125,16 +123,14 @@ impl<'a> FirstPlans<'a> {
     }
 
     /// Whether the installation has found nothing wrong with the fields of the request.
-    pub(in crate::teardown) fn accept(&self, request: &RequestJson) -> bool {
+    pub(in crate::teardown) fn accept(&self, request: &Request) -> bool {
         self.all.iter().any(|first| first.request == request && first.output.result != RunResult::InvalidRequest)
     }
 
     /// They do not if a request cannot name all other stacks, or is invalid.
     fn show_every_tie(&self) -> bool {
-        let names_all = |first: &FirstPlan<'_>| {
-            first.planned.asked.list(RequestOption::GoesWith).len() + 1
-                == first.request.list(RequestOption::GoesWith).len() + self.all.len()
-        };
+        let names_all =
+            |first: &FirstPlan<'_>| first.planned.asked.goes_with.len() + 1 == first.request.goes_with.len() + self.all.len();
         let is_understood = self.all.iter().any(|first| first.output.result != RunResult::InvalidRequest);
         is_understood && self.all.iter().all(names_all)
     }
@@ -148,64 +144,60 @@ impl<'a> FirstPlans<'a> {
             return None;
         }
         let group = named::in_order(&named);
-        all.sort_by_key(|first| group.stacks.iter().position(|row| row.stack == first.request.stack()).unwrap_or(usize::MAX));
+        all.sort_by_key(|first| {
+            group.stacks.iter().position(|row| row.stack == first.request.stack.as_str()).unwrap_or(usize::MAX)
+        });
         let edges = group.stacks.iter().flat_map(|row| row.after.iter().chain(&row.goes_with).map(|other| (*other, row.n)));
         let waits_for_locks = all.first().is_some_and(|first| locks::deadline(steps, first.request).is_some());
         let turns = pairs(&all[..group.stacks.len()], steps.is_blind(), waits_for_locks);
         let follows = stack_order::edges_for_sharers(&edges.collect::<Vec<Edge>>(), &turns);
         let refusals =
-            Vec::from_iter(all.iter().map(|first| locks::refusal(first.request.stack(), &first.planned.plan, &locked)));
-        let staying = locks::staying(&refusals, &group.stacks);
+            Vec::from_iter(all.iter().map(|first| locks::refusal(first.request.stack.as_str(), &first.planned.plan, &locked)));
+        let staying = with_waiting(refusals.iter().map(Option::is_some).collect(), &group.stacks);
+        let order = group.for_command(all.len(), &follows);
         let for_advice = requests_for_advice(&all, &group.stacks, &locked, &staying, steps.mode);
         let mut stacks = Vec::new();
         for (n, ((first, refusal), for_advice)) in all.into_iter().zip(refusals).zip(for_advice).enumerate() {
             // A plan shows what a teardown would do once the locks are free.
-            let lock_refusal = refusal.filter(|_| steps.mode != Mode::OnlyPlan);
-            let is_locked = locked.contains(&first.request.stack());
+            let lock_refusal = if steps.mode == Mode::OnlyPlan { None } else { refusal };
+            let has_lock = locked.contains(&first.request.stack.as_str());
             stacks.push(RequestedStack {
-                to_refuse: locks::to_refuse(steps, &for_advice, &first.output, first.alone.as_ref()).filter(|_| is_locked),
+                to_refuse: if has_lock {
+                    locks::to_refuse(steps, &for_advice, &first.output, first.alone.as_ref())
+                } else {
+                    None
+                },
                 request: first.request,
                 for_advice,
                 named: first.named(),
-                follows: follows.iter().filter(|(_, later)| *later == n).map(|(earlier, _)| *earlier).collect(),
+
                 agreed: RefCell::default(),
                 stays: Cell::new(n >= group.stacks.len() || lock_refusal.is_some()),
                 stays_for_lock: staying[n],
                 grants_count: Cell::new(false),
                 lock_refusal,
-                planned: RefCell::new(first.into_plan().filter(|_| plans_ahead && !steps.is_blind())),
+                planned: RefCell::new(if plans_ahead && !steps.is_blind() { first.into_plan() } else { None }),
             });
         }
-        Some(Several { steps, stacks, group, locked, plans_ahead })
+        Some(Several { steps, stacks, group, order, locked, plans_ahead })
     }
 }
 
-/// The request of each stack, as [`RequestedStack::for_advice`] has it. Beside a lock, it names all stacks that are `staying`, so
-/// that each gets the same advice, and its consumers, which have to be deleted first. That also holds for a stack without a key,
-/// because the running deployment can still give it one.
-fn requests_for_advice(
-    all: &[FirstPlan<'_>],
-    rows: &[GroupRow],
-    locked: &[&str],
-    staying: &[bool],
-    mode: Mode,
-) -> Vec<RequestJson> {
+/// Returns the request of each stack, as [`RequestedStack::for_advice`] has it.
+fn requests_for_advice(all: &[FirstPlan<'_>], rows: &[GroupRow], locked: &[&str], staying: &[bool], mode: Mode) -> Vec<Request> {
     let mut for_advice = Vec::new();
     for (n, first) in all.iter().enumerate() {
         if locked.is_empty() {
             for_advice.push(first.request.clone());
             continue;
         }
-        let mut consumers = locks::all_consumers(n, rows);
-        for other in (0..all.len()).filter(|other| staying[*other]) {
-            consumers.extend(locks::all_consumers(other, rows));
-        }
+        let named = named_with(n, staying, rows);
         // A program may follow the plan of the only locked stack, unless others have to be deleted first.
         let has_only_locked = mode == Mode::OnlyPlan && first.output.needed_by.is_empty();
         let mut others = Vec::new();
         for (other, its_first) in all.iter().enumerate() {
             let NamedStack { stack, region, .. } = its_first.named();
-            let is_named = !has_only_locked && (staying[other] || consumers.contains(&other));
+            let is_named = !has_only_locked && named.contains(&other);
             if locked.contains(&stack.as_str()) || is_named {
                 others.push(StackRef { stack, region });
             }
@@ -247,80 +239,10 @@ fn inner_first(all: &[FirstPlan<'_>]) -> Vec<Vec<usize>> {
     turns
 }
 
-/// A stack, or the members of a cycle.
-struct Batch {
-    members: Vec<usize>,
-    /// The other stacks that end first.
-    after: Vec<usize>,
-}
-
 impl Several<'_> {
     /// Calls `work` with each stack, or with all members of a cycle, as soon as it has ended for the stacks before them.
     pub(super) async fn for_each_free(&self, work: impl AsyncFn(&[usize]) -> Result<()>) -> Result<()> {
-        let mut batches: Vec<Batch> = Vec::new();
-        for row in self.group.stacks.iter().filter(|row| row.goes_with.iter().all(|other| row.n < *other)) {
-            let mut members = [&[row.n], row.goes_with.as_slice()].concat();
-            members.sort_unstable();
-            let after = members.iter().flat_map(|&n| self.before(n)).filter(|other| !members.contains(other)).collect();
-            batches.push(Batch { members, after });
-        }
-        let rows = self.group.stacks.len();
-        batches.extend((rows..self.stacks.len()).map(|n| Batch { members: vec![n], after: (0..rows).collect() }));
-        when_free(batches, if self.plans_ahead { AT_ONCE } else { 1 }, work).await
-    }
-}
-
-/// Works on at most `at_once` stacks, or on one larger batch.
-async fn when_free(mut waiting: Vec<Batch>, at_once: usize, work: impl AsyncFn(&[usize]) -> Result<()>) -> Result<()> {
-    let (work, mut running) = (&work, FuturesUnordered::new());
-    let (mut ended, mut busy) = (Vec::new(), 0);
-    loop {
-        let can_start = |batch: &Batch| {
-            batch.after.iter().all(|other| ended.contains(other)) && (busy == 0 || busy + batch.members.len() <= at_once)
-        };
-        if let Some(at) = waiting.iter().position(can_start) {
-            let Batch { members, .. } = waiting.remove(at);
-            busy += members.len();
-            running.push(async move {
-                let done = work(&members).await;
-                done.map(|()| members)
-            });
-        } else if let Some(members) = running.try_next().await? {
-            busy -= members.len();
-            ended.extend(members);
-        } else {
-            return Ok(());
-        }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::clock;
-
-    /// The second in which each stack starts. Stack 0 takes 100 seconds, and every other batch takes one.
-    async fn starts(batches: &[(&[usize], &[usize])]) -> Vec<u64> {
-        let (began, starts) = (tokio::time::Instant::now(), RefCell::new(std::collections::BTreeMap::new()));
-        let batches = batches.iter().map(|(members, after)| Batch { members: members.to_vec(), after: after.to_vec() });
-        let work = async |members: &[usize]| {
-            starts.borrow_mut().extend(members.iter().map(|n| (*n, began.elapsed().as_secs())));
-            clock::sleep(if members == [0] { 100_000 } else { 1_000 }).await;
-            Ok(())
-        };
-        when_free(batches.collect(), AT_ONCE, work).await.unwrap();
-        starts.into_inner().into_values().collect()
-    }
-
-    #[tokio::test(start_paused = true)]
-    async fn five_run_together_and_a_slow_one_delays_only_what_comes_after_it() {
-        let batches: [(&[usize], &[usize]); 8] =
-            [(&[0], &[]), (&[1], &[0]), (&[2], &[]), (&[3], &[]), (&[4], &[]), (&[5], &[]), (&[6], &[]), (&[7], &[6])];
-        assert_eq!(starts(&batches).await, [0, 100, 0, 0, 0, 0, 1, 2]);
-    }
-
-    #[tokio::test(start_paused = true)]
-    async fn a_cycle_of_six_starts_together() {
-        assert_eq!(starts(&[(&[1], &[]), (&[2, 3, 4, 5, 6, 7], &[]), (&[8], &[2])]).await, [0, 1, 1, 1, 1, 1, 1, 2]);
+        let work = async |start: &Start| work(&start.members).await.map(|()| Done::Ended);
+        drive(self.order.clone(), if self.plans_ahead { AT_ONCE } else { 1 }, work).await
     }
 }

@@ -5,9 +5,8 @@
 
 use std::collections::BTreeSet;
 
-use ebb_engine::RunOutput;
-use ebb_model::RunResult;
-use ebb_model::request::{PlanName, RequestJson};
+use ebb_model::request::PlanName;
+use ebb_model::{Request, RunResult};
 use ebb_render::advice::{End, Lock, Occasion, Situation, advise, step};
 use futures::future::try_join_all;
 
@@ -42,7 +41,7 @@ impl Several<'_> {
                 locks::warn_of_locks(&mut ended, request);
             }
             let is_tied = self.before(n).next().is_some() || self.is_in_cycle(n);
-            if ended.exit_code() == 0 && (is_tied || is_one_command_enough) {
+            if ended.output.exit_code == 0 && (is_tied || is_one_command_enough) {
                 ends.end_on(Occasion::InPlanOfSeveral, n, ended);
             } else {
                 ends.end(n, ended).await;
@@ -58,7 +57,7 @@ impl Several<'_> {
         if code == 0
             && let Some((first, others)) = self.stacks.split_first()
         {
-            self.offer_teardown(first, End::PlanOfSeveral(others.iter().map(|other| other.request.stack()).collect()));
+            self.offer_teardown(first, End::PlanOfSeveral(others.iter().map(|other| other.request.stack.as_str()).collect()));
         }
         Ok(code)
     }
@@ -71,7 +70,7 @@ impl Several<'_> {
         let mut left_out = Vec::new();
         let mut seconds = Vec::new();
         for stack in &self.stacks {
-            let name = stack.request.stack();
+            let name = stack.request.stack.as_str();
             seconds.push(shown.get(name).map_or(Some(0), |plan| plan.seconds));
             match shown.get(name) {
                 Some(plan) => plans.push(plan.clone()),
@@ -119,7 +118,7 @@ impl Several<'_> {
             }
         }
         self.print_overview();
-        let starting: Vec<&RequestJson> =
+        let starting: Vec<&Request> =
             self.stacks.iter().filter(|stack| stack.agreed.borrow().is_some()).map(|stack| stack.request).collect();
         self.steps.confirm_all(&starting).await?;
         self.steps.screen.gap();
@@ -128,17 +127,17 @@ impl Several<'_> {
     }
 
     /// Makes a plan after the order is known.
-    pub(super) async fn plan(&self, request: &RequestJson) -> Result<Plan> {
+    pub(super) async fn plan(&self, request: &Request) -> Result<Plan> {
         Ok(self.heeding_locks(request, self.steps.plan(request).await?))
     }
 
     /// `ebb plan` shows what a teardown would do once the locks are free.
-    fn heeding_locks(&self, request: &RequestJson, plan: Plan) -> Plan {
-        if self.steps.mode == Mode::OnlyPlan { plan } else { locks::judge_again(request.stack(), plan, &self.locked) }
+    fn heeding_locks(&self, request: &Request, plan: Plan) -> Plan {
+        if self.steps.mode == Mode::OnlyPlan { plan } else { locks::judge_again(request.stack.as_str(), plan, &self.locked) }
     }
 
-    /// For a stack to which no one has agreed ahead. Beside a lock, no teardown starts without a plan, because only that shows a key.
-    pub(super) async fn prepare(&self, request: &RequestJson) -> Result<Prepared> {
+    /// For a stack to which no one has agreed ahead. While a lock is held, no teardown starts without a plan, because only that shows a key.
+    pub(super) async fn prepare(&self, request: &Request) -> Result<Prepared> {
         if self.locked.is_empty() {
             return self.steps.prepare(request, None).await;
         }
@@ -185,9 +184,9 @@ impl Several<'_> {
     async fn plan_stack(&self, n: usize) -> Result<()> {
         let stack = &self.stacks[n];
         let asked = self.assuming(self.request_with(n, []), self.before(n));
-        let planned = match stack.planned.take().filter(|_| asked == *stack.request) {
-            Some(first) => Planned { plan: self.heeding_locks(&asked, first.plan), ..first },
-            None => Planned { plan: self.plan(&asked).await?, asked },
+        let planned = match stack.planned.take() {
+            Some(first) if asked == *stack.request => Planned { plan: self.heeding_locks(&asked, first.plan), ..first },
+            _ => Planned { plan: self.plan(&asked).await?, asked },
         };
         stack.stays.set(!self.steps.would_delete(&planned.plan, stack.request) && !result_of(&planned.plan.ended).is_gone());
         stack.planned.replace(Some(planned));
@@ -236,16 +235,19 @@ impl Several<'_> {
     }
 
     /// The request with the plans of those `earlier` stacks that would start.
-    pub(super) fn assuming(&self, request: RequestJson, earlier: impl Iterator<Item = usize>) -> RequestJson {
+    pub(super) fn assuming(&self, request: Request, earlier: impl Iterator<Item = usize>) -> Request {
         let name = |n: usize| {
             let (stack, planned) = (&self.stacks[n], self.stacks[n].planned.borrow());
             let plan = &planned.as_ref()?.plan;
             let starts = self.steps.lock_refusal(plan, stack.request).is_none() && !self.stops_its_cycle(n, plan);
-            let id = plan.ended.read::<RunOutput>().plan?.id.filter(|_| starts && self.plans_ahead)?;
-            Some(PlanName { region: &stack.named.region, stack: &stack.named.stack, id: &id }.to_string())
+            if !starts || !self.plans_ahead {
+                return None;
+            }
+            let id = plan.ended.output.plan.as_ref()?.id.as_ref()?;
+            Some(PlanName { region: &stack.named.region, stack: &stack.named.stack, id }.to_string())
         };
         let plans: BTreeSet<String> = earlier.filter_map(name).collect();
-        request.with_after_plans(plans.into_iter().collect())
+        Request { after_plans: plans.into_iter().collect(), ..request }
     }
 
     pub(super) fn is_in_cycle(&self, n: usize) -> bool {
@@ -258,14 +260,14 @@ impl Several<'_> {
 
     /// Shows a plan with which a cycle cannot be deleted, and returns the end of its stack.
     pub(super) fn not_clean(&self, n: usize, plan: Plan) -> Ended {
-        show::plan(&plan, self.stacks[n].for_advice.json(), self.steps.global, self.steps.screen);
+        show::plan(&plan, &self.stacks[n].for_advice, self.steps.global, self.steps.screen);
         if !plan.ended.is(RunResult::DryRun) {
             return plan.ended;
         }
         let mut ended = self.not_started(n, RunResult::Refused, NOT_CLEAN);
         // With `--yes`, the command saves the data of a refused stack if its end says that some is unsaved.
-        ended.copy_saving(&plan.ended);
-        ended.set_next_step(&step::for_unclean_plan(self.stacks[n].request, &plan.ended.read()));
+        ended.output.saving.clone_from(&plan.ended.output.saving);
+        ended.output.next_step = Some(step::for_unclean_plan(self.stacks[n].request, &plan.ended.output));
         ended
     }
 }

@@ -1,5 +1,7 @@
 //! Tears the stacks down in their order. A stack to which no one has agreed ahead gets its plan and its question when its turn comes.
 
+use ebb_model::WarningKind;
+use ebb_model::cause::warning::Warning;
 use ebb_render::advice::{End, Occasion};
 
 use super::cycle::Cycle;
@@ -52,11 +54,11 @@ impl Several<'_> {
         Ok(ends.exit_code())
     }
 
-    /// If several stacks stay beside a lock: the first of them, and the names of the others.
+    /// If several stacks stay for a lock: the first of them, and the names of the others.
     fn staying_together(&self) -> Option<(&RequestedStack<'_>, Vec<&str>)> {
         let mut staying = self.stacks.iter().filter(|stack| stack.stays.get() || stack.stays_for_lock);
         let first = staying.next()?;
-        let others = Vec::from_iter(staying.map(|other| other.request.stack()));
+        let others = Vec::from_iter(staying.map(|other| other.request.stack.as_str()));
         if self.locked.is_empty() || others.is_empty() { None } else { Some((first, others)) }
     }
 
@@ -85,7 +87,7 @@ impl Several<'_> {
 
     pub(super) async fn end(&self, n: usize, mut ended: Ended, ends: &Ends<'_>) {
         if let Some(warning) = locks::warning(&self.locked) {
-            ended.add_warning(&warning);
+            ended.output.warnings.push(Warning::new(WarningKind::General, &warning));
         }
         self.stacks[n].stays.set(!result_of(&ended).is_gone());
         ends.end(n, ended).await;

@@ -4,7 +4,6 @@ use ebb_engine::RunOutput;
 use ebb_model::RunResult;
 use ebb_model::cause::refusal::Choice;
 use ebb_render::advice::step;
-use serde_json::json;
 
 use super::{RequestedStack, Several};
 use crate::ended::Ended;
@@ -69,6 +68,6 @@ impl Several<'_> {
         } else {
             output.choices.push(Choice { effect: "To tear it down after that".to_owned(), set: Default::default() });
         }
-        Ended { json: json!(output) }
+        Ended::new(output, "")
     }
 }

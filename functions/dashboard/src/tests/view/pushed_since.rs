@@ -3,8 +3,7 @@
 use ebb_api::history::{Attention, HistoryFilter};
 use ebb_api::list::Stacks;
 use ebb_api::query::Installation;
-use ebb_model::request::RequestJson;
-use ebb_model::{Bucket, End, Millis, Put, StackKey, StackRef, When, run_id};
+use ebb_model::{Bucket, End, Millis, Put, Request, StackKey, StackRef, When, run_id};
 use ebb_render::list::needs_attention;
 use ebb_service::history::{Reach, page};
 use ebb_testing::reference::{self, API, DATA, WEB};
@@ -47,7 +46,7 @@ fn refuse_both(fixture: &Fixture, ends: [(&str, &str); 2]) {
             fixture,
             "teardown",
             stack,
-            RequestJson::from(request(stack)).with_other_locks(&[other]).json(),
+            &Request::from_json(&request(stack)).with_other_locks(&[other]).to_json(),
             &refusal(stack, result),
         );
     }
@@ -187,7 +186,7 @@ async fn a_stack_that_is_deleted_in_part_still_needs_attention_but_its_advice_sp
     refuse_both(&fixture, [(DATA, "LockHeld"), (WEB, "Refused")]);
     let is_web_deployed = async || {
         let last = list(&fixture).await.stacks.into_iter().find(|row| row.stack == DATA).unwrap().last_teardown.unwrap();
-        assert!(last.request_beside_locks.is_some(), "without it, the command would advise this stack alone");
+        assert!(last.request_with_other_locks.is_some(), "without it, the command would advise this stack alone");
         last.is_other_deployed
     };
     assert!(!is_web_deployed().await);

@@ -5,20 +5,21 @@
 //! stacks are deleted, the next step starts that of `Network`. If the teardown of `Api` fails, `Network` is blocked, and the
 //! sweep does not touch it.
 
+mod command;
 mod producers;
 mod spared;
 mod wave;
 
 use std::collections::BTreeMap;
 
-use ebb_model::request::context::RequestContext;
 use ebb_model::request::input::STARTED_BY;
 use ebb_model::request::run::deployed_again;
 use ebb_model::request::{PLAN_PREFIX, PlanName, SWEEP_DRY_RUN_PREFIX};
-use ebb_model::{Millis, Refusal, RequestOption, Result, RunResult, text};
+use ebb_model::{Millis, Refusal, Request, Result, RunResult, text};
 use serde::{Deserialize, Serialize};
-use serde_json::{Value, json};
+use serde_json::Value;
 
+pub use self::command::Start;
 pub use self::spared::staying_with;
 pub use self::wave::Turn;
 use super::together;
@@ -249,7 +250,7 @@ impl Group {
 
     /// Blocks the producers of stacks that stay, except in a dry run.
     fn block(&mut self, dry_run: bool) {
-        while let Some((at, by)) = self.next_blocked().filter(|_| !dry_run) {
+        while !dry_run && let Some((at, by)) = self.next_blocked() {
             let row = &mut self.stacks[at];
             row.status = if row.is_repeated { Status::Ended } else { Status::Blocked };
             row.blocked_by = Some(by);
@@ -292,43 +293,37 @@ impl GroupRow {
 
     /// The input for the teardown of the stack. It has the time of the chosen state, because the stack may be deployed again.
     fn request(&self, sweep: &Sweep, location: usize, group: &[GroupRow]) -> Value {
-        let mut request = json!({"stack": self.stack, "region": self.region, STARTED_BY: sweep.execution});
-        if sweep.dry_run || self.is_being_checked() {
-            request["dryRun"] = true.into();
-        } else {
-            request["confirm"] = self.stack.as_str().into();
-        }
-        sweep.note_age(location, &mut request);
-        if let Some(caller) = &sweep.caller {
-            RequestContext::add_caller(&mut request, caller);
-        }
+        let is_dry_run = sweep.dry_run || self.is_being_checked();
+        let mut request = Request {
+            region: Some(self.region.clone()),
+            dry_run: is_dry_run,
+            confirm: (!is_dry_run).then(|| self.stack.clone()),
+            options: sweep.options_in(location),
+            goes_with: together::goes_with(self, group, sweep.dry_run),
+            expected_last_modified: self.written.get(&self.stack).map(|written| written.unwrap_or(0)),
+            ..Request::new(&self.stack)
+        };
+        request.context.is_chosen_for_age = sweep.chooses_by_age_in(location);
+        request.context.caller.clone_from(&sweep.caller);
         // Other stacks count on a clean check, so it has to be refused if the teardown would be.
-        if let Some(Binding::DryRun(run_id)) = self.plan.as_ref().filter(|_| !sweep.dry_run) {
-            request["plan"] = run_id.as_str().into();
-        }
-        if let Some(written) = self.written.get(&self.stack) {
-            request["expectedLastModified"] = written.unwrap_or(0).into();
+        if !sweep.dry_run
+            && let Some(Binding::DryRun(run_id)) = &self.plan
+        {
+            request.plan = Some(run_id.clone());
         }
         if let Some(location) = sweep.locations.get(location) {
-            request["prefix"] = location.prefix.as_str().into();
-            if let Some(bucket_location) = &location.bucket_location {
-                request["bucket"] = bucket_location.bucket.as_str().into();
-            }
-            if let Some(target) = &location.target {
-                request["target"] = json!(target);
-            }
+            request.prefix = Some(location.prefix.clone());
+            request.bucket = location.bucket_location.as_ref().map(|found| found.bucket.clone());
+            request.target.clone_from(&location.target);
         }
         let after_plans: Vec<String> = self.before(group).filter_map(|other| other.plan_name(sweep.dry_run)).collect();
         let assumes_plans = sweep.dry_run || self.is_being_checked() && self.goes_with.is_empty();
-        if assumes_plans && !after_plans.is_empty() && PlanName::fit(&after_plans) {
-            request["afterPlans"] = after_plans.into();
+        if assumes_plans && PlanName::fit(&after_plans) {
+            request.after_plans = after_plans;
         }
-        let goes_with = together::goes_with(self, group, sweep.dry_run);
-        if !goes_with.is_empty() {
-            request[RequestOption::GoesWith] = goes_with.into();
-        }
-        sweep.options_in(location).given().for_each(|(name, value)| request[name] = value);
-        request
+        let mut input = request.to_json();
+        input[STARTED_BY] = sweep.execution.as_str().into();
+        input
     }
 
     /// Whether it could start: its consumers in `group` are deleted.

@@ -2,6 +2,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_model::RunError;
 use proptest::prelude::*;
+use serde_json::json;
 
 use super::*;
 use crate::sweep::payload::Item;

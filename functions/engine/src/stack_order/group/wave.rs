@@ -124,6 +124,7 @@ impl GroupRow {
 #[cfg(test)]
 mod tests {
     use ebb_model::RunResult;
+    use serde_json::json;
 
     use super::*;
     use crate::sweep::payload::StackResult;

@@ -31,7 +31,7 @@ use crate::stack_order;
 use crate::stack_order::{Edge, cycles, together};
 
 /// How the warning about a cycle begins. Stacks that grant each other access are one.
-pub const UNORDERED: &str = "these need one another, so only imports order them";
+const UNORDERED: &str = "these need one another, so only imports order them";
 
 /// The forecast for the teardown of a chosen stack.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -300,7 +300,8 @@ pub(crate) fn settle_links(
     let reads = edges(|hold| *hold != Hold::AccessOfProducer);
     let all = among(&reads, &forecasts);
     let cycles = stack_order::cycles(&all);
-    warnings.extend(cycles.iter().map(|cycle| format!("{UNORDERED}: {}", names(trees, cycle))));
+    let unordered = Vec::from_iter(cycles.iter().map(|cycle| format!("{UNORDERED}: {}", names(trees, cycle))));
+    warnings.extend(unordered.iter().cloned());
     let in_one = |(a, b): &Edge| cycles.iter().any(|cycle| cycle.contains(a) && cycle.contains(b));
     let strong: BTreeSet<Edge> = strong.into_iter().collect();
     let common = together::common_consumers(&all, &cycles);
@@ -358,6 +359,7 @@ pub(crate) fn settle_links(
         unmatched,
         ..Selection::default()
     };
+    selection.kinds_of_warnings.extend(unordered.into_iter().map(|text| (text, WarningKind::UnorderedCycle)));
     selection.limit(select.limit.unwrap_or(usize::MAX), "the limit of the sweep is reached");
     selection
 }

@@ -1,5 +1,6 @@
 //! The sentences of a sweep's output have logical IDs, for programs. People read them with the short names of the resources.
 
+use ebb_model::cause::warning::Warning;
 use ebb_model::request::label::ShortNames;
 
 use super::{LocationOutcome, MAX_OUTPUT, SweepOutput};
@@ -9,14 +10,15 @@ struct StackTexts<'a> {
     stack: &'a str,
     names: ShortNames,
     reason: &'a str,
-    warnings: &'a [String],
+    warnings: &'a [Warning],
 }
 
 impl StackTexts<'_> {
     /// Whether its texts would get a wrong name if `id` were called `name` in those of `stack`. Stacks in two regions can have the
     /// same name, and equal warnings are shown as one.
     fn conflicts_with(&self, stack: &str, id: &str, name: &str) -> bool {
-        let has_id = self.stack == stack && self.reason.contains(id) || self.warnings.iter().any(|warning| warning.contains(id));
+        let has_id =
+            self.stack == stack && self.reason.contains(id) || self.warnings.iter().any(|warning| warning.text.contains(id));
         has_id && self.names.short_name(self.stack, id) != name
     }
 }
@@ -92,6 +94,7 @@ mod tests {
         ] {
             let names = serde_json::from_value(json!({"JobsDF1CC2D4": "Jobs"})).unwrap();
             let first = StackTexts { stack: "Blue", names, reason: text, warnings: &[] };
+            let warnings = &Vec::from_iter(warnings.iter().map(|text| Warning::new(ebb_model::WarningKind::General, text)));
             let mut output = SweepOutput::new(ebb_model::RunResult::DryRun, text);
             output.add_unambiguous(&[first, StackTexts { stack: other, names: ShortNames::default(), reason, warnings }]);
             assert_eq!(output.short_names.contains_key("Blue"), is_named, "{other} {reason} {warnings:?}");

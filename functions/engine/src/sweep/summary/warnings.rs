@@ -1,6 +1,6 @@
 //! The warnings of a sweep: about its request, of its teardowns, and about its choice.
 
-use ebb_model::cause::warning::{WarningKind, with_kinds};
+use ebb_model::cause::warning::{Warning, WarningKind};
 use ebb_model::text::count;
 use ebb_model::text::fit::{More, fit, limit};
 use serde::{Deserialize, Serialize};
@@ -42,10 +42,11 @@ pub(super) fn each(sweep: &Sweep, locations: &[LocationOutcome]) -> Vec<WarningG
         for row in groups.iter().flat_map(|group| &group.stacks) {
             let Some(result) = &row.result else { continue };
             // The warnings that were cut can be as important as the last one that was not.
-            let last = result.kinds_of_warnings.last().copied().filter(|kind| kind.is_vital()).unwrap_or(WarningKind::General);
+            let last =
+                result.warnings.last().map(|warning| warning.kind).filter(|kind| kind.is_vital()).unwrap_or(WarningKind::General);
             let more = (result.more_warnings > 0)
-                .then(|| (last, format!("its report has {}", count(result.more_warnings, "more warning"))));
-            for (kind, text) in with_kinds(&result.warnings, &result.kinds_of_warnings).chain(more) {
+                .then(|| Warning::new(last, &format!("its report has {}", count(result.more_warnings, "more warning"))));
+            for Warning { kind, text } in result.warnings.iter().cloned().chain(more) {
                 all.push(WarningGroup {
                     kind,
                     text,

@@ -5,8 +5,7 @@ mod tests;
 
 use ebb_api::tone::Tone;
 use ebb_engine::restore::ways_back::{Comeback, LastPush, WaysBack, WithoutData};
-use ebb_model::{RequestOption, text};
-use serde_json::{Value, json};
+use ebb_model::{Request, text};
 
 use super::{NO_UNDO, Restore};
 use crate::command::{Ebb, Flag, NextCommand, Verb};
@@ -15,12 +14,12 @@ use crate::view::{Entry, ProblemGroup, Way, said};
 const MORE_NAMES: &str = "A failed deployment may have left more names";
 
 /// `request` says where the stack is.
-pub fn ways_back_in_words(ways: &WaysBack, ebb: &Ebb, request: &Value) -> Vec<ProblemGroup> {
+pub fn ways_back_in_words(ways: &WaysBack, ebb: &Ebb, request: &Request) -> Vec<ProblemGroup> {
     all_ways_back_in_words(std::slice::from_ref(ways), &ways.stack, ebb, request)
 }
 
 /// For the stacks of one account that `pattern` matches. `place` has their bucket, prefix and role.
-pub fn all_ways_back_in_words(all: &[WaysBack], pattern: &str, ebb: &Ebb, place: &Value) -> Vec<ProblemGroup> {
+pub fn all_ways_back_in_words(all: &[WaysBack], pattern: &str, ebb: &Ebb, place: &Request) -> Vec<ProblemGroup> {
     let restore = Restore { stacks: all.iter().collect(), names: &[pattern.to_owned()], ebb, place };
     let mut groups = Vec::from_iter(restore.in_words());
     for ways in all {
@@ -35,15 +34,12 @@ pub fn all_ways_back_in_words(all: &[WaysBack], pattern: &str, ebb: &Ebb, place:
     groups
 }
 
-pub(super) fn request_for_stack(ways: &WaysBack, place: &Value) -> Value {
-    let mut request = place.clone();
-    request["stack"] = json!(ways.stack);
-    request["region"] = json!(ways.region);
-    request
+pub(super) fn request_for_stack(ways: &WaysBack, place: &Request) -> Request {
+    Request { region: Some(ways.region.clone()), ..place.for_stack(&ways.stack) }
 }
 
 /// After the way with data, the stack would not be empty any more.
-fn empty_stack(ways: &WaysBack, ebb: &Ebb, request: &Value) -> Option<ProblemGroup> {
+fn empty_stack(ways: &WaysBack, ebb: &Ebb, request: &Request) -> Option<ProblemGroup> {
     if ways.last_push != LastPush::RolledBack || ways.with_data.is_some() {
         return None;
     }
@@ -54,7 +50,7 @@ fn empty_stack(ways: &WaysBack, ebb: &Ebb, request: &Value) -> Option<ProblemGro
 }
 
 /// Each has a command of its own, because only a person knows why it was saved. No undo works before a deployment.
-fn saved_data(ways: &WaysBack, ebb: &Ebb, request: &Value) -> Option<ProblemGroup> {
+fn saved_data(ways: &WaysBack, ebb: &Ebb, request: &Request) -> Option<ProblemGroup> {
     if ways.saved.is_empty() || ways.comeback == Comeback::Imported {
         return None;
     }
@@ -76,7 +72,7 @@ fn saved_data(ways: &WaysBack, ebb: &Ebb, request: &Value) -> Option<ProblemGrou
     Some(group)
 }
 
-fn way_without_data(ways: &WaysBack, way: &WithoutData, ebb: &Ebb, request: &Value) -> ProblemGroup {
+fn way_without_data(ways: &WaysBack, way: &WithoutData, ebb: &Ebb, request: &Request) -> ProblemGroup {
     let title = format!("To deploy it without its data, free the name of {}", listed(&way.in_the_way));
     let obstacles = way.obstacles.iter().map(|why| Entry::plain(said(why))).collect();
     let mut group = ProblemGroup::list(&title, Tone::Note, obstacles);
@@ -96,8 +92,8 @@ fn way_without_data(ways: &WaysBack, way: &WithoutData, ebb: &Ebb, request: &Val
         return group;
     };
     group.entries.extend(freeing.overrides.iter().map(|what| Entry::plain(said(&format!("the command deletes {what}")))));
-    let mut fields = json!(freeing.options);
-    fields[RequestOption::ConfirmResources] = json!(freeing.confirm_resources);
+    let fields =
+        Request { options: freeing.options.clone(), confirm_resources: freeing.confirm_resources.clone(), ..Request::default() };
     let limit = if freeing.may_leave_some { ", as far as nothing needs or protects them" } else { "" };
     let effect = format!("To delete {} for good{limit}", listed(&freeing.deletes));
     let next = ebb.advise("", Verb::Destroy.with_options(&fields), request);

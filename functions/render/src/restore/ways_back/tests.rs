@@ -1,5 +1,7 @@
 use ebb_engine::restore::ways_back::WithData;
+use ebb_model::Request;
 use ebb_model::request::MAX_ID_BYTES;
+use serde_json::json;
 
 use super::*;
 use crate::restore::ways_back::{all_ways_back_in_words, ways_back_in_words};
@@ -32,7 +34,8 @@ fn shop() -> WaysBack {
 /// Without their regions, and without the flags for Ebb's own account.
 fn blocks(all: &[WaysBack], pattern: &str) -> Vec<String> {
     let ebb = Ebb { name: "ebb".to_owned(), home: HOME.to_owned(), ..Ebb::default() };
-    let ways = all_ways_back_in_words(all, pattern, &ebb, &json!({})).into_iter().flat_map(|group| group.ways);
+    let ways =
+        all_ways_back_in_words(all, pattern, &ebb, &Request::from_json(&json!({}))).into_iter().flat_map(|group| group.ways);
     let mut blocks = Vec::new();
     for way in ways {
         let block = way.commands.concat().replace(" --stack-region us-east-1", "").replace("AWS_REGION=us-east-1 ", "");
@@ -57,7 +60,7 @@ fn a_program_gets_only_the_command_that_writes_the_script() {
 #[test]
 fn a_terminal_gets_only_the_command_that_writes_the_script() {
     let ebb = Ebb { name: "ebb".to_owned(), home: HOME.to_owned(), in_terminal: Some(Default::default()), ..Ebb::default() };
-    let groups = all_ways_back_in_words(&[shop()], "Shop*", &ebb, &json!({}));
+    let groups = all_ways_back_in_words(&[shop()], "Shop*", &ebb, &Request::from_json(&json!({})));
     let commands = Vec::from_iter(groups.iter().flat_map(|group| &group.ways).flat_map(|way| &way.commands));
     assert_eq!(commands, ["ebb restore 'Shop*' --stack-region us-east-1"]);
 }
@@ -88,7 +91,9 @@ fn saved_data_has_its_undo_unless_that_is_denied() {
     let saved = [("orders".to_owned(), "table Orders".to_owned())].into();
     let living = WaysBack { saved, ..stack("Shop", Comeback::Deployed, &[]) };
     assert!(
-        ways_back_in_words(&living, &Ebb::default(), &json!({}))[0].title.contains("unless that data was restored or replaced")
+        ways_back_in_words(&living, &Ebb::default(), &Request::from_json(&json!({})))[0]
+            .title
+            .contains("unless that data was restored or replaced")
     );
     assert_eq!(blocks(&[WaysBack { is_undo_denied: true, ..living.clone() }], "Shop"), [""; 0]);
     assert_eq!(blocks(&[living], "Shop"), ["ebb save Shop orders --undo"]);

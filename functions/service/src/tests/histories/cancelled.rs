@@ -1,6 +1,7 @@
 //! What a cancelled deployment has left calls a person at once.
 
 use ebb_engine::sweep::stuck::StuckLeftover;
+use ebb_model::Request;
 use ebb_render::leftovers::call_for_stuck;
 
 use super::*;
@@ -46,7 +47,9 @@ async fn a_call_confirms_only_its_orphans_and_dismisses_only_what_aws_cannot_tel
         let record = preview.delete_leftovers(all_options(), &[]).await;
         let list = preview.list().await;
         let [call] = &StuckLeftover::among(&list, &record.run)[..] else { panic!("{name}") };
-        let [ending, checks @ ..] = &call_for_stuck(call, &Default::default(), &json!({})).ending[..] else { panic!("{name}") };
+        let [ending, checks @ ..] = &call_for_stuck(call, &Default::default(), &Request::from_json(&json!({}))).ending[..] else {
+            panic!("{name}")
+        };
         let named: Vec<&Entry> = list.iter().filter(|entry| ending.command.contains(&entry.name_in_run())).collect();
         assert_eq!((ending.command.split(' ').nth(2), named.len()), (Some(verb), ids), "{name}");
         assert_eq!(checks.len(), usize::from(verb == "dismiss"), "only deletes by hand need a check: {name}");

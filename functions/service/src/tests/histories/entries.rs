@@ -2,6 +2,7 @@
 
 use ebb_engine::marks::holder::Holder;
 use ebb_engine::sweep::stuck::StuckLeftover;
+use ebb_model::Request;
 use ebb_render::leftovers::commands_for_stuck;
 
 use super::*;
@@ -197,7 +198,7 @@ async fn the_call_for_a_protected_orphan_keeps_its_cause_and_spares_what_a_later
     preview.tear_down(json!({})).await;
 
     let call = StuckLeftover::all_in_list(&preview.key().stack_ref(), &preview.list().await).remove(0);
-    let command = commands_for_stuck(&call, &Default::default(), &json!({})).remove(0).command;
+    let command = commands_for_stuck(&call, &Default::default(), &Request::from_json(&json!({}))).remove(0).command;
     assert!(command.contains("--remove-protection") && command.contains("--confirm-resource"), "{command}");
     let before = command.split(' ').find_map(|word| word.trim_matches('\'').strip_prefix("--only-leftovers=")).unwrap();
     let options = json!({"onlyLeftovers": before, "deleteData": true, "deleteRetained": true, "removeProtection": true});

@@ -12,7 +12,7 @@ use ebb_engine::sweep::payload::{Item, ReadResultRequest, StackResult, WaveAnswe
 use ebb_engine::sweep::select::Problem;
 use ebb_engine::sweep::{Selection, Sweep};
 use ebb_model::cdkd::deployment::Deployment;
-use ebb_model::{Bucket, Put, RunResult, StackKey, When};
+use ebb_model::{Bucket, Put, Request, RunResult, StackKey, When};
 use ebb_render::command::Ebb;
 use serde_json::{Value, json};
 
@@ -488,7 +488,7 @@ async fn the_refusal_of_a_stack_in_a_cycle_names_all_that_have_to_go_and_none_to
         assert_eq!(output.message.contains("so none can be deleted first"), stack == "A", "{}", output.message);
         let printed = ebb_render::advice::requests::after(
             &Ebb { name: "ebb".into(), ..Ebb::default() },
-            &asked,
+            &Request::from_json(&asked),
             &RunOutput { choices: Vec::new(), ..output },
         );
         assert_eq!(Vec::from_iter(printed.iter().map(|next| next.command.split(" --").next().unwrap())), commands);
@@ -504,7 +504,7 @@ async fn stacks_that_import_from_each_other_are_advised_a_deployment_and_no_tear
         let output: RunOutput = serde_json::from_value(fixture.check(asked.clone()).await.output.unwrap()).unwrap();
         assert_eq!(output.message.ends_with("Deploy one of them without its import"), is_stuck, "{}", output.message);
         assert_eq!(output.next_step.as_ref().unwrap().contains("down first"), !is_stuck);
-        let printed = ebb_render::advice::requests::after(&Ebb::default(), &asked, &output);
+        let printed = ebb_render::advice::requests::after(&Ebb::default(), &Request::from_json(&asked), &output);
         assert_eq!(printed.is_empty(), is_stuck);
     }
 }
@@ -651,7 +651,7 @@ async fn the_advice_for_a_locked_stack_with_an_importer_waits_for_the_lock() {
         let output: RunOutput = serde_json::from_value(fixture.check(asked.clone()).await.output.unwrap()).unwrap();
         assert_eq!(output.result, RunResult::ActiveImports);
         let ebb = ebb_render::command::Ebb::new("ebb", "us-east-1");
-        let view = ebb_render::view::ResultView::in_brief(&output, &asked, "", &ebb);
+        let view = ebb_render::view::ResultView::in_brief(&output, &Request::from_json(&asked), "", &ebb);
         let command = &view.commands[0].command;
         assert!(command.contains("Api"), "{command}");
         assert_eq!(command.contains("--lock-wait"), is_locked, "{command}");

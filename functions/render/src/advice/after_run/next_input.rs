@@ -4,8 +4,7 @@ use ebb_engine::RunRecord;
 use ebb_engine::guardrails::DENIABLE;
 use ebb_engine::outcome::NextInput;
 use ebb_model::request::{MAX_ID_BYTES, MAX_IDS, is_resource_id, short_id};
-use ebb_model::{RequestOption, Run, RunResult, WarningKind, text};
-use serde_json::json;
+use ebb_model::{Request, Run, RunResult, Target, WarningKind, text};
 
 /// The last request with more options, or more retained resources. It never has `confirmResources` and `deleteRetained`. Without
 /// them a teardown deletes less, and without `retainResources` it would delete more.
@@ -54,28 +53,25 @@ impl<'a> NextRequest<'a> {
     /// `None` if a name in it is not plain ASCII, because people paste this input.
     pub(super) fn input(&self, effect: &str) -> Option<NextInput> {
         let run = self.run;
-        let mut input =
-            json!({"stack": run.stack, "region": run.region, "confirm": run.stack, "bucket": run.bucket, "prefix": run.prefix});
-        if let Some(target) = &run.target {
-            input["target"] = json!(target.without_external_id());
-        }
-        run.options
-            .given()
-            .filter(|(name, _)| name != RequestOption::DeleteRetained.field())
-            .for_each(|(name, value)| input[name] = value);
-        self.options.iter().for_each(|name| input[*name] = true.into());
-        if !self.retain.is_empty() {
-            input[RequestOption::RetainResources] = json!(self.retain);
-        }
+        let mut request = Request {
+            confirm: Some(run.stack.clone()),
+            target: run.target.as_ref().map(Target::without_external_id),
+            retain_resources: self.retain.iter().copied().map(str::to_owned).collect(),
+            confirm_resources: Vec::new(),
+            goes_with: Vec::new(),
+            ..run.request()
+        };
+        request.options.delete_retained = false;
+        request.options.switch_on_fields(&self.options);
         // The next input keeps `plan`, so it deletes only what the dry run showed. An input with an option that deletes more
         // has no `plan`, because that plan would refuse it.
-        if let Some(plan) = run.plan.as_deref().filter(|_| self.options.iter().all(|option| !DENIABLE.contains(option))) {
-            input["plan"] = plan.into();
+        if self.options.iter().all(|option| !DENIABLE.contains(option)) {
+            request.plan.clone_from(&run.plan);
         }
         let cut = if self.is_cut { " (as many as one request can name)" } else { "" };
         let retained = if run.options.delete_retained { NextInput::WITHOUT_RETAINED } else { "" };
         let is_plain = |name: &&String| name.is_empty() || text::ascii(name) == **name;
         let is_plain = [&run.stack, &run.region, &run.bucket, &run.prefix].iter().all(is_plain);
-        is_plain.then(|| NextInput { effect: [effect, cut, retained].concat(), input })
+        is_plain.then(|| NextInput::new(&[effect, cut, retained].concat(), &request))
     }
 }

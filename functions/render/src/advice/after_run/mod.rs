@@ -1,6 +1,9 @@
 //! What to do after a run: steps for people, and the exact inputs to start with. Programs follow the first input blindly, so it
 //! never gives up a resource while a retry can help, and no input has `confirmResources` or `deleteRetained`.
 
+mod next_input;
+mod obstacles;
+
 use ebb_catalog::is_custom_resource;
 use ebb_engine::outcome::NextInput;
 use ebb_engine::plan::foreseen::Offer;
@@ -12,15 +15,15 @@ use ebb_model::text::it_or_them;
 use ebb_model::time::words;
 use ebb_model::{Code, Options, Refusal, Remedy, RequestOption, Run, RunError, RunResult, text};
 
-use super::next_input::NextRequest;
-use super::obstacles::{Obstacle, code_of, guarded_behind, is_never_checked, needed_by_guarded, obstacles, with_held};
+use self::next_input::NextRequest;
+use self::obstacles::{Obstacle, code_of, guarded_behind, is_never_checked, needed_by_guarded, obstacles, with_held};
 use crate::report::output::error_of;
 
 /// How many resources a step names.
 const MAX_NAMES: usize = 5;
 
 #[derive(Clone, Debug, Default, PartialEq)]
-pub(crate) struct Advice {
+pub(crate) struct RunAdvice {
     /// What to do, the most important first.
     pub(crate) steps: Vec<String>,
     /// What the first step adds to the inputs and the choices, unless that is all of it.
@@ -33,7 +36,7 @@ pub(crate) struct Advice {
     pub(crate) used_by: Option<Box<UsedBy>>,
 }
 
-impl Advice {
+impl RunAdvice {
     pub(crate) fn from_record(record: &RunRecord, result: RunResult) -> Self {
         let (same, obstacles) = (NextRequest::after(record, result), obstacles(record));
         let is_guarded = !record.would_begin();
@@ -43,22 +46,22 @@ impl Advice {
             _ if error_of(record, result)
                 .is_some_and(|error| error.is(Refusal::BeyondPlan) || error.is(Refusal::PlanNotValid)) =>
             {
-                Advice::new(next_step, [])
+                RunAdvice::new(next_step, [])
             }
-            _ if run_error.is_some_and(|error| error.is(Refusal::InCloudFormation)) => Advice {
+            _ if run_error.is_some_and(|error| error.is(Refusal::InCloudFormation)) => RunAdvice {
                 rest_of_first: run_error.and_then(RunError::rest_of_step),
                 choices: Vec::from_iter(retaining_owned(record, &same, &obstacles)),
-                ..Advice::new(next_step, [])
+                ..RunAdvice::new(next_step, [])
             },
-            RunResult::DryRun | RunResult::Refused if is_guarded => Advice::for_guards(record, &same, &obstacles),
-            RunResult::DryRun => Advice::for_plan(record, &same, &obstacles),
-            RunResult::Partial => Advice::for_partial(record, &same, &obstacles),
-            RunResult::Deleted | RunResult::Empty | RunResult::NothingToDo => return Advice::for_strays(record),
-            RunResult::LeftoversDeleted => return Advice::default(),
+            RunResult::DryRun | RunResult::Refused if is_guarded => RunAdvice::for_guards(record, &same, &obstacles),
+            RunResult::DryRun => RunAdvice::for_plan(record, &same, &obstacles),
+            RunResult::Partial => RunAdvice::for_partial(record, &same, &obstacles),
+            RunResult::Deleted | RunResult::Empty | RunResult::NothingToDo => return RunAdvice::for_strays(record),
+            RunResult::LeftoversDeleted => return RunAdvice::default(),
             _ if result.is_refusal() => {
-                Advice { rest_of_first: run_error.and_then(RunError::rest_of_step), ..Advice::new(next_step, []) }
+                RunAdvice { rest_of_first: run_error.and_then(RunError::rest_of_step), ..RunAdvice::new(next_step, []) }
             }
-            _ => Advice::new(next_step, [same.input("To continue")]),
+            _ => RunAdvice::new(next_step, [same.input("To continue")]),
         };
         advice.choices.extend(run_error.into_iter().flat_map(|run_error| run_error.choices.clone()));
         advice.used_by = match result {
@@ -70,9 +73,15 @@ impl Advice {
         if !advice.inputs.is_empty() {
             advice.choices.extend(confirming(record, &obstacles).map(|choice| past_other_guards(choice, record, &obstacles)));
             advice.choices.extend(retaining_failed(record, &same, &obstacles));
-            advice.choices.extend(ending_choices(record).filter(|_| !is_guarded));
-            advice.choices.extend(confirming_orphans(record).filter(|_| record.run.dry_run && !is_guarded));
-            advice.choices.extend(past_protection_of_leftovers(record).filter(|_| record.run.dry_run));
+            if !is_guarded {
+                advice.choices.extend(ending_choices(record));
+            }
+            if record.run.dry_run && !is_guarded {
+                advice.choices.extend(confirming_orphans(record));
+            }
+            if record.run.dry_run {
+                advice.choices.extend(past_protection_of_leftovers(record));
+            }
             advice.steps.extend(what_to_confirm(record, &obstacles));
             advice.steps.extend(what_to_repeat(record));
             advice.steps.extend(what_is_denied(record, &obstacles));
@@ -87,14 +96,14 @@ impl Advice {
     }
 
     fn new(step: &str, inputs: impl IntoIterator<Item = Option<NextInput>>) -> Self {
-        Advice { steps: vec![step.to_owned()], inputs: inputs.into_iter().flatten().collect(), ..Advice::default() }
+        RunAdvice { steps: vec![step.to_owned()], inputs: inputs.into_iter().flatten().collect(), ..RunAdvice::default() }
     }
 
     /// The stack is deleted. Each nested stack that it did not list needs a teardown of its own, the deepest first.
     fn for_strays(record: &RunRecord) -> Self {
         let strays = &record.remains.stray_stacks;
         if strays.is_empty() {
-            return Advice::default();
+            return RunAdvice::default();
         }
         let offered = if record.run.allows(RequestOption::AllowNestedChild) { MAX_NAMES } else { 0 };
         let inputs = strays.iter().rev().take(offered).map(|stack| {
@@ -102,7 +111,7 @@ impl Advice {
             let run = Run { stack: stack.clone(), options, retain_resources, plan: None, ..record.run.clone() };
             NextRequest::from_run(&run).input(&format!("To delete the nested stack {}", text::brief(stack, 255)))
         });
-        Advice::new("decide what happens to the nested stacks that no parent listed: they stay, with their resources", inputs)
+        RunAdvice::new("decide what happens to the nested stacks that no parent listed: they stay, with their resources", inputs)
     }
 
     /// The preflight checks refuse the teardown.
@@ -119,7 +128,7 @@ impl Advice {
         // A plan has that advice beside each resource.
         let is_blocked = !record.run.dry_run && obstacles.iter().any(|obstacle| code_of(obstacle.row) == Some(Code::NotEmpty));
         let rest = if is_blocked { "to delete the whole stack, remove what blocks it in AWS, and start again" } else { "" };
-        Advice { rest_of_first: Some(rest), ..Advice::new(Refusal::Guarded.next_step(), inputs) }
+        RunAdvice { rest_of_first: Some(rest), ..RunAdvice::new(Refusal::Guarded.next_step(), inputs) }
     }
 
     /// A dry run that nothing would refuse.
@@ -131,12 +140,12 @@ impl Advice {
         match retaining(record, same, left().map(|obstacle| obstacle.id)) {
             Some(retain) if left().all(|obstacle| obstacle.way_out != WayOut::Retry) => {
                 let step = "decide what happens to the resources that would be left: while they are in it, the stack stays";
-                Advice::new(step, [Some(retain), without_them])
+                RunAdvice::new(step, [Some(retain), without_them])
             }
             retain if record.resources.values().any(|row| row.guard().is_some()) => {
-                Advice::new("start the teardown", [without_them, retain])
+                RunAdvice::new("start the teardown", [without_them, retain])
             }
-            retain => Advice::new("start the teardown", [same.input(&format!("To delete {}", same.subject())), retain]),
+            retain => RunAdvice::new("start the teardown", [same.input(&format!("To delete {}", same.subject())), retain]),
         }
     }
 
@@ -145,13 +154,13 @@ impl Advice {
         let retain = retaining(record, same, needed_by_guarded(record).chain(ids(obstacles)));
         let delete = deleting(record, same, obstacles);
         if retain.is_none() || obstacles.iter().any(|obstacle| obstacle.way_out == WayOut::Retry) {
-            return Advice::new(&when_to_continue(obstacles), [same.input("To continue"), delete, retain]);
+            return RunAdvice::new(&when_to_continue(obstacles), [same.input("To continue"), delete, retain]);
         }
         let step =
             "decide what happens to the resources that are left: while their causes last, the same input would leave them again";
         let can_be_repaired = obstacles.iter().any(|obstacle| !is_never_checked(obstacle.row));
-        let again = same.input("To continue after you have removed the causes").filter(|_| can_be_repaired);
-        Advice::new(step, [retain, delete, again])
+        let again = if can_be_repaired { same.input("To continue after you have removed the causes") } else { None };
+        RunAdvice::new(step, [retain, delete, again])
     }
 }
 
@@ -184,9 +193,9 @@ fn retaining<'a>(record: &'a RunRecord, same: &NextRequest<'a>, ids: impl Iterat
 /// Only a person knows whether CloudFormation has the rest of the stack, too. So this is no input, which a program would follow.
 fn retaining_owned<'a>(record: &'a RunRecord, same: &NextRequest<'a>, obstacles: &[Obstacle<'a>]) -> Option<Choice> {
     let owned = obstacles.iter().filter(|obstacle| code_of(obstacle.row) == Some(Code::InCloudFormation));
-    let mut next = retaining(record, same, owned.map(|obstacle| obstacle.id))?;
+    let next = retaining(record, same, owned.map(|obstacle| obstacle.id))?;
     let effect = "To leave that in AWS and delete the rest, unless CloudFormation has more";
-    Some(Choice::new(effect, RequestOption::RetainResources.field(), next.input[RequestOption::RetainResources].take()))
+    Some(Choice::new(effect, RequestOption::RetainResources.field(), next.request().retain_resources))
 }
 
 /// After a plan: the way past the deletes that have failed before. Only a person knows whether their causes last.
@@ -195,9 +204,9 @@ fn retaining_failed<'a>(record: &'a RunRecord, same: &NextRequest<'a>, obstacles
         |id: &&String| record.resources.get(*id).is_some_and(|row| row.status == Status::Waiting && row.guard().is_none());
     let mut failed = record.remains.failed_before.iter().filter(is_planned).map(String::as_str).peekable();
     failed.peek()?;
-    let mut next = retaining(record, same, ids(obstacles).chain(failed))?;
+    let next = retaining(record, same, ids(obstacles).chain(failed))?;
     let effect = "To leave in AWS for good what an earlier teardown could not delete";
-    Some(Choice::new(effect, RequestOption::RetainResources.field(), next.input[RequestOption::RetainResources].take()))
+    Some(Choice::new(effect, RequestOption::RetainResources.field(), next.request().retain_resources))
 }
 
 /// The input with the options that delete guarded resources. It retains those for which neither an option nor a retry helps.
@@ -335,7 +344,7 @@ mod tests {
 
     #[test]
     fn a_dry_run_offers_valid_inputs_that_keep_or_delete_guarded_resources() {
-        let advice = Advice::from_record(&dry(), RunResult::DryRun);
+        let advice = RunAdvice::from_record(&dry(), RunResult::DryRun);
         let requests: Vec<ebb_model::Request> =
             advice.inputs.iter().map(|next| ebb_model::Request::parse(&next.input.to_string()).unwrap()).collect();
         assert_eq!(advice.inputs[0].effect, "To leave it in the stack and delete the rest");
@@ -350,7 +359,7 @@ mod tests {
         let mut record = dry();
         let found = Preflight::Refuses { reason: Code::SnapshotQuota, message: "the quota is used up".into() };
         record.resources.get_mut("S/Table").unwrap().preflight_result = Some(found);
-        for next in Advice::from_record(&record, RunResult::DryRun).inputs {
+        for next in RunAdvice::from_record(&record, RunResult::DryRun).inputs {
             assert_eq!(next.effect.contains("gets a final snapshot"), next.input["skipFinalSnapshot"] == true, "{next:?}");
         }
     }
@@ -360,11 +369,11 @@ mod tests {
         let mut record = dry();
         let found = Preflight::Refuses { reason: Code::NoProvider, message: "nothing deletes it".into() };
         record.resources.get_mut("S/Table").unwrap().preflight_result = Some(found);
-        let [skipping, retaining] = &Advice::from_record(&record, RunResult::DryRun).inputs[..] else { panic!("two inputs") };
+        let [skipping, retaining] = &RunAdvice::from_record(&record, RunResult::DryRun).inputs[..] else { panic!("two inputs") };
         assert_eq!((&skipping.input["skipGuarded"], &retaining.input["retainResources"]), (&json!(true), &json!(["Table"])));
         record.run.options.skip_guarded = true;
         assert_eq!(
-            Advice::from_record(&record, RunResult::DryRun).inputs[0].effect,
+            RunAdvice::from_record(&record, RunResult::DryRun).inputs[0].effect,
             "To delete the rest, and leave it in the stack"
         );
     }
@@ -375,10 +384,10 @@ mod tests {
         record.run.options.delete_data = true;
         record.run.target =
             Some(ebb_model::Target { role_arn: "arn:aws:iam::210987654321:role/t".into(), external_id: Some("hunter2".into()) });
-        let advice = Advice::from_record(&record, RunResult::Partial);
+        let advice = RunAdvice::from_record(&record, RunResult::Partial);
         assert_eq!((&advice.inputs[0].input["deleteData"], &advice.inputs[0].input["confirm"]), (&json!(true), &json!("S")));
         assert!(!format!("{advice:?}").contains("hunter2"));
-        assert_eq!(Advice::from_record(&ebb_testing::records::record(), RunResult::Deleted), Advice::default());
+        assert_eq!(RunAdvice::from_record(&ebb_testing::records::record(), RunResult::Deleted), RunAdvice::default());
     }
 
     /// Only the state would remember them, so no input may leave them out to make room.
@@ -387,7 +396,7 @@ mod tests {
         let mut record = partial();
         record.run.retain_resources = (0..ebb_model::request::MAX_IDS).map(|n| format!("Kept{n}")).collect();
         let first_ids = |record: &RunRecord| -> Vec<_> {
-            Advice::from_record(record, RunResult::Partial)
+            RunAdvice::from_record(record, RunResult::Partial)
                 .inputs
                 .iter()
                 .map(|next| next.input["retainResources"][0].clone())
@@ -402,7 +411,7 @@ mod tests {
     fn a_name_that_is_not_plain_text_is_never_in_an_input() {
         let mut record = record();
         record.run.prefix = "c\u{202e}dkd".into();
-        assert_eq!(Advice::from_record(&record, RunResult::DryRun).inputs, []);
+        assert_eq!(RunAdvice::from_record(&record, RunResult::DryRun).inputs, []);
     }
 
     #[test]
@@ -410,7 +419,7 @@ mod tests {
         for (resource_type, is_offered) in [("Custom::CDKBucketDeployment", true), ("Custom::S3AutoDeleteObjects", false)] {
             let (mut record, row) = (record(), ebb_testing::records::resource(resource_type, Status::Failed));
             record.resources.insert("S/Site".into(), ResourceRecord { reason: Some(Code::NotChecked.into()), ..row });
-            let advice = Advice::from_record(&record, RunResult::Partial);
+            let advice = RunAdvice::from_record(&record, RunResult::Partial);
             assert_eq!(advice.choices.iter().any(|choice| choice.set["confirmResources"] == json!(["Site"])), is_offered);
             assert_eq!(advice.inputs[0].effect == "To continue", !is_offered);
             assert_eq!(advice.inputs.iter().any(|next| next.effect.starts_with("To continue")), !is_offered);
